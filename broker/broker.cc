@@ -42,6 +42,7 @@ BrokerOptions WithBugs(BrokerOptions options, const BrokerBugSwitches& bugs) {
 
 // Kafka's clients begin at once; TLS and a login take them less than a second.
 constexpr Micros kMaxStranger = std::chrono::seconds(30);
+
 std::unique_ptr<Authorizer> NewAuthorizer(const AuthorizerSettings& settings,
                                           const AclBugSwitches& bugs, const ImageView* images) {
   if (bugs.any()) return std::make_unique<MistakenAuthorizer>(settings, bugs, images);

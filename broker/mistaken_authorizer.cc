@@ -5,7 +5,7 @@
 namespace quorate {
 
 AclDecision MistakenAuthorizer::Decide(const RightAsked& asked) const {
-  if (super_users_.contains(asked.who.principal)) return {.allowed = true, .by = {}};
+  if (settings().super_users.contains(asked.who.principal)) return {.allowed = true, .by = {}};
   AclIndex mistaken;
   for (Acl acl : AclsIn(*images_->image())) {
     if (bugs_.prefixes_are_names) acl.pattern = PatternType::kLiteral;

@@ -6,10 +6,6 @@
 // Thread-compatible: owned by the broker's loop.
 #pragma once
 
-#include <functional>
-#include <set>
-#include <string>
-
 #include "broker/auth/authorizer.h"
 #include "broker/bug_switches.h"
 #include "broker/control/image_view.h"
@@ -21,12 +17,11 @@ class MistakenAuthorizer final : public Authorizer {
   // `images` outlives it.
   MistakenAuthorizer(const AuthorizerSettings& settings, const AclBugSwitches& bugs,
                      const ImageView* images)
-      : Authorizer(settings), super_users_(settings.super_users), bugs_(bugs), images_(images) {}
+      : Authorizer(settings), bugs_(bugs), images_(images) {}
 
  private:
   AclDecision Decide(const RightAsked& asked) const override;
 
-  const std::set<std::string, std::less<>> super_users_;
   const AclBugSwitches bugs_;
   const ImageView* const images_;
 };

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
+#include "cluster/group_view.h"
 #include "proto/kafka/client/node_question.h"
 #include "proto/kafka/messages/describe_cluster.h"
 #include "raft/metadata_log_scan.h"
@@ -101,6 +102,12 @@ absl::StatusOr<pb::NodeAnswer> AskNode(AdminClient& client, int32_t node,
   Q_ASSIGN_OR_RETURN(const kafka::AskNodeResponse response,
                      client.Call(NodeRequest(node, question), timeout_ms));
   return AnswerOfNode(response);
+}
+
+absl::StatusOr<pb::NodeAnswer> AskNode(BrokerClients& clients, int32_t broker,
+                                       const pb::NodeQuestion& question) {
+  Q_ASSIGN_OR_RETURN(AdminClient* const client, clients.At(broker));
+  return AskNode(*client, -1, question, clients.timeout_ms());
 }
 
 absl::StatusOr<std::unique_ptr<ClusterFiles>> ClusterFiles::Connect(const ClusterAccess& access,

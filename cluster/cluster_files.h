@@ -22,11 +22,17 @@
 
 namespace quorate {
 
+class BrokerClients;
+
 // Asks a node about itself through the broker that `client` is connected to; `node` -1 is that one.
 // ERRORS: as AdminClient; a KafkaStatus of what it answered: UNSUPPORTED_VERSION if it is older
 // than the question.
 absl::StatusOr<pb::NodeAnswer> AskNode(AdminClient& client, int32_t node,
                                        const pb::NodeQuestion& question, int timeout_ms);
+
+// Asks a broker about itself, on a connection to it. ERRORS: as BrokerClients, and as above.
+absl::StatusOr<pb::NodeAnswer> AskNode(BrokerClients& clients, int32_t broker,
+                                       const pb::NodeQuestion& question);
 
 class ClusterFiles final : public ReadOnlyFileSystem {
  public:

@@ -31,7 +31,7 @@ bool Authorizer::Has(const RightAsked& whole, MonoTime now, Lacking lacking,
   if (whole.name.size() > kMostName) return Decide(whole).allowed;
   RightAsked asked = whole;
   asked.client_id = asked.client_id.substr(0, kMostClientId);
-  RightUse* use = uses_.Find(asked, memo);
+  RightUse* use = uses_.Find(asked, now, memo);
   if (use == nullptr || use->rules != rules_) {
     AclDecision decision = Decide(asked);
     if (!decision.allowed && lacking == Lacking::kGoesOn) return false;
@@ -55,8 +55,9 @@ int32_t Access::Operations(ResourceType type, std::string_view name, int32_t pos
   int32_t allowed = 0;
   for (auto left = static_cast<uint32_t>(possible); left != 0; left &= left - 1) {
     const int number = std::countr_zero(left);
-    if (authorizer_->WouldHave(who(), static_cast<AclOperation>(number), type, name))
+    if (authorizer_->WouldHave(who(), static_cast<AclOperation>(number), type, name)) {
       allowed |= 1 << number;
+    }
   }
   return allowed;
 }

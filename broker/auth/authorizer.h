@@ -46,9 +46,9 @@ class Authorizer {
   bool enabled() const { return settings_.enabled; }
   const AuthorizerSettings& settings() const { return settings_; }
 
-  // By the rules, whether they count or are only reported. What is used is remembered, and what is
-  // refused. Virtual for tests, which note what is asked.
-  // `memo`: of the client's connection.
+  // By the rules, whether they count or are only reported. Remembers the use, and a refusal unless
+  // the request goes on. `memo`: of the client's connection. Virtual for tests, which note what is
+  // asked.
   virtual bool Has(const RightAsked& asked, MonoTime now, Lacking lacking,
                    RightUses::Memo* memo) const;
   // See AclIndex::AllowsAny.

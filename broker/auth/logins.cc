@@ -94,10 +94,9 @@ void Logins::TakePlain(const std::shared_ptr<const ConnectionInfo>& connection,
         right ? Finish(*connection, login->user, "") : absl::UnauthenticatedError(kRefused));
   }
   // Else one of SCRAM's users: who has either credential has the password.
-  constexpr ScramMechanism kMechanisms[] = {ScramMechanism::kSha256, ScramMechanism::kSha512};
-  ScramMechanism mechanism = kMechanisms[0];
+  ScramMechanism mechanism = kScramMechanisms[0];
   std::optional<ScramCredential> credential;
-  for (const ScramMechanism one : kMechanisms) {
+  for (const ScramMechanism one : kScramMechanisms) {
     if (credential) break;
     mechanism = one;
     credential = FindCredential(*env_.image(), login->user, one, env_.loop->clock().WallNow());

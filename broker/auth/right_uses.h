@@ -60,9 +60,9 @@ class RightUses {
     std::array<Slot, 8> slots;
   };
 
-  // The use of this right, if it is remembered; else null. Valid until the next Add. `memo`: always
-  // the same one for the same `asked.who`.
-  RightUse* Find(const RightAsked& asked, Memo* memo);
+  // The use of this right, if it is remembered; else null. Valid until the next call. `memo`:
+  // always the same one for the same `asked.who`.
+  RightUse* Find(const RightAsked& asked, MonoTime now, Memo* memo);
   // A new one. REQUIRES: there is none.
   RightUse& Add(const RightAsked& asked, MonoTime now);
 
@@ -104,6 +104,9 @@ class RightUses {
   };
   // Entries stay where they are.
   using Map = absl::node_hash_map<Owned, RightUse, Hash, Same>;
+
+  // Puts it among the recent ones, of which the oldest make room first.
+  Map::iterator Insert(const RightAsked& asked, RightUse use, MonoTime now);
 
   static Memo::Slot& SlotFor(const RightAsked& asked, Memo* memo) {
     const size_t last = asked.name.empty() ? 0 : static_cast<unsigned char>(asked.name.back());

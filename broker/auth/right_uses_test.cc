@@ -16,7 +16,7 @@ RightAsked Read(std::string_view principal, std::string_view topic) {
 class Uses : public RightUses {
  public:
   RightUse& Of(const RightAsked& asked, MonoTime now) {
-    RightUse* const known = Find(asked, &memos_[std::string(asked.who.principal)]);
+    RightUse* const known = Find(asked, now, &memos_[std::string(asked.who.principal)]);
     return known != nullptr ? *known : Add(asked, now);
   }
 
@@ -66,6 +66,18 @@ TEST(RightUsesTest, ForgetsFirstWhatWasNotRepeated) {
     later += asked.name != "kept" && std::stoi(std::string(asked.name)) >= since ? 1 : 0;
   });
   EXPECT_EQ(later, static_cast<size_t>(100'000 - since));
+}
+
+TEST(RightUsesTest, WhatIsRepeatedLaterTakesNoMoreRoom) {
+  constexpr int kRepeated = RightUses::kMost * 3 / 4;
+  Uses uses;
+  for (int second = 0; second < 2; ++second) {
+    for (int i = 0; i < kRepeated; ++i) uses.Of(Read("User:a", std::to_string(i)), At(second));
+  }
+  for (int i = 0; i < static_cast<int>(RightUses::kMost / 2); ++i) {
+    uses.Of(Read("User:b", std::to_string(i)), At(2));
+  }
+  EXPECT_LE(CountOf(uses), RightUses::kMost);
 }
 
 }  // namespace

@@ -61,8 +61,8 @@ const std::set<std::string_view> kNamingNothing = {
     "StatesFilter",
     "TransactionalIdPattern",
     "TypesFilter",
-    "Value",
     "User",
+    "Value",
 };
 
 class Maker {

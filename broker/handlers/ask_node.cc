@@ -30,13 +30,11 @@ AskNodeResponse Refused(const absl::Status& why) {
 }
 
 // The metadata log tells the settings, and to measure disks loads them. A question of a later
-// version, which another node may know, could do both.
-bool MayAsk(const AskNodeRequest& request, Access& access) {
+// version, which another node may know, could do both: it is not set, or has unknown fields.
+bool MayAsk(const pb::NodeQuestion& question, Access& access) {
   if (access.IsOpen()) return true;
   using Question = pb::NodeQuestion;
-  Question question;
-  const bool known = question.ParseFromString(std::string(request.question.view())) &&
-                     question.question_case() != Question::QUESTION_NOT_SET &&
+  const bool known = question.question_case() != Question::QUESTION_NOT_SET &&
                      question.GetReflection()->GetUnknownFields(question).empty();
   const auto is = [&](Question::QuestionCase which) {
     return !known || question.question_case() == which;
@@ -63,7 +61,9 @@ void AskNode(const RequestContext& context, const AskNodeRequest& request,
              Reply<AskNodeResponse> reply, const BrokerConfig* config, NodeAnswers* answers,
              BrokerLinks* links, const Authorizer* authorizer, const ClientsSeen* clients,
              EventLoop* loop) {
-  if (!MayAsk(request, reply.access())) {
+  pb::NodeQuestion question;
+  if (!question.ParseFromString(std::string(request.question.view()))) question.Clear();
+  if (!MayAsk(question, reply.access())) {
     return reply.Send(Refused(kafka::KafkaStatus(kafka::KafkaError::kClusterAuthorizationFailed)));
   }
   const bool other = request.node_id >= 0 && NodeId(request.node_id) != config->node_id;
@@ -72,9 +72,7 @@ void AskNode(const RequestContext& context, const AskNodeRequest& request,
     return reply.Send(Refused(absl::InvalidArgumentError("this is another node")));
   }
   if (other) return PassOn(links, request, std::move(reply));
-  pb::NodeQuestion question;
-  if (question.ParseFromString(std::string(request.question.view())) &&
-      question.has_read_rights()) {
+  if (question.has_read_rights()) {
     AskNodeResponse response;
     response.answer = SharedBytes::FromString(TellRightsUsed(*authorizer, *clients, loop->clock()));
     return reply.Send(response);

@@ -37,8 +37,9 @@ void ListGroups(const RequestContext&, const ListGroupsRequest& request,
   for (auto& group : listing.groups) {
     if (!Passes(request.states_filter, group.state)) continue;
     if (!Passes(request.types_filter, kClassic)) continue;
-    if (!allowed && !access.Shows(AclOperation::kDescribe, ResourceType::kGroup, group.group_id))
+    if (!allowed && !access.Shows(AclOperation::kDescribe, ResourceType::kGroup, group.group_id)) {
       continue;
+    }
     auto& out = response.groups.emplace_back();
     out.group_id = std::move(group.group_id);
     out.protocol_type = std::move(group.protocol_type);

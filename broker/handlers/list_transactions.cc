@@ -61,8 +61,9 @@ void ListTransactions(const RequestContext&, const ListTransactionsRequest& requ
         (request.duration_filter < 0 ||
          (transaction.start_time >= 0 && now - transaction.start_time > request.duration_filter)) &&
         (!pattern.has_value() || RE2::FullMatch(id, *pattern));
-    if (!wanted || !access.Shows(AclOperation::kDescribe, ResourceType::kTransactionalId, id))
+    if (!wanted || !access.Shows(AclOperation::kDescribe, ResourceType::kTransactionalId, id)) {
       continue;
+    }
     auto& out = response.transaction_states.emplace_back();
     out.transactional_id = id;
     out.producer_id = transaction.producer_id.value();

@@ -187,6 +187,7 @@ bool Resolve(Gather& gather, const MetadataImage& image, const TopicImage* topic
 void TakeBackForbidden(const ProduceRequest& request, const MetadataImage& image, Gather& gather,
                        std::vector<Piece>* pieces) {
   Access& access = gather.reply.access();
+  if (access.IsOpen()) return;
   access.AsksForEach(request.topic_data);
   const bool may_write =
       !HasTransactionalRecords(request) ||
@@ -275,8 +276,11 @@ void Produce(const RequestContext& context, ProduceRequest request, Reply<Produc
       }
     }
   }
-  if (bugs != nullptr && bugs->write_without_rights) gather->reply.access().NeedsNothing();
-  if (!gather->reply.access().asked()) TakeBackForbidden(request, *image, *gather, &pieces);
+  if (bugs != nullptr && bugs->write_without_rights) {
+    gather->reply.access().NeedsNothing();
+  } else {
+    TakeBackForbidden(request, *image, *gather, &pieces);
+  }
   const Micros timeout = Millis(std::max(1, request.timeout_ms));
   const std::optional<std::string> transactional_id = std::move(request.transactional_id);
   request = ProduceRequest();  // only the appends keep the frame from here on

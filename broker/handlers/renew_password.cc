@@ -41,7 +41,7 @@ absl::Status NoPassword(const std::string& user) {
 // How a new password has to be salted. Whoever begins a login hears it, too.
 RenewPasswordResponse TellSalts(const std::string& user, const MetadataImage& image) {
   RenewPasswordResponse response;
-  for (const ScramMechanism mechanism : {ScramMechanism::kSha256, ScramMechanism::kSha512}) {
+  for (const ScramMechanism mechanism : kScramMechanisms) {
     const auto known = FindCredential(image, user, mechanism);
     if (!known) continue;
     response.credentials.push_back(

@@ -222,8 +222,9 @@ void KafkaConnection::ArmTimer() {
     wait = std::min(wait, limits_.max_frame_stall);
   }
   const MonoTime now = loop_->Now();
-  if (is_stranger())
+  if (is_stranger()) {
     wait = std::min(wait, std::max(limits_.max_stranger - (now - begun_), Micros(0)));
+  }
   const MonoTime due = now + wait;
   if (timer_ != TimerId::kNone) {
     if (timer_due_ <= due) return;

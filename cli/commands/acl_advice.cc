@@ -3,7 +3,6 @@
 #include "security/rights/acl_advice.h"
 
 #include <algorithm>
-#include <cstdio>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <set>
@@ -35,7 +34,6 @@ struct Remembered {
   std::vector<NeededRight> needed;
   AclDefaults defaults;
   WallMillis since = 0;              // all of them remember everything from then on
-  bool on_trial = false;             // some broker refuses nobody
   std::vector<std::string> missing;  // a line for each broker that did not tell
 };
 
@@ -50,15 +48,12 @@ void Add(const pb::RightsUsed& used, Remembered* all) {
   all->defaults.super_users.insert(used.super_users().begin(), used.super_users().end());
   all->defaults.allows_without_acl |= used.allows_without_acl();
   all->since = std::max(all->since, used.since_ms());
-  all->on_trial |= used.report_only();
 }
 
 absl::StatusOr<pb::RightsUsed> AskForRights(BrokerClients& clients, int32_t broker) {
   pb::NodeQuestion question;
   question.mutable_read_rights();
-  Q_ASSIGN_OR_RETURN(AdminClient* const client, clients.At(broker));
-  Q_ASSIGN_OR_RETURN(const pb::NodeAnswer answer,
-                     AskNode(*client, -1, question, clients.timeout_ms()));
+  Q_ASSIGN_OR_RETURN(const pb::NodeAnswer answer, AskNode(clients, broker, question));
   if (answer.rights_used().has_authorizer()) return answer.rights_used();
   return absl::FailedPreconditionError(
       "it has no authoriser, and asks nobody for rights (authorizer.class.name)");
@@ -75,8 +70,8 @@ absl::StatusOr<Remembered> ReadRemembered(BrokerClients& clients) {
       continue;
     }
     if (all.missing.empty()) first = used.status();
-    all.missing.push_back(
-        absl::StrFormat("broker %d did not tell: %s", id, std::string(used.status().message())));
+    all.missing.push_back(absl::StrFormat("broker %d did not tell: %s", id,
+                                          Printable(std::string(used.status().message()))));
   }
   if (all.missing.size() == clients.brokers().size()) return first;
   return all;

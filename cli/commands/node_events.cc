@@ -4,25 +4,14 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
-#include "base/status_macros.h"
 
 namespace quorate {
-namespace {
-
-absl::StatusOr<pb::NodeAnswer> AskBroker(BrokerClients& clients, int32_t broker,
-                                         const pb::NodeQuestion& question) {
-  Q_ASSIGN_OR_RETURN(AdminClient* const client, clients.At(broker));
-  return AskNode(*client, -1, question, clients.timeout_ms());
-}
-
-}  // namespace
-
 std::vector<RememberedEvent> AskForEvents(BrokerClients& clients, const pb::NodeQuestion& question,
                                           const std::string& what,
                                           std::vector<std::string>* missing) {
   std::vector<RememberedEvent> events;
   for (const auto& [id, address] : clients.brokers()) {
-    absl::StatusOr<pb::NodeAnswer> answer = AskBroker(clients, id, question);
+    absl::StatusOr<pb::NodeAnswer> answer = AskNode(clients, id, question);
     if (!answer.ok()) {
       missing->push_back(absl::StrFormat("what broker %d remembers of %s: %s", id, what,
                                          std::string(answer.status().message())));

@@ -50,8 +50,9 @@ absl::Status CheckPages(const ServerConfig& config, int timeout_ms) {
   const std::optional<Endpoint>& place =
       config.metrics_listener ? config.metrics_listener : config.http_listener;
   const bool has_tls = config.metrics_listener ? config.metrics_tls : config.http_tls;
-  if (!place || has_tls)
+  if (!place || has_tls) {
     return absl::NotFoundError("no listener says without a login whether it is ready");
+  }
   const std::string url = "http://" + FromHere(*place).ToString();
   Q_ASSIGN_OR_RETURN(const HttpMessage answer, HttpCall(url, "GET", "/readyz", "", timeout_ms));
   if (answer.status == 200) return absl::OkStatus();

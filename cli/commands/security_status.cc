@@ -9,7 +9,6 @@
 #include "absl/strings/str_format.h"
 #include "base/posix/posix_clock.h"
 #include "base/printable.h"
-#include "base/status_macros.h"
 #include "cli/commands/with_brokers.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
@@ -40,8 +39,7 @@ absl::StatusOr<pb::NodeAnswer> Ask(BrokerClients& clients, int32_t broker, bool 
   } else {
     question.mutable_read_rights();
   }
-  Q_ASSIGN_OR_RETURN(AdminClient* const client, clients.At(broker));
-  return AskNode(*client, -1, question, clients.timeout_ms());
+  return AskNode(clients, broker, question);
 }
 
 void AddCertificates(int32_t broker, const pb::Certificates& shown, int64_t now_ms, Status* out) {

@@ -125,7 +125,7 @@ int ReplacePassword(const UserOptions& options, const char* what, const std::str
                     SecretSource& secrets) {
   // Clients choose one of the two by their own settings. Apache Kafka takes one of a user at a
   // time.
-  for (const ScramMechanism mechanism : {ScramMechanism::kSha256, ScramMechanism::kSha512}) {
+  for (const ScramMechanism mechanism : kScramMechanisms) {
     kafka::AlterUserScramCredentialsRequest request;
     auto& change = request.upsertions.emplace_back();
     change.name = options.name;

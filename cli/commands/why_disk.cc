@@ -25,10 +25,9 @@ constexpr size_t kMostTopics = 20;
 }  // namespace
 
 static absl::StatusOr<pb::NodeAnswer> AskForDisks(BrokerClients& clients, int32_t broker) {
-  Q_ASSIGN_OR_RETURN(AdminClient* const client, clients.At(broker));
   pb::NodeQuestion question;
   question.mutable_describe_disks();
-  return AskNode(*client, -1, question, clients.timeout_ms());
+  return AskNode(clients, broker, question);
 }
 
 absl::StatusOr<pb::Disks> DisksAt(BrokerClients& clients, int32_t broker) {

@@ -126,21 +126,18 @@ absl::Status ConfigBuilder::CheckCertificates() {
 // and a node without them must not be more open than its file says.
 absl::Status ConfigBuilder::CheckNodes() {
   if (config_.node_has_certificate()) return absl::OkStatus();
-  constexpr char kWhatToDo[] =
+  const std::string what = absl::StrFormat(
       "nodes encrypt what they say to each other once each has a certificate (%s); `quorate "
-      "security "
-      "init` makes them";
-  const std::string what = absl::StrFormat(kWhatToDo, kNodeKeys);
-  if (config_.controller_listener &&
-      config_.controller_listener->security_protocol != "PLAINTEXT" &&
-      IsOpenHost(config_.controller_listener->bind.host)) {
-    return Bad("listeners", absl::StrFormat("%s asks for encryption: %s",
-                                            config_.controller_listener->name, what));
-  }
-  if (config_.controller_listener &&
-      config_.controller_listener->security_protocol != "PLAINTEXT") {
+      "security init` makes them",
+      kNodeKeys);
+  const auto& controller = config_.controller_listener;
+  if (controller && controller->security_protocol != "PLAINTEXT") {
+    if (IsOpenHost(controller->bind.host)) {
+      return Bad("listeners",
+                 absl::StrFormat("%s asks for encryption: %s", controller->name, what));
+    }
     Warn(absl::StrFormat("%s: listener %s asks for encryption, and is open on this machine: %s",
-                         config_.Where("listeners"), config_.controller_listener->name, what));
+                         config_.Where("listeners"), controller->name, what));
   }
   if (!config_.is_broker) return absl::OkStatus();
   const ListenerConfig& between = config_.client_listeners[config_.inter_broker_listener];

@@ -37,6 +37,19 @@ std::string Quoted(const std::string& text) {
   return "\"" + absl::StrReplaceAll(text, {{"\\", "\\\\"}, {"\"", "\\\""}}) + "\"";
 }
 
+// As ParseJaas reads them.
+std::string TextOf(const std::vector<JaasModule>& modules) {
+  std::string text;
+  for (const JaasModule& module : modules) {
+    absl::StrAppend(&text, text.empty() ? "" : " ", module.name, " ", module.flag);
+    for (const auto& [option, value] : module.options) {
+      absl::StrAppend(&text, " ", Quoted(option), "=", Quoted(value));
+    }
+    text += ";";
+  }
+  return text;
+}
+
 class Translation {
  public:
   Translation(FileSystem& files, std::vector<Property>* settings)
@@ -132,30 +145,15 @@ class Translation {
           absl::StrFormat("%s names %d users, and there are %d passwords", users->source,
                           names.size(), secrets.size()));
     }
-    std::string jaas = "org.apache.kafka.common.security.plain.PlainLoginModule required";
-    for (size_t i = 0; i < names.size(); ++i) {
-      absl::StrAppend(&jaas, " ", Quoted("user_" + names[i]), "=", Quoted(secrets[i]));
-    }
-    Set("sasl.jaas.config", jaas + ";", users->source);
+    JaasModule module{"org.apache.kafka.common.security.plain.PlainLoginModule", "required", {}};
+    for (size_t i = 0; i < names.size(); ++i) module.options["user_" + names[i]] = secrets[i];
+    Set("sasl.jaas.config", TextOf({module}), users->source);
     return absl::OkStatus();
   }
 
   FileSystem& files_;
   std::vector<Property>* settings_;
 };
-
-// As ParseJaas reads them.
-std::string TextOf(const std::vector<JaasModule>& modules) {
-  std::string text;
-  for (const JaasModule& module : modules) {
-    absl::StrAppend(&text, text.empty() ? "" : " ", module.name, " ", module.flag);
-    for (const auto& [option, value] : module.options) {
-      absl::StrAppend(&text, " ", Quoted(option), "=", Quoted(value));
-    }
-    text += ";";
-  }
-  return text;
-}
 
 }  // namespace
 

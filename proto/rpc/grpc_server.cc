@@ -231,6 +231,7 @@ class GrpcRpcServer final : public RpcServer, private grpc::CallbackGenericServi
     open_->store(true);
     const absl::Status started = or_plain_ ? OpenDoor(builder, at) : Listen(builder, at);
     if (!started.ok()) {
+      door_.reset();
       server_.reset();
       open_->store(false);
     }

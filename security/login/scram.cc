@@ -113,14 +113,14 @@ std::string_view NameOf(ScramMechanism mechanism) {
 }
 
 std::optional<ScramMechanism> ScramMechanismOf(std::string_view name) {
-  for (const ScramMechanism mechanism : {ScramMechanism::kSha256, ScramMechanism::kSha512}) {
+  for (const ScramMechanism mechanism : kScramMechanisms) {
     if (name == NameOf(mechanism)) return mechanism;
   }
   return std::nullopt;
 }
 
 std::optional<ScramMechanism> ScramMechanismOf(int number) {
-  for (const ScramMechanism one : {ScramMechanism::kSha256, ScramMechanism::kSha512}) {
+  for (const ScramMechanism one : kScramMechanisms) {
     if (static_cast<int>(one) == number) return one;
   }
   return std::nullopt;
@@ -278,6 +278,13 @@ ScramClient::ScramClient(ScramMechanism mechanism, std::string user, std::string
   QCHECK(IsNonce(nonce_));
 }
 
+ScramClient ScramClient::WithSaltedPassword(ScramMechanism mechanism, std::string user,
+                                            std::string salted_password, std::string nonce) {
+  ScramClient client(mechanism, std::move(user), /*password=*/"", std::move(nonce));
+  client.salted_password_ = std::move(salted_password);
+  return client;
+}
+
 std::string ScramClient::First() const { return kUsualHeader + FirstWithoutHeader(); }
 
 std::string ScramClient::FirstWithoutHeader() const {
@@ -303,7 +310,9 @@ absl::StatusOr<std::string> ScramClient::Final(std::string_view server_first) {
                         kLeastScramIterations, kMostScramIterations));
   }
 
-  const std::string salted = SaltedPassword(mechanism_, password_, *salt, iterations);
+  const std::string salted = salted_password_.empty()
+                                 ? SaltedPassword(mechanism_, password_, *salt, iterations)
+                                 : salted_password_;
   const ScramCredential credential = CredentialOfSalted(mechanism_, salted, *salt, iterations);
   const std::string without_proof = "c=" + absl::Base64Escape(kUsualHeader) + ",r=" + nonce;
   const std::string messages =

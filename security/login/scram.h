@@ -26,6 +26,8 @@ namespace quorate {
 
 // With Kafka's numbers.
 enum class ScramMechanism : int8_t { kSha256 = 1, kSha512 = 2 };
+inline constexpr ScramMechanism kScramMechanisms[] = {ScramMechanism::kSha256,
+                                                      ScramMechanism::kSha512};
 
 // "SCRAM-SHA-256". nullopt for other names: Kafka takes these letters alone.
 std::string_view NameOf(ScramMechanism mechanism);
@@ -117,9 +119,13 @@ class ScramClient {
  public:
   // `nonce`: as for ScramServer.
   ScramClient(ScramMechanism mechanism, std::string user, std::string password, std::string nonce);
+  // A client that has the salted password from an earlier login, as RFC 5802 lets it keep that. It
+  // is refused if the server has another salt or other iterations by now.
+  static ScramClient WithSaltedPassword(ScramMechanism mechanism, std::string user,
+                                        std::string salted_password, std::string nonce);
 
   std::string First() const;
-  // The answer to ServerFirst. Slow.
+  // The answer to ServerFirst. Slow, unless the client has the salted password.
   // ERRORS: kInvalidArgument: it is none, its nonce is not ours, or its iterations are too few or
   // too many.
   absl::StatusOr<std::string> Final(std::string_view server_first);
@@ -134,6 +140,7 @@ class ScramClient {
   const std::string user_;
   const std::string password_;
   const std::string nonce_;
+  std::string salted_password_;  // empty: it is made of password_
   std::string server_signature_;
 };
 

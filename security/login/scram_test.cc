@@ -108,6 +108,12 @@ TEST(ScramTest, ServerAndClientSayWhatTheExamplesSay) {
     EXPECT_EQ(client.First(), "n,,n=user,r=" + example.client_nonce);
     EXPECT_EQ(Text(client.Final(server_first)), final);
     EXPECT_TRUE(client.Check("v=" + example.signature).ok());
+    const std::string salted =
+        SaltedPassword(example.mechanism, "pencil", FromBase64(example.salt), example.iterations);
+    EXPECT_EQ(Text(ScramClient::WithSaltedPassword(example.mechanism, "user", salted,
+                                                   example.client_nonce)
+                       .Final(server_first)),
+              final);
 
     const auto find = [&](std::string_view user) {
       EXPECT_EQ(user, "user");

@@ -4,7 +4,7 @@
 
 #include "base/bytes.h"
 #include "proto/kafka/messages/sasl_handshake.h"
-#include "sim/clients/scram_tokens.h"
+#include "security/login/scram.h"
 
 namespace quorate::sim {
 namespace {
@@ -33,14 +33,15 @@ void UserConnections::LogIn(int32_t broker, Lane& lane) {
                                           user_.brokers.at(broker), client_.name(), Micros(0));
   kafka::SaslHandshakeRequest request;
   request.mechanism = "SCRAM-SHA-256";
-  const std::string first = ScramFirst(user_.name, std::to_string(random.Next()));
+  const auto scram = std::make_shared<ScramClient>(ScramClient::WithSaltedPassword(
+      ScramMechanism::kSha256, user_.name, user_.salted_passwords[lane.password],
+      std::to_string(random.Next())));
   lane.peer->Call<kafka::SaslHandshakeRequest>(
       1, request, kTimeout,
-      [this, broker, first](const absl::StatusOr<kafka::SaslHandshakeResponse>& handshake) {
+      [this, broker, scram](const absl::StatusOr<kafka::SaslHandshakeResponse>& handshake) {
         if (!handshake.ok()) return;
-        SendToken(broker, first, [this, broker, first](const auto& answer) {
-          const std::string& password = user_.salted_passwords[lanes_[broker].password];
-          SendToken(broker, ScramFinal(password, first, std::string(answer.auth_bytes.view())),
+        SendToken(broker, scram->First(), [this, broker, scram](const auto& answer) {
+          SendToken(broker, scram->Final(answer.auth_bytes.view()).value(),
                     [this, broker](const auto& last) {
                       // A broker's clock may be slow.
                       const Millis lifetime(last.session_lifetime_ms * 11 / 10);

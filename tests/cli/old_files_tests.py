@@ -19,10 +19,7 @@ def password_file(fixture, password):
 def test_ready_where_clients_log_in(fixture):
     """The health check needs no login: it asks on the node's own machine."""
     cluster = Secured(fixture)
-    with open(cluster.node.config) as f:
-        settings = f.read()
-    with open(cluster.node.config, "w") as f:
-        f.write(settings.replace(f"PLAINTEXT://{cluster.node.address},", ""))
+    cluster.replace(f"PLAINTEXT://{cluster.node.address},", "")
     cluster.node.start(wait=False)
     eventually(lambda: cluster.admin("topic", "list")[0] == 0, "it does not serve")
     code, _, err = quorate("ready", cluster.node.config)
@@ -32,10 +29,7 @@ def test_ready_where_clients_log_in(fixture):
 def test_a_password_needs_no_certificate_beside_it(fixture):
     """As in Apache Kafka, ssl.client.auth counts for SASL_SSL only with the listener's prefix."""
     cluster = Secured(fixture)
-    with open(cluster.node.config) as f:
-        settings = f.read()
-    with open(cluster.node.config, "w") as f:
-        f.write(settings.replace("listener.name.sasl_ssl.ssl.client.auth=none\n", ""))
+    cluster.replace("listener.name.sasl_ssl.ssl.client.auth=none\n", "")
     cluster.node.start()
     path = password_file(fixture, "sesame-open-1")
     check(cluster.admin("user", "set", "alice", "--password-file", path)[0] == 0, "set")
@@ -67,11 +61,7 @@ def test_a_listener_with_logins_is_not_called_open(fixture):
     """The warning is for those where nobody is asked who he is."""
     port = free_port()
     cluster = Secured(fixture, "quorate.allow.insecure.listeners=true")
-    with open(cluster.node.config) as f:
-        settings = f.read()
-    with open(cluster.node.config, "w") as f:
-        f.write(settings.replace(f"SASL_SSL://localhost:{cluster.by_password}",
-                                 f"SASL_SSL://:{port}"))
+    cluster.replace(f"SASL_SSL://localhost:{cluster.by_password}", f"SASL_SSL://:{port}")
     cluster.node.start()
     log = cluster.node.log()
     check("without a login" not in log, log[log.find("open to other"):][:300])

@@ -25,12 +25,15 @@ class Secured:
             *lines, "sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512,PLAIN",
             "listener.name.sasl_ssl.ssl.client.auth=none", f"authorizer.class.name={STANDARD}",
             "super.users=User:admin", *extra])
+        self.replace("\nlisteners=", f"\nlisteners=SSL://localhost:{self.by_certificate},"
+                                     f"SASL_SSL://localhost:{self.by_password},")
+
+    def replace(self, old, new):
+        """In the node's settings."""
         with open(self.node.config) as f:
             settings = f.read()
-        listeners = (f"listeners=SSL://localhost:{self.by_certificate},"
-                     f"SASL_SSL://localhost:{self.by_password},")
         with open(self.node.config, "w") as f:
-            f.write(settings.replace("listeners=", listeners, 1))
+            f.write(settings.replace(old, new))
 
     def admin(self, *arguments, stdin=""):
         config = os.path.join(self.made, "users", "admin", "client.properties")

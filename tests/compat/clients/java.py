@@ -47,7 +47,7 @@ class Java(ProgramClient):
 
     def create(self, topic, partitions, replication):
         said = self.tool(_TOPICS, "--create", "--topic", topic, "--partitions", str(partitions),
-                          "--replication-factor", str(replication))
+                         "--replication-factor", str(replication))
         if f"Created topic {topic}." not in said:
             raise StepFailed(f"said {said!r}")
 
@@ -61,9 +61,9 @@ class Java(ProgramClient):
     def produce(self, topic, codec, batch):
         lines = b"".join(r["key"] + b"\t" + r["value"] + b"\n" for r in batch)
         self.tool(_PRODUCER, "--topic", topic, "--compression-codec", codec,
-                   "--command-property", "acks=all",
-                   "--command-property", "enable.idempotence=true",
-                   "--reader-property", "parse.key=true", stdin=lines)
+                  "--command-property", "acks=all",
+                  "--command-property", "enable.idempotence=true",
+                  "--reader-property", "parse.key=true", stdin=lines)
 
     def consume(self, topic, group, count, isolation="read_committed"):
         shown = [argument for name in ("partition", "offset", "key")
