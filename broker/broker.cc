@@ -6,6 +6,7 @@
 #include <chrono>
 #include <utility>
 
+#include "absl/strings/str_replace.h"
 #include "base/check.h"
 #include "base/event_loop.h"
 #include "base/status_macros.h"
@@ -44,9 +45,10 @@ BrokerOptions WithBugs(BrokerOptions options, const BrokerBugSwitches& bugs) {
 constexpr Micros kMaxStranger = std::chrono::seconds(30);
 
 std::unique_ptr<Authorizer> NewAuthorizer(const AuthorizerSettings& settings,
-                                          const AclBugSwitches& bugs, const ImageView* images) {
+                                          const AclBugSwitches& bugs, const ImageView* images,
+                                          Audit* audit) {
   if (bugs.any()) return std::make_unique<MistakenAuthorizer>(settings, bugs, images);
-  return std::make_unique<Authorizer>(settings);
+  return std::make_unique<Authorizer>(settings, audit);
 }
 
 ConnectionLimits LimitsOf(const BrokerConfig& config) {
@@ -84,8 +86,9 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
       question_links_(env_.loop, env_.network, &images_, std::chrono::seconds(3)),
       people_links_(env_.loop, env_.network, &images_, std::chrono::seconds(3)),
       reading_links_(env_.loop, env_.network, &images_, std::chrono::seconds(3)),
-      authorizer_(NewAuthorizer(config_.authorizer, env_.bugs.acls, &images_)),
-      logins_(LoginsEnv()),
+      auth_{Audit(env_.loop),
+            NewAuthorizer(config_.authorizer, env_.bugs.acls, &images_, &auth_.audit),
+            Logins(LoginsEnv())},
       registry_(env_.loop),
       idle_settings_(config_.settings, config_.node_id),
       memory_{{env_.loop, static_cast<size_t>(config_.queued_max_request_bytes)},
@@ -133,11 +136,11 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
   if (env_.on_refusal) {
     registry_.OnRefusal([this](Refusal refusal) { TellRefusal(std::move(refusal)); });
   }
-  registry_.SetAuthorizer(authorizer_.get());
+  registry_.SetAuthorizer(auth_.authorizer.get());
   ServeAll(registry_,
            {env_.loop, &config_, &images_, admin_.get(), replicas_.get(), topics_.get(),
             producer_ids_.get(), sessions_.get(), gate_.get(), groups_.get(), transactions_.get(),
-            marker_writer_.get(), &logins_, authorizer_.get(), &registry_.clients_seen(),
+            marker_writer_.get(), &auth_.logins, auth_.authorizer.get(), &registry_.clients_seen(),
             env_.answers, &people_links_, &env_.bugs.requests});
   readings_ = std::make_unique<ReadingTaker>(
       ReadingTaker::Env{env_.loop, replicas_.get(), groups_.get(), &reading_links_, &images_,
@@ -157,6 +160,7 @@ Logins::Env Broker::LoginsEnv() {
     return nullptr;
   };
   env.disguise = config_.cluster_id;
+  env.audit = &auth_.audit;
   return env;
 }
 
@@ -189,6 +193,16 @@ BrokerEpoch Broker::epoch() const {
   return lifecycle_ == nullptr ? kNoBrokerEpoch : lifecycle_->epoch();
 }
 
+void Broker::TellTlsLogin(const ConnectionInfo& peer, const absl::Status& why_not) {
+  if (why_not.ok()) {
+    return auth_.audit.LoggedIn({peer.principal, peer.peer.host}, peer.listener, "certificate");
+  }
+  // Each try comes from another port.
+  auth_.audit.LoginFailed(
+      {"", peer.peer.host}, peer.listener,
+      absl::StrReplaceAll(why_not.message(), {{" with " + peer.peer.ToString(), ""}}));
+}
+
 void Broker::TellRefusal(Refusal refusal) const {
   if (refusal.topic.empty() && !refusal.topic_id.is_zero()) {
     const TopicImage* const topic = images_.image()->FindTopic(refusal.topic_id);
@@ -211,6 +225,9 @@ absl::Status Broker::StartListeners() {
     options.principal_of = [&config = listener](const std::string& subject) {
       return PrincipalOf(config.principals, subject);
     };
+    if (listener.security_protocol.ends_with("SSL")) {
+      options.on_tls_login = std::bind_front(&Broker::TellTlsLogin, this);
+    }
     const RequestMemories memories(&memory_.produce, &memory_.other);
     Network* const network = env_.network_of ? env_.network_of(listener.name) : env_.network;
     listeners_.push_back(
@@ -329,10 +346,11 @@ void Broker::ApplyImage(const ImagePtr& image, const MetadataDelta& delta) {
   // Partitions first: whoever waits for this image may use them at once.
   if (replicas_started_) {
     replicas_->ApplyImage(image, delta);
+    auth_.audit.Changed(*image, delta);  // what came before is the past
   } else {
     MaybeStartReplicas(image);
   }
-  authorizer_->OnImage(*image, delta);
+  auth_.authorizer->OnImage(*image, delta);
   images_.NoteBrokers(*image, delta.brokers);
   images_.Update(image);
   idle_settings_.OnImage(*image, delta);
@@ -431,6 +449,11 @@ const Endpoint& Broker::replication_endpoint() const {
 void Broker::ReadRest(BrokerReadings* out) const {
   out->active = active();
   out->apis = registry_.Read();
+  out->audit = auth_.audit.counts();
+  // A rate needs the 0 before the first one.
+  for (const BrokerListenerConfig& listener : config_.listeners) {
+    if (listener.security_protocol != "PLAINTEXT") out->audit.listeners[listener.name];
+  }
   for (const auto& listener : listeners_) {
     out->listeners.push_back({listener->name(), listener->connection_count()});
   }

@@ -24,6 +24,7 @@
 #include "base/random.h"
 #include "base/rpc.h"
 #include "base/task.h"
+#include "broker/auth/audit.h"
 #include "broker/auth/authorizer.h"
 #include "broker/auth/logins.h"
 #include "broker/broker_options.h"
@@ -150,6 +151,8 @@ class Broker final : public ImagePublisher, private BrokerLifecycle::Observer {
   // What serves transactions. REQUIRES: replicas, groups and producer ids are there.
   void MakeTransactions();
   absl::Status StartListeners();
+  // See ListenerOptions::on_tls_login.
+  void TellTlsLogin(const ConnectionInfo& peer, const absl::Status& why_not);
   void TellRefusal(Refusal refusal) const;
   BrokerRegistration MakeRegistration(BrokerEpoch previous_epoch);
   void ApplyImage(const ImagePtr& image, const MetadataDelta& delta);
@@ -187,8 +190,12 @@ class Broker final : public ImagePublisher, private BrokerLifecycle::Observer {
   std::unique_ptr<TransactionCoordinator> transactions_;
   std::unique_ptr<HangingTransactions> hanging_;
   std::unique_ptr<TransactionGate> gate_;
-  std::unique_ptr<Authorizer> authorizer_;
-  Logins logins_;
+  // Who may come in and do what.
+  struct {
+    Audit audit;
+    std::unique_ptr<Authorizer> authorizer;
+    Logins logins;
+  } auth_;
   HandlerRegistry registry_;
   std::unique_ptr<ReadingTaker> readings_;
   IdleSettings idle_settings_;

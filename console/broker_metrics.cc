@@ -28,6 +28,26 @@ constexpr std::array<TrafficMetric, 8> kTraffic = {{
     {"failedfetchrequests", &TopicTraffic::failed_reads, "Reads of logs that cannot be read"},
 }};
 
+void WriteAudit(const AuditCounts& audit, MetricsText* out) {
+  const auto add = [&](const char* outcome, int64_t AuditCounts::OfListener::*count,
+                       const char* help) {
+    if (audit.listeners.empty()) return;
+    out->Begin(
+        absl::StrFormat("kafka_server_socket_server_metrics_%s_authentication_total", outcome),
+        kCounter, help);
+    for (const auto& [listener, counts] : audit.listeners) {
+      out->Add(Label("listener", listener) + "," + Label("networkProcessor", "0"), counts.*count);
+    }
+  };
+  add("successful", &AuditCounts::OfListener::logins, "Logins by password or certificate.");
+  add("failed", &AuditCounts::OfListener::failed_logins, "Failed logins and handshakes of TLS.");
+  out->One("quorate_rights_refused_total", kCounter,
+           "Times that a client lacked a right, also while rights are on trial.", audit.refusals);
+  out->One("quorate_acl_changes_total", kCounter, "ACLs added or removed.", audit.rule_changes);
+  out->One("quorate_user_changes_total", kCounter,
+           "Passwords set or removed, one for each mechanism.", audit.user_changes);
+}
+
 }  // namespace
 
 void WriteTraffic(const BrokerReadings& broker, const MetadataImage& image, MetricsText* out) {
@@ -90,6 +110,7 @@ void WriteBroker(const BrokerReadings& broker, MetricsText* out) {
     out->Add(Label("listener", listener.name) + "," + Label("networkProcessor", "0"),
              static_cast<int64_t>(listener.connections));
   }
+  WriteAudit(broker.audit, out);
   out->Begin("kafka_server_delayedoperationpurgatory_purgatorysize", kGauge,
              "Requests that wait for records.");
   out->Add(Label("delayedOperation", "Fetch"), broker.parked_fetches);

@@ -58,8 +58,7 @@ void WriteGroups(const std::vector<GroupReading>& groups, const BehindFor& behin
 
 // --- process_metrics.cc ---
 
-void WriteCertificates(const std::map<std::string, CertificateView>& certificates,
-                       MetricsText* out);
+void WriteCertificates(const ShownCertificates& certificates, MetricsText* out);
 void WriteProcess(const ProcessReading& process, MetricsText* out);
 void WriteDisks(const std::vector<DirectoryReading>& directories, const TimeHistogram& syncs,
                 const TimeHistogram& recent_syncs, MetricsText* out);

@@ -25,7 +25,10 @@ NodeConsole::NodeConsole(EventLoop* loop, NodeView* node, const ConsoleOptions& 
 
 void NodeConsole::OnImage(const ImagePtr& image,
                           const std::shared_ptr<const MetadataDelta>& delta) {
-  loop_->Post(guard_.Wrap([this, image, delta] { cluster_.Follow(image, *delta, loop_->Now()); }));
+  loop_->Post(guard_.Wrap([this, image, delta] {
+    cluster_.Follow(image, *delta, loop_->Now());
+    if (follower_) follower_(image, *delta);
+  }));
 }
 
 absl::Status NodeConsole::ServeConsole(const Endpoint& at, Network* network) {

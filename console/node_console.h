@@ -12,8 +12,10 @@
 // Owned by the HTTP loop; OnImage may be called from any.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -60,6 +62,9 @@ class NodeConsole final : public ImagePublisher {
   Router& pages() { return pages_; }
   const ClusterHealth& cluster() const { return cluster_; }
   NodeReader& reader() { return reader_; }
+  // `follower` hears of each image, as cluster() does. Before the first one.
+  using Follower = std::function<void(const ImagePtr&, const MetadataDelta&)>;
+  void Tell(Follower follower) { follower_ = std::move(follower); }
 
  private:
   absl::Status Serve(const Endpoint& at, Network* network, const Router* router,
@@ -73,6 +78,7 @@ class NodeConsole final : public ImagePublisher {
   Router pages_;
   Router measures_;  // health and metrics
   std::vector<std::unique_ptr<HttpServer>> servers_;
+  Follower follower_;  // may be empty
   Guard guard_;
 };
 

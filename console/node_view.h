@@ -19,7 +19,7 @@
 #include "base/ids.h"
 #include "base/metrics.h"
 #include "broker/readings/broker_readings.h"
-#include "security/keys/certificate_view.h"
+#include "security/keys/shown_certificate.h"
 
 namespace quorate {
 
@@ -90,8 +90,7 @@ class NodeView {
 
   // These answer at once.
   virtual std::vector<DirectoryReading> Directories() const = 0;
-  // Those that the node shows, by the name of the listener, "HTTP" or "nodes".
-  virtual std::map<std::string, CertificateView> Certificates() const { return {}; }
+  virtual ShownCertificates Certificates() const { return {}; }
   virtual ProcessReading Process() const = 0;
   virtual TimeHistogram SyncTimes() const = 0;
 };

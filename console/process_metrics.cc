@@ -28,13 +28,17 @@ void WriteProcess(const ProcessReading& process, MetricsText* out) {
            "Bytes that this process had written to disks.", process.disk_written_bytes);
 }
 
-void WriteCertificates(const std::map<std::string, CertificateView>& certificates,
-                       MetricsText* out) {
+void WriteCertificates(const ShownCertificates& certificates, MetricsText* out) {
   if (certificates.empty()) return;
   out->Begin("quorate_certificate_end_seconds", kGauge,
              "When the certificate ends that the node shows there, in seconds since 1970.");
   for (const auto& [place, certificate] : certificates) {
-    out->Add(Label("listener", place), certificate.not_after_ms / 1000);
+    out->Add(Label("listener", place), certificate.view.not_after_ms / 1000);
+  }
+  out->Begin("quorate_certificate_not_renewed", kGauge,
+             "1 while the certificate's file holds another one that cannot be used.");
+  for (const auto& [place, certificate] : certificates) {
+    out->Add(Label("listener", place), certificate.not_renewed.empty() ? 0 : 1);
   }
 }
 

@@ -1,6 +1,7 @@
 // What brokers tell of their disks and groups, in words.
 #include <gtest/gtest.h>
 
+#include "history/certificate_findings.h"
 #include "history/clock_findings.h"
 #include "history/disk_findings.h"
 #include "history/first_use_findings.h"
@@ -183,6 +184,22 @@ TEST_F(GroupFindingsTest, WhatIsLongAgoDoesNotCount) {
   for (int i = 0; i < 9; ++i) Note("billing", Event::REBALANCED);
   EXPECT_EQ(RestlessGroups(events_, time_).size(), 1u);
   EXPECT_TRUE(RestlessGroups(events_, time_ + kRestlessMs).empty());
+}
+
+TEST(CertificateFindingsTest, OneThatEndsSoonIsOverOrIsNotRenewedIsFound) {
+  pb::NodeAnswer answer;
+  answer.set_time_ms(kNow);
+  auto& shown = *answer.mutable_certificates()->add_certificates();
+  shown.set_place("SSL");
+  shown.set_ends_ms(kNow + 31 * 24 * kHour);
+  EXPECT_TRUE(CertificateTroubles(2, answer).empty());
+  shown.set_ends_ms(kNow + 29 * 24 * kHour);
+  EXPECT_EQ(CertificateTroubles(2, answer).at(0).what,
+            "broker 2: the certificate of SSL ends in 29 days");
+  shown.set_ends_ms(kNow);
+  EXPECT_EQ(CertificateTroubles(2, answer).at(0).weight, Weight::kNow);
+  shown.set_not_renewed("another subject");
+  EXPECT_EQ(CertificateTroubles(2, answer).at(1).because, "another subject");
 }
 
 }  // namespace

@@ -73,9 +73,7 @@ std::vector<DirectoryReading> LiveView::Directories() const {
   return readings;
 }
 
-std::map<std::string, CertificateView> LiveView::Certificates() const {
-  return env_.certificates->Certificates();
-}
+ShownCertificates LiveView::Certificates() const { return env_.certificates->Certificates(); }
 
 ProcessReading LiveView::Process() const { return ReadProcess(*env_.files, env_.data_thread); }
 

@@ -41,7 +41,7 @@ class LiveView final : public NodeView {
   void ReadQuorum(Done<QuorumReading> done) override;
   void ReadBroker(size_t replicas, size_t positions, Done<BrokerReadings> done) override;
   std::vector<DirectoryReading> Directories() const override;
-  std::map<std::string, CertificateView> Certificates() const override;
+  ShownCertificates Certificates() const override;
   ProcessReading Process() const override;
   TimeHistogram SyncTimes() const override { return env_.syncs->times(); }
 

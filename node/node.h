@@ -33,7 +33,7 @@
 #include "node/disk_report.h"
 #include "node/node_directory.h"
 #include "raft/core/bug_switches.h"
-#include "security/keys/certificate_view.h"
+#include "security/keys/shown_certificate.h"
 
 namespace quorate {
 
@@ -75,7 +75,7 @@ struct NodeSeams {
   SecretSource* secrets = nullptr;     // for logins; null: nobody can log in
   BlockingPool* login_pool = nullptr;  // see BrokerEnv
   // See OwnAnswers::Env.
-  std::function<std::map<std::string, CertificateView>()> certificates = nullptr;
+  std::function<ShownCertificates()> certificates = nullptr;
   // The node cannot go on (failed fsync, damaged metadata log): the process has to end. May be
   // called from either loop, once or more.
   std::function<void(const absl::Status& why)> on_fatal;

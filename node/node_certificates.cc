@@ -17,6 +17,7 @@ namespace quorate {
 namespace {
 
 constexpr std::string_view kKeyStore = "ssl.keystore.location";
+constexpr char kNodes[] = "nodes";
 constexpr std::string_view kClientAuth = "ssl.client.auth";
 
 // Whether both show the same certificates, and trust the same authorities.
@@ -120,14 +121,16 @@ std::shared_ptr<const CurrentTls> NodeCertificates::Of(std::string_view listener
   return found == of_listeners_.end() ? nullptr : found->second.tls;
 }
 
-std::map<std::string, CertificateView> NodeCertificates::Certificates() const {
-  std::map<std::string, CertificateView> all;
+ShownCertificates NodeCertificates::Certificates() const {
+  ShownCertificates all;
   for (const auto& [listener, shown] : of_listeners_) {
-    all[listener] = ViewOf(shown.tls->Get()->certificate());
+    all[listener].view = ViewOf(shown.tls->Get()->certificate());
   }
   if (server_of_nodes_ != nullptr && !config_.makes_own_certificate) {
-    all["nodes"] = ViewOf(server_of_nodes_->Get()->certificate());
+    all[kNodes].view = ViewOf(server_of_nodes_->Get()->certificate());
   }
+  const MutexLock lock(&mu_);
+  for (const auto& [place, why] : not_renewed_) all.at(place).not_renewed = why;
   return all;
 }
 
@@ -159,14 +162,17 @@ absl::Status NodeCertificates::Renew(const std::string& listener, Shown* shown,
 
 std::vector<std::string> NodeCertificates::ReadAgain(int64_t now_ms) {
   std::vector<std::string> problems;
-  const auto note = [&problems](const absl::Status& status) {
-    if (!status.ok()) problems.emplace_back(status.message());
+  std::map<std::string, std::string> by_place;
+  const auto note = [&](const std::string& place, const absl::Status& status) {
+    if (!status.ok()) problems.push_back(by_place[place] = std::string(status.message()));
   };
-  for (auto& [listener, shown] : of_listeners_) note(Renew(listener, &shown, now_ms));
+  for (auto& [listener, shown] : of_listeners_) note(listener, Renew(listener, &shown, now_ms));
   if (config_.node_has_certificate() && !config_.makes_own_certificate) {
     const absl::StatusOr<TlsKeys> keys = ReadKeysOfNode(config_, files_, now_ms);
-    note(keys.ok() ? UseForNodes(*keys) : keys.status());
+    note(kNodes, keys.ok() ? UseForNodes(*keys) : keys.status());
   }
+  const MutexLock lock(&mu_);
+  not_renewed_ = std::move(by_place);
   return problems;
 }
 

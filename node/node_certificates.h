@@ -19,9 +19,10 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/file_system.h"
+#include "base/mutex.h"
 #include "node/config/server_config.h"
 #include "proto/rpc/grpc_rpc.h"
-#include "security/keys/certificate_view.h"
+#include "security/keys/shown_certificate.h"
 #include "security/keys/tls_keys.h"
 #include "security/tls/tls_context.h"
 
@@ -45,7 +46,7 @@ class NodeCertificates {
 
   // Those that are shown at present, by the name of the listener, "HTTP" or "nodes"; without one
   // that this node has made for itself.
-  std::map<std::string, CertificateView> Certificates() const;
+  ShownCertificates Certificates() const;
 
   // Reads the files again; new connections use what changed. Returns a line for each certificate
   // that cannot take the place of the old one, which stays: it cannot be read, has expired, or is
@@ -75,6 +76,9 @@ class NodeCertificates {
   std::shared_ptr<CurrentTls> client_of_nodes_;
   TlsKeys keys_of_node_;
   RpcCertificates for_rpc_;
+  mutable Mutex mu_;
+  // What the last ReadAgain found, by the names of Certificates().
+  std::map<std::string, std::string> not_renewed_ ABSL_GUARDED_BY(mu_);
 };
 
 }  // namespace quorate

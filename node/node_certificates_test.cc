@@ -146,6 +146,8 @@ TEST_F(NodeCertificatesTest, OneThatCannotBeUsedOrIsAnotherServersLeavesTheOld) 
   const auto before = certificates_->Of("SSL")->Get();
   Write("/server.pem", ServerPem("another", {"localhost"}));
   EXPECT_THAT(certificates_->ReadAgain(kNow), ElementsAre(HasSubstr("ssl.allow.dn.changes")));
+  EXPECT_THAT(certificates_->Certificates().begin()->second.not_renewed,
+              HasSubstr("another subject"));
   Write("/server.pem", ServerPem("server", {"elsewhere"}));
   EXPECT_THAT(certificates_->ReadAgain(kNow), ElementsAre(HasSubstr("ssl.allow.san.changes")));
   Write("/server.pem", "half a fi");

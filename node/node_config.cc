@@ -121,14 +121,7 @@ void FillBroker(const ServerConfig& config, const NodeIdentity& identity, Broker
          {listener.mechanisms, listener.plain_users, Millis(session),
           Millis(config.Int("connection.failed.authentication.delay.ms"))}});
   }
-  broker->authorizer.enabled = !config.Text("authorizer.class.name").empty();
-  broker->authorizer.allows_without_acl =
-      absl::EqualsIgnoreCase(config.Text("allow.everyone.if.no.acl.found"), "true");
-  broker->authorizer.report_only = config.Bool("quorate.authorizer.report.only");
-  for (const absl::string_view user :
-       absl::StrSplit(config.Text("super.users"), ';', absl::SkipWhitespace())) {
-    broker->authorizer.super_users.emplace(absl::StripAsciiWhitespace(user));
-  }
+  broker->authorizer = MakeAuthorizerSettings(config);
   FillInternalListener(config, broker);
   broker->internal_tls = config.node_has_certificate();
   broker->log_directory_ids.assign(
@@ -175,6 +168,19 @@ ServerConfig WithDynamicSettings(ServerConfig config, const MetadataImage& image
     }
   }
   return config;
+}
+
+AuthorizerSettings MakeAuthorizerSettings(const ServerConfig& config) {
+  AuthorizerSettings settings;
+  settings.enabled = !config.Text("authorizer.class.name").empty();
+  settings.allows_without_acl =
+      absl::EqualsIgnoreCase(config.Text("allow.everyone.if.no.acl.found"), "true");
+  settings.report_only = config.Bool("quorate.authorizer.report.only");
+  for (const absl::string_view user :
+       absl::StrSplit(config.Text("super.users"), ';', absl::SkipWhitespace())) {
+    settings.super_users.emplace(absl::StripAsciiWhitespace(user));
+  }
+  return settings;
 }
 
 ProcessLimits MakeProcessLimits(const ServerConfig& config) {

@@ -19,6 +19,7 @@ namespace quorate {
 RaftConfig MakeRaftConfig(const ServerConfig& config, const NodeIdentity& identity);
 ControllerConfig MakeControllerConfig(const ServerConfig& config, const NodeIdentity& identity);
 BrokerOptions MakeBrokerOptions(const ServerConfig& config, const NodeIdentity& identity);
+AuthorizerSettings MakeAuthorizerSettings(const ServerConfig& config);
 ProcessLimits MakeProcessLimits(const ServerConfig& config);
 
 // `config`, in which what is set for this node in `image` counts before the file. A stored value

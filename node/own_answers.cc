@@ -19,8 +19,9 @@ pb::Certificates ListCertificates(const OwnAnswers::Env& env) {
   for (const auto& [place, certificate] : env.certificates()) {
     pb::Certificates::Certificate& shown = *out.add_certificates();
     shown.set_place(place);
-    shown.set_subject(certificate.subject);
-    shown.set_ends_ms(certificate.not_after_ms);
+    shown.set_subject(certificate.view.subject);
+    shown.set_ends_ms(certificate.view.not_after_ms);
+    shown.set_not_renewed(certificate.not_renewed);
   }
   return out;
 }

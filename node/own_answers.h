@@ -18,7 +18,7 @@
 #include "broker/control/node_answers.h"
 #include "node/batch_places.h"
 #include "node/disk_report.h"
-#include "security/keys/certificate_view.h"
+#include "security/keys/shown_certificate.h"
 
 namespace quorate {
 
@@ -34,7 +34,7 @@ class OwnAnswers final : public NodeAnswers {
     DiskSpaceOf space;  // may be empty
     const ClusterClock* clock = nullptr;
     // Those that the node shows, as NodeCertificates has them; may be empty: there are none.
-    std::function<std::map<std::string, CertificateView>()> certificates = nullptr;
+    std::function<ShownCertificates()> certificates = nullptr;
     bool nodes_are_protected = false;  // see ServerConfig
   };
   struct Places {

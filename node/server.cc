@@ -38,6 +38,7 @@
 #include "node/node_config.h"
 #include "node/node_directory.h"
 #include "node/open_directories.h"
+#include "node/protection.h"
 #include "node/service_manager.h"
 #include "node/space_reserve.h"
 #include "node/stop_signal.h"
@@ -89,32 +90,6 @@ void RaiseFileLimit(ServerConfig* config) {
   config->connections_possible = limit.rlim_max / 2 / listeners;
 }
 
-// Where the network alone keeps others out.
-void WarnOfOpenListeners(const ServerConfig& config) {
-  std::vector<ListenerConfig> listeners = config.client_listeners;
-  if (config.controller_listener && !config.nodes_are_protected()) {
-    listeners.push_back(*config.controller_listener);
-  }
-  std::string open;
-  std::string in_the_clear;  // with a login
-  for (const ListenerConfig& listener : listeners) {
-    const bool asks = config.AsksWhoItIs(listener);
-    if (!IsOpenHost(listener.bind.host)) continue;
-    if (asks && listener.security_protocol.ends_with("SSL")) continue;
-    std::string& list = asks ? in_the_clear : open;
-    list += absl::StrFormat("%s%s://%s", list.empty() ? "" : ", ", listener.name,
-                            listener.bind.ToString());
-  }
-  if (!in_the_clear.empty()) {
-    LOG(WARNING) << "open to other machines, without encryption: " << in_the_clear
-                 << ". Whoever hears the network can read what is said there";
-  }
-  if (open.empty()) return;
-  LOG(WARNING) << "open to other machines, without a login: " << open
-               << ". Whoever reaches a port can read, write and delete everything: let only a "
-                  "network that you trust reach it";
-}
-
 // Everything a running server owns, in order of dependence.
 class Server {
  public:
@@ -149,7 +124,9 @@ class Server {
               .node = console.node,
               .static_broker = console.static_broker},
              {http_.loop(), &pool_, &files, &clock_, config.metadata_log_dir},
-             encrypted_.http_to_nodes()),
+             encrypted_.http_to_nodes(),
+             std::make_unique<ConsoleDoor>(http_.loop(), &tls_pool_,
+                                           MakeDoorSettings(config, identity.cluster_id))),
         node_(Seams(certificates, files, mistakes, stop, switches != nullptr), config, identity),
         syncs_(syncs) {
     syncs_.Observe(kSlowSync, [this](const std::string& path, Micros took) {
@@ -188,6 +165,9 @@ class Server {
 
  private:
   absl::Status ServeHttp(const ServerConfig& config) {
+    console_.Tell([this](const ImagePtr& image, const MetadataDelta& delta) {
+      web_.door().OnImage(image, delta);
+    });
     web_.AddTo(&console_.pages());
     if (config.metrics_listener) {
       Q_RETURN_IF_ERROR(Explain(
@@ -302,6 +282,7 @@ absl::Status RunServer(ServerConfig config, std::string_view version,
             << (config.is_controller && config.is_broker ? " and " : "")
             << (config.is_broker ? "broker" : "");
   WarnOfOpenListeners(config);
+  CloseDirectories(config);
   Q_ASSIGN_OR_RETURN(const auto certificates,
                      NodeCertificates::Read(config, files, clock.WallNow()));
   SpaceReserve with_reserve(&files, directories);

@@ -155,6 +155,22 @@ TEST(ServerConfigTest, TheConsoleIsForThisMachineUnlessTheSwitchIsSet) {
   ExpectContains(ErrorOf(kCombined, {"quorate.metrics.listener=here"}), "host:port expected");
 }
 
+TEST(ServerConfigTest, TheConsoleOfAProtectedNodeAsksForALoginAndMayBeOpenWithTls) {
+  EXPECT_FALSE(Parse(kCombined).config->ConsoleAsksForLogin());
+  std::vector<std::string> settings = {
+      "listeners=SASL_SSL://:9092,CONTROLLER://127.0.0.1:9093",
+      "advertised.listeners=SASL_SSL://kafka:9092", "sasl.enabled.mechanisms=PLAIN",
+      "ssl.keystore.location=/server.pem", "quorate.http.listener=https://:8080"};
+  const Parsed parsed = Parse(kCombined, settings);
+  ASSERT_TRUE(parsed.config.ok()) << parsed.config.status();
+  EXPECT_TRUE(parsed.config->ConsoleAsksForLogin());
+  settings.back() = "quorate.http.listener=:8080";
+  ExpectContains(ErrorOf(kCombined, settings), "write https://");
+  ExpectContains(ErrorOf(kCombined, {"quorate.http.listener=https://:8080",
+                                     "ssl.keystore.location=/server.pem"}),
+                 "asks for no login");
+}
+
 TEST(ServerConfigTest, TheDefaultPortOfTheConsoleGivesWayToAnotherListener) {
   const Parsed parsed =
       Parse(kCombined, {"listeners=PLAINTEXT://127.0.0.1:8080,CONTROLLER://127.0.0.1:9093"});

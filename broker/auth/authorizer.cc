@@ -3,6 +3,7 @@
 #include <bit>
 #include <utility>
 
+#include "broker/auth/audit.h"
 #include "metadata/acls.h"
 
 namespace quorate {
@@ -28,7 +29,10 @@ AclDecision Authorizer::Decide(const RightAsked& asked) const {
 bool Authorizer::Has(const RightAsked& whole, MonoTime now, Lacking lacking,
                      RightUses::Memo* memo) const {
   // What is remembered takes little, whatever clients send: no topic has a longer name.
-  if (whole.name.size() > kMostName) return Decide(whole).allowed;
+  if (whole.name.size() > kMostName) {
+    const AclDecision decision = Decide(whole);
+    return decision.allowed || Refuse(whole, decision, lacking);
+  }
   RightAsked asked = whole;
   asked.client_id = asked.client_id.substr(0, kMostClientId);
   RightUse* use = uses_.Find(asked, now, memo);
@@ -42,7 +46,15 @@ bool Authorizer::Has(const RightAsked& whole, MonoTime now, Lacking lacking,
   if (!use->decision.allowed && lacking == Lacking::kGoesOn) return false;
   ++use->times;
   use->last = now;
-  return use->decision.allowed;
+  return use->decision.allowed || Refuse(asked, use->decision, lacking);
+}
+
+bool Authorizer::Refuse(const RightAsked& asked, const AclDecision& decision,
+                        Lacking lacking) const {
+  if (audit_ != nullptr && lacking == Lacking::kRefused) {
+    audit_->Refused(asked, decision, settings_.report_only);
+  }
+  return false;
 }
 
 bool Authorizer::HasAny(const AclSubject& who, AclOperation operation, ResourceType type) const {

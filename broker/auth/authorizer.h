@@ -29,6 +29,8 @@
 
 namespace quorate {
 
+class Audit;
+
 // What becomes of a request that lacks the right.
 enum class Lacking {
   kRefused,  // it cannot have what it names
@@ -37,7 +39,9 @@ enum class Lacking {
 
 class Authorizer {
  public:
-  explicit Authorizer(AuthorizerSettings settings) : settings_(std::move(settings)) {}
+  // `audit` hears of refusals, and outlives it; may be null.
+  explicit Authorizer(AuthorizerSettings settings, Audit* audit = nullptr)
+      : settings_(std::move(settings)), audit_(audit) {}
   virtual ~Authorizer() = default;
 
   // The ACLs of `image`, to which `delta` leads, count from now on.
@@ -59,14 +63,17 @@ class Authorizer {
     return Decide({who, "", operation, type, name}).allowed;
   }
 
-  const RightUses& uses() const { return uses_; }
-
- protected:
   // What the rules say. Virtual for simulated mistakes.
   virtual AclDecision Decide(const RightAsked& asked) const;
 
+  const RightUses& uses() const { return uses_; }
+
  private:
+  // Returns false.
+  bool Refuse(const RightAsked& asked, const AclDecision& decision, Lacking lacking) const;
+
   const AuthorizerSettings settings_;
+  Audit* const audit_;
   AclIndex acls_;
   uint64_t rules_ = 1;  // the version of acls_
   mutable RightUses uses_;

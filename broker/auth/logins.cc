@@ -1,13 +1,13 @@
 #include "broker/auth/logins.h"
 
-#include <openssl/crypto.h>
-
 #include <algorithm>
 #include <utility>
 
 #include "absl/strings/str_format.h"
 #include "base/check.h"
 #include "base/event_loop.h"
+#include "broker/auth/audit.h"
+#include "broker/auth/password_check.h"
 #include "metadata/users.h"
 #include "security/login/plain.h"
 
@@ -15,10 +15,7 @@ namespace quorate {
 namespace {
 
 constexpr char kRefused[] = "Authentication failed: Invalid username or password";
-
-bool SameText(std::string_view a, std::string_view b) {
-  return a.size() == b.size() && CRYPTO_memcmp(a.data(), b.data(), a.size()) == 0;
-}
+constexpr char kGone[] = "the connection is gone";
 
 }  // namespace
 
@@ -37,14 +34,22 @@ absl::Status Logins::Begin(const ConnectionInfo& connection, const std::string& 
     return absl::FailedPreconditionError("a login on this connection has failed");
   }
   if (std::find(known.begin(), known.end(), mechanism) == known.end()) {
-    return absl::UnimplementedError(absl::StrFormat("mechanism %s is not enabled here", mechanism));
+    const std::string why = absl::StrFormat("mechanism %s is not enabled here", mechanism);
+    if (env_.audit != nullptr) {
+      env_.audit->LoginFailed({"", connection.peer.host}, connection.listener, why);
+    }
+    return absl::UnimplementedError(why);
   }
   Exchange& exchange = exchanges_[connection.id];
+  exchange.mechanism = mechanism;
   exchange.scram.reset();
+  exchange.user.clear();
   if (const auto scram = ScramMechanismOf(mechanism)) {
-    const auto find = [image = env_.image(), scram = *scram,
+    const auto find = [&exchange, image = env_.image(), scram = *scram,
                        now = env_.loop->clock().WallNow()](std::string_view user) {
-      return FindCredential(*image, user, scram, now);
+      std::optional<ScramCredential> credential = FindCredential(*image, user, scram, now);
+      if (credential) exchange.user = user;
+      return credential;
     };
     exchange.scram.emplace(*scram, find, NewNonce(*env_.secrets), env_.disguise);
   }
@@ -53,7 +58,16 @@ absl::Status Logins::Begin(const ConnectionInfo& connection, const std::string& 
 
 void Logins::Refuse(const ConnectionInfo& connection, Done done, absl::Status why) {
   const auto found = exchanges_.find(connection.id);
-  if (found != exchanges_.end()) found->second.failed = true;
+  if (found != exchanges_.end() && !std::exchange(found->second.failed, true) &&
+      env_.audit != nullptr) {
+    const std::string& user = found->second.user;
+    std::string reason(why.message());
+    if (absl::IsUnauthenticated(why) && !connection.logged_in) {
+      reason = user.empty() ? "no such user" : "wrong password";
+    }
+    env_.audit->LoginFailed({user.empty() ? "" : "User:" + user, connection.peer.host},
+                            connection.listener, reason);
+  }
   const LoginSettings* const settings = env_.settings(connection.listener);
   env_.loop->RunAfter(
       settings == nullptr ? Micros(0) : settings->delay_of_refusal,
@@ -85,38 +99,22 @@ void Logins::TakePlain(const std::shared_ptr<const ConnectionInfo>& connection,
                        std::string_view token, Done done) {
   const absl::StatusOr<PlainLogin> login = ParsePlain(token);
   if (!login.ok()) return Refuse(*connection, std::move(done), login.status());
-  const LoginSettings& settings = *env_.settings(connection->listener);
-  const auto listed = settings.plain_users.find(login->user);
-  if (listed != settings.plain_users.end()) {
-    const bool right = SameText(listed->second, login->password);
-    return Answer(
-        *connection, std::move(done),
-        right ? Finish(*connection, login->user, "") : absl::UnauthenticatedError(kRefused));
-  }
-  // Else one of SCRAM's users: who has either credential has the password.
-  ScramMechanism mechanism = kScramMechanisms[0];
-  std::optional<ScramCredential> credential;
-  for (const ScramMechanism one : kScramMechanisms) {
-    if (credential) break;
-    mechanism = one;
-    credential = FindCredential(*env_.image(), login->user, one, env_.loop->clock().WallNow());
-  }
-  const bool exists = credential.has_value();
-  if (!exists) credential = CredentialOfNobody(mechanism, login->user, env_.disguise);
-  exchanges_[connection->id].busy = true;
+  PasswordCheck check(login->user, *env_.settings(connection->listener), *env_.image(),
+                      env_.loop->clock().WallNow(), env_.disguise);
+  Exchange& exchange = exchanges_.at(connection->id);
+  if (check.user_exists()) exchange.user = login->user;
+  exchange.busy = true;
   env_.pool->RunThen(
       env_.loop,
-      [mechanism, credential = *credential, password = login->password] {
-        return IsPasswordOf(mechanism, credential, password);
-      },
-      guard_.Wrap([this, connection, exists, user = login->user,
-                   done = std::move(done)](bool right) mutable {
-        const auto found = exchanges_.find(connection->id);
-        if (found != exchanges_.end()) found->second.busy = false;
-        Answer(
-            *connection, std::move(done),
-            right && exists ? Finish(*connection, user, "") : absl::UnauthenticatedError(kRefused));
-      }));
+      [check = std::move(check), password = login->password] { return check.Passes(password); },
+      guard_.Wrap(
+          [this, connection, user = login->user, done = std::move(done)](bool right) mutable {
+            const auto found = exchanges_.find(connection->id);
+            if (found == exchanges_.end()) return done(absl::FailedPreconditionError(kGone));
+            found->second.busy = false;
+            Answer(*connection, std::move(done),
+                   right ? Finish(*connection, user, "") : absl::UnauthenticatedError(kRefused));
+          }));
 }
 
 absl::StatusOr<Logins::Step> Logins::Finish(const ConnectionInfo& connection, std::string user,
@@ -128,6 +126,10 @@ absl::StatusOr<Logins::Step> Logins::Finish(const ConnectionInfo& connection, st
     return absl::UnauthenticatedError(
         absl::StrFormat("Cannot change principals during re-authentication from %s to %s",
                         connection.principal, identified->principal));
+  }
+  if (env_.audit != nullptr) {
+    env_.audit->LoggedIn({identified->principal, connection.peer.host}, connection.listener,
+                         exchanges_.at(connection.id).mechanism);
   }
   exchanges_.erase(connection.id);
   identified->logged_in = true;

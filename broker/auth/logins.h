@@ -30,6 +30,7 @@
 
 namespace quorate {
 
+class Audit;
 class EventLoop;
 
 class Logins {
@@ -44,6 +45,7 @@ class Logins {
     std::function<const LoginSettings*(const std::string& listener)> settings;
     // The same on all brokers and at all times: see CredentialOfNobody.
     std::string disguise;
+    Audit* audit = nullptr;  // hears how logins end; may be null
   };
   explicit Logins(Env env) : env_(std::move(env)) {}
 
@@ -71,14 +73,16 @@ class Logins {
 
  private:
   struct Exchange {
+    std::string mechanism;
     std::optional<ScramServer> scram;  // else PLAIN
+    std::string user;                  // whom the client named, if there is such a user
     bool failed = false;
     bool busy = false;  // the pool compares a password
   };
 
   void TakePlain(const std::shared_ptr<const ConnectionInfo>& connection, std::string_view token,
                  Done done);
-  // `user` has logged in.
+  // `user` has logged in. REQUIRES: the connection's login was begun.
   // ERRORS: kUnauthenticated.
   absl::StatusOr<Step> Finish(const ConnectionInfo& connection, std::string user,
                               std::string answer);

@@ -5,8 +5,10 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "base/testing/test_loop.h"
+#include "broker/auth/audit.h"
 #include "gtest/gtest.h"
 #include "metadata/testing/records.h"
 #include "metadata/users.h"
@@ -37,7 +39,8 @@ class LoginsTest : public ::testing::Test {
         &secrets_,
         [this] { return image_; },
         [this](const std::string& listener) { return listener == "SASL" ? &settings_ : nullptr; },
-        "cluster"};
+        "cluster",
+        &audit_};
   }
 
   absl::StatusOr<Logins::Step> Take(const std::string& token) {
@@ -64,6 +67,8 @@ class LoginsTest : public ::testing::Test {
   }
 
   TestLoop loop_;
+  std::vector<std::string> told_;
+  Audit audit_{&loop_, [this](const std::string& line) { told_.push_back(line); }};
   TestPool pool_{&loop_};
   OpenSslSecretSource secrets_;
   LoginSettings settings_;
@@ -132,6 +137,21 @@ TEST_F(LoginsTest, ASessionEndsAndIsRenewedByTheSameUserAlone) {
   ASSERT_TRUE(second.ok());
   EXPECT_EQ(second->identified->session_end, loop_.Now() + settings_.session);
   EXPECT_FALSE(LogInPlainly("listed", "list").ok());
+}
+
+TEST_F(LoginsTest, TheAuditHearsWhoLoggedInAndWhoFailedButNoNameThatNobodyHas) {
+  connection_->peer.host = "10.0.0.7";
+  EXPECT_TRUE(LogIn("alice", "secret").ok());
+  EXPECT_FALSE(LogIn("alice", "wrong").ok());
+  logins_.Forget(connection_->id);
+  ASSERT_TRUE(logins_.Begin(*connection_, "PLAIN").ok());
+  EXPECT_FALSE(Take(FormatPlain({"my-password", "alice"})).ok());
+  EXPECT_EQ(told_, (std::vector<std::string>{
+                       "login: User:alice at 10.0.0.7 on listener SASL, by SCRAM-SHA-256",
+                       "login failed: User:alice at 10.0.0.7 on listener SASL: wrong password",
+                       "login failed: somebody at 10.0.0.7 on listener SASL: no such user"}));
+  EXPECT_EQ(audit_.counts().listeners.at("SASL").logins, 1);
+  EXPECT_EQ(audit_.counts().listeners.at("SASL").failed_logins, 2);
 }
 
 }  // namespace

@@ -41,7 +41,7 @@ absl::Status Check(const RestoreTopicsRequest& request) {
 std::vector<KafkaError> RefusalsOf(const RestoreTopicsRequest& request, const MetadataImage& image,
                                    Access& access) {
   std::vector<KafkaError> refusals(request.topics.size(), KafkaError::kNone);
-  if (access.HasOnCluster(AclOperation::kCreate)) return refusals;
+  const bool may_create_any = access.HasOnCluster(AclOperation::kCreate);
   std::map<Uuid, std::string> names;
   for (const pb::DeletedTopicRecord& topic : DeletedTopics(image)) {
     if (topic.topic_id().size() == 16) names[Uuid::FromBytes(topic.topic_id())] = topic.name();
@@ -50,11 +50,15 @@ std::vector<KafkaError> RefusalsOf(const RestoreTopicsRequest& request, const Me
     const auto& asked = request.topics[i];
     const auto known = names.find(asked.topic_id);
     if (!asked.name && known == names.end()) {
-      refusals[i] = KafkaError::kUnknownTopicId;
-    } else if (!access.AllowsTopic(AclOperation::kCreate,
-                                   asked.name ? *asked.name : known->second)) {
-      refusals[i] = KafkaError::kTopicAuthorizationFailed;
+      if (!may_create_any) refusals[i] = KafkaError::kUnknownTopicId;
+      continue;
     }
+    const std::string& name = asked.name ? *asked.name : known->second;
+    // A newer topic of that name has to give way: to its clients that is a deletion.
+    const bool allowed =
+        (may_create_any || access.AllowsTopic(AclOperation::kCreate, name)) &&
+        (image.FindTopicByName(name) == nullptr || access.AllowsTopic(AclOperation::kDelete, name));
+    if (!allowed) refusals[i] = KafkaError::kTopicAuthorizationFailed;
   }
   return refusals;
 }

@@ -188,6 +188,20 @@ TEST_F(RightsToChangeTest, ADeletedTopicComesBackForWhoMayCreateOneOfItsName) {
   EXPECT_EQ(response.topics[2].error_code, Code(KafkaError::kUnknownTopicId));
 }
 
+TEST_F(RightsToChangeTest, ANewerTopicGivesWayOnlyForWhoMayDeleteIt) {
+  auto records = BaseRecords();
+  records.push_back(quorate::testing::DeletedTopicRecord("orders", TestUuid(5)));
+  SetImage(records);
+  kafka::RestoreTopicsRequest request;
+  request.topics.emplace_back().topic_id = TestUuid(5);
+  SetAcls({AllowCluster(kCreate)});
+  EXPECT_EQ(Call<kafka::RestoreTopicsResponse>(request, 0).topics[0].error_code,
+            Code(KafkaError::kTopicAuthorizationFailed));
+  SetAcls({AllowCluster(kCreate), Allow(kDelete, kTopic, "orders")});
+  Send(request, 0);
+  EXPECT_EQ(rpc.made["Controller.RestoreTopics"], 1);
+}
+
 // KIP-679.
 TEST_F(RightsToChangeTest, WhoMayWriteToAnyTopicMayDoSoIdempotently) {
   kafka::InitProducerIdRequest request;

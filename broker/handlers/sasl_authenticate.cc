@@ -19,9 +19,6 @@ namespace {
 
 using kafka::KafkaError;
 
-// Who guesses passwords waits after each.
-constexpr Millis kPauseAfterFailure{100};
-
 int64_t LifetimeOf(const ConnectionInfo& connection, MonoTime now) {
   if (connection.session_end == MonoTime::Max()) return 0;
   return std::chrono::ceil<Millis>(connection.session_end - now).count();
@@ -47,8 +44,7 @@ void SaslAuthenticate(const RequestContext& context, const kafka::SaslAuthentica
     response.error_message = std::string(step.status().message());
     // Nobody goes on as who he was before a login that failed.
     if (!out_of_turn || !has_user) reply.EndConnection();
-    loop->RunAfter(kPauseAfterFailure,
-                   [reply = std::move(reply), response]() mutable { reply.Send(response); });
+    reply.Send(response);
   };
   logins->Take(context.connection, std::string(request.auth_bytes.view()), std::move(answer));
 }

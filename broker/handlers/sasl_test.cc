@@ -42,7 +42,8 @@ class SaslTest : public HandlerFixture {
   }
 
   LoginSettings settings;
-  Logins with_users{{&loop, nullptr, &secrets, [this] { return images.image(); },
+  TestPool passwords{&loop};
+  Logins with_users{{&loop, &passwords, &secrets, [this] { return images.image(); },
                      [this](const std::string&) { return &settings; }, ""}};
 };
 
@@ -71,6 +72,18 @@ TEST_F(SaslTest, ASessionIsToldInFullThoughTheAnswerTakesAMoment) {
   const auto exchange = LogIn("right");
   EXPECT_EQ(AnswerTo(*exchange).session_lifetime_ms, 3'600'000);
   EXPECT_FALSE(exchange->is_last);
+}
+
+TEST_F(SaslTest, ARefusalTakesAsLongAsTheSettingSaysAndNoLonger) {
+  settings.delay_of_refusal = Millis(30);
+  Begin("PLAIN");
+  kafka::SaslAuthenticateRequest request;
+  request.auth_bytes = SharedBytes::FromString(FormatPlain({"alice", "wrong"}));
+  const auto exchange = Send(request, 2);
+  loop.Advance(Millis(29));
+  EXPECT_FALSE(exchange->answered);
+  loop.Advance(Millis(1));
+  EXPECT_TRUE(exchange->answered);
 }
 
 }  // namespace

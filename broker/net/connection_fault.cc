@@ -41,6 +41,8 @@ std::string_view Describe(ConnectionFault fault) {
       return "it does not speak the Kafka protocol";
     case ConnectionFault::kAuthenticate:
       return "it wants to log in, and this listener knows no login";
+    case ConnectionFault::kNoTls:
+      return "the handshake of TLS fails";
   }
   return "";
 }

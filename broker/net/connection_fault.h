@@ -16,6 +16,7 @@ enum class ConnectionFault {
   kTooLarge,      // a request above socket.request.max.bytes
   kNotKafka,      // no request of the Kafka protocol
   kAuthenticate,  // it begins to log in, and the listener knows no login
+  kNoTls,         // the listener encrypts, and the two do not get through the handshake
 };
 
 // By the first bytes of a frame whose size was refused; the size is a part of them.

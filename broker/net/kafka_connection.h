@@ -70,8 +70,10 @@ class KafkaConnection final : public Connection::Handler,
   void Close(const absl::Status& why);
 
   const ConnectionInfo& connection_info() const { return *info_; }
+  // Whether a byte has come; where the stream is encrypted, behind the handshake.
+  bool has_spoken() const { return identify_ == nullptr; }
   // Nobody has said anything here yet, or has still to log in.
-  bool is_stranger() const { return identify_ != nullptr || !info_->logged_in; }
+  bool is_stranger() const { return !has_spoken() || !info_->logged_in; }
   MonoTime begun() const { return begun_; }
   size_t outstanding_requests() const { return slots_.size(); }
 

@@ -119,7 +119,12 @@ absl::StatusOr<std::shared_ptr<const ConnectionInfo>> KafkaListener::Identify(
   auto known = std::make_shared<ConnectionInfo>(info);
   known->node = proof.node;
   if (!proof.subject.empty() && options_.principal_of) {
-    Q_ASSIGN_OR_RETURN(known->principal, options_.principal_of(proof.subject));
+    const absl::StatusOr<std::string> principal = options_.principal_of(proof.subject);
+    if (principal.ok()) known->principal = *principal;
+    if (options_.on_tls_login && (!principal.ok() || !options_.asks_for_login)) {
+      options_.on_tls_login(*known, principal.status());
+    }
+    Q_RETURN_IF_ERROR(principal.status());
   }
   return known;
 }
@@ -135,8 +140,13 @@ void KafkaListener::Forget(uint64_t id, const absl::Status& why) {
   auto found = connections_.find(id);
   QCHECK(found != connections_.end());
   const ConnectionInfo& info = found->second->connection_info();
-  // Streams that break are everyday life; what the peer did wrong is worth a line.
-  if (!why.ok() && why.code() != absl::StatusCode::kUnavailable) LogClosed(info, why);
+  if (options_.on_tls_login && !found->second->has_spoken() && absl::IsInvalidArgument(why)) {
+    handler_->OnConnectionFault(info, ConnectionFault::kNoTls);
+    options_.on_tls_login(info, why);
+  } else if (!why.ok() && !absl::IsUnavailable(why)) {
+    // Streams that break are everyday life; what the peer did wrong is worth a line.
+    LogClosed(info, why);
+  }
   auto host = per_host_.find(info.peer.host);
   if (host != per_host_.end() && --host->second == 0) per_host_.erase(host);
   connections_.erase(found);

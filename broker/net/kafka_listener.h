@@ -37,6 +37,9 @@ struct ListenerOptions {
   // Who a peer is that has shown a certificate with this subject; empty: nobody in particular.
   // ERRORS: why it may not come in.
   std::function<absl::StatusOr<std::string>(const std::string& subject)> principal_of = {};
+  // Hears of each peer that has come in by its certificate (`why_not` is OK), and of each that TLS
+  // or `principal_of` has kept out. May be empty.
+  std::function<void(const ConnectionInfo& peer, const absl::Status& why_not)> on_tls_login = {};
 };
 
 class KafkaListener {

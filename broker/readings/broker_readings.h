@@ -17,6 +17,7 @@
 #include "base/ids.h"
 #include "base/metrics.h"
 #include "base/uuid.h"
+#include "broker/readings/audit_counts.h"
 #include "broker/readings/traffic.h"
 #include "metadata/metadata_image.h"
 
@@ -82,6 +83,7 @@ struct BrokerReadings {
   int64_t scrubbed_bytes = 0;
   int64_t damaged_places = 0;
   int64_t mended_places = 0;
+  AuditCounts audit;
 
   TopicTraffic traffic;  // of all topics, also deleted ones
   std::vector<std::pair<Uuid, TopicTraffic>> topics;

@@ -12,9 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
-#include "absl/strings/str_replace.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/commands/acl_options.h"
@@ -23,6 +21,7 @@
 #include "cluster/cluster_files.h"
 #include "history/moment.h"
 #include "security/rights/acl_text.h"
+#include "security/rights/right_words.h"
 
 namespace quorate {
 namespace {
@@ -77,34 +76,6 @@ absl::StatusOr<Remembered> ReadRemembered(BrokerClients& clients) {
   return all;
 }
 
-// "topic orders"
-std::string Name(ResourceType type, std::string_view name) {
-  if (type == ResourceType::kCluster) return "the cluster";
-  const std::string word = absl::AsciiStrToLower(std::string(NameOf(type)));
-  return absl::StrReplaceAll(word, {{"_", " "}}) + " " + Printable(name);
-}
-
-std::string Word(AclOperation operation) {
-  return absl::StrReplaceAll(absl::AsciiStrToLower(std::string(NameOf(operation))), {{"_", "-"}});
-}
-
-std::string OptionFor(ResourceType type, const std::string& name) {
-  switch (type) {
-    case ResourceType::kTopic:
-      return "--topic " + ShellWord(name);
-    case ResourceType::kGroup:
-      return "--group " + ShellWord(name);
-    case ResourceType::kTransactionalId:
-      return "--transactional-id " + ShellWord(name);
-    default:
-      return "--cluster";
-  }
-}
-
-std::string UserOf(const std::string& principal) {
-  return principal.starts_with("User:") ? principal.substr(5) : principal;
-}
-
 json ToJson(const Acl& acl) {
   return {{"principal", acl.principal},
           {"operation", std::string(NameOf(acl.operation))},
@@ -132,14 +103,13 @@ std::string Program(const NeededRight& one) {
 std::vector<std::string> CommandsFor(const std::vector<Acl>& rules, const ClientOptions& client) {
   std::map<std::tuple<std::string, ResourceType, std::string>, std::string> operations;
   for (const Acl& rule : rules) {
-    operations[{rule.principal, rule.resource, rule.name}] += " " + Word(rule.operation);
+    std::string& words = operations[{rule.principal, rule.resource, rule.name}];
+    words += (words.empty() ? "" : " ") + WordFor(rule.operation);
   }
   std::vector<std::string> commands;
   for (const auto& [key, words] : operations) {
     const auto& [principal, type, name] = key;
-    commands.push_back(
-        Suggest(client, absl::StrFormat("acl add %s%s %s", ShellWord(UserOf(principal)), words,
-                                        OptionFor(type, name))));
+    commands.push_back(Suggest(client, WordsToAllow(principal, words, type, name)));
   }
   return commands;
 }
@@ -204,10 +174,10 @@ int PrintLost(const AclOptions& options, const Remembered& all,
                   .dump(2, ' ', false, json::error_handler_t::replace));
   } else {
     for (const NeededRight& one : lost) {
-      PrintLine(absl::StrFormat("%s could not %s %s any more: %s did so %d times, last %s",
-                                UserOf(one.principal), Word(one.operation),
-                                Name(one.type, one.name), Program(one), one.times,
-                                TimeText(one.last_ms)));
+      PrintLine(absl::StrFormat("%s could not %s any more: %s did so %d times, last %s",
+                                Printable(UserOf(one.principal)),
+                                RightText(one.operation, one.type, one.name), Program(one),
+                                one.times, TimeText(one.last_ms)));
     }
     if (lost.empty()) {
       PrintLine("nobody would be refused what he has done since " + TimeText(all.since));

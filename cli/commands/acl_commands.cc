@@ -167,6 +167,7 @@ void RegisterAclCommands(Command app) {
   remove.Add("operation,--operation", &remove_options->operations, "Only these").TakesWords();
   AddResource(remove, remove_options.get());
   AddPlan(remove, remove_options.get());
+  remove.AddFlag("--deny", &remove_options->deny, "Only those that deny");
   auto [suggest, suggest_options] =
       add("suggest", "Name the rules that are missing for what clients do", &SuggestAcls);
   suggest.Add("--user", &suggest_options->user, "For one user");

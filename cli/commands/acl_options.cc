@@ -81,6 +81,7 @@ absl::StatusOr<std::vector<AclFilter>> RulesToRemove(const AclOptions& options) 
     filter.name = resource->name;
   }
   if (!options.host.empty()) filter.host = options.host;
+  if (options.deny) filter.permission = static_cast<int8_t>(AclPermission::kDeny);
   if (operations.empty()) return std::vector{filter};
   std::vector<AclFilter> filters;
   for (const AclOperation operation : operations) {

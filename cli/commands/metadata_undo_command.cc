@@ -80,6 +80,10 @@ absl::Status Add(const PartChange& change, Inverse* inverse) {
     }
     return Refusal(absl::StrFormat("%s: partitions cannot be taken away again", name));
   }
+  if (parts[0] == "acl" || parts[0] == "user_credential") {
+    return Refusal(absl::StrFormat(
+        "%s: rights and users are changed by quorate acl and quorate user alone", name));
+  }
   return Refusal(absl::StrFormat("%s: nobody asked for that change, the cluster made it (%s)", name,
                                  InWords(change)));
 }

@@ -13,6 +13,7 @@
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cluster/cluster_files.h"
+#include "history/certificate_findings.h"
 #include "history/findings.h"
 #include "history/moment.h"
 #include "security/rights/acl_advice.h"
@@ -23,7 +24,6 @@ namespace {
 using nlohmann::json;
 
 constexpr int64_t kDayMs = 24 * 60 * 60 * 1000;
-constexpr int64_t kSoonMs = 30 * kDayMs;
 
 struct Status {
   json certificates = json::array();
@@ -42,7 +42,8 @@ absl::StatusOr<pb::NodeAnswer> Ask(BrokerClients& clients, int32_t broker, bool 
   return AskNode(clients, broker, question);
 }
 
-void AddCertificates(int32_t broker, const pb::Certificates& shown, int64_t now_ms, Status* out) {
+void AddCertificates(int32_t broker, const pb::NodeAnswer& answer, int64_t now_ms, Status* out) {
+  const pb::Certificates& shown = answer.certificates();
   for (const auto& one : shown.certificates()) {
     const int64_t left = one.ends_ms() - now_ms;
     out->certificate_rows.push_back({std::to_string(broker), one.place(), Printable(one.subject()),
@@ -52,10 +53,10 @@ void AddCertificates(int32_t broker, const pb::Certificates& shown, int64_t now_
                                  {"listener", one.place()},
                                  {"subject", one.subject()},
                                  {"ends_ms", one.ends_ms()}});
-    if (left > kSoonMs) continue;
-    out->problems.push_back(absl::StrFormat(
-        "broker %d: the certificate of %s %s", broker, one.place(),
-        left > 0 ? absl::StrFormat("ends in %s", SpanText(left)) : std::string("is over")));
+  }
+  for (const WhyFinding& trouble : CertificateTroubles(broker, answer)) {
+    out->problems.push_back(
+        Printable(trouble.what + (trouble.because.empty() ? "" : ": " + trouble.because)));
   }
   if (!shown.nodes_are_protected()) {
     out->problems.push_back(absl::StrFormat(
@@ -102,7 +103,7 @@ Status Read(BrokerClients& clients) {
           absl::StrFormat("broker %d did not tell: %s", id, std::string(why.message())));
       continue;
     }
-    AddCertificates(id, certificates->certificates(), now_ms, &status);
+    AddCertificates(id, *certificates, now_ms, &status);
     AddRights(id, rights->rights_used(), now_ms, &status);
   }
   return status;

@@ -51,8 +51,8 @@ absl::StatusOr<WhyFindings> WhyGroup(BrokerClients& clients, const std::string& 
 
 // Clients that are refused what they need, and disks that keep them waiting.
 WhyFindings WhyClients(BrokerClients& clients, std::vector<std::string>* missing);
-// One client, by its id or its host, over a day. `words` gets its groups and what it changed, or
-// that nothing is known.
+// One client, by its id, its host or its user, over a day. `words` gets its groups and what it
+// changed, or that nothing is known.
 WhyFindings WhyClient(const MetadataAddress& place, BrokerClients& clients,
                       const std::string& client, std::vector<std::string>* words,
                       std::vector<std::string>* missing);
@@ -61,8 +61,8 @@ WhyFindings WhyClient(const MetadataAddress& place, BrokerClients& clients,
 // slow disks, restless groups. A sentence each, as nobody can say whether it goes on. BLOCKS.
 std::vector<std::string> RememberedIn(const std::string& directory);
 
-// Disks that are full, or will be, and clocks that are far off.
-WhyFindings WhyDisksAndClocks(BrokerClients& clients, std::vector<std::string>* missing);
+// Disks that are full, or will be, clocks that are far off, and certificates that end.
+WhyFindings WhyMachines(BrokerClients& clients, std::vector<std::string>* missing);
 // What the partitions of a broker take. ERRORS: as BrokerClients::At and AskNode.
 absl::StatusOr<pb::Disks> DisksAt(BrokerClients& clients, int32_t broker);
 // Prints what each topic takes, and how fast it grows. ERRORS: kUnavailable: no broker told.

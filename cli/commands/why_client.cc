@@ -15,6 +15,7 @@
 #include "cli/commands/why.h"
 #include "cli/terminal/text.h"
 #include "history/clients/client_troubles.h"
+#include "history/clients/lacking_rights.h"
 #include "history/group_findings.h"
 #include "history/moment.h"
 #include "history/past_answers.h"
@@ -44,6 +45,18 @@ std::vector<RememberedEvent> AskIncidents(BrokerClients& clients, WallMillis spa
   pb::NodeQuestion question;
   question.mutable_read_incidents()->set_since_ms(WallNow() - span);
   return AskForEvents(clients, question, "clients and disks", missing);
+}
+
+// A broker that does not tell is named where it is asked for its incidents.
+std::vector<pb::NodeAnswer> AskRights(BrokerClients& clients) {
+  pb::NodeQuestion question;
+  question.mutable_read_rights();
+  std::vector<pb::NodeAnswer> answers;
+  for (const auto& [id, address] : clients.brokers()) {
+    if (auto answer = AskNode(clients, id, question); answer.ok())
+      answers.push_back(*std::move(answer));
+  }
+  return answers;
 }
 
 bool IsThrownOut(Event::Kind kind) {
@@ -187,7 +200,7 @@ WhyFindings WhyClients(BrokerClients& clients, std::vector<std::string>* missing
 WhyFindings WhyClient(const MetadataAddress& place, BrokerClients& clients,
                       const std::string& client, std::vector<std::string>* words,
                       std::vector<std::string>* missing) {
-  WhyFindings findings;
+  WhyFindings findings = LackingRights(AskRights(clients), client);
   Traces traces;
   for (const ClientTrouble& trouble : SumUp(AskIncidents(clients, kDayMs, missing))) {
     if (!trouble.Concerns(client)) {

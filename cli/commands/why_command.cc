@@ -134,7 +134,7 @@ int WhyAnything(const WhyOptions& options) {
     words = RememberedIn(options.place.directory);
   } else if (absl::StatusOr<BrokerClients> clients = Connect(has_controller ? client : quick);
              clients.ok()) {
-    add(WhyDisksAndClocks(*clients, &missing));
+    add(WhyMachines(*clients, &missing));
     add(*std::move(metadata));
     if (has_controller) {  // else nobody knows, and asking takes its time
       const auto quorum = QueryQuorumOfBroker(client.access, client.timeout_ms);
@@ -305,7 +305,7 @@ void RegisterWhyCommand(Command app) {
   Add(why, options, "group", "Why a consumer group does not get on; watches it for some seconds",
       "Its name: group.id of the consumers", WhyOneGroup);
   Add(why, options, "client", "What a client was refused, by which broker, and what helps",
-      "Its client.id, or its host", WhyOneClient);
+      "Its client.id, its host, or its user", WhyOneClient);
   Add(why, options, "disk", "What takes the space on each broker, and how fast that grows", "",
       WhyDisk);
   why.OnRun([options] { return WhyAnything(*options); });

@@ -12,6 +12,7 @@
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cluster/cluster_files.h"
+#include "history/certificate_findings.h"
 #include "history/clock_findings.h"
 #include "history/disk_findings.h"
 
@@ -35,7 +36,7 @@ absl::StatusOr<pb::Disks> DisksAt(BrokerClients& clients, int32_t broker) {
   return std::move(*answer.mutable_disks());
 }
 
-WhyFindings WhyDisksAndClocks(BrokerClients& clients, std::vector<std::string>* missing) {
+WhyFindings WhyMachines(BrokerClients& clients, std::vector<std::string>* missing) {
   WhyFindings findings;
   for (const auto& [id, address] : clients.brokers()) {
     const auto answer = AskForDisks(clients, id);
@@ -47,6 +48,12 @@ WhyFindings WhyDisksAndClocks(BrokerClients& clients, std::vector<std::string>* 
     for (WhyFinding& finding : FullDisks(id, answer->disks(), answer->time_ms()))
       findings.push_back(std::move(finding));
     if (auto clock = WrongClock(id, *answer)) findings.push_back(*std::move(clock));
+    pb::NodeQuestion question;
+    question.mutable_list_certificates();
+    // A broker of an older version has none, and does not know the question.
+    if (const auto shown = AskNode(clients, id, question); shown.ok()) {
+      for (WhyFinding& one : CertificateTroubles(id, *shown)) findings.push_back(std::move(one));
+    }
   }
   return findings;
 }

@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
+#include "console/cluster_health.h"
 #include "proto/kafka/client/check_code.h"
 #include "proto/kafka/messages/act_for.h"
 
@@ -13,35 +14,33 @@ namespace {
 constexpr Micros kPatience = std::chrono::seconds(5);
 constexpr int32_t kMaxAnswerBytes = 64 << 20;
 
-// Where a broker hears this one: beside its clients, or, where nodes know each other by
-// certificates, as a node that asks for somebody.
-struct Door {
+// Where a broker hears this one: beside its clients, where it lets anybody in and the visitor is
+// anybody; else as a node that asks for somebody.
+struct Way {
   Endpoint at;
   bool of_nodes = false;
 };
 
-absl::StatusOr<Door> DoorOf(const MetadataImage& image, NodeId id) {
-  const BrokerImage* const broker = image.FindBroker(id);
+absl::StatusOr<Way> WayTo(NodeId id, const WebEnv& env) {
+  const BrokerImage* const broker = env.cluster->image()->FindBroker(id);
   if (broker == nullptr || broker->fenced) {
     return absl::UnavailableError(absl::StrFormat("broker %d is down", id.value()));
   }
   const BrokerListener& of_nodes = broker->replication_listener;
-  if (of_nodes.security_protocol == "SSL") return Door{{of_nodes.host, of_nodes.port}, true};
   const auto open = std::find_if(
       broker->listeners.begin(), broker->listeners.end(),
       [](const BrokerListener& listener) { return listener.security_protocol == "PLAINTEXT"; });
-  if (open == broker->listeners.end()) {
-    return absl::UnavailableError(
-        absl::StrFormat("broker %d has no listener without encryption", id.value()));
+  if (open == broker->listeners.end() || of_nodes.security_protocol == "SSL" ||
+      env.visitor != Visitor()) {
+    return Way{{of_nodes.host, of_nodes.port}, true};
   }
-  return Door{{open->host, open->port}};
+  return Way{{open->host, open->port}};
 }
 
-// People who look at the console have not logged in.
-void AskForAnybody(KafkaClientConnection& connection) {
+void AskFor(const Visitor& visitor, KafkaClientConnection& connection) {
   kafka::ActForRequest request;
-  request.principal = "User:ANONYMOUS";
-  request.host = "127.0.0.1";
+  request.principal = visitor.principal;
+  request.host = visitor.host;
   connection.Call(request, 0, [&connection](absl::StatusOr<kafka::ActForResponse> response) {
     const absl::Status allowed =
         response.ok() ? CheckCode(response->error_code) : response.status();
@@ -51,19 +50,19 @@ void AskForAnybody(KafkaClientConnection& connection) {
 
 }  // namespace
 
-BrokerCaller::BrokerCaller(EventLoop* loop, Network* network, const ClusterHealth* cluster)
+BrokerCaller::BrokerCaller(const WebEnv& env, Network* network)
     : KafkaLinks(
-          loop, network,
-          [cluster](NodeId broker) -> absl::StatusOr<Endpoint> {
-            Q_ASSIGN_OR_RETURN(const Door door, DoorOf(*cluster->image(), broker));
-            return door.at;
+          env.loop, network,
+          [&env](NodeId broker) -> absl::StatusOr<Endpoint> {
+            Q_ASSIGN_OR_RETURN(const Way way, WayTo(broker, env));
+            return way.at;
           },
           {.client_id = "quorate-console",
            .max_frame_bytes = kMaxAnswerBytes,
            .patience = kPatience},
-          [cluster](NodeId broker, KafkaClientConnection& connection) {
-            const absl::StatusOr<Door> door = DoorOf(*cluster->image(), broker);
-            if (door.ok() && door->of_nodes) AskForAnybody(connection);
+          [&env](NodeId broker, KafkaClientConnection& connection) {
+            const absl::StatusOr<Way> way = WayTo(broker, env);
+            if (way.ok() && way->of_nodes) AskFor(env.visitor, connection);
           }) {}
 
 }  // namespace quorate

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/event_loop.h"
+#include "history/certificate_findings.h"
 #include "history/clients/client_troubles.h"
 #include "history/clock_findings.h"
 #include "history/disk_findings.h"
@@ -14,7 +15,7 @@
 namespace quorate {
 namespace {
 
-constexpr int kQuestions = 3;  // to each broker
+constexpr int kQuestions = 4;  // to each broker
 // So far back brokers are asked for incidents: more than counts as now, as clocks differ.
 constexpr WallMillis kLatelyMs = 10 * 60 * 1000;
 
@@ -61,16 +62,16 @@ void ConditionReader::Ask() {
 }
 
 void ConditionReader::AskBroker(NodeId broker, const std::shared_ptr<Asking>& asking) {
-  const auto ask = [&](const pb::NodeQuestion& question, auto take) {
+  const auto ask = [&](const pb::NodeQuestion& question, auto take, bool may_be_unknown = false) {
     brokers_.Call(broker, NodeRequest(-1, question), kafka::AskNodeRequest::kMaxVersion,
-                  guard_.Wrap([this, broker, asking,
-                               take](const absl::StatusOr<kafka::AskNodeResponse>& told) {
+                  guard_.Wrap([this, broker, asking, take,
+                               may_be_unknown](const absl::StatusOr<kafka::AskNodeResponse>& told) {
                     if (asking->finished) return;
                     absl::StatusOr<pb::NodeAnswer> answer =
                         told.ok() ? AnswerOfNode(*told) : told.status();
                     if (answer.ok()) {
                       take(*std::move(answer));
-                    } else {
+                    } else if (!may_be_unknown) {
                       asking->why[broker] = std::string(answer.status().message());
                     }
                     if (--asking->left[broker] == 0) asking->left.erase(broker);
@@ -89,6 +90,14 @@ void ConditionReader::AskBroker(NodeId broker, const std::shared_ptr<Asking>& as
       asking->condition.findings.push_back(*std::move(clock));
     }
   });
+  pb::NodeQuestion certificates;
+  certificates.mutable_list_certificates();
+  const auto take_certificates = [broker, asking](const pb::NodeAnswer& answer) {
+    for (WhyFinding& finding : CertificateTroubles(broker.value(), answer)) {
+      asking->condition.findings.push_back(std::move(finding));
+    }
+  };
+  ask(certificates, take_certificates, /*may_be_unknown=*/true);  // to older versions
   pb::NodeQuestion incidents;
   incidents.mutable_read_incidents()->set_since_ms(now - kLatelyMs);
   ask(incidents, [broker, asking](pb::NodeAnswer answer) {

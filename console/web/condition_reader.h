@@ -27,7 +27,8 @@ struct Condition {
     int64_t free_bytes = 0;
     int64_t total_bytes = 0;
   };
-  // Full and slow disks, wrong clocks, clients that are refused, restless groups.
+  // Full and slow disks, wrong clocks, certificates that end, clients that are refused, restless
+  // groups.
   WhyFindings findings;
   std::map<NodeId, Space> space;     // of each broker's fullest disk
   std::vector<std::string> missing;  // brokers that did not tell, and why
@@ -35,9 +36,10 @@ struct Condition {
 
 class ConditionReader {
  public:
-  // All outlive it. It has connections of its own: what is asked behind a slow answer waits for it.
-  ConditionReader(EventLoop* loop, Network* network, const ClusterHealth* cluster)
-      : loop_(loop), cluster_(cluster), brokers_(loop, network, cluster) {}
+  // Both outlive it. It has connections of its own: what is asked behind a slow answer waits for
+  // it.
+  ConditionReader(const WebEnv& env, Network* network)
+      : loop_(env.loop), cluster_(env.cluster), brokers_(env, network) {}
 
   static constexpr Micros kPatience = std::chrono::seconds(1);
   // So long an answer is taken again: pages are fetched anew every few seconds, by many.

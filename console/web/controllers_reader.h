@@ -25,10 +25,10 @@ struct ControllersReading {
 
 class ControllersReader {
  public:
-  // All outlive it. It has connections of its own: where no controller is active, answers take long
-  // and hold up what is asked behind them.
-  ControllersReader(EventLoop* loop, Network* network, const ClusterHealth* cluster)
-      : loop_(loop), cluster_(cluster), brokers_(loop, network, cluster) {}
+  // Both outlive it. It has connections of its own: where no controller is active, answers take
+  // long and hold up what is asked behind them.
+  ControllersReader(const WebEnv& env, Network* network)
+      : loop_(env.loop), cluster_(env.cluster), brokers_(env, network) {}
 
   static constexpr Micros kPatience = std::chrono::seconds(1);
 

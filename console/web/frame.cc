@@ -15,6 +15,13 @@ constexpr Section kSections[] = {{"overview", "Overview", "/"},
                                  {"groups", "Groups", "/groups"},
                                  {"metadata", "Metadata", "/metadata"}};
 
+int StatusOf(const absl::Status& why) {
+  if (absl::IsInvalidArgument(why) || absl::IsOutOfRange(why)) return 400;
+  if (absl::IsUnauthenticated(why)) return 401;
+  if (absl::IsPermissionDenied(why)) return 403;
+  return absl::IsNotFound(why) ? 404 : 503;
+}
+
 }  // namespace
 
 HttpResponse Framed(const WebPage& page) {
@@ -43,8 +50,7 @@ HttpResponse Framed(const WebPage& page) {
 }
 
 void Refuse(const absl::Status& why, WebPage* page) {
-  const bool asked_wrong = absl::IsInvalidArgument(why) || absl::IsOutOfRange(why);
-  page->status = absl::IsNotFound(why) ? 404 : asked_wrong ? 400 : 503;
+  page->status = StatusOf(why);
   page->body << "<p class=\"card next\">" << std::string(why.message()) << "</p>";
 }
 
@@ -52,6 +58,7 @@ HttpResponse Refused(std::string_view section, const absl::Status& why) {
   WebPage page;
   page.section = section;
   page.title = absl::IsNotFound(why) ? "Not there" : "Cannot be shown";
+  if (absl::IsUnauthenticated(why)) page.title = "Log in";
   page.body << "<h1>" << page.title << "</h1>";
   Refuse(why, &page);
   return Framed(page);

@@ -26,7 +26,7 @@ struct WebPage {
 };
 
 HttpResponse Framed(const WebPage& page);
-// Says in a page why there is none: 404, 400 or 503, by the code of `why`.
+// Says in a page why there is none: 400, 401, 403, 404 or 503, by the code of `why`.
 HttpResponse Refused(std::string_view section, const absl::Status& why);
 
 // The same within `page`, which keeps its form: so the question can be mended.

@@ -108,13 +108,17 @@ std::string GroupUrl(const std::string& group, const std::string& page) {
   return UrlOf({"groups", group}, {{"page", page}});
 }
 
+const std::string& GroupIn(const WebRequest& request) {
+  return request.path().size() >= 2 ? request.part(1) : request.Exact("name");
+}
+
 void GroupPages::AddTo(Router* router) {
   const auto answer = [this](const HttpMessage& request, HttpServer::Reply reply) {
     const WebRequest wanted(request.target);
     if (wanted.path().size() > 2) {
       return reply(Refused("groups", absl::NotFoundError("There is no such page about a group.")));
     }
-    const std::string& name = wanted.path().size() == 2 ? wanted.part(1) : wanted.Exact("name");
+    const std::string& name = GroupIn(wanted);
     if (name.empty()) return AnswerList(wanted, std::move(reply));
     AnswerGroup(name, wanted.PageNumber(), std::move(reply));
   };

@@ -34,5 +34,7 @@ class GroupPages {
 
 // Browsers take "." and ".." out of a path: such a name goes as a parameter.
 std::string GroupUrl(const std::string& group, const std::string& page = "");
+// The group that such an address names; empty: all.
+const std::string& GroupIn(const WebRequest& request);
 
 }  // namespace quorate

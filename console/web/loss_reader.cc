@@ -20,8 +20,13 @@ void LossReader::Read(absl::AnyInvocable<void(const WhyFindings&)> done) {
   found_.clear();
   groups_.List(guard_.Wrap([this](const GroupList& list) {
     left_.clear();
+    forbidden_ = 0;
     for (const auto& [name, group] : list.groups) {
-      if (left_.size() < kMostGroups) left_.push_back(name);
+      if (!env_->Shows(AclOperation::kDescribe, ResourceType::kGroup, name)) {
+        ++forbidden_;
+      } else if (left_.size() < kMostGroups) {
+        left_.push_back(name);
+      }
     }
     LookAtNext();
   }));

@@ -35,6 +35,8 @@ class LossReader {
 
   // `done` runs once, within kPatience, with what is known by then.
   void Read(absl::AnyInvocable<void(const WhyFindings&)> done);
+  // Groups that the last look left out, as the visitor may not describe them.
+  size_t forbidden() const { return forbidden_; }
 
  private:
   void LookAtNext();
@@ -50,6 +52,7 @@ class LossReader {
   std::vector<std::string> left_;  // groups that are still to be looked at
   WhyFindings found_;              // in them so far
   WhyFindings known_;              // since the last look at all of them
+  size_t forbidden_ = 0;
   bool looking_ = false;
   MonoTime until_;  // known_ is taken again
   Guard guard_;

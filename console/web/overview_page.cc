@@ -229,7 +229,8 @@ HttpResponse OverviewPage::Compose(const NodeReadings& readings,
   page.title = findings.empty() ? "Nothing is wrong" : "What is wrong";
   page.follows = true;
   page.body << "<h1>" << page.title << "</h1>";
-  if (findings.empty() && condition.missing.empty()) {
+  const size_t forbidden = env_->losses->forbidden();
+  if (findings.empty() && condition.missing.empty() && forbidden == 0) {
     page.body << "<p class=\"dim\">All brokers are up, all partitions have their leader and their "
                  "replicas, disks have space, no client is refused what it needs, no group is "
                  "rebalanced again and again, and none lost records that it had not read.</p>";
@@ -241,6 +242,10 @@ HttpResponse OverviewPage::Compose(const NodeReadings& readings,
   for (const std::string& missing : condition.missing) {
     page.body << "<p class=\"dim\">Disks and groups not looked at: " << missing << "</p>";
   }
+  if (forbidden > 0) {
+    page.body << "<p class=\"dim\">Groups not looked at, as " << env_->visitor.principal
+              << " may not describe them: " << forbidden << "</p>";
+  }
   if (!asked) {
     page.body
         << "<p class=\"soon\">This node starts, stops or does not answer itself: what follows "
@@ -250,6 +255,7 @@ HttpResponse OverviewPage::Compose(const NodeReadings& readings,
             << BrokersOf(*env_->cluster->image(), asked ? readings.quorum->leader : kNoNode,
                          condition)
             << "<p class=\"dim\">This is node " << env_->node.value()
+            << (env_->visitor.has_logged_in() ? ", and you are " + env_->visitor.principal : "")
             << ". For programs: <a href=\"/metrics\">metrics</a>, <a "
                "href=\"/readyz\">readiness</a>, <a "
                "href=\"/v1/cluster/health_overview\">health</a>.</p>";

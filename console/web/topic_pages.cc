@@ -88,6 +88,10 @@ Html PartitionsOf(const TopicImage& topic, int32_t min_isr, int64_t page) {
 
 // Those that somebody set first; what is left as it came is behind a click.
 Html SettingsOf(const WebEnv& env, const std::string& topic) {
+  if (!env.Shows(AclOperation::kDescribeConfigs, ResourceType::kTopic, topic)) {
+    return Html() << "<h2>Settings</h2><p class=\"dim\">" << env.visitor.principal
+                  << " lacks the right describe-configs for this topic.</p>";
+  }
   Html set;
   Html untouched;
   for (const TopicConfigKey& key : TopicConfigKeys()) {
@@ -141,7 +145,10 @@ HttpResponse TopicPages::List(const WebRequest& request) const {
   const int64_t first = (page - 1) * kPageSize;
   Html rows;
   int64_t count = 0;
+  int64_t shown = 0;  // without the filter
   for (const auto& [name, id] : env_->cluster->image()->topic_ids()) {
+    if (!env_->Shows(AclOperation::kDescribe, ResourceType::kTopic, name)) continue;
+    ++shown;
     if (name.find(filter) == std::string::npos) continue;
     if (count >= first && count < first + kPageSize) {
       AddTopicRow(*env_->cluster, name, id, &rows);
@@ -158,8 +165,8 @@ HttpResponse TopicPages::List(const WebRequest& request) const {
            << "\" autocomplete=\"off\" spellcheck=\"false\"></label>"
               "<button>Show</button></form><p class=\"dim\">"
            << Grouped(count) << std::string_view(count == 1 ? " topic" : " topics");
-  if (!filter.empty())
-    out.body << " of " << Grouped(static_cast<int64_t>(env_->cluster->image()->topics().size()));
+  if (!filter.empty()) out.body << " of " << Grouped(shown);
+  if (env_->visitor != Visitor()) out.body << " that " << env_->visitor.principal << " may see";
   out.body << "</p>";
   if (!rows.empty()) {
     out.body << kOpenTable

@@ -2,59 +2,63 @@
 
 #include <utility>
 
+#include "base/event_loop.h"
 #include "console/web/frame.h"
-#include "console/web/web_request.h"
+#include "console/web/visitor_pages.h"
 
 namespace quorate {
-namespace {
 
-WebEnv With(WebEnv env, PastReader* past, BrokerCaller* brokers, ControllersReader* controllers,
-            ConditionReader* condition, LossReader* losses) {
-  env.past = past;
-  env.brokers = brokers;
-  env.controllers = controllers;
-  env.condition = condition;
-  env.losses = losses;
-  return env;
+WebConsole::WebConsole(WebEnv env, PastReader::Env log, Network* network,
+                       std::unique_ptr<ConsoleDoor> door)
+    : door_(std::move(door)), past_(std::move(log)), env_(std::move(env)), network_(network) {
+  env_.past = &past_;
+  env_.door = door_.get();
 }
 
-}  // namespace
-
-WebConsole::WebConsole(WebEnv env, PastReader::Env log, Network* network)
-    : past_(std::move(log)),
-      brokers_(env.loop, network, env.cluster),
-      controllers_(env.loop, network, env.cluster),
-      condition_(env.loop, network, env.cluster),
-      losses_(&env_),
-      env_(With(std::move(env), &past_, &brokers_, &controllers_, &condition_, &losses_)),
-      overview_(&env_),
-      topics_(&env_),
-      metadata_(&env_),
-      messages_(&env_),
-      groups_(&env_) {}
+WebConsole::~WebConsole() = default;
 
 void WebConsole::AddTo(Router* router) {
-  overview_.AddTo(router);
-  metadata_.AddTo(router);
-  groups_.AddTo(router);
   const auto add_file = [router](const char* path, HttpResponse (*file)()) {
     router->Add(path, [file](const HttpMessage&, HttpServer::Reply reply) { reply(file()); });
   };
   add_file("/console.css", Stylesheet);
   add_file("/console.js", Script);
   add_file("/console.svg", Icon);
-  router->Add("/topics", [this](const HttpMessage& request, HttpServer::Reply reply) {
-    reply(topics_.List(WebRequest(request.target)));
+  router->Add("/", [this](const HttpMessage& request, HttpServer::Reply reply) {
+    door_->Admit(request, guard_.Wrap([this, request, reply = std::move(reply)](
+                                          const absl::StatusOr<Visitor>& visitor) mutable {
+      if (!visitor.ok()) return reply(Refused("", visitor.status()));
+      Answer(*visitor, request, std::move(reply));
+    }));
   });
-  router->Add("/topics/", [this](const HttpMessage& request, HttpServer::Reply reply) {
-    const WebRequest wanted(request.target);
-    if (wanted.path().size() == 1) return reply(topics_.List(wanted));
-    if (wanted.path().size() == 2) return reply(topics_.Topic(wanted));
-    if (wanted.path().size() == 3 && wanted.part(2) == "messages") {
-      return messages_.Answer(wanted, std::move(reply));
+}
+
+void WebConsole::Answer(const Visitor& visitor, const HttpMessage& request,
+                        HttpServer::Reply reply) {
+  if (!visits_.contains(visitor)) {
+    if (visits_.size() == kMostVisitors && !MakeRoom()) {
+      return reply(Refused("", absl::ResourceExhaustedError(
+                                   "Too many people wait for a page. Try again in a moment.")));
     }
-    reply(Refused("topics", absl::NotFoundError("There is no such page about a topic.")));
-  });
+    WebEnv env = env_;
+    env.visitor = visitor;
+    visits_[visitor].pages = std::make_unique<VisitorPages>(std::move(env), network_);
+  }
+  Visit& visit = visits_.at(visitor);
+  visit.last = env_.loop->Now();
+  visit.pages->Answer(request, [owed = visit.owed, reply = std::move(reply)](
+                                   HttpResponse response) mutable { reply(std::move(response)); });
+}
+
+bool WebConsole::MakeRoom() {
+  auto oldest = visits_.end();
+  for (auto it = visits_.begin(); it != visits_.end(); ++it) {
+    if (it->second.owed.use_count() > 1) continue;
+    if (oldest == visits_.end() || it->second.last < oldest->second.last) oldest = it;
+  }
+  if (oldest == visits_.end()) return false;
+  visits_.erase(oldest);
+  return true;
 }
 
 }  // namespace quorate

@@ -2,52 +2,60 @@
 //
 // WebConsole is what a person sees at a node's HTTP port. Start here.
 //
-//   Router --> OverviewPage, TopicPages ----> ClusterHealth: the newest metadata
-//          --> MetadataPages, OverviewPage -> PastReader --> blocking pool: the metadata log
-//          --> MessagesPage, GroupPages ----> BrokerCaller: the brokers, as any client asks them
+//   Router --> ConsoleDoor: who is it? --> VisitorPages, his own
 //
 // Pages are made on the server, as Html (html.h) within a frame (frame.h), and only read.
 //
 // Thread-compatible: owned by the HTTP loop.
 #pragma once
 
+#include <cstddef>
+#include <map>
+#include <memory>
+
 #include "base/network.h"
 #include "console/router.h"
-#include "console/web/broker_caller.h"
-#include "console/web/condition_reader.h"
-#include "console/web/controllers_reader.h"
-#include "console/web/group_pages.h"
-#include "console/web/loss_reader.h"
-#include "console/web/messages_page.h"
-#include "console/web/metadata_pages.h"
-#include "console/web/overview_page.h"
+#include "console/web/door.h"
 #include "console/web/past_reader.h"
-#include "console/web/topic_pages.h"
 #include "console/web/web_env.h"
 
 namespace quorate {
 
+class VisitorPages;
+
 class WebConsole {
  public:
-  // What `env` names outlives this, but for `past`, `brokers`, `controllers`, `condition` and
-  // `losses`, which are made here; so do what `log` names and `network`, that of the loop.
-  WebConsole(WebEnv env, PastReader::Env log, Network* network);
+  // For one more, the pages go of him who was here longest ago and waits for none. If all wait, the
+  // new one is told to come again.
+  static constexpr size_t kMostVisitors = 32;
+
+  // What `env` names outlives this, but for `past`, `door` and what VisitorPages makes; so do what
+  // `log` names and `network`, that of the loop.
+  WebConsole(WebEnv env, PastReader::Env log, Network* network, std::unique_ptr<ConsoleDoor> door);
+  ~WebConsole();
 
   // It outlives the router.
   void AddTo(Router* router);
+  // It has to hear of each image.
+  ConsoleDoor& door() { return *door_; }
 
  private:
+  struct Visit {
+    std::unique_ptr<VisitorPages> pages;
+    MonoTime last;
+    std::shared_ptr<char> owed = std::make_shared<char>();  // each answer to come has a copy
+  };
+
+  void Answer(const Visitor& visitor, const HttpMessage& request, HttpServer::Reply reply);
+  // False: all visitors wait for a page.
+  bool MakeRoom();
+
+  const std::unique_ptr<ConsoleDoor> door_;
   PastReader past_;
-  BrokerCaller brokers_;
-  ControllersReader controllers_;
-  ConditionReader condition_;
-  LossReader losses_;
-  const WebEnv env_;
-  OverviewPage overview_;
-  TopicPages topics_;
-  MetadataPages metadata_;
-  MessagesPage messages_;
-  GroupPages groups_;
+  WebEnv env_;
+  Network* const network_;
+  std::map<Visitor, Visit> visits_;
+  Guard guard_;
 };
 
 }  // namespace quorate

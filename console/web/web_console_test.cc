@@ -3,14 +3,19 @@
 
 #include <gtest/gtest.h>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_format.h"
 #include "base/testing/test_loop.h"
 #include "broker/testing/memory_network.h"
 #include "console/cluster_health.h"
 #include "console/node_reader.h"
+#include "console/web/condition_reader.h"
+#include "console/web/group_pages.h"
 #include "history/testing/written_log.h"
+#include "metadata/acls.h"
 #include "metadata/image_records.h"
 #include "metadata/testing/records.h"
+#include "metadata/users.h"
 #include "storage/testing/memory_file_system.h"
 
 namespace quorate {
@@ -40,7 +45,16 @@ class QuietNode final : public NodeView {
 
 class WebConsoleTest : public ::testing::Test {
  protected:
-  WebConsoleTest() {
+  explicit WebConsoleTest(DoorSettings settings = {})
+      : web({.loop = &loop,
+             .pool = &pool,
+             .reader = &reader,
+             .cluster = &cluster,
+             .node = NodeId(1)},
+            {&loop, &pool, &files, &loop.clock(), "/m"}, &network,
+            std::make_unique<ConsoleDoor>(
+                &loop, &passwords, std::move(settings),
+                [this](const std::string& line) { told += line + "\n"; })) {
     reader.Begin();
     web.AddTo(&router);
     Add({RegisterRecord(1, 0), RegisterRecord(2, 1)}, {.reason = "started"});
@@ -54,11 +68,13 @@ class WebConsoleTest : public ::testing::Test {
     log.Write();
     const auto image =
         std::make_shared<const MetadataImage>(log.ImageAfter(static_cast<size_t>(batches)));
-    cluster.Follow(image, DeltaBetween(cluster.image(), *image), loop.Now());
+    const MetadataDelta delta = DeltaBetween(cluster.image(), *image);
+    cluster.Follow(image, delta, loop.Now());
+    web.door().OnImage(image, delta);
   }
 
   HttpResponse Ask(const std::string& target) {
-    HttpMessage request;
+    HttpMessage request = asker;
     request.method = "GET";
     request.target = target;
     std::optional<HttpResponse> response;
@@ -83,10 +99,10 @@ class WebConsoleTest : public ::testing::Test {
   int64_t batches = 0;
   Router router;
   MemoryNetwork network{&loop};
-  WebConsole web{
-      {.loop = &loop, .pool = &pool, .reader = &reader, .cluster = &cluster, .node = NodeId(1)},
-      {&loop, &pool, &files, &loop.clock(), "/m"},
-      &network};
+  HttpMessage asker;  // what all requests have
+  TestPool passwords{&loop};
+  std::string told;  // to the log
+  WebConsole web;
 };
 
 TEST_F(WebConsoleTest, TheOverviewSaysWhatIsWrongAndWhy) {
@@ -203,6 +219,135 @@ TEST_F(WebConsoleTest, WhatIsNotThereIsSaidOnAPage) {
   const HttpResponse page = Ask("/%3Cscript%3E");
   EXPECT_EQ(page.status, 404);
   EXPECT_TRUE(Has(page, "There is no page"));
+}
+
+TEST_F(WebConsoleTest, AnOpenConsoleDoesNotMindTheLoginOfAProxy) {
+  asker.headers["authorization"] = "Basic " + absl::Base64Escape("proxy:secret");
+  EXPECT_EQ(Ask("/topics").status, 200);
+}
+
+class LoginTest : public WebConsoleTest {
+ protected:
+  explicit LoginTest(bool asks_for_login = true)
+      : WebConsoleTest({.asks_for_login = asks_for_login,
+                        .rights = {.enabled = true, .super_users = {"User:admin"}},
+                        .logins = {.plain_users = {{"admin", "of: the settings"}},
+                                   .delay_of_refusal = Millis(100)},
+                        .principals = PrincipalRules::Parse("RULE:^CN=(\\w+)$/$1/").value(),
+                        .disguise = "cluster"}) {
+    asker.peer_host = "10.0.0.7";
+    SetPassword(CredentialOf(ScramMechanism::kSha512, "pencil", "salt", kLeastScramIterations));
+    Add({TopicRecord("bills", TestUuid(2)), PartitionRecord(TestUuid(2), 0, {1, 2}),
+         TopicConfigRecord("orders", "retention.ms", "86412345")},
+        {});
+  }
+  void SetPassword(const std::optional<ScramCredential>& credential) {
+    Add({RecordOf("alice", ScramMechanism::kSha512, credential).SerializeAsString()}, {});
+  }
+  void LogIn(const std::string& login) {
+    asker.headers["authorization"] = "basic " + absl::Base64Escape(login);
+  }
+  void Allow(AclOperation operation, ResourceType type, const std::string& name,
+             const std::string& host = "*") {
+    const Acl rule{type,      PatternType::kLiteral, name, "User:alice", host,
+                   operation, AclPermission::kAllow};
+    Add({RecordOf(rule).SerializeAsString()}, {});
+  }
+};
+
+TEST_F(LoginTest, NoPageIsShownWithoutTheRightPassword) {
+  for (const char* login : {"", "alice", "alice:", "alice:wrong", "pencil:alice", "\xff:pencil"}) {
+    if (*login != 0) LogIn(login);
+    for (const char* page : {"/", "/topics", "/topics/orders", "/groups", "/metadata", "/none"}) {
+      const HttpResponse answer = Ask(page);
+      EXPECT_EQ(answer.status, 401) << login << " " << page;
+      EXPECT_FALSE(Has(answer, "orders"));
+    }
+  }
+  EXPECT_EQ(Ask("/console.css").status, 200);
+  EXPECT_NE(told.find("User:alice at 10.0.0.7 on listener HTTP: wrong password"),
+            std::string::npos);
+  EXPECT_EQ(told.find("pencil"), std::string::npos);
+}
+
+TEST_F(LoginTest, ASuperUserSeesEverything) {
+  LogIn("admin:of: the settings");
+  EXPECT_TRUE(Has(Ask("/"), "you are User:admin"));
+  EXPECT_TRUE(Has(Ask("/topics/orders"), "86412345"));
+  EXPECT_EQ(Ask("/metadata").status, 200);
+}
+
+TEST_F(LoginTest, AUserWithoutRightsLearnsNotEvenWhatExists) {
+  LogIn("alice:pencil");
+  EXPECT_TRUE(Has(Ask("/topics?filter=s"), "0 topics of 0"));
+  for (const char* page : {"/", "/topics/orders", "/topics/none", "//topics//orders/messages",
+                           "/%74opics/orders", "/groups/g", "/groups/?name=g", "/metadata",
+                           "/metadata/state", "/metadata/blame/topics/orders"}) {
+    EXPECT_EQ(Ask(page).status, 403) << page;
+  }
+  EXPECT_TRUE(Has(Ask("/topics/orders"), "quorate acl add alice describe --topic orders"));
+  EXPECT_NE(told.find("may not describe topic orders: no rule allows it"), std::string::npos);
+}
+
+TEST_F(LoginTest, EachRightShowsItsPart) {
+  LogIn("alice:pencil");
+  Allow(AclOperation::kDescribe, ResourceType::kTopic, "orders");
+  EXPECT_TRUE(Has(Ask("/topics"), ">orders<"));
+  EXPECT_FALSE(Has(Ask("/topics"), "bills"));
+  EXPECT_EQ(Ask("/topics/orders").status, 200);
+  EXPECT_FALSE(Has(Ask("/topics/orders"), "86412345"));
+  EXPECT_EQ(Ask("/topics/orders/messages").status, 403);
+  Allow(AclOperation::kDescribeConfigs, ResourceType::kTopic, "orders");
+  EXPECT_TRUE(Has(Ask("/topics/orders"), "86412345"));
+  Allow(AclOperation::kDescribe, ResourceType::kCluster, "kafka-cluster");
+  EXPECT_EQ(Ask("/metadata").status, 403);
+  Allow(AclOperation::kDescribeConfigs, ResourceType::kCluster, "kafka-cluster", "10.0.0.7");
+  EXPECT_EQ(Ask("/metadata").status, 200);
+  asker.peer_host = "10.0.0.8";
+  EXPECT_EQ(Ask("/metadata").status, 403);
+}
+
+TEST_F(LoginTest, APasswordThatIsTakenAwayEndsWithTheNextPage) {
+  LogIn("alice:pencil");
+  EXPECT_EQ(Ask("/topics").status, 200);
+  SetPassword(std::nullopt);
+  EXPECT_EQ(Ask("/topics").status, 401);
+}
+
+TEST_F(LoginTest, ACertificateIsALoginIfARuleNamesItsOwner) {
+  asker.peer_subject = "CN=admin";
+  EXPECT_EQ(Ask("/metadata").status, 200);
+  asker.peer_subject = "CN=admin,O=others";
+  EXPECT_EQ(Ask("/topics").status, 401);
+}
+
+TEST_F(LoginTest, VisitorsWhoWaitKeepTheirPagesAndOthersMakeRoom) {
+  asker.peer_subject = "CN=admin";
+  asker.method = "GET";
+  asker.target = "/groups";
+  std::vector<int> answers;
+  for (size_t i = 0; i <= WebConsole::kMostVisitors; ++i) {
+    asker.peer_host = absl::StrFormat("10.0.1.%d", i);
+    router.Handle(asker, [&answers](const HttpResponse& page) { answers.push_back(page.status); });
+  }
+  EXPECT_EQ(answers, std::vector{503});
+  loop.Run();
+  EXPECT_EQ(answers.size(), WebConsole::kMostVisitors + 1);
+  for (size_t i = 0; i < 2 * WebConsole::kMostVisitors; ++i) {
+    asker.peer_host = absl::StrFormat("10.0.2.%d", i);
+    EXPECT_EQ(Ask("/topics").status, 200);
+  }
+}
+
+class StrangersTest : public LoginTest {
+ protected:
+  StrangersTest() : LoginTest(/*asks_for_login=*/false) {}
+};
+
+TEST_F(StrangersTest, WhereClientsNeedNoLoginItIsAskedForOnceARightIsLacking) {
+  EXPECT_TRUE(Has(Ask("/topics"), "0 topics that User:ANONYMOUS may see"));
+  EXPECT_EQ(Ask("/").status, 401);
+  EXPECT_EQ(told, "");
 }
 
 }  // namespace

@@ -1,10 +1,15 @@
 // console/web/web_env.h
 //
-// What the pages of the console ask. Owned by the HTTP loop, as they are.
+// What the pages of the console ask, for one visitor. Owned by the HTTP loop, as they are.
 #pragma once
 
+#include <string_view>
+
+#include "absl/status/status.h"
 #include "base/ids.h"
+#include "console/web/visitor.h"
 #include "metadata/metadata_image.h"
+#include "security/rights/acl.h"
 
 namespace quorate {
 
@@ -13,6 +18,7 @@ class BrokerCaller;
 class ClusterHealth;
 class ConditionReader;
 class ControllersReader;
+class ConsoleDoor;
 class EventLoop;
 class LossReader;
 class NodeReader;
@@ -30,6 +36,12 @@ struct WebEnv {
   LossReader* losses = nullptr;
   NodeId node = kNoNode;         // this one
   ConfigMap static_broker = {};  // its server.properties
+  ConsoleDoor* door = nullptr;
+  Visitor visitor = {};  // for whom the pages are made
+
+  // ConsoleDoor's, for this visitor.
+  bool Shows(AclOperation operation, ResourceType type, std::string_view name) const;
+  absl::Status Check(AclOperation operation, ResourceType type, std::string_view name) const;
 };
 
 }  // namespace quorate

@@ -135,6 +135,14 @@ groups:
         annotations:
           summary: "the certificate of {{ $labels.listener }} on {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"
           runbook: docs/operations.md#certificateends
+      - alert: CertificateNotRenewed
+        expr: quorate_certificate_not_renewed == 1
+        for: 5m
+        labels:
+          severity: warn
+        annotations:
+          summary: "{{ $labels.instance }} cannot use the new certificate of {{ $labels.listener }}"
+          runbook: docs/operations.md#certificatenotrenewed
 
   - name: quorate-consumers
     rules:

@@ -28,6 +28,8 @@ constexpr char kTakenOver[] =
     "one producer at a time for each transactional.id: another with the same took over";
 constexpr char kOldState[] = "start the producer again; if it comes back: quorate why topic $T";
 
+constexpr char kRights[] = "quorate acl suggest   # the rules that clients lack";
+
 constexpr RefusalWeight kHarm = RefusalWeight::kHarm;
 constexpr RefusalWeight kPassing = RefusalWeight::kPassing;
 constexpr RefusalWeight kHarmless = RefusalWeight::kHarmless;
@@ -91,6 +93,17 @@ constexpr Row kRows[] = {
     {KafkaError::kOutOfOrderSequenceNumber, kHarm, kOldState},
     {KafkaError::kUnknownProducerId, kHarm, kOldState},
     {KafkaError::kInvalidProducerIdMapping, kHarm, kOldState},
+    // Logins and rights.
+    {KafkaError::kIllegalSaslState, kHarm,
+     "a login: security.protocol=SASL_SSL, a mechanism and a user in the client's settings"},
+    {KafkaError::kUnsupportedSaslMechanism, kHarm,
+     "a sasl.mechanism that is among the broker's sasl.enabled.mechanisms"},
+    {KafkaError::kSaslAuthenticationFailed, kHarm,
+     "quorate user list   # the broker's log says whether the name or the password is wrong"},
+    {KafkaError::kTopicAuthorizationFailed, kHarm, kRights},
+    {KafkaError::kGroupAuthorizationFailed, kHarm, kRights},
+    {KafkaError::kTransactionalIdAuthorizationFailed, kHarm, kRights},
+    {KafkaError::kClusterAuthorizationFailed, kHarm, kRights},
     // What people and tools ask for.
     {KafkaError::kTopicAlreadyExists, kHarmless, "nothing, if it only makes sure that $T is there"},
     {KafkaError::kInvalidReplicationFactor, kHarm,
@@ -130,6 +143,11 @@ RefusalWords OfFault(pb::Refusal::Fault fault) {
     case pb::Refusal::AUTHENTICATE:
       return {kHarm, "", "it wants to log in (SASL), and there is no login here",
               "security.protocol=PLAINTEXT in the client's settings"};
+    case pb::Refusal::NO_TLS:
+      return {kHarm, "", "this port encrypts, and the handshake of TLS fails",
+              "security.protocol=SSL or SASL_SSL, the broker's authority among those that the "
+              "client trusts, and its own certificate where one is asked for; the broker's log "
+              "says which it is, behind \"login failed\""};
     default:
       return {kHarm, "", "it does not speak the Kafka protocol",
               "see what runs there: a health check, a scanner, a wrong port"};

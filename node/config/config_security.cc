@@ -111,11 +111,14 @@ absl::Status ConfigBuilder::CheckCertificates() {
     return Bad("ssl.keystore.location",
                absl::StrFormat("listener %s encrypts, and needs a key and a certificate", name));
   }
-  for (const ListenerConfig& listener : config_.client_listeners) {
+  std::vector<std::string> listeners = {kHttpListener};
+  for (const ListenerConfig& listener : config_.client_listeners)
+    listeners.push_back(listener.name);
+  for (const std::string& listener : listeners) {
     constexpr std::string_view kRules = "ssl.principal.mapping.rules";
-    const auto rules = PrincipalRules::Parse(config_.TextFor(listener.name, kRules));
+    const auto rules = PrincipalRules::Parse(config_.TextFor(listener, kRules));
     if (rules.ok()) continue;
-    const std::string key = config_.KeyFor(listener.name, kRules);
+    const std::string key = config_.KeyFor(listener, kRules);
     return absl::InvalidArgumentError(absl::StrFormat("%s: %s: %s", config_.Where(key), key,
                                                       std::string(rules.status().message())));
   }
@@ -151,12 +154,17 @@ absl::Status ConfigBuilder::CheckNodes() {
 
 absl::Status ConfigBuilder::CheckInsecure() const {
   if (config_.Bool("quorate.allow.insecure.listeners")) return absl::OkStatus();
-  if (config_.http_listener && IsOpenHost(config_.http_listener->host)) {
-    return Bad("quorate.http.listener",
-               absl::StrFormat("the console is open to other machines, and asks for no login; bind "
-                               "it to 127.0.0.1 (for metrics and health alone there is "
-                               "quorate.metrics.listener), %s",
-                               kHowToTrust));
+  if (config_.http_listener && IsOpenHost(config_.http_listener->host) &&
+      !(config_.http_tls && config_.ConsoleAsksForLogin())) {
+    return Bad(
+        "quorate.http.listener",
+        absl::StrFormat("the console is open to other machines, and %s bind "
+                        "it to 127.0.0.1 (for metrics and health alone there is "
+                        "quorate.metrics.listener), %s",
+                        config_.ConsoleAsksForLogin()
+                            ? "passwords could be read on the way; write https:// before it, or"
+                            : "asks for no login;",
+                        kHowToTrust));
   }
   for (const ListenerConfig& listener : config_.client_listeners) {
     if (!IsOpenHost(listener.bind.host)) continue;

@@ -79,6 +79,13 @@ bool ServerConfig::AsksWhoItIs(const ListenerConfig& listener) const {
          (listener.security_protocol == "SSL" && ClientAuth(listener.name) == "required");
 }
 
+bool ServerConfig::ConsoleAsksForLogin() const {
+  if (http_tls && ClientAuth(kHttpListener) == "required") return true;
+  if (!is_broker) return nodes_are_protected();
+  return std::all_of(client_listeners.begin(), client_listeners.end(),
+                     [this](const ListenerConfig& one) { return AsksWhoItIs(one); });
+}
+
 std::string ServerConfig::Where(std::string_view key) const {
   const auto it = origins.find(key);
   return it == origins.end() ? file : it->second;

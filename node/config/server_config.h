@@ -103,6 +103,10 @@ struct ServerConfig {
   // Whether clients have to say there who they are: by a login or by a certificate.
   bool AsksWhoItIs(const ListenerConfig& listener) const;
 
+  // Whether people have to log in to the console: no listener of this broker lets strangers in; or
+  // it is a controller alone, which lets none in.
+  bool ConsoleAsksForLogin() const;
+
   // Where `key` was set last: "server.properties:12" or "--override"; the file if nowhere.
   std::string Where(std::string_view key) const;
 

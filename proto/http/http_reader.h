@@ -25,6 +25,10 @@ struct HttpMessage {
   std::map<std::string, std::string> headers;  // names in lower case; the last of several counts
   std::string body;
   bool keep_alive = false;  // the connection goes on behind it
+  // Of a request that a server has read: who sent it, and the subject of the certificate that he
+  // showed, if any.
+  std::string peer_host;
+  std::string peer_subject;
 };
 
 class HttpReader {

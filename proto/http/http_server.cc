@@ -23,6 +23,8 @@ std::string_view Reason(int status) {
       return "No Content";
     case 400:
       return "Bad Request";
+    case 401:
+      return "Unauthorized";
     case 403:
       return "Forbidden";
     case 404:
@@ -43,9 +45,11 @@ std::string_view Reason(int status) {
 std::string Head(const HttpResponse& response, bool keep_alive) {
   return absl::StrFormat(
       "HTTP/1.1 %d %s\r\nContent-Type: %s\r\nContent-Length: %d\r\nConnection: %s\r\n"
-      "X-Content-Type-Options: nosniff\r\nCache-Control: no-store\r\n\r\n",
+      "X-Content-Type-Options: nosniff\r\nCache-Control: no-store\r\n%s\r\n",
       response.status, Reason(response.status), response.content_type, response.body.size(),
-      keep_alive ? "keep-alive" : "close");
+      keep_alive ? "keep-alive" : "close",
+      response.status == 401 ? "WWW-Authenticate: Basic realm=\"Quorate\", charset=\"UTF-8\"\r\n"
+                             : "");
 }
 
 }  // namespace
@@ -91,8 +95,10 @@ class HttpServer::Stream final : public Connection::Handler,
                       /*keep_alive=*/false);
       }
       waiting_.erase(0, *taken);
-      const std::optional<HttpMessage> request = reader_.Next();
+      std::optional<HttpMessage> request = reader_.Next();
       if (!request) return;
+      request->peer_host = connection_->peer().host;
+      request->peer_subject = connection_->proof().subject;
       busy_ = true;
       connection_->PauseReading();
       server_->handler_(

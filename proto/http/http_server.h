@@ -22,7 +22,7 @@ namespace quorate {
 class EventLoop;
 
 struct HttpResponse {
-  int status = 200;
+  int status = 200;  // 401 asks the browser for a user and a password
   std::string content_type = "application/json";
   std::string body;
 };

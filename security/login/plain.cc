@@ -1,5 +1,7 @@
 #include "security/login/plain.h"
 
+#include <openssl/crypto.h>
+
 #include "absl/status/status.h"
 #include "base/printable.h"
 
@@ -25,6 +27,10 @@ absl::StatusOr<PlainLogin> ParsePlain(std::string_view message) {
     return absl::InvalidArgumentError("the login is to act for another user than the one it names");
   }
   return PlainLogin{std::string(user), std::string(password)};
+}
+
+bool IsSamePassword(std::string_view a, std::string_view b) {
+  return a.size() == b.size() && CRYPTO_memcmp(a.data(), b.data(), a.size()) == 0;
 }
 
 }  // namespace quorate

@@ -23,4 +23,7 @@ std::string FormatPlain(const PlainLogin& login);
 // or password, another name to act for than the user's.
 absl::StatusOr<PlainLogin> ParsePlain(std::string_view message);
 
+// Takes the same time wherever the two differ.
+bool IsSamePassword(std::string_view a, std::string_view b);
+
 }  // namespace quorate

@@ -26,7 +26,7 @@ def blocks(ports):
     with open(PAGE) as f:
         page = f.read()
     for language, text in re.findall(r"^```(\w+)\n(.*?)^```", page, re.M | re.S):
-        yield language, re.sub(r"\b909\d\b", lambda port: str(ports[port[0]]), text)
+        yield language, re.sub(r"\b(909\d|8080)\b", lambda port: str(ports[port[0]]), text)
 
 
 class Terminal:

@@ -95,13 +95,13 @@ def use_passwords(cluster):
         check(cluster.admin("user", *command)[0] == 0, f"{command}")
 
 
-def pages(port):
+def pages(port, login):
     """{path: text} of the console, the metrics and all that they lead to."""
     seen, waiting = {}, ["/", "/metrics", "/public_metrics"]
     while waiting:
         path = waiting.pop()
         if path not in seen:
-            status, seen[path] = ask(port, path)
+            status, seen[path] = ask(port, path, login)
             check(status == 200 or "is not there now" in seen[path], f"{path}: {status}")
             waiting += map(html.unescape, re.findall(r'href="(/[^"]*)"', seen[path]))
     return seen
@@ -122,7 +122,11 @@ def test_no_secret_is_said_or_stored(fixture):
         said[command] = "".join(map(str, cluster.admin(*command.split())))
     said["config check"] = "".join(map(str, quorate("config", "check", cluster.node.config)))
     check("alice" in said["metadata log"] and "ssl.keystore" in said["config check"], "too little")
-    said |= pages(port)
+    check(cluster.admin("acl", "add", "bob", "all", "--cluster")[0] == 0, "bob's rights")
+    for resource in ("--topic", "--group"):
+        check(cluster.admin("acl", "add", "bob", "all", resource, "*")[0] == 0, "bob's rights")
+    check(ask(port, "/", f"{WORDS['wrong']}:{WORDS['wrong']}")[0] == 401, "a wrong login")
+    said |= pages(port, f"bob:{WORDS['jaas']}")
     check(len(said) > 40, f"few pages: {list(said)}")
     said["journal"] = cluster.node.log()
     for path in glob.glob(cluster.node.data + "/**", recursive=True):

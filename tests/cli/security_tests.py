@@ -1,6 +1,10 @@
 """A node that asks who comes: certificates, passwords, rights, and no secret where others look."""
 import glob
 import os
+import re
+import shlex
+
+from http_tests import ask
 
 from fixture import check, start_fails
 from node import free_port, quorate
@@ -130,3 +134,51 @@ def test_a_node_is_not_more_open_than_its_file(fixture):
     """What cannot be had stops the start, and says what is missing."""
     cluster = Secured(fixture, "listener.name.ssl.ssl.keystore.location=/none.pem")
     start_fails(cluster.node, "listener.name.ssl.ssl.keystore.location", "/none.pem")
+
+
+def test_who_is_refused_and_why_is_in_why_the_log_and_the_metrics(fixture):
+    port = free_port()
+    cluster = Secured(fixture, f"quorate.http.listener=127.0.0.1:{port}")
+    cluster.node.start()
+    alice = cluster.user("alice", cluster.admin("user", "set", "alice")[1].split()[-1])
+    check(cluster.admin("topic", "create", "orders")[0] == 0, "create")
+    check(cluster.admin("acl", "add", "alice", "write", "--topic", "orders")[0] == 0, "allow")
+    check(cluster.admin("acl", "add", "alice", "write", "--topic", "ord", "--prefixed",
+                        "--deny")[0] == 0, "deny")
+    check(alice("produce", "orders", stdin="a\n")[0] != 0, "a DENY wins")
+    check(cluster.user("alice", "wrong")("topic", "list")[0] != 0, "a wrong password")
+    check(quorate("topic", "list", "--bootstrap-server", f"localhost:{cluster.by_password}",
+                  "--timeout-ms", "1000")[0] != 0, "a client without TLS")
+
+    rule = 'a rule says "deny User:alice to write topic ord*"'
+    code, said, _ = cluster.admin("why", "client", "alice")
+    check(code != 0 and rule in said, said)
+    check("handshake of TLS fails" in cluster.admin("why", "client", "127.0.0.1")[1], "no TLS")
+    log = cluster.node.log()
+    for line in ("login: User:admin at 127.0.0.1 on listener SSL, by certificate",
+                 "login: User:alice at 127.0.0.1 on listener SASL_SSL, by SCRAM-SHA-512",
+                 "login failed: User:alice at 127.0.0.1 on listener SASL_SSL: wrong password",
+                 "on listener SASL_SSL: no TLS: the other side does not speak TLS",
+                 "rights changed by User:admin: rule added: allow User:alice to write topic orders",
+                 "rights changed by User:admin: password of user alice for SCRAM-SHA-512 set"):
+        check(log.count(line) == 1, f"{line} in {log[-3000:]}")
+    check(f"may not write topic orders: {rule}" in log, log[-3000:])
+    metrics = ask(port, "/metrics")[1]
+    for line in ('successful_authentication_total{listener="SASL_SSL",networkProcessor="0"} [1-9]',
+                 'failed_authentication_total{listener="SASL_SSL",networkProcessor="0"} [2-9]|[1-9].',
+                 "rights_refused_total [1-9]", "acl_changes_total 2\n", "user_changes_total 2\n"):
+        name, number = line.split(" ")
+        check(re.search(f"{re.escape(name)} ({number})", metrics), line)
+
+    [command] = [line for line in said.splitlines() if "-> quorate acl remove" in line]
+    check(quorate(*shlex.split(command)[2:])[0] == 0, command)
+    check(alice("produce", "orders", stdin="b\n")[0] == 0, "the command that why named helps")
+    check("may not" not in cluster.admin("why", "client", "alice")[1], "that is over")
+
+
+def test_a_protected_node_closes_its_directories_to_other_users(fixture):
+    """An open one leaves them as they are."""
+    for node, others in ((Secured(fixture).node, 0), (fixture.node("open"), 0o005)):
+        os.chmod(node.data, 0o755)
+        node.start()
+        check(os.stat(node.data).st_mode & 0o777 == 0o750 | others, oct(os.stat(node.data).st_mode))

@@ -1,0 +1,37 @@
+// broker/auth/password_check.h
+//
+// PasswordCheck: whether a password that came as it is, by PLAIN or to the console, is that of a
+// user. Users of the settings come first, then those of the cluster.
+//
+// A value: it is made on a loop, and may be used on any thread.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/clock.h"
+#include "broker/auth/login_settings.h"
+#include "metadata/metadata_image.h"
+#include "security/login/scram.h"
+
+namespace quorate {
+
+class PasswordCheck {
+ public:
+  // `now`: the cluster's time. `disguise`: see CredentialOfNobody.
+  PasswordCheck(std::string_view user, const LoginSettings& settings, const MetadataImage& image,
+                WallMillis now, const std::string& disguise);
+
+  bool user_exists() const { return user_exists_; }
+  // Takes milliseconds for a user of the cluster, and as long for one who does not exist.
+  bool Passes(std::string_view password) const;
+
+ private:
+  bool user_exists_ = true;
+  std::optional<std::string> listed_;  // the password in the settings
+  ScramMechanism mechanism_ = kScramMechanisms[0];
+  ScramCredential credential_;
+};
+
+}  // namespace quorate

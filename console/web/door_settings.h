@@ -1,0 +1,24 @@
+// console/web/door_settings.h
+//
+// DoorSettings: whom the console of a node lets in, and what they may see.
+//
+// A value.
+#pragma once
+
+#include <string>
+
+#include "broker/auth/authorizer_settings.h"
+#include "broker/auth/login_settings.h"
+#include "security/keys/principal_rules.h"
+
+namespace quorate {
+
+struct DoorSettings {
+  bool asks_for_login = false;  // else who does not log in is User:ANONYMOUS
+  AuthorizerSettings rights = {};
+  LoginSettings logins = {};       // the users of the node's settings, and the delay of a refusal
+  PrincipalRules principals = {};  // names those who show a certificate
+  std::string disguise = {};       // see CredentialOfNobody
+};
+
+}  // namespace quorate

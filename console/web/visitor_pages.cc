@@ -1,0 +1,69 @@
+#include "console/web/visitor_pages.h"
+
+#include <string>
+#include <utility>
+
+#include "base/status_macros.h"
+#include "console/web/frame.h"
+#include "console/web/web_request.h"
+
+namespace quorate {
+
+VisitorPages::VisitorPages(WebEnv env, Network* network)
+    : env_(std::move(env)),
+      brokers_(env_, network),
+      controllers_(env_, network),
+      condition_(env_, network),
+      losses_(&env_),
+      overview_(&env_),
+      topics_(&env_),
+      metadata_(&env_),
+      messages_(&env_),
+      groups_(&env_) {
+  env_.brokers = &brokers_;
+  env_.controllers = &controllers_;
+  env_.condition = &condition_;
+  env_.losses = &losses_;
+  overview_.AddTo(&router_);
+  metadata_.AddTo(&router_);
+  groups_.AddTo(&router_);
+  router_.Add("/topics", [this](const HttpMessage& request, HttpServer::Reply reply) {
+    reply(topics_.List(WebRequest(request.target)));
+  });
+  router_.Add("/topics/", [this](const HttpMessage& request, HttpServer::Reply reply) {
+    const WebRequest wanted(request.target);
+    if (wanted.path().size() == 1) return reply(topics_.List(wanted));
+    if (wanted.path().size() == 2) return reply(topics_.Topic(wanted));
+    if (wanted.path().size() == 3 && wanted.part(2) == "messages") {
+      return messages_.Answer(wanted, std::move(reply));
+    }
+    reply(Refused("topics", absl::NotFoundError("There is no such page about a topic.")));
+  });
+}
+
+void VisitorPages::Answer(const HttpMessage& request, HttpServer::Reply reply) {
+  const WebRequest wanted(request.target);
+  const absl::Status allowed = CheckRights(wanted);
+  if (!allowed.ok()) return reply(Refused(wanted.part(0), allowed));
+  router_.Handle(request, std::move(reply));
+}
+
+// Before anything is looked up: who has no right does not learn what exists. Lists leave out what
+// he may not see.
+absl::Status VisitorPages::CheckRights(const WebRequest& wanted) const {
+  using enum AclOperation;
+  if (wanted.part(0) == "topics") {
+    if (wanted.path().size() == 1) return absl::OkStatus();
+    return env_.Check(wanted.path().size() == 2 ? kDescribe : kRead, ResourceType::kTopic,
+                      wanted.part(1));
+  }
+  if (wanted.part(0) == "groups") {
+    const std::string& group = GroupIn(wanted);
+    return group.empty() ? absl::OkStatus() : env_.Check(kDescribe, ResourceType::kGroup, group);
+  }
+  // All other pages, also those still to come, may tell what the metadata log has: as AskNode.
+  Q_RETURN_IF_ERROR(env_.Check(kDescribe, ResourceType::kCluster, kClusterName));
+  return env_.Check(kDescribeConfigs, ResourceType::kCluster, kClusterName);
+}
+
+}  // namespace quorate

@@ -1,0 +1,53 @@
+// console/web/visitor_pages.h
+//
+// VisitorPages: the pages of the console for one visitor. They ask brokers in his name, over
+// connections of their own, and what they keep of the answers is shown to nobody else.
+//
+//   Router --> OverviewPage, TopicPages ----> ClusterHealth: the newest metadata
+//          --> MetadataPages, OverviewPage -> PastReader --> blocking pool: the metadata log
+//          --> MessagesPage, GroupPages ----> BrokerCaller: the brokers, as any client asks them
+//
+// Thread-compatible: owned by the HTTP loop.
+#pragma once
+
+#include "base/network.h"
+#include "console/router.h"
+#include "console/web/broker_caller.h"
+#include "console/web/condition_reader.h"
+#include "console/web/controllers_reader.h"
+#include "console/web/group_pages.h"
+#include "console/web/loss_reader.h"
+#include "console/web/messages_page.h"
+#include "console/web/metadata_pages.h"
+#include "console/web/overview_page.h"
+#include "console/web/topic_pages.h"
+#include "console/web/web_env.h"
+
+namespace quorate {
+
+class VisitorPages {
+ public:
+  // What `env` names outlives this, but for `brokers`, `controllers`, `condition` and `losses`,
+  // which are made here; so does `network`, that of the loop.
+  VisitorPages(WebEnv env, Network* network);
+
+  void Answer(const HttpMessage& request, HttpServer::Reply reply);
+
+ private:
+  // Whether the visitor has the rights for a page. ERRORS: as ConsoleDoor::Check.
+  absl::Status CheckRights(const WebRequest& wanted) const;
+
+  WebEnv env_;
+  BrokerCaller brokers_;
+  ControllersReader controllers_;
+  ConditionReader condition_;
+  LossReader losses_;
+  OverviewPage overview_;
+  TopicPages topics_;
+  MetadataPages metadata_;
+  MessagesPage messages_;
+  GroupPages groups_;
+  Router router_;
+};
+
+}  // namespace quorate

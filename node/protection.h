@@ -1,0 +1,25 @@
+// node/protection.h
+//
+// What a node does at its start so that there is no way around its logins, and what it says of the
+// ways that its settings leave open.
+#pragma once
+
+#include <string>
+
+#include "console/web/door_settings.h"
+#include "node/config/server_config.h"
+
+namespace quorate {
+
+// Whom its console lets in. `cluster_id`: the node's.
+DoorSettings MakeDoorSettings(const ServerConfig& config, const std::string& cluster_id);
+
+// Says in the log where the network alone keeps others out.
+void WarnOfOpenListeners(const ServerConfig& config);
+
+// If the node asks anybody who he is, its directories are closed to the other users of the machine:
+// they hold records, and what passwords are checked against. The owner's group keeps what it has.
+// Where that cannot be done, the log says so. BLOCKS.
+void CloseDirectories(const ServerConfig& config);
+
+}  // namespace quorate

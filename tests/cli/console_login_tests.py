@@ -1,0 +1,72 @@
+"""The console of a protected node: who gets in, and what he sees."""
+import os
+import ssl
+import subprocess
+
+from http_tests import ask
+from security_tests import Secured
+
+from fixture import check, eventually
+from node import free_port, quorate
+
+
+def closed(fixture, *extra):
+    """A node of which each listener asks who comes."""
+    cluster = Secured(fixture, *extra)
+    cluster.replace(f"PLAINTEXT://{cluster.node.address},", "")
+    cluster.node.start(wait=False)
+    eventually(lambda: cluster.admin("topic", "list")[0] == 0, "it does not serve")
+    return cluster
+
+
+def do(cluster, *arguments, stdin=""):
+    code, out, err = cluster.admin(*arguments, stdin=stdin)
+    check(code == 0, f"{arguments}: {err}")
+    return out
+
+
+def test_the_console_shows_a_user_what_his_rights_allow(fixture):
+    port = free_port()
+    cluster = closed(fixture, f"quorate.http.listener=127.0.0.1:{port}",
+                     "num.partitions=1")
+    alice, admin = (f"{name}:" + do(cluster, "user", "set", name).split()[-1]
+                    for name in ("alice", "admin"))
+    for topic in ("orders", "salaries"):
+        do(cluster, "topic", "create", topic)
+        do(cluster, "produce", topic, stdin=f"one-of-{topic}\n")
+        do(cluster, "consume", topic, "--from-beginning", "-e", "--group", f"of-{topic}")
+    head = subprocess.run(["curl", "-sI", f"http://127.0.0.1:{port}/"], capture_output=True,
+                          text=True, check=True).stdout
+    check(" 401 " in head and "WWW-Authenticate: Basic" in head, head)
+    check(ask(port, "/topics", "alice:wrong")[0] == 401, "a wrong password")
+    check(ask(port, "/readyz")[0] == ask(port, "/metrics")[0] == 200, "probes need no login")
+
+    check("one-of-salaries" in ask(port, "/topics/salaries/messages", admin)[1], "admin reads")
+    check("of-salaries" in ask(port, "/groups", admin)[1], "admin sees all groups")
+    status, page = ask(port, "/", admin)
+    check(status == 200 and "not looked at" not in page, page)
+
+    do(cluster, "acl", "add", "alice", "read", "--topic", "orders")
+    do(cluster, "acl", "add", "alice", "describe", "--group", "of-orders")
+    check("one-of-orders" in ask(port, "/topics/orders/messages", alice)[1], "alice reads")
+    check("orders/0" in ask(port, "/groups/of-orders", alice)[1], "alice sees her group")
+    for path in ("/topics", "/groups"):
+        page = ask(port, path, alice)[1]
+        check("orders" in page and "salaries" not in page, page)
+    for path in ("/", "/metadata", "/topics/salaries/messages", "/groups/of-salaries"):
+        check(ask(port, path, alice)[0] == 403, path)
+    do(cluster, "acl", "remove", "alice", "--topic", "orders")
+    check(ask(port, "/topics/orders/messages", alice)[0] == 403, "her right is gone")
+
+
+def test_a_certificate_is_a_login_to_the_console(fixture):
+    port = free_port()
+    cluster = closed(fixture, f"quorate.http.listener=https://localhost:{port}")
+    check(quorate("security", "init", cluster.made, "--user", "bob")[0] == 0, "bob's certificate")
+
+    def status(user):
+        users = os.path.join(cluster.made, "users")
+        tls = ssl.create_default_context(cafile=os.path.join(users, "admin", "server.pem"))
+        tls.load_cert_chain(os.path.join(users, user, "client.pem"))
+        return ask(port, "/metadata", tls=tls)[0]
+    check((status("admin"), status("bob")) == (200, 403), "each has his own rights")
