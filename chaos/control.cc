@@ -165,6 +165,7 @@ HttpResponse ChaosControl::HandleClients() {
   for (const auto& [topic, unanswered] : evidence.unanswered) topics.insert(topic);
   return Say({{"schema", "quorate.chaos.clients/1"},
               {"clients", clients},
+              {"refusals", proxy_->refusals()},
               {"topics_written", topics},
               {"groups", proxy_->witness().Groups()}});
 }

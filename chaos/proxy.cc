@@ -10,8 +10,10 @@
 #include "absl/strings/str_format.h"
 #include "base/event_loop.h"
 #include "base/guard.h"
+#include "base/printable.h"
 #include "base/status_macros.h"
 #include "broker/net/kafka_listener.h"
+#include "chaos/client_login.h"
 #include "chaos/message_parts.h"
 #include "chaos/upstream.h"
 #include "proto/kafka/header.h"
@@ -28,6 +30,10 @@ using kafka::Tree;
 constexpr size_t kMemoryBytes = 512 << 20;
 constexpr Micros kLookPatience = std::chrono::seconds(1);
 constexpr Micros kLookPause = std::chrono::milliseconds(20);
+// Clients that see a connection end do not read the refusal of their login that came before.
+constexpr Micros kTimeToReadRefusal = std::chrono::milliseconds(500);
+// Begins the principal of a connection whose client has shown a certificate.
+constexpr char kByCertificate[] = "certificate ";
 
 // A frame that a client sent, as far as it can be read.
 struct Request {
@@ -36,6 +42,7 @@ struct Request {
   SharedBytes body;
   uint64_t number = 0;   // for the witness; 0: it is not told
   bool answered = true;  // the client waits for an answer
+  bool of_login = false;
 
   bool readable() const { return header.api_version >= 0; }
   ApiKey api() const { return header.key(); }
@@ -46,7 +53,7 @@ std::vector<OutPiece> Framed(const SharedBytes& frame) {
   kafka::Writer size;
   size.Int32(static_cast<int32_t>(frame.size()));
   std::vector<OutPiece> pieces = size.Finish();
-  pieces.emplace_back(frame);
+  if (frame.size() > 0) pieces.emplace_back(frame);
   return pieces;
 }
 
@@ -65,10 +72,15 @@ void DeclineSession(Request* request) {
   request->body = request->frame.Slice(body, request->frame.size() - body);
 }
 
-Request Read(SharedBytes frame) {
+Request Unread(SharedBytes frame) {
   Request request;
   request.frame = std::move(frame);
   request.header.api_version = -1;
+  return request;
+}
+
+Request Read(SharedBytes frame) {
+  Request request = Unread(std::move(frame));
   kafka::Reader in(request.frame);
   absl::StatusOr<kafka::RequestHeader> header = DecodeRequestHeader(in);
   // Other APIs than the codec's, and versions that it lacks, go to the broker as they are.
@@ -112,6 +124,13 @@ SharedBytes Edited(const Request& request, const SharedBytes& frame, Edit edit) 
   return SharedBytes::FromString(out.ToString());
 }
 
+ListenerOptions OptionsOfDoor(std::string name, Endpoint bind) {
+  return {.name = std::move(name),
+          .bind = std::move(bind),
+          .limits = {},
+          .principal_of = [](const std::string& subject) { return kByCertificate + subject; }};
+}
+
 }  // namespace
 
 // One address for clients, and the broker behind it.
@@ -120,11 +139,9 @@ class ChaosProxy::Door final : public FrameHandler {
   Door(ChaosProxy* proxy, std::string name, std::vector<Endpoint> brokers, int port)
       : proxy_(proxy),
         brokers_(std::move(brokers)),
-        listener_(
-            proxy->loop_, proxy->network_,
-            ListenerOptions{
-                .name = std::move(name), .bind = {proxy->options_.listen.host, port}, .limits = {}},
-            &proxy->memory_, this) {}
+        listener_(proxy->loop_, proxy->network_,
+                  OptionsOfDoor(std::move(name), {proxy->options_.listen.host, port}),
+                  &proxy->memory_, this) {}
 
   absl::Status Start() {
     Q_RETURN_IF_ERROR(listener_.Start());
@@ -149,6 +166,7 @@ class ChaosProxy::Door final : public FrameHandler {
   struct Session {
     uint64_t id = 0;
     std::unique_ptr<Upstream> upstream;
+    ClientLogin login;
     bool silent = false;          // no answer leaves any more
     std::vector<Responder> held;  // of a silent one
   };
@@ -158,6 +176,9 @@ class ChaosProxy::Door final : public FrameHandler {
   void LookReframed();
   void SetOpen(bool open);
   Session& SessionOf(uint64_t connection);
+  void HandleUpstreamEnd(uint64_t connection, const absl::Status& why);
+  // ERRORS: kPermissionDenied: the client relies on its certificate.
+  absl::Status Admit(const ConnectionInfo& connection, Session& session, Request* request);
   std::optional<Rule> Judge(const Request& request, std::optional<Tree>* body);
   void Pass(Session& session, const Request& request, std::vector<OutPiece> frame, Micros delay,
             Waiter to, Finish finish);
@@ -210,21 +231,54 @@ ChaosProxy::Door::Session& ChaosProxy::Door::SessionOf(uint64_t connection) {
   Session& session = sessions_[connection];
   if (session.upstream == nullptr) {
     session.id = connection;
-    session.upstream = std::make_unique<Upstream>(proxy_->loop_, proxy_->network_, brokers_,
-                                                  [this, connection](const absl::Status& why) {
-                                                    listener_.CloseConnection(connection, why);
-                                                    LookReframed();
-                                                  });
+    session.upstream = std::make_unique<Upstream>(
+        proxy_->loop_, proxy_->network_, brokers_,
+        [this, connection](const absl::Status& why) { HandleUpstreamEnd(connection, why); });
   }
   return session;
+}
+
+void ChaosProxy::Door::HandleUpstreamEnd(uint64_t connection, const absl::Status& why) {
+  // A broker whose certificate is not trusted, or that asks for one: clients cannot see that.
+  if (absl::IsInvalidArgument(why) || absl::IsDataLoss(why)) {
+    proxy_->NoteRefusal("between proxy and broker: " + std::string(why.message()));
+  }
+  if (sessions_.at(connection).login.refused()) {
+    proxy_->loop_->RunAfter(kTimeToReadRefusal, guard_.Wrap([this, connection, why] {
+      listener_.CloseConnection(connection, why);
+    }));
+    return;
+  }
+  listener_.CloseConnection(connection, why);
+  LookReframed();
+}
+
+absl::Status ChaosProxy::Door::Admit(const ConnectionInfo& connection, Session& session,
+                                     Request* request) {
+  // Clients try ApiVersions in versions that nobody can read yet.
+  if (!request->readable()) return absl::OkStatus();
+  session.login.OnRequest(request->header, request->body);
+  const bool greets = request->api() == ApiKey::kApiVersions && !session.login.begun();
+  request->of_login = IsLoginApi(request->api()) || (greets && proxy_->options_.asks_for_login);
+  // After a login the user is that of the login, whatever certificate the client has besides.
+  if (greets || session.login.begun() || !connection.principal.starts_with(kByCertificate)) {
+    return absl::OkStatus();
+  }
+  const std::string why = absl::StrFormat("%s: %s", connection.principal, kCertificateEnds);
+  proxy_->NoteRefusal(why);
+  return absl::PermissionDeniedError(why);
 }
 
 void ChaosProxy::Door::HandleFrame(std::shared_ptr<const ConnectionInfo> connection,
                                    SharedBytes frame, Responder responder) {
   Session& session = SessionOf(connection->id);
   if (session.silent) return session.held.push_back(std::move(responder));
-  Request request = Read(std::move(frame));
-  if (request.readable()) {
+  Request request =
+      session.login.TakeBareToken() ? Unread(std::move(frame)) : Read(std::move(frame));
+  if (const absl::Status admitted = Admit(*connection, session, &request); !admitted.ok()) {
+    return responder.Close(admitted);
+  }
+  if (request.readable() && !IsLoginApi(request.api())) {
     request.number = ++proxy_->last_request_;
     proxy_->witness_.OnRequest(request.number, *connection, request.header, request.body);
   }
@@ -247,6 +301,7 @@ std::optional<Rule> ChaosProxy::Door::Judge(const Request& request, std::optiona
   *body = *std::move(tree);
   Call call = CallOf(request.api(), request.version(), **body, proxy_->addresses_.topic_names());
   call.client = request.header.client_id.value_or("");
+  call.of_login = request.of_login;
   return proxy_->rules_.Strike(call, now);
 }
 
@@ -265,6 +320,7 @@ void ChaosProxy::Door::Pass(Session& session, const Request& request, std::vecto
         if (it == sessions_.end()) return;
         if (it->second.silent) return it->second.held.push_back(std::move(to.responder));
         if (header.api_version >= 0) {
+          it->second.login.OnAnswer(header, answer);
           auto passed = proxy_->addresses_.Pass(header.key(), header.api_version, answer);
           if (!passed.ok()) return to.responder.Close(passed.status());
           answer = *std::move(passed);
@@ -384,6 +440,11 @@ absl::StatusOr<std::unique_ptr<ChaosProxy::Door>> ChaosProxy::Open(std::string n
   auto door = std::make_unique<Door>(this, std::move(name), std::move(brokers), port);
   Q_RETURN_IF_ERROR(door->Start());
   return door;
+}
+
+void ChaosProxy::NoteRefusal(const std::string& why) {
+  if (refusals_.size() >= kMaxRefusals || !refusals_.insert(why).second) return;
+  LOG(ERROR) << "a client is refused: " << Printable(why);
 }
 
 absl::Status ChaosProxy::Start() {

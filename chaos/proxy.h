@@ -9,12 +9,17 @@
 // What passes is remembered (witness.h). Fetch sessions are declined, as a broker may: each fetch
 // names its partitions, so that rules can tell them apart.
 //
+// A login passes as it is, so each client is its own user at the broker; the witness never sees it.
+// Over a network with TLS (proxy_tls.h) a client's certificate ends here: a client that shows one
+// and does not log in is refused.
+//
 // Thread-compatible: owned by one loop.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -32,11 +37,18 @@ class EventLoop;
 
 namespace quorate::chaos {
 
+// Why a certificate cannot say who a client of a proxy is.
+inline constexpr char kCertificateEnds[] =
+    "a client's certificate ends at the proxy, and brokers would not see it: log in with a "
+    "password "
+    "(SASL_SSL)";
+
 struct ProxyOptions {
   // Where clients begin; port 0: a free one. All doors are on this host.
   Endpoint listen{"127.0.0.1", 0};
   std::vector<Endpoint> brokers;  // some of the cluster's
   uint64_t seed = 1;              // of rules with a share
+  bool asks_for_login = false;    // the brokers do: what comes before a login is a part of it
 };
 
 class ChaosProxy {
@@ -58,12 +70,16 @@ class ChaosProxy {
   Witness& witness() { return witness_; }
   // As it was given them.
   const std::vector<Endpoint>& brokers() const { return options_.brokers; }
+  // Why clients were not let through, each reason once; the first kMaxRefusals of them.
+  const std::set<std::string>& refusals() const { return refusals_; }
+  static constexpr size_t kMaxRefusals = 20;
 
  private:
   class Door;
 
   absl::StatusOr<std::unique_ptr<Door>> Open(std::string name, std::vector<Endpoint> brokers,
                                              int port);
+  void NoteRefusal(const std::string& why);
 
   EventLoop* const loop_;
   Network* const network_;
@@ -72,6 +88,7 @@ class ChaosProxy {
   RuleBook rules_;
   AnswerAddresses addresses_;
   Witness witness_;
+  std::set<std::string> refusals_;
   uint64_t last_request_ = 0;
   uint64_t last_connection_ = 0;
   std::unique_ptr<Door> front_;

@@ -3,13 +3,18 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <array>
+#include <chrono>
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "absl/strings/match.h"
+#include "base/posix/posix_clock.h"
 #include "base/random.h"
 #include "base/sim/links.h"
 #include "base/sim/process.h"
@@ -17,12 +22,19 @@
 #include "base/sim/world.h"
 #include "base/uuid.h"
 #include "broker/net/kafka_listener.h"
+#include "chaos/message_reading.h"
+#include "chaos/proxy_tls.h"
 #include "chaos/record_hash.h"
 #include "proto/kafka/client/kafka_client_connection.h"
+#include "proto/kafka/messages/api_versions.h"
 #include "proto/kafka/messages/delete_topics.h"
 #include "proto/kafka/messages/fetch.h"
 #include "proto/kafka/messages/metadata.h"
 #include "proto/kafka/messages/produce.h"
+#include "proto/kafka/messages/sasl_authenticate.h"
+#include "proto/kafka/messages/sasl_handshake.h"
+#include "security/keys/authority.h"
+#include "security/keys/key_store.h"
 #include "storage/record_batch_builder.h"
 
 namespace quorate::chaos {
@@ -418,6 +430,297 @@ TEST_F(ChaosProxyTest, TheDoorOfADeadBrokerIsShutUntilItIsBack) {
   As(broker_process, [this] { broker.Open(); });
   world.RunUntil(world.now() + milliseconds(200));
   EXPECT_FALSE(refused());
+}
+
+// A broker with TLS, whose users are the tokens with which they log in; "wrong" is refused.
+class GuardedBroker final : public FrameHandler {
+ public:
+  GuardedBroker(EventLoop* loop, Network* network)
+      : loop_(loop),
+        memory_(loop, 1 << 20),
+        listener_(loop, network,
+                  {.name = "SASL_SSL",
+                   .bind = {"broker", 9092},
+                   .limits = {},
+                   .principal_of = [](const std::string& subject) { return subject; }},
+                  &memory_, this) {}
+  void Open() {
+    ASSERT_TRUE(listener_.Start().ok());
+    listener_.Serve();
+  }
+
+  uint64_t NewConnectionId() override { return ++connections_; }
+  void HandleFrame(std::shared_ptr<const ConnectionInfo> connection, SharedBytes frame,
+                   Responder responder) override {
+    const auto become = [&](std::string_view user, bool bare_tokens) {
+      auto known = std::make_shared<ConnectionInfo>(*connection);
+      known->principal = user;
+      known->bare_tokens = bare_tokens;
+      responder.Identify(std::move(known));
+    };
+    if (connection->bare_tokens) {
+      become(frame.view(), false);
+      return responder.Reply(kafka::Writer().FinishFrame());
+    }
+    kafka::Reader in(std::move(frame));
+    const kafka::RequestHeader header = DecodeRequestHeader(in).value();
+    const auto reply = [&](const auto& response) {
+      responder.Reply(ResponseFrame(header.correlation_id, header.api_version, response));
+    };
+    if (header.key() == kafka::ApiKey::kApiVersions) return reply(kafka::ApiVersionsResponse());
+    if (header.key() == kafka::ApiKey::kSaslHandshake) {
+      become(connection->principal, header.api_version == 0);
+      return reply(kafka::SaslHandshakeResponse());
+    }
+    if (header.key() != kafka::ApiKey::kSaslAuthenticate) {
+      writers.push_back(connection->principal);
+      return reply(kafka::ProduceResponse());
+    }
+    const auto request =
+        kafka::DecodeMessage<kafka::SaslAuthenticateRequest>(in, header.api_version);
+    kafka::SaslAuthenticateResponse response;
+    if (request->auth_bytes.view() == "wrong") {
+      response.error_code = kafka::Code(KafkaError::kSaslAuthenticationFailed);
+      loop_->RunAfter(milliseconds(10), [this, id = connection->id] {
+        listener_.CloseConnection(id, absl::OkStatus());
+      });
+    }
+    become(request->auth_bytes.view(), false);
+    reply(response);
+  }
+
+  std::vector<std::string> writers;  // the principal of each other request
+
+ private:
+  EventLoop* const loop_;
+  RequestMemory memory_;
+  KafkaListener listener_;
+  uint64_t connections_ = 0;
+};
+
+// A client's connection, byte by byte.
+struct BareClient final : Connection::Handler {
+  std::span<char> ReadBuffer() override { return buffer; }
+  void OnRead(size_t length) override { received.append(buffer.data(), length); }
+  void OnClosed(const absl::Status&) override { ended = true; }
+
+  std::array<char, 1024> buffer{};
+  std::string received;
+  bool ended = false;
+  std::unique_ptr<Connection> stream;
+};
+
+class SecureProxyTest : public testing::Test {
+ protected:
+  static constexpr Micros kMoment = milliseconds(100);
+
+  // OpenSSL compares certificates with the real time.
+  static Authority NewAuthority() {
+    return Authority::Make("cluster", PosixClock().WallNow(), std::chrono::hours(24)).value();
+  }
+  // For a host or a client of this name.
+  TlsKeys KeysOf(const std::string& name) const {
+    const CertificateRequest request{
+        .common_name = name, .hosts = {name}, .for_server = true, .for_client = true};
+    const IssuedCertificate issued = authority.Issue(request, PosixClock().WallNow()).value();
+    const KeyEntry own = ReadKeyStore(issued.key + issued.certificate, {})->keys.front();
+    return {own.key, own.chain, ReadKeyStore(authority.certificate_pem(), {})->trusted};
+  }
+  static std::shared_ptr<const CurrentTls> Current(TlsSide side, TlsKeys keys) {
+    TlsSettings settings;
+    settings.side = side;
+    settings.keys = std::move(keys);
+    settings.client_certificate = ClientCertificate::kRequested;
+    return std::make_shared<const CurrentTls>(TlsContext::Make(settings).value());
+  }
+
+  void SetUp() override {
+    for (const char* host : {"broker", "proxy", "client"}) internet.AddHost(host);
+    world.RunAs(broker_process.loop(), [this] { broker.Open(); });
+  }
+  // `own`: of the proxy's owner.
+  void StartProxy(const TlsKeys& own) {
+    world.RunAs(proxy_process.loop(), [&] {
+      proxy_tls.emplace(&proxy_process.loop(), &proxy_network,
+                        TlsOfProxy(KeysOf("proxy"), own, /*check_host=*/true).value());
+      proxy.emplace(
+          &proxy_process.loop(), &*proxy_tls,
+          ProxyOptions{
+              .listen = {"proxy", 9092}, .brokers = {{"broker", 9092}}, .asks_for_login = true});
+      ASSERT_TRUE(proxy->Start().ok());
+    });
+  }
+  void Rule(const std::string& text) {
+    ASSERT_TRUE(proxy->rules().Add(ParseRule(text).value(), world.now(), seconds(600)).ok());
+  }
+  // `certificate`: whose the client shows; empty: none.
+  void Connect(const std::string& certificate = "") {
+    TlsKeys keys = KeysOf(certificate.empty() ? "nobody" : certificate);
+    if (certificate.empty()) keys = {nullptr, {}, keys.trusted};
+    world.RunAs(client_process.loop(), [&] {
+      client = std::make_unique<BareClient>();
+      client_tls.emplace(&client_process.loop(), &client_network,
+                         TlsNetwork::Options{nullptr, Current(TlsSide::kClient, keys)});
+      client_tls->Connect({"proxy", 9092}, seconds(5), [this](auto stream) {
+        ASSERT_TRUE(stream.ok()) << stream.status();
+        client->stream = *std::move(stream);
+        client->stream->Start(client.get());
+      });
+    });
+    world.RunUntil(world.now() + kMoment);
+  }
+  // What comes back, with its size.
+  std::string Send(std::vector<OutPiece> frame) {
+    world.RunAs(client_process.loop(), [&] { client->stream->Send(std::move(frame)); });
+    world.RunUntil(world.now() + kMoment);
+    return std::exchange(client->received, "");
+  }
+  template <typename Request>
+  std::optional<kafka::ResponseTo<Request>> Call(const Request& request, int16_t version) {
+    const std::string answer =
+        Send(kafka::RequestFrame({.api_version = version, .client_id = "billing"}, request));
+    if (answer.empty()) return std::nullopt;
+    return ReadAnswer<kafka::ResponseTo<Request>>(SharedBytes::FromString(answer.substr(4)),
+                                                  version);
+  }
+  bool Shake(int16_t version) {
+    kafka::SaslHandshakeRequest request;
+    request.mechanism = "PLAIN";
+    return Call(request, version).has_value();
+  }
+  // The error code; nullopt without an answer.
+  std::optional<int16_t> LogIn(const std::string& token) {
+    if (!Shake(1)) return std::nullopt;
+    kafka::SaslAuthenticateRequest request;
+    request.auth_bytes = SharedBytes::Copy(token);
+    const auto answer = Call(request, 1);
+    return answer ? std::optional(answer->error_code) : std::nullopt;
+  }
+  bool Greet() { return Call(kafka::ApiVersionsRequest(), 0).has_value(); }
+  bool Write() {
+    kafka::ProduceRequest request;
+    request.acks = -1;
+    return Call(request, kProduceVersion).has_value();
+  }
+
+  const Authority authority = NewAuthority();
+  sim::World world{1};
+  sim::Links links{world};
+  sim::Internet internet{links};
+  sim::Process broker_process{world, "broker", 1};
+  sim::Process proxy_process{world, "proxy", 2};
+  sim::Process client_process{world, "client", 3};
+  sim::SimNetwork broker_network{internet, broker_process};
+  sim::SimNetwork proxy_network{internet, proxy_process};
+  sim::SimNetwork client_network{internet, client_process};
+  TlsNetwork broker_tls{&broker_process.loop(),
+                        &broker_network,
+                        {Current(TlsSide::kServer, KeysOf("broker")), nullptr}};
+  GuardedBroker broker{&broker_process.loop(), &broker_tls};
+  std::optional<TlsNetwork> proxy_tls;
+  std::optional<ChaosProxy> proxy;
+  std::optional<TlsNetwork> client_tls;
+  std::unique_ptr<BareClient> client;
+};
+
+TEST_F(SecureProxyTest, EachClientIsItsOwnUser) {
+  StartProxy(KeysOf("admin"));
+  for (const char* user : {"alice", "bob"}) {
+    Connect();
+    ASSERT_EQ(LogIn(user), 0);
+    ASSERT_TRUE(Write());
+  }
+  EXPECT_EQ(broker.writers, (std::vector<std::string>{"alice", "bob"}));
+}
+
+TEST_F(SecureProxyTest, NoClientGetsTheCertificateOfTheProxyOrOfItsOwner) {
+  StartProxy(KeysOf("admin"));
+  Connect();
+  ASSERT_TRUE(Write());
+  EXPECT_EQ(broker.writers, std::vector<std::string>{"User:ANONYMOUS"});
+}
+
+TEST_F(SecureProxyTest, AClientThatReliesOnItsCertificateIsRefusedWithTheReason) {
+  StartProxy(KeysOf("admin"));
+  Connect("alice");
+  ASSERT_TRUE(Greet());
+  EXPECT_FALSE(Write());
+  EXPECT_TRUE(client->ended);
+  EXPECT_TRUE(broker.writers.empty());
+  EXPECT_TRUE(proxy->witness().evidence().clients.empty());
+  ASSERT_EQ(proxy->refusals().size(), 1u);
+  EXPECT_EQ(*proxy->refusals().begin(), std::string("certificate CN=alice: ") + kCertificateEnds);
+}
+
+TEST_F(SecureProxyTest, AClientWithACertificateIsTheUserOfItsLogin) {
+  StartProxy(KeysOf("admin"));
+  Connect("alice");
+  ASSERT_EQ(LogIn("bob"), 0);
+  ASSERT_TRUE(Write());
+  EXPECT_EQ(broker.writers, std::vector<std::string>{"bob"});
+}
+
+TEST_F(SecureProxyTest, NoLoginGoesToABrokerThatIsNotTrusted) {
+  StartProxy({nullptr, {}, ReadKeyStore(NewAuthority().certificate_pem(), {})->trusted});
+  Connect();
+  EXPECT_EQ(LogIn("alice"), std::nullopt);
+  EXPECT_TRUE(client->ended);
+  ASSERT_EQ(proxy->refusals().size(), 1u);
+  EXPECT_TRUE(absl::StrContains(*proxy->refusals().begin(), "certificate of the other side"));
+}
+
+TEST_F(SecureProxyTest, AClientHasTimeToReadThatItsLoginIsRefused) {
+  StartProxy(KeysOf("admin"));
+  Connect();
+  EXPECT_EQ(LogIn("wrong"), kafka::Code(KafkaError::kSaslAuthenticationFailed));
+  EXPECT_FALSE(client->ended);
+  world.RunUntil(world.now() + seconds(1));
+  EXPECT_TRUE(client->ended);
+}
+
+// KIP-368: a session is renewed by the same requests.
+TEST_F(SecureProxyTest, ARuleForAnyRequestLeavesLoginsAndTheirRenewalAlone) {
+  StartProxy(KeysOf("admin"));
+  Rule("any -> close");
+  Connect();
+  ASSERT_TRUE(Greet());
+  ASSERT_EQ(LogIn("alice"), 0);
+  ASSERT_EQ(LogIn("alice"), 0);
+  EXPECT_EQ(proxy->rules().List(world.now())[0].fitted, 0);
+  EXPECT_FALSE(Write());
+  EXPECT_TRUE(client->ended);
+}
+
+TEST_F(SecureProxyTest, ARuleThatNamesALoginStrikesIt) {
+  StartProxy(KeysOf("admin"));
+  Rule("sasl-authenticate -> SASL_AUTHENTICATION_FAILED once");
+  Connect();
+  EXPECT_EQ(LogIn("alice"), kafka::Code(KafkaError::kSaslAuthenticationFailed));
+  Connect();
+  EXPECT_EQ(LogIn("alice"), 0);
+}
+
+TEST_F(SecureProxyTest, TheWitnessSeesNoLogin) {
+  StartProxy(KeysOf("admin"));
+  Connect();
+  ASSERT_EQ(LogIn("alice"), 0);
+  EXPECT_TRUE(proxy->witness().evidence().clients.empty());
+}
+
+// KIP-43: after SaslHandshake 0 tokens have no header, and the last answer of PLAIN is empty.
+TEST_F(SecureProxyTest, ABareTokenIsNotReadAsARequest) {
+  StartProxy(KeysOf("admin"));
+  Rule("any -> close once");
+  Connect();
+  ASSERT_TRUE(Shake(0));
+  EXPECT_EQ(Send(kafka::RequestFrame({.api_version = kMetadataVersion, .client_id = "secret"},
+                                     kafka::MetadataRequest())),
+            std::string(4, '\0'));
+  EXPECT_TRUE(proxy->witness().evidence().clients.empty());
+  proxy->rules().Clear();
+  ASSERT_TRUE(Write());
+  EXPECT_TRUE(absl::StrContains(broker.writers.at(0), "secret"));
+  EXPECT_EQ(proxy->witness().evidence().clients.size(), 1u);
 }
 
 }  // namespace

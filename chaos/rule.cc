@@ -233,6 +233,7 @@ bool Rule::FitsPart(const Call::Part& part) const {
 }
 
 bool Rule::Fits(const Call& call) const {
+  if (call.of_login && apis.empty()) return false;
   if (!FitsApi(call.api) || !Matches(client, call.client)) return false;
   if (!MatchesAny(group, call.groups)) return false;
   if (!MatchesAny(transactional_id, call.transactional_ids)) return false;

@@ -8,10 +8,11 @@
 //
 //   APIS [CONDITIONS] -> EFFECT [TIMES]
 //
-// APIS: names of the protocol, in any case, commas between them, or `any`. Conditions: topic=,
-// partition=, client=, group=, transactional-id= (with * and ?), nth=N (only the Nth that fits),
-// share=P% (that part of those that fit). A value with blanks stands in quotes: client="my client";
-// \ takes the meaning from the character behind it. TIMES: xN or once; without it, each.
+// APIS: names of the protocol, in any case, commas between them, or `any`, which leaves logins
+// alone. Conditions: topic=, partition=, client=, group=, transactional-id= (with * and ?), nth=N
+// (only the Nth that fits), share=P% (that part of those that fit). A value with blanks stands in
+// quotes: client="my client"; \ takes the meaning from the character behind it. TIMES: xN or once;
+// without it, each.
 //
 // Pure.
 #pragma once
@@ -42,6 +43,7 @@ struct Call {
   std::vector<Part> parts;
   std::vector<std::string> groups;
   std::vector<std::string> transactional_ids;
+  bool of_login = false;  // a step of a login: only a rule that names its API fits it
 };
 
 struct Effect {

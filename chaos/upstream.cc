@@ -1,6 +1,7 @@
 #include "chaos/upstream.h"
 
 #include <cstdint>
+#include <string_view>
 #include <utility>
 
 #include "base/event_loop.h"
@@ -9,6 +10,8 @@ namespace quorate::chaos {
 namespace {
 
 constexpr Micros kConnectPatience = std::chrono::seconds(10);
+constexpr FrameLimits kAnySize{INT32_MAX, INT32_MAX};
+constexpr std::string_view kEmptyFrame("\0\0\0\0", 4);
 
 }  // namespace
 
@@ -17,7 +20,7 @@ Upstream::Upstream(EventLoop* loop, Network* network, std::vector<Endpoint> brok
       network_(network),
       brokers_(std::move(brokers)),
       on_end_(std::move(on_end)),
-      reader_({INT32_MAX, INT32_MAX}) {
+      reader_(kAnySize) {
   ConnectTo(0);
 }
 
@@ -63,6 +66,11 @@ void Upstream::OnRead(size_t length) {
   const Guard::Watch watch = guard_.watch();
   while (true) {
     absl::StatusOr<std::optional<SharedBytes>> frame = reader_.Next();
+    // The reader takes no empty frame. Nothing follows one: the client waits for it.
+    if (!frame.ok() && reader_.head() == kEmptyFrame) {
+      reader_ = FrameReader(kAnySize);
+      frame = std::optional(SharedBytes());
+    }
     if (!frame.ok()) return End(frame.status());
     if (!frame->has_value()) return;
     if (answers_.empty()) return End(absl::DataLossError("an answer to no request"));

@@ -36,7 +36,7 @@ class Upstream final : private Connection::Handler {
   ~Upstream() override = default;
 
   // Sends a frame, its size included, not before `delay` has passed; those behind it wait for it.
-  // Without `on_answer` none comes.
+  // Without `on_answer` none comes. An answer may be empty, as the last token of a login is.
   void Send(std::vector<OutPiece> frame, Micros delay, OnAnswer on_answer);
 
  private:

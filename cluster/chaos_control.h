@@ -21,7 +21,7 @@ inline constexpr char kChaosVariable[] = "QUORATE_CHAOS";
 
 struct ChaosControl {
   std::string url;  // "http://host:port"; empty: none is known
-  // To the cluster behind the proxy, at any servers; `quorate cluster up` starts it without one.
+  // To the cluster behind the proxy, at any servers.
   ClusterAccess login = ClusterAccess::WithoutLogin("");
 
   // Returns the JSON object that it answers. ERRORS: with what it said, if it refused; kNotFound if

@@ -2,16 +2,40 @@
 
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
+#include "chaos/proxy_tls.h"
 #include "cluster/admin_client.h"
 #include "cluster/final_logs.h"
 #include "cluster/local_cluster.h"
 #include "node/stop_signal.h"
+#include "security/keys/key_store.h"
 
 namespace quorate {
 
-ChaosHost::ChaosHost(const Options& options)
+absl::Status CheckPassesProxy(const ClientSecurity& login) {
+  if (login.uses_sasl() || login.keys.key == nullptr) return absl::OkStatus();
+  return absl::InvalidArgumentError(absl::StrFormat("%s: %s", login.file, chaos::kCertificateEnds));
+}
+
+absl::StatusOr<TlsKeys> IssueKeysOfProxy(const Authority& authority, int64_t now_ms) {
+  const CertificateRequest request{
+      .common_name = "chaos proxy", .hosts = {"127.0.0.1", "localhost"}, .for_server = true};
+  Q_ASSIGN_OR_RETURN(const IssuedCertificate issued, authority.Issue(request, now_ms));
+  Q_ASSIGN_OR_RETURN(const KeyStore own, ReadKeyStore(issued.key + issued.certificate, {}));
+  Q_ASSIGN_OR_RETURN(const KeyEntry entry, KeyOf(own));
+  Q_ASSIGN_OR_RETURN(const KeyStore signer, ReadKeyStore(authority.certificate_pem(), {}));
+  return TlsKeys{entry.key, entry.chain, signer.trusted};
+}
+
+ChaosHost::ChaosHost(const Options& options, const std::optional<TlsNetwork::Options>& tls)
     : thread_("chaos", &clock_), pool_(2, "chaos-pool"), network_(thread_.loop(), &pool_) {
-  proxy_ = std::make_unique<chaos::ChaosProxy>(thread_.loop(), &network_, options.proxy);
+  Network* of_proxy = &network_;
+  if (tls) {
+    tls_ = std::make_unique<TlsNetwork>(thread_.loop(), &network_, *tls);
+    of_proxy = tls_.get();
+  }
+  chaos::ProxyOptions proxy = options.proxy;
+  proxy.asks_for_login = options.login.security().uses_sasl();
+  proxy_ = std::make_unique<chaos::ChaosProxy>(thread_.loop(), of_proxy, std::move(proxy));
   chaos::ChaosControl::Hands hands;
   const ClusterAccess brokers = options.login.At(ListOf(options.proxy.brokers));
   hands.read_logs = [this, brokers](auto partitions, auto done) {
@@ -65,7 +89,13 @@ absl::Status ChaosHost::Open(const Options& options) {
 }
 
 absl::StatusOr<std::unique_ptr<ChaosHost>> ChaosHost::Start(const Options& options) {
-  std::unique_ptr<ChaosHost> host(new ChaosHost(options));
+  const ClientSecurity& own = options.login.security();
+  Q_RETURN_IF_ERROR(CheckPassesProxy(own));
+  std::optional<TlsNetwork::Options> tls;
+  if (own.uses_tls()) {
+    Q_ASSIGN_OR_RETURN(tls, chaos::TlsOfProxy(options.shown, own.keys, own.check_host));
+  }
+  std::unique_ptr<ChaosHost> host(new ChaosHost(options, tls));
   StopSignal opened(StopSignal::Kind::kInternal);
   absl::Status status;
   host->thread_.loop()->Post([&] {

@@ -6,9 +6,11 @@
 // Composition root code. Made, asked for orders and destroyed by one thread.
 #pragma once
 
+#include <cstdint>
 #include <deque>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -26,16 +28,30 @@
 #include "chaos/control.h"
 #include "chaos/proxy.h"
 #include "cluster/cluster_access.h"
+#include "security/keys/authority.h"
+#include "security/keys/tls_keys.h"
+#include "security/tls/tls_network.h"
 
 namespace quorate {
 
 class LocalCluster;
 
+// Whether clients that come to a cluster in the way of `login` are known there through a proxy.
+// ERRORS: kInvalidArgument, naming the file: they are known by their certificates.
+absl::Status CheckPassesProxy(const ClientSecurity& login);
+
+// A new key for a proxy on this machine's loopback, with a certificate of `authority`, which is
+// the one that is trusted. `now_ms`: wall clock. ERRORS: as Authority::Issue.
+absl::StatusOr<TlsKeys> IssueKeysOfProxy(const Authority& authority, int64_t now_ms);
+
 class ChaosHost {
  public:
   struct Options {
     chaos::ProxyOptions proxy;
-    ClusterAccess login;  // to its brokers, for reads beside it
+    // To its brokers, for reads beside it. Clients speak the same protocol, and log in by
+    // themselves.
+    ClusterAccess login;
+    TlsKeys shown;  // to clients, if that protocol has TLS
     Endpoint control{"127.0.0.1", 0};
     // Those whose doors clients shall know from the start; else they begin at the front door.
     std::vector<std::pair<NodeId, Endpoint>> nodes;
@@ -46,7 +62,7 @@ class ChaosHost {
     std::function<absl::Status(NodeId node, const std::string& order)> order_node;
   };
 
-  // ERRORS: as Network::Listen.
+  // ERRORS: as Network::Listen, CheckPassesProxy and chaos::TlsOfProxy.
   static absl::StatusOr<std::unique_ptr<ChaosHost>> Start(const Options& options);
   ~ChaosHost();
 
@@ -62,7 +78,7 @@ class ChaosHost {
     chaos::ChaosControl::Done done;  // for the loop
   };
 
-  explicit ChaosHost(const Options& options);
+  ChaosHost(const Options& options, const std::optional<TlsNetwork::Options>& tls);
   absl::Status Open(const Options& options);  // on the loop
   void Take(Order order);
 
@@ -70,6 +86,7 @@ class ChaosHost {
   LoopThread thread_;
   PosixBlockingPool pool_;  // looks up names, reads logs
   PosixNetwork network_;
+  std::unique_ptr<TlsNetwork> tls_;  // over network_, for the proxy; null: it speaks no TLS
   std::unique_ptr<chaos::ChaosProxy> proxy_;
   std::unique_ptr<chaos::ChaosControl> control_;
   std::string bootstrap_;

@@ -37,7 +37,7 @@ std::vector<std::string> Arguments(const std::vector<std::string>& words,
                                    const KeptCluster& cluster) {
   std::vector<std::string> all = {"/usr/bin/env", "BOOTSTRAP_SERVERS=" + cluster.bootstrap,
                                   "QUORATE_BOOTSTRAP_SERVER=" + cluster.bootstrap,
-                                  "QUORATE_COMMAND_CONFIG=",  // that cluster has no logins
+                                  "QUORATE_COMMAND_CONFIG=" + cluster.command_config(),
                                   std::string(kChaosVariable) + "=" + cluster.chaos_url};
   for (const std::string& word : words) {
     all.push_back(absl::StrReplaceAll(word, {{"{bootstrap}", cluster.bootstrap}}));

@@ -18,6 +18,7 @@
 #include "absl/cleanup/cleanup.h"
 #include "absl/functional/function_ref.h"
 #include "absl/strings/str_format.h"
+#include "base/posix/posix_clock.h"
 #include "base/posix/posix_file_system.h"
 #include "base/posix/posix_random.h"
 #include "base/status_macros.h"
@@ -26,6 +27,7 @@
 #include "cluster/cluster_directory.h"
 #include "cluster/local_cluster.h"
 #include "cluster/readiness.h"
+#include "cluster/security_folder.h"
 #include "node/stop_signal.h"
 
 namespace quorate {
@@ -160,16 +162,25 @@ void Supervise(LocalCluster& cluster, ChaosHost* chaos, StopSignal& signals, int
 }
 
 // A chaos proxy before the cluster, with a door for each node.
-absl::StatusOr<std::unique_ptr<ChaosHost>> StartChaos(const LocalCluster& cluster, uint64_t seed) {
+absl::StatusOr<std::unique_ptr<ChaosHost>> StartChaos(LocalCluster& cluster, FileSystem& files,
+                                                      uint64_t seed) {
   ChaosHost::Options options;
-  options.login = ClusterAccess::WithoutLogin("");
+  Q_ASSIGN_OR_RETURN(options.login, cluster.access());
+  const bool secure = !cluster.user_folder().empty();
+  if (secure) {
+    Q_ASSIGN_OR_RETURN(const Authority authority,
+                       ReadAuthorityOfClients(files, cluster.security_folder()));
+    Q_ASSIGN_OR_RETURN(options.shown, IssueKeysOfProxy(authority, PosixClock().WallNow()));
+  }
   options.takes_orders = true;
   options.proxy.seed = seed;
   for (const LocalNode& node : cluster.nodes()) {
     options.proxy.brokers.push_back(node.client);
     options.nodes.emplace_back(node.id, node.client);
   }
-  return ChaosHost::Start(options);
+  Q_ASSIGN_OR_RETURN(std::unique_ptr<ChaosHost> host, ChaosHost::Start(options));
+  if (secure) Q_RETURN_IF_ERROR(cluster.SendClientsTo(host->bootstrap()));
+  return host;
 }
 
 // The keeper's life; `told` hears once how the start went.
@@ -187,8 +198,8 @@ absl::Status Keep(const KeepOptions& options, const std::string& registry,
   Q_RETURN_IF_ERROR(WaitUntilReady(*kept.cluster, signals, kReadyTimeoutMs));
   std::unique_ptr<ChaosHost> chaos;
   if (options.chaos) {
-    Q_ASSIGN_OR_RETURN(chaos, StartChaos(*kept.cluster, options.chaos_seed != 0 ? options.chaos_seed
-                                                                                : random.Next()));
+    const uint64_t seed = options.chaos_seed != 0 ? options.chaos_seed : random.Next();
+    Q_ASSIGN_OR_RETURN(chaos, StartChaos(*kept.cluster, files, seed));
   }
   const KeptCluster cluster{std::to_string(kept.port),
                             getpid(),

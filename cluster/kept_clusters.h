@@ -30,6 +30,9 @@ struct KeptCluster {
   std::string directory;  // with node-1/ ...
   std::string user;       // folder with the settings by which clients log in; empty: nobody has to
   bool temporary = false;
+
+  // The file of `user` that --command-config takes; empty: nobody has to log in.
+  std::string command_config() const { return user.empty() ? "" : user + "/client.properties"; }
 };
 
 struct KeepOptions {

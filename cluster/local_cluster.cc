@@ -12,11 +12,13 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "base/check.h"
 #include "base/posix/posix_clock.h"
 #include "base/status_macros.h"
 #include "base/uuid.h"
 #include "cluster/security_folder.h"
 #include "node/node_directory.h"
+#include "security/login/password.h"
 
 namespace quorate {
 namespace {
@@ -77,9 +79,6 @@ std::string Tail(FileSystem& files, const std::string& path, int lines) {
   }
   return text->substr(at == std::string::npos ? 0 : at + 1);
 }
-
-// Where a protected cluster has its certificates.
-std::string SecurityOf(const std::string& directory) { return directory + "/security"; }
 
 }  // namespace
 
@@ -175,7 +174,7 @@ absl::Status LocalCluster::Prepare(Random& random) {
   }
   if (!lock.ok()) return lock.status();
   lock_ = *std::move(lock);
-  options_.secure |= files_.Exists(SecurityOf(options_.directory) + "/authority");
+  options_.secure |= files_.Exists(security_folder() + "/authority");
   if (options_.secure) Q_RETURN_IF_ERROR(MakeCertificates());
   for (LocalNode& node : nodes_) {
     Q_RETURN_IF_ERROR(files_.CreateDirectories(node.data_directory));
@@ -198,20 +197,46 @@ absl::Status LocalCluster::Prepare(Random& random) {
 
 absl::Status LocalCluster::MakeCertificates() {
   SecurityRequest request;
-  request.directory = SecurityOf(options_.directory);
+  request.directory = security_folder();
   request.users = {kFirstUser};
   request.servers = bootstrap();
   for (const LocalNode& node : nodes_) request.nodes.push_back({node.id, {kHost, "localhost"}});
-  return MakeSecurityFolder(files_, request, PosixClock().WallNow()).status();
+  Q_RETURN_IF_ERROR(MakeSecurityFolder(files_, request, PosixClock().WallNow()).status());
+  if (!options_.chaos) return absl::OkStatus();
+  OpenSslSecretSource secrets;
+  password_ = NewPassword(secrets);
+  return SendClientsTo(bootstrap());
+}
+
+absl::Status LocalCluster::SendClientsTo(const std::string& servers) {
+  QCHECK(!password_.empty());
+  return WriteLogin(files_, {security_folder(), kFirstUser, password_, servers});
 }
 
 std::string LocalCluster::user_folder() const {
-  return options_.secure ? FolderOfUser(SecurityOf(options_.directory), kFirstUser) : "";
+  if (!options_.secure) return "";
+  return password_.empty() ? FolderOfUser(security_folder(), kFirstUser)
+                           : FolderOfLogin(security_folder(), kFirstUser);
 }
 
 absl::StatusOr<ClusterAccess> LocalCluster::access() const {
   if (!options_.secure) return ClusterAccess::WithoutLogin(bootstrap());
   return ClusterAccess::ByFile(bootstrap(), user_folder() + "/client.properties");
+}
+
+absl::StatusOr<std::string> LocalCluster::SecuritySettingsFor(const LocalNode& node) const {
+  Q_ASSIGN_OR_RETURN(std::string text, files_.ReadFile(FolderOfNode(security_folder(), node.id) +
+                                                       "/server.properties"));
+  if (password_.empty()) return text;
+  absl::StrAppendFormat(
+      &text,
+      "listener.name.sasl_ssl.ssl.client.auth=none\n"
+      "sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512,PLAIN\n"
+      "listener.name.sasl_ssl.plain.sasl.jaas.config=%s required user_%s=\"%s\";\n"
+      "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer\n"
+      "super.users=User:%s\n",
+      kPlainModule, kFirstUser, password_, kFirstUser);
+  return text;
 }
 
 absl::Status LocalCluster::WriteConfig(const LocalNode& node) {
@@ -222,6 +247,9 @@ absl::Status LocalCluster::WriteConfig(const LocalNode& node) {
   }
   const int replication = std::min(3, options_.nodes);
   const int in_sync = replication == 3 ? 2 : 1;
+  const char* const protocol = !options_.secure    ? "PLAINTEXT"
+                               : password_.empty() ? "SSL"
+                                                   : "SASL_SSL";
   std::string text = absl::StrFormat(
       "# Written by quorate quickstart; replaced at each start.\n"
       "process.roles=broker,controller\n"
@@ -237,20 +265,17 @@ absl::Status LocalCluster::WriteConfig(const LocalNode& node) {
       "transaction.state.log.min.isr=%d\n"
       "group.initial.rebalance.delay.ms=0\n"
       "quorate.http.listener=%s\n",
-      node.id.value(), options_.secure ? "SSL" : "PLAINTEXT", node.client.ToString(),
-      node.controller.ToString(), voters, node.data_directory, replication, in_sync, replication,
-      replication, in_sync, node.http.ToString());
+      node.id.value(), protocol, node.client.ToString(), node.controller.ToString(), voters,
+      node.data_directory, replication, in_sync, replication, replication, in_sync,
+      node.http.ToString());
   if (options_.chaos) {
     absl::StrAppendFormat(&text, "quorate.internal.listener=%s\n%s", node.followers.ToString(),
                           kPromptExpiry);
   }
-  if (options_.secure) {
-    Q_ASSIGN_OR_RETURN(const std::string certificates,
-                       files_.ReadFile(FolderOfNode(SecurityOf(options_.directory), node.id) +
-                                       "/server.properties"));
-    text += certificates;
-  }
-  return files_.WriteFileAtomically(node.directory + "/server.properties", text);
+  const std::string path = node.directory + "/server.properties";
+  if (!options_.secure) return files_.WriteFileAtomically(path, text);
+  Q_ASSIGN_OR_RETURN(const std::string protection, SecuritySettingsFor(node));
+  return WritePrivately(files_, path, text + protection);
 }
 
 absl::Status LocalCluster::Start() {

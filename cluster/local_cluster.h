@@ -31,7 +31,9 @@ struct LocalClusterOptions {
   int port = 9092;        // first client port; node i listens on port + i - 1
   bool restart = true;    // restart a process that dies
   bool chaos = false;     // disks, links and ages can be changed: see Order
-  // Everybody proves who he is by a certificate. One that was protected once stays so.
+  // Everybody proves who he is by a certificate. One that was protected once stays so. With
+  // `chaos` clients log in with passwords, which pass a proxy, and have the rights of their ACLs;
+  // the first user has all.
   bool secure = false;
 };
 
@@ -99,8 +101,12 @@ class LocalCluster {
   std::string http() const;       // "http://127.0.0.1:20092,http://127.0.0.1:20093,..."
   // How to log in as its first user. BLOCKS. ERRORS: as ClusterAccess::ByFile.
   absl::StatusOr<ClusterAccess> access() const;
-  // The folder of that user's settings and certificate; empty if nobody has to log in.
+  // The folder of that user's settings for clients; empty if nobody has to log in.
   std::string user_folder() const;
+  // Has those settings name `servers`, "host:port,...". REQUIRES: secure, with chaos. BLOCKS.
+  absl::Status SendClientsTo(const std::string& servers);
+  // Where its authorities are, as security_folder.h has them. REQUIRES: secure.
+  std::string security_folder() const { return options_.directory + "/security"; }
   const std::string& cluster_id() const { return cluster_id_; }
   const std::vector<LocalNode>& nodes() const { return nodes_; }
   // True while at least one process runs or will be restarted.
@@ -112,6 +118,7 @@ class LocalCluster {
   absl::Status Prepare(Random& random);
   absl::Status FindIdentity(Random& random);
   absl::Status MakeCertificates();
+  absl::StatusOr<std::string> SecuritySettingsFor(const LocalNode& node) const;
   absl::Status WriteConfig(const LocalNode& node);
   absl::Status StartNode(LocalNode& node);
   absl::Status CheckMajorityWithout(const LocalNode& node) const;
@@ -123,6 +130,7 @@ class LocalCluster {
   LocalClusterOptions options_;
   FileSystem& files_;
   std::string cluster_id_;
+  std::string password_;            // of the first user, new at each start; empty: he has none
   std::unique_ptr<FileLock> lock_;  // of the directory
   std::vector<LocalNode> nodes_;
 };

@@ -33,6 +33,41 @@ class Private {
   const mode_t before_;
 };
 
+// `stem`: the path of its two files, without their endings.
+absl::StatusOr<Authority> ReadAuthority(FileSystem& files, const std::string& stem) {
+  Q_ASSIGN_OR_RETURN(const std::string certificate, files.ReadFile(stem + ".pem"));
+  Q_ASSIGN_OR_RETURN(const std::string key, files.ReadFile(stem + ".key"));
+  absl::StatusOr<Authority> found = Authority::FromPem(certificate, key);
+  if (found.ok()) return found;
+  return absl::InvalidArgumentError(
+      absl::StrFormat("%s.pem: %s", stem, std::string(found.status().message())));
+}
+
+// The same settings, in the words of three libraries.
+struct ClientFiles {
+  std::vector<Property> librdkafka;
+  std::vector<Property> java;
+  nlohmann::json python;
+};
+
+// Written last: who has it has the others.
+constexpr char kLastOfUser[] = "kafka-python.json";
+
+// `servers` may be empty.
+absl::Status WriteClientFiles(FileSystem& files, const std::string& folder,
+                              const std::string& servers, ClientFiles of) {
+  if (!servers.empty()) {
+    of.librdkafka.insert(of.librdkafka.begin(), {"bootstrap.servers", servers});
+    of.java.insert(of.java.begin(), {"bootstrap.servers", servers});
+    of.python["bootstrap_servers"] = servers;
+  }
+  Q_RETURN_IF_ERROR(files.WriteFileAtomically(folder + "/librdkafka.properties",
+                                              FormatProperties(of.librdkafka)));
+  Q_RETURN_IF_ERROR(
+      files.WriteFileAtomically(folder + "/client.properties", FormatProperties(of.java)));
+  return files.WriteFileAtomically(folder + "/" + kLastOfUser, of.python.dump(2) + "\n");
+}
+
 class Maker {
  public:
   Maker(FileSystem& files, const SecurityRequest& request, int64_t now_ms)
@@ -61,12 +96,7 @@ class Maker {
     const std::string certificate = absl::StrFormat("%s/%s.pem", folder, name);
     const std::string key = absl::StrFormat("%s/%s.key", folder, name);
     if (files_.Exists(certificate)) {
-      Q_ASSIGN_OR_RETURN(const std::string stored, files_.ReadFile(certificate));
-      Q_ASSIGN_OR_RETURN(const std::string stored_key, files_.ReadFile(key));
-      absl::StatusOr<Authority> found = Authority::FromPem(stored, stored_key);
-      if (found.ok()) return found;
-      return absl::InvalidArgumentError(
-          absl::StrFormat("%s: %s", certificate, std::string(found.status().message())));
+      return ReadAuthority(files_, absl::StrFormat("%s/%s", folder, name));
     }
     Q_ASSIGN_OR_RETURN(Authority made, Authority::Make(common_name, now_ms_, kLifeOfAuthority));
     Q_RETURN_IF_ERROR(files_.CreateDirectories(folder));
@@ -145,19 +175,12 @@ class Maker {
                              {"ssl_cafile", authority},
                              {"ssl_certfile", certificate},
                              {"ssl_keyfile", certificate}};
-    if (!request_.servers.empty()) {
-      librdkafka.insert(librdkafka.begin(), {"bootstrap.servers", request_.servers});
-      java.insert(java.begin(), {"bootstrap.servers", request_.servers});
-      python["bootstrap_servers"] = request_.servers;
-    }
-    Q_RETURN_IF_ERROR(Write(folder, "librdkafka.properties", FormatProperties(librdkafka)));
-    Q_RETURN_IF_ERROR(Write(folder, "client.properties", FormatProperties(java)));
-    return Write(folder, kLastOfUser, python.dump(2) + "\n");
+    return WriteClientFiles(files_, folder, request_.servers,
+                            {std::move(librdkafka), std::move(java), std::move(python)});
   }
 
   // Written last: who has it has the others.
   static constexpr char kLast[] = "server.properties";
-  static constexpr char kLastOfUser[] = "kafka-python.json";
 
   FileSystem& files_;
   const SecurityRequest& request_;
@@ -177,6 +200,46 @@ std::string FolderOfNode(const std::string& directory, NodeId node) {
 
 std::string FolderOfUser(const std::string& directory, const std::string& user) {
   return absl::StrFormat("%s/users/%s", directory, user);
+}
+
+std::string FolderOfLogin(const std::string& directory, const std::string& user) {
+  return absl::StrFormat("%s/logins/%s", directory, user);
+}
+
+absl::StatusOr<Authority> ReadAuthorityOfClients(FileSystem& files, const std::string& directory) {
+  return ReadAuthority(files, directory + "/authority/clients");
+}
+
+absl::Status WritePrivately(FileSystem& files, const std::string& path, std::string_view text) {
+  const Private only_for_us;
+  return files.WriteFileAtomically(path, text);
+}
+
+absl::Status WriteLogin(FileSystem& files, const LoginRequest& request) {
+  Q_ASSIGN_OR_RETURN(const Authority clients, ReadAuthorityOfClients(files, request.directory));
+  const std::string folder = FolderOfLogin(request.directory, request.user);
+  const std::string authority = folder + "/server.pem";
+  const Private only_for_us;
+  Q_RETURN_IF_ERROR(files.CreateDirectories(folder));
+  Q_RETURN_IF_ERROR(files.WriteFileAtomically(authority, clients.certificate_pem()));
+  ClientFiles of;
+  of.librdkafka = {{"security.protocol", "sasl_ssl"},
+                   {"ssl.ca.location", authority},
+                   {"sasl.mechanism", "PLAIN"},
+                   {"sasl.username", request.user},
+                   {"sasl.password", request.password}};
+  of.java = {{"security.protocol", "SASL_SSL"},
+             {"ssl.truststore.type", "PEM"},
+             {"ssl.truststore.location", authority},
+             {"sasl.mechanism", "PLAIN"},
+             {"sasl.jaas.config", absl::StrFormat("%s required username=\"%s\" password=\"%s\";",
+                                                  kPlainModule, request.user, request.password)}};
+  of.python = {{"security_protocol", "SASL_SSL"},
+               {"ssl_cafile", authority},
+               {"sasl_mechanism", "PLAIN"},
+               {"sasl_plain_username", request.user},
+               {"sasl_plain_password", request.password}};
+  return WriteClientFiles(files, folder, request.servers, std::move(of));
 }
 
 absl::StatusOr<SecurityFiles> MakeSecurityFolder(FileSystem& files, const SecurityRequest& request,

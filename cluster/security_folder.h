@@ -12,6 +12,7 @@
 //                       client.properties         for Java and `quorate --command-config`
 //                       librdkafka.properties     for kcat and all that is built on librdkafka
 //                       kafka-python.json         arguments for kafka-python
+//   logins/admin/       the same without client.pem, for a user with a password: see WriteLogin
 //
 // There are two authorities, so that no client can pass for a node.
 //
@@ -20,13 +21,18 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "absl/status/statusor.h"
 #include "base/file_system.h"
 #include "base/ids.h"
+#include "security/keys/authority.h"
 
 namespace quorate {
+
+// Begins a sasl.jaas.config for PLAIN, of clients and of nodes.
+inline constexpr char kPlainModule[] = "org.apache.kafka.common.security.plain.PlainLoginModule";
 
 struct SecuredNode {
   NodeId id;
@@ -55,8 +61,27 @@ struct SecurityFiles {
 absl::StatusOr<SecurityFiles> MakeSecurityFolder(FileSystem& files, const SecurityRequest& request,
                                                  int64_t now_ms);
 
+// Has a secret: nothing prints it.
+struct LoginRequest {
+  std::string directory;  // that MakeSecurityFolder has filled
+  std::string user;       // letters and digits, as the password
+  std::string password;
+  std::string servers;  // host:port,...
+};
+
+// Writes FolderOfLogin anew: the files with which a user logs in by PLAIN over TLS. Only the owner
+// can read them. ERRORS: file errors.
+absl::Status WriteLogin(FileSystem& files, const LoginRequest& request);
+
+// Writes a file that only its owner can read. ERRORS: file errors.
+absl::Status WritePrivately(FileSystem& files, const std::string& path, std::string_view text);
+
+// The authority of what clients see and show. ERRORS: as MakeSecurityFolder.
+absl::StatusOr<Authority> ReadAuthorityOfClients(FileSystem& files, const std::string& directory);
+
 // Paths in such a folder.
 std::string FolderOfNode(const std::string& directory, NodeId node);
 std::string FolderOfUser(const std::string& directory, const std::string& user);
+std::string FolderOfLogin(const std::string& directory, const std::string& user);
 
 }  // namespace quorate

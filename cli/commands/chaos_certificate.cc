@@ -32,6 +32,8 @@
 #include "node/stop_signal.h"
 #include "proto/kafka/messages/delete_topics.h"
 #include "proto/kafka/messages/metadata.h"
+#include "security/keys/authority.h"
+#include "security/tls/tls_context.h"
 #include "sim/live/live_workload.h"
 
 namespace quorate {
@@ -44,12 +46,14 @@ constexpr int kLookMs = 100;
 constexpr int kOrderTimeoutMs = 30'000;
 // The next failure comes once the cluster is over the latest, or after so long.
 constexpr Micros kPatience = std::chrono::seconds(60);
+constexpr std::chrono::hours kLifeOfAuthority{48};  // longer than any run
 
 // The cluster that is judged, with a proxy before it.
 struct Subject {
   std::unique_ptr<ChaosHost> proxy;  // null: the cluster's keeper has it
   std::string bootstrap;             // for clients, through the proxy
   ClusterAccess brokers;             // past it
+  TlsKeys of_proxy;                  // its `trusted` vouch for the proxy, if there is TLS
   ChaosControl control;
   bool has_processes = true;  // that can be killed
 };
@@ -68,13 +72,17 @@ absl::StatusOr<Subject> StartOwn(const CertificateOptions& options) {
   keep.binary = OwnBinary();
   keep.nodes = options.nodes;
   keep.chaos = true;
+  keep.secure = options.secure;
   keep.owner = getpid();
   Q_ASSIGN_OR_RETURN(const KeptCluster cluster, StartKeptCluster(keep));
   Subject subject;
   subject.bootstrap = cluster.bootstrap;
   subject.control.url = cluster.chaos_url;
   Q_ASSIGN_OR_RETURN(const std::vector<Endpoint> brokers, subject.control.Brokers());
-  subject.brokers = ClusterAccess::WithoutLogin(ListOf(brokers));
+  Q_ASSIGN_OR_RETURN(subject.brokers,
+                     ClusterAccess::ByFile(ListOf(brokers), cluster.command_config()));
+  subject.control.login = subject.brokers;
+  subject.of_proxy = subject.brokers.security().keys;
   return subject;
 }
 
@@ -96,8 +104,15 @@ absl::StatusOr<Subject> StandBefore(const CertificateOptions& options, uint64_t 
   Subject subject;
   Q_ASSIGN_OR_RETURN(subject.brokers,
                      ClusterAccess::ByFile(options.bootstrap, options.command_config));
-  Q_RETURN_IF_ERROR(CheckPlaintext(subject.brokers.security(), "quorate chaos"));
+  if (subject.brokers.security().uses_tls()) {
+    // Only the workload comes to this proxy, so an authority of this process will do.
+    const int64_t now_ms = PosixClock().WallNow();
+    Q_ASSIGN_OR_RETURN(const Authority authority,
+                       Authority::Make("Quorate chaos", now_ms, kLifeOfAuthority));
+    Q_ASSIGN_OR_RETURN(subject.of_proxy, IssueKeysOfProxy(authority, now_ms));
+  }
   ChaosHost::Options host;
+  host.shown = subject.of_proxy;
   host.login = subject.brokers;
   Q_ASSIGN_OR_RETURN(host.proxy.brokers, ParseServers(options.bootstrap));
   host.proxy.seed = seed;
@@ -112,6 +127,21 @@ absl::StatusOr<Subject> StandBefore(const CertificateOptions& options, uint64_t 
   subject.control = {subject.proxy->url(), subject.brokers};
   subject.has_processes = !options.node_program.empty();
   return subject;
+}
+
+// The workload logs in through the proxy as the user who asks the brokers past it.
+absl::StatusOr<sim::WorkloadAccess> AccessFor(const Subject& subject) {
+  const ClientSecurity& security = subject.brokers.security();
+  sim::WorkloadAccess access;
+  if (security.uses_sasl()) {
+    access.login = sim::PasswordLogin{security.mechanism, security.user, security.password};
+  }
+  if (!security.uses_tls()) return access;
+  TlsSettings tls;
+  tls.side = TlsSide::kClient;
+  tls.keys.trusted = subject.of_proxy.trusted;
+  Q_ASSIGN_OR_RETURN(access.tls, TlsContext::Make(tls));
+  return access;
 }
 
 absl::StatusOr<int16_t> ReplicasOf(const ClusterAccess& brokers) {
@@ -159,8 +189,9 @@ class Judging {
     workload.exact_watermarks = options_.bootstrap.empty();
     Q_ASSIGN_OR_RETURN(workload.bootstrap, ParseServers(subject_.bootstrap));
     Q_ASSIGN_OR_RETURN(workload.replicas, ReplicasOf(subject_.brokers));
-    Q_ASSIGN_OR_RETURN(const auto live,
-                       sim::LiveWorkload::Start(workload, [this] { return stop_.Wait(0); }));
+    Q_ASSIGN_OR_RETURN(const sim::WorkloadAccess access, AccessFor(subject_));
+    Q_ASSIGN_OR_RETURN(const auto live, sim::LiveWorkload::Start(workload, access,
+                                                                 [this] { return stop_.Wait(0); }));
     Failures failures(subject_.control, subject_.brokers, names_, *live, random_);
     Q_RETURN_IF_ERROR(Break(failures, *live));
     Q_RETURN_IF_ERROR(subject_.control.Ask("DELETE", "/v1/rules").status());
@@ -286,6 +317,9 @@ void AddCertificateOptions(Command run, CertificateOptions* options) {
   run.Add("--seed", &options->seed, "Of the order of failures: the same seed, the same order");
   Option cluster = run.Add("--bootstrap-server", &options->bootstrap,
                            "Judge this cluster, host:port,..., and start none; Apache Kafka's too");
+  run.AddFlag("--secure", &options->secure,
+              "The cluster has TLS and logins; $QUORATE_COMMAND_CONFIG has the settings")
+      .Excludes(cluster);
   AddConfigOption(run, &options->command_config, "How to log in to that cluster").Needs(cluster);
   run.Add("--node-program", &options->node_program,
           "What kills and restarts the nodes of that cluster, called as PROGRAM NODE ORDER")

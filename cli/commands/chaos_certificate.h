@@ -12,8 +12,9 @@
 namespace quorate {
 
 struct CertificateOptions {
-  double minutes = 2;  // > 0; for how long failures go on
-  int nodes = 3;       // of the cluster that is started
+  double minutes = 2;   // > 0; for how long failures go on
+  int nodes = 3;        // of the cluster that is started
+  bool secure = false;  // that cluster has TLS and logins
   std::string output = "table";
   uint64_t seed = 0;  // of the order of failures, and of what clients do; 0: a random one
   // "host:port,..." of a cluster that somebody else runs, Apache Kafka's too; empty: one is
@@ -25,8 +26,8 @@ struct CertificateOptions {
   std::string node_program;
 };
 
-// Adds --seed, --bootstrap-server, --command-config and --node-program. `options` outlives the
-// parse.
+// Adds --seed, --secure, --bootstrap-server, --command-config and --node-program. `options`
+// outlives the parse.
 void AddCertificateOptions(Command run, CertificateOptions* options);
 
 // Prints what was found, and returns the exit code: kExitDone for nothing, kExitProblemsFound for

@@ -13,39 +13,91 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "base/posix/posix_random.h"
+#include "base/status_macros.h"
 #include "cli/commands/chaos_options.h"
 #include "cli/commands/commands.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/terminal.h"
 #include "cli/terminal/text.h"
+#include "cli/terminal/text_file.h"
 #include "cluster/admin_client.h"
 #include "cluster/chaos_host.h"
+#include "cluster/client_settings.h"
 #include "node/config/config_keys.h"
 #include "node/config/server_config.h"
 #include "node/stop_signal.h"
+#include "security/keys/key_store.h"
 
 namespace quorate {
 namespace {
 
 using nlohmann::json;
 
+constexpr size_t kMostKeyStoreBytes = 16 << 20;
+
 struct ProxyCommandOptions {
   ClientOptions client;
   std::string listen = "127.0.0.1:0";
   std::string control = "127.0.0.1:0";
   uint64_t seed = 0;
+  std::string keystore;
+  std::string keystore_password_file;
 };
+
+// What the proxy shows to clients; nothing before a cluster without TLS.
+absl::StatusOr<TlsKeys> ShownKeys(const ProxyCommandOptions& options) {
+  const ClientSecurity& login = options.client.access.security();
+  Q_RETURN_IF_ERROR(CheckPassesProxy(login));
+  if (!login.uses_tls()) {
+    if (options.keystore.empty()) return TlsKeys();
+    return absl::InvalidArgumentError(
+        "--keystore is for a cluster with TLS: name its settings with --command-config");
+  }
+  if (options.keystore.empty()) {
+    return absl::InvalidArgumentError(
+        absl::StrFormat("%s: security.protocol=%s: the proxy needs a certificate that clients "
+                        "trust; give --keystore",
+                        login.file, login.protocol));
+  }
+  KeyStorePasswords passwords;
+  if (!options.keystore_password_file.empty()) {
+    Q_ASSIGN_OR_RETURN(const auto lines, ReadLines(options.keystore_password_file));
+    if (!lines.empty()) passwords.store = lines.front();
+  }
+  Q_ASSIGN_OR_RETURN(const std::string bytes, ReadWhole(options.keystore, kMostKeyStoreBytes));
+  const absl::StatusOr<KeyStore> store = ReadKeyStore(bytes, passwords);
+  const absl::StatusOr<KeyEntry> entry = store.ok() ? KeyOf(*store) : store.status();
+  if (entry.ok()) return TlsKeys{entry->key, entry->chain, {}};
+  return absl::InvalidArgumentError(absl::StrFormat("--keystore %s: %s", options.keystore,
+                                                    std::string(entry.status().message())));
+}
+
+// A login that the cluster refuses would else show only with the verdict, when all is over. A
+// cluster that is not up yet may come later.
+absl::Status CheckOwnLogin(const ClientOptions& client) {
+  const ClientSecurity& login = client.access.security();
+  const bool can_try =
+      login.uses_sasl() ? login.is_by_password() && !login.user.empty() : login.uses_tls();
+  if (!can_try) return absl::OkStatus();
+  const absl::Status tried = AdminClient::Connect(client.access, client.timeout_ms).status();
+  return absl::IsInvalidArgument(tried) ? tried : absl::OkStatus();
+}
 
 int RunProxy(const ProxyCommandOptions& options) {
   LogErrors();
   const ClusterAccess& access = options.client.access;
-  if (const absl::Status plain = CheckPlaintext(access.security(), "a chaos proxy"); !plain.ok()) {
-    ReportError("no proxy started", plain);
+  const absl::StatusOr<TlsKeys> shown = ShownKeys(options);
+  if (!shown.ok()) {
+    ReportError("no proxy started", shown.status());
     return kExitUsage;
+  }
+  if (const absl::Status known = CheckOwnLogin(options.client); !known.ok()) {
+    return ReportError("no proxy started", known);
   }
   ChaosHost::Options host_options;
   host_options.login = access;
+  host_options.shown = *shown;
   for (const std::string& server : SplitList(access.servers())) {
     const std::optional<Endpoint> broker = ParseServer(server);
     if (!broker) {
@@ -144,10 +196,19 @@ void AddProxy(Command chaos) {
       .ShowDefault();
   proxy.Add("--control", &options->control, "Where `quorate chaos` is heard").ShowDefault();
   proxy.Add("--seed", &options->seed, "Of rules with a share: the same seed strikes the same");
+  Option keystore = proxy.Add(
+      "--keystore", &options->keystore,
+      "Before a cluster with TLS: the key and certificate that clients see (PEM, PKCS12 or JKS)");
+  proxy
+      .Add("--keystore-password-file", &options->keystore_password_file,
+           "The file that has the password of the key store")
+      .Needs(keystore);
   proxy.OnRun([options] { return RunProxy(*options); });
   proxy.Footer(
       "Each broker gets an address on the same host, with a free port.\n"
-      "Example:\n  quorate chaos proxy --bootstrap-server kafka:9092 --listen 127.0.0.1:19092");
+      "Clients log in by themselves; the login of --command-config reads the logs for a verdict.\n"
+      "Examples:\n  quorate chaos proxy --bootstrap-server kafka:9092 --listen 127.0.0.1:19092\n"
+      "  quorate chaos proxy --command-config client.properties --keystore proxy.pem");
 }
 
 }  // namespace

@@ -134,6 +134,9 @@ absl::StatusOr<Performance> Perform(const RunOptions& options,
   if (options.attach) {
     PrintLine("export BOOTSTRAP_SERVERS=" + cluster.bootstrap);
     PrintLine("export QUORATE_CHAOS=" + cluster.chaos_url);
+    if (!cluster.user.empty()) {
+      PrintLine("export QUORATE_COMMAND_CONFIG=" + ShellWord(cluster.command_config()));
+    }
     FlushOutput();
   }
   ChaosSeries series(
@@ -196,12 +199,16 @@ int Run(RunOptions options) {
   keep.binary = OwnBinary();
   keep.nodes = options.nodes;
   keep.chaos = true;
+  keep.secure = options.certificate.secure;
   keep.chaos_seed = options.certificate.seed;
   keep.owner = getpid();
   const absl::StatusOr<KeptCluster> cluster = StartKeptCluster(keep);
   if (!cluster.ok()) return ReportError("cluster not started", cluster.status());
   ChaosOptions chaos;
   chaos.control.url = cluster->chaos_url;
+  const absl::StatusOr<ClusterAccess> login = ClusterAccess::ByFile("", cluster->command_config());
+  if (!login.ok()) return ReportError("not judged", login.status());
+  chaos.control.login = *login;
   chaos.output = options.output;
   options.report.subject = options.attach ? "Clients" : ShortNameOf(options.program);
   const absl::StatusOr<Performance> done = Perform(options, *plan, *cluster, chaos.control);
@@ -245,7 +252,9 @@ void RegisterChaosRun(Command chaos) {
   run.OnRun([options] { return Run(*options); });
   run.Footer(
       "The program finds the cluster in $BOOTSTRAP_SERVERS, and in its arguments for {bootstrap}.\n"
-      "It is started again when it ends.\n"
+      "With --secure, librdkafka.properties and kafka-python.json lie beside "
+      "$QUORATE_COMMAND_CONFIG.\n"
+      "The program is started again when it ends.\n"
       "Exit code: 0 nothing found, 4 findings, 5 nobody connected, or the machine was too busy.\n"
       "Examples:\n"
       "  quorate chaos run -- ./my-application --kafka {bootstrap}\n"

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <memory>
 #include <nlohmann/json.hpp>
+#include <string>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -58,6 +59,13 @@ void ExplainStopped(const std::string& failure, std::string* verdict) {
   *verdict = parsed.dump(2, ' ', false, json::error_handler_t::replace) + "\n";
 }
 
+// Clients that did not get through are in no verdict.
+void SayRefusals(const ChaosControl& control) {
+  const auto refusals = control.Texts("/v1/clients", "refusals");
+  if (!refusals.ok()) return IgnoreError(refusals.status(), "the verdict stands without them");
+  for (const std::string& why : *refusals) SayMeanwhile("refused: " + Printable(why));
+}
+
 absl::Status WriteReports(const ReportOptions& options, const std::string& verdict) {
   PosixFileSystem files;
   if (!options.html.empty()) {
@@ -99,6 +107,7 @@ int ReportVerdict(const ChaosOptions& chaos, const ReportOptions& options, const
   absl::StatusOr<std::string> answer =
       chaos.control.Ask(works.empty() ? "GET" : "POST", "/v1/verdict", works, kVerdictTimeoutMs);
   if (!answer.ok()) return ReportChaos("no verdict", answer.status());
+  SayRefusals(chaos.control);
   if (!failure.empty()) ExplainStopped(failure, &*answer);
   const int64_t open = chaos::Accept(options.accepted, &*answer);
   const json verdict = json::parse(*answer);

@@ -39,7 +39,7 @@ json AsJson(const KeptCluster& cluster) {
               {"directory", cluster.directory},
               {"keeper", cluster.keeper}};
   if (!cluster.chaos_url.empty()) out["chaos_url"] = cluster.chaos_url;
-  if (!cluster.user.empty()) out["command_config"] = cluster.user + "/client.properties";
+  if (!cluster.user.empty()) out["command_config"] = cluster.command_config();
   return out;
 }
 
@@ -59,7 +59,7 @@ int Up(UpOptions options) {
   PrintLine(absl::StrFormat("export %s=%s", kNameVariable, cluster->name));
   PrintLine("export QUORATE_HTTP=" + cluster->http);
   if (!cluster->user.empty()) {
-    PrintLine("export QUORATE_COMMAND_CONFIG=" + ShellWord(cluster->user + "/client.properties"));
+    PrintLine("export QUORATE_COMMAND_CONFIG=" + ShellWord(cluster->command_config()));
   } else if (std::getenv("QUORATE_COMMAND_CONFIG") != nullptr) {  // of an older cluster
     PrintLine("unset QUORATE_COMMAND_CONFIG");
   }
@@ -141,12 +141,11 @@ void RegisterKeptClusterCommands(Command cluster) {
                             "Keep data and logs here (default: they go with it)");
   up.AddFlag("--memory", &options->keep.in_memory, "Data in memory, not on a disk")
       .Excludes(directory);
-  Option chaos = up.AddFlag("--chaos", &options->keep.chaos,
-                            "Clients meet the failures that `quorate chaos` asks for");
-  up.AddFlag(
-        "--secure", &options->keep.secure,
-        "Clients prove who they are by a certificate; $QUORATE_COMMAND_CONFIG has the settings")
-      .Excludes(chaos);
+  up.AddFlag("--chaos", &options->keep.chaos,
+             "Clients meet the failures that `quorate chaos` asks for");
+  up.AddFlag("--secure", &options->keep.secure,
+             "Clients prove who they are by a certificate, with --chaos by a password; "
+             "$QUORATE_COMMAND_CONFIG has the settings");
   Option owner = up.Add("--owner", &options->keep.owner,
                         "The process with which it ends (default: the one that runs this command, "
                         "which in a pipe is a short one)")

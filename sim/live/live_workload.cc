@@ -4,24 +4,38 @@
 
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
+#include "security/tls/tls_network.h"
 
 namespace quorate::sim {
 
-LiveWorkload::LiveWorkload(const WorkloadOptions& options, std::function<bool()> interrupted)
+LiveWorkload::LiveWorkload(const WorkloadOptions& options, const WorkloadAccess& access,
+                           std::function<bool()> interrupted)
     : interrupted_(std::move(interrupted)),
       thread_("workload", &clock_),
       pool_(1, "workload-pool"),
       network_(thread_.loop(), &pool_),
-      workload_(std::make_unique<Workload>(*thread_.loop(), network_, options)),
       loop_(thread_.loop()) {
+  Network* top = &network_;
+  if (access.tls != nullptr) {
+    TlsNetwork::Options tls;
+    tls.client = std::make_shared<const CurrentTls>(access.tls);
+    tls_ = std::make_unique<TlsNetwork>(thread_.loop(), top, std::move(tls));
+    top = tls_.get();
+  }
+  if (access.login) {
+    login_ = std::make_unique<LoginNetwork>(thread_.loop(), top, *access.login, &secrets_);
+    top = login_.get();
+  }
+  workload_ = std::make_unique<Workload>(*thread_.loop(), *top, options);
   thread_.Start();
 }
 
 LiveWorkload::~LiveWorkload() { thread_.StopAndJoin(); }
 
 absl::StatusOr<std::unique_ptr<LiveWorkload>> LiveWorkload::Start(
-    const WorkloadOptions& options, std::function<bool()> interrupted) {
-  std::unique_ptr<LiveWorkload> live(new LiveWorkload(options, std::move(interrupted)));
+    const WorkloadOptions& options, const WorkloadAccess& access,
+    std::function<bool()> interrupted) {
+  std::unique_ptr<LiveWorkload> live(new LiveWorkload(options, access, std::move(interrupted)));
   std::vector<Phase> phases;
   live->loop_.Run([&] { phases = live->workload_->Opening(); });
   Q_ASSIGN_OR_RETURN(const std::string missing, live->Go(phases, /*stops_at_first=*/true));

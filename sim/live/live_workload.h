@@ -3,7 +3,7 @@
 // LiveWorkload runs a Workload on a thread of its own, over real sockets and in real time, against
 // any cluster that speaks Kafka's protocol as Apache Kafka 4.1 and later do:
 //
-//   auto workload = LiveWorkload::Start(options);
+//   auto workload = LiveWorkload::Start(options, access, interrupted);
 //   (*workload)->OnFailure("a leader dies");  // and somebody kills it, and so on
 //   const WorkloadOutcome outcome = *(*workload)->Finish();
 //
@@ -12,6 +12,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -22,10 +23,19 @@
 #include "base/posix/posix_blocking_pool.h"
 #include "base/posix/posix_clock.h"
 #include "base/posix/posix_network.h"
+#include "security/login/password.h"
+#include "security/tls/tls_context.h"
+#include "sim/live/login_network.h"
 #include "sim/live/loop_waiter.h"
 #include "sim/live/workload.h"
 
 namespace quorate::sim {
+
+// How the clients come into a protected cluster.
+struct WorkloadAccess {
+  std::shared_ptr<const TlsContext> tls;  // of a client; null: they speak no TLS
+  std::optional<PasswordLogin> login;
+};
 
 class LiveWorkload {
  public:
@@ -33,6 +43,7 @@ class LiveWorkload {
   // `interrupted` is asked now and then, on any thread, whether a person ends it all.
   // ERRORS: kUnavailable (they do not, and why), kCancelled.
   static absl::StatusOr<std::unique_ptr<LiveWorkload>> Start(const WorkloadOptions& options,
+                                                             const WorkloadAccess& access,
                                                              std::function<bool()> interrupted);
   // The clients end at once.
   ~LiveWorkload();
@@ -47,7 +58,8 @@ class LiveWorkload {
   absl::StatusOr<WorkloadOutcome> Finish();
 
  private:
-  LiveWorkload(const WorkloadOptions& options, std::function<bool()> interrupted);
+  LiveWorkload(const WorkloadOptions& options, const WorkloadAccess& access,
+               std::function<bool()> interrupted);
   // Goes through them; returns what the first that did not come true still missed. ERRORS:
   // kCancelled.
   absl::StatusOr<std::string> Go(const std::vector<Phase>& phases, bool stops_at_first);
@@ -57,6 +69,9 @@ class LiveWorkload {
   LoopThread thread_;
   PosixBlockingPool pool_;  // looks up names
   PosixNetwork network_;
+  OpenSslSecretSource secrets_;
+  std::unique_ptr<Network> tls_;    // over network_; may be null
+  std::unique_ptr<Network> login_;  // over both; may be null
   std::unique_ptr<Workload> workload_;
   LoopWaiter loop_;
 };
