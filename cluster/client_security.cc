@@ -223,10 +223,4 @@ bool IsOfSecurity(std::string_view key) {
   return std::find(kKeys.begin(), kKeys.end(), key) != kKeys.end();
 }
 
-absl::Status CheckPlaintext(const ClientSecurity& security, std::string_view who) {
-  if (security.is_plaintext()) return absl::OkStatus();
-  return absl::InvalidArgumentError(absl::StrFormat(
-      "%s: security.protocol=%s: %s cannot log in yet", security.file, security.protocol, who));
-}
-
 }  // namespace quorate

@@ -42,8 +42,4 @@ absl::StatusOr<ClientSecurity> SecurityIn(const ClientSettings& settings);
 // Whether SecurityIn heeds a setting of this name.
 bool IsOfSecurity(std::string_view key);
 
-// What a program says that cannot do yet what `security` asks for; OK if that is nothing. `who`:
-// "this command". ERRORS: kInvalidArgument, naming the file.
-absl::Status CheckPlaintext(const ClientSecurity& security, std::string_view who);
-
 }  // namespace quorate

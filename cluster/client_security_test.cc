@@ -72,7 +72,7 @@ TEST_F(ClientSecurityTest, IsNoneWhereNobodyAsksForIt) {
   const auto security = Security({{"linger.ms", "5"}, {"ssl.truststore.location", "none"}});
   ASSERT_TRUE(security.ok()) << security.status();
   EXPECT_TRUE(security->is_plaintext());
-  EXPECT_TRUE(CheckPlaintext(*security, "it").ok());
+  EXPECT_FALSE(security->uses_tls() || security->uses_sasl());
 }
 
 TEST_F(ClientSecurityTest, ReadsAUserAndHisPassword) {
@@ -196,13 +196,6 @@ TEST_F(ClientSecurityTest, NamesWhatIsWrong) {
   EXPECT_TRUE(absl::StrContains(
       Refusal({{"security.protocol", "SSL"}, {"ssl.endpoint.identification.algorithm", "ldaps"}}),
       "ssl.endpoint.identification.algorithm"));
-}
-
-TEST_F(ClientSecurityTest, IsNamedByWhoCannotHaveItYet) {
-  const absl::Status status =
-      CheckPlaintext({.protocol = "SASL_SSL", .file = "c.properties"}, "this command");
-  EXPECT_EQ(std::string(status.message()),
-            "c.properties: security.protocol=SASL_SSL: this command cannot log in yet");
 }
 
 TEST(ClusterAccess, HasTheSameLoginAtOtherServers) {
