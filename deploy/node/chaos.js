@@ -3,9 +3,11 @@ import { quorate } from './command.js';
 
 export class Chaos {
   #control; // URL; undefined: no proxy stands before the cluster
+  #login; // flags for the events that talk to the nodes
 
-  constructor(control) {
+  constructor(control, commandConfig) {
     this.#control = control;
+    this.#login = commandConfig ? ['--command-config', commandConfig] : [];
   }
 
   async add(rule) {
@@ -14,7 +16,7 @@ export class Chaos {
   }
 
   async do(event, target) {
-    await this.#ask('do', '--', event, target);
+    await this.#ask('do', ...this.#login, '--', event, target);
   }
 
   async clock(jump) {

@@ -3,6 +3,13 @@ export interface Cluster {
   readonly bootstrapServers: string[];
   /** Of the nodes' data and logs. */
   readonly directory: string;
+  /** With `secure: true`, the options of `tls.connect` with which a client gets in as admin. */
+  readonly ssl?: { ca: string; cert: string; key: string };
+  /**
+   * With `secure: true`, admin's settings for Java's clients and for `--command-config`; the files
+   * for other clients lie beside it.
+   */
+  readonly commandConfig?: string;
   /** Failures for its clients, if it was started with `chaos: true`. */
   readonly chaos: Chaos;
   /** Ends it. */
@@ -32,5 +39,10 @@ export interface Rule {
 /**
  * Starts a cluster with its data in memory, on ports of its own. It ends with `down`; if this
  * process is killed, with that. With `chaos`, its clients meet the failures that it is asked for.
+ * With `secure`, it encrypts, and lets only clients in that have its `ssl`.
  */
-export function cluster(options?: { nodes?: number; chaos?: boolean }): Promise<Cluster>;
+export function cluster(options?: {
+  nodes?: number;
+  chaos?: boolean;
+  secure?: boolean;
+}): Promise<Cluster>;

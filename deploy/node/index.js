@@ -1,9 +1,19 @@
 // A Quorate cluster for a test.
+import { readFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { Chaos } from './chaos.js';
 import { quorate } from './command.js';
 
-export async function cluster({ nodes = 1, chaos = false } = {}) {
-  const options = ['--memory', '--nodes', String(nodes), ...(chaos ? ['--chaos'] : [])];
+// From the folder that `quorate security init` makes for a user.
+async function sslOfUser(folder) {
+  const own = await readFile(join(folder, 'client.pem'), 'utf8');
+  return { ca: await readFile(join(folder, 'server.pem'), 'utf8'), cert: own, key: own };
+}
+
+export async function cluster({ nodes = 1, chaos = false, secure = false } = {}) {
+  const options = ['--memory', '--nodes', String(nodes)];
+  if (chaos) options.push('--chaos');
+  if (secure) options.push('--secure');
   const up = JSON.parse(await quorate('cluster', 'up', ...options, '-o', 'json'));
   const down = async () => {
     await quorate('cluster', 'down', up.name);
@@ -11,7 +21,9 @@ export async function cluster({ nodes = 1, chaos = false } = {}) {
   return {
     bootstrapServers: up.bootstrap_servers.split(','),
     directory: up.directory,
-    chaos: new Chaos(up.chaos_url),
+    commandConfig: up.command_config,
+    ssl: secure ? await sslOfUser(dirname(up.command_config)) : undefined,
+    chaos: new Chaos(up.chaos_url, up.command_config),
     down,
     [Symbol.asyncDispose ?? Symbol.for('Symbol.asyncDispose')]: down,
   };

@@ -9,7 +9,8 @@ import (
 // Chaos has the clients of a cluster meet failures, for one test, which ends if one is refused.
 type Chaos struct {
 	t       testing.TB
-	control string // URL
+	control string   // URL
+	login   []string // flags for the events that talk to the nodes
 }
 
 // Chaos is for a cluster that StartChaos started.
@@ -18,7 +19,11 @@ func (cluster *Cluster) Chaos(t testing.TB) *Chaos {
 	if cluster.ChaosURL == "" {
 		t.Fatal("this cluster has no chaos proxy: start it with quoratetest.StartChaos")
 	}
-	return &Chaos{t, cluster.ChaosURL}
+	chaos := &Chaos{t: t, control: cluster.ChaosURL}
+	if cluster.CommandConfig != "" {
+		chaos.login = []string{"--command-config", cluster.CommandConfig}
+	}
+	return chaos
 }
 
 // Add breaks what the rule says, as "produce topic=orders -> NOT_ENOUGH_REPLICAS x3". It ends with the
@@ -34,7 +39,7 @@ func (chaos *Chaos) Add(rule string) *Rule {
 // Do has something happen once, as "kill", "leader:orders/0".
 func (chaos *Chaos) Do(event, target string) {
 	chaos.t.Helper()
-	chaos.ask(nil, "do", "--", event, target)
+	chaos.ask(nil, "do", append(chaos.login, "--", event, target)...)
 }
 
 // Clock makes all that exists now as old as if the time had passed: "+7d".

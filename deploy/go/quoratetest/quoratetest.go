@@ -2,10 +2,13 @@
 package quoratetest
 
 import (
+	"crypto/tls"
+	"crypto/x509"
 	"encoding/json"
 	"errors"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strconv"
 	"testing"
 )
@@ -16,6 +19,19 @@ type Cluster struct {
 	BootstrapServers string `json:"bootstrap_servers"` // "host:port,...", as Kafka's clients take it
 	Directory        string `json:"directory"`         // of the nodes' data and logs
 	ChaosURL         string `json:"chaos_url"`         // of the chaos proxy's control; "" without one
+
+	// Of a secure cluster: the settings of the user admin for Java's clients and for --command-config.
+	// His certificate and the files for other clients lie beside it. Else "".
+	CommandConfig string `json:"command_config"`
+	// With which a client gets into a secure cluster as admin. Else nil.
+	TLS *tls.Config `json:"-"`
+}
+
+// Options say what kind of cluster StartWith starts.
+type Options struct {
+	Nodes  int  // 1 to 9; 0 is one
+	Chaos  bool // as for StartChaos
+	Secure bool // as for StartSecure
 }
 
 // Start gives the test a cluster of one node, with its data in memory. It ends with the test; if the
@@ -25,25 +41,63 @@ func Start(t testing.TB) *Cluster { return StartNodes(t, 1) }
 // StartNodes is Start with so many nodes, 1 to 9.
 func StartNodes(t testing.TB, nodes int) *Cluster {
 	t.Helper()
-	return start(t, nodes)
+	return StartWith(t, Options{Nodes: nodes})
 }
 
 // StartChaos is StartNodes with a proxy before the cluster, through which its clients meet the failures
 // that Cluster.Chaos is asked for.
 func StartChaos(t testing.TB, nodes int) *Cluster {
 	t.Helper()
-	return start(t, nodes, "--chaos")
+	return StartWith(t, Options{Nodes: nodes, Chaos: true})
 }
 
-func start(t testing.TB, nodes int, options ...string) *Cluster {
+// StartSecure is StartNodes for a cluster that encrypts, and lets only clients in that have Cluster.TLS.
+func StartSecure(t testing.TB, nodes int) *Cluster {
 	t.Helper()
-	up := []string{"cluster", "up", "--memory", "--nodes", strconv.Itoa(nodes), "-o", "json"}
+	return StartWith(t, Options{Nodes: nodes, Secure: true})
+}
+
+// StartWith is Start for a cluster of any kind.
+func StartWith(t testing.TB, options Options) *Cluster {
+	t.Helper()
+	if options.Nodes == 0 {
+		options.Nodes = 1
+	}
+	up := []string{"cluster", "up", "--memory", "--nodes", strconv.Itoa(options.Nodes), "-o", "json"}
+	if options.Chaos {
+		up = append(up, "--chaos")
+	}
+	if options.Secure {
+		up = append(up, "--secure")
+	}
 	cluster := &Cluster{}
-	if err := json.Unmarshal(quorate(t, append(up, options...)...), cluster); err != nil {
+	if err := json.Unmarshal(quorate(t, up...), cluster); err != nil {
 		t.Fatalf("quorate cluster up: %v", err)
 	}
 	t.Cleanup(func() { quorate(t, "cluster", "down", cluster.Name) })
+	if options.Secure {
+		cluster.TLS = tlsOfUser(t, filepath.Dir(cluster.CommandConfig))
+	}
 	return cluster
+}
+
+// From the folder that `quorate security init` makes for a user.
+func tlsOfUser(t testing.TB, folder string) *tls.Config {
+	t.Helper()
+	own := filepath.Join(folder, "client.pem")
+	certificate, err := tls.LoadX509KeyPair(own, own)
+	if err != nil {
+		t.Fatal(err)
+	}
+	authority, err := os.ReadFile(filepath.Join(folder, "server.pem"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	trusted := x509.NewCertPool()
+	if !trusted.AppendCertsFromPEM(authority) {
+		t.Fatalf("no certificate in server.pem of %s", folder)
+	}
+	return &tls.Config{Certificates: []tls.Certificate{certificate}, RootCAs: trusted}
 }
 
 // Runs a command of the binary: $QUORATE_BINARY, or else the one in PATH.

@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import json
+from pathlib import Path
 from types import TracebackType
 
 from quorate.command import ask
@@ -11,8 +12,9 @@ class Chaos:
     """Has the clients of a cluster meet failures. What is refused raises RuntimeError with the
     reason."""
 
-    def __init__(self, control: str | None) -> None:
+    def __init__(self, control: str | None, command_config: Path | None = None) -> None:
         self._control = control  # URL; None: no proxy stands before the cluster
+        self._login = ["--command-config", str(command_config)] if command_config else []
 
     def add(self, rule: str) -> Rule:
         """Breaks what `rule` says, as "produce topic=orders -> NOT_ENOUGH_REPLICAS x3".
@@ -23,7 +25,7 @@ class Chaos:
 
     def do(self, event: str, target: str) -> None:
         """Has something happen once, as "kill", "leader:orders/0"."""
-        self._ask("do", "--", event, target)
+        self._ask("do", *self._login, "--", event, target)
 
     def clock(self, jump: str) -> None:
         """With "+7d", all that exists now is as old as if seven days had passed."""

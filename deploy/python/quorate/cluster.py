@@ -1,5 +1,8 @@
 """A cluster for a test: started in a moment, gone with the test or its process."""
+from __future__ import annotations
+
 import json
+import re
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -20,16 +23,38 @@ class Cluster:
     """Of the nodes' data and logs: `node-1/server.log`."""
     chaos: Chaos
     """Failures for its clients, if it was started with `chaos=True`."""
+    command_config: Path | None = None
+    """With `secure=True`, the settings of the user admin for Java's clients and for
+    `--command-config`; his certificate and the files for other clients lie beside it."""
+
+    def librdkafka_settings(self) -> dict[str, str]:
+        """What confluent-kafka needs to get in: `Producer(cluster.librdkafka_settings())`."""
+        settings = {}
+        if self.command_config is not None:
+            text = self.command_config.with_name("librdkafka.properties").read_text("utf-8")
+            for key, value in re.findall(r"^([\w.]+)=(.*)$", text, re.MULTILINE):
+                settings[key] = re.sub(r"\\(.)", r"\1", value)
+        return {**settings, "bootstrap.servers": self.bootstrap_servers}
+
+    def kafka_python_settings(self) -> dict[str, str]:
+        """The same for kafka-python: `KafkaProducer(**cluster.kafka_python_settings())`."""
+        settings = {}
+        if self.command_config is not None:
+            settings = json.loads(self.command_config.with_name("kafka-python.json").read_bytes())
+        return {**settings, "bootstrap_servers": self.bootstrap_servers}
 
 
 @contextmanager
-def cluster(nodes: int = 1, chaos: bool = False) -> Iterator[Cluster]:
+def cluster(nodes: int = 1, chaos: bool = False, secure: bool = False) -> Iterator[Cluster]:
     """A cluster with its data in memory. It ends with the block; with this process, if that is
-    killed. With `chaos`, its clients meet the failures that `Cluster.chaos` is asked for."""
-    options = ["--memory", "--nodes", str(nodes), *(["--chaos"] if chaos else [])]
+    killed. With `chaos`, its clients meet the failures that `Cluster.chaos` is asked for.
+    With `secure`, it encrypts, and lets only clients in that have its settings."""
+    options = ["--memory", "--nodes", str(nodes), *(["--chaos"] if chaos else []),
+               *(["--secure"] if secure else [])]
     started = json.loads(ask("cluster", "up", *options, "-o", "json"))
     try:
+        config = Path(started["command_config"]) if secure else None
         yield Cluster(started["name"], started["bootstrap_servers"], Path(started["directory"]),
-                      Chaos(started.get("chaos_url")))
+                      Chaos(started.get("chaos_url"), config), config)
     finally:
         ask("cluster", "down", started["name"])

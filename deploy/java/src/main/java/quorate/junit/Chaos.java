@@ -13,10 +13,15 @@ import java.util.stream.Stream;
  */
 public final class Chaos {
   private final String control;
+  private final String commandConfig;
 
-  /** {@code control}: the URL at which the proxy before the cluster is asked. */
-  Chaos(String control) {
+  /**
+   * {@code control}: the URL at which the proxy before the cluster is asked. {@code commandConfig}:
+   * the file with which events log in to the nodes; null if they need not.
+   */
+  Chaos(String control, String commandConfig) {
     this.control = control;
+    this.commandConfig = commandConfig;
   }
 
   /**
@@ -30,7 +35,11 @@ public final class Chaos {
 
   /** Has something happen once, as {@code "kill", "leader:orders/0"}. */
   public void event(String event, String target) {
-    ask("do", "--", event, target);
+    if (commandConfig == null) {
+      ask("do", "--", event, target);
+    } else {
+      ask("do", "--command-config", commandConfig, "--", event, target);
+    }
   }
 
   /** With {@code +7d}, all that exists now is as old as if seven days had passed. */

@@ -1,0 +1,55 @@
+package orders
+
+import (
+	"context"
+	"crypto/tls"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"quorate.invalid/quoratetest"
+)
+
+// A stock client gets into a protected cluster with what the library hands it, and not without.
+func TestSecure(t *testing.T) {
+	connect := func(t *testing.T, cluster *quoratetest.Cluster, config *tls.Config) *kgo.Client {
+		client, err := kgo.NewClient(kgo.SeedBrokers(strings.Split(cluster.BootstrapServers, ",")...),
+			kgo.DialTLSConfig(config), kgo.ConsumeTopics("t"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(client.Close)
+		return client
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+
+	t.Run("write and read", func(t *testing.T) {
+		cluster := quoratetest.StartSecure(t, 3)
+		create := exec.Command(os.Getenv("QUORATE_BINARY"), "topic", "create", "t", "--command-config",
+			cluster.CommandConfig)
+		if said, err := create.CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, said)
+		}
+		client := connect(t, cluster, cluster.TLS)
+		if err := client.ProduceSync(ctx, &kgo.Record{Topic: "t", Value: []byte("hello")}).FirstErr(); err != nil {
+			t.Fatal(err)
+		}
+		if records := client.PollRecords(ctx, 1).Records(); len(records) != 1 || string(records[0].Value) != "hello" {
+			t.Fatalf("read %v", records)
+		}
+	})
+
+	t.Run("nobody gets in without a certificate", func(t *testing.T) {
+		cluster := quoratetest.StartWith(t, quoratetest.Options{Secure: true})
+		if err := connect(t, cluster, cluster.TLS).Ping(ctx); err != nil {
+			t.Fatal(err)
+		}
+		if connect(t, cluster, &tls.Config{RootCAs: cluster.TLS.RootCAs}).Ping(ctx) == nil {
+			t.Fatal("a client without a certificate got in")
+		}
+	})
+}
