@@ -22,6 +22,9 @@ def libraries_of(binary: Path) -> list[Path]:
 def write(build: Build, folder: Path) -> None:
     """Writes bin/ and lib/ below `folder`, and the licences of what is in them."""
     libraries = libraries_of(build.binary)
+    # OpenSSL loads this one only for keystores of old versions of Java: ldd does not see it.
+    [crypto] = [library for library in libraries if library.name.startswith("libcrypto.")]
+    libraries.append(crypto.resolve().parent / "ossl-modules/legacy.so")
     (folder / "bin").mkdir(parents=True)
     (folder / "lib").mkdir()
     shutil.copy(build.launcher, folder / "bin/quorate")

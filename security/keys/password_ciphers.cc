@@ -75,6 +75,14 @@ bool Has(OSSL_LIB_CTX* context, const char* cipher) {
   return Owned<EVP_CIPHER, EVP_CIPHER_free>(EVP_CIPHER_fetch(context, cipher, nullptr)) != nullptr;
 }
 
+// Quorate's packages have the provider beside their own OpenSSL, which a machine's may not fit.
+OSSL_PROVIDER* LoadLegacy(OSSL_LIB_CTX* context) {
+  OSSL_PROVIDER_set_default_search_path(context, "$ORIGIN");
+  if (OSSL_PROVIDER* const beside = OSSL_PROVIDER_load(context, "legacy")) return beside;
+  OSSL_PROVIDER_set_default_search_path(context, nullptr);
+  return OSSL_PROVIDER_load(context, "legacy");
+}
+
 }  // namespace
 
 struct PasswordCiphers::Legacy {
@@ -82,7 +90,7 @@ struct PasswordCiphers::Legacy {
   const Owned<OSSL_LIB_CTX, OSSL_LIB_CTX_free> context{OSSL_LIB_CTX_new()};
   const Owned<OSSL_PROVIDER, OSSL_PROVIDER_unload> usual{
       OSSL_PROVIDER_load(context.get(), "default")};
-  const Owned<OSSL_PROVIDER, OSSL_PROVIDER_unload> old{OSSL_PROVIDER_load(context.get(), "legacy")};
+  const Owned<OSSL_PROVIDER, OSSL_PROVIDER_unload> old{LoadLegacy(context.get())};
 };
 
 PasswordCiphers::PasswordCiphers() = default;
