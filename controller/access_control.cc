@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "base/check.h"
 #include "base/status_macros.h"
 #include "metadata/acls.h"
 #include "metadata/kinds.h"
@@ -30,6 +31,20 @@ AclFilter FilterOf(const pb::AclFilter& in) {
 }
 
 }  // namespace
+
+bool AccessControl::HasBegun(const MetadataImage& image) {
+  return !image.brokers().empty() || !image.entries().empty();
+}
+
+void AccessControl::AddFirstUsers(const std::vector<ScramUser>& users, ChangeSet* changes) {
+  if (HasBegun(changes->image())) return;
+  // No voter is asked for its level: a cluster that is formatted with users needs nodes that know
+  // users from its first record on, and a majority of its voters is enough to begin.
+  const QuorumStatus nobody;
+  for (const ScramUser& user : users) {
+    QCHECK(changes->AddEntry(RecordOf(user.name, user.mechanism, user.credential), nobody).ok());
+  }
+}
 
 absl::Status AccessControl::AlterUsers(const pb::AlterUsersRequest& request,
                                        const QuorumStatus& quorum, ChangeSet* changes,

@@ -5,10 +5,13 @@
 // Pure.
 #pragma once
 
+#include <vector>
+
 #include "absl/status/status.h"
 #include "controller/change_set.h"
 #include "metadata/metadata_image.h"
 #include "raft/raft_status.h"
+#include "security/login/scram_user.h"
 
 namespace quorate {
 
@@ -21,6 +24,12 @@ class AlterUsersResponse;
 
 class AccessControl {
  public:
+  // False until a broker has registered or first users were added; true for ever from then on.
+  static bool HasBegun(const MetadataImage& image);
+
+  // Adds `users` unless the cluster has begun, so a user that was deleted does not come back.
+  static void AddFirstUsers(const std::vector<ScramUser>& users, ChangeSet* changes);
+
   // Adds the changes and fills one result for each credential: RESOURCE_NOT_FOUND for one that is
   // to go and is not there.
   // ERRORS: UNSUPPORTED_VERSION: not every node knows users yet. Nothing is changed then.

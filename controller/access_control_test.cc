@@ -2,6 +2,7 @@
 
 #include "gtest/gtest.h"
 #include "metadata/acls.h"
+#include "metadata/testing/records.h"
 #include "metadata/users.h"
 #include "proto/kafka/status_to_error.h"
 #include "proto/quorate/controller.pb.h"
@@ -56,6 +57,27 @@ TEST_F(AccessControlTest, AUserGetsAPasswordAndLosesIt) {
   EXPECT_EQ(
       AlterUsers({RecordOf("alice", ScramMechanism::kSha256, std::nullopt)}).results(0).error(), 0);
   EXPECT_FALSE(FindCredential(changes_.image(), "alice", ScramMechanism::kSha256).has_value());
+}
+
+TEST_F(AccessControlTest, FirstUsersAreAddedOnceAndDoNotComeBack) {
+  const ScramCredential credential{"salt", "stored", "server", kLeastScramIterations};
+  const std::vector<ScramUser> users = {{"alice", ScramMechanism::kSha256, credential},
+                                        {"bob", ScramMechanism::kSha512, credential}};
+  AccessControl::AddFirstUsers(users, &changes_);
+  EXPECT_EQ(CredentialsIn(changes_.image()).size(), 2u);
+  AlterUsers({RecordOf("alice", ScramMechanism::kSha256, std::nullopt),
+              RecordOf("bob", ScramMechanism::kSha512, std::nullopt)});
+  AccessControl::AddFirstUsers(users, &changes_);
+  EXPECT_TRUE(CredentialsIn(changes_.image()).empty());
+}
+
+TEST_F(AccessControlTest, AClusterWithABrokerGetsNoFirstUsers) {
+  pb::MetadataRecord broker;
+  ASSERT_TRUE(broker.ParseFromString(testing::RegisterRecord(1, 0)));
+  changes_.Add(broker);
+  AccessControl::AddFirstUsers({{"alice", ScramMechanism::kSha256, {"s", "k", "k", 4096}}},
+                               &changes_);
+  EXPECT_TRUE(CredentialsIn(changes_.image()).empty());
 }
 
 TEST_F(AccessControlTest, WhatIsNotThereCannotGo) {

@@ -5,12 +5,14 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "base/clock.h"
 #include "base/ids.h"
 #include "controller/bug_switches.h"
 #include "metadata/config_table.h"
 #include "metadata/metadata_image.h"
+#include "security/login/scram_user.h"
 
 namespace quorate {
 
@@ -50,6 +52,9 @@ struct ControllerConfig {
   // How many operations may wait for their commit. If there are more, requests of clients are
   // refused with REQUEST_TIMED_OUT, and only those of brokers continue.
   size_t max_waiting = 10000;
+
+  // The users of a cluster that begins under this controller.
+  std::vector<ScramUser> first_users;
 
   // server.properties, for the broker synonyms of topic configs.
   ConfigMap static_broker;

@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "base/event_loop.h"
 #include "base/fault_point.h"
+#include "controller/access_control.h"
 #include "controller/controller_service.h"
 #include "metadata/cluster_time.h"
 #include "metadata/deleted_topics.h"
@@ -142,6 +143,11 @@ void QuorumController::KeepTime() {
 }
 
 void QuorumController::FinishHalfDone(const std::string& trigger, const std::string& reason) {
+  ChangeSet users = writes_.Begin();
+  AccessControl::AddFirstUsers(config_.first_users, &users);
+  if (!users.empty()) {
+    CommitOwn(std::move(users), "first-users", "the cluster was formatted with these users");
+  }
   ChangeSet changes = writes_.Begin();
   cluster_.FinishRemovals(&changes);
   replication_.ConfigsChanged(nullptr, &changes);

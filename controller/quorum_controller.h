@@ -84,6 +84,7 @@ class QuorumController final : public MetadataListener, public CommitFollower {
   void SchedulePreferredElection();
   void ElectPreferred(Term term);
   // Finishes an operation that was left half done: by a predecessor, or because it was interrupted.
+  // Formatting with users is such an operation.
   void FinishHalfDone(const std::string& trigger, const std::string& reason);
   void FinishLater();
   void Resign(const std::string& why);

@@ -10,10 +10,9 @@
 
 namespace quorate {
 
-absl::StatusOr<std::vector<std::string>> FormatEmptyDirectories(FileSystem& files,
-                                                                const ServerConfig& config,
-                                                                const std::string& cluster_id,
-                                                                Random& random) {
+absl::StatusOr<std::vector<std::string>> FormatEmptyDirectories(
+    FileSystem& files, const ServerConfig& config, const std::string& cluster_id, Random& random,
+    const std::vector<ScramUser>& first_users) {
   // A new disk may be the first in log.dirs now; the metadata stays where it is.
   Q_ASSIGN_OR_RETURN(const MetadataPlace place, FindMetadataPlace(files, config));
   const std::vector<std::string> directories = config.AllDirectories();
@@ -41,6 +40,7 @@ absl::StatusOr<std::vector<std::string>> FormatEmptyDirectories(FileSystem& file
   if (FindMetadataTrace(files, place.directory) == MetadataTrace::kNone) {
     Q_ASSIGN_OR_RETURN(const FirstVoters first, ChooseFirstVoters(config, {}, random));
     format.first_voters = first.voters;
+    if (config.is_controller) format.first_users = first_users;
   }
   Q_ASSIGN_OR_RETURN(const auto fresh, FormatDirectories(files, directories, format, random));
   for (const std::string& directory : fresh) {

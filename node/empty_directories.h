@@ -8,6 +8,7 @@
 #include "base/file_system.h"
 #include "base/random.h"
 #include "node/config/server_config.h"
+#include "security/login/scram_user.h"
 
 namespace quorate {
 
@@ -17,9 +18,8 @@ namespace quorate {
 // ERRORS: kInvalidArgument if the node is a controller whose first voters nobody configured; as
 // FormatDirectories and FindMetadataPlace.
 // DURABLE: when OK.
-absl::StatusOr<std::vector<std::string>> FormatEmptyDirectories(FileSystem& files,
-                                                                const ServerConfig& config,
-                                                                const std::string& cluster_id,
-                                                                Random& random);
+absl::StatusOr<std::vector<std::string>> FormatEmptyDirectories(
+    FileSystem& files, const ServerConfig& config, const std::string& cluster_id, Random& random,
+    const std::vector<ScramUser>& first_users = {});
 
 }  // namespace quorate

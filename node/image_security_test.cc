@@ -68,6 +68,39 @@ TEST_F(ImageSecurityTest, UsersAndCertificatesOfBitnamisImage) {
   EXPECT_EQ(TranslateImageSecurity(files_, &settings).code(), absl::StatusCode::kInvalidArgument);
 }
 
+TEST_F(ImageSecurityTest, BitnamisDefaultsCountWhereItsFilesAre) {
+  Write("/opt/bitnami/kafka/config/certs/kafka.keystore.jks", "x");
+  const auto values = Translated({"KAFKA_CLIENT_USERS=a", "KAFKA_CLIENT_PASSWORDS=b",
+                                  "KAFKA_TLS_SASL_SSL_CLIENT_AUTH=requested"});
+  EXPECT_EQ(values.at("ssl.keystore.location"),
+            "/opt/bitnami/kafka/config/certs/kafka.keystore.jks");
+  EXPECT_EQ(values.at("ssl.client.auth"), "required");
+  EXPECT_EQ(values.at("listener.name.sasl_ssl.ssl.client.auth"), "requested");
+  EXPECT_EQ(values.at("sasl.enabled.mechanisms"), "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512");
+  EXPECT_EQ(Translated({"KAFKA_CFG_SSL_CLIENT_AUTH=none"}).at("ssl.client.auth"), "none");
+}
+
+TEST_F(ImageSecurityTest, AVariableOfAnImageCountsBeforeTheFile) {
+  std::vector<Property> settings = {{"ssl.client.auth", "none", 1},
+                                    {"tls.client.auth", "required", 0, "KAFKA_TLS_CLIENT_AUTH"}};
+  ASSERT_TRUE(TranslateImageSecurity(files_, &settings).ok());
+  EXPECT_EQ(settings.back().key + "=" + settings.back().value, "ssl.client.auth=required");
+}
+
+TEST_F(ImageSecurityTest, LongValuesMayBeWrittenAsInAFile) {
+  const auto values = Translated({"KAFKA_SASL_JAAS_CONFIG=m required \\\nuser_a=\"\\\\n\";\n",
+                                  "KAFKA_SSL_TRUSTSTORE_CERTIFICATES=a\\n\\\nb"});
+  EXPECT_EQ(values.at("sasl.jaas.config"), "m required user_a=\"\\\\n\";\n");
+  EXPECT_EQ(values.at("ssl.truststore.certificates"), "a\nb");
+}
+
+TEST_F(ImageSecurityTest, ProtectionNeedsAListenerThatWasWritten) {
+  const std::string keystore = "KAFKA_SSL_KEYSTORE_LOCATION=/k";
+  EXPECT_FALSE(CheckProtectionHasListener(SettingsIn({keystore})).ok());
+  EXPECT_TRUE(CheckProtectionHasListener(SettingsIn({keystore, "KAFKA_LISTENERS=SSL://:1"})).ok());
+  EXPECT_TRUE(CheckProtectionHasListener(SettingsIn({"KAFKA_NODE_ID=1"})).ok());
+}
+
 TEST_F(ImageSecurityTest, UsersOfAJaasFile) {
   Write("/jaas.conf",
         "Client { x.DigestLoginModule required; };\n"

@@ -11,6 +11,7 @@
 #include "base/guard.h"
 #include "base/status_macros.h"
 #include "broker/broker.h"
+#include "controller/access_control.h"
 #include "controller/quorum_controller.h"
 #include "metadata/cluster_time.h"
 #include "metadata/directory_note.h"
@@ -20,6 +21,7 @@
 #include "metadata/image_store.h"
 #include "metadata/kinds.h"
 #include "node/event_journal.h"
+#include "node/first_users.h"
 #include "node/incidents.h"
 #include "node/node_config.h"
 #include "node/own_answers.h"
@@ -157,6 +159,17 @@ void LogStartInKafkasWords(NodeId id) {
   LOG(INFO) << "[KafkaRaftServer nodeId=" << id << "] Kafka Server started";
 }
 
+// Once the cluster has begun its log has the users, and the keys of their first passwords go.
+absl::StatusOr<std::vector<ScramUser>> FirstUsersLeft(FileSystem& files,
+                                                      const std::string& directory,
+                                                      const MetadataImage* stored) {
+  if (stored == nullptr || !AccessControl::HasBegun(*stored)) {
+    return ReadFirstUsers(files, directory);
+  }
+  IgnoreError(WriteFirstUsers(files, directory, {}), "the next start removes the file");
+  return std::vector<ScramUser>();
+}
+
 pb::NodeEvent ToNodeEvent(const GroupEvent& event) {
   pb::NodeEvent out;
   pb::GroupEvent* group = out.mutable_group();
@@ -215,6 +228,8 @@ absl::Status Node::StartControl() {
   if (config_.is_controller) {
     ControllerConfig controller = MakeControllerConfig(config_, identity_);
     controller.bugs = seams_.controller_bugs;
+    Q_ASSIGN_OR_RETURN(controller.first_users,
+                       FirstUsersLeft(*seams_.files, config_.metadata_log_dir, stored.get()));
     bridge_->StartController(controller, seams_.control_loop, seams_.control_random, raft_.get(),
                              seams_.rpc_server, seams_.clock);
   }

@@ -7,6 +7,7 @@
 #include "base/status_macros.h"
 #include "node/config/config_keys.h"
 #include "node/config/properties.h"
+#include "node/first_users.h"
 #include "raft/voters_record.h"
 
 namespace quorate {
@@ -138,6 +139,7 @@ absl::StatusOr<std::vector<std::string>> FormatDirectories(
         Q_RETURN_IF_ERROR(WriteBootstrapVoters(&files, directory + "/__cluster_metadata-0",
                                                options.first_voters));
       }
+      Q_RETURN_IF_ERROR(WriteFirstUsers(files, directory, options.first_users));
     }
     Q_RETURN_IF_ERROR(files.WriteFileAtomically(MetaPath(directory), MetaText(identity)));
   }

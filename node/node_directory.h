@@ -19,6 +19,7 @@
 #include "base/uuid.h"
 #include "metadata/directory_note.h"
 #include "raft/core/voter_set.h"
+#include "security/login/scram_user.h"
 
 namespace quorate {
 
@@ -56,6 +57,8 @@ struct FormatOptions {
   // The first voters of the metadata quorum, left in the metadata directory before anything says
   // that it is formatted; empty: none, they are configured, or found once this node runs.
   raft::VoterSet first_voters = {};
+  // Left there in the same way (first_users.h).
+  std::vector<ScramUser> first_users = {};
 };
 
 // Formats all directories; none is touched if any is refused. Returns those that were formatted

@@ -50,17 +50,22 @@ absl::StatusOr<std::vector<Property>> ReadNodeSettings(const NodeOptions& option
     Q_ASSIGN_OR_RETURN(const std::vector<Property> said, ParseProperties(text, options.file));
     settings.insert(settings.end(), said.begin(), said.end());
   }
+  std::vector<Property> overrides;
+  for (const std::string& text : options.overrides) {
+    Q_ASSIGN_OR_RETURN(Property setting, ParseSetting("--override", text));
+    overrides.push_back(std::move(setting));
+  }
   if (options.from_environment) {
     const std::vector<Property> variables = SettingsIn(EnvironmentVariables());
     settings.insert(settings.end(), variables.begin(), variables.end());
     Q_RETURN_IF_ERROR(TranslateImageSecurity(files, &settings));
     Q_RETURN_IF_ERROR(AddDefaults(options.defaults, &settings));
+    std::vector<Property> written = settings;
+    written.insert(written.end(), overrides.begin(), overrides.end());
+    Q_RETURN_IF_ERROR(CheckProtectionHasListener(WithoutShell(written)));
     Q_RETURN_IF_ERROR(CompleteSettings(&settings));
   }
-  for (const std::string& text : options.overrides) {
-    Q_ASSIGN_OR_RETURN(Property setting, ParseSetting("--override", text));
-    settings.push_back(std::move(setting));
-  }
+  settings.insert(settings.end(), overrides.begin(), overrides.end());
   return settings;
 }
 

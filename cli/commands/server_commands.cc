@@ -1,10 +1,12 @@
 // quorate server, quorate format, quorate storage, quorate config
 #include <glog/logging.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <cstdio>
 #include <memory>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -22,10 +24,13 @@
 #include "cli/terminal/table.h"
 #include "cli/terminal/terminal.h"
 #include "cli/terminal/version.h"
+#include "metadata/config_text.h"
 #include "node/config/environment.h"
+#include "node/config/image_security.h"
 #include "node/config/server_config.h"
 #include "node/config/settled_settings.h"
 #include "node/empty_directories.h"
+#include "node/first_users.h"
 #include "node/first_voters.h"
 #include "node/forget_metadata.h"
 #include "node/format_features.h"
@@ -39,18 +44,40 @@
 namespace quorate {
 namespace {
 
+// The umask of a process that writes what checks the passwords of users.
+constexpr mode_t kOwnerAlone = S_IRWXG | S_IRWXO;
+
 struct ServerOptions {
   NodeOptions node;
   bool format_new = false;
 };
 
+// Bitnami's image lets the users of its variables log in by SCRAM, too.
+absl::StatusOr<std::vector<ScramUser>> FirstUsersOfImage(FileSystem& files,
+                                                         const ServerConfig& config) {
+  Q_ASSIGN_OR_RETURN(const auto passwords, PasswordsOfImage(files, EnvironmentVariables()));
+  OpenSslSecretSource secrets;
+  std::vector<ScramUser> users;
+  for (const std::string& name : SplitList(config.Text("sasl.enabled.mechanisms"))) {
+    const std::optional<ScramMechanism> mechanism = ScramMechanismOf(name);
+    if (!mechanism) continue;
+    for (const auto& [user, password] : passwords) {
+      Q_ASSIGN_OR_RETURN(ScramUser made, MakeScramUser(user, *mechanism, password, secrets));
+      users.push_back(std::move(made));
+    }
+  }
+  return users;
+}
+
 // Prepares directories that are new, as for a container, which nobody formats.
 absl::Status FormatNewOnes(const ServerConfig& config) {
   PosixFileSystem files;
   PosixRandom random;
+  Q_ASSIGN_OR_RETURN(const std::vector<ScramUser> users, FirstUsersOfImage(files, config));
+  if (!users.empty()) umask(kOwnerAlone);
   Q_ASSIGN_OR_RETURN(
       const std::vector<std::string> said,
-      FormatEmptyDirectories(files, config, ClusterIdIn(EnvironmentVariables()), random));
+      FormatEmptyDirectories(files, config, ClusterIdIn(EnvironmentVariables()), random, users));
   for (const std::string& line : said) std::fputs((line + "\n").c_str(), stderr);
   return absl::OkStatus();
 }
@@ -127,6 +154,7 @@ struct FormatCommandOptions {
   bool forget_metadata = false;
   FirstVotersOptions voters;
   FormatFeatures features;
+  std::vector<std::string> users;  // values of --add-scram
 };
 
 bool SaysNothing(const FirstVotersOptions& options) {
@@ -147,6 +175,70 @@ void SayHowOthersJoin(const ServerConfig& config) {
                             "add-voter",
                             others)
                 .c_str());
+}
+
+// The metadata will have what checks the passwords of users: nobody else is to read it.
+void CloseToOthers(const std::string& directory) {
+  if (chmod(directory.c_str(), S_IRWXU) == 0) return;
+  std::fputs(absl::StrFormat("warning: others may be able to read what checks the passwords of "
+                             "users; its owner can close the directory: chmod 700 %s\n",
+                             ShellWord(directory))
+                 .c_str(),
+             stderr);
+}
+
+// What became of the users of --add-scram. `is_new`: the metadata's directory was formatted now.
+void SayFirstUsers(const ServerConfig& config, const std::vector<ScramUser>& users, bool is_new) {
+  if (!is_new || !config.is_controller) {
+    std::fputs(absl::StrFormat("warning: --add-scram has no effect: %s; a cluster that runs gets "
+                               "users by: quorate user set\n",
+                               is_new ? "only controllers begin a cluster"
+                                      : config.metadata_log_dir + " is formatted already")
+                   .c_str(),
+               stderr);
+    return;
+  }
+  std::string names;
+  for (const ScramUser& user : users) {
+    names += absl::StrFormat("%s%s (%s)", names.empty() ? "" : ", ", Printable(user.name),
+                             NameOf(user.mechanism));
+  }
+  PrintLine("First users: " + names);
+  if (config.voters.size() > 1 || config.bootstrap_servers.size() > 1) {
+    PrintLine("Give the same --add-scram to all first voters: the first to lead makes the users");
+  }
+}
+
+// The users of SCRAM stand in no file of settings, so they do not come along from Apache Kafka.
+void SayIfNobodyLogsIn(const ServerConfig& config) {
+  if (!config.is_controller || !config.is_broker) return;
+  for (const ListenerConfig& listener : config.client_listeners) {
+    const auto& ways = listener.mechanisms;
+    const bool by_scram = std::any_of(ways.begin(), ways.end(), [](const std::string& way) {
+      return ScramMechanismOf(way).has_value();
+    });
+    if (!by_scram || !listener.plain_users.empty()) return;
+  }
+  std::fputs(
+      "warning: all listeners ask for a login, and a new cluster has no users of SCRAM: unless "
+      "this node joins a cluster, empty its directories and format them with --add-scram "
+      "'SCRAM-SHA-256=[name=NAME,password=PASSWORD]'\n",
+      stderr);
+}
+
+void SayFormatted(const ServerConfig& config, const FormatCommandOptions& options,
+                  const FirstVoters& first, const std::vector<std::string>& formatted) {
+  for (const std::string& directory : formatted) {
+    std::puts(absl::StrFormat("%s %s for node %d of cluster %s",
+                              options.dry_run ? "Would format" : "Formatted", directory,
+                              config.node_id.value(), options.cluster_id)
+                  .c_str());
+  }
+  if (!formatted.empty() && !first.voters.empty() && !options.dry_run) {
+    std::puts(absl::StrFormat("First voters: %s", first.voters.ToString()).c_str());
+    if (options.voters.standalone) SayHowOthersJoin(config);
+  }
+  if (formatted.empty()) std::puts("All directories were formatted already");
 }
 
 constexpr size_t kNamedPartitions = 20;
@@ -179,6 +271,9 @@ int Format(const FormatCommandOptions& given) {
   if (absl::Status had = CheckFeatures(options.features, *config); !had.ok()) {
     return ReportError("not formatted", had);
   }
+  OpenSslSecretSource secrets;
+  const auto users = ParseFirstUsers(options.users, secrets);
+  if (!users.ok()) return ReportError("not formatted", users.status());
   if (options.only_new) {
     for (const std::string& directory : config->AllDirectories()) {
       if (absl::IsNotFound(ReadDirectoryIdentity(files, directory).status())) continue;
@@ -215,19 +310,18 @@ int Format(const FormatCommandOptions& given) {
   format.metadata_directory = config->metadata_log_dir;
   format.metadata_directory_id = first->directory_id;
   format.first_voters = first->voters;
+  if (config->is_controller) format.first_users = *users;
+  if (!users->empty()) umask(kOwnerAlone);
   auto formatted = FormatDirectories(files, config->AllDirectories(), format, random);
   if (!formatted.ok()) return ReportError("not formatted", formatted.status());
-  for (const std::string& directory : *formatted) {
-    std::puts(absl::StrFormat("%s %s for node %d of cluster %s",
-                              options.dry_run ? "Would format" : "Formatted", directory,
-                              config->node_id.value(), options.cluster_id)
-                  .c_str());
+  SayFormatted(*config, options, *first, *formatted);
+  const bool is_new = std::count(formatted->begin(), formatted->end(), place->directory) > 0;
+  if (users->empty()) {
+    if (is_new) SayIfNobodyLogsIn(*config);
+    return kExitDone;
   }
-  if (!formatted->empty() && !first->voters.empty() && !options.dry_run) {
-    std::puts(absl::StrFormat("First voters: %s", first->voters.ToString()).c_str());
-    if (options.voters.standalone) SayHowOthersJoin(*config);
-  }
-  if (formatted->empty()) std::puts("All directories were formatted already");
+  if (is_new && !options.dry_run) CloseToOthers(place->directory);
+  SayFirstUsers(*config, *users, is_new);
   return kExitDone;
 }
 
@@ -257,6 +351,9 @@ void AddFormat(Command parent) {
               "NAME=LEVEL; may be repeated. A level that cannot be had is refused");
   command.Add("-r,--release-version", &options->features.release,
               "The release of Apache Kafka whose metadata the cluster shall have");
+  command.Add("-S,--add-scram", &options->users,
+              "A user of the new cluster, SCRAM-SHA-256=[name=NAME,password=PASSWORD]; also with "
+              "SCRAM-SHA-512, iterations, salt and saltedpassword; may be repeated");
   command.OnRun([options] {
     // As `cluster id` prints it, and Kafka's tool.
     constexpr std::string_view kLabel = "Cluster ID: ";
@@ -266,7 +363,9 @@ void AddFormat(Command parent) {
   command.Footer(
       "Examples:\n  quorate format -t $(quorate storage random-uuid) -c "
       "server.properties\n  quorate format -t my-cluster -c server.properties -g\n"
-      "  quorate format -t my-cluster -c server.properties --standalone");
+      "  quorate format -t my-cluster -c server.properties --standalone\n"
+      "  quorate format -t my-cluster -c server.properties -S "
+      "'SCRAM-SHA-512=[name=admin,password=PASSWORD]'");
 }
 
 void AddConfigPrint(Command config) {

@@ -16,6 +16,7 @@ constexpr std::string_view kStrictPrefixes[] = {"ssl.", "sasl.", "listener.name.
                                                 "quorate."};
 
 constexpr char kNoBreakSpace[] = "\xc2\xa0";
+constexpr char kByteOrderMark[] = "\xef\xbb\xbf";
 
 // Whether a key that protects (nullptr: an unknown one) is empty or has its default.
 bool AsksForNothing(const ConfigKey* key, std::string_view value) {
@@ -95,8 +96,14 @@ absl::Status ConfigBuilder::TakeUnknown(const std::string& where, const Property
     near_misses_[std::string(*nearest)] =
         absl::StrFormat("%s has the unknown key %s%s", where, property.key, ClueTo(property.key));
   }
+  // A known key in other letters, or behind what cannot be seen, was meant as that key.
+  const std::string meant = absl::StrReplaceAll(
+      absl::AsciiStrToLower(property.key), {{kNoBreakSpace, ""}, {kByteOrderMark, ""}, {"_", "."}});
+  const bool is_misspelt = !property.key.starts_with("listener.name.") &&
+                           (table_.Find(meant) != nullptr || meant.starts_with("listener.name."));
+  if (is_misspelt && hint.empty()) hint = absl::StrFormat("; did you mean %s?", meant);
   for (std::string_view prefix : kStrictPrefixes) {
-    if (!property.key.starts_with(prefix)) continue;
+    if (!(is_misspelt ? meant : property.key).starts_with(prefix)) continue;
     return absl::InvalidArgumentError(
         absl::StrFormat("%s: %s: unknown key under %s, which would weaken security or durability "
                         "unnoticed%s",

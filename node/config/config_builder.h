@@ -57,6 +57,7 @@ class ConfigBuilder {
   absl::StatusOr<std::optional<Endpoint>> HttpPlace(std::string_view key, bool* tls) const;
   bool IsAlone() const;
   absl::Status FillLogins(ListenerConfig* listener) const;
+  absl::Status CheckNamesOfListeners();
   absl::Status CheckAuthorizer() const;
   absl::Status CheckCertificates();
   absl::Status CheckNodes();

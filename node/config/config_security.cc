@@ -56,6 +56,27 @@ absl::Status ConfigBuilder::FillLogins(ListenerConfig* listener) const {
   return absl::OkStatus();
 }
 
+// Settings for a listener that does not exist: its name may be mistyped.
+absl::Status ConfigBuilder::CheckNamesOfListeners() {
+  const bool lets_strangers_in = std::any_of(
+      config_.client_listeners.begin(), config_.client_listeners.end(), [this](const auto& one) {
+        return one.security_protocol == "SSL" && !config_.AsksWhoItIs(one);
+      });
+  for (const auto& [name, own] : config_.of_listeners) {
+    // One file for all nodes has the settings of listeners that this node's roles lack.
+    if (!config_.is_broker || name == kHttpListener || ProtocolOf(name)) continue;
+    const bool was_to_close = lets_strangers_in && config_.ClientAuth(name) == "required" &&
+                              own.contains("ssl.client.auth");
+    const std::string key =
+        config_.KeyFor(name, was_to_close ? "ssl.client.auth" : own.begin()->first);
+    const std::string said = absl::StrFormat("%s: %s has no effect: there is no listener %s",
+                                             config_.Where(key), key, name);
+    if (was_to_close) return absl::InvalidArgumentError(said + "; correct it, or leave it out");
+    Warn(said);
+  }
+  return absl::OkStatus();
+}
+
 absl::Status ConfigBuilder::CheckAuthorizer() const {
   constexpr std::string_view kKey = "authorizer.class.name";
   const std::string& name = config_.Text(kKey);
@@ -84,6 +105,7 @@ absl::Status ConfigBuilder::CheckCertificates() {
   for (ListenerConfig& listener : config_.client_listeners) {
     if (listener.security_protocol.starts_with("SASL_")) Q_RETURN_IF_ERROR(FillLogins(&listener));
   }
+  Q_RETURN_IF_ERROR(CheckNamesOfListeners());
   Q_RETURN_IF_ERROR(CheckAuthorizer());
   if (IsFilled(kNodeKeys) != IsFilled(kNodeAuthority)) {
     return Bad(

@@ -13,6 +13,7 @@
 #include "absl/strings/str_split.h"
 #include "base/status_macros.h"
 #include "metadata/config_text.h"
+#include "node/config/environment.h"
 #include "security/login/jaas.h"
 
 namespace quorate {
@@ -20,7 +21,13 @@ namespace {
 
 constexpr int64_t kMostFileBytes = 1 << 20;
 constexpr std::string_view kKafkaSecrets = "/etc/kafka/secrets/";
-constexpr std::string_view kBitnamiCertificates = "/bitnami/kafka/config/certs/";
+constexpr std::string_view kBitnamiCertificates[] = {
+    "/bitnami/kafka/config/certs/", "/opt/bitnami/kafka/config/certs/",
+    "/bitnami/kafka/conf/certs/", "/opt/bitnami/kafka/conf/certs/"};
+constexpr std::pair<std::string_view, std::string_view> kBitnamiPem[] = {
+    {"ssl.keystore.key", "kafka.keystore.key"},
+    {"ssl.keystore.certificate.chain", "kafka.keystore.pem"},
+};
 
 // Names of files that hold a keystore, and of files that hold a password.
 constexpr std::pair<std::string_view, std::string_view> kNamedStores[] = {
@@ -50,6 +57,20 @@ std::string TextOf(const std::vector<JaasModule>& modules) {
   return text;
 }
 
+bool IsVariable(const Property& setting) { return setting.source.starts_with("KAFKA_"); }
+
+// Those images write a variable into a server.properties, where a backslash at a line's end
+// continues the value, and \n is a line break.
+void JoinLines(Property* setting) {
+  const std::string& key = setting->key;
+  const bool is_pem = key.ends_with("ssl.keystore.key") ||
+                      key.ends_with("ssl.keystore.certificate.chain") ||
+                      key.ends_with("ssl.truststore.certificates");
+  if (!IsVariable(*setting) || (!is_pem && !key.ends_with("sasl.jaas.config"))) return;
+  absl::StrReplaceAll({{"\\\n", ""}, {"\\\r\n", ""}}, &setting->value);
+  if (is_pem) absl::StrReplaceAll({{"\\n", "\n"}}, &setting->value);
+}
+
 class Translation {
  public:
   Translation(FileSystem& files, std::vector<Property>* settings)
@@ -70,28 +91,36 @@ class Translation {
 
   absl::Status OfBitnami() {
     Q_RETURN_IF_ERROR(AddUsers());
-    const auto type = Take("tls.type");
-    const auto client_auth = Take("tls.client.auth");
+    AddClientAuth();
     Q_ASSIGN_OR_RETURN(const auto password, TakeSecret("certificate.password"));
-    if (client_auth) Set("ssl.client.auth", client_auth->value, client_auth->source);
     if (password) {
-      for (const char* key : {"ssl.keystore.password", "ssl.truststore.password"}) {
+      for (const char* key :
+           {"ssl.key.password", "ssl.keystore.password", "ssl.truststore.password"}) {
         Set(key, password->value, password->source);
       }
     }
-    if (!type) return absl::OkStatus();
-    const auto file = [](const char* name) { return std::string(kBitnamiCertificates) + name; };
-    if (absl::AsciiStrToLower(std::string(TrimBlanks(type->value))) != "pem") {
-      Set("ssl.keystore.location", file("kafka.keystore.jks"), type->source);
-      Set("ssl.truststore.location", file("kafka.truststore.jks"), type->source);
-      return absl::OkStatus();
+    if (const auto trusted = Take("tls.truststore.file")) {
+      Set("ssl.truststore.location", std::string(TrimBlanks(trusted->value)), trusted->source);
     }
-    Q_ASSIGN_OR_RETURN(std::string key, Read(file("kafka.keystore.key"), type->source));
-    Q_ASSIGN_OR_RETURN(std::string chain, Read(file("kafka.keystore.pem"), type->source));
-    Set("ssl.keystore.key", std::move(key), type->source);
-    Set("ssl.keystore.certificate.chain", std::move(chain), type->source);
-    Set("ssl.truststore.location", file("kafka.truststore.pem"), type->source);
-    return absl::OkStatus();
+    return AddCertificates();
+  }
+
+  // Of KAFKA_CLIENT_USERS and KAFKA_CLIENT_PASSWORDS.
+  absl::StatusOr<std::map<std::string, std::string>> TakePasswords() {
+    const auto users = Take("client.users");
+    Q_ASSIGN_OR_RETURN(const auto passwords, TakeSecret("client.passwords"));
+    std::map<std::string, std::string> by_user;
+    if (!users) return by_user;
+    const std::vector<std::string> names = SplitList(users->value);
+    const std::vector<std::string> secrets =
+        passwords ? SplitList(passwords->value) : std::vector<std::string>();
+    if (names.size() != secrets.size()) {
+      return absl::InvalidArgumentError(
+          absl::StrFormat("%s names %d users, and there are %d passwords", users->source,
+                          names.size(), secrets.size()));
+    }
+    for (size_t i = 0; i < names.size(); ++i) by_user[names[i]] = secrets[i];
+    return by_user;
   }
 
  private:
@@ -127,27 +156,82 @@ class Translation {
                         absl::StrFormat("%s: %s", source, std::string(text.status().message())));
   }
 
+  // What a variable says: it counts before a file, and behind the variable of the setting itself.
   void Set(std::string_view key, std::string value, const std::string& source) {
-    const bool is_there = std::any_of(settings_->begin(), settings_->end(),
-                                      [&](const Property& one) { return one.key == key; });
+    const bool is_there = std::any_of(settings_->begin(), settings_->end(), [&](const auto& one) {
+      return one.key == key && IsVariable(one);
+    });
     if (!is_there) settings_->push_back({std::string(key), std::move(value), 0, source});
+  }
+  // What an image takes if nothing is said.
+  void Fill(std::string_view key, std::string value, const std::string& source) {
+    if (!Has(key)) settings_->push_back({std::string(key), std::move(value), 0, source});
+  }
+  bool Has(std::string_view key) const {
+    return std::any_of(settings_->begin(), settings_->end(),
+                       [&](const Property& one) { return one.key == key; });
   }
 
   absl::Status AddUsers() {
-    const auto users = Take("client.users");
-    Q_ASSIGN_OR_RETURN(const auto passwords, TakeSecret("client.passwords"));
-    if (!users) return absl::OkStatus();
-    const std::vector<std::string> names = SplitList(users->value);
-    const std::vector<std::string> secrets =
-        passwords ? SplitList(passwords->value) : std::vector<std::string>();
-    if (names.size() != secrets.size()) {
-      return absl::InvalidArgumentError(
-          absl::StrFormat("%s names %d users, and there are %d passwords", users->source,
-                          names.size(), secrets.size()));
-    }
+    constexpr char kSource[] = "KAFKA_CLIENT_USERS";
+    Q_ASSIGN_OR_RETURN(const auto passwords, TakePasswords());
+    if (passwords.empty()) return absl::OkStatus();
     JaasModule module{"org.apache.kafka.common.security.plain.PlainLoginModule", "required", {}};
-    for (size_t i = 0; i < names.size(); ++i) module.options["user_" + names[i]] = secrets[i];
-    Set("sasl.jaas.config", TextOf({module}), users->source);
+    for (const auto& [user, password] : passwords) module.options["user_" + user] = password;
+    Fill("sasl.jaas.config", TextOf({module}), kSource);
+    Fill("sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512", kSource);
+    return absl::OkStatus();
+  }
+
+  // KAFKA_TLS_CLIENT_AUTH, and KAFKA_TLS_<listener>_CLIENT_AUTH.
+  void AddClientAuth() {
+    constexpr std::string_view kBegin = "tls.";
+    constexpr std::string_view kEnd = ".client.auth";
+    for (const Property& one : std::vector<Property>(*settings_)) {
+      if (!one.key.starts_with(kBegin) || !one.key.ends_with(kEnd)) continue;
+      const auto said = Take(one.key);
+      if (!said) continue;
+      std::string key = "ssl.client.auth";
+      if (one.key.size() > kBegin.size() + kEnd.size()) {
+        const std::string listener =
+            one.key.substr(kBegin.size(), one.key.size() - kBegin.size() - kEnd.size());
+        key = "listener.name." + absl::StrReplaceAll(listener, {{".", "_"}}) + "." + key;
+      }
+      Set(key, said->value, said->source);
+    }
+  }
+
+  // Where the file is mounted; if it is nowhere, where it is looked for first.
+  std::string OfBitnamisCertificates(std::string_view name) const {
+    for (const std::string_view folder : kBitnamiCertificates) {
+      std::string path = std::string(folder).append(name);
+      if (files_.Exists(path)) return path;
+    }
+    return std::string(kBitnamiCertificates[0]).append(name);
+  }
+
+  absl::Status AddCertificates() {
+    const auto type = Take("tls.type");
+    const std::string keystore = OfBitnamisCertificates("kafka.keystore.jks");
+    const bool is_in_file = std::any_of(settings_->begin(), settings_->end(), [](const auto& one) {
+      return one.key == "ssl.keystore.location" && !IsVariable(one);
+    });
+    if (!type && (is_in_file || !files_.Exists(keystore))) return absl::OkStatus();
+    const std::string source = type ? type->source : keystore;
+    Fill("ssl.client.auth", "required", source);
+    if (!type || absl::AsciiStrToLower(std::string(TrimBlanks(type->value))) != "pem") {
+      Fill("ssl.keystore.location", keystore, source);
+      Fill("ssl.truststore.location", OfBitnamisCertificates("kafka.truststore.jks"), source);
+      return absl::OkStatus();
+    }
+    for (const auto& [key, name] : kBitnamiPem) {
+      if (Has(key) || Has("ssl.keystore.location")) continue;
+      Q_ASSIGN_OR_RETURN(std::string text, Read(OfBitnamisCertificates(name), source));
+      Fill(key, std::move(text), source);
+    }
+    if (!Has("ssl.truststore.certificates")) {
+      Fill("ssl.truststore.location", OfBitnamisCertificates("kafka.truststore.pem"), source);
+    }
     return absl::OkStatus();
   }
 
@@ -158,9 +242,33 @@ class Translation {
 }  // namespace
 
 absl::Status TranslateImageSecurity(FileSystem& files, std::vector<Property>* settings) {
+  for (Property& setting : *settings) JoinLines(&setting);
   Translation translation(files, settings);
   Q_RETURN_IF_ERROR(translation.OfKafka());
   return translation.OfBitnami();
+}
+
+absl::StatusOr<std::map<std::string, std::string>> PasswordsOfImage(
+    FileSystem& files, const std::vector<std::string>& variables) {
+  std::vector<Property> settings = SettingsIn(variables);
+  return Translation(files, &settings).TakePasswords();
+}
+
+absl::Status CheckProtectionHasListener(const std::vector<Property>& settings) {
+  const Property* protects = nullptr;
+  for (const Property& one : settings) {
+    if (TrimBlanks(one.value).empty()) continue;
+    if (one.key == "listeners" || one.key == "advertised.listeners") return absl::OkStatus();
+    for (const std::string_view key : {"ssl.keystore.location", "ssl.keystore.key",
+                                       "sasl.jaas.config", "sasl.enabled.mechanisms"}) {
+      if (one.key.ends_with(key)) protects = &one;
+    }
+  }
+  if (protects == nullptr) return absl::OkStatus();
+  return absl::InvalidArgumentError(absl::StrFormat(
+      "%s asks for encryption or logins, but no listener is named, and the default lets everybody "
+      "in: set KAFKA_ADVERTISED_LISTENERS=SASL_SSL://HOST:9092, or with SSL or SASL_PLAINTEXT",
+      protects->source.empty() ? protects->key : protects->source));
 }
 
 absl::StatusOr<std::vector<Property>> SettingsOfJaasFile(
@@ -171,12 +279,15 @@ absl::StatusOr<std::vector<Property>> SettingsOfJaasFile(
   std::string path;
   for (const std::string& variable : variables) {
     if (!variable.starts_with(kOptions)) continue;
-    for (const absl::string_view word :
-         absl::StrSplit(variable.substr(kOptions.size()), ' ', absl::SkipWhitespace())) {
+    // A list of variables in a file of Compose keeps the quotes that people put around a value.
+    const std::string options =
+        absl::StrReplaceAll(variable.substr(kOptions.size()), {{"\"", ""}, {"'", ""}});
+    for (const absl::string_view word : absl::StrSplit(options, absl::ByAnyChar(" \t\r\n"))) {
       const std::string option(word);
       if (option.starts_with(kNamesFile)) path = option.substr(kNamesFile.size());
     }
   }
+  if (path.starts_with('=')) path.erase(0, 1);  // "==" tells Java to take no other file
   std::vector<Property> settings;
   if (path.empty()) return settings;
   const auto explain = [&path](const absl::Status& why) {

@@ -6,6 +6,7 @@
 // BLOCKS: small files.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -19,12 +20,22 @@ namespace quorate {
 // Puts settings in the place of what SettingsIn made of such variables:
 // - KAFKA_SSL_KEYSTORE_FILENAME and _CREDENTIALS, KAFKA_SSL_KEY_CREDENTIALS and the same of the
 //   trust store name files in /etc/kafka/secrets;
-// - KAFKA_CLIENT_USERS and _PASSWORDS are lists; KAFKA_TLS_TYPE, KAFKA_TLS_CLIENT_AUTH and
-//   KAFKA_CERTIFICATE_PASSWORD are about files in /bitnami/kafka/config/certs; of passwords there
-//   is each with _FILE, too.
-// What a setting of Kafka says counts before them.
+// - KAFKA_CLIENT_USERS and _PASSWORDS are lists; KAFKA_TLS_TYPE, KAFKA_TLS_TRUSTSTORE_FILE,
+//   KAFKA_TLS_[<listener>_]CLIENT_AUTH and KAFKA_CERTIFICATE_PASSWORD are about files in
+//   [/opt]/bitnami/kafka/config/certs; of passwords there is each with _FILE, too. As in Bitnami's
+//   image, clients have to show a certificate unless something else is said;
+// - JAAS and PEM text may have the backslashes of a server.properties.
+// The variable of a setting of Kafka counts before them.
 // ERRORS: as FileSystem::ReadFile, naming the variable; kInvalidArgument: users without passwords.
 absl::Status TranslateImageSecurity(FileSystem& files, std::vector<Property>* settings);
+
+// By user, the passwords of KAFKA_CLIENT_USERS and _PASSWORDS among `variables`. ERRORS: the same.
+absl::StatusOr<std::map<std::string, std::string>> PasswordsOfImage(
+    FileSystem& files, const std::vector<std::string>& variables);
+
+// ERRORS: kInvalidArgument: `settings` have a keystore or logins, and leave the listeners to
+// CompleteSettings, which would make one without either.
+absl::Status CheckProtectionHasListener(const std::vector<Property>& settings);
 
 // The settings that stand in the JAAS file which KAFKA_OPTS names among `variables`
 // (-Djava.security.auth.login.config=FILE); none if it names none.

@@ -1,10 +1,12 @@
 """Settings as people have them for Apache Kafka, on a node whose clients log in."""
 import os
+import subprocess
 
+from first_users_tests import logs_in, nodes_with_logins
 from security_tests import Secured
 
-from fixture import check, eventually
-from node import free_port, quorate
+from fixture import CLUSTER, check, eventually, start_fails
+from node import BINARY, free_port, quorate
 
 PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule"
 
@@ -73,3 +75,83 @@ def test_the_first_record_after_a_server_was_started(fixture):
     node.start(wait=False)
     code, _, err = quorate("produce", "t", "--bootstrap-server", node.address, stdin="a\n")
     check(code == 0, err)
+
+
+def start_as_container(fixture, **variables):
+    """A node by variables alone, which are given without KAFKA_."""
+    node = fixture.node(cluster=None)
+    variables = {"LOG_DIRS": node.data, "QUORATE_HTTP_LISTENER": "", **variables}
+    with open(node.log_path, "ab") as log:
+        node.process = subprocess.Popen(
+            [BINARY, "server", "--config-from-env", "--format-new", "--default",
+             "quorate.allow.insecure.listeners=true"], stdout=log, stderr=log,
+            env={f"KAFKA_{name}": value for name, value in variables.items()})
+    return node
+
+
+def start_with_logins(fixture, **variables):
+    """The same with one listener, OUT, that asks for a password; returns when it serves."""
+    port = free_port()
+    node = start_as_container(
+        fixture, LISTENERS=f"OUT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{free_port()}",
+        LISTENER_SECURITY_PROTOCOL_MAP="OUT:SASL_PLAINTEXT", **variables)
+    node.port = port
+    eventually(lambda: node.process.poll() is not None or "serves clients" in node.log(), "late")
+    check(node.process.poll() is None, node.log()[-500:])
+    return node
+
+
+def test_a_jaas_line_in_a_variable_is_continued_by_backslashes(fixture):
+    """Images write variables into a file, so people write them as for one."""
+    node = start_with_logins(
+        fixture, SASL_ENABLED_MECHANISMS="PLAIN",
+        LISTENER_NAME_OUT_PLAIN_SASL_JAAS_CONFIG=f'{PLAIN} required \\\n  user_ann="word";\n')
+    check(logs_in(node, "ann", "word", "PLAIN"), node.log()[-500:])
+
+
+def test_bitnamis_users_log_in_by_all_of_its_mechanisms(fixture):
+    node = start_with_logins(fixture, CLIENT_USERS="ann,ben", CLIENT_PASSWORDS="one,two")
+    for mechanism in ("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"):
+        check(logs_in(node, "ben", "two", mechanism), mechanism)
+        check(not logs_in(node, "ben", "one", mechanism), f"{mechanism}: another's password")
+    check(os.stat(os.path.join(node.data, "__cluster_metadata-0")).st_mode & 0o077 == 0, "open")
+
+
+def test_kafka_opts_as_people_write_it(fixture):
+    """With quotes, over two lines, and the file saved on Windows."""
+    jaas = os.path.join(fixture.directory, "jaas.conf")
+    with open(jaas, "w", encoding="utf-8-sig", newline="\r\n") as f:
+        f.write(f'KafkaServer {{ \n  {PLAIN} required \n  user_ann="word"; \n}};\n')
+    node = start_with_logins(fixture, SASL_ENABLED_MECHANISMS="PLAIN",
+                             OPTS=f'"-Dx=y\n-Djava.security.auth.login.config=={jaas}"\r')
+    check(logs_in(node, "ann", "word", "PLAIN"), node.log()[-500:])
+
+
+def test_users_without_a_listener_start_no_open_node(fixture):
+    node = start_as_container(fixture, CLIENT_USERS="ann", CLIENT_PASSWORDS="word")
+    check(node.process.wait(20) == 1, node.log())
+    check("KAFKA_CLIENT_USERS" in node.log() and "LISTENERS" in node.log(), node.log())
+
+
+def test_protection_in_other_letters_is_not_passed_over(fixture):
+    node = fixture.node(cluster=None)
+    for key in ("SSL.Client.Auth", "SSL_CLIENT_AUTH", "\xa0ssl.client.auth",
+                "\ufeffssl.client.auth"):
+        node.write_config([f"{key}=required"])
+        code, _, err = quorate("config", "check", node.config)
+        check(code == 1 and "would weaken security" in err, f"{key!r}: {err}")
+
+
+def test_a_setting_of_a_listener_that_does_not_exist_is_said(fixture):
+    """It stops the start if the listener that may have been meant would let strangers in."""
+    cluster = Secured(fixture, "listener.name.sll.ssl.client.auth=required")
+    code, _, err = quorate("config", "check", cluster.node.config)
+    check(code == 0 and "there is no listener SLL" in err, err)
+    cluster.replace("\nssl.client.auth=required", "")
+    start_fails(cluster.node, "there is no listener SLL")
+
+
+def test_format_says_that_users_of_scram_do_not_come_along(fixture):
+    [node] = nodes_with_logins(fixture, 1)
+    code, _, err = quorate("format", "-t", CLUSTER, "-c", node.config)
+    check(code == 0 and "--add-scram" in err, err)
