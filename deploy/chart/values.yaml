@@ -13,6 +13,22 @@ brokers: 0
 # More settings for every node, as in server.properties; large numbers in quotes.
 settings: {}
 
+# A protected cluster: nodes and clients encrypt, and show certificates. Choose it at the first
+# installation: nodes with certificates do not understand those without.
+security:
+  # The Secret with the certificates; `helm install` prints how to make it. Empty: everybody may do
+  # everything.
+  secret: ""
+  # A second listener, on port 9095, where users log in by a password.
+  sasl:
+    enabled: false
+    mechanisms: [SCRAM-SHA-512, SCRAM-SHA-256]
+    # Whether clients outside log in by a password, too, in place of a certificate.
+    external: false
+  # Whether users need rights (ACLs), and who does not.
+  authorizer: false
+  superUsers: ["User:admin"]
+
 storage:
   size: 20Gi
   # Empty: the cluster's default.
@@ -32,10 +48,10 @@ external:
   domain: ""
   annotations: {}
 
-# Who may connect. There is no login yet: controllers and replication are for the nodes alone.
+# Who may connect. Controllers and replication are for the nodes alone.
 networkPolicy:
   enabled: true
-  # Peers that may use the port for clients, as in a NetworkPolicy; empty: everybody.
+  # Peers that may use the ports for clients, as in a NetworkPolicy; empty: everybody.
   clients: []
   # The same for health and metrics.
   monitors: []

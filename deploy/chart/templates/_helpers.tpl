@@ -31,3 +31,17 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 - {{ $name }}-broker-{{ $i }}
 {{- end }}
 {{- end }}
+
+{{/* The name, and the protocol, of the listener on port 9092. */}}
+{{- define "quorate.listener" -}}
+{{ if .Values.security.secret }}SSL{{ else }}PLAINTEXT{{ end }}
+{{- end }}
+
+{{/* Of a pod's name, the arguments of `quorate security init --node`: ID=HOST,HOST... */}}
+{{- define "quorate.certified" -}}
+{{- $name := include "quorate.name" .root -}}
+{{- $namespace := .root.Release.Namespace -}}
+{{ .pod | trimPrefix (print $name "-") | replace "broker-" "1" }}=
+{{- .pod }}.{{ $name }}-nodes.{{ $namespace }}.svc,{{ $name }}.{{ $namespace }}.svc,{{ $name }}
+{{- if .root.Values.external.enabled }},{{ .pod }}.{{ .root.Values.external.domain }}{{ end }}
+{{- end }}

@@ -15,6 +15,9 @@ spec:
             matchLabels: {{- include "quorate.selector" . | nindent 14 }}
     - ports:
         - port: kafka
+        {{- if .Values.security.sasl.enabled }}
+        - port: sasl
+        {{- end }}
         {{- if .Values.external.enabled }}
         - port: external
         {{- end }}

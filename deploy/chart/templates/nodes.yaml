@@ -1,6 +1,8 @@
 {{- define "quorate.nodes" }}
 {{- $name := include "quorate.name" .root }}
 {{- $values := .root.Values }}
+{{- $listener := include "quorate.listener" .root }}
+{{- $host := printf "$(POD_NAME).%s-nodes.%s.svc" $name .root.Release.Namespace }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -86,17 +88,37 @@ spec:
             - name: KAFKA_PROCESS_ROLES
               value: {{ .roles }}
             - name: KAFKA_LISTENERS
-              value: PLAINTEXT://:9092
+              value: {{ $listener }}://:9092
+                {{- if $values.security.sasl.enabled }},SASL_SSL://:9095{{ end }}
                 {{- if $values.external.enabled }},EXTERNAL://:9094{{ end }}
                 {{- if contains "controller" .roles }},CONTROLLER://:9093{{ end }}
             - name: KAFKA_ADVERTISED_LISTENERS
-              value: PLAINTEXT://$(POD_NAME).{{ $name }}-nodes.{{ .root.Release.Namespace }}.svc:9092
+              value: {{ $listener }}://{{ $host }}:9092
+                {{- if $values.security.sasl.enabled }},SASL_SSL://{{ $host }}:9095{{ end }}
                 {{- if $values.external.enabled }},EXTERNAL://$(POD_NAME).{{ $values.external.domain }}:9094{{ end }}
+            {{- if $values.security.secret }}
+            - name: KAFKA_QUORATE_NODE_KEYSTORE_LOCATION
+              value: /etc/quorate/security/node-$(KAFKA_NODE_ID).node.pem
+            - name: KAFKA_QUORATE_NODE_TRUSTSTORE_LOCATION
+              value: /etc/quorate/security/node-$(KAFKA_NODE_ID).nodes.pem
+            - name: KAFKA_SSL_KEYSTORE_LOCATION
+              value: /etc/quorate/security/node-$(KAFKA_NODE_ID).server.pem
+            - name: KAFKA_SSL_TRUSTSTORE_LOCATION
+              value: /etc/quorate/security/node-$(KAFKA_NODE_ID).clients.pem
+            - name: QUORATE_BOOTSTRAP_SERVER
+              value: {{ $host }}:9092
+            - name: QUORATE_COMMAND_CONFIG
+              value: /mnt/shared/config/client.properties
+            {{- end }}
           ports:
             - name: kafka
               containerPort: 9092
             - name: metrics
               containerPort: 9404
+            {{- if $values.security.sasl.enabled }}
+            - name: sasl
+              containerPort: 9095
+            {{- end }}
             {{- if $values.external.enabled }}
             - name: external
               containerPort: 9094
@@ -134,10 +156,22 @@ spec:
             - name: settings
               mountPath: /mnt/shared/config
               readOnly: true
+            {{- if $values.security.secret }}
+            # As a whole folder, so that new certificates reach a node that runs.
+            - name: security
+              mountPath: /etc/quorate/security
+              readOnly: true
+            {{- end }}
       volumes:
         - name: settings
           configMap:
             name: {{ $name }}
+        {{- with $values.security.secret }}
+        - name: security
+          secret:
+            secretName: {{ . | quote }}
+            defaultMode: 0440
+        {{- end }}
   volumeClaimTemplates:
     - metadata:
         name: data

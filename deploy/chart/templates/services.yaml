@@ -11,6 +11,11 @@ spec:
     - name: kafka
       port: 9092
       targetPort: kafka
+    {{- if .Values.security.sasl.enabled }}
+    - name: sasl
+      port: 9095
+      targetPort: sasl
+    {{- end }}
 ---
 # An address for each node. Nodes have to find each other before any of them is ready.
 apiVersion: v1
@@ -26,6 +31,11 @@ spec:
     - name: kafka
       port: 9092
       targetPort: kafka
+    {{- if .Values.security.sasl.enabled }}
+    - name: sasl
+      port: 9095
+      targetPort: sasl
+    {{- end }}
     - name: controller
       port: 9093
       targetPort: controller

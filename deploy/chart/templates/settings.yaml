@@ -7,8 +7,23 @@ data:
   server.properties: |
     controller.quorum.voters={{ include "quorate.voters" . }}
     controller.listener.names=CONTROLLER
+    {{- $security := .Values.security }}
+    {{- if $security.secret }}
+    listener.security.protocol.map=SSL:SSL,SASL_SSL:SASL_SSL,EXTERNAL:{{ ternary "SASL_SSL" "SSL" $security.sasl.external }},CONTROLLER:SSL
+    quorate.allow.insecure.listeners=false
+    ssl.client.auth=required
+    ssl.principal.mapping.rules=RULE:^CN=([^,]+)$/$1/,DEFAULT
+    {{- if $security.sasl.enabled }}
+    sasl.enabled.mechanisms={{ join "," $security.sasl.mechanisms }}
+    {{- end }}
+    {{- if $security.authorizer }}
+    authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+    super.users={{ join ";" $security.superUsers }}
+    {{- end }}
+    {{- else }}
     listener.security.protocol.map=PLAINTEXT:PLAINTEXT,EXTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT
-    inter.broker.listener.name=PLAINTEXT
+    {{- end }}
+    inter.broker.listener.name={{ include "quorate.listener" . }}
     {{- $replicas := min 3 (int .Values.nodes) }}
     default.replication.factor={{ $replicas }}
     offsets.topic.replication.factor={{ $replicas }}
@@ -18,3 +33,10 @@ data:
     {{- range $key, $value := .Values.settings }}
     {{ $key }}={{ $value }}
     {{- end }}
+  {{- if $security.secret }}
+  # Commands inside a pod log in as admin.
+  client.properties: |
+    security.protocol=SSL
+    ssl.keystore.location=/etc/quorate/security/admin.client.pem
+    ssl.truststore.location=/etc/quorate/security/node-0.clients.pem
+  {{- end }}

@@ -19,8 +19,8 @@ USER = 1000
 
 
 def run_in_network(*program: str | Path) -> int:
-    """Runs a program in a network of its own, and returns its exit code."""
-    return subprocess.run(["unshare", "--net", *program], check=False).returncode
+    """Runs a program with a network and mounts of its own, and returns its exit code."""
+    return subprocess.run(["unshare", "--net", "--mount", *program], check=False).returncode
 
 
 def set_up_network() -> None:

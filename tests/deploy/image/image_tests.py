@@ -20,6 +20,7 @@ class Engine:
     def __init__(self, image: Path, layout: Path, folder: Path) -> None:
         self.image, self.layout, self.folder = image, layout, folder
         self.containers: list[Container] = []
+        self._has_names = False
 
     def container(self, **settings: Any) -> Container:
         number = len(self.containers)
@@ -28,7 +29,14 @@ class Engine:
         self.containers.append(container)
         return container
 
+    def resolve_names_as(self, container: Container) -> None:
+        """Until the test ends, clients beside the containers know the names that this one knows."""
+        subprocess.run(["mount", "--bind", container.folder / "hosts", "/etc/hosts"], check=True)
+        self._has_names = True
+
     def close(self) -> None:
+        if self._has_names:
+            subprocess.run(["umount", "/etc/hosts"], check=True)
         for container in self.containers:
             container.end()
 

@@ -1,0 +1,118 @@
+"""Containers as Kubernetes would make them of the Helm chart: its variables, files and names."""
+import os
+import re
+import shutil
+import subprocess
+from pathlib import Path
+from typing import Any
+
+import yaml
+from helm import CHART, helm, template
+
+from engine import NETWORK, Container
+from image_tests import Engine, kcat
+from login_tests import check_gets_in, flags, give_to_container, is_kept_out
+
+NOTES = """kind: Notes
+metadata: {name: notes}
+text: {{ include "quorate/templates/NOTES.txt" . | toJson }}
+"""
+
+
+def render(engine: Engine, *values: str) -> dict[str, Any]:
+    """The manifests by "Kind/name"; "Notes/notes" has what `helm install` prints."""
+    chart = shutil.copytree(CHART, engine.folder / "chart")
+    (chart / "templates/notes.yaml").write_text(NOTES)
+    program = helm()
+    assert program is not None
+    return {f"{one['kind']}/{one['metadata']['name']}": one
+            for one in yaml.safe_load_all(template(program, chart, *values)) if one}
+
+
+def make_secret(engine: Engine, notes: str) -> Path:
+    """Runs the commands of the notes up to kubectl's; returns the folder that they ran in."""
+    commands = notes[notes.index("  quorate security init"):notes.index("  kubectl create secret")]
+    folder = engine.folder / "operator"
+    folder.mkdir()
+    shell = engine.container(command=["sh", "-ec", f"cd /operator\n{commands}"],
+                             files={"/operator": give_to_container(folder)}).start()
+    assert shell.process is not None and shell.process.wait(20) == 0, shell.log()
+    return folder
+
+
+def variables_of(container: dict[str, Any], pod: str) -> dict[str, str]:
+    """$(NAME) stands for a variable that comes earlier."""
+    fields = {"metadata.name": pod, "metadata.labels['topology.kubernetes.io/zone']": "",
+              "metadata.labels['apps.kubernetes.io/pod-index']": pod.rpartition("-")[2]}
+    env: dict[str, str] = {}
+    for one in container["env"]:
+        if "value" in one:
+            env[one["name"]] = re.sub(r"\$\((\w+)\)", lambda name: env[name[1]], one["value"])
+        else:
+            env[one["name"]] = fields[one["valueFrom"]["fieldRef"]["fieldPath"]]
+    return env
+
+
+def start_pods(engine: Engine, manifests: dict[str, Any], secret: Path) -> dict[str, Container]:
+    """Returns them once each passes its probes. This process finds them by their names, too."""
+    settings = engine.folder / "settings"
+    settings.mkdir()
+    for name, text in manifests["ConfigMap/quorate"]["data"].items():
+        (settings / name).write_text(text)
+    volumes = {"settings": settings, "security": secret}
+    specs = {f"{one['metadata']['name']}-{index}": one["spec"]["template"]["spec"]["containers"][0]
+             for one in manifests.values() if one["kind"] == "StatefulSet"
+             for index in range(one["spec"]["replicas"])}
+    hosts = {}
+    for address, pod in enumerate(specs, 11 + len(engine.containers)):
+        for name in (f"{pod}.quorate-nodes", f"{pod}.quorate-nodes.logs.svc", f"{pod}.example.org",
+                     "quorate.logs.svc"):
+            hosts[name] = f"{NETWORK}.{address}"
+    pods = {pod: engine.container(
+        env=variables_of(spec, pod), hostname=pod, hosts=hosts, read_only=True,
+        files={mount["mountPath"]: volumes[mount["name"]] for mount in spec["volumeMounts"]
+               if mount["name"] != "data"}).start() for pod, spec in specs.items()}
+    engine.resolve_names_as(pods["quorate-0"])
+    for pod, container in pods.items():
+        ports = {port["name"]: port["containerPort"] for port in specs[pod]["ports"]}
+        for probe in ("startupProbe", "livenessProbe", "readinessProbe"):
+            asked = specs[pod][probe]["httpGet"]
+            url = f"http://{container.ip}:{ports[asked['port']]}{asked['path']}"
+            container.wait_until(probe, lambda url=url: subprocess.run(
+                ["busybox", "wget", "-Y", "off", "-qO", os.devnull, url], check=False,
+                capture_output=True).returncode == 0)
+    return pods
+
+
+def test_the_chart_starts_a_protected_cluster(engine: Engine) -> None:
+    """Three voters and a broker, with the Secret that the chart's notes make."""
+    manifests = render(engine, "security.secret=keys", "security.authorizer=true", "brokers=1",
+                       "security.sasl.enabled=true", "security.sasl.external=true",
+                       "external.enabled=true", "external.domain=example.org")
+    security = make_secret(engine, manifests["Notes/notes"]["text"]) / "security"
+    pods = start_pods(engine, manifests, security / "secret")
+
+    def inside(command: str) -> str:
+        done = pods["quorate-broker-0"].exec("quorate", *command.split())
+        assert done.returncode == 0, done
+        return done.stdout
+
+    inside("topic create t --replication-factor 4")
+    password = inside("user set ann").split()[-1]
+    own = f"{security}/users/admin/client.pem"
+    stranger = {"security.protocol": "ssl", "ssl.ca.location": f"{security}/users/admin/server.pem",
+                "ssl.endpoint.identification.algorithm": "https"}
+    admin = {**stranger, "ssl.certificate.location": own, "ssl.key.location": own}
+    ann = {**stranger, "security.protocol": "sasl_ssl", "sasl.mechanism": "SCRAM-SHA-512",
+           "sasl.username": "ann", "sasl.password": password}
+    check_gets_in("quorate.logs.svc:9092", admin)
+    assert "authorization failed" in kcat("quorate.logs.svc:9095", "-L", "-t", "t", *flags(ann))
+    inside("acl add ann read write --topic t")
+    for bootstrap in ("quorate.logs.svc:9095", "quorate-broker-0.example.org:9094"):
+        check_gets_in(bootstrap, ann)
+    for port in (9092, 9093, 9094, 9095, 19092):
+        for settings in ({}, stranger):
+            assert is_kept_out(f"quorate-0.quorate-nodes.logs.svc:{port}", settings), port
+    for container in pods.values():
+        assert "open to other machines" not in container.log(), container.log()
+    assert pods["quorate-broker-0"].stop() == 0
