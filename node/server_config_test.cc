@@ -171,6 +171,12 @@ TEST(ServerConfigTest, TheConsoleOfAProtectedNodeAsksForALoginAndMayBeOpenWithTl
                  "asks for no login");
 }
 
+TEST(ServerConfigTest, ALoneNodeWithRightsLetsNobodyInWhereNodesTalk) {
+  EXPECT_FALSE(Parse(kCombined).config->nodes_are_protected());
+  EXPECT_TRUE(Parse(kCombined, {"authorizer.class.name=kafka.security.authorizer.AclAuthorizer"})
+                  .config->nodes_are_protected());
+}
+
 TEST(ServerConfigTest, TheDefaultPortOfTheConsoleGivesWayToAnotherListener) {
   const Parsed parsed =
       Parse(kCombined, {"listeners=PLAINTEXT://127.0.0.1:8080,CONTROLLER://127.0.0.1:9093"});

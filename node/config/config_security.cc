@@ -122,6 +122,7 @@ absl::Status ConfigBuilder::CheckCertificates() {
     }
   }
   const bool is_protected =
+      IsFilled("authorizer.class.name") ||
       std::any_of(config_.client_listeners.begin(), config_.client_listeners.end(),
                   [](const ListenerConfig& one) { return one.security_protocol != "PLAINTEXT"; });
   config_.makes_own_certificate = is_protected && !IsFilled(kNodeKeys) && IsAlone();
