@@ -89,7 +89,8 @@ void PosixConnection::CloseWith(SharedBytes last) {
 }
 
 void PosixConnection::DeferOnce() {
-  if (!std::exchange(deferred_, true)) loop_->Defer(this);
+  // Only Close takes it back, once: a handler may have closed within the caller.
+  if (fd_ >= 0 && !std::exchange(deferred_, true)) loop_->Defer(this);
 }
 
 void PosixConnection::OnEvents(uint32_t events) {
