@@ -3,6 +3,7 @@
 #include <grpcpp/security/tls_certificate_provider.h>
 #include <grpcpp/security/tls_certificate_verifier.h>
 #include <grpcpp/security/tls_credentials_options.h>
+#include <openssl/ssl.h>
 
 #include <functional>
 #include <string>
@@ -52,10 +53,22 @@ void LetInNodesAlone(tls::TlsCredentialsOptions* options) {
   options->set_check_call_host(false);
 }
 
+// gRPC has no setting for it, so each context of OpenSSL that is made from now on is told: a server
+// takes the cipher that it prefers, not the client's first one.
+void PreferOwnCiphers() {
+  [[maybe_unused]] static const int once = SSL_CTX_get_ex_new_index(
+      0, nullptr,
+      [](void* context, void*, CRYPTO_EX_DATA*, int, long, void*) {
+        SSL_CTX_set_options(static_cast<SSL_CTX*>(context), SSL_OP_CIPHER_SERVER_PREFERENCE);
+      },
+      nullptr, nullptr);
+}
+
 }  // namespace
 
 std::shared_ptr<grpc::ServerCredentials> ServerCredentialsOf(const RpcCertificates& certificates) {
   if (!certificates.in_use()) return grpc::InsecureServerCredentials();
+  PreferOwnCiphers();
   tls::TlsServerCredentialsOptions options(ProviderOf(certificates));
   LetInNodesAlone(&options);
   options.set_cert_request_type(GRPC_SSL_REQUEST_AND_REQUIRE_CLIENT_CERTIFICATE_AND_VERIFY);
