@@ -14,6 +14,8 @@ constexpr char kCombined[] =
     "controller.quorum.voters=1@127.0.0.1:9093,2@127.0.0.1:9193\n"
     "log.dirs=/data/a, /data/b\n";
 
+constexpr char kAlone[] = "controller.quorum.voters=1@127.0.0.1:9093";
+
 struct Parsed {
   absl::StatusOr<ServerConfig> config;
   std::vector<std::string> warnings;
@@ -157,10 +159,12 @@ TEST(ServerConfigTest, TheConsoleIsForThisMachineUnlessTheSwitchIsSet) {
 
 TEST(ServerConfigTest, TheConsoleOfAProtectedNodeAsksForALoginAndMayBeOpenWithTls) {
   EXPECT_FALSE(Parse(kCombined).config->ConsoleAsksForLogin());
-  std::vector<std::string> settings = {
-      "listeners=SASL_SSL://:9092,CONTROLLER://127.0.0.1:9093",
-      "advertised.listeners=SASL_SSL://kafka:9092", "sasl.enabled.mechanisms=PLAIN",
-      "ssl.keystore.location=/server.pem", "quorate.http.listener=https://:8080"};
+  std::vector<std::string> settings = {kAlone,
+                                       "listeners=SASL_SSL://:9092,CONTROLLER://127.0.0.1:9093",
+                                       "advertised.listeners=SASL_SSL://kafka:9092",
+                                       "sasl.enabled.mechanisms=PLAIN",
+                                       "ssl.keystore.location=/server.pem",
+                                       "quorate.http.listener=https://:8080"};
   const Parsed parsed = Parse(kCombined, settings);
   ASSERT_TRUE(parsed.config.ok()) << parsed.config.status();
   EXPECT_TRUE(parsed.config->ConsoleAsksForLogin());
@@ -172,9 +176,10 @@ TEST(ServerConfigTest, TheConsoleOfAProtectedNodeAsksForALoginAndMayBeOpenWithTl
 }
 
 TEST(ServerConfigTest, ALoneNodeWithRightsLetsNobodyInWhereNodesTalk) {
-  EXPECT_FALSE(Parse(kCombined).config->nodes_are_protected());
-  EXPECT_TRUE(Parse(kCombined, {"authorizer.class.name=kafka.security.authorizer.AclAuthorizer"})
-                  .config->nodes_are_protected());
+  EXPECT_FALSE(Parse(kCombined, {kAlone}).config->nodes_are_protected());
+  EXPECT_TRUE(
+      Parse(kCombined, {kAlone, "authorizer.class.name=kafka.security.authorizer.AclAuthorizer"})
+          .config->nodes_are_protected());
 }
 
 TEST(ServerConfigTest, TheDefaultPortOfTheConsoleGivesWayToAnotherListener) {

@@ -33,9 +33,11 @@ KafkaError RefusalOf(const InitProducerIdRequest& request, Access& access) {
                ? KafkaError::kNone
                : KafkaError::kTransactionalIdAuthorizationFailed;
   }
-  // Who may write to some topic may do so with an idempotent producer (KIP-679).
+  // Who may write to some topic may do so with an idempotent producer (KIP-679). The last
+  // question has the refusal remembered.
   const bool allowed = access.HasOnCluster(AclOperation::kIdempotentWrite) ||
-                       access.AllowsAnyTopic(AclOperation::kWrite);
+                       access.AllowsAnyTopic(AclOperation::kWrite) ||
+                       access.AllowsCluster(AclOperation::kIdempotentWrite);
   return allowed ? KafkaError::kNone : KafkaError::kClusterAuthorizationFailed;
 }
 

@@ -93,7 +93,8 @@ const std::vector<Row> kTable = {
     {ApiKey::kRemoveRaftVoter, {{kAlter, kCluster}}},
     // A question that this version does not know.
     {ApiKey::kAskNode, {{kDescribeConfigs, kCluster}, {kAlter, kCluster}}},
-    {ApiKey::kRestoreTopics, {{kCreate, kTopic}}},
+    // In place of a topic that is there.
+    {ApiKey::kRestoreTopics, {{kCreate, kTopic}, {kDelete, kTopic}}},
     {ApiKey::kRenewPassword, {{kAlter, kCluster}}},
 };
 

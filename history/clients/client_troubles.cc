@@ -91,9 +91,8 @@ bool ClientTrouble::harms() const {
          (weight == RefusalWeight::kPassing && last - run_since >= kPassesMs);
 }
 
-bool ClientTrouble::of_own_tool() const {
-  return std::find(std::begin(kOwnTools), std::end(kOwnTools), refusal.client_id()) !=
-         std::end(kOwnTools);
+bool IsOwnTool(const std::string& client_id) {
+  return std::find(std::begin(kOwnTools), std::end(kOwnTools), client_id) != std::end(kOwnTools);
 }
 
 std::vector<ClientTrouble> SumUp(const std::vector<RememberedEvent>& events) {

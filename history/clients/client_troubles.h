@@ -25,6 +25,9 @@ struct RememberedEvent {
   pb::NodeEvent event;
 };
 
+// Whether it is the id of a command like this one, which says itself what it was refused.
+bool IsOwnTool(const std::string& client_id);
+
 struct ClientTrouble {
   pb::Refusal refusal;  // one of them
   std::set<std::string> hosts;
@@ -44,8 +47,7 @@ struct ClientTrouble {
   bool Concerns(const std::string& client) const;
   // The client cannot do what it wants, and does not get on by itself.
   bool harms() const;
-  // It is of a command like this one, which says itself what it was refused.
-  bool of_own_tool() const;
+  bool of_own_tool() const { return IsOwnTool(refusal.client_id()); }
 };
 
 // `events`: refusals, in order of time; others are left out. Most refusals first.

@@ -43,6 +43,11 @@ std::optional<WhyFinding> LackOf(const Use& use, const pb::NodeAnswer& answer) {
     finding.next = "quorate " + WordsToRemove(*rule);
   } else if (use.principal() == kAnonymous) {
     finding.next = "a login for the client: a rule for User:ANONYMOUS would let everybody in";
+  } else if (*operation == AclOperation::kIdempotentWrite) {
+    finding.what =
+        absl::StrFormat("%s at %s may not write to any topic", use.principal(), use.client_host());
+    finding.next =
+        "quorate " + WordsToAllow(use.principal(), "write", ResourceType::kTopic, "TOPIC");
   } else {
     finding.next =
         "quorate " + WordsToAllow(use.principal(), WordFor(*operation), *type, use.resource_name());
@@ -56,6 +61,7 @@ WhyFindings LackingRights(const std::vector<pb::NodeAnswer>& answers, const std:
   std::vector<std::pair<const Use*, const pb::NodeAnswer*>> uses;
   for (const pb::NodeAnswer& answer : answers) {
     for (const Use& use : answer.rights_used().uses()) {
+      if (IsOwnTool(use.client_id())) continue;
       if (use.client_id() == client || use.client_host() == client || use.principal() == client ||
           UserOf(use.principal()) == client) {
         uses.emplace_back(&use, &answer);

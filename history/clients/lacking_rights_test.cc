@@ -68,5 +68,14 @@ TEST(LackingRightsTest, OldRefusalsAreOverAndThoseOnTrialStillToCome) {
   EXPECT_EQ(LackingRights({trial}, "shop").at(0).weight, Weight::kNext);
 }
 
+TEST(LackingRightsTest, AProducerThatGetsNoIdLacksTheRightToWrite) {
+  pb::NodeAnswer answer = Refused();
+  UseIn(answer).set_operation(static_cast<int>(AclOperation::kIdempotentWrite));
+  EXPECT_EQ(LackingRights({answer}, "shop").at(0).next,
+            "quorate acl add alice write --topic TOPIC");
+  UseIn(answer).set_client_id("quorate-cli");
+  EXPECT_TRUE(LackingRights({answer}, "alice").empty());
+}
+
 }  // namespace
 }  // namespace quorate

@@ -45,6 +45,7 @@ std::vector<Acl> MissingAcls(const std::vector<NeededRight>& needed, const std::
   for (const NeededRight& one : sorted) {
     const AclDecision decision = known.Decide(one);
     if (decision.allowed || decision.by || one.principal == kAnonymous) continue;
+    if (one.operation == AclOperation::kIdempotentWrite) continue;  // comes with any WRITE
     missing.push_back({one.type, PatternType::kLiteral, one.name, one.principal,
                        std::string(kAnyName), one.operation, AclPermission::kAllow});
     known.Add(missing.back());

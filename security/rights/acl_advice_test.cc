@@ -66,5 +66,9 @@ TEST(AclAdviceTest, NamesWhoWouldLoseWhatHeUses) {
             (std::vector<NeededRight>{Need("a", kRead, "t"), Need("c", kRead, "t")}));
 }
 
+TEST(AclAdviceTest, TheRightToWriteIdempotentlyIsNeverMissing) {
+  EXPECT_TRUE(MissingAcls({Need("a", AclOperation::kIdempotentWrite, "t")}, {}, {}).empty());
+}
+
 }  // namespace
 }  // namespace quorate

@@ -56,9 +56,16 @@ class Cluster:
         """Until each partition has all its replicas in sync."""
         there = login or ("--bootstrap-server", self.open_servers())
 
+        said = []
+
         def whole():
-            return quorate("why", *there)[0] == 0
-        eventually(whole, "the cluster is not whole again", seconds=60)
+            for node in self.nodes:
+                if node.process.poll() is not None:
+                    raise RuntimeError(f"node {node.node_id} ended with {node.process.poll()}: "
+                                       + node.log()[-1000:])
+            said[:] = quorate("why", *there)
+            return said[0] == 0
+        eventually(whole, said, seconds=60)
 
     def open_servers(self):
         return ",".join(node.address for node in self.nodes)

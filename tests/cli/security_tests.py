@@ -142,7 +142,12 @@ def test_who_is_refused_and_why_is_in_why_the_log_and_the_metrics(fixture):
     cluster.node.start()
     alice = cluster.user("alice", cluster.admin("user", "set", "alice")[1].split()[-1])
     check(cluster.admin("topic", "create", "orders")[0] == 0, "create")
-    check(cluster.admin("acl", "add", "alice", "write", "--topic", "orders")[0] == 0, "allow")
+    check(alice("produce", "orders", stdin="a\n")[0] != 0, "she has no right")
+    check(cluster.admin("acl", "add", "alice", "describe", "--topic", "orders")[0] == 0, "see")
+    check(alice("produce", "orders", stdin="a\n")[0] != 0, "she may not write")
+    check("may not write to any topic" in cluster.admin("why", "client", "alice")[1], "nowhere")
+    for topic in ("orders", "logs"):
+        check(cluster.admin("acl", "add", "alice", "write", "--topic", topic)[0] == 0, "allow")
     check(cluster.admin("acl", "add", "alice", "write", "--topic", "ord", "--prefixed",
                         "--deny")[0] == 0, "deny")
     check(alice("produce", "orders", stdin="a\n")[0] != 0, "a DENY wins")
@@ -166,14 +171,14 @@ def test_who_is_refused_and_why_is_in_why_the_log_and_the_metrics(fixture):
     metrics = ask(port, "/metrics")[1]
     for line in ('successful_authentication_total{listener="SASL_SSL",networkProcessor="0"} [1-9]',
                  'failed_authentication_total{listener="SASL_SSL",networkProcessor="0"} [2-9]|[1-9].',
-                 "rights_refused_total [1-9]", "acl_changes_total 2\n", "user_changes_total 2\n"):
+                 "rights_refused_total [1-9]", "acl_changes_total 4\n", "user_changes_total 2\n"):
         name, number = line.split(" ")
         check(re.search(f"{re.escape(name)} ({number})", metrics), line)
 
     [command] = [line for line in said.splitlines() if "-> quorate acl remove" in line]
     check(quorate(*shlex.split(command)[2:])[0] == 0, command)
     check(alice("produce", "orders", stdin="b\n")[0] == 0, "the command that why named helps")
-    check("may not" not in cluster.admin("why", "client", "alice")[1], "that is over")
+    check("may not write topic" not in cluster.admin("why", "client", "alice")[1], "that is over")
 
 
 def test_a_protected_node_closes_its_directories_to_other_users(fixture):
