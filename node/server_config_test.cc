@@ -14,7 +14,7 @@ constexpr char kCombined[] =
     "controller.quorum.voters=1@127.0.0.1:9093,2@127.0.0.1:9193\n"
     "log.dirs=/data/a, /data/b\n";
 
-constexpr char kAlone[] = "controller.quorum.voters=1@127.0.0.1:9093";
+constexpr char kOneVoter[] = "controller.quorum.voters=1@127.0.0.1:9093";
 
 struct Parsed {
   absl::StatusOr<ServerConfig> config;
@@ -159,7 +159,7 @@ TEST(ServerConfigTest, TheConsoleIsForThisMachineUnlessTheSwitchIsSet) {
 
 TEST(ServerConfigTest, TheConsoleOfAProtectedNodeAsksForALoginAndMayBeOpenWithTls) {
   EXPECT_FALSE(Parse(kCombined).config->ConsoleAsksForLogin());
-  std::vector<std::string> settings = {kAlone,
+  std::vector<std::string> settings = {kOneVoter,
                                        "listeners=SASL_SSL://:9092,CONTROLLER://127.0.0.1:9093",
                                        "advertised.listeners=SASL_SSL://kafka:9092",
                                        "sasl.enabled.mechanisms=PLAIN",
@@ -176,9 +176,9 @@ TEST(ServerConfigTest, TheConsoleOfAProtectedNodeAsksForALoginAndMayBeOpenWithTl
 }
 
 TEST(ServerConfigTest, ALoneNodeWithRightsLetsNobodyInWhereNodesTalk) {
-  EXPECT_FALSE(Parse(kCombined, {kAlone}).config->nodes_are_protected());
+  EXPECT_FALSE(Parse(kCombined, {kOneVoter}).config->nodes_are_protected());
   EXPECT_TRUE(
-      Parse(kCombined, {kAlone, "authorizer.class.name=kafka.security.authorizer.AclAuthorizer"})
+      Parse(kCombined, {kOneVoter, "authorizer.class.name=kafka.security.authorizer.AclAuthorizer"})
           .config->nodes_are_protected());
 }
 

@@ -151,7 +151,7 @@ def test_who_is_refused_and_why_is_in_why_the_log_and_the_metrics(fixture):
     check(cluster.admin("acl", "add", "alice", "write", "--topic", "ord", "--prefixed",
                         "--deny")[0] == 0, "deny")
     check(alice("produce", "orders", stdin="a\n")[0] != 0, "a DENY wins")
-    check(cluster.user("alice", "wrong")("topic", "list")[0] != 0, "a wrong password")
+    check(cluster.user("alice", "wrong", "PLAIN")("topic", "list")[0] != 0, "a wrong password")
     check(quorate("topic", "list", "--bootstrap-server", f"localhost:{cluster.by_password}",
                   "--timeout-ms", "1000")[0] != 0, "a client without TLS")
 
@@ -177,7 +177,8 @@ def test_who_is_refused_and_why_is_in_why_the_log_and_the_metrics(fixture):
 
     [command] = [line for line in said.splitlines() if "-> quorate acl remove" in line]
     check(quorate(*shlex.split(command)[2:])[0] == 0, command)
-    check(alice("produce", "orders", stdin="b\n")[0] == 0, "the command that why named helps")
+    code, _, err = alice("produce", "orders", stdin="b\n")
+    check(code == 0, f"after {command}: {err}")
     check("may not write topic" not in cluster.admin("why", "client", "alice")[1], "that is over")
 
 
