@@ -4,6 +4,7 @@
 
 #include "chaos/message_reading.h"
 #include "proto/kafka/messages/end_txn.h"
+#include "proto/kafka/messages/init_producer_id.h"
 #include "proto/kafka/messages/join_group.h"
 #include "proto/kafka/messages/leave_group.h"
 #include "proto/kafka/messages/offset_commit.h"
@@ -65,6 +66,9 @@ void GroupWitness::TakeTransactional(const kafka::RequestHeader& header, const S
         open.offsets[{topic.name, partition.partition_index}] = partition.committed_offset;
       }
     }
+  } else if (header.key() == ApiKey::kInitProducerId) {  // it aborts what is open
+    const auto request = ReadBody<kafka::InitProducerIdRequest>(body, header.api_version);
+    if (request && request->transactional_id) open_.erase(*request->transactional_id);
   } else if (header.key() == ApiKey::kEndTxn) {
     const auto request = ReadBody<kafka::EndTxnRequest>(body, header.api_version);
     if (!request) return;

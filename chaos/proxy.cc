@@ -14,6 +14,7 @@
 #include "base/status_macros.h"
 #include "broker/net/kafka_listener.h"
 #include "chaos/client_login.h"
+#include "chaos/director.h"
 #include "chaos/message_parts.h"
 #include "chaos/upstream.h"
 #include "proto/kafka/header.h"
@@ -57,13 +58,16 @@ std::vector<OutPiece> Framed(const SharedBytes& frame) {
   return pieces;
 }
 
-// Makes a fetch one without a session.
-void DeclineSession(Request* request) {
+// Makes a fetch one without a session, and with a director a short one.
+void DeclineSession(bool is_directed, Request* request) {
   kafka::Reader in(request->body);
   auto fetch = kafka::DecodeMessage<kafka::FetchRequest>(in, request->version());
   if (!fetch.ok()) return;
   fetch->session_id = 0;
   fetch->session_epoch = -1;
+  if (is_directed) {
+    fetch->max_wait_ms = std::min<int32_t>(fetch->max_wait_ms, Director::kLongestFetch.count());
+  }
   kafka::Writer out;
   EncodeRequestHeader(out, request->header);
   const size_t body = out.size();
@@ -79,7 +83,7 @@ Request Unread(SharedBytes frame) {
   return request;
 }
 
-Request Read(SharedBytes frame) {
+Request Read(SharedBytes frame, bool is_directed) {
   Request request = Unread(std::move(frame));
   kafka::Reader in(request.frame);
   absl::StatusOr<kafka::RequestHeader> header = DecodeRequestHeader(in);
@@ -91,7 +95,7 @@ Request Read(SharedBytes frame) {
     const auto produce = kafka::DecodeMessage<kafka::ProduceRequest>(in, request.version());
     request.answered = !produce.ok() || produce->acks != 0;
   } else if (request.api() == ApiKey::kFetch) {
-    DeclineSession(&request);
+    DeclineSession(is_directed, &request);
   }
   return request;
 }
@@ -122,6 +126,22 @@ SharedBytes Edited(const Request& request, const SharedBytes& frame, Edit edit) 
   EncodeResponseHeader(out, request.api(), request.version(), *correlation);
   EncodeResponse(out, request.api(), request.version(), *answer);
   return SharedBytes::FromString(out.ToString());
+}
+
+// Names a cluster's only broker a second time, under another id. A client that loses its connection
+// to the only broker takes the whole cluster for gone, which it never would in production:
+// librdkafka starts anew then, and its next transaction with offsets hangs.
+SharedBytes WithTwinOfBroker(const kafka::RequestHeader& header, const SharedBytes& metadata) {
+  Request request;
+  request.header = header;
+  return Edited(request, metadata, [](Tree* answer) {
+    const auto& schema = ResponseSchema(ApiKey::kMetadata);
+    std::vector<Tree>& brokers = FieldOf(schema, *answer, "Brokers")->parts;
+    if (brokers.size() != 1) return;
+    Tree twin = brokers.front();
+    ++twin.parts.front().number;  // NodeId
+    brokers.push_back(std::move(twin));
+  });
 }
 
 ListenerOptions OptionsOfDoor(std::string name, Endpoint bind) {
@@ -179,7 +199,10 @@ class ChaosProxy::Door final : public FrameHandler {
   void HandleUpstreamEnd(uint64_t connection, const absl::Status& why);
   // ERRORS: kPermissionDenied: the client relies on its certificate.
   absl::Status Admit(const ConnectionInfo& connection, Session& session, Request* request);
-  std::optional<Rule> Judge(const Request& request, std::optional<Tree>* body);
+  std::optional<Rule> Judge(const Request& request, uint64_t connection, std::optional<Tree>* body);
+  // What a director's rule makes of the broker's answer.
+  void BreakAnswer(const kafka::RequestHeader& header, const Rule& rule, const SharedBytes& answer,
+                   Waiter to);
   void Pass(Session& session, const Request& request, std::vector<OutPiece> frame, Micros delay,
             Waiter to, Finish finish);
   void Break(Session& session, const Request& request, const Rule& rule, Tree body, Waiter to);
@@ -273,8 +296,9 @@ void ChaosProxy::Door::HandleFrame(std::shared_ptr<const ConnectionInfo> connect
                                    SharedBytes frame, Responder responder) {
   Session& session = SessionOf(connection->id);
   if (session.silent) return session.held.push_back(std::move(responder));
-  Request request =
-      session.login.TakeBareToken() ? Unread(std::move(frame)) : Read(std::move(frame));
+  Request request = session.login.TakeBareToken()
+                        ? Unread(std::move(frame))
+                        : Read(std::move(frame), proxy_->options_.director != nullptr);
   if (const absl::Status admitted = Admit(*connection, session, &request); !admitted.ok()) {
     return responder.Close(admitted);
   }
@@ -284,7 +308,7 @@ void ChaosProxy::Door::HandleFrame(std::shared_ptr<const ConnectionInfo> connect
   }
   Waiter to{std::move(responder), request.number};
   std::optional<Tree> body;
-  const std::optional<Rule> rule = Judge(request, &body);
+  const std::optional<Rule> rule = Judge(request, connection->id, &body);
   if (!rule.has_value()) {
     return Pass(session, request, Framed(request.frame), Micros(0), std::move(to), Answering());
   }
@@ -292,13 +316,23 @@ void ChaosProxy::Door::HandleFrame(std::shared_ptr<const ConnectionInfo> connect
   Break(session, request, *rule, *std::move(body), std::move(to));
 }
 
-std::optional<Rule> ChaosProxy::Door::Judge(const Request& request, std::optional<Tree>* body) {
+std::optional<Rule> ChaosProxy::Door::Judge(const Request& request, uint64_t connection,
+                                            std::optional<Tree>* body) {
+  if (!request.readable()) return std::nullopt;
   const MonoTime now = proxy_->loop_->Now();
-  if (!request.readable() || !proxy_->rules_.Watches(request.api(), now)) return std::nullopt;
+  std::optional<Rule> directed;
+  if (Director* const director = proxy_->options_.director;
+      director != nullptr && request.number != 0) {
+    directed = director->OnRequest(
+        {request.number, connection, request.header, request.body, request.answered},
+        proxy_->addresses_.topic_names());
+  }
+  if (!directed && !proxy_->rules_.Watches(request.api(), now)) return std::nullopt;
   kafka::Reader in(request.body);
   absl::StatusOr<Tree> tree = DecodeRequest(in, request.api(), request.version());
   if (!tree.ok()) return std::nullopt;  // the broker says what is wrong with it
   *body = *std::move(tree);
+  if (directed) return directed;
   Call call = CallOf(request.api(), request.version(), **body, proxy_->addresses_.topic_names());
   call.client = request.header.client_id.value_or("");
   call.of_login = request.of_login;
@@ -318,15 +352,40 @@ void ChaosProxy::Door::Pass(Session& session, const Request& request, std::vecto
        finish = std::move(finish)](SharedBytes answer) mutable {
         const auto it = sessions_.find(connection);
         if (it == sessions_.end()) return;
+        if (to.number != 0) proxy_->witness_.OnDone(to.number, answer);
+        if (Director* const director = proxy_->options_.director;
+            director != nullptr && to.number != 0) {
+          const auto rule = director->OnAnswer(to.number, answer, proxy_->addresses_.topic_names());
+          if (rule) return BreakAnswer(header, *rule, answer, std::move(to));
+        }
         if (it->second.silent) return it->second.held.push_back(std::move(to.responder));
         if (header.api_version >= 0) {
           it->second.login.OnAnswer(header, answer);
+          if (proxy_->options_.director != nullptr && header.key() == ApiKey::kMetadata) {
+            answer = WithTwinOfBroker(header, answer);
+          }
           auto passed = proxy_->addresses_.Pass(header.key(), header.api_version, answer);
           if (!passed.ok()) return to.responder.Close(passed.status());
           answer = *std::move(passed);
         }
         finish(std::move(answer), std::move(to));
       });
+}
+
+void ChaosProxy::Door::BreakAnswer(const kafka::RequestHeader& header, const Rule& rule,
+                                   const SharedBytes& answer, Waiter to) {
+  proxy_->witness_.OnFailure(rule.text);
+  if (rule.effect.kind != Effect::Kind::kError) {
+    return to.responder.Close(absl::CancelledError("closed by: " + rule.text));
+  }
+  Request request;
+  request.header = header;
+  const auto spoil = [&](Tree* tree) {
+    Spoil(
+        request.api(), request.version(), proxy_->addresses_.topic_names(),
+        [](const Call::Part&) { return true; }, rule.effect.error, tree);
+  };
+  Answer(Edited(request, answer, spoil), std::move(to));
 }
 
 void ChaosProxy::Door::FallSilent(uint64_t connection, Waiter to) {

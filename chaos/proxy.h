@@ -43,12 +43,15 @@ inline constexpr char kCertificateEnds[] =
     "password "
     "(SASL_SSL)";
 
+class Director;
+
 struct ProxyOptions {
   // Where clients begin; port 0: a free one. All doors are on this host.
   Endpoint listen{"127.0.0.1", 0};
   std::vector<Endpoint> brokers;  // some of the cluster's
   uint64_t seed = 1;              // of rules with a share
   bool asks_for_login = false;    // the brokers do: what comes before a login is a part of it
+  Director* director = nullptr;   // is asked before the rules, and outlives the proxy; may be null
 };
 
 class ChaosProxy {

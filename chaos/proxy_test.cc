@@ -22,6 +22,7 @@
 #include "base/sim/world.h"
 #include "base/uuid.h"
 #include "broker/net/kafka_listener.h"
+#include "chaos/director.h"
 #include "chaos/message_reading.h"
 #include "chaos/proxy_tls.h"
 #include "chaos/record_hash.h"
@@ -721,6 +722,51 @@ TEST_F(SecureProxyTest, ABareTokenIsNotReadAsARequest) {
   ASSERT_TRUE(Write());
   EXPECT_TRUE(absl::StrContains(broker.writers.at(0), "secret"));
   EXPECT_EQ(proxy->witness().evidence().clients.size(), 1u);
+}
+
+// Strikes the next request, or the next answer, as the test says.
+class ObedientDirector final : public Director {
+ public:
+  std::optional<chaos::Rule> OnRequest(const Asked&, const TopicNames&) override {
+    return std::exchange(before, {});
+  }
+  std::optional<chaos::Rule> OnAnswer(uint64_t, const SharedBytes&, const TopicNames&) override {
+    return std::exchange(after, {});
+  }
+  std::optional<chaos::Rule> before;
+  std::optional<chaos::Rule> after;
+};
+
+TEST_F(ChaosProxyTest, ADirectorStrikesRequestsAndAnswersAndKeepsFetchesShort) {
+  ObedientDirector director;
+  std::unique_ptr<ChaosProxy> directed;
+  As(proxy_process, [&] {
+    ProxyOptions options{.listen = {"proxy", 9093}, .brokers = {{"broker", 9092}}};
+    options.director = &director;
+    directed = std::make_unique<ChaosProxy>(&proxy_process.loop(), &proxy_network, options);
+    ASSERT_TRUE(directed->Start().ok());
+  });
+  Connect({"proxy", 9093});
+  const auto error_of = [this] {
+    return (*Call(To({"orders"}), kProduceVersion))->responses[0].partition_responses[0].error_code;
+  };
+  director.before = ParseRule("any -> NOT_LEADER_OR_FOLLOWER").value();
+  EXPECT_EQ(error_of(), Code(KafkaError::kNotLeaderOrFollower));
+  EXPECT_TRUE(Taken().empty());
+  director.after = ParseRule("any -> REQUEST_TIMED_OUT").value();
+  EXPECT_EQ(error_of(), Code(KafkaError::kRequestTimedOut));
+  EXPECT_EQ(Taken().size(), 1u);
+  kafka::FetchRequest fetch;
+  fetch.max_wait_ms = 500;
+  ASSERT_TRUE(Call(fetch, kFetchVersion)->ok());
+  EXPECT_EQ(broker.fetches.at(0).max_wait_ms, Director::kLongestFetch.count());
+  const auto brokers = (*Call(kafka::MetadataRequest(), kMetadataVersion))->brokers;
+  ASSERT_EQ(brokers.size(), 2u);  // the only one, twice
+  EXPECT_EQ(brokers[1].node_id, 2);
+  director.after = ParseRule("any -> close").value();
+  EXPECT_FALSE(Call(To({"orders"}), kProduceVersion)->ok());
+  EXPECT_EQ(Taken().size(), 1u);
+  As(proxy_process, [&] { directed.reset(); });
 }
 
 }  // namespace

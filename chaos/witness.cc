@@ -363,6 +363,14 @@ void Witness::EndOffsetFetch(const Pending& pending, const SharedBytes& frame) {
   }
 }
 
+void Witness::OnDone(uint64_t number, const SharedBytes& frame) {
+  const auto found = pending_.find(number);
+  if (found == pending_.end() || found->second.commits.empty()) return;
+  const Pending& pending = found->second;
+  groups_seen_.OnAnswer(pending.client, pending.commits, static_cast<ApiKey>(pending.api),
+                        pending.version, frame);
+}
+
 void Witness::OnAnswer(uint64_t number, const SharedBytes& frame) {
   const auto node = pending_.extract(number);
   if (node.empty()) return;
@@ -379,8 +387,7 @@ void Witness::OnAnswer(uint64_t number, const SharedBytes& frame) {
     case ApiKey::kDeleteTopics:
       return EndAboutTopics(pending, frame);
     default:
-      return groups_seen_.OnAnswer(pending.client, pending.commits,
-                                   static_cast<ApiKey>(pending.api), pending.version, frame);
+      return;
   }
 }
 

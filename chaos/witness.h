@@ -51,6 +51,9 @@ class Witness {
   // header.
   void OnRequest(uint64_t number, const ConnectionInfo& connection,
                  const kafka::RequestHeader& header, const SharedBytes& body);
+  // The broker has answered so, header included. A commit counts from now on, whether or not the
+  // client will hear of it.
+  void OnDone(uint64_t number, const SharedBytes& frame);
   // The client gets this answer, header included.
   void OnAnswer(uint64_t number, const SharedBytes& frame);
   // No answer comes any more on this connection.

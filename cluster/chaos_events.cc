@@ -282,6 +282,13 @@ absl::StatusOr<std::unique_ptr<AdminClient>> ConnectToCoordinator(const Order& o
   return cluster.ConnectTo(node.address);
 }
 
+absl::Status Leave(AdminClient& coordinator, const kafka::LeaveGroupRequest& leave) {
+  Q_ASSIGN_OR_RETURN(const auto left, coordinator.Call(leave, kTimeoutMs));
+  Q_RETURN_IF_ERROR(CheckCode(left.error_code));
+  for (const auto& one : left.members) Q_RETURN_IF_ERROR(CheckCode(one.error_code));
+  return absl::OkStatus();
+}
+
 // As if the first members, `most` of them, had not been heard of for their session's time. Returns
 // the first one's id.
 absl::StatusOr<std::string> ExpireMembers(const Order& order, size_t most) {
@@ -301,9 +308,7 @@ absl::StatusOr<std::string> ExpireMembers(const Order& order, size_t most) {
     leaving.group_instance_id = member.group_instance_id;
     leaving.reason = "quorate chaos do expire";
   }
-  Q_ASSIGN_OR_RETURN(const auto left, coordinator->Call(leave, kTimeoutMs));
-  Q_RETURN_IF_ERROR(CheckCode(left.error_code));
-  for (const auto& one : left.members) Q_RETURN_IF_ERROR(CheckCode(one.error_code));
+  Q_RETURN_IF_ERROR(Leave(*coordinator, leave));
   return leave.members[0].member_id;
 }
 
@@ -369,6 +374,29 @@ absl::StatusOr<std::string> DoChaosEvent(const ChaosControl& control, const Chao
 
 absl::Status EndMembers(const ChaosControl& control, const std::string& group) {
   return ExpireMembers({control, {.name = "expire", .target = group}}, SIZE_MAX).status();
+}
+
+absl::Status EndMembers(const ChaosControl& control, const std::string& group,
+                        const std::set<std::string>& ids) {
+  Q_ASSIGN_OR_RETURN(
+      const auto coordinator,
+      ConnectToCoordinator({control, {.name = "expire", .target = group}}, kGroupKey));
+  kafka::LeaveGroupRequest leave;
+  leave.group_id = group;
+  for (const std::string& id : ids) leave.members.emplace_back().member_id = id;
+  return Leave(*coordinator, leave);
+}
+
+absl::Status WakeCoordinators(const ChaosControl& control) {
+  Q_ASSIGN_OR_RETURN(const Cluster cluster, Cluster::Of(control));
+  Q_ASSIGN_OR_RETURN(const auto client, cluster.Connect());
+  return Insist([&client]() -> absl::StatusOr<std::string> {
+           absl::Status found = CoordinatorOf(*client, "any", kGroupKey).status();
+           found.Update(CoordinatorOf(*client, "any", kTransactionKey).status());
+           Q_RETURN_IF_ERROR(found);
+           return "";
+         })
+      .status();
 }
 
 absl::Status JumpChaosClock(const ChaosControl& control, const std::string& by) {

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -35,6 +36,15 @@ absl::StatusOr<std::string> DoChaosEvent(const ChaosControl& control, const Chao
 // All members of `group` have died, and it learns that at once, not after their sessions' time.
 // ERRORS: kFailedPrecondition if it has none.
 absl::Status EndMembers(const ChaosControl& control, const std::string& group);
+
+// The same for the members with these ids, also those that have not finished joining.
+// ERRORS: UNKNOWN_MEMBER_ID if one of them is none; the others have left then.
+absl::Status EndMembers(const ChaosControl& control, const std::string& group,
+                        const std::set<std::string>& ids);
+
+// Returns once groups and transactions have coordinators, which a new cluster gets when they are
+// first asked for: clients that are told to ask again pause for up to a second.
+absl::Status WakeCoordinators(const ChaosControl& control);
 
 // Makes all that is there older: "+7d".
 absl::Status JumpChaosClock(const ChaosControl& control, const std::string& by);

@@ -14,6 +14,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "base/posix/posix_blocking_pool.h"
 #include "base/status_macros.h"
@@ -29,12 +30,11 @@ constexpr size_t kLongestLine = 1000;
 // A program that fails at its first record gets that again so much later: its group waits for the
 // member that died, 45 s in most libraries.
 constexpr Micros kNextFailure = std::chrono::seconds(75);
-constexpr char kSuccess[] = "exited with 0";
-// As env says that there is none, or that it is not to be executed.
-constexpr const char* kNoProgram[] = {"exited with 127", "exited with 126"};
 
-std::vector<std::string> Arguments(const std::vector<std::string>& words,
-                                   const KeptCluster& cluster) {
+}  // namespace
+
+std::vector<std::string> ProgramArguments(const std::vector<std::string>& words,
+                                          const KeptCluster& cluster) {
   std::vector<std::string> all = {"/usr/bin/env", "BOOTSTRAP_SERVERS=" + cluster.bootstrap,
                                   "QUORATE_BOOTSTRAP_SERVER=" + cluster.bootstrap,
                                   "QUORATE_COMMAND_CONFIG=" + cluster.command_config(),
@@ -45,7 +45,19 @@ std::vector<std::string> Arguments(const std::vector<std::string>& words,
   return all;
 }
 
-}  // namespace
+// As env says that there is none, or that it is not to be executed.
+bool MeansNoProgram(const std::string& how) {
+  return how == "exited with 127" || how == "exited with 126";
+}
+
+std::string ShortNameOf(const std::vector<std::string>& program) {
+  constexpr size_t kLongest = 100;
+  std::string name = absl::StrJoin(program, " ");
+  if (name.size() <= kLongest) return name;
+  size_t end = kLongest;
+  while (end > 0 && (name[end] & 0xc0) == 0x80) --end;  // not within a character
+  return name.substr(0, end) + "...";
+}
 
 // Passes on to standard error what a program says, and remembers its last line.
 class ChaosProgram::Output {
@@ -137,7 +149,7 @@ ChaosProgram::ChaosProgram(const std::vector<std::string>& words, const KeptClus
                            SayLine say)
     : say_(std::move(say)),
       exists_(!words.empty()),
-      arguments_(Arguments(words, cluster)),
+      arguments_(ProgramArguments(words, cluster)),
       process_(std::make_unique<ChildProcess>(arguments_, /*log_path=*/"")) {}
 
 ChaosProgram::~ChaosProgram() { Kill(); }
@@ -155,7 +167,7 @@ void ChaosProgram::Kill() {
 }
 
 absl::Status ChaosProgram::OnEnd(const std::string& how) {
-  if (how == kNoProgram[0] || how == kNoProgram[1]) {
+  if (MeansNoProgram(how)) {
     return absl::NotFoundError("the program cannot be started");
   }
   say_(absl::StrFormat("  the program %s; it is started again", how));
@@ -163,7 +175,7 @@ absl::Status ChaosProgram::OnEnd(const std::string& how) {
   if (output_ != nullptr) output_->Mark();
   ending_ = ++ends_ == 1 || how == ending_ ? how : "";
   last_end_ = clock_.Now();
-  if (output_ != nullptr || how == kSuccess) return absl::OkStatus();
+  if (output_ != nullptr || how == kProgramSucceeded) return absl::OkStatus();
   // Only now: a program may write otherwise to a pipe than to a terminal.
   Q_ASSIGN_OR_RETURN(output_, Output::Open());
   process_ = std::make_unique<ChildProcess>(arguments_, output_->path());
@@ -185,7 +197,7 @@ void ChaosProgram::End() {
 }
 
 std::string ChaosProgram::Failure() {
-  const bool fails = ends_ > 1 && !ending_.empty() && ending_ != kSuccess;
+  const bool fails = ends_ > 1 && !ending_.empty() && ending_ != kProgramSucceeded;
   if (!fails || clock_.Now() - last_end_ > kNextFailure) return "";
   const std::string line = output_->LastLine();
   return absl::StrFormat("the program %s each time that it ran, %d times%s%s", ending_, ends_,
@@ -193,10 +205,10 @@ std::string ChaosProgram::Failure() {
 }
 
 absl::Status RunChaosSetup(const std::string& command, const KeptCluster& cluster) {
-  ChildProcess process(Arguments({"/bin/sh", "-c", command}, cluster), /*log_path=*/"");
+  ChildProcess process(ProgramArguments({"/bin/sh", "-c", command}, cluster), /*log_path=*/"");
   if (const absl::Status started = process.Start(); !started.ok()) return started;
   const std::string how = process.WaitOrKill(kSetupTimeoutMs);
-  if (how == kSuccess) return absl::OkStatus();
+  if (how == kProgramSucceeded) return absl::OkStatus();
   return absl::AbortedError("the command of --setup " + how);
 }
 

@@ -6,6 +6,7 @@
 // Thread-compatible; composition root code.
 #pragma once
 
+#include <chrono>
 #include <csignal>
 #include <cstdint>
 #include <functional>
@@ -23,6 +24,19 @@ namespace quorate {
 
 // Takes a line for a person who watches.
 using SayLine = std::function<void(const std::string&)>;
+
+// How ChildProcess tells of a program that has ended well, and of one that is not there.
+inline constexpr char kProgramSucceeded[] = "exited with 0";
+bool MeansNoProgram(const std::string& how);
+
+// Who got no turn for so long cannot tell what a program would have done.
+inline constexpr Micros kStarved = std::chrono::seconds(5);
+
+// For ChildProcess: `words` in the environment that names the cluster.
+std::vector<std::string> ProgramArguments(const std::vector<std::string>& words,
+                                          const KeptCluster& cluster);
+// What reports call it: its words, cut short.
+std::string ShortNameOf(const std::vector<std::string>& program);
 
 class ChaosProgram {
  public:

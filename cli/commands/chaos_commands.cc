@@ -279,6 +279,7 @@ void RegisterChaosCommands(Command app) {
   RegisterChaosEvents(chaos);
   RegisterChaosVerdict(chaos);
   RegisterChaosRun(chaos);
+  RegisterChaosSweep(chaos);
 }
 
 }  // namespace quorate

@@ -32,5 +32,6 @@ int ReportChaos(const std::string& what, const absl::Status& status, const std::
 void RegisterChaosEvents(Command chaos);   // do, clock
 void RegisterChaosVerdict(Command chaos);  // verdict
 void RegisterChaosRun(Command chaos);      // run
+void RegisterChaosSweep(Command chaos);    // sweep
 
 }  // namespace quorate

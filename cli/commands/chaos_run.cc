@@ -4,7 +4,6 @@
 #include <chrono>
 #include <memory>
 #include <nlohmann/json.hpp>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -35,9 +34,6 @@ namespace quorate {
 namespace {
 
 using nlohmann::json;
-
-// Who got no turn for so long cannot tell what a program would have done.
-constexpr Micros kStarved = std::chrono::seconds(5);
 
 struct RunOptions {
   std::vector<std::string> program;
@@ -73,20 +69,6 @@ absl::StatusOr<std::vector<chaos::PlanStep>> PlanOf(const RunOptions& options) {
   return plan;
 }
 
-// Each topic has one part in the work.
-absl::Status CheckTopics(const WorkOptions& work) {
-  std::set<std::string> taken = {"", work.input.substr(0, work.input.find('='))};
-  for (const std::string& results : work.results) {
-    for (const std::string& topic : chaos::TopicsOf(results)) {
-      if (taken.insert(topic).second) continue;
-      return absl::InvalidArgumentError(absl::StrFormat(
-          "--results %s: a topic of its own is expected, for --input and for each kind of results",
-          Printable(results)));
-    }
-  }
-  return absl::OkStatus();
-}
-
 absl::Status Check(const RunOptions& options) {
   if (!options.program.empty() && options.attach) {
     return absl::InvalidArgumentError("--attach starts no program: leave out what is behind --");
@@ -104,7 +86,7 @@ absl::Status Check(const RunOptions& options) {
   if (options.work.input.empty() != options.work.results.empty()) {
     return absl::InvalidArgumentError("--input and --results need each other");
   }
-  Q_RETURN_IF_ERROR(CheckTopics(options.work));
+  Q_RETURN_IF_ERROR(options.work.Check());
   if (options.minutes <= 0 || options.minutes > 24 * 60) {
     return absl::InvalidArgumentError("--minutes: up to 1440 are expected");
   }
@@ -164,15 +146,6 @@ absl::StatusOr<Performance> Perform(const RunOptions& options,
         std::chrono::duration_cast<std::chrono::seconds>(series.longest_stall()).count()));
   }
   return performance;
-}
-
-std::string ShortNameOf(const std::vector<std::string>& program) {
-  constexpr size_t kLongest = 100;
-  std::string name = absl::StrJoin(program, " ");
-  if (name.size() <= kLongest) return name;
-  size_t end = kLongest;
-  while (end > 0 && (name[end] & 0xc0) == 0x80) --end;  // not within a character
-  return name.substr(0, end) + "...";
 }
 
 int Run(RunOptions options) {
@@ -238,15 +211,7 @@ void RegisterChaosRun(Command chaos) {
   run.AddFlag("--print-plan", &options->print_plan, "Print the plan that is used without --plan");
   AddCertificateOptions(run, &options->certificate);
   run.Add("--setup", &options->setup, "Command for a shell, before the program starts");
-  run.Add("--input", &options->work.input,
-          "Topic with work for the program: numbers, or TOPIC=FILE, a line each");
-  run.Add("--results", &options->work.results,
-          "Topic where each input has to show up, once; A+B: in one of the two; A,B: in each")
-      .SplitAt(',');
-  run.Add("--match", &options->work.match,
-          "How a result names its input, whose key is its number: key, header:NAME, or a command "
-          "that reads values and prints numbers, a line each")
-      .ShowDefault();
+  AddWorkOptions(run, &options->work);
   AddReportOptions(run, &options->report);
   AddTableOutput(run, &options->output);
   run.OnRun([options] { return Run(*options); });

@@ -66,16 +66,6 @@ void SayRefusals(const ChaosControl& control) {
   for (const std::string& why : *refusals) SayMeanwhile("refused: " + Printable(why));
 }
 
-absl::Status WriteReports(const ReportOptions& options, const std::string& verdict) {
-  PosixFileSystem files;
-  if (!options.html.empty()) {
-    Q_RETURN_IF_ERROR(
-        files.WriteFileAtomically(options.html, chaos::HtmlReport(verdict, options.subject)));
-  }
-  if (options.junit.empty()) return absl::OkStatus();
-  return files.WriteFileAtomically(options.junit, chaos::JunitReport(verdict, options.subject));
-}
-
 }  // namespace
 
 void AddReportOptions(Command command, ReportOptions* options) {
@@ -102,23 +92,41 @@ absl::Status ReportOptions::Check() {
   return absl::OkStatus();
 }
 
+absl::Status ReportOptions::Write(absl::FunctionRef<std::string()> page,
+                                  absl::FunctionRef<std::string()> xml) const {
+  PosixFileSystem files;
+  if (!html.empty()) Q_RETURN_IF_ERROR(files.WriteFileAtomically(html, page()));
+  return junit.empty() ? absl::OkStatus() : files.WriteFileAtomically(junit, xml());
+}
+
+absl::StatusOr<std::string> AskForVerdict(const ChaosControl& control, const std::string& works,
+                                          const std::string& failure) {
+  Q_ASSIGN_OR_RETURN(std::string answer, control.Ask(works.empty() ? "GET" : "POST", "/v1/verdict",
+                                                     works, kVerdictTimeoutMs));
+  if (!failure.empty()) ExplainStopped(failure, &answer);
+  return answer;
+}
+
 int ReportVerdict(const ChaosOptions& chaos, const ReportOptions& options, const std::string& works,
                   const std::string& failure) {
-  absl::StatusOr<std::string> answer =
-      chaos.control.Ask(works.empty() ? "GET" : "POST", "/v1/verdict", works, kVerdictTimeoutMs);
+  absl::StatusOr<std::string> answer = AskForVerdict(chaos.control, works, failure);
   if (!answer.ok()) return ReportChaos("no verdict", answer.status());
   SayRefusals(chaos.control);
-  if (!failure.empty()) ExplainStopped(failure, &*answer);
-  const int64_t open = chaos::Accept(options.accepted, &*answer);
-  const json verdict = json::parse(*answer);
-  if (chaos.output == "json") {
-    Print(*answer);
+  return ShowVerdict(*std::move(answer), chaos.output, options);
+}
+
+int ShowVerdict(std::string answer, const std::string& output, const ReportOptions& options) {
+  const int64_t open = chaos::Accept(options.accepted, &answer);
+  const json verdict = json::parse(answer);
+  if (output == "json") {
+    Print(answer);
   } else {
     PrintVerdict(verdict);
   }
-  if (const absl::Status written = WriteReports(options, *answer); !written.ok()) {
-    return ReportError("no report written", written);
-  }
+  const absl::Status written =
+      options.Write([&] { return chaos::HtmlReport(answer, options.subject); },
+                    [&] { return chaos::JunitReport(answer, options.subject); });
+  if (!written.ok()) return ReportError("no report written", written);
   if (open > 0) return kExitProblemsFound;
   return verdict.value("clients", int64_t{0}) == 0 ? kExitPartly : kExitDone;
 }

@@ -4,7 +4,9 @@
 #include <string>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "chaos/accepted.h"
 #include "cli/commands/chaos_options.h"
 #include "cli/terminal/command_line.h"
@@ -21,13 +23,22 @@ struct ReportOptions {
 
   // Reads `accept`, and makes the files. ERRORS: as ReadLines, ParseAccepted, FileSystem.
   absl::Status Check();
+  // Writes the files that are wanted. ERRORS: as FileSystem.
+  absl::Status Write(absl::FunctionRef<std::string()> page,
+                     absl::FunctionRef<std::string()> xml) const;
   bool wanted() const { return !html.empty() || !junit.empty() || !accept.empty(); }
 };
 
 void AddReportOptions(Command command, ReportOptions* options);
 
+// The verdict on all that has passed the proxy, as JSON. `works`: see chaos/verdict_json.h.
+// `failure`: why the program did nothing, if that is known. ERRORS: as ChaosControl::Ask.
+absl::StatusOr<std::string> AskForVerdict(const ChaosControl& control, const std::string& works,
+                                          const std::string& failure);
 // Prints what went wrong for clients, and returns the exit code: kExitProblemsFound for findings.
-// `works`: see chaos/verdict_json.h. `failure`: why the program did nothing, if that is known.
+// `output`: "table" or "json".
+int ShowVerdict(std::string answer, const std::string& output, const ReportOptions& options);
+// Both.
 int ReportVerdict(const ChaosOptions& chaos, const ReportOptions& options,
                   const std::string& works = "", const std::string& failure = "");
 

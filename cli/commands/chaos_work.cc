@@ -6,6 +6,7 @@
 #include <chrono>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -34,6 +35,33 @@ constexpr Micros kPatience = std::chrono::seconds(60);
 
 }  // namespace
 
+absl::Status WorkOptions::Check() const {
+  std::set<std::string> taken = {"", topic()};
+  for (const std::string& kind : results) {
+    for (const std::string& name : chaos::TopicsOf(kind)) {
+      if (taken.insert(name).second) continue;
+      return absl::InvalidArgumentError(absl::StrFormat(
+          "--results %s: a topic of its own is expected, for --input and for each kind of results",
+          Printable(kind)));
+    }
+  }
+  return absl::OkStatus();
+}
+
+void AddWorkOptions(Command command, WorkOptions* options) {
+  command.Add("--input", &options->input,
+              "Topic with work for the program: numbers, or TOPIC=FILE, a line each");
+  command
+      .Add("--results", &options->results,
+           "Topic where each input has to show up, once; A+B: in one of the two; A,B: in each")
+      .SplitAt(',');
+  command
+      .Add("--match", &options->match,
+           "How a result names its input, whose key is its number: key, header:NAME, or a command "
+           "that reads values and prints numbers, a line each")
+      .ShowDefault();
+}
+
 absl::StatusOr<std::unique_ptr<ChaosWork>> ChaosWork::Start(const WorkOptions& options,
                                                             const ClusterAccess& brokers,
                                                             Micros time) {
@@ -42,11 +70,10 @@ absl::StatusOr<std::unique_ptr<ChaosWork>> ChaosWork::Start(const WorkOptions& o
     std::vector<std::string> none;
     Q_RETURN_IF_ERROR(work->NameByCommand(&none));  // whether there is such a command
   }
-  const size_t equals = options.input.find('=');
-  work->topic_ = options.input.substr(0, equals);
+  work->topic_ = options.topic();
   work->pause_ = kPause;
-  if (equals != std::string::npos) {
-    Q_ASSIGN_OR_RETURN(work->lines_, ReadLines(options.input.substr(equals + 1)));
+  if (options.input != work->topic_) {
+    Q_ASSIGN_OR_RETURN(work->lines_, ReadLines(options.file()));
     if (work->lines_.empty()) return absl::InvalidArgumentError("--input: the file has no line");
     work->pause_ = std::min(kPause, time / static_cast<int64_t>(work->lines_.size()));
   }
@@ -91,7 +118,19 @@ absl::Status ChaosWork::Feed() {
   producer_->Poll(0);
   Q_RETURN_IF_ERROR(refused_);
   const auto due = static_cast<uint64_t>((clock_.Now() - begin_) / std::max(pause_, Micros(1)));
-  const uint64_t last = lines_.empty() ? due : std::min<uint64_t>(due, lines_.size());
+  return SendUpTo(lines_.empty() ? due : std::min<uint64_t>(due, lines_.size()));
+}
+
+absl::Status ChaosWork::FeedUpTo(int64_t last) {
+  if (!lines_.empty() && static_cast<size_t>(last) > lines_.size()) {
+    return absl::FailedPreconditionError("--input: the file has become shorter");
+  }
+  Q_RETURN_IF_ERROR(SendUpTo(static_cast<uint64_t>(last)));
+  Q_RETURN_IF_ERROR(producer_->Flush(kTimeoutMs));
+  return refused_;
+}
+
+absl::Status ChaosWork::SendUpTo(uint64_t last) {
   while (sent_ < last) {
     const std::string name = std::to_string(++sent_);
     Q_RETURN_IF_ERROR(
@@ -173,18 +212,21 @@ absl::StatusOr<std::vector<chaos::Work>> ChaosWork::Works() const {
   return works;
 }
 
+absl::StatusOr<size_t> ChaosWork::Missing() const {
+  Q_ASSIGN_OR_RETURN(const std::vector<chaos::Work> works, Works());
+  size_t missing = 0;
+  for (const chaos::Work& work : works) {
+    for (const chaos::WorkItem& item : work.items) missing += item.results.empty() ? 1 : 0;
+  }
+  return missing;
+}
+
 absl::Status ChaosWork::Finish(StopSignal& stop, const std::function<absl::Status()>& tend) {
   Q_RETURN_IF_ERROR(producer_->Flush(kTimeoutMs));
   size_t missing = SIZE_MAX;
   MonoTime last_news = clock_.Now();
   while (true) {
-    Q_ASSIGN_OR_RETURN(const std::vector<chaos::Work> works, Works());
-    size_t missing_now = 0;
-    for (const chaos::Work& work : works) {
-      missing_now += static_cast<size_t>(
-          std::count_if(work.items.begin(), work.items.end(),
-                        [](const chaos::WorkItem& item) { return item.results.empty(); }));
-    }
+    Q_ASSIGN_OR_RETURN(const size_t missing_now, Missing());
     if (missing_now < missing) last_news = clock_.Now();
     missing = std::min(missing, missing_now);
     if (missing == 0 || clock_.Now() - last_news >= kPatience) return absl::OkStatus();

@@ -7,6 +7,7 @@
 // Thread-compatible; composition root code.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -19,6 +20,7 @@
 #include "base/posix/posix_clock.h"
 #include "chaos/work.h"
 #include "cli/kafka/rdkafka_client.h"
+#include "cli/terminal/command_line.h"
 #include "cluster/cluster_access.h"
 #include "node/stop_signal.h"
 
@@ -30,7 +32,16 @@ struct WorkOptions {
   // How a result names its input: "key", "header:NAME", or a command that reads values, a line
   // each, and prints names.
   std::string match = "key";
+
+  std::string topic() const { return input.substr(0, input.find('=')); }
+  // Empty: there is none.
+  std::string file() const { return input.substr(std::min(topic().size() + 1, input.size())); }
+  // Each topic has one part in the work. ERRORS: kInvalidArgument.
+  absl::Status Check() const;
 };
+
+// Adds --input, --results and --match.
+void AddWorkOptions(Command command, WorkOptions* options);
 
 class ChaosWork {
  public:
@@ -43,6 +54,11 @@ class ChaosWork {
 
   // Sends the inputs that are due: all lines of a file within the time, else some each second.
   absl::Status Feed();
+
+  // Sends those up to number `last` at once, and waits until the cluster has them.
+  absl::Status FeedUpTo(int64_t last);
+  // How many results are still to come.
+  absl::StatusOr<size_t> Missing() const;
 
   // Waits until all inputs have a result, or nothing has come for long. `tend` is called all the
   // time meanwhile. ERRORS: kCancelled if a person ends it; those of `tend`.
@@ -66,6 +82,7 @@ class ChaosWork {
   bool by_key() const { return options_.match == "key"; }
   bool by_header() const { return options_.match.starts_with(kHeader); }
   absl::Status MakeTopics();
+  absl::Status SendUpTo(uint64_t last);
   absl::StatusOr<chaos::Work> Compare(const std::string& results) const;
   // Names of results, in their order.
   absl::Status NameByCommand(std::vector<std::string>* values) const;

@@ -1,0 +1,68 @@
+// chaos/sweep/moment.h
+//
+// A moment is a request of a program that has an effect, named by what it carries: "write
+// invoices:17", "commit orders:17", "end-txn after orders:17". A try has one mishap happen at one
+// moment: "commit orders:17, kill".
+//
+// Values.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "proto/kafka/api.h"
+#include "proto/kafka/error.h"
+
+namespace quorate::chaos {
+
+enum class Mishap {
+  kKill,        // the request is done, and the program is killed before it hears that
+  kKillBefore,  // the program is killed, and the request never arrives
+  kLose,        // the request is done, and the connection ends in place of the answer
+  kRefuse,      // the request is refused with UsualError
+};
+inline constexpr std::array kMishaps = {Mishap::kKill, Mishap::kKillBefore, Mishap::kLose,
+                                        Mishap::kRefuse};
+
+// As people type it: "kill-before".
+std::string_view WordFor(Mishap mishap);
+std::optional<Mishap> MishapNamed(std::string_view word);
+// "killed before the answer came", "refused with NOT_COORDINATOR".
+std::string TextOf(Mishap mishap, kafka::ApiKey api);
+
+// What brokers answer most often to such a request while they fail over.
+kafka::KafkaError UsualError(kafka::ApiKey api);
+
+// Whether such requests read, write or commit, or end a transaction; the others prepare for that.
+bool IsWork(kafka::ApiKey api);
+
+// A request that was seen to have an effect.
+struct Moment {
+  // One for each thing that it carries; not empty. It goes by the first, and any of them finds it
+  // in another run, where requests may be cut differently.
+  std::vector<std::string> names;
+  kafka::ApiKey api{};
+  std::string client;    // id
+  bool answered = true;  // the client waits for an answer
+  int32_t round = 0;     // of inputs in which it came; 0: before the first input
+
+  const std::string& name() const { return names.front(); }
+  // Its name without what tells it from others of its kind: "write invoices", "end-txn".
+  std::string kind() const;
+  // Those that can happen here. Only a write is worth kKillBefore: what a program has noted
+  // elsewhere about its records is then ahead of the log.
+  std::vector<Mishap> mishaps() const;
+};
+
+struct Aim {
+  std::string moment;
+  Mishap mishap = Mishap::kKill;
+
+  std::string ToString() const;  // "commit orders:17, kill"
+};
+
+}  // namespace quorate::chaos

@@ -1,0 +1,320 @@
+#include "chaos/sweep/sweep_report.h"
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
+#include "absl/strings/strip.h"
+#include "base/printable.h"
+#include "chaos/page_parts.h"
+#include "chaos/report.h"
+
+namespace quorate::chaos {
+namespace {
+
+using nlohmann::json;
+
+constexpr size_t kMostNamed = 4;  // of several tries in one line
+
+constexpr char kSquares[] = R"(
+.grid{width:auto}.grid th,.grid td{padding:.15rem .9rem .15rem 0;vertical-align:middle}
+.grid td:first-child{white-space:normal}.grid td+td,.grid th+th{text-align:center}
+.sq{display:inline-block;width:1.6rem;height:1.6rem;line-height:1.6rem;border-radius:.25rem;
+text-align:center;font-weight:700;text-decoration:none;color:var(--page);background:var(--dim)}
+.sq.survived{background:var(--good)}.sq.failed{background:var(--bad)}
+a.sq:hover,a.sq:focus-visible,.card:target{outline:3px solid var(--curve);outline-offset:1px}
+pre{font:.85em/1.5 ui-monospace,monospace;white-space:pre-wrap;margin:.5rem 0}
+)";
+
+// The findings or the notes of a try; each text without the failure, which the try's name says.
+json ListOf(const Try& one, const char* list) {
+  if (one.result.verdict.empty()) return json::array();
+  json found = json::parse(one.result.verdict)[list];
+  for (json& finding : found) {
+    const std::string text = finding.value("text", "");
+    finding["text"] =
+        std::string(absl::StripSuffix(text, ", after: " + finding.value("beside", "")));
+  }
+  return found;
+}
+
+std::string Again(const Sweep& sweep, const Try& one) {
+  return absl::StrFormat("quorate chaos sweep --only %s %s", ShellWord(one.aim.ToString()),
+                         sweep.arguments);
+}
+
+std::string MishapText(const Sweep& sweep, const Try& one) {
+  return TextOf(one.aim.mishap, sweep.tally.moments()[one.moment].api);
+}
+
+// "billing: commit orders:17 (OffsetCommit)"
+std::string Title(const Moment& moment) {
+  return absl::StrFormat("%s: %s (%s)",
+                         moment.client.empty() ? "a client without an id" : moment.client,
+                         moment.name(), kafka::ApiFor(moment.api).name);
+}
+
+std::string Spaced(Outcome outcome) { return absl::StrReplaceAll(WordFor(outcome), {{"-", " "}}); }
+
+std::string Summary(const Sweep& sweep) {
+  const Tally& tally = sweep.tally;
+  const int64_t tried = static_cast<int64_t>(tally.tries().size()) - tally.Count(Outcome::kLeftOut);
+  std::string text = absl::StrFormat(
+      "%s, %s tried in %s: %d survived",
+      Counted(static_cast<int64_t>(tally.moments().size()), "moment"), Counted(tried, "failure"),
+      TimeText(sweep.took), tally.Count(Outcome::kSurvived));
+  for (const Outcome outcome : {Outcome::kFailed, Outcome::kAccepted, Outcome::kNotReached,
+                                Outcome::kNotJudged, Outcome::kLeftOut}) {
+    if (tally.Count(outcome) == 0) continue;
+    absl::StrAppendFormat(&text, "%s %d %s", outcome == Outcome::kLeftOut ? ";" : ",",
+                          tally.Count(outcome), Spaced(outcome));
+  }
+  return text;
+}
+
+std::vector<std::string> Untried(const Sweep& sweep) {
+  std::vector<std::string> lines;
+  if (sweep.unsteady > 0) {
+    lines.push_back(absl::StrFormat("not tried: %s that only one of two runs without failures had",
+                                    Counted(sweep.unsteady, "moment")));
+  }
+  if (sweep.alike > 0) {
+    lines.push_back(absl::StrFormat("not tried: %s like those before them",
+                                    Counted(sweep.alike, "later moment")));
+  }
+  return lines;
+}
+
+std::string Some(const std::vector<const Try*>& tries) {
+  std::vector<std::string> names;
+  for (const Try* one : tries) {
+    if (names.size() < kMostNamed) names.push_back(one->aim.ToString());
+  }
+  const size_t more = tries.size() - names.size();
+  return absl::StrJoin(names, "; ") + (more == 0 ? "" : absl::StrFormat("; and %d more", more));
+}
+
+void AddFindingLines(const Sweep& sweep, std::vector<std::string>* lines) {
+  // In the order of the first try that has each.
+  std::vector<std::pair<json, std::vector<const Try*>>> alike;
+  for (const Try& one : sweep.tally.tries()) {
+    for (const json& finding : ListOf(one, "findings")) {
+      auto same = std::find_if(alike.begin(), alike.end(), [&](const auto& other) {
+        return other.first["kind"] == finding["kind"] && other.first["topic"] == finding["topic"] &&
+               other.first["advice"] == finding["advice"] &&
+               other.first.contains("accepted") == finding.contains("accepted");
+      });
+      if (same == alike.end()) same = alike.emplace(same, finding, std::vector<const Try*>());
+      if (same->second.empty() || same->second.back() != &one) same->second.push_back(&one);
+    }
+  }
+  for (const auto& [finding, tries] : alike) {
+    const Try& first = *tries.front();
+    const std::string accepted = finding.value("accepted", "");
+    lines->push_back(Title(sweep.tally.moments()[first.moment]));
+    lines->push_back(absl::StrFormat(
+        "  %s%s: %s", MishapText(sweep, first),
+        accepted.empty() ? absl::StrFormat(", %d of %d times", first.failures, first.judged) : "",
+        finding.value("text", "")));
+    lines->push_back(accepted.empty() ? "  next     " + AdviceText(finding.value("advice", ""))
+                                      : "  accepted " + accepted);
+    if (tries.size() > 1) lines->push_back("  also at  " + Some({tries.begin() + 1, tries.end()}));
+    lines->push_back("  again    " + Again(sweep, first));
+  }
+}
+
+// All that is known of a try that failed or was not judged, as plain text.
+std::string StoryOf(const Try& one) {
+  std::string text = absl::StrJoin(one.result.story, "\n");
+  if (!one.result.said.empty()) text += "\n\nThe program said last:\n" + one.result.said;
+  return text;
+}
+
+bool HasStory(const Try& one) {
+  return one.outcome == Outcome::kNotJudged || one.outcome >= Outcome::kAccepted;
+}
+
+std::string Square(const Sweep& sweep, size_t index) {
+  const Try& one = sweep.tally.tries()[index];
+  const char* const sign = one.outcome == Outcome::kSurvived ? "&#10003;"
+                           : one.outcome == Outcome::kFailed ? "&#10007;"
+                                                             : "&ndash;";
+  const std::string label =
+      Escaped(absl::StrFormat("%s: %s", MishapText(sweep, one), Spaced(one.outcome)));
+  const std::string looks = absl::StrFormat("class=\"sq %s\" title=\"%s\" aria-label=\"%s\"",
+                                            WordFor(one.outcome), label, label);
+  if (HasStory(one)) return absl::StrFormat("<a href=\"#try-%d\" %s>%s</a>", index, looks, sign);
+  return absl::StrFormat("<span role=\"img\" %s>%s</span>", looks, sign);
+}
+
+std::string Grid(const Sweep& sweep) {
+  std::string page = "<table class=\"grid\"><tr><th>Moment</th>";
+  for (const Mishap mishap : kMishaps) absl::StrAppendFormat(&page, "<th>%s</th>", WordFor(mishap));
+  page += "</tr>";
+  const std::vector<Try>& tries = sweep.tally.tries();
+  for (size_t next = 0; next < tries.size();) {
+    const size_t moment = tries[next].moment;
+    absl::StrAppendFormat(&page, "<tr><td title=\"%s\"><code>%s</code></td>",
+                          Escaped(Title(sweep.tally.moments()[moment])),
+                          Escaped(tries[next].aim.moment));
+    for (const Mishap mishap : kMishaps) {
+      const bool is_there =
+          next < tries.size() && tries[next].moment == moment && tries[next].aim.mishap == mishap;
+      page += "<td>" + (is_there ? Square(sweep, next++) : "") + "</td>";
+    }
+    page += "</tr>";
+  }
+  return page + "</table>";
+}
+
+std::string Card(const Sweep& sweep, size_t index) {
+  const Try& one = sweep.tally.tries()[index];
+  const bool failed = one.outcome == Outcome::kFailed;
+  std::string card = absl::StrFormat(
+      "<div class=\"card%s\" id=\"try-%d\"><p><b>%s</b>, %s%s</p>", failed ? "" : " ok", index,
+      Escaped(Title(sweep.tally.moments()[one.moment])), MishapText(sweep, one),
+      failed ? absl::StrFormat(", %d of %d times", one.failures, one.judged) : "");
+  if (one.outcome == Outcome::kNotJudged)
+    card += "<p>Not judged: " + Escaped(one.result.not_judged) + "</p>";
+  for (const json& finding : ListOf(one, "findings")) {
+    const std::string accepted = finding.value("accepted", "");
+    absl::StrAppendFormat(
+        &card, "<p>%s</p><p><b>%s</b> %s</p>", Escaped(finding.value("text", "")),
+        accepted.empty() ? "What avoids it:" : "Accepted:",
+        Escaped(accepted.empty() ? AdviceText(finding.value("advice", "")) : accepted));
+  }
+  return absl::StrFormat("%s<pre>%s</pre><p class=\"dim\">Again: <code>%s</code></p></div>", card,
+                         Escaped(StoryOf(one)), Escaped(Again(sweep, one)));
+}
+
+std::string JunitBody(const Sweep& sweep, const Try& one) {
+  if (one.outcome == Outcome::kSurvived) return "";
+  if (one.outcome == Outcome::kNotJudged)
+    return absl::StrFormat("<error message=\"%s\"/>", Escaped(one.result.not_judged));
+  if (one.outcome != Outcome::kFailed)
+    return absl::StrFormat("<skipped message=\"%s\"/>", Spaced(one.outcome));
+  std::string text;
+  for (const json& finding : ListOf(one, "findings")) {
+    if (finding.contains("accepted")) continue;
+    absl::StrAppendFormat(&text, "%s\n  %s\n", finding.value("text", ""),
+                          AdviceText(finding.value("advice", "")));
+  }
+  return absl::StrFormat("<failure message=\"%s\">%s</failure>",
+                         Escaped(text.substr(0, text.find('\n'))),
+                         Escaped(text + "\n" + StoryOf(one) + "\n\n" + Again(sweep, one)));
+}
+
+}  // namespace
+
+std::string Boast(const Tally& tally) {
+  const int64_t left_out = tally.Count(Outcome::kLeftOut);
+  return absl::StrFormat("survives %d of %s%s", tally.Count(Outcome::kSurvived),
+                         Counted(static_cast<int64_t>(tally.tries().size()) - left_out, "failure"),
+                         left_out == 0 ? "" : absl::StrFormat("; %d more not tried", left_out));
+}
+
+std::string TimeText(Micros time) {
+  const int64_t seconds = std::chrono::ceil<std::chrono::seconds>(time).count();
+  if (seconds < 60) return absl::StrFormat("%d s", seconds);
+  return absl::StrFormat("%d min %d s", seconds / 60, seconds % 60);
+}
+
+std::vector<std::string> SweepLines(const Sweep& sweep) {
+  std::vector<std::string> lines = {Summary(sweep)};
+  AddFindingLines(sweep, &lines);
+  std::map<std::string, std::vector<const Try*>> others;  // by what is to say of them
+  for (const Try& one : sweep.tally.tries()) {
+    if (one.outcome == Outcome::kNotJudged)
+      others["not judged (" + one.result.not_judged + ")"].push_back(&one);
+    if (one.outcome <= Outcome::kNotReached) others[Spaced(one.outcome)].push_back(&one);
+    if (!ListOf(one, "notes").empty())
+      others["note: inputs were done twice, as they may be without transactions"].push_back(&one);
+  }
+  for (const auto& [what, tries] : others) lines.push_back(what + ": " + Some(tries));
+  for (std::string& line : Untried(sweep)) lines.push_back(std::move(line));
+  if (sweep.is_whole &&
+      sweep.tally.Count(Outcome::kSurvived) == static_cast<int64_t>(sweep.tally.tries().size())) {
+    lines.push_back("For a README: " + Boast(sweep.tally));
+  }
+  for (std::string& line : lines) line = Printable(line);
+  return lines;
+}
+
+std::string SweepJson(const Sweep& sweep) {
+  json tries = json::array();
+  json counts = json::object();
+  for (int outcome = 0; outcome <= static_cast<int>(Outcome::kFailed); ++outcome)
+    counts[WordFor(static_cast<Outcome>(outcome))] =
+        sweep.tally.Count(static_cast<Outcome>(outcome));
+  for (const Try& one : sweep.tally.tries()) {
+    const Moment& moment = sweep.tally.moments()[one.moment];
+    tries.push_back({{"moment", moment.name()},
+                     {"request", std::string(kafka::ApiFor(moment.api).name)},
+                     {"client", moment.client},
+                     {"failure", std::string(WordFor(one.aim.mishap))},
+                     {"outcome", WordFor(one.outcome)},
+                     {"runs_judged", one.judged},
+                     {"runs_failed", one.failures},
+                     {"findings", ListOf(one, "findings")},
+                     {"notes", ListOf(one, "notes")},
+                     {"not_judged", one.result.not_judged},
+                     {"story", HasStory(one) ? StoryOf(one) : ""},
+                     {"again", Again(sweep, one)}});
+  }
+  const json all = {{"schema", "quorate.chaos.sweep/1"},
+                    {"moments", sweep.tally.moments().size()},
+                    {"moments_not_tried", sweep.unsteady + sweep.alike},
+                    {"outcomes", counts},
+                    {"summary", Boast(sweep.tally)},
+                    {"took_ms", std::chrono::duration_cast<Millis>(sweep.took).count()},
+                    {"tries", tries}};
+  return all.dump(2, ' ', false, json::error_handler_t::replace) + "\n";
+}
+
+std::string SweepPage(const Sweep& sweep) {
+  const Tally& tally = sweep.tally;
+  const bool all = tally.Count(Outcome::kSurvived) == static_cast<int64_t>(tally.tries().size());
+  std::string page = PageHead(sweep.subject + " at each moment", kSquares);
+  absl::StrAppendFormat(&page,
+                        "<h1><code>%s</code> at each moment</h1><p class=\"sum %s\">It %s</p><p "
+                        "class=\"dim\">%s.</p>",
+                        Escaped(sweep.subject),
+                        all                                 ? "good"
+                        : tally.Count(Outcome::kFailed) > 0 ? "bad"
+                                                            : "",
+                        Boast(tally), Summary(sweep));
+  for (const std::string& line : Untried(sweep)) page += "<p class=\"dim\">" + line + "</p>";
+  page +=
+      "<h2>In the order of its life</h2><p class=\"dim\">Green: survived. Red: a finding; the "
+      "square leads to its story. Grey: not reached, not judged, accepted or left out.</p>" +
+      Grid(sweep);
+  std::string cards;
+  for (size_t i = 0; i < tally.tries().size(); ++i) {
+    if (HasStory(tally.tries()[i])) cards += Card(sweep, i);
+  }
+  if (!cards.empty()) page += "<h2>What happened</h2>" + cards;
+  return page + "</body></html>\n";
+}
+
+std::string SweepJunit(const Sweep& sweep) {
+  const Tally& tally = sweep.tally;
+  std::string xml = absl::StrFormat(
+      "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuite name=\"quorate chaos sweep\" "
+      "tests=\"%d\" failures=\"%d\" errors=\"%d\" skipped=\"%d\">\n",
+      tally.tries().size(), tally.Count(Outcome::kFailed), tally.Count(Outcome::kNotJudged),
+      tally.Count(Outcome::kLeftOut) + tally.Count(Outcome::kNotReached) +
+          tally.Count(Outcome::kAccepted));
+  for (const Try& one : tally.tries()) {
+    absl::StrAppendFormat(&xml, "  <testcase classname=\"%s\" name=\"%s\">%s</testcase>\n",
+                          Escaped(sweep.subject), Escaped(one.aim.ToString()),
+                          JunitBody(sweep, one));
+  }
+  return xml + "</testsuite>\n";
+}
+
+}  // namespace quorate::chaos

@@ -1,0 +1,40 @@
+// chaos/sweep/sweep_report.h
+//
+// What a sweep came to: for the terminal, for programs (schema quorate.chaos.sweep/1), as a page
+// with a square for each try, and as JUnit's XML with a test for each.
+//
+// Pure.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "base/clock.h"
+#include "chaos/sweep/tally.h"
+
+namespace quorate::chaos {
+
+struct Sweep {
+  const Tally& tally;
+  std::string subject;    // the program
+  std::string arguments;  // of the command that repeats a try, behind --only; quoted for a shell
+  Micros took{0};
+  bool is_whole = true;  // nobody has chosen among the moments
+  int64_t unsteady = 0;  // see Script
+  int64_t alike = 0;
+};
+
+// "survives 183 of 183 failures", and how many more were not tried.
+std::string Boast(const Tally& tally);
+// "1 min 48 s"
+std::string TimeText(Micros time);
+
+// Printable lines. Tries with the same finding are told once.
+std::vector<std::string> SweepLines(const Sweep& sweep);
+std::string SweepJson(const Sweep& sweep);
+// One page without outside resources.
+std::string SweepPage(const Sweep& sweep);
+std::string SweepJunit(const Sweep& sweep);
+
+}  // namespace quorate::chaos

@@ -1,0 +1,144 @@
+// From two runs to the tries of a sweep, and from these to its reports.
+#include "chaos/sweep/tally.h"
+
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_join.h"
+#include "chaos/sweep/script.h"
+#include "chaos/sweep/sweep_report.h"
+
+namespace quorate::chaos {
+namespace {
+
+using kafka::ApiKey;
+using Texts = std::vector<std::string>;
+
+Moment At(const Texts& names, int32_t round = 1) {
+  return {names, ApiKey::kOffsetCommit, "<b>billing", true, round};
+}
+
+TryResult Judged(const std::string& findings) {
+  TryResult result;
+  result.struck = true;
+  result.verdict = R"({"notes": [], "findings": [)" + findings + "]}";
+  result.said = "<script>";
+  return result;
+}
+TryResult Survived() { return Judged(""); }
+TryResult Failed() {
+  return Judged(
+      R"({"kind": "unprocessed", "topic": "invoices",
+      "advice": "commit later", "beside": "kill",
+      "text": "17 has no result, after: kill"})");
+}
+
+TEST(ScriptTest, InputsComeOneByOneThenSomeAtOnceThenTheClosingOnes) {
+  EXPECT_EQ(RoundsFor(8, 1000), (std::vector<int64_t>{1, 2, 3, 4, 5, 8, 12}));
+  EXPECT_EQ(RoundsFor(2, 1000), (std::vector<int64_t>{1, 2, 6}));
+  EXPECT_EQ(RoundsFor(8, 2), (std::vector<int64_t>{1, 2}));
+}
+
+TEST(ScriptTest, OnlyWhatBothRunsHadIsTriedAndNothingOfTheClosingRound) {
+  TryResult first;
+  first.moments = {At({"a:2", "a:1"}), At({"b"}), At({"c:1", "c:2"}), At({"a:3"}, 2)};
+  first.slowest = std::chrono::seconds(4);
+  TryResult second;
+  second.moments = {At({"a:1"}), At({"a:2"}), At({"c:2"}), At({"a:3"}, 2)};
+  const Script script = ScriptOf(DecodeTryResult(Encode(first)).value(), second, /*closing=*/2);
+  ASSERT_EQ(script.moments.size(), 2u);
+  EXPECT_EQ(script.moments[0].name(), "a:2");
+  EXPECT_EQ(script.moments[1].name(), "c:2");
+  EXPECT_EQ(script.unsteady, 1);
+  EXPECT_TRUE(script.rounds.at(2).contains("a:3"));
+  EXPECT_GT(script.calm, first.slowest);
+  EXPECT_GT(script.patience, script.calm);
+}
+
+TEST(ScriptTest, OfAProgramThatNeverRestsTheFirstOfEachKindAreTried) {
+  TryResult run;
+  for (int i = 0; i < 25; ++i) run.moments.push_back(At({"write a#" + std::to_string(i)}, 0));
+  run.moments.push_back(At({"end-txn"}, 0));
+  const Script script = ScriptOf(run, run, /*closing=*/0);
+  EXPECT_EQ(script.moments.size(), Script::kMostOfAKind + 1);
+  EXPECT_EQ(script.alike, 15);
+}
+
+TEST(TallyTest, TheMostDifferentTriesComeFirst) {
+  const Moment join{{"join-group"}, ApiKey::kJoinGroup, "", true, 0};
+  Tally tally({join, At({"a:1"}), At({"a:2"}), At({"a:3"}), At({"b"})}, Mishap::kKill, {});
+  Texts order;
+  while (const auto next = tally.Next()) order.push_back(tally.tries()[*next].aim.moment);
+  EXPECT_EQ(order, (Texts{"a:1", "b", "join-group", "a:3", "a:2"}));
+}
+
+class OutcomesTest : public testing::Test {
+ protected:
+  void Ends(const TryResult& result) { tally.Take(tally.Next().value(), result); }
+  std::string Text() const { return absl::StrJoin(SweepLines(sweep), "\n"); }
+  static bool Has(const std::string& text, const std::string& part) {
+    return text.find(part) != std::string::npos;
+  }
+
+  Tally tally{{At({"commit orders:17"})}, std::nullopt, {}};
+  Sweep sweep{tally, "./billing <x>", "-- ./billing", std::chrono::seconds(108)};
+};
+
+TEST_F(OutcomesTest, AFindingIsTriedOnceMoreAndStaysOne) {
+  for (const TryResult& result : {Failed(), Survived(), Failed(), Failed(), Survived()})
+    Ends(result);
+  EXPECT_FALSE(tally.Next());
+  EXPECT_EQ(Text(),
+            "1 moment, 3 failures tried in 1 min 48 s: 1 survived, 2 failed\n"
+            "<b>billing: commit orders:17 (OffsetCommit)\n"
+            "  killed before the answer came, 1 of 2 times: 17 has no result\n"
+            "  next     commit later\n"
+            "  also at  commit orders:17, lose\n"
+            "  again    quorate chaos sweep --only 'commit orders:17, kill' -- ./billing");
+  EXPECT_EQ(tally.tries()[1].failures, 2);
+}
+
+TEST_F(OutcomesTest, WhatDidNotComeOrWasNotTriedHasNotSurvived) {
+  TryResult busy;
+  busy.not_judged = "too busy";
+  for (const TryResult& result : {TryResult(), TryResult(), busy, busy}) Ends(result);
+  EXPECT_EQ(Boast(tally), "survives 0 of 2 failures; 1 more not tried");
+  EXPECT_TRUE(
+      Has(Text(),
+          "2 failures tried in 1 min 48 s: 0 survived, 1 not reached, 1 not judged; 1 left out"));
+  EXPECT_TRUE(Has(Text(), "left out: commit orders:17, refuse"));
+  EXPECT_FALSE(Has(Text(), "README"));
+  EXPECT_TRUE(Has(SweepJunit(sweep), "tests=\"3\" failures=\"0\" errors=\"1\" skipped=\"2\""));
+}
+
+TEST_F(OutcomesTest, WhoSurvivesAllMaySaySo) {
+  for (const TryResult& result : {TryResult(), Survived(), Survived(), Survived()}) Ends(result);
+  EXPECT_TRUE(Text().ends_with("For a README: survives 3 of 3 failures"));
+  sweep.is_whole = false;
+  EXPECT_FALSE(Has(Text(), "README"));
+}
+
+TEST_F(OutcomesTest, ARedSquareLeadsToItsStoryWhichStaysText) {
+  for (const TryResult& result : {Survived(), Failed(), Failed()}) Ends(result);
+  const std::string page = SweepPage(sweep);
+  EXPECT_TRUE(Has(page, "<a href=\"#try-1\" class=\"sq failed\"") && Has(page, "id=\"try-1\""));
+  EXPECT_TRUE(Has(page, "sq survived") && Has(page, "sq left-out"));
+  for (const std::string& text : {page, SweepJunit(sweep)}) {
+    EXPECT_TRUE(Has(text, "&lt;script&gt;"));
+    EXPECT_FALSE(Has(text, "<script>") || Has(text, "<x>") || Has(text, "<b>billing"));
+  }
+}
+
+TEST(TallyTest, AnAcceptedFindingIsNeitherFailedNorSurvived) {
+  Tally tally({At({"a"})}, Mishap::kKill,
+              ParseAccepted({"unprocessed topic=invoices: meant"}).value());
+  tally.Take(tally.Next().value(), Failed());
+  EXPECT_FALSE(tally.Next());
+  EXPECT_EQ(tally.Count(Outcome::kAccepted), 1);
+}
+
+}  // namespace
+}  // namespace quorate::chaos

@@ -1,0 +1,181 @@
+#include "chaos/sweep/try_director.h"
+
+#include <algorithm>
+#include <chrono>
+
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "chaos/evidence.h"
+#include "chaos/message_reading.h"
+#include "proto/kafka/messages/init_producer_id.h"
+#include "proto/kafka/messages/join_group.h"
+
+namespace quorate::chaos {
+namespace {
+
+using kafka::ApiKey;
+
+constexpr size_t kLinesBefore = 8;  // of a story, before the mishap
+constexpr size_t kLines = 40;
+constexpr size_t kNamesInALine = 4;
+
+Rule RuleOf(std::string text, Effect::Kind kind,
+            kafka::KafkaError error = kafka::KafkaError::kNone) {
+  Rule rule;
+  rule.text = std::move(text);
+  rule.effect = {.kind = kind, .error = error};
+  return rule;
+}
+
+std::string LineOf(const MomentNames::Names& names) {
+  const size_t shown = std::min(names.size(), kNamesInALine);
+  std::string line = absl::StrJoin(names.begin(), names.begin() + shown, ", ");
+  if (shown < names.size()) absl::StrAppendFormat(&line, " and %d more", names.size() - shown);
+  return line;
+}
+
+}  // namespace
+
+TryDirector::TryDirector(const Clock* clock, std::string input, std::optional<Aim> aim,
+                         std::function<void()> kill)
+    : clock_(clock),
+      begin_(clock->Now()),
+      aim_(std::move(aim)),
+      kill_(std::move(kill)),
+      names_(std::move(input)) {
+  progress_.last_moment = progress_.last_work = begin_;
+}
+
+void TryDirector::Tell(const std::string& text) {
+  const double seconds = std::chrono::duration<double>(clock_->Now() - begin_).count();
+  story_.push_back(absl::StrFormat("%6.2f s  %s", seconds, text));
+}
+
+bool TryDirector::See(const Asked& asked, const MomentNames::Names& names) {
+  if (names.empty()) return false;
+  const ApiKey api = asked.header.key();
+  moments_.push_back({names, api, asked.header.client_id.value_or(""), asked.answered, round_});
+  progress_.has_begun = true;
+  progress_.last_moment = clock_->Now();
+  if (IsWork(api)) progress_.last_work = progress_.last_moment;
+  Tell(LineOf(names));
+  // Each name is given once.
+  return aim_ && std::find(names.begin(), names.end(), aim_->moment) != names.end();
+}
+
+Rule TryDirector::Strike(ApiKey api) {
+  const Mishap mishap = aim_->mishap;
+  progress_.struck = true;
+  mishap_line_ = story_.size();
+  Tell("-> " + TextOf(mishap, api));
+  if (mishap == Mishap::kRefuse)
+    return RuleOf(aim_->ToString(), Effect::Kind::kError, UsualError(api));
+  if (mishap == Mishap::kLose) return RuleOf(aim_->ToString(), Effect::Kind::kClose);
+  kill_();
+  progress_.killed = deaf_ = true;
+  return RuleOf(kProgramKilled, Effect::Kind::kClose);
+}
+
+std::optional<Rule> TryDirector::OnRequest(const Asked& asked, const TopicNames& topics) {
+  const MutexLock lock(&mu_);
+  last_connection_ = std::max(last_connection_, asked.connection);
+  if (deaf_ || asked.connection <= last_dead_)
+    return RuleOf(kProgramKilled, Effect::Kind::kSilence);
+  const ApiKey api = asked.header.key();
+  if (api == ApiKey::kInitProducerId) {
+    const auto request =
+        ReadBody<kafka::InitProducerIdRequest>(asked.body, asked.header.api_version);
+    if (request && request->transactional_id)
+      of_program_.transactional_ids.insert(*request->transactional_id);
+  }
+  MomentNames::Names names = names_.OfRequest(asked, topics);
+  progress_.awaits_input = names_.input_is_awaited();
+  if (See(asked, names)) {
+    const Mishap mishap = aim_->mishap;
+    if (mishap == Mishap::kRefuse || mishap == Mishap::kKillBefore || !asked.answered)
+      return Strike(api);
+    doomed_ = asked.number;
+    deaf_ = mishap == Mishap::kKill;
+  }
+  if (!asked.answered) {
+    passed_.insert(names.begin(), names.end());
+  } else if (!names.empty() || api == ApiKey::kFetch) {
+    Pending& pending = pending_[asked.number] = {asked, std::move(names)};
+    if (api == ApiKey::kProduce) pending.asked.body = {};  // it may be large
+  }
+  return std::nullopt;
+}
+
+std::optional<Rule> TryDirector::OnAnswer(uint64_t number, const SharedBytes& frame,
+                                          const TopicNames& topics) {
+  const MutexLock lock(&mu_);
+  auto node = pending_.extract(number);
+  if (node.empty()) return std::nullopt;
+  auto& [asked, names] = node.mapped();
+  const ApiKey api = asked.header.key();
+  if (api == ApiKey::kFetch && !deaf_) {
+    names = names_.OfFetch(asked, frame, topics);
+    if (See(asked, names)) doomed_ = number;
+  }
+  if (api == ApiKey::kJoinGroup) NoteMember(asked, frame, number == doomed_);
+  if (number == doomed_) return Strike(api);
+  passed_.insert(names.begin(), names.end());
+  return std::nullopt;
+}
+
+void TryDirector::NoteMember(const Asked& join, const SharedBytes& frame, bool is_lost) {
+  const auto request = ReadBody<kafka::JoinGroupRequest>(join.body, join.header.api_version);
+  const auto answer = ReadAnswer<kafka::JoinGroupResponse>(frame, join.header.api_version);
+  if (!request || !answer || answer->member_id.empty()) return;
+  progress_.is_member = true;
+  Leftovers& whose = is_lost && request->member_id.empty() ? unknown_to_program_ : of_program_;
+  whose.members[request->group_id].insert(answer->member_id);
+}
+
+TryDirector::Progress TryDirector::progress() const {
+  const MutexLock lock(&mu_);
+  return progress_;
+}
+
+bool TryDirector::HasPassed(const std::set<std::string>& names) const {
+  const MutexLock lock(&mu_);
+  return std::includes(passed_.begin(), passed_.end(), names.begin(), names.end());
+}
+
+TryDirector::Leftovers TryDirector::TakeLeftovers(bool has_ended) {
+  const MutexLock lock(&mu_);
+  Leftovers left = has_ended ? std::exchange(of_program_, {}) : Leftovers();
+  for (auto& [group, ids] : std::exchange(unknown_to_program_.members, {}))
+    left.members[group].merge(ids);
+  return left;
+}
+
+void TryDirector::Resume() {
+  const MutexLock lock(&mu_);
+  // What a program sent before it ended by itself may still arrive.
+  if (deaf_) last_dead_ = last_connection_;
+  deaf_ = progress_.killed = false;
+}
+
+void TryDirector::BeginRound(int32_t round) {
+  const MutexLock lock(&mu_);
+  round_ = round;
+}
+
+void TryDirector::Note(const std::string& text) {
+  const MutexLock lock(&mu_);
+  Tell(text);
+}
+
+std::vector<Moment> TryDirector::moments() const {
+  const MutexLock lock(&mu_);
+  return moments_;
+}
+
+std::vector<std::string> TryDirector::Story() const {
+  const MutexLock lock(&mu_);
+  const size_t begin = mishap_line_ - std::min(mishap_line_, kLinesBefore);
+  return {story_.begin() + begin, story_.begin() + std::min(begin + kLines, story_.size())};
+}
+
+}  // namespace quorate::chaos

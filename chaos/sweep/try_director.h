@@ -1,0 +1,111 @@
+// chaos/sweep/try_director.h
+//
+// TryDirector directs one run of a sweep: it names the program's moments, has one mishap happen at
+// one of them, and keeps the story. Whoever runs the program asks it how far that has come.
+//
+// A kill is one step for the cluster: from the moment's request on, nothing else of the program
+// arrives, until Resume. So what the program sends in the millisecond that the broker takes decides
+// nothing.
+//
+// Thread-safe: the proxy's loop tells, another thread asks.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/clock.h"
+#include "base/mutex.h"
+#include "chaos/director.h"
+#include "chaos/sweep/moment.h"
+#include "chaos/sweep/moment_names.h"
+
+namespace quorate::chaos {
+
+class TryDirector final : public Director {
+ public:
+  // `clock` outlives it. `input`: see MomentNames. Without `aim` nothing fails. `kill` ends the
+  // program; it is called on the proxy's loop.
+  TryDirector(const Clock* clock, std::string input, std::optional<Aim> aim,
+              std::function<void()> kill);
+
+  // Director
+  std::optional<Rule> OnRequest(const Asked& asked, const TopicNames& topics) override;
+  std::optional<Rule> OnAnswer(uint64_t number, const SharedBytes& frame,
+                               const TopicNames& topics) override;
+
+  struct Progress {
+    bool has_begun = false;  // there was a moment
+    bool awaits_input = false;
+    bool is_member = false;  // of a group
+    bool struck = false;     // the mishap has happened
+    bool killed = false;     // and was a kill, after which Resume was not called yet
+    MonoTime last_moment;
+    MonoTime last_work;  // see IsWork
+  };
+  Progress progress() const;
+  // Whether the program has got its answers at all these moments.
+  bool HasPassed(const std::set<std::string>& names) const;
+
+  // Who will never speak again, and would be waited for.
+  struct Leftovers {
+    std::map<std::string, std::set<std::string>> members;  // ids, by group
+    std::set<std::string> transactional_ids;
+  };
+  // Each once. `has_ended`: the program has; else only members whose ids it never learned.
+  Leftovers TakeLeftovers(bool has_ended);
+  // The program is about to start again: its new connections are heard.
+  void Resume();
+
+  // Moments from now on are of this round of inputs.
+  void BeginRound(int32_t round);
+  // For the story.
+  void Note(const std::string& text);
+
+  std::vector<Moment> moments() const;
+  // "1.25 s  write invoices:17": the lines around the mishap, or the first ones.
+  std::vector<std::string> Story() const;
+
+ private:
+  struct Pending {
+    Asked asked;
+    MomentNames::Names names;
+  };
+
+  // Returns whether it is the moment of the mishap.
+  bool See(const Asked& asked, const MomentNames::Names& names) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  Rule Strike(kafka::ApiKey api) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  void NoteMember(const Asked& join, const SharedBytes& frame, bool is_lost)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  void Tell(const std::string& text) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+
+  const Clock* const clock_;
+  const MonoTime begin_;
+  const std::optional<Aim> aim_;
+  const std::function<void()> kill_;
+
+  mutable Mutex mu_;
+  MomentNames names_ ABSL_GUARDED_BY(mu_);
+  Progress progress_ ABSL_GUARDED_BY(mu_);
+  int32_t round_ ABSL_GUARDED_BY(mu_) = 0;
+  std::vector<Moment> moments_ ABSL_GUARDED_BY(mu_);
+  std::set<std::string> passed_ ABSL_GUARDED_BY(mu_);
+  std::map<uint64_t, Pending> pending_ ABSL_GUARDED_BY(mu_);  // by number
+  uint64_t doomed_ ABSL_GUARDED_BY(mu_) = 0;  // the request whose answer brings the mishap
+  // From the moment of a kill until Resume nothing is heard; and never again the connections up to
+  // `last_dead_`.
+  bool deaf_ ABSL_GUARDED_BY(mu_) = false;
+  uint64_t last_connection_ ABSL_GUARDED_BY(mu_) = 0;
+  uint64_t last_dead_ ABSL_GUARDED_BY(mu_) = 0;
+  Leftovers of_program_ ABSL_GUARDED_BY(mu_);
+  Leftovers unknown_to_program_ ABSL_GUARDED_BY(mu_);
+  std::vector<std::string> story_ ABSL_GUARDED_BY(mu_);
+  size_t mishap_line_ ABSL_GUARDED_BY(mu_) = 0;  // of story_
+};
+
+}  // namespace quorate::chaos

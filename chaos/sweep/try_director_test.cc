@@ -1,0 +1,196 @@
+// What moments are called, and what a director has happen at one.
+#include "chaos/sweep/try_director.h"
+
+#include <gtest/gtest.h>
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_join.h"
+#include "base/testing/test_loop.h"
+#include "proto/kafka/messages/end_txn.h"
+#include "proto/kafka/messages/fetch.h"
+#include "proto/kafka/messages/heartbeat.h"
+#include "proto/kafka/messages/init_producer_id.h"
+#include "proto/kafka/messages/join_group.h"
+#include "proto/kafka/messages/offset_commit.h"
+#include "proto/kafka/messages/offset_fetch.h"
+#include "proto/kafka/messages/produce.h"
+#include "storage/record_batch_builder.h"
+
+namespace quorate::chaos {
+namespace {
+
+using Kind = Effect::Kind;
+using Keys = std::vector<std::string>;
+
+kafka::Records Batch(const Keys& keys, int64_t offset = 0) {
+  RecordBatchBuilder builder({.base_offset = Offset(offset)});
+  for (const std::string& key : keys) builder.Add(1000, key, "value");
+  return kafka::Records(SharedBytes::FromString(keys.empty() ? "" : builder.Build()));
+}
+
+class TryDirectorTest : public testing::Test {
+ protected:
+  void AimAt(const std::string& moment, Mishap mishap) {
+    director.emplace(&loop.clock(), "orders", Aim{moment, mishap}, [this] { ++kills; });
+  }
+  template <typename Request>
+  std::optional<Rule> Ask(const Request& request, bool answered = true) {
+    kafka::Writer body;
+    request.Encode(body, kVersion);
+    kafka::RequestHeader header;
+    header.api_key = Request::kApiKey;
+    header.api_version = kVersion;
+    return director->OnRequest(
+        {++number, connection, header, SharedBytes::FromString(body.ToString()), answered}, {});
+  }
+  template <typename Response>
+  std::optional<Rule> Answer(uint64_t to, const Response& response) {
+    kafka::Writer frame;
+    EncodeResponseHeader(frame, static_cast<kafka::ApiKey>(Response::kApiKey), kVersion, 1);
+    response.Encode(frame, kVersion);
+    return director->OnAnswer(to, SharedBytes::FromString(frame.ToString()), {});
+  }
+
+  // Asks from `from` on, and gets a batch that begins at 0.
+  std::optional<Rule> Read(const Keys& keys, int64_t from = 0) {
+    kafka::FetchRequest request;
+    request.topics.emplace_back().topic = "orders";
+    request.topics[0].partitions.emplace_back().fetch_offset = from;
+    EXPECT_FALSE(Ask(request));
+    kafka::FetchResponse response;
+    response.responses.emplace_back().topic = "orders";
+    response.responses[0].partitions.emplace_back().records = Batch(keys);
+    return Answer(number, response);
+  }
+  std::optional<Rule> Write(const Keys& keys, bool answered = true) {
+    kafka::ProduceRequest request;
+    request.topic_data.emplace_back().name = "invoices";
+    request.topic_data[0].partition_data.emplace_back().records = Batch(keys);
+    return Ask(request, answered);
+  }
+  std::optional<Rule> Commit(int64_t next) {
+    kafka::OffsetCommitRequest request;
+    request.topics.emplace_back().name = "orders";
+    request.topics[0].partitions.emplace_back().committed_offset = next;
+    return Ask(request);
+  }
+  std::optional<Rule> Join(const std::string& as, const std::string& becomes) {
+    kafka::JoinGroupRequest request;
+    request.group_id = "billing";
+    request.member_id = as;
+    Ask(request);
+    kafka::JoinGroupResponse response;
+    response.member_id = becomes;
+    return Answer(number, response);
+  }
+  // Each moment as one text.
+  Keys Seen() const {
+    Keys seen;
+    for (const Moment& moment : director->moments())
+      seen.push_back(absl::StrJoin(moment.names, ", "));
+    return seen;
+  }
+
+  static constexpr int16_t kVersion = 4;
+  TestLoop loop;
+  std::optional<TryDirector> director{std::in_place, &loop.clock(), "orders", std::nullopt,
+                                      nullptr};
+  uint64_t number = 0;
+  uint64_t connection = 1;
+  int kills = 0;
+};
+
+TEST_F(TryDirectorTest, MomentsAreNamedByWhatTheyCarry) {
+  Join("", "m");
+  Join("m", "m");
+  Read({"16", "17"});
+  Write({"16", "x", "17"});
+  Commit(2);
+  Ask(kafka::EndTxnRequest());
+  Read({"16", "17"}, /*from=*/1);
+  Commit(5);
+  EXPECT_EQ(Seen(), (Keys{"join-group", "join-group (2)", "read orders:16, read orders:17",
+                          "write invoices:16, write invoices#1, write invoices:17",
+                          "commit orders:17, commit orders:16", "end-txn after orders:17",
+                          "read orders:17 (2)", "commit orders/0@5"}));
+  Keys kinds;
+  for (const Moment& moment : director->moments()) kinds.push_back(moment.kind());
+  EXPECT_EQ(kinds, (Keys{"join-group", "join-group", "read orders", "write invoices",
+                         "commit orders", "end-txn", "read orders", "commit orders"}));
+}
+
+TEST_F(TryDirectorTest, WhatRepeatsWithoutEffectIsNoMoment) {
+  EXPECT_FALSE(director->progress().awaits_input);
+  Read({});
+  EXPECT_TRUE(director->progress().awaits_input);
+  Ask(kafka::HeartbeatRequest());
+  Commit(0);
+  for (int i = 0; i < 3; ++i) {
+    Ask(kafka::OffsetFetchRequest());
+    Commit(1);
+  }
+  EXPECT_EQ(Seen(), (Keys{"offset-fetch", "commit orders/0@1"}));
+}
+
+TEST_F(TryDirectorTest, AMomentIsFoundHoweverRecordsAreBatchedAndStruckOnce) {
+  AimAt("write invoices:2", Mishap::kRefuse);
+  const std::optional<Rule> rule = Write({"1", "2", "3"});
+  ASSERT_TRUE(rule);
+  EXPECT_EQ(rule->effect.error, kafka::KafkaError::kNotLeaderOrFollower);
+  EXPECT_FALSE(Write({"1", "2", "3"}));
+  EXPECT_TRUE(director->progress().struck);
+}
+
+TEST_F(TryDirectorTest, AFetchIsStruckByItsAnswer) {
+  AimAt("read orders:2", Mishap::kLose);
+  EXPECT_FALSE(Read({"1"}));
+  EXPECT_TRUE(director->HasPassed({"read orders:1"}));
+  EXPECT_EQ(Read({"1", "2"}, 1).value().effect.kind, Kind::kClose);
+  EXPECT_FALSE(director->HasPassed({"read orders:2"}));
+  EXPECT_EQ(kills, 0);
+}
+
+TEST_F(TryDirectorTest, BetweenARequestAndItsKillNothingElseArrives) {
+  AimAt("commit orders:1", Mishap::kKill);
+  Read({"1"});
+  EXPECT_FALSE(Commit(1));
+  const uint64_t commit = number;
+  connection = 2;
+  EXPECT_EQ(Write({"1"}).value().effect.kind, Kind::kSilence);
+  EXPECT_EQ(kills, 0);
+  EXPECT_TRUE(Answer(commit, kafka::OffsetCommitResponse()));
+  EXPECT_EQ(kills, 1);
+  director->Resume();
+  EXPECT_TRUE(Write({"1"}));  // of the dead one
+  connection = 3;
+  EXPECT_FALSE(Write({"1"}));
+}
+
+TEST_F(TryDirectorTest, AKillBeforeAWriteKeepsItFromTheBroker) {
+  AimAt("write invoices:1", Mishap::kKillBefore);
+  const Rule rule = Write({"1"}, /*answered=*/false).value();
+  EXPECT_FALSE(rule.effect.after);
+  EXPECT_EQ(kills, 1);
+  EXPECT_TRUE(director->Story().back().ends_with("-> killed before the request arrived"));
+}
+
+TEST_F(TryDirectorTest, WhoWillNeverSpeakAgainIsNamedOnce) {
+  AimAt("join-group", Mishap::kLose);
+  EXPECT_TRUE(Join("", "ghost"));
+  Join("", "alive");
+  kafka::InitProducerIdRequest init;
+  init.transactional_id = "billing-77";
+  Ask(init);
+  using Ids = std::set<std::string>;
+  EXPECT_EQ(director->TakeLeftovers(/*has_ended=*/false).members.at("billing"), Ids{"ghost"});
+  const TryDirector::Leftovers left = director->TakeLeftovers(/*has_ended=*/true);
+  EXPECT_EQ(left.members.at("billing"), Ids{"alive"});
+  EXPECT_EQ(left.transactional_ids, Ids{"billing-77"});
+  EXPECT_TRUE(director->TakeLeftovers(/*has_ended=*/true).members.empty());
+}
+
+}  // namespace
+}  // namespace quorate::chaos

@@ -1,0 +1,64 @@
+// cluster/swept_program.h
+//
+// SweptProgram: the program of one run of a sweep. When it is killed or fails it starts again at
+// once, and nobody waits for what it left behind: its members leave their groups, its transactions
+// end.
+//
+// Composition root code; owned by one thread, but for Kill.
+#pragma once
+
+#include <sys/types.h>
+
+#include <atomic>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "base/posix/posix_clock.h"
+#include "chaos/sweep/try_director.h"
+#include "cluster/chaos_control.h"
+#include "cluster/child_process.h"
+
+namespace quorate {
+
+class SweptProgram {
+ public:
+  // `arguments`: as ChildProcess. `may_finish`: it is not started again after it has ended with 0.
+  // `control` and `director` outlive it.
+  SweptProgram(std::vector<std::string> arguments, const std::string& log_path, bool may_finish,
+               const ChaosControl& control, chaos::TryDirector& director);
+  ~SweptProgram() { Kill(); }
+
+  // Starts it if it should run. To be called often. ERRORS: kNotFound: there is no such program.
+  absl::Status Keep();
+  // With all that it started. Thread-safe.
+  void Kill();
+  // It may finish what it has at hand, for a moment.
+  void End();
+
+  bool has_finished() const { return has_finished_; }
+  bool was_restarted() const { return starts_ > 1; }
+  // "the program exited with 1 each time that it ran, 5 times", if it still fails so; else empty.
+  std::string Failure() const;
+  // The end of its output.
+  std::string Said() const;
+
+ private:
+  absl::Status OnEnd(const std::string& how);
+  void Dismiss(const chaos::TryDirector::Leftovers& left) const;
+
+  const PosixClock clock_;
+  const bool may_finish_;
+  const ChaosControl& control_;
+  chaos::TryDirector& director_;
+  ChildProcess process_;
+  std::atomic<pid_t> group_ = 0;  // of the processes that run; 0: none do
+  MonoTime next_start_;
+  int64_t starts_ = 0;
+  int64_t own_ends_ = 0;
+  std::string ending_;  // the same each time; empty if not
+  bool has_finished_ = false;
+};
+
+}  // namespace quorate
