@@ -36,7 +36,8 @@ void Simulation::AuditRenewals() {
   if (!scenario_.renews_topic) return;
   const std::vector<PartitionName> partitions = PartitionsOf(RenewedTopic());
   const bool there = RunUntil([this] { return renewer_->done(); }, kPatience);
-  // From here on each partition gets records that stay.
+  // Only records from here on must stay: a slow producer may give a partition none of them.
+  for (const PartitionName& partition : partitions) renewals_.OnEnded(partition);
   Go(world_.now() + std::chrono::seconds(3));
   renewed_producer_->Stop();
   const bool written = there && RunUntil([this] { return renewed_producer_->Idle(); }, kPatience);

@@ -6,6 +6,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 sys.path.insert(0, str(ROOT / "tests/compat"))
 import toolchains  # noqa: E402
+from cluster import exit_on_sigterm as exit_on_sigterm  # noqa: E402
 
 # Language, what the mistake does to the application, what the advice has to say, and how many of
 # the program have to run.

@@ -9,11 +9,11 @@ import subprocess
 import urllib.request
 
 from kept_cluster_tests import ended_at_last, shell
-from login_tests import SASL_HANDSHAKE, receive
 from security_tests import Secured
 
 import wire
 from fixture import check, eventually
+from login_tests import SASL_HANDSHAKE, receive
 from node import BINARY, quorate
 
 ENDS = "a client's certificate ends at the proxy"

@@ -169,8 +169,9 @@ def test_who_is_refused_and_why_is_in_why_the_log_and_the_metrics(fixture):
         check(log.count(line) == 1, f"{line} in {log[-3000:]}")
     check(f"may not write topic orders: {rule}" in log, log[-3000:])
     metrics = ask(port, "/metrics")[1]
-    for line in ('successful_authentication_total{listener="SASL_SSL",networkProcessor="0"} [1-9]',
-                 'failed_authentication_total{listener="SASL_SSL",networkProcessor="0"} [2-9]|[1-9].',
+    labels = '{listener="SASL_SSL",networkProcessor="0"}'
+    for line in (f"successful_authentication_total{labels} [1-9]",
+                 f"failed_authentication_total{labels} [2-9]|[1-9].",
                  "rights_refused_total [1-9]", "acl_changes_total 4\n", "user_changes_total 2\n"):
         name, number = line.split(" ")
         check(re.search(f"{re.escape(name)} ({number})", metrics), line)
