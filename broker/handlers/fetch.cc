@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/container/inlined_vector.h"
 #include "broker/control/broker_config.h"
 #include "broker/control/image_view.h"
 #include "broker/handlers/bug_switches.h"
@@ -45,14 +46,24 @@ struct Refused {
 
 // One fetch on its way.
 struct Call {
+  Call(const RequestContext& context, ImageView* images, FetchSessionCache* sessions,
+       Reply<FetchResponse>&& reply)
+      : images(images),
+        sessions(sessions),
+        listener(context.listener()),
+        version(context.version()),
+        reply(std::move(reply)) {}
+
   ImageView* images;
   FetchSessionCache* sessions;
   std::string listener;
-  int16_t version = 0;
+  int16_t version;
   Isolation isolation = Isolation::kReadUncommitted;
   Reply<FetchResponse> reply;
-  FetchSessionContext session;
-  std::map<Uuid, std::string> names;  // of this request's topics, before topic ids
+  FetchId parked_as = FetchId::kNone;  // if it has to wait
+  FetchSessionContext session;         // without its partitions, once they are being read
+  // Of this request's topics, before topic ids.
+  absl::InlinedVector<std::pair<Uuid, std::string>, 1> names;
   std::vector<Refused> refused;
   std::vector<FetchPartitionResult> forbidden;  // partitions of the session
 };
@@ -175,15 +186,18 @@ void Answer(Call& call, FetchResult result) {
     SetUnread(AddPartition(&response, refused.topic, refused.topic_id), refused.partition,
               refused.error);
   }
+  const std::string no_name;
+  std::map<Uuid, std::string> names;  // made only if a topic has gone meanwhile
   for (FetchPartitionResult& partition : result.partitions) {
-    std::string name;
+    const std::string* name = &no_name;
     if (call.version < kFirstWithTopicIds) {
       const TopicImage* topic = image->FindTopic(partition.partition.topic_id);
-      auto named = call.names.find(partition.partition.topic_id);
+      if (topic == nullptr && names.empty()) names.insert(call.names.begin(), call.names.end());
+      const auto named = names.find(partition.partition.topic_id);
       if (topic != nullptr) {
-        name = topic->name;
-      } else if (named != call.names.end()) {
-        name = named->second;
+        name = &topic->name;
+      } else if (named != names.end()) {
+        name = &named->second;
       } else {
         // The session knows a topic that is gone, and this version has no way to name it: a full
         // request by name will tell.
@@ -194,7 +208,7 @@ void Answer(Call& call, FetchResult result) {
       }
     }
     Fill(call, partition,
-         AddPartition(&response, name,
+         AddPartition(&response, *name,
                       call.version < kFirstWithTopicIds ? Uuid() : partition.partition.topic_id),
          &new_leaders);
   }
@@ -252,7 +266,7 @@ FetchSessionRequest ToSessionRequest(const FetchRequest& request, bool follower,
       if (!is_open && found == nullptr && !access.AllowsTopic(AclOperation::kRead, topic.topic)) {
         refusal = KafkaError::kTopicAuthorizationFailed;
       }
-      call->names[id] = topic.topic;
+      call->names.emplace_back(id, topic.topic);
     }
     for (const auto& partition : topic.partitions) {
       if (id.is_zero()) {
@@ -306,17 +320,8 @@ void Fetch(const RequestContext& context, const FetchRequest& request, Reply<Fet
     RefuseAll(context, request, KafkaError::kInconsistentClusterId, std::move(reply));
     return;
   }
-  auto call = std::make_shared<Call>(
-      Call{images,
-           sessions,
-           context.listener(),
-           context.version(),
-           request.isolation_level == 1 ? Isolation::kReadCommitted : Isolation::kReadUncommitted,
-           std::move(reply),
-           {},
-           {},
-           {},
-           {}});
+  auto call = std::make_shared<Call>(context, images, sessions, std::move(reply));
+  if (request.isolation_level == 1) call->isolation = Isolation::kReadCommitted;
   const uint64_t connection = context.connection->id;
   FetchSessionRequest session = ToSessionRequest(request, follower, call.get());
   call->session = call->refused.empty()
@@ -332,7 +337,7 @@ void Fetch(const RequestContext& context, const FetchRequest& request, Reply<Fet
   spec.replica_epoch = BrokerEpoch(follower ? request.replica_state.replica_epoch : -1);
   spec.any_replica = replica == kLooksIntoReplicas;
   spec.isolation = call->isolation;
-  spec.partitions = call->session.partitions;
+  spec.partitions = std::move(call->session.partitions);
   if (IsJudged(*call, /*again=*/false, bugs)) {
     call->forbidden = TakeForbidden(*images->image(), call->reply.access(), &spec.partitions);
   }
@@ -342,16 +347,16 @@ void Fetch(const RequestContext& context, const FetchRequest& request, Reply<Fet
   spec.max_bytes = std::max(0, request.max_bytes);
   if (!follower) spec.max_bytes = std::min(spec.max_bytes, config->fetch_max_bytes);
   spec.min_bytes = std::clamp(request.min_bytes, 0, spec.max_bytes);
-  auto id = std::make_shared<FetchId>(FetchId::kNone);
-  *id = replicas->Fetch(std::move(spec), [call, parked, connection, bugs, id](FetchResult result) {
-    const bool has_waited = *id != FetchId::kNone;
-    if (has_waited) parked->Remove(connection, *id);
+  auto answer = [call, parked, connection, bugs](FetchResult result) {
+    const bool has_waited = call->parked_as != FetchId::kNone;
+    if (has_waited) parked->Remove(connection, call->parked_as);
     if (has_waited && IsJudged(*call, /*again=*/true, bugs)) {
       HideForbidden(*call->images->image(), call->reply.access(), &result.partitions);
     }
     Answer(*call, std::move(result));
-  });
-  if (*id != FetchId::kNone) parked->Add(connection, *id);
+  };
+  call->parked_as = replicas->Fetch(std::move(spec), std::move(answer));
+  if (call->parked_as != FetchId::kNone) parked->Add(connection, call->parked_as);
 }
 
 }  // namespace

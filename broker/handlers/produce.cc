@@ -184,16 +184,17 @@ bool Resolve(Gather& gather, const MetadataImage& image, const TopicImage* topic
 
 // Takes back what the client has no right to: it hears nothing else of such topics. Whether that is
 // a matter of the transactional id, the batches say: the request's field may be missing.
-void TakeBackForbidden(const ProduceRequest& request, const MetadataImage& image, Gather& gather,
-                       std::vector<Piece>* pieces) {
+// `is_refused`: by RefusalOf, which has looked at the batches of a request without that field.
+void TakeBackForbidden(const ProduceRequest& request, bool is_refused, const MetadataImage& image,
+                       Gather& gather, std::vector<Piece>* pieces) {
   Access& access = gather.reply.access();
   if (access.IsOpen()) return;
   access.AsksForEach(request.topic_data);
   const bool may_write =
-      !HasTransactionalRecords(request) ||
+      (!request.transactional_id.has_value() && !is_refused) || !HasTransactionalRecords(request) ||
       (request.transactional_id.has_value() &&
        access.AllowsTransaction(AclOperation::kWrite, *request.transactional_id));
-  std::vector<bool> refused(request.topic_data.size());
+  std::set<size_t> refused;
   for (size_t t = 0; t < request.topic_data.size(); ++t) {
     const auto& data = request.topic_data[t];
     KafkaError error = gather.version >= 13
@@ -201,8 +202,8 @@ void TakeBackForbidden(const ProduceRequest& request, const MetadataImage& image
                            : CheckByName(access, AclOperation::kWrite, data.name,
                                          image.FindTopicByName(data.name));
     if (!may_write) error = KafkaError::kTransactionalIdAuthorizationFailed;
-    refused[t] = error != KafkaError::kNone;
-    if (!refused[t]) continue;
+    if (error == KafkaError::kNone) continue;
+    refused.insert(t);
     for (PartitionResponse& out : gather.response.responses[t].partition_responses) {
       const int32_t index = out.index;
       out = PartitionResponse();
@@ -210,7 +211,7 @@ void TakeBackForbidden(const ProduceRequest& request, const MetadataImage& image
       Refuse(gather, out, error, "");
     }
   }
-  std::erase_if(*pieces, [&](const Piece& piece) { return refused[piece.topic]; });
+  std::erase_if(*pieces, [&](const Piece& piece) { return refused.contains(piece.topic); });
 }
 
 // Records of a transaction go through the gate first.
@@ -279,7 +280,7 @@ void Produce(const RequestContext& context, ProduceRequest request, Reply<Produc
   if (bugs != nullptr && bugs->write_without_rights) {
     gather->reply.access().NeedsNothing();
   } else {
-    TakeBackForbidden(request, *image, *gather, &pieces);
+    TakeBackForbidden(request, refusal.first != KafkaError::kNone, *image, *gather, &pieces);
   }
   const Micros timeout = Millis(std::max(1, request.timeout_ms));
   const std::optional<std::string> transactional_id = std::move(request.transactional_id);
