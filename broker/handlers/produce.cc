@@ -40,10 +40,18 @@ constexpr Micros kGatePatience = std::chrono::seconds(2);
 
 // The answer while its partitions come in.
 struct Gather {
+  Gather(const RequestContext& context, ImageView* images, int16_t acks,
+         Reply<ProduceResponse>&& reply)
+      : images(images),
+        listener(context.listener()),
+        version(context.version()),
+        acks(acks),
+        reply(std::move(reply)) {}
+
   ImageView* images;
   std::string listener;
-  int16_t version = 0;
-  int16_t acks = -1;
+  int16_t version;
+  int16_t acks;
   Reply<ProduceResponse> reply;
   ProduceResponse response;
   size_t missing = 0;
@@ -146,6 +154,11 @@ struct Piece {
   SharedBytes batch;
 };
 
+bool IsZstd(const SharedBytes& bytes) {
+  const auto batch = RecordBatchView::ParseHeader(bytes.view());
+  return batch.ok() && batch->codec() == CompressionCodec::kZstd;
+}
+
 // Finds the partition's place, or fills in why it has none; true if there is something to append.
 bool Resolve(Gather& gather, const MetadataImage& image, const TopicImage* topic,
              ProduceRequest::PartitionProduceData& data, PartitionResponse& out, Piece* piece) {
@@ -171,14 +184,13 @@ bool Resolve(Gather& gather, const MetadataImage& image, const TopicImage* topic
     Refuse(gather, out, KafkaError::kInvalidRecord, "a partition needs exactly one record batch");
     return false;
   }
-  const auto batch = RecordBatchView::ParseHeader(data.records.bytes().view());
-  if (gather.version < kZstdVersion && batch.ok() && batch->codec() == CompressionCodec::kZstd) {
+  piece->batch = data.records.bytes();
+  if (gather.version < kZstdVersion && IsZstd(piece->batch)) {
     Refuse(gather, out, KafkaError::kUnsupportedCompressionType,
            "zstd needs version 7 of Produce or a later one");
     return false;
   }
   piece->target = TopicPartition{topic->id, index};
-  piece->batch = data.records.bytes();
   return true;
 }
 
@@ -211,6 +223,7 @@ void TakeBackForbidden(const ProduceRequest& request, bool is_refused, const Met
       Refuse(gather, out, error, "");
     }
   }
+  if (refused.empty()) return;
   std::erase_if(*pieces, [&](const Piece& piece) { return refused.contains(piece.topic); });
 }
 
@@ -243,15 +256,7 @@ void AppendAdmitted(ReplicaApi* replicas, TransactionGate* gate,
 void Produce(const RequestContext& context, ProduceRequest request, Reply<ProduceResponse> reply,
              ImageView* images, ReplicaApi* replicas, TransactionGate* gate,
              const RequestBugSwitches* bugs) {
-  auto gather = std::make_shared<Gather>(Gather{images,
-                                                context.listener(),
-                                                context.version(),
-                                                request.acks,
-                                                std::move(reply),
-                                                {},
-                                                0,
-                                                false,
-                                                {}});
+  auto gather = std::make_shared<Gather>(context, images, request.acks, std::move(reply));
   const auto refusal = RefusalOf(request);
   const ImagePtr image = images->image();
   std::vector<Piece> pieces;
