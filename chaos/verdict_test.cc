@@ -126,6 +126,22 @@ TEST_F(JudgeTest, WhoGoesPastRecordsAfterAnOffsetThatHasGoneSkipsThem) {
   EXPECT_TRUE(Findings().empty());  // nothing was there
 }
 
+TEST_F(JudgeTest, WhoBeginsAtTheEndAfterAKillBeforeItsFirstCommitSkipsRecords) {
+  logs[kOrders].offsets = {0, 1, 2};
+  evidence.jumps = {{"billing", kOrders, 1, 3, 0, false, MonoTime(seconds(50))}};
+  evidence.failures = {{MonoTime(seconds(49)), kProgramKilled}};
+  EXPECT_TRUE(Findings().empty()) << "a reader without a group keeps its place by itself";
+  auto& commits = evidence.groups["billing"].commits[kOrders] = {{3, 0, MonoTime(seconds(55))}};
+  ASSERT_EQ(Findings().size(), 1u);
+  EXPECT_EQ(Findings()[0].records, 2);
+  EXPECT_EQ(Findings()[0].advice, "auto.offset.reset=earliest");
+  commits[0] = {1, 0, MonoTime(seconds(40))};
+  EXPECT_TRUE(Findings().empty()) << "it had an offset, and chose another one";
+  commits.clear();
+  evidence.failures.clear();
+  EXPECT_TRUE(Findings().empty()) << "nobody killed it";
+}
+
 TEST(AdviceFor, SpeaksTheWordsOfTheLibrary) {
   EXPECT_EQ(AdviceFor(Remedy::kIdempotence, "kgo"), "leave out kgo.DisableIdempotentWrite()");
   EXPECT_EQ(AdviceFor(Remedy::kAllReplicas, "librdkafka"), "acks=all");

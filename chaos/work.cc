@@ -53,6 +53,7 @@ class Judge {
         if (work.by_key && sent.key != 0) by_name_[sent.key].push_back(&sent);
       }
     }
+    for (const WorkItem& item : work.items) by_input_[{item.input, item.offset}] = &item;
     if (!work.by_key) {
       for (const std::string& topic : topics) lost_ += findings->LostOf(topic);
     }
@@ -266,7 +267,23 @@ class Judge {
     const auto commits = group_->commits.find(item.input);
     if (commits == group_->commits.end() || !result.acknowledged()) return false;
     return std::any_of(commits->second.begin(), commits->second.end(), [&](const Commit& commit) {
-      return commit.next == item.offset && commit.at > result.ended;
+      return commit.next == item.offset && commit.at > result.ended &&
+             !WasDoneAgain({item.input, item.offset - 1}, result.ended, commit.at);
+    });
+  }
+
+  // Whether an input got a result between two times. Who does a batch again in smaller ones rightly
+  // commits the offset of an input that it has done before.
+  bool WasDoneAgain(const std::pair<PartitionKey, int64_t>& input, MonoTime from,
+                    MonoTime to) const {
+    const auto item = by_input_.find(input);
+    if (item == by_input_.end()) return false;
+    const auto is_between = [&](const Sending& one) { return from < one.at && one.at <= to; };
+    const auto& results = item->second->results;
+    return std::any_of(results.begin(), results.end(), [&](const auto& result) {
+      const auto sent = by_copy_.find(result);
+      return sent != by_copy_.end() &&
+             std::any_of(sent->second->sendings.begin(), sent->second->sendings.end(), is_between);
     });
   }
 
@@ -298,6 +315,7 @@ class Judge {
   // Results by partition and hash, as logs have them.
   std::map<std::pair<int32_t, uint64_t>, const SentRecord*> by_copy_;
   std::map<uint64_t, std::vector<const SentRecord*>> by_name_;  // results by hashes of their inputs
+  std::map<std::pair<PartitionKey, int64_t>, const WorkItem*> by_input_;
   int64_t lost_ = 0;  // results that are not known by name
   std::string topic_;
   std::string group_name_;

@@ -156,6 +156,14 @@ TEST_F(JudgeWorkTest, WhoCommitsTheOffsetOfWhatIsDoneDoesItAgain) {
   EXPECT_TRUE(Only().is_note);
 }
 
+TEST_F(JudgeWorkTest, WhoDoesABatchAgainInSmallerOnesHasCommittedRightly) {
+  for (const int second : {17, 19}) Write(6, "4", 0, second);
+  for (const int second : {18, 25}) Write(7, "5", 0, second);
+  work.items.push_back({kOrders, 19, "4", {{0, 6}, {0, 6}}});
+  Repeat(20);  // 20 was committed in second 20, as 19 was done again
+  EXPECT_TRUE(Only().is_note);
+}
+
 TEST_F(JudgeWorkTest, InputsOfAPartitionThatNobodyReadsWait) {
   work.items.push_back({{"orders", 3}, 7, "5", {}});
   EXPECT_EQ(Only().kind, Kind::kStopped);

@@ -173,7 +173,7 @@ absl::Status ChaosProgram::OnEnd(const std::string& how) {
   say_(absl::StrFormat("  the program %s; it is started again", how));
   if (was_killed_) return absl::OkStatus();
   if (output_ != nullptr) output_->Mark();
-  ending_ = ++ends_ == 1 || how == ending_ ? how : "";
+  ends_.Add(how);
   last_end_ = clock_.Now();
   if (output_ != nullptr || how == kProgramSucceeded) return absl::OkStatus();
   // Only now: a program may write otherwise to a pipe than to a terminal.
@@ -197,11 +197,10 @@ void ChaosProgram::End() {
 }
 
 std::string ChaosProgram::Failure() {
-  const bool fails = ends_ > 1 && !ending_.empty() && ending_ != kProgramSucceeded;
-  if (!fails || clock_.Now() - last_end_ > kNextFailure) return "";
+  const std::string failure = ends_.Failure();
+  if (failure.empty() || clock_.Now() - last_end_ > kNextFailure) return "";
   const std::string line = output_->LastLine();
-  return absl::StrFormat("the program %s each time that it ran, %d times%s%s", ending_, ends_,
-                         line.empty() ? "" : "; it said last: ", line);
+  return line.empty() ? failure : failure + "; it said last: " + line;
 }
 
 absl::Status RunChaosSetup(const std::string& command, const KeptCluster& cluster) {

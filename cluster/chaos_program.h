@@ -19,14 +19,14 @@
 #include "base/posix/posix_clock.h"
 #include "cluster/child_process.h"
 #include "cluster/kept_clusters.h"
+#include "cluster/program_ends.h"
 
 namespace quorate {
 
 // Takes a line for a person who watches.
 using SayLine = std::function<void(const std::string&)>;
 
-// How ChildProcess tells of a program that has ended well, and of one that is not there.
-inline constexpr char kProgramSucceeded[] = "exited with 0";
+// Whether ChildProcess tells of a program that is not there.
 bool MeansNoProgram(const std::string& how);
 
 // Who got no turn for so long cannot tell what a program would have done.
@@ -71,9 +71,8 @@ class ChaosProgram {
   std::unique_ptr<ChildProcess> process_;
   MonoTime next_start_;
   bool was_killed_ = false;  // by Kill, since it was started
-  int64_t ends_ = 0;         // by itself
+  ProgramEnds ends_;
   MonoTime last_end_;
-  std::string ending_;  // the same each time; empty if not
 };
 
 // Runs a command in a shell with the same environment, to its end. ERRORS: kAborted if it fails.

@@ -10,7 +10,6 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "cluster/chaos_events.h"
 #include "cluster/chaos_program.h"
@@ -59,8 +58,8 @@ absl::Status SweptProgram::OnEnd(const std::string& how) {
     if (MeansNoProgram(how)) return absl::NotFoundError("the program cannot be started: " + Said());
     director_.Note("the program " + how);
     has_finished_ = may_finish_ && how == kProgramSucceeded;
-    ending_ = ++own_ends_ == 1 || how == ending_ ? how : "";
-    if (own_ends_ > 1) next_start_ = clock_.Now() + kStartPause;
+    ends_.Add(how);
+    if (ends_.count() > 1) next_start_ = clock_.Now() + kStartPause;
   }
   Dismiss(director_.TakeLeftovers(/*has_ended=*/true));
   return absl::OkStatus();
@@ -75,11 +74,6 @@ absl::Status SweptProgram::Keep() {
   Q_RETURN_IF_ERROR(process_.Start());
   group_ = process_.pid();
   return absl::OkStatus();
-}
-
-std::string SweptProgram::Failure() const {
-  if (own_ends_ < 2 || ending_.empty() || ending_ == kProgramSucceeded) return "";
-  return absl::StrFormat("the program %s each time that it ran, %d times", ending_, own_ends_);
 }
 
 std::string SweptProgram::Said() const {

@@ -19,6 +19,7 @@
 #include "chaos/sweep/try_director.h"
 #include "cluster/chaos_control.h"
 #include "cluster/child_process.h"
+#include "cluster/program_ends.h"
 
 namespace quorate {
 
@@ -39,8 +40,8 @@ class SweptProgram {
 
   bool has_finished() const { return has_finished_; }
   bool was_restarted() const { return starts_ > 1; }
-  // "the program exited with 1 each time that it ran, 5 times", if it still fails so; else empty.
-  std::string Failure() const;
+  // As ProgramEnds::Failure.
+  std::string Failure() const { return ends_.Failure(); }
   // The end of its output.
   std::string Said() const;
 
@@ -56,8 +57,7 @@ class SweptProgram {
   std::atomic<pid_t> group_ = 0;  // of the processes that run; 0: none do
   MonoTime next_start_;
   int64_t starts_ = 0;
-  int64_t own_ends_ = 0;
-  std::string ending_;  // the same each time; empty if not
+  ProgramEnds ends_;
   bool has_finished_ = false;
 };
 

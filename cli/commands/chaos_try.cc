@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <chrono>
 #include <memory>
+#include <nlohmann/json.hpp>
 #include <set>
 #include <utility>
 
@@ -203,9 +204,7 @@ class Run {
                         return QuietFor() >=
                                (as_ever && !program_->was_restarted() ? Millis(100) : script_.calm);
                       }).status());
-    if (setup_.work.results.empty() && !IsComplete()) {
-      result_.not_judged = "it did not read all inputs; --results lets that be judged";
-    }
+    left_unread_ = setup_.work.results.empty() && !IsComplete();
     return absl::OkStatus();
   }
 
@@ -266,6 +265,9 @@ class Run {
           "given up, and the library's log says why";
     }
     Q_ASSIGN_OR_RETURN(result_.verdict, AskForVerdict(control_, works, failure));
+    if (left_unread_ && nlohmann::json::parse(result_.verdict)["findings"].empty()) {
+      result_.not_judged = "it did not read all inputs; --results lets that be judged";
+    }
     return absl::OkStatus();
   }
 
@@ -282,6 +284,7 @@ class Run {
   MonoTime fed_;              // the last inputs
   MonoTime results_read_;     // for the last time
   bool is_complete_ = false;  // they were then
+  bool left_unread_ = false;  // inputs, by a program without results
   absl::Status trouble_;      // in reading them
   Micros longest_stall_{0};
   TryResult result_;

@@ -31,12 +31,13 @@ PARTITIONS = range(4)
 class Worker:
     """Reads all partitions by itself, so that no other member can take one away."""
 
-    def __init__(self, places: dict[str, int], default: int, **writes: object) -> None:
+    def __init__(self, places: dict[str, int], default: int, linger_ms: int = 0) -> None:
         self.consumer = Consumer({**BASE, "group.id": NAME, "enable.auto.commit": False,
                                   "auto.offset.reset": "earliest"})
         self.consumer.assign([TopicPartition("orders", number, places.get(str(number), default))
                               for number in PARTITIONS])
-        self.producer = Producer({**BASE, "enable.idempotence": True, **writes})
+        self.producer = Producer({**BASE, "enable.idempotence": True, "linger.ms": linger_ms})
+        self.refused: list[bytes | None] = []
 
     def batches(self) -> Iterator[list[Message]]:
         while True:
@@ -44,11 +45,21 @@ class Worker:
                 yield inputs
 
     def write(self, key: bytes | None) -> None:
-        """A result that is refused is sent again."""
         def on_delivery(error: object, _: Message) -> None:
             if error is not None:
-                self.write(key)
-        self.producer.produce(NAME, key=key, value=b"done", on_delivery=on_delivery)
+                self.refused.append(key)
+        try:
+            self.producer.produce(NAME, key=key, value=b"done", on_delivery=on_delivery)
+        except KafkaException:
+            self.refused.append(key)
+
+    def flush(self) -> None:
+        """A result that is refused is sent again."""
+        self.producer.flush()
+        while self.refused:
+            self.producer.list_topics(NAME)  # the library remembers a refusal until it asks again
+            self.write(self.refused.pop())
+            self.producer.flush()
 
     def commit(self, inputs: list[Message]) -> None:
         while True:
@@ -66,14 +77,14 @@ def behind(inputs: list[Message]) -> list[TopicPartition]:
 
 
 def last_batch() -> None:
-    worker = Worker({}, OFFSET_STORED, **{"linger.ms": 50})
+    worker = Worker({}, OFFSET_STORED, linger_ms=5)
     for inputs in worker.batches():
         for one in inputs:
             worker.write(one.key())
         if not WRONG:
-            worker.producer.flush()
+            worker.flush()
         worker.commit(inputs)
-        worker.producer.flush()
+        worker.flush()
 
 
 def after_txn() -> None:
@@ -109,7 +120,7 @@ def file_place() -> None:
             if WRONG:
                 save(one)
             worker.write(one.key())
-            worker.producer.flush()
+            worker.flush()
             save(one)
 
 
