@@ -15,6 +15,7 @@
 #include "broker/handlers/serve.h"
 #include "broker/mistaken_authorizer.h"
 #include "metadata/directory_note.h"
+#include "metadata/features.h"
 #include "metadata/kinds.h"
 #include "metadata/metadata_delta.h"
 #include "metadata/topic_config.h"
@@ -33,6 +34,8 @@ constexpr Micros kHangingMargin = std::chrono::minutes(5);
 constexpr char kReplicationListener[] = "REPLICATION";
 
 constexpr Micros kNoteAgain = std::chrono::seconds(2);
+// Until the controller knows of a failed log directory, its replicas keep their leaderships.
+constexpr Micros kFailureUntold = std::chrono::seconds(30);
 
 BrokerOptions WithBugs(BrokerOptions options, const BrokerBugSwitches& bugs) {
   options.replicas.bugs = bugs.replicas;
@@ -82,10 +85,10 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
       options_(WithBugs(std::move(options), env_.bugs)),
       config_(options_.broker),
       images_(env_.loop),
-      marker_links_(env_.loop, env_.network, &images_, std::chrono::seconds(10)),
-      question_links_(env_.loop, env_.network, &images_, std::chrono::seconds(3)),
-      people_links_(env_.loop, env_.network, &images_, std::chrono::seconds(3)),
-      reading_links_(env_.loop, env_.network, &images_, std::chrono::seconds(3)),
+      links_{{env_.loop, env_.network, &images_, std::chrono::seconds(10)},
+             {env_.loop, env_.network, &images_, std::chrono::seconds(3)},
+             {env_.loop, env_.network, &images_, std::chrono::seconds(3)},
+             {env_.loop, env_.network, &images_, std::chrono::seconds(3)}},
       auth_{Audit(env_.loop),
             NewAuthorizer(config_.authorizer, env_.bugs.acls, &images_, &auth_.audit),
             Logins(LoginsEnv())},
@@ -108,16 +111,19 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
   replica_env.network = env_.network;
   replica_env.random = env_.random;
   replica_env.isr_updater = isr_channel_.get();
-  replica_env.on_directory_failed = env_.on_directory_failed;
+  replica_env.on_directory_failed = std::bind_front(&Broker::OnDirectoryFailed, this);
   replica_env.on_level_needed = [this](int32_t level) {
     if (lifecycle_ != nullptr) lifecycle_->AskForLevel(level);
   };
   replica_env.nearly_full = env_.nearly_full;
+  replica_env.disk_bytes = env_.disk_bytes;
   replica_env.on_space_needed = [this] {
     if (lifecycle_ != nullptr) lifecycle_->AskForSpace();
   };
   replica_env.on_open_transactions = [this](const TopicPartition& id) { hanging_->Watch(id); };
   replicas_ = std::make_unique<ReplicaManager>(replica_env, options_.replicas);
+  log_teller_ = std::make_unique<LogTeller>(LogTeller::Env{
+      env_.loop, channel_.get(), replicas_.get(), config_.cluster_id, config_.node_id, epoch_now});
   topics_ = std::make_unique<TopicCreator>(env_.loop, channel_.get(), &images_, config_.cluster_id,
                                            config_.node_id, epoch_now);
   producer_ids_ = std::make_unique<ProducerIdAllocator>(
@@ -141,9 +147,9 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
            {env_.loop, &config_, &images_, admin_.get(), replicas_.get(), topics_.get(),
             producer_ids_.get(), sessions_.get(), gate_.get(), groups_.get(), transactions_.get(),
             marker_writer_.get(), &auth_.logins, auth_.authorizer.get(), &registry_.clients_seen(),
-            env_.answers, &people_links_, &env_.bugs.requests});
+            env_.answers, &links_.people, &env_.bugs.requests});
   readings_ = std::make_unique<ReadingTaker>(
-      ReadingTaker::Env{env_.loop, replicas_.get(), groups_.get(), &reading_links_, &images_,
+      ReadingTaker::Env{env_.loop, replicas_.get(), groups_.get(), &links_.readings, &images_,
                         config_.node_id, [this](BrokerReadings* out) { ReadRest(out); }});
 }
 
@@ -168,7 +174,7 @@ void Broker::MakeTransactions() {
   marker_writer_ =
       std::make_unique<MarkerWriter>(env_.loop, &images_, replicas_.get(), groups_.get());
   marker_sender_ = std::make_unique<MarkerSender>(
-      MarkerSender::Env{env_.loop, &images_, &marker_links_, marker_writer_.get(), config_.node_id,
+      MarkerSender::Env{env_.loop, &images_, &links_.markers, marker_writer_.get(), config_.node_id,
                         [this] { return epoch(); }});
   transactions_log_ = std::make_unique<ReplicaTopicLog>(env_.loop, env_.pool, replicas_.get(),
                                                         std::string(kTransactionTopic),
@@ -179,11 +185,11 @@ void Broker::MakeTransactions() {
           [ids = producer_ids_.get()](auto done) { ids->Allocate(std::move(done)); }},
       options_.transactions);
   hanging_ = std::make_unique<HangingTransactions>(
-      HangingTransactions::Env{env_.loop, &images_, replicas_.get(), &question_links_,
+      HangingTransactions::Env{env_.loop, &images_, replicas_.get(), &links_.questions,
                                transactions_.get(), marker_writer_.get(), config_.node_id},
       Millis(options_.transactions.max_timeout_ms) + kHangingMargin);
   gate_ = std::make_unique<TransactionGate>(TransactionGate::Env{
-      env_.loop, &images_, replicas_.get(), &question_links_, transactions_.get(), config_.node_id,
+      env_.loop, &images_, replicas_.get(), &links_.questions, transactions_.get(), config_.node_id,
       [this](const TopicPartition& id) { hanging_->Watch(id); }, env_.bugs.transactions});
 }
 
@@ -346,6 +352,7 @@ void Broker::ApplyImage(const ImagePtr& image, const MetadataDelta& delta) {
   // Partitions first: whoever waits for this image may use them at once.
   if (replicas_started_) {
     replicas_->ApplyImage(image, delta);
+    log_teller_->OnImage(*image, delta);
     auth_.audit.Changed(*image, delta);  // what came before is the past
   } else {
     MaybeStartReplicas(image);
@@ -365,7 +372,9 @@ bool Broker::MaybeStartReplicas(const ImagePtr& image) {
     return false;
   }
   replicas_started_ = true;
-  replicas_->ApplyImage(image, WholeAsDelta(*image));
+  const MetadataDelta whole = WholeAsDelta(*image);
+  replicas_->ApplyImage(image, whole);
+  log_teller_->OnImage(*image, whole);
   NoteDirectories();
   return true;
 }
@@ -387,9 +396,30 @@ void Broker::NoteDirectories() {
         LOG(WARNING) << "the notes of the log directories are not written: " << status;
         lifecycle_->GoOnWithoutNotes();
         env_.loop->RunAfter(kNoteAgain, guard_.Wrap([this] {
-          if (!stopping_) NoteDirectories();
+          if (!stopping_ && replicas_->failed_directories() == 0) NoteDirectories();
         }));
       }));
+}
+
+void Broker::OnDirectoryFailed(const std::string& directory, const absl::Status& why) {
+  const std::vector<std::string>& all = options_.replicas.log_directories;
+  const auto index =
+      static_cast<size_t>(std::find(all.begin(), all.end(), directory) - all.begin());
+  if (lifecycle_ == nullptr || index >= config_.log_directory_ids.size() ||
+      directory == env_.metadata_directory || replicas_->failed_directories() == all.size() ||
+      FeatureLevel(*images_.image(), kMetadataLevelFeature, 0) < kMovesLevel) {
+    return env_.on_directory_failed(directory, why);
+  }
+  LOG(ERROR) << "broker " << config_.node_id << " goes on without the replicas in " << directory
+             << " until it is started again";
+  const Uuid id = config_.log_directory_ids[index];
+  lifecycle_->OnDirectoryFailed(id, directory + ": " + std::string(why.message()));
+  env_.loop->RunAfter(kFailureUntold, guard_.Wrap([this, directory, why, id] {
+    const BrokerImage* const self = images_.image()->FindBroker(config_.node_id);
+    if (!stopping_ && (self == nullptr || !self->HasFailed(id))) {
+      env_.on_directory_failed(directory, why);
+    }
+  }));
 }
 
 void Broker::OnRegistered(BrokerEpoch epoch) {

@@ -14,6 +14,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -40,6 +41,7 @@
 #include "broker/group/group_coordinator.h"
 #include "broker/handlers/admin_calls.h"
 #include "broker/handlers/handler_registry.h"
+#include "broker/log_teller.h"
 #include "broker/net/kafka_listener.h"
 #include "broker/reading_taker.h"
 #include "broker/replica/fetch_session.h"
@@ -75,10 +77,14 @@ struct BrokerEnv {
   std::map<NodeId, Endpoint> controllers;
   // Who leads the quorum; called on `loop`.
   ControllerChannel::LeaderHint leader_hint;
-  // A log directory failed for good; see ReplicaManagerEnv.
+  // The log directory that has the metadata log, if one has.
+  std::string metadata_directory;
+  // A log directory failed without which the broker cannot go on: the last one, that of the
+  // metadata, or one of which the controller does not take note. The process has to end.
   std::function<void(const std::string& directory, const absl::Status& why)> on_directory_failed;
   // See ReplicaManagerEnv. May be empty.
   std::function<bool(const std::string& directory)> nearly_full;
+  std::function<std::pair<int64_t, int64_t>(const std::string& directory)> disk_bytes;
   // This broker can never be part of the cluster (BrokerLifecycle::Observer). May be empty.
   std::function<void(const absl::Status& why)> on_refused;
   // The broker became able to serve, or was fenced. May be empty.
@@ -160,6 +166,7 @@ class Broker final : public ImagePublisher, private BrokerLifecycle::Observer {
   void TakeSettings(const MetadataImage& image);
   // Marks the log directories as served by this process, and goes on trying until that is done.
   void NoteDirectories();
+  void OnDirectoryFailed(const std::string& directory, const absl::Status& why);
   // The first image with our registration starts the partitions; true if it was given to them.
   bool MaybeStartReplicas(const ImagePtr& image);
   void StopListeners(Task done);
@@ -173,6 +180,7 @@ class Broker final : public ImagePublisher, private BrokerLifecycle::Observer {
   std::unique_ptr<AdminCalls> admin_;
   std::unique_ptr<IsrChannel> isr_channel_;
   std::unique_ptr<ReplicaManager> replicas_;
+  std::unique_ptr<LogTeller> log_teller_;
   std::unique_ptr<TopicCreator> topics_;
   std::unique_ptr<ProducerIdAllocator> producer_ids_;
   std::unique_ptr<FetchSessionCache> sessions_;
@@ -180,10 +188,12 @@ class Broker final : public ImagePublisher, private BrokerLifecycle::Observer {
   std::unique_ptr<GroupCoordinator> groups_;
   // An answer holds back those behind it: those to markers wait for replicas, those to questions
   // for markers. What people ask may be long.
-  BrokerLinks marker_links_;
-  BrokerLinks question_links_;
-  BrokerLinks people_links_;
-  BrokerLinks reading_links_;
+  struct {
+    BrokerLinks markers;
+    BrokerLinks questions;
+    BrokerLinks people;
+    BrokerLinks readings;
+  } links_;
   std::unique_ptr<MarkerWriter> marker_writer_;
   std::unique_ptr<MarkerSender> marker_sender_;
   std::unique_ptr<ReplicaTopicLog> transactions_log_;

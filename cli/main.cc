@@ -28,6 +28,8 @@ int Run(const std::vector<std::string>& words) {
   RegisterProduceCommand(root);
   RegisterConsumeCommand(root);
   RegisterClusterCommands(root);
+  RegisterMoveCommands(root);
+  RegisterUpgradeCommands(root);
   RegisterTransactionCommands(root);
   RegisterQuorumCommand(root);
   RegisterMetadataCommands(root);

@@ -120,8 +120,6 @@ void WriteBroker(const BrokerReadings& broker, MetricsText* out) {
            "Replicas of partitions led here that came back in sync.", broker.isr_expands);
   out->One("kafka_server_replicamanager_failedisrupdates_total", kCounter,
            "Changes of in-sync replicas that the controller refused.", broker.failed_isr_updates);
-  out->One("kafka_log_logmanager_offlinelogdirectorycount", kGauge,
-           "Log directories that failed. A node ends when one does, so this is 0.", 0);
   out->One("quorate_broker_active", kGauge, "1 while the broker serves clients.",
            broker.active ? 1 : 0);
   out->One("quorate_logs_opening", kGauge, "Logs that are being read back, or wait for it.",

@@ -20,6 +20,10 @@ void ClusterHealth::Count(const PartitionState& partition, int32_t min_isr, int 
   const PartitionHealth health = HealthOf(partition, min_isr);
   Add(health, sign, &all_);
   if (partition.leader == self_) Add(health, sign, &led_here_);
+  if (!partition.move.empty()) {
+    all_.moving += sign;
+    if (partition.leader == self_) led_here_.moving += sign;
+  }
   if (Contains(partition.replicas, self_)) replicas_here_ += sign;
 }
 

@@ -26,6 +26,7 @@ class ClusterHealth {
     int64_t under_min_isr = 0;
     int64_t at_min_isr = 0;
     int64_t under_replicated = 0;
+    int64_t moving = 0;
     bool operator==(const Counts&) const = default;
   };
   struct Trouble {
@@ -40,6 +41,7 @@ class ClusterHealth {
   // `delta` says what changed since the image of the last call; at first it has all of `image`.
   void Follow(ImagePtr image, const MetadataDelta& delta, MonoTime now);
 
+  NodeId self() const { return self_; }
   // The newest one, never null.
   const ImagePtr& image() const { return image_; }
   const Counts& all() const { return all_; }

@@ -24,6 +24,12 @@ void WriteCountsHere(const ClusterHealth& health, MetricsText* out) {
   out->One("kafka_server_replicamanager_atminisrpartitioncount", kGauge,
            "Partitions led here with just as many replicas in sync as min.insync.replicas.",
            led.at_min_isr);
+  out->One("kafka_server_replicamanager_reassigningpartitions", kGauge,
+           "Partitions led here that move to other brokers.", led.moving);
+  const BrokerImage* const self = health.image()->FindBroker(health.self());
+  out->One("kafka_log_logmanager_offlinelogdirectorycount", kGauge,
+           "Log directories that have failed since this broker started.",
+           self == nullptr ? 0 : static_cast<int64_t>(self->failed_directories.size()));
   out->One("kafka_controller_controllerstats_uncleanleaderelections_total", kCounter,
            "Elections by which this broker leads a partition although records may be lost.",
            health.unclean_elections());

@@ -18,6 +18,10 @@ struct ControllerBugSwitches {
   bool ignore_broker_epochs = false;
   // B6: AlterPartition is answered when it is proposed, by a controller that may be deposed.
   bool answer_isr_before_commit = false;
+  // B12: a move ends although the replicas that come are not in sync.
+  bool end_moves_early = false;
+  // B12: the replicas that were coming stay when a move is cancelled.
+  bool keep_cancelled_replicas = false;
   // E9: the stored image's index is written before the image itself, and its hash is not compared.
   bool store_index_before_image = false;
   // O1: a topic may have the name of the metadata log.

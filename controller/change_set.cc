@@ -1,5 +1,7 @@
 #include "controller/change_set.h"
 
+#include <algorithm>
+
 #include "absl/strings/str_format.h"
 #include "base/check.h"
 #include "base/status_macros.h"
@@ -17,8 +19,14 @@ ChangeSet::ChangeSet(MetadataImage image, LogIndex first)
 }
 
 absl::Status ChangeSet::RequireLevel(int32_t level, const QuorumStatus& quorum) {
-  if (level <= FeatureLevel(image_, kMetadataLevelFeature, 0)) return absl::OkStatus();
+  const int32_t now = FeatureLevel(image_, kMetadataLevelFeature, 0);
+  if (level <= now) return absl::OkStatus();
   Q_RETURN_IF_ERROR(CheckAllFollow(level, image_, quorum));
+  // Else a new cluster would take its own first steps for an upgrade, and wait.
+  const bool gets_way_back = now < kFirstLevelWithWayBack && level >= kFirstLevelWithWayBack;
+  if (gets_way_back && CheckAllFollow(MetadataLevel(), image_, quorum).ok()) {
+    level = std::max(level, MetadataLevel());
+  }
   pb::MetadataRecord record;
   record.mutable_feature_level()->set_name(std::string(kMetadataLevelFeature));
   record.mutable_feature_level()->set_level(level);

@@ -42,7 +42,8 @@ class ChangeSet {
   void Add(const pb::MetadataRecord& record);
 
   // From here on every node must have this metadata level (metadata/kinds.h): adds a record that
-  // says so, unless the log already has one. ERRORS: as CheckAllFollow (level_gate.h); nothing is
+  // says so, unless the log already has one. It does not ask for the way back of an upgrade
+  // (upgrade_control.h). ERRORS: as CheckAllFollow (level_gate.h); nothing is
   // added then.
   [[nodiscard]] absl::Status RequireLevel(int32_t level, const QuorumStatus& quorum);
   // Adds a record of a flat kind, after RequireLevel for the level of that kind. ERRORS: as above.

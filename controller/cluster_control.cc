@@ -234,6 +234,42 @@ void ClusterControl::NoteDirectories(NodeId id, ChangeSet* changes) const {
   changes->EndUnit();
 }
 
+void ClusterControl::FailDirectories(NodeId id, const std::vector<Uuid>& failed,
+                                     ChangeSet* changes) const {
+  const BrokerImage* broker = changes->image().FindBroker(id);
+  if (broker == nullptr || !KnowsMoves(changes->image())) return;
+  std::vector<Uuid> all;  // a late heartbeat names fewer
+  for (const Uuid& directory : broker->log_directories) {
+    const bool is_named = std::find(failed.begin(), failed.end(), directory) != failed.end();
+    if (is_named || broker->HasFailed(directory)) all.push_back(directory);
+  }
+  if (all == broker->failed_directories) return;
+  pb::MetadataRecord record;
+  auto* const change = record.mutable_broker_change();
+  change->set_broker_id(id.value());
+  change->set_broker_epoch(broker->epoch.value());
+  for (const Uuid& one : all) change->mutable_failed_directories()->add_values(one.ToBytes());
+  changes->Add(record);
+  changes->EndUnit();
+  replication_.RemoveFailed(id, changes);
+}
+
+absl::Status ClusterControl::Unregister(NodeId id, ChangeSet* changes) const {
+  const BrokerImage* broker = changes->image().FindBroker(id);
+  if (broker == nullptr) {
+    return KafkaStatus(KafkaError::kBrokerIdNotRegistered,
+                       absl::StrFormat("broker %d is not registered", id.value()));
+  }
+  pb::MetadataRecord record;
+  record.mutable_unregister_broker()->set_broker_id(id.value());
+  record.mutable_unregister_broker()->set_broker_epoch(broker->epoch.value());
+  if (!broker->fenced) SetFenced(BrokerImage(*broker), true, changes);
+  replication_.RemoveBroker(id, ReplicationControl::Leaving::kFenced, changes);
+  changes->Add(record);
+  changes->EndUnit();
+  return absl::OkStatus();
+}
+
 void ClusterControl::Fence(NodeId id, ChangeSet* changes) const {
   const BrokerImage* broker = changes->image().FindBroker(id);
   if (broker == nullptr || broker->fenced) return;
@@ -262,9 +298,12 @@ void ClusterControl::BeginShutdown(NodeId id, ChangeSet* changes) const {
 
 void ClusterControl::FinishRemovals(ChangeSet* changes) const {
   std::vector<NodeId> idle;
+  std::vector<NodeId> failing;
   for (const auto& [id, broker] : changes->image().brokers()) {
     if (!broker.IsActive()) idle.push_back(id);
+    if (!broker.failed_directories.empty()) failing.push_back(id);
   }
+  for (NodeId id : failing) replication_.RemoveFailed(id, changes);
   for (NodeId id : idle) {
     replication_.RemoveBroker(id, ReplicationControl::Leaving::kFenced, changes);
   }

@@ -6,6 +6,8 @@
 // Thread-compatible: owned by the controller loop.
 #pragma once
 
+#include <vector>
+
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/ids.h"
@@ -45,14 +47,20 @@ class ClusterControl {
   // All log directories of the broker now have a note of its process, so an older copy of a
   // directory can be recognised from now on. No record if the metadata already says so.
   void NoteDirectories(NodeId broker, ChangeSet* changes) const;
+  // These log directories of the broker have failed, and their replicas with them. No record if the
+  // metadata already says so, or cannot say it yet: the broker ends then.
+  void FailDirectories(NodeId broker, const std::vector<Uuid>& failed, ChangeSet* changes) const;
   // Fences the broker and moves everything off it; nothing if it is fenced already.
   void Fence(NodeId broker, ChangeSet* changes) const;
   // Unfences the broker, and elects leaders that are possible now; nothing if it is not fenced.
   void Unfence(NodeId broker, ChangeSet* changes) const;
   // Moves everything off a broker that wants to stop; nothing if that was done.
   void BeginShutdown(NodeId broker, ChangeSet* changes) const;
-  // Finishes the removal of brokers that cannot lead, which a former controller may have left half
-  // done.
+  // Forgets the broker, after fencing it. Partitions that name it go on doing so. A process that
+  // runs registers again. ERRORS: BROKER_ID_NOT_REGISTERED.
+  absl::Status Unregister(NodeId broker, ChangeSet* changes) const;
+  // Finishes the removal of brokers and log directories that cannot lead, which a former controller
+  // may have left half done.
   void FinishRemovals(ChangeSet* changes) const;
 
   // Allocates the next `count` (> 0) producer ids; returns the first one.

@@ -3,6 +3,7 @@
 // ControllerConfig: the configuration of the quorum controller at its start.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -15,6 +16,9 @@
 #include "security/login/scram_user.h"
 
 namespace quorate {
+
+// When the controller copies replicas without a person's word (quorate.balance).
+enum class AutoBalance { kOff, kNewBrokers, kAlways };
 
 struct ControllerConfig {
   NodeId node_id{0};
@@ -39,6 +43,10 @@ struct ControllerConfig {
   // How often leadership is given back to preferred replicas; zero = never.
   Micros preferred_leader_interval = Millis(5000);
   int32_t preferred_leaders_per_round = 1000;
+  AutoBalance balance = AutoBalance::kOff;
+  // After the last node of an upgrade, nothing that the version before cannot read is written for
+  // so long.
+  Micros way_back = std::chrono::hours(24);
 
   int32_t default_partitions = 1;          // num.partitions
   int32_t default_replication_factor = 1;  // default.replication.factor

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/str_format.h"
 #include "base/event_loop.h"
@@ -14,6 +15,7 @@
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "controller/access_control.h"
+#include "controller/controller_calls.h"
 #include "proto/kafka/status_to_error.h"
 #include "proto/quorate/controller.pb.h"
 #include "proto/quorate/raft.pb.h"
@@ -23,31 +25,6 @@ namespace quorate {
 namespace {
 
 using kafka::KafkaError;
-
-template <typename Response>
-auto SetLogIndex(Response* response, LogIndex index, int)
-    -> decltype(response->set_log_index(0), void()) {
-  response->set_log_index(index.value());
-}
-template <typename Response>
-void SetLogIndex(Response*, LogIndex, long) {}
-
-// Scenarios B6 and F4.
-template <typename Response>
-bool AnswersTooEarly(const ControllerBugSwitches& bugs) {
-  return (bugs.answer_isr_before_commit && std::is_same_v<Response, pb::AlterPartitionResponse>) ||
-         (bugs.answer_producer_ids_before_commit &&
-          std::is_same_v<Response, pb::AllocateProducerIdsResponse>);
-}
-
-// "a, b and 3 more"
-template <typename Items>
-std::string Names(const Items& items) {
-  std::string out;
-  for (int i = 0; i < items.size() && i < 3; ++i) out += (i > 0 ? ", " : "") + items[i].name();
-  if (items.size() > 3) out += absl::StrFormat(" and %d more", items.size() - 3);
-  return out;
-}
 
 }  // namespace
 
@@ -63,6 +40,12 @@ const std::map<std::string, ControllerService::Method>& ControllerService::Metho
       {"Controller.RestoreTopics", &ControllerService::RestoreTopics},
       {"Controller.CreatePartitions", &ControllerService::CreatePartitions},
       {"Controller.ElectLeaders", &ControllerService::ElectLeaders},
+      {"Controller.MovePartitions", &ControllerService::MovePartitions},
+      {"Controller.ListMoves", &ControllerService::ListMoves},
+      {"Controller.ChangeBroker", &ControllerService::ChangeBroker},
+      {"Controller.Upgrade", &ControllerService::Upgrade},
+      {"Controller.UpdateFeatures", &ControllerService::UpdateFeatures},
+      {"Controller.TellLogs", &ControllerService::TellLogs},
       {"Controller.AlterConfigs", &ControllerService::AlterConfigs},
       {"Controller.ReplaceConfigs", &ControllerService::ReplaceConfigs},
       {"Controller.AlterUsers", &ControllerService::AlterUsers},
@@ -123,79 +106,6 @@ Cause ControllerService::CauseOf(const pb::CallerHeader& caller, const std::stri
   return cause;
 }
 
-template <typename Response>
-void ControllerService::Refuse(std::unique_ptr<RpcCall> call, const absl::Status& status) {
-  Response response;
-  FillHeader(status, response.mutable_header());
-  call->Reply(response.SerializeAsString());
-}
-
-template <typename Response, typename Request>
-bool ControllerService::Admit(std::unique_ptr<RpcCall>* call, Guard guard, Request* request) {
-  const std::string_view bytes = (*call)->request();
-  if (!request->ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) {
-    (*call)->Fail(absl::InvalidArgumentError("the request does not parse"));
-    return false;
-  }
-  // Who has proven to be a node speaks for this node, or for a tool.
-  const NodeId claimed(request->caller().broker_id());
-  const NodeId proven = (*call)->peer();
-  if (proven != kNoNode && claimed != kNoNode && claimed != proven) {
-    (*call)->Fail(absl::PermissionDeniedError(
-        absl::StrFormat("node %d speaks for node %d", proven.value(), claimed.value())));
-    return false;
-  }
-  absl::Status status;
-  if (!c_.active() || BUGGIFY("controller.refuse_as_inactive", 0.005)) {
-    status = kafka::KafkaStatus(
-        KafkaError::kNotController,
-        absl::StrFormat("controller %d is not active", c_.config_.node_id.value()));
-  } else if (guard == Guard::kBroker) {
-    status = c_.cluster_.EpochGuard(c_.speculative(), request->caller());
-  } else if (guard == Guard::kClient && (c_.writes_.waiting() >= c_.config_.max_waiting ||
-                                         BUGGIFY("controller.refuse_as_full", 0.1))) {
-    status =
-        kafka::KafkaStatus(KafkaError::kRequestTimedOut,
-                           absl::StrFormat("%d operations wait for the metadata quorum already",
-                                           c_.writes_.waiting()));
-  } else if (guard == Guard::kClient) {
-    status = c_.cluster_.ClientGuard(c_.speculative(), request->caller());
-  }
-  if (status.ok()) return true;
-  Refuse<Response>(std::move(*call), status);
-  return false;
-}
-
-template <typename Response>
-void ControllerService::CommitAndReply(ChangeSet changes, const Cause& cause, bool validate_only,
-                                       Response response, std::unique_ptr<RpcCall> call) {
-  if (validate_only) {
-    FillHeader(absl::OkStatus(), response.mutable_header());
-    call->Reply(response.SerializeAsString());
-    return;
-  }
-  if (AnswersTooEarly<Response>(c_.config_.bugs)) {
-    FillHeader(absl::OkStatus(), response.mutable_header());
-    SetLogIndex(&response, c_.quorum_->log_end_index(), 0);
-    call->Reply(response.SerializeAsString());
-    c_.writes_.Commit(std::move(changes), cause, [](absl::StatusOr<LogIndex>) {});
-    return;
-  }
-  c_.writes_.Commit(std::move(changes), cause,
-                    [controller = &c_, response = std::move(response),
-                     call = std::move(call)](absl::StatusOr<LogIndex> result) mutable {
-                      ControllerService service(controller);
-                      if (!result.ok()) {
-                        service.Refuse<Response>(std::move(call), result.status());
-                        return;
-                      }
-                      FAILPOINT("controller.before_reply");
-                      service.FillHeader(absl::OkStatus(), response.mutable_header());
-                      SetLogIndex(&response, *result, 0);
-                      call->Reply(response.SerializeAsString());
-                    });
-}
-
 void ControllerService::RegisterBroker(std::unique_ptr<RpcCall> call) {
   using Response = pb::RegisterBrokerResponse;
   pb::RegisterBrokerRequest request;
@@ -227,6 +137,18 @@ std::string ControllerService::FollowHeartbeat(const pb::HeartbeatRequest& reque
   const BrokerImage broker = *c_.speculative().FindBroker(id);
   const bool knows_itself = request.applied_index() > request.caller().broker_epoch();
   std::string reason;
+  if (!request.failed_directories().empty()) {
+    std::vector<Uuid> failed;
+    for (const auto& directory : request.failed_directories()) {
+      if (directory.id().size() == 16) failed.push_back(Uuid::FromBytes(directory.id()));
+    }
+    c_.cluster_.FailDirectories(id, failed, changes);
+    // All else with the next heartbeat: this one has its own cause.
+    if (!changes->empty()) {
+      return absl::StrFormat("a log directory of broker %d failed: %s", id.value(),
+                             request.failed_directories().rbegin()->why().substr(0, 500));
+    }
+  }
   // First: once it serves, a copy of an earlier state has to be known for one.
   if (request.noted()) {
     c_.cluster_.NoteDirectories(id, changes);
@@ -247,7 +169,7 @@ std::string ControllerService::FollowHeartbeat(const pb::HeartbeatRequest& reque
     reason = absl::StrFormat("broker %d needs the space of deleted topics", id.value());
   } else if (const int32_t level = request.needed_metadata_level(); level > 0) {
     // As long as some node cannot, nothing is written, and the broker asks again.
-    IgnoreError(changes->RequireLevel(level, c_.quorum_->Status()), "an upgrade is under way");
+    c_.upgrade_.MaybeRaise(level, c_.quorum_->Status(), c_.loop_->Now(), changes);
     reason = absl::StrFormat("broker %d waits for metadata level %d", id.value(), level);
   }
   return reason;
@@ -368,7 +290,7 @@ void ControllerService::CreateTopics(std::unique_ptr<RpcCall> call) {
   c_.topics_.Create(request, &changes, &response);
   const Cause cause = CauseOf(
       request.caller(), "CreateTopics",
-      (request.automatic() ? "created on first use: " : "asked for: ") + Names(request.topics()));
+      (request.automatic() ? "created on first use: " : "asked for: ") + NamesOf(request.topics()));
   CommitAndReply(std::move(changes), cause, request.validate_only(), std::move(response),
                  std::move(call));
 }
@@ -381,7 +303,7 @@ void ControllerService::DeleteTopics(std::unique_ptr<RpcCall> call) {
   Response response;
   c_.topics_.Delete(request, &changes, &response);
   const Cause cause =
-      CauseOf(request.caller(), "DeleteTopics", "asked for: " + Names(response.topics()));
+      CauseOf(request.caller(), "DeleteTopics", "asked for: " + NamesOf(response.topics()));
   CommitAndReply(std::move(changes), cause, false, std::move(response), std::move(call));
 }
 
@@ -393,7 +315,7 @@ void ControllerService::RestoreTopics(std::unique_ptr<RpcCall> call) {
   Response response;
   c_.deleted_topics_.Restore(request, &changes, &response);
   const Cause cause =
-      CauseOf(request.caller(), "RestoreTopics", "asked for: " + Names(response.topics()));
+      CauseOf(request.caller(), "RestoreTopics", "asked for: " + NamesOf(response.topics()));
   CommitAndReply(std::move(changes), cause, request.validate_only(), std::move(response),
                  std::move(call));
 }
@@ -406,7 +328,7 @@ void ControllerService::CreatePartitions(std::unique_ptr<RpcCall> call) {
   Response response;
   c_.topics_.AddPartitions(request, &changes, &response);
   const Cause cause =
-      CauseOf(request.caller(), "CreatePartitions", "asked for: " + Names(request.topics()));
+      CauseOf(request.caller(), "CreatePartitions", "asked for: " + NamesOf(request.topics()));
   CommitAndReply(std::move(changes), cause, request.validate_only(), std::move(response),
                  std::move(call));
 }
@@ -422,7 +344,7 @@ void ControllerService::ElectLeaders(std::unique_ptr<RpcCall> call) {
       request.caller(), "ElectLeaders",
       absl::StrFormat("asked for %s: %s",
                       request.unclean() ? "any leader, records may be lost" : "preferred leaders",
-                      request.all() ? "all partitions" : Names(request.topics())));
+                      request.all() ? "all partitions" : NamesOf(request.topics())));
   CommitAndReply(std::move(changes), cause, false, std::move(response), std::move(call));
 }
 
@@ -443,7 +365,7 @@ void ControllerService::ChangeConfigs(ConfigControl::Naming naming, std::string_
   Response response;
   c_.configs_.Alter(request, naming, &changes, &response);
   const Cause cause =
-      CauseOf(request.caller(), std::string(api), "asked for: " + Names(request.resources()));
+      CauseOf(request.caller(), std::string(api), "asked for: " + NamesOf(request.resources()));
   CommitAndReply(std::move(changes), cause, request.validate_only(), std::move(response),
                  std::move(call));
 }

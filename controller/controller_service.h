@@ -50,6 +50,12 @@ class ControllerService {
   void RestoreTopics(std::unique_ptr<RpcCall> call);
   void CreatePartitions(std::unique_ptr<RpcCall> call);
   void ElectLeaders(std::unique_ptr<RpcCall> call);
+  void MovePartitions(std::unique_ptr<RpcCall> call);
+  void ListMoves(std::unique_ptr<RpcCall> call);
+  void ChangeBroker(std::unique_ptr<RpcCall> call);
+  void Upgrade(std::unique_ptr<RpcCall> call);
+  void UpdateFeatures(std::unique_ptr<RpcCall> call);
+  void TellLogs(std::unique_ptr<RpcCall> call);
   void AlterConfigs(std::unique_ptr<RpcCall> call);
   void ReplaceConfigs(std::unique_ptr<RpcCall> call);
   void ChangeConfigs(ConfigControl::Naming naming, std::string_view api,

@@ -34,15 +34,20 @@ void Fill(const ReplicaList& from, google::protobuf::RepeatedField<int32_t>* to)
   for (const NodeId id : from) to->Add(id.value());
 }
 
+// A partition that moves stays where it was, unless only replicas that came have all its records.
 Partition Outline(const PartitionState& state) {
-  Partition out;
-  Fill(state.replicas, out.mutable_replicas());
   ReplicaList whole = state.isr;
   whole.insert(whole.end(), state.elr.begin(), state.elr.end());
-  Fill(InOrderOf(state.replicas, whole), out.mutable_whole());
+  ReplicaList replicas = state.Original();
+  if (InOrderOf(replicas, whole).empty())
+    replicas.insert(replicas.end(), whole.begin(), whole.end());
+  Partition out;
+  Fill(replicas, out.mutable_replicas());
+  Fill(InOrderOf(replicas, whole), out.mutable_whole());
   out.set_leader_epoch(state.leader_epoch.value());
   out.set_partition_epoch(state.partition_epoch.value());
-  for (const Uuid& id : state.directories) out.add_directories(id.ToBytes());
+  if (state.directories.empty()) return out;
+  for (const NodeId id : replicas) out.add_directories(state.DirectoryOf(id).ToBytes());
   return out;
 }
 

@@ -27,16 +27,7 @@ class DirectoriesTest : public ::testing::Test {
  protected:
   DirectoriesTest() {
     h.quorum.Lead();
-    std::vector<QuorumReplicaStatus> replicas;
-    for (const int id : {ControllerHarness::kSelf, 1, 2}) {
-      QuorumReplicaStatus replica;
-      replica.node = NodeId(id);
-      replica.voter = id == ControllerHarness::kSelf;
-      replica.last_fetch_age_ms = 1;
-      replica.metadata_level = MetadataLevel();
-      replicas.push_back(replica);
-    }
-    h.quorum.set_replicas(replicas);
+    h.SetLevels({1, 2}, MetadataLevel());
   }
 
   void Start(int id, int incarnation, const std::vector<DiskState>& disks) {
@@ -65,6 +56,14 @@ class DirectoriesTest : public ::testing::Test {
     request.mutable_partitions(0)->set_directory(Disk(disk).ToBytes());
     request.mutable_partitions(0)->set_begins_anew(begins_anew);
     return h.Do<pb::AlterPartitionResponse>("AlterPartition", request).partitions(0).error();
+  }
+  void Fail(int id, const Uuid& directory) {
+    pb::HeartbeatRequest beat;
+    *beat.mutable_caller() = h.Caller(id);
+    beat.set_applied_index(h.controller->committed().index().value());
+    beat.add_failed_directories()->set_id(directory.ToBytes());
+    beat.mutable_failed_directories(0)->set_why("/d: Input/output error");
+    h.Do<pb::HeartbeatResponse>("Heartbeat", beat);
   }
   Uuid DirectoryOf(const std::string& topic, int partition, int broker) {
     return h.Partition(topic, partition).DirectoryOf(NodeId(broker));
@@ -105,6 +104,40 @@ TEST_F(DirectoriesTest, AnAbsentDirectoryCostsItsOwnReplicasOnlyWhileItIsAway) {
   h.Kill(1);
   Start(1, 3, {{2, 1}, {1, 2}});
   for (int p = 0; p < 4; ++p) EXPECT_EQ(h.Partition("a", p).leader, NodeId(1)) << p;
+}
+
+TEST_F(DirectoriesTest, ADirectoryThatFailsCostsItsOwnReplicasUntilItsBrokerStartsAgain) {
+  const auto on = SpreadTopic();
+  Fail(1, Disk(2));
+  EXPECT_NE(h.LastCause().reason.find("/d: Input/output error"), std::string::npos);
+  for (const int p : on.at(1)) EXPECT_EQ(h.Partition("a", p).leader, NodeId(1)) << p;
+  for (const int p : on.at(2)) {
+    EXPECT_EQ(h.Partition("a", p).leader, kNoNode) << p;
+    EXPECT_EQ(h.Partition("a", p).elr, Replicas({1})) << p;
+  }
+  h.CreateTopic("b", 2, 1, {{"unclean.leader.election.enable", "true"}});
+  for (const int p : {0, 1}) EXPECT_EQ(DirectoryOf("b", p, 1), Disk(1));
+  h.Kill(1);
+  Start(1, 2, {{1, 1}, {2, 1, /*clean=*/false}});
+  for (int p = 0; p < 4; ++p) EXPECT_EQ(h.Partition("a", p).leader, NodeId(1)) << p;
+}
+
+TEST_F(DirectoriesTest, AReplicaInAFailedDirectoryJoinsNoIsr) {
+  Start(1, 1, {{1, 0}, {2, 0}});
+  Start(2, 2, {{3, 0}});
+  h.CreateTopic("a", 1, 2);
+  Fail(1, DirectoryOf("a", 0, 1));
+  EXPECT_EQ(h.Partition("a", 0).isr, Replicas({2}));
+  EXPECT_EQ(h.AlterIsr("a", 0, {1, 2}), Code(KafkaError::kIneligibleReplica));
+}
+
+TEST_F(DirectoriesTest, AnUncleanElectionDoesNotGiveUpADirectoryThatHasOnlyFailed) {
+  Start(1, 1, {{1, 0}, {2, 0}});
+  h.CreateTopic("a", 1, 1, {{"unclean.leader.election.enable", "true"}});
+  const Uuid directory = DirectoryOf("a", 0, 1);
+  Fail(1, directory);
+  EXPECT_EQ(h.Partition("a", 0).leader, kNoNode);
+  EXPECT_EQ(DirectoryOf("a", 0, 1), directory);
 }
 
 TEST_F(DirectoriesTest, AnOldCopyOfADirectoryIsNotCountedOn) {

@@ -23,6 +23,7 @@ Uuid DirectoryChoice::Choose(const BrokerImage& broker) {
   const Uuid* best = nullptr;
   int64_t fewest = 0;
   for (const Uuid& directory : broker.log_directories) {
+    if (broker.HasFailed(directory)) continue;
     const auto chosen = chosen_.find(directory);
     const int64_t count =
         lookup_.ReplicasIn(directory) + (chosen == chosen_.end() ? 0 : chosen->second);

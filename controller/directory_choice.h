@@ -1,7 +1,7 @@
 // controller/directory_choice.h
 //
-// Chooses the log directory of its broker in which a new replica begins: the one with the fewest
-// replicas, including those that the present request has already placed.
+// Chooses the log directory of its broker in which a new replica begins: of those that work, the
+// one with the fewest replicas, including those that the present request has already placed.
 //
 // Thread-compatible: owned by the controller loop.
 #pragma once

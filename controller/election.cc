@@ -2,18 +2,30 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
+#include "metadata/entry_records.h"
+#include "metadata/partition_health.h"
 #include "proto/quorate/metadata.pb.h"
 
 namespace quorate {
 namespace {
 
+size_t NeededOf(size_t replicas, const ElectionRules& rules) {
+  return std::min(static_cast<size_t>(std::max(rules.min_insync_replicas, 1)), replicas);
+}
+
+ReplicaList InSyncOrEligible(const PartitionState& partition) {
+  ReplicaList all = partition.isr;
+  all.insert(all.end(), partition.elr.begin(), partition.elr.end());
+  return all;
+}
+
 // Makes ELR and last known ELR fit the ISR of `next`. `before` are the replicas that were in sync
 // or eligible until now.
 void SettleElr(const ReplicaList& before, const ReplicaList& lost, const ElectionRules& rules,
                PartitionState* next) {
-  const size_t needed =
-      std::min(static_cast<size_t>(std::max(rules.min_insync_replicas, 1)), next->replicas.size());
+  const size_t needed = NeededOf(next->replication_factor(), rules);
   ReplicaList elr;
   ReplicaList last_known;
   if (next->isr.size() < needed) {
@@ -44,14 +56,13 @@ void Elect(const ElectionRules& rules, const CanLead& can_lead, PartitionState* 
   if (next->leader != kNoNode) return;
   const NodeId eligible = FirstThatCanLead(next->replicas, next->elr, can_lead);
   if (eligible != kNoNode) {
-    ReplicaList before = next->isr;
-    before.insert(before.end(), next->elr.begin(), next->elr.end());
+    const ReplicaList before = InSyncOrEligible(*next);
     next->leader = eligible;
     next->isr = {eligible};
     SettleElr(before, {}, rules, next);
     return;
   }
-  if (!rules.unclean) return;
+  if (!rules.unclean || AwaitsLogs(*next)) return;
   NodeId any = FirstThatCanLead(next->replicas, next->last_known_elr, can_lead);
   if (any == kNoNode) any = FirstThatCanLead(next->replicas, next->replicas, can_lead);
   if (any == kNoNode) return;
@@ -62,21 +73,45 @@ void Elect(const ElectionRules& rules, const CanLead& can_lead, PartitionState* 
   next->leader_recovering = true;
 }
 
+// Each replica keeps its directory, unless `others` names one.
+void SetReplicas(ReplicaList replicas, const std::map<NodeId, Uuid>& others,
+                 PartitionState* partition) {
+  std::vector<Uuid> directories;
+  for (const NodeId id : replicas) {
+    const auto other = others.find(id);
+    directories.push_back(other == others.end() ? partition->DirectoryOf(id) : other->second);
+  }
+  const auto is_unknown = [](const Uuid& id) { return id.is_zero(); };
+  if (std::all_of(directories.begin(), directories.end(), is_unknown)) directories.clear();
+  partition->replicas = std::move(replicas);
+  partition->directories = std::move(directories);
+}
+
+bool MayEndMove(const PartitionState& partition, const ElectionRules& rules,
+                const CanLead& can_lead) {
+  const PartitionMove& move = partition.move;
+  if (move.empty() || rules.end_moves_early) return !move.empty();
+  const ReplicaList target = partition.Target();
+  const auto is_ready = [&](NodeId id) { return Contains(partition.isr, id) && can_lead(id); };
+  const auto ready = static_cast<size_t>(std::count_if(target.begin(), target.end(), is_ready));
+  const bool shrinks = move.removing.size() > move.adding.size();
+  return std::all_of(move.adding.begin(), move.adding.end(), is_ready) &&
+         ready >= (shrinks ? target.size() : NeededOf(target.size(), rules));
+}
+
+void EndMove(const ElectionRules& rules, const CanLead& can_lead, PartitionState* next) {
+  next->isr = Without(next->isr, next->move.removing);
+  SetReplicas(next->Target(), {}, next);
+  next->move = {};
+  SettleElr(InSyncOrEligible(*next), {}, rules, next);
+  if (!Contains(next->isr, next->leader)) Elect(rules, can_lead, next);
+}
+
 void Fill(const ReplicaList& from, pb::IntList* to) {
   for (NodeId id : from) to->add_values(id.value());
 }
 
 }  // namespace
-
-ReplicaList Without(const ReplicaList& list, NodeId id) { return Without(list, ReplicaList{id}); }
-
-ReplicaList Without(const ReplicaList& list, const ReplicaList& ids) {
-  ReplicaList out;
-  for (NodeId member : list) {
-    if (!Contains(ids, member)) out.push_back(member);
-  }
-  return out;
-}
 
 ReplicaList InOrderOf(const ReplicaList& replicas, const ReplicaList& of) {
   ReplicaList out;
@@ -93,25 +128,28 @@ CanLead CanLeadIn(const MetadataImage& image, const PartitionState& partition) {
   };
 }
 
-PartitionState Placed(PartitionState partition, const PartitionChange::Place& place) {
-  const auto at = std::find(partition.replicas.begin(), partition.replicas.end(), place.broker);
-  if (at == partition.replicas.end()) return partition;
-  partition.directories.resize(partition.replicas.size());
-  partition.directories[static_cast<size_t>(at - partition.replicas.begin())] = place.directory;
-  const bool known = std::any_of(partition.directories.begin(), partition.directories.end(),
-                                 [](const Uuid& id) { return !id.is_zero(); });
-  if (!known) partition.directories.clear();
+PartitionState Placed(PartitionState partition, const PartitionChange& change) {
+  if (const auto& target = change.target) {
+    const ReplicaList original = partition.Original();
+    PartitionMove move{Without(target->replicas, original), Without(original, target->replicas)};
+    if (!move.empty()) move.bytes_per_second = target->bytes_per_second;
+    ReplicaList replicas = target->replicas;
+    replicas.insert(replicas.end(), move.removing.begin(), move.removing.end());
+    SetReplicas(std::move(replicas), target->directories, &partition);
+    partition.move = std::move(move);
+  }
+  if (const auto& place = change.place) {
+    SetReplicas(partition.replicas, {{place->broker, place->directory}}, &partition);
+  }
   return partition;
 }
 
 PartitionState Next(const PartitionState& old, const PartitionChange& change,
                     const ElectionRules& rules, const CanLead& can_lead) {
-  PartitionState next = change.place ? Placed(old, *change.place) : old;
-  next.isr = Without(InOrderOf(old.replicas, change.isr), change.lost);
+  PartitionState next = Placed(old, change);
+  next.isr = Without(InOrderOf(next.replicas, change.isr), change.lost);
   if (change.recovered) next.leader_recovering = false;
-  ReplicaList before = old.isr;
-  before.insert(before.end(), old.elr.begin(), old.elr.end());
-  SettleElr(before, change.lost, rules, &next);
+  SettleElr(InSyncOrEligible(old), change.lost, rules, &next);
   if (change.lost_all) {
     // An unclean election shall find a replica that has records before one whose disk is new.
     ReplicaList others = Without(next.last_known_elr, change.lost);
@@ -123,7 +161,11 @@ PartitionState Next(const PartitionState& old, const PartitionChange& change,
   } else if (!Contains(next.isr, next.leader) || !can_lead(next.leader)) {
     Elect(rules, can_lead, &next);
   }
-  if (next.leader != old.leader) ++next.leader_epoch;
+  if (MayEndMove(next, rules, can_lead)) EndMove(rules, can_lead, &next);
+  if (next.leader != old.leader || next.replication_factor() != old.replication_factor() ||
+      !Without(old.replicas, next.replicas).empty()) {
+    ++next.leader_epoch;
+  }
   if (!(next == old)) ++next.partition_epoch;
   return next;
 }
@@ -135,7 +177,9 @@ std::optional<pb::MetadataRecord> ChangeRecord(const TopicPartition& tp, const P
   auto* out = record.mutable_partition_change();
   out->set_topic_id(tp.topic_id.ToBytes());
   out->set_partition(tp.partition.value());
-  if (next.leader != old.leader) out->set_leader(next.leader.value());
+  if (next.leader_epoch != old.leader_epoch) out->set_leader(next.leader.value());
+  if (next.replicas != old.replicas) Fill(next.replicas, out->mutable_replicas());
+  if (next.move != old.move) FillMove(next.move, out->mutable_move());
   if (next.isr != old.isr) Fill(next.isr, out->mutable_isr());
   if (next.elr != old.elr) Fill(next.elr, out->mutable_elr());
   if (next.last_known_elr != old.last_known_elr) {

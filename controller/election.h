@@ -10,12 +10,19 @@
 //   isr -                elr 1,2     1 fell out too; either may lead once it is back
 //   isr -                elr 1       2 came back without a clean shutdown: last known elr 2
 //
+// A move from {1,2,3} to {4,2,3} (KIP-455), which ends within the change that allows it:
+//
+//   replicas 4,2,3,1     adding 4, removing 1     isr 2,3,1
+//   replicas 4,2,3       isr 4,2,3                4 came in sync; a new leader epoch
+//
 // Invariant kept: a fenced broker is in no ISR; ISR and ELR are disjoint; the leader is in the ISR.
 //
 // Pure.
 #pragma once
 
+#include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 
 #include "metadata/metadata_image.h"
@@ -29,8 +36,10 @@ class MetadataRecord;
 // The topic's configs that matter here.
 struct ElectionRules {
   int32_t min_insync_replicas = 1;
-  bool unclean = false;                   // unclean.leader.election.enable
-  bool forget_eligible_replicas = false;  // a simulated mistake (ControllerBugSwitches)
+  bool unclean = false;  // unclean.leader.election.enable
+  // Simulated mistakes (ControllerBugSwitches).
+  bool forget_eligible_replicas = false;
+  bool end_moves_early = false;
 };
 
 // True if this replica may lead and be in an ISR: its broker is registered, not fenced, not
@@ -53,15 +62,26 @@ struct PartitionChange {
     Uuid directory;
   };
   std::optional<Place> place = std::nullopt;
+  // Where the partition shall move, from the replicas that it had before any move. Replicas that
+  // were coming and are not among `replicas` leave at once.
+  struct Target {
+    ReplicaList replicas;
+    std::map<NodeId, Uuid> directories;  // of those that are new
+    int64_t bytes_per_second = 0;
+  };
+  std::optional<Target> target = std::nullopt;
 };
 
-// `partition` with the replica of place.broker in place.directory.
-PartitionState Placed(PartitionState partition, const PartitionChange::Place& place);
+// `partition` with the replicas and directories of `change`; nothing else is changed.
+PartitionState Placed(PartitionState partition, const PartitionChange& change);
 
 // The partition after `change`. The leader stays if it can. If not, the first replica leads that
 // can: from the ISR, then from the ELR, then, if rules.unclean, from the last known ELR and from
-// all replicas; or there is no leader. Epochs rise as in replay. The result equals `old` if nothing
-// changes.
+// all replicas, unless their logs are awaited; or there is no leader. A move ends once all replicas
+// that come are in sync, and as many of its target as min.insync.replicas asks for; all of the
+// target, if more leave than come. The leader epoch also rises when a replica leaves or the
+// replication factor changes: a leader counts with both. The result equals `old` if nothing
+// changes. Source: Kafka's PartitionReassignmentReplicas.
 PartitionState Next(const PartitionState& old, const PartitionChange& change,
                     const ElectionRules& rules, const CanLead& can_lead);
 
@@ -69,9 +89,6 @@ PartitionState Next(const PartitionState& old, const PartitionChange& change,
 std::optional<pb::MetadataRecord> ChangeRecord(const TopicPartition& tp, const PartitionState& old,
                                                const PartitionState& next);
 
-// `list` without `id`, or without all of `ids`.
-ReplicaList Without(const ReplicaList& list, NodeId id);
-ReplicaList Without(const ReplicaList& list, const ReplicaList& ids);
 // Members of `of` in the order of `replicas`.
 ReplicaList InOrderOf(const ReplicaList& replicas, const ReplicaList& of);
 

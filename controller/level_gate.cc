@@ -16,7 +16,7 @@ absl::Status Unsupported(const std::string& why) {
 
 }  // namespace
 
-absl::Status CheckAllFollow(int32_t level, const MetadataImage& image, const QuorumStatus& quorum) {
+std::map<NodeId, int32_t> LevelsOfNodes(const MetadataImage& image, const QuorumStatus& quorum) {
   struct Word {
     int64_t age_ms = INT64_MAX;
     int32_t level = -1;  // not heard of
@@ -30,8 +30,17 @@ absl::Status CheckAllFollow(int32_t level, const MetadataImage& image, const Quo
     const int64_t age_ms = replica.last_fetch_age_ms;
     if (age_ms >= 0 && age_ms < word.age_ms) word = {age_ms, replica.metadata_level};
   }
-  for (const auto& [node, word] : words) {
-    const int32_t its_level = word.level;
+  std::map<NodeId, int32_t> levels;
+  for (const auto& [node, word] : words) levels[node] = word.level;
+  return levels;
+}
+
+bool KnowsMoves(const MetadataImage& image) {
+  return FeatureLevel(image, kMetadataLevelFeature, 0) >= kMovesLevel;
+}
+
+absl::Status CheckAllFollow(int32_t level, const MetadataImage& image, const QuorumStatus& quorum) {
+  for (const auto& [node, its_level] : LevelsOfNodes(image, quorum)) {
     if (its_level >= level) continue;
     return Unsupported(absl::StrFormat(
         "node %d %s", node.value(),

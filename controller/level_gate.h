@@ -8,12 +8,20 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 
 #include "absl/status/status.h"
 #include "metadata/metadata_image.h"
 #include "raft/raft_status.h"
 
 namespace quorate {
+
+// The level of each voter and each registered broker according to `quorum`, the status of the
+// quorum's leader; -1: it was not heard of.
+std::map<NodeId, int32_t> LevelsOfNodes(const MetadataImage& image, const QuorumStatus& quorum);
+
+// True if the metadata can tell of moves, drains and failed log directories.
+bool KnowsMoves(const MetadataImage& image);
 
 // OK if every voter and every registered broker can follow records of `level`, according to
 // `quorum`, the status of the quorum's leader.

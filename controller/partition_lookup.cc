@@ -22,6 +22,7 @@ void PartitionLookup::Put(const TopicPartition& tp, const PartitionState& state)
     not_preferred_.insert(tp);
   }
   if (!state.elr.empty()) with_elr_.insert(tp);
+  if (!state.move.empty()) moving_.insert(tp);
 }
 
 void PartitionLookup::Take(const TopicPartition& tp, const PartitionState& state) {
@@ -37,6 +38,7 @@ void PartitionLookup::Take(const TopicPartition& tp, const PartitionState& state
   leaderless_.erase(tp);
   not_preferred_.erase(tp);
   with_elr_.erase(tp);
+  moving_.erase(tp);
 }
 
 void PartitionLookup::Update(const MetadataImage& before, const MetadataImage& after,

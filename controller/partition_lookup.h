@@ -2,8 +2,8 @@
 //
 // PartitionLookup finds the partitions that an event concerns without reading all of them, so that
 // the cost depends on the size of the change. It has sets of partitions: those of a broker, those
-// without a leader, those not led by their preferred replica, and those with eligible leader
-// replicas.
+// without a leader, those not led by their preferred replica, those with eligible leader
+// replicas, and those that move.
 //
 // Thread-compatible: owned by the controller loop.
 #pragma once
@@ -28,6 +28,7 @@ class PartitionLookup {
   // Partitions led by another replica than the first.
   const Set& not_preferred() const { return not_preferred_; }
   const Set& with_elr() const { return with_elr_; }
+  const Set& moving() const { return moving_; }
   // Number of replicas that are known to be in a log directory.
   int64_t ReplicasIn(const Uuid& directory) const;
 
@@ -44,6 +45,7 @@ class PartitionLookup {
   Set leaderless_;
   Set not_preferred_;
   Set with_elr_;
+  Set moving_;
   std::map<Uuid, int64_t> by_directory_;
 };
 

@@ -21,6 +21,7 @@ namespace {
 using kafka::KafkaError;
 
 constexpr Micros kFinishPause = std::chrono::seconds(1);
+constexpr Micros kBalancePause = std::chrono::seconds(10);
 constexpr Micros kExpiryPause = std::chrono::seconds(1);
 constexpr Micros kExpiryLook = std::chrono::minutes(1);
 
@@ -44,6 +45,9 @@ QuorumController::QuorumController(ControllerConfig config, EventLoop* loop, Ran
       cluster_(&config_, &replication_),
       topics_(&config_, random, quorum, &deleted_topics_, &writes_.lookup()),
       configs_(&config_, &replication_),
+      moves_(&config_, &replication_, &cluster_, &writes_.lookup()),
+      upgrade_(&config_),
+      rescue_(&replication_),
       leases_(
           loop, config_.lease, config_.session_grace,
           [this](NodeId broker, BrokerEpoch epoch, BrokerLeases::Reason reason) {
@@ -96,6 +100,7 @@ void QuorumController::Resign(const std::string& why) {
   loop_->Cancel(std::exchange(preferred_timer_, TimerId::kNone));
   loop_->Cancel(std::exchange(expiry_timer_, TimerId::kNone));
   loop_->Cancel(std::exchange(finish_timer_, TimerId::kNone));
+  loop_->Cancel(std::exchange(balance_timer_, TimerId::kNone));
   if (!active()) return;
   LOG(INFO) << "Controller " << config_.node_id << " is not active any more: " << why;
   const absl::Status status = NotController(why);
@@ -111,6 +116,7 @@ void QuorumController::OnBecomeActive(Term term) {
             << " topics, at index " << committed().index();
   writes_.Activate(term);
   time_.Begin();
+  upgrade_.Begin();
   for (const auto& [id, broker] : committed().brokers()) {
     if (broker.fenced) continue;
     const bool suspect = id == predecessor_;
@@ -121,6 +127,7 @@ void QuorumController::OnBecomeActive(Term term) {
   FinishHalfDone("controller-activated",
                  "a new controller finished what was left half done and elected leaders");
   SchedulePreferredElection();
+  ScheduleBalance();
   ScheduleExpiry(Micros(0));
 }
 
@@ -212,6 +219,19 @@ void QuorumController::ExpireDeletedTopics() {
               "deleted topics were kept as long as they should be");
   }
   ScheduleExpiry(kExpiryPause);
+}
+
+void QuorumController::ScheduleBalance() {
+  if (config_.balance == AutoBalance::kOff) return;
+  balance_timer_ = loop_->RunAfter(kBalancePause, guard_.Wrap([this] {
+    balance_timer_ = TimerId::kNone;
+    if (!active()) return;
+    ScheduleBalance();
+    ChangeSet changes = writes_.Begin();
+    moves_.MaybeBalance(&changes);
+    if (changes.empty()) return;
+    CommitOwn(std::move(changes), "balance", "quorate.balance spreads replicas over the brokers");
+  }));
 }
 
 void QuorumController::SchedulePreferredElection() {

@@ -30,9 +30,12 @@
 #include "controller/config_control.h"
 #include "controller/controller_config.h"
 #include "controller/deleted_topics_control.h"
+#include "controller/move_control.h"
 #include "controller/replication_control.h"
+#include "controller/rescue_control.h"
 #include "controller/time_control.h"
 #include "controller/topic_control.h"
+#include "controller/upgrade_control.h"
 #include "controller/write_path.h"
 #include "metadata/image_loader.h"
 #include "raft/metadata_quorum.h"
@@ -83,6 +86,8 @@ class QuorumController final : public MetadataListener, public CommitFollower {
   void ExpireDeletedTopics();
   void SchedulePreferredElection();
   void ElectPreferred(Term term);
+  // Looks from time to time whether quorate.balance has something to do.
+  void ScheduleBalance();
   // Finishes an operation that was left half done: by a predecessor, or because it was interrupted.
   // Formatting with users is such an operation.
   void FinishHalfDone(const std::string& trigger, const std::string& reason);
@@ -109,12 +114,16 @@ class QuorumController final : public MetadataListener, public CommitFollower {
   ClusterControl cluster_;
   TopicControl topics_;
   ConfigControl configs_;
+  MoveControl moves_;
+  UpgradeControl upgrade_;
+  RescueControl rescue_;
   BrokerLeases leases_;
   absl::Status failure_;
   NodeId predecessor_ = kNoNode;  // the last other node known to have led the quorum
   TimerId preferred_timer_ = TimerId::kNone;
   TimerId expiry_timer_ = TimerId::kNone;
   TimerId finish_timer_ = TimerId::kNone;
+  TimerId balance_timer_ = TimerId::kNone;
   Guard guard_;
 };
 

@@ -33,6 +33,7 @@ absl::Status CheckMember(const MetadataImage& image, const PartitionState& state
   if (broker->fenced && !bugs.admit_fenced_members) return ineligible("it is fenced");
   if (broker->in_controlled_shutdown && !bugs.admit_fenced_members)
     return ineligible("it is shutting down");
+  if (broker->HasFailed(state.DirectoryOf(id))) return ineligible("its log directory has failed");
   if (epoch < 0) {
     if (Contains(state.isr, id)) return absl::OkStatus();
     return ineligible("a new member needs the broker epoch it fetched with");
@@ -87,6 +88,7 @@ ElectionRules ReplicationControl::RulesFor(const MetadataImage& image,
   const std::string unclean =
       Value(image, topic, config_.static_broker, "unclean.leader.election.enable");
   rules.forget_eligible_replicas = config_.bugs.forget_eligible_replicas;
+  rules.end_moves_early = config_.bugs.end_moves_early;
   rules.unclean = !unclean.empty() && (unclean[0] == 't' || unclean[0] == 'T');
   return rules;
 }
@@ -96,17 +98,20 @@ bool ReplicationControl::Update(const TopicPartition& tp, const PartitionState& 
   const MetadataImage& image = changes->image();
   ElectionRules rules = RulesFor(image, image.FindTopic(tp.topic_id)->name);
   rules.unclean |= change.unclean;
-  const PartitionState placed = change.place ? Placed(old, *change.place) : old;
+  const PartitionState placed = Placed(old, change);
   PartitionState next = Next(old, change, rules, CanLeadIn(image, placed));
   if (next.leader == kNoNode && rules.unclean && !change.place) {
     // The only copies may be in directories that are gone for good: a person allows it to go on
     // without them.
-    for (const NodeId id : old.replicas) {
+    for (const NodeId id : placed.replicas) {
       const BrokerImage* const broker = image.FindBroker(id);
-      if (broker == nullptr || !broker->IsActive() || broker->HasDirectoryOf(old)) continue;
+      if (broker == nullptr || !broker->IsActive() || broker->HasDirectoryOf(placed) ||
+          broker->HasFailed(placed.DirectoryOf(id))) {
+        continue;
+      }
       PartitionChange given_up = change;
       given_up.place = {id, Uuid()};
-      const PartitionState without = Placed(old, *given_up.place);
+      const PartitionState without = Placed(old, given_up);
       next = Next(old, given_up, rules, CanLeadIn(image, without));
       break;
     }
@@ -143,6 +148,19 @@ void ReplicationControl::RemoveBroker(NodeId broker, const Disks& disks, ChangeS
       change.lost_all = leaving == Leaving::kDiskChanged;
     }
     Update(tp, old, change, changes);
+  }
+}
+
+void ReplicationControl::RemoveFailed(NodeId broker, ChangeSet* changes) const {
+  const BrokerImage failing = *changes->image().FindBroker(broker);
+  for (const TopicPartition& tp : lookup_.PartitionsOf(broker)) {
+    const PartitionState* found = changes->image().FindPartition(tp);
+    if (found == nullptr || !Contains(found->isr, broker) ||
+        !failing.HasFailed(found->DirectoryOf(broker))) {
+      continue;
+    }
+    const PartitionState old = *found;
+    Update(tp, old, {.isr = Without(old.isr, broker), .lost = {}}, changes);
   }
 }
 
@@ -223,7 +241,8 @@ void ReplicationControl::ElectAsAsked(const pb::ElectLeadersRequest& request, Ch
 }
 
 void ReplicationControl::ConfigsChanged(const TopicImage* topic, ChangeSet* changes) const {
-  for (const PartitionLookup::Set* set : {&lookup_.with_elr(), &lookup_.leaderless()}) {
+  for (const PartitionLookup::Set* set :
+       {&lookup_.with_elr(), &lookup_.leaderless(), &lookup_.moving()}) {
     auto it = topic == nullptr ? set->begin() : set->lower_bound({topic->id, PartitionIndex(0)});
     for (; it != set->end() && (topic == nullptr || it->topic_id == topic->id); ++it) {
       const PartitionState* found = changes->image().FindPartition(*it);
@@ -296,7 +315,7 @@ absl::Status ReplicationControl::CheckDiskFull(
   if (!Contains(state.isr, caller)) return KafkaStatus(KafkaError::kInvalidUpdateVersion);
   const std::string& topic = image.FindTopic(Uuid::FromBytes(proposal.topic_id()))->name;
   const int64_t needed = std::clamp<int64_t>(RulesFor(image, topic).min_insync_replicas, 1,
-                                             static_cast<int64_t>(state.replicas.size()));
+                                             static_cast<int64_t>(state.replication_factor()));
   const CanLead can_lead = CanLeadIn(image, state);
   const int64_t others = std::count_if(state.isr.begin(), state.isr.end(),
                                        [&](NodeId id) { return id != caller && can_lead(id); });
@@ -358,6 +377,9 @@ void ReplicationControl::AlterPartitions(const pb::AlterPartitionRequest& reques
     if (!proposal.directory().empty()) {
       change = {.isr = old.isr, .lost = {}};
       change.place = {caller, Uuid::FromBytes(proposal.directory())};
+      if (changes->image().FindBroker(caller)->HasFailed(change.place->directory)) {
+        change.isr = Without(old.isr, caller);
+      }
       if (proposal.begins_anew()) {
         change.isr = Without(old.isr, caller);
         change.lost = {caller};

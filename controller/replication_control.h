@@ -60,6 +60,11 @@ class ReplicationControl {
   };
   void RemoveBroker(NodeId broker, const Disks& disks, ChangeSet* changes) const;
 
+  // The replicas of `broker` in log directories that changes.image() shows as failed give up their
+  // leaderships and their places in ISRs. They stay eligible, and lead when their directory is
+  // back.
+  void RemoveFailed(NodeId broker, ChangeSet* changes) const;
+
   // Elects leaders for leaderless partitions, if a replica can lead. Call it after a broker has
   // come back, after a config allows more replicas to lead, and in a new term.
   void ElectLeaders(ChangeSet* changes) const;
@@ -76,7 +81,7 @@ class ReplicationControl {
 
   // The effective min.insync.replicas or unclean.leader.election.enable of these topics changed:
   // drops ELRs that are no longer valid (with a smaller minimum, records are committed without
-  // them), and elects leaders. `topic` null: the cluster's default changed.
+  // them), elects leaders, and ends moves. `topic` null: the cluster's default changed.
   void ConfigsChanged(const TopicImage* topic, ChangeSet* changes) const;
 
   // KIP-497. The caller's broker epoch is checked already. Fills one response entry per partition:
@@ -85,12 +90,12 @@ class ReplicationControl {
                        pb::AlterPartitionResponse* response) const;
 
   ElectionRules RulesFor(const MetadataImage& image, const std::string& topic) const;
-
- private:
-  absl::Status ElectAsAsked(const TopicPartition& tp, bool unclean, ChangeSet* changes) const;
   // Applies `change` to `tp`; true if that added a record.
   bool Update(const TopicPartition& tp, const PartitionState& old, const PartitionChange& change,
               ChangeSet* changes) const;
+
+ private:
+  absl::Status ElectAsAsked(const TopicPartition& tp, bool unclean, ChangeSet* changes) const;
   absl::Status CheckProposal(const MetadataImage& image, NodeId caller,
                              const pb::AlterPartitionRequest_Partition& proposal) const;
   // Whether `caller`, whose log is damaged, may give up its place.

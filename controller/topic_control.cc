@@ -8,10 +8,12 @@
 
 #include "absl/strings/str_format.h"
 #include "base/metadata_topic.h"
+#include "base/printable.h"
 #include "base/status_macros.h"
 #include "controller/deleted_topics_control.h"
 #include "controller/placement.h"
 #include "metadata/deleted_topics.h"
+#include "metadata/drains.h"
 #include "metadata/internal_topics.h"
 #include "metadata/levels.h"
 #include "metadata/topic_config.h"
@@ -296,11 +298,14 @@ absl::StatusOr<std::vector<ReplicaList>> TopicControl::Placed(const MetadataImag
   }
   std::vector<PlacementBroker> brokers;
   for (const auto& [id, broker] : image.brokers()) {
-    brokers.push_back({id, broker.rack, broker.IsActive()});
+    if (!IsDrained(image, id)) brokers.push_back({id, broker.rack, broker.IsActive()});
   }
+  const size_t drained = image.brokers().size() - brokers.size();
   auto placed = PlaceReplicas(std::move(brokers), partitions, replication_factor, random_.Next());
   if (placed.ok()) return placed;
-  return KafkaStatus(KafkaError::kInvalidReplicationFactor, std::string(placed.status().message()));
+  std::string why(placed.status().message());
+  if (drained > 0) absl::StrAppendFormat(&why, " (%s drained)", Counted(drained, "other broker"));
+  return KafkaStatus(KafkaError::kInvalidReplicationFactor, why);
 }
 
 absl::Status TopicControl::AddPartitionRecords(const Uuid& topic_id, int32_t first,
@@ -416,7 +421,8 @@ absl::Status TopicControl::AddTo(const pb::CreatePartitionsRequest_Topic& topic,
         absl::StrFormat("a topic has at most %d partitions", config_.max_partitions_per_topic));
   }
   if (topic.count() - now > left) return TooManyPartitions(config_.max_partitions_per_request);
-  const size_t factor = now == 0 ? 1 : found->FindPartition(PartitionIndex(0))->replicas.size();
+  const size_t factor =
+      now == 0 ? 1 : found->FindPartition(PartitionIndex(0))->replication_factor();
   const int32_t added = topic.count() - now;
   std::vector<ReplicaList> partitions;
   if (topic.assignments_size() == 0) {

@@ -10,6 +10,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "metadata/partition_health.h"
 
 namespace quorate {
 namespace {
@@ -69,7 +70,15 @@ std::vector<NodeId> SafeLeaders(const PartitionState& state) {
   return safe;
 }
 
+std::string AdviceForFailedDirectory(NodeId broker) {
+  return absl::StrFormat(
+      "the log of broker %d names the directory: mend its disk, or take it out of log.dirs; then "
+      "restart that broker",
+      broker.value());
+}
+
 std::string AdviceFor(const PartitionTrouble& trouble, const Absent& absent) {
+  if (!trouble.failed.empty()) return AdviceForFailedDirectory(trouble.failed.front());
   if (!absent.misplaced.empty()) {
     return absl::StrFormat(
         "name the directory that holds it in log.dirs of broker %s again, and restart that broker",
@@ -81,7 +90,8 @@ std::string AdviceFor(const PartitionTrouble& trouble, const Absent& absent) {
     return absl::StrFormat(
         "%s; if its records are lost: quorate topic alter %s -c "
         "unclean.leader.election.enable=true   # goes on with what is left",
-        absent.down.empty()
+        absent.down.empty() && AwaitsLogs(trouble.state) ? "wait until the logs are open"
+        : absent.down.empty()
             ? absl::StrFormat("bring back the disks that broker %s had", Ids(absent.behind))
             : absl::StrFormat("start broker %s again", Ids(absent.down)),
         trouble.topic);
@@ -106,7 +116,13 @@ WhyFinding FindingOf(const std::vector<const PartitionTrouble*>& alike, const Ab
   const std::string which =
       absl::StrFormat("%s (%d of %d partitions)", SomeOf(names), alike.size(), all_partitions);
   finding.next = AdviceFor(first, absent);
-  if (first.health.offline) {
+  if (AwaitsLogs(first.state)) {
+    finding.kind = "partition-offline";
+    finding.what = absl::StrFormat(
+        "nobody can read or write %s: the metadata was rescued, and not all replicas have told how "
+        "far they are",
+        which);
+  } else if (first.health.offline) {
     finding.kind = "partition-offline";
     finding.what = absl::StrFormat(
         "nobody can read or write %s: no replica that is up has all "
@@ -139,6 +155,15 @@ WhyFindings BrokersIn(const Troubles& troubles) {
     finding.next = "start it again; its log says why it ended";
     finding.down_node = broker.broker.value();
     findings.push_back(std::move(finding));
+  }
+  for (const NodeId broker : troubles.with_failed_directory) {
+    findings.push_back(
+        {.weight = Weight::kNext,
+         .kind = "directory-failed",
+         .what = absl::StrFormat("a log directory of broker %d has failed: the broker "
+                                 "goes on without the replicas in it",
+                                 broker.value()),
+         .next = AdviceForFailedDirectory(broker)});
   }
   return findings;
 }

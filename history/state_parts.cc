@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 #include <utility>
+#include <variant>
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
@@ -68,6 +69,11 @@ Fields FieldsOf(const PartitionState& state) {
   if (!state.directories.empty()) {
     fields.push_back({"directories", "in", Ids(state.directories), /*minor=*/true});
   }
+  if (!state.move.empty()) {
+    fields.push_back({"adding", "coming", Ids(state.move.adding), state.move.adding.empty()});
+    fields.push_back(
+        {"removing", "leaving", Ids(state.move.removing), state.move.removing.empty()});
+  }
   return fields;
 }
 
@@ -76,14 +82,19 @@ Fields FieldsOf(const BrokerImage& broker) {
   for (const BrokerListener& at : broker.listeners) {
     listeners.push_back(absl::StrFormat("%s://%s:%d", at.name, at.host, at.port));
   }
-  return {{"fenced", "fenced", broker.fenced},
-          {"in_controlled_shutdown", "stopping", broker.in_controlled_shutdown},
-          {"listeners", "at", absl::StrJoin(listeners, ",")},
-          {"rack", "rack", broker.rack, /*minor=*/broker.rack.empty()},
-          {"min_insync_replicas", "min.insync.replicas", int64_t{broker.min_insync_replicas}, true},
-          {"broker_epoch", "registered by record", broker.epoch.value(), /*minor=*/true},
-          {"incarnation_id", "incarnation", broker.incarnation.ToString(), /*minor=*/true},
-          {"log_directory_ids", "directories", Ids(broker.log_directories), true}};
+  Fields fields = {
+      {"fenced", "fenced", broker.fenced},
+      {"in_controlled_shutdown", "stopping", broker.in_controlled_shutdown},
+      {"listeners", "at", absl::StrJoin(listeners, ",")},
+      {"rack", "rack", broker.rack, /*minor=*/broker.rack.empty()},
+      {"min_insync_replicas", "min.insync.replicas", int64_t{broker.min_insync_replicas}, true},
+      {"broker_epoch", "registered by record", broker.epoch.value(), /*minor=*/true},
+      {"incarnation_id", "incarnation", broker.incarnation.ToString(), /*minor=*/true},
+      {"log_directory_ids", "directories", Ids(broker.log_directories), true}};
+  if (!broker.failed_directories.empty()) {
+    fields.push_back({"failed_directories", "failed", Ids(broker.failed_directories)});
+  }
+  return fields;
 }
 
 Fields FieldsOf(const std::string& value) { return {{"value", "", value}}; }
@@ -139,6 +150,18 @@ PartChange Whole(PartChange::Kind kind, StatePath path, Fields fields) {
   return change;
 }
 
+// Some fields are left out while they are empty: `to` gets those that `from` has.
+void AddEmpty(const Fields& from, Fields* to) {
+  for (const PartField& field : from) {
+    if (field.name != "adding" && field.name != "removing" && field.name != "failed_directories") {
+      continue;
+    }
+    const auto is_it = [&field](const PartField& other) { return other.name == field.name; };
+    if (std::any_of(to->begin(), to->end(), is_it)) continue;
+    std::visit([](auto& value) { value = {}; }, to->emplace_back(field).value);
+  }
+}
+
 // Collects the changes that a path covers.
 class Comparison {
  public:
@@ -153,6 +176,8 @@ class Comparison {
           Whole(kind, std::move(path), after ? *std::move(after) : *std::move(before)));
       return;
     }
+    AddEmpty(*before, &*after);
+    AddEmpty(*after, &*before);
     PartChange change{std::move(path), PartChange::Kind::kChanged, {}};
     for (PartField& now : *after) {
       const auto old = std::find_if(before->begin(), before->end(),

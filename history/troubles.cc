@@ -34,11 +34,12 @@ std::vector<PartitionTrouble> PartitionsIn(const MetadataImage& image) {
     for (const auto& [index, state] : topic.partitions) {
       const PartitionHealth health = HealthOf(state, needed);
       if (health.ok()) continue;
-      PartitionTrouble trouble{{id, index}, topic.name, health, state, needed, {}, {}};
+      PartitionTrouble trouble{{id, index}, topic.name, health, state, needed, {}, {}, {}};
       for (const NodeId replica : state.replicas) {
         const BrokerImage* const broker = image.FindBroker(replica);
         if (broker == nullptr || IsDown(broker) || broker->HasDirectoryOf(state)) continue;
         trouble.misplaced.push_back(replica);
+        if (broker->HasFailed(state.DirectoryOf(replica))) trouble.failed.push_back(replica);
       }
       found.push_back(std::move(trouble));
     }
@@ -144,6 +145,10 @@ Troubles TroublesIn(const MetadataImage& image) {
   troubles.index = image.index();
   troubles.partition_count = image.partition_count();
   troubles.brokers = BrokersIn(image);
+  for (const auto& [id, broker] : image.brokers()) {
+    if (IsDown(&broker) || broker.failed_directories.empty()) continue;
+    troubles.with_failed_directory.push_back(id);
+  }
   troubles.partitions = PartitionsIn(image);
   return troubles;
 }

@@ -43,7 +43,8 @@ struct PartitionTrouble {
   int32_t min_insync_replicas = 1;
   // Brokers that are up, and do not serve any more from the directory that holds their replica.
   ReplicaList misplaced;
-  Beginning since;  // of the worst that `health` says
+  ReplicaList failed;  // of these: the directory failed while they ran
+  Beginning since;     // of the worst that `health` says
 
   std::string Name() const;  // "orders/3"
   // Whether `topic`, orders or orders/3, means it; "" means all.
@@ -55,9 +56,12 @@ struct Troubles {
   // Of topics that refuse writes: who asked for as many replicas in sync as there are not.
   std::map<std::string, SettingOrigin> min_isr_origins;
   std::vector<BrokerTrouble> brokers;
-  std::vector<PartitionTrouble> partitions;  // the worst first, and people's before our own
-  int64_t partition_count = 0;               // of the cluster
-  bool empty() const { return brokers.empty() && partitions.empty(); }
+  std::vector<NodeId> with_failed_directory;  // brokers that are up
+  std::vector<PartitionTrouble> partitions;   // the worst first, and people's before our own
+  int64_t partition_count = 0;                // of the cluster
+  bool empty() const {
+    return brokers.empty() && with_failed_directory.empty() && partitions.empty();
+  }
 };
 
 // By the newest state that `past` has. `topic`, orders or orders/3, is what somebody asks about:

@@ -23,6 +23,12 @@ void FillReplicas(const ReplicaList& from, Field* to) {
 
 }  // namespace
 
+void FillMove(const PartitionMove& move, pb::Move* to) {
+  FillReplicas(move.adding, to->mutable_adding());
+  FillReplicas(move.removing, to->mutable_removing());
+  to->set_bytes_per_second(move.bytes_per_second);
+}
+
 std::vector<std::string> RecordsOf(const BrokerImage& broker) {
   pb::MetadataRecord record;
   pb::RegisterBrokerRecord* to = record.mutable_register_broker();
@@ -39,13 +45,15 @@ std::vector<std::string> RecordsOf(const BrokerImage& broker) {
   to->set_min_insync_replicas(broker.min_insync_replicas);
   for (const Uuid& id : broker.noted_by) to->add_noted_by(BytesOf(id));
   std::vector<std::string> records = {record.SerializeAsString()};
-  if (broker.in_controlled_shutdown) {  // a registration has no such field
-    pb::MetadataRecord change;
-    change.mutable_broker_change()->set_broker_id(broker.id.value());
-    change.mutable_broker_change()->set_broker_epoch(broker.epoch.value());
-    change.mutable_broker_change()->set_in_controlled_shutdown(true);
-    records.push_back(change.SerializeAsString());
+  if (!broker.in_controlled_shutdown && broker.failed_directories.empty()) return records;
+  pb::BrokerChangeRecord* const change = record.mutable_broker_change();  // of what comes later
+  change->set_broker_id(broker.id.value());
+  change->set_broker_epoch(broker.epoch.value());
+  if (broker.in_controlled_shutdown) change->set_in_controlled_shutdown(true);
+  for (const Uuid& id : broker.failed_directories) {
+    change->mutable_failed_directories()->add_values(BytesOf(id));
   }
+  records.push_back(record.SerializeAsString());
   return records;
 }
 
@@ -70,6 +78,7 @@ std::string RecordOf(const Uuid& topic, PartitionIndex index, const PartitionSta
   to->set_partition_epoch(state.partition_epoch.value());
   to->set_leader_recovering(state.leader_recovering);
   for (const Uuid& id : state.directories) to->add_directories(BytesOf(id));
+  if (!state.move.empty()) FillMove(state.move, to->mutable_move());
   return record.SerializeAsString();
 }
 

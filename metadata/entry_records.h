@@ -16,6 +16,12 @@
 
 namespace quorate {
 
+namespace pb {
+class Move;
+}
+
+void FillMove(const PartitionMove& move, pb::Move* to);
+
 // One record or two, in this order.
 std::vector<std::string> RecordsOf(const BrokerImage& broker);
 // The topic without its partitions, which follow it in the order of their numbers.

@@ -17,16 +17,17 @@ struct Feature {
   std::string_view name;
   int16_t min;
   int16_t max;
-  int16_t finalized;  // if the metadata log has no level
+  int16_t finalized;   // if the metadata log has no level
+  int16_t lowest_set;  // that UpdateFeatures may set: a lower one would change nothing but its name
 };
 
 // metadata.version 30 is 4.3-IV0; 7 is 3.3-IV3, the oldest that Apache Kafka 4 knows.
 inline constexpr Feature kFeatures[] = {
-    {"eligible.leader.replicas.version", 0, 1, 1},
-    {"kraft.version", 0, 1, 1},
-    {"metadata.version", 7, 30, 30},
+    {"eligible.leader.replicas.version", 0, 1, 1, 1},
+    {"kraft.version", 0, 1, 1, 1},
+    {"metadata.version", 7, 30, 30, 30},
     // 2: an epoch per transaction (KIP-890).
-    {"transaction.version", 0, 2, 2},
+    {"transaction.version", 0, 2, 2, 1},
 };
 // The release of Apache Kafka whose metadata.version is the finalized one.
 inline constexpr std::string_view kRelease = "4.3";

@@ -33,7 +33,7 @@ std::string RandomRecord(const MetadataImage& image, SeededRandom& random) {
   const int64_t epoch = registered == nullptr ? 0 : registered->epoch.value();
   const Uuid topic = TestUuid(static_cast<int>(random.Below(5)));
   const int partition = static_cast<int>(random.Below(3));
-  switch (random.Below(12)) {
+  switch (random.Below(14)) {
     case 0:
       return RegisterRecord(broker, image.index().value(), random.Chance(0.5), "r");
     case 1:
@@ -56,6 +56,10 @@ std::string RandomRecord(const MetadataImage& image, SeededRandom& random) {
       return BrokerConfigRecord("b" + std::to_string(partition), std::to_string(broker));
     case 10:
       return FeatureRecord("f" + std::to_string(partition), broker);
+    case 11:
+      return MoveRecord(topic, partition, {4, 2, 3, 1}, {4}, {1}, broker);
+    case 12:
+      return FailedDirectoryRecord(broker, epoch, topic);
     default:
       return ProducerIdsRecord(image.index().value());
   }

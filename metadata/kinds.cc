@@ -28,6 +28,9 @@ constexpr Kind kKinds[] = {
      [](const Record& record) { return record.user_credential().gone(); }, kUsersLevel},
     {Record::kAcl, [](const Record& record) { return KeyOfAcl(record.acl()); },
      [](const Record& record) { return record.acl().gone(); }, kUsersLevel},
+    {Record::kDrain,
+     [](const Record& record) { return std::to_string(record.drain().broker_id()); },
+     [](const Record& record) { return record.drain().gone(); }, kMovesLevel},
 };
 
 }  // namespace

@@ -19,16 +19,32 @@ const BrokerListener* BrokerImage::FindListener(std::string_view name) const {
   return nullptr;
 }
 
+ReplicaList Without(const ReplicaList& list, NodeId id) { return Without(list, ReplicaList{id}); }
+
+ReplicaList Without(const ReplicaList& list, const ReplicaList& ids) {
+  ReplicaList out;
+  for (NodeId member : list) {
+    if (!Contains(ids, member)) out.push_back(member);
+  }
+  return out;
+}
+
 Uuid PartitionState::DirectoryOf(NodeId broker) const {
   const auto at = std::find(replicas.begin(), replicas.end(), broker);
   if (at == replicas.end() || directories.empty()) return {};
   return directories[static_cast<size_t>(at - replicas.begin())];
 }
 
+bool BrokerImage::HasFailed(const Uuid& directory) const {
+  return std::find(failed_directories.begin(), failed_directories.end(), directory) !=
+         failed_directories.end();
+}
+
 bool BrokerImage::HasDirectoryOf(const PartitionState& partition) const {
   const Uuid directory = partition.DirectoryOf(id);
-  return directory.is_zero() || std::find(log_directories.begin(), log_directories.end(),
-                                          directory) != log_directories.end();
+  if (directory.is_zero()) return true;
+  return !HasFailed(directory) && std::find(log_directories.begin(), log_directories.end(),
+                                            directory) != log_directories.end();
 }
 
 bool MetadataImage::IsUnfenced(NodeId id) const {

@@ -28,6 +28,9 @@ namespace quorate {
 using ReplicaList = absl::InlinedVector<NodeId, 4>;
 
 bool Contains(const ReplicaList& list, NodeId id);
+// `list` without `id`, or without all of `ids`.
+ReplicaList Without(const ReplicaList& list, NodeId id);
+ReplicaList Without(const ReplicaList& list, const ReplicaList& ids);
 
 // An address of a broker, from its registration.
 struct BrokerListener {
@@ -56,12 +59,27 @@ struct BrokerImage {
   // For each directory, the process that its note names, or zero; empty if none is known.
   std::vector<Uuid> noted_by;
   int32_t min_insync_replicas = 1;  // for topics without a dynamic min.insync.replicas
+  // Those of log_directories that have failed under this process.
+  std::vector<Uuid> failed_directories = {};
 
   // True if the broker may lead, and may join an ISR.
   bool IsActive() const { return !fenced && !in_controlled_shutdown; }
-  // True if the log directory of its replica of `partition` is there, or is unknown.
+  bool HasFailed(const Uuid& directory) const;
+  // True if the log directory of its replica of `partition` is there and works, or is unknown.
   bool HasDirectoryOf(const PartitionState& partition) const;
   const BrokerListener* FindListener(std::string_view name) const;
+};
+
+// A partition on its way to other brokers. Invariant: the lists are disjoint subsets of its
+// replicas, and neither has them all.
+struct PartitionMove {
+  ReplicaList adding;    // they are being copied to, and may be in sync already
+  ReplicaList removing;  // they leave when the move ends
+  // For all moves with a speed together; 0: no limit of its own.
+  int64_t bytes_per_second = 0;
+
+  bool empty() const { return adding.empty() && removing.empty(); }
+  bool operator==(const PartitionMove&) const = default;
 };
 
 // Invariants: isr and elr are disjoint subsets of replicas; leader is in isr or kNoNode.
@@ -77,7 +95,13 @@ struct PartitionState {
   // The log directory of each replica, in the order of `replicas`; zero: not known. Empty if none
   // is known.
   std::vector<Uuid> directories;
+  PartitionMove move = {};
 
+  // The replicas after the move, and those before it.
+  ReplicaList Target() const { return Without(replicas, move.removing); }
+  ReplicaList Original() const { return Without(replicas, move.adding); }
+  // Replicas that are still coming do not count.
+  size_t replication_factor() const { return replicas.size() - move.adding.size(); }
   // The log directory of the replica on `broker`; zero if unknown, or if it has no replica.
   Uuid DirectoryOf(NodeId broker) const;
   bool operator==(const PartitionState&) const = default;

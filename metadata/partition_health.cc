@@ -21,7 +21,7 @@ int32_t MinInsyncReplicas(const MetadataImage& image, const std::string& topic,
 }
 
 PartitionHealth HealthOf(const PartitionState& partition, int32_t min_insync_replicas) {
-  const size_t replicas = partition.replicas.size();
+  const size_t replicas = partition.replication_factor();
   const size_t in_sync = partition.isr.size();
   const size_t needed = std::min(static_cast<size_t>(std::max(min_insync_replicas, 1)), replicas);
   PartitionHealth health;

@@ -23,7 +23,7 @@ struct PartitionHealth {
   bool offline = false;           // it has no leader: it can be neither read nor written
   bool under_min_isr = false;     // acks=all is refused
   bool at_min_isr = false;        // one more replica out of sync, and acks=all is refused
-  bool under_replicated = false;  // some replica is out of sync
+  bool under_replicated = false;  // fewer are in sync than it has, without those that are coming
 
   bool ok() const { return !offline && !under_min_isr && !under_replicated; }
   bool operator==(const PartitionHealth&) const = default;
@@ -31,5 +31,15 @@ struct PartitionHealth {
 
 // `min_insync_replicas`: that of its topic; at most the number of the partition's replicas counts.
 PartitionHealth HealthOf(const PartitionState& partition, int32_t min_insync_replicas);
+
+// After a rescue of the metadata (node/rescue/rescue.h) nobody knows who was in sync: the partition
+// has no leader until its replicas have told how far their logs go.
+inline bool AwaitsLogs(const PartitionState& state) {
+  return state.leader_recovering && state.leader == kNoNode && state.isr.empty() &&
+         state.elr.empty() && state.last_known_elr.empty();
+}
+
+// A rescue leaves out so many indexes of the metadata log.
+inline constexpr int64_t kIndexesSkippedByRescue = 1'000'000'000;
 
 }  // namespace quorate

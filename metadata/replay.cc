@@ -1,5 +1,6 @@
 #include "metadata/replay.h"
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
@@ -54,6 +55,27 @@ BrokerListener ParseListener(const pb::ListenerEndpoint& in) {
   return {in.name(), in.host(), in.port(), in.security_protocol()};
 }
 
+absl::StatusOr<PartitionMove> ParseMove(const pb::Move& in) {
+  PartitionMove move;
+  Q_ASSIGN_OR_RETURN(move.adding, ParseReplicas(in.adding(), "replicas that come"));
+  Q_ASSIGN_OR_RETURN(move.removing, ParseReplicas(in.removing(), "replicas that leave"));
+  if (!move.empty()) move.bytes_per_second = std::max<int64_t>(in.bytes_per_second(), 0);
+  return move;
+}
+
+absl::Status ValidateMove(const PartitionState& state) {
+  const PartitionMove& move = state.move;
+  if (move.empty()) return absl::OkStatus();
+  const size_t staying = Without(state.Target(), move.adding).size();
+  if (staying + move.adding.size() + move.removing.size() != state.replicas.size()) {
+    return absl::InvalidArgumentError("a broker that comes or leaves is no replica, or does both");
+  }
+  if (state.Target().empty() || state.Original().empty()) {
+    return absl::InvalidArgumentError("a move from or to no replicas");
+  }
+  return absl::OkStatus();
+}
+
 // What every state of a partition fulfils, whoever wrote the record.
 absl::Status ValidatePartition(const PartitionState& state) {
   if (state.replicas.empty()) return absl::InvalidArgumentError("no replicas");
@@ -76,7 +98,7 @@ absl::Status ValidatePartition(const PartitionState& state) {
     return absl::InvalidArgumentError(
         absl::StrFormat("leader %d is not in the ISR", state.leader.value()));
   }
-  return absl::OkStatus();
+  return ValidateMove(state);
 }
 
 }  // namespace
@@ -236,6 +258,10 @@ absl::Status Replayer::ChangeBroker(const pb::BrokerChangeRecord& record) {
   if (record.has_in_controlled_shutdown()) {
     broker.in_controlled_shutdown = record.in_controlled_shutdown();
   }
+  if (record.has_failed_directories()) {
+    Q_ASSIGN_OR_RETURN(broker.failed_directories,
+                       ParseIds(record.failed_directories().values(), "log directory id"));
+  }
   if (record.noted()) broker.noted_by.assign(broker.log_directories.size(), broker.incarnation);
   PutBroker(std::move(broker));
   return absl::OkStatus();
@@ -308,6 +334,7 @@ absl::Status Replayer::SetPartition(const pb::PartitionRecord& record) {
   state.partition_epoch = PartitionEpoch(record.partition_epoch());
   state.leader_recovering = record.leader_recovering();
   Q_ASSIGN_OR_RETURN(state.directories, ParseIds(record.directories(), "log directory id"));
+  Q_ASSIGN_OR_RETURN(state.move, ParseMove(record.move()));
   Q_RETURN_IF_ERROR(ValidatePartition(state));
   PutPartition(*topic, index, std::move(state));
   return absl::OkStatus();
@@ -328,6 +355,9 @@ absl::Status Replayer::ChangePartition(const pb::PartitionChangeRecord& record) 
   if (record.has_directories()) {
     Q_ASSIGN_OR_RETURN(state.directories,
                        ParseIds(record.directories().values(), "log directory id"));
+  }
+  if (record.has_move()) {
+    Q_ASSIGN_OR_RETURN(state.move, ParseMove(record.move()));
   }
   if (record.has_isr()) {
     Q_ASSIGN_OR_RETURN(state.isr, ParseReplicas(record.isr().values(), "ISR"));

@@ -123,6 +123,25 @@ TEST(ReplayTest, ARecordThatBreaksThePartitionsInvariantsIsRefused) {
   Refused(image, IsrRecord(kB, 0, {1}));     // no such topic
 }
 
+TEST(ReplayTest, AMoveNamesReplicasThatComeOrLeaveAndNotBoth) {
+  const Uuid topic = testing::TestUuid(1);
+  const auto after = [&topic](const std::string& record) {
+    MetadataImage image = testing::ImageOf(
+        {testing::TopicRecord("t", topic), testing::PartitionRecord(topic, 0, {1, 2})});
+    const absl::Status status = Replay(image.index(), record, &image, nullptr);
+    return status.ok()
+               ? absl::StatusOr<PartitionState>(*image.FindPartition(topic, PartitionIndex(0)))
+               : absl::StatusOr<PartitionState>(status);
+  };
+  const auto moving = after(testing::MoveRecord(topic, 0, {3, 2, 1}, {3}, {1}));
+  EXPECT_EQ(moving->Target(), testing::Replicas({3, 2}));
+  EXPECT_EQ(moving->Original(), testing::Replicas({2, 1}));
+  EXPECT_EQ(moving->replication_factor(), 2u);
+  EXPECT_FALSE(after(testing::MoveRecord(topic, 0, {3, 2, 1}, {3}, {3})).ok());
+  EXPECT_FALSE(after(testing::MoveRecord(topic, 0, {2, 1}, {3}, {})).ok());
+  EXPECT_FALSE(after(testing::MoveRecord(topic, 0, {2, 1}, {}, {1, 2})).ok());
+}
+
 TEST(ReplayTest, ConfigsAreSetReplacedAndRemoved) {
   MetadataImage image = ImageOf({TopicConfigRecord("a", "x", "1"), TopicConfigRecord("a", "x", "2"),
                                  TopicConfigRecord("a", "y", "3")});

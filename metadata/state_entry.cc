@@ -62,6 +62,8 @@ std::string StateEntry(const BrokerImage& broker) {
   // Stored images of versions that did not know it have to go on to fit.
   if (!broker.noted_by.empty()) out.Text("noted by");
   for (const Uuid& id : broker.noted_by) out.Id(id);
+  if (!broker.failed_directories.empty()) out.Text("failed");
+  for (const Uuid& id : broker.failed_directories) out.Id(id);
   return out.Take();
 }
 
@@ -82,6 +84,9 @@ std::string StateEntry(const Uuid& topic, PartitionIndex index, const PartitionS
       .Number(state.partition_epoch.value())
       .Number(state.leader_recovering);
   for (const Uuid& id : state.directories) out.Id(id);
+  if (const PartitionMove& move = state.move; !move.empty()) {
+    out.Text("move").Replicas(move.adding).Replicas(move.removing).Number(move.bytes_per_second);
+  }
   return out.Take();
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <set>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
@@ -148,11 +149,10 @@ std::string Canonical(const TopicConfigRule& rule, std::string_view value) {
   value = TrimBlanks(value);
   if (rule.key.type == ConfigType::kBoolean) return Lower(value);
   if (rule.key.type == ConfigType::kList) {
-    std::vector<std::string_view> seen;
+    std::set<std::string_view> seen;
     std::string out;
     for (std::string_view element : Elements(value)) {
-      if (element.empty() || std::find(seen.begin(), seen.end(), element) != seen.end()) continue;
-      seen.push_back(element);
+      if (element.empty() || !seen.insert(element).second) continue;
       if (!out.empty()) out += ',';
       out += element;
     }

@@ -128,6 +128,9 @@ struct TopicConfig : LogLayout {
   int64_t timestamp_after_max_ms = 3600000;
   Durability durability = Durability::kFlushBeforeAck;
   bool closed = false;
+  // "partition:broker" pairs with commas between them, or "*".
+  std::string leader_throttled_replicas;
+  std::string follower_throttled_replicas;
 
   bool operator==(const TopicConfig&) const = default;
 };

@@ -9,7 +9,6 @@ namespace {
 
 using enum ConfigType;
 
-constexpr std::string_view kNoThrottle = "replication is not throttled yet";
 constexpr std::string_view kNoTiers = "there is no tiered storage: all segments are local";
 constexpr std::string_view kNoShareGroups = "share groups are not served yet";
 
@@ -24,6 +23,11 @@ constexpr WordField<TopicConfig> kCleanupPolicy = {
       config->cleanup_delete = value.find("delete") != std::string_view::npos;
       config->cleanup_compact = value.find("compact") != std::string_view::npos;
     }};
+
+template <std::string TopicConfig::*kField>
+constexpr WordField<TopicConfig> kListIn = {
+    kList, [](const TopicConfig& config) { return config.*kField; },
+    [](std::string_view value, TopicConfig* config) { config->*kField = value; }};
 
 constexpr std::pair<std::string_view, CompressionCodec> kCodecs[] = {
     {"uncompressed", CompressionCodec::kNone}, {"zstd", CompressionCodec::kZstd},
@@ -103,15 +107,15 @@ constexpr TopicSetting kSettings[] = {
     {.name = "follower.replication.throttled.replicas",
      .text = "Replicas whose replication is throttled on the follower: 'partition:broker' pairs, "
              "or '*'.",
-     .throttled = true,
-     .idle = {kNoThrottle, kList, ""}},
+     .field = kListIn<&TopicConfig::follower_throttled_replicas>,
+     .throttled = true},
     {"index.interval.bytes", "log.index.interval.bytes",
      "Bytes of log between two entries of the offset index.", &TopicConfig::index_interval_bytes},
     {.name = "leader.replication.throttled.replicas",
      .text =
          "Replicas whose replication is throttled on the leader: 'partition:broker' pairs, or '*'.",
-     .throttled = true,
-     .idle = {kNoThrottle, kList, ""}},
+     .field = kListIn<&TopicConfig::leader_throttled_replicas>,
+     .throttled = true},
     {.name = "local.retention.bytes",
      .broker_key = "log.local.retention.bytes",
      .text = "Size of the local part of a tiered partition; -2 is retention.bytes.",

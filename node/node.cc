@@ -270,9 +270,10 @@ void Node::MakeBroker() {
   env.clock = seams_.clock;
   for (const VoterConfig& voter : config_.voters) env.controllers[voter.id] = voter.endpoint;
   env.leader_hint = [bridge = bridge_.get()] { return bridge->leader_for_data(); };
+  env.metadata_directory = config_.metadata_log_dir;
   env.on_directory_failed = [fatal = seams_.on_fatal](const std::string& directory,
                                                       const absl::Status& why) {
-    LOG(ERROR) << "log directory " << directory << " failed: " << why;
+    LOG(ERROR) << "the node cannot go on without log directory " << directory << ": " << why;
     fatal(why);
   };
   env.on_refused = seams_.on_fatal;
@@ -285,6 +286,10 @@ void Node::MakeBroker() {
   if (seams_.disk_space) {
     env.nearly_full = [space = seams_.disk_space](const std::string& directory) {
       return IsNearlyFull(space(directory));
+    };
+    env.disk_bytes = [space = seams_.disk_space](const std::string& directory) {
+      const DiskSpace disk = space(directory);
+      return std::pair(disk.total_bytes, disk.free_bytes);
     };
   }
   env.options_in = [this](const MetadataImage& image) {

@@ -71,6 +71,10 @@ ControllerConfig MakeControllerConfig(const ServerConfig& config, const NodeIden
   controller.cluster_id = identity.cluster_id;
   if (!config.Bool("auto.leader.rebalance.enable"))
     controller.preferred_leader_interval = Micros(0);
+  const std::string& balance = config.Text("quorate.balance");
+  controller.balance = balance == "always"        ? AutoBalance::kAlways
+                       : balance == "new-brokers" ? AutoBalance::kNewBrokers
+                                                  : AutoBalance::kOff;
   controller.static_broker = StaticConfigs(config);
   controller.settings = &NodeSettings();
   return controller;

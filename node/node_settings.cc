@@ -69,6 +69,10 @@ constexpr FieldSetting<ControllerConfig> kController[] = {
      "How long a deleted topic can come back: its records are kept so long, but go first when less "
      "than a tenth of a disk is free. 0: they go at once.",
      &ControllerConfig::deleted_topic_retention_ms},
+    {"quorate.upgrade.way.back.ms",
+     "For so long after the last node was upgraded, nothing is written that the version before "
+     "cannot read; `quorate upgrade finish` ends that sooner.",
+     &ControllerConfig::way_back},
 };
 
 constexpr FieldSetting<BrokerConfig> kBroker[] = {
@@ -105,6 +109,14 @@ constexpr FieldSetting<BrokerConfig> kBroker[] = {
 };
 
 constexpr FieldSetting<ReplicaManagerOptions> kReplicas[] = {
+    {"follower.replication.throttled.rate",
+     "Bytes a second that a broker fetches for the replicas in "
+     "follower.replication.throttled.replicas that are not in sync.",
+     &ReplicaManagerOptions::follower_throttled_rate, 0, kAny, kDynamic},
+    {"leader.replication.throttled.rate",
+     "Bytes a second that a broker sends from the replicas in "
+     "leader.replication.throttled.replicas to followers that are not in sync.",
+     &ReplicaManagerOptions::leader_throttled_rate, 0, kAny, kDynamic},
     {"log.retention.check.interval.ms", "How often segments past their retention are looked for.",
      &ReplicaManagerOptions::retention_check_interval, 1},
     {"producer.id.expiration.ms", "How long the state of a silent idempotent producer is kept.",
@@ -231,6 +243,9 @@ constexpr ConfigKey kWithoutField[] = {
          Choices("process.roles", "", "broker,controller")),
     With("Whether listeners that let strangers do everything may be open to other machines.",
          Bool("quorate.allow.insecure.listeners", "false")),
+    With("Whether the controller copies replicas by itself, so that all brokers have as many: "
+         "never, when a broker has less than half as many as another, or always.",
+         Choice("quorate.balance", "off", "off,new-brokers,always")),
     With(
         "host:port of the console, with health and metrics, or https://host:port; without a value: "
         "none. If it is left out and the port is taken, the node does without.",

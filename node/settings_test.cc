@@ -119,7 +119,8 @@ std::string NodeWith(const std::vector<std::string>& settings) {
   for (const Endpoint& server : config->bootstrap_servers) out << server.ToString() << "\n";
   out << config->voters.size() << " " << config->log_dirs.front() << " " << config->metadata_log_dir
       << " " << std::get<CompactorOptions>(told).threads << " "
-      << std::get<ControllerConfig>(told).preferred_leader_interval.count();
+      << std::get<ControllerConfig>(told).preferred_leader_interval.count() << " "
+      << static_cast<int>(std::get<ControllerConfig>(told).balance);
   return out.str();
 }
 
@@ -147,6 +148,7 @@ const std::map<std::string, Choice, std::less<>>& Choices() {
       {"node.id", {"2"}},
       {"process.roles", {"broker"}},
       {"quorate.allow.insecure.listeners", {"true", {"quorate.http.listener=:1"}}},
+      {"quorate.balance", {"always"}},
       {"quorate.http.listener", {"127.0.0.1:1"}},
       {"quorate.internal.listener", {"127.0.0.1:1"}},
       {"quorate.metrics.listener", {"127.0.0.1:1"}},

@@ -8,6 +8,7 @@
 #include "base/check.h"
 #include "base/event_loop.h"
 #include "base/fault_point.h"
+#include "base/printable.h"
 #include "metadata/kinds.h"
 #include "proto/quorate/controller.pb.h"
 
@@ -215,6 +216,11 @@ void BrokerLifecycle::Heartbeat() {
   request.set_needed_metadata_level(needed_level_);
   request.set_needs_space(std::exchange(needs_space_, false));
   request.set_noted(noted_);
+  for (const auto& [directory, why] : registration_.failed_directories) {
+    auto* const failed = request.add_failed_directories();
+    failed->set_id(directory.ToBytes());
+    failed->set_why(IsUtf8(why) ? why : "its name is no text");
+  }
   TellTime(&request);
   ControllerChannel::Options options;
   options.deadline = loop_->Now() + kHeartbeatTimeout;
@@ -252,6 +258,11 @@ void BrokerLifecycle::OnDirectoriesNoted() {
   noted_ = true;
   awaits_notes_ = false;
   for (auto& state : registration_.directory_states) state.noted_by = registration_.incarnation;
+  Heartbeat();
+}
+
+void BrokerLifecycle::OnDirectoryFailed(const Uuid& directory, std::string why) {
+  registration_.failed_directories.emplace_back(directory, std::move(why));
   Heartbeat();
 }
 

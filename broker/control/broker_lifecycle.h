@@ -21,6 +21,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -58,6 +59,8 @@ struct BrokerRegistration {
     bool clean = false;  // that one left it in order
   };
   std::vector<DirectoryState> directory_states;
+  // Those that have failed since, each with its path and the error. Heartbeats tell them.
+  std::vector<std::pair<Uuid, std::string>> failed_directories;
   LogIndex metadata_seen{0};         // see BrokerConfig
   std::vector<TopicPartition> kept;  // ReplicaManager::KeptAtStart
   int32_t min_insync_replicas = 1;   // of this broker's configuration file
@@ -104,6 +107,9 @@ class BrokerLifecycle {
   void OnDirectoriesNoted();
   // They cannot get one now, as for a full disk: that is no reason not to serve.
   void GoOnWithoutNotes();
+
+  // The controller hears of it at once, and with each heartbeat. `why`: for people.
+  void OnDirectoryFailed(const Uuid& directory, std::string why);
 
   // The broker has applied `image`.
   void OnImage(const MetadataImage& image);

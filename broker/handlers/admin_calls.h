@@ -99,4 +99,17 @@ inline std::optional<std::string> MessageFor(int32_t error, const std::string& t
   return text;
 }
 
+// An answer whose own error_code and error_message tell `status`.
+template <typename Response>
+Response ResponseWith(const absl::Status& status) {
+  Response response;
+  response.error_code = kafka::Code(kafka::ErrorFor(status));
+  response.error_message = MessageFor(response.error_code, std::string(status.message()));
+  return response;
+}
+
+inline absl::Status NoRightOnCluster() {
+  return kafka::KafkaStatus(kafka::KafkaError::kClusterAuthorizationFailed);
+}
+
 }  // namespace quorate

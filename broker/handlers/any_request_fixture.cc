@@ -43,6 +43,7 @@ const std::set<std::string_view> kNamingNothing = {
     "CommittedMetadata",
     "ConfigurationKeys",
     "EntityType",
+    "Feature",
     "GroupInstanceId",
     "Host",
     "HostFilter",

@@ -84,8 +84,15 @@ class FakeReplicas final : public ReplicaApi {
   std::optional<std::vector<ProducerOutline>> Producers(const TopicPartition&) const override {
     return producers;
   }
+  void DescribeDirectories(const std::optional<std::set<TopicPartition>>& wanted,
+                           DirectoriesDone done) override {
+    described = wanted;
+    done(directories);
+  }
   std::map<NodeId, MonoTime> LeadersInDoubt() const override { return in_doubt; }
 
+  std::vector<DirectoryOutline> directories;
+  std::optional<std::set<TopicPartition>> described;
   std::optional<ProducerView> producer_view;
   std::optional<std::vector<ProducerOutline>> producers;
 

@@ -42,7 +42,7 @@ class RefusalTeller {
     if (sink_ == nullptr) return;
     int left = kMostTold;
     bool in_parts = false;
-    const auto walk = [this, &left, &in_parts](const auto& parts) {
+    const auto walk = [&](const auto& parts) {
       in_parts = true;
       for (const auto& part : parts) {
         if (left <= 0) return;

@@ -40,6 +40,10 @@ class Following {
   // say that the logs diverge.
   void OnCompared(LeaderEpoch epoch, bool has_records);
 
+  // Whether the log had all that is committed when the leader last answered.
+  void SetLevel(bool is_level) { is_level_ = is_level; }
+  bool is_level() const { return is_level_; }
+
   // While the log cannot grow, the replica asks the leader from time to time which records may be
   // deleted. AllowLook: it may ask once more. EndLook: the leader has answered.
   void AllowLook() { look_due_ = true; }
@@ -65,6 +69,7 @@ class Following {
   const ReplicaBugSwitches& bugs_;
   LeaderEpoch compared_epoch_ = kNoLeaderEpoch;  // its leader has all records of this log
   bool look_due_ = false;
+  bool is_level_ = false;
   // Since when, and from the leader of which epoch, this log has been a copy from its start on.
   LeaderEpoch copied_epoch_ = kNoLeaderEpoch;
   Offset copied_after_{0};  // `compacted_to` when the log was empty, in copied_epoch_

@@ -41,7 +41,7 @@ class KeepTest : public ::testing::Test {
     env.pool = &pool_;
     env.file_system = &files_;
     env.random = &random_;
-    env.topic_exists = [this](const Uuid& id) { return existing_.contains(id); };
+    env.is_assigned = [this](const TopicPartition& id) { return existing_.contains(id.topic_id); };
     env.on_space_needed = [this] { ++asked_for_space_; };
     manager_ = std::make_unique<LogManager>(env, std::vector<std::string>{"/d"}, Millis(5000));
     ASSERT_TRUE(manager_->Start().ok());
@@ -172,6 +172,20 @@ TEST_F(KeepTest, ALogThatCannotBeMovedStaysWholeForItsTopic) {
   EXPECT_EQ(Open(new_).log->end_offset(), Offset(0));
   manager_->Remove(new_, nullptr);
   EXPECT_EQ(Open(old_).log->end_offset(), Offset(5));
+}
+
+TEST_F(KeepTest, ALogThatCannotBeRemovedNowIsRemovedLater) {
+  std::unique_ptr<Log> log = Filled(old_, 5);
+  files_.set_hook([](MemoryFileSystem::Op op, const std::string&) {
+    return op == MemoryFileSystem::Op::kRename ? absl::ResourceExhaustedError("no descriptors")
+                                               : absl::OkStatus();
+  });
+  manager_->Remove(old_, std::move(log));
+  loop_.Advance(std::chrono::seconds(3));
+  EXPECT_TRUE(files_.Exists("/d/" + old_.DirectoryName()));
+  files_.set_hook(nullptr);
+  loop_.Advance(std::chrono::seconds(3));
+  EXPECT_FALSE(files_.Exists("/d/" + old_.DirectoryName()));
 }
 
 TEST_F(KeepTest, ALogThatCannotComeBackNowDoesLater) {

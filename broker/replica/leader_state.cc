@@ -31,6 +31,7 @@ LeaderState::LeaderState(NodeId self, const TopicPartition& partition, const Par
       epoch_start_(epoch_start),
       lag_max_(lag_max),
       bugs_(bugs),
+      replication_factor_(state.replication_factor()),
       high_watermark_(high_watermark),
       partition_epoch_(state.partition_epoch),
       leader_recovering_(state.leader_recovering) {
@@ -45,11 +46,11 @@ void LeaderState::SetReplicas(const PartitionState& state, MonoTime now) {
     if (id == self_) continue;
     if (const Replica* known = Find(id)) {
       next.push_back(*known);
-      continue;
+    } else {
+      next.emplace_back().id = id;
+      if (Contains(state.isr, id)) next.back().caught_up = now;
     }
-    Replica& added = next.emplace_back();
-    added.id = id;
-    if (Contains(state.isr, id)) added.caught_up = now;
+    next.back().directory = state.DirectoryOf(id);
   }
   replicas_ = std::move(next);
 }
@@ -123,6 +124,10 @@ bool LeaderState::IsCaughtUp(const Replica& replica, Offset leader_end, MonoTime
 
 bool LeaderState::MayJoin(const Replica& replica, BrokerLookup brokers) const {
   const BrokerView broker = brokers(replica.id);
+  if (const auto* const failed = broker.failed_directories;
+      failed != nullptr && std::count(failed->begin(), failed->end(), replica.directory) > 0) {
+    return false;
+  }
   return (broker.active || bugs_.propose_fenced_members) &&
          (replica.epoch == broker.epoch || bugs_.ignore_broker_epochs);
 }
@@ -223,6 +228,11 @@ std::optional<Offset> LeaderState::ReplicaEnd(NodeId id) const {
 }
 
 bool LeaderState::InIsr(NodeId broker) const { return Holds(isr_, broker); }
+
+bool LeaderState::IsBehind(NodeId id, Offset leader_end, MonoTime now) const {
+  const Replica* const replica = Find(id);
+  return replica != nullptr && !InMaximalIsr(id) && !IsCaughtUp(*replica, leader_end, now);
+}
 
 bool LeaderState::InMaximalIsr(NodeId broker) const {
   if (InIsr(broker)) return true;

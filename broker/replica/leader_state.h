@@ -31,6 +31,8 @@ struct BrokerView {
   BrokerEpoch epoch = kNoBrokerEpoch;  // of its registration; kNoBrokerEpoch = unknown broker
   bool active = false;                 // may join an ISR
   bool fenced = true;
+  // Its log directories that have failed; valid until the next image. Null: none.
+  const std::vector<Uuid>* failed_directories = nullptr;
 };
 using BrokerLookup = absl::FunctionRef<BrokerView(NodeId)>;
 
@@ -85,9 +87,10 @@ class LeaderState {
   // none.
   std::optional<MonoTime> NextLagCheck(Offset leader_end, MonoTime now) const;
 
-  // min.insync.replicas counts at most as many replicas as there are.
+  // min.insync.replicas counts at most as many replicas as there are, without those that are
+  // coming.
   int64_t NeededIsr(int32_t min_isr) const {
-    return std::min<int64_t>(min_isr, static_cast<int64_t>(replica_count()));
+    return std::min<int64_t>(min_isr, static_cast<int64_t>(replication_factor_));
   }
   // True if there are enough in-sync replicas for acks=all.
   bool HasMinIsr(int32_t min_isr) const {
@@ -99,12 +102,14 @@ class LeaderState {
   LeaderEpoch leader_epoch() const { return leader_epoch_; }
   PartitionEpoch partition_epoch() const { return partition_epoch_; }
   const std::vector<NodeId>& isr() const { return isr_; }
-  size_t replica_count() const { return replicas_.size() + 1; }
+  size_t replication_factor() const { return replication_factor_; }
   // Log end of a replica on another broker; nullopt if it is not a replica. kNoOffset: no fetch in
   // this epoch yet.
   std::optional<Offset> ReplicaEnd(NodeId replica) const;
   bool InIsr(NodeId broker) const;
   bool InMaximalIsr(NodeId broker) const;
+  // True if the high watermark does not wait for this replica, which has yet to catch up.
+  bool IsBehind(NodeId replica, Offset leader_end, MonoTime now) const;
   const std::optional<IsrProposal>& pending() const { return pending_; }
   bool leader_recovering() const { return leader_recovering_; }
 
@@ -112,6 +117,7 @@ class LeaderState {
   // A remote replica.
   struct Replica {
     NodeId id = kNoNode;
+    Uuid directory;                      // of its log; zero: not known
     BrokerEpoch epoch = kNoBrokerEpoch;  // of its last fetch
     Offset end = kNoOffset;              // has all records below; kNoOffset: no fetch yet
     MonoTime caught_up;                  // last time it had all records of the leader; zero: never
@@ -131,6 +137,7 @@ class LeaderState {
   const Offset epoch_start_;
   const Micros lag_max_;
   const ReplicaBugSwitches bugs_;
+  const size_t replication_factor_;  // another one begins a leader epoch
   Offset high_watermark_;
   PartitionEpoch partition_epoch_;
   bool leader_recovering_;

@@ -14,14 +14,11 @@
 #include "base/metadata_topic.h"
 #include "base/status_macros.h"
 #include "broker/replica/partition_directory.h"
-#include "storage/damage.h"
 
 namespace quorate {
 namespace {
 
 constexpr char kCleanMarkName[] = ".kafka_cleanshutdown";
-constexpr std::string_view kStraySuffix = ".stray";
-constexpr std::string_view kDeleteSuffix = ".delete";
 // What was asked for takes a moment to be there.
 constexpr Micros kSpaceRequestPause = std::chrono::seconds(2);
 
@@ -43,18 +40,6 @@ OffsetCheckpointFile::Offsets ReadCheckpoint(FileSystem* file_system, const std:
   if (offsets.ok()) return *std::move(offsets);
   LOG(WARNING) << path << ": ignored: " << offsets.status();
   return {};
-}
-
-bool EndsWith(std::string_view text, std::string_view end) {
-  return text.size() >= end.size() && text.substr(text.size() - end.size()) == end;
-}
-
-// False for what somebody else has put beside the logs, whatever its name looks like.
-bool HoldsLog(FileSystem* file_system, const std::string& path) {
-  const auto names = file_system->List(path);
-  return names.ok() && std::any_of(names->begin(), names->end(), [](const std::string& name) {
-           return name == kPartitionMetadataName || EndsWith(name, ".log");
-         });
 }
 
 }  // namespace
@@ -112,13 +97,11 @@ void LogManager::LoadNames(Directory* directory, const std::vector<std::string>&
   for (const std::string& name : names) {
     const std::string path = directory->path + "/" + name;
     if (name == kMetadataLogName || !env_.file_system->IsDirectory(path)) continue;
-    if (EndsWith(name, kDeleteSuffix)) {
-      env_.pool->Run([fs = env_.file_system, path] {
-        IgnoreError(fs->RemoveTree(path), "tried again at the next start");
-      });
+    if (name.ends_with(kDeleteSuffix)) {
+      RemoveTree(path);
     } else if (const auto kept = ParseKeptDirectory(name)) {
       kept_.emplace(*kept, directory);
-    } else if (EndsWith(name, kStraySuffix)) {
+    } else if (name.ends_with(kStraySuffix)) {
       ++strays_;
       NoteStray(directory, name);
     } else if (ParsePartitionDirectory(name).has_value()) {
@@ -263,7 +246,9 @@ LogManager::OpenResult LogManager::OpenOnPool(FileSystem* fs, Opening opening) {
   const std::string directory_name = opening.name.DirectoryName();
   const std::string path = opening.parent + "/" + directory_name;
   if (!opening.was_kept && !fs->Exists(path)) {
-    if (const absl::Status noted = opening.note(); !noted.ok()) return {.log = noted};
+    if (const absl::Status noted = opening.note(); !noted.ok()) {
+      return {.log = noted, .not_noted = true};
+    }
   }
   if (opening.was_kept) {
     const std::string kept = KeptDirectoryName({opening.name.topic_id, opening.name.partition});
@@ -328,7 +313,7 @@ void LogManager::OnOpened(const LogName& name, const LogConfig& config, const Uu
     } else if (places_.erase(name.DirectoryName()) > 0) {
       --directory->partitions;  // it still lies where it was kept
     }
-    if (absl::IsPermissionDenied(result.log.status())) {
+    if (result.not_noted || absl::IsPermissionDenied(result.log.status())) {
       FailDirectory(directory->path, result.log.status());
     }
     done(result.log.status());
@@ -371,184 +356,6 @@ void LogManager::ForgetPositions(const LogName& name, Directory* directory) {
   directory->recovery_points.erase(name.Key());
   directory->high_watermarks.erase(name.Key());
   directory->log_starts.erase(name.Key());
-}
-
-void LogManager::Remove(const LogName& name, std::unique_ptr<Log> log) {
-  env_.loop->AssertOnLoop();
-  const std::string directory_name = name.DirectoryName();
-  RunSerial(directory_name, [this, name, directory_name, log = std::move(log)]() mutable {
-    StartRemove(name, {.fate = Fate::kRemove, .log = std::move(log)}, Finish(directory_name));
-  });
-}
-
-void LogManager::Keep(const LogName& name, std::unique_ptr<Log> log, Offset high_watermark) {
-  env_.loop->AssertOnLoop();
-  const std::string directory_name = name.DirectoryName();
-  const TopicPartition id{name.topic_id, name.partition};
-  leaving_.try_emplace(id);
-  RunSerial(directory_name,
-            [this, name, id, directory_name, high_watermark, log = std::move(log)]() mutable {
-              StartRemove(name, {Fate::kKeep, std::move(log), high_watermark},
-                          [this, id, directory_name](const absl::Status&) {
-                            const auto left = leaving_.extract(id);
-                            FinishSerial(directory_name);
-                            if (left.empty()) return;
-                            for (Task& open : left.mapped()) std::move(open)();
-                          });
-            });
-}
-
-void LogManager::SetAsideUnassigned(const std::set<std::string>& assigned) {
-  for (const std::string& directory_name : std::set<std::string>(unopened_)) {
-    if (assigned.count(directory_name) != 0) continue;
-    const auto key = ParsePartitionDirectory(directory_name);
-    QCHECK(key.has_value());
-    const LogName name{key->first, key->second, Uuid()};
-    RunSerial(directory_name, [this, name, directory_name] {
-      StartRemove(name, {.fate = Fate::kSetAside}, Finish(directory_name));
-    });
-  }
-}
-
-void LogManager::SetAsideDamaged(const LogName& name) {
-  const std::string directory_name = name.DirectoryName();
-  RunSerial(directory_name, [this, name, directory_name] {
-    StartRemove(name, {.fate = Fate::kSetAsideDamaged}, Finish(directory_name));
-  });
-}
-
-std::string LogManager::StrayName(const std::string& name) const {
-  return absl::StrFormat("%s.%08x%s", name.substr(0, 200),
-                         static_cast<uint32_t>(env_.random->Next()), std::string(kStraySuffix));
-}
-
-void LogManager::StartRemove(const LogName& name, Leaving leaving, LeaveDone then) {
-  const std::string directory_name = name.DirectoryName();
-  const auto place = places_.find(directory_name);
-  if (place == places_.end() || place->second->failed) return then(absl::OkStatus());
-  Directory* const directory = place->second;
-  KeptPositions positions{
-      std::max(leaving.high_watermark, PositionIn(directory->high_watermarks, name)),
-      PositionIn(directory->log_starts, name)};
-  --directory->partitions;
-  places_.erase(place);
-  unopened_.erase(directory_name);
-  const Fate fate = leaving.fate;
-  const std::string moved_to =
-      fate == Fate::kRemove
-          ? absl::StrFormat("%s-%d.%08x%s", name.topic_id.ToString(), name.partition.value(),
-                            static_cast<uint32_t>(env_.random->Next()), std::string(kDeleteSuffix))
-          : StrayName(directory_name);
-  auto move = [fs = env_.file_system, name, moved_to, parent = directory->path, fate, positions,
-               deleted = deleted_, log = std::move(leaving.log)]() mutable -> LeaveResult {
-    LeaveResult result;
-    const std::string directory_name = name.DirectoryName();
-    const std::string path = parent + "/" + directory_name;
-    if (log != nullptr) {
-      result.closed = log->Close(fate == Fate::kKeep);
-      positions.log_start = std::max(positions.log_start, log->checkpointable_log_start());
-      log.reset();
-    }
-    if (!fs->Exists(path)) return result;
-    if (fate == Fate::kKeep) result.kept = name.topic_id;
-    if (fate == Fate::kSetAside) {
-      if (!HoldsLog(fs, path)) {
-        result.status = absl::FailedPreconditionError("it holds no log");
-        return result;
-      }
-      result.kept = DeletedTopicIn(fs, path, *deleted);
-    }
-    result.status =
-        result.kept ? KeepLog(fs, parent, directory_name, {*result.kept, name.partition}, positions)
-                    : RenameIn(fs, parent, directory_name, moved_to);
-    result.moved = result.status.ok();
-    return result;
-  };
-  auto on_moved = [this, name, directory, moved_to, fate,
-                   then = std::move(then)](const LeaveResult& result) mutable {
-    if (result.status.ok() && result.kept) {
-      const TopicPartition id{*result.kept, name.partition};
-      kept_.emplace_hint(kept_.lower_bound(id), id, directory);  // before older copies
-    }
-    OnLeft(name.DirectoryName(), directory, fate, moved_to, result);
-    ForgetPositions(name, directory);
-    WriteDirectory(directory, guard_.Wrap([then = std::move(then), status = result.status](
-                                              const absl::Status&) mutable { then(status); }));
-  };
-  // Before it leaves: the next log of this name would seem to have lost what was flushed of this
-  // one, if the process ended in between.
-  directory->recovery_points.erase(name.Key());
-  directory->must_forget = true;
-  WriteDirectory(directory,
-                 guard_.Wrap([this, move = std::move(move),
-                              on_moved = std::move(on_moved)](const absl::Status&) mutable {
-                   env_.pool->RunThen(env_.loop, std::move(move), guard_.Wrap(std::move(on_moved)));
-                 }));
-}
-
-void LogManager::OnLeft(const std::string& directory_name, Directory* directory, Fate fate,
-                        const std::string& moved_to, const LeaveResult& result) {
-  if (!result.closed.ok() && !absl::IsResourceExhausted(result.closed) &&
-      !IsDamage(result.closed)) {
-    FailDirectory(directory->path, result.closed);  // what was not flushed may be lost
-  }
-  if (!result.status.ok()) {
-    LOG(ERROR) << directory_name << ": not moved away: " << result.status;
-    if (absl::IsFailedPrecondition(result.status)) return;
-    // It still is there, whole, and the next of its name has to find it.
-    if (places_.emplace(directory_name, directory).second) ++directory->partitions;
-    unopened_.insert(directory_name);
-    return;
-  }
-  if (!result.moved) return;
-  if (result.kept) return RemoveUnneeded();
-  if (fate == Fate::kSetAside || fate == Fate::kSetAsideDamaged) {
-    ++strays_;
-    LOG(WARNING) << directory_name << ": "
-                 << (fate == Fate::kSetAside ? "this broker has no such replica any more"
-                                             : "damaged, and fetched anew from its leader")
-                 << "; set aside as " << directory->path << "/" << moved_to
-                 << (fate == Fate::kSetAside
-                         ? ". Keep it until you know that its topic is not missed"
-                         : ", which may be deleted once the replica is in sync again");
-    return;
-  }
-  env_.pool->Run([fs = env_.file_system, path = directory->path + "/" + moved_to] {
-    IgnoreError(fs->RemoveTree(path), "tried again at the next start");
-  });
-}
-
-void LogManager::SetDeletedTopics(std::set<Uuid> topics) {
-  deleted_ = std::make_shared<const std::set<Uuid>>(std::move(topics));
-  RemoveUnneeded();
-}
-
-std::vector<TopicPartition> LogManager::Kept() const {
-  std::vector<TopicPartition> kept;
-  for (const auto& [partition, directory] : kept_) {
-    if (!directory->failed) kept.push_back(partition);
-  }
-  return kept;
-}
-
-void LogManager::RemoveUnneeded() {
-  for (auto it = kept_.begin(); it != kept_.end();) {
-    const auto& [partition, directory] = *it;
-    if (MayComeBack(partition.topic_id) ||
-        (env_.topic_exists && env_.topic_exists(partition.topic_id))) {
-      ++it;
-      continue;
-    }
-    ++removals_;
-    env_.pool->RunThen(
-        env_.loop,
-        [fs = env_.file_system, path = directory->path + "/" + KeptDirectoryName(partition)] {
-          IgnoreError(fs->RemoveTree(path), "tried again at the next start");
-          return true;
-        },
-        guard_.Wrap([this](bool) { --removals_; }));
-    it = kept_.erase(it);
-  }
 }
 
 void LogManager::AskForSpace() {

@@ -82,8 +82,8 @@ class LogManager {
     Random* random = nullptr;
     // Called once for each directory that failed, as a task of its own.
     std::function<void(const std::string& directory, const absl::Status& why)> on_failed;
-    // Whether the cluster has such a topic.
-    std::function<bool(const Uuid& topic)> topic_exists;
+    // Whether the metadata gives this broker a replica of the partition.
+    std::function<bool(const TopicPartition& partition)> is_assigned;
     // Whether the disk under a log directory has little space left; BLOCKS. May be empty.
     std::function<bool(const std::string& directory)> nearly_full;
     // Called when there is little space, and logs of deleted topics use some. May be empty.
@@ -145,19 +145,26 @@ class LogManager {
   // known one.
   void Keep(const LogName& name, std::unique_ptr<Log> log, Offset high_watermark);
 
-  // Sets the deleted topics that can be restored. Kept logs of other topics that do not exist
-  // either are removed.
+  // Sets the deleted topics that can be restored. Other kept logs are removed, unless their
+  // partitions are assigned to this broker.
   void SetDeletedTopics(std::set<Uuid> topics);
   bool MayComeBack(const Uuid& topic) const { return deleted_->contains(topic); }
 
   // A write failed for lack of space: asks for the removal of deleted topics' logs.
   void AskForSpace();
 
+  // Returns the id of the topic if the partition has all its replicas in sync, else zero.
+  using WholeElsewhere = std::function<Uuid(const std::string& topic, PartitionIndex partition)>;
   // Sets aside (renames to *.stray, as Kafka does) the logs that were found at the start and are
   // not in `assigned` (names "<topic>-<n>"): their topics were deleted, or their replicas moved
-  // away, while this broker was down. No log is deleted, so that a topic that the metadata has lost
-  // still has its records. Logs of deleted topics that can be restored are kept, as by Keep.
-  void SetAsideUnassigned(const std::set<std::string>& assigned);
+  // away, while this broker was down. So a topic that the metadata has lost still has its records.
+  // Only a log that is `whole_elsewhere`, which may be empty, is removed (scenario F6). Logs of
+  // deleted topics that can be restored are kept, as by Keep.
+  void SetAsideUnassigned(const std::set<std::string>& assigned,
+                          const WholeElsewhere& whole_elsewhere = {});
+
+  // The same for one log, which may be open.
+  void SetAside(const LogName& name, std::unique_ptr<Log> log);
 
   // The partition's log is damaged, cannot be opened and is not needed: sets it aside as above, and
   // forgets its checkpoints. The next Open begins anew. REQUIRES: it is not open.
@@ -249,6 +256,7 @@ class LogManager {
     std::optional<KeptPositions> positions = {};  // of a log that was kept
     bool came_back = false;                       // from where it was kept
     bool in_the_way = false;                      // another topic's log is there
+    bool not_noted = false;                       // the directory's note could not be written
   };
   // The arguments of an opening on the pool.
   struct Opening {
@@ -275,6 +283,8 @@ class LogManager {
   // Puts the positions of a kept log into the checkpoints again.
   void TakeBackPositions(const LogName& name, Directory* directory, const KeptPositions& positions);
   void ForgetPositions(const LogName& name, Directory* directory);
+  static constexpr std::string_view kStraySuffix = ".stray";
+  static constexpr std::string_view kDeleteSuffix = ".delete";
   enum class Fate { kRemove, kKeep, kSetAside, kSetAsideDamaged };
   // A log that leaves its directory.
   struct Leaving {
@@ -285,6 +295,10 @@ class LogManager {
   // Gets OK when the log has left, or the reason why it could not.
   using LeaveDone = absl::AnyInvocable<void(const absl::Status&)>;
   void StartRemove(const LogName& name, Leaving leaving, LeaveDone then);
+  // StartRemove, again and again while resources are short; ends the task of RunSerial.
+  void LeaveForGood(const LogName& name, Fate fate, std::unique_ptr<Log> log = nullptr);
+  // Of a log that has left its place; tries again in the same way.
+  void RemoveTree(const std::string& path);
   // A LeaveDone that ends the task of RunSerial.
   LeaveDone Finish(const std::string& directory_name) {
     return [this, directory_name](const absl::Status&) { FinishSerial(directory_name); };

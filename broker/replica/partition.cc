@@ -82,6 +82,11 @@ void Partition::OnOpened(const absl::StatusOr<Offset>& opened) {
     place_.IsGone();
     return;
   }
+  if (env_->logs->IsFailed(directory())) {
+    GoOffline(opened.ok() ? absl::UnavailableError("its log directory failed") : opened.status());
+    // The controller takes a replica out of service only if it knows where that is.
+    return place_.IsIn(env_->logs->IdOf(directory()));
+  }
   if (!opened.ok()) {
     damage_.Set(absl::IsDataLoss(opened.status()));
     GoOffline(opened.status());

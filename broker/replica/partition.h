@@ -51,6 +51,7 @@
 namespace quorate {
 
 class Partition;
+class Throttle;
 
 // Gets the events of partitions; implemented by ReplicaManager. The calls come in the middle of a
 // partition's work, so an implementation may only take notes or post tasks.
@@ -132,6 +133,8 @@ class Partition final : public LogManager::Source,
   // The next fetch; nullopt if not following. All records below its offset are stored by the
   // durability level: see FlushForFetch.
   std::optional<FetchPartition> NextFetch() const;
+  // The throttle that the next fetch has to pass; null: none.
+  Throttle* FetchThrottle() const;
   // True if a flush has to end before NextFetch may be asked; `done` runs then.
   bool FlushForFetch(Task done);
   // The leader's answer to `fetch`.
@@ -254,6 +257,10 @@ class Partition final : public LogManager::Source,
 
   absl::Status CheckLeader(LeaderEpoch current_leader_epoch) const;
   absl::Status CheckFetch(const FetchSpec& spec, const FetchPartition& fetch) const;
+  // The throttle that records for this follower have to pass; null: none.
+  Throttle* ThrottleFor(NodeId follower) const;
+  // Wakes the parked fetches when `throttle` is free.
+  void WaitFor(Throttle* throttle);
   std::optional<EpochEndOffset> Divergence(const FetchSpec& spec,
                                            const FetchPartition& fetch) const;
 
@@ -294,6 +301,7 @@ class Partition final : public LogManager::Source,
   AppendQueue appends_;  // not yet in the log
   bool drain_posted_ = false;
   FetchWatches watches_;
+  bool waits_for_throttle_ = false;
 };
 
 }  // namespace quorate

@@ -25,6 +25,7 @@ class LogManager;
 class PartitionEvents;
 class RetentionLog;
 class TimeChecker;
+struct Throttles;
 
 // Its users keep it alive. In a task, they have to check `alive` before they use one of its
 // pointers.
@@ -36,6 +37,7 @@ struct PartitionEnv {
   FetchPurgatory* purgatory = nullptr;
   TimeChecker* times = nullptr;
   RetentionLog* retention_log = nullptr;
+  Throttles* throttles = nullptr;
   IsrUpdater* isr_updater = nullptr;
   PartitionEvents* events = nullptr;
   NodeId broker = kNoNode;

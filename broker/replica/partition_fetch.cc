@@ -1,5 +1,6 @@
 // The read side of Partition: fetches, waiting for them, offsets by time and by epoch.
 #include <algorithm>
+#include <memory>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -7,6 +8,7 @@
 #include "base/fault_point.h"
 #include "broker/replica/fetch_purgatory.h"
 #include "broker/replica/partition.h"
+#include "broker/replica/throttles.h"
 #include "proto/kafka/status_to_error.h"
 #include "storage/log_producers.h"
 
@@ -132,7 +134,14 @@ FetchPartitionResult Partition::ReadFor(const FetchSpec& spec, const FetchPartit
     *answer_now = true;
   }
   if (fetch.fetch_offset >= upper || max_bytes <= 0) return result;
+  Throttle* const throttle = follower ? ThrottleFor(spec.replica) : nullptr;
+  if (throttle != nullptr && !throttle->is_free()) {
+    WaitFor(throttle);
+    return result;
+  }
+  if (throttle != nullptr) max_bytes = std::min<int64_t>(max_bytes, throttle->portion());
   auto read = log()->Read(fetch.fetch_offset, upper, max_bytes, at_least_one);
+  if (throttle != nullptr && read.ok()) throttle->Pay(read->bytes);
   // Who mends its own log says nothing of this one.
   const bool mends = spec.internal && !follower;
   if (!mends && (!read.ok() || read->bytes > 0)) NoteRead(fetch.fetch_offset, read.status());
@@ -155,6 +164,23 @@ FetchPartitionResult Partition::ReadFor(const FetchSpec& spec, const FetchPartit
     result.aborted = *std::move(aborted);
   }
   return result;
+}
+
+Throttle* Partition::ThrottleFor(NodeId follower) const {
+  const bool is_throttled =
+      config_.throttled_as_leader.Has(id_.partition) && env_->throttles->leader.limits() &&
+      leader_state()->IsBehind(follower, log()->end_offset(), env_->loop->Now());
+  return is_throttled ? &env_->throttles->leader : nullptr;
+}
+
+void Partition::WaitFor(Throttle* throttle) {
+  if (std::exchange(waits_for_throttle_, true)) return;
+  throttle->WhenFree([weak = weak_from_this()] {
+    const std::shared_ptr<Partition> self = weak.lock();
+    if (self == nullptr) return;
+    self->waits_for_throttle_ = false;
+    self->watches_.WakeAll();
+  });
 }
 
 void Partition::CountRead(const FetchSpec& spec, const FetchPartitionResult& result) {

@@ -8,6 +8,7 @@
 #include "base/event_loop.h"
 #include "base/fault_point.h"
 #include "broker/replica/partition.h"
+#include "broker/replica/throttles.h"
 #include "proto/kafka/status_to_error.h"
 #include "storage/damage.h"
 #include "storage/leader_epoch_cache.h"
@@ -21,6 +22,15 @@ std::optional<FetchPartition> Partition::NextFetch() const {
     return std::nullopt;
   }
   return following_.NextFetch(state_.leader_epoch, high_watermark_);
+}
+
+Throttle* Partition::FetchThrottle() const {
+  if (following_.is_level() || Contains(state_.isr, env_->broker)) return nullptr;
+  if (state_.move.bytes_per_second > 0 && Contains(state_.move.adding, env_->broker)) {
+    return &env_->throttles->moves;
+  }
+  const bool is_named = config_.throttled_as_follower.Has(id_.partition);
+  return is_named && env_->throttles->follower.limits() ? &env_->throttles->follower : nullptr;
 }
 
 bool Partition::FlushForFetch(Task done) {
@@ -88,6 +98,7 @@ Partition::AnswerResult Partition::OnAnswer(const FetchPartition& fetch, const A
     seat_.FlushInTime();
   }
   FollowLogStart(answer.log_start_offset);
+  following_.SetLevel(log()->end_offset() >= answer.high_watermark);
   const Offset high_watermark = std::min(answer.high_watermark, log()->end_offset());
   if (high_watermark > high_watermark_) {
     SetHighWatermark(high_watermark);

@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "base/clock.h"
@@ -61,6 +62,11 @@ class ReplicaApi {
   // All producers that the log of a replica here knows; for tools. nullopt if it is not open.
   virtual std::optional<std::vector<ProducerOutline>> Producers(
       const TopicPartition& partition) const = 0;
+
+  using DirectoriesDone = absl::AnyInvocable<void(std::vector<DirectoryOutline>)>;
+  // The log directories, with those of their replicas that are `wanted`; nullopt: with all.
+  virtual void DescribeDirectories(const std::optional<std::set<TopicPartition>>& wanted,
+                                   DirectoriesDone done) = 0;
 
   // Leaders whose connection has just broken, and until when a better answer is worth waiting for
   // (lost_leaders.h).

@@ -1,7 +1,11 @@
 #include "broker/replica/replica_config.h"
 
 #include <algorithm>
+#include <string>
+#include <utility>
 
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_split.h"
 #include "metadata/topic_config.h"
 
 namespace quorate {
@@ -22,6 +26,20 @@ IntakeRules IntakeRulesOf(const TopicConfig& topic) {
 }
 
 }  // namespace
+
+ThrottledPartitions::ThrottledPartitions(std::string_view list, NodeId broker) : all_(list == "*") {
+  std::set<int64_t> some;
+  for (const absl::string_view pair : absl::StrSplit(std::string(list), ',')) {
+    const std::pair<absl::string_view, absl::string_view> parts = absl::StrSplit(pair, ':');
+    int64_t partition = 0;
+    int64_t named = 0;
+    if (absl::SimpleAtoi(parts.first, &partition) && absl::SimpleAtoi(parts.second, &named) &&
+        named == broker.value()) {
+      some.insert(partition);
+    }
+  }
+  if (!some.empty()) some_ = std::make_shared<const std::set<int64_t>>(std::move(some));
+}
 
 ReplicaConfig ResolveReplicaConfig(const MetadataImage& image, std::string_view topic,
                                    NodeId broker, const ConfigMap& static_config,
@@ -52,6 +70,8 @@ ReplicaConfig ResolveReplicaConfig(const MetadataImage& image, std::string_view 
   config.flush_messages = from.flush_messages;
   config.flush_ms = from.flush_ms;
   config.intake = IntakeRulesOf(from);
+  config.throttled_as_leader = ThrottledPartitions(from.leader_throttled_replicas, broker);
+  config.throttled_as_follower = ThrottledPartitions(from.follower_throttled_replicas, broker);
   return config;
 }
 

@@ -6,7 +6,9 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
+#include <set>
 #include <string_view>
 
 #include "base/ids.h"
@@ -15,6 +17,27 @@
 #include "storage/log_types.h"
 
 namespace quorate {
+
+// The partitions of a topic whose replicas on this broker are named by a list of throttled ones.
+class ThrottledPartitions {
+ public:
+  ThrottledPartitions() = default;
+  // `list`: a valid value of leader.replication.throttled.replicas.
+  ThrottledPartitions(std::string_view list, NodeId broker);
+
+  bool Has(PartitionIndex partition) const {
+    return all_ || (some_ != nullptr && some_->contains(partition.value()));
+  }
+  bool operator==(const ThrottledPartitions& other) const {
+    return all_ == other.all_ &&
+           (some_ && other.some_ ? *some_ == *other.some_ : some_ == other.some_);
+  }
+
+ private:
+  bool all_ = false;
+  // Shared, as each partition has a copy of its topic's config.
+  std::shared_ptr<const std::set<int64_t>> some_;
+};
 
 struct ReplicaConfig {
   LogConfig log;
@@ -31,6 +54,8 @@ struct ReplicaConfig {
   int64_t flush_messages = INT64_MAX;
   int64_t flush_ms = INT64_MAX;
   IntakeRules intake;
+  ThrottledPartitions throttled_as_leader;
+  ThrottledPartitions throttled_as_follower;
 
   bool operator==(const ReplicaConfig&) const = default;
 };

@@ -11,6 +11,7 @@
 #include "base/event_loop.h"
 #include "base/fault_point.h"
 #include "broker/replica/fetch_wire.h"
+#include "broker/replica/throttle.h"
 #include "proto/kafka/status_to_error.h"
 
 namespace quorate {
@@ -109,6 +110,23 @@ bool ReplicaFetcher::WaitForFlushes() {
   return !flushing_.empty();
 }
 
+int32_t ReplicaFetcher::BytesFor(const TopicPartition& id, Entry* entry) {
+  Throttle* const throttle = entry->partition->FetchThrottle();
+  if (throttle == nullptr) return env_->partition_max_bytes;
+  if (entry->paid_to != nullptr) return entry->paid_bytes;
+  if (std::exchange(entry->waits_for_turn, true)) return 0;
+  throttle->WhenFree(guard_.Wrap([this, id, throttle] {
+    const auto found = entries_.find(id);
+    if (found == entries_.end() || !std::exchange(found->second.waits_for_turn, false)) return;
+    found->second.paid_to = throttle;
+    found->second.paid_bytes = std::min(throttle->portion(), env_->partition_max_bytes);
+    throttle->Pay(found->second.paid_bytes);
+    touched_.insert(id);
+    ScheduleSend();
+  }));
+  return 0;
+}
+
 ReplicaFetcher::InFlight ReplicaFetcher::Collect(bool* urgent) {
   InFlight request;
   const MonoTime now = env_->loop->Now();
@@ -125,11 +143,12 @@ ReplicaFetcher::InFlight ReplicaFetcher::Collect(bool* urgent) {
         fetch = entry->second.partition->NextFetch();
       }
     }
-    if (!fetch.has_value()) {
+    if (fetch.has_value()) fetch->max_bytes = BytesFor(id, &entry->second);
+    if (!fetch.has_value() || fetch->max_bytes == 0) {
       if (sent != sent_.end()) request.forgotten.push_back(id);
       continue;
     }
-    fetch->max_bytes = BUGGIFY("fetcher.ask_for_one_byte", 0.05) ? 1 : env_->partition_max_bytes;
+    if (BUGGIFY("fetcher.ask_for_one_byte", 0.05)) fetch->max_bytes = 1;
     if (sent != sent_.end() && sent->second == *fetch) continue;
     if (sent == sent_.end() || sent->second.current_leader_epoch != fetch->current_leader_epoch) {
       *urgent = true;
@@ -306,6 +325,12 @@ void ReplicaFetcher::HandleAnswer(const TopicPartition& id, const Partition::Ans
     if (now.has_value()) partition->OnAnswer(*now, answer);
   }
   if (asked == answered_.end() || entry == entries_.end()) return;  // it left this fetcher
+  // An answer without records may be of a leader whose own throttle is busy: the turn is kept.
+  if (entry->second.paid_to != nullptr && (!answer.records.empty() || !answer.status.ok() ||
+                                           answer.high_watermark <= asked->second.fetch_offset)) {
+    const auto bytes = static_cast<int64_t>(answer.records.size());
+    std::exchange(entry->second.paid_to, nullptr)->Pay(bytes - entry->second.paid_bytes);
+  }
   const auto partition = entry->second.partition;
   const Partition::AnswerResult result = BUGGIFY("fetcher.drop_answer", 0.005)
                                              ? Partition::AnswerResult::kRetry

@@ -79,6 +79,11 @@ class ReplicaFetcher {
     Micros backoff{0};
     MonoTime retry_at;  // not fetched before
     bool flushing = false;
+    // A throttled partition waits for its turn, pays for one portion, and gets back what the answer
+    // did not bring.
+    bool waits_for_turn = false;
+    Throttle* paid_to = nullptr;
+    int32_t paid_bytes = 0;
   };
   using Requests = std::map<TopicPartition, FetchPartition>;
   // The request in flight, with its changes of the session.
@@ -98,6 +103,8 @@ class ReplicaFetcher {
   void RetryConnectLater();
   // Starts flushes of touched partitions; true if a flush of a partition in the session is running.
   bool WaitForFlushes();
+  // What may be fetched of the partition now; 0: it has to wait for its throttle.
+  int32_t BytesFor(const TopicPartition& id, Entry* entry);
   // The changes for the next request. `urgent`: it must not wait for the answer to the present one.
   InFlight Collect(bool* urgent);
   void Send(InFlight request);

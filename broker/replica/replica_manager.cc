@@ -12,6 +12,7 @@
 #include "metadata/deleted_topics.h"
 #include "metadata/features.h"
 #include "metadata/kinds.h"
+#include "metadata/partition_health.h"
 #include "metadata/topic_config.h"
 #include "proto/kafka/status_to_error.h"
 #include "storage/log_producers.h"
@@ -56,11 +57,12 @@ ReplicaManager::ReplicaManager(const ReplicaManagerEnv& env, ReplicaManagerOptio
     : env_(env),
       options_(std::move(options)),
       shared_(std::make_shared<PartitionEnv>()),
+      throttles_(env.loop),
       logs_(LogManager::Env{env.loop, env.pool, env.file_system, env.random,
                             [this](const std::string& directory, const absl::Status& why) {
                               OnDirectoryFailed(directory, why);
                             },
-                            [this](const Uuid& id) { return image_->FindTopic(id) != nullptr; },
+                            [this](const TopicPartition& id) { return IsAssigned(id); },
                             env.nearly_full, env.on_space_needed, env.notes,
                             [this] { return image_->index(); }, options_.log_directory_ids},
             options_.log_directories, options_.checkpoint_interval, options_.bugs),
@@ -83,6 +85,9 @@ ReplicaManager::ReplicaManager(const ReplicaManagerEnv& env, ReplicaManagerOptio
   shared_->purgatory = &purgatory_;
   shared_->times = &times_;
   shared_->retention_log = &retention_log_;
+  shared_->throttles = &throttles_;
+  throttles_.leader.SetRate(options_.leader_throttled_rate);
+  throttles_.follower.SetRate(options_.follower_throttled_rate);
   shared_->isr_updater = env.isr_updater;
   shared_->events = this;
   shared_->broker = options_.broker;
@@ -125,7 +130,7 @@ std::shared_ptr<Partition> ReplicaManager::Resolve(const TopicPartition& id,
 BrokerView ReplicaManager::ViewOf(NodeId broker) const {
   const BrokerImage* const image = image_->FindBroker(broker);
   if (image == nullptr) return {};
-  return BrokerView{image->epoch, image->IsActive(), image->fenced};
+  return BrokerView{image->epoch, image->IsActive(), image->fenced, &image->failed_directories};
 }
 
 const ReplicaConfig& ReplicaManager::ConfigOf(const TopicImage& topic) {
@@ -141,6 +146,8 @@ const ReplicaConfig& ReplicaManager::ConfigOf(const TopicImage& topic) {
 
 void ReplicaManager::SetOptions(const ReplicaManagerOptions& now) {
   options_.producer_id_expiration_ms = now.producer_id_expiration_ms;
+  throttles_.leader.SetRate(now.leader_throttled_rate);
+  throttles_.follower.SetRate(now.follower_throttled_rate);
   options_.compaction = now.compaction;
   compactor_.SetOptions(now.compaction);
   if (first_image_applied_) compactor_.Start();
@@ -152,6 +159,11 @@ void ReplicaManager::ApplyImage(ImagePtr image, const MetadataDelta& delta) {
   QCHECK_LE(image_->index(), image->index());
   const ImagePtr previous = std::exchange(image_, std::move(image));
   latest_config_.reset();
+  if (image_->index().value() - previous->index().value() >= kIndexesSkippedByRescue) {
+    for (const auto& [id, partition] : partitions_) {
+      if (!IsAssigned(id)) maybe_forgotten_.insert(id);
+    }
+  }
   if (!first_image_applied_ || TouchesDeletedTopics(delta)) {
     std::set<Uuid> deleted;
     for (const auto& topic : DeletedTopics(*image_))
@@ -161,6 +173,8 @@ void ReplicaManager::ApplyImage(ImagePtr image, const MetadataDelta& delta) {
   const bool knew =
       std::exchange(shared_->directories_known,
                     FeatureLevel(*image_, kMetadataLevelFeature, 0) >= kDirectoriesLevel);
+  throttles_.move_speed.Follow(*image_, delta);
+  throttles_.moves.SetRate(throttles_.move_speed.share());
   ApplyDeletions(delta);
   ApplyConfigs(delta);
   for (const TopicPartition& id : delta.partitions) ApplyPartition(id);
@@ -189,7 +203,12 @@ void ReplicaManager::SetAsideUnassigned() {
   for (const auto& [id, partition] : partitions_) {
     assigned.insert(partition->log_name().DirectoryName());
   }
-  logs_.SetAsideUnassigned(assigned);
+  logs_.SetAsideUnassigned(assigned, [this](const std::string& name, PartitionIndex index) {
+    const TopicImage* const topic = image_->FindTopicByName(name);
+    const PartitionState* const state = topic == nullptr ? nullptr : topic->FindPartition(index);
+    const bool is_whole = state != nullptr && state->isr.size() >= state->replication_factor();
+    return is_whole ? topic->id : Uuid();
+  });
 }
 
 void ReplicaManager::ApplyBrokers(const MetadataDelta& delta) {
@@ -280,18 +299,24 @@ void ReplicaManager::OnRetired(const std::shared_ptr<Partition>& partition,
     FinishStop();
     return;
   }
+  const bool maybe_forgotten = maybe_forgotten_.erase(partition->id()) > 0;
   if (IsWanted(*partition)) {
     logs_.Keep(partition->log_name(), std::move(log), partition->high_watermark());
+  } else if (maybe_forgotten) {
+    logs_.SetAside(partition->log_name(), std::move(log));
   } else {
     logs_.Remove(partition->log_name(), std::move(log));
   }
   for (const auto& next : departures_.TakeWaiting(*partition)) Open(next);
 }
 
+bool ReplicaManager::IsAssigned(const TopicPartition& id) const {
+  const PartitionState* const state = image_->FindPartition(id);
+  return state != nullptr && Contains(state->replicas, options_.broker);
+}
+
 bool ReplicaManager::IsWanted(const Partition& partition) const {
-  const PartitionState* const state = image_->FindPartition(partition.id());
-  return (state != nullptr && Contains(state->replicas, options_.broker)) ||
-         logs_.MayComeBack(partition.id().topic_id);
+  return IsAssigned(partition.id()) || logs_.MayComeBack(partition.id().topic_id);
 }
 
 void ReplicaManager::Stop(bool clean, Task done) {
@@ -331,6 +356,12 @@ void ReplicaManager::OnDirectoryFailed(const std::string& directory, const absl:
   }
   for (const auto& partition : lost) partition->GoOffline(why);
   if (env_.on_directory_failed) env_.on_directory_failed(directory, why);
+}
+
+size_t ReplicaManager::failed_directories() const {
+  const std::vector<std::string>& all = options_.log_directories;
+  return static_cast<size_t>(std::count_if(
+      all.begin(), all.end(), [this](const std::string& path) { return logs_.IsFailed(path); }));
 }
 
 // --- Fetchers ---
@@ -413,7 +444,7 @@ ReplicaManagerStats ReplicaManager::stats() const {
     const LeaderState* const leader = partition->leader_state();
     if (leader == nullptr) continue;
     ++stats.leaders;
-    if (leader->isr().size() < leader->replica_count()) ++stats.under_replicated;
+    if (leader->isr().size() < leader->replication_factor()) ++stats.under_replicated;
     if (!leader->HasMinIsr(partition->config().min_isr)) ++stats.under_min_isr;
   }
   stats.parked_fetches = purgatory_.parked_count();

@@ -24,6 +24,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -48,6 +49,7 @@
 #include "broker/replica/replica_api.h"
 #include "broker/replica/retention_log.h"
 #include "broker/replica/scrubber.h"
+#include "broker/replica/throttles.h"
 #include "broker/replica/time_checker.h"
 #include "metadata/metadata_delta.h"
 #include "metadata/metadata_image.h"
@@ -78,6 +80,9 @@ struct ReplicaManagerOptions {
   int64_t producer_id_expiration_ms = LogConfig().producer_id_expiration_ms;
   // The time in which all logs are read back once; zero: never.
   Micros scrub_interval = std::chrono::hours(7 * 24);  // quorate.scrub.interval.ms
+  // Bytes a second, for replicas that their topics name as throttled.
+  int64_t leader_throttled_rate = Throttle::kNoLimit;
+  int64_t follower_throttled_rate = Throttle::kNoLimit;
   CompactorOptions compaction;
   // Disk space reserved ahead of a partition's data; see LogConfig::preallocate_bytes.
   int64_t preallocate_bytes = 16 << 20;
@@ -94,11 +99,13 @@ struct ReplicaManagerEnv {
   Random* random = nullptr;
   IsrUpdater* isr_updater = nullptr;
   // A log directory failed (fsync error, EIO): its partitions answer KAFKA_STORAGE_ERROR from now
-  // on. The composition root decides what follows; with a single directory it ends the process.
+  // on. The broker decides what follows.
   // Called once per directory, as a task of its own.
   std::function<void(const std::string& directory, const absl::Status& why)> on_directory_failed;
   // Whether the disk under a log directory has little space left; BLOCKS. May be empty.
   std::function<bool(const std::string& directory)> nearly_full;
+  // The total and the usable bytes of that disk, or -1; BLOCKS. May be empty.
+  std::function<std::pair<int64_t, int64_t>(const std::string& directory)> disk_bytes;
   // Called when the space of deleted topics is needed. May be empty.
   std::function<void()> on_space_needed;
   // Called when an operation waits until all nodes have this metadata level (metadata/kinds.h). May
@@ -156,8 +163,8 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   // mark.
   void SetBrokerEpoch(BrokerEpoch epoch) { fetchers_.SetBrokerEpoch(epoch); }
 
-  // Applies the options that may change while the broker runs: those of compaction, and how long a
-  // silent producer is remembered. The latter counts once an image has other settings of brokers.
+  // Applies the options that may change while the broker runs: throttles, compaction, and how long
+  // a silent producer is remembered. The latter counts once an image has other settings of brokers.
   void SetOptions(const ReplicaManagerOptions& now);
 
   // Makes the partitions follow the image: created, removed, new roles, ISR, configs, brokers.
@@ -165,7 +172,8 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   // wait. REQUIRES: `delta` leads from the image of the last call (at first: the empty one) to
   // `image`. The first call comes once the image has the broker's own registration: earlier states
   // of the metadata log are history, and must not be applied. The first call also sets aside the
-  // logs that were found at the start and that the image does not assign to this broker.
+  // logs that were found at the start and that the image does not assign to this broker, and
+  // removes those that have moved to others.
   void ApplyImage(ImagePtr image, const MetadataDelta& delta);
 
   // Ends fetchers and all waiting requests, flushes and closes every log, and writes checkpoints.
@@ -186,6 +194,8 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
                                            ProducerEpoch epoch) const override;
   std::optional<std::vector<ProducerOutline>> Producers(
       const TopicPartition& partition) const override;
+  void DescribeDirectories(const std::optional<std::set<TopicPartition>>& wanted,
+                           DirectoriesDone done) override;
   std::map<NodeId, MonoTime> LeadersInDoubt() const override;
 
   // --- Looking in ---
@@ -214,7 +224,9 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   std::optional<TopicPartition> ReadReplicas(const TopicPartition& from, size_t count,
                                              std::vector<ReplicaReading>* out) const;
   size_t replica_count() const { return partitions_.size(); }
-  // The log directory of `partition`; empty if it is not on this broker; for DescribeLogDirs.
+  // How many log directories have failed.
+  size_t failed_directories() const;
+  // The log directory of `partition`; empty if it is not on this broker.
   std::string DirectoryOf(const TopicPartition& partition) const;
 
   // --- For tests and simulation checkers ---
@@ -243,6 +255,8 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   // the other, so it is computed once for all of them.
   const ReplicaConfig& ConfigOf(const TopicImage& topic);
   void SetAsideUnassigned();
+  // True if the image gives this broker a replica of the partition.
+  bool IsAssigned(const TopicPartition& id) const;
   // True if the log of `partition` may be needed again: its topic can be restored, or already is.
   bool IsWanted(const Partition& partition) const;
   void ApplyBrokers(const MetadataDelta& delta);
@@ -267,6 +281,7 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   const ReplicaManagerEnv env_;
   ReplicaManagerOptions options_;
   const std::shared_ptr<PartitionEnv> shared_;
+  Throttles throttles_;
   LogManager logs_;
   FetchPurgatory purgatory_;
   TimeChecker times_;
@@ -275,6 +290,8 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   std::map<TopicPartition, std::shared_ptr<Partition>> partitions_;
 
   Departures departures_;
+  // Replicas that rescued metadata may only have forgotten: their logs are not removed.
+  std::set<TopicPartition> maybe_forgotten_;
   LeaderFetchers fetchers_;
   std::optional<std::pair<Uuid, ReplicaConfig>> latest_config_;  // by image_
 

@@ -1,5 +1,6 @@
 // What handlers and coordinators ask of ReplicaManager.
 
+#include <tuple>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -90,6 +91,40 @@ std::vector<EpochEndOutcome> ReplicaManager::EndOffsetsFor(
     }
   }
   return outcomes;
+}
+
+void ReplicaManager::DescribeDirectories(const std::optional<std::set<TopicPartition>>& wanted,
+                                         DirectoriesDone done) {
+  std::vector<DirectoryOutline> outlines;
+  for (const std::string& path : options_.log_directories) {
+    outlines.push_back({path, logs_.IsFailed(path)});
+  }
+  const auto add = [&outlines](const Partition& partition) {
+    for (DirectoryOutline& outline : outlines) {
+      if (outline.path != partition.directory() || outline.failed) continue;
+      const int64_t size = partition.log() == nullptr ? 0 : partition.log()->size_bytes();
+      outline.replicas.push_back({partition.id(), partition.log_name().topic, size});
+    }
+  };
+  if (wanted) {
+    for (const TopicPartition& id : *wanted) {
+      if (const Partition* const partition = Find(id)) add(*partition);
+    }
+  } else {
+    for (const auto& [id, partition] : partitions_) add(*partition);
+  }
+  env_.pool->RunThen(
+      env_.loop,
+      [outlines = std::move(outlines), disk_bytes = env_.disk_bytes]() mutable {
+        for (DirectoryOutline& outline : outlines) {
+          if (outline.failed || !disk_bytes) continue;
+          std::tie(outline.total_bytes, outline.usable_bytes) = disk_bytes(outline.path);
+        }
+        return std::move(outlines);
+      },
+      [shared = shared_, done = std::move(done)](std::vector<DirectoryOutline> outlines) mutable {
+        if (shared->alive) done(std::move(outlines));
+      });
 }
 
 std::map<NodeId, MonoTime> ReplicaManager::LeadersInDoubt() const { return fetchers_.InDoubt(); }

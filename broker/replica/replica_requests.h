@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <limits>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "absl/functional/any_invocable.h"
@@ -222,6 +223,20 @@ struct EpochEndOutcome {
 };
 
 // --- For coordinators, describe calls, the console ---
+
+// One log directory, for DescribeLogDirs.
+struct DirectoryOutline {
+  struct Replica {
+    TopicPartition partition;
+    std::string topic;
+    int64_t size_bytes = 0;
+  };
+  std::string path;
+  bool failed = false;
+  int64_t total_bytes = -1;  // of its disk; -1: not known
+  int64_t usable_bytes = -1;
+  std::vector<Replica> replicas = {};  // those of one topic together
+};
 
 struct PartitionPositions {
   bool is_leader = false;

@@ -10,6 +10,7 @@
 #include "base/status_macros.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/freshness.h"
+#include "cli/commands/listed_moves.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
@@ -30,6 +31,7 @@ constexpr int kReachMs = 1000;
 struct ClusterView {
   kafka::DescribeClusterResponse cluster;
   kafka::MetadataResponse metadata;
+  ListedMoves moves;
   // Why the broker's account may be an old one; OK if it is not.
   absl::Status fresh;
   // If it may be: the brokers that take connections.
@@ -50,7 +52,10 @@ absl::StatusOr<ClusterView> ReadCluster(AdminClient& client, int timeout_ms) {
   metadata.allow_auto_topic_creation = false;
   Q_ASSIGN_OR_RETURN(view.metadata, client.Call(metadata, timeout_ms));
   view.fresh = CheckFresh(client, timeout_ms);
-  if (view.fresh.ok()) return view;
+  if (view.fresh.ok()) {
+    for (const auto& topic : view.metadata.topics) view.moves.AskAbout(topic, client);
+    return view;
+  }
   for (const auto& broker : view.cluster.brokers) {
     const std::string address = Endpoint{broker.host, broker.port}.ToString();
     const bool reached = CheckReachable(address, std::min(timeout_ms, kReachMs)).ok();
@@ -74,9 +79,9 @@ struct ClusterHealth {
   int under_replicated = 0;
 };
 
-ClusterHealth HealthOf(const kafka::MetadataResponse& metadata) {
+ClusterHealth HealthOf(const ClusterView& view) {
   ClusterHealth health;
-  for (const auto& topic : metadata.topics) {
+  for (const auto& topic : view.metadata.topics) {
     ++health.topics;
     for (const auto& partition : topic.partitions) {
       ++health.partitions;
@@ -84,7 +89,8 @@ ClusterHealth HealthOf(const kafka::MetadataResponse& metadata) {
       for (int32_t id : partition.isr_nodes) ++health.load[id].in_sync;
       for (int32_t id : partition.replica_nodes) ++health.load[id].replicas;
       health.leaderless += partition.leader_id < 0;
-      health.under_replicated += partition.isr_nodes.size() < partition.replica_nodes.size();
+      health.under_replicated +=
+          partition.isr_nodes.size() < view.moves.Factor(topic.name.value_or(""), partition);
     }
   }
   return health;
@@ -112,7 +118,8 @@ void PrintAsJson(const ClusterView& view, ClusterHealth health) {
                     {"topics", health.topics},
                     {"partitions", health.partitions},
                     {"leaderless_partitions", health.leaderless},
-                    {"under_replicated_partitions", health.under_replicated}};
+                    {"under_replicated_partitions", health.under_replicated},
+                    {"moving_partitions", view.moves.size()}};
   PrintLine(out.dump(2));
 }
 
@@ -124,8 +131,10 @@ std::string StateOf(const ClusterView& view, int32_t broker, bool fenced) {
 void PrintAsTable(const ClusterView& view, ClusterHealth health) {
   PrintLine(absl::StrFormat("Cluster %s: %d topics, %d partitions", view.cluster.cluster_id,
                             health.topics, health.partitions));
-  PrintLine(absl::StrFormat("Partitions without leader: %d, under-replicated: %d",
-                            health.leaderless, health.under_replicated));
+  PrintLine(absl::StrFormat(
+      "Partitions without leader: %d, under-replicated: %d%s", health.leaderless,
+      health.under_replicated,
+      view.moves.size() == 0 ? "" : absl::StrFormat(", moving: %d", view.moves.size())));
   std::vector<std::vector<std::string>> rows;
   for (const auto& broker : view.cluster.brokers) {
     const BrokerLoad& load = health.load[broker.broker_id];
@@ -143,9 +152,9 @@ int ClusterInfo(const ClientOptions& options) {
   const absl::StatusOr<ClusterView> view = ReadCluster(**client, options.timeout_ms);
   if (!view.ok()) return ReportError("cluster not described", view.status());
   if (options.json()) {
-    PrintAsJson(*view, HealthOf(view->metadata));
+    PrintAsJson(*view, HealthOf(*view));
   } else {
-    PrintAsTable(*view, HealthOf(view->metadata));
+    PrintAsTable(*view, HealthOf(*view));
   }
   return view->fresh.ok() ? +kExitDone : ReportStale(**client, view->fresh);
 }

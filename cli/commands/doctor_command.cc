@@ -24,6 +24,7 @@
 #include "history/deletion_findings.h"
 #include "history/first_use_findings.h"
 #include "history/metadata_past.h"
+#include "metadata/drains.h"
 #include "metadata/internal_topics.h"
 #include "metadata/partition_health.h"
 #include "metadata/topic_config.h"
@@ -44,6 +45,8 @@ constexpr int kReachMs = 3000;
 constexpr WallMillis kNewMs = 24 * 60 * 60 * 1000;
 // That are asked what new settings take; each costs some requests.
 constexpr size_t kMostTopics = 100;
+// Of one broker: fewer need not be spread evenly.
+constexpr int64_t kFewReplicas = 20;
 
 // What decides how long a topic keeps records, by key.
 std::map<std::string, std::string> RulesIn(const MetadataImage& image, const std::string& topic) {
@@ -196,7 +199,7 @@ void LookAtTopics(const MetadataImage& image, WhyFindings* findings) {
   for (const auto& [id, topic] : image.topics()) {
     const PartitionState* first = topic.FindPartition(PartitionIndex(0));
     if (first == nullptr) continue;
-    const auto replicas = static_cast<int32_t>(first->replicas.size());
+    const auto replicas = static_cast<int32_t>(first->Target().size());
     if (replicas == 1 && HoldsCoordinatorState(topic.name)) {
       findings->push_back(OneCopy(*FirstUseOf(topic.name)));
       continue;
@@ -221,7 +224,8 @@ void LookAtTopics(const MetadataImage& image, WhyFindings* findings) {
   };
   const size_t brokers = image.brokers().size();
   add("one-replica", std::move(single), ": the only copy is on one broker, and goes with its disk",
-      brokers > 1 ? "make them anew with --replication-factor 3, or as many brokers as there are"
+      brokers > 1 ? "give them more replicas with kafka-reassign-partitions, or make them anew "
+                    "with --replication-factor 3"
                   : "more brokers");
   std::sort(all_needed.begin(), all_needed.end(),
             [](const StrictTopic& a, const StrictTopic& b) { return a.name < b.name; });
@@ -232,7 +236,32 @@ void LookAtTopics(const MetadataImage& image, WhyFindings* findings) {
       "number of replicas",
       RelaxText(all_needed));
   add("one-rack", std::move(one_rack), ": all copies of a partition are in one rack",
-      "make them anew: replicas are spread over racks if broker.rack is set on all");
+      "quorate rebalance");
+}
+
+// A broker that has joined later has replicas of new partitions only.
+void LookAtBalance(const MetadataImage& image, WhyFindings* findings) {
+  std::map<NodeId, int64_t> counts;
+  for (const auto& [id, broker] : image.brokers()) {
+    if (broker.IsActive() && !IsDrained(image, id)) counts[id] = 0;
+  }
+  for (const auto& [id, topic] : image.topics()) {
+    for (const auto& [index, state] : topic.partitions) {
+      for (const NodeId replica : state.Target()) {
+        if (const auto count = counts.find(replica); count != counts.end()) ++count->second;
+      }
+    }
+  }
+  if (counts.empty()) return;
+  const auto [fewest, most] =
+      std::minmax_element(counts.begin(), counts.end(),
+                          [](const auto& a, const auto& b) { return a.second < b.second; });
+  if (most->second < kFewReplicas || 2 * fewest->second >= most->second) return;
+  findings->push_back(
+      {Weight::kNext, "unbalanced",
+       absl::StrFormat("broker %d has %d replicas, broker %d has %d", most->first.value(),
+                       most->second, fewest->first.value(), fewest->second),
+       0, "", "quorate rebalance --plan"});
 }
 
 // What is made with defaults would depend on which node a client or the lead comes to.
@@ -356,6 +385,7 @@ void LookAtMetadata(const MetadataAddress& place, BrokerClients& clients, WhyFin
     Q_ASSIGN_OR_RETURN(PastWalk walk, past->From(std::nullopt, RecordFocus(StatePath())));
     Q_RETURN_IF_ERROR(walk.GoTo(std::nullopt));
     LookAtTopics(walk.image(), findings);
+    LookAtBalance(walk.image(), findings);
     return LookAtRules(past.get(), walk.image(), clients, findings, missing);
   };
   const absl::Status looked = look();

@@ -28,9 +28,9 @@ size_t MinIsr(const Configs& configs) {
 }
 
 // As in Kafka each filter lets partitions in.
-bool IsShown(const Partition& p, const KafkaTopicFilter& filter, size_t min_isr) {
+bool IsShown(const Partition& p, const KafkaTopicFilter& filter, size_t factor, size_t min_isr) {
   if (!filter.of_partitions()) return true;
-  return (filter.under_replicated && p.isr_nodes.size() < p.replica_nodes.size()) ||
+  return (filter.under_replicated && p.isr_nodes.size() < factor) ||
          (filter.unavailable && p.leader_id < 0) ||
          (filter.under_min_isr && p.isr_nodes.size() < min_isr) ||
          (filter.at_min_isr && p.isr_nodes.size() == min_isr);
@@ -41,7 +41,7 @@ bool IsShown(const Partition& p, const KafkaTopicFilter& filter, size_t min_isr)
 std::string KafkaTopicText(
     const kafka::DescribeTopicPartitionsResponse::DescribeTopicPartitionsResponseTopic& topic,
     const std::vector<kafka::DescribeConfigsResponse::DescribeConfigsResourceResult>& configs,
-    const KafkaTopicFilter& filter) {
+    const KafkaTopicFilter& filter, const ListedMoves& moves) {
   const std::string name = topic.name.value_or("");
   std::string text;
   const bool has_own = std::any_of(configs.begin(), configs.end(), [](const auto& config) {
@@ -55,22 +55,28 @@ std::string KafkaTopicText(
         set.push_back(config.name + "=" + config.value.value_or(""));
       }
     }
-    const size_t replicas = topic.partitions.empty() ? 0 : topic.partitions[0].replica_nodes.size();
     text = absl::StrFormat(
         "Topic: %s\tTopicId: %s\tPartitionCount: %d\tReplicationFactor: %d\tConfigs: %s\n", name,
-        topic.topic_id.ToString(), topic.partitions.size(), replicas, absl::StrJoin(set, ","));
+        topic.topic_id.ToString(), topic.partitions.size(), moves.Factor(topic),
+        absl::StrJoin(set, ","));
   }
   if (filter.with_overrides) return text;
   const size_t min_isr = MinIsr(configs);
   for (const auto& p : topic.partitions) {
-    if (!IsShown(p, filter, min_isr)) continue;
+    if (!IsShown(p, filter, moves.Factor(name, p), min_isr)) continue;
+    const ListedMoves::Move move = moves.Of(name, p.partition_index);
+    const std::string moving =
+        move.adding.empty() && move.removing.empty()
+            ? ""
+            : absl::StrFormat("\tAdding Replicas: %s\tRemoving Replicas: %s",
+                              absl::StrJoin(move.adding, ","), absl::StrJoin(move.removing, ","));
     const std::vector<int32_t> none;
     absl::StrAppendFormat(
         &text,
-        "\tTopic: %s\tPartition: %d\tLeader: %s\tReplicas: %s\tIsr: %s\tElr: %s\tLastKnownElr: "
+        "\tTopic: %s\tPartition: %d\tLeader: %s\tReplicas: %s\tIsr: %s%s\tElr: %s\tLastKnownElr: "
         "%s\n",
         name, p.partition_index, p.leader_id < 0 ? "none" : std::to_string(p.leader_id),
-        absl::StrJoin(p.replica_nodes, ","), absl::StrJoin(p.isr_nodes, ","),
+        absl::StrJoin(p.replica_nodes, ","), absl::StrJoin(p.isr_nodes, ","), moving,
         absl::StrJoin(p.eligible_leader_replicas.value_or(none), ","),
         absl::StrJoin(p.last_known_elr.value_or(none), ","));
   }

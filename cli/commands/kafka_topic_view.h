@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/commands/listed_moves.h"
 #include "proto/kafka/messages/describe_configs.h"
 #include "proto/kafka/messages/describe_topic_partitions.h"
 
@@ -31,6 +32,6 @@ struct KafkaTopicFilter {
 std::string KafkaTopicText(
     const kafka::DescribeTopicPartitionsResponse::DescribeTopicPartitionsResponseTopic& topic,
     const std::vector<kafka::DescribeConfigsResponse::DescribeConfigsResourceResult>& configs,
-    const KafkaTopicFilter& filter);
+    const KafkaTopicFilter& filter, const ListedMoves& moves = {});
 
 }  // namespace quorate

@@ -56,5 +56,17 @@ TEST_F(KafkaTopicTextTest, FiltersLeaveThePartitionsInTrouble) {
   EXPECT_EQ(KafkaTopicText(topic_, configs_, {.unavailable = true}), "");
 }
 
+TEST_F(KafkaTopicTextTest, AReplicaThatIsBeingCopiedIsNoTrouble) {
+  topic_.partitions.pop_back();
+  topic_.partitions[0].replica_nodes = {1, 3, 2};
+  ListedMoves moves;
+  moves.Add("t", 0, {{3}, {2}});
+  EXPECT_EQ(KafkaTopicText(topic_, {}, {}, moves),
+            "Topic: t\tTopicId: AAAAAAAAAAAAAAAAAAAAAA\tPartitionCount: 1\tReplicationFactor: 2\t"
+            "Configs: \n\tTopic: t\tPartition: 0\tLeader: 1\tReplicas: 1,3,2\tIsr: 1,2\t"
+            "Adding Replicas: 3\tRemoving Replicas: 2\tElr: \tLastKnownElr: \n");
+  EXPECT_EQ(KafkaTopicText(topic_, {}, {.under_replicated = true}, moves), "");
+}
+
 }  // namespace
 }  // namespace quorate

@@ -1,12 +1,14 @@
 #include "cli/commands/metadata_source.h"
 
 #include <cstdio>
+#include <optional>
 #include <utility>
 
 #include "base/posix/posix_file_system.h"
 #include "base/status_macros.h"
 #include "cluster/cluster_files.h"
 #include "history/kafka/kafka_log_files.h"
+#include "history/metadata_past.h"
 #include "raft/metadata_log_scan.h"
 
 namespace quorate {
@@ -51,6 +53,14 @@ absl::StatusOr<MetadataSource> OpenMetadataSource(const MetadataAddress& place) 
                      ClusterFiles::Connect(place.client.access, place.client.timeout_ms));
   std::string directory = files->directory();
   return MetadataSource{std::move(files), std::move(directory)};
+}
+
+absl::StatusOr<MetadataImage> ReadPresentImage(const ClientOptions& client) {
+  Q_ASSIGN_OR_RETURN(const MetadataSource source, OpenMetadataSource({"", client}));
+  Q_ASSIGN_OR_RETURN(const auto past, MetadataPast::Open(source.files.get(), source.directory));
+  Q_ASSIGN_OR_RETURN(PastWalk walk, past->From(std::nullopt, RecordFocus(StatePath())));
+  Q_RETURN_IF_ERROR(walk.GoTo(std::nullopt));
+  return walk.image();
 }
 
 }  // namespace quorate

@@ -12,6 +12,7 @@
 #include "base/file_system.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/terminal.h"
+#include "metadata/metadata_image.h"
 
 namespace quorate {
 
@@ -36,5 +37,8 @@ void TakeDirectory(MetadataAddress* place, const std::vector<std::string*>& word
 
 // Of a directory of Apache Kafka, says so on stderr, once. ERRORS: as ClusterFiles::Connect.
 absl::StatusOr<MetadataSource> OpenMetadataSource(const MetadataAddress& place);
+
+// The whole present state of a cluster. ERRORS: as above, and as MetadataPast.
+absl::StatusOr<MetadataImage> ReadPresentImage(const ClientOptions& client);
 
 }  // namespace quorate

@@ -167,6 +167,7 @@ void RegisterQuorumCommand(Command app) {
       "Examples:\n  quorate quorum status\n  quorate quorum status -c server.properties\n"
       "  quorate quorum status --controllers 127.0.0.1:10092 -o json");
   RegisterVoterCommands(quorum);
+  RegisterRescueCommand(quorum);
 }
 
 }  // namespace quorate

@@ -29,4 +29,7 @@ absl::StatusOr<std::vector<Endpoint>> ControllersOf(const QuorumOptions& options
 // add-voter, remove-voter, upgrade.
 void RegisterVoterCommands(Command quorum);
 
+// rescue.
+void RegisterRescueCommand(Command quorum);
+
 }  // namespace quorate

@@ -183,7 +183,7 @@ void AddPlanOptions(Command command, SimulateOptions* options) {
       .Excludes(scenario);
   command
       .Add("--nodes", &options->runner.scenario.nodes,
-           "Nodes (default: 3, one run in ten 4), all of them brokers, the first 3 or more "
+           "Nodes (default: 3 to 5), all of them brokers, the first 3 or more "
            "controllers")
       .Between(3, 9)
       .Excludes(scenario);

@@ -11,6 +11,7 @@
 #include "base/posix/posix_clock.h"
 #include "base/status_macros.h"
 #include "cli/commands/commands.h"
+#include "cli/commands/listed_moves.h"
 #include "cli/commands/why.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/stop_signal.h"
@@ -55,11 +56,14 @@ absl::StatusOr<Sight> Look(const TopOptions& options) {
   Q_ASSIGN_OR_RETURN(const auto metadata, first->Call(request, timeout_ms));
   Sight sight;
   sight.brokers = brokers.size();
+  ListedMoves moves;
   for (const auto& topic : metadata.topics) {
+    moves.AskAbout(topic, *first);
     for (const auto& partition : topic.partitions) {
       ++sight.partitions;
       sight.leaderless += partition.leader_id < 0;
-      sight.under_replicated += partition.isr_nodes.size() < partition.replica_nodes.size();
+      sight.under_replicated +=
+          partition.isr_nodes.size() < moves.Factor(topic.name.value_or(""), partition);
       if (!topic.is_internal) sight.ends[{topic.name.value_or(""), partition.partition_index}];
     }
   }

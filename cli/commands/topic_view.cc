@@ -9,6 +9,7 @@
 #include "base/status_macros.h"
 #include "cli/commands/described_configs.h"
 #include "cli/commands/freshness.h"
+#include "cli/commands/listed_moves.h"
 #include "cli/commands/name_pattern.h"
 #include "cli/commands/topic_options.h"
 #include "cli/terminal/output.h"
@@ -54,14 +55,15 @@ int ReportNotFound(const TopicOptions& options, std::string_view what, const abs
   return absl::IsInvalidArgument(status) ? +kExitUsage : code;
 }
 
-void PrintNames(const std::map<std::string, Topic>& topics) {
+void PrintNames(const std::map<std::string, Topic>& topics, const AdminClient& client) {
+  ListedMoves moves;
   std::vector<std::vector<std::string>> rows;
   for (const auto& [name, topic] : topics) {
     size_t leaderless = 0;
     for (const auto& partition : topic.partitions) leaderless += partition.leader_id < 0;
-    const size_t replicas = topic.partitions.empty() ? 0 : topic.partitions[0].replica_nodes.size();
-    rows.push_back({name, std::to_string(topic.partitions.size()), std::to_string(replicas),
-                    std::to_string(leaderless)});
+    moves.AskAbout(topic, client);
+    rows.push_back({name, std::to_string(topic.partitions.size()),
+                    std::to_string(moves.Factor(topic)), std::to_string(leaderless)});
   }
   PrintTable({"TOPIC", "PARTITIONS", "REPLICAS", "LEADERLESS"}, rows);
 }
@@ -89,9 +91,10 @@ absl::StatusOr<TopicDescription> DescribeTopic(AdminClient& client, const std::s
   }
 }
 
-json PartitionJson(const TopicDescription& topic) {
+json PartitionJson(const TopicDescription& topic, const ListedMoves& moves) {
   json partitions = json::array();
   for (const auto& p : topic.partitions) {
+    const ListedMoves::Move move = moves.Of(topic.name.value_or(""), p.partition_index);
     partitions.push_back({{"partition", p.partition_index},
                           {"leader", p.leader_id},
                           {"leader_epoch", p.leader_epoch},
@@ -99,13 +102,16 @@ json PartitionJson(const TopicDescription& topic) {
                           {"isr", p.isr_nodes},
                           {"elr", p.eligible_leader_replicas.value_or(std::vector<int32_t>{})},
                           {"last_known_elr", p.last_known_elr.value_or(std::vector<int32_t>{})},
-                          {"offline_replicas", p.offline_replicas}});
+                          {"offline_replicas", p.offline_replicas},
+                          {"adding_replicas", move.adding},
+                          {"removing_replicas", move.removing}});
   }
   return partitions;
 }
 
 // The topic's own lines, then a line for each partition.
-void PrintDescription(const TopicDescription& topic, const std::vector<DescribedConfig>& configs) {
+void PrintDescription(const TopicDescription& topic, const std::vector<DescribedConfig>& configs,
+                      const ListedMoves& moves) {
   std::string durability = "?";
   std::vector<std::string> overrides;
   for (const DescribedConfig& config : configs) {
@@ -114,10 +120,9 @@ void PrintDescription(const TopicDescription& topic, const std::vector<Described
       overrides.push_back(config.name + "=" + config.value.value_or(""));
     }
   }
-  const size_t replicas = topic.partitions.empty() ? 0 : topic.partitions[0].replica_nodes.size();
   PrintLine(absl::StrFormat("Topic: %s", topic.name.value_or("")));
   PrintLine(absl::StrFormat("  Partitions: %d  Replication: %d  Durability: %s",
-                            topic.partitions.size(), replicas, durability));
+                            topic.partitions.size(), moves.Factor(topic), durability));
   PrintLine(absl::StrFormat("  Id: %s", topic.topic_id.ToString()));
   const char* label = "  Configs: ";
   for (const std::string& config : overrides) {
@@ -125,7 +130,14 @@ void PrintDescription(const TopicDescription& topic, const std::vector<Described
     label = "           ";
   }
   std::vector<std::vector<std::string>> rows;
+  std::vector<std::string> moving;
   for (const auto& p : topic.partitions) {
+    const ListedMoves::Move move = moves.Of(topic.name.value_or(""), p.partition_index);
+    if (!move.adding.empty() || !move.removing.empty()) {
+      moving.push_back(absl::StrFormat("Partition %d moves: coming %s, leaving %s",
+                                       p.partition_index, JoinIds(move.adding),
+                                       JoinIds(move.removing)));
+    }
     rows.push_back({std::to_string(p.partition_index),
                     p.leader_id < 0 ? "none" : std::to_string(p.leader_id),
                     std::to_string(p.leader_epoch), JoinIds(p.replica_nodes), JoinIds(p.isr_nodes),
@@ -133,9 +145,11 @@ void PrintDescription(const TopicDescription& topic, const std::vector<Described
                     JoinIds(p.offline_replicas)});
   }
   PrintTable({"PARTITION", "LEADER", "EPOCH", "REPLICAS", "ISR", "ELR", "OFFLINE"}, rows);
+  for (const std::string& line : moving) PrintLine(line);
 }
 
-json DescriptionJson(const TopicDescription& topic, const std::vector<DescribedConfig>& configs) {
+json DescriptionJson(const TopicDescription& topic, const std::vector<DescribedConfig>& configs,
+                     const ListedMoves& moves) {
   json values = json::object();
   for (const DescribedConfig& config : configs) {
     values[config.name] = config.value ? json(*config.value) : json();
@@ -144,7 +158,7 @@ json DescriptionJson(const TopicDescription& topic, const std::vector<DescribedC
           {"topic_id", topic.topic_id.ToString()},
           {"internal", topic.is_internal},
           {"configs", values},
-          {"partitions", PartitionJson(topic)}};
+          {"partitions", PartitionJson(topic, moves)}};
 }
 
 // A name stands for itself, whether or not there is such a topic: the broker says so then.
@@ -200,7 +214,7 @@ int ListTopics(const TopicOptions& options) {
       return +kExitDone;
     }
     if (!options.client.json()) {
-      PrintNames(*topics);
+      PrintNames(*topics, client);
       const absl::Status fresh = CheckFresh(client, options.client.timeout_ms);
       return fresh.ok() ? +kExitDone : ReportStale(client, fresh);
     }
@@ -222,6 +236,7 @@ int DescribeTopics(const TopicOptions& options) {
     const auto names = NamesToDescribe(client, options);
     if (!names.ok()) return ReportNotFound(options, what, names.status());
     json out = {{"schema", "quorate.topic.describe/1"}, {"topics", json::array()}};
+    ListedMoves moves;
     for (const std::string& name : *names) {
       const auto topic = DescribeTopic(client, name, options.client.timeout_ms);
       if (!topic.ok()) return ReportError(what, topic.status());
@@ -234,12 +249,13 @@ int DescribeTopics(const TopicOptions& options) {
       }
       const auto configs = DescribeConfigs(client, kTopicResource, name, options.client.timeout_ms);
       if (!configs.ok()) return ReportError(what, configs.status());
+      moves.AskAbout(*topic, client);
       if (options.kafka_output) {
-        Print(KafkaTopicText(*topic, *configs, options.filter));
+        Print(KafkaTopicText(*topic, *configs, options.filter, moves));
       } else if (options.client.json()) {
-        out["topics"].push_back(DescriptionJson(*topic, *configs));
+        out["topics"].push_back(DescriptionJson(*topic, *configs, moves));
       } else {
-        PrintDescription(*topic, *configs);
+        PrintDescription(*topic, *configs, moves);
       }
     }
     if (options.client.json()) PrintLine(out.dump(2));

@@ -110,6 +110,25 @@ pb::HeartbeatResponse ControllerHarness::Beat(int id, bool want_shutdown) {
   return Do<pb::HeartbeatResponse>("Heartbeat", request);
 }
 
+void ControllerHarness::SetLevels(const std::vector<int>& brokers, int32_t level) {
+  std::vector<QuorumReplicaStatus> replicas(brokers.size() + 1);
+  for (size_t i = 0; i < replicas.size(); ++i) {
+    replicas[i].voter = i == brokers.size();
+    replicas[i].node = NodeId(replicas[i].voter ? kSelf : brokers[i]);
+    replicas[i].last_fetch_age_ms = 1;
+    replicas[i].metadata_level = level;
+  }
+  quorum.set_replicas(replicas);
+}
+
+void ControllerHarness::AskForLevel(int id, int32_t level) {
+  pb::HeartbeatRequest request;
+  *request.mutable_caller() = Caller(id);
+  request.set_applied_index(controller->committed().index().value());
+  request.set_needed_metadata_level(level);
+  Do<pb::HeartbeatResponse>("Heartbeat", request);
+}
+
 void ControllerHarness::BreakSession(int id) {
   auto state = sessions.at(id);
   sessions.erase(id);

@@ -110,6 +110,10 @@ class ControllerHarness {
   // What StartBroker does once the broker is registered.
   void OpenSession(int id);
   pb::HeartbeatResponse Beat(int id, bool want_shutdown = false);
+  // The quorum says that this controller and `brokers` run a version of this metadata level.
+  void SetLevels(const std::vector<int>& brokers, int32_t level);
+  // A heartbeat by which the broker waits for a metadata level.
+  void AskForLevel(int id, int32_t level);
   // The session of a broker breaks.
   void BreakSession(int id);
   // The process is gone, and the grace is over.

@@ -103,6 +103,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} found damaged records on its disks"
           runbook: docs/operations.md#damageddata
+      - alert: LogDirectoryFailed
+        expr: kafka_log_logmanager_offlinelogdirectorycount > 0
+        labels:
+          severity: page
+        annotations:
+          summary: "{{ $labels.instance }} runs without {{ $value }} of its log directories"
+          runbook: docs/operations.md#logdirectoryfailed
       - alert: KafkaRunningOutOfSpace
         expr: quorate_log_directory_free_bytes / quorate_log_directory_size_bytes < 0.05
         labels:

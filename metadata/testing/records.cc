@@ -102,6 +102,28 @@ std::string Config(pb::ConfigRecord::ResourceType type, const std::string& resou
 }
 }  // namespace
 
+std::string MoveRecord(const Uuid& topic, int partition, std::initializer_list<int> replicas,
+                       std::initializer_list<int> adding, std::initializer_list<int> removing,
+                       int64_t bytes_per_second) {
+  pb::MetadataRecord record;
+  auto* out = record.mutable_partition_change();
+  out->set_topic_id(topic.ToBytes());
+  out->set_partition(partition);
+  for (int id : replicas) out->mutable_replicas()->add_values(id);
+  for (int id : adding) out->mutable_move()->add_adding(id);
+  for (int id : removing) out->mutable_move()->add_removing(id);
+  out->mutable_move()->set_bytes_per_second(bytes_per_second);
+  return record.SerializeAsString();
+}
+
+std::string FailedDirectoryRecord(int broker, int64_t epoch, const Uuid& directory) {
+  pb::MetadataRecord record;
+  record.mutable_broker_change()->set_broker_id(broker);
+  record.mutable_broker_change()->set_broker_epoch(epoch);
+  record.mutable_broker_change()->mutable_failed_directories()->add_values(directory.ToBytes());
+  return record.SerializeAsString();
+}
+
 std::string TopicConfigRecord(const std::string& topic, const std::string& name,
                               const std::string& value) {
   return Config(pb::ConfigRecord::TOPIC, topic, name, &value);

@@ -26,6 +26,11 @@ std::string PartitionRecord(const Uuid& topic, int partition, std::initializer_l
 // Only the ISR and, unless -2, the leader.
 std::string IsrRecord(const Uuid& topic, int partition, std::initializer_list<int> isr,
                       int leader = -2);
+// The partition has `replicas` from now on, some of them on the move.
+std::string MoveRecord(const Uuid& topic, int partition, std::initializer_list<int> replicas,
+                       std::initializer_list<int> adding, std::initializer_list<int> removing,
+                       int64_t bytes_per_second = 0);
+std::string FailedDirectoryRecord(int broker, int64_t epoch, const Uuid& directory);
 std::string TopicConfigRecord(const std::string& topic, const std::string& name,
                               const std::string& value);
 // Of the cluster's default broker config.

@@ -161,8 +161,6 @@ constexpr ConfigKey kQuotas[] = {
 };
 
 constexpr ConfigKey kThrottles[] = {
-    Dynamic(Long("follower.replication.throttled.rate", "9223372036854775807", 0)),
-    Dynamic(Long("leader.replication.throttled.rate", "9223372036854775807", 0)),
     Dynamic(Long("replica.alter.log.dirs.io.max.bytes.per.second", "9223372036854775807", 0)),
 };
 
@@ -298,7 +296,7 @@ constexpr Reason kReasons[] = {
     {"only the classic group protocol is served yet", kNewGroups},
     {"there is no tiered storage: all segments are local", kTiers},
     {"quotas are not served yet", kQuotas},
-    {"replication is not throttled yet", kThrottles},
+    {"replicas do not move between the disks of a broker yet", kThrottles},
     {"metrics are read over HTTP, and no classes are loaded for them", kMetrics},
     {"event loops serve all requests: no pool or queue to size", kThreads},
     {"the kernel sizes the buffers and queues of sockets", kSockets},
@@ -326,7 +324,8 @@ constexpr ConfigKey kOthers[] = {
     With("no log directory can be closed to new partitions yet", List("cordoned.log.dirs")),
     With("logs are compacted in pieces of a fixed size",
          Dynamic(Int("log.cleaner.io.buffer.size", "524288", 0))),
-    With("a node leaves at once when a disk fails", Long("log.dir.failure.timeout.ms", "30000", 1)),
+    With("a broker ends if no controller has heard of a failed disk after 30 s",
+         Long("log.dir.failure.timeout.ms", "30000", 1)),
     With("max.connections.per.ip counts for each address, as no names of hosts are looked up",
          Dynamic(Text("max.connections.per.ip.overrides"))),
     With("one fetcher serves each leader broker", Dynamic(Int("num.replica.fetchers", "1", 1))),

@@ -27,6 +27,9 @@ void IsrShapeChecker::OnState(const PartitionName& partition, int64_t index, con
   for (int32_t node : shape.elr) {
     if (!Has(shape.replicas, node)) Refuse(partition, index, shape, "the ELR is no replica set");
   }
+  if (shape.target_size > most_replicas_) {
+    Refuse(partition, index, shape, "it keeps more replicas than anybody asked for");
+  }
   if (shape.leader >= 0 && !Has(shape.isr, shape.leader)) {
     Refuse(partition, index, shape, "the leader is not in the ISR");
   }

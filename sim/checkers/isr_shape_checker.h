@@ -23,11 +23,14 @@ struct IsrShape {
   int32_t leader = -1;
   int32_t leader_epoch = 0;
   int32_t partition_epoch = 0;
+  size_t target_size = 0;  // replicas that it has once it does not move
 };
 
 class IsrShapeChecker {
  public:
-  IsrShapeChecker(Verdict& verdict, int32_t min_isr) : verdict_(verdict), min_isr_(min_isr) {}
+  // `most_replicas`: that anybody asks for.
+  IsrShapeChecker(Verdict& verdict, int32_t min_isr, size_t most_replicas = SIZE_MAX)
+      : verdict_(verdict), min_isr_(min_isr), most_replicas_(most_replicas) {}
 
   // The state at `index` of the metadata log; called with indexes in order.
   void OnState(const PartitionName& partition, int64_t index, const IsrShape& shape,
@@ -39,6 +42,7 @@ class IsrShapeChecker {
 
   Verdict& verdict_;
   const int32_t min_isr_;
+  const size_t most_replicas_;
   std::map<PartitionName, std::pair<int32_t, int32_t>> epochs_;  // leader's and partition's
 };
 

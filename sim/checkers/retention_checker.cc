@@ -37,6 +37,10 @@ void RetentionChecker::OnAck(const PartitionName& partition, const RecordName& r
 void RetentionChecker::OnLogStart(int32_t node, bool leads, const PartitionName& partition,
                                   int64_t start, MonoTime now) {
   Watched& watched = partitions_[partition];
+  if (start < 0) {
+    watched.leader_closed = now;
+    return;
+  }
   // It may have led until a moment ago.
   const bool led = std::exchange(watched.leads[node], leads);
   if (led || leads) watched.by_leaders = std::max(watched.by_leaders, start);
@@ -57,6 +61,9 @@ void RetentionChecker::OnTime(MonoTime now, bool is_known) {
   if (!is_known) unknown_until_ = now;
   for (auto& [partition, watched] : partitions_) {
     if (watched.ahead == 0 || now - watched.of_ahead.since < kMoment) continue;
+    if (watched.leader_closed && watched.of_ahead.since - *watched.leader_closed < kMoment) {
+      watched.by_leaders = std::max(watched.by_leaders, watched.of_ahead.offset);
+    }
     if (watched.of_ahead.offset > watched.by_leaders) {
       verdict_.Add("retention",
                    absl::StrFormat("%s on node %d starts at %d, and no leader's log ever began "

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "base/clock.h"
@@ -24,7 +25,8 @@ class RetentionChecker {
   // The record is sent for the first time.
   void OnSend(const PartitionName& partition, const RecordName& record, MonoTime now);
   void OnAck(const PartitionName& partition, const RecordName& record, int64_t offset);
-  // Where the log of a replica starts.
+  // Where the log of a replica starts. -1: a leader has closed its log since the last look, and may
+  // have deleted more before.
   void OnLogStart(int32_t node, bool leads, const PartitionName& partition, int64_t start,
                   MonoTime now);
   // Time goes on: what was seen of one replica alone must show in a leader soon. `is_known`: every
@@ -48,6 +50,7 @@ class RetentionChecker {
     std::map<int32_t, bool> leads;        // by node, when its log changed last
     int32_t ahead = 0;                    // a node whose log starts beyond that
     Start of_ahead;
+    std::optional<MonoTime> leader_closed;
   };
   void Judge(const PartitionName& partition, int64_t offset, MonoTime sent, MonoTime gone);
 

@@ -5,6 +5,14 @@
 #include "absl/strings/str_format.h"
 
 namespace quorate::sim {
+namespace {
+
+// A rescue leaves out more indexes than any run has records, and names the voters anew.
+bool IsRescueBetween(LogIndex earlier, LogIndex later) {
+  return later.value() - earlier.value() >= 100'000'000;
+}
+
+}  // namespace
 
 void VoterSetChecker::Add(const raft::RaftCore& core, const std::string& what) {
   const int32_t node = core.config().self.node.value();
@@ -35,7 +43,7 @@ void VoterSetChecker::CheckSnapshot(const raft::RaftCore& core) {
   if (behind == committed_.begin()) return;
   const raft::VoterSet& found = core.voter_history().At(end);
   const auto& [index, voters] = *std::prev(behind);
-  if (found == voters) return;
+  if (found == voters || IsRescueBetween(index, end)) return;
   Add(core, absl::StrFormat("the voters by the snapshot at %d are %s, those committed at %d %s",
                             end.value(), found.ToString(), index.value(), voters.ToString()));
 }
@@ -56,7 +64,7 @@ void VoterSetChecker::CheckCommitted(const raft::RaftCore& core) {
       Add(core, absl::StrFormat("the voters committed at %d are %s, elsewhere %s", index.value(),
                                 voters.ToString(), it->second.ToString()));
     }
-    if (first && it != committed_.begin()) {
+    if (first && it != committed_.begin() && !IsRescueBetween(std::prev(it)->first, index)) {
       const raft::VoterSet& before = std::prev(it)->second;
       if (before.DistanceTo(voters) > 1) {
         Add(core, absl::StrFormat("the voters become %s at %d, and were %s", voters.ToString(),

@@ -55,6 +55,7 @@ SimNode* ClusterView::LeaderOfSome(Random& random) const {
 std::string ClusterView::MissingOf(const PartitionName& name, const TopicPartition& tp,
                                    const PartitionState& state) const {
   if (state.leader == kNoNode) return name.ToString() + " has no leader";
+  if (!state.move.empty()) return name.ToString() + " still moves";
   if (state.isr.size() != state.replicas.size()) {
     std::string isr;
     for (NodeId id : state.isr) isr += " " + std::to_string(id.value());
@@ -82,6 +83,7 @@ std::string ClusterView::WhatIsMissing() const {
   for (const auto& node : nodes_) {
     if (!node->up()) return node->host() + " is down";
     if (!node->broker().active()) return node->host() + " is fenced";
+    if (node->HasFailedDirectory()) return node->host() + " has a failed log directory";
   }
   const ImagePtr image = NewestImage();
   for (const auto& node : nodes_) {

@@ -23,6 +23,8 @@ class ClusterView {
               const std::vector<PartitionName>& partitions)
       : nodes_(nodes), partitions_(partitions) {}
 
+  // Those that are watched.
+  const std::vector<PartitionName>& partitions() const { return partitions_; }
   // Of all nodes that are up; nullptr if none is.
   ImagePtr NewestImage() const;
   // nullptr if there is no such node.
@@ -31,8 +33,8 @@ class ClusterView {
   bool AllInSync() const;
   // The leader of a random partition; nullptr if it has none.
   SimNode* LeaderOfSome(Random& random) const;
-  // Leaders, full ISRs, all nodes at the same state, all replicas at their leader's end. Says what
-  // is missing, or "" if it is well.
+  // Leaders, full ISRs, no moves, all nodes at the same state, all replicas at their leader's end.
+  // Says what is missing, or "" if it is well.
   std::string WhatIsMissing() const;
 
  private:

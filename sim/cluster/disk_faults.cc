@@ -17,7 +17,8 @@ constexpr Micros kStallLimit = std::chrono::seconds(5);
 bool FaultInjector::MayReplaceDisk() const {
   const bool others_live = std::none_of(targets_.nodes.begin(), targets_.nodes.end(),
                                         [](const auto& other) { return other->doomed(); });
-  return others_live && !disk_full_ && targets_.view.AllInSync();
+  const bool moves_begin = targets_.mover != nullptr && targets_.mover->busy();
+  return others_live && !disk_full_ && !moves_begin && targets_.view.AllInSync();
 }
 
 void FaultInjector::Wipe(SimNode& node, const char* what) {
@@ -98,6 +99,28 @@ void FaultInjector::SwapDirectories() {
   a.TryWithDirectoryOf(b);
   a.StartLater(RestartDelay());
   b.StartLater(RestartDelay());
+}
+
+void FaultInjector::FailDirectory(SimNode& node, const char* what) {
+  if (node.doomed() || !node.started()) return;
+  const std::string failed = node.FailLogDir(draw_);
+  if (failed.empty()) return;
+  Fault(FaultKind::kFailedDirectory, absl::StrFormat("%s, %s, %s", node.host(), what, failed),
+        {node.id().value()});
+  RunLater(Micros(draw_.Between(2'000'000, 20'000'000)),
+           [this, &node, incarnation = node.incarnation()] {
+             if (node.up() && node.incarnation() == incarnation) Restart(node);
+           });
+}
+
+void FaultInjector::RestartAfterFailure(SimNode& node) {
+  if (targets_.scenario.log_dirs == 1) return;  // it ends by itself
+  RunLater(Micros(draw_.Between(500'000, 8'000'000)),
+           [this, &node, incarnation = node.incarnation()] {
+             if (!node.up() || node.incarnation() != incarnation) return;
+             if (node.HasFailedDirectory()) return RestartIfNeeded(node);
+             RestartAfterFailure(node);
+           });
 }
 
 void FaultInjector::FailReads(SimNode& node, const char* what) {

@@ -124,6 +124,8 @@ void FaultInjector::Inject(FaultKind kind) {
       return BlowStorm();
     case FaultKind::kReturn:
       return DeleteForAWhile();
+    case FaultKind::kMove:
+      return MovePartition();
     case FaultKind::kZombie:
       return PauseProducer();
     case FaultKind::kCrashAtPoint:
@@ -177,7 +179,10 @@ void FaultInjector::InjectInto(FaultKind kind, SimNode& node, const char* what) 
       break;
     case FaultKind::kSlowDisk:
       return draw_.Chance(0.1) && !Wounded() ? StickDisk(node, what) : SlowDisk(node, what);
+    case FaultKind::kFailedDirectory:
+      return FailDirectory(node, what);
     case FaultKind::kFailedSync:
+      RestartAfterFailure(node);
       if (draw_.Chance(0.3)) {
         Fault(kind, whom + ", a write", id);
         return node.FailNextWrite();
@@ -229,6 +234,13 @@ void FaultInjector::Heal() {
     node->Start();
     RestartIfNeeded(*node);
   }
+  // A sync that has failed just now is told a moment later.
+  targets_.world.ScheduleIn(std::chrono::seconds(2), nullptr, [this] {
+    for (const auto& node : targets_.nodes) {
+      if (node->HasFailedDirectory()) RestartIfNeeded(*node);
+    }
+  });
+  HurryMoves();
   for (Process* producer : targets_.producers) producer->Resume();
   for (const auto& storm : targets_.storms) storm->Stop();
   targets_.points.Stop();

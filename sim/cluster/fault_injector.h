@@ -20,6 +20,8 @@
 //   * One disk is full at a time.
 //   * One of several log directories is away, or replaced, under the same conditions as the disk of
 //     all partitions.
+//   * Partitions begin to move only while no machine is without what it lost, and keep two or three
+//     replicas.
 //   * One machine's clock is off by more than half an hour at a time.
 // Everything else may come together.
 #pragma once
@@ -36,6 +38,7 @@
 #include "base/sim/sim_rpc.h"
 #include "raft/voter_change.h"
 #include "sim/clients/admin_storm.h"
+#include "sim/clients/mover.h"
 #include "sim/clients/topic_returner.h"
 #include "sim/cluster/cluster_view.h"
 #include "sim/cluster/run_log.h"
@@ -57,6 +60,7 @@ struct FaultTargets {
   const std::vector<Process*>& producers;
   const std::vector<std::unique_ptr<AdminStorm>>& storms;
   TopicReturner* returner;  // null: topics stay
+  Mover* mover;             // null: partitions stay
   const ClusterView& view;
   RunLog& log;
 };
@@ -71,6 +75,8 @@ class FaultInjector {
   void StandBack();
   // No faults from now on; links and disks are well, all nodes are started.
   void Heal();
+  // After the healing, now and then: moves lose their speed limits, and drains end.
+  void HurryMoves();
   // A machine is still without what it lost.
   bool Wounded();
   // Where a flipped bit waits to be found and mended; "" if nowhere.
@@ -120,6 +126,14 @@ class FaultInjector {
   // Ends the process, in order or not, and starts it soon.
   void Restart(SimNode& node);
   void BringDisksBack(SimNode& node);
+  void FailDirectory(SimNode& node, const char* what);
+  // An operator restarts the present process of `node` some time after a directory has failed.
+  void RestartAfterFailure(SimNode& node);
+  // move_faults.cc
+  void MovePartition();
+  // Gives the partition a target that differs from the replicas it had; false if it is not there.
+  bool Retarget(const PartitionName& partition, bool is_fault);
+  void Drain(const MetadataImage& image);
   void FailReads(SimNode& node, const char* what);
   // What an operator does about partitions that errors of a disk took offline.
   void RestartIfNeeded(SimNode& node);

@@ -86,6 +86,8 @@ void DecideFaults(Random& random, const ScenarioOptions& options, Scenario* scen
                       .Chance(fault == FaultKind::kRot ? 0.15 : 0.5);
     if (fault == FaultKind::kHands)
       chosen = options.profile == Profile::kDense && hands.Chance(0.4);
+    if (fault == FaultKind::kMove) chosen = options.profile == Profile::kDense;
+    if (fault == FaultKind::kFailedDirectory) chosen = plan.Has(FaultKind::kHands);
     if (NeedsTwoDisks(fault)) chosen = !one_disk && (chosen || disks.Chance(0.6));
     if (options.kinds) {
       chosen =
@@ -95,7 +97,7 @@ void DecideFaults(Random& random, const ScenarioOptions& options, Scenario* scen
       plan.kinds.push_back(fault);
     }
   }
-  if (plan.Has(FaultKind::kHands)) {
+  if (plan.Has(FaultKind::kHands) || plan.Has(FaultKind::kFailedDirectory)) {
     scenario->log_dirs = static_cast<int>(hands.Between(2, 3));
     // They look for a log where a broker with one directory has it.
     std::erase_if(plan.kinds, [](FaultKind kind) {
@@ -201,14 +203,14 @@ void DecideMemory(Scenario* scenario) {
   scenario->request_memory_bytes = random.Between(2'000, 50'000);
 }
 
-// Three controllers that are brokers too; one run in ten has a broker more. Of more nodes that are
-// asked for some are brokers only, in half of the runs.
+// Three controllers that are brokers too; three dense runs in ten have a broker more, one has two.
+// Of more nodes that are asked for some are brokers only, in half of the runs.
 void DecideNodes(const ScenarioOptions& options, Scenario* scenario) {
   SeededRandom random(scenario->seed ^ 0x4e4f44u);
   scenario->nodes = options.nodes;
   if (options.nodes == 0) {
-    const bool more = options.profile == Profile::kDense && random.Chance(0.1);
-    scenario->nodes = more ? 4 : 3;
+    const uint64_t lot = options.profile == Profile::kDense ? random.Below(10) : 0;
+    scenario->nodes = lot < 6 ? 3 : lot < 9 ? 4 : 5;
     return;
   }
   scenario->controllers =
@@ -352,6 +354,10 @@ const char* FaultName(FaultKind kind) {
       return "rot";
     case FaultKind::kWrongClock:
       return "wrong clock";
+    case FaultKind::kMove:
+      return "move";
+    case FaultKind::kFailedDirectory:
+      return "failed directory";
   }
   return "?";
 }

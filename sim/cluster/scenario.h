@@ -56,17 +56,19 @@ enum class FaultKind {
   kTwice,       // calls are delivered twice
   kHalfOpen,    // a stream is dead and one of its ends does not learn it (L3, C27)
   kCutFrame,    // a part of a frame arrives, then a reset
-  kCorruptFrame,  // a bit of a record flips on its way
-  kAdminStorm,    // topics are made, changed and deleted by several clients at once
-  kReturn,        // a topic that clients work with is deleted, and comes back
-  kZombie,        // a producer stands still for long, then goes on
-  kVoters,        // a voter is removed or added, or loses the disk of its metadata log
-  kDescriptors,   // for a while a process can open neither files nor streams
-  kRot,           // one bit of a batch flips, and nobody knows until it is read
-  kHands,         // what people do to directories and settings between two starts of a node
-  kWrongClock,    // one machine's wall clock is hours to years off, until a start or for good
+  kCorruptFrame,     // a bit of a record flips on its way
+  kAdminStorm,       // topics are made, changed and deleted by several clients at once
+  kReturn,           // a topic that clients work with is deleted, and comes back
+  kZombie,           // a producer stands still for long, then goes on
+  kVoters,           // a voter is removed or added, or loses the disk of its metadata log
+  kDescriptors,      // for a while a process can open neither files nor streams
+  kRot,              // one bit of a batch flips, and nobody knows until it is read
+  kHands,            // what people do to directories and settings between two starts of a node
+  kWrongClock,       // one machine's wall clock is hours to years off, until a start or for good
+  kMove,             // partitions move, get another target, stay after all; a broker is drained
+  kFailedDirectory,  // one of several log directories takes no more writes while its broker runs
 };
-inline constexpr int kFaultKinds = 35;
+inline constexpr int kFaultKinds = 37;
 const char* FaultName(FaultKind kind);
 // As the command line has it: the name with '-' for ' '.
 std::string FaultOption(FaultKind kind);

@@ -14,6 +14,7 @@
 #include "node/node_directory.h"
 #include "node/node_settings.h"
 #include "node/open_directories.h"
+#include "node/rescue/rescue.h"
 #include "raft/raft_node.h"
 
 namespace quorate::sim {
@@ -26,15 +27,6 @@ constexpr char kClusterId[] = "c2ltdWxhdGVkLWNsdXN0ZX";
 
 // Of the first disk of a node's metadata log.
 Uuid FirstDirectoryOf(NodeId node) { return Uuid({0x5d, static_cast<uint8_t>(node.value())}); }
-
-std::vector<std::string> AllLogDirs(const Scenario& scenario) {
-  if (scenario.log_dirs == 1) return {SimNode::kDirectory};
-  std::vector<std::string> all;
-  for (int i = 1; i <= scenario.log_dirs; ++i) {
-    all.push_back(absl::StrFormat("%s/%d", SimNode::kDirectory, i));
-  }
-  return all;
-}
 
 raft::VoterSet FirstVoters(int nodes) {
   std::map<NodeId, raft::Voter> voters;
@@ -54,7 +46,7 @@ SimNode::SimNode(const Surroundings& surroundings, NodeId id)
       host_(HostOf(id)),
       disk_(surroundings.world.random()),
       pool_latency_(surroundings.scenario.pool),
-      log_dirs_(AllLogDirs(surroundings.scenario)) {
+      log_dirs_(AllLogDirs()) {
   around_.internet.AddHost(host_);
   disk_.on_sync = [this] {
     World& world = around_.world;
@@ -149,7 +141,7 @@ SimNode::Running::Running(SimNode& node, Process& its_process)
       state_stores(files, process.random()),
       secrets(process.random()) {}
 
-absl::Status SimNode::Running::Start(SimNode& node) {
+absl::Status SimNode::Running::Start(SimNode& node, Begin begin) {
   std::vector<std::string> warnings;
   Q_ASSIGN_OR_RETURN(ServerConfig config, ParseServerConfig(NodeSettings(), node.Properties(),
                                                             "server.properties", {}, &warnings));
@@ -171,6 +163,11 @@ absl::Status SimNode::Running::Start(SimNode& node) {
   }
   if (!node.metadata_wiped_) {
     Q_RETURN_IF_ERROR(FormatDirectories(files, directories, format, process.random()).status());
+  }
+  if (begin == Begin::kRescuing) {
+    Q_ASSIGN_OR_RETURN(const RescuePlan plan, PlanRescue(files, config, {}));
+    Q_RETURN_IF_ERROR(Rescue(files, config, plan));
+    if (node.on_wipe) node.on_wipe(node);
   }
   Q_ASSIGN_OR_RETURN(OpenedDirectories opened, OpenDirectories(files, &config));
   locks = std::move(opened.locks);
@@ -209,7 +206,7 @@ absl::Status SimNode::Running::Start(SimNode& node) {
   return this->node->StartData();
 }
 
-void SimNode::Start() {
+void SimNode::Start(Begin begin) {
   if (up()) return;
   ++incarnation_;
   died_in_write_ = false;
@@ -229,7 +226,7 @@ void SimNode::Start() {
   const uint64_t failed_reads = disk_.failed_reads();
   running_ = std::make_unique<Running>(*this, process);
   absl::Status status;
-  world.RunAs(process, [&] { status = running_->Start(*this); });
+  world.RunAs(process, [&] { status = running_->Start(*this, begin); });
   if (!process.alive()) return;  // Its disk ended it; the crash is on its way.
   if (status.ok() && metadata_wiped_) {
     around_.verdict.Add("start", host_ + " runs without its metadata log and its vote",
@@ -278,6 +275,7 @@ void SimNode::Crash(End end) {
   if (!up()) return;
   stopping_ = false;
   failure_expected_ = false;
+  disk_.before_change = nullptr;
   disk_.faults().failing_syncs = 0;
   disk_.faults().failing_writes = 0;
   if (running_->started) {
@@ -348,8 +346,13 @@ void SimNode::FailReads(int count) {
   if (count != 0 && up()) failure_expected_ = true;
 }
 
+bool SimNode::HasFailedDirectory() {
+  return started() && broker().replicas().failed_directories() > 0;
+}
+
 bool SimNode::NeedsRestart() {
   if (!up() || !running_->started) return false;
+  if (HasFailedDirectory()) return true;
   const ReplicaManagerStats stats = broker().replicas().stats();
   return stats.offline_partitions > stats.away_partitions;  // no start brings a lost disk back
 }
@@ -366,7 +369,7 @@ std::string SimNode::RefusesToStart() {
   Process& process = *processes_.back();
   running_ = std::make_unique<Running>(*this, process);
   absl::Status status;
-  around_.world.RunAs(process, [&] { status = running_->Start(*this); });
+  around_.world.RunAs(process, [&] { status = running_->Start(*this, Begin::kAsUsual); });
   Crash(End::kProcess);
   if (status.ok()) return host_ + " runs on what is not its own";
   const SimDisk::Tree after = disk_.Copy(kDirectory);
@@ -390,50 +393,6 @@ void SimNode::TryWithDirectoryOf(SimNode& other) {
   }
   disk_.Replace(kDirectory, mine);
   other.disk_.Replace(kDirectory, others);
-}
-
-std::vector<std::string> SimNode::SpareLogDirs() {
-  std::vector<std::string> spare;
-  for (const std::string& directory : log_dirs_) {
-    if (!disk_.IsDirectory(directory + "/" + std::string(kMetadataLogName))) {
-      spare.push_back(directory);
-    }
-  }
-  if (spare.size() == log_dirs_.size()) spare.pop_back();  // one has to stay
-  return spare;
-}
-
-void SimNode::ShuffleLogDirs(Random& random) {
-  for (size_t i = log_dirs_.size(); i > 1; --i)
-    std::swap(log_dirs_[i - 1], log_dirs_[random.Below(i)]);
-}
-
-std::string SimNode::TakeLogDirAway(Random& random) {
-  const std::vector<std::string> spare = SpareLogDirs();
-  if (spare.empty()) return "";
-  const std::string& gone = spare[random.Below(spare.size())];
-  const std::string taken = gone;
-  std::erase(log_dirs_, taken);
-  other_log_dirs_ = true;
-  return taken;
-}
-
-std::string SimNode::ReplaceLogDir(Random& random) {
-  const std::vector<std::string> spare = SpareLogDirs();
-  if (spare.empty()) return "";
-  const std::string& replaced = spare[random.Below(spare.size())];
-  disk_.Replace(replaced, {});
-  if (on_wipe) on_wipe(*this);
-  return replaced;
-}
-
-bool SimNode::BringLogDirsBack(Random& random) {
-  std::vector<std::string> all = AllLogDirs(around_.scenario);
-  if (log_dirs_.size() == all.size()) return false;
-  log_dirs_ = std::move(all);
-  other_log_dirs_ = true;
-  ShuffleLogDirs(random);
-  return true;
 }
 
 void SimNode::TryWithoutMetadata() {
@@ -547,6 +506,7 @@ void SimNode::SetClockWrong(Millis by, int starts) {
 void SimNode::HealDisk() {
   SetOutOfDescriptors(false);
   SlowDown(around_.scenario.pool);
+  disk_.before_change = nullptr;
   disk_.faults().failing_syncs = 0;
   disk_.faults().failing_writes = 0;
   disk_.faults().failing_reads = 0;

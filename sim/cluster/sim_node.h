@@ -58,7 +58,9 @@ class SimNode {
   };
 
   // All of these are called from outside of the node's own events.
-  void Start();
+  // kRescuing: `quorate quorum rescue` runs first, with what is on this node's disks.
+  enum class Begin { kAsUsual, kRescuing };
+  void Start(Begin begin = Begin::kAsUsual);
   void Crash(End end);
   // Shuts down in order, then stays down; crashes if that takes longer than `patience`.
   void ShutDown(Micros patience);
@@ -74,9 +76,12 @@ class SimNode {
   // up because of it.
   void FailReads(int count);
   // The next sync of a file, or write to a segment, fails. The process gives up because of it and
-  // is started again.
+  // is started again, or goes on with its other log directories.
   void FailNextSync();
   void FailNextWrite();
+  // Until the process ends, nothing can be changed in one of several log directories, as when the
+  // kernel has made a file system read-only; "" as for TakeLogDirAway. REQUIRES: up().
+  std::string FailLogDir(Random& random);
   void SlowDown(PoolLatency latency);
   // Whether what it began at `since` had a disk as fast as usual and a process that ran.
   bool WasQuick(MonoTime since) const;
@@ -194,6 +199,7 @@ class SimNode {
   const std::map<ImageStore::Found, uint64_t>& image_loads() const { return image_loads_; }
   // Some of its partitions are offline until it is started again, after errors of its disk.
   bool NeedsRestart();
+  bool HasFailedDirectory();
   // nullptr while it is down.
   const Process* process() const { return up() ? &running_->process : nullptr; }
   // REQUIRES: up().
@@ -210,7 +216,7 @@ class SimNode {
   // One process; destroyed from the bottom up.
   struct Running {
     Running(SimNode& node, Process& process);
-    absl::Status Start(SimNode& node);
+    absl::Status Start(SimNode& node, Begin begin);
 
     Process& process;
     SimFileSystem files;
@@ -227,6 +233,7 @@ class SimNode {
   };
 
   std::string Properties() const;
+  std::vector<std::string> AllLogDirs() const;
   // Log directories but that of the metadata log.
   std::vector<std::string> SpareLogDirs();
   void NoteImageLoad();

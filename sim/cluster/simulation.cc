@@ -283,7 +283,9 @@ void Simulation::StartStrangeClients() {
     options.believes_answers = scenario_.believe_answers;
     options.new_calls = scenario_.new_calls;
     // While a topic is away, others may make one of its name, and what is asked of it is refused.
-    options.may_ask = [this] { return returner_ == nullptr || !returner_->busy(); };
+    options.may_ask = [this] {
+      return operators_.returner == nullptr || !operators_.returner->busy();
+    };
     strange_.push_back(std::make_unique<StrangeClient>(
         client, options, *this,
         [this](int number, const std::string& text) { log_.Request(number, text); }));
@@ -310,17 +312,21 @@ void Simulation::StopClients() {
 
 // A script breaks what it breaks; nothing comes by chance.
 void Simulation::RunScript() {
+  if (scenario_.faults.Has(FaultKind::kMove)) MakeStorms();
   faults_ = std::make_unique<FaultInjector>(Targets());
   Stage stage({world_, links_, exchange_, scenario_, nodes_, view_, all_partitions_, producers_,
-               verdict_, log_});
+               verdict_, log_, operators_.mover.get()});
   stage.WaitForAllInSync();
   if (stage.ok()) scenario_.script(stage);
   StopClients();
 }
 
 void Simulation::MakeStorms() {
+  if (scenario_.faults.Has(FaultKind::kMove)) {
+    operators_.mover = std::make_unique<Mover>(NewClient("mover"));
+  }
   if (scenario_.faults.Has(FaultKind::kReturn)) {
-    returner_ = std::make_unique<TopicReturner>(NewClient("returner"), *this);
+    operators_.returner = std::make_unique<TopicReturner>(NewClient("returner"), *this);
   }
   if (!scenario_.faults.Has(FaultKind::kAdminStorm)) return;
   for (int i = 0; i < kStorms; ++i) {
@@ -405,12 +411,27 @@ void Simulation::CheckTopics() {
   }
 }
 
+void Simulation::CheckNoLeftovers(const PartitionName& name, const TopicPartition& partition) {
+  const ImagePtr image = view_.NewestImage();
+  for (const auto& node : nodes_) {
+    if (Contains(image->FindPartition(partition)->replicas, node->id())) continue;
+    const std::string left =
+        node->disk().AnyFile(SimNode::kDirectory, "/" + name.ToString() + "/", world_.random());
+    if (left.empty() && node->broker().replicas().Find(partition) == nullptr) continue;
+    verdict_.Add("leftovers",
+                 absl::StrFormat("%s has no replica of %s, and still has %s", node->host(),
+                                 name.ToString(), left.empty() ? "its log open" : left),
+                 {name});
+  }
+}
+
 void Simulation::CompareReplicas() {
   CheckTopics();
   const ImagePtr image = view_.NewestImage();
   for (const PartitionName& name : all_partitions_) {
-    if (name.topic == BriefTopic().name) continue;  // they begin where each has heard of last
     const TopicPartition tp{image->FindTopicByName(name.topic)->id, PartitionIndex(name.index)};
+    CheckNoLeftovers(name, tp);
+    if (name.topic == BriefTopic().name) continue;  // they begin where each has heard of last
     std::vector<ReplicaBytes> replicas;
     for (const auto& node : nodes_) {
       ReplicaManager& manager = node->broker().replicas();
@@ -450,9 +471,19 @@ void Simulation::CompareReplicas() {
 }
 
 FaultTargets Simulation::Targets() {
-  return {world_,  links_,          internet_, exchange_,
-          points_, scenario_,       nodes_,    producer_processes_,
-          storms_, returner_.get(), view_,     log_};
+  return {world_,
+          links_,
+          internet_,
+          exchange_,
+          points_,
+          scenario_,
+          nodes_,
+          producer_processes_,
+          storms_,
+          operators_.returner.get(),
+          operators_.mover.get(),
+          view_,
+          log_};
 }
 
 void Simulation::StartFaults() {
@@ -490,13 +521,16 @@ bool Simulation::HealAndWait() {
       [&, this] {
         if (world_.now() >= start_again) {
           for (const auto& node : nodes_) node->Start();
+          faults_->HurryMoves();
           start_again = world_.now() + kShutDownGrace;
         }
         missing.clear();
         for (const auto& producer : producers_) {
           if (!producer->Idle()) missing = "not acknowledged:" + producer->Describe();
         }
-        if (missing.empty() && returner_ != nullptr && returner_->busy()) missing = "a topic";
+        if (missing.empty() && operators_.returner != nullptr && operators_.returner->busy())
+          missing = "a topic";
+        if (missing.empty() && operators_.mover && operators_.mover->busy()) missing = "a move";
         if (missing.empty()) missing = view_.WhatIsMissing();
         if (missing.empty()) missing = faults_->Rotten();
         return missing.empty();
@@ -640,7 +674,9 @@ RunResult Simulation::Result() {
   result.effects["frames cut"] = internet_.cut_frames();
   result.effects["bits flipped on their way"] = internet_.flipped_bits();
   for (const auto& storm : storms_) result.effects["admin requests answered"] += storm->answers();
-  if (returner_ != nullptr) result.effects["topics returned"] += returner_->returned();
+  if (operators_.returner != nullptr)
+    result.effects["topics returned"] += operators_.returner->returned();
+  if (operators_.mover != nullptr) result.effects["replicas moved"] = watcher_->replicas_moved();
   if (renewer_ != nullptr) result.effects["topics made anew"] += renewer_->renewed();
   if (users_ != nullptr) {
     result.effects["wishes of users granted"] += users_->passed();

@@ -174,6 +174,8 @@ class Simulation final : public History, public GroupHistory {
   // Some time passes, then the cluster must be well again.
   bool Settle();
   void CheckTopics();
+  // A broker has nothing of a partition that has moved away from it (scenario F6).
+  void CheckNoLeftovers(const PartitionName& name, const TopicPartition& partition);
   void CompareReplicas();
   // Faults, the excess, and whether that ends in a safe halt (beyond.cc).
   void RunBeyond();
@@ -228,7 +230,11 @@ class Simulation final : public History, public GroupHistory {
   std::unique_ptr<SimConsumer> final_reader_;
   std::unique_ptr<TopicMaker> topic_maker_;
   std::vector<std::unique_ptr<AdminStorm>> storms_;
-  std::unique_ptr<TopicReturner> returner_;  // null: topics stay
+  // Clients of operators; null where the run has no such faults.
+  struct {
+    std::unique_ptr<TopicReturner> returner;
+    std::unique_ptr<Mover> mover;
+  } operators_;
   std::unique_ptr<TopicRenewer> renewer_;
   std::unique_ptr<SimProducer> renewed_producer_;
   std::unique_ptr<SimConsumer> renewed_reader_;

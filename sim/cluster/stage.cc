@@ -1,6 +1,7 @@
 #include "sim/cluster/stage.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "broker/broker.h"
 #include "raft/raft_node.h"
@@ -97,6 +98,22 @@ uint64_t Stage::Acked() const {
   uint64_t acked = 0;
   for (const auto& producer : p_.producers) acked += producer->acked();
   return acked;
+}
+
+void Stage::Move(std::optional<std::vector<int32_t>> target, int64_t bytes_per_second) {
+  const auto is_there = [&] {
+    if (!target) return State()->move.empty();
+    const ReplicaList is = State()->Target();
+    return std::equal(is.begin(), is.end(), target->begin(), target->end(),
+                      [](NodeId one, int32_t other) { return one.value() == other; });
+  };
+  // The broker that is asked may be down.
+  for (int tries = 0; tries < 30 && !is_there(); ++tries) {
+    p_.mover->Move(p_.partitions.front(), target, bytes_per_second);
+    Wait("a move is answered", [this] { return !p_.mover->busy(); });
+    RunFor(Millis(100));
+  }
+  Expect(is_there(), "the move is taken");
 }
 
 void Stage::CutBoth(const SimNode& a, const SimNode& b) {

@@ -17,6 +17,7 @@
 #include "broker/replica/replica_requests.h"
 #include "metadata/metadata_image.h"
 #include "sim/checkers/verdict.h"
+#include "sim/clients/mover.h"
 #include "sim/clients/producer.h"
 #include "sim/cluster/cluster_view.h"
 #include "sim/cluster/run_log.h"
@@ -38,6 +39,7 @@ class Stage {
     std::vector<std::unique_ptr<SimProducer>>& producers;
     Verdict& verdict;
     RunLog& log;
+    Mover* mover;  // null unless the scenario has FaultKind::kMove
   };
   explicit Stage(const Parts& parts) : p_(parts) {}
 
@@ -67,6 +69,10 @@ class Stage {
   bool InIsr(const SimNode& node, size_t partition = 0);
   int32_t QuorumTerm();  // the highest that a node knows
   uint64_t Acked() const;
+
+  // Asks for a move of the first partition, or without `target` for its end, and waits for the
+  // answer.
+  void Move(std::optional<std::vector<int32_t>> target, int64_t bytes_per_second = 0);
 
   void CutBoth(const SimNode& a, const SimNode& b);
   void CutOneWay(const SimNode& from, const SimNode& to);

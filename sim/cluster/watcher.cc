@@ -18,6 +18,7 @@ namespace {
 
 // What TopicMaker asks for.
 constexpr int32_t kMinIsr = 2;
+constexpr size_t kReplicas = 3;
 constexpr char kMetadataLog[] = "the metadata log";
 // In a sparse run: this long after the latest event worth a line the looks become rare.
 constexpr Micros kCalm = std::chrono::seconds(5);
@@ -58,7 +59,7 @@ Watcher::Watcher(World& world, const Scenario& scenario,
       snapshots_(verdict),
       terms_(verdict),
       commits_(verdict, scenario.nodes, scenario.controllers),
-      isr_shapes_(verdict, kMinIsr),
+      isr_shapes_(verdict, kMinIsr, kReplicas),
       isr_supersets_(verdict),
       followers_(verdict),
       broker_epochs_(verdict),
@@ -163,7 +164,9 @@ void Watcher::OnProcessEnds(SimNode& node) {
     if (!watched.id) continue;
     const Partition* const partition = node.broker().replicas().Find(*watched.id);
     const Log* const log = partition == nullptr ? nullptr : partition->log();
-    if (partition != nullptr && partition->cutting()) {
+    const bool may_have_left =
+        partition != nullptr && partition->leader_epoch() < watched.left_before;
+    if (may_have_left || (partition != nullptr && partition->cutting())) {
       recoveries_.OnCut(id, watched.text);
       continue;
     }
@@ -181,8 +184,9 @@ void Watcher::OnProcessEnds(SimNode& node) {
     if (cut_now) {  // died in the middle of a truncation
       recoveries_.OnCut(id, watched.text);
     } else {
+      const bool in_write = node.died_in_write() || !log->failure().ok();
       recoveries_.OnEnd(id, watched.text, log->flushed_end_offset().value(),
-                        node.died_in_write() ? INT64_MAX : log->end_offset().value());
+                        in_write ? INT64_MAX : log->end_offset().value());
     }
   }
 }
@@ -306,6 +310,19 @@ void Watcher::OnNewestImage(const MetadataImage& image) {
 
 void Watcher::OnState(Watched& watched, const MetadataImage& image, const PartitionState& state) {
   if (watched.state == state) return;
+  for (const NodeId left : Without(watched.state.replicas, state.replicas)) {
+    recoveries_.OnCut(left.value(), watched.text);
+    watched.left_before = state.leader_epoch;
+    ++watched.replicas_moved;
+  }
+  if (!watched.state.replicas.empty() && watched.state.move != state.move) {
+    log_.Add({.kind = RunLogEntry::Kind::kIsr,
+              .text = absl::StrFormat("%s: replicas %s, coming %s, leaving %s", watched.text,
+                                      Text(state.replicas), Text(state.move.adding),
+                                      Text(state.move.removing)),
+              .nodes = Ids(state.replicas),
+              .partition = watched.text});
+  }
   if (watched.state.isr != state.isr || watched.state.elr != state.elr) {
     log_.Add({.kind = RunLogEntry::Kind::kIsr,
               .text = absl::StrFormat("%s: ISR %s, ELR %s, leader %d in epoch %d", watched.text,
@@ -319,10 +336,11 @@ void Watcher::OnState(Watched& watched, const MetadataImage& image, const Partit
   for (const auto& [id, broker] : image.brokers()) {
     if (broker.fenced && !fences_in_steps_) fenced.insert(id.value());
   }
-  isr_shapes_.OnState(watched.name, image.index().value(),
-                      {Ids(state.replicas), Ids(state.isr), Ids(state.elr), state.leader.value(),
-                       state.leader_epoch.value(), state.partition_epoch.value()},
-                      fenced);
+  isr_shapes_.OnState(
+      watched.name, image.index().value(),
+      {Ids(state.replicas), Ids(state.isr), Ids(state.elr), state.leader.value(),
+       state.leader_epoch.value(), state.partition_epoch.value(), state.Target().size()},
+      fenced);
 }
 
 void Watcher::LookForSetAside(const Watched& watched, SimNode& node) {
@@ -369,6 +387,9 @@ void Watcher::LookAtPartition(Watched& watched) {
     if (!now && nodes_[i]->up()) LookForSetAside(watched, *nodes_[i]);
     if (now == watched.seen[i]) continue;
     changed = true;
+    if (!now && nodes_[i]->up() && watched.seen[i]->at.is_leader && on_log_start) {
+      on_log_start(nodes_[i]->id().value(), true, watched.name, -1);
+    }
     watched.seen[i] = now;
     if (watched.seen[i]) LookAtReplica(watched, *nodes_[i], *watched.seen[i]);
   }
@@ -469,6 +490,12 @@ NodeId Watcher::LeaderOf(const PartitionName& partition) const {
     if (watched.name == partition) return watched.state.leader;
   }
   return kNoNode;
+}
+
+uint64_t Watcher::replicas_moved() const {
+  uint64_t moved = 0;
+  for (const Watched& watched : partitions_) moved += watched.replicas_moved;
+  return moved;
 }
 
 IdleMoment Watcher::Moment() const {

@@ -66,6 +66,9 @@ class Watcher {
   // By the newest image that any node ever had; kNoNode if the partition has none.
   NodeId LeaderOf(const PartitionName& partition) const;
 
+  // How often a replica has left a partition.
+  uint64_t replicas_moved() const;
+
  private:
   // What the last look at a node's quorum state and snapshots saw. While nothing of it changes
   // there is nothing to check again.
@@ -114,6 +117,9 @@ class Watcher {
     std::optional<TopicPartition> id;  // once it exists
     PartitionState state;              // of the newest image
     int32_t shown_epoch = -1;
+    // A replica that knows only an earlier epoch may have left since, and its log with it.
+    LeaderEpoch left_before{0};
+    uint64_t replicas_moved = 0;
     bool told = false;                             // an image had news since the last look
     std::vector<int64_t> ends;                     // of the logs, by node; -1 = never seen
     std::vector<std::optional<SeenReplica>> seen;  // by node; none: not there

@@ -8,7 +8,7 @@ const std::vector<DirectedScenario>& DirectedScenarios() {
   static const auto* all = [] {
     auto* list = new std::vector<DirectedScenario>;
     for (auto* group : {&ReplicationScenarios, &IsrScenarios, &QuorumScenarios, &DiskScenarios,
-                        &CompactionScenarios, &ClockScenarios, &HandScenarios}) {
+                        &CompactionScenarios, &ClockScenarios, &HandScenarios, &MoveScenarios}) {
       for (const DirectedScenario& one : (*group)()) list->push_back(one);
     }
     return list;

@@ -37,6 +37,7 @@ std::vector<DirectedScenario> QuorumScenarios();
 std::vector<DirectedScenario> DiskScenarios();
 std::vector<DirectedScenario> CompactionScenarios();
 std::vector<DirectedScenario> HandScenarios();
+std::vector<DirectedScenario> MoveScenarios();
 std::vector<DirectedScenario> ClockScenarios();
 
 }  // namespace quorate::sim

@@ -1,38 +1,11 @@
 """An open cluster becomes a protected one while clients work, as docs/security.md says."""
 import os
 import subprocess
-import threading
 
-from fixture import check, eventually
+from fixture import Producer, check, eventually
 from node import BINARY, free_port, quorate
 
 AUTHORIZER = "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
-
-
-class Producer:
-    """Writes numbered lines all the time, until it is stopped; none may be refused."""
-
-    def __init__(self, first, *options):
-        self.next = first
-        self.process = subprocess.Popen([BINARY, "produce", "load", *options],
-                                        stdin=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
-        self.stopping = threading.Event()
-        self.thread = threading.Thread(target=self.write, daemon=True)
-        self.thread.start()
-
-    def write(self):
-        while not self.stopping.wait(0.005):
-            self.process.stdin.write(f"{self.next}\n")
-            self.process.stdin.flush()
-            self.next += 1
-
-    def stop(self):
-        """Returns the number that was not written any more."""
-        self.stopping.set()
-        self.thread.join()
-        _, err = self.process.communicate(timeout=60)
-        check(self.process.returncode == 0 and err == "", f"a client failed: {err}")
-        return self.next
 
 
 class Cluster:

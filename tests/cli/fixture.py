@@ -2,11 +2,13 @@
 import glob
 import os
 import shutil
+import subprocess
 import tempfile
+import threading
 import time
 
 import wire
-from node import Node, quorate
+from node import BINARY, Node, quorate
 
 CLUSTER = "QUORATE-test-cluster-1"
 
@@ -27,6 +29,32 @@ class Fixture:
         for node in self.nodes:
             node.end()
         shutil.rmtree(self.directory, ignore_errors=True)
+
+
+class Producer:
+    """Writes numbered lines all the time, until it is stopped; none may be refused."""
+
+    def __init__(self, first, *options):
+        self.next = first
+        self.process = subprocess.Popen([BINARY, "produce", "load", *options],
+                                        stdin=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+        self.stopping = threading.Event()
+        self.thread = threading.Thread(target=self.write, daemon=True)
+        self.thread.start()
+
+    def write(self):
+        while not self.stopping.wait(0.005):
+            self.process.stdin.write(f"{self.next}\n")
+            self.process.stdin.flush()
+            self.next += 1
+
+    def stop(self):
+        """Returns the number that was not written any more."""
+        self.stopping.set()
+        self.thread.join()
+        _, err = self.process.communicate(timeout=60)
+        check(self.process.returncode == 0 and err == "", f"a client failed: {err}")
+        return self.next
 
 
 def check(condition, text):

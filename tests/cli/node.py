@@ -24,9 +24,9 @@ def free_port():
             return port
 
 
-def quorate(*arguments, stdin="", timeout=30):
+def quorate(*arguments, stdin="", timeout=30, binary=None):
     """Runs a command; returns (exit code, stdout, stderr)."""
-    done = subprocess.run([BINARY, *arguments], check=False, input=stdin, text=True,
+    done = subprocess.run([binary or BINARY, *arguments], check=False, input=stdin, text=True,
                           capture_output=True, timeout=timeout)
     return done.returncode, done.stdout, done.stderr
 
@@ -47,13 +47,15 @@ class Node:
         self.log_path = os.path.join(directory, "server.log")
         os.makedirs(directory, exist_ok=True)
         self.process = None
+        self.binary = BINARY
         self.write_config(extra)
         if cluster_id:
             self.format()
 
-    def format(self):
-        flags = [self.first_voters] if self.first_voters else []
-        code, _, err = quorate("format", "-t", self.cluster_id, "-c", self.config, *flags)
+    def format(self, *flags):
+        flags += (self.first_voters,) if self.first_voters else ()
+        code, _, err = quorate("format", "-t", self.cluster_id, "-c", self.config, *flags,
+                               binary=self.binary)
         assert code == 0, err
 
     def wipe(self, first_voters="--no-initial-controllers"):
@@ -92,8 +94,8 @@ class Node:
     def start(self, wait=True, env=None):
         """`env`: variables to set beside those of this process."""
         with open(self.log_path, "ab") as log:
-            self.process = subprocess.Popen([BINARY, "server", self.config], stdout=log, stderr=log,
-                                            stdin=subprocess.DEVNULL,
+            self.process = subprocess.Popen([self.binary, "server", self.config], stdout=log,
+                                            stderr=log, stdin=subprocess.DEVNULL,
                                             env={**os.environ, **(env or {})})
         if wait:
             self.wait_ready()

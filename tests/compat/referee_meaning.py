@@ -92,6 +92,8 @@ class Reader:
             return self.text(field.name, value)
         if field.name == "ProducerId" and value >= 0:
             return "~id"
+        if field.name in ("TotalBytes", "UsableBytes") and value > 0:
+            return "~of the disk"
         if field.name == "Port" and value in self.world.ports:
             return "$port"
         return value

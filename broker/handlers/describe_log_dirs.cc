@@ -1,0 +1,75 @@
+// DescribeLogDirs (35): this broker's log directories, and the size of each replica in them.
+#include "proto/kafka/messages/describe_log_dirs.h"
+
+#include <optional>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "broker/control/image_view.h"
+#include "broker/handlers/serve.h"
+#include "broker/replica/replica_api.h"
+#include "proto/kafka/error.h"
+
+namespace quorate {
+namespace {
+
+using kafka::DescribeLogDirsRequest;
+using kafka::DescribeLogDirsResponse;
+using kafka::KafkaError;
+
+std::optional<std::set<TopicPartition>> Wanted(const DescribeLogDirsRequest& request,
+                                               const MetadataImage& image) {
+  if (!request.topics) return std::nullopt;
+  std::set<TopicPartition> wanted;
+  for (const auto& asked : *request.topics) {
+    const TopicImage* const topic = image.FindTopicByName(asked.topic);
+    if (topic == nullptr) continue;
+    for (const int32_t number : asked.partitions)
+      wanted.insert({topic->id, PartitionIndex(number)});
+  }
+  return wanted;
+}
+
+DescribeLogDirsResponse ResponseOf(const std::vector<DirectoryOutline>& directories) {
+  DescribeLogDirsResponse response;
+  for (const DirectoryOutline& directory : directories) {
+    auto& result = response.results.emplace_back();
+    result.log_dir = directory.path;
+    result.error_code = Code(directory.failed ? KafkaError::kKafkaStorageError : KafkaError::kNone);
+    result.total_bytes = directory.total_bytes;
+    result.usable_bytes = directory.usable_bytes;
+    for (const DirectoryOutline::Replica& replica : directory.replicas) {
+      if (result.topics.empty() || result.topics.back().name != replica.topic) {
+        result.topics.emplace_back().name = replica.topic;
+      }
+      auto& partition = result.topics.back().partitions.emplace_back();
+      partition.partition_index = replica.partition.partition.value();
+      partition.partition_size = replica.size_bytes;
+    }
+  }
+  return response;
+}
+
+void DescribeLogDirs(const RequestContext&, const DescribeLogDirsRequest& request,
+                     Reply<DescribeLogDirsResponse> reply, ImageView* images,
+                     ReplicaApi* replicas) {
+  if (!reply.access().AllowsCluster(AclOperation::kDescribe)) {
+    DescribeLogDirsResponse response;  // before version 3 an empty one says so
+    response.error_code = Code(KafkaError::kClusterAuthorizationFailed);
+    return reply.Send(response);
+  }
+  replicas->DescribeDirectories(
+      Wanted(request, *images->image()),
+      [reply = std::move(reply)](const std::vector<DirectoryOutline>& directories) mutable {
+        reply.Send(ResponseOf(directories));
+      });
+}
+
+}  // namespace
+
+void ServeDescribeLogDirs(HandlerRegistry& registry, const BrokerParts& parts) {
+  Serve(registry, Listeners::kClient, Rights::kAsked, parts, DescribeLogDirs);
+}
+
+}  // namespace quorate

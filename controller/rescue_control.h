@@ -1,0 +1,45 @@
+// controller/rescue_control.h
+//
+// RescueControl elects the leaders of partitions that await their logs
+// (metadata/partition_health.h). Of all replicas, the one whose last record has the highest leader
+// epoch, and then the highest offset, has every record that was acknowledged.
+//
+// What brokers have told is kept in memory: they repeat it until there is a leader.
+//
+// Thread-compatible: owned by the controller loop. Source: KIP-966, unclean recovery.
+#pragma once
+
+#include <map>
+#include <utility>
+
+#include "controller/change_set.h"
+#include "controller/replication_control.h"
+
+namespace quorate {
+
+namespace pb {
+class TellLogsRequest;
+}  // namespace pb
+
+class RescueControl {
+ public:
+  // `replication` outlives this.
+  explicit RescueControl(const ReplicationControl* replication) : replication_(*replication) {}
+
+  // Elects once all replicas of a partition have told, under their present registrations. If the
+  // topic allows unclean elections, those that cannot lead now are not waited for.
+  void OnLogs(const pb::TellLogsRequest& request, ChangeSet* changes);
+
+ private:
+  struct Told {
+    BrokerEpoch broker_epoch = kNoBrokerEpoch;
+    LeaderEpoch leader_epoch = kNoLeaderEpoch;
+    std::pair<LeaderEpoch, Offset> end;
+  };
+  void MaybeElect(const TopicPartition& tp, const PartitionState& state, ChangeSet* changes);
+
+  const ReplicationControl& replication_;
+  std::map<TopicPartition, std::map<NodeId, Told>> told_;
+};
+
+}  // namespace quorate

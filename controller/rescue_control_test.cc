@@ -1,0 +1,103 @@
+#include "controller/rescue_control.h"
+
+#include "controller/testing/controller_harness.h"
+#include "gtest/gtest.h"
+#include "metadata/metadata_image.h"
+#include "metadata/partition_health.h"
+#include "metadata/testing/records.h"
+#include "proto/quorate/rescue.pb.h"
+
+namespace quorate {
+namespace {
+
+using testing::Replicas;
+using testing::TestUuid;
+
+constexpr int kLeaderEpoch = 7;
+
+// Partition t/0 on the brokers 1, 2 and 3, whose epochs are their numbers, awaits its logs.
+class RescueControlTest : public ::testing::Test {
+ protected:
+  RescueControlTest() {
+    pb::MetadataRecord record;
+    record.ParseFromString(testing::PartitionRecord(TestUuid(1), 0, {1, 2, 3}));
+    record.mutable_partition()->clear_isr();
+    record.mutable_partition()->set_leader(-1);
+    record.mutable_partition()->set_leader_epoch(kLeaderEpoch);
+    record.mutable_partition()->set_leader_recovering(true);
+    Add({testing::TopicRecord("t", TestUuid(1)), testing::RegisterRecord(1, 1),
+         testing::RegisterRecord(2, 2), testing::RegisterRecord(3, 3), record.SerializeAsString()});
+  }
+  void Add(const std::vector<std::string>& records) {
+    for (const std::string& bytes : records) {
+      pb::MetadataRecord record;
+      record.ParseFromString(bytes);
+      changes.Add(record);
+    }
+  }
+  void Tell(int broker, int last_epoch, int64_t end, int leader_epoch = kLeaderEpoch) {
+    pb::TellLogsRequest request;
+    request.mutable_caller()->set_broker_id(broker);
+    request.mutable_caller()->set_broker_epoch(
+        changes.image().FindBroker(NodeId(broker))->epoch.value());
+    auto* const log = request.add_partitions();
+    log->set_topic_id(TestUuid(1).ToBytes());
+    log->set_leader_epoch(leader_epoch);
+    log->set_last_epoch(last_epoch);
+    log->set_end_offset(end);
+    rescue.OnLogs(request, &changes);
+  }
+  void AllowUnclean() {
+    Add({testing::TopicConfigRecord("t", "unclean.leader.election.enable", "true")});
+  }
+  PartitionState State() const { return *changes.image().FindPartition(id); }
+
+  const TopicPartition id{TestUuid(1), PartitionIndex(0)};
+  const ControllerConfig config = testing::ControllerHarness::Config();
+  const PartitionLookup lookup{};
+  const ReplicationControl replication{&config, &lookup};
+  RescueControl rescue{&replication};
+  ChangeSet changes{MetadataImage(), LogIndex(0)};
+};
+
+TEST_F(RescueControlTest, TheHighestEpochLeadsOnceAllHaveTold) {
+  Tell(1, 4, 900);
+  Tell(2, 5, 100);
+  EXPECT_TRUE(AwaitsLogs(State()));
+  Tell(3, 5, 101);
+  EXPECT_EQ(State().leader, NodeId(3));
+  EXPECT_EQ(State().isr, Replicas({3}));
+  EXPECT_FALSE(State().leader_recovering);
+}
+
+TEST_F(RescueControlTest, OfEqualLogsThePreferredOneLeads) {
+  for (const int broker : {3, 1, 2}) Tell(broker, 5, 100);
+  EXPECT_EQ(State().leader, NodeId(1));
+}
+
+TEST_F(RescueControlTest, WhatAnEarlierProcessOrAnEarlierLeaderToldDoesNotCount) {
+  Tell(1, 5, 100);
+  Add({testing::RegisterRecord(1, changes.next_index().value())});
+  Tell(2, 5, 50);
+  Tell(3, 5, 50, kLeaderEpoch - 1);
+  Tell(1, -1, 0);
+  EXPECT_TRUE(AwaitsLogs(State()));
+  Tell(3, 5, 60);
+  EXPECT_EQ(State().leader, NodeId(3));
+}
+
+TEST_F(RescueControlTest, AMissingReplicaIsWaitedForUntilAPersonGivesItUp) {
+  Add({testing::FenceRecord(3, 3, true)});
+  Tell(1, 5, 100);
+  Tell(2, 5, 101);
+  EXPECT_TRUE(AwaitsLogs(State()));
+  AllowUnclean();
+  replication.Update(id, State(), {.isr = {}, .lost = {}}, &changes);
+  EXPECT_TRUE(AwaitsLogs(State())) << "not just anyone leads";
+  Tell(1, 5, 100);
+  EXPECT_EQ(State().leader, NodeId(2));
+  EXPECT_TRUE(State().leader_recovering);
+}
+
+}  // namespace
+}  // namespace quorate

@@ -1,0 +1,138 @@
+#include "controller/upgrade_control.h"
+
+#include <chrono>
+#include <string>
+
+#include "controller/testing/controller_harness.h"
+#include "gtest/gtest.h"
+#include "metadata/features.h"
+#include "metadata/kinds.h"
+#include "proto/kafka/error.h"
+
+namespace quorate {
+namespace {
+
+using kafka::Code;
+using kafka::KafkaError;
+using std::chrono::hours;
+using testing::ControllerHarness;
+
+class UpgradeControlTest : public ::testing::Test {
+ protected:
+  UpgradeControlTest() {
+    h.quorum.Lead();
+    h.StartBroker(1, 1);
+  }
+  static ControllerConfig Config() {
+    ControllerConfig config = ControllerHarness::Config();
+    config.lease = config.activation_lease = hours(1000);
+    config.preferred_leader_interval = Micros(0);
+    return config;
+  }
+  // All nodes run a version of this level.
+  void Run(int32_t level) {
+    h.SetLevels({1}, level);
+    h.AskForLevel(1, level);
+  }
+  int32_t LevelAfter(Micros time) {
+    h.loop.Advance(time);
+    h.AskForLevel(1, MetadataLevel());
+    return FeatureLevel(h.controller->committed(), kMetadataLevelFeature, 0);
+  }
+  pb::UpgradeResponse Upgrade(bool finish) {
+    pb::UpgradeRequest request;
+    *request.mutable_caller() = h.Caller(1);
+    request.set_finish(finish);
+    return h.Do<pb::UpgradeResponse>("Upgrade", request);
+  }
+  bool Update(const std::string& feature, int32_t level, bool may_lower = false) {
+    *features.mutable_caller() = h.Caller(1);
+    auto* const update = features.add_updates();
+    update->set_feature(feature);
+    update->set_level(level);
+    update->set_may_lower(may_lower);
+    const int error = h.Do<pb::UpdateFeaturesResponse>("UpdateFeatures", features).header().error();
+    features.clear_updates();
+    EXPECT_TRUE(error == 0 || error == Code(KafkaError::kInvalidUpdateVersion)) << error;
+    return error == 0;
+  }
+  int32_t Transactions() {
+    return FeatureLevel(h.controller->committed(), "transaction.version", 2);
+  }
+
+  static constexpr int32_t kBefore = MetadataLevel() - 1;
+  ControllerHarness h{Config()};
+  pb::UpdateFeaturesRequest features;
+};
+
+TEST_F(UpgradeControlTest, ANewClusterHasAllLevelsAtOnce) {
+  h.SetLevels({1}, MetadataLevel());
+  h.AskForLevel(1, kFirstLevelWithWayBack);  // as its first user does
+  EXPECT_EQ(LevelAfter(Micros(0)), MetadataLevel());
+}
+
+TEST_F(UpgradeControlTest, TheLevelRisesADayAfterTheLastNode) {
+  Run(kBefore);
+  EXPECT_EQ(LevelAfter(hours(30)), kBefore);
+  EXPECT_EQ(Upgrade(false).way_back_ms(), -1);
+  Run(MetadataLevel());
+  EXPECT_EQ(LevelAfter(hours(23)), kBefore);
+  EXPECT_EQ(Upgrade(false).way_back_ms(), 3'600'000);
+  EXPECT_EQ(LevelAfter(hours(1)), MetadataLevel());
+}
+
+TEST_F(UpgradeControlTest, TheDayBeginsAnewWhenANodeHasGoneBackOrTheControllerChanges) {
+  Run(kBefore);
+  Run(MetadataLevel());
+  h.SetLevels({1}, kBefore);
+  LevelAfter(hours(23));
+  Run(MetadataLevel());
+  EXPECT_EQ(LevelAfter(hours(23)), kBefore);
+  h.quorum.Follow(NodeId(101), /*keep_uncommitted=*/true);
+  h.quorum.Lead();
+  EXPECT_EQ(LevelAfter(hours(23)), kBefore);
+}
+
+TEST_F(UpgradeControlTest, NothingNewIsWrittenUntilAPersonFinishes) {
+  Run(kBefore);
+  EXPECT_EQ(Upgrade(true).header().error(), Code(KafkaError::kUnsupportedVersion));
+  Run(MetadataLevel());
+  pb::ChangeBrokerRequest drain;
+  *drain.mutable_caller() = h.Caller(1);
+  drain.set_broker_id(1);
+  drain.set_change(pb::ChangeBrokerRequest::DRAIN);
+  const auto error = [&] {
+    return h.Do<pb::ChangeBrokerResponse>("ChangeBroker", drain).header().error();
+  };
+  EXPECT_EQ(error(), Code(KafkaError::kUnsupportedVersion));
+  EXPECT_EQ(Upgrade(true).metadata_level(), MetadataLevel());
+  EXPECT_EQ(error(), 0);
+}
+
+TEST_F(UpgradeControlTest, AFeatureIsLoweredOnlyOnRequestAndRaisedAgain) {
+  EXPECT_FALSE(Update("transaction.version", 1));
+  features.set_validate_only(true);
+  EXPECT_TRUE(Update("transaction.version", 1, /*may_lower=*/true));
+  EXPECT_EQ(Transactions(), 2);
+  features.set_validate_only(false);
+  EXPECT_TRUE(Update("transaction.version", 1, /*may_lower=*/true));
+  EXPECT_EQ(Transactions(), 1);
+  EXPECT_TRUE(Update("transaction.version", 2));
+  EXPECT_EQ(Transactions(), 2);
+}
+
+TEST_F(UpgradeControlTest, ALevelThatWouldChangeNothingIsRefusedWithAllOthersOfItsRequest) {
+  EXPECT_TRUE(Update("metadata.version", 30));
+  EXPECT_FALSE(Update("metadata.version", 31));
+  EXPECT_FALSE(Update("group.version", 1));
+  EXPECT_TRUE(Update("group.version", 0, /*may_lower=*/true));
+  auto* const first = features.add_updates();
+  first->set_feature("transaction.version");
+  first->set_level(1);
+  first->set_may_lower(true);
+  EXPECT_FALSE(Update("eligible.leader.replicas.version", 0, /*may_lower=*/true));
+  EXPECT_EQ(Transactions(), 2);
+}
+
+}  // namespace
+}  // namespace quorate

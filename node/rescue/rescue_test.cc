@@ -1,0 +1,117 @@
+#include "node/rescue/rescue.h"
+
+#include "base/random.h"
+#include "gtest/gtest.h"
+#include "history/testing/written_log.h"
+#include "metadata/image_records.h"
+#include "metadata/partition_health.h"
+#include "metadata/testing/records.h"
+#include "node/node_directory.h"
+#include "node/node_settings.h"
+#include "raft/metadata_copy.h"
+#include "storage/testing/memory_file_system.h"
+
+namespace quorate {
+namespace {
+
+using testing::TestUuid;
+
+// Node 1 is the controller that is left, in /1.
+class RescueTest : public ::testing::Test {
+ protected:
+  RescueTest() { Make(1, /*topics=*/1); }
+
+  static ServerConfig Config() {
+    std::vector<std::string> warnings;
+    return *ParseServerConfig(
+        NodeSettings(),
+        "process.roles=broker,controller\nnode.id=1\nlisteners=PLAINTEXT://localhost:9092,"
+        "CONTROLLER://localhost:9093\ncontroller.quorum.voters=1@localhost:9093\nlog.dirs=/1",
+        "f", {}, &warnings);
+  }
+  // The directory of a node, with a log that has three brokers and so many topics.
+  void Make(int node, int topics, const std::string& cluster = "c", uint64_t name = 0x11) {
+    const std::string directory = "/" + std::to_string(node);
+    FormatOptions options;
+    options.cluster_id = cluster;
+    options.node_id = NodeId(node);
+    ASSERT_TRUE(FormatDirectories(files, {directory}, options, random).ok());
+    testing::WrittenLog log(&files, directory + "/__cluster_metadata-0");
+    log.Add({testing::RegisterRecord(1, 0), testing::RegisterRecord(2, 1),
+             testing::RegisterRecord(4, 2), testing::ProducerIdsRecord(1000)},
+            1000);
+    for (int i = 1; i <= topics; ++i) {
+      log.Add({testing::TopicRecord("t" + std::to_string(i), TestUuid(i)),
+               testing::PartitionRecord(TestUuid(i), 0, {1, 2})},
+              1000 + i);
+    }
+    log.Write();
+    ASSERT_TRUE(WriteFirstBatchFile(files, directory + "/__cluster_metadata-0", name).ok());
+  }
+  absl::StatusOr<RescuePlan> Plan(const std::vector<std::string>& others) {
+    return PlanRescue(files, Config(), others);
+  }
+
+  MemoryFileSystem files;
+  SeededRandom random{1};
+};
+
+TEST_F(RescueTest, TheNewestCopyCountsWhoseverItIs) {
+  Make(4, /*topics=*/2);
+  const RescuePlan plan = Plan({"/4"}).value();
+  EXPECT_EQ(plan.finds.front().node, NodeId(4));
+  EXPECT_EQ(plan.finds.front().time, 1002);
+  EXPECT_EQ(plan.image.topics().size(), 2u);
+  EXPECT_EQ(plan.unseen, std::vector{NodeId(2)});
+}
+
+TEST_F(RescueTest, WhatIsOfAnotherClusterOrLogOrEmptyIsRefused) {
+  Make(2, 1, "other");
+  Make(4, 1, "c", /*name=*/0x22);
+  EXPECT_TRUE(absl::IsFailedPrecondition(Plan({"/2"}).status()));
+  EXPECT_TRUE(absl::IsFailedPrecondition(Plan({"/4"}).status()));
+  EXPECT_TRUE(absl::IsNotFound(Plan({"/typo"}).status()));
+}
+
+TEST_F(RescueTest, NothingIsGivenOutAgainAndNobodyLeads) {
+  const MetadataImage before = Plan({})->image;
+  const MetadataImage after = *ImageOfRecords(LogIndex(99), Term(9), RescuedRecords(before));
+  const PartitionState& state = *after.FindPartition(TestUuid(1), PartitionIndex(0));
+  EXPECT_TRUE(AwaitsLogs(state));
+  EXPECT_EQ(state.replicas, testing::Replicas({1, 2}));
+  EXPECT_GE(state.leader_epoch, LeaderEpoch(1'000'000));
+  EXPECT_GE(state.partition_epoch, PartitionEpoch(1'000'000));
+  EXPECT_GT(after.next_producer_id(), ProducerId(1'000'000'000));
+  EXPECT_FALSE(after.IsUnfenced(NodeId(2)));
+}
+
+TEST_F(RescueTest, TheNewLogBeginsBeyondAllThatANoteTellsOf) {
+  const DirectoryNote note{0x11, "", {Term(8), LogIndex(500)}, Uuid(), Uuid()};
+  ASSERT_TRUE(files.WriteFileAtomically("/1/.metadata-note", EncodeDirectoryNote(note)).ok());
+  ASSERT_TRUE(Rescue(files, Config(), Plan({}).value()).ok());
+  const MetadataCopy copy = ReadMetadataCopy(files, "/1").value();
+  EXPECT_EQ(copy.end, LogIndex(500 + kIndexesSkippedByRescue));
+  EXPECT_GT(copy.last_term, Term(1'000'000));
+  EXPECT_EQ(copy.first_batch, 0x11u);
+  EXPECT_EQ(copy.voters->size(), 1u);
+  EXPECT_TRUE(files.Exists("/1/__cluster_metadata-0.00000001.stray"));
+}
+
+TEST_F(RescueTest, ARescueThatFailsAtAnyStepCanBeRepeated) {
+  absl::Status status = absl::UnknownError("not tried");
+  for (int failing = 0;
+       !status.ok() && !ReadMetadataCopy(files, "/1").value_or(MetadataCopy()).voters; ++failing) {
+    const absl::StatusOr<RescuePlan> plan = Plan({});
+    ASSERT_TRUE(plan.ok()) << failing << plan.status();
+    ASSERT_EQ(plan->image.topics().size(), 1u);
+    files.set_hook([left = failing](MemoryFileSystem::Op, const std::string&) mutable {
+      return left-- == 0 ? absl::UnavailableError("the disk fails") : absl::OkStatus();
+    });
+    status = Rescue(files, Config(), *plan);
+    files.set_hook(nullptr);
+  }
+  EXPECT_GT(ReadMetadataCopy(files, "/1")->end, LogIndex(kIndexesSkippedByRescue));
+}
+
+}  // namespace
+}  // namespace quorate

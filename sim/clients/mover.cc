@@ -1,0 +1,44 @@
+#include "sim/clients/mover.h"
+
+#include <chrono>
+#include <utility>
+
+#include "base/event_loop.h"
+#include "proto/kafka/messages/alter_partition_reassignments.h"
+#include "proto/kafka/messages/change_broker.h"
+
+namespace quorate::sim {
+namespace {
+
+constexpr int32_t kTimeoutMs = 2000;
+constexpr Micros kTimeout = std::chrono::seconds(3);
+
+}  // namespace
+
+template <typename Request>
+void Mover::Send(Request request) {
+  request.timeout_ms = kTimeoutMs;
+  ++unanswered_;
+  client_.loop().RunAfter(Micros(0), [this, request = std::move(request)] {
+    client_.AnyPeer()->Call<Request>(
+        0, request, kTimeout,
+        [this](const absl::StatusOr<kafka::ResponseTo<Request>>&) { --unanswered_; });
+  });
+}
+
+void Mover::Move(const PartitionName& partition, std::optional<std::vector<int32_t>> target,
+                 int64_t bytes_per_second) {
+  kafka::AlterPartitionReassignmentsRequest request;
+  request.bytes_per_second = bytes_per_second;
+  request.topics.push_back({partition.topic, {{partition.index, std::move(target)}}});
+  Send(std::move(request));
+}
+
+void Mover::SetDrained(int32_t broker, bool drained) {
+  kafka::ChangeBrokerRequest request;
+  request.broker_id = broker;
+  request.change = drained ? 1 : 2;
+  Send(request);
+}
+
+}  // namespace quorate::sim

@@ -1,0 +1,79 @@
+// What happens to the log directories of a SimNode that has several.
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_format.h"
+#include "base/metadata_topic.h"
+#include "sim/cluster/sim_node.h"
+
+namespace quorate::sim {
+
+std::vector<std::string> SimNode::AllLogDirs() const {
+  const Scenario& scenario = around_.scenario;
+  if (scenario.log_dirs == 1) return {kDirectory};
+  std::vector<std::string> all;
+  for (int i = 1; i <= scenario.log_dirs; ++i) {
+    all.push_back(absl::StrFormat("%s/%d", kDirectory, i));
+  }
+  return all;
+}
+
+std::vector<std::string> SimNode::SpareLogDirs() {
+  std::vector<std::string> spare;
+  for (const std::string& directory : log_dirs_) {
+    if (!disk_.IsDirectory(directory + "/" + std::string(kMetadataLogName))) {
+      spare.push_back(directory);
+    }
+  }
+  if (spare.size() == log_dirs_.size()) spare.pop_back();  // one has to stay
+  return spare;
+}
+
+void SimNode::ShuffleLogDirs(Random& random) {
+  for (size_t i = log_dirs_.size(); i > 1; --i)
+    std::swap(log_dirs_[i - 1], log_dirs_[random.Below(i)]);
+}
+
+std::string SimNode::TakeLogDirAway(Random& random) {
+  const std::vector<std::string> spare = SpareLogDirs();
+  if (spare.empty()) return "";
+  const std::string& gone = spare[random.Below(spare.size())];
+  const std::string taken = gone;
+  std::erase(log_dirs_, taken);
+  other_log_dirs_ = true;
+  return taken;
+}
+
+std::string SimNode::ReplaceLogDir(Random& random) {
+  const std::vector<std::string> spare = SpareLogDirs();
+  if (spare.empty()) return "";
+  const std::string& replaced = spare[random.Below(spare.size())];
+  disk_.Replace(replaced, {});
+  if (on_wipe) on_wipe(*this);
+  return replaced;
+}
+
+bool SimNode::BringLogDirsBack(Random& random) {
+  std::vector<std::string> all = AllLogDirs();
+  if (log_dirs_.size() == all.size()) return false;
+  log_dirs_ = std::move(all);
+  other_log_dirs_ = true;
+  ShuffleLogDirs(random);
+  return true;
+}
+
+std::string SimNode::FailLogDir(Random& random) {
+  const std::vector<std::string> spare = SpareLogDirs();
+  if (spare.empty()) return "";
+  const std::string& failed = spare[random.Below(spare.size())];
+  failure_expected_ = true;
+  disk_.before_change = [failed](DiskChange, const std::string& path) {
+    const bool is_in_it = path == failed || path.starts_with(failed + "/");
+    return is_in_it ? absl::PermissionDeniedError(path + ": Read-only file system")
+                    : absl::OkStatus();
+  };
+  return failed;
+}
+
+}  // namespace quorate::sim

@@ -1,0 +1,163 @@
+"""Brokers and disks come and go while a client writes, as docs/operations.md says."""
+import os
+import signal
+
+from brokers import Brokers
+from fixture import Producer, check, eventually
+from node import quorate
+
+SPREAD = ("-X", "sticky.partitioning.linger.ms=0")
+
+
+def filled(fixture, *settings, megabytes=0):
+    """With the topics `load`, for a Producer, and `bulk`."""
+    cluster = Brokers(fixture, *settings)
+    cluster.run("topic", "create", "load", "-p", "12")
+    if megabytes:
+        cluster.run("topic", "create", "bulk", "-p", "8")
+        code, _, err = quorate("produce", "bulk", *SPREAD, "--bootstrap-server", cluster.servers,
+                               stdin=("x" * 999 + "\n") * megabytes * 1000)
+        check(code == 0, err)
+    return cluster
+
+
+def writing(cluster):
+    return Producer(0, *SPREAD, "-X", "log_level=0", "--bootstrap-server", cluster.servers)
+
+
+def has_all(cluster, count, topic="load"):
+    check(cluster.numbers(topic) == list(range(count)), f"not the {count} records")
+
+
+def test_a_broker_more_and_one_less(fixture):
+    cluster = filled(fixture)
+    producer = writing(cluster)
+    cluster.run("consume", "load", "-g", "readers", "--from-beginning", "-n", "1")
+    check("has a replica of" in cluster.run("broker", "drain", "3", code=1), "three replicas")
+    cluster.add(4)
+    check("quorate rebalance" in cluster.run("doctor", code=4), "doctor says nothing")
+    cluster.run("rebalance", "--plan")
+    check(4 not in cluster.shares("load"), "a plan moved something")
+    cluster.run("rebalance")
+    brokers = cluster.ask("rebalance", "--plan")["brokers"]
+    for what in ("replicas", "leaders"):
+        numbers = [broker["now"][what] for broker in brokers]
+        check(len(numbers) == 4 and max(numbers) - min(numbers) <= 2, f"{what}: {numbers}")
+    check("Nothing to move" in cluster.run("rebalance"), "a second run moves again")
+
+    check("drain" in cluster.run("broker", "remove", "4", "--yes", code=1), "it has replicas")
+    check("Broker 4 is empty" in cluster.run("broker", "drain", "4"), "not drained")
+    eventually(lambda: not cluster.folders(4, "load") + cluster.folders(4, "__consumer"),
+               "its files stay")
+    cluster.run("topic", "create", "later", "-p", "8")
+    check(4 not in cluster.shares("later"), "a drained broker got a new replica")
+    check("stop" in cluster.run("broker", "remove", "4", "--yes", code=1), "it still runs")
+    check(cluster.nodes.pop(4).stop() == 0, "no clean stop")
+    cluster.run("broker", "remove", "4", "--yes")
+    cluster.wait_whole()
+    has_all(cluster, producer.stop())
+    check(cluster.ask("group", "describe", "readers")["groups"][0]["partitions"], "no offsets")
+
+
+def test_a_slow_drain_is_left_sped_up_or_taken_back(fixture):
+    cluster = filled(fixture, megabytes=16)
+    before = [one["replicas"] for one in cluster.partitions("bulk")]
+    cluster.add(4)
+    drain = cluster.begin("broker", "drain", "2", "--speed", "10kB")
+    eventually(lambda: cluster.folders(4, "bulk"), "nothing is copied")
+    drain.send_signal(signal.SIGINT)
+    said = drain.communicate(timeout=20)[0]
+    check(drain.returncode == 130 and "broker undrain 2" in said, said)
+    cluster.wait_whole()  # a move is no trouble
+    info = cluster.ask("cluster", "info")
+    check(info["under_replicated_partitions"] == 0 and info["moving_partitions"] >= 8, info)
+    said = cluster.run("topic", "describe", "bulk")
+    check("Replication: 3" in said and "coming 4, leaving 2" in said, said)
+    cluster.run("broker", "undrain", "2")
+    eventually(lambda: not cluster.folders(4, "bulk"), "the copies stay")
+    after = [one["replicas"] for one in cluster.partitions("bulk")]
+    check(list(map(sorted, after)) == list(map(sorted, before)), f"{before} became {after}")
+
+    cluster.run("broker", "drain", "2", "--speed", "10kB", "--no-wait")
+    cluster.run("broker", "drain", "2", "--speed", "unlimited", timeout=30)
+    check(sorted(cluster.shares("bulk")) == [1, 3, 4], cluster.shares("bulk"))
+
+
+def test_a_dead_broker_is_replaced(fixture):
+    cluster = Brokers(fixture)
+    cluster.add(4)
+    cluster.run("topic", "create", "load", "-p", "12")
+    producer = writing(cluster)
+    had = cluster.shares("load")[4].replicas
+    cluster.nodes.pop(4).kill()
+    cluster.add(5)
+    check("--by 9" in cluster.run("broker", "replace", "4", "--by", "9", code=1), "no such broker")
+    cluster.run("broker", "replace", "4", "--by", "5")
+    check(cluster.shares("load")[5].replicas == had, cluster.shares("load"))
+    cluster.run("broker", "remove", "4", "--yes")
+    cluster.wait_whole()
+    has_all(cluster, producer.stop())
+
+
+def test_a_new_broker_gets_its_share_where_that_is_allowed(fixture):
+    cluster = filled(fixture, "quorate.balance=new-brokers")
+    cluster.add(4)
+    eventually(lambda: [s.replicas for s in cluster.shares("load").values()] == [9] * 4,
+               "it stays empty", seconds=90)
+
+
+def test_a_failed_directory_costs_only_its_replicas(fixture):
+    """Then it is absent for a start, and returns."""
+    cluster = Brokers(fixture)
+    good, bad = (os.path.join(fixture.directory, name) for name in ("good", "bad"))
+    node = cluster.add(4, f"log.dirs={good},{bad}", env=cluster.failing_disk(bad))
+    cluster.run("topic", "create", "load", "-p", "12")
+    cluster.run("topic", "create", "lone", "--replica-assignment", "4,4,4,4")
+    lines = "".join(f"{number}\n" for number in range(100))
+    check(quorate("produce", "lone", *SPREAD, "--bootstrap-server", cluster.servers,
+                  stdin=lines)[0] == 0, "not written")
+    producer = writing(cluster)
+
+    def led_by_4(topic):
+        return {f"{topic}-{one['partition']}" for one in cluster.partitions(topic)
+                if one["leader"] == 4}
+
+    led = led_by_4("load") | led_by_4("lone")
+    eventually(lambda: led <= {*os.listdir(good), *os.listdir(bad)}, "no logs")
+    stays = led & set(os.listdir(good))
+    check(stays and stays != led, "both directories have to hold leaders")
+    open(bad + ".broken", "w").close()
+    eventually(lambda: led_by_4("load") | led_by_4("lone") == stays, "other leaders")
+    check(node.process.poll() is None, f"the node ended: {node.log()[-800:]}")
+    said = cluster.run("why", code=4)
+    check("broker 4" in said and "failed" in said, said)
+
+    check(node.stop() == 0, f"no clean stop: {node.log()[-800:]}")
+    cluster.prepare(node, f"log.dirs={good}").start()
+    eventually(lambda: all(len(one["isr"]) == 3 for one in cluster.partitions("load")),
+               "not copied to the disk that is left")
+    node.stop()
+    cluster.prepare(node, f"log.dirs={good},{bad}").start()
+    eventually(lambda: len(led_by_4("lone")) == 4, "no leaders")
+    has_all(cluster, 100, "lone")
+    has_all(cluster, producer.stop())
+
+
+def test_upgrade_check_waits_for_the_node_before(fixture):
+    cluster = filled(fixture)
+    cluster.run("topic", "create", "lone", "--replica-assignment", "3")
+    said = cluster.run("upgrade", "check", "--wait")
+    check("nobody can read or write lone/0" in said, said)
+    cluster.nodes[1].stop()
+    said = cluster.run("upgrade", "check", "2", code=4)
+    check("would have 1 in sync, and needs 2" in said, said)
+    waiting = cluster.begin("upgrade", "check", "2", "--wait")
+    cluster.run("upgrade", "check", "1")
+    check(waiting.poll() is None, "it does not wait")
+    cluster.nodes[1].start(wait=False)
+    said = waiting.communicate(timeout=60)[0]
+    check(waiting.returncode == 0, said)
+    eventually(lambda: all(len(one["isr"]) == 3 for one in cluster.partitions("load")),
+               "it returned too early", seconds=1)
+    check("No upgrade is under way" in cluster.run("upgrade", "finish"), "a new cluster")
+    check("no node 9" in cluster.run("upgrade", "check", "9", "--wait", code=2), "it waits")
