@@ -159,7 +159,8 @@ void ReplicaManager::ApplyImage(ImagePtr image, const MetadataDelta& delta) {
   QCHECK_LE(image_->index(), image->index());
   const ImagePtr previous = std::exchange(image_, std::move(image));
   latest_config_.reset();
-  if (image_->index().value() - previous->index().value() >= kIndexesSkippedByRescue) {
+  // This broker may have been beyond all that the rescue knew of.
+  if (image_->index().value() - previous->index().value() >= kIndexesSkippedByRescue / 2) {
     for (const auto& [id, partition] : partitions_) {
       if (!IsAssigned(id)) maybe_forgotten_.insert(id);
     }

@@ -37,6 +37,8 @@ def with_node_1_behind(fixture):
     write(cluster, "load", range(1000, 2000))
     cluster.run("topic", "create", "later", "-p", "3")
     write(cluster, "later", range(100))
+    for days in (8, 9):  # no note of a data directory knows of these records
+        cluster.run("topic", "alter", "later", "-c", f"retention.ms={days * 86_400_000}")
     for number in (2, 3):
         cluster.nodes[number].kill()
         os.rename(metadata_of(cluster.nodes[number]), metadata_of(cluster.nodes[number]) + ".lost")
