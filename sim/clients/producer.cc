@@ -223,7 +223,8 @@ void SimProducer::SendTo(int32_t broker, const std::vector<size_t>& lanes) {
     auto& data = topic.partition_data.emplace_back();
     data.index = lane.partition.index;
     data.records = kafka::Records(SharedBytes::Copy(batch->bytes));
-    sent.push_back({index, batch, broker, lane.outstanding == 0 && lane.sent == 0});
+    sent.push_back({index, batch, broker, history_.Leads(lane.partition, broker),
+                    lane.outstanding == 0 && lane.sent == 0});
     ++lane.sent;
     ++lane.outstanding;
     lane.target = broker;
@@ -300,7 +301,8 @@ void SimProducer::OnAnswer(const Sent& sent, int16_t code, int64_t base_offset) 
   }
   const bool damaged = error == KafkaError::kCorruptMessage && options_.corrupt_frames;
   // A leader that was replaced, and has not heard of it, lacks what its successor acknowledged.
-  const bool expected = sequence && (!sent.alone || !history_.Leads(lane.partition, sent.broker));
+  const bool by_leader = sent.led && history_.Leads(lane.partition, sent.broker);
+  const bool expected = sequence && (!sent.alone || !by_leader);
   if (!MayHappen(error) && !damaged && !expected) {
     history_.OnOutrage(
         "producer",

@@ -81,6 +81,7 @@ class SimProducer {
     size_t lane;
     std::shared_ptr<Batch> batch;
     int32_t broker;  // it went to
+    bool led;        // which led the partition then
     bool alone;      // nothing of its partition was under way, and all before it is acknowledged
   };
 

@@ -136,7 +136,10 @@ bool Simulation::Leads(const PartitionName& partition, int32_t broker) const {
     const TopicImage* const topic = image ? image->FindTopicByName(partition.topic) : nullptr;
     const PartitionState* const state =
         topic == nullptr ? nullptr : topic->FindPartition(PartitionIndex(partition.index));
-    return state != nullptr && state->leader == NodeId(broker);
+    if (state == nullptr || state->leader != NodeId(broker)) return false;
+    // A broker that cannot store metadata goes on with the former topic of this name.
+    SimNode* const node = view_.NodeOf(state->leader);
+    return node->up() && node->broker().images().image()->FindTopic(topic->id) != nullptr;
   }
   return watcher_ != nullptr && watcher_->LeaderOf(partition) == NodeId(broker);
 }

@@ -171,7 +171,7 @@ void Watcher::OnProcessEnds(SimNode& node) {
       continue;
     }
     if (log == nullptr) {
-      LookForSetAside(watched, node);
+      LookAtClosedLog(watched, node);
       continue;
     }
     if (on_log_start) {
@@ -343,11 +343,11 @@ void Watcher::OnState(Watched& watched, const MetadataImage& image, const Partit
       fenced);
 }
 
-void Watcher::LookForSetAside(const Watched& watched, SimNode& node) {
+void Watcher::LookAtClosedLog(const Watched& watched, SimNode& node) {
   const Partition* const partition = node.broker().replicas().Find(*watched.id);
-  if (partition != nullptr && partition->log() == nullptr && partition->fetched_anew()) {
-    recoveries_.OnSetAside(node.id().value(), watched.text);
-  }
+  if (partition == nullptr || partition->log() != nullptr) return;
+  if (partition->cutting()) recoveries_.OnCut(node.id().value(), watched.text);
+  if (partition->fetched_anew()) recoveries_.OnSetAside(node.id().value(), watched.text);
 }
 
 std::optional<Watcher::SeenReplica> Watcher::See(const Watched& watched, SimNode& node) const {
@@ -384,7 +384,7 @@ void Watcher::LookAtPartition(Watched& watched) {
       continue;  // OnProcessEnds compares with before
     std::optional<SeenReplica> now = See(watched, *nodes_[i]);
     // Now, as a process that stops in order lets go of its partitions before it ends.
-    if (!now && nodes_[i]->up()) LookForSetAside(watched, *nodes_[i]);
+    if (!now && nodes_[i]->up()) LookAtClosedLog(watched, *nodes_[i]);
     if (now == watched.seen[i]) continue;
     changed = true;
     if (!now && nodes_[i]->up() && watched.seen[i]->at.is_leader && on_log_start) {

@@ -136,8 +136,9 @@ class Watcher {
   void OnNewestImage(const MetadataImage& image);
   void OnState(Watched& watched, const MetadataImage& image, const PartitionState& state);
   std::optional<SeenReplica> See(const Watched& watched, SimNode& node) const;
-  // The log was damaged, and the one that takes its place is not open yet.
-  void LookForSetAside(const Watched& watched, SimNode& node);
+  // The replica's log is being cut, or was damaged and the one that takes its place is not open
+  // yet.
+  void LookAtClosedLog(const Watched& watched, SimNode& node);
   void LookAtPartition(Watched& watched);
   void LookAtReplica(Watched& watched, SimNode& node, const SeenReplica& replica);
   void LookAtLeader(Watched& watched, SimNode& node, const SeenReplica& leader);
