@@ -11,9 +11,11 @@
 #include "base/event_loop.h"
 #include "base/status_macros.h"
 #include "broker/control/isr_channel.h"
+#include "broker/disk_teller.h"
 #include "broker/group/group_placement.h"
 #include "broker/handlers/serve.h"
 #include "broker/mistaken_authorizer.h"
+#include "broker/txn/owed_markers.h"
 #include "metadata/directory_note.h"
 #include "metadata/features.h"
 #include "metadata/kinds.h"
@@ -146,7 +148,7 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
   ServeAll(registry_,
            {env_.loop, &config_, &images_, admin_.get(), replicas_.get(), topics_.get(),
             producer_ids_.get(), sessions_.get(), gate_.get(), groups_.get(), transactions_.get(),
-            marker_writer_.get(), &auth_.logins, auth_.authorizer.get(), &registry_.clients_seen(),
+            markers_.writer.get(), &auth_.logins, auth_.authorizer.get(), &registry_.clients_seen(),
             env_.answers, &links_.people, &env_.bugs.requests});
   readings_ = std::make_unique<ReadingTaker>(
       ReadingTaker::Env{env_.loop, replicas_.get(), groups_.get(), &links_.readings, &images_,
@@ -171,22 +173,25 @@ Logins::Env Broker::LoginsEnv() {
 }
 
 void Broker::MakeTransactions() {
-  marker_writer_ =
+  markers_.writer =
       std::make_unique<MarkerWriter>(env_.loop, &images_, replicas_.get(), groups_.get());
-  marker_sender_ = std::make_unique<MarkerSender>(
-      MarkerSender::Env{env_.loop, &images_, &links_.markers, marker_writer_.get(), config_.node_id,
-                        [this] { return epoch(); }});
+  markers_.owed = std::make_unique<OwedMarkers>(
+      OwedMarkers::Env{env_.loop, channel_.get(), markers_.writer.get(), config_.cluster_id,
+                       config_.node_id, [this] { return epoch(); }, env_.bugs.transactions});
+  markers_.sender = std::make_unique<MarkerSender>(
+      MarkerSender::Env{env_.loop, &images_, &links_.markers, markers_.writer.get(),
+                        config_.node_id, [this] { return epoch(); }, markers_.owed.get()});
   transactions_log_ = std::make_unique<ReplicaTopicLog>(env_.loop, env_.pool, replicas_.get(),
                                                         std::string(kTransactionTopic),
                                                         options_.offsets_commit_timeout);
   transactions_ = std::make_unique<TransactionCoordinator>(
       TransactionCoordinatorEnv{
-          env_.loop, transactions_log_.get(), &images_, marker_sender_.get(),
+          env_.loop, transactions_log_.get(), &images_, markers_.sender.get(),
           [ids = producer_ids_.get()](auto done) { ids->Allocate(std::move(done)); }},
       options_.transactions);
   hanging_ = std::make_unique<HangingTransactions>(
       HangingTransactions::Env{env_.loop, &images_, replicas_.get(), &links_.questions,
-                               transactions_.get(), marker_writer_.get(), config_.node_id},
+                               transactions_.get(), markers_.writer.get(), config_.node_id},
       Millis(options_.transactions.max_timeout_ms) + kHangingMargin);
   gate_ = std::make_unique<TransactionGate>(TransactionGate::Env{
       env_.loop, &images_, replicas_.get(), &links_.questions, transactions_.get(), config_.node_id,
@@ -313,6 +318,8 @@ absl::Status Broker::Start() {
   // Else the first topic that is deleted while a node is down could not come back.
   lifecycle_->AskForLevel(MetadataLevel());
   TakeSettings(*images_.image());  // what came before this start
+  disk_teller_ = std::make_unique<DiskTeller>(
+      env_.loop, replicas_.get(), std::bind_front(&BrokerLifecycle::OnDisks, lifecycle_.get()));
   lifecycle_->OnImage(*images_.image());
   if (env_.notes != nullptr) lifecycle_->WaitForNotes();
   lifecycle_->Start();
@@ -338,6 +345,7 @@ void Broker::TakeSettings(const MetadataImage& image) {
   if (!env_.options_in) return;
   const BrokerOptions now = env_.options_in(image);
   replicas_->SetOptions(now.replicas);
+  if (replicas_started_) disk_teller_->Look();
   for (const auto& listener : listeners_) {
     listener->SetMostConnections(now.broker.max_connections, now.broker.max_connections_per_ip);
   }
@@ -358,6 +366,7 @@ void Broker::ApplyImage(const ImagePtr& image, const MetadataDelta& delta) {
     MaybeStartReplicas(image);
   }
   auth_.authorizer->OnImage(*image, delta);
+  markers_.owed->OnImage(image, delta);
   images_.NoteBrokers(*image, delta.brokers);
   images_.Update(image);
   idle_settings_.OnImage(*image, delta);
@@ -375,6 +384,7 @@ bool Broker::MaybeStartReplicas(const ImagePtr& image) {
   const MetadataDelta whole = WholeAsDelta(*image);
   replicas_->ApplyImage(image, whole);
   log_teller_->OnImage(*image, whole);
+  disk_teller_->Look();  // not before: the metadata may cordon a directory
   NoteDirectories();
   return true;
 }

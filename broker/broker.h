@@ -52,6 +52,8 @@
 
 namespace quorate {
 
+class DiskTeller;
+class OwedMarkers;
 class DirectoryNotes;
 class EventLoop;
 
@@ -194,8 +196,11 @@ class Broker final : public ImagePublisher, private BrokerLifecycle::Observer {
     BrokerLinks people;
     BrokerLinks readings;
   } links_;
-  std::unique_ptr<MarkerWriter> marker_writer_;
-  std::unique_ptr<MarkerSender> marker_sender_;
+  struct {
+    std::unique_ptr<MarkerWriter> writer;
+    std::unique_ptr<OwedMarkers> owed;
+    std::unique_ptr<MarkerSender> sender;
+  } markers_;
   std::unique_ptr<ReplicaTopicLog> transactions_log_;
   std::unique_ptr<TransactionCoordinator> transactions_;
   std::unique_ptr<HangingTransactions> hanging_;
@@ -210,6 +215,7 @@ class Broker final : public ImagePublisher, private BrokerLifecycle::Observer {
   std::unique_ptr<ReadingTaker> readings_;
   IdleSettings idle_settings_;
   std::unique_ptr<BrokerLifecycle> lifecycle_;
+  std::unique_ptr<DiskTeller> disk_teller_;
   // Clients' Produce requests wait for replicas, and so for fetches of all kinds: none of these may
   // wait for the memory of those.
   struct {

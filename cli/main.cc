@@ -33,6 +33,7 @@ int Run(const std::vector<std::string>& words) {
   RegisterTransactionCommands(root);
   RegisterQuorumCommand(root);
   RegisterMetadataCommands(root);
+  RegisterLogCommands(root);
   RegisterWhyCommand(root);
   RegisterDoctorCommand(root);
   RegisterTopCommand(root);

@@ -11,7 +11,7 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_format.h"
-#include "metadata/drains.h"
+#include "metadata/disks.h"
 
 namespace quorate {
 namespace {
@@ -29,7 +29,7 @@ class Layout {
  public:
   Layout(const MetadataImage& image, const PartitionSizes& sizes, NodeId without) : image_(image) {
     for (const auto& [id, broker] : image.brokers()) {
-      if (broker.IsActive() && !IsDrained(image, id) && id != without) loads_[id].id = id;
+      if (broker.IsActive() && TakesReplicas(image, id) && id != without) loads_[id].id = id;
     }
     for (const auto& [id, topic] : image.topics()) {
       for (const auto& [index, state] : topic.partitions) {

@@ -2,8 +2,8 @@
 //
 // Plans moves of partitions: all replicas off one broker, or an even spread over all brokers. A
 // partition that moves already counts as being at its target, so a plan can be made again at any
-// time. Only brokers that are up and not drained get replicas, and no partition ends up in fewer
-// racks than it could.
+// time. Only brokers that are up, and neither drained nor cordoned, get replicas, and no partition
+// ends up in fewer racks than it could.
 //
 // Pure. Time: O(P log P) for P partitions, for sizes that are not chosen to be awkward.
 #pragma once

@@ -16,6 +16,7 @@
 #include "base/status_macros.h"
 #include "controller/access_control.h"
 #include "controller/controller_calls.h"
+#include "controller/directory_choice.h"
 #include "proto/kafka/status_to_error.h"
 #include "proto/quorate/controller.pb.h"
 #include "proto/quorate/raft.pb.h"
@@ -38,6 +39,8 @@ const std::map<std::string, ControllerService::Method>& ControllerService::Metho
       {"Controller.CreateTopics", &ControllerService::CreateTopics},
       {"Controller.DeleteTopics", &ControllerService::DeleteTopics},
       {"Controller.RestoreTopics", &ControllerService::RestoreTopics},
+      {"Controller.OweMarkers", &ControllerService::OweMarkers},
+      {"Controller.SettleMarkers", &ControllerService::SettleMarkers},
       {"Controller.CreatePartitions", &ControllerService::CreatePartitions},
       {"Controller.ElectLeaders", &ControllerService::ElectLeaders},
       {"Controller.MovePartitions", &ControllerService::MovePartitions},
@@ -172,6 +175,7 @@ std::string ControllerService::FollowHeartbeat(const pb::HeartbeatRequest& reque
     c_.upgrade_.MaybeRaise(level, c_.quorum_->Status(), c_.loop_->Now(), changes);
     reason = absl::StrFormat("broker %d waits for metadata level %d", id.value(), level);
   }
+  if (changes->empty() && request.has_disks()) return NoteDisks(id, request.disks(), changes);
   return reason;
 }
 

@@ -48,6 +48,8 @@ class ControllerService {
   void CreateTopics(std::unique_ptr<RpcCall> call);
   void DeleteTopics(std::unique_ptr<RpcCall> call);
   void RestoreTopics(std::unique_ptr<RpcCall> call);
+  void OweMarkers(std::unique_ptr<RpcCall> call);
+  void SettleMarkers(std::unique_ptr<RpcCall> call);
   void CreatePartitions(std::unique_ptr<RpcCall> call);
   void ElectLeaders(std::unique_ptr<RpcCall> call);
   void MovePartitions(std::unique_ptr<RpcCall> call);

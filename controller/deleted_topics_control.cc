@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "controller/election.h"
+#include "controller/marker_debts.h"
 #include "metadata/deleted_topics.h"
 #include "metadata/internal_topics.h"
 #include "metadata/topic_config.h"
@@ -157,7 +158,7 @@ std::string NameToMakeWay(const MetadataImage& image, const std::string& name) {
   constexpr size_t kLongest = 249 - 24;
   std::set<std::string> taken;
   for (const auto& topic : DeletedTopics(image)) taken.insert(topic.name());
-  const std::string base = name.substr(0, kLongest) + "-meanwhile";
+  const std::string base = name.substr(0, kLongest) + kDisplacedSuffix;
   std::string next = base;
   for (int i = 2; taken.contains(next) || image.FindTopicByName(next) != nullptr; ++i) {
     next = absl::StrFormat("%s-%d", base, i);
@@ -334,6 +335,7 @@ void DeletedTopicsControl::RemoveExpired(ChangeSet* changes) const {
     Forget(topic, changes);
     changes->EndUnit();
   }
+  ForgetVoidMarkers(changes);
 }
 
 void DeletedTopicsControl::MakeSpace(NodeId broker, ChangeSet* changes) {
@@ -347,6 +349,7 @@ void DeletedTopicsControl::MakeSpace(NodeId broker, ChangeSet* changes) {
 }
 
 std::optional<Micros> DeletedTopicsControl::UntilNextExpiry(const MetadataImage& image) const {
+  if (HasVoidMarkers(image)) return Micros(0);
   std::optional<Micros> next;
   for (const pb::DeletedTopicRecord& topic : DeletedTopics(image)) {
     const Micros left = std::max<Micros>(Left(topic), Micros(0));

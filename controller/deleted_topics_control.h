@@ -59,7 +59,8 @@ class DeletedTopicsControl {
   static void LoseReplica(NodeId broker, const ReplicationControl::Disks& disks,
                           const std::set<TopicPartition>& kept, ChangeSet* changes);
 
-  // Forgets the deleted topics whose time is over, so that brokers remove their records.
+  // Forgets the deleted topics whose time is over, so that brokers remove their records, and the
+  // markers that are owed to topics that cannot come back.
   void RemoveExpired(ChangeSet* changes) const;
   // Forgets the topic that was deleted first, among those whose records `broker` has.
   static void MakeSpace(NodeId broker, ChangeSet* changes);

@@ -7,9 +7,12 @@
 
 #include "controller/testing/controller_harness.h"
 #include "metadata/deleted_topics.h"
+#include "metadata/internal_topics.h"
 #include "metadata/kinds.h"
+#include "metadata/owed_markers.h"
 #include "metadata/testing/records.h"
 #include "proto/kafka/error.h"
+#include "proto/quorate/markers.pb.h"
 
 namespace quorate {
 namespace {
@@ -325,6 +328,72 @@ TEST_F(WithoutRetentionTest, DeletedTopicsGoAtOnce) {
   h.CreateTopic("a", 1, 1);
   EXPECT_EQ(Delete("a"), 0);
   EXPECT_EQ(Kept(), 0u);
+}
+
+class OwedMarkersTest : public DeletedTopicsTest {
+ protected:
+  OwedMarkersTest() {
+    h.CreateTopic(std::string(kTransactionTopic), 1, 3);
+    h.CreateTopic("a", 1, 3);
+    id = h.Name("a", 0);
+    Delete("a");
+    h.AskForLevel(1, MetadataLevel());
+    *owe.mutable_caller() = h.Caller(1);
+    marker->mutable_owed()->set_topic_id(id.topic_id.ToBytes());
+    marker->mutable_owed()->set_producer_id(7);
+    marker->set_deleted_ms(DeletedTopics(h.controller->committed()).at(0).deleted_ms());
+  }
+  std::vector<pb::OwedMarkerRecord> Owed() {
+    return MarkersOwedTo(h.controller->committed(), id.topic_id);
+  }
+  size_t Owe() {
+    h.Do<pb::MarkersResponse>("OweMarkers", owe);
+    return Owed().size();
+  }
+  size_t Settle(LeaderEpoch epoch) {
+    pb::SettleMarkersRequest request;
+    *request.mutable_caller() = h.Caller(1);
+    *request.add_markers()->mutable_owed() = marker->owed();
+    request.mutable_markers(0)->set_leader_epoch(epoch.value());
+    h.Do<pb::MarkersResponse>("SettleMarkers", request);
+    return Owed().size();
+  }
+
+  TopicPartition id;
+  pb::OweMarkersRequest owe;
+  pb::OweMarkersRequest::Marker* const marker = owe.add_markers();
+};
+
+TEST_F(OwedMarkersTest, TheFirstOfAProducerCountsUntilThePresentLeaderHasWrittenIt) {
+  EXPECT_EQ(Owe(), 1u);
+  marker->mutable_owed()->set_commit(true);
+  EXPECT_EQ(Owe(), 1u);
+  EXPECT_FALSE(Owed()[0].commit());
+  EXPECT_EQ(Settle(LeaderEpoch(0)), 1u) << "the topic is not back";
+  Restore("a");
+  EXPECT_EQ(Settle(LeaderEpoch(0)), 1u);
+  EXPECT_EQ(Settle(h.Partition("a", 0).leader_epoch), 0u);
+}
+
+TEST_F(OwedMarkersTest, NeitherADeposedCoordinatorNorALateCallIsHeard) {
+  marker->mutable_owed()->set_coordinator_epoch(5);
+  EXPECT_EQ(Owe(), 0u);
+  marker->mutable_owed()->set_coordinator_epoch(0);
+  Restore("a");
+  EXPECT_EQ(Owe(), 0u);
+  h.loop.Advance(Millis(5));
+  Delete("a");
+  EXPECT_EQ(Owe(), 0u);
+}
+
+TEST_F(OwedMarkersTest, TheyGoWithTheirTopic) {
+  EXPECT_EQ(Owe(), 1u);
+  Restore("a");
+  Delete("a", /*now=*/true);
+  h.loop.Advance(Millis(10));
+  h.quorum.CommitAll();
+  h.loop.Run();
+  EXPECT_TRUE(Owed().empty());
 }
 
 }  // namespace

@@ -1,6 +1,10 @@
 // In which log directory each replica is, and what becomes of it when disks come and go.
+#include <array>
+#include <set>
+
 #include "controller/testing/controller_harness.h"
 #include "gtest/gtest.h"
+#include "metadata/disks.h"
 #include "metadata/kinds.h"
 #include "metadata/testing/records.h"
 #include "proto/kafka/error.h"
@@ -64,6 +68,30 @@ class DirectoriesTest : public ::testing::Test {
     beat.add_failed_directories()->set_id(directory.ToBytes());
     beat.mutable_failed_directories(0)->set_why("/d: Input/output error");
     h.Do<pb::HeartbeatResponse>("Heartbeat", beat);
+  }
+  // Broker 1 tells of its disks 1 and 2, of 100 GiB each. Returns whether that was noted.
+  bool Tell(std::array<int64_t, 2> usable_gib, std::set<int> cordoned = {}) {
+    pb::HeartbeatRequest beat;
+    *beat.mutable_caller() = h.Caller(1);
+    const LogIndex before = h.controller->committed().index();
+    beat.set_applied_index(before.value());
+    for (const int n : {1, 2}) {
+      auto* const disk = beat.mutable_disks()->add_disks();
+      disk->set_id(Disk(n).ToBytes());
+      disk->set_total_bytes(int64_t{100} << 30);
+      disk->set_usable_bytes(usable_gib.at(static_cast<size_t>(n - 1)) << 30);
+      disk->set_nearly_full(disk->usable_bytes() < disk->total_bytes() / 10);
+      disk->set_cordoned(cordoned.contains(n));
+    }
+    h.Do<pb::HeartbeatResponse>("Heartbeat", beat);
+    return h.controller->committed().index() > before;
+  }
+  // Of a new topic's partitions.
+  int CountOnFirstDisk(const std::string& topic, int partitions) {
+    h.CreateTopic(topic, partitions, 1);
+    int count = 0;
+    for (int p = 0; p < partitions; ++p) count += DirectoryOf(topic, p, 1) == Disk(1) ? 1 : 0;
+    return count;
   }
   Uuid DirectoryOf(const std::string& topic, int partition, int broker) {
     return h.Partition(topic, partition).DirectoryOf(NodeId(broker));
@@ -265,6 +293,43 @@ TEST_F(DirectoriesTest, ADeletedTopicComesBackWhereItsDisksAre) {
   h.Kill(1);
   Start(1, 3, {{1, 2}, {2, 1}});
   EXPECT_EQ(h.Partition("a", p).leader, NodeId(1));
+}
+
+TEST_F(DirectoriesTest, NewReplicasGoWhereTheSpaceIsAndNeverToAFullOrCordonedDisk) {
+  Start(1, 1, {{1, 0}, {2, 0}});
+  Tell({20, 30});
+  EXPECT_EQ(CountOnFirstDisk("a", 14), 2);
+  Tell({9, 11});
+  EXPECT_EQ(CountOnFirstDisk("b", 20), 0);
+  Tell({9, 90}, {2});
+  EXPECT_EQ(CountOnFirstDisk("c", 4), 4);
+  Tell({90, 90}, {1, 2});
+  EXPECT_TRUE(IsCordoned(h.controller->committed(), NodeId(1)));
+  EXPECT_EQ(h.CreateTopic("d", 1, 1).error(), Code(KafkaError::kInvalidReplicationFactor));
+}
+
+TEST_F(DirectoriesTest, OnlyNewsOfDisksComeIntoTheLog) {
+  Start(1, 1, {{1, 0}, {2, 0}});
+  EXPECT_TRUE(Tell({50, 12}));
+  EXPECT_FALSE(Tell({47, 11}));
+  EXPECT_TRUE(Tell({47, 9}));
+  EXPECT_NE(h.LastCause().reason.find("is nearly full"), std::string::npos);
+  EXPECT_FALSE(Tell({47, 10})) << "it stays at the line";
+  EXPECT_TRUE(Tell({40, 10}));
+  EXPECT_TRUE(Tell({40, 10}, {1}));
+}
+
+TEST_F(DirectoriesTest, ALeaderThatChangesItsDiskGetsANewEpochAndAFollowerCausesNone) {
+  Start(1, 1, {{1, 0}, {2, 0}});
+  Start(2, 2, {{3, 0}});
+  h.CreateTopic("a", 2, 2);
+  for (const int p : {0, 1}) {
+    const PartitionState old = h.Partition("a", p);
+    EXPECT_EQ(Propose(1, "a", p, DirectoryOf("a", p, 1) == Disk(1) ? 2 : 1, false), 0);
+    EXPECT_EQ(h.Partition("a", p).leader_epoch,
+              old.leader_epoch + (old.leader == NodeId(1) ? 1 : 0));
+    EXPECT_EQ(h.Partition("a", p).leader, old.leader);
+  }
 }
 
 }  // namespace

@@ -1,13 +1,16 @@
 // controller/directory_choice.h
 //
 // Chooses the log directory of its broker in which a new replica begins: of those that work, the
-// one with the fewest replicas, including those that the present request has already placed.
+// one with the most free space. Each replica counts as 1 GiB less of it, also those that the
+// present request has placed, as replicas grow. A directory that is cordoned or nearly full is
+// chosen only if all are.
 //
 // Thread-compatible: owned by the controller loop.
 #pragma once
 
 #include <cstdint>
 #include <map>
+#include <string>
 #include <vector>
 
 #include "base/uuid.h"
@@ -15,6 +18,12 @@
 #include "metadata/metadata_image.h"
 
 namespace quorate {
+
+namespace pb {
+class DisksRecord;
+}  // namespace pb
+
+class ChangeSet;
 
 class DirectoryChoice {
  public:
@@ -26,7 +35,7 @@ class DirectoryChoice {
   std::vector<Uuid> For(const MetadataImage& image, const ReplicaList& replicas);
 
  private:
-  Uuid Choose(const BrokerImage& broker);
+  Uuid Choose(const BrokerImage& broker, const pb::DisksRecord& disks);
 
   const PartitionLookup& lookup_;
   std::map<Uuid, int64_t> chosen_;  // how often this object has chosen it
@@ -34,5 +43,9 @@ class DirectoryChoice {
 
 // True if the metadata names the directories of replicas, which every node must be able to read.
 bool KnowsDirectories(const MetadataImage& image);
+
+// Adds what a broker tells of its disks, if that differs enough from what the metadata has. Returns
+// the difference in words; empty if nothing was added.
+std::string NoteDisks(NodeId broker, const pb::DisksRecord& told, ChangeSet* changes);
 
 }  // namespace quorate

@@ -162,7 +162,11 @@ PartitionState Next(const PartitionState& old, const PartitionChange& change,
     Elect(rules, can_lead, &next);
   }
   if (MayEndMove(next, rules, can_lead)) EndMove(rules, can_lead, &next);
-  if (next.leader != old.leader || next.replication_factor() != old.replication_factor() ||
+  // A leader opens its log anew on another disk, and forgets by that what it knew in its epoch.
+  const Uuid disk = old.DirectoryOf(old.leader);
+  const bool changes_disk = !disk.is_zero() && next.DirectoryOf(old.leader) != disk;
+  if (next.leader != old.leader || changes_disk ||
+      next.replication_factor() != old.replication_factor() ||
       !Without(old.replicas, next.replicas).empty()) {
     ++next.leader_epoch;
   }

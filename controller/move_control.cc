@@ -11,6 +11,7 @@
 #include "controller/balance.h"
 #include "controller/level_gate.h"
 #include "metadata/deleted_topics.h"
+#include "metadata/disks.h"
 #include "metadata/drains.h"
 #include "proto/kafka/status_to_error.h"
 #include "proto/quorate/controller.pb.h"
@@ -46,6 +47,9 @@ absl::StatusOr<ReplicaList> ParseTarget(const MetadataImage& image, const Partit
     if (IsDrained(image, id)) {
       return Invalid(absl::StrFormat("broker %d is drained: `quorate broker undrain %d` ends that",
                                      number, number));
+    }
+    if (IsCordoned(image, id)) {
+      return Invalid(absl::StrFormat("all log directories of broker %d are cordoned", number));
     }
   }
   if (replicas.empty()) return Invalid("no replicas are assigned");
@@ -177,6 +181,7 @@ absl::Status MoveControl::ChangeBroker(const pb::ChangeBrokerRequest& request,
       [[fallthrough]];
     case Request::UNREGISTER:
       Q_RETURN_IF_ERROR(cluster_.Unregister(id, changes));
+      NoteDisks(id, pb::DisksRecord(), changes);
       return SetDrained(id, false, quorum, changes);
     default:
       return KafkaStatus(KafkaError::kInvalidRequest, "an unknown change of a broker");
@@ -192,7 +197,7 @@ void MoveControl::MaybeBalance(ChangeSet* changes) {
   size_t fewest = SIZE_MAX;
   size_t most = 0;
   for (const auto& [id, broker] : image.brokers()) {
-    if (IsDrained(image, id)) continue;
+    if (!TakesReplicas(image, id)) continue;
     if (!broker.IsActive()) return;
     const size_t count = counts[id] = lookup_.PartitionsOf(id).size();
     fewest = std::min(fewest, count);

@@ -75,7 +75,9 @@ void QuorumController::RegisterMethods(RpcServer* server) {
 
 void QuorumController::OnCommitted(const MetadataImage& image, const MetadataDelta& delta) {
   writes_.OnCommit(image, delta);
-  if (active() && TouchesDeletedTopics(delta)) ScheduleExpiry(Micros(0));
+  if (active() && (TouchesDeletedTopics(delta) || !delta.topics_deleted.empty())) {
+    ScheduleExpiry(Micros(0));
+  }
 }
 
 void QuorumController::OnReplaced(const MetadataImage& image) {

@@ -13,7 +13,7 @@
 #include "controller/deleted_topics_control.h"
 #include "controller/placement.h"
 #include "metadata/deleted_topics.h"
-#include "metadata/drains.h"
+#include "metadata/disks.h"
 #include "metadata/internal_topics.h"
 #include "metadata/levels.h"
 #include "metadata/topic_config.h"
@@ -298,13 +298,15 @@ absl::StatusOr<std::vector<ReplicaList>> TopicControl::Placed(const MetadataImag
   }
   std::vector<PlacementBroker> brokers;
   for (const auto& [id, broker] : image.brokers()) {
-    if (!IsDrained(image, id)) brokers.push_back({id, broker.rack, broker.IsActive()});
+    if (TakesReplicas(image, id)) brokers.push_back({id, broker.rack, broker.IsActive()});
   }
-  const size_t drained = image.brokers().size() - brokers.size();
+  const size_t closed = image.brokers().size() - brokers.size();
   auto placed = PlaceReplicas(std::move(brokers), partitions, replication_factor, random_.Next());
   if (placed.ok()) return placed;
   std::string why(placed.status().message());
-  if (drained > 0) absl::StrAppendFormat(&why, " (%s drained)", Counted(drained, "other broker"));
+  if (closed > 0) {
+    absl::StrAppendFormat(&why, " (%s drained or cordoned)", Counted(closed, "other broker"));
+  }
   return KafkaStatus(KafkaError::kInvalidReplicationFactor, why);
 }
 

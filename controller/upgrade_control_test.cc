@@ -60,7 +60,7 @@ class UpgradeControlTest : public ::testing::Test {
     return FeatureLevel(h.controller->committed(), "transaction.version", 2);
   }
 
-  static constexpr int32_t kBefore = MetadataLevel() - 1;
+  static constexpr int32_t kBefore = 6;  // the last one without drains
   ControllerHarness h{Config()};
   pb::UpdateFeaturesRequest features;
 };

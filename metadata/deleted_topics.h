@@ -17,6 +17,10 @@
 
 namespace quorate {
 
+// A topic that made way for a restored one is kept under its name with this suffix, and perhaps a
+// number behind that.
+inline constexpr char kDisplacedSuffix[] = "-meanwhile";
+
 // In the order of their ids.
 std::vector<pb::DeletedTopicRecord> DeletedTopics(const MetadataImage& image);
 bool IsDeletedTopic(const MetadataImage& image, const Uuid& id);

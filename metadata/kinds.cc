@@ -5,6 +5,7 @@
 #include "metadata/acls.h"
 #include "metadata/cluster_time.h"
 #include "metadata/features.h"
+#include "metadata/owed_markers.h"
 #include "metadata/users.h"
 
 namespace quorate {
@@ -31,6 +32,11 @@ constexpr Kind kKinds[] = {
     {Record::kDrain,
      [](const Record& record) { return std::to_string(record.drain().broker_id()); },
      [](const Record& record) { return record.drain().gone(); }, kMovesLevel},
+    {Record::kOwedMarker, [](const Record& record) { return KeyOfMarker(record.owed_marker()); },
+     [](const Record& record) { return record.owed_marker().gone(); }, kDisksLevel},
+    {Record::kDisks,
+     [](const Record& record) { return std::to_string(record.disks().broker_id()); },
+     [](const Record& record) { return record.disks().disks().empty(); }, kDisksLevel},
 };
 
 }  // namespace

@@ -25,12 +25,14 @@ inline constexpr int32_t kDirectoriesLevel = 5;
 inline constexpr int32_t kUsersLevel = 6;
 // Partitions that move, brokers that are drained, log directories that fail while a broker runs.
 inline constexpr int32_t kMovesLevel = 7;
+// Replicas that move between disks, the state of disks, markers that are owed to deleted topics.
+inline constexpr int32_t kDisksLevel = 8;
 
 // A log that needs this level, or a later one, does not rise to the next as soon as every node has
 // that: there is a way back first (controller/upgrade_control.h).
 inline constexpr int32_t kFirstLevelWithWayBack = kUsersLevel;
 
 // The level of this version: the last one above. Versions before levels existed have 0.
-constexpr int32_t MetadataLevel() { return kMovesLevel; }
+constexpr int32_t MetadataLevel() { return kDisksLevel; }
 
 }  // namespace quorate

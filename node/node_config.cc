@@ -105,6 +105,14 @@ void FillReplicas(const ServerConfig& config, const NodeIdentity& identity,
   replicas->log_directory_ids.assign(
       identity.directory_ids.begin(),
       identity.directory_ids.begin() + static_cast<ptrdiff_t>(config.log_dirs.size()));
+  for (std::string directory : SplitList(config.Text("cordoned.log.dirs"))) {
+    if (directory == "*") {
+      replicas->cordoned_directories = config.log_dirs;
+      break;
+    }
+    while (directory.size() > 1 && directory.ends_with('/')) directory.pop_back();
+    replicas->cordoned_directories.push_back(std::move(directory));
+  }
   replicas->static_config = StaticConfigs(config);
 }
 

@@ -120,7 +120,8 @@ std::string NodeWith(const std::vector<std::string>& settings) {
   out << config->voters.size() << " " << config->log_dirs.front() << " " << config->metadata_log_dir
       << " " << std::get<CompactorOptions>(told).threads << " "
       << std::get<ControllerConfig>(told).preferred_leader_interval.count() << " "
-      << static_cast<int>(std::get<ControllerConfig>(told).balance);
+      << static_cast<int>(std::get<ControllerConfig>(told).balance) << " "
+      << std::get<ReplicaManagerOptions>(told).cordoned_directories.size();
   return out.str();
 }
 
@@ -133,6 +134,7 @@ const std::map<std::string, Choice, std::less<>>& Choices() {
   static const std::map<std::string, Choice, std::less<>> choices = {
       {"advertised.listeners", {"PLAINTEXT://h:1"}},
       {"auto.leader.rebalance.enable", {"false"}},
+      {"cordoned.log.dirs", {"*"}},
       {"broker.id", {"2"}},
       {"config.providers", {"env", {"broker.rack=${env:RACK}"}}},
       {"controller.listener.names", {"INSIDE"}},

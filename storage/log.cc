@@ -47,6 +47,12 @@ int64_t Log::size_bytes() const {
   return total;
 }
 
+std::map<Offset, int64_t> Log::SegmentSizes() const {
+  std::map<Offset, int64_t> sizes;
+  for (const auto& [base, segment] : segments_) sizes.emplace(base, segment->size());
+  return sizes;
+}
+
 size_t Log::segment_count() const { return segments_.size(); }
 
 Offset Log::SegmentBehind(Offset offset) const {

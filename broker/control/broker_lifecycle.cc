@@ -221,6 +221,7 @@ void BrokerLifecycle::Heartbeat() {
     failed->set_id(directory.ToBytes());
     failed->set_why(IsUtf8(why) ? why : "its name is no text");
   }
+  if (registration_.disks) QCHECK(request.mutable_disks()->ParseFromString(*registration_.disks));
   TellTime(&request);
   ControllerChannel::Options options;
   options.deadline = loop_->Now() + kHeartbeatTimeout;
@@ -264,6 +265,11 @@ void BrokerLifecycle::OnDirectoriesNoted() {
 void BrokerLifecycle::OnDirectoryFailed(const Uuid& directory, std::string why) {
   registration_.failed_directories.emplace_back(directory, std::move(why));
   Heartbeat();
+}
+
+void BrokerLifecycle::OnDisks(std::string disks, bool is_urgent) {
+  registration_.disks = std::move(disks);
+  if (is_urgent) Heartbeat();
 }
 
 void BrokerLifecycle::OnImage(const MetadataImage& image) {

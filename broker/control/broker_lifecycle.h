@@ -59,6 +59,8 @@ struct BrokerRegistration {
     bool clean = false;  // that one left it in order
   };
   std::vector<DirectoryState> directory_states;
+  // A serialised DisksRecord, which heartbeats tell; nullopt: not known yet.
+  std::optional<std::string> disks;
   // Those that have failed since, each with its path and the error. Heartbeats tell them.
   std::vector<std::pair<Uuid, std::string>> failed_directories;
   LogIndex metadata_seen{0};         // see BrokerConfig
@@ -110,6 +112,9 @@ class BrokerLifecycle {
 
   // The controller hears of it at once, and with each heartbeat. `why`: for people.
   void OnDirectoryFailed(const Uuid& directory, std::string why);
+
+  // As DiskTeller::Tell.
+  void OnDisks(std::string disks, bool is_urgent);
 
   // The broker has applied `image`.
   void OnImage(const MetadataImage& image);

@@ -37,6 +37,7 @@ const std::map<std::string_view, ResourceType> kNaming = {
 };
 
 const std::set<std::string_view> kNamingNothing = {
+    "Path",
     "ClientSoftwareName",
     "ClientSoftwareVersion",
     "ClusterId",

@@ -15,6 +15,7 @@
 #include "broker/testing/memory_network.h"
 #include "broker/txn/marker_sender.h"
 #include "broker/txn/marker_writer.h"
+#include "broker/txn/owed_markers.h"
 #include "broker/txn/transaction_coordinator.h"
 #include "broker/txn/transaction_gate.h"
 
@@ -68,8 +69,10 @@ class CoordinatorsFixture : public HandlerFixture {
   MemoryNetwork network{&loop};
   BrokerLinks links{&loop, &network, &images, std::chrono::seconds(3)};
   MarkerWriter marker_writer{&loop, &images, &replicas, groups};
-  MarkerSender marker_sender{
-      {&loop, &images, &links, &marker_writer, NodeId(1), [] { return BrokerEpoch(7); }}};
+  OwedMarkers owed_markers{
+      {&loop, &channel, &marker_writer, "cluster", NodeId(1), [] { return BrokerEpoch(7); }}};
+  MarkerSender marker_sender{{&loop, &images, &links, &marker_writer, NodeId(1),
+                              [] { return BrokerEpoch(7); }, &owed_markers}};
   TransactionCoordinator transactions{{&loop, &transactions_log, &images, &marker_sender,
                                        [this](auto done) { done(ProducerId(++last_producer_id)); }},
                                       TransactionOptions()};

@@ -39,6 +39,7 @@ DescribeLogDirsResponse ResponseOf(const std::vector<DirectoryOutline>& director
     result.error_code = Code(directory.failed ? KafkaError::kKafkaStorageError : KafkaError::kNone);
     result.total_bytes = directory.total_bytes;
     result.usable_bytes = directory.usable_bytes;
+    result.is_cordoned = directory.cordoned;
     for (const DirectoryOutline::Replica& replica : directory.replicas) {
       if (result.topics.empty() || result.topics.back().name != replica.topic) {
         result.topics.emplace_back().name = replica.topic;
@@ -46,6 +47,8 @@ DescribeLogDirsResponse ResponseOf(const std::vector<DirectoryOutline>& director
       auto& partition = result.topics.back().partitions.emplace_back();
       partition.partition_index = replica.partition.partition.value();
       partition.partition_size = replica.size_bytes;
+      partition.offset_lag = replica.records_left;
+      partition.is_future_key = replica.is_copy;
     }
   }
   return response;

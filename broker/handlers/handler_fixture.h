@@ -89,8 +89,14 @@ class FakeReplicas final : public ReplicaApi {
     described = wanted;
     done(directories);
   }
+  absl::Status MoveToDirectory(const TopicPartition& partition,
+                               const std::string& directory) override {
+    wanted_directories[partition] = directory;
+    return absl::OkStatus();
+  }
   std::map<NodeId, MonoTime> LeadersInDoubt() const override { return in_doubt; }
 
+  std::map<TopicPartition, std::string> wanted_directories;
   std::vector<DirectoryOutline> directories;
   std::optional<std::set<TopicPartition>> described;
   std::optional<ProducerView> producer_view;

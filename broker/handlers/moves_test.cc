@@ -6,6 +6,7 @@
 
 #include "broker/handlers/handler_fixture.h"
 #include "proto/kafka/messages/alter_partition_reassignments.h"
+#include "proto/kafka/messages/alter_replica_log_dirs.h"
 #include "proto/kafka/messages/change_broker.h"
 #include "proto/kafka/messages/describe_log_dirs.h"
 #include "proto/kafka/messages/list_partition_reassignments.h"
@@ -94,6 +95,15 @@ TEST_F(MovesTest, EachVersionAsksForADowngradeInItsOwnWay) {
     rpc.Answer("Controller.UpdateFeatures", pb::UpdateFeaturesResponse());
     EXPECT_EQ(Answer<kafka::UpdateFeaturesResponse>(*exchange, version).results.size(), 1u);
   }
+}
+
+TEST_F(MovesTest, OfTwoDirectoriesForAReplicaTheLaterOneCounts) {
+  kafka::AlterReplicaLogDirsRequest request;
+  request.dirs = {{"/a", {{"orders", {0, 1}}}}, {"/b", {{"orders", {1}}}}};
+  const auto response = Call<kafka::AlterReplicaLogDirsResponse>(request, 2);
+  EXPECT_EQ(response.results.at(0).partitions.size(), 2u);
+  EXPECT_EQ(replicas.wanted_directories,
+            (std::map<TopicPartition, std::string>{{Orders(0), "/a"}, {Orders(1), "/b"}}));
 }
 
 }  // namespace

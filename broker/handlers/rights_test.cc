@@ -82,6 +82,7 @@ const std::vector<Row> kTable = {
     {ApiKey::kListPartitionReassignments, {{kDescribe, kCluster}}},
     // Before, an empty answer says so.
     {ApiKey::kDescribeLogDirs, {{kDescribe, kCluster}}, 3},
+    {ApiKey::kAlterReplicaLogDirs, {{kAlter, kCluster}}},
     {ApiKey::kUpdateFeatures, {{kAlter, kCluster}}},
     {ApiKey::kUnregisterBroker, {{kAlter, kCluster}}},
     {ApiKey::kChangeBroker, {{kAlter, kCluster}}},

@@ -49,6 +49,8 @@ struct ReplicaBugSwitches {
   bool keep_clean_mark = false;
   // G26: while a log's directory is absent, the replica begins an empty log at once.
   bool begin_anew_at_once = false;
+  // G25: a copy on another disk keeps what was cut off the log while it was made.
+  bool copy_ignores_cuts = false;
   // H5: all logs are opened at once, whatever else waits for a thread.
   bool open_all_at_once = false;
   // H5: a follower that diverges cuts its log on its loop.

@@ -14,11 +14,13 @@ namespace quorate {
 namespace {
 
 constexpr std::string_view kSuffix = ".kept";
+constexpr std::string_view kMovingSuffix = ".moving";
 constexpr size_t kIdLength = 22;
 constexpr char kPositionsName[] = "/kept-offsets";
 
 const OffsetCheckpointFile::Key kHighWatermark{"high-watermark", PartitionIndex(0)};
 const OffsetCheckpointFile::Key kLogStart{"log-start", PartitionIndex(0)};
+const OffsetCheckpointFile::Key kMoved{"moved", PartitionIndex(0)};
 
 }  // namespace
 
@@ -39,6 +41,30 @@ std::optional<TopicPartition> ParseKeptDirectory(std::string_view name) {
   return TopicPartition{*id, PartitionIndex(partition)};
 }
 
+std::string MovingDirectoryName(const TopicPartition& partition, const Uuid& from) {
+  return absl::StrFormat("%s-%d.%s%s", partition.topic_id.ToString(), partition.partition.value(),
+                         from.ToString(), kMovingSuffix);
+}
+
+std::optional<std::pair<TopicPartition, Uuid>> ParseMovingDirectory(std::string_view name) {
+  if (!name.ends_with(kMovingSuffix)) return std::nullopt;
+  name.remove_suffix(kMovingSuffix.size());
+  const size_t dot = name.find('.');
+  if (dot == std::string_view::npos) return std::nullopt;
+  const auto partition = ParseKeptDirectory(std::string(name.substr(0, dot)).append(kSuffix));
+  const std::optional<Uuid> from = Uuid::Parse(name.substr(dot + 1));
+  if (!partition || !from) return std::nullopt;
+  return std::pair(*partition, *from);
+}
+
+absl::Status WriteKeptPositions(FileSystem* files, const std::string& directory,
+                                const KeptPositions& positions) {
+  OffsetCheckpointFile::Offsets offsets = {{kHighWatermark, positions.high_watermark},
+                                           {kLogStart, positions.log_start}};
+  if (!positions.was_deleted) offsets[kMoved] = Offset(1);
+  return OffsetCheckpointFile(files, directory + kPositionsName).Write(offsets);
+}
+
 std::optional<KeptPositions> ReadKeptPositions(FileSystem* files, const std::string& directory) {
   const std::string path = directory + kPositionsName;
   if (!files->Exists(path)) return std::nullopt;
@@ -49,7 +75,8 @@ std::optional<KeptPositions> ReadKeptPositions(FileSystem* files, const std::str
                  << "again: " << offsets.status();
     return std::nullopt;
   }
-  return KeptPositions{(*offsets)[kHighWatermark], (*offsets)[kLogStart]};
+  return KeptPositions{(*offsets)[kHighWatermark], (*offsets)[kLogStart],
+                       !offsets->contains(kMoved)};
 }
 
 void RemoveKeptPositions(FileSystem* files, const std::string& directory) {
@@ -64,9 +91,7 @@ absl::Status KeepLog(FileSystem* files, const std::string& parent, const std::st
     positions.high_watermark = std::max(positions.high_watermark, old->high_watermark);
     positions.log_start = std::max(positions.log_start, old->log_start);
   }
-  Q_RETURN_IF_ERROR(
-      OffsetCheckpointFile(files, path + kPositionsName)
-          .Write({{kHighWatermark, positions.high_watermark}, {kLogStart, positions.log_start}}));
+  Q_RETURN_IF_ERROR(WriteKeptPositions(files, path, positions));
   return RenameIn(files, parent, name, KeptDirectoryName(partition));
 }
 

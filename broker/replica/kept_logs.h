@@ -1,7 +1,8 @@
 // broker/replica/kept_logs.h
 //
-// The directories of logs whose topics were deleted and can be restored (broker/replica/FORMAT.md):
-// their names, and the logs' positions.
+// The directories of logs that are not in their place (broker/replica/FORMAT.md), because their
+// topics were deleted and can be restored, or because they move to this disk: their names, and the
+// logs' positions.
 //
 // Calls with a FileSystem BLOCK.
 #pragma once
@@ -10,6 +11,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "absl/status/status.h"
 #include "base/file_system.h"
@@ -24,13 +26,22 @@ std::string KeptDirectoryName(const TopicPartition& partition);
 // nullopt if it is not of that form.
 std::optional<TopicPartition> ParseKeptDirectory(std::string_view name);
 
+// "<topic id>-<n>.<id of the log directory that has the log>.moving"
+std::string MovingDirectoryName(const TopicPartition& partition, const Uuid& from);
+// nullopt if it is not of that form.
+std::optional<std::pair<TopicPartition, Uuid>> ParseMovingDirectory(std::string_view name);
+
 // Positions of a log that are only in the checkpoints of its log directory, and not in the log
 // itself.
 struct KeptPositions {
   Offset high_watermark{0};
   Offset log_start{0};
+  bool was_deleted = true;  // false: the log has only changed its disk
 };
 
+// Writes the positions into the log's own directory. DURABLE: when OK.
+absl::Status WriteKeptPositions(FileSystem* files, const std::string& directory,
+                                const KeptPositions& positions);
 // Reads the positions from the log's own directory; nullopt if the file is missing, or unreadable,
 // which is logged.
 std::optional<KeptPositions> ReadKeptPositions(FileSystem* files, const std::string& directory);

@@ -124,6 +124,7 @@ void LogManager::StartWrite(Directory* directory) {
         if (written.nearly_full) AskForSpace();
         --writes_under_way_;
         directory->writing = false;
+        directory->is_stale = !status.ok();
         if (!status.ok()) {
           LOG(WARNING) << directory->path << ": checkpoints not written: " << status;
         }

@@ -25,7 +25,9 @@ constexpr Micros kRemoveAgain = std::chrono::seconds(1);
 absl::Status CheckHoldsLog(FileSystem* file_system, const std::string& path) {
   Q_ASSIGN_OR_RETURN(const std::vector<std::string> names, file_system->List(path));
   const bool holds = std::any_of(names.begin(), names.end(), [](const std::string& name) {
-    return name == kPartitionMetadataName || name.ends_with(".log");
+    // The marks stay of a log whose records were never flushed.
+    return name == kPartitionMetadataName || name.ends_with(".log") || name == kFlushMarkName ||
+           name == kTruncationMarkName || name == kEpochCheckpointName;
   });
   return holds ? absl::OkStatus() : absl::FailedPreconditionError("it holds no log");
 }
@@ -105,6 +107,9 @@ void LogManager::SetAside(const LogName& name, std::unique_ptr<Log> log) {
 
 void LogManager::SetAsideDamaged(const LogName& name) {
   const std::string directory_name = name.DirectoryName();
+  for (const auto& directory : directories_) {
+    directory->arriving.erase({name.topic_id, name.partition});
+  }
   RunSerial(directory_name, [this, name, directory_name] {
     StartRemove(name, {.fate = Fate::kSetAsideDamaged}, Finish(directory_name));
   });
@@ -119,6 +124,7 @@ void LogManager::StartRemove(const LogName& name, Leaving leaving, LeaveDone the
   const std::string directory_name = name.DirectoryName();
   const auto place = places_.find(directory_name);
   if (place == places_.end()) return then(absl::OkStatus());
+  place->second->closed_cleanly.erase(directory_name);
   if (place->second->failed) {
     // The next start finds it; the next log of this name begins where the metadata says.
     places_.erase(place);

@@ -101,6 +101,9 @@ void LogManager::LoadNames(Directory* directory, const std::vector<std::string>&
       RemoveTree(path);
     } else if (const auto kept = ParseKeptDirectory(name)) {
       kept_.emplace(*kept, directory);
+    } else if (const auto moving = ParseMovingDirectory(name)) {
+      const bool is_wanted = env_.file_system->Exists(path + "/" + kPartitionMetadataName);
+      directory->arriving.insert({moving->first, {moving->second, is_wanted}});
     } else if (name.ends_with(kStraySuffix)) {
       ++strays_;
       NoteStray(directory, name);
@@ -186,13 +189,14 @@ void LogManager::Open(const LogName& name, const LogConfig& config, const Uuid& 
 }
 
 LogOpenOptions LogManager::OptionsToOpen(const LogName& name, const LogConfig& config,
-                                         const Directory& directory) {
+                                         Directory& directory) {
   LogOpenOptions options;
   options.config = config;
   options.topic_id = name.topic_id;
   const bool found_at_start = unopened_.erase(name.DirectoryName()) != 0;
-  options.clean_shutdown =
-      directory.clean && found_at_start && !BUGGIFY("broker.distrust_clean_mark", 0.3);
+  const bool has_moved = directory.closed_cleanly.erase(name.DirectoryName()) != 0;
+  options.clean_shutdown = ((directory.clean && found_at_start) || has_moved) &&
+                           !BUGGIFY("broker.distrust_clean_mark", 0.3);
   options.recovery_point = PositionIn(directory.recovery_points, name);
   options.log_start_offset = PositionIn(directory.log_starts, name);
   return options;
@@ -206,6 +210,10 @@ void LogManager::StartOpen(const LogName& name, const LogConfig& config, const U
   if (was_kept && place != places_.end() && !place->second->failed) {
     // Another topic's log is where it has to go.
     return SetAsideAndOpen(name, config, wanted, std::move(done));
+  }
+  if (!was_kept && IsStuckOnItsWay(name, ById(wanted))) {
+    const char* const why = ": it was moving between two disks, and the one that has it is absent";
+    return Refuse(name, absl::DataLossError(directory_name + why), std::move(done));
   }
   Directory* const directory = PlaceToOpen(name, ById(wanted));
   if (directory == nullptr || directory->failed) {
@@ -263,7 +271,8 @@ LogManager::OpenResult LogManager::OpenOnPool(FileSystem* fs, Opening opening) {
         std::max(opening.options.log_start_offset, result.positions->log_start);
   }
   result.log = Log::Open(fs, path, opening.options);
-  if (result.log.ok() && (opening.was_kept || result.positions)) {
+  if (result.log.ok() &&
+      (opening.was_kept || (result.positions && result.positions->was_deleted))) {
     IgnoreError((*result.log)->NoteAbsence(), "known until the next start");
   }
   if (result.log.ok() || !absl::IsFailedPrecondition(result.log.status())) return result;
@@ -366,21 +375,17 @@ void LogManager::AskForSpace() {
 }
 
 void LogManager::FailDirectory(const std::string& path, const absl::Status& why) {
-  for (const auto& directory : directories_) {
-    if (directory->path != path || directory->failed) continue;
-    directory->failed = true;
-    LOG(ERROR) << "log directory " << path << " failed: " << why;
-    env_.loop->Post(guard_.Wrap([this, path, why] {
-      if (env_.on_failed) env_.on_failed(path, why);
-    }));
-  }
+  Directory* const directory = ByPath(path);
+  if (directory == nullptr || std::exchange(directory->failed, true)) return;
+  LOG(ERROR) << "log directory " << path << " failed: " << why;
+  env_.loop->Post(guard_.Wrap([this, path, why] {
+    if (env_.on_failed) env_.on_failed(path, why);
+  }));
 }
 
 bool LogManager::IsFailed(const std::string& path) const {
-  for (const auto& directory : directories_) {
-    if (directory->path == path) return directory->failed;
-  }
-  return false;
+  const Directory* const directory = ByPath(path);
+  return directory != nullptr && directory->failed;
 }
 
 }  // namespace quorate

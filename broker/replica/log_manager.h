@@ -41,6 +41,7 @@
 namespace quorate {
 
 class EventLoop;
+class LogCopy;
 
 // The positions of one partition in the checkpoint files.
 struct LogPositions {
@@ -115,6 +116,9 @@ class LogManager {
   // directory is left.
   Uuid DirectoryForNew();
   bool WasLeftCleanly(const std::string& directory) const;
+  // cordoned.log.dirs: these directories get a new replica only if no other one is left.
+  void SetCordoned(const std::vector<std::string>& directories);
+  bool IsCordoned(const std::string& directory) const;
 
   struct Opened {
     std::unique_ptr<Log> log;
@@ -129,12 +133,41 @@ class LogManager {
   // epoch, then end), as it has every record that any of them has acknowledged. The other copies
   // are set aside (renamed to *.stray), as is a log that belongs to another topic id (scenario F5).
   // ERRORS to `done`: kNotFound: there is no directory `wanted`, and nothing was touched;
-  // kUnavailable (the directory failed), else as Log::Open.
+  // kUnavailable (the directory failed); kDataLoss: the log was moving there from a directory that
+  // is absent now; else as Log::Open.
   void Open(const LogName& name, const LogConfig& config, const Uuid& wanted, OpenDone done);
   // Call it before Open for a replica that, by the metadata, has every acknowledged record. If its
   // log is missing, but a log with this topic id was set aside, that log is restored: earlier
   // versions set logs aside by mistake when they had begun a metadata log of their own.
   void BringBack(const LogName& name);
+
+  // --- Between directories (log_moving.cc) ---
+
+  // The last step of a move: `copy` has most of the log, in MovingDirectoryName of `directory`.
+  struct LastStep {
+    std::string directory;
+    std::shared_ptr<LogCopy> copy;
+    Offset changed_from{INT64_MAX};  // for LogCopy::Forget
+    Offset high_watermark{0};
+  };
+  // Closes the log, completes the copy, gives it the log's name, and removes the log. After an
+  // error the log is where it was. In any case the next Open finds it. REQUIRES: the metadata names
+  // the new directory, which decides after a crash between two steps.
+  void Move(const LogName& name, std::unique_ptr<Log> log, LastStep step,
+            absl::AnyInvocable<void(const absl::Status&)> done);
+
+  // A copy that Start found.
+  struct Unfinished {
+    TopicPartition partition;
+    std::string directory;
+    std::string path;
+    bool is_wanted = false;  // it was not cancelled
+  };
+  std::vector<Unfinished> UnfinishedMoves() const;
+  // True if a kept log of this partition lies beside the one in use.
+  bool HasKept(const TopicPartition& partition) const { return kept_.contains(partition); }
+
+  // --- Leaving ---
 
   // The partition left this broker: closes the log (may be null), forgets its checkpoints, removes
   // its files.
@@ -212,16 +245,24 @@ class LogManager {
     std::string path;
     Uuid id;
     bool failed = false;
+    bool cordoned = false;
     bool clean = false;      // the last stop was orderly
     int64_t partitions = 0;  // assigned here or found here
     int64_t expected = 0;    // by DirectoryForNew
     OffsetCheckpointFile::Offsets recovery_points;
     OffsetCheckpointFile::Offsets high_watermarks;
     OffsetCheckpointFile::Offsets log_starts;
+    struct Arriving {
+      Uuid from;
+      bool is_wanted;
+    };
+    std::multimap<TopicPartition, Arriving> arriving;  // copies that Start found
+    std::set<std::string> closed_cleanly;              // by Move, and not opened since
     // A log is leaving: if the new recovery points cannot be written, the file with the old ones
     // must be deleted.
     bool must_forget = false;
     bool writing = false;
+    bool is_stale = false;  // the last write of the checkpoints failed
     std::vector<absl::AnyInvocable<void(absl::Status)>> after_next;  // run after the next write
   };
 
@@ -234,6 +275,7 @@ class LogManager {
   // 0 if the checkpoint does not name the partition.
   static Offset PositionIn(const OffsetCheckpointFile::Offsets& offsets, const LogName& name);
   Directory* ById(const Uuid& id) const;
+  Directory* ByPath(const std::string& path) const;
   Directory* Emptiest() const;
   Directory* PlaceFor(const std::string& name, Directory* wanted);
   void StartOpen(const LogName& name, const LogConfig& config, const Uuid& wanted, OpenDone done);
@@ -248,8 +290,13 @@ class LogManager {
   // The directory in which the log is, may begin or was kept; nullptr: there is none.
   Directory* PlaceToOpen(const LogName& name, Directory* wanted);
   // Options for Log::Open. A log counts as found at the start only the first time.
-  LogOpenOptions OptionsToOpen(const LogName& name, const LogConfig& config,
-                               const Directory& directory);
+  LogOpenOptions OptionsToOpen(const LogName& name, const LogConfig& config, Directory& directory);
+  // True if the log is nowhere, and was moving to `wanted` from a directory that is absent.
+  bool IsStuckOnItsWay(const LogName& name, const Directory* wanted) const;
+  struct Moving;
+  // Runs the next part of a move on the pool.
+  void RunMove(std::shared_ptr<Moving> move);
+  void OnMoved(const std::shared_ptr<Moving>& move);
   // The result of an opening on the pool.
   struct OpenResult {
     absl::StatusOr<std::unique_ptr<Log>> log;

@@ -19,21 +19,28 @@ LogManager::Directory* LogManager::ById(const Uuid& id) const {
   return nullptr;
 }
 
+LogManager::Directory* LogManager::ByPath(const std::string& path) const {
+  for (const auto& directory : directories_) {
+    if (directory->path == path) return directory.get();
+  }
+  return nullptr;
+}
+
 LogManager::Directory* LogManager::Emptiest() const {
   Directory* best = nullptr;
   for (const auto& directory : directories_) {
     if (directory->failed) continue;
-    const auto count = [](const Directory& one) { return one.partitions + one.expected; };
+    const auto count = [](const Directory& one) {
+      return std::pair(one.cordoned, one.partitions + one.expected);
+    };
     if (best == nullptr || count(*directory) < count(*best)) best = directory.get();
   }
   return best;
 }
 
 Uuid LogManager::IdOf(const std::string& path) const {
-  for (const auto& directory : directories_) {
-    if (directory->path == path) return directory->id;
-  }
-  return {};
+  const Directory* const directory = ByPath(path);
+  return directory == nullptr ? Uuid() : directory->id;
 }
 
 Uuid LogManager::DirectoryForNew() {
@@ -44,9 +51,24 @@ Uuid LogManager::DirectoryForNew() {
 }
 
 bool LogManager::WasLeftCleanly(const std::string& path) const {
-  return std::any_of(directories_.begin(), directories_.end(), [&path](const auto& directory) {
-    return directory->path == path && directory->clean;
-  });
+  const Directory* const directory = ByPath(path);
+  return directory != nullptr && directory->clean;
+}
+
+void LogManager::SetCordoned(const std::vector<std::string>& paths) {
+  for (const auto& directory : directories_) directory->cordoned = false;
+  for (const std::string& path : paths) {
+    if (Directory* const directory = ByPath(path)) {
+      directory->cordoned = true;
+    } else {
+      LOG(WARNING) << "cordoned.log.dirs names " << path << ", which is not in log.dirs";
+    }
+  }
+}
+
+bool LogManager::IsCordoned(const std::string& path) const {
+  const Directory* const directory = ByPath(path);
+  return directory != nullptr && directory->cordoned;
 }
 
 LogManager::Directory* LogManager::PlaceFor(const std::string& name, Directory* wanted) {

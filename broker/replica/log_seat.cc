@@ -26,6 +26,8 @@ std::ostream& operator<<(std::ostream& out, LogSeat::Job job) {
       return out << "opening";
     case LogSeat::Job::kCut:
       return out << "cutting";
+    case LogSeat::Job::kMove:
+      return out << "moving";
     case LogSeat::Job::kFlush:
       return out << "flushing";
     case LogSeat::Job::kSwap:
@@ -110,6 +112,24 @@ void LogSeat::Cut(Offset end, bool fully, CutDone done) {
   env_->pool->RunThen(env_->loop, std::move(cut), std::move(take_back));
 }
 
+void LogSeat::Move(LogManager::LastStep step, CutDone done) {
+  env_->loop->AssertOnLoop();
+  QCHECK_EQ(job_, Job::kNone);
+  QCHECK(log_ != nullptr);
+  job_ = Job::kMove;
+  lacks_space_ = false;
+  env_->logs->Move(
+      name_, std::move(log_), std::move(step),
+      [this, hold = owner_->Hold(), done = std::move(done)](const absl::Status& status) mutable {
+        if (!env_->alive) return;
+        job_ = Job::kNone;
+        directory_ = env_->logs->DirectoryOf(name_);
+        done(status);
+        MaybeGiveAway();
+      });
+  StopWaiting();
+}
+
 void LogSeat::Drop() {
   QCHECK_EQ(job_, Job::kNone);
   log_.reset();
@@ -172,7 +192,7 @@ void LogSeat::OnFlushed(const FlushJob& job, const absl::Status& status) {
 void LogSeat::EndFlush(const absl::Status& status) {
   CheckPositions();
   job_ = Job::kNone;
-  if (next_) std::exchange(next_, nullptr)();
+  for (Task& task : std::exchange(next_, {})) task();
   if (retired_) return MaybeGiveAway();
   lacks_space_ = !status.ok() && log_->failure().ok();
   owner_->OnFlushed(status);
@@ -237,8 +257,7 @@ absl::Status LogSeat::TakeFailure() {
 
 void LogSeat::WhenFree(Task task) {
   QCHECK(is_flushing());
-  QCHECK(!next_);  // a replica is compacted by one job at a time
-  next_ = std::move(task);
+  next_.push_back(std::move(task));
 }
 
 void LogSeat::Swap(CompactionJob* job, SwapDone done) {

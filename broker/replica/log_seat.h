@@ -6,6 +6,7 @@
 //   job     the log                                  log()
 //   kOpen   is read from the disk                    null
 //   kCut    is with the pool, which cuts its end     null
+//   kMove   is closed, and changes its disk          null, also afterwards
 //   kFlush  is here; the pool syncs its files        appends go on
 //   kSwap   is here; the pool replaces segments      appends go on
 //
@@ -42,7 +43,7 @@ namespace quorate {
 
 class LogSeat {
  public:
-  enum class Job : uint8_t { kNone, kOpen, kCut, kFlush, kSwap };
+  enum class Job : uint8_t { kNone, kOpen, kCut, kMove, kFlush, kSwap };
 
   class Owner {
    public:
@@ -85,6 +86,9 @@ class LogSeat {
   // case.
   using CutDone = absl::AnyInvocable<void(const absl::Status&)>;
   void Cut(Offset end, bool fully, CutDone done);
+
+  // As LogManager::Move; the log has to be opened again. REQUIRES: no job, an open log.
+  void Move(LogManager::LastStep step, CutDone done);
 
   // Closes a log that cannot be used, so that another one can be opened. REQUIRES: no job.
   void Drop();
@@ -163,7 +167,7 @@ class LogSeat {
   bool retired_ = false;
   GiveDone give_away_;                            // waits for the running job
   std::vector<std::pair<Offset, Task>> waiters_;  // run once flushed up to the offset
-  Task next_;                                     // of WhenFree
+  std::vector<Task> next_;                        // of WhenFree
   bool lacks_space_ = false;
   bool flush_again_ = false;  // a flush became due while a job was running
   bool failure_told_ = false;

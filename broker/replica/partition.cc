@@ -67,6 +67,7 @@ void Partition::OnOpened(const absl::StatusOr<Offset>& opened) {
       high_watermark_ = log()->log_start_offset();
     }
     role_ = Role::kNone;
+    NoteRewritten(Offset(0));
   }
   if (seat_.retired()) return;
   if (absl::IsResourceExhausted(opened.status())) {
@@ -119,13 +120,13 @@ void Partition::Apply(const PartitionState& state) {
   if (role_ == Role::kOpening || role_ == Role::kOffline) return;
   if (new_epoch) {
     TakeRole();
-  } else if (leading_.leads()) {
+  } else if (!MaybeChangeDisk() && leading_.leads()) {
     leading_.Update(state_);
   }
 }
 
 void Partition::TakeRole() {
-  if (state_.leader_epoch == kNoLeaderEpoch) return;
+  if (state_.leader_epoch == kNoLeaderEpoch || MaybeChangeDisk()) return;
   // What a broker finds at its start is no news: thousands of partitions would say so.
   const bool is_news = taken_epoch_ != kNoLeaderEpoch || !found_at_start_;
   const Offset high_watermark = high_watermark_;

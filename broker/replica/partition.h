@@ -12,8 +12,8 @@
 //      |  image                       |  failed sync, unusable log      |
 //      +--> follower                  +-----------> offline <-----------+
 //
-// While a follower's log is cut, because it diverges from its leader's, the follower is in role
-// "opening" again.
+// While a follower's log is cut, because it diverges from its leader's, and while a log changes its
+// disk, the replica is in role "opening" again.
 //
 // A replica whose log is damaged is offline; once it is in neither ISR nor ELR, and another broker
 // leads, its log is set aside and it opens an empty one.
@@ -22,7 +22,8 @@
 //
 // Thread-compatible: owned by the data loop. Code: partition.cc (roles), partition_append.cc
 // (produce), partition_fetch.cc (reads, offsets), partition_follower.cc, partition_trim.cc
-// (retention, trimming), partition_compaction.cc, partition_damage.cc, partition_space.cc.
+// (retention, trimming), partition_compaction.cc, partition_damage.cc, partition_space.cc,
+// partition_disk.cc.
 #pragma once
 
 #include <cstdint>
@@ -52,6 +53,7 @@ namespace quorate {
 
 class Partition;
 class Throttle;
+struct DiskMove;
 
 // Gets the events of partitions; implemented by ReplicaManager. The calls come in the middle of a
 // partition's work, so an implementation may only take notes or post tasks.
@@ -167,6 +169,15 @@ class Partition final : public LogManager::Source,
   void SwapIn(std::shared_ptr<CompactionJob> job, LogSeat::SwapDone done);
   void EndCompaction(const CompactionJob& job);
 
+  // --- Moves between disks (partition_disk.cc) ---
+
+  // True if the log may be copied now: it is in use, and is where the metadata says.
+  bool CanBeCopied() const;
+  // The log is being copied, and is not compacted meanwhile; null: no longer. Call it again when
+  // the phase has changed. Once a level copy's directory is in the metadata, the partition changes
+  // to it. REQUIRES: no earlier move is in phase kChanging.
+  void SetDiskMove(std::shared_ptr<DiskMove> move);
+
   // --- Looking in ---
 
   const TopicPartition& id() const { return id_; }
@@ -249,6 +260,13 @@ class Partition final : public LogManager::Source,
 
   bool CanCompact() const;
 
+  // Bytes of the log from `offset` on are no longer what they were.
+  void NoteRewritten(Offset offset);
+  // Ends the role and begins the change of the disk, if the time for that has come.
+  bool MaybeChangeDisk();
+  void ChangeDisk();
+  void OnDiskChanged(const absl::Status& status);
+
   void ScheduleDrain();
   void Drain();
   absl::Status CheckAppend(const AppendQueue::Entry& append, WallMillis now) const;
@@ -257,6 +275,9 @@ class Partition final : public LogManager::Source,
 
   absl::Status CheckLeader(LeaderEpoch current_leader_epoch) const;
   absl::Status CheckFetch(const FetchSpec& spec, const FetchPartition& fetch) const;
+  // Adds the batches in [from, upper) to `result`, unless a throttle holds them back.
+  absl::Status ReadRecords(const FetchSpec& spec, Offset from, Offset upper, int64_t max_bytes,
+                           bool at_least_one, FetchPartitionResult* result);
   // The throttle that records for this follower have to pass; null: none.
   Throttle* ThrottleFor(NodeId follower) const;
   // Wakes the parked fetches when `throttle` is free.
@@ -290,6 +311,7 @@ class Partition final : public LogManager::Source,
   ReplicaDamage damage_;
   SpaceShortage shortage_;
   ReplicaPlace place_;
+  std::shared_ptr<DiskMove> disk_move_;
   bool fetched_anew_ = false;        // MaybeFetchAnew set a log aside
   bool delete_after_flush_ = false;  // an old segment can be deleted after a flush
   Offset high_watermark_{0};

@@ -19,6 +19,7 @@ void Partition::NoteRead(Offset offset, const absl::Status& status) {
 
 absl::Status Partition::Mend(const ScrubPlace& place, std::string_view batches) {
   if (log() == nullptr || seat_.retired()) return absl::AbortedError("the replica is closed");
+  NoteRewritten(Offset(0));
   absl::StatusOr<std::shared_ptr<File>> to_sync = seat_.log()->Mend(place, batches);
   if (!to_sync.ok()) return to_sync.status();
   if (*to_sync == nullptr) {

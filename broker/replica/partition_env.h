@@ -54,6 +54,7 @@ struct PartitionEnv {
   int64_t isr_expands = 0;
   int64_t failed_isr_updates = 0;
   int64_t truncations = 0;
+  int64_t disk_changes = 0;
 };
 
 }  // namespace quorate

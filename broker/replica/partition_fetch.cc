@@ -6,6 +6,7 @@
 #include "absl/strings/str_format.h"
 #include "base/event_loop.h"
 #include "base/fault_point.h"
+#include "base/status_macros.h"
 #include "broker/replica/fetch_purgatory.h"
 #include "broker/replica/partition.h"
 #include "broker/replica/throttles.h"
@@ -134,36 +135,41 @@ FetchPartitionResult Partition::ReadFor(const FetchSpec& spec, const FetchPartit
     *answer_now = true;
   }
   if (fetch.fetch_offset >= upper || max_bytes <= 0) return result;
+  if (absl::Status read =
+          ReadRecords(spec, fetch.fetch_offset, upper, max_bytes, at_least_one, &result);
+      !read.ok()) {
+    return fail(KafkaStatus(KafkaError::kKafkaStorageError, Text(read)));
+  }
+  return result;
+}
+
+absl::Status Partition::ReadRecords(const FetchSpec& spec, Offset from, Offset upper,
+                                    int64_t max_bytes, bool at_least_one,
+                                    FetchPartitionResult* result) {
+  const bool follower = IsFollower(spec);
   Throttle* const throttle = follower ? ThrottleFor(spec.replica) : nullptr;
   if (throttle != nullptr && !throttle->is_free()) {
     WaitFor(throttle);
-    return result;
+    return absl::OkStatus();
   }
   if (throttle != nullptr) max_bytes = std::min<int64_t>(max_bytes, throttle->portion());
-  auto read = log()->Read(fetch.fetch_offset, upper, max_bytes, at_least_one);
+  auto read = log()->Read(from, upper, max_bytes, at_least_one);
   if (throttle != nullptr && read.ok()) throttle->Pay(read->bytes);
   // Who mends its own log says nothing of this one.
   const bool mends = spec.internal && !follower;
-  if (!mends && (!read.ok() || read->bytes > 0)) NoteRead(fetch.fetch_offset, read.status());
-  if (!read.ok()) return fail(KafkaStatus(KafkaError::kKafkaStorageError, Text(read.status())));
-  result.records = std::move(read->slices);
-  result.record_bytes = read->bytes;
+  if (!mends && (!read.ok() || read->bytes > 0)) NoteRead(from, read.status());
+  if (!read.ok()) return read.status();
   if (follower) {
-    result.times_right_from = log()->times().right_from();
-    result.gaps_to = log()->compaction().gaps_to;
-    result.purged_to = log()->compaction().purged_to;
-    result.compacted_to = log()->compaction().compacted_to();
+    result->times_right_from = log()->times().right_from();
+    result->gaps_to = log()->compaction().gaps_to;
+    result->purged_to = log()->compaction().purged_to;
+    result->compacted_to = log()->compaction().compacted_to();
+  } else if (read->bytes > 0 && spec.isolation == Isolation::kReadCommitted) {
+    Q_ASSIGN_OR_RETURN(result->aborted, log()->AbortedTransactions(from, read->next_offset));
   }
-  if (result.record_bytes > 0 && !follower && spec.isolation == Isolation::kReadCommitted) {
-    auto aborted = log()->AbortedTransactions(fetch.fetch_offset, read->next_offset);
-    if (!aborted.ok()) {
-      result.records.clear();
-      result.record_bytes = 0;
-      return fail(KafkaStatus(KafkaError::kKafkaStorageError, Text(aborted.status())));
-    }
-    result.aborted = *std::move(aborted);
-  }
-  return result;
+  result->records = std::move(read->slices);
+  result->record_bytes = read->bytes;
+  return absl::OkStatus();
 }
 
 Throttle* Partition::ThrottleFor(NodeId follower) const {

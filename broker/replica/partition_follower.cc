@@ -175,6 +175,7 @@ void Partition::StartCut(Offset end, bool fully) {
 }
 
 void Partition::OnCut(const absl::Status& status) {
+  NoteRewritten(log()->end_offset());
   if (seat_.retired()) return;
   if (role_ == Role::kOffline) return CheckLog();  // its directory failed meanwhile
   if (!status.ok() && log()->failure().ok()) {

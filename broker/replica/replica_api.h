@@ -11,6 +11,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <string>
 #include <vector>
 
 #include "base/clock.h"
@@ -67,6 +68,13 @@ class ReplicaApi {
   // The log directories, with those of their replicas that are `wanted`; nullopt: with all.
   virtual void DescribeDirectories(const std::optional<std::set<TopicPartition>>& wanted,
                                    DirectoriesDone done) = 0;
+
+  // Moves a replica to another log directory of this broker, in the background; the one in which it
+  // is cancels that. Kafka errors: LOG_DIR_NOT_FOUND, KAFKA_STORAGE_ERROR (one of the two
+  // directories has failed), INVALID_REPLICA_ASSIGNMENT (cordoned), UNSUPPORTED_VERSION (an upgrade
+  // is not finished), UNKNOWN_TOPIC_OR_PARTITION; REPLICA_NOT_AVAILABLE: it is moved if it comes.
+  virtual absl::Status MoveToDirectory(const TopicPartition& partition,
+                                       const std::string& directory) = 0;
 
   // Leaders whose connection has just broken, and until when a better answer is worth waiting for
   // (lost_leaders.h).

@@ -78,7 +78,8 @@ ReplicaManager::ReplicaManager(const ReplicaManagerEnv& env, ReplicaManagerOptio
                  [this](NodeId broker) { return EndpointOf(broker); }},
                 options_.bugs.never_scrub ? Micros(0) : options_.scrub_interval),
       compactor_({env.loop, env.pool, env.random, &partitions_, [this] { return MayCompact(); }},
-                 options_.compaction) {
+                 options_.compaction),
+      mover_({env.loop, shared_.get(), env.file_system, &partitions_, env.nearly_full}) {
   shared_->loop = env.loop;
   shared_->pool = env.pool;
   shared_->logs = &logs_;
@@ -88,6 +89,8 @@ ReplicaManager::ReplicaManager(const ReplicaManagerEnv& env, ReplicaManagerOptio
   shared_->throttles = &throttles_;
   throttles_.leader.SetRate(options_.leader_throttled_rate);
   throttles_.follower.SetRate(options_.follower_throttled_rate);
+  mover_.SetRate(options_.disk_move_rate);
+  logs_.SetCordoned(options_.cordoned_directories);
   shared_->isr_updater = env.isr_updater;
   shared_->events = this;
   shared_->broker = options_.broker;
@@ -148,6 +151,11 @@ void ReplicaManager::SetOptions(const ReplicaManagerOptions& now) {
   options_.producer_id_expiration_ms = now.producer_id_expiration_ms;
   throttles_.leader.SetRate(now.leader_throttled_rate);
   throttles_.follower.SetRate(now.follower_throttled_rate);
+  mover_.SetRate(now.disk_move_rate);
+  if (std::exchange(options_.cordoned_directories, now.cordoned_directories) !=
+      now.cordoned_directories) {
+    logs_.SetCordoned(now.cordoned_directories);
+  }
   options_.compaction = now.compaction;
   compactor_.SetOptions(now.compaction);
   if (first_image_applied_) compactor_.Start();
@@ -182,6 +190,7 @@ void ReplicaManager::ApplyImage(ImagePtr image, const MetadataDelta& delta) {
   // The first image holds this broker's registration: what it does not assign was taken away.
   if (!std::exchange(first_image_applied_, true)) {
     SetAsideUnassigned();
+    mover_.Resume();
     LOG(INFO) << "this broker has " << partitions_.size() << " partitions";
   }
   if (!knew && shared_->directories_known) {
@@ -331,6 +340,7 @@ void ReplicaManager::Stop(bool clean, Task done) {
   retention_timer_ = TimerId::kNone;
   scrubber_.Stop();
   compactor_.Stop();
+  mover_.Stop();
   purgatory_.AnswerAll();
   departures_.DropWaiting();
   auto partitions = std::exchange(partitions_, {});
@@ -453,6 +463,7 @@ ReplicaManagerStats ReplicaManager::stats() const {
   stats.isr_expands = shared_->isr_expands;
   stats.failed_isr_updates = shared_->failed_isr_updates;
   stats.truncations = shared_->truncations;
+  stats.disk_changes = shared_->disk_changes;
   stats.stray_directories = logs_.stray_count();
   stats.scrubbed_bytes = scrubber_.stats().bytes;
   stats.damaged_places = scrubber_.stats().damaged;

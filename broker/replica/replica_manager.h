@@ -39,6 +39,7 @@
 #include "broker/replica/bug_switches.h"
 #include "broker/replica/compactor.h"
 #include "broker/replica/departures.h"
+#include "broker/replica/disk_mover.h"
 #include "broker/replica/fetch_purgatory.h"
 #include "broker/replica/isr_updater.h"
 #include "broker/replica/leader_fetchers.h"
@@ -83,6 +84,8 @@ struct ReplicaManagerOptions {
   // Bytes a second, for replicas that their topics name as throttled.
   int64_t leader_throttled_rate = Throttle::kNoLimit;
   int64_t follower_throttled_rate = Throttle::kNoLimit;
+  int64_t disk_move_rate = Throttle::kNoLimit;  // bytes a second, between log directories
+  std::vector<std::string> cordoned_directories = {};
   CompactorOptions compaction;
   // Disk space reserved ahead of a partition's data; see LogConfig::preallocate_bytes.
   int64_t preallocate_bytes = 16 << 20;
@@ -132,6 +135,7 @@ struct ReplicaManagerStats {
   int64_t scrubbed_bytes = 0;     // read back from the disks without damage
   int64_t damaged_places = 0;     // damage found by scrubs
   int64_t mended_places = 0;
+  int64_t disk_changes = 0;  // logs that have moved to another directory
   int64_t compactions = 0;
   int64_t uncompactable = 0;  // partitions whose last compaction failed
 };
@@ -163,8 +167,9 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   // mark.
   void SetBrokerEpoch(BrokerEpoch epoch) { fetchers_.SetBrokerEpoch(epoch); }
 
-  // Applies the options that may change while the broker runs: throttles, compaction, and how long
-  // a silent producer is remembered. The latter counts once an image has other settings of brokers.
+  // Applies the options that may change while the broker runs: throttles, cordons, compaction, and
+  // how long a silent producer is remembered. The latter counts once an image has other settings of
+  // brokers.
   void SetOptions(const ReplicaManagerOptions& now);
 
   // Makes the partitions follow the image: created, removed, new roles, ISR, configs, brokers.
@@ -196,6 +201,8 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
       const TopicPartition& partition) const override;
   void DescribeDirectories(const std::optional<std::set<TopicPartition>>& wanted,
                            DirectoriesDone done) override;
+  absl::Status MoveToDirectory(const TopicPartition& partition,
+                               const std::string& directory) override;
   std::map<NodeId, MonoTime> LeadersInDoubt() const override;
 
   // --- Looking in ---
@@ -298,6 +305,7 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   Observers observers_;
   Scrubber scrubber_;
   Compactor compactor_;
+  DiskMover mover_;
   TimerId retention_timer_ = TimerId::kNone;
   bool stopping_ = false;
   bool first_image_applied_ = false;

@@ -1,15 +1,33 @@
 // What handlers and coordinators ask of ReplicaManager.
 
+#include <algorithm>
+#include <cmath>
 #include <tuple>
 #include <utility>
 
 #include "absl/strings/str_format.h"
 #include "base/event_loop.h"
 #include "broker/replica/replica_manager.h"
+#include "metadata/features.h"
+#include "metadata/kinds.h"
 #include "proto/kafka/status_to_error.h"
 #include "storage/log_producers.h"
 
 namespace quorate {
+namespace {
+
+// `left_bytes`: as in DiskMove.
+DirectoryOutline::Replica CopyOf(const Partition& partition, int64_t size, int64_t left_bytes) {
+  const int64_t left = left_bytes < 0 ? size : std::min(left_bytes, size);
+  const Log* const log = partition.log();
+  const double records =
+      left == 0 ? 0 : static_cast<double>(log->end_offset() - log->log_start_offset());
+  const double share = left == 0 ? 0 : static_cast<double>(left) / static_cast<double>(size);
+  return {partition.id(), partition.log_name().topic, size - left, /*is_copy=*/true,
+          std::llround(std::ceil(records * share))};
+}
+
+}  // namespace
 
 void ReplicaManager::Append(AppendRequest request, AppendDone done) {
   env_.loop->AssertOnLoop();
@@ -97,13 +115,21 @@ void ReplicaManager::DescribeDirectories(const std::optional<std::set<TopicParti
                                          DirectoriesDone done) {
   std::vector<DirectoryOutline> outlines;
   for (const std::string& path : options_.log_directories) {
-    outlines.push_back({path, logs_.IsFailed(path)});
+    outlines.push_back({.path = path,
+                        .failed = logs_.IsFailed(path),
+                        .id = logs_.IdOf(path),
+                        .cordoned = logs_.IsCordoned(path)});
   }
-  const auto add = [&outlines](const Partition& partition) {
+  const auto add = [this, &outlines](const Partition& partition) {
+    const DiskMove* const move = mover_.Find(partition.id());
+    const int64_t size = partition.log() == nullptr ? 0 : partition.log()->size_bytes();
     for (DirectoryOutline& outline : outlines) {
-      if (outline.path != partition.directory() || outline.failed) continue;
-      const int64_t size = partition.log() == nullptr ? 0 : partition.log()->size_bytes();
-      outline.replicas.push_back({partition.id(), partition.log_name().topic, size});
+      if (outline.failed) continue;
+      if (outline.path == partition.directory()) {
+        outline.replicas.push_back({partition.id(), partition.log_name().topic, size});
+      } else if (move != nullptr && outline.path == move->to) {
+        outline.replicas.push_back(CopyOf(partition, size, move->left_bytes));
+      }
     }
   };
   if (wanted) {
@@ -115,16 +141,41 @@ void ReplicaManager::DescribeDirectories(const std::optional<std::set<TopicParti
   }
   env_.pool->RunThen(
       env_.loop,
-      [outlines = std::move(outlines), disk_bytes = env_.disk_bytes]() mutable {
+      [outlines = std::move(outlines), disk_bytes = env_.disk_bytes,
+       nearly_full = env_.nearly_full]() mutable {
         for (DirectoryOutline& outline : outlines) {
           if (outline.failed || !disk_bytes) continue;
           std::tie(outline.total_bytes, outline.usable_bytes) = disk_bytes(outline.path);
+          outline.nearly_full = nearly_full && nearly_full(outline.path);
         }
         return std::move(outlines);
       },
       [shared = shared_, done = std::move(done)](std::vector<DirectoryOutline> outlines) mutable {
         if (shared->alive) done(std::move(outlines));
       });
+}
+
+absl::Status ReplicaManager::MoveToDirectory(const TopicPartition& id,
+                                             const std::string& directory) {
+  using kafka::KafkaError;
+  using kafka::KafkaStatus;
+  if (logs_.IdOf(directory).is_zero()) return KafkaStatus(KafkaError::kLogDirNotFound);
+  const Partition* const partition = Find(id);
+  if (logs_.IsFailed(directory) || logs_.HasKept(id) ||
+      (partition != nullptr && partition->role() == Partition::Role::kOffline)) {
+    return KafkaStatus(KafkaError::kKafkaStorageError);
+  }
+  if (image_->FindPartition(id) == nullptr) {
+    return KafkaStatus(KafkaError::kUnknownTopicOrPartition);
+  }
+  if (partition == nullptr || partition->directory() != directory) {
+    if (logs_.IsCordoned(directory)) return KafkaStatus(KafkaError::kInvalidReplicaAssignment);
+    if (FeatureLevel(*image_, kMetadataLevelFeature, 0) < kDisksLevel) {
+      return KafkaStatus(KafkaError::kUnsupportedVersion);
+    }
+  }
+  mover_.Ask(id, directory);
+  return partition == nullptr ? KafkaStatus(KafkaError::kReplicaNotAvailable) : absl::OkStatus();
 }
 
 std::map<NodeId, MonoTime> ReplicaManager::LeadersInDoubt() const { return fetchers_.InDoubt(); }

@@ -14,7 +14,14 @@ constexpr Micros kTellAgain = std::chrono::seconds(2);
 
 void ReplicaPlace::IsIn(const Uuid& directory) {
   directory_ = directory;
+  next_ = Uuid();
   gone_ = false;
+  OnState();
+}
+
+void ReplicaPlace::MovesTo(const Uuid& directory) {
+  if (gone_) return;
+  next_ = directory;
   OnState();
 }
 
@@ -32,8 +39,8 @@ void ReplicaPlace::OnState() {
     if (next_.is_zero()) next_ = env_->logs->DirectoryForNew();
     return Tell(next_, /*begins_anew=*/true);
   }
-  if (directory_.is_zero() || directory_ == state.DirectoryOf(env_->broker)) return;
-  Tell(directory_, /*begins_anew=*/false);
+  const Uuid& wanted = next_.is_zero() ? directory_ : next_;
+  if (wanted != state.DirectoryOf(env_->broker)) Tell(wanted, /*begins_anew=*/false);
 }
 
 void ReplicaPlace::Tell(const Uuid& directory, bool begins_anew) {

@@ -5,6 +5,7 @@
 // copied. The only copy of a partition waits for its disk.
 //
 //   the log is open in D      metadata: D' or nothing  -> "it is in D"
+//   a copy in D' is level     metadata: D              -> "it is in D'"
 //   its directory is gone     another replica leads    -> "it begins anew in D"
 //
 // Thread-compatible: owned by a Partition.
@@ -38,6 +39,8 @@ class ReplicaPlace {
 
   // The log is open in `directory`; a zero id stands for one that has none.
   void IsIn(const Uuid& directory);
+  // The log is ready to move to `directory`; zero: it no longer is.
+  void MovesTo(const Uuid& directory);
   // The directory that the metadata names is absent.
   void IsGone();
   bool gone() const { return gone_; }
@@ -52,7 +55,7 @@ class ReplicaPlace {
   const TopicPartition partition_;
   Owner* const owner_;
   Uuid directory_;
-  Uuid next_;  // where the replica begins anew
+  Uuid next_;  // where the replica begins anew, or moves to
   bool gone_ = false;
   bool telling_ = false;
   Guard guard_;

@@ -230,12 +230,17 @@ struct DirectoryOutline {
     TopicPartition partition;
     std::string topic;
     int64_t size_bytes = 0;
+    bool is_copy = false;      // the replica moves here from another directory
+    int64_t records_left = 0;  // to be copied; estimated from the bytes
   };
   std::string path;
   bool failed = false;
   int64_t total_bytes = -1;  // of its disk; -1: not known
   int64_t usable_bytes = -1;
   std::vector<Replica> replicas = {};  // those of one topic together
+  Uuid id = {};
+  bool cordoned = false;
+  bool nearly_full = false;
 };
 
 struct PartitionPositions {

@@ -15,6 +15,8 @@ struct TransactionBugSwitches {
   bool admit_unverified = false;
   // J6: a new coordinator does not send the markers that its predecessor had not sent yet.
   bool forget_decisions = false;
+  // J17: a topic that is restored does not hear how transactions ended while it was deleted.
+  bool forget_owed_markers = false;
   // J12: the end of a transaction is answered before it is durable.
   bool answer_before_decided = false;
 };

@@ -4,6 +4,7 @@
 
 #include "base/event_loop.h"
 #include "base/fault_point.h"
+#include "broker/txn/owed_markers.h"
 #include "proto/kafka/messages/write_txn_markers.h"
 
 namespace quorate {
@@ -54,10 +55,10 @@ std::vector<KafkaError> FromWire(const absl::StatusOr<kafka::WriteTxnMarkersResp
 
 }  // namespace
 
-void MarkerSender::Send(const TransactionMarker& marker, TransactionPartitions partitions,
-                        Guard::Watch owner, Task done) {
-  auto job =
-      std::make_shared<Job>(Job{marker, std::move(partitions), std::move(owner), std::move(done)});
+void MarkerSender::Send(const TransactionMarker& marker, PartitionIndex coordinator,
+                        TransactionPartitions partitions, Guard::Watch owner, Task done) {
+  auto job = std::make_shared<Job>(
+      Job{marker, coordinator, std::move(partitions), std::move(owner), std::move(done)});
   env_.loop->Post(guard_.Wrap([this, job] { Ask(job); }));
 }
 
@@ -66,6 +67,7 @@ void MarkerSender::Ask(const JobPtr& job) {
   const ImagePtr image = env_.images->image();
   std::map<NodeId, std::vector<MarkerTarget>> by_leader;
   std::erase_if(job->left, [&](const TransactionPartition& partition) {
+    if (!env_.owed->Note(job->marker, job->coordinator, partition)) return false;
     const TopicImage* const topic = image->FindTopicByName(partition.topic);
     const PartitionState* const state =
         topic == nullptr ? nullptr : topic->FindPartition(PartitionIndex(partition.partition));

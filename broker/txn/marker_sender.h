@@ -29,6 +29,7 @@
 namespace quorate {
 
 class EventLoop;
+class OwedMarkers;
 
 class MarkerSender {
  public:
@@ -39,22 +40,24 @@ class MarkerSender {
     MarkerWriter* writer = nullptr;  // for partitions led here
     NodeId self = kNoNode;
     std::function<BrokerEpoch()> broker_epoch;
+    OwedMarkers* owed = nullptr;  // for deleted topics
   };
   // All pointers outlive this object.
   explicit MarkerSender(Env env) : env_(std::move(env)) {}
   MarkerSender(const MarkerSender&) = delete;
   MarkerSender& operator=(const MarkerSender&) = delete;
 
-  // Runs `done` once, later, when every partition has the marker or was deleted; never after
-  // `owner` is gone.
-  void Send(const TransactionMarker& marker, TransactionPartitions partitions, Guard::Watch owner,
-            Task done);
+  // Runs `done` once, later, when every partition has the marker, is owed it, or was deleted for
+  // good; never after `owner` is gone. `coordinator`: the partition of the transaction's state.
+  void Send(const TransactionMarker& marker, PartitionIndex coordinator,
+            TransactionPartitions partitions, Guard::Watch owner, Task done);
 
  private:
   static constexpr Micros kRetry = std::chrono::milliseconds(100);
 
   struct Job {
     TransactionMarker marker;
+    PartitionIndex coordinator;
     TransactionPartitions left;
     Guard::Watch owner;
     Task done;  // null once it ran

@@ -7,6 +7,7 @@
 #include "base/event_loop.h"
 #include "base/fault_point.h"
 #include "broker/group/group_placement.h"
+#include "metadata/owed_markers.h"
 #include "proto/kafka/status_to_error.h"
 #include "storage/record_batch_builder.h"
 
@@ -45,6 +46,10 @@ void MarkerWriter::Write(const TransactionMarker& marker, const std::vector<Mark
     const TopicImage* const topic = image->FindTopicByName(targets[i].partition.topic);
     if (topic == nullptr || topic->FindPartition(index) == nullptr) {
       note(kafka::KafkaStatus(KafkaError::kUnknownTopicOrPartition));
+      continue;
+    }
+    if (!marker.is_owed && IsMarkerOwed(*image, {topic->id, index}, marker.producer_id)) {
+      note(kafka::KafkaStatus(KafkaError::kConcurrentTransactions));
       continue;
     }
     FAILPOINT("txn.before_marker");

@@ -30,6 +30,7 @@ struct TransactionMarker {
   bool ends_older_epochs_only = false;
   // Set for a transaction that no coordinator ends: see LeaderAppend.
   Offset coordinator_asked_at = kNoOffset;
+  bool is_owed = false;  // to a restored topic: owed_markers.h
 };
 
 // The partition of a marker.
@@ -50,7 +51,8 @@ class MarkerWriter {
   // One outcome per target, in order, once all are known. DURABLE: those with kNone, by all in-sync
   // replicas; this includes partitions that already had the marker.
   // ERRORS: UNKNOWN_TOPIC_OR_PARTITION, NOT_COORDINATOR (an offsets partition that is not served),
-  // else those of AppendOutcome::status.
+  // CONCURRENT_TRANSACTIONS (an earlier marker of the producer is owed), else those of
+  // AppendOutcome::status.
   using Done = absl::AnyInvocable<void(std::vector<kafka::KafkaError>)>;
   void Write(const TransactionMarker& marker, const std::vector<MarkerTarget>& targets, Done done);
 

@@ -5,6 +5,7 @@
 #include "absl/strings/str_format.h"
 #include "base/event_loop.h"
 #include "base/fault_point.h"
+#include "metadata/owed_markers.h"
 #include "proto/kafka/messages/add_partitions_to_txn.h"
 #include "proto/kafka/status_to_error.h"
 
@@ -47,10 +48,15 @@ std::map<TransactionPartition, KafkaError> ErrorsIn(
 
 }  // namespace
 
+std::optional<ProducerView> TransactionGate::View(const TransactionWriter& writer,
+                                                  const TopicPartition& partition) const {
+  if (IsMarkerOwed(*env_.images->image(), partition, writer.producer_id)) return std::nullopt;
+  return env_.replicas->ViewProducer(partition, writer.producer_id, writer.producer_epoch);
+}
+
 void TransactionGate::Admit(const TransactionWriter& writer, const TopicPartition& partition,
                             Micros patience, Done done) {
-  const auto view =
-      env_.replicas->ViewProducer(partition, writer.producer_id, writer.producer_epoch);
+  const auto view = View(writer, partition);
   if (!view.has_value()) return done(KafkaStatus(KafkaError::kNotLeaderOrFollower));
   const auto asked = questions_.find(writer);
   const bool others_wait =
@@ -80,8 +86,7 @@ void TransactionGate::Ask(const TransactionWriter& writer) {
   for (auto& [partition, question] : known->second.by_partition) {
     if (question.asked) continue;
     question.asked = true;
-    const auto view =
-        env_.replicas->ViewProducer(partition, writer.producer_id, writer.producer_epoch);
+    const auto view = View(writer, partition);
     const TopicImage* const topic = image->FindTopic(partition.topic_id);
     if (!view.has_value() || topic == nullptr) {
       gone.push_back(partition);

@@ -20,6 +20,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -97,6 +98,9 @@ class TransactionGate {
     bool scheduled = false;  // Ask will be called
   };
 
+  // nullopt if the partition is not led here, or is owed the end of the writer's last transaction.
+  std::optional<ProducerView> View(const TransactionWriter& writer,
+                                   const TopicPartition& partition) const;
   void ScheduleAsk(const TransactionWriter& writer, Micros delay);
   // Sends the questions that are not sent yet.
   void Ask(const TransactionWriter& writer);

@@ -1,10 +1,7 @@
 // quorate broker drain, undrain, remove, replace; quorate rebalance. The commands plan; the moves
 // are the cluster's, and go on without them.
-#include <unistd.h>
-
 #include <algorithm>
 #include <chrono>
-#include <cstdio>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
@@ -18,6 +15,8 @@
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/commands/commands.h"
+#include "cli/commands/move_disks.h"
+#include "cli/commands/move_progress_line.h"
 #include "cli/commands/move_text.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/stop_signal.h"
@@ -25,6 +24,7 @@
 #include "cluster/quorum_client.h"
 #include "history/disk_findings.h"
 #include "history/findings.h"
+#include "metadata/disks.h"
 #include "metadata/drains.h"
 #include "proto/kafka/status_to_error.h"
 
@@ -36,7 +36,6 @@ using Targets = std::map<PartitionName, std::optional<std::vector<int32_t>>>;
 
 constexpr Micros kFirstPause = Millis(100);
 constexpr Micros kLongestPause = std::chrono::seconds(1);
-constexpr Micros kLinePause = std::chrono::seconds(10);  // where no terminal shows the progress
 
 struct MoveOptions {
   ClientOptions client;
@@ -46,6 +45,7 @@ struct MoveOptions {
   bool dry_run = false;
   bool no_wait = false;
   bool cancel = false;
+  bool disks = false;
   bool yes = false;
 };
 
@@ -83,7 +83,6 @@ class Mover {
     if (options_.dry_run || options_.no_wait) return End(/*is_done=*/false, kExitDone);
     CatchStopSignals();
     const absl::Status followed = Follow();
-    if (on_terminal_ && has_shown_) std::fputs("\r\033[K", stderr);
     if (absl::IsCancelled(followed)) return End(/*is_done=*/false, kExitInterrupted);
     if (!followed.ok()) return Report(what, followed, options_);
     if (!changed_.empty()) IgnoreError(calls_.ElectPreferred(changed_), "the controller does it");
@@ -99,9 +98,10 @@ class Mover {
     const NodeId successor(options_.successor);
     const BrokerImage* const found = image.FindBroker(successor);
     if (successor != kNoNode && (found == nullptr || !found->IsActive() ||
-                                 IsDrained(image, successor) || successor == drained_)) {
+                                 !TakesReplicas(image, successor) || successor == drained_)) {
       return absl::FailedPreconditionError(absl::StrFormat(
-          "--by %d: it has to be another broker, which is up and not drained", successor.value()));
+          "--by %d: it has to be another broker, which is up, and neither drained nor cordoned",
+          successor.value()));
     }
     return PlanDrain(image, sizes, drained_, successor);
   }
@@ -207,25 +207,16 @@ class Mover {
 
   // ERRORS: kCancelled by a person; refusals that no waiting ends.
   absl::Status Follow() {
+    ProgressLine line;
     for (Micros pause = kFirstPause;; pause = std::min(2 * pause, kLongestPause)) {
       const absl::StatusOr<bool> is_done = Look();
       if (is_done.ok() && *is_done) return absl::OkStatus();
       if (!is_done.ok() && !IsPassing(is_done.status())) return is_done.status();
       if (!is_done.ok()) waits_ = Printable(std::string(is_done.status().message()));
-      ShowProgress();
+      line.Show(progress_.Line() + (waits_.empty() ? "" : "; waits: " + waits_));
       std::this_thread::sleep_for(pause);
       if (Interrupted()) return absl::CancelledError();
     }
-  }
-
-  void ShowProgress() {
-    const MonoTime now = clock_.Now();
-    if (now - shown_ < (on_terminal_ ? Micros(0) : kLinePause)) return;
-    shown_ = now;
-    has_shown_ = true;
-    std::string line = progress_.Line() + (waits_.empty() ? "" : "; waits: " + waits_);
-    if (on_terminal_) line = "\r\033[K" + line.substr(0, std::max<size_t>(TerminalWidth(), 60) - 1);
-    std::fputs((on_terminal_ ? line : line + "\n").c_str(), stderr);
   }
 
   int End(bool is_done, int exit_code) {
@@ -257,7 +248,6 @@ class Mover {
   const MoveOptions& options_;
   const NodeId drained_;
   const int64_t speed_;
-  const bool on_terminal_ = isatty(STDERR_FILENO) != 0;
   const PosixClock clock_;
   const MonoTime begin_ = clock_.Now();
   MoveCalls calls_;
@@ -265,8 +255,6 @@ class Mover {
   std::vector<PartitionName> changed_;  // by the plans
   MoveProgress progress_;
   std::string waits_;
-  MonoTime shown_ = begin_;  // the progress
-  bool has_shown_ = false;
   json out_;
 };
 
@@ -360,7 +348,12 @@ void AddMoving(Command command, const std::shared_ptr<MoveOptions>& options) {
                 return ParseSpeed(value) ? "" : "a speed from 1kB on, as 80MB, or unlimited";
               }});
   command.AddFlag("--no-wait", &options->no_wait, "Begin the moves and return");
-  command.OnRun([options] { return options->cancel ? Cancel(*options) : Mover(*options).Run(); });
+  command.OnRun([options] {
+    if (options->disks) {
+      return RebalanceDisks({options->client, options->dry_run, options->no_wait, options->cancel});
+    }
+    return options->cancel ? Cancel(*options) : Mover(*options).Run();
+  });
 }
 
 }  // namespace
@@ -404,7 +397,14 @@ void RegisterMoveCommands(Command app) {
   AddMoving(rebalance, options);
   rebalance.AddFlag("--cancel", &options->cancel, "Cancel all moves that are under way")
       .Excludes(rebalance.Get("--speed"));
-  rebalance.Footer("Examples:\n  quorate rebalance --plan\n  quorate rebalance --speed 80MB");
+  rebalance
+      .AddFlag("--disks", &options->disks,
+               "Instead, empty the cordoned disks of each broker and make its others equally full; "
+               "the speed is replica.alter.log.dirs.io.max.bytes.per.second")
+      .Excludes(rebalance.Get("--speed"));
+  rebalance.Footer(
+      "Examples:\n  quorate rebalance --plan\n  quorate rebalance --speed 80MB\n  quorate "
+      "rebalance --disks");
 }
 
 }  // namespace quorate

@@ -6,12 +6,15 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "base/printable.h"
 #include "base/status_macros.h"
+#include "cli/commands/disk_loads.h"
 #include "cli/commands/metadata_commands.h"
 #include "cli/commands/why.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cluster/cluster_files.h"
+#include "cluster/group_view.h"
 #include "history/certificate_findings.h"
 #include "history/clock_findings.h"
 #include "history/disk_findings.h"
@@ -22,6 +25,43 @@ namespace {
 using nlohmann::json;
 
 constexpr size_t kMostTopics = 20;
+constexpr size_t kMostMoves = 10;
+
+// The moves between disks that `quorate rebalance --disks` would make, of the brokers that tell.
+json HelpfulMoves(BrokerClients& clients) {
+  json moves = json::array();
+  for (const auto& [id, address] : clients.brokers()) {
+    const absl::StatusOr<AdminClient*> client = clients.At(id);
+    if (!client.ok()) continue;
+    const auto disks = DiskLoadsAt(**client, clients.timeout_ms());
+    if (!disks.ok()) continue;
+    for (const auto& [replica, from, to] : PlanDisks(*disks).moves) {
+      moves.push_back({{"broker", id},
+                       {"topic", replica.topic},
+                       {"partition", replica.partition},
+                       {"bytes", replica.bytes},
+                       {"from", (*disks)[from].path},
+                       {"to", (*disks)[to].path}});
+    }
+  }
+  return moves;
+}
+
+void PrintMoves(const json& moves, const ClientOptions& client) {
+  std::vector<std::vector<std::string>> rows;
+  for (const json& move : moves) {
+    if (rows.size() == kMostMoves) break;
+    rows.push_back({move["broker"].dump(),
+                    move["topic"].get<std::string>() + "/" + move["partition"].dump(),
+                    SizeText(move["bytes"]), move["from"], move["to"]});
+  }
+  if (rows.empty()) return;
+  PrintTable({"BROKER", "REPLICA", "SIZE", "FROM", "TO"}, rows);
+  PrintLine("");
+  PrintLine(absl::StrFormat("%s would help: %s",
+                            Counted(static_cast<int64_t>(moves.size()), "move"),
+                            Suggest(client, "rebalance --disks")));
+}
 
 }  // namespace
 
@@ -96,6 +136,7 @@ absl::Status PrintDisks(BrokerClients& clients, const ClientOptions& client, boo
   std::vector<std::pair<std::string, TopicSpace>> largest(topics.begin(), topics.end());
   std::stable_sort(largest.begin(), largest.end(),
                    [](const auto& a, const auto& b) { return a.second.bytes > b.second.bytes; });
+  out["moves"] = HelpfulMoves(clients);
   if (as_json) {
     out["topics"] = json::array();
     for (const auto& [name, topic] : largest) {
@@ -115,6 +156,7 @@ absl::Status PrintDisks(BrokerClients& clients, const ClientOptions& client, boo
   }
   PrintTable({"TOPIC", "ALL REPLICAS", "WRITTEN A DAY"}, topic_rows);
   PrintLine("");
+  PrintMoves(out["moves"], client);
   if (deleted > 0) {
     PrintLine(
         WithLogin(client, absl::StrFormat("Besides, %s of deleted topics, which go first when "

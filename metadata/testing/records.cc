@@ -116,6 +116,21 @@ std::string MoveRecord(const Uuid& topic, int partition, std::initializer_list<i
   return record.SerializeAsString();
 }
 
+std::string PlaceRecord(const TopicPartition& id, const PartitionState& state, NodeId broker,
+                        const Uuid& directory) {
+  pb::MetadataRecord record;
+  auto* const change = record.mutable_partition_change();
+  change->set_topic_id(id.topic_id.ToBytes());
+  change->set_partition(id.partition.value());
+  for (const NodeId one : state.replicas) {
+    change->mutable_directories()->add_values(
+        (one == broker ? directory : state.DirectoryOf(one)).ToBytes());
+  }
+  if (state.leader == broker && !state.DirectoryOf(broker).is_zero())
+    change->set_leader(broker.value());
+  return record.SerializeAsString();
+}
+
 std::string FailedDirectoryRecord(int broker, int64_t epoch, const Uuid& directory) {
   pb::MetadataRecord record;
   record.mutable_broker_change()->set_broker_id(broker);

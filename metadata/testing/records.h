@@ -30,6 +30,9 @@ std::string IsrRecord(const Uuid& topic, int partition, std::initializer_list<in
 std::string MoveRecord(const Uuid& topic, int partition, std::initializer_list<int> replicas,
                        std::initializer_list<int> adding, std::initializer_list<int> removing,
                        int64_t bytes_per_second = 0);
+// The replica of `broker` is in `directory`; a leader that changes its disk gets a new epoch.
+std::string PlaceRecord(const TopicPartition& id, const PartitionState& state, NodeId broker,
+                        const Uuid& directory);
 std::string FailedDirectoryRecord(int broker, int64_t epoch, const Uuid& directory);
 std::string TopicConfigRecord(const std::string& topic, const std::string& name,
                               const std::string& value);

@@ -160,10 +160,6 @@ constexpr ConfigKey kQuotas[] = {
     Int("replication.quota.window.size.seconds", "1", 1),
 };
 
-constexpr ConfigKey kThrottles[] = {
-    Dynamic(Long("replica.alter.log.dirs.io.max.bytes.per.second", "9223372036854775807", 0)),
-};
-
 constexpr ConfigKey kMetrics[] = {
     Foreign("auto.include.jmx.reporter"),
     Int("kafka.metrics.polling.interval.secs", "10", 1),
@@ -296,7 +292,6 @@ constexpr Reason kReasons[] = {
     {"only the classic group protocol is served yet", kNewGroups},
     {"there is no tiered storage: all segments are local", kTiers},
     {"quotas are not served yet", kQuotas},
-    {"replicas do not move between the disks of a broker yet", kThrottles},
     {"metrics are read over HTTP, and no classes are loaded for them", kMetrics},
     {"event loops serve all requests: no pool or queue to size", kThreads},
     {"the kernel sizes the buffers and queues of sockets", kSockets},
@@ -321,7 +316,6 @@ constexpr ConfigKey kOthers[] = {
          Int("controller.quorum.election.backoff.max.ms", "1000", 0)),
     With("quorate.metadata.snapshot.piece.bytes counts",
          Int("controller.quorum.fetch.snapshot.max.bytes", "1048576", 1)),
-    With("no log directory can be closed to new partitions yet", List("cordoned.log.dirs")),
     With("logs are compacted in pieces of a fixed size",
          Dynamic(Int("log.cleaner.io.buffer.size", "524288", 0))),
     With("a broker ends if no controller has heard of a failed disk after 30 s",

@@ -5,6 +5,7 @@
 
 #include "base/event_loop.h"
 #include "proto/kafka/messages/alter_partition_reassignments.h"
+#include "proto/kafka/messages/alter_replica_log_dirs.h"
 #include "proto/kafka/messages/change_broker.h"
 
 namespace quorate::sim {
@@ -32,6 +33,21 @@ void Mover::Move(const PartitionName& partition, std::optional<std::vector<int32
   request.bytes_per_second = bytes_per_second;
   request.topics.push_back({partition.topic, {{partition.index, std::move(target)}}});
   Send(std::move(request));
+}
+
+void Mover::MoveToDirectory(int32_t broker, const std::vector<PartitionName>& partitions,
+                            const std::string& directory) {
+  kafka::AlterReplicaLogDirsRequest request;
+  request.dirs.emplace_back().path = directory;
+  for (const PartitionName& partition : partitions) {
+    request.dirs[0].topics.push_back({partition.topic, {partition.index}});
+  }
+  client_.loop().RunAfter(Micros(0), [this, broker, request = std::move(request)] {
+    KafkaPeer* const peer = client_.PeerOf(broker);
+    if (peer == nullptr) return client_.RefreshMetadata();
+    peer->Call<kafka::AlterReplicaLogDirsRequest>(
+        2, request, kTimeout, [](const absl::StatusOr<kafka::AlterReplicaLogDirsResponse>&) {});
+  });
 }
 
 void Mover::SetDrained(int32_t broker, bool drained) {

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "base/clock.h"
@@ -21,6 +22,8 @@ class Mover {
   // Without `target` the move is cancelled. `bytes_per_second` 0: no limit.
   void Move(const PartitionName& partition, std::optional<std::vector<int32_t>> target,
             int64_t bytes_per_second = 0);
+  void MoveToDirectory(int32_t broker, const std::vector<PartitionName>& partitions,
+                       const std::string& directory);
   void SetDrained(int32_t broker, bool drained);
 
   // A request is not answered yet.

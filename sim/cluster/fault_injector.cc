@@ -126,6 +126,8 @@ void FaultInjector::Inject(FaultKind kind) {
       return DeleteForAWhile();
     case FaultKind::kMove:
       return MovePartition();
+    case FaultKind::kDiskMove:
+      return MoveBetweenDisks();
     case FaultKind::kZombie:
       return PauseProducer();
     case FaultKind::kCrashAtPoint:

@@ -131,6 +131,7 @@ class FaultInjector {
   void RestartAfterFailure(SimNode& node);
   // move_faults.cc
   void MovePartition();
+  void MoveBetweenDisks();
   // Gives the partition a target that differs from the replicas it had; false if it is not there.
   bool Retarget(const PartitionName& partition, bool is_fault);
   void Drain(const MetadataImage& image);

@@ -82,6 +82,26 @@ void FaultInjector::MovePartition() {
   });
 }
 
+void FaultInjector::MoveBetweenDisks() {
+  const char* what = "";
+  SimNode* const node = Victim(&what);
+  if (targets_.mover == nullptr || node == nullptr) return;
+  const std::vector<std::string> directories = node->AllLogDirs();
+  const auto ask = [this, node, directories] {
+    const std::string& directory = directories[draw_.Below(directories.size())];
+    std::vector<PartitionName> partitions;
+    for (const PartitionName& partition : targets_.view.partitions()) {
+      if (draw_.Chance(0.5)) partitions.push_back(partition);
+    }
+    targets_.mover->MoveToDirectory(node->id().value(), partitions, directory);
+    return absl::StrFormat("%d replicas of %s to %s", partitions.size(), node->host(), directory);
+  };
+  Fault(FaultKind::kDiskMove, ask() + ", " + what, {node->id().value()});
+  if (draw_.Chance(0.5)) return;
+  RunLater(Micros(draw_.Between(0, 500'000)),
+           [this, ask, node] { targets_.log.FaultEnds("and now " + ask(), {node->id().value()}); });
+}
+
 // Always the same broker, so that three others are left for new topics.
 void FaultInjector::Drain(const MetadataImage& image) {
   if (targets_.returner != nullptr && targets_.returner->busy()) return;

@@ -200,7 +200,8 @@ bool FaultInjector::CanReturn() const {
 }
 
 void FaultInjector::DeleteForAWhile() {
-  const std::vector<TopicPlan>& topics = targets_.scenario.topics;
+  std::vector<TopicPlan> topics = targets_.scenario.topics;
+  if (targets_.scenario.transactors > 0) topics.push_back(TransactionsTopic());
   // What its replicas lose meanwhile nobody can bring back; and a full disk takes it at once.
   const FaultPlan& faults = targets_.scenario.faults;
   if (targets_.returner == nullptr || targets_.returner->busy() || topics.empty() || Wounded() ||

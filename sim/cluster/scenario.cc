@@ -87,7 +87,9 @@ void DecideFaults(Random& random, const ScenarioOptions& options, Scenario* scen
     if (fault == FaultKind::kHands)
       chosen = options.profile == Profile::kDense && hands.Chance(0.4);
     if (fault == FaultKind::kMove) chosen = options.profile == Profile::kDense;
-    if (fault == FaultKind::kFailedDirectory) chosen = plan.Has(FaultKind::kHands);
+    if (fault == FaultKind::kFailedDirectory || fault == FaultKind::kDiskMove) {
+      chosen = plan.Has(FaultKind::kHands);
+    }
     if (NeedsTwoDisks(fault)) chosen = !one_disk && (chosen || disks.Chance(0.6));
     if (options.kinds) {
       chosen =
@@ -97,7 +99,8 @@ void DecideFaults(Random& random, const ScenarioOptions& options, Scenario* scen
       plan.kinds.push_back(fault);
     }
   }
-  if (plan.Has(FaultKind::kHands) || plan.Has(FaultKind::kFailedDirectory)) {
+  if (plan.Has(FaultKind::kHands) || plan.Has(FaultKind::kFailedDirectory) ||
+      plan.Has(FaultKind::kDiskMove)) {
     scenario->log_dirs = static_cast<int>(hands.Between(2, 3));
     // They look for a log where a broker with one directory has it.
     std::erase_if(plan.kinds, [](FaultKind kind) {
@@ -358,6 +361,8 @@ const char* FaultName(FaultKind kind) {
       return "move";
     case FaultKind::kFailedDirectory:
       return "failed directory";
+    case FaultKind::kDiskMove:
+      return "disk move";
   }
   return "?";
 }

@@ -67,8 +67,9 @@ enum class FaultKind {
   kWrongClock,       // one machine's wall clock is hours to years off, until a start or for good
   kMove,             // partitions move, get another target, stay after all; a broker is drained
   kFailedDirectory,  // one of several log directories takes no more writes while its broker runs
+  kDiskMove,         // replicas move between the log directories of a broker, or stay after all
 };
-inline constexpr int kFaultKinds = 37;
+inline constexpr int kFaultKinds = 38;
 const char* FaultName(FaultKind kind);
 // As the command line has it: the name with '-' for ' '.
 std::string FaultOption(FaultKind kind);

@@ -102,6 +102,9 @@ class SimNode {
   void ReplaceDataDisk();
   // --- What people do between two starts; it counts from the next start on ---
 
+  // Also those that are away.
+  std::vector<std::string> AllLogDirs() const;
+
   // Names the log directories in another order.
   void ShuffleLogDirs(Random& random);
   // One of several log directories, but that of the metadata log, is not there until all are back;
@@ -233,7 +236,6 @@ class SimNode {
   };
 
   std::string Properties() const;
-  std::vector<std::string> AllLogDirs() const;
   // Log directories but that of the metadata log.
   std::vector<std::string> SpareLogDirs();
   void NoteImageLoad();

@@ -325,7 +325,7 @@ void Simulation::RunScript() {
 }
 
 void Simulation::MakeStorms() {
-  if (scenario_.faults.Has(FaultKind::kMove)) {
+  if (scenario_.faults.Has(FaultKind::kMove) || scenario_.faults.Has(FaultKind::kDiskMove)) {
     operators_.mover = std::make_unique<Mover>(NewClient("mover"));
   }
   if (scenario_.faults.Has(FaultKind::kReturn)) {
@@ -666,6 +666,8 @@ RunResult Simulation::Result() {
     const bool runs = node->up() && node->started();
     result.effects["logs compacted"] +=
         static_cast<uint64_t>(runs ? node->broker().replicas().stats().compactions : 0);
+    result.effects["logs that changed their disk"] +=
+        static_cast<uint64_t>(runs ? node->broker().replicas().stats().disk_changes : 0);
     result.effects["damaged batches mended"] += static_cast<uint64_t>(
         node->mended_places() + (runs ? node->broker().replicas().stats().mended_places : 0));
   }

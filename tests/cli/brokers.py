@@ -2,6 +2,7 @@
 import dataclasses
 import json
 import os
+import pathlib
 import subprocess
 from typing import Any
 
@@ -58,8 +59,9 @@ class Brokers:
         check(ended == code, f"{' '.join(arguments)}: exit {ended}: {out}{err}")
         return str(out + err)
 
-    def ask(self, *arguments: str) -> Any:
-        _, out, err = quorate(*arguments, "-o", "json", "--bootstrap-server", self.servers)
+    def ask(self, *arguments: str, timeout: int = 30) -> Any:
+        _, out, err = quorate(*arguments, "-o", "json", "--bootstrap-server", self.servers,
+                              timeout=timeout)
         check(out.startswith("{"), f"{' '.join(arguments)}: {err}")
         return json.loads(out)
 
@@ -105,7 +107,16 @@ class Brokers:
 
     def failing_disk(self, directory: str) -> dict[str, str]:
         """For a node's environment: `directory` fails once there is a file `directory`.broken."""
-        library = os.path.join(self.fixture.directory, "failing_disk.so")
-        source = os.path.join(os.path.dirname(os.path.abspath(__file__)), "failing_disk.c")
+        return {**self.preloaded("failing_disk"), "QUORATE_FAILING": directory}
+
+    def small_disks(self, sizes: dict[str, int]) -> dict[str, str]:
+        """For a node's environment: each directory is a disk of so many bytes."""
+        for directory, size in sizes.items():
+            pathlib.Path(directory + ".bytes").write_text(str(size))
+        return self.preloaded("small_disks")
+
+    def preloaded(self, name: str) -> dict[str, str]:
+        library = os.path.join(self.fixture.directory, f"{name}.so")
+        source = os.path.join(os.path.dirname(os.path.abspath(__file__)), f"{name}.c")
         subprocess.run(["cc", "-shared", "-fPIC", "-o", library, source], check=True)
-        return {"LD_PRELOAD": library, "QUORATE_FAILING": directory}
+        return {"LD_PRELOAD": library}

@@ -6,7 +6,7 @@ import threading
 import time
 
 import wire
-from fixture import check, consume_lines, create, eventually, still_serves
+from fixture import check, consume_lines, create, eventually, produce_lines, still_serves
 from node import quorate
 
 NOT_ENOUGH_REPLICAS = 19
@@ -66,26 +66,65 @@ class Transactor(threading.Thread):
                 return producer
             time.sleep(0.05)  # as clients do
 
-    def write(self, producer):
+    def write(self, producer, value=b"v", sequence=0):
         now = int(time.time() * 1000)
-        batch = wire.batch_of(wire.record(), 1, now, now, attributes=16, producer=(*producer, 0))
+        batch = wire.batch_of(wire.record(value=value), 1, now, now, attributes=16,
+                              producer=(*producer, sequence))
         body = (self.compact(self.name_bytes) + struct.pack(">hi", -1, 10000) + b"\2\2t\2" +
                 struct.pack(">i", 0) + bytes([len(batch) + 1]) + batch + b"\0\0\0")
         answer = self.call(wire.PRODUCE, 12, body)
         place = answer.index(b"\2t") + 3
         return struct.unpack(">h", answer[place + 4:place + 6])[0]
 
+    def fill(self, producer, *values):
+        for sequence, value in enumerate(values):
+            while self.write(producer, value, sequence) != 0:
+                pass
+
+    def end(self, producer, commit=True):
+        """Returns who the producer is from now on."""
+        body = self.compact(self.name_bytes) + struct.pack(">qhb", *producer, commit) + b"\0"
+        while True:
+            error, *following = struct.unpack(">hqh", self.call(END_TXN, 5, body)[4:16])
+            if error == 0:
+                return following
+
     def run(self):
         producer = self.begin()
         while time.monotonic() < self.until:
-            while self.write(producer) != 0:
-                pass
-            error = 1
-            while error != 0:
-                body = self.compact(self.name_bytes) + struct.pack(">qhb", *producer, 1) + b"\0"
-                error, *following = struct.unpack(">hqh", self.call(END_TXN, 5, body)[4:16])
-            producer = following
+            self.fill(producer, b"v")
+            producer = self.end(producer)
             self.committed += 1
+
+
+def test_a_restored_topic_hears_how_its_transactions_ended(fixture):
+    """Also across a kill, and if a new topic had its name and later transactions meanwhile."""
+    for meanwhile in (False, True):
+        node = fixture.node(str(meanwhile)).start()
+        server = ("--bootstrap-server", node.address)
+        create(node, "t")
+        commits, aborts = (Transactor(node.address, name, 0) for name in ("commits", "aborts"))
+        first, second = commits.begin(), aborts.begin()
+        aborts.fill(second, b"aborted 1", b"aborted 2")
+        commits.fill(first, b"committed 1", b"committed 2")
+        check(quorate("topic", "delete", "t", "--yes", *server)[0] == 0, "not deleted")
+        if meanwhile:
+            create(node, "t")
+        first, second = commits.end(first), aborts.end(second, commit=False)
+        if meanwhile:
+            commits.fill(first, b"elsewhere")
+            aborts.fill(second, b"elsewhere")
+            commits.end(first, commit=False)
+            aborts.end(second)
+        eventually(lambda s=server: "Prepare" not in quorate("transaction", "list", *s)[1],
+                   "not over")
+        node.kill()
+        node.start()
+        check(quorate("topic", "restore", "t", *server)[0] == 0, "not restored")
+        produce_lines(node, "t", ["later"])
+        _, read, err = quorate("consume", "t", "--from-beginning", "-n", "3", *server, "-X",
+                               "isolation.level=read_committed", timeout=10)
+        check(read.splitlines() == ["committed 1", "committed 2", "later"], read + err)
 
 
 def test_a_busy_machine_ends_no_broker(fixture):

@@ -96,7 +96,8 @@ class Cluster:
     start_deadline_s = 60
 
     def __init__(self, nodes=1, extra=None, cpus=None, parent_dir=None):
-        """`extra` adds or replaces properties; `cpus` pins the servers to these cores."""
+        """`extra` adds or replaces properties, {directory} in them being a node's own; `cpus` pins
+        the servers to these cores."""
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix=f"{self.name}-", dir=parent_dir))
         self.cluster_id = new_cluster_id()
         self.extra, self.cpus = dict(extra or {}), cpus
@@ -229,7 +230,8 @@ class Cluster:
             "transaction.state.log.min.isr": min(2, copies),
             "group.initial.rebalance.delay.ms": 0,
         }
-        values.update(self.extra)
+        values.update({key: str(value).replace("{directory}", str(node.directory))
+                       for key, value in self.extra.items()})
         return values
 
     def _launch(self, node):

@@ -210,6 +210,11 @@ void ReplicaCluster::Boot(Broker* broker) {
   options.compaction.pause = std::chrono::milliseconds(100);
   options.broker = NodeId(broker->id);
   options.log_directories = {"/data"};
+  if (!broker->disks.empty()) options.log_directories.clear();
+  for (const auto& [path, id] : broker->disks) {
+    options.log_directories.push_back(path);
+    options.log_directory_ids.push_back(id);
+  }
   options.preallocate_bytes = 0;
   options.bugs = bugs_;
   options.scrub_interval = scrub_interval_;
@@ -287,6 +292,10 @@ void ReplicaCluster::HandleProposal(int broker, const IsrProposal& proposal,
   }
   if (state->partition_epoch != proposal.partition_epoch) {
     return reply(kafka::KafkaError::kInvalidUpdateVersion);
+  }
+  if (!proposal.directory.is_zero()) {
+    Commit({PlaceRecord(proposal.partition, *state, NodeId(broker), proposal.directory)});
+    return done(outcome);
   }
   if (proposal.damaged || proposal.disk_full) {
     std::vector<int> rest;

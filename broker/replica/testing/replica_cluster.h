@@ -37,7 +37,8 @@ class ReplicaCluster {
     std::unique_ptr<ReplicaManager> replicas;
     std::unique_ptr<ReplicaServer> server;
     ImagePtr applied;
-    bool deaf = false;  // does not hear of new images
+    std::map<std::string, Uuid> disks;  // from its next start on; empty: /data, without an id
+    bool deaf = false;                  // does not hear of new images
     BrokerEpoch previous_epoch = kNoBrokerEpoch;
     std::vector<std::string> failed_directories;
     int32_t needed_level = 0;  // that it asked for

@@ -1,0 +1,19 @@
+// cli/commands/disk_loads.h
+//
+// What brokers tell of the replicas on their disks, for the commands that plan moves between these.
+//
+// Calls BLOCK.
+#pragma once
+
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "cluster/admin_client.h"
+#include "history/disk_plan.h"
+
+namespace quorate {
+
+// Of the broker that `client` is connected to. ERRORS: as AdminClient; a KafkaStatus of a refusal.
+absl::StatusOr<std::vector<DiskLoad>> DiskLoadsAt(AdminClient& client, int timeout_ms);
+
+}  // namespace quorate

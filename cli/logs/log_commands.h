@@ -1,0 +1,17 @@
+// cli/logs/log_commands.h
+//
+// The commands below `quorate log`, which work on the files of partitions without a cluster.
+#pragma once
+
+#include <string>
+
+#include "cli/terminal/command_line.h"
+
+namespace quorate {
+
+void RegisterLogDump(Command log);
+
+// `path` as a person typed it, made absolute and without a slash at its end.
+std::string PlainPath(const std::string& path);
+
+}  // namespace quorate

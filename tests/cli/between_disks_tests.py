@@ -1,0 +1,104 @@
+"""Replicas go to the disk that has room, and move between disks while a client writes."""
+import os
+
+from brokers import Brokers
+from fixture import check, eventually
+from move_tests import SPREAD, has_all, writing
+from node import quorate
+
+RATE = "replica.alter.log.dirs.io.max.bytes.per.second"
+
+
+def logs_in(directory, topic):
+    return [name for name in os.listdir(directory) if name.startswith(topic + "-")]
+
+
+def configure(cluster, *settings):
+    cluster.run("config", "set", "--broker", "4", *settings)
+
+
+def noted(cluster, words):
+    eventually(lambda: words in cluster.run("metadata", "log"), f"not noted: {words}")
+
+
+def lopsided(fixture):
+    """Broker 4 has two disks of 40 MB; the first has all its replicas, and is 95 % full."""
+    cluster = Brokers(fixture)
+    a, b = (os.path.join(fixture.directory, name) for name in ("a", "b"))
+    env = cluster.small_disks({a: 40_000_000, b: 40_000_000})
+    cluster.add(4, f"log.dirs={a},{b}", f"cordoned.log.dirs={b}/", env=env)
+    noted(cluster, "told of its disks")
+    cluster.run("topic", "create", "load", "-p", "12")
+    cluster.run("topic", "create", "bulk", "--replica-assignment", ",".join("4" * 12))
+    code, _, err = quorate("produce", "bulk", *SPREAD, "--bootstrap-server", cluster.servers,
+                           stdin="".join(f"{number:0999}\n" for number in range(37_400)))
+    check(code == 0, err)
+    check(not logs_in(b, "bulk"), "a cordoned disk got replicas")
+    configure(cluster, "cordoned.log.dirs=")
+    noted(cluster, "is no longer cordoned")
+    eventually(lambda: "nearly_full" in cluster.run("metadata", "log", "--type", "disks", "-o",
+                                                    "jsonl"), "not noted as full")
+    return cluster, a, b, env
+
+
+def fills(cluster):
+    return [disk["full_now"] for disk in cluster.ask("rebalance", "--disks", "--plan")["disks"]
+            if disk["broker"] == 4]
+
+
+def test_a_full_disk_gets_no_replicas_and_is_relieved(fixture):
+    cluster, a, b, _ = lopsided(fixture)
+    producer = writing(cluster)
+    check(fills(cluster)[0] > 0.94, fills(cluster))
+    cluster.run("topic", "create", "later", "--replica-assignment", "4,4,4,4")
+    quorate("produce", "later", *SPREAD, "--bootstrap-server", cluster.servers, stdin="x\n" * 100)
+    check(logs_in(b, "later") and not logs_in(a, "later"), "new replicas on the full disk")
+    check("rebalance --disks" in cluster.run("why", "disk"), "no moves are named")
+    check("Done after" in cluster.run("rebalance", "--disks"), "not done")
+    eventually(lambda: max(fills(cluster)) - min(fills(cluster)) < 0.1, "not equally full")
+    has_all(cluster, 37_400, "bulk")
+    has_all(cluster, producer.stop())
+
+
+def test_a_disk_is_emptied_across_a_cancel_and_a_kill_and_taken_away(fixture):
+    cluster, a, b, env = lopsided(fixture)
+    node = cluster.nodes[4]
+    producer = writing(cluster)
+    configure(cluster, f"cordoned.log.dirs={a}", f"{RATE}=3000000")
+    noted(cluster, f"{a} is cordoned")
+    check("has no room" in cluster.run("rebalance", "--disks", "--plan", code=5), "it fits")
+    cluster.small_disks({b: 400_000_000})
+
+    def moving():
+        return [name for name in os.listdir(b) if name.endswith(".moving")]
+
+    cluster.run("rebalance", "--disks", "--no-wait")
+    eventually(moving, "no copies")
+    check("cancelled" in cluster.run("rebalance", "--disks", "--cancel"), "not cancelled")
+    eventually(lambda: not any(os.listdir(os.path.join(b, name)) for name in moving()),
+               "copies stay")
+    check(logs_in(a, "bulk"), "it was too fast")
+    cluster.run("rebalance", "--disks", "--no-wait")
+    left = len(logs_in(a, "bulk"))
+    eventually(lambda: len(logs_in(a, "bulk")) < left, "nothing moves")
+    node.kill()
+    node.start(env=env)
+    eventually(lambda: not logs_in(a, "bulk") + logs_in(a, "load"), "the moves do not go on", 60)
+    check(node.stop() == 0, "no clean stop")
+    check(quorate("log", "check", b)[0] == 0, quorate("log", "check", b))
+    os.rename(os.path.join(a, "__cluster_metadata-0"), os.path.join(b, "__cluster_metadata-0"))
+    cluster.prepare(node, f"log.dirs={b}").start()
+    cluster.wait_whole()
+    has_all(cluster, 37_400, "bulk")
+    has_all(cluster, producer.stop())
+
+
+def test_a_cordoned_broker_gets_no_replicas(fixture):
+    cluster = Brokers(fixture)
+    cluster.add(4)
+    configure(cluster, "cordoned.log.dirs=*")
+    noted(cluster, "told of its disks")
+    cluster.run("topic", "create", "t", "-p", "8")
+    cluster.run("rebalance")
+    check(4 not in cluster.shares("t"), "it has replicas")
+    check("cordoned" in cluster.run("topic", "create", "u", "-r", "4", code=1), "no reason")
