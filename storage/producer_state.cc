@@ -165,6 +165,7 @@ std::optional<DecidedTransaction> ProducerStateTable::Update(const RecordBatchVi
     entry.begun_at = first_ever ? batch.base_sequence() : -1;
   }
   entry.last_timestamp = timestamp;
+  entry.seen_at = kNoTimestamp;
   const Offset last_offset = base_offset + batch.last_offset_delta();
   if (marker.has_value()) {
     entry.coordinator_epoch = marker->coordinator_epoch;
@@ -223,10 +224,13 @@ void ProducerStateTable::EndTransactionsBelow(Offset offset) {
 }
 
 size_t ProducerStateTable::Expire(const AgeNow& now, int64_t age_ms, Offset silent_below) {
+  for (auto& [id, entry] : entries_) {
+    if (entry.last_timestamp < 0 && entry.seen_at < 0) entry.seen_at = now.now();
+  }
   return std::erase_if(entries_, [&now, age_ms, silent_below](const auto& item) {
     const ProducerEntry& entry = item.second;
-    return entry.transaction_first_offset == kNoOffset &&
-           entry.last_timestamp < now.For(entry.last_timestamp) - age_ms &&
+    const WallMillis last = std::max(entry.last_timestamp, entry.seen_at);
+    return entry.transaction_first_offset == kNoOffset && last < now.For(last) - age_ms &&
            entry.last_offset() < silent_below;
   });
 }

@@ -51,6 +51,7 @@ struct ProducerEntry {
   ProducerEpoch epoch = kNoProducerEpoch;
   int32_t coordinator_epoch = -1;  // of the last marker; -1 if none was seen
   WallMillis last_timestamp = kNoTimestamp;
+  WallMillis seen_at = kNoTimestamp;  // by Expire, if the last batch has no time; not stored
   Offset transaction_first_offset = kNoOffset;      // of its open transaction; kNoOffset if none
   std::array<ProducerBatch, kBatchesKept> batches;  // oldest first, the first batch_count count
   uint8_t batch_count = 0;
@@ -135,7 +136,7 @@ class ProducerStateTable {
   void EndTransactionsBelow(Offset offset);
 
   // Forgets producers without open transaction whose last record is older than `age_ms` and lies
-  // below `silent_below`.
+  // below `silent_below`. One without a time, as compaction leaves it, ages from the first call on.
   size_t Expire(const AgeNow& now, int64_t age_ms, Offset silent_below);
   // Forgets everything. `has_past`: the log had records before, so a producer that the table does
   // not know may have written here.

@@ -200,6 +200,16 @@ TEST_F(ProducerStateTest, ExpiryForgetsTheSilentWithoutTransaction) {
   EXPECT_NE(table_.Find(ProducerId(2)), nullptr);
 }
 
+// Compaction leaves such a batch, and a follower that copies it learns of the producer by it.
+TEST_F(ProducerStateTest, ALastBatchWithoutATimeAgesFromWhenItIsSeen) {
+  Update(ProducerBatchOf(1, 0, 0, 1, false, kNoTimestamp), 0);
+  EXPECT_EQ(table_.Expire(1000, 100, Offset(1)), 0u);
+  EXPECT_EQ(table_.Expire(1100, 100, Offset(1)), 0u);
+  Update(ProducerBatchOf(1, 0, 1, 1, false, kNoTimestamp), 1);
+  EXPECT_EQ(table_.Expire(1200, 100, Offset(2)), 0u);
+  EXPECT_EQ(table_.Expire(1301, 100, Offset(2)), 1u);
+}
+
 TEST_F(ProducerStateTest, SnapshotKeepsTheLastBatchesAndTheTransaction) {
   Update(ProducerBatchOf(1, 4, 0, 3), 0);
   Update(ProducerBatchOf(1, 4, 3, 2), 3);
