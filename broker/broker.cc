@@ -149,7 +149,7 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
            {env_.loop, &config_, &images_, admin_.get(), replicas_.get(), topics_.get(),
             producer_ids_.get(), sessions_.get(), gate_.get(), groups_.get(), transactions_.get(),
             markers_.writer.get(), &auth_.logins, auth_.authorizer.get(), &registry_.clients_seen(),
-            env_.answers, &links_.people, &env_.bugs.requests});
+            &registry_.connected(), env_.answers, &links_.people, &env_.bugs.requests});
   readings_ = std::make_unique<ReadingTaker>(
       ReadingTaker::Env{env_.loop, replicas_.get(), groups_.get(), &links_.readings, &images_,
                         config_.node_id, [this](BrokerReadings* out) { ReadRest(out); }});

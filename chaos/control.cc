@@ -23,6 +23,7 @@ constexpr char kRules[] = "/v1/rules";
 constexpr char kNodes[] = "/v1/nodes/";
 constexpr char kBrokers[] = "/v1/brokers";
 constexpr char kVerdict[] = "/v1/verdict";
+constexpr char kTimeline[] = "/v1/timeline";
 constexpr char kClients[] = "/v1/clients";
 constexpr char kClock[] = "/v1/clock";
 constexpr char kFailures[] = "/v1/failures";
@@ -105,6 +106,9 @@ void ChaosControl::Handle(const HttpMessage& request, HttpServer::Reply reply) {
   }
   if (path == kClients && request.method == "GET") return reply(HandleClients());
   if (path == kVerdict) return HandleVerdict(request.body, std::move(reply));
+  if (path == kTimeline && request.method == "GET") {
+    return reply({.body = VerdictJson(proxy_->witness().evidence(), Verdict(), loop_->Now())});
+  }
   if (path == kFailures && request.method == "POST") {
     proxy_->witness().OnFailure(request.body);
     return reply(Say(json::object()));

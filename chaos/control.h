@@ -9,6 +9,7 @@
 //   GET    /v1/clients                who is connected, and what they use
 //   GET    /v1/verdict                what went wrong for clients so far (chaos/verdict.h)
 //   POST   /v1/verdict                the same, with the work in the body (chaos/verdict_json.h)
+//   GET    /v1/timeline               what happened second by second: a verdict that judges nothing
 //   POST   /v1/failures               the body says what somebody else broke just now
 //   POST   /v1/clock?by=7d            all that is there is so much older
 //   POST   /v1/nodes/2/kill           also halt, stop, start, restart, pause, resume, isolate,

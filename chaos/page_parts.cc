@@ -30,6 +30,7 @@ figcaption{font-size:.9rem;font-weight:600;margin-bottom:.25rem}
 .plot{position:relative;border:1px solid var(--line);border-width:0 0 1px 1px;height:9rem}
 .plot svg{position:absolute;inset:0;width:100%;height:100%}
 .plot path{fill:none;stroke:var(--curve);stroke-width:1.5;vector-effect:non-scaling-stroke}
+.plot rect{fill:var(--bad);opacity:.18}
 .top{position:absolute;left:.35rem;top:0;font-size:.8rem;color:var(--dim)}
 .marks{position:relative;height:1.4rem;font-size:.75rem}
 .marks span{position:absolute;transform:translateX(-50%);min-width:1.2rem;text-align:center;

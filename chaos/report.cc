@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_replace.h"
 #include "base/printable.h"
 #include "chaos/finding.h"
 #include "chaos/page_parts.h"
@@ -71,6 +72,18 @@ class Page {
     return page_ + "</body></html>\n";
   }
 
+  std::string MakeSoFar(const std::string& progress) {
+    page_ =
+        absl::StrReplaceAll(PageHead(subject_ + " under failures"),
+                            {{"</head>", "<meta http-equiv=\"refresh\" content=\"3\"></head>"}});
+    absl::StrAppendFormat(
+        &page_, "<h1><code>%s</code> under failures</h1><p class=\"sum\">No verdict yet: %s</p>",
+        Escaped(subject_), Escaped(progress));
+    if (seconds_ > 1) AddTimeline();
+    AddFailures();
+    return page_ + "</body></html>\n";
+  }
+
  private:
   void AddFinding(const json& finding, bool is_note = false) {
     const std::string accepted = finding.value("accepted", "");
@@ -105,6 +118,21 @@ class Page {
     page_ += "</div>";
   }
 
+  // One for each failure, from its first stroke to its last, and wide enough to be seen.
+  std::string Bands() const {
+    std::string bands;
+    const json& events = verdict_["events"];
+    for (size_t i = 0; i < std::min(events.size(), kMaxMarks); ++i) {
+      const double at = events[i].value("at_ms", int64_t{0}) / 1000.0;
+      const double until = events[i].value("until_ms", int64_t{0}) / 1000.0;
+      absl::StrAppendFormat(
+          &bands, "<rect x=\"%.1f\" width=\"%.2f\" height=\"%d\"><title>%s</title></rect>", at,
+          std::max(until - at, static_cast<double>(seconds_) / 200), kHeight,
+          Escaped(events[i].value("what", "")));
+    }
+    return bands;
+  }
+
   void AddPlot(const char* caption, const std::vector<int64_t>& values, const char* unit) {
     const int64_t highest = *std::max_element(values.begin(), values.end());
     absl::StrAppendFormat(
@@ -112,7 +140,7 @@ class Page {
         "<figure><figcaption>%s</figcaption><div class=\"plot\"><svg viewBox=\"0 0 %d %d\" "
         "preserveAspectRatio=\"none\" aria-hidden=\"true\">%s</svg><span class=\"top\">%d%s</span>"
         "</div><div class=\"axis\"><span>0:00</span><span>%s</span><span>%s</span></div></figure>",
-        caption, seconds_ - 1, kHeight, Curve(values, highest), highest, unit,
+        caption, seconds_ - 1, kHeight, Bands() + Curve(values, highest), highest, unit,
         TimeOf((seconds_ - 1) * 500), TimeOf((seconds_ - 1) * 1000));
   }
 
@@ -169,6 +197,12 @@ std::string TrafficText(int64_t clients, int64_t records, size_t failures) {
 std::string HtmlReport(const std::string& verdict, const std::string& subject) {
   const json parsed = json::parse(verdict);
   return Page(parsed, subject).Make();
+}
+
+std::string HtmlReportSoFar(const std::string& timeline, const std::string& subject,
+                            const std::string& progress) {
+  const json parsed = json::parse(timeline);
+  return Page(parsed, subject).MakeSoFar(progress);
 }
 
 std::string JunitReport(const std::string& verdict_text, const std::string& subject) {

@@ -21,6 +21,11 @@ std::string TrafficText(int64_t clients, int64_t records, size_t failures);
 // is what was judged.
 std::string HtmlReport(const std::string& verdict, const std::string& subject);
 
+// The same while the failures go on, without findings; a browser loads it again and again.
+// `timeline`: a verdict that judges nothing. `progress`: how far it is.
+std::string HtmlReportSoFar(const std::string& timeline, const std::string& subject,
+                            const std::string& progress);
+
 // A test for each kind of finding; accepted ones are skipped.
 std::string JunitReport(const std::string& verdict, const std::string& subject);
 

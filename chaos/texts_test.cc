@@ -116,6 +116,16 @@ TEST(HtmlReport, ShowsUsersTextAsText) {
   EXPECT_EQ(page.find("http"), std::string::npos) << "it needs nothing from elsewhere";
 }
 
+TEST(HtmlReport, HasABandForEachFailureAndNoVerdictWhileItGrows) {
+  json timeline = Verdict();
+  timeline["findings"].clear();
+  const std::string page = HtmlReportSoFar(timeline.dump(), "app", "1 of 9 failures");
+  EXPECT_NE(page.find("<rect x=\"1.5\""), std::string::npos);
+  EXPECT_NE(page.find("No verdict yet: 1 of 9 failures"), std::string::npos);
+  EXPECT_NE(page.find("refresh"), std::string::npos);
+  EXPECT_EQ(page.find("finding"), std::string::npos);
+}
+
 TEST(JunitReport, HasATestForEachKind) {
   json verdict = Verdict();
   verdict["findings"][0]["accepted"] = "as meant";

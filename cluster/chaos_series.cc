@@ -20,6 +20,7 @@ using chaos::PlanStep;
 
 constexpr char kClients[] = "/v1/clients";
 constexpr int kLookMs = 50;
+constexpr Micros kWatchEvery = std::chrono::seconds(3);
 // After the last failure the program goes on for so long: retries come to their ends.
 constexpr Micros kCalm = std::chrono::seconds(15);
 
@@ -27,19 +28,32 @@ constexpr Micros kCalm = std::chrono::seconds(15);
 
 absl::StatusOr<bool> ChaosSeries::Run(const std::vector<PlanStep>& plan, Micros time) {
   const Micros pause = time / static_cast<int64_t>(plan.size() + 1);
+  steps_ = plan.size();
+  const auto reckon = [&] {
+    end_ = clock_.Now() + pause * static_cast<int64_t>(steps_ - steps_done_ + 1) + kCalm;
+  };
+  reckon();
   for (const PlanStep& step : plan) {
     Q_ASSIGN_OR_RETURN(const bool goes_on, Wait(pause));
     if (!goes_on) return false;
     const absl::StatusOr<std::string> done = Do(step);
     const std::string how =
         done.ok() ? *done : absl::StrFormat("left out, %s", done.status().message());
-    say_(Printable(step.title) + ": " + Printable(how));
+    ++steps_done_;
+    reckon();
+    say_(absl::StrFormat("%s: %s (%s)", Printable(step.title), Printable(how), Progress()));
   }
   Q_ASSIGN_OR_RETURN(const bool goes_on, Wait(pause));
   if (!goes_on) return false;
   Q_RETURN_IF_ERROR(control_.Ask("DELETE", "/v1/rules").status());
   tend_ = nullptr;
   return Wait(kCalm);
+}
+
+std::string ChaosSeries::Progress() const {
+  const int64_t left = std::max<int64_t>((end_ - clock_.Now()) / std::chrono::seconds(1), 0);
+  return absl::StrFormat("%d of %d failures, %d:%02d left", steps_done_, steps_, left / 60,
+                         left % 60);
 }
 
 absl::StatusOr<bool> ChaosSeries::Wait(Micros time) {
@@ -50,6 +64,10 @@ absl::StatusOr<bool> ChaosSeries::Wait(Micros time) {
     longest_stall_ = std::max(longest_stall_, woken - now - Millis(kLookMs));
     Q_RETURN_IF_ERROR(program_.Keep());
     if (tend_) Q_RETURN_IF_ERROR(tend_());
+    if (watch_ && woken - watched_ >= kWatchEvery) {
+      watched_ = woken;
+      watch_(Progress());
+    }
     now = clock_.Now();
   }
   return true;

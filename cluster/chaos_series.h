@@ -6,6 +6,7 @@
 // Thread-compatible; composition root code.
 #pragma once
 
+#include <cstddef>
 #include <functional>
 #include <string>
 #include <utility>
@@ -37,11 +38,15 @@ class ChaosSeries {
   // Then all rules end, and it is calm for a while. False if a person ended it.
   absl::StatusOr<bool> Run(const std::vector<chaos::PlanStep>& plan, Micros time);
 
+  // `watch` hears every few seconds how far it is: "3 of 16 failures, 1:52 left".
+  void OnProgress(std::function<void(const std::string&)> watch) { watch_ = std::move(watch); }
+
   // The longest time that this process got no turn, though it wanted one.
   Micros longest_stall() const { return longest_stall_; }
 
  private:
   absl::StatusOr<bool> Wait(Micros time);
+  std::string Progress() const;
   absl::StatusOr<std::string> Do(const chaos::PlanStep& step);
   // Puts it among what happened.
   absl::Status Tell(const std::string& what);
@@ -60,6 +65,11 @@ class ChaosSeries {
   std::function<absl::Status()> tend_;
   const SayLine say_;
   Micros longest_stall_{0};
+  std::function<void(const std::string&)> watch_;  // may be empty
+  MonoTime watched_;                               // when it heard last
+  size_t steps_ = 0;
+  size_t steps_done_ = 0;
+  MonoTime end_;  // as far as it is known
 };
 
 }  // namespace quorate

@@ -67,8 +67,11 @@ TEST_F(ChaosSeriesTest, HasEachStepHappenWithWhatTheProgramUsesAndEndsTheRules) 
                            "POST /v1/rules?for=2s fetch client=b -> delay 1s",
                            "POST /v1/nodes/2/kill", "POST /v1/clock?by=+7d", "DELETE /v1/rules"}));
   ASSERT_EQ(said.size(), 4u);
-  EXPECT_EQ(said[0], "Writes fail: produce topic=orders -> NOT_ENOUGH_REPLICAS");
-  EXPECT_TRUE(absl::EndsWith(said[1], "fetch -> delay 1s, for each of 2 clients")) << said[1];
+  EXPECT_TRUE(said[0].starts_with(
+      "Writes fail: produce topic=orders -> NOT_ENOUGH_REPLICAS (1 of 4 failures, 0:1"))
+      << said[0];
+  EXPECT_TRUE(absl::StrContains(said[1], "fetch -> delay 1s, for each of 2 clients (2 of"))
+      << said[1];
 }
 
 TEST_F(ChaosSeriesTest, LeavesOutWhatCannotHappenAndGoesOn) {

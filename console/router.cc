@@ -4,10 +4,10 @@
 
 namespace quorate {
 
-const Router::Page* Router::Find(std::string path) const {
+const Router::Page* Router::Find(const Pages& pages, std::string path) {
   while (true) {
-    const auto found = pages_.find(path);
-    if (found != pages_.end()) return &found->second;
+    const auto found = pages.find(path);
+    if (found != pages.end()) return &found->second;
     // What is above, with its slash.
     if (path.ends_with('/')) path.pop_back();
     const size_t slash = path.rfind('/');
@@ -17,10 +17,17 @@ const Router::Page* Router::Find(std::string path) const {
 }
 
 void Router::Handle(const HttpMessage& request, HttpServer::Reply reply) const {
+  const std::string wanted = request.target.substr(0, request.target.find('?'));
+  if (const Page* const action = Find(actions_, wanted); action && request.method == "POST") {
+    if (IsFromOwnPage(request)) return (*action)(request, std::move(reply));
+    return reply({.status = 403,
+                  .content_type = "text/plain",
+                  .body = "only the console's own pages may send this\n"});
+  }
   if (request.method != "GET" && request.method != "HEAD") {
     return reply({.status = 405, .content_type = "text/plain", .body = "only GET is answered\n"});
   }
-  const Page* const page = Find(request.target.substr(0, request.target.find('?')));
+  const Page* const page = Find(pages_, wanted);
   if (page == nullptr) {
     std::string known = "there is no such page; there are";
     for (const auto& [path, unused] : pages_) known += " " + path;

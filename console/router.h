@@ -5,7 +5,8 @@
 //   router.Add("/livez", [](const HttpMessage& request, HttpServer::Reply reply) { ... });
 //   router.Add("/topics/", ...);   // and all that is below
 //
-// Pages are for reading: they get GET and HEAD alone.
+// Pages are for reading: they get GET and HEAD alone. Actions change something: they get POST
+// alone, and only what a page of this server has sent.
 //
 // Thread-compatible: owned by the HTTP loop.
 #pragma once
@@ -23,13 +24,16 @@ class Router {
   using Page = std::function<void(const HttpMessage& request, HttpServer::Reply reply)>;
 
   void Add(std::string path, Page page) { pages_[std::move(path)] = std::move(page); }
+  void AddAction(std::string path, Page action) { actions_[std::move(path)] = std::move(action); }
 
   void Handle(const HttpMessage& request, HttpServer::Reply reply) const;
 
  private:
-  const Page* Find(std::string path) const;
+  using Pages = std::map<std::string, Page>;
+  static const Page* Find(const Pages& pages, std::string path);
 
-  std::map<std::string, Page> pages_;
+  Pages pages_;
+  Pages actions_;
 };
 
 }  // namespace quorate

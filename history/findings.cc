@@ -137,7 +137,7 @@ WhyFinding FindingOf(const std::vector<const PartitionTrouble*>& alike, const Ab
   } else {
     finding.kind = "partition-under-replicated";
     finding.weight = Weight::kNext;
-    finding.what = absl::StrFormat("a copy is missing of %s: broker %s", which, absent.Text());
+    finding.what = absl::StrFormat("a replica is missing of %s: broker %s", which, absent.Text());
   }
   return finding;
 }
@@ -152,6 +152,8 @@ WhyFindings BrokersIn(const Troubles& troubles) {
                                    broker.stopping ? "shutting down" : "down");
     finding.since = broker.since.time;
     finding.because = broker.since.because;
+    if (!broker.stopping && finding.because.ends_with("is about to stop"))
+      finding.because = "it was told to stop";
     finding.next = "start it again; its log says why it ended";
     finding.down_node = broker.broker.value();
     findings.push_back(std::move(finding));

@@ -1,5 +1,7 @@
 #include "history/setting_origin.h"
 
+#include <algorithm>
+#include <cstdint>
 #include <vector>
 
 #include "absl/strings/str_format.h"
@@ -14,6 +16,15 @@ namespace quorate {
 namespace {
 
 constexpr char kCreation[] = "CreateTopics";  // trigger of a cause
+
+// What the brokers' files make of a setting. The metadata has that of one key alone.
+std::string OfBrokers(const MetadataImage& image, std::string_view key, const std::string& unset) {
+  if (key != "min.insync.replicas") return unset + ", or as in server.properties";
+  int32_t least = INT32_MAX;
+  for (const auto& [id, broker] : image.brokers())
+    least = std::min(least, broker.min_insync_replicas);
+  return least == INT32_MAX || least < 1 ? unset : std::to_string(least);
+}
 
 }  // namespace
 
@@ -40,7 +51,9 @@ absl::StatusOr<std::optional<SettingOrigin>> OriginOf(MetadataPast* past,
   SettingOrigin origin;
   origin.key = key;
   origin.value = now.value;
-  origin.before = values[1].value;
+  origin.before = values[1].source == ConfigSource::kDefault
+                      ? OfBrokers(image, key, values[1].value)
+                      : values[1].value;
   origin.time = decision.batch->append_time;
   for (const PartChange& change : decision.changes) {
     if (change.path == path && change.fields.front().before) {

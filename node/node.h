@@ -28,6 +28,7 @@
 #include "base/state_store.h"
 #include "base/task.h"
 #include "broker/bug_switches.h"
+#include "broker/control/node_answers.h"
 #include "controller/bug_switches.h"
 #include "node/config/server_config.h"
 #include "node/disk_report.h"
@@ -76,6 +77,7 @@ struct NodeSeams {
   BlockingPool* login_pool = nullptr;  // see BrokerEnv
   // See OwnAnswers::Env.
   std::function<ShownCertificates()> certificates = nullptr;
+  NodeAnswers* flow = nullptr;
   // The node cannot go on (failed fsync, damaged metadata log): the process has to end. May be
   // called from either loop, once or more.
   std::function<void(const absl::Status& why)> on_fatal;

@@ -79,7 +79,9 @@ absl::StatusOr<std::string> AnswerFromFiles(const OwnAnswers::Env& env,
     case Question::kListCertificates:
       *answer.mutable_certificates() = ListCertificates(env);
       break;
-    case Question::kReadRights:  // the broker's part answers it
+    case Question::kReadRights:  // others answer these
+    case Question::kListClients:
+    case Question::kReadFlow:
     case Question::QUESTION_NOT_SET:
       return absl::UnimplementedError("this node's version does not know the question");
   }
@@ -92,6 +94,9 @@ void OwnAnswers::Answer(const std::string& question, Done done) {
   Question asked;
   if (!asked.ParseFromString(question)) {
     return done(absl::InvalidArgumentError("this is no question"));
+  }
+  if (asked.has_read_flow() && env_.flow != nullptr) {
+    return env_.flow->Answer(question, guard_.Wrap(std::move(done)));
   }
   env_.pool->RunThen(
       env_.loop,

@@ -36,6 +36,7 @@ class OwnAnswers final : public NodeAnswers {
     // Those that the node shows, as NodeCertificates has them; may be empty: there are none.
     std::function<ShownCertificates()> certificates = nullptr;
     bool nodes_are_protected = false;  // see ServerConfig
+    NodeAnswers* flow = nullptr;       // answers ReadFlow; may be null
   };
   struct Places {
     std::string metadata_log;  // a __cluster_metadata-0

@@ -90,6 +90,29 @@ void RaiseFileLimit(ServerConfig* config) {
   config->connections_possible = limit.rlim_max / 2 / listeners;
 }
 
+// Takes questions from the data loop to the samples, which the HTTP loop has.
+class FlowAnswers final : public NodeAnswers {
+ public:
+  FlowAnswers(EventLoop* data, EventLoop* http, WebConsole* web)
+      : data_(data), http_(http), web_(web) {}
+
+  void Answer(const std::string& question, Done done) override {
+    Done back = [data = data_, done = std::move(done)](absl::StatusOr<std::string> answer) mutable {
+      data->Post([done = std::move(done), answer = std::move(answer)]() mutable {
+        done(std::move(answer));
+      });
+    };
+    http_->Post([web = web_, question, back = std::move(back)]() mutable {
+      web->sampler().Answer(question, std::move(back));
+    });
+  }
+
+ private:
+  EventLoop* const data_;
+  EventLoop* const http_;
+  WebConsole* const web_;
+};
+
 // Everything a running server owns, in order of dependence.
 class Server {
  public:
@@ -127,6 +150,7 @@ class Server {
              encrypted_.http_to_nodes(),
              std::make_unique<ConsoleDoor>(http_.loop(), &tls_pool_,
                                            MakeDoorSettings(config, identity.cluster_id))),
+        flow_(data_.loop(), http_.loop(), &web_),
         node_(Seams(certificates, files, mistakes, stop, switches != nullptr), config, identity),
         syncs_(syncs) {
     syncs_.Observe(kSlowSync, [this](const std::string& path, Micros took) {
@@ -149,8 +173,9 @@ class Server {
     data_.Start();
     Q_RETURN_IF_ERROR(RunOn(control_.loop(), [this] { return node_.StartControl(); }));
     Q_RETURN_IF_ERROR(RunOn(data_.loop(), [this] { return node_.StartData(); }));
-    return RunOn(http_.loop(), [this] {
+    return RunOn(http_.loop(), [this, &config] {
       console_.Begin();
+      if (config.is_broker) web_.sampler().Start();
       return absl::OkStatus();
     });
   }
@@ -205,10 +230,11 @@ class Server {
     if (suffers) seams.rpc_client = &calls_;
     seams.state_stores = &state_stores_;
     seams.disk_space = &RealDiskSpace;
+    seams.flow = &flow_;
     seams.image_follower = &console_;
-    seams.control_random = &control_random_;
-    seams.data_random = &data_random_;
-    seams.secrets = &secrets_;
+    seams.control_random = &chance_.of_control;
+    seams.data_random = &chance_.of_data;
+    seams.secrets = &chance_.secrets;
     seams.login_pool = &tls_pool_;
     seams.certificates = [&certificates] { return certificates.Certificates(); };
     seams.on_fatal = [&stop](const absl::Status& why) { stop.Fail(why); };
@@ -224,9 +250,11 @@ class Server {
   PosixClock real_clock_;
   ChaosClock machine_clock_;
   ClusterClock clock_;
-  PosixRandom control_random_;
-  PosixRandom data_random_;
-  OpenSslSecretSource secrets_;
+  struct {
+    PosixRandom of_control;
+    PosixRandom of_data;
+    OpenSslSecretSource secrets;
+  } chance_;
   LoopThread control_;
   LoopThread data_;
   LoopThread http_;
@@ -243,6 +271,7 @@ class Server {
   LiveView view_;
   NodeConsole console_;
   WebConsole web_;
+  FlowAnswers flow_;
   RocksDbStateStores state_stores_;
   Node node_;
   SyncWatch& syncs_;

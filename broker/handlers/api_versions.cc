@@ -56,14 +56,17 @@ void AddFeatures(const MetadataImage& image, int16_t version, ApiVersionsRespons
 }
 
 void ApiVersions(const RequestContext& context, const kafka::ApiVersionsRequest& request,
-                 Reply<ApiVersionsResponse> reply, const HandlerRegistry& registry,
-                 ImageView* images) {
+                 Reply<ApiVersionsResponse> reply, HandlerRegistry& registry, ImageView* images) {
   ApiVersionsResponse response;
   if (context.version() >= 3 && (!IsValidSoftwareText(request.client_software_name) ||
                                  !IsValidSoftwareText(request.client_software_version))) {
     response.error_code = Code(KafkaError::kInvalidRequest);
     reply.Send(response);
     return;
+  }
+  if (context.version() >= 3) {
+    registry.connected().OnLibrary(context.connection->id, request.client_software_name,
+                                   request.client_software_version);
   }
   for (const auto& range : registry.Served(context.internal())) {
     response.api_keys.push_back(ToWire(range));

@@ -60,7 +60,7 @@ void PassOn(BrokerLinks* links, const AskNodeRequest& request, Reply<AskNodeResp
 void AskNode(const RequestContext& context, const AskNodeRequest& request,
              Reply<AskNodeResponse> reply, const BrokerConfig* config, NodeAnswers* answers,
              BrokerLinks* links, const Authorizer* authorizer, const ClientsSeen* clients,
-             EventLoop* loop) {
+             const ConnectedClients* connected, EventLoop* loop) {
   pb::NodeQuestion question;
   if (!question.ParseFromString(std::string(request.question.view()))) question.Clear();
   if (!MayAsk(question, reply.access())) {
@@ -75,6 +75,13 @@ void AskNode(const RequestContext& context, const AskNodeRequest& request,
   if (question.has_read_rights()) {
     AskNodeResponse response;
     response.answer = SharedBytes::FromString(TellRightsUsed(*authorizer, *clients, loop->clock()));
+    return reply.Send(response);
+  }
+  if (question.has_list_clients()) {
+    pb::NodeAnswer answer;
+    connected->Tell(loop->Now(), answer.mutable_clients());
+    AskNodeResponse response;
+    response.answer = SharedBytes::FromString(answer.SerializeAsString());
     return reply.Send(response);
   }
   if (answers == nullptr) {

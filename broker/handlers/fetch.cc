@@ -18,6 +18,7 @@
 #include "broker/handlers/fetch_rights.h"
 #include "broker/handlers/serve.h"
 #include "broker/handlers/topic_rules.h"
+#include "broker/readings/traffic.h"
 #include "broker/replica/fetch_session.h"
 #include "broker/replica/replica_api.h"
 #include "proto/kafka/error.h"
@@ -336,6 +337,7 @@ void Fetch(const RequestContext& context, const FetchRequest& request, Reply<Fet
   spec.replica = follower ? NodeId(replica) : kNoNode;
   spec.replica_epoch = BrokerEpoch(follower ? request.replica_state.replica_epoch : -1);
   spec.any_replica = replica == kLooksIntoReplicas;
+  spec.of_console = context.header.client_id == kConsoleClientId;
   spec.isolation = call->isolation;
   spec.partitions = std::move(call->session.partitions);
   if (IsJudged(*call, /*again=*/false, bugs)) {

@@ -67,6 +67,7 @@ void HandlerRegistry::HandleFrame(std::shared_ptr<const ConnectionInfo> connecti
   if (connection->bare_tokens && on_bare_token_) {
     return on_bare_token_(std::move(connection), std::string(frame.view()), std::move(responder));
   }
+  const size_t bytes = frame.size();
   kafka::Reader in(std::move(frame));
   auto header = kafka::DecodeRequestHeader(in);
   if (!header.ok()) {
@@ -102,6 +103,9 @@ void HandlerRegistry::HandleFrame(std::shared_ptr<const ConnectionInfo> connecti
   if (context.header.key() == kafka::ApiKey::kMetadata && !context.internal()) {
     clients_seen_.Note(*context.connection, context.client_id(), context.received);
   }
+  if (!context.internal() && context.connection->node == kNoNode) {
+    connected_.OnRequest(*context.connection, context.header, bytes, context.received);
+  }
   const bool follower = context.internal() && context.header.key() == kafka::ApiKey::kFetch;
   context.meter = follower ? &followers_fetches_ : &found->second.meter;
   context.meter->OnRequest();
@@ -128,6 +132,7 @@ void HandlerRegistry::OnConnectionFault(const ConnectionInfo& connection, Connec
 }
 
 void HandlerRegistry::OnConnectionClosed(const ConnectionInfo& connection) {
+  connected_.OnClosed(connection.id);
   for (const auto& observer : closed_observers_) observer(connection.id);
 }
 

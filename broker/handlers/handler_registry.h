@@ -22,6 +22,7 @@
 #include "base/check.h"
 #include "broker/handlers/api_meter.h"
 #include "broker/handlers/clients_seen.h"
+#include "broker/handlers/connected_clients.h"
 #include "broker/handlers/request_context.h"
 #include "broker/net/frame_handler.h"
 #include "proto/kafka/api.h"
@@ -83,6 +84,7 @@ class HandlerRegistry final : public FrameHandler {
 
   // Who has asked for metadata, as each client does again and again.
   const ClientsSeen& clients_seen() const { return clients_seen_; }
+  ConnectedClients& connected() { return connected_; }
 
   // Of each API that was asked for.
   std::vector<ApiReading> Read() const;
@@ -115,6 +117,7 @@ class HandlerRegistry final : public FrameHandler {
   const Authorizer* authorizer_ = nullptr;
   TokenHandler on_bare_token_;
   ClientsSeen clients_seen_;
+  ConnectedClients connected_;
   uint64_t last_connection_ = 0;
 };
 

@@ -24,6 +24,7 @@ namespace quorate {
 class AdminCalls;
 class BrokerLinks;
 class ClientsSeen;
+class ConnectedClients;
 class FetchSessionCache;
 class GroupCoordinator;
 class ImageView;
@@ -40,13 +41,14 @@ struct RequestBugSwitches;
 
 // What a broker has, each of its own type. Each outlives the registry; null only in tests, and
 // what the comments say.
-using BrokerParts = std::tuple<EventLoop*, const BrokerConfig*, ImageView*, AdminCalls*,
-                               ReplicaApi*, TopicCreator*, ProducerIdAllocator*, FetchSessionCache*,
-                               TransactionGate*, GroupCoordinator*, TransactionCoordinator*,
-                               MarkerWriter*, Logins*, const Authorizer*, const ClientsSeen*,
-                               NodeAnswers*,  // null: this node tells nothing about itself
-                               BrokerLinks*,  // for questions of people to other nodes
-                               const RequestBugSwitches*>;  // simulated mistakes
+using BrokerParts =
+    std::tuple<EventLoop*, const BrokerConfig*, ImageView*, AdminCalls*, ReplicaApi*, TopicCreator*,
+               ProducerIdAllocator*, FetchSessionCache*, TransactionGate*, GroupCoordinator*,
+               TransactionCoordinator*, MarkerWriter*, Logins*, const Authorizer*,
+               const ClientsSeen*, const ConnectedClients*,
+               NodeAnswers*,                // null: this node tells nothing about itself
+               BrokerLinks*,                // for questions of people to other nodes
+               const RequestBugSwitches*>;  // simulated mistakes
 
 // Registers `handler`. REQUIRES: the API has no handler yet.
 template <typename Request, typename Response, typename... Needs>

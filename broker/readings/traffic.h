@@ -14,9 +14,13 @@
 
 namespace quorate {
 
+// What a client of this id reads is not counted.
+inline constexpr char kConsoleClientId[] = "quorate-console";
+
 struct TopicTraffic {
   int64_t records_in = 0;  // appended as leader
   int64_t bytes_in = 0;
+  int64_t records_out = 0;            // offsets that clients were sent
   int64_t bytes_out = 0;              // to clients
   int64_t replication_bytes_out = 0;  // to followers
   int64_t appends = 0;                // asked for, of one partition each
@@ -27,6 +31,7 @@ struct TopicTraffic {
   void Add(const TopicTraffic& other) {
     records_in += other.records_in;
     bytes_in += other.bytes_in;
+    records_out += other.records_out;
     bytes_out += other.bytes_out;
     replication_bytes_out += other.replication_bytes_out;
     appends += other.appends;

@@ -169,6 +169,7 @@ absl::Status Partition::ReadRecords(const FetchSpec& spec, Offset from, Offset u
   }
   result->records = std::move(read->slices);
   result->record_bytes = read->bytes;
+  result->offsets = read->next_offset.value() - from.value();
   return absl::OkStatus();
 }
 
@@ -192,7 +193,9 @@ void Partition::WaitFor(Throttle* throttle) {
 void Partition::CountRead(const FetchSpec& spec, const FetchPartitionResult& result) {
   ++traffic_->reads;
   if (kafka::ErrorFor(result.status) == KafkaError::kKafkaStorageError) ++traffic_->failed_reads;
+  if (spec.of_console) return;
   (spec.internal ? traffic_->replication_bytes_out : traffic_->bytes_out) += result.record_bytes;
+  if (!spec.internal) traffic_->records_out += result.offsets;
 }
 
 void Partition::Watch(WatchKey key, const FetchSpec& spec, const FetchPartition& fetch) {

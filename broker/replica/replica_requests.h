@@ -96,6 +96,7 @@ struct FetchSpec {
   // The request of a tool that reads any replica: followers serve it too, up to the high watermark
   // that they know.
   bool any_replica = false;
+  bool of_console = false;  // what people look at is no traffic
   Isolation isolation = Isolation::kReadUncommitted;
   Micros max_wait{0};
   int32_t min_bytes = 1;
@@ -120,6 +121,7 @@ struct FetchPartitionResult {
   // watermark (consumers), the last stable offset (read committed), the log end (followers).
   std::vector<FileSlice> records;
   int64_t record_bytes = 0;
+  int64_t offsets = 0;  // that they have from the fetch offset on
   // For followers: LogTimes::right_from(), and of Log::compaction().
   Offset times_right_from = kNoOffset;
   Offset gaps_to = kNoOffset;

@@ -11,8 +11,10 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "base/posix/own_binary.h"
+#include "base/posix/posix_file_system.h"
 #include "base/status_macros.h"
 #include "chaos/plan.h"
+#include "chaos/report.h"
 #include "chaos/verdict_json.h"
 #include "chaos/work.h"
 #include "cli/commands/chaos_certificate.h"
@@ -124,6 +126,16 @@ absl::StatusOr<Performance> Perform(const RunOptions& options,
   ChaosSeries series(
       control, program, stop, [&work] { return work == nullptr ? absl::OkStatus() : work->Feed(); },
       SayMeanwhile);
+  if (const ReportOptions& report = options.report; !report.html.empty()) {
+    SayMeanwhile(Printable(report.html) + " can be watched in a browser while it grows");
+    series.OnProgress([&control, &report](const std::string& progress) {
+      const absl::StatusOr<std::string> timeline = control.Ask("GET", "/v1/timeline");
+      if (!timeline.ok()) return;
+      const std::string page = chaos::HtmlReportSoFar(*timeline, report.subject, progress);
+      IgnoreError(PosixFileSystem().WriteFileAtomically(report.html, page),
+                  "the last write says it");
+    });
+  }
   Q_ASSIGN_OR_RETURN(const bool done, series.Run(plan, time));
   // Who connected by himself may have seen enough.
   if (!done && !options.attach) return absl::CancelledError("interrupted");

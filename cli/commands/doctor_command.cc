@@ -235,7 +235,7 @@ void LookAtTopics(const MetadataImage& image, WhyFindings* findings) {
       ": writes with acks=all stop with the first broker that does, as min.insync.replicas is the "
       "number of replicas",
       RelaxText(all_needed));
-  add("one-rack", std::move(one_rack), ": all copies of a partition are in one rack",
+  add("one-rack", std::move(one_rack), ": all replicas of a partition are in one rack",
       "quorate rebalance");
 }
 

@@ -130,15 +130,15 @@ void PrintPositions(const GroupView& view) {
                     NumberOrNone(position.end), std::to_string(position.lag()),
                     member == nullptr ? "-" : member->client_id + " at " + member->host});
   }
-  PrintTable({"TOPIC", "PARTITION", "COMMITTED", "END", "BEHIND", "READ BY"}, rows);
+  PrintTable({"TOPIC", "PARTITION", "COMMITTED", "END", "LAG", "READ BY"}, rows);
 }
 
 void Show(const GroupView& view, const GroupOptions& options) {
   const std::string assignor =
       view.assignor.empty() ? "" : absl::StrFormat(", assignor %s", view.assignor);
-  PrintLine(Printable(absl::StrFormat("Group %s: %s, %s, coordinator %d%s, %s behind", view.id,
+  PrintLine(Printable(absl::StrFormat("Group %s: %s, %s, coordinator %d%s, lag %d", view.id,
                                       view.state, Counted(std::ssize(view.members), "member"),
-                                      view.coordinator, assignor, Counted(view.lag(), "record"))));
+                                      view.coordinator, assignor, view.lag())));
   if (options.show.state) return;
   if (options.show.members && !view.members.empty()) PrintMembers(view);
   if (!options.show.members && !view.positions.empty()) PrintPositions(view);

@@ -16,6 +16,7 @@
 #include "cli/terminal/table.h"
 #include "cli/terminal/terminal.h"
 #include "cli/terminal/text.h"
+#include "history/for_people.h"
 #include "history/metadata_past.h"
 #include "history/moment.h"
 #include "history/past_answers.h"
@@ -37,6 +38,7 @@ struct QuestionOptions {
   std::string from;
   std::string to;
   int64_t count = -1;
+  bool epochs = false;
   bool json() const { return output == "json"; }
 };
 
@@ -151,8 +153,14 @@ void PrintDiff(const QuestionOptions& options, const MetadataPast& past, bool cu
   if (cut_short) PrintLine(past.KnownSinceText() + ": what changed before is not on this disk");
   PrintLine(absl::StrFormat("from %s to %s%s", ToString(diff.from), ToString(diff.to),
                             diff.changes.empty() ? ": nothing changed" : ""));
-  for (const PartChange& change : diff.changes) {
+  std::vector<PartChange> changes = diff.changes;
+  const size_t left_out = SortForPeople(options.epochs, &changes);
+  for (const PartChange& change : changes) {
     PrintLine(Printable(change.path.ToShortString() + ": " + InWords(change)));
+  }
+  if (left_out > 0) {
+    PrintLine(absl::StrFormat(
+        "left out, as only epochs and counters differ: %d; --epochs shows them", left_out));
   }
 }
 
@@ -269,6 +277,7 @@ void RegisterMetadataQuestionCommands(Command metadata) {
   diff.Add("from", &of_diff->from, std::string("The earlier moment: ") + kMomentForms);
   diff.Add("to", &of_diff->to, "The later one; now if it is not given");
   diff.Add("path", &of_diff->path, std::string("Only what changed here: ") + kPathForms);
+  diff.AddFlag("--epochs", &of_diff->epochs, "Also what differs only in epochs and counters");
   AddQuestion(diff, of_diff, "diff", {&of_diff->from, &of_diff->to, &of_diff->path}, Diff);
   diff.Footer(
       "Examples:\n  quorate metadata diff -2h\n"

@@ -1,22 +1,28 @@
 // quorate top: the cluster in a terminal, live.
-#include <poll.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <chrono>
 #include <map>
 #include <memory>
+#include <optional>
+#include <set>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/str_format.h"
 #include "base/posix/posix_clock.h"
 #include "base/status_macros.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/listed_moves.h"
+#include "cli/commands/top_view.h"
 #include "cli/commands/why.h"
 #include "cli/terminal/output.h"
+#include "cli/terminal/screen.h"
 #include "cli/terminal/stop_signal.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/terminal.h"
+#include "cli/terminal/text.h"
 #include "history/moment.h"
 #include "proto/kafka/messages/metadata.h"
 
@@ -32,19 +38,55 @@ struct TopOptions {
   ClientOptions client;
   int every = 2;
   int64_t count = -1;
+  bool all = false;
 };
 
 // All that is shown, at one moment.
 struct Sight {
-  MonoTime time;
   size_t brokers = 0;
   size_t partitions = 0;
   size_t leaderless = 0;
   size_t under_replicated = 0;
-  std::map<PartitionName, GroupPlace> ends;
-  std::vector<GroupView> groups;
-  size_t groups_left_out = 0;
+  TopSight flow;
 };
+
+TopSight::Group SumsOf(const GroupView& view) {
+  TopSight::Group group = {view.state, std::ssize(view.members), view.lag(), ""};
+  std::set<std::string> topics;
+  for (const auto& [name, position] : view.positions) {
+    topics.insert(name.first);
+    group.lag_is_partial = group.lag_is_partial || position.end < 0;
+    if (position.end < 0) continue;
+    ++group.partitions;
+    group.next += position.end - position.lag();
+    group.end += position.end;
+  }
+  group.topics = SomeOf({topics.begin(), topics.end()});
+  return group;
+}
+
+// Of more than kMostGroups those with most lag, if the brokers tell that.
+std::vector<std::string> GroupsToWatch(BrokerClients& clients, size_t* left_out) {
+  std::vector<std::string> names;
+  for (const auto& [id, address] : clients.brokers()) {
+    const auto groups = GroupsAt(clients, id);
+    if (!groups.ok()) continue;  // it went just now
+    for (const auto& [name, state] : *groups) names.push_back(name);
+  }
+  if (names.size() <= kMostGroups) return names;
+  pb::NodeQuestion question;
+  question.mutable_read_flow()->set_groups(true);
+  std::map<std::string, int64_t> lags;
+  for (const auto& [id, address] : clients.brokers()) {
+    const auto answer = AskNode(clients, id, question);
+    if (!answer.ok()) continue;
+    for (const pb::Flow::Group& group : answer->flow().groups()) lags[group.id()] = group.lag();
+  }
+  std::ranges::stable_sort(names, {}, [&lags](const std::string& name) { return -lags[name]; });
+  *left_out = names.size() - kMostGroups;
+  names.resize(kMostGroups);
+  return names;
+}
 
 absl::StatusOr<Sight> Look(const TopOptions& options) {
   const int timeout_ms = options.client.timeout_ms;
@@ -56,6 +98,7 @@ absl::StatusOr<Sight> Look(const TopOptions& options) {
   Q_ASSIGN_OR_RETURN(const auto metadata, first->Call(request, timeout_ms));
   Sight sight;
   sight.brokers = brokers.size();
+  std::map<PartitionName, GroupPlace> ends;
   ListedMoves moves;
   for (const auto& topic : metadata.topics) {
     moves.AskAbout(topic, *first);
@@ -64,127 +107,115 @@ absl::StatusOr<Sight> Look(const TopOptions& options) {
       sight.leaderless += partition.leader_id < 0;
       sight.under_replicated +=
           partition.isr_nodes.size() < moves.Factor(topic.name.value_or(""), partition);
-      if (!topic.is_internal) sight.ends[{topic.name.value_or(""), partition.partition_index}];
+      if (!topic.is_internal) ends[{topic.name.value_or(""), partition.partition_index}];
     }
   }
   BrokerClients clients(options.client.access, std::move(brokers), timeout_ms);
-  Q_RETURN_IF_ERROR(ReadEnds(clients, &sight.ends));
-  sight.time = PosixClock().Now();
-  for (const auto& [id, address] : clients.brokers()) {
-    const auto groups = GroupsAt(clients, id);
-    if (!groups.ok()) continue;  // it went just now
-    for (const auto& [name, state] : *groups) {
-      if (sight.groups.size() >= kMostGroups) {
-        ++sight.groups_left_out;
-        continue;
-      }
-      auto view = ViewGroup(clients, name);
-      if (view.ok()) sight.groups.push_back(*std::move(view));
-    }
+  Q_RETURN_IF_ERROR(ReadEnds(clients, &ends));
+  sight.flow.time = PosixClock().Now();
+  for (const auto& [name, place] : ends) {
+    TopSight::Topic& topic = sight.flow.topics[name.first];
+    topic.records += std::max<int64_t>(place.end - place.begin, 0);
+    if (place.end >= 0) topic.ends[name.second] = place.end;
+  }
+  for (const std::string& name : GroupsToWatch(clients, &sight.flow.groups_left_out)) {
+    if (const auto view = ViewGroup(clients, name); view.ok())
+      sight.flow.groups[name] = SumsOf(*view);
   }
   return sight;
 }
 
-std::string Rate(int64_t records, double seconds) {
-  return absl::StrFormat("%.0f", static_cast<double>(std::max<int64_t>(records, 0)) / seconds);
+std::string HeadOf(const TopOptions& options, const Sight& now) {
+  const std::string head = absl::StrFormat(
+      "%s  %d brokers, %d partitions: ", TimeText(PosixClock().WallNow()).substr(0, 19) + "Z",
+      now.brokers, now.partitions);
+  if (now.leaderless + now.under_replicated == 0) return head + "all replicas in sync";
+  return head +
+         Coloured(now.leaderless > 0 ? Colour::kRed : Colour::kYellow,
+                  absl::StrFormat("%d without a leader, %d lack a replica", now.leaderless,
+                                  now.under_replicated)) +
+         WithLogin(options.client, "  -> quorate why");
 }
 
-// The busiest topics.
-void PrintTopics(const Sight& before, const Sight& now, double seconds) {
-  struct Traffic {
-    int64_t written = 0;
-    int64_t held = 0;
-  };
-  std::map<std::string, Traffic> topics;
-  int64_t all = 0;
-  for (const auto& [name, ends] : now.ends) {
-    Traffic& topic = topics[name.first];
-    topic.held += std::max<int64_t>(ends.end - ends.begin, 0);
-    const auto was = before.ends.find(name);
-    if (was == before.ends.end() || was->second.end < 0 || ends.end < 0) continue;
-    topic.written += ends.end - was->second.end;
-    all += ends.end - was->second.end;
-  }
-  std::vector<std::pair<std::string, Traffic>> busiest(topics.begin(), topics.end());
-  std::stable_sort(busiest.begin(), busiest.end(), [](const auto& a, const auto& b) {
-    return a.second.written > b.second.written;
-  });
-  std::vector<std::vector<std::string>> rows;
-  for (size_t i = 0; i < std::min(busiest.size(), kMostRows); ++i) {
-    rows.push_back({busiest[i].first, Rate(busiest[i].second.written, seconds),
-                    std::to_string(busiest[i].second.held)});
-  }
-  PrintLine(absl::StrFormat("\n%s records/s are written to %d topics", Rate(all, seconds),
-                            topics.size()));
-  if (!rows.empty()) PrintTable({"TOPIC", "RECORDS/S", "RECORDS"}, rows);
-}
+class Watcher {
+ public:
+  explicit Watcher(const TopOptions& options) : options_(options), view_(options.all) {}
 
-// The groups that have most to read.
-void PrintGroups(const Sight& before, const Sight& now, double seconds) {
-  std::map<std::string, int64_t> read_before;
-  const auto read = [](const GroupView& group) {
-    int64_t sum = 0;
-    for (const auto& [name, position] : group.positions) sum += position.committed;
-    return sum;
-  };
-  for (const GroupView& group : before.groups) read_before[group.id] = read(group);
-  std::vector<const GroupView*> slowest;
-  for (const GroupView& group : now.groups) slowest.push_back(&group);
-  std::stable_sort(slowest.begin(), slowest.end(),
-                   [](const GroupView* a, const GroupView* b) { return a->lag() > b->lag(); });
-  std::vector<std::vector<std::string>> rows;
-  for (size_t i = 0; i < std::min(slowest.size(), kMostRows); ++i) {
-    const GroupView& group = *slowest[i];
-    const auto was = read_before.find(group.id);
-    rows.push_back({group.id, group.state, std::to_string(group.members.size()),
-                    was == read_before.end() ? "-" : Rate(read(group) - was->second, seconds),
-                    std::to_string(group.lag())});
-  }
-  PrintLine("");
-  if (rows.empty()) return PrintLine("no consumer groups");
-  PrintTable({"GROUP", "STATE", "MEMBERS", "READS/S", "BEHIND"}, rows);
-  if (now.groups_left_out > 0) PrintLine(absl::StrFormat("%d more groups", now.groups_left_out));
-}
-
-void PrintSight(const TopOptions& options, const Sight& before, const Sight& now) {
-  const double seconds =
-      std::max(std::chrono::duration<double>(now.time - before.time).count(), 0.001);
-  if (isatty(STDOUT_FILENO)) Print(kClear);
-  PrintLine(absl::StrFormat(
-      "%s  %s  %d brokers, %d partitions: %d without a leader, %d with too few copies%s",
-      options.client.access.servers(), TimeText(PosixClock().WallNow()), now.brokers,
-      now.partitions, now.leaderless, now.under_replicated,
-      now.leaderless + now.under_replicated > 0 ? WithLogin(options.client, "  -> quorate why")
-                                                : ""));
-  PrintTopics(before, now, seconds);
-  PrintGroups(before, now, seconds);
-}
-
-// False if it was told to stop.
-bool Pause(int seconds) {
-  for (int left = seconds * 1000; left > 0 && !Interrupted(); left -= kPauseStepMs) {
-    poll(nullptr, 0, kPauseStepMs);
-  }
-  return !Interrupted() && !ReaderIsGone();
-}
-
-int Watch(const TopOptions& options) {
-  CatchStopSignals();
-  absl::StatusOr<Sight> before = Look(options);
-  if (!before.ok()) return ReportUnreached("cluster not asked", before.status(), options.client);
-  for (int64_t shown = 0; shown != options.count && Pause(options.every); ++shown) {
-    absl::StatusOr<Sight> now = Look(options);
-    if (!now.ok()) {
-      // It may come back: that is what one watches for.
-      PrintLine("not answered: " + std::string(now.status().message()));
-    } else {
-      PrintSight(options, *before, *now);
-      before = std::move(now);
+  int Run() {
+    const absl::StatusOr<Sight> first = Look(options_);
+    if (!first.ok()) return ReportUnreached("cluster not asked", first.status(), options_.client);
+    Take(*first);
+    if (keyboard_.is_there()) Draw();
+    for (int64_t shown = 0; shown != options_.count && Pause(); ++shown) {
+      if (const absl::StatusOr<Sight> now = Look(options_); now.ok()) {
+        Take(*now);
+        Draw();
+      } else {
+        // It may come back: that is what one watches for.
+        head_ = Printable("not answered: " + std::string(now.status().message()));
+        PrintLine(head_);
+      }
+      if (!FlushOutput()) break;
     }
-    if (!FlushOutput()) break;
+    return Interrupted() ? +kExitInterrupted : +kExitDone;
   }
-  return Interrupted() ? +kExitInterrupted : +kExitDone;
-}
+
+ private:
+  void Take(const Sight& sight) {
+    head_ = HeadOf(options_, sight);
+    view_.Add(sight.flow);
+  }
+
+  void Draw() {
+    constexpr size_t kOtherLines = 14;
+    const size_t height = TerminalHeight();
+    const size_t rows =
+        height == 0 ? kMostRows : (std::max(height, kOtherLines + 4) - kOtherLines) / 2;
+    if (isatty(STDOUT_FILENO)) Print(kClear);
+    Print(head_ + "\n\n" + view_.Text(rows, TerminalWidth()));
+    if (keyboard_.is_there()) PrintLine("\n" + Coloured(Colour::kInverse, view_.Keys()));
+    FlushOutput();
+  }
+
+  // False if it is to end.
+  bool Pause() {
+    const MonoTime until = PosixClock().Now() + std::chrono::seconds(options_.every);
+    while (PosixClock().Now() < until && !Interrupted()) {
+      const int key = keyboard_.Next(kPauseStepMs);
+      if (key == Keyboard::kNone) continue;
+      const TopView::Wish wish = view_.Press(key);
+      if (wish == TopView::Wish::kQuit) return false;
+      if (wish == TopView::Wish::kWhy) Explain();
+      Draw();
+    }
+    return !Interrupted() && !ReaderIsGone();
+  }
+
+  // The chosen row, or all; until a key is pressed.
+  void Explain() {
+    const std::optional<TopView::Row>& row = view_.chosen();
+    WhyOptions why;
+    why.place.client = options_.client;
+    why.subject = row ? row->name : "";
+    Print(kClear);
+    PrintLine(
+        !row ? "$ quorate why"
+             : Printable(absl::StrFormat("$ quorate why %s %s", row->is_group ? "group" : "topic",
+                                         ShellWord(row->name))));
+    FlushOutput();
+    (!row ? WhyAnything : row->is_group ? WhyOneGroup : WhyTopic)(why);
+    PrintLine("\n" + Coloured(Colour::kInverse, "any key goes back"));
+    FlushOutput();
+    while (keyboard_.is_there() && !Interrupted() &&
+           keyboard_.Next(kPauseStepMs) == Keyboard::kNone) {
+    }
+  }
+
+  const TopOptions& options_;
+  Keyboard keyboard_;
+  TopView view_;
+  std::string head_;
+};
 
 }  // namespace
 
@@ -195,8 +226,14 @@ void RegisterTopCommand(Command app) {
   AddServerOptions(top, &options->client);
   top.Add("--every", &options->every, "Seconds between two looks").Between(1, 3600).ShowDefault();
   top.Add("-n,--count", &options->count, "Look so many times; else until Ctrl-C");
-  top.OnRun([options] { return Watch(*options); });
-  top.Footer("Examples:\n  quorate top\n  quorate top -n 1   # once, for a script or a note");
+  top.AddFlag("-a,--all", &options->all, "Also topics and groups in which nothing moves");
+  top.OnRun([options] {
+    CatchStopSignals();
+    return Watcher(*options).Run();
+  });
+  top.Footer(
+      "Keys: q quits, / filters, s sorts, a shows all, arrows choose a row, w asks why.\n"
+      "Examples:\n  quorate top\n  quorate top -n 1   # once, for a script or a note");
 }
 
 }  // namespace quorate

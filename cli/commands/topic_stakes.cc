@@ -238,8 +238,7 @@ std::vector<std::string> InWords(const TopicStakes& stakes, WallMillis now) {
         reader.members == 0
             ? "no members now"
             : absl::StrFormat("%d member%s", reader.members, reader.members == 1 ? "" : "s");
-    lines.push_back(
-        absl::StrFormat("read by %s: %s, %d records behind", group, members, reader.behind));
+    lines.push_back(absl::StrFormat("read by %s: %s, lag %d", group, members, reader.behind));
   }
   if (stakes.readers.empty() && stakes.all_groups_asked) lines.push_back("read by no group");
   if (!stakes.all_groups_asked) lines.push_back("not all groups were asked whether they read it");

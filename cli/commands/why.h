@@ -25,6 +25,11 @@ struct WhyOptions {
   std::string subject;  // of `topic`, `group` and `client`
 };
 
+// The commands `why`, `why topic` and `why group`: they print, and return the exit code.
+int WhyAnything(const WhyOptions& options);
+int WhyTopic(const WhyOptions& options);
+int WhyOneGroup(const WhyOptions& options);
+
 // Brokers and partitions, by the metadata log. `topic`: "" for all, orders or orders/3.
 // ERRORS: as FindTroubles; kNotFound (no such topic).
 absl::StatusOr<WhyFindings> WhyMetadata(MetadataPast* past, const std::string& topic);

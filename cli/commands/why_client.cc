@@ -78,7 +78,7 @@ std::string PlaceIn(BrokerClients& clients, const std::string& group, const std:
     }
   }
   if (members == 0) return "";
-  return absl::StrFormat("%s %s in group %s (%s), with %s; the group is %d records behind", client,
+  return absl::StrFormat("%s %s in group %s (%s), with %s; the group has a lag of %d", client,
                          members == 1 ? "is" : absl::StrFormat("is %d members", members), group,
                          view->state, partitions.empty() ? "no partition" : SomeOf(partitions),
                          view->lag());

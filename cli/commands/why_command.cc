@@ -14,10 +14,12 @@
 #include "cli/commands/why.h"
 #include "cli/commands/why_first_use.h"
 #include "cli/terminal/output.h"
+#include "cli/terminal/screen.h"
 #include "cli/terminal/terminal.h"
 #include "cli/terminal/text.h"
 #include "cluster/quorum_client.h"
 #include "history/deletion_findings.h"
+#include "history/for_people.h"
 #include "history/moment.h"
 #include "history/past_answers.h"
 
@@ -32,11 +34,13 @@ constexpr int kQuickMs = 500;
 
 std::string WordOf(Weight weight) {
   if (weight == Weight::kWas) return "was ";
-  return weight == Weight::kNow ? "now " : "next";
+  return weight == Weight::kNow ? Coloured(Colour::kRed, "now ")
+                                : Coloured(Colour::kYellow, "next");
 }
 
-void PrintFinding(const WhyFinding& finding) {
-  PrintLine(Printable(absl::StrFormat("%s  %s", WordOf(finding.weight), finding.what)));
+void PrintFinding(const FoldedFinding& folded) {
+  const WhyFinding& finding = folded.first;
+  PrintLine(WordOf(finding.weight) + "  " + Printable(finding.what));
   std::string since;
   if (finding.since != 0) {
     since = absl::StrFormat("since %s, %s", TimeText(finding.since),
@@ -45,6 +49,9 @@ void PrintFinding(const WhyFinding& finding) {
   if (!finding.because.empty()) since += (since.empty() ? "" : ": ") + finding.because;
   if (!since.empty()) PrintLine(Printable("      " + since));
   if (!finding.next.empty()) PrintLine(Printable("      -> " + finding.next));
+  for (const std::string& what : folded.alike) PrintLine(Printable("      also: " + what));
+  if (folded.more > 0)
+    PrintLine(absl::StrFormat("      and %d more like it; -o json has all", folded.more));
 }
 
 // No majority of controllers: then all else is as old as that.
@@ -97,6 +104,8 @@ int ReportSilence(const absl::Status& status, const ClientOptions& client) {
                      "quorate why DIRECTORY   # a node's log directory tells what it knew; quorate "
                      "quickstart starts a new cluster");
 }
+
+}  // namespace
 
 int WhyAnything(const WhyOptions& options) {
   const ClientOptions& client = options.place.client;
@@ -208,6 +217,8 @@ int WhyOneGroup(const WhyOptions& options) {
                         "Nothing is wrong with it.");
 }
 
+namespace {
+
 int WhyOneClient(const WhyOptions& options) {
   const ClientOptions& client = options.place.client;
   if (NeedsCluster(options)) return kExitUsage;
@@ -287,7 +298,7 @@ int ReportFindings(const std::string& schema, const WhyOptions& options, WhyFind
     PrintLine(out.dump(2, ' ', false, json::error_handler_t::replace));
   } else {
     for (const std::string& line : words) PrintLine(Printable(line));
-    for (const WhyFinding& finding : findings) PrintFinding(finding);
+    for (const FoldedFinding& finding : Folded(findings)) PrintFinding(finding);
     if (is_well && missing.empty()) PrintLine(findings.empty() ? nothing : "Nothing is wrong now.");
     for (const std::string& one : missing) PrintLine(Printable("not looked at: " + one));
   }

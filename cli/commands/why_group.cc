@@ -221,11 +221,10 @@ void CompareProgress(const WatchedGroup& group, WhyFindings* findings,
   const auto per_second = [&group](int64_t records) { return records * 1000 / group.span; };
   const std::string state =
       absl::StrFormat("%s: %s, %d members", after.id, after.state, after.members.size());
-  words->push_back(
-      after.positions.empty()
-          ? state + ", and nothing committed"
-          : absl::StrFormat("%s, %d records behind; reads %d records/s, %d/s are written", state,
-                            WaitingIn(after), per_second(read), per_second(written)));
+  words->push_back(after.positions.empty()
+                       ? state + ", and nothing committed"
+                       : absl::StrFormat("%s, lag %d; reads %d records/s, %d/s are written", state,
+                                         after.lag(), per_second(read), per_second(written)));
   if (findings->size() > already || !FallsBehind(read, written, WaitingIn(after), group.span))
     return;
   WhyFinding finding;
@@ -403,10 +402,9 @@ absl::StatusOr<WhyFindings> WhyGroup(BrokerClients& clients, const std::string& 
   const bool in_vain = !findings.empty() && findings[0].weight == Weight::kNow;
   if (now.members.empty()) {
     WhyFinding unread = Unread(now, events);
-    words->push_back(absl::StrFormat("%s: no members; %s", group,
-                                     now.positions.empty()
-                                         ? "it has committed nothing"
-                                         : absl::StrFormat("%d records behind", WaitingIn(now))));
+    words->push_back(absl::StrFormat(
+        "%s: no members; %s", group,
+        now.positions.empty() ? "it has committed nothing" : absl::StrFormat("lag %d", now.lag())));
     if (!unread.because.empty()) {
       words->push_back(absl::StrFormat("the last one went %s ago: %s",
                                        SpanText(WallNow() - unread.since), unread.because));

@@ -6,10 +6,10 @@ namespace {
 
 constexpr char kStyle[] = R"(:root{color-scheme:light dark;--ink:#1d2430;--dim:#566173;
 --line:#d5dae2;--page:#fff;--card:#f5f7fa;--bad:#b3261e;--soon:#8a5300;--good:#17693f;
---link:#1f4f99;--bar:#1d2430;--bar-ink:#fff}
+--link:#1f4f99;--bar:#1d2430;--bar-ink:#fff;--second:#0b7a75}
 @media(prefers-color-scheme:dark){:root{--ink:#e6e9ef;--dim:#a2adbd;--line:#3a4453;--page:#14181f;
 --card:#1e242e;--bad:#ff8a80;--soon:#f2b45c;--good:#7fd6a4;--link:#9bc1ff;--bar:#0d1015;
---bar-ink:#e6e9ef}}
+--bar-ink:#e6e9ef;--second:#6fd3cd}}
 *{box-sizing:border-box}
 html{-webkit-text-size-adjust:100%}
 body{margin:0;background:var(--page);color:var(--ink);font:16px/1.5 system-ui,sans-serif}
@@ -73,7 +73,35 @@ max-height:24rem;overflow:auto}
 .facts{display:flex;flex-wrap:wrap;gap:.1rem 1.25rem;margin:0}
 ul{padding-left:1.2rem;margin:.4rem 0}
 details{margin:.75rem 0}summary{cursor:pointer}
-@media(max-width:46rem){.wide{display:none}th,td,.n{padding-right:.6rem}
+.scroll td.name{overflow-wrap:anywhere;min-width:6.5rem}
+h2 a{font-size:.9rem;font-weight:400;margin-left:.75rem}
+label.check{flex-direction:row;align-items:center;gap:.4rem}
+.pair{display:grid;grid-template-columns:repeat(auto-fit,minmax(min(22rem,100%),1fr));gap:0 2rem}
+figure{margin:.75rem 0;padding-right:10px;align-self:end}
+figcaption{display:flex;flex-wrap:wrap;gap:0 1rem;font-size:.94rem}
+.key::before{content:"";display:inline-block;width:1.3rem;margin:0 .35rem .25rem 0;
+border-top:3px solid var(--link)}.key.k1::before{border-top:3px dashed var(--second)}
+.chart{display:block}.chart,.chart svg{overflow:visible}.floor{stroke:var(--line)}
+.chart path{fill:none;stroke:var(--link);stroke-width:2.5;stroke-linecap:round;
+stroke-linejoin:round;vector-effect:non-scaling-stroke}
+.chart path.k1{stroke:var(--second);stroke-width:2;stroke-dasharray:4 5}
+.flag{stroke:var(--soon);stroke-width:2}.failed{stroke:var(--bad);stroke-dasharray:4 3}
+.started{stroke:var(--dim);stroke-width:1}
+.chart text{fill:var(--ink);font-size:13px;font-weight:700;text-anchor:middle}
+.axis{display:flex;justify-content:space-between;max-width:none;margin:0;font-size:.8rem;
+color:var(--dim)}
+.flags{margin:.4rem 0;padding-left:1.8rem;overflow-wrap:anywhere}.flags li{padding:.1rem 0}
+.map td{min-width:4.5rem}
+.map i{display:inline-block;width:12px;height:12px;margin:0 3px 0 0;background:var(--link)}
+.map i.f{background:none;border:2px solid var(--link);border-radius:4px}
+.map i.x{background:var(--bad);clip-path:polygon(20% 0,50% 30%,80% 0,100% 20%,70% 50%,100% 80%,
+80% 100%,50% 70%,20% 100%,0 80%,30% 50%,0 20%)}
+@media(min-width:60rem){td>.bad,td>.soon{white-space:nowrap}}
+.command{display:block;background:var(--card);border-radius:.3rem;padding:.45rem .7rem;
+user-select:all}
+@media(max-width:46rem){header{gap:0}header a{padding:.5rem .3rem;font-size:.86rem}
+.map th{white-space:normal}
+.wide{display:none}th,td,.n{padding-right:.6rem}
 .stack,.stack tbody,.stack tr,.stack td{display:block}.stack thead{display:none}
 .stack tr{border-bottom:1px solid var(--line);padding:.5rem 0}
 .stack td{border:0;padding:.05rem 0;text-align:left}}
@@ -89,14 +117,15 @@ const load = async (url, into, wanted = () => true) => {
 };
 const follows = () => document.querySelector('main[data-follows]');
 if (follows()) {
+  const pause = location.pathname.endsWith('/messages') ? 2000 : 5000;
   const again = async () => {
-    const main = follows();
+    const main = document.querySelector('main');
     const busy = document.hidden || main.contains(document.activeElement) ||
         String(getSelection()) || main.querySelector('details[open]');
     if (!busy) await load(location.href, 'main').catch(() => {});
-    setTimeout(again, 5000);
+    setTimeout(again, pause);
   };
-  setTimeout(again, 5000);
+  setTimeout(again, pause);
 }
 const slider = document.querySelector('form[data-live] input[type=range]');
 if (slider) {

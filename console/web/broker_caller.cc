@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
+#include "broker/readings/traffic.h"
 #include "console/cluster_health.h"
 #include "proto/kafka/client/check_code.h"
 #include "proto/kafka/messages/act_for.h"
@@ -57,7 +58,7 @@ BrokerCaller::BrokerCaller(const WebEnv& env, Network* network)
             Q_ASSIGN_OR_RETURN(const Way way, WayTo(broker, env));
             return way.at;
           },
-          {.client_id = "quorate-console",
+          {.client_id = kConsoleClientId,
            .max_frame_bytes = kMaxAnswerBytes,
            .patience = kPatience},
           [&env](NodeId broker, KafkaClientConnection& connection) {

@@ -134,7 +134,11 @@ void ConditionReader::Finish(const std::shared_ptr<Asking>& asking) {
                    [](const RememberedEvent& a, const RememberedEvent& b) {
                      return a.event.time_ms() < b.event.time_ms();
                    });
-  for (WhyFindings found : {RefusedNow(SumUp(asking->incidents)), SlowNow(asking->incidents)}) {
+  const std::vector<ClientTrouble> troubles = SumUp(asking->incidents);
+  for (const ClientTrouble& trouble : troubles) {
+    if (!trouble.of_own_tool()) condition.refused.push_back(FindingOf(trouble));
+  }
+  for (WhyFindings found : {RefusedNow(troubles), SlowNow(asking->incidents)}) {
     for (WhyFinding& finding : found) condition.findings.push_back(std::move(finding));
   }
   // What is over is no trouble.

@@ -30,6 +30,7 @@ struct Condition {
   // Full and slow disks, wrong clocks, certificates that end, clients that are refused, restless
   // groups.
   WhyFindings findings;
+  WhyFindings refused;               // all clients that were in the last minutes
   std::map<NodeId, Space> space;     // of each broker's fullest disk
   std::vector<std::string> missing;  // brokers that did not tell, and why
 };

@@ -10,6 +10,7 @@
 #include "base/blocking_pool.h"
 #include "base/event_loop.h"
 #include "broker/auth/password_check.h"
+#include "broker/readings/traffic.h"
 #include "security/login/plain.h"
 #include "security/rights/right_words.h"
 
@@ -17,7 +18,6 @@ namespace quorate {
 namespace {
 
 constexpr char kListener[] = "HTTP";
-constexpr char kClientId[] = "quorate-console";
 
 absl::Status LogIn() {
   return absl::UnauthenticatedError(
@@ -110,7 +110,8 @@ absl::Status ConsoleDoor::Check(const Visitor& visitor, AclOperation operation, 
   if (Shows(visitor, operation, type, name)) return absl::OkStatus();
   // Each browser begins without a login: that is nothing for the log.
   if (!visitor.has_logged_in()) return LogIn();
-  const RightAsked asked{{visitor.principal, visitor.host}, kClientId, operation, type, name};
+  const RightAsked asked{
+      {visitor.principal, visitor.host}, kConsoleClientId, operation, type, name};
   const AclDecision decision = rights_.Decide(asked);
   audit_.Refused(asked, decision, /*on_trial=*/false);
   return absl::PermissionDeniedError(absl::StrFormat(

@@ -10,15 +10,16 @@ struct Section {
   std::string_view title;
   std::string_view path;
 };
-constexpr Section kSections[] = {{"overview", "Overview", "/"},
-                                 {"topics", "Topics", "/topics"},
-                                 {"groups", "Groups", "/groups"},
-                                 {"metadata", "Metadata", "/metadata"}};
+constexpr Section kSections[] = {
+    {"overview", "Overview", "/"},      {"topics", "Topics", "/topics"},
+    {"groups", "Groups", "/groups"},    {"map", "Map", "/map"},
+    {"clients", "Clients", "/clients"}, {"metadata", "Metadata", "/metadata"}};
 
 int StatusOf(const absl::Status& why) {
   if (absl::IsInvalidArgument(why) || absl::IsOutOfRange(why)) return 400;
   if (absl::IsUnauthenticated(why)) return 401;
   if (absl::IsPermissionDenied(why)) return 403;
+  if (absl::IsFailedPrecondition(why)) return 409;
   return absl::IsNotFound(why) ? 404 : 503;
 }
 
@@ -31,7 +32,7 @@ HttpResponse Framed(const WebPage& page) {
          "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; "
          "style-src 'self'; script-src 'self'; connect-src 'self'; img-src 'self'; "
          "form-action 'self'; base-uri 'none'\">"
-         "<meta name=\"referrer\" content=\"no-referrer\">"
+         "<meta name=\"referrer\" content=\"same-origin\">"
       << "<title>" << page.title
       << " - Quorate</title><link rel=\"icon\" href=\"/console.svg\">"
          "<link rel=\"stylesheet\" href=\"/console.css\">"
@@ -62,6 +63,19 @@ HttpResponse Refused(std::string_view section, const absl::Status& why) {
   page.body << "<h1>" << page.title << "</h1>";
   Refuse(why, &page);
   return Framed(page);
+}
+
+Html OpenTable(std::string_view name) {
+  return Html() << "<div class=\"scroll\" tabindex=\"0\" role=\"region\" aria-label=\"" << name
+                << "\"><table>";
+}
+
+Html FilterForm(const std::string& filter, const Html& more) {
+  return Html()
+         << "<form role=\"search\"><label class=\"long\">Name contains<input type=\"search\" "
+            "name=\"filter\" value=\""
+         << filter << "\" autocomplete=\"off\" spellcheck=\"false\"></label>" << more
+         << "<button>Show</button></form>";
 }
 
 Html TimeElement(WallMillis time) {

@@ -26,7 +26,7 @@ struct WebPage {
 };
 
 HttpResponse Framed(const WebPage& page);
-// Says in a page why there is none: 400, 401, 403, 404 or 503, by the code of `why`.
+// Says in a page why there is none: 400, 401, 403, 404, 409 or 503, by the code of `why`.
 HttpResponse Refused(std::string_view section, const absl::Status& why);
 
 // The same within `page`, which keeps its form: so the question can be mended.
@@ -36,6 +36,12 @@ void Refuse(const absl::Status& why, WebPage* page);
 HttpResponse Stylesheet();
 HttpResponse Script();
 HttpResponse Icon();
+
+// Of a table that may be wider than the window; "</table></div>" ends it. Each of a page has its
+// own `name`.
+Html OpenTable(std::string_view name);
+// The field above a list, with `more` of them.
+Html FilterForm(const std::string& filter, const Html& more = {});
 
 // "2026-12-19 03:14:07", as an element that also tells programs the time.
 Html TimeElement(WallMillis time);

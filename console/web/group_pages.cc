@@ -1,20 +1,23 @@
 #include "console/web/group_pages.h"
 
 #include <algorithm>
+#include <cmath>
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
 #include <map>
+#include <set>
 #include <utility>
+#include <vector>
 
 #include "base/printable.h"
+#include "console/web/actions.h"
+#include "console/web/charts.h"
 #include "console/web/frame.h"
 
 namespace quorate {
 namespace {
 
-constexpr char kOpenTable[] =
-    "<div class=\"scroll\" tabindex=\"0\" role=\"region\" aria-label=\"Table\"><table>";
 constexpr size_t kMostMembers = 200;
 
 Html PartitionLink(const PartitionName& name) {
@@ -29,13 +32,14 @@ Html MembersOf(const GroupDetail& group) {
   Html out;
   out << "<h2>Members</h2>";
   if (group.members.empty()) return out << "<p>Nobody reads for it now.</p>";
-  out << kOpenTable
+  out << OpenTable("Members")
       << "<thead><tr><th>Client id<th>Host<th class=\"n\">Partitions"
          "<th class=\"wide\">Member id</tr></thead><tbody>";
   for (size_t i = 0; i < std::min(group.members.size(), kMostMembers); ++i) {
     const ShownMember& member = group.members[i];
-    out << "<tr><td>" << member.client_id << "<td>" << member.host << "<td class=\"n\">"
-        << member.partitions.size() << "<td class=\"wide\"><code>" << member.id << "</code></tr>";
+    out << "<tr><td class=\"name\">" << member.client_id << "<td>" << member.host
+        << "<td class=\"n\">" << member.partitions.size() << "<td class=\"wide\"><code>"
+        << member.id << "</code></tr>";
   }
   out << "</tbody></table></div>";
   if (group.members.size() > kMostMembers) {
@@ -54,7 +58,7 @@ Html LostText(const ShownPosition& position) {
 
 Html PositionsOf(const GroupDetail& group, int64_t page) {
   Html out;
-  out << "<h2>Positions</h2>";
+  out << "<h2>Offsets</h2>";
   if (group.positions.empty()) {
     return out << "<p>It has committed nothing, and no member has a partition.</p>";
   }
@@ -67,15 +71,15 @@ Html PositionsOf(const GroupDetail& group, int64_t page) {
                                                             group.positions.end());
   std::stable_sort(rows.begin(), rows.end(),
                    [](const auto& a, const auto& b) { return a.second.lag() > b.second.lag(); });
-  out << kOpenTable
-      << "<thead><tr><th>Partition<th class=\"n\">Behind<th class=\"n\">Read up to"
+  out << OpenTable("Offsets")
+      << "<thead><tr><th>Partition<th class=\"n\">Lag<th class=\"n\">Committed"
          "<th class=\"n\">End<th>Read by</tr></thead><tbody>";
   const auto size = static_cast<int64_t>(rows.size());
   const int64_t first = (page - 1) * GroupPages::kPageSize;
   for (int64_t i = first; i < std::min(first + GroupPages::kPageSize, size); ++i) {
     const auto& [name, position] = rows[static_cast<size_t>(i)];
     const auto reader = readers.find(name);
-    out << "<tr><td>" << PartitionLink(name) << "<td class=\"n\">"
+    out << "<tr><td class=\"name\">" << PartitionLink(name) << "<td class=\"n\">"
         << (position.end < 0 ? std::string("?") : Grouped(position.lag())) << LostText(position)
         << "<td class=\"n\">"
         << (position.committed < 0 ? std::string("nothing") : Grouped(position.committed))
@@ -88,15 +92,92 @@ Html PositionsOf(const GroupDetail& group, int64_t page) {
                 });
 }
 
-Html NumbersOf(const GroupDetail& group) {
+Html NumbersOf(const GroupDetail& group, const SeenFlow& flow) {
   int64_t lag = 0;
   for (const auto& [name, position] : group.positions) lag += position.lag();
   Html out;
-  return out << "<dl class=\"numbers\"><div><dt>State</dt><dd>" << group.state
-             << "</dd></div><div><dt>Members</dt><dd>" << group.members.size()
-             << "</dd></div><div><dt>Records behind</dt><dd>" << Grouped(lag)
-             << "</dd></div><div><dt>Coordinator</dt><dd>node " << group.coordinator.value()
-             << "</dd></div></dl>";
+  out << "<dl class=\"numbers\"><div><dt>Lag</dt><dd>" << Grouped(lag);
+  if (const auto told = flow.groups.find(group.id); told != flow.groups.end()) {
+    out << "<small>" << OutlookHtml(told->second)
+        << "</small></dd></div><div><dt>Reads a second</dt><dd>"
+        << GroupedRate(told->second.reads()) << "<small>" << GroupedRate(told->second.writes())
+        << " a second arrive</small>";
+  }
+  return out << "</dd></div><div><dt>Members</dt><dd>" << group.members.size() << "<small>"
+             << group.state << "</small></dd></div><div><dt>Coordinator</dt><dd>node "
+             << group.coordinator.value() << "</dd></div></dl>";
+}
+
+struct GroupRow {
+  const std::string* name;
+  const ListedGroup* listed;
+  const pb::Flow::Group* flow;  // null: not known, or not for this visitor
+};
+
+HttpResponse ComposeList(const WebEnv& env, const WebRequest& request, const GroupList& list,
+                         const SeenFlow& flow) {
+  const std::string filter = request.Word("filter");
+  const int64_t page = request.PageNumber();
+  std::vector<GroupRow> rows;
+  for (const auto& [name, group] : list.groups) {
+    if (name.find(filter) == std::string::npos) continue;
+    const auto told = flow.groups.find(name);
+    const bool shows =
+        told != flow.groups.end() && env.Shows(AclOperation::kDescribe, ResourceType::kGroup, name);
+    rows.push_back({&name, &group, shows ? &told->second : nullptr});
+  }
+  std::ranges::stable_sort(rows, {},
+                           [](const GroupRow& row) { return row.flow ? -row.flow->lag() : 0; });
+  const auto count = static_cast<int64_t>(rows.size());
+  WebPage out;
+  out.title = "Consumer groups";
+  out.section = "groups";
+  out.follows = true;
+  out.body << "<h1>Consumer groups</h1>" << FilterForm(filter) << "<p class=\"dim\">"
+           << Grouped(count)
+           << std::string_view(count == 1 ? " group" : " groups, those with most lag first")
+           << "</p>";
+  for (const std::string& missing : list.missing) {
+    out.body << "<p class=\"card next\">Not asked: " << missing << "</p>";
+  }
+  const int64_t first = (page - 1) * GroupPages::kPageSize;
+  if (first < count) {
+    out.body << OpenTable("Groups")
+             << "<thead><tr><th>Name<th class=\"n\">Lag<th>Catches up<th class=\"n wide\">Reads/s"
+                "<th class=\"n wide\">Members<th>State</tr></thead><tbody>";
+    for (int64_t i = first; i < std::min(first + GroupPages::kPageSize, count); ++i) {
+      const auto& [name, listed, told] = rows[static_cast<size_t>(i)];
+      out.body << "<tr><td class=\"name\"><a href=\"" << GroupUrl(*name) << "\">" << *name
+               << "</a><td class=\"n\">" << (told ? LagText(*told) : "?") << "<td>"
+               << (told ? OutlookHtml(*told) : Html() << "not known") << "<td class=\"n wide\">"
+               << GroupedRate(told ? told->reads() : NAN) << "<td class=\"n wide\">"
+               << (told ? Grouped(told->members()) : "?") << "<td class=\"name\">" << listed->state
+               << "</tr>";
+    }
+    out.body << "</tbody></table></div>";
+  }
+  out.body << Pager(page, GroupPages::kPageSize, count, [&filter](int64_t number) {
+    return UrlOf({"groups"}, {{"filter", filter}, {"page", std::to_string(number)}});
+  });
+  return Framed(out);
+}
+
+HttpResponse ComposeGroup(const WebEnv& env, const GroupDetail& group, int64_t page,
+                          const SeenFlow& flow) {
+  std::set<std::string> topics;
+  for (const auto& [name, position] : group.positions) topics.insert(name.first);
+  WebPage out;
+  out.title = group.id;
+  out.section = "groups";
+  out.follows = true;
+  out.body << "<h1>" << group.id << "</h1>" << NumbersOf(group, flow)
+           << ChartsOf(flow, {{{"Lag", {{"last sample", 0}}}},
+                              GroupUrl(group.id),
+                              env.ShowsCluster(),
+                              {topics.begin(), topics.end()}})
+           << PositionsOf(group, page) << MembersOf(group) << "<h2>Watch it for some seconds</h2>"
+           << CommandHtml(env, "why group " + ShellWord(group.id)) << OfferToSetBack(env, group);
+  return Framed(out);
 }
 
 }  // namespace
@@ -120,66 +201,38 @@ void GroupPages::AddTo(Router* router) {
     }
     const std::string& name = GroupIn(wanted);
     if (name.empty()) return AnswerList(wanted, std::move(reply));
-    AnswerGroup(name, wanted.PageNumber(), std::move(reply));
+    AnswerGroup(wanted, std::move(reply));
   };
   router->Add("/groups", answer);
   router->Add("/groups/", answer);
 }
 
 void GroupPages::AnswerList(const WebRequest& request, HttpServer::Reply reply) {
-  const std::string filter = request.Word("filter");
-  const int64_t page = request.PageNumber();
-  reader_.List(guard_.Wrap([filter, page, reply = std::move(reply)](const GroupList& list) mutable {
-    const int64_t first = (page - 1) * kPageSize;
-    int64_t count = 0;
-    Html rows;
-    for (const auto& [name, group] : list.groups) {
-      if (name.find(filter) == std::string::npos) continue;
-      if (count >= first && count < first + kPageSize) {
-        rows << "<tr><td><a href=\"" << GroupUrl(name) << "\">" << name << "</a><td>" << group.state
-             << "<td class=\"n\">" << group.coordinator.value() << "</tr>";
-      }
-      ++count;
-    }
-    WebPage out;
-    out.title = "Consumer groups";
-    out.section = "groups";
-    out.follows = true;
-    out.body << "<h1>Consumer groups</h1><form role=\"search\"><label class=\"long\">Name contains"
-                "<input type=\"search\" name=\"filter\" value=\""
-             << filter
-             << "\" autocomplete=\"off\" spellcheck=\"false\"></label><button>Show</button></form>"
-                "<p class=\"dim\">"
-             << Grouped(count) << std::string_view(count == 1 ? " group" : " groups") << "</p>";
-    for (const std::string& missing : list.missing) {
-      out.body << "<p class=\"card next\">Not asked: " << missing << "</p>";
-    }
-    if (!rows.empty()) {
-      out.body << kOpenTable
-               << "<thead><tr><th>Name<th>State<th class=\"n\">Coordinator</tr></thead><tbody>"
-               << rows << "</tbody></table></div>";
-    }
-    out.body << Pager(page, kPageSize, count, [&filter](int64_t number) {
-      return UrlOf({"groups"}, {{"filter", filter}, {"page", std::to_string(number)}});
-    });
-    reply(Framed(out));
+  reader_.List(guard_.Wrap([this, request, reply = std::move(reply)](GroupList list) mutable {
+    pb::ReadFlow wanted;
+    wanted.set_groups(true);
+    env_->flow->Read(wanted, request,
+                     guard_.Wrap([this, request, list = std::move(list),
+                                  reply = std::move(reply)](const SeenFlow& flow) mutable {
+                       reply(ComposeList(*env_, request, list, flow));
+                     }));
   }));
 }
 
-void GroupPages::AnswerGroup(const std::string& group, int64_t page, HttpServer::Reply reply) {
-  reader_.Describe(group, guard_.Wrap([page, reply = std::move(reply)](
-                                          const absl::StatusOr<GroupDetail>& found) mutable {
+void GroupPages::AnswerGroup(const WebRequest& request, HttpServer::Reply reply) {
+  auto described = [this, request,
+                    reply = std::move(reply)](absl::StatusOr<GroupDetail> found) mutable {
     if (!found.ok()) return reply(Refused("groups", found.status()));
-    WebPage out;
-    out.title = found->id;
-    out.section = "groups";
-    out.follows = true;
-    out.body << "<h1>" << found->id << "</h1>" << NumbersOf(*found) << PositionsOf(*found, page)
-             << MembersOf(*found)
-             << "<p class=\"dim\">Why it does not get on: <code>quorate why group "
-             << ShellWord(found->id) << "</code></p>";
-    reply(Framed(out));
-  }));
+    pb::ReadFlow wanted;
+    wanted.set_groups(true);
+    wanted.set_of_group(found->id);
+    env_->flow->Read(wanted, request,
+                     guard_.Wrap([this, page = request.PageNumber(), group = *std::move(found),
+                                  reply = std::move(reply)](const SeenFlow& flow) mutable {
+                       reply(ComposeGroup(*env_, group, page, flow));
+                     }));
+  };
+  reader_.Describe(GroupIn(request), guard_.Wrap(std::move(described)));
 }
 
 }  // namespace quorate

@@ -1,7 +1,7 @@
 // console/web/group_pages.h
 //
-//   /groups?filter=bil&page=2    all consumer groups, by name
-//   /groups/billing              one: its members, positions and lag
+//   /groups?filter=bil&page=2    all consumer groups, those with most lag first
+//   /groups/billing              one: its lag, offsets and members
 //
 // Thread-compatible: owned by the HTTP loop.
 #pragma once
@@ -19,15 +19,16 @@ namespace quorate {
 class GroupPages {
  public:
   // `env` outlives it and the router.
-  explicit GroupPages(const WebEnv* env) : reader_(env) {}
+  explicit GroupPages(const WebEnv* env) : env_(env), reader_(env) {}
   void AddTo(Router* router);
 
-  static constexpr int64_t kPageSize = 100;  // groups, positions
+  static constexpr int64_t kPageSize = 100;  // groups, partitions
 
  private:
   void AnswerList(const WebRequest& request, HttpServer::Reply reply);
-  void AnswerGroup(const std::string& group, int64_t page, HttpServer::Reply reply);
+  void AnswerGroup(const WebRequest& request, HttpServer::Reply reply);
 
+  const WebEnv* const env_;
   GroupReader reader_;
   Guard guard_;
 };

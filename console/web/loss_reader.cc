@@ -11,10 +11,15 @@
 namespace quorate {
 
 void LossReader::Read(absl::AnyInvocable<void(const WhyFindings&)> done) {
-  if (!looking_ && env_->loop->Now() < until_) return done(known_);
-  waiting_.push_back(std::move(done));
-  if (waiting_.size() == 1) {
-    timer_ = env_->loop->RunAfter(kPatience, guard_.Wrap([this] { AnswerAll(); }));
+  const MonoTime now = env_->loop->Now();
+  if (!looking_ && now < until_) return done(known_);
+  if (until_ != MonoTime() && now < until_ + kLasting) {
+    done(known_);  // an open page does not wait for the next look
+  } else {
+    waiting_.push_back(std::move(done));
+    if (waiting_.size() == 1) {
+      timer_ = env_->loop->RunAfter(kPatience, guard_.Wrap([this] { AnswerAll(); }));
+    }
   }
   if (std::exchange(looking_, true)) return;
   found_.clear();

@@ -47,7 +47,6 @@ struct MessageReader::Reading {
   MessageQuestion question;
   Done done;  // null once it was called
   MonoTime until;
-  int64_t bytes = 0;
   // Read up to the first open transaction, as then the leader tells which ones were aborted. What
   // is behind it is read as it is.
   bool committed = true;
@@ -62,8 +61,7 @@ void MessageReader::Read(const MessageQuestion& question, Done done) {
   const auto reading = std::make_shared<Reading>(
       Reading{question,
               std::move(done),
-              env_->loop->Now() + kPatience,
-              0,
+              env_->loop->Now() + question.patience,
               true,
               {Offset(0), Offset(0), MessageStretch(Offset(0), Offset(0), 0, std::nullopt)}});
   AskOffset(reading, kEarliest, [this, reading](Offset begin) {
@@ -110,14 +108,15 @@ void MessageReader::AskOffset(const std::shared_ptr<Reading>& reading, int64_t t
 void MessageReader::Begin(const std::shared_ptr<Reading>& reading, Offset from) {
   MessageAnswer& answer = reading->answer;
   from = std::clamp(from, answer.log_begin, std::max(answer.log_begin, answer.log_end));
-  answer.stretch =
-      MessageStretch(from, answer.log_end, reading->question.most, reading->question.key);
+  answer.stretch = MessageStretch(from, answer.log_end, reading->question.most,
+                                  reading->question.key, reading->question.text);
   Fetch(reading);
 }
 
 void MessageReader::Fetch(const std::shared_ptr<Reading>& reading) {
   const MessageStretch& stretch = reading->answer.stretch;
-  if (stretch.full() || reading->bytes >= kMostBytes || env_->loop->Now() >= reading->until) {
+  if (stretch.full() || reading->answer.bytes >= reading->question.most_bytes ||
+      env_->loop->Now() >= reading->until) {
     return Finish(reading, absl::OkStatus());
   }
   kafka::FetchRequest request;
@@ -149,7 +148,7 @@ void MessageReader::Fetch(const std::shared_ptr<Reading>& reading) {
           return Fetch(reading);
         }
         if (batches.empty()) return Finish(reading, absl::OkStatus());
-        reading->bytes += static_cast<int64_t>(batches.size());
+        reading->answer.bytes += static_cast<int64_t>(batches.size());
         const Offset before = reading->answer.stretch.next();
         env_->pool->RunThen(
             env_->loop,

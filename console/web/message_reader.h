@@ -30,12 +30,17 @@ struct MessageQuestion {
   int64_t at = 0;          // an offset, or a WallMillis
   size_t most = 50;
   std::optional<std::string> key;  // only messages that have it
+  std::string text = {};           // the same: see MessageStretch
+  // A search ends where one of these is reached.
+  int64_t most_bytes = 64 << 20;
+  Micros patience = std::chrono::seconds(4);
 };
 
 struct MessageAnswer {
   Offset log_begin{0};
   Offset log_end{0};  // exclusive
   MessageStretch stretch;
+  int64_t bytes = 0;  // that were read
 };
 
 class MessageReader {
@@ -44,9 +49,6 @@ class MessageReader {
   explicit MessageReader(const WebEnv* env) : env_(env) {}
 
   static constexpr int kMostAtOnce = 4;
-  // A search by key ends where one of these is reached.
-  static constexpr int64_t kMostBytes = 64 << 20;
-  static constexpr Micros kPatience = std::chrono::seconds(4);
 
   using Done = absl::AnyInvocable<void(absl::StatusOr<MessageAnswer>)>;
   // `done` runs once. An offset outside the log is taken for its begin or its end.

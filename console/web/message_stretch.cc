@@ -1,7 +1,10 @@
 #include "console/web/message_stretch.h"
 
+#include <algorithm>
 #include <set>
+#include <utility>
 
+#include "absl/strings/ascii.h"
 #include "base/status_macros.h"
 #include "storage/record_iterator.h"
 
@@ -22,6 +25,20 @@ ShownMessage Show(const Record& record, Fate fate) {
     shown.headers.emplace_back(std::string(header.key), Copy(header.value));
   }
   return shown;
+}
+
+// `text` is in small letters. `buffer` saves an allocation for each record.
+bool HasText(const Record& record, const std::string& text, std::string* buffer) {
+  const auto has = [&](const std::optional<std::string_view>& bytes) {
+    if (!bytes || bytes->size() < text.size()) return false;
+    buffer->assign(*bytes);
+    absl::AsciiStrToLower(buffer);
+    return buffer->find(text) != std::string::npos;
+  };
+  return text.empty() || has(record.key) || has(record.value) ||
+         std::ranges::any_of(record.headers, [&has](const RecordHeader& header) {
+           return has(header.key) || has(header.value);
+         });
 }
 
 // Follows which producers' transactions are aborted, from batch to batch.
@@ -47,9 +64,19 @@ class AbortedNow {
 
 }  // namespace
 
+MessageStretch::MessageStretch(Offset from, Offset end, size_t most, std::optional<std::string> key,
+                               const std::string& text)
+    : begin_(from),
+      next_(from),
+      end_(end),
+      most_(most),
+      key_(std::move(key)),
+      text_(absl::AsciiStrToLower(text)) {}
+
 absl::Status MessageStretch::Take(std::string_view batches,
                                   const StretchTransactions& transactions) {
   AbortedNow aborted(transactions);
+  std::string buffer;
   while (!full() && batches.size() >= kBatchHeaderBytes) {
     const absl::StatusOr<RecordBatchView> header = RecordBatchView::ParseHeader(batches);
     if (!header.ok()) return absl::DataLossError(header.status().message());
@@ -65,7 +92,9 @@ absl::Status MessageStretch::Take(std::string_view batches,
         if (!record || record->offset >= end_) break;
         if (record->offset < next_) continue;
         next_ = record->offset + 1;
-        if (!key_ || record->key == *key_) messages_.push_back(Show(*record, fate));
+        if ((!key_ || record->key == *key_) && HasText(*record, text_, &buffer)) {
+          messages_.push_back(Show(*record, fate));
+        }
         if (messages_.size() >= most_) return absl::OkStatus();
       }
     }

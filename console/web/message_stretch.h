@@ -1,7 +1,7 @@
 // console/web/message_stretch.h
 //
 // MessageStretch takes messages out of record batches for a page: those from an offset on, or those
-// with one key.
+// with one key, or with a text in them.
 //
 // Pure.
 #pragma once
@@ -41,14 +41,16 @@ struct ShownMessage {
   std::optional<std::string> value;
   std::vector<std::pair<std::string, std::optional<std::string>>> headers;
   Fate fate = Fate::kRead;
+  PartitionIndex partition{0};  // a stretch does not know it
 };
 
 class MessageStretch {
  public:
   // Begins at `from`, takes nothing from `end` on, and at most `most` messages; with `key` only
-  // those that have it.
-  MessageStretch(Offset from, Offset end, size_t most, std::optional<std::string> key)
-      : begin_(from), next_(from), end_(end), most_(most), key_(std::move(key)) {}
+  // those that have it, with `text` only those that have it in key, value or headers, in capitals
+  // or not.
+  MessageStretch(Offset from, Offset end, size_t most, std::optional<std::string> key,
+                 const std::string& text = "");
 
   // Takes what it wants of `batches`, one behind the other; the last one may be cut short.
   // ERRORS: kDataLoss: bytes that are no batch or do not decompress.
@@ -68,6 +70,7 @@ class MessageStretch {
   Offset end_;
   size_t most_;
   std::optional<std::string> key_;
+  std::string text_;  // in small letters
   std::vector<ShownMessage> messages_;
 };
 

@@ -1,61 +1,94 @@
 #include "console/web/messages_page.h"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/escaping.h"
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
 #include "base/event_loop.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "console/cluster_health.h"
+#include "console/web/actions.h"
 #include "console/web/frame.h"
 #include "console/web/topic_pages.h"
 #include "console/web/value_text.h"
+#include "history/findings.h"
 #include "history/moment.h"
 
 namespace quorate {
 namespace {
 
-constexpr size_t kPageRoom = 110'000;  // bytes of markup for all messages together
-constexpr size_t kKeyRoom = 300;       // of it for each key and each header
-constexpr size_t kMostHeaders = 5;     // of a message among others
+constexpr size_t kPageRoom = 40'000;  // bytes of markup for all messages together
+constexpr size_t kValueRoom = 1600;   // of it for each one among others
+constexpr size_t kKeyRoom = 300;      // of it for each key and each header
+constexpr size_t kMostHeaders = 5;    // of a message among others
 
 // What was asked for, as the form and the links have it.
 struct Wish {
   std::string topic;
-  int64_t partition = 0;
-  std::string from;        // "end", "start", an offset, a moment
-  std::string key;         // exact; empty: any
-  std::string as;          // a word of ValueFormOf
-  bool one = false;        // a single message, as long as it may be
-  int64_t partitions = 0;  // that the topic has
+  std::optional<int64_t> partition;  // none: all
+  std::string from;                  // "end", "start", an offset, a moment
+  std::string key;                   // exact; empty: any
+  std::string as;                    // a word of ValueFormOf
+  bool one = false;                  // a single message, as long as it may be
+  std::string text = {};             // that a message has in it; empty: any
+  MessagePlace on = {};              // of all partitions: where it goes on
+
+  bool searches() const { return !key.empty() || !text.empty(); }
 };
 
 // Keys that no field of a form can hold go by their hex digits.
 bool IsPlain(std::string_view key) { return IsUtf8(key) && Printable(key) == key; }
 
-std::string UrlTo(const Wish& wish, const std::string& from, const std::string& key, bool one) {
+std::string UrlTo(const Wish& wish) {
+  const std::string on = absl::StrFormat(
+      "%d:%s", wish.on.partition, wish.on.offset ? std::to_string(wish.on.offset->value()) : "");
   return UrlOf({"topics", wish.topic, "messages"},
-               {{"partition", std::to_string(wish.partition)},
-                {"from", from},
-                {"key", IsPlain(key) ? key : ""},
-                {"key_hex", IsPlain(key) ? "" : absl::BytesToHexString(key)},
+               {{"partition", wish.partition ? std::to_string(*wish.partition) : ""},
+                {"from", wish.from},
+                {"key", IsPlain(wish.key) ? wish.key : ""},
+                {"key_hex", IsPlain(wish.key) ? "" : absl::BytesToHexString(wish.key)},
+                {"text", wish.text},
+                {"on", on == "0:" ? "" : on},
                 {"as", wish.as},
-                {"one", one ? "1" : ""}});
+                {"one", wish.one ? "1" : ""}});
 }
 
-absl::StatusOr<Wish> WishOf(const WebRequest& request) {
-  Wish wish = {request.part(1),      request.Number("partition").value_or(0),
-               request.Word("from"), request.Exact("key"),
-               request.Word("as"),   !request.Word("one").empty()};
+// The same from somewhere else on.
+std::string UrlFrom(Wish wish, int64_t offset) {
+  wish.from = std::to_string(offset);
+  wish.one = false;
+  return UrlTo(wish);
+}
+
+absl::StatusOr<Wish> WishOf(const WebRequest& request, size_t partitions) {
+  Wish wish = {request.part(1),      request.Number("partition"), request.Word("from"),
+               request.Exact("key"), request.Word("as"),          !request.Word("one").empty(),
+               request.Word("text")};
+  // An offset is one of a partition.
+  if (!wish.partition && (partitions == 1 || wish.one || request.Number("from")))
+    wish.partition = 0;
+  if (const std::string on = request.Word("on"); !on.empty()) {
+    const size_t colon = std::min(on.find(':'), on.size());
+    if (!absl::SimpleAtoi(on.substr(0, colon), &wish.on.partition) || wish.on.partition < 0) {
+      return absl::InvalidArgumentError("on has to be a partition and an offset, as 5:1200");
+    }
+    int64_t offset = 0;
+    if (colon < on.size() && absl::SimpleAtoi(on.substr(colon + 1), &offset))
+      wish.on.offset = Offset(offset);
+  }
   if (const std::string hex = request.Word("key_hex"); wish.key.empty() && !hex.empty()) {
     const bool is_hex =
         hex.size() % 2 == 0 && hex.find_first_not_of("0123456789abcdefABCDEF") == std::string::npos;
     if (!is_hex) return absl::InvalidArgumentError("key_hex has to be pairs of hex digits");
     wish.key = absl::HexStringToBytes(hex);
   }
-  if (wish.from.empty()) wish.from = wish.key.empty() ? "end" : "start";
+  // Nothing is found behind the end.
+  if (wish.from.empty() || wish.from == "end") wish.from = wish.searches() ? "start" : "end";
   return wish;
 }
 
@@ -63,17 +96,20 @@ absl::StatusOr<MessageQuestion> QuestionOf(const Wish& wish, const MetadataImage
                                            WallMillis now) {
   const TopicImage* const topic = image.FindTopicByName(wish.topic);
   const auto count = static_cast<int64_t>(topic->partitions.size());
-  if (wish.partition < 0 || wish.partition >= count) {
-    return absl::NotFoundError(absl::StrFormat("%s has no partition %d: it has 0 to %d", wish.topic,
-                                               wish.partition, count - 1));
-  }
   MessageQuestion question;
   question.topic = wish.topic;
-  question.partition = PartitionIndex(static_cast<int32_t>(wish.partition));
-  question.leader = topic->FindPartition(question.partition)->leader;
-  if (question.leader == kNoNode) {
-    return absl::UnavailableError("the partition has no leader: nobody can read it now");
+  if (wish.partition) {
+    if (*wish.partition < 0 || *wish.partition >= count) {
+      return absl::NotFoundError(absl::StrFormat("%s has no partition %d: it has 0 to %d",
+                                                 wish.topic, *wish.partition, count - 1));
+    }
+    question.partition = PartitionIndex(static_cast<int32_t>(*wish.partition));
+    question.leader = topic->FindPartition(question.partition)->leader;
+    if (question.leader == kNoNode) {
+      return absl::UnavailableError("the partition has no leader: nobody can read it now");
+    }
   }
+  question.text = wish.text;
   question.most = wish.one ? 1 : MessagesPage::kPageSize;
   if (!wish.key.empty()) question.key = wish.key;
   if (wish.from == "end") return question;
@@ -100,17 +136,21 @@ void AddOption(Html* out, std::string_view value, std::string_view title, const 
 
 Html FormOf(const Wish& wish, size_t partitions) {
   Html out;
-  out << "<form><label>Partition<input type=\"number\" name=\"partition\" min=\"0\" max=\""
-      << std::max<size_t>(partitions, 1) - 1 << "\" value=\"" << wish.partition
-      << "\"></label><label class=\"long\">From<input name=\"from\" list=\"moments\" value=\""
-      << wish.from
-      << "\" placeholder=\"start, end, an offset, -2h, 2026-12-19 03:14\" autocomplete=\"off\">"
-         "<datalist id=\"moments\"><option value=\"end\"><option value=\"start\">"
-         "<option value=\"-1h\"></datalist></label>"
-         "<label class=\"long\">Key, exactly<input name=\"key\" value=\""
-      << (IsPlain(wish.key) ? wish.key : "")
-      << "\" placeholder=\"any\" autocomplete=\"off\" autocapitalize=\"off\" "
-         "spellcheck=\"false\"></label><label>Values as<select name=\"as\">";
+  const auto add_field = [&out](std::string_view name, const std::string& value,
+                                std::string_view hint) {
+    out << " name=\"" << name << "\" value=\"" << value << "\" placeholder=\"" << hint
+        << "\" autocomplete=\"off\" autocapitalize=\"off\" spellcheck=\"false\"></label>";
+  };
+  out << "<form><label class=\"long\">Text in key, value or headers<input type=\"search\"";
+  add_field("text", wish.text, "any");
+  out << "<label>Key, exactly<input";
+  add_field("key", IsPlain(wish.key) ? wish.key : "", "any");
+  out << "<label>Partition<input type=\"number\" min=\"0\" max=\""
+      << std::max<size_t>(partitions, 1) - 1 << "\"";
+  add_field("partition", wish.partition ? std::to_string(*wish.partition) : "", "all");
+  out << "<label>From<input";
+  add_field("from", wish.from == "end" ? "" : wish.from, "start, an offset, -2h");
+  out << "<label>Values as<select name=\"as\">";
   AddOption(&out, "", "what they are", wish.as);
   AddOption(&out, "text", "text", wish.as);
   AddOption(&out, "json", "JSON", wish.as);
@@ -135,15 +175,20 @@ Html OneLine(const std::optional<std::string>& bytes) {
 
 Html HtmlOf(const ShownMessage& message, const Wish& wish, size_t room) {
   const std::string offset = std::to_string(message.offset.value());
-  const std::string whole = UrlTo(wish, offset, "", /*one=*/true);
+  const std::string partition = std::to_string(message.partition.value());
+  const std::string whole =
+      UrlTo({wish.topic, message.partition.value(), offset, "", wish.as, true});
   Html out;
-  out << "<article class=\"message\" id=\"m" << offset << "\"><p class=\"facts\"><a href=\""
-      << whole << "\">" << offset << "</a>";
+  out << "<article class=\"message\" id=\"m" << (wish.partition ? offset : partition + "-" + offset)
+      << "\"><p class=\"facts\"><a href=\"" << whole << "\">";
+  if (!wish.partition) out << "partition " << partition << ", ";
+  out << "offset " << offset << "</a>";
   if (message.time >= 0) out << TimeElement(message.time);
   out << "<span>key ";
   if (message.key && !message.key->empty() && message.key->size() <= kKeyRoom) {
-    out << "<a title=\"All with this key\" href=\"" << UrlTo(wish, "start", *message.key, false)
-        << "\">" << OneLine(message.key) << "</a>";
+    out << "<a title=\"All with this key\" href=\""
+        << UrlTo({wish.topic, std::nullopt, "start", *message.key, wish.as}) << "\">"
+        << OneLine(message.key) << "</a>";
   } else {
     out << OneLine(message.key);
   }
@@ -154,6 +199,12 @@ Html HtmlOf(const ShownMessage& message, const Wish& wish, size_t room) {
   } else if (message.fate == Fate::kWaits) {
     out << "<span class=\"tag soon\" title=\"A transaction is open before it: readers of committed "
            "records have to wait\">waits</span>";
+  }
+  const std::string schema = SchemaOf(message.value.value_or(""));
+  if (!schema.empty()) out << "<b title=\"By its first bytes\">" << schema << "</b>";
+  if (message.value && (wish.one || !schema.empty())) {
+    out << "<a href=\"" << whole << "&amp;save=1\" download=\"" << wish.topic << "-" << partition
+        << "-" << offset << ".bin\">save</a>";
   }
   out << "</p>";
   const size_t headers =
@@ -172,7 +223,8 @@ Html HtmlOf(const ShownMessage& message, const Wish& wish, size_t room) {
   }
   if (!message.value) return out << "<p><i>null: the key is deleted</i></p></article>";
   bool cut = false;
-  out << "<pre>" << ValueText(*message.value, ValueFormOf(wish.as), room, &cut) << "</pre>";
+  out << "<pre tabindex=\"0\">" << ValueText(*message.value, ValueFormOf(wish.as), room, &cut)
+      << "</pre>";
   if (cut) {
     out << "<p class=\"dim\">The begin of " << Grouped(static_cast<int64_t>(message.value->size()))
         << " bytes";
@@ -183,7 +235,7 @@ Html HtmlOf(const ShownMessage& message, const Wish& wish, size_t room) {
 }
 
 // Who asks for the end wants to see what came last.
-bool IsLatestFirst(const Wish& wish) { return wish.from == "end" && wish.key.empty(); }
+bool IsLatestFirst(const Wish& wish) { return wish.from == "end"; }
 
 // Where a page begins that ends with `offset`.
 int64_t PageUpTo(int64_t offset, const MessageAnswer& answer) {
@@ -191,59 +243,108 @@ int64_t PageUpTo(int64_t offset, const MessageAnswer& answer) {
                   answer.log_begin.value());
 }
 
-// Where a search by key looked, and where it did not: a key may be in any partition.
-Html PlaceOfSearch(const Wish& wish, int64_t begin, int64_t next) {
-  Html out;
-  out << "Looked for the key in partition " << wish.partition << ", offsets " << Grouped(begin)
-      << " to " << Grouped(next - 1) << ".";
-  if (wish.partitions < 2) return out;
-  Wish other = wish;
-  other.partition = (wish.partition + 1) % wish.partitions;
-  return out << " Not in the other " << wish.partitions - 1 << ": <a href=\""
-             << UrlTo(other, "start", wish.key, false) << "\">look in partition " << other.partition
-             << "</a>.";
+Html LatestLink(const Wish& wish) {
+  return Html() << "<a href=\"" << UrlTo({wish.topic, wish.partition, "", "", wish.as})
+                << "\">Latest</a>";
 }
 
-Html ResultOf(const Wish& wish, const MessageAnswer& answer) {
+// Of one partition.
+Html ResultOf(const WebEnv& env, const Wish& wish, const MessageAnswer& answer) {
   const MessageStretch& stretch = answer.stretch;
   const int64_t begin = stretch.begin().value();
   const int64_t next = stretch.next().value();
   Html out;
+  if (answer.log_end == answer.log_begin) return out << "<p>The partition is empty.</p>";
   out << "<p class=\"dim\">The partition has the offsets " << Grouped(answer.log_begin.value())
       << " to " << Grouped(answer.log_end.value() - 1) << ". ";
-  if (answer.log_end == answer.log_begin) return out << "</p><p>It is empty.</p>";
   if (IsLatestFirst(wish)) out << "The latest comes first.";
-  if (!wish.key.empty()) out << PlaceOfSearch(wish, begin, next);
+  if (wish.searches()) {
+    out << "Looked in partition " << *wish.partition << ", at the offsets " << Grouped(begin)
+        << " to " << Grouped(next - 1) << ".";
+  }
   out << "</p>";
   const auto& messages = stretch.messages();
   if (messages.empty()) {
     out << "<p>"
-        << std::string_view(wish.key.empty() ? "There is no message from there on."
-                                             : "No message there has this key.")
+        << std::string_view(wish.searches() ? "No message there has it."
+                                            : "There is no message from there on.")
         << "</p>";
   }
-  const size_t room = wish.one ? kPageRoom : kPageRoom / MessagesPage::kPageSize - kKeyRoom * 2;
   const bool latest_first = IsLatestFirst(wish);
   for (size_t i = 0; i < messages.size(); ++i) {
-    const ShownMessage& message = messages[latest_first ? messages.size() - 1 - i : i];
+    ShownMessage message = messages[latest_first ? messages.size() - 1 - i : i];
+    message.partition = PartitionIndex(static_cast<int32_t>(*wish.partition));
     if (out.size() > kPageRoom) {
       const int64_t offset = message.offset.value();
-      const int64_t from = latest_first ? PageUpTo(offset, answer) : offset;
       return out << "<p class=\"dim\">The page is full: <a href=\""
-                 << UrlTo(wish, std::to_string(from), wish.key, false) << "\">the others</a></p>";
+                 << UrlFrom(wish, latest_first ? PageUpTo(offset, answer) : offset)
+                 << "\">the others</a></p>";
     }
-    out << HtmlOf(message, wish, room);
+    out << HtmlOf(message, wish, wish.one ? kPageRoom : kValueRoom);
+    if (wish.one) out << OfferToProduce(env, wish.topic, message);
   }
   out << "<nav class=\"pager\" aria-label=\"Pages\">";
-  if (begin > answer.log_begin.value() && wish.key.empty()) {
-    out << "<a rel=\"prev\" href=\""
-        << UrlTo(wish, std::to_string(PageUpTo(begin - 1, answer)), "", false) << "\">Earlier</a> ";
+  if (begin > answer.log_begin.value() && !wish.searches()) {
+    out << "<a rel=\"prev\" href=\"" << UrlFrom(wish, PageUpTo(begin - 1, answer))
+        << "\">Earlier</a> ";
   }
   if (next < answer.log_end.value()) {
-    out << "<a rel=\"next\" href=\"" << UrlTo(wish, std::to_string(next), wish.key, false) << "\">"
-        << std::string_view(wish.key.empty() ? "Later" : "Search on") << "</a> ";
+    out << "<a rel=\"next\" href=\"" << UrlFrom(wish, next) << "\">"
+        << std::string_view(wish.searches() ? "Search on" : "Later") << "</a> ";
   }
-  return out << "<a href=\"" << UrlTo(wish, "end", "", false) << "\">Latest</a></nav>";
+  return out << LatestLink(wish) << "</nav>";
+}
+
+// Of all partitions.
+Html ResultOf(Wish wish, TopicAnswer answer, size_t partitions) {
+  Html list;
+  for (const ShownMessage& message : answer.messages) {
+    if (list.size() > kPageRoom) {
+      if (!IsLatestFirst(wish)) answer.next = {message.partition.value(), message.offset};
+      break;
+    }
+    list << HtmlOf(message, wish, kValueRoom);
+  }
+  Html out;
+  const bool is_whole =
+      !answer.next && answer.skipped.empty() && wish.on.partition == 0 && !wish.on.offset;
+  out << "<p class=\"dim\">";
+  if (IsLatestFirst(wish)) {
+    out << "The latest of ";
+  } else {
+    out << "Looked at " << Grouped(answer.offsets) << " offsets in ";
+  }
+  if (is_whole) {
+    out << "all " << partitions << " partitions.</p>";
+  } else {
+    out << answer.partitions << " of " << partitions << " partitions, from partition "
+        << wish.on.partition << " on.</p>";
+  }
+  if (!answer.skipped.empty())
+    out << "<p class=\"card next\">Not read: " << SomeOf(answer.skipped) << "</p>";
+  if (list.empty()) {
+    out << "<p>"
+        << std::string_view(!wish.searches() ? "There is no message."
+                            : answer.next    ? "Not found so far."
+                                             : "No message there has it.")
+        << "</p>";
+  }
+  out << list << "<nav class=\"pager\" aria-label=\"Pages\">";
+  if (answer.next) {
+    wish.on = *answer.next;
+    out << "<a rel=\"next\" href=\"" << UrlTo(wish) << "\">"
+        << std::string_view(wish.searches() ? "Search on" : "More") << "</a> ";
+  }
+  return out << LatestLink(wish) << "</nav>";
+}
+
+// The value of the one message, as it is.
+HttpResponse Saved(const MessageQuestion& question, const MessageAnswer& answer) {
+  const std::vector<ShownMessage>& found = answer.stretch.messages();
+  if (found.empty() || found[0].offset != Offset(question.at) || !found[0].value) {
+    return Refused("topics", absl::NotFoundError("There is no value at this offset."));
+  }
+  return {.content_type = "application/octet-stream", .body = *found[0].value};
 }
 
 }  // namespace
@@ -251,30 +352,43 @@ Html ResultOf(const Wish& wish, const MessageAnswer& answer) {
 void MessagesPage::Answer(const WebRequest& request, HttpServer::Reply reply) {
   const TopicImage* const topic = env_->cluster->image()->FindTopicByName(request.part(1));
   if (topic == nullptr) return reply(Refused("topics", NoSuchTopic(request.part(1))));
-  absl::StatusOr<Wish> wish = WishOf(request);
+  const size_t partitions = topic->partitions.size();
+  const absl::StatusOr<Wish> wish = WishOf(request, partitions);
   if (!wish.ok()) return reply(Refused("topics", wish.status()));
-  wish->partitions = static_cast<int64_t>(topic->partitions.size());
   WebPage page;
   page.section = "topics";
   page.title = "Messages of " + topic->name;
+  page.follows = IsLatestFirst(*wish) && !wish->one;
   page.body << "<h1>" << topic->name << "</h1>" << TopicTabs(topic->name, "messages")
-            << FormOf(*wish, topic->partitions.size());
+            << FormOf(*wish, partitions);
   const absl::StatusOr<MessageQuestion> question =
       QuestionOf(*wish, *env_->cluster->image(), env_->loop->clock().WallNow());
   if (!question.ok()) {
     Refuse(question.status(), &page);
     return reply(Framed(page));
   }
-  reader_.Read(*question,
-               guard_.Wrap([page = std::move(page), wish = *wish, reply = std::move(reply)](
-                               absl::StatusOr<MessageAnswer> answer) mutable {
-                 if (answer.ok()) {
-                   page.body << ResultOf(wish, *answer);
-                 } else {
-                   Refuse(answer.status(), &page);
-                 }
-                 reply(Framed(page));
-               }));
+  if (!wish->partition) {
+    return topics_.Read(*question, wish->on,
+                        [page = std::move(page), wish = *wish, partitions,
+                         reply = std::move(reply)](TopicAnswer answer) mutable {
+                          page.body << ResultOf(wish, std::move(answer), partitions);
+                          reply(Framed(page));
+                        });
+  }
+  const bool saves = wish->one && !request.Word("save").empty();
+  reader_.Read(
+      *question,
+      guard_.Wrap([this, page = std::move(page), wish = *wish, question = *question, saves,
+                   reply = std::move(reply)](absl::StatusOr<MessageAnswer> answer) mutable {
+        if (!answer.ok()) {
+          Refuse(answer.status(), &page);
+        } else if (saves) {
+          return reply(Saved(question, *answer));
+        } else {
+          page.body << ResultOf(*env_, wish, *answer);
+        }
+        reply(Framed(page));
+      }));
 }
 
 }  // namespace quorate

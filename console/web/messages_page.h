@@ -1,8 +1,11 @@
 // console/web/messages_page.h
 //
 //   /topics/orders/messages?partition=3&from=-2h&key=alice&as=json
+//   /topics/orders/messages?text=4711&on=5:1200      all partitions, from there on
+//   /topics/orders/messages?partition=3&from=120&one=1&save=1      the bytes of a value
 //
-// Messages of a partition from an offset, a time, its start or its end on; or those with one key.
+// Messages of a partition, or of all, from an offset, a time, the start or the end on; or those
+// with one key, or with a text in them.
 //
 // Thread-compatible: owned by the HTTP loop.
 #pragma once
@@ -10,6 +13,7 @@
 #include "base/guard.h"
 #include "console/router.h"
 #include "console/web/message_reader.h"
+#include "console/web/topic_reader.h"
 #include "console/web/web_env.h"
 #include "console/web/web_request.h"
 
@@ -18,7 +22,7 @@ namespace quorate {
 class MessagesPage {
  public:
   // `env` outlives it.
-  explicit MessagesPage(const WebEnv* env) : env_(env), reader_(env) {}
+  explicit MessagesPage(const WebEnv* env) : env_(env), reader_(env), topics_(env, &reader_) {}
 
   static constexpr size_t kPageSize = 50;
 
@@ -27,6 +31,7 @@ class MessagesPage {
  private:
   const WebEnv* const env_;
   MessageReader reader_;
+  TopicReader topics_;
   Guard guard_;
 };
 

@@ -120,5 +120,15 @@ TEST(ValueTextTest, LongValuesAreCutBetweenCharacters) {
   EXPECT_TRUE(Text(std::string(5000, '\xff'), ValueForm::kHex, 400).ends_with(" [cut]"));
 }
 
+TEST(SchemaOf, NamesWhatARegistrysSerialiserWrote) {
+  const std::string head("\0\0\0\0\7", 5);
+  EXPECT_EQ(SchemaOf(head + "\2a"), "Avro, schema 7");
+  EXPECT_EQ(SchemaOf(head + "{\"a\":1}"), "JSON, schema 7");
+  EXPECT_EQ(SchemaOf(head + std::string("\0\x0a\1a", 4)), "Protobuf, schema 7");
+  EXPECT_EQ(SchemaOf(head + "abc"), "") << "a number of eight bytes";
+  EXPECT_EQ(SchemaOf(std::string(9, '\0')), "");
+  EXPECT_EQ(SchemaOf("some text"), "");
+}
+
 }  // namespace
 }  // namespace quorate

@@ -16,6 +16,8 @@
 #include "console/web/frame.h"
 #include "console/web/past_html.h"
 #include "console/web/past_reader.h"
+#include "console/web/topic_pages.h"
+#include "history/for_people.h"
 #include "history/moment.h"
 #include "history/timeline.h"
 
@@ -24,7 +26,7 @@ namespace {
 
 constexpr size_t kDecisions = 50;  // on a page
 constexpr size_t kMostBlamed = 100;
-constexpr size_t kMostDifferences = 400;
+constexpr size_t kMostDifferences = 250;
 constexpr char kPathHint[] = "orders, orders/3, brokers/2, configs/orders";
 
 // The tabs above each page.
@@ -226,7 +228,10 @@ void MetadataPages::AnswerDiff(const WebRequest& request, HttpServer::Reply repl
   AddField(&page.body, "From", "from", from.empty() ? "-1h" : from, "-1h");
   AddField(&page.body, "To", "to", to.empty() ? "now" : to, "now");
   AddField(&page.body, "Only of", "path", path_text, kPathHint);
-  page.body << "<button>Compare</button></form>";
+  const bool epochs = !request.Word("epochs").empty();
+  page.body << "<label class=\"check\"><input type=\"checkbox\" name=\"epochs\""
+            << std::string_view(epochs ? " checked" : "")
+            << ">With epochs</label><button>Compare</button></form>";
   const WallMillis now = env_->loop->clock().WallNow();
   const absl::StatusOr<Moment> begin = ParseMoment(from.empty() ? "-1h" : from, now);
   const absl::StatusOr<Moment> end = ParseMoment(to.empty() ? "now" : to, now);
@@ -240,17 +245,23 @@ void MetadataPages::AnswerDiff(const WebRequest& request, HttpServer::Reply repl
       [begin = *begin, end = *end, path = *path](MetadataPast& past) {
         return Compare(past, begin, end, path);
       },
-      guard_.Wrap([page, path = *path,
+      guard_.Wrap([page, epochs,
                    reply = std::move(reply)](absl::StatusOr<DiffAnswer> answer) mutable {
         if (!answer.ok()) {
           Refuse(answer.status(), &page);
           return reply(Framed(page));
         }
-        const PastDiff& diff = answer->diff;
+        PastDiff& diff = answer->diff;
+        const size_t left_out = SortForPeople(epochs, &diff.changes);
         if (answer->cut_short) NoteKnownSince(answer->since, &page.body);
         page.body << "<p class=\"dim\">From " << ToString(diff.from) << " to " << ToString(diff.to)
                   << "</p>" << ListOf(diff.changes, StatePath(), kMostDifferences);
-        if (diff.changes.empty()) page.body << "<p>Nothing changed.</p>";
+        if (left_out > 0) {
+          page.body << "<p class=\"dim\">Left out, as only epochs and counters differ: " << left_out
+                    << "</p>";
+        } else if (diff.changes.empty()) {
+          page.body << "<p>Nothing changed.</p>";
+        }
         reply(Framed(page));
       }));
 }
@@ -264,6 +275,11 @@ void MetadataPages::AnswerBlame(const WebRequest& request, HttpServer::Reply rep
   const absl::StatusOr<StatePath> path = StatePath::Parse(text);
   WebPage page = PageOf("blame", path.ok() && !text.empty() ? "What shaped " + path->ToShortString()
                                                             : "What shaped it");
+  if (path.ok() && path->parts().size() >= 2 && path->parts()[0] == "topics" &&
+      env_->cluster->image()->FindTopicByName(path->parts()[1]) != nullptr) {
+    page.section = "topics";
+    page.body = Html() << "<h1>" << page.title << "</h1>" << TopicTabs(path->parts()[1], "history");
+  }
   page.body << "<form action=\"/metadata/blame\">";
   AddField(&page.body, "Of what", "path", path.ok() ? path->ToShortString() : text, kPathHint);
   page.body << "<button>Show</button></form>";

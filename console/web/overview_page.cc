@@ -2,21 +2,30 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <memory>
+#include <utility>
+#include <vector>
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "base/event_loop.h"
 #include "console/cluster_health.h"
+#include "console/flow/flow_book.h"
+#include "console/web/charts.h"
 #include "console/web/frame.h"
+#include "console/web/group_pages.h"
 #include "console/web/loss_reader.h"
 #include "console/web/past_reader.h"
 #include "history/disk_findings.h"
+#include "history/for_people.h"
 
 namespace quorate {
 namespace {
 
 constexpr size_t kMostBrokers = 200;
+constexpr size_t kMostNamed = 5;  // groups
 
 bool IsWell(const ClusterHealth& cluster) {
   const auto& brokers = cluster.image()->brokers();
@@ -39,10 +48,15 @@ std::string NodesText(const std::vector<NodeId>& ids) {
          });
 }
 
-Html PartitionTroubles(const ClusterHealth::Counts& all) {
+// Each by the worst that is wrong with it, as findings count them.
+Html PartitionTroubles(const ClusterHealth& cluster) {
   Html out;
-  if (all.offline == 0 && all.under_min_isr == 0 && all.under_replicated == 0) {
-    return out << "all replicas in sync";
+  if (cluster.troubled().empty()) return out << "all replicas in sync";
+  ClusterHealth::Counts all;
+  for (const auto& [id, trouble] : cluster.troubled()) {
+    ++(trouble.health.offline         ? all.offline
+       : trouble.health.under_min_isr ? all.under_min_isr
+                                      : all.under_replicated);
   }
   const auto add = [&out](int64_t count, std::string_view what) {
     if (count == 0) return;
@@ -51,7 +65,7 @@ Html PartitionTroubles(const ClusterHealth::Counts& all) {
   };
   add(all.offline, "without leader");
   add(all.under_min_isr, "refuse acks=all");
-  add(all.under_replicated, "with a copy missing");
+  add(all.under_replicated, "lack a replica");
   return out;
 }
 
@@ -79,7 +93,7 @@ Html NumbersOf(const ClusterHealth& cluster, const NodeReadings& readings,
   }
   AddNumber(&out, "Topics", Grouped(static_cast<int64_t>(image.topics().size())),
             Html() << "<a href=\"/topics\">all topics</a>");
-  AddNumber(&out, "Partitions", Grouped(image.partition_count()), PartitionTroubles(cluster.all()));
+  AddNumber(&out, "Partitions", Grouped(image.partition_count()), PartitionTroubles(cluster));
   AddNumber(&out, "Metadata records", Grouped(image.index().value()),
             Html() << "<a href=\"/metadata\">what changed last</a>");
   return out << "</dl>";
@@ -87,8 +101,8 @@ Html NumbersOf(const ClusterHealth& cluster, const NodeReadings& readings,
 
 Html BrokersOf(const MetadataImage& image, NodeId controller, const Condition& condition) {
   Html out;
-  out << "<h2>Brokers</h2><div class=\"scroll\" tabindex=\"0\" role=\"region\" "
-         "aria-label=\"Brokers\"><table><thead><tr><th>Node<th>State<th>Clients reach it at"
+  out << "<h2>Brokers</h2>" << OpenTable("Brokers")
+      << "<thead><tr><th>Node<th>State<th>Clients reach it at"
          "<th class=\"wide\">Rack<th class=\"n\">Free space<th>More</tr></thead><tbody>";
   size_t left = kMostBrokers;
   for (const auto& [id, broker] : image.brokers()) {
@@ -123,28 +137,84 @@ Html BrokersOf(const MetadataImage& image, NodeId controller, const Condition& c
   return out;
 }
 
+// The command, and the page that shows the same.
+Html AdviceOf(const WhyFinding& finding) {
+  Html out;
+  if (finding.next.empty()) return out;
+  if (!finding.next.starts_with("quorate ")) return out << "<p>&rarr; " << finding.next << "</p>";
+  out << "<p>&rarr; <code>" << finding.next << "</code>";
+  const std::vector<std::string> words = absl::StrSplit(finding.next, ' ');
+  const std::string command =
+      words.size() < 4 || words[3].starts_with('\'') ? "" : words[1] + " " + words[2];
+  const auto link = [&out](const std::string& url, std::string_view title) {
+    out << " &middot; <a href=\"" << url << "\">" << title << "</a>";
+  };
+  if (command == "metadata undo")
+    link(UrlOf({"metadata", "undo"}, {{"record", words[3]}}), "what that would do");
+  if (command == "why topic") link(UrlOf({"topics", words[3]}), "the topic");
+  if (command == "why group") link(GroupUrl(words[3]), "the group");
+  if (command == "why client") link(UrlOf({"clients"}, {{"filter", words[3]}}), "the client");
+  return out << "</p>";
+}
+
+Html FurthestBehind(const WebEnv& env, const SeenFlow& flow) {
+  std::vector<const pb::Flow::Group*> groups;
+  for (const auto& [id, group] : flow.groups) {
+    const bool shows = env.Shows(AclOperation::kDescribe, ResourceType::kGroup, id);
+    if (shows && group.lag() > 0) groups.push_back(&group);
+  }
+  if (groups.empty()) return {};
+  std::ranges::stable_sort(groups, std::greater(), &pb::Flow::Group::lag);
+  groups.resize(std::min(groups.size(), kMostNamed));
+  Html out;
+  out << "<h2>Furthest behind <a href=\"/groups\">all groups</a></h2>" << OpenTable("Groups")
+      << "<thead><tr><th>Group<th class=\"n\">Lag<th>Catches up</tr></thead><tbody>";
+  for (const pb::Flow::Group* const group : groups) {
+    out << "<tr><td class=\"name\"><a href=\"" << GroupUrl(group->id()) << "\">" << group->id()
+        << "</a><td class=\"n\">" << LagText(*group) << "<td>" << OutlookHtml(*group) << "</tr>";
+  }
+  return out << "</tbody></table></div>";
+}
+
+Html FlowOf(const WebEnv& env, const SeenFlow& flow) {
+  Html out =
+      ChartsOf(flow, {{{"Records a second", {{"written", kRecordsIn}, {"read", kRecordsOut}}},
+                       {"Bytes a second", {{"written", kBytesIn}, {"read", kBytesOut}}, true},
+                       {"Lag of all groups", {{"last sample", kLag}}}},
+                      "/",
+                      true});
+  for (const std::string& missing : flow.missing) {
+    out << "<p class=\"dim\">The flow of " << missing << "</p>";
+  }
+  return out << FurthestBehind(env, flow);
+}
+
 }  // namespace
 
 Html ListOf(const WhyFindings& findings, WallMillis now) {
   Html out;
-  for (const WhyFinding& finding : findings) {
+  for (const auto& [finding, alike, more] : Folded(findings)) {
     const bool is_now = finding.weight == WhyFinding::Weight::kNow;
     if (is_now) {
       out << "<div class=\"card now\"><p><span class=\"tag bad\">now</span> ";
+    } else if (finding.weight == WhyFinding::Weight::kWas) {
+      out << "<div class=\"card\"><p><span class=\"tag dim\">was</span> ";
     } else {
       out << "<div class=\"card next\"><p><span class=\"tag soon\">next</span> ";
     }
     out << finding.what << "</p>";
     if (finding.since != 0 || !finding.because.empty()) {
       out << "<p class=\"dim\">";
-      if (finding.since != 0) {
+      if (finding.since != 0 && finding.because.find(" times since ") == std::string::npos) {
         out << "since " << TimeElement(finding.since) << ", "
             << SpanText(std::max<WallMillis>(now - finding.since, 0));
         if (!finding.because.empty()) out << ": ";
       }
       out << finding.because << "</p>";
     }
-    if (!finding.next.empty()) out << "<p>&rarr; <code>" << finding.next << "</code></p>";
+    out << AdviceOf(finding);
+    for (const std::string& what : alike) out << "<p>Also: " << what << "</p>";
+    if (more > 0) out << "<p>And " << more << " more like it.</p>";
     out << "</div>";
   }
   return out;
@@ -156,38 +226,47 @@ void OverviewPage::AddTo(Router* router) {
     if (path != "/") {
       return reply(Refused("", absl::NotFoundError("There is no page " + path)));
     }
-    Answer(std::move(reply));
+    Answer(WebRequest(request.target), std::move(reply));
   });
 }
 
-void OverviewPage::Answer(HttpServer::Reply reply) {
-  FindOut(guard_.Wrap([this, reply = std::move(reply)]() mutable {
-    env_->condition->Read(guard_.Wrap([this, reply = std::move(reply)](
-                                          std::shared_ptr<const Condition> condition) mutable {
-      env_->losses->Read(guard_.Wrap([this, condition = std::move(condition),
-                                      reply = std::move(reply)](const WhyFindings& losses) mutable {
+void OverviewPage::Answer(const WebRequest& request, HttpServer::Reply reply) {
+  const auto parts = std::make_shared<Parts>();
+  parts->reply = std::move(reply);
+  pb::ReadFlow wanted;
+  wanted.set_groups(true);
+  wanted.set_of_brokers(true);
+  env_->flow->Read(wanted, request, guard_.Wrap([this, parts](const SeenFlow& flow) {
+    parts->flow = flow;
+    if (--parts->owed == 0) AskNodes(parts);
+  }));
+  FindTroubles(parts);
+}
+
+void OverviewPage::FindTroubles(const PartsPtr& parts) {
+  FindOut(guard_.Wrap([this, parts] {
+    env_->condition->Read(guard_.Wrap([this, parts](std::shared_ptr<const Condition> condition) {
+      parts->condition = std::move(condition);
+      env_->losses->Read(guard_.Wrap([this, parts](const WhyFindings& losses) {
         losses_ = losses;
-        AskNodes(std::move(condition), std::move(reply));
+        if (--parts->owed == 0) AskNodes(parts);
       }));
     }));
   }));
 }
 
-void OverviewPage::AskNodes(std::shared_ptr<const Condition> condition, HttpServer::Reply reply) {
-  env_->reader->Read(
-      0, 0,
-      guard_.Wrap([this, condition = std::move(condition),
-                   reply = std::move(reply)](const NodeReadings& readings) mutable {
-        // Without an active one nobody could answer.
-        if (!readings.quorum.has_value() || readings.quorum->leader == kNoNode) {
-          return reply(Compose(readings, std::nullopt, *condition));
-        }
-        env_->controllers->Read(guard_.Wrap(
-            [this, readings, condition = std::move(condition), reply = std::move(reply)](
-                const std::optional<ControllersReading>& controllers) mutable {
-              reply(Compose(readings, controllers, *condition));
-            }));
-      }));
+void OverviewPage::AskNodes(const PartsPtr& parts) {
+  env_->reader->Read(0, 0, guard_.Wrap([this, parts](NodeReadings readings) {
+    parts->readings = std::move(readings);
+    const std::optional<QuorumReading>& quorum = parts->readings.quorum;
+    // Without an active one nobody could answer.
+    if (!quorum.has_value() || quorum->leader == kNoNode) return parts->reply(Compose(*parts));
+    env_->controllers->Read(
+        guard_.Wrap([this, parts](const std::optional<ControllersReading>& controllers) {
+          parts->controllers = controllers;
+          parts->reply(Compose(*parts));
+        }));
+  }));
 }
 
 void OverviewPage::FindOut(absl::AnyInvocable<void()> done) {
@@ -212,9 +291,9 @@ void OverviewPage::FindOut(absl::AnyInvocable<void()> done) {
       }));
 }
 
-HttpResponse OverviewPage::Compose(const NodeReadings& readings,
-                                   const std::optional<ControllersReading>& controllers,
-                                   const Condition& condition) const {
+HttpResponse OverviewPage::Compose(const Parts& parts) const {
+  const NodeReadings& readings = parts.readings;
+  const Condition& condition = *parts.condition;
   WhyFindings findings = condition.findings;  // mostly the reason of what follows
   findings.insert(findings.end(), known_->findings.begin(), known_->findings.end());
   findings.insert(findings.end(), losses_.begin(), losses_.end());
@@ -251,7 +330,8 @@ HttpResponse OverviewPage::Compose(const NodeReadings& readings,
         << "<p class=\"soon\">This node starts, stops or does not answer itself: what follows "
            "may be old.</p>";
   }
-  page.body << NumbersOf(*env_->cluster, readings, controllers)
+  page.body << FlowOf(*env_, parts.flow) << "<h2>The cluster</h2>"
+            << NumbersOf(*env_->cluster, readings, parts.controllers)
             << BrokersOf(*env_->cluster->image(), asked ? readings.quorum->leader : kNoNode,
                          condition)
             << "<p class=\"dim\">This is node " << env_->node.value()

@@ -1,6 +1,6 @@
 // console/web/overview_page.h
 //
-// `/`: what is wrong with the cluster, and what it consists of.
+// `/`: what is wrong with the cluster, what flows through it, and what it consists of.
 //
 // Thread-compatible: owned by the HTTP loop.
 #pragma once
@@ -15,6 +15,7 @@
 #include "console/router.h"
 #include "console/web/condition_reader.h"
 #include "console/web/controllers_reader.h"
+#include "console/web/flow_reader.h"
 #include "console/web/html.h"
 #include "console/web/web_env.h"
 #include "history/findings.h"
@@ -28,13 +29,23 @@ class OverviewPage {
   void AddTo(Router* router);
 
  private:
-  void Answer(HttpServer::Reply reply);
-  void AskNodes(std::shared_ptr<const Condition> condition, HttpServer::Reply reply);
+  // What a page is made of.
+  struct Parts {
+    SeenFlow flow;
+    std::shared_ptr<const Condition> condition;
+    NodeReadings readings;
+    std::optional<ControllersReading> controllers;
+    HttpServer::Reply reply;
+    int owed = 2;  // flow and troubles are asked for side by side: each may have to wait
+  };
+  using PartsPtr = std::shared_ptr<Parts>;
+
+  void Answer(const WebRequest& request, HttpServer::Reply reply);
+  void FindTroubles(const PartsPtr& parts);
+  void AskNodes(const PartsPtr& parts);
   // Since when something is wrong is read from the log, once for each state of the metadata.
   void FindOut(absl::AnyInvocable<void()> done);
-  HttpResponse Compose(const NodeReadings& readings,
-                       const std::optional<ControllersReading>& controllers,
-                       const Condition& condition) const;
+  HttpResponse Compose(const Parts& parts) const;
 
   struct Known {
     LogIndex index;  // of the state they are about

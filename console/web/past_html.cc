@@ -24,8 +24,15 @@ void AddRow(const PastDecision& decision, const StatePath& path, Html* out) {
     *out << ListOf(decision.changes, path, kMostChanges);
   }
   const absl::StatusOr<Cause> cause = DecodeCause(decision.batch->cause);
-  *out << "<td>" << (cause.ok() ? WhoAndWhy(*cause) : std::string(cause.status().message()))
-       << "</tr>";
+  *out << "<td>" << (cause.ok() ? WhoAndWhy(*cause) : std::string(cause.status().message()));
+  const bool can_undo =
+      cause.ok() && cause->principal.starts_with("User:") &&
+      (cause->trigger.ends_with("AlterConfigs") || cause->trigger.ends_with("Topics"));
+  if (can_undo) {
+    *out << " &middot; <a href=\"" << UrlOf({"metadata", "undo"}, {{"record", first}})
+         << "\">how to take it back</a>";
+  }
+  *out << "</tr>";
 }
 
 }  // namespace
@@ -72,13 +79,12 @@ Html TablesOf(const std::vector<StatePart>& parts) {
     if (names != header) {
       if (!header.empty()) out << "</tbody></table></div>";
       header = std::move(names);
-      out << "<div class=\"scroll\" tabindex=\"0\" role=\"region\" aria-label=\"State\"><table>"
-             "<thead><tr>";
+      out << OpenTable("From " + parts[i].path.ToShortString()) << "<thead><tr>";
       for (const std::string& name : header) out << "<th>" << name;
       out << "</tr></thead><tbody>";
     }
-    out << "<tr><td><a href=\"" << BlameUrl(parts[i].path) << "\">" << parts[i].path.ToShortString()
-        << "</a>";
+    out << "<tr><td class=\"name\"><a href=\"" << BlameUrl(parts[i].path) << "\">"
+        << parts[i].path.ToShortString() << "</a>";
     for (const PartField& field : parts[i].fields) out << "<td>" << ToString(field.value);
     out << "</tr>";
   }

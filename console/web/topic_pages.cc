@@ -1,14 +1,21 @@
 #include "console/web/topic_pages.h"
 
 #include <algorithm>
+#include <cmath>
 #include <cstddef>
 #include <cstdint>
+#include <map>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "console/cluster_health.h"
+#include "console/flow/flow_book.h"
+#include "console/web/charts.h"
 #include "console/web/frame.h"
+#include "console/web/group_pages.h"
+#include "history/disk_findings.h"
 #include "metadata/internal_topics.h"
 #include "metadata/partition_health.h"
 #include "metadata/topic_config.h"
@@ -16,8 +23,7 @@
 namespace quorate {
 namespace {
 
-constexpr char kOpenTable[] =
-    "<div class=\"scroll\" tabindex=\"0\" role=\"region\" aria-label=\"Table\"><table>";
+constexpr size_t kMostReaders = 2;  // that are named in a row
 
 std::string Ids(const ReplicaList& ids) {
   return ids.empty() ? "none" : absl::StrJoin(ids, ", ", [](std::string* out, NodeId id) {
@@ -25,47 +31,84 @@ std::string Ids(const ReplicaList& ids) {
   });
 }
 
-// Of a topic's partitions: how many are in trouble. The troubled ones are few, or it is no time for
-// niceties.
-int64_t TroubledOf(const ClusterHealth& cluster, const Uuid& topic) {
-  const auto& troubled = cluster.troubled();
-  int64_t count = 0;
-  for (auto it = troubled.lower_bound({topic, PartitionIndex(0)});
-       it != troubled.end() && it->first.topic_id == topic; ++it) {
-    ++count;
+// The groups that the visitor may see, by topic.
+using Readers = std::map<std::string_view, std::vector<const pb::Flow::Group*>>;
+Readers ReadersIn(const WebEnv& env, const SeenFlow& flow) {
+  Readers readers;
+  for (const auto& [id, group] : flow.groups) {
+    if (!env.Shows(AclOperation::kDescribe, ResourceType::kGroup, id)) continue;
+    for (const std::string& topic : group.topics()) readers[topic].push_back(&group);
   }
-  return count;
+  return readers;
 }
 
-void AddTopicRow(const ClusterHealth& cluster, const std::string& name, const Uuid& id, Html* out) {
-  const TopicImage* const topic = cluster.image()->FindTopic(id);
-  if (topic == nullptr) return;
-  const PartitionState* const first = topic->FindPartition(PartitionIndex(0));
-  *out << "<tr><td><a href=\"" << UrlOf({"topics", name}) << "\">" << name << "</a>";
-  if (IsInternalTopic(name)) *out << " <span class=\"dim\">internal</span>";
-  *out << "<td class=\"n\">" << Grouped(static_cast<int64_t>(topic->partitions.size()))
-       << "<td class=\"n\">" << (first == nullptr ? 0 : first->replicas.size()) << "<td>";
-  const int64_t troubled = TroubledOf(cluster, id);
-  if (troubled > 0) {
-    *out << "<span class=\"bad\">" << Grouped(troubled) << " in trouble</span>";
-  } else {
-    *out << "well";
+Html ReadersOf(const Readers& all, const std::string& topic, size_t most) {
+  const auto readers = all.find(topic);
+  if (readers == all.end()) return Html() << "-";
+  Html out;
+  for (size_t i = 0; i < std::min(readers->second.size(), most); ++i) {
+    const std::string& id = readers->second[i]->id();
+    out << std::string_view(i == 0 ? "" : ", ") << "<a href=\"" << GroupUrl(id) << "\">" << id
+        << "</a>";
   }
-  *out << "</tr>";
+  if (readers->second.size() > most) out << " and " << readers->second.size() - most << " more";
+  return out;
+}
+
+// Null: no broker has told of it.
+const TopicFlow* FlowOf(const SeenFlow& flow, const Uuid& topic) {
+  const auto found = flow.topics.find(topic);
+  return found == flow.topics.end() ? nullptr : &found->second;
+}
+
+struct TopicRow {
+  Uuid id;
+  const TopicFlow* flow;
+};
+
+double WeightOf(const TopicRow& row, const std::string& sort) {
+  if (row.flow == nullptr) return 0;
+  if (sort == "writes") return std::isnan(row.flow->writes) ? 0 : row.flow->writes;
+  return static_cast<double>(sort == "size" ? row.flow->bytes : row.flow->records);
+}
+
+void AddTopicRow(const ClusterHealth& cluster, const TopicRow& row, const Readers& readers,
+                 Html* out) {
+  const TopicImage* const topic = cluster.image()->FindTopic(row.id);
+  const PartitionState* const first = topic->FindPartition(PartitionIndex(0));
+  *out << "<tr><td class=\"name\"><a href=\"" << UrlOf({"topics", topic->name}) << "\">"
+       << topic->name << "</a>";
+  if (IsInternalTopic(topic->name)) *out << " <span class=\"dim\">internal</span>";
+  const Html trouble = TroubleOf(cluster, row.id);
+  const TopicFlow* const flow = row.flow;
+  *out << "<td>" << (trouble.empty() ? Html() << "well" : trouble) << "<td class=\"n\">"
+       << GroupedRate(flow ? flow->writes : NAN) << "<td class=\"n\">"
+       << (flow ? Grouped(flow->records) : "?") << "<td class=\"n wide\">"
+       << (flow ? SizeText(flow->bytes) : "?") << "<td class=\"n wide\">"
+       << topic->partitions.size() << " &times; " << (first == nullptr ? 0 : first->replicas.size())
+       << "<td class=\"name wide\">" << ReadersOf(readers, topic->name, kMostReaders) << "</tr>";
+}
+
+Html NumbersOf(const TopicFlow* flow) {
+  if (flow == nullptr) return {};
+  return Html() << "<dl class=\"numbers\"><div><dt>Records</dt><dd>" << Grouped(flow->records)
+                << "</dd></div><div><dt>Writes a second</dt><dd>" << GroupedRate(flow->writes)
+                << "</dd></div><div><dt>Size of all replicas</dt><dd>" << SizeText(flow->bytes)
+                << "</dd></div></dl>";
 }
 
 Html StateOf(const PartitionState& partition, const PartitionHealth& health) {
   Html out;
   if (health.offline) return out << "<span class=\"bad\">no leader</span>";
   if (health.under_min_isr) return out << "<span class=\"bad\">refuses acks=all</span>";
-  if (health.under_replicated) return out << "<span class=\"soon\">a copy is missing</span>";
+  if (health.under_replicated) return out << "<span class=\"soon\">lacks a replica</span>";
   if (partition.leader != partition.replicas.front()) return out << "led by another than usual";
   return out << "well";
 }
 
 Html PartitionsOf(const TopicImage& topic, int32_t min_isr, int64_t page) {
   Html out;
-  out << kOpenTable
+  out << OpenTable("Partitions")
       << "<thead><tr><th class=\"n\">Partition<th class=\"n\">Leader<th>In sync<th "
          "class=\"wide\">Replicas"
          "<th>State<th>More</tr></thead><tbody>";
@@ -104,22 +147,41 @@ Html SettingsOf(const WebEnv& env, const std::string& topic) {
   }
   Html out;
   out << "<h2>Settings</h2>";
-  const auto add_table = [&out](const Html& rows) {
-    out << kOpenTable
+  const auto add_table = [&out](std::string_view name, const Html& rows) {
+    out << OpenTable(name)
         << "<thead><tr><th>Name<th>Value<th>Set for<th class=\"wide\">Meaning</tr></thead><tbody>"
         << rows << "</tbody></table></div>";
   };
   if (set.empty()) {
     out << "<p>All as they came.</p>";
   } else {
-    add_table(set);
+    add_table("Settings", set);
   }
   out << "<details><summary>Defaults</summary>";
-  add_table(untouched);
+  add_table("Defaults", untouched);
   return out << "</details>";
 }
 
 }  // namespace
+
+Html TroubleOf(const ClusterHealth& cluster, const Uuid& topic) {
+  const auto& troubled = cluster.troubled();
+  ClusterHealth::Counts counts;
+  for (auto it = troubled.lower_bound({topic, PartitionIndex(0)});
+       it != troubled.end() && it->first.topic_id == topic; ++it) {
+    ++counts.partitions;
+    counts.offline += it->second.health.offline;
+    counts.under_min_isr += it->second.health.under_min_isr;
+  }
+  Html out;
+  if (counts.offline > 0)
+    return out << "<span class=\"bad\">no leader: " << counts.offline << "</span>";
+  if (counts.under_min_isr > 0) {
+    return out << "<span class=\"bad\">refuses acks=all: " << counts.under_min_isr << "</span>";
+  }
+  if (counts.partitions == 0) return out;
+  return out << "<span class=\"soon\">lacks a replica: " << counts.partitions << "</span>";
+}
 
 absl::Status NoSuchTopic(const std::string& name) {
   return absl::NotFoundError(absl::StrFormat("There is no topic '%s'.", name));
@@ -133,54 +195,99 @@ Html TopicTabs(const std::string& topic, std::string_view here) {
     if (name == here) out << " aria-current=\"page\"";
     out << ">" << title << "</a>";
   };
-  add("partitions", UrlOf({"topics", topic}), "Partitions and settings");
+  add("partitions", UrlOf({"topics", topic}), "Flow, partitions and settings");
   add("messages", UrlOf({"topics", topic, "messages"}), "Messages");
   add("history", UrlOf({"metadata", "blame", "topics", topic}), "History");
   return out << "</nav>";
 }
 
-HttpResponse TopicPages::List(const WebRequest& request) const {
+void TopicPages::List(const WebRequest& request, HttpServer::Reply reply) {
+  pb::ReadFlow wanted;
+  wanted.set_topics(true);
+  wanted.set_groups(true);
+  env_->flow->Read(
+      wanted, request,
+      guard_.Wrap([this, request, reply = std::move(reply)](const SeenFlow& flow) mutable {
+        reply(ComposeList(request, flow));
+      }));
+}
+
+HttpResponse TopicPages::ComposeList(const WebRequest& request, const SeenFlow& flow) const {
   const std::string filter = request.Word("filter");
+  const std::string trouble = request.Word("trouble");
+  const std::string sort = request.Word("sort");
   const int64_t page = request.PageNumber();
-  const int64_t first = (page - 1) * kPageSize;
-  Html rows;
-  int64_t count = 0;
+  std::vector<TopicRow> rows;
   int64_t shown = 0;  // without the filter
   for (const auto& [name, id] : env_->cluster->image()->topic_ids()) {
     if (!env_->Shows(AclOperation::kDescribe, ResourceType::kTopic, name)) continue;
     ++shown;
     if (name.find(filter) == std::string::npos) continue;
-    if (count >= first && count < first + kPageSize) {
-      AddTopicRow(*env_->cluster, name, id, &rows);
-    }
-    ++count;
+    if (!trouble.empty() && TroubleOf(*env_->cluster, id).empty()) continue;
+    rows.push_back({id, FlowOf(flow, id)});
   }
+  if (!sort.empty()) {
+    std::ranges::stable_sort(rows, {},
+                             [&sort](const TopicRow& row) { return -WeightOf(row, sort); });
+  }
+  const auto count = static_cast<int64_t>(rows.size());
+  const auto url = [&](const std::string& by, const std::string& number) {
+    return UrlOf({"topics"},
+                 {{"filter", filter}, {"trouble", trouble}, {"sort", by}, {"page", number}});
+  };
   WebPage out;
   out.title = "Topics";
   out.section = "topics";
   out.follows = true;
-  out.body << "<h1>Topics</h1><form role=\"search\"><label class=\"long\">Name contains"
-              "<input type=\"search\" name=\"filter\" value=\""
-           << filter
-           << "\" autocomplete=\"off\" spellcheck=\"false\"></label>"
-              "<button>Show</button></form><p class=\"dim\">"
-           << Grouped(count) << std::string_view(count == 1 ? " topic" : " topics");
-  if (!filter.empty()) out.body << " of " << Grouped(shown);
+  out.body << "<h1>Topics</h1>"
+           << FilterForm(
+                  filter,
+                  Html() << "<label class=\"check\"><input type=\"checkbox\" name=\"trouble\""
+                         << std::string_view(trouble.empty() ? "" : " checked")
+                         << ">Only trouble</label>")
+           << "<p class=\"dim\">" << Grouped(count)
+           << std::string_view(count == 1 ? " topic" : " topics");
+  if (!filter.empty() || !trouble.empty()) out.body << " of " << Grouped(shown);
   if (env_->visitor != Visitor()) out.body << " that " << env_->visitor.principal << " may see";
   out.body << "</p>";
-  if (!rows.empty()) {
-    out.body << kOpenTable
-             << "<thead><tr><th>Name<th class=\"n\">Partitions<th class=\"n\">Copies<th>State</tr>"
-                "</thead><tbody>"
-             << rows << "</tbody></table></div>";
+  const int64_t first = (page - 1) * kPageSize;
+  if (first < count) {
+    const auto heading = [&](const std::string& by, std::string_view title) {
+      if (by == sort) return Html() << title;
+      return Html() << "<a href=\"" << url(by, "") << "\">" << title << "</a>";
+    };
+    out.body << OpenTable("Topics") << "<thead><tr><th>" << heading("", "Name")
+             << "<th>State<th class=\"n\">" << heading("writes", "Writes/s") << "<th class=\"n\">"
+             << heading("records", "Records") << "<th class=\"n wide\">" << heading("size", "Size")
+             << "<th class=\"n wide\">Partitions &times; replicas<th class=\"wide\">Read by</tr>"
+                "</thead><tbody>";
+    const Readers readers = ReadersIn(*env_, flow);
+    for (int64_t i = first; i < std::min(first + kPageSize, count); ++i) {
+      AddTopicRow(*env_->cluster, rows[static_cast<size_t>(i)], readers, &out.body);
+    }
+    out.body << "</tbody></table></div>";
   }
-  out.body << Pager(page, kPageSize, count, [&filter](int64_t number) {
-    return UrlOf({"topics"}, {{"filter", filter}, {"page", std::to_string(number)}});
-  });
+  out.body << Pager(page, kPageSize, count, [&](int64_t number) {
+    return url(sort, std::to_string(number));
+  }) << MissingFrom(flow, *env_->cluster->image(), "Without the numbers");
   return Framed(out);
 }
 
-HttpResponse TopicPages::Topic(const WebRequest& request) const {
+void TopicPages::Topic(const WebRequest& request, HttpServer::Reply reply) {
+  const TopicImage* const topic = env_->cluster->image()->FindTopicByName(request.part(1));
+  if (topic == nullptr) return reply(Refused("topics", NoSuchTopic(request.part(1))));
+  pb::ReadFlow wanted;
+  wanted.set_topics(true);
+  wanted.set_groups(true);
+  wanted.set_of_topic(topic->id.ToBytes());
+  env_->flow->Read(
+      wanted, request,
+      guard_.Wrap([this, request, reply = std::move(reply)](const SeenFlow& flow) mutable {
+        reply(ComposeTopic(request, flow));
+      }));
+}
+
+HttpResponse TopicPages::ComposeTopic(const WebRequest& request, const SeenFlow& flow) const {
   const std::string& name = request.part(1);
   const TopicImage* const topic = env_->cluster->image()->FindTopicByName(name);
   if (topic == nullptr) return Refused("topics", NoSuchTopic(name));
@@ -190,7 +297,19 @@ HttpResponse TopicPages::Topic(const WebRequest& request) const {
   out.title = name;
   out.section = "topics";
   out.follows = true;
-  out.body << "<h1>" << name << "</h1>" << TopicTabs(name, "partitions")
+  out.body << "<h1>" << name << "</h1>" << TopicTabs(name, "partitions");
+  if (const Html trouble = TroubleOf(*env_->cluster, topic->id); !trouble.empty()) {
+    out.body << "<p class=\"card next\">" << trouble
+             << " of its partitions. The <a href=\"/\">overview</a> says why.</p>";
+  }
+  out.body << NumbersOf(FlowOf(flow, topic->id))
+           << "<p class=\"said\">Read by: " << ReadersOf(ReadersIn(*env_, flow), name, 20) << "</p>"
+           << ChartsOf(flow,
+                       {{{"Records a second", {{"written", kRecordsIn}, {"read", kRecordsOut}}}},
+                        UrlOf({"topics", name}),
+                        env_->ShowsCluster(),
+                        {name}})
+           << MissingFrom(flow, *env_->cluster->image(), "Without the numbers")
            << "<p class=\"dim\">Id <code>" << topic->id.ToString()
            << "</code></p><h2>Partitions</h2>" << PartitionsOf(*topic, min_isr, page)
            << Pager(page, kPageSize, static_cast<int64_t>(topic->partitions.size()),

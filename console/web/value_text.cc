@@ -1,6 +1,7 @@
 #include "console/web/value_text.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <nlohmann/json.hpp>
 
 #include "absl/strings/str_format.h"
@@ -134,6 +135,20 @@ Html ValueText(std::string_view value, ValueForm form, size_t room, bool* cut) {
   const size_t lines = std::max<size_t>(room / kHexLineBytes, 1);
   *cut = *cut || value.size() > lines * kHexWidth;
   return Fitting(HexLines(value, lines), room, cut);
+}
+
+std::string SchemaOf(std::string_view value) {
+  // A zero, the id in four bytes, and what was written. Eight bytes are far more often a number.
+  if (value.size() <= 5 || value.size() == 8 || value[0] != 0 || value[1] != 0) return "";
+  uint32_t id = 0;
+  for (const char byte : value.substr(1, 4)) id = id << 8 | static_cast<uint8_t>(byte);
+  if (id == 0) return "";
+  const std::string_view rest = value.substr(5);
+  // Protobuf: "the first message of the file", then the tag of one of its first fields.
+  const auto tag = static_cast<uint8_t>(rest.size() > 1 && rest[0] == 0 ? rest[1] : 0);
+  const bool is_protobuf = tag >= 8 && tag < 32 && (tag % 8 <= 2 || tag % 8 == 5);
+  const bool is_json = rest.starts_with('{') && rest.ends_with('}') && IsUtf8(rest);
+  return absl::StrFormat("%s, schema %d", is_json ? "JSON" : is_protobuf ? "Protobuf" : "Avro", id);
 }
 
 }  // namespace quorate

@@ -21,6 +21,10 @@ ValueForm ValueFormOf(std::string_view word);
 // In lines, as markup for a <pre> of at most about `room` bytes; `*cut` if something is left out.
 Html ValueText(std::string_view value, ValueForm form, size_t room, bool* cut);
 
+// "Avro, schema 7" if `value` begins as the serialisers for a schema registry write it; else empty.
+// The format is a guess by its first bytes: only the registry knows.
+std::string SchemaOf(std::string_view value);
+
 // `json`, which has to be valid, on lines that show how it nests. All else stays as it was written:
 // numbers of any length, the order of names, names that are there twice. Ends behind `most` bytes.
 std::string Indented(std::string_view json, size_t most);

@@ -5,6 +5,7 @@
 
 #include "base/status_macros.h"
 #include "console/web/frame.h"
+#include "console/web/map_page.h"
 #include "console/web/web_request.h"
 
 namespace quorate {
@@ -19,7 +20,9 @@ VisitorPages::VisitorPages(WebEnv env, Network* network)
       topics_(&env_),
       metadata_(&env_),
       messages_(&env_),
-      groups_(&env_) {
+      groups_(&env_),
+      clients_(&env_),
+      actions_(&env_) {
   env_.brokers = &brokers_;
   env_.controllers = &controllers_;
   env_.condition = &condition_;
@@ -27,13 +30,20 @@ VisitorPages::VisitorPages(WebEnv env, Network* network)
   overview_.AddTo(&router_);
   metadata_.AddTo(&router_);
   groups_.AddTo(&router_);
+  actions_.AddTo(&router_);
+  router_.Add("/map", [this](const HttpMessage& request, HttpServer::Reply reply) {
+    reply(MapPage(env_, WebRequest(request.target)));
+  });
+  router_.Add("/clients", [this](const HttpMessage& request, HttpServer::Reply reply) {
+    clients_.Answer(WebRequest(request.target), std::move(reply));
+  });
   router_.Add("/topics", [this](const HttpMessage& request, HttpServer::Reply reply) {
-    reply(topics_.List(WebRequest(request.target)));
+    topics_.List(WebRequest(request.target), std::move(reply));
   });
   router_.Add("/topics/", [this](const HttpMessage& request, HttpServer::Reply reply) {
     const WebRequest wanted(request.target);
-    if (wanted.path().size() == 1) return reply(topics_.List(wanted));
-    if (wanted.path().size() == 2) return reply(topics_.Topic(wanted));
+    if (wanted.path().size() == 1) return topics_.List(wanted, std::move(reply));
+    if (wanted.path().size() == 2) return topics_.Topic(wanted, std::move(reply));
     if (wanted.path().size() == 3 && wanted.part(2) == "messages") {
       return messages_.Answer(wanted, std::move(reply));
     }
@@ -57,6 +67,10 @@ absl::Status VisitorPages::CheckRights(const WebRequest& wanted) const {
     return env_.Check(wanted.path().size() == 2 ? kDescribe : kRead, ResourceType::kTopic,
                       wanted.part(1));
   }
+  // These look at the rights for each thing that they name.
+  const bool is_own_action =
+      wanted.part(0) == "do" && (wanted.part(1) == "produce" || wanted.part(1) == "reset");
+  if (wanted.part(0) == "map" || is_own_action) return absl::OkStatus();
   if (wanted.part(0) == "groups") {
     const std::string& group = GroupIn(wanted);
     return group.empty() ? absl::OkStatus() : env_.Check(kDescribe, ResourceType::kGroup, group);

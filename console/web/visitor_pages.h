@@ -5,6 +5,7 @@
 //
 //   Router --> OverviewPage, TopicPages ----> ClusterHealth: the newest metadata
 //          --> MetadataPages, OverviewPage -> PastReader --> blocking pool: the metadata log
+//          --> all with rates and curves --> FlowReader: the brokers' samples
 //          --> MessagesPage, GroupPages ----> BrokerCaller: the brokers, as any client asks them
 //
 // Thread-compatible: owned by the HTTP loop.
@@ -12,7 +13,9 @@
 
 #include "base/network.h"
 #include "console/router.h"
+#include "console/web/actions.h"
 #include "console/web/broker_caller.h"
+#include "console/web/clients_page.h"
 #include "console/web/condition_reader.h"
 #include "console/web/controllers_reader.h"
 #include "console/web/group_pages.h"
@@ -47,6 +50,8 @@ class VisitorPages {
   MetadataPages metadata_;
   MessagesPage messages_;
   GroupPages groups_;
+  ClientsPage clients_;
+  Actions actions_;
   Router router_;
 };
 

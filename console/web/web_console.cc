@@ -10,7 +10,15 @@ namespace quorate {
 
 WebConsole::WebConsole(WebEnv env, PastReader::Env log, Network* network,
                        std::unique_ptr<ConsoleDoor> door)
-    : door_(std::move(door)), past_(std::move(log)), env_(std::move(env)), network_(network) {
+    : door_(std::move(door)),
+      past_(std::move(log)),
+      env_(std::move(env)),
+      network_(network),
+      all_brokers_(env_.loop, network, env_.cluster),
+      sampler_(env_.loop, env_.reader, &all_brokers_, env_.node),
+      flow_(&env_) {
+  env_.all_brokers = &all_brokers_;
+  env_.flow = &flow_;
   env_.past = &past_;
   env_.door = door_.get();
 }
@@ -24,13 +32,15 @@ void WebConsole::AddTo(Router* router) {
   add_file("/console.css", Stylesheet);
   add_file("/console.js", Script);
   add_file("/console.svg", Icon);
-  router->Add("/", [this](const HttpMessage& request, HttpServer::Reply reply) {
+  const auto admit = [this](const HttpMessage& request, HttpServer::Reply reply) {
     door_->Admit(request, guard_.Wrap([this, request, reply = std::move(reply)](
                                           const absl::StatusOr<Visitor>& visitor) mutable {
       if (!visitor.ok()) return reply(Refused("", visitor.status()));
       Answer(*visitor, request, std::move(reply));
     }));
-  });
+  };
+  router->Add("/", admit);
+  router->AddAction("/do/", admit);
 }
 
 void WebConsole::Answer(const Visitor& visitor, const HttpMessage& request,

@@ -4,7 +4,8 @@
 //
 //   Router --> ConsoleDoor: who is it? --> VisitorPages, his own
 //
-// Pages are made on the server, as Html (html.h) within a frame (frame.h), and only read.
+// Pages are made on the server, as Html (html.h) within a frame (frame.h), and only read; what
+// changes something is in actions.h.
 //
 // Thread-compatible: owned by the HTTP loop.
 #pragma once
@@ -14,8 +15,11 @@
 #include <memory>
 
 #include "base/network.h"
+#include "console/flow/broker_asker.h"
+#include "console/flow/flow_sampler.h"
 #include "console/router.h"
 #include "console/web/door.h"
+#include "console/web/flow_reader.h"
 #include "console/web/past_reader.h"
 #include "console/web/web_env.h"
 
@@ -38,6 +42,8 @@ class WebConsole {
   void AddTo(Router* router);
   // It has to hear of each image.
   ConsoleDoor& door() { return *door_; }
+  // Of this node's broker, for the pages of all nodes.
+  FlowSampler& sampler() { return sampler_; }
 
  private:
   struct Visit {
@@ -54,6 +60,9 @@ class WebConsole {
   PastReader past_;
   WebEnv env_;
   Network* const network_;
+  BrokerAsker all_brokers_;
+  FlowSampler sampler_;
+  FlowReader flow_;
   std::map<Visitor, Visit> visits_;
   Guard guard_;
 };

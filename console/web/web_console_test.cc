@@ -226,6 +226,26 @@ TEST_F(WebConsoleTest, AnOpenConsoleDoesNotMindTheLoginOfAProxy) {
   EXPECT_EQ(Ask("/topics").status, 200);
 }
 
+TEST_F(WebConsoleTest, WithoutALoginNothingIsChanged) {
+  asker.method = "POST";
+  asker.target = "/do/reset?group=billing";
+  asker.headers = {{"sec-fetch-site", "same-origin"}};
+  int status = 0;
+  router.Handle(asker, [&status](const HttpResponse& page) { status = page.status; });
+  EXPECT_EQ(status, 403);
+}
+
+TEST_F(WebConsoleTest, TheMapHasAShapeForEachRoleAndSumsOfMany) {
+  Add({IsrRecord(kOrders, 0, {1})}, {});
+  EXPECT_TRUE(Has(Ask("/map"), "<i class=\"l\" title=\"0\">"));
+  EXPECT_TRUE(Has(Ask("/map"), "<i class=\"x\" title=\"0\">"));
+  std::vector<std::string> records = {TopicRecord("wide", TestUuid(2))};
+  for (int i = 0; i < 400; ++i) records.push_back(PartitionRecord(TestUuid(2), i, {1, 2}));
+  Add(records, {});
+  EXPECT_TRUE(Has(Ask("/map"), "Sums of 802 replicas"));
+  EXPECT_FALSE(Has(Ask("/topics?trouble=1"), ">wide<"));
+}
+
 class LoginTest : public WebConsoleTest {
  protected:
   explicit LoginTest(bool asks_for_login = true)

@@ -8,6 +8,11 @@ bool WebEnv::Shows(AclOperation operation, ResourceType type, std::string_view n
   return door->Shows(visitor, operation, type, name);
 }
 
+bool WebEnv::ShowsCluster() const {
+  return Shows(AclOperation::kDescribe, ResourceType::kCluster, kClusterName) &&
+         Shows(AclOperation::kDescribeConfigs, ResourceType::kCluster, kClusterName);
+}
+
 absl::Status WebEnv::Check(AclOperation operation, ResourceType type, std::string_view name) const {
   return door->Check(visitor, operation, type, name);
 }

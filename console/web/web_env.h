@@ -14,12 +14,14 @@
 namespace quorate {
 
 class BlockingPool;
+class BrokerAsker;
 class BrokerCaller;
 class ClusterHealth;
 class ConditionReader;
 class ControllersReader;
 class ConsoleDoor;
 class EventLoop;
+class FlowReader;
 class LossReader;
 class NodeReader;
 class PastReader;
@@ -37,11 +39,16 @@ struct WebEnv {
   NodeId node = kNoNode;         // this one
   ConfigMap static_broker = {};  // its server.properties
   ConsoleDoor* door = nullptr;
+  // The same for all visitors: pages show of their answers what the visitor may see.
+  BrokerAsker* all_brokers = nullptr;
+  FlowReader* flow = nullptr;
   Visitor visitor = {};  // for whom the pages are made
 
   // ConsoleDoor's, for this visitor.
   bool Shows(AclOperation operation, ResourceType type, std::string_view name) const;
   absl::Status Check(AclOperation operation, ResourceType type, std::string_view name) const;
+  // Whether he may see what the metadata log has.
+  bool ShowsCluster() const;
 };
 
 }  // namespace quorate

@@ -45,7 +45,8 @@ std::string_view Reason(int status) {
 std::string Head(const HttpResponse& response, bool keep_alive) {
   return absl::StrFormat(
       "HTTP/1.1 %d %s\r\nContent-Type: %s\r\nContent-Length: %d\r\nConnection: %s\r\n"
-      "X-Content-Type-Options: nosniff\r\nCache-Control: no-store\r\n%s\r\n",
+      "X-Content-Type-Options: nosniff\r\nX-Frame-Options: DENY\r\nCache-Control: "
+      "no-store\r\n%s\r\n",
       response.status, Reason(response.status), response.content_type, response.body.size(),
       keep_alive ? "keep-alive" : "close",
       response.status == 401 ? "WWW-Authenticate: Basic realm=\"Quorate\", charset=\"UTF-8\"\r\n"
@@ -170,8 +171,21 @@ void HttpServer::Accept(std::unique_ptr<Connection> connection) {
   stream->Start();
 }
 
+bool IsFromOwnPage(const HttpMessage& request) {
+  const auto header = [&request](const char* name) {
+    const auto found = request.headers.find(name);
+    return found == request.headers.end() ? std::string() : found->second;
+  };
+  // It holds behind a proxy too. Browsers send it where the connection is safe.
+  if (const std::string site = header("sec-fetch-site"); !site.empty())
+    return site == "same-origin";
+  const std::string host = header("host");
+  const std::string origin = header("origin");
+  return !host.empty() && (origin == "http://" + host || origin == "https://" + host);
+}
+
 bool IsMeantForLoopback(const HttpMessage& request) {
-  if (request.headers.contains("origin")) return false;
+  if (request.headers.contains("origin") && !IsFromOwnPage(request)) return false;
   const auto host = request.headers.find("host");
   if (host == request.headers.end()) return true;  // no browser
   std::string_view name = host->second;

@@ -61,6 +61,9 @@ class HttpServer {
   uint64_t last_stream_ = 0;
 };
 
+// Whether a browser says that a page of this very server has made it send the request.
+bool IsFromOwnPage(const HttpMessage& request);
+
 // Whether a request comes from a program on this machine that meant it: a page in a browser can
 // send requests here, too, but not without naming where it comes from, or by which name it found
 // us.

@@ -108,6 +108,18 @@ TEST(IsMeantForLoopback, PagesOfOtherSitesAreNot) {
   EXPECT_FALSE(with("origin", "https://example.com"));
 }
 
+TEST(HttpServerOrigin, OnlyAPageOfThisServerIsItsOwn) {
+  HttpMessage request;
+  request.headers = {{"host", "localhost:8080"}};
+  EXPECT_FALSE(IsFromOwnPage(request));
+  request.headers["origin"] = "http://localhost:8081";
+  EXPECT_FALSE(IsFromOwnPage(request) || IsMeantForLoopback(request));
+  request.headers["origin"] = "http://localhost:8080";
+  EXPECT_TRUE(IsFromOwnPage(request) && IsMeantForLoopback(request));
+  request.headers = {{"host", "rebound.example"}, {"origin", "http://rebound.example"}};
+  EXPECT_FALSE(IsMeantForLoopback(request));
+}
+
 TEST(HttpReader, AnAnswerWithoutLengthEndsWithTheStream) {
   HttpReader reader(HttpReader::Kind::kResponses, 100);
   const std::string text = "HTTP/1.1 200 OK\r\n\r\nall of it";

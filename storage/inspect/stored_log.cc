@@ -22,6 +22,9 @@ std::map<std::string, Offset> ReadCheckpoint(FileSystem* files, const std::strin
   std::map<std::string, Offset> by_name;
   const auto offsets = OffsetCheckpointFile(files, directory + "/" + name).Read();
   if (!offsets.ok()) {
+    // Apache Kafka makes the file before it has anything to write.
+    const absl::StatusOr<std::string> bytes = files->ReadFile(directory + "/" + name);
+    if (bytes.ok() && bytes->empty()) return by_name;
     const bool is_damaged = absl::IsDataLoss(offsets.status());
     findings->push_back({name, std::string(offsets.status().message()),
                          is_damaged ? LogFinding::Cure::kRemove : LogFinding::Cure::kNone});

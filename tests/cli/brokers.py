@@ -7,7 +7,7 @@ import subprocess
 from typing import Any
 
 from fixture import CLUSTER, Fixture, check, eventually
-from node import BINARY, Node, quorate
+from node import BINARY, Node, free_port, quorate
 
 SETTINGS = ("default.replication.factor=3", "min.insync.replicas=2",
             "offsets.topic.replication.factor=3")
@@ -25,8 +25,10 @@ class Share:
 class Brokers:
     """Nodes 1 to 3 at first, of `binary`, each with these settings too; {directory} is its own."""
 
-    def __init__(self, fixture: Fixture, *settings: str, binary: str = BINARY) -> None:
+    def __init__(self, fixture: Fixture, *settings: str, binary: str = BINARY,
+                 consoles: bool = False) -> None:
         self.fixture, self.binary = fixture, binary
+        self.http = {number: free_port() for number in (1, 2, 3) if consoles}  # ports, by node
         self.nodes = {number: fixture.node(str(number), cluster=None, node_id=number)
                       for number in (1, 2, 3)}
         voters = ",".join(f"{n.node_id}@{n.controller_address}" for n in self.nodes.values())
@@ -37,6 +39,8 @@ class Brokers:
 
     def prepare(self, node: Node, *settings: str) -> Node:
         node.binary, node.cluster_id = self.binary, CLUSTER
+        if node.node_id in self.http:
+            settings += (f"quorate.http.listener=127.0.0.1:{self.http[node.node_id]}",)
         node.write_config([line.format(directory=node.directory)
                            for line in (*self.settings, *settings)])
         node.format("--ignore-formatted")

@@ -143,11 +143,15 @@ def test_chaos_run_judges_work(fixture):
     program = ('"$0" consume orders --group work --from-beginning --property print.key=true | '
                '"$0" produce invoices --property parse.key=true')
     verdict = json.loads(shell(fixture, f"""
+        timeout 60 sh -c 'until grep -qs "No verdict yet.*<svg" page.html; do sleep 0.2; done
+                          touch watched' >/dev/null &
         "$quorate" chaos run --nodes 1 --minutes 0.1 --plan plan --accept accept -o json \
           --input orders --results invoices+invoices.DLT --report page.html --junit junit.xml \
           -- bash -c '{program}' "$quorate" 2>said"""))
     check(not verdict["findings"] and verdict["records_written"] > 50, f"{verdict}")
     check("clock +24h" in (directory / "page.html").read_text(), "the page lacks the jump")
+    check((directory / "watched").exists(), "the page did not grow")
+    check("(1 of 1 failures, 0:1" in (directory / "said").read_text(), "no word of how far it is")
     junit = (directory / "junit.xml").read_text()
     check('tests="6" failures="0"' in junit, junit)
 

@@ -1,5 +1,6 @@
 """The console of a protected node: who gets in, and what he sees."""
 import os
+import re
 import ssl
 import subprocess
 
@@ -57,6 +58,44 @@ def test_the_console_shows_a_user_what_his_rights_allow(fixture):
         check(ask(port, path, alice)[0] == 403, path)
     do(cluster, "acl", "remove", "alice", "--topic", "orders")
     check(ask(port, "/topics/orders/messages", alice)[0] == 403, "her right is gone")
+
+
+def test_buttons_are_for_who_has_the_right_and_for_no_other_site(fixture):
+    port = free_port()
+    cluster = closed(fixture, f"quorate.http.listener=127.0.0.1:{port}")
+    alice, admin = (f"{name}:" + do(cluster, "user", "set", name).split()[-1]
+                    for name in ("alice", "admin"))
+    do(cluster, "topic", "create", "orders", "-p", "1")
+    do(cluster, "produce", "orders", "--property", "parse.key=true", "--property",
+       "parse.headers=true", stdin="h:1\tk\tv\n")
+    do(cluster, "consume", "orders", "--from-beginning", "-e", "--group", "billing")
+    do(cluster, "topic", "alter", "orders", "-c", "retention.ms=99000000")
+    do(cluster, "acl", "add", "alice", "read", "--topic", "orders")
+    do(cluster, "acl", "add", "alice", "describe", "--group", "billing")
+    undo = re.search(r'/metadata/undo\?record=\d+', ask(port, "/metadata", admin)[1])[0]
+
+    def press(url, login, *headers):
+        words = [word for header in headers for word in ("-H", header)]
+        return int(subprocess.run(
+            ["curl", "-s", "-o", "/dev/null", "-w", "%{http_code}", "-u", login, *words, "-d",
+             "minutes=5", f"http://127.0.0.1:{port}{url}"], capture_output=True, check=True).stdout)
+
+    own = f"Origin: http://127.0.0.1:{port}"
+    for path in ("/topics/orders/messages?from=0&one=1", "/groups/billing", undo):
+        check("<form method" not in ask(port, path, alice)[1], f"alice has a button on {path}")
+        url = re.search('method="post" action="([^"]*)"', ask(port, path, admin)[1])[1]
+        url = url.replace("&amp;", "&")
+        check(press(url, alice, own) == 403, f"alice has pressed {url}")
+        for other in ((), ("Origin: null",), ("Origin: http://127.0.0.1:1",),
+                      (own, "Sec-Fetch-Site: same-site")):
+            check(press(url, admin, *other) == 403, f"{other} has pressed {url}")
+        check(ask(port, url, admin)[0] == 404, f"a GET of {url}")
+        check(press(url, admin, own) == 200, f"admin cannot press {url}")
+    check(do(cluster, "consume", "orders", "-e", "--group", "billing", "--property",
+             "print.key=true", "--property", "print.headers=true") == "h:1\tk\tv\n" * 2,
+          "not twice")
+    blamed = do(cluster, "metadata", "blame", "configs/orders", "-n", "1")
+    check("removed; was 99000000" in blamed and "User:admin" in blamed, blamed)
 
 
 def test_a_certificate_is_a_login_to_the_console(fixture):

@@ -45,7 +45,7 @@ def test_groups_are_listed_and_described(fixture):
     check([group["group"] for group in listed["groups"]] == ["billing"], listed)
     check("billing" not in on(node, "group", "list", "--state", "Stable"), "another state")
     said = on(node, "group", "describe", "billing")
-    check("Group billing: Empty, 0 members, coordinator 1, 6 records behind" in said, said)
+    check("Group billing: Empty, 0 members, coordinator 1, lag 6" in said, said)
     check(re.search(r"^orders +0 +4 +10 +6 +-$", said, re.M), said)
     check("quorate why group billing" in said, said)
     check(on(node, "group", "describe") == said, "all groups")

@@ -199,7 +199,7 @@ def test_why_tells_who_deleted_what_nobody_had_read(fixture):
     time.sleep(1.2)  # as old as the new limit
     shown = on(node, "topic", "alter", "orders", "-c", "retention.ms=1000", "--dry-run")
     check("351 records are too old for that" in shown and "in place of: 7 days" in shown, shown)
-    check("read by billing: no members now, 350 records behind" in shown, shown)
+    check("read by billing: no members now, lag 350" in shown, shown)
     on(node, "topic", "alter", "orders", "-c", "retention.ms=1000")
     warned = findings(node, of=("doctor",))["retention-will-delete"]
     check("351 records" in warned["what"] and "none of these is lost" in warned["next"], warned)
@@ -211,7 +211,7 @@ def test_why_tells_who_deleted_what_nobody_had_read(fixture):
     for question in ((), ("topic", "orders"), ("group", "billing")):
         found = findings(node, *question)["group-records-gone"]
         check("350 records of orders were deleted unread by group billing" in found["what"], found)
-        check("retention.ms=1000 (before: 604800000)" in found["because"], found)
+        check("retention.ms=1000 (before: 604800000, or" in found["because"], found)
         check("IncrementalAlterConfigs" in found["because"] and found["now"], found)
     check("group-without-members" not in findings(node, "group", "billing"), "what is gone waits")
     undo = found["next"].split("#", maxsplit=1)[0].split()[1:]

@@ -1,0 +1,76 @@
+#include "broker/handlers/connected_clients.h"
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+
+#include "proto/quorate/question.pb.h"
+
+namespace quorate {
+namespace {
+
+constexpr size_t kMostText = 200;  // of what a client may send
+
+}  // namespace
+
+void ConnectedClients::Turn(MonoTime now, Entry* entry) {
+  if (now < entry->until) return;
+  const int64_t turns = (now - entry->until) / kWindow + 1;
+  entry->counts = {Count(), turns == 1 ? entry->counts[0] : Count()};
+  entry->until = entry->until + turns * kWindow;
+}
+
+void ConnectedClients::OnRequest(const ConnectionInfo& connection,
+                                 const kafka::RequestHeader& header, size_t bytes, MonoTime now) {
+  const auto [found, is_new] = connections_.try_emplace(connection.id);
+  Entry& entry = found->second;
+  if (is_new) {
+    entry.since = now;
+    entry.until = now + kWindow;
+    entry.host = connection.peer.host;
+  }
+  if (!entry.is_named) {
+    entry.is_named = connection.logged_in;
+    entry.client_id = header.client_id.value_or("").substr(0, kMostText);
+    entry.principal = connection.principal;
+  }
+  Turn(now, &entry);
+  ++entry.counts[0].requests;
+  entry.counts[0].bytes += static_cast<int64_t>(bytes);
+  entry.writes |= header.key() == kafka::ApiKey::kProduce;
+  entry.reads |= header.key() == kafka::ApiKey::kFetch;
+}
+
+void ConnectedClients::OnLibrary(uint64_t connection, const std::string& name,
+                                 const std::string& version) {
+  const auto found = connections_.find(connection);
+  if (found == connections_.end()) return;
+  found->second.library = name.substr(0, kMostText) + " " + version.substr(0, kMostText);
+}
+
+void ConnectedClients::Tell(MonoTime now, pb::Clients* out) const {
+  using Key = std::tuple<std::string, std::string, std::string, std::string>;
+  std::map<Key, pb::Clients::Client> clients;
+  for (const auto& [id, kept] : connections_) {
+    Entry entry = kept;
+    Turn(now, &entry);
+    const Micros counted = std::min(now - entry.since, 2 * kWindow - (entry.until - now));
+    const float seconds = std::max(std::chrono::duration<float>(counted).count(), 1.0F);
+    pb::Clients::Client& one =
+        clients[{entry.client_id, entry.host, entry.principal, entry.library}];
+    one.set_client_id(entry.client_id);
+    one.set_host(entry.host);
+    one.set_principal(entry.principal);
+    one.set_library(entry.library);
+    one.set_connections(one.connections() + 1);
+    one.set_writes(one.writes() || entry.writes);
+    one.set_reads(one.reads() || entry.reads);
+    for (const Count& count : entry.counts) {
+      one.set_requests(one.requests() + static_cast<float>(count.requests) / seconds);
+      one.set_request_bytes(one.request_bytes() + static_cast<float>(count.bytes) / seconds);
+    }
+  }
+  for (const auto& [key, client] : clients) *out->add_clients() = client;
+}
+
+}  // namespace quorate

@@ -1,0 +1,62 @@
+// broker/handlers/connected_clients.h
+//
+// ConnectedClients knows who is connected to the listeners for clients, and how busy each one is.
+// It has one entry for each connection that has sent a request.
+//
+// Thread-compatible: owned by the connections' loop.
+#pragma once
+
+#include <array>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+
+#include "absl/container/flat_hash_map.h"
+#include "base/clock.h"
+#include "broker/net/frame_handler.h"
+#include "proto/kafka/header.h"
+
+namespace quorate {
+
+namespace pb {
+class Clients;
+}
+
+class ConnectedClients {
+ public:
+  // Rates are those of the last one or two of these.
+  static constexpr Micros kWindow = std::chrono::seconds(10);
+
+  void OnRequest(const ConnectionInfo& connection, const kafka::RequestHeader& header, size_t bytes,
+                 MonoTime now);
+  // What it says in ApiVersions.
+  void OnLibrary(uint64_t connection, const std::string& name, const std::string& version);
+  void OnClosed(uint64_t connection) { connections_.erase(connection); }
+
+  void Tell(MonoTime now, pb::Clients* out) const;
+
+ private:
+  struct Count {
+    int64_t requests = 0;
+    int64_t bytes = 0;
+  };
+  struct Entry {
+    MonoTime until;               // of the window that counts now
+    std::array<Count, 2> counts;  // of that, and of the one before
+    MonoTime since;
+    bool writes = false;
+    bool reads = false;
+    bool is_named = false;  // since its login
+    std::string client_id;
+    std::string host;
+    std::string principal;
+    std::string library;
+  };
+  // Goes on to the window that has `now`.
+  static void Turn(MonoTime now, Entry* entry);
+
+  absl::flat_hash_map<uint64_t, Entry> connections_;
+};
+
+}  // namespace quorate

@@ -1,0 +1,71 @@
+#include "broker/handlers/connected_clients.h"
+
+#include <gtest/gtest.h>
+
+#include "proto/quorate/question.pb.h"
+
+namespace quorate {
+namespace {
+
+using kafka::ApiKey;
+
+ConnectionInfo From(uint64_t id) {
+  ConnectionInfo connection;
+  connection.id = id;
+  connection.peer.host = "10.0.0.7";
+  return connection;
+}
+
+kafka::RequestHeader OfShop(ApiKey key) {
+  kafka::RequestHeader header;
+  header.api_key = static_cast<int16_t>(key);
+  header.client_id = "shop";
+  return header;
+}
+
+pb::Clients Told(const ConnectedClients& clients, int second) {
+  pb::Clients told;
+  clients.Tell(MonoTime() + Millis(1000 * second), &told);
+  return told;
+}
+
+TEST(ConnectedClients, ConnectionsThatAreAlikeAreOneUntilTheyClose) {
+  ConnectedClients clients;
+  for (const uint64_t id : {1, 2}) {
+    clients.OnRequest(From(id), OfShop(id == 1 ? ApiKey::kProduce : ApiKey::kMetadata), 10,
+                      MonoTime());
+    clients.OnLibrary(id, "sarama", "1.4");
+  }
+  const pb::Clients told = Told(clients, 1);
+  ASSERT_EQ(told.clients_size(), 1);
+  EXPECT_EQ(told.clients(0).connections(), 2);
+  EXPECT_EQ(told.clients(0).library(), "sarama 1.4");
+  EXPECT_TRUE(told.clients(0).writes() && !told.clients(0).reads());
+  clients.OnClosed(1);
+  clients.OnClosed(2);
+  EXPECT_EQ(Told(clients, 1).clients_size(), 0);
+}
+
+TEST(ConnectedClients, RatesAreThoseOfLately) {
+  ConnectedClients clients;
+  for (int ms = 0; ms < 35'000; ms += 100) {
+    clients.OnRequest(From(1), OfShop(ApiKey::kFetch), 50, MonoTime() + Millis(ms));
+  }
+  EXPECT_NEAR(Told(clients, 35).clients(0).requests(), 10, 0.01);
+  EXPECT_NEAR(Told(clients, 35).clients(0).request_bytes(), 500, 0.1);
+  EXPECT_EQ(Told(clients, 60).clients(0).requests(), 0);
+}
+
+TEST(ConnectedClients, AClientIsWhoItHasLoggedInAs) {
+  ConnectedClients clients;
+  ConnectionInfo connection = From(1);
+  connection.logged_in = false;
+  clients.OnRequest(connection, OfShop(ApiKey::kApiVersions), 10, MonoTime());
+  connection.logged_in = true;
+  connection.principal = "User:alice";
+  clients.OnRequest(connection, OfShop(ApiKey::kMetadata), 10, MonoTime());
+  EXPECT_EQ(Told(clients, 1).clients(0).principal(), "User:alice");
+}
+
+}  // namespace
+}  // namespace quorate

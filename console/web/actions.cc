@@ -1,0 +1,408 @@
+#include "console/web/actions.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_format.h"
+#include "base/event_loop.h"
+#include "base/printable.h"
+#include "console/cluster_health.h"
+#include "console/web/broker_caller.h"
+#include "console/web/frame.h"
+#include "console/web/group_pages.h"
+#include "console/web/past_reader.h"
+#include "history/undo/inverse.h"
+#include "proto/kafka/client/check_code.h"
+#include "proto/kafka/messages/list_offsets.h"
+#include "proto/kafka/messages/offset_commit.h"
+#include "proto/kafka/messages/produce.h"
+#include "proto/kafka/status_to_error.h"
+#include "storage/record_batch_builder.h"
+
+namespace quorate {
+namespace {
+
+// The last ones that name topics.
+constexpr int16_t kProduceVersion = 12;
+constexpr int16_t kOffsetCommitVersion = 9;
+constexpr int16_t kListOffsetsVersion = 7;
+constexpr int64_t kMostMinutes = 10'000'000;
+constexpr size_t kMostWords = 100;  // lines about what is taken back
+
+// One that is up, if any is.
+const BrokerImage* AnyBroker(const MetadataImage& image) {
+  for (const auto& [id, broker] : image.brokers()) {
+    if (broker.IsActive() && !broker.listeners.empty()) return &broker;
+  }
+  return nullptr;
+}
+
+std::string ServerOption(const WebEnv& env) {
+  const BrokerImage* const broker = AnyBroker(*env.cluster->image());
+  if (broker == nullptr) return "";
+  const BrokerListener& listener = broker->listeners.front();
+  return " --bootstrap-server " + ShellWord(Endpoint{listener.host, listener.port}.ToString());
+}
+
+Html Button(const std::string& url, std::string_view title, const Html& fields = {}) {
+  return Html() << "<form method=\"post\" action=\"" << url << "\">" << fields << "<button>"
+                << title << "</button></form>";
+}
+
+bool MayPress(const WebEnv& env, AclOperation operation, ResourceType type, std::string_view name) {
+  return env.visitor.has_logged_in() && env.Shows(operation, type, name);
+}
+
+bool MayUndo(const WebEnv& env, const Inverse& inverse) {
+  const auto may_set = [&env](const OldSetting& old) {
+    const std::vector<std::string>& parts = old.path.parts();
+    return parts[1] == "topics"
+               ? MayPress(env, AclOperation::kAlterConfigs, ResourceType::kTopic, parts[2])
+               : MayPress(env, AclOperation::kAlterConfigs, ResourceType::kCluster, kClusterName);
+  };
+  return !inverse.settings.empty() && inverse.topics_to_delete.empty() &&
+         inverse.topics_to_restore.empty() && std::ranges::all_of(inverse.settings, may_set);
+}
+
+Html WordsOf(const Inverse& inverse) {
+  Html out;
+  out << "<ul class=\"said\">";
+  for (size_t i = 0; i < std::min(inverse.words.size(), kMostWords); ++i)
+    out << "<li>" << inverse.words[i];
+  if (inverse.words.size() > kMostWords)
+    out << "<li>and " << inverse.words.size() - kMostWords << " more";
+  return out << "</ul>";
+}
+
+HttpResponse Outcome(std::string_view section, const absl::Status& status, const Html& done = {}) {
+  WebPage page;
+  page.section = section;
+  // Without an answer nobody knows.
+  const bool is_open = absl::IsUnavailable(status) || absl::IsDeadlineExceeded(status);
+  page.title = status.ok() ? "Done" : is_open ? "Not known whether it is done" : "Not done";
+  page.body << "<h1>" << page.title << "</h1>";
+  if (status.ok()) {
+    page.body << done;
+  } else {
+    Refuse(status, &page);
+  }
+  return Framed(page);
+}
+
+// Nothing was sent that changes anything.
+HttpResponse NotTried(std::string_view section, const absl::Status& why) {
+  return Outcome(section, absl::FailedPreconditionError(why.message()));
+}
+
+absl::Status StatusOf(int16_t code, const std::optional<std::string>& message) {
+  return code == 0 ? absl::OkStatus()
+                   : kafka::KafkaStatus(kafka::ErrorFromCode(code), message.value_or(""));
+}
+
+void ReadInverse(const WebEnv& env, const WebRequest& request,
+                 absl::AnyInvocable<void(absl::StatusOr<Inverse>)> done) {
+  const int64_t record = request.Number("record").value_or(-1);
+  if (record < 0) return done(absl::InvalidArgumentError("A record is a number, as 812."));
+  env.past->Ask<Inverse>(
+      [record](MetadataPast& past) { return InverseOf(&past, LogIndex(record)); }, std::move(done));
+}
+
+// Whether a line between two commands carries it as it is.
+bool FitsInLine(const std::string& text, std::string_view marks) {
+  return IsUtf8(text) && Printable(text) == text && text.find_first_of(marks) == std::string::npos;
+}
+
+}  // namespace
+
+Html CommandHtml(const WebEnv& env, const std::string& words) {
+  return Html() << "<code class=\"command\">quorate " << words << ServerOption(env) << "</code>";
+}
+
+Html OfferToSetBack(const WebEnv& env, const GroupDetail& group) {
+  Html out;
+  if (group.positions.empty()) return out;
+  out << "<h2>Set it back</h2><p>Stop its members first. The command lets it go on at the first "
+         "record of the last hour, which skips records if it is further behind; it shows the "
+         "offsets, and asks.</p>"
+      << CommandHtml(
+             env, "group reset --group=" + ShellWord(group.id) + " --all-topics --by-duration 1h");
+  if (!group.members.empty() || !MayPress(env, AclOperation::kRead, ResourceType::kGroup, group.id))
+    return out;
+  return out << Button(
+             UrlOf({"do", "reset"}, {{"group", group.id}}), "Set back",
+             Html() << "<label>To so many minutes ago<input type=\"number\" name=\"minutes\" "
+                       "min=\"1\" value=\"60\" required></label>");
+}
+
+Html OfferToProduce(const WebEnv& env, const std::string& topic, const ShownMessage& message) {
+  const auto fits = [](const auto& header) {
+    return header.second && FitsInLine(header.first, ",:") && FitsInLine(*header.second, ",");
+  };
+  const std::string partition = std::to_string(message.partition.value());
+  const std::string offset = std::to_string(message.offset.value());
+  Html out;
+  out << "<h2>Produce it again</h2>";
+  if (message.value && !message.value->empty() && FitsInLine(*message.value, "") &&
+      FitsInLine(message.key.value_or(""), "") && std::ranges::all_of(message.headers, fits)) {
+    const std::string isolation =
+        message.fate == Fate::kRead ? "" : " --isolation-level read_uncommitted";
+    const auto properties = [&message](std::string_view verb) {
+      return (message.key ? absl::StrFormat(" --property %s.key=true", verb) : "") +
+             (message.headers.empty() ? "" : absl::StrFormat(" --property %s.headers=true", verb));
+    };
+    out << CommandHtml(
+        env,
+        absl::StrFormat(
+            "consume --topic=%s --partition %s --offset %s -n 1%s%s | quorate produce --topic=%s%s",
+            topic, partition, offset, isolation + properties("print"), ServerOption(env), topic,
+            properties("parse")));
+  } else {
+    out << "<p class=\"dim\">No command does that: the message is not one line of text.</p>";
+  }
+  if (!MayPress(env, AclOperation::kWrite, ResourceType::kTopic, topic)) return out;
+  return out << Button(UrlOf({"do", "produce"},
+                             {{"topic", topic}, {"partition", partition}, {"offset", offset}}),
+                       "Produce again");
+}
+
+void Actions::AddTo(Router* router) {
+  router->Add("/metadata/undo", [this](const HttpMessage& request, HttpServer::Reply reply) {
+    ShowUndo(WebRequest(request.target), std::move(reply));
+  });
+  const auto add = [this, router](const char* path,
+                                  void (Actions::*act)(const WebRequest&, HttpServer::Reply)) {
+    router->AddAction(path, [this, act](const HttpMessage& request, HttpServer::Reply reply) {
+      if (!env_->visitor.has_logged_in()) {
+        return reply(Outcome(
+            "", absl::PermissionDeniedError(
+                    "Only who has logged in may change something here. The command does it.")));
+      }
+      (this->*act)(WebRequest(request.target + "&" + request.body), std::move(reply));
+    });
+  };
+  add("/do/undo", &Actions::Undo);
+  add("/do/produce", &Actions::Produce);
+  add("/do/reset", &Actions::SetBack);
+}
+
+void Actions::ShowUndo(const WebRequest& request, HttpServer::Reply reply) {
+  const std::string record = std::to_string(request.Number("record").value_or(-1));
+  ReadInverse(*env_, request,
+              guard_.Wrap([this, record, reply = std::move(reply)](
+                              const absl::StatusOr<Inverse>& inverse) mutable {
+                WebPage page;
+                page.section = "metadata";
+                page.title = "Take record " + record + " back";
+                page.body << "<h1>" << page.title << "</h1>";
+                if (!inverse.ok()) {
+                  Refuse(inverse.status(), &page);
+                  return reply(Framed(page));
+                }
+                page.body << "<p>This would happen:</p>" << WordsOf(*inverse)
+                          << CommandHtml(*env_, "metadata undo " + record);
+                if (MayUndo(*env_, *inverse)) {
+                  page.body << Button(UrlOf({"do", "undo"}, {{"record", record}}), "Take it back");
+                }
+                reply(Framed(page));
+              }));
+}
+
+void Actions::Undo(const WebRequest& request, HttpServer::Reply reply) {
+  auto known = [this, reply = std::move(reply)](const absl::StatusOr<Inverse>& inverse) mutable {
+    if (!inverse.ok()) return reply(NotTried("metadata", inverse.status()));
+    if (!MayUndo(*env_, *inverse)) {
+      return reply(Outcome(
+          "metadata", absl::PermissionDeniedError(
+                          "The console takes back only settings, for who may alter them all.")));
+    }
+    const BrokerImage* const broker = AnyBroker(*env_->cluster->image());
+    if (broker == nullptr)
+      return reply(Outcome("metadata", absl::FailedPreconditionError("No broker is up.")));
+    env_->brokers->Call(broker->id, RequestToSet(inverse->settings),
+                        kafka::IncrementalAlterConfigsRequest::kMaxVersion,
+                        [words = WordsOf(*inverse), reply = std::move(reply)](
+                            absl::StatusOr<kafka::IncrementalAlterConfigsResponse> told) mutable {
+                          if (!told.ok()) return reply(Outcome("metadata", told.status()));
+                          absl::Status status;
+                          for (const auto& one : told->responses)
+                            status.Update(StatusOf(one.error_code, one.error_message));
+                          reply(Outcome("metadata", status, words));
+                        });
+  };
+  ReadInverse(*env_, request, guard_.Wrap(std::move(known)));
+}
+
+void Actions::Produce(const WebRequest& request, HttpServer::Reply reply) {
+  MessageQuestion place;
+  place.topic = request.Word("topic");
+  absl::Status allowed = env_->Check(AclOperation::kRead, ResourceType::kTopic, place.topic);
+  allowed.Update(env_->Check(AclOperation::kWrite, ResourceType::kTopic, place.topic));
+  if (!allowed.ok()) return reply(Outcome("topics", allowed));
+  place.partition = PartitionIndex(static_cast<int32_t>(
+      std::clamp<int64_t>(request.Number("partition").value_or(-1), -1, INT32_MAX)));
+  place.from = MessageQuestion::From::kOffset;
+  place.at = request.Number("offset").value_or(-1);
+  place.most = 1;
+  const TopicImage* const topic = env_->cluster->image()->FindTopicByName(place.topic);
+  const PartitionState* const state =
+      topic == nullptr ? nullptr : topic->FindPartition(place.partition);
+  const absl::Status gone =
+      absl::NotFoundError("The message is not there, or its partition has no leader.");
+  if (state == nullptr || state->leader == kNoNode) return reply(Outcome("topics", gone));
+  place.leader = state->leader;
+  messages_.Read(place, guard_.Wrap([this, place, gone, reply = std::move(reply)](
+                                        const absl::StatusOr<MessageAnswer>& answer) mutable {
+    if (!answer.ok()) return reply(NotTried("topics", answer.status()));
+    const std::vector<ShownMessage>& found = answer->stretch.messages();
+    if (found.empty() || found[0].offset != Offset(place.at)) return reply(Outcome("topics", gone));
+    Write(place, found[0], std::move(reply));
+  }));
+}
+
+void Actions::Write(const MessageQuestion& place, const ShownMessage& message,
+                    HttpServer::Reply reply) {
+  std::vector<RecordHeader> headers;
+  for (const auto& [name, value] : message.headers) headers.push_back({name, value});
+  RecordBatchBuilder batch;
+  batch.Add(env_->loop->clock().WallNow(), message.key, message.value, headers);
+  kafka::ProduceRequest request;
+  request.acks = -1;
+  request.timeout_ms = 4000;
+  request.topic_data.emplace_back().name = place.topic;
+  auto& partition = request.topic_data.back().partition_data.emplace_back();
+  partition.index = place.partition.value();
+  partition.records = kafka::Records(SharedBytes::FromString(batch.Build()));
+  env_->brokers->Call(
+      place.leader, request, kProduceVersion,
+      [place, reply = std::move(reply)](absl::StatusOr<kafka::ProduceResponse> told) mutable {
+        if (!told.ok()) return reply(Outcome("topics", told.status()));
+        if (told->responses.empty() || told->responses[0].partition_responses.empty()) {
+          return reply(
+              Outcome("topics", absl::UnavailableError("The answer is about another thing.")));
+        }
+        const auto& written = told->responses[0].partition_responses[0];
+        const std::string url = UrlOf({"topics", place.topic, "messages"},
+                                      {{"partition", std::to_string(place.partition.value())},
+                                       {"from", std::to_string(written.base_offset)},
+                                       {"one", "1"}});
+        reply(Outcome("topics", StatusOf(written.error_code, written.error_message),
+                      Html() << "<p>It is there once more: <a href=\"" << url << "\">offset "
+                             << written.base_offset << "</a>.</p>"));
+      });
+}
+
+struct Actions::Reset {
+  GroupDetail group;
+  WallMillis to = 0;
+  HttpServer::Reply reply;
+  std::map<PartitionName, int64_t> offsets = {};  // of those that go back
+  size_t answers_owed = 0;
+  absl::Status status = {};
+};
+
+void Actions::SetBack(const WebRequest& request, HttpServer::Reply reply) {
+  const std::string& name = request.Exact("group");
+  const absl::Status allowed = env_->Check(AclOperation::kRead, ResourceType::kGroup, name);
+  if (!allowed.ok()) return reply(Outcome("groups", allowed));
+  const int64_t minutes = request.Number("minutes").value_or(0);
+  if (minutes < 1 || minutes > kMostMinutes) {
+    return reply(Outcome("groups", absl::InvalidArgumentError("Minutes are a number, as 60.")));
+  }
+  const WallMillis to = std::max<WallMillis>(env_->loop->clock().WallNow() - minutes * 60'000, 0);
+  groups_.Describe(
+      name,
+      guard_.Wrap([this, to, reply = std::move(reply)](absl::StatusOr<GroupDetail> group) mutable {
+        if (!group.ok()) return reply(NotTried("groups", group.status()));
+        if (!group->members.empty()) {
+          return reply(Outcome(
+              "groups", absl::FailedPreconditionError("The group has members: stop them first.")));
+        }
+        FindOffsets(std::make_shared<Reset>(Reset{*std::move(group), to, std::move(reply)}));
+      }));
+}
+
+void Actions::FindOffsets(const std::shared_ptr<Reset>& reset) {
+  std::map<NodeId, kafka::ListOffsetsRequest> requests;
+  for (const auto& [name, position] : reset->group.positions) {
+    const TopicImage* const topic = env_->cluster->image()->FindTopicByName(name.first);
+    const PartitionState* const state =
+        topic == nullptr ? nullptr : topic->FindPartition(PartitionIndex(name.second));
+    if (state == nullptr) continue;
+    // All or nothing, so that a second try does the same as the first.
+    if (state->leader == kNoNode ||
+        !env_->Shows(AclOperation::kRead, ResourceType::kTopic, name.first)) {
+      return reset->reply(Outcome(
+          "groups", absl::FailedPreconditionError(absl::StrFormat(
+                        "%s/%d has no leader, or you may not read it.", name.first, name.second))));
+    }
+    kafka::ListOffsetsRequest& request = requests[state->leader];
+    request.replica_id = -1;
+    if (request.topics.empty() || request.topics.back().name != name.first) {
+      request.topics.emplace_back().name = name.first;
+    }
+    auto& partition = request.topics.back().partitions.emplace_back();
+    partition.partition_index = name.second;
+    partition.timestamp = reset->to;
+  }
+  reset->answers_owed = requests.size();
+  if (requests.empty()) return Commit(reset);
+  const auto take = [this, reset](const absl::StatusOr<kafka::ListOffsetsResponse>& told) {
+    reset->status.Update(told.status());
+    for (const auto& topic : told.value_or(kafka::ListOffsetsResponse()).topics) {
+      for (const auto& partition : topic.partitions) {
+        reset->status.Update(CheckCode(partition.error_code));
+        const PartitionName name = {topic.name, partition.partition_index};
+        // Never forward: what the group has not read stays for it.
+        if (partition.offset >= 0 && partition.offset < reset->group.positions[name].committed) {
+          reset->offsets[name] = partition.offset;
+        }
+      }
+    }
+    if (--reset->answers_owed == 0) Commit(reset);
+  };
+  for (const auto& [leader, request] : requests) {
+    env_->brokers->Call(leader, request, kListOffsetsVersion, guard_.Wrap(take));
+  }
+}
+
+void Actions::Commit(const std::shared_ptr<Reset>& reset) {
+  if (reset->status.ok() && reset->offsets.empty()) {
+    reset->status =
+        absl::FailedPreconditionError("The group has read nothing that was written since then.");
+  }
+  if (!reset->status.ok()) {
+    return reset->reply(NotTried("groups", reset->status));
+  }
+  kafka::OffsetCommitRequest request;
+  request.group_id = reset->group.id;
+  int64_t records = 0;
+  for (const auto& [name, offset] : reset->offsets) {
+    if (request.topics.empty() || request.topics.back().name != name.first) {
+      request.topics.emplace_back().name = name.first;
+    }
+    auto& partition = request.topics.back().partitions.emplace_back();
+    partition.partition_index = name.second;
+    partition.committed_offset = offset;
+    records += reset->group.positions[name].committed - offset;
+  }
+  env_->brokers->Call(
+      reset->group.coordinator, request, kOffsetCommitVersion,
+      [reset, records](absl::StatusOr<kafka::OffsetCommitResponse> told) {
+        if (!told.ok()) return reset->reply(Outcome("groups", told.status()));
+        absl::Status status;
+        for (const auto& topic : told->topics) {
+          for (const auto& partition : topic.partitions)
+            status.Update(CheckCode(partition.error_code));
+        }
+        reset->reply(Outcome("groups", status,
+                             Html() << "<p class=\"said\"><a href=\"" << GroupUrl(reset->group.id)
+                                    << "\">" << reset->group.id << "</a> will read "
+                                    << Counted(records, "record") << " again.</p>"));
+      });
+}
+
+}  // namespace quorate

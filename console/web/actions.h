@@ -1,0 +1,56 @@
+// console/web/actions.h
+//
+// What a visitor can change. Pages show the command for each; who has logged in, and has the right,
+// gets a button too. Brokers are asked in his name: they decide, and the metadata log has him.
+//
+//   GET  /metadata/undo?record=17                          what would change
+//   POST /do/undo?record=17                                settings go back
+//   POST /do/produce?topic=orders&partition=3&offset=120   the message is written once more
+//   POST /do/reset?group=billing    minutes=60             the group reads those again
+//
+// Thread-compatible: owned by the HTTP loop.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "base/guard.h"
+#include "console/router.h"
+#include "console/web/group_reader.h"
+#include "console/web/html.h"
+#include "console/web/message_reader.h"
+#include "console/web/web_env.h"
+#include "console/web/web_request.h"
+
+namespace quorate {
+
+class Actions {
+ public:
+  // `env` outlives it and the router.
+  explicit Actions(const WebEnv* env) : env_(env), messages_(env), groups_(env) {}
+  void AddTo(Router* router);
+
+ private:
+  struct Reset;
+
+  void ShowUndo(const WebRequest& request, HttpServer::Reply reply);
+  void Undo(const WebRequest& request, HttpServer::Reply reply);
+  void Produce(const WebRequest& request, HttpServer::Reply reply);
+  void Write(const MessageQuestion& place, const ShownMessage& message, HttpServer::Reply reply);
+  void SetBack(const WebRequest& request, HttpServer::Reply reply);
+  void FindOffsets(const std::shared_ptr<Reset>& reset);
+  void Commit(const std::shared_ptr<Reset>& reset);
+
+  const WebEnv* const env_;
+  MessageReader messages_;
+  GroupReader groups_;
+  Guard guard_;
+};
+
+// "quorate <words>" with a broker of this cluster, to copy.
+Html CommandHtml(const WebEnv& env, const std::string& words);
+// The command, and maybe the button, with a heading.
+Html OfferToSetBack(const WebEnv& env, const GroupDetail& group);
+Html OfferToProduce(const WebEnv& env, const std::string& topic, const ShownMessage& message);
+
+}  // namespace quorate

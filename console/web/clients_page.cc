@@ -1,0 +1,131 @@
+#include "console/web/clients_page.h"
+
+#include <algorithm>
+#include <cmath>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "base/event_loop.h"
+#include "broker/readings/traffic.h"
+#include "console/flow/broker_asker.h"
+#include "console/web/charts.h"
+#include "console/web/condition_reader.h"
+#include "console/web/frame.h"
+#include "console/web/overview_page.h"
+#include "history/disk_findings.h"
+
+namespace quorate {
+namespace {
+
+using Client = pb::Clients::Client;
+
+constexpr int64_t kPageSize = 100;
+constexpr size_t kMostRefused = 20;
+
+// Those whose id, host, user or library has `filter`, each once for all brokers.
+std::vector<Client> ClientsIn(const BrokersAnswers& answers, const std::string& filter) {
+  std::map<std::tuple<std::string, std::string, std::string, std::string>, Client> all;
+  for (const auto& [broker, answer] : answers.told) {
+    for (const Client& told : answer.clients().clients()) {
+      const std::string words =
+          told.client_id() + " " + told.host() + " " + told.principal() + " " + told.library();
+      if (told.client_id() == kConsoleClientId || words.find(filter) == std::string::npos) continue;
+      const auto [found, is_new] =
+          all.try_emplace({told.client_id(), told.host(), told.principal(), told.library()}, told);
+      if (is_new) continue;
+      Client& one = found->second;
+      one.set_connections(one.connections() + told.connections());
+      one.set_writes(one.writes() || told.writes());
+      one.set_reads(one.reads() || told.reads());
+      one.set_requests(one.requests() + told.requests());
+      one.set_request_bytes(one.request_bytes() + told.request_bytes());
+    }
+  }
+  std::vector<Client> clients;
+  for (auto& [key, client] : all) clients.push_back(std::move(client));
+  std::ranges::stable_sort(clients, {}, [](const Client& one) { return -one.request_bytes(); });
+  return clients;
+}
+
+void AddRow(const Client& client, const WhyFindings& refused, Html* out) {
+  const std::string_view does = client.writes() ? (client.reads() ? "writes, reads" : "writes")
+                                                : (client.reads() ? "reads" : "asks");
+  *out << "<tr><td class=\"name\">" << (client.client_id().empty() ? "-" : client.client_id());
+  const auto is_of_it = [&client](const WhyFinding& one) {
+    return one.weight == WhyFinding::Weight::kNow &&
+           one.what.starts_with(client.client_id() + " at " + client.host() + " ");
+  };
+  if (std::ranges::any_of(refused, is_of_it)) *out << " <span class=\"bad\">is refused</span>";
+  if (client.principal() != kAnonymous)
+    *out << " <span class=\"dim\">" << client.principal() << "</span>";
+  *out << "<td class=\"name\">" << (client.library().empty() ? "not told" : client.library())
+       << "<td>" << client.host() << "<td class=\"wide\">" << does << "<td class=\"n\">"
+       << GroupedRate(client.requests()) << "<td class=\"n wide\">"
+       << SizeText(std::llround(client.request_bytes())) << "<td class=\"n wide\">"
+       << client.connections() << "</tr>";
+}
+
+HttpResponse Compose(const WebRequest& request, WhyFindings refused, const BrokersAnswers& answers,
+                     WallMillis now) {
+  const std::string filter = request.Word("filter");
+  const int64_t page = request.PageNumber();
+  std::erase_if(refused, [&filter](const WhyFinding& one) {
+    return one.what.find(filter) == std::string::npos;
+  });
+  std::ranges::stable_sort(refused, {}, &WhyFinding::weight);
+  const size_t more = refused.size() - std::min(refused.size(), kMostRefused);
+  refused.resize(refused.size() - more);
+  WebPage out;
+  out.title = "Clients";
+  out.section = "clients";
+  out.follows = true;
+  out.body << "<h1>Clients</h1>" << FilterForm(filter) << "<h2>Refused in the last ten minutes</h2>"
+           << (refused.empty() ? Html() << "<p>None.</p>" : ListOf(refused, now));
+  if (more > 0) out.body << "<p class=\"dim\">and " << more << " more</p>";
+  out.body << "<h2>Connected</h2>";
+  const std::vector<Client> clients = ClientsIn(answers, filter);
+  const auto count = static_cast<int64_t>(clients.size());
+  if ((page - 1) * kPageSize >= count) {
+    out.body << "<p>None.</p>";
+  } else {
+    out.body << OpenTable("Clients")
+             << "<thead><tr><th>Client id<th>Library<th>From<th class=\"wide\">Does<th class=\"n\">"
+                "Requests/s<th class=\"n wide\">Sends/s<th class=\"n "
+                "wide\">Connections</tr></thead><tbody>";
+    for (int64_t i = (page - 1) * kPageSize; i < std::min(page * kPageSize, count); ++i) {
+      AddRow(clients[static_cast<size_t>(i)], refused, &out.body);
+    }
+    out.body << "</tbody></table></div>";
+  }
+  out.body << Pager(page, kPageSize, count, [&filter](int64_t number) {
+    return UrlOf({"clients"}, {{"filter", filter}, {"page", std::to_string(number)}});
+  });
+  for (const std::string& missing : answers.missing) {
+    out.body << "<p class=\"dim\">Without the clients of " << missing << "</p>";
+  }
+  return Framed(out);
+}
+
+}  // namespace
+
+void ClientsPage::Answer(const WebRequest& request, HttpServer::Reply reply) {
+  env_->condition->Read(guard_.Wrap([this, request, reply = std::move(reply)](
+                                        std::shared_ptr<const Condition> condition) mutable {
+    pb::NodeQuestion question;
+    question.mutable_list_clients();
+    env_->all_brokers->Ask(
+        env_->all_brokers->BrokersUp(), question,
+        guard_.Wrap([this, request, condition = std::move(condition),
+                     reply = std::move(reply)](const BrokersAnswers& answers) mutable {
+          reply(Compose(request, condition->refused, answers, env_->loop->clock().WallNow()));
+        }));
+  }));
+}
+
+}  // namespace quorate

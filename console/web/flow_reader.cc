@@ -1,0 +1,64 @@
+#include "console/web/flow_reader.h"
+
+#include <utility>
+
+#include "base/event_loop.h"
+#include "console/web/past_reader.h"
+
+namespace quorate {
+namespace {
+
+constexpr WallMillis kDayMs = 24 * 3'600'000;
+constexpr size_t kMostBatches = 20'000;  // for one page; the next one reads on
+
+}  // namespace
+
+void FlowReader::Read(pb::ReadFlow wanted, const WebRequest& request,
+                      absl::AnyInvocable<void(const SeenFlow&)> done) {
+  struct Reading {
+    SeenFlow flow;
+    int left = 0;
+    absl::AnyInvocable<void(const SeenFlow&)> done;
+    void Count() {
+      if (--left == 0) done(flow);
+    }
+  };
+  const bool has_curves = wanted.curves_case() != pb::ReadFlow::CURVES_NOT_SET;
+  const auto reading = std::make_shared<Reading>(Reading{{}, has_curves ? 2 : 1, std::move(done)});
+  reading->flow.now = env_->loop->clock().WallNow();
+  reading->flow.day = request.Word("span") == "day";
+  if (has_curves) {
+    AskForSlots(reading->flow.now, reading->flow.day, &wanted);
+    ReadFlags([reading](std::shared_ptr<const FlagFinder> flags) {
+      reading->flow.flags = std::move(flags);
+      reading->Count();
+    });
+  }
+  pb::NodeQuestion question;
+  *question.mutable_read_flow() = wanted;
+  env_->all_brokers->Ask(env_->all_brokers->BrokersUp(), question,
+                         [reading, wanted](const BrokersAnswers& answers) {
+                           static_cast<ClusterFlow&>(reading->flow) = SumOf(wanted, answers);
+                           reading->Count();
+                         });
+}
+
+void FlowReader::ReadFlags(absl::AnyInvocable<void(std::shared_ptr<const FlagFinder>)> done) {
+  const ImagePtr image = env_->cluster->image();
+  if (flags_->next() >= image->index()) return done(flags_);
+  env_->past->Ask<FlagFinder>(
+      [image, known = flags_, since = env_->loop->clock().WallNow() - kDayMs](
+          MetadataPast& past) -> absl::StatusOr<FlagFinder> {
+        FlagFinder finder = *known;
+        const absl::Status read = finder.Follow(&past, *image, since, kMostBatches);
+        if (!read.ok() && finder.next() == known->next()) return read;
+        return finder;
+      },
+      guard_.Wrap([this, image, done = std::move(done)](absl::StatusOr<FlagFinder> found) mutable {
+        if (!found.ok()) return done(nullptr);
+        flags_ = std::make_shared<const FlagFinder>(*std::move(found));
+        done(flags_->next() < image->index() ? nullptr : flags_);
+      }));
+}
+
+}  // namespace quorate

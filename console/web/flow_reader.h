@@ -1,0 +1,43 @@
+// console/web/flow_reader.h
+//
+// FlowReader gathers for a page what flows through all brokers, and the flags for its curves.
+//
+// Thread-compatible: owned by the HTTP loop.
+#pragma once
+
+#include <memory>
+
+#include "absl/functional/any_invocable.h"
+#include "base/guard.h"
+#include "console/flow/cluster_flow.h"
+#include "console/web/web_env.h"
+#include "console/web/web_request.h"
+#include "history/flags.h"
+
+namespace quorate {
+
+struct SeenFlow : ClusterFlow {
+  WallMillis now = 0;
+  bool day = false;                         // the curves are those of a day, not of an hour
+  std::shared_ptr<const FlagFinder> flags;  // null: not asked for, or the log did not answer
+};
+
+class FlowReader {
+ public:
+  // `env` outlives it.
+  explicit FlowReader(const WebEnv* env) : env_(env) {}
+
+  // `wanted` needs no slots: they are those of the hour, or with "span=day" in `request` of the
+  // day. `done` runs once.
+  void Read(pb::ReadFlow wanted, const WebRequest& request,
+            absl::AnyInvocable<void(const SeenFlow&)> done);
+
+ private:
+  void ReadFlags(absl::AnyInvocable<void(std::shared_ptr<const FlagFinder>)> done);
+
+  const WebEnv* const env_;
+  std::shared_ptr<const FlagFinder> flags_ = std::make_shared<const FlagFinder>();
+  Guard guard_;
+};
+
+}  // namespace quorate
