@@ -486,6 +486,8 @@ TEST_F(CheckersTest, ARestartKeepsWhatWasSynced) {
   recoveries.OnEnd(1, "t-0", 5, 8);
   recoveries.OnOpened(1, "t-0", 7);
   recoveries.OnOpened(1, "t-0", 3);  // later looks do not count
+  recoveries.OnEnd(1, "t-0", 0, 0, "/data/1");
+  recoveries.OnOpened(1, "t-0", 7, "/data/2");  // another copy
   recoveries.OnEnd(1, "t-0", 9, 9);
   recoveries.OnCut(1, "t-0");
   recoveries.OnOpened(1, "t-0", 4);

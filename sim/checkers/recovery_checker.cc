@@ -24,7 +24,8 @@ void RecoveryChecker::OnScrub(int32_t node, int64_t damaged) {
                {{}, -1, node});
 }
 
-void RecoveryChecker::OnOpened(int32_t node, const std::string& log, int64_t end) {
+void RecoveryChecker::OnOpened(int32_t node, const std::string& log, int64_t end,
+                               const std::string& directory) {
   const auto it = ended_.find({node, log});
   if (it == ended_.end()) return;
   if (end < it->second.synced) {
@@ -33,7 +34,7 @@ void RecoveryChecker::OnOpened(int32_t node, const std::string& log, int64_t end
                                  "%d before",
                                  log, node, end, it->second.synced),
                  {{}, end, node});
-  } else if (end > it->second.appended) {
+  } else if (end > it->second.appended && directory == it->second.directory) {
     verdict_.Add("recovery",
                  absl::StrFormat("%s on node %d ends at %d after a restart, and ended at %d before",
                                  log, node, end, it->second.appended),

@@ -21,8 +21,9 @@ class RecoveryChecker {
 
   // A process of `node` ends; its `log` is synced up to `synced_end` and ends at `end` (exclusive;
   // INT64_MAX if it died in a write, which may or may not be there).
-  void OnEnd(int32_t node, const std::string& log, int64_t synced_end, int64_t end) {
-    ended_[{node, log}] = {synced_end, end};
+  void OnEnd(int32_t node, const std::string& log, int64_t synced_end, int64_t end,
+             const std::string& directory = "") {
+    ended_[{node, log}] = {synced_end, end, directory};
   }
   // The disk with this node's logs was replaced.
   void OnWipe(int32_t node);
@@ -34,13 +35,16 @@ class RecoveryChecker {
   void OnScrub(int32_t node, int64_t damaged);
   // The next process has opened it: it ended at `end` then, and was not cut since on a leader's
   // word.
-  // Only the first call after OnEnd counts.
-  void OnOpened(int32_t node, const std::string& log, int64_t end);
+  // Only the first call after OnEnd counts. In another `directory` it may be longer: a disk that
+  // had failed can bring a copy back.
+  void OnOpened(int32_t node, const std::string& log, int64_t end,
+                const std::string& directory = "");
 
  private:
   struct End {
     int64_t synced = 0;
     int64_t appended = 0;
+    std::string directory;
   };
 
   Verdict& verdict_;

@@ -186,7 +186,7 @@ void Watcher::OnProcessEnds(SimNode& node) {
     } else {
       const bool in_write = node.died_in_write() || !log->failure().ok();
       recoveries_.OnEnd(id, watched.text, log->flushed_end_offset().value(),
-                        in_write ? INT64_MAX : log->end_offset().value());
+                        in_write ? INT64_MAX : log->end_offset().value(), partition->directory());
     }
   }
 }
@@ -406,7 +406,8 @@ void Watcher::LookAtReplica(Watched& watched, SimNode& node, const SeenReplica& 
   if (replica.fetched_anew) {
     recoveries_.OnSetAside(id, watched.text);
   } else if (replica.truncations == 0) {
-    recoveries_.OnOpened(id, watched.text, replica.opened_end.value());
+    recoveries_.OnOpened(id, watched.text, replica.opened_end.value(),
+                         node.broker().replicas().DirectoryOf(*watched.id));
   } else {
     recoveries_.OnCut(id, watched.text);
   }

@@ -84,7 +84,7 @@ def test_sweep_ends_with_what_is_known(fixture):
     """After its time, and after Ctrl-C; what was not tried has not survived."""
     writer = ["sh", "-c", 'while :; do echo paid; sleep 0.05; done | "$quorate" '
               "produce payments"]
-    command = [BINARY, "chaos", "sweep", "--watch", "0.5", "--jobs", "1"]
+    command = [BINARY, "chaos", "sweep", "--watch", "1", "--jobs", "1"]
     done = subprocess.run([*command, "--minutes", "0.1", "--", *writer], env=environment(fixture),
                           capture_output=True, text=True, timeout=60, check=False)
     check(" left out" in done.stdout and "README" not in done.stdout, done.stdout + done.stderr)

@@ -254,7 +254,7 @@ def test_dry_runs_say_what_is_at_risk(fixture):
         shown = on(node, "topic", *command, "--dry-run")
         check("3 records, the oldest of 2" in shown, shown)
         check("written to " in shown, shown)
-        check("read by billing: no members now, 2 records" in shown, shown)
+        check("read by billing: no members now, lag 2" in shown, shown)
         moved = "to another partition than the older ones" in shown
         check(moved == (command[0] == "alter"), shown)
 
