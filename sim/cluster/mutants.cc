@@ -76,7 +76,7 @@ const std::vector<Mutant>& Mutants() {
        [](S s) { s->raft_bugs.match_unknown_terms = true; }},
       {"C17", "confirm-reads-alone", kElections,
        [](S s) { s->raft_bugs.confirm_reads_alone = true; }},
-      {"D2", "count-committed-voters", kVoters,
+      {"D2", "count-committed-voters", "--minutes 0.6 --faults voters",
        [](S s) { s->raft_bugs.count_committed_voters = true; }},
       {"D11", "ignore-directories", kVoters, [](S s) { s->raft_bugs.ignore_directories = true; }},
       {"D12", "keep-truncated-voters", kVoters,
