@@ -1,0 +1,235 @@
+// tests/bench/raw_load.cc
+//
+// A client that is not the limit: it sends the same ready-made Produce requests again and again, or
+// fetches one partition and looks only at the headers of batches. One thread, and one connection
+// for each leader. An error in any answer ends it. Prints one line of JSON.
+#include <arpa/inet.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <poll.h>
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <chrono>
+#include <cstdint>
+#include <cstdio>
+#include <cstdlib>
+#include <ctime>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "storage/record_batch_builder.h"
+#include "tests/bench/flags.h"
+
+namespace quorate::bench {
+namespace {
+
+constexpr std::string_view kUsage =
+    "usage: raw_load --topic=T --leader=PORT... (of partition 0, 1, ...; on loopback)\n"
+    "  [--do=produce|read|tail] [--batch=BYTES] [--record-size=BYTES] [--in-flight=N] [--acks=N]\n"
+    "  [--seconds=S] [--mb=N]\n"
+    "read ends at the end of partition 0; tail waits there, and ends when nothing comes.";
+constexpr int64_t kPatienceMs = 30'000;
+
+void Require(bool ok, const char* what) {
+  if (ok) return;
+  std::fprintf(stderr, "raw_load: %s\n", what);
+  std::exit(1);
+}
+
+double Seconds() {
+  return std::chrono::duration<double>(std::chrono::steady_clock::now().time_since_epoch()).count();
+}
+
+// In the protocol's order of bytes.
+std::string Number(int64_t value, int bytes) {
+  std::string out;
+  for (int i = bytes - 1; i >= 0; --i) out += static_cast<char>(value >> (8 * i));
+  return out;
+}
+int64_t NumberAt(std::string_view bytes, size_t at, size_t size) {
+  Require(at + size <= bytes.size(), "an answer is too short");
+  uint64_t value = 0;
+  for (const char byte : bytes.substr(at, size)) value = value << 8 | static_cast<uint8_t>(byte);
+  return static_cast<int64_t>(value);
+}
+std::string Text(std::string_view text) { return Number(std::ssize(text), 2) + std::string(text); }
+
+std::string Frame(int key, int version, const std::string& body) {
+  const std::string all = Number(key, 2) + Number(version, 2) + Number(1, 4) + Text("raw") + body;
+  return Number(std::ssize(all), 4) + all;
+}
+// An array of one topic, with an array of one partition.
+std::string OnePartition(const std::string& topic, int64_t partition) {
+  return Number(1, 4) + Text(topic) + Number(1, 4) + Number(partition, 4);
+}
+
+int ConnectTo(const std::string& port) {
+  sockaddr_in address{};
+  address.sin_family = AF_INET;
+  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  address.sin_port = htons(static_cast<uint16_t>(std::atoi(port.c_str())));
+  const int fd = socket(AF_INET, SOCK_STREAM, 0);
+  Require(connect(fd, reinterpret_cast<sockaddr*>(&address), sizeof(address)) == 0, "no leader");
+  const int on = 1;
+  setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
+  return fd;
+}
+
+struct Tally {
+  int64_t requests = 0;  // that were answered
+  int64_t bytes = 0;     // of their batches
+};
+
+// The requests for one leader, one after the other and then from the first again.
+struct Lane {
+  int fd = -1;
+  std::string round;
+  size_t sent = 0;  // bytes, of all rounds
+  size_t answered = 0;
+  std::string answers;  // that are not whole yet
+};
+
+std::string BatchOf(int64_t bytes, int64_t record_size) {
+  std::string value(static_cast<size_t>(record_size), 0);
+  for (char& byte : value) byte = static_cast<char>(std::rand());
+  RecordBatchBuilder batch;
+  const WallMillis now = std::time(nullptr) * 1000;
+  do {
+    batch.Add(now, std::nullopt, value);
+  } while (static_cast<int64_t>(batch.size_bytes()) + record_size + 12 <= bytes);
+  return batch.Build();
+}
+
+// Reads what has come, and returns how many answers are whole by it.
+int64_t TakeAnswers(Lane* lane, size_t error_at) {
+  char buffer[16384];
+  const ssize_t got = recv(lane->fd, buffer, sizeof(buffer), MSG_DONTWAIT);
+  Require(got > 0, "a leader has closed its connection");
+  lane->answers.append(buffer, static_cast<size_t>(got));
+  std::string_view rest = lane->answers;
+  int64_t count = 0;
+  while (rest.size() >= 4 && std::ssize(rest) >= 4 + NumberAt(rest, 0, 4)) {
+    Require(NumberAt(rest, error_at, 2) == 0, "a write was refused");
+    rest.remove_prefix(4 + static_cast<size_t>(NumberAt(rest, 0, 4)));
+    ++count;
+  }
+  lane->answers.erase(0, lane->answers.size() - rest.size());
+  lane->answered += static_cast<size_t>(count);
+  return count;
+}
+
+Tally Produce(const Flags& flags, double until) {
+  const std::string topic = flags.Text("topic", "");
+  const std::string batch =
+      BatchOf(flags.Number("batch", 16384), flags.Number("record-size", 1000));
+  const auto in_flight = static_cast<size_t>(flags.Number("in-flight", 5));
+  std::map<std::string, Lane> lanes;
+  size_t size = 0;  // of each request
+  int64_t partition = 0;
+  for (const std::string& port : flags.All("leader")) {
+    const std::string request =
+        Frame(0, 7,
+              Number(-1, 2) + Number(flags.Number("acks", 1), 2) + Number(kPatienceMs, 4) +
+                  OnePartition(topic, partition++) + Number(std::ssize(batch), 4) + batch);
+    size = request.size();
+    lanes[port].round += request;
+  }
+  for (auto& [port, lane] : lanes) lane.fd = ConnectTo(port);
+  const int64_t most = flags.Number("mb", 1000) * 1'000'000;
+  Tally tally;
+  while (true) {
+    const bool ends = tally.bytes >= most || Seconds() >= until;
+    std::vector<pollfd> waits;
+    bool is_owed = false;
+    for (auto& [port, lane] : lanes) {
+      // At the end a request that was begun is still finished.
+      const size_t goal =
+          ends ? (lane.sent + size - 1) / size * size : (lane.answered + in_flight) * size;
+      while (lane.sent < goal) {
+        const size_t at = lane.sent % lane.round.size();
+        const ssize_t put =
+            send(lane.fd, lane.round.data() + at,
+                 std::min(goal - lane.sent, lane.round.size() - at), MSG_DONTWAIT | MSG_NOSIGNAL);
+        Require(put > 0 || errno == EAGAIN, "a leader has closed its connection");
+        if (put < 0) break;
+        lane.sent += static_cast<size_t>(put);
+      }
+      is_owed = is_owed || lane.answered * size < goal;
+      waits.push_back({lane.fd, static_cast<short>(POLLIN | (lane.sent < goal ? POLLOUT : 0)), 0});
+    }
+    if (!is_owed) return tally;
+    Require(poll(waits.data(), waits.size(), kPatienceMs) > 0, "no answer");
+    auto wait = waits.begin();
+    for (auto& [port, lane] : lanes) {
+      if (((wait++)->revents & ~POLLOUT) != 0)
+        tally.requests += TakeAnswers(&lane, 8 + OnePartition(topic, 0).size());
+    }
+    tally.bytes = tally.requests * std::ssize(batch);
+  }
+}
+
+Tally Fetch(const Flags& flags, double until, bool waits) {
+  constexpr size_t kLengthAt = 8;  // in a batch
+  constexpr size_t kLastDeltaAt = 23;
+  const std::string partition = OnePartition(flags.Text("topic", ""), 0);
+  const int64_t most = flags.Number("batch", 16384);
+  const int fd = ConnectTo(flags.All("leader")[0]);
+  std::string answer;
+  Tally tally;
+  for (int64_t offset = 0; Seconds() < until;) {
+    const std::string request =
+        Frame(1, 4,
+              Number(-1, 4) + Number(waits ? 500 : 0, 4) + Number(1, 4) + Number(most, 4) +
+                  Number(0, 1) + partition + Number(offset, 8) + Number(most, 4));
+    Require(send(fd, request.data(), request.size(), MSG_NOSIGNAL) == std::ssize(request),
+            "not sent");
+    char length[4];
+    Require(recv(fd, length, 4, MSG_WAITALL) == 4, "no answer");
+    answer.resize(static_cast<size_t>(NumberAt({length, 4}, 0, 4)));
+    Require(recv(fd, answer.data(), answer.size(), MSG_WAITALL) == std::ssize(answer),
+            "half an answer");
+    // Behind correlation id and throttle time; then two offsets, no transactions, and a length.
+    const size_t error_at = 8 + partition.size();
+    Require(NumberAt(answer, error_at, 2) == 0, "a read was refused");
+    std::string_view batches = std::string_view(answer).substr(error_at + 2 + 16 + 4 + 4);
+    if (batches.empty() && (!waits || offset > 0)) break;
+    ++tally.requests;
+    while (batches.size() >= kBatchHeaderBytes) {
+      const int64_t size = 12 + NumberAt(batches, kLengthAt, 4);
+      if (size > std::ssize(batches)) break;  // Apache Kafka adds a part of the next one
+      offset = NumberAt(batches, 0, 8) + NumberAt(batches, kLastDeltaAt, 4) + 1;
+      tally.bytes += size;
+      batches.remove_prefix(static_cast<size_t>(size));
+    }
+  }
+  return tally;
+}
+
+}  // namespace
+}  // namespace quorate::bench
+
+int main(int argc, char** argv) {
+  using namespace quorate::bench;  // NOLINT: this program's own
+  const Flags flags(
+      argc, argv,
+      {"topic", "leader", "do", "batch", "record-size", "in-flight", "acks", "seconds", "mb"},
+      kUsage);
+  const std::string what = flags.Text("do", "produce");
+  Require(flags.Has("topic") && flags.Has("leader") &&
+              (what == "produce" || what == "read" || what == "tail"),
+          kUsage.data());
+  const double begin = Seconds();
+  const double until = begin + static_cast<double>(flags.Number("seconds", 2));
+  const Tally tally =
+      what == "produce" ? Produce(flags, until) : Fetch(flags, until, what == "tail");
+  std::printf(R"({"requests":%lld,"bytes":%lld,"seconds":%.4f,"cpu_seconds":%.4f})"
+              "\n",
+              static_cast<long long>(tally.requests), static_cast<long long>(tally.bytes),
+              Seconds() - begin, static_cast<double>(std::clock()) / CLOCKS_PER_SEC);
+  return 0;
+}
