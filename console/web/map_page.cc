@@ -42,6 +42,15 @@ void ForEachReplica(const TopicImage& topic, Take take) {
   }
 }
 
+// Lower comes first: who lacks a replica, then who refuses clients; internal topics last of each.
+using Rank = std::array<bool, 3>;
+Rank RankOf(const ClusterHealth& cluster, const TopicImage& topic, bool lacks) {
+  const auto first = cluster.troubled().lower_bound({topic.id, PartitionIndex(0)});
+  const bool refuses = first != cluster.troubled().end() && first->first.topic_id == topic.id &&
+                       (first->second.health.offline || first->second.health.under_min_isr);
+  return {!lacks, !refuses, IsInternalTopic(topic.name)};
+}
+
 Html SumsOf(const Counts& counts) {
   Html out;
   for (size_t role = 0; role < kRoles; ++role) {
@@ -82,8 +91,7 @@ void AddRow(const ClusterHealth& cluster, const TopicImage& topic, bool as_squar
 HttpResponse MapPage(const WebEnv& env, const WebRequest& request) {
   const MetadataImage& image = *env.cluster->image();
   const std::string filter = request.Word("filter");
-  std::vector<const TopicImage*> topics;
-  std::vector<const TopicImage*> well;
+  std::vector<std::pair<Rank, const TopicImage*>> topics;
   std::map<NodeId, Counts> all;
   int64_t replicas = 0;
   for (const auto& [name, id] : image.topic_ids()) {
@@ -96,18 +104,9 @@ HttpResponse MapPage(const WebEnv& env, const WebRequest& request) {
       ++replicas;
       lacks = lacks || role == kMissing;
     });
-    (lacks ? topics : well).push_back(topic);
+    topics.emplace_back(RankOf(*env.cluster, *topic, lacks), topic);
   }
-  for (auto* const list : {&topics, &well}) {
-    std::ranges::stable_sort(*list, {}, [&env](const TopicImage* topic) {
-      const auto& troubled = env.cluster->troubled();
-      const auto first = troubled.lower_bound({topic->id, PartitionIndex(0)});
-      const bool refuses = first != troubled.end() && first->first.topic_id == topic->id &&
-                           (first->second.health.offline || first->second.health.under_min_isr);
-      return std::pair(!refuses, IsInternalTopic(topic->name));
-    });
-  }
-  topics.insert(topics.end(), well.begin(), well.end());
+  std::ranges::stable_sort(topics, {}, [](const auto& one) { return one.first; });
   const auto size = static_cast<int64_t>(
       std::max<size_t>(kMostCells / std::max<size_t>(image.brokers().size(), 3), 1));
   const auto count = static_cast<int64_t>(topics.size());
@@ -134,7 +133,8 @@ HttpResponse MapPage(const WebEnv& env, const WebRequest& request) {
   for (const auto& [id, broker] : image.brokers()) out.body << "<td>" << SumsOf(all[id]);
   out.body << "</tr>";
   for (int64_t i = (page - 1) * size; i < std::min(page * size, count); ++i) {
-    AddRow(*env.cluster, *topics[static_cast<size_t>(i)], replicas <= kMostSquares, &out.body);
+    AddRow(*env.cluster, *topics[static_cast<size_t>(i)].second, replicas <= kMostSquares,
+           &out.body);
   }
   out.body << "</tbody></table></div></div>" << Pager(page, size, count, [&filter](int64_t number) {
     return UrlOf({"map"}, {{"filter", filter}, {"page", std::to_string(number)}});
