@@ -18,11 +18,12 @@ int64_t RoomOf(const DiskLoad& disk) {
   return static_cast<int64_t>(kFullest * static_cast<double>(disk.total_bytes)) - disk.used_bytes;
 }
 
-// The emptiest disk that is not cordoned, and has room for `bytes`.
-std::optional<size_t> Emptiest(const std::vector<DiskLoad>& disks, int64_t bytes) {
+// The emptiest disk that may get replicas, and has room for `bytes`.
+std::optional<size_t> Emptiest(const std::vector<DiskLoad>& disks, const std::vector<bool>& gives,
+                               int64_t bytes) {
   std::optional<size_t> best;
   for (size_t i = 0; i < disks.size(); ++i) {
-    if (disks[i].cordoned || RoomOf(disks[i]) < bytes) continue;
+    if (disks[i].cordoned || gives[i] || RoomOf(disks[i]) < bytes) continue;
     if (!best || disks[i].fill() < disks[*best].fill()) best = i;
   }
   return best;
@@ -50,6 +51,8 @@ BySize::iterator Best(BySize& replicas, const DiskLoad& from, const DiskLoad& to
 DiskPlan PlanDisks(const std::vector<DiskLoad>& disks) {
   DiskPlan plan;
   std::vector<BySize> movable(disks.size());
+  // A broker moves replicas in any order, so no move may count on room that another one makes.
+  std::vector<bool> gives(disks.size());
   for (const DiskLoad& disk : disks) {
     BySize& own = movable[plan.then.size()];
     plan.then.push_back({disk.path, disk.total_bytes, disk.used_bytes, disk.cordoned});
@@ -57,12 +60,15 @@ DiskPlan PlanDisks(const std::vector<DiskLoad>& disks) {
       if (disk.cordoned || (replica.bytes > 0 && replica.comes_from.empty())) {
         own.emplace(replica.bytes, &replica);
       }
+      for (size_t i = 0; i < disks.size() && !replica.comes_from.empty(); ++i) {
+        if (disks[i].path == replica.comes_from) gives[i] = true;
+      }
     }
   }
   for (size_t from = 0; from < disks.size(); ++from) {
     if (!disks[from].cordoned) continue;
     for (auto it = movable[from].rbegin(); it != movable[from].rend(); ++it) {
-      const std::optional<size_t> to = Emptiest(plan.then, it->first);
+      const std::optional<size_t> to = Emptiest(plan.then, gives, it->first);
       if (to) {
         Move(*it->second, from, *to, &plan);
       } else {
@@ -71,7 +77,7 @@ DiskPlan PlanDisks(const std::vector<DiskLoad>& disks) {
     }
     movable[from].clear();
   }
-  while (const std::optional<size_t> to = Emptiest(plan.then, 0)) {
+  while (const std::optional<size_t> to = Emptiest(plan.then, gives, 0)) {
     std::optional<size_t> from;
     for (size_t i = 0; i < disks.size(); ++i) {
       if (!movable[i].empty() && (!from || plan.then[i].fill() > plan.then[*from].fill())) from = i;
@@ -84,6 +90,7 @@ DiskPlan PlanDisks(const std::vector<DiskLoad>& disks) {
     }
     Move(*best->second, *from, *to, &plan);
     movable[*from].erase(best);
+    gives[*from] = true;
   }
   return plan;
 }

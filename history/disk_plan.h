@@ -45,7 +45,7 @@ struct DiskPlan {
 };
 
 // As far as the sizes of replicas allow, disks differ by at most 5 % of their size afterwards. No
-// disk is filled beyond 85 %, and no replica moves twice.
+// disk is filled beyond 85 %, no replica moves twice, and a disk that gives replicas gets none.
 DiskPlan PlanDisks(const std::vector<DiskLoad>& disks);
 
 }  // namespace quorate

@@ -51,5 +51,15 @@ TEST(DiskPlanTest, ACordonedDiskIsEmptiedAsFarAsThereIsRoomAndGetsNothing) {
   EXPECT_TRUE(PlanDisks({Disk(100, {}, /*cordoned=*/true), Disk(100, {30, 30})}).moves.empty());
 }
 
+TEST(DiskPlanTest, NoMoveCountsOnRoomThatAnotherOneMakes) {
+  const DiskPlan plan = PlanDisks({Disk(1000, {500, 500}), Disk(1000, {1, 1, 1, 97})});
+  ASSERT_EQ(plan.moves.size(), 1u);
+  EXPECT_EQ(plan.moves[0].to, 1u);
+
+  std::vector<DiskLoad> under_way = {Disk(1000, {500}), Disk(1000, {500, 1, 1, 1, 97})};
+  under_way[0].path = under_way[1].replicas[0].comes_from = "/full";
+  EXPECT_TRUE(PlanDisks(under_way).moves.empty());
+}
+
 }  // namespace
 }  // namespace quorate
