@@ -22,6 +22,8 @@ struct ControllerBugSwitches {
   bool end_moves_early = false;
   // B12: the replicas that were coming stay when a move is cancelled.
   bool keep_cancelled_replicas = false;
+  // E13: a rescue leaves the epochs of partitions as its copy has them.
+  bool reuse_epochs_after_rescue = false;
   // E9: the stored image's index is written before the image itself, and its hash is not compared.
   bool store_index_before_image = false;
   // O1: a topic may have the name of the metadata log.

@@ -49,6 +49,8 @@ struct ReplicaBugSwitches {
   bool keep_clean_mark = false;
   // G26: while a log's directory is absent, the replica begins an empty log at once.
   bool begin_anew_at_once = false;
+  // G26: of two copies of a log the first in log.dirs counts.
+  bool trust_stale_copy = false;
   // G25: a copy on another disk keeps what was cut off the log while it was made.
   bool copy_ignores_cuts = false;
   // H5: all logs are opened at once, whatever else waits for a thread.

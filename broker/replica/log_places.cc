@@ -102,6 +102,7 @@ void LogManager::ChooseCopy(const LogName& name, const Uuid& wanted, Task then) 
   for (auto it = begin; it != end; ++it) all.push_back(it->second);
   Directory* const stated = ById(wanted);
   if (std::find(all.begin(), all.end(), stated) != all.end()) all = {stated};
+  if (bugs_.trust_stale_copy) all = {places_.at(directory_name)};
   struct Candidate {
     Directory* directory;
     LogOpenOptions options;

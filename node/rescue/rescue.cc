@@ -35,19 +35,19 @@ std::string LogIn(const std::string& directory) {
 }
 
 template <typename Partition>
-void SkipEpochs(Partition* partition) {
-  partition->set_leader_epoch(partition->leader_epoch() + kEpochsSkipped);
-  partition->set_partition_epoch(partition->partition_epoch() + kEpochsSkipped);
+void SkipEpochs(Partition* partition, int32_t epochs) {
+  partition->set_leader_epoch(partition->leader_epoch() + epochs);
+  partition->set_partition_epoch(partition->partition_epoch() + epochs);
 }
 
-void MakeRescued(pb::MetadataRecord* record) {
+void MakeRescued(pb::MetadataRecord* record, int32_t epochs) {
   if (record->has_register_broker()) {
     record->mutable_register_broker()->set_fenced(true);
     // Later processes may have used the directories: none is an old copy for that.
     record->mutable_register_broker()->clear_noted_by();
   } else if (record->has_partition()) {
     pb::PartitionRecord* const partition = record->mutable_partition();
-    SkipEpochs(partition);
+    SkipEpochs(partition, epochs);
     partition->set_leader(kNoNode.value());
     partition->clear_isr();
     partition->clear_elr();
@@ -55,7 +55,7 @@ void MakeRescued(pb::MetadataRecord* record) {
     partition->set_leader_recovering(true);
   } else if (record->has_deleted_topic()) {
     for (auto& partition : *record->mutable_deleted_topic()->mutable_partitions()) {
-      SkipEpochs(&partition);
+      SkipEpochs(&partition, epochs);
     }
   }
 }
@@ -160,9 +160,9 @@ class Planner {
 };
 
 absl::Status WriteSnapshot(FileSystem& files, const std::string& log, const SnapshotHeader& header,
-                           const MetadataImage& image) {
+                           const std::vector<std::string>& state) {
   Q_ASSIGN_OR_RETURN(const MetadataImage rescued,
-                     ImageOfRecords(header.id.end, header.id.term, RescuedRecords(image)));
+                     ImageOfRecords(header.id.end, header.id.term, state));
   Q_ASSIGN_OR_RETURN(
       const auto writer,
       SnapshotWriter::Create(&files, log + "/" + SnapshotFileName(header.id), header));
@@ -179,14 +179,16 @@ std::string AsideName(const std::string& log, int number) {
 
 }  // namespace
 
-std::vector<std::string> RescuedRecords(const MetadataImage& image) {
+std::vector<std::string> RescuedRecords(const MetadataImage& image,
+                                        const ControllerBugSwitches& bugs) {
+  const int32_t epochs = bugs.reuse_epochs_after_rescue ? 0 : kEpochsSkipped;
   std::vector<std::string> rescued;
   pb::MetadataRecord record;
   IgnoreError(WriteImageRecords(image, kBatchBytes,
                                 [&](const std::vector<std::string>& records) {
                                   for (const std::string& bytes : records) {
                                     QCHECK(record.ParseFromString(bytes));
-                                    MakeRescued(&record);
+                                    MakeRescued(&record, epochs);
                                     rescued.push_back(record.SerializeAsString());
                                   }
                                   return absl::OkStatus();
@@ -231,7 +233,8 @@ absl::StatusOr<RescuePlan> PlanRescue(FileSystem& files, const ServerConfig& con
   return std::move(planner).Take(config.node_id);
 }
 
-absl::Status Rescue(FileSystem& files, const ServerConfig& config, const RescuePlan& plan) {
+absl::Status Rescue(FileSystem& files, const ServerConfig& config, const RescuePlan& plan,
+                    const ControllerBugSwitches& bugs) {
   Q_ASSIGN_OR_RETURN(const auto locks, LockDirectories(files, config.AllDirectories()));
   Q_ASSIGN_OR_RETURN(const MetadataPlace place, FindMetadataPlace(files, config));
   Q_RETURN_IF_ERROR(SetOldCopiesAside(files, place));
@@ -247,7 +250,7 @@ absl::Status Rescue(FileSystem& files, const ServerConfig& config, const RescueP
   voters[config.node_id] = {owner.directory_id, config.controller_listener->advertised};
   const SnapshotHeader header{id, plan.finds.front().time, owner.cluster_id,
                               raft::VoterSet(std::move(voters))};
-  Q_RETURN_IF_ERROR(WriteSnapshot(files, part, header, plan.image));
+  Q_RETURN_IF_ERROR(WriteSnapshot(files, part, header, RescuedRecords(plan.image, bugs)));
   Q_RETURN_IF_ERROR(KeepReplicaId(files, part, owner.directory_id));
   if (plan.first_batch != 0) Q_RETURN_IF_ERROR(WriteFirstBatchFile(files, part, plan.first_batch));
   Q_RETURN_IF_ERROR(WriteQuorumState(&files, part + "/quorum-state", {id.term, {}, kNoNode}));

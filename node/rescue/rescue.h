@@ -22,6 +22,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/file_system.h"
+#include "controller/bug_switches.h"
 #include "metadata/directory_note.h"
 #include "metadata/metadata_image.h"
 #include "node/config/server_config.h"
@@ -57,9 +58,11 @@ absl::StatusOr<RescuePlan> PlanRescue(FileSystem& files, const ServerConfig& con
 // Makes the node the only voter of a quorum with the state of `plan`. Its old log is set aside
 // (*.stray). After a crash the node has its old log, or none, or the new one; the same call does
 // the rest. DURABLE: when OK. ERRORS: kFailedPrecondition if the node runs; as FileSystem.
-absl::Status Rescue(FileSystem& files, const ServerConfig& config, const RescuePlan& plan);
+absl::Status Rescue(FileSystem& files, const ServerConfig& config, const RescuePlan& plan,
+                    const ControllerBugSwitches& bugs = {});
 
 // The records of the state with which the new quorum begins. Pure.
-std::vector<std::string> RescuedRecords(const MetadataImage& image);
+std::vector<std::string> RescuedRecords(const MetadataImage& image,
+                                        const ControllerBugSwitches& bugs = {});
 
 }  // namespace quorate

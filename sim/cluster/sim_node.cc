@@ -166,7 +166,7 @@ absl::Status SimNode::Running::Start(SimNode& node, Begin begin) {
   }
   if (begin == Begin::kRescuing) {
     Q_ASSIGN_OR_RETURN(const RescuePlan plan, PlanRescue(files, config, {}));
-    Q_RETURN_IF_ERROR(Rescue(files, config, plan));
+    Q_RETURN_IF_ERROR(Rescue(files, config, plan, node.around_.scenario.controller_bugs));
     if (node.on_wipe) node.on_wipe(node);
   }
   Q_ASSIGN_OR_RETURN(OpenedDirectories opened, OpenDirectories(files, &config));

@@ -38,7 +38,8 @@ void G26b(Stage& stage) {
   stage.PauseProducers(true);
   stage.RunFor(seconds(2));
   StopInOrder(stage, stage.node(3));
-  node.Crash(End::kProcess);
+  // After a clean stop it leads at once, with the copy that it has chosen.
+  stage.scenario().seed % 3 == 0 ? node.Crash(End::kProcess) : StopInOrder(stage, node);
   node.BringLogDirsBack(random);
   node.Start();
   stage.node(2).Start();  // lacks the newest records

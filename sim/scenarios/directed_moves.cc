@@ -117,6 +117,12 @@ void E13(Stage& stage) {
   SimNode& survivor = *stage.LeaderOf();
   stage.Isolate(survivor);
   stage.Wait("another one leads", [&] { return stage.State()->leader != survivor.id(); });
+  stage.RunFor(seconds(2));
+  // Records are written in two leader epochs of which the copy knows nothing.
+  const LeaderEpoch unknown = stage.State()->leader_epoch;
+  stage.Restart(stage.node(stage.State()->leader.value()), SimNode::End::kProcess, seconds(1));
+  stage.Wait("a later epoch",
+             [&] { return stage.State() && stage.State()->leader_epoch > unknown; });
   const uint64_t acked = stage.Acked();
   stage.Wait("producers go on", [&] { return stage.Acked() > acked + 50; });
   for (const auto& node : stage.nodes()) {
