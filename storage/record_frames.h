@@ -80,12 +80,16 @@ struct RecordFacts {
   WallMillis oldest = kNoTimestamp;
   int32_t oldest_at = -1;
   int32_t without_key_at = -1;  // the first one
+  bool operator==(const RecordFacts&) const = default;
 };
 
 // Reads all records of a batch that has one for each of its offsets.
 // ERRORS: as RecordFrames::status; kDataLoss also for offsets that are not in order.
 absl::StatusOr<RecordFacts> SurveyRecords(const RecordBatchView& batch,
                                           int64_t max_bytes = INT64_MAX);
+
+// The same, by RecordFrames alone: slower for a batch that is not compressed.
+absl::StatusOr<RecordFacts> SurveyFrames(const RecordBatchView& batch, int64_t max_bytes);
 
 // The time of the newest record. The header of a batch may have it wrong if an earlier version or
 // another product stored the batch. If the records cannot be read, returns the time in the header.

@@ -131,5 +131,36 @@ TEST(RecordFrames, UncompressedBytesThatClaimToBeRecordsAreRefused) {
       SurveyRecords(View(BatchWith(zipped, 3, CompressionCodec::kNone))).status()));
 }
 
+// Each byte of a batch with all kinds of records takes the values at which a number changes its
+// meaning; and the batch is cut short there.
+TEST(SurveyRecordsTest, BothWalksAgreeOnEveryMalformedBatch) {
+  RecordBatchBuilder builder;
+  const RecordHeader headers[] = {{"trace", "abc"}, {"none", std::nullopt}};
+  for (size_t i = 0; i < 12; ++i) {
+    builder.Add(i % 5 == 4 ? kNoTimestamp : (WallMillis{1} << (3 * (i % 7))),
+                i % 3 == 1 ? std::nullopt : std::make_optional<std::string_view>("key"),
+                i % 4 == 2 ? std::nullopt : std::make_optional(std::string(i * i, 'v')),
+                {headers, i % 3});
+  }
+  const std::string whole = builder.Build();
+  int accepted = 0;
+  const auto compare = [&accepted](std::string bytes) {
+    StampPayload(bytes.data(), std::string_view(bytes).substr(kBatchHeaderBytes),
+                 CompressionCodec::kNone);
+    const absl::StatusOr<RecordFacts> facts = SurveyRecords(View(bytes));
+    accepted += facts.ok() ? 1 : 0;
+    return facts == SurveyFrames(View(bytes), INT64_MAX);
+  };
+  for (size_t at = kBatchHeaderBytes; at <= whole.size(); ++at) {
+    EXPECT_TRUE(compare(whole.substr(0, at))) << at;
+    for (const int value : {0, 1, 2, 3, 0x7e, 0x7f, 0x80, 0x81, 0xfe, 0xff}) {
+      const std::string byte(1, static_cast<char>(value));
+      EXPECT_TRUE(compare(std::string(whole).replace(at, 1, byte))) << at << " " << value;
+      EXPECT_TRUE(compare(std::string(whole).insert(at, byte))) << at << " " << value;
+    }
+  }
+  EXPECT_GT(accepted, 1000);  // values may be anything
+}
+
 }  // namespace
 }  // namespace quorate

@@ -32,6 +32,7 @@ void Walk(const RecordBatchView& batch) {
     ++records;
   }
   if (walk.status().ok() && status.ok()) QCHECK_EQ(frames, records);
+  QCHECK(SurveyRecords(batch, kMostBytes) == SurveyFrames(batch, kMostBytes));
   if (batch.is_control()) ControlTypeOf(batch).status().IgnoreError();
 }
 
