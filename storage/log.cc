@@ -120,9 +120,15 @@ absl::Status Log::EnsureActive() {
   return AddSegment(bounds_.end);
 }
 
+absl::Status Log::CutZeros() {
+  const absl::Status status = active().CutZeros();
+  return status.ok() || absl::IsResourceExhausted(status) ? status : Fail(status);
+}
+
 absl::Status Log::RollActive() {
   const Offset base = bounds_.end;
   // First what can fail: the old segment stays active then.
+  Q_RETURN_IF_ERROR(CutZeros());
   Q_ASSIGN_OR_RETURN(std::unique_ptr<Segment> fresh,
                      Segment::Create(file_system_, directory_, base));
   FAILPOINT("storage.in_roll");
@@ -448,6 +454,7 @@ void Log::RecoveryPointCheckpointed(uint64_t count) {
 absl::Status Log::Close(bool clean) {
   if (!clean || segments_.empty()) return absl::OkStatus();
   Q_RETURN_IF_ERROR(Usable());
+  Q_RETURN_IF_ERROR(CutZeros());
   pending_snapshots_[bounds_.end] = producers_->table().Serialize();
   active().Seal();
   return Flush();

@@ -338,6 +338,7 @@ class Log {
   absl::Status WriteMetadata();
   absl::Status EnsureActive();
   absl::Status AddSegment(Offset base);
+  absl::Status CutZeros();
   absl::Status RollActive();
   absl::Status RenameDeleted(const std::string& path, std::vector<std::string>* removed);
   void RemoveIndexes(Offset base);

@@ -50,6 +50,7 @@ class Log::Gather {
   std::vector<LogProducers::Before> undo;
   int64_t bytes = 0;
   Offset next{0};  // offset of the next record
+  WallMillis now = 0;
   // Which of the caller's pieces fail if this write does.
   std::vector<size_t> staged_results;
   bool rolled = false;
@@ -104,7 +105,13 @@ absl::Status Log::Commit(Gather* gather) {
   absl::Status status = segment.Reserve(gather->bytes, piece);
   bool broken = absl::IsDataLoss(status);
   FAILPOINT("storage.before_append");
-  if (status.ok()) status = segment.Write(gather->pieces, &broken);
+  if (status.ok()) {
+    int64_t block = config_.zero_block_bytes;
+    if (block > 0 && BUGGIFY("storage.zero_blocks_of_1k", 1.0)) block = 1024;
+    const std::string_view zeros = segment.ZerosBehind(gather->bytes, {block, gather->now});
+    if (!zeros.empty()) gather->pieces.push_back(zeros);
+    status = segment.Write(gather->pieces, &broken);
+  }
   FAILPOINT("storage.after_append");
   if (!status.ok()) {
     for (auto it = gather->undo.rbegin(); it != gather->undo.rend(); ++it) {
@@ -254,6 +261,7 @@ std::vector<absl::StatusOr<AppendResult>> Log::AppendAsLeader(std::span<const Le
   std::vector<absl::StatusOr<AppendResult>> results(pieces.size(), AppendResult());
   Gather gather;
   gather.next = bounds_.end;
+  gather.now = now.now();
   gather.results = &results;
   times_.OnBatch(bounds_.end, Offset(0));
   for (size_t i = 0; i < pieces.size(); ++i) {
@@ -318,9 +326,9 @@ absl::Status Log::CheckFollowerBatch(const RecordBatchView& batch, LeaderEpoch l
 
 absl::StatusOr<AppendResult> Log::AppendAsFollower(const SharedBytes& batches, WallMillis now,
                                                    LeaderEpoch max_epoch, Offset times_right_from) {
-  static_cast<void>(now);
   Q_RETURN_IF_ERROR(Usable());
   Gather gather;
+  gather.now = now;
   gather.next = bounds_.end;
   AppendResult result;
   std::string_view rest = batches.view();

@@ -298,9 +298,13 @@ absl::Status Log::CutAfterScan(const Scan& scan) {
   if (!scan.read.has_value() || !scan.read->bad().has_value()) return absl::OkStatus();
   const ReadBack::Bad& bad = *scan.read->bad();
   Segment& last = *bad.segment;
-  recovery_.cut_reason =
-      absl::StrFormat("%s at byte %d: %s", last.PathOf(".log"), bad.position, bad.why);
-  recovery_.bytes_cut += last.size() - bad.position;
+  Q_ASSIGN_OR_RETURN(const std::shared_ptr<File> file, last.OpenFile());
+  Q_ASSIGN_OR_RETURN(const bool are_zeros, AreZerosAhead(*file, bad.position, last.size()));
+  if (!are_zeros || &last != &active()) {
+    recovery_.cut_reason =
+        absl::StrFormat("%s at byte %d: %s", last.PathOf(".log"), bad.position, bad.why);
+    recovery_.bytes_cut += last.size() - bad.position;
+  }
   for (auto it = segments_.upper_bound(last.base()); it != segments_.end(); ++it) {
     recovery_.bytes_cut += it->second->size();
   }

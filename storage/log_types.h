@@ -30,6 +30,9 @@ struct LogConfig : LogLayout {
   // Largest piece of disk space reserved ahead of the data, in bytes; pieces start small and grow
   // with the segment. 0 reserves nothing.
   int64_t preallocate_bytes = 16 << 20;
+  // In a fast log, zeros follow small writes up to a multiple of so many bytes (zeros_ahead.h); 0:
+  // never.
+  int64_t zero_block_bytes = 0;
   // Largest batch accepted, whole, in bytes.
   int64_t max_batch_bytes = INT64_C(0x7fffffff);
   // A file beside the segments notes what was flushed (storage/FORMAT.md#recovery-points); without

@@ -136,6 +136,7 @@ absl::Status Segment::Write(std::span<const std::string_view> pieces, bool* brok
   // What was written of a batch must not come back behind a later, shorter one.
   const absl::Status cut = file_->Truncate(size_);
   reserved_end_ = size_;
+  zeros_.OnCut();
   *broken = !cut.ok() || !absl::IsResourceExhausted(status);
   return status;
 }
@@ -175,6 +176,7 @@ void Segment::NoteAborted(const AbortedTransaction& transaction) {
 }
 
 void Segment::Seal() {
+  QCHECK(!zeros_.may_be_there());
   time_index_.MaybeAppend(max_timestamp_);
   sealed_ = true;
   index_pending_ = true;
@@ -182,10 +184,12 @@ void Segment::Seal() {
 }
 
 absl::Status Segment::Trim() {
-  if (file_ == nullptr || reserved_end_ <= size_) return absl::OkStatus();
-  Q_RETURN_IF_ERROR(file_->Truncate(size_));
-  reserved_end_ = size_;
-  dirty_ = true;
+  if (file_ != nullptr && reserved_end_ > size_) {
+    Q_RETURN_IF_ERROR(file_->Truncate(size_));
+    reserved_end_ = size_;
+    dirty_ = true;
+  }
+  zeros_.OnCut();
   return absl::OkStatus();
 }
 
@@ -271,6 +275,7 @@ absl::Status Segment::TruncateAt(int64_t position, int32_t index_interval_bytes,
   Q_RETURN_IF_ERROR(file_->Sync());
   size_ = position;
   reserved_end_ = position;
+  zeros_.OnCut();
   index_.TruncateToPosition(position);
   // Time entries may lie behind the last indexed batch; what they stood for is scanned again.
   const Offset indexed_end = index_.count() == 0 ? base_ : index_.At(index_.count() - 1).offset + 1;

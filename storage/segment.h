@@ -21,6 +21,7 @@
 #include "storage/log_types.h"
 #include "storage/record_batch.h"
 #include "storage/sparse_index.h"
+#include "storage/zeros_ahead.h"
 
 namespace quorate {
 
@@ -91,11 +92,17 @@ class Segment {
   absl::Status Reserve(int64_t bytes, int64_t largest);
   // Writes at size(). On an error the file is cut back to size(); *broken says if even that failed.
   absl::Status Write(std::span<const std::string_view> pieces, bool* broken);
+  // The zeros that Write is to put behind `bytes` of batches; only into reserved space.
+  std::string_view ZerosBehind(int64_t bytes, const ZerosAhead::Rule& rule) {
+    return zeros_.Behind(size_, size_ + bytes, reserved_end_, rule);
+  }
+  // Lets the file end with its last batch.
+  absl::Status CutZeros() { return zeros_.may_be_there() ? Trim() : absl::OkStatus(); }
   // Adds to the indexes a batch that Write has written at size().
   void NoteAppended(const BatchFacts& batch, int32_t index_interval_bytes);
   bool IndexFull(int32_t index_max_bytes, size_t more) const;
   void NoteAborted(const AbortedTransaction& transaction);
-  // No append follows. Frees the reserved space.
+  // No append follows. Frees the reserved space. REQUIRES: no zeros follow the batches.
   void Seal();
   // Makes a sealed segment active again. BLOCKS: opens, reads the indexes or rebuilds them.
   absl::Status Activate(int32_t index_interval_bytes);
@@ -187,6 +194,7 @@ class Segment {
   Offset end_;
   int64_t size_ = 0;
   int64_t reserved_end_ = 0;  // disk space is reserved up to here
+  ZerosAhead zeros_;
   bool sealed_ = false;
   bool dirty_ = false;
   bool index_pending_ = false;

@@ -201,6 +201,7 @@ void LogManager::OnLeft(const std::string& directory_name, Directory* directory,
     // It still is there, whole, and the next of its name has to find it.
     if (places_.emplace(directory_name, directory).second) ++directory->partitions;
     unopened_.insert(directory_name);
+    if (fate == Fate::kRemove || !result.closed.ok()) directory->clean = false;
     return;
   }
   if (!result.moved) return;

@@ -227,12 +227,15 @@ void LogManager::StartOpen(const LogName& name, const LogConfig& config, const U
   auto open = [fs = env_.file_system, opening = std::move(opening)]() mutable {
     return OpenOnPool(fs, std::move(opening));
   };
-  OpenInTurn([this, name, config, wanted, directory, open = std::move(open),
-              done = std::move(done)]() mutable {
+  OpenInTurn([this, name, config, wanted, directory, is_clean = options.clean_shutdown,
+              open = std::move(open), done = std::move(done)]() mutable {
     env_.pool->RunThen(env_.loop, std::move(open),
-                       guard_.Wrap([this, name, config, wanted, directory,
+                       guard_.Wrap([this, name, config, wanted, directory, is_clean,
                                     done = std::move(done)](OpenResult result) mutable {
                          EndOpening();
+                         // The next try must not take it for one that the clean mark covers.
+                         if (!is_clean && !result.log.ok() && !result.in_the_way)
+                           directory->clean = false;
                          OnOpened(name, config, wanted, directory, std::move(result),
                                   std::move(done));
                        }));

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/testing/test_loop.h"
+#include "storage/log_test_util.h"
 #include "storage/record_batch_builder.h"
 #include "storage/testing/memory_file_system.h"
 
@@ -78,6 +79,22 @@ TEST_F(LogManagerTest, AMarkDoesNotVouchForALogThatWasNotRecovered) {
   Begin();
   CloseCleanly(nullptr);
   EXPECT_EQ(Begin(), kNoBrokerEpoch);
+}
+
+TEST_F(LogManagerTest, AMarkDoesNotVouchForALogThatWasPutAsideUnrecovered) {
+  ASSERT_TRUE(AppendAt(*Open(), BatchOf({"v"})).ok());
+  ASSERT_TRUE(files_.Rename("/d/t-0", "/d/t-0.00000001.stray").ok());
+  CloseCleanly(nullptr);
+  Begin();
+  manager_->BringBack(name_);
+  const std::string segment = "/d/t-0/00000000000000000000.log";
+  files_.set_hook([&](MemoryFileSystem::Op, const std::string& path) {
+    return path == segment ? absl::ResourceExhaustedError("no descriptor") : absl::OkStatus();
+  });
+  manager_->Open(name_, LogConfig(), Uuid(), [](auto opened) { EXPECT_FALSE(opened.ok()); });
+  loop_.RunPosted();
+  files_.set_hook(nullptr);
+  EXPECT_EQ(Open()->recovery().segments_scanned, 1);
 }
 
 TEST_F(LogManagerTest, AfterACleanStartLogsNeedNotBeOpenedForTheNextMark) {

@@ -7,6 +7,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
 #include "metadata/topic_config.h"
+#include "storage/zeros_ahead.h"
 
 namespace quorate {
 namespace {
@@ -67,6 +68,8 @@ ReplicaConfig ResolveReplicaConfig(const MetadataImage& image, std::string_view 
   config.closed = from.closed;
   config.min_isr = from.min_insync_replicas;
   config.flush_before_ack = from.durability == Durability::kFlushBeforeAck;
+  // A flush after each write would take the zeros to the disk too.
+  if (!config.flush_before_ack) config.log.zero_block_bytes = ZerosAhead::kLargestBlock;
   config.flush_messages = from.flush_messages;
   config.flush_ms = from.flush_ms;
   config.intake = IntakeRulesOf(from);

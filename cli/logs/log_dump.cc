@@ -130,6 +130,7 @@ class Dump {
       if (const std::optional<Offset> base = ParseSegmentFileName(name, ".log")) {
         const auto next = log.segments.upper_bound(*base);
         const bool is_before = next != log.segments.end() && next->value() <= options_.from;
+        is_sealed_ = next != log.segments.end();
         if (is_before || base->value() > options_.to) continue;
       }
       if (IsWanted(name) && FlushOutput()) Q_RETURN_IF_ERROR(DumpFile(name));
@@ -164,6 +165,10 @@ class Dump {
     while (!ReaderIsGone()) {
       Q_ASSIGN_OR_RETURN(const std::optional<SegmentWalk::Piece> piece, walk.Next());
       if (!piece) break;
+      if (piece->is_zeros && !is_sealed_) {
+        Line("zeros", {{"position", piece->begin}, {"bytes", piece->end - piece->begin}});
+        break;
+      }
       if (!piece->batch) {
         Damage({{"position", piece->begin},
                 {"bytes", piece->end - piece->begin},
@@ -265,6 +270,7 @@ class Dump {
   PosixFileSystem files_;
   std::string log_;  // its directory
   bool has_damage_ = false;
+  bool is_sealed_ = false;  // the segment that is dumped, as far as is known
 };
 
 }  // namespace

@@ -25,6 +25,8 @@ std::string LogDirectory(const PartitionName& partition) {
 // Where `bytes`, batches up to offset `end`, are not whole; "" if nowhere.
 std::string DamageOf(std::string_view bytes, int64_t end) {
   for (size_t at = 0; at < bytes.size();) {
+    // Zeros that were written ahead, unless a batch has to be there.
+    if (end == INT64_MAX && bytes.find_first_not_of('\0', at) == std::string_view::npos) break;
     const auto batch = RecordBatchView::Parse(bytes.substr(at));
     const bool whole = batch.ok() && batch->VerifyCrc();
     if (!whole) return absl::StrFormat(" is damaged at byte %d", at);

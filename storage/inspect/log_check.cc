@@ -166,6 +166,7 @@ absl::Status Checker::WalkSegment(std::optional<Offset> limit, IndexCheck* index
   while (!is_torn_) {
     Q_ASSIGN_OR_RETURN(const std::optional<Piece> piece, walk.Next());
     if (!piece) break;
+    if (piece->is_zeros && !hole && !limit && !log_.is_closed && report_.end >= log_.flushed) break;
     if (!piece->batch) {
       hole = {hole ? hole->begin : piece->begin, piece->end, hole ? hole->why : piece->why};
       continue;

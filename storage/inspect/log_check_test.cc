@@ -238,5 +238,18 @@ TEST(LogCheckTest, ARepairThatLosesPowerAnywhereCanBeRepeated) {
   }
 }
 
+TEST(LogCheckTest, ZerosAheadOfALogThatWasKilledAreNothingToTell) {
+  World world(1);
+  world.options.config.segment_bytes = 1 << 20;
+  world.options.config.zero_block_bytes = 512;
+  world.log->UpdateConfig(world.options.config);
+  for (int i = 90; i < 120; ++i) world.Write(i);
+  const LogReport report = world.Check();
+  ASSERT_GT(report.bytes, world.log->size_bytes());
+  EXPECT_TRUE(report.findings.empty());
+  EXPECT_TRUE(report.notes.empty());
+  EXPECT_EQ(report.end, world.log->end_offset());
+}
+
 }  // namespace
 }  // namespace quorate

@@ -5,6 +5,7 @@
 
 #include "base/status_macros.h"
 #include "storage/byte_order.h"
+#include "storage/zeros_ahead.h"
 
 namespace quorate {
 namespace {
@@ -32,8 +33,7 @@ SegmentWalk::SegmentWalk(std::shared_ptr<const File> file, Offset base, int64_t 
   reader_.emplace(file_, 0, size_, kChunkBytes);
 }
 
-absl::StatusOr<std::optional<SegmentWalk::Piece>> SegmentWalk::Next() {
-  if (position_ >= size_) return std::nullopt;
+absl::StatusOr<SegmentWalk::Piece> SegmentWalk::ReadPiece() {
   Piece piece{.begin = position_, .end = size_, .batch = std::nullopt, .why = {}};
   Q_ASSIGN_OR_RETURN(const BatchReader::Found found, reader_->Next(/*whole=*/true));
   if (found != BatchReader::Found::kBatch) {
@@ -45,7 +45,25 @@ absl::StatusOr<std::optional<SegmentWalk::Piece>> SegmentWalk::Next() {
     position_ = piece.end = piece.begin + piece.batch->size_bytes();
     // Not by its offset, which no CRC covers.
     next_ = next_ + piece.batch->last_offset_delta() + 1;
+  }
+  return piece;
+}
+
+absl::StatusOr<std::optional<SegmentWalk::Piece>> SegmentWalk::Next() {
+  if (position_ >= size_) return std::nullopt;
+  Q_ASSIGN_OR_RETURN(Piece piece, ReadPiece());
+  if (piece.batch) return piece;
+  Q_ASSIGN_OR_RETURN(piece.is_zeros, AreZerosAhead(*file_, position_, size_));
+  if (piece.is_zeros) {
+    position_ = size_;
     return piece;
+  }
+  if (size_ - position_ < ZerosAhead::kLargestBlock) {
+    // A broker may have replaced zeros since they were read, also by a batch that goes further.
+    Q_ASSIGN_OR_RETURN(const int64_t size, file_->Size());
+    reader_.emplace(file_, position_, size, kBatchHeaderBytes);
+    Q_ASSIGN_OR_RETURN(piece, ReadPiece());
+    if (piece.batch) return piece;
   }
   Q_ASSIGN_OR_RETURN(piece.end, FindBatchBehind(piece.begin));
   position_ = piece.end;

@@ -1,7 +1,8 @@
 // storage/inspect/segment_walk.h
 //
 // SegmentWalk reads a segment file from front to back, and goes on behind damage: each byte belongs
-// to a batch with a right CRC, or to a damaged stretch. It writes nothing.
+// to a batch with a right CRC, to a damaged stretch, or to zeros at the file's end. It writes
+// nothing.
 //
 // Thread-compatible. Calls BLOCK.
 #pragma once
@@ -26,6 +27,7 @@ class SegmentWalk {
     int64_t end = 0;
     std::optional<RecordBatchView> batch;  // valid until the next call; nullopt: damage
     std::string why;                       // what is wrong at `begin`
+    bool is_zeros = false;  // no damage in a log that is in use, or was killed: zeros_ahead.h
   };
 
   // `base`: of the segment. `size`: of the file.
@@ -37,6 +39,8 @@ class SegmentWalk {
   absl::StatusOr<std::optional<Offset>> PeekOffset() const;
 
  private:
+  // The batch at position_, or what is wrong there.
+  absl::StatusOr<Piece> ReadPiece();
   // The first position behind `begin` at which a later batch of this segment is; else the size.
   absl::StatusOr<int64_t> FindBatchBehind(int64_t begin) const;
   absl::StatusOr<bool> IsLaterBatchAt(int64_t position) const;

@@ -114,7 +114,9 @@ absl::StatusOr<StoredLog> StoredLog::Read(FileSystem* files, const std::string& 
   log.is_metadata = name == kMetadataLogName;
   // Of a log without its surroundings nothing is known that would excuse damage.
   const bool is_alone = !around.is_formatted && !log.names.contains(kFlushMarkName);
-  log.is_closed = !log.is_metadata && (around.was_stopped_cleanly || is_alone);
+  // These may have been put away as a kill had left them.
+  const bool is_aside = name.ends_with(".kept") || name.ends_with(".stray");
+  log.is_closed = !log.is_metadata && ((around.was_stopped_cleanly && !is_aside) || is_alone);
   log.start = in(around.log_starts);
   log.flushed = in(around.recovery_points);
   if (around.compacted_by_kafka.contains(name)) log.gaps_to = Offset(INT64_MAX);

@@ -3,8 +3,9 @@ import json
 import os
 import pathlib
 import shutil
+from concurrent.futures import ThreadPoolExecutor
 
-from fixture import Producer, check, create, produce_lines
+from fixture import Producer, check, create, eventually, produce_lines
 from node import quorate
 from producer_tests import Transactor
 
@@ -180,3 +181,25 @@ def test_a_dump_tells_what_the_files_hold(fixture):
     check("damage position=0" in log("dump", folder, "--to", 50, code=FINDINGS), "no damage")
     check("no partition" in log("dump", node.data, code=1), "a log directory is dumped")
     check("neither" in log("check", node.directory, code=1), "any directory is healthy")
+
+
+def test_zeros_ahead_of_a_fast_log_are_no_damage(fixture):
+    node = fixture.node().start()
+    create(node, "t", "-c", "quorate.durability=os")
+    folder = pathlib.Path(node.data, "t-0")
+    write(node, 0, 100)
+    with ThreadPoolExecutor(1) as pool:
+        writing = pool.submit(lambda: [write(node, 0, 400) for _ in range(10)])
+        while not writing.done():
+            log("dump", folder)
+        writing.result()
+    eventually(lambda: write(node, 0, 400) or dumped(folder, "zeros"), "no zeros")
+    node.kill()
+    ends = [one["last"] for one in dumped(folder, "batch")]
+    check(dumped(folder, "zeros") and "cuts" not in log("check", node.data), "taken for torn")
+    node.start()
+    write(node, 0)
+    check(node.stop() == 0, "no clean stop")
+    check(not dumped(folder, "zeros"), "they outlive a clean stop")
+    check([one["last"] for one in dumped(folder, "batch")][:len(ends)] == ends, "batches are lost")
+    log("check", node.data)
