@@ -50,11 +50,11 @@ void Log::KeepFewOpen(const Segment* used) const {
 absl::StatusOr<bool> Log::ReadSegment(const Segment& segment, Offset from, Offset upper,
                                       int64_t max_bytes, bool at_least_one,
                                       LogReadResult* result) const {
-  Q_ASSIGN_OR_RETURN(const BatchFacts first, segment.BatchHolding(from, marks_.get().gaps_to));
+  Q_ASSIGN_OR_RETURN(const BatchExtent first, segment.ExtentHolding(from, marks_.get().gaps_to));
   int64_t end = segment.size();
   Offset next = segment.end();
   if (upper < segment.end()) {
-    Q_ASSIGN_OR_RETURN(const BatchFacts bound, segment.BatchHolding(upper, marks_.get().gaps_to));
+    Q_ASSIGN_OR_RETURN(const BatchExtent bound, segment.ExtentHolding(upper, marks_.get().gaps_to));
     end = bound.position;
     next = std::min(bound.base_offset, upper);
   }
@@ -63,8 +63,8 @@ absl::StatusOr<bool> Log::ReadSegment(const Segment& segment, Offset from, Offse
   const int64_t limit = first.position + std::max<int64_t>(max_bytes, 0);
   bool cut = false;
   if (end > limit) {
-    Q_ASSIGN_OR_RETURN(std::optional<BatchFacts> across,
-                       segment.FindBatchAcross(first.position, limit));
+    Q_ASSIGN_OR_RETURN(const std::optional<BatchExtent> across,
+                       segment.ExtentAcross(first.position, limit));
     if (across.has_value() && across->position == first.position) {
       if (!at_least_one || result->bytes > 0) return false;
       end = first.position + first.size;

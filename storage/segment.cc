@@ -26,10 +26,7 @@ constexpr int32_t kDefaultIndexInterval = 4096;
 }  // namespace
 
 BatchFacts BatchFacts::Of(const RecordBatchView& batch, int64_t position) {
-  return {position,
-          batch.size_bytes(),
-          batch.base_offset(),
-          batch.last_offset(),
+  return {{position, batch.size_bytes(), batch.base_offset(), batch.last_offset()},
           batch.leader_epoch(),
           batch.record_count() == 0 ? kNoTimestamp : batch.max_timestamp()};
 }
@@ -92,6 +89,7 @@ void Segment::CloseIdle() const {
   hidden_ = absl::OkStatus();
   index_.bytes().Reset();
   time_index_.bytes().Reset();
+  known_.Forget();
   aborted_.reset();
 }
 
@@ -158,6 +156,7 @@ void Segment::NoteAppended(const BatchFacts& batch, int32_t index_interval_bytes
   QCHECK_EQ(batch.position, size_);
   if (first_timestamp_ < 0) first_timestamp_ = batch.max_timestamp;
   Index(batch, index_interval_bytes);
+  known_.NoteWritten(batch);
   size_ += batch.size;
   end_ = batch.last_offset + 1;
 }
@@ -271,6 +270,7 @@ absl::StatusOr<bool> Segment::ScanBehindIndexes(int32_t index_interval_bytes) {
 absl::Status Segment::TruncateAt(int64_t position, int32_t index_interval_bytes, bool keep_file) {
   QCHECK(!sealed_);
   QCHECK_LE(position, size_);
+  known_.Forget();
   if (!keep_file) Q_RETURN_IF_ERROR(file_->Truncate(position));
   Q_RETURN_IF_ERROR(file_->Sync());
   size_ = position;
@@ -383,8 +383,12 @@ absl::StatusOr<std::optional<BatchFacts>> Segment::FindBatchAcross(int64_t start
     Q_RETURN_IF_ERROR(EnsureIndexes());
     std::optional<IndexEntry> entry = index_.LookupPosition(limit);
     if (entry.has_value() && entry->position <= start) entry.reset();
-    BatchReader reader(file, entry.has_value() ? entry->position : start, size_, kLookupChunk);
+    const int64_t from = entry.has_value() ? entry->position : start;
+    const size_t chunk =
+        std::min(static_cast<size_t>(limit - from) + kBatchHeaderBytes, kLookupChunk);
+    BatchReader reader(file, from, size_, chunk);
     bool verified = !entry.has_value();
+    Offset next = kNoOffset;  // behind the batch before
     while (true) {
       Q_ASSIGN_OR_RETURN(BatchReader::Found found, reader.Next(false));
       if (found != BatchReader::Found::kBatch) {
@@ -394,12 +398,41 @@ absl::StatusOr<std::optional<BatchFacts>> Segment::FindBatchAcross(int64_t start
       }
       const BatchFacts facts = BatchFacts::Of(reader.batch(), reader.position());
       if (!verified && facts.last_offset != entry->offset) break;
-      verified = true;
-      if (facts.position + facts.size > limit) return facts;
+      // No CRC covers its offset: the index or the batch before has to agree with it.
+      const bool is_sure = !std::exchange(verified, true) || facts.base_offset == next;
+      next = facts.last_offset < Offset(INT64_MAX) ? facts.last_offset + 1 : kNoOffset;
+      if (facts.position + facts.size <= limit) continue;
+      if (is_sure) known_.NoteFound(facts);
+      return facts;
     }
     if (attempt > 0) return BadAt(reader.position(), reader.bad());
     Q_RETURN_IF_ERROR(RebuildIndexes());  // the entry does not fit the batch it points at
   }
+}
+
+absl::StatusOr<BatchExtent> Segment::ExtentHolding(Offset offset, Offset gaps_to) const {
+  if (const std::optional<BatchExtent> known = known_.Holding(offset)) return *known;
+  std::optional<BatchFacts> batch;
+  if (const std::optional<BatchExtent> before = known_.Holding(offset - 1)) {
+    Q_ASSIGN_OR_RETURN(std::shared_ptr<File> file, OpenFile());
+    BatchReader reader(file, before->position + before->size, size_, kBatchHeaderBytes);
+    Q_ASSIGN_OR_RETURN(const BatchReader::Found found, reader.Next(false));
+    if (found == BatchReader::Found::kBatch)
+      batch = BatchFacts::Of(reader.batch(), reader.position());
+  }
+  if (!batch.has_value() || batch->base_offset != offset || batch->last_offset < offset) {
+    Q_ASSIGN_OR_RETURN(batch, BatchHolding(offset, gaps_to));
+  }
+  if (batch->base_offset == offset) known_.NoteFound(*batch);
+  return *batch;
+}
+
+absl::StatusOr<std::optional<BatchExtent>> Segment::ExtentAcross(int64_t start,
+                                                                 int64_t limit) const {
+  const std::optional<BatchExtent> known = known_.Across(limit);
+  if (known.has_value() && known->position >= start) return known;
+  Q_ASSIGN_OR_RETURN(const std::optional<BatchExtent> batch, FindBatchAcross(start, limit));
+  return batch;
 }
 
 absl::StatusOr<int64_t> Segment::ScanStartForTimestamp(WallMillis timestamp) const {
@@ -447,6 +480,7 @@ absl::StatusOr<std::optional<BatchFacts>> Segment::FindIndexedBehind(int64_t pos
 }
 
 absl::Status Segment::ReindexMended() const {
+  known_.Forget();
   CloseIdle();  // reads them again when they are needed
   return hidden_.ok() || !indexes_loaded_ ? absl::OkStatus() : RebuildIndexes();
 }

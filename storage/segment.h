@@ -18,6 +18,7 @@
 #include "absl/status/statusor.h"
 #include "base/file_system.h"
 #include "base/ids.h"
+#include "storage/known_batches.h"
 #include "storage/log_types.h"
 #include "storage/record_batch.h"
 #include "storage/sparse_index.h"
@@ -26,11 +27,7 @@
 namespace quorate {
 
 // Facts from a batch's header, and the place of the batch.
-struct BatchFacts {
-  int64_t position = 0;  // in the segment file
-  int64_t size = 0;      // bytes
-  Offset base_offset;
-  Offset last_offset;  // inclusive
+struct BatchFacts : BatchExtent {
   LeaderEpoch epoch;
   WallMillis max_timestamp = kNoTimestamp;
 
@@ -123,6 +120,9 @@ class Segment {
   // The first batch, at or after `start`, that ends after byte `limit` of the file; nullopt if
   // there is none. REQUIRES: a batch begins at `start`.
   absl::StatusOr<std::optional<BatchFacts>> FindBatchAcross(int64_t start, int64_t limit) const;
+  // As the two above, for readers: batches that are known (known_batches.h) are not read.
+  absl::StatusOr<BatchExtent> ExtentHolding(Offset offset, Offset gaps_to) const;
+  absl::StatusOr<std::optional<BatchExtent>> ExtentAcross(int64_t start, int64_t limit) const;
   // A batch after byte `position` that is found by the index, without reading the batches before
   // it; nullopt if there is none.
   absl::StatusOr<std::optional<BatchFacts>> FindIndexedBehind(int64_t position) const;
@@ -206,6 +206,7 @@ class Segment {
   mutable bool indexes_loaded_ = false;
   mutable OffsetIndex index_;
   mutable TimeIndex time_index_;
+  mutable KnownBatches known_{base_};
   mutable int64_t bytes_since_index_ = 0;
   mutable TimeIndexEntry max_timestamp_{kNoTimestamp, kNoOffset};
   mutable bool max_timestamp_checked_ = true;  // false: comes from a file, which may be damaged
