@@ -7,6 +7,8 @@
 
 #include <algorithm>
 #include <array>
+#include <memory>
+#include <span>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -22,6 +24,21 @@ constexpr size_t kReadBytesPerTurn = 256 << 10;
 constexpr size_t kWriteBytesPerTurn = 1 << 20;
 // For files without a descriptor.
 constexpr size_t kCopyBytes = 64 << 10;
+// A slice of a file up to this size is copied, and leaves in one call with its neighbours; sendfile
+// would take a call and a packet of its own, and so would what follows it.
+constexpr size_t kSmallSliceBytes = 32 << 10;
+constexpr size_t kGatherBytes = 4 * kSmallSliceBytes;
+
+bool IsLargeSlice(const OutPiece& piece) {
+  const auto* slice = std::get_if<FileSlice>(&piece);
+  return slice != nullptr && slice->length > kSmallSliceBytes;
+}
+
+// For the copies of one call.
+std::span<char> GatherSpace() {
+  thread_local const auto space = std::make_unique_for_overwrite<char[]>(kGatherBytes);
+  return {space.get(), kGatherBytes};
+}
 
 size_t SizeOf(const OutPiece& piece) {
   if (const auto* bytes = std::get_if<SharedBytes>(&piece)) return bytes->size();
@@ -213,24 +230,35 @@ PosixConnection::Written PosixConnection::WriteQueued() {
 }
 
 ssize_t PosixConnection::WriteFront(size_t budget) {
-  return std::holds_alternative<SharedBytes>(out_.front()) ? WriteBytes(budget) : WriteFile(budget);
+  return IsLargeSlice(out_.front()) ? WriteFile(budget) : WriteBytes(budget);
 }
 
 ssize_t PosixConnection::WriteBytes(size_t budget) {
   std::array<iovec, 64> vectors;
   size_t count = 0;
   size_t total = 0;
-  bool more = false;  // a file slice follows: let its first bytes share the packet
+  std::span<char> space;  // that is left for copies
+  bool more = false;      // a large slice follows: let its first bytes share the packet
   for (const OutPiece& piece : out_) {
-    const auto* bytes = std::get_if<SharedBytes>(&piece);
-    if (bytes == nullptr) {
-      more = true;
-      break;
-    }
-    if (count == vectors.size() || total >= budget) break;
+    more = IsLargeSlice(piece);
+    if (more || count == vectors.size() || total >= budget) break;
     const size_t skip = count == 0 ? front_done_ : 0;
-    const size_t length = std::min(bytes->size() - skip, budget - total);
-    vectors[count++] = {const_cast<char*>(bytes->data()) + skip, length};
+    const size_t length = std::min(SizeOf(piece) - skip, budget - total);
+    if (const auto* bytes = std::get_if<SharedBytes>(&piece)) {
+      vectors[count++] = {const_cast<char*>(bytes->data()) + skip, length};
+      total += length;
+      continue;
+    }
+    if (space.data() == nullptr) space = GatherSpace();
+    if (length > space.size()) break;
+    const FileSlice& slice = std::get<FileSlice>(piece);
+    const absl::StatusOr<size_t> got =
+        slice.file->ReadAt(slice.offset + static_cast<int64_t>(skip), space.data(), length);
+    // What is wrong with it shows once it is the first.
+    if (got.value_or(0) == 0 && count == 0) return WriteFile(budget);
+    vectors[count++] = {space.data(), got.value_or(0)};
+    if (got.value_or(0) < length) break;
+    space = space.subspan(length);
     total += length;
   }
   msghdr message{};

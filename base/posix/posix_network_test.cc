@@ -122,6 +122,32 @@ TEST_F(PosixNetworkTest, AFileWithoutADescriptorIsSentByCopy) {
   EXPECT_TRUE(client_end_.received_ == bytes.substr(7, 400'000));
 }
 
+TEST_F(PosixNetworkTest, SmallAndLargeSlicesKeepTheirOrderThroughAFullSocket) {
+  Join();
+  const std::string bytes = Pattern(100'000);
+  std::string expected;
+  OnClient([this] { client_end_.connection_->PauseReading(); });
+  OnServer([&] {
+    const auto file = world_.fs().Open(world_.directory() + "/f", OpenMode::kCreate);
+    const std::string_view all = bytes;
+    ASSERT_TRUE(file.ok() && (*file)->WriteAt(0, {&all, 1}).ok());
+    std::vector<OutPiece> pieces;
+    for (size_t i = 0; i < 1000; ++i) {
+      const size_t length = 1 + i * 7919 % 40'000;
+      pieces.push_back(FileSlice{*file, static_cast<int64_t>(i), length});
+      expected += all.substr(i, length);
+      if (i % 3 == 0) continue;
+      pieces.push_back(SharedBytes::FromString(std::to_string(i)));
+      expected += std::to_string(i);
+    }
+    server_end_.connection_->Send(std::move(pieces));
+  });
+  Settle();
+  OnClient([this] { client_end_.connection_->ResumeReading(); });
+  EXPECT_TRUE(EventuallyClient([&] { return client_end_.received_.size() >= expected.size(); }));
+  EXPECT_TRUE(client_end_.received_ == expected);
+}
+
 TEST_F(PosixNetworkTest, ASlowStreamDoesNotHoldUpTheLoop) {
   Join();
   // More than one turn's worth each way; the timer must run in between.
