@@ -256,6 +256,7 @@ FetchSessionRequest ToSessionRequest(const FetchRequest& request, bool follower,
   out.session_id = request.session_id;
   out.session_epoch = request.session_epoch;
   out.follower = follower;
+  out.metadata = image.index();
   for (const auto& topic : request.topics) {
     Uuid id = topic.topic_id;
     KafkaError refusal = KafkaError::kUnknownTopicId;  // if there is no id
@@ -340,6 +341,7 @@ void Fetch(const RequestContext& context, const FetchRequest& request, Reply<Fet
   spec.of_console = context.header.client_id == kConsoleClientId;
   spec.isolation = call->isolation;
   spec.partitions = std::move(call->session.partitions);
+  spec.session = std::move(call->session.others);
   if (IsJudged(*call, /*again=*/false, bugs)) {
     call->forbidden = TakeForbidden(*images->image(), call->reply.access(), &spec.partitions);
   }

@@ -1,8 +1,8 @@
 // broker/handlers/fetch_rights.h
 //
 // Which partitions a fetch may read. A fetch session names only what changed, and rights change
-// too: so all partitions of a session are judged at each fetch, and those of a fetch that waited
-// are judged once more before their records leave.
+// too: so all partitions that a fetch reads are judged, and those of a fetch that waited are judged
+// once more before their records leave.
 //
 //   partitions to read --TakeForbidden--> ReplicaApi::Fetch --HideForbidden--> answer
 //

@@ -6,6 +6,7 @@
 #include "base/check.h"
 #include "base/event_loop.h"
 #include "base/fault_point.h"
+#include "broker/replica/session_partitions.h"
 
 namespace quorate {
 
@@ -34,10 +35,39 @@ void FetchPurgatory::Evaluate(Parked* fetch, uint32_t index) {
   fetch->bytes += slot.record_bytes;
 }
 
+Partition* FetchPurgatory::Resolve(Parked* fetch) const {
+  FetchPartitionResult& slot = fetch->result.partitions.emplace_back();
+  slot.partition = fetch->spec.partitions[fetch->partitions.size()].partition;
+  Partition* const partition =
+      fetch->partitions.emplace_back(resolver_(slot.partition, &slot)).get();
+  if (partition == nullptr) fetch->answer_now = true;
+  return partition;
+}
+
+void FetchPurgatory::EvaluateWoken(FetchId id, Parked* fetch) {
+  for (const uint32_t index : std::exchange(fetch->woken, {})) {
+    if (index != kRestingEntry) Evaluate(fetch, index);
+  }
+  SessionPartitions* const session = fetch->spec.session.get();
+  if (session == nullptr || session->waiter() != id) return;
+  // Not admitted again: what the follower has of it was told by an earlier request.
+  for (const FetchPartition& wanted : session->TakeStirred()) {
+    const auto index = static_cast<uint32_t>(fetch->partitions.size());
+    fetch->spec.partitions.push_back(wanted);
+    if (Partition* const partition = Resolve(fetch))
+      partition->Watch({id, index}, fetch->spec, wanted);
+    Evaluate(fetch, index);
+  }
+}
+
 void FetchPurgatory::Finish(Parked* fetch, FetchDone done) {
   for (size_t i = 0; i < fetch->partitions.size(); ++i) {
     Partition* const partition = fetch->partitions[i].get();
-    if (partition != nullptr) partition->CountRead(fetch->spec, fetch->result.partitions[i]);
+    if (partition == nullptr) continue;
+    FetchPartitionResult& result = fetch->result.partitions[i];
+    partition->CountRead(fetch->spec, result);
+    if (fetch->spec.session != nullptr)
+      partition->LetRest(fetch->spec, fetch->spec.partitions[i], &result);
   }
   done(std::move(fetch->result));
 }
@@ -52,24 +82,18 @@ FetchId FetchPurgatory::Fetch(FetchSpec spec, FetchDone done) {
   auto fetch = std::make_unique<Parked>();
   fetch->spec = std::move(spec);
   const size_t count = fetch->spec.partitions.size();
-  fetch->partitions.resize(count);
-  fetch->result.partitions.resize(count);
-  for (size_t i = 0; i < count; ++i) {
-    const FetchPartition& wanted = fetch->spec.partitions[i];
-    FetchPartitionResult& slot = fetch->result.partitions[i];
-    slot.partition = wanted.partition;
-    fetch->partitions[i] = resolver_(wanted.partition, &slot);
-    if (fetch->partitions[i] == nullptr) {
-      fetch->answer_now = true;
-    } else if (follower) {
-      fetch->partitions[i]->Admit(fetch->spec, wanted);
-    }
+  fetch->partitions.reserve(count);
+  fetch->result.partitions.reserve(count);
+  for (const FetchPartition& wanted : fetch->spec.partitions) {
+    Partition* const partition = Resolve(fetch.get());
+    if (partition != nullptr && follower) partition->Admit(fetch->spec, wanted);
   }
   for (size_t i = 0; i < count; ++i) Evaluate(fetch.get(), static_cast<uint32_t>(i));
   if (BUGGIFY("broker.fetch_waits_1ms", 0.05)) {
     fetch->spec.max_wait = std::min(fetch->spec.max_wait, Micros(Millis(1)));
   }
-  if (IsReady(*fetch) || count == 0 || fetch->spec.max_wait <= Micros(0) ||
+  SessionPartitions* const session = fetch->spec.session.get();
+  if (IsReady(*fetch) || (count == 0 && session == nullptr) || fetch->spec.max_wait <= Micros(0) ||
       BUGGIFY("broker.fetch_answers_at_once", 0.02)) {
     Finish(fetch.get(), std::move(done));
     return FetchId::kNone;
@@ -88,7 +112,9 @@ FetchId FetchPurgatory::Fetch(FetchSpec spec, FetchDone done) {
     Answer(id);
   });
   parked_.emplace(id, std::move(fetch));
-  if (BUGGIFY("broker.wake_for_nothing", 0.1)) Wake({id, 0});
+  if (session != nullptr) session->set_waiter(id);
+  if (session != nullptr && session->has_stirred()) Wake({id, kRestingEntry});
+  if (count > 0 && BUGGIFY("broker.wake_for_nothing", 0.1)) Wake({id, 0});
   return id;
 }
 
@@ -96,7 +122,7 @@ void FetchPurgatory::Wake(WatchKey key) {
   loop_->AssertOnLoop();
   const auto it = parked_.find(key.first);
   if (it == parked_.end()) return;
-  QCHECK_LT(key.second, it->second->partitions.size());
+  QCHECK(key.second < it->second->partitions.size() || key.second == kRestingEntry);
   std::vector<uint32_t>& woken = it->second->woken;
   if (std::find(woken.begin(), woken.end(), key.second) != woken.end()) return;
   if (woken.empty()) woken_.push_back(key.first);
@@ -113,7 +139,7 @@ void FetchPurgatory::Drain() {
     const auto it = parked_.find(id);
     if (it == parked_.end()) continue;
     Parked* const fetch = it->second.get();
-    for (const uint32_t index : std::exchange(fetch->woken, {})) Evaluate(fetch, index);
+    EvaluateWoken(id, fetch);
     if (IsReady(*fetch)) Answer(id);
     if (watch.gone()) return;
   }
@@ -126,7 +152,8 @@ std::unique_ptr<FetchPurgatory::Parked> FetchPurgatory::Take(FetchId id) {
   parked_.erase(it);
   loop_->Cancel(fetch->timer);
   for (size_t i = 0; i < fetch->partitions.size(); ++i) {
-    fetch->partitions[i]->Unwatch({id, static_cast<uint32_t>(i)});
+    if (fetch->partitions[i] != nullptr)
+      fetch->partitions[i]->Unwatch({id, static_cast<uint32_t>(i)});
   }
   const auto follower = by_follower_.find(fetch->spec.replica);
   if (follower != by_follower_.end() && follower->second == id) by_follower_.erase(follower);
@@ -134,9 +161,11 @@ std::unique_ptr<FetchPurgatory::Parked> FetchPurgatory::Take(FetchId id) {
 }
 
 void FetchPurgatory::Answer(FetchId id) {
-  std::unique_ptr<Parked> fetch = Take(id);
+  const auto it = parked_.find(id);
+  if (it == parked_.end()) return;
+  EvaluateWoken(id, it->second.get());
+  const std::unique_ptr<Parked> fetch = Take(id);
   if (fetch == nullptr) return;
-  for (const uint32_t index : std::exchange(fetch->woken, {})) Evaluate(fetch.get(), index);
   Finish(fetch.get(), std::move(fetch->done));
 }
 

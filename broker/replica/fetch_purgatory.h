@@ -60,6 +60,10 @@ class FetchPurgatory {
 
   // Reads entry `index` again.
   static void Evaluate(Parked* fetch, uint32_t index);
+  // Adds the entry for the next one of the spec's partitions; null: an error is its result.
+  Partition* Resolve(Parked* fetch) const;
+  // Reads the entries that were woken, and adds those that rested in its session and have news.
+  void EvaluateWoken(FetchId id, Parked* fetch);
   static bool IsReady(const Parked& fetch) {
     return fetch.answer_now || fetch.bytes >= fetch.spec.min_bytes;
   }

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <limits>
-#include <list>
 #include <utility>
 
 #include "base/check.h"
 #include "base/fault_point.h"
+#include "broker/replica/session_partitions.h"
 #include "proto/kafka/status_to_error.h"
 
 namespace quorate {
@@ -15,43 +15,14 @@ using kafka::KafkaError;
 using kafka::KafkaStatus;
 
 struct FetchSessionCache::Session {
-  // A partition the fetcher is interested in.
-  struct Cached {
-    FetchPartition request;
-    // As last answered; kNoOffset: nothing, or an error.
-    Offset high_watermark = kNoOffset;
-    Offset log_start_offset = kNoOffset;
-  };
-
-  void Set(const FetchPartition& request) {
-    const auto known = index.find(request.partition);
-    if (known != index.end()) {
-      known->second->request = request;
-      return;
-    }
-    order.push_back(Cached{request});
-    index.emplace(request.partition, std::prev(order.end()));
-  }
-  void Forget(const TopicPartition& partition) {
-    const auto known = index.find(partition);
-    if (known == index.end()) return;
-    order.erase(known->second);
-    index.erase(known);
-  }
-  std::vector<FetchPartition> Requests() const {
-    std::vector<FetchPartition> requests;
-    requests.reserve(order.size());
-    for (const Cached& cached : order) requests.push_back(cached.request);
-    return requests;
-  }
-
   int32_t id = 0;
   uint64_t connection = 0;
   bool follower = false;
   int32_t next_epoch = 1;  // that of the next request; runs from 1 to 2^31 - 1 and round
   MonoTime last_used;
-  std::list<Cached> order;  // as partitions are served
-  absl::flat_hash_map<TopicPartition, std::list<Cached>::iterator> index;
+  MonoTime all_woken;
+  LogIndex metadata{0};  // at that time
+  std::shared_ptr<SessionPartitions> partitions;
 };
 
 FetchSessionCache::FetchSessionCache(const Clock* clock, Random* random, size_t slots)
@@ -83,7 +54,8 @@ FetchSessionContext FetchSessionCache::Begin(uint64_t connection, FetchSessionRe
     if (session != nullptr) Remove(session->id);
     session = request.partitions.empty() ? nullptr : Create(connection, request.follower);
     if (session != nullptr) {
-      for (const FetchPartition& partition : request.partitions) session->Set(partition);
+      for (const FetchPartition& partition : request.partitions)
+        session->partitions->Set(partition);
       context.session_id = session->id;
     }
     context.partitions = std::move(request.partitions);
@@ -100,15 +72,23 @@ FetchSessionContext FetchSessionCache::Begin(uint64_t connection, FetchSessionRe
   session->next_epoch =
       session->next_epoch == std::numeric_limits<int32_t>::max() ? 1 : session->next_epoch + 1;
   session->last_used = clock_->Now();
-  for (const TopicPartition& forgotten : request.forgotten) session->Forget(forgotten);
-  for (const FetchPartition& partition : request.partitions) session->Set(partition);
-  if (session->order.empty()) {
+  for (const TopicPartition& forgotten : request.forgotten) session->partitions->Forget(forgotten);
+  for (const FetchPartition& partition : request.partitions) session->partitions->Set(partition);
+  if (session->partitions->empty()) {
     Remove(session->id);  // nothing left to remember
     return context;
   }
   context.session_id = session->id;
   context.incremental = true;
-  context.partitions = session->Requests();
+  context.next_epoch = session->next_epoch;
+  if (request.metadata != session->metadata ||
+      session->last_used - session->all_woken >= kLookAtAll) {
+    session->partitions->WakeAll();
+    session->all_woken = session->last_used;
+    session->metadata = request.metadata;
+  }
+  context.partitions = session->partitions->BeginRequest();
+  context.others = session->partitions;
   return context;
 }
 
@@ -116,36 +96,16 @@ void FetchSessionCache::Finish(const FetchSessionContext& context, FetchResult* 
   if (context.session_id == 0) return;
   const auto it = sessions_.find(context.session_id);
   if (it == sessions_.end()) return;  // gone meanwhile; the answer is full of what was asked
-  Session& session = *it->second;
-  // True if the fetcher has to hear of it.
-  const auto note = [&session](const FetchPartitionResult& answer) {
-    const auto known = session.index.find(answer.partition);
-    if (known == session.index.end()) return false;  // forgotten by a later request
-    Session::Cached& cached = *known->second;
-    const bool records = answer.record_bytes > 0;
-    // What was answered may have been dropped there: a follower says what it knows.
-    const bool unknown = std::min(answer.high_watermark, cached.request.fetch_offset) >
-                             cached.request.high_watermark ||
-                         (cached.request.log_start_offset != kNoOffset &&
-                          answer.log_start_offset > cached.request.log_start_offset);
-    const bool news = records || unknown || !answer.status.ok() || answer.diverging.has_value() ||
-                      answer.preferred_replica != kNoNode ||
-                      answer.high_watermark != cached.high_watermark ||
-                      answer.log_start_offset != cached.log_start_offset;
-    const bool good = answer.status.ok() && !answer.diverging.has_value();
-    cached.high_watermark = good ? answer.high_watermark : kNoOffset;
-    cached.log_start_offset = good ? answer.log_start_offset : kNoOffset;
-    if (records) session.order.splice(session.order.end(), session.order, known->second);
-    return news;
-  };
+  SessionPartitions& partitions = *it->second->partitions;
+  const bool is_latest = context.next_epoch == it->second->next_epoch;
   std::vector<FetchPartitionResult>& answers = result->partitions;
   if (!context.incremental) {
-    for (const FetchPartitionResult& answer : answers) note(answer);
+    for (const FetchPartitionResult& answer : answers) partitions.Note(answer, is_latest);
     return;
   }
   size_t kept = 0;
   for (size_t i = 0; i < answers.size(); ++i) {
-    if (!note(answers[i])) continue;
+    if (!partitions.Note(answers[i], is_latest)) continue;
     if (kept != i) answers[kept] = std::move(answers[i]);
     ++kept;
   }
@@ -173,6 +133,7 @@ FetchSessionCache::Session* FetchSessionCache::Create(uint64_t connection, bool 
   } while (id == 0 || sessions_.count(id) != 0);
   auto session = std::make_unique<Session>();
   session->id = id;
+  session->partitions = std::make_shared<SessionPartitions>(id);
   session->connection = connection;
   session->follower = follower;
   session->last_used = clock_->Now();

@@ -13,6 +13,10 @@
 //     cache.Finish(context, &result);   // leaves what is to be answered
 //     -> answer with context.session_id
 //
+// A request reads only the partitions that are awake (session_partitions.h). All are woken when the
+// metadata has changed, which may take rights or leaders away, and after kLookAtAll, for what
+// changes without being news.
+//
 // A request of an old version that names a topic which cannot be resolved to an id: answer the
 // request without a session (BeginSessionless), so that the client sends everything next time.
 //
@@ -32,7 +36,6 @@
 #include <set>
 #include <vector>
 
-#include "absl/container/flat_hash_map.h"
 #include "absl/status/status.h"
 #include "base/clock.h"
 #include "base/ids.h"
@@ -48,6 +51,7 @@ struct FetchSessionRequest {
   bool follower = false;       // privileged (KIP-227)
   std::vector<FetchPartition> partitions;
   std::vector<TopicPartition> forgotten;
+  LogIndex metadata{0};  // the index of the broker's image
 };
 
 // One request within a session. Movable; may outlive the cache's session.
@@ -56,14 +60,17 @@ struct FetchSessionContext {
   absl::Status error;
   int32_t session_id = 0;  // for the answer; 0 = no session
   bool incremental = false;
+  int32_t next_epoch = 0;
   // The partitions to read, in serving order.
   std::vector<FetchPartition> partitions;
+  std::shared_ptr<SessionPartitions> others;  // if incremental: for FetchSpec::session
 };
 
 class FetchSessionCache {
  public:
   static constexpr size_t kPerConnection = 2;
   static constexpr Micros kEvictionAge = std::chrono::minutes(2);
+  static constexpr Micros kLookAtAll = Millis(200);
 
   // `clock` and `random` outlive the cache. `slots`: max.incremental.fetch.session.cache.slots.
   FetchSessionCache(const Clock* clock, Random* random, size_t slots = 1000);

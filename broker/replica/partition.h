@@ -120,6 +120,9 @@ class Partition final : public LogManager::Source,
   // result.
   void Watch(WatchKey key, const FetchSpec& spec, const FetchPartition& fetch);
   void Unwatch(WatchKey key) { watches_.Remove(key); }
+  // If `result`, for `fetch`, is still right and there is nothing more to read, sets `is_quiet`
+  // and has the next news told to the session. REQUIRES: `spec` has one.
+  void LetRest(const FetchSpec& spec, const FetchPartition& fetch, FetchPartitionResult* result);
   // `done` runs within the call, except for the end of the log. That answer has to be above all
   // acknowledged records, including those with acks=1, so it may wait a short time for the high
   // watermark.

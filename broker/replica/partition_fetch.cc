@@ -9,6 +9,7 @@
 #include "base/status_macros.h"
 #include "broker/replica/fetch_purgatory.h"
 #include "broker/replica/partition.h"
+#include "broker/replica/session_partitions.h"
 #include "broker/replica/throttles.h"
 #include "proto/kafka/status_to_error.h"
 #include "storage/log_producers.h"
@@ -200,6 +201,15 @@ void Partition::CountRead(const FetchSpec& spec, const FetchPartitionResult& res
 
 void Partition::Watch(WatchKey key, const FetchSpec& spec, const FetchPartition& fetch) {
   watches_.Add(key, IsFollower(spec), fetch);
+}
+
+void Partition::LetRest(const FetchSpec& spec, const FetchPartition& fetch,
+                        FetchPartitionResult* result) {
+  result->is_quiet =
+      result->status.ok() && !result->diverging.has_value() && leading_.leads() &&
+      result->high_watermark == high_watermark_ &&
+      fetch.fetch_offset >= (IsFollower(spec) ? log()->end_offset() : high_watermark_);
+  if (result->is_quiet && spec.session->Arm(id_)) watches_.AddSession(spec.session, id_);
 }
 
 void Partition::FindOffset(const ListOffsetsQuery& query, OffsetDone done) {

@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <limits>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -87,6 +88,8 @@ struct FetchPartition {
   bool operator==(const FetchPartition&) const = default;
 };
 
+class SessionPartitions;
+
 struct FetchSpec {
   // The request came on the replication listener. Only then is `replica` honoured; on any other
   // listener the handler refuses such a request (scenario B13).
@@ -103,6 +106,8 @@ struct FetchSpec {
   int32_t max_bytes = std::numeric_limits<int32_t>::max();
   // In the order they are to be served.
   std::vector<FetchPartition> partitions;
+  // Null, or the session whose resting partitions are added if they get news meanwhile.
+  std::shared_ptr<SessionPartitions> session;
 };
 
 struct FetchPartitionResult {
@@ -130,10 +135,12 @@ struct FetchPartitionResult {
   // With read committed and records: the aborted transactions that overlap them.
   std::vector<AbortedTransaction> aborted;
   LeaderHint current_leader;  // set with NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH
+  bool is_quiet = false;  // in a session: the fetcher has all, and the session will hear of news
 };
 
 struct FetchResult {
-  std::vector<FetchPartitionResult> partitions;  // one per requested partition, in that order
+  // One per requested partition, in that order; then those that were added from the session.
+  std::vector<FetchPartitionResult> partitions;
 };
 using FetchDone = absl::AnyInvocable<void(FetchResult)>;
 
