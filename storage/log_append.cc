@@ -1,9 +1,10 @@
 // Appending: batches are judged and staged in a Gather, then written in one call.
 #include <array>
-#include <deque>
+#include <forward_list>
 #include <string>
 #include <utility>
 
+#include "absl/container/inlined_vector.h"
 #include "absl/strings/cord.h"
 #include "absl/strings/str_format.h"
 #include "base/check.h"
@@ -43,16 +44,18 @@ class Log::Gather {
     staged_results.clear();
   }
 
-  std::vector<std::string_view> pieces;
-  std::deque<std::array<char, kBatchHeaderBytes>> headers;  // patched copies; stable addresses
-  std::vector<BatchFacts> batches;
+  // Most writes have one batch, or a few.
+  absl::InlinedVector<std::string_view, 9> pieces;
+  std::forward_list<std::array<char, kBatchHeaderBytes>>
+      headers;  // patched copies; stable addresses
+  absl::InlinedVector<BatchFacts, 4> batches;
   std::vector<std::pair<size_t, DecidedTransaction>> decided;  // with the batch's number
   std::vector<LogProducers::Before> undo;
   int64_t bytes = 0;
   Offset next{0};  // offset of the next record
   WallMillis now = 0;
   // Which of the caller's pieces fail if this write does.
-  std::vector<size_t> staged_results;
+  absl::InlinedVector<size_t, 4> staged_results;
   bool rolled = false;
   // Outcome of the caller's pieces (leader only).
   std::vector<absl::StatusOr<AppendResult>>* results = nullptr;
@@ -186,7 +189,7 @@ absl::StatusOr<bool> Log::AcceptProducers(const std::vector<RecordBatchView>& ba
 
 void Log::StageLeaderBatch(const RecordBatchView& batch, const LeaderAppend& piece,
                            LeaderEpoch epoch, WallMillis now, Gather* gather) {
-  std::array<char, kBatchHeaderBytes>& header = gather->headers.emplace_back();
+  std::array<char, kBatchHeaderBytes>& header = gather->headers.emplace_front();
   std::copy_n(batch.bytes().data(), kBatchHeaderBytes, header.data());
   PatchBatchHeader(header.data(), gather->next, epoch);
   WallMillis newest = batch.max_timestamp();

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/container/inlined_vector.h"
 #include "broker/control/image_view.h"
 #include "broker/handlers/bug_switches.h"
 #include "broker/handlers/serve.h"
@@ -153,6 +154,7 @@ struct Piece {
   TopicPartition target;
   SharedBytes batch;
 };
+using Pieces = absl::InlinedVector<Piece, 4>;
 
 bool IsZstd(const SharedBytes& bytes) {
   const auto batch = RecordBatchView::ParseHeader(bytes.view());
@@ -160,8 +162,8 @@ bool IsZstd(const SharedBytes& bytes) {
 }
 
 // Finds the partition's place, or fills in why it has none; true if there is something to append.
-bool Resolve(Gather& gather, const MetadataImage& image, const TopicImage* topic,
-             ProduceRequest::PartitionProduceData& data, PartitionResponse& out, Piece* piece) {
+bool Resolve(Gather& gather, const TopicImage* topic, ProduceRequest::PartitionProduceData& data,
+             PartitionResponse& out, Piece* piece) {
   out.index = data.index;
   if (topic == nullptr) {
     Refuse(
@@ -171,7 +173,7 @@ bool Resolve(Gather& gather, const MetadataImage& image, const TopicImage* topic
     return false;
   }
   const PartitionIndex index(data.index);
-  if (image.FindPartition(topic->id, index) == nullptr) {
+  if (topic->FindPartition(index) == nullptr) {
     Refuse(gather, out, KafkaError::kUnknownTopicOrPartition, "");
     return false;
   }
@@ -198,7 +200,7 @@ bool Resolve(Gather& gather, const MetadataImage& image, const TopicImage* topic
 // a matter of the transactional id, the batches say: the request's field may be missing.
 // `is_refused`: by RefusalOf, which has looked at the batches of a request without that field.
 void TakeBackForbidden(const ProduceRequest& request, bool is_refused, const MetadataImage& image,
-                       Gather& gather, std::vector<Piece>* pieces) {
+                       Gather& gather, Pieces* pieces) {
   Access& access = gather.reply.access();
   if (access.IsOpen()) return;
   access.AsksForEach(request.topic_data);
@@ -224,7 +226,8 @@ void TakeBackForbidden(const ProduceRequest& request, bool is_refused, const Met
     }
   }
   if (refused.empty()) return;
-  std::erase_if(*pieces, [&](const Piece& piece) { return refused.contains(piece.topic); });
+  const auto is_refused_piece = [&](const Piece& piece) { return refused.contains(piece.topic); };
+  pieces->erase(std::remove_if(pieces->begin(), pieces->end(), is_refused_piece), pieces->end());
 }
 
 // Records of a transaction go through the gate first.
@@ -259,7 +262,7 @@ void Produce(const RequestContext& context, ProduceRequest request, Reply<Produc
   auto gather = std::make_shared<Gather>(context, images, request.acks, std::move(reply));
   const auto refusal = RefusalOf(request);
   const ImagePtr image = images->image();
-  std::vector<Piece> pieces;
+  Pieces pieces;
   gather->response.responses.resize(request.topic_data.size());
   for (size_t t = 0; t < request.topic_data.size(); ++t) {
     auto& data = request.topic_data[t];
@@ -277,7 +280,7 @@ void Produce(const RequestContext& context, ProduceRequest request, Reply<Produc
         continue;
       }
       Piece piece{t, p, {}, {}};
-      if (Resolve(*gather, *image, topic, data.partition_data[p], partition, &piece)) {
+      if (Resolve(*gather, topic, data.partition_data[p], partition, &piece)) {
         pieces.push_back(std::move(piece));
       }
     }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/container/inlined_vector.h"
 #include "absl/strings/str_format.h"
 #include "base/check.h"
 #include "base/event_loop.h"
@@ -135,8 +136,8 @@ void Partition::Drain() {
       appends_.Take(leading_.leads() ? &config_.intake : nullptr);
   traffic_->appends += static_cast<int64_t>(appends.size());
   const AgeNow now(env_->loop->clock());
-  std::vector<LeaderAppend> pieces;
-  std::vector<AppendQueue::Entry> accepted;
+  absl::InlinedVector<LeaderAppend, 4> pieces;
+  absl::InlinedVector<AppendQueue::Entry*, 4> accepted;
   std::vector<std::pair<AppendDone, absl::Status>> refused;
   pieces.reserve(appends.size());
   accepted.reserve(appends.size());
@@ -163,7 +164,7 @@ void Partition::Drain() {
       piece.stamp_log_append_time = config_.intake.log_append_time;
       piece.newest_timestamp = append.intake->facts.newest;
     }
-    accepted.push_back(std::move(append));
+    accepted.push_back(&append);
   }
   // Callbacks may re-enter; from here on state is whole before each of them.
   if (!pieces.empty()) {
@@ -181,7 +182,7 @@ void Partition::Drain() {
     seat_.FlushInTime();
     const auto self = shared_from_this();  // a callback may drop this partition
     for (size_t i = 0; i < accepted.size(); ++i) {
-      OnAppended(std::move(accepted[i]), std::move(results[i]));
+      OnAppended(std::move(*accepted[i]), std::move(results[i]));
     }
     leading_.AfterAppend();
     CheckLog();
