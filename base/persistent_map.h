@@ -9,15 +9,16 @@
 //   PersistentMap<int, std::string> b = a;
 //   b.Set(1, "y");   // *a.Find(1) is still "x"
 //
-// A height-balanced (AVL) tree of immutable nodes. Order of iteration is that of the keys; nothing
-// else about the shape can be seen.
+// A height-balanced (AVL) tree. Order of iteration is that of the keys; nothing else about the
+// shape can be seen.
 //
 // Thread-compatible: one copy belongs to one thread at a time, but copies that share nodes may be
-// used by different threads, as nodes never change.
+// used by different threads, as a node that is shared never changes.
 #pragma once
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdlib>
 #include <functional>
 #include <iterator>
 #include <memory>
@@ -35,7 +36,7 @@ class PersistentMap {
 
  private:
   struct Node;
-  using NodePtr = std::shared_ptr<const Node>;
+  using NodePtr = std::shared_ptr<Node>;
   using EntryPtr = std::shared_ptr<const value_type>;
   struct Node {
     EntryPtr entry;
@@ -89,16 +90,16 @@ class PersistentMap {
   // The value of `key`, or nullptr.
   template <typename Q>
   const V* Find(const Q& key) const {
+    const value_type* least = nullptr;  // that is not less than `key`
     for (const Node* node = root_.get(); node != nullptr;) {
-      if (Less()(key, node->entry->first)) {
-        node = node->left.get();
-      } else if (Less()(node->entry->first, key)) {
+      if (Less()(node->entry->first, key)) {
         node = node->right.get();
       } else {
-        return &node->entry->second;
+        least = node->entry.get();
+        node = node->left.get();
       }
     }
-    return nullptr;
+    return least == nullptr || Less()(key, least->first) ? nullptr : &least->second;
   }
   template <typename Q>
   bool contains(const Q& key) const {
@@ -108,9 +109,7 @@ class PersistentMap {
   // Adds the entry or replaces its value. O(log n).
   void Set(K key, V value) {
     auto entry = std::make_shared<const value_type>(std::move(key), std::move(value));
-    bool added = false;
-    root_ = Insert(root_, std::move(entry), &added);
-    if (added) ++size_;
+    if (Insert(&root_, std::move(entry))) ++size_;
   }
 
   // Removes the entry; false if there is none. O(log n).
@@ -160,7 +159,7 @@ class PersistentMap {
 
   static NodePtr Make(EntryPtr entry, NodePtr left, NodePtr right) {
     const int height = 1 + std::max(Height(left), Height(right));
-    return std::make_shared<const Node>(
+    return std::make_shared<Node>(
         Node{std::move(entry), std::move(left), std::move(right), height});
   }
 
@@ -187,18 +186,27 @@ class PersistentMap {
     return Make(std::move(entry), std::move(left), std::move(right));
   }
 
-  static NodePtr Insert(const NodePtr& node, EntryPtr entry, bool* added) {
-    if (node == nullptr) {
-      *added = true;
-      return Make(std::move(entry), nullptr, nullptr);
+  // True if the key is new. Nodes that no other copy has are changed in place: of many changes in a
+  // row only the first ones copy.
+  static bool Insert(NodePtr* place, EntryPtr entry) {
+    if (*place == nullptr) {
+      *place = Make(std::move(entry), nullptr, nullptr);
+      return true;
     }
-    if (Less()(entry->first, node->entry->first)) {
-      return Balance(node->entry, Insert(node->left, std::move(entry), added), node->right);
+    if (place->use_count() > 1) *place = std::make_shared<Node>(**place);
+    // Counting it once more puts the changes after the reads of a thread that has let go of it.
+    const NodePtr node = *place;
+    const bool is_left = Less()(entry->first, node->entry->first);
+    if (!is_left && !Less()(node->entry->first, entry->first)) {
+      node->entry = std::move(entry);
+      return false;
     }
-    if (Less()(node->entry->first, entry->first)) {
-      return Balance(node->entry, node->left, Insert(node->right, std::move(entry), added));
+    if (!Insert(is_left ? &node->left : &node->right, std::move(entry))) return false;
+    node->height = 1 + std::max(Height(node->left), Height(node->right));
+    if (std::abs(Height(node->left) - Height(node->right)) > 1) {
+      *place = Balance(node->entry, node->left, node->right);
     }
-    return Make(std::move(entry), node->left, node->right);
+    return true;
   }
 
   // `key` is in the tree.
