@@ -144,7 +144,7 @@ class Broker final : public ImagePublisher, private BrokerLifecycle::Observer {
   size_t request_bytes() const { return memory_.produce.used() + memory_.other.used(); }
   size_t request_bytes_max() const { return memory_.produce.limit() + memory_.other.limit(); }
   // What this broker tells of itself; see ReadingTaker::Take. REQUIRES: Start succeeded.
-  void Read(const ReadingTaker::Limits& limits, ReadingTaker::Done done) {
+  void Read(const ReadingLimits& limits, ReadingTaker::Done done) {
     readings_->Take(limits, std::move(done));
   }
 

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 #include <string>
 #include <utility>
 
 #include "base/event_loop.h"
+#include "proto/kafka/messages/list_offsets.h"
 
 namespace quorate {
 namespace {
@@ -14,29 +14,51 @@ namespace {
 constexpr int16_t kListOffsetsVersion = 7;
 constexpr int32_t kConsumer = -1;  // as replica id
 
-// Partitions by leader, time and topic.
-using Questions =
-    std::map<std::pair<NodeId, int64_t>, std::map<std::string, std::set<PartitionIndex>>>;
+// A position whose partition another broker leads.
+struct Wanted {
+  TopicPartition id;
+  GroupPosition* position = nullptr;
+};
 
-kafka::ListOffsetsRequest RequestFor(
-    int64_t timestamp, const std::map<std::string, std::set<PartitionIndex>>& topics) {
+// Each partition once. REQUIRES: `all` are in order.
+kafka::ListOffsetsRequest RequestFor(int64_t timestamp, const std::vector<Wanted>& all) {
   kafka::ListOffsetsRequest request;
   request.replica_id = kConsumer;
-  for (const auto& [name, partitions] : topics) {
-    auto& topic = request.topics.emplace_back();
-    topic.name = name;
-    for (const PartitionIndex partition : partitions) {
-      auto& asked = topic.partitions.emplace_back();
-      asked.partition_index = partition.value();
-      asked.timestamp = timestamp;
+  const TopicPartition* last = nullptr;
+  for (const Wanted& one : all) {
+    if (last != nullptr && *last == one.id) continue;
+    if (last == nullptr || last->topic_id != one.id.topic_id) {
+      request.topics.emplace_back().name = one.position->topic;
     }
+    auto& asked = request.topics.back().partitions.emplace_back();
+    asked.partition_index = one.id.partition.value();
+    asked.timestamp = timestamp;
+    last = &one.id;
   }
   return request;
 }
 
+// The answer has the order of the request.
+void TakeOffsets(int64_t timestamp, const std::vector<Wanted>& all,
+                 const kafka::ListOffsetsResponse& response) {
+  auto next = all.begin();
+  for (const auto& topic : response.topics) {
+    for (const auto& told : topic.partitions) {
+      for (; next != all.end() && next->id.partition.value() == told.partition_index &&
+             next->position->topic == topic.name;
+           ++next) {
+        if (told.error_code != 0) continue;
+        GroupPosition& position = *next->position;
+        (timestamp == kEarliestTimestamp ? position.begin : position.end) = Offset(told.offset);
+        if (told.log_start_offset >= 0) position.begin = Offset(told.log_start_offset);
+      }
+    }
+  }
+}
+
 }  // namespace
 
-void ReadingTaker::Take(const Limits& limits, Done done) {
+void ReadingTaker::Take(const ReadingLimits& limits, Done done) {
   const auto pass = std::make_shared<Pass>();
   pass->limits = limits;
   pass->done = std::move(done);
@@ -63,60 +85,42 @@ void ReadingTaker::ReadGroups(const PassPtr& pass) {
   if (pass->limits.positions == 0) return Finish(pass);
   BrokerReadings& readings = pass->readings;
   readings.groups = env_.groups->Read(pass->limits.positions, &readings.positions_left_out);
+  if (!pass->limits.with_ends) return Finish(pass);
   const ImagePtr image = env_.images->image();
-  Questions questions;
+  std::map<std::pair<NodeId, int64_t>, std::vector<Wanted>> questions;  // by leader and time
   for (GroupReading& group : readings.groups) {
     for (GroupPosition& position : group.positions) {
       const TopicImage* const topic = image->FindTopicByName(position.topic);
       const PartitionState* const state =
           topic == nullptr ? nullptr : topic->FindPartition(position.partition);
-      const bool needs_begin = position.committed == kNoOffset;
-      if (state != nullptr && state->leader == env_.self) {
-        const auto here = env_.replicas->Positions({topic->id, position.partition});
-        if (!here.has_value()) continue;
+      if (state == nullptr || state->leader == kNoNode) continue;
+      const TopicPartition id = {topic->id, position.partition};
+      if (state->leader != env_.self) {
+        questions[{state->leader, kLatestTimestamp}].push_back({id, &position});
+        // A leader of an earlier version does not tell the begin with the end.
+        if (position.committed != kNoOffset) continue;
+        questions[{state->leader, kEarliestTimestamp}].push_back({id, &position});
+      } else if (const auto here = env_.replicas->Positions(id)) {
+        position.begin = here->log_start_offset;
         position.end = here->high_watermark;
-        if (needs_begin) position.begin = here->log_start_offset;
-      } else if (state != nullptr && state->leader != kNoNode) {
-        const auto ask = [&](int64_t timestamp) {
-          questions[{state->leader, timestamp}][position.topic].insert(position.partition);
-        };
-        ask(kLatestTimestamp);
-        if (needs_begin) ask(kEarliestTimestamp);
       }
     }
   }
   if (questions.empty()) return Finish(pass);
   pass->answers_owed = questions.size();
   pass->timer = env_.loop->RunAfter(kLeadersPatience, guard_.Wrap([this, pass] { Finish(pass); }));
-  for (const auto& [asked, topics] : questions) {
+  for (auto& [asked, all] : questions) {
     const auto [leader, timestamp] = asked;
-    env_.links->Call(leader, RequestFor(timestamp, topics), kListOffsetsVersion,
-                     guard_.Wrap([this, pass, is_begin = timestamp == kEarliestTimestamp](
+    std::ranges::sort(all, {}, &Wanted::id);
+    const kafka::ListOffsetsRequest request = RequestFor(timestamp, all);
+    env_.links->Call(leader, request, kListOffsetsVersion,
+                     guard_.Wrap([this, pass, timestamp = timestamp, all = std::move(all)](
                                      const absl::StatusOr<kafka::ListOffsetsResponse>& response) {
-                       OnOffsets(pass, is_begin, response);
+                       if (!pass->done) return;  // the positions have gone with the readings
+                       if (response.ok()) TakeOffsets(timestamp, all, *response);
+                       if (--pass->answers_owed == 0) Finish(pass);
                      }));
   }
-}
-
-void ReadingTaker::OnOffsets(const PassPtr& pass, bool is_begin,
-                             const absl::StatusOr<kafka::ListOffsetsResponse>& response) {
-  if (!pass->done) return;
-  std::map<std::pair<std::string_view, PartitionIndex>, Offset> told;
-  if (response.ok()) {
-    for (const auto& topic : response->topics) {
-      for (const auto& partition : topic.partitions) {
-        if (partition.error_code != 0) continue;
-        told[{topic.name, PartitionIndex(partition.partition_index)}] = Offset(partition.offset);
-      }
-    }
-  }
-  for (GroupReading& group : pass->readings.groups) {
-    for (GroupPosition& position : group.positions) {
-      const auto offset = told.find({position.topic, position.partition});
-      if (offset != told.end()) (is_begin ? position.begin : position.end) = offset->second;
-    }
-  }
-  if (--pass->answers_owed == 0) Finish(pass);
 }
 
 void ReadingTaker::Finish(const PassPtr& pass) {

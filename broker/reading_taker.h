@@ -24,7 +24,6 @@
 #include "broker/group/group_coordinator.h"
 #include "broker/readings/broker_readings.h"
 #include "broker/replica/replica_manager.h"
-#include "proto/kafka/messages/list_offsets.h"
 
 namespace quorate {
 
@@ -43,24 +42,19 @@ class ReadingTaker {
     // Fills in what neither replicas nor groups know.
     std::function<void(BrokerReadings*)> read_rest;
   };
-  // How many there may be at most.
-  struct Limits {
-    size_t replicas = 0;
-    size_t positions = 0;
-  };
   using Done = absl::AnyInvocable<void(BrokerReadings)>;
 
   explicit ReadingTaker(Env env) : env_(std::move(env)) {}
 
   // `done` runs on the loop, within the call or up to kLeadersPatience later.
-  void Take(const Limits& limits, Done done);
+  void Take(const ReadingLimits& limits, Done done);
 
  private:
   static constexpr size_t kPiece = 500;  // replicas that one task looks at
   static constexpr Micros kLeadersPatience = Millis(500);
 
   struct Pass {
-    Limits limits;
+    ReadingLimits limits;
     BrokerReadings readings;
     Done done;                // null once it was called
     size_t answers_owed = 0;  // by leaders
@@ -70,9 +64,6 @@ class ReadingTaker {
 
   void ReadReplicas(const PassPtr& pass, const TopicPartition& from);
   void ReadGroups(const PassPtr& pass);
-  // What a leader says of where partitions end, or begin.
-  void OnOffsets(const PassPtr& pass, bool is_begin,
-                 const absl::StatusOr<kafka::ListOffsetsResponse>& response);
   void Finish(const PassPtr& pass);
 
   const Env env_;

@@ -96,7 +96,7 @@ std::vector<HealthPages::Check> HealthPages::ChecksOf(const NodeReadings& readin
 
 void HealthPages::AnswerReady(HttpServer::Reply reply, bool with_body) {
   node_->Read(
-      0, 0, [this, with_body, reply = std::move(reply)](const NodeReadings& readings) mutable {
+      {}, [this, with_body, reply = std::move(reply)](const NodeReadings& readings) mutable {
         json entries = json::array();
         bool ready = true;
         for (const Check& check : ChecksOf(readings)) {
@@ -109,7 +109,7 @@ void HealthPages::AnswerReady(HttpServer::Reply reply, bool with_body) {
 }
 
 void HealthPages::AnswerStartup(HttpServer::Reply reply) {
-  node_->Read(0, 0, [this, reply = std::move(reply)](const NodeReadings& readings) mutable {
+  node_->Read({}, [this, reply = std::move(reply)](const NodeReadings& readings) mutable {
     json body = {{"started", false}};
     if (!is_broker_ || !readings.broker.has_value()) {
       body["started"] = recovered_ || (!is_broker_ && node_->runs());
@@ -134,7 +134,7 @@ void HealthPages::AnswerStartup(HttpServer::Reply reply) {
 }
 
 void HealthPages::AnswerOverview(HttpServer::Reply reply) {
-  node_->Read(0, 0, [this, reply = std::move(reply)](const NodeReadings& readings) mutable {
+  node_->Read({}, [this, reply = std::move(reply)](const NodeReadings& readings) mutable {
     const MetadataImage& image = *cluster_->image();
     const ClusterHealth::Counts& counts = cluster_->all();
     const NodeId controller = readings.quorum.has_value() ? readings.quorum->leader : kNoNode;

@@ -17,7 +17,7 @@ void MetricsPages::AddTo(Router* router) {
   const auto add = [this, router](const char* path, bool whole) {
     router->Add(path, [this, whole](const HttpMessage&, HttpServer::Reply reply) {
       env_.reader->Read(
-          whole ? kMostReplicas : 0, whole ? kMostPositions : 0,
+          whole ? ReadingLimits{kMostReplicas, kMostPositions} : ReadingLimits(),
           [this, whole, reply = std::move(reply)](const NodeReadings& readings) mutable {
             reply({.content_type = "text/plain; version=0.0.4; charset=utf-8",
                    .body = Write(readings, whole)});

@@ -35,11 +35,11 @@ class FakeNode final : public NodeView {
   void ReadQuorum(Done<QuorumReading> done) override {
     if (!silent) done(quorum);
   }
-  void ReadBroker(size_t replicas, size_t, Done<BrokerReadings> done) override {
+  void ReadBroker(const ReadingLimits& limits, Done<BrokerReadings> done) override {
     if (silent) return;
     BrokerReadings readings = broker;
-    readings.replicas.resize(std::min(replicas, readings.replicas.size()));
-    if (replicas == 0) readings.groups.clear();
+    readings.replicas.resize(std::min(limits.replicas, readings.replicas.size()));
+    if (limits.replicas == 0) readings.groups.clear();
     done(std::move(readings));
   }
   std::vector<DirectoryReading> Directories() const override { return {{"/data", 100, 40}}; }

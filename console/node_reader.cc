@@ -40,8 +40,7 @@ std::shared_ptr<Gather<Result>> GatherFor(EventLoop* loop, size_t answers,
 
 }  // namespace
 
-void NodeReader::Read(size_t replicas, size_t positions,
-                      absl::AnyInvocable<void(NodeReadings)> done) {
+void NodeReader::Read(const ReadingLimits& limits, absl::AnyInvocable<void(NodeReadings)> done) {
   if (!runs_) return done({});
   const auto gather = GatherFor<NodeReadings>(loop_, is_broker_ ? 2 : 1, std::move(done));
   node_->ReadQuorum(guard_.Wrap([gather](QuorumReading reading) {
@@ -49,7 +48,7 @@ void NodeReader::Read(size_t replicas, size_t positions,
     gather->OnAnswer();
   }));
   if (!is_broker_) return;
-  node_->ReadBroker(replicas, positions, guard_.Wrap([gather](BrokerReadings readings) {
+  node_->ReadBroker(limits, guard_.Wrap([gather](BrokerReadings readings) {
     gather->result.broker = std::move(readings);
     gather->OnAnswer();
   }));

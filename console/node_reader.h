@@ -40,7 +40,7 @@ class NodeReader {
   bool runs() const { return runs_; }
 
   // `done` runs once, on the loop, within the call or later. See NodeView::ReadBroker.
-  void Read(size_t replicas, size_t positions, absl::AnyInvocable<void(NodeReadings)> done);
+  void Read(const ReadingLimits& limits, absl::AnyInvocable<void(NodeReadings)> done);
   // Names the loops that did not answer.
   void Ping(absl::AnyInvocable<void(std::vector<std::string_view> silent)> done);
 

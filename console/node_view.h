@@ -85,8 +85,8 @@ class NodeView {
   template <typename Reading>
   using Done = absl::AnyInvocable<void(Reading)>;
   virtual void ReadQuorum(Done<QuorumReading> done) = 0;
-  // At most so many replicas and positions of groups. REQUIRES: the node is a broker.
-  virtual void ReadBroker(size_t replicas, size_t positions, Done<BrokerReadings> done) = 0;
+  // REQUIRES: the node is a broker.
+  virtual void ReadBroker(const ReadingLimits& limits, Done<BrokerReadings> done) = 0;
 
   // These answer at once.
   virtual std::vector<DirectoryReading> Directories() const = 0;

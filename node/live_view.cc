@@ -52,16 +52,14 @@ void LiveView::ReadQuorum(Done<QuorumReading> done) {
   });
 }
 
-void LiveView::ReadBroker(size_t replicas, size_t positions, Done<BrokerReadings> done) {
-  env_.data->Post(
-      [home = env_.home, node = env_.node, replicas, positions, done = std::move(done)]() mutable {
-        node->broker()->Read(
-            {replicas, positions}, [home, done = std::move(done)](BrokerReadings readings) mutable {
-              home->Post([done = std::move(done), readings = std::move(readings)]() mutable {
-                done(std::move(readings));
-              });
-            });
+void LiveView::ReadBroker(const ReadingLimits& limits, Done<BrokerReadings> done) {
+  env_.data->Post([home = env_.home, node = env_.node, limits, done = std::move(done)]() mutable {
+    node->broker()->Read(limits, [home, done = std::move(done)](BrokerReadings readings) mutable {
+      home->Post([done = std::move(done), readings = std::move(readings)]() mutable {
+        done(std::move(readings));
       });
+    });
+  });
 }
 
 std::vector<DirectoryReading> LiveView::Directories() const {

@@ -39,7 +39,7 @@ class LiveView final : public NodeView {
     return {{"control", env_.control}, {"data", env_.data}};
   }
   void ReadQuorum(Done<QuorumReading> done) override;
-  void ReadBroker(size_t replicas, size_t positions, Done<BrokerReadings> done) override;
+  void ReadBroker(const ReadingLimits& limits, Done<BrokerReadings> done) override;
   std::vector<DirectoryReading> Directories() const override;
   ShownCertificates Certificates() const override;
   ProcessReading Process() const override;

@@ -3,11 +3,12 @@
 #include "proto/kafka/messages/list_offsets.h"
 
 #include <memory>
-#include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
+#include "absl/container/flat_hash_map.h"
 #include "broker/control/image_view.h"
 #include "broker/handlers/serve.h"
 #include "broker/replica/replica_api.h"
@@ -62,7 +63,8 @@ ListOffsetsQuery QueryFor(const ListOffsetsRequest& request, const Uuid& topic,
   return query;
 }
 
-void Fill(const ListOffsetsOutcome& outcome, int16_t version, AnsweredPartition* answer) {
+void Fill(const ListOffsetsOutcome& outcome, int16_t version, bool internal,
+          AnsweredPartition* answer) {
   KafkaError error = ErrorFor(outcome.status);
   if (error == KafkaError::kUnknownTopicId) error = KafkaError::kUnknownTopicOrPartition;
   if (error == KafkaError::kOffsetNotAvailable && version < kOffsetNotAvailableVersion) {
@@ -73,6 +75,7 @@ void Fill(const ListOffsetsOutcome& outcome, int16_t version, AnsweredPartition*
   answer->offset = outcome.offset.value();
   answer->timestamp = outcome.timestamp;
   answer->leader_epoch = outcome.leader_epoch.value();
+  if (internal) answer->log_start_offset = outcome.log_start_offset.value();
 }
 
 void ListOffsets(const RequestContext& context, const ListOffsetsRequest& request,
@@ -82,10 +85,11 @@ void ListOffsets(const RequestContext& context, const ListOffsetsRequest& reques
   const bool follower = request.replica_id >= 0;
   std::vector<ListOffsetsQuery> queries;
   std::vector<Place> places;
-  std::multiset<std::pair<std::string, int32_t>> named;
+  absl::flat_hash_map<std::pair<std::string_view, int32_t>, int> named;  // how often
+  named.reserve(request.topics.size());
   for (const auto& topic : request.topics) {
     for (const auto& partition : topic.partitions) {
-      named.emplace(topic.name, partition.partition_index);
+      ++named[{topic.name, partition.partition_index}];
     }
   }
   Access& access = reply.access();
@@ -112,7 +116,7 @@ void ListOffsets(const RequestContext& context, const ListOffsetsRequest& reques
         error = KafkaError::kUnknownTopicOrPartition;
       } else if (context.version() < FirstVersionOf(partition.timestamp)) {
         error = KafkaError::kUnsupportedVersion;
-      } else if (named.count({asked.name, index.value()}) > 1) {
+      } else if (named[{asked.name, index.value()}] > 1) {
         error = KafkaError::kInvalidRequest;
       }
       if (error != KafkaError::kNone) {
@@ -130,10 +134,11 @@ void ListOffsets(const RequestContext& context, const ListOffsetsRequest& reques
   }
   replicas->ListOffsets(
       std::move(queries), [response, places = std::move(places), version = context.version(),
+                           internal = context.internal(),
                            shared_reply](const std::vector<ListOffsetsOutcome>& outcomes) {
         QCHECK_EQ(outcomes.size(), places.size());
         for (size_t i = 0; i < outcomes.size(); ++i) {
-          Fill(outcomes[i], version,
+          Fill(outcomes[i], version, internal,
                &response->topics[places[i].topic].partitions[places[i].partition]);
         }
         shared_reply->Send(*response);

@@ -52,8 +52,8 @@ struct GroupPosition {
   PartitionIndex partition;
   Offset committed = kNoOffset;  // kNoOffset: nothing, though a member has the partition
   // Of the partition, as its leader says; kNoOffset: it did not.
-  Offset begin = kNoOffset;  // only where nothing is committed
-  Offset end = kNoOffset;    // the high watermark
+  Offset begin = kNoOffset;
+  Offset end = kNoOffset;  // the high watermark
 
   // What the group reads next; kNoOffset: nobody knows.
   Offset next() const { return committed != kNoOffset ? committed : begin; }
@@ -64,6 +64,13 @@ struct GroupReading {
   std::string id;
   int64_t members = 0;
   std::vector<GroupPosition> positions;
+};
+
+// How much of what there is many of is asked for.
+struct ReadingLimits {
+  size_t replicas = 0;
+  size_t positions = 0;   // of groups
+  bool with_ends = true;  // false: positions are without `begin` and `end`, and nobody is asked
 };
 
 struct BrokerReadings {

@@ -240,6 +240,7 @@ ListOffsetsOutcome Partition::OffsetFor(const ListOffsetsQuery& query) const {
         return outcome;
       }
       outcome.offset = upper;
+      outcome.log_start_offset = log()->log_start_offset();
       outcome.leader_epoch = state_.leader_epoch;
       return outcome;
     case kEarliestTimestamp:

@@ -17,6 +17,7 @@ void ReplicaManager::Read(BrokerReadings* out) const {
   out->damaged_places = scrubber_.stats().damaged;
   out->mended_places = scrubber_.stats().mended;
   out->traffic = shared_->traffic.Sum();
+  out->topics.reserve(shared_->traffic.topics().size());
   for (const auto& [topic, traffic] : shared_->traffic.topics()) {
     if (*traffic != TopicTraffic()) out->topics.emplace_back(topic, *traffic);
   }

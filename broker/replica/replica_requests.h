@@ -177,6 +177,7 @@ struct ListOffsetsOutcome {
   Offset offset = kNoOffset;  // OK and kNoOffset: there is no such record
   WallMillis timestamp = -1;
   LeaderEpoch leader_epoch = kNoLeaderEpoch;
+  Offset log_start_offset = kNoOffset;  // with the latest offset
 };
 using OffsetDone = absl::AnyInvocable<void(ListOffsetsOutcome)>;
 

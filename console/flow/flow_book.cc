@@ -245,6 +245,11 @@ void FlowBook::TellGroups(const BrokerReadings& readings, MonoTime now, pb::Flow
     told.set_members(group.members);
     told.set_lag(sums.lag);
     told.set_lag_is_partial(IsPartial(group, sums, readings));
+    const auto is_within = [](const GroupPosition& one) {
+      return one.begin != kNoOffset && one.next() >= one.begin;
+    };
+    told.set_has_lost_nothing(!told.lag_is_partial() &&
+                              std::ranges::all_of(group.positions, is_within));
     std::set<std::string_view> topics;
     for (const GroupPosition& position : group.positions) topics.insert(position.topic);
     for (const std::string_view topic : topics) told.add_topics(std::string(topic));

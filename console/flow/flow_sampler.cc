@@ -34,7 +34,7 @@ void FlowSampler::AwaitSlot() {
   const WallMillis then = ((now + 100) / Series::kSlotMs + 1) * Series::kSlotMs;
   loop_->RunAfter(Millis(then - now), guard_.Wrap([this] {
     const int64_t slot = (loop_->clock().WallNow() + Series::kSlotMs / 2) / Series::kSlotMs;
-    reader_->Read(0, kMostPositions,
+    reader_->Read({0, kMostPositions},
                   guard_.Wrap([this, slot, now = loop_->Now()](const NodeReadings& readings) {
                     if (readings.broker) book_->Sample(*readings.broker, slot, now);
                   }));
@@ -88,7 +88,8 @@ void FlowSampler::Answer(const std::string& question,
     done(answer.SerializeAsString());
   };
   if (!wanted.topics() && !wanted.groups()) return tell({std::nullopt, BrokerReadings()});
-  reader_->Read(wanted.topics() ? kMostReplicas : 0, wanted.groups() ? kMostPositions : 0,
+  reader_->Read({wanted.topics() ? kMostReplicas : 0, wanted.groups() ? kMostPositions : 0,
+                 !wanted.without_lag()},
                 guard_.Wrap(std::move(tell)));
 }
 

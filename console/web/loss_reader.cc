@@ -10,7 +10,20 @@
 
 namespace quorate {
 
-void LossReader::Read(absl::AnyInvocable<void(const WhyFindings&)> done) {
+void LossReader::Read(const ClusterFlow& flow, absl::AnyInvocable<void(const WhyFindings&)> done) {
+  std::vector<std::string> in_doubt;
+  forbidden_ = 0;
+  for (const auto& [name, group] : flow.groups) {
+    if (!env_->Shows(AclOperation::kDescribe, ResourceType::kGroup, name)) {
+      ++forbidden_;
+    } else if (!group.has_lost_nothing() && in_doubt.size() < kMostGroups) {
+      in_doubt.push_back(name);
+    }
+  }
+  if (in_doubt.empty()) {
+    until_ = MonoTime();
+    return done({});
+  }
   const MonoTime now = env_->loop->Now();
   if (!looking_ && now < until_) return done(known_);
   if (until_ != MonoTime() && now < until_ + kLasting) {
@@ -23,18 +36,8 @@ void LossReader::Read(absl::AnyInvocable<void(const WhyFindings&)> done) {
   }
   if (std::exchange(looking_, true)) return;
   found_.clear();
-  groups_.List(guard_.Wrap([this](const GroupList& list) {
-    left_.clear();
-    forbidden_ = 0;
-    for (const auto& [name, group] : list.groups) {
-      if (!env_->Shows(AclOperation::kDescribe, ResourceType::kGroup, name)) {
-        ++forbidden_;
-      } else if (left_.size() < kMostGroups) {
-        left_.push_back(name);
-      }
-    }
-    LookAtNext();
-  }));
+  left_ = std::move(in_doubt);
+  LookAtNext();
 }
 
 void LossReader::LookAtNext() {

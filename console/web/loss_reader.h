@@ -1,7 +1,7 @@
 // console/web/loss_reader.h
 //
-// LossReader looks at the consumer groups, one after the other, for records that were deleted
-// before they were read.
+// LossReader looks for records that were deleted before a consumer group read them: in one group
+// after the other, of those whose coordinators cannot rule it out.
 //
 // Thread-compatible: owned by the HTTP loop.
 #pragma once
@@ -16,6 +16,7 @@
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/timer_id.h"
+#include "console/flow/cluster_flow.h"
 #include "console/web/group_reader.h"
 #include "console/web/web_env.h"
 #include "history/findings.h"
@@ -34,7 +35,7 @@ class LossReader {
   static constexpr Micros kLasting = std::chrono::seconds(60);
 
   // `done` runs once, within kPatience, with what is known by then.
-  void Read(absl::AnyInvocable<void(const WhyFindings&)> done);
+  void Read(const ClusterFlow& flow, absl::AnyInvocable<void(const WhyFindings&)> done);
   // Groups that the last look left out, as the visitor may not describe them.
   size_t forbidden() const { return forbidden_; }
 

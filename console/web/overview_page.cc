@@ -238,7 +238,10 @@ void OverviewPage::Answer(const WebRequest& request, HttpServer::Reply reply) {
   wanted.set_of_brokers(true);
   env_->flow->Read(wanted, request, guard_.Wrap([this, parts](const SeenFlow& flow) {
     parts->flow = flow;
-    if (--parts->owed == 0) AskNodes(parts);
+    env_->losses->Read(flow, guard_.Wrap([this, parts](const WhyFindings& losses) {
+      parts->losses = losses;
+      if (--parts->owed == 0) AskNodes(parts);
+    }));
   }));
   FindTroubles(parts);
 }
@@ -247,16 +250,13 @@ void OverviewPage::FindTroubles(const PartsPtr& parts) {
   FindOut(guard_.Wrap([this, parts] {
     env_->condition->Read(guard_.Wrap([this, parts](std::shared_ptr<const Condition> condition) {
       parts->condition = std::move(condition);
-      env_->losses->Read(guard_.Wrap([this, parts](const WhyFindings& losses) {
-        losses_ = losses;
-        if (--parts->owed == 0) AskNodes(parts);
-      }));
+      if (--parts->owed == 0) AskNodes(parts);
     }));
   }));
 }
 
 void OverviewPage::AskNodes(const PartsPtr& parts) {
-  env_->reader->Read(0, 0, guard_.Wrap([this, parts](NodeReadings readings) {
+  env_->reader->Read({}, guard_.Wrap([this, parts](NodeReadings readings) {
     parts->readings = std::move(readings);
     const std::optional<QuorumReading>& quorum = parts->readings.quorum;
     // Without an active one nobody could answer.
@@ -296,7 +296,7 @@ HttpResponse OverviewPage::Compose(const Parts& parts) const {
   const Condition& condition = *parts.condition;
   WhyFindings findings = condition.findings;  // mostly the reason of what follows
   findings.insert(findings.end(), known_->findings.begin(), known_->findings.end());
-  findings.insert(findings.end(), losses_.begin(), losses_.end());
+  findings.insert(findings.end(), parts.losses.begin(), parts.losses.end());
   const bool asked = readings.quorum.has_value();
   if (asked && readings.quorum->leader == kNoNode) {
     findings.insert(findings.begin(), NoController("this node knows of none"));
@@ -309,7 +309,8 @@ HttpResponse OverviewPage::Compose(const Parts& parts) const {
   page.follows = true;
   page.body << "<h1>" << page.title << "</h1>";
   const size_t forbidden = env_->losses->forbidden();
-  if (findings.empty() && condition.missing.empty() && forbidden == 0) {
+  if (findings.empty() && condition.missing.empty() && parts.flow.missing.empty() &&
+      forbidden == 0) {
     page.body << "<p class=\"dim\">All brokers are up, all partitions have their leader and their "
                  "replicas, disks have space, no client is refused what it needs, no group is "
                  "rebalanced again and again, and none lost records that it had not read.</p>";

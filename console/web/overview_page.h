@@ -32,6 +32,7 @@ class OverviewPage {
   // What a page is made of.
   struct Parts {
     SeenFlow flow;
+    WhyFindings losses;  // of consumer groups
     std::shared_ptr<const Condition> condition;
     NodeReadings readings;
     std::optional<ControllersReading> controllers;
@@ -55,7 +56,6 @@ class OverviewPage {
 
   const WebEnv* const env_;
   std::optional<Known> known_;
-  WhyFindings losses_;  // of consumer groups, when they were last looked at
   Guard guard_;
 };
 

@@ -205,6 +205,7 @@ void TopicPages::List(const WebRequest& request, HttpServer::Reply reply) {
   pb::ReadFlow wanted;
   wanted.set_topics(true);
   wanted.set_groups(true);
+  wanted.set_without_lag(true);
   env_->flow->Read(
       wanted, request,
       guard_.Wrap([this, request, reply = std::move(reply)](const SeenFlow& flow) mutable {
@@ -279,6 +280,7 @@ void TopicPages::Topic(const WebRequest& request, HttpServer::Reply reply) {
   pb::ReadFlow wanted;
   wanted.set_topics(true);
   wanted.set_groups(true);
+  wanted.set_without_lag(true);
   wanted.set_of_topic(topic->id.ToBytes());
   env_->flow->Read(
       wanted, request,

@@ -35,7 +35,7 @@ class QuietNode final : public NodeView {
     reading.leader = leader;
     done(reading);
   }
-  void ReadBroker(size_t, size_t, Done<BrokerReadings> done) override { done({}); }
+  void ReadBroker(const ReadingLimits&, Done<BrokerReadings> done) override { done({}); }
   std::vector<DirectoryReading> Directories() const override { return {}; }
   ProcessReading Process() const override { return {}; }
   TimeHistogram SyncTimes() const override { return {}; }
