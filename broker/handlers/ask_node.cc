@@ -60,7 +60,7 @@ void PassOn(BrokerLinks* links, const AskNodeRequest& request, Reply<AskNodeResp
 void AskNode(const RequestContext& context, const AskNodeRequest& request,
              Reply<AskNodeResponse> reply, const BrokerConfig* config, NodeAnswers* answers,
              BrokerLinks* links, const Authorizer* authorizer, const ClientsSeen* clients,
-             const ConnectedClients* connected, EventLoop* loop) {
+             ConnectedClients* connected, EventLoop* loop) {
   pb::NodeQuestion question;
   if (!question.ParseFromString(std::string(request.question.view()))) question.Clear();
   if (!MayAsk(question, reply.access())) {

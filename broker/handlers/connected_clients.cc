@@ -10,6 +10,13 @@ namespace quorate {
 namespace {
 
 constexpr size_t kMostText = 200;  // of what a client may send
+constexpr size_t kMostGroupBytes = 1000;
+constexpr int kMostNames = 32;  // for all connections of a client
+
+void AddOnce(const std::string& name, google::protobuf::RepeatedPtrField<std::string>* names) {
+  if (name.empty() || names->size() == kMostNames || std::ranges::count(*names, name) > 0) return;
+  *names->Add() = name;
+}
 
 }  // namespace
 
@@ -48,6 +55,20 @@ void ConnectedClients::OnLibrary(uint64_t connection, const std::string& name,
   found->second.library = name.substr(0, kMostText) + " " + version.substr(0, kMostText);
 }
 
+void ConnectedClients::OnTopic(uint64_t connection, const Uuid& topic) {
+  const auto found = connections_.find(connection);
+  if (found == connections_.end()) return;
+  std::vector<Uuid>& topics = found->second.topics;
+  if (std::ranges::find(topics, topic) != topics.end()) return;
+  if (topics.size() == kMostTopics) topics.erase(topics.begin());
+  topics.push_back(topic);
+}
+
+void ConnectedClients::OnGroup(uint64_t connection, const std::string& group) {
+  const auto found = connections_.find(connection);
+  if (found != connections_.end() && group.size() <= kMostGroupBytes) found->second.group = group;
+}
+
 void ConnectedClients::Tell(MonoTime now, pb::Clients* out) const {
   using Key = std::tuple<std::string, std::string, std::string, std::string>;
   std::map<Key, pb::Clients::Client> clients;
@@ -65,6 +86,8 @@ void ConnectedClients::Tell(MonoTime now, pb::Clients* out) const {
     one.set_connections(one.connections() + 1);
     one.set_writes(one.writes() || entry.writes);
     one.set_reads(one.reads() || entry.reads);
+    for (const Uuid& topic : entry.topics) AddOnce(topic.ToBytes(), one.mutable_topics());
+    AddOnce(entry.group, one.mutable_groups());
     for (const Count& count : entry.counts) {
       one.set_requests(one.requests() + static_cast<float>(count.requests) / seconds);
       one.set_request_bytes(one.request_bytes() + static_cast<float>(count.bytes) / seconds);

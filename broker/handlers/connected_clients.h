@@ -11,9 +11,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "absl/container/flat_hash_map.h"
 #include "base/clock.h"
+#include "base/uuid.h"
 #include "broker/net/frame_handler.h"
 #include "proto/kafka/header.h"
 
@@ -27,11 +29,16 @@ class ConnectedClients {
  public:
   // Rates are those of the last one or two of these.
   static constexpr Micros kWindow = std::chrono::seconds(10);
+  // Of one connection the topics that it has used last are known, and its last group.
+  static constexpr size_t kMostTopics = 8;
 
   void OnRequest(const ConnectionInfo& connection, const kafka::RequestHeader& header, size_t bytes,
                  MonoTime now);
   // What it says in ApiVersions.
   void OnLibrary(uint64_t connection, const std::string& name, const std::string& version);
+  // It writes to this topic or reads it; it joins this group or commits for it.
+  void OnTopic(uint64_t connection, const Uuid& topic);
+  void OnGroup(uint64_t connection, const std::string& group);
   void OnClosed(uint64_t connection) { connections_.erase(connection); }
 
   void Tell(MonoTime now, pb::Clients* out) const;
@@ -52,6 +59,8 @@ class ConnectedClients {
     std::string host;
     std::string principal;
     std::string library;
+    std::vector<Uuid> topics;
+    std::string group;
   };
   // Goes on to the window that has `now`.
   static void Turn(MonoTime now, Entry* entry);

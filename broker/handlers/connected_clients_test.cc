@@ -67,5 +67,20 @@ TEST(ConnectedClients, AClientIsWhoItHasLoggedInAs) {
   EXPECT_EQ(Told(clients, 1).clients(0).principal(), "User:alice");
 }
 
+TEST(ConnectedClients, TheLastTopicsAndGroupsOfAClientAreToldOnce) {
+  ConnectedClients clients;
+  for (const uint64_t id : {1, 2}) {
+    clients.OnRequest(From(id), OfShop(ApiKey::kFetch), 10, MonoTime());
+    for (uint8_t topic = 1; topic <= 20; ++topic) clients.OnTopic(id, Uuid({topic}));
+    clients.OnGroup(id, "billing");
+  }
+  clients.OnGroup(3, "of a connection that is not known");
+  const pb::Clients::Client told = Told(clients, 1).clients(0);
+  ASSERT_EQ(told.topics().size(), int{ConnectedClients::kMostTopics});
+  EXPECT_EQ(*told.topics().rbegin(), Uuid({20}).ToBytes());
+  ASSERT_EQ(told.groups().size(), 1);
+  EXPECT_EQ(told.groups(0), "billing");
+}
+
 }  // namespace
 }  // namespace quorate

@@ -15,6 +15,7 @@
 #include "broker/control/broker_config.h"
 #include "broker/control/image_view.h"
 #include "broker/handlers/bug_switches.h"
+#include "broker/handlers/connected_clients.h"
 #include "broker/handlers/fetch_rights.h"
 #include "broker/handlers/serve.h"
 #include "broker/handlers/topic_rules.h"
@@ -306,7 +307,7 @@ bool IsJudged(Call& call, bool again, const RequestBugSwitches* bugs) {
 void Fetch(const RequestContext& context, const FetchRequest& request, Reply<FetchResponse> reply,
            const std::shared_ptr<ParkedFetches>& parked, const BrokerConfig* config,
            ImageView* images, ReplicaApi* replicas, FetchSessionCache* sessions,
-           const RequestBugSwitches* bugs) {
+           ConnectedClients* clients, const RequestBugSwitches* bugs) {
   const bool old_field =
       context.version() < 15 && !(bugs != nullptr && bugs->ignore_old_replica_ids);
   const int32_t replica = old_field ? request.replica_id : request.replica_state.replica_id;
@@ -326,6 +327,9 @@ void Fetch(const RequestContext& context, const FetchRequest& request, Reply<Fet
   if (request.isolation_level == 1) call->isolation = Isolation::kReadCommitted;
   const uint64_t connection = context.connection->id;
   FetchSessionRequest session = ToSessionRequest(request, follower, call.get());
+  for (size_t i = 0; i < std::min(session.partitions.size(), ConnectedClients::kMostTopics); ++i) {
+    if (!follower) clients->OnTopic(connection, session.partitions[i].partition.topic_id);
+  }
   call->session = call->refused.empty()
                       ? sessions->Begin(connection, std::move(session))
                       : sessions->BeginSessionless(connection, std::move(session));
@@ -375,10 +379,12 @@ void ServeFetch(HandlerRegistry& registry, const BrokerParts& parts) {
   });
   registry.Register<FetchRequest, FetchResponse>(
       Listeners::kBoth, Rights::kAsked,
-      [parked, replicas, sessions, config = std::get<const BrokerConfig*>(parts),
-       images = std::get<ImageView*>(parts), bugs = std::get<const RequestBugSwitches*>(parts)](
+      [parked, replicas, sessions, clients = &registry.connected(),
+       config = std::get<const BrokerConfig*>(parts), images = std::get<ImageView*>(parts),
+       bugs = std::get<const RequestBugSwitches*>(parts)](
           const RequestContext& context, const FetchRequest& request, Reply<FetchResponse> reply) {
-        Fetch(context, request, std::move(reply), parked, config, images, replicas, sessions, bugs);
+        Fetch(context, request, std::move(reply), parked, config, images, replicas, sessions,
+              clients, bugs);
       });
 }
 

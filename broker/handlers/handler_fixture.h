@@ -162,7 +162,7 @@ class HandlerFixture : public ::testing::Test {
     std::get<Logins*>(parts) = &logins;
     std::get<const Authorizer*>(parts) = &authorizer;
     std::get<const ClientsSeen*>(parts) = &registry.clients_seen();
-    std::get<const ConnectedClients*>(parts) = &registry.connected();
+    std::get<ConnectedClients*>(parts) = &registry.connected();
   }
 
   // Makes `records` the broker's image.

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/group/group_coordinator.h"
+#include "broker/handlers/connected_clients.h"
 #include "broker/handlers/serve.h"
 #include "proto/kafka/error.h"
 
@@ -56,7 +57,9 @@ JoinGroupResponse ToResponse(JoinResult result) {
 }
 
 void JoinGroup(const RequestContext& context, JoinGroupRequest request,
-               Reply<JoinGroupResponse> reply, GroupCoordinator* groups) {
+               Reply<JoinGroupResponse> reply, GroupCoordinator* groups,
+               ConnectedClients* clients) {
+  clients->OnGroup(context.connection->id, request.group_id);
   if (!reply.access().AllowsGroup(AclOperation::kRead, request.group_id)) {
     JoinResult refused;
     refused.error = kafka::KafkaError::kGroupAuthorizationFailed;

@@ -7,6 +7,7 @@
 
 #include "broker/control/image_view.h"
 #include "broker/group/group_coordinator.h"
+#include "broker/handlers/connected_clients.h"
 #include "broker/handlers/offset_entries.h"
 #include "broker/handlers/serve.h"
 #include "broker/handlers/topic_rights.h"
@@ -54,7 +55,9 @@ CommitRequest ToCommit(const MetadataImage& image, int16_t version,
 }
 
 void OffsetCommit(const RequestContext& context, const OffsetCommitRequest& request,
-                  Reply<OffsetCommitResponse> reply, ImageView* images, GroupCoordinator* groups) {
+                  Reply<OffsetCommitResponse> reply, ImageView* images, GroupCoordinator* groups,
+                  ConnectedClients* clients) {
+  clients->OnGroup(context.connection->id, request.group_id);
   Entries entries;
   const CommitRequest commit =
       ToCommit(*images->image(), context.version(), request, reply.access(), &entries);

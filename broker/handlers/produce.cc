@@ -14,6 +14,7 @@
 #include "absl/container/inlined_vector.h"
 #include "broker/control/image_view.h"
 #include "broker/handlers/bug_switches.h"
+#include "broker/handlers/connected_clients.h"
 #include "broker/handlers/serve.h"
 #include "broker/handlers/topic_rights.h"
 #include "broker/handlers/topic_rules.h"
@@ -258,7 +259,7 @@ void AppendAdmitted(ReplicaApi* replicas, TransactionGate* gate,
 
 void Produce(const RequestContext& context, ProduceRequest request, Reply<ProduceResponse> reply,
              ImageView* images, ReplicaApi* replicas, TransactionGate* gate,
-             const RequestBugSwitches* bugs) {
+             ConnectedClients* clients, const RequestBugSwitches* bugs) {
   auto gather = std::make_shared<Gather>(context, images, request.acks, std::move(reply));
   const auto refusal = RefusalOf(request);
   const ImagePtr image = images->image();
@@ -269,6 +270,7 @@ void Produce(const RequestContext& context, ProduceRequest request, Reply<Produc
     auto& out = gather->response.responses[t];
     const TopicImage* topic = context.version() >= 13 ? image->FindTopic(data.topic_id)
                                                       : image->FindTopicByName(data.name);
+    if (topic != nullptr) clients->OnTopic(context.connection->id, topic->id);
     out.name = data.name;
     out.topic_id = data.topic_id;
     out.partition_responses.resize(data.partition_data.size());

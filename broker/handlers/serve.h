@@ -45,7 +45,7 @@ using BrokerParts =
     std::tuple<EventLoop*, const BrokerConfig*, ImageView*, AdminCalls*, ReplicaApi*, TopicCreator*,
                ProducerIdAllocator*, FetchSessionCache*, TransactionGate*, GroupCoordinator*,
                TransactionCoordinator*, MarkerWriter*, Logins*, const Authorizer*,
-               const ClientsSeen*, const ConnectedClients*,
+               const ClientsSeen*, ConnectedClients*,
                NodeAnswers*,                // null: this node tells nothing about itself
                BrokerLinks*,                // for questions of people to other nodes
                const RequestBugSwitches*>;  // simulated mistakes

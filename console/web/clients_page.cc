@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -13,10 +14,12 @@
 
 #include "base/event_loop.h"
 #include "broker/readings/traffic.h"
+#include "console/cluster_health.h"
 #include "console/flow/broker_asker.h"
 #include "console/web/charts.h"
 #include "console/web/condition_reader.h"
 #include "console/web/frame.h"
+#include "console/web/group_pages.h"
 #include "console/web/overview_page.h"
 #include "history/disk_findings.h"
 
@@ -27,6 +30,7 @@ using Client = pb::Clients::Client;
 
 constexpr int64_t kPageSize = 100;
 constexpr size_t kMostRefused = 20;
+constexpr size_t kMostUsed = 3;  // topics of a client, and groups
 
 // Those whose id, host, user or library has `filter`, each once for all brokers.
 std::vector<Client> ClientsIn(const BrokersAnswers& answers, const std::string& filter) {
@@ -45,6 +49,8 @@ std::vector<Client> ClientsIn(const BrokersAnswers& answers, const std::string& 
       one.set_reads(one.reads() || told.reads());
       one.set_requests(one.requests() + told.requests());
       one.set_request_bytes(one.request_bytes() + told.request_bytes());
+      one.mutable_topics()->MergeFrom(told.topics());
+      one.mutable_groups()->MergeFrom(told.groups());
     }
   }
   std::vector<Client> clients;
@@ -53,7 +59,33 @@ std::vector<Client> ClientsIn(const BrokersAnswers& answers, const std::string& 
   return clients;
 }
 
-void AddRow(const Client& client, const WhyFindings& refused, Html* out) {
+// The topics and groups of `client` that the visitor may know of.
+Html UsedBy(const WebEnv& env, const Client& client) {
+  std::set<std::string> topics;
+  for (const std::string& id : client.topics()) {
+    if (id.size() != sizeof(Uuid)) continue;
+    const TopicImage* const topic = env.cluster->image()->FindTopic(Uuid::FromBytes(id));
+    if (topic != nullptr) topics.insert(topic->name);
+  }
+  Html out;
+  const auto add = [&](const std::set<std::string>& names, ResourceType type) {
+    size_t count = 0;
+    for (const std::string& name : names) {
+      if (!env.Shows(AclOperation::kDescribe, type, name) || ++count > kMostUsed) continue;
+      if (!out.empty()) out << ", ";
+      if (type == ResourceType::kGroup) out << "group ";
+      out << "<a href=\""
+          << (type == ResourceType::kGroup ? GroupUrl(name) : UrlOf({"topics", name})) << "\">"
+          << name << "</a>";
+    }
+    if (count > kMostUsed) out << " and more";
+  };
+  add(topics, ResourceType::kTopic);
+  add({client.groups().begin(), client.groups().end()}, ResourceType::kGroup);
+  return out;
+}
+
+void AddRow(const WebEnv& env, const Client& client, const WhyFindings& refused, Html* out) {
   const std::string_view does = client.writes() ? (client.reads() ? "writes, reads" : "writes")
                                                 : (client.reads() ? "reads" : "asks");
   *out << "<tr><td class=\"name\">" << (client.client_id().empty() ? "-" : client.client_id());
@@ -64,15 +96,16 @@ void AddRow(const Client& client, const WhyFindings& refused, Html* out) {
   if (std::ranges::any_of(refused, is_of_it)) *out << " <span class=\"bad\">is refused</span>";
   if (client.principal() != kAnonymous)
     *out << " <span class=\"dim\">" << client.principal() << "</span>";
-  *out << "<td class=\"name\">" << (client.library().empty() ? "not told" : client.library())
-       << "<td>" << client.host() << "<td class=\"wide\">" << does << "<td class=\"n\">"
-       << GroupedRate(client.requests()) << "<td class=\"n wide\">"
-       << SizeText(std::llround(client.request_bytes())) << "<td class=\"n wide\">"
-       << client.connections() << "</tr>";
+  *out << "<td class=\"name\">" << does << " " << UsedBy(env, client) << "<td class=\"name\">"
+       << (client.library().empty() ? "not told" : client.library()) << "<td class=\"wide\">"
+       << client.host() << "<td class=\"n\">" << GroupedRate(client.requests())
+       << "<td class=\"n wide\">" << SizeText(std::llround(client.request_bytes()))
+       << "<td class=\"n wide\">" << client.connections() << "</tr>";
 }
 
-HttpResponse Compose(const WebRequest& request, WhyFindings refused, const BrokersAnswers& answers,
-                     WallMillis now) {
+HttpResponse Compose(const WebEnv& env, const WebRequest& request, WhyFindings refused,
+                     const BrokersAnswers& answers) {
+  const WallMillis now = env.loop->clock().WallNow();
   const std::string filter = request.Word("filter");
   const int64_t page = request.PageNumber();
   std::erase_if(refused, [&filter](const WhyFinding& one) {
@@ -95,11 +128,11 @@ HttpResponse Compose(const WebRequest& request, WhyFindings refused, const Broke
     out.body << "<p>None.</p>";
   } else {
     out.body << OpenTable("Clients")
-             << "<thead><tr><th>Client id<th>Library<th>From<th class=\"wide\">Does<th class=\"n\">"
+             << "<thead><tr><th>Client id<th>Does<th>Library<th class=\"wide\">From<th class=\"n\">"
                 "Requests/s<th class=\"n wide\">Sends/s<th class=\"n "
                 "wide\">Connections</tr></thead><tbody>";
     for (int64_t i = (page - 1) * kPageSize; i < std::min(page * kPageSize, count); ++i) {
-      AddRow(clients[static_cast<size_t>(i)], refused, &out.body);
+      AddRow(env, clients[static_cast<size_t>(i)], refused, &out.body);
     }
     out.body << "</tbody></table></div>";
   }
@@ -123,7 +156,7 @@ void ClientsPage::Answer(const WebRequest& request, HttpServer::Reply reply) {
         env_->all_brokers->BrokersUp(), question,
         guard_.Wrap([this, request, condition = std::move(condition),
                      reply = std::move(reply)](const BrokersAnswers& answers) mutable {
-          reply(Compose(request, condition->refused, answers, env_->loop->clock().WallNow()));
+          reply(Compose(*env_, request, condition->refused, answers));
         }));
   }));
 }
