@@ -234,4 +234,12 @@ std::string WhoAndWhy(const Cause& cause) {
   return cause.reason.empty() ? text : text + ": " + cause.reason;
 }
 
+std::string WhoInShort(const Cause& cause) {
+  if (cause.client_id.empty()) return WhoAndWhy(cause);
+  std::string text = absl::StrFormat("client '%s'", cause.client_id);
+  if (!cause.client_host.empty()) text += " at " + cause.client_host;
+  const bool has_user = !cause.principal.empty() && cause.principal != "User:ANONYMOUS";
+  return has_user ? absl::StrFormat("%s (%s)", text, cause.principal) : text;
+}
+
 }  // namespace quorate

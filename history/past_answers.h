@@ -71,6 +71,9 @@ std::string ChangesText(const std::vector<PartChange>& changes, const StatePath&
 
 // "CreateTopics by User:alice, client 'billing', request 7, through broker 1: asked for: orders".
 std::string WhoAndWhy(const Cause& cause);
+// For a sentence, without the request's details: "client 'deploy' at 10.0.0.7 (User:ann)". What no
+// client asked for is told as by WhoAndWhy.
+std::string WhoInShort(const Cause& cause);
 
 // "there is no <what> '<word>'; the nearest is a; there are a, b and c": kNotFound.
 absl::Status NotThere(std::string_view what, std::string_view word,

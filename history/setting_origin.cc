@@ -29,7 +29,7 @@ std::string OfBrokers(const MetadataImage& image, std::string_view key, const st
 }  // namespace
 
 std::string SettingOrigin::Text() const {
-  return absl::StrFormat("%s=%s (before: %s), set at %s: %s", key, value, before, TimeText(time),
+  return absl::StrFormat("%s=%s (before: %s), set at %s by %s", key, value, before, TimeText(time),
                          who);
 }
 
@@ -61,7 +61,7 @@ absl::StatusOr<std::optional<SettingOrigin>> OriginOf(MetadataPast* past,
     }
   }
   const absl::StatusOr<Cause> cause = DecodeCause(decision.batch->cause);
-  if (cause.ok()) origin.who = WhoAndWhy(*cause);
+  if (cause.ok()) origin.who = WhoInShort(*cause);
   // To take a creation back would delete the topic.
   const bool with_topic = cause.ok() && cause->trigger == kCreation;
   origin.undo = with_topic

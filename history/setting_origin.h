@@ -19,10 +19,10 @@ struct SettingOrigin {
   std::string value;   // "3"
   std::string before;  // "2": what would hold without the change, as far as the metadata tells
   WallMillis time = 0;
-  std::string who;   // as WhoAndWhy
+  std::string who;   // as WhoInShort
   std::string undo;  // a command
 
-  // "min.insync.replicas=3 (before: 2), set at 2026-12-19T03:14:07.120Z: <who>"
+  // "min.insync.replicas=3 (before: 2), set at 2026-12-19T03:14:07.120Z by <who>"
   std::string Text() const;
 };
 

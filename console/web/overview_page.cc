@@ -10,6 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "absl/time/time.h"
 #include "base/event_loop.h"
 #include "console/cluster_health.h"
 #include "console/flow/flow_book.h"
@@ -137,6 +138,22 @@ Html BrokersOf(const MetadataImage& image, NodeId controller, const Condition& c
   return out;
 }
 
+// Times in a sentence are written as all others on the page.
+Html WithTimes(std::string_view text) {
+  constexpr std::string_view kExample = "2026-12-19T03:14:07.120Z";
+  Html out;
+  for (size_t end = text.find('Z'); end != std::string_view::npos; end = text.find('Z', end)) {
+    if (++end < kExample.size()) continue;
+    const size_t begin = end - kExample.size();
+    const std::string word(text.substr(begin, kExample.size()));
+    absl::Time time;
+    if (!absl::ParseTime(absl::RFC3339_full, word, &time, nullptr)) continue;
+    out << text.substr(0, begin) << TimeElement(absl::ToUnixMillis(time));
+    text.remove_prefix(std::exchange(end, 0));
+  }
+  return out << text;
+}
+
 // The command, and the page that shows the same.
 Html AdviceOf(const WhyFinding& finding) {
   Html out;
@@ -210,7 +227,7 @@ Html ListOf(const WhyFindings& findings, WallMillis now) {
             << SpanText(std::max<WallMillis>(now - finding.since, 0));
         if (!finding.because.empty()) out << ": ";
       }
-      out << finding.because << "</p>";
+      out << WithTimes(finding.because) << "</p>";
     }
     out << AdviceOf(finding);
     for (const std::string& what : alike) out << "<p>Also: " << what << "</p>";
@@ -316,6 +333,10 @@ HttpResponse OverviewPage::Compose(const Parts& parts) const {
                  "rebalanced again and again, and none lost records that it had not read.</p>";
   }
   page.body << ListOf(findings, env_->loop->clock().WallNow());
+  if (!findings.empty()) {
+    page.body << "<p class=\"dim\"><b>now</b>: somebody cannot work. <b>next</b>: one more "
+                 "failure, or some more time, and somebody cannot.</p>";
+  }
   if (!known_->left_out.empty()) {
     page.body << "<p class=\"dim\">Since when is not known: " << known_->left_out << "</p>";
   }

@@ -24,7 +24,18 @@ void AddRow(const PastDecision& decision, const StatePath& path, Html* out) {
     *out << ListOf(decision.changes, path, kMostChanges);
   }
   const absl::StatusOr<Cause> cause = DecodeCause(decision.batch->cause);
-  *out << "<td>" << (cause.ok() ? WhoAndWhy(*cause) : std::string(cause.status().message()));
+  *out << "<td>";
+  if (!cause.ok()) {
+    *out << std::string(cause.status().message());
+  } else if (cause->client_id.empty()) {
+    *out << WhoAndWhy(*cause);
+  } else {
+    *out << "<span title=\"" << WhoAndWhy(*cause) << "\">" << WhoInShort(*cause) << "</span>, by "
+         << cause->trigger;
+    // What was asked for stands beside it.
+    if (!cause->reason.empty() && !cause->reason.starts_with("asked for: "))
+      *out << ": " << cause->reason;
+  }
   const bool can_undo =
       cause.ok() && cause->principal.starts_with("User:") &&
       (cause->trigger.ends_with("AlterConfigs") || cause->trigger.ends_with("Topics"));
