@@ -11,7 +11,6 @@ namespace {
 constexpr int64_t kDayMs = 24 * 60 * 60 * 1000;
 // Of a disk, percent: below the first producers are about to be refused.
 constexpr int64_t kFullPercent = 5;
-constexpr int64_t kTightPercent = 15;
 // Less than this tells little of how fast a partition grows.
 constexpr int64_t kShortestMs = 60 * 60 * 1000;
 

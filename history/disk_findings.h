@@ -22,7 +22,8 @@ struct TopicSpace {
 // By topic.
 std::map<std::string, TopicSpace> TopicsOn(const pb::Disks::Directory& directory, WallMillis now);
 
-// The directories of `broker` that have little space left.
+inline constexpr int32_t kTightPercent = 15;
+// The directories of `broker` of which less than kTightPercent are left.
 WhyFindings FullDisks(int32_t broker, const pb::Disks& disks, WallMillis now);
 
 // "1.5 GB"; "?" for less than nothing.

@@ -63,7 +63,7 @@ bool IsNearlyFull(const DiskSpace& space) {
 }
 
 pb::Disks DescribeDisks(FileSystem* files, const std::vector<std::string>& directories,
-                        const DiskSpaceOf& space) {
+                        const DiskSpaceOf& space, int32_t below_percent) {
   pb::Disks disks;
   for (const std::string& path : directories) {
     auto* directory = disks.add_directories();
@@ -71,6 +71,9 @@ pb::Disks DescribeDisks(FileSystem* files, const std::vector<std::string>& direc
     const DiskSpace left = space ? space(path) : DiskSpace();
     directory->set_free_bytes(left.free_bytes);
     directory->set_total_bytes(left.total_bytes);
+    const bool has_room =
+        left.total_bytes <= 0 || left.free_bytes * 100 / left.total_bytes >= below_percent;
+    if (below_percent > 0 && has_room) continue;
     const auto names = files->List(path);
     if (!names.ok()) continue;
     for (const std::string& name : *names) {

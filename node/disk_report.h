@@ -31,8 +31,9 @@ DiskSpace RealDiskSpace(const std::string& path);
 bool IsNearlyFull(const DiskSpace& space);
 
 // A directory that cannot be read is there without partitions. `space` may be empty.
+// `below_percent`: see pb::DescribeDisks.
 pb::Disks DescribeDisks(FileSystem* files, const std::vector<std::string>& directories,
-                        const DiskSpaceOf& space);
+                        const DiskSpaceOf& space, int32_t below_percent = 0);
 
 // Writes a small file in each directory, syncs it some times, and removes it.
 pb::SyncTimes MeasureSyncs(FileSystem* files, const Clock& clock,

@@ -19,9 +19,10 @@ TEST(DiskReport, SaysWhatEachPartitionTakes) {
   write("__cluster_metadata-0", "00000000000000000000.log", 7);
   write("my-topic-12.0a1b.stray", "00000000000000000000.log", 7);
   write(".", "recovery-point-1", 7);
-  const pb::Disks disks = DescribeDisks(&files, {"d", "not-there"}, [](const std::string&) {
+  const auto space = [](const std::string&) {
     return DiskSpace{.free_bytes = 5, .total_bytes = 9};
-  });
+  };
+  const pb::Disks disks = DescribeDisks(&files, {"d", "not-there"}, space);
   ASSERT_EQ(disks.directories_size(), 2);
   EXPECT_EQ(disks.directories(0).free_bytes(), 5);
   ASSERT_EQ(disks.directories(0).partitions_size(), 1);
@@ -29,6 +30,8 @@ TEST(DiskReport, SaysWhatEachPartitionTakes) {
   EXPECT_EQ(disks.directories(0).partitions(0).partition(), 12);
   EXPECT_EQ(disks.directories(0).partitions(0).size_bytes(), 120);
   EXPECT_EQ(disks.directories(1).partitions_size(), 0);
+  EXPECT_EQ(DescribeDisks(&files, {"d"}, space, 55).directories(0).partitions_size(), 0);
+  EXPECT_EQ(DescribeDisks(&files, {"d"}, space, 56).directories(0).partitions_size(), 1);
 }
 
 }  // namespace

@@ -71,7 +71,8 @@ absl::StatusOr<std::string> AnswerFromFiles(const OwnAnswers::Env& env,
           ReadIncidents(env.files, places.journal, question.read_incidents());
       break;
     case Question::kDescribeDisks:
-      *answer.mutable_disks() = DescribeDisks(env.files, places.directories, env.space);
+      *answer.mutable_disks() = DescribeDisks(env.files, places.directories, env.space,
+                                              question.describe_disks().below_percent());
       break;
     case Question::kMeasureSyncs:
       *answer.mutable_sync_times() = MeasureSyncs(env.files, env.loop->clock(), places.directories);

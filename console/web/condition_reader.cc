@@ -80,7 +80,7 @@ void ConditionReader::AskBroker(NodeId broker, const std::shared_ptr<Asking>& as
   };
   const WallMillis now = loop_->clock().WallNow();
   pb::NodeQuestion disks;
-  disks.mutable_describe_disks();
+  disks.mutable_describe_disks()->set_below_percent(kTightPercent);
   ask(disks, [broker, now, asking](const pb::NodeAnswer& answer) {
     NoteSpace(broker, answer.disks(), &asking->condition.space);
     for (WhyFinding& finding : FullDisks(broker.value(), answer.disks(), now)) {
