@@ -68,6 +68,8 @@ TEST_F(PastAnswersTest, TheTimelineCanBeOfATopicABrokerOrAClient) {
 }
 
 TEST_F(PastAnswersTest, TheTimelineSaysWhatChanged) {
+  const Timeline large = *LatestDecisions(past_.get(), {}, std::nullopt, 100, /*most_records=*/0);
+  EXPECT_TRUE(large.decisions.size() == 1 && large.more);
   const Timeline timeline = *LatestDecisions(past_.get(), {}, std::nullopt, 2);
   EXPECT_EQ(ChangesText(timeline.decisions[1].changes, StatePath()),
             "a/0: leader 1 -> 2, in sync 1,2 -> 2");

@@ -16,6 +16,7 @@ namespace {
 struct Match {
   LogIndex first;                 // of its batch
   std::vector<LogIndex> records;  // empty: all
+  int64_t size = 0;               // how many those are
 };
 
 // The last `count` + 1 batches with wanted records.
@@ -38,7 +39,7 @@ absl::StatusOr<std::deque<Match>> FindMatches(MetadataPast* past, const WantedRe
         if (before && view.end() > *before) return false;
         if (view.control()) return true;
         if (wanted.all()) {
-          note({view.first(), {}});
+          note({view.first(), {}, view.end() - view.first()});
           return true;
         }
         std::shared_ptr<const MetadataBatch> batch;
@@ -54,7 +55,8 @@ absl::StatusOr<std::deque<Match>> FindMatches(MetadataPast* past, const WantedRe
           }
           return absl::OkStatus();
         }));
-        if (!records.empty()) note({view.first(), std::move(records)});
+        const int64_t size = std::ssize(records);
+        if (size > 0) note({view.first(), std::move(records), size});
         return true;
       }));
   return matches;
@@ -63,11 +65,17 @@ absl::StatusOr<std::deque<Match>> FindMatches(MetadataPast* past, const WantedRe
 }  // namespace
 
 absl::StatusOr<Timeline> LatestDecisions(MetadataPast* past, const WantedRecords& wanted,
-                                         std::optional<LogIndex> before, size_t count) {
+                                         std::optional<LogIndex> before, size_t count,
+                                         int64_t most_records) {
   Q_ASSIGN_OR_RETURN(std::deque<Match> matches, FindMatches(past, wanted, before, count));
   Timeline timeline;
-  timeline.more = matches.size() > count;
-  if (timeline.more) matches.pop_front();
+  int64_t records = 0;
+  for (const Match& match : matches) records += match.size;
+  while (matches.size() > count || (matches.size() > 1 && records > most_records)) {
+    records -= matches.front().size;
+    matches.pop_front();
+    timeline.more = true;
+  }
   if (matches.empty()) return timeline;
   // Only what these speak of has to be followed through the log to tell what it was before.
   RecordFocus focus;

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <vector>
 
@@ -21,9 +22,11 @@ struct Timeline {
 };
 
 // The last `count` decisions with wanted records, of those that lie before `before` whole; nullopt:
-// of all. What the quorum notes for itself is left out.
+// of all. What the quorum notes for itself is left out. Fewer, but one at least, if they have more
+// than `most_records`: each has to be replayed.
 // BLOCKS: reads the log. ERRORS: as MetadataPast::From.
 absl::StatusOr<Timeline> LatestDecisions(MetadataPast* past, const WantedRecords& wanted,
-                                         std::optional<LogIndex> before, size_t count);
+                                         std::optional<LogIndex> before, size_t count,
+                                         int64_t most_records = INT64_MAX);
 
 }  // namespace quorate

@@ -24,7 +24,8 @@
 namespace quorate {
 namespace {
 
-constexpr size_t kDecisions = 50;  // on a page
+constexpr size_t kDecisions = 50;       // on a page
+constexpr int64_t kMostRecords = 2000;  // of these
 constexpr size_t kMostBlamed = 100;
 constexpr size_t kMostDifferences = 250;
 constexpr char kPathHint[] = "orders, orders/3, brokers/2, configs/orders";
@@ -149,7 +150,8 @@ void MetadataPages::AnswerTimeline(const WebRequest& request, HttpServer::Reply 
   };
   env_->past->Ask<TimelineAnswer>(
       [wanted, before](MetadataPast& past) -> absl::StatusOr<TimelineAnswer> {
-        Q_ASSIGN_OR_RETURN(Timeline timeline, LatestDecisions(&past, wanted, before, kDecisions));
+        Q_ASSIGN_OR_RETURN(Timeline timeline,
+                           LatestDecisions(&past, wanted, before, kDecisions, kMostRecords));
         return TimelineAnswer{past.known_since(), std::move(timeline)};
       },
       guard_.Wrap([page, older, before,
