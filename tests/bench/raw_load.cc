@@ -31,7 +31,8 @@ namespace {
 constexpr std::string_view kUsage =
     "usage: raw_load --topic=T --leader=PORT... (of partition 0, 1, ...; on loopback)\n"
     "  [--do=produce|read|tail] [--batch=BYTES] [--record-size=BYTES] [--in-flight=N] [--acks=N]\n"
-    "  [--seconds=S] [--mb=N]\n"
+    "  [--seconds=S] [--mb=N] [--session=PARTITIONS]\n"
+    "A partition whose PORT is 0 gets nothing. A session also has the next ones, which are empty.\n"
     "read ends at the end of partition 0; tail waits there, and ends when nothing comes.";
 constexpr int64_t kPatienceMs = 30'000;
 
@@ -137,7 +138,7 @@ Tally Produce(const Flags& flags, double until) {
               Number(-1, 2) + Number(flags.Number("acks", 1), 2) + Number(kPatienceMs, 4) +
                   OnePartition(topic, partition++) + Number(std::ssize(batch), 4) + batch);
     size = request.size();
-    lanes[port].round += request;
+    if (port != "0") lanes[port].round += request;
   }
   for (auto& [port, lane] : lanes) lane.fd = ConnectTo(port);
   const int64_t most = flags.Number("mb", 1000) * 1'000'000;
@@ -173,19 +174,33 @@ Tally Produce(const Flags& flags, double until) {
   }
 }
 
+// Version 7. The first request of a session names all its partitions, later ones partition 0.
+std::string FetchRequest(const std::string& topic, int64_t offset, int64_t most, bool waits,
+                         int64_t session, int64_t epoch, int64_t partitions) {
+  std::string body = Number(-1, 4) + Number(waits ? 500 : 0, 4) + Number(1, 4) + Number(most, 4) +
+                     Number(0, 1) + Number(session, 4) + Number(epoch, 4) + Number(1, 4) +
+                     Text(topic) + Number(partitions, 4);
+  for (int64_t i = 0; i < partitions; ++i) {
+    body += Number(i, 4) + Number(i == 0 ? offset : 0, 8) + Number(-1, 8) + Number(most, 4);
+  }
+  return Frame(1, 7, body + Number(0, 4));
+}
+
 Tally Fetch(const Flags& flags, double until, bool waits) {
   constexpr size_t kLengthAt = 8;  // in a batch
   constexpr size_t kLastDeltaAt = 23;
-  const std::string partition = OnePartition(flags.Text("topic", ""), 0);
+  constexpr size_t kTopErrorAt = 8;  // in an answer: behind correlation id and throttle time
+  const std::string topic = flags.Text("topic", "");
   const int64_t most = flags.Number("batch", 16384);
+  const int64_t partitions = flags.Number("session", 0);
   const int fd = ConnectTo(flags.All("leader")[0]);
   std::string answer;
   Tally tally;
+  int64_t session = 0;
+  int64_t epoch = partitions > 0 ? 0 : -1;
   for (int64_t offset = 0; Seconds() < until;) {
     const std::string request =
-        Frame(1, 4,
-              Number(-1, 4) + Number(waits ? 500 : 0, 4) + Number(1, 4) + Number(most, 4) +
-                  Number(0, 1) + partition + Number(offset, 8) + Number(most, 4));
+        FetchRequest(topic, offset, most, waits, session, epoch, epoch == 0 ? partitions : 1);
     Require(send(fd, request.data(), request.size(), MSG_NOSIGNAL) == std::ssize(request),
             "not sent");
     char length[4];
@@ -193,10 +208,18 @@ Tally Fetch(const Flags& flags, double until, bool waits) {
     answer.resize(static_cast<size_t>(NumberAt({length, 4}, 0, 4)));
     Require(recv(fd, answer.data(), answer.size(), MSG_WAITALL) == std::ssize(answer),
             "half an answer");
-    // Behind correlation id and throttle time; then two offsets, no transactions, and a length.
-    const size_t error_at = 8 + partition.size();
-    Require(NumberAt(answer, error_at, 2) == 0, "a read was refused");
-    std::string_view batches = std::string_view(answer).substr(error_at + 2 + 16 + 4 + 4);
+    session = NumberAt(answer, kTopErrorAt + 2, 4);
+    Require(NumberAt(answer, kTopErrorAt, 2) == 0 && (epoch < 0 || session != 0), "no session");
+    if (epoch >= 0) ++epoch;
+    std::string_view batches;
+    if (NumberAt(answer, kTopErrorAt + 6, 4) > 0) {
+      // Then three offsets, no transactions, and a length.
+      const size_t error_at = kTopErrorAt + 6 + OnePartition(topic, 0).size();
+      const size_t length_at = error_at + 2 + 24 + 4;
+      Require(NumberAt(answer, error_at - 4, 6) == 0, "a read of partition 0 was refused");
+      batches = std::string_view(answer).substr(
+          length_at + 4, static_cast<size_t>(NumberAt(answer, length_at, 4)));
+    }
     if (batches.empty() && (!waits || offset > 0)) break;
     ++tally.requests;
     while (batches.size() >= kBatchHeaderBytes) {
@@ -215,10 +238,10 @@ Tally Fetch(const Flags& flags, double until, bool waits) {
 
 int main(int argc, char** argv) {
   using namespace quorate::bench;  // NOLINT: this program's own
-  const Flags flags(
-      argc, argv,
-      {"topic", "leader", "do", "batch", "record-size", "in-flight", "acks", "seconds", "mb"},
-      kUsage);
+  const Flags flags(argc, argv,
+                    {"topic", "leader", "do", "batch", "record-size", "in-flight", "acks",
+                     "seconds", "mb", "session"},
+                    kUsage);
   const std::string what = flags.Text("do", "produce");
   Require(flags.Has("topic") && flags.Has("leader") &&
               (what == "produce" || what == "read" || what == "tail"),
