@@ -26,7 +26,7 @@ namespace quorate {
 namespace {
 
 // Far more than the records that are not known can have used, and little of what there is.
-constexpr int32_t kEpochsSkipped = 1'000'000;
+constexpr int32_t kTermsSkipped = 1'000'000;
 constexpr int64_t kProducerIdsSkipped = 1'000'000'000'000;
 constexpr size_t kBatchBytes = 1 << 20;
 
@@ -160,9 +160,9 @@ class Planner {
 };
 
 absl::Status WriteSnapshot(FileSystem& files, const std::string& log, const SnapshotHeader& header,
-                           const std::vector<std::string>& state) {
+                           const RescuePlan& plan) {
   Q_ASSIGN_OR_RETURN(const MetadataImage rescued,
-                     ImageOfRecords(header.id.end, header.id.term, state));
+                     ImageOfRecords(header.id.end, header.id.term, RescuedRecords(plan)));
   Q_ASSIGN_OR_RETURN(
       const auto writer,
       SnapshotWriter::Create(&files, log + "/" + SnapshotFileName(header.id), header));
@@ -179,16 +179,15 @@ std::string AsideName(const std::string& log, int number) {
 
 }  // namespace
 
-std::vector<std::string> RescuedRecords(const MetadataImage& image,
-                                        const ControllerBugSwitches& bugs) {
-  const int32_t epochs = bugs.reuse_epochs_after_rescue ? 0 : kEpochsSkipped;
+std::vector<std::string> RescuedRecords(const RescuePlan& plan) {
+  const MetadataImage& image = plan.image;
   std::vector<std::string> rescued;
   pb::MetadataRecord record;
   IgnoreError(WriteImageRecords(image, kBatchBytes,
                                 [&](const std::vector<std::string>& records) {
                                   for (const std::string& bytes : records) {
                                     QCHECK(record.ParseFromString(bytes));
-                                    MakeRescued(&record, epochs);
+                                    MakeRescued(&record, plan.epochs_skipped);
                                     rescued.push_back(record.SerializeAsString());
                                   }
                                   return absl::OkStatus();
@@ -233,8 +232,7 @@ absl::StatusOr<RescuePlan> PlanRescue(FileSystem& files, const ServerConfig& con
   return std::move(planner).Take(config.node_id);
 }
 
-absl::Status Rescue(FileSystem& files, const ServerConfig& config, const RescuePlan& plan,
-                    const ControllerBugSwitches& bugs) {
+absl::Status Rescue(FileSystem& files, const ServerConfig& config, const RescuePlan& plan) {
   Q_ASSIGN_OR_RETURN(const auto locks, LockDirectories(files, config.AllDirectories()));
   Q_ASSIGN_OR_RETURN(const MetadataPlace place, FindMetadataPlace(files, config));
   Q_RETURN_IF_ERROR(SetOldCopiesAside(files, place));
@@ -245,12 +243,12 @@ absl::Status Rescue(FileSystem& files, const ServerConfig& config, const RescueP
   Q_RETURN_IF_ERROR(files.CreateDirectories(part));
 
   const raft::SnapshotId id{LogIndex(plan.known.end.value() + kIndexesSkippedByRescue),
-                            Term(plan.known.term.value() + kEpochsSkipped)};
+                            Term(plan.known.term.value() + kTermsSkipped)};
   std::map<NodeId, raft::Voter> voters;
   voters[config.node_id] = {owner.directory_id, config.controller_listener->advertised};
   const SnapshotHeader header{id, plan.finds.front().time, owner.cluster_id,
                               raft::VoterSet(std::move(voters))};
-  Q_RETURN_IF_ERROR(WriteSnapshot(files, part, header, RescuedRecords(plan.image, bugs)));
+  Q_RETURN_IF_ERROR(WriteSnapshot(files, part, header, plan));
   Q_RETURN_IF_ERROR(KeepReplicaId(files, part, owner.directory_id));
   if (plan.first_batch != 0) Q_RETURN_IF_ERROR(WriteFirstBatchFile(files, part, plan.first_batch));
   Q_RETURN_IF_ERROR(WriteQuorumState(&files, part + "/quorum-state", {id.term, {}, kNoNode}));

@@ -22,7 +22,6 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/file_system.h"
-#include "controller/bug_switches.h"
 #include "metadata/directory_note.h"
 #include "metadata/metadata_image.h"
 #include "node/config/server_config.h"
@@ -46,6 +45,8 @@ struct RescuePlan {
   MetadataPosition known;  // the highest term and index that any directory tells of
   // The nodes of `image` of which no directory was looked at.
   std::vector<NodeId> unseen;
+  // Of partitions. Far more than the records that are not known can have used.
+  int32_t epochs_skipped = 1'000'000;
 };
 
 // Looks at the directories of `config` and at `others`: log directories of other nodes, or copies
@@ -58,11 +59,9 @@ absl::StatusOr<RescuePlan> PlanRescue(FileSystem& files, const ServerConfig& con
 // Makes the node the only voter of a quorum with the state of `plan`. Its old log is set aside
 // (*.stray). After a crash the node has its old log, or none, or the new one; the same call does
 // the rest. DURABLE: when OK. ERRORS: kFailedPrecondition if the node runs; as FileSystem.
-absl::Status Rescue(FileSystem& files, const ServerConfig& config, const RescuePlan& plan,
-                    const ControllerBugSwitches& bugs = {});
+absl::Status Rescue(FileSystem& files, const ServerConfig& config, const RescuePlan& plan);
 
 // The records of the state with which the new quorum begins. Pure.
-std::vector<std::string> RescuedRecords(const MetadataImage& image,
-                                        const ControllerBugSwitches& bugs = {});
+std::vector<std::string> RescuedRecords(const RescuePlan& plan);
 
 }  // namespace quorate

@@ -75,7 +75,7 @@ TEST_F(RescueTest, WhatIsOfAnotherClusterOrLogOrEmptyIsRefused) {
 
 TEST_F(RescueTest, NothingIsGivenOutAgainAndNobodyLeads) {
   const MetadataImage before = Plan({})->image;
-  const MetadataImage after = *ImageOfRecords(LogIndex(99), Term(9), RescuedRecords(before));
+  const MetadataImage after = *ImageOfRecords(LogIndex(99), Term(9), RescuedRecords(*Plan({})));
   const PartitionState& state = *after.FindPartition(TestUuid(1), PartitionIndex(0));
   EXPECT_TRUE(AwaitsLogs(state));
   EXPECT_EQ(state.replicas, testing::Replicas({1, 2}));

@@ -165,8 +165,9 @@ absl::Status SimNode::Running::Start(SimNode& node, Begin begin) {
     Q_RETURN_IF_ERROR(FormatDirectories(files, directories, format, process.random()).status());
   }
   if (begin == Begin::kRescuing) {
-    Q_ASSIGN_OR_RETURN(const RescuePlan plan, PlanRescue(files, config, {}));
-    Q_RETURN_IF_ERROR(Rescue(files, config, plan, node.around_.scenario.controller_bugs));
+    Q_ASSIGN_OR_RETURN(RescuePlan plan, PlanRescue(files, config, {}));
+    if (node.around_.scenario.controller_bugs.reuse_epochs_after_rescue) plan.epochs_skipped = 0;
+    Q_RETURN_IF_ERROR(Rescue(files, config, plan));
     if (node.on_wipe) node.on_wipe(node);
   }
   Q_ASSIGN_OR_RETURN(OpenedDirectories opened, OpenDirectories(files, &config));
