@@ -177,8 +177,11 @@ void QuorumController::OnBrokerLost(NodeId id, BrokerEpoch epoch, BrokerLeases::
   const BrokerImage* broker = speculative().FindBroker(id);
   if (broker == nullptr || broker->epoch != epoch || broker->fenced) return;
   const bool broken = reason == BrokerLeases::Reason::kSessionBroken;
-  const std::string why = absl::StrFormat(
-      "broker %d's %s", id.value(), broken ? "session broke" : "lease ran out: it was silent");
+  const char* const what = !broken ? "lease ran out: it was silent"
+                           : broker->in_controlled_shutdown
+                               ? "process has ended, as it had announced"
+                               : "session broke";
+  const std::string why = absl::StrFormat("broker %d's %s", id.value(), what);
   LOG(INFO) << "Fencing broker " << id << ", epoch " << epoch << ": " << why;
   ChangeSet changes = writes_.Begin();
   cluster_.Fence(id, &changes);

@@ -153,7 +153,7 @@ WhyFindings BrokersIn(const Troubles& troubles) {
     finding.since = broker.since.time;
     finding.because = broker.since.because;
     if (!broker.stopping && finding.because.ends_with("is about to stop"))
-      finding.because = "it was told to stop";
+      finding.because = "it was told to stop, by a signal on its own machine";
     finding.next = "start it again; its log says why it ended";
     finding.down_node = broker.broker.value();
     findings.push_back(std::move(finding));

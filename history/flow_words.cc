@@ -21,7 +21,7 @@ std::string RateText(double rate) {
 }
 
 Outlook OutlookOf(int64_t lag, int64_t members, double reads, double writes) {
-  if (lag == 0) return {"up to date"};
+  if (lag == 0) return {writes == 0 ? "up to date; nothing comes" : "up to date"};
   if (std::isnan(reads) || std::isnan(writes)) return {"not known yet"};
   const auto records = static_cast<double>(lag);
   if (records <= reads * kCommitSeconds) return {"keeps up"};

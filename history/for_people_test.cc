@@ -50,6 +50,7 @@ TEST(ForPeople, ManyFindingsAreOneAndCounted) {
 
 TEST(FlowWords, SayWhenAGroupWillHaveCaughtUp) {
   EXPECT_EQ(OutlookOf(0, 0, NAN, NAN).text, "up to date");
+  EXPECT_EQ(OutlookOf(0, 1, 0, 0).text, "up to date; nothing comes");
   EXPECT_EQ(OutlookOf(9, 1, NAN, NAN).text, "not known yet");
   EXPECT_EQ(OutlookOf(500, 1, 100, 104).text, "keeps up");
   EXPECT_EQ(OutlookOf(18'000, 1, 200, 100).text, "catches up in 3 min");

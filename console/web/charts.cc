@@ -128,9 +128,7 @@ Html ListOf(const std::vector<const Flag*>& flags, size_t older) {
     out << "<li><time datetime=\"" << TimeText(flag->time) << "\">" << ClockText(flag->time, 8)
         << "</time> ";
     if (!flag->who.empty()) out << "<b>" << flag->who << "</b>: ";
-    out << "<a href=\""
-        << UrlOf({"metadata", "diff"},
-                 {{"from", record}, {"to", std::to_string(flag->end.value())}})
+    out << "<a href=\"" << UrlOf({"metadata"}, {{"before", std::to_string(flag->end.value())}})
         << "\">" << flag->what << "</a>";
     if (flag->more > 0) out << ", and " << Grouped(flag->more) << " more like it";
     if (flag->is_setting) {

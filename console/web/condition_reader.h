@@ -44,7 +44,7 @@ class ConditionReader {
 
   static constexpr Micros kPatience = std::chrono::seconds(1);
   // So long an answer is taken again: pages are fetched anew every few seconds, by many.
-  static constexpr Micros kLasting = std::chrono::seconds(10);
+  static constexpr Micros kLasting = std::chrono::seconds(2);
 
   // `done` runs once, within kPatience.
   void Read(absl::AnyInvocable<void(std::shared_ptr<const Condition>)> done);
