@@ -134,7 +134,8 @@ def test_rates_and_clients_are_those_of_the_load(fixture):
         check(in_top > 50 and abs(in_list - in_top) < 0.15 * in_top, f"{in_list}, {in_top}")
         return True
     eventually(agree, "other rates", 60)
-    check(re.search(r"librdkafka \d[^<]*<td>127.0.0.1<td[^>]*>writes", page(cluster, "/clients")),
+    check(re.search(r">writes <a [^>]*>load</a><td[^>]*>librdkafka \d[^<]*<td[^>]*>127.0.0.1",
+                    page(cluster, "/clients")),
           page(cluster, "/clients"))
     producer.stop()
 
