@@ -15,7 +15,9 @@ void IdleChecker::Check(const IdleMoment& begin, const IdleMoment& end) {
     verdict_.Add("stability",
                  absl::StrFormat("term %d became %d without a fault", begin.term, end.term));
   }
-  if (begin.in_sync != end.in_sync) {
+  // A call for a move may arrive long after the fault that held it up.
+  const bool moves = begin.is_moving || end.is_moving || begin.replicas != end.replicas;
+  if (begin.in_sync != end.in_sync && !moves) {
     verdict_.Add("stability", absl::StrFormat("the ISRs had %d members and have %d without a fault",
                                               begin.in_sync, end.in_sync));
   }

@@ -16,6 +16,8 @@ struct IdleMoment {
   uint64_t events = 0;
   int32_t term = 0;
   int64_t in_sync = 0;  // members of all ISRs
+  int64_t replicas = 0;
+  bool is_moving = false;  // some partition
 };
 
 class IdleChecker {

@@ -104,6 +104,7 @@ class SimNode {
 
   // Also those that are away.
   std::vector<std::string> AllLogDirs() const;
+  bool has_log_dir_away() const { return log_dirs_.size() < AllLogDirs().size(); }
 
   // Names the log directories in another order.
   void ShuffleLogDirs(Random& random);

@@ -133,7 +133,9 @@ void Simulation::OnOutrage(const std::string& checker, const std::string& text,
 bool Simulation::Leads(const PartitionName& partition, int32_t broker) const {
   if (partition.topic == RenewedTopic().name) {  // nobody watches it
     const ImagePtr image = view_.NewestImage();
-    const TopicImage* const topic = image ? image->FindTopicByName(partition.topic) : nullptr;
+    // Those who know of a later leader may all be down.
+    if (!image || !watcher_ || image->index().value() < watcher_->newest_index()) return false;
+    const TopicImage* const topic = image->FindTopicByName(partition.topic);
     const PartitionState* const state =
         topic == nullptr ? nullptr : topic->FindPartition(PartitionIndex(partition.index));
     if (state == nullptr || state->leader != NodeId(broker)) return false;

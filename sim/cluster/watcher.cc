@@ -351,7 +351,15 @@ void Watcher::LookAtClosedLog(const Watched& watched, SimNode& node) {
   const Partition* const partition = node.broker().replicas().Find(*watched.id);
   if (partition == nullptr || partition->log() != nullptr) return;
   if (partition->cutting()) recoveries_.OnCut(node.id().value(), watched.text);
-  if (partition->fetched_anew()) recoveries_.OnSetAside(node.id().value(), watched.text);
+  if (partition->fetched_anew()) OnFetchedAnew(watched, node);
+}
+
+void Watcher::OnFetchedAnew(const Watched& watched, SimNode& node) {
+  // A log that was moving between two disks is lost with the one that is away.
+  if (node.has_log_dir_away() && scenario_.faults.Has(FaultKind::kDiskMove)) {
+    return recoveries_.OnCut(node.id().value(), watched.text);
+  }
+  recoveries_.OnSetAside(node.id().value(), watched.text);
 }
 
 std::optional<Watcher::SeenReplica> Watcher::See(const Watched& watched, SimNode& node) const {
@@ -408,7 +416,7 @@ void Watcher::LookAtReplica(Watched& watched, SimNode& node, const SeenReplica& 
   const PartitionPositions& at = replica.at;
   const int32_t id = node.id().value();
   if (replica.fetched_anew) {
-    recoveries_.OnSetAside(id, watched.text);
+    OnFetchedAnew(watched, node);
   } else if (replica.truncations == 0) {
     recoveries_.OnOpened(id, watched.text, replica.opened_end.value(),
                          node.broker().replicas().DirectoryOf(*watched.id));
@@ -478,6 +486,8 @@ void Watcher::LookAtLeader(Watched& watched, SimNode& node, const SeenReplica& s
 void Watcher::LookAtFollowers(const Watched& watched, SimNode& node, const SeenReplica& leader) {
   // A disk of earlier days has other records until its node has fetched anew.
   if (scenario_.faults.Has(FaultKind::kOldDirectory)) return;
+  // What it appended just before it died is not seen, and a follower may have it.
+  if (node.up() && node.died_in_write()) return;
   for (size_t i = 0; i < nodes_.size(); ++i) {
     const std::optional<SeenReplica>& held = watched.seen[i];
     const int32_t follower = nodes_[i]->id().value();
@@ -510,6 +520,8 @@ IdleMoment Watcher::Moment() const {
   moment.term = shown_term_;
   for (const Watched& watched : partitions_) {
     moment.in_sync += static_cast<int64_t>(watched.state.isr.size());
+    moment.replicas += static_cast<int64_t>(watched.state.replicas.size());
+    moment.is_moving = moment.is_moving || !watched.state.move.empty();
   }
   return moment;
 }

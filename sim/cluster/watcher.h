@@ -65,6 +65,8 @@ class Watcher {
   IdleMoment Moment() const;
   // By the newest image that any node ever had; kNoNode if the partition has none.
   NodeId LeaderOf(const PartitionName& partition) const;
+  // Of the newest image that any node has had.
+  int64_t newest_index() const { return newest_index_; }
 
   // How often a replica has left a partition.
   uint64_t replicas_moved() const;
@@ -139,6 +141,7 @@ class Watcher {
   // The replica's log is being cut, or was damaged and the one that takes its place is not open
   // yet.
   void LookAtClosedLog(const Watched& watched, SimNode& node);
+  void OnFetchedAnew(const Watched& watched, SimNode& node);
   void LookAtPartition(Watched& watched);
   void LookAtReplica(Watched& watched, SimNode& node, const SeenReplica& replica);
   void LookAtLeader(Watched& watched, SimNode& node, const SeenReplica& leader);
