@@ -212,7 +212,7 @@ def test_why_tells_who_deleted_what_nobody_had_read(fixture):
         found = findings(node, *question)["group-records-gone"]
         check("350 records of orders were deleted unread by group billing" in found["what"], found)
         check("retention.ms=1000 (before: 604800000, or" in found["because"], found)
-        check("IncrementalAlterConfigs" in found["because"] and found["now"], found)
+        check("by client 'quorate-cli'" in found["because"] and found["now"], found)
     check("group-without-members" not in findings(node, "group", "billing"), "what is gone waits")
     undo = found["next"].split("#", maxsplit=1)[0].split()[1:]
     on(node, *undo, "--yes")
