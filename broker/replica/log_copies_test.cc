@@ -103,6 +103,16 @@ TEST_F(LogCopiesTest, TheCopyThatTheMetadataNamesCountsWhateverOrderTheDirectori
   EXPECT_EQ(DirectoryOf(IdOf('b')), "/b");
 }
 
+TEST_F(LogCopiesTest, AllCopiesOfAReplicaThatHasLeftAreSetAside) {
+  MakeCopy('a', {{1, 9}});
+  MakeCopy('b', {{1, 2}});
+  Begin("ab");
+  manager_->SetAsideUnassigned({}, nullptr);
+  loop_.RunPosted();
+  EXPECT_EQ(StraysIn("/a"), 1);
+  EXPECT_EQ(StraysIn("/b"), 1);
+}
+
 // As earlier versions did when they had begun another metadata log.
 // A disk was away when a deleted topic came back, and its replica began anew on another one.
 TEST_F(LogCopiesTest, WhatWasKeptOnADiskThatWasAwayIsNoLongerTheReplica) {

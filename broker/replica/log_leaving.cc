@@ -85,7 +85,7 @@ void LogManager::SetAsideUnassigned(const std::set<std::string>& assigned,
     QCHECK(key.has_value());
     const LogName name{key->first, key->second,
                        whole_elsewhere ? whole_elsewhere(key->first, key->second) : Uuid()};
-    RunSerial(directory_name, [this, name, directory_name] {
+    Task leave = [this, name, directory_name] {
       if (name.topic_id.is_zero()) return LeaveForGood(name, Fate::kSetAside);
       env_.pool->RunThen(
           env_.loop,
@@ -95,6 +95,14 @@ void LogManager::SetAsideUnassigned(const std::set<std::string>& assigned,
           guard_.Wrap([this, name](const std::optional<Uuid>& topic) {
             LeaveForGood(name, topic == name.topic_id ? Fate::kRemove : Fate::kSetAside);
           }));
+    };
+    RunSerial(directory_name, [this, name, directory_name, leave = std::move(leave)]() mutable {
+      const auto place = places_.find(directory_name);
+      const bool has_copies = place != places_.end() && !place->second->id.is_zero() &&
+                              copies_.contains(directory_name);
+      if (!has_copies) return std::move(leave)();
+      // Copies in other directories are set aside first.
+      ChooseCopy(name, place->second->id, std::move(leave));
     });
   }
 }
