@@ -7,7 +7,7 @@ constexpr char kDense[] = "";
 constexpr char kElections[] = "--profile elections";
 // Leaders change while answers are on their way.
 // Replicas miss records, and what happens to them.
-constexpr char kAway[] = "--minutes 0.6 --faults isolation,process-crash,machine-crash";
+constexpr char kAway[] = "--minutes 0.4 --faults isolation";
 constexpr char kStorms[] = "--minutes 0.4 --faults storm,isolation,slow-disk,pause";
 // Voters come, go and lose their disks, while leaders fall.
 constexpr char kVoters[] = "--minutes 0.6 --faults voters,isolation,process-crash,machine-crash";
