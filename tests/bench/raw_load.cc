@@ -7,15 +7,18 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <poll.h>
+#include <sys/prctl.h>
 #include <sys/socket.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
+#include <csignal>
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
 #include <ctime>
+#include <deque>
 #include <map>
 #include <optional>
 #include <string>
@@ -24,6 +27,7 @@
 
 #include "storage/record_batch_builder.h"
 #include "tests/bench/flags.h"
+#include "tests/bench/latency_histogram.h"
 
 namespace quorate::bench {
 namespace {
@@ -31,7 +35,8 @@ namespace {
 constexpr std::string_view kUsage =
     "usage: raw_load --topic=T --leader=PORT... (of partition 0, 1, ...; on loopback)\n"
     "  [--do=produce|read|tail] [--batch=BYTES] [--record-size=BYTES] [--in-flight=N] [--acks=N]\n"
-    "  [--seconds=S] [--mb=N] [--session=PARTITIONS]\n"
+    "  [--seconds=S] [--mb=N] [--session=PARTITIONS] [--lz4=1] [--rate=REQUESTS_A_SECOND]\n"
+    "With a rate it does not wait for answers, and tells how long they take; SIGINT ends it.\n"
     "A partition whose PORT is 0 gets nothing. A session also has the next ones, which are empty.\n"
     "read ends at the end of partition 0; tail waits there, and ends when nothing comes.";
 constexpr int64_t kPatienceMs = 30'000;
@@ -83,7 +88,8 @@ int ConnectTo(const std::string& port) {
 
 struct Tally {
   int64_t requests = 0;  // that were answered
-  int64_t bytes = 0;     // of their batches
+  int64_t bytes = 0;     // of their batches, before compression
+  LatencyHistogram latency;
 };
 
 // The requests for one leader, one after the other and then from the first again.
@@ -92,18 +98,68 @@ struct Lane {
   std::string round;
   size_t sent = 0;  // bytes, of all rounds
   size_t answered = 0;
-  std::string answers;  // that are not whole yet
+  std::string answers;         // that are not whole yet
+  std::deque<double> sent_at;  // of those without an answer, at a rate
 };
 
-std::string BatchOf(int64_t bytes, int64_t record_size) {
-  std::string value(static_cast<size_t>(record_size), 0);
-  for (char& byte : value) byte = static_cast<char>(std::rand());
-  RecordBatchBuilder batch;
+// Every request has the same size.
+struct Requests {
+  std::map<std::string, Lane> lanes;  // by port
+  size_t size = 0;
+  int64_t batch_bytes = 0;  // before compression
+  size_t error_at = 0;      // in an answer
+};
+
+// Values are words of a small vocabulary, which lz4 shrinks to less than half.
+RecordBatchBuilder BatchOf(const Flags& flags) {
+  constexpr size_t kWord = 10;
+  const int64_t record_size = flags.Number("record-size", 1000);
+  std::string words(256 * kWord, 0);
+  for (char& byte : words) byte = static_cast<char>(std::rand());
+  RecordBatchBuilder batch(
+      {.codec = flags.Number("lz4", 0) != 0 ? CompressionCodec::kLz4 : CompressionCodec::kNone});
   const WallMillis now = std::time(nullptr) * 1000;
+  const int64_t most = flags.Number("batch", 16384);
   do {
+    std::string value;
+    while (std::ssize(value) < record_size) value += words.substr(std::rand() % 256 * kWord, kWord);
+    value.resize(static_cast<size_t>(record_size));
     batch.Add(now, std::nullopt, value);
-  } while (static_cast<int64_t>(batch.size_bytes()) + record_size + 12 <= bytes);
-  return batch.Build();
+  } while (static_cast<int64_t>(batch.size_bytes()) + record_size + 12 <= most);
+  return batch;
+}
+
+Requests Connect(const Flags& flags) {
+  const std::string topic = flags.Text("topic", "");
+  RecordBatchBuilder builder = BatchOf(flags);
+  Requests requests;
+  requests.batch_bytes = static_cast<int64_t>(builder.size_bytes());
+  requests.error_at = 8 + OnePartition(topic, 0).size();
+  const std::string batch = builder.Build();
+  int64_t partition = 0;
+  for (const std::string& port : flags.All("leader")) {
+    const std::string request =
+        Frame(0, 7,
+              Number(-1, 2) + Number(flags.Number("acks", 1), 2) + Number(kPatienceMs, 4) +
+                  OnePartition(topic, partition++) + Number(std::ssize(batch), 4) + batch);
+    requests.size = request.size();
+    if (port != "0") requests.lanes[port].round += request;
+  }
+  for (auto& [port, lane] : requests.lanes) lane.fd = ConnectTo(port);
+  return requests;
+}
+
+// Sends until so many bytes are sent in all, or the socket is full.
+void SendUpTo(size_t goal, Lane* lane) {
+  while (lane->sent < goal) {
+    const size_t at = lane->sent % lane->round.size();
+    const ssize_t put =
+        send(lane->fd, lane->round.data() + at,
+             std::min(goal - lane->sent, lane->round.size() - at), MSG_DONTWAIT | MSG_NOSIGNAL);
+    Require(put > 0 || errno == EAGAIN, "a leader has closed its connection");
+    if (put < 0) return;
+    lane->sent += static_cast<size_t>(put);
+  }
 }
 
 // Reads what has come, and returns how many answers are whole by it.
@@ -125,22 +181,8 @@ int64_t TakeAnswers(Lane* lane, size_t error_at) {
 }
 
 Tally Produce(const Flags& flags, double until) {
-  const std::string topic = flags.Text("topic", "");
-  const std::string batch =
-      BatchOf(flags.Number("batch", 16384), flags.Number("record-size", 1000));
   const auto in_flight = static_cast<size_t>(flags.Number("in-flight", 5));
-  std::map<std::string, Lane> lanes;
-  size_t size = 0;  // of each request
-  int64_t partition = 0;
-  for (const std::string& port : flags.All("leader")) {
-    const std::string request =
-        Frame(0, 7,
-              Number(-1, 2) + Number(flags.Number("acks", 1), 2) + Number(kPatienceMs, 4) +
-                  OnePartition(topic, partition++) + Number(std::ssize(batch), 4) + batch);
-    size = request.size();
-    if (port != "0") lanes[port].round += request;
-  }
-  for (auto& [port, lane] : lanes) lane.fd = ConnectTo(port);
+  auto [lanes, size, batch_bytes, error_at] = Connect(flags);
   const int64_t most = flags.Number("mb", 1000) * 1'000'000;
   Tally tally;
   while (true) {
@@ -151,15 +193,7 @@ Tally Produce(const Flags& flags, double until) {
       // At the end a request that was begun is still finished.
       const size_t goal =
           ends ? (lane.sent + size - 1) / size * size : (lane.answered + in_flight) * size;
-      while (lane.sent < goal) {
-        const size_t at = lane.sent % lane.round.size();
-        const ssize_t put =
-            send(lane.fd, lane.round.data() + at,
-                 std::min(goal - lane.sent, lane.round.size() - at), MSG_DONTWAIT | MSG_NOSIGNAL);
-        Require(put > 0 || errno == EAGAIN, "a leader has closed its connection");
-        if (put < 0) break;
-        lane.sent += static_cast<size_t>(put);
-      }
+      SendUpTo(goal, &lane);
       is_owed = is_owed || lane.answered * size < goal;
       waits.push_back({lane.fd, static_cast<short>(POLLIN | (lane.sent < goal ? POLLOUT : 0)), 0});
     }
@@ -167,10 +201,50 @@ Tally Produce(const Flags& flags, double until) {
     Require(poll(waits.data(), waits.size(), kPatienceMs) > 0, "no answer");
     auto wait = waits.begin();
     for (auto& [port, lane] : lanes) {
-      if (((wait++)->revents & ~POLLOUT) != 0)
-        tally.requests += TakeAnswers(&lane, 8 + OnePartition(topic, 0).size());
+      if (((wait++)->revents & ~POLLOUT) != 0) tally.requests += TakeAnswers(&lane, error_at);
     }
-    tally.bytes = tally.requests * std::ssize(batch);
+    tally.bytes = tally.requests * batch_bytes;
+  }
+}
+
+volatile std::sig_atomic_t is_interrupted = 0;
+
+// The leaders get a request in turn. Its time counts from when it is due and this thread awake,
+// also while the socket is full.
+Tally ProduceAtRate(const Flags& flags, double until) {
+  auto [lanes, size, batch_bytes, error_at] = Connect(flags);
+  const double pause = 1.0 / static_cast<double>(flags.Number("rate", 1));
+  std::signal(SIGINT, [](int) { is_interrupted = 1; });
+  prctl(PR_SET_TIMERSLACK, 1);
+  Tally tally;
+  auto turn = lanes.begin();
+  int64_t begun = 0;
+  for (double due = Seconds();;) {
+    const double now = Seconds();
+    const bool ends = is_interrupted != 0 || now >= until;
+    for (; !ends && due <= now; due += pause, ++begun) {
+      turn->second.sent_at.push_back(now);
+      if (++turn == lanes.end()) turn = lanes.begin();
+    }
+    if (ends && tally.requests == begun) return tally;
+    std::vector<pollfd> waits;
+    for (auto& [port, lane] : lanes) {
+      const size_t goal = (lane.answered + lane.sent_at.size()) * size;
+      SendUpTo(goal, &lane);
+      waits.push_back({lane.fd, static_cast<short>(POLLIN | (lane.sent < goal ? POLLOUT : 0)), 0});
+    }
+    const auto ns = ends ? kPatienceMs * 1'000'000 : std::max<int64_t>((due - Seconds()) * 1e9, 0);
+    const timespec wait{ns / 1'000'000'000, ns % 1'000'000'000};
+    Require(ppoll(waits.data(), waits.size(), &wait, nullptr) != 0 || !ends, "no answer");
+    auto ready = waits.begin();
+    for (auto& [port, lane] : lanes) {
+      if (((ready++)->revents & ~POLLOUT) == 0) continue;
+      for (int64_t n = TakeAnswers(&lane, error_at); n > 0; --n, lane.sent_at.pop_front()) {
+        tally.latency.Add(static_cast<int64_t>((Seconds() - lane.sent_at.front()) * 1e9));
+        ++tally.requests;
+        tally.bytes += batch_bytes;
+      }
+    }
   }
 }
 
@@ -240,7 +314,7 @@ int main(int argc, char** argv) {
   using namespace quorate::bench;  // NOLINT: this program's own
   const Flags flags(argc, argv,
                     {"topic", "leader", "do", "batch", "record-size", "in-flight", "acks",
-                     "seconds", "mb", "session"},
+                     "seconds", "mb", "session", "lz4", "rate"},
                     kUsage);
   const std::string what = flags.Text("do", "produce");
   Require(flags.Has("topic") && flags.Has("leader") &&
@@ -248,11 +322,13 @@ int main(int argc, char** argv) {
           kUsage.data());
   const double begin = Seconds();
   const double until = begin + static_cast<double>(flags.Number("seconds", 2));
-  const Tally tally =
-      what == "produce" ? Produce(flags, until) : Fetch(flags, until, what == "tail");
-  std::printf(R"({"requests":%lld,"bytes":%lld,"seconds":%.4f,"cpu_seconds":%.4f})"
+  const Tally tally = what != "produce"   ? Fetch(flags, until, what == "tail")
+                      : flags.Has("rate") ? ProduceAtRate(flags, until)
+                                          : Produce(flags, until);
+  std::printf(R"({"requests":%lld,"bytes":%lld,"seconds":%.4f,"cpu_seconds":%.4f,"ms":%s})"
               "\n",
               static_cast<long long>(tally.requests), static_cast<long long>(tally.bytes),
-              Seconds() - begin, static_cast<double>(std::clock()) / CLOCKS_PER_SEC);
+              Seconds() - begin, static_cast<double>(std::clock()) / CLOCKS_PER_SEC,
+              tally.latency.ToJson().c_str());
   return 0;
 }

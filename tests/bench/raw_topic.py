@@ -1,0 +1,113 @@
+"""A topic for raw_load, the client that is not the limit, on either product."""
+
+import argparse
+import contextlib
+import itertools
+import os
+import subprocess
+import sys
+import time
+from collections.abc import Iterator
+from typing import Any
+
+import bench_common as common
+
+_SERIALS = itertools.count(1)
+
+
+class RawTopic:
+    """A record counts as written when it is in the page cache of the in-sync replicas.
+
+    raw_load writes to the partitions that a broker of `leaders` leads (default: to all), and reads
+    partition 0. It runs on core 1 if there is one broker, which has core 0.
+    """
+
+    def __init__(self, cluster: Any, partitions: int, leaders: tuple[int, ...] = ()) -> None:
+        self._cluster = cluster
+        self._name = f"raw-{next(_SERIALS)}"
+        nodes = len(cluster.nodes)
+        self._admin = [common.program("produce_load"), f"--bootstrap={cluster.bootstrap}",
+                       f"--topic={self._name}"]
+        configs = [f"min.insync.replicas={min(nodes, 2)}", "file.delete.delay.ms=100",
+                   *(["quorate.durability=os"] if cluster.name == "quorate" else [])]
+        common.run_json([*self._admin, "--do=create", f"--partitions={partitions}",
+                         f"--replication={nodes}", *(f"--config={one}" for one in configs)])
+        common.kafka_wire.wait_leaders(cluster.addresses, self._name, partitions, 30)
+        topics = common.kafka_wire.metadata(cluster.addresses[0], [self._name]).topics
+        _, led_by = topics[self._name]
+        ports = [0 if leaders and led_by[n] not in leaders else cluster.nodes[led_by[n] - 1].port
+                 for n in range(partitions)]
+        self._load = [*(["taskset", "-c", "1"] if nodes == 1 else []), common.program("raw_load"),
+                      f"--topic={self._name}", f"--acks={-1 if nodes > 1 else 1}"]
+        self._leaders = [f"--leader={port}" for port in ports]
+
+    def __enter__(self) -> "RawTopic":
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        common.run_json([*self._admin, "--do=delete"])
+        os.sync()  # or the next run would share its core with the writing of this one's records
+
+    def command(self, first_only: bool = False, **flags: object) -> list[str]:
+        """`flags`: those of raw_load."""
+        return [*self._load, *self._leaders[:1 if first_only else None],
+                *(f"--{name.replace('_', '-')}={value}" for name, value in flags.items())]
+
+    def wait_served(self, **flags: Any) -> None:
+        """A broker may name itself as leader a moment before it is one."""
+        deadline = time.monotonic() + 10
+        while True:
+            try:
+                common.run_json(self.command(mb=1, **flags))
+                return
+            except common.ClusterError:
+                if time.monotonic() > deadline:
+                    raise
+
+    def forget_pages(self) -> None:
+        """Of partition 0 on the first broker, with its indexes."""
+        for path in self._cluster.nodes[0].data_dir.glob(f"{self._name}-0/0*"):
+            with contextlib.suppress(FileNotFoundError), path.open("rb") as file:
+                os.fsync(file.fileno())
+                os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+
+
+@contextlib.contextmanager
+def cores_awake() -> Iterator[None]:
+    """Keeps each core busy with a task that gives way to all others, as idle=poll would.
+
+    A virtual core that sleeps loses its place on the host, which may take milliseconds to give it
+    back: more than either product needs for a request.
+    """
+    spin = "import os\nparent = os.getppid()\nwhile os.getppid() == parent: os.sched_yield()"
+    with contextlib.ExitStack() as stack:
+        for core in os.sched_getaffinity(0):
+            argv = ["chrt", "--idle", "0", "taskset", "-c", str(core), sys.executable, "-c", spin]
+            stack.callback(stack.enter_context(subprocess.Popen(argv)).kill)
+        yield
+
+
+def parser_of(about: str | None) -> argparse.ArgumentParser:
+    parser = argparse.ArgumentParser(description=about)
+    parser.add_argument("--quorate", required=True, type=os.path.abspath)
+    parser.add_argument("--pairs", type=int, default=5)
+    parser.add_argument("--warm", type=int, default=8, help="seconds of each of three loads")
+    parser.add_argument("--rows", type=lambda text: text.split(","))
+    parser.add_argument("--old", type=os.path.abspath)
+    parser.add_argument("--let-sleep", action="store_true", help="idle cores may sleep")
+    return parser
+
+
+@contextlib.contextmanager
+def two_clusters(options: argparse.Namespace, nodes: int) -> Iterator[tuple[Any, Any]]:
+    """Quorate, and Apache Kafka or the earlier Quorate of --old. A single broker has core 0."""
+    with contextlib.ExitStack() as stack:
+        mine, theirs = (common.make_cluster(side, nodes, binary, cpus=[0] if nodes == 1 else None)
+                        for side, binary in (("Q", options.quorate),
+                                             ("Q" if options.old else "K", options.old)))
+        for cluster in (mine, theirs):
+            stack.callback(cluster.close)
+            cluster.start()
+        if not options.let_sleep:
+            stack.enter_context(cores_awake())
+        yield mine, theirs
