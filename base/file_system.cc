@@ -2,9 +2,15 @@
 
 #include "absl/strings/str_format.h"
 #include "base/fault_point.h"
+#include "base/file_pages.h"
 #include "base/status_macros.h"
 
 namespace quorate {
+
+const FilePages& File::pages() const {
+  static const FilePages kAlwaysInMemory;
+  return kAlwaysInMemory;
+}
 
 absl::StatusOr<std::string> FileSystem::ReadFile(const std::string& path, int64_t max_bytes) {
   Q_ASSIGN_OR_RETURN(std::shared_ptr<File> file, Open(path, OpenMode::kRead));

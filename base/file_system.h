@@ -3,8 +3,9 @@
 // FileSystem is the only way to files. The real one is in base/posix; the simulated one loses,
 // tears and corrupts what was not synced.
 //
-// All calls may block; on a loop only those that touch the page cache (WriteAt, small ReadAt) are
-// allowed, the rest runs on the BlockingPool. Paths are absolute or relative to the process.
+// All calls may block; on a loop only those that touch the page cache (WriteAt, ReadAt of pages
+// that are in memory) are allowed, the rest runs on the BlockingPool. Paths are absolute or
+// relative to the process.
 #pragma once
 
 #include <cstdint>
@@ -19,6 +20,8 @@
 #include "absl/status/statusor.h"
 
 namespace quorate {
+
+class FilePages;
 
 // Read-only view of a file's first bytes(). Stays valid while it lives, also after the file was
 // removed. What WriteAt changed inside the range shows; bytes past the size at mapping time are
@@ -61,12 +64,8 @@ class File {
   // When its contents last changed, in wall-clock ms; nullopt where files have no times.
   virtual std::optional<int64_t> ModifiedAt() const { return std::nullopt; }
 
-  // Asks for what memory keeps of the range, and the disk has, to be dropped: the next ReadAt then
-  // shows what is on the disk. Without effect where nothing stands between the two.
-  virtual void DropCached(int64_t offset, int64_t length) const {
-    static_cast<void>(offset);
-    static_cast<void>(length);
-  }
+  // Valid as long as this file.
+  virtual const FilePages& pages() const;
 
   virtual absl::StatusOr<std::shared_ptr<const FileMapping>> Map() const = 0;
 

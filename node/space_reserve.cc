@@ -81,9 +81,7 @@ class SpaceReserve::ServedFile final : public File {
   absl::Status Truncate(int64_t size) override { return file_->Truncate(size); }
   absl::StatusOr<int64_t> Size() const override { return file_->Size(); }
   std::optional<int64_t> ModifiedAt() const override { return file_->ModifiedAt(); }
-  void DropCached(int64_t offset, int64_t length) const override {
-    file_->DropCached(offset, length);
-  }
+  const FilePages& pages() const override { return file_->pages(); }
   absl::StatusOr<std::shared_ptr<const FileMapping>> Map() const override { return file_->Map(); }
   const std::string& path() const override { return file_->path(); }
   int descriptor() const override { return file_->descriptor(); }

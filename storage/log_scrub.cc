@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/fault_point.h"
+#include "base/file_pages.h"
 #include "base/status_macros.h"
 #include "storage/batch_reader.h"
 #include "storage/damage.h"
@@ -112,10 +113,10 @@ absl::Status ScrubJob::Run() {
     }
     const int64_t begin = place_.position;
     const int64_t stop = std::min(begin + bytes_ - bytes_read_, part.end);
-    part.file->DropCached(begin, stop - begin);
+    part.file->pages().Drop(begin, stop - begin);
     Q_RETURN_IF_ERROR(Read(part, stop));
     // What nobody else reads need not stay in memory.
-    part.file->DropCached(begin, place_.position - begin);
+    part.file->pages().Drop(begin, place_.position - begin);
   }
   return absl::OkStatus();
 }

@@ -19,6 +19,7 @@
 #include "absl/strings/str_format.h"
 #include "base/check.h"
 #include "base/posix/posix_error.h"
+#include "base/posix/posix_file_pages.h"
 #include "base/status_macros.h"
 
 namespace quorate {
@@ -137,10 +138,7 @@ class PosixFile final : public File {
     return int64_t{attributes.st_mtim.tv_sec} * 1000 + attributes.st_mtim.tv_nsec / 1000000;
   }
 
-  void DropCached(int64_t offset, int64_t length) const override {
-    // Advice: a refusal costs nothing but the view past the cache.
-    static_cast<void>(posix_fadvise(fd_.get(), offset, length, POSIX_FADV_DONTNEED));
-  }
+  const FilePages& pages() const override { return pages_; }
 
   absl::StatusOr<std::shared_ptr<const FileMapping>> Map() const override {
     Q_ASSIGN_OR_RETURN(const int64_t size, Size());
@@ -157,6 +155,7 @@ class PosixFile final : public File {
   const std::string path_;
   const Descriptor fd_;
   SyncWatch* const syncs_;
+  const PosixFilePages pages_{fd_.get(), path_, syncs_};
 };
 
 absl::Status PosixFile::WriteAt(int64_t offset, std::span<const std::string_view> pieces) {

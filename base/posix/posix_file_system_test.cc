@@ -1,10 +1,13 @@
 #include "base/posix/posix_file_system.h"
 
+#include <linux/magic.h>
 #include <sys/resource.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 #include <string>
 
+#include "base/file_pages.h"
 #include "base/file_system_contract.h"
 #include "base/posix/contract_worlds.h"
 #include "gtest/gtest.h"
@@ -73,6 +76,26 @@ TEST(PosixFileSystemTest, PreallocateOfTooMuchIsResourceExhausted) {
   const absl::Status status = (*file)->Preallocate(0, int64_t{1} << 60);
   EXPECT_TRUE(status.ok() || status.code() == absl::StatusCode::kResourceExhausted) << status;
   EXPECT_EQ(*(*file)->Size(), 0);
+}
+
+TEST(PosixFileSystemTest, DroppedPagesAreNotInMemoryUntilTheyAreLoaded) {
+  constexpr int64_t kHalf = 4 << 20;
+  TemporaryDirectory directory;
+  PosixFileSystem fs;
+  const std::shared_ptr<File> file = *fs.Open(directory.path() + "/f", OpenMode::kCreate);
+  const std::string bytes(kHalf, 'x');
+  const std::string_view pieces[] = {bytes, bytes};
+  ASSERT_TRUE(file->WriteAt(0, pieces).ok() && file->Sync().ok());
+  const FilePages& pages = file->pages();
+  EXPECT_EQ(pages.InMemory(1, 2 * kHalf - 2), 2 * kHalf - 2);
+  pages.Drop(kHalf, kHalf);
+  struct statfs where;
+  ASSERT_EQ(statfs(directory.path().c_str(), &where), 0);
+  if (where.f_type == TMPFS_MAGIC) GTEST_SKIP() << "this file system has no disk";
+  EXPECT_EQ(pages.InMemory(10, kHalf), kHalf - 10);
+  EXPECT_EQ(pages.InMemory(kHalf + 10, 1), 0);
+  pages.Load(kHalf + 10, kHalf - 10);
+  EXPECT_EQ(pages.InMemory(0, 2 * kHalf), 2 * kHalf);
 }
 
 }  // namespace

@@ -7,12 +7,12 @@
 
 namespace quorate {
 
-SyncWatch::Scope::Scope(SyncWatch* watch, const std::string& path) : watch_(watch) {
+SyncWatch::Scope::Scope(SyncWatch* watch, const std::string& path, Call call) : watch_(watch) {
   if (watch_ == nullptr) return;
   const MonoTime now = watch_->clock_->Now();
   const MutexLock lock(&watch_->mu_);
   number_ = ++watch_->last_;
-  watch_->running_[number_] = {path, now};
+  watch_->running_[number_] = {path, now, call};
 }
 
 SyncWatch::Scope::~Scope() {
@@ -21,8 +21,10 @@ SyncWatch::Scope::~Scope() {
   const MutexLock lock(&watch_->mu_);
   const auto ended = watch_->running_.find(number_);
   const Micros took = now - ended->second.since;
-  watch_->times_.Add(took);
-  if (watch_->observer_ && took >= watch_->slow_) watch_->observer_(ended->second.path, took);
+  if (ended->second.call == Call::kSync) {
+    watch_->times_.Add(took);
+    if (watch_->observer_ && took >= watch_->slow_) watch_->observer_(ended->second.path, took);
+  }
   watch_->running_.erase(ended);
 }
 
@@ -39,7 +41,8 @@ absl::Status SyncWatch::Check(Micros limit) const {
   const Running& oldest = running_.begin()->second;
   if (now - oldest.since < limit) return absl::OkStatus();
   return absl::UnavailableError(
-      absl::StrFormat("%s: its sync has not returned for %d ms; the disk stands still", oldest.path,
+      absl::StrFormat("%s: its %s has not returned for %d ms; the disk stands still", oldest.path,
+                      oldest.call == Call::kSync ? "sync" : "read",
                       std::chrono::duration_cast<Millis>(now - oldest.since).count()));
 }
 

@@ -22,10 +22,14 @@ class SyncWatch {
   SyncWatch(const SyncWatch&) = delete;
   SyncWatch& operator=(const SyncWatch&) = delete;
 
-  // One sync, under way while it lives. `watch` may be null; else it outlives this.
+  // A read that the pool makes for a loop is checked like a sync, and is neither timed nor
+  // observed.
+  enum class Call : uint8_t { kSync, kRead };
+
+  // One call, under way while it lives. `watch` may be null; else it outlives this.
   class Scope {
    public:
-    Scope(SyncWatch* watch, const std::string& path);
+    Scope(SyncWatch* watch, const std::string& path, Call call = Call::kSync);
     ~Scope();
     Scope(const Scope&) = delete;
     Scope& operator=(const Scope&) = delete;
@@ -35,7 +39,7 @@ class SyncWatch {
     uint64_t number_ = 0;
   };
 
-  // OK as long as no sync has been under way for `limit` or longer; else kUnavailable, naming the
+  // OK as long as no call has been under way for `limit` or longer; else kUnavailable, naming the
   // file of the one that began first.
   absl::Status Check(Micros limit) const;
 
@@ -52,6 +56,7 @@ class SyncWatch {
   struct Running {
     std::string path;
     MonoTime since;
+    Call call = Call::kSync;
   };
 
   const Clock* const clock_;

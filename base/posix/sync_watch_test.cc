@@ -64,5 +64,16 @@ TEST(SyncWatchTest, TheFirstOfSeveralIsNamed) {
   EXPECT_TRUE(watch.Check(Millis(11)).ok());
 }
 
+TEST(SyncWatchTest, AReadIsCheckedAndNotTimed) {
+  SetClock clock;
+  SyncWatch watch(&clock);
+  std::optional<SyncWatch::Scope> read(std::in_place, &watch, "/data/a", SyncWatch::Call::kRead);
+  clock.now = clock.now + Millis(100);
+  EXPECT_EQ(watch.Check(Millis(100)).message(),
+            "/data/a: its read has not returned for 100 ms; the disk stands still");
+  read.reset();
+  EXPECT_EQ(watch.times().count(), 0);
+}
+
 }  // namespace
 }  // namespace quorate

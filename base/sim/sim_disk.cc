@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/check.h"
+#include "base/file_pages.h"
 #include "base/sim/process.h"
 #include "base/status_macros.h"
 
@@ -53,7 +54,7 @@ class SimMapping final : public FileMapping {
   std::string bytes_;
 };
 
-class SimDisk::OpenFile final : public File {
+class SimDisk::OpenFile final : public File, private FilePages {
  public:
   OpenFile(SimDisk& disk, std::string path, std::shared_ptr<SimInode> inode, bool writable)
       : disk_(disk),
@@ -72,6 +73,7 @@ class SimDisk::OpenFile final : public File {
     const int64_t size = static_cast<int64_t>(inode_->current.size());
     if (offset >= size) return 0;
     const size_t count = std::min(length, static_cast<size_t>(size - offset));
+    if (Warm(offset, static_cast<int64_t>(count))) ++disk_.cold_reads_;
     std::memcpy(out, inode_->current.data() + offset, count);
     return count;
   }
@@ -137,6 +139,7 @@ class SimDisk::OpenFile final : public File {
   }
 
   absl::StatusOr<std::shared_ptr<const FileMapping>> Map() const override {
+    if (Warm(0, std::ssize(inode_->current))) ++disk_.cold_reads_;
     auto mapping = std::make_shared<SimMapping>(inode_->current);
     std::erase_if(inode_->mappings, [](const auto& weak) { return weak.expired(); });
     inode_->mappings.push_back(mapping);
@@ -146,8 +149,23 @@ class SimDisk::OpenFile final : public File {
   std::optional<int64_t> ModifiedAt() const override { return disk_.modified_at; }
   const std::string& path() const override { return path_; }
   int descriptor() const override { return -1; }
+  const FilePages& pages() const override { return *this; }
 
  private:
+  int64_t InMemory(int64_t offset, int64_t length) const override {
+    const auto cold = inode_->cold_pages.lower_bound(offset / kPage);
+    if (cold == inode_->cold_pages.end()) return length;
+    return std::clamp<int64_t>(*cold * kPage - offset, 0, length);
+  }
+  void Load(int64_t offset, int64_t length) const override { Warm(offset, length); }
+  // True if a page of the range was not in memory.
+  bool Warm(int64_t offset, int64_t length) const {
+    if (length == 0 || InMemory(offset, length) == length) return false;
+    std::set<int64_t>& cold = inode_->cold_pages;
+    cold.erase(cold.lower_bound(offset / kPage), cold.upper_bound((offset + length - 1) / kPage));
+    return true;
+  }
+
   bool Dead() const { return disk_.IsGone(generation_); }
   absl::Status CheckWritable() const {
     if (Dead()) return Gone();
@@ -172,6 +190,7 @@ class SimDisk::OpenFile final : public File {
   }
   void MarkDirty(int64_t offset, int64_t length) {
     if (length <= 0) return;
+    Warm(offset, length);
     inode_->dirty_begin = std::min(inode_->dirty_begin, offset);
     inode_->dirty_end = std::max(inode_->dirty_end, offset + length);
     for (int64_t page = offset / kPage; page <= (offset + length - 1) / kPage; ++page) {
@@ -318,6 +337,15 @@ void SimDisk::Crash() {
     // A directory that was removed or renamed comes back with the files that did.
     for (std::string up(Parent(path)); directories_.insert(up).second;) up = Parent(up);
     if (seen.insert(inode.get()).second) LosePages(*inode);
+  }
+  DropPages();
+}
+
+void SimDisk::DropPages() {
+  for (const auto& [path, inode] : current_) {
+    for (int64_t page = 0; page * kPage < std::ssize(inode->current); ++page) {
+      if (!inode->dirty_pages.contains(page)) inode->cold_pages.insert(page);
+    }
   }
 }
 

@@ -7,7 +7,8 @@
 // SyncDirectory of their directory; at a crash a random number of the later ones survives.
 // Contents: each 4 KiB page written since the last Sync survives a crash, does not, or is torn:
 // each of its 512-byte sectors by a coin; the size is the old one, the new one or one between.
-// Directories themselves, and their renames, are durable at once.
+// Directories themselves, and their renames, are durable at once. After a crash no page is in
+// memory (FilePages).
 #pragma once
 
 #include <cstdint>
@@ -36,6 +37,7 @@ struct SimInode {
   std::set<int64_t> dirty_pages;    // written since the last sync ...
   int64_t dirty_begin = INT64_MAX;  // ... within these bytes
   int64_t dirty_end = 0;
+  std::set<int64_t> cold_pages;  // not in memory
   std::vector<std::weak_ptr<SimMapping>> mappings;
 
   void ForgetDirty() {
@@ -83,6 +85,8 @@ class SimDisk {
   void Crash();
   // Only the process dies: everything written stays, locks are released.
   void ProcessDied();
+  // Memory drops all pages that the disk has.
+  void DropPages();
   // Removes all files and directories but those that are, or lie in, one of `kept`, for good.
   // Nobody has a file open.
   void WipeExcept(const std::vector<std::string>& kept);
@@ -127,6 +131,8 @@ class SimDisk {
   // Pages of which a part survived a crash.
   uint64_t torn_pages() const { return torn_pages_; }
   uint64_t failed_reads() const { return failed_reads_; }
+  // Reads of pages that were not in memory, which would have waited for a real disk.
+  uint64_t cold_reads() const { return cold_reads_; }
   // Bytes in files, as of now.
   int64_t used_bytes() const;
   // Files in `directory` whose names are durable, with their paths, in order; and what of a file is
@@ -188,6 +194,7 @@ class SimDisk {
   uint64_t syncs_ = 0;
   uint64_t torn_pages_ = 0;
   uint64_t failed_reads_ = 0;
+  uint64_t cold_reads_ = 0;
 };
 
 // The disk as one process sees it. Once the process is gone every call fails and changes nothing.

@@ -44,9 +44,7 @@ class ChaosFiles::SufferingFile final : public File {
   absl::Status Truncate(int64_t size) override { return real_->Truncate(size); }
   absl::StatusOr<int64_t> Size() const override { return real_->Size(); }
   std::optional<int64_t> ModifiedAt() const override { return real_->ModifiedAt(); }
-  void DropCached(int64_t offset, int64_t length) const override {
-    real_->DropCached(offset, length);
-  }
+  const FilePages& pages() const override { return real_->pages(); }
   absl::StatusOr<std::shared_ptr<const FileMapping>> Map() const override { return real_->Map(); }
   const std::string& path() const override { return real_->path(); }
   int descriptor() const override { return real_->descriptor(); }

@@ -57,6 +57,9 @@ class MemoryFileSystem final : private OwnDisk, public sim::SimFileSystem {
     Kill();
     disk.WipeExcept({});
   }
+  // See SimDisk.
+  void DropPages() { disk.DropPages(); }
+  uint64_t cold_reads() const { return disk.cold_reads(); }
   // Each later read of `path` fails with kDataLoss, as of a bad sector.
   void FailReads(const std::string& path) { disk.faults().unreadable.insert(path); }
   void MendReads(const std::string& path) { disk.faults().unreadable.erase(path); }
