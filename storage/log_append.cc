@@ -96,7 +96,7 @@ absl::Status Log::MakeRoom(int64_t bytes, size_t batches, Offset last, WallMilli
 absl::Status Log::ReserveSpace(int64_t bytes) {
   Q_RETURN_IF_ERROR(Usable());
   Q_RETURN_IF_ERROR(EnsureActive());
-  return active().Reserve(bytes, bytes);
+  return active().Reserve(bytes, bytes, config_.segment_bytes);
 }
 
 absl::Status Log::Commit(Gather* gather) {
@@ -105,13 +105,14 @@ absl::Status Log::Commit(Gather* gather) {
   const int64_t piece = BUGGIFY("storage.preallocate_512", 1.0)    ? 512
                         : BUGGIFY("storage.preallocate_none", 1.0) ? 0
                                                                    : config_.preallocate_bytes;
-  absl::Status status = segment.Reserve(gather->bytes, piece);
+  absl::Status status = segment.Reserve(gather->bytes, piece, config_.segment_bytes);
   bool broken = absl::IsDataLoss(status);
   FAILPOINT("storage.before_append");
   if (status.ok()) {
     int64_t block = config_.zero_block_bytes;
     if (block > 0 && BUGGIFY("storage.zero_blocks_of_1k", 1.0)) block = 1024;
-    const std::string_view zeros = segment.ZerosBehind(gather->bytes, {block, gather->now});
+    const std::string_view zeros =
+        segment.ZerosBehind(gather->bytes, {block, gather->now, config_.segment_bytes});
     if (!zeros.empty()) gather->pieces.push_back(zeros);
     status = segment.Write(gather->pieces, &broken);
   }

@@ -21,6 +21,9 @@ constexpr size_t kScanChunk = 64 << 10;
 // How far the first batch with a time is looked for.
 constexpr int kFirstBatches = 64;
 constexpr int64_t kSmallestReserve = 64 << 10;
+// To cut a file waits for the disk. So a full segment keeps the rest of its reserved space, which
+// is less than a batch, if it has so many times that size.
+constexpr int64_t kSizePerWasted = 512;
 constexpr int32_t kDefaultIndexInterval = 4096;
 
 }  // namespace
@@ -108,11 +111,11 @@ void Segment::TakePlace() {
   IndexWritten();
 }
 
-absl::Status Segment::Reserve(int64_t bytes, int64_t largest) {
+absl::Status Segment::Reserve(int64_t bytes, int64_t largest, int64_t most_end) {
   const int64_t needed = size_ + bytes;
   if (largest <= 0 || needed <= reserved_end_) return absl::OkStatus();
   const int64_t piece = std::min(std::max(kSmallestReserve, size_), largest);
-  const int64_t wanted = std::max(needed, reserved_end_ + piece);
+  const int64_t wanted = std::max(needed, std::min(reserved_end_ + piece, most_end));
   absl::Status status = file_->Preallocate(reserved_end_, wanted - reserved_end_);
   int64_t reached = wanted;
   if (absl::IsResourceExhausted(status) && wanted > needed) {  // the last bytes of a disk count
@@ -175,11 +178,12 @@ void Segment::NoteAborted(const AbortedTransaction& transaction) {
 }
 
 void Segment::Seal() {
-  QCHECK(!zeros_.may_be_there());
+  QCHECK(!zeros_.MayFollow(size_));
   time_index_.MaybeAppend(max_timestamp_);
   sealed_ = true;
   index_pending_ = true;
-  if (reserved_end_ > size_) IgnoreError(Trim(), "reserved space is only wasted");
+  if (reserved_end_ - size_ > size_ / kSizePerWasted)
+    IgnoreError(Trim(), "reserved space is only wasted");
 }
 
 absl::Status Segment::Trim() {

@@ -84,9 +84,9 @@ class Segment {
 
   // --- Active segment ---
 
-  // Reserves disk space up to size() + bytes, in pieces of at most `largest`.
-  // ERRORS: kResourceExhausted if there is none.
-  absl::Status Reserve(int64_t bytes, int64_t largest);
+  // Reserves disk space up to size() + bytes, in pieces of at most `largest`, which end at
+  // `most_end` at the latest. ERRORS: kResourceExhausted if there is none.
+  absl::Status Reserve(int64_t bytes, int64_t largest, int64_t most_end);
   // Writes at size(). On an error the file is cut back to size(); *broken says if even that failed.
   absl::Status Write(std::span<const std::string_view> pieces, bool* broken);
   // The zeros that Write is to put behind `bytes` of batches; only into reserved space.
@@ -94,12 +94,13 @@ class Segment {
     return zeros_.Behind(size_, size_ + bytes, reserved_end_, rule);
   }
   // Lets the file end with its last batch.
-  absl::Status CutZeros() { return zeros_.may_be_there() ? Trim() : absl::OkStatus(); }
+  absl::Status CutZeros() { return zeros_.MayFollow(size_) ? Trim() : absl::OkStatus(); }
   // Adds to the indexes a batch that Write has written at size().
   void NoteAppended(const BatchFacts& batch, int32_t index_interval_bytes);
   bool IndexFull(int32_t index_max_bytes, size_t more) const;
   void NoteAborted(const AbortedTransaction& transaction);
-  // No append follows. Frees the reserved space. REQUIRES: no zeros follow the batches.
+  // No append follows. Frees the reserved space, unless it is little. REQUIRES: no zeros follow the
+  // batches.
   void Seal();
   // Makes a sealed segment active again. BLOCKS: opens, reads the indexes or rebuilds them.
   absl::Status Activate(int32_t index_interval_bytes);

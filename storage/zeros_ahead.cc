@@ -19,9 +19,10 @@ std::string_view ZerosAhead::Behind(int64_t begin, int64_t end, int64_t most_end
   if (begin > block_end - block) return {};  // within one block
   const std::optional<WallMillis> before = std::exchange(block_begun_, rule.now);
   const bool is_fast = before.has_value() && rule.now - *before <= kFastMs;
-  if (end - begin >= block || block_end > most_end) return {};
+  if (end - begin >= block || block_end > most_end || block_end + block > rule.segment_bytes)
+    return {};
   if (!is_fast && !BUGGIFY("storage.zeros_in_slow_logs", 1.0)) return {};
-  may_be_there_ = true;
+  end_ = block_end;
   return {kZeros, static_cast<size_t>(block_end - end)};
 }
 

@@ -32,17 +32,20 @@ class ZerosAhead {
   struct Rule {
     int64_t block_bytes = 0;  // at most kLargestBlock; 0: no zeros
     WallMillis now = 0;
+    // The last block below this size gets none: a small write that rolls finds none to cut.
+    int64_t segment_bytes = INT64_MAX;
   };
 
   // What is to follow a write of the bytes [begin, end) of the file; nothing beyond `most_end`.
   std::string_view Behind(int64_t begin, int64_t end, int64_t most_end, const Rule& rule);
   // The file ends with its last batch again.
   void OnCut() { *this = ZerosAhead(); }
-  bool may_be_there() const { return may_be_there_; }
+  // True if zeros may follow the first `size` bytes of the file.
+  bool MayFollow(int64_t size) const { return end_ > size; }
 
  private:
   std::optional<WallMillis> block_begun_;
-  bool may_be_there_ = false;
+  int64_t end_ = 0;  // of the last zeros
 };
 
 // True if the bytes from `position` to `size`, the end of `file`, can be such zeros.

@@ -116,5 +116,20 @@ TEST_F(ZerosAheadTest, TheyCostAFullDiskNoRecord) {
   EXPECT_EQ(log_->end_offset(), end + 10);
 }
 
+TEST_F(ZerosAheadTest, AFullSegmentRollsWithoutACutWhichWouldWaitForTheDisk) {
+  LogConfig config = log_->config();
+  config.segment_bytes = 1'000'000;
+  log_->UpdateConfig(config);
+  int cuts = 0;
+  files_.set_hook([&](MemoryFileSystem::Op op, const std::string& path) {
+    if (op == MemoryFileSystem::Op::kTruncate && !files_.ReadFile(path)->empty()) ++cuts;
+    return absl::OkStatus();
+  });
+  ASSERT_TRUE(Append(3000).ok());
+  EXPECT_EQ(log_->segment_count(), 4u);
+  EXPECT_EQ(cuts, 0);
+  EXPECT_EQ(FileSize(), log_->SegmentSizes().begin()->second);
+}
+
 }  // namespace
 }  // namespace quorate
