@@ -49,6 +49,7 @@ namespace quorate {
 
 class CompactionJob;
 class LeaderEpochCache;
+class LoadJob;
 class LogProducers;
 class Segment;
 class SwapJob;
@@ -151,6 +152,13 @@ class Log {
   // there is no valid batch at the position.
   absl::StatusOr<LogReadResult> Read(Offset from, Offset upper, int64_t max_bytes,
                                      bool at_least_one) const;
+
+  // What has to come from the disk before Read(from, ..., max_bytes) can be made and sent without
+  // waiting, and what is worth loading ahead (load_job.h). Run the job on the BlockingPool, pass it
+  // to CompleteLoad on the loop, and ask again: a closed segment takes two jobs. Any call may come
+  // in between. REQUIRES: max_bytes > 0; a job to complete is not empty.
+  LoadJob PrepareLoad(Offset from, int64_t max_bytes, MonoTime now) const;
+  void CompleteLoad(const LoadJob& job, MonoTime now) const;
 
   // The first record with timestamp >= `timestamp` (and offset in [log start, upper)); nullopt if
   // there is none.

@@ -16,7 +16,6 @@ namespace quorate {
 namespace {
 
 constexpr size_t kNameDigits = 20;
-constexpr size_t kLookupChunk = 8 << 10;
 constexpr size_t kScanChunk = 64 << 10;
 // How far the first batch with a time is looked for.
 constexpr int kFirstBatches = 64;
@@ -389,7 +388,7 @@ absl::StatusOr<std::optional<BatchFacts>> Segment::FindBatchAcross(int64_t start
     if (entry.has_value() && entry->position <= start) entry.reset();
     const int64_t from = entry.has_value() ? entry->position : start;
     const size_t chunk =
-        std::min(static_cast<size_t>(limit - from) + kBatchHeaderBytes, kLookupChunk);
+        std::min<size_t>(static_cast<size_t>(limit - from) + kBatchHeaderBytes, kLookupChunk);
     BatchReader reader(file, from, size_, chunk);
     bool verified = !entry.has_value();
     Offset next = kNoOffset;  // behind the batch before
@@ -437,6 +436,18 @@ absl::StatusOr<std::optional<BatchExtent>> Segment::ExtentAcross(int64_t start,
   if (known.has_value() && known->position >= start) return known;
   Q_ASSIGN_OR_RETURN(const std::optional<BatchExtent> batch, FindBatchAcross(start, limit));
   return batch;
+}
+
+ByteRange Segment::BytesAround(Offset offset) const {
+  if (const std::optional<BatchExtent> known = known_.Holding(offset)) {
+    return {known->position, known->position + known->size};
+  }
+  if (!EnsureIndexes().ok()) return {};
+  // The entry after this one is of the batch, or of a later one. A damaged one may say anything.
+  const int64_t begin = index_.Lookup(offset).value_or(IndexEntry()).position;
+  const size_t behind = index_.CountUpTo(begin) + 1;
+  const int64_t end = behind < index_.count() ? index_.At(behind).position : size_;
+  return 0 <= begin && begin <= end && end <= size_ ? ByteRange{begin, end} : ByteRange();
 }
 
 absl::StatusOr<int64_t> Segment::ScanStartForTimestamp(WallMillis timestamp) const {

@@ -22,9 +22,13 @@
 #include "storage/log_types.h"
 #include "storage/record_batch.h"
 #include "storage/sparse_index.h"
+#include "storage/warm_bytes.h"
 #include "storage/zeros_ahead.h"
 
 namespace quorate {
+
+// A lookup reads so many bytes at a time.
+inline constexpr int64_t kLookupChunk = 8 << 10;
 
 // Facts from a batch's header, and the place of the batch.
 struct BatchFacts : BatchExtent {
@@ -124,6 +128,10 @@ class Segment {
   // As the two above, for readers: batches that are known (known_batches.h) are not read.
   absl::StatusOr<BatchExtent> ExtentHolding(Offset offset, Offset gaps_to) const;
   absl::StatusOr<std::optional<BatchExtent>> ExtentAcross(int64_t start, int64_t limit) const;
+  // Bytes of the file that have the batch with `offset`, and all that is read to find it. Reads no
+  // batch. Empty if the index cannot tell.
+  ByteRange BytesAround(Offset offset) const;
+  WarmBytes& warm() const { return warm_; }
   // A batch after byte `position` that is found by the index, without reading the batches before
   // it; nullopt if there is none.
   absl::StatusOr<std::optional<BatchFacts>> FindIndexedBehind(int64_t position) const;
@@ -208,6 +216,7 @@ class Segment {
   mutable OffsetIndex index_;
   mutable TimeIndex time_index_;
   mutable KnownBatches known_{base_};
+  mutable WarmBytes warm_;
   mutable int64_t bytes_since_index_ = 0;
   mutable TimeIndexEntry max_timestamp_{kNoTimestamp, kNoOffset};
   mutable bool max_timestamp_checked_ = true;  // false: comes from a file, which may be damaged
