@@ -74,7 +74,8 @@ struct BrokerEnv {
   // Where passwords are compared, so that nothing waits for it that strangers should not hold up;
   // null: on `pool`.
   BlockingPool* login_pool = nullptr;
-  ClusterClock* clock = nullptr;  // the node's, on which `loop` runs
+  BlockingPool* read_pool = nullptr;  // see ReplicaManagerEnv
+  ClusterClock* clock = nullptr;      // the node's, on which `loop` runs
   // Control endpoints of the voters.
   std::map<NodeId, Endpoint> controllers;
   // Who leads the quorum; called on `loop`.

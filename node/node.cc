@@ -267,6 +267,7 @@ void Node::MakeBroker() {
   env.random = seams_.data_random;
   env.secrets = seams_.secrets;
   env.login_pool = seams_.login_pool;
+  env.read_pool = seams_.read_pool;
   env.clock = seams_.clock;
   for (const VoterConfig& voter : config_.voters) env.controllers[voter.id] = voter.endpoint;
   env.leader_hint = [bridge = bridge_.get()] { return bridge->leader_for_data(); };

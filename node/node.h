@@ -61,6 +61,7 @@ struct NodeSeams {
   ClusterClock* clock = nullptr;  // on which both loops run
   BlockingPool* pool = nullptr;
   BlockingPool* quorum_pool = nullptr;  // for the syncs of the metadata log alone
+  BlockingPool* read_pool = nullptr;    // see ReplicaManagerEnv
   FileSystem* files = nullptr;
   Network* data_network = nullptr;  // of data_loop, between nodes
   // The network of a client listener, by its name; empty: data_network.

@@ -211,7 +211,7 @@ constexpr FieldSetting<BrokerOptions> kCommits[] = {
 };
 
 constexpr FieldSetting<ProcessLimits> kProcess[] = {
-    {"quorate.disk.stall.timeout.ms", "After so much time in one flush the node leaves.",
+    {"quorate.disk.stall.timeout.ms", "After so much time in one flush or read the node leaves.",
      &ProcessLimits::disk_stall, 100, kInt},
 };
 

@@ -12,7 +12,7 @@
 namespace quorate {
 
 struct ProcessLimits {
-  Micros disk_stall = std::chrono::minutes(1);  // after so much time in one flush the node leaves
+  Micros disk_stall = std::chrono::minutes(1);  // the longest that a flush or a read may take
 };
 
 }  // namespace quorate

@@ -50,6 +50,7 @@ namespace quorate {
 namespace {
 
 constexpr int kPoolThreads = 4;
+constexpr int kReadThreads = 2;
 constexpr int kShutdownTimeoutMs = 60000;
 constexpr char kDataThread[] = "data";
 // Syncs that take longer are remembered: deploy/prometheus/rules.yaml warns of them, too.
@@ -127,6 +128,7 @@ class Server {
         http_("http", &clock_),
         pool_(kPoolThreads, "pool"),
         quorum_pool_(1, "quorum"),
+        read_pool_(kReadThreads, "read"),
         tls_pool_(1, "tls"),
         network_(data_.loop(), &pool_),
         rpc_server_(NewGrpcRpcServer(certificates.for_rpc())),
@@ -222,6 +224,7 @@ class Server {
     seams.clock = &clock_;
     seams.pool = &pool_;
     seams.quorum_pool = &quorum_pool_;
+    seams.read_pool = &read_pool_;
     seams.files = &files;
     seams.data_network = encrypted_.between_nodes();
     seams.network_of_listener = [this](const std::string& name) { return encrypted_.of(name); };
@@ -260,6 +263,7 @@ class Server {
   LoopThread http_;
   PosixBlockingPool pool_;
   PosixBlockingPool quorum_pool_;
+  PosixBlockingPool read_pool_;
   PosixBlockingPool tls_pool_;
   PosixNetwork network_;
   std::unique_ptr<RpcServer> rpc_server_;

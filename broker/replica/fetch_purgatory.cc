@@ -7,6 +7,7 @@
 #include "base/event_loop.h"
 #include "base/fault_point.h"
 #include "broker/replica/session_partitions.h"
+#include "proto/kafka/status_to_error.h"
 
 namespace quorate {
 
@@ -25,14 +26,26 @@ void FetchPurgatory::Evaluate(Parked* fetch, uint32_t index) {
   fetch->bytes -= slot.record_bytes;
   QCHECK_GE(fetch->bytes, 0);
   const FetchPartition& wanted = fetch->spec.partitions[index];
+  const int64_t share = std::max(wanted.max_bytes, 1);
+  if (slot.is_loading) fetch->loading_bytes -= share;
+  QCHECK_GE(fetch->loading_bytes, 0);
   const int64_t room = std::max<int64_t>(fetch->spec.max_bytes - fetch->bytes, 0);
   // The first partition with records gives one whole batch, whatever the limits.
   const bool at_least_one = fetch->bytes == 0;
   int64_t limit = std::min<int64_t>(room, wanted.max_bytes);
   if (BUGGIFY("broker.fetch_one_byte", 0.05)) limit = std::min<int64_t>(limit, 1);
-  slot = partition->ReadFor(fetch->spec, wanted, at_least_one ? std::max<int64_t>(limit, 1) : limit,
-                            at_least_one, &fetch->answer_now);
+  if (at_least_one) limit = std::max<int64_t>(limit, 1);
+  // Not much more is loaded than one answer can have.
+  const bool may_load = fetch->loading_bytes <= room;
+  slot =
+      partition->ReadFor(fetch->spec, wanted, {limit, at_least_one, may_load}, &fetch->answer_now);
   fetch->bytes += slot.record_bytes;
+  if (slot.is_loading) fetch->loading_bytes += share;
+}
+
+bool FetchPurgatory::IsReady(const Parked& fetch) {
+  if (fetch.is_overdue) return fetch.spec.is_follower() || fetch.loading_bytes == 0;
+  return fetch.answer_now || fetch.bytes >= fetch.spec.min_bytes;
 }
 
 Partition* FetchPurgatory::Resolve(Parked* fetch) const {
@@ -74,7 +87,7 @@ void FetchPurgatory::Finish(Parked* fetch, FetchDone done) {
 
 FetchId FetchPurgatory::Fetch(FetchSpec spec, FetchDone done) {
   loop_->AssertOnLoop();
-  const bool follower = spec.internal && spec.replica != kNoNode;
+  const bool follower = spec.is_follower();
   if (follower) {
     const auto older = by_follower_.find(spec.replica);
     if (older != by_follower_.end()) Answer(older->second);
@@ -93,29 +106,34 @@ FetchId FetchPurgatory::Fetch(FetchSpec spec, FetchDone done) {
     fetch->spec.max_wait = std::min(fetch->spec.max_wait, Micros(Millis(1)));
   }
   SessionPartitions* const session = fetch->spec.session.get();
-  if (IsReady(*fetch) || (count == 0 && session == nullptr) || fetch->spec.max_wait <= Micros(0) ||
-      BUGGIFY("broker.fetch_answers_at_once", 0.02)) {
+  fetch->is_overdue = fetch->spec.max_wait <= Micros(0) || (count == 0 && session == nullptr) ||
+                      BUGGIFY("broker.fetch_answers_at_once", 0.02);
+  if (IsReady(*fetch)) {
     Finish(fetch.get(), std::move(done));
     return FetchId::kNone;
   }
   const FetchId id{++last_id_};
   fetch->done = std::move(done);
   for (size_t i = 0; i < count; ++i) {
-    fetch->partitions[i]->Watch({id, static_cast<uint32_t>(i)}, fetch->spec,
-                                fetch->spec.partitions[i]);
+    if (Partition* const partition = fetch->partitions[i].get())
+      partition->Watch({id, static_cast<uint32_t>(i)}, fetch->spec, fetch->spec.partitions[i]);
   }
   if (follower) by_follower_[fetch->spec.replica] = id;
-  fetch->timer = loop_->RunAfter(fetch->spec.max_wait, [this, id] {
-    const auto it = parked_.find(id);
-    if (it == parked_.end()) return;
-    it->second->timer = TimerId::kNone;
-    Answer(id);
-  });
+  if (!fetch->is_overdue)
+    fetch->timer = loop_->RunAfter(fetch->spec.max_wait, [this, id] { OnTimeUp(id); });
   parked_.emplace(id, std::move(fetch));
   if (session != nullptr) session->set_waiter(id);
   if (session != nullptr && session->has_stirred()) Wake({id, kRestingEntry});
   if (count > 0 && BUGGIFY("broker.wake_for_nothing", 0.1)) Wake({id, 0});
   return id;
+}
+
+void FetchPurgatory::OnTimeUp(FetchId id) {
+  Parked* const fetch = parked_.at(id).get();
+  fetch->timer = TimerId::kNone;
+  fetch->is_overdue = true;
+  EvaluateWoken(id, fetch);
+  if (IsReady(*fetch)) Answer(id);
 }
 
 void FetchPurgatory::Wake(WatchKey key) {
@@ -172,7 +190,15 @@ void FetchPurgatory::Answer(FetchId id) {
 void FetchPurgatory::Cancel(FetchId id) { Take(id); }
 
 void FetchPurgatory::AnswerAll() {
-  while (!parked_.empty()) Answer(parked_.begin()->first);
+  while (!parked_.empty()) {
+    const FetchId id = parked_.begin()->first;
+    EvaluateWoken(id, parked_.begin()->second.get());
+    const std::unique_ptr<Parked> fetch = Take(id);
+    for (FetchPartitionResult& one : fetch->result.partitions) {
+      if (one.is_loading) one.status = kafka::KafkaStatus(kafka::KafkaError::kNotLeaderOrFollower);
+    }
+    Finish(fetch.get(), std::move(fetch->done));
+  }
 }
 
 }  // namespace quorate

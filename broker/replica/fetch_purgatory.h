@@ -4,6 +4,10 @@
 // news or their time is up. It never polls. A wake-up reads only the partition that has news, not
 // the fetch's other partitions.
 //
+// Records that are not in memory are loaded first (cold_reads.h). Within its time, a fetch that has
+// enough without them is answered without them. A consumer whose time is up, or that gave none,
+// waits for them, since tools take an empty answer for the end of a partition.
+//
 // All fetches that are woken in one turn of the loop are handled in one posted task.
 //
 // Thread-compatible: owned by the data loop.
@@ -41,7 +45,8 @@ class FetchPurgatory {
   void Cancel(FetchId id);
   // The partition watched under `key` has news.
   void Wake(WatchKey key);
-  // Answers all parked fetches with the records that there are.
+  // Answers all parked fetches with the records that are in memory, as the broker stops. A
+  // partition that waits for the disk gets NOT_LEADER_OR_FOLLOWER.
   void AnswerAll();
 
   int64_t parked_count() const { return static_cast<int64_t>(parked_.size()); }
@@ -52,8 +57,10 @@ class FetchPurgatory {
     FetchDone done;
     std::vector<std::shared_ptr<Partition>> partitions;  // null: an error
     FetchResult result;
-    int64_t bytes = 0;  // of records in result
+    int64_t bytes = 0;          // of records in result
+    int64_t loading_bytes = 0;  // at most, of the entries that wait for the disk
     bool answer_now = false;
+    bool is_overdue = false;      // its time is up
     std::vector<uint32_t> woken;  // indexes to read again
     TimerId timer = TimerId::kNone;
   };
@@ -64,9 +71,8 @@ class FetchPurgatory {
   Partition* Resolve(Parked* fetch) const;
   // Reads the entries that were woken, and adds those that rested in its session and have news.
   void EvaluateWoken(FetchId id, Parked* fetch);
-  static bool IsReady(const Parked& fetch) {
-    return fetch.answer_now || fetch.bytes >= fetch.spec.min_bytes;
-  }
+  static bool IsReady(const Parked& fetch);
+  void OnTimeUp(FetchId id);
   // Answers the fetch, and counts the bytes that are sent.
   static void Finish(Parked* fetch, FetchDone done);
   void Drain();

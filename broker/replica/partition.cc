@@ -37,7 +37,8 @@ Partition::Partition(std::shared_ptr<PartitionEnv> env, LogName name, ReplicaCon
                [this] {
                  if (env_->alive && !seat_.retired()) ScheduleDrain();
                }),
-      watches_([purgatory = env_->purgatory](WatchKey key) { purgatory->Wake(key); }) {
+      watches_([purgatory = env_->purgatory](WatchKey key) { purgatory->Wake(key); }),
+      cold_reads_(env_, seat_, [this] { watches_.WakeAll(); }) {
   state_.leader_epoch = kNoLeaderEpoch;
 }
 

@@ -36,6 +36,7 @@
 #include "base/task.h"
 #include "broker/readings/traffic.h"
 #include "broker/replica/append_queue.h"
+#include "broker/replica/cold_reads.h"
 #include "broker/replica/fetch_watches.h"
 #include "broker/replica/following.h"
 #include "broker/replica/leading.h"
@@ -112,10 +113,15 @@ class Partition final : public LogManager::Source,
   // Checks whether the partition may serve `fetch`. For a follower, its fetch offset acknowledges
   // the records below. Call it once per request, before ReadFor.
   void Admit(const FetchSpec& spec, const FetchPartition& fetch);
+  struct ReadLimit {
+    int64_t max_bytes = 0;
+    bool at_least_one = false;  // one batch, whatever its size
+    bool may_load = true;       // records that are not in memory
+  };
   // The present result for `fetch`. Sets `answer_now` if the fetch must not wait any longer:
   // because of an error, a divergence, or a new high watermark.
-  FetchPartitionResult ReadFor(const FetchSpec& spec, const FetchPartition& fetch,
-                               int64_t max_bytes, bool at_least_one, bool* answer_now);
+  FetchPartitionResult ReadFor(const FetchSpec& spec, const FetchPartition& fetch, ReadLimit limit,
+                               bool* answer_now);
   // Adds a parked fetch: FetchPurgatory::Wake is called with `key` when ReadFor may have a new
   // result.
   void Watch(WatchKey key, const FetchSpec& spec, const FetchPartition& fetch);
@@ -278,9 +284,10 @@ class Partition final : public LogManager::Source,
 
   absl::Status CheckLeader(LeaderEpoch current_leader_epoch) const;
   absl::Status CheckFetch(const FetchSpec& spec, const FetchPartition& fetch) const;
-  // Adds the batches in [from, upper) to `result`, unless a throttle holds them back.
-  absl::Status ReadRecords(const FetchSpec& spec, Offset from, Offset upper, int64_t max_bytes,
-                           bool at_least_one, FetchPartitionResult* result);
+  // Adds the batches in [from, upper) to `result`, unless a throttle holds them back, or they are
+  // not in memory.
+  absl::Status ReadRecords(const FetchSpec& spec, Offset from, Offset upper, ReadLimit limit,
+                           FetchPartitionResult* result);
   // The throttle that records for this follower have to pass; null: none.
   Throttle* ThrottleFor(NodeId follower) const;
   // Wakes the parked fetches when `throttle` is free.
@@ -326,6 +333,7 @@ class Partition final : public LogManager::Source,
   AppendQueue appends_;  // not yet in the log
   bool drain_posted_ = false;
   FetchWatches watches_;
+  ColdReads cold_reads_;
   bool waits_for_throttle_ = false;
 };
 

@@ -33,6 +33,7 @@ struct PartitionEnv {
   bool alive = true;
   EventLoop* loop = nullptr;
   BlockingPool* pool = nullptr;
+  BlockingPool* read_pool = nullptr;
   LogManager* logs = nullptr;
   FetchPurgatory* purgatory = nullptr;
   TimeChecker* times = nullptr;

@@ -20,8 +20,6 @@ namespace {
 using kafka::KafkaError;
 using kafka::KafkaStatus;
 
-bool IsFollower(const FetchSpec& spec) { return spec.internal && spec.replica != kNoNode; }
-
 std::string Text(const absl::Status& status) { return std::string(status.message()); }
 
 }  // namespace
@@ -46,9 +44,9 @@ absl::Status Partition::CheckFetch(const FetchSpec& spec, const FetchPartition& 
   const absl::Status leads = CheckLeader(fetch.current_leader_epoch);
   // A broker that mends its log takes the batches from any replica (scrubber.h).
   const bool mends =
-      spec.internal && !IsFollower(spec) && fetch.current_leader_epoch == state_.leader_epoch;
+      spec.internal && !spec.is_follower() && fetch.current_leader_epoch == state_.leader_epoch;
   if (role_ == Role::kFollower && (mends || spec.any_replica)) return absl::OkStatus();
-  if (!leads.ok() || !IsFollower(spec)) return leads;
+  if (!leads.ok() || !spec.is_follower()) return leads;
   if (!leader_state()->ReplicaEnd(spec.replica).has_value()) {
     return KafkaStatus(KafkaError::kNotLeaderOrFollower,
                        absl::StrFormat("broker %d is no replica of %s", spec.replica.value(),
@@ -66,7 +64,7 @@ std::optional<EpochEndOffset> Partition::Divergence(const FetchSpec& spec,
   const Offset end = log()->end_offset();
   if (fetch.last_fetched_epoch == kNoLeaderEpoch || env_->bugs.leader_ignores_epochs) {
     // A follower without epochs that is ahead of us can only be told our end.
-    if (IsFollower(spec) && fetch.fetch_offset > end) {
+    if (spec.is_follower() && fetch.fetch_offset > end) {
       return EpochEndOffset{log()->latest_epoch().value_or(state_.leader_epoch), end};
     }
     return std::nullopt;
@@ -85,14 +83,14 @@ std::optional<EpochEndOffset> Partition::Divergence(const FetchSpec& spec,
 }
 
 void Partition::Admit(const FetchSpec& spec, const FetchPartition& fetch) {
-  if (!IsFollower(spec) || !CheckFetch(spec, fetch).ok()) return;
+  if (!spec.is_follower() || !CheckFetch(spec, fetch).ok()) return;
   // What diverges is not held, however far it reaches.
   if (fetch.fetch_offset > log()->end_offset() || Divergence(spec, fetch).has_value()) return;
   leading_.OnFetch(spec, fetch);
 }
 
 FetchPartitionResult Partition::ReadFor(const FetchSpec& spec, const FetchPartition& fetch,
-                                        int64_t max_bytes, bool at_least_one, bool* answer_now) {
+                                        ReadLimit limit, bool* answer_now) {
   FetchPartitionResult result;
   result.partition = id_;
   if ((role_ == Role::kOpening || taken_epoch_ == kNoLeaderEpoch) && !seat_.retired()) {
@@ -127,7 +125,7 @@ FetchPartitionResult Partition::ReadFor(const FetchSpec& spec, const FetchPartit
         absl::StrFormat("offset %d is outside of [%d, %d]", fetch.fetch_offset.value(),
                         log()->log_start_offset().value(), log()->end_offset().value())));
   }
-  const bool follower = IsFollower(spec);
+  const bool follower = spec.is_follower();
   const Offset upper = follower || env_->bugs.read_above_high_watermark ? log()->end_offset()
                        : spec.isolation == Isolation::kReadCommitted    ? result.last_stable_offset
                                                                         : high_watermark_;
@@ -135,9 +133,8 @@ FetchPartitionResult Partition::ReadFor(const FetchSpec& spec, const FetchPartit
                    fetch.log_start_offset < log()->log_start_offset())) {
     *answer_now = true;
   }
-  if (fetch.fetch_offset >= upper || max_bytes <= 0) return result;
-  if (absl::Status read =
-          ReadRecords(spec, fetch.fetch_offset, upper, max_bytes, at_least_one, &result);
+  if (fetch.fetch_offset >= upper || limit.max_bytes <= 0) return result;
+  if (absl::Status read = ReadRecords(spec, fetch.fetch_offset, upper, limit, &result);
       !read.ok()) {
     return fail(KafkaStatus(KafkaError::kKafkaStorageError, Text(read)));
   }
@@ -145,16 +142,19 @@ FetchPartitionResult Partition::ReadFor(const FetchSpec& spec, const FetchPartit
 }
 
 absl::Status Partition::ReadRecords(const FetchSpec& spec, Offset from, Offset upper,
-                                    int64_t max_bytes, bool at_least_one,
-                                    FetchPartitionResult* result) {
-  const bool follower = IsFollower(spec);
+                                    ReadLimit limit, FetchPartitionResult* result) {
+  const bool follower = spec.is_follower();
   Throttle* const throttle = follower ? ThrottleFor(spec.replica) : nullptr;
   if (throttle != nullptr && !throttle->is_free()) {
     WaitFor(throttle);
     return absl::OkStatus();
   }
-  if (throttle != nullptr) max_bytes = std::min<int64_t>(max_bytes, throttle->portion());
-  auto read = log()->Read(from, upper, max_bytes, at_least_one);
+  if (throttle != nullptr)
+    limit.max_bytes = std::min<int64_t>(limit.max_bytes, throttle->portion());
+  const ColdReads::Found found = cold_reads_.Find(from, limit.max_bytes, limit.may_load);
+  result->is_loading = found == ColdReads::Found::kLoading;
+  if (found != ColdReads::Found::kInMemory) return absl::OkStatus();
+  auto read = log()->Read(from, upper, limit.max_bytes, limit.at_least_one);
   if (throttle != nullptr && read.ok()) throttle->Pay(read->bytes);
   // Who mends its own log says nothing of this one.
   const bool mends = spec.internal && !follower;
@@ -200,7 +200,7 @@ void Partition::CountRead(const FetchSpec& spec, const FetchPartitionResult& res
 }
 
 void Partition::Watch(WatchKey key, const FetchSpec& spec, const FetchPartition& fetch) {
-  watches_.Add(key, IsFollower(spec), fetch);
+  watches_.Add(key, spec.is_follower(), fetch);
 }
 
 void Partition::LetRest(const FetchSpec& spec, const FetchPartition& fetch,
@@ -208,7 +208,7 @@ void Partition::LetRest(const FetchSpec& spec, const FetchPartition& fetch,
   result->is_quiet =
       result->status.ok() && !result->diverging.has_value() && leading_.leads() &&
       result->high_watermark == high_watermark_ &&
-      fetch.fetch_offset >= (IsFollower(spec) ? log()->end_offset() : high_watermark_);
+      fetch.fetch_offset >= (spec.is_follower() ? log()->end_offset() : high_watermark_);
   if (result->is_quiet && spec.session->Arm(id_)) watches_.AddSession(spec.session, id_);
 }
 

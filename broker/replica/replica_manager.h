@@ -96,6 +96,8 @@ struct ReplicaManagerOptions {
 struct ReplicaManagerEnv {
   EventLoop* loop = nullptr;
   BlockingPool* pool = nullptr;
+  // Loads records that are not in memory, so that no flush waits for a reader; null: `pool` does.
+  BlockingPool* read_pool = nullptr;
   FileSystem* file_system = nullptr;
   DirectoryNotes* notes = nullptr;  // of the log directories; null: there are none
   Network* network = nullptr;

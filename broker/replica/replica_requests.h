@@ -108,6 +108,8 @@ struct FetchSpec {
   std::vector<FetchPartition> partitions;
   // Null, or the session whose resting partitions are added if they get news meanwhile.
   std::shared_ptr<SessionPartitions> session;
+
+  bool is_follower() const { return internal && replica != kNoNode; }
 };
 
 struct FetchPartitionResult {
@@ -135,6 +137,7 @@ struct FetchPartitionResult {
   // With read committed and records: the aborted transactions that overlap them.
   std::vector<AbortedTransaction> aborted;
   LeaderHint current_leader;  // set with NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH
+  bool is_loading = false;    // the records are on their way from the disk, and the fetch is woken
   bool is_quiet = false;  // in a session: the fetcher has all, and the session will hear of news
 };
 

@@ -1,0 +1,43 @@
+"""Records that are not in memory: their reader waits for the disk, and nobody else does."""
+import glob
+import os
+import subprocess
+
+from fixture import check, consume_lines, create, eventually, produce_lines
+
+LINES = [f"{i:0999}" for i in range(5000)]
+
+
+def reader_that_waits(fixture, extra=()):
+    """Returns a node, a kcat that waits for its disk, and the file that holds the disk up."""
+    library, stuck = (os.path.join(fixture.directory, name) for name in ("stuck_reads.so", "stuck"))
+    source = os.path.join(os.path.dirname(os.path.abspath(__file__)), "stuck_reads.c")
+    subprocess.run(["cc", "-shared", "-fPIC", "-o", library, source], check=True)
+    node = fixture.node(extra=extra).start(env={"LD_PRELOAD": library, "QUORATE_STUCK": stuck})
+    create(node, "old", "-p", "1", "--config", "segment.bytes=2000000")
+    produce_lines(node, "old", LINES)
+    for path in glob.glob(os.path.join(node.data, "old-0", "0*.log")):
+        with open(path, "rb") as file:
+            os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+    open(stuck, "w").close()
+    kcat = ["timeout", "30", "kcat", "-C", "-b", node.address, "-t", "old", "-eq"]
+    reader = subprocess.Popen(kcat, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
+    eventually(lambda: os.path.getsize(stuck) > 0, "a read waits (TMPDIR has to be on a disk)")
+    return node, reader, stuck
+
+
+def test_a_read_from_the_disk_holds_up_nobody_else(fixture):
+    node, reader, stuck = reader_that_waits(fixture)
+    produce_lines(node, "new", ["a", "b"])
+    check(consume_lines(node, "new") == ["a", "b"], "the new records differ")
+    check(reader.poll() is None, "the reader has ended without the disk")
+    os.remove(stuck)
+    check(reader.communicate()[0].split() == LINES, "the old records differ")
+
+
+def test_a_node_whose_read_does_not_return_leaves(fixture):
+    node, reader, _ = reader_that_waits(fixture, ["quorate.disk.stall.timeout.ms=2000"])
+    check(node.process.wait(20) == 1, "exit code")
+    check("its read has not returned" in node.log(), f"the log: {node.log()[-800:]}")
+    reader.terminate()
+    reader.communicate()
