@@ -155,7 +155,7 @@ const std::vector<Mutant>& Mutants() {
        [](S s) { s->broker_bugs.replicas.storage.forget_open_transactions = true; }},
       {"J14", "lose-aborted-at-roll", kDense,
        [](S s) { s->broker_bugs.replicas.storage.lose_aborted_at_roll = true; }},
-      {"J17", "forget-owed-markers", kDense,
+      {"J17", "forget-owed-markers", "--faults deleted-topic-returns --minutes 0.4",
        [](S s) { s->broker_bugs.transactions.forget_owed_markers = true; }},
       {"K1", "keep-groups-when-deposed", "--scenario K1",
        [](S s) { s->broker_bugs.coordinators.keep_groups_when_deposed = true; }},
