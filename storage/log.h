@@ -155,8 +155,8 @@ class Log {
 
   // What has to come from the disk before Read(from, ..., max_bytes) can be made and sent without
   // waiting, and what is worth loading ahead (load_job.h). Run the job on the BlockingPool, pass it
-  // to CompleteLoad on the loop, and ask again: a closed segment takes two jobs. Any call may come
-  // in between. REQUIRES: max_bytes > 0; a job to complete is not empty.
+  // to CompleteLoad on the loop, and ask again: the first job may load only the index. Any call
+  // may come in between. REQUIRES: max_bytes > 0.
   LoadJob PrepareLoad(Offset from, int64_t max_bytes, MonoTime now) const;
   void CompleteLoad(const LoadJob& job, MonoTime now) const;
 

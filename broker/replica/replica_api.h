@@ -37,7 +37,8 @@ class ReplicaApi {
   // partition has an error or diverges, or a follower's high watermark is behind; else it waits for
   // exactly its partitions, up to max_wait. With `internal` and a replica id, the fetch offsets
   // acknowledge all records below them: the follower must have stored these by the durability
-  // level. Returns kNone if `done` ran within the call.
+  // level. Records that are not in memory may make it wait longer (fetch_purgatory.h).
+  // Returns kNone if `done` ran within the call.
   virtual FetchId Fetch(FetchSpec spec, FetchDone done) = 0;
   // Drops a waiting fetch and its callback (its connection closed). Ignores kNone and a fetch that
   // was answered.
