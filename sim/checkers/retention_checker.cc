@@ -38,12 +38,18 @@ void RetentionChecker::OnLogStart(int32_t node, bool leads, const PartitionName&
                                   int64_t start, MonoTime now) {
   Watched& watched = partitions_[partition];
   if (start < 0) {
-    watched.leader_closed = now;
+    for (const auto& [other, led] : watched.leads) {
+      if (other != node) watched.hears_closed_until[other] = MonoTime(Micros::max());
+    }
+    if (watched.ahead != 0)
+      watched.by_leaders = std::max(watched.by_leaders, watched.of_ahead.offset);
     return;
   }
+  MonoTime& hears_until = watched.hears_closed_until[node];
+  hears_until = std::min(hears_until, now + kMoment);
   // It may have led until a moment ago.
   const bool led = std::exchange(watched.leads[node], leads);
-  if (led || leads) watched.by_leaders = std::max(watched.by_leaders, start);
+  if (led || leads || now < hears_until) watched.by_leaders = std::max(watched.by_leaders, start);
   if (start > watched.by_leaders && watched.ahead == 0) {
     watched.ahead = node;
     watched.of_ahead = {start, now};
@@ -61,9 +67,6 @@ void RetentionChecker::OnTime(MonoTime now, bool is_known) {
   if (!is_known) unknown_until_ = now;
   for (auto& [partition, watched] : partitions_) {
     if (watched.ahead == 0 || now - watched.of_ahead.since < kMoment) continue;
-    if (watched.leader_closed && watched.of_ahead.since - *watched.leader_closed < kMoment) {
-      watched.by_leaders = std::max(watched.by_leaders, watched.of_ahead.offset);
-    }
     if (watched.of_ahead.offset > watched.by_leaders) {
       verdict_.Add("retention",
                    absl::StrFormat("%s on node %d starts at %d, and no leader's log ever began "

@@ -6,7 +6,6 @@
 
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <vector>
 
 #include "base/clock.h"
@@ -50,7 +49,9 @@ class RetentionChecker {
     std::map<int32_t, bool> leads;        // by node, when its log changed last
     int32_t ahead = 0;                    // a node whose log starts beyond that
     Start of_ahead;
-    std::optional<MonoTime> leader_closed;
+    // By node: until when it may hear a closed leader's last answer. That is a moment from its next
+    // change, as it may stand still until then.
+    std::map<int32_t, MonoTime> hears_closed_until;
   };
   void Judge(const PartitionName& partition, int64_t offset, MonoTime sent, MonoTime gone);
 
