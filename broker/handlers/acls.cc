@@ -24,34 +24,19 @@ namespace quorate {
 namespace {
 
 using kafka::KafkaError;
+using kafka::KafkaStatus;
 
 constexpr char kNoAuthorizer[] = "No Authorizer is configured.";
-// The requests have no timeout of their own.
-constexpr Micros kTimeout = std::chrono::seconds(30);
 
-struct Refused {
-  KafkaError error = KafkaError::kNone;
-  std::string message;
-  explicit operator bool() const { return error != KafkaError::kNone; }
-  template <typename Out>
-  void Fill(Out* out) const {
-    out->error_code = Code(error);
-    if (!message.empty()) out->error_message = message;
-  }
-};
-
-// Why nobody, or not this client, may do `operation` with ACLs.
-Refused MayNot(const Authorizer* authorizer, AclOperation operation, Access& access) {
-  if (!access.AllowsCluster(operation)) {
-    constexpr KafkaError kError = KafkaError::kClusterAuthorizationFailed;
-    return {kError, std::string(Message(kError))};
-  }
-  if (!authorizer->enabled()) return {KafkaError::kSecurityDisabled, kNoAuthorizer};
-  return {};
+absl::Status Wrong(std::string message) {
+  return KafkaStatus(KafkaError::kInvalidRequest, std::move(message));
 }
 
-Refused RefusedFor(const absl::Status& status) {
-  return {kafka::ErrorFor(status), std::string(status.message())};
+// Why nobody, or not this client, may do `operation` with ACLs.
+absl::Status MayNot(const Authorizer* authorizer, AclOperation operation, Access& access) {
+  if (!access.AllowsCluster(operation)) return NoRightOnCluster();
+  if (!authorizer->enabled()) return KafkaStatus(KafkaError::kSecurityDisabled, kNoAuthorizer);
+  return absl::OkStatus();
 }
 
 // Which ACLs a request means. DescribeAcls is one filter, DeleteAcls has several.
@@ -67,15 +52,10 @@ void DescribeAcls(const RequestContext&, const kafka::DescribeAclsRequest& reque
                   const Authorizer* authorizer) {
   kafka::DescribeAclsResponse response;
   const AclFilter filter = FilterOf(request);
-  Refused refused = MayNot(authorizer, AclOperation::kDescribe, reply.access());
-  if (!refused && !IsKnown(filter)) {
-    refused = {KafkaError::kInvalidRequest,
-               "The AclBindingFilter must not contain UNKNOWN elements."};
-  }
-  if (refused) {
-    refused.Fill(&response);
-    return reply.Send(response);
-  }
+  const absl::Status refused = MayNot(authorizer, AclOperation::kDescribe, reply.access());
+  if (!refused.ok()) return reply.Refuse(refused);
+  if (!IsKnown(filter))
+    return reply.Refuse(Wrong("The AclBindingFilter must not contain UNKNOWN elements."));
   using Resource = std::tuple<ResourceType, std::string, PatternType>;
   std::map<Resource, kafka::DescribeAclsResponse::DescribeAclsResource> resources;
   for (const Acl& acl : AclsIn(*images->image())) {
@@ -92,39 +72,36 @@ void DescribeAcls(const RequestContext&, const kafka::DescribeAclsRequest& reque
 }
 
 // Why the ACL cannot be, in Kafka's words.
-Refused WhatIsWrong(const kafka::CreateAclsRequest::AclCreation& asked) {
-  const auto wrong = [](std::string message) {
-    return Refused{KafkaError::kInvalidRequest, std::move(message)};
-  };
-  if (!ResourceTypeOf(asked.resource_type)) return wrong("Invalid resourceType");
-  if (!PatternTypeOf(asked.resource_pattern_type)) return wrong("Invalid patternType");
-  if (!AclOperationOf(asked.operation)) return wrong("Invalid operation");
-  if (!AclPermissionOf(asked.permission_type)) return wrong("Invalid permissionType");
-  if (asked.resource_name.empty()) return wrong("Resource name should not be empty");
+absl::Status WhatIsWrong(const kafka::CreateAclsRequest::AclCreation& asked) {
+  if (!ResourceTypeOf(asked.resource_type)) return Wrong("Invalid resourceType");
+  if (!PatternTypeOf(asked.resource_pattern_type)) return Wrong("Invalid patternType");
+  if (!AclOperationOf(asked.operation)) return Wrong("Invalid operation");
+  if (!AclPermissionOf(asked.permission_type)) return Wrong("Invalid permissionType");
+  if (asked.resource_name.empty()) return Wrong("Resource name should not be empty");
   const bool is_cluster = asked.resource_type == static_cast<int8_t>(ResourceType::kCluster);
   if (is_cluster && asked.resource_name != kClusterName) {
-    return wrong(
+    return Wrong(
         absl::StrFormat("The only valid name for the CLUSTER resource is %s", kClusterName));
   }
   if (asked.principal.find(':') == std::string::npos) {
-    return wrong(
+    return Wrong(
         absl::StrFormat("Could not parse principal from `%s` (no colon is present "
                         "separating the principal type from the principal name)",
                         asked.principal));
   }
-  return {};
+  return absl::OkStatus();
 }
 
 void CreateAcls(const RequestContext& context, const kafka::CreateAclsRequest& request,
                 Reply<kafka::CreateAclsResponse> reply, AdminCalls* admin,
                 const Authorizer* authorizer) {
   kafka::CreateAclsResponse response;
-  const Refused refused = MayNot(authorizer, AclOperation::kAlter, reply.access());
+  const absl::Status refused = MayNot(authorizer, AclOperation::kAlter, reply.access());
   pb::AlterAclsRequest forward;
   for (const auto& asked : request.creations) {
     auto& out = response.results.emplace_back();
-    if (const Refused wrong = refused ? refused : WhatIsWrong(asked)) {
-      wrong.Fill(&out);
+    if (const absl::Status wrong = refused.ok() ? WhatIsWrong(asked) : refused; !wrong.ok()) {
+      SetError(&out, wrong);
       continue;
     }
     const Acl acl{*ResourceTypeOf(asked.resource_type),
@@ -138,12 +115,11 @@ void CreateAcls(const RequestContext& context, const kafka::CreateAclsRequest& r
   }
   if (forward.added().empty()) return reply.Send(response);
   admin->Forward<pb::AlterAclsResponse>(
-      context, "Controller.AlterAcls", std::move(forward), kTimeout,
+      context, "Controller.AlterAcls", std::move(forward), kAdminTimeout,
       [response,
        reply = std::move(reply)](const absl::StatusOr<pb::AlterAclsResponse>& answer) mutable {
         for (auto& out : response.results) {
-          if (answer.ok() || out.error_code != 0) continue;
-          RefusedFor(answer.status()).Fill(&out);
+          if (!answer.ok() && out.error_code == 0) SetError(&out, answer.status());
         }
         reply.Send(response);
       });
@@ -165,16 +141,16 @@ void DeleteAcls(const RequestContext& context, const kafka::DeleteAclsRequest& r
                 Reply<kafka::DeleteAclsResponse> reply, AdminCalls* admin,
                 const Authorizer* authorizer) {
   kafka::DeleteAclsResponse response;
-  const Refused refused = MayNot(authorizer, AclOperation::kAlter, reply.access());
+  const absl::Status refused = MayNot(authorizer, AclOperation::kAlter, reply.access());
   pb::AlterAclsRequest forward;
   std::vector<size_t> asked;  // where the answer to each forwarded filter belongs
   for (const auto& filter : request.filters) {
     auto& out = response.filter_results.emplace_back();
     const AclFilter meant = FilterOf(filter);
-    if (refused) {
-      refused.Fill(&out);
+    if (!refused.ok()) {
+      SetError(&out, refused);
     } else if (!IsKnown(meant)) {
-      Refused{KafkaError::kInvalidRequest, "The filter has unknown elements"}.Fill(&out);
+      SetError(&out, Wrong("The filter has unknown elements"));
     } else {
       asked.push_back(response.filter_results.size() - 1);
       *forward.add_removed() = ToProto(meant);
@@ -182,16 +158,13 @@ void DeleteAcls(const RequestContext& context, const kafka::DeleteAclsRequest& r
   }
   if (asked.empty()) return reply.Send(response);
   admin->Forward<pb::AlterAclsResponse>(
-      context, "Controller.AlterAcls", std::move(forward), kTimeout,
+      context, "Controller.AlterAcls", std::move(forward), kAdminTimeout,
       [response, asked,
        reply = std::move(reply)](const absl::StatusOr<pb::AlterAclsResponse>& answer) mutable {
         for (size_t i = 0; i < asked.size(); ++i) {
           auto& out = response.filter_results[asked[i]];
-          if (!answer.ok()) {
-            RefusedFor(answer.status()).Fill(&out);
-            continue;
-          }
-          out.error_message.reset();
+          SetError(&out, answer.status());
+          if (!answer.ok()) continue;
           for (const pb::AclRecord& acl : answer->removed(static_cast<int>(i)).acls()) {
             out.matching_acls.push_back(
                 {0, std::nullopt, static_cast<int8_t>(acl.resource_type()), acl.resource_name(),

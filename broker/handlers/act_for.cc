@@ -19,8 +19,7 @@ void ActFor(const RequestContext& context, const kafka::ActForRequest& request,
   const NodeId node = context.connection->node;
   const bool for_itself = request.principal.empty();
   if (!context.internal() || (for_itself && node == kNoNode)) {
-    response.error_code = Code(kafka::KafkaError::kClusterAuthorizationFailed);
-    return reply.Send(response);
+    return reply.Refuse(kafka::KafkaError::kClusterAuthorizationFailed);
   }
   auto client = std::make_shared<ConnectionInfo>(*context.connection);
   client->listener = kNodesListener;

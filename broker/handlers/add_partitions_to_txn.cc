@@ -162,9 +162,7 @@ void AnswerBroker(ImageView* images, TransactionCoordinator* transactions, bool 
     size_t missing;
   };
   if (!reply.access().AllowsCluster(AclOperation::kClusterAction)) {
-    AddPartitionsToTxnResponse refused;
-    refused.error_code = Code(KafkaError::kClusterAuthorizationFailed);
-    return reply.Send(refused);
+    return reply.Refuse(KafkaError::kClusterAuthorizationFailed);
   }
   auto gather = std::make_shared<Gather>(Gather{std::move(reply), {}, request.transactions.size()});
   if (request.transactions.empty()) return gather->reply.Send(gather->response);

@@ -93,23 +93,7 @@ inline Micros AdminTimeout(int32_t timeout_ms) {
   return Millis(std::clamp<int64_t>(timeout_ms, 1000, 15 * 60 * 1000));
 }
 
-// The error_message field for a code: the controller's text, or nothing.
-inline std::optional<std::string> MessageFor(int32_t error, const std::string& text) {
-  if (error == 0 || text.empty()) return std::nullopt;
-  return text;
-}
-
-// An answer whose own error_code and error_message tell `status`.
-template <typename Response>
-Response ResponseWith(const absl::Status& status) {
-  Response response;
-  response.error_code = kafka::Code(kafka::ErrorFor(status));
-  response.error_message = MessageFor(response.error_code, std::string(status.message()));
-  return response;
-}
-
-inline absl::Status NoRightOnCluster() {
-  return kafka::KafkaStatus(kafka::KafkaError::kClusterAuthorizationFailed);
-}
+// The patience for requests that name none.
+inline constexpr Micros kAdminTimeout = std::chrono::seconds(30);
 
 }  // namespace quorate

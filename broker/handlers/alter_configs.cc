@@ -19,21 +19,12 @@
 namespace quorate {
 namespace {
 
-using kafka::ErrorFor;
 using kafka::KafkaError;
 using Forwarded = pb::AlterConfigsRequest;
 using ResourceKey = std::pair<int8_t, std::string>;
 
 constexpr auto kTopicResource = static_cast<int8_t>(ConfigResourceKind::kTopic);
 constexpr auto kBrokerResource = static_cast<int8_t>(ConfigResourceKind::kBroker);
-// The requests have no timeout of their own.
-constexpr Micros kTimeout = std::chrono::seconds(30);
-
-template <typename Result>
-void Refuse(Result* out, KafkaError error, std::string message) {
-  out->error_code = Code(error);
-  out->error_message = std::move(message);
-}
 
 // Why the request itself is wrong about `config`; empty if it is not.
 template <typename Config>
@@ -56,12 +47,12 @@ void Prepare(const Resource& asked, bool repeated, Access& access, Forwarded* fo
   const KafkaError refusal =
       CheckConfigs(access, AclOperation::kAlterConfigs, asked.resource_type, asked.resource_name);
   if (repeated) {
-    return Refuse(out, KafkaError::kInvalidRequest, "the request names this resource twice");
+    return SetError(out, KafkaError::kInvalidRequest, "the request names this resource twice");
   }
-  if (refusal != KafkaError::kNone) return Refuse(out, refusal, std::string(Message(refusal)));
+  if (refusal != KafkaError::kNone) return SetError(out, refusal);
   if (asked.resource_type != kTopicResource && asked.resource_type != kBrokerResource) {
-    return Refuse(out, KafkaError::kInvalidRequest,
-                  "only configs of topics and brokers can be altered");
+    return SetError(out, KafkaError::kInvalidRequest,
+                    "only configs of topics and brokers can be altered");
   }
   Forwarded::Resource resource;
   resource.set_type(static_cast<pb::ConfigRecord::ResourceType>(asked.resource_type));
@@ -69,11 +60,11 @@ void Prepare(const Resource& asked, bool repeated, Access& access, Forwarded* fo
   std::set<std::string> keys;
   for (const auto& config : asked.configs) {
     if (!keys.insert(config.name).second) {
-      return Refuse(out, KafkaError::kInvalidRequest,
-                    "the request names the key " + config.name + " twice");
+      return SetError(out, KafkaError::kInvalidRequest,
+                      "the request names the key " + config.name + " twice");
     }
     if (const std::string_view wrong = WhatIsWrong(config); !wrong.empty()) {
-      return Refuse(out, KafkaError::kInvalidRequest, std::string(wrong));
+      return SetError(out, KafkaError::kInvalidRequest, std::string(wrong));
     }
     auto* entry = resource.add_entries();
     entry->set_name(config.name);
@@ -98,12 +89,12 @@ void Fill(const absl::StatusOr<pb::AlterConfigsResponse>& answer, Response* resp
     if (out.error_code != 0) continue;
     const auto found = answers.find({out.resource_type, out.resource_name});
     if (found != answers.end()) {
-      out.error_code = static_cast<int16_t>(found->second->error());
-      out.error_message = MessageFor(found->second->error(), found->second->error_message());
+      CopyError(*found->second, &out);
     } else if (answer.ok()) {
-      Refuse(&out, KafkaError::kUnknownServerError, "the controller did not answer this resource");
+      SetError(&out, KafkaError::kUnknownServerError,
+               "the controller did not answer this resource");
     } else {
-      Refuse(&out, ErrorFor(answer.status()), std::string(answer.status().message()));
+      SetError(&out, answer.status());
     }
   }
 }
@@ -125,7 +116,7 @@ void Alter(std::string_view method, const RequestContext& context, const Request
   }
   if (forward.resources().empty()) return reply.Send(response);
   admin->Forward<pb::AlterConfigsResponse>(
-      context, method, std::move(forward), kTimeout,
+      context, method, std::move(forward), kAdminTimeout,
       [response = std::move(response),
        reply = std::move(reply)](const absl::StatusOr<pb::AlterConfigsResponse>& answer) mutable {
         Fill(answer, &response);

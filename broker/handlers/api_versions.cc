@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "broker/control/image_view.h"
 #include "broker/handlers/serve.h"
 #include "metadata/features.h"
@@ -27,13 +28,10 @@ ApiVersionsResponse::ApiVersion ToWire(const kafka::ApiVersionRange& range) {
 // KIP-511: letters, digits, '.', '-', beginning and ending with a letter or digit.
 bool IsValidSoftwareText(const std::string& text) {
   if (text.empty()) return false;
-  const auto plain = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-  };
   for (char c : text) {
-    if (!plain(c) && c != '.' && c != '-') return false;
+    if (!absl::ascii_isalnum(c) && c != '.' && c != '-') return false;
   }
-  return plain(text.front()) && plain(text.back());
+  return absl::ascii_isalnum(text.front()) && absl::ascii_isalnum(text.back());
 }
 
 void AddFeatures(const MetadataImage& image, int16_t version, ApiVersionsResponse* out) {
@@ -60,9 +58,7 @@ void ApiVersions(const RequestContext& context, const kafka::ApiVersionsRequest&
   ApiVersionsResponse response;
   if (context.version() >= 3 && (!IsValidSoftwareText(request.client_software_name) ||
                                  !IsValidSoftwareText(request.client_software_version))) {
-    response.error_code = Code(KafkaError::kInvalidRequest);
-    reply.Send(response);
-    return;
+    return reply.Refuse(KafkaError::kInvalidRequest);
   }
   if (context.version() >= 3) {
     registry.connected().OnLibrary(context.connection->id, request.client_software_name,

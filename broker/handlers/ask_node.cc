@@ -22,10 +22,9 @@ namespace {
 using kafka::AskNodeRequest;
 using kafka::AskNodeResponse;
 
-AskNodeResponse Refused(const absl::Status& why) {
+AskNodeResponse Answer(std::string bytes) {
   AskNodeResponse response;
-  response.error_code = Code(kafka::ErrorFor(why));
-  response.error_message = std::string(why.message());
+  response.answer = SharedBytes::FromString(std::move(bytes));
   return response;
 }
 
@@ -47,14 +46,14 @@ bool MayAsk(const pb::NodeQuestion& question, Access& access) {
 
 void PassOn(BrokerLinks* links, const AskNodeRequest& request, Reply<AskNodeResponse> reply) {
   const NodeId node(request.node_id);
-  links->Call(node, request, AskNodeRequest::kMaxVersion,
-              [node, reply = std::move(reply)](absl::StatusOr<AskNodeResponse> answer) mutable {
-                if (answer.ok()) return reply.Send(*answer);
-                reply.Send(Refused(
-                    kafka::KafkaStatus(kafka::KafkaError::kBrokerNotAvailable,
-                                       absl::StrFormat("node %d did not answer: %s", node.value(),
-                                                       std::string(answer.status().message())))));
-              });
+  links->Call(
+      node, request, AskNodeRequest::kMaxVersion,
+      [node, reply = std::move(reply)](absl::StatusOr<AskNodeResponse> answer) mutable {
+        if (answer.ok()) return reply.Send(*answer);
+        reply.Refuse(kafka::KafkaStatus(kafka::KafkaError::kBrokerNotAvailable,
+                                        absl::StrFormat("node %d did not answer: %s", node.value(),
+                                                        std::string(answer.status().message()))));
+      });
 }
 
 void AskNode(const RequestContext& context, const AskNodeRequest& request,
@@ -63,36 +62,26 @@ void AskNode(const RequestContext& context, const AskNodeRequest& request,
              ConnectedClients* connected, EventLoop* loop) {
   pb::NodeQuestion question;
   if (!question.ParseFromString(std::string(request.question.view()))) question.Clear();
-  if (!MayAsk(question, reply.access())) {
-    return reply.Send(Refused(kafka::KafkaStatus(kafka::KafkaError::kClusterAuthorizationFailed)));
-  }
+  if (!MayAsk(question, reply.access())) return reply.Refuse(NoRightOnCluster());
   const bool other = request.node_id >= 0 && NodeId(request.node_id) != config->node_id;
   // Whoever passes a question on knows whom it is for.
   if (other && context.internal()) {
-    return reply.Send(Refused(absl::InvalidArgumentError("this is another node")));
+    return reply.Refuse(absl::InvalidArgumentError("this is another node"));
   }
   if (other) return PassOn(links, request, std::move(reply));
   if (question.has_read_rights()) {
-    AskNodeResponse response;
-    response.answer = SharedBytes::FromString(TellRightsUsed(*authorizer, *clients, loop->clock()));
-    return reply.Send(response);
+    return reply.Send(Answer(TellRightsUsed(*authorizer, *clients, loop->clock())));
   }
   if (question.has_list_clients()) {
     pb::NodeAnswer answer;
     connected->Tell(loop->Now(), answer.mutable_clients());
-    AskNodeResponse response;
-    response.answer = SharedBytes::FromString(answer.SerializeAsString());
-    return reply.Send(response);
+    return reply.Send(Answer(answer.SerializeAsString()));
   }
-  if (answers == nullptr) {
-    return reply.Send(Refused(absl::UnimplementedError("this node does not tell")));
-  }
+  if (answers == nullptr) return reply.Refuse(absl::UnimplementedError("this node does not tell"));
   answers->Answer(std::string(request.question.view()),
                   [reply = std::move(reply)](absl::StatusOr<std::string> answer) mutable {
-                    if (!answer.ok()) return reply.Send(Refused(answer.status()));
-                    AskNodeResponse response;
-                    response.answer = SharedBytes::FromString(*std::move(answer));
-                    reply.Send(response);
+                    if (!answer.ok()) return reply.Refuse(answer.status());
+                    reply.Send(Answer(*std::move(answer)));
                   });
 }
 

@@ -18,9 +18,7 @@ constexpr int32_t kUnregisterTimeoutMs = 30'000;  // the request names none
 template <typename Response>
 void Forward(const RequestContext& context, Change change, int32_t timeout_ms,
              Reply<Response> reply, AdminCalls* admin) {
-  if (!reply.access().AllowsCluster(AclOperation::kAlter)) {
-    return reply.Send(ResponseWith<Response>(NoRightOnCluster()));
-  }
+  if (!reply.access().AllowsCluster(AclOperation::kAlter)) return reply.Refuse(NoRightOnCluster());
   admin->Forward<pb::ChangeBrokerResponse>(
       context, "Controller.ChangeBroker", std::move(change), AdminTimeout(timeout_ms),
       [reply = std::move(reply)](const absl::StatusOr<pb::ChangeBrokerResponse>& answer) mutable {

@@ -18,51 +18,43 @@ namespace {
 
 using kafka::CreatePartitionsRequest;
 using kafka::CreatePartitionsResponse;
-using kafka::ErrorFor;
 using kafka::KafkaError;
 
-struct Call {
-  Reply<CreatePartitionsResponse> reply;
-  CreatePartitionsResponse response;
-};
-
-void Finish(Call& call, const absl::StatusOr<pb::CreatePartitionsResponse>& answer) {
+// Puts the controller's answer where no error is yet.
+void Fill(const absl::StatusOr<pb::CreatePartitionsResponse>& answer,
+          CreatePartitionsResponse* response) {
   std::map<std::string, const pb::CreatePartitionsResponse::Topic*> answers;
   if (answer.ok()) {
     for (const auto& topic : answer->topics()) answers[topic.name()] = &topic;
   }
-  for (auto& out : call.response.results) {
+  for (auto& out : response->results) {
     if (out.error_code != 0) continue;
     auto found = answers.find(out.name);
     if (found != answers.end()) {
-      out.error_code = static_cast<int16_t>(found->second->error());
-      out.error_message = MessageFor(found->second->error(), found->second->error_message());
+      CopyError(*found->second, &out);
     } else if (answer.ok()) {
       out.error_code = Code(KafkaError::kUnknownServerError);
     } else {
-      out.error_code = kafka::Code(ErrorFor(answer.status()));
-      out.error_message = std::string(answer.status().message());
+      SetError(&out, answer.status());
     }
   }
-  call.reply.Send(call.response);
 }
 
 void CreatePartitions(const RequestContext& context, const CreatePartitionsRequest& request,
                       Reply<CreatePartitionsResponse> reply, AdminCalls* admin) {
-  auto call = std::make_shared<Call>(Call{std::move(reply), {}});
+  CreatePartitionsResponse response;
   pb::CreatePartitionsRequest forward;
   forward.set_validate_only(request.validate_only);
   std::multiset<std::string> names;
   for (const auto& topic : request.topics) names.insert(topic.name);
-  Access& access = call->reply.access();
+  Access& access = reply.access();
   access.AsksForEach(request.topics);
   for (const auto& topic : request.topics) {
-    auto& out = call->response.results.emplace_back();
+    auto& out = response.results.emplace_back();
     out.name = topic.name;
     const bool allowed = access.AllowsTopic(AclOperation::kAlter, topic.name);
     if (names.count(topic.name) > 1) {
-      out.error_code = Code(KafkaError::kInvalidRequest);
-      out.error_message = "the request names this topic twice";
+      SetError(&out, KafkaError::kInvalidRequest, "the request names this topic twice");
       continue;
     }
     if (!allowed) {
@@ -70,9 +62,8 @@ void CreatePartitions(const RequestContext& context, const CreatePartitionsReque
       continue;
     }
     if (IsInternalTopic(topic.name)) {
-      out.error_code = Code(KafkaError::kInvalidRequest);
-      out.error_message =
-          "groups would be looked for in other partitions than those that hold their offsets";
+      SetError(&out, KafkaError::kInvalidRequest,
+               "groups would be looked for in other partitions than those that hold their offsets");
       continue;
     }
     auto* target = forward.add_topics();
@@ -84,14 +75,13 @@ void CreatePartitions(const RequestContext& context, const CreatePartitionsReque
       for (int32_t broker : assignment.broker_ids) list->add_values(broker);
     }
   }
-  if (forward.topics().empty()) {
-    call->reply.Send(call->response);
-    return;
-  }
+  if (forward.topics().empty()) return reply.Send(response);
   admin->Forward<pb::CreatePartitionsResponse>(
       context, "Controller.CreatePartitions", std::move(forward), AdminTimeout(request.timeout_ms),
-      [call](const absl::StatusOr<pb::CreatePartitionsResponse>& answer) {
-        Finish(*call, answer);
+      [response = std::move(response), reply = std::move(reply)](
+          const absl::StatusOr<pb::CreatePartitionsResponse>& answer) mutable {
+        Fill(answer, &response);
+        reply.Send(response);
       });
 }
 

@@ -22,7 +22,6 @@ namespace {
 
 using kafka::CreateTopicsRequest;
 using kafka::CreateTopicsResponse;
-using kafka::ErrorFor;
 using kafka::KafkaError;
 using Result = CreateTopicsResponse::CreatableTopicResult;
 
@@ -33,11 +32,6 @@ struct Call {
   Reply<CreateTopicsResponse> reply;
   CreateTopicsResponse response;
 };
-
-void Refuse(Result* out, KafkaError error, std::string message) {
-  out->error_code = Code(error);
-  out->error_message = std::move(message);
-}
 
 // Puts explicit assignments in order; false if they are not for partitions 0..n-1, each once.
 bool CopyAssignments(const CreateTopicsRequest::CreatableTopic& asked,
@@ -62,24 +56,21 @@ void Prepare(const CreateTopicsRequest::CreatableTopic& asked, bool repeated, Ac
   out->name = asked.name;
   const bool allowed = MayCreate(access, asked.name);
   if (repeated) {
-    return Refuse(out, KafkaError::kInvalidRequest, "the request names this topic twice");
+    return SetError(out, KafkaError::kInvalidRequest, "the request names this topic twice");
   }
-  if (!allowed) {
-    return Refuse(out, KafkaError::kTopicAuthorizationFailed,
-                  std::string(Message(KafkaError::kTopicAuthorizationFailed)));
-  }
+  if (!allowed) return SetError(out, KafkaError::kTopicAuthorizationFailed);
   pb::CreateTopicsRequest::Topic topic;
   topic.set_name(asked.name);
   topic.set_partitions(asked.num_partitions);
   topic.set_replication_factor(asked.replication_factor);
   if (!asked.assignments.empty()) {
     if (asked.num_partitions != -1 || asked.replication_factor != -1) {
-      return Refuse(out, KafkaError::kInvalidRequest,
-                    "with an assignment, partitions and replication factor must be -1");
+      return SetError(out, KafkaError::kInvalidRequest,
+                      "with an assignment, partitions and replication factor must be -1");
     }
     if (!CopyAssignments(asked, &topic)) {
-      return Refuse(out, KafkaError::kInvalidReplicaAssignment,
-                    "an assignment must name partitions 0 to n-1, each once");
+      return SetError(out, KafkaError::kInvalidReplicaAssignment,
+                      "an assignment must name partitions 0 to n-1, each once");
     }
   }
   for (const auto& config : asked.configs) {
@@ -118,17 +109,16 @@ void Finish(Call& call, const absl::StatusOr<pb::CreateTopicsResponse>& answer) 
     Result& out = call.response.topics[i];
     if (out.error_code != 0) continue;
     if (!answer.ok()) {
-      Refuse(&out, ErrorFor(answer.status()), std::string(answer.status().message()));
+      SetError(&out, answer.status());
       continue;
     }
     auto found = answers.find(out.name);
     if (found == answers.end()) {
-      Refuse(&out, KafkaError::kUnknownServerError, "the controller did not answer this topic");
+      SetError(&out, KafkaError::kUnknownServerError, "the controller did not answer this topic");
       continue;
     }
     const auto& topic = *found->second;
-    out.error_code = static_cast<int16_t>(topic.error());
-    out.error_message = MessageFor(topic.error(), topic.error_message());
+    CopyError(topic, &out);
     if (topic.error() != 0) continue;
     if (topic.topic_id().size() == 16) out.topic_id = Uuid::FromBytes(topic.topic_id());
     if (!call.reply.access().Shows(AclOperation::kDescribeConfigs, ResourceType::kTopic,
@@ -158,10 +148,7 @@ void CreateTopics(const RequestContext& context, CreateTopicsRequest request,
     Prepare(topic, names.count(topic.name) > 1, access, &forward,
             &call->response.topics.emplace_back());
   }
-  if (forward.topics().empty()) {
-    call->reply.Send(call->response);
-    return;
-  }
+  if (forward.topics().empty()) return call->reply.Send(call->response);
   admin->Forward<pb::CreateTopicsResponse>(
       context, "Controller.CreateTopics", std::move(forward),
       AdminTimeout(call->request.timeout_ms),

@@ -87,9 +87,7 @@ void DeleteRecords(const RequestContext& context, const DeleteRecordsRequest& re
         QCHECK_EQ(all.size(), places.size());
         for (size_t i = 0; i < all.size(); ++i) {
           auto& answer = response->topics[places[i].topic].partitions[places[i].partition];
-          KafkaError error = kafka::ErrorFor(all[i].status);
-          if (error == KafkaError::kUnknownTopicId) error = KafkaError::kUnknownTopicOrPartition;
-          answer.error_code = Code(error);
+          answer.error_code = Code(ErrorByName(all[i].status));
           answer.low_watermark = all[i].low_watermark.value();
         }
         TellOfTrims(*response, client);

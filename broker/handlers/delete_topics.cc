@@ -19,7 +19,6 @@ namespace {
 
 using kafka::DeleteTopicsRequest;
 using kafka::DeleteTopicsResponse;
-using kafka::ErrorFor;
 using kafka::KafkaError;
 using Result = DeleteTopicsResponse::DeletableTopicResult;
 
@@ -29,11 +28,6 @@ struct Call {
   bool tell_kept = false;
   std::vector<size_t> forwarded;  // places in response, in the order they were forwarded
 };
-
-void Refuse(Result* out, KafkaError error, std::string message) {
-  out->error_code = Code(error);
-  out->error_message = std::move(message);
-}
 
 // What is asked, whatever the version.
 std::vector<DeleteTopicsRequest::DeleteTopicState> Asked(const RequestContext& context,
@@ -68,14 +62,13 @@ void Finish(Call& call, const absl::StatusOr<pb::DeleteTopicsResponse>& answer) 
   for (size_t i = 0; i < call.forwarded.size(); ++i) {
     Result& out = call.response.responses[call.forwarded[i]];
     if (!answer.ok()) {
-      Refuse(&out, ErrorFor(answer.status()), std::string(answer.status().message()));
+      SetError(&out, answer.status());
     } else if (i >= static_cast<size_t>(answer->topics_size())) {
-      Refuse(&out, KafkaError::kUnknownServerError, "the controller did not answer this topic");
+      SetError(&out, KafkaError::kUnknownServerError, "the controller did not answer this topic");
     } else {
       // In the order asked.
       const auto& topic = answer->topics(static_cast<int>(i));
-      out.error_code = static_cast<int16_t>(topic.error());
-      out.error_message = MessageFor(topic.error(), topic.error_message());
+      CopyError(topic, &out);
       if (!topic.name().empty()) out.name = topic.name();
       if (topic.topic_id().size() == 16) out.topic_id = Uuid::FromBytes(topic.topic_id());
       if (call.tell_kept) out.kept_until_ms = topic.kept_until_ms();
@@ -102,14 +95,14 @@ void DeleteTopics(const RequestContext& context, const DeleteTopicsRequest& requ
     out.topic_id = asked.topic_id;
     const bool by_id = !asked.topic_id.is_zero();
     if (!config->delete_topics_enabled) {
-      Refuse(&out, KafkaError::kTopicDeletionDisabled, "delete.topic.enable is false");
+      SetError(&out, KafkaError::kTopicDeletionDisabled, "delete.topic.enable is false");
     } else if (by_id == asked.name.has_value()) {
-      Refuse(&out, KafkaError::kInvalidRequest, "exactly one of name and topic id is needed");
+      SetError(&out, KafkaError::kInvalidRequest, "exactly one of name and topic id is needed");
     } else if (named.count({asked.name.value_or(""), asked.topic_id}) > 1) {
-      Refuse(&out, KafkaError::kInvalidRequest, "the request names this topic twice");
+      SetError(&out, KafkaError::kInvalidRequest, "the request names this topic twice");
     } else if (const KafkaError refusal = RefusalOf(asked, *image, access, &out);
                refusal != KafkaError::kNone) {
-      Refuse(&out, refusal, std::string(Message(refusal)));
+      SetError(&out, refusal);
     } else {
       auto* topic = forward.add_topics();
       if (by_id) {
@@ -120,10 +113,7 @@ void DeleteTopics(const RequestContext& context, const DeleteTopicsRequest& requ
       call->forwarded.push_back(call->response.responses.size() - 1);
     }
   }
-  if (call->forwarded.empty()) {
-    call->reply.Send(call->response);
-    return;
-  }
+  if (call->forwarded.empty()) return call->reply.Send(call->response);
   admin->Forward<pb::DeleteTopicsResponse>(
       context, "Controller.DeleteTopics", std::move(forward), AdminTimeout(request.timeout_ms),
       [call](const absl::StatusOr<pb::DeleteTopicsResponse>& answer) { Finish(*call, answer); });

@@ -27,8 +27,7 @@ constexpr int8_t kAnyName = 2;  // 1 is the default of all
 DescribeClientQuotasResponse Refused(KafkaError error, std::string why) {
   DescribeClientQuotasResponse response;
   response.entries.reset();
-  response.error_code = Code(error);
-  response.error_message = std::move(why);
+  SetError(&response, error, std::move(why));
   return response;
 }
 

@@ -25,10 +25,10 @@ DescribeClusterResponse Describe(const BrokerConfig* config, ImageView* images,
                                  const DescribeClusterRequest& request, Access& access) {
   DescribeClusterResponse response;
   if (request.endpoint_type != kBrokers) {
-    response.error_code =
-        Code(request.endpoint_type == kControllers ? KafkaError::kMismatchedEndpointType
-                                                   : KafkaError::kUnsupportedEndpointType);
-    response.error_message = "this is a broker: it describes brokers only";
+    SetError(&response,
+             request.endpoint_type == kControllers ? KafkaError::kMismatchedEndpointType
+                                                   : KafkaError::kUnsupportedEndpointType,
+             "this is a broker: it describes brokers only");
     return response;
   }
   response.cluster_id = config->cluster_id;

@@ -67,14 +67,10 @@ void DescribeTopic(const BrokerConfig* config, ImageView* images,
                    const DescribeConfigsRequest& request, const Resource& asked, Result* out) {
   const MetadataImage& image = *images->image();
   if (!IsValidTopicName(asked.resource_name)) {
-    out->error_code = Code(KafkaError::kInvalidTopicException);
-    out->error_message = "this cannot be the name of a topic";
-    return;
+    return SetError(out, KafkaError::kInvalidTopicException, "this cannot be the name of a topic");
   }
   if (image.FindTopicByName(asked.resource_name) == nullptr) {
-    out->error_code = Code(KafkaError::kUnknownTopicOrPartition);
-    out->error_message = "there is no topic of this name";
-    return;
+    return SetError(out, KafkaError::kUnknownTopicOrPartition, "there is no topic of this name");
   }
   for (const TopicConfigKey& key : TopicConfigKeys()) {
     if (!Asked(asked, key.name)) continue;
@@ -116,10 +112,9 @@ void DescribeBroker(const BrokerConfig* config, ImageView* images,
   const std::string self = std::to_string(config->node_id.value());
   const bool own = !asked.resource_name.empty();
   if (own && asked.resource_name != self) {
-    out->error_code = Code(KafkaError::kInvalidRequest);
-    out->error_message = "this is broker " + self + ": ask broker " + asked.resource_name +
-                         " itself, or with an empty name for the cluster's defaults";
-    return;
+    return SetError(out, KafkaError::kInvalidRequest,
+                    "this is broker " + self + ": ask broker " + asked.resource_name +
+                        " itself, or with an empty name for the cluster's defaults");
   }
   for (const auto& [name, key] : ToTell(*config, image, own)) {
     if (!Asked(asked, name)) continue;
@@ -150,15 +145,14 @@ void DescribeConfigs(const RequestContext&, const DescribeConfigsRequest& reques
     const KafkaError refusal = CheckConfigs(access, AclOperation::kDescribeConfigs,
                                             asked.resource_type, asked.resource_name);
     if (refusal != KafkaError::kNone) {
-      out.error_code = Code(refusal);
-      out.error_message = std::string(Message(refusal));
+      SetError(&out, refusal);
     } else if (asked.resource_type == kTopicResource) {
       DescribeTopic(config, images, request, asked, &out);
     } else if (asked.resource_type == kBrokerResource) {
       DescribeBroker(config, images, request, asked, &out);
     } else {
-      out.error_code = Code(KafkaError::kInvalidRequest);
-      out.error_message = "only configs of topics and brokers can be described";
+      SetError(&out, KafkaError::kInvalidRequest,
+               "only configs of topics and brokers can be described");
     }
   }
   reply.Send(response);

@@ -58,9 +58,8 @@ void DescribeLogDirs(const RequestContext&, const DescribeLogDirsRequest& reques
                      Reply<DescribeLogDirsResponse> reply, ImageView* images,
                      ReplicaApi* replicas) {
   if (!reply.access().AllowsCluster(AclOperation::kDescribe)) {
-    DescribeLogDirsResponse response;  // before version 3 an empty one says so
-    response.error_code = Code(KafkaError::kClusterAuthorizationFailed);
-    return reply.Send(response);
+    // Before version 3 an empty answer says so.
+    return reply.Refuse(KafkaError::kClusterAuthorizationFailed);
   }
   replicas->DescribeDirectories(
       Wanted(request, *images->image()),

@@ -33,18 +33,15 @@ void DescribeProducers(const RequestContext&, const DescribeProducersRequest& re
       out.partition_index = index;
       const PartitionIndex partition(index);
       if (!IsValidTopicName(asked.name)) {
-        out.error_code = Code(KafkaError::kInvalidTopicException);
-        out.error_message = "no topic can have this name";
+        SetError(&out, KafkaError::kInvalidTopicException, "no topic can have this name");
         continue;
       }
       if (!allowed) {
-        out.error_code = Code(KafkaError::kTopicAuthorizationFailed);
-        out.error_message = std::string(Message(KafkaError::kTopicAuthorizationFailed));
+        SetError(&out, KafkaError::kTopicAuthorizationFailed);
         continue;
       }
       if (topic == nullptr || topic->FindPartition(partition) == nullptr) {
-        out.error_code = Code(KafkaError::kUnknownTopicOrPartition);
-        out.error_message = "there is no such partition";
+        SetError(&out, KafkaError::kUnknownTopicOrPartition, "there is no such partition");
         continue;
       }
       const auto producers = replicas->Producers({topic->id, partition});

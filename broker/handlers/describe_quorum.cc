@@ -44,8 +44,8 @@ DescribeQuorumResponse Unknown(const DescribeQuorumRequest& request) {
     for (const auto& partition : topic.partitions) {
       Partition& unknown = out.partitions.emplace_back();
       unknown.partition_index = partition.partition_index;
-      unknown.error_code = Code(KafkaError::kUnknownTopicOrPartition);
-      unknown.error_message = "partition 0 of __cluster_metadata can be described, and it alone";
+      SetError(&unknown, KafkaError::kUnknownTopicOrPartition,
+               "partition 0 of __cluster_metadata can be described, and it alone");
       unknown.leader_id = -1;
     }
   }
@@ -98,21 +98,15 @@ void DescribeQuorum(const RequestContext& context, const DescribeQuorumRequest& 
                     Reply<DescribeQuorumResponse> reply, const BrokerConfig* config,
                     AdminCalls* admin) {
   if (!reply.access().AllowsCluster(AclOperation::kDescribe)) {
-    DescribeQuorumResponse refused;
-    refused.error_code = Code(KafkaError::kClusterAuthorizationFailed);
-    refused.error_message = std::string(Message(KafkaError::kClusterAuthorizationFailed));
-    return reply.Send(refused);
+    return reply.Refuse(NoRightOnCluster());
   }
   if (!AsksForTheQuorum(request)) return reply.Send(Unknown(request));
-  auto shared = std::make_shared<Reply<DescribeQuorumResponse>>(std::move(reply));
   admin->Forward<pb::DescribeQuorumResponse>(
       context, "Controller.DescribeQuorum", pb::DescribeQuorumRequest(), kTimeout,
-      [config, admin, shared](const absl::StatusOr<pb::DescribeQuorumResponse>& answer) {
-        if (answer.ok()) return shared->Send(Describe(config, admin, *answer));
-        DescribeQuorumResponse refused;
-        refused.error_code = Code(kafka::ErrorFor(answer.status()));
-        refused.error_message = std::string(answer.status().message());
-        shared->Send(refused);
+      [config, admin,
+       reply = std::move(reply)](const absl::StatusOr<pb::DescribeQuorumResponse>& answer) mutable {
+        if (!answer.ok()) return reply.Refuse(answer.status());
+        reply.Send(Describe(config, admin, *answer));
       });
 }
 

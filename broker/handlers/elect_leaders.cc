@@ -40,8 +40,7 @@ ElectLeadersResponse FromProto(const pb::ElectLeadersResponse& answer) {
     for (const auto& partition : topic.partitions()) {
       auto& result = out.partition_result.emplace_back();
       result.partition_id = partition.partition();
-      result.error_code = static_cast<int16_t>(partition.error());
-      result.error_message = MessageFor(partition.error(), partition.error_message());
+      CopyError(partition, &result);
     }
   }
   return response;

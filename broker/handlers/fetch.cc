@@ -120,10 +120,8 @@ PartitionData* AddPartition(FetchResponse* response, const std::string& name, co
 void Fill(const Call& call, FetchPartitionResult& result, PartitionData* out,
           std::set<NodeId>* new_leaders) {
   if (!result.status.ok()) {
-    KafkaError error = ErrorFor(result.status);
-    if (error == KafkaError::kUnknownTopicId && call.version < kFirstWithTopicIds) {
-      error = KafkaError::kUnknownTopicOrPartition;
-    }
+    KafkaError error =
+        call.version < kFirstWithTopicIds ? ErrorByName(result.status) : ErrorFor(result.status);
     if (error == KafkaError::kKafkaStorageError && call.version < kFirstWithStorageError) {
       error = KafkaError::kNotLeaderOrFollower;
     }
@@ -164,19 +162,6 @@ void Fill(const Call& call, FetchPartitionResult& result, PartitionData* out,
   for (FileSlice& slice : result.records) out->records.Add(std::move(slice));
 }
 
-void AddEndpoints(const Call& call, const std::set<NodeId>& leaders, FetchResponse* response) {
-  const MetadataImage& image = *call.images->image();
-  for (NodeId id : leaders) {
-    const BrokerListener* address = LiveListener(image, id, call.listener);
-    if (address == nullptr) continue;
-    auto& node = response->node_endpoints.emplace_back();
-    node.node_id = id.value();
-    node.host = address->host;
-    node.port = address->port;
-    node.rack = RackOf(*image.FindBroker(id));
-  }
-}
-
 void Answer(Call& call, FetchResult result) {
   std::move(call.forbidden.begin(), call.forbidden.end(), std::back_inserter(result.partitions));
   call.sessions->Finish(call.session, &result);
@@ -203,10 +188,7 @@ void Answer(Call& call, FetchResult result) {
       } else {
         // The session knows a topic that is gone, and this version has no way to name it: a full
         // request by name will tell.
-        response = FetchResponse();
-        response.error_code = Code(KafkaError::kFetchSessionIdNotFound);
-        call.reply.Send(response);
-        return;
+        return call.reply.Refuse(KafkaError::kFetchSessionIdNotFound);
       }
     }
     Fill(call, partition,
@@ -214,7 +196,7 @@ void Answer(Call& call, FetchResult result) {
                       call.version < kFirstWithTopicIds ? Uuid() : partition.partition.topic_id),
          &new_leaders);
   }
-  AddEndpoints(call, new_leaders, &response);
+  AddEndpoints(*image, new_leaders, call.listener, &response);
   call.reply.Send(response);
 }
 
@@ -316,12 +298,10 @@ void Fetch(const RequestContext& context, const FetchRequest& request, Reply<Fet
   const NodeId proven = context.connection->node;
   const bool pretends = proven != kNoNode && proven != NodeId(replica);
   if (follower && (!context.internal() || pretends) && !believed) {
-    RefuseAll(context, request, KafkaError::kClusterAuthorizationFailed, std::move(reply));
-    return;
+    return RefuseAll(context, request, KafkaError::kClusterAuthorizationFailed, std::move(reply));
   }
   if (request.cluster_id.has_value() && *request.cluster_id != config->cluster_id) {
-    RefuseAll(context, request, KafkaError::kInconsistentClusterId, std::move(reply));
-    return;
+    return RefuseAll(context, request, KafkaError::kInconsistentClusterId, std::move(reply));
   }
   auto call = std::make_shared<Call>(context, images, sessions, std::move(reply));
   if (request.isolation_level == 1) call->isolation = Isolation::kReadCommitted;
@@ -334,8 +314,7 @@ void Fetch(const RequestContext& context, const FetchRequest& request, Reply<Fet
                       ? sessions->Begin(connection, std::move(session))
                       : sessions->BeginSessionless(connection, std::move(session));
   if (!call->session.error.ok()) {
-    RefuseAll(context, request, ErrorFor(call->session.error), std::move(call->reply));
-    return;
+    return RefuseAll(context, request, ErrorFor(call->session.error), std::move(call->reply));
   }
   FetchSpec spec;
   spec.internal = context.internal();

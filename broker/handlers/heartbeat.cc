@@ -17,8 +17,7 @@ void Heartbeat(const RequestContext&, const HeartbeatRequest& request,
                Reply<HeartbeatResponse> reply, GroupCoordinator* groups) {
   HeartbeatResponse response;
   if (!reply.access().AllowsGroup(AclOperation::kRead, request.group_id)) {
-    response.error_code = Code(kafka::KafkaError::kGroupAuthorizationFailed);
-    return reply.Send(response);
+    return reply.Refuse(kafka::KafkaError::kGroupAuthorizationFailed);
   }
   response.error_code = Code(groups->Heartbeat(
       request.group_id, {request.member_id, request.group_instance_id}, request.generation_id));

@@ -18,9 +18,7 @@ using kafka::LeaveGroupResponse;
 void LeaveGroup(const RequestContext& context, const LeaveGroupRequest& request,
                 Reply<LeaveGroupResponse> reply, GroupCoordinator* groups) {
   if (!reply.access().AllowsGroup(AclOperation::kRead, request.group_id)) {
-    LeaveGroupResponse refused;
-    refused.error_code = Code(KafkaError::kGroupAuthorizationFailed);
-    return reply.Send(refused);
+    return reply.Refuse(KafkaError::kGroupAuthorizationFailed);
   }
   constexpr int16_t kManyMembersVersion = 3;
   const bool many = context.version() >= kManyMembersVersion;

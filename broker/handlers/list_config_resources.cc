@@ -35,8 +35,7 @@ void ListConfigResources(const RequestContext& context, const ListConfigResource
                          Reply<ListConfigResourcesResponse> reply, ImageView* images) {
   ListConfigResourcesResponse response;
   if (!reply.access().AllowsCluster(AclOperation::kDescribeConfigs)) {
-    response.error_code = Code(KafkaError::kClusterAuthorizationFailed);
-    return reply.Send(response);
+    return reply.Refuse(KafkaError::kClusterAuthorizationFailed);
   }
   const auto add = [&response](std::string name, int8_t type) {
     response.config_resources.push_back({std::move(name), type});
@@ -57,9 +56,7 @@ void ListConfigResources(const RequestContext& context, const ListConfigResource
       case kGroup:
         break;  // have none here
       default:
-        response.config_resources.clear();
-        response.error_code = Code(KafkaError::kUnsupportedVersion);
-        return reply.Send(response);
+        return reply.Refuse(KafkaError::kUnsupportedVersion);
     }
   }
   reply.Send(response);

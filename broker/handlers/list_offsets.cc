@@ -18,7 +18,6 @@
 namespace quorate {
 namespace {
 
-using kafka::ErrorFor;
 using kafka::KafkaError;
 using kafka::ListOffsetsRequest;
 using kafka::ListOffsetsResponse;
@@ -65,8 +64,7 @@ ListOffsetsQuery QueryFor(const ListOffsetsRequest& request, const Uuid& topic,
 
 void Fill(const ListOffsetsOutcome& outcome, int16_t version, bool internal,
           AnsweredPartition* answer) {
-  KafkaError error = ErrorFor(outcome.status);
-  if (error == KafkaError::kUnknownTopicId) error = KafkaError::kUnknownTopicOrPartition;
+  KafkaError error = ErrorByName(outcome.status);
   if (error == KafkaError::kOffsetNotAvailable && version < kOffsetNotAvailableVersion) {
     error = KafkaError::kLeaderNotAvailable;
   }
@@ -127,21 +125,17 @@ void ListOffsets(const RequestContext& context, const ListOffsetsRequest& reques
       places.push_back({t, p});
     }
   }
-  auto shared_reply = std::make_shared<Reply<ListOffsetsResponse>>(std::move(reply));
-  if (queries.empty()) {
-    shared_reply->Send(*response);
-    return;
-  }
+  if (queries.empty()) return reply.Send(*response);
   replicas->ListOffsets(
       std::move(queries), [response, places = std::move(places), version = context.version(),
-                           internal = context.internal(),
-                           shared_reply](const std::vector<ListOffsetsOutcome>& outcomes) {
+                           internal = context.internal(), reply = std::move(reply)](
+                              const std::vector<ListOffsetsOutcome>& outcomes) mutable {
         QCHECK_EQ(outcomes.size(), places.size());
         for (size_t i = 0; i < outcomes.size(); ++i) {
           Fill(outcomes[i], version, internal,
                &response->topics[places[i].topic].partitions[places[i].partition]);
         }
-        shared_reply->Send(*response);
+        reply.Send(*response);
       });
 }
 

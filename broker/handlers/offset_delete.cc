@@ -36,8 +36,7 @@ void OffsetDelete(const RequestContext&, const OffsetDeleteRequest& request,
   OffsetDeleteResponse response;
   Access& access = reply.access();
   if (!access.AllowsGroup(AclOperation::kDelete, request.group_id)) {
-    response.error_code = Code(KafkaError::kGroupAuthorizationFailed);
-    return reply.Send(response);
+    return reply.Refuse(KafkaError::kGroupAuthorizationFailed);
   }
   std::vector<OffsetKey> keys;
   const ImagePtr image = images->image();
@@ -60,12 +59,11 @@ void OffsetDelete(const RequestContext&, const OffsetDeleteRequest& request,
       }
     }
   }
-  auto shared = std::make_shared<Reply<OffsetDeleteResponse>>(std::move(reply));
   groups->DeleteOffsets(request.group_id, keys,
-                        [shared, response = std::move(response)](
+                        [reply = std::move(reply), response = std::move(response)](
                             const GroupCoordinator::DeletedOffsets& outcome) mutable {
                           Fill(outcome, &response);
-                          shared->Send(response);
+                          reply.Send(response);
                         });
 }
 

@@ -14,7 +14,6 @@
 namespace quorate {
 namespace {
 
-using kafka::ErrorFor;
 using kafka::KafkaError;
 using kafka::OffsetForLeaderEpochRequest;
 using kafka::OffsetForLeaderEpochResponse;
@@ -57,9 +56,7 @@ void OffsetForLeaderEpoch(const RequestContext& context, const OffsetForLeaderEp
     QCHECK_EQ(outcomes.size(), queries.size());
     for (size_t i = 0; i < outcomes.size(); ++i) {
       auto& answer = out.partitions[places[i]];
-      KafkaError error = ErrorFor(outcomes[i].status);
-      if (error == KafkaError::kUnknownTopicId) error = KafkaError::kUnknownTopicOrPartition;
-      answer.error_code = Code(error);
+      answer.error_code = Code(ErrorByName(outcomes[i].status));
       answer.leader_epoch = outcomes[i].end.epoch.value();
       answer.end_offset = outcomes[i].end.end_offset.value();
     }

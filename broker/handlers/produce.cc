@@ -70,11 +70,7 @@ void Refuse(Gather& gather, PartitionResponse& out, KafkaError error, const std:
 
 void Fill(Gather& gather, PartitionResponse& out, const AppendOutcome& outcome) {
   if (!outcome.status.ok()) {
-    KafkaError error = ErrorFor(outcome.status);
-    // Named by name, an id that went away is a topic that is not there.
-    if (error == KafkaError::kUnknownTopicId && gather.version < 13) {
-      error = KafkaError::kUnknownTopicOrPartition;
-    }
+    KafkaError error = gather.version < 13 ? ErrorByName(outcome.status) : ErrorFor(outcome.status);
     // A closed topic had another name. Who holds to its id means the topic that has the name now,
     // and looks it up again.
     if (error == KafkaError::kPolicyViolation && gather.version >= 13) {
@@ -114,16 +110,7 @@ void Finish(Gather& gather) {
     }
     return;
   }
-  const MetadataImage& image = *gather.images->image();
-  for (NodeId id : gather.new_leaders) {
-    const BrokerListener* address = LiveListener(image, id, gather.listener);
-    if (address == nullptr) continue;
-    auto& node = gather.response.node_endpoints.emplace_back();
-    node.node_id = id.value();
-    node.host = address->host;
-    node.port = address->port;
-    node.rack = RackOf(*image.FindBroker(id));
-  }
+  AddEndpoints(*gather.images->image(), gather.new_leaders, gather.listener, &gather.response);
   gather.reply.Send(gather.response);
 }
 

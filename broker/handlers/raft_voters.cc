@@ -20,28 +20,12 @@ namespace {
 using kafka::AddRaftVoterRequest;
 using kafka::AddRaftVoterResponse;
 using kafka::KafkaError;
+using kafka::KafkaStatus;
 using kafka::RemoveRaftVoterRequest;
 using kafka::RemoveRaftVoterResponse;
 
 // RemoveRaftVoter names no timeout: as DescribeQuorum.
 constexpr int32_t kTimeoutMs = 10000;
-
-template <typename Response>
-Response Refused(KafkaError error, std::string message) {
-  Response response;
-  response.error_code = Code(error);
-  response.error_message = std::move(message);
-  return response;
-}
-
-// Whether the client may change the voters; else it is told that it may not.
-template <typename Response>
-bool MayChange(Reply<Response>& reply) {
-  if (reply.access().AllowsCluster(AclOperation::kAlter)) return true;
-  constexpr KafkaError kError = KafkaError::kClusterAuthorizationFailed;
-  reply.Send(Refused<Response>(kError, std::string(Message(kError))));
-  return false;
-}
 
 void FillVoter(int32_t id, const Uuid& directory, pb::ChangeVotersRequest* out) {
   out->mutable_voter()->set_node_id(id);
@@ -53,23 +37,17 @@ void ForwardChange(const BrokerConfig* config, AdminCalls* admin, const RequestC
                    const std::optional<std::string>& cluster_id, int32_t timeout_ms,
                    pb::ChangeVotersRequest change, Reply<Response> reply) {
   if (cluster_id && *cluster_id != config->cluster_id) {
-    return reply.Send(Refused<Response>(KafkaError::kInconsistentClusterId,
-                                        absl::StrFormat("the request is for cluster %s, this is %s",
-                                                        *cluster_id, config->cluster_id)));
+    return reply.Refuse(KafkaStatus(KafkaError::kInconsistentClusterId,
+                                    absl::StrFormat("the request is for cluster %s, this is %s",
+                                                    *cluster_id, config->cluster_id)));
   }
   pb::AdminChangeVotersRequest request;
   *request.mutable_change() = std::move(change);
-  auto shared = std::make_shared<Reply<Response>>(std::move(reply));
   admin->Forward<pb::AdminChangeVotersResponse>(
       context, "Controller.ChangeVoters", std::move(request), AdminTimeout(timeout_ms),
-      [shared](const absl::StatusOr<pb::AdminChangeVotersResponse>& answer) {
-        if (!answer.ok()) {
-          return shared->Send(Refused<Response>(kafka::ErrorFor(answer.status()),
-                                                std::string(answer.status().message())));
-        }
-        Response response;
-        response.error_message.reset();
-        shared->Send(response);
+      [reply =
+           std::move(reply)](const absl::StatusOr<pb::AdminChangeVotersResponse>& answer) mutable {
+        reply.Send(ResponseWith<Response>(answer.status()));
       });
 }
 
@@ -85,12 +63,12 @@ const AddRaftVoterRequest::Listener* ControllerListener(const BrokerConfig* conf
 void AddRaftVoter(const RequestContext& context, const AddRaftVoterRequest& request,
                   Reply<AddRaftVoterResponse> reply, const BrokerConfig* config,
                   AdminCalls* admin) {
-  if (!MayChange(reply)) return;
+  if (!reply.access().AllowsCluster(AclOperation::kAlter)) return reply.Refuse(NoRightOnCluster());
   const auto* listener = ControllerListener(config, request);
   if (listener == nullptr) {
-    return reply.Send(Refused<AddRaftVoterResponse>(
-        KafkaError::kInvalidRequest, absl::StrFormat("none of the voter's listeners is named %s",
-                                                     config->controller_listener_name)));
+    return reply.Refuse(KafkaStatus(KafkaError::kInvalidRequest,
+                                    absl::StrFormat("none of the voter's listeners is named %s",
+                                                    config->controller_listener_name)));
   }
   pb::ChangeVotersRequest change;
   change.set_kind(pb::ChangeVotersRequest::ADD);
@@ -104,7 +82,7 @@ void AddRaftVoter(const RequestContext& context, const AddRaftVoterRequest& requ
 void RemoveRaftVoter(const RequestContext& context, const RemoveRaftVoterRequest& request,
                      Reply<RemoveRaftVoterResponse> reply, const BrokerConfig* config,
                      AdminCalls* admin) {
-  if (!MayChange(reply)) return;
+  if (!reply.access().AllowsCluster(AclOperation::kAlter)) return reply.Refuse(NoRightOnCluster());
   pb::ChangeVotersRequest change;
   change.set_kind(pb::ChangeVotersRequest::REMOVE);
   FillVoter(request.voter_id, request.voter_directory_id, &change);

@@ -117,7 +117,7 @@ ListResponse MovesIn(const MetadataImage& image, const ListRequest& request) {
 void ListPartitionReassignments(const RequestContext& context, ListRequest request,
                                 Reply<ListResponse> reply, ImageView* images, AdminCalls* admin) {
   if (!reply.access().AllowsCluster(AclOperation::kDescribe)) {
-    return reply.Send(ResponseWith<ListResponse>(NoRightOnCluster()));
+    return reply.Refuse(NoRightOnCluster());
   }
   const Micros timeout = AdminTimeout(request.timeout_ms);
   admin->Forward<pb::ListMovesResponse>(

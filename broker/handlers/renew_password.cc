@@ -24,15 +24,6 @@ using kafka::KafkaError;
 using kafka::RenewPasswordRequest;
 using kafka::RenewPasswordResponse;
 
-constexpr Micros kTimeout = std::chrono::seconds(30);
-
-RenewPasswordResponse Refused(const absl::Status& why) {
-  RenewPasswordResponse response;
-  response.error_code = Code(kafka::ErrorFor(why));
-  response.error_message = std::string(why.message());
-  return response;
-}
-
 absl::Status NoPassword(const std::string& user) {
   return kafka::KafkaStatus(KafkaError::kResourceNotFound,
                             absl::StrFormat("user '%s' has no such password to renew", user));
@@ -47,7 +38,8 @@ RenewPasswordResponse TellSalts(const std::string& user, const MetadataImage& im
     response.credentials.push_back(
         {static_cast<int8_t>(mechanism), SharedBytes::Copy(known->salt), known->iterations});
   }
-  return response.credentials.empty() ? Refused(NoPassword(user)) : response;
+  return response.credentials.empty() ? ResponseWith<RenewPasswordResponse>(NoPassword(user))
+                                      : response;
 }
 
 absl::StatusOr<pb::AlterUsersRequest> Changes(const RenewPasswordRequest& request,
@@ -71,18 +63,17 @@ absl::StatusOr<pb::AlterUsersRequest> Changes(const RenewPasswordRequest& reques
 void RenewPassword(const RequestContext& context, const RenewPasswordRequest& request,
                    Reply<RenewPasswordResponse> reply, ImageView* images, AdminCalls* admin,
                    EventLoop* loop) {
-  if (!reply.access().AllowsCluster(AclOperation::kAlter)) {
-    return reply.Send(Refused(kafka::KafkaStatus(KafkaError::kClusterAuthorizationFailed)));
-  }
+  if (!reply.access().AllowsCluster(AclOperation::kAlter)) return reply.Refuse(NoRightOnCluster());
   const ImagePtr image = images->image();
   if (request.credentials.empty()) return reply.Send(TellSalts(request.user, *image));
   const auto changes =
       Changes(request, *image, loop->clock().WallNow() + std::max<int64_t>(request.grace_ms, 0));
-  if (!changes.ok()) return reply.Send(Refused(changes.status()));
+  if (!changes.ok()) return reply.Refuse(changes.status());
   admin->Forward<pb::AlterUsersResponse>(
-      context, "Controller.AlterUsers", *changes, kTimeout,
+      context, "Controller.AlterUsers", *changes, kAdminTimeout,
       [reply = std::move(reply)](const absl::StatusOr<pb::AlterUsersResponse>& answer) mutable {
-        reply.Send(answer.ok() ? RenewPasswordResponse() : Refused(answer.status()));
+        if (!answer.ok()) return reply.Refuse(answer.status());
+        reply.Send({});
       });
 }
 

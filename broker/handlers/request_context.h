@@ -13,6 +13,7 @@
 
 #include "base/clock.h"
 #include "broker/auth/authorizer.h"
+#include "broker/handlers/answer_errors.h"
 #include "broker/handlers/api_meter.h"
 #include "broker/handlers/refusal_teller.h"
 #include "broker/net/frame_handler.h"
@@ -58,6 +59,14 @@ class Reply {
     if (wanted() && meter_->OnAnswer(response, received_)) refusals_.Tell(response);
     responder_.Reply(kafka::ResponseFrame(correlation_id_, version_, response));
   }
+  // Sends an answer that has nothing but the error's code.
+  void Refuse(kafka::KafkaError error) {
+    Response response;
+    response.error_code = Code(error);
+    Send(response);
+  }
+  // The same with the message of `why`, for answers that have one.
+  void Refuse(const absl::Status& why) { Send(ResponseWith<Response>(why)); }
   // See Responder.
   void Identify(std::shared_ptr<const ConnectionInfo> connection) {
     responder_.Identify(std::move(connection));

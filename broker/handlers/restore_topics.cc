@@ -69,8 +69,7 @@ Restored Refused(const RestoreTopicsRequest::RestorableTopic& asked, const absl:
   Restored out;
   out.name = asked.name;
   out.topic_id = asked.topic_id;
-  out.error_code = Code(kafka::ErrorFor(why));
-  out.error_message = std::string(why.message());
+  SetError(&out, why);
   return out;
 }
 
@@ -82,8 +81,7 @@ Restored FromProto(const pb::RestoreTopicsResponse::Topic& topic) {
     out.displaced_name = topic.displaced_name();
     out.displaced_id = Uuid::FromBytes(topic.displaced_id());
   }
-  out.error_code = static_cast<int16_t>(topic.error());
-  out.error_message = MessageFor(topic.error(), topic.error_message());
+  CopyError(topic, &out);
   return out;
 }
 

@@ -24,16 +24,11 @@ using kafka::DescribeUserScramCredentialsRequest;
 using kafka::DescribeUserScramCredentialsResponse;
 using kafka::KafkaError;
 
-// The request has no timeout of its own.
-constexpr Micros kTimeout = std::chrono::seconds(30);
-
 void DescribeUsers(const RequestContext&, const DescribeUserScramCredentialsRequest& request,
                    Reply<DescribeUserScramCredentialsResponse> reply, ImageView* images) {
   DescribeUserScramCredentialsResponse response;
   if (!reply.access().AllowsCluster(AclOperation::kDescribe)) {
-    response.error_code = Code(KafkaError::kClusterAuthorizationFailed);
-    response.error_message = std::string(Message(KafkaError::kClusterAuthorizationFailed));
-    return reply.Send(response);
+    return reply.Refuse(NoRightOnCluster());
   }
   using Result = DescribeUserScramCredentialsResponse::DescribeUserScramCredentialsResult;
   std::map<std::string, Result> users;
@@ -48,16 +43,17 @@ void DescribeUsers(const RequestContext&, const DescribeUserScramCredentialsRequ
     for (const auto& [name, times] : asked) {
       Result& out = found[name];
       if (const auto known = users.find(name); times > 1) {
-        out.error_code = Code(KafkaError::kDuplicateResource);
-        out.error_message = absl::StrFormat(
-            "Cannot describe SCRAM credentials for the same user twice in a single request: %s",
-            name);
+        SetError(
+            &out, KafkaError::kDuplicateResource,
+            absl::StrFormat(
+                "Cannot describe SCRAM credentials for the same user twice in a single request: %s",
+                name));
       } else if (known != users.end()) {
         out = known->second;
       } else {
-        out.error_code = Code(KafkaError::kResourceNotFound);
-        out.error_message =
-            absl::StrFormat("Attempt to describe a user credential that does not exist: %s", name);
+        SetError(
+            &out, KafkaError::kResourceNotFound,
+            absl::StrFormat("Attempt to describe a user credential that does not exist: %s", name));
       }
     }
     users = std::move(found);
@@ -163,7 +159,7 @@ void AlterUsers(const RequestContext& context, const AlterUserScramCredentialsRe
   const pb::AlterUsersRequest forward = alteration.Forwarded();
   if (forward.credentials().empty()) return reply.Send(alteration.Response());
   admin->Forward<pb::AlterUsersResponse>(
-      context, "Controller.AlterUsers", forward, kTimeout,
+      context, "Controller.AlterUsers", forward, kAdminTimeout,
       [alteration, forward,
        reply = std::move(reply)](const absl::StatusOr<pb::AlterUsersResponse>& answer) mutable {
         for (int i = 0; i < forward.credentials_size(); ++i) {

@@ -19,15 +19,9 @@ void SyncGroup(const RequestContext& context, SyncGroupRequest request,
   const bool allowed = reply.access().AllowsGroup(AclOperation::kRead, request.group_id);
   if (context.version() >= kProtocolVersion &&
       (!request.protocol_type.has_value() || !request.protocol_name.has_value())) {
-    SyncGroupResponse response;
-    response.error_code = Code(kafka::KafkaError::kInconsistentGroupProtocol);
-    return reply.Send(response);
+    return reply.Refuse(kafka::KafkaError::kInconsistentGroupProtocol);
   }
-  if (!allowed) {
-    SyncGroupResponse response;
-    response.error_code = Code(kafka::KafkaError::kGroupAuthorizationFailed);
-    return reply.Send(response);
-  }
+  if (!allowed) return reply.Refuse(kafka::KafkaError::kGroupAuthorizationFailed);
   SyncRequest sync;
   sync.group_id = std::move(request.group_id);
   sync.generation = request.generation_id;

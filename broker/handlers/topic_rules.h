@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -45,5 +46,17 @@ LeaderView LeaderFor(const MetadataImage& image, const PartitionState& partition
 
 // nullopt for an empty rack.
 std::optional<std::string> RackOf(const BrokerImage& broker);
+
+// Adds the addresses of those `leaders` that are alive to an answer that names them (KIP-951).
+template <typename Response>
+void AddEndpoints(const MetadataImage& image, const std::set<NodeId>& leaders,
+                  std::string_view listener, Response* response) {
+  for (const NodeId id : leaders) {
+    const BrokerListener* const address = LiveListener(image, id, listener);
+    if (address == nullptr) continue;
+    response->node_endpoints.push_back(
+        {id.value(), address->host, address->port, RackOf(*image.FindBroker(id))});
+  }
+}
 
 }  // namespace quorate

@@ -22,15 +22,13 @@ constexpr int8_t kLastType = 3;
 
 void UpdateFeatures(const RequestContext& context, UpdateFeaturesRequest request,
                     Reply<UpdateFeaturesResponse> reply, AdminCalls* admin) {
-  if (!reply.access().AllowsCluster(AclOperation::kAlter)) {
-    return reply.Send(ResponseWith<UpdateFeaturesResponse>(NoRightOnCluster()));
-  }
+  if (!reply.access().AllowsCluster(AclOperation::kAlter)) return reply.Refuse(NoRightOnCluster());
   pb::UpdateFeaturesRequest forward;
   forward.set_validate_only(request.validate_only);
   for (const auto& update : request.feature_updates) {
     if (update.upgrade_type < kUpgrade || update.upgrade_type > kLastType) {
-      return reply.Send(ResponseWith<UpdateFeaturesResponse>(kafka::KafkaStatus(
-          kafka::KafkaError::kInvalidUpdateVersion, "an unknown type of upgrade")));
+      return reply.Refuse(kafka::KafkaStatus(kafka::KafkaError::kInvalidUpdateVersion,
+                                             "an unknown type of upgrade"));
     }
     auto* const out = forward.add_updates();
     out->set_feature(update.feature);
@@ -53,9 +51,7 @@ void UpdateFeatures(const RequestContext& context, UpdateFeaturesRequest request
 void Upgrade(const RequestContext& context, const kafka::UpgradeRequest& request,
              Reply<UpgradeResponse> reply, AdminCalls* admin) {
   const AclOperation needed = request.finish ? AclOperation::kAlter : AclOperation::kDescribe;
-  if (!reply.access().AllowsCluster(needed)) {
-    return reply.Send(ResponseWith<UpgradeResponse>(NoRightOnCluster()));
-  }
+  if (!reply.access().AllowsCluster(needed)) return reply.Refuse(NoRightOnCluster());
   pb::UpgradeRequest forward;
   forward.set_finish(request.finish);
   forward.set_validate_only(request.validate_only);
