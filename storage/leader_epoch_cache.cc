@@ -45,12 +45,6 @@ std::optional<LeaderEpoch> LeaderEpochCache::latest_epoch() const {
   return entries_.back().epoch;
 }
 
-std::optional<LeaderEpoch> LeaderEpochCache::PreviousEpoch(LeaderEpoch epoch) const {
-  auto next = std::upper_bound(entries_.begin(), entries_.end(), epoch - 1, EpochAfter);
-  if (next == entries_.begin()) return std::nullopt;
-  return std::prev(next)->epoch;
-}
-
 void LeaderEpochCache::TruncateFromEnd(Offset end) {
   while (!entries_.empty() && entries_.back().start_offset >= end) {
     entries_.pop_back();

@@ -44,8 +44,6 @@ class LeaderEpochCache {
   std::optional<LeaderEpoch> EpochAt(Offset offset) const;
 
   std::optional<LeaderEpoch> latest_epoch() const;
-  // The largest epoch < `epoch`; nullopt if none.
-  std::optional<LeaderEpoch> PreviousEpoch(LeaderEpoch epoch) const;
   bool empty() const { return entries_.empty(); }
   const std::vector<EpochStart>& entries() const { return entries_; }
 

@@ -64,13 +64,11 @@ TEST(LeaderEpochCacheTest, ANewStartMovesTheSpanningEpoch) {
   EXPECT_EQ(cache.entries(), Entries({{3, 20}}));
 }
 
-TEST(LeaderEpochCacheTest, LookupByOffsetAndPreviousEpoch) {
+TEST(LeaderEpochCacheTest, LookupByOffset) {
   const LeaderEpochCache cache = CacheOf({{1, 5}, {4, 10}});
   EXPECT_EQ(cache.EpochAt(Offset(4)), std::nullopt);
   EXPECT_EQ(cache.EpochAt(Offset(9)), LeaderEpoch(1));
   EXPECT_EQ(cache.EpochAt(Offset(10)), LeaderEpoch(4));
-  EXPECT_EQ(cache.PreviousEpoch(LeaderEpoch(4)), LeaderEpoch(1));
-  EXPECT_EQ(cache.PreviousEpoch(LeaderEpoch(1)), std::nullopt);
 }
 
 TEST(LeaderEpochCacheTest, TextIsKafkas) {

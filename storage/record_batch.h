@@ -81,7 +81,6 @@ class RecordBatchView {
   }
   bool is_transactional() const { return (attributes() & 0x10) != 0; }
   bool is_control() const { return (attributes() & 0x20) != 0; }
-  bool has_delete_horizon() const { return (attributes() & 0x40) != 0; }
   bool has_producer_id() const { return producer_id() >= ProducerId(0); }
 
   // The bytes after the header: records, or their compressed form.

@@ -281,12 +281,4 @@ absl::StatusOr<RecordFacts> SurveyFrames(const RecordBatchView& batch, int64_t m
   return facts;
 }
 
-WallMillis NewestTimestamp(const RecordBatchView& batch) {
-  if (batch.timestamp_type() == TimestampType::kLogAppendTime) return batch.max_timestamp();
-  WallMillis newest = kNoTimestamp;
-  RecordFrames frames(batch);
-  while (frames.Next()) newest = std::max(newest, frames.timestamp());
-  return frames.status().ok() ? newest : std::max(newest, batch.max_timestamp());
-}
-
 }  // namespace quorate

@@ -91,8 +91,4 @@ absl::StatusOr<RecordFacts> SurveyRecords(const RecordBatchView& batch,
 // The same, by RecordFrames alone: slower for a batch that is not compressed.
 absl::StatusOr<RecordFacts> SurveyFrames(const RecordBatchView& batch, int64_t max_bytes);
 
-// The time of the newest record. The header of a batch may have it wrong if an earlier version or
-// another product stored the batch. If the records cannot be read, returns the time in the header.
-WallMillis NewestTimestamp(const RecordBatchView& batch);
-
 }  // namespace quorate

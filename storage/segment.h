@@ -60,7 +60,6 @@ class Segment {
   Offset base() const { return base_; }
   // One past the last record; base() if empty.
   Offset end() const { return end_; }
-  void set_end(Offset end) { end_ = end; }
   int64_t size() const { return size_; }
   bool empty() const { return size_ == 0; }
   bool sealed() const { return sealed_; }

@@ -75,7 +75,6 @@ class KafkaConnection final : public Connection::Handler,
   // Nobody has said anything here yet, or has still to log in.
   bool is_stranger() const { return !has_spoken() || !info_->logged_in; }
   MonoTime begun() const { return begun_; }
-  size_t outstanding_requests() const { return slots_.size(); }
 
   // Connection::Handler
   std::span<char> ReadBuffer() override { return reader_.Space(); }

@@ -45,7 +45,6 @@ FetchSessionContext FetchSessionCache::Begin(uint64_t connection, FetchSessionRe
   FetchSessionContext context;
   if (BUGGIFY("broker.evict_session", 0.005) && sessions_.count(request.session_id) != 0) {
     Remove(request.session_id);
-    ++evictions_;
   }
   const auto it = sessions_.find(request.session_id);
   Session* session =
@@ -123,7 +122,6 @@ FetchSessionCache::Session* FetchSessionCache::Create(uint64_t connection, bool 
   const auto mine = by_connection_.find(connection);
   if (mine != by_connection_.end() && mine->second.size() >= kPerConnection) {
     Remove(mine->second.front());
-    ++evictions_;
   }
   if (BUGGIFY("broker.no_room_for_session", 0.3)) return nullptr;
   if (sessions_.size() >= slots_ && !MakeRoom(follower)) return nullptr;
@@ -150,7 +148,6 @@ bool FetchSessionCache::MakeRoom(bool follower) {
   if (oldest == nullptr) return false;
   if (!follower && clock_->Now() - oldest->last_used < kEvictionAge) return false;
   Remove(oldest->id);
-  ++evictions_;
   return true;
 }
 

@@ -91,7 +91,6 @@ class FetchSessionCache {
   void OnConnectionClosed(uint64_t connection);
 
   size_t size() const;
-  int64_t evictions() const { return evictions_; }
 
  private:
   struct Session;
@@ -105,7 +104,6 @@ class FetchSessionCache {
   const size_t slots_;
   std::map<int32_t, std::unique_ptr<Session>> sessions_;
   std::map<uint64_t, std::vector<int32_t>> by_connection_;  // oldest first
-  int64_t evictions_ = 0;
 };
 
 }  // namespace quorate

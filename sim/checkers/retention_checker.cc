@@ -39,7 +39,7 @@ void RetentionChecker::OnLogStart(int32_t node, bool leads, const PartitionName&
   Watched& watched = partitions_[partition];
   if (start < 0) {
     for (const auto& [other, led] : watched.leads) {
-      if (other != node) watched.hears_closed_until[other] = MonoTime(Micros::max());
+      if (other != node) watched.hears_closed_until[other] = MonoTime::Max();
     }
     if (watched.ahead != 0)
       watched.by_leaders = std::max(watched.by_leaders, watched.of_ahead.offset);
