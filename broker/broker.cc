@@ -99,12 +99,10 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
       memory_{{env_.loop, static_cast<size_t>(config_.queued_max_request_bytes)},
               {env_.loop, kOtherMemoryBytes},
               {env_.loop, kReplicationMemoryBytes}} {
-  const auto epoch_now = [this] { return epoch(); };
   channel_ = std::make_unique<ControllerChannel>(env_.loop, env_.rpc, env_.random, env_.controllers,
                                                  env_.leader_hint);
-  admin_ = std::make_unique<AdminCalls>(env_.loop, &config_, &images_, channel_.get(), epoch_now);
-  isr_channel_ = std::make_unique<IsrChannel>(env_.loop, channel_.get(), config_.cluster_id,
-                                              config_.node_id, epoch_now);
+  admin_ = std::make_unique<AdminCalls>(env_.loop, &images_, channel_.get(), Caller());
+  isr_channel_ = std::make_unique<IsrChannel>(env_.loop, channel_.get(), Caller());
   ReplicaManagerEnv replica_env;
   replica_env.loop = env_.loop;
   replica_env.pool = env_.pool;
@@ -125,13 +123,10 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
   };
   replica_env.on_open_transactions = [this](const TopicPartition& id) { hanging_->Watch(id); };
   replicas_ = std::make_unique<ReplicaManager>(replica_env, options_.replicas);
-  log_teller_ = std::make_unique<LogTeller>(LogTeller::Env{
-      env_.loop, channel_.get(), replicas_.get(), config_.cluster_id, config_.node_id, epoch_now});
-  topics_ = std::make_unique<TopicCreator>(env_.loop, channel_.get(), &images_, config_.cluster_id,
-                                           config_.node_id, epoch_now);
-  producer_ids_ = std::make_unique<ProducerIdAllocator>(
-      env_.loop, channel_.get(), ProducerIdAllocator::Identity{config_.cluster_id, config_.node_id},
-      epoch_now);
+  log_teller_ = std::make_unique<LogTeller>(
+      LogTeller::Env{env_.loop, channel_.get(), replicas_.get(), Caller()});
+  topics_ = std::make_unique<TopicCreator>(env_.loop, channel_.get(), &images_, Caller());
+  producer_ids_ = std::make_unique<ProducerIdAllocator>(env_.loop, channel_.get(), Caller());
   sessions_ = std::make_unique<FetchSessionCache>(&env_.loop->clock(), env_.random,
                                                   config_.max_fetch_sessions);
   offsets_log_ = std::make_unique<ReplicaTopicLog>(env_.loop, env_.pool, replicas_.get(),
@@ -156,6 +151,10 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
                         config_.node_id, [this](BrokerReadings* out) { ReadRest(out); }});
 }
 
+BrokerCaller Broker::Caller() const {
+  return {config_.cluster_id, config_.node_id, [this] { return epoch(); }};
+}
+
 Logins::Env Broker::LoginsEnv() {
   Logins::Env env;
   env.loop = env_.loop;
@@ -176,9 +175,8 @@ Logins::Env Broker::LoginsEnv() {
 void Broker::MakeTransactions() {
   markers_.writer =
       std::make_unique<MarkerWriter>(env_.loop, &images_, replicas_.get(), groups_.get());
-  markers_.owed = std::make_unique<OwedMarkers>(
-      OwedMarkers::Env{env_.loop, channel_.get(), markers_.writer.get(), config_.cluster_id,
-                       config_.node_id, [this] { return epoch(); }, env_.bugs.transactions});
+  markers_.owed = std::make_unique<OwedMarkers>(OwedMarkers::Env{
+      env_.loop, channel_.get(), markers_.writer.get(), Caller(), env_.bugs.transactions});
   markers_.sender = std::make_unique<MarkerSender>(
       MarkerSender::Env{env_.loop, &images_, &links_.markers, markers_.writer.get(),
                         config_.node_id, [this] { return epoch(); }, markers_.owed.get()});

@@ -42,9 +42,7 @@ void LogTeller::TellSoon() {
 
 void LogTeller::Tell() {
   pb::TellLogsRequest request;
-  request.mutable_caller()->set_cluster_id(env_.cluster_id);
-  request.mutable_caller()->set_broker_id(env_.broker.value());
-  request.mutable_caller()->set_broker_epoch(env_.broker_epoch().value());
+  env_.caller.Fill(request.mutable_caller());
   std::erase_if(awaited_, [this](const auto& id) { return env_.replicas->Find(id) == nullptr; });
   for (const TopicPartition& id : awaited_) {
     const Partition& partition = *env_.replicas->Find(id);

@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "base/guard.h"
+#include "broker/control/broker_caller.h"
 #include "broker/control/controller_channel.h"
 #include "metadata/metadata_delta.h"
 #include "metadata/metadata_image.h"
@@ -29,9 +30,7 @@ class LogTeller {
     EventLoop* loop;
     ControllerChannel* channel;
     const ReplicaManager* replicas;
-    std::string cluster_id;
-    NodeId broker;
-    std::function<BrokerEpoch()> broker_epoch;
+    BrokerCaller caller;
   };
   explicit LogTeller(Env env) : env_(std::move(env)) {}
   ~LogTeller();

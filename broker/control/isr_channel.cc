@@ -46,13 +46,8 @@ IsrOutcome FromProto(const pb::AlterPartitionResponse::Partition& in) {
 
 }  // namespace
 
-IsrChannel::IsrChannel(EventLoop* loop, ControllerChannel* channel, std::string cluster_id,
-                       NodeId node_id, std::function<BrokerEpoch()> broker_epoch)
-    : loop_(loop),
-      channel_(channel),
-      cluster_id_(std::move(cluster_id)),
-      node_id_(node_id),
-      broker_epoch_(std::move(broker_epoch)) {}
+IsrChannel::IsrChannel(EventLoop* loop, ControllerChannel* channel, BrokerCaller caller)
+    : loop_(loop), channel_(channel), caller_(std::move(caller)) {}
 
 IsrChannel::~IsrChannel() {
   guard_.Close();
@@ -74,9 +69,7 @@ void IsrChannel::ScheduleSend() {
 
 void IsrChannel::Send() {
   pb::AlterPartitionRequest request;
-  request.mutable_caller()->set_cluster_id(cluster_id_);
-  request.mutable_caller()->set_broker_id(node_id_.value());
-  request.mutable_caller()->set_broker_epoch(broker_epoch_().value());
+  caller_.Fill(request.mutable_caller());
   request.set_sequence(++last_sequence_);
   std::map<TopicPartition, Done> sent;
   while (!waiting_.empty() && sent.size() < kMaxBatch) {

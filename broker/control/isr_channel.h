@@ -14,6 +14,7 @@
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/ids.h"
+#include "broker/control/broker_caller.h"
 #include "broker/control/controller_channel.h"
 #include "broker/replica/isr_updater.h"
 
@@ -23,8 +24,7 @@ class EventLoop;
 
 class IsrChannel final : public IsrUpdater {
  public:
-  IsrChannel(EventLoop* loop, ControllerChannel* channel, std::string cluster_id, NodeId node_id,
-             std::function<BrokerEpoch()> broker_epoch);
+  IsrChannel(EventLoop* loop, ControllerChannel* channel, BrokerCaller caller);
   ~IsrChannel() override;
 
   void Submit(IsrProposal proposal, Done done) override;
@@ -42,9 +42,7 @@ class IsrChannel final : public IsrUpdater {
 
   EventLoop* const loop_;
   ControllerChannel* const channel_;
-  const std::string cluster_id_;
-  const NodeId node_id_;
-  const std::function<BrokerEpoch()> broker_epoch_;
+  const BrokerCaller caller_;
   std::deque<Item> waiting_;
   bool send_posted_ = false;
   ControllerCallId call_ = ControllerCallId::kNone;

@@ -85,8 +85,8 @@ class ProducerIdTest : public PartsTest {
       }
     });
   }
-  ProducerIdAllocator allocator{
-      &loop, &channel, {"cluster", NodeId(5)}, [] { return BrokerEpoch(7); }};
+  ProducerIdAllocator allocator{&loop, &channel,
+                                BrokerCaller{"cluster", NodeId(5), [] { return BrokerEpoch(7); }}};
   std::vector<int64_t> given;
   int failures = 0;
 };
@@ -160,7 +160,7 @@ class IsrChannelTest : public PartsTest {
     out->add_isr(6);
   }
   std::unique_ptr<IsrChannel> isr = std::make_unique<IsrChannel>(
-      &loop, &channel, "cluster", NodeId(5), [] { return BrokerEpoch(7); });
+      &loop, &channel, BrokerCaller{"cluster", NodeId(5), [] { return BrokerEpoch(7); }});
   std::vector<std::pair<int, IsrOutcome>> outcomes;
 };
 
@@ -244,8 +244,8 @@ class TopicCreatorTest : public PartsTest {
     response.set_log_index(index);
     rpc.Answer(kMethod, response);
   }
-  TopicCreator topics{&loop,     &channel,  &images,
-                      "cluster", NodeId(5), [] { return BrokerEpoch(7); }};
+  TopicCreator topics{&loop, &channel, &images,
+                      BrokerCaller{"cluster", NodeId(5), [] { return BrokerEpoch(7); }}};
   std::vector<absl::Status> results;
 };
 

@@ -11,12 +11,8 @@
 namespace quorate {
 
 ProducerIdAllocator::ProducerIdAllocator(EventLoop* loop, ControllerChannel* channel,
-                                         Identity identity,
-                                         std::function<BrokerEpoch()> broker_epoch)
-    : loop_(loop),
-      channel_(channel),
-      identity_(std::move(identity)),
-      broker_epoch_(std::move(broker_epoch)) {}
+                                         BrokerCaller caller)
+    : loop_(loop), channel_(channel), caller_(std::move(caller)) {}
 
 ProducerIdAllocator::~ProducerIdAllocator() { channel_->Cancel(request_); }
 
@@ -44,9 +40,7 @@ void ProducerIdAllocator::Allocate(Done done) {
 void ProducerIdAllocator::RequestBlock() {
   if (request_ != ControllerCallId::kNone) return;
   pb::AllocateProducerIdsRequest request;
-  request.mutable_caller()->set_cluster_id(identity_.cluster_id);
-  request.mutable_caller()->set_broker_id(identity_.node_id.value());
-  request.mutable_caller()->set_broker_epoch(broker_epoch_().value());
+  caller_.Fill(request.mutable_caller());
   ControllerChannel::Options options;
   options.deadline = loop_->Now() + kTimeout;
   request_ = channel_->CallFor<pb::AllocateProducerIdsResponse>(

@@ -14,6 +14,7 @@
 #include "absl/status/statusor.h"
 #include "base/clock.h"
 #include "base/ids.h"
+#include "broker/control/broker_caller.h"
 #include "broker/control/controller_channel.h"
 
 namespace quorate {
@@ -22,14 +23,7 @@ class EventLoop;
 
 class ProducerIdAllocator {
  public:
-  // Names the caller of AllocateProducerIds.
-  struct Identity {
-    std::string cluster_id;
-    NodeId node_id{0};
-  };
-
-  ProducerIdAllocator(EventLoop* loop, ControllerChannel* channel, Identity identity,
-                      std::function<BrokerEpoch()> broker_epoch);
+  ProducerIdAllocator(EventLoop* loop, ControllerChannel* channel, BrokerCaller caller);
   ~ProducerIdAllocator();
   ProducerIdAllocator(const ProducerIdAllocator&) = delete;
   ProducerIdAllocator& operator=(const ProducerIdAllocator&) = delete;
@@ -50,8 +44,7 @@ class ProducerIdAllocator {
 
   EventLoop* const loop_;
   ControllerChannel* const channel_;
-  const Identity identity_;
-  const std::function<BrokerEpoch()> broker_epoch_;
+  const BrokerCaller caller_;
   int64_t next_ = 0;
   int64_t end_ = 0;  // exclusive
   // The block after the current one, if it came already.

@@ -11,14 +11,8 @@
 namespace quorate {
 
 TopicCreator::TopicCreator(EventLoop* loop, ControllerChannel* channel, ImageView* images,
-                           std::string cluster_id, NodeId node_id,
-                           std::function<BrokerEpoch()> broker_epoch)
-    : loop_(loop),
-      channel_(channel),
-      images_(images),
-      cluster_id_(std::move(cluster_id)),
-      node_id_(node_id),
-      broker_epoch_(std::move(broker_epoch)) {}
+                           BrokerCaller caller)
+    : loop_(loop), channel_(channel), images_(images), caller_(std::move(caller)) {}
 
 TopicCreator::~TopicCreator() {
   guard_.Close();
@@ -40,14 +34,7 @@ void TopicCreator::Create(const NewTopicSpec& spec, Done done) {
   pending.waiting.push_back(std::move(done));
 
   pb::CreateTopicsRequest request;
-  pb::CallerHeader& caller = *request.mutable_caller();
-  caller.set_cluster_id(cluster_id_);
-  caller.set_broker_id(node_id_.value());
-  caller.set_broker_epoch(broker_epoch_().value());
-  caller.set_principal(spec.asked_by.principal);
-  caller.set_client_id(spec.asked_by.client_id);
-  caller.set_request_id(spec.asked_by.request_id);
-  caller.set_client_host(spec.asked_by.client_host);
+  caller_.Fill(spec.asked_by, request.mutable_caller());
   request.set_automatic(true);
   auto* topic = request.add_topics();
   topic->set_name(spec.name);

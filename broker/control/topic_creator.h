@@ -18,6 +18,7 @@
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/ids.h"
+#include "broker/control/broker_caller.h"
 #include "broker/control/controller_channel.h"
 #include "broker/control/image_view.h"
 #include "metadata/cause.h"
@@ -37,8 +38,7 @@ struct NewTopicSpec {
 
 class TopicCreator {
  public:
-  TopicCreator(EventLoop* loop, ControllerChannel* channel, ImageView* images,
-               std::string cluster_id, NodeId node_id, std::function<BrokerEpoch()> broker_epoch);
+  TopicCreator(EventLoop* loop, ControllerChannel* channel, ImageView* images, BrokerCaller caller);
   ~TopicCreator();
   TopicCreator(const TopicCreator&) = delete;
   TopicCreator& operator=(const TopicCreator&) = delete;
@@ -60,9 +60,7 @@ class TopicCreator {
   EventLoop* const loop_;
   ControllerChannel* const channel_;
   ImageView* const images_;
-  const std::string cluster_id_;
-  const NodeId node_id_;
-  const std::function<BrokerEpoch()> broker_epoch_;
+  const BrokerCaller caller_;
   struct Pending {
     ControllerCallId call = ControllerCallId::kNone;
     std::vector<Done> waiting;

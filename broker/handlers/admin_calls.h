@@ -21,23 +21,20 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/event_loop.h"
+#include "broker/control/broker_caller.h"
 #include "broker/control/controller_channel.h"
 #include "broker/control/image_view.h"
+#include "broker/handlers/asker.h"
 #include "broker/handlers/request_context.h"
 #include "proto/kafka/status_to_error.h"
 
 namespace quorate {
 
-namespace pb {
-class CallerHeader;
-}  // namespace pb
-struct BrokerConfig;
-
 class AdminCalls {
  public:
-  // All pointers outlive it. `broker_epoch` tells the one in effect.
-  AdminCalls(EventLoop* loop, const BrokerConfig* config, ImageView* images,
-             ControllerChannel* controller, std::function<BrokerEpoch()> broker_epoch);
+  // All pointers outlive it.
+  AdminCalls(EventLoop* loop, ImageView* images, ControllerChannel* controller, BrokerCaller caller)
+      : loop_(loop), images_(images), controller_(controller), caller_(std::move(caller)) {}
 
   // Calls `method`; `done(absl::StatusOr<Response>)` gets the answer: if it has a log_index, when
   // the image has reached that or `timeout` is over (what was committed stays committed, so that is
@@ -47,7 +44,7 @@ class AdminCalls {
   template <typename Response, typename Request, typename F>
   void Forward(const RequestContext& context, std::string_view method, Request request,
                Micros timeout, F done) {
-    FillCaller(context, request.mutable_caller());
+    caller_.Fill(AskerOf(context), request.mutable_caller());
     ControllerChannel::Options options;
     options.deadline = loop_->Now() + timeout;
     controller_->CallFor<Response>(
@@ -75,17 +72,15 @@ class AdminCalls {
   const std::map<NodeId, Endpoint>& controllers() const { return controller_->controllers(); }
 
  private:
-  void FillCaller(const RequestContext& context, pb::CallerHeader* caller) const;
   // What the client is told when no controller answered.
   static absl::Status Unanswered(const absl::Status& why);
   // What the client is told when the controller refuses the call as a whole.
   static absl::Status Refused(int32_t code, const std::string& message);
 
   EventLoop* const loop_;
-  const BrokerConfig* const config_;
   ImageView* const images_;
   ControllerChannel* const controller_;
-  const std::function<BrokerEpoch()> broker_epoch_;
+  const BrokerCaller caller_;
 };
 
 // The client's patience, kept within sensible bounds.

@@ -69,8 +69,8 @@ class CoordinatorsFixture : public HandlerFixture {
   MemoryNetwork network{&loop};
   BrokerLinks links{&loop, &network, &images, std::chrono::seconds(3)};
   MarkerWriter marker_writer{&loop, &images, &replicas, groups};
-  OwedMarkers owed_markers{
-      {&loop, &channel, &marker_writer, "cluster", NodeId(1), [] { return BrokerEpoch(7); }}};
+  OwedMarkers owed_markers{{&loop, &channel, &marker_writer,
+                            BrokerCaller{"cluster", NodeId(1), [] { return BrokerEpoch(7); }}}};
   MarkerSender marker_sender{{&loop, &images, &links, &marker_writer, NodeId(1),
                               [] { return BrokerEpoch(7); }, &owed_markers}};
   TransactionCoordinator transactions{{&loop, &transactions_log, &images, &marker_sender,

@@ -253,12 +253,12 @@ class HandlerFixture : public ::testing::Test {
   ControllerChannel channel{
       &loop, &rpc, &random, {{NodeId(9), {"c9", 1}}}, [] { return NodeId(9); }};
   FakeReplicas replicas;
-  TopicCreator topics{&loop,     &channel,  &images,
-                      "cluster", NodeId(1), [] { return BrokerEpoch(7); }};
+  TopicCreator topics{&loop, &channel, &images,
+                      BrokerCaller{"cluster", NodeId(1), [] { return BrokerEpoch(7); }}};
   ProducerIdAllocator producer_ids{
-      &loop, &channel, {"cluster", NodeId(1)}, [] { return BrokerEpoch(7); }};
+      &loop, &channel, BrokerCaller{"cluster", NodeId(1), [] { return BrokerEpoch(7); }}};
   FetchSessionCache sessions{&loop.clock(), &random};
-  AdminCalls admin{&loop, &config, &images, &channel, [] { return BrokerEpoch(7); }};
+  AdminCalls admin{&loop, &images, &channel, {"cluster", NodeId(1), [] { return BrokerEpoch(7); }}};
   OpenSslSecretSource secrets;
   // Nobody has to log in.
   Logins logins{{&loop, nullptr, &secrets, [this] { return images.image(); },

@@ -80,9 +80,7 @@ void OwedMarkers::ReadDeletedTopics() {
 template <typename Request>
 void OwedMarkers::Call(std::string_view method, Request request, ControllerCallId* call) {
   if (request.markers().empty() || *call != ControllerCallId::kNone) return;
-  request.mutable_caller()->set_cluster_id(env_.cluster_id);
-  request.mutable_caller()->set_broker_id(env_.self.value());
-  request.mutable_caller()->set_broker_epoch(env_.broker_epoch().value());
+  env_.caller.Fill(request.mutable_caller());
   *call = env_.channel->Call(
       method, request.SerializeAsString(), {.deadline = env_.loop->Now() + kTimeout},
       [call](const absl::StatusOr<std::string>&) { *call = ControllerCallId::kNone; });
@@ -140,7 +138,7 @@ void OwedMarkers::Settle() {
     if (topic == nullptr) continue;
     for (const pb::OwedMarkerRecord& owed : MarkersOwedTo(*image, id)) {
       const PartitionState* const state = image->FindPartition(PartitionOf(owed));
-      if (state == nullptr || state->leader != env_.self) continue;
+      if (state == nullptr || state->leader != env_.caller.node_id) continue;
       SettleSoon();
       const auto known =
           earlier.find({{PartitionOf(owed), ProducerId(owed.producer_id())}, state->leader_epoch});

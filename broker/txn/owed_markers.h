@@ -23,6 +23,7 @@
 
 #include "base/guard.h"
 #include "base/ids.h"
+#include "broker/control/broker_caller.h"
 #include "broker/control/controller_channel.h"
 #include "broker/txn/bug_switches.h"
 #include "broker/txn/marker_writer.h"
@@ -47,9 +48,7 @@ class OwedMarkers {
     EventLoop* loop = nullptr;
     ControllerChannel* channel = nullptr;
     MarkerWriter* writer = nullptr;
-    std::string cluster_id;
-    NodeId self = kNoNode;
-    std::function<BrokerEpoch()> broker_epoch;
+    BrokerCaller caller;
     TransactionBugSwitches bugs = {};
   };
   explicit OwedMarkers(Env env) : env_(std::move(env)) {}
