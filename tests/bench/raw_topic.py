@@ -7,7 +7,7 @@ import os
 import subprocess
 import sys
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
 import bench_common as common
@@ -87,15 +87,31 @@ def cores_awake() -> Iterator[None]:
         yield
 
 
-def parser_of(about: str | None) -> argparse.ArgumentParser:
+def options_of(about: str | None, rows: Iterable[str]) -> argparse.Namespace:
+    """Its `rows` are empty if none were named."""
     parser = argparse.ArgumentParser(description=about)
     parser.add_argument("--quorate", required=True, type=os.path.abspath)
     parser.add_argument("--pairs", type=int, default=5)
     parser.add_argument("--warm", type=int, default=8, help="seconds of each of three loads")
-    parser.add_argument("--rows", type=lambda text: text.split(","))
+    parser.add_argument("--rows", type=lambda text: text.split(","), default=[])
     parser.add_argument("--old", type=os.path.abspath)
     parser.add_argument("--let-sleep", action="store_true", help="idle cores may sleep")
-    return parser
+    options = parser.parse_args()
+    if unknown := set(options.rows) - set(rows):
+        parser.error(f"no row {', '.join(unknown)}; there are {', '.join(rows)}")
+    return options
+
+
+def print_table(heads: list[str], rows: dict[str, Any],
+                measure: Callable[[dict[str, Any], int], None]) -> None:
+    """`measure` prints the rows that need the same number of `nodes`."""
+    common.exit_on_sigterm()
+    print(f"| {' | '.join(heads)} |\n" + "|---" * len(heads) + "|")
+    try:
+        for nodes in sorted({row.nodes for row in rows.values()}):
+            measure({name: row for name, row in rows.items() if row.nodes == nodes}, nodes)
+    except (common.toolchains.Missing, common.ClusterError, common.kafka_wire.WireError) as reason:
+        sys.exit(str(reason))
 
 
 @contextlib.contextmanager

@@ -111,16 +111,10 @@ class Brokers:
 
     def failing_disk(self, directory: str) -> dict[str, str]:
         """For a node's environment: `directory` fails once there is a file `directory`.broken."""
-        return {**self.preloaded("failing_disk"), "QUORATE_FAILING": directory}
+        return {**self.fixture.preloaded("failing_disk"), "QUORATE_FAILING": directory}
 
     def small_disks(self, sizes: dict[str, int]) -> dict[str, str]:
         """For a node's environment: each directory is a disk of so many bytes."""
         for directory, size in sizes.items():
             pathlib.Path(directory + ".bytes").write_text(str(size))
-        return self.preloaded("small_disks")
-
-    def preloaded(self, name: str) -> dict[str, str]:
-        library = os.path.join(self.fixture.directory, f"{name}.so")
-        source = os.path.join(os.path.dirname(os.path.abspath(__file__)), f"{name}.c")
-        subprocess.run(["cc", "-shared", "-fPIC", "-o", library, source], check=True)
-        return {"LD_PRELOAD": library}
+        return self.fixture.preloaded("small_disks")

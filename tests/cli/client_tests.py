@@ -119,10 +119,9 @@ def test_why_client_knows_its_groups_and_changes(fixture):
 
 def test_why_names_a_slow_disk(fixture):
     """Producers wait for it."""
-    library, stuck = (os.path.join(fixture.directory, name) for name in ("stuck_disk.so", "stuck"))
-    source = os.path.join(os.path.dirname(os.path.abspath(__file__)), "stuck_disk.c")
-    subprocess.run(["cc", "-shared", "-fPIC", "-o", library, source], check=True)
-    node = fixture.node().start(env={"LD_PRELOAD": library, "QUORATE_STUCK": stuck})
+    stuck = os.path.join(fixture.directory, "stuck")
+    env = {**fixture.preloaded("stuck_disk"), "QUORATE_STUCK": stuck}
+    node = fixture.node().start(env=env)
     produce_lines(node, "t", ["a"])
     open(stuck, "w").close()
     with wire.Connection(node.address, timeout=20) as connection:

@@ -18,11 +18,7 @@ class WrongClock:
 
     def __init__(self, fixture, ahead):
         self.path = os.path.join(fixture.directory, f"ahead{len(os.listdir(fixture.directory))}")
-        library = self.path + ".so"
-        subprocess.run(["cc", "-shared", "-fPIC", "-o", library,
-                        os.path.join(os.path.dirname(os.path.abspath(__file__)), "wrong_clock.c")],
-                       check=True)
-        self.env = {"LD_PRELOAD": library, "QUORATE_AHEAD": self.path}
+        self.env = {**fixture.preloaded("wrong_clock"), "QUORATE_AHEAD": self.path}
         with open(self.path, "wb") as f:
             f.write(struct.pack("=q", ahead))
 

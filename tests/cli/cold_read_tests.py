@@ -10,10 +10,9 @@ LINES = [f"{i:0999}" for i in range(5000)]
 
 def reader_that_waits(fixture, extra=()):
     """Returns a node, a kcat that waits for its disk, and the file that holds the disk up."""
-    library, stuck = (os.path.join(fixture.directory, name) for name in ("stuck_reads.so", "stuck"))
-    source = os.path.join(os.path.dirname(os.path.abspath(__file__)), "stuck_reads.c")
-    subprocess.run(["cc", "-shared", "-fPIC", "-o", library, source], check=True)
-    node = fixture.node(extra=extra).start(env={"LD_PRELOAD": library, "QUORATE_STUCK": stuck})
+    stuck = os.path.join(fixture.directory, "stuck")
+    env = {**fixture.preloaded("stuck_reads"), "QUORATE_STUCK": stuck}
+    node = fixture.node(extra=extra).start(env=env)
     create(node, "old", "-p", "1", "--config", "segment.bytes=2000000")
     produce_lines(node, "old", LINES)
     for path in glob.glob(os.path.join(node.data, "old-0", "0*.log")):

@@ -25,6 +25,14 @@ class Fixture:
                                controller, **voters))
         return self.nodes[-1]
 
+    def preloaded(self, name: str) -> dict[str, str]:
+        """The environment of a process that loads the library of this folder's NAME.c."""
+        library = os.path.join(self.directory, f"{name}.so")
+        source = os.path.join(os.path.dirname(os.path.abspath(__file__)), f"{name}.c")
+        if not os.path.exists(library):
+            subprocess.run(["cc", "-shared", "-fPIC", "-o", library, source], check=True)
+        return {"LD_PRELOAD": library}
+
     def close(self):
         for node in self.nodes:
             node.end()

@@ -40,12 +40,10 @@ def test_records_survive_kill(fixture):
 
 def test_stuck_disk(fixture):
     """A node whose syncs do not return leaves in time, and has lost nothing when it is back."""
-    library, stuck = (os.path.join(fixture.directory, name) for name in ("stuck_disk.so", "stuck"))
-    subprocess.run(["cc", "-shared", "-fPIC", "-o", library,
-                    os.path.join(os.path.dirname(os.path.abspath(__file__)), "stuck_disk.c")],
-                   check=True)
+    stuck = os.path.join(fixture.directory, "stuck")
+    env = {**fixture.preloaded("stuck_disk"), "QUORATE_STUCK": stuck}
     node = fixture.node(extra=["quorate.disk.stall.timeout.ms=1000"])
-    node.start(env={"LD_PRELOAD": library, "QUORATE_STUCK": stuck})
+    node.start(env=env)
     produce_lines(node, "t", ["a", "b"])
     open(stuck, "w").close()
     producer = subprocess.Popen([BINARY, "produce", "t", "--bootstrap-server", node.address],

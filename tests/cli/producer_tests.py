@@ -129,10 +129,7 @@ def test_a_restored_topic_hears_how_its_transactions_ended(fixture):
 
 def test_a_busy_machine_ends_no_broker(fixture):
     """Time passes between any two looks at the clock, and waits may end there."""
-    library = os.path.join(fixture.directory, "slow_clock.so")
-    source = os.path.join(os.path.dirname(os.path.abspath(__file__)), "slow_clock.c")
-    subprocess.run(["cc", "-O1", "-shared", "-fPIC", "-o", library, source], check=True)
-    node = fixture.node().start(env={"LD_PRELOAD": library})
+    node = fixture.node().start(env=fixture.preloaded("slow_clock"))
     create(node, "t")
     until = time.monotonic() + 20
     transactors = [Transactor(node.address, f"tx{n}", until) for n in range(24)]
