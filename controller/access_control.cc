@@ -1,6 +1,5 @@
 #include "controller/access_control.h"
 
-#include <optional>
 #include <string>
 #include <vector>
 

@@ -11,6 +11,7 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_format.h"
+#include "base/status_macros.h"
 #include "metadata/disks.h"
 
 namespace quorate {
@@ -269,7 +270,7 @@ absl::StatusOr<std::vector<PlannedMove>> PlanDrain(const MetadataImage& image,
                                                    const PartitionSizes& sizes, NodeId broker,
                                                    NodeId successor) {
   Layout layout(image, sizes, broker);
-  if (absl::Status drained = layout.Drain(broker, successor); !drained.ok()) return drained;
+  Q_RETURN_IF_ERROR(layout.Drain(broker, successor));
   return layout.Moves();
 }
 

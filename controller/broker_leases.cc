@@ -124,11 +124,6 @@ bool BrokerLeases::IsAlive(NodeId broker, BrokerEpoch epoch) const {
          (entry.heard || loop_->Now() < entry.believed_until);
 }
 
-bool BrokerLeases::HasSession(NodeId broker) const {
-  auto it = entries_.find(broker);
-  return it != entries_.end() && !it->second.sessions.empty();
-}
-
 void BrokerLeases::CancelTimers(Entry* entry) {
   loop_->Cancel(std::exchange(entry->lease_timer, TimerId::kNone));
   loop_->Cancel(std::exchange(entry->grace_timer, TimerId::kNone));

@@ -54,7 +54,6 @@ class BrokerLeases {
   // True if the lease has not run out, a message has come (or `believed` is not over), and no
   // session has broken since the last message.
   bool IsAlive(NodeId broker, BrokerEpoch epoch) const;
-  bool HasSession(NodeId broker) const;
 
   // The controller is not active any more: ends every session with this error, forgets everything.
   void Clear(int error, const std::string& message);

@@ -111,6 +111,14 @@ pb::MetadataRecord RegistrationRecord(const pb::RegisterBrokerRequest& request, 
   return record;
 }
 
+// A record that changes nothing of `broker` yet.
+pb::MetadataRecord ChangeOf(const BrokerImage& broker) {
+  pb::MetadataRecord record;
+  record.mutable_broker_change()->set_broker_id(broker.id.value());
+  record.mutable_broker_change()->set_broker_epoch(broker.epoch.value());
+  return record;
+}
+
 bool SameListener(const BrokerListener& a, const pb::ListenerEndpoint& b) {
   return a.name == b.name() && a.host == b.host() && a.port == b.port() &&
          a.security_protocol == b.security_protocol();
@@ -213,9 +221,7 @@ absl::StatusOr<BrokerEpoch> ClusterControl::Register(const pb::RegisterBrokerReq
 }
 
 void ClusterControl::SetFenced(const BrokerImage& broker, bool fenced, ChangeSet* changes) const {
-  pb::MetadataRecord record;
-  record.mutable_broker_change()->set_broker_id(broker.id.value());
-  record.mutable_broker_change()->set_broker_epoch(broker.epoch.value());
+  pb::MetadataRecord record = ChangeOf(broker);
   record.mutable_broker_change()->set_fenced(fenced);
   changes->Add(record);
   changes->EndUnit();
@@ -226,9 +232,7 @@ void ClusterControl::NoteDirectories(NodeId id, ChangeSet* changes) const {
   if (broker == nullptr || !KnowsDirectories(changes->image())) return;
   const std::vector<Uuid> all(broker->log_directories.size(), broker->incarnation);
   if (broker->noted_by == all) return;
-  pb::MetadataRecord record;
-  record.mutable_broker_change()->set_broker_id(id.value());
-  record.mutable_broker_change()->set_broker_epoch(broker->epoch.value());
+  pb::MetadataRecord record = ChangeOf(*broker);
   record.mutable_broker_change()->set_noted(true);
   changes->Add(record);
   changes->EndUnit();
@@ -244,10 +248,8 @@ void ClusterControl::FailDirectories(NodeId id, const std::vector<Uuid>& failed,
     if (is_named || broker->HasFailed(directory)) all.push_back(directory);
   }
   if (all == broker->failed_directories) return;
-  pb::MetadataRecord record;
+  pb::MetadataRecord record = ChangeOf(*broker);
   auto* const change = record.mutable_broker_change();
-  change->set_broker_id(id.value());
-  change->set_broker_epoch(broker->epoch.value());
   for (const Uuid& one : all) change->mutable_failed_directories()->add_values(one.ToBytes());
   changes->Add(record);
   changes->EndUnit();
@@ -287,9 +289,7 @@ void ClusterControl::Unfence(NodeId id, ChangeSet* changes) const {
 void ClusterControl::BeginShutdown(NodeId id, ChangeSet* changes) const {
   const BrokerImage* broker = changes->image().FindBroker(id);
   if (broker == nullptr || broker->in_controlled_shutdown) return;
-  pb::MetadataRecord record;
-  record.mutable_broker_change()->set_broker_id(id.value());
-  record.mutable_broker_change()->set_broker_epoch(broker->epoch.value());
+  pb::MetadataRecord record = ChangeOf(*broker);
   record.mutable_broker_change()->set_in_controlled_shutdown(true);
   changes->Add(record);
   changes->EndUnit();

@@ -8,7 +8,9 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "base/status_macros.h"
+#include "controller/report_error.h"
 #include "metadata/config_table.h"
 #include "metadata/config_text.h"
 #include "metadata/topic_config.h"
@@ -101,12 +103,6 @@ std::string Setting::Inherited(const MetadataImage& image, const ConfigMap& file
   return places.empty() ? "" : places.front().value;
 }
 
-std::string Join(const std::vector<std::string>& items) {
-  std::string out;
-  for (const std::string& item : items) out += (out.empty() ? "" : ",") + item;
-  return out;
-}
-
 // The value after `entry`, which deletes nothing. `before`: what counts now.
 absl::StatusOr<std::string> NewValue(const Request::Entry& entry, const Setting& setting,
                                      const std::string& before) {
@@ -121,7 +117,7 @@ absl::StatusOr<std::string> NewValue(const Request::Entry& entry, const Setting&
     if (entry.operation() == Request::APPEND && found == items.end()) items.push_back(item);
     if (entry.operation() == Request::SUBTRACT && found != items.end()) items.erase(found);
   }
-  return Join(items);
+  return absl::StrJoin(items, ",");
 }
 
 absl::StatusOr<ConfigResource> CheckResource(const MetadataImage& image,
@@ -173,8 +169,7 @@ void ConfigControl::Alter(const Request& request, Naming naming, ChangeSet* chan
       changes->EndUnit();
     } else {
       changes->RollBack(mark);
-      out->set_error(kafka::Code(kafka::ErrorFor(status)));
-      out->set_error_message(std::string(status.message()));
+      ReportError(status, out);
     }
   }
 }

@@ -1,7 +1,6 @@
 #include "controller/controller_service.h"
 
 #include <algorithm>
-#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -12,13 +11,9 @@
 #include "absl/strings/str_format.h"
 #include "base/event_loop.h"
 #include "base/fault_point.h"
-#include "base/printable.h"
-#include "base/status_macros.h"
-#include "controller/access_control.h"
-#include "controller/controller_calls.h"
 #include "controller/directory_choice.h"
+#include "controller/report_error.h"
 #include "proto/kafka/status_to_error.h"
-#include "proto/quorate/controller.pb.h"
 #include "proto/quorate/raft.pb.h"
 #include "raft/raft_status.h"
 
@@ -26,39 +21,6 @@ namespace quorate {
 namespace {
 
 using kafka::KafkaError;
-
-}  // namespace
-
-const std::map<std::string, ControllerService::Method>& ControllerService::Methods() {
-  static const auto* methods = new std::map<std::string, Method>{
-      {"Controller.RegisterBroker", &ControllerService::RegisterBroker},
-      {"Controller.Session", &ControllerService::Session},
-      {"Controller.Heartbeat", &ControllerService::Heartbeat},
-      {"Controller.AlterPartition", &ControllerService::AlterPartition},
-      {"Controller.AllocateProducerIds", &ControllerService::AllocateProducerIds},
-      {"Controller.CreateTopics", &ControllerService::CreateTopics},
-      {"Controller.DeleteTopics", &ControllerService::DeleteTopics},
-      {"Controller.RestoreTopics", &ControllerService::RestoreTopics},
-      {"Controller.OweMarkers", &ControllerService::OweMarkers},
-      {"Controller.SettleMarkers", &ControllerService::SettleMarkers},
-      {"Controller.CreatePartitions", &ControllerService::CreatePartitions},
-      {"Controller.ElectLeaders", &ControllerService::ElectLeaders},
-      {"Controller.MovePartitions", &ControllerService::MovePartitions},
-      {"Controller.ListMoves", &ControllerService::ListMoves},
-      {"Controller.ChangeBroker", &ControllerService::ChangeBroker},
-      {"Controller.Upgrade", &ControllerService::Upgrade},
-      {"Controller.UpdateFeatures", &ControllerService::UpdateFeatures},
-      {"Controller.TellLogs", &ControllerService::TellLogs},
-      {"Controller.AlterConfigs", &ControllerService::AlterConfigs},
-      {"Controller.ReplaceConfigs", &ControllerService::ReplaceConfigs},
-      {"Controller.AlterUsers", &ControllerService::AlterUsers},
-      {"Controller.AlterAcls", &ControllerService::AlterAcls},
-      {"Controller.DescribeQuorum", &ControllerService::DescribeQuorum},
-      {"Controller.ChangeVoters", &ControllerService::ChangeVoters}};
-  return *methods;
-}
-
-namespace {
 
 KafkaError VoterErrorFor(const absl::Status& status) {
   switch (status.code()) {
@@ -75,15 +37,145 @@ KafkaError VoterErrorFor(const absl::Status& status) {
   }
 }
 
+template <typename Response>
+void SetLogIndex(Response* response, LogIndex index) {
+  if constexpr (requires { response->set_log_index(0); }) response->set_log_index(index.value());
+}
+
+// Scenarios B6 and F4.
+template <typename Response>
+bool AnswersTooEarly(const ControllerBugSwitches& bugs) {
+  return (bugs.answer_isr_before_commit && std::is_same_v<Response, pb::AlterPartitionResponse>) ||
+         (bugs.answer_producer_ids_before_commit &&
+          std::is_same_v<Response, pb::AllocateProducerIdsResponse>);
+}
+
 }  // namespace
+
+template <typename Response>
+void ControllerService::Reply(RpcCall& call, Response response) const {
+  FillHeader(absl::OkStatus(), response.mutable_header());
+  call.Reply(response.SerializeAsString());
+}
+
+template <typename Response>
+void ControllerService::Refuse(std::unique_ptr<RpcCall> call, const absl::Status& status) {
+  Response response;
+  FillHeader(status, response.mutable_header());
+  call->Reply(response.SerializeAsString());
+}
+
+template <typename Response, typename Request>
+bool ControllerService::Admit(std::unique_ptr<RpcCall>* call, Guard guard, Request* request) {
+  const std::string_view bytes = (*call)->request();
+  if (!request->ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) {
+    (*call)->Fail(absl::InvalidArgumentError("the request does not parse"));
+    return false;
+  }
+  // Who has proven to be a node speaks for this node, or for a tool.
+  const NodeId claimed(request->caller().broker_id());
+  const NodeId proven = (*call)->peer();
+  if (proven != kNoNode && claimed != kNoNode && claimed != proven) {
+    (*call)->Fail(absl::PermissionDeniedError(
+        absl::StrFormat("node %d speaks for node %d", proven.value(), claimed.value())));
+    return false;
+  }
+  absl::Status status;
+  if (!c_.active() || BUGGIFY("controller.refuse_as_inactive", 0.005)) {
+    status = kafka::KafkaStatus(
+        kafka::KafkaError::kNotController,
+        absl::StrFormat("controller %d is not active", c_.config_.node_id.value()));
+  } else if (guard == Guard::kBroker) {
+    status = c_.cluster_.EpochGuard(c_.speculative(), request->caller());
+  } else if (guard == Guard::kClient && (c_.writes_.waiting() >= c_.config_.max_waiting ||
+                                         BUGGIFY("controller.refuse_as_full", 0.1))) {
+    status =
+        kafka::KafkaStatus(kafka::KafkaError::kRequestTimedOut,
+                           absl::StrFormat("%d operations wait for the metadata quorum already",
+                                           c_.writes_.waiting()));
+  } else if (guard == Guard::kClient) {
+    status = c_.cluster_.ClientGuard(c_.speculative(), request->caller());
+  }
+  if (status.ok()) return true;
+  Refuse<Response>(std::move(*call), status);
+  return false;
+}
+
+template <typename Response>
+void ControllerService::CommitAndReply(ChangeSet changes, const Cause& cause, bool validate_only,
+                                       Response response, std::unique_ptr<RpcCall> call) {
+  if (validate_only) return Reply(*call, std::move(response));
+  if (AnswersTooEarly<Response>(c_.config_.bugs)) {
+    SetLogIndex(&response, c_.quorum_->log_end_index());
+    Reply(*call, std::move(response));
+    c_.writes_.Commit(std::move(changes), cause, [](absl::StatusOr<LogIndex>) {});
+    return;
+  }
+  c_.writes_.Commit(std::move(changes), cause,
+                    [controller = &c_, response = std::move(response),
+                     call = std::move(call)](absl::StatusOr<LogIndex> result) mutable {
+                      ControllerService service(controller);
+                      if (!result.ok()) {
+                        return service.Refuse<Response>(std::move(call), result.status());
+                      }
+                      FAILPOINT("controller.before_reply");
+                      SetLogIndex(&response, *result);
+                      service.Reply(*call, std::move(response));
+                    });
+}
+
+template <typename Request, typename Response>
+ControllerService::Method ControllerService::MethodFor(Guard guard,
+                                                       Operation<Request, Response> operation) {
+  return [guard, operation](ControllerService& service, std::unique_ptr<RpcCall> call) {
+    Request request;
+    if (!service.Admit<Response>(&call, guard, &request)) return;
+    ChangeSet changes = service.c_.writes_.Begin();
+    Response response;
+    const Outcome purpose = (service.*operation)(request, &changes, &response);
+    if (!purpose.ok()) return service.Refuse<Response>(std::move(call), purpose.status());
+    const Cause cause = service.CauseOf(request.caller(), purpose->trigger, purpose->reason);
+    service.CommitAndReply(std::move(changes), cause, purpose->validate_only, std::move(response),
+                           std::move(call));
+  };
+}
+
+const std::map<std::string, ControllerService::Method>& ControllerService::Methods() {
+  static const auto* methods = new std::map<std::string, Method>{
+      {"Controller.RegisterBroker", MethodFor(Guard::kNone, &ControllerService::RegisterBroker)},
+      {"Controller.Session", &ControllerService::Session},
+      {"Controller.Heartbeat", &ControllerService::Heartbeat},
+      {"Controller.AlterPartition", MethodFor(Guard::kBroker, &ControllerService::AlterPartition)},
+      {"Controller.AllocateProducerIds",
+       MethodFor(Guard::kBroker, &ControllerService::AllocateProducerIds)},
+      {"Controller.CreateTopics", MethodFor(Guard::kClient, &ControllerService::CreateTopics)},
+      {"Controller.DeleteTopics", MethodFor(Guard::kClient, &ControllerService::DeleteTopics)},
+      {"Controller.RestoreTopics", MethodFor(Guard::kClient, &ControllerService::RestoreTopics)},
+      {"Controller.OweMarkers", MethodFor(Guard::kBroker, &ControllerService::OweMarkers)},
+      {"Controller.SettleMarkers", MethodFor(Guard::kBroker, &ControllerService::SettleMarkers)},
+      {"Controller.CreatePartitions",
+       MethodFor(Guard::kClient, &ControllerService::CreatePartitions)},
+      {"Controller.ElectLeaders", MethodFor(Guard::kClient, &ControllerService::ElectLeaders)},
+      {"Controller.MovePartitions", MethodFor(Guard::kClient, &ControllerService::MovePartitions)},
+      {"Controller.ListMoves", &ControllerService::ListMoves},
+      {"Controller.ChangeBroker", MethodFor(Guard::kClient, &ControllerService::ChangeBroker)},
+      {"Controller.Upgrade", MethodFor(Guard::kClient, &ControllerService::Upgrade)},
+      {"Controller.UpdateFeatures", MethodFor(Guard::kClient, &ControllerService::UpdateFeatures)},
+      {"Controller.TellLogs", MethodFor(Guard::kBroker, &ControllerService::TellLogs)},
+      {"Controller.AlterConfigs", MethodFor(Guard::kClient, &ControllerService::AlterConfigs)},
+      {"Controller.ReplaceConfigs", MethodFor(Guard::kClient, &ControllerService::ReplaceConfigs)},
+      {"Controller.AlterUsers", MethodFor(Guard::kClient, &ControllerService::AlterUsers)},
+      {"Controller.AlterAcls", MethodFor(Guard::kClient, &ControllerService::AlterAcls)},
+      {"Controller.DescribeQuorum", &ControllerService::DescribeQuorum},
+      {"Controller.ChangeVoters", &ControllerService::ChangeVoters}};
+  return *methods;
+}
 
 void ControllerService::FillHeader(const absl::Status& status, pb::ControllerHeader* header) const {
   const QuorumLeader leader = c_.quorum_->leader();
   header->set_leader_id(leader.leader.value());
   header->set_term(leader.term.value());
-  if (status.ok()) return;
-  header->set_error(kafka::Code(kafka::ErrorFor(status)));
-  header->set_error_message(std::string(status.message()));
+  ReportError(status, header);
 }
 
 std::string ControllerService::SessionAnswer(int error, const std::string& message) const {
@@ -107,24 +199,6 @@ Cause ControllerService::CauseOf(const pb::CallerHeader& caller, const std::stri
   cause.client_host = caller.client_host();
   cause.reason = reason;
   return cause;
-}
-
-void ControllerService::RegisterBroker(std::unique_ptr<RpcCall> call) {
-  using Response = pb::RegisterBrokerResponse;
-  pb::RegisterBrokerRequest request;
-  if (!Admit<Response>(&call, Guard::kNone, &request)) return;
-  const NodeId id(request.caller().broker_id());
-  const BrokerImage* old = c_.speculative().FindBroker(id);
-  const bool alive = old != nullptr && c_.leases_.IsAlive(id, old->epoch);
-  ChangeSet changes = c_.writes_.Begin();
-  const auto epoch = c_.cluster_.Register(request, alive, &changes);
-  if (!epoch.ok()) return Refuse<Response>(std::move(call), epoch.status());
-  c_.leases_.Touch(id, *epoch);
-  Response response;
-  response.set_broker_epoch(epoch->value());
-  const Cause cause =
-      CauseOf(request.caller(), "RegisterBroker", absl::StrFormat("broker %d started", id.value()));
-  CommitAndReply(std::move(changes), cause, false, std::move(response), std::move(call));
 }
 
 void ControllerService::Session(std::unique_ptr<RpcCall> call) {
@@ -190,220 +264,40 @@ void ControllerService::Heartbeat(std::unique_ptr<RpcCall> call) {
   c_.KeepTime();
   ChangeSet changes = c_.writes_.Begin();
   const std::string reason = FollowHeartbeat(request, &changes);
-  const auto fill = [clock = c_.clock_, own_clock = c_.config_.bugs.leave_clocks_alone,
-                     machine = request.machine_time_ms()](const MetadataImage& image, NodeId id,
-                                                          BrokerEpoch epoch, int64_t applied,
-                                                          Response* response) {
+  const auto answer = [clock = c_.clock_, own_clock = c_.config_.bugs.leave_clocks_alone,
+                       machine = request.machine_time_ms(), id, epoch,
+                       applied = request.applied_index()](const MetadataImage& image) {
+    Response response;
     const BrokerImage* now = image.FindBroker(id);
     const bool current = now != nullptr && now->epoch == epoch;
-    response->set_is_caught_up(applied > epoch.value());
-    response->set_is_fenced(!current || now->fenced);
+    response.set_is_caught_up(applied > epoch.value());
+    response.set_is_fenced(!current || now->fenced);
     // What was moved off it is committed when its flag is.
-    response->set_should_shutdown(current && now->in_controlled_shutdown);
+    response.set_should_shutdown(current && now->in_controlled_shutdown);
     if (const std::optional<ClusterClock::Reading> time = clock->Read()) {
-      response->mutable_cluster_time()->set_era(time->era);
-      response->mutable_cluster_time()->set_time_ms(own_clock ? machine : time->time);
+      response.mutable_cluster_time()->set_era(time->era);
+      response.mutable_cluster_time()->set_time_ms(own_clock ? machine : time->time);
     }
+    return response;
   };
-  if (changes.empty()) {
-    Response response;
-    fill(c_.committed(), id, epoch, request.applied_index(), &response);
-    FillHeader(absl::OkStatus(), response.mutable_header());
-    call->Reply(response.SerializeAsString());
-    return;
-  }
-  c_.writes_.Commit(std::move(changes), CauseOf(request.caller(), "Heartbeat", reason),
-                    [controller = &c_, fill, id, epoch, applied = request.applied_index(),
-                     call = std::move(call)](absl::StatusOr<LogIndex> result) mutable {
-                      ControllerService service(controller);
-                      if (!result.ok()) {
-                        service.Refuse<Response>(std::move(call), result.status());
-                        return;
-                      }
-                      Response response;
-                      fill(controller->committed(), id, epoch, applied, &response);
-                      service.FillHeader(absl::OkStatus(), response.mutable_header());
-                      call->Reply(response.SerializeAsString());
-                    });
+  if (changes.empty()) return Reply(*call, answer(c_.committed()));
+  c_.writes_.Commit(
+      std::move(changes), CauseOf(request.caller(), "Heartbeat", reason),
+      [controller = &c_, answer, call = std::move(call)](absl::StatusOr<LogIndex> result) mutable {
+        ControllerService service(controller);
+        if (!result.ok()) {
+          return service.Refuse<Response>(std::move(call), result.status());
+        }
+        service.Reply(*call, answer(controller->committed()));
+      });
 }
 
-bool ControllerService::IsNewProposal(const pb::CallerHeader& caller, int64_t sequence) {
-  if (sequence == 0) return true;
-  QuorumController::LastProposal& last = c_.last_proposals_[NodeId(caller.broker_id())];
-  const BrokerEpoch epoch(caller.broker_epoch());
-  if (last.epoch == epoch && sequence <= last.sequence) return false;
-  last = {epoch, sequence};
-  return true;
-}
-
-void ControllerService::AlterPartition(std::unique_ptr<RpcCall> call) {
-  using Response = pb::AlterPartitionResponse;
-  pb::AlterPartitionRequest request;
-  if (!Admit<Response>(&call, Guard::kBroker, &request)) return;
-  if (!IsNewProposal(request.caller(), request.sequence())) {
-    return Refuse<Response>(std::move(call),
-                            KafkaStatus(KafkaError::kRequestTimedOut,
-                                        "a copy of an AlterPartition that was answered before"));
-  }
-  ChangeSet changes = c_.writes_.Begin();
-  Response response;
-  c_.replication_.AlterPartitions(request, &changes, &response);
-  const auto count = [&](auto is) {
-    return static_cast<int>(
-        std::count_if(request.partitions().begin(), request.partitions().end(), is));
-  };
-  const int damaged = count([](const auto& partition) { return partition.damaged(); });
-  const int full = count([](const auto& partition) { return partition.disk_full(); });
-  std::string reason =
-      absl::StrFormat("leader %d changed the in-sync replicas of %s", request.caller().broker_id(),
-                      Counted(request.partitions_size() - damaged - full, "partition"));
-  if (damaged > 0) {
-    reason = absl::StrFormat("broker %d gave up its place in %s: its logs are damaged",
-                             request.caller().broker_id(), Counted(damaged, "partition"));
-  }
-  if (full > 0) {
-    reason = absl::StrFormat("broker %d gave up its place in %s: its disk is full",
-                             request.caller().broker_id(), Counted(full, "partition"));
-  }
-  const Cause cause = CauseOf(request.caller(), "AlterPartition", reason);
-  CommitAndReply(std::move(changes), cause, false, std::move(response), std::move(call));
-}
-
-void ControllerService::AllocateProducerIds(std::unique_ptr<RpcCall> call) {
-  using Response = pb::AllocateProducerIdsResponse;
-  pb::AllocateProducerIdsRequest request;
-  if (!Admit<Response>(&call, Guard::kBroker, &request)) return;
-  ChangeSet changes = c_.writes_.Begin();
-  Response response;
-  const int32_t count =
-      BUGGIFY("controller.producer_id_block_1", 0.9) ? 1 : c_.config_.producer_id_block;
-  response.set_first(c_.cluster_.AllocateProducerIds(request.caller(), count, &changes).value());
-  response.set_count(count);
-  const Cause cause =
-      CauseOf(request.caller(), "AllocateProducerIds",
-              absl::StrFormat("broker %d needs producer ids", request.caller().broker_id()));
-  CommitAndReply(std::move(changes), cause, false, std::move(response), std::move(call));
-}
-
-void ControllerService::CreateTopics(std::unique_ptr<RpcCall> call) {
-  using Response = pb::CreateTopicsResponse;
-  pb::CreateTopicsRequest request;
-  if (!Admit<Response>(&call, Guard::kClient, &request)) return;
-  ChangeSet changes = c_.writes_.Begin();
-  Response response;
-  c_.topics_.Create(request, &changes, &response);
-  const Cause cause = CauseOf(
-      request.caller(), "CreateTopics",
-      (request.automatic() ? "created on first use: " : "asked for: ") + NamesOf(request.topics()));
-  CommitAndReply(std::move(changes), cause, request.validate_only(), std::move(response),
-                 std::move(call));
-}
-
-void ControllerService::DeleteTopics(std::unique_ptr<RpcCall> call) {
-  using Response = pb::DeleteTopicsResponse;
-  pb::DeleteTopicsRequest request;
-  if (!Admit<Response>(&call, Guard::kClient, &request)) return;
-  ChangeSet changes = c_.writes_.Begin();
-  Response response;
-  c_.topics_.Delete(request, &changes, &response);
-  const Cause cause =
-      CauseOf(request.caller(), "DeleteTopics", "asked for: " + NamesOf(response.topics()));
-  CommitAndReply(std::move(changes), cause, false, std::move(response), std::move(call));
-}
-
-void ControllerService::RestoreTopics(std::unique_ptr<RpcCall> call) {
-  using Response = pb::RestoreTopicsResponse;
-  pb::RestoreTopicsRequest request;
-  if (!Admit<Response>(&call, Guard::kClient, &request)) return;
-  ChangeSet changes = c_.writes_.Begin();
-  Response response;
-  c_.deleted_topics_.Restore(request, &changes, &response);
-  const Cause cause =
-      CauseOf(request.caller(), "RestoreTopics", "asked for: " + NamesOf(response.topics()));
-  CommitAndReply(std::move(changes), cause, request.validate_only(), std::move(response),
-                 std::move(call));
-}
-
-void ControllerService::CreatePartitions(std::unique_ptr<RpcCall> call) {
-  using Response = pb::CreatePartitionsResponse;
-  pb::CreatePartitionsRequest request;
-  if (!Admit<Response>(&call, Guard::kClient, &request)) return;
-  ChangeSet changes = c_.writes_.Begin();
-  Response response;
-  c_.topics_.AddPartitions(request, &changes, &response);
-  const Cause cause =
-      CauseOf(request.caller(), "CreatePartitions", "asked for: " + NamesOf(request.topics()));
-  CommitAndReply(std::move(changes), cause, request.validate_only(), std::move(response),
-                 std::move(call));
-}
-
-void ControllerService::ElectLeaders(std::unique_ptr<RpcCall> call) {
-  using Response = pb::ElectLeadersResponse;
-  pb::ElectLeadersRequest request;
-  if (!Admit<Response>(&call, Guard::kClient, &request)) return;
-  ChangeSet changes = c_.writes_.Begin();
-  Response response;
-  c_.replication_.ElectAsAsked(request, &changes, &response);
-  const Cause cause = CauseOf(
-      request.caller(), "ElectLeaders",
-      absl::StrFormat("asked for %s: %s",
-                      request.unclean() ? "any leader, records may be lost" : "preferred leaders",
-                      request.all() ? "all partitions" : NamesOf(request.topics())));
-  CommitAndReply(std::move(changes), cause, false, std::move(response), std::move(call));
-}
-
-void ControllerService::AlterConfigs(std::unique_ptr<RpcCall> call) {
-  ChangeConfigs(ConfigControl::Naming::kChanges, "IncrementalAlterConfigs", std::move(call));
-}
-
-void ControllerService::ReplaceConfigs(std::unique_ptr<RpcCall> call) {
-  ChangeConfigs(ConfigControl::Naming::kAll, "AlterConfigs", std::move(call));
-}
-
-void ControllerService::ChangeConfigs(ConfigControl::Naming naming, std::string_view api,
-                                      std::unique_ptr<RpcCall> call) {
-  using Response = pb::AlterConfigsResponse;
-  pb::AlterConfigsRequest request;
-  if (!Admit<Response>(&call, Guard::kClient, &request)) return;
-  ChangeSet changes = c_.writes_.Begin();
-  Response response;
-  c_.configs_.Alter(request, naming, &changes, &response);
-  const Cause cause =
-      CauseOf(request.caller(), std::string(api), "asked for: " + NamesOf(request.resources()));
-  CommitAndReply(std::move(changes), cause, request.validate_only(), std::move(response),
-                 std::move(call));
-}
-
-void ControllerService::AlterUsers(std::unique_ptr<RpcCall> call) {
-  using Response = pb::AlterUsersResponse;
-  pb::AlterUsersRequest request;
-  if (!Admit<Response>(&call, Guard::kClient, &request)) return;
-  ChangeSet changes = c_.writes_.Begin();
-  Response response;
-  const absl::Status status =
-      AccessControl::AlterUsers(request, c_.quorum_->Status(), &changes, &response);
-  if (!status.ok()) return Refuse<Response>(std::move(call), status);
-  std::string users;
-  for (const auto& credential : request.credentials()) {
-    users += (users.empty() ? "" : ", ") + credential.user();
-  }
-  const Cause cause = CauseOf(request.caller(), "AlterUserScramCredentials", "asked for: " + users);
-  CommitAndReply(std::move(changes), cause, false, std::move(response), std::move(call));
-}
-
-void ControllerService::AlterAcls(std::unique_ptr<RpcCall> call) {
-  using Response = pb::AlterAclsResponse;
-  pb::AlterAclsRequest request;
-  if (!Admit<Response>(&call, Guard::kClient, &request)) return;
-  ChangeSet changes = c_.writes_.Begin();
-  Response response;
-  const absl::Status status =
-      AccessControl::AlterAcls(request, c_.quorum_->Status(), &changes, &response);
-  if (!status.ok()) return Refuse<Response>(std::move(call), status);
-  const bool adds = request.added_size() > 0;
-  const Cause cause = CauseOf(request.caller(), adds ? "CreateAcls" : "DeleteAcls",
-                              adds ? "rights were given" : "rights were taken away");
-  CommitAndReply(std::move(changes), cause, false, std::move(response), std::move(call));
+void ControllerService::ListMoves(std::unique_ptr<RpcCall> call) {
+  pb::ListMovesRequest request;
+  if (!Admit<pb::ListMovesResponse>(&call, Guard::kClient, &request)) return;
+  pb::ListMovesResponse response;
+  response.set_log_index(c_.committed().index().value());
+  Reply(*call, std::move(response));
 }
 
 void ControllerService::DescribeQuorum(std::unique_ptr<RpcCall> call) {
@@ -429,11 +323,10 @@ void ControllerService::DescribeQuorumNow(const absl::Status& confirmed,
     return;
   }
   Response response;
-  FillHeader(absl::OkStatus(), response.mutable_header());
   response.mutable_status()->set_cluster_id(c_.config_.cluster_id);
   ToProto(status, response.mutable_status());
   response.set_wall_time_ms(c_.clock_->WallNow());
-  call->Reply(response.SerializeAsString());
+  Reply(*call, std::move(response));
 }
 
 void ControllerService::ChangeVoters(std::unique_ptr<RpcCall> call) {
@@ -459,9 +352,7 @@ void ControllerService::ChangeVoters(std::unique_ptr<RpcCall> call) {
               std::move(*shared),
               kafka::KafkaStatus(VoterErrorFor(status), std::string(status.message())));
         }
-        Response response;
-        service.FillHeader(absl::OkStatus(), response.mutable_header());
-        (*shared)->Reply(response.SerializeAsString());
+        service.Reply(**shared, Response());
       }));
 }
 

@@ -6,23 +6,22 @@
 // Runs on the Raft loop.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
 #include <string_view>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "base/rpc.h"
 #include "controller/quorum_controller.h"
 #include "metadata/cause.h"
+#include "proto/quorate/controller.pb.h"
+#include "proto/quorate/markers.pb.h"
+#include "proto/quorate/rescue.pb.h"
 
 namespace quorate {
-
-namespace pb {
-class CallerHeader;
-class ControllerHeader;
-class HeartbeatRequest;
-}  // namespace pb
 
 class ControllerService {
  public:
@@ -30,40 +29,55 @@ class ControllerService {
 
   // Answers one call. A request that does not parse fails the call with kInvalidArgument; every
   // other outcome is an answer with a header.
-  using Method = void (ControllerService::*)(std::unique_ptr<RpcCall>);
+  using Method = std::function<void(ControllerService&, std::unique_ptr<RpcCall>)>;
   // All methods by name: "Controller.Heartbeat".
   static const std::map<std::string, Method>& Methods();
 
   std::string SessionAnswer(int error, const std::string& message) const;
 
  private:
-  void RegisterBroker(std::unique_ptr<RpcCall> call);
+  // Why an operation changes the metadata: the parts of its Cause that the caller does not tell.
+  struct Purpose {
+    std::string trigger;
+    std::string reason;
+    bool validate_only = false;  // the changes are dropped, and the call is answered at once
+  };
+  using Outcome = absl::StatusOr<Purpose>;
+  // An operation adds the changes that an admitted request asks for, and fills the response. If it
+  // returns an error, the call is refused with that error and nothing is written.
+  template <typename Request, typename Response>
+  using Operation = Outcome (ControllerService::*)(const Request&, ChangeSet*, Response*);
+
+  // The operations (controller_service_operations.cc).
+  Outcome RegisterBroker(const pb::RegisterBrokerRequest&, ChangeSet*, pb::RegisterBrokerResponse*);
+  Outcome AlterPartition(const pb::AlterPartitionRequest&, ChangeSet*, pb::AlterPartitionResponse*);
+  Outcome AllocateProducerIds(const pb::AllocateProducerIdsRequest&, ChangeSet*,
+                              pb::AllocateProducerIdsResponse*);
+  Outcome CreateTopics(const pb::CreateTopicsRequest&, ChangeSet*, pb::CreateTopicsResponse*);
+  Outcome DeleteTopics(const pb::DeleteTopicsRequest&, ChangeSet*, pb::DeleteTopicsResponse*);
+  Outcome RestoreTopics(const pb::RestoreTopicsRequest&, ChangeSet*, pb::RestoreTopicsResponse*);
+  Outcome OweMarkers(const pb::OweMarkersRequest&, ChangeSet*, pb::MarkersResponse*);
+  Outcome SettleMarkers(const pb::SettleMarkersRequest&, ChangeSet*, pb::MarkersResponse*);
+  Outcome CreatePartitions(const pb::CreatePartitionsRequest&, ChangeSet*,
+                           pb::CreatePartitionsResponse*);
+  Outcome ElectLeaders(const pb::ElectLeadersRequest&, ChangeSet*, pb::ElectLeadersResponse*);
+  Outcome MovePartitions(const pb::MovePartitionsRequest&, ChangeSet*, pb::MovePartitionsResponse*);
+  Outcome ChangeBroker(const pb::ChangeBrokerRequest&, ChangeSet*, pb::ChangeBrokerResponse*);
+  Outcome Upgrade(const pb::UpgradeRequest&, ChangeSet*, pb::UpgradeResponse*);
+  Outcome UpdateFeatures(const pb::UpdateFeaturesRequest&, ChangeSet*, pb::UpdateFeaturesResponse*);
+  Outcome TellLogs(const pb::TellLogsRequest&, ChangeSet*, pb::TellLogsResponse*);
+  Outcome AlterConfigs(const pb::AlterConfigsRequest&, ChangeSet*, pb::AlterConfigsResponse*);
+  Outcome ReplaceConfigs(const pb::AlterConfigsRequest&, ChangeSet*, pb::AlterConfigsResponse*);
+  Outcome AlterUsers(const pb::AlterUsersRequest&, ChangeSet*, pb::AlterUsersResponse*);
+  Outcome AlterAcls(const pb::AlterAclsRequest&, ChangeSet*, pb::AlterAclsResponse*);
+
+  // The calls that take other steps than an operation does.
   void Session(std::unique_ptr<RpcCall> call);
   void Heartbeat(std::unique_ptr<RpcCall> call);
   // Adds the changes that follow from a registered broker's heartbeat; returns the reason, for the
   // metadata log.
   std::string FollowHeartbeat(const pb::HeartbeatRequest& request, ChangeSet* changes);
-  void AlterPartition(std::unique_ptr<RpcCall> call);
-  void AllocateProducerIds(std::unique_ptr<RpcCall> call);
-  void CreateTopics(std::unique_ptr<RpcCall> call);
-  void DeleteTopics(std::unique_ptr<RpcCall> call);
-  void RestoreTopics(std::unique_ptr<RpcCall> call);
-  void OweMarkers(std::unique_ptr<RpcCall> call);
-  void SettleMarkers(std::unique_ptr<RpcCall> call);
-  void CreatePartitions(std::unique_ptr<RpcCall> call);
-  void ElectLeaders(std::unique_ptr<RpcCall> call);
-  void MovePartitions(std::unique_ptr<RpcCall> call);
   void ListMoves(std::unique_ptr<RpcCall> call);
-  void ChangeBroker(std::unique_ptr<RpcCall> call);
-  void Upgrade(std::unique_ptr<RpcCall> call);
-  void UpdateFeatures(std::unique_ptr<RpcCall> call);
-  void TellLogs(std::unique_ptr<RpcCall> call);
-  void AlterConfigs(std::unique_ptr<RpcCall> call);
-  void ReplaceConfigs(std::unique_ptr<RpcCall> call);
-  void ChangeConfigs(ConfigControl::Naming naming, std::string_view api,
-                     std::unique_ptr<RpcCall> call);
-  void AlterUsers(std::unique_ptr<RpcCall> call);
-  void AlterAcls(std::unique_ptr<RpcCall> call);
   void DescribeQuorum(std::unique_ptr<RpcCall> call);
   // `confirmed`: OK if this controller was the leader at the time of the request.
   void DescribeQuorumNow(const absl::Status& confirmed, std::unique_ptr<RpcCall> call);
@@ -74,6 +88,12 @@ class ControllerService {
   enum class Guard { kBroker, kClient, kNone };
   template <typename Response, typename Request>
   bool Admit(std::unique_ptr<RpcCall>* call, Guard guard, Request* request);
+  // The method that admits a request, runs `operation`, commits its changes and answers.
+  template <typename Request, typename Response>
+  static Method MethodFor(Guard guard, Operation<Request, Response> operation);
+  // Answers with `response`, under a header that tells of success.
+  template <typename Response>
+  void Reply(RpcCall& call, Response response) const;
   template <typename Response>
   void Refuse(std::unique_ptr<RpcCall> call, const absl::Status& status);
   // Proposes `changes`, or drops them if `validate_only`; then answers with `response`, whose

@@ -9,7 +9,9 @@
 #include "base/status_macros.h"
 #include "controller/election.h"
 #include "controller/marker_debts.h"
+#include "controller/report_error.h"
 #include "metadata/deleted_topics.h"
+#include "metadata/entry_records.h"
 #include "metadata/internal_topics.h"
 #include "metadata/topic_config.h"
 #include "proto/kafka/status_to_error.h"
@@ -30,11 +32,6 @@ ReplicaList ListOf(const google::protobuf::RepeatedField<int32_t>& ids) {
   return list;
 }
 
-void Fill(const ReplicaList& from, google::protobuf::RepeatedField<int32_t>* to) {
-  to->Clear();
-  for (const NodeId id : from) to->Add(id.value());
-}
-
 // A partition that moves stays where it was, unless only replicas that came have all its records.
 Partition Outline(const PartitionState& state) {
   ReplicaList whole = state.isr;
@@ -43,8 +40,8 @@ Partition Outline(const PartitionState& state) {
   if (InOrderOf(replicas, whole).empty())
     replicas.insert(replicas.end(), whole.begin(), whole.end());
   Partition out;
-  Fill(replicas, out.mutable_replicas());
-  Fill(InOrderOf(replicas, whole), out.mutable_whole());
+  FillReplicas(replicas, out.mutable_replicas());
+  FillReplicas(InOrderOf(replicas, whole), out.mutable_whole());
   out.set_leader_epoch(state.leader_epoch.value());
   out.set_partition_epoch(state.partition_epoch.value());
   if (state.directories.empty()) return out;
@@ -71,31 +68,8 @@ pb::MetadataRecord TopicRecordOf(const pb::DeletedTopicRecord& topic) {
 
 pb::MetadataRecord ConfigRecordOf(const pb::DeletedTopicRecord& topic,
                                   const pb::DeletedTopicRecord::Config& config) {
-  pb::MetadataRecord record;
-  auto* const out = record.mutable_config();
-  out->set_resource_type(pb::ConfigRecord::TOPIC);
-  out->set_resource_name(topic.name());
-  out->set_name(config.name());
-  out->set_value(config.value());
-  return record;
-}
-
-pb::MetadataRecord PartitionRecordOf(const pb::DeletedTopicRecord& topic, int32_t index,
-                                     const PartitionState& state) {
-  pb::MetadataRecord record;
-  auto* const out = record.mutable_partition();
-  out->set_topic_id(topic.topic_id());
-  out->set_partition(index);
-  Fill(state.replicas, out->mutable_replicas());
-  Fill(state.isr, out->mutable_isr());
-  Fill(state.elr, out->mutable_elr());
-  Fill(state.last_known_elr, out->mutable_last_known_elr());
-  out->set_leader(state.leader.value());
-  out->set_leader_epoch(state.leader_epoch.value());
-  out->set_partition_epoch(state.partition_epoch.value());
-  out->set_leader_recovering(state.leader_recovering);
-  for (const Uuid& id : state.directories) out->add_directories(id.ToBytes());
-  return record;
+  const ConfigResource resource{ConfigResourceType::kTopic, topic.name()};
+  return RecordOf(resource, config.name(), config.value());
 }
 
 // What the records of its return take in a batch, at most.
@@ -112,7 +86,9 @@ size_t BytesToRestore(const pb::DeletedTopicRecord& topic) {
     widest.leader_epoch = LeaderEpoch(INT32_MAX);
     widest.partition_epoch = PartitionEpoch(partition.partition_epoch() + 1);
     // An ISR and an ELR instead of one ISR: two fields.
-    bytes += cost(PartitionRecordOf(topic, topic.partitions_size(), widest)) + 8;
+    bytes += cost(RecordOf(Uuid::FromBytes(topic.topic_id()),
+                           PartitionIndex(topic.partitions_size()), widest)) +
+             8;
   }
   return bytes;
 }
@@ -233,8 +209,7 @@ void DeletedTopicsControl::Restore(const pb::RestoreTopicsRequest& request, Chan
     changes->RollBack(mark);
     out->clear_displaced_name();
     out->clear_displaced_id();
-    out->set_error(kafka::Code(kafka::ErrorFor(status)));
-    out->set_error_message(std::string(status.message()));
+    ReportError(status, out);
   }
 }
 
@@ -291,7 +266,7 @@ absl::Status DeletedTopicsControl::RestoreOne(const pb::DeletedTopicRecord& topi
     // these are newer.
     next.leader_epoch = last + 1;
     next.partition_epoch = old.partition_epoch + 1;
-    changes->Add(PartitionRecordOf(topic, i, next));
+    changes->Add(RecordOf(Uuid::FromBytes(topic.topic_id()), PartitionIndex(i), next));
   }
   Forget(topic, changes);
   if (changes->open_unit_bytes() > quorum_.max_batch_bytes()) {
@@ -319,7 +294,7 @@ void DeletedTopicsControl::LoseReplica(NodeId broker, const ReplicationControl::
       // The last one is the best that is left, unless it has nothing.
       const bool all = leaving == Leaving::kDiskChanged;
       if (!all && (whole.size() == 1 || kept.contains({id, PartitionIndex(i)}))) continue;
-      Fill(Without(whole, broker), partition.mutable_whole());
+      FillReplicas(Without(whole, broker), partition.mutable_whole());
       changed = true;
     }
     if (!changed) continue;

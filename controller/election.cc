@@ -107,10 +107,6 @@ void EndMove(const ElectionRules& rules, const CanLead& can_lead, PartitionState
   if (!Contains(next->isr, next->leader)) Elect(rules, can_lead, next);
 }
 
-void Fill(const ReplicaList& from, pb::IntList* to) {
-  for (NodeId id : from) to->add_values(id.value());
-}
-
 }  // namespace
 
 ReplicaList InOrderOf(const ReplicaList& replicas, const ReplicaList& of) {
@@ -182,12 +178,13 @@ std::optional<pb::MetadataRecord> ChangeRecord(const TopicPartition& tp, const P
   out->set_topic_id(tp.topic_id.ToBytes());
   out->set_partition(tp.partition.value());
   if (next.leader_epoch != old.leader_epoch) out->set_leader(next.leader.value());
-  if (next.replicas != old.replicas) Fill(next.replicas, out->mutable_replicas());
+  if (next.replicas != old.replicas)
+    FillReplicas(next.replicas, out->mutable_replicas()->mutable_values());
   if (next.move != old.move) FillMove(next.move, out->mutable_move());
-  if (next.isr != old.isr) Fill(next.isr, out->mutable_isr());
-  if (next.elr != old.elr) Fill(next.elr, out->mutable_elr());
+  if (next.isr != old.isr) FillReplicas(next.isr, out->mutable_isr()->mutable_values());
+  if (next.elr != old.elr) FillReplicas(next.elr, out->mutable_elr()->mutable_values());
   if (next.last_known_elr != old.last_known_elr) {
-    Fill(next.last_known_elr, out->mutable_last_known_elr());
+    FillReplicas(next.last_known_elr, out->mutable_last_known_elr()->mutable_values());
   }
   if (next.leader_recovering != old.leader_recovering) {
     out->set_leader_recovering(next.leader_recovering);

@@ -10,6 +10,7 @@
 #include "base/status_macros.h"
 #include "controller/balance.h"
 #include "controller/level_gate.h"
+#include "controller/report_error.h"
 #include "metadata/deleted_topics.h"
 #include "metadata/disks.h"
 #include "metadata/drains.h"
@@ -87,9 +88,7 @@ void MoveControl::Move(const pb::MovePartitionsRequest& request, ChangeSet* chan
       out->set_partition(asked.partition());
       const absl::Status status =
           MoveOne({id, PartitionIndex(asked.partition())}, request, asked, &choice, changes);
-      if (status.ok()) continue;
-      out->set_error(kafka::Code(kafka::ErrorFor(status)));
-      out->set_error_message(std::string(status.message()));
+      ReportError(status, out);
     }
   }
 }

@@ -68,7 +68,7 @@ void QuorumController::RegisterMethods(RpcServer* server) {
     server->Register(name, loop_,
                      guard_.Wrap([this, method = method](std::unique_ptr<RpcCall> call) {
                        ControllerService service(this);
-                       (service.*method)(std::move(call));
+                       method(service, std::move(call));
                      }));
   }
 }

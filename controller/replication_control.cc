@@ -5,6 +5,7 @@
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "controller/directory_choice.h"
+#include "controller/report_error.h"
 #include "metadata/partition_health.h"
 #include "metadata/topic_config.h"
 #include "proto/kafka/status_to_error.h"
@@ -15,11 +16,6 @@ namespace {
 
 using kafka::KafkaError;
 using kafka::KafkaStatus;
-
-std::string Value(const MetadataImage& image, const std::string& topic, const ConfigMap& file,
-                  std::string_view key) {
-  return ResolveTopicConfigKey(image, topic, kNoNode, file, *FindTopicConfigKey(key)).value;
-}
 
 // A member of a proposed ISR must be a live registration, and the very one the leader means.
 absl::Status CheckMember(const MetadataImage& image, const PartitionState& state, NodeId id,
@@ -86,7 +82,9 @@ ElectionRules ReplicationControl::RulesFor(const MetadataImage& image,
   // acknowledges by its own configuration file.
   rules.min_insync_replicas = MinInsyncReplicas(image, topic, config_.static_broker);
   const std::string unclean =
-      Value(image, topic, config_.static_broker, "unclean.leader.election.enable");
+      ResolveTopicConfigKey(image, topic, kNoNode, config_.static_broker,
+                            *FindTopicConfigKey("unclean.leader.election.enable"))
+          .value;
   rules.forget_eligible_replicas = config_.bugs.forget_eligible_replicas;
   rules.end_moves_early = config_.bugs.end_moves_early;
   rules.unclean = !unclean.empty() && (unclean[0] == 't' || unclean[0] == 'T');
@@ -213,9 +211,7 @@ void ReplicationControl::ElectAsAsked(const pb::ElectLeadersRequest& request, Ch
     auto* const out = topic->add_partitions();
     out->set_partition(index);
     const absl::Status status = ElectAsAsked(tp, request.unclean(), changes);
-    if (status.ok()) return;
-    out->set_error(kafka::Code(kafka::ErrorFor(status)));
-    out->set_error_message(std::string(status.message()));
+    ReportError(status, out);
   };
   for (const auto& asked : request.topics()) {
     auto* const out = response->add_topics();
@@ -256,9 +252,7 @@ void ReplicationControl::ConfigsChanged(const TopicImage* topic, ChangeSet* chan
 absl::Status ReplicationControl::CheckProposal(
     const MetadataImage& image, NodeId caller,
     const pb::AlterPartitionRequest_Partition& proposal) const {
-  const absl::StatusOr<const PartitionState*> found = Proposed(image, proposal);
-  if (!found.ok()) return found.status();
-  const PartitionState* const state = *found;
+  Q_ASSIGN_OR_RETURN(const PartitionState* const state, Proposed(image, proposal));
   if (caller != state->leader) {
     return KafkaStatus(KafkaError::kInvalidRequest,
                        absl::StrFormat("broker %d does not lead the partition", caller.value()));
@@ -285,9 +279,8 @@ absl::Status ReplicationControl::CheckProposal(
     return KafkaStatus(KafkaError::kInvalidRequest, "a recovering leader is alone in the ISR");
   }
   for (const auto& member : proposal.new_isr()) {
-    const absl::Status status =
-        CheckMember(image, *state, NodeId(member.broker_id()), member.broker_epoch(), config_.bugs);
-    if (!status.ok()) return status;
+    Q_RETURN_IF_ERROR(CheckMember(image, *state, NodeId(member.broker_id()), member.broker_epoch(),
+                                  config_.bugs));
   }
   return absl::OkStatus();
 }

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 #include <string>
 #include <utility>
 
@@ -12,8 +11,10 @@
 #include "base/status_macros.h"
 #include "controller/deleted_topics_control.h"
 #include "controller/placement.h"
+#include "controller/report_error.h"
 #include "metadata/deleted_topics.h"
 #include "metadata/disks.h"
+#include "metadata/entry_records.h"
 #include "metadata/internal_topics.h"
 #include "metadata/levels.h"
 #include "metadata/topic_config.h"
@@ -75,13 +76,6 @@ absl::Status CheckConfigs(const pb::CreateTopicsRequest_Topic& topic, ConfigMap*
     value = CanonicalTopicConfig(*FindTopicConfigKey(name), value);
   }
   return absl::OkStatus();
-}
-
-template <typename Out>
-void Report(const absl::Status& status, Out* out) {
-  if (status.ok()) return;
-  out->set_error(kafka::Code(kafka::ErrorFor(status)));
-  out->set_error_message(std::string(status.message()));
 }
 
 template <typename Request>
@@ -179,7 +173,7 @@ void TopicControl::Create(const pb::CreateTopicsRequest& request, ChangeSet* cha
     auto* out = response->add_topics();
     out->set_name(topic.name());
     if (counts.at(topic.name()) > 1) {
-      Report(TwiceInRequest(), out);
+      ReportError(TwiceInRequest(), out);
       continue;
     }
     const ChangeSet::Mark mark = changes->Here();
@@ -192,7 +186,7 @@ void TopicControl::Create(const pb::CreateTopicsRequest& request, ChangeSet* cha
     if (status.ok()) status = EndTopic(mark, changes);
     if (status.ok()) collisions.Add(topic.name());
     if (!status.ok()) out->clear_topic_id();
-    Report(status, out);
+    ReportError(status, out);
   }
 }
 
@@ -229,22 +223,14 @@ absl::Status TopicControl::CreateOne(const pb::CreateTopicsRequest_Topic& topic,
   }
   Uuid id = Uuid::Generate(random_);
   while (image.FindTopic(id) != nullptr) id = Uuid::Generate(random_);
-  pb::MetadataRecord record;
-  record.mutable_topic()->set_name(topic.name());
-  record.mutable_topic()->set_topic_id(id.ToBytes());
-  changes->Add(record);
+  changes->Add(RecordOf(TopicImage{.id = id, .name = topic.name(), .partitions = {}}));
   for (const auto& [name, value] : configs) {
-    pb::MetadataRecord config;
-    config.mutable_config()->set_resource_type(pb::ConfigRecord::TOPIC);
-    config.mutable_config()->set_resource_name(topic.name());
-    config.mutable_config()->set_name(name);
-    config.mutable_config()->set_value(value);
-    changes->Add(config);
+    changes->Add(RecordOf(ConfigResource{ConfigResourceType::kTopic, topic.name()}, name, value));
     auto* shown = out->add_configs();
     shown->set_name(name);
     shown->set_value(value);
   }
-  Q_RETURN_IF_ERROR(AddPartitionRecords(id, 0, partitions, changes));
+  AddPartitionRecords(id, 0, partitions, changes);
   out->set_topic_id(id.ToBytes());
   out->set_partitions(static_cast<int32_t>(partitions.size()));
   out->set_replication_factor(static_cast<int32_t>(partitions.front().size()));
@@ -310,9 +296,9 @@ absl::StatusOr<std::vector<ReplicaList>> TopicControl::Placed(const MetadataImag
   return KafkaStatus(KafkaError::kInvalidReplicationFactor, why);
 }
 
-absl::Status TopicControl::AddPartitionRecords(const Uuid& topic_id, int32_t first,
-                                               const std::vector<ReplicaList>& partitions,
-                                               ChangeSet* changes) {
+void TopicControl::AddPartitionRecords(const Uuid& topic_id, int32_t first,
+                                       const std::vector<ReplicaList>& partitions,
+                                       ChangeSet* changes) {
   const auto earlier = last_epochs_.find(changes->image().FindTopic(topic_id)->name);
   const LeaderEpoch epoch =
       earlier == last_epochs_.end() ? LeaderEpoch(0) : LeaderEpoch(earlier->second + 1);
@@ -335,7 +321,6 @@ absl::Status TopicControl::AddPartitionRecords(const Uuid& topic_id, int32_t fir
     }
     changes->Add(record);
   }
-  return absl::OkStatus();
 }
 
 absl::Status TopicControl::EndTopic(const ChangeSet::Mark& before, ChangeSet* changes) const {
@@ -365,9 +350,9 @@ void TopicControl::Delete(const pb::DeleteTopicsRequest& request, ChangeSet* cha
       found = changes->image().FindTopic(Uuid::FromBytes(topic.topic_id()));
     }
     if (!config_.delete_topic_enable) {
-      Report(KafkaStatus(KafkaError::kTopicDeletionDisabled), out);
+      ReportError(KafkaStatus(KafkaError::kTopicDeletionDisabled), out);
     } else if (found == nullptr) {
-      Report(
+      ReportError(
           KafkaStatus(by_id ? KafkaError::kUnknownTopicId : KafkaError::kUnknownTopicOrPartition),
           out);
     } else {
@@ -397,7 +382,7 @@ void TopicControl::AddPartitions(const pb::CreatePartitionsRequest& request, Cha
     absl::Status status =
         counts.at(topic.name()) > 1 ? TwiceInRequest() : AddTo(topic, left, changes);
     if (status.ok()) status = EndTopic(mark, changes);
-    Report(status, out);
+    ReportError(status, out);
   }
 }
 
@@ -443,7 +428,8 @@ absl::Status TopicControl::AddTo(const pb::CreatePartitionsRequest_Topic& topic,
     }
     partitions.push_back(std::move(replicas));
   }
-  return AddPartitionRecords(found->id, now, partitions, changes);
+  AddPartitionRecords(found->id, now, partitions, changes);
+  return absl::OkStatus();
 }
 
 }  // namespace quorate

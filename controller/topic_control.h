@@ -81,8 +81,8 @@ class TopicControl {
                                                   int32_t replication_factor);
   // Adds partitions `first`.. to the topic; live replicas are the first ISR. Their epochs are
   // higher than those of a deleted topic with the same name.
-  absl::Status AddPartitionRecords(const Uuid& topic_id, int32_t first,
-                                   const std::vector<ReplicaList>& partitions, ChangeSet* changes);
+  void AddPartitionRecords(const Uuid& topic_id, int32_t first,
+                           const std::vector<ReplicaList>& partitions, ChangeSet* changes);
   // Ends the unit, or rolls it back if it exceeds a batch.
   absl::Status EndTopic(const ChangeSet::Mark& before, ChangeSet* changes) const;
 

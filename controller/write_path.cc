@@ -2,10 +2,8 @@
 
 #include <utility>
 
-#include "absl/strings/str_format.h"
 #include "base/check.h"
 #include "base/fault_point.h"
-#include "base/status_macros.h"
 #include "metadata/image_loader.h"
 #include "metadata/image_records.h"
 #include "metadata/replay.h"

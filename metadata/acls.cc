@@ -1,6 +1,5 @@
 #include "metadata/acls.h"
 
-#include <string_view>
 #include <utility>
 
 #include "absl/status/status.h"
@@ -16,9 +15,7 @@ constexpr int kKind = pb::MetadataRecord::kAcl;
 
 // Of an entry in an image, which KeyOfAcl had a name for.
 Acl AclOfEntry(const std::string& bytes) {
-  pb::MetadataRecord record;
-  QCHECK(record.ParseFromString(bytes));  // replay parsed it
-  absl::StatusOr<Acl> acl = AclOf(record.acl());
+  absl::StatusOr<Acl> acl = AclOf(ParseEntry(bytes).acl());
   QCHECK(acl.ok());
   return *std::move(acl);
 }

@@ -1,6 +1,5 @@
 #include "metadata/cluster_time.h"
 
-#include <algorithm>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -34,10 +33,7 @@ pb::MetadataRecord RecordOf(const ClusterEra& era) {
 
 void ClusterTimeFollower::OnImage(const ImagePtr& image,
                                   const std::shared_ptr<const MetadataDelta>& delta) {
-  const bool touched =
-      std::any_of(delta->entries.begin(), delta->entries.end(),
-                  [](const EntryKey& key) { return key.kind == pb::MetadataRecord::kClusterTime; });
-  if (touched) clock_.Follow(ClusterEraOf(*image));
+  if (delta->TouchesKind(pb::MetadataRecord::kClusterTime)) clock_.Follow(ClusterEraOf(*image));
 }
 
 }  // namespace quorate

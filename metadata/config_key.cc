@@ -9,6 +9,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "metadata/config_text.h"
 
 namespace quorate {
@@ -25,11 +26,7 @@ bool IsWord(const ConfigKey& key, std::string_view value) {
   });
 }
 
-std::string Spaced(std::string_view words) {
-  std::string out;
-  for (const std::string& word : SplitList(words)) out += (out.empty() ? "" : ", ") + word;
-  return out;
-}
+std::string Spaced(std::string_view words) { return absl::StrJoin(SplitList(words), ", "); }
 
 // Whether a comma has nothing before or behind it. The gap may have been a variable: a node with
 // "log.dirs=,/data/2" would start without its first disk.

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/check.h"
+#include "metadata/kinds.h"
 
 namespace quorate {
 
@@ -12,8 +12,7 @@ std::vector<pb::DeletedTopicRecord> DeletedTopics(const MetadataImage& image) {
   std::vector<pb::DeletedTopicRecord> topics;
   for (auto it = image.entries().LowerBound(EntryKey{kKind, ""});
        it != image.entries().end() && it->first.kind == kKind; ++it) {
-    pb::MetadataRecord record;
-    QCHECK(record.ParseFromString(it->second));  // replay parsed it
+    pb::MetadataRecord record = ParseEntry(it->second);
     topics.push_back(std::move(*record.mutable_deleted_topic()));
   }
   return topics;
@@ -36,9 +35,7 @@ std::map<std::string, LeaderEpoch> LastEpochsOfDeleted(const MetadataImage& imag
 }
 
 bool TouchesDeletedTopics(const MetadataDelta& delta) {
-  return std::any_of(delta.entries.begin(), delta.entries.end(), [](const EntryKey& key) {
-    return key.kind == pb::MetadataRecord::kDeletedTopic;
-  });
+  return delta.TouchesKind(pb::MetadataRecord::kDeletedTopic);
 }
 
 }  // namespace quorate

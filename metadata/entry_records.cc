@@ -1,13 +1,7 @@
 #include "metadata/entry_records.h"
 
-#include "proto/quorate/metadata.pb.h"
-
 namespace quorate {
 namespace {
-
-std::string BytesOf(const Uuid& id) {
-  return {reinterpret_cast<const char*>(id.bytes().data()), id.bytes().size()};
-}
 
 void FillListener(const BrokerListener& from, pb::ListenerEndpoint* to) {
   to->set_name(from.name);
@@ -16,12 +10,12 @@ void FillListener(const BrokerListener& from, pb::ListenerEndpoint* to) {
   to->set_security_protocol(from.security_protocol);
 }
 
-template <typename Field>
-void FillReplicas(const ReplicaList& from, Field* to) {
+}  // namespace
+
+void FillReplicas(const ReplicaList& from, google::protobuf::RepeatedField<int32_t>* to) {
+  to->Clear();
   for (NodeId id : from) to->Add(id.value());
 }
-
-}  // namespace
 
 void FillMove(const PartitionMove& move, pb::Move* to) {
   FillReplicas(move.adding, to->mutable_adding());
@@ -33,7 +27,7 @@ std::vector<std::string> RecordsOf(const BrokerImage& broker) {
   pb::MetadataRecord record;
   pb::RegisterBrokerRecord* to = record.mutable_register_broker();
   to->set_broker_id(broker.id.value());
-  to->set_incarnation_id(BytesOf(broker.incarnation));
+  to->set_incarnation_id(broker.incarnation.ToBytes());
   to->set_broker_epoch(broker.epoch.value());
   for (const BrokerListener& listener : broker.listeners) {
     FillListener(listener, to->add_listeners());
@@ -41,9 +35,9 @@ std::vector<std::string> RecordsOf(const BrokerImage& broker) {
   FillListener(broker.replication_listener, to->mutable_replication_listener());
   to->set_rack(broker.rack);
   to->set_fenced(broker.fenced);
-  for (const Uuid& id : broker.log_directories) to->add_log_directory_ids(BytesOf(id));
+  for (const Uuid& id : broker.log_directories) to->add_log_directory_ids(id.ToBytes());
   to->set_min_insync_replicas(broker.min_insync_replicas);
-  for (const Uuid& id : broker.noted_by) to->add_noted_by(BytesOf(id));
+  for (const Uuid& id : broker.noted_by) to->add_noted_by(id.ToBytes());
   std::vector<std::string> records = {record.SerializeAsString()};
   if (!broker.in_controlled_shutdown && broker.failed_directories.empty()) return records;
   pb::BrokerChangeRecord* const change = record.mutable_broker_change();  // of what comes later
@@ -51,23 +45,23 @@ std::vector<std::string> RecordsOf(const BrokerImage& broker) {
   change->set_broker_epoch(broker.epoch.value());
   if (broker.in_controlled_shutdown) change->set_in_controlled_shutdown(true);
   for (const Uuid& id : broker.failed_directories) {
-    change->mutable_failed_directories()->add_values(BytesOf(id));
+    change->mutable_failed_directories()->add_values(id.ToBytes());
   }
   records.push_back(record.SerializeAsString());
   return records;
 }
 
-std::string RecordOf(const TopicImage& topic) {
+pb::MetadataRecord RecordOf(const TopicImage& topic) {
   pb::MetadataRecord record;
   record.mutable_topic()->set_name(topic.name);
-  record.mutable_topic()->set_topic_id(BytesOf(topic.id));
-  return record.SerializeAsString();
+  record.mutable_topic()->set_topic_id(topic.id.ToBytes());
+  return record;
 }
 
-std::string RecordOf(const Uuid& topic, PartitionIndex index, const PartitionState& state) {
+pb::MetadataRecord RecordOf(const Uuid& topic, PartitionIndex index, const PartitionState& state) {
   pb::MetadataRecord record;
   pb::PartitionRecord* to = record.mutable_partition();
-  to->set_topic_id(BytesOf(topic));
+  to->set_topic_id(topic.ToBytes());
   to->set_partition(index.value());
   FillReplicas(state.replicas, to->mutable_replicas());
   FillReplicas(state.isr, to->mutable_isr());
@@ -77,19 +71,20 @@ std::string RecordOf(const Uuid& topic, PartitionIndex index, const PartitionSta
   to->set_leader_epoch(state.leader_epoch.value());
   to->set_partition_epoch(state.partition_epoch.value());
   to->set_leader_recovering(state.leader_recovering);
-  for (const Uuid& id : state.directories) to->add_directories(BytesOf(id));
+  for (const Uuid& id : state.directories) to->add_directories(id.ToBytes());
   if (!state.move.empty()) FillMove(state.move, to->mutable_move());
-  return record.SerializeAsString();
+  return record;
 }
 
-std::string RecordOf(const ConfigResource& resource, std::string_view key, std::string_view value) {
+pb::MetadataRecord RecordOf(const ConfigResource& resource, std::string_view key,
+                            std::string_view value) {
   pb::MetadataRecord record;
   pb::ConfigRecord* to = record.mutable_config();
   to->set_resource_type(static_cast<pb::ConfigRecord::ResourceType>(resource.type));
   to->set_resource_name(resource.name);
   to->set_name(std::string(key));
   to->set_value(std::string(value));
-  return record.SerializeAsString();
+  return record;
 }
 
 std::string RecordOfProducerIds(ProducerId next) {

@@ -38,9 +38,9 @@ class Writer {
 };
 
 absl::Status WriteTopic(const TopicImage& topic, Writer* out) {
-  Q_RETURN_IF_ERROR(out->Add(RecordOf(topic)));
+  Q_RETURN_IF_ERROR(out->Add(RecordOf(topic).SerializeAsString()));
   for (const auto& [index, state] : topic.partitions) {
-    Q_RETURN_IF_ERROR(out->Add(RecordOf(topic.id, index, state)));
+    Q_RETURN_IF_ERROR(out->Add(RecordOf(topic.id, index, state).SerializeAsString()));
   }
   return absl::OkStatus();
 }
@@ -58,7 +58,7 @@ absl::Status WriteImageRecords(const MetadataImage& image, size_t max_batch_byte
   for (const auto& [id, topic] : image.topics()) Q_RETURN_IF_ERROR(WriteTopic(topic, &out));
   for (const auto& [resource, configs] : image.configs()) {
     for (const auto& [key, value] : configs) {
-      Q_RETURN_IF_ERROR(out.Add(RecordOf(resource, key, value)));
+      Q_RETURN_IF_ERROR(out.Add(RecordOf(resource, key, value).SerializeAsString()));
     }
   }
   if (image.next_producer_id() > ProducerId(0)) {

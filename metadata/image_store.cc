@@ -2,10 +2,8 @@
 
 #include <glog/logging.h>
 
-#include <optional>
 #include <utility>
 
-#include "absl/strings/str_format.h"
 #include "base/event_loop.h"
 #include "base/fault_point.h"
 #include "base/status_macros.h"

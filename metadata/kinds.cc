@@ -56,13 +56,17 @@ const Kind* FindKind(Record::RecordCase record) {
   return nullptr;
 }
 
+Record ParseEntry(const std::string& bytes) {
+  Record record;
+  QCHECK(record.ParseFromString(bytes));  // replay parsed it
+  return record;
+}
+
 std::optional<Record> FindEntry(const MetadataImage& image, Record::RecordCase kind,
                                 std::string_view key) {
   const std::string* bytes = image.entries().Find(EntryKey{kind, std::string(key)});
   if (bytes == nullptr) return std::nullopt;
-  Record record;
-  QCHECK(record.ParseFromString(*bytes));  // replay parsed it
-  return record;
+  return ParseEntry(*bytes);
 }
 
 int32_t FeatureLevel(const MetadataImage& image, std::string_view feature, int32_t otherwise) {

@@ -44,6 +44,9 @@ std::string NameOfParts(std::initializer_list<std::string_view> parts);
 // nullptr if records of this type do not belong to a flat kind.
 const Kind* FindKind(pb::MetadataRecord::RecordCase record);
 
+// Decodes the bytes that an image holds for an entry.
+pb::MetadataRecord ParseEntry(const std::string& bytes);
+
 // The newest record of an entry, if there is one.
 std::optional<pb::MetadataRecord> FindEntry(const MetadataImage& image,
                                             pb::MetadataRecord::RecordCase kind,

@@ -5,6 +5,11 @@
 
 namespace quorate {
 
+bool MetadataDelta::TouchesKind(int kind) const {
+  const auto first = entries.lower_bound(EntryKey{kind, ""});
+  return first != entries.end() && first->kind == kind;
+}
+
 void MetadataDelta::NoteTopicDeleted(const Uuid& id) {
   if (topics_created.erase(id) == 0) topics_deleted.insert(id);
   auto first = partitions.lower_bound({id, PartitionIndex(0)});

@@ -42,6 +42,8 @@ struct MetadataDelta {
 
   std::vector<AppliedBatch> batches;  // in log order
 
+  // Whether an entry of this flat kind (kinds.h) has changed.
+  bool TouchesKind(int kind) const;
   // Notes that a topic was deleted, and removes earlier notes about its creation and its
   // partitions.
   void NoteTopicDeleted(const Uuid& id);

@@ -1,7 +1,6 @@
 #include "metadata/metadata_image.h"
 
 #include <algorithm>
-#include <utility>
 
 #include "metadata/nodes_listener.h"
 

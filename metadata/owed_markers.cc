@@ -1,7 +1,7 @@
 #include "metadata/owed_markers.h"
 
 #include "absl/strings/str_format.h"
-#include "base/check.h"
+#include "metadata/kinds.h"
 
 namespace quorate {
 namespace {
@@ -17,12 +17,6 @@ auto First(const MetadataImage& image, const std::string& name) {
   const auto found = image.entries().LowerBound(EntryKey{kKind, name});
   const auto end = image.entries().end();
   return found != end && found->first.kind == kKind ? found : end;
-}
-
-pb::OwedMarkerRecord Decode(const std::string& bytes) {
-  pb::MetadataRecord record;
-  QCHECK(record.ParseFromString(bytes));  // replay parsed it
-  return record.owed_marker();
 }
 
 template <typename Visit>
@@ -54,14 +48,15 @@ std::vector<Uuid> TopicsWithOwedMarkers(const MetadataImage& image) {
   // '!' is the character after the blank that follows a topic id.
   for (auto it = First(image, ""); it != image.entries().end();
        it = First(image, topics.back().ToString() + "!")) {
-    topics.push_back(Uuid::FromBytes(Decode(it->second).topic_id()));
+    topics.push_back(Uuid::FromBytes(ParseEntry(it->second).owed_marker().topic_id()));
   }
   return topics;
 }
 
 std::vector<pb::OwedMarkerRecord> MarkersOwedTo(const MetadataImage& image, const Uuid& topic) {
   std::vector<pb::OwedMarkerRecord> markers;
-  ForEachOf(image, topic, [&](const std::string& bytes) { markers.push_back(Decode(bytes)); });
+  ForEachOf(image, topic,
+            [&](const std::string& bytes) { markers.push_back(ParseEntry(bytes).owed_marker()); });
   return markers;
 }
 

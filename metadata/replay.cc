@@ -1,7 +1,6 @@
 #include "metadata/replay.h"
 
 #include <algorithm>
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>

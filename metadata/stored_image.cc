@@ -27,11 +27,7 @@ void AppendBigEndian(uint64_t value, int bytes, std::string* out) {
   }
 }
 
-std::string TopicKey(char kind, const Uuid& id) {
-  std::string key(1, kind);
-  key.append(reinterpret_cast<const char*>(id.bytes().data()), id.bytes().size());
-  return key;
-}
+std::string TopicKey(char kind, const Uuid& id) { return kind + id.ToBytes(); }
 
 std::string FlatKey(const EntryKey& entry) {
   std::string key = "A";
@@ -115,10 +111,11 @@ class ChangeWriter {
     batch_.Put(BrokerKey(id), Framed(RecordsOf(*broker)));
   }
   void Topic(const TopicImage& topic) {
-    batch_.Put(TopicKey('C', topic.id), Framed({RecordOf(topic)}));
+    batch_.Put(TopicKey('C', topic.id), Framed({RecordOf(topic).SerializeAsString()}));
   }
   void Partition(const Uuid& topic, PartitionIndex index, const PartitionState& state) {
-    batch_.Put(PartitionKey(topic, index), Framed({RecordOf(topic, index, state)}));
+    batch_.Put(PartitionKey(topic, index),
+               Framed({RecordOf(topic, index, state).SerializeAsString()}));
   }
   void TopicGone(const TopicImage& topic) {
     batch_.Delete(TopicKey('C', topic.id));
@@ -134,7 +131,8 @@ class ChangeWriter {
     const ConfigMap* configs = to_.configs().Find(resource);
     if (configs == nullptr) return;
     for (const auto& [key, value] : *configs) {
-      batch_.Put(ConfigKey(resource, key), Framed({RecordOf(resource, key, value)}));
+      batch_.Put(ConfigKey(resource, key),
+                 Framed({RecordOf(resource, key, value).SerializeAsString()}));
     }
   }
   void ProducerIds() {

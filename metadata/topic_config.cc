@@ -1,7 +1,6 @@
 #include "metadata/topic_config.h"
 
 #include <algorithm>
-#include <cmath>
 #include <set>
 
 #include "absl/strings/ascii.h"

@@ -1,0 +1,226 @@
+// The operations of ControllerService: for each call that changes the metadata, what it adds to the
+// metadata log and why.
+#include <algorithm>
+#include <string>
+
+#include "absl/strings/str_format.h"
+#include "base/event_loop.h"
+#include "base/fault_point.h"
+#include "base/printable.h"
+#include "base/status_macros.h"
+#include "controller/access_control.h"
+#include "controller/controller_service.h"
+#include "controller/marker_debts.h"
+#include "proto/kafka/status_to_error.h"
+
+namespace quorate {
+namespace {
+
+// "a, b and 3 more"
+template <typename Items>
+std::string NamesOf(const Items& items) {
+  std::string out;
+  for (int i = 0; i < items.size() && i < 3; ++i) out += (i > 0 ? ", " : "") + items[i].name();
+  if (items.size() > 3) out += absl::StrFormat(" and %d more", items.size() - 3);
+  return out;
+}
+
+}  // namespace
+
+ControllerService::Outcome ControllerService::RegisterBroker(
+    const pb::RegisterBrokerRequest& request, ChangeSet* changes,
+    pb::RegisterBrokerResponse* response) {
+  const NodeId id(request.caller().broker_id());
+  const BrokerImage* old = c_.speculative().FindBroker(id);
+  const bool alive = old != nullptr && c_.leases_.IsAlive(id, old->epoch);
+  Q_ASSIGN_OR_RETURN(const BrokerEpoch epoch, c_.cluster_.Register(request, alive, changes));
+  c_.leases_.Touch(id, epoch);
+  response->set_broker_epoch(epoch.value());
+  return Purpose{"RegisterBroker", absl::StrFormat("broker %d started", id.value())};
+}
+
+bool ControllerService::IsNewProposal(const pb::CallerHeader& caller, int64_t sequence) {
+  if (sequence == 0) return true;
+  QuorumController::LastProposal& last = c_.last_proposals_[NodeId(caller.broker_id())];
+  const BrokerEpoch epoch(caller.broker_epoch());
+  if (last.epoch == epoch && sequence <= last.sequence) return false;
+  last = {epoch, sequence};
+  return true;
+}
+
+ControllerService::Outcome ControllerService::AlterPartition(
+    const pb::AlterPartitionRequest& request, ChangeSet* changes,
+    pb::AlterPartitionResponse* response) {
+  if (!IsNewProposal(request.caller(), request.sequence())) {
+    return kafka::KafkaStatus(kafka::KafkaError::kRequestTimedOut,
+                              "a copy of an AlterPartition that was answered before");
+  }
+  c_.replication_.AlterPartitions(request, changes, response);
+  const auto count = [&](auto is) {
+    return static_cast<int>(
+        std::count_if(request.partitions().begin(), request.partitions().end(), is));
+  };
+  const int damaged = count([](const auto& partition) { return partition.damaged(); });
+  const int full = count([](const auto& partition) { return partition.disk_full(); });
+  std::string reason =
+      absl::StrFormat("leader %d changed the in-sync replicas of %s", request.caller().broker_id(),
+                      Counted(request.partitions_size() - damaged - full, "partition"));
+  if (damaged > 0) {
+    reason = absl::StrFormat("broker %d gave up its place in %s: its logs are damaged",
+                             request.caller().broker_id(), Counted(damaged, "partition"));
+  }
+  if (full > 0) {
+    reason = absl::StrFormat("broker %d gave up its place in %s: its disk is full",
+                             request.caller().broker_id(), Counted(full, "partition"));
+  }
+  return Purpose{"AlterPartition", reason};
+}
+
+ControllerService::Outcome ControllerService::AllocateProducerIds(
+    const pb::AllocateProducerIdsRequest& request, ChangeSet* changes,
+    pb::AllocateProducerIdsResponse* response) {
+  const int32_t count =
+      BUGGIFY("controller.producer_id_block_1", 0.9) ? 1 : c_.config_.producer_id_block;
+  response->set_first(c_.cluster_.AllocateProducerIds(request.caller(), count, changes).value());
+  response->set_count(count);
+  return Purpose{"AllocateProducerIds",
+                 absl::StrFormat("broker %d needs producer ids", request.caller().broker_id())};
+}
+
+ControllerService::Outcome ControllerService::CreateTopics(const pb::CreateTopicsRequest& request,
+                                                           ChangeSet* changes,
+                                                           pb::CreateTopicsResponse* response) {
+  c_.topics_.Create(request, changes, response);
+  return Purpose{
+      "CreateTopics",
+      (request.automatic() ? "created on first use: " : "asked for: ") + NamesOf(request.topics()),
+      request.validate_only()};
+}
+
+ControllerService::Outcome ControllerService::DeleteTopics(const pb::DeleteTopicsRequest& request,
+                                                           ChangeSet* changes,
+                                                           pb::DeleteTopicsResponse* response) {
+  c_.topics_.Delete(request, changes, response);
+  return Purpose{"DeleteTopics", "asked for: " + NamesOf(response->topics())};
+}
+
+ControllerService::Outcome ControllerService::RestoreTopics(const pb::RestoreTopicsRequest& request,
+                                                            ChangeSet* changes,
+                                                            pb::RestoreTopicsResponse* response) {
+  c_.deleted_topics_.Restore(request, changes, response);
+  return Purpose{"RestoreTopics", "asked for: " + NamesOf(response->topics()),
+                 request.validate_only()};
+}
+
+ControllerService::Outcome ControllerService::OweMarkers(const pb::OweMarkersRequest& request,
+                                                         ChangeSet* changes, pb::MarkersResponse*) {
+  NoteOwedMarkers(request, changes);
+  return Purpose{"EndTxn", "transactions ended that may be open in a deleted topic"};
+}
+
+ControllerService::Outcome ControllerService::SettleMarkers(const pb::SettleMarkersRequest& request,
+                                                            ChangeSet* changes,
+                                                            pb::MarkersResponse*) {
+  ForgetWrittenMarkers(request, changes);
+  return Purpose{"WriteTxnMarkers", "a restored topic has the ends of its transactions"};
+}
+
+ControllerService::Outcome ControllerService::CreatePartitions(
+    const pb::CreatePartitionsRequest& request, ChangeSet* changes,
+    pb::CreatePartitionsResponse* response) {
+  c_.topics_.AddPartitions(request, changes, response);
+  return Purpose{"CreatePartitions", "asked for: " + NamesOf(request.topics()),
+                 request.validate_only()};
+}
+
+ControllerService::Outcome ControllerService::ElectLeaders(const pb::ElectLeadersRequest& request,
+                                                           ChangeSet* changes,
+                                                           pb::ElectLeadersResponse* response) {
+  c_.replication_.ElectAsAsked(request, changes, response);
+  return Purpose{
+      "ElectLeaders",
+      absl::StrFormat("asked for %s: %s",
+                      request.unclean() ? "any leader, records may be lost" : "preferred leaders",
+                      request.all() ? "all partitions" : NamesOf(request.topics()))};
+}
+
+ControllerService::Outcome ControllerService::MovePartitions(
+    const pb::MovePartitionsRequest& request, ChangeSet* changes,
+    pb::MovePartitionsResponse* response) {
+  c_.moves_.Move(request, changes, response);
+  return Purpose{"AlterPartitionReassignments",
+                 "moves were asked for, or cancelled: " + NamesOf(request.topics())};
+}
+
+ControllerService::Outcome ControllerService::ChangeBroker(const pb::ChangeBrokerRequest& request,
+                                                           ChangeSet* changes,
+                                                           pb::ChangeBrokerResponse*) {
+  using Request = pb::ChangeBrokerRequest;
+  Q_RETURN_IF_ERROR(c_.moves_.ChangeBroker(request, c_.quorum_->Status(), changes));
+  const char* const what = request.change() == Request::DRAIN     ? "is drained"
+                           : request.change() == Request::UNDRAIN ? "takes replicas again"
+                                                                  : "is removed";
+  return Purpose{request.change() == Request::UNREGISTER ? "UnregisterBroker" : "ChangeBroker",
+                 absl::StrFormat("asked for: broker %d %s", request.broker_id(), what),
+                 request.validate_only()};
+}
+
+ControllerService::Outcome ControllerService::Upgrade(const pb::UpgradeRequest& request,
+                                                      ChangeSet* changes,
+                                                      pb::UpgradeResponse* response) {
+  const QuorumStatus quorum = c_.quorum_->Status();
+  if (request.finish()) Q_RETURN_IF_ERROR(UpgradeControl::Finish(quorum, changes));
+  c_.upgrade_.Describe(changes->image(), quorum, c_.loop_->Now(), response);
+  return Purpose{"Upgrade", "asked for: the upgrade is finished",
+                 request.validate_only() || !request.finish()};
+}
+
+ControllerService::Outcome ControllerService::UpdateFeatures(
+    const pb::UpdateFeaturesRequest& request, ChangeSet* changes, pb::UpdateFeaturesResponse*) {
+  Q_RETURN_IF_ERROR(UpgradeControl::UpdateFeatures(request, c_.quorum_->Status(), changes));
+  return Purpose{"UpdateFeatures", "asked for: other levels", request.validate_only()};
+}
+
+ControllerService::Outcome ControllerService::TellLogs(const pb::TellLogsRequest& request,
+                                                       ChangeSet* changes, pb::TellLogsResponse*) {
+  c_.rescue_.OnLogs(request, changes);
+  return Purpose{"rescue", "the metadata was rescued: the replica that is furthest leads"};
+}
+
+ControllerService::Outcome ControllerService::AlterConfigs(const pb::AlterConfigsRequest& request,
+                                                           ChangeSet* changes,
+                                                           pb::AlterConfigsResponse* response) {
+  c_.configs_.Alter(request, ConfigControl::Naming::kChanges, changes, response);
+  return Purpose{"IncrementalAlterConfigs", "asked for: " + NamesOf(request.resources()),
+                 request.validate_only()};
+}
+
+ControllerService::Outcome ControllerService::ReplaceConfigs(const pb::AlterConfigsRequest& request,
+                                                             ChangeSet* changes,
+                                                             pb::AlterConfigsResponse* response) {
+  c_.configs_.Alter(request, ConfigControl::Naming::kAll, changes, response);
+  return Purpose{"AlterConfigs", "asked for: " + NamesOf(request.resources()),
+                 request.validate_only()};
+}
+
+ControllerService::Outcome ControllerService::AlterUsers(const pb::AlterUsersRequest& request,
+                                                         ChangeSet* changes,
+                                                         pb::AlterUsersResponse* response) {
+  Q_RETURN_IF_ERROR(AccessControl::AlterUsers(request, c_.quorum_->Status(), changes, response));
+  std::string users;
+  for (const auto& credential : request.credentials()) {
+    users += (users.empty() ? "" : ", ") + credential.user();
+  }
+  return Purpose{"AlterUserScramCredentials", "asked for: " + users};
+}
+
+ControllerService::Outcome ControllerService::AlterAcls(const pb::AlterAclsRequest& request,
+                                                        ChangeSet* changes,
+                                                        pb::AlterAclsResponse* response) {
+  Q_RETURN_IF_ERROR(AccessControl::AlterAcls(request, c_.quorum_->Status(), changes, response));
+  const bool adds = request.added_size() > 0;
+  return Purpose{adds ? "CreateAcls" : "DeleteAcls",
+                 adds ? "rights were given" : "rights were taken away"};
+}
+
+}  // namespace quorate
