@@ -3,9 +3,7 @@
 #include <sys/statvfs.h>
 
 #include <algorithm>
-#include <optional>
 #include <string_view>
-#include <utility>
 
 #include "base/metadata_topic.h"
 #include "base/status_macros.h"

@@ -1,6 +1,5 @@
 #include "node/first_voters.h"
 
-#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>

@@ -1,10 +1,10 @@
 #include "node/forget_metadata.h"
 
-#include "absl/strings/str_format.h"
 #include "base/metadata_topic.h"
 #include "base/status_macros.h"
 #include "broker/replica/partition_directory.h"
 #include "metadata/directory_note.h"
+#include "node/metadata_place.h"
 #include "node/node_directory.h"
 #include "raft/metadata_copy.h"
 
@@ -27,7 +27,7 @@ absl::StatusOr<ForgottenMetadata> WhatWouldBeForgotten(FileSystem& files,
   // A controller's log may be the only one that is whole: it stays.
   if (!config.is_controller &&
       FindMetadataTrace(files, config.metadata_log_dir) == MetadataTrace::kLog) {
-    what.log = config.metadata_log_dir + "/" + std::string(kMetadataLogName);
+    what.log = MetadataLogIn(config.metadata_log_dir);
   }
   return what;
 }
@@ -35,14 +35,7 @@ absl::StatusOr<ForgottenMetadata> WhatWouldBeForgotten(FileSystem& files,
 absl::Status ForgetMetadata(FileSystem& files, const ServerConfig& config,
                             const ForgottenMetadata& what) {
   Q_ASSIGN_OR_RETURN(const auto locks, LockDirectories(files, config.AllDirectories()));
-  if (!what.log.empty()) {
-    std::string aside;
-    for (int i = 1; aside.empty() || files.Exists(aside); ++i) {
-      aside = absl::StrFormat("%s.%08x.stray", what.log, i);
-    }
-    Q_RETURN_IF_ERROR(files.Rename(what.log, aside));
-    Q_RETURN_IF_ERROR(files.SyncDirectory(config.metadata_log_dir));
-  }
+  if (!what.log.empty()) Q_RETURN_IF_ERROR(SetLogAside(files, config.metadata_log_dir));
   for (const std::string& directory : what.notes) {
     const auto note = ReadDirectoryNote(files, directory);
     if (!note.ok() && !absl::IsDataLoss(note.status())) return note.status();

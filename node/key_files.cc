@@ -1,6 +1,5 @@
 #include "node/key_files.h"
 
-#include <optional>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -29,8 +28,7 @@ constexpr Source kTrusted = {"ssl.truststore.location", "ssl.truststore.password
                              "ssl.truststore.certificates", ""};
 
 absl::Status Explain(const ServerConfig& config, std::string_view key, const absl::Status& status) {
-  return absl::InvalidArgumentError(
-      absl::StrFormat("%s: %s: %s", config.Where(key), key, std::string(status.message())));
+  return config.ErrorAt(key, std::string(status.message()));
 }
 
 absl::StatusOr<KeyStore> ReadFile(FileSystem& files, const std::string& path,

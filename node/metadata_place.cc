@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
-#include "base/metadata_topic.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "metadata/directory_note.h"
@@ -22,20 +21,17 @@ bool Has(const std::vector<std::string>& list, const std::string& item) {
   return std::find(list.begin(), list.end(), item) != list.end();
 }
 
-std::string LogIn(const std::string& directory) {
-  return directory + "/" + std::string(kMetadataLogName);
-}
-
 // The commands that bring the log from `from` to `to`.
 std::string HowToMove(FileSystem& files, const ServerConfig& config, const std::string& from,
                       const std::string& to) {
   std::string steps;
   if (!files.IsDirectory(to)) steps += absl::StrFormat("mkdir -p %s && ", ShellWord(to));
   // It may have topics of its own.
-  if (files.Exists(LogIn(to))) {
-    steps += absl::StrFormat("mv %s %s && ", ShellWord(LogIn(to)), ShellWord(LogIn(to) + ".aside"));
+  if (files.Exists(MetadataLogIn(to))) {
+    steps += absl::StrFormat("mv %s %s && ", ShellWord(MetadataLogIn(to)),
+                             ShellWord(MetadataLogIn(to) + ".aside"));
   }
-  steps += absl::StrFormat("mv %s %s", ShellWord(LogIn(from)), ShellWord(to + "/"));
+  steps += absl::StrFormat("mv %s %s", ShellWord(MetadataLogIn(from)), ShellWord(to + "/"));
   if (ReadDirectoryIdentity(files, to).ok()) return steps;
   const auto owner = ReadDirectoryIdentity(files, from);
   return steps + absl::StrFormat(" && quorate format -t %s -c %s --ignore-formatted",
@@ -119,7 +115,7 @@ std::string Describe(const Found& found) {
 bool IsVoter(FileSystem& files, const ServerConfig& config, const Found& found) {
   if (!found.copy.voters) return false;
   const auto around = ReadDirectoryIdentity(files, found.directory);
-  const auto id = ReadReplicaId(files, LogIn(found.directory), config.node_id,
+  const auto id = ReadReplicaId(files, MetadataLogIn(found.directory), config.node_id,
                                 around.ok() ? around->directory_id : Uuid());
   return id.ok() && found.copy.voters->Contains({config.node_id, *id});
 }
@@ -203,7 +199,7 @@ absl::StatusOr<MetadataPlace> FindMetadataPlace(FileSystem& files, const ServerC
       if (same) continue;
       place.warning =
           absl::StrFormat("%s holds another metadata log than %s, which this node goes on with",
-                          LogIn(directory), LogIn(copies.front().directory));
+                          MetadataLogIn(directory), MetadataLogIn(copies.front().directory));
     }
     for (size_t i = 1; i < copies.size(); ++i) {
       // One where no setting looks is somebody's backup.
@@ -224,24 +220,30 @@ absl::StatusOr<MetadataPlace> FindMetadataPlace(FileSystem& files, const ServerC
   return place;
 }
 
+std::string AsideLogIn(const std::string& directory, int number) {
+  return absl::StrFormat("%s.%08x.stray", MetadataLogIn(directory), number);
+}
+
+absl::Status SetLogAside(FileSystem& files, const std::string& directory) {
+  int number = 1;
+  while (files.Exists(AsideLogIn(directory, number))) ++number;
+  Q_RETURN_IF_ERROR(files.Rename(MetadataLogIn(directory), AsideLogIn(directory, number)));
+  return files.SyncDirectory(directory);
+}
+
 absl::Status SetOldCopiesAside(FileSystem& files, const MetadataPlace& place) {
-  const std::string vote_path = LogIn(place.directory) + "/quorum-state";
+  const std::string vote_path = MetadataLogIn(place.directory) + "/quorum-state";
   for (const std::string& directory : place.old_copies) {
     Q_ASSIGN_OR_RETURN(const auto ours, ReadQuorumState(&files, vote_path));
     Q_ASSIGN_OR_RETURN(const auto other,
-                       ReadQuorumState(&files, LogIn(directory) + "/quorum-state"));
+                       ReadQuorumState(&files, MetadataLogIn(directory) + "/quorum-state"));
     const auto is_newer = [&] {
       return !ours || other->term > ours->term ||
              (other->term == ours->term && ours->voted_for.node == kNoNode);
     };
     // A vote that was given under whichever copy stays given.
     if (other && is_newer()) Q_RETURN_IF_ERROR(WriteQuorumState(&files, vote_path, *other));
-    std::string aside;
-    for (int i = 1; aside.empty() || files.Exists(aside); ++i) {
-      aside = absl::StrFormat("%s.%08x.stray", LogIn(directory), i);
-    }
-    Q_RETURN_IF_ERROR(files.Rename(LogIn(directory), aside));
-    Q_RETURN_IF_ERROR(files.SyncDirectory(directory));
+    Q_RETURN_IF_ERROR(SetLogAside(files, directory));
   }
   return absl::OkStatus();
 }

@@ -37,6 +37,12 @@ struct MetadataPlace {
 // FileSystem.
 absl::StatusOr<MetadataPlace> FindMetadataPlace(FileSystem& files, const ServerConfig& config);
 
+// The path of a metadata log that was set aside in `directory`; `number` counts from 1.
+std::string AsideLogIn(const std::string& directory, int number);
+// Renames the metadata log of `directory` to the first of those paths that is free.
+// REQUIRES: the directory is locked. DURABLE: when OK. ERRORS: as FileSystem.
+absl::Status SetLogAside(FileSystem& files, const std::string& directory);
+
 // The vote of the log at `place` is the newest of all copies; the others are set aside (renamed to
 // *.stray). REQUIRES: the directories are locked. DURABLE: when OK. ERRORS: as FileSystem.
 absl::Status SetOldCopiesAside(FileSystem& files, const MetadataPlace& place);

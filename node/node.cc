@@ -6,7 +6,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/check.h"
 #include "base/event_loop.h"
 #include "base/guard.h"
 #include "base/status_macros.h"

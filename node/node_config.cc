@@ -5,7 +5,6 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_split.h"
-#include "base/check.h"
 #include "metadata/config_text.h"
 #include "metadata/kinds.h"
 #include "node/node_settings.h"
@@ -95,6 +94,12 @@ void FillInternalListener(const ServerConfig& config, BrokerConfig* broker) {
   broker->internal_advertised_host = known.advertised.host;
 }
 
+// The ids of log.dirs, without that of a separate directory for the metadata log.
+std::vector<Uuid> LogDirectoryIds(const ServerConfig& config, const NodeIdentity& identity) {
+  const auto first = identity.directory_ids.begin();
+  return {first, first + static_cast<ptrdiff_t>(config.log_dirs.size())};
+}
+
 void FillReplicas(const ServerConfig& config, const NodeIdentity& identity,
                   ReplicaManagerOptions* replicas) {
   Fill(config, replicas);
@@ -102,9 +107,7 @@ void FillReplicas(const ServerConfig& config, const NodeIdentity& identity,
   if (!config.Bool("log.cleaner.enable")) replicas->compaction.threads = 0;
   replicas->broker = config.node_id;
   replicas->log_directories = config.log_dirs;
-  replicas->log_directory_ids.assign(
-      identity.directory_ids.begin(),
-      identity.directory_ids.begin() + static_cast<ptrdiff_t>(config.log_dirs.size()));
+  replicas->log_directory_ids = LogDirectoryIds(config, identity);
   for (std::string directory : SplitList(config.Text("cordoned.log.dirs"))) {
     if (directory == "*") {
       replicas->cordoned_directories = config.log_dirs;
@@ -136,9 +139,7 @@ void FillBroker(const ServerConfig& config, const NodeIdentity& identity, Broker
   broker->authorizer = MakeAuthorizerSettings(config);
   FillInternalListener(config, broker);
   broker->internal_tls = config.node_has_certificate();
-  broker->log_directory_ids.assign(
-      identity.directory_ids.begin(),
-      identity.directory_ids.begin() + static_cast<ptrdiff_t>(config.log_dirs.size()));
+  broker->log_directory_ids = LogDirectoryIds(config, identity);
   broker->metadata_seen = SeenBy(identity).committed.end;
   broker->static_configs = StaticConfigs(config);
   broker->settings = &NodeSettings();

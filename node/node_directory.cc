@@ -8,6 +8,7 @@
 #include "node/config/config_keys.h"
 #include "node/config/properties.h"
 #include "node/first_users.h"
+#include "raft/metadata_copy.h"
 #include "raft/voters_record.h"
 
 namespace quorate {
@@ -136,8 +137,8 @@ absl::StatusOr<std::vector<std::string>> FormatDirectories(
         identity.directory_id = options.metadata_directory_id;
       }
       if (!options.first_voters.empty()) {
-        Q_RETURN_IF_ERROR(WriteBootstrapVoters(&files, directory + "/__cluster_metadata-0",
-                                               options.first_voters));
+        Q_RETURN_IF_ERROR(
+            WriteBootstrapVoters(&files, MetadataLogIn(directory), options.first_voters));
       }
       Q_RETURN_IF_ERROR(WriteFirstUsers(files, directory, options.first_users));
     }

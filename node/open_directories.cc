@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <string>
 
-#include "base/metadata_topic.h"
 #include "base/status_macros.h"
 #include "node/metadata_place.h"
 #include "raft/metadata_copy.h"
@@ -26,7 +25,7 @@ absl::StatusOr<OpenedDirectories> OpenDirectories(FileSystem& files, ServerConfi
                  << ": it is set aside";
   }
   Q_RETURN_IF_ERROR(SetOldCopiesAside(files, place));
-  const std::string log = place.directory + "/" + std::string(kMetadataLogName);
+  const std::string log = MetadataLogIn(place.directory);
   const auto at = std::find(directories.begin(), directories.end(), place.directory);
   Q_ASSIGN_OR_RETURN(
       identity.metadata_replica,

@@ -104,9 +104,7 @@ void OwnAnswers::Answer(const std::string& question, Done done) {
       [env = env_, places = places_, batches = batches_, asked] {
         return AnswerFromFiles(env, places, batches.get(), asked);
       },
-      guard_.Wrap([done = std::move(done)](absl::StatusOr<std::string> answer) mutable {
-        done(std::move(answer));
-      }));
+      guard_.Wrap(std::move(done)));
 }
 
 }  // namespace quorate

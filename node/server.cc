@@ -14,7 +14,6 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
-#include "base/check.h"
 #include "base/cluster_clock.h"
 #include "base/event_loop.h"
 #include "base/mutex.h"

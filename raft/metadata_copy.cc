@@ -1,9 +1,6 @@
 #include "raft/metadata_copy.h"
 
-#include <algorithm>
 #include <charconv>
-#include <memory>
-#include <utility>
 #include <vector>
 
 #include "absl/strings/str_format.h"
@@ -18,10 +15,6 @@ namespace quorate {
 namespace {
 
 constexpr char kReplicaIdName[] = "/replica-id";
-
-std::string LogIn(const std::string& directory) {
-  return directory + "/" + std::string(kMetadataLogName);
-}
 
 std::string FirstBatchPath(const std::string& log_directory) {
   return absl::StrFormat("%s/%s", log_directory, kFirstBatchFileName);
@@ -66,13 +59,18 @@ absl::Status AddRecords(FileSystem& files, const std::string& log, MetadataCopy*
 
 }  // namespace
 
+std::string MetadataLogIn(const std::string& directory) {
+  return directory + "/" + std::string(kMetadataLogName);
+}
+
 MetadataTrace FindMetadataTrace(FileSystem& files, const std::string& directory) {
-  const auto names = files.List(LogIn(directory));
+  const auto names = files.List(MetadataLogIn(directory));
   if (!names.ok()) return MetadataTrace::kNone;
   MetadataTrace trace = MetadataTrace::kNone;
   for (const std::string& name : *names) {
     // An empty segment is all that a first start leaves that got no further.
-    const bool has_records = name.ends_with(".log") && SizeOf(files, LogIn(directory), name) > 0;
+    const bool has_records =
+        name.ends_with(".log") && SizeOf(files, MetadataLogIn(directory), name) > 0;
     if (has_records || name == "quorum-state" || name.ends_with(".checkpoint")) {
       return MetadataTrace::kLog;
     }
@@ -97,7 +95,7 @@ absl::Status WriteFirstBatchFile(FileSystem& files, const std::string& log_direc
 }
 
 absl::StatusOr<MetadataCopy> ReadMetadataCopy(FileSystem& files, const std::string& directory) {
-  const std::string log = LogIn(directory);
+  const std::string log = MetadataLogIn(directory);
   MetadataCopy copy;
   copy.first_batch = ReadFirstBatchFile(files, log);
   Q_ASSIGN_OR_RETURN(const auto vote, ReadQuorumState(&files, log + "/quorum-state"));

@@ -22,6 +22,9 @@
 
 namespace quorate {
 
+// The path of the metadata log of `directory`: <directory>/__cluster_metadata-0.
+std::string MetadataLogIn(const std::string& directory);
+
 enum class MetadataTrace {
   kNone,
   kFormatted,  // at most the first voters: no node has run with it

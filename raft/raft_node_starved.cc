@@ -1,7 +1,6 @@
 // A disk without space, or a process without file descriptors. Part of RaftNode (raft_node.h).
 #include <glog/logging.h>
 
-#include <memory>
 #include <utility>
 
 #include "base/event_loop.h"

@@ -3,7 +3,6 @@
 #include <glog/logging.h>
 
 #include <string_view>
-#include <utility>
 
 #include "base/check.h"
 #include "base/event_loop.h"

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
-#include "base/metadata_topic.h"
 #include "base/status_macros.h"
 #include "raft/metadata_copy.h"
 #include "raft/quorum_state_file.h"
@@ -176,7 +175,7 @@ absl::Status CheckSeen(const RaftConfig& config, FileSystem* file_system,
 absl::StatusOr<StoredState> OpenStoredState(const RaftConfig& config,
                                             const RaftEnvironment& environment) {
   FileSystem* const file_system = environment.file_system;
-  const std::string directory = config.metadata_directory + "/" + std::string(kMetadataLogName);
+  const std::string directory = MetadataLogIn(config.metadata_directory);
   if (!file_system->IsDirectory(directory)) {
     Q_RETURN_IF_ERROR(file_system->CreateDirectories(directory));
   }

@@ -1,7 +1,6 @@
 #include "raft/voter_table.h"
 
 #include <memory>
-#include <utility>
 #include <vector>
 
 #include "absl/strings/str_format.h"

@@ -1,6 +1,5 @@
 #include "node/chaos/seams.h"
 
-#include <chrono>
 #include <optional>
 #include <span>
 #include <string_view>

@@ -320,9 +320,7 @@ absl::Status ConfigBuilder::CheckProviders() const {
     for (const auto& [listener, values] : config_.of_listeners) {
       for (const auto& [key, value] : values) {
         if (value.find(begin) == std::string::npos) continue;
-        const std::string name = config_.KeyFor(listener, key);
-        return absl::InvalidArgumentError(
-            absl::StrFormat("%s: %s: %s", config_.Where(name), name, kWhy));
+        return config_.ErrorAt(config_.KeyFor(listener, key), std::string(kWhy));
       }
     }
   }

@@ -26,9 +26,7 @@ absl::Status ConfigBuilder::FillLogins(ListenerConfig* listener) const {
   constexpr std::string_view kServed[] = {"SCRAM-SHA-256", "SCRAM-SHA-512", "PLAIN"};
   constexpr std::string_view kMechanisms = "sasl.enabled.mechanisms";
   const auto bad = [&](std::string_view key, const std::string& what) {
-    const std::string name = config_.KeyFor(listener->name, key);
-    return absl::InvalidArgumentError(
-        absl::StrFormat("%s: %s: %s", config_.Where(name), name, what));
+    return config_.ErrorAt(config_.KeyFor(listener->name, key), what);
   };
   for (const std::string& mechanism : SplitList(config_.TextFor(listener->name, kMechanisms))) {
     if (std::find(std::begin(kServed), std::end(kServed), mechanism) == std::end(kServed)) {
@@ -141,9 +139,7 @@ absl::Status ConfigBuilder::CheckCertificates() {
     constexpr std::string_view kRules = "ssl.principal.mapping.rules";
     const auto rules = PrincipalRules::Parse(config_.TextFor(listener, kRules));
     if (rules.ok()) continue;
-    const std::string key = config_.KeyFor(listener, kRules);
-    return absl::InvalidArgumentError(absl::StrFormat("%s: %s: %s", config_.Where(key), key,
-                                                      std::string(rules.status().message())));
+    return config_.ErrorAt(config_.KeyFor(listener, kRules), std::string(rules.status().message()));
   }
   return CheckNodes();
 }

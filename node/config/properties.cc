@@ -6,8 +6,8 @@
 #include <optional>
 #include <utility>
 
+#include "absl/status/status.h"
 #include "absl/strings/str_format.h"
-#include "base/status_macros.h"
 
 namespace quorate {
 namespace {

@@ -91,6 +91,10 @@ std::string ServerConfig::Where(std::string_view key) const {
   return it == origins.end() ? file : it->second;
 }
 
+absl::Status ServerConfig::ErrorAt(std::string_view key, const std::string& what) const {
+  return absl::InvalidArgumentError(absl::StrFormat("%s: %s: %s", Where(key), key, what));
+}
+
 std::vector<std::string> ServerConfig::AllDirectories() const {
   std::vector<std::string> directories = log_dirs;
   if (std::find(log_dirs.begin(), log_dirs.end(), metadata_log_dir) == log_dirs.end()) {

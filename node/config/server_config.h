@@ -109,6 +109,8 @@ struct ServerConfig {
 
   // Where `key` was set last: "server.properties:12" or "--override"; the file if nowhere.
   std::string Where(std::string_view key) const;
+  // The error kInvalidArgument "server.properties:12: <key>: <what>".
+  absl::Status ErrorAt(std::string_view key, const std::string& what) const;
 
   // log_dirs and metadata_log_dir, each once.
   std::vector<std::string> AllDirectories() const;

@@ -7,7 +7,6 @@
 
 #include "absl/strings/str_format.h"
 #include "base/check.h"
-#include "base/metadata_topic.h"
 #include "base/status_macros.h"
 #include "history/metadata_past.h"
 #include "metadata/features.h"
@@ -29,10 +28,6 @@ namespace {
 constexpr int32_t kTermsSkipped = 1'000'000;
 constexpr int64_t kProducerIdsSkipped = 1'000'000'000'000;
 constexpr size_t kBatchBytes = 1 << 20;
-
-std::string LogIn(const std::string& directory) {
-  return directory + "/" + std::string(kMetadataLogName);
-}
 
 template <typename Partition>
 void SkipEpochs(Partition* partition, int32_t epochs) {
@@ -172,11 +167,6 @@ absl::Status WriteSnapshot(FileSystem& files, const std::string& log, const Snap
   return writer->Finish();
 }
 
-// Where Rescue has left the node's own logs.
-std::string AsideName(const std::string& log, int number) {
-  return absl::StrFormat("%s.%08x.stray", log, number);
-}
-
 }  // namespace
 
 std::vector<std::string> RescuedRecords(const RescuePlan& plan) {
@@ -219,8 +209,8 @@ absl::StatusOr<RescuePlan> PlanRescue(FileSystem& files, const ServerConfig& con
     Q_RETURN_IF_ERROR(planner.LookAt(directory).status());
     if (FindMetadataTrace(files, directory) == MetadataTrace::kLog) continue;
     // A rescue was cut short.
-    for (int i = 1; files.Exists(AsideName(LogIn(directory), i)); ++i) {
-      IgnoreError(planner.LookAt(AsideName(LogIn(directory), i)).status(), "of another log");
+    for (int i = 1; files.Exists(AsideLogIn(directory, i)); ++i) {
+      IgnoreError(planner.LookAt(AsideLogIn(directory, i)).status(), "of another log");
     }
   }
   for (const std::string& directory : others) {
@@ -237,7 +227,7 @@ absl::Status Rescue(FileSystem& files, const ServerConfig& config, const RescueP
   Q_ASSIGN_OR_RETURN(const MetadataPlace place, FindMetadataPlace(files, config));
   Q_RETURN_IF_ERROR(SetOldCopiesAside(files, place));
   Q_ASSIGN_OR_RETURN(const DirectoryIdentity owner, ReadDirectoryIdentity(files, place.directory));
-  const std::string log = LogIn(place.directory);
+  const std::string log = MetadataLogIn(place.directory);
   const std::string part = log + ".rescue";
   if (files.Exists(part)) Q_RETURN_IF_ERROR(files.RemoveTree(part));
   Q_RETURN_IF_ERROR(files.CreateDirectories(part));
@@ -253,12 +243,7 @@ absl::Status Rescue(FileSystem& files, const ServerConfig& config, const RescueP
   if (plan.first_batch != 0) Q_RETURN_IF_ERROR(WriteFirstBatchFile(files, part, plan.first_batch));
   Q_RETURN_IF_ERROR(WriteQuorumState(&files, part + "/quorum-state", {id.term, {}, kNoNode}));
 
-  if (files.Exists(log)) {
-    int number = 1;
-    while (files.Exists(AsideName(log, number))) ++number;
-    Q_RETURN_IF_ERROR(files.Rename(log, AsideName(log, number)));
-    Q_RETURN_IF_ERROR(files.SyncDirectory(place.directory));
-  }
+  if (files.Exists(log)) Q_RETURN_IF_ERROR(SetLogAside(files, place.directory));
   Q_RETURN_IF_ERROR(files.Rename(part, log));
   return files.SyncDirectory(place.directory);
 }

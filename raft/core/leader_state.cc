@@ -1,7 +1,6 @@
 #include "raft/core/leader_state.h"
 
 #include <algorithm>
-#include <functional>
 
 namespace quorate::raft {
 namespace {

@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
-#include "base/check.h"
 #include "raft/core/raft_core.h"
 
 namespace quorate::raft {

@@ -1,7 +1,5 @@
 // Followers and observers: fetch, append, truncate. Part of RaftCore (raft_core.h).
 #include <algorithm>
-#include <iterator>
-#include <utility>
 
 #include "absl/strings/str_format.h"
 #include "raft/core/raft_core.h"

@@ -1,6 +1,4 @@
 // Snapshots: taken here, served to others, fetched and installed. Part of RaftCore (raft_core.h).
-#include <algorithm>
-#include <utility>
 
 #include "base/check.h"
 #include "raft/core/raft_core.h"
