@@ -54,7 +54,6 @@ struct FieldSchema {
 
   bool In(int16_t version) const { return first_version <= version && version <= last_version; }
   bool MayBeNull(int16_t version) const { return first_null <= version && version <= last_null; }
-  bool IsNumber() const { return type <= FieldType::kInt64; }
 };
 
 struct StructSchema {

@@ -3,7 +3,6 @@
 #include <charconv>
 #include <cstdint>
 #include <optional>
-#include <string_view>
 #include <system_error>
 
 #include "absl/strings/cord.h"

@@ -9,8 +9,6 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
-#include "absl/strings/str_format.h"
-#include "base/check.h"
 #include "base/event_loop.h"
 #include "base/mutex.h"
 #include "proto/rpc/grpc_bytes.h"

@@ -4,7 +4,6 @@
 #include <openssl/x509.h>
 
 #include <cstring>
-#include <utility>
 #include <vector>
 
 #include "absl/strings/escaping.h"

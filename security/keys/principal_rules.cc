@@ -6,9 +6,9 @@
 #include <cctype>
 #include <utility>
 
+#include "absl/status/status.h"
 #include "absl/strings/str_format.h"
 #include "base/printable.h"
-#include "base/status_macros.h"
 #include "security/keys/letter_case.h"
 
 namespace quorate {

@@ -1,7 +1,6 @@
 #include "security/login/jaas.h"
 
 #include <algorithm>
-#include <cstdint>
 #include <utility>
 
 #include "absl/strings/ascii.h"
