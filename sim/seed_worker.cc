@@ -12,7 +12,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
-#include "base/check.h"
+#include "absl/strings/str_split.h"
 #include "base/posix/own_binary.h"
 #include "sim/cluster/mutants.h"
 #include "sim/cluster/simulation.h"
@@ -254,12 +254,8 @@ SeedReport SeedWorker::Take() {
   report.seed = seed_;
   const std::string output = std::exchange(output_, "");
   std::string failed_check;
-  size_t begin = 0;
-  while (begin < output.size()) {
-    size_t end = output.find('\n', begin);
-    if (end == std::string::npos) end = output.size();
-    const std::string line = output.substr(begin, end - begin);
-    begin = end + 1;
+  const std::vector<std::string> lines = absl::StrSplit(output, '\n');
+  for (const std::string& line : lines) {
     if (line.size() < 2) continue;
     const std::string text = line.substr(2);
     if (line[0] == '!') report.violations.push_back(text);

@@ -1,7 +1,6 @@
 #include "sim/checkers/isr_shape_checker.h"
 
 #include <algorithm>
-#include <string>
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"

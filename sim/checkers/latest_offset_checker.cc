@@ -1,6 +1,5 @@
 #include "sim/checkers/latest_offset_checker.h"
 
-#include <algorithm>
 #include <iterator>
 
 #include "absl/strings/str_format.h"

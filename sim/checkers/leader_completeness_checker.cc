@@ -1,7 +1,6 @@
 #include "sim/checkers/leader_completeness_checker.h"
 
 #include <chrono>
-#include <utility>
 
 #include "absl/strings/str_format.h"
 

@@ -5,14 +5,6 @@
 #include "absl/strings/str_format.h"
 
 namespace quorate::sim {
-namespace {
-
-// A rescue leaves out more indexes than any run has records, and names the voters anew.
-bool IsRescueBetween(LogIndex earlier, LogIndex later) {
-  return later.value() - earlier.value() >= 100'000'000;
-}
-
-}  // namespace
 
 void VoterSetChecker::Add(const raft::RaftCore& core, const std::string& what) {
   const int32_t node = core.config().self.node.value();

@@ -20,6 +20,11 @@
 
 namespace quorate::sim {
 
+// A rescue leaves out more indexes than any run has records, and names the voters anew.
+inline bool IsRescueBetween(LogIndex earlier, LogIndex later) {
+  return later.value() - earlier.value() >= 100'000'000;
+}
+
 class VoterSetChecker {
  public:
   explicit VoterSetChecker(Verdict& verdict) : verdict_(verdict) {}

@@ -76,7 +76,6 @@ void AdminStorm::Ask() {
 void AdminStorm::OnAnswer(const char* what, const std::string& topic, int16_t code) {
   ++answers_;
   const KafkaError error = kafka::ErrorFromCode(code);
-  if (error == KafkaError::kNone) ++done_;
   if (MayHappen(error)) return;
   history_.OnOutrage("admin",
                      absl::StrFormat("%s of topic %s: %s", what, topic, kafka::Name(error)), {});
@@ -95,22 +94,22 @@ void AdminStorm::Create(const std::string& topic) {
     config.name = "quorate.durability";
     config.value = random.Chance(0.5) ? "os" : "flush-before-ack";
   }
-  client_.AnyPeer()->Call<kafka::CreateTopicsRequest>(
-      7, request, kTimeout, [this, topic](absl::StatusOr<kafka::CreateTopicsResponse> response) {
-        if (!response.ok() || response->topics.size() != 1) return;
-        OnAnswer("the creation", topic, response->topics[0].error_code);
-      });
+  client_.AnyPeer()->Call(7, request, kTimeout,
+                          [this, topic](absl::StatusOr<kafka::CreateTopicsResponse> response) {
+                            if (!response.ok() || response->topics.size() != 1) return;
+                            OnAnswer("the creation", topic, response->topics[0].error_code);
+                          });
 }
 
 void AdminStorm::Delete(const std::string& topic) {
   kafka::DeleteTopicsRequest request;
   request.timeout_ms = 2000;
   request.topics.emplace_back().name = topic;
-  client_.AnyPeer()->Call<kafka::DeleteTopicsRequest>(
-      6, request, kTimeout, [this, topic](absl::StatusOr<kafka::DeleteTopicsResponse> response) {
-        if (!response.ok() || response->responses.size() != 1) return;
-        OnAnswer("the deletion", topic, response->responses[0].error_code);
-      });
+  client_.AnyPeer()->Call(6, request, kTimeout,
+                          [this, topic](absl::StatusOr<kafka::DeleteTopicsResponse> response) {
+                            if (!response.ok() || response->responses.size() != 1) return;
+                            OnAnswer("the deletion", topic, response->responses[0].error_code);
+                          });
 }
 
 void AdminStorm::Grow(const std::string& topic) {
@@ -119,12 +118,11 @@ void AdminStorm::Grow(const std::string& topic) {
   auto& wanted = request.topics.emplace_back();
   wanted.name = topic;
   wanted.count = static_cast<int32_t>(client_.random().Between(2, kMaxPartitions));
-  client_.AnyPeer()->Call<kafka::CreatePartitionsRequest>(
-      3, request, kTimeout,
-      [this, topic](absl::StatusOr<kafka::CreatePartitionsResponse> response) {
-        if (!response.ok() || response->results.size() != 1) return;
-        OnAnswer("more partitions", topic, response->results[0].error_code);
-      });
+  client_.AnyPeer()->Call(3, request, kTimeout,
+                          [this, topic](absl::StatusOr<kafka::CreatePartitionsResponse> response) {
+                            if (!response.ok() || response->results.size() != 1) return;
+                            OnAnswer("more partitions", topic, response->results[0].error_code);
+                          });
 }
 
 void AdminStorm::Configure(const std::string& topic) {
@@ -147,7 +145,7 @@ void AdminStorm::Configure(const std::string& topic) {
       config.name = "segment.bytes";
       config.value = std::to_string(random.Between(1 << 20, 1 << 24));
   }
-  client_.AnyPeer()->Call<kafka::IncrementalAlterConfigsRequest>(
+  client_.AnyPeer()->Call(
       1, request, kTimeout,
       [this, topic](absl::StatusOr<kafka::IncrementalAlterConfigsResponse> response) {
         if (!response.ok() || response->responses.size() != 1) return;

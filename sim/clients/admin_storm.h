@@ -32,7 +32,6 @@ class AdminStorm {
   // Asks for nothing more.
   void Stop() { end_ = MonoTime(); }
   uint64_t answers() const { return answers_; }
-  uint64_t done() const { return done_; }  // answers without an error
 
  private:
   void Ask();
@@ -48,7 +47,6 @@ class AdminStorm {
   MonoTime end_;
   bool asking_ = false;
   uint64_t answers_ = 0;
-  uint64_t done_ = 0;
 };
 
 }  // namespace quorate::sim

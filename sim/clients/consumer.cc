@@ -81,6 +81,10 @@ void SimConsumer::Rewind() {
   }
 }
 
+bool SimConsumer::IsAtEnd() const {
+  return std::ranges::all_of(lanes_, [this](const auto& lane) { return IsAtEnd(lane.first); });
+}
+
 void SimConsumer::PumpSoon(Micros delay) {
   if (delay == Micros(0)) {
     if (std::exchange(pump_posted_, true)) return;
@@ -131,11 +135,10 @@ void SimConsumer::AskForLatest(int32_t broker, const std::vector<PartitionName>&
     partition.current_leader_epoch = epoch;
     partition.timestamp = -1;  // the latest
   }
-  peer->Call<kafka::ListOffsetsRequest>(
-      kListOffsetsVersion, request, kRequestTimeout,
-      [this, asked = std::move(asked)](absl::StatusOr<kafka::ListOffsetsResponse> response) {
-        if (response.ok()) OnLatest(*response, asked);
-      });
+  peer->Call(kListOffsetsVersion, request, kRequestTimeout,
+             [this, asked = std::move(asked)](absl::StatusOr<kafka::ListOffsetsResponse> response) {
+               if (response.ok()) OnLatest(*response, asked);
+             });
 }
 
 void SimConsumer::OnLatest(const kafka::ListOffsetsResponse& response,
@@ -179,16 +182,16 @@ void SimConsumer::FetchFrom(int32_t broker, const std::vector<PartitionName>& pa
     if (sends_epoch_) partition.current_leader_epoch = asked[name].epoch;
   }
   busy_.insert(broker);
-  peer->Call<kafka::FetchRequest>(version_, request, kRequestTimeout,
-                                  [this, broker, asked = std::move(asked)](
-                                      const absl::StatusOr<kafka::FetchResponse>& response) {
-                                    busy_.erase(broker);
-                                    if (!response.ok() || response->error_code != 0) {
-                                      client_.RefreshMetadata();
-                                      return PumpSoon(Millis(50));
-                                    }
-                                    OnFetched(broker, *response, asked);
-                                  });
+  peer->Call(version_, request, kRequestTimeout,
+             [this, broker,
+              asked = std::move(asked)](const absl::StatusOr<kafka::FetchResponse>& response) {
+               busy_.erase(broker);
+               if (!response.ok() || response->error_code != 0) {
+                 client_.RefreshMetadata();
+                 return PumpSoon(Millis(50));
+               }
+               OnFetched(broker, *response, asked);
+             });
 }
 
 void SimConsumer::OnFetched(int32_t broker, const kafka::FetchResponse& response,

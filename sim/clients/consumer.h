@@ -50,6 +50,7 @@ class SimConsumer {
   SimConsumer(SimClient& client, std::vector<PartitionName> partitions,
               const ConsumerOptions& options, History& history);
 
+  SimClient& client() { return client_; }
   void Start();
   void Stop() { stopped_ = true; }
   // Begins anew at offset 0 everywhere.
@@ -60,6 +61,12 @@ class SimConsumer {
   int64_t high_watermark(const PartitionName& partition) const {
     return lanes_.at(partition).high_watermark;
   }
+  // Whether the partition is read up to its high watermark, as of the last answer.
+  bool IsAtEnd(const PartitionName& partition) const {
+    return high_watermark(partition) >= 0 && position(partition) >= high_watermark(partition);
+  }
+  // The same for all of its partitions.
+  bool IsAtEnd() const;
   // The latest error, for messages.
   int16_t last_error(const PartitionName& partition) const {
     return lanes_.at(partition).last_error;

@@ -115,20 +115,18 @@ void SimGroupMember::OnError(const char* what, KafkaError error) {
 void SimGroupMember::FindCoordinator() {
   kafka::FindCoordinatorRequest request;
   request.key = group_;
-  Call<kafka::FindCoordinatorRequest>(
-      3, request, [this](const kafka::FindCoordinatorResponse& response) {
-        const KafkaError error = kafka::ErrorFromCode(response.error_code);
-        if (error != KafkaError::kNone) return OnError("its coordinator", error);
-        coordinator_ = response.node_id;
-        ever_found_ = true;
-        if (!alone_) return Join();
-        for (const PartitionName& name : partitions_) owned_[name] = -1;
-        FetchCommitted();
-      });
+  Call(3, request, [this](const kafka::FindCoordinatorResponse& response) {
+    const KafkaError error = kafka::ErrorFromCode(response.error_code);
+    if (error != KafkaError::kNone) return OnError("its coordinator", error);
+    coordinator_ = response.node_id;
+    ever_found_ = true;
+    if (!alone_) return Join();
+    for (const PartitionName& name : partitions_) owned_[name] = -1;
+    FetchCommitted();
+  });
 }
 
 void SimGroupMember::Join() {
-  ++joins_;
   kafka::JoinGroupRequest request;
   request.group_id = group_;
   request.session_timeout_ms = session_ms_;
@@ -136,8 +134,7 @@ void SimGroupMember::Join() {
   request.member_id = member_;
   request.protocol_type = kProtocol;
   request.protocols.emplace_back().name = kProtocol;
-  Call<kafka::JoinGroupRequest>(
-      7, request, [this](const kafka::JoinGroupResponse& response) { OnJoined(response); });
+  Call(7, request, [this](const kafka::JoinGroupResponse& response) { OnJoined(response); });
 }
 
 void SimGroupMember::OnJoined(const kafka::JoinGroupResponse& response) {
@@ -170,8 +167,7 @@ void SimGroupMember::Sync(const kafka::JoinGroupResponse& joined) {
       assignment.assignment = SharedBytes::FromString(Text(shares[i]));
     }
   }
-  Call<kafka::SyncGroupRequest>(
-      5, request, [this](const kafka::SyncGroupResponse& response) { OnSynced(response); });
+  Call(5, request, [this](const kafka::SyncGroupResponse& response) { OnSynced(response); });
 }
 
 void SimGroupMember::OnSynced(const kafka::SyncGroupResponse& response) {
@@ -199,10 +195,9 @@ void SimGroupMember::FetchCommitted() {
     floors[name] = groups_.CommitFloor(group_, name);
   }
   if (owned_.empty()) return Work();
-  Call<kafka::OffsetFetchRequest>(7, request,
-                                  [this, floors](const kafka::OffsetFetchResponse& response) {
-                                    OnCommitted(response, floors);
-                                  });
+  Call(7, request, [this, floors](const kafka::OffsetFetchResponse& response) {
+    OnCommitted(response, floors);
+  });
 }
 
 void SimGroupMember::OnCommitted(const kafka::OffsetFetchResponse& response,
@@ -243,7 +238,7 @@ void SimGroupMember::Heartbeat() {
   request.group_id = group_;
   request.generation_id = generation_;
   request.member_id = member_;
-  Call<kafka::HeartbeatRequest>(4, request, [this](const kafka::HeartbeatResponse& response) {
+  Call(4, request, [this](const kafka::HeartbeatResponse& response) {
     const KafkaError error = kafka::ErrorFromCode(response.error_code);
     if (error != KafkaError::kNone) return OnError("a heartbeat", error);
     Work();
@@ -264,7 +259,7 @@ void SimGroupMember::Commit() {
     partition.committed_offset = committed;
     groups_.OnCommitSent(group_, name, committed);
   }
-  Call<kafka::OffsetCommitRequest>(8, request, [this](const kafka::OffsetCommitResponse& response) {
+  Call(8, request, [this](const kafka::OffsetCommitResponse& response) {
     KafkaError error = KafkaError::kNone;
     for (const auto& topic : response.topics) {
       for (const auto& partition : topic.partitions) {

@@ -50,7 +50,6 @@ class SimGroupMember {
   // The coordinator was found once: the topic of offsets exists.
   bool found_coordinator() const { return coordinator_ >= 0 || ever_found_; }
   uint64_t commits() const { return commits_; }
-  uint64_t joins() const { return joins_; }
   const std::string& last_error() const { return last_error_; }
 
  private:
@@ -90,7 +89,6 @@ class SimGroupMember {
   uint64_t attempt_ = 0;                    // tells steps and answers of earlier attempts
   std::set<PartitionName> audited_;
   uint64_t commits_ = 0;
-  uint64_t joins_ = 0;
   std::string last_error_ = "no answer yet";
 };
 

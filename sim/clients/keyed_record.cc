@@ -8,10 +8,6 @@ namespace {
 
 constexpr int64_t kKeysOfOne = 7;
 
-std::string HeaderOf(const RecordName& name) {
-  return std::to_string(name.producer) + "/" + std::to_string(name.number);
-}
-
 }  // namespace
 
 std::string SharedKeyOf(const RecordName& name) {
@@ -22,7 +18,7 @@ bool Deletes(const RecordName& name) { return name.number % 5 == 4; }
 
 void AddKeyedRecord(const PartitionName& partition, const RecordName& name, size_t filler,
                     WallMillis timestamp, RecordBatchBuilder* builder) {
-  const std::string text = HeaderOf(name);
+  const std::string text = TextOf(name);
   const RecordHeader header{"name", text};
   const std::string value = MakeValue(partition, name, filler);
   builder->Add(timestamp, SharedKeyOf(name),

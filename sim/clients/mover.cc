@@ -45,8 +45,8 @@ void Mover::MoveToDirectory(int32_t broker, const std::vector<PartitionName>& pa
   client_.loop().RunAfter(Micros(0), [this, broker, request = std::move(request)] {
     KafkaPeer* const peer = client_.PeerOf(broker);
     if (peer == nullptr) return client_.RefreshMetadata();
-    peer->Call<kafka::AlterReplicaLogDirsRequest>(
-        2, request, kTimeout, [](const absl::StatusOr<kafka::AlterReplicaLogDirsResponse>&) {});
+    peer->Call(2, request, kTimeout,
+               [](const absl::StatusOr<kafka::AlterReplicaLogDirsResponse>&) {});
   });
 }
 

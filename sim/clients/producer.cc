@@ -91,7 +91,7 @@ void SimProducer::AskForId() {
   kafka::InitProducerIdRequest request;
   request.transactional_id.reset();
   request.transaction_timeout_ms = 60000;
-  client_.AnyPeer()->Call<kafka::InitProducerIdRequest>(
+  client_.AnyPeer()->Call(
       4, request, kRequestTimeout, [this](absl::StatusOr<kafka::InitProducerIdResponse> response) {
         if (!response.ok() || response->error_code != 0) {
           if (response.ok() &&
@@ -230,7 +230,7 @@ void SimProducer::SendTo(int32_t broker, const std::vector<size_t>& lanes) {
     lane.target = broker;
   }
   if (sent.empty()) return;
-  peer->Call<kafka::ProduceRequest>(
+  peer->Call(
       version_, request, kRequestTimeout,
       [this, names = std::move(names),
        sent = std::move(sent)](absl::StatusOr<kafka::ProduceResponse> response) {

@@ -22,6 +22,10 @@ std::optional<int64_t> TakeNumber(std::string_view& text) {
 
 }  // namespace
 
+std::string TextOf(const RecordName& name) {
+  return std::to_string(name.producer) + "/" + std::to_string(name.number);
+}
+
 std::string MakeValue(const PartitionName& partition, const RecordName& name, size_t filler) {
   return partition.ToString() + "|" + std::to_string(name.producer) + "|" +
          std::to_string(name.number) + "|" + std::to_string(filler) + "|" +

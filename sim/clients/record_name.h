@@ -35,6 +35,9 @@ struct RecordName {
   }
 };
 
+// The name as keys and headers of records have it: "producer/number".
+std::string TextOf(const RecordName& name);
+
 std::string MakeValue(const PartitionName& partition, const RecordName& name, size_t filler);
 // nullopt if `value` was not made by MakeValue for this partition.
 std::optional<RecordName> ParseValue(const PartitionName& partition, std::string_view value);

@@ -90,11 +90,12 @@ void RightsChanger::AddAcls() {
     acl.permission_type =
         NumberOf(random.Chance(0.8) ? AclPermission::kAllow : AclPermission::kDeny);
   }
-  client_.AnyPeer()->Call<kafka::CreateAclsRequest>(
-      3, request, kTimeout, [this](const absl::StatusOr<kafka::CreateAclsResponse>& response) {
-        if (!response.ok()) return;
-        for (const auto& result : response->results) OnAnswer("new ACLs", result.error_code);
-      });
+  client_.AnyPeer()->Call(3, request, kTimeout,
+                          [this](const absl::StatusOr<kafka::CreateAclsResponse>& response) {
+                            if (!response.ok()) return;
+                            for (const auto& result : response->results)
+                              OnAnswer("new ACLs", result.error_code);
+                          });
 }
 
 void RightsChanger::RemoveAcls() {
@@ -119,13 +120,13 @@ void RightsChanger::RemoveAcls() {
     default:
       filter.permission_type = NumberOf(AclPermission::kDeny);
   }
-  client_.AnyPeer()->Call<kafka::DeleteAclsRequest>(
-      3, request, kTimeout, [this](const absl::StatusOr<kafka::DeleteAclsResponse>& response) {
-        if (!response.ok()) return;
-        for (const auto& result : response->filter_results) {
-          OnAnswer("ACLs less", result.error_code);
-        }
-      });
+  client_.AnyPeer()->Call(3, request, kTimeout,
+                          [this](const absl::StatusOr<kafka::DeleteAclsResponse>& response) {
+                            if (!response.ok()) return;
+                            for (const auto& result : response->filter_results) {
+                              OnAnswer("ACLs less", result.error_code);
+                            }
+                          });
 }
 
 void RightsChanger::ChangeUser(const UserPlan& user, int64_t password) {
@@ -143,7 +144,7 @@ void RightsChanger::ChangeUser(const UserPlan& user, int64_t password) {
     change.salted_password =
         SharedBytes::Copy(user.salted_passwords[static_cast<size_t>(password)]);
   }
-  client_.AnyPeer()->Call<kafka::AlterUserScramCredentialsRequest>(
+  client_.AnyPeer()->Call(
       0, request, kTimeout,
       [this](const absl::StatusOr<kafka::AlterUserScramCredentialsResponse>& response) {
         if (!response.ok()) return;

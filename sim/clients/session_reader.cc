@@ -59,7 +59,7 @@ void SessionReader::Fetch(int32_t broker) {
   }
   const bool sent =
       !wanted.empty() &&
-      connections_.Call<kafka::FetchRequest>(
+      connections_.Call(
           broker, version_, Request(broker, wanted),
           [this, broker](const absl::StatusOr<kafka::FetchResponse>& response, int64_t since) {
             if (response.ok() && response->error_code == 0) {

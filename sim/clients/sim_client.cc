@@ -90,28 +90,27 @@ void SimClient::AskForMetadata() {
   request.topics.emplace();
   for (const std::string& topic : topics_) request.topics->emplace_back().name = topic;
   request.allow_auto_topic_creation = false;
-  AnyPeer()->Call<kafka::MetadataRequest>(
-      kMetadataVersion, request, kMetadataTimeout,
-      [this](absl::StatusOr<kafka::MetadataResponse> response) {
-        asking_ = false;
-        if (!response.ok()) return RefreshMetadata();
-        for (const auto& broker : response->brokers) {
-          brokers_[broker.node_id] = {broker.host, broker.port};
-        }
-        for (const auto& topic : response->topics) {
-          if (topic.error_code != 0 || !topic.name) continue;
-          // A topic that was made anew counts its epochs anew.
-          const bool is_new =
-              std::exchange(topic_ids_[*topic.name], topic.topic_id) != topic.topic_id;
-          for (const auto& partition : topic.partitions) {
-            LeaderView& view = leaders_[{*topic.name, partition.partition_index}];
-            // A broker behind the others may tell old news.
-            if (!is_new && partition.leader_epoch < view.epoch) continue;
-            view = {partition.leader_id, partition.leader_epoch};
-          }
-        }
-        for (const auto& listener : listeners_) listener();
-      });
+  AnyPeer()->Call(kMetadataVersion, request, kMetadataTimeout,
+                  [this](absl::StatusOr<kafka::MetadataResponse> response) {
+                    asking_ = false;
+                    if (!response.ok()) return RefreshMetadata();
+                    for (const auto& broker : response->brokers) {
+                      brokers_[broker.node_id] = {broker.host, broker.port};
+                    }
+                    for (const auto& topic : response->topics) {
+                      if (topic.error_code != 0 || !topic.name) continue;
+                      // A topic that was made anew counts its epochs anew.
+                      const bool is_new =
+                          std::exchange(topic_ids_[*topic.name], topic.topic_id) != topic.topic_id;
+                      for (const auto& partition : topic.partitions) {
+                        LeaderView& view = leaders_[{*topic.name, partition.partition_index}];
+                        // A broker behind the others may tell old news.
+                        if (!is_new && partition.leader_epoch < view.epoch) continue;
+                        view = {partition.leader_id, partition.leader_epoch};
+                      }
+                    }
+                    for (const auto& listener : listeners_) listener();
+                  });
 }
 
 }  // namespace quorate::sim

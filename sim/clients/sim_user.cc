@@ -1,7 +1,6 @@
 #include "sim/clients/sim_user.h"
 
 #include <iterator>
-#include <set>
 
 #include "base/event_loop.h"
 #include "proto/kafka/error.h"
@@ -56,7 +55,7 @@ void SimUser::Write(int32_t broker, const std::string& topic) {
   data.topic_id = *client_.TopicId(topic);
   data.partition_data.emplace_back().records = kafka::Records(SharedBytes::Copy(builder.Build()));
   const auto version = static_cast<int16_t>(client_.random().Between(9, kFirstWithTopicIds));
-  connections_.Call<kafka::ProduceRequest>(
+  connections_.Call(
       broker, version, request,
       [this, broker, topic, record](const absl::StatusOr<kafka::ProduceResponse>& response,
                                     int64_t since) {
@@ -77,7 +76,7 @@ void SimUser::Commit(int32_t broker, const std::string& group, const std::string
   auto& asked = request.topics.emplace_back();
   asked.name = topic;
   asked.partitions.emplace_back();
-  connections_.Call<kafka::OffsetCommitRequest>(
+  connections_.Call(
       broker, 8, request,
       [this, broker, group, topic](const absl::StatusOr<kafka::OffsetCommitResponse>& response,
                                    int64_t since) {
@@ -98,7 +97,7 @@ void SimUser::LookUp(int32_t broker) {
   request.topics.emplace();
   for (const std::string& topic : topics_) request.topics->emplace_back().name = topic;
   request.topics->emplace_back().name = kNoTopic;
-  connections_.Call<kafka::MetadataRequest>(
+  connections_.Call(
       broker, 12, request,
       [this, broker](const absl::StatusOr<kafka::MetadataResponse>& response, int64_t since) {
         if (!response.ok()) return;

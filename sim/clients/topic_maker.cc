@@ -41,23 +41,23 @@ void TopicMaker::Ask() {
     set("retention.ms", std::to_string(plan.retention_ms));
     set("message.timestamp.type", "LogAppendTime");
   }
-  client_.AnyPeer()->Call<kafka::CreateTopicsRequest>(
-      7, request, std::chrono::seconds(3),
-      [this](absl::StatusOr<kafka::CreateTopicsResponse> response) {
-        if (response.ok() && response->topics.size() == 1) {
-          const auto& result = response->topics[0];
-          const auto error = kafka::ErrorFromCode(result.error_code);
-          if (error == kafka::KafkaError::kNone ||
-              error == kafka::KafkaError::kTopicAlreadyExists) {
-            ++next_;
-          } else {
-            last_error_ = std::string(kafka::Name(error)) + " " + result.error_message.value_or("");
-          }
-        } else {
-          last_error_ = response.status().ToString();
-        }
-        client_.loop().RunAfter(Millis(20), [this] { Ask(); });
-      });
+  client_.AnyPeer()->Call(7, request, std::chrono::seconds(3),
+                          [this](absl::StatusOr<kafka::CreateTopicsResponse> response) {
+                            if (response.ok() && response->topics.size() == 1) {
+                              const auto& result = response->topics[0];
+                              const auto error = kafka::ErrorFromCode(result.error_code);
+                              if (error == kafka::KafkaError::kNone ||
+                                  error == kafka::KafkaError::kTopicAlreadyExists) {
+                                ++next_;
+                              } else {
+                                last_error_ = std::string(kafka::Name(error)) + " " +
+                                              result.error_message.value_or("");
+                              }
+                            } else {
+                              last_error_ = response.status().ToString();
+                            }
+                            client_.loop().RunAfter(Millis(20), [this] { Ask(); });
+                          });
 }
 
 }  // namespace quorate::sim

@@ -11,12 +11,12 @@ namespace quorate::sim {
 struct TopicPlan {
   std::string name;
   int32_t partitions = 1;
-  int16_t replicas = 3;        // two have to be in sync if there are three
-  std::string durability;      // a value of quorate.durability; empty: as the cluster has it
-  int64_t segment_ms = 0;      // 0 = the default
-  bool compacted = false;      // often
-  int64_t deletion_ms = 3000;  // of a compacted topic: how long deletions stay
-  int64_t retention_ms = 0;    // by the time that brokers stamp; 0 = longer than any run
+  int16_t replicas = 3;         // two have to be in sync if there are three
+  std::string durability = {};  // a value of quorate.durability; empty: as the cluster has it
+  int64_t segment_ms = 0;       // 0 = the default
+  bool compacted = false;       // often
+  int64_t deletion_ms = 3000;   // of a compacted topic: how long deletions stay
+  int64_t retention_ms = 0;     // by the time that brokers stamp; 0 = longer than any run
 };
 
 std::vector<PartitionName> PartitionsOf(const TopicPlan& topic);

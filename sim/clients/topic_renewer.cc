@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <string>
 
 #include "base/event_loop.h"
 #include "proto/kafka/error.h"
@@ -46,14 +45,14 @@ void TopicRenewer::Delete() {
   kafka::DeleteTopicsRequest request;
   request.timeout_ms = kTimeoutMs;
   request.topics.emplace_back().name = plan_.name;
-  client_.AnyPeer()->Call<kafka::DeleteTopicsRequest>(
-      6, request, kTimeout, [this](const absl::StatusOr<kafka::DeleteTopicsResponse>& response) {
-        if (response.ok() && response->responses.size() == 1 &&
-            response->responses[0].error_code == 0) {
-          ++renewed_;
-        }
-        Make();
-      });
+  client_.AnyPeer()->Call(6, request, kTimeout,
+                          [this](const absl::StatusOr<kafka::DeleteTopicsResponse>& response) {
+                            if (response.ok() && response->responses.size() == 1 &&
+                                response->responses[0].error_code == 0) {
+                              ++renewed_;
+                            }
+                            Make();
+                          });
 }
 
 void TopicRenewer::Make() {
@@ -66,7 +65,7 @@ void TopicRenewer::Make() {
   auto& config = topic.configs.emplace_back();
   config.name = "min.insync.replicas";
   config.value = "2";
-  client_.AnyPeer()->Call<kafka::CreateTopicsRequest>(
+  client_.AnyPeer()->Call(
       7, request, kTimeout, [this](const absl::StatusOr<kafka::CreateTopicsResponse>& response) {
         const KafkaError error = response.ok() && response->topics.size() == 1
                                      ? kafka::ErrorFromCode(response->topics[0].error_code)

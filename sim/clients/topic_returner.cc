@@ -34,7 +34,7 @@ void TopicReturner::Delete(Micros away) {
   kafka::DeleteTopicsRequest request;
   request.timeout_ms = kTimeoutMs;
   request.topics.emplace_back().name = topic_;
-  client_.AnyPeer()->Call<kafka::DeleteTopicsRequest>(
+  client_.AnyPeer()->Call(
       6, request, kTimeout,
       [this, away](const absl::StatusOr<kafka::DeleteTopicsResponse>&) { RestoreLater(away); });
 }
@@ -47,7 +47,7 @@ void TopicReturner::Restore() {
   kafka::RestoreTopicsRequest request;
   request.timeout_ms = kTimeoutMs;
   request.topics.emplace_back().name = topic_;
-  client_.AnyPeer()->Call<kafka::RestoreTopicsRequest>(
+  client_.AnyPeer()->Call(
       0, request, kTimeout, [this](absl::StatusOr<kafka::RestoreTopicsResponse> response) {
         const KafkaError error = response.ok() && response->topics.size() == 1
                                      ? kafka::ErrorFromCode(response->topics[0].error_code)

@@ -144,11 +144,10 @@ bool SimTransactor::Knows(Coordinator which, Step step) {
   kafka::FindCoordinatorRequest request;
   request.key = which == kOfId ? id_ : GroupId();
   request.key_type = static_cast<int8_t>(which);
-  Call<kafka::FindCoordinatorRequest>(
-      -1, 3, request, step, [this, which, step](const kafka::FindCoordinatorResponse& response) {
-        coordinators_[which] = response.node_id;
-        Judge("its coordinator", kafka::ErrorFromCode(response.error_code), step, step);
-      });
+  Call(-1, 3, request, step, [this, which, step](const kafka::FindCoordinatorResponse& response) {
+    coordinators_[which] = response.node_id;
+    Judge("its coordinator", kafka::ErrorFromCode(response.error_code), step, step);
+  });
   return false;
 }
 
@@ -159,14 +158,14 @@ void SimTransactor::Initialise() {
   kafka::InitProducerIdRequest request;
   request.transactional_id = id_;
   request.transaction_timeout_ms = kTransactionTimeoutMs;
-  Call<kafka::InitProducerIdRequest>(coordinators_[kOfId], 4, request, &SimTransactor::Initialise,
-                                     [this](const kafka::InitProducerIdResponse& response) {
-                                       producer_id_ = response.producer_id;
-                                       producer_epoch_ = response.producer_epoch;
-                                       sequences_.assign(partitions_.size(), 0);
-                                       Judge("its epoch", kafka::ErrorFromCode(response.error_code),
-                                             &SimTransactor::Initialise, &SimTransactor::Begin);
-                                     });
+  Call(coordinators_[kOfId], 4, request, &SimTransactor::Initialise,
+       [this](const kafka::InitProducerIdResponse& response) {
+         producer_id_ = response.producer_id;
+         producer_epoch_ = response.producer_epoch;
+         sequences_.assign(partitions_.size(), 0);
+         Judge("its epoch", kafka::ErrorFromCode(response.error_code), &SimTransactor::Initialise,
+               &SimTransactor::Begin);
+       });
 }
 
 // --- A transaction ---
@@ -196,18 +195,17 @@ void SimTransactor::AddPartitions() {
     topic.name = partition.topic;
     topic.partitions.push_back(partition.index);
   }
-  Call<kafka::AddPartitionsToTxnRequest>(
-      coordinators_[kOfId], 3, request, &SimTransactor::AddPartitions,
-      [this](const kafka::AddPartitionsToTxnResponse& response) {
-        KafkaError error = KafkaError::kNone;
-        for (const auto& topic : response.results_by_topic_v3_and_below) {
-          for (const auto& partition : topic.results_by_partition) {
-            if (partition.partition_error_code == 0) continue;
-            error = kafka::ErrorFromCode(partition.partition_error_code);
-          }
-        }
-        Judge("partitions", error, &SimTransactor::AddPartitions, &SimTransactor::Write);
-      });
+  Call(coordinators_[kOfId], 3, request, &SimTransactor::AddPartitions,
+       [this](const kafka::AddPartitionsToTxnResponse& response) {
+         KafkaError error = KafkaError::kNone;
+         for (const auto& topic : response.results_by_topic_v3_and_below) {
+           for (const auto& partition : topic.results_by_partition) {
+             if (partition.partition_error_code == 0) continue;
+             error = kafka::ErrorFromCode(partition.partition_error_code);
+           }
+         }
+         Judge("partitions", error, &SimTransactor::AddPartitions, &SimTransactor::Write);
+       });
 }
 
 void SimTransactor::Write() {
@@ -238,18 +236,17 @@ void SimTransactor::Write() {
   auto& data = topic.partition_data.emplace_back();
   data.index = partition.index;
   data.records = kafka::Records(SharedBytes::FromString(builder.Build()));
-  Call<kafka::ProduceRequest>(
-      leader->leader, epoch_per_transaction_ ? 13 : 11, request, &SimTransactor::Write,
-      [this](const kafka::ProduceResponse& response) {
-        KafkaError error = KafkaError::kUnknownServerError;
-        if (response.responses.size() == 1 &&
-            response.responses[0].partition_responses.size() == 1) {
-          error = kafka::ErrorFromCode(response.responses[0].partition_responses[0].error_code);
-        }
-        if (error == KafkaError::kDuplicateSequenceNumber) error = KafkaError::kNone;
-        if (error == KafkaError::kNone) ++sequences_[written_++];
-        Judge("a record", error, &SimTransactor::Write, &SimTransactor::Write);
-      });
+  Call(leader->leader, epoch_per_transaction_ ? 13 : 11, request, &SimTransactor::Write,
+       [this](const kafka::ProduceResponse& response) {
+         KafkaError error = KafkaError::kUnknownServerError;
+         if (response.responses.size() == 1 &&
+             response.responses[0].partition_responses.size() == 1) {
+           error = kafka::ErrorFromCode(response.responses[0].partition_responses[0].error_code);
+         }
+         if (error == KafkaError::kDuplicateSequenceNumber) error = KafkaError::kNone;
+         if (error == KafkaError::kNone) ++sequences_[written_++];
+         Judge("a record", error, &SimTransactor::Write, &SimTransactor::Write);
+       });
 }
 
 void SimTransactor::AddOffsets() {
@@ -259,12 +256,11 @@ void SimTransactor::AddOffsets() {
   request.producer_id = producer_id_;
   request.producer_epoch = producer_epoch_;
   request.group_id = GroupId();
-  Call<kafka::AddOffsetsToTxnRequest>(coordinators_[kOfId], 3, request, &SimTransactor::AddOffsets,
-                                      [this](const kafka::AddOffsetsToTxnResponse& response) {
-                                        Judge("a group", kafka::ErrorFromCode(response.error_code),
-                                              &SimTransactor::AddOffsets,
-                                              &SimTransactor::CommitOffsets);
-                                      });
+  Call(coordinators_[kOfId], 3, request, &SimTransactor::AddOffsets,
+       [this](const kafka::AddOffsetsToTxnResponse& response) {
+         Judge("a group", kafka::ErrorFromCode(response.error_code), &SimTransactor::AddOffsets,
+               &SimTransactor::CommitOffsets);
+       });
 }
 
 void SimTransactor::CommitOffsets() {
@@ -279,18 +275,17 @@ void SimTransactor::CommitOffsets() {
   auto& partition = topic.partitions.emplace_back();
   partition.partition_index = partitions_[0].index;
   partition.committed_offset = transaction_;
-  Call<kafka::TxnOffsetCommitRequest>(
-      coordinators_[kOfGroup], epoch_per_transaction_ ? 5 : 3, request,
-      &SimTransactor::CommitOffsets, [this](const kafka::TxnOffsetCommitResponse& response) {
-        KafkaError error = KafkaError::kUnknownServerError;
-        if (response.topics.size() == 1 && response.topics[0].partitions.size() == 1) {
-          error = kafka::ErrorFromCode(response.topics[0].partitions[0].error_code);
-        }
-        if (error != KafkaError::kNone || !client_.random().Chance(kFallsSilent)) {
-          return Judge("an offset", error, &SimTransactor::CommitOffsets, &SimTransactor::End);
-        }
-        Next(Millis(kTransactionTimeoutMs + 1500), &SimTransactor::End);
-      });
+  Call(coordinators_[kOfGroup], epoch_per_transaction_ ? 5 : 3, request,
+       &SimTransactor::CommitOffsets, [this](const kafka::TxnOffsetCommitResponse& response) {
+         KafkaError error = KafkaError::kUnknownServerError;
+         if (response.topics.size() == 1 && response.topics[0].partitions.size() == 1) {
+           error = kafka::ErrorFromCode(response.topics[0].partitions[0].error_code);
+         }
+         if (error != KafkaError::kNone || !client_.random().Chance(kFallsSilent)) {
+           return Judge("an offset", error, &SimTransactor::CommitOffsets, &SimTransactor::End);
+         }
+         Next(Millis(kTransactionTimeoutMs + 1500), &SimTransactor::End);
+       });
 }
 
 void SimTransactor::End() {
@@ -301,21 +296,20 @@ void SimTransactor::End() {
   request.producer_epoch = producer_epoch_;
   request.committed = commits_;
   const bool repeated = std::exchange(end_sent_, true);
-  Call<kafka::EndTxnRequest>(
-      coordinators_[kOfId], epoch_per_transaction_ ? 5 : 3, request, &SimTransactor::End,
-      [this, repeated](const kafka::EndTxnResponse& response) {
-        const KafkaError error = kafka::ErrorFromCode(response.error_code);
-        // A refusal says that it was not carried out, unless an earlier request was.
-        if (IsFenced(error)) end_sent_ = repeated;
-        if (error == KafkaError::kNone && epoch_per_transaction_) {
-          if (response.producer_epoch != producer_epoch_ || response.producer_id != producer_id_) {
-            sequences_.assign(partitions_.size(), 0);
-          }
-          producer_id_ = response.producer_id;
-          producer_epoch_ = response.producer_epoch;
-        }
-        Judge("the end", error, &SimTransactor::End, &SimTransactor::OnEnded);
-      });
+  Call(coordinators_[kOfId], epoch_per_transaction_ ? 5 : 3, request, &SimTransactor::End,
+       [this, repeated](const kafka::EndTxnResponse& response) {
+         const KafkaError error = kafka::ErrorFromCode(response.error_code);
+         // A refusal says that it was not carried out, unless an earlier request was.
+         if (IsFenced(error)) end_sent_ = repeated;
+         if (error == KafkaError::kNone && epoch_per_transaction_) {
+           if (response.producer_epoch != producer_epoch_ || response.producer_id != producer_id_) {
+             sequences_.assign(partitions_.size(), 0);
+           }
+           producer_id_ = response.producer_id;
+           producer_epoch_ = response.producer_epoch;
+         }
+         Judge("the end", error, &SimTransactor::End, &SimTransactor::OnEnded);
+       });
 }
 
 void SimTransactor::OnEnded() {
@@ -335,7 +329,7 @@ void SimTransactor::ReadGroupOffset(std::function<void(int64_t)> done) {
   };
   kafka::FindCoordinatorRequest find;
   find.key = GroupId();
-  client_.AnyPeer()->Call<kafka::FindCoordinatorRequest>(
+  client_.AnyPeer()->Call(
       3, find, kRequestTimeout,
       [this, done, again](absl::StatusOr<kafka::FindCoordinatorResponse> found) {
         KafkaPeer* const peer = found.ok() ? client_.PeerOf(found->node_id) : nullptr;
@@ -349,15 +343,15 @@ void SimTransactor::ReadGroupOffset(std::function<void(int64_t)> done) {
         auto& topic = request.topics->emplace_back();
         topic.name = partitions_[0].topic;
         topic.partition_indexes.push_back(partitions_[0].index);
-        peer->Call<kafka::OffsetFetchRequest>(
-            7, request, kRequestTimeout,
-            [done, again](absl::StatusOr<kafka::OffsetFetchResponse> response) {
-              if (!response.ok() || response->error_code != 0 || response->topics.size() != 1 ||
-                  response->topics[0].partitions[0].error_code != 0) {
-                return again();
-              }
-              done(response->topics[0].partitions[0].committed_offset);
-            });
+        peer->Call(7, request, kRequestTimeout,
+                   [done, again](absl::StatusOr<kafka::OffsetFetchResponse> response) {
+                     if (!response.ok() || response->error_code != 0 ||
+                         response->topics.size() != 1 ||
+                         response->topics[0].partitions[0].error_code != 0) {
+                       return again();
+                     }
+                     done(response->topics[0].partitions[0].committed_offset);
+                   });
       });
 }
 

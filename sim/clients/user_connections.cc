@@ -1,7 +1,5 @@
 #include "sim/clients/user_connections.h"
 
-#include <chrono>
-
 #include "base/bytes.h"
 #include "proto/kafka/messages/sasl_handshake.h"
 #include "security/login/scram.h"
@@ -36,7 +34,7 @@ void UserConnections::LogIn(int32_t broker, Lane& lane) {
   const auto scram = std::make_shared<ScramClient>(ScramClient::WithSaltedPassword(
       ScramMechanism::kSha256, user_.name, user_.salted_passwords[lane.password],
       std::to_string(random.Next())));
-  lane.peer->Call<kafka::SaslHandshakeRequest>(
+  lane.peer->Call(
       1, request, kTimeout,
       [this, broker, scram](const absl::StatusOr<kafka::SaslHandshakeResponse>& handshake) {
         if (!handshake.ok()) return;
@@ -56,14 +54,14 @@ void UserConnections::SendToken(int32_t broker, std::string token,
                                 std::function<void(const kafka::SaslAuthenticateResponse&)> next) {
   kafka::SaslAuthenticateRequest request;
   request.auth_bytes = SharedBytes::FromString(std::move(token));
-  lanes_[broker].peer->Call<kafka::SaslAuthenticateRequest>(
-      2, request, kTimeout,
-      [this, broker,
-       next = std::move(next)](const absl::StatusOr<kafka::SaslAuthenticateResponse>& answer) {
-        if (!answer.ok()) return;
-        if (answer->error_code != 0) return EndLogin(broker, /*passed=*/false);
-        next(*answer);
-      });
+  lanes_[broker].peer->Call(2, request, kTimeout,
+                            [this, broker, next = std::move(next)](
+                                const absl::StatusOr<kafka::SaslAuthenticateResponse>& answer) {
+                              if (!answer.ok()) return;
+                              if (answer->error_code != 0)
+                                return EndLogin(broker, /*passed=*/false);
+                              next(*answer);
+                            });
 }
 
 void UserConnections::EndLogin(int32_t broker, bool passed) {

@@ -13,7 +13,7 @@ namespace {
 constexpr Micros kWhile = std::chrono::milliseconds(100);
 constexpr Micros kAftermath = std::chrono::seconds(10);
 constexpr Micros kPatience = std::chrono::seconds(40);
-constexpr Micros kReadPatience = std::chrono::seconds(20);
+constexpr Micros kShortReadPatience = std::chrono::seconds(20);
 
 }  // namespace
 
@@ -62,18 +62,16 @@ void Simulation::JudgeBeyond() {
   const bool well = RunUntil([this] { return view_.WhatIsMissing().empty(); }, kPatience);
   // What waits for an acknowledgement that never comes holds the memory for requests.
   for (Process* producer : producer_processes_) producer->Kill();
-  SimClient& client = NewClient("final-reader");
-  final_reader_ =
-      std::make_unique<SimConsumer>(client, partitions_, ConsumerOptions{.last = true}, *this);
   bad_crcs_.clear();
-  RunAs(client, [this] { final_reader_->Start(); });
+  final_reader_ = StartConsumer("final-reader", partitions_, {.last = true});
+  const SimClient& client = final_reader_->client();
   const auto is_whole = [this](const PartitionName& name) {
     const int64_t high_watermark = final_reader_->high_watermark(name);
     return high_watermark >= records_.acked_end(name) &&
            final_reader_->position(name) >= high_watermark && final_reader_->last_error(name) == 0;
   };
   RunUntil([&] { return std::all_of(partitions_.begin(), partitions_.end(), is_whole); },
-           kReadPatience);
+           kShortReadPatience);
   SafeHaltChecker checker(verdict_, records_);
   for (const PartitionName& name : partitions_) {
     const bool told = final_reader_->last_error(name) != 0 || bad_crcs_.contains(name) ||
@@ -94,13 +92,9 @@ void Simulation::JudgeBeyond() {
 }
 
 int64_t Simulation::LogEndAt(NodeId broker, const PartitionName& partition) const {
-  const SimNode* const node = view_.NodeOf(broker);
-  const ImagePtr image = view_.NewestImage();
-  if (node == nullptr || !node->up() || image == nullptr) return -1;
-  const TopicImage* topic = image->FindTopicByName(partition.topic);
-  if (topic == nullptr) return -1;
-  const auto at = view_.NodeOf(broker)->broker().replicas().Positions(
-      {topic->id, PartitionIndex(partition.index)});
+  SimNode* const node = view_.NodeOf(broker);
+  if (node == nullptr || !node->up()) return -1;
+  const auto at = node->broker().replicas().Positions(IdIn(view_.NewestImage().get(), partition));
   return at ? at->end_offset.value() : -1;
 }
 

@@ -5,6 +5,17 @@
 
 namespace quorate::sim {
 
+TopicPartition IdIn(const MetadataImage* image, const PartitionName& name) {
+  const TopicImage* topic = image == nullptr ? nullptr : image->FindTopicByName(name.topic);
+  return {topic == nullptr ? Uuid() : topic->id, PartitionIndex(name.index)};
+}
+
+std::vector<int32_t> NumbersOf(const ReplicaList& replicas) {
+  std::vector<int32_t> numbers;
+  for (const NodeId id : replicas) numbers.push_back(id.value());
+  return numbers;
+}
+
 ImagePtr ClusterView::NewestImage() const {
   ImagePtr newest;
   for (const auto& node : nodes_) {
@@ -34,9 +45,7 @@ bool ClusterView::AllInSync() const {
     }
   }
   for (const PartitionName& name : partitions_) {
-    const TopicImage* topic = image->FindTopicByName(name.topic);
-    if (topic == nullptr) return false;
-    const PartitionState* state = topic->FindPartition(PartitionIndex(name.index));
+    const PartitionState* state = image->FindPartition(IdIn(image.get(), name));
     if (state == nullptr || state->isr.size() != state->replicas.size()) return false;
   }
   return true;
@@ -46,9 +55,7 @@ SimNode* ClusterView::LeaderOfSome(Random& random) const {
   const ImagePtr image = NewestImage();
   if (image == nullptr) return nullptr;
   const PartitionName& name = partitions_[random.Below(partitions_.size())];
-  const TopicImage* topic = image->FindTopicByName(name.topic);
-  if (topic == nullptr) return nullptr;
-  const PartitionState* state = topic->FindPartition(PartitionIndex(name.index));
+  const PartitionState* state = image->FindPartition(IdIn(image.get(), name));
   return state == nullptr ? nullptr : NodeOf(state->leader);
 }
 

@@ -23,8 +23,7 @@ bool FaultInjector::MayReplaceDisk() const {
 
 void FaultInjector::Wipe(SimNode& node, const char* what) {
   if (!MayReplaceDisk()) return;
-  Fault(FaultKind::kWipe, absl::StrFormat("the data disk of %s, %s", node.host(), what),
-        {node.id().value()});
+  Fault(FaultKind::kWipe, node, absl::StrFormat("the data disk of %s, %s", node.host(), what));
   wounded_ = &node;
   node.Crash(MachineEnd());
   node.ReplaceDataDisk();
@@ -34,9 +33,8 @@ void FaultInjector::Wipe(SimNode& node, const char* what) {
 void FaultInjector::FillDisk(SimNode& node, const char* what) {
   if (disk_full_) return;
   const Micros time = CutTime();
-  Fault(FaultKind::kFullDisk,
-        absl::StrFormat("%s, %s, %d ms", node.host(), what, time.count() / 1000),
-        {node.id().value()});
+  Fault(FaultKind::kFullDisk, node,
+        absl::StrFormat("%s, %s, %d ms", node.host(), what, time.count() / 1000));
   disk_full_ = true;
   node.SetDiskFull(true);
   RunLater(time, [this, &node] {
@@ -49,10 +47,9 @@ void FaultInjector::FillDisk(SimNode& node, const char* what) {
 void FaultInjector::SlowDisk(SimNode& node, const char* what) {
   const Micros time = CutTime();
   const int64_t slowest = draw_.Between(20'000, 700'000);
-  Fault(FaultKind::kSlowDisk,
+  Fault(FaultKind::kSlowDisk, node,
         absl::StrFormat("%s, %s, up to %d ms, for %d ms", node.host(), what, slowest / 1000,
-                        time.count() / 1000),
-        {node.id().value()});
+                        time.count() / 1000));
   node.SlowDown({Micros(1000), Micros(slowest)});
   RunLater(time, [this, &node] {
     if (stuck_ != &node) node.SlowDown(targets_.scenario.pool);
@@ -78,8 +75,8 @@ void FaultInjector::RestoreOldDirectory(SimNode& node, const char* what) {
   // Now and then only a copy is made, for later.
   if (!node.has_backup() || draw_.Chance(0.2)) return node.BackUpDataDisk();
   if (!MayReplaceDisk()) return;
-  Fault(FaultKind::kOldDirectory, absl::StrFormat("the partitions of %s, %s", node.host(), what),
-        {node.id().value()});
+  Fault(FaultKind::kOldDirectory, node,
+        absl::StrFormat("the partitions of %s, %s", node.host(), what));
   wounded_ = &node;
   node.Crash(MachineEnd());
   node.RestoreDataDisk();
@@ -105,8 +102,8 @@ void FaultInjector::FailDirectory(SimNode& node, const char* what) {
   if (node.doomed() || !node.started()) return;
   const std::string failed = node.FailLogDir(draw_);
   if (failed.empty()) return;
-  Fault(FaultKind::kFailedDirectory, absl::StrFormat("%s, %s, %s", node.host(), what, failed),
-        {node.id().value()});
+  Fault(FaultKind::kFailedDirectory, node,
+        absl::StrFormat("%s, %s, %s", node.host(), what, failed));
   RunLater(Micros(draw_.Between(2'000'000, 20'000'000)),
            [this, &node, incarnation = node.incarnation()] {
              if (node.up() && node.incarnation() == incarnation) Restart(node);
@@ -128,8 +125,7 @@ void FaultInjector::FailReads(SimNode& node, const char* what) {
   const Micros time = CutTime();
   const std::string how = count > 0 ? absl::StrFormat("%d", count)
                                     : absl::StrFormat("all, for %d ms", time.count() / 1000);
-  Fault(FaultKind::kReadError, absl::StrFormat("%s, %s, %s", node.host(), how, what),
-        {node.id().value()});
+  Fault(FaultKind::kReadError, node, absl::StrFormat("%s, %s, %s", node.host(), how, what));
   node.FailReads(count);
   RunLater(time, [this, &node] {
     node.FailReads(0);
@@ -160,8 +156,8 @@ bool FaultInjector::LoseFile(SimNode& node) {
   wounded_ = &node;
   node.Crash(SimNode::End::kProcess);
   node.disk().Lose(path);
-  Fault(FaultKind::kFlippedBit, absl::StrFormat("%s is killed, %s is gone", node.host(), path),
-        {node.id().value()});
+  Fault(FaultKind::kFlippedBit, node,
+        absl::StrFormat("%s is killed, %s is gone", node.host(), path));
   node.StartLater(RestartDelay());
   return true;
 }
@@ -181,8 +177,7 @@ void FaultInjector::Rot(SimNode& node, const char* what) {
   wounded_ = &node;
   rotten_ = &node;
   rotten_partition_ = partition;
-  Fault(FaultKind::kRot, absl::StrFormat("%s, %s, %s", node.host(), what, where),
-        {node.id().value()});
+  Fault(FaultKind::kRot, node, absl::StrFormat("%s, %s, %s", node.host(), what, where));
 }
 
 std::string FaultInjector::Rotten() {
@@ -206,7 +201,7 @@ void FaultInjector::FlipBit(SimNode& node) {
   if (draw_.Chance(0.4) && FlipBitOfBatch(node)) return;
   const std::string where = node.FlipBit({".index", ".timeindex", ".snapshot"}, draw_);
   if (where.empty()) return;
-  Fault(FaultKind::kFlippedBit, absl::StrFormat("%s, %s", node.host(), where), {node.id().value()});
+  Fault(FaultKind::kFlippedBit, node, absl::StrFormat("%s, %s", node.host(), where));
 }
 
 bool FaultInjector::FlipBitOfBatch(SimNode& node) {
@@ -218,8 +213,7 @@ bool FaultInjector::FlipBitOfBatch(SimNode& node) {
   wounded_ = &node;
   node.Crash(SimNode::End::kProcess);
   const std::string where = FlipBitAt(node, partition, draw_.Between(begin, end - 1), draw_);
-  Fault(FaultKind::kFlippedBit, absl::StrFormat("%s is killed, %s", node.host(), where),
-        {node.id().value()});
+  Fault(FaultKind::kFlippedBit, node, absl::StrFormat("%s is killed, %s", node.host(), where));
   node.StartLater(RestartDelay());
   return true;
 }

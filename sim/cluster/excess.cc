@@ -57,14 +57,12 @@ int64_t Excess::TailOf(const PartitionName& partition) const {
 }
 
 int64_t Excess::SyncedByAll(const PartitionName& partition) const {
-  const ImagePtr image = targets_.view.NewestImage();
-  const TopicImage* topic = image == nullptr ? nullptr : image->FindTopicByName(partition.topic);
-  if (topic == nullptr) return 0;
+  const TopicPartition id = IdIn(targets_.view.NewestImage().get(), partition);
+  if (id.topic_id.is_zero()) return 0;
   int64_t synced = INT64_MAX;
   for (const auto& node : targets_.nodes) {
     if (!node->up()) return 0;
-    const auto at =
-        node->broker().replicas().Positions({topic->id, PartitionIndex(partition.index)});
+    const auto at = node->broker().replicas().Positions(id);
     synced = std::min(synced, at ? at->flushed_end_offset.value() : 0);
   }
   return synced;

@@ -1,6 +1,5 @@
 #include "sim/cluster/fault_injector.h"
 
-#include <algorithm>
 #include <cmath>
 #include <utility>
 
@@ -31,16 +30,9 @@ void FaultInjector::Next() {
   RunLater(pause, [this, kind, stream] {
     ++number_;
     draw_ = SeededRandom(stream);
-    if (!IsLeftOut(number_, kind)) Inject(kind);
+    if (!targets_.scenario.faults.LeavesOut(number_, kind)) Inject(kind);
     Next();
   });
-}
-
-bool FaultInjector::IsLeftOut(int number, FaultKind kind) const {
-  if (targets_.scenario.faults.without.contains(kind)) return true;
-  return std::any_of(
-      targets_.scenario.faults.skipped.begin(), targets_.scenario.faults.skipped.end(),
-      [number](const auto& range) { return range.first <= number && number <= range.second; });
 }
 
 void FaultInjector::Fault(FaultKind kind, std::string text, std::vector<int32_t> nodes) {
@@ -72,7 +64,7 @@ SimNode* FaultInjector::Victim(const char** what) {
       return node;
   }
   *what = "just anyone";
-  SimNode& node = *targets_.nodes[draw_.Below(targets_.nodes.size())];
+  SimNode& node = AnyNode();
   return node.up() ? &node : nullptr;
 }
 
@@ -105,7 +97,7 @@ void FaultInjector::Inject(FaultKind kind) {
     case FaultKind::kStorm:
       return Storm();
     case FaultKind::kLateCalls:
-      return LateCalls();
+      return DisturbCalls(kind, &LinkBehaviour::late, 200);
     case FaultKind::kClockJump:
       return JumpClock();
     case FaultKind::kWrongClock:
@@ -113,7 +105,7 @@ void FaultInjector::Inject(FaultKind kind) {
     case FaultKind::kClockDrift:
       return DriftClock();
     case FaultKind::kTwice:
-      return Twice();
+      return DisturbCalls(kind, &LinkBehaviour::twice, 300);
     case FaultKind::kHalfOpen:
       return DisturbStream(kind, StreamFault::kHalfOpen);
     case FaultKind::kCutFrame:
@@ -155,10 +147,9 @@ bool FaultInjector::EndsAProcess(FaultKind kind) const {
 
 void FaultInjector::InjectInto(FaultKind kind, SimNode& node, const char* what) {
   const std::string whom = absl::StrFormat("%s, %s", node.host(), what);
-  const std::vector<int32_t> id = {node.id().value()};
   switch (kind) {
     case FaultKind::kProcessCrash:
-      Fault(kind, whom, id);
+      Fault(kind, node, whom);
       node.Crash(SimNode::End::kProcess);
       node.StartLater(RestartDelay());
       break;
@@ -169,13 +160,13 @@ void FaultInjector::InjectInto(FaultKind kind, SimNode& node, const char* what) 
       // The moment of the crash is not known beforehand: too late for the atlas.
       if (targets_.scenario.has_os_topic) return;
       const auto changes = static_cast<int64_t>(draw_.Below(40));
-      Fault(kind, absl::StrFormat("%s, after %d changes, %s", node.host(), changes, what), id);
+      Fault(kind, node, absl::StrFormat("%s, after %d changes, %s", node.host(), changes, what));
       node.CrashInWrite(changes, MachineEnd());
       break;
     }
     case FaultKind::kCleanRestart:
       if (node.stopping() || node.paused()) return;
-      Fault(kind, whom, id);
+      Fault(kind, node, whom);
       node.ShutDown(std::chrono::seconds(6));
       node.StartLater(std::chrono::seconds(7));
       break;
@@ -186,10 +177,10 @@ void FaultInjector::InjectInto(FaultKind kind, SimNode& node, const char* what) 
     case FaultKind::kFailedSync:
       RestartAfterFailure(node);
       if (draw_.Chance(0.3)) {
-        Fault(kind, whom + ", a write", id);
+        Fault(kind, node, whom + ", a write");
         return node.FailNextWrite();
       }
-      Fault(kind, whom, id);
+      Fault(kind, node, whom);
       node.FailNextSync();
       break;
     case FaultKind::kPause:

@@ -86,10 +86,16 @@ class FaultInjector {
 
  private:
   void Next();
-  bool IsLeftOut(int number, FaultKind kind) const;
   void Inject(FaultKind kind);
   void InjectInto(FaultKind kind, SimNode& node, const char* what);
+  // Notes a fault of the plan in the log of the run.
   void Fault(FaultKind kind, std::string text, std::vector<int32_t> nodes);
+  // The same for a fault that hits `node` alone.
+  void Fault(FaultKind kind, const SimNode& node, std::string text) {
+    Fault(kind, std::move(text), {node.id().value()});
+  }
+  // A node that is up or down.
+  SimNode& AnyNode() { return *targets_.nodes[draw_.Below(targets_.nodes.size())]; }
   // A node that is up, or null; `what` says how it was chosen.
   SimNode* Victim(const char** what);
   bool MayLosePages() const;
@@ -110,7 +116,8 @@ class FaultInjector {
   void HealBetween(const std::vector<std::pair<std::string, std::string>>& links, Micros after,
                    const char* what);
   void Storm();
-  void LateCalls();
+  // For a while some calls, at most `per_mille_high` in a thousand, suffer what `share` stands for.
+  void DisturbCalls(FaultKind kind, double LinkBehaviour::*share, int64_t per_mille_high);
   void Pause(SimNode& node, const char* what);
   void JumpClock();
   void SetClockWrong();
@@ -154,7 +161,6 @@ class FaultInjector {
   void CrashLoop(SimNode& node, const char* what);
   void CrashAgain(SimNode& node, int rounds, uint64_t stream);
   void DriftClock();
-  void Twice();
   void DisturbStream(FaultKind kind, StreamFault fault);
   void BlowStorm();
   void DeleteForAWhile();

@@ -17,16 +17,15 @@ void FaultInjector::Restart(SimNode& node) {
 
 void FaultInjector::UseHands(SimNode& node, const char* what) {
   const std::string whom = absl::StrFormat("%s, %s, ", node.host(), what);
-  const std::vector<int32_t> id = {node.id().value()};
   const uint64_t trick = draw_.Below(10);
   if (trick < 4) {
-    Fault(FaultKind::kHands, whom + "another order of log.dirs", id);
+    Fault(FaultKind::kHands, node, whom + "another order of log.dirs");
     node.ShuffleLogDirs(draw_);
     return Restart(node);
   }
   if (trick < 6) {
     if (disk_full_ || !node.started()) return;
-    Fault(FaultKind::kHands, whom + "another place for the metadata", id);
+    Fault(FaultKind::kHands, node, whom + "another place for the metadata");
     node.Crash(SimNode::End::kProcess);
     node.TryWithoutMetadata();
     return node.StartLater(RestartDelay());
@@ -35,13 +34,13 @@ void FaultInjector::UseHands(SimNode& node, const char* what) {
   if (trick < 7) {
     node.Crash(MachineEnd());
     const std::string replaced = node.ReplaceLogDir(draw_);
-    Fault(FaultKind::kHands, whom + "an empty disk instead of " + replaced, id);
+    Fault(FaultKind::kHands, node, whom + "an empty disk instead of " + replaced);
     if (!replaced.empty()) wounded_ = &node;
     return node.StartLater(RestartDelay());
   }
   const std::string gone = node.TakeLogDirAway(draw_);
   if (gone.empty()) return;
-  Fault(FaultKind::kHands, whom + gone + " is away", id);
+  Fault(FaultKind::kHands, node, whom + gone + " is away");
   wounded_ = &node;
   Restart(node);
   RunLater(Micros(draw_.Between(2'000'000, 25'000'000)), [this, &node] { BringDisksBack(node); });

@@ -16,12 +16,6 @@ namespace {
 
 constexpr size_t kReplicas = 3;
 
-std::vector<int32_t> Numbers(const ReplicaList& replicas) {
-  std::vector<int32_t> numbers;
-  for (const NodeId id : replicas) numbers.push_back(id.value());
-  return numbers;
-}
-
 void Shuffle(Random& random, ReplicaList* list) {
   for (size_t i = list->size(); i > 1; --i) std::swap((*list)[i - 1], (*list)[random.Below(i)]);
 }
@@ -58,13 +52,13 @@ bool FaultInjector::Retarget(const PartitionName& partition, bool is_fault) {
   Shuffle(draw_, &target);
   const int64_t speed = AnySpeed(draw_);
   const std::string text = absl::StrFormat("%s to [%s], %d B/s", partition.ToString(),
-                                           absl::StrJoin(Numbers(target), " "), speed);
+                                           absl::StrJoin(NumbersOf(target), " "), speed);
   if (is_fault) {
     Fault(FaultKind::kMove, text, {});
   } else {
     targets_.log.FaultEnds("and now " + text, {});
   }
-  targets_.mover->Move(partition, Numbers(target), speed);
+  targets_.mover->Move(partition, NumbersOf(target), speed);
   return true;
 }
 
@@ -96,7 +90,7 @@ void FaultInjector::MoveBetweenDisks() {
     targets_.mover->MoveToDirectory(node->id().value(), partitions, directory);
     return absl::StrFormat("%d replicas of %s to %s", partitions.size(), node->host(), directory);
   };
-  Fault(FaultKind::kDiskMove, ask() + ", " + what, {node->id().value()});
+  Fault(FaultKind::kDiskMove, *node, ask() + ", " + what);
   if (draw_.Chance(0.5)) return;
   RunLater(Micros(draw_.Between(0, 500'000)),
            [this, ask, node] { targets_.log.FaultEnds("and now " + ask(), {node->id().value()}); });
@@ -117,7 +111,7 @@ void FaultInjector::Drain(const MetadataImage& image) {
     const PartitionName name{image.FindTopic(move.partition.topic_id)->name,
                              move.partition.partition.value()};
     if (std::find(watched.begin(), watched.end(), name) == watched.end()) continue;
-    targets_.mover->Move(name, Numbers(move.target), speed);
+    targets_.mover->Move(name, NumbersOf(move.target), speed);
   }
   RunLater(CutTime(), [this, broker] { targets_.mover->SetDrained(broker.value(), false); });
 }
@@ -131,7 +125,7 @@ void FaultInjector::HurryMoves() {
   for (const auto& [id, topic] : image->topics()) {
     for (const auto& [index, state] : topic.partitions) {
       if (state.move.bytes_per_second == 0) continue;
-      targets_.mover->Move({topic.name, index.value()}, Numbers(state.Target()));
+      targets_.mover->Move({topic.name, index.value()}, NumbersOf(state.Target()));
     }
   }
 }

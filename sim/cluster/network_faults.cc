@@ -1,5 +1,4 @@
 // Faults of links, streams and calls. Part of FaultInjector (fault_injector.h).
-#include <algorithm>
 #include <set>
 
 #include "absl/strings/str_format.h"
@@ -17,14 +16,13 @@ void FaultInjector::HealBetween(const std::vector<std::pair<std::string, std::st
 }
 
 void FaultInjector::Isolate() {
-  const SimNode& node = *targets_.nodes[draw_.Below(targets_.nodes.size())];
+  const SimNode& node = AnyNode();
   const bool in = draw_.Chance(0.7);
   const bool out = !in || draw_.Chance(0.7);
   const Micros time = CutTime();
   const char* way = in && out ? "both ways" : in ? "inbound" : "outbound";
-  Fault(FaultKind::kIsolate,
-        absl::StrFormat("%s, %s, %d ms", node.host(), way, time.count() / 1000),
-        {node.id().value()});
+  Fault(FaultKind::kIsolate, node,
+        absl::StrFormat("%s, %s, %d ms", node.host(), way, time.count() / 1000));
   std::vector<std::pair<std::string, std::string>> cut;
   for (const auto& other : targets_.nodes) {
     if (other.get() == &node) continue;
@@ -90,23 +88,13 @@ void FaultInjector::Storm() {
   RunLater(time, [this] { targets_.links.set_behaviour(targets_.scenario.links); });
 }
 
-void FaultInjector::LateCalls() {
-  LinkBehaviour late = targets_.scenario.links;
-  late.late = static_cast<double>(draw_.Between(10, 200)) / 1000.0;
+void FaultInjector::DisturbCalls(FaultKind kind, double LinkBehaviour::*share,
+                                 int64_t per_mille_high) {
+  LinkBehaviour weather = targets_.scenario.links;
+  weather.*share = static_cast<double>(draw_.Between(10, per_mille_high)) / 1000.0;
   const Micros time = CutTime();
-  Fault(FaultKind::kLateCalls,
-        absl::StrFormat("%.3f of the calls, %d ms", late.late, time.count() / 1000), {});
-  targets_.links.set_behaviour(late);
-  RunLater(time, [this] { targets_.links.set_behaviour(targets_.scenario.links); });
-}
-
-void FaultInjector::Twice() {
-  LinkBehaviour twice = targets_.scenario.links;
-  twice.twice = static_cast<double>(draw_.Between(10, 300)) / 1000.0;
-  const Micros time = CutTime();
-  Fault(FaultKind::kTwice,
-        absl::StrFormat("%.3f of the calls, %d ms", twice.twice, time.count() / 1000), {});
-  targets_.links.set_behaviour(twice);
+  Fault(kind, absl::StrFormat("%.3f of the calls, %d ms", weather.*share, time.count() / 1000), {});
+  targets_.links.set_behaviour(weather);
   RunLater(time, [this] { targets_.links.set_behaviour(targets_.scenario.links); });
 }
 

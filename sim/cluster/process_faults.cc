@@ -29,8 +29,7 @@ int PlaceOf(const std::string& name) {
 }  // namespace
 
 void FaultInjector::CrashMachine(SimNode& node, const char* what) {
-  Fault(FaultKind::kMachineCrash, absl::StrFormat("%s, %s", node.host(), what),
-        {node.id().value()});
+  Fault(FaultKind::kMachineCrash, node, absl::StrFormat("%s, %s", node.host(), what));
   if (targets_.scenario.has_os_topic) wounded_ = &node;
   node.Crash(MachineEnd());
   node.StartLater(RestartDelay());
@@ -48,8 +47,8 @@ void FaultInjector::Pause(SimNode& node, const char* what) {
   if (node.paused()) return;
   const Micros time(draw_.Between(
       100'000, std::max<int64_t>(targets_.scenario.faults.cut_high.count(), 6'000'000)));
-  Fault(FaultKind::kPause, absl::StrFormat("%s, %s, %d ms", node.host(), what, time.count() / 1000),
-        {node.id().value()});
+  Fault(FaultKind::kPause, node,
+        absl::StrFormat("%s, %s, %d ms", node.host(), what, time.count() / 1000));
   node.Pause();
   const uint64_t incarnation = node.incarnation();
   const auto is_it = [&node, incarnation] {
@@ -67,9 +66,8 @@ void FaultInjector::Pause(SimNode& node, const char* what) {
 
 void FaultInjector::TakeDescriptors(SimNode& node, const char* what) {
   const Micros time = CutTime();
-  Fault(FaultKind::kDescriptors,
-        absl::StrFormat("%s, %s, %d ms", node.host(), what, time.count() / 1000),
-        {node.id().value()});
+  Fault(FaultKind::kDescriptors, node,
+        absl::StrFormat("%s, %s, %d ms", node.host(), what, time.count() / 1000));
   node.SetOutOfDescriptors(true);
   RunLater(time, [this, &node] {
     node.SetOutOfDescriptors(false);
@@ -78,32 +76,30 @@ void FaultInjector::TakeDescriptors(SimNode& node, const char* what) {
 }
 
 void FaultInjector::JumpClock() {
-  SimNode& node = *targets_.nodes[draw_.Below(targets_.nodes.size())];
+  SimNode& node = AnyNode();
   if (!node.up()) return;
   const Millis by(draw_.Chance(0.5) ? draw_.Between(-1'800'000, 1'800'000)
                                     : draw_.Between(-3'000, 3'000));
   const bool for_good = draw_.Chance(0.5);
-  Fault(FaultKind::kClockJump,
-        absl::StrFormat("%s by %d ms%s", node.host(), by.count(), for_good ? "" : ", for a while"),
-        {node.id().value()});
+  Fault(FaultKind::kClockJump, node,
+        absl::StrFormat("%s by %d ms%s", node.host(), by.count(), for_good ? "" : ", for a while"));
   node.JumpClock(by);
   if (!for_good) RunLater(CutTime(), [&node, by] { node.JumpClock(-by); });
 }
 
 void FaultInjector::SetClockWrong() {
-  SimNode* node = targets_.nodes[draw_.Below(targets_.nodes.size())].get();
+  SimNode* node = &AnyNode();
   for (const auto& other : targets_.nodes) {
     if (other->clock_is_wrong()) node = other.get();
   }
   const int64_t hours = draw_.Chance(0.5) ? draw_.Between(2, 72) : draw_.Between(72, 3 * 8766);
   const auto by = std::chrono::hours(draw_.Chance(0.5) ? hours : -hours);
   const int starts = draw_.Chance(0.5) ? INT32_MAX : static_cast<int>(draw_.Below(2));
-  Fault(FaultKind::kWrongClock,
+  Fault(FaultKind::kWrongClock, *node,
         absl::StrFormat("%s is off by %d h%s", node->host(), by.count(),
                         starts == 0   ? ", until its next start"
                         : starts == 1 ? ", until it has started twice"
-                                      : ""),
-        {node->id().value()});
+                                      : ""));
   node->SetClockWrong(by, starts);
 }
 
@@ -129,7 +125,8 @@ void FaultInjector::LieInWait() {
     // Not at each: some lie behind others.
     SeededRandom draw(targets_.scenario.seed + static_cast<uint64_t>(number));
     if (targets_.world.now() < begin || draw.Chance(0.4)) return;
-    if (!IsLeftOut(number, FaultKind::kCrashAtPoint)) DieAt(point, process, number);
+    if (!targets_.scenario.faults.LeavesOut(number, FaultKind::kCrashAtPoint))
+      DieAt(point, process, number);
   });
 }
 
@@ -160,8 +157,8 @@ void FaultInjector::DieAt(const std::string& point, const Process& process, int 
 
 void FaultInjector::CrashLoop(SimNode& node, const char* what) {
   const int rounds = static_cast<int>(draw_.Between(3, 8));
-  Fault(FaultKind::kCrashLoop, absl::StrFormat("%s, %d times, %s", node.host(), rounds, what),
-        {node.id().value()});
+  Fault(FaultKind::kCrashLoop, node,
+        absl::StrFormat("%s, %d times, %s", node.host(), rounds, what));
   CrashAgain(node, rounds, draw_.Next());
 }
 
@@ -177,13 +174,12 @@ void FaultInjector::CrashAgain(SimNode& node, int rounds, uint64_t stream) {
 }
 
 void FaultInjector::DriftClock() {
-  SimNode& node = *targets_.nodes[draw_.Below(targets_.nodes.size())];
+  SimNode& node = AnyNode();
   if (!node.up()) return;
   const int64_t high = targets_.scenario.clock_drift_ppm;
   const int64_t ppm = draw_.Between(-high, high);
-  Fault(FaultKind::kClockDrift,
-        absl::StrFormat("%s, %.2f %%", node.host(), static_cast<double>(ppm) / 1e4),
-        {node.id().value()});
+  Fault(FaultKind::kClockDrift, node,
+        absl::StrFormat("%s, %.2f %%", node.host(), static_cast<double>(ppm) / 1e4));
   node.SetClockDrift(ppm);
 }
 

@@ -1,6 +1,5 @@
 // A topic that is deleted and made anew while a producer writes to it. Part of Simulation
 // (simulation.h).
-#include <algorithm>
 #include <chrono>
 #include <memory>
 #include <string>
@@ -54,17 +53,8 @@ void Simulation::AuditRenewals() {
     if (!name) return OnOutrage("integrity", "a record of a renewed topic was never sent", {});
     renewals_.OnRead(partition, record.offset.value(), *name);
   };
-  SimClient& client = NewClient("renewed-reader");
-  renewed_reader_ = std::make_unique<SimConsumer>(client, partitions, options, *this);
-  RunAs(client, [this] { renewed_reader_->Start(); });
-  const bool all_read = RunUntil(
-      [&, this] {
-        return std::all_of(partitions.begin(), partitions.end(), [this](const auto& partition) {
-          const int64_t end = renewed_reader_->high_watermark(partition);
-          return end >= 0 && renewed_reader_->position(partition) >= end;
-        });
-      },
-      kPatience);
+  renewed_reader_ = StartConsumer("renewed-reader", partitions, options);
+  const bool all_read = RunUntil([this] { return renewed_reader_->IsAtEnd(); }, kPatience);
   for (const PartitionName& partition : renewed_producer_->Ended()) renewals_.OnEnded(partition);
   if (all_read) return renewals_.Finish();
   if (!verdict_.ok()) return;

@@ -1,6 +1,8 @@
 #include "sim/cluster/scenario.h"
 
 #include <algorithm>
+#include <iterator>
+#include <utility>
 
 #include "base/random.h"
 
@@ -12,11 +14,8 @@ using std::chrono::minutes;
 using std::chrono::seconds;
 
 void AddOsTopic(Random& random, Scenario* scenario) {
-  TopicPlan os;
-  os.name = "os";
-  os.partitions = static_cast<int32_t>(random.Between(1, 2));
-  os.durability = "os";
-  scenario->topics.push_back(os);
+  const auto partitions = static_cast<int32_t>(random.Between(1, 2));
+  scenario->topics.push_back({.name = "os", .partitions = partitions, .durability = "os"});
   scenario->has_os_topic = true;
 }
 
@@ -286,83 +285,49 @@ std::optional<Profile> ProfileFromName(std::string_view name) {
 }
 
 const char* FaultName(FaultKind kind) {
-  switch (kind) {
-    case FaultKind::kProcessCrash:
-      return "process crash";
-    case FaultKind::kMachineCrash:
-      return "machine crash";
-    case FaultKind::kCrashInWrite:
-      return "crash in a write";
-    case FaultKind::kAllCrash:
-      return "all machines crash";
-    case FaultKind::kCleanRestart:
-      return "clean restart";
-    case FaultKind::kIsolate:
-      return "isolation";
-    case FaultKind::kCutLink:
-      return "cut link";
-    case FaultKind::kStorm:
-      return "storm";
-    case FaultKind::kSlowDisk:
-      return "slow disk";
-    case FaultKind::kFailedSync:
-      return "failed sync";
-    case FaultKind::kPause:
-      return "pause";
-    case FaultKind::kClockJump:
-      return "clock jump";
-    case FaultKind::kFullDisk:
-      return "full disk";
-    case FaultKind::kRing:
-      return "ring";
-    case FaultKind::kLateCalls:
-      return "late calls";
-    case FaultKind::kWipe:
-      return "wipe";
-    case FaultKind::kCrashAtPoint:
-      return "crash at a point";
-    case FaultKind::kCrashLoop:
-      return "crash loop";
-    case FaultKind::kOldDirectory:
-      return "old directory";
-    case FaultKind::kHands:
-      return "hands";
-    case FaultKind::kSwap:
-      return "swapped directories";
-    case FaultKind::kClockDrift:
-      return "clock drift";
-    case FaultKind::kReadError:
-      return "read error";
-    case FaultKind::kFlippedBit:
-      return "flipped bit";
-    case FaultKind::kTwice:
-      return "call twice";
-    case FaultKind::kHalfOpen:
-      return "half-open stream";
-    case FaultKind::kCutFrame:
-      return "cut frame";
-    case FaultKind::kCorruptFrame:
-      return "corrupt frame";
-    case FaultKind::kAdminStorm:
-      return "admin storm";
-    case FaultKind::kReturn:
-      return "deleted topic returns";
-    case FaultKind::kZombie:
-      return "zombie producer";
-    case FaultKind::kVoters:
-      return "voters";
-    case FaultKind::kDescriptors:
-      return "no descriptors";
-    case FaultKind::kRot:
-      return "rot";
-    case FaultKind::kWrongClock:
-      return "wrong clock";
-    case FaultKind::kMove:
-      return "move";
-    case FaultKind::kFailedDirectory:
-      return "failed directory";
-    case FaultKind::kDiskMove:
-      return "disk move";
+  static constexpr std::pair<FaultKind, const char*> kNames[] = {
+      {FaultKind::kProcessCrash, "process crash"},
+      {FaultKind::kMachineCrash, "machine crash"},
+      {FaultKind::kCrashInWrite, "crash in a write"},
+      {FaultKind::kAllCrash, "all machines crash"},
+      {FaultKind::kCleanRestart, "clean restart"},
+      {FaultKind::kIsolate, "isolation"},
+      {FaultKind::kCutLink, "cut link"},
+      {FaultKind::kStorm, "storm"},
+      {FaultKind::kSlowDisk, "slow disk"},
+      {FaultKind::kFailedSync, "failed sync"},
+      {FaultKind::kPause, "pause"},
+      {FaultKind::kClockJump, "clock jump"},
+      {FaultKind::kFullDisk, "full disk"},
+      {FaultKind::kRing, "ring"},
+      {FaultKind::kLateCalls, "late calls"},
+      {FaultKind::kWipe, "wipe"},
+      {FaultKind::kCrashAtPoint, "crash at a point"},
+      {FaultKind::kCrashLoop, "crash loop"},
+      {FaultKind::kOldDirectory, "old directory"},
+      {FaultKind::kHands, "hands"},
+      {FaultKind::kSwap, "swapped directories"},
+      {FaultKind::kClockDrift, "clock drift"},
+      {FaultKind::kReadError, "read error"},
+      {FaultKind::kFlippedBit, "flipped bit"},
+      {FaultKind::kTwice, "call twice"},
+      {FaultKind::kHalfOpen, "half-open stream"},
+      {FaultKind::kCutFrame, "cut frame"},
+      {FaultKind::kCorruptFrame, "corrupt frame"},
+      {FaultKind::kAdminStorm, "admin storm"},
+      {FaultKind::kReturn, "deleted topic returns"},
+      {FaultKind::kZombie, "zombie producer"},
+      {FaultKind::kVoters, "voters"},
+      {FaultKind::kDescriptors, "no descriptors"},
+      {FaultKind::kRot, "rot"},
+      {FaultKind::kWrongClock, "wrong clock"},
+      {FaultKind::kMove, "move"},
+      {FaultKind::kFailedDirectory, "failed directory"},
+      {FaultKind::kDiskMove, "disk move"},
+  };
+  static_assert(std::size(kNames) == kFaultKinds);
+  for (const auto& [known, name] : kNames) {
+    if (known == kind) return name;
   }
   return "?";
 }
@@ -381,57 +346,36 @@ std::optional<FaultKind> FaultFromOption(std::string_view option) {
 }
 
 TopicPlan TransactionsTopic() {
-  TopicPlan plan;
-  plan.name = "accounts";
-  plan.partitions = 2;
-  plan.durability = "flush-before-ack";
-  return plan;
+  return {.name = "accounts", .partitions = 2, .durability = "flush-before-ack"};
 }
 
 TopicPlan KeysTopic() {
-  TopicPlan plan;
-  plan.name = "keys";
-  plan.partitions = 2;
-  plan.durability = "flush-before-ack";
-  plan.segment_ms = 400;
-  plan.compacted = true;
-  return plan;
+  return {.name = "keys",
+          .partitions = 2,
+          .durability = "flush-before-ack",
+          .segment_ms = 400,
+          .compacted = true};
 }
 
 TopicPlan BriefTopic() {
-  TopicPlan plan;
-  plan.name = "brief";
-  plan.partitions = 2;
-  plan.durability = "flush-before-ack";
-  plan.segment_ms = 500;
-  plan.retention_ms = 8000;
-  return plan;
+  return {.name = "brief",
+          .partitions = 2,
+          .durability = "flush-before-ack",
+          .segment_ms = 500,
+          .retention_ms = 8000};
 }
 
 TopicPlan RenewedTopic() {
-  TopicPlan plan;
-  plan.name = "renewed";
-  plan.partitions = 2;
-  plan.durability = "flush-before-ack";
-  return plan;
+  return {.name = "renewed", .partitions = 2, .durability = "flush-before-ack"};
 }
 
 std::vector<TopicPlan> UserTopics() {
-  std::vector<TopicPlan> plans;
-  for (const char* name : {"team", "team-a"}) {
-    TopicPlan& plan = plans.emplace_back();
-    plan.name = name;
-    plan.durability = "flush-before-ack";
-  }
-  return plans;
+  return {{.name = "team", .durability = "flush-before-ack"},
+          {.name = "team-a", .durability = "flush-before-ack"}};
 }
 
 TopicPlan StrangeTopic() {
-  TopicPlan plan;
-  plan.name = "odd";
-  plan.partitions = 1;
-  plan.durability = "flush-before-ack";
-  return plan;
+  return {.name = "odd", .partitions = 1, .durability = "flush-before-ack"};
 }
 
 ScenarioOptions DefaultsOf(Profile profile) {

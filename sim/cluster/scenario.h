@@ -126,6 +126,12 @@ struct FaultPlan {
   bool Has(FaultKind kind) const {
     return std::find(kinds.begin(), kinds.end(), kind) != kinds.end();
   }
+  // Whether the planned fault with this number and kind does not happen.
+  bool LeavesOut(int number, FaultKind kind) const {
+    return without.contains(kind) || std::ranges::any_of(skipped, [number](const auto& range) {
+             return range.first <= number && number <= range.second;
+           });
+  }
   Micros restart_high{0};  // longest time that a node stays down
   Micros cut_high{0};      // longest time that a link stays cut
 };

@@ -6,7 +6,6 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "base/check.h"
 #include "base/metadata_topic.h"
 #include "base/sim/process.h"
 #include "base/status_macros.h"
@@ -230,36 +229,32 @@ void SimNode::Start(Begin begin) {
   world.RunAs(process, [&] { status = running_->Start(*this, begin); });
   if (!process.alive()) return;  // Its disk ended it; the crash is on its way.
   if (status.ok() && metadata_wiped_) {
-    around_.verdict.Add("start", host_ + " runs without its metadata log and its vote",
-                        {{}, -1, id_.value()});
+    Blame("start", host_ + " runs without its metadata log and its vote");
   }
   if (status.ok()) {
     NoteImageLoad();
-    around_.log.Node(id_.value(), absl::StrFormat("%s started", host_));
+    Note("started");
     return;
   }
   if (disk_.faults().full) {
     ++refused_starts_;
-    around_.log.Node(id_.value(), absl::StrFormat("%s does not start: its disk is full", host_));
+    Note("does not start: its disk is full");
     Crash(End::kProcess);
     StartLater(std::chrono::seconds(1));
     return;
   }
   if (may_halt_) {
-    around_.log.Node(id_.value(),
-                     absl::StrFormat("%s refuses to start: %s", host_, status.ToString()));
+    Note("refuses to start: " + status.ToString());
     Crash(End::kProcess);
     return;
   }
   if (disk_.failed_reads() > failed_reads) {
-    around_.log.Node(id_.value(),
-                     absl::StrFormat("%s does not start: its disk cannot be read", host_));
+    Note("does not start: its disk cannot be read");
     Crash(End::kProcess);
     StartLater(std::chrono::seconds(1));
     return;
   }
-  around_.verdict.Add("start", absl::StrFormat("%s does not start: %s", host_, status.ToString()),
-                      {{}, -1, id_.value()});
+  Blame("start", absl::StrFormat("%s does not start: %s", host_, status.ToString()));
   Crash(End::kProcess);
 }
 
@@ -268,8 +263,7 @@ void SimNode::NoteImageLoad() {
   ++image_loads_[store.found()];
   // Whatever a crash left of the store: what it says it is, it is (scenario E9).
   if (store.found() != ImageStore::Found::kMismatch) return;
-  around_.verdict.Add("I6", absl::StrFormat("%s stored another state than it had", host_),
-                      {{}, -1, id_.value()});
+  Blame("I6", absl::StrFormat("%s stored another state than it had", host_));
 }
 
 void SimNode::Crash(End end) {
@@ -305,7 +299,7 @@ void SimNode::ShutDown(Micros patience) {
   const uint64_t incarnation = incarnation_;
   const auto end = [this, incarnation](const char* how) {
     if (!up() || incarnation_ != incarnation) return;
-    around_.log.Node(id_.value(), absl::StrFormat("%s %s", host_, how));
+    Note(how);
     Crash(End::kProcess);
     // With the mark of an orderly stop in it.
     if (around_.scenario.two_disks) BackUpDataDisk();
@@ -322,11 +316,16 @@ void SimNode::StartLater(Micros delay) {
   around_.world.ScheduleIn(delay, nullptr, [this] { Start(); });
 }
 
+void SimNode::StartSometime() {
+  const int64_t high = around_.scenario.faults.restart_high.count();
+  StartLater(Micros(around_.world.random().Between(50'000, high)));
+}
+
 void SimNode::CrashInWrite(int64_t changes, End end) {
   if (!up()) return;
   disk_.faults().changes_until_death = changes;
   disk_.faults().die = [this, end] {
-    around_.log.Node(id_.value(), absl::StrFormat("%s crashed in a write", host_));
+    Note("crashed in a write");
     DieHere(end);
   };
 }
@@ -337,8 +336,7 @@ void SimNode::DieHere(End end) {
   running_->process.Freeze(/*silently=*/end == End::kMachine);
   around_.world.ScheduleIn(Micros(0), nullptr, [this, end] {
     Crash(end);
-    StartLater(Micros(
-        around_.world.random().Between(50'000, around_.scenario.faults.restart_high.count())));
+    StartSometime();
   });
 }
 
@@ -390,7 +388,7 @@ void SimNode::TryWithDirectoryOf(SimNode& other) {
   other.disk_.Replace(kDirectory, mine);
   for (SimNode* node : {this, &other}) {
     const std::string wrong = node->RefusesToStart();
-    if (!wrong.empty()) around_.verdict.Add("start", wrong, {{}, -1, node->id_.value()});
+    if (!wrong.empty()) node->Blame("start", wrong);
   }
   disk_.Replace(kDirectory, mine);
   other.disk_.Replace(kDirectory, others);
@@ -401,7 +399,7 @@ void SimNode::TryWithoutMetadata() {
   const std::string wrong = RefusesToStart();
   misplaces_metadata_ = false;
   if (wrong.empty()) return;
-  around_.verdict.Add("start", "its metadata log lies elsewhere: " + wrong, {{}, -1, id_.value()});
+  Blame("start", "its metadata log lies elsewhere: " + wrong);
 }
 
 void SimNode::FailNextSync() {
@@ -519,15 +517,13 @@ void SimNode::HealDisk() {
 void SimNode::OnFatal(uint64_t incarnation, const absl::Status& why) {
   if (!up() || incarnation_ != incarnation || !running_->process.alive()) return;
   if (!failure_expected_ && !may_halt_) {
-    around_.verdict.Add("fatal", absl::StrFormat("%s gives up: %s", host_, why.ToString()),
-                        {{}, -1, id_.value()});
+    Blame("fatal", absl::StrFormat("%s gives up: %s", host_, why.ToString()));
   }
-  around_.log.Node(id_.value(), absl::StrFormat("%s gives up: %s", host_, why.ToString()));
+  Note("gives up: " + why.ToString());
   around_.world.ScheduleIn(Micros(0), nullptr, [this, incarnation] {
     if (!up() || incarnation_ != incarnation) return;
     Crash(End::kProcess);
-    StartLater(Micros(
-        around_.world.random().Between(50'000, around_.scenario.faults.restart_high.count())));
+    StartSometime();
   });
 }
 

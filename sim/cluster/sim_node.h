@@ -207,7 +207,6 @@ class SimNode {
   // nullptr while it is down.
   const Process* process() const { return up() ? &running_->process : nullptr; }
   // REQUIRES: up().
-  Process& live_process() { return running_->process; }
   RaftNode& raft() { return running_->node->raft(); }
   Broker& broker() { return *running_->node->broker(); }
   bool IsActiveController() const;
@@ -237,8 +236,16 @@ class SimNode {
   };
 
   std::string Properties() const;
-  // Log directories but that of the metadata log.
-  std::vector<std::string> SpareLogDirs();
+  // Draws a log directory, but not that of the metadata log; "" if none can be spared.
+  std::string AnySpareLogDir(Random& random);
+  // Adds a line to the log of the run: the host's name, then `what`.
+  void Note(const std::string& what) { around_.log.Node(id_.value(), host_ + " " + what); }
+  // Adds a violation whose subject is this node.
+  void Blame(const char* checker, const std::string& text) {
+    around_.verdict.Add(checker, text, {{}, -1, id_.value()});
+  }
+  // Starts after a random time, as long as the scenario lets a node stay down at most.
+  void StartSometime();
   void NoteImageLoad();
   // Whether a start on a directory that is not its own is refused; says why not if it is not.
   std::string RefusesToStart();

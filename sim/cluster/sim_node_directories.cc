@@ -19,7 +19,7 @@ std::vector<std::string> SimNode::AllLogDirs() const {
   return all;
 }
 
-std::vector<std::string> SimNode::SpareLogDirs() {
+std::string SimNode::AnySpareLogDir(Random& random) {
   std::vector<std::string> spare;
   for (const std::string& directory : log_dirs_) {
     if (!disk_.IsDirectory(directory + "/" + std::string(kMetadataLogName))) {
@@ -27,7 +27,7 @@ std::vector<std::string> SimNode::SpareLogDirs() {
     }
   }
   if (spare.size() == log_dirs_.size()) spare.pop_back();  // one has to stay
-  return spare;
+  return spare.empty() ? "" : spare[random.Below(spare.size())];
 }
 
 void SimNode::ShuffleLogDirs(Random& random) {
@@ -36,19 +36,16 @@ void SimNode::ShuffleLogDirs(Random& random) {
 }
 
 std::string SimNode::TakeLogDirAway(Random& random) {
-  const std::vector<std::string> spare = SpareLogDirs();
-  if (spare.empty()) return "";
-  const std::string& gone = spare[random.Below(spare.size())];
-  const std::string taken = gone;
-  std::erase(log_dirs_, taken);
+  const std::string gone = AnySpareLogDir(random);
+  if (gone.empty()) return "";
+  std::erase(log_dirs_, gone);
   other_log_dirs_ = true;
-  return taken;
+  return gone;
 }
 
 std::string SimNode::ReplaceLogDir(Random& random) {
-  const std::vector<std::string> spare = SpareLogDirs();
-  if (spare.empty()) return "";
-  const std::string& replaced = spare[random.Below(spare.size())];
+  const std::string replaced = AnySpareLogDir(random);
+  if (replaced.empty()) return "";
   disk_.Replace(replaced, {});
   if (on_wipe) on_wipe(*this);
   return replaced;
@@ -64,9 +61,8 @@ bool SimNode::BringLogDirsBack(Random& random) {
 }
 
 std::string SimNode::FailLogDir(Random& random) {
-  const std::vector<std::string> spare = SpareLogDirs();
-  if (spare.empty()) return "";
-  const std::string& failed = spare[random.Below(spare.size())];
+  const std::string failed = AnySpareLogDir(random);
+  if (failed.empty()) return "";
   failure_expected_ = true;
   disk_.before_change = [failed](DiskChange, const std::string& path) {
     const bool is_in_it = path == failed || path.starts_with(failed + "/");

@@ -25,9 +25,6 @@
 namespace quorate::sim {
 namespace {
 
-constexpr Micros kStartPatience = std::chrono::seconds(30);
-constexpr Micros kHealPatience = std::chrono::seconds(120);
-constexpr Micros kReadPatience = std::chrono::seconds(60);
 constexpr Micros kShutDownGrace = std::chrono::seconds(10);
 constexpr Micros kIdleTime = std::chrono::seconds(5);
 constexpr size_t kStoryLines = 20;
@@ -61,24 +58,18 @@ Simulation::Simulation(const Scenario& scenario, bool loud)
       points_(world_, scenario.seed, scenario.points_share, scenario.points_rate),
       log_(world_, loud) {
   links_.set_behaviour(scenario_.links);
-  for (const TopicPlan& topic : scenario_.topics) {
-    for (int32_t i = 0; i < topic.partitions; ++i) partitions_.push_back({topic.name, i});
-  }
-  all_partitions_ = partitions_;
   const auto add = [this](const TopicPlan& topic) {
     for (PartitionName& one : PartitionsOf(topic)) all_partitions_.push_back(std::move(one));
   };
-  if (scenario_.strange_clients > 0) all_partitions_.push_back({StrangeTopic().name, 0});
+  for (const TopicPlan& topic : scenario_.topics) add(topic);
+  partitions_ = all_partitions_;
+  if (scenario_.strange_clients > 0) add(StrangeTopic());
   if (scenario_.key_writers > 0) add(KeysTopic());
   if (scenario_.brief_writers > 0) add(BriefTopic());
   if (scenario_.group_members + scenario_.committers + scenario_.transactors == 0) return;
-  for (int32_t i = 0; i < kCoordinatorPartitions; ++i) {
-    all_partitions_.push_back({std::string(kOffsetsTopic), i});
-  }
+  add({.name = std::string(kOffsetsTopic), .partitions = kCoordinatorPartitions});
   if (scenario_.transactors == 0) return;
-  for (int32_t i = 0; i < kCoordinatorPartitions; ++i) {
-    all_partitions_.push_back({std::string(kTransactionTopic), i});
-  }
+  add({.name = std::string(kTransactionTopic), .partitions = kCoordinatorPartitions});
   add(TransactionsTopic());
 }
 
@@ -115,12 +106,6 @@ void Simulation::OnAck(const PartitionName& partition, const RecordName& record,
   if (acks.empty() || offset > acks.back().second) acks.emplace_back(world_.now(), offset);
 }
 
-void Simulation::OnRead(const std::string& reader, bool last, const PartitionName& partition,
-                        int64_t offset, const RecordName& record) {
-  reads_.OnRead(reader, last, partition, offset, record);
-  if (last) records_.OnFinalRead(partition, offset, record);
-}
-
 void Simulation::OnOutrage(const std::string& checker, const std::string& text,
                            const Subject& subject) {
   if (IsRefusal(checker, subject)) return;
@@ -135,13 +120,12 @@ bool Simulation::Leads(const PartitionName& partition, int32_t broker) const {
     const ImagePtr image = view_.NewestImage();
     // Those who know of a later leader may all be down.
     if (!image || !watcher_ || image->index().value() < watcher_->newest_index()) return false;
-    const TopicImage* const topic = image->FindTopicByName(partition.topic);
-    const PartitionState* const state =
-        topic == nullptr ? nullptr : topic->FindPartition(PartitionIndex(partition.index));
+    const TopicPartition id = IdIn(image.get(), partition);
+    const PartitionState* const state = image->FindPartition(id);
     if (state == nullptr || state->leader != NodeId(broker)) return false;
     // A broker that cannot store metadata goes on with the former topic of this name.
     SimNode* const node = view_.NodeOf(state->leader);
-    return node->up() && node->broker().images().image()->FindTopic(topic->id) != nullptr;
+    return node->up() && node->broker().images().image()->FindTopic(id.topic_id) != nullptr;
   }
   return watcher_ != nullptr && watcher_->LeaderOf(partition) == NodeId(broker);
 }
@@ -161,15 +145,31 @@ SimClient& Simulation::NewClient(const std::string& host) {
   for (const TopicPlan& topic : Topics()) topics.push_back(topic.name);
   const ClientGround ground{process.loop(), *client_networks_.back(), process.random()};
   clients_.push_back(std::make_unique<SimClient>(ground, host, bootstrap, topics));
-  clients_.back()->on_overdue = [this] { answers_.OnOverdue(); };
-  clients_.back()->on_wrong_answer = [this](const absl::Status& what) {
-    OnOutrage("protocol", std::string(what.message()), {});  // scenario L7
-  };
+  Watch(*clients_.back());
   clients_.back()->on_request = [this](size_t size) {
     memory_.OnRequest(size);
     steps_.OnRequest(size);
   };
   return *clients_.back();
+}
+
+void Simulation::StartProducer(const std::string& host, int32_t number,
+                               std::vector<PartitionName> partitions,
+                               const ProducerOptions& options) {
+  SimClient& client = NewClient(host);
+  producers_.push_back(
+      std::make_unique<SimProducer>(number, client, std::move(partitions), options, *this));
+  producer_processes_.push_back(&ProcessOf(client));
+  RunAs(client, [this] { producers_.back()->Start(); });
+}
+
+std::unique_ptr<SimConsumer> Simulation::StartConsumer(const std::string& host,
+                                                       std::vector<PartitionName> partitions,
+                                                       const ConsumerOptions& options) {
+  SimClient& client = NewClient(host);
+  auto consumer = std::make_unique<SimConsumer>(client, std::move(partitions), options, *this);
+  RunAs(client, [&consumer] { consumer->Start(); });
+  return consumer;
 }
 
 std::vector<TopicPlan> Simulation::Topics() const {
@@ -217,12 +217,9 @@ bool Simulation::StartGroups() {
   for (int i = 0; i < scenario_.committers; ++i) {
     start("committer" + std::to_string(i), "group" + std::to_string(i), true);
   }
-  const bool found = RunUntil(
-      [this] {
-        return std::all_of(members_.begin(), members_.end(),
-                           [](const auto& member) { return member->found_coordinator(); });
-      },
-      kStartPatience);
+  const bool found =
+      RunUntil([this] { return std::ranges::all_of(members_, &SimGroupMember::found_coordinator); },
+               kStartPatience);
   if (!found && verdict_.ok()) {
     verdict_.Add("liveness", "a group finds no coordinator: " + members_[0]->last_error());
   }
@@ -258,17 +255,11 @@ void Simulation::AuditGroups() {
 
 void Simulation::StartClients() {
   for (int i = 0; i < scenario_.producers; ++i) {
-    SimClient& client = NewClient("producer" + std::to_string(i));
-    producers_.push_back(
-        std::make_unique<SimProducer>(i, client, partitions_, scenario_.producer, *this));
-    producer_processes_.push_back(&ProcessOf(client));
-    RunAs(client, [this] { producers_.back()->Start(); });
+    StartProducer("producer" + std::to_string(i), i, partitions_, scenario_.producer);
   }
   for (int i = 0; i < scenario_.consumers; ++i) {
-    SimClient& client = NewClient("consumer" + std::to_string(i));
     consumers_.push_back(
-        std::make_unique<SimConsumer>(client, partitions_, scenario_.consumer, *this));
-    RunAs(client, [this] { consumers_.back()->Start(); });
+        StartConsumer("consumer" + std::to_string(i), partitions_, scenario_.consumer));
   }
   StartStrangeClients();
   StartKeyWriters();
@@ -300,11 +291,8 @@ void Simulation::StartStrangeClients() {
 
 void Simulation::StartBriefWriters() {
   for (int i = 0; i < scenario_.brief_writers; ++i) {
-    SimClient& client = NewClient("brief-writer" + std::to_string(i));
-    producers_.push_back(std::make_unique<SimProducer>(
-        kFirstBriefWriter + i, client, PartitionsOf(BriefTopic()), scenario_.producer, *this));
-    producer_processes_.push_back(&ProcessOf(client));
-    RunAs(client, [this] { producers_.back()->Start(); });
+    StartProducer("brief-writer" + std::to_string(i), kFirstBriefWriter + i,
+                  PartitionsOf(BriefTopic()), scenario_.producer);
   }
 }
 
@@ -365,26 +353,20 @@ bool Simulation::RunUntil(const std::function<bool()>& condition, Micros patienc
 }
 
 void Simulation::ReadEverything() {
-  SimClient& client = NewClient("final-reader");
   std::vector<PartitionName> partitions = partitions_;
   if (scenario_.strange_clients > 0) partitions.push_back({StrangeTopic().name, 0});
-  final_reader_ = std::make_unique<SimConsumer>(
-      client, partitions, ConsumerOptions{.last = true, .unnamed_topic = StrangeTopic().name},
-      *this);
-  RunAs(client, [this] { final_reader_->Start(); });
+  final_reader_ = StartConsumer("final-reader", partitions,
+                                {.last = true, .unnamed_topic = StrangeTopic().name});
   std::string missing;
   const bool all_read = RunUntil(
       [&, this] {
         for (const PartitionName& name : partitions) {
           const int64_t at = final_reader_->position(name);
-          const int64_t high_watermark = final_reader_->high_watermark(name);
-          if (high_watermark >= 0 && at >= high_watermark && at >= records_.acked_end(name)) {
-            continue;
-          }
+          if (final_reader_->IsAtEnd(name) && at >= records_.acked_end(name)) continue;
           missing = absl::StrFormat(
               "%s: a fresh consumer is at %d, high watermark %d, acknowledged up to %d, last "
               "error %s",
-              name.ToString(), at, high_watermark, records_.acked_end(name),
+              name.ToString(), at, final_reader_->high_watermark(name), records_.acked_end(name),
               kafka::Name(kafka::ErrorFromCode(final_reader_->last_error(name))));
           return false;
         }
@@ -552,14 +534,9 @@ bool Simulation::Settle() {
   world_.RunUntil(world_.now() + scenario_.settle_time / 2);
   answers_.Check();
   for (const auto& node : nodes_) node->Start();
-  std::string missing;
-  const bool well = RunUntil(
-      [&, this] {
-        missing = view_.WhatIsMissing();
-        return missing.empty();
-      },
-      kHealPatience);
+  const bool well = RunUntil([this] { return view_.WhatIsMissing().empty(); }, kHealPatience);
   if (!well && verdict_.ok()) {
+    const std::string missing = view_.WhatIsMissing();
     verdict_.Add("stability", "well, then no longer: " + missing, SubjectOf(missing));
   }
   return well;

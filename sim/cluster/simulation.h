@@ -17,25 +17,15 @@
 #include "base/sim/sim_network.h"
 #include "base/sim/world.h"
 #include "base/task.h"
-#include "sim/checkers/answers_checker.h"
-#include "sim/checkers/committed_offset_checker.h"
-#include "sim/checkers/last_value_checker.h"
-#include "sim/checkers/latest_offset_checker.h"
 #include "sim/checkers/memory_checker.h"
-#include "sim/checkers/owner_checker.h"
-#include "sim/checkers/producer_id_checker.h"
-#include "sim/checkers/read_checker.h"
-#include "sim/checkers/records_checker.h"
 #include "sim/checkers/renewal_checker.h"
 #include "sim/checkers/retention_checker.h"
 #include "sim/checkers/stale_message_checker.h"
 #include "sim/checkers/step_checker.h"
-#include "sim/checkers/transaction_checker.h"
-#include "sim/checkers/verdict.h"
 #include "sim/clients/admin_storm.h"
+#include "sim/clients/checked_history.h"
 #include "sim/clients/consumer.h"
 #include "sim/clients/group_member.h"
-#include "sim/clients/history.h"
 #include "sim/clients/producer.h"
 #include "sim/clients/sim_client.h"
 #include "sim/clients/topic_maker.h"
@@ -78,7 +68,7 @@ struct RunResult {
   double healing_seconds = 0;  // from the healing until the cluster was well
 };
 
-class Simulation final : public History, public GroupHistory {
+class Simulation final : public CheckedHistory {
  public:
   // `loud`: the run's log goes to stderr as it comes.
   Simulation(const Scenario& scenario, bool loud);
@@ -88,49 +78,32 @@ class Simulation final : public History, public GroupHistory {
   const RunLog& log() const { return log_; }
 
  private:
+  static constexpr Micros kStartPatience = std::chrono::seconds(30);
+  static constexpr Micros kHealPatience = std::chrono::seconds(120);
+  static constexpr Micros kReadPatience = std::chrono::seconds(60);
+
   void OnSend(const PartitionName& partition, const RecordName& record) override;
   void OnAck(const PartitionName& partition, const RecordName& record, int64_t offset) override;
-  void OnRead(const std::string& reader, bool last, const PartitionName& partition, int64_t offset,
-              const RecordName& record) override;
   void OnOutrage(const std::string& checker, const std::string& text,
                  const Subject& subject) override;
   bool Leads(const PartitionName& partition, int32_t broker) const override;
-  void OnCommittedUpTo(const PartitionName& partition, int32_t epoch, int64_t offset) override {
-    latest_offsets_.OnCommittedUpTo(partition, epoch, offset);
-  }
-  int64_t LatestFloor(const PartitionName& partition, int32_t epoch) const override {
-    return latest_offsets_.Floor(partition, epoch);
-  }
   void OnLatest(const PartitionName& partition, int32_t epoch, int64_t floor,
                 int64_t offset) override {
     if (excess_ != nullptr && excess_->costs_tail()) return;  // a lower one tells of it
-    latest_offsets_.OnLatest(partition, epoch, floor, offset);
-  }
-  void OnProducerId(int64_t id) override { producer_ids_.OnProducerId(id); }
-  void OnOwner(int32_t generation, const PartitionName& partition,
-               const std::string& member) override {
-    owners_.OnOwner(generation, partition, member);
-  }
-  void OnCommitSent(const std::string& group, const PartitionName& partition,
-                    int64_t offset) override {
-    committed_offsets_.OnSent(group, partition, offset);
-  }
-  void OnCommitAcked(const std::string& group, const PartitionName& partition,
-                     int64_t offset) override {
-    committed_offsets_.OnAcked(group, partition, offset);
-  }
-  int64_t CommitFloor(const std::string& group, const PartitionName& partition) const override {
-    return committed_offsets_.Floor(group, partition);
-  }
-  void OnCommittedRead(const std::string& group, const PartitionName& partition, int64_t floor,
-                       int64_t offset) override {
-    committed_offsets_.OnRead(group, partition, floor, offset);
+    CheckedHistory::OnLatest(partition, epoch, floor, offset);
   }
 
   SimClient& NewClient(const std::string& host);
   // Each client has one.
   static Process& ProcessOf(SimClient& client);
   void RunAs(SimClient& client, Task task) { world_.RunAs(ProcessOf(client), std::move(task)); }
+  // Starts a producer on the new machine `host` and adds it to producers_.
+  void StartProducer(const std::string& host, int32_t number, std::vector<PartitionName> partitions,
+                     const ProducerOptions& options);
+  // Starts a consumer on the new machine `host`.
+  std::unique_ptr<SimConsumer> StartConsumer(const std::string& host,
+                                             std::vector<PartitionName> partitions,
+                                             const ConsumerOptions& options);
   std::vector<TopicPlan> Topics() const;
   void StartNodes();
   bool MakeTopics();
@@ -139,14 +112,12 @@ class Simulation final : public History, public GroupHistory {
   bool StartGroups();
   // False if the topics of their coordinators do not come into being.
   bool StartTransactors();
-  std::unique_ptr<SimConsumer> MakeCommittedReader(SimClient& client, bool last);
   // They still get something done, and what they did is whole.
   void AuditTransactions();
   // Every committed offset is read again.
   void AuditGroups();
   // Producers of a compacted topic, and one who reads it all the time (keys.cc).
   void StartKeyWriters();
-  std::unique_ptr<SimConsumer> MakeKeyReader(const std::string& name);
   // Whoever begins now ends with what was written last.
   void AuditKeys();
   // Producers of a topic that keeps its records for a short time.
@@ -197,19 +168,9 @@ class Simulation final : public History, public GroupHistory {
   RpcExchange exchange_{links_};
   SimPoints points_;
   RunLog log_;
-  Verdict verdict_;
-  RecordsChecker records_{verdict_};
-  ReadChecker reads_{verdict_};
-  ProducerIdChecker producer_ids_{verdict_};
-  AnswersChecker answers_{verdict_};
-  CommittedOffsetChecker committed_offsets_{verdict_};
-  OwnerChecker owners_{verdict_};
-  LatestOffsetChecker latest_offsets_{verdict_};
   StepChecker steps_{verdict_};
   MemoryChecker memory_{verdict_};
   StaleMessageChecker stale_messages_{verdict_};
-  TransactionChecker transactions_{verdict_};
-  LastValueChecker last_values_{verdict_};
   RetentionChecker retention_{verdict_, Millis(BriefTopic().retention_ms)};
   RenewalChecker renewals_{verdict_};
 

@@ -1,7 +1,6 @@
 #include "sim/cluster/stage.h"
 
 #include <algorithm>
-#include <utility>
 
 #include "broker/broker.h"
 #include "raft/raft_node.h"
@@ -31,6 +30,20 @@ bool Stage::WaitForAllInSync() {
   return Wait("all replicas in sync", [this] { return p_.view.AllInSync(); });
 }
 
+void Stage::WaitForAnotherLeader(const SimNode* old, size_t partition) {
+  Wait("another leader", [&] { return LeaderIsNot(old, partition); });
+}
+
+void Stage::WaitForAnotherController(const SimNode* old) {
+  Wait("another controller",
+       [&] { return ActiveController() != nullptr && ActiveController() != old; });
+}
+
+bool Stage::LeaderIsNot(const SimNode* old, size_t partition) {
+  const SimNode* const leader = LeaderOf(partition);
+  return leader != nullptr && leader != old;
+}
+
 void Stage::Expect(bool holds, const std::string& what) {
   if (!holds && ok()) p_.verdict.Add("scenario", "not so: " + what);
 }
@@ -48,9 +61,7 @@ SimNode* Stage::ActiveController() {
 
 TopicPartition Stage::Id(size_t partition) {
   image_ = p_.view.NewestImage();
-  const PartitionName& name = p_.partitions[partition];
-  const TopicImage* topic = image_ == nullptr ? nullptr : image_->FindTopicByName(name.topic);
-  return {topic == nullptr ? Uuid() : topic->id, PartitionIndex(name.index)};
+  return IdIn(image_.get(), p_.partitions[partition]);
 }
 
 const PartitionState* Stage::State(size_t partition) {

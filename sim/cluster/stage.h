@@ -49,6 +49,10 @@ class Stage {
   bool Wait(const std::string& what, const std::function<bool()>& condition,
             Micros patience = std::chrono::seconds(60));
   bool WaitForAllInSync();
+  // Waits until the partition has a leader other than `old`.
+  void WaitForAnotherLeader(const SimNode* old, size_t partition = 0);
+  // Waits until a node other than `old` is the active controller.
+  void WaitForAnotherController(const SimNode* old);
   // The scenario's outcome.
   void Expect(bool holds, const std::string& what);
   bool ok() const { return p_.verdict.ok(); }
@@ -58,6 +62,8 @@ class Stage {
   const std::vector<std::unique_ptr<SimNode>>& nodes() const { return p_.nodes; }
   SimNode& node(int32_t id) { return *p_.nodes[static_cast<size_t>(id - 1)]; }
   SimNode* ActiveController();
+  // Whether the partition has a leader, and that is not `old`.
+  bool LeaderIsNot(const SimNode* old, size_t partition = 0);
   // By the newest image; nullptr if there is none. Of the first partition unless told; those of
   // KeysTopic come behind all that producers write to.
   const PartitionState* State(size_t partition = 0);

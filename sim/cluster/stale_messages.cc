@@ -1,10 +1,7 @@
 #include "sim/cluster/stale_messages.h"
 
-#include <chrono>
 #include <optional>
-#include <utility>
 
-#include "absl/strings/str_format.h"
 #include "base/sim/process.h"
 #include "broker/broker.h"
 #include "broker/replica/partition.h"
@@ -12,6 +9,7 @@
 #include "proto/quorate/controller.pb.h"
 #include "proto/quorate/raft.pb.h"
 #include "raft/raft_node.h"
+#include "sim/cluster/cluster_view.h"
 
 namespace quorate::sim {
 namespace {
@@ -126,11 +124,9 @@ void StaleMessages::Ask() {
 
 void StaleMessages::AskLeader(SimNode& node, const PartitionName& name) {
   const ImagePtr& image = node.broker().images().image();
-  const TopicImage* const topic = image->FindTopicByName(name.topic);
-  const PartitionState* const state =
-      topic == nullptr ? nullptr : topic->FindPartition(PartitionIndex(name.index));
+  const TopicPartition id = IdIn(image.get(), name);
+  const PartitionState* const state = image->FindPartition(id);
   if (state == nullptr) return;
-  const TopicPartition id{topic->id, PartitionIndex(name.index)};
   ReplicaManager& replicas = node.broker().replicas();
   Partition* const partition = replicas.Find(id);
   const auto at = replicas.Positions(id);

@@ -1,37 +1,12 @@
 // Clients with transactions, and what becomes of those. Part of Simulation (simulation.h).
 #include <algorithm>
-#include <chrono>
 #include <map>
 #include <string>
-#include <utility>
 #include <vector>
 
-#include "absl/strings/numbers.h"
 #include "sim/cluster/simulation.h"
 
 namespace quorate::sim {
-namespace {
-
-constexpr Micros kStartPatience = std::chrono::seconds(30);
-constexpr Micros kHealPatience = std::chrono::seconds(120);
-constexpr Micros kReadPatience = std::chrono::seconds(60);
-
-}  // namespace
-
-std::unique_ptr<SimConsumer> Simulation::MakeCommittedReader(SimClient& client, bool last) {
-  ConsumerOptions options;
-  options.last = last;
-  options.on_committed = [this, last](const PartitionName& partition, const Record& record) {
-    TransactionName name;
-    if (!absl::SimpleAtoi(std::string(record.key.value_or("")), &name.client) ||
-        !absl::SimpleAtoi(std::string(record.value.value_or("")), &name.number)) {
-      return OnOutrage("integrity", "a record in a transaction was never sent",
-                       {partition, record.offset.value()});
-    }
-    transactions_.OnRead(name, partition, record.offset.value(), last);
-  };
-  return std::make_unique<SimConsumer>(client, PartitionsOf(TransactionsTopic()), options, *this);
-}
 
 bool Simulation::StartTransactors() {
   if (scenario_.transactors == 0) return true;
@@ -44,14 +19,10 @@ bool Simulation::StartTransactors() {
     producer_processes_.push_back(&ProcessOf(client));
     RunAs(client, [this] { transactors_.back()->Start(); });
   }
-  SimClient& client = NewClient("committed-reader");
-  committed_readers_.push_back(MakeCommittedReader(client, /*last=*/false));
-  RunAs(client, [this] { committed_readers_.back()->Start(); });
+  committed_readers_.push_back(
+      StartConsumer("committed-reader", partitions, CommittedReaderOptions(/*last=*/false)));
   const bool found = RunUntil(
-      [this] {
-        return std::all_of(transactors_.begin(), transactors_.end(),
-                           [](const auto& client) { return client->found_coordinators(); });
-      },
+      [this] { return std::ranges::all_of(transactors_, &SimTransactor::found_coordinators); },
       kStartPatience);
   if (!found && verdict_.ok()) {
     verdict_.Add("liveness", "a transaction does not begin: " + transactors_[0]->last_error());
@@ -61,40 +32,30 @@ bool Simulation::StartTransactors() {
 
 void Simulation::AuditTransactions() {
   if (transactors_.empty()) return;
-  const auto all = [this](const std::function<bool(const SimTransactor&)>& holds) {
-    return std::all_of(transactors_.begin(), transactors_.end(),
-                       [&](const auto& client) { return holds(*client); });
-  };
   const auto expect = [this](bool well, const std::string& text) {
     if (!well && verdict_.ok()) verdict_.Add("transactions", text);
     return well;
   };
   std::map<int32_t, uint64_t> before;
   for (const auto& client : transactors_) before[client->number()] = client->committed();
-  const bool works = RunUntil(
-      [&] { return all([&](const auto& one) { return one.committed() > before[one.number()]; }); },
-      kHealPatience);
+  const auto has_committed = [&](const auto& one) {
+    return one->committed() > before[one->number()];
+  };
+  const bool works =
+      RunUntil([&] { return std::ranges::all_of(transactors_, has_committed); }, kHealPatience);
   std::string errors;
   for (const auto& client : transactors_) errors += "; " + client->last_error();
   if (!expect(works, "somebody commits nothing any more" + errors)) return;
   for (const auto& client : transactors_) client->Stop();
-  const bool ended =
-      RunUntil([&] { return all([](const auto& one) { return one.idle(); }); }, kReadPatience);
+  const bool ended = RunUntil(
+      [&] { return std::ranges::all_of(transactors_, &SimTransactor::idle); }, kReadPatience);
   if (!expect(ended, "a transaction does not end")) return;
 
-  SimClient& client = NewClient("final-committed-reader");
-  committed_readers_.push_back(MakeCommittedReader(client, /*last=*/true));
-  SimConsumer& reader = *committed_readers_.back();
-  RunAs(client, [&reader] { reader.Start(); });
-  const std::vector<PartitionName> partitions = PartitionsOf(TransactionsTopic());
-  const bool all_read = RunUntil(
-      [&reader, &partitions] {
-        return std::all_of(partitions.begin(), partitions.end(), [&](const auto& name) {
-          const int64_t end = reader.high_watermark(name);
-          return end >= 0 && reader.position(name) >= end;
-        });
-      },
-      kReadPatience);
+  committed_readers_.push_back(StartConsumer("final-committed-reader",
+                                             PartitionsOf(TransactionsTopic()),
+                                             CommittedReaderOptions(/*last=*/true)));
+  const bool all_read =
+      RunUntil([this] { return committed_readers_.back()->IsAtEnd(); }, kReadPatience);
   if (!expect(all_read, "a reader of committed records never gets to the end")) return;
 
   std::map<int32_t, int64_t> offsets;

@@ -22,11 +22,6 @@ std::vector<std::string> TopicNames() {
   return names;
 }
 
-bool Changes(const MetadataDelta& delta, int kind) {
-  const auto first = delta.entries.lower_bound(EntryKey{kind, ""});
-  return first != delta.entries.end() && first->kind == kind;
-}
-
 // What a broker keeps of a password.
 std::string KeyOf(const std::string& salted_password) {
   return CredentialOfSalted(ScramMechanism::kSha256, salted_password, /*salt=*/"",
@@ -74,8 +69,8 @@ uint64_t Users::records_read() const {
 
 void Users::OnImage(const ImagePtr& image, const std::shared_ptr<const MetadataDelta>& delta) {
   const int64_t index = image->index().value();
-  if (checker_.Knows(index) || (!Changes(*delta, pb::MetadataRecord::kAcl) &&
-                                !Changes(*delta, pb::MetadataRecord::kUserCredential))) {
+  if (checker_.Knows(index) || (!delta->TouchesKind(pb::MetadataRecord::kAcl) &&
+                                !delta->TouchesKind(pb::MetadataRecord::kUserCredential))) {
     return;
   }
   RightsChecker::Rules rules{AclsIn(*image), {}};

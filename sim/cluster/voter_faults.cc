@@ -28,7 +28,7 @@ bool FaultInjector::MayLoseVoter(const SimNode& node) const {
 
 void FaultInjector::RequestChange(SimNode& leader, VoterChange change, const std::string& text) {
   Fault(FaultKind::kVoters, text, {change.voter.node.value()});
-  targets_.world.RunAs(leader.live_process(), [&] {
+  leader.Do([&] {
     leader.raft().ChangeVoters(std::move(change), [](const absl::Status&) {
       // Refused, done or unknown: the next look at the voters tells.
     });
@@ -36,8 +36,8 @@ void FaultInjector::RequestChange(SimNode& leader, VoterChange change, const std
 }
 
 void FaultInjector::WipeVoter(SimNode& node) {
-  Fault(FaultKind::kVoters, absl::StrFormat("the metadata disk of %s is replaced", node.host()),
-        {node.id().value()});
+  Fault(FaultKind::kVoters, node,
+        absl::StrFormat("the metadata disk of %s is replaced", node.host()));
   node.Crash(SimNode::End::kProcess);
   node.ReplaceMetadataDisk();
   node.Start();
@@ -48,7 +48,7 @@ void FaultInjector::ChangeVoters() {
       std::find_if(targets_.nodes.begin(), targets_.nodes.end(), [](const auto& node) {
         return node->IsActiveController() && !node->paused() && !node->stopping();
       });
-  SimNode& node = *targets_.nodes[draw_.Below(targets_.nodes.size())];
+  SimNode& node = AnyNode();
   const bool wipe = draw_.Chance(0.4);
   if (leader == targets_.nodes.end()) return;
   const raft::VoterSet& voters = (*leader)->raft().core().voters();

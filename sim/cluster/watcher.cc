@@ -6,13 +6,14 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "base/sim/process.h"
 #include "broker/broker.h"
 #include "broker/replica/partition.h"
 #include "broker/replica/replica_manager.h"
-#include "metadata/partition_health.h"
 #include "metadata/replay.h"
 #include "raft/raft_node.h"
+#include "sim/cluster/cluster_view.h"
 
 namespace quorate::sim {
 namespace {
@@ -24,16 +25,8 @@ constexpr char kMetadataLog[] = "the metadata log";
 // In a sparse run: this long after the latest event worth a line the looks become rare.
 constexpr Micros kCalm = std::chrono::seconds(5);
 
-std::vector<int32_t> Ids(const ReplicaList& list) {
-  std::vector<int32_t> ids;
-  for (NodeId id : list) ids.push_back(id.value());
-  return ids;
-}
-
 std::string Text(const ReplicaList& list) {
-  std::string text;
-  for (NodeId id : list) text += (text.empty() ? "" : " ") + std::to_string(id.value());
-  return "[" + text + "]";
+  return "[" + absl::StrJoin(NumbersOf(list), " ") + "]";
 }
 
 // Nothing in the run's plan damages what is on a disk.
@@ -296,17 +289,14 @@ void Watcher::OnNewestImage(const MetadataImage& image) {
   for (const auto& [id, broker] : image.brokers()) {
     registered_[id.value()] = broker.epoch;
     // A rescue brings back old registrations; those that it gives out are beyond all.
-    if (broker.fenced && image.index().value() - broker.epoch.value() >= kIndexesSkippedByRescue)
-      continue;
+    if (broker.fenced && IsRescueBetween(LogIndex(broker.epoch.value()), image.index())) continue;
     broker_epochs_.OnRegistration(id.value(), broker.epoch.value(), broker.incarnation.ToString());
   }
   for (Watched& watched : partitions_) {
-    const TopicImage* topic = image.FindTopicByName(watched.name.topic);
-    if (topic == nullptr) continue;
-    const PartitionIndex index(watched.name.index);
-    const PartitionState* state = topic->FindPartition(index);
+    const TopicPartition id = IdIn(&image, watched.name);
+    const PartitionState* state = image.FindPartition(id);
     if (state == nullptr) continue;
-    watched.id = {topic->id, index};
+    watched.id = id;
     watched.told = true;
     OnState(watched, image, *state);
   }
@@ -324,7 +314,7 @@ void Watcher::OnState(Watched& watched, const MetadataImage& image, const Partit
               .text = absl::StrFormat("%s: replicas %s, coming %s, leaving %s", watched.text,
                                       Text(state.replicas), Text(state.move.adding),
                                       Text(state.move.removing)),
-              .nodes = Ids(state.replicas),
+              .nodes = NumbersOf(state.replicas),
               .partition = watched.text});
   }
   if (watched.state.isr != state.isr || watched.state.elr != state.elr) {
@@ -332,7 +322,7 @@ void Watcher::OnState(Watched& watched, const MetadataImage& image, const Partit
               .text = absl::StrFormat("%s: ISR %s, ELR %s, leader %d in epoch %d", watched.text,
                                       Text(state.isr), Text(state.elr), state.leader.value(),
                                       state.leader_epoch.value()),
-              .nodes = Ids(state.isr),
+              .nodes = NumbersOf(state.isr),
               .partition = watched.text});
   }
   watched.state = state;
@@ -342,7 +332,7 @@ void Watcher::OnState(Watched& watched, const MetadataImage& image, const Partit
   }
   isr_shapes_.OnState(
       watched.name, image.index().value(),
-      {Ids(state.replicas), Ids(state.isr), Ids(state.elr), state.leader.value(),
+      {NumbersOf(state.replicas), NumbersOf(state.isr), NumbersOf(state.elr), state.leader.value(),
        state.leader_epoch.value(), state.partition_epoch.value(), state.Target().size()},
       fenced);
 }
@@ -479,7 +469,7 @@ void Watcher::LookAtLeader(Watched& watched, SimNode& node, const SeenReplica& s
         {member.value(),
          (watched.flushes ? held->at.flushed_end_offset : held->at.end_offset).value()});
   }
-  isr_supersets_.OnLeader(watched.name, leader, Ids(watched.state.isr), members);
+  isr_supersets_.OnLeader(watched.name, leader, NumbersOf(watched.state.isr), members);
   LookAtFollowers(watched, node, seen);
 }
 

@@ -245,12 +245,7 @@ void ElectionsRun::NextFault() {
   Later(Micros(static_cast<int64_t>(-std::log(uniform) * mean) + 200), [this, kind, stream] {
     ++number_;
     draw_ = SeededRandom(stream);
-    const auto& skipped = scenario_.faults.skipped;
-    const bool left_out = scenario_.faults.without.contains(kind) ||
-                          std::any_of(skipped.begin(), skipped.end(), [this](const auto& range) {
-                            return range.first <= number_ && number_ <= range.second;
-                          });
-    if (!left_out) Inject(kind);
+    if (!scenario_.faults.LeavesOut(number_, kind)) Inject(kind);
     NextFault();
   });
 }

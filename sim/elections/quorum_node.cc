@@ -1,8 +1,5 @@
 #include "sim/elections/quorum_node.h"
 
-#include <utility>
-
-#include "absl/strings/str_format.h"
 #include "base/sim/process.h"
 #include "base/status_macros.h"
 

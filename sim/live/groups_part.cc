@@ -1,7 +1,5 @@
 #include "sim/live/groups_part.h"
 
-#include <algorithm>
-#include <chrono>
 #include <map>
 #include <set>
 #include <utility>
@@ -15,13 +13,11 @@ constexpr int kMembers = 3;
 constexpr int kAlone = 2;
 // The shortest that brokers allow by default.
 constexpr int32_t kSessionMs = 6000;
-constexpr Micros kStartPatience = std::chrono::seconds(90);
-constexpr Micros kHealPatience = std::chrono::seconds(120);
 
 }  // namespace
 
 GroupsPart::GroupsPart(LiveClients& clients, const TopicPlan& topic, std::string group)
-    : clients_(clients), partitions_(PartitionsOf(topic)), group_(std::move(group)) {}
+    : WorkloadPart(clients, topic), group_(std::move(group)) {}
 
 std::vector<Phase> GroupsPart::Opening() {
   return {{"liveness", [this] { Start(); }, [this] { return NotBegun(); }, kStartPatience}};
@@ -38,7 +34,7 @@ std::vector<Phase> GroupsPart::Closing() {
 void GroupsPart::Add(const std::string& role, const std::string& group, bool alone) {
   members_.push_back(std::make_unique<SimGroupMember>(
       clients_.Make(role), GroupMemberOptions{group, alone, kSessionMs, /*stable=*/true},
-      partitions_, clients_.judge(), clients_.judge()));
+      partitions_, judge_, judge_));
   members_.back()->Start();
 }
 

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "sim/clients/group_member.h"
-#include "sim/live/live_clients.h"
 #include "sim/live/workload_part.h"
 
 namespace quorate::sim {
@@ -30,8 +29,6 @@ class GroupsPart final : public WorkloadPart {
   std::string NotBegun() const;
   std::string NotAudited() const;
 
-  LiveClients& clients_;
-  const std::vector<PartitionName> partitions_;
   const std::string group_;
   std::vector<std::unique_ptr<SimGroupMember>> members_;
 };

@@ -7,7 +7,6 @@
 
 #include "sim/clients/consumer.h"
 #include "sim/clients/producer.h"
-#include "sim/live/live_clients.h"
 #include "sim/live/workload_part.h"
 
 namespace quorate::sim {
@@ -16,19 +15,15 @@ namespace quorate::sim {
 // fresh reader has the last value of each.
 class KeysPart final : public WorkloadPart {
  public:
-  KeysPart(LiveClients& clients, const TopicPlan& topic);
+  using WorkloadPart::WorkloadPart;
 
   std::vector<Phase> Opening() override;
   std::vector<Phase> Closing() override;
 
  private:
   void Start();
-  std::unique_ptr<SimConsumer> MakeReader(const std::string& role);
   void Judge();
 
-  LiveClients& clients_;
-  ClientJudge& judge_;
-  const std::vector<PartitionName> partitions_;
   std::unique_ptr<SimProducer> writer_;
   std::unique_ptr<SimConsumer> reader_;
   std::unique_ptr<SimConsumer> final_reader_;

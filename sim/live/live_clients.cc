@@ -21,10 +21,7 @@ SimClient& LiveClients::Make(const std::string& role) {
   seat.client =
       std::make_unique<SimClient>(ClientGround{loop_, network_, seat.random},
                                   options_.name + "-" + role, options_.bootstrap, topics_);
-  seat.client->on_overdue = [this] { judge_.answers.OnOverdue(); };
-  seat.client->on_wrong_answer = [this](const absl::Status& what) {
-    judge_.OnOutrage("protocol", std::string(what.message()), {});
-  };
+  judge_.Watch(*seat.client);
   return *seat.client;
 }
 

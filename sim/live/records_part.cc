@@ -10,15 +10,9 @@ namespace {
 
 constexpr int kProducers = 2;
 constexpr int kConsumers = 2;
-constexpr Micros kStartPatience = std::chrono::seconds(90);
-constexpr Micros kHealPatience = std::chrono::seconds(120);
-constexpr Micros kReadPatience = std::chrono::seconds(60);
 constexpr Micros kRewindPause = std::chrono::seconds(20);
 
 }  // namespace
-
-RecordsPart::RecordsPart(LiveClients& clients, const TopicPlan& topic)
-    : clients_(clients), judge_(clients.judge()), partitions_(PartitionsOf(topic)) {}
 
 std::vector<Phase> RecordsPart::Opening() {
   return {{"liveness", [this] { Start(); }, [this] { return NotBegun(); }, kStartPatience}};
@@ -45,10 +39,7 @@ void RecordsPart::Start() {
     producers_.back()->Start();
   }
   for (int i = 0; i < kConsumers; ++i) {
-    SimClient& client = clients_.Make(absl::StrFormat("consumer%d", i));
-    consumers_.push_back(
-        std::make_unique<SimConsumer>(client, partitions_, ConsumerOptions(), judge_));
-    consumers_.back()->Start();
+    consumers_.push_back(StartReader(absl::StrFormat("consumer%d", i), {}));
   }
   RewindLater();
 }
@@ -62,7 +53,7 @@ void RecordsPart::RewindLater() {
 
 std::string RecordsPart::NotBegun() const {
   for (const PartitionName& name : partitions_) {
-    if (judge_.records.acked_end(name) == 0) return "nothing is written to " + name.ToString();
+    if (judge_.records().acked_end(name) == 0) return "nothing is written to " + name.ToString();
   }
   return read() > 0 ? "" : "nothing is read";
 }
@@ -76,16 +67,14 @@ std::string RecordsPart::NotAcknowledged() const {
 
 void RecordsPart::ReadAll() {
   for (const auto& consumer : consumers_) consumer->Stop();
-  final_reader_ = std::make_unique<SimConsumer>(clients_.Make("final-reader"), partitions_,
-                                                ConsumerOptions{.last = true}, judge_);
-  final_reader_->Start();
+  final_reader_ = StartReader("final-reader", {.last = true});
 }
 
 std::string RecordsPart::NotRead() const {
-  std::string unread = Unread(*final_reader_, partitions_);
+  std::string unread = Unread(*final_reader_);
   if (!unread.empty()) return unread;
   for (const PartitionName& name : partitions_) {
-    const int64_t acked = judge_.records.acked_end(name);
+    const int64_t acked = judge_.records().acked_end(name);
     if (final_reader_->position(name) >= acked) continue;
     return absl::StrFormat("%s ends at %d, and offset %d was acknowledged", name.ToString(),
                            final_reader_->position(name), acked - 1);
@@ -95,12 +84,12 @@ std::string RecordsPart::NotRead() const {
 
 void RecordsPart::Judge() {
   // What could not be read is reported already.
-  if (!Unread(*final_reader_, partitions_).empty()) return;
-  judge_.records.Finish();
-  judge_.reads.Finish();
+  if (!Unread(*final_reader_).empty()) return;
+  judge_.records().Finish();
+  judge_.reads().Finish();
 }
 
-uint64_t RecordsPart::written() const { return judge_.records.acked_records(); }
+uint64_t RecordsPart::written() const { return judge_.records().acked_records(); }
 
 uint64_t RecordsPart::read() const {
   uint64_t read = final_reader_ == nullptr ? 0 : final_reader_->records_read();

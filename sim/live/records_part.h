@@ -9,7 +9,6 @@
 #include "base/guard.h"
 #include "sim/clients/consumer.h"
 #include "sim/clients/producer.h"
-#include "sim/live/live_clients.h"
 #include "sim/live/workload_part.h"
 
 namespace quorate::sim {
@@ -18,7 +17,7 @@ namespace quorate::sim {
 // end a fresh consumer reads everything.
 class RecordsPart final : public WorkloadPart {
  public:
-  RecordsPart(LiveClients& clients, const TopicPlan& topic);
+  using WorkloadPart::WorkloadPart;
 
   std::vector<Phase> Opening() override;
   std::vector<Phase> Closing() override;
@@ -35,9 +34,6 @@ class RecordsPart final : public WorkloadPart {
   std::string NotRead() const;
   void Judge();
 
-  LiveClients& clients_;
-  ClientJudge& judge_;
-  const std::vector<PartitionName> partitions_;
   std::vector<std::unique_ptr<SimProducer>> producers_;
   std::vector<std::unique_ptr<SimConsumer>> consumers_;
   std::unique_ptr<SimConsumer> final_reader_;

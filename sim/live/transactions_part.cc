@@ -1,19 +1,14 @@
 #include "sim/live/transactions_part.h"
 
 #include <algorithm>
-#include <chrono>
 #include <utility>
 
-#include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
 
 namespace quorate::sim {
 namespace {
 
 constexpr int kTransactors = 3;
-constexpr Micros kStartPatience = std::chrono::seconds(90);
-constexpr Micros kHealPatience = std::chrono::seconds(120);
-constexpr Micros kReadPatience = std::chrono::seconds(60);
 
 // The first two clients share one.
 int IdOf(int client) { return std::max(0, client - 1); }
@@ -21,10 +16,7 @@ int IdOf(int client) { return std::max(0, client - 1); }
 }  // namespace
 
 TransactionsPart::TransactionsPart(LiveClients& clients, const TopicPlan& topic, std::string id)
-    : clients_(clients),
-      judge_(clients.judge()),
-      partitions_(PartitionsOf(topic)),
-      id_(std::move(id)) {}
+    : WorkloadPart(clients, topic), id_(std::move(id)) {}
 
 std::vector<Phase> TransactionsPart::Opening() {
   return {{"liveness", [this] { Start(); }, [this] { return NotBegun(); }, kStartPatience}};
@@ -44,31 +36,14 @@ std::vector<Phase> TransactionsPart::Closing() {
   };
 }
 
-std::unique_ptr<SimConsumer> TransactionsPart::MakeReader(const std::string& role, bool last) {
-  ConsumerOptions options;
-  options.last = last;
-  options.on_committed = [this, last](const PartitionName& partition, const Record& record) {
-    TransactionName name;
-    if (!absl::SimpleAtoi(std::string(record.key.value_or("")), &name.client) ||
-        !absl::SimpleAtoi(std::string(record.value.value_or("")), &name.number)) {
-      return judge_.OnOutrage("integrity", "a record in a transaction was never sent",
-                              {partition, record.offset.value()});
-    }
-    judge_.transactions.OnRead(name, partition, record.offset.value(), last);
-  };
-  auto reader = std::make_unique<SimConsumer>(clients_.Make(role), partitions_, options, judge_);
-  reader->Start();
-  return reader;
-}
-
 void TransactionsPart::Start() {
   for (int i = 0; i < kTransactors; ++i) {
     transactors_.push_back(std::make_unique<SimTransactor>(
         clients_.Make(absl::StrFormat("transactor%d", i)), i, absl::StrFormat("%s%d", id_, IdOf(i)),
-        partitions_, judge_, judge_.transactions));
+        partitions_, judge_, judge_.transactions()));
     transactors_.back()->Start();
   }
-  reader_ = MakeReader("committed-reader", /*last=*/false);
+  reader_ = StartReader("committed-reader", judge_.CommittedReaderOptions(/*last=*/false));
 }
 
 std::string TransactionsPart::NotBegun() const {
@@ -104,7 +79,8 @@ std::string TransactionsPart::NotEnded() const {
 
 void TransactionsPart::ReadAll() {
   reader_->Stop();
-  final_reader_ = MakeReader("final-committed-reader", /*last=*/true);
+  final_reader_ =
+      StartReader("final-committed-reader", judge_.CommittedReaderOptions(/*last=*/true));
   for (const auto& one : transactors_) {
     one->ReadGroupOffset(
         [this, number = one->number()](int64_t offset) { group_offsets_[number] = offset; });
@@ -115,16 +91,16 @@ std::string TransactionsPart::NotRead() const {
   if (group_offsets_.size() < transactors_.size()) {
     return "an offset that came with a transaction stays unstable";
   }
-  return Unread(*final_reader_, partitions_);
+  return Unread(*final_reader_);
 }
 
 void TransactionsPart::Judge() {
   // What could not be read, or goes on, is reported already.
   if (!NotRead().empty() || !NotEnded().empty()) return;
   for (const auto& [number, offset] : group_offsets_) {
-    judge_.transactions.OnGroupOffset(number, offset);
+    judge_.transactions().OnGroupOffset(number, offset);
   }
-  judge_.transactions.Finish();
+  judge_.transactions().Finish();
 }
 
 }  // namespace quorate::sim

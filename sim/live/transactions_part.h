@@ -9,7 +9,6 @@
 
 #include "sim/clients/consumer.h"
 #include "sim/clients/transactor.h"
-#include "sim/live/live_clients.h"
 #include "sim/live/workload_part.h"
 
 namespace quorate::sim {
@@ -25,11 +24,10 @@ class TransactionsPart final : public WorkloadPart {
   std::vector<Phase> Opening() override;
   std::vector<Phase> Closing() override;
 
-  uint64_t committed() const { return judge_.transactions.committed(); }
+  uint64_t committed() const { return judge_.transactions().committed(); }
 
  private:
   void Start();
-  std::unique_ptr<SimConsumer> MakeReader(const std::string& role, bool last);
   std::map<int, uint64_t> CommittedById() const;
   std::string NotBegun() const;
   std::string NotCommitting() const;
@@ -38,9 +36,6 @@ class TransactionsPart final : public WorkloadPart {
   std::string NotRead() const;
   void Judge();
 
-  LiveClients& clients_;
-  ClientJudge& judge_;
-  const std::vector<PartitionName> partitions_;
   const std::string id_;
   std::vector<std::unique_ptr<SimTransactor>> transactors_;
   std::unique_ptr<SimConsumer> reader_;

@@ -19,24 +19,16 @@ constexpr Micros kShortPatience = std::chrono::seconds(15);
 // Longer than any client waits for an answer: what was asked while something was broken is over.
 constexpr Micros kCalm = std::chrono::seconds(6);
 
-TopicPlan Plan(const std::string& name, int32_t partitions, int16_t replicas) {
-  TopicPlan plan;
-  plan.name = name;
-  plan.partitions = partitions;
-  plan.replicas = replicas;
-  return plan;
-}
-
 TopicPlan RecordsTopic(const WorkloadNames& names, int16_t replicas) {
-  return Plan(names.records, kRecordPartitions, replicas);
+  return {.name = names.records, .partitions = kRecordPartitions, .replicas = replicas};
 }
 
 TopicPlan AccountsTopic(const WorkloadNames& names, int16_t replicas) {
-  return Plan(names.accounts, 2, replicas);
+  return {.name = names.accounts, .partitions = 2, .replicas = replicas};
 }
 
 TopicPlan KeysTopic(const WorkloadNames& names, int16_t replicas) {
-  TopicPlan plan = Plan(names.keys, 2, replicas);
+  TopicPlan plan = {.name = names.keys, .partitions = 2, .replicas = replicas};
   plan.compacted = true;
   plan.segment_ms = 2'000;
   // Longer than the final reader takes: a deletion that goes while it reads brings the key back.
@@ -106,20 +98,20 @@ std::vector<Phase> Workload::Closing() {
        [this] { return loop_.Now() >= calm_since_ + kCalm ? "" : "earlier requests"; }, 2 * kCalm}};
   Append(records_->Closing(), &phases);
   // All is well by now.
-  phases.push_back({"", [this] { judge_.answers.Begin(); }, nullptr, Micros(0)});
+  phases.push_back({"", [this] { judge_.answers().Begin(); }, nullptr, Micros(0)});
   Append(groups_->Closing(), &phases);
   Append(transactions_->Closing(), &phases);
   Append(keys_->Closing(), &phases);
-  phases.push_back({"", [this] { judge_.answers.Check(); }, nullptr, Micros(0)});
+  phases.push_back({"", [this] { judge_.answers().Check(); }, nullptr, Micros(0)});
   return phases;
 }
 
 Micros Workload::PatienceFor(const Phase& phase) const {
-  return judge_.verdict.ok() ? phase.patience : std::min(phase.patience, kShortPatience);
+  return judge_.verdict().ok() ? phase.patience : std::min(phase.patience, kShortPatience);
 }
 
 void Workload::OnBroken(const Phase& phase, const std::string& missing) {
-  judge_.verdict.Add(phase.promise, missing);
+  judge_.verdict().Add(phase.promise, missing);
 }
 
 void Workload::OnFailure(const std::string& kind) { judge_.gaps.OnFailure(kind, loop_.Now()); }
@@ -134,8 +126,8 @@ void Workload::Storm(Micros time) {
 
 WorkloadOutcome Workload::Outcome() const {
   WorkloadOutcome outcome;
-  outcome.violations = judge_.verdict.violations();
-  outcome.violation_count = judge_.verdict.count();
+  outcome.violations = judge_.verdict().violations();
+  outcome.violation_count = judge_.verdict().count();
   outcome.written = records_->written();
   outcome.read = records_->read();
   outcome.commits = groups_->commits();

@@ -1,7 +1,5 @@
 #include "sim/scenarios/directed.h"
 
-#include <algorithm>
-
 namespace quorate::sim {
 
 const std::vector<DirectedScenario>& DirectedScenarios() {
@@ -27,11 +25,7 @@ Scenario MakeDirected(const DirectedScenario& directed, uint64_t seed) {
   Scenario scenario;
   scenario.seed = seed;
   scenario.duration = std::chrono::minutes(5);
-  TopicPlan topic;
-  topic.name = "flush";
-  topic.partitions = 1;
-  topic.durability = "flush-before-ack";
-  scenario.topics = {topic};
+  scenario.topics = {{.name = "flush", .partitions = 1, .durability = "flush-before-ack"}};
   scenario.producer.pause_high = Micros(20'000);
   scenario.rewind_pause = std::chrono::hours(1);
   scenario.links.low = Micros(100);

@@ -32,10 +32,7 @@ void I6(Stage& stage) {
   const auto before = stage.At(away, kKeys);
   away.Crash(SimNode::End::kProcess);
   stage.Expect(before.has_value(), "the preferred replica has a log");
-  stage.Wait("another leader", [&] {
-    const SimNode* const leader = stage.LeaderOf(kKeys);
-    return leader != nullptr && leader != &away;
-  });
+  stage.WaitForAnotherLeader(&away, kKeys);
   stage.RunFor(seconds(1));
   // Its last records stay the last of their keys: some of them are deletions.
   stage.PauseProducer(kDeleter, true);

@@ -159,10 +159,7 @@ void G21(Stage& stage) {
     follower->Crash(End::kProcess);
     follower->ReplaceDataDisk();
     follower->StartLater(milliseconds(100));
-    stage.Wait("another leader", [&] {
-      const SimNode* now = stage.LeaderOf();
-      return now != nullptr && now != leader;
-    });
+    stage.WaitForAnotherLeader(leader);
     stage.Wait("the damaged replica is whole again",
                [&] { return stage.InIsr(*leader) && stage.At(*leader).has_value(); });
   }

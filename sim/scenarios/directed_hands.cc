@@ -1,5 +1,4 @@
 // What people do to disks between two starts: group G.
-#include <algorithm>
 
 #include "sim/scenarios/directed.h"
 

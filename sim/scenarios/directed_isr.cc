@@ -85,8 +85,7 @@ void B3(Stage& stage) {
     stage.RunFor(milliseconds(400));
     stage.HealLinks();
     stage.Restart(*leader, End::kProcess, milliseconds(1500));
-    stage.Wait("another leader",
-               [&] { return stage.LeaderOf() != nullptr && stage.LeaderOf() != leader; });
+    stage.WaitForAnotherLeader(leader);
     SimNode* const next = stage.LeaderOf();
     const LeaderState* leading = nullptr;
     stage.Wait("the replica in the ISR again", [&] {
@@ -218,10 +217,7 @@ void B7(Stage& stage) {
 
 // ISR changes are under way all the time; the high watermark counts on both sets.
 void B8(Stage& stage) {
-  LinkBehaviour slow;
-  slow.low = Micros(5'000);
-  slow.high = Micros(60'000);
-  stage.Weather(slow);
+  stage.Weather({.low = Micros(5'000), .high = Micros(60'000)});
   for (int round = 0; round < 4 && stage.ok(); ++round) {
     stage.Restart(*stage.Follower(), End::kProcess, milliseconds(300));
     stage.RunFor(milliseconds(700));
@@ -239,11 +235,7 @@ void B15(Stage& stage) {
     stage.RunFor(milliseconds(700));
     SimNode* const follower = stage.Follower();
     stage.Restart(*follower, round % 2 == 0 ? End::kMachineNoticed : End::kProcess, Millis(1));
-    bool left = false;
-    stage.Wait("it left the ISR at its registration", [&] {
-      left = left || !stage.InIsr(*follower);
-      return left;
-    });
+    stage.Wait("it left the ISR at its registration", [&] { return !stage.InIsr(*follower); });
     stage.WaitForAllInSync();
   }
 }

@@ -1,6 +1,5 @@
 // Partitions that move, a log directory that fails, metadata that is rescued: B12, F6, H11, E13.
 #include <algorithm>
-#include <string>
 #include <vector>
 
 #include "broker/broker.h"

@@ -45,6 +45,15 @@ bool AllAgreeOnVoters(Stage& stage) {
   });
 }
 
+// The last node that is not the active controller.
+SimNode* NotTheController(Stage& stage) {
+  SimNode* last = nullptr;
+  for (const auto& node : stage.nodes()) {
+    if (node.get() != stage.ActiveController()) last = node.get();
+  }
+  return last;
+}
+
 bool HasController(Stage& stage) { return stage.ActiveController() != nullptr; }
 
 // A leader serves nothing before it has committed a record of its own term: it takes over while a
@@ -54,9 +63,7 @@ void A20(Stage& stage) {
     SimNode* const old = stage.ActiveController();
     for (const auto& node : stage.nodes()) node->SlowDown({Micros(30'000), Micros(150'000)});
     stage.Restart(*old, End::kProcess, milliseconds(600));
-    stage.Wait("another controller", [&] {
-      return stage.ActiveController() != nullptr && stage.ActiveController() != old;
-    });
+    stage.WaitForAnotherController(old);
     SimNode* const next = stage.ActiveController();
     stage.Wait("it serves", [&] { return next->raft().core().is_active_leader(); });
     for (const auto& node : stage.nodes()) node->SlowDown(stage.scenario().pool);
@@ -99,18 +106,13 @@ void C6(Stage& stage) {
 void C18(Stage& stage) {
   for (int round = 0; round < 6 && stage.ok(); ++round) {
     SimNode* const leader = stage.ActiveController();
-    const SimNode* other = nullptr;
-    for (const auto& node : stage.nodes()) {
-      if (node.get() != leader) other = node.get();
-    }
+    const SimNode* const other = NotTheController(stage);
     for (const auto& node : stage.nodes()) node->SlowDown({Micros(30'000), Micros(150'000)});
     const bool votes = leader->voters().ContainsNode(other->id());
     ChangeVoter(*leader, *other, votes ? VoterChange::Kind::kRemove : VoterChange::Kind::kAdd);
     leader->ShutDown(seconds(6));
     leader->StartLater(seconds(7));
-    stage.Wait("another controller", [&] {
-      return stage.ActiveController() != nullptr && stage.ActiveController() != leader;
-    });
+    stage.WaitForAnotherController(leader);
     for (const auto& node : stage.nodes()) node->SlowDown(stage.scenario().pool);
     stage.WaitForAllInSync();
     stage.Wait("all know the same voters", [&] { return AllAgreeOnVoters(stage); });
@@ -147,10 +149,7 @@ void C21(Stage& stage) {
 
 // A node that was away for long comes back: the leader stays (pre-vote).
 void C22(Stage& stage) {
-  SimNode* away = nullptr;
-  for (const auto& node : stage.nodes()) {
-    if (node.get() != stage.ActiveController()) away = node.get();
-  }
+  SimNode* const away = NotTheController(stage);
   stage.Isolate(*away);
   stage.RunFor(seconds(10));
   const int32_t term = stage.QuorumTerm();
@@ -162,15 +161,10 @@ void C22(Stage& stage) {
 
 // Followers' links are slow when a leader begins: it goes on, no step-down loop.
 void C24(Stage& stage) {
-  LinkBehaviour slow;
-  slow.low = Micros(20'000);
-  slow.high = Micros(90'000);
-  stage.Weather(slow);
+  stage.Weather({.low = Micros(20'000), .high = Micros(90'000)});
   SimNode* const old = stage.ActiveController();
   stage.Restart(*old, End::kProcess, seconds(1));
-  stage.Wait("another controller", [&] {
-    return stage.ActiveController() != nullptr && stage.ActiveController() != old;
-  });
+  stage.WaitForAnotherController(old);
   stage.RunFor(seconds(3));
   const int32_t term = stage.QuorumTerm();
   stage.RunFor(seconds(10));
@@ -182,10 +176,7 @@ void C24(Stage& stage) {
 // A voter that lags behind the log's start is removed while it fetches a snapshot: it gets the rest
 // as an observer, and can vote again.
 void D8(Stage& stage) {
-  SimNode* lagging = nullptr;
-  for (const auto& node : stage.nodes()) {
-    if (node.get() != stage.ActiveController()) lagging = node.get();
-  }
+  SimNode* const lagging = NotTheController(stage);
   stage.Isolate(*lagging);
   const LogIndex end = lagging->raft().core().log_end();
   SimNode* const busy = stage.nodes()[0].get() == stage.ActiveController() ? stage.nodes()[1].get()
@@ -194,10 +185,7 @@ void D8(Stage& stage) {
     stage.Restart(*busy, End::kProcess, milliseconds(50));  // fills the metadata log
     stage.RunFor(seconds(2));
   }
-  LinkBehaviour slow;
-  slow.low = Micros(20'000);
-  slow.high = Micros(40'000);
-  stage.Weather(slow);
+  stage.Weather({.low = Micros(20'000), .high = Micros(40'000)});
   stage.HealLinks();
   stage.Wait("a snapshot is being fetched",
              [&] { return lagging->raft().core().snapshot_download().has_value(); });

@@ -17,18 +17,13 @@ using std::chrono::milliseconds;
 using std::chrono::seconds;
 using End = SimNode::End;
 
-bool LeaderIsNot(Stage& stage, const SimNode& old) {
-  const SimNode* leader = stage.LeaderOf();
-  return leader != nullptr && leader->id() != old.id();
-}
-
 // A leader that is cut off from its followers, but not from clients, writes what is never
 // committed, until another one leads.
 SimNode* LeaveALeaderBehind(Stage& stage) {
   SimNode* const old = stage.LeaderOf();
   const auto before = stage.At(*old);
   stage.Isolate(*old);
-  stage.Wait("another leader", [&] { return LeaderIsNot(stage, *old); });
+  stage.WaitForAnotherLeader(old);
   const auto after = stage.At(*old);
   stage.Expect(before && after && after->end_offset > before->end_offset,
                "the old leader wrote what no other has");
@@ -47,7 +42,7 @@ void A1(Stage& stage) {
       return follower->up() && stage.InIsr(*follower) && stage.At(*follower).has_value();
     });
     stage.Restart(*leader, End::kProcess, seconds(3));
-    stage.Wait("another leader", [&] { return LeaderIsNot(stage, *leader); });
+    stage.WaitForAnotherLeader(leader);
     stage.WaitForAllInSync();
   }
 }
@@ -72,11 +67,11 @@ void A3(Stage& stage) {
   for (int round = 0; round < 3 && stage.ok(); ++round) {
     SimNode* const first = stage.LeaderOf();
     stage.Isolate(*first);
-    stage.Wait("a second leader", [&] { return LeaderIsNot(stage, *first); });
+    stage.Wait("a second leader", [&] { return stage.LeaderIsNot(first); });
     SimNode* const second = stage.LeaderOf();
     stage.HealLinks();
     stage.Restart(*second, End::kMachine, milliseconds(300));
-    stage.Wait("a third leader", [&] { return LeaderIsNot(stage, *second); });
+    stage.Wait("a third leader", [&] { return stage.LeaderIsNot(second); });
     stage.WaitForAllInSync();
   }
 }
@@ -102,7 +97,7 @@ void A6(Stage& stage) {
   for (int round = 0; round < 5 && stage.ok(); ++round) {
     SimNode* const leader = stage.LeaderOf();
     stage.Restart(*leader, round % 2 == 0 ? End::kProcess : End::kMachine, milliseconds(50));
-    stage.Wait("another leader", [&] { return LeaderIsNot(stage, *leader); });
+    stage.WaitForAnotherLeader(leader);
     stage.WaitForAllInSync();
   }
   stage.PauseProducers(false);
@@ -133,7 +128,7 @@ void A12(Stage& stage) {
     stage.RunFor(milliseconds(400));
     SimNode* const old = stage.LeaderOf();
     stage.Isolate(*old);
-    stage.Wait("another leader", [&] { return LeaderIsNot(stage, *old); });
+    stage.WaitForAnotherLeader(old);
     stage.HealLinks();
     stage.RunFor(milliseconds(300));
     stage.Weather({});
@@ -188,7 +183,7 @@ void A18(Stage& stage) {
   for (int round = 0; round < 4 && stage.ok(); ++round) {
     SimNode* const leader = stage.LeaderOf();
     stage.Restart(*leader, End::kProcess, seconds(1));
-    stage.Wait("another leader", [&] { return ask(), LeaderIsNot(stage, *leader); });
+    stage.Wait("another leader", [&] { return ask(), stage.LeaderIsNot(leader); });
     for (int i = 0; i < 2000 && stage.ok(); ++i) {
       ask();
       stage.RunFor(Millis(1));
@@ -240,7 +235,7 @@ void J2(Stage& stage) {
     stage.RunFor(milliseconds(1500));
     if (round % 2 == 1) {
       stage.Restart(*leader, End::kProcess, seconds(1));
-      stage.Wait("another leader", [&] { return LeaderIsNot(stage, *leader); });
+      stage.WaitForAnotherLeader(leader);
     }
     stage.HealLinks();
     const uint64_t acked = stage.Acked();
