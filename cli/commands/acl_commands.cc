@@ -25,11 +25,6 @@ namespace {
 
 using nlohmann::json;
 
-int ReportUsage(const char* what, const absl::Status& status) {
-  ReportError(what, status);
-  return kExitUsage;
-}
-
 int List(const AclOptions& options) {
   constexpr char kWhat[] = "rules not listed";
   const auto client = AdminClient::Connect(options.client.access, options.client.timeout_ms);

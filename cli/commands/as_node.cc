@@ -16,10 +16,7 @@ void AddAsNode(Command command, ClientOptions* options) {
   command.BeforeRun([file, options]() -> int {
     if (file->empty()) return kExitDone;
     absl::StatusOr<ClusterAccess> access = AsNode(*file);
-    if (!access.ok()) {
-      ReportError("--as-node", access.status());
-      return kExitUsage;
-    }
+    if (!access.ok()) return ReportUsage("--as-node", access.status());
     options->access = *std::move(access);
     return kExitDone;
   });

@@ -20,6 +20,7 @@
 #include "base/status_macros.h"
 #include "cli/commands/chaos_failures.h"
 #include "cli/commands/chaos_options.h"
+#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/terminal.h"
@@ -208,7 +209,7 @@ class Judging {
   // On stderr where stdout is for a program.
   void Say(const std::string& line) {
     if (options_.output == "json") {
-      std::fputs((line + "\n").c_str(), stderr);
+      SayOnStderr(line);
     } else {
       PrintLine(line);
       FlushOutput();
@@ -303,7 +304,7 @@ int Report(const CertificateOptions& options, const sim::WorkloadOutcome& outcom
   size_t times = 0;
   for (const sim::FailureGaps& one : outcome.gaps) times += one.failures;
   if (options.output == "json") {
-    PrintLine(AsJson(outcome, seed).dump(2, ' ', false, json::error_handler_t::replace));
+    PrintJson(AsJson(outcome, seed));
   } else {
     PrintOutcome(outcome, seed, times);
   }

@@ -88,10 +88,7 @@ int RunProxy(const ProxyCommandOptions& options) {
   LogErrors();
   const ClusterAccess& access = options.client.access;
   const absl::StatusOr<TlsKeys> shown = ShownKeys(options);
-  if (!shown.ok()) {
-    ReportError("no proxy started", shown.status());
-    return kExitUsage;
-  }
+  if (!shown.ok()) return ReportUsage("no proxy started", shown.status());
   if (const absl::Status known = CheckOwnLogin(options.client); !known.ok()) {
     return ReportError("no proxy started", known);
   }
@@ -225,8 +222,6 @@ void LogErrors() {
   FLAGS_minloglevel = google::GLOG_ERROR;
   google::InitGoogleLogging("quorate");
 }
-
-void SayMeanwhile(const std::string& line) { std::fprintf(stderr, "%s\n", line.c_str()); }
 
 int ReportChaos(const std::string& what, const absl::Status& status, const std::string& next) {
   return ReportError(

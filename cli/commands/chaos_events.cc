@@ -48,10 +48,7 @@ std::string NextFor(const EventOptions& options, const absl::Status& refusal) {
 
 int Do(EventOptions options) {
   absl::StatusOr<ClusterAccess> login = ClusterAccess::ByFile("", options.command_config);
-  if (!login.ok()) {
-    ReportError("--command-config", login.status());
-    return kExitUsage;
-  }
+  if (!login.ok()) return ReportUsage("--command-config", login.status());
   options.chaos.control.login = *std::move(login);
   const absl::StatusOr<std::string> outcome = DoChaosEvent(options.chaos.control, options.event);
   if (!outcome.ok()) {

@@ -22,9 +22,6 @@ void AddChaosOptions(Command command, ChaosOptions* options);
 // For a command whose own process is the proxy: what it logs goes to the terminal. Once.
 void LogErrors();
 
-// What goes on, for a person who watches; the result alone goes to standard output.
-void SayMeanwhile(const std::string& line);
-
 // Prints why something was not done, and returns the exit code. `next`: a command that helps, if
 // the control was reached; who reached none needs a cluster first.
 int ReportChaos(const std::string& what, const absl::Status& status, const std::string& next = "");

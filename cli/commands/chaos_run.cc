@@ -113,7 +113,7 @@ absl::StatusOr<Performance> Perform(const RunOptions& options,
     Q_ASSIGN_OR_RETURN(work,
                        ChaosWork::Start(options.work, control.login.At(ListOf(brokers)), time));
   }
-  ChaosProgram program(options.program, cluster, SayMeanwhile);
+  ChaosProgram program(options.program, cluster, SayOnStderr);
   Q_RETURN_IF_ERROR(program.Start());
   if (options.attach) {
     PrintLine("export BOOTSTRAP_SERVERS=" + cluster.bootstrap);
@@ -125,9 +125,9 @@ absl::StatusOr<Performance> Perform(const RunOptions& options,
   }
   ChaosSeries series(
       control, program, stop, [&work] { return work == nullptr ? absl::OkStatus() : work->Feed(); },
-      SayMeanwhile);
+      SayOnStderr);
   if (const ReportOptions& report = options.report; !report.html.empty()) {
-    SayMeanwhile(Printable(report.html) + " can be watched in a browser while it grows");
+    SayOnStderr(Printable(report.html) + " can be watched in a browser while it grows");
     series.OnProgress([&control, &report](const std::string& progress) {
       const absl::StatusOr<std::string> timeline = control.Ask("GET", "/v1/timeline");
       if (!timeline.ok()) return;
@@ -140,10 +140,10 @@ absl::StatusOr<Performance> Perform(const RunOptions& options,
   // Who connected by himself may have seen enough.
   if (!done && !options.attach) return absl::CancelledError("interrupted");
   Performance performance;
-  if (work != nullptr && !done) SayMeanwhile("What was done with the inputs is not judged");
+  if (work != nullptr && !done) SayOnStderr("What was done with the inputs is not judged");
   if (work != nullptr && done) {
     Q_RETURN_IF_ERROR(work->Finish(stop, [&program] { return program.Keep(); }));
-    SayMeanwhile(absl::StrFormat("%d inputs were to be processed", work->inputs()));
+    SayOnStderr(absl::StrFormat("%d inputs were to be processed", work->inputs()));
   }
   program.End();  // it may finish what it has at hand
   if (work != nullptr && done) {
@@ -151,7 +151,7 @@ absl::StatusOr<Performance> Perform(const RunOptions& options,
     performance.works = chaos::WorksJson(found);
   }
   performance.failure = program.Failure();
-  if (!performance.failure.empty()) SayMeanwhile(Printable(performance.failure));
+  if (!performance.failure.empty()) SayOnStderr(Printable(performance.failure));
   if (series.longest_stall() > kStarved) {
     return absl::ResourceExhaustedError(absl::StrFormat(
         "this machine was too busy: nothing went on for %d s",
@@ -168,10 +168,7 @@ int Run(RunOptions options) {
     return kExitDone;
   }
   absl::Status usable = Check(options);
-  if (!usable.ok()) {
-    ReportError("not started", usable);
-    return kExitUsage;
-  }
+  if (!usable.ok()) return ReportUsage("not started", usable);
   if (options.program.empty() && !options.attach) {
     options.certificate.minutes = options.minutes;
     options.certificate.nodes = options.nodes;

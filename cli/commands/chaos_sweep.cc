@@ -230,13 +230,13 @@ class Sweeper {
 std::optional<int> ReportFirstRun(const SweepOptions& options, TryResult run) {
   const Outcome outcome = chaos::OutcomeOf(options.report.accepted, &run);
   if (outcome == Outcome::kFailed) {
-    SayMeanwhile("The program has findings without any failure, so none was tried.");
+    SayOnStderr("The program has findings without any failure, so none was tried.");
     std::set<std::string> kinds;
     for (const chaos::Moment& moment : run.moments) {
       if (chaos::IsWork(moment.api)) kinds.insert(moment.kind());
     }
-    SayMeanwhile(Printable("Check --input and --results against what it did: " +
-                           absl::StrJoin(kinds, ", ")));
+    SayOnStderr(Printable("Check --input and --results against what it did: " +
+                          absl::StrJoin(kinds, ", ")));
   } else if (outcome == Outcome::kNotJudged || run.moments.empty()) {
     const std::string why = run.not_judged.empty()
                                 ? "no request of the program came; it finds the cluster in "
@@ -246,9 +246,9 @@ std::optional<int> ReportFirstRun(const SweepOptions& options, TryResult run) {
   } else {
     return std::nullopt;
   }
-  if (!run.said.empty()) SayMeanwhile("The program said last:");
+  if (!run.said.empty()) SayOnStderr("The program said last:");
   for (const absl::string_view line : absl::StrSplit(run.said, '\n', absl::SkipEmpty()))
-    SayMeanwhile("  " + Printable(std::string(line)));
+    SayOnStderr("  " + Printable(std::string(line)));
   return outcome == Outcome::kFailed
              ? ShowVerdict(std::move(run.verdict), options.output, options.report)
              : +kExitPartly;
@@ -272,15 +272,14 @@ int Report(const SweepOptions& options, const chaos::Sweep& sweep, bool was_inte
 
 int RunSweep(SweepOptions options) {
   if (const absl::Status usable = Prepare(&options); !usable.ok()) {
-    ReportError("not started", usable);
-    return kExitUsage;
+    return ReportUsage("not started", usable);
   }
   if (const absl::Status usable = options.report.Check(); !usable.ok())
     return ReportError("not started", usable);
   options.report.subject = ShortNameOf(options.setup.program);
   LogErrors();
   Sweeper sweeper(options);
-  SayMeanwhile("Two runs without failures show the moments");
+  SayOnStderr("Two runs without failures show the moments");
   const absl::StatusOr<std::vector<TryResult>> first = sweeper.LookTwice();
   if (absl::IsCancelled(first.status())) return kExitInterrupted;
   if (!first.ok()) return ReportError("nothing was tried", first.status());
@@ -296,10 +295,7 @@ int RunSweep(SweepOptions options) {
   }
   const Choice choice = ChoiceOf(options.only).value();
   absl::StatusOr<std::vector<chaos::Moment>> moments = Chosen(choice, script.moments);
-  if (!moments.ok()) {
-    ReportError("nothing was tried", moments.status());
-    return kExitUsage;
-  }
+  if (!moments.ok()) return ReportUsage("nothing was tried", moments.status());
   chaos::Tally tally(*std::move(moments), choice.mishap, options.report.accepted);
   const absl::StatusOr<bool> whole = sweeper.TryAll(script, &tally);
   if (!whole.ok()) return ReportError("not all was tried", whole.status());

@@ -63,7 +63,7 @@ void ExplainStopped(const std::string& failure, std::string* verdict) {
 void SayRefusals(const ChaosControl& control) {
   const auto refusals = control.Texts("/v1/clients", "refusals");
   if (!refusals.ok()) return IgnoreError(refusals.status(), "the verdict stands without them");
-  for (const std::string& why : *refusals) SayMeanwhile("refused: " + Printable(why));
+  for (const std::string& why : *refusals) SayOnStderr("refused: " + Printable(why));
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "cli/terminal/output.h"
 #include "cli/terminal/text.h"
 #include "cluster/client_security.h"
 
@@ -21,11 +22,8 @@ void ApplyClientSettings(const ClientOptions& client, ClientProperties* properti
   });
   const std::vector<std::string> unknown = DropUnknown(&rest);
   if (!unknown.empty()) {
-    std::fputs(Printable(absl::StrFormat("note: %s: for Java's clients, without effect here: %s",
-                                         client.settings.file, absl::StrJoin(unknown, ", ")))
-                   .append("\n")
-                   .c_str(),
-               stderr);
+    SayOnStderr(Printable(absl::StrFormat("note: %s: for Java's clients, without effect here: %s",
+                                          client.settings.file, absl::StrJoin(unknown, ", "))));
   }
   for (auto& [key, value] : rest) (*properties)[key] = std::move(value);
 }

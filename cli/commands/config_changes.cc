@@ -15,6 +15,7 @@
 #include "cli/commands/property.h"
 #include "cli/commands/topic_options.h"
 #include "cli/commands/with_brokers.h"
+#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "history/past_answers.h"
 #include "metadata/config_text.h"
@@ -195,7 +196,7 @@ void Print(const ConfigOwner& owner, const std::vector<Change>& changes,
     PrintLine(Printable(absl::StrFormat("%s %s for %s; before: %s", verb, key, owner.Text(),
                                         Before(before, change.key))));
   }
-  if (options.client.json()) PrintLine(out.dump(2, ' ', false, json::error_handler_t::replace));
+  if (options.client.json()) PrintJson(out);
 }
 
 int Apply(const ConfigOptions& options, const absl::StatusOr<std::vector<Change>>& changes) {

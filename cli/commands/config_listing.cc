@@ -13,6 +13,7 @@
 #include "cli/commands/kafka_config_text.h"
 #include "cli/commands/partition_names.h"
 #include "cli/commands/with_brokers.h"
+#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "history/past_answers.h"
@@ -81,7 +82,7 @@ absl::Status PrintAll(BrokerClients& clients, const ConfigOptions& options) {
     }
   }
   if (options.client.json()) {
-    PrintLine(out.dump(2, ' ', false, json::error_handler_t::replace));
+    PrintJson(out);
   } else if (rows.empty()) {
     PrintLine("Nothing was set while the cluster ran: defaults and server.properties count");
   } else {
@@ -132,7 +133,7 @@ absl::Status Describe(BrokerClients& clients, const ConfigOwner& owner,
                 {"name", owner.name},
                 {"configs", json::array()}};
     for (const DescribedConfig& config : configs) out["configs"].push_back(JsonOf(config));
-    PrintLine(out.dump(2, ' ', false, json::error_handler_t::replace));
+    PrintJson(out);
     return absl::OkStatus();
   }
   if (configs.empty()) {
@@ -180,7 +181,7 @@ absl::StatusOr<std::vector<DescribedConfig>> SettingsOf(BrokerClients& clients,
 int ReportConfigError(const ConfigOptions& options, std::string_view what,
                       const absl::Status& status) {
   if (!options.kafka_output) return ReportError(what, status);
-  std::fputs((std::string(status.message()) + "\n").c_str(), stderr);
+  SayOnStderr(std::string(status.message()));
   return kExitFailed;
 }
 

@@ -202,12 +202,10 @@ bool Reading::Flush() {
 void Reading::MaybeExplainTimeout() {
   if (explained_ || EndsByItself() || !options_.has_timeout) return;
   explained_ = true;
-  std::fputs(
+  SayOnStderr(
       absl::StrFormat("note: --timeout-ms is how long to wait for a server's answer; to stop "
-                      "when no record comes for so long: --idle-ms %d\n",
-                      options_.client.timeout_ms)
-          .c_str(),
-      stderr);
+                      "when no record comes for so long: --idle-ms %d",
+                      options_.client.timeout_ms));
 }
 
 // Every partition that this consumer was given is read: was that all of them?
@@ -281,7 +279,7 @@ int Reading::Run() {
   }
   if (!Flush()) return kExitFailed;  // main says why. The group goes on with what was lost.
   if (end == kExitReaderGone) return *end;
-  std::fputs(absl::StrFormat("Processed a total of %d messages\n", count_).c_str(), stderr);
+  SayOnStderr(absl::StrFormat("Processed a total of %d messages", count_));
   if (!Interrupted()) return end.value_or(kExitDone);
   MaybeExplainTimeout();
   return kExitInterrupted;
@@ -335,35 +333,32 @@ std::optional<int> CannotBegin(const ConsumeOptions& options, const ClientProper
                      absl::IsNotFound(topic) ? Suggest(options.client, "topic list") : "");
 }
 
-int Consume(const ConsumeOptions& given) {
-  ConsumeOptions options = given;
-  const auto wrong_usage = [](const absl::Status& status) {
-    ReportError("consume", status);
-    return kExitUsage;
-  };
+int Consume(ConsumeOptions options) {
   if (options.topic.empty() == options.include.empty()) {
-    return wrong_usage(absl::InvalidArgumentError("give a topic, or --include with a pattern"));
+    return ReportUsage("consume",
+                       absl::InvalidArgumentError("give a topic, or --include with a pattern"));
   }
   ClientProperties wanted;
   ApplyClientSettings(options.client, &wanted);
   const absl::Status read = ApplyClientProperties(options.client_properties, &wanted);
-  if (!read.ok()) return wrong_usage(read);
+  if (!read.ok()) return ReportUsage("consume", read);
   HeedProperties(wanted, &options);
-  if (absl::Status status = CheckTogether(options); !status.ok()) return wrong_usage(status);
+  if (absl::Status status = CheckTogether(options); !status.ok())
+    return ReportUsage("consume", status);
   RecordFormat format;
   if (absl::Status status = ApplyFormatter(options.formatter, &format); !status.ok()) {
-    return wrong_usage(status);
+    return ReportUsage("consume", status);
   }
   for (const std::string& text : options.properties) {
     absl::Status status = ApplyFormatterProperty(text, &format);
-    if (!status.ok()) return wrong_usage(status);
+    if (!status.ok()) return ReportUsage("consume", status);
   }
   const absl::StatusOr<int64_t> start = StartOffset(options);
-  if (!start.ok()) return wrong_usage(start.status());
+  if (!start.ok()) return ReportUsage("consume", start.status());
   const ClientProperties properties = PropertiesFor(options, wanted);
   options.client.access = WithServersOf(properties, options.client.access);
   auto consumer = Consumer::Create(options.client.access, properties);
-  if (!consumer.ok()) return wrong_usage(consumer.status());
+  if (!consumer.ok()) return ReportUsage("consume", consumer.status());
   std::vector<std::string> topics;
   if (const auto code = CannotBegin(options, properties, **consumer, &topics)) return *code;
   const absl::StatusOr<int32_t> partitions = Begin(**consumer, options, topics, *start);

@@ -7,6 +7,7 @@
 #include "absl/strings/str_join.h"
 #include "cli/commands/group_options.h"
 #include "cli/commands/with_brokers.h"
+#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/text.h"
 #include "cluster/group_changes.h"
@@ -51,7 +52,7 @@ int Preview(BrokerClients& clients, const std::vector<std::string>& groups,
                                         group, Counted(std::ssize(view->positions), "partition"),
                                         Counted(view->lag(), "record"))));
   }
-  if (options.client.json()) PrintLine(out.dump(2, ' ', false, json::error_handler_t::replace));
+  if (options.client.json()) PrintJson(out);
   return kExitDone;
 }
 
@@ -67,8 +68,7 @@ int Report(BrokerClients& clients, const GroupOutcomes& outcomes, const GroupOpt
                        Explain(clients, group, status), Suggest(options.client, "group list"));
   }
   if (options.client.json()) {
-    const json out = {{"schema", "quorate.group.delete/1"}, {"dry_run", false}, {"groups", gone}};
-    PrintLine(out.dump(2, ' ', false, json::error_handler_t::replace));
+    PrintJson({{"schema", "quorate.group.delete/1"}, {"dry_run", false}, {"groups", gone}});
   } else {
     for (const std::string& group : gone) PrintLine(Printable("Deleted group " + group));
   }
@@ -87,7 +87,7 @@ int DeleteGroups(const GroupOptions& options) {
         absl::StrFormat("Delete %s: %s, with all offsets?", Counted(std::ssize(*groups), "group"),
                         Printable(absl::StrJoin(*groups, ", ")));
     if (!groups->empty() && !Confirmed(options.yes, question)) {
-      return ReportError(what, absl::FailedPreconditionError("not confirmed; --yes confirms"));
+      return ReportError(what, NotConfirmed());
     }
     GroupOutcomes outcomes;
     for (const std::string& group : *groups) outcomes[group] = Delete(clients, group);

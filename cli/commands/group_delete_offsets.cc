@@ -8,6 +8,7 @@
 #include "cli/commands/group_options.h"
 #include "cli/commands/partition_names.h"
 #include "cli/commands/with_brokers.h"
+#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/text.h"
@@ -63,7 +64,7 @@ int ReportOutcomes(const OffsetOutcomes& outcomes, const GroupOptions& options,
     out["partitions"].push_back({{"topic", name.first}, {"partition", name.second}});
   }
   if (options.client.json()) {
-    PrintLine(out.dump(2, ' ', false, json::error_handler_t::replace));
+    PrintJson(out);
   } else if (!rows.empty()) {
     PrintLine(options.dry_run ? "Would delete the offsets of" : "Deleted the offsets of");
     PrintTable({"TOPIC", "PARTITION"}, rows);
@@ -137,7 +138,7 @@ int DeleteGroupOffsets(const GroupOptions& options) {
         absl::StrFormat("Have group %s forget where it is in %s?", Printable(group),
                         Counted(std::ssize(*names), "partition"));
     if (!Confirmed(options.yes, question)) {
-      return ReportError(what, absl::FailedPreconditionError("not confirmed; --yes confirms"));
+      return ReportError(what, NotConfirmed());
     }
     const auto outcomes = DeleteOffsets(clients, group, *names);
     if (!outcomes.ok()) return ReportError(what, outcomes.status());

@@ -14,6 +14,7 @@
 #include "base/status_macros.h"
 #include "cli/commands/group_options.h"
 #include "cli/commands/with_brokers.h"
+#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/text.h"
@@ -61,7 +62,7 @@ void Show(const std::vector<GroupLine>& groups, const GroupOptions& options) {
                                {"protocol", group.protocol},
                                {"coordinator", group.coordinator}});
     }
-    return PrintLine(out.dump(2, ' ', false, json::error_handler_t::replace));
+    return PrintJson(out);
   }
   std::vector<std::vector<std::string>> rows;
   for (const GroupLine& group : groups) {
@@ -191,7 +192,7 @@ int DescribeAll(BrokerClients& clients, const GroupOptions& options, const std::
     }
   }
   if (options.client.json()) {
-    PrintLine(out.dump(2, ' ', false, json::error_handler_t::replace));
+    PrintJson(out);
   } else if (views.empty() && !options.kafka_output) {
     PrintLine("There are no groups");
   }
@@ -265,8 +266,7 @@ int ListGroups(const GroupOptions& options) {
                                 "Dead", "Assigning", "Reconciling"});
   const auto types = FilterOf("--type", options.list.types, {"classic", "consumer"});
   if (!states.ok() || !types.ok()) {
-    ReportError(what, states.ok() ? types.status() : states.status());
-    return kExitUsage;
+    return ReportUsage(what, states.ok() ? types.status() : states.status());
   }
   return WithBrokers(options.client, what, [&](BrokerClients& clients) {
     auto groups = ListedGroups(clients, *states, *types);

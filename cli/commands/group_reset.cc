@@ -9,6 +9,7 @@
 #include "cli/commands/group_options.h"
 #include "cli/commands/reset_plan.h"
 #include "cli/commands/with_brokers.h"
+#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/text.h"
@@ -45,7 +46,7 @@ void ShowPlans(const Plans& plans) {
   PrintTable({"GROUP", "TOPIC", "PARTITION", "COMMITTED", "GOES ON AT", "READS"}, rows);
 }
 
-void PrintJson(const Plans& plans, bool dry_run) {
+void PrintAsJson(const Plans& plans, bool dry_run) {
   json out = {{"schema", "quorate.group.reset/1"}, {"dry_run", dry_run}, {"groups", json::array()}};
   for (const auto& [group, plan] : plans) {
     json partitions = json::array();
@@ -57,7 +58,7 @@ void PrintJson(const Plans& plans, bool dry_run) {
     }
     out["groups"].push_back({{"group", group}, {"partitions", partitions}});
   }
-  PrintLine(out.dump(2, ' ', false, json::error_handler_t::replace));
+  PrintJson(out);
 }
 
 // As --export and Kafka's tool have it.
@@ -116,13 +117,13 @@ int Reset(BrokerClients& clients, const GroupOptions& options, const ResetWish& 
                    absl::StrFormat("Have %s go on there?",
                                    plans->size() == 1 ? "group " + Printable(plans->begin()->first)
                                                       : Counted(std::ssize(*plans), "group")))) {
-      return ReportError(what, absl::FailedPreconditionError("not confirmed; --yes confirms"));
+      return ReportError(what, NotConfirmed());
     }
     const absl::Status done = Commit(clients, *plans);
     if (!done.ok()) return Report(done, options, what);
   }
   if (options.client.json()) {
-    PrintJson(*plans, options.dry_run);
+    PrintAsJson(*plans, options.dry_run);
   } else if (!is_table) {
     PrintOffsets(*plans, options);
   } else {
@@ -139,10 +140,7 @@ int ResetGroups(const GroupOptions& options) {
                                ? absl::StrFormat("group '%s' not reset", options.groups[0])
                                : "groups not reset";
   const absl::StatusOr<ResetWish> wish = WishOf(options);
-  if (!wish.ok()) {
-    ReportError(what, wish.status());
-    return kExitUsage;
-  }
+  if (!wish.ok()) return ReportUsage(what, wish.status());
   if (options.kafka_output && !options.dry_run && !options.yes) {
     Note("WARN: No action will be performed as the --execute option is missing.");
   }

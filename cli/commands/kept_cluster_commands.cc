@@ -82,11 +82,10 @@ int Down(DownOptions options) {
   if (options.names.empty() && !options.all) {
     const char* name = std::getenv(kNameVariable);
     if (name == nullptr || *name == '\0') {
-      ReportError("no cluster ended",
-                  absl::InvalidArgumentError(
-                      absl::StrFormat("name one, or set %s, or give --all", kNameVariable)),
-                  "quorate cluster list");
-      return kExitUsage;
+      return ReportUsage("no cluster ended",
+                         absl::InvalidArgumentError(
+                             absl::StrFormat("name one, or set %s, or give --all", kNameVariable)),
+                         "quorate cluster list");
     }
     options.names.emplace_back(name);
   }

@@ -177,8 +177,7 @@ absl::Status LogPrinter::FindBounds(MetadataPast* past) {
   // Whom a record is about can only be told from a state that is known.
   const LogIndex known = past->known_since().index;
   if (from_ < known && (!options_.topic.empty() || options_.broker >= 0)) {
-    std::fputs(absl::StrFormat("note: names are known from index %d on\n", known.value()).c_str(),
-               stderr);
+    SayOnStderr(absl::StrFormat("note: names are known from index %d on", known.value()));
     from_ = known;
   }
   return absl::OkStatus();
@@ -190,8 +189,7 @@ void LogPrinter::LearnNames(MetadataPast* past) {
       [this](std::string_view record) { selection_.Learn(record); });
   if (status.ok()) return;
   selection_.Reset();
-  std::fputs(absl::StrFormat("note: some names are missing: %s\n", status.message()).c_str(),
-             stderr);
+  SayOnStderr(absl::StrFormat("note: some names are missing: %s", status.message()));
 }
 
 absl::StatusOr<bool> LogPrinter::Take(const MetadataBatchView& view) {
@@ -282,10 +280,8 @@ absl::Status LogPrinter::GoOn(MetadataPast* past) {
         shown_.push_back(was);
         return true;
       }
-      std::fputs(absl::StrFormat("note: a new leader has replaced the records from %d on\n",
-                                 was.first.value())
-                     .c_str(),
-                 stderr);
+      SayOnStderr(absl::StrFormat("note: a new leader has replaced the records from %d on",
+                                  was.first.value()));
     }
     same = false;
     return Take(view);
@@ -355,15 +351,11 @@ absl::Status LogPrinter::Run() {
   if (options_.follow && options_.until.empty()) return Follow(tail);
   FlushOutput();
   if (no_ops_ > 0 && !options_.filtered()) {
-    std::fputs(
-        absl::StrFormat("note: %d no-ops are left out; --control shows them\n", no_ops_).c_str(),
-        stderr);
+    SayOnStderr(absl::StrFormat("note: %d no-ops are left out; --control shows them", no_ops_));
   }
   if (past->log().torn_bytes() > 0) {
-    std::fputs(absl::StrFormat("note: the log ends in %d bytes of an unfinished batch\n",
-                               past->log().torn_bytes())
-                   .c_str(),
-               stderr);
+    SayOnStderr(absl::StrFormat("note: the log ends in %d bytes of an unfinished batch",
+                                past->log().torn_bytes()));
   }
   return printed_ == 0 && options_.filtered() ? ExplainNothing(past.get()) : absl::OkStatus();
 }

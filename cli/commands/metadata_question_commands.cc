@@ -12,6 +12,7 @@
 #include "base/status_macros.h"
 #include "cli/commands/metadata_commands.h"
 #include "cli/commands/metadata_source.h"
+#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/terminal.h"
@@ -44,10 +45,6 @@ struct QuestionOptions {
 
 json ToJson(const PartValue& value) {
   return std::visit([](const auto& one) { return json(one); }, value);
-}
-
-void PrintJson(const json& out) {
-  PrintLine(out.dump(2, ' ', false, json::error_handler_t::replace));
 }
 
 json PlaceJson(const PastPlace& place) {

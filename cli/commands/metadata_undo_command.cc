@@ -66,8 +66,7 @@ absl::Status Undo(const UndoOptions& options) {
     Q_RETURN_IF_ERROR(RestoreTopics(*client, to_restore, /*dry_run=*/true, timeout_ms).status());
   }
   if (options.dry_run) return absl::OkStatus();
-  if (!Confirmed(options.yes, "Do that?"))
-    return absl::FailedPreconditionError("not confirmed; --yes confirms");
+  if (!Confirmed(options.yes, "Do that?")) return NotConfirmed();
   if (!inverse.settings.empty()) {
     Q_RETURN_IF_ERROR(ApplySettings(*client, inverse.settings, /*dry_run=*/false, timeout_ms));
   }

@@ -300,7 +300,7 @@ int Remove(const MoveOptions& options) {
   if (status.ok() && !options.dry_run) {
     status = Confirmed(options.yes, absl::StrFormat("Remove broker %d?", options.broker))
                  ? calls.ChangeBroker(options.broker, BrokerChange::kRemove, false)
-                 : absl::FailedPreconditionError("not confirmed; --yes confirms");
+                 : NotConfirmed();
   }
   if (!status.ok()) return Report(what, status, options);
   const auto quorum = QueryQuorumOfBroker(options.client.access, options.client.timeout_ms);

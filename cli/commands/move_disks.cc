@@ -16,6 +16,7 @@
 #include "base/status_macros.h"
 #include "cli/commands/disk_loads.h"
 #include "cli/commands/move_progress_line.h"
+#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/stop_signal.h"
 #include "cli/terminal/table.h"
@@ -188,7 +189,7 @@ class DiskMoves {
 
   void PrintEnd(bool is_done) const {
     const int64_t took_ms = std::chrono::duration_cast<Millis>(clock_.Now() - begin_).count();
-    if (options_.client.json()) return PrintJson(is_done, took_ms);
+    if (options_.client.json()) return PrintAsJson(is_done, took_ms);
     for (const std::string& line : left_behind_) PrintLine("not done: " + Printable(line));
     if (options_.cancel) {
       return PrintLine(absl::StrFormat("%s %s.", Counted(replicas_, "move"),
@@ -200,7 +201,7 @@ class DiskMoves {
     PrintLine("  back  " + Suggest(options_.client, "rebalance --disks --cancel"));
   }
 
-  void PrintJson(bool is_done, int64_t took_ms) const {
+  void PrintAsJson(bool is_done, int64_t took_ms) const {
     json out = {{"schema", "quorate.moves.disks/1"},
                 {"dry_run", options_.dry_run},
                 {"done", is_done},
@@ -226,7 +227,7 @@ class DiskMoves {
                                 {"to", wish.to}});
       }
     }
-    PrintLine(out.dump(2, ' ', false, json::error_handler_t::replace));
+    PrintJson(out);
   }
 
   struct Disk {

@@ -8,6 +8,7 @@
 #include "base/posix/posix_file_system.h"
 #include "base/status_macros.h"
 #include "cli/terminal/command_line.h"
+#include "cli/terminal/output.h"
 #include "node/config/environment.h"
 #include "node/config/image_security.h"
 #include "node/node_settings.h"
@@ -81,7 +82,7 @@ absl::StatusOr<ServerConfig> ReadNodeConfig(const NodeOptions& options) {
   absl::StatusOr<ServerConfig> config = BuildNodeConfig(options, &warnings);
   if (config.ok()) NameOwnHost(&*config, LookUpOwnHost, &warnings);
   for (const std::string& warning : warnings) {
-    std::fputs(absl::StrFormat("warning: %s\n", warning).c_str(), stderr);
+    SayOnStderr(absl::StrFormat("warning: %s", warning));
   }
   if (config.ok() && options.strict && !warnings.empty()) {
     return absl::InvalidArgumentError("--strict-config, and there are warnings");

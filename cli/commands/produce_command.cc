@@ -20,6 +20,7 @@
 #include "cli/kafka/rdkafka_client.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/line_reader.h"
+#include "cli/terminal/output.h"
 #include "cli/terminal/stop_signal.h"
 #include "cli/terminal/terminal.h"
 #include "cli/terminal/text.h"
@@ -209,7 +210,7 @@ int Producing::Summary() const {
     Explain(absl::StrFormat("%s; the first is line %d", count, first_failure_.opaque),
             first_failure_.status, first_failure_.bytes);
   } else if (failed_ > 1) {
-    std::fputs(absl::StrFormat("error: %s\n", count).c_str(), stderr);
+    SayOnStderr(absl::StrFormat("error: %s", count));
   }
   return delivered_ > 0 ? kExitPartly : kExitFailed;
 }
@@ -248,19 +249,14 @@ absl::StatusOr<std::unique_ptr<AdminClient>> ConnectSoon(const ClusterAccess& ac
   }
 }
 
-int Produce(const ProduceOptions& given) {
-  ProduceOptions options = given;
-  const auto wrong_usage = [](const absl::Status& status) {
-    ReportError("produce", status);
-    return kExitUsage;
-  };
+int Produce(ProduceOptions options) {
   LineFormat format;
   for (const std::string& text : options.properties) {
     absl::Status status = ApplyReaderProperty(text, &format);
-    if (!status.ok()) return wrong_usage(status);
+    if (!status.ok()) return ReportUsage("produce", status);
   }
   absl::StatusOr<ClientProperties> properties = PropertiesFor(options);
-  if (!properties.ok()) return wrong_usage(properties.status());
+  if (!properties.ok()) return ReportUsage("produce", properties.status());
   options.client.access = WithServersOf(*properties, options.client.access);
   const int timeout_ms = options.client.timeout_ms;
   std::optional<int64_t> limit;
@@ -279,7 +275,8 @@ int Produce(const ProduceOptions& given) {
     if (limit) ApplyLimit(*limit, &*properties);
   }
   Producing producing(options, format, limit);
-  if (absl::Status opened = producing.Open(*properties); !opened.ok()) return wrong_usage(opened);
+  if (absl::Status opened = producing.Open(*properties); !opened.ok())
+    return ReportUsage("produce", opened);
   if (!access) {
     absl::Status let_in = CheckReachable(options.client.access.servers(), timeout_ms);
     if (let_in.ok()) let_in = producing.WaitForLogin();

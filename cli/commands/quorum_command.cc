@@ -108,10 +108,7 @@ void PrintQuorum(const QuorumView& view) {
 
 int QuorumStatus(const QuorumOptions& options) {
   absl::StatusOr<std::vector<Endpoint>> controllers = ControllersOf(options);
-  if (!controllers.ok()) {
-    ReportError("quorum status", controllers.status());
-    return kExitUsage;
-  }
+  if (!controllers.ok()) return ReportUsage("quorum status", controllers.status());
   const int timeout_ms = options.client.timeout_ms;
   absl::StatusOr<QuorumView> view = controllers->empty()
                                         ? QueryQuorumOfBroker(options.client.access, timeout_ms)

@@ -9,6 +9,7 @@
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/commands/quorum_options.h"
+#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cluster/quorum_client.h"
@@ -112,12 +113,12 @@ absl::Status RunRescue(const RescueOptions& options) {
   if (!options.dry_run) {
     if (!Confirmed(options.yes, absl::StrFormat("Make node %d the only voter, with this metadata?",
                                                 config.node_id.value()))) {
-      return absl::FailedPreconditionError("not confirmed; --yes confirms");
+      return NotConfirmed();
     }
     Q_RETURN_IF_ERROR(Rescue(files, config, plan));
   }
   if (as_json) {
-    PrintLine(JsonOf(plan, options.dry_run).dump(2, ' ', false, json::error_handler_t::replace));
+    PrintJson(JsonOf(plan, options.dry_run));
   } else if (options.dry_run) {
     PrintLine("Nothing is changed yet; --yes in place of --dry-run does it");
   } else {

@@ -131,15 +131,9 @@ int Preview(const char* what, const VoterOptions& options, const VoterChange& ch
 
 int Change(const char* what, const VoterOptions& options, const absl::StatusOr<VoterChange>& change,
            const std::string& done) {
-  if (!change.ok()) {
-    ReportError(what, change.status());
-    return kExitUsage;
-  }
+  if (!change.ok()) return ReportUsage(what, change.status());
   const absl::StatusOr<std::vector<Endpoint>> controllers = ControllersOf(options.quorum);
-  if (!controllers.ok()) {
-    ReportError(what, controllers.status());
-    return kExitUsage;
-  }
+  if (!controllers.ok()) return ReportUsage(what, controllers.status());
   if (options.dry_run) return Preview(what, options, *change, *controllers);
   const int timeout_ms = options.quorum.client.timeout_ms;
   const absl::Status status =
@@ -216,10 +210,9 @@ void RegisterVoterCommands(Command quorum) {
     change.kind = VoterChange::Kind::kUpgrade;
     const absl::StatusOr<std::vector<Endpoint>> controllers = ControllersOf(upgrade->quorum);
     if (controllers.ok() && controllers->empty()) {
-      ReportError("quorum upgrade",
-                  absl::InvalidArgumentError("the controllers themselves are asked: give -c or "
-                                             "--controllers"));
-      return +kExitUsage;
+      return ReportUsage("quorum upgrade", absl::InvalidArgumentError(
+                                               "the controllers themselves are asked: give -c or "
+                                               "--controllers"));
     }
     return Change("quorum upgrade", *upgrade, change,
                   "Voters can be added and removed now (kraft.version 1)");

@@ -129,7 +129,7 @@ absl::StatusOr<GroupOffsets> OffsetsFor(BrokerClients& clients, const GroupOptio
 
 void Note(const std::string& text) {
   FlushOutput();
-  std::fputs((Printable(text) + "\n").c_str(), stderr);
+  SayOnStderr(Printable(text));
 }
 
 absl::StatusOr<ResetWish> WishOf(const GroupOptions& options) {

@@ -79,10 +79,7 @@ absl::StatusOr<SecurityRequest> RequestOf(const InitOptions& options, PosixFileS
 int Init(const InitOptions& options) {
   PosixFileSystem files;
   const absl::StatusOr<SecurityRequest> request = RequestOf(options, files);
-  if (!request.ok()) {
-    ReportError("no certificates made", request.status());
-    return kExitUsage;
-  }
+  if (!request.ok()) return ReportUsage("no certificates made", request.status());
   const auto made = MakeSecurityFolder(files, *request, PosixClock().WallNow());
   if (!made.ok()) return ReportError("no certificates made", made.status());
   for (const std::string& folder : made->made) PrintLine("made  " + folder);

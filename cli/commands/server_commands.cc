@@ -20,6 +20,7 @@
 #include "cli/commands/commands.h"
 #include "cli/commands/node_options.h"
 #include "cli/terminal/command_line.h"
+#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/terminal.h"
@@ -78,7 +79,7 @@ absl::Status FormatNewOnes(const ServerConfig& config) {
   Q_ASSIGN_OR_RETURN(
       const std::vector<std::string> said,
       FormatEmptyDirectories(files, config, ClusterIdIn(EnvironmentVariables()), random, users));
-  for (const std::string& line : said) std::fputs((line + "\n").c_str(), stderr);
+  for (const std::string& line : said) SayOnStderr(line);
   return absl::OkStatus();
 }
 
@@ -122,8 +123,7 @@ int ConfigCheck(const ConfigCheckOptions& options) {
     for (const SettledSetting& setting : settings) {
       all[setting.key] = {{"value", setting.value}, {"from", setting.from}};
     }
-    const nlohmann::json out = {{"schema", "quorate.config.check/1"}, {"settings", all}};
-    PrintLine(out.dump(2, ' ', false, nlohmann::json::error_handler_t::replace));
+    PrintJson({{"schema", "quorate.config.check/1"}, {"settings", all}});
     return kExitDone;
   }
   std::vector<std::vector<std::string>> rows;
@@ -180,22 +180,20 @@ void SayHowOthersJoin(const ServerConfig& config) {
 // The metadata will have what checks the passwords of users: nobody else is to read it.
 void CloseToOthers(const std::string& directory) {
   if (chmod(directory.c_str(), S_IRWXU) == 0) return;
-  std::fputs(absl::StrFormat("warning: others may be able to read what checks the passwords of "
-                             "users; its owner can close the directory: chmod 700 %s\n",
-                             ShellWord(directory))
-                 .c_str(),
-             stderr);
+  SayOnStderr(
+      absl::StrFormat("warning: others may be able to read what checks the passwords of "
+                      "users; its owner can close the directory: chmod 700 %s",
+                      ShellWord(directory)));
 }
 
 // What became of the users of --add-scram. `is_new`: the metadata's directory was formatted now.
 void SayFirstUsers(const ServerConfig& config, const std::vector<ScramUser>& users, bool is_new) {
   if (!is_new || !config.is_controller) {
-    std::fputs(absl::StrFormat("warning: --add-scram has no effect: %s; a cluster that runs gets "
-                               "users by: quorate user set\n",
-                               is_new ? "only controllers begin a cluster"
-                                      : config.metadata_log_dir + " is formatted already")
-                   .c_str(),
-               stderr);
+    SayOnStderr(
+        absl::StrFormat("warning: --add-scram has no effect: %s; a cluster that runs gets "
+                        "users by: quorate user set",
+                        is_new ? "only controllers begin a cluster"
+                               : config.metadata_log_dir + " is formatted already"));
     return;
   }
   std::string names;
@@ -261,8 +259,7 @@ absl::Status GiveUpMetadata(FileSystem& files, const ServerConfig& config, bool 
   return dry_run ? absl::OkStatus() : ForgetMetadata(files, config, what);
 }
 
-int Format(const FormatCommandOptions& given) {
-  FormatCommandOptions options = given;
+int Format(FormatCommandOptions options) {
   PosixFileSystem files;
   PosixRandom random;
   std::vector<std::string> warnings;
@@ -294,11 +291,10 @@ int Format(const FormatCommandOptions& given) {
                             FindMetadataTrace(files, place->directory) != MetadataTrace::kNone;
   const bool settled = options.ignore_formatted && SaysNothing(options.voters) && has_identity;
   if (options.ignore_formatted && !SaysNothing(options.voters) && has_identity) {
-    std::fputs(absl::StrFormat("warning: %s is formatted already: what it was told then of the "
-                               "first controllers stays as it was\n",
-                               config->metadata_log_dir)
-                   .c_str(),
-               stderr);
+    SayOnStderr(
+        absl::StrFormat("warning: %s is formatted already: what it was told then of the "
+                        "first controllers stays as it was",
+                        config->metadata_log_dir));
   }
   const auto first = settled ? FirstVoters() : ChooseFirstVoters(*config, options.voters, random);
   if (!first.ok()) return ReportError("not formatted", first.status());

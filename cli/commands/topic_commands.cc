@@ -111,10 +111,7 @@ absl::StatusOr<kafka::CreateTopicsRequest> BuildCreate(const TopicOptions& optio
 int Create(const TopicOptions& options) {
   const std::string what = absl::StrFormat("topic '%s' not created", options.topic);
   absl::StatusOr<kafka::CreateTopicsRequest> request = BuildCreate(options);
-  if (!request.ok()) {
-    ReportError(what, request.status());
-    return kExitUsage;
-  }
+  if (!request.ok()) return ReportUsage(what, request.status());
   return WithClient(options, what, [&](AdminClient& client) {
     auto response = client.Call(*request, options.client.timeout_ms + 1000);
     if (!response.ok()) return ReportError(what, response.status());
@@ -175,10 +172,7 @@ int AlterConfigs(AdminClient& client, const TopicOptions& options, const std::st
   resource.resource_name = options.topic;
   for (const std::string& text : options.configs) {
     auto config = ParseProperty("--config", text);
-    if (!config.ok()) {
-      ReportError(what, config.status());
-      return kExitUsage;
-    }
+    if (!config.ok()) return ReportUsage(what, config.status());
     auto& entry = resource.configs.emplace_back();
     entry.name = config->first;
     entry.config_operation = kConfigSet;
@@ -262,9 +256,8 @@ namespace {
 int Alter(const TopicOptions& options) {
   const std::string what = absl::StrFormat("topic '%s' not altered", options.topic);
   if (options.partitions < 0 && options.configs.empty() && options.deleted_configs.empty()) {
-    ReportError(what, absl::InvalidArgumentError(
-                          "give --partitions, --config key=value or --delete-config key"));
-    return kExitUsage;
+    return ReportUsage(what, absl::InvalidArgumentError(
+                                 "give --partitions, --config key=value or --delete-config key"));
   }
   const bool changes_configs = !options.configs.empty() || !options.deleted_configs.empty();
   return WithClient(options, what, [&](AdminClient& client) {

@@ -9,6 +9,7 @@
 #include "cli/commands/deleted_topics.h"
 #include "cli/commands/topic_options.h"
 #include "cli/commands/topic_stakes.h"
+#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/text.h"
@@ -57,7 +58,7 @@ int DeleteOne(const TopicOptions& options) {
   if (!options.dry_run &&
       !Confirmed(options.yes,
                  absl::StrFormat("Delete topic %s and all its records?", options.topic))) {
-    return ReportError(what, absl::FailedPreconditionError("not confirmed; --yes confirms"));
+    return ReportError(what, NotConfirmed());
   }
   return WithClient(options, what, [&](AdminClient& client) {
     if (options.dry_run) return PreviewDeletion(client, options, what);
@@ -128,10 +129,10 @@ int RestoreTopic(const TopicOptions& options) {
   if (!options.id.empty()) {
     const std::optional<Uuid> id = Uuid::Parse(options.id);
     if (!id) {
-      ReportError(what, absl::InvalidArgumentError(absl::StrFormat(
-                            "--id %s: 22 characters as `topic list --deleted` shows them expected",
-                            options.id)));
-      return kExitUsage;
+      return ReportUsage(
+          what,
+          absl::InvalidArgumentError(absl::StrFormat(
+              "--id %s: 22 characters as `topic list --deleted` shows them expected", options.id)));
     }
     topic.id = *id;
   }
@@ -166,7 +167,7 @@ int ListDeletedTopics(const TopicOptions& options) {
                                {"deleted_ms", topic.deleted_ms},
                                {"kept_until_ms", topic.kept_until_ms}});
     }
-    PrintLine(out.dump(2, ' ', false, json::error_handler_t::replace));
+    PrintJson(out);
     return kExitDone;
   }
   if (topics->empty()) {

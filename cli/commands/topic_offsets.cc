@@ -15,6 +15,7 @@
 #include "cli/commands/partition_filter.h"
 #include "cli/commands/partition_names.h"
 #include "cli/commands/with_brokers.h"
+#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "node/config/config_keys.h"
@@ -79,11 +80,10 @@ void PrintAsKafka(const std::vector<PartitionName>& names,
     const std::string partition = absl::StrFormat("%s-%d", name.first, name.second);
     const auto offset = offsets.find(name);
     if (offset == offsets.end()) {
-      std::fputs(absl::StrFormat("Skip getting offsets for topic-partition %s due to error: it has "
-                                 "no leader\n",
-                                 partition)
-                     .c_str(),
-                 stderr);
+      SayOnStderr(
+          absl::StrFormat("Skip getting offsets for topic-partition %s due to error: it has "
+                          "no leader",
+                          partition));
     } else if (offset->second >= 0) {
       lines[partition] = absl::StrFormat("%s:%d:%d", name.first, name.second, offset->second);
     }
@@ -117,8 +117,7 @@ void Print(const OffsetsOptions& options, const std::vector<PartitionName>& name
     partitions.push_back(std::move(one));
   }
   if (!options.client.json()) return PrintTable(header, rows);
-  const json out = {{"schema", "quorate.topic.offsets/1"}, {"partitions", partitions}};
-  PrintLine(out.dump(2, ' ', false, json::error_handler_t::replace));
+  PrintJson({{"schema", "quorate.topic.offsets/1"}, {"partitions", partitions}});
 }
 
 absl::Status Show(BrokerClients& clients, const PartitionFilter& filter,
@@ -149,7 +148,7 @@ int ShowOffsets(const OffsetsOptions& options) {
       return ReportError(what, status,
                          absl::IsNotFound(status) ? Suggest(options.client, "topic list") : "");
     }
-    std::fputs(absl::StrFormat("Error occurred: %s\n", status.message()).c_str(), stderr);
+    SayOnStderr(absl::StrFormat("Error occurred: %s", status.message()));
     return +kExitFailed;
   };
   const absl::StatusOr<PartitionFilter> filter = FilterOf(options);

@@ -13,6 +13,7 @@
 #include "cli/commands/described_configs.h"
 #include "cli/commands/topic_options.h"
 #include "cli/commands/topic_stakes.h"
+#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/text.h"
@@ -205,12 +206,11 @@ void Print(const std::map<int32_t, TrimPreview>& previews, bool all_asked,
                           {"unread", preview.unread}});
   }
   if (options.client.json()) {
-    const json out = {{"schema", "quorate.topic.trim/1"},
+    return PrintJson({{"schema", "quorate.topic.trim/1"},
                       {"name", options.topic},
                       {"dry_run", true},
                       {"all_groups_asked", all_asked},
-                      {"partitions", partitions}};
-    return PrintLine(out.dump(2, ' ', false, json::error_handler_t::replace));
+                      {"partitions", partitions}});
   }
   PrintTable({"PARTITION", "BEGINS-AT", "WOULD-BEGIN-AT", "OFFSETS-GONE", "UNREAD-BY"}, rows);
   if (!all_asked) PrintLine("Not all groups were asked how far they have read");
@@ -281,13 +281,10 @@ void Print(const std::map<int32_t, int64_t>& starts, const TopicOptions& options
 int TrimTopic(const TopicOptions& options) {
   const std::string what = absl::StrFormat("topic '%s' not trimmed", options.topic);
   const absl::StatusOr<int64_t> before = ParseBefore(options.before);
-  if (!before.ok()) {
-    ReportError(what, before.status());
-    return kExitUsage;
-  }
+  if (!before.ok()) return ReportUsage(what, before.status());
   if (options.dry_run) return PreviewTrim(options, *before, what);
   if (!Confirmed(options.yes, QuestionFor(options, *before))) {
-    return ReportError(what, absl::FailedPreconditionError("not confirmed; --yes confirms"));
+    return ReportError(what, NotConfirmed());
   }
   const auto leaders = ByLeader(options);
   if (!leaders.ok()) return ReportUnreached(what, leaders.status(), options.client);

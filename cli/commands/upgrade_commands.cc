@@ -187,7 +187,7 @@ int Finish(const UpgradeOptions& options) {
   if (rises && !options.dry_run) {
     after = Confirmed(options.yes, "Finish the upgrade? No node can go back afterwards.")
                 ? Ask(client, /*finish=*/true, false)
-                : absl::FailedPreconditionError("not confirmed; --yes confirms");
+                : NotConfirmed();
   }
   if (!after.ok())
     return ReportError("upgrade not finished", after.status(), Suggest(client, "upgrade check"));

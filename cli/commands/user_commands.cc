@@ -146,8 +146,8 @@ int SetUser(const UserOptions& options) {
   if (!options.grace.empty()) {
     const auto span = ParseSpan(options.grace);
     if (!span.ok() || *span <= 0) {
-      ReportError(kWhat, absl::InvalidArgumentError("--grace: a time such as 30m, 1h or 7d"));
-      return kExitUsage;
+      return ReportUsage(kWhat,
+                         absl::InvalidArgumentError("--grace: a time such as 30m, 1h or 7d"));
     }
     grace = *span;
   }

@@ -13,6 +13,7 @@
 #include "cli/commands/quorum_findings.h"
 #include "cli/commands/why.h"
 #include "cli/commands/why_first_use.h"
+#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/screen.h"
 #include "cli/terminal/terminal.h"
@@ -295,7 +296,7 @@ int ReportFindings(const std::string& schema, const WhyOptions& options, WhyFind
                                  {"because", finding.because},
                                  {"next", finding.next}});
     }
-    PrintLine(out.dump(2, ' ', false, json::error_handler_t::replace));
+    PrintJson(out);
   } else {
     for (const std::string& line : words) PrintLine(Printable(line));
     for (const FoldedFinding& finding : Folded(findings)) PrintFinding(finding);

@@ -11,6 +11,7 @@
 #include "cli/commands/disk_loads.h"
 #include "cli/commands/metadata_commands.h"
 #include "cli/commands/why.h"
+#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cluster/cluster_files.h"
@@ -143,7 +144,7 @@ absl::Status PrintDisks(BrokerClients& clients, const ClientOptions& client, boo
       out["topics"].push_back(
           {{"topic", name}, {"bytes", topic.bytes}, {"bytes_per_day", topic.growth}});
     }
-    PrintLine(out.dump(2, ' ', false, json::error_handler_t::replace));
+    PrintJson(out);
     return absl::OkStatus();
   }
   PrintTable({"BROKER", "DIRECTORY", "TOPICS", "FREE", "DISK"}, disk_rows);

@@ -17,6 +17,7 @@
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/commands/commands.h"
+#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/terminal.h"
 #include "history/disk_findings.h"
@@ -80,7 +81,7 @@ class Inspection {
               : absl::FailedPreconditionError("records would be given up; --yes confirms");
       if (!repaired.ok()) return ReportError(what, repaired);
     }
-    is_json() ? PrintJson(changes) : PrintEnd(changes);
+    is_json() ? PrintAsJson(changes) : PrintEnd(changes);
     if (sums_.unread > 0) return kExitPartly;
     return (changes ? sums_.left : sums_.findings) > 0 ? kExitProblemsFound : kExitDone;
   }
@@ -233,7 +234,7 @@ class Inspection {
                               options_.repairs ? "" : " --dry-run"));
   }
 
-  void PrintJson(bool repaired) const {
+  void PrintAsJson(bool repaired) const {
     json out = {{"schema", options_.repairs ? "quorate.log.repair/1" : "quorate.log.check/1"},
                 {"findings", sums_.findings},
                 {"lost_offsets", sums_.lost},
@@ -257,7 +258,7 @@ class Inspection {
                              {"findings", findings},
                              {"notes", report.notes}});
     }
-    PrintLine(out.dump(2, ' ', false, json::error_handler_t::replace));
+    PrintJson(out);
   }
 
   const CheckOptions& options_;

@@ -53,6 +53,8 @@ void PrintLine(std::string_view text) {
   if (std::putc('\n', stdout) == EOF) NoteFailure(errno);
 }
 
+void SayOnStderr(const std::string& line) { std::fputs((line + "\n").c_str(), stderr); }
+
 bool FlushOutput() {
   if (std::fflush(stdout) != 0) NoteFailure(errno);
   // Others write to stdout too; that they lost something is known, but not why.

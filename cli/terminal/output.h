@@ -6,6 +6,7 @@
 // One thread writes.
 #pragma once
 
+#include <string>
 #include <string_view>
 
 namespace quorate {
@@ -19,6 +20,9 @@ void HoldStandardDescriptors(char** argv);
 void Print(std::string_view text);
 // The same with a line end.
 void PrintLine(std::string_view text);
+
+// Writes `line` and a line end to standard error: what a person is told beside the result.
+void SayOnStderr(const std::string& line);
 
 // Has everything written so far reach the file or pipe. False if any of it was lost, now or
 // earlier: there is no sense in writing on.

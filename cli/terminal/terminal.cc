@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "base/status_macros.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/text.h"
@@ -117,9 +118,8 @@ void AddServerOptions(Command command, ClientOptions* options, const std::string
   command.BeforeRun([=] {
     const absl::Status resolved = Resolve(*named, servers.given(), options);
     if (resolved.ok()) return +kExitDone;
-    ReportError(config.given() ? "--command-config" : absl::StrFormat("$%s", kConfigVariable),
-                resolved);
-    return +kExitUsage;
+    return ReportUsage(
+        config.given() ? "--command-config" : absl::StrFormat("$%s", kConfigVariable), resolved);
   });
   command.Add("--timeout-ms", &options->timeout_ms, "How long to wait for an answer")
       .Between(1, 3600000)
@@ -173,6 +173,11 @@ int ReportError(std::string_view what, const absl::Status& status, std::string_v
   return CodeFor(status);
 }
 
+int ReportUsage(std::string_view what, const absl::Status& status, std::string_view next) {
+  ReportError(what, status, next);
+  return kExitUsage;
+}
+
 int ReportKafkaError(std::string_view what, int16_t code, std::string_view message,
                      std::string_view next) {
   const kafka::KafkaError error = kafka::ErrorFromCode(code);
@@ -184,10 +189,7 @@ int ReportUnreached(std::string_view what, const absl::Status& status,
                     const ClientOptions& options) {
   const bool refused = kafka::CarriedError(status) || absl::IsPermissionDenied(status);
   if (refused) return ReportError(what, status);  // it was reached
-  if (absl::IsInvalidArgument(status)) {
-    ReportError(what, status);
-    return kExitUsage;
-  }
+  if (absl::IsInvalidArgument(status)) return ReportUsage(what, status);
   // Who named a server knows of it; who did not may have none.
   return ReportError(what, status,
                      options.access.servers() == DefaultBootstrap()
@@ -204,10 +206,12 @@ bool Confirmed(bool yes, std::string_view question) {
   return answer == 'y' || answer == 'Y';
 }
 
+absl::Status NotConfirmed() {
+  return absl::FailedPreconditionError("not confirmed; --yes confirms");
+}
+
 std::string JoinIds(const std::vector<int32_t>& ids) {
-  std::string text;
-  for (int32_t id : ids) text += (text.empty() ? "" : ",") + std::to_string(id);
-  return text.empty() ? "-" : text;
+  return ids.empty() ? "-" : absl::StrJoin(ids, ",");
 }
 
 }  // namespace quorate

@@ -78,6 +78,8 @@ std::string WithLogin(const ClientOptions& options, std::string_view text);
 // and returns the exit code that fits the status.
 int ReportError(std::string_view what, const absl::Status& status, std::string_view next = "");
 
+// ReportError for what is wrong with the command line. Returns kExitUsage.
+int ReportUsage(std::string_view what, const absl::Status& status, std::string_view next = "");
 // An error a broker answered with: its code and text. Returns kExitFailed.
 int ReportKafkaError(std::string_view what, int16_t code, std::string_view message,
                      std::string_view next = "");
@@ -89,6 +91,8 @@ int ReportUnreached(std::string_view what, const absl::Status& status,
 
 // Whether the person says yes to `question`; without one at the terminal, whether `yes` was given.
 bool Confirmed(bool yes, std::string_view question);
+// The reason why nothing was done when Confirmed returned false.
+absl::Status NotConfirmed();
 
 // "1,2,3", or "-" if empty.
 std::string JoinIds(const std::vector<int32_t>& ids);
