@@ -37,6 +37,13 @@ std::string ListOf(const std::vector<Endpoint>& servers);
 // ERRORS: as AdminClient::Connect.
 absl::Status CheckReachable(std::string_view list, int timeout_ms);
 
+// What the `error_code` and `error_message` of an answer, or of a part of one, say; OK for code 0.
+template <typename Answer>
+absl::Status CheckAnswer(const Answer& answer) {
+  return kafka::KafkaStatus(kafka::ErrorFromCode(answer.error_code),
+                            answer.error_message.value_or(""));
+}
+
 class AdminClient {
  public:
   // Connects to the first server of "host:port,host:port" that answers, and logs in; the port is

@@ -15,6 +15,7 @@
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "cluster/admin_client.h"
+#include "cluster/topic_metadata.h"
 #include "node/stop_signal.h"
 #include "proto/kafka/messages/describe_groups.h"
 #include "proto/kafka/messages/describe_quorum.h"
@@ -83,10 +84,8 @@ absl::StatusOr<Node> LeaderOf(AdminClient& client, const std::string& partition)
     return absl::InvalidArgumentError(
         absl::StrFormat("'%s': TOPIC/PARTITION is expected", Printable(partition)));
   }
-  kafka::MetadataRequest request;
-  request.allow_auto_topic_creation = false;
-  request.topics.emplace().emplace_back().name = partition.substr(0, slash);
-  Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, kTimeoutMs));
+  Q_ASSIGN_OR_RETURN(const auto answer,
+                     MetadataOf(client, {partition.substr(0, slash)}, kTimeoutMs));
   if (answer.topics.size() != 1) return absl::DataLossError("no answer for the topic");
   Q_RETURN_IF_ERROR(CheckCode(answer.topics[0].error_code));
   for (const auto& found : answer.topics[0].partitions) {

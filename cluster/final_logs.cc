@@ -14,6 +14,7 @@
 #include "base/status_macros.h"
 #include "chaos/record_hash.h"
 #include "cluster/admin_client.h"
+#include "cluster/topic_metadata.h"
 #include "proto/kafka/messages/fetch.h"
 #include "proto/kafka/messages/list_offsets.h"
 #include "proto/kafka/messages/metadata.h"
@@ -41,13 +42,10 @@ constexpr int32_t kEach = -1;  // partition of a topic
 // Leaders' addresses by partition, without those of topics that are gone.
 absl::StatusOr<std::map<PartitionKey, std::string>> LeadersOf(
     AdminClient& client, const std::set<PartitionKey>& partitions) {
-  kafka::MetadataRequest request;
-  request.allow_auto_topic_creation = false;
-  auto& topics = request.topics.emplace();
   std::set<std::string> names;
   for (const auto& [topic, index] : partitions) names.insert(topic);
-  for (const std::string& name : names) topics.emplace_back().name = name;
-  Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, kTimeoutMs));
+  Q_ASSIGN_OR_RETURN(const auto answer,
+                     MetadataOf(client, std::vector(names.begin(), names.end()), kTimeoutMs));
   std::map<int32_t, std::string> brokers;
   for (const auto& broker : answer.brokers) {
     brokers[broker.node_id] = Endpoint{broker.host, broker.port}.ToString();
@@ -170,10 +168,9 @@ class Leaders {
   std::map<std::string, std::unique_ptr<AdminClient>> clients_;
 };
 
-absl::Status ReadFinalLogsOnce(const ClusterAccess& access,
-                               const std::set<PartitionKey>& partitions, FinalLogs* out) {
-  FinalLogs& logs = *out;
-  logs.clear();
+absl::StatusOr<FinalLogs> ReadFinalLogsOnce(const ClusterAccess& access,
+                                            const std::set<PartitionKey>& partitions) {
+  FinalLogs logs;
   Q_ASSIGN_OR_RETURN(const auto first, AdminClient::Connect(access, kTimeoutMs));
   Q_ASSIGN_OR_RETURN(const auto leaders, LeadersOf(*first, partitions));
   Leaders clients(access);
@@ -189,15 +186,13 @@ absl::Status ReadFinalLogsOnce(const ClusterAccess& access,
     log.offsets = std::move(offsets);
     logs[partition] = std::move(log);
   }
-  return absl::OkStatus();
+  return logs;
 }
 
-absl::Status ReadRecordsOnce(
+absl::StatusOr<std::vector<NamedRecord>> ReadRecordsOnce(
     const ClusterAccess& access, const std::string& topic,
-    const std::function<std::optional<std::string>(const Record&)>& name_of,
-    std::vector<NamedRecord>* out) {
-  std::vector<NamedRecord>& found = *out;
-  found.clear();
+    const std::function<std::optional<std::string>(const Record&)>& name_of) {
+  std::vector<NamedRecord> found;
   Q_ASSIGN_OR_RETURN(const auto first, AdminClient::Connect(access, kTimeoutMs));
   Q_ASSIGN_OR_RETURN(const auto leaders, LeadersOf(*first, {{topic, kEach}}));
   if (leaders.empty()) return absl::NotFoundError("there is no topic " + topic);
@@ -211,39 +206,32 @@ absl::Status ReadRecordsOnce(
     };
     Q_RETURN_IF_ERROR(ReadOne(*client, partition, take).status());
   }
-  return absl::OkStatus();
+  return found;
 }
 
 }  // namespace
 
-absl::Status WhileLeadersMove(std::chrono::milliseconds patience,
-                              absl::FunctionRef<absl::Status()> read) {
-  const auto deadline = std::chrono::steady_clock::now() + patience;
+template <typename Read>
+auto WhileLeadersMove(Read read) {
+  const auto deadline = std::chrono::steady_clock::now() + kPatience;
   while (true) {
-    absl::Status status = read();
-    // A leader that has just gone is kUnavailable, another one kAborted.
-    const bool moving = absl::IsUnavailable(status) || absl::IsAborted(status);
-    if (!moving || std::chrono::steady_clock::now() >= deadline) return status;
+    auto result = read();
+    const bool moving = absl::IsUnavailable(result.status()) || absl::IsAborted(result.status());
+    if (!moving || std::chrono::steady_clock::now() >= deadline) return result;
     poll(nullptr, 0, kPauseMs);
   }
 }
 
 absl::StatusOr<FinalLogs> ReadFinalLogs(const ClusterAccess& access,
                                         const std::set<PartitionKey>& partitions) {
-  FinalLogs logs;
-  if (partitions.empty()) return logs;
-  Q_RETURN_IF_ERROR(
-      WhileLeadersMove(kPatience, [&] { return ReadFinalLogsOnce(access, partitions, &logs); }));
-  return logs;
+  if (partitions.empty()) return FinalLogs();
+  return WhileLeadersMove([&] { return ReadFinalLogsOnce(access, partitions); });
 }
 
 absl::StatusOr<std::vector<NamedRecord>> ReadRecords(
     const ClusterAccess& access, const std::string& topic,
     const std::function<std::optional<std::string>(const Record&)>& name_of) {
-  std::vector<NamedRecord> found;
-  Q_RETURN_IF_ERROR(
-      WhileLeadersMove(kPatience, [&] { return ReadRecordsOnce(access, topic, name_of, &found); }));
-  return found;
+  return WhileLeadersMove([&] { return ReadRecordsOnce(access, topic, name_of); });
 }
 
 }  // namespace quorate

@@ -35,8 +35,7 @@ absl::StatusOr<AdminClient*> CoordinatorOf(BrokerClients& clients, const std::st
   Q_ASSIGN_OR_RETURN(const auto answer, any->Call(request, clients.timeout_ms()));
   if (answer.coordinators.size() != 1) return absl::DataLossError("no answer for the group");
   const auto& found = answer.coordinators[0];
-  Q_RETURN_IF_ERROR(
-      kafka::KafkaStatus(kafka::ErrorFromCode(found.error_code), found.error_message.value_or("")));
+  Q_RETURN_IF_ERROR(CheckAnswer(found));
   return clients.At(found.node_id);
 }
 

@@ -4,8 +4,10 @@
 #include <functional>
 #include <set>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
+#include "cluster/topic_metadata.h"
 #include "proto/kafka/client/assignment.h"
 #include "proto/kafka/error.h"
 #include "proto/kafka/messages/describe_cluster.h"
@@ -67,10 +69,7 @@ absl::StatusOr<std::optional<GroupView>> DescribeAt(BrokerClients& clients, int3
 // Whether there ever was one in the cluster.
 absl::StatusOr<bool> HasGroups(BrokerClients& clients) {
   Q_ASSIGN_OR_RETURN(AdminClient* const client, clients.Any());
-  kafka::MetadataRequest request;
-  request.topics.emplace().emplace_back().name = kOffsetsTopic;
-  request.allow_auto_topic_creation = false;
-  Q_ASSIGN_OR_RETURN(const auto answer, client->Call(request, clients.timeout_ms()));
+  Q_ASSIGN_OR_RETURN(const auto answer, MetadataOf(*client, {kOffsetsTopic}, clients.timeout_ms()));
   return answer.topics.size() == 1 && answer.topics[0].error_code == 0;
 }
 
@@ -131,13 +130,11 @@ absl::StatusOr<std::map<int32_t, std::vector<PartitionName>>> ByLeader(
   std::map<int32_t, std::vector<PartitionName>> by_leader;
   if (names.empty()) return by_leader;
   Q_ASSIGN_OR_RETURN(AdminClient* const any, clients.Any());
-  kafka::MetadataRequest request;
-  request.allow_auto_topic_creation = false;
-  auto& topics = request.topics.emplace();
-  for (const PartitionName& name : names) {
-    if (topics.empty() || topics.back().name != name.first) topics.emplace_back().name = name.first;
+  std::vector<std::string> topics;
+  for (const auto& [topic, number] : names) {
+    if (topics.empty() || topics.back() != topic) topics.push_back(topic);
   }
-  Q_ASSIGN_OR_RETURN(const auto answer, any->Call(request, clients.timeout_ms()));
+  Q_ASSIGN_OR_RETURN(const auto answer, MetadataOf(*any, topics, clients.timeout_ms()));
   for (const auto& topic : answer.topics) {
     for (const auto& partition : topic.partitions) {
       PartitionName name(topic.name.value_or(""), partition.partition_index);
@@ -169,6 +166,13 @@ int64_t GroupView::lag() const {
   return sum;
 }
 
+const GroupMemberView* GroupView::ReaderOf(const PartitionName& partition) const {
+  for (const GroupMemberView& member : members) {
+    if (absl::c_linear_search(member.partitions, partition)) return &member;
+  }
+  return nullptr;
+}
+
 absl::StatusOr<std::map<int32_t, std::string>> BrokersOf(AdminClient& client, int timeout_ms) {
   Q_ASSIGN_OR_RETURN(const auto cluster, client.Call(kafka::DescribeClusterRequest(), timeout_ms));
   Q_RETURN_IF_ERROR(CheckCode(cluster.error_code));
@@ -177,6 +181,11 @@ absl::StatusOr<std::map<int32_t, std::string>> BrokersOf(AdminClient& client, in
     brokers[broker.broker_id] = Endpoint{broker.host, broker.port}.ToString();
   }
   return brokers;
+}
+
+absl::StatusOr<BrokerClients> BrokerClients::Of(AdminClient& client, int timeout_ms) {
+  Q_ASSIGN_OR_RETURN(auto brokers, BrokersOf(client, timeout_ms));
+  return BrokerClients(client.access(), std::move(brokers), timeout_ms);
 }
 
 absl::StatusOr<AdminClient*> BrokerClients::At(int32_t id) {
@@ -255,6 +264,16 @@ absl::StatusOr<std::vector<std::pair<std::string, std::string>>> GroupsAt(Broker
   std::vector<std::pair<std::string, std::string>> groups;
   for (const auto& group : answer.groups) groups.emplace_back(group.group_id, group.group_state);
   return groups;
+}
+
+std::vector<std::string> GroupNames(BrokerClients& clients) {
+  std::vector<std::string> names;
+  for (const auto& [id, address] : clients.brokers()) {
+    const auto groups = GroupsAt(clients, id);
+    if (!groups.ok()) continue;  // it went just now
+    for (const auto& [name, state] : *groups) names.push_back(name);
+  }
+  return names;
 }
 
 absl::StatusOr<GroupView> ViewGroup(BrokerClients& clients, const std::string& group) {

@@ -55,6 +55,8 @@ struct GroupView {
   std::map<PartitionName, GroupPlace> positions;
 
   int64_t lag() const;
+  // The member that has `partition`; null: none has.
+  const GroupMemberView* ReaderOf(const PartitionName& partition) const;
 };
 
 // The brokers that are up, as clients reach them: by id.
@@ -67,6 +69,9 @@ class BrokerClients {
   // `login`: to the same cluster, at any servers.
   BrokerClients(ClusterAccess login, std::map<int32_t, std::string> brokers, int timeout_ms)
       : login_(std::move(login)), brokers_(std::move(brokers)), timeout_ms_(timeout_ms) {}
+  // Asks `client` which brokers are up; they are reached with its login.
+  static absl::StatusOr<BrokerClients> Of(AdminClient& client, int timeout_ms);
+
   const std::map<int32_t, std::string>& brokers() const { return brokers_; }
   int timeout_ms() const { return timeout_ms_; }
   // ERRORS: kUnavailable.
@@ -97,6 +102,9 @@ absl::StatusOr<WallMillis> NewestRecord(BrokerClients& clients,
 // All groups that a broker coordinates: id and state.
 absl::StatusOr<std::vector<std::pair<std::string, std::string>>> GroupsAt(BrokerClients& clients,
                                                                           int32_t broker);
+
+// The ids of all groups. Brokers that do not tell theirs are passed over.
+std::vector<std::string> GroupNames(BrokerClients& clients);
 
 // ERRORS: kNotFound if there is no such group; kUnavailable while no broker coordinates it, as
 // after a restart.

@@ -76,11 +76,6 @@ void OnAnswer(Answers& answers, const Endpoint& from, absl::StatusOr<std::string
   answers.mu.WakeAll();
 }
 
-absl::Status Refusal(int16_t code, const std::optional<std::string>& message) {
-  const kafka::KafkaError error = kafka::ErrorFromCode(code);
-  return kafka::KafkaStatus(error, message.value_or(""));
-}
-
 QuorumView ToView(const kafka::DescribeQuorumResponse::PartitionData& quorum) {
   using Replica = kafka::DescribeQuorumResponse::ReplicaState;
   QuorumView view;
@@ -116,7 +111,7 @@ absl::StatusOr<kafka::DescribeQuorumResponse> DescribeQuorum(AdminClient& client
   kafka::DescribeQuorumRequest request;
   request.topics.push_back({"__cluster_metadata", {{0}}});
   Q_ASSIGN_OR_RETURN(auto quorum, client.Call(request, timeout_ms));
-  if (quorum.error_code != 0) return Refusal(quorum.error_code, quorum.error_message);
+  Q_RETURN_IF_ERROR(CheckAnswer(quorum));
   return quorum;
 }
 
@@ -171,10 +166,10 @@ absl::StatusOr<QuorumView> QueryQuorumOfBroker(const ClusterAccess& access, int 
     return absl::InvalidArgumentError("the broker's answer does not describe the quorum");
   }
   const auto& partition = quorum.topics[0].partitions[0];
-  if (partition.error_code != 0) return Refusal(partition.error_code, partition.error_message);
+  Q_RETURN_IF_ERROR(CheckAnswer(partition));
   QuorumView view = ToView(partition);
   Q_ASSIGN_OR_RETURN(auto cluster, client->Call(kafka::DescribeClusterRequest(), timeout_ms));
-  if (cluster.error_code != 0) return Refusal(cluster.error_code, cluster.error_message);
+  Q_RETURN_IF_ERROR(CheckAnswer(cluster));
   view.cluster_id = cluster.cluster_id;
   for (const auto& node : quorum.nodes) {
     for (QuorumReplicaView& replica : view.replicas) {
@@ -232,9 +227,7 @@ absl::Status ChangeVoters(const std::vector<Endpoint>& controllers, const VoterC
 absl::Status ChangeVotersByBroker(const ClusterAccess& access, const VoterChange& change,
                                   int timeout_ms) {
   const auto outcome = [](const auto& response) {
-    if (!response.ok()) return response.status();
-    if (response->error_code == 0) return absl::OkStatus();
-    return Refusal(response->error_code, response->error_message);
+    return response.ok() ? CheckAnswer(*response) : response.status();
   };
   Q_ASSIGN_OR_RETURN(auto client, AdminClient::Connect(access, timeout_ms));
   if (change.kind == VoterChange::Kind::kAdd) {

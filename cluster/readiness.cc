@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "cluster/admin_client.h"
+#include "cluster/topic_metadata.h"
 #include "proto/kafka/messages/metadata.h"
 
 namespace quorate {
@@ -18,16 +19,12 @@ constexpr int kPauseMs = 5;
 
 // OK if `node` answers and sees `expected` brokers.
 absl::Status Probe(const ClusterAccess& access, const LocalNode& node, size_t expected) {
-  auto client = AdminClient::Connect(access.At(node.client.ToString()), kProbeTimeoutMs);
-  if (!client.ok()) return client.status();
-  kafka::MetadataRequest request;
-  request.topics.emplace();
-  request.allow_auto_topic_creation = false;
-  auto response = (*client)->Call(request, kProbeTimeoutMs);
-  if (!response.ok()) return response.status();
-  if (response->brokers.size() < expected) {
+  Q_ASSIGN_OR_RETURN(const auto client,
+                     AdminClient::Connect(access.At(node.client.ToString()), kProbeTimeoutMs));
+  Q_ASSIGN_OR_RETURN(const auto response, MetadataOf(*client, {}, kProbeTimeoutMs));
+  if (response.brokers.size() < expected) {
     return absl::UnavailableError(absl::StrFormat("node %d sees %d of %d brokers", node.id.value(),
-                                                  response->brokers.size(), expected));
+                                                  response.brokers.size(), expected));
   }
   return absl::OkStatus();
 }

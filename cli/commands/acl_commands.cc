@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "cli/commands/acl_options.h"
 #include "cli/commands/as_node.h"
+#include "cli/commands/ask_once.h"
 #include "cli/commands/commands.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/output.h"
@@ -74,15 +75,7 @@ int Add(const AclOptions& options) {
     out.operation = static_cast<int8_t>(rule.operation);
     out.permission_type = static_cast<int8_t>(rule.permission);
   }
-  const auto client = AdminClient::Connect(options.client.access, options.client.timeout_ms);
-  if (!client.ok()) return ReportUnreached(kWhat, client.status(), options.client);
-  const auto response = (*client)->Call(request, options.client.timeout_ms);
-  if (!response.ok()) return ReportUnreached(kWhat, response.status(), options.client);
-  for (const auto& result : response->results) {
-    if (result.error_code == 0) continue;
-    return ReportKafkaError(kWhat, result.error_code, result.error_message.value_or(""));
-  }
-  return kExitDone;
+  return ChangeOnce(options.client, kWhat, request);
 }
 
 int Remove(const AclOptions& options) {
@@ -101,9 +94,7 @@ int Remove(const AclOptions& options) {
     out.operation = filter.operation;
     out.permission_type = filter.permission;
   }
-  const auto client = AdminClient::Connect(options.client.access, options.client.timeout_ms);
-  if (!client.ok()) return ReportUnreached(kWhat, client.status(), options.client);
-  const auto response = (*client)->Call(request, options.client.timeout_ms);
+  const auto response = AskOnce(options.client, request);
   if (!response.ok()) return ReportUnreached(kWhat, response.status(), options.client);
   size_t removed = 0;
   for (const auto& result : response->filter_results) {

@@ -102,10 +102,7 @@ absl::StatusOr<std::vector<Acl>> ReadAcls(AdminClient& client, const AclFilter& 
   request.operation = filter.operation;
   request.permission_type = filter.permission;
   Q_ASSIGN_OR_RETURN(const kafka::DescribeAclsResponse response, client.Call(request, timeout_ms));
-  if (response.error_code != 0) {
-    return kafka::KafkaStatus(static_cast<kafka::KafkaError>(response.error_code),
-                              response.error_message.value_or(""));
-  }
+  Q_RETURN_IF_ERROR(CheckAnswer(response));
   std::vector<Acl> acls;
   for (const auto& resource : response.resources) {
     const auto type = ResourceTypeOf(resource.resource_type);

@@ -10,6 +10,7 @@
 #include "base/status_macros.h"
 #include "cluster/admin_client.h"
 #include "cluster/chaos_events.h"
+#include "cluster/topic_metadata.h"
 #include "node/config/config_keys.h"
 #include "proto/kafka/messages/metadata.h"
 
@@ -110,13 +111,9 @@ absl::StatusOr<bool> Failures::AreOver() {
 
 absl::StatusOr<bool> Failures::IsWhole(const std::string& broker) {
   Q_ASSIGN_OR_RETURN(const auto client, AdminClient::Connect(brokers_.At(broker), kTimeoutMs));
-  kafka::MetadataRequest request;
-  request.allow_auto_topic_creation = false;
-  request.topics.emplace();
-  for (const std::string& topic : {names_.records, names_.accounts, names_.keys}) {
-    request.topics->emplace_back().name = topic;
-  }
-  Q_ASSIGN_OR_RETURN(const auto answer, client->Call(request, kTimeoutMs));
+  Q_ASSIGN_OR_RETURN(
+      const auto answer,
+      MetadataOf(*client, {names_.records, names_.accounts, names_.keys}, kTimeoutMs));
   return std::all_of(answer.topics.begin(), answer.topics.end(), [](const auto& topic) {
     return std::all_of(topic.partitions.begin(), topic.partitions.end(), [](const auto& one) {
       return one.leader_id >= 0 && one.isr_nodes.size() == one.replica_nodes.size();

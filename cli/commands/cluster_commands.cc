@@ -17,6 +17,7 @@
 #include "cli/terminal/terminal.h"
 #include "cluster/admin_client.h"
 #include "cluster/quorum_client.h"
+#include "cluster/topic_metadata.h"
 #include "proto/kafka/messages/describe_cluster.h"
 #include "proto/kafka/messages/metadata.h"
 #include "proto/kafka/status_to_error.h"
@@ -43,14 +44,8 @@ absl::StatusOr<ClusterView> ReadCluster(AdminClient& client, int timeout_ms) {
   describe.include_fenced_brokers = true;
   ClusterView view;
   Q_ASSIGN_OR_RETURN(view.cluster, client.Call(describe, timeout_ms));
-  if (view.cluster.error_code != 0) {
-    return kafka::KafkaStatus(kafka::ErrorFromCode(view.cluster.error_code),
-                              view.cluster.error_message.value_or(""));
-  }
-  kafka::MetadataRequest metadata;
-  metadata.topics.reset();
-  metadata.allow_auto_topic_creation = false;
-  Q_ASSIGN_OR_RETURN(view.metadata, client.Call(metadata, timeout_ms));
+  Q_RETURN_IF_ERROR(CheckAnswer(view.cluster));
+  Q_ASSIGN_OR_RETURN(view.metadata, MetadataOfAll(client, timeout_ms));
   view.fresh = CheckFresh(client, timeout_ms);
   if (view.fresh.ok()) {
     for (const auto& topic : view.metadata.topics) view.moves.AskAbout(topic, client);

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
+#include "cli/commands/ask_once.h"
 #include "cli/commands/commands.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/output.h"
@@ -22,13 +23,8 @@ namespace {
 using Broker = kafka::DescribeClusterResponse::DescribeClusterBroker;
 
 absl::StatusOr<kafka::DescribeClusterResponse> AskForCluster(const ClientOptions& options) {
-  Q_ASSIGN_OR_RETURN(const auto client, AdminClient::Connect(options.access, options.timeout_ms));
-  Q_ASSIGN_OR_RETURN(auto cluster,
-                     client->Call(kafka::DescribeClusterRequest(), options.timeout_ms));
-  if (cluster.error_code != 0) {
-    return kafka::KafkaStatus(kafka::ErrorFromCode(cluster.error_code),
-                              cluster.error_message.value_or(""));
-  }
+  Q_ASSIGN_OR_RETURN(auto cluster, AskOnce(options, kafka::DescribeClusterRequest()));
+  Q_RETURN_IF_ERROR(CheckAnswer(cluster));
   return cluster;
 }
 

@@ -136,12 +136,7 @@ absl::Status Alter(BrokerClients& clients, const ConfigOwner& owner,
     entry.value = change.value;
   }
   Q_ASSIGN_OR_RETURN(AdminClient* const client, clients.Any());
-  Q_ASSIGN_OR_RETURN(const auto answer, client->Call(request, clients.timeout_ms()));
-  for (const auto& result : answer.responses) {
-    Q_RETURN_IF_ERROR(kafka::KafkaStatus(kafka::ErrorFromCode(result.error_code),
-                                         result.error_message.value_or("")));
-  }
-  return absl::OkStatus();
+  return ChangeConfigs(*client, request, clients.timeout_ms());
 }
 
 // "1000 (the topic)", or "-" if nothing counts there yet.

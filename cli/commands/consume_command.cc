@@ -22,6 +22,7 @@
 #include "cli/terminal/terminal.h"
 #include "cli/terminal/text.h"
 #include "cluster/admin_client.h"
+#include "cluster/topic_metadata.h"
 #include "cluster/topic_probe.h"
 #include "node/config/config_keys.h"
 #include "proto/kafka/messages/metadata.h"
@@ -289,10 +290,7 @@ int Reading::Run() {
 absl::StatusOr<std::vector<std::string>> Included(AdminClient& client,
                                                   const ConsumeOptions& options) {
   Q_ASSIGN_OR_RETURN(const NamePattern pattern, NamePattern::Of(options.include));
-  kafka::MetadataRequest request;
-  request.topics.reset();
-  request.allow_auto_topic_creation = false;
-  Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, options.client.timeout_ms));
+  Q_ASSIGN_OR_RETURN(const auto answer, MetadataOfAll(client, options.client.timeout_ms));
   std::vector<std::string> topics;
   for (const auto& topic : answer.topics) {
     const std::string name = topic.name.value_or("");

@@ -11,6 +11,7 @@
 #include "cli/commands/metadata_source.h"
 #include "cli/commands/why.h"
 #include "cli/terminal/output.h"
+#include "cluster/topic_metadata.h"
 #include "history/disk_findings.h"
 #include "metadata/deleted_topics.h"
 #include "proto/kafka/messages/metadata.h"
@@ -21,15 +22,11 @@ namespace quorate {
 
 absl::StatusOr<TopicSize> SizeOfTopic(AdminClient& client, const std::string& topic,
                                       int timeout_ms) {
-  kafka::MetadataRequest request;
-  request.topics.emplace().emplace_back().name = topic;
-  request.allow_auto_topic_creation = false;
-  Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, timeout_ms));
+  Q_ASSIGN_OR_RETURN(const auto answer, MetadataOf(client, {topic}, timeout_ms));
   if (answer.topics.size() != 1) return absl::InternalError("the answer does not name the topic");
   Q_RETURN_IF_ERROR(CheckCode(answer.topics[0].error_code));
   TopicSize size{.partitions = static_cast<int>(answer.topics[0].partitions.size())};
-  Q_ASSIGN_OR_RETURN(auto brokers, BrokersOf(client, timeout_ms));
-  BrokerClients clients(client.access(), std::move(brokers), timeout_ms);
+  Q_ASSIGN_OR_RETURN(BrokerClients clients, BrokerClients::Of(client, timeout_ms));
   for (const auto& [id, address] : clients.brokers()) {
     const absl::StatusOr<pb::Disks> disks = DisksAt(clients, id);
     if (!disks.ok()) continue;  // it is down
@@ -86,10 +83,7 @@ absl::StatusOr<std::vector<DisplacedTopic>> RestoreTopics(AdminClient& client,
   Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, timeout_ms + 1000));
   std::vector<DisplacedTopic> displaced;
   for (const auto& result : answer.topics) {
-    if (result.error_code != 0) {
-      return kafka::KafkaStatus(kafka::ErrorFromCode(result.error_code),
-                                result.error_message.value_or(""));
-    }
+    Q_RETURN_IF_ERROR(CheckAnswer(result));
     if (result.displaced_id.is_zero()) continue;
     displaced.push_back(
         {result.name.value_or(""), result.displaced_name.value_or(""), result.displaced_id});
@@ -102,10 +96,7 @@ namespace {
 // True once every replica of the topic that is up is in sync: then the logs of an older topic of
 // the name have left their places.
 absl::StatusOr<bool> IsInPlace(AdminClient& client, const std::string& topic, int timeout_ms) {
-  kafka::MetadataRequest request;
-  request.topics.emplace().emplace_back().name = topic;
-  request.allow_auto_topic_creation = false;
-  Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, timeout_ms));
+  Q_ASSIGN_OR_RETURN(const auto answer, MetadataOf(client, {topic}, timeout_ms));
   if (answer.topics.size() != 1 || answer.topics[0].error_code != 0) return false;
   const auto& partitions = answer.topics[0].partitions;
   return std::all_of(partitions.begin(), partitions.end(), [](const auto& partition) {

@@ -20,10 +20,7 @@ absl::StatusOr<std::vector<DescribedConfig>> DescribeConfigs(
     return absl::InternalError("the answer does not name " + resource);
   }
   auto& result = response.results[0];
-  if (result.error_code != 0) {
-    return kafka::KafkaStatus(kafka::ErrorFromCode(result.error_code),
-                              result.error_message.value_or(""));
-  }
+  Q_RETURN_IF_ERROR(CheckAnswer(result));
   return std::move(result.configs);
 }
 
@@ -39,6 +36,13 @@ absl::StatusOr<BrokerSettings> SettingsOfBrokers(BrokerClients& clients,
     for (const auto& config : configs) settings[config.name][id] = config.value.value_or("");
   }
   return settings;
+}
+
+absl::Status ChangeConfigs(AdminClient& client,
+                           const kafka::IncrementalAlterConfigsRequest& request, int timeout_ms) {
+  Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, timeout_ms));
+  for (const auto& result : answer.responses) Q_RETURN_IF_ERROR(CheckAnswer(result));
+  return absl::OkStatus();
 }
 
 }  // namespace quorate

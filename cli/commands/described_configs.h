@@ -14,6 +14,7 @@
 #include "absl/status/statusor.h"
 #include "cluster/group_view.h"
 #include "proto/kafka/messages/describe_configs.h"
+#include "proto/kafka/messages/incremental_alter_configs.h"
 
 namespace quorate {
 
@@ -32,5 +33,9 @@ absl::StatusOr<std::vector<DescribedConfig>> DescribeConfigs(
 using BrokerSettings = std::map<std::string, std::map<int32_t, std::string>>;
 absl::StatusOr<BrokerSettings> SettingsOfBrokers(BrokerClients& clients,
                                                  const std::vector<std::string>& keys);
+
+// Sends `request`. ERRORS: as AdminClient; the Kafka error of the first resource that is refused.
+absl::Status ChangeConfigs(AdminClient& client,
+                           const kafka::IncrementalAlterConfigsRequest& request, int timeout_ms);
 
 }  // namespace quorate

@@ -14,7 +14,7 @@ absl::StatusOr<std::vector<DiskLoad>> DiskLoadsAt(AdminClient& client, int timeo
   kafka::DescribeLogDirsRequest request;
   request.topics.reset();
   Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, timeout_ms));
-  Q_RETURN_IF_ERROR(kafka::KafkaStatus(kafka::ErrorFromCode(answer.error_code)));
+  Q_RETURN_IF_ERROR(CheckCode(answer.error_code));
   struct Place {
     size_t disk;
     int64_t bytes;

@@ -72,15 +72,6 @@ void Show(const std::vector<GroupLine>& groups, const GroupOptions& options) {
   PrintTable({"GROUP", "STATE", "PROTOCOL", "COORDINATOR"}, rows);
 }
 
-const GroupMemberView* ReaderOf(const GroupView& view, const PartitionName& name) {
-  const auto member =
-      std::find_if(view.members.begin(), view.members.end(), [&name](const auto& one) {
-        return std::find(one.partitions.begin(), one.partitions.end(), name) !=
-               one.partitions.end();
-      });
-  return member == view.members.end() ? nullptr : &*member;
-}
-
 json JsonOf(const GroupView& view) {
   json members = json::array();
   for (const GroupMemberView& member : view.members) {
@@ -96,7 +87,7 @@ json JsonOf(const GroupView& view) {
   }
   json positions = json::array();
   for (const auto& [name, position] : view.positions) {
-    const GroupMemberView* member = ReaderOf(view, name);
+    const GroupMemberView* member = view.ReaderOf(name);
     positions.push_back({{"topic", name.first},
                          {"partition", name.second},
                          {"committed_offset", position.committed},
@@ -126,7 +117,7 @@ void PrintMembers(const GroupView& view) {
 void PrintPositions(const GroupView& view) {
   std::vector<std::vector<std::string>> rows;
   for (const auto& [name, position] : view.positions) {
-    const GroupMemberView* member = ReaderOf(view, name);
+    const GroupMemberView* member = view.ReaderOf(name);
     rows.push_back({name.first, std::to_string(name.second), NumberOrNone(position.committed),
                     NumberOrNone(position.end), std::to_string(position.lag()),
                     member == nullptr ? "-" : member->client_id + " at " + member->host});

@@ -4,6 +4,7 @@
 
 #include "base/status_macros.h"
 #include "cli/commands/deleted_topics.h"
+#include "cli/commands/described_configs.h"
 #include "cli/commands/metadata_commands.h"
 #include "cli/commands/metadata_source.h"
 #include "cli/terminal/output.h"
@@ -30,13 +31,7 @@ absl::Status ApplySettings(AdminClient& client, const std::vector<OldSetting>& s
                            bool dry_run, int timeout_ms) {
   kafka::IncrementalAlterConfigsRequest request = RequestToSet(settings);
   request.validate_only = dry_run;
-  Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, timeout_ms));
-  for (const auto& result : answer.responses) {
-    if (result.error_code == 0) continue;
-    return kafka::KafkaStatus(kafka::ErrorFromCode(result.error_code),
-                              result.error_message.value_or(""));
-  }
-  return absl::OkStatus();
+  return ChangeConfigs(client, request, timeout_ms);
 }
 
 absl::Status DeleteTopics(AdminClient& client, const std::vector<std::string>& topics,

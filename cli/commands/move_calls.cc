@@ -6,6 +6,7 @@
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "cli/commands/metadata_source.h"
+#include "cluster/topic_metadata.h"
 #include "node/config/config_keys.h"
 #include "proto/kafka/messages/alter_partition_reassignments.h"
 #include "proto/kafka/messages/change_broker.h"
@@ -26,15 +27,9 @@ constexpr int kLaterMs = 1000;
 // A broker that takes longer to tell its sizes is left out.
 constexpr int kSpaceTimeoutMs = 5000;
 
-template <typename Answer>
-absl::Status StatusOf(const Answer& answer) {
-  return kafka::KafkaStatus(kafka::ErrorFromCode(answer.error_code),
-                            answer.error_message.value_or(""));
-}
-
 absl::Status Send(AdminClient& client, const kafka::AlterPartitionReassignmentsRequest& request) {
   Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, request.timeout_ms + kLaterMs));
-  Q_RETURN_IF_ERROR(StatusOf(answer));
+  Q_RETURN_IF_ERROR(CheckAnswer(answer));
   for (const auto& topic : answer.responses) {
     for (const auto& partition : topic.partitions) {
       const KafkaError error = kafka::ErrorFromCode(partition.error_code);
@@ -95,7 +90,7 @@ absl::Status MoveCalls::ChangeBroker(int32_t broker, BrokerChange change, bool v
   request.validate_only = validate_only;
   request.timeout_ms = client_.timeout_ms;
   Q_ASSIGN_OR_RETURN(const auto answer, client->Call(request, client_.timeout_ms + kLaterMs));
-  return StatusOf(answer);
+  return CheckAnswer(answer);
 }
 
 absl::Status MoveCalls::Move(
@@ -124,19 +119,17 @@ absl::StatusOr<OngoingMoves> MoveCalls::Moves() {
   kafka::ListPartitionReassignmentsRequest request;
   request.timeout_ms = client_.timeout_ms;
   Q_ASSIGN_OR_RETURN(const auto listed, client->Call(request, client_.timeout_ms + kLaterMs));
-  Q_RETURN_IF_ERROR(StatusOf(listed));
+  Q_RETURN_IF_ERROR(CheckAnswer(listed));
   OngoingMoves moves;
-  kafka::MetadataRequest states;
-  states.allow_auto_topic_creation = false;
-  states.topics.emplace();
+  std::vector<std::string> names;
   for (const auto& topic : listed.topics) {
-    states.topics->emplace_back().name = topic.name;
+    names.push_back(topic.name);
     for (const auto& partition : topic.partitions) {
       moves[{topic.name, partition.partition_index}] = {
           partition.adding_replicas, partition.removing_replicas, {}};
     }
   }
-  Q_ASSIGN_OR_RETURN(const auto told, client->Call(states, client_.timeout_ms));
+  Q_ASSIGN_OR_RETURN(const auto told, MetadataOf(*client, names, client_.timeout_ms));
   for (const auto& topic : told.topics) {
     for (const auto& partition : topic.partitions) {
       const auto move = moves.find({topic.name.value_or(""), partition.partition_index});

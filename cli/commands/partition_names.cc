@@ -9,6 +9,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "base/status_macros.h"
+#include "cluster/topic_metadata.h"
 #include "history/past_answers.h"
 #include "node/config/config_keys.h"
 #include "proto/kafka/messages/metadata.h"
@@ -41,10 +42,7 @@ absl::StatusOr<NamedPartitions> ParseNamedPartitions(std::string_view text) {
 
 absl::StatusOr<std::map<std::string, TopicPartitions>> TopicsOf(BrokerClients& clients) {
   Q_ASSIGN_OR_RETURN(AdminClient* const any, clients.Any());
-  kafka::MetadataRequest request;
-  request.topics.reset();  // all
-  request.allow_auto_topic_creation = false;
-  Q_ASSIGN_OR_RETURN(const auto answer, any->Call(request, clients.timeout_ms()));
+  Q_ASSIGN_OR_RETURN(const auto answer, MetadataOfAll(*any, clients.timeout_ms()));
   std::map<std::string, TopicPartitions> topics;
   for (const auto& topic : answer.topics) {
     TopicPartitions& out = topics[topic.name.value_or("")];

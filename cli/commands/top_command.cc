@@ -23,6 +23,7 @@
 #include "cli/terminal/table.h"
 #include "cli/terminal/terminal.h"
 #include "cli/terminal/text.h"
+#include "cluster/topic_metadata.h"
 #include "history/moment.h"
 #include "proto/kafka/messages/metadata.h"
 
@@ -67,12 +68,7 @@ TopSight::Group SumsOf(const GroupView& view) {
 
 // Of more than kMostGroups those with most lag, if the brokers tell that.
 std::vector<std::string> GroupsToWatch(BrokerClients& clients, size_t* left_out) {
-  std::vector<std::string> names;
-  for (const auto& [id, address] : clients.brokers()) {
-    const auto groups = GroupsAt(clients, id);
-    if (!groups.ok()) continue;  // it went just now
-    for (const auto& [name, state] : *groups) names.push_back(name);
-  }
+  std::vector<std::string> names = GroupNames(clients);
   if (names.size() <= kMostGroups) return names;
   pb::NodeQuestion question;
   question.mutable_read_flow()->set_groups(true);
@@ -91,13 +87,10 @@ std::vector<std::string> GroupsToWatch(BrokerClients& clients, size_t* left_out)
 absl::StatusOr<Sight> Look(const TopOptions& options) {
   const int timeout_ms = options.client.timeout_ms;
   Q_ASSIGN_OR_RETURN(const auto first, AdminClient::Connect(options.client.access, timeout_ms));
-  Q_ASSIGN_OR_RETURN(auto brokers, BrokersOf(*first, timeout_ms));
-  kafka::MetadataRequest request;
-  request.topics.reset();
-  request.allow_auto_topic_creation = false;
-  Q_ASSIGN_OR_RETURN(const auto metadata, first->Call(request, timeout_ms));
+  Q_ASSIGN_OR_RETURN(BrokerClients clients, BrokerClients::Of(*first, timeout_ms));
+  Q_ASSIGN_OR_RETURN(const auto metadata, MetadataOfAll(*first, timeout_ms));
   Sight sight;
-  sight.brokers = brokers.size();
+  sight.brokers = clients.brokers().size();
   std::map<PartitionName, GroupPlace> ends;
   ListedMoves moves;
   for (const auto& topic : metadata.topics) {
@@ -110,7 +103,7 @@ absl::StatusOr<Sight> Look(const TopOptions& options) {
       if (!topic.is_internal) ends[{topic.name.value_or(""), partition.partition_index}];
     }
   }
-  BrokerClients clients(options.client.access, std::move(brokers), timeout_ms);
+
   Q_RETURN_IF_ERROR(ReadEnds(clients, &ends));
   sight.flow.time = PosixClock().Now();
   for (const auto& [name, place] : ends) {

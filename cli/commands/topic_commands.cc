@@ -216,12 +216,11 @@ int AddPartitions(AdminClient& client, const TopicOptions& options, const std::s
 }  // namespace
 
 std::vector<std::string> RisksOf(AdminClient& client, const TopicOptions& options) {
-  auto brokers = BrokersOf(client, options.client.timeout_ms);
-  if (!brokers.ok()) return {};
-  BrokerClients clients(client.access(), *std::move(brokers), options.client.timeout_ms);
+  auto clients = BrokerClients::Of(client, options.client.timeout_ms);
+  if (!clients.ok()) return {};
   std::vector<std::string> lines;
-  const auto stakes = StakesOf(clients, options.topic);
-  const auto configs = KeepConfigsOf(clients, options.topic);
+  const auto stakes = StakesOf(*clients, options.topic);
+  const auto configs = KeepConfigsOf(*clients, options.topic);
   if (!stakes.ok() || !configs.ok()) return {};
   std::map<std::string, std::string> wanted = configs->values;
   for (const std::string& text : options.configs) {
@@ -235,7 +234,7 @@ std::vector<std::string> RisksOf(AdminClient& client, const TopicOptions& option
   const KeepRules after = KeepRules::Of(wanted);
   if (after.KeepLessThan(before)) {
     const auto excess =
-        ExcessOf(clients, stakes->partitions, before, after, PosixClock().WallNow());
+        ExcessOf(*clients, stakes->partitions, before, after, PosixClock().WallNow());
     lines.push_back(absl::StrFormat("keeps records: %s, in place of: %s%s", after.Text(),
                                     before.Text(),
                                     excess.ok() && excess->any() ? "; " + excess->Text() : ""));

@@ -33,10 +33,9 @@ int PreviewDeletion(AdminClient& client, const TopicOptions& options, const std:
   }
   PrintLine(absl::StrFormat("Would delete topic %s: %s%s", options.topic, ToString(*size),
                             options.now ? ", for good" : ""));
-  auto brokers = BrokersOf(client, options.client.timeout_ms);
-  if (!brokers.ok()) return kExitDone;
-  BrokerClients clients(client.access(), *std::move(brokers), options.client.timeout_ms);
-  const auto stakes = StakesOf(clients, options.topic);
+  auto clients = BrokerClients::Of(client, options.client.timeout_ms);
+  if (!clients.ok()) return kExitDone;
+  const auto stakes = StakesOf(*clients, options.topic);
   if (!stakes.ok()) return kExitDone;
   for (const std::string& line : InWords(*stakes, PosixClock().WallNow())) {
     PrintLine("  " + Printable(line));

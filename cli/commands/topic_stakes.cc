@@ -10,6 +10,7 @@
 #include "base/status_macros.h"
 #include "cli/commands/described_configs.h"
 #include "cli/commands/why.h"
+#include "cluster/topic_metadata.h"
 #include "history/disk_findings.h"
 #include "history/findings.h"
 #include "history/moment.h"
@@ -35,10 +36,7 @@ bool IsLess(int64_t a, int64_t b) { return a >= 0 && (b < 0 || a < b); }
 absl::StatusOr<std::vector<PartitionName>> PartitionsOf(BrokerClients& clients,
                                                         const std::string& topic) {
   Q_ASSIGN_OR_RETURN(AdminClient* const any, clients.Any());
-  kafka::MetadataRequest request;
-  request.topics.emplace().emplace_back().name = topic;
-  request.allow_auto_topic_creation = false;
-  Q_ASSIGN_OR_RETURN(const auto answer, any->Call(request, clients.timeout_ms()));
+  Q_ASSIGN_OR_RETURN(const auto answer, MetadataOf(*any, {topic}, clients.timeout_ms()));
   if (answer.topics.size() != 1) return absl::DataLossError("the answer does not name the topic");
   Q_RETURN_IF_ERROR(CheckCode(answer.topics[0].error_code));
   std::vector<PartitionName> partitions;

@@ -14,6 +14,7 @@
 #include "cli/commands/topic_options.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
+#include "cluster/topic_metadata.h"
 #include "proto/kafka/error.h"
 #include "proto/kafka/messages/describe_configs.h"
 #include "proto/kafka/messages/describe_topic_partitions.h"
@@ -34,10 +35,7 @@ constexpr int8_t kSourceTopic = 1;
 absl::StatusOr<std::map<std::string, Topic>> FindTopics(AdminClient& client,
                                                         const TopicOptions& options) {
   Q_ASSIGN_OR_RETURN(const NamePattern pattern, NamePattern::Of(options.topic));
-  kafka::MetadataRequest request;
-  request.topics.reset();
-  request.allow_auto_topic_creation = false;
-  Q_ASSIGN_OR_RETURN(auto response, client.Call(request, options.client.timeout_ms));
+  Q_ASSIGN_OR_RETURN(auto response, MetadataOfAll(client, options.client.timeout_ms));
   std::map<std::string, Topic> topics;
   for (Topic& topic : response.topics) {
     const std::string name = topic.name.value_or("");

@@ -18,6 +18,7 @@
 #include "cli/terminal/table.h"
 #include "cli/terminal/text.h"
 #include "cluster/group_view.h"
+#include "cluster/topic_metadata.h"
 #include "node/config/config_keys.h"
 #include "proto/kafka/error.h"
 #include "proto/kafka/messages/delete_records.h"
@@ -48,10 +49,8 @@ absl::StatusOr<int64_t> ParseBefore(const std::string& text) {
 absl::StatusOr<std::map<std::string, std::vector<int32_t>>> ByLeader(const TopicOptions& options) {
   Q_ASSIGN_OR_RETURN(const auto client,
                      AdminClient::Connect(options.client.access, options.client.timeout_ms));
-  kafka::MetadataRequest request;
-  request.topics.emplace().emplace_back().name = options.topic;
-  request.allow_auto_topic_creation = false;
-  Q_ASSIGN_OR_RETURN(const auto answer, client->Call(request, options.client.timeout_ms));
+  Q_ASSIGN_OR_RETURN(const auto answer,
+                     MetadataOf(*client, {options.topic}, options.client.timeout_ms));
   if (answer.topics.size() != 1) return absl::InternalError("the answer does not name the topic");
   const auto& topic = answer.topics[0];
   if (topic.error_code != 0) return kafka::KafkaStatus(kafka::ErrorFromCode(topic.error_code));
@@ -220,14 +219,15 @@ int PreviewTrim(const TopicOptions& options, int64_t before, const std::string& 
   const auto preview = [&]() -> absl::Status {
     Q_ASSIGN_OR_RETURN(const auto client,
                        AdminClient::Connect(options.client.access, options.client.timeout_ms));
-    Q_ASSIGN_OR_RETURN(auto brokers, BrokersOf(*client, options.client.timeout_ms));
+    Q_ASSIGN_OR_RETURN(BrokerClients clients,
+                       BrokerClients::Of(*client, options.client.timeout_ms));
     Q_ASSIGN_OR_RETURN(const auto leaders, ByLeader(options));
     Q_RETURN_IF_ERROR(CheckPolicy(*client, options));
     std::vector<int32_t> partitions;
     for (const auto& [leader, led] : leaders) {
       partitions.insert(partitions.end(), led.begin(), led.end());
     }
-    BrokerClients clients(options.client.access, std::move(brokers), options.client.timeout_ms);
+
     Q_ASSIGN_OR_RETURN(auto previews, Preview(clients, before, options, partitions));
     const bool all_asked = AddReaders(clients, options.topic, &previews);
     Print(previews, all_asked, options);

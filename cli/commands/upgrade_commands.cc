@@ -87,16 +87,14 @@ std::string WaitsOf(const Restarts& restarts) {
 // Brokers of the version before end the connection: the others are asked.
 absl::StatusOr<kafka::UpgradeResponse> Ask(const ClientOptions& client, bool finish, bool dry_run) {
   Q_ASSIGN_OR_RETURN(const auto first, AdminClient::Connect(client.access, client.timeout_ms));
-  Q_ASSIGN_OR_RETURN(const auto brokers, BrokersOf(*first, client.timeout_ms));
-  BrokerClients clients(client.access, brokers, client.timeout_ms);
+  Q_ASSIGN_OR_RETURN(BrokerClients clients, BrokerClients::Of(*first, client.timeout_ms));
   const kafka::UpgradeRequest request{finish, dry_run, client.timeout_ms};
-  for (const auto& [id, address] : brokers) {
+  for (const auto& [id, address] : clients.brokers()) {
     const absl::StatusOr<AdminClient*> broker = clients.At(id);
     if (!broker.ok()) continue;
     auto answer = (*broker)->Call(request, client.timeout_ms + 1000);
     if (!answer.ok()) continue;
-    Q_RETURN_IF_ERROR(kafka::KafkaStatus(kafka::ErrorFromCode(answer->error_code),
-                                         answer->error_message.value_or("")));
+    Q_RETURN_IF_ERROR(CheckAnswer(*answer));
     return answer;
   }
   return absl::FailedPreconditionError("no broker runs this version yet");

@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "cli/commands/as_node.h"
+#include "cli/commands/ask_once.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/offset_goal.h"
 #include "cli/terminal/command_line.h"
@@ -44,10 +45,7 @@ std::string MechanismName(int8_t number) {
 
 int ListUsers(const UserOptions& options) {
   constexpr char kWhat[] = "users not listed";
-  const auto client = AdminClient::Connect(options.client.access, options.client.timeout_ms);
-  if (!client.ok()) return ReportUnreached(kWhat, client.status(), options.client);
-  const auto response =
-      (*client)->Call(kafka::DescribeUserScramCredentialsRequest(), options.client.timeout_ms);
+  const auto response = AskOnce(options.client, kafka::DescribeUserScramCredentialsRequest());
   if (!response.ok()) return ReportUnreached(kWhat, response.status(), options.client);
   if (response->error_code != 0) {
     return ReportKafkaError(kWhat, response->error_code, response->error_message.value_or(""));
@@ -68,19 +66,6 @@ int ListUsers(const UserOptions& options) {
     PrintLine(json{{"schema", "quorate.user.list/1"}, {"users", users}}.dump(2));
   } else {
     PrintTable({"USER", "LOGS IN BY"}, rows);
-  }
-  return kExitDone;
-}
-
-int Alter(const UserOptions& options, const char* what,
-          const kafka::AlterUserScramCredentialsRequest& request) {
-  const auto client = AdminClient::Connect(options.client.access, options.client.timeout_ms);
-  if (!client.ok()) return ReportUnreached(what, client.status(), options.client);
-  const auto response = (*client)->Call(request, options.client.timeout_ms);
-  if (!response.ok()) return ReportUnreached(what, response.status(), options.client);
-  for (const auto& result : response->results) {
-    if (result.error_code == 0) continue;
-    return ReportKafkaError(what, result.error_code, result.error_message.value_or(""));
   }
   return kExitDone;
 }
@@ -135,7 +120,7 @@ int ReplacePassword(const UserOptions& options, const char* what, const std::str
     change.salt = SharedBytes::Copy(salt);
     change.salted_password =
         SharedBytes::FromString(SaltedPassword(mechanism, password, salt, kLeastScramIterations));
-    if (const int code = Alter(options, what, request); code != kExitDone) return code;
+    if (const int code = ChangeOnce(options.client, what, request); code != kExitDone) return code;
   }
   return kExitDone;
 }
@@ -184,7 +169,7 @@ int DeleteUser(const UserOptions& options) {
       request.deletions.push_back({options.name, one.mechanism});
     }
   }
-  return Alter(options, kWhat, request);
+  return ChangeOnce(options.client, kWhat, request);
 }
 
 }  // namespace

@@ -64,8 +64,7 @@ std::optional<WhyFinding> WithoutController(AdminClient& client, int timeout_ms)
 
 absl::StatusOr<BrokerClients> Connect(const ClientOptions& options) {
   Q_ASSIGN_OR_RETURN(const auto client, AdminClient::Connect(options.access, options.timeout_ms));
-  Q_ASSIGN_OR_RETURN(auto brokers, BrokersOf(*client, options.timeout_ms));
-  return BrokerClients(options.access, std::move(brokers), options.timeout_ms);
+  return BrokerClients::Of(*client, options.timeout_ms);
 }
 
 // The metadata log, open for as long as questions are asked.

@@ -6,6 +6,7 @@
 #include "absl/strings/numbers.h"
 #include "base/status_macros.h"
 #include "cli/commands/described_configs.h"
+#include "cluster/topic_metadata.h"
 #include "history/first_use_findings.h"
 #include "proto/kafka/messages/describe_cluster.h"
 #include "proto/kafka/messages/metadata.h"
@@ -16,11 +17,9 @@ namespace {
 // The topics that nobody has needed yet.
 absl::StatusOr<std::vector<FirstUse>> NotMadeYet(BrokerClients& clients) {
   Q_ASSIGN_OR_RETURN(AdminClient* const any, clients.Any());
-  kafka::MetadataRequest request;
-  request.allow_auto_topic_creation = false;
-  auto& topics = request.topics.emplace();
-  for (const FirstUse& use : kFirstUses) topics.emplace_back().name = std::string(use.topic);
-  Q_ASSIGN_OR_RETURN(const auto answer, any->Call(request, clients.timeout_ms()));
+  std::vector<std::string> topics;
+  for (const FirstUse& use : kFirstUses) topics.emplace_back(use.topic);
+  Q_ASSIGN_OR_RETURN(const auto answer, MetadataOf(*any, topics, clients.timeout_ms()));
   std::vector<FirstUse> absent;
   for (const FirstUse& use : kFirstUses) {
     const bool there = std::any_of(

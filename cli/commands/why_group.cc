@@ -68,13 +68,8 @@ std::string Name(const PartitionName& name) {
 }
 
 std::string OwnerOf(const GroupView& view, const PartitionName& partition) {
-  for (const GroupMemberView& member : view.members) {
-    const auto& theirs = member.partitions;
-    if (std::find(theirs.begin(), theirs.end(), partition) != theirs.end()) {
-      return absl::StrFormat("%s at %s", member.client_id, member.host);
-    }
-  }
-  return "";
+  const GroupMemberView* const member = view.ReaderOf(partition);
+  return member == nullptr ? "" : absl::StrFormat("%s at %s", member->client_id, member->host);
 }
 
 // A partition that waits, and did not get on while it was watched.
@@ -301,16 +296,6 @@ void AddWaiting(const WatchedGroup& group, WhyFindings* findings) {
                     "max.poll.interval.ms";
   finding.next = ReasonOf(Event::NOT_BACK).help;
   findings->push_back(std::move(finding));
-}
-
-std::vector<std::string> GroupNames(BrokerClients& clients) {
-  std::vector<std::string> names;
-  for (const auto& [id, address] : clients.brokers()) {
-    const auto groups = GroupsAt(clients, id);
-    if (!groups.ok()) continue;
-    for (const auto& [group, state] : *groups) names.push_back(group);
-  }
-  return names;
 }
 
 }  // namespace

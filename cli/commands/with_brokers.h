@@ -20,10 +20,9 @@ int WithBrokers(const ClientOptions& options, std::string_view what, Action acti
   const absl::StatusOr<std::unique_ptr<AdminClient>> client =
       AdminClient::Connect(options.access, options.timeout_ms);
   if (!client.ok()) return ReportUnreached(what, client.status(), options);
-  auto brokers = BrokersOf(**client, options.timeout_ms);
-  if (!brokers.ok()) return ReportUnreached(what, brokers.status(), options);
-  BrokerClients clients(options.access, *std::move(brokers), options.timeout_ms);
-  return action(clients);
+  auto clients = BrokerClients::Of(**client, options.timeout_ms);
+  if (!clients.ok()) return ReportUnreached(what, clients.status(), options);
+  return action(*clients);
 }
 
 }  // namespace quorate
