@@ -38,8 +38,7 @@ WhyFinding FindingOf(const UnreadLoss& loss) {
 absl::Status ExplainDeletions(MetadataPast* past, WallMillis now, WhyFindings* findings) {
   const auto is_asked = [](const WhyFinding& finding) { return !finding.topic.empty(); };
   if (std::none_of(findings->begin(), findings->end(), is_asked)) return absl::OkStatus();
-  Q_ASSIGN_OR_RETURN(PastWalk walk, past->From(std::nullopt, RecordFocus(StatePath())));
-  Q_RETURN_IF_ERROR(walk.GoTo(std::nullopt));
+  Q_ASSIGN_OR_RETURN(PastWalk walk, past->WalkTo(std::nullopt, RecordFocus(StatePath())));
   for (WhyFinding& finding : *findings) {
     if (!is_asked(finding)) continue;
     std::optional<SettingOrigin> newest;

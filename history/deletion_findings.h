@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 
 #include "absl/status/status.h"
@@ -25,6 +26,25 @@ struct UnreadLoss {
   int64_t begin = 0;
 };
 WhyFinding FindingOf(const UnreadLoss& loss);
+
+// The records of `topic`, or of any if that is "", that were deleted before the group read them: a
+// finding for each topic. `Group` is what the tools, or the console, know of a group.
+template <typename Group>
+WhyFindings DeletedUnread(const Group& group, const std::string& topic) {
+  std::map<std::string, UnreadLoss> losses;  // by topic
+  for (const auto& [name, position] : group.positions) {
+    if (position.lost() == 0 || (!topic.empty() && name.first != topic)) continue;
+    const auto [loss, is_new] = losses.try_emplace(name.first);
+    if (is_new) {
+      loss->second = {group.id,    !group.members.empty(), name.first,    0,
+                      name.second, position.committed,     position.begin};
+    }
+    loss->second.records += position.lost();
+  }
+  WhyFindings findings;
+  for (const auto& [name, loss] : losses) findings.push_back(FindingOf(loss));
+  return findings;
+}
 
 // Names the settings behind findings that have a `topic`, who made them, and what takes them back.
 // A setting that was changed within a day is trouble now, whoever reads; unless the records are

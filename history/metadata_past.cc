@@ -176,6 +176,12 @@ absl::StatusOr<PastWalk> MetadataPast::From(std::optional<LogIndex> index, Recor
   return walk;
 }
 
+absl::StatusOr<PastWalk> MetadataPast::WalkTo(std::optional<LogIndex> index, RecordFocus focus) {
+  Q_ASSIGN_OR_RETURN(PastWalk walk, From(index, std::move(focus)));
+  Q_RETURN_IF_ERROR(walk.GoTo(index));
+  return walk;
+}
+
 absl::StatusOr<PastWalk> MetadataPast::FromOldest(const RecordFocus& focus) {
   while (true) {
     const KnownSince since = known_since_;

@@ -115,6 +115,8 @@ class MetadataPast {
   // ERRORS: kOutOfRange ("known since ..."); kDataLoss if no state is known at all; as FileSystem
   // and Replay.
   absl::StatusOr<PastWalk> From(std::optional<LogIndex> index, RecordFocus focus);
+  // From, and on to the state before `index`. ERRORS: as From and PastWalk::GoTo.
+  absl::StatusOr<PastWalk> WalkTo(std::optional<LogIndex> index, RecordFocus focus);
   // Begins at known_since(). ERRORS: as From.
   absl::StatusOr<PastWalk> FromOldest(const RecordFocus& focus);
 

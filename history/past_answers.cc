@@ -117,8 +117,7 @@ absl::StatusOr<PastState> StateBefore(MetadataPast* past, std::optional<LogIndex
                                       const StatePath& path) {
   const bool list = path.parts().empty() || path == StatePath({"topics"});
   Q_ASSIGN_OR_RETURN(PastWalk walk,
-                     past->From(index, list ? RecordFocus::OnLists() : RecordFocus(path)));
-  Q_RETURN_IF_ERROR(walk.GoTo(index));
+                     past->WalkTo(index, list ? RecordFocus::OnLists() : RecordFocus(path)));
   std::vector<StatePart> parts = PartsAt(walk.image(), path);
   if (parts.empty() && !MayBeEmpty(path)) return MissingPart(past, walk, path);
   return PastState{PlaceOf(walk), std::move(parts)};
@@ -136,8 +135,7 @@ absl::StatusOr<PastDiff> DiffBetween(MetadataPast* past, std::optional<LogIndex>
   if (!later && path.parts().empty()) {
     Q_ASSIGN_OR_RETURN(focus, FocusOnChanges(past, from.value_or(LogIndex(INT64_MAX)), &to));
   }
-  Q_ASSIGN_OR_RETURN(PastWalk walk, past->From(from, std::move(focus)));
-  Q_RETURN_IF_ERROR(walk.GoTo(from));
+  Q_ASSIGN_OR_RETURN(PastWalk walk, past->WalkTo(from, std::move(focus)));
   const auto before = std::make_shared<const MetadataImage>(walk.image());
   PastDiff diff;
   diff.from = PlaceOf(walk);
@@ -183,8 +181,7 @@ absl::StatusOr<std::vector<PastDecision>> DecisionsOn(MetadataPast* past, const 
   Q_RETURN_IF_ERROR(past->Backwards(
       index, [&focus] { return focus; }, look));
   if (decisions.empty() && !there_at_first && !MayBeEmpty(path)) {
-    Q_ASSIGN_OR_RETURN(PastWalk walk, past->From(index, focus));
-    Q_RETURN_IF_ERROR(walk.GoTo(index));
+    Q_ASSIGN_OR_RETURN(PastWalk walk, past->WalkTo(index, focus));
     return MissingPart(past, walk, path);
   }
   return decisions;

@@ -101,8 +101,7 @@ absl::StatusOr<Timeline> LatestDecisions(MetadataPast* past, const WantedRecords
         }));
         return true;
       }));
-  Q_ASSIGN_OR_RETURN(PastWalk walk, past->From(first, std::move(focus)));
-  Q_RETURN_IF_ERROR(walk.GoTo(first));
+  Q_ASSIGN_OR_RETURN(PastWalk walk, past->WalkTo(first, std::move(focus)));
   const LogIndex end = found.rbegin()->second.batch->end();
   const auto take = [&found](const PastChange& change) {
     const auto decision = found.find(change.batch.first());

@@ -184,8 +184,7 @@ absl::Status FindBeginnings(MetadataPast* past, const MetadataImage& image, Trou
 }
 
 absl::StatusOr<Troubles> FindTroubles(MetadataPast* past, const std::string& topic) {
-  Q_ASSIGN_OR_RETURN(PastWalk walk, past->From(std::nullopt, RecordFocus(StatePath())));
-  Q_RETURN_IF_ERROR(walk.GoTo(std::nullopt));
+  Q_ASSIGN_OR_RETURN(PastWalk walk, past->WalkTo(std::nullopt, RecordFocus(StatePath())));
   Troubles troubles = TroublesIn(walk.image());
   std::stable_partition(troubles.partitions.begin(), troubles.partitions.end(),
                         [&topic](const PartitionTrouble& one) { return one.IsOf(topic); });

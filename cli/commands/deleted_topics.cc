@@ -45,17 +45,13 @@ std::string ToString(const TopicSize& size) {
 }
 
 absl::StatusOr<std::vector<DeletedTopicView>> ReadDeletedTopics(const ClientOptions& client) {
-  MetadataAddress place;
-  place.client = client;
-  Q_ASSIGN_OR_RETURN(const MetadataSource source, OpenMetadataSource(place));
-  Q_ASSIGN_OR_RETURN(const auto past, MetadataPast::Open(source.files.get(), source.directory));
+  Q_ASSIGN_OR_RETURN(const auto past, OpenPast({"", client}));
   return DeletedTopicsIn(past.get());
 }
 
 absl::StatusOr<std::vector<DeletedTopicView>> DeletedTopicsIn(MetadataPast* past) {
   const StatePath path({"deleted_topic"});
-  Q_ASSIGN_OR_RETURN(PastWalk walk, past->From(std::nullopt, RecordFocus(path)));
-  Q_RETURN_IF_ERROR(walk.GoTo(std::nullopt));
+  Q_ASSIGN_OR_RETURN(PastWalk walk, past->WalkTo(std::nullopt, RecordFocus(path)));
   std::vector<DeletedTopicView> topics;
   for (const pb::DeletedTopicRecord& topic : DeletedTopics(walk.image())) {
     topics.push_back({topic.name(), Uuid::FromBytes(topic.topic_id()), topic.partitions_size(),

@@ -323,8 +323,7 @@ absl::StatusOr<std::map<std::string, std::map<std::string, std::string>>> NewRul
   Q_ASSIGN_OR_RETURN(const auto from, past->Find(yesterday));
   std::map<std::string, std::map<std::string, std::string>> before;
   if (!from) return before;
-  Q_ASSIGN_OR_RETURN(PastWalk walk, past->From(from, RecordFocus(StatePath())));
-  Q_RETURN_IF_ERROR(walk.GoTo(from));
+  Q_ASSIGN_OR_RETURN(PastWalk walk, past->WalkTo(from, RecordFocus(StatePath())));
   std::map<Uuid, std::map<std::string, std::string>> first;
   for (const auto& [id, topic] : walk.image().topics()) {
     first[id] = RulesIn(walk.image(), topic.name);
@@ -380,10 +379,8 @@ absl::Status LookAtRules(MetadataPast* past, const MetadataImage& image, BrokerC
 void LookAtMetadata(const MetadataAddress& place, BrokerClients& clients, WhyFindings* findings,
                     std::vector<std::string>* missing) {
   const auto look = [&]() -> absl::Status {
-    Q_ASSIGN_OR_RETURN(const MetadataSource source, OpenMetadataSource(place));
-    Q_ASSIGN_OR_RETURN(const auto past, MetadataPast::Open(source.files.get(), source.directory));
-    Q_ASSIGN_OR_RETURN(PastWalk walk, past->From(std::nullopt, RecordFocus(StatePath())));
-    Q_RETURN_IF_ERROR(walk.GoTo(std::nullopt));
+    Q_ASSIGN_OR_RETURN(const auto past, OpenPast(place));
+    Q_ASSIGN_OR_RETURN(PastWalk walk, past->WalkTo(std::nullopt, RecordFocus(StatePath())));
     LookAtTopics(walk.image(), findings);
     LookAtBalance(walk.image(), findings);
     return LookAtRules(past.get(), walk.image(), clients, findings, missing);

@@ -109,6 +109,11 @@ int MetadataExitCode(const std::string& command, const absl::Status& status) {
   return absl::IsDataLoss(status) ? +kExitProblemsFound : code;
 }
 
+int QuestionExitCode(const std::string& command, const absl::Status& status) {
+  const int code = MetadataExitCode(command, status);
+  return absl::IsInvalidArgument(status) ? +kExitUsage : code;
+}
+
 WallMillis WallNow() { return PosixClock().WallNow(); }
 
 void RegisterMetadataCommands(Command app) {

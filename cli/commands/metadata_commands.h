@@ -20,6 +20,8 @@ void RegisterMetadataShellCommand(Command metadata);      // shell
 
 // Reports `status`, if it is none, and returns the exit code: kExitProblemsFound for damage.
 int MetadataExitCode(const std::string& command, const absl::Status& status);
+// The same where kInvalidArgument means that the question was put wrongly: kExitUsage.
+int QuestionExitCode(const std::string& command, const absl::Status& status);
 
 // Now, by this machine's clock.
 WallMillis WallNow();

@@ -381,9 +381,7 @@ void RegisterMetadataLogCommand(Command metadata) {
   log.AddFlag("-f,--follow", &options->follow, "Go on with what comes, until Ctrl-C");
   AddRecordOutput(log, &options->output);
   log.OnRun([options] {
-    const absl::Status status = LogPrinter(*options).Run();
-    const int code = MetadataExitCode("metadata log", status);
-    if (absl::IsInvalidArgument(status)) return +kExitUsage;  // no such moment
+    const int code = QuestionExitCode("metadata log", LogPrinter(*options).Run());
     return code == kExitDone && Interrupted() ? +kExitInterrupted : code;
   });
   log.Footer(

@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "cli/commands/metadata_commands.h"
@@ -71,10 +72,7 @@ void PrintParts(const std::vector<StatePart>& parts) {
     std::vector<std::string> names = {"PATH"};
     std::vector<std::string> row = {part.path.ToShortString()};
     for (const PartField& field : part.fields) {
-      std::string name = field.words.empty() ? field.name : field.words;
-      std::transform(name.begin(), name.end(), name.begin(),
-                     [](char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c; });
-      names.push_back(std::move(name));
+      names.push_back(absl::AsciiStrToUpper(field.words.empty() ? field.name : field.words));
       row.push_back(ToString(field.value));
     }
     if (names != header) {
@@ -91,8 +89,7 @@ void PrintParts(const std::vector<StatePart>& parts) {
 absl::Status Cat(const QuestionOptions& options) {
   Q_ASSIGN_OR_RETURN(const StatePath path, StatePath::Parse(options.path));
   Q_ASSIGN_OR_RETURN(const Moment moment, ParseMoment(options.at, WallNow()));
-  Q_ASSIGN_OR_RETURN(const MetadataSource source, OpenMetadataSource(options.place));
-  Q_ASSIGN_OR_RETURN(const auto past, MetadataPast::Open(source.files.get(), source.directory));
+  Q_ASSIGN_OR_RETURN(const auto past, OpenPast(options.place));
   Q_ASSIGN_OR_RETURN(const std::optional<LogIndex> index, past->Find(moment));
   Q_ASSIGN_OR_RETURN(const PastState state, StateBefore(past.get(), index, path));
   if (!options.json()) {
@@ -168,8 +165,7 @@ absl::Status Diff(const QuestionOptions& options) {
   Q_ASSIGN_OR_RETURN(const Moment from_moment, ParseMoment(options.from, now));
   Q_ASSIGN_OR_RETURN(const Moment to_moment,
                      ParseMoment(options.to.empty() ? "now" : options.to, now));
-  Q_ASSIGN_OR_RETURN(const MetadataSource source, OpenMetadataSource(options.place));
-  Q_ASSIGN_OR_RETURN(const auto past, MetadataPast::Open(source.files.get(), source.directory));
+  Q_ASSIGN_OR_RETURN(const auto past, OpenPast(options.place));
   Q_ASSIGN_OR_RETURN(const std::optional<LogIndex> to, past->Find(to_moment));
   absl::StatusOr<std::optional<LogIndex>> from = past->Find(from_moment);
   const bool cut_short = absl::IsOutOfRange(from.status());
@@ -221,8 +217,7 @@ absl::Status Blame(const QuestionOptions& options) {
   if (options.path.empty()) return absl::InvalidArgumentError("what to tell about is missing");
   Q_ASSIGN_OR_RETURN(const StatePath path, StatePath::Parse(options.path));
   Q_ASSIGN_OR_RETURN(const Moment moment, ParseMoment(options.at, WallNow()));
-  Q_ASSIGN_OR_RETURN(const MetadataSource source, OpenMetadataSource(options.place));
-  Q_ASSIGN_OR_RETURN(const auto past, MetadataPast::Open(source.files.get(), source.directory));
+  Q_ASSIGN_OR_RETURN(const auto past, OpenPast(options.place));
   Q_ASSIGN_OR_RETURN(const std::optional<LogIndex> index, past->Find(moment));
   Q_ASSIGN_OR_RETURN(const std::vector<PastDecision> history,
                      DecisionsOn(past.get(), path, options.count, index));
@@ -245,9 +240,7 @@ void AddQuestion(Command command, const std::shared_ptr<QuestionOptions>& option
   AddTableOutput(command, &options->output);
   command.OnRun([options, name, words, answer] {
     TakeDirectory(&options->place, words);
-    const absl::Status status = answer(*options);
-    const int code = MetadataExitCode("metadata " + name, status);
-    return absl::IsInvalidArgument(status) ? +kExitUsage : code;
+    return QuestionExitCode("metadata " + name, answer(*options));
   });
 }
 

@@ -37,11 +37,6 @@ void AddPath(const StatePath& path, Words* command) {
   if (!path.parts().empty()) command->push_back(path.ToString());
 }
 
-int Refuse(const char* verb, const absl::Status& status) {
-  const int code = MetadataExitCode(verb, status);
-  return absl::IsInvalidArgument(status) ? +kExitUsage : code;
-}
-
 }  // namespace
 
 std::optional<std::vector<std::string>> WordsOf(std::string_view line) {
@@ -85,7 +80,8 @@ const std::vector<MetadataShell::Verb>& MetadataShell::Verbs() {
 
 int MetadataShell::Run(std::string_view line) {
   const std::optional<Words> words = WordsOf(line);
-  if (!words) return Refuse("metadata shell", absl::InvalidArgumentError("a quote does not end"));
+  if (!words)
+    return QuestionExitCode("metadata shell", absl::InvalidArgumentError("a quote does not end"));
   if (words->empty() || (*words)[0].starts_with('#')) return kExitDone;
   for (const Verb& verb : Verbs()) {
     if ((*words)[0] != verb.name) continue;
@@ -93,8 +89,9 @@ int MetadataShell::Run(std::string_view line) {
     FlushOutput();
     return code;
   }
-  return Refuse("metadata shell", absl::InvalidArgumentError(absl::StrFormat(
-                                      "there is no command '%s'; help lists them", (*words)[0])));
+  return QuestionExitCode("metadata shell",
+                          absl::InvalidArgumentError(absl::StrFormat(
+                              "there is no command '%s'; help lists them", (*words)[0])));
 }
 
 std::string MetadataShell::Prompt() const {
@@ -127,14 +124,12 @@ absl::StatusOr<StatePath> MetadataShell::Resolve(std::string_view typed) const {
 }
 
 absl::StatusOr<Words> MetadataShell::NamesAt(const StatePath& path) const {
-  Q_ASSIGN_OR_RETURN(const MetadataSource source, OpenMetadataSource(place_));
-  Q_ASSIGN_OR_RETURN(const auto past, MetadataPast::Open(source.files.get(), source.directory));
+  Q_ASSIGN_OR_RETURN(const auto past, OpenPast(place_));
   Q_ASSIGN_OR_RETURN(const Moment moment, ParseMoment(at_.empty() ? "now" : at_, WallNow()));
   Q_ASSIGN_OR_RETURN(const std::optional<LogIndex> index, past->Find(moment));
   const bool is_list = path.parts().size() < 2;
   Q_ASSIGN_OR_RETURN(PastWalk walk,
-                     past->From(index, is_list ? RecordFocus::OnLists() : RecordFocus(path)));
-  Q_RETURN_IF_ERROR(walk.GoTo(index));
+                     past->WalkTo(index, is_list ? RecordFocus::OnLists() : RecordFocus(path)));
   Words names = NamesBelow(walk.image(), path);
   // Says where it went, if it is not there.
   if (names.empty()) Q_RETURN_IF_ERROR(StateBefore(past.get(), index, path).status());
@@ -143,18 +138,18 @@ absl::StatusOr<Words> MetadataShell::NamesAt(const StatePath& path) const {
 
 int MetadataShell::List(const Words& arguments) {
   const absl::StatusOr<StatePath> path = Resolve(arguments.empty() ? "" : arguments[0]);
-  if (!path.ok()) return Refuse("ls", path.status());
+  if (!path.ok()) return QuestionExitCode("ls", path.status());
   const absl::StatusOr<Words> names = NamesAt(*path);
-  if (!names.ok()) return Refuse("ls", names.status());
+  if (!names.ok()) return QuestionExitCode("ls", names.status());
   for (const std::string& name : *names) PrintLine(name);
   return kExitDone;
 }
 
 int MetadataShell::Enter(const Words& arguments) {
   const absl::StatusOr<StatePath> path = Resolve(arguments.empty() ? "/" : arguments[0]);
-  if (!path.ok()) return Refuse("cd", path.status());
+  if (!path.ok()) return QuestionExitCode("cd", path.status());
   if (const absl::Status status = NamesAt(*path).status(); !status.ok())
-    return Refuse("cd", status);
+    return QuestionExitCode("cd", status);
   path_ = *path;
   return kExitDone;
 }
@@ -163,16 +158,14 @@ int MetadataShell::GoTo(const Words& arguments) {
   const auto find = [&]() -> absl::StatusOr<std::optional<LogIndex>> {
     if (arguments.empty()) return std::optional<LogIndex>();
     Q_ASSIGN_OR_RETURN(const Moment moment, ParseMoment(absl::StrJoin(arguments, " "), WallNow()));
-    Q_ASSIGN_OR_RETURN(const MetadataSource source, OpenMetadataSource(place_));
-    Q_ASSIGN_OR_RETURN(const auto past, MetadataPast::Open(source.files.get(), source.directory));
+    Q_ASSIGN_OR_RETURN(const auto past, OpenPast(place_));
     Q_ASSIGN_OR_RETURN(const std::optional<LogIndex> index, past->Find(moment));
-    Q_ASSIGN_OR_RETURN(PastWalk walk, past->From(index, RecordFocus()));
-    Q_RETURN_IF_ERROR(walk.GoTo(index));
+    Q_ASSIGN_OR_RETURN(PastWalk walk, past->WalkTo(index, RecordFocus()));
     if (index) PrintLine(ToString(PlaceOf(walk)));
     return index;
   };
   const absl::StatusOr<std::optional<LogIndex>> index = find();
-  if (!index.ok()) return Refuse("at", index.status());
+  if (!index.ok()) return QuestionExitCode("at", index.status());
   at_ = *index ? std::to_string((*index)->value()) : "";
   return kExitDone;
 }
@@ -192,34 +185,27 @@ int MetadataShell::RunCommand(Words words) const {
   return line.Run(std::move(all));
 }
 
-int MetadataShell::Cat(const Words& arguments) {
+int MetadataShell::RunAboutPath(const char* verb, const Words& arguments) const {
   auto [words, options] = SplitOptions(arguments);
   const absl::StatusOr<StatePath> path = Resolve(words.empty() ? "" : words[0]);
-  if (!path.ok()) return Refuse("cat", path.status());
-  Words command = {"cat"};
+  if (!path.ok()) return QuestionExitCode(verb, path.status());
+  Words command = {verb};
   AddPath(*path, &command);
   if (!at_.empty()) command.push_back("--at=" + at_);
   command.insert(command.end(), options.begin(), options.end());
   return RunCommand(std::move(command));
 }
 
-int MetadataShell::Blame(const Words& arguments) {
-  auto [words, options] = SplitOptions(arguments);
-  const absl::StatusOr<StatePath> path = Resolve(words.empty() ? "" : words[0]);
-  if (!path.ok()) return Refuse("blame", path.status());
-  Words command = {"blame"};
-  AddPath(*path, &command);
-  if (!at_.empty()) command.push_back("--at=" + at_);
-  command.insert(command.end(), options.begin(), options.end());
-  return RunCommand(std::move(command));
-}
+int MetadataShell::Cat(const Words& arguments) { return RunAboutPath("cat", arguments); }
+
+int MetadataShell::Blame(const Words& arguments) { return RunAboutPath("blame", arguments); }
 
 int MetadataShell::Diff(const Words& arguments) {
   auto [words, options] = SplitOptions(arguments);
   Words command = {"diff"};
   if (!words.empty()) {
     const absl::StatusOr<StatePath> path = Resolve(words.size() < 3 ? "" : words[2]);
-    if (!path.ok()) return Refuse("diff", path.status());
+    if (!path.ok()) return QuestionExitCode("diff", path.status());
     const std::string now = at_.empty() ? "now" : at_;
     command.insert(command.end(), {words[0], words.size() < 2 ? now : words[1]});
     AddPath(*path, &command);

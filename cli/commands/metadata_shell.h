@@ -59,6 +59,8 @@ class MetadataShell {
 
   // `quorate metadata <words[0]> <the place> <the other words>`.
   int RunCommand(Words words) const;
+  // Runs `verb` for the path that `arguments` name, at the moment at which the shell stands.
+  int RunAboutPath(const char* verb, const Words& arguments) const;
   // `typed` from where the shell stands. ERRORS: as StatePath::Parse.
   absl::StatusOr<StatePath> Resolve(std::string_view typed) const;
   // What can follow `path` at the moment. ERRORS: as MetadataPast; kNotFound: there is no `path`.

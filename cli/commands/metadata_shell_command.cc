@@ -15,15 +15,10 @@
 namespace quorate {
 namespace {
 
-absl::Status LookAt(const MetadataAddress& place) {
-  Q_ASSIGN_OR_RETURN(const MetadataSource source, OpenMetadataSource(place));
-  return MetadataPast::Open(source.files.get(), source.directory).status();
-}
-
 // Returns the exit code of the last line, as shells do.
 int RunShell(const MetadataAddress& place) {
   // What is wrong with the place, or to be said of it, belongs before the first line.
-  const absl::Status status = LookAt(place);
+  const absl::Status status = OpenPast(place).status();
   if (!status.ok()) return MetadataExitCode("metadata shell", status);
   MetadataShell shell(place);
   LineEditor lines([&shell](std::string_view before, std::string_view word) {

@@ -14,6 +14,11 @@
 namespace quorate {
 namespace {
 
+struct OpenedPast {
+  MetadataSource source;
+  std::unique_ptr<MetadataPast> past;  // reads from `source`
+};
+
 bool IsDirectory(const std::string& word) {
   if (word.starts_with('/') || word.starts_with('.') || word.starts_with('~')) return true;
   PosixFileSystem files;
@@ -55,11 +60,17 @@ absl::StatusOr<MetadataSource> OpenMetadataSource(const MetadataAddress& place) 
   return MetadataSource{std::move(files), std::move(directory)};
 }
 
+absl::StatusOr<std::shared_ptr<MetadataPast>> OpenPast(const MetadataAddress& place) {
+  const auto opened = std::make_shared<OpenedPast>();
+  Q_ASSIGN_OR_RETURN(opened->source, OpenMetadataSource(place));
+  Q_ASSIGN_OR_RETURN(opened->past,
+                     MetadataPast::Open(opened->source.files.get(), opened->source.directory));
+  return std::shared_ptr<MetadataPast>(opened, opened->past.get());
+}
+
 absl::StatusOr<MetadataImage> ReadPresentImage(const ClientOptions& client) {
-  Q_ASSIGN_OR_RETURN(const MetadataSource source, OpenMetadataSource({"", client}));
-  Q_ASSIGN_OR_RETURN(const auto past, MetadataPast::Open(source.files.get(), source.directory));
-  Q_ASSIGN_OR_RETURN(PastWalk walk, past->From(std::nullopt, RecordFocus(StatePath())));
-  Q_RETURN_IF_ERROR(walk.GoTo(std::nullopt));
+  Q_ASSIGN_OR_RETURN(const auto past, OpenPast({"", client}));
+  Q_ASSIGN_OR_RETURN(PastWalk walk, past->WalkTo(std::nullopt, RecordFocus(StatePath())));
   return walk.image();
 }
 

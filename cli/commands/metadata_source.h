@@ -12,6 +12,7 @@
 #include "base/file_system.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/terminal.h"
+#include "history/metadata_past.h"
 #include "metadata/metadata_image.h"
 
 namespace quorate {
@@ -37,6 +38,10 @@ void TakeDirectory(MetadataAddress* place, const std::vector<std::string*>& word
 
 // Of a directory of Apache Kafka, says so on stderr, once. ERRORS: as ClusterFiles::Connect.
 absl::StatusOr<MetadataSource> OpenMetadataSource(const MetadataAddress& place);
+
+// The past that the log at `place` tells. The result keeps the files open from which it reads.
+// ERRORS: as above, and as MetadataPast::Open.
+absl::StatusOr<std::shared_ptr<MetadataPast>> OpenPast(const MetadataAddress& place);
 
 // The whole present state of a cluster. ERRORS: as above, and as MetadataPast.
 absl::StatusOr<MetadataImage> ReadPresentImage(const ClientOptions& client);

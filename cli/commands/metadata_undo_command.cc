@@ -45,8 +45,7 @@ absl::Status DeleteTopics(AdminClient& client, const std::vector<std::string>& t
 }
 
 absl::Status Undo(const UndoOptions& options) {
-  Q_ASSIGN_OR_RETURN(const MetadataSource source, OpenMetadataSource(options.place));
-  Q_ASSIGN_OR_RETURN(const auto past, MetadataPast::Open(source.files.get(), source.directory));
+  Q_ASSIGN_OR_RETURN(const auto past, OpenPast(options.place));
   Q_ASSIGN_OR_RETURN(const Inverse inverse, InverseOf(past.get(), LogIndex(options.index)));
   for (const std::string& line : inverse.words) PrintLine(Printable(line));
   const int timeout_ms = options.place.client.timeout_ms;

@@ -34,9 +34,6 @@ int WhyOneGroup(const WhyOptions& options);
 // ERRORS: as FindTroubles; kNotFound (no such topic).
 absl::StatusOr<WhyFindings> WhyMetadata(MetadataPast* past, const std::string& topic);
 
-// The records of `topic`, or of any if that is "", that were deleted before the group read them: a
-// finding for each topic.
-WhyFindings DeletedUnread(const GroupView& group, const std::string& topic);
 // Who deleted an earlier topic of this name that can still come back.
 std::optional<WhyFinding> DeletedTopic(MetadataPast* past, const std::string& name);
 // How the topic of `path` went, if it was there and is not any more.

@@ -157,8 +157,7 @@ absl::Status LookAtChanges(MetadataPast* past, const std::string& client, Traces
 absl::Status NameDownBrokers(MetadataPast* past, std::vector<std::string>* missing) {
   RecordFocus brokers;
   brokers.AddBrokers();
-  Q_ASSIGN_OR_RETURN(PastWalk walk, past->From(std::nullopt, brokers));
-  Q_RETURN_IF_ERROR(walk.GoTo(std::nullopt));
+  Q_ASSIGN_OR_RETURN(PastWalk walk, past->WalkTo(std::nullopt, brokers));
   for (const BrokerTrouble& broker : TroublesIn(walk.image()).brokers) {
     missing->push_back(absl::StrFormat("what broker %d (%s) remembers: it is %s",
                                        broker.broker.value(), broker.address,
@@ -169,8 +168,7 @@ absl::Status NameDownBrokers(MetadataPast* past, std::vector<std::string>* missi
 
 absl::Status LookAtMetadata(const MetadataAddress& place, const std::string& client, Traces* traces,
                             std::vector<std::string>* missing) {
-  Q_ASSIGN_OR_RETURN(const MetadataSource source, OpenMetadataSource(place));
-  Q_ASSIGN_OR_RETURN(const auto past, MetadataPast::Open(source.files.get(), source.directory));
+  Q_ASSIGN_OR_RETURN(const auto past, OpenPast(place));
   Q_RETURN_IF_ERROR(NameDownBrokers(past.get(), missing));
   return LookAtChanges(past.get(), client, traces);
 }

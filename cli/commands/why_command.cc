@@ -67,19 +67,6 @@ absl::StatusOr<BrokerClients> Connect(const ClientOptions& options) {
   return BrokerClients::Of(*client, options.timeout_ms);
 }
 
-// The metadata log, open for as long as questions are asked.
-struct OpenedPast {
-  MetadataSource source;
-  std::unique_ptr<MetadataPast> past;
-};
-absl::StatusOr<OpenedPast> OpenPast(const MetadataAddress& place) {
-  OpenedPast opened;
-  Q_ASSIGN_OR_RETURN(opened.source, OpenMetadataSource(place));
-  Q_ASSIGN_OR_RETURN(opened.past,
-                     MetadataPast::Open(opened.source.files.get(), opened.source.directory));
-  return opened;
-}
-
 void Explain(MetadataPast* past, WhyFindings* findings, std::vector<std::string>* missing) {
   const absl::Status explained = ExplainDeletions(past, WallNow(), findings);
   if (explained.ok()) return;
@@ -134,7 +121,7 @@ int WhyAnything(const WhyOptions& options) {
   }
   const auto opened = OpenPast(options.place);
   if (!opened.ok()) return MetadataExitCode("why", opened.status());
-  absl::StatusOr<WhyFindings> metadata = WhyMetadata(opened->past.get(), "");
+  absl::StatusOr<WhyFindings> metadata = WhyMetadata(opened->get(), "");
   if (!metadata.ok()) return MetadataExitCode("why", metadata.status());
   // In this order: what comes later often follows from what is before it.
   std::vector<std::string> words;
@@ -156,14 +143,14 @@ int WhyAnything(const WhyOptions& options) {
     add(*std::move(metadata));
     missing.push_back("disks, clients and groups: " + std::string(clients.status().message()));
   }
-  Explain(opened->past.get(), &findings, &missing);
+  Explain(opened->get(), &findings, &missing);
   return ReportFindings(kSchema, options, std::move(findings), words, missing, "Nothing is wrong.");
 }
 
 int WhyTopic(const WhyOptions& options) {
   auto opened = OpenPast(options.place);
   if (!opened.ok()) return MetadataExitCode("why topic", opened.status());
-  MetadataPast* const past = opened->past.get();
+  MetadataPast* const past = opened->get();
   absl::StatusOr<WhyFindings> findings = WhyMetadata(past, options.subject);
   if (!findings.ok()) return MetadataExitCode("why topic", findings.status());
   std::vector<std::string> missing;
@@ -207,7 +194,7 @@ int WhyOneGroup(const WhyOptions& options) {
   if (lost) {
     const auto opened = OpenPast(options.place);
     if (opened.ok()) {
-      Explain(opened->past.get(), &*findings, &missing);
+      Explain(opened->get(), &*findings, &missing);
     } else {
       missing.push_back("who set how long records are kept: " +
                         std::string(opened.status().message()));

@@ -26,22 +26,6 @@ std::string DeleterOf(MetadataPast* past, const Uuid& id) {
 
 }  // namespace
 
-WhyFindings DeletedUnread(const GroupView& group, const std::string& topic) {
-  std::map<std::string, UnreadLoss> losses;  // by topic
-  for (const auto& [name, position] : group.positions) {
-    if (position.lost() == 0 || (!topic.empty() && name.first != topic)) continue;
-    const auto [loss, is_new] = losses.try_emplace(name.first);
-    if (is_new) {
-      loss->second = {group.id,    !group.members.empty(), name.first,    0,
-                      name.second, position.committed,     position.begin};
-    }
-    loss->second.records += position.lost();
-  }
-  WhyFindings findings;
-  for (const auto& [name, loss] : losses) findings.push_back(FindingOf(loss));
-  return findings;
-}
-
 std::optional<WhyFinding> DeletedTopic(MetadataPast* past, const std::string& name) {
   const auto kept = DeletedTopicsIn(past);
   if (!kept.ok()) return std::nullopt;

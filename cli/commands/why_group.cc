@@ -15,6 +15,7 @@
 #include "cli/commands/why.h"
 #include "cli/commands/why_first_use.h"
 #include "cli/terminal/text.h"
+#include "history/deletion_findings.h"
 #include "history/group_findings.h"
 #include "history/past_answers.h"
 

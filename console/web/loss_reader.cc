@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/event_loop.h"
+#include "base/status_macros.h"
 #include "console/web/past_reader.h"
 #include "history/deletion_findings.h"
 
@@ -51,17 +52,7 @@ void LossReader::LookAtNext() {
 }
 
 void LossReader::Take(const GroupDetail& group) {
-  std::map<std::string, UnreadLoss> losses;  // by topic
-  for (const auto& [name, position] : group.positions) {
-    if (position.lost() == 0) continue;
-    const auto [loss, is_new] = losses.try_emplace(name.first);
-    if (is_new) {
-      loss->second = {group.id,    !group.members.empty(), name.first,    0,
-                      name.second, position.committed,     position.begin};
-    }
-    loss->second.records += position.lost();
-  }
-  for (const auto& [topic, loss] : losses) found_.push_back(FindingOf(loss));
+  for (WhyFinding& lost : DeletedUnread(group, "")) found_.push_back(std::move(lost));
 }
 
 void LossReader::Explain() {
@@ -69,8 +60,7 @@ void LossReader::Explain() {
   env_->past->Ask<WhyFindings>(
       [findings = found_, now = env_->loop->clock().WallNow()](
           MetadataPast& past) mutable -> absl::StatusOr<WhyFindings> {
-        const absl::Status explained = ExplainDeletions(&past, now, &findings);
-        if (!explained.ok()) return explained;
+        Q_RETURN_IF_ERROR(ExplainDeletions(&past, now, &findings));
         return findings;
       },
       guard_.Wrap([this](absl::StatusOr<WhyFindings> explained) {

@@ -58,8 +58,7 @@ absl::Status Add(const PartChange& change, Inverse* inverse) {
 
 // Whether all that is to be taken back is still as the change left it; else names who changed it.
 absl::Status CheckUntouched(MetadataPast* past, LogIndex behind, const PartChange& change) {
-  Q_ASSIGN_OR_RETURN(PastWalk walk, past->From(behind, RecordFocus(change.path)));
-  Q_RETURN_IF_ERROR(walk.GoTo(behind));
+  Q_ASSIGN_OR_RETURN(PastWalk walk, past->WalkTo(behind, RecordFocus(change.path)));
   return walk.GoTo(std::nullopt, [&](const PastChange& later) {
     for (const PartChange& one : ChangesIn(later.before, later.after, later.delta, change.path)) {
       if (one.path != change.path) continue;
@@ -89,8 +88,7 @@ bool GoesWithATopic(const PartChange& change, const std::vector<PartChange>& cha
 }  // namespace
 
 absl::StatusOr<Inverse> InverseOf(MetadataPast* past, LogIndex index) {
-  Q_ASSIGN_OR_RETURN(PastWalk walk, past->From(index, RecordFocus(StatePath())));
-  Q_RETURN_IF_ERROR(walk.GoTo(index));
+  Q_ASSIGN_OR_RETURN(PastWalk walk, past->WalkTo(index, RecordFocus(StatePath())));
   std::vector<PartChange> changes;
   std::optional<LogIndex> end;
   Q_RETURN_IF_ERROR(past->log().Read(index, [&](const MetadataBatchView& batch) {
