@@ -1,6 +1,7 @@
 // Metrics that the metadata says, and those of the quorum that keeps it.
 #include <algorithm>
 
+#include "absl/algorithm/container.h"
 #include "base/network.h"
 #include "console/metric_groups.h"
 
@@ -46,14 +47,17 @@ void WriteChannel(const QuorumReading& quorum, MetricsText* out) {
            "Bytes of their answers.", quorum.bytes_in);
 }
 
+int64_t ServingBrokers(const MetadataImage& image) {
+  return absl::c_count_if(image.brokers(), [](const auto& one) { return !one.second.fenced; });
+}
+
 }  // namespace
 
 void WriteClusterCounts(const ClusterHealth& health, bool is_active_controller, MonoTime now,
                         MetricsText* out) {
   WriteCountsHere(health, out);
   const MetadataImage& image = *health.image();
-  int64_t active = 0;
-  for (const auto& [id, broker] : image.brokers()) active += static_cast<int>(!broker.fenced);
+  const int64_t active = ServingBrokers(image);
   const auto fenced = static_cast<int64_t>(image.brokers().size()) - active;
   // As in Apache Kafka the other controllers say 0.
   const int64_t tells = is_active_controller ? 1 : 0;
@@ -84,10 +88,7 @@ void WriteClusterCounts(const ClusterHealth& health, bool is_active_controller, 
 void WriteTopics(const ClusterHealth& health, bool is_active_controller, MetricsText* out) {
   if (!is_active_controller) return;
   const MetadataImage& image = *health.image();
-  out->Begin("kafka_brokers", kGauge, "Brokers that serve.");
-  int64_t active = 0;
-  for (const auto& [id, broker] : image.brokers()) active += static_cast<int>(!broker.fenced);
-  out->Add("", active);
+  out->One("kafka_brokers", kGauge, "Brokers that serve.", ServingBrokers(image));
   out->Begin("kafka_broker_info", kGauge, "The registered brokers; 1 if it serves.");
   for (const auto& [id, broker] : image.brokers()) {
     if (broker.listeners.empty()) continue;

@@ -14,6 +14,7 @@
 #include "console/web/broker_caller.h"
 #include "console/web/frame.h"
 #include "console/web/group_pages.h"
+#include "console/web/list_offsets.h"
 #include "console/web/past_reader.h"
 #include "history/undo/inverse.h"
 #include "proto/kafka/client/check_code.h"
@@ -29,7 +30,6 @@ namespace {
 // The last ones that name topics.
 constexpr int16_t kProduceVersion = 12;
 constexpr int16_t kOffsetCommitVersion = 9;
-constexpr int16_t kListOffsetsVersion = 7;
 constexpr int64_t kMostMinutes = 10'000'000;
 constexpr size_t kMostWords = 100;  // lines about what is taken back
 
@@ -99,8 +99,7 @@ HttpResponse NotTried(std::string_view section, const absl::Status& why) {
 }
 
 absl::Status StatusOf(int16_t code, const std::optional<std::string>& message) {
-  return code == 0 ? absl::OkStatus()
-                   : kafka::KafkaStatus(kafka::ErrorFromCode(code), message.value_or(""));
+  return kafka::KafkaStatus(kafka::ErrorFromCode(code), message.value_or(""));
 }
 
 void ReadInverse(const WebEnv& env, const WebRequest& request,
@@ -198,10 +197,7 @@ void Actions::ShowUndo(const WebRequest& request, HttpServer::Reply reply) {
                 page.section = "metadata";
                 page.title = "Take record " + record + " back";
                 page.body << "<h1>" << page.title << "</h1>";
-                if (!inverse.ok()) {
-                  Refuse(inverse.status(), &page);
-                  return reply(Framed(page));
-                }
+                if (!inverse.ok()) return reply(Refused(page, inverse.status()));
                 page.body << "<p>This would happen:</p>" << WordsOf(*inverse)
                           << CommandHtml(*env_, "metadata undo " + record);
                 if (MayUndo(*env_, *inverse)) {
@@ -247,9 +243,8 @@ void Actions::Produce(const WebRequest& request, HttpServer::Reply reply) {
   place.from = MessageQuestion::From::kOffset;
   place.at = request.Number("offset").value_or(-1);
   place.most = 1;
-  const TopicImage* const topic = env_->cluster->image()->FindTopicByName(place.topic);
   const PartitionState* const state =
-      topic == nullptr ? nullptr : topic->FindPartition(place.partition);
+      PartitionNamed(*env_->cluster->image(), place.topic, place.partition.value());
   const absl::Status gone =
       absl::NotFoundError("The message is not there, or its partition has no leader.");
   if (state == nullptr || state->leader == kNoNode) return reply(Outcome("topics", gone));
@@ -328,9 +323,8 @@ void Actions::SetBack(const WebRequest& request, HttpServer::Reply reply) {
 void Actions::FindOffsets(const std::shared_ptr<Reset>& reset) {
   std::map<NodeId, kafka::ListOffsetsRequest> requests;
   for (const auto& [name, position] : reset->group.positions) {
-    const TopicImage* const topic = env_->cluster->image()->FindTopicByName(name.first);
     const PartitionState* const state =
-        topic == nullptr ? nullptr : topic->FindPartition(PartitionIndex(name.second));
+        PartitionNamed(*env_->cluster->image(), name.first, name.second);
     if (state == nullptr) continue;
     // All or nothing, so that a second try does the same as the first.
     if (state->leader == kNoNode ||
@@ -339,14 +333,7 @@ void Actions::FindOffsets(const std::shared_ptr<Reset>& reset) {
           "groups", absl::FailedPreconditionError(absl::StrFormat(
                         "%s/%d has no leader, or you may not read it.", name.first, name.second))));
     }
-    kafka::ListOffsetsRequest& request = requests[state->leader];
-    request.replica_id = -1;
-    if (request.topics.empty() || request.topics.back().name != name.first) {
-      request.topics.emplace_back().name = name.first;
-    }
-    auto& partition = request.topics.back().partitions.emplace_back();
-    partition.partition_index = name.second;
-    partition.timestamp = reset->to;
+    AskForOffset(name.first, name.second, reset->to, &requests[state->leader]);
   }
   reset->answers_owed = requests.size();
   if (requests.empty()) return Commit(reset);

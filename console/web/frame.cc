@@ -1,5 +1,7 @@
 #include "console/web/frame.h"
 
+#include <utility>
+
 #include "history/moment.h"
 
 namespace quorate {
@@ -40,9 +42,7 @@ HttpResponse Framed(const WebPage& page) {
          "<body><a class=\"skip\" href=\"#main\">Skip to the page</a>"
          "<header><b>Quorate</b><nav aria-label=\"Console\">";
   for (const Section& section : kSections) {
-    out << "<a href=\"" << section.path << "\"";
-    if (section.name == page.section) out << " aria-current=\"page\"";
-    out << ">" << section.title << "</a>";
+    out << TabLink(section.path, section.title, section.name == page.section);
   }
   out << "</nav></header>\n<main id=\"main\"";
   if (page.follows) out << " data-follows";
@@ -55,19 +55,30 @@ void Refuse(const absl::Status& why, WebPage* page) {
   page->body << "<p class=\"card next\">" << std::string(why.message()) << "</p>";
 }
 
+HttpResponse Refused(WebPage page, const absl::Status& why) {
+  Refuse(why, &page);
+  return Framed(page);
+}
+
 HttpResponse Refused(std::string_view section, const absl::Status& why) {
   WebPage page;
   page.section = section;
   page.title = absl::IsNotFound(why) ? "Not there" : "Cannot be shown";
   if (absl::IsUnauthenticated(why)) page.title = "Log in";
   page.body << "<h1>" << page.title << "</h1>";
-  Refuse(why, &page);
-  return Framed(page);
+  return Refused(std::move(page), why);
 }
 
 Html OpenTable(std::string_view name) {
   return Html() << "<div class=\"scroll\" tabindex=\"0\" role=\"region\" aria-label=\"" << name
                 << "\"><table>";
+}
+
+Html TabLink(std::string_view url, std::string_view title, bool is_current) {
+  Html out;
+  out << "<a href=\"" << url << "\"";
+  if (is_current) out << " aria-current=\"page\"";
+  return out << ">" << title << "</a>";
 }
 
 Html FilterForm(const std::string& filter, const Html& more) {

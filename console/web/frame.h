@@ -31,6 +31,8 @@ HttpResponse Refused(std::string_view section, const absl::Status& why);
 
 // The same within `page`, which keeps its form: so the question can be mended.
 void Refuse(const absl::Status& why, WebPage* page);
+// Refuse, for a page that ends with that.
+HttpResponse Refused(WebPage page, const absl::Status& why);
 
 // Files that pages need: "/console.css", "/console.js", "/console.svg".
 HttpResponse Stylesheet();
@@ -40,6 +42,9 @@ HttpResponse Icon();
 // Of a table that may be wider than the window; "</table></div>" ends it. Each of a page has its
 // own `name`.
 Html OpenTable(std::string_view name);
+// A link of a navigation; `is_current`: it leads to the page on which it stands.
+Html TabLink(std::string_view url, std::string_view title, bool is_current);
+
 // The field above a list, with `more` of them.
 Html FilterForm(const std::string& filter, const Html& more = {});
 

@@ -5,7 +5,9 @@
 
 #include "absl/strings/str_format.h"
 #include "console/cluster_health.h"
+#include "console/flow/broker_asker.h"
 #include "console/web/broker_caller.h"
+#include "console/web/list_offsets.h"
 #include "proto/kafka/client/assignment.h"
 #include "proto/kafka/client/check_code.h"
 #include "proto/kafka/messages/describe_groups.h"
@@ -19,19 +21,8 @@ namespace {
 constexpr int16_t kListGroupsVersion = 4;
 constexpr int16_t kDescribeGroupsVersion = 5;
 constexpr int16_t kOffsetFetchVersion = 9;  // later ones name topics by their ids
-constexpr int16_t kListOffsetsVersion = 7;
-constexpr int64_t kLatest = -1;
-constexpr int64_t kEarliest = -2;
 constexpr char kConsumers[] = "consumer";
 constexpr char kNobodyUp[] = "no broker is up";
-
-std::vector<NodeId> BrokersUp(const MetadataImage& image) {
-  std::vector<NodeId> up;
-  for (const auto& [id, broker] : image.brokers()) {
-    if (!broker.fenced) up.push_back(id);
-  }
-  return up;
-}
 
 // Calls `done` once `count` answers came, at once if none is to come.
 class Countdown {
@@ -82,7 +73,7 @@ void TakeOffsets(const kafka::ListOffsetsResponse& told, bool is_end,
 }  // namespace
 
 void GroupReader::List(absl::AnyInvocable<void(GroupList)> done) {
-  const std::vector<NodeId> brokers = BrokersUp(*env_->cluster->image());
+  const std::vector<NodeId> brokers = env_->all_brokers->BrokersUp();
   const auto list = std::make_shared<GroupList>();
   if (brokers.empty()) list->missing.emplace_back(kNobodyUp);
   const auto countdown = std::make_shared<Countdown>(
@@ -113,7 +104,7 @@ struct GroupReader::Asking {
 
 void GroupReader::Describe(const std::string& group,
                            absl::AnyInvocable<void(absl::StatusOr<GroupDetail>)> done) {
-  const std::vector<NodeId> brokers = BrokersUp(*env_->cluster->image());
+  const std::vector<NodeId> brokers = env_->all_brokers->BrokersUp();
   const auto asking = std::make_shared<Asking>();
   asking->group = group;
   asking->done = std::move(done);
@@ -175,19 +166,10 @@ void GroupReader::ReadEnds(const std::shared_ptr<Asking>& asking) {
   const ImagePtr& image = env_->cluster->image();
   std::map<std::pair<NodeId, int64_t>, kafka::ListOffsetsRequest> requests;  // by leader and time
   for (const auto& [name, position] : asking->detail->positions) {
-    const TopicImage* const topic = image->FindTopicByName(name.first);
-    const PartitionState* const state =
-        topic == nullptr ? nullptr : topic->FindPartition(PartitionIndex(name.second));
+    const PartitionState* const state = PartitionNamed(*image, name.first, name.second);
     if (state == nullptr || state->leader == kNoNode) continue;
-    for (const int64_t timestamp : {kLatest, kEarliest}) {
-      kafka::ListOffsetsRequest& request = requests[{state->leader, timestamp}];
-      request.replica_id = -1;
-      if (request.topics.empty() || request.topics.back().name != name.first) {
-        request.topics.emplace_back().name = name.first;
-      }
-      auto& partition = request.topics.back().partitions.emplace_back();
-      partition.partition_index = name.second;
-      partition.timestamp = timestamp;
+    for (const int64_t timestamp : {kLatestOffset, kEarliestOffset}) {
+      AskForOffset(name.first, name.second, timestamp, &requests[{state->leader, timestamp}]);
     }
   }
   const auto countdown = std::make_shared<Countdown>(
@@ -195,7 +177,7 @@ void GroupReader::ReadEnds(const std::shared_ptr<Asking>& asking) {
   for (const auto& [asked, request] : requests) {
     const auto [leader, timestamp] = asked;
     env_->brokers->Call(leader, request, kListOffsetsVersion,
-                        guard_.Wrap([asking, countdown, is_end = timestamp == kLatest](
+                        guard_.Wrap([asking, countdown, is_end = timestamp == kLatestOffset](
                                         const absl::StatusOr<kafka::ListOffsetsResponse>& told) {
                           if (told.ok()) TakeOffsets(*told, is_end, &asking->detail->positions);
                           countdown->Count();

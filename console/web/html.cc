@@ -2,6 +2,7 @@
 
 #include <cstdint>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
 #include "base/printable.h"
 
@@ -36,8 +37,8 @@ void AppendEscaped(std::string_view text, std::string* out) {
 
 void AppendUrlWord(std::string_view word, std::string* out) {
   for (char c : word) {
-    const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                       c == '-' || c == '_' || c == '.' || c == '~';
+    const bool plain = absl::ascii_isalnum(static_cast<unsigned char>(c)) || c == '-' || c == '_' ||
+                       c == '.' || c == '~';
     if (plain) {
       *out += c;
     } else {

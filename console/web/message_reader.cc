@@ -6,6 +6,7 @@
 #include "base/blocking_pool.h"
 #include "base/event_loop.h"
 #include "console/web/broker_caller.h"
+#include "console/web/list_offsets.h"
 #include "proto/kafka/client/check_code.h"
 #include "proto/kafka/messages/fetch.h"
 #include "proto/kafka/messages/list_offsets.h"
@@ -13,10 +14,7 @@
 namespace quorate {
 namespace {
 
-constexpr int16_t kListOffsetsVersion = 7;
 constexpr int16_t kFetchVersion = 12;  // the last that names topics
-constexpr int64_t kEarliest = -2;
-constexpr int64_t kLatest = -1;
 constexpr int32_t kPieceBytes = 1 << 20;
 constexpr int8_t kReadUncommitted = 0;
 constexpr int8_t kReadCommitted = 1;
@@ -64,9 +62,9 @@ void MessageReader::Read(const MessageQuestion& question, Done done) {
               env_->loop->Now() + question.patience,
               true,
               {Offset(0), Offset(0), MessageStretch(Offset(0), Offset(0), 0, std::nullopt)}});
-  AskOffset(reading, kEarliest, [this, reading](Offset begin) {
+  AskOffset(reading, kEarliestOffset, [this, reading](Offset begin) {
     reading->answer.log_begin = begin;
-    AskOffset(reading, kLatest, [this, reading](Offset end) {
+    AskOffset(reading, kLatestOffset, [this, reading](Offset end) {
       reading->answer.log_end = end;
       const MessageQuestion& asked = reading->question;
       switch (asked.from) {
@@ -88,11 +86,7 @@ void MessageReader::Read(const MessageQuestion& question, Done done) {
 void MessageReader::AskOffset(const std::shared_ptr<Reading>& reading, int64_t timestamp,
                               absl::AnyInvocable<void(Offset)> done) {
   kafka::ListOffsetsRequest request;
-  request.replica_id = -1;
-  request.topics.emplace_back().name = reading->question.topic;
-  auto& partition = request.topics.back().partitions.emplace_back();
-  partition.partition_index = reading->question.partition.value();
-  partition.timestamp = timestamp;
+  AskForOffset(reading->question.topic, reading->question.partition.value(), timestamp, &request);
   env_->brokers->Call(
       reading->question.leader, request, kListOffsetsVersion,
       guard_.Wrap([this, reading, done = std::move(done)](

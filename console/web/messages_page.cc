@@ -363,10 +363,7 @@ void MessagesPage::Answer(const WebRequest& request, HttpServer::Reply reply) {
             << FormOf(*wish, partitions);
   const absl::StatusOr<MessageQuestion> question =
       QuestionOf(*wish, *env_->cluster->image(), env_->loop->clock().WallNow());
-  if (!question.ok()) {
-    Refuse(question.status(), &page);
-    return reply(Framed(page));
-  }
+  if (!question.ok()) return reply(Refused(page, question.status()));
   if (!wish->partition) {
     return topics_.Read(*question, wish->on,
                         [page = std::move(page), wish = *wish, partitions,

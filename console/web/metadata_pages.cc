@@ -43,11 +43,7 @@ Html Top(std::string_view here, std::string_view title) {
                            {"blame", "/metadata/blame", "What shaped it"}};
   Html out;
   out << "<h1>" << title << "</h1><nav class=\"tabs\" aria-label=\"Metadata\">";
-  for (const Tab& tab : kTabs) {
-    out << "<a href=\"" << tab.url << "\"";
-    if (tab.name == here) out << " aria-current=\"page\"";
-    out << ">" << tab.title << "</a>";
-  }
+  for (const Tab& tab : kTabs) out << TabLink(tab.url, tab.title, tab.name == here);
   return out << "</nav>";
 }
 
@@ -133,8 +129,7 @@ void MetadataPages::AnswerTimeline(const WebRequest& request, HttpServer::Reply 
   if (!broker.empty()) {
     const std::optional<int64_t> id = request.Number("broker");
     if (!id || *id < 0 || *id > INT32_MAX) {
-      Refuse(absl::InvalidArgumentError("A broker is a number, as 2."), &page);
-      return reply(Framed(page));
+      return reply(Refused(page, absl::InvalidArgumentError("A broker is a number, as 2.")));
     }
     wanted.broker = static_cast<int32_t>(*id);
   }
@@ -156,10 +151,7 @@ void MetadataPages::AnswerTimeline(const WebRequest& request, HttpServer::Reply 
       },
       guard_.Wrap([page, older, before,
                    reply = std::move(reply)](absl::StatusOr<TimelineAnswer> answer) mutable {
-        if (!answer.ok()) {
-          Refuse(answer.status(), &page);
-          return reply(Framed(page));
-        }
+        if (!answer.ok()) return reply(Refused(page, answer.status()));
         const Timeline& timeline = answer->timeline;
         if (timeline.decisions.empty()) {
           page.body << "<p>No decision fits.</p>";
@@ -239,9 +231,7 @@ void MetadataPages::AnswerDiff(const WebRequest& request, HttpServer::Reply repl
   const absl::StatusOr<Moment> end = ParseMoment(to.empty() ? "now" : to, now);
   const absl::StatusOr<StatePath> path = StatePath::Parse(path_text);
   for (const absl::Status& status : {begin.status(), end.status(), path.status()}) {
-    if (status.ok()) continue;
-    Refuse(status, &page);
-    return reply(Framed(page));
+    if (!status.ok()) return reply(Refused(page, status));
   }
   env_->past->Ask<DiffAnswer>(
       [begin = *begin, end = *end, path = *path](MetadataPast& past) {
@@ -249,10 +239,7 @@ void MetadataPages::AnswerDiff(const WebRequest& request, HttpServer::Reply repl
       },
       guard_.Wrap([page, epochs,
                    reply = std::move(reply)](absl::StatusOr<DiffAnswer> answer) mutable {
-        if (!answer.ok()) {
-          Refuse(answer.status(), &page);
-          return reply(Framed(page));
-        }
+        if (!answer.ok()) return reply(Refused(page, answer.status()));
         PastDiff& diff = answer->diff;
         const size_t left_out = SortForPeople(epochs, &diff.changes);
         if (answer->cut_short) NoteKnownSince(answer->since, &page.body);
@@ -286,10 +273,7 @@ void MetadataPages::AnswerBlame(const WebRequest& request, HttpServer::Reply rep
   AddField(&page.body, "Of what", "path", path.ok() ? path->ToShortString() : text, kPathHint);
   page.body << "<button>Show</button></form>";
   if (text.empty()) return reply(Framed(page));
-  if (!path.ok()) {
-    Refuse(path.status(), &page);
-    return reply(Framed(page));
-  }
+  if (!path.ok()) return reply(Refused(page, path.status()));
   env_->past->Ask<BlameAnswer>(
       [path = *path](MetadataPast& past) -> absl::StatusOr<BlameAnswer> {
         Q_ASSIGN_OR_RETURN(std::vector<PastDecision> decisions,
@@ -298,10 +282,7 @@ void MetadataPages::AnswerBlame(const WebRequest& request, HttpServer::Reply rep
       },
       guard_.Wrap([page, path = *path,
                    reply = std::move(reply)](absl::StatusOr<BlameAnswer> answer) mutable {
-        if (!answer.ok()) {
-          Refuse(answer.status(), &page);
-          return reply(Framed(page));
-        }
+        if (!answer.ok()) return reply(Refused(page, answer.status()));
         const bool more = answer->decisions.size() > kMostBlamed;
         if (more) answer->decisions.pop_back();
         page.body << "<p><a href=\"" << UrlOf({"metadata", "state"}, {{"path", path.ToString()}})

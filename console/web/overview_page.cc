@@ -12,6 +12,7 @@
 #include "absl/strings/str_split.h"
 #include "absl/time/time.h"
 #include "base/event_loop.h"
+#include "base/status_macros.h"
 #include "console/cluster_health.h"
 #include "console/flow/flow_book.h"
 #include "console/web/charts.h"
@@ -297,8 +298,7 @@ void OverviewPage::FindOut(absl::AnyInvocable<void()> done) {
   env_->past->Ask<Troubles>(
       [image](MetadataPast& past) -> absl::StatusOr<Troubles> {
         Troubles found = TroublesIn(*image);
-        const absl::Status read = FindBeginnings(&past, *image, &found);
-        if (!read.ok()) return read;
+        Q_RETURN_IF_ERROR(FindBeginnings(&past, *image, &found));
         return found;
       },
       guard_.Wrap([this, image, done = std::move(done)](absl::StatusOr<Troubles> found) mutable {

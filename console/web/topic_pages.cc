@@ -188,17 +188,13 @@ absl::Status NoSuchTopic(const std::string& name) {
 }
 
 Html TopicTabs(const std::string& topic, std::string_view here) {
-  Html out;
-  out << "<nav class=\"tabs\" aria-label=\"Topic\">";
-  const auto add = [&](std::string_view name, const std::string& url, std::string_view title) {
-    out << "<a href=\"" << url << "\"";
-    if (name == here) out << " aria-current=\"page\"";
-    out << ">" << title << "</a>";
-  };
-  add("partitions", UrlOf({"topics", topic}), "Flow, partitions and settings");
-  add("messages", UrlOf({"topics", topic, "messages"}), "Messages");
-  add("history", UrlOf({"metadata", "blame", "topics", topic}), "History");
-  return out << "</nav>";
+  return Html() << "<nav class=\"tabs\" aria-label=\"Topic\">"
+                << TabLink(UrlOf({"topics", topic}), "Flow, partitions and settings",
+                           here == "partitions")
+                << TabLink(UrlOf({"topics", topic, "messages"}), "Messages", here == "messages")
+                << TabLink(UrlOf({"metadata", "blame", "topics", topic}), "History",
+                           here == "history")
+                << "</nav>";
 }
 
 void TopicPages::List(const WebRequest& request, HttpServer::Reply reply) {

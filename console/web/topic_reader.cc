@@ -7,6 +7,7 @@
 #include "absl/strings/str_format.h"
 #include "base/event_loop.h"
 #include "console/cluster_health.h"
+#include "console/web/list_offsets.h"
 
 namespace quorate {
 
@@ -35,11 +36,10 @@ void TopicReader::Read(const MessageQuestion& question, const MessagePlace& from
 }
 
 void TopicReader::ReadOn(const std::shared_ptr<Reading>& reading) {
-  const TopicImage* const topic = env_->cluster->image()->FindTopicByName(reading->question.topic);
   const PartitionState* state = nullptr;
   while (true) {
     state =
-        topic == nullptr ? nullptr : topic->FindPartition(PartitionIndex(reading->place.partition));
+        PartitionNamed(*env_->cluster->image(), reading->question.topic, reading->place.partition);
     if (state == nullptr) return reading->done(std::move(reading->answer));
     if (state->leader != kNoNode) break;
     reading->Skip("it has no leader");
