@@ -272,8 +272,7 @@ absl::StatusOr<KeptCluster> StartKeptCluster(const KeepOptions& options) {
     return absl::Status(static_cast<absl::StatusCode>(said.value("code", 13)),
                         said.value("error", ""));
   }
-  Q_ASSIGN_OR_RETURN(KeptCluster cluster, FromJson(text));
-  return cluster;
+  return FromJson(text);
 }
 
 absl::StatusOr<std::vector<KeptCluster>> KeptClusters() {

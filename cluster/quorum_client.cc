@@ -140,8 +140,7 @@ absl::StatusOr<QuorumView> QueryQuorum(const std::vector<Endpoint>& controllers,
   std::string problems;
   {
     const MutexLock lock(&answers->mu);
-    while (answers->outstanding > 0 &&
-           std::none_of(answers->views.begin(), answers->views.end(), Leads)) {
+    while (answers->outstanding > 0 && std::ranges::none_of(answers->views, Leads)) {
       answers->mu.Wait();
     }
     for (const QuorumView& view : answers->views) {

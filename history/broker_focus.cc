@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "absl/algorithm/container.h"
 #include "history/record_subject.h"
 #include "proto/quorate/metadata.pb.h"
 
@@ -10,11 +11,6 @@ namespace quorate {
 namespace {
 
 using Record = pb::MetadataRecord;
-
-template <typename List>
-bool Has(const List& ids, int32_t id) {
-  return std::find(ids.begin(), ids.end(), id) != ids.end();
-}
 
 }  // namespace
 
@@ -48,15 +44,16 @@ bool BrokerFocus::Takes(std::string_view bytes) {
              record.config().resource_name() == std::to_string(broker_);
     case Record::kPartition: {
       const pb::PartitionRecord& now = record.partition();
-      return Note(partition,
-                  {Has(now.replicas(), broker_), Has(now.isr(), broker_), now.leader() == broker_});
+      return Note(partition, {absl::c_linear_search(now.replicas(), broker_),
+                              absl::c_linear_search(now.isr(), broker_), now.leader() == broker_});
     }
     case Record::kPartitionChange: {
       const pb::PartitionChangeRecord& change = record.partition_change();
       const auto it = parts_.find(partition);
       Part part = it == parts_.end() ? Part() : it->second;
-      if (change.has_replicas()) part.replica = Has(change.replicas().values(), broker_);
-      if (change.has_isr()) part.in_sync = Has(change.isr().values(), broker_);
+      if (change.has_replicas())
+        part.replica = absl::c_linear_search(change.replicas().values(), broker_);
+      if (change.has_isr()) part.in_sync = absl::c_linear_search(change.isr().values(), broker_);
       if (change.has_leader()) part.leads = change.leader() == broker_;
       return Note(partition, part);
     }

@@ -20,8 +20,7 @@ using Weight = WhyFinding::Weight;
 constexpr size_t kMostNames = 4;
 
 std::string Ids(const std::vector<NodeId>& ids) {
-  return absl::StrJoin(
-      ids, ", ", [](std::string* out, NodeId id) { out->append(std::to_string(id.value())); });
+  return absl::StrJoin(ids, ", ", absl::StreamFormatter());
 }
 
 // The replicas that make the trouble, told apart by what has to be done about them.

@@ -154,8 +154,8 @@ std::vector<Acl> Changed(const std::vector<Acl>& rules, const std::vector<Acl>& 
                          const std::vector<AclFilter>& removed) {
   std::vector<Acl> changed;
   for (const Acl& rule : rules) {
-    const bool goes = std::any_of(removed.begin(), removed.end(),
-                                  [&](const AclFilter& filter) { return Fits(filter, rule); });
+    const bool goes =
+        std::ranges::any_of(removed, [&](const AclFilter& filter) { return Fits(filter, rule); });
     if (!goes) changed.push_back(rule);
   }
   changed.insert(changed.end(), added.begin(), added.end());

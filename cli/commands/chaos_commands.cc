@@ -168,8 +168,7 @@ int Add(const AddOptions& options) {
 
 int Remove(const ChaosOptions& options, const std::vector<std::string>& rules) {
   for (const std::string& rule : rules) {
-    const bool is_number =
-        std::all_of(rule.begin(), rule.end(), [](char c) { return c >= '0' && c <= '9'; });
+    const bool is_number = std::ranges::all_of(rule, [](char c) { return c >= '0' && c <= '9'; });
     const absl::StatusOr<std::string> answer =
         is_number ? options.control.Ask("DELETE", "/v1/rules/" + rule)
                   : absl::InvalidArgumentError(

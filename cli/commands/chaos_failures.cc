@@ -114,8 +114,8 @@ absl::StatusOr<bool> Failures::IsWhole(const std::string& broker) {
   Q_ASSIGN_OR_RETURN(
       const auto answer,
       MetadataOf(*client, {names_.records, names_.accounts, names_.keys}, kTimeoutMs));
-  return std::all_of(answer.topics.begin(), answer.topics.end(), [](const auto& topic) {
-    return std::all_of(topic.partitions.begin(), topic.partitions.end(), [](const auto& one) {
+  return std::ranges::all_of(answer.topics, [](const auto& topic) {
+    return std::ranges::all_of(topic.partitions, [](const auto& one) {
       return one.leader_id >= 0 && one.isr_nodes.size() == one.replica_nodes.size();
     });
   });

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "base/posix/posix_file_system.h"
@@ -89,8 +90,8 @@ std::string OtherName(const ConfigOwner& owner, const std::string& key) {
 
 // nullptr if `configs` have no such key.
 const DescribedConfig* Find(const std::vector<DescribedConfig>& configs, const std::string& key) {
-  const auto found = std::find_if(configs.begin(), configs.end(),
-                                  [&key](const auto& config) { return config.name == key; });
+  const auto found =
+      std::ranges::find_if(configs, [&key](const auto& config) { return config.name == key; });
   return found == configs.end() ? nullptr : &*found;
 }
 
@@ -112,7 +113,7 @@ absl::Status CheckKeys(const ConfigOwner& owner, const std::vector<Change>& chan
     if (const std::string name = OtherName(owner, change.key); !name.empty()) {
       return absl::NotFoundError(name);
     }
-    if (std::find(names.begin(), names.end(), change.key) != names.end()) continue;
+    if (absl::c_linear_search(names, change.key)) continue;
     // Brokers say why one that they have cannot change.
     if (!of_topic && NodeSettings().Find(change.key) != nullptr) continue;
     return NotThere(
@@ -220,8 +221,8 @@ int Apply(const ConfigOptions& options, const absl::StatusOr<std::vector<Change>
     absl::Status known;
     if (!options.kafka_output) known = CheckKeys(**owner, *changes, before);
     // A broker takes back what does not exist without a word, and all else with it.
-    const bool takes_back = std::any_of(changes->begin(), changes->end(),
-                                        [](const Change& change) { return !change.value; });
+    const bool takes_back =
+        std::ranges::any_of(*changes, [](const Change& change) { return !change.value; });
     if (!known.ok() && takes_back) return ReportConfigError(options, what, known);
     absl::Status done = Alter(clients, **owner, *changes, options.dry_run);
     // What is refused may have another name.

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "cli/commands/config_options.h"
@@ -99,12 +100,12 @@ absl::StatusOr<std::vector<DescribedConfig>> Asked(std::vector<DescribedConfig> 
   for (const DescribedConfig& config : configs) names.push_back(config.name);
   const auto& asked = options.settings;
   for (const std::string& name : asked) {
-    if (std::find(names.begin(), names.end(), name) == names.end()) {
+    if (!absl::c_linear_search(names, name)) {
       return NotThere("setting", name, names);
     }
   }
   std::erase_if(configs, [&](const DescribedConfig& config) {
-    if (!asked.empty()) return std::find(asked.begin(), asked.end(), config.name) == asked.end();
+    if (!asked.empty()) return !absl::c_linear_search(asked, config.name);
     if (options.all) return false;
     return options.kafka_output
                ? !IsOwn(owner, config)

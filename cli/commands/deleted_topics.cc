@@ -40,8 +40,8 @@ absl::StatusOr<TopicSize> SizeOfTopic(AdminClient& client, const std::string& to
 }
 
 std::string ToString(const TopicSize& size) {
-  return absl::StrFormat("%d partition%s, %s on all replicas", size.partitions,
-                         size.partitions == 1 ? "" : "s", SizeText(size.bytes));
+  return absl::StrFormat("%s, %s on all replicas", Counted(size.partitions, "partition"),
+                         SizeText(size.bytes));
 }
 
 absl::StatusOr<std::vector<DeletedTopicView>> ReadDeletedTopics(const ClientOptions& client) {
@@ -95,7 +95,7 @@ absl::StatusOr<bool> IsInPlace(AdminClient& client, const std::string& topic, in
   Q_ASSIGN_OR_RETURN(const auto answer, MetadataOf(client, {topic}, timeout_ms));
   if (answer.topics.size() != 1 || answer.topics[0].error_code != 0) return false;
   const auto& partitions = answer.topics[0].partitions;
-  return std::all_of(partitions.begin(), partitions.end(), [](const auto& partition) {
+  return std::ranges::all_of(partitions, [](const auto& partition) {
     return partition.leader_id >= 0 &&
            partition.isr_nodes.size() + partition.offline_replicas.size() >=
                partition.replica_nodes.size();

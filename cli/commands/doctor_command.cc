@@ -61,9 +61,8 @@ std::map<std::string, std::string> RulesIn(const MetadataImage& image, const std
 void LookAtAddresses(const ClusterAccess& login, const std::map<int32_t, std::string>& brokers,
                      WhyFindings* findings) {
   for (const auto& [id, address] : brokers) {
-    absl::Status reached;
     auto client = AdminClient::Connect(login.At(address), kReachMs);
-    reached = client.status();
+    absl::Status reached = client.status();
     if (client.ok()) reached = (*client)->Call(kafka::ApiVersionsRequest(), kReachMs, 0).status();
     if (reached.ok()) continue;
     WhyFinding finding;
@@ -211,9 +210,8 @@ void LookAtTopics(const MetadataImage& image, WhyFindings* findings) {
     if (MinInsyncReplicas(image, topic.name, {}) >= replicas) {
       all_needed.push_back({topic.name, replicas - 1});
     }
-    const bool together =
-        std::any_of(topic.partitions.begin(), topic.partitions.end(),
-                    [&](const auto& one) { return RacksOf(image, one.second).size() == 1; });
+    const bool together = std::ranges::any_of(
+        topic.partitions, [&](const auto& one) { return RacksOf(image, one.second).size() == 1; });
     if (has_racks && together && !HoldsCoordinatorState(topic.name)) one_rack.push_back(topic.name);
   }
   const auto add = [findings](const std::string& kind, std::vector<std::string> topics,
@@ -227,8 +225,7 @@ void LookAtTopics(const MetadataImage& image, WhyFindings* findings) {
       brokers > 1 ? "give them more replicas with kafka-reassign-partitions, or make them anew "
                     "with --replication-factor 3"
                   : "more brokers");
-  std::sort(all_needed.begin(), all_needed.end(),
-            [](const StrictTopic& a, const StrictTopic& b) { return a.name < b.name; });
+  std::ranges::sort(all_needed, {}, &StrictTopic::name);
   std::vector<std::string> strict;
   for (const StrictTopic& topic : all_needed) strict.push_back(topic.name);
   add("no-spare-replica", std::move(strict),
@@ -300,8 +297,8 @@ void LookAtQuorum(const ClientOptions& client, size_t brokers, WhyFindings* find
     return;
   }
   AddSilentVoters(*quorum, findings);
-  const auto voters = std::count_if(quorum->replicas.begin(), quorum->replicas.end(),
-                                    [](const QuorumReplicaView& one) { return one.voter; });
+  const auto voters = std::ranges::count_if(quorum->replicas,
+                                            [](const QuorumReplicaView& one) { return one.voter; });
   if (voters > 2 || brokers < 3) return;
   WhyFinding finding;
   finding.weight = Weight::kNext;

@@ -83,10 +83,9 @@ int ReportOutcomes(const OffsetOutcomes& outcomes, const GroupOptions& options,
 absl::StatusOr<std::vector<PartitionName>> Scope(BrokerClients& clients,
                                                  const GroupOptions& options) {
   if (!options.all_topics) return PartitionsNamed(clients, options.topics);
-  const auto view = ViewOrNearest(clients, options.groups[0]);
-  if (!view.ok()) return view.status();
+  Q_ASSIGN_OR_RETURN(const GroupView view, ViewOrNearest(clients, options.groups[0]));
   std::vector<PartitionName> names;
-  for (const auto& [name, position] : view->positions) {
+  for (const auto& [name, position] : view.positions) {
     if (position.committed >= 0) names.push_back(name);
   }
   return names;

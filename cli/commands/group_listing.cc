@@ -37,9 +37,8 @@ absl::StatusOr<std::vector<std::string>> FilterOf(const char* option, const std:
   if (text == kAll) return std::vector<std::string>();
   std::vector<std::string> words = SplitList(text);
   for (const std::string& word : words) {
-    if (std::none_of(known.begin(), known.end(), [&word](const std::string& one) {
-          return absl::EqualsIgnoreCase(one, word);
-        })) {
+    if (std::ranges::none_of(
+            known, [&word](const std::string& one) { return absl::EqualsIgnoreCase(one, word); })) {
       return absl::InvalidArgumentError(
           absl::StrFormat("%s %s: some of %s expected", option, text, absl::StrJoin(known, ", ")));
     }
@@ -210,8 +209,7 @@ absl::StatusOr<std::vector<GroupLine>> ListedGroups(BrokerClients& clients,
           {group.group_id, group.group_state, std::move(type), group.protocol_type, broker});
     }
   }
-  std::sort(groups.begin(), groups.end(),
-            [](const GroupLine& a, const GroupLine& b) { return a.id < b.id; });
+  std::ranges::sort(groups, {}, &GroupLine::id);
   return groups;
 }
 

@@ -95,10 +95,9 @@ absl::Status Commit(BrokerClients& clients, const Plans& plans) {
 
 int Report(const absl::Status& status, const GroupOptions& options, const std::string& what) {
   if (!options.kafka_output) return ReportError(what, status);
-  return ReportAsKafka(KafkaFailure(
-      absl::IsNotFound(status)
-          ? "This server does not host this topic-partition."
-          : std::string_view(std::string_view(status.message().data(), status.message().size()))));
+  return ReportAsKafka(KafkaFailure(absl::IsNotFound(status)
+                                        ? "This server does not host this topic-partition."
+                                        : std::string(status.message())));
 }
 
 int Reset(BrokerClients& clients, const GroupOptions& options, const ResetWish& wish,

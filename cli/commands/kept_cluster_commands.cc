@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/str_format.h"
 #include "base/posix/own_binary.h"
 #include "cli/commands/commands.h"
@@ -91,8 +92,8 @@ int Down(DownOptions options) {
   }
   int exit_code = kExitDone;
   for (const std::string& name : options.names) {
-    const bool runs = std::any_of(running->begin(), running->end(),
-                                  [&](const KeptCluster& one) { return one.name == name; });
+    const bool runs =
+        std::ranges::any_of(*running, [&](const KeptCluster& one) { return one.name == name; });
     if (!runs) {
       exit_code = ReportError("cluster not ended",
                               absl::NotFoundError("no cluster " + Printable(name) + " runs"),
@@ -101,8 +102,7 @@ int Down(DownOptions options) {
   }
   for (const KeptCluster& cluster : *running) {
     const auto& names = options.names;
-    if (!options.all && std::find(names.begin(), names.end(), cluster.name) == names.end())
-      continue;
+    if (!options.all && !absl::c_linear_search(names, cluster.name)) continue;
     if (const absl::Status ended = EndKeptCluster(cluster); !ended.ok()) {
       exit_code = ReportError("cluster not ended", ended);
     }

@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "cli/commands/metadata_commands.h"
@@ -336,8 +337,7 @@ absl::Status LogPrinter::ExplainNothing(MetadataPast* past) const {
 
 absl::Status LogPrinter::Run() {
   const std::vector<std::string> types = RecordTypes();
-  if (!options_.type.empty() &&
-      std::find(types.begin(), types.end(), options_.type) == types.end()) {
+  if (!options_.type.empty() && !absl::c_linear_search(types, options_.type)) {
     return NotThere("type of record", options_.type, types);
   }
   if (options_.follow) CatchStopSignals();

@@ -28,7 +28,7 @@ bool IsOption(const std::string& word) {
 
 // The words before the first option, and the rest.
 std::pair<Words, Words> SplitOptions(const Words& words) {
-  const auto options = std::find_if(words.begin(), words.end(), IsOption);
+  const auto options = std::ranges::find_if(words, IsOption);
   return {{words.begin(), options}, {options, words.end()}};
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "cli/commands/metadata_source.h"
@@ -71,7 +72,7 @@ absl::StatusOr<std::unique_ptr<AdminClient>> MoveCalls::Connect() {
   std::string servers = client_.access.servers();
   const std::vector<std::string> known = SplitList(servers);
   for (const auto& [id, address] : brokers_) {
-    if (std::find(known.begin(), known.end(), address) == known.end()) servers += "," + address;
+    if (!absl::c_linear_search(known, address)) servers += "," + address;
   }
   client_.access = client_.access.At(servers);
   return client;

@@ -304,10 +304,10 @@ int Remove(const MoveOptions& options) {
   }
   if (!status.ok()) return Report(what, status, options);
   const auto quorum = QueryQuorumOfBroker(options.client.access, options.client.timeout_ms);
-  const bool votes = quorum.ok() && std::any_of(quorum->replicas.begin(), quorum->replicas.end(),
-                                                [&](const QuorumReplicaView& one) {
-                                                  return one.voter && one.node_id == options.broker;
-                                                });
+  const bool votes =
+      quorum.ok() && std::ranges::any_of(quorum->replicas, [&](const QuorumReplicaView& one) {
+        return one.voter && one.node_id == options.broker;
+      });
   if (options.client.json()) {
     const json out = {{"schema", "quorate.broker.remove/1"},
                       {"broker", options.broker},

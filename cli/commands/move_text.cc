@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
@@ -25,10 +26,6 @@ void Add(const ReplicaList& replicas, int64_t bytes, PlanSummary::Share PlanSumm
     share.leaders += id == replicas.front();
     share.bytes += bytes;
   }
-}
-
-bool Has(const std::vector<int32_t>& list, int32_t broker) {
-  return std::find(list.begin(), list.end(), broker) != list.end();
 }
 
 int64_t BytesAt(const std::map<int32_t, BrokerSpace>& spaces, int32_t broker,
@@ -128,7 +125,7 @@ void MoveProgress::Look(const OngoingMoves& moves, const std::map<int32_t, Broke
                         MonoTime now) {
   for (auto& [key, copy] : copies_) {
     const auto move = moves.find(key.first);
-    copy.is_done = move == moves.end() || !Has(move->second.adding, key.second);
+    copy.is_done = move == moves.end() || !absl::c_linear_search(move->second.adding, key.second);
   }
   for (const auto& [name, move] : moves) {
     for (const int32_t broker : move.adding) {
@@ -136,7 +133,7 @@ void MoveProgress::Look(const OngoingMoves& moves, const std::map<int32_t, Broke
       // A broker that does not answer still has what it had.
       copy.bytes = std::max(copy.bytes, BytesAt(spaces, move.leader, name));
       copy.copied = std::max(copy.copied, BytesAt(spaces, broker, name));
-      copy.is_done = Has(move.isr, broker);
+      copy.is_done = absl::c_linear_search(move.isr, broker);
     }
   }
   samples_.emplace_back(now, copied());
@@ -158,8 +155,8 @@ int64_t MoveProgress::copied() const {
 }
 
 std::string MoveProgress::Line() const {
-  const auto done = std::count_if(copies_.begin(), copies_.end(),
-                                  [](const auto& one) { return one.second.is_done; });
+  const auto done =
+      std::ranges::count_if(copies_, [](const auto& one) { return one.second.is_done; });
   std::string line = absl::StrFormat("%d of %d replicas, %s of %s", done, copies_.size(),
                                      SizeText(copied()), SizeText(bytes()));
   if (samples_.size() < 2 || samples_.back().second <= samples_.front().second) return line;
@@ -175,14 +172,14 @@ std::string WaitsOf(const OngoingMoves& moves, const std::function<bool(int32_t)
   std::map<std::string, std::vector<std::string>> waiting;  // by what for
   for (const auto& [name, move] : moves) {
     const auto is_down = [&](int32_t broker) { return !is_up(broker); };
-    const auto is_in_sync = [&](int32_t broker) { return Has(move.isr, broker); };
-    const auto down = std::find_if(move.adding.begin(), move.adding.end(), is_down);
+    const auto is_in_sync = [&](int32_t broker) { return absl::c_linear_search(move.isr, broker); };
+    const auto down = std::ranges::find_if(move.adding, is_down);
     std::string what;
     if (down != move.adding.end()) {
       what = absl::StrFormat("broker %d, which is down", *down);
     } else if (move.leader < 0) {
       what = "a leader";
-    } else if (std::all_of(move.adding.begin(), move.adding.end(), is_in_sync)) {
+    } else if (std::ranges::all_of(move.adding, is_in_sync)) {
       what = "a replica that stays and is not in sync";
     } else {
       continue;

@@ -15,13 +15,6 @@
 #include "proto/kafka/messages/metadata.h"
 
 namespace quorate {
-namespace {
-
-std::vector<std::string> Words(std::string_view text) {
-  return absl::StrSplit(std::string(text), ',');
-}
-
-}  // namespace
 
 absl::StatusOr<NamedPartitions> ParseNamedPartitions(std::string_view text) {
   const size_t colon = text.find(':');
@@ -29,7 +22,8 @@ absl::StatusOr<NamedPartitions> ParseNamedPartitions(std::string_view text) {
   named.topic = std::string(TrimBlanks(text.substr(0, colon)));
   bool is_valid = !named.topic.empty();
   if (colon != std::string_view::npos) {
-    for (const std::string& word : Words(text.substr(colon + 1))) {
+    const std::vector<std::string> words = absl::StrSplit(std::string(text.substr(colon + 1)), ',');
+    for (const std::string& word : words) {
       const std::optional<int64_t> number = ParseInteger(TrimBlanks(word));
       is_valid = is_valid && number && *number >= 0 && *number <= INT32_MAX;
       if (is_valid) named.partitions.push_back(static_cast<int32_t>(*number));

@@ -236,7 +236,7 @@ absl::StatusOr<std::unique_ptr<AdminClient>> ConnectSoon(const ClusterAccess& ac
   constexpr Millis kPause{50};
   constexpr int kTries = 60;
   const std::vector<std::string> servers = SplitList(access.servers());
-  const bool is_here = std::none_of(servers.begin(), servers.end(), [](const std::string& item) {
+  const bool is_here = std::ranges::none_of(servers, [](const std::string& item) {
     const std::optional<Endpoint> server = ParseServer(item);
     return !server || IsOpenHost(server->host);
   });

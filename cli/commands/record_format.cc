@@ -11,6 +11,7 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "base/status_macros.h"
 #include "cli/commands/property.h"
 #include "cli/terminal/text.h"
@@ -150,11 +151,7 @@ std::string FormatRecord(const ConsumedRecord& record, const RecordFormat& forma
   };
   if (format.key) parts.push_back(text(record.key, format.key_is));
   if (format.value) parts.push_back(text(record.value, format.value_is));
-  std::string line;
-  for (size_t i = 0; i < parts.size(); ++i) {
-    line += (i == 0 ? "" : format.key_separator) + parts[i];
-  }
-  return line + format.line_separator;
+  return absl::StrJoin(parts, format.key_separator) + format.line_separator;
 }
 
 std::string JsonRecord(const ConsumedRecord& record) {

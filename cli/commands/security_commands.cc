@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/str_format.h"
 #include "base/posix/posix_clock.h"
 #include "base/posix/posix_file_system.h"
@@ -51,7 +52,7 @@ absl::StatusOr<SecuredNode> ParseNode(const std::string& text) {
 SecuredNode ThisMachine() {
   SecuredNode node{NodeId(1), {"localhost", "127.0.0.1"}};
   const std::string own = LookUpOwnHost().name;
-  if (std::find(node.hosts.begin(), node.hosts.end(), own) == node.hosts.end()) {
+  if (!absl::c_linear_search(node.hosts, own)) {
     node.hosts.push_back(own);
   }
   return node;

@@ -212,9 +212,8 @@ void SayIfNobodyLogsIn(const ServerConfig& config) {
   if (!config.is_controller || !config.is_broker) return;
   for (const ListenerConfig& listener : config.client_listeners) {
     const auto& ways = listener.mechanisms;
-    const bool by_scram = std::any_of(ways.begin(), ways.end(), [](const std::string& way) {
-      return ScramMechanismOf(way).has_value();
-    });
+    const bool by_scram = std::ranges::any_of(
+        ways, [](const std::string& way) { return ScramMechanismOf(way).has_value(); });
     if (!by_scram || !listener.plain_users.empty()) return;
   }
   std::fputs(

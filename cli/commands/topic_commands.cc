@@ -6,7 +6,9 @@
 #include <optional>
 #include <tuple>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_split.h"
 #include "base/posix/posix_clock.h"
 #include "base/status_macros.h"
 #include "cli/commands/commands.h"
@@ -70,16 +72,14 @@ absl::StatusOr<std::vector<std::vector<int32_t>>> ParseAssignment(const std::str
   std::vector<std::vector<int32_t>> partitions;
   for (const std::string& part : SplitList(text)) {
     std::vector<int32_t>& brokers = partitions.emplace_back();
-    size_t at = 0;
-    while (at <= part.size()) {
-      const size_t colon = std::min(part.find(':', at), part.size());
-      const std::optional<int64_t> id = ParseInteger(part.substr(at, colon - at));
+    const std::vector<std::string> words = absl::StrSplit(part, ':');
+    for (const std::string& word : words) {
+      const std::optional<int64_t> id = ParseInteger(word);
       if (!id || *id < 0) {
         return absl::InvalidArgumentError(absl::StrFormat(
             "--replica-assignment %s: brokers as 1:2 for each partition expected", text));
       }
       brokers.push_back(static_cast<int32_t>(*id));
-      at = colon + 1;
     }
   }
   return partitions;
@@ -157,7 +157,7 @@ absl::Status CheckNames(AdminClient& client, const TopicOptions& options) {
     for (const auto& config : result.configs) names.push_back(config.name);
   }
   for (const std::string& name : options.deleted_configs) {
-    if (std::find(names.begin(), names.end(), name) == names.end()) {
+    if (!absl::c_linear_search(names, name)) {
       return NotThere("setting", name, names);
     }
   }

@@ -7,6 +7,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "base/posix/posix_clock.h"
+#include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/commands/described_configs.h"
 #include "cli/commands/why.h"
@@ -81,18 +82,17 @@ void AddReaders(BrokerClients& clients, const std::string& topic, TopicStakes* s
       }
       const absl::StatusOr<GroupView> view = ViewGroup(clients, group);
       if (!view.ok()) continue;  // it is gone
-      const bool reads =
-          std::any_of(view->positions.begin(), view->positions.end(),
-                      [&topic](const auto& entry) { return entry.first.first == topic; });
+      const bool reads = std::ranges::any_of(
+          view->positions, [&topic](const auto& entry) { return entry.first.first == topic; });
       if (!reads) continue;
       TopicStakes::Reader& reader = stakes->readers[group];
       for (const auto& [name, position] : view->positions) {
         if (name.first == topic) reader.behind += position.lag();
       }
-      reader.members = static_cast<size_t>(
-          std::count_if(view->members.begin(), view->members.end(), [&topic](const auto& member) {
-            return std::any_of(member.partitions.begin(), member.partitions.end(),
-                               [&topic](const auto& name) { return name.first == topic; });
+      reader.members =
+          static_cast<size_t>(std::ranges::count_if(view->members, [&topic](const auto& member) {
+            return std::ranges::any_of(member.partitions,
+                                       [&topic](const auto& name) { return name.first == topic; });
           }));
     }
   }
@@ -158,11 +158,10 @@ absl::StatusOr<Excess> ExcessOf(BrokerClients& clients,
         }
       }
     }
-    excess.too_large =
-        std::count_if(partitions.begin(), partitions.end(), [&](const PartitionName& name) {
-          const auto size = sizes.find(name);
-          return size != sizes.end() && size->second > now.bytes;
-        });
+    excess.too_large = std::ranges::count_if(partitions, [&](const PartitionName& name) {
+      const auto size = sizes.find(name);
+      return size != sizes.end() && size->second > now.bytes;
+    });
   }
   return excess;
 }
@@ -226,16 +225,14 @@ std::vector<std::string> InWords(const TopicStakes& stakes, WallMillis now) {
     std::string written = absl::StrFormat(
         "written to %s ago", SpanText(std::max<WallMillis>(now - stakes.last_write, 0)));
     if (stakes.producers > 0) {
-      written += absl::StrFormat("; %d idempotent producer%s at work", stakes.producers,
-                                 stakes.producers == 1 ? "" : "s");
+      written += "; " + Counted(stakes.producers, "idempotent producer") + " at work";
     }
     lines.push_back(std::move(written));
   }
   for (const auto& [group, reader] : stakes.readers) {
-    const std::string members =
-        reader.members == 0
-            ? "no members now"
-            : absl::StrFormat("%d member%s", reader.members, reader.members == 1 ? "" : "s");
+    const std::string members = reader.members == 0
+                                    ? "no members now"
+                                    : Counted(static_cast<int64_t>(reader.members), "member");
     lines.push_back(absl::StrFormat("read by %s: %s, lag %d", group, members, reader.behind));
   }
   if (stakes.readers.empty() && stakes.all_groups_asked) lines.push_back("read by no group");

@@ -162,11 +162,8 @@ json DescriptionJson(const TopicDescription& topic, const std::vector<DescribedC
 // A name stands for itself, whether or not there is such a topic: the broker says so then.
 absl::StatusOr<std::vector<std::string>> NamesToDescribe(AdminClient& client,
                                                          const TopicOptions& options) {
+  if (!options.topic.empty() && CanBeName(options.topic)) return std::vector{options.topic};
   std::vector<std::string> names;
-  if (!options.topic.empty() && CanBeName(options.topic)) {
-    names.push_back(options.topic);
-    return names;
-  }
   Q_ASSIGN_OR_RETURN(const auto topics, FindTopics(client, options));
   for (const auto& [name, topic] : topics) names.push_back(name);
   if (names.empty() && !options.topic_id.empty() && !options.if_exists) {
@@ -183,7 +180,7 @@ absl::StatusOr<std::vector<std::string>> NamesToDescribe(AdminClient& client,
 }  // namespace
 
 bool CanBeName(const std::string& text) {
-  return std::all_of(text.begin(), text.end(), [](char c) {
+  return std::ranges::all_of(text, [](char c) {
     return absl::ascii_isalnum(static_cast<unsigned char>(c)) || c == '.' || c == '_' || c == '-';
   });
 }

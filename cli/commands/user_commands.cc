@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "base/status_macros.h"
 #include "cli/commands/as_node.h"
 #include "cli/commands/ask_once.h"
@@ -53,13 +54,9 @@ int ListUsers(const UserOptions& options) {
   json users = json::array();
   std::vector<std::vector<std::string>> rows;
   for (const auto& user : response->results) {
-    std::string mechanisms;
-    json names = json::array();
-    for (const auto& one : user.credential_infos) {
-      mechanisms += (mechanisms.empty() ? "" : ",") + MechanismName(one.mechanism);
-      names.push_back(MechanismName(one.mechanism));
-    }
-    rows.push_back({user.user, mechanisms});
+    std::vector<std::string> names;
+    for (const auto& one : user.credential_infos) names.push_back(MechanismName(one.mechanism));
+    rows.push_back({user.user, absl::StrJoin(names, ",")});
     users.push_back({{"name", user.user}, {"mechanisms", names}});
   }
   if (options.client.json()) {

@@ -16,15 +16,12 @@ namespace {
 constexpr int64_t kSilentMs = 5000;
 
 std::string IdsOf(const std::vector<NodeId>& nodes) {
-  return absl::StrJoin(nodes, ", ", [](std::string* out, NodeId node) {
-    out->append(std::to_string(node.value()));
-  });
+  return absl::StrJoin(nodes, ", ", absl::StreamFormatter());
 }
 
 const QuorumReplicaView* Find(const QuorumView& view, NodeId node) {
-  const auto found =
-      std::find_if(view.replicas.begin(), view.replicas.end(),
-                   [&](const auto& replica) { return NodeId(replica.node_id) == node; });
+  const auto found = std::ranges::find_if(
+      view.replicas, [&](const auto& replica) { return NodeId(replica.node_id) == node; });
   return found == view.replicas.end() ? nullptr : &*found;
 }
 

@@ -155,9 +155,8 @@ int WhyTopic(const WhyOptions& options) {
   if (!findings.ok()) return MetadataExitCode("why topic", findings.status());
   std::vector<std::string> missing;
   const std::string topic = options.subject.substr(0, options.subject.find('/'));
-  const bool there = std::none_of(findings->begin(), findings->end(), [](const WhyFinding& one) {
-    return one.kind == "topic-deleted";
-  });
+  const bool there = std::ranges::none_of(
+      *findings, [](const WhyFinding& one) { return one.kind == "topic-deleted"; });
   if (there) {
     if (auto earlier = DeletedTopic(past, topic)) findings->push_back(*std::move(earlier));
   }
@@ -189,8 +188,8 @@ int WhyOneGroup(const WhyOptions& options) {
   if (!findings.ok()) {
     return ReportError("group not looked at", findings.status(), Suggest(client, "why"));
   }
-  const bool lost = std::any_of(findings->begin(), findings->end(),
-                                [](const WhyFinding& finding) { return !finding.topic.empty(); });
+  const bool lost = std::ranges::any_of(
+      *findings, [](const WhyFinding& finding) { return !finding.topic.empty(); });
   if (lost) {
     const auto opened = OpenPast(options.place);
     if (opened.ok()) {
@@ -260,11 +259,9 @@ absl::StatusOr<WhyFindings> WhyMetadata(MetadataPast* past, const std::string& t
 int ReportFindings(const std::string& schema, const WhyOptions& options, WhyFindings findings,
                    std::vector<std::string> words, const std::vector<std::string>& missing,
                    const std::string& nothing) {
-  std::stable_sort(findings.begin(), findings.end(),
-                   [](const WhyFinding& a, const WhyFinding& b) { return a.weight < b.weight; });
-  const bool is_well = std::all_of(findings.begin(), findings.end(), [](const WhyFinding& finding) {
-    return finding.weight == Weight::kWas;
-  });
+  std::ranges::stable_sort(findings, {}, &WhyFinding::weight);
+  const bool is_well = std::ranges::all_of(
+      findings, [](const WhyFinding& finding) { return finding.weight == Weight::kWas; });
   const ClientOptions& client = options.place.client;
   for (WhyFinding& finding : findings) finding.next = WithLogin(client, finding.next);
   for (std::string& line : words) line = WithLogin(client, line);

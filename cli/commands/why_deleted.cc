@@ -29,8 +29,8 @@ std::string DeleterOf(MetadataPast* past, const Uuid& id) {
 std::optional<WhyFinding> DeletedTopic(MetadataPast* past, const std::string& name) {
   const auto kept = DeletedTopicsIn(past);
   if (!kept.ok()) return std::nullopt;
-  const auto last = std::find_if(kept->begin(), kept->end(),
-                                 [&](const DeletedTopicView& one) { return one.name == name; });
+  const auto last =
+      std::ranges::find_if(*kept, [&](const DeletedTopicView& one) { return one.name == name; });
   if (last == kept->end()) return std::nullopt;
   WhyFinding finding;
   finding.weight = Weight::kWas;

@@ -22,9 +22,9 @@ absl::StatusOr<std::vector<FirstUse>> NotMadeYet(BrokerClients& clients) {
   Q_ASSIGN_OR_RETURN(const auto answer, MetadataOf(*any, topics, clients.timeout_ms()));
   std::vector<FirstUse> absent;
   for (const FirstUse& use : kFirstUses) {
-    const bool there = std::any_of(
-        answer.topics.begin(), answer.topics.end(),
-        [&use](const auto& topic) { return topic.name == use.topic && !topic.partitions.empty(); });
+    const bool there = std::ranges::any_of(answer.topics, [&use](const auto& topic) {
+      return topic.name == use.topic && !topic.partitions.empty();
+    });
     if (!there) absent.push_back(use);
   }
   return absent;

@@ -137,7 +137,7 @@ void Watch(BrokerClients& clients, std::vector<WatchedGroup>* groups) {
     return group.span == 0 || PaceOf(group) != GroupPace::kGetsOn;
   };
   for (int round = 0; round < 2; ++round) {
-    if (std::none_of(groups->begin(), groups->end(), is_watched)) return;
+    if (std::ranges::none_of(*groups, is_watched)) return;
     poll(nullptr, 0, kWatchMs);
     for (WatchedGroup& group : *groups) {
       if (!is_watched(group)) continue;
@@ -156,9 +156,9 @@ bool MayBeInVain(const std::string& group, const std::vector<pb::NodeEvent>& eve
 
 // Whether some member reads the topic: else the group only was there once.
 bool IsRead(const GroupView& view, const std::string& topic) {
-  return std::any_of(view.members.begin(), view.members.end(), [&topic](const auto& member) {
-    return std::any_of(member.partitions.begin(), member.partitions.end(),
-                       [&topic](const PartitionName& name) { return name.first == topic; });
+  return std::ranges::any_of(view.members, [&topic](const auto& member) {
+    return std::ranges::any_of(member.partitions,
+                               [&topic](const PartitionName& name) { return name.first == topic; });
   });
 }
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "base/posix/posix_file_system.h"
 #include "metadata/cause.h"
 #include "metadata/metadata_image.h"
@@ -68,8 +69,7 @@ class LogWalk {
       ++history.moves;
     }
     if (state.leader != kNoNode) history.leader = state.leader;
-    std::string isr;
-    for (NodeId id : state.isr) isr += (isr.empty() ? "" : ",") + std::to_string(id.value());
+    const std::string isr = absl::StrJoin(state.isr, ",", absl::StreamFormatter());
     absl::StatusOr<Cause> cause = DecodeCause(batch.cause);
     history.lines.push_back(
         absl::StrFormat("record %d: leader %s, epoch %d, in sync %s   [%s]", batch.first.value(),

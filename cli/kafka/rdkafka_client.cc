@@ -259,14 +259,6 @@ absl::Status Producer::Flush(int timeout_ms) {
                                                      rd_kafka_outq_len(handle_), timeout_ms));
 }
 
-std::optional<std::string> Producer::fatal_error() const {
-  char text[kErrorText];
-  if (rd_kafka_fatal_error(handle_, text, sizeof(text)) == RD_KAFKA_RESP_ERR_NO_ERROR) {
-    return std::nullopt;
-  }
-  return std::string(text);
-}
-
 absl::StatusOr<std::unique_ptr<Consumer>> Consumer::Create(const ClusterAccess& access,
                                                            const ClientProperties& properties) {
   Q_ASSIGN_OR_RETURN(ConfPtr conf, MakeConf(access, properties));

@@ -78,9 +78,6 @@ class Producer {
   // ERRORS: kDeadlineExceeded with how many are left.
   absl::Status Flush(int timeout_ms);
 
-  // Why the client gave up for good, if it did.
-  std::optional<std::string> fatal_error() const;
-
  private:
   Producer() = default;
   static void OnReport(rd_kafka_s* handle, const rd_kafka_message_s* message, void* self);

@@ -45,9 +45,7 @@ void AddNumber(Html* out, std::string_view name, const std::string& number, cons
 Html Plain(std::string_view text) { return Html() << text; }
 
 std::string NodesText(const std::vector<NodeId>& ids) {
-  return "node " + absl::StrJoin(ids, ", ", [](std::string* out, NodeId id) {
-           out->append(std::to_string(id.value()));
-         });
+  return "node " + absl::StrJoin(ids, ", ", absl::StreamFormatter());
 }
 
 // Each by the worst that is wrong with it, as findings count them.

@@ -26,9 +26,7 @@ namespace {
 constexpr size_t kMostReaders = 2;  // that are named in a row
 
 std::string Ids(const ReplicaList& ids) {
-  return ids.empty() ? "none" : absl::StrJoin(ids, ", ", [](std::string* out, NodeId id) {
-    out->append(std::to_string(id.value()));
-  });
+  return ids.empty() ? "none" : absl::StrJoin(ids, ", ", absl::StreamFormatter());
 }
 
 // The groups that the visitor may see, by topic.
