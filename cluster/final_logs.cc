@@ -216,6 +216,7 @@ auto WhileLeadersMove(Read read) {
   const auto deadline = std::chrono::steady_clock::now() + kPatience;
   while (true) {
     auto result = read();
+    // A leader that has just gone is kUnavailable, another one kAborted.
     const bool moving = absl::IsUnavailable(result.status()) || absl::IsAborted(result.status());
     if (!moving || std::chrono::steady_clock::now() >= deadline) return result;
     poll(nullptr, 0, kPauseMs);

@@ -182,6 +182,10 @@ const SettingOrigin* CulpritOf(const PartitionTrouble& trouble, const Troubles& 
 
 }  // namespace
 
+void AddFindings(WhyFindings more, WhyFindings* findings) {
+  for (WhyFinding& one : more) findings->push_back(std::move(one));
+}
+
 WhyFinding NoController(std::string because) {
   WhyFinding finding;
   finding.kind = "no-controller";

@@ -33,6 +33,9 @@ struct WhyFinding {
 };
 using WhyFindings = std::vector<WhyFinding>;
 
+// Puts `more` behind what `findings` has.
+void AddFindings(WhyFindings more, WhyFindings* findings);
+
 // Brokers and partitions. `topic`: "" for all, orders or orders/3.
 WhyFindings FindingsIn(const Troubles& troubles, const std::string& topic);
 

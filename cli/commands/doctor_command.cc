@@ -399,7 +399,7 @@ int Examine(const WhyOptions& options) {
   LookAtNodes(clients, &findings, &missing);
   LookAtQuorum(client, brokers->size(), &findings, &missing);
   LookAtDefaults(clients, &findings, &missing);
-  for (WhyFinding& one : WhyCannotBegin(clients, &missing)) findings.push_back(std::move(one));
+  AddFindings(WhyCannotBegin(clients, &missing), &findings);
   LookAtMetadata(options.place, clients, &findings, &missing);
   return ReportFindings("quorate.doctor/1", options, std::move(findings), {}, missing,
                         "Nothing to mend.");

@@ -14,6 +14,7 @@
 namespace quorate {
 namespace {
 
+// The metadata log, open for as long as questions are asked.
 struct OpenedPast {
   MetadataSource source;
   std::unique_ptr<MetadataPast> past;  // reads from `source`

@@ -191,7 +191,7 @@ std::string KnownClients(const std::string& client, const std::set<std::string>&
 WhyFindings WhyClients(BrokerClients& clients, std::vector<std::string>* missing) {
   const std::vector<RememberedEvent> events = AskIncidents(clients, kLatelyMs, missing);
   WhyFindings findings = RefusedNow(SumUp(events));
-  for (WhyFinding& slow : SlowNow(events)) findings.push_back(std::move(slow));
+  AddFindings(SlowNow(events), &findings);
   return findings;
 }
 

@@ -97,16 +97,13 @@ int ReportSilence(const absl::Status& status, const ClientOptions& client) {
 int WhyAnything(const WhyOptions& options) {
   const ClientOptions& client = options.place.client;
   if (!options.place.directory.empty() && !PosixFileSystem().IsDirectory(options.place.directory)) {
-    ReportError("why", absl::InvalidArgumentError(absl::StrFormat(
-                           "there is no directory '%s'; for a topic: quorate why topic %s",
-                           options.place.directory, ShellWord(options.place.directory))));
-    return kExitUsage;
+    return ReportUsage("why", absl::InvalidArgumentError(absl::StrFormat(
+                                  "there is no directory '%s'; for a topic: quorate why topic %s",
+                                  options.place.directory, ShellWord(options.place.directory))));
   }
   WhyFindings findings;
   std::vector<std::string> missing;
-  const auto add = [&findings](WhyFindings more) {
-    for (WhyFinding& one : more) findings.push_back(std::move(one));
-  };
+
   bool has_controller = true;
   // Brokers that nobody could declare dead keep those waiting who ask them.
   ClientOptions quick = client;
@@ -115,7 +112,7 @@ int WhyAnything(const WhyOptions& options) {
     const auto first = AdminClient::Connect(client.access, client.timeout_ms);
     if (!first.ok()) return ReportSilence(first.status(), client);
     if (auto finding = WithoutController(**first, client.timeout_ms)) {
-      add({*std::move(finding)});
+      findings.push_back(*std::move(finding));
       has_controller = false;
     }
   }
@@ -126,21 +123,21 @@ int WhyAnything(const WhyOptions& options) {
   // In this order: what comes later often follows from what is before it.
   std::vector<std::string> words;
   if (!options.place.directory.empty()) {
-    add(*std::move(metadata));
+    AddFindings(*std::move(metadata), &findings);
     words = RememberedIn(options.place.directory);
   } else if (absl::StatusOr<BrokerClients> clients = Connect(has_controller ? client : quick);
              clients.ok()) {
-    add(WhyMachines(*clients, &missing));
-    add(*std::move(metadata));
+    AddFindings(WhyMachines(*clients, &missing), &findings);
+    AddFindings(*std::move(metadata), &findings);
     if (has_controller) {  // else nobody knows, and asking takes its time
       const auto quorum = QueryQuorumOfBroker(client.access, client.timeout_ms);
       if (quorum.ok()) AddSilentVoters(*quorum, &findings);
     }
-    if (has_controller) add(WhyCannotBegin(*clients, &missing));
-    add(WhyClients(*clients, &missing));
-    add(WhyGroups(*clients, &missing));
+    if (has_controller) AddFindings(WhyCannotBegin(*clients, &missing), &findings);
+    AddFindings(WhyClients(*clients, &missing), &findings);
+    AddFindings(WhyGroups(*clients, &missing), &findings);
   } else {
-    add(*std::move(metadata));
+    AddFindings(*std::move(metadata), &findings);
     missing.push_back("disks, clients and groups: " + std::string(clients.status().message()));
   }
   Explain(opened->get(), &findings, &missing);
@@ -162,9 +159,7 @@ int WhyTopic(const WhyOptions& options) {
   }
   if (there && options.place.directory.empty()) {
     if (auto clients = Connect(options.place.client); clients.ok()) {
-      for (WhyFinding& lost : WhyReaders(*clients, topic, &missing)) {
-        findings->push_back(std::move(lost));
-      }
+      AddFindings(WhyReaders(*clients, topic, &missing), &*findings);
     } else {
       missing.push_back("its groups: " + std::string(clients.status().message()));
     }

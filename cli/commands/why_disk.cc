@@ -86,14 +86,13 @@ WhyFindings WhyMachines(BrokerClients& clients, std::vector<std::string>* missin
           absl::StrFormat("disks of broker %d: %s", id, std::string(answer.status().message())));
       continue;
     }
-    for (WhyFinding& finding : FullDisks(id, answer->disks(), answer->time_ms()))
-      findings.push_back(std::move(finding));
+    AddFindings(FullDisks(id, answer->disks(), answer->time_ms()), &findings);
     if (auto clock = WrongClock(id, *answer)) findings.push_back(*std::move(clock));
     pb::NodeQuestion question;
     question.mutable_list_certificates();
     // A broker of an older version has none, and does not know the question.
     if (const auto shown = AskNode(clients, id, question); shown.ok()) {
-      for (WhyFinding& one : CertificateTroubles(id, *shown)) findings.push_back(std::move(one));
+      AddFindings(CertificateTroubles(id, *shown), &findings);
     }
   }
   return findings;

@@ -325,7 +325,7 @@ WhyFindings WhyGroups(BrokerClients& clients, std::vector<std::string>* missing)
       const auto view = ViewGroup(clients, group);
       if (view.ok() && is_watched) watched.push_back({*view});
       if (!view.ok() || view->lag() == 0) continue;
-      for (WhyFinding& lost : DeletedUnread(*view, "")) findings.push_back(std::move(lost));
+      AddFindings(DeletedUnread(*view, ""), &findings);
       if (state != "Empty" || WaitingIn(*view) == 0) continue;
       findings.push_back(Unread(*view, own));
       findings.back().weight = Weight::kWas;  // it may have served its time
@@ -353,7 +353,7 @@ WhyFindings WhyReaders(BrokerClients& clients, const std::string& topic,
       if (++looked_at > kMostGroups) break;
       const auto view = ViewGroup(clients, group);
       if (!view.ok()) continue;  // it is gone
-      for (WhyFinding& lost : DeletedUnread(*view, topic)) findings.push_back(std::move(lost));
+      AddFindings(DeletedUnread(*view, topic), &findings);
     }
   }
   if (looked_at > kMostGroups) {

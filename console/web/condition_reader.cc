@@ -83,9 +83,7 @@ void ConditionReader::AskBroker(NodeId broker, const std::shared_ptr<Asking>& as
   disks.mutable_describe_disks()->set_below_percent(kTightPercent);
   ask(disks, [broker, now, asking](const pb::NodeAnswer& answer) {
     NoteSpace(broker, answer.disks(), &asking->condition.space);
-    for (WhyFinding& finding : FullDisks(broker.value(), answer.disks(), now)) {
-      asking->condition.findings.push_back(std::move(finding));
-    }
+    AddFindings(FullDisks(broker.value(), answer.disks(), now), &asking->condition.findings);
     if (auto clock = WrongClock(broker.value(), answer)) {
       asking->condition.findings.push_back(*std::move(clock));
     }
@@ -93,9 +91,7 @@ void ConditionReader::AskBroker(NodeId broker, const std::shared_ptr<Asking>& as
   pb::NodeQuestion certificates;
   certificates.mutable_list_certificates();
   const auto take_certificates = [broker, asking](const pb::NodeAnswer& answer) {
-    for (WhyFinding& finding : CertificateTroubles(broker.value(), answer)) {
-      asking->condition.findings.push_back(std::move(finding));
-    }
+    AddFindings(CertificateTroubles(broker.value(), answer), &asking->condition.findings);
   };
   ask(certificates, take_certificates, /*may_be_unknown=*/true);  // to older versions
   pb::NodeQuestion incidents;
@@ -127,9 +123,7 @@ void ConditionReader::Finish(const std::shared_ptr<Asking>& asking) {
   }
   std::stable_sort(asking->events.begin(), asking->events.end(),
                    [](const auto& a, const auto& b) { return a.time_ms() < b.time_ms(); });
-  for (WhyFinding& finding : RestlessGroups(asking->events, loop_->clock().WallNow())) {
-    condition.findings.push_back(std::move(finding));
-  }
+  AddFindings(RestlessGroups(asking->events, loop_->clock().WallNow()), &condition.findings);
   std::stable_sort(asking->incidents.begin(), asking->incidents.end(),
                    [](const RememberedEvent& a, const RememberedEvent& b) {
                      return a.event.time_ms() < b.event.time_ms();
@@ -138,9 +132,8 @@ void ConditionReader::Finish(const std::shared_ptr<Asking>& asking) {
   for (const ClientTrouble& trouble : troubles) {
     if (!trouble.of_own_tool()) condition.refused.push_back(FindingOf(trouble));
   }
-  for (WhyFindings found : {RefusedNow(troubles), SlowNow(asking->incidents)}) {
-    for (WhyFinding& finding : found) condition.findings.push_back(std::move(finding));
-  }
+  AddFindings(RefusedNow(troubles), &condition.findings);
+  AddFindings(SlowNow(asking->incidents), &condition.findings);
   // What is over is no trouble.
   std::erase_if(condition.findings, [](const WhyFinding& finding) {
     return finding.weight == WhyFinding::Weight::kWas;

@@ -46,13 +46,9 @@ void LossReader::LookAtNext() {
   const std::string name = std::move(left_.back());
   left_.pop_back();
   groups_.Describe(name, guard_.Wrap([this](const absl::StatusOr<GroupDetail>& group) {
-    if (group.ok()) Take(*group);  // else it is gone
+    if (group.ok()) AddFindings(DeletedUnread(*group, ""), &found_);  // else it is gone
     LookAtNext();
   }));
-}
-
-void LossReader::Take(const GroupDetail& group) {
-  for (WhyFinding& lost : DeletedUnread(group, "")) found_.push_back(std::move(lost));
 }
 
 void LossReader::Explain() {

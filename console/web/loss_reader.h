@@ -41,7 +41,7 @@ class LossReader {
 
  private:
   void LookAtNext();
-  void Take(const GroupDetail& group);
+
   void Explain();
   void Finish(WhyFindings findings);
   void AnswerAll();
