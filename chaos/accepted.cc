@@ -11,7 +11,6 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "base/printable.h"
-#include "base/status_macros.h"
 #include "chaos/finding.h"
 
 namespace quorate::chaos {

@@ -9,7 +9,6 @@
 #include "absl/strings/str_split.h"
 #include "base/printable.h"
 #include "base/random.h"
-#include "base/status_macros.h"
 #include "chaos/jump.h"
 #include "chaos/rule.h"
 

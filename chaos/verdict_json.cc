@@ -3,7 +3,6 @@
 #include <chrono>
 #include <nlohmann/json.hpp>
 #include <optional>
-#include <utility>
 
 #include "absl/status/status.h"
 #include "chaos/silence.h"

@@ -12,7 +12,6 @@
 #include "node/config/config_keys.h"
 #include "node/config/server_config.h"
 #include "proto/kafka/messages/api_versions.h"
-#include "proto/kafka/status_to_error.h"
 
 namespace quorate {
 namespace {

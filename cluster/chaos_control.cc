@@ -1,7 +1,6 @@
 #include "cluster/chaos_control.h"
 
 #include <nlohmann/json.hpp>
-#include <utility>
 
 #include "absl/strings/cord.h"
 #include "absl/strings/str_format.h"

@@ -17,8 +17,6 @@
 #include "cluster/topic_metadata.h"
 #include "proto/kafka/messages/fetch.h"
 #include "proto/kafka/messages/list_offsets.h"
-#include "proto/kafka/messages/metadata.h"
-#include "proto/kafka/status_to_error.h"
 #include "storage/record_iterator.h"
 
 namespace quorate {

@@ -14,7 +14,6 @@
 #include "proto/kafka/messages/describe_groups.h"
 #include "proto/kafka/messages/list_groups.h"
 #include "proto/kafka/messages/list_offsets.h"
-#include "proto/kafka/messages/metadata.h"
 #include "proto/kafka/messages/offset_fetch.h"
 
 namespace quorate {

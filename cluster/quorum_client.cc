@@ -17,7 +17,6 @@
 #include "proto/kafka/messages/describe_cluster.h"
 #include "proto/kafka/messages/describe_quorum.h"
 #include "proto/kafka/messages/remove_raft_voter.h"
-#include "proto/kafka/status_to_error.h"
 #include "proto/quorate/raft.pb.h"
 #include "proto/rpc/grpc_rpc.h"
 

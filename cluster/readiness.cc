@@ -2,14 +2,12 @@
 
 #include <chrono>
 #include <cstdio>
-#include <memory>
 #include <string>
 
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "cluster/admin_client.h"
 #include "cluster/topic_metadata.h"
-#include "proto/kafka/messages/metadata.h"
 
 namespace quorate {
 namespace {

@@ -1,6 +1,5 @@
 #include "history/broker_focus.h"
 
-#include <algorithm>
 #include <string>
 
 #include "absl/algorithm/container.h"

@@ -1,6 +1,5 @@
 #include "history/metadata_state.h"
 
-#include <memory>
 #include <utility>
 
 #include "absl/strings/str_format.h"

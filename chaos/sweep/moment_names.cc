@@ -1,7 +1,6 @@
 #include "chaos/sweep/moment_names.h"
 
 #include <algorithm>
-#include <optional>
 #include <string_view>
 
 #include "absl/strings/ascii.h"

@@ -6,7 +6,6 @@
 #include "absl/strings/str_replace.h"
 #include "base/status_macros.h"
 #include "proto/kafka/messages/describe_acls.h"
-#include "proto/kafka/status_to_error.h"
 #include "security/rights/acl_text.h"
 
 namespace quorate {

@@ -12,7 +12,6 @@
 #include "cluster/chaos_events.h"
 #include "cluster/topic_metadata.h"
 #include "node/config/config_keys.h"
-#include "proto/kafka/messages/metadata.h"
 
 namespace quorate {
 namespace {

@@ -1,7 +1,6 @@
 // quorate chaos verdict: what went wrong for clients, as text, JSON, a page, or for a build server.
 #include "cli/commands/chaos_verdict.h"
 
-#include <chrono>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <string>

@@ -19,7 +19,6 @@
 #include "cluster/cluster_directory.h"
 #include "cluster/final_logs.h"
 #include "proto/kafka/messages/create_topics.h"
-#include "proto/kafka/status_to_error.h"
 
 namespace quorate {
 namespace {

@@ -1,6 +1,5 @@
 #include "cli/commands/client_config.h"
 
-#include <cstdio>
 #include <string>
 #include <utility>
 #include <vector>

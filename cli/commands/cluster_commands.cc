@@ -1,6 +1,5 @@
 // quorate cluster info
 #include <algorithm>
-#include <cstdio>
 #include <map>
 #include <memory>
 #include <nlohmann/json.hpp>
@@ -20,7 +19,6 @@
 #include "cluster/topic_metadata.h"
 #include "proto/kafka/messages/describe_cluster.h"
 #include "proto/kafka/messages/metadata.h"
-#include "proto/kafka/status_to_error.h"
 
 namespace quorate {
 namespace {

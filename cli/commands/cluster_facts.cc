@@ -15,7 +15,6 @@
 #include "proto/kafka/api.h"
 #include "proto/kafka/messages/api_versions.h"
 #include "proto/kafka/messages/describe_cluster.h"
-#include "proto/kafka/status_to_error.h"
 
 namespace quorate {
 namespace {

@@ -1,8 +1,6 @@
 // quorate config list, describe: what was set for topics and brokers, and what counts.
 #include <algorithm>
-#include <cstdio>
 #include <nlohmann/json.hpp>
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>

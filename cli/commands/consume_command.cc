@@ -1,8 +1,6 @@
 // quorate consume: prints records of a topic.
 #include <chrono>
 #include <csignal>
-#include <cstdio>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -25,7 +23,6 @@
 #include "cluster/topic_metadata.h"
 #include "cluster/topic_probe.h"
 #include "node/config/config_keys.h"
-#include "proto/kafka/messages/metadata.h"
 
 namespace quorate {
 namespace {

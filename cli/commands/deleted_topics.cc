@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <chrono>
 #include <thread>
-#include <utility>
 
 #include "absl/strings/str_format.h"
 #include "base/printable.h"
@@ -14,9 +13,7 @@
 #include "cluster/topic_metadata.h"
 #include "history/disk_findings.h"
 #include "metadata/deleted_topics.h"
-#include "proto/kafka/messages/metadata.h"
 #include "proto/kafka/messages/restore_topics.h"
-#include "proto/kafka/status_to_error.h"
 
 namespace quorate {
 

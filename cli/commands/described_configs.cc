@@ -2,7 +2,6 @@
 
 #include "absl/status/status.h"
 #include "base/status_macros.h"
-#include "proto/kafka/status_to_error.h"
 
 namespace quorate {
 

@@ -6,7 +6,6 @@
 
 #include "base/status_macros.h"
 #include "proto/kafka/messages/describe_log_dirs.h"
-#include "proto/kafka/status_to_error.h"
 
 namespace quorate {
 

@@ -4,7 +4,6 @@
 #include <string>
 #include <string_view>
 
-#include "base/status_macros.h"
 #include "cli/commands/metadata_commands.h"
 #include "cli/commands/metadata_shell.h"
 #include "cli/commands/metadata_source.h"

@@ -1,6 +1,5 @@
 // quorate metadata undo: takes back what one request changed, all of it or nothing.
 #include <memory>
-#include <utility>
 
 #include "base/status_macros.h"
 #include "cli/commands/deleted_topics.h"
@@ -12,10 +11,8 @@
 #include "cluster/admin_client.h"
 #include "history/metadata_past.h"
 #include "history/undo/inverse.h"
-#include "proto/kafka/error.h"
 #include "proto/kafka/messages/delete_topics.h"
 #include "proto/kafka/messages/incremental_alter_configs.h"
-#include "proto/kafka/status_to_error.h"
 
 namespace quorate {
 namespace {

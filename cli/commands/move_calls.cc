@@ -1,6 +1,5 @@
 #include "cli/commands/move_calls.h"
 
-#include <algorithm>
 #include <set>
 
 #include "absl/algorithm/container.h"
@@ -14,7 +13,6 @@
 #include "proto/kafka/messages/describe_log_dirs.h"
 #include "proto/kafka/messages/elect_leaders.h"
 #include "proto/kafka/messages/list_partition_reassignments.h"
-#include "proto/kafka/messages/metadata.h"
 #include "proto/kafka/status_to_error.h"
 
 namespace quorate {

@@ -2,8 +2,6 @@
 
 #include <unistd.h>
 
-#include <cstdio>
-
 #include "absl/strings/str_format.h"
 #include "base/posix/posix_file_system.h"
 #include "base/status_macros.h"

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <optional>
 #include <set>
-#include <utility>
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
@@ -12,7 +11,6 @@
 #include "cluster/topic_metadata.h"
 #include "history/past_answers.h"
 #include "node/config/config_keys.h"
-#include "proto/kafka/messages/metadata.h"
 
 namespace quorate {
 

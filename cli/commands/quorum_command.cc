@@ -1,5 +1,4 @@
 // quorate quorum status, and what all commands under `quorate quorum` share
-#include <cstdio>
 #include <memory>
 #include <nlohmann/json.hpp>
 

@@ -1,5 +1,4 @@
 // quorate quorum add-voter, remove-voter, upgrade
-#include <cstdio>
 #include <memory>
 #include <nlohmann/json.hpp>
 

@@ -1,5 +1,4 @@
 // quorate ready: whether one node serves, for the checks of containers.
-#include <algorithm>
 #include <memory>
 #include <optional>
 #include <string>

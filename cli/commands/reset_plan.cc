@@ -1,6 +1,5 @@
 #include "cli/commands/reset_plan.h"
 
-#include <cstdio>
 #include <utility>
 
 #include "absl/strings/str_format.h"

@@ -1,6 +1,5 @@
 // quorate security: certificates for the nodes of a cluster and for its first users; how protected
 // a cluster is.
-#include <algorithm>
 #include <filesystem>
 #include <memory>
 #include <string>

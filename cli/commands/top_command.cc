@@ -7,7 +7,6 @@
 #include <memory>
 #include <optional>
 #include <set>
-#include <utility>
 #include <vector>
 
 #include "absl/strings/str_format.h"
@@ -25,7 +24,6 @@
 #include "cli/terminal/text.h"
 #include "cluster/topic_metadata.h"
 #include "history/moment.h"
-#include "proto/kafka/messages/metadata.h"
 
 namespace quorate {
 namespace {

@@ -1,5 +1,4 @@
 // quorate topic create, alter; the commands of quorate topic
-#include <algorithm>
 #include <map>
 #include <memory>
 #include <nlohmann/json.hpp>

@@ -1,6 +1,5 @@
 // quorate topic offsets: where partitions begin and end, or their offsets at a time.
 #include <algorithm>
-#include <cstdio>
 #include <map>
 #include <memory>
 #include <nlohmann/json.hpp>

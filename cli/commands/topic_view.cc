@@ -1,6 +1,5 @@
 // quorate topic list, quorate topic describe
 #include <algorithm>
-#include <cstdio>
 #include <map>
 #include <nlohmann/json.hpp>
 

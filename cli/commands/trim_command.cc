@@ -4,7 +4,6 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "absl/strings/str_format.h"
@@ -23,7 +22,6 @@
 #include "proto/kafka/error.h"
 #include "proto/kafka/messages/delete_records.h"
 #include "proto/kafka/messages/describe_configs.h"
-#include "proto/kafka/messages/metadata.h"
 #include "proto/kafka/status_to_error.h"
 
 namespace quorate {

@@ -28,7 +28,6 @@
 #include "metadata/features.h"
 #include "metadata/kinds.h"
 #include "proto/kafka/messages/upgrade.h"
-#include "proto/kafka/status_to_error.h"
 
 namespace quorate {
 namespace {

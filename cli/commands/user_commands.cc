@@ -1,6 +1,4 @@
 // quorate user: who can log in with a password.
-#include <cstdio>
-#include <map>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <string>

@@ -1,14 +1,10 @@
 // quorate why: records and topics that are gone, and whose doing it was.
 #include <algorithm>
-#include <map>
-#include <utility>
 
 #include "absl/strings/str_format.h"
-#include "base/status_macros.h"
 #include "cli/commands/deleted_topics.h"
 #include "cli/commands/why.h"
 #include "cli/terminal/text.h"
-#include "history/deletion_findings.h"
 #include "history/past_answers.h"
 
 namespace quorate {

@@ -9,7 +9,6 @@
 #include "cluster/topic_metadata.h"
 #include "history/first_use_findings.h"
 #include "proto/kafka/messages/describe_cluster.h"
-#include "proto/kafka/messages/metadata.h"
 
 namespace quorate {
 namespace {

@@ -2,7 +2,6 @@
 
 #include <map>
 #include <memory>
-#include <optional>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -10,7 +9,6 @@
 #include "base/posix/posix_file_system.h"
 #include "metadata/cause.h"
 #include "metadata/metadata_image.h"
-#include "metadata/record_json.h"
 #include "metadata/replay.h"
 #include "raft/metadata_log_reader.h"
 

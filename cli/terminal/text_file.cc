@@ -3,7 +3,6 @@
 #include <array>
 #include <filesystem>
 #include <fstream>
-#include <utility>
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"

@@ -1,7 +1,6 @@
 #include "console/web/loss_reader.h"
 
 #include <algorithm>
-#include <map>
 #include <utility>
 
 #include "base/event_loop.h"

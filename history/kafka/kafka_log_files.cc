@@ -2,7 +2,6 @@
 
 #include <cstdint>
 #include <optional>
-#include <string_view>
 
 #include "base/status_macros.h"
 #include "history/kafka/kafka_record.h"
