@@ -101,7 +101,6 @@ absl::StatusOr<Sight> Look(const TopOptions& options) {
       if (!topic.is_internal) ends[{topic.name.value_or(""), partition.partition_index}];
     }
   }
-
   Q_RETURN_IF_ERROR(ReadEnds(clients, &ends));
   sight.flow.time = PosixClock().Now();
   for (const auto& [name, place] : ends) {

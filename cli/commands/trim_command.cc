@@ -225,7 +225,6 @@ int PreviewTrim(const TopicOptions& options, int64_t before, const std::string& 
     for (const auto& [leader, led] : leaders) {
       partitions.insert(partitions.end(), led.begin(), led.end());
     }
-
     Q_ASSIGN_OR_RETURN(auto previews, Preview(clients, before, options, partitions));
     const bool all_asked = AddReaders(clients, options.topic, &previews);
     Print(previews, all_asked, options);

@@ -103,7 +103,6 @@ int WhyAnything(const WhyOptions& options) {
   }
   WhyFindings findings;
   std::vector<std::string> missing;
-
   bool has_controller = true;
   // Brokers that nobody could declare dead keep those waiting who ask them.
   ClientOptions quick = client;

@@ -41,7 +41,6 @@ class LossReader {
 
  private:
   void LookAtNext();
-
   void Explain();
   void Finish(WhyFindings findings);
   void AnswerAll();
