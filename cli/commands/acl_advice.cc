@@ -16,7 +16,6 @@
 #include "base/status_macros.h"
 #include "cli/commands/acl_options.h"
 #include "cli/commands/with_brokers.h"
-#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cluster/cluster_files.h"
 #include "history/moment.h"
@@ -129,11 +128,11 @@ int PrintSuggestions(const AclOptions& options, const Remembered& all,
   if (options.client.json()) {
     json rules = json::array();
     for (const Acl& rule : missing) rules.push_back(ToJson(rule));
-    PrintJson({{"schema", "quorate.acl.suggest/1"},
-               {"missing", rules},
-               {"without_login", strangers},
-               {"since_ms", all.since},
-               {"not_asked", all.missing}});
+    PrintJson(json{{"schema", "quorate.acl.suggest/1"},
+                   {"missing", rules},
+                   {"without_login", strangers},
+                   {"since_ms", all.since},
+                   {"not_asked", all.missing}});
     return kExitDone;
   }
   for (const std::string& command : CommandsFor(missing, options.client)) PrintLine(command);
@@ -166,10 +165,10 @@ int PrintLost(const AclOptions& options, const Remembered& all,
   if (options.client.json()) {
     json rights = json::array();
     for (const NeededRight& one : lost) rights.push_back(ToJson(one));
-    PrintJson({{"schema", "quorate.acl.plan/1"},
-               {"lost", rights},
-               {"since_ms", all.since},
-               {"not_asked", all.missing}});
+    PrintJson(json{{"schema", "quorate.acl.plan/1"},
+                   {"lost", rights},
+                   {"since_ms", all.since},
+                   {"not_asked", all.missing}});
   } else {
     for (const NeededRight& one : lost) {
       PrintLine(absl::StrFormat("%s could not %s any more: %s did so %d times, last %s",

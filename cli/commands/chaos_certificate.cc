@@ -19,7 +19,6 @@
 #include "base/status_macros.h"
 #include "cli/commands/chaos_failures.h"
 #include "cli/commands/chaos_options.h"
-#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/terminal.h"

@@ -16,7 +16,6 @@
 #include "cli/commands/property.h"
 #include "cli/commands/topic_options.h"
 #include "cli/commands/with_brokers.h"
-#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "history/past_answers.h"
 #include "metadata/config_text.h"

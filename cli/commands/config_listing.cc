@@ -12,7 +12,6 @@
 #include "cli/commands/kafka_config_text.h"
 #include "cli/commands/partition_names.h"
 #include "cli/commands/with_brokers.h"
-#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "history/past_answers.h"

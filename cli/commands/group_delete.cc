@@ -7,7 +7,6 @@
 #include "absl/strings/str_join.h"
 #include "cli/commands/group_options.h"
 #include "cli/commands/with_brokers.h"
-#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/text.h"
 #include "cluster/group_changes.h"
@@ -68,7 +67,7 @@ int Report(BrokerClients& clients, const GroupOutcomes& outcomes, const GroupOpt
                        Explain(clients, group, status), Suggest(options.client, "group list"));
   }
   if (options.client.json()) {
-    PrintJson({{"schema", "quorate.group.delete/1"}, {"dry_run", false}, {"groups", gone}});
+    PrintJson(json{{"schema", "quorate.group.delete/1"}, {"dry_run", false}, {"groups", gone}});
   } else {
     for (const std::string& group : gone) PrintLine(Printable("Deleted group " + group));
   }

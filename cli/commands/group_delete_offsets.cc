@@ -8,7 +8,6 @@
 #include "cli/commands/group_options.h"
 #include "cli/commands/partition_names.h"
 #include "cli/commands/with_brokers.h"
-#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/text.h"

@@ -14,7 +14,6 @@
 #include "base/status_macros.h"
 #include "cli/commands/group_options.h"
 #include "cli/commands/with_brokers.h"
-#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/text.h"

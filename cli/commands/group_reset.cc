@@ -9,7 +9,6 @@
 #include "cli/commands/group_options.h"
 #include "cli/commands/reset_plan.h"
 #include "cli/commands/with_brokers.h"
-#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/text.h"

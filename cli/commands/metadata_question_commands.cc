@@ -13,7 +13,6 @@
 #include "base/status_macros.h"
 #include "cli/commands/metadata_commands.h"
 #include "cli/commands/metadata_source.h"
-#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/terminal.h"

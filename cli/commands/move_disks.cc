@@ -15,7 +15,6 @@
 #include "base/status_macros.h"
 #include "cli/commands/disk_loads.h"
 #include "cli/commands/move_progress_line.h"
-#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/stop_signal.h"
 #include "cli/terminal/table.h"

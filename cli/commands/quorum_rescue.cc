@@ -9,7 +9,6 @@
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/commands/quorum_options.h"
-#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cluster/quorum_client.h"

@@ -9,7 +9,6 @@
 #include "base/posix/posix_clock.h"
 #include "base/printable.h"
 #include "cli/commands/with_brokers.h"
-#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cluster/cluster_files.h"
@@ -134,10 +133,10 @@ int ShowSecurityStatus(const ClientOptions& client) {
                      [&client](BrokerClients& clients) -> int {
                        const Status status = Read(clients);
                        if (client.json()) {
-                         PrintJson({{"schema", "quorate.security.status/1"},
-                                    {"certificates", status.certificates},
-                                    {"without_login", status.strangers},
-                                    {"problems", status.problems}});
+                         PrintJson(json{{"schema", "quorate.security.status/1"},
+                                        {"certificates", status.certificates},
+                                        {"without_login", status.strangers},
+                                        {"problems", status.problems}});
                        } else {
                          Print(status);
                        }

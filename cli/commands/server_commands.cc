@@ -20,7 +20,6 @@
 #include "cli/commands/commands.h"
 #include "cli/commands/node_options.h"
 #include "cli/terminal/command_line.h"
-#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/terminal.h"
@@ -123,7 +122,7 @@ int ConfigCheck(const ConfigCheckOptions& options) {
     for (const SettledSetting& setting : settings) {
       all[setting.key] = {{"value", setting.value}, {"from", setting.from}};
     }
-    PrintJson({{"schema", "quorate.config.check/1"}, {"settings", all}});
+    PrintJson(nlohmann::json{{"schema", "quorate.config.check/1"}, {"settings", all}});
     return kExitDone;
   }
   std::vector<std::vector<std::string>> rows;

@@ -9,7 +9,6 @@
 #include "cli/commands/deleted_topics.h"
 #include "cli/commands/topic_options.h"
 #include "cli/commands/topic_stakes.h"
-#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/text.h"

@@ -14,7 +14,6 @@
 #include "cli/commands/partition_filter.h"
 #include "cli/commands/partition_names.h"
 #include "cli/commands/with_brokers.h"
-#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "node/config/config_keys.h"
@@ -116,7 +115,7 @@ void Print(const OffsetsOptions& options, const std::vector<PartitionName>& name
     partitions.push_back(std::move(one));
   }
   if (!options.client.json()) return PrintTable(header, rows);
-  PrintJson({{"schema", "quorate.topic.offsets/1"}, {"partitions", partitions}});
+  PrintJson(json{{"schema", "quorate.topic.offsets/1"}, {"partitions", partitions}});
 }
 
 absl::Status Show(BrokerClients& clients, const PartitionFilter& filter,

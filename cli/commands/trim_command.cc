@@ -12,7 +12,6 @@
 #include "cli/commands/described_configs.h"
 #include "cli/commands/topic_options.h"
 #include "cli/commands/topic_stakes.h"
-#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/text.h"
@@ -203,11 +202,11 @@ void Print(const std::map<int32_t, TrimPreview>& previews, bool all_asked,
                           {"unread", preview.unread}});
   }
   if (options.client.json()) {
-    return PrintJson({{"schema", "quorate.topic.trim/1"},
-                      {"name", options.topic},
-                      {"dry_run", true},
-                      {"all_groups_asked", all_asked},
-                      {"partitions", partitions}});
+    return PrintJson(json{{"schema", "quorate.topic.trim/1"},
+                          {"name", options.topic},
+                          {"dry_run", true},
+                          {"all_groups_asked", all_asked},
+                          {"partitions", partitions}});
   }
   PrintTable({"PARTITION", "BEGINS-AT", "WOULD-BEGIN-AT", "OFFSETS-GONE", "UNREAD-BY"}, rows);
   if (!all_asked) PrintLine("Not all groups were asked how far they have read");

@@ -13,7 +13,6 @@
 #include "cli/commands/quorum_findings.h"
 #include "cli/commands/why.h"
 #include "cli/commands/why_first_use.h"
-#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/screen.h"
 #include "cli/terminal/terminal.h"

@@ -11,7 +11,6 @@
 #include "cli/commands/disk_loads.h"
 #include "cli/commands/metadata_commands.h"
 #include "cli/commands/why.h"
-#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cluster/cluster_files.h"

@@ -17,7 +17,6 @@
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/commands/commands.h"
-#include "cli/terminal/json_output.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/terminal.h"
 #include "history/disk_findings.h"

@@ -21,6 +21,13 @@ void Print(std::string_view text);
 // The same with a line end.
 void PrintLine(std::string_view text);
 
+// Prints an nlohmann::json indented, with a line end. Bytes that are no UTF-8 become U+FFFD. A
+// template, so that this header needs none of that library.
+template <typename Json>
+void PrintJson(const Json& document) {
+  PrintLine(document.dump(2, ' ', false, Json::error_handler_t::replace));
+}
+
 // Writes `line` and a line end to standard error: what a person is told beside the result.
 void SayOnStderr(const std::string& line);
 
