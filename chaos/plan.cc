@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "absl/status/status.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
@@ -9,7 +10,6 @@
 #include "absl/strings/str_split.h"
 #include "base/printable.h"
 #include "base/random.h"
-#include "base/status_macros.h"
 #include "chaos/jump.h"
 #include "chaos/rule.h"
 

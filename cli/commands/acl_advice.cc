@@ -9,7 +9,6 @@
 #include <string>
 #include <string_view>
 #include <tuple>
-#include <utility>
 #include <vector>
 
 #include "absl/strings/str_format.h"
@@ -129,12 +128,11 @@ int PrintSuggestions(const AclOptions& options, const Remembered& all,
   if (options.client.json()) {
     json rules = json::array();
     for (const Acl& rule : missing) rules.push_back(ToJson(rule));
-    PrintLine(json{{"schema", "quorate.acl.suggest/1"},
+    PrintJson(json{{"schema", "quorate.acl.suggest/1"},
                    {"missing", rules},
                    {"without_login", strangers},
                    {"since_ms", all.since},
-                   {"not_asked", all.missing}}
-                  .dump(2, ' ', false, json::error_handler_t::replace));
+                   {"not_asked", all.missing}});
     return kExitDone;
   }
   for (const std::string& command : CommandsFor(missing, options.client)) PrintLine(command);
@@ -154,8 +152,8 @@ std::vector<Acl> Changed(const std::vector<Acl>& rules, const std::vector<Acl>& 
                          const std::vector<AclFilter>& removed) {
   std::vector<Acl> changed;
   for (const Acl& rule : rules) {
-    const bool goes = std::any_of(removed.begin(), removed.end(),
-                                  [&](const AclFilter& filter) { return Fits(filter, rule); });
+    const bool goes =
+        std::ranges::any_of(removed, [&](const AclFilter& filter) { return Fits(filter, rule); });
     if (!goes) changed.push_back(rule);
   }
   changed.insert(changed.end(), added.begin(), added.end());
@@ -167,11 +165,10 @@ int PrintLost(const AclOptions& options, const Remembered& all,
   if (options.client.json()) {
     json rights = json::array();
     for (const NeededRight& one : lost) rights.push_back(ToJson(one));
-    PrintLine(json{{"schema", "quorate.acl.plan/1"},
+    PrintJson(json{{"schema", "quorate.acl.plan/1"},
                    {"lost", rights},
                    {"since_ms", all.since},
-                   {"not_asked", all.missing}}
-                  .dump(2, ' ', false, json::error_handler_t::replace));
+                   {"not_asked", all.missing}});
   } else {
     for (const NeededRight& one : lost) {
       PrintLine(absl::StrFormat("%s could not %s any more: %s did so %d times, last %s",

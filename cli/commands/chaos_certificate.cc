@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <cstdio>
 #include <map>
 #include <memory>
 #include <nlohmann/json.hpp>
@@ -208,7 +207,7 @@ class Judging {
   // On stderr where stdout is for a program.
   void Say(const std::string& line) {
     if (options_.output == "json") {
-      std::fputs((line + "\n").c_str(), stderr);
+      SayOnStderr(line);
     } else {
       PrintLine(line);
       FlushOutput();
@@ -303,7 +302,7 @@ int Report(const CertificateOptions& options, const sim::WorkloadOutcome& outcom
   size_t times = 0;
   for (const sim::FailureGaps& one : outcome.gaps) times += one.failures;
   if (options.output == "json") {
-    PrintLine(AsJson(outcome, seed).dump(2, ' ', false, json::error_handler_t::replace));
+    PrintJson(AsJson(outcome, seed));
   } else {
     PrintOutcome(outcome, seed, times);
   }

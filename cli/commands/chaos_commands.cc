@@ -2,7 +2,6 @@
 #include <glog/logging.h>
 
 #include <algorithm>
-#include <cstdio>
 #include <cstdlib>
 #include <memory>
 #include <nlohmann/json.hpp>
@@ -88,10 +87,7 @@ int RunProxy(const ProxyCommandOptions& options) {
   LogErrors();
   const ClusterAccess& access = options.client.access;
   const absl::StatusOr<TlsKeys> shown = ShownKeys(options);
-  if (!shown.ok()) {
-    ReportError("no proxy started", shown.status());
-    return kExitUsage;
-  }
+  if (!shown.ok()) return ReportUsage("no proxy started", shown.status());
   if (const absl::Status known = CheckOwnLogin(options.client); !known.ok()) {
     return ReportError("no proxy started", known);
   }
@@ -171,8 +167,7 @@ int Add(const AddOptions& options) {
 
 int Remove(const ChaosOptions& options, const std::vector<std::string>& rules) {
   for (const std::string& rule : rules) {
-    const bool is_number =
-        std::all_of(rule.begin(), rule.end(), [](char c) { return c >= '0' && c <= '9'; });
+    const bool is_number = std::ranges::all_of(rule, [](char c) { return c >= '0' && c <= '9'; });
     const absl::StatusOr<std::string> answer =
         is_number ? options.control.Ask("DELETE", "/v1/rules/" + rule)
                   : absl::InvalidArgumentError(
@@ -225,8 +220,6 @@ void LogErrors() {
   FLAGS_minloglevel = google::GLOG_ERROR;
   google::InitGoogleLogging("quorate");
 }
-
-void SayMeanwhile(const std::string& line) { std::fprintf(stderr, "%s\n", line.c_str()); }
 
 int ReportChaos(const std::string& what, const absl::Status& status, const std::string& next) {
   return ReportError(

@@ -1,12 +1,11 @@
 // quorate config list, describe: what was set for topics and brokers, and what counts.
 #include <algorithm>
-#include <cstdio>
 #include <nlohmann/json.hpp>
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "cli/commands/config_options.h"
@@ -81,7 +80,7 @@ absl::Status PrintAll(BrokerClients& clients, const ConfigOptions& options) {
     }
   }
   if (options.client.json()) {
-    PrintLine(out.dump(2, ' ', false, json::error_handler_t::replace));
+    PrintJson(out);
   } else if (rows.empty()) {
     PrintLine("Nothing was set while the cluster ran: defaults and server.properties count");
   } else {
@@ -98,12 +97,12 @@ absl::StatusOr<std::vector<DescribedConfig>> Asked(std::vector<DescribedConfig> 
   for (const DescribedConfig& config : configs) names.push_back(config.name);
   const auto& asked = options.settings;
   for (const std::string& name : asked) {
-    if (std::find(names.begin(), names.end(), name) == names.end()) {
+    if (!absl::c_linear_search(names, name)) {
       return NotThere("setting", name, names);
     }
   }
   std::erase_if(configs, [&](const DescribedConfig& config) {
-    if (!asked.empty()) return std::find(asked.begin(), asked.end(), config.name) == asked.end();
+    if (!asked.empty()) return !absl::c_linear_search(asked, config.name);
     if (options.all) return false;
     return options.kafka_output
                ? !IsOwn(owner, config)
@@ -132,7 +131,7 @@ absl::Status Describe(BrokerClients& clients, const ConfigOwner& owner,
                 {"name", owner.name},
                 {"configs", json::array()}};
     for (const DescribedConfig& config : configs) out["configs"].push_back(JsonOf(config));
-    PrintLine(out.dump(2, ' ', false, json::error_handler_t::replace));
+    PrintJson(out);
     return absl::OkStatus();
   }
   if (configs.empty()) {
@@ -180,7 +179,7 @@ absl::StatusOr<std::vector<DescribedConfig>> SettingsOf(BrokerClients& clients,
 int ReportConfigError(const ConfigOptions& options, std::string_view what,
                       const absl::Status& status) {
   if (!options.kafka_output) return ReportError(what, status);
-  std::fputs((std::string(status.message()) + "\n").c_str(), stderr);
+  SayOnStderr(std::string(status.message()));
   return kExitFailed;
 }
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <chrono>
 #include <thread>
-#include <utility>
 
 #include "absl/strings/str_format.h"
 #include "base/printable.h"
@@ -11,25 +10,20 @@
 #include "cli/commands/metadata_source.h"
 #include "cli/commands/why.h"
 #include "cli/terminal/output.h"
+#include "cluster/topic_metadata.h"
 #include "history/disk_findings.h"
 #include "metadata/deleted_topics.h"
-#include "proto/kafka/messages/metadata.h"
 #include "proto/kafka/messages/restore_topics.h"
-#include "proto/kafka/status_to_error.h"
 
 namespace quorate {
 
 absl::StatusOr<TopicSize> SizeOfTopic(AdminClient& client, const std::string& topic,
                                       int timeout_ms) {
-  kafka::MetadataRequest request;
-  request.topics.emplace().emplace_back().name = topic;
-  request.allow_auto_topic_creation = false;
-  Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, timeout_ms));
+  Q_ASSIGN_OR_RETURN(const auto answer, MetadataOf(client, {topic}, timeout_ms));
   if (answer.topics.size() != 1) return absl::InternalError("the answer does not name the topic");
   Q_RETURN_IF_ERROR(CheckCode(answer.topics[0].error_code));
   TopicSize size{.partitions = static_cast<int>(answer.topics[0].partitions.size())};
-  Q_ASSIGN_OR_RETURN(auto brokers, BrokersOf(client, timeout_ms));
-  BrokerClients clients(client.access(), std::move(brokers), timeout_ms);
+  Q_ASSIGN_OR_RETURN(BrokerClients clients, BrokerClients::Of(client, timeout_ms));
   for (const auto& [id, address] : clients.brokers()) {
     const absl::StatusOr<pb::Disks> disks = DisksAt(clients, id);
     if (!disks.ok()) continue;  // it is down
@@ -43,22 +37,18 @@ absl::StatusOr<TopicSize> SizeOfTopic(AdminClient& client, const std::string& to
 }
 
 std::string ToString(const TopicSize& size) {
-  return absl::StrFormat("%d partition%s, %s on all replicas", size.partitions,
-                         size.partitions == 1 ? "" : "s", SizeText(size.bytes));
+  return absl::StrFormat("%s, %s on all replicas", Counted(size.partitions, "partition"),
+                         SizeText(size.bytes));
 }
 
 absl::StatusOr<std::vector<DeletedTopicView>> ReadDeletedTopics(const ClientOptions& client) {
-  MetadataAddress place;
-  place.client = client;
-  Q_ASSIGN_OR_RETURN(const MetadataSource source, OpenMetadataSource(place));
-  Q_ASSIGN_OR_RETURN(const auto past, MetadataPast::Open(source.files.get(), source.directory));
+  Q_ASSIGN_OR_RETURN(const auto past, OpenPast({"", client}));
   return DeletedTopicsIn(past.get());
 }
 
 absl::StatusOr<std::vector<DeletedTopicView>> DeletedTopicsIn(MetadataPast* past) {
   const StatePath path({"deleted_topic"});
-  Q_ASSIGN_OR_RETURN(PastWalk walk, past->From(std::nullopt, RecordFocus(path)));
-  Q_RETURN_IF_ERROR(walk.GoTo(std::nullopt));
+  Q_ASSIGN_OR_RETURN(PastWalk walk, past->WalkTo(std::nullopt, RecordFocus(path)));
   std::vector<DeletedTopicView> topics;
   for (const pb::DeletedTopicRecord& topic : DeletedTopics(walk.image())) {
     topics.push_back({topic.name(), Uuid::FromBytes(topic.topic_id()), topic.partitions_size(),
@@ -86,10 +76,7 @@ absl::StatusOr<std::vector<DisplacedTopic>> RestoreTopics(AdminClient& client,
   Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, timeout_ms + 1000));
   std::vector<DisplacedTopic> displaced;
   for (const auto& result : answer.topics) {
-    if (result.error_code != 0) {
-      return kafka::KafkaStatus(kafka::ErrorFromCode(result.error_code),
-                                result.error_message.value_or(""));
-    }
+    Q_RETURN_IF_ERROR(CheckAnswer(result));
     if (result.displaced_id.is_zero()) continue;
     displaced.push_back(
         {result.name.value_or(""), result.displaced_name.value_or(""), result.displaced_id});
@@ -102,13 +89,10 @@ namespace {
 // True once every replica of the topic that is up is in sync: then the logs of an older topic of
 // the name have left their places.
 absl::StatusOr<bool> IsInPlace(AdminClient& client, const std::string& topic, int timeout_ms) {
-  kafka::MetadataRequest request;
-  request.topics.emplace().emplace_back().name = topic;
-  request.allow_auto_topic_creation = false;
-  Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, timeout_ms));
+  Q_ASSIGN_OR_RETURN(const auto answer, MetadataOf(client, {topic}, timeout_ms));
   if (answer.topics.size() != 1 || answer.topics[0].error_code != 0) return false;
   const auto& partitions = answer.topics[0].partitions;
-  return std::all_of(partitions.begin(), partitions.end(), [](const auto& partition) {
+  return std::ranges::all_of(partitions, [](const auto& partition) {
     return partition.leader_id >= 0 &&
            partition.isr_nodes.size() + partition.offline_replicas.size() >=
                partition.replica_nodes.size();

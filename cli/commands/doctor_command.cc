@@ -61,9 +61,8 @@ std::map<std::string, std::string> RulesIn(const MetadataImage& image, const std
 void LookAtAddresses(const ClusterAccess& login, const std::map<int32_t, std::string>& brokers,
                      WhyFindings* findings) {
   for (const auto& [id, address] : brokers) {
-    absl::Status reached;
     auto client = AdminClient::Connect(login.At(address), kReachMs);
-    reached = client.status();
+    absl::Status reached = client.status();
     if (client.ok()) reached = (*client)->Call(kafka::ApiVersionsRequest(), kReachMs, 0).status();
     if (reached.ok()) continue;
     WhyFinding finding;
@@ -211,9 +210,8 @@ void LookAtTopics(const MetadataImage& image, WhyFindings* findings) {
     if (MinInsyncReplicas(image, topic.name, {}) >= replicas) {
       all_needed.push_back({topic.name, replicas - 1});
     }
-    const bool together =
-        std::any_of(topic.partitions.begin(), topic.partitions.end(),
-                    [&](const auto& one) { return RacksOf(image, one.second).size() == 1; });
+    const bool together = std::ranges::any_of(
+        topic.partitions, [&](const auto& one) { return RacksOf(image, one.second).size() == 1; });
     if (has_racks && together && !HoldsCoordinatorState(topic.name)) one_rack.push_back(topic.name);
   }
   const auto add = [findings](const std::string& kind, std::vector<std::string> topics,
@@ -227,8 +225,7 @@ void LookAtTopics(const MetadataImage& image, WhyFindings* findings) {
       brokers > 1 ? "give them more replicas with kafka-reassign-partitions, or make them anew "
                     "with --replication-factor 3"
                   : "more brokers");
-  std::sort(all_needed.begin(), all_needed.end(),
-            [](const StrictTopic& a, const StrictTopic& b) { return a.name < b.name; });
+  std::ranges::sort(all_needed, {}, &StrictTopic::name);
   std::vector<std::string> strict;
   for (const StrictTopic& topic : all_needed) strict.push_back(topic.name);
   add("no-spare-replica", std::move(strict),
@@ -300,8 +297,8 @@ void LookAtQuorum(const ClientOptions& client, size_t brokers, WhyFindings* find
     return;
   }
   AddSilentVoters(*quorum, findings);
-  const auto voters = std::count_if(quorum->replicas.begin(), quorum->replicas.end(),
-                                    [](const QuorumReplicaView& one) { return one.voter; });
+  const auto voters = std::ranges::count_if(quorum->replicas,
+                                            [](const QuorumReplicaView& one) { return one.voter; });
   if (voters > 2 || brokers < 3) return;
   WhyFinding finding;
   finding.weight = Weight::kNext;
@@ -323,8 +320,7 @@ absl::StatusOr<std::map<std::string, std::map<std::string, std::string>>> NewRul
   Q_ASSIGN_OR_RETURN(const auto from, past->Find(yesterday));
   std::map<std::string, std::map<std::string, std::string>> before;
   if (!from) return before;
-  Q_ASSIGN_OR_RETURN(PastWalk walk, past->From(from, RecordFocus(StatePath())));
-  Q_RETURN_IF_ERROR(walk.GoTo(from));
+  Q_ASSIGN_OR_RETURN(PastWalk walk, past->WalkTo(from, RecordFocus(StatePath())));
   std::map<Uuid, std::map<std::string, std::string>> first;
   for (const auto& [id, topic] : walk.image().topics()) {
     first[id] = RulesIn(walk.image(), topic.name);
@@ -380,10 +376,8 @@ absl::Status LookAtRules(MetadataPast* past, const MetadataImage& image, BrokerC
 void LookAtMetadata(const MetadataAddress& place, BrokerClients& clients, WhyFindings* findings,
                     std::vector<std::string>* missing) {
   const auto look = [&]() -> absl::Status {
-    Q_ASSIGN_OR_RETURN(const MetadataSource source, OpenMetadataSource(place));
-    Q_ASSIGN_OR_RETURN(const auto past, MetadataPast::Open(source.files.get(), source.directory));
-    Q_ASSIGN_OR_RETURN(PastWalk walk, past->From(std::nullopt, RecordFocus(StatePath())));
-    Q_RETURN_IF_ERROR(walk.GoTo(std::nullopt));
+    Q_ASSIGN_OR_RETURN(const auto past, OpenPast(place));
+    Q_ASSIGN_OR_RETURN(PastWalk walk, past->WalkTo(std::nullopt, RecordFocus(StatePath())));
     LookAtTopics(walk.image(), findings);
     LookAtBalance(walk.image(), findings);
     return LookAtRules(past.get(), walk.image(), clients, findings, missing);
@@ -405,7 +399,7 @@ int Examine(const WhyOptions& options) {
   LookAtNodes(clients, &findings, &missing);
   LookAtQuorum(client, brokers->size(), &findings, &missing);
   LookAtDefaults(clients, &findings, &missing);
-  for (WhyFinding& one : WhyCannotBegin(clients, &missing)) findings.push_back(std::move(one));
+  AddFindings(WhyCannotBegin(clients, &missing), &findings);
   LookAtMetadata(options.place, clients, &findings, &missing);
   return ReportFindings("quorate.doctor/1", options, std::move(findings), {}, missing,
                         "Nothing to mend.");

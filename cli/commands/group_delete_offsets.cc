@@ -63,7 +63,7 @@ int ReportOutcomes(const OffsetOutcomes& outcomes, const GroupOptions& options,
     out["partitions"].push_back({{"topic", name.first}, {"partition", name.second}});
   }
   if (options.client.json()) {
-    PrintLine(out.dump(2, ' ', false, json::error_handler_t::replace));
+    PrintJson(out);
   } else if (!rows.empty()) {
     PrintLine(options.dry_run ? "Would delete the offsets of" : "Deleted the offsets of");
     PrintTable({"TOPIC", "PARTITION"}, rows);
@@ -82,10 +82,9 @@ int ReportOutcomes(const OffsetOutcomes& outcomes, const GroupOptions& options,
 absl::StatusOr<std::vector<PartitionName>> Scope(BrokerClients& clients,
                                                  const GroupOptions& options) {
   if (!options.all_topics) return PartitionsNamed(clients, options.topics);
-  const auto view = ViewOrNearest(clients, options.groups[0]);
-  if (!view.ok()) return view.status();
+  Q_ASSIGN_OR_RETURN(const GroupView view, ViewOrNearest(clients, options.groups[0]));
   std::vector<PartitionName> names;
-  for (const auto& [name, position] : view->positions) {
+  for (const auto& [name, position] : view.positions) {
     if (position.committed >= 0) names.push_back(name);
   }
   return names;
@@ -137,7 +136,7 @@ int DeleteGroupOffsets(const GroupOptions& options) {
         absl::StrFormat("Have group %s forget where it is in %s?", Printable(group),
                         Counted(std::ssize(*names), "partition"));
     if (!Confirmed(options.yes, question)) {
-      return ReportError(what, absl::FailedPreconditionError("not confirmed; --yes confirms"));
+      return ReportError(what, NotConfirmed());
     }
     const auto outcomes = DeleteOffsets(clients, group, *names);
     if (!outcomes.ok()) return ReportError(what, outcomes.status());

@@ -36,9 +36,8 @@ absl::StatusOr<std::vector<std::string>> FilterOf(const char* option, const std:
   if (text == kAll) return std::vector<std::string>();
   std::vector<std::string> words = SplitList(text);
   for (const std::string& word : words) {
-    if (std::none_of(known.begin(), known.end(), [&word](const std::string& one) {
-          return absl::EqualsIgnoreCase(one, word);
-        })) {
+    if (std::ranges::none_of(
+            known, [&word](const std::string& one) { return absl::EqualsIgnoreCase(one, word); })) {
       return absl::InvalidArgumentError(
           absl::StrFormat("%s %s: some of %s expected", option, text, absl::StrJoin(known, ", ")));
     }
@@ -61,7 +60,7 @@ void Show(const std::vector<GroupLine>& groups, const GroupOptions& options) {
                                {"protocol", group.protocol},
                                {"coordinator", group.coordinator}});
     }
-    return PrintLine(out.dump(2, ' ', false, json::error_handler_t::replace));
+    return PrintJson(out);
   }
   std::vector<std::vector<std::string>> rows;
   for (const GroupLine& group : groups) {
@@ -69,15 +68,6 @@ void Show(const std::vector<GroupLine>& groups, const GroupOptions& options) {
                     std::to_string(group.coordinator)});
   }
   PrintTable({"GROUP", "STATE", "PROTOCOL", "COORDINATOR"}, rows);
-}
-
-const GroupMemberView* ReaderOf(const GroupView& view, const PartitionName& name) {
-  const auto member =
-      std::find_if(view.members.begin(), view.members.end(), [&name](const auto& one) {
-        return std::find(one.partitions.begin(), one.partitions.end(), name) !=
-               one.partitions.end();
-      });
-  return member == view.members.end() ? nullptr : &*member;
 }
 
 json JsonOf(const GroupView& view) {
@@ -95,7 +85,7 @@ json JsonOf(const GroupView& view) {
   }
   json positions = json::array();
   for (const auto& [name, position] : view.positions) {
-    const GroupMemberView* member = ReaderOf(view, name);
+    const GroupMemberView* member = view.ReaderOf(name);
     positions.push_back({{"topic", name.first},
                          {"partition", name.second},
                          {"committed_offset", position.committed},
@@ -125,7 +115,7 @@ void PrintMembers(const GroupView& view) {
 void PrintPositions(const GroupView& view) {
   std::vector<std::vector<std::string>> rows;
   for (const auto& [name, position] : view.positions) {
-    const GroupMemberView* member = ReaderOf(view, name);
+    const GroupMemberView* member = view.ReaderOf(name);
     rows.push_back({name.first, std::to_string(name.second), NumberOrNone(position.committed),
                     NumberOrNone(position.end), std::to_string(position.lag()),
                     member == nullptr ? "-" : member->client_id + " at " + member->host});
@@ -191,7 +181,7 @@ int DescribeAll(BrokerClients& clients, const GroupOptions& options, const std::
     }
   }
   if (options.client.json()) {
-    PrintLine(out.dump(2, ' ', false, json::error_handler_t::replace));
+    PrintJson(out);
   } else if (views.empty() && !options.kafka_output) {
     PrintLine("There are no groups");
   }
@@ -218,8 +208,7 @@ absl::StatusOr<std::vector<GroupLine>> ListedGroups(BrokerClients& clients,
           {group.group_id, group.group_state, std::move(type), group.protocol_type, broker});
     }
   }
-  std::sort(groups.begin(), groups.end(),
-            [](const GroupLine& a, const GroupLine& b) { return a.id < b.id; });
+  std::ranges::sort(groups, {}, &GroupLine::id);
   return groups;
 }
 
@@ -265,8 +254,7 @@ int ListGroups(const GroupOptions& options) {
                                 "Dead", "Assigning", "Reconciling"});
   const auto types = FilterOf("--type", options.list.types, {"classic", "consumer"});
   if (!states.ok() || !types.ok()) {
-    ReportError(what, states.ok() ? types.status() : states.status());
-    return kExitUsage;
+    return ReportUsage(what, states.ok() ? types.status() : states.status());
   }
   return WithBrokers(options.client, what, [&](BrokerClients& clients) {
     auto groups = ListedGroups(clients, *states, *types);

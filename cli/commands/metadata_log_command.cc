@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "cli/commands/metadata_commands.h"
@@ -177,8 +178,7 @@ absl::Status LogPrinter::FindBounds(MetadataPast* past) {
   // Whom a record is about can only be told from a state that is known.
   const LogIndex known = past->known_since().index;
   if (from_ < known && (!options_.topic.empty() || options_.broker >= 0)) {
-    std::fputs(absl::StrFormat("note: names are known from index %d on\n", known.value()).c_str(),
-               stderr);
+    SayOnStderr(absl::StrFormat("note: names are known from index %d on", known.value()));
     from_ = known;
   }
   return absl::OkStatus();
@@ -190,8 +190,7 @@ void LogPrinter::LearnNames(MetadataPast* past) {
       [this](std::string_view record) { selection_.Learn(record); });
   if (status.ok()) return;
   selection_.Reset();
-  std::fputs(absl::StrFormat("note: some names are missing: %s\n", status.message()).c_str(),
-             stderr);
+  SayOnStderr(absl::StrFormat("note: some names are missing: %s", status.message()));
 }
 
 absl::StatusOr<bool> LogPrinter::Take(const MetadataBatchView& view) {
@@ -282,10 +281,8 @@ absl::Status LogPrinter::GoOn(MetadataPast* past) {
         shown_.push_back(was);
         return true;
       }
-      std::fputs(absl::StrFormat("note: a new leader has replaced the records from %d on\n",
-                                 was.first.value())
-                     .c_str(),
-                 stderr);
+      SayOnStderr(absl::StrFormat("note: a new leader has replaced the records from %d on",
+                                  was.first.value()));
     }
     same = false;
     return Take(view);
@@ -340,8 +337,7 @@ absl::Status LogPrinter::ExplainNothing(MetadataPast* past) const {
 
 absl::Status LogPrinter::Run() {
   const std::vector<std::string> types = RecordTypes();
-  if (!options_.type.empty() &&
-      std::find(types.begin(), types.end(), options_.type) == types.end()) {
+  if (!options_.type.empty() && !absl::c_linear_search(types, options_.type)) {
     return NotThere("type of record", options_.type, types);
   }
   if (options_.follow) CatchStopSignals();
@@ -355,15 +351,11 @@ absl::Status LogPrinter::Run() {
   if (options_.follow && options_.until.empty()) return Follow(tail);
   FlushOutput();
   if (no_ops_ > 0 && !options_.filtered()) {
-    std::fputs(
-        absl::StrFormat("note: %d no-ops are left out; --control shows them\n", no_ops_).c_str(),
-        stderr);
+    SayOnStderr(absl::StrFormat("note: %d no-ops are left out; --control shows them", no_ops_));
   }
   if (past->log().torn_bytes() > 0) {
-    std::fputs(absl::StrFormat("note: the log ends in %d bytes of an unfinished batch\n",
-                               past->log().torn_bytes())
-                   .c_str(),
-               stderr);
+    SayOnStderr(absl::StrFormat("note: the log ends in %d bytes of an unfinished batch",
+                                past->log().torn_bytes()));
   }
   return printed_ == 0 && options_.filtered() ? ExplainNothing(past.get()) : absl::OkStatus();
 }
@@ -389,9 +381,7 @@ void RegisterMetadataLogCommand(Command metadata) {
   log.AddFlag("-f,--follow", &options->follow, "Go on with what comes, until Ctrl-C");
   AddRecordOutput(log, &options->output);
   log.OnRun([options] {
-    const absl::Status status = LogPrinter(*options).Run();
-    const int code = MetadataExitCode("metadata log", status);
-    if (absl::IsInvalidArgument(status)) return +kExitUsage;  // no such moment
+    const int code = QuestionExitCode("metadata log", LogPrinter(*options).Run());
     return code == kExitDone && Interrupted() ? +kExitInterrupted : code;
   });
   log.Footer(

@@ -4,7 +4,6 @@
 #include <string>
 #include <string_view>
 
-#include "base/status_macros.h"
 #include "cli/commands/metadata_commands.h"
 #include "cli/commands/metadata_shell.h"
 #include "cli/commands/metadata_source.h"
@@ -15,15 +14,10 @@
 namespace quorate {
 namespace {
 
-absl::Status LookAt(const MetadataAddress& place) {
-  Q_ASSIGN_OR_RETURN(const MetadataSource source, OpenMetadataSource(place));
-  return MetadataPast::Open(source.files.get(), source.directory).status();
-}
-
 // Returns the exit code of the last line, as shells do.
 int RunShell(const MetadataAddress& place) {
   // What is wrong with the place, or to be said of it, belongs before the first line.
-  const absl::Status status = LookAt(place);
+  const absl::Status status = OpenPast(place).status();
   if (!status.ok()) return MetadataExitCode("metadata shell", status);
   MetadataShell shell(place);
   LineEditor lines([&shell](std::string_view before, std::string_view word) {

@@ -1,9 +1,9 @@
 // quorate metadata undo: takes back what one request changed, all of it or nothing.
 #include <memory>
-#include <utility>
 
 #include "base/status_macros.h"
 #include "cli/commands/deleted_topics.h"
+#include "cli/commands/described_configs.h"
 #include "cli/commands/metadata_commands.h"
 #include "cli/commands/metadata_source.h"
 #include "cli/terminal/output.h"
@@ -11,10 +11,8 @@
 #include "cluster/admin_client.h"
 #include "history/metadata_past.h"
 #include "history/undo/inverse.h"
-#include "proto/kafka/error.h"
 #include "proto/kafka/messages/delete_topics.h"
 #include "proto/kafka/messages/incremental_alter_configs.h"
-#include "proto/kafka/status_to_error.h"
 
 namespace quorate {
 namespace {
@@ -30,13 +28,7 @@ absl::Status ApplySettings(AdminClient& client, const std::vector<OldSetting>& s
                            bool dry_run, int timeout_ms) {
   kafka::IncrementalAlterConfigsRequest request = RequestToSet(settings);
   request.validate_only = dry_run;
-  Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, timeout_ms));
-  for (const auto& result : answer.responses) {
-    if (result.error_code == 0) continue;
-    return kafka::KafkaStatus(kafka::ErrorFromCode(result.error_code),
-                              result.error_message.value_or(""));
-  }
-  return absl::OkStatus();
+  return ChangeConfigs(client, request, timeout_ms);
 }
 
 absl::Status DeleteTopics(AdminClient& client, const std::vector<std::string>& topics,
@@ -50,8 +42,7 @@ absl::Status DeleteTopics(AdminClient& client, const std::vector<std::string>& t
 }
 
 absl::Status Undo(const UndoOptions& options) {
-  Q_ASSIGN_OR_RETURN(const MetadataSource source, OpenMetadataSource(options.place));
-  Q_ASSIGN_OR_RETURN(const auto past, MetadataPast::Open(source.files.get(), source.directory));
+  Q_ASSIGN_OR_RETURN(const auto past, OpenPast(options.place));
   Q_ASSIGN_OR_RETURN(const Inverse inverse, InverseOf(past.get(), LogIndex(options.index)));
   for (const std::string& line : inverse.words) PrintLine(Printable(line));
   const int timeout_ms = options.place.client.timeout_ms;
@@ -66,8 +57,7 @@ absl::Status Undo(const UndoOptions& options) {
     Q_RETURN_IF_ERROR(RestoreTopics(*client, to_restore, /*dry_run=*/true, timeout_ms).status());
   }
   if (options.dry_run) return absl::OkStatus();
-  if (!Confirmed(options.yes, "Do that?"))
-    return absl::FailedPreconditionError("not confirmed; --yes confirms");
+  if (!Confirmed(options.yes, "Do that?")) return NotConfirmed();
   if (!inverse.settings.empty()) {
     Q_RETURN_IF_ERROR(ApplySettings(*client, inverse.settings, /*dry_run=*/false, timeout_ms));
   }

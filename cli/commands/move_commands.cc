@@ -7,7 +7,6 @@
 #include <optional>
 #include <string>
 #include <thread>
-#include <utility>
 #include <vector>
 
 #include "absl/strings/str_format.h"
@@ -300,14 +299,14 @@ int Remove(const MoveOptions& options) {
   if (status.ok() && !options.dry_run) {
     status = Confirmed(options.yes, absl::StrFormat("Remove broker %d?", options.broker))
                  ? calls.ChangeBroker(options.broker, BrokerChange::kRemove, false)
-                 : absl::FailedPreconditionError("not confirmed; --yes confirms");
+                 : NotConfirmed();
   }
   if (!status.ok()) return Report(what, status, options);
   const auto quorum = QueryQuorumOfBroker(options.client.access, options.client.timeout_ms);
-  const bool votes = quorum.ok() && std::any_of(quorum->replicas.begin(), quorum->replicas.end(),
-                                                [&](const QuorumReplicaView& one) {
-                                                  return one.voter && one.node_id == options.broker;
-                                                });
+  const bool votes =
+      quorum.ok() && std::ranges::any_of(quorum->replicas, [&](const QuorumReplicaView& one) {
+        return one.voter && one.node_id == options.broker;
+      });
   if (options.client.json()) {
     const json out = {{"schema", "quorate.broker.remove/1"},
                       {"broker", options.broker},

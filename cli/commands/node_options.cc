@@ -2,12 +2,11 @@
 
 #include <unistd.h>
 
-#include <cstdio>
-
 #include "absl/strings/str_format.h"
 #include "base/posix/posix_file_system.h"
 #include "base/status_macros.h"
 #include "cli/terminal/command_line.h"
+#include "cli/terminal/output.h"
 #include "node/config/environment.h"
 #include "node/config/image_security.h"
 #include "node/node_settings.h"
@@ -52,8 +51,7 @@ absl::StatusOr<std::vector<Property>> ReadNodeSettings(const NodeOptions& option
   }
   std::vector<Property> overrides;
   for (const std::string& text : options.overrides) {
-    Q_ASSIGN_OR_RETURN(Property setting, ParseSetting("--override", text));
-    overrides.push_back(std::move(setting));
+    Q_ASSIGN_OR_RETURN(overrides.emplace_back(), ParseSetting("--override", text));
   }
   if (options.from_environment) {
     const std::vector<Property> variables = SettingsIn(EnvironmentVariables());
@@ -81,7 +79,7 @@ absl::StatusOr<ServerConfig> ReadNodeConfig(const NodeOptions& options) {
   absl::StatusOr<ServerConfig> config = BuildNodeConfig(options, &warnings);
   if (config.ok()) NameOwnHost(&*config, LookUpOwnHost, &warnings);
   for (const std::string& warning : warnings) {
-    std::fputs(absl::StrFormat("warning: %s\n", warning).c_str(), stderr);
+    SayOnStderr(absl::StrFormat("warning: %s", warning));
   }
   if (config.ok() && options.strict && !warnings.empty()) {
     return absl::InvalidArgumentError("--strict-config, and there are warnings");

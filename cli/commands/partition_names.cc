@@ -3,24 +3,16 @@
 #include <algorithm>
 #include <optional>
 #include <set>
-#include <utility>
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "base/status_macros.h"
+#include "cluster/topic_metadata.h"
 #include "history/past_answers.h"
 #include "node/config/config_keys.h"
-#include "proto/kafka/messages/metadata.h"
 
 namespace quorate {
-namespace {
-
-std::vector<std::string> Words(std::string_view text) {
-  return absl::StrSplit(std::string(text), ',');
-}
-
-}  // namespace
 
 absl::StatusOr<NamedPartitions> ParseNamedPartitions(std::string_view text) {
   const size_t colon = text.find(':');
@@ -28,7 +20,8 @@ absl::StatusOr<NamedPartitions> ParseNamedPartitions(std::string_view text) {
   named.topic = std::string(TrimBlanks(text.substr(0, colon)));
   bool is_valid = !named.topic.empty();
   if (colon != std::string_view::npos) {
-    for (const std::string& word : Words(text.substr(colon + 1))) {
+    const std::vector<std::string> words = absl::StrSplit(std::string(text.substr(colon + 1)), ',');
+    for (const std::string& word : words) {
       const std::optional<int64_t> number = ParseInteger(TrimBlanks(word));
       is_valid = is_valid && number && *number >= 0 && *number <= INT32_MAX;
       if (is_valid) named.partitions.push_back(static_cast<int32_t>(*number));
@@ -41,10 +34,7 @@ absl::StatusOr<NamedPartitions> ParseNamedPartitions(std::string_view text) {
 
 absl::StatusOr<std::map<std::string, TopicPartitions>> TopicsOf(BrokerClients& clients) {
   Q_ASSIGN_OR_RETURN(AdminClient* const any, clients.Any());
-  kafka::MetadataRequest request;
-  request.topics.reset();  // all
-  request.allow_auto_topic_creation = false;
-  Q_ASSIGN_OR_RETURN(const auto answer, any->Call(request, clients.timeout_ms()));
+  Q_ASSIGN_OR_RETURN(const auto answer, MetadataOfAll(*any, clients.timeout_ms()));
   std::map<std::string, TopicPartitions> topics;
   for (const auto& topic : answer.topics) {
     TopicPartitions& out = topics[topic.name.value_or("")];

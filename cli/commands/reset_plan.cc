@@ -1,6 +1,5 @@
 #include "cli/commands/reset_plan.h"
 
-#include <cstdio>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -129,7 +128,7 @@ absl::StatusOr<GroupOffsets> OffsetsFor(BrokerClients& clients, const GroupOptio
 
 void Note(const std::string& text) {
   FlushOutput();
-  std::fputs((Printable(text) + "\n").c_str(), stderr);
+  SayOnStderr(Printable(text));
 }
 
 absl::StatusOr<ResetWish> WishOf(const GroupOptions& options) {

@@ -1,11 +1,11 @@
 // quorate security: certificates for the nodes of a cluster and for its first users; how protected
 // a cluster is.
-#include <algorithm>
 #include <filesystem>
 #include <memory>
 #include <string>
 #include <vector>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/str_format.h"
 #include "base/posix/posix_clock.h"
 #include "base/posix/posix_file_system.h"
@@ -51,7 +51,7 @@ absl::StatusOr<SecuredNode> ParseNode(const std::string& text) {
 SecuredNode ThisMachine() {
   SecuredNode node{NodeId(1), {"localhost", "127.0.0.1"}};
   const std::string own = LookUpOwnHost().name;
-  if (std::find(node.hosts.begin(), node.hosts.end(), own) == node.hosts.end()) {
+  if (!absl::c_linear_search(node.hosts, own)) {
     node.hosts.push_back(own);
   }
   return node;
@@ -79,10 +79,7 @@ absl::StatusOr<SecurityRequest> RequestOf(const InitOptions& options, PosixFileS
 int Init(const InitOptions& options) {
   PosixFileSystem files;
   const absl::StatusOr<SecurityRequest> request = RequestOf(options, files);
-  if (!request.ok()) {
-    ReportError("no certificates made", request.status());
-    return kExitUsage;
-  }
+  if (!request.ok()) return ReportUsage("no certificates made", request.status());
   const auto made = MakeSecurityFolder(files, *request, PosixClock().WallNow());
   if (!made.ok()) return ReportError("no certificates made", made.status());
   for (const std::string& folder : made->made) PrintLine("made  " + folder);

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "absl/strings/str_format.h"
@@ -134,11 +133,10 @@ int ShowSecurityStatus(const ClientOptions& client) {
                      [&client](BrokerClients& clients) -> int {
                        const Status status = Read(clients);
                        if (client.json()) {
-                         PrintLine(json{{"schema", "quorate.security.status/1"},
+                         PrintJson(json{{"schema", "quorate.security.status/1"},
                                         {"certificates", status.certificates},
                                         {"without_login", status.strangers},
-                                        {"problems", status.problems}}
-                                       .dump(2, ' ', false, json::error_handler_t::replace));
+                                        {"problems", status.problems}});
                        } else {
                          Print(status);
                        }

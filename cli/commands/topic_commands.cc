@@ -1,12 +1,13 @@
 // quorate topic create, alter; the commands of quorate topic
-#include <algorithm>
 #include <map>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <tuple>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_split.h"
 #include "base/posix/posix_clock.h"
 #include "base/status_macros.h"
 #include "cli/commands/commands.h"
@@ -70,16 +71,14 @@ absl::StatusOr<std::vector<std::vector<int32_t>>> ParseAssignment(const std::str
   std::vector<std::vector<int32_t>> partitions;
   for (const std::string& part : SplitList(text)) {
     std::vector<int32_t>& brokers = partitions.emplace_back();
-    size_t at = 0;
-    while (at <= part.size()) {
-      const size_t colon = std::min(part.find(':', at), part.size());
-      const std::optional<int64_t> id = ParseInteger(part.substr(at, colon - at));
+    const std::vector<std::string> words = absl::StrSplit(part, ':');
+    for (const std::string& word : words) {
+      const std::optional<int64_t> id = ParseInteger(word);
       if (!id || *id < 0) {
         return absl::InvalidArgumentError(absl::StrFormat(
             "--replica-assignment %s: brokers as 1:2 for each partition expected", text));
       }
       brokers.push_back(static_cast<int32_t>(*id));
-      at = colon + 1;
     }
   }
   return partitions;
@@ -111,10 +110,7 @@ absl::StatusOr<kafka::CreateTopicsRequest> BuildCreate(const TopicOptions& optio
 int Create(const TopicOptions& options) {
   const std::string what = absl::StrFormat("topic '%s' not created", options.topic);
   absl::StatusOr<kafka::CreateTopicsRequest> request = BuildCreate(options);
-  if (!request.ok()) {
-    ReportError(what, request.status());
-    return kExitUsage;
-  }
+  if (!request.ok()) return ReportUsage(what, request.status());
   return WithClient(options, what, [&](AdminClient& client) {
     auto response = client.Call(*request, options.client.timeout_ms + 1000);
     if (!response.ok()) return ReportError(what, response.status());
@@ -160,7 +156,7 @@ absl::Status CheckNames(AdminClient& client, const TopicOptions& options) {
     for (const auto& config : result.configs) names.push_back(config.name);
   }
   for (const std::string& name : options.deleted_configs) {
-    if (std::find(names.begin(), names.end(), name) == names.end()) {
+    if (!absl::c_linear_search(names, name)) {
       return NotThere("setting", name, names);
     }
   }
@@ -175,10 +171,7 @@ int AlterConfigs(AdminClient& client, const TopicOptions& options, const std::st
   resource.resource_name = options.topic;
   for (const std::string& text : options.configs) {
     auto config = ParseProperty("--config", text);
-    if (!config.ok()) {
-      ReportError(what, config.status());
-      return kExitUsage;
-    }
+    if (!config.ok()) return ReportUsage(what, config.status());
     auto& entry = resource.configs.emplace_back();
     entry.name = config->first;
     entry.config_operation = kConfigSet;
@@ -222,12 +215,11 @@ int AddPartitions(AdminClient& client, const TopicOptions& options, const std::s
 }  // namespace
 
 std::vector<std::string> RisksOf(AdminClient& client, const TopicOptions& options) {
-  auto brokers = BrokersOf(client, options.client.timeout_ms);
-  if (!brokers.ok()) return {};
-  BrokerClients clients(client.access(), *std::move(brokers), options.client.timeout_ms);
+  auto clients = BrokerClients::Of(client, options.client.timeout_ms);
+  if (!clients.ok()) return {};
   std::vector<std::string> lines;
-  const auto stakes = StakesOf(clients, options.topic);
-  const auto configs = KeepConfigsOf(clients, options.topic);
+  const auto stakes = StakesOf(*clients, options.topic);
+  const auto configs = KeepConfigsOf(*clients, options.topic);
   if (!stakes.ok() || !configs.ok()) return {};
   std::map<std::string, std::string> wanted = configs->values;
   for (const std::string& text : options.configs) {
@@ -241,7 +233,7 @@ std::vector<std::string> RisksOf(AdminClient& client, const TopicOptions& option
   const KeepRules after = KeepRules::Of(wanted);
   if (after.KeepLessThan(before)) {
     const auto excess =
-        ExcessOf(clients, stakes->partitions, before, after, PosixClock().WallNow());
+        ExcessOf(*clients, stakes->partitions, before, after, PosixClock().WallNow());
     lines.push_back(absl::StrFormat("keeps records: %s, in place of: %s%s", after.Text(),
                                     before.Text(),
                                     excess.ok() && excess->any() ? "; " + excess->Text() : ""));
@@ -262,9 +254,8 @@ namespace {
 int Alter(const TopicOptions& options) {
   const std::string what = absl::StrFormat("topic '%s' not altered", options.topic);
   if (options.partitions < 0 && options.configs.empty() && options.deleted_configs.empty()) {
-    ReportError(what, absl::InvalidArgumentError(
-                          "give --partitions, --config key=value or --delete-config key"));
-    return kExitUsage;
+    return ReportUsage(what, absl::InvalidArgumentError(
+                                 "give --partitions, --config key=value or --delete-config key"));
   }
   const bool changes_configs = !options.configs.empty() || !options.deleted_configs.empty();
   return WithClient(options, what, [&](AdminClient& client) {

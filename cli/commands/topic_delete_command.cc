@@ -32,10 +32,9 @@ int PreviewDeletion(AdminClient& client, const TopicOptions& options, const std:
   }
   PrintLine(absl::StrFormat("Would delete topic %s: %s%s", options.topic, ToString(*size),
                             options.now ? ", for good" : ""));
-  auto brokers = BrokersOf(client, options.client.timeout_ms);
-  if (!brokers.ok()) return kExitDone;
-  BrokerClients clients(client.access(), *std::move(brokers), options.client.timeout_ms);
-  const auto stakes = StakesOf(clients, options.topic);
+  auto clients = BrokerClients::Of(client, options.client.timeout_ms);
+  if (!clients.ok()) return kExitDone;
+  const auto stakes = StakesOf(*clients, options.topic);
   if (!stakes.ok()) return kExitDone;
   for (const std::string& line : InWords(*stakes, PosixClock().WallNow())) {
     PrintLine("  " + Printable(line));
@@ -57,7 +56,7 @@ int DeleteOne(const TopicOptions& options) {
   if (!options.dry_run &&
       !Confirmed(options.yes,
                  absl::StrFormat("Delete topic %s and all its records?", options.topic))) {
-    return ReportError(what, absl::FailedPreconditionError("not confirmed; --yes confirms"));
+    return ReportError(what, NotConfirmed());
   }
   return WithClient(options, what, [&](AdminClient& client) {
     if (options.dry_run) return PreviewDeletion(client, options, what);
@@ -128,10 +127,10 @@ int RestoreTopic(const TopicOptions& options) {
   if (!options.id.empty()) {
     const std::optional<Uuid> id = Uuid::Parse(options.id);
     if (!id) {
-      ReportError(what, absl::InvalidArgumentError(absl::StrFormat(
-                            "--id %s: 22 characters as `topic list --deleted` shows them expected",
-                            options.id)));
-      return kExitUsage;
+      return ReportUsage(
+          what,
+          absl::InvalidArgumentError(absl::StrFormat(
+              "--id %s: 22 characters as `topic list --deleted` shows them expected", options.id)));
     }
     topic.id = *id;
   }
@@ -166,7 +165,7 @@ int ListDeletedTopics(const TopicOptions& options) {
                                {"deleted_ms", topic.deleted_ms},
                                {"kept_until_ms", topic.kept_until_ms}});
     }
-    PrintLine(out.dump(2, ' ', false, json::error_handler_t::replace));
+    PrintJson(out);
     return kExitDone;
   }
   if (topics->empty()) {

@@ -1,6 +1,5 @@
 // quorate topic offsets: where partitions begin and end, or their offsets at a time.
 #include <algorithm>
-#include <cstdio>
 #include <map>
 #include <memory>
 #include <nlohmann/json.hpp>
@@ -79,11 +78,10 @@ void PrintAsKafka(const std::vector<PartitionName>& names,
     const std::string partition = absl::StrFormat("%s-%d", name.first, name.second);
     const auto offset = offsets.find(name);
     if (offset == offsets.end()) {
-      std::fputs(absl::StrFormat("Skip getting offsets for topic-partition %s due to error: it has "
-                                 "no leader\n",
-                                 partition)
-                     .c_str(),
-                 stderr);
+      SayOnStderr(
+          absl::StrFormat("Skip getting offsets for topic-partition %s due to error: it has "
+                          "no leader",
+                          partition));
     } else if (offset->second >= 0) {
       lines[partition] = absl::StrFormat("%s:%d:%d", name.first, name.second, offset->second);
     }
@@ -117,8 +115,7 @@ void Print(const OffsetsOptions& options, const std::vector<PartitionName>& name
     partitions.push_back(std::move(one));
   }
   if (!options.client.json()) return PrintTable(header, rows);
-  const json out = {{"schema", "quorate.topic.offsets/1"}, {"partitions", partitions}};
-  PrintLine(out.dump(2, ' ', false, json::error_handler_t::replace));
+  PrintJson(json{{"schema", "quorate.topic.offsets/1"}, {"partitions", partitions}});
 }
 
 absl::Status Show(BrokerClients& clients, const PartitionFilter& filter,
@@ -149,7 +146,7 @@ int ShowOffsets(const OffsetsOptions& options) {
       return ReportError(what, status,
                          absl::IsNotFound(status) ? Suggest(options.client, "topic list") : "");
     }
-    std::fputs(absl::StrFormat("Error occurred: %s\n", status.message()).c_str(), stderr);
+    SayOnStderr(absl::StrFormat("Error occurred: %s", status.message()));
     return +kExitFailed;
   };
   const absl::StatusOr<PartitionFilter> filter = FilterOf(options);

@@ -1,6 +1,5 @@
 // quorate topic list, quorate topic describe
 #include <algorithm>
-#include <cstdio>
 #include <map>
 #include <nlohmann/json.hpp>
 
@@ -14,6 +13,7 @@
 #include "cli/commands/topic_options.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
+#include "cluster/topic_metadata.h"
 #include "proto/kafka/error.h"
 #include "proto/kafka/messages/describe_configs.h"
 #include "proto/kafka/messages/describe_topic_partitions.h"
@@ -34,10 +34,7 @@ constexpr int8_t kSourceTopic = 1;
 absl::StatusOr<std::map<std::string, Topic>> FindTopics(AdminClient& client,
                                                         const TopicOptions& options) {
   Q_ASSIGN_OR_RETURN(const NamePattern pattern, NamePattern::Of(options.topic));
-  kafka::MetadataRequest request;
-  request.topics.reset();
-  request.allow_auto_topic_creation = false;
-  Q_ASSIGN_OR_RETURN(auto response, client.Call(request, options.client.timeout_ms));
+  Q_ASSIGN_OR_RETURN(auto response, MetadataOfAll(client, options.client.timeout_ms));
   std::map<std::string, Topic> topics;
   for (Topic& topic : response.topics) {
     const std::string name = topic.name.value_or("");
@@ -164,11 +161,8 @@ json DescriptionJson(const TopicDescription& topic, const std::vector<DescribedC
 // A name stands for itself, whether or not there is such a topic: the broker says so then.
 absl::StatusOr<std::vector<std::string>> NamesToDescribe(AdminClient& client,
                                                          const TopicOptions& options) {
+  if (!options.topic.empty() && CanBeName(options.topic)) return std::vector{options.topic};
   std::vector<std::string> names;
-  if (!options.topic.empty() && CanBeName(options.topic)) {
-    names.push_back(options.topic);
-    return names;
-  }
   Q_ASSIGN_OR_RETURN(const auto topics, FindTopics(client, options));
   for (const auto& [name, topic] : topics) names.push_back(name);
   if (names.empty() && !options.topic_id.empty() && !options.if_exists) {
@@ -185,7 +179,7 @@ absl::StatusOr<std::vector<std::string>> NamesToDescribe(AdminClient& client,
 }  // namespace
 
 bool CanBeName(const std::string& text) {
-  return std::all_of(text.begin(), text.end(), [](char c) {
+  return std::ranges::all_of(text, [](char c) {
     return absl::ascii_isalnum(static_cast<unsigned char>(c)) || c == '.' || c == '_' || c == '-';
   });
 }

@@ -4,7 +4,6 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "absl/strings/str_format.h"
@@ -17,11 +16,11 @@
 #include "cli/terminal/table.h"
 #include "cli/terminal/text.h"
 #include "cluster/group_view.h"
+#include "cluster/topic_metadata.h"
 #include "node/config/config_keys.h"
 #include "proto/kafka/error.h"
 #include "proto/kafka/messages/delete_records.h"
 #include "proto/kafka/messages/describe_configs.h"
-#include "proto/kafka/messages/metadata.h"
 #include "proto/kafka/status_to_error.h"
 
 namespace quorate {
@@ -47,10 +46,8 @@ absl::StatusOr<int64_t> ParseBefore(const std::string& text) {
 absl::StatusOr<std::map<std::string, std::vector<int32_t>>> ByLeader(const TopicOptions& options) {
   Q_ASSIGN_OR_RETURN(const auto client,
                      AdminClient::Connect(options.client.access, options.client.timeout_ms));
-  kafka::MetadataRequest request;
-  request.topics.emplace().emplace_back().name = options.topic;
-  request.allow_auto_topic_creation = false;
-  Q_ASSIGN_OR_RETURN(const auto answer, client->Call(request, options.client.timeout_ms));
+  Q_ASSIGN_OR_RETURN(const auto answer,
+                     MetadataOf(*client, {options.topic}, options.client.timeout_ms));
   if (answer.topics.size() != 1) return absl::InternalError("the answer does not name the topic");
   const auto& topic = answer.topics[0];
   if (topic.error_code != 0) return kafka::KafkaStatus(kafka::ErrorFromCode(topic.error_code));
@@ -205,12 +202,11 @@ void Print(const std::map<int32_t, TrimPreview>& previews, bool all_asked,
                           {"unread", preview.unread}});
   }
   if (options.client.json()) {
-    const json out = {{"schema", "quorate.topic.trim/1"},
-                      {"name", options.topic},
-                      {"dry_run", true},
-                      {"all_groups_asked", all_asked},
-                      {"partitions", partitions}};
-    return PrintLine(out.dump(2, ' ', false, json::error_handler_t::replace));
+    return PrintJson(json{{"schema", "quorate.topic.trim/1"},
+                          {"name", options.topic},
+                          {"dry_run", true},
+                          {"all_groups_asked", all_asked},
+                          {"partitions", partitions}});
   }
   PrintTable({"PARTITION", "BEGINS-AT", "WOULD-BEGIN-AT", "OFFSETS-GONE", "UNREAD-BY"}, rows);
   if (!all_asked) PrintLine("Not all groups were asked how far they have read");
@@ -220,14 +216,14 @@ int PreviewTrim(const TopicOptions& options, int64_t before, const std::string& 
   const auto preview = [&]() -> absl::Status {
     Q_ASSIGN_OR_RETURN(const auto client,
                        AdminClient::Connect(options.client.access, options.client.timeout_ms));
-    Q_ASSIGN_OR_RETURN(auto brokers, BrokersOf(*client, options.client.timeout_ms));
+    Q_ASSIGN_OR_RETURN(BrokerClients clients,
+                       BrokerClients::Of(*client, options.client.timeout_ms));
     Q_ASSIGN_OR_RETURN(const auto leaders, ByLeader(options));
     Q_RETURN_IF_ERROR(CheckPolicy(*client, options));
     std::vector<int32_t> partitions;
     for (const auto& [leader, led] : leaders) {
       partitions.insert(partitions.end(), led.begin(), led.end());
     }
-    BrokerClients clients(options.client.access, std::move(brokers), options.client.timeout_ms);
     Q_ASSIGN_OR_RETURN(auto previews, Preview(clients, before, options, partitions));
     const bool all_asked = AddReaders(clients, options.topic, &previews);
     Print(previews, all_asked, options);
@@ -281,13 +277,10 @@ void Print(const std::map<int32_t, int64_t>& starts, const TopicOptions& options
 int TrimTopic(const TopicOptions& options) {
   const std::string what = absl::StrFormat("topic '%s' not trimmed", options.topic);
   const absl::StatusOr<int64_t> before = ParseBefore(options.before);
-  if (!before.ok()) {
-    ReportError(what, before.status());
-    return kExitUsage;
-  }
+  if (!before.ok()) return ReportUsage(what, before.status());
   if (options.dry_run) return PreviewTrim(options, *before, what);
   if (!Confirmed(options.yes, QuestionFor(options, *before))) {
-    return ReportError(what, absl::FailedPreconditionError("not confirmed; --yes confirms"));
+    return ReportError(what, NotConfirmed());
   }
   const auto leaders = ByLeader(options);
   if (!leaders.ok()) return ReportUnreached(what, leaders.status(), options.client);

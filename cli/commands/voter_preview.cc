@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <map>
-#include <optional>
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
@@ -16,15 +15,12 @@ namespace {
 constexpr int64_t kSilentMs = 5000;
 
 std::string IdsOf(const std::vector<NodeId>& nodes) {
-  return absl::StrJoin(nodes, ", ", [](std::string* out, NodeId node) {
-    out->append(std::to_string(node.value()));
-  });
+  return absl::StrJoin(nodes, ", ", absl::StreamFormatter());
 }
 
 const QuorumReplicaView* Find(const QuorumView& view, NodeId node) {
-  const auto found =
-      std::find_if(view.replicas.begin(), view.replicas.end(),
-                   [&](const auto& replica) { return NodeId(replica.node_id) == node; });
+  const auto found = std::ranges::find_if(
+      view.replicas, [&](const auto& replica) { return NodeId(replica.node_id) == node; });
   return found == view.replicas.end() ? nullptr : &*found;
 }
 

@@ -63,21 +63,7 @@ std::optional<WhyFinding> WithoutController(AdminClient& client, int timeout_ms)
 
 absl::StatusOr<BrokerClients> Connect(const ClientOptions& options) {
   Q_ASSIGN_OR_RETURN(const auto client, AdminClient::Connect(options.access, options.timeout_ms));
-  Q_ASSIGN_OR_RETURN(auto brokers, BrokersOf(*client, options.timeout_ms));
-  return BrokerClients(options.access, std::move(brokers), options.timeout_ms);
-}
-
-// The metadata log, open for as long as questions are asked.
-struct OpenedPast {
-  MetadataSource source;
-  std::unique_ptr<MetadataPast> past;
-};
-absl::StatusOr<OpenedPast> OpenPast(const MetadataAddress& place) {
-  OpenedPast opened;
-  Q_ASSIGN_OR_RETURN(opened.source, OpenMetadataSource(place));
-  Q_ASSIGN_OR_RETURN(opened.past,
-                     MetadataPast::Open(opened.source.files.get(), opened.source.directory));
-  return opened;
+  return BrokerClients::Of(*client, options.timeout_ms);
 }
 
 void Explain(MetadataPast* past, WhyFindings* findings, std::vector<std::string>* missing) {
@@ -110,16 +96,12 @@ int ReportSilence(const absl::Status& status, const ClientOptions& client) {
 int WhyAnything(const WhyOptions& options) {
   const ClientOptions& client = options.place.client;
   if (!options.place.directory.empty() && !PosixFileSystem().IsDirectory(options.place.directory)) {
-    ReportError("why", absl::InvalidArgumentError(absl::StrFormat(
-                           "there is no directory '%s'; for a topic: quorate why topic %s",
-                           options.place.directory, ShellWord(options.place.directory))));
-    return kExitUsage;
+    return ReportUsage("why", absl::InvalidArgumentError(absl::StrFormat(
+                                  "there is no directory '%s'; for a topic: quorate why topic %s",
+                                  options.place.directory, ShellWord(options.place.directory))));
   }
   WhyFindings findings;
   std::vector<std::string> missing;
-  const auto add = [&findings](WhyFindings more) {
-    for (WhyFinding& one : more) findings.push_back(std::move(one));
-  };
   bool has_controller = true;
   // Brokers that nobody could declare dead keep those waiting who ask them.
   ClientOptions quick = client;
@@ -128,57 +110,54 @@ int WhyAnything(const WhyOptions& options) {
     const auto first = AdminClient::Connect(client.access, client.timeout_ms);
     if (!first.ok()) return ReportSilence(first.status(), client);
     if (auto finding = WithoutController(**first, client.timeout_ms)) {
-      add({*std::move(finding)});
+      findings.push_back(*std::move(finding));
       has_controller = false;
     }
   }
   const auto opened = OpenPast(options.place);
   if (!opened.ok()) return MetadataExitCode("why", opened.status());
-  absl::StatusOr<WhyFindings> metadata = WhyMetadata(opened->past.get(), "");
+  absl::StatusOr<WhyFindings> metadata = WhyMetadata(opened->get(), "");
   if (!metadata.ok()) return MetadataExitCode("why", metadata.status());
   // In this order: what comes later often follows from what is before it.
   std::vector<std::string> words;
   if (!options.place.directory.empty()) {
-    add(*std::move(metadata));
+    AddFindings(*std::move(metadata), &findings);
     words = RememberedIn(options.place.directory);
   } else if (absl::StatusOr<BrokerClients> clients = Connect(has_controller ? client : quick);
              clients.ok()) {
-    add(WhyMachines(*clients, &missing));
-    add(*std::move(metadata));
+    AddFindings(WhyMachines(*clients, &missing), &findings);
+    AddFindings(*std::move(metadata), &findings);
     if (has_controller) {  // else nobody knows, and asking takes its time
       const auto quorum = QueryQuorumOfBroker(client.access, client.timeout_ms);
       if (quorum.ok()) AddSilentVoters(*quorum, &findings);
     }
-    if (has_controller) add(WhyCannotBegin(*clients, &missing));
-    add(WhyClients(*clients, &missing));
-    add(WhyGroups(*clients, &missing));
+    if (has_controller) AddFindings(WhyCannotBegin(*clients, &missing), &findings);
+    AddFindings(WhyClients(*clients, &missing), &findings);
+    AddFindings(WhyGroups(*clients, &missing), &findings);
   } else {
-    add(*std::move(metadata));
+    AddFindings(*std::move(metadata), &findings);
     missing.push_back("disks, clients and groups: " + std::string(clients.status().message()));
   }
-  Explain(opened->past.get(), &findings, &missing);
+  Explain(opened->get(), &findings, &missing);
   return ReportFindings(kSchema, options, std::move(findings), words, missing, "Nothing is wrong.");
 }
 
 int WhyTopic(const WhyOptions& options) {
   auto opened = OpenPast(options.place);
   if (!opened.ok()) return MetadataExitCode("why topic", opened.status());
-  MetadataPast* const past = opened->past.get();
+  MetadataPast* const past = opened->get();
   absl::StatusOr<WhyFindings> findings = WhyMetadata(past, options.subject);
   if (!findings.ok()) return MetadataExitCode("why topic", findings.status());
   std::vector<std::string> missing;
   const std::string topic = options.subject.substr(0, options.subject.find('/'));
-  const bool there = std::none_of(findings->begin(), findings->end(), [](const WhyFinding& one) {
-    return one.kind == "topic-deleted";
-  });
+  const bool there = std::ranges::none_of(
+      *findings, [](const WhyFinding& one) { return one.kind == "topic-deleted"; });
   if (there) {
     if (auto earlier = DeletedTopic(past, topic)) findings->push_back(*std::move(earlier));
   }
   if (there && options.place.directory.empty()) {
     if (auto clients = Connect(options.place.client); clients.ok()) {
-      for (WhyFinding& lost : WhyReaders(*clients, topic, &missing)) {
-        findings->push_back(std::move(lost));
-      }
+      AddFindings(WhyReaders(*clients, topic, &missing), &*findings);
     } else {
       missing.push_back("its groups: " + std::string(clients.status().message()));
     }
@@ -202,12 +181,12 @@ int WhyOneGroup(const WhyOptions& options) {
   if (!findings.ok()) {
     return ReportError("group not looked at", findings.status(), Suggest(client, "why"));
   }
-  const bool lost = std::any_of(findings->begin(), findings->end(),
-                                [](const WhyFinding& finding) { return !finding.topic.empty(); });
+  const bool lost = std::ranges::any_of(
+      *findings, [](const WhyFinding& finding) { return !finding.topic.empty(); });
   if (lost) {
     const auto opened = OpenPast(options.place);
     if (opened.ok()) {
-      Explain(opened->past.get(), &*findings, &missing);
+      Explain(opened->get(), &*findings, &missing);
     } else {
       missing.push_back("who set how long records are kept: " +
                         std::string(opened.status().message()));
@@ -273,11 +252,9 @@ absl::StatusOr<WhyFindings> WhyMetadata(MetadataPast* past, const std::string& t
 int ReportFindings(const std::string& schema, const WhyOptions& options, WhyFindings findings,
                    std::vector<std::string> words, const std::vector<std::string>& missing,
                    const std::string& nothing) {
-  std::stable_sort(findings.begin(), findings.end(),
-                   [](const WhyFinding& a, const WhyFinding& b) { return a.weight < b.weight; });
-  const bool is_well = std::all_of(findings.begin(), findings.end(), [](const WhyFinding& finding) {
-    return finding.weight == Weight::kWas;
-  });
+  std::ranges::stable_sort(findings, {}, &WhyFinding::weight);
+  const bool is_well = std::ranges::all_of(
+      findings, [](const WhyFinding& finding) { return finding.weight == Weight::kWas; });
   const ClientOptions& client = options.place.client;
   for (WhyFinding& finding : findings) finding.next = WithLogin(client, finding.next);
   for (std::string& line : words) line = WithLogin(client, line);
@@ -295,7 +272,7 @@ int ReportFindings(const std::string& schema, const WhyOptions& options, WhyFind
                                  {"because", finding.because},
                                  {"next", finding.next}});
     }
-    PrintLine(out.dump(2, ' ', false, json::error_handler_t::replace));
+    PrintJson(out);
   } else {
     for (const std::string& line : words) PrintLine(Printable(line));
     for (const FoldedFinding& finding : Folded(findings)) PrintFinding(finding);

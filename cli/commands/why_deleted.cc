@@ -1,14 +1,10 @@
 // quorate why: records and topics that are gone, and whose doing it was.
 #include <algorithm>
-#include <map>
-#include <utility>
 
 #include "absl/strings/str_format.h"
-#include "base/status_macros.h"
 #include "cli/commands/deleted_topics.h"
 #include "cli/commands/why.h"
 #include "cli/terminal/text.h"
-#include "history/deletion_findings.h"
 #include "history/past_answers.h"
 
 namespace quorate {
@@ -26,27 +22,11 @@ std::string DeleterOf(MetadataPast* past, const Uuid& id) {
 
 }  // namespace
 
-WhyFindings DeletedUnread(const GroupView& group, const std::string& topic) {
-  std::map<std::string, UnreadLoss> losses;  // by topic
-  for (const auto& [name, position] : group.positions) {
-    if (position.lost() == 0 || (!topic.empty() && name.first != topic)) continue;
-    const auto [loss, is_new] = losses.try_emplace(name.first);
-    if (is_new) {
-      loss->second = {group.id,    !group.members.empty(), name.first,    0,
-                      name.second, position.committed,     position.begin};
-    }
-    loss->second.records += position.lost();
-  }
-  WhyFindings findings;
-  for (const auto& [name, loss] : losses) findings.push_back(FindingOf(loss));
-  return findings;
-}
-
 std::optional<WhyFinding> DeletedTopic(MetadataPast* past, const std::string& name) {
   const auto kept = DeletedTopicsIn(past);
   if (!kept.ok()) return std::nullopt;
-  const auto last = std::find_if(kept->begin(), kept->end(),
-                                 [&](const DeletedTopicView& one) { return one.name == name; });
+  const auto last =
+      std::ranges::find_if(*kept, [&](const DeletedTopicView& one) { return one.name == name; });
   if (last == kept->end()) return std::nullopt;
   WhyFinding finding;
   finding.weight = Weight::kWas;

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <map>
-#include <optional>
 #include <set>
 #include <tuple>
 #include <utility>
@@ -15,6 +14,7 @@
 #include "cli/commands/why.h"
 #include "cli/commands/why_first_use.h"
 #include "cli/terminal/text.h"
+#include "history/deletion_findings.h"
 #include "history/group_findings.h"
 #include "history/past_answers.h"
 
@@ -68,13 +68,8 @@ std::string Name(const PartitionName& name) {
 }
 
 std::string OwnerOf(const GroupView& view, const PartitionName& partition) {
-  for (const GroupMemberView& member : view.members) {
-    const auto& theirs = member.partitions;
-    if (std::find(theirs.begin(), theirs.end(), partition) != theirs.end()) {
-      return absl::StrFormat("%s at %s", member.client_id, member.host);
-    }
-  }
-  return "";
+  const GroupMemberView* const member = view.ReaderOf(partition);
+  return member == nullptr ? "" : absl::StrFormat("%s at %s", member->client_id, member->host);
 }
 
 // A partition that waits, and did not get on while it was watched.
@@ -141,7 +136,7 @@ void Watch(BrokerClients& clients, std::vector<WatchedGroup>* groups) {
     return group.span == 0 || PaceOf(group) != GroupPace::kGetsOn;
   };
   for (int round = 0; round < 2; ++round) {
-    if (std::none_of(groups->begin(), groups->end(), is_watched)) return;
+    if (std::ranges::none_of(*groups, is_watched)) return;
     poll(nullptr, 0, kWatchMs);
     for (WatchedGroup& group : *groups) {
       if (!is_watched(group)) continue;
@@ -160,9 +155,9 @@ bool MayBeInVain(const std::string& group, const std::vector<pb::NodeEvent>& eve
 
 // Whether some member reads the topic: else the group only was there once.
 bool IsRead(const GroupView& view, const std::string& topic) {
-  return std::any_of(view.members.begin(), view.members.end(), [&topic](const auto& member) {
-    return std::any_of(member.partitions.begin(), member.partitions.end(),
-                       [&topic](const PartitionName& name) { return name.first == topic; });
+  return std::ranges::any_of(view.members, [&topic](const auto& member) {
+    return std::ranges::any_of(member.partitions,
+                               [&topic](const PartitionName& name) { return name.first == topic; });
   });
 }
 
@@ -303,16 +298,6 @@ void AddWaiting(const WatchedGroup& group, WhyFindings* findings) {
   findings->push_back(std::move(finding));
 }
 
-std::vector<std::string> GroupNames(BrokerClients& clients) {
-  std::vector<std::string> names;
-  for (const auto& [id, address] : clients.brokers()) {
-    const auto groups = GroupsAt(clients, id);
-    if (!groups.ok()) continue;
-    for (const auto& [group, state] : *groups) names.push_back(group);
-  }
-  return names;
-}
-
 }  // namespace
 
 WhyFindings WhyGroups(BrokerClients& clients, std::vector<std::string>* missing) {
@@ -339,7 +324,7 @@ WhyFindings WhyGroups(BrokerClients& clients, std::vector<std::string>* missing)
       const auto view = ViewGroup(clients, group);
       if (view.ok() && is_watched) watched.push_back({*view});
       if (!view.ok() || view->lag() == 0) continue;
-      for (WhyFinding& lost : DeletedUnread(*view, "")) findings.push_back(std::move(lost));
+      AddFindings(DeletedUnread(*view, ""), &findings);
       if (state != "Empty" || WaitingIn(*view) == 0) continue;
       findings.push_back(Unread(*view, own));
       findings.back().weight = Weight::kWas;  // it may have served its time
@@ -367,7 +352,7 @@ WhyFindings WhyReaders(BrokerClients& clients, const std::string& topic,
       if (++looked_at > kMostGroups) break;
       const auto view = ViewGroup(clients, group);
       if (!view.ok()) continue;  // it is gone
-      for (WhyFinding& lost : DeletedUnread(*view, topic)) findings.push_back(std::move(lost));
+      AddFindings(DeletedUnread(*view, topic), &findings);
     }
   }
   if (looked_at > kMostGroups) {

@@ -2,14 +2,13 @@
 
 #include <map>
 #include <memory>
-#include <optional>
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "base/posix/posix_file_system.h"
 #include "metadata/cause.h"
 #include "metadata/metadata_image.h"
-#include "metadata/record_json.h"
 #include "metadata/replay.h"
 #include "raft/metadata_log_reader.h"
 
@@ -68,8 +67,7 @@ class LogWalk {
       ++history.moves;
     }
     if (state.leader != kNoNode) history.leader = state.leader;
-    std::string isr;
-    for (NodeId id : state.isr) isr += (isr.empty() ? "" : ",") + std::to_string(id.value());
+    const std::string isr = absl::StrJoin(state.isr, ",", absl::StreamFormatter());
     absl::StatusOr<Cause> cause = DecodeCause(batch.cause);
     history.lines.push_back(
         absl::StrFormat("record %d: leader %s, epoch %d, in sync %s   [%s]", batch.first.value(),

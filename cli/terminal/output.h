@@ -6,6 +6,7 @@
 // One thread writes.
 #pragma once
 
+#include <string>
 #include <string_view>
 
 namespace quorate {
@@ -19,6 +20,16 @@ void HoldStandardDescriptors(char** argv);
 void Print(std::string_view text);
 // The same with a line end.
 void PrintLine(std::string_view text);
+
+// Prints an nlohmann::json indented, with a line end. Bytes that are no UTF-8 become U+FFFD. A
+// template, so that this header needs none of that library.
+template <typename Json>
+void PrintJson(const Json& document) {
+  PrintLine(document.dump(2, ' ', false, Json::error_handler_t::replace));
+}
+
+// Writes `line` and a line end to standard error: what a person is told beside the result.
+void SayOnStderr(const std::string& line);
 
 // Has everything written so far reach the file or pipe. False if any of it was lost, now or
 // earlier: there is no sense in writing on.

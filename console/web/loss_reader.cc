@@ -1,10 +1,10 @@
 #include "console/web/loss_reader.h"
 
 #include <algorithm>
-#include <map>
 #include <utility>
 
 #include "base/event_loop.h"
+#include "base/status_macros.h"
 #include "console/web/past_reader.h"
 #include "history/deletion_findings.h"
 
@@ -45,23 +45,9 @@ void LossReader::LookAtNext() {
   const std::string name = std::move(left_.back());
   left_.pop_back();
   groups_.Describe(name, guard_.Wrap([this](const absl::StatusOr<GroupDetail>& group) {
-    if (group.ok()) Take(*group);  // else it is gone
+    if (group.ok()) AddFindings(DeletedUnread(*group, ""), &found_);  // else it is gone
     LookAtNext();
   }));
-}
-
-void LossReader::Take(const GroupDetail& group) {
-  std::map<std::string, UnreadLoss> losses;  // by topic
-  for (const auto& [name, position] : group.positions) {
-    if (position.lost() == 0) continue;
-    const auto [loss, is_new] = losses.try_emplace(name.first);
-    if (is_new) {
-      loss->second = {group.id,    !group.members.empty(), name.first,    0,
-                      name.second, position.committed,     position.begin};
-    }
-    loss->second.records += position.lost();
-  }
-  for (const auto& [topic, loss] : losses) found_.push_back(FindingOf(loss));
 }
 
 void LossReader::Explain() {
@@ -69,8 +55,7 @@ void LossReader::Explain() {
   env_->past->Ask<WhyFindings>(
       [findings = found_, now = env_->loop->clock().WallNow()](
           MetadataPast& past) mutable -> absl::StatusOr<WhyFindings> {
-        const absl::Status explained = ExplainDeletions(&past, now, &findings);
-        if (!explained.ok()) return explained;
+        Q_RETURN_IF_ERROR(ExplainDeletions(&past, now, &findings));
         return findings;
       },
       guard_.Wrap([this](absl::StatusOr<WhyFindings> explained) {

@@ -26,9 +26,7 @@ namespace {
 constexpr size_t kMostReaders = 2;  // that are named in a row
 
 std::string Ids(const ReplicaList& ids) {
-  return ids.empty() ? "none" : absl::StrJoin(ids, ", ", [](std::string* out, NodeId id) {
-    out->append(std::to_string(id.value()));
-  });
+  return ids.empty() ? "none" : absl::StrJoin(ids, ", ", absl::StreamFormatter());
 }
 
 // The groups that the visitor may see, by topic.
@@ -188,17 +186,13 @@ absl::Status NoSuchTopic(const std::string& name) {
 }
 
 Html TopicTabs(const std::string& topic, std::string_view here) {
-  Html out;
-  out << "<nav class=\"tabs\" aria-label=\"Topic\">";
-  const auto add = [&](std::string_view name, const std::string& url, std::string_view title) {
-    out << "<a href=\"" << url << "\"";
-    if (name == here) out << " aria-current=\"page\"";
-    out << ">" << title << "</a>";
-  };
-  add("partitions", UrlOf({"topics", topic}), "Flow, partitions and settings");
-  add("messages", UrlOf({"topics", topic, "messages"}), "Messages");
-  add("history", UrlOf({"metadata", "blame", "topics", topic}), "History");
-  return out << "</nav>";
+  return Html() << "<nav class=\"tabs\" aria-label=\"Topic\">"
+                << TabLink(UrlOf({"topics", topic}), "Flow, partitions and settings",
+                           here == "partitions")
+                << TabLink(UrlOf({"topics", topic, "messages"}), "Messages", here == "messages")
+                << TabLink(UrlOf({"metadata", "blame", "topics", topic}), "History",
+                           here == "history")
+                << "</nav>";
 }
 
 void TopicPages::List(const WebRequest& request, HttpServer::Reply reply) {
