@@ -1,7 +1,6 @@
 """Wrong clocks: real processes whose wall clock is days to decades off, for a while or for good."""
 import os
 import struct
-import subprocess
 
 from why_tests import FINDINGS, on
 
