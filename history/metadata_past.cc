@@ -6,7 +6,7 @@
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "metadata/replay.h"
-#include "raft/metadata_log_reader.h"
+#include "raft/metadata_log_scan.h"
 #include "raft/snapshot_file.h"
 
 namespace quorate {

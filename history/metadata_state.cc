@@ -7,7 +7,7 @@
 #include "metadata/image_records.h"
 #include "metadata/replay.h"
 #include "metadata/secrets.h"
-#include "raft/metadata_log_reader.h"
+#include "raft/metadata_log_scan.h"
 #include "raft/snapshot_file.h"
 
 namespace quorate {
@@ -75,12 +75,13 @@ absl::StatusOr<std::vector<SnapshotOnDisk>> ListSnapshots(FileSystem* file_syste
 absl::StatusOr<MetadataImage> StateAt(FileSystem* file_system, const std::string& directory,
                                       std::optional<LogIndex> index) {
   Q_ASSIGN_OR_RETURN(MetadataImage image, SnapshotBefore(file_system, directory, index));
-  Q_ASSIGN_OR_RETURN(const auto reader, MetadataLogReader::Open(file_system, directory));
-  while (!index || image.index() < *index) {
-    Q_ASSIGN_OR_RETURN(const std::optional<MetadataLogReader::Entry> entry, reader->Next());
-    if (!entry) break;
-    const MetadataBatch& batch = *entry->batch;
-    if (batch.end() <= image.index()) continue;  // in the snapshot
+  Q_ASSIGN_OR_RETURN(const auto scan, MetadataLogScan::Open(file_system, directory));
+  if (index && image.index() >= *index) return image;
+  bool is_reached = false;
+  const auto take = [&](const MetadataBatchView& view) -> absl::StatusOr<bool> {
+    Q_ASSIGN_OR_RETURN(const auto decoded, view.Decode());
+    const MetadataBatch& batch = *decoded;
+    if (batch.end() <= image.index()) return true;  // in the snapshot
     if (batch.first != image.index()) {
       if (image.index() > LogIndex(0)) {
         return absl::DataLossError(absl::StrFormat(
@@ -93,10 +94,12 @@ absl::StatusOr<MetadataImage> StateAt(FileSystem* file_system, const std::string
           "metadata snapshots')",
           directory, index ? index->value() : batch.first.value(), batch.first.value()));
     }
-    if (index && batch.end() > *index) return image;
-    Q_RETURN_IF_ERROR(ReplayBatch(batch, &image));
-  }
-  if (index && image.index() < *index) {
+    if (!index || batch.end() <= *index) Q_RETURN_IF_ERROR(ReplayBatch(batch, &image));
+    is_reached = index && batch.end() >= *index;
+    return !is_reached;
+  };
+  Q_RETURN_IF_ERROR(scan->Read(LogIndex(0), take));
+  if (index && !is_reached) {
     return absl::OutOfRangeError(absl::StrFormat("%s: index %d lies behind the log's end at %d",
                                                  directory, index->value(), image.index().value()));
   }

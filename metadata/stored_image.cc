@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "base/byte_order.h"
 #include "base/status_macros.h"
 #include "metadata/entry_records.h"
 #include "metadata/image_loader.h"
@@ -21,33 +22,27 @@ constexpr size_t kBatchBytes = 1 << 20;
 
 // --- Keys ---
 
-void AppendBigEndian(uint64_t value, int bytes, std::string* out) {
-  for (int shift = (bytes - 1) * 8; shift >= 0; shift -= 8) {
-    out->push_back(static_cast<char>(value >> shift));
-  }
-}
-
 std::string TopicKey(char kind, const Uuid& id) { return kind + id.ToBytes(); }
 
 std::string FlatKey(const EntryKey& entry) {
   std::string key = "A";
-  AppendBigEndian(static_cast<uint32_t>(entry.kind), 4, &key);
+  AppendBe32(&key, entry.kind);
   return key.append(entry.name);
 }
 std::string BrokerKey(NodeId id) {
   std::string key = "B";
-  AppendBigEndian(static_cast<uint32_t>(id.value()), 4, &key);
+  AppendBe32(&key, id.value());
   return key;
 }
 std::string PartitionKey(const Uuid& topic, PartitionIndex index) {
   std::string key = TopicKey('D', topic);
-  AppendBigEndian(static_cast<uint32_t>(index.value()), 4, &key);
+  AppendBe32(&key, index.value());
   return key;
 }
 std::string ConfigKey(const ConfigResource& resource, std::string_view key) {
   std::string out = "E";
   out.push_back(static_cast<char>(resource.type));
-  AppendBigEndian(resource.name.size(), 2, &out);
+  AppendBe16(&out, static_cast<int16_t>(resource.name.size()));
   return out.append(resource.name).append(key);
 }
 std::string ProducerIdsKey() { return "F"; }
@@ -57,7 +52,7 @@ std::string ProducerIdsKey() { return "F"; }
 std::string Framed(const std::vector<std::string>& records) {
   std::string out;
   for (const std::string& record : records) {
-    AppendBigEndian(record.size(), 4, &out);
+    AppendBe32(&out, static_cast<int32_t>(record.size()));
     out.append(record);
   }
   return out;
@@ -65,9 +60,8 @@ std::string Framed(const std::vector<std::string>& records) {
 
 absl::Status AddFramed(std::string_view value, ImageBuilder* builder) {
   while (!value.empty()) {
-    size_t size = 0;
     if (value.size() < 4) return absl::DataLossError("a value is cut");
-    for (int i = 0; i < 4; ++i) size = size << 8 | static_cast<uint8_t>(value[i]);
+    const auto size = static_cast<uint32_t>(LoadBe32(value.data()));
     value.remove_prefix(4);
     if (value.size() < size) return absl::DataLossError("a value is cut");
     Q_RETURN_IF_ERROR(builder->Add(value.substr(0, size)));

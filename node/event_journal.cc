@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "base/byte_order.h"
 #include "base/crc32c.h"
-#include "storage/byte_order.h"
 
 namespace quorate {
 namespace {

@@ -24,7 +24,7 @@
 #include "node/incidents.h"
 #include "node/node_config.h"
 #include "node/own_answers.h"
-#include "raft/metadata_log_reader.h"
+#include "raft/metadata_log_scan.h"
 #include "raft/raft_node.h"
 
 namespace quorate {

@@ -5,10 +5,10 @@
 #include <optional>
 #include <string_view>
 
+#include "base/byte_order.h"
 #include "base/status_macros.h"
 #include "metadata/secrets.h"
 #include "storage/batch_reader.h"
-#include "storage/byte_order.h"
 #include "storage/record_iterator.h"
 #include "storage/sparse_index.h"
 

@@ -2,8 +2,9 @@
 #include <gtest/gtest.h>
 
 #include "base/random.h"
+#include "base/status_macros.h"
 #include "raft/metadata_batch_codec.h"
-#include "raft/metadata_log_reader.h"
+#include "raft/metadata_log_scan.h"
 #include "raft/quorum_state_file.h"
 #include "storage/log.h"
 #include "storage/testing/memory_file_system.h"
@@ -93,55 +94,56 @@ class ReaderTest : public testing::Test {
     piece.origin = AppendOrigin::kRaft;
     ASSERT_TRUE(log_->AppendAsLeader(piece, LeaderEpoch(term.value()), 5).ok());
   }
+  using Batches = std::vector<std::shared_ptr<const MetadataBatch>>;
   // Reads all; the status of the end.
-  absl::Status ReadAll(std::vector<MetadataLogReader::Entry>* entries) {
-    auto reader = MetadataLogReader::Open(&files_, "/m");
-    if (!reader.ok()) return reader.status();
-    while (true) {
-      auto entry = (*reader)->Next();
-      if (!entry.ok()) return entry.status();
-      torn_ = (*reader)->torn_bytes();
-      if (!entry->has_value()) return absl::OkStatus();
-      entries->push_back(**std::move(entry));
-    }
+  absl::Status ReadAll(Batches* batches) {
+    Q_ASSIGN_OR_RETURN(const auto scan, MetadataLogScan::Open(&files_, "/m"));
+    const absl::Status status = scan->Read(LogIndex(0), [&](const MetadataBatchView& batch) {
+      batches->push_back(*batch.Decode());
+      if (batch.control()) control_types_.push_back(*batch.ControlType());
+      return true;
+    });
+    torn_ = scan->torn_bytes();
+    return status;
+  }
+  // The names of the segments, in order.
+  std::vector<std::string> Segments() {
+    std::vector<std::string> names = *files_.List(kLog);
+    std::erase_if(names, [](const std::string& name) { return !MetadataSegmentBegin(name); });
+    return names;
   }
 
   const std::string kLog = "/m/__cluster_metadata-0";
   MemoryFileSystem files_;
   std::unique_ptr<Log> log_;
   int64_t torn_ = 0;
+  std::vector<ControlRecordType> control_types_;
 };
 
 TEST_F(ReaderTest, GivesEveryBatchInOrderWhileTheLogIsOpen) {
-  std::vector<MetadataLogReader::Entry> entries;
+  Batches entries;
   ASSERT_TRUE(ReadAll(&entries).ok());
   ASSERT_EQ(entries.size(), 21u);
-  EXPECT_EQ(entries[0].control_type, ControlRecordType::kLeaderChange);
-  EXPECT_EQ(entries[5].batch->first, LogIndex(9));
-  EXPECT_EQ(entries[5].batch->records[0], "r4");
-  EXPECT_EQ(entries[5].batch->cause, "c");
+  EXPECT_EQ(control_types_, std::vector{ControlRecordType::kLeaderChange});
+  EXPECT_EQ(entries[5]->first, LogIndex(9));
+  EXPECT_EQ(entries[5]->records[0], "r4");
+  EXPECT_EQ(entries[5]->cause, "c");
 }
 
 TEST_F(ReaderTest, NamesFileAndPositionOfDamage) {
-  std::vector<MetadataLogReader::Entry> entries;
-  ASSERT_TRUE(ReadAll(&entries).ok());
-  const MetadataLogReader::Entry bad = entries[8];
-  files_.CorruptByte(bad.file, bad.position + bad.size_bytes - 3, '~');
-  entries.clear();
+  Batches entries;
+  const std::string bad = Segments()[2];
+  files_.CorruptByte(kLog + "/" + bad, kBatchHeaderBytes + 3, '~');
   const absl::Status status = ReadAll(&entries);
   EXPECT_TRUE(absl::IsDataLoss(status));
-  EXPECT_EQ(entries.size(), 8u);
-  EXPECT_NE(status.message().find(bad.file), std::string::npos) << status;
-  EXPECT_NE(status.message().find("position " + std::to_string(bad.position)), std::string::npos)
-      << status;
+  EXPECT_EQ(entries.back()->end(), MetadataSegmentBegin(bad));
+  EXPECT_NE(status.message().find(bad + ": position 0"), std::string::npos) << status;
 }
 
 TEST_F(ReaderTest, AnUnfinishedLastBatchEndsTheLog) {
-  std::vector<MetadataLogReader::Entry> entries;
-  ASSERT_TRUE(ReadAll(&entries).ok());
-  auto file = *files_.Open(entries.back().file, OpenMode::kWrite);
+  Batches entries;
+  auto file = *files_.Open(kLog + "/" + Segments().back(), OpenMode::kWrite);
   ASSERT_TRUE(file->Truncate(*file->Size() - 3).ok());
-  entries.clear();
   ASSERT_TRUE(ReadAll(&entries).ok());
   EXPECT_EQ(entries.size(), 20u);
   EXPECT_GT(torn_, 0);
@@ -150,7 +152,7 @@ TEST_F(ReaderTest, AnUnfinishedLastBatchEndsTheLog) {
 TEST_F(ReaderTest, AnEmptyDirectoryIsNotFound) {
   MemoryFileSystem empty;
   ASSERT_TRUE(empty.CreateDirectories("/m").ok());
-  EXPECT_TRUE(absl::IsNotFound(MetadataLogReader::Open(&empty, "/m").status()));
+  EXPECT_TRUE(absl::IsNotFound(MetadataLogScan::Open(&empty, "/m").status()));
 }
 
 }  // namespace

@@ -6,7 +6,7 @@
 #include "absl/strings/str_format.h"
 #include "base/metadata_topic.h"
 #include "base/status_macros.h"
-#include "raft/metadata_log_reader.h"
+#include "raft/metadata_log_scan.h"
 #include "raft/quorum_state_file.h"
 #include "raft/snapshot_file.h"
 #include "raft/voters_record.h"
@@ -43,18 +43,19 @@ absl::Status AddSnapshots(FileSystem& files, const std::string& log, MetadataCop
 }
 
 absl::Status AddRecords(FileSystem& files, const std::string& log, MetadataCopy* copy) {
-  auto reader = MetadataLogReader::Open(&files, log);
-  if (absl::IsNotFound(reader.status())) return absl::OkStatus();
-  if (!reader.ok()) return reader.status();
-  while (true) {
-    const auto entry = (*reader)->Next();
-    if (!entry.ok() || !*entry) return absl::OkStatus();
-    const MetadataBatch& batch = *(*entry)->batch;
-    if (batch.end() <= copy->end) continue;
+  const auto scan = MetadataLogScan::Open(&files, log);
+  if (absl::IsNotFound(scan.status())) return absl::OkStatus();
+  if (!scan.ok()) return scan.status();
+  const absl::Status read = (*scan)->Read(LogIndex(0), [copy](const MetadataBatchView& batch) {
+    if (!batch.Decode().ok()) return false;
+    if (batch.end() <= copy->end) return true;
     copy->end = batch.end();
-    copy->last_term = batch.term;
-    copy->last_append = batch.append_time;
-  }
+    copy->last_term = batch.term();
+    copy->last_append = batch.append_time();
+    return true;
+  });
+  IgnoreError(read, "the copy ends before its damage");
+  return absl::OkStatus();
 }
 
 }  // namespace

@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "base/byte_order.h"
+#include "base/metadata_topic.h"
 #include "base/status_macros.h"
 #include "raft/metadata_batch_codec.h"
-#include "raft/metadata_log_reader.h"
-#include "storage/byte_order.h"
 #include "storage/record_iterator.h"
 
 namespace quorate {
@@ -92,6 +92,13 @@ class FileBatches {
 };
 
 }  // namespace
+
+std::string MetadataLogDirectory(FileSystem* file_system, const std::string& directory) {
+  std::string log = directory;
+  while (log.size() > 1 && log.ends_with('/')) log.pop_back();
+  const std::string inner = log + "/" + std::string(kMetadataLogName);
+  return file_system->IsDirectory(inner) ? inner : log;
+}
 
 std::optional<LogIndex> MetadataSegmentBegin(std::string_view name) {
   if (name.size() != kNameDigits + 4 || !name.ends_with(".log")) return std::nullopt;

@@ -1,9 +1,10 @@
 // raft/metadata_log_scan.h
 //
-// MetadataLogScan reads a metadata log directory for questions about its past. It returns encoded
-// batches, from any index on, so that only the relevant ones are decoded. (MetadataLogReader
-// decodes every batch, from the first on.) It never writes, and may read while the node runs: the
-// log then ends before a batch that is not complete yet.
+// MetadataLogScan reads a metadata log directory without a node. It returns encoded batches, from
+// any index on, so that only the relevant ones are decoded. It never writes, and may read while the
+// node runs: the log then ends before a batch that is not complete yet.
+//
+// The state before the log's first record is in snapshots beside the log (raft/snapshot_file.h).
 //
 // Thread-compatible; its calls BLOCK.
 #pragma once
@@ -96,6 +97,9 @@ class MetadataLogScan {
   const std::vector<Segment> segments_;  // never empty, in order
   int64_t torn_bytes_ = 0;
 };
+
+// The path of the metadata log: `directory` itself, or its __cluster_metadata-0.
+std::string MetadataLogDirectory(FileSystem* file_system, const std::string& directory);
 
 // The first index of the segment with this file name; nullopt if it is not the name of a segment.
 std::optional<LogIndex> MetadataSegmentBegin(std::string_view name);

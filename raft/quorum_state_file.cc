@@ -1,10 +1,10 @@
 #include "raft/quorum_state_file.h"
 
 #include "absl/strings/str_format.h"
+#include "base/byte_order.h"
 #include "base/crc32c.h"
 #include "base/status_macros.h"
 #include "proto/quorate/raft.pb.h"
-#include "raft/big_endian.h"
 
 namespace quorate {
 namespace {
@@ -26,10 +26,10 @@ std::string EncodeQuorumState(const raft::HardState& state) {
   message.set_leader_id(state.leader.value());
   const std::string payload = message.SerializeAsString();
   std::string bytes(kMagic);
-  AppendBigEndian<uint16_t>(kVersion, &bytes);
-  AppendBigEndian<uint32_t>(static_cast<uint32_t>(payload.size()), &bytes);
+  AppendBe16(&bytes, kVersion);
+  AppendBe32(&bytes, static_cast<int32_t>(payload.size()));
   bytes += payload;
-  AppendBigEndian<uint32_t>(Crc32c(bytes), &bytes);
+  AppendBe32(&bytes, static_cast<int32_t>(Crc32c(bytes)));
   return bytes;
 }
 
@@ -38,15 +38,15 @@ absl::StatusOr<raft::HardState> DecodeQuorumState(std::string_view bytes) {
     return absl::DataLossError("no quorum state record at position 0");
   }
   const size_t crc_at = bytes.size() - kCrcBytes;
-  if (ReadBigEndian<uint32_t>(bytes, crc_at) != Crc32c(bytes.substr(0, crc_at))) {
+  if (static_cast<uint32_t>(LoadBe32(&bytes[crc_at])) != Crc32c(bytes.substr(0, crc_at))) {
     return absl::DataLossError(absl::StrFormat("checksum at position %d does not fit", crc_at));
   }
-  const auto version = ReadBigEndian<uint16_t>(bytes, 4);
+  const auto version = static_cast<uint16_t>(LoadBe16(&bytes[4]));
   if (version != kVersion) {
     return absl::DataLossError(absl::StrFormat("version %d at position 4 is not known", version));
   }
   pb::ElectionState message;
-  if (ReadBigEndian<uint32_t>(bytes, 6) != crc_at - kHeaderBytes ||
+  if (static_cast<uint32_t>(LoadBe32(&bytes[6])) != crc_at - kHeaderBytes ||
       !message.ParseFromArray(bytes.data() + kHeaderBytes,
                               static_cast<int>(crc_at - kHeaderBytes)) ||
       message.term() < 0) {

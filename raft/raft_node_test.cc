@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "proto/quorate/raft.pb.h"
-#include "raft/metadata_log_reader.h"
+#include "raft/metadata_log_scan.h"
 #include "raft/quorum_state_file.h"
 #include "raft/testing/test_cluster.h"
 

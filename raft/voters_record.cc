@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "base/byte_order.h"
 #include "base/status_macros.h"
 #include "proto/quorate/raft.pb.h"
-#include "raft/big_endian.h"
 #include "storage/record_batch_builder.h"
 #include "storage/record_iterator.h"
 
@@ -86,7 +86,7 @@ absl::StatusOr<std::shared_ptr<const raft::VoterSet>> VotersOf(const RecordBatch
     return absl::DataLossError(
         absl::StrFormat("the control record at %d is malformed", batch.base_offset().value()));
   }
-  const auto type = static_cast<ControlRecordType>(ReadBigEndian<uint16_t>(*record->key, 2));
+  const auto type = static_cast<ControlRecordType>(LoadBe16(record->key->data() + 2));
   if (type != ControlRecordType::kRaftVoters) return std::shared_ptr<const raft::VoterSet>();
   Q_ASSIGN_OR_RETURN(raft::VoterSet voters, DecodeVoters(*record->value));
   return std::make_shared<const raft::VoterSet>(std::move(voters));

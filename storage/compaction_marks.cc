@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "base/byte_order.h"
 #include "base/check.h"
 #include "base/status_macros.h"
-#include "storage/byte_order.h"
 
 namespace quorate {
 namespace {

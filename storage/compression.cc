@@ -7,8 +7,8 @@
 
 #include <utility>
 
+#include "base/byte_order.h"
 #include "base/check.h"
-#include "storage/byte_order.h"
 
 namespace quorate {
 namespace {

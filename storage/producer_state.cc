@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "base/byte_order.h"
 #include "base/crc32c.h"
 #include "base/status_macros.h"
-#include "storage/byte_order.h"
 #include "storage/record_iterator.h"
 #include "storage/sequence.h"
 

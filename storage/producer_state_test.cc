@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "base/byte_order.h"
 #include "base/crc32c.h"
-#include "storage/byte_order.h"
 #include "storage/log_test_util.h"
 
 namespace quorate {

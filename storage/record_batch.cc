@@ -4,10 +4,10 @@
 #include <array>
 
 #include "absl/strings/str_format.h"
+#include "base/byte_order.h"
 #include "base/check.h"
 #include "base/crc32c.h"
 #include "base/status_macros.h"
-#include "storage/byte_order.h"
 
 namespace quorate {
 namespace {

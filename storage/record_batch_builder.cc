@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/byte_order.h"
 #include "base/check.h"
 #include "base/crc32c.h"
-#include "storage/byte_order.h"
 #include "storage/compression.h"
 
 namespace quorate {

@@ -4,8 +4,8 @@
 
 #include <string>
 
+#include "base/byte_order.h"
 #include "base/status_macros.h"
-#include "storage/byte_order.h"
 #include "storage/compression.h"
 #include "storage/log_test_util.h"
 

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "base/byte_order.h"
 #include "base/status_macros.h"
-#include "storage/byte_order.h"
 #include "storage/compression.h"
 
 namespace quorate {

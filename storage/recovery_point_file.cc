@@ -4,9 +4,9 @@
 #include <array>
 #include <span>
 
+#include "base/byte_order.h"
 #include "base/crc32c.h"
 #include "base/status_macros.h"
-#include "storage/byte_order.h"
 
 namespace quorate {
 namespace {

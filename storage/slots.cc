@@ -2,10 +2,10 @@
 
 #include <span>
 
+#include "base/byte_order.h"
 #include "base/check.h"
 #include "base/crc32c.h"
 #include "base/status_macros.h"
-#include "storage/byte_order.h"
 
 namespace quorate {
 namespace {

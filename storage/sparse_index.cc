@@ -1,7 +1,7 @@
 #include "storage/sparse_index.h"
 
+#include "base/byte_order.h"
 #include "base/check.h"
-#include "storage/byte_order.h"
 
 namespace quorate {
 namespace {

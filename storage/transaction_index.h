@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "storage/byte_order.h"
+#include "base/byte_order.h"
 #include "storage/log_types.h"
 
 namespace quorate {

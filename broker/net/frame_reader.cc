@@ -6,6 +6,7 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_format.h"
+#include "base/byte_order.h"
 #include "base/check.h"
 #include "base/fault_point.h"
 #include "base/status_macros.h"
@@ -22,18 +23,13 @@ constexpr size_t kHeadBytes = 64;
 constexpr int kFewReads = 2;
 constexpr int kManyReads = 32;
 
-uint32_t LoadBigEndian32(const char* p) {
-  const auto* u = reinterpret_cast<const unsigned char*>(p);
-  return uint32_t{u[0]} << 24 | uint32_t{u[1]} << 16 | uint32_t{u[2]} << 8 | uint32_t{u[3]};
-}
-
 }  // namespace
 
 absl::StatusOr<size_t> FrameReader::PartialSize() const {
   const size_t available = end_ - begin_;
   if (available < kSizeBytes) return 0;
   const char* p = block_.get() + begin_;
-  const auto size = static_cast<int32_t>(LoadBigEndian32(p));
+  const int32_t size = LoadBe32(p);
   if (size <= 0 || size > limits_.max_frame_bytes) {
     return absl::InvalidArgumentError(
         absl::StrFormat("frame size %d is not within 1..%d", size, limits_.max_frame_bytes));
@@ -55,8 +51,7 @@ std::optional<int16_t> FrameReader::next_key() const {
   const size_t available =
       large_ != nullptr ? large_filled_ : std::max(end_ - begin_, kSizeBytes) - kSizeBytes;
   if (available < kApiKeyBytes) return std::nullopt;
-  return static_cast<int16_t>(static_cast<unsigned char>(p[0]) << 8 |
-                              static_cast<unsigned char>(p[1]));
+  return LoadBe16(p);
 }
 
 void FrameReader::StartLarge(size_t size) {

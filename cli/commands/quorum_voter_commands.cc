@@ -16,7 +16,7 @@
 #include "node/node_directory.h"
 #include "node/own_host.h"
 #include "raft/metadata_copy.h"
-#include "raft/metadata_log_reader.h"
+#include "raft/metadata_log_scan.h"
 
 namespace quorate {
 namespace {

@@ -7,10 +7,11 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "base/posix/posix_file_system.h"
+#include "base/status_macros.h"
 #include "metadata/cause.h"
 #include "metadata/metadata_image.h"
 #include "metadata/replay.h"
-#include "raft/metadata_log_reader.h"
+#include "raft/metadata_log_scan.h"
 
 namespace quorate {
 namespace {
@@ -29,13 +30,13 @@ class LogWalk {
 
   void Read(const std::string& directory) {
     PosixFileSystem files;
-    auto reader = MetadataLogReader::Open(&files, directory);
-    if (!reader.ok()) return;
-    while (true) {
-      auto entry = (*reader)->Next();
-      if (!entry.ok() || !entry->has_value()) return;
-      if (!OnBatch(*(*entry)->batch)) return;
-    }
+    const auto scan = MetadataLogScan::Open(&files, directory);
+    if (!scan.ok()) return;
+    const absl::Status read = (*scan)->Read(LogIndex(0), [this](const MetadataBatchView& view) {
+      const auto batch = view.Decode();
+      return batch.ok() && OnBatch(**batch);
+    });
+    IgnoreError(read, "what comes before the damage is told");
   }
 
   int64_t end() const { return image_.index().value(); }

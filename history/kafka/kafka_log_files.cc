@@ -8,7 +8,6 @@
 #include "history/kafka/translated_file.h"
 #include "history/kafka/translated_kafka_log.h"
 #include "history/kafka/translated_kafka_snapshot.h"
-#include "raft/metadata_log_reader.h"
 #include "raft/metadata_log_scan.h"
 #include "raft/snapshot_file.h"
 #include "storage/batch_reader.h"

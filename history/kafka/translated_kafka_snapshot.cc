@@ -3,11 +3,11 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "base/byte_order.h"
 #include "base/status_macros.h"
 #include "history/kafka/kafka_record.h"
 #include "proto/quorate/raft.pb.h"
 #include "raft/voters_record.h"
-#include "storage/byte_order.h"
 #include "storage/record_batch_builder.h"
 
 namespace quorate {

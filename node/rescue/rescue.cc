@@ -17,7 +17,7 @@
 #include "node/node_directory.h"
 #include "proto/quorate/metadata.pb.h"
 #include "raft/metadata_copy.h"
-#include "raft/metadata_log_reader.h"
+#include "raft/metadata_log_scan.h"
 #include "raft/quorum_state_file.h"
 #include "raft/snapshot_file.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_format.h"
-#include "storage/byte_order.h"
+#include "base/byte_order.h"
 #include "storage/log_files.h"
 #include "storage/segment.h"
 

@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "base/byte_order.h"
 #include "base/status_macros.h"
-#include "storage/byte_order.h"
 #include "storage/compaction_marks.h"
 #include "storage/inspect/epoch_check.h"
 #include "storage/inspect/index_check.h"

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/byte_order.h"
 #include "base/status_macros.h"
-#include "storage/byte_order.h"
 #include "storage/zeros_ahead.h"
 
 namespace quorate {

@@ -4,9 +4,9 @@
 #include <iterator>
 
 #include "absl/strings/str_format.h"
+#include "base/byte_order.h"
 #include "base/metadata_topic.h"
 #include "base/status_macros.h"
-#include "storage/byte_order.h"
 #include "storage/compaction_marks.h"
 #include "storage/log_files.h"
 #include "storage/segment.h"

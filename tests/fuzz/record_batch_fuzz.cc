@@ -2,9 +2,9 @@
 // walk by frames, the records themselves. The CRC is made to fit, or nothing would come past it.
 #include <string>
 
+#include "base/byte_order.h"
 #include "base/check.h"
 #include "base/crc32c.h"
-#include "storage/byte_order.h"
 #include "storage/record_batch.h"
 #include "storage/record_frames.h"
 #include "storage/record_iterator.h"

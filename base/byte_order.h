@@ -1,4 +1,4 @@
-// storage/byte_order.h
+// base/byte_order.h
 //
 // Big-endian integers in byte buffers, and the zigzag varints of records.
 //
