@@ -41,6 +41,12 @@ struct FileSlice {
 
 using OutPiece = std::variant<SharedBytes, FileSlice>;
 
+// In bytes.
+inline size_t SizeOf(const OutPiece& piece) {
+  if (const auto* bytes = std::get_if<SharedBytes>(&piece)) return bytes->size();
+  return std::get<FileSlice>(piece).length;
+}
+
 // What the peer of a connection has proven about itself by a certificate that this end trusts.
 struct PeerProof {
   // Subject of the certificate as Java writes it, "CN=alice,O=Acme"; empty: there was none.

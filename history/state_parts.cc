@@ -21,12 +21,6 @@ namespace {
 using Fields = std::vector<PartField>;
 using google::protobuf::FieldDescriptor;
 
-std::vector<int32_t> Ids(const ReplicaList& list) {
-  std::vector<int32_t> ids;
-  for (NodeId id : list) ids.push_back(id.value());
-  return ids;
-}
-
 std::string Ids(const std::vector<Uuid>& list) {
   return absl::StrJoin(list, ",", [](std::string* out, const Uuid& id) {
     out->append(id.is_zero() ? "?" : id.ToString());
@@ -58,10 +52,10 @@ Fields FieldsOf(const TopicImage& topic) {
 Fields FieldsOf(const PartitionState& state) {
   Fields fields = {
       {"leader", "leader", int64_t{state.leader.value()}},
-      {"isr", "in sync", Ids(state.isr)},
-      {"replicas", "replicas", Ids(state.replicas)},
-      {"elr", "eligible", Ids(state.elr), /*minor=*/state.elr.empty()},
-      {"last_known_elr", "last eligible", Ids(state.last_known_elr), /*minor=*/true},
+      {"isr", "in sync", NumbersOf(state.isr)},
+      {"replicas", "replicas", NumbersOf(state.replicas)},
+      {"elr", "eligible", NumbersOf(state.elr), /*minor=*/state.elr.empty()},
+      {"last_known_elr", "last eligible", NumbersOf(state.last_known_elr), /*minor=*/true},
       {"leader_recovering", "recovering", state.leader_recovering, !state.leader_recovering},
       {"leader_epoch", "leader epoch", int64_t{state.leader_epoch.value()}, /*minor=*/true},
       {"partition_epoch", "partition epoch", int64_t{state.partition_epoch.value()}, true}};
@@ -70,9 +64,9 @@ Fields FieldsOf(const PartitionState& state) {
     fields.push_back({"directories", "in", Ids(state.directories), /*minor=*/true});
   }
   if (!state.move.empty()) {
-    fields.push_back({"adding", "coming", Ids(state.move.adding), state.move.adding.empty()});
+    fields.push_back({"adding", "coming", NumbersOf(state.move.adding), state.move.adding.empty()});
     fields.push_back(
-        {"removing", "leaving", Ids(state.move.removing), state.move.removing.empty()});
+        {"removing", "leaving", NumbersOf(state.move.removing), state.move.removing.empty()});
   }
   return fields;
 }

@@ -18,6 +18,13 @@ const BrokerListener* BrokerImage::FindListener(std::string_view name) const {
   return nullptr;
 }
 
+std::vector<int32_t> NumbersOf(const ReplicaList& list) {
+  std::vector<int32_t> numbers;
+  numbers.reserve(list.size());
+  for (const NodeId id : list) numbers.push_back(id.value());
+  return numbers;
+}
+
 ReplicaList Without(const ReplicaList& list, NodeId id) { return Without(list, ReplicaList{id}); }
 
 ReplicaList Without(const ReplicaList& list, const ReplicaList& ids) {

@@ -28,6 +28,7 @@ namespace quorate {
 using ReplicaList = absl::InlinedVector<NodeId, 4>;
 
 bool Contains(const ReplicaList& list, NodeId id);
+std::vector<int32_t> NumbersOf(const ReplicaList& list);
 // `list` without `id`, or without all of `ids`.
 ReplicaList Without(const ReplicaList& list, NodeId id);
 ReplicaList Without(const ReplicaList& list, const ReplicaList& ids);

@@ -40,11 +40,6 @@ std::span<char> GatherSpace() {
   return {space.get(), kGatherBytes};
 }
 
-size_t SizeOf(const OutPiece& piece) {
-  if (const auto* bytes = std::get_if<SharedBytes>(&piece)) return bytes->size();
-  return std::get<FileSlice>(piece).length;
-}
-
 }  // namespace
 
 PosixConnection::PosixConnection(PosixEventLoop* loop, int fd, Endpoint peer, Endpoint local)

@@ -94,10 +94,10 @@ class Describer {
       partition.partition_index = it->first.value();
       partition.leader_id = leader.leader.value();
       partition.leader_epoch = state.leader_epoch.value();
-      partition.replica_nodes = ToInts(state.replicas);
-      partition.isr_nodes = ToInts(state.isr);
-      partition.eligible_leader_replicas = ToInts(state.elr);
-      partition.last_known_elr = ToInts(state.last_known_elr);
+      partition.replica_nodes = NumbersOf(state.replicas);
+      partition.isr_nodes = NumbersOf(state.isr);
+      partition.eligible_leader_replicas = NumbersOf(state.elr);
+      partition.last_known_elr = NumbersOf(state.last_known_elr);
       partition.offline_replicas = OfflineReplicas(image_, state);
     }
   }

@@ -89,8 +89,8 @@ void FillTopic(Call& call, const MetadataImage& image, const TopicImage& topic, 
     partition.partition_index = index.value();
     partition.leader_id = leader.leader.value();
     partition.leader_epoch = state.leader_epoch.value();
-    partition.replica_nodes = ToInts(state.replicas);
-    partition.isr_nodes = ToInts(state.isr);
+    partition.replica_nodes = NumbersOf(state.replicas);
+    partition.isr_nodes = NumbersOf(state.isr);
     partition.offline_replicas = OfflineReplicas(image, state);
   }
   if (call.request.include_topic_authorized_operations) {

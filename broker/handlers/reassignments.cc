@@ -93,9 +93,9 @@ ListResponse MovesIn(const MetadataImage& image, const ListRequest& request) {
     if (response.topics.empty() || response.topics.back().name != topic.name) {
       response.topics.emplace_back().name = topic.name;
     }
-    response.topics.back().partitions.push_back({index.value(), ToInts(state->replicas),
-                                                 ToInts(state->move.adding),
-                                                 ToInts(state->move.removing)});
+    response.topics.back().partitions.push_back({index.value(), NumbersOf(state->replicas),
+                                                 NumbersOf(state->move.adding),
+                                                 NumbersOf(state->move.removing)});
   };
   if (!request.topics) {
     for (const auto& [id, topic] : image.topics()) {

@@ -26,13 +26,6 @@ NodeId AdminTarget(const MetadataImage& image, NodeId self, std::string_view lis
   return kNoNode;
 }
 
-std::vector<int32_t> ToInts(const ReplicaList& list) {
-  std::vector<int32_t> out;
-  out.reserve(list.size());
-  for (NodeId id : list) out.push_back(id.value());
-  return out;
-}
-
 std::vector<int32_t> OfflineReplicas(const MetadataImage& image, const PartitionState& partition) {
   std::vector<int32_t> out;
   for (NodeId id : partition.replicas) {

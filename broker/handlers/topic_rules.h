@@ -31,8 +31,6 @@ const BrokerListener* LiveListener(const MetadataImage& image, NodeId broker,
 // `self` if it is alive, else the first one alive, else kNoNode.
 NodeId AdminTarget(const MetadataImage& image, NodeId self, std::string_view listener);
 
-std::vector<int32_t> ToInts(const ReplicaList& list);
-
 // Replicas on brokers that are fenced or not registered.
 std::vector<int32_t> OfflineReplicas(const MetadataImage& image, const PartitionState& partition);
 

@@ -48,12 +48,6 @@ struct MoveOptions {
   bool yes = false;
 };
 
-std::vector<int32_t> Numbers(const ReplicaList& replicas) {
-  std::vector<int32_t> numbers;
-  for (const NodeId id : replicas) numbers.push_back(id.value());
-  return numbers;
-}
-
 // Whether asking again later may help: a broker or the controller is away.
 bool IsPassing(const absl::Status& status) {
   const std::optional<kafka::KafkaError> error = kafka::CarriedError(status);
@@ -112,13 +106,13 @@ class Mover {
         const int64_t has = state.move.bytes_per_second;
         if (options_.speed.empty() || state.move.empty() || has == speed_) continue;
         if (is_drain() && has == 0 && !Contains(state.move.removing, drained_)) continue;
-        targets[{topic.name, index.value()}] = Numbers(state.Target());
+        targets[{topic.name, index.value()}] = NumbersOf(state.Target());
       }
     }
     for (const PlannedMove& move : plan) {
       changed_.emplace_back(image.FindTopic(move.partition.topic_id)->name,
                             move.partition.partition.value());
-      targets[changed_.back()] = Numbers(move.target);
+      targets[changed_.back()] = NumbersOf(move.target);
     }
     return targets;
   }

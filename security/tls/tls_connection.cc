@@ -23,11 +23,6 @@ constexpr size_t kAhead = 256 << 10;
 constexpr size_t kRecord = 16 << 10;  // the most that a record of TLS has
 constexpr char kFirstByteOfTls = 0x16;
 
-size_t SizeOf(const OutPiece& piece) {
-  if (const auto* bytes = std::get_if<SharedBytes>(&piece)) return bytes->size();
-  return std::get<FileSlice>(piece).length;
-}
-
 }  // namespace
 
 TlsConnection::TlsConnection(EventLoop* loop, std::unique_ptr<Connection> under, Options options,

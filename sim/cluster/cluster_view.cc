@@ -10,12 +10,6 @@ TopicPartition IdIn(const MetadataImage* image, const PartitionName& name) {
   return {topic == nullptr ? Uuid() : topic->id, PartitionIndex(name.index)};
 }
 
-std::vector<int32_t> NumbersOf(const ReplicaList& replicas) {
-  std::vector<int32_t> numbers;
-  for (const NodeId id : replicas) numbers.push_back(id.value());
-  return numbers;
-}
-
 ImagePtr ClusterView::NewestImage() const {
   ImagePtr newest;
   for (const auto& node : nodes_) {

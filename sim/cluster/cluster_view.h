@@ -20,8 +20,6 @@ namespace quorate::sim {
 // The id of a partition in `image`. The topic's id is zero, which names no topic, if `image` is
 // null or lacks the topic.
 TopicPartition IdIn(const MetadataImage* image, const PartitionName& name);
-// The node ids as clients and checkers have them.
-std::vector<int32_t> NumbersOf(const ReplicaList& replicas);
 
 class ClusterView {
  public:
