@@ -4,7 +4,6 @@
 // nothing: work gets what it needs by value or shared pointer, and its result is posted back.
 #pragma once
 
-#include <memory>
 #include <utility>
 
 #include "base/task.h"

@@ -7,9 +7,7 @@
 // Thread-compatible: owned by the broker's loop.
 #pragma once
 
-#include <functional>
 #include <set>
-#include <string>
 #include <utility>
 
 #include "base/guard.h"

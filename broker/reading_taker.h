@@ -13,10 +13,8 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
-#include <vector>
 
 #include "absl/functional/any_invocable.h"
-#include "absl/status/statusor.h"
 #include "base/guard.h"
 #include "base/ids.h"
 #include "broker/control/broker_links.h"

@@ -1,7 +1,6 @@
 #include "cluster/secured.h"
 
 #include <optional>
-#include <string>
 #include <utility>
 #include <vector>
 

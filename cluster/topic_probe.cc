@@ -4,7 +4,6 @@
 
 #include <chrono>
 
-#include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "node/config/config_keys.h"
 #include "proto/kafka/messages/describe_configs.h"

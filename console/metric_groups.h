@@ -11,9 +11,7 @@
 #include <functional>
 #include <map>
 #include <optional>
-#include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "base/clock.h"

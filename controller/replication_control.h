@@ -8,7 +8,6 @@
 #pragma once
 
 #include <map>
-#include <vector>
 
 #include "absl/status/status.h"
 #include "base/ids.h"

@@ -10,7 +10,6 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "base/check.h"
 #include "metadata/kinds.h"
 #include "metadata/secrets.h"
 #include "proto/quorate/metadata.pb.h"

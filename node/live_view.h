@@ -4,7 +4,6 @@
 // as a task, and the answer comes back as another.
 #pragma once
 
-#include <map>
 #include <string>
 #include <vector>
 

@@ -14,7 +14,6 @@
 #pragma once
 
 #include <cstdint>
-#include <string>
 
 #include "raft/core/raft_core.h"
 #include "raft/raft_config.h"

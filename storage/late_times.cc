@@ -1,7 +1,6 @@
 #include "storage/late_times.h"
 
 #include <algorithm>
-#include <utility>
 
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"

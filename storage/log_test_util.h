@@ -3,7 +3,6 @@
 // Batches and logs for the tests of this folder.
 #pragma once
 
-#include <memory>
 #include <string>
 #include <utility>
 #include <vector>

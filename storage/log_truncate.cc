@@ -1,9 +1,7 @@
 // Cutting records off the end, and starting anew. Every step is synced before records can be
 // appended in place of what was cut.
 #include <iterator>
-#include <utility>
 
-#include "absl/strings/str_format.h"
 #include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "storage/leader_epoch_cache.h"

@@ -1,7 +1,6 @@
 #include "storage/offset_checkpoint_file.h"
 
 #include "absl/strings/str_format.h"
-#include "base/status_macros.h"
 #include "storage/checkpoint_text.h"
 
 namespace quorate {

@@ -3,10 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/str_format.h"
 #include "base/byte_order.h"
 #include "base/crc32c.h"
-#include "base/status_macros.h"
 #include "storage/record_iterator.h"
 #include "storage/sequence.h"
 

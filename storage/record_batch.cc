@@ -1,8 +1,5 @@
 #include "storage/record_batch.h"
 
-#include <algorithm>
-#include <array>
-
 #include "absl/strings/str_format.h"
 #include "base/byte_order.h"
 #include "base/check.h"

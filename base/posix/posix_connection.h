@@ -6,7 +6,6 @@
 #include <sys/types.h>
 
 #include <deque>
-#include <memory>
 #include <vector>
 
 #include "base/guard.h"

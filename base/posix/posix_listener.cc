@@ -11,7 +11,6 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
-#include "base/check.h"
 #include "base/event_loop.h"
 #include "base/posix/posix_connection.h"
 #include "base/posix/posix_error.h"

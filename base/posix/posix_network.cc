@@ -14,7 +14,6 @@
 #include "base/event_loop.h"
 #include "base/posix/posix_error.h"
 #include "base/posix/posix_listener.h"
-#include "base/status_macros.h"
 
 namespace quorate {
 

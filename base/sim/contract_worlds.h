@@ -2,10 +2,6 @@
 #pragma once
 
 #include <functional>
-#include <memory>
-#include <optional>
-#include <string>
-#include <utility>
 
 #include "base/contract_world.h"
 #include "base/sim/links.h"

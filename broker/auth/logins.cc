@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
-#include "base/check.h"
 #include "base/event_loop.h"
 #include "broker/auth/audit.h"
 #include "broker/auth/password_check.h"

@@ -7,9 +7,6 @@
 #pragma once
 
 #include <deque>
-#include <functional>
-#include <string>
-#include <vector>
 
 #include "base/clock.h"
 #include "base/guard.h"

@@ -8,7 +8,6 @@
 
 #include <cstdint>
 #include <deque>
-#include <functional>
 
 #include "absl/functional/any_invocable.h"
 #include "absl/status/statusor.h"

@@ -14,7 +14,6 @@
 
 #include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
-#include "absl/status/statusor.h"
 #include "base/event_loop.h"
 #include "broker/coordinator/topic_log.h"
 #include "proto/kafka/status_to_error.h"

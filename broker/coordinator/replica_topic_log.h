@@ -8,7 +8,6 @@
 
 #include <map>
 #include <string>
-#include <vector>
 
 #include "base/blocking_pool.h"
 #include "base/clock.h"

@@ -3,7 +3,6 @@
 #include "proto/kafka/messages/alter_configs.h"
 
 #include <map>
-#include <memory>
 #include <set>
 #include <string>
 #include <string_view>

@@ -1,7 +1,6 @@
 // ApiVersions (18): what this listener serves, and the cluster's features.
 #include "proto/kafka/messages/api_versions.h"
 
-#include <map>
 #include <string>
 #include <utility>
 

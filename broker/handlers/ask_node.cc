@@ -1,7 +1,6 @@
 // AskNode (31000): what people's tools ask a node about itself.
 #include "proto/kafka/messages/ask_node.h"
 
-#include <memory>
 #include <string>
 #include <utility>
 

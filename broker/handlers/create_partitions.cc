@@ -2,7 +2,6 @@
 #include "proto/kafka/messages/create_partitions.h"
 
 #include <map>
-#include <memory>
 #include <set>
 #include <string>
 #include <utility>

@@ -1,8 +1,6 @@
 // DescribeCluster (60): the brokers, as the asker's listener sees them.
 #include "proto/kafka/messages/describe_cluster.h"
 
-#include <utility>
-
 #include "broker/control/broker_config.h"
 #include "broker/control/image_view.h"
 #include "broker/handlers/authorized_operations.h"

@@ -1,8 +1,6 @@
 // DescribeProducers (61): who writes to a partition, and whose transaction is open in it.
 #include "proto/kafka/messages/describe_producers.h"
 
-#include <utility>
-
 #include "broker/control/image_view.h"
 #include "broker/handlers/serve.h"
 #include "broker/handlers/topic_rules.h"

@@ -2,10 +2,7 @@
 #include "proto/kafka/messages/describe_quorum.h"
 
 #include <map>
-#include <memory>
-#include <optional>
 #include <string>
-#include <string_view>
 #include <utility>
 
 #include "base/metadata_topic.h"

@@ -2,7 +2,6 @@
 #include "proto/kafka/messages/describe_transactions.h"
 
 #include <string>
-#include <utility>
 
 #include "broker/handlers/serve.h"
 #include "broker/txn/transaction_coordinator.h"

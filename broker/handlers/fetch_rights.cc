@@ -1,7 +1,6 @@
 #include "broker/handlers/fetch_rights.h"
 
 #include <optional>
-#include <utility>
 
 #include "broker/handlers/topic_rights.h"
 #include "proto/kafka/status_to_error.h"

@@ -19,7 +19,6 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "base/check.h"
 #include "broker/handlers/api_meter.h"
 #include "broker/handlers/clients_seen.h"
 #include "broker/handlers/connected_clients.h"

@@ -1,8 +1,6 @@
 // Heartbeat (12): a member is alive; REBALANCE_IN_PROGRESS calls it to rejoin.
 #include "proto/kafka/messages/heartbeat.h"
 
-#include <utility>
-
 #include "broker/group/group_coordinator.h"
 #include "broker/handlers/serve.h"
 #include "proto/kafka/error.h"

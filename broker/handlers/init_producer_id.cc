@@ -1,7 +1,6 @@
 // InitProducerId (22): an id for an idempotent producer, or the next epoch of a transactional one.
 #include "proto/kafka/messages/init_producer_id.h"
 
-#include <memory>
 #include <utility>
 
 #include "broker/control/producer_id_allocator.h"

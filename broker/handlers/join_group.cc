@@ -1,7 +1,6 @@
 // JoinGroup (11): a member (re)joins; answered when the rebalance completes.
 #include "proto/kafka/messages/join_group.h"
 
-#include <memory>
 #include <utility>
 
 #include "broker/group/group_coordinator.h"

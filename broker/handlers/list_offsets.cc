@@ -3,7 +3,6 @@
 #include "proto/kafka/messages/list_offsets.h"
 
 #include <memory>
-#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>

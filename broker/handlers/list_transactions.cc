@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <optional>
 #include <string>
-#include <utility>
 
 #include "base/event_loop.h"
 #include "broker/handlers/serve.h"

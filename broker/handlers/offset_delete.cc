@@ -2,7 +2,6 @@
 #include "proto/kafka/messages/offset_delete.h"
 
 #include <cstddef>
-#include <memory>
 #include <utility>
 #include <vector>
 

@@ -1,10 +1,8 @@
 // OffsetFetch (9): the committed offsets of one group (up to version 7) or of many.
 #include "proto/kafka/messages/offset_fetch.h"
 
-#include <map>
 #include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "broker/control/image_view.h"

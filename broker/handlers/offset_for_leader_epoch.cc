@@ -1,7 +1,6 @@
 // OffsetForLeaderEpoch (23): where an epoch ends in our log (KIP-101, KIP-320).
 #include "proto/kafka/messages/offset_for_leader_epoch.h"
 
-#include <utility>
 #include <vector>
 
 #include "base/check.h"

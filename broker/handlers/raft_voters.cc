@@ -1,6 +1,5 @@
 // AddRaftVoter (80), RemoveRaftVoter (81): changes of the metadata quorum's voters, carried out by
 // its leader. UpdateRaftVoter (82) is a matter between controllers, which have their own protocol.
-#include <memory>
 #include <optional>
 #include <string>
 #include <utility>

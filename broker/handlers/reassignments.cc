@@ -1,7 +1,5 @@
 // AlterPartitionReassignments (45) and ListPartitionReassignments (46): partitions move to other
 // brokers; decided by the controller.
-#include <optional>
-#include <string>
 #include <utility>
 
 #include "broker/handlers/admin_calls.h"

@@ -11,7 +11,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <utility>
 
 #include "broker/handlers/refusal.h"
 #include "broker/net/frame_handler.h"

@@ -1,7 +1,6 @@
 #include "broker/net/kafka_connection.h"
 
 #include <algorithm>
-#include <optional>
 #include <string>
 #include <utility>
 

@@ -8,7 +8,6 @@
 #pragma once
 
 #include <map>
-#include <optional>
 
 #include "base/clock.h"
 #include "base/ids.h"

@@ -1,7 +1,5 @@
 // What ReplicaManager tells metrics and the console.
 
-#include <algorithm>
-
 #include "broker/replica/replica_manager.h"
 
 namespace quorate {

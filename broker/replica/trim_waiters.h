@@ -7,7 +7,6 @@
 #pragma once
 
 #include <map>
-#include <utility>
 
 #include "absl/status/status.h"
 #include "base/clock.h"

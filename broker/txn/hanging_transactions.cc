@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <chrono>
 #include <string>
-#include <utility>
 
 #include "absl/strings/str_format.h"
 #include "base/event_loop.h"

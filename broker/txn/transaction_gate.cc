@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "absl/strings/str_format.h"
 #include "base/event_loop.h"
 #include "base/fault_point.h"
 #include "metadata/owed_markers.h"

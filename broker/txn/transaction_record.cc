@@ -1,8 +1,5 @@
 #include "broker/txn/transaction_record.h"
 
-#include <utility>
-#include <vector>
-
 #include "absl/strings/str_format.h"
 #include "base/bytes.h"
 #include "base/status_macros.h"

@@ -10,8 +10,6 @@
 #include <cstdint>
 #include <deque>
 #include <optional>
-#include <string>
-#include <utility>
 #include <vector>
 
 #include "chaos/accepted.h"

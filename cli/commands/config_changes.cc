@@ -8,7 +8,6 @@
 
 #include "absl/algorithm/container.h"
 #include "absl/strings/str_format.h"
-#include "absl/strings/str_join.h"
 #include "base/posix/posix_file_system.h"
 #include "base/status_macros.h"
 #include "cli/commands/config_options.h"

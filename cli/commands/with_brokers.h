@@ -5,7 +5,6 @@
 
 #include <memory>
 #include <string_view>
-#include <utility>
 
 #include "cli/terminal/terminal.h"
 #include "cluster/admin_client.h"

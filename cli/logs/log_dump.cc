@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "absl/strings/escaping.h"
-#include "absl/strings/str_format.h"
 #include "base/metadata_topic.h"
 #include "base/posix/posix_file_system.h"
 #include "base/printable.h"

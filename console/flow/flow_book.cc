@@ -4,7 +4,6 @@
 #include <chrono>
 #include <cmath>
 #include <functional>
-#include <memory>
 #include <set>
 #include <string>
 #include <string_view>

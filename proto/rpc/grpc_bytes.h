@@ -5,7 +5,6 @@
 
 #include <grpcpp/support/byte_buffer.h>
 
-#include <memory>
 #include <string>
 
 #include "base/network.h"

@@ -9,7 +9,6 @@
 
 #include <cstdint>
 #include <map>
-#include <utility>
 
 #include "sim/checkers/verdict.h"
 #include "sim/clients/record_name.h"

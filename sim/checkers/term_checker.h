@@ -6,7 +6,6 @@
 
 #include <cstdint>
 #include <map>
-#include <utility>
 
 #include "sim/checkers/verdict.h"
 

@@ -12,7 +12,6 @@
 #include <string>
 #include <vector>
 
-#include "absl/status/statusor.h"
 #include "base/ids.h"
 #include "storage/inspect/log_report.h"
 #include "storage/inspect/stored_log.h"
