@@ -9,6 +9,7 @@
 #include "proto/kafka/messages/delete_groups.h"
 #include "proto/kafka/messages/find_coordinator.h"
 #include "proto/kafka/messages/offset_commit.h"
+#include "proto/kafka/topic_entry.h"
 
 namespace quorate {
 namespace {
@@ -43,10 +44,7 @@ kafka::OffsetCommitRequest CommitOf(const std::string& group, const GroupOffsets
   kafka::OffsetCommitRequest request;
   request.group_id = group;
   for (const auto& [name, offset] : offsets) {
-    if (request.topics.empty() || request.topics.back().name != name.first) {
-      request.topics.emplace_back().name = name.first;
-    }
-    auto& partition = request.topics.back().partitions.emplace_back();
+    auto& partition = kafka::TopicEntry(request.topics, name.first).partitions.emplace_back();
     partition.partition_index = name.second;
     partition.committed_offset = offset;
     partition.committed_metadata = "";

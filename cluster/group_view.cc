@@ -15,6 +15,7 @@
 #include "proto/kafka/messages/list_groups.h"
 #include "proto/kafka/messages/list_offsets.h"
 #include "proto/kafka/messages/offset_fetch.h"
+#include "proto/kafka/topic_entry.h"
 
 namespace quorate {
 namespace {
@@ -105,10 +106,7 @@ absl::Status AskOffsets(AdminClient& leader, const std::vector<PartitionName>& n
   request.isolation_level = isolation;
   request.timeout_ms = timeout_ms;
   for (const auto& [topic, number] : names) {
-    if (request.topics.empty() || request.topics.back().name != topic) {
-      request.topics.emplace_back().name = topic;
-    }
-    auto& partition = request.topics.back().partitions.emplace_back();
+    auto& partition = kafka::TopicEntry(request.topics, topic).partitions.emplace_back();
     partition.partition_index = number;
     partition.timestamp = timestamp;
   }

@@ -10,6 +10,7 @@
 #include "broker/handlers/serve.h"
 #include "broker/replica/replica_api.h"
 #include "proto/kafka/error.h"
+#include "proto/kafka/topic_entry.h"
 
 namespace quorate {
 namespace {
@@ -41,10 +42,7 @@ DescribeLogDirsResponse ResponseOf(const std::vector<DirectoryOutline>& director
     result.usable_bytes = directory.usable_bytes;
     result.is_cordoned = directory.cordoned;
     for (const DirectoryOutline::Replica& replica : directory.replicas) {
-      if (result.topics.empty() || result.topics.back().name != replica.topic) {
-        result.topics.emplace_back().name = replica.topic;
-      }
-      auto& partition = result.topics.back().partitions.emplace_back();
+      auto& partition = kafka::TopicEntry(result.topics, replica.topic).partitions.emplace_back();
       partition.partition_index = replica.partition.partition.value();
       partition.partition_size = replica.size_bytes;
       partition.offset_lag = replica.records_left;

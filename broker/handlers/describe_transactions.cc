@@ -6,6 +6,7 @@
 #include "broker/handlers/serve.h"
 #include "broker/txn/transaction_coordinator.h"
 #include "proto/kafka/error.h"
+#include "proto/kafka/topic_entry.h"
 
 namespace quorate {
 namespace {
@@ -37,10 +38,7 @@ void DescribeTransactions(const RequestContext&, const DescribeTransactionsReque
     out.producer_epoch = transaction.epoch.value();
     for (const TransactionPartition& partition : transaction.partitions) {
       if (!access.Shows(AclOperation::kDescribe, ResourceType::kTopic, partition.topic)) continue;
-      if (out.topics.empty() || out.topics.back().topic != partition.topic) {
-        out.topics.emplace_back().topic = partition.topic;
-      }
-      out.topics.back().partitions.push_back(partition.partition);
+      kafka::TopicEntry(out.topics, partition.topic).partitions.push_back(partition.partition);
     }
   }
   reply.Send(response);

@@ -8,6 +8,7 @@
 #include "proto/kafka/error.h"
 #include "proto/kafka/messages/alter_partition_reassignments.h"
 #include "proto/kafka/messages/list_partition_reassignments.h"
+#include "proto/kafka/topic_entry.h"
 #include "proto/quorate/controller.pb.h"
 
 namespace quorate {
@@ -88,12 +89,9 @@ ListResponse MovesIn(const MetadataImage& image, const ListRequest& request) {
   const auto add = [&response](const TopicImage& topic, PartitionIndex index,
                                const PartitionState* state) {
     if (state == nullptr || state->move.empty()) return;
-    if (response.topics.empty() || response.topics.back().name != topic.name) {
-      response.topics.emplace_back().name = topic.name;
-    }
-    response.topics.back().partitions.push_back({index.value(), NumbersOf(state->replicas),
-                                                 NumbersOf(state->move.adding),
-                                                 NumbersOf(state->move.removing)});
+    kafka::TopicEntry(response.topics, topic.name)
+        .partitions.push_back({index.value(), NumbersOf(state->replicas),
+                               NumbersOf(state->move.adding), NumbersOf(state->move.removing)});
   };
   if (!request.topics) {
     for (const auto& [id, topic] : image.topics()) {

@@ -6,6 +6,7 @@
 #include "base/fault_point.h"
 #include "broker/txn/owed_markers.h"
 #include "proto/kafka/messages/write_txn_markers.h"
+#include "proto/kafka/topic_entry.h"
 
 namespace quorate {
 namespace {
@@ -24,10 +25,7 @@ kafka::WriteTxnMarkersRequest ToWire(const TransactionMarker& marker,
   out.coordinator_epoch = marker.coordinator_epoch;
   out.transaction_version = marker.ends_older_epochs_only ? kEpochPerTransaction : 0;
   for (const auto& [partition, leader_epoch] : targets) {
-    if (out.topics.empty() || out.topics.back().name != partition.topic) {
-      out.topics.emplace_back().name = partition.topic;
-    }
-    out.topics.back().partition_indexes.push_back(partition.partition);
+    kafka::TopicEntry(out.topics, partition.topic).partition_indexes.push_back(partition.partition);
     out.topics.back().leader_epochs.push_back(leader_epoch.value());
   }
   return request;

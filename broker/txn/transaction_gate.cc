@@ -7,6 +7,7 @@
 #include "metadata/owed_markers.h"
 #include "proto/kafka/messages/add_partitions_to_txn.h"
 #include "proto/kafka/status_to_error.h"
+#include "proto/kafka/topic_entry.h"
 
 namespace quorate {
 namespace {
@@ -140,10 +141,7 @@ void TransactionGate::AskThere(NodeId coordinator, const TransactionWriter& writ
   transaction.producer_epoch = writer.producer_epoch.value();
   transaction.verify_only = !writer.adds_partitions;
   for (const auto& [partition, name] : names) {
-    if (transaction.topics.empty() || transaction.topics.back().name != name.topic) {
-      transaction.topics.emplace_back().name = name.topic;
-    }
-    transaction.topics.back().partitions.push_back(name.partition);
+    kafka::TopicEntry(transaction.topics, name.topic).partitions.push_back(name.partition);
   }
   env_.links->Call(
       coordinator, request, kVersion,

@@ -4,6 +4,7 @@
 #include "base/bytes.h"
 #include "base/status_macros.h"
 #include "proto/kafka/messages/transaction_log_record.h"
+#include "proto/kafka/topic_entry.h"
 
 namespace quorate {
 namespace {
@@ -34,10 +35,7 @@ LogRecord EncodeRecord(const TransactionRecord& record) {
   if (transaction.state == TransactionState::kEmpty) value.transaction_partitions.reset();
   for (const TransactionPartition& partition : transaction.partitions) {
     auto& topics = *value.transaction_partitions;
-    if (topics.empty() || topics.back().topic != partition.topic) {
-      topics.emplace_back().topic = partition.topic;
-    }
-    topics.back().partition_ids.push_back(partition.partition);
+    kafka::TopicEntry(topics, partition.topic).partition_ids.push_back(partition.partition);
   }
   out.value = value.ToBytes(kVersion);
   return out;

@@ -15,6 +15,7 @@
 #include "proto/kafka/error.h"
 #include "proto/kafka/messages/offset_delete.h"
 #include "proto/kafka/status_to_error.h"
+#include "proto/kafka/topic_entry.h"
 
 namespace quorate {
 namespace {
@@ -28,10 +29,7 @@ absl::StatusOr<OffsetOutcomes> DeleteOffsets(BrokerClients& clients, const std::
   kafka::OffsetDeleteRequest request;
   request.group_id = group;
   for (const auto& [topic, partition] : partitions) {
-    if (request.topics.empty() || request.topics.back().name != topic) {
-      request.topics.emplace_back().name = topic;
-    }
-    request.topics.back().partitions.emplace_back().partition_index = partition;
+    kafka::TopicEntry(request.topics, topic).partitions.emplace_back().partition_index = partition;
   }
   OffsetOutcomes outcomes;
   const auto forget = [&](AdminClient& coordinator) -> absl::Status {

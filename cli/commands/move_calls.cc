@@ -14,6 +14,7 @@
 #include "proto/kafka/messages/elect_leaders.h"
 #include "proto/kafka/messages/list_partition_reassignments.h"
 #include "proto/kafka/status_to_error.h"
+#include "proto/kafka/topic_entry.h"
 
 namespace quorate {
 namespace {
@@ -103,10 +104,7 @@ absl::Status MoveCalls::Move(
     request.bytes_per_second = bytes_per_second;
     for (int count = 0; count < kMovesInARequest && it != targets.end(); ++count, ++it) {
       const auto& [topic, partition] = it->first;
-      if (request.topics.empty() || request.topics.back().name != topic) {
-        request.topics.emplace_back().name = topic;
-      }
-      request.topics.back().partitions.push_back({partition, it->second});
+      kafka::TopicEntry(request.topics, topic).partitions.push_back({partition, it->second});
     }
     first.Update(Send(*client, request));
   }
@@ -146,10 +144,7 @@ std::map<int32_t, BrokerSpace> MoveCalls::Space(const OngoingMoves* moves) {
   if (moves != nullptr) {
     auto& topics = request.topics.emplace();
     for (const auto& [name, move] : *moves) {
-      if (topics.empty() || topics.back().topic != name.first) {
-        topics.emplace_back().topic = name.first;
-      }
-      topics.back().partitions.push_back(name.second);
+      kafka::TopicEntry(topics, name.first).partitions.push_back(name.second);
     }
   }
   std::map<int32_t, BrokerSpace> spaces;
@@ -168,8 +163,7 @@ absl::Status MoveCalls::ElectPreferred(const std::vector<PartitionName>& partiti
   request.timeout_ms = client_.timeout_ms;
   auto& topics = request.topic_partitions.emplace();
   for (const auto& [topic, partition] : partitions) {
-    if (topics.empty() || topics.back().topic != topic) topics.emplace_back().topic = topic;
-    topics.back().partitions.push_back(partition);
+    kafka::TopicEntry(topics, topic).partitions.push_back(partition);
   }
   return client->Call(request, client_.timeout_ms + kLaterMs).status();
 }

@@ -34,7 +34,6 @@ struct UserOptions {
   std::string name;
   std::string password_file;
   std::string grace;
-  bool yes = false;
 };
 
 std::string MechanismName(int8_t number) {

@@ -22,6 +22,7 @@
 #include "proto/kafka/messages/offset_commit.h"
 #include "proto/kafka/messages/produce.h"
 #include "proto/kafka/status_to_error.h"
+#include "proto/kafka/topic_entry.h"
 #include "storage/record_batch_builder.h"
 
 namespace quorate {
@@ -368,10 +369,7 @@ void Actions::Commit(const std::shared_ptr<Reset>& reset) {
   request.group_id = reset->group.id;
   int64_t records = 0;
   for (const auto& [name, offset] : reset->offsets) {
-    if (request.topics.empty() || request.topics.back().name != name.first) {
-      request.topics.emplace_back().name = name.first;
-    }
-    auto& partition = request.topics.back().partitions.emplace_back();
+    auto& partition = kafka::TopicEntry(request.topics, name.first).partitions.emplace_back();
     partition.partition_index = name.second;
     partition.committed_offset = offset;
     records += reset->group.positions[name].committed - offset;
