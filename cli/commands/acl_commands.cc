@@ -51,7 +51,7 @@ int List(const AclOptions& options) {
                      {"host", acl.host}});
   }
   if (options.client.json()) {
-    PrintLine(json{{"schema", "quorate.acl.list/1"}, {"acls", rules}}.dump(2));
+    PrintJson(json{{"schema", "quorate.acl.list/1"}, {"acls", rules}});
   } else {
     PrintTable({"PRINCIPAL", "PERMISSION", "OPERATION", "RESOURCE", "NAME", "PATTERN", "HOST"},
                rows);

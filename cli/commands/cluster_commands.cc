@@ -113,7 +113,7 @@ void PrintAsJson(const ClusterView& view, ClusterHealth health) {
                     {"leaderless_partitions", health.leaderless},
                     {"under_replicated_partitions", health.under_replicated},
                     {"moving_partitions", view.moves.size()}};
-  PrintLine(out.dump(2));
+  PrintJson(out);
 }
 
 std::string StateOf(const ClusterView& view, int32_t broker, bool fenced) {

@@ -52,7 +52,7 @@ int Up(UpOptions options) {
   if (options.output == "json") {
     json out = AsJson(*cluster);
     out["schema"] = "quorate.cluster.up/1";
-    PrintLine(out.dump(2));
+    PrintJson(out);
     return kExitDone;
   }
   PrintLine(absl::StrFormat("export BOOTSTRAP_SERVERS=%s", cluster->bootstrap));
@@ -116,7 +116,7 @@ int List(const std::string& output) {
   if (output == "json") {
     json clusters = json::array();
     for (const KeptCluster& cluster : *running) clusters.push_back(AsJson(cluster));
-    PrintLine(json{{"schema", "quorate.cluster.list/1"}, {"clusters", clusters}}.dump(2));
+    PrintJson(json{{"schema", "quorate.cluster.list/1"}, {"clusters", clusters}});
     return kExitDone;
   }
   std::vector<std::vector<std::string>> rows;

@@ -217,7 +217,7 @@ class Mover {
     if (options_.client.json()) {
       out_["done"] = is_done;
       out_["took_ms"] = took_ms;
-      PrintLine(out_.dump(2));
+      PrintJson(out_);
       return exit_code;
     }
     if (options_.dry_run) return exit_code;
@@ -275,7 +275,7 @@ int Cancel(const MoveOptions& options) {
     const json out = {{"schema", "quorate.moves.cancel/1"},
                       {"dry_run", options.dry_run},
                       {"cancelled", cancelled.size()}};
-    PrintLine(out.dump(2));
+    PrintJson(out);
     return kExitDone;
   }
   PrintLine(absl::StrFormat("%s %s.", Counted(static_cast<int64_t>(cancelled.size()), "move"),
@@ -306,7 +306,7 @@ int Remove(const MoveOptions& options) {
                       {"broker", options.broker},
                       {"dry_run", options.dry_run},
                       {"is_voter", votes}};
-    PrintLine(out.dump(2));
+    PrintJson(out);
     return kExitDone;
   }
   PrintLine(absl::StrFormat("Broker %d %s.", options.broker,

@@ -144,7 +144,7 @@ int QuorumStatus(const QuorumOptions& options) {
                     {"log_end", view->log_end},
                     {"dynamic_voters", view->dynamic_voters ? json(*view->dynamic_voters) : json()},
                     {"replicas", replicas}};
-  PrintLine(out.dump(2));
+  PrintJson(out);
   return kExitDone;
 }
 

@@ -120,7 +120,7 @@ int Preview(const char* what, const VoterOptions& options, const VoterChange& ch
     out["dry_run"] = true;
     for (const NodeId node : preview->voters) out["voters"].push_back(node.value());
     out["risks"] = preview->risks;
-    PrintLine(out.dump(2));
+    PrintJson(out);
     return kExitDone;
   }
   PrintLine(ToString(*preview));
@@ -147,7 +147,7 @@ int Change(const char* what, const VoterOptions& options, const absl::StatusOr<V
   if (options.quorum.client.json()) {
     json out = JsonOf(what, *change);
     out["committed"] = true;
-    PrintLine(out.dump(2));
+    PrintJson(out);
   } else {
     PrintLine(done);
   }

@@ -74,7 +74,7 @@ absl::StatusOr<std::vector<std::vector<int32_t>>> ParseAssignment(const std::str
     const std::vector<std::string> words = absl::StrSplit(part, ':');
     for (const std::string& word : words) {
       const std::optional<int64_t> id = ParseInteger(word);
-      if (!id || *id < 0) {
+      if (!id || *id < 0 || *id > INT32_MAX) {
         return absl::InvalidArgumentError(absl::StrFormat(
             "--replica-assignment %s: brokers as 1:2 for each partition expected", text));
       }
@@ -129,7 +129,7 @@ int Create(const TopicOptions& options) {
                         {"partitions", topic.num_partitions},
                         {"replication_factor", topic.replication_factor},
                         {"dry_run", options.dry_run}};
-      PrintLine(out.dump(2));
+      PrintJson(out);
     } else if (options.kafka_output) {
       PrintLine(absl::StrFormat("Created topic %s.", topic.name));
     } else {

@@ -219,7 +219,7 @@ int ListTopics(const TopicOptions& options) {
                                {"partitions", topic.partitions.size()},
                                {"internal", topic.is_internal}});
     }
-    PrintLine(out.dump(2));
+    PrintJson(out);
     return +kExitDone;
   });
 }
@@ -252,7 +252,7 @@ int DescribeTopics(const TopicOptions& options) {
         PrintDescription(*topic, *configs, moves);
       }
     }
-    if (options.client.json()) PrintLine(out.dump(2));
+    if (options.client.json()) PrintJson(out);
     const absl::Status fresh = CheckFresh(client, options.client.timeout_ms);
     return fresh.ok() ? +kExitDone : ReportStale(client, fresh);
   });

@@ -115,7 +115,7 @@ void Print(const std::vector<State>& states, const ClientOptions& options) {
     json transactions = json::array();
     for (const State& state : states) transactions.push_back(JsonOf(state));
     const json out = {{"schema", "quorate.transactions/1"}, {"transactions", transactions}};
-    return PrintLine(out.dump(2));
+    return PrintJson(out);
   }
   const WallMillis now = PosixClock().WallNow();
   std::vector<std::vector<std::string>> rows;

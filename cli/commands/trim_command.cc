@@ -255,7 +255,7 @@ void Print(const std::map<int32_t, int64_t>& starts, const TopicOptions& options
     }
     const json out = {
         {"schema", "quorate.topic.trim/1"}, {"name", options.topic}, {"partitions", partitions}};
-    return PrintLine(out.dump(2));
+    return PrintJson(out);
   }
   if (options.kafka_output) {
     PrintLine("Executing records delete operation\nRecords delete operation completed:");

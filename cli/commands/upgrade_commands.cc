@@ -146,7 +146,7 @@ void Print(const Restarts& restarts, const ClientOptions& client) {
     for (const std::string& cost : check.costs) restart += "; meanwhile " + cost;
     rows.push_back({std::to_string(id.value()), VersionOf(told, id), restart});
   }
-  if (client.json()) return PrintLine(out.dump(2));
+  if (client.json()) return PrintJson(out);
   PrintTable({"NODE", "VERSION", "RESTART"}, rows);
   PrintLine(WayBackText(restarts.level, until, client));
 }
@@ -193,7 +193,7 @@ int Finish(const UpgradeOptions& options) {
                       {"dry_run", options.dry_run},
                       {"changed", rises},
                       {"metadata_level", after->metadata_level}};
-    PrintLine(out.dump(2));
+    PrintJson(out);
   } else {
     PrintLine(!rises ? "No upgrade is under way."
               : options.dry_run

@@ -57,7 +57,7 @@ int ListUsers(const UserOptions& options) {
     users.push_back({{"name", user.user}, {"mechanisms", names}});
   }
   if (options.client.json()) {
-    PrintLine(json{{"schema", "quorate.user.list/1"}, {"users", users}}.dump(2));
+    PrintJson(json{{"schema", "quorate.user.list/1"}, {"users", users}});
   } else {
     PrintTable({"USER", "LOGS IN BY"}, rows);
   }

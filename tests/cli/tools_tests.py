@@ -142,6 +142,25 @@ def test_bytes_that_are_no_text(fixture):
     check(run_bytes(*read).stdout == b"\xff\xfe\x80bin\x00\n", "the bytes as they are")
 
 
+def test_a_name_that_is_no_text_is_listed_as_json(fixture):
+    """Clients choose their transactional ids, and need not choose UTF-8."""
+    node = fixture.node().start()
+    create(node, "t")
+    subprocess.run([b"kcat", b"-P", b"-b", node.address.encode(), b"-t", b"t", b"-X",
+                    b"transactional.id=a\xffb"], input=b"x\n", capture_output=True, check=True,
+                   timeout=30)
+    listed = run_bytes("transaction", "list", "--all", "-o", "json", "--bootstrap-server",
+                       node.address)
+    check(listed.returncode == 0 and "a\ufffdb" in listed.stdout.decode(), listed)
+
+
+def test_a_broker_id_beyond_32_bits_is_no_other_broker(fixture):
+    node = fixture.node().start()
+    code, _, err = quorate("topic", "create", "t", "--replica-assignment", str(2**32 + 1),
+                           "--bootstrap-server", node.address)
+    check(code != 0 and "--replica-assignment" in err, err)
+
+
 def test_the_metadata_logs_json_is_whole(fixture):
     """Fields whose value is 0 are there: partition 0, offset 0, a leader epoch of 0."""
     node = fixture.node().start()
