@@ -151,7 +151,7 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
                         config_.node_id, [this](BrokerReadings* out) { ReadRest(out); }});
 }
 
-BrokerCaller Broker::Caller() const {
+CallingBroker Broker::Caller() const {
   return {config_.cluster_id, config_.node_id, [this] { return epoch(); }};
 }
 

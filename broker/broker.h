@@ -30,8 +30,8 @@
 #include "broker/auth/logins.h"
 #include "broker/broker_options.h"
 #include "broker/bug_switches.h"
-#include "broker/control/broker_caller.h"
 #include "broker/control/broker_lifecycle.h"
+#include "broker/control/calling_broker.h"
 #include "broker/control/controller_channel.h"
 #include "broker/control/idle_settings.h"
 #include "broker/control/image_view.h"
@@ -157,7 +157,7 @@ class Broker final : public ImagePublisher, private BrokerLifecycle::Observer {
 
   // What neither replicas nor groups know.
   void ReadRest(BrokerReadings* out) const;
-  BrokerCaller Caller() const;
+  CallingBroker Caller() const;
   Logins::Env LoginsEnv();
   // What serves transactions. REQUIRES: replicas, groups and producer ids are there.
   void MakeTransactions();

@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "base/guard.h"
-#include "broker/control/broker_caller.h"
+#include "broker/control/calling_broker.h"
 #include "broker/control/controller_channel.h"
 #include "metadata/metadata_delta.h"
 #include "metadata/metadata_image.h"
@@ -28,7 +28,7 @@ class LogTeller {
     EventLoop* loop;
     ControllerChannel* channel;
     const ReplicaManager* replicas;
-    BrokerCaller caller;
+    CallingBroker caller;
   };
   explicit LogTeller(Env env) : env_(std::move(env)) {}
   ~LogTeller();

@@ -166,9 +166,10 @@ class Leaders {
   std::map<std::string, std::unique_ptr<AdminClient>> clients_;
 };
 
-absl::StatusOr<FinalLogs> ReadFinalLogsOnce(const ClusterAccess& access,
-                                            const std::set<PartitionKey>& partitions) {
-  FinalLogs logs;
+absl::Status ReadFinalLogsOnce(const ClusterAccess& access,
+                               const std::set<PartitionKey>& partitions, FinalLogs* out) {
+  FinalLogs& logs = *out;
+  logs.clear();
   Q_ASSIGN_OR_RETURN(const auto first, AdminClient::Connect(access, kTimeoutMs));
   Q_ASSIGN_OR_RETURN(const auto leaders, LeadersOf(*first, partitions));
   Leaders clients(access);
@@ -184,13 +185,15 @@ absl::StatusOr<FinalLogs> ReadFinalLogsOnce(const ClusterAccess& access,
     log.offsets = std::move(offsets);
     logs[partition] = std::move(log);
   }
-  return logs;
+  return absl::OkStatus();
 }
 
-absl::StatusOr<std::vector<NamedRecord>> ReadRecordsOnce(
+absl::Status ReadRecordsOnce(
     const ClusterAccess& access, const std::string& topic,
-    const std::function<std::optional<std::string>(const Record&)>& name_of) {
-  std::vector<NamedRecord> found;
+    const std::function<std::optional<std::string>(const Record&)>& name_of,
+    std::vector<NamedRecord>* out) {
+  std::vector<NamedRecord>& found = *out;
+  found.clear();
   Q_ASSIGN_OR_RETURN(const auto first, AdminClient::Connect(access, kTimeoutMs));
   Q_ASSIGN_OR_RETURN(const auto leaders, LeadersOf(*first, {{topic, kEach}}));
   if (leaders.empty()) return absl::NotFoundError("there is no topic " + topic);
@@ -204,33 +207,39 @@ absl::StatusOr<std::vector<NamedRecord>> ReadRecordsOnce(
     };
     Q_RETURN_IF_ERROR(ReadOne(*client, partition, take).status());
   }
-  return found;
+  return absl::OkStatus();
 }
 
 }  // namespace
 
-template <typename Read>
-auto WhileLeadersMove(Read read) {
-  const auto deadline = std::chrono::steady_clock::now() + kPatience;
+absl::Status WhileLeadersMove(std::chrono::milliseconds patience,
+                              absl::FunctionRef<absl::Status()> read) {
+  const auto deadline = std::chrono::steady_clock::now() + patience;
   while (true) {
-    auto result = read();
+    absl::Status status = read();
     // A leader that has just gone is kUnavailable, another one kAborted.
-    const bool moving = absl::IsUnavailable(result.status()) || absl::IsAborted(result.status());
-    if (!moving || std::chrono::steady_clock::now() >= deadline) return result;
+    const bool moving = absl::IsUnavailable(status) || absl::IsAborted(status);
+    if (!moving || std::chrono::steady_clock::now() >= deadline) return status;
     poll(nullptr, 0, kPauseMs);
   }
 }
 
 absl::StatusOr<FinalLogs> ReadFinalLogs(const ClusterAccess& access,
                                         const std::set<PartitionKey>& partitions) {
-  if (partitions.empty()) return FinalLogs();
-  return WhileLeadersMove([&] { return ReadFinalLogsOnce(access, partitions); });
+  FinalLogs logs;
+  if (partitions.empty()) return logs;
+  Q_RETURN_IF_ERROR(
+      WhileLeadersMove(kPatience, [&] { return ReadFinalLogsOnce(access, partitions, &logs); }));
+  return logs;
 }
 
 absl::StatusOr<std::vector<NamedRecord>> ReadRecords(
     const ClusterAccess& access, const std::string& topic,
     const std::function<std::optional<std::string>(const Record&)>& name_of) {
-  return WhileLeadersMove([&] { return ReadRecordsOnce(access, topic, name_of); });
+  std::vector<NamedRecord> found;
+  Q_RETURN_IF_ERROR(
+      WhileLeadersMove(kPatience, [&] { return ReadRecordsOnce(access, topic, name_of, &found); }));
+  return found;
 }
 
 }  // namespace quorate

@@ -20,7 +20,8 @@ inline absl::StatusOr<kafka::MetadataResponse> MetadataOf(AdminClient& client,
                                                           int timeout_ms) {
   kafka::MetadataRequest request;
   request.allow_auto_topic_creation = false;
-  for (const std::string& name : names) request.topics->emplace_back().name = name;
+  auto& topics = request.topics.emplace();
+  for (const std::string& name : names) topics.emplace_back().name = name;
   return client.Call(request, timeout_ms);
 }
 

@@ -85,10 +85,9 @@ size_t BytesToRestore(const pb::DeletedTopicRecord& topic) {
     widest.leader = widest.replicas.front();
     widest.leader_epoch = LeaderEpoch(INT32_MAX);
     widest.partition_epoch = PartitionEpoch(partition.partition_epoch() + 1);
-    // An ISR and an ELR instead of one ISR: two fields.
-    bytes += cost(RecordOf(Uuid::FromBytes(topic.topic_id()),
-                           PartitionIndex(topic.partitions_size()), widest)) +
-             8;
+    const pb::MetadataRecord record = RecordOf(Uuid::FromBytes(topic.topic_id()),
+                                               PartitionIndex(topic.partitions_size()), widest);
+    bytes += cost(record) + 8;  // an ISR and an ELR instead of one ISR: two fields
   }
   return bytes;
 }

@@ -178,8 +178,9 @@ std::optional<pb::MetadataRecord> ChangeRecord(const TopicPartition& tp, const P
   out->set_topic_id(tp.topic_id.ToBytes());
   out->set_partition(tp.partition.value());
   if (next.leader_epoch != old.leader_epoch) out->set_leader(next.leader.value());
-  if (next.replicas != old.replicas)
+  if (next.replicas != old.replicas) {
     FillReplicas(next.replicas, out->mutable_replicas()->mutable_values());
+  }
   if (next.move != old.move) FillMove(next.move, out->mutable_move());
   if (next.isr != old.isr) FillReplicas(next.isr, out->mutable_isr()->mutable_values());
   if (next.elr != old.elr) FillReplicas(next.elr, out->mutable_elr()->mutable_values());

@@ -81,10 +81,9 @@ ElectionRules ReplicationControl::RulesFor(const MetadataImage& image,
   // A replica that left is eligible only as long as no leader can commit without it, and each
   // acknowledges by its own configuration file.
   rules.min_insync_replicas = MinInsyncReplicas(image, topic, config_.static_broker);
+  const TopicConfigKey& key = *FindTopicConfigKey("unclean.leader.election.enable");
   const std::string unclean =
-      ResolveTopicConfigKey(image, topic, kNoNode, config_.static_broker,
-                            *FindTopicConfigKey("unclean.leader.election.enable"))
-          .value;
+      ResolveTopicConfigKey(image, topic, kNoNode, config_.static_broker, key).value;
   rules.forget_eligible_replicas = config_.bugs.forget_eligible_replicas;
   rules.end_moves_early = config_.bugs.end_moves_early;
   rules.unclean = !unclean.empty() && (unclean[0] == 't' || unclean[0] == 'T');

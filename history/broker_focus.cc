@@ -50,8 +50,9 @@ bool BrokerFocus::Takes(std::string_view bytes) {
       const pb::PartitionChangeRecord& change = record.partition_change();
       const auto it = parts_.find(partition);
       Part part = it == parts_.end() ? Part() : it->second;
-      if (change.has_replicas())
+      if (change.has_replicas()) {
         part.replica = absl::c_linear_search(change.replicas().values(), broker_);
+      }
       if (change.has_isr()) part.in_sync = absl::c_linear_search(change.isr().values(), broker_);
       if (change.has_leader()) part.leads = change.leader() == broker_;
       return Note(partition, part);

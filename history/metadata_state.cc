@@ -79,8 +79,11 @@ absl::StatusOr<MetadataImage> StateAt(FileSystem* file_system, const std::string
   if (index && image.index() >= *index) return image;
   bool is_reached = false;
   const auto take = [&](const MetadataBatchView& view) -> absl::StatusOr<bool> {
-    Q_ASSIGN_OR_RETURN(const auto decoded, view.Decode());
-    const MetadataBatch& batch = *decoded;
+    const auto decoded = view.Decode();
+    if (!decoded.ok()) {
+      return absl::DataLossError(absl::StrFormat("%s: %s", directory, decoded.status().message()));
+    }
+    const MetadataBatch& batch = **decoded;
     if (batch.end() <= image.index()) return true;  // in the snapshot
     if (batch.first != image.index()) {
       if (image.index() > LogIndex(0)) {

@@ -1,12 +1,10 @@
 #include "raft/raft_wire.h"
 
-#include <algorithm>
 #include <limits>
 #include <memory>
 #include <utility>
 
 #include "absl/strings/str_format.h"
-#include "base/check.h"
 #include "base/status_macros.h"
 #include "proto/quorate/raft.pb.h"
 #include "raft/metadata_batch_codec.h"
@@ -89,39 +87,41 @@ absl::Status CheckTerm(int32_t value, const char* what) {
 
 NodeId NodeOrNone(int32_t value) { return value < 0 ? kNoNode : NodeId(value); }
 
-// Each outcome as the core names it, and as the wire does.
-constexpr std::pair<raft::FetchOutcome, pb::FetchResponse::Outcome> kFetchOutcomes[] = {
-    {raft::FetchOutcome::kOk, pb::FetchResponse::OK},
-    {raft::FetchOutcome::kNotLeader, pb::FetchResponse::NOT_LEADER},
-    {raft::FetchOutcome::kDiverging, pb::FetchResponse::DIVERGING},
-    {raft::FetchOutcome::kFencedTerm, pb::FetchResponse::FENCED_TERM},
-    {raft::FetchOutcome::kWrongCluster, pb::FetchResponse::WRONG_CLUSTER},
-    {raft::FetchOutcome::kSnapshotNeeded, pb::FetchResponse::SNAPSHOT_NEEDED},
-};
-
-constexpr std::pair<raft::SnapshotOutcome, pb::FetchSnapshotResponse::Outcome> kSnapshotOutcomes[] =
-    {
-        {raft::SnapshotOutcome::kOk, pb::FetchSnapshotResponse::OK},
-        {raft::SnapshotOutcome::kNotLeader, pb::FetchSnapshotResponse::NOT_LEADER},
-        {raft::SnapshotOutcome::kFencedTerm, pb::FetchSnapshotResponse::FENCED_TERM},
-        {raft::SnapshotOutcome::kNotFound, pb::FetchSnapshotResponse::NOT_FOUND},
-};
-
-// REQUIRES: `outcomes` has a row for `outcome`.
-template <typename Core, typename Wire, size_t N>
-Wire WireOutcome(const std::pair<Core, Wire> (&outcomes)[N], Core outcome) {
-  const auto row = std::ranges::find(outcomes, outcome, &std::pair<Core, Wire>::first);
-  QCHECK(row != std::end(outcomes));
-  return row->second;
+pb::FetchResponse::Outcome OutcomeOf(raft::FetchOutcome outcome) {
+  switch (outcome) {
+    case raft::FetchOutcome::kOk:
+      return pb::FetchResponse::OK;
+    case raft::FetchOutcome::kNotLeader:
+      return pb::FetchResponse::NOT_LEADER;
+    case raft::FetchOutcome::kDiverging:
+      return pb::FetchResponse::DIVERGING;
+    case raft::FetchOutcome::kFencedTerm:
+      return pb::FetchResponse::FENCED_TERM;
+    case raft::FetchOutcome::kWrongCluster:
+      return pb::FetchResponse::WRONG_CLUSTER;
+    case raft::FetchOutcome::kSnapshotNeeded:
+      return pb::FetchResponse::SNAPSHOT_NEEDED;
+  }
+  return pb::FetchResponse::NOT_LEADER;
 }
 
-// ERRORS: kInvalidArgument with the text `unknown`: `outcomes` has no row for `outcome`.
-template <typename Core, typename Wire, size_t N>
-absl::StatusOr<Core> CoreOutcome(const std::pair<Core, Wire> (&outcomes)[N], Wire outcome,
-                                 const char* unknown) {
-  const auto row = std::ranges::find(outcomes, outcome, &std::pair<Core, Wire>::second);
-  if (row == std::end(outcomes)) return absl::InvalidArgumentError(unknown);
-  return row->first;
+absl::StatusOr<raft::FetchOutcome> OutcomeOf(pb::FetchResponse::Outcome outcome) {
+  switch (outcome) {
+    case pb::FetchResponse::OK:
+      return raft::FetchOutcome::kOk;
+    case pb::FetchResponse::NOT_LEADER:
+      return raft::FetchOutcome::kNotLeader;
+    case pb::FetchResponse::DIVERGING:
+      return raft::FetchOutcome::kDiverging;
+    case pb::FetchResponse::FENCED_TERM:
+      return raft::FetchOutcome::kFencedTerm;
+    case pb::FetchResponse::WRONG_CLUSTER:
+      return raft::FetchOutcome::kWrongCluster;
+    case pb::FetchResponse::SNAPSHOT_NEEDED:
+      return raft::FetchOutcome::kSnapshotNeeded;
+    default:
+      return absl::InvalidArgumentError("an unknown fetch outcome");
+  }
 }
 
 void SetSnapshot(const raft::SnapshotId& id, pb::SnapshotId* out) {
@@ -134,6 +134,35 @@ absl::Status GetSnapshot(const pb::SnapshotId& in, raft::SnapshotId* out) {
   Q_RETURN_IF_ERROR(CheckTerm(in.term(), "snapshot.term"));
   *out = {LogIndex(in.end_index()), Term(in.term())};
   return absl::OkStatus();
+}
+
+pb::FetchSnapshotResponse::Outcome OutcomeOf(raft::SnapshotOutcome outcome) {
+  switch (outcome) {
+    case raft::SnapshotOutcome::kOk:
+      return pb::FetchSnapshotResponse::OK;
+    case raft::SnapshotOutcome::kNotLeader:
+      return pb::FetchSnapshotResponse::NOT_LEADER;
+    case raft::SnapshotOutcome::kFencedTerm:
+      return pb::FetchSnapshotResponse::FENCED_TERM;
+    case raft::SnapshotOutcome::kNotFound:
+      return pb::FetchSnapshotResponse::NOT_FOUND;
+  }
+  return pb::FetchSnapshotResponse::NOT_FOUND;
+}
+
+absl::StatusOr<raft::SnapshotOutcome> OutcomeOf(pb::FetchSnapshotResponse::Outcome outcome) {
+  switch (outcome) {
+    case pb::FetchSnapshotResponse::OK:
+      return raft::SnapshotOutcome::kOk;
+    case pb::FetchSnapshotResponse::NOT_LEADER:
+      return raft::SnapshotOutcome::kNotLeader;
+    case pb::FetchSnapshotResponse::FENCED_TERM:
+      return raft::SnapshotOutcome::kFencedTerm;
+    case pb::FetchSnapshotResponse::NOT_FOUND:
+      return raft::SnapshotOutcome::kNotFound;
+    default:
+      return absl::InvalidArgumentError("an unknown outcome of a fetch of a snapshot");
+  }
 }
 
 }  // namespace
@@ -203,7 +232,7 @@ std::string Serialise(const raft::FetchResponse& message, std::string_view batch
   if (!message.leader_endpoint.host.empty()) {
     SetAddress(message.leader_endpoint, out.mutable_leader_address());
   }
-  out.set_outcome(WireOutcome(kFetchOutcomes, message.outcome));
+  out.set_outcome(OutcomeOf(message.outcome));
   out.set_term(message.term.value());
   out.set_leader_id(message.leader.value());
   out.set_diverging_term(message.diverging_term.value());
@@ -229,7 +258,7 @@ std::string Serialise(const raft::FetchSnapshotRequest& message, const QuorumNam
 
 std::string Serialise(const raft::FetchSnapshotResponse& message, std::string_view piece) {
   pb::FetchSnapshotResponse out;
-  out.set_outcome(WireOutcome(kSnapshotOutcomes, message.outcome));
+  out.set_outcome(OutcomeOf(message.outcome));
   out.set_term(message.term.value());
   out.set_leader_id(message.leader.value());
   SetSnapshot(message.snapshot, out.mutable_snapshot());
@@ -319,8 +348,7 @@ absl::Status Parse(std::string_view bytes, raft::FetchResponse* out, SharedBytes
   auto in = std::make_shared<pb::FetchResponse>();
   Q_RETURN_IF_ERROR(ParseMessage(bytes, in.get()));
   Q_RETURN_IF_ERROR(CheckTerm(in->term(), "term"));
-  Q_ASSIGN_OR_RETURN(out->outcome,
-                     CoreOutcome(kFetchOutcomes, in->outcome(), "an unknown fetch outcome"));
+  Q_ASSIGN_OR_RETURN(out->outcome, OutcomeOf(in->outcome()));
   out->term = Term(in->term());
   out->leader = NodeOrNone(in->leader_id());
   out->diverging_term = Term(in->diverging_term());
@@ -355,8 +383,7 @@ absl::Status Parse(std::string_view bytes, raft::FetchSnapshotResponse* out, Sha
   auto in = std::make_shared<pb::FetchSnapshotResponse>();
   Q_RETURN_IF_ERROR(ParseMessage(bytes, in.get()));
   Q_RETURN_IF_ERROR(CheckTerm(in->term(), "term"));
-  Q_ASSIGN_OR_RETURN(out->outcome, CoreOutcome(kSnapshotOutcomes, in->outcome(),
-                                               "an unknown outcome of a fetch of a snapshot"));
+  Q_ASSIGN_OR_RETURN(out->outcome, OutcomeOf(in->outcome()));
   Q_RETURN_IF_ERROR(GetSnapshot(in->snapshot(), &out->snapshot));
   Q_RETURN_IF_ERROR(NotNegative(in->size(), "size"));
   Q_RETURN_IF_ERROR(NotNegative(in->position(), "position"));

@@ -46,7 +46,7 @@ IsrOutcome FromProto(const pb::AlterPartitionResponse::Partition& in) {
 
 }  // namespace
 
-IsrChannel::IsrChannel(EventLoop* loop, ControllerChannel* channel, BrokerCaller caller)
+IsrChannel::IsrChannel(EventLoop* loop, ControllerChannel* channel, CallingBroker caller)
     : loop_(loop), channel_(channel), caller_(std::move(caller)) {}
 
 IsrChannel::~IsrChannel() {

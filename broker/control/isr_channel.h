@@ -11,7 +11,7 @@
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/ids.h"
-#include "broker/control/broker_caller.h"
+#include "broker/control/calling_broker.h"
 #include "broker/control/controller_channel.h"
 #include "broker/replica/isr_updater.h"
 
@@ -21,7 +21,7 @@ class EventLoop;
 
 class IsrChannel final : public IsrUpdater {
  public:
-  IsrChannel(EventLoop* loop, ControllerChannel* channel, BrokerCaller caller);
+  IsrChannel(EventLoop* loop, ControllerChannel* channel, CallingBroker caller);
   ~IsrChannel() override;
 
   void Submit(IsrProposal proposal, Done done) override;
@@ -39,7 +39,7 @@ class IsrChannel final : public IsrUpdater {
 
   EventLoop* const loop_;
   ControllerChannel* const channel_;
-  const BrokerCaller caller_;
+  const CallingBroker caller_;
   std::deque<Item> waiting_;
   bool send_posted_ = false;
   ControllerCallId call_ = ControllerCallId::kNone;

@@ -86,7 +86,7 @@ class ProducerIdTest : public PartsTest {
     });
   }
   ProducerIdAllocator allocator{&loop, &channel,
-                                BrokerCaller{"cluster", NodeId(5), [] { return BrokerEpoch(7); }}};
+                                CallingBroker{"cluster", NodeId(5), [] { return BrokerEpoch(7); }}};
   std::vector<int64_t> given;
   int failures = 0;
 };
@@ -160,7 +160,7 @@ class IsrChannelTest : public PartsTest {
     out->add_isr(6);
   }
   std::unique_ptr<IsrChannel> isr = std::make_unique<IsrChannel>(
-      &loop, &channel, BrokerCaller{"cluster", NodeId(5), [] { return BrokerEpoch(7); }});
+      &loop, &channel, CallingBroker{"cluster", NodeId(5), [] { return BrokerEpoch(7); }});
   std::vector<std::pair<int, IsrOutcome>> outcomes;
 };
 
@@ -245,7 +245,7 @@ class TopicCreatorTest : public PartsTest {
     rpc.Answer(kMethod, response);
   }
   TopicCreator topics{&loop, &channel, &images,
-                      BrokerCaller{"cluster", NodeId(5), [] { return BrokerEpoch(7); }}};
+                      CallingBroker{"cluster", NodeId(5), [] { return BrokerEpoch(7); }}};
   std::vector<absl::Status> results;
 };
 

@@ -11,7 +11,7 @@
 namespace quorate {
 
 ProducerIdAllocator::ProducerIdAllocator(EventLoop* loop, ControllerChannel* channel,
-                                         BrokerCaller caller)
+                                         CallingBroker caller)
     : loop_(loop), channel_(channel), caller_(std::move(caller)) {}
 
 ProducerIdAllocator::~ProducerIdAllocator() { channel_->Cancel(request_); }

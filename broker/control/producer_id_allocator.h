@@ -13,7 +13,7 @@
 #include "absl/status/statusor.h"
 #include "base/clock.h"
 #include "base/ids.h"
-#include "broker/control/broker_caller.h"
+#include "broker/control/calling_broker.h"
 #include "broker/control/controller_channel.h"
 
 namespace quorate {
@@ -22,7 +22,7 @@ class EventLoop;
 
 class ProducerIdAllocator {
  public:
-  ProducerIdAllocator(EventLoop* loop, ControllerChannel* channel, BrokerCaller caller);
+  ProducerIdAllocator(EventLoop* loop, ControllerChannel* channel, CallingBroker caller);
   ~ProducerIdAllocator();
   ProducerIdAllocator(const ProducerIdAllocator&) = delete;
   ProducerIdAllocator& operator=(const ProducerIdAllocator&) = delete;
@@ -43,7 +43,7 @@ class ProducerIdAllocator {
 
   EventLoop* const loop_;
   ControllerChannel* const channel_;
-  const BrokerCaller caller_;
+  const CallingBroker caller_;
   int64_t next_ = 0;
   int64_t end_ = 0;  // exclusive
   // The block after the current one, if it came already.

@@ -11,7 +11,7 @@
 namespace quorate {
 
 TopicCreator::TopicCreator(EventLoop* loop, ControllerChannel* channel, ImageView* images,
-                           BrokerCaller caller)
+                           CallingBroker caller)
     : loop_(loop), channel_(channel), images_(images), caller_(std::move(caller)) {}
 
 TopicCreator::~TopicCreator() {

@@ -16,7 +16,7 @@
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/ids.h"
-#include "broker/control/broker_caller.h"
+#include "broker/control/calling_broker.h"
 #include "broker/control/controller_channel.h"
 #include "broker/control/image_view.h"
 #include "metadata/cause.h"
@@ -36,7 +36,8 @@ struct NewTopicSpec {
 
 class TopicCreator {
  public:
-  TopicCreator(EventLoop* loop, ControllerChannel* channel, ImageView* images, BrokerCaller caller);
+  TopicCreator(EventLoop* loop, ControllerChannel* channel, ImageView* images,
+               CallingBroker caller);
   ~TopicCreator();
   TopicCreator(const TopicCreator&) = delete;
   TopicCreator& operator=(const TopicCreator&) = delete;
@@ -58,7 +59,7 @@ class TopicCreator {
   EventLoop* const loop_;
   ControllerChannel* const channel_;
   ImageView* const images_;
-  const BrokerCaller caller_;
+  const CallingBroker caller_;
   struct Pending {
     ControllerCallId call = ControllerCallId::kNone;
     std::vector<Done> waiting;

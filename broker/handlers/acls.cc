@@ -53,8 +53,9 @@ void DescribeAcls(const RequestContext&, const kafka::DescribeAclsRequest& reque
   const AclFilter filter = FilterOf(request);
   const absl::Status refused = MayNot(authorizer, AclOperation::kDescribe, reply.access());
   if (!refused.ok()) return reply.Refuse(refused);
-  if (!IsKnown(filter))
+  if (!IsKnown(filter)) {
     return reply.Refuse(Wrong("The AclBindingFilter must not contain UNKNOWN elements."));
+  }
   using Resource = std::tuple<ResourceType, std::string, PatternType>;
   std::map<Resource, kafka::DescribeAclsResponse::DescribeAclsResource> resources;
   for (const Acl& acl : AclsIn(*images->image())) {

@@ -19,7 +19,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/event_loop.h"
-#include "broker/control/broker_caller.h"
+#include "broker/control/calling_broker.h"
 #include "broker/control/controller_channel.h"
 #include "broker/control/image_view.h"
 #include "broker/handlers/asker.h"
@@ -31,7 +31,8 @@ namespace quorate {
 class AdminCalls {
  public:
   // All pointers outlive it.
-  AdminCalls(EventLoop* loop, ImageView* images, ControllerChannel* controller, BrokerCaller caller)
+  AdminCalls(EventLoop* loop, ImageView* images, ControllerChannel* controller,
+             CallingBroker caller)
       : loop_(loop), images_(images), controller_(controller), caller_(std::move(caller)) {}
 
   // Calls `method`; `done(absl::StatusOr<Response>)` gets the answer: if it has a log_index, when
@@ -78,7 +79,7 @@ class AdminCalls {
   EventLoop* const loop_;
   ImageView* const images_;
   ControllerChannel* const controller_;
-  const BrokerCaller caller_;
+  const CallingBroker caller_;
 };
 
 // The client's patience, kept within sensible bounds.

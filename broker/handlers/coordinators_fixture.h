@@ -70,7 +70,7 @@ class CoordinatorsFixture : public HandlerFixture {
   BrokerLinks links{&loop, &network, &images, std::chrono::seconds(3)};
   MarkerWriter marker_writer{&loop, &images, &replicas, groups};
   OwedMarkers owed_markers{{&loop, &channel, &marker_writer,
-                            BrokerCaller{"cluster", NodeId(1), [] { return BrokerEpoch(7); }}}};
+                            CallingBroker{"cluster", NodeId(1), [] { return BrokerEpoch(7); }}}};
   MarkerSender marker_sender{{&loop, &images, &links, &marker_writer, NodeId(1),
                               [] { return BrokerEpoch(7); }, &owed_markers}};
   TransactionCoordinator transactions{{&loop, &transactions_log, &images, &marker_sender,

@@ -253,9 +253,9 @@ class HandlerFixture : public ::testing::Test {
       &loop, &rpc, &random, {{NodeId(9), {"c9", 1}}}, [] { return NodeId(9); }};
   FakeReplicas replicas;
   TopicCreator topics{&loop, &channel, &images,
-                      BrokerCaller{"cluster", NodeId(1), [] { return BrokerEpoch(7); }}};
+                      CallingBroker{"cluster", NodeId(1), [] { return BrokerEpoch(7); }}};
   ProducerIdAllocator producer_ids{
-      &loop, &channel, BrokerCaller{"cluster", NodeId(1), [] { return BrokerEpoch(7); }}};
+      &loop, &channel, CallingBroker{"cluster", NodeId(1), [] { return BrokerEpoch(7); }}};
   FetchSessionCache sessions{&loop.clock(), &random};
   AdminCalls admin{&loop, &images, &channel, {"cluster", NodeId(1), [] { return BrokerEpoch(7); }}};
   OpenSslSecretSource secrets;

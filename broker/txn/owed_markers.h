@@ -22,7 +22,7 @@
 
 #include "base/guard.h"
 #include "base/ids.h"
-#include "broker/control/broker_caller.h"
+#include "broker/control/calling_broker.h"
 #include "broker/control/controller_channel.h"
 #include "broker/txn/bug_switches.h"
 #include "broker/txn/marker_writer.h"
@@ -47,7 +47,7 @@ class OwedMarkers {
     EventLoop* loop = nullptr;
     ControllerChannel* channel = nullptr;
     MarkerWriter* writer = nullptr;
-    BrokerCaller caller;
+    CallingBroker caller;
     TransactionBugSwitches bugs = {};
   };
   explicit OwedMarkers(Env env) : env_(std::move(env)) {}

@@ -338,8 +338,9 @@ int Consume(ConsumeOptions options) {
   const absl::Status read = ApplyClientProperties(options.client_properties, &wanted);
   if (!read.ok()) return ReportUsage("consume", read);
   HeedProperties(wanted, &options);
-  if (absl::Status status = CheckTogether(options); !status.ok())
+  if (absl::Status status = CheckTogether(options); !status.ok()) {
     return ReportUsage("consume", status);
+  }
   RecordFormat format;
   if (absl::Status status = ApplyFormatter(options.formatter, &format); !status.ok()) {
     return ReportUsage("consume", status);

@@ -80,8 +80,9 @@ const std::vector<MetadataShell::Verb>& MetadataShell::Verbs() {
 
 int MetadataShell::Run(std::string_view line) {
   const std::optional<Words> words = WordsOf(line);
-  if (!words)
+  if (!words) {
     return QuestionExitCode("metadata shell", absl::InvalidArgumentError("a quote does not end"));
+  }
   if (words->empty() || (*words)[0].starts_with('#')) return kExitDone;
   for (const Verb& verb : Verbs()) {
     if ((*words)[0] != verb.name) continue;
@@ -148,8 +149,9 @@ int MetadataShell::List(const Words& arguments) {
 int MetadataShell::Enter(const Words& arguments) {
   const absl::StatusOr<StatePath> path = Resolve(arguments.empty() ? "/" : arguments[0]);
   if (!path.ok()) return QuestionExitCode("cd", path.status());
-  if (const absl::Status status = NamesAt(*path).status(); !status.ok())
+  if (const absl::Status status = NamesAt(*path).status(); !status.ok()) {
     return QuestionExitCode("cd", status);
+  }
   path_ = *path;
   return kExitDone;
 }

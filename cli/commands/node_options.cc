@@ -51,7 +51,8 @@ absl::StatusOr<std::vector<Property>> ReadNodeSettings(const NodeOptions& option
   }
   std::vector<Property> overrides;
   for (const std::string& text : options.overrides) {
-    Q_ASSIGN_OR_RETURN(overrides.emplace_back(), ParseSetting("--override", text));
+    Q_ASSIGN_OR_RETURN(Property setting, ParseSetting("--override", text));
+    overrides.push_back(std::move(setting));
   }
   if (options.from_environment) {
     const std::vector<Property> variables = SettingsIn(EnvironmentVariables());

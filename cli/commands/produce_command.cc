@@ -275,8 +275,9 @@ int Produce(ProduceOptions options) {
     if (limit) ApplyLimit(*limit, &*properties);
   }
   Producing producing(options, format, limit);
-  if (absl::Status opened = producing.Open(*properties); !opened.ok())
+  if (absl::Status opened = producing.Open(*properties); !opened.ok()) {
     return ReportUsage("produce", opened);
+  }
   if (!access) {
     absl::Status let_in = CheckReachable(options.client.access.servers(), timeout_ms);
     if (let_in.ok()) let_in = producing.WaitForLogin();

@@ -10,6 +10,7 @@
 
 #include "metadata/metadata_image.h"
 #include "proto/kafka/messages/list_offsets.h"
+#include "proto/kafka/topic_entry.h"
 
 namespace quorate {
 
@@ -30,10 +31,7 @@ inline const PartitionState* PartitionNamed(const MetadataImage& image, const st
 inline void AskForOffset(const std::string& topic, int32_t partition, int64_t timestamp,
                          kafka::ListOffsetsRequest* request) {
   request->replica_id = -1;
-  if (request->topics.empty() || request->topics.back().name != topic) {
-    request->topics.emplace_back().name = topic;
-  }
-  auto& asked = request->topics.back().partitions.emplace_back();
+  auto& asked = kafka::TopicEntry(request->topics, topic).partitions.emplace_back();
   asked.partition_index = partition;
   asked.timestamp = timestamp;
 }

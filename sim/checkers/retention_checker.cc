@@ -41,8 +41,9 @@ void RetentionChecker::OnLogStart(int32_t node, bool leads, const PartitionName&
     for (const auto& [other, led] : watched.leads) {
       if (other != node) watched.hears_closed_until[other] = MonoTime::Max();
     }
-    if (watched.ahead != 0)
+    if (watched.ahead != 0) {
       watched.by_leaders = std::max(watched.by_leaders, watched.of_ahead.offset);
+    }
     return;
   }
   MonoTime& hears_until = watched.hears_closed_until[node];

@@ -58,8 +58,9 @@ void UserConnections::SendToken(int32_t broker, std::string token,
                             [this, broker, next = std::move(next)](
                                 const absl::StatusOr<kafka::SaslAuthenticateResponse>& answer) {
                               if (!answer.ok()) return;
-                              if (answer->error_code != 0)
+                              if (answer->error_code != 0) {
                                 return EndLogin(broker, /*passed=*/false);
+                              }
                               next(*answer);
                             });
 }

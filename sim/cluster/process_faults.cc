@@ -125,8 +125,9 @@ void FaultInjector::LieInWait() {
     // Not at each: some lie behind others.
     SeededRandom draw(targets_.scenario.seed + static_cast<uint64_t>(number));
     if (targets_.world.now() < begin || draw.Chance(0.4)) return;
-    if (!targets_.scenario.faults.LeavesOut(number, FaultKind::kCrashAtPoint))
+    if (!targets_.scenario.faults.LeavesOut(number, FaultKind::kCrashAtPoint)) {
       DieAt(point, process, number);
+    }
   });
 }
 

@@ -6,7 +6,6 @@ import re
 import socket
 import ssl
 import struct
-import subprocess
 import time
 
 from why_tests import findings, leave, on

@@ -1,6 +1,6 @@
-// broker/control/broker_caller.h
+// broker/control/calling_broker.h
 //
-// BrokerCaller is how a broker names itself in each call to the controller.
+// CallingBroker is how a broker names itself in each call to the controller.
 //
 // Thread-compatible: owned by the broker's loop.
 #pragma once
@@ -12,7 +12,7 @@
 
 namespace quorate {
 
-struct BrokerCaller {
+struct CallingBroker {
   std::string cluster_id;
   NodeId node_id = kNoNode;
   std::function<BrokerEpoch()> epoch;  // the one in effect
