@@ -19,7 +19,7 @@ class RetentionCheckerTest : public testing::Test {
     checker_.OnLogStart(node, node == kLeader, {"brief", 0}, start, now_);
   }
   void PassASecond() {
-    now_ += std::chrono::seconds(1);
+    now_ = now_ + std::chrono::seconds(1);
     checker_.OnTime(now_, /*is_known=*/true);
   }
 
