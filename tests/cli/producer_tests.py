@@ -1,7 +1,5 @@
 """Producers that outlive what happens to their topics and to the machine."""
-import os
 import struct
-import subprocess
 import threading
 import time
 
