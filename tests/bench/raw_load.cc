@@ -80,6 +80,9 @@ int ConnectTo(const std::string& port) {
   address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
   address.sin_port = htons(static_cast<uint16_t>(std::atoi(port.c_str())));
   const int fd = socket(AF_INET, SOCK_STREAM, 0);
+  // Where BBR is the default it paces the packets on loopback too, and the server waits for them.
+  constexpr std::string_view kUnpaced = "reno";
+  setsockopt(fd, IPPROTO_TCP, TCP_CONGESTION, kUnpaced.data(), kUnpaced.size());
   Require(connect(fd, reinterpret_cast<sockaddr*>(&address), sizeof(address)) == 0, "no leader");
   const int on = 1;
   setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
