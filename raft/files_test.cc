@@ -1,6 +1,8 @@
 // The files of raft/: quorum-state, recovery-point, the batches, and the reader for tools.
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "base/random.h"
 #include "base/status_macros.h"
 #include "raft/metadata_batch_codec.h"
@@ -132,12 +134,24 @@ TEST_F(ReaderTest, GivesEveryBatchInOrderWhileTheLogIsOpen) {
 
 TEST_F(ReaderTest, NamesFileAndPositionOfDamage) {
   Batches entries;
-  const std::string bad = Segments()[2];
-  files_.CorruptByte(kLog + "/" + bad, kBatchHeaderBytes + 3, '~');
+  ASSERT_TRUE(ReadAll(&entries).ok());
+  // The second batch of a segment: its position is not the one at which reading begins.
+  const std::string name = Segments()[2];
+  const auto first = std::ranges::find(entries, *MetadataSegmentBegin(name),
+                                       [](const auto& batch) { return batch->first; });
+  const auto readable = static_cast<size_t>(first - entries.begin()) + 1;
+  const std::string bad = kLog + "/" + name;
+  const std::string bytes = *files_.ReadFile(bad, 1 << 20);
+  const int64_t position = RecordBatchView::Parse(bytes)->size_bytes();
+  ASSERT_LT(position, std::ssize(bytes));
+  files_.CorruptByte(bad, position + kBatchHeaderBytes + 3, '~');
+  entries.clear();
   const absl::Status status = ReadAll(&entries);
   EXPECT_TRUE(absl::IsDataLoss(status));
-  EXPECT_EQ(entries.back()->end(), MetadataSegmentBegin(bad));
-  EXPECT_NE(status.message().find(bad + ": position 0"), std::string::npos) << status;
+  EXPECT_EQ(entries.size(), readable);
+  EXPECT_NE(status.message().find(bad + ": position " + std::to_string(position)),
+            std::string::npos)
+      << status;
 }
 
 TEST_F(ReaderTest, AnUnfinishedLastBatchEndsTheLog) {

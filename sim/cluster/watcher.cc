@@ -11,6 +11,7 @@
 #include "broker/broker.h"
 #include "broker/replica/partition.h"
 #include "broker/replica/replica_manager.h"
+#include "metadata/partition_health.h"
 #include "metadata/replay.h"
 #include "raft/raft_node.h"
 #include "sim/cluster/cluster_view.h"
@@ -289,7 +290,9 @@ void Watcher::OnNewestImage(const MetadataImage& image) {
   for (const auto& [id, broker] : image.brokers()) {
     registered_[id.value()] = broker.epoch;
     // A rescue brings back old registrations; those that it gives out are beyond all.
-    if (broker.fenced && IsRescueBetween(LogIndex(broker.epoch.value()), image.index())) continue;
+    if (broker.fenced && image.index().value() - broker.epoch.value() >= kIndexesSkippedByRescue) {
+      continue;
+    }
     broker_epochs_.OnRegistration(id.value(), broker.epoch.value(), broker.incarnation.ToString());
   }
   for (Watched& watched : partitions_) {
