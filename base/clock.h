@@ -32,6 +32,7 @@ class MonoTime {
 
 // Milliseconds since 1970-01-01 UTC, as in records. May jump either way.
 using WallMillis = int64_t;
+inline constexpr WallMillis kDayMs = 24 * 60 * 60 * 1000;
 
 // Thread-safe.
 class Clock {

@@ -1,29 +1,114 @@
-# cc_* with the house's compiler options; every package loads these.
+"""The rules that every package loads. bazel/README.md explains layers, units and profiles."""
+
 load("@rules_cc//cc:defs.bzl", _cc_binary = "cc_binary", _cc_library = "cc_library", _cc_test = "cc_test")
-load("//bazel:copts.bzl", "QUORATE_COPTS", "TEST_COPTS")
+load("//bazel:copts.bzl", "PROFILES")
+load("//bazel:units.bzl", "units")
 
-def _begins_with(header):
-    """Options and dependency of a file that begins with the headers that are compiled once."""
-    return {
-        "copts": QUORATE_COPTS + ["-include", "bazel/headers/%s.h" % header],
-        "deps": ["//bazel/headers:" + header],
-    }
+_FILES_PER_UNIT = 30
+_TESTS = ["**/*_test.cc"]
+_TEST_SUPPORT = ["**/testing/**", "**/*_contract.h", "**/*_fixture.*"]
 
-_COMMON = _begins_with("common")
-_TEST = _begins_with("test")
+def _compile(rule, name, srcs, deps, profile, files_per_unit = _FILES_PER_UNIT, copts = [], **kwargs):
+    if srcs:
+        copts = PROFILES[profile] + ["-include", "bazel/headers/%s.h" % profile] + copts
+        deps = deps + ["//bazel/headers:" + profile]
+    rule(
+        name = name,
+        srcs = units(name, srcs, files_per_unit, testonly = kwargs.get("testonly"), tags = ["manual"]),
+        copts = copts,
+        deps = deps,
+        **kwargs
+    )
 
-def cc_library(copts = [], deps = [], **kwargs):
-    _cc_library(copts = _COMMON["copts"] + copts, deps = deps + _COMMON["deps"], **kwargs)
+def cc_library(name, srcs = [], deps = [], profile = "hot", **kwargs):
+    _compile(_cc_library, name, srcs, deps, profile, **kwargs)
 
-def cc_binary(copts = [], deps = [], **kwargs):
-    _cc_binary(copts = _COMMON["copts"] + copts, deps = deps + _COMMON["deps"], **kwargs)
+def cc_binary(name, srcs, deps = [], profile = "hot", **kwargs):
+    _compile(_cc_binary, name, srcs, deps, profile, **kwargs)
 
-def cc_test(copts = [], deps = [], tags = [], **kwargs):
-    """A GoogleTest test; gtest_main is linked unless `deps` already names a main."""
-    mains = [d for d in deps if d.endswith(":gtest_main") or d.endswith("_test_main")]
-    _cc_test(
-        copts = _TEST["copts"] + TEST_COPTS + copts,
-        deps = deps + ([] if mains else ["//bazel/system:gtest_main"]) + _TEST["deps"],
-        tags = tags + ["block-network"],
+def cc_layer(
+        name,
+        deps = [],
+        exclude = [],
+        catching_srcs = [],
+        generated = [],
+        test_support = [],
+        test_support_deps = [],
+        test_deps = [],
+        test_data = [],
+        **kwargs):
+    """Declares the targets of a folder and of its subfolders that have no BUILD file.
+
+    They are the library `name`, the library `testing` of its fakes and fixtures, and the GoogleTest
+    binary `tests`. A target without files is left out.
+
+    Args:
+      name: the folder's name.
+      deps: dependencies of the library.
+      exclude: patterns of files that another target compiles.
+      catching_srcs: source files of the library that are compiled with exceptions.
+      generated: generated files; those in testing/ belong to `testing`.
+      test_support: patterns of further files that belong to `testing`.
+      test_support_deps: further dependencies of `testing`.
+      test_deps: further dependencies of `tests`.
+      test_data: files that the tests read.
+      **kwargs: `profile`, `files_per_unit` and other attributes of the library.
+    """
+    tests = native.glob(_TESTS, exclude = exclude)
+    support = native.glob(_TEST_SUPPORT + test_support, exclude = _TESTS + exclude)
+    files = native.glob(["**/*.cc", "**/*.h"], exclude = tests + support + exclude + catching_srcs)
+    files += [path for path in generated if not path.startswith("testing/")]
+    support += [path for path in generated if path.startswith("testing/")]
+    hdrs = [path for path in files if not path.endswith(".cc")]
+    if catching_srcs:
+        # It calls the rest of the layer, so it is linked whole and in no particular order.
+        cc_library(
+            name = "catching",
+            srcs = catching_srcs,
+            hdrs = hdrs,
+            profile = "exceptions",
+            alwayslink = True,
+            deps = deps,
+        )
+    cc_library(
+        name = name,
+        srcs = [path for path in files if path.endswith(".cc")],
+        hdrs = hdrs,
+        alwayslink = bool(catching_srcs),
+        deps = ["catching"] if catching_srcs else deps,
+        visibility = ["//visibility:public"],
+        **kwargs
+    )
+    if support:
+        cc_library(
+            name = "testing",
+            testonly = True,
+            srcs = [path for path in support if path.endswith(".cc")],
+            hdrs = [path for path in support if path.endswith(".h")],
+            files_per_unit = 80,
+            profile = "test",
+            deps = [name, "//bazel/system:gtest"] + test_support_deps,
+            visibility = ["//visibility:public"],
+        )
+    if tests:
+        cc_test(
+            name = "tests",
+            srcs = tests,
+            data = test_data,
+            deps = ["testing" if support else name] + test_deps,
+        )
+
+def cc_test(name, srcs, deps = [], **kwargs):
+    """Declares a GoogleTest binary, which runs in a network namespace of its own."""
+    _compile(
+        _cc_test,
+        name,
+        srcs,
+        deps + ["//bazel/system:gtest_main"],
+        "test",
+        files_per_unit = 20,
+        testonly = True,
+        tags = ["block-network"],
+        timeout = "long",
         **kwargs
     )

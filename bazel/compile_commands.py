@@ -7,7 +7,7 @@ def bazel(*args):
 
 root = bazel("info", "execution_root").strip()
 entries = {}
-for action in json.loads(bazel("aquery", "--output=jsonproto", 'mnemonic("CppCompile", //...)'))["actions"]:
+for action in json.loads(bazel("aquery", "--config=separate", "--output=jsonproto", 'mnemonic("CppCompile", //...)'))["actions"]:
     argv = action["arguments"]
     source = argv[argv.index("-c") + 1]
     entries.setdefault(source, {"directory": root, "file": source, "arguments": argv})

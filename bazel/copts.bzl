@@ -1,7 +1,8 @@
 # Warnings are errors for all of Quorate's own code; generated code is exempt.
-QUORATE_COPTS = [
+_WARNINGS = [
     "-Wall",
     "-Wextra",
+    "-Winvalid-pch",
     "-Werror",
     "-Wno-unused-parameter",
     "-Wnon-virtual-dtor",
@@ -25,8 +26,15 @@ QUORATE_COPTS = [
     ]
 ]
 
-# The sources of tests are not worth optimising: what they test is. Fortify needs -O.
-TEST_COPTS = [
-    "-O0",
-    "-U_FORTIFY_SOURCE",
-]
+# Cleanup code for exceptions takes a sixth of the compiler's time, and the product throws none.
+_PRODUCT = _WARNINGS + ["-fno-exceptions"]
+
+# The compiler options of each profile; headers/BUILD.bazel has the header that goes with them.
+PROFILES = {
+    "core": _PRODUCT,
+    "hot": _PRODUCT,
+    "cold": _PRODUCT + ["-O1"],
+    "exceptions": _WARNINGS,
+    # Tests are not worth optimising: what they test is. Fortify needs -O.
+    "test": _WARNINGS + ["-O0", "-U_FORTIFY_SOURCE"],
+}

@@ -1,5 +1,5 @@
 # protoc and grpc_cpp_plugin from the distribution's packages, without rules_proto.
-load("@rules_cc//cc:defs.bzl", "cc_library")
+load("//bazel:cc.bzl", "cc_library")
 
 _Protos = provider(fields = {"files": "depset of .proto files, transitive"})
 

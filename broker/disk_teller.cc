@@ -9,7 +9,7 @@
 namespace quorate {
 namespace {
 
-constexpr Micros kPause = std::chrono::seconds(2);
+constexpr Micros kDiskReportInterval = std::chrono::seconds(2);
 
 }  // namespace
 
@@ -37,7 +37,7 @@ void DiskTeller::OnDirectories(const std::vector<DirectoryOutline>& directories)
   }
   tell_(record.SerializeAsString(), std::exchange(closed_, closed) != closed);
   if (record.disks().empty()) return;
-  loop_->RunAfter(kPause, guard_.Wrap([this, look = looks_] {
+  loop_->RunAfter(kDiskReportInterval, guard_.Wrap([this, look = looks_] {
     if (look == looks_) Look();
   }));
 }

@@ -36,7 +36,7 @@ HttpResponse Say(const json& body, int status = 200) {
           .body = body.dump(2, ' ', false, json::error_handler_t::replace) + "\n"};
 }
 
-HttpResponse Refuse(const absl::Status& why) {
+HttpResponse ErrorResponse(const absl::Status& why) {
   const int status = absl::IsNotFound(why)             ? 404
                      : absl::IsResourceExhausted(why)  ? 409
                      : absl::IsFailedPrecondition(why) ? 409
@@ -44,7 +44,7 @@ HttpResponse Refuse(const absl::Status& why) {
   return Say({{"error", std::string(why.message())}}, status);
 }
 
-json AsJson(const RuleEntry& entry, MonoTime now) {
+json RuleAsJson(const RuleEntry& entry, MonoTime now) {
   return {{"id", entry.id},
           {"rule", entry.rule.text},
           {"struck", entry.struck},
@@ -117,9 +117,9 @@ void ChaosControl::Handle(const HttpMessage& request, HttpServer::Reply reply) {
   if (path == kRules || path.starts_with(std::string(kRules) + "/")) {
     return reply(HandleRules(request, path));
   }
-  reply(
-      Refuse(absl::NotFoundError(absl::StrFormat("there are %s, %s, %s, %s, %s and %sN/...", kRules,
-                                                 kBrokers, kClients, kVerdict, kClock, kNodes))));
+  reply(ErrorResponse(
+      absl::NotFoundError(absl::StrFormat("there are %s, %s, %s, %s, %s and %sN/...", kRules,
+                                          kBrokers, kClients, kVerdict, kClock, kNodes))));
 }
 
 HttpResponse ChaosControl::HandleRules(const HttpMessage& request, const std::string& path) {
@@ -128,17 +128,17 @@ HttpResponse ChaosControl::HandleRules(const HttpMessage& request, const std::st
   const bool all = path == kRules;
   if (request.method == "GET" && all) {
     json list = json::array();
-    for (const RuleEntry& entry : rules.List(now)) list.push_back(AsJson(entry, now));
+    for (const RuleEntry& entry : rules.List(now)) list.push_back(RuleAsJson(entry, now));
     return Say({{"schema", "quorate.chaos.rules/1"}, {"rules", list}});
   }
   if (request.method == "POST" && all) {
     const absl::StatusOr<Micros> life = LifeOf(request.target);
-    if (!life.ok()) return Refuse(life.status());
+    if (!life.ok()) return ErrorResponse(life.status());
     absl::StatusOr<Rule> rule = ParseRule(request.body);
-    if (!rule.ok()) return Refuse(rule.status());
+    if (!rule.ok()) return ErrorResponse(rule.status());
     const absl::StatusOr<int64_t> id = rules.Add(*std::move(rule), now, *life);
-    if (!id.ok()) return Refuse(id.status());
-    return Say(AsJson(rules.List(now).back(), now), 201);
+    if (!id.ok()) return ErrorResponse(id.status());
+    return Say(RuleAsJson(rules.List(now).back(), now), 201);
   }
   if (request.method == "DELETE") {
     if (all) {
@@ -147,10 +147,10 @@ HttpResponse ChaosControl::HandleRules(const HttpMessage& request, const std::st
     }
     int64_t id = 0;
     if (!absl::SimpleAtoi(path.substr(sizeof(kRules)), &id)) {
-      return Refuse(absl::InvalidArgumentError("a rule is named by its number"));
+      return ErrorResponse(absl::InvalidArgumentError("a rule is named by its number"));
     }
     const absl::Status removed = rules.Remove(id);
-    return removed.ok() ? Say(json::object()) : Refuse(removed);
+    return removed.ok() ? Say(json::object()) : ErrorResponse(removed);
   }
   return Say({{"error", request.method + " is not for " + path}}, 405);
 }
@@ -176,10 +176,10 @@ HttpResponse ChaosControl::HandleClients() {
 
 void ChaosControl::HandleVerdict(const std::string& body, HttpServer::Reply reply) {
   absl::StatusOr<std::vector<Work>> works = ParseWorks(body);
-  if (!works.ok()) return reply(Refuse(works.status()));
+  if (!works.ok()) return reply(ErrorResponse(works.status()));
   auto judge = [this, works = *std::move(works), read_at = loop_->Now(),
                 reply = std::move(reply)](const absl::StatusOr<FinalLogs>& logs) mutable {
-    if (!logs.ok()) return reply(Refuse(logs.status()));
+    if (!logs.ok()) return reply(ErrorResponse(logs.status()));
     const Evidence& evidence = proxy_->witness().evidence();
     reply({.body = VerdictJson(evidence, Judge(evidence, *logs, works, read_at), loop_->Now())});
   };
@@ -188,10 +188,10 @@ void ChaosControl::HandleVerdict(const std::string& body, HttpServer::Reply repl
 
 void ChaosControl::HandleClock(const HttpMessage& request, HttpServer::Reply reply) {
   const absl::StatusOr<Millis> by = ParseJump(QueryOf(request.target, "by"));
-  if (!by.ok()) return reply(Refuse(by.status()));
-  if (hands_.age == nullptr) return reply(Refuse(NotOurs()));
+  if (!by.ok()) return reply(ErrorResponse(by.status()));
+  if (hands_.age == nullptr) return reply(ErrorResponse(NotOurs()));
   hands_.age(*by, [this, by = *by, reply = std::move(reply)](const absl::Status& status) mutable {
-    if (!status.ok()) return reply(Refuse(status));
+    if (!status.ok()) return reply(ErrorResponse(status));
     proxy_->witness().OnFailure(
         absl::StrFormat("clock +%s", absl::FormatDuration(absl::Milliseconds(by.count()))));
     reply(Say(json::object()));
@@ -204,9 +204,10 @@ void ChaosControl::HandleNode(const HttpMessage& request, const std::string& pat
       absl::StrSplit(path.substr(std::string(kNodes).size()), '/');
   int32_t node = 0;
   if (request.method != "POST" || parts.size() != 2 || !absl::SimpleAtoi(parts[0], &node)) {
-    return reply(Refuse(absl::InvalidArgumentError("POST " + std::string(kNodes) + "2/kill")));
+    return reply(
+        ErrorResponse(absl::InvalidArgumentError("POST " + std::string(kNodes) + "2/kill")));
   }
-  if (hands_.order_node == nullptr) return reply(Refuse(NotOurs()));
+  if (hands_.order_node == nullptr) return reply(ErrorResponse(NotOurs()));
   // Who has several orders for one event tells of it by himself.
   const bool breaks = parts[1] != "start" && parts[1] != "resume" && parts[1] != "heal" &&
                       QueryOf(request.target, "quiet") != "1";
@@ -215,7 +216,7 @@ void ChaosControl::HandleNode(const HttpMessage& request, const std::string& pat
   hands_.order_node(node, parts[1], anyway,
                     [this, what, reply = std::move(reply)](const absl::Status& status) mutable {
                       if (status.ok() && !what.empty()) proxy_->witness().OnFailure(what);
-                      reply(status.ok() ? Say(json::object()) : Refuse(status));
+                      reply(status.ok() ? Say(json::object()) : ErrorResponse(status));
                     });
 }
 

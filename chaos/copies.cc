@@ -12,7 +12,7 @@
 namespace quorate::chaos {
 namespace {
 
-using Kind = CopiesFault::Kind;
+using FaultKind = CopiesFault::Kind;
 
 // A program that has no answer for so long may have given a record up, and sent it again.
 constexpr Micros kGaveUp = std::chrono::seconds(1);
@@ -82,7 +82,7 @@ Pairs PairUp(std::span<const Unit> units) {
 }
 
 using Number = std::pair<int64_t, int64_t>;  // producer and number
-Number NumberOf(const Sending& sending) { return {sending.producer, sending.number}; }
+Number SendingNumber(const Sending& sending) { return {sending.producer, sending.number}; }
 
 // Which copies can be of the same record: some libraries give a record the time of now whenever
 // they send it again, and the broker keeps the one that came first.
@@ -124,7 +124,7 @@ class Comparison {
       all.Add(*one);
       size_t unit = units.size();
       if (one->idempotent()) {
-        unit = numbered.try_emplace(NumberOf(*one), unit).first->second;
+        unit = numbered.try_emplace(SendingNumber(*one), unit).first->second;
       }
       if (unit == units.size()) units.emplace_back();
       units[unit].Add(*one);
@@ -134,13 +134,13 @@ class Comparison {
     if (all.copies > meant) {
       const bool renewed = alike.front()->idempotent() && units.size() > 1;
       report_.faults.push_back(
-          {renewed ? Kind::kRenewed : Kind::kDoubled, all.last, all.copies - meant});
+          {renewed ? FaultKind::kRenewed : FaultKind::kDoubled, all.last, all.copies - meant});
     }
     const auto acknowledged = std::count_if(units.begin(), units.end(), [this](const Unit& unit) {
       return unit.acknowledged && !unit.last->transactional && MustBeThere(unit);
     });
     const int64_t lost = std::min(acknowledged, meant) - all.copies;
-    if (lost > 0) lost_.push_back({Kind::kLost, all.last, lost});
+    if (lost > 0) lost_.push_back({FaultKind::kLost, all.last, lost});
     units_.push_back(all);
   }
 
@@ -159,7 +159,7 @@ class Comparison {
     const Sending* const last = units_.back().last;
     if (there > 1) {
       report_.faults.push_back(
-          {last->idempotent() ? Kind::kRenewed : Kind::kDoubled, last, there - 1});
+          {last->idempotent() ? FaultKind::kRenewed : FaultKind::kDoubled, last, there - 1});
     }
     if (there == 0 && !lost_.empty()) report_.faults.push_back(lost_.back());
   }
@@ -198,7 +198,8 @@ CopiesReport CompareCopies(const SentRecord& sent, const FinalLog& log,
   for (const Sending& one : sent.sendings) {
     sendings.push_back(&one);
     if (!one.idempotent()) continue;
-    kinship.Join(copy_of(one), numbered.try_emplace(NumberOf(one), copy_of(one)).first->second);
+    kinship.Join(copy_of(one),
+                 numbered.try_emplace(SendingNumber(one), copy_of(one)).first->second);
   }
   const auto head_of = [&](const Sending* one) { return kinship.HeadOf(copy_of(*one)); };
   std::stable_sort(sendings.begin(), sendings.end(),

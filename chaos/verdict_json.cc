@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "absl/status/status.h"
+#include "chaos/json_fields.h"
 #include "chaos/silence.h"
 
 namespace quorate::chaos {
@@ -93,23 +94,22 @@ std::string WorksJson(const std::vector<Work>& works) {
 absl::StatusOr<std::vector<Work>> ParseWorks(const std::string& text) {
   std::vector<Work> works;
   if (text.empty()) return works;
-  try {
-    const json parsed = json::parse(text);
-    for (const json& one : parsed.at("works")) {
-      Work& work = works.emplace_back();
-      work.results = one.at("results").get<std::string>();
-      work.by_key = one.value("by_key", true);
-      for (const json& item : one.at("items")) {
-        work.items.push_back(
-            {{item.at("topic").get<std::string>(), item.at("partition").get<int>()},
-             item.at("offset").get<int64_t>(),
-             item.at("name").get<std::string>(),
-             item.at("results").get<decltype(WorkItem::results)>()});
-      }
-    }
-  } catch (const json::exception& error) {
-    return absl::InvalidArgumentError(error.what());
-  }
+  const json parsed = json::parse(text, nullptr, /*allow_exceptions=*/false);
+  JsonFields fields(parsed);
+  fields.ReadEach("works", [&works](auto& one) {
+    Work& work = works.emplace_back();
+    one.Read("results", &work.results);
+    one.ReadOptional("by_key", &work.by_key);
+    one.ReadEach("items", [&work](auto& given) {
+      WorkItem& item = work.items.emplace_back();
+      given.Read("topic", &item.input.first);
+      given.Read("partition", &item.input.second);
+      given.Read("offset", &item.offset);
+      given.Read("name", &item.name);
+      given.Read("results", &item.results);
+    });
+  });
+  if (!fields.ok()) return absl::InvalidArgumentError(fields.error());
   return works;
 }
 

@@ -30,9 +30,9 @@ struct Writes {
   bool has_failed = false;  // one of them had no answer, or an error
 };
 
-class Judge {
+class WorkJudge {
  public:
-  Judge(const Evidence& evidence, const Work& work, Findings* findings)
+  WorkJudge(const Evidence& evidence, const Work& work, Findings* findings)
       : evidence_(evidence), work_(work), findings_(*findings) {
     const std::vector<std::string> topics = TopicsOf(work.results);
     const auto is_result = [&topics](const std::string& topic) {
@@ -329,7 +329,7 @@ std::vector<std::string> TopicsOf(const std::string& results) {
 }
 
 void JudgeWork(const Evidence& evidence, const Work& work, Findings* findings) {
-  Judge(evidence, work, findings).Run();
+  WorkJudge(evidence, work, findings).Run();
 }
 
 }  // namespace quorate::chaos

@@ -26,6 +26,11 @@
 
 namespace quorate {
 
+// Special values of request fields.
+inline constexpr int8_t kGroupKey = 0;       // FindCoordinator's key type of a consumer group
+inline constexpr int64_t kEarliest = -2;     // ListOffsets' timestamp of the log start offset
+inline constexpr int8_t kCommittedOnly = 1;  // the isolation level read_committed
+
 // One server of a bootstrap list, host:port as Kafka's clients take it: also with a protocol before
 // it, or without the port.
 std::optional<Endpoint> ParseServer(std::string_view item);

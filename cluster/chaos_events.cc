@@ -33,7 +33,6 @@ constexpr int kLookAgainMs = 50;
 constexpr int kAloneMs = 700;
 constexpr Micros kMovePatience = std::chrono::seconds(20);
 constexpr int kTransactionTimeoutMs = 60'000;
-constexpr int8_t kGroupKey = 0;
 constexpr int8_t kTransactionKey = 1;
 
 struct Order {

@@ -23,7 +23,7 @@
 namespace quorate {
 namespace {
 
-constexpr int kEndTimeoutMs = 15'000;
+constexpr int kProgramExitTimeoutMs = 15'000;
 constexpr int kSetupTimeoutMs = 600'000;
 constexpr Micros kStartPause = std::chrono::seconds(1);
 constexpr size_t kLongestLine = 1000;
@@ -192,7 +192,7 @@ void ChaosProgram::End() {
   if (!process_->running()) return;
   const pid_t group = process_->pid();
   process_->SignalAll(SIGTERM);
-  process_->WaitOrKill(kEndTimeoutMs);
+  process_->WaitOrKill(kProgramExitTimeoutMs);
   kill(-group, SIGKILL);  // what it started and left behind
 }
 

@@ -13,7 +13,7 @@
 namespace quorate {
 namespace {
 
-constexpr size_t kMostBytes = 1 << 20;
+constexpr size_t kMaxSettingsBytes = 1 << 20;
 
 // A line without a key may have a secret, so `problem` is cut before it is quoted.
 absl::Status WithoutLines(const absl::Status& problem) {
@@ -53,7 +53,7 @@ absl::StatusOr<ClientSettings> ReadClientSettings(const std::string& file) {
   ClientSettings settings;
   settings.file = file;
   if (file.empty()) return settings;
-  Q_ASSIGN_OR_RETURN(const std::string text, ReadWhole(file, kMostBytes));
+  Q_ASSIGN_OR_RETURN(const std::string text, ReadWhole(file, kMaxSettingsBytes));
   const absl::StatusOr<std::vector<Property>> entries = ParseProperties(text, file);
   if (!entries.ok()) return WithoutLines(entries.status());
   for (const Property& entry : *entries) {

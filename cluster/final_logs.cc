@@ -27,13 +27,11 @@ using chaos::FinalLogs;
 using chaos::PartitionKey;
 using kafka::KafkaError;
 
-constexpr int kTimeoutMs = 15'000;
+constexpr int kFinalReadTimeoutMs = 15'000;
 constexpr std::chrono::milliseconds kPatience(20'000);
-constexpr int kPauseMs = 200;
+constexpr int kFinalReadRetryMs = 200;
 constexpr int32_t kPieceBytes = 8 << 20;
-constexpr int64_t kEarliest = -2;
 constexpr int16_t kFetchVersion = 11;  // names topics, and takes no session
-constexpr int8_t kCommittedOnly = 1;
 
 constexpr int32_t kEach = -1;  // partition of a topic
 
@@ -42,8 +40,8 @@ absl::StatusOr<std::map<PartitionKey, std::string>> LeadersOf(
     AdminClient& client, const std::set<PartitionKey>& partitions) {
   std::set<std::string> names;
   for (const auto& [topic, index] : partitions) names.insert(topic);
-  Q_ASSIGN_OR_RETURN(const auto answer,
-                     MetadataOf(client, std::vector(names.begin(), names.end()), kTimeoutMs));
+  Q_ASSIGN_OR_RETURN(const auto answer, MetadataOf(client, std::vector(names.begin(), names.end()),
+                                                   kFinalReadTimeoutMs));
   std::map<int32_t, std::string> brokers;
   for (const auto& broker : answer.brokers) {
     brokers[broker.node_id] = Endpoint{broker.host, broker.port}.ToString();
@@ -74,7 +72,7 @@ absl::StatusOr<int64_t> StartOf(AdminClient& client, const PartitionKey& partiti
   auto& asked = topic.partitions.emplace_back();
   asked.partition_index = partition.second;
   asked.timestamp = kEarliest;
-  Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, kTimeoutMs));
+  Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, kFinalReadTimeoutMs));
   if (answer.topics.size() != 1 || answer.topics[0].partitions.size() != 1) {
     return absl::DataLossError("no answer for the partition");
   }
@@ -82,11 +80,11 @@ absl::StatusOr<int64_t> StartOf(AdminClient& client, const PartitionKey& partiti
   return answer.topics[0].partitions[0].offset;
 }
 
-using Partition = kafka::FetchResponse::PartitionData;
+using FinalPartition = kafka::FetchResponse::PartitionData;
 using TakeRecord = std::function<void(const Record&)>;
 
 // Takes the records of one answer that count; returns where to go on.
-absl::StatusOr<int64_t> Take(const Partition& answer, int64_t at, const TakeRecord& take,
+absl::StatusOr<int64_t> Take(const FinalPartition& answer, int64_t at, const TakeRecord& take,
                              bool* has_gaps) {
   auto aborted =
       answer.aborted_transactions.value_or(std::vector<kafka::FetchResponse::AbortedTransaction>());
@@ -132,12 +130,12 @@ absl::StatusOr<FinalLog> ReadOne(AdminClient& client, const PartitionKey& partit
     asked.partition = partition.second;
     asked.fetch_offset = at;
     asked.partition_max_bytes = kPieceBytes;
-    Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, kTimeoutMs, kFetchVersion));
+    Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, kFinalReadTimeoutMs, kFetchVersion));
     Q_RETURN_IF_ERROR(CheckCode(answer.error_code));
     if (answer.responses.size() != 1 || answer.responses[0].partitions.size() != 1) {
       return absl::DataLossError("no answer for the partition");
     }
-    const Partition& found = answer.responses[0].partitions[0];
+    const FinalPartition& found = answer.responses[0].partitions[0];
     Q_RETURN_IF_ERROR(CheckCode(found.error_code));
     Q_ASSIGN_OR_RETURN(const int64_t next, Take(found, at, take, &log.has_gaps));
     if (next >= found.last_stable_offset || next == at) {
@@ -156,7 +154,7 @@ class Leaders {
   absl::StatusOr<AdminClient*> At(const std::string& address) {
     std::unique_ptr<AdminClient>& client = clients_[address];
     if (client == nullptr) {
-      Q_ASSIGN_OR_RETURN(client, AdminClient::Connect(login_.At(address), kTimeoutMs));
+      Q_ASSIGN_OR_RETURN(client, AdminClient::Connect(login_.At(address), kFinalReadTimeoutMs));
     }
     return client.get();
   }
@@ -170,7 +168,7 @@ absl::Status ReadFinalLogsOnce(const ClusterAccess& access,
                                const std::set<PartitionKey>& partitions, FinalLogs* out) {
   FinalLogs& logs = *out;
   logs.clear();
-  Q_ASSIGN_OR_RETURN(const auto first, AdminClient::Connect(access, kTimeoutMs));
+  Q_ASSIGN_OR_RETURN(const auto first, AdminClient::Connect(access, kFinalReadTimeoutMs));
   Q_ASSIGN_OR_RETURN(const auto leaders, LeadersOf(*first, partitions));
   Leaders clients(access);
   for (const auto& [partition, leader] : leaders) {
@@ -194,7 +192,7 @@ absl::Status ReadRecordsOnce(
     std::vector<NamedRecord>* out) {
   std::vector<NamedRecord>& found = *out;
   found.clear();
-  Q_ASSIGN_OR_RETURN(const auto first, AdminClient::Connect(access, kTimeoutMs));
+  Q_ASSIGN_OR_RETURN(const auto first, AdminClient::Connect(access, kFinalReadTimeoutMs));
   Q_ASSIGN_OR_RETURN(const auto leaders, LeadersOf(*first, {{topic, kEach}}));
   if (leaders.empty()) return absl::NotFoundError("there is no topic " + topic);
   Leaders clients(access);
@@ -220,7 +218,7 @@ absl::Status WhileLeadersMove(std::chrono::milliseconds patience,
     // A leader that has just gone is kUnavailable, another one kAborted.
     const bool moving = absl::IsUnavailable(status) || absl::IsAborted(status);
     if (!moving || std::chrono::steady_clock::now() >= deadline) return status;
-    poll(nullptr, 0, kPauseMs);
+    poll(nullptr, 0, kFinalReadRetryMs);
   }
 }
 

@@ -16,8 +16,7 @@ namespace {
 
 using kafka::KafkaError;
 
-constexpr int kPauseMs = 100;
-constexpr int8_t kGroupKey = 0;
+constexpr int kGroupRetryMs = 100;
 constexpr int16_t kOffsetCommitByName = 9;  // later versions name topics by their ids
 
 // Whether the group has no coordinator that could answer, which is soon over.
@@ -28,7 +27,7 @@ bool IsMoving(const absl::Status& status) {
          error == KafkaError::kCoordinatorNotAvailable || error == KafkaError::kNotCoordinator;
 }
 
-absl::StatusOr<AdminClient*> CoordinatorOf(BrokerClients& clients, const std::string& group) {
+absl::StatusOr<AdminClient*> GroupCoordinatorOf(BrokerClients& clients, const std::string& group) {
   Q_ASSIGN_OR_RETURN(AdminClient* const any, clients.Any());
   kafka::FindCoordinatorRequest request;
   request.key_type = kGroupKey;
@@ -59,10 +58,10 @@ absl::Status AtCoordinator(BrokerClients& clients, const std::string& group,
   const PosixClock clock;
   const MonoTime deadline = clock.Now() + Millis(clients.timeout_ms());
   while (true) {
-    const absl::StatusOr<AdminClient*> coordinator = CoordinatorOf(clients, group);
+    const absl::StatusOr<AdminClient*> coordinator = GroupCoordinatorOf(clients, group);
     const absl::Status status = coordinator.ok() ? change(**coordinator) : coordinator.status();
     if (!IsMoving(status) || clock.Now() >= deadline) return status;
-    poll(nullptr, 0, kPauseMs);
+    poll(nullptr, 0, kGroupRetryMs);
   }
 }
 

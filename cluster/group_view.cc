@@ -22,14 +22,12 @@ namespace {
 
 using kafka::KafkaError;
 
-constexpr int64_t kEarliest = -2;
 constexpr int64_t kLatest = -1;
 constexpr int64_t kNewest = -3;  // by the records' times
 constexpr int8_t kAll = 0;
-constexpr int8_t kCommittedOnly = 1;
 constexpr int16_t kOffsetFetchByName = 9;  // later versions name topics by their ids
 constexpr char kConsumers[] = "consumer";
-constexpr char kOffsetsTopic[] = "__consumer_offsets";
+constexpr char kGroupOffsetsTopic[] = "__consumer_offsets";
 
 // The group as its coordinator describes it; nullopt: another broker coordinates it, or nobody, or
 // `is_unknown`: the coordinator has none of that name.
@@ -69,7 +67,8 @@ absl::StatusOr<std::optional<GroupView>> DescribeAt(BrokerClients& clients, int3
 // Whether there ever was one in the cluster.
 absl::StatusOr<bool> HasGroups(BrokerClients& clients) {
   Q_ASSIGN_OR_RETURN(AdminClient* const client, clients.Any());
-  Q_ASSIGN_OR_RETURN(const auto answer, MetadataOf(*client, {kOffsetsTopic}, clients.timeout_ms()));
+  Q_ASSIGN_OR_RETURN(const auto answer,
+                     MetadataOf(*client, {kGroupOffsetsTopic}, clients.timeout_ms()));
   return answer.topics.size() == 1 && answer.topics[0].error_code == 0;
 }
 

@@ -21,6 +21,7 @@
 #include "base/posix/posix_file_system.h"
 #include "base/posix/posix_random.h"
 #include "base/status_macros.h"
+#include "chaos/json_fields.h"
 #include "cluster/chaos_host.h"
 #include "cluster/child_process.h"
 #include "cluster/cluster_directory.h"
@@ -92,18 +93,16 @@ absl::StatusOr<KeptCluster> FromJson(const std::string& text) {
   const json entry = json::parse(text, nullptr, /*allow_exceptions=*/false);
   if (!entry.is_object()) return absl::DataLossError("not the entry of a cluster");
   KeptCluster cluster;
-  try {
-    cluster.name = entry.value("name", "");
-    cluster.keeper = entry.value("keeper", 0);
-    cluster.bootstrap = entry.value("bootstrap_servers", "");
-    cluster.http = entry.value("http", "");
-    cluster.chaos_url = entry.value("chaos_url", "");
-    cluster.directory = entry.value("directory", "");
-    cluster.user = entry.value("user", "");
-    cluster.temporary = entry.value("temporary", false);
-  } catch (const json::exception& error) {
-    return absl::DataLossError(error.what());
-  }
+  chaos::JsonFields fields(entry);
+  fields.ReadOptional("name", &cluster.name);
+  fields.ReadOptional("keeper", &cluster.keeper);
+  fields.ReadOptional("bootstrap_servers", &cluster.bootstrap);
+  fields.ReadOptional("http", &cluster.http);
+  fields.ReadOptional("chaos_url", &cluster.chaos_url);
+  fields.ReadOptional("directory", &cluster.directory);
+  fields.ReadOptional("user", &cluster.user);
+  fields.ReadOptional("temporary", &cluster.temporary);
+  if (!fields.ok()) return absl::DataLossError(fields.error());
   return cluster;
 }
 

@@ -17,9 +17,10 @@
 namespace quorate {
 namespace {
 
-constexpr int kEndTimeoutMs = 5000;
-constexpr Micros kStartPause = std::chrono::seconds(1);  // of a program that ends again and again
-constexpr int64_t kMostSaid = 1500;                      // bytes
+constexpr int kSweptExitTimeoutMs = 5000;
+constexpr Micros kSweptRestartDelay =
+    std::chrono::seconds(1);         // of a program that ends again and again
+constexpr int64_t kMostSaid = 1500;  // bytes
 
 }  // namespace
 
@@ -37,7 +38,7 @@ void SweptProgram::Kill() {
 
 void SweptProgram::End() {
   process_.SignalAll(SIGTERM);
-  process_.WaitOrKill(kEndTimeoutMs);
+  process_.WaitOrKill(kSweptExitTimeoutMs);
   Kill();
 }
 
@@ -59,7 +60,7 @@ absl::Status SweptProgram::OnEnd(const std::string& how) {
     director_.Note("the program " + how);
     has_finished_ = may_finish_ && how == kProgramSucceeded;
     ends_.Add(how);
-    if (ends_.count() > 1) next_start_ = clock_.Now() + kStartPause;
+    if (ends_.count() > 1) next_start_ = clock_.Now() + kSweptRestartDelay;
   }
   Dismiss(director_.TakeLeftovers(/*has_ended=*/true));
   return absl::OkStatus();

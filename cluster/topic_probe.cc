@@ -19,7 +19,7 @@ constexpr int8_t kTopicResource = 2;
 constexpr char kLimit[] = "max.message.bytes";
 // Apache Kafka's brokers answer before they have made the topic.
 constexpr std::chrono::milliseconds kCreationWait(2000);
-constexpr int kPauseMs = 50;
+constexpr int kProbeRetryMs = 50;
 
 absl::StatusOr<KafkaError> ErrorOfTopic(AdminClient& client, const std::string& topic, bool create,
                                         int timeout_ms) {
@@ -49,7 +49,7 @@ absl::Status ProbeTopic(AdminClient& client, const std::string& topic, bool crea
                                                 "that is merely named"
                                               : "there is no such topic");
     }
-    poll(nullptr, 0, kPauseMs);
+    poll(nullptr, 0, kProbeRetryMs);
   }
 }
 

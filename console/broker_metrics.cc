@@ -7,9 +7,6 @@
 namespace quorate {
 namespace {
 
-constexpr auto kGauge = MetricsText::kGauge;
-constexpr auto kCounter = MetricsText::kCounter;
-
 struct TrafficMetric {
   const char* name;  // behind kafka_server_brokertopicmetrics_
   int64_t TopicTraffic::*value;

@@ -8,9 +8,6 @@
 namespace quorate {
 namespace {
 
-constexpr auto kGauge = MetricsText::kGauge;
-constexpr auto kCounter = MetricsText::kCounter;
-
 void WriteCountsHere(const ClusterHealth& health, MetricsText* out) {
   const ClusterHealth::Counts& led = health.led_here();
   out->One("kafka_server_replicamanager_leadercount", kGauge, "Partitions that this broker leads.",

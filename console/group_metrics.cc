@@ -7,9 +7,7 @@
 namespace quorate {
 namespace {
 
-constexpr auto kGauge = MetricsText::kGauge;
-
-struct Row {
+struct GroupRow {
   std::string group;  // labels, as the next ones
   std::string topic;
   std::string partition;
@@ -24,7 +22,7 @@ struct Row {
 };
 
 template <typename Value>
-void WriteSums(const std::vector<Row>& rows, Value value, MetricsText* out) {
+void WriteSums(const std::vector<GroupRow>& rows, Value value, MetricsText* out) {
   for (size_t i = 0; i < rows.size();) {
     const std::string& topic = rows[i].topic;
     int64_t sum = 0;
@@ -38,7 +36,7 @@ void WriteSums(const std::vector<Row>& rows, Value value, MetricsText* out) {
   }
 }
 
-std::optional<int64_t> LagOf(const Row& row) {
+std::optional<int64_t> LagOf(const GroupRow& row) {
   return row.knows_lag() ? std::optional(row.lag()) : std::nullopt;
 }
 
@@ -47,7 +45,7 @@ std::optional<int64_t> LagOf(const Row& row) {
 void WriteGroups(const std::vector<GroupReading>& groups, const BehindFor& behind_for,
                  MetricsText* out) {
   if (groups.empty()) return;
-  std::vector<Row> rows;
+  std::vector<GroupRow> rows;
   out->Begin("kafka_consumergroup_members", kGauge, "Members of the group.");
   for (const GroupReading& group : groups) {
     const std::string label = Label("consumergroup", group.id);
@@ -60,7 +58,7 @@ void WriteGroups(const std::vector<GroupReading>& groups, const BehindFor& behin
     }
   }
   out->Begin("kafka_consumergroup_current_offset", kGauge, "What the group will read next.");
-  for (const Row& row : rows) {
+  for (const GroupRow& row : rows) {
     if (row.position->committed != kNoOffset) {
       out->Add(row.partition, row.position->committed.value());
     }
@@ -69,12 +67,12 @@ void WriteGroups(const std::vector<GroupReading>& groups, const BehindFor& behin
              "The same, of all partitions of the topic.");
   WriteSums(
       rows,
-      [](const Row& row) {
+      [](const GroupRow& row) {
         return std::optional(std::max<int64_t>(row.position->committed.value(), 0));
       },
       out);
   out->Begin("kafka_consumergroup_lag", kGauge, "Records that the group has not read.");
-  for (const Row& row : rows) {
+  for (const GroupRow& row : rows) {
     if (row.knows_lag()) out->Add(row.partition, row.lag());
   }
   out->Begin("kafka_consumergroup_lag_sum", kGauge, "The same, of all partitions of the topic.");
@@ -82,7 +80,7 @@ void WriteGroups(const std::vector<GroupReading>& groups, const BehindFor& behin
   out->Begin("quorate_consumergroup_lag_seconds", kGauge,
              "How long ago the oldest record was written that the group has not read; at least so "
              "long, if that was before this node began to look.");
-  for (const Row& row : rows) {
+  for (const GroupRow& row : rows) {
     if (!row.knows_lag()) continue;
     const std::optional<Micros> behind = behind_for(*row.position);
     if (!behind.has_value()) continue;

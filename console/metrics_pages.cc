@@ -5,13 +5,6 @@
 #include "console/metric_groups.h"
 
 namespace quorate {
-namespace {
-
-constexpr auto kGauge = MetricsText::kGauge;
-
-double Seconds(Micros time) { return std::chrono::duration<double>(time).count(); }
-
-}  // namespace
 
 void MetricsPages::AddTo(Router* router) {
   const auto add = [this, router](const char* path, bool whole) {
@@ -84,14 +77,15 @@ void MetricsPages::WriteNode(const ProcessReading& process, MetricsText* out) co
   out->Begin("quorate_build_info", kGauge, "The version, as a label.");
   out->Add(Label("version", env_.version), 1);
   out->OneReal("quorate_uptime_seconds", kGauge, "For how long the node has been up.",
-               Seconds(env_.clock->Now() - born_));
+               InSeconds(env_.clock->Now() - born_));
 }
 
 void MetricsPages::WriteLogRates(const QuorumReading& quorum, MetricsText* out) {
   const LogMark now{env_.clock->Now(), quorum.term, quorum.log_end, quorum.commits};
   const std::optional<LogMark> before = std::exchange(mark_, now);
   if (!before.has_value() || before->term != now.term || before->time >= now.time) return;
-  const double rate = static_cast<double>(now.end - before->end) / Seconds(now.time - before->time);
+  const double rate =
+      static_cast<double>(now.end - before->end) / InSeconds(now.time - before->time);
   const bool leads = quorum.leader == env_.self;
   out->OneReal("kafka_server_raftmetrics_append_records_rate", kGauge,
                "Records per second that this node added to the metadata log as active controller, "
@@ -112,7 +106,7 @@ void MetricsPages::WriteLogRates(const QuorumReading& quorum, MetricsText* out) 
 
 void MetricsPages::WriteIdle(const ProcessReading& process, const Window<Counted>::Moment& before,
                              MetricsText* out) const {
-  const double passed = Seconds(env_.clock->Now() - before.time);
+  const double passed = InSeconds(env_.clock->Now() - before.time);
   if (passed <= 0) return;
   const double busy = (process.data_loop_cpu_seconds - before.counted.data_loop_cpu) / passed;
   const double idle = std::clamp(1 - busy, 0.0, 1.0);

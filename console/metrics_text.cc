@@ -22,8 +22,6 @@ void Append(Number value, std::string* out) {
 constexpr int kFirstBucket = 4;
 constexpr int kLastBucket = 25;
 
-double Seconds(Micros time) { return std::chrono::duration<double>(time).count(); }
-
 }  // namespace
 
 std::string Label(std::string_view name, std::string_view value) {
@@ -83,7 +81,7 @@ void MetricsText::AddTimes(const TimeHistogram& times) {
   BeginLine("_bucket", "le=\"+Inf\"");
   Append(times.count(), &text_);
   BeginLine("_sum", "");
-  Append(Seconds(times.sum()), &text_);
+  Append(InSeconds(times.sum()), &text_);
   BeginLine("_count", "");
   Append(times.count(), &text_);
 }

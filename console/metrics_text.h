@@ -12,6 +12,7 @@
 // A value.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -61,5 +62,11 @@ class MetricsText {
   std::string name_;        // of the metric begun last
   std::string with_brace_;  // how its lines with labels begin
 };
+
+inline constexpr auto kCounter = MetricsText::kCounter;
+inline constexpr auto kGauge = MetricsText::kGauge;
+
+// Prometheus expects every duration in seconds.
+inline double InSeconds(Micros time) { return std::chrono::duration<double>(time).count(); }
 
 }  // namespace quorate

@@ -2,12 +2,6 @@
 #include "console/metric_groups.h"
 
 namespace quorate {
-namespace {
-
-constexpr auto kGauge = MetricsText::kGauge;
-constexpr auto kCounter = MetricsText::kCounter;
-
-}  // namespace
 
 void WriteProcess(const ProcessReading& process, MetricsText* out) {
   out->OneReal("process_cpu_seconds_total", kCounter,

@@ -28,7 +28,7 @@ bool IsVoid(const MetadataImage& image, const Uuid& topic) {
   return image.FindTopic(topic) == nullptr && !IsDeletedTopic(image, topic);
 }
 
-void Put(const pb::OwedMarkerRecord& marker, bool gone, ChangeSet* changes) {
+void PutOwedMarker(const pb::OwedMarkerRecord& marker, bool gone, ChangeSet* changes) {
   pb::MetadataRecord record;
   *record.mutable_owed_marker() = marker;
   record.mutable_owed_marker()->set_gone(gone);
@@ -53,7 +53,7 @@ void NoteOwedMarkers(const pb::OweMarkersRequest& request, ChangeSet* changes) {
         IsOwed(changes->image(), marker.owed())) {
       continue;
     }
-    Put(marker.owed(), /*gone=*/false, changes);
+    PutOwedMarker(marker.owed(), /*gone=*/false, changes);
   }
 }
 
@@ -62,7 +62,7 @@ void ForgetWrittenMarkers(const pb::SettleMarkersRequest& request, ChangeSet* ch
     if (KeyOfMarker(marker.owed()).empty() || !IsOwed(changes->image(), marker.owed())) continue;
     const PartitionState* const state = changes->image().FindPartition(PartitionOf(marker.owed()));
     if (state == nullptr || state->leader_epoch.value() != marker.leader_epoch()) continue;
-    Put(marker.owed(), /*gone=*/true, changes);
+    PutOwedMarker(marker.owed(), /*gone=*/true, changes);
   }
 }
 
@@ -76,7 +76,8 @@ void ForgetVoidMarkers(ChangeSet* changes) {
   const MetadataImage image = changes->image();
   for (const Uuid& topic : TopicsWithOwedMarkers(image)) {
     if (!IsVoid(image, topic)) continue;
-    for (const auto& marker : MarkersOwedTo(image, topic)) Put(marker, /*gone=*/true, changes);
+    for (const auto& marker : MarkersOwedTo(image, topic))
+      PutOwedMarker(marker, /*gone=*/true, changes);
   }
 }
 

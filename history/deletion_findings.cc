@@ -16,7 +16,6 @@ namespace {
 using Weight = WhyFinding::Weight;
 
 // A setting that somebody changed within this time may not do what was meant.
-constexpr WallMillis kDayMs = 24 * 60 * 60 * 1000;
 constexpr std::string_view kDeletingKeys[] = {"retention.ms", "retention.bytes", "cleanup.policy"};
 
 }  // namespace

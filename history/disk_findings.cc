@@ -8,7 +8,6 @@
 namespace quorate {
 namespace {
 
-constexpr int64_t kDayMs = 24 * 60 * 60 * 1000;
 // Of a disk, percent: below the first producers are about to be refused.
 constexpr int64_t kFullPercent = 5;
 // Less than this tells little of how fast a partition grows.

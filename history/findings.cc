@@ -17,7 +17,7 @@ namespace {
 
 using Weight = WhyFinding::Weight;
 
-constexpr size_t kMostNames = 4;
+constexpr size_t kMaxNamesInFinding = 4;
 
 std::string Ids(const std::vector<NodeId>& ids) {
   return absl::StrJoin(ids, ", ", absl::StreamFormatter());
@@ -141,7 +141,7 @@ WhyFinding FindingOf(const std::vector<const PartitionTrouble*>& alike, const Ab
   return finding;
 }
 
-WhyFindings BrokersIn(const Troubles& troubles) {
+WhyFindings BrokerFindings(const Troubles& troubles) {
   WhyFindings findings;
   for (const BrokerTrouble& broker : troubles.brokers) {
     WhyFinding finding;
@@ -198,7 +198,7 @@ WhyFinding NoController(std::string because) {
 }
 
 std::string SomeOf(const std::vector<std::string>& names) {
-  const size_t shown = std::min(names.size(), kMostNames);
+  const size_t shown = std::min(names.size(), kMaxNamesInFinding);
   std::string text =
       absl::StrJoin(names.begin(), names.begin() + static_cast<int64_t>(shown), ", ");
   if (shown < names.size()) text += absl::StrFormat(" and %d more", names.size() - shown);
@@ -232,7 +232,7 @@ WhyFindings FindingsIn(const Troubles& troubles, const std::string& topic) {
     alike.culprit = culprit;
   }
   WhyFindings findings;
-  if (topic.empty()) findings = BrokersIn(troubles);  // mostly the reason of what follows
+  if (topic.empty()) findings = BrokerFindings(troubles);  // mostly the reason of what follows
   for (const auto& [key, alike] : all_alike) {
     findings.push_back(FindingOf(alike.partitions, alike.absent, troubles.partition_count));
     if (alike.culprit == nullptr) continue;

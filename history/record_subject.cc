@@ -68,7 +68,7 @@ void AddReplicas(const pb::PartitionChangeRecord& record, std::set<int32_t>* to)
   if (record.has_leader() && record.leader() >= 0) to->insert(record.leader());
 }
 
-StatePath ConfigPath(const pb::ConfigRecord& record) {
+StatePath ConfigRecordPath(const pb::ConfigRecord& record) {
   const std::string& name = record.resource_name();
   return StatePath({"configs",
                     record.resource_type() == pb::ConfigRecord::TOPIC ? "topics" : "brokers",
@@ -159,7 +159,7 @@ RecordNames::Named RecordNames::NamesIn(std::string_view bytes) const {
       partition(record.partition_change());
       break;
     case Record::kConfig:
-      path = ConfigPath(record.config()).parts();
+      path = ConfigRecordPath(record.config()).parts();
       break;
     case Record::kProducerIds:
       path = {"producer_ids"};

@@ -20,7 +20,7 @@ namespace {
 using Fields = std::vector<PartField>;
 using google::protobuf::FieldDescriptor;
 
-std::string Ids(const std::vector<Uuid>& list) {
+std::string DirectoryIdsText(const std::vector<Uuid>& list) {
   return absl::StrJoin(list, ",", [](std::string* out, const Uuid& id) {
     out->append(id.is_zero() ? "?" : id.ToString());
   });
@@ -60,7 +60,7 @@ Fields FieldsOf(const PartitionState& state) {
       {"partition_epoch", "partition epoch", int64_t{state.partition_epoch.value()}, true}};
   // Clusters of one disk a broker have nothing to tell here.
   if (!state.directories.empty()) {
-    fields.push_back({"directories", "in", Ids(state.directories), /*minor=*/true});
+    fields.push_back({"directories", "in", DirectoryIdsText(state.directories), /*minor=*/true});
   }
   if (!state.move.empty()) {
     fields.push_back({"adding", "coming", NumbersOf(state.move.adding), state.move.adding.empty()});
@@ -83,9 +83,9 @@ Fields FieldsOf(const BrokerImage& broker) {
       {"min_insync_replicas", "min.insync.replicas", int64_t{broker.min_insync_replicas}, true},
       {"broker_epoch", "registered by record", broker.epoch.value(), /*minor=*/true},
       {"incarnation_id", "incarnation", broker.incarnation.ToString(), /*minor=*/true},
-      {"log_directory_ids", "directories", Ids(broker.log_directories), true}};
+      {"log_directory_ids", "directories", DirectoryIdsText(broker.log_directories), true}};
   if (!broker.failed_directories.empty()) {
-    fields.push_back({"failed_directories", "failed", Ids(broker.failed_directories)});
+    fields.push_back({"failed_directories", "failed", DirectoryIdsText(broker.failed_directories)});
   }
   return fields;
 }

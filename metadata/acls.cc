@@ -11,7 +11,7 @@
 namespace quorate {
 namespace {
 
-constexpr int kKind = pb::MetadataRecord::kAcl;
+constexpr int kAclKind = pb::MetadataRecord::kAcl;
 
 // Of an entry in an image, which KeyOfAcl had a name for.
 Acl AclOfEntry(const std::string& bytes) {
@@ -67,16 +67,16 @@ pb::MetadataRecord RecordOf(const Acl& acl, bool gone) {
 
 std::vector<Acl> AclsIn(const MetadataImage& image) {
   std::vector<Acl> acls;
-  for (auto it = image.entries().LowerBound(EntryKey{kKind, ""});
-       it != image.entries().end() && it->first.kind == kKind; ++it) {
+  for (auto it = image.entries().LowerBound(EntryKey{kAclKind, ""});
+       it != image.entries().end() && it->first.kind == kAclKind; ++it) {
     acls.push_back(AclOfEntry(it->second));
   }
   return acls;
 }
 
 void FollowAcls(const MetadataImage& image, const MetadataDelta& delta, AclIndex* index) {
-  for (auto it = delta.entries.lower_bound(EntryKey{kKind, ""});
-       it != delta.entries.end() && it->kind == kKind; ++it) {
+  for (auto it = delta.entries.lower_bound(EntryKey{kAclKind, ""});
+       it != delta.entries.end() && it->kind == kAclKind; ++it) {
     if (const std::string* now = image.entries().Find(*it)) {
       index->Add(AclOfEntry(*now));
     } else if (const std::string* before = delta.previous->entries().Find(*it)) {

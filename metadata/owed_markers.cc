@@ -6,7 +6,7 @@
 namespace quorate {
 namespace {
 
-constexpr int kKind = pb::MetadataRecord::kOwedMarker;
+constexpr int kOwedMarkerKind = pb::MetadataRecord::kOwedMarker;
 
 std::string KeyOf(const Uuid& topic, int32_t partition, int64_t producer) {
   return absl::StrFormat("%s %d %d", topic.ToString(), partition, producer);
@@ -14,16 +14,17 @@ std::string KeyOf(const Uuid& topic, int32_t partition, int64_t producer) {
 
 // The first entry whose name is `name` or a later one; the end if this kind has none.
 auto First(const MetadataImage& image, const std::string& name) {
-  const auto found = image.entries().LowerBound(EntryKey{kKind, name});
+  const auto found = image.entries().LowerBound(EntryKey{kOwedMarkerKind, name});
   const auto end = image.entries().end();
-  return found != end && found->first.kind == kKind ? found : end;
+  return found != end && found->first.kind == kOwedMarkerKind ? found : end;
 }
 
 template <typename Visit>
 void ForEachOf(const MetadataImage& image, const Uuid& topic, Visit visit) {
   const std::string prefix = topic.ToString() + " ";
   for (auto it = First(image, prefix);
-       it != image.entries().end() && it->first.kind == kKind && it->first.name.starts_with(prefix);
+       it != image.entries().end() && it->first.kind == kOwedMarkerKind &&
+       it->first.name.starts_with(prefix);
        ++it) {
     visit(it->second);
   }
@@ -39,8 +40,8 @@ std::string KeyOfMarker(const pb::OwedMarkerRecord& marker) {
 bool IsMarkerOwed(const MetadataImage& image, const TopicPartition& partition,
                   ProducerId producer) {
   if (First(image, "") == image.entries().end()) return false;  // asked for each batch
-  return image.entries().contains(
-      EntryKey{kKind, KeyOf(partition.topic_id, partition.partition.value(), producer.value())});
+  return image.entries().contains(EntryKey{
+      kOwedMarkerKind, KeyOf(partition.topic_id, partition.partition.value(), producer.value())});
 }
 
 std::vector<Uuid> TopicsWithOwedMarkers(const MetadataImage& image) {

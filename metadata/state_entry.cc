@@ -7,14 +7,14 @@ namespace {
 
 // Appends fields so that no two sequences of fields give the same bytes: numbers have a fixed
 // width, strings and lists their length in front.
-class Writer {
+class EntryWriter {
  public:
-  explicit Writer(char kind) {
+  explicit EntryWriter(char kind) {
     out_.reserve(256);
     out_.push_back(kind);
   }
 
-  Writer& Number(int64_t value) {
+  EntryWriter& Number(int64_t value) {
     char bytes[8];
     for (int i = 0; i < 8; ++i) {
       bytes[i] = static_cast<char>(static_cast<uint64_t>(value) >> (8 * i));
@@ -22,21 +22,21 @@ class Writer {
     out_.append(bytes, sizeof(bytes));
     return *this;
   }
-  Writer& Text(std::string_view text) {
+  EntryWriter& Text(std::string_view text) {
     Number(static_cast<int64_t>(text.size()));
     out_.append(text);
     return *this;
   }
-  Writer& Id(const Uuid& id) {
+  EntryWriter& Id(const Uuid& id) {
     out_.append(reinterpret_cast<const char*>(id.bytes().data()), id.bytes().size());
     return *this;
   }
-  Writer& Replicas(const ReplicaList& list) {
+  EntryWriter& Replicas(const ReplicaList& list) {
     Number(static_cast<int64_t>(list.size()));
     for (NodeId id : list) Number(id.value());
     return *this;
   }
-  Writer& Listener(const BrokerListener& listener) {
+  EntryWriter& Listener(const BrokerListener& listener) {
     return Text(listener.name)
         .Text(listener.host)
         .Number(listener.port)
@@ -51,7 +51,7 @@ class Writer {
 }  // namespace
 
 std::string StateEntry(const BrokerImage& broker) {
-  Writer out('b');
+  EntryWriter out('b');
   out.Number(broker.id.value()).Id(broker.incarnation).Number(broker.epoch.value());
   out.Number(static_cast<int64_t>(broker.listeners.size()));
   for (const BrokerListener& listener : broker.listeners) out.Listener(listener);
@@ -68,11 +68,11 @@ std::string StateEntry(const BrokerImage& broker) {
 }
 
 std::string StateEntry(const TopicImage& topic) {
-  return Writer('t').Id(topic.id).Text(topic.name).Take();
+  return EntryWriter('t').Id(topic.id).Text(topic.name).Take();
 }
 
 std::string StateEntry(const Uuid& topic, PartitionIndex index, const PartitionState& state) {
-  Writer out('p');
+  EntryWriter out('p');
   out.Id(topic)
       .Number(index.value())
       .Replicas(state.replicas)
@@ -92,7 +92,7 @@ std::string StateEntry(const Uuid& topic, PartitionIndex index, const PartitionS
 
 std::string StateEntry(const ConfigResource& resource, std::string_view key,
                        std::string_view value) {
-  return Writer('c')
+  return EntryWriter('c')
       .Number(static_cast<int64_t>(resource.type))
       .Text(resource.name)
       .Text(key)
@@ -100,10 +100,12 @@ std::string StateEntry(const ConfigResource& resource, std::string_view key,
       .Take();
 }
 
-std::string ProducerIdsEntry(ProducerId next) { return Writer('i').Number(next.value()).Take(); }
+std::string ProducerIdsEntry(ProducerId next) {
+  return EntryWriter('i').Number(next.value()).Take();
+}
 
 std::string StateEntry(const EntryKey& key, std::string_view record) {
-  return Writer('e').Number(key.kind).Text(key.name).Text(record).Take();
+  return EntryWriter('e').Number(key.kind).Text(key.name).Text(record).Take();
 }
 
 StateHash ComputeHash(const MetadataImage& image) {

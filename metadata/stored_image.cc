@@ -39,7 +39,7 @@ std::string PartitionKey(const Uuid& topic, PartitionIndex index) {
   AppendBe32(&key, index.value());
   return key;
 }
-std::string ConfigKey(const ConfigResource& resource, std::string_view key) {
+std::string StoredConfigKey(const ConfigResource& resource, std::string_view key) {
   std::string out = "E";
   out.push_back(static_cast<char>(resource.type));
   AppendBe16(&out, static_cast<int16_t>(resource.name.size()));
@@ -120,12 +120,12 @@ class ChangeWriter {
   // `old`: what is stored of it, may be null.
   void Configs(const ConfigResource& resource, const ConfigMap* old) {
     if (old != nullptr) {
-      for (const auto& [key, value] : *old) batch_.Delete(ConfigKey(resource, key));
+      for (const auto& [key, value] : *old) batch_.Delete(StoredConfigKey(resource, key));
     }
     const ConfigMap* configs = to_.configs().Find(resource);
     if (configs == nullptr) return;
     for (const auto& [key, value] : *configs) {
-      batch_.Put(ConfigKey(resource, key),
+      batch_.Put(StoredConfigKey(resource, key),
                  Framed({RecordOf(resource, key, value).SerializeAsString()}));
     }
   }

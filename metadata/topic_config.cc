@@ -108,7 +108,7 @@ std::string Joined(const std::vector<std::string_view>& words) {
 }
 
 // What a value of `unit` times the topic's may be.
-std::string Allowed(const TopicConfigRule& rule, int64_t unit) {
+std::string AllowedValues(const TopicConfigRule& rule, int64_t unit) {
   switch (rule.key.type) {
     case ConfigType::kBoolean:
       if (rule.refused.empty()) return "true or false";
@@ -141,7 +141,7 @@ absl::Status ValidateByRule(const TopicConfigRule& rule, std::string_view value)
   if (IsValid(rule, value)) return absl::OkStatus();
   return absl::InvalidArgumentError(absl::StrFormat("Invalid value '%s' for configuration %s: %s",
                                                     value, rule.key.name,
-                                                    "it must be " + Allowed(rule, 1)));
+                                                    "it must be " + AllowedValues(rule, 1)));
 }
 
 std::string Canonical(const TopicConfigRule& rule, std::string_view value) {
@@ -223,7 +223,7 @@ absl::Status ValidateBrokerSynonym(const TopicConfigKey& key, const BrokerSynony
                                    std::string_view value) {
   const TopicConfigRule& rule = *FindTopicConfigRule(key.name);
   if (FromBroker(rule, synonym, value)) return absl::OkStatus();
-  return absl::InvalidArgumentError(Allowed(rule, synonym.unit));
+  return absl::InvalidArgumentError(AllowedValues(rule, synonym.unit));
 }
 
 absl::Status ValidateTopicConfigOf(std::string_view topic, std::string_view name,

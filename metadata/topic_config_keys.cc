@@ -12,7 +12,7 @@ using enum ConfigType;
 constexpr std::string_view kNoTiers = "there is no tiered storage: all segments are local";
 constexpr std::string_view kNoShareGroups = "share groups are not served yet";
 
-constexpr WordField<TopicConfig> kCleanupPolicy = {
+constexpr WordField<TopicConfig> kCleanupPolicyField = {
     kList,
     [](const TopicConfig& config) {
       std::string policy = config.cleanup_compact ? "compact" : "";
@@ -72,7 +72,7 @@ constexpr TopicSetting kSettings[] = {
      .broker_key = "log.cleanup.policy",
      .text = "What happens to old data: 'delete' drops whole segments by age and size, 'compact' "
              "keeps the last record of each key; both may be given; without any, all data stays.",
-     .field = kCleanupPolicy,
+     .field = kCleanupPolicyField,
      .words = "compact,delete",
      .may_be_empty = true},
     {"compression.gzip.level", "compression.gzip.level",

@@ -8,7 +8,7 @@
 namespace quorate {
 namespace {
 
-class EventJournalTest : public testing::Test {
+class EventJournalTest : public ::testing::Test {
  protected:
   EventJournalTest() { EXPECT_TRUE(files_.CreateDirectories("d").ok()); }
 

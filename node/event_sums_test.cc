@@ -25,7 +25,7 @@ pb::NodeEvent Slow(const std::string& directory, int64_t took_ms) {
   return event;
 }
 
-class EventSumsTest : public testing::Test {
+class EventSumsTest : public ::testing::Test {
  protected:
   // "client count/total", or "directory longest" of what came since the last call.
   std::string Heard() {

@@ -19,7 +19,7 @@ pb::Refusal::Fault FaultOf(ConnectionFault fault) {
   return static_cast<pb::Refusal::Fault>(static_cast<int>(fault) + 1);
 }
 
-pb::NodeEvent ToNodeEvent(const Refusal& refusal) {
+pb::NodeEvent IncidentEvent(const Refusal& refusal) {
   pb::NodeEvent event;
   pb::Refusal& out = *event.mutable_refusal();
   out.set_client_id(Short(refusal.client_id));
@@ -51,7 +51,7 @@ Incidents::Incidents(FileSystem* files, EventLoop* loop, const std::string& plac
       journal_(files, &loop->clock(), place, EventJournal::kIncidents),
       sums_(loop, [this](pb::NodeEvent event) { journal_.Note(std::move(event)); }) {}
 
-void Incidents::OnRefusal(const Refusal& refusal) { sums_.Add(ToNodeEvent(refusal)); }
+void Incidents::OnRefusal(const Refusal& refusal) { sums_.Add(IncidentEvent(refusal)); }
 
 void Incidents::OnSlowSync(const std::string& path, Micros took) {
   // One may lie in another.

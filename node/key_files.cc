@@ -27,7 +27,8 @@ constexpr Source kOwn = {"ssl.keystore.location", "ssl.keystore.password", "ssl.
 constexpr Source kTrusted = {"ssl.truststore.location", "ssl.truststore.password",
                              "ssl.truststore.certificates", ""};
 
-absl::Status Explain(const ServerConfig& config, std::string_view key, const absl::Status& status) {
+absl::Status KeyFileError(const ServerConfig& config, std::string_view key,
+                          const absl::Status& status) {
   return config.ErrorAt(key, std::string(status.message()));
 }
 
@@ -66,7 +67,7 @@ absl::Status CheckDate(const Certificate& certificate, int64_t now_ms) {
       absl::StrFormat("the certificate of %s has expired", view.subject));
 }
 
-absl::Status CheckOwner(const Certificate& certificate, NodeId node) {
+absl::Status CheckCertificateOwner(const Certificate& certificate, NodeId node) {
   const NodeId named = NodeIn(ViewOf(certificate).uris);
   if (named == node) return absl::OkStatus();
   return absl::InvalidArgumentError(
@@ -79,7 +80,7 @@ absl::Status CheckOwner(const Certificate& certificate, NodeId node) {
 
 absl::Status ExplainSetting(const ServerConfig& config, const std::string& listener,
                             std::string_view key, const absl::Status& status) {
-  return Explain(config, config.KeyFor(listener, key), status);
+  return KeyFileError(config, config.KeyFor(listener, key), status);
 }
 
 absl::StatusOr<TlsKeys> ReadKeysOfListener(const ServerConfig& config, FileSystem& files,
@@ -110,16 +111,16 @@ absl::StatusOr<TlsKeys> ReadKeysOfNode(const ServerConfig& config, FileSystem& f
   constexpr std::string_view kKey = "quorate.node.keystore.location";
   constexpr std::string_view kAuthority = "quorate.node.truststore.location";
   const absl::StatusOr<KeyStore> own = ReadFile(files, config.Text(kKey), {});
-  if (!own.ok()) return Explain(config, kKey, own.status());
+  if (!own.ok()) return KeyFileError(config, kKey, own.status());
   const absl::StatusOr<KeyEntry> entry = KeyOf(*own);
-  if (!entry.ok()) return Explain(config, kKey, entry.status());
-  absl::Status usable = CheckOwner(entry->chain.front(), config.node_id);
+  if (!entry.ok()) return KeyFileError(config, kKey, entry.status());
+  absl::Status usable = CheckCertificateOwner(entry->chain.front(), config.node_id);
   usable.Update(CheckDate(entry->chain.front(), now_ms));
-  if (!usable.ok()) return Explain(config, kKey, usable);
+  if (!usable.ok()) return KeyFileError(config, kKey, usable);
   const absl::StatusOr<KeyStore> others = ReadFile(files, config.Text(kAuthority), {});
-  if (!others.ok()) return Explain(config, kAuthority, others.status());
+  if (!others.ok()) return KeyFileError(config, kAuthority, others.status());
   absl::StatusOr<std::vector<Certificate>> trusted = TrustedIn(*others);
-  if (!trusted.ok()) return Explain(config, kAuthority, trusted.status());
+  if (!trusted.ok()) return KeyFileError(config, kAuthority, trusted.status());
   return TlsKeys{entry->key, entry->chain, *std::move(trusted)};
 }
 

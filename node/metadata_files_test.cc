@@ -13,7 +13,7 @@ namespace {
 constexpr char kLog[] = "data/__cluster_metadata-0";
 constexpr char kSegment[] = "00000000000000000000.log";
 
-class MetadataFilesTest : public testing::Test {
+class MetadataFilesTest : public ::testing::Test {
  protected:
   void Write(const std::string& name, const std::string& contents) {
     ASSERT_TRUE(files_.CreateDirectories(kLog).ok());

@@ -15,14 +15,14 @@ namespace quorate {
 namespace {
 
 using std::chrono::hours;
-using testing::ElementsAre;
-using testing::HasSubstr;
-using testing::IsEmpty;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
 
 constexpr int64_t kNow = 1'800'000'000'000;
 constexpr int64_t kYearMs = 365LL * 24 * 3600 * 1000;
 
-class NodeCertificatesTest : public testing::Test {
+class NodeCertificatesTest : public ::testing::Test {
  protected:
   NodeCertificatesTest() {
     Write("/server.pem", ServerPem("server", {"localhost"}));

@@ -39,7 +39,7 @@ class Listener {
 
 TEST(ServiceManagerTest, HearsAtAPath) {
   // A socket's whole path has to be short, which that of the directory may not be.
-  ASSERT_EQ(chdir(testing::TempDir().c_str()), 0);
+  ASSERT_EQ(chdir(::testing::TempDir().c_str()), 0);
   const std::string path = "./notify";
   unlink(path.c_str());
   const Listener listener(path);

@@ -4,7 +4,7 @@
 // node of the same file. A topic's setting does something if another value of it changes what
 // partitions or elections work with. One that does nothing has to say why, and must do nothing.
 //
-// To write the page anew: QUORATE_REWRITE=<root of the sources> settings_test
+// To write the page anew: QUORATE_REWRITE=<root of the sources> bazel-bin/node/tests
 #include <cstdlib>
 #include <fstream>
 #include <set>
@@ -349,7 +349,7 @@ TEST(SettingsPageTest, ItListsThemAsTheyAre) {
   std::stringstream text;
   text << file.rdbuf();
   EXPECT_TRUE(text.str() == page) << kPage << " is stale: QUORATE_REWRITE=$PWD "
-                                  << "bazel-bin/node/settings_test writes it anew";
+                                  << "bazel-bin/node/tests writes it anew";
 }
 
 }  // namespace

@@ -17,7 +17,7 @@ namespace quorate {
 namespace {
 
 constexpr std::string_view kSuffix = ".checkpoint";
-constexpr int kVersion = 1;
+constexpr int kSnapshotVersion = 1;
 constexpr size_t kReadChunk = 1 << 18;
 
 std::optional<int64_t> ParseDigits(std::string_view text) {
@@ -90,10 +90,10 @@ absl::Status FileReader::TakeHeader(const MetadataBatch& batch, ControlRecordTyp
   if (type != ControlRecordType::kSnapshotHeader || !in.ParseFromString(batch.records[0])) {
     return Damage(position, "the file does not begin with a snapshot header");
   }
-  if (in.version() != kVersion) {
+  if (in.version() != kSnapshotVersion) {
     return Damage(position, absl::StrFormat("version %d of the format is not known to this "
                                             "program, which writes version %d",
-                                            in.version(), kVersion));
+                                            in.version(), kSnapshotVersion));
   }
   if (in.end_index() != id_.end.value() || in.term() != id_.term.value()) {
     return Damage(position,
@@ -153,7 +153,7 @@ absl::StatusOr<std::unique_ptr<SnapshotWriter>> SnapshotWriter::Create(
   Q_ASSIGN_OR_RETURN(std::shared_ptr<File> file, file_system->Open(path, OpenMode::kCreateFresh));
   auto writer = std::unique_ptr<SnapshotWriter>(new SnapshotWriter(std::move(file), header));
   pb::SnapshotHeader out;
-  out.set_version(kVersion);
+  out.set_version(kSnapshotVersion);
   out.set_end_index(header.id.end.value());
   out.set_term(header.id.term.value());
   out.set_append_time_ms(header.append_time);

@@ -165,7 +165,7 @@ std::string ReportOf(const RunnerOptions& options, uint64_t seed) {
 }
 
 // Ends a report.
-constexpr char kEnd = '\0';
+constexpr char kReportEnd = '\0';
 
 // Runs what comes through `seeds` until there is no more.
 [[noreturn]] void RunChild(const RunnerOptions& options, int seeds, int reports) {
@@ -178,7 +178,7 @@ constexpr char kEnd = '\0';
   ListenForDeath(reports);
   uint64_t seed = 0;
   while (read(seeds, &seed, sizeof(seed)) == sizeof(seed)) {
-    const std::string report = ReportOf(options, seed) + kEnd;
+    const std::string report = ReportOf(options, seed) + kReportEnd;
     size_t written = 0;
     while (written < report.size()) {
       const ssize_t count = write(reports, report.data() + written, report.size() - written);
@@ -240,7 +240,7 @@ std::optional<SeedReport> SeedWorker::Read() {
   const ssize_t count = read(reports_, buffer, sizeof(buffer));
   if (count > 0) {
     output_.append(buffer, static_cast<size_t>(count));
-    if (output_.back() != kEnd) return std::nullopt;
+    if (output_.back() != kReportEnd) return std::nullopt;
     output_.pop_back();
     return Take();
   }

@@ -20,6 +20,9 @@
 
 namespace quorate {
 
+// The size in bytes of each read when a segment is scanned for a batch.
+inline constexpr size_t kScanChunk = 64 << 10;
+
 class BatchReader {
  public:
   enum class Found {

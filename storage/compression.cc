@@ -14,7 +14,6 @@ namespace quorate {
 namespace {
 
 constexpr size_t kChunk = 64 << 10;
-constexpr std::string_view kXerialMagic("\x82SNAPPY\0", 8);
 constexpr size_t kXerialBlockBytes = 32 << 10;
 
 class PlainCopy final : public Compressor {

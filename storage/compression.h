@@ -19,6 +19,9 @@
 
 namespace quorate {
 
+// The first bytes of a snappy stream in xerial framing.
+inline constexpr std::string_view kXerialMagic("\x82SNAPPY\0", 8);
+
 // Compresses one stream. Thread-compatible.
 class Compressor {
  public:

@@ -15,7 +15,6 @@ namespace quorate {
 namespace {
 
 constexpr size_t kPiece = 64 << 10;
-constexpr std::string_view kXerialMagic("\x82SNAPPY\0", 8);
 constexpr size_t kXerialHeaderBytes = 16;  // magic, version i32, compatible version i32
 
 absl::Status Broken(const char* codec, const char* what) {

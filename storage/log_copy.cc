@@ -16,7 +16,7 @@ namespace quorate {
 namespace {
 
 constexpr int64_t kPieceBytes = 1 << 20;
-constexpr const char* kCompanions[] = {".index", ".timeindex", ".txnindex", ".snapshot"};
+constexpr const char* kCopiedCompanions[] = {".index", ".timeindex", ".txnindex", ".snapshot"};
 
 // The offset in the name of a segment or of a file that belongs to one.
 std::optional<Offset> BaseOf(const std::string& name) {
@@ -109,7 +109,7 @@ absl::StatusOr<LogCopy::Progress> LogCopy::Step(const std::map<Offset, int64_t>&
     progress.left += std::abs(size - held());
     const auto next = segments.upper_bound(base);
     if (progress.left > 0 || next == segments.end() || next->first >= flushed) continue;
-    for (const char* suffix : kCompanions) {
+    for (const char* suffix : kCopiedCompanions) {
       const auto copied = Renew(SegmentFileName(base, suffix));
       if (!copied.ok() && !absl::IsNotFound(copied.status())) return copied.status();
       progress.copied += copied.value_or(0);

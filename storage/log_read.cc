@@ -16,7 +16,6 @@ namespace {
 
 // Sealed segments whose files and indexes stay open for readers.
 constexpr size_t kSealedKeptOpen = 4;
-constexpr size_t kScanChunk = 64 << 10;
 // What a lookup by time may decompress of one batch.
 constexpr int64_t kLookupBytes = 256 << 20;
 

@@ -16,7 +16,6 @@ namespace quorate {
 namespace {
 
 constexpr size_t kNameDigits = 20;
-constexpr size_t kScanChunk = 64 << 10;
 // How far the first batch with a time is looked for.
 constexpr int kFirstBatches = 64;
 constexpr int64_t kSmallestReserve = 64 << 10;

@@ -28,8 +28,9 @@ class ZerosAheadTest : public ::testing::Test {
     files_.Kill();
     options_.clean_shutdown = clean;
     auto log = Log::Open(&files_, "d/t-0", options_);
-    if (log.ok()) log_ = *std::move(log);
-    return log.status();
+    if (!log.ok()) return log.status();
+    log_ = *std::move(log);
+    return absl::OkStatus();
   }
   // `pause`: between two of them.
   absl::Status Append(int count, size_t bytes = 1000, WallMillis pause = 0) {

@@ -2,7 +2,6 @@
 #include "base/sim/contract_worlds.h"
 
 namespace quorate::sim {
-namespace {
 
 class DiskWorld final : public FileSystemWorld {
  public:
@@ -17,7 +16,6 @@ class DiskWorld final : public FileSystemWorld {
   SimFileSystem files_{disk_};
 };
 
-}  // namespace
 }  // namespace quorate::sim
 
 namespace quorate {

@@ -3,7 +3,6 @@
 #include "base/sim/contract_worlds.h"
 
 namespace quorate::sim {
-namespace {
 
 class LoopWorld final : public SimulatedWorld<EventLoopWorld> {
  public:
@@ -20,7 +19,6 @@ class PoolWorld final : public SimulatedWorld<BlockingPoolWorld> {
   SimPool pool_{server_, {}};
 };
 
-}  // namespace
 }  // namespace quorate::sim
 
 namespace quorate {

@@ -3,7 +3,6 @@
 #include "base/sim/contract_worlds.h"
 
 namespace quorate::sim {
-namespace {
 
 class StreamWorld final : public SimulatedWorld<NetworkWorld> {
  public:
@@ -30,7 +29,6 @@ class StreamWorld final : public SimulatedWorld<NetworkWorld> {
   SimNetwork client_network_{internet_, client_};
 };
 
-}  // namespace
 }  // namespace quorate::sim
 
 namespace quorate {

@@ -3,7 +3,6 @@
 #include "base/sim/contract_worlds.h"
 
 namespace quorate::sim {
-namespace {
 
 class CallWorld final : public SimulatedWorld<RpcWorld> {
  public:
@@ -18,7 +17,6 @@ class CallWorld final : public SimulatedWorld<RpcWorld> {
   Endpoint address() override { return {"server", 9093}; }
 };
 
-}  // namespace
 }  // namespace quorate::sim
 
 namespace quorate {

@@ -9,7 +9,6 @@
 #include "gtest/gtest.h"
 
 namespace quorate::sim {
-namespace {
 
 class SimStoreWorld final : public StateStoreWorld {
  public:
@@ -111,7 +110,6 @@ TEST(SimStateStoreTest, AFullDiskIsResourceExhaustedAndTheStoreTakesNoMore) {
   EXPECT_TRUE(store->Write(batch).ok());
 }
 
-}  // namespace
 }  // namespace quorate::sim
 
 namespace quorate {

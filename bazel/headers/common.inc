@@ -31,3 +31,9 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/strings/str_format.h"
+
+// Nothing catches an error of the JSON library. Without this it would abort without a message in
+// code that is compiled without exceptions.
+#include <cstdio>
+#include <cstdlib>
+#define JSON_THROW_USER(error) (std::fprintf(stderr, "%s\n", (error).what()), std::abort())

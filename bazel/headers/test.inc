@@ -1,3 +1,2 @@
-// What most tests include, see common.inc.
-#include "bazel/headers/common.inc"
-#include "gtest/gtest.h"
+// What tests include.
+#include <gtest/gtest.h>

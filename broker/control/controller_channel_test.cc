@@ -16,7 +16,7 @@ namespace {
 
 constexpr char kMethod[] = "Controller.Heartbeat";
 
-class ControllerChannelTest : public testing::Test {
+class ControllerChannelTest : public ::testing::Test {
  protected:
   void Call(Micros timeout = std::chrono::seconds(10)) {
     pb::HeartbeatRequest request;

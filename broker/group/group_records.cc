@@ -15,7 +15,7 @@ constexpr int16_t kOffsetVersion = 3;
 constexpr int16_t kOffsetWithTopicIdVersion = 4;
 constexpr int16_t kGroupVersion = 3;
 
-int32_t ToMillis(Micros time) {
+int32_t ToMillis32(Micros time) {
   return static_cast<int32_t>(std::chrono::duration_cast<Millis>(time).count());
 }
 
@@ -94,8 +94,8 @@ LogRecord EncodeRecord(const GroupRecord& record) {
     stored.group_instance_id = member.instance_id;
     stored.client_id = member.client_id;
     stored.client_host = member.client_host;
-    stored.rebalance_timeout = ToMillis(member.rebalance_timeout);
-    stored.session_timeout = ToMillis(member.session_timeout);
+    stored.rebalance_timeout = ToMillis32(member.rebalance_timeout);
+    stored.session_timeout = ToMillis32(member.session_timeout);
     stored.subscription = member.subscription;
     stored.assignment = member.assignment;
   }

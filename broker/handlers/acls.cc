@@ -125,7 +125,7 @@ void CreateAcls(const RequestContext& context, const kafka::CreateAclsRequest& r
       });
 }
 
-pb::AclFilter ToProto(const AclFilter& filter) {
+pb::AclFilter FilterToProto(const AclFilter& filter) {
   pb::AclFilter out;
   out.set_resource_type(filter.resource);
   out.set_pattern_type(filter.pattern);
@@ -153,7 +153,7 @@ void DeleteAcls(const RequestContext& context, const kafka::DeleteAclsRequest& r
       SetError(&out, Wrong("The filter has unknown elements"));
     } else {
       asked.push_back(response.filter_results.size() - 1);
-      *forward.add_removed() = ToProto(meant);
+      *forward.add_removed() = FilterToProto(meant);
     }
   }
   if (asked.empty()) return reply.Send(response);

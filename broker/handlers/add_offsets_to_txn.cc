@@ -19,7 +19,7 @@ using kafka::AddOffsetsToTxnRequest;
 using kafka::AddOffsetsToTxnResponse;
 using kafka::KafkaError;
 
-constexpr int16_t kProducerFencedVersion = 2;
+constexpr int16_t kAddOffsetsFencedVersion = 2;
 
 void AddOffsetsToTxn(const RequestContext& context, const AddOffsetsToTxnRequest& request,
                      Reply<AddOffsetsToTxnResponse> reply, ImageView* images, TopicCreator* topics,
@@ -29,7 +29,7 @@ void AddOffsetsToTxn(const RequestContext& context, const AddOffsetsToTxnRequest
   const bool may_read = reply.access().AllowsGroup(AclOperation::kRead, request.group_id);
   auto answer = [version = context.version(), reply = std::move(reply)](KafkaError error) mutable {
     AddOffsetsToTxnResponse response;
-    response.error_code = Code(ForVersion(error, version, kProducerFencedVersion));
+    response.error_code = Code(ForVersion(error, version, kAddOffsetsFencedVersion));
     reply.Send(response);
   };
   if (!may_write) return answer(KafkaError::kTransactionalIdAuthorizationFailed);

@@ -26,7 +26,7 @@ using Topics = std::vector<AddPartitionsToTxnRequest::AddPartitionsToTxnTopic>;
 using TopicResults = std::vector<AddPartitionsToTxnResponse::AddPartitionsToTxnTopicResult>;
 
 constexpr int16_t kBrokerVersion = 4;
-constexpr int16_t kProducerFencedVersion = 2;
+constexpr int16_t kAddPartitionsFencedVersion = 2;
 
 // Topics that a client may not write to.
 using Forbidden = std::set<std::string>;
@@ -144,7 +144,7 @@ void AnswerClient(ImageView* images, TransactionCoordinator* transactions, int16
           for (auto& partition : topic.results_by_partition) {
             partition.partition_error_code =
                 Code(ForVersion(kafka::ErrorFromCode(partition.partition_error_code), version,
-                                kProducerFencedVersion));
+                                kAddPartitionsFencedVersion));
           }
         }
         AddPartitionsToTxnResponse response;

@@ -22,12 +22,9 @@ using kafka::KafkaError;
 using Forwarded = pb::AlterConfigsRequest;
 using ResourceKey = std::pair<int8_t, std::string>;
 
-constexpr auto kTopicResource = static_cast<int8_t>(ConfigResourceKind::kTopic);
-constexpr auto kBrokerResource = static_cast<int8_t>(ConfigResourceKind::kBroker);
-
 // Why the request itself is wrong about `config`; empty if it is not.
 template <typename Config>
-std::string_view WhatIsWrong(const Config& config) {
+std::string_view ValidateAlteredConfig(const Config& config) {
   if constexpr (requires { config.config_operation; }) {
     if (config.config_operation < 0 || config.config_operation > 3) {
       return "unknown config operation";
@@ -62,7 +59,7 @@ void Prepare(const Resource& asked, bool repeated, Access& access, Forwarded* fo
       return SetError(out, KafkaError::kInvalidRequest,
                       "the request names the key " + config.name + " twice");
     }
-    if (const std::string_view wrong = WhatIsWrong(config); !wrong.empty()) {
+    if (const std::string_view wrong = ValidateAlteredConfig(config); !wrong.empty()) {
       return SetError(out, KafkaError::kInvalidRequest, std::string(wrong));
     }
     auto* entry = resource.add_entries();
@@ -77,7 +74,8 @@ void Prepare(const Resource& asked, bool repeated, Access& access, Forwarded* fo
 
 // Puts the controller's answer where no error is yet.
 template <typename Response>
-void Fill(const absl::StatusOr<pb::AlterConfigsResponse>& answer, Response* response) {
+void FillAlteredConfigs(const absl::StatusOr<pb::AlterConfigsResponse>& answer,
+                        Response* response) {
   std::map<ResourceKey, const pb::AlterConfigsResponse::Resource*> answers;
   if (answer.ok()) {
     for (const auto& resource : answer->resources()) {
@@ -118,7 +116,7 @@ void Alter(std::string_view method, const RequestContext& context, const Request
       context, method, std::move(forward), kAdminTimeout,
       [response = std::move(response),
        reply = std::move(reply)](const absl::StatusOr<pb::AlterConfigsResponse>& answer) mutable {
-        Fill(answer, &response);
+        FillAlteredConfigs(answer, &response);
         reply.Send(response);
       });
 }

@@ -21,7 +21,7 @@ namespace {
 using kafka::AskNodeRequest;
 using kafka::AskNodeResponse;
 
-AskNodeResponse Answer(std::string bytes) {
+AskNodeResponse AskNodeResponseOf(std::string bytes) {
   AskNodeResponse response;
   response.answer = SharedBytes::FromString(std::move(bytes));
   return response;
@@ -69,18 +69,18 @@ void AskNode(const RequestContext& context, const AskNodeRequest& request,
   }
   if (other) return PassOn(links, request, std::move(reply));
   if (question.has_read_rights()) {
-    return reply.Send(Answer(TellRightsUsed(*authorizer, *clients, loop->clock())));
+    return reply.Send(AskNodeResponseOf(TellRightsUsed(*authorizer, *clients, loop->clock())));
   }
   if (question.has_list_clients()) {
     pb::NodeAnswer answer;
     connected->Tell(loop->Now(), answer.mutable_clients());
-    return reply.Send(Answer(answer.SerializeAsString()));
+    return reply.Send(AskNodeResponseOf(answer.SerializeAsString()));
   }
   if (answers == nullptr) return reply.Refuse(absl::UnimplementedError("this node does not tell"));
   answers->Answer(std::string(request.question.view()),
                   [reply = std::move(reply)](absl::StatusOr<std::string> answer) mutable {
                     if (!answer.ok()) return reply.Refuse(answer.status());
-                    reply.Send(Answer(*std::move(answer)));
+                    reply.Send(AskNodeResponseOf(*std::move(answer)));
                   });
 }
 

@@ -21,6 +21,8 @@ enum class ConfigResourceKind : int8_t {
   kClientMetrics = 16,
   kGroup = 32,
 };
+inline constexpr auto kTopicResource = static_cast<int8_t>(ConfigResourceKind::kTopic);
+inline constexpr auto kBrokerResource = static_cast<int8_t>(ConfigResourceKind::kBroker);
 
 // Why a request may not do `operation`, to describe or to alter configs, with those of a resource;
 // kNone: it may, or `type` is none that has configs.

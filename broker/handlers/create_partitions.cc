@@ -20,8 +20,8 @@ using kafka::CreatePartitionsResponse;
 using kafka::KafkaError;
 
 // Puts the controller's answer where no error is yet.
-void Fill(const absl::StatusOr<pb::CreatePartitionsResponse>& answer,
-          CreatePartitionsResponse* response) {
+void FillCreatedPartitions(const absl::StatusOr<pb::CreatePartitionsResponse>& answer,
+                           CreatePartitionsResponse* response) {
   std::map<std::string, const pb::CreatePartitionsResponse::Topic*> answers;
   if (answer.ok()) {
     for (const auto& topic : answer->topics()) answers[topic.name()] = &topic;
@@ -79,7 +79,7 @@ void CreatePartitions(const RequestContext& context, const CreatePartitionsReque
       context, "Controller.CreatePartitions", std::move(forward), AdminTimeout(request.timeout_ms),
       [response = std::move(response), reply = std::move(reply)](
           const absl::StatusOr<pb::CreatePartitionsResponse>& answer) mutable {
-        Fill(answer, &response);
+        FillCreatedPartitions(answer, &response);
         reply.Send(response);
       });
 }

@@ -23,9 +23,9 @@ namespace {
 using kafka::CreateTopicsRequest;
 using kafka::CreateTopicsResponse;
 using kafka::KafkaError;
-using Result = CreateTopicsResponse::CreatableTopicResult;
+using CreationResult = CreateTopicsResponse::CreatableTopicResult;
 
-struct Call {
+struct CreateTopicsCall {
   const BrokerConfig* config;
   ImageView* images;
   CreateTopicsRequest request;
@@ -51,8 +51,8 @@ bool CopyAssignments(const CreateTopicsRequest::CreatableTopic& asked,
 }
 
 // Adds the topic to `forward`, or refuses it in `out`.
-void Prepare(const CreateTopicsRequest::CreatableTopic& asked, bool repeated, Access& access,
-             pb::CreateTopicsRequest* forward, Result* out) {
+void PrepareTopic(const CreateTopicsRequest::CreatableTopic& asked, bool repeated, Access& access,
+                  pb::CreateTopicsRequest* forward, CreationResult* out) {
   out->name = asked.name;
   const bool allowed = MayCreate(access, asked.name);
   if (repeated) {
@@ -82,7 +82,8 @@ void Prepare(const CreateTopicsRequest::CreatableTopic& asked, bool repeated, Ac
 }
 
 // All configs the topic has, or would have.
-void FillConfigs(const Call& call, const CreateTopicsRequest::CreatableTopic& asked, Result* out) {
+void FillConfigs(const CreateTopicsCall& call, const CreateTopicsRequest::CreatableTopic& asked,
+                 CreationResult* out) {
   const MetadataImage& image = *call.images->image();
   auto& configs = out->configs.emplace();
   for (const TopicConfigKey& key : TopicConfigKeys()) {
@@ -100,13 +101,14 @@ void FillConfigs(const Call& call, const CreateTopicsRequest::CreatableTopic& as
   }
 }
 
-void Finish(Call& call, const absl::StatusOr<pb::CreateTopicsResponse>& answer) {
+void FinishCreateTopics(CreateTopicsCall& call,
+                        const absl::StatusOr<pb::CreateTopicsResponse>& answer) {
   std::map<std::string, const pb::CreateTopicsResponse::Topic*> answers;
   if (answer.ok()) {
     for (const auto& topic : answer->topics()) answers[topic.name()] = &topic;
   }
   for (size_t i = 0; i < call.response.topics.size(); ++i) {
-    Result& out = call.response.topics[i];
+    CreationResult& out = call.response.topics[i];
     if (out.error_code != 0) continue;
     if (!answer.ok()) {
       SetError(&out, answer.status());
@@ -136,8 +138,8 @@ void Finish(Call& call, const absl::StatusOr<pb::CreateTopicsResponse>& answer) 
 void CreateTopics(const RequestContext& context, CreateTopicsRequest request,
                   Reply<CreateTopicsResponse> reply, const BrokerConfig* config, ImageView* images,
                   AdminCalls* admin) {
-  auto call =
-      std::make_shared<Call>(Call{config, images, std::move(request), std::move(reply), {}});
+  auto call = std::make_shared<CreateTopicsCall>(
+      CreateTopicsCall{config, images, std::move(request), std::move(reply), {}});
   pb::CreateTopicsRequest forward;
   forward.set_validate_only(call->request.validate_only);
   std::multiset<std::string> names;
@@ -145,14 +147,16 @@ void CreateTopics(const RequestContext& context, CreateTopicsRequest request,
   Access& access = call->reply.access();
   access.AsksForEach(call->request.topics);
   for (const auto& topic : call->request.topics) {
-    Prepare(topic, names.count(topic.name) > 1, access, &forward,
-            &call->response.topics.emplace_back());
+    PrepareTopic(topic, names.count(topic.name) > 1, access, &forward,
+                 &call->response.topics.emplace_back());
   }
   if (forward.topics().empty()) return call->reply.Send(call->response);
   admin->Forward<pb::CreateTopicsResponse>(
       context, "Controller.CreateTopics", std::move(forward),
       AdminTimeout(call->request.timeout_ms),
-      [call](const absl::StatusOr<pb::CreateTopicsResponse>& answer) { Finish(*call, answer); });
+      [call](const absl::StatusOr<pb::CreateTopicsResponse>& answer) {
+        FinishCreateTopics(*call, answer);
+      });
 }
 
 }  // namespace

@@ -30,7 +30,8 @@ struct Place {
   size_t partition;
 };
 
-KafkaError Refusal(const std::string& name, const TopicImage* topic, PartitionIndex partition) {
+KafkaError DeleteRecordsError(const std::string& name, const TopicImage* topic,
+                              PartitionIndex partition) {
   if (IsInternalTopic(name)) return KafkaError::kInvalidTopicException;
   const bool there = topic != nullptr && topic->FindPartition(partition) != nullptr;
   return there ? KafkaError::kNone : KafkaError::kUnknownTopicOrPartition;
@@ -69,8 +70,8 @@ void DeleteRecords(const RequestContext& context, const DeleteRecordsRequest& re
       answer.partition_index = partition.partition_index;
       answer.low_watermark = -1;
       const PartitionIndex index(partition.partition_index);
-      const KafkaError refusal =
-          allowed ? Refusal(asked.name, topic, index) : KafkaError::kTopicAuthorizationFailed;
+      const KafkaError refusal = allowed ? DeleteRecordsError(asked.name, topic, index)
+                                         : KafkaError::kTopicAuthorizationFailed;
       answer.error_code = Code(refusal);
       if (refusal != KafkaError::kNone) continue;
       queries.push_back(

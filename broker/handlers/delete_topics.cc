@@ -20,9 +20,9 @@ namespace {
 using kafka::DeleteTopicsRequest;
 using kafka::DeleteTopicsResponse;
 using kafka::KafkaError;
-using Result = DeleteTopicsResponse::DeletableTopicResult;
+using DeletionResult = DeleteTopicsResponse::DeletableTopicResult;
 
-struct Call {
+struct DeleteTopicsCall {
   Reply<DeleteTopicsResponse> reply;
   DeleteTopicsResponse response;
   bool tell_kept = false;
@@ -30,8 +30,8 @@ struct Call {
 };
 
 // What is asked, whatever the version.
-std::vector<DeleteTopicsRequest::DeleteTopicState> Asked(const RequestContext& context,
-                                                         const DeleteTopicsRequest& request) {
+std::vector<DeleteTopicsRequest::DeleteTopicState> TopicsToDelete(
+    const RequestContext& context, const DeleteTopicsRequest& request) {
   if (context.version() >= 6) return request.topics;
   std::vector<DeleteTopicsRequest::DeleteTopicState> out;
   for (const std::string& name : request.topic_names) {
@@ -42,8 +42,8 @@ std::vector<DeleteTopicsRequest::DeleteTopicState> Asked(const RequestContext& c
 
 // Why the client may not delete the topic; kNone if it may, and the controller decides. Who may
 // describe a topic hears its name.
-KafkaError RefusalOf(const DeleteTopicsRequest::DeleteTopicState& asked, const MetadataImage& image,
-                     Access& access, Result* out) {
+KafkaError DeletionError(const DeleteTopicsRequest::DeleteTopicState& asked,
+                         const MetadataImage& image, Access& access, DeletionResult* out) {
   if (access.HasOnCluster(AclOperation::kDelete)) return KafkaError::kNone;
   const bool by_id = !asked.topic_id.is_zero();
   const TopicImage* const topic =
@@ -58,9 +58,10 @@ KafkaError RefusalOf(const DeleteTopicsRequest::DeleteTopicState& asked, const M
                                           : KafkaError::kTopicAuthorizationFailed;
 }
 
-void Finish(Call& call, const absl::StatusOr<pb::DeleteTopicsResponse>& answer) {
+void FinishDeleteTopics(DeleteTopicsCall& call,
+                        const absl::StatusOr<pb::DeleteTopicsResponse>& answer) {
   for (size_t i = 0; i < call.forwarded.size(); ++i) {
-    Result& out = call.response.responses[call.forwarded[i]];
+    DeletionResult& out = call.response.responses[call.forwarded[i]];
     if (!answer.ok()) {
       SetError(&out, answer.status());
     } else if (i >= static_cast<size_t>(answer->topics_size())) {
@@ -80,17 +81,18 @@ void Finish(Call& call, const absl::StatusOr<pb::DeleteTopicsResponse>& answer) 
 void DeleteTopics(const RequestContext& context, const DeleteTopicsRequest& request,
                   Reply<DeleteTopicsResponse> reply, const BrokerConfig* config, ImageView* images,
                   AdminCalls* admin) {
-  auto call = std::make_shared<Call>(Call{std::move(reply), {}, request.tell_kept, {}});
+  auto call = std::make_shared<DeleteTopicsCall>(
+      DeleteTopicsCall{std::move(reply), {}, request.tell_kept, {}});
   pb::DeleteTopicsRequest forward;
   forward.set_now(request.now);
-  const auto all = Asked(context, request);
+  const auto all = TopicsToDelete(context, request);
   std::multiset<std::pair<std::string, Uuid>> named;
   for (const auto& asked : all) named.emplace(asked.name.value_or(""), asked.topic_id);
   const ImagePtr image = images->image();
   Access& access = call->reply.access();
   access.NeedsNothing();  // if the request is wrong in itself; else there is a right to ask for
   for (const auto& asked : all) {
-    Result& out = call->response.responses.emplace_back();
+    DeletionResult& out = call->response.responses.emplace_back();
     out.name = asked.name;
     out.topic_id = asked.topic_id;
     const bool by_id = !asked.topic_id.is_zero();
@@ -100,7 +102,7 @@ void DeleteTopics(const RequestContext& context, const DeleteTopicsRequest& requ
       SetError(&out, KafkaError::kInvalidRequest, "exactly one of name and topic id is needed");
     } else if (named.count({asked.name.value_or(""), asked.topic_id}) > 1) {
       SetError(&out, KafkaError::kInvalidRequest, "the request names this topic twice");
-    } else if (const KafkaError refusal = RefusalOf(asked, *image, access, &out);
+    } else if (const KafkaError refusal = DeletionError(asked, *image, access, &out);
                refusal != KafkaError::kNone) {
       SetError(&out, refusal);
     } else {
@@ -116,7 +118,9 @@ void DeleteTopics(const RequestContext& context, const DeleteTopicsRequest& requ
   if (call->forwarded.empty()) return call->reply.Send(call->response);
   admin->Forward<pb::DeleteTopicsResponse>(
       context, "Controller.DeleteTopics", std::move(forward), AdminTimeout(request.timeout_ms),
-      [call](const absl::StatusOr<pb::DeleteTopicsResponse>& answer) { Finish(*call, answer); });
+      [call](const absl::StatusOr<pb::DeleteTopicsResponse>& answer) {
+        FinishDeleteTopics(*call, answer);
+      });
 }
 
 }  // namespace

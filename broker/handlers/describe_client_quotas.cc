@@ -24,33 +24,36 @@ constexpr std::string_view kEntities[] = {"user", "client-id", "ip"};
 constexpr int8_t kExactly = 0;
 constexpr int8_t kAnyName = 2;  // 1 is the default of all
 
-DescribeClientQuotasResponse Refused(KafkaError error, std::string why) {
+DescribeClientQuotasResponse QuotasErrorResponse(KafkaError error, std::string why) {
   DescribeClientQuotasResponse response;
   response.entries.reset();
   SetError(&response, error, std::move(why));
   return response;
 }
 
-DescribeClientQuotasResponse Answer(const DescribeClientQuotasRequest& request) {
+DescribeClientQuotasResponse DescribeQuotas(const DescribeClientQuotasRequest& request) {
   std::set<std::string_view> seen;
   for (const auto& component : request.components) {
     const std::string& type = component.entity_type;
     if (type.empty())
-      return Refused(KafkaError::kInvalidRequest, "Unexpected empty filter component entity type");
+      return QuotasErrorResponse(KafkaError::kInvalidRequest,
+                                 "Unexpected empty filter component entity type");
     if (std::find(std::begin(kEntities), std::end(kEntities), type) == std::end(kEntities)) {
-      return Refused(KafkaError::kUnsupportedVersion,
-                     absl::StrFormat("Custom entity type '%s' not supported", type));
+      return QuotasErrorResponse(KafkaError::kUnsupportedVersion,
+                                 absl::StrFormat("Custom entity type '%s' not supported", type));
     }
     if (!seen.insert(type).second) {
-      return Refused(KafkaError::kInvalidRequest,
-                     "Duplicate filter component entity type: " + type);
+      return QuotasErrorResponse(KafkaError::kInvalidRequest,
+                                 "Duplicate filter component entity type: " + type);
     }
     if (component.match_type < kExactly || component.match_type > kAnyName) {
-      return Refused(KafkaError::kInvalidRequest,
-                     absl::StrFormat("Unexpected match type: %d", component.match_type));
+      return QuotasErrorResponse(
+          KafkaError::kInvalidRequest,
+          absl::StrFormat("Unexpected match type: %d", component.match_type));
     }
     if ((component.match_type == kExactly) != component.match.has_value()) {
-      return Refused(KafkaError::kInvalidRequest, "The way to match and the name do not fit");
+      return QuotasErrorResponse(KafkaError::kInvalidRequest,
+                                 "The way to match and the name do not fit");
     }
   }
   return {};
@@ -59,10 +62,10 @@ DescribeClientQuotasResponse Answer(const DescribeClientQuotasRequest& request) 
 void DescribeClientQuotas(const RequestContext&, const DescribeClientQuotasRequest& request,
                           Reply<DescribeClientQuotasResponse> reply) {
   if (reply.access().AllowsCluster(AclOperation::kDescribeConfigs)) {
-    return reply.Send(Answer(request));
+    return reply.Send(DescribeQuotas(request));
   }
   constexpr KafkaError kError = KafkaError::kClusterAuthorizationFailed;
-  reply.Send(Refused(kError, std::string(Message(kError))));
+  reply.Send(QuotasErrorResponse(kError, std::string(Message(kError))));
 }
 
 }  // namespace

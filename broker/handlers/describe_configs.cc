@@ -23,12 +23,9 @@ namespace {
 using kafka::DescribeConfigsRequest;
 using kafka::DescribeConfigsResponse;
 using kafka::KafkaError;
-using Result = DescribeConfigsResponse::DescribeConfigsResult;
+using DescribedResource = DescribeConfigsResponse::DescribeConfigsResult;
 using Entry = DescribeConfigsResponse::DescribeConfigsResourceResult;
 using Resource = DescribeConfigsRequest::DescribeConfigsResource;
-
-constexpr auto kTopicResource = static_cast<int8_t>(ConfigResourceKind::kTopic);
-constexpr auto kBrokerResource = static_cast<int8_t>(ConfigResourceKind::kBroker);
 
 bool Asked(const Resource& resource, std::string_view key) {
   if (!resource.configuration_keys.has_value() || resource.configuration_keys->empty()) return true;
@@ -64,7 +61,8 @@ Entry EntryOf(const DescribeConfigsRequest& request, std::string_view name, Conf
 }
 
 void DescribeTopic(const BrokerConfig* config, ImageView* images,
-                   const DescribeConfigsRequest& request, const Resource& asked, Result* out) {
+                   const DescribeConfigsRequest& request, const Resource& asked,
+                   DescribedResource* out) {
   const MetadataImage& image = *images->image();
   if (!IsValidTopicName(asked.resource_name)) {
     return SetError(out, KafkaError::kInvalidTopicException, "this cannot be the name of a topic");
@@ -81,7 +79,7 @@ void DescribeTopic(const BrokerConfig* config, ImageView* images,
 }
 
 // What a later version may have set; it may be a secret.
-ConfigKey Unknown(std::string_view name) {
+ConfigKey UnknownConfigKey(std::string_view name) {
   return {
       .name = name, .type = ConfigType::kPassword, .text = "this broker does not know the setting"};
 }
@@ -100,14 +98,15 @@ std::map<std::string_view, ConfigKey> ToTell(const BrokerConfig& config, const M
     if (set == nullptr) continue;
     for (const auto& [name, value] : *set) {
       const ConfigKey* const key = config.settings->Find(name);
-      keys.try_emplace(name, key == nullptr ? Unknown(name) : *key);
+      keys.try_emplace(name, key == nullptr ? UnknownConfigKey(name) : *key);
     }
   }
   return keys;
 }
 
 void DescribeBroker(const BrokerConfig* config, ImageView* images,
-                    const DescribeConfigsRequest& request, const Resource& asked, Result* out) {
+                    const DescribeConfigsRequest& request, const Resource& asked,
+                    DescribedResource* out) {
   const MetadataImage& image = *images->image();
   const std::string self = std::to_string(config->node_id.value());
   const bool own = !asked.resource_name.empty();
@@ -139,7 +138,7 @@ void DescribeConfigs(const RequestContext&, const DescribeConfigsRequest& reques
   Access& access = reply.access();
   access.AsksForEach(request.resources);
   for (const Resource& asked : request.resources) {
-    Result& out = response.results.emplace_back();
+    DescribedResource& out = response.results.emplace_back();
     out.resource_type = asked.resource_type;
     out.resource_name = asked.resource_name;
     const KafkaError refusal = CheckConfigs(access, AclOperation::kDescribeConfigs,

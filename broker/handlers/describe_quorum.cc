@@ -62,8 +62,8 @@ Replica ToReplica(const pb::QuorumReplica& replica, int64_t now_ms) {
   return out;
 }
 
-DescribeQuorumResponse Describe(const BrokerConfig* config, AdminCalls* admin,
-                                const pb::DescribeQuorumResponse& answer) {
+DescribeQuorumResponse QuorumResponseOf(const BrokerConfig* config, AdminCalls* admin,
+                                        const pb::DescribeQuorumResponse& answer) {
   const pb::QuorumStatusResponse& status = answer.status();
   DescribeQuorumResponse response;
   auto& topic = response.topics.emplace_back();
@@ -103,7 +103,7 @@ void DescribeQuorum(const RequestContext& context, const DescribeQuorumRequest& 
       [config, admin,
        reply = std::move(reply)](const absl::StatusOr<pb::DescribeQuorumResponse>& answer) mutable {
         if (!answer.ok()) return reply.Refuse(answer.status());
-        reply.Send(Describe(config, admin, *answer));
+        reply.Send(QuorumResponseOf(config, admin, *answer));
       });
 }
 

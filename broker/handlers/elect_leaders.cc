@@ -47,8 +47,8 @@ ElectLeadersResponse FromProto(const pb::ElectLeadersResponse& answer) {
 }
 
 // Version 0 has no place for an error of the whole call: each partition gets it.
-ElectLeadersResponse Refused(const ElectLeadersRequest& request, int16_t version, KafkaError error,
-                             const std::string& why) {
+ElectLeadersResponse ElectionErrorResponse(const ElectLeadersRequest& request, int16_t version,
+                                           KafkaError error, const std::string& why) {
   ElectLeadersResponse response;
   response.error_code = Code(error);
   if (version > 0 || !request.topic_partitions.has_value()) return response;
@@ -66,19 +66,20 @@ void ElectLeaders(const RequestContext& context, const ElectLeadersRequest& requ
                   Reply<ElectLeadersResponse> reply, AdminCalls* admin) {
   if (!reply.access().AllowsCluster(AclOperation::kAlter)) {
     constexpr KafkaError kError = KafkaError::kClusterAuthorizationFailed;
-    return reply.Send(Refused(request, context.version(), kError, std::string(Message(kError))));
+    return reply.Send(
+        ElectionErrorResponse(request, context.version(), kError, std::string(Message(kError))));
   }
   if (request.election_type != kPreferred && request.election_type != kUnclean) {
-    return reply.Send(Refused(request, context.version(), KafkaError::kInvalidRequest,
-                              "unknown kind of election"));
+    return reply.Send(ElectionErrorResponse(request, context.version(), KafkaError::kInvalidRequest,
+                                            "unknown kind of election"));
   }
   admin->Forward<pb::ElectLeadersResponse>(
       context, "Controller.ElectLeaders", ToProto(request), AdminTimeout(request.timeout_ms),
       [request, version = context.version(),
        reply = std::move(reply)](const absl::StatusOr<pb::ElectLeadersResponse>& answer) mutable {
         if (answer.ok()) return reply.Send(FromProto(*answer));
-        reply.Send(Refused(request, version, kafka::ErrorFor(answer.status()),
-                           std::string(answer.status().message())));
+        reply.Send(ElectionErrorResponse(request, version, kafka::ErrorFor(answer.status()),
+                                         std::string(answer.status().message())));
       });
 }
 

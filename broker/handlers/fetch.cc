@@ -39,7 +39,7 @@ constexpr int16_t kFirstWithTopLevelError = 7;
 constexpr int16_t kFirstWithStorageError = 6;
 
 // A partition that was refused before anything was read.
-struct Refused {
+struct RejectedPartition {
   std::string topic;
   Uuid topic_id;
   int32_t partition = 0;
@@ -47,9 +47,9 @@ struct Refused {
 };
 
 // One fetch on its way.
-struct Call {
-  Call(const RequestContext& context, ImageView* images, FetchSessionCache* sessions,
-       Reply<FetchResponse>&& reply)
+struct FetchCall {
+  FetchCall(const RequestContext& context, ImageView* images, FetchSessionCache* sessions,
+            Reply<FetchResponse>&& reply)
       : images(images),
         sessions(sessions),
         listener(context.listener()),
@@ -66,7 +66,7 @@ struct Call {
   FetchSessionContext session;         // without its partitions, once they are being read
   // Of this request's topics, before topic ids.
   absl::InlinedVector<std::pair<Uuid, std::string>, 1> names;
-  std::vector<Refused> refused;
+  std::vector<RejectedPartition> refused;
   std::vector<FetchPartitionResult> forbidden;  // partitions of the session
 };
 
@@ -117,8 +117,8 @@ PartitionData* AddPartition(FetchResponse* response, const std::string& name, co
   return &topics.back().partitions.emplace_back();
 }
 
-void Fill(const Call& call, FetchPartitionResult& result, PartitionData* out,
-          std::set<NodeId>* new_leaders) {
+void FillFetchedPartition(const FetchCall& call, FetchPartitionResult& result, PartitionData* out,
+                          std::set<NodeId>* new_leaders) {
   if (!result.status.ok()) {
     KafkaError error =
         call.version < kFirstWithTopicIds ? ErrorByName(result.status) : ErrorFor(result.status);
@@ -162,14 +162,14 @@ void Fill(const Call& call, FetchPartitionResult& result, PartitionData* out,
   for (FileSlice& slice : result.records) out->records.Add(std::move(slice));
 }
 
-void Answer(Call& call, FetchResult result) {
+void RespondToFetch(FetchCall& call, FetchResult result) {
   std::move(call.forbidden.begin(), call.forbidden.end(), std::back_inserter(result.partitions));
   call.sessions->Finish(call.session, &result);
   const ImagePtr image = call.images->image();
   FetchResponse response;
   response.session_id = call.session.session_id;
   std::set<NodeId> new_leaders;
-  for (const Refused& refused : call.refused) {
+  for (const RejectedPartition& refused : call.refused) {
     SetUnread(AddPartition(&response, refused.topic, refused.topic_id), refused.partition,
               refused.error);
   }
@@ -191,10 +191,11 @@ void Answer(Call& call, FetchResult result) {
         return call.reply.Refuse(KafkaError::kFetchSessionIdNotFound);
       }
     }
-    Fill(call, partition,
-         AddPartition(&response, *name,
-                      call.version < kFirstWithTopicIds ? Uuid() : partition.partition.topic_id),
-         &new_leaders);
+    FillFetchedPartition(
+        call, partition,
+        AddPartition(&response, *name,
+                     call.version < kFirstWithTopicIds ? Uuid() : partition.partition.topic_id),
+        &new_leaders);
   }
   AddEndpoints(*image, new_leaders, call.listener, &response);
   call.reply.Send(response);
@@ -230,7 +231,7 @@ FetchPartition ToFetchPartition(const Uuid& id, const FetchRequest::FetchPartiti
 }
 
 // Turns the request's topics into ids; those that cannot be go to call.refused.
-FetchSessionRequest ToSessionRequest(const FetchRequest& request, bool follower, Call* call) {
+FetchSessionRequest ToSessionRequest(const FetchRequest& request, bool follower, FetchCall* call) {
   const MetadataImage& image = *call->images->image();
   const bool by_id = call->version >= kFirstWithTopicIds;
   Access& access = call->reply.access();
@@ -276,7 +277,7 @@ FetchSessionRequest ToSessionRequest(const FetchRequest& request, bool follower,
 }
 
 // Whether the client's rights to what it reads are looked at; `again`: after it waited for records.
-bool IsJudged(Call& call, bool again, const RequestBugSwitches* bugs) {
+bool IsJudged(FetchCall& call, bool again, const RequestBugSwitches* bugs) {
   Access& access = call.reply.access();
   if (access.IsOpen()) return false;
   if (bugs == nullptr) return true;
@@ -303,7 +304,7 @@ void Fetch(const RequestContext& context, const FetchRequest& request, Reply<Fet
   if (request.cluster_id.has_value() && *request.cluster_id != config->cluster_id) {
     return RefuseAll(context, request, KafkaError::kInconsistentClusterId, std::move(reply));
   }
-  auto call = std::make_shared<Call>(context, images, sessions, std::move(reply));
+  auto call = std::make_shared<FetchCall>(context, images, sessions, std::move(reply));
   if (request.isolation_level == 1) call->isolation = Isolation::kReadCommitted;
   const uint64_t connection = context.connection->id;
   FetchSessionRequest session = ToSessionRequest(request, follower, call.get());
@@ -340,7 +341,7 @@ void Fetch(const RequestContext& context, const FetchRequest& request, Reply<Fet
     if (has_waited && IsJudged(*call, /*again=*/true, bugs)) {
       HideForbidden(*call->images->image(), call->reply.access(), &result.partitions);
     }
-    Answer(*call, std::move(result));
+    RespondToFetch(*call, std::move(result));
   };
   call->parked_as = replicas->Fetch(std::move(spec), std::move(answer));
   if (call->parked_as != FetchId::kNone) parked->Add(connection, call->parked_as);

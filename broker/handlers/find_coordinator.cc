@@ -73,8 +73,8 @@ std::vector<std::string> KeysOf(const RequestContext& context,
 }
 
 // Why the client may not look for the coordinator of `key`; kNone if it may.
-KafkaError RefusalOf(const RequestContext& context, int8_t key_type, const std::string& key,
-                     Access& access) {
+KafkaError CoordinatorKeyError(const RequestContext& context, int8_t key_type,
+                               const std::string& key, Access& access) {
   if (key_type == kGroupKey && !access.AllowsGroup(AclOperation::kDescribe, key)) {
     return KafkaError::kGroupAuthorizationFailed;
   }
@@ -94,18 +94,18 @@ bool MayFindAny(const RequestContext& context, const FindCoordinatorRequest& req
   if (access.IsOpen()) return true;
   const std::vector<std::string> keys = KeysOf(context, request);
   return std::any_of(keys.begin(), keys.end(), [&](const std::string& key) {
-    return RefusalOf(context, request.key_type, key, access) == KafkaError::kNone;
+    return CoordinatorKeyError(context, request.key_type, key, access) == KafkaError::kNone;
   });
 }
 
-void Answer(ImageView* images, const CoordinatorKind& kind, const RequestContext& context,
-            const FindCoordinatorRequest& request, const Found* refused,
-            Reply<FindCoordinatorResponse>& reply) {
+void RespondWithCoordinators(ImageView* images, const CoordinatorKind& kind,
+                             const RequestContext& context, const FindCoordinatorRequest& request,
+                             const Found* refused, Reply<FindCoordinatorResponse>& reply) {
   FindCoordinatorResponse response;
   const bool many = context.version() >= kManyKeysVersion;
   reply.access().NeedsNothing();  // for kinds of keys that there are none of, and without a key
   for (const std::string& key : KeysOf(context, request)) {
-    const KafkaError refusal = RefusalOf(context, request.key_type, key, reply.access());
+    const KafkaError refusal = CoordinatorKeyError(context, request.key_type, key, reply.access());
     const Found found = refusal != KafkaError::kNone
                             ? NotFound(refusal, std::string(Message(refusal)))
                         : refused != nullptr ? *refused
@@ -129,9 +129,10 @@ void Answer(ImageView* images, const CoordinatorKind& kind, const RequestContext
   reply.Send(response);
 }
 
-void AnswerWhenSure(ImageView* images, ReplicaApi* replicas, const CoordinatorKind& kind,
-                    const RequestContext& context, FindCoordinatorRequest request,
-                    Reply<FindCoordinatorResponse> reply) {
+void RespondWhenCoordinatorsAreSure(ImageView* images, ReplicaApi* replicas,
+                                    const CoordinatorKind& kind, const RequestContext& context,
+                                    FindCoordinatorRequest request,
+                                    Reply<FindCoordinatorResponse> reply) {
   std::vector<PartitionIndex> partitions;
   for (const std::string& key : KeysOf(context, request)) {
     partitions.push_back(kind.partition_of(key));
@@ -148,7 +149,7 @@ void AnswerWhenSure(ImageView* images, ReplicaApi* replicas, const CoordinatorKi
   WhenLeadersAreSure(
       images, replicas, names,
       [images, kind, context, request = std::move(request), reply = std::move(reply)]() mutable {
-        Answer(images, kind, context, request, nullptr, reply);
+        RespondWithCoordinators(images, kind, context, request, nullptr, reply);
       });
 }
 
@@ -163,10 +164,10 @@ void FindCoordinator(const RequestContext& context, FindCoordinatorRequest reque
     // Final for every client; COORDINATOR_NOT_AVAILABLE would let it ask for ever.
     const Found refused = NotFound(KafkaError::kInvalidRequest,
                                    "this cluster has coordinators of groups and transactions only");
-    return Answer(images, kind, context, request, &refused, reply);
+    return RespondWithCoordinators(images, kind, context, request, &refused, reply);
   }
   if (!MayFindAny(context, request, reply.access())) {
-    return Answer(images, kind, context, request, nullptr, reply);
+    return RespondWithCoordinators(images, kind, context, request, nullptr, reply);
   }
   EnsureTopic(kind, images, topics,
               [images, replicas, kind, context, request = std::move(request),
@@ -174,10 +175,10 @@ void FindCoordinator(const RequestContext& context, FindCoordinatorRequest reque
                 if (!status.ok()) {
                   const Found refused =
                       NotFound(KafkaError::kCoordinatorNotAvailable, std::string(status.message()));
-                  return Answer(images, kind, context, request, &refused, reply);
+                  return RespondWithCoordinators(images, kind, context, request, &refused, reply);
                 }
-                AnswerWhenSure(images, replicas, kind, context, std::move(request),
-                               std::move(reply));
+                RespondWhenCoordinatorsAreSure(images, replicas, kind, context, std::move(request),
+                                               std::move(reply));
               });
 }
 

@@ -16,9 +16,9 @@ using kafka::InitProducerIdRequest;
 using kafka::InitProducerIdResponse;
 using kafka::KafkaError;
 
-constexpr int16_t kProducerFencedVersion = 4;
+constexpr int16_t kInitProducerFencedVersion = 4;
 
-InitProducerIdResponse Refused(KafkaError error) {
+InitProducerIdResponse ProducerIdErrorResponse(KafkaError error) {
   InitProducerIdResponse response;
   response.error_code = Code(error);
   response.producer_epoch = -1;
@@ -26,7 +26,7 @@ InitProducerIdResponse Refused(KafkaError error) {
 }
 
 // Why the client gets no producer id; kNone if it may have one.
-KafkaError RefusalOf(const InitProducerIdRequest& request, Access& access) {
+KafkaError InitProducerIdError(const InitProducerIdRequest& request, Access& access) {
   if (request.transactional_id.has_value()) {
     return access.AllowsTransaction(AclOperation::kWrite, *request.transactional_id)
                ? KafkaError::kNone
@@ -45,7 +45,8 @@ KafkaError RefusalOf(const InitProducerIdRequest& request, Access& access) {
 void GiveId(ProducerIdAllocator* producer_ids, Reply<InitProducerIdResponse> reply) {
   producer_ids->Allocate([reply = std::move(reply)](absl::StatusOr<ProducerId> id) mutable {
     // The error is one that every client repeats.
-    if (!id.ok()) return reply.Send(Refused(KafkaError::kCoordinatorLoadInProgress));
+    if (!id.ok())
+      return reply.Send(ProducerIdErrorResponse(KafkaError::kCoordinatorLoadInProgress));
     InitProducerIdResponse response;
     response.producer_id = id->value();
     response.producer_epoch = 0;
@@ -56,30 +57,31 @@ void GiveId(ProducerIdAllocator* producer_ids, Reply<InitProducerIdResponse> rep
 void InitProducerId(const RequestContext& context, const InitProducerIdRequest& request,
                     Reply<InitProducerIdResponse> reply, ProducerIdAllocator* producer_ids,
                     TransactionCoordinator* transactions) {
-  if (const KafkaError refusal = RefusalOf(request, reply.access()); refusal != KafkaError::kNone) {
-    return reply.Send(Refused(refusal));
+  if (const KafkaError refusal = InitProducerIdError(request, reply.access());
+      refusal != KafkaError::kNone) {
+    return reply.Send(ProducerIdErrorResponse(refusal));
   }
   if ((request.producer_id == -1) != (request.producer_epoch == -1)) {
-    return reply.Send(Refused(KafkaError::kInvalidRequest));
+    return reply.Send(ProducerIdErrorResponse(KafkaError::kInvalidRequest));
   }
   if (!request.transactional_id.has_value()) return GiveId(producer_ids, std::move(reply));
   if (request.transactional_id->empty()) {
-    return reply.Send(Refused(KafkaError::kInvalidRequest));
+    return reply.Send(ProducerIdErrorResponse(KafkaError::kInvalidRequest));
   }
-  transactions->Initialise(
-      *request.transactional_id,
-      {ProducerId(request.producer_id), ProducerEpoch(request.producer_epoch)},
-      request.transaction_timeout_ms,
-      [version = context.version(), reply = std::move(reply)](KafkaError error,
-                                                              ProducerName name) mutable {
-        if (error != KafkaError::kNone) {
-          return reply.Send(Refused(ForVersion(error, version, kProducerFencedVersion)));
-        }
-        InitProducerIdResponse response;
-        response.producer_id = name.id.value();
-        response.producer_epoch = name.epoch.value();
-        reply.Send(response);
-      });
+  transactions->Initialise(*request.transactional_id,
+                           {ProducerId(request.producer_id), ProducerEpoch(request.producer_epoch)},
+                           request.transaction_timeout_ms,
+                           [version = context.version(), reply = std::move(reply)](
+                               KafkaError error, ProducerName name) mutable {
+                             if (error != KafkaError::kNone) {
+                               return reply.Send(ProducerIdErrorResponse(
+                                   ForVersion(error, version, kInitProducerFencedVersion)));
+                             }
+                             InitProducerIdResponse response;
+                             response.producer_id = name.id.value();
+                             response.producer_epoch = name.epoch.value();
+                             reply.Send(response);
+                           });
 }
 
 }  // namespace

@@ -40,7 +40,7 @@ int16_t FirstVersionOf(int64_t timestamp) {
   }
 }
 
-struct Place {
+struct OffsetPlace {
   size_t topic;
   size_t partition;
 };
@@ -61,8 +61,8 @@ ListOffsetsQuery QueryFor(const ListOffsetsRequest& request, const Uuid& topic,
   return query;
 }
 
-void Fill(const ListOffsetsOutcome& outcome, int16_t version, bool internal,
-          AnsweredPartition* answer) {
+void FillListedOffset(const ListOffsetsOutcome& outcome, int16_t version, bool internal,
+                      AnsweredPartition* answer) {
   KafkaError error = ErrorByName(outcome.status);
   if (error == KafkaError::kOffsetNotAvailable && version < kOffsetNotAvailableVersion) {
     error = KafkaError::kLeaderNotAvailable;
@@ -81,7 +81,7 @@ void ListOffsets(const RequestContext& context, const ListOffsetsRequest& reques
   const ImagePtr image = images->image();
   const bool follower = request.replica_id >= 0;
   std::vector<ListOffsetsQuery> queries;
-  std::vector<Place> places;
+  std::vector<OffsetPlace> places;
   absl::flat_hash_map<std::pair<std::string_view, int32_t>, int> named;  // how often
   named.reserve(request.topics.size());
   for (const auto& topic : request.topics) {
@@ -131,8 +131,8 @@ void ListOffsets(const RequestContext& context, const ListOffsetsRequest& reques
                               const std::vector<ListOffsetsOutcome>& outcomes) mutable {
         QCHECK_EQ(outcomes.size(), places.size());
         for (size_t i = 0; i < outcomes.size(); ++i) {
-          Fill(outcomes[i], version, internal,
-               &response->topics[places[i].topic].partitions[places[i].partition]);
+          FillListedOffset(outcomes[i], version, internal,
+                           &response->topics[places[i].topic].partitions[places[i].partition]);
         }
         reply.Send(*response);
       });

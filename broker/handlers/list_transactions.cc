@@ -27,7 +27,7 @@ bool IsState(const std::string& name) {
 }
 
 template <typename Values, typename Value>
-bool Passes(const Values& filter, const Value& value) {
+bool PassesTransactionFilter(const Values& filter, const Value& value) {
   return filter.empty() || std::find(filter.begin(), filter.end(), value) != filter.end();
 }
 
@@ -55,8 +55,8 @@ void ListTransactions(const RequestContext&, const ListTransactionsRequest& requ
   for (const auto& [id, transaction] : listing.transactions) {
     const bool wanted =
         (request.state_filters.empty() ||
-         (!states.empty() && Passes(states, ToString(transaction.state)))) &&
-        Passes(request.producer_id_filters, transaction.producer_id.value()) &&
+         (!states.empty() && PassesTransactionFilter(states, ToString(transaction.state)))) &&
+        PassesTransactionFilter(request.producer_id_filters, transaction.producer_id.value()) &&
         (request.duration_filter < 0 ||
          (transaction.start_time >= 0 && now - transaction.start_time > request.duration_filter)) &&
         (!pattern.has_value() || RE2::FullMatch(id, *pattern));

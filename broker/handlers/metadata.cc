@@ -34,7 +34,7 @@ using kafka::MetadataResponse;
 using Topic = MetadataResponse::MetadataResponseTopic;
 
 // One request on its way: creations it waits for, then the answer.
-struct Call {
+struct MetadataCall {
   const BrokerConfig* config;
   ImageView* images;
   ReplicaApi* replicas;
@@ -68,7 +68,8 @@ KafkaError CreationError(const absl::Status& status) {
   }
 }
 
-void FillTopic(Call& call, const MetadataImage& image, const TopicImage& topic, Topic* out) {
+void FillTopic(MetadataCall& call, const MetadataImage& image, const TopicImage& topic,
+               Topic* out) {
   const int16_t version = call.context.version();
   out->name = topic.name;
   out->topic_id = topic.id;
@@ -98,7 +99,7 @@ void FillTopic(Call& call, const MetadataImage& image, const TopicImage& topic, 
   }
 }
 
-void FillNamed(Call& call, const MetadataImage& image,
+void FillNamed(MetadataCall& call, const MetadataImage& image,
                const MetadataRequest::MetadataRequestTopic& asked, Topic* out) {
   const bool by_id = !asked.topic_id.is_zero();
   Access& access = call.reply.access();
@@ -135,12 +136,12 @@ void FillNamed(Call& call, const MetadataImage& image,
   }
 }
 
-bool WantsAllTopics(const Call& call) {
+bool WantsAllTopics(const MetadataCall& call) {
   if (!call.request.topics.has_value()) return true;
   return call.context.version() == 0 && call.request.topics->empty();
 }
 
-void Answer(Call& call) {
+void Answer(MetadataCall& call) {
   const ImagePtr image = call.images->image();
   MetadataResponse response;
   const std::string& listener = call.context.listener();
@@ -182,7 +183,7 @@ void Answer(Call& call) {
   call.reply.Send(response);
 }
 
-bool Names(Call& call, const MetadataImage& image, NodeId leader) {
+bool Names(MetadataCall& call, const MetadataImage& image, NodeId leader) {
   const auto led = [&call, leader](const TopicImage* topic) {
     return topic != nullptr &&
            std::any_of(topic->partitions.begin(), topic->partitions.end(),
@@ -200,7 +201,7 @@ bool Names(Call& call, const MetadataImage& image, NodeId leader) {
       });
 }
 
-void AnswerWhenSure(const std::shared_ptr<Call>& call) {
+void AnswerWhenSure(const std::shared_ptr<MetadataCall>& call) {
   WhenLeadersAreSure(
       call->images, call->replicas,
       [call](const MetadataImage& image, NodeId leader) { return Names(*call, image, leader); },
@@ -208,7 +209,7 @@ void AnswerWhenSure(const std::shared_ptr<Call>& call) {
 }
 
 // Names that have to be created first. Notes those that the client has no right to create.
-std::vector<std::string> ToCreate(Call& call) {
+std::vector<std::string> ToCreate(MetadataCall& call) {
   std::vector<std::string> names;
   if (WantsAllTopics(call) || !call.config->auto_create_topics ||
       !call.request.allow_auto_topic_creation) {
@@ -239,8 +240,8 @@ int32_t OwnSetting(const BrokerConfig* config, const std::string& key) {
 void Metadata(const RequestContext& context, MetadataRequest request, Reply<MetadataResponse> reply,
               const BrokerConfig* config, ImageView* images, ReplicaApi* replicas,
               TopicCreator* topics) {
-  auto call = std::make_shared<Call>(
-      Call{config, images, replicas, context, std::move(request), std::move(reply), 0, {}});
+  auto call = std::make_shared<MetadataCall>(
+      MetadataCall{config, images, replicas, context, std::move(request), std::move(reply), 0, {}});
   const std::vector<std::string> names = ToCreate(*call);
   if (names.empty()) {
     AnswerWhenSure(call);

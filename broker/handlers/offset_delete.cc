@@ -19,7 +19,8 @@ using kafka::OffsetDeleteRequest;
 using kafka::OffsetDeleteResponse;
 
 // Puts the coordinator's outcomes where no error is yet.
-void Fill(const GroupCoordinator::DeletedOffsets& outcome, OffsetDeleteResponse* response) {
+void FillDeletedOffsets(const GroupCoordinator::DeletedOffsets& outcome,
+                        OffsetDeleteResponse* response) {
   response->error_code = Code(outcome.error);
   if (outcome.error != KafkaError::kNone) response->topics.clear();
   size_t next = 0;
@@ -61,7 +62,7 @@ void OffsetDelete(const RequestContext&, const OffsetDeleteRequest& request,
   groups->DeleteOffsets(request.group_id, keys,
                         [reply = std::move(reply), response = std::move(response)](
                             const GroupCoordinator::DeletedOffsets& outcome) mutable {
-                          Fill(outcome, &response);
+                          FillDeletedOffsets(outcome, &response);
                           reply.Send(response);
                         });
 }

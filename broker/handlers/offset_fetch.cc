@@ -21,7 +21,7 @@ using kafka::OffsetFetchResponse;
 
 constexpr int16_t kTopLevelErrorVersion = 2;
 constexpr int16_t kManyGroupsVersion = 8;
-constexpr int16_t kTopicIdVersion = 10;
+constexpr int16_t kOffsetFetchTopicIdVersion = 10;
 
 // A topic as asked for.
 struct AskedTopic {
@@ -33,8 +33,8 @@ struct AskedTopic {
 };
 
 template <typename Partition>
-void Fill(const MetadataImage& image, const OffsetKey& key,
-          const std::optional<CommittedOffset>& offset, Partition* out) {
+void FillCommittedOffset(const MetadataImage& image, const OffsetKey& key,
+                         const std::optional<CommittedOffset>& offset, Partition* out) {
   out->partition_index = key.partition;
   out->committed_offset = -1;
   out->committed_leader_epoch = -1;
@@ -73,7 +73,7 @@ KafkaError FetchGroup(ImageView* images, GroupCoordinator* groups, Access& acces
       }
       auto& partition = topics->back().partitions.emplace_back();
       const bool unstable = stable && fetched.unstable.contains(key);
-      Fill(*image, key, unstable ? std::nullopt : offset, &partition);
+      FillCommittedOffset(*image, key, unstable ? std::nullopt : offset, &partition);
       if (unstable) partition.error_code = Code(KafkaError::kUnstableOffsetCommit);
     }
     return fetched.error;
@@ -96,8 +96,9 @@ KafkaError FetchGroup(ImageView* images, GroupCoordinator* groups, Access& acces
       } else if (error == KafkaError::kNone && stable && fetched.unstable.contains(keys[next])) {
         error = KafkaError::kUnstableOffsetCommit;
       }
-      Fill(*image, keys[next],
-           error == KafkaError::kNone ? fetched.offsets[next].second : std::nullopt, &partition);
+      FillCommittedOffset(*image, keys[next],
+                          error == KafkaError::kNone ? fetched.offsets[next].second : std::nullopt,
+                          &partition);
       partition.error_code = Code(error);
     }
   }
@@ -106,7 +107,7 @@ KafkaError FetchGroup(ImageView* images, GroupCoordinator* groups, Access& acces
 
 // Why the offsets of a topic are not told that is named by its name. There may be some of a topic
 // that is gone.
-KafkaError RefusalOf(Access& access, const std::string& topic) {
+KafkaError OffsetTopicError(Access& access, const std::string& topic) {
   return access.AllowsTopic(AclOperation::kDescribe, topic) ? KafkaError::kNone
                                                             : KafkaError::kTopicAuthorizationFailed;
 }
@@ -118,7 +119,7 @@ OffsetFetchResponse FetchOne(ImageView* images, GroupCoordinator* groups, Access
     asked.emplace();
     for (const auto& topic : *request.topics) {
       asked->push_back(
-          {topic.name, Uuid(), RefusalOf(access, topic.name), topic.partition_indexes});
+          {topic.name, Uuid(), OffsetTopicError(access, topic.name), topic.partition_indexes});
     }
   }
   OffsetFetchResponse response;
@@ -133,7 +134,7 @@ OffsetFetchResponse FetchOne(ImageView* images, GroupCoordinator* groups, Access
 OffsetFetchResponse FetchMany(ImageView* images, GroupCoordinator* groups, Access& access,
                               int16_t version, const OffsetFetchRequest& request) {
   const ImagePtr image = images->image();
-  const bool by_id = version >= kTopicIdVersion;
+  const bool by_id = version >= kOffsetFetchTopicIdVersion;
   OffsetFetchResponse response;
   for (const auto& group : request.groups) {
     std::optional<std::vector<AskedTopic>> asked;
@@ -145,7 +146,7 @@ OffsetFetchResponse FetchMany(ImageView* images, GroupCoordinator* groups, Acces
         out.id = topic.topic_id;
         out.partitions = topic.partition_indexes;
         if (!by_id) {
-          out.refusal = RefusalOf(access, topic.name);
+          out.refusal = OffsetTopicError(access, topic.name);
           continue;
         }
         const TopicImage* known = image->FindTopic(topic.topic_id);

@@ -19,7 +19,7 @@ using AlterResponse = kafka::AlterPartitionReassignmentsResponse;
 using ListRequest = kafka::ListPartitionReassignmentsRequest;
 using ListResponse = kafka::ListPartitionReassignmentsResponse;
 
-pb::MovePartitionsRequest ToProto(const AlterRequest& request) {
+pb::MovePartitionsRequest ReassignmentToProto(const AlterRequest& request) {
   pb::MovePartitionsRequest out;
   out.set_keep_replication_factor(!request.allow_replication_factor_change);
   out.set_bytes_per_second(request.bytes_per_second);
@@ -38,7 +38,7 @@ pb::MovePartitionsRequest ToProto(const AlterRequest& request) {
 }
 
 // An error of the whole call is that of each partition, too.
-AlterResponse Refused(const AlterRequest& request, const absl::Status& why) {
+AlterResponse ReassignmentErrorResponse(const AlterRequest& request, const absl::Status& why) {
   auto response = ResponseWith<AlterResponse>(why);
   for (const auto& topic : request.topics) {
     auto& out = response.responses.emplace_back();
@@ -51,7 +51,7 @@ AlterResponse Refused(const AlterRequest& request, const absl::Status& why) {
   return response;
 }
 
-AlterResponse FromProto(const pb::MovePartitionsResponse& answer) {
+AlterResponse ReassignmentFromProto(const pb::MovePartitionsResponse& answer) {
   auto response = ResponseWith<AlterResponse>(absl::OkStatus());
   for (const auto& topic : answer.topics()) {
     auto& out = response.responses.emplace_back();
@@ -67,16 +67,16 @@ AlterResponse FromProto(const pb::MovePartitionsResponse& answer) {
 void AlterPartitionReassignments(const RequestContext& context, AlterRequest request,
                                  Reply<AlterResponse> reply, AdminCalls* admin) {
   if (!reply.access().AllowsCluster(AclOperation::kAlter)) {
-    return reply.Send(Refused(request, NoRightOnCluster()));
+    return reply.Send(ReassignmentErrorResponse(request, NoRightOnCluster()));
   }
-  pb::MovePartitionsRequest forward = ToProto(request);
+  pb::MovePartitionsRequest forward = ReassignmentToProto(request);
   const Micros timeout = AdminTimeout(request.timeout_ms);
   admin->Forward<pb::MovePartitionsResponse>(
       context, "Controller.MovePartitions", std::move(forward), timeout,
       [request = std::move(request),
        reply = std::move(reply)](const absl::StatusOr<pb::MovePartitionsResponse>& answer) mutable {
-        AlterResponse response =
-            answer.ok() ? FromProto(*answer) : Refused(request, answer.status());
+        AlterResponse response = answer.ok() ? ReassignmentFromProto(*answer)
+                                             : ReassignmentErrorResponse(request, answer.status());
         if (answer.ok()) {
           response.allow_replication_factor_change = request.allow_replication_factor_change;
         }

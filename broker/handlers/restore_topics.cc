@@ -65,7 +65,7 @@ std::vector<KafkaError> RefusalsOf(const RestoreTopicsRequest& request, const Me
 
 using Restored = RestoreTopicsResponse::RestoredTopic;
 
-Restored Refused(const RestoreTopicsRequest::RestorableTopic& asked, const absl::Status& why) {
+Restored NotRestored(const RestoreTopicsRequest::RestorableTopic& asked, const absl::Status& why) {
   Restored out;
   out.name = asked.name;
   out.topic_id = asked.topic_id;
@@ -73,7 +73,7 @@ Restored Refused(const RestoreTopicsRequest::RestorableTopic& asked, const absl:
   return out;
 }
 
-Restored FromProto(const pb::RestoreTopicsResponse::Topic& topic) {
+Restored RestoredFromProto(const pb::RestoreTopicsResponse::Topic& topic) {
   Restored out;
   if (!topic.name().empty()) out.name = topic.name();
   if (topic.topic_id().size() == 16) out.topic_id = Uuid::FromBytes(topic.topic_id());
@@ -86,9 +86,9 @@ Restored FromProto(const pb::RestoreTopicsResponse::Topic& topic) {
 }
 
 // `answer` has the topics that were not refused, in their order.
-RestoreTopicsResponse ResponseOf(const RestoreTopicsRequest& request,
-                                 const std::vector<KafkaError>& refusals,
-                                 const absl::StatusOr<pb::RestoreTopicsResponse>& answer) {
+RestoreTopicsResponse RestoreResponseOf(const RestoreTopicsRequest& request,
+                                        const std::vector<KafkaError>& refusals,
+                                        const absl::StatusOr<pb::RestoreTopicsResponse>& answer) {
   RestoreTopicsResponse response;
   int next = 0;
   for (size_t i = 0; i < refusals.size(); ++i) {
@@ -97,8 +97,8 @@ RestoreTopicsResponse ResponseOf(const RestoreTopicsRequest& request,
     if (why.ok() && next == answer->topics_size()) {
       why = absl::InternalError("the controller did not answer this topic");
     }
-    response.topics.push_back(why.ok() ? FromProto(answer->topics(next++))
-                                       : Refused(request.topics[i], why));
+    response.topics.push_back(why.ok() ? RestoredFromProto(answer->topics(next++))
+                                       : NotRestored(request.topics[i], why));
   }
   return response;
 }
@@ -108,7 +108,7 @@ void RestoreTopics(const RequestContext& context, RestoreTopicsRequest request,
   std::vector<KafkaError> refusals = RefusalsOf(request, *images->image(), reply.access());
   if (const absl::Status wrong = Check(request); !wrong.ok()) {
     refusals.assign(request.topics.size(), KafkaError::kNone);
-    return reply.Send(ResponseOf(request, refusals, wrong));
+    return reply.Send(RestoreResponseOf(request, refusals, wrong));
   }
   pb::RestoreTopicsRequest forward;
   forward.set_validate_only(request.validate_only);
@@ -123,14 +123,14 @@ void RestoreTopics(const RequestContext& context, RestoreTopicsRequest request,
     }
   }
   if (forward.topics().empty() && !refusals.empty()) {
-    return reply.Send(ResponseOf(request, refusals, pb::RestoreTopicsResponse()));
+    return reply.Send(RestoreResponseOf(request, refusals, pb::RestoreTopicsResponse()));
   }
   const Micros timeout = AdminTimeout(request.timeout_ms);
   admin->Forward<pb::RestoreTopicsResponse>(
       context, "Controller.RestoreTopics", std::move(forward), timeout,
       [request = std::move(request), refusals = std::move(refusals),
        reply = std::move(reply)](const absl::StatusOr<pb::RestoreTopicsResponse>& answer) mutable {
-        reply.Send(ResponseOf(request, refusals, answer));
+        reply.Send(RestoreResponseOf(request, refusals, answer));
       });
 }
 

@@ -65,7 +65,7 @@ void DescribeUsers(const RequestContext&, const DescribeUserScramCredentialsRequ
   reply.Send(response);
 }
 
-struct Refusal {
+struct CredentialError {
   KafkaError error = KafkaError::kNone;
   std::string message;
 };
@@ -103,7 +103,7 @@ class Alteration {
     return out;
   }
   void Refuse(const std::string& user, KafkaError error, std::string message) {
-    refused_.emplace(user, Refusal{error, std::move(message)});
+    refused_.emplace(user, CredentialError{error, std::move(message)});
   }
   AlterUserScramCredentialsResponse Response() const {
     AlterUserScramCredentialsResponse response;
@@ -138,7 +138,7 @@ class Alteration {
 
   std::set<std::string> users_;
   std::set<std::pair<std::string, int8_t>> seen_;
-  std::map<std::string, Refusal> refused_;
+  std::map<std::string, CredentialError> refused_;
   std::vector<pb::UserCredentialRecord> credentials_;
 };
 

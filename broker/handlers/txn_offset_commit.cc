@@ -21,15 +21,15 @@ namespace {
 using kafka::KafkaError;
 using kafka::TxnOffsetCommitRequest;
 using kafka::TxnOffsetCommitResponse;
-using Entries = OffsetEntries<TxnOffsetCommitResponse::TxnOffsetCommitResponseTopic>;
+using TxnEntries = OffsetEntries<TxnOffsetCommitResponse::TxnOffsetCommitResponseTopic>;
 
 constexpr int16_t kLoadInProgressVersion = 2;
-constexpr int16_t kAbortableVersion = 4;
-constexpr int16_t kAddsPartitionsVersion = 5;
+constexpr int16_t kCommitAbortableVersion = 4;
+constexpr int16_t kCommitAddsPartitionsVersion = 5;
 constexpr Micros kPatience = std::chrono::seconds(2);
 
 // Why the client may not commit offsets of this group in this transaction; kNone if it may.
-KafkaError RefusalOf(const TxnOffsetCommitRequest& request, Access& access) {
+KafkaError TxnCommitError(const TxnOffsetCommitRequest& request, Access& access) {
   if (!access.AllowsTransaction(AclOperation::kWrite, request.transactional_id)) {
     return KafkaError::kTransactionalIdAuthorizationFailed;
   }
@@ -38,14 +38,14 @@ KafkaError RefusalOf(const TxnOffsetCommitRequest& request, Access& access) {
              : KafkaError::kGroupAuthorizationFailed;
 }
 
-CommitRequest ToCommit(const MetadataImage& image, const TxnOffsetCommitRequest& request,
-                       Access& access, Entries* entries) {
+CommitRequest ToTxnCommit(const MetadataImage& image, const TxnOffsetCommitRequest& request,
+                          Access& access, TxnEntries* entries) {
   CommitRequest commit;
   commit.group_id = request.group_id;
   commit.generation = request.generation_id_or_member_epoch;
   commit.member_id = request.member_id;
   commit.instance_id = request.group_instance_id;
-  const KafkaError refusal = RefusalOf(request, access);
+  const KafkaError refusal = TxnCommitError(request, access);
   for (const auto& asked : request.topics) {
     const TopicImage* const topic = image.FindTopicByName(asked.name);
     const KafkaError error = refusal == KafkaError::kNone
@@ -65,7 +65,7 @@ KafkaError ErrorOf(const absl::Status& refused, int16_t version) {
       return version >= kLoadInProgressVersion ? KafkaError::kCoordinatorLoadInProgress
                                                : KafkaError::kCoordinatorNotAvailable;
     case KafkaError::kTransactionAbortable:
-      return version >= kAbortableVersion ? error : KafkaError::kInvalidTxnState;
+      return version >= kCommitAbortableVersion ? error : KafkaError::kInvalidTxnState;
     default:
       return error;
   }
@@ -76,8 +76,8 @@ void TxnOffsetCommit(const RequestContext& context, const TxnOffsetCommitRequest
                      GroupCoordinator* groups) {
   const int16_t version = context.version();
   const ImagePtr image = images->image();
-  Entries entries;
-  CommitRequest commit = ToCommit(*image, request, reply.access(), &entries);
+  TxnEntries entries;
+  CommitRequest commit = ToTxnCommit(*image, request, reply.access(), &entries);
   const size_t count = commit.entries.size();
   auto answer = [entries = std::move(entries),
                  reply = std::move(reply)](const std::vector<KafkaError>& errors) mutable {
@@ -91,7 +91,7 @@ void TxnOffsetCommit(const RequestContext& context, const TxnOffsetCommitRequest
   if (topic == nullptr) return answer(std::vector(count, KafkaError::kNotCoordinator));
   const TransactionWriter writer{request.transactional_id, ProducerId(request.producer_id),
                                  ProducerEpoch(request.producer_epoch),
-                                 version >= kAddsPartitionsVersion};
+                                 version >= kCommitAddsPartitionsVersion};
   gate->Admit(
       writer, {topic->id, groups->PartitionFor(request.group_id)}, kPatience,
       [groups, version, writer, commit = std::move(commit),

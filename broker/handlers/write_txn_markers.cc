@@ -18,14 +18,14 @@ using kafka::KafkaError;
 using kafka::WriteTxnMarkersRequest;
 using kafka::WriteTxnMarkersResponse;
 
-struct Gather {
+struct MarkersCall {
   Reply<WriteTxnMarkersResponse> reply;
   WriteTxnMarkersResponse response;
   size_t missing;
 };
 
 void Write(MarkerWriter* markers, const WriteTxnMarkersRequest::WritableTxnMarker& asked,
-           const std::shared_ptr<Gather>& gather, size_t number) {
+           const std::shared_ptr<MarkersCall>& gather, size_t number) {
   TransactionMarker marker;
   marker.producer_id = ProducerId(asked.producer_id);
   marker.producer_epoch = ProducerEpoch(asked.producer_epoch);
@@ -56,7 +56,8 @@ void Write(MarkerWriter* markers, const WriteTxnMarkersRequest::WritableTxnMarke
 }
 
 // Every partition has the error.
-WriteTxnMarkersResponse Refused(const WriteTxnMarkersRequest& request, KafkaError error) {
+WriteTxnMarkersResponse MarkersErrorResponse(const WriteTxnMarkersRequest& request,
+                                             KafkaError error) {
   WriteTxnMarkersResponse response;
   for (const auto& marker : request.markers) {
     auto& out = response.markers.emplace_back();
@@ -78,7 +79,7 @@ void WriteTxnMarkers(const RequestContext& context, const WriteTxnMarkersRequest
   Access& access = reply.access();
   if (!access.HasOnCluster(AclOperation::kAlter) &&
       !access.AllowsCluster(AclOperation::kClusterAction)) {
-    return reply.Send(Refused(request, KafkaError::kClusterAuthorizationFailed));
+    return reply.Send(MarkersErrorResponse(request, KafkaError::kClusterAuthorizationFailed));
   }
   if (context.internal() && request.sender_id >= 0 &&
       !order->Admit(NodeId(request.sender_id), BrokerEpoch(request.sender_epoch),
@@ -87,7 +88,7 @@ void WriteTxnMarkers(const RequestContext& context, const WriteTxnMarkersRequest
         absl::AbortedError("the coordinator has sent its markers again since"));
   }
   const size_t count = request.markers.size();
-  auto gather = std::make_shared<Gather>(Gather{std::move(reply), {}, count});
+  auto gather = std::make_shared<MarkersCall>(MarkersCall{std::move(reply), {}, count});
   gather->response.markers.resize(count);
   if (count == 0) return gather->reply.Send(gather->response);
   for (size_t i = 0; i < count; ++i) Write(markers, request.markers[i], gather, i);

@@ -6,12 +6,12 @@ namespace {
 // A size, an API key and its version, 4, 2 and 2 bytes: keys and versions of clients are small.
 constexpr size_t kKeyAt = 4;
 constexpr size_t kVersionAt = 6;
-constexpr size_t kHeadBytes = 8;
+constexpr size_t kRequestPrefixBytes = 8;
 
 bool LooksLikeKafka(std::string_view head) {
   const bool negative = (head[0] & 0x80) != 0;
   if (negative || head.substr(0, kKeyAt) == std::string_view("\0\0\0\0", kKeyAt)) return false;
-  if (head.size() < kHeadBytes) return true;
+  if (head.size() < kRequestPrefixBytes) return true;
   return head[kKeyAt] == 0 && head[kVersionAt] == 0;
 }
 

@@ -17,7 +17,7 @@ namespace {
 // Partitions that one task looks at.
 constexpr int kLooksAtOnce = 200;
 // Read at once: others wait for the thread meanwhile.
-constexpr int64_t kPieceBytes = 2 << 20;
+constexpr int64_t kCompactionChunkBytes = 2 << 20;
 constexpr Micros kTroublePauseMin = std::chrono::minutes(1);
 constexpr Micros kTroublePauseMax = std::chrono::hours(1);
 
@@ -120,7 +120,7 @@ void Compactor::BeginJobs() {
 
 void Compactor::Run(const std::shared_ptr<Work>& work) {
   env_.pool->RunThen(
-      env_.loop, [job = work->job] { return job->Run(kPieceBytes); },
+      env_.loop, [job = work->job] { return job->Run(kCompactionChunkBytes); },
       guard_.Wrap([this, work](const absl::StatusOr<CompactionJob::Outcome>& outcome) {
         OnPiece(work, outcome);
       }));
@@ -129,7 +129,7 @@ void Compactor::Run(const std::shared_ptr<Work>& work) {
 void Compactor::RunLater(const std::shared_ptr<Work>& work) {
   const MonoTime now = env_.loop->Now();
   const double seconds =
-      static_cast<double>(kPieceBytes) / std::max(options_.bytes_per_second, 1.0);
+      static_cast<double>(kCompactionChunkBytes) / std::max(options_.bytes_per_second, 1.0);
   // A rate that nobody reaches asks for nothing.
   paid_until_ = std::max(paid_until_, now) + Micros(static_cast<int64_t>(seconds * 1e6));
   if (paid_until_ - now < Micros(Millis(1))) return Run(work);

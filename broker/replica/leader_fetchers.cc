@@ -8,7 +8,7 @@
 namespace quorate {
 
 LeaderFetchers::LeaderFetchers(FetcherEnv env, EndpointOf endpoint_of)
-    : lost_leaders_(env.loop->clock()), env_(std::move(env)), endpoint_of_(std::move(endpoint_of)) {
+    : lost_leaders_(env.loop->clock()), env_(env), endpoint_of_(std::move(endpoint_of)) {
   env_.lost_leaders = &lost_leaders_;
 }
 

@@ -15,8 +15,6 @@
 namespace quorate {
 namespace {
 
-constexpr char kCleanMarkName[] = ".kafka_cleanshutdown";
-
 absl::Status WriteFiles(FileSystem* fs, const std::string& path,
                         const OffsetCheckpointFile::Offsets& recovery_points,
                         const OffsetCheckpointFile::Offsets& high_watermarks,

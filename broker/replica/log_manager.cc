@@ -17,7 +17,6 @@
 namespace quorate {
 namespace {
 
-constexpr char kCleanMarkName[] = ".kafka_cleanshutdown";
 // What was asked for takes a moment to be there.
 constexpr Micros kSpaceRequestPause = std::chrono::seconds(2);
 

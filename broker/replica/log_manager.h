@@ -43,6 +43,9 @@ namespace quorate {
 class EventLoop;
 class LogCopy;
 
+// The file that marks a data directory as cleanly shut down.
+inline constexpr char kCleanMarkName[] = ".kafka_cleanshutdown";
+
 // The positions of one partition in the checkpoint files.
 struct LogPositions {
   Offset recovery_point{0};  // recovery may begin here: everything below was flushed

@@ -20,13 +20,11 @@ namespace {
 using kafka::KafkaError;
 using kafka::KafkaStatus;
 
-std::string Text(const absl::Status& status) { return std::string(status.message()); }
-
 }  // namespace
 
 absl::Status Partition::CheckLeader(LeaderEpoch current_leader_epoch) const {
   if (role_ == Role::kOffline) {
-    return KafkaStatus(KafkaError::kKafkaStorageError, Text(offline_why_));
+    return KafkaStatus(KafkaError::kKafkaStorageError, std::string(offline_why_.message()));
   }
   if (current_leader_epoch != kNoLeaderEpoch && state_.leader_epoch != kNoLeaderEpoch) {
     if (current_leader_epoch < state_.leader_epoch) {
@@ -136,7 +134,7 @@ FetchPartitionResult Partition::ReadFor(const FetchSpec& spec, const FetchPartit
   if (fetch.fetch_offset >= upper || limit.max_bytes <= 0) return result;
   if (absl::Status read = ReadRecords(spec, fetch.fetch_offset, upper, limit, &result);
       !read.ok()) {
-    return fail(KafkaStatus(KafkaError::kKafkaStorageError, Text(read)));
+    return fail(KafkaStatus(KafkaError::kKafkaStorageError, std::string(read.message())));
   }
   return result;
 }
@@ -262,7 +260,8 @@ ListOffsetsOutcome Partition::OffsetFor(const ListOffsetsQuery& query) const {
       found = log()->OffsetForTimestamp(query.timestamp, log()->end_offset());
   }
   if (!found.ok()) {
-    outcome.status = KafkaStatus(KafkaError::kKafkaStorageError, Text(found.status()));
+    outcome.status =
+        KafkaStatus(KafkaError::kKafkaStorageError, std::string(found.status().message()));
   } else if (found->has_value() && (*found)->offset < upper) {
     outcome.offset = (*found)->offset;
     outcome.timestamp = (*found)->timestamp;

@@ -57,7 +57,7 @@ TEST(FetchWatches, AFollowerLacksOnlyWhatItHolds) {
 
 // --- AckWaiters ---
 
-struct AcksTest : ::testing::Test {
+struct AckWaitersTest : ::testing::Test {
   void Wait(int needed, Micros patience = std::chrono::seconds(30)) {
     AppendOutcome outcome;
     outcome.last_offset = Offset(needed - 1);
@@ -79,7 +79,7 @@ struct AcksTest : ::testing::Test {
   Told told;
 };
 
-TEST_F(AcksTest, AreAnsweredInOrderOnceReplicasHaveThem) {
+TEST_F(AckWaitersTest, AreAnsweredInOrderOnceReplicasHaveThem) {
   Wait(5);
   Wait(3);
   Wait(9);
@@ -90,7 +90,7 @@ TEST_F(AcksTest, AreAnsweredInOrderOnceReplicasHaveThem) {
   EXPECT_FALSE(acks.waits_for_replicas());
 }
 
-TEST_F(AcksTest, AreRefusedInTimeBehindOnesThatWaitLonger) {
+TEST_F(AckWaitersTest, AreRefusedInTimeBehindOnesThatWaitLonger) {
   Wait(3, std::chrono::seconds(30));
   Wait(5, Millis(100));
   loop.Advance(Millis(101));
@@ -98,7 +98,7 @@ TEST_F(AcksTest, AreRefusedInTimeBehindOnesThatWaitLonger) {
   EXPECT_TRUE(acks.waits_for_replicas());
 }
 
-TEST_F(AcksTest, AreRefusedWhenTheirTimeIsUp) {
+TEST_F(AckWaitersTest, AreRefusedWhenTheirTimeIsUp) {
   Wait(3, Millis(100));
   Wait(5, Millis(200));
   loop.Advance(Millis(150));
@@ -108,7 +108,7 @@ TEST_F(AcksTest, AreRefusedWhenTheirTimeIsUp) {
   EXPECT_EQ(loop.timer_count(), 0u);
 }
 
-TEST_F(AcksTest, ThoseOfAFlushHaveNoDeadline) {
+TEST_F(AckWaitersTest, ThoseOfAFlushHaveNoDeadline) {
   AppendOutcome outcome;
   outcome.last_offset = Offset(1);
   acks.WaitForFlush(Offset(2), outcome, Done());

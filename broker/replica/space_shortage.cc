@@ -12,7 +12,7 @@ namespace {
 
 using kafka::KafkaError;
 
-constexpr Micros kLookPause = std::chrono::seconds(1);
+constexpr Micros kSpaceCheckInterval = std::chrono::seconds(1);
 // Until the others have all, or the image has come that the controller knows.
 constexpr Micros kAskPause = std::chrono::milliseconds(50);
 // The image may show only later that it is in sync.
@@ -24,7 +24,7 @@ constexpr Micros kRefusedPause = std::chrono::seconds(2);
 void SpaceShortage::Begin() {
   env_->loop->AssertOnLoop();
   if (std::exchange(lasts_, true)) return;
-  next_look_ = env_->loop->Now() + kLookPause;
+  next_look_ = env_->loop->Now() + kSpaceCheckInterval;
   LookAfter(Micros(0));  // whoever calls is in the middle of a write
 }
 
@@ -44,7 +44,7 @@ void SpaceShortage::LookAfter(Micros delay) {
 void SpaceShortage::Look() {
   const MonoTime now = env_->loop->Now();
   if (now >= next_look_) {
-    next_look_ = now + kLookPause;
+    next_look_ = now + kSpaceCheckInterval;
     lasts_ = !owner_->FindsSpace();
     owner_->OnLook();
     if (!lasts_) return;

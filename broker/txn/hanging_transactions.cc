@@ -17,7 +17,7 @@ namespace {
 
 using kafka::KafkaError;
 
-constexpr int16_t kVersion = 5;
+constexpr int16_t kHangingCheckVersion = 5;
 
 KafkaError ErrorIn(const absl::StatusOr<kafka::AddPartitionsToTxnResponse>& response) {
   if (!response.ok() || response->results_by_transaction.size() != 1) {
@@ -100,7 +100,7 @@ void HangingTransactions::AskThere(NodeId coordinator, const QuestionPtr& questi
   topic.name = question->name.topic;
   topic.partitions = {question->name.partition};
   env_.links->Call(
-      coordinator, request, kVersion,
+      coordinator, request, kHangingCheckVersion,
       guard_.Wrap(
           [this, question](const absl::StatusOr<kafka::AddPartitionsToTxnResponse>& response) {
             OnAnswer(question, ErrorIn(response));

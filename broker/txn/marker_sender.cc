@@ -13,7 +13,7 @@ namespace {
 
 using kafka::KafkaError;
 
-constexpr int16_t kVersion = 2;
+constexpr int16_t kWriteMarkersVersion = 2;
 
 kafka::WriteTxnMarkersRequest ToWire(const TransactionMarker& marker,
                                      const std::vector<MarkerTarget>& targets) {
@@ -97,7 +97,7 @@ void MarkerSender::AskRemote(const JobPtr& job, NodeId leader,
   request.sender_id = env_.self.value();
   request.sender_epoch = env_.broker_epoch().value();
   request.sender_connection = env_.links->Open(leader);
-  env_.links->Call(leader, request, kVersion,
+  env_.links->Call(leader, request, kWriteMarkersVersion,
                    guard_.Wrap([this, job, targets](
                                    const absl::StatusOr<kafka::WriteTxnMarkersResponse>& response) {
                      OnAnswer(job, targets, FromWire(response, targets));

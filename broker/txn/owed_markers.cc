@@ -16,7 +16,7 @@ namespace {
 using kafka::KafkaError;
 
 constexpr Micros kPause = Millis(50);
-constexpr Micros kTimeout = std::chrono::seconds(5);
+constexpr Micros kOwedMarkersTimeout = std::chrono::seconds(5);
 
 TransactionMarker MarkerOf(const pb::OwedMarkerRecord& owed) {
   TransactionMarker marker;
@@ -82,7 +82,7 @@ void OwedMarkers::Call(std::string_view method, Request request, ControllerCallI
   if (request.markers().empty() || *call != ControllerCallId::kNone) return;
   env_.caller.Fill(request.mutable_caller());
   *call = env_.channel->Call(
-      method, request.SerializeAsString(), {.deadline = env_.loop->Now() + kTimeout},
+      method, request.SerializeAsString(), {.deadline = env_.loop->Now() + kOwedMarkersTimeout},
       [call](const absl::StatusOr<std::string>&) { *call = ControllerCallId::kNone; });
 }
 

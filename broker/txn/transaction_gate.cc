@@ -15,7 +15,7 @@ namespace {
 using kafka::KafkaError;
 using kafka::KafkaStatus;
 
-constexpr int16_t kVersion = 5;
+constexpr int16_t kAddPartitionsVersion = 5;
 
 // The coordinator has moved, is loading, or is busy with the transaction before.
 bool IsPassing(KafkaError error) {
@@ -144,7 +144,7 @@ void TransactionGate::AskThere(NodeId coordinator, const TransactionWriter& writ
     kafka::TopicEntry(transaction.topics, name.topic).partitions.push_back(name.partition);
   }
   env_.links->Call(
-      coordinator, request, kVersion,
+      coordinator, request, kAddPartitionsVersion,
       guard_.Wrap(
           [this, writer, names](const absl::StatusOr<kafka::AddPartitionsToTxnResponse>& response) {
             const auto errors = ErrorsIn(response);

@@ -20,7 +20,7 @@ namespace {
 using kafka::ApiKey;
 
 // "end-txn" of EndTxn, as rules have it.
-std::string WordFor(ApiKey api) {
+std::string ApiWord(ApiKey api) {
   std::string word;
   for (const char c : kafka::ApiFor(api).name) {
     if (absl::ascii_isupper(c) && !word.empty()) word += '-';
@@ -137,7 +137,7 @@ MomentNames::Names MomentNames::OfRequest(const Director::Asked& asked, const To
     default:
       break;
   }
-  std::string name = WordFor(api);
+  std::string name = ApiWord(api);
   if (OnlyLooks(api)) {
     if (times_.contains(name)) return names;
   } else if (highest_input_ > 0 && name.ends_with("-txn")) {  // others race with the first read

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "absl/status/status.h"
+#include "chaos/json_fields.h"
 
 namespace quorate::chaos {
 
@@ -25,19 +26,28 @@ std::string Encode(const TryResult& result) {
 
 absl::StatusOr<TryResult> DecodeTryResult(const std::string& text) {
   TryResult result;
-  try {
-    const json parsed = json::parse(text);
-    parsed.at("struck").get_to(result.struck);
-    parsed.at("verdict").get_to(result.verdict);
-    parsed.at("not_judged").get_to(result.not_judged);
-    parsed.at("story").get_to(result.story);
-    parsed.at("said").get_to(result.said);
-    parsed.at("moments").get_to(result.moments);
-    result.start = Micros(parsed.at("start").get<int64_t>());
-    result.slowest = Micros(parsed.at("slowest").get<int64_t>());
-  } catch (const json::exception& error) {
-    return absl::DataLossError(error.what());
-  }
+  const json parsed = json::parse(text, nullptr, /*allow_exceptions=*/false);
+  JsonFields fields(parsed);
+  fields.Read("struck", &result.struck);
+  fields.Read("verdict", &result.verdict);
+  fields.Read("not_judged", &result.not_judged);
+  fields.Read("story", &result.story);
+  fields.Read("said", &result.said);
+  fields.ReadEach("moments", [&result](auto& one) {
+    Moment& moment = result.moments.emplace_back();
+    one.Read("names", &moment.names);
+    one.Read("api", &moment.api);
+    one.Read("client", &moment.client);
+    one.Read("answered", &moment.answered);
+    one.Read("round", &moment.round);
+  });
+  int64_t start_us = 0;
+  int64_t slowest_us = 0;
+  fields.Read("start", &start_us);
+  fields.Read("slowest", &slowest_us);
+  if (!fields.ok()) return absl::DataLossError(fields.error());
+  result.start = Micros(start_us);
+  result.slowest = Micros(slowest_us);
   return result;
 }
 

@@ -35,7 +35,7 @@ struct Remembered {
   std::vector<std::string> missing;  // a line for each broker that did not tell
 };
 
-void Add(const pb::RightsUsed& used, Remembered* all) {
+void AddUses(const pb::RightsUsed& used, Remembered* all) {
   for (const auto& one : used.uses()) {
     const auto type = ResourceTypeOf(one.resource_type());
     const auto operation = AclOperationOf(one.operation());
@@ -64,7 +64,7 @@ absl::StatusOr<Remembered> ReadRemembered(BrokerClients& clients) {
   for (const auto& [id, address] : clients.brokers()) {
     const auto used = AskForRights(clients, id);
     if (used.ok()) {
-      Add(*used, &all);
+      AddUses(*used, &all);
       continue;
     }
     if (all.missing.empty()) first = used.status();
@@ -75,14 +75,14 @@ absl::StatusOr<Remembered> ReadRemembered(BrokerClients& clients) {
   return all;
 }
 
-json ToJson(const Acl& acl) {
+json AclJson(const Acl& acl) {
   return {{"principal", acl.principal},
           {"operation", std::string(NameOf(acl.operation))},
           {"resource_type", std::string(NameOf(acl.resource))},
           {"resource_name", Printable(acl.name)}};
 }
 
-json ToJson(const NeededRight& one) {
+json AclJson(const NeededRight& one) {
   return {{"principal", one.principal},
           {"operation", std::string(NameOf(one.operation))},
           {"resource_type", std::string(NameOf(one.type))},
@@ -127,7 +127,7 @@ int PrintSuggestions(const AclOptions& options, const Remembered& all,
   const std::set<std::string> strangers = ProgramsWithoutLogin(all.needed);
   if (options.client.json()) {
     json rules = json::array();
-    for (const Acl& rule : missing) rules.push_back(ToJson(rule));
+    for (const Acl& rule : missing) rules.push_back(AclJson(rule));
     PrintJson(json{{"schema", "quorate.acl.suggest/1"},
                    {"missing", rules},
                    {"without_login", strangers},
@@ -164,7 +164,7 @@ int PrintLost(const AclOptions& options, const Remembered& all,
               const std::vector<NeededRight>& lost) {
   if (options.client.json()) {
     json rights = json::array();
-    for (const NeededRight& one : lost) rights.push_back(ToJson(one));
+    for (const NeededRight& one : lost) rights.push_back(AclJson(one));
     PrintJson(json{{"schema", "quorate.acl.plan/1"},
                    {"lost", rights},
                    {"since_ms", all.since},

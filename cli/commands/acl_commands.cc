@@ -26,7 +26,7 @@ namespace {
 
 using nlohmann::json;
 
-int List(const AclOptions& options) {
+int ListAcls(const AclOptions& options) {
   constexpr char kWhat[] = "rules not listed";
   const auto client = AdminClient::Connect(options.client.access, options.client.timeout_ms);
   if (!client.ok()) return ReportUnreached(kWhat, client.status(), options.client);
@@ -59,7 +59,7 @@ int List(const AclOptions& options) {
   return kExitDone;
 }
 
-int Add(const AclOptions& options) {
+int AddAcls(const AclOptions& options) {
   constexpr char kWhat[] = "no rule added";
   const auto rules = RulesToAdd(options);
   if (!rules.ok()) return ReportUsage(kWhat, rules.status());
@@ -78,7 +78,7 @@ int Add(const AclOptions& options) {
   return ChangeOnce(options.client, kWhat, request);
 }
 
-int Remove(const AclOptions& options) {
+int RemoveAcls(const AclOptions& options) {
   constexpr char kWhat[] = "no rule removed";
   const auto filters = RulesToRemove(options);
   if (!filters.ok()) return ReportUsage(kWhat, filters.status());
@@ -132,9 +132,9 @@ void RegisterAclCommands(Command app) {
     command.OnRun([options, run] { return run(*options); });
     return std::pair(command, options);
   };
-  auto [list, list_options] = add("list", "Show all rules, or those for one user", &List);
+  auto [list, list_options] = add("list", "Show all rules, or those for one user", &ListAcls);
   list.Add("--user", &list_options->user, "His name");
-  auto [create, create_options] = add("add", "Allow a user something, or deny it", &Add);
+  auto [create, create_options] = add("add", "Allow a user something, or deny it", &AddAcls);
   create.Add("user,--user", &create_options->user, "His name; '*' is anybody").Required();
   create
       .Add("operation,--operation", &create_options->operations,
@@ -148,7 +148,7 @@ void RegisterAclCommands(Command app) {
   create.Footer(
       "Examples:\n  quorate acl add billing read describe --topic orders\n"
       "  quorate acl add billing read --group billing- --prefixed");
-  auto [remove, remove_options] = add("remove", "Take rules of a user away", &Remove);
+  auto [remove, remove_options] = add("remove", "Take rules of a user away", &RemoveAcls);
   remove.Add("user,--user", &remove_options->user, "His name").Required();
   remove.Add("operation,--operation", &remove_options->operations, "Only these").TakesWords();
   AddResource(remove, remove_options.get());

@@ -40,11 +40,11 @@ namespace {
 
 using nlohmann::json;
 
-constexpr int kTimeoutMs = 10'000;
-constexpr int kLookMs = 100;
+constexpr int kCertificateRequestTimeoutMs = 10'000;
+constexpr int kCertificatePollMs = 100;
 constexpr int kOrderTimeoutMs = 30'000;
 // The next failure comes once the cluster is over the latest, or after so long.
-constexpr Micros kPatience = std::chrono::seconds(60);
+constexpr Micros kCertificateTimeout = std::chrono::seconds(60);
 constexpr std::chrono::hours kLifeOfAuthority{48};  // longer than any run
 
 // The cluster that is judged, with a proxy before it.
@@ -144,27 +144,29 @@ absl::StatusOr<sim::WorkloadAccess> AccessFor(const Subject& subject) {
 }
 
 absl::StatusOr<int16_t> ReplicasOf(const ClusterAccess& brokers) {
-  Q_ASSIGN_OR_RETURN(const auto client, AdminClient::Connect(brokers, kTimeoutMs));
+  Q_ASSIGN_OR_RETURN(const auto client,
+                     AdminClient::Connect(brokers, kCertificateRequestTimeoutMs));
   kafka::MetadataRequest request;
   request.topics.emplace();
-  Q_ASSIGN_OR_RETURN(const auto answer, client->Call(request, kTimeoutMs));
+  Q_ASSIGN_OR_RETURN(const auto answer, client->Call(request, kCertificateRequestTimeoutMs));
   return static_cast<int16_t>(std::clamp<size_t>(answer.brokers.size(), 1, 3));
 }
 
 // Topics that the workload made go with it: the cluster may be somebody's.
 absl::Status RemoveTopics(const ClusterAccess& brokers, const std::string& prefix) {
-  Q_ASSIGN_OR_RETURN(const auto client, AdminClient::Connect(brokers, kTimeoutMs));
+  Q_ASSIGN_OR_RETURN(const auto client,
+                     AdminClient::Connect(brokers, kCertificateRequestTimeoutMs));
   kafka::MetadataRequest all;
   all.topics.reset();
-  Q_ASSIGN_OR_RETURN(const auto answer, client->Call(all, kTimeoutMs));
+  Q_ASSIGN_OR_RETURN(const auto answer, client->Call(all, kCertificateRequestTimeoutMs));
   kafka::DeleteTopicsRequest request;
-  request.timeout_ms = kTimeoutMs;
+  request.timeout_ms = kCertificateRequestTimeoutMs;
   for (const auto& topic : answer.topics) {
     if (topic.name.value_or("").starts_with(prefix))
       request.topics.emplace_back().name = topic.name;
   }
   if (request.topics.empty()) return absl::OkStatus();
-  Q_ASSIGN_OR_RETURN(const auto deleted, client->Call(request, kTimeoutMs));
+  Q_ASSIGN_OR_RETURN(const auto deleted, client->Call(request, kCertificateRequestTimeoutMs));
   for (const auto& topic : deleted.responses) Q_RETURN_IF_ERROR(CheckCode(topic.error_code));
   return absl::OkStatus();
 }
@@ -233,9 +235,9 @@ class Judging {
   }
 
   absl::Status WaitUntilOver(Failures& failures) {
-    const MonoTime end = clock_.Now() + kPatience;
+    const MonoTime end = clock_.Now() + kCertificateTimeout;
     while (clock_.Now() < end) {
-      if (stop_.Wait(kLookMs)) return absl::CancelledError("interrupted");
+      if (stop_.Wait(kCertificatePollMs)) return absl::CancelledError("interrupted");
       const absl::StatusOr<bool> over = failures.AreOver();
       if (over.ok() && *over) return absl::OkStatus();  // else a broker may be on its way up
     }
@@ -253,7 +255,7 @@ class Judging {
   const sim::WorkloadNames names_;
 };
 
-json AsJson(const sim::WorkloadOutcome& outcome, uint64_t seed) {
+json CertificateJson(const sim::WorkloadOutcome& outcome, uint64_t seed) {
   json violations = json::array();
   for (const sim::Violation& one : outcome.violations) {
     violations.push_back({{"promise", one.checker}, {"text", one.text}});
@@ -298,11 +300,12 @@ void PrintOutcome(const sim::WorkloadOutcome& outcome, uint64_t seed, size_t tim
       times, seed));
 }
 
-int Report(const CertificateOptions& options, const sim::WorkloadOutcome& outcome, uint64_t seed) {
+int ReportCertificate(const CertificateOptions& options, const sim::WorkloadOutcome& outcome,
+                      uint64_t seed) {
   size_t times = 0;
   for (const sim::FailureGaps& one : outcome.gaps) times += one.failures;
   if (options.output == "json") {
-    PrintJson(AsJson(outcome, seed));
+    PrintJson(CertificateJson(outcome, seed));
   } else {
     PrintOutcome(outcome, seed, times);
   }
@@ -344,7 +347,7 @@ int RunCertificate(const CertificateOptions& options) {
     ReportError("not judged", outcome.status());
     return kExitFailed;
   }
-  return Report(options, *outcome, seed);
+  return ReportCertificate(options, *outcome, seed);
 }
 
 }  // namespace quorate

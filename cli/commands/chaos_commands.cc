@@ -128,7 +128,7 @@ std::string Left(const json& rule) {
   return absl::StrFormat("%d s", rule.value("ends_in_ms", int64_t{0}) / 1000);
 }
 
-int List(const ChaosOptions& options) {
+int ListChaosRules(const ChaosOptions& options) {
   const absl::StatusOr<std::string> answer = options.control.Ask("GET", "/v1/rules");
   if (!answer.ok()) return ReportChaos("rules not listed", answer.status());
   if (options.output == "json") {
@@ -152,7 +152,7 @@ struct AddOptions {
   std::string life = "10m";
 };
 
-int Add(const AddOptions& options) {
+int AddChaosRule(const AddOptions& options) {
   const absl::StatusOr<std::string> answer = options.chaos.control.Ask(
       "POST", "/v1/rules?for=" + options.life, absl::StrJoin(options.words, " "));
   if (!answer.ok()) return ReportChaos("rule not added", answer.status());
@@ -165,7 +165,7 @@ int Add(const AddOptions& options) {
   return kExitDone;
 }
 
-int Remove(const ChaosOptions& options, const std::vector<std::string>& rules) {
+int RemoveChaosRules(const ChaosOptions& options, const std::vector<std::string>& rules) {
   for (const std::string& rule : rules) {
     const bool is_number = std::ranges::all_of(rule, [](char c) { return c >= '0' && c <= '9'; });
     const absl::StatusOr<std::string> answer =
@@ -237,7 +237,7 @@ void RegisterChaosCommands(Command app) {
   add.Add("--for", &add_options->life, "How long it is on, up to 24h").ShowDefault();
   AddChaosOptions(add, &add_options->chaos);
   AddTableOutput(add, &add_options->chaos.output);
-  add.OnRun([add_options] { return Add(*add_options); });
+  add.OnRun([add_options] { return AddChaosRule(*add_options); });
   add.Footer(
       "REQUEST: any, or names of the protocol: produce, fetch, offset-commit, ...\n"
       "CONDITION: topic= client= group= transactional-id= (with * and ?; client=\"a name with "
@@ -255,14 +255,14 @@ void RegisterChaosCommands(Command app) {
   Command list = chaos.AddCommand("list", "The rules that are on, and what they struck");
   AddChaosOptions(list, list_options.get());
   AddTableOutput(list, &list_options->output);
-  list.OnRun([list_options] { return List(*list_options); });
+  list.OnRun([list_options] { return ListChaosRules(*list_options); });
 
   auto remove_options = std::make_shared<ChaosOptions>();
   auto removed = std::make_shared<std::vector<std::string>>();
   Command remove = chaos.AddCommand("remove", "End rules before their time");
   remove.Add("id", removed.get(), "As `list` numbers them").Required();
   AddChaosOptions(remove, remove_options.get());
-  remove.OnRun([remove_options, removed] { return Remove(*remove_options, *removed); });
+  remove.OnRun([remove_options, removed] { return RemoveChaosRules(*remove_options, *removed); });
 
   auto clear_options = std::make_shared<ChaosOptions>();
   Command clear = chaos.AddCommand("clear", "End all rules");

@@ -18,7 +18,7 @@ namespace {
 
 using nlohmann::json;
 
-constexpr int kTimeoutMs = 10'000;
+constexpr int kFailureTimeoutMs = 10'000;
 constexpr char kLife[] = "3s";  // of a rule
 constexpr Micros kStorm = std::chrono::seconds(3);
 
@@ -109,10 +109,11 @@ absl::StatusOr<bool> Failures::AreOver() {
 }
 
 absl::StatusOr<bool> Failures::IsWhole(const std::string& broker) {
-  Q_ASSIGN_OR_RETURN(const auto client, AdminClient::Connect(brokers_.At(broker), kTimeoutMs));
+  Q_ASSIGN_OR_RETURN(const auto client,
+                     AdminClient::Connect(brokers_.At(broker), kFailureTimeoutMs));
   Q_ASSIGN_OR_RETURN(
       const auto answer,
-      MetadataOf(*client, {names_.records, names_.accounts, names_.keys}, kTimeoutMs));
+      MetadataOf(*client, {names_.records, names_.accounts, names_.keys}, kFailureTimeoutMs));
   return std::ranges::all_of(answer.topics, [](const auto& topic) {
     return std::ranges::all_of(topic.partitions, [](const auto& one) {
       return one.leader_id >= 0 && one.isr_nodes.size() == one.replica_nodes.size();

@@ -70,7 +70,7 @@ absl::StatusOr<std::vector<chaos::PlanStep>> PlanOf(const RunOptions& options) {
   return plan;
 }
 
-absl::Status Check(const RunOptions& options) {
+absl::Status CheckRunOptions(const RunOptions& options) {
   if (!options.program.empty() && options.attach) {
     return absl::InvalidArgumentError("--attach starts no program: leave out what is behind --");
   }
@@ -159,14 +159,14 @@ absl::StatusOr<Performance> Perform(const RunOptions& options,
   return performance;
 }
 
-int Run(RunOptions options) {
+int RunUnderChaos(RunOptions options) {
   const absl::StatusOr<std::vector<chaos::PlanStep>> plan = PlanOf(options);
   if (!plan.ok()) return ReportError("no plan", plan.status());
   if (options.print_plan) {
     PrintLine(absl::StrJoin(chaos::DefaultPlan(), "\n"));
     return kExitDone;
   }
-  absl::Status usable = Check(options);
+  absl::Status usable = CheckRunOptions(options);
   if (!usable.ok()) return ReportUsage("not started", usable);
   if (options.program.empty() && !options.attach) {
     options.certificate.minutes = options.minutes;
@@ -222,7 +222,7 @@ void RegisterChaosRun(Command chaos) {
   AddWorkOptions(run, &options->work);
   AddReportOptions(run, &options->report);
   AddTableOutput(run, &options->output);
-  run.OnRun([options] { return Run(*options); });
+  run.OnRun([options] { return RunUnderChaos(*options); });
   run.Footer(
       "The program finds the cluster in $BOOTSTRAP_SERVERS, and in its arguments for {bootstrap}.\n"
       "With --secure, librdkafka.properties and kafka-python.json lie beside "

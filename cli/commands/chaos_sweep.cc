@@ -34,7 +34,7 @@ namespace {
 using chaos::Outcome;
 using chaos::TryResult;
 
-constexpr int kLookMs = 20;
+constexpr int kSweepPollMs = 20;
 constexpr int kDefaultInputs = 8;
 constexpr double kDefaultWatch = 3;
 
@@ -147,7 +147,7 @@ class Sweeper {
         Q_RETURN_IF_ERROR(
             jobs.Start(started++, [this] { return Encoded(RunWithoutMishap(options_.setup)); }));
       }
-      if (stop_.Wait(kLookMs)) return absl::CancelledError("interrupted");
+      if (stop_.Wait(kSweepPollMs)) return absl::CancelledError("interrupted");
       for (const ForkedJobs::Ended& ended : jobs.Reap()) {
         Q_RETURN_IF_ERROR(ended.result.status());
         Q_ASSIGN_OR_RETURN(results.emplace_back(), chaos::DecodeTryResult(*ended.result));
@@ -167,7 +167,7 @@ class Sweeper {
           return Encoded(RunWithMishap(options_.setup, script, one.aim, one.runs > 0));
         }));
       }
-      if (stop_.Wait(kLookMs)) break;
+      if (stop_.Wait(kSweepPollMs)) break;
       for (const ForkedJobs::Ended& ended : jobs.Reap()) {
         absl::StatusOr<TryResult> result =
             ended.result.ok() ? chaos::DecodeTryResult(*ended.result) : ended.result.status();
@@ -253,7 +253,7 @@ std::optional<int> ReportFirstRun(const SweepOptions& options, TryResult run) {
              : +kExitPartly;
 }
 
-int Report(const SweepOptions& options, const chaos::Sweep& sweep, bool was_interrupted) {
+int ReportSweep(const SweepOptions& options, const chaos::Sweep& sweep, bool was_interrupted) {
   if (options.output == "json") {
     Print(SweepJson(sweep));
   } else {
@@ -304,7 +304,7 @@ int RunSweep(SweepOptions options) {
     sweep.unsteady = script.unsteady;
     sweep.alike = script.alike;
   }
-  return Report(options, sweep, !*whole);
+  return ReportSweep(options, sweep, !*whole);
 }
 
 }  // namespace

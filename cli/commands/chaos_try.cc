@@ -35,7 +35,7 @@ using chaos::TryResult;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-constexpr int kLookMs = 10;
+constexpr int kTryPollMs = 10;
 // Results are read again after so long, also if the program has done nothing: a transaction's
 // become visible by themselves.
 constexpr Micros kReadAgain = milliseconds(200);
@@ -55,15 +55,15 @@ bool HasMemory() {
          space.f_bavail * space.f_frsize > (1u << 30);
 }
 
-class Run {
+class TryRun {
  public:
   // Without `aim`, `script` has only its times.
-  Run(const TrySetup& setup, chaos::Script script, std::optional<chaos::Aim> aim)
+  TryRun(const TrySetup& setup, chaos::Script script, std::optional<chaos::Aim> aim)
       : setup_(setup),
         script_(std::move(script)),
         aim_(std::move(aim)),
         director_(&clock_, setup.work.topic(), aim_, [this] { program_->Kill(); }) {}
-  ~Run() { proxy_.reset(); }  // it calls the program
+  ~TryRun() { proxy_.reset(); }  // it calls the program
 
   absl::StatusOr<TryResult> Perform(const KeptCluster& cluster, const std::string& folder) {
     Q_RETURN_IF_ERROR(Prepare(cluster, folder));
@@ -122,7 +122,7 @@ class Run {
       if (now - std::max(begin, director_.progress().last_moment) > patience ||
           now - begin > kMostPatiences * patience)
         return false;
-      if (stop_.Wait(kLookMs)) return absl::CancelledError("interrupted");
+      if (stop_.Wait(kTryPollMs)) return absl::CancelledError("interrupted");
       longest_stall_ = std::max(longest_stall_, clock_.Now() - now);
     }
   }
@@ -145,7 +145,7 @@ class Run {
     }
     const MonoTime now = clock_.Now();
     const bool has_news =
-        director_.progress().last_work >= results_read_ && QuietFor() >= Millis(kLookMs);
+        director_.progress().last_work >= results_read_ && QuietFor() >= Millis(kTryPollMs);
     if (is_complete_ || (!has_news && now - results_read_ < kReadAgain)) return is_complete_;
     results_read_ = now;
     const absl::StatusOr<size_t> missing = work_->Missing();
@@ -303,7 +303,7 @@ absl::StatusOr<TryResult> InFreshCluster(const TrySetup& setup, chaos::Script sc
   };
   PosixFileSystem files;
   Q_ASSIGN_OR_RETURN(const auto folder, ClusterDirectory::Make("", TemporaryBase(), files));
-  return Run(setup, std::move(script), std::move(aim)).Perform(cluster, folder->path());
+  return TryRun(setup, std::move(script), std::move(aim)).Perform(cluster, folder->path());
 }
 
 }  // namespace

@@ -24,8 +24,8 @@ namespace quorate {
 namespace {
 
 constexpr int kTimeoutMs = 15'000;
-constexpr int32_t kPartitions = 4;
-constexpr Micros kPause = std::chrono::milliseconds(50);
+constexpr int32_t kWorkPartitions = 4;
+constexpr Micros kWorkPause = std::chrono::milliseconds(50);
 // Results are read again after so many looks at the program.
 constexpr int kLooks = 20;
 constexpr int kLookMs = 100;
@@ -70,11 +70,11 @@ absl::StatusOr<std::unique_ptr<ChaosWork>> ChaosWork::Start(const WorkOptions& o
     Q_RETURN_IF_ERROR(work->NameByCommand(&none));  // whether there is such a command
   }
   work->topic_ = options.topic();
-  work->pause_ = kPause;
+  work->pause_ = kWorkPause;
   if (options.input != work->topic_) {
     Q_ASSIGN_OR_RETURN(work->lines_, ReadLines(options.file()));
     if (work->lines_.empty()) return absl::InvalidArgumentError("--input: the file has no line");
-    work->pause_ = std::min(kPause, time / static_cast<int64_t>(work->lines_.size()));
+    work->pause_ = std::min(kWorkPause, time / static_cast<int64_t>(work->lines_.size()));
   }
   Q_RETURN_IF_ERROR(work->MakeTopics());
   Q_ASSIGN_OR_RETURN(
@@ -102,7 +102,7 @@ absl::Status ChaosWork::MakeTopics() {
   for (const std::string& name : names) {
     auto& topic = request.topics.emplace_back();
     topic.name = name;
-    topic.num_partitions = kPartitions;
+    topic.num_partitions = kWorkPartitions;
     topic.replication_factor = -1;
   }
   Q_ASSIGN_OR_RETURN(const auto answer, client->Call(request, kTimeoutMs));

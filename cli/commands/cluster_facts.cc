@@ -19,7 +19,7 @@
 namespace quorate {
 namespace {
 
-using Broker = kafka::DescribeClusterResponse::DescribeClusterBroker;
+using DescribedBroker = kafka::DescribeClusterResponse::DescribeClusterBroker;
 
 absl::StatusOr<kafka::DescribeClusterResponse> AskForCluster(const ClientOptions& options) {
   Q_ASSIGN_OR_RETURN(auto cluster, AskOnce(options, kafka::DescribeClusterRequest()));
@@ -48,7 +48,7 @@ std::string ApiLine(const kafka::ApiVersionsResponse::ApiVersion& api) {
       usable < api.min_version ? "unusable: node too new" : absl::StrFormat("usable: %d", usable));
 }
 
-absl::Status PrintVersions(const Broker& broker, const ClientOptions& options) {
+absl::Status PrintVersions(const DescribedBroker& broker, const ClientOptions& options) {
   const std::string address = Endpoint{broker.host, broker.port}.ToString();
   Q_ASSIGN_OR_RETURN(const auto client,
                      AdminClient::Connect(options.access.At(address), options.timeout_ms));
@@ -67,7 +67,7 @@ absl::Status PrintVersions(const Broker& broker, const ClientOptions& options) {
 int ApiVersionsOf(const ClientOptions& options) {
   const auto cluster = AskForCluster(options);
   if (!cluster.ok()) return ReportUnreached("cluster not asked", cluster.status(), options);
-  for (const Broker& broker : cluster->brokers) {
+  for (const DescribedBroker& broker : cluster->brokers) {
     const absl::Status printed = PrintVersions(broker, options);
     if (!printed.ok()) {
       return ReportError(absl::StrFormat("broker %d not asked", broker.broker_id), printed);
@@ -76,8 +76,8 @@ int ApiVersionsOf(const ClientOptions& options) {
   return kExitDone;
 }
 
-Command Add(Command cluster, const std::string& verb, const std::string& sentence,
-            int (*run)(const ClientOptions&)) {
+Command AddFactCommand(Command cluster, const std::string& verb, const std::string& sentence,
+                       int (*run)(const ClientOptions&)) {
   auto options = std::make_shared<ClientOptions>();
   Command command = cluster.AddCommand(verb, sentence);
   AddServerOptions(command, options.get());
@@ -88,9 +88,9 @@ Command Add(Command cluster, const std::string& verb, const std::string& sentenc
 }  // namespace
 
 void RegisterClusterFacts(Command cluster) {
-  Add(cluster, "id", "The cluster's id", &ClusterIdOf).Alias("cluster-id");
-  Add(cluster, "api-versions", "The requests that each broker takes, and their versions",
-      &ApiVersionsOf);
+  AddFactCommand(cluster, "id", "The cluster's id", &ClusterIdOf).Alias("cluster-id");
+  AddFactCommand(cluster, "api-versions", "The requests that each broker takes, and their versions",
+                 &ApiVersionsOf);
 }
 
 }  // namespace quorate

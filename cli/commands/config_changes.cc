@@ -33,21 +33,21 @@ using nlohmann::json;
 constexpr int8_t kSet = 0;
 constexpr int8_t kDelete = 1;
 
-struct Change {
+struct ConfigEdit {
   std::string key;
   std::optional<std::string> value;  // nullopt: taken back
 };
 
 // The last value of a key counts, as in a file.
-void Put(std::string key, std::string value, std::vector<Change>* changes) {
-  std::erase_if(*changes, [&key](const Change& one) { return one.value && one.key == key; });
+void Put(std::string key, std::string value, std::vector<ConfigEdit>* changes) {
+  std::erase_if(*changes, [&key](const ConfigEdit& one) { return one.value && one.key == key; });
   changes->push_back({std::move(key), std::move(value)});
 }
 
 // All that the options ask for; taken back first, as Kafka does.
-absl::StatusOr<std::vector<Change>> ChangesOf(const ConfigOptions& options) {
+absl::StatusOr<std::vector<ConfigEdit>> ChangesOf(const ConfigOptions& options) {
   constexpr int64_t kMostBytes = 1 << 20;
-  std::vector<Change> changes;
+  std::vector<ConfigEdit> changes;
   for (std::string& key : SplitList(options.remove)) changes.push_back({std::move(key), {}});
   for (const std::string& text : options.settings) {
     Q_ASSIGN_OR_RETURN(auto setting, ParseProperty("setting", text));
@@ -87,7 +87,8 @@ std::string OtherName(const ConfigOwner& owner, const std::string& key) {
 }
 
 // nullptr if `configs` have no such key.
-const DescribedConfig* Find(const std::vector<DescribedConfig>& configs, const std::string& key) {
+const DescribedConfig* FindConfig(const std::vector<DescribedConfig>& configs,
+                                  const std::string& key) {
   const auto found =
       std::ranges::find_if(configs, [&key](const auto& config) { return config.name == key; });
   return found == configs.end() ? nullptr : &*found;
@@ -95,7 +96,7 @@ const DescribedConfig* Find(const std::vector<DescribedConfig>& configs, const s
 
 // `described`: what brokers tell of `owner`, who may know more keys than this program.
 // ERRORS: kNotFound for a key that `owner` cannot have, with the one that may be meant.
-absl::Status CheckKeys(const ConfigOwner& owner, const std::vector<Change>& changes,
+absl::Status CheckKeys(const ConfigOwner& owner, const std::vector<ConfigEdit>& changes,
                        const std::vector<DescribedConfig>& described) {
   const bool of_topic = owner.type == kTopicResource;
   std::vector<std::string> names;
@@ -106,8 +107,8 @@ absl::Status CheckKeys(const ConfigOwner& owner, const std::vector<Change>& chan
       if (key.is_dynamic) names.emplace_back(key.name);
     }
   }
-  for (const Change& change : changes) {
-    if (Find(described, change.key) != nullptr) continue;
+  for (const ConfigEdit& change : changes) {
+    if (FindConfig(described, change.key) != nullptr) continue;
     if (const std::string name = OtherName(owner, change.key); !name.empty()) {
       return absl::NotFoundError(name);
     }
@@ -121,14 +122,14 @@ absl::Status CheckKeys(const ConfigOwner& owner, const std::vector<Change>& chan
   return absl::OkStatus();
 }
 
-absl::Status Alter(BrokerClients& clients, const ConfigOwner& owner,
-                   const std::vector<Change>& changes, bool only_check) {
+absl::Status SendConfigEdits(BrokerClients& clients, const ConfigOwner& owner,
+                             const std::vector<ConfigEdit>& changes, bool only_check) {
   kafka::IncrementalAlterConfigsRequest request;
   request.validate_only = only_check;
   auto& resource = request.resources.emplace_back();
   resource.resource_type = owner.type;
   resource.resource_name = owner.name;
-  for (const Change& change : changes) {
+  for (const ConfigEdit& change : changes) {
     auto& entry = resource.configs.emplace_back();
     entry.name = change.key;
     entry.config_operation = change.value ? kSet : kDelete;
@@ -140,7 +141,7 @@ absl::Status Alter(BrokerClients& clients, const ConfigOwner& owner,
 
 // "1000 (the topic)", or "-" if nothing counts there yet.
 std::string Before(const std::vector<DescribedConfig>& configs, const std::string& key) {
-  const DescribedConfig* found = Find(configs, key);
+  const DescribedConfig* found = FindConfig(configs, key);
   if (found == nullptr) return "-";
   return absl::StrFormat("%s (%s)", found->is_sensitive ? "hidden" : found->value.value_or(""),
                          SetFor(static_cast<ConfigSource>(found->config_source)));
@@ -148,13 +149,13 @@ std::string Before(const std::vector<DescribedConfig>& configs, const std::strin
 
 // What a shorter retention deletes, and the like.
 void PrintRisks(BrokerClients& clients, const ConfigOwner& owner,
-                const std::vector<Change>& changes, const ConfigOptions& options) {
+                const std::vector<ConfigEdit>& changes, const ConfigOptions& options) {
   const auto client = clients.Any();
   if (owner.type != kTopicResource || !client.ok()) return;
   TopicOptions altered;
   altered.client = options.client;
   altered.topic = owner.name;
-  for (const Change& change : changes) {
+  for (const ConfigEdit& change : changes) {
     if (change.value) {
       altered.configs.push_back(change.key + "=" + *change.value);
     } else {
@@ -164,8 +165,8 @@ void PrintRisks(BrokerClients& clients, const ConfigOwner& owner,
   for (const std::string& line : RisksOf(**client, altered)) PrintLine("  " + Printable(line));
 }
 
-void Print(const ConfigOwner& owner, const std::vector<Change>& changes,
-           const std::vector<DescribedConfig>& before, const ConfigOptions& options) {
+void PrintConfigEdits(const ConfigOwner& owner, const std::vector<ConfigEdit>& changes,
+                      const std::vector<DescribedConfig>& before, const ConfigOptions& options) {
   if (options.kafka_output) {
     return PrintLine(owner.is_all_brokers()
                          ? "Completed updating default config for brokers in the cluster."
@@ -175,11 +176,11 @@ void Print(const ConfigOwner& owner, const std::vector<Change>& changes,
               {"for", owner.Text()},
               {"dry_run", options.dry_run},
               {"configs", json::array()}};
-  for (const Change& change : changes) {
+  for (const ConfigEdit& change : changes) {
     out["configs"].push_back(
         {{"key", change.key}, {"value", change.value ? json(*change.value) : json()}});
     if (options.client.json()) continue;
-    const DescribedConfig* was = Find(before, change.key);
+    const DescribedConfig* was = FindConfig(before, change.key);
     if (!change.value && (was == nullptr || !IsOwn(owner, *was))) {
       PrintLine(Printable(absl::StrFormat("%s is not set for %s", change.key, owner.Text())));
       continue;
@@ -193,7 +194,7 @@ void Print(const ConfigOwner& owner, const std::vector<Change>& changes,
   if (options.client.json()) PrintJson(out);
 }
 
-int Apply(const ConfigOptions& options, const absl::StatusOr<std::vector<Change>>& changes) {
+int Apply(const ConfigOptions& options, const absl::StatusOr<std::vector<ConfigEdit>>& changes) {
   const auto owner = OwnerOf(options);
   const std::string what = owner.ok() && *owner
                                ? absl::StrFormat("settings of %s not changed", (*owner)->Text())
@@ -220,13 +221,13 @@ int Apply(const ConfigOptions& options, const absl::StatusOr<std::vector<Change>
     if (!options.kafka_output) known = CheckKeys(**owner, *changes, before);
     // A broker takes back what does not exist without a word, and all else with it.
     const bool takes_back =
-        std::ranges::any_of(*changes, [](const Change& change) { return !change.value; });
+        std::ranges::any_of(*changes, [](const ConfigEdit& change) { return !change.value; });
     if (!known.ok() && takes_back) return ReportConfigError(options, what, known);
-    absl::Status done = Alter(clients, **owner, *changes, options.dry_run);
+    absl::Status done = SendConfigEdits(clients, **owner, *changes, options.dry_run);
     // What is refused may have another name.
     if (kafka::ErrorFor(done) == kafka::KafkaError::kInvalidConfig && !known.ok()) done = known;
     if (!done.ok()) return ReportConfigError(options, what, done);
-    Print(**owner, *changes, before, options);
+    PrintConfigEdits(**owner, *changes, before, options);
     if (options.dry_run && !options.client.json() && !options.kafka_output) {
       PrintRisks(clients, **owner, *changes, options);
     }
@@ -239,7 +240,7 @@ int Apply(const ConfigOptions& options, const absl::StatusOr<std::vector<Change>
 int SetConfigs(const ConfigOptions& options) { return Apply(options, ChangesOf(options)); }
 
 int UnsetConfigs(const ConfigOptions& options) {
-  std::vector<Change> changes;
+  std::vector<ConfigEdit> changes;
   for (const std::string& key : options.settings) changes.push_back({key, {}});
   return Apply(options, changes);
 }

@@ -10,17 +10,17 @@
 namespace quorate {
 namespace {
 
-using Options = std::shared_ptr<ConfigOptions>;
+using SharedConfigOptions = std::shared_ptr<ConfigOptions>;
 
-Command AddVerb(Command config, const std::string& verb, const std::string& sentence,
-                const Options& options, int (*run)(const ConfigOptions&)) {
+Command AddConfigVerb(Command config, const std::string& verb, const std::string& sentence,
+                      const SharedConfigOptions& options, int (*run)(const ConfigOptions&)) {
   Command command = config.AddCommand(verb, sentence);
   AddClientOptions(command, &options->client);
   command.OnRun([options, run] { return run(*options); });
   return command;
 }
 
-void AddOwner(Command command, const Options& options) {
+void AddOwner(Command command, const SharedConfigOptions& options) {
   command.Add("-t,--topic", &options->topic, "Settings of this topic");
   command.Add("--broker", &options->broker, "Settings of the broker with this id");
   command.AddFlag("--broker-defaults", &options->broker_defaults, "Settings of all brokers");
@@ -31,10 +31,10 @@ void AddOwner(Command command, const Options& options) {
       .Excludes(command.Get("--output"));
 }
 
-void AddDescribe(Command config) {
+void AddConfigDescribe(Command config) {
   const auto options = std::make_shared<ConfigOptions>();
-  Command describe = AddVerb(config, "describe", "Show what counts for a topic or a broker",
-                             options, &DescribeOwners);
+  Command describe = AddConfigVerb(config, "describe", "Show what counts for a topic or a broker",
+                                   options, &DescribeOwners);
   describe.Add("setting", &options->settings, "Only these").TakesWords();
   AddOwner(describe, options);
   describe.AddFlag("--all", &options->all, "Also what nobody has set");
@@ -47,7 +47,7 @@ void AddDescribe(Command config) {
 void AddSet(Command config) {
   const auto options = std::make_shared<ConfigOptions>();
   Command set =
-      AddVerb(config, "set", "Change settings while the cluster runs", options, &SetConfigs);
+      AddConfigVerb(config, "set", "Change settings while the cluster runs", options, &SetConfigs);
   set.Add("setting", &options->settings, "key=value; there may be several").TakesWords();
   AddOwner(set, options);
   set.Add("--add-config", &options->add, "Kafka's way to say it: k=v,k2=[a,b]");
@@ -63,8 +63,9 @@ void AddSet(Command config) {
 
 void AddUnset(Command config) {
   const auto options = std::make_shared<ConfigOptions>();
-  Command unset = AddVerb(config, "unset", "Take settings back, so that the default counts again",
-                          options, &UnsetConfigs);
+  Command unset =
+      AddConfigVerb(config, "unset", "Take settings back, so that the default counts again",
+                    options, &UnsetConfigs);
   unset.Add("setting", &options->settings, "The key; there may be several").TakesWords().Required();
   AddOwner(unset, options);
   unset.AddFlag("--dry-run", &options->dry_run, "Only check, and show what would change");
@@ -113,10 +114,10 @@ absl::StatusOr<std::optional<ConfigOwner>> OwnerOf(const ConfigOptions& options)
 
 void RegisterConfigCommands(Command config) {
   const auto options = std::make_shared<ConfigOptions>();
-  AddVerb(config, "list", "List what was set for topics and brokers while the cluster ran", options,
-          &ListConfigs)
+  AddConfigVerb(config, "list", "List what was set for topics and brokers while the cluster ran",
+                options, &ListConfigs)
       .Footer("Examples:\n  quorate config list\n  quorate config list -o json");
-  AddDescribe(config);
+  AddConfigDescribe(config);
   AddSet(config);
   AddUnset(config);
 }

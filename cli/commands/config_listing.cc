@@ -33,7 +33,7 @@ const char* KindOf(const ConfigOwner& owner) {
   return owner.type == kTopicResource ? "topic" : "broker";
 }
 
-json JsonOf(const DescribedConfig& config) {
+json ConfigJson(const DescribedConfig& config) {
   json out = {{"key", config.name},
               {"value", config.value ? json(*config.value) : json()},
               {"set_for", SetFor(static_cast<ConfigSource>(config.config_source))},
@@ -111,8 +111,8 @@ absl::StatusOr<std::vector<DescribedConfig>> Asked(std::vector<DescribedConfig> 
   return configs;
 }
 
-absl::Status Describe(BrokerClients& clients, const ConfigOwner& owner,
-                      const ConfigOptions& options) {
+absl::Status DescribeOwnerConfigs(BrokerClients& clients, const ConfigOwner& owner,
+                                  const ConfigOptions& options) {
   auto found = SettingsOf(clients, owner);
   if (options.kafka_output && !options.all && absl::IsNotFound(found.status())) {
     PrintLine(absl::StrFormat("The %s '%s' doesn't exist and doesn't have dynamic config.",
@@ -130,7 +130,7 @@ absl::Status Describe(BrokerClients& clients, const ConfigOwner& owner,
                 {"for", KindOf(owner)},
                 {"name", owner.name},
                 {"configs", json::array()}};
-    for (const DescribedConfig& config : configs) out["configs"].push_back(JsonOf(config));
+    for (const DescribedConfig& config : configs) out["configs"].push_back(ConfigJson(config));
     PrintJson(out);
     return absl::OkStatus();
   }
@@ -209,7 +209,7 @@ int DescribeOwners(const ConfigOptions& options) {
       owners = *std::move(all);
     }
     for (const ConfigOwner& one : owners) {
-      const absl::Status described = Describe(clients, one, options);
+      const absl::Status described = DescribeOwnerConfigs(clients, one, options);
       if (!described.ok()) return ReportConfigError(options, what, described);
     }
     return +kExitDone;

@@ -31,7 +31,7 @@ using SteadyClock = std::chrono::steady_clock;
 
 constexpr int64_t kBeginning = -2;
 constexpr int64_t kEnd = -1;
-constexpr int kPollMs = 200;
+constexpr int kConsumerPollMs = 200;
 constexpr int64_t kRecordsPerFlush = 1000;
 
 struct ConsumeOptions {
@@ -79,7 +79,8 @@ absl::Status CheckTogether(const ConsumeOptions& options) {
   return absl::OkStatus();
 }
 
-ClientProperties PropertiesFor(const ConsumeOptions& options, const ClientProperties& given) {
+ClientProperties ConsumerPropertiesFor(const ConsumeOptions& options,
+                                       const ClientProperties& given) {
   ClientProperties properties = {
       {"group.id", options.group.empty() ? "quorate-consume" : options.group},
       {"enable.auto.commit", options.group.empty() ? "false" : "true"},
@@ -258,7 +259,7 @@ std::optional<int> Reading::OnSilence() {
 int Reading::Run() {
   std::optional<int> end;
   while (!end && !Interrupted() && (options_.max_messages < 0 || count_ < options_.max_messages)) {
-    absl::StatusOr<Consumer::Polled> polled = consumer_.Poll(kPollMs);
+    absl::StatusOr<Consumer::Polled> polled = consumer_.Poll(kConsumerPollMs);
     if (!polled.ok()) {
       FlushOutput();
       return ReportError("consume", polled.status());
@@ -351,7 +352,7 @@ int Consume(ConsumeOptions options) {
   }
   const absl::StatusOr<int64_t> start = StartOffset(options);
   if (!start.ok()) return ReportUsage("consume", start.status());
-  const ClientProperties properties = PropertiesFor(options, wanted);
+  const ClientProperties properties = ConsumerPropertiesFor(options, wanted);
   options.client.access = WithServersOf(properties, options.client.access);
   auto consumer = Consumer::Create(options.client.access, properties);
   if (!consumer.ok()) return ReportUsage("consume", consumer.status());

@@ -22,6 +22,9 @@ namespace quorate {
 inline constexpr int8_t kTopicResource = 2;
 inline constexpr int8_t kBrokerResource = 4;
 
+// The config source of a value that is set on the topic itself.
+inline constexpr int8_t kSourceTopic = 1;
+
 // All of `resource`, or `keys`. ERRORS: as AdminClient; the resource's Kafka error.
 using DescribedConfig = kafka::DescribeConfigsResponse::DescribeConfigsResourceResult;
 absl::StatusOr<std::vector<DescribedConfig>> DescribeConfigs(

@@ -40,7 +40,7 @@ constexpr WallMillis kClocksApart = 500;
 constexpr int64_t kSlowSyncMicros = 50'000;
 // No disk makes anything durable that fast; memory says that it does.
 constexpr int64_t kUnbelievableMicros = 15;
-constexpr int kReachMs = 3000;
+constexpr int kDoctorReachMs = 3000;
 // Settings of this age may not do what was meant.
 constexpr WallMillis kNewMs = 24 * 60 * 60 * 1000;
 // That are asked what new settings take; each costs some requests.
@@ -61,9 +61,10 @@ std::map<std::string, std::string> RulesIn(const MetadataImage& image, const std
 void LookAtAddresses(const ClusterAccess& login, const std::map<int32_t, std::string>& brokers,
                      WhyFindings* findings) {
   for (const auto& [id, address] : brokers) {
-    auto client = AdminClient::Connect(login.At(address), kReachMs);
+    auto client = AdminClient::Connect(login.At(address), kDoctorReachMs);
     absl::Status reached = client.status();
-    if (client.ok()) reached = (*client)->Call(kafka::ApiVersionsRequest(), kReachMs, 0).status();
+    if (client.ok())
+      reached = (*client)->Call(kafka::ApiVersionsRequest(), kDoctorReachMs, 0).status();
     if (reached.ok()) continue;
     WhyFinding finding;
     finding.kind = "address-unreachable";
@@ -395,7 +396,7 @@ int Examine(const WhyOptions& options) {
   WhyFindings findings;
   std::vector<std::string> missing;
   LookAtAddresses(client.access, *brokers, &findings);
-  BrokerClients clients(client.access, *brokers, kReachMs);
+  BrokerClients clients(client.access, *brokers, kDoctorReachMs);
   LookAtNodes(clients, &findings, &missing);
   LookAtQuorum(client, brokers->size(), &findings, &missing);
   LookAtDefaults(clients, &findings, &missing);

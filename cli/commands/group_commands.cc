@@ -8,10 +8,10 @@
 namespace quorate {
 namespace {
 
-using Options = std::shared_ptr<GroupOptions>;
+using SharedGroupOptions = std::shared_ptr<GroupOptions>;
 
-Command AddVerb(Command noun, const std::string& verb, const std::string& sentence,
-                const Options& options, int (*run)(const GroupOptions&)) {
+Command AddGroupVerb(Command noun, const std::string& verb, const std::string& sentence,
+                     const SharedGroupOptions& options, int (*run)(const GroupOptions&)) {
   Command command = noun.AddCommand(verb, sentence);
   AddClientOptions(command, &options->client);
   command
@@ -29,7 +29,7 @@ Command AddVerb(Command noun, const std::string& verb, const std::string& senten
 }
 
 // `needed`: whether a group has to be named.
-void AddGroups(Command command, const Options& options, bool needed) {
+void AddGroups(Command command, const SharedGroupOptions& options, bool needed) {
   const Option groups =
       command.Add("group,--group", &options->groups, "The group's name; there may be several")
           .TakesWords();
@@ -40,7 +40,7 @@ void AddGroups(Command command, const Options& options, bool needed) {
   });
 }
 
-void AddTopics(Command command, const Options& options) {
+void AddTopics(Command command, const SharedGroupOptions& options) {
   const Option topics =
       command.Add("-t,--topic", &options->topics,
                   "A topic, or some of its partitions as orders:0,2; may be repeated");
@@ -48,16 +48,16 @@ void AddTopics(Command command, const Options& options) {
       .Excludes(topics);
 }
 
-void AddList(Command noun, const Options& options) {
-  Command list = AddVerb(noun, "list", "List groups", options, &ListGroups);
+void AddGroupList(Command noun, const SharedGroupOptions& options) {
+  Command list = AddGroupVerb(noun, "list", "List groups", options, &ListGroups);
   list.Add("--state", &options->list.states, "Only groups in these states, as Stable,Empty");
   list.Add("--type", &options->list.types, "Only groups of these types; all are classic today");
   list.Footer("Examples:\n  quorate group list\n  quorate group list --state Empty -o json");
 }
 
-void AddDescribe(Command noun, const Options& options) {
-  Command describe = AddVerb(noun, "describe", "Show how far groups are, and who is in them",
-                             options, &DescribeGroups);
+void AddGroupDescribe(Command noun, const SharedGroupOptions& options) {
+  Command describe = AddGroupVerb(noun, "describe", "Show how far groups are, and who is in them",
+                                  options, &DescribeGroups);
   AddGroups(describe, options, /*needed=*/false);
   const Option offsets = describe.AddFlag("--offsets", &options->show.offsets,
                                           "How far each partition is read (default)");
@@ -73,9 +73,9 @@ void AddDescribe(Command noun, const Options& options) {
       "Examples:\n  quorate group describe billing\n  quorate group describe --members -o json");
 }
 
-void AddReset(Command noun, const Options& options) {
-  Command reset = AddVerb(noun, "reset", "Have a group without members go on at other offsets",
-                          options, &ResetGroups);
+void AddReset(Command noun, const SharedGroupOptions& options) {
+  Command reset = AddGroupVerb(noun, "reset", "Have a group without members go on at other offsets",
+                               options, &ResetGroups);
   AddGroups(reset, options, /*needed=*/true);
   AddTopics(reset, options);
   GoalWords& goal = options->goal;
@@ -101,18 +101,19 @@ void AddReset(Command noun, const Options& options) {
       "  quorate group reset billing --all-topics --to-current --export --dry-run > offsets.csv");
 }
 
-void AddDelete(Command noun, const Options& options) {
-  Command remove = AddVerb(noun, "delete", "Delete groups without members, with their offsets",
-                           options, &DeleteGroups);
+void AddGroupDelete(Command noun, const SharedGroupOptions& options) {
+  Command remove = AddGroupVerb(noun, "delete", "Delete groups without members, with their offsets",
+                                options, &DeleteGroups);
   AddGroups(remove, options, /*needed=*/true);
   const Option yes = remove.AddFlag("-y,--yes", &options->yes, "Do not ask");
   remove.AddFlag("--dry-run", &options->dry_run, "Only show what would go").Excludes(yes);
   remove.Footer("Examples:\n  quorate group delete billing --yes\n  quorate group delete a b");
 }
 
-void AddDeleteOffsets(Command noun, const Options& options) {
-  Command remove = AddVerb(noun, "delete-offsets", "Have a group forget where it is in some topics",
-                           options, &DeleteGroupOffsets);
+void AddDeleteOffsets(Command noun, const SharedGroupOptions& options) {
+  Command remove =
+      AddGroupVerb(noun, "delete-offsets", "Have a group forget where it is in some topics",
+                   options, &DeleteGroupOffsets);
   remove.Add("group,--group", &options->groups, "The group's name").Required();
   AddTopics(remove, options);
   remove.RequireIf(remove.Get("--topic"), [options] { return !options->all_topics; });
@@ -126,10 +127,10 @@ void AddDeleteOffsets(Command noun, const Options& options) {
 void RegisterGroupCommands(Command app) {
   const Command noun = app.AddCommand("group", "List, describe, reset and delete consumer groups");
   // Each verb has its own: the same words mean something else in another one.
-  AddList(noun, std::make_shared<GroupOptions>());
-  AddDescribe(noun, std::make_shared<GroupOptions>());
+  AddGroupList(noun, std::make_shared<GroupOptions>());
+  AddGroupDescribe(noun, std::make_shared<GroupOptions>());
   AddReset(noun, std::make_shared<GroupOptions>());
-  AddDelete(noun, std::make_shared<GroupOptions>());
+  AddGroupDelete(noun, std::make_shared<GroupOptions>());
   AddDeleteOffsets(noun, std::make_shared<GroupOptions>());
 }
 

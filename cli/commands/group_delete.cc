@@ -20,7 +20,8 @@ using kafka::KafkaError;
 using nlohmann::json;
 
 // Says who is in the group, where that is why it stays.
-absl::Status Explain(BrokerClients& clients, const std::string& group, const absl::Status& status) {
+absl::Status ExplainGroupError(BrokerClients& clients, const std::string& group,
+                               const absl::Status& status) {
   if (kafka::ErrorFor(status) == KafkaError::kNonEmptyGroup) {
     const auto view = ViewGroup(clients, group);
     if (view.ok() && !view->members.empty()) {
@@ -36,15 +37,15 @@ absl::Status Delete(BrokerClients& clients, const std::string& group) {
   return view.ok() ? DeleteGroup(clients, group) : view.status();
 }
 
-int Preview(BrokerClients& clients, const std::vector<std::string>& groups,
-            const GroupOptions& options, const std::string& what) {
+int PreviewGroupDeletion(BrokerClients& clients, const std::vector<std::string>& groups,
+                         const GroupOptions& options, const std::string& what) {
   json out = {{"schema", "quorate.group.delete/1"}, {"dry_run", true}, {"groups", groups}};
   for (const std::string& group : groups) {
     const auto view = ViewOrNearest(clients, group);
     if (!view.ok()) return ReportError(what, view.status(), Suggest(options.client, "group list"));
     if (!view->members.empty()) {
-      return ReportError(what,
-                         Explain(clients, group, kafka::KafkaStatus(KafkaError::kNonEmptyGroup)));
+      return ReportError(
+          what, ExplainGroupError(clients, group, kafka::KafkaStatus(KafkaError::kNonEmptyGroup)));
     }
     if (options.client.json()) continue;
     PrintLine(Printable(absl::StrFormat("Would delete group %s, with its offsets of %s; %s behind",
@@ -55,7 +56,8 @@ int Preview(BrokerClients& clients, const std::vector<std::string>& groups,
   return kExitDone;
 }
 
-int Report(BrokerClients& clients, const GroupOutcomes& outcomes, const GroupOptions& options) {
+int ReportGroupDeletion(BrokerClients& clients, const GroupOutcomes& outcomes,
+                        const GroupOptions& options) {
   std::vector<std::string> gone;
   int code = kExitDone;
   for (const auto& [group, status] : outcomes) {
@@ -64,7 +66,8 @@ int Report(BrokerClients& clients, const GroupOutcomes& outcomes, const GroupOpt
       continue;
     }
     code = ReportError(absl::StrFormat("group '%s' not deleted", group),
-                       Explain(clients, group, status), Suggest(options.client, "group list"));
+                       ExplainGroupError(clients, group, status),
+                       Suggest(options.client, "group list"));
   }
   if (options.client.json()) {
     PrintJson(json{{"schema", "quorate.group.delete/1"}, {"dry_run", false}, {"groups", gone}});
@@ -81,7 +84,7 @@ int DeleteGroups(const GroupOptions& options) {
   return WithBrokers(options.client, what, [&](BrokerClients& clients) {
     const auto groups = GroupsAsked(clients, options);
     if (!groups.ok()) return ReportError(what, groups.status());
-    if (options.dry_run) return Preview(clients, *groups, options, what);
+    if (options.dry_run) return PreviewGroupDeletion(clients, *groups, options, what);
     const std::string question =
         absl::StrFormat("Delete %s: %s, with all offsets?", Counted(std::ssize(*groups), "group"),
                         Printable(absl::StrJoin(*groups, ", ")));
@@ -90,7 +93,7 @@ int DeleteGroups(const GroupOptions& options) {
     }
     GroupOutcomes outcomes;
     for (const std::string& group : *groups) outcomes[group] = Delete(clients, group);
-    if (!options.kafka_output) return Report(clients, outcomes, options);
+    if (!options.kafka_output) return ReportGroupDeletion(clients, outcomes, options);
     Print(KafkaDeletedText(outcomes));
     return +kExitDone;
   });

@@ -77,8 +77,8 @@ int ReportOutcomes(const OffsetOutcomes& outcomes, const GroupOptions& options,
 }
 
 // Of the partitions that are named, or of all that the group has offsets of.
-absl::StatusOr<std::vector<PartitionName>> Scope(BrokerClients& clients,
-                                                 const GroupOptions& options) {
+absl::StatusOr<std::vector<PartitionName>> PartitionsToDelete(BrokerClients& clients,
+                                                              const GroupOptions& options) {
   if (!options.all_topics) return PartitionsNamed(clients, options.topics);
   Q_ASSIGN_OR_RETURN(const GroupView view, ViewOrNearest(clients, options.groups[0]));
   std::vector<PartitionName> names;
@@ -123,7 +123,7 @@ int DeleteGroupOffsets(const GroupOptions& options) {
     if (options.kafka_output) return DeleteAsKafka(clients, options);
     const auto view = ViewOrNearest(clients, group);
     if (!view.ok()) return ReportError(what, view.status(), Suggest(options.client, "group list"));
-    const auto names = Scope(clients, options);
+    const auto names = PartitionsToDelete(clients, options);
     if (!names.ok()) return ReportError(what, names.status());
     if (options.dry_run) {
       OffsetOutcomes planned;

@@ -45,7 +45,7 @@ void ShowPlans(const Plans& plans) {
   PrintTable({"GROUP", "TOPIC", "PARTITION", "COMMITTED", "GOES ON AT", "READS"}, rows);
 }
 
-void PrintAsJson(const Plans& plans, bool dry_run) {
+void PrintResetAsJson(const Plans& plans, bool dry_run) {
   json out = {{"schema", "quorate.group.reset/1"}, {"dry_run", dry_run}, {"groups", json::array()}};
   for (const auto& [group, plan] : plans) {
     json partitions = json::array();
@@ -92,7 +92,8 @@ absl::Status Commit(BrokerClients& clients, const Plans& plans) {
   return absl::OkStatus();
 }
 
-int Report(const absl::Status& status, const GroupOptions& options, const std::string& what) {
+int ReportResetError(const absl::Status& status, const GroupOptions& options,
+                     const std::string& what) {
   if (!options.kafka_output) return ReportError(what, status);
   return ReportAsKafka(KafkaFailure(absl::IsNotFound(status)
                                         ? "This server does not host this topic-partition."
@@ -102,7 +103,7 @@ int Report(const absl::Status& status, const GroupOptions& options, const std::s
 int Reset(BrokerClients& clients, const GroupOptions& options, const ResetWish& wish,
           const std::string& what) {
   const absl::StatusOr<Plans> plans = PlansFor(clients, options, wish);
-  if (!plans.ok()) return Report(plans.status(), options, what);
+  if (!plans.ok()) return ReportResetError(plans.status(), options, what);
   const bool is_table = !options.kafka_output && !options.client.json() && !options.export_csv;
   if (is_table) ShowPlans(*plans);
   for (const auto& [group, plan] : *plans) {
@@ -118,10 +119,10 @@ int Reset(BrokerClients& clients, const GroupOptions& options, const ResetWish& 
       return ReportError(what, NotConfirmed());
     }
     const absl::Status done = Commit(clients, *plans);
-    if (!done.ok()) return Report(done, options, what);
+    if (!done.ok()) return ReportResetError(done, options, what);
   }
   if (options.client.json()) {
-    PrintAsJson(*plans, options.dry_run);
+    PrintResetAsJson(*plans, options.dry_run);
   } else if (!is_table) {
     PrintOffsets(*plans, options);
   } else {

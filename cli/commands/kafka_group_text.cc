@@ -13,7 +13,7 @@
 namespace quorate {
 namespace {
 
-constexpr char kNone[] = "-";
+constexpr char kNoValue[] = "-";
 
 // Cells side by side, each but the last at least as wide as its column.
 using Row = std::vector<std::string>;
@@ -37,11 +37,11 @@ void Widen(const std::vector<Row>& rows, const std::set<size_t>& which,
   }
 }
 
-std::string OrNone(const std::string& text) { return text.empty() ? kNone : text; }
-std::string OrNone(int64_t number) { return number < 0 ? kNone : std::to_string(number); }
+std::string OrNone(const std::string& text) { return text.empty() ? kNoValue : text; }
+std::string OrNone(int64_t number) { return number < 0 ? kNoValue : std::to_string(number); }
 
 // Java shows an address without a name as "/127.0.0.1".
-std::string HostOf(const GroupMemberView& member) { return "/" + member.host; }
+std::string KafkaHostText(const GroupMemberView& member) { return "/" + member.host; }
 
 Row OffsetRow(const GroupView& group, const PartitionName& name, const GroupMemberView* member,
               bool verbose) {
@@ -52,10 +52,10 @@ Row OffsetRow(const GroupView& group, const PartitionName& name, const GroupMemb
   if (verbose) row.push_back(OrNone(position.committed_epoch));
   row.push_back(OrNone(position.committed));
   row.push_back(OrNone(position.end));
-  row.push_back(has_lag ? std::to_string(position.end - position.committed) : kNone);
-  row.push_back(member == nullptr ? kNone : member->id);
-  row.push_back(member == nullptr ? kNone : HostOf(*member));
-  row.push_back(member == nullptr ? kNone : member->client_id);
+  row.push_back(has_lag ? std::to_string(position.end - position.committed) : kNoValue);
+  row.push_back(member == nullptr ? kNoValue : member->id);
+  row.push_back(member == nullptr ? kNoValue : KafkaHostText(*member));
+  row.push_back(member == nullptr ? kNoValue : member->client_id);
   return row;
 }
 
@@ -171,9 +171,9 @@ std::string KafkaMembersText(const GroupView& group, bool verbose) {
       row_of({"GROUP", "CONSUMER-ID", "GROUP-INSTANCE-ID", "HOST", "CLIENT-ID", "#PARTITIONS",
               "CURRENT-EPOCH", "CURRENT-ASSIGNMENT", "TARGET-EPOCH", "TARGET-ASSIGNMENT"})};
   for (const GroupMemberView& member : group.members) {
-    rows.push_back(row_of({group.id, member.id, member.instance_id, HostOf(member),
-                           member.client_id, std::to_string(member.partitions.size()), kNone,
-                           AssignmentText(member), kNone, kNone}));
+    rows.push_back(row_of({group.id, member.id, member.instance_id, KafkaHostText(member),
+                           member.client_id, std::to_string(member.partitions.size()), kNoValue,
+                           AssignmentText(member), kNoValue, kNoValue}));
   }
   std::vector<size_t> widths = {15, 15, 17, 15, 15, 15, 15, 20, 15, 20};
   std::set<size_t> wide = {0, 1, 2, 3, 4, 7};
@@ -195,7 +195,7 @@ std::string KafkaStateText(const GroupView& group, const std::string& coordinato
              OrNone(group.assignor), group.state};
   if (verbose) {
     header.insert(header.end(), {"GROUP-EPOCH", "TARGET-ASSIGNMENT-EPOCH"});
-    row.insert(row.end(), {kNone, kNone});
+    row.insert(row.end(), {kNoValue, kNoValue});
   }
   header.emplace_back("#MEMBERS");
   row.push_back(std::to_string(group.members.size()));

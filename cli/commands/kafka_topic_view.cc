@@ -6,15 +6,15 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "cli/commands/described_configs.h"
 
 namespace quorate {
 namespace {
 
-constexpr int8_t kSourceTopic = 1;
 constexpr int8_t kSourceDefault = 5;
 
 using Configs = std::vector<kafka::DescribeConfigsResponse::DescribeConfigsResourceResult>;
-using Partition =
+using DescribedPartition =
     kafka::describe_topic_partitions_response::DescribeTopicPartitionsResponsePartition;
 
 size_t MinIsr(const Configs& configs) {
@@ -28,7 +28,8 @@ size_t MinIsr(const Configs& configs) {
 }
 
 // As in Kafka each filter lets partitions in.
-bool IsShown(const Partition& p, const KafkaTopicFilter& filter, size_t factor, size_t min_isr) {
+bool IsShown(const DescribedPartition& p, const KafkaTopicFilter& filter, size_t factor,
+             size_t min_isr) {
   if (!filter.of_partitions()) return true;
   return (filter.under_replicated && p.isr_nodes.size() < factor) ||
          (filter.unavailable && p.leader_id < 0) ||

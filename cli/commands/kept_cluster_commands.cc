@@ -110,7 +110,7 @@ int Down(DownOptions options) {
   return exit_code;
 }
 
-int List(const std::string& output) {
+int ListKeptClusters(const std::string& output) {
   const absl::StatusOr<std::vector<KeptCluster>> running = KeptClusters();
   if (!running.ok()) return ReportError("clusters not listed", running.status());
   if (output == "json") {
@@ -168,7 +168,7 @@ void RegisterKeptClusterCommands(Command cluster) {
   auto output = std::make_shared<std::string>("table");
   Command list = cluster.AddCommand("list", "Clusters that `up` started and that run");
   AddTableOutput(list, output.get());
-  list.OnRun([output] { return List(*output); });
+  list.OnRun([output] { return ListKeptClusters(*output); });
 }
 
 }  // namespace quorate

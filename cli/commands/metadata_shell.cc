@@ -22,13 +22,13 @@ namespace {
 using Words = std::vector<std::string>;
 
 // -o, --help; but -2h is a moment.
-bool IsOption(const std::string& word) {
+bool IsShellOption(const std::string& word) {
   return word.size() > 1 && word[0] == '-' && (word[1] < '0' || word[1] > '9');
 }
 
 // The words before the first option, and the rest.
 std::pair<Words, Words> SplitOptions(const Words& words) {
-  const auto options = std::ranges::find_if(words, IsOption);
+  const auto options = std::ranges::find_if(words, IsShellOption);
   return {{words.begin(), options}, {options, words.end()}};
 }
 

@@ -55,7 +55,8 @@ bool IsPassing(const absl::Status& status) {
          *error == kafka::KafkaError::kNotController;
 }
 
-int Report(const std::string& what, const absl::Status& status, const MoveOptions& options) {
+int ReportReassignmentError(const std::string& what, const absl::Status& status,
+                            const MoveOptions& options) {
   if (absl::IsUnavailable(status)) return ReportUnreached(what, status, options.client);
   return ReportError(what, status);
 }
@@ -72,12 +73,13 @@ class Mover {
   int Run() {
     const std::string what = is_drain() ? absl::StrFormat("broker %d not drained", options_.broker)
                                         : "cluster not rebalanced";
-    if (const absl::Status begun = Begin(); !begun.ok()) return Report(what, begun, options_);
+    if (const absl::Status begun = Begin(); !begun.ok())
+      return ReportReassignmentError(what, begun, options_);
     if (options_.dry_run || options_.no_wait) return End(/*is_done=*/false, kExitDone);
     CatchStopSignals();
     const absl::Status followed = Follow();
     if (absl::IsCancelled(followed)) return End(/*is_done=*/false, kExitInterrupted);
-    if (!followed.ok()) return Report(what, followed, options_);
+    if (!followed.ok()) return ReportReassignmentError(what, followed, options_);
     if (!changed_.empty()) IgnoreError(calls_.ElectPreferred(changed_), "the controller does it");
     return End(/*is_done=*/true, kExitDone);
   }
@@ -268,8 +270,8 @@ int Cancel(const MoveOptions& options) {
     return options.dry_run ? absl::OkStatus() : calls.Move(cancelled, 0);
   };
   if (const absl::Status status = cancel(); !status.ok()) {
-    return Report(options.broker < 0 ? "moves not cancelled" : "broker not undrained", status,
-                  options);
+    return ReportReassignmentError(
+        options.broker < 0 ? "moves not cancelled" : "broker not undrained", status, options);
   }
   if (options.client.json()) {
     const json out = {{"schema", "quorate.moves.cancel/1"},
@@ -286,7 +288,7 @@ int Cancel(const MoveOptions& options) {
   return kExitDone;
 }
 
-int Remove(const MoveOptions& options) {
+int RemoveBroker(const MoveOptions& options) {
   const std::string what = absl::StrFormat("broker %d not removed", options.broker);
   MoveCalls calls(options.client);
   absl::Status status = calls.ChangeBroker(options.broker, BrokerChange::kRemove, true);
@@ -295,7 +297,7 @@ int Remove(const MoveOptions& options) {
                  ? calls.ChangeBroker(options.broker, BrokerChange::kRemove, false)
                  : NotConfirmed();
   }
-  if (!status.ok()) return Report(what, status, options);
+  if (!status.ok()) return ReportReassignmentError(what, status, options);
   const auto quorum = QueryQuorumOfBroker(options.client.access, options.client.timeout_ms);
   const bool votes =
       quorum.ok() && std::ranges::any_of(quorum->replicas, [&](const QuorumReplicaView& one) {
@@ -319,8 +321,8 @@ int Remove(const MoveOptions& options) {
   return kExitDone;
 }
 
-Command AddVerb(Command parent, const std::string& name, const std::string& sentence,
-                MoveOptions* options) {
+Command AddReassignmentVerb(Command parent, const std::string& name, const std::string& sentence,
+                            MoveOptions* options) {
   Command command = parent.AddCommand(name, sentence);
   AddClientOptions(command, &options->client);
   command.AddFlag(name == "rebalance" ? "--plan,--dry-run" : "--dry-run", &options->dry_run,
@@ -354,28 +356,28 @@ void AddMoving(Command command, const std::shared_ptr<MoveOptions>& options) {
 void RegisterMoveCommands(Command app) {
   Command broker = app.AddCommand("broker", "Take brokers away: drain, remove, replace");
   auto options = std::make_shared<MoveOptions>();
-  Command drain =
-      AddVerb(broker, "drain", "Move all replicas of a broker to the others", options.get());
+  Command drain = AddReassignmentVerb(broker, "drain",
+                                      "Move all replicas of a broker to the others", options.get());
   AddMoving(drain, options);
   drain.Footer(
       "Examples:\n  quorate broker drain 4 --dry-run\n  quorate broker drain 4 --speed 80MB");
 
   options = std::make_shared<MoveOptions>();
-  Command undrain =
-      AddVerb(broker, "undrain",
-              "Cancel the moves away from a broker, and let it have new replicas", options.get());
+  Command undrain = AddReassignmentVerb(
+      broker, "undrain", "Cancel the moves away from a broker, and let it have new replicas",
+      options.get());
   undrain.OnRun([options] { return Cancel(*options); });
   undrain.Footer("Examples:\n  quorate broker undrain 4 --dry-run\n  quorate broker undrain 4");
 
   options = std::make_shared<MoveOptions>();
-  Command remove =
-      AddVerb(broker, "remove", "Forget a broker that is drained and stopped", options.get());
+  Command remove = AddReassignmentVerb(
+      broker, "remove", "Forget a broker that is drained and stopped", options.get());
   remove.AddFlag("-y,--yes", &options->yes, "Do not ask");
-  remove.OnRun([options] { return Remove(*options); });
+  remove.OnRun([options] { return RemoveBroker(*options); });
   remove.Footer("Examples:\n  quorate broker remove 4 --dry-run\n  quorate broker remove 4 --yes");
 
   options = std::make_shared<MoveOptions>();
-  Command replace = AddVerb(
+  Command replace = AddReassignmentVerb(
       broker, "replace", "Drain a broker, which may be dead, into one other broker", options.get());
   replace.Add("--by", &options->successor, "The broker that gets its replicas")
       .Between(0, INT32_MAX)
@@ -385,7 +387,7 @@ void RegisterMoveCommands(Command app) {
       "Examples:\n  quorate broker replace 2 --by 5 --dry-run\n  quorate broker replace 2 --by 5");
 
   options = std::make_shared<MoveOptions>();
-  Command rebalance = AddVerb(
+  Command rebalance = AddReassignmentVerb(
       app, "rebalance", "Spread replicas, leaders and bytes over brokers and racks", options.get());
   AddMoving(rebalance, options);
   rebalance.AddFlag("--cancel", &options->cancel, "Cancel all moves that are under way")

@@ -18,8 +18,8 @@ namespace {
 constexpr Micros kSpeedWindow = std::chrono::seconds(10);
 constexpr int64_t kTooFullPercent = 90;
 
-void Add(const ReplicaList& replicas, int64_t bytes, PlanSummary::Share PlanSummary::Broker::*when,
-         PlanSummary* summary) {
+void AddToShares(const ReplicaList& replicas, int64_t bytes,
+                 PlanSummary::Share PlanSummary::Broker::*when, PlanSummary* summary) {
   for (const NodeId id : replicas) {
     PlanSummary::Share& share = summary->brokers[id.value()].*when;
     ++share.replicas;
@@ -89,8 +89,8 @@ PlanSummary Summarize(const MetadataImage& image, const std::vector<PlannedMove>
       const ReplicaList now = state.Original();
       const ReplicaList then = planned == targets.end() ? state.Target() : planned->second;
       const int64_t bytes = sizes[{id, index}];
-      Add(now, bytes, &PlanSummary::Broker::now, &summary);
-      Add(then, bytes, &PlanSummary::Broker::then, &summary);
+      AddToShares(now, bytes, &PlanSummary::Broker::now, &summary);
+      AddToShares(then, bytes, &PlanSummary::Broker::then, &summary);
       summary.moving.leaders += now.front() != then.front();
       const ReplicaList copies = Without(then, now);
       if (copies.empty()) continue;

@@ -4,7 +4,7 @@
 // commas between them, each of which matches a name as a whole.
 #pragma once
 
-#include <regex>
+#include <functional>
 #include <string>
 #include <utility>
 
@@ -17,12 +17,15 @@ class NamePattern {
   // ERRORS: kInvalidArgument: neither a name nor a regular expression.
   static absl::StatusOr<NamePattern> Of(const std::string& text);
 
-  bool Matches(const std::string& name) const { return std::regex_match(name, pattern_); }
+  bool Matches(const std::string& name) const { return matches_(name); }
 
  private:
-  explicit NamePattern(std::regex pattern) : pattern_(std::move(pattern)) {}
+  // Hides std::regex, which is slow to compile and reports errors by exceptions.
+  using Matcher = std::function<bool(const std::string&)>;
 
-  std::regex pattern_;
+  explicit NamePattern(Matcher matches) : matches_(std::move(matches)) {}
+
+  Matcher matches_;
 };
 
 }  // namespace quorate

@@ -17,7 +17,7 @@
 namespace quorate {
 namespace {
 
-using Kind = OffsetGoal::Kind;
+using GoalKind = OffsetGoal::Kind;
 
 constexpr char kGoals[] =
     "--to-earliest, --to-latest, --to-current, --to-offset, --shift-by, --to-datetime, "
@@ -128,26 +128,26 @@ absl::StatusOr<WallMillis> ParseSpan(std::string_view text) {
 absl::StatusOr<OffsetGoal> ParseGoal(const GoalWords& words, WallMillis now) {
   std::vector<std::string> given;
   OffsetGoal goal;
-  const auto take = [&](bool is_given, const char* option, Kind kind) {
+  const auto take = [&](bool is_given, const char* option, GoalKind kind) {
     if (!is_given) return false;
     given.emplace_back(option);
     goal = {kind, 0};
     return true;
   };
-  take(words.to_earliest, "--to-earliest", Kind::kEarliest);
-  take(words.to_latest, "--to-latest", Kind::kLatest);
-  take(words.to_current, "--to-current", Kind::kCurrent);
-  take(!words.from_file.empty(), "--from-file", Kind::kFile);
-  if (take(!words.to_offset.empty(), "--to-offset", Kind::kOffset)) {
+  take(words.to_earliest, "--to-earliest", GoalKind::kEarliest);
+  take(words.to_latest, "--to-latest", GoalKind::kLatest);
+  take(words.to_current, "--to-current", GoalKind::kCurrent);
+  take(!words.from_file.empty(), "--from-file", GoalKind::kFile);
+  if (take(!words.to_offset.empty(), "--to-offset", GoalKind::kOffset)) {
     Q_ASSIGN_OR_RETURN(goal.value, NumberOf("--to-offset", words.to_offset, false));
   }
-  if (take(!words.shift_by.empty(), "--shift-by", Kind::kShift)) {
+  if (take(!words.shift_by.empty(), "--shift-by", GoalKind::kShift)) {
     Q_ASSIGN_OR_RETURN(goal.value, NumberOf("--shift-by", words.shift_by, true));
   }
-  if (take(!words.to_datetime.empty(), "--to-datetime", Kind::kSince)) {
+  if (take(!words.to_datetime.empty(), "--to-datetime", GoalKind::kSince)) {
     Q_ASSIGN_OR_RETURN(goal.value, ParseTime(words.to_datetime));
   }
-  if (take(!words.by_duration.empty(), "--by-duration", Kind::kSince)) {
+  if (take(!words.by_duration.empty(), "--by-duration", GoalKind::kSince)) {
     Q_ASSIGN_OR_RETURN(const WallMillis span, ParseSpan(words.by_duration));
     goal.value = now - span;
   }

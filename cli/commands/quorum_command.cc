@@ -105,7 +105,7 @@ void PrintQuorum(const QuorumView& view) {
   if (apart) PrintTable({"NODE", "DIRECTORY", "ADDRESS"}, names);
 }
 
-int QuorumStatus(const QuorumOptions& options) {
+int ShowQuorumStatus(const QuorumOptions& options) {
   absl::StatusOr<std::vector<Endpoint>> controllers = ControllersOf(options);
   if (!controllers.ok()) return ReportUsage("quorum status", controllers.status());
   const int timeout_ms = options.client.timeout_ms;
@@ -156,7 +156,7 @@ void RegisterQuorumCommand(Command app) {
   Command status =
       quorum.AddCommand("status", "Leader, term, commit index, and how far each replica is behind");
   AddQuorumOptions(status, options.get());
-  status.OnRun([options] { return QuorumStatus(*options); });
+  status.OnRun([options] { return ShowQuorumStatus(*options); });
   status.Footer(
       "A broker has the active controller answer. Controllers that are asked directly answer\n"
       "also when none is active.\n"

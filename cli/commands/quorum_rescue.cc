@@ -21,7 +21,7 @@ namespace {
 
 using nlohmann::json;
 
-constexpr int kPatienceMs = 2000;
+constexpr int kRescueProbeTimeoutMs = 2000;
 
 struct RescueOptions {
   std::string config_file;
@@ -72,7 +72,7 @@ void PrintPlan(const RescuePlan& plan) {
   FlushOutput();
 }
 
-json JsonOf(const RescuePlan& plan, bool dry_run) {
+json RescuePlanJson(const RescuePlan& plan, bool dry_run) {
   json out = {{"schema", "quorate.quorum.rescue/1"},
               {"dry_run", dry_run},
               {"unknown", UnknownOf(plan)},
@@ -92,7 +92,7 @@ json JsonOf(const RescuePlan& plan, bool dry_run) {
 absl::Status CheckNoneLeads(const ServerConfig& config) {
   std::vector<Endpoint> controllers = config.bootstrap_servers;
   for (const VoterConfig& voter : config.voters) controllers.push_back(voter.endpoint);
-  const absl::StatusOr<QuorumView> view = QueryQuorum(controllers, kPatienceMs);
+  const absl::StatusOr<QuorumView> view = QueryQuorum(controllers, kRescueProbeTimeoutMs);
   if (!view.ok() || view->leader_id != view->node_id) return absl::OkStatus();
   return absl::FailedPreconditionError(absl::StrFormat(
       "node %d leads a quorum: a controller that has lost its disk joins that. If that quorum "
@@ -117,7 +117,7 @@ absl::Status RunRescue(const RescueOptions& options) {
     Q_RETURN_IF_ERROR(Rescue(files, config, plan));
   }
   if (as_json) {
-    PrintJson(JsonOf(plan, options.dry_run));
+    PrintJson(RescuePlanJson(plan, options.dry_run));
   } else if (options.dry_run) {
     PrintLine("Nothing is changed yet; --yes in place of --dry-run does it");
   } else {

@@ -95,7 +95,7 @@ absl::StatusOr<VoterChange> LeavingVoter(const VoterOptions& options) {
   return change;
 }
 
-json JsonOf(const char* what, const VoterChange& change) {
+json VoterChangeJson(const char* what, const VoterChange& change) {
   const auto& voter = change.voter;
   return {{"schema", "quorate.quorum.change/1"},
           {"change", what},
@@ -103,8 +103,8 @@ json JsonOf(const char* what, const VoterChange& change) {
           {"directory_id", voter.directory.is_zero() ? json() : json(voter.directory.ToString())}};
 }
 
-int Preview(const char* what, const VoterOptions& options, const VoterChange& change,
-            const std::vector<Endpoint>& controllers) {
+int PreviewVoterChange(const char* what, const VoterOptions& options, const VoterChange& change,
+                       const std::vector<Endpoint>& controllers) {
   const ClientOptions& client = options.quorum.client;
   const absl::StatusOr<QuorumView> view =
       controllers.empty() ? QueryQuorumOfBroker(client.access, client.timeout_ms)
@@ -115,7 +115,7 @@ int Preview(const char* what, const VoterOptions& options, const VoterChange& ch
     return ReportError(what, preview.status(), Suggest(client, "quorum status", "shows who votes"));
   }
   if (client.json()) {
-    json out = JsonOf(what, change);
+    json out = VoterChangeJson(what, change);
     out["committed"] = false;
     out["dry_run"] = true;
     for (const NodeId node : preview->voters) out["voters"].push_back(node.value());
@@ -128,12 +128,12 @@ int Preview(const char* what, const VoterOptions& options, const VoterChange& ch
   return kExitDone;
 }
 
-int Change(const char* what, const VoterOptions& options, const absl::StatusOr<VoterChange>& change,
-           const std::string& done) {
+int RunVoterChange(const char* what, const VoterOptions& options,
+                   const absl::StatusOr<VoterChange>& change, const std::string& done) {
   if (!change.ok()) return ReportUsage(what, change.status());
   const absl::StatusOr<std::vector<Endpoint>> controllers = ControllersOf(options.quorum);
   if (!controllers.ok()) return ReportUsage(what, controllers.status());
-  if (options.dry_run) return Preview(what, options, *change, *controllers);
+  if (options.dry_run) return PreviewVoterChange(what, options, *change, *controllers);
   const int timeout_ms = options.quorum.client.timeout_ms;
   const absl::Status status =
       controllers->empty() ? ChangeVotersByBroker(options.quorum.client.access, *change, timeout_ms)
@@ -145,7 +145,7 @@ int Change(const char* what, const VoterOptions& options, const absl::StatusOr<V
         answered ? Suggest(options.quorum.client, "quorum status", "shows who votes") : "");
   }
   if (options.quorum.client.json()) {
-    json out = JsonOf(what, *change);
+    json out = VoterChangeJson(what, *change);
     out["committed"] = true;
     PrintJson(out);
   } else {
@@ -178,8 +178,9 @@ void RegisterVoterCommands(Command quorum) {
   AddVoterOptions(command, add.get(), true);
   command.OnRun([add] {
     const absl::StatusOr<VoterChange> change = NewVoter(*add);
-    return Change("quorum add-voter", *add, change,
-                  change.ok() ? absl::StrFormat("Node %d votes", change->voter.node.value()) : "");
+    return RunVoterChange(
+        "quorum add-voter", *add, change,
+        change.ok() ? absl::StrFormat("Node %d votes", change->voter.node.value()) : "");
   });
   command.Footer(
       "Examples:\n  quorate quorum add-voter -c server.properties   # on the new controller\n"
@@ -191,8 +192,8 @@ void RegisterVoterCommands(Command quorum) {
       "remove-voter", "Take a controller out of the voters; also one that is gone for ever");
   AddVoterOptions(command, remove.get(), false);
   command.OnRun([remove] {
-    return Change("quorum remove-voter", *remove, LeavingVoter(*remove),
-                  absl::StrFormat("Node %d votes no more", remove->id));
+    return RunVoterChange("quorum remove-voter", *remove, LeavingVoter(*remove),
+                          absl::StrFormat("Node %d votes no more", remove->id));
   });
   command.Footer(
       "The active controller hands over when it is removed itself.\n"
@@ -213,8 +214,8 @@ void RegisterVoterCommands(Command quorum) {
                                                "the controllers themselves are asked: give -c or "
                                                "--controllers"));
     }
-    return Change("quorum upgrade", *upgrade, change,
-                  "Voters can be added and removed now (kraft.version 1)");
+    return RunVoterChange("quorum upgrade", *upgrade, change,
+                          "Voters can be added and removed now (kraft.version 1)");
   });
   command.Footer(
       "Needs all voters up once; there is no way back. Then controller.quorum.voters may go from\n"

@@ -13,13 +13,13 @@
 namespace quorate {
 namespace {
 
-using Kind = OffsetGoal::Kind;
+using GoalKind = OffsetGoal::Kind;
 
 // Which partitions, and, from a file, at which offsets.
 absl::StatusOr<GroupOffsets> Scope(BrokerClients& clients, const GroupOptions& options,
                                    const ResetWish& wish, const GroupView& view) {
   GroupOffsets scope;
-  if (wish.goal.kind == Kind::kFile) {
+  if (wish.goal.kind == GoalKind::kFile) {
     for (const OffsetLine& line : wish.lines) {
       if (line.group == view.id) scope[line.partition] = line.offset;
     }
@@ -33,7 +33,7 @@ absl::StatusOr<GroupOffsets> Scope(BrokerClients& clients, const GroupOptions& o
   }
   if (!scope.empty() || options.kafka_output) return scope;
   return absl::FailedPreconditionError(
-      wish.goal.kind == Kind::kFile
+      wish.goal.kind == GoalKind::kFile
           ? absl::StrFormat("%s has no line of group '%s'", options.goal.from_file, view.id)
           : absl::StrFormat("group '%s' has no offsets yet; --topic names topics", view.id));
 }
@@ -62,19 +62,19 @@ absl::StatusOr<int64_t> OffsetFor(const PartitionName& name, const GroupPlace& a
                                   const ResetWish& wish, int64_t given, int64_t since,
                                   const GroupOptions& options) {
   switch (wish.goal.kind) {
-    case Kind::kEarliest:
+    case GoalKind::kEarliest:
       return at.begin;
-    case Kind::kLatest:
+    case GoalKind::kLatest:
       return at.end;
-    case Kind::kCurrent:
+    case GoalKind::kCurrent:
       return at.committed >= 0 ? at.committed : at.end;
-    case Kind::kShift:
+    case GoalKind::kShift:
       if (at.committed < 0) {
         return absl::FailedPreconditionError(absl::StrFormat(
             "the group has no offset of %s/%d that could be shifted", name.first, name.second));
       }
       return Clamped(name, at.committed + wish.goal.value, at, options);
-    case Kind::kSince:
+    case GoalKind::kSince:
       if (since >= 0) return since;
       if (options.kafka_output) {
         PrintLine(
@@ -86,8 +86,8 @@ absl::StatusOr<int64_t> OffsetFor(const PartitionName& name, const GroupPlace& a
                              name.first, name.second));
       }
       return at.end;
-    case Kind::kOffset:
-    case Kind::kFile:
+    case GoalKind::kOffset:
+    case GoalKind::kFile:
       return Clamped(name, given, at, options);
   }
   return absl::InternalError("no such goal");
@@ -106,14 +106,15 @@ absl::StatusOr<GroupOffsets> OffsetsFor(BrokerClients& clients, const GroupOptio
   }
   Q_RETURN_IF_ERROR(ReadEnds(clients, &positions));
   std::map<PartitionName, int64_t> since;
-  if (wish.goal.kind == Kind::kSince) {
+  if (wish.goal.kind == GoalKind::kSince) {
     Q_ASSIGN_OR_RETURN(since, OffsetsSince(clients, names, wish.goal.value));
   }
   GroupOffsets offsets;
   for (const auto& [name, given] : scope) {
     const GroupPlace& at = positions[name];
     const auto found = since.find(name);
-    if (at.begin < 0 || at.end < 0 || (wish.goal.kind == Kind::kSince && found == since.end())) {
+    if (at.begin < 0 || at.end < 0 ||
+        (wish.goal.kind == GoalKind::kSince && found == since.end())) {
       return absl::UnavailableError(
           absl::StrFormat("%s/%d is not there, or has no leader", name.first, name.second));
     }
@@ -134,7 +135,7 @@ void Note(const std::string& text) {
 absl::StatusOr<ResetWish> WishOf(const GroupOptions& options) {
   ResetWish wish;
   Q_ASSIGN_OR_RETURN(wish.goal, ParseGoal(options.goal, PosixClock().WallNow()));
-  if (wish.goal.kind == Kind::kFile) {
+  if (wish.goal.kind == GoalKind::kFile) {
     Q_ASSIGN_OR_RETURN(const auto lines, ReadLines(options.goal.from_file));
     const std::string only = options.groups.size() == 1 ? options.groups[0] : "";
     auto offsets = ParseOffsetLines(lines, only);

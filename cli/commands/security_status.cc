@@ -22,8 +22,6 @@ namespace {
 
 using nlohmann::json;
 
-constexpr int64_t kDayMs = 24 * 60 * 60 * 1000;
-
 struct Status {
   json certificates = json::array();
   json strangers = json::array();
@@ -31,7 +29,8 @@ struct Status {
   std::vector<std::vector<std::string>> certificate_rows, stranger_rows;
 };
 
-absl::StatusOr<pb::NodeAnswer> Ask(BrokerClients& clients, int32_t broker, bool certificates) {
+absl::StatusOr<pb::NodeAnswer> AskAboutSecurity(BrokerClients& clients, int32_t broker,
+                                                bool certificates) {
   pb::NodeQuestion question;
   if (certificates) {
     question.mutable_list_certificates();
@@ -94,8 +93,8 @@ Status Read(BrokerClients& clients) {
   Status status;
   const int64_t now_ms = PosixClock().WallNow();
   for (const auto& [id, address] : clients.brokers()) {
-    const auto certificates = Ask(clients, id, true);
-    const auto rights = Ask(clients, id, false);
+    const auto certificates = AskAboutSecurity(clients, id, true);
+    const auto rights = AskAboutSecurity(clients, id, false);
     if (!certificates.ok() || !rights.ok()) {
       const absl::Status& why = certificates.ok() ? rights.status() : certificates.status();
       status.problems.push_back(
@@ -108,7 +107,7 @@ Status Read(BrokerClients& clients) {
   return status;
 }
 
-void Print(const Status& status) {
+void PrintSecurityStatus(const Status& status) {
   if (!status.certificate_rows.empty()) {
     PrintTable({"BROKER", "LISTENER", "CERTIFICATE", "LAST DAY", "DAYS LEFT"},
                status.certificate_rows);
@@ -138,7 +137,7 @@ int ShowSecurityStatus(const ClientOptions& client) {
                                         {"without_login", status.strangers},
                                         {"problems", status.problems}});
                        } else {
-                         Print(status);
+                         PrintSecurityStatus(status);
                        }
                        const bool fine = status.problems.empty() && status.strangers.empty();
                        return fine ? kExitDone : kExitProblemsFound;

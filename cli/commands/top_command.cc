@@ -30,7 +30,7 @@ namespace {
 
 constexpr char kClear[] = "\x1b[H\x1b[J";
 constexpr size_t kMostRows = 12;
-constexpr size_t kMostGroups = 100;
+constexpr size_t kMaxTopGroups = 100;
 constexpr int kPauseStepMs = 100;
 
 struct TopOptions {
@@ -64,10 +64,10 @@ TopSight::Group SumsOf(const GroupView& view) {
   return group;
 }
 
-// Of more than kMostGroups those with most lag, if the brokers tell that.
+// Of more than kMaxTopGroups those with most lag, if the brokers tell that.
 std::vector<std::string> GroupsToWatch(BrokerClients& clients, size_t* left_out) {
   std::vector<std::string> names = GroupNames(clients);
-  if (names.size() <= kMostGroups) return names;
+  if (names.size() <= kMaxTopGroups) return names;
   pb::NodeQuestion question;
   question.mutable_read_flow()->set_groups(true);
   std::map<std::string, int64_t> lags;
@@ -77,8 +77,8 @@ std::vector<std::string> GroupsToWatch(BrokerClients& clients, size_t* left_out)
     for (const pb::Flow::Group& group : answer->flow().groups()) lags[group.id()] = group.lag();
   }
   std::ranges::stable_sort(names, {}, [&lags](const std::string& name) { return -lags[name]; });
-  *left_out = names.size() - kMostGroups;
-  names.resize(kMostGroups);
+  *left_out = names.size() - kMaxTopGroups;
+  names.resize(kMaxTopGroups);
   return names;
 }
 

@@ -16,7 +16,7 @@
 namespace quorate {
 namespace {
 
-constexpr size_t kLooks = 12;  // of a curve
+constexpr size_t kGraphSamples = 12;  // of a curve
 // Clients commit every five seconds: a rate needs a minute to be steady.
 constexpr Micros kGroupWindow = std::chrono::seconds(60);
 constexpr size_t kNarrow = 110;  // columns
@@ -29,7 +29,7 @@ double Rate(int64_t records, Micros span) {
 
 void Push(double value, std::deque<double>* values) {
   values->push_back(value);
-  if (values->size() > kLooks) values->pop_front();
+  if (values->size() > kGraphSamples) values->pop_front();
 }
 
 }  // namespace

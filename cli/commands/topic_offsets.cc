@@ -50,14 +50,14 @@ absl::StatusOr<int64_t> TimeOf(const std::string& text) {
       text));
 }
 
-absl::StatusOr<PartitionFilter> FilterOf(const OffsetsOptions& options) {
+absl::StatusOr<PartitionFilter> PartitionFilterOf(const OffsetsOptions& options) {
   return options.topic_partitions.empty() ? PartitionFilter::Of(options.topic, options.partitions)
                                           : PartitionFilter::OfRules(options.topic_partitions);
 }
 
-absl::StatusOr<std::vector<PartitionName>> PartitionsOf(BrokerClients& clients,
-                                                        const PartitionFilter& filter,
-                                                        const OffsetsOptions& options) {
+absl::StatusOr<std::vector<PartitionName>> FilteredPartitions(BrokerClients& clients,
+                                                              const PartitionFilter& filter,
+                                                              const OffsetsOptions& options) {
   Q_ASSIGN_OR_RETURN(const auto topics, TopicsOf(clients));
   std::vector<PartitionName> names;
   for (const auto& [topic, found] : topics) {
@@ -71,8 +71,8 @@ absl::StatusOr<std::vector<PartitionName>> PartitionsOf(BrokerClients& clients,
 }
 
 // "orders:0:120" a line. Kafka sorts them as text: 10 comes before 2.
-void PrintAsKafka(const std::vector<PartitionName>& names,
-                  const std::map<PartitionName, int64_t>& offsets) {
+void PrintOffsetsAsKafka(const std::vector<PartitionName>& names,
+                         const std::map<PartitionName, int64_t>& offsets) {
   std::map<std::string, std::string> lines;
   for (const auto& name : names) {
     const std::string partition = absl::StrFormat("%s-%d", name.first, name.second);
@@ -95,8 +95,8 @@ struct Column {
   std::map<PartitionName, int64_t> offsets;  // -1: there is no such offset
 };
 
-void Print(const OffsetsOptions& options, const std::vector<PartitionName>& names,
-           const std::vector<Column>& columns) {
+void PrintOffsetColumns(const OffsetsOptions& options, const std::vector<PartitionName>& names,
+                        const std::vector<Column>& columns) {
   json partitions = json::array();
   std::vector<std::vector<std::string>> rows;
   std::vector<std::string> header = {"TOPIC", "PARTITION"};
@@ -118,24 +118,25 @@ void Print(const OffsetsOptions& options, const std::vector<PartitionName>& name
   PrintJson(json{{"schema", "quorate.topic.offsets/1"}, {"partitions", partitions}});
 }
 
-absl::Status Show(BrokerClients& clients, const PartitionFilter& filter,
-                  const std::optional<int64_t>& time, const OffsetsOptions& options) {
-  Q_ASSIGN_OR_RETURN(const auto names, PartitionsOf(clients, filter, options));
+absl::Status ShowFilteredOffsets(BrokerClients& clients, const PartitionFilter& filter,
+                                 const std::optional<int64_t>& time,
+                                 const OffsetsOptions& options) {
+  Q_ASSIGN_OR_RETURN(const auto names, FilteredPartitions(clients, filter, options));
   if (time) {
     Q_ASSIGN_OR_RETURN(const auto offsets, OffsetsSince(clients, names, *time));
     if (options.kafka_output) {
-      PrintAsKafka(names, offsets);
+      PrintOffsetsAsKafka(names, offsets);
     } else {
-      Print(options, names, {{"OFFSET", "offset", offsets}});
+      PrintOffsetColumns(options, names, {{"OFFSET", "offset", offsets}});
     }
     return absl::OkStatus();
   }
-  constexpr int64_t kEarliest = -2;
   constexpr int64_t kLatest = -1;
   Q_ASSIGN_OR_RETURN(const auto begins, OffsetsSince(clients, names, kEarliest));
   Q_ASSIGN_OR_RETURN(const auto ends, OffsetsSince(clients, names, kLatest));
-  Print(options, names,
-        {{"EARLIEST", "log_start_offset", begins}, {"LATEST", "log_end_offset", ends}});
+  PrintOffsetColumns(
+      options, names,
+      {{"EARLIEST", "log_start_offset", begins}, {"LATEST", "log_end_offset", ends}});
   return absl::OkStatus();
 }
 
@@ -149,7 +150,7 @@ int ShowOffsets(const OffsetsOptions& options) {
     SayOnStderr(absl::StrFormat("Error occurred: %s", status.message()));
     return +kExitFailed;
   };
-  const absl::StatusOr<PartitionFilter> filter = FilterOf(options);
+  const absl::StatusOr<PartitionFilter> filter = PartitionFilterOf(options);
   std::optional<int64_t> time;
   absl::Status valid = filter.status();
   if (valid.ok() && (options.kafka_output || !options.time.empty())) {
@@ -162,7 +163,7 @@ int ShowOffsets(const OffsetsOptions& options) {
     return kExitUsage;
   }
   return WithBrokers(options.client, what, [&](BrokerClients& clients) {
-    const absl::Status shown = Show(clients, *filter, time, options);
+    const absl::Status shown = ShowFilteredOffsets(clients, *filter, time, options);
     return shown.ok() ? +kExitDone : fail(shown);
   });
 }

@@ -27,8 +27,6 @@ using kafka::KafkaError;
 using nlohmann::json;
 using Topic = kafka::MetadataResponse::MetadataResponseTopic;
 
-constexpr int8_t kSourceTopic = 1;
-
 // The topics that options.topic names: all if it is empty, else those it matches as a whole, as
 // --topic of Kafka's tools does: names or patterns with commas between them.
 absl::StatusOr<std::map<std::string, Topic>> FindTopics(AdminClient& client,

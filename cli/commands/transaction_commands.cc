@@ -38,8 +38,9 @@ struct TransactionOptions {
   bool dry_run = false;  // of `abort`
 };
 
-absl::StatusOr<std::vector<State>> Describe(AdminClient& client, std::vector<std::string> ids,
-                                            int timeout_ms) {
+absl::StatusOr<std::vector<State>> DescribeTransactions(AdminClient& client,
+                                                        std::vector<std::string> ids,
+                                                        int timeout_ms) {
   kafka::DescribeTransactionsRequest request;
   request.transactional_ids = std::move(ids);
   Q_ASSIGN_OR_RETURN(auto answer, client.Call(request, timeout_ms));
@@ -71,7 +72,8 @@ absl::StatusOr<std::vector<State>> Collect(const ClientOptions& options, bool al
     std::vector<std::string> ids;
     for (const auto& one : listed.transaction_states) ids.push_back(one.transactional_id);
     if (ids.empty()) continue;
-    Q_ASSIGN_OR_RETURN(auto states, Describe(*client, std::move(ids), options.timeout_ms));
+    Q_ASSIGN_OR_RETURN(auto states,
+                       DescribeTransactions(*client, std::move(ids), options.timeout_ms));
     for (State& state : states) {
       if (state.error_code == 0) found.push_back(std::move(state));  // else it is forgotten by now
     }
@@ -83,7 +85,7 @@ absl::StatusOr<std::vector<State>> Collect(const ClientOptions& options, bool al
   return found;
 }
 
-std::string PartitionsOf(const State& state) {
+std::string TransactionPartitionsText(const State& state) {
   std::string text;
   for (const auto& topic : state.topics) {
     for (const int32_t partition : topic.partitions) {
@@ -93,7 +95,7 @@ std::string PartitionsOf(const State& state) {
   return text.empty() ? "-" : text;
 }
 
-json JsonOf(const State& state) {
+json TransactionJson(const State& state) {
   json partitions = json::array();
   for (const auto& topic : state.topics) {
     for (const int32_t partition : topic.partitions) {
@@ -110,10 +112,10 @@ json JsonOf(const State& state) {
           {"partitions", std::move(partitions)}};
 }
 
-void Print(const std::vector<State>& states, const ClientOptions& options) {
+void PrintTransactions(const std::vector<State>& states, const ClientOptions& options) {
   if (options.json()) {
     json transactions = json::array();
-    for (const State& state : states) transactions.push_back(JsonOf(state));
+    for (const State& state : states) transactions.push_back(TransactionJson(state));
     const json out = {{"schema", "quorate.transactions/1"}, {"transactions", transactions}};
     return PrintJson(out);
   }
@@ -126,14 +128,14 @@ void Print(const std::vector<State>& states, const ClientOptions& options) {
          start < 0 ? "-" : absl::StrFormat("%d s", std::max<int64_t>(now - start, 0) / 1000),
          absl::StrFormat("%d s", state.transaction_timeout_ms / 1000),
          std::to_string(state.producer_id), std::to_string(state.producer_epoch),
-         PartitionsOf(state)});
+         TransactionPartitionsText(state)});
   }
   PrintTable(
       {"TRANSACTIONAL-ID", "STATE", "BEGAN-BEFORE", "TIMEOUT", "PRODUCER", "EPOCH", "PARTITIONS"},
       rows);
 }
 
-int List(const TransactionOptions& options) {
+int ListTransactions(const TransactionOptions& options) {
   const auto states = Collect(options.client, options.all);
   if (!states.ok()) {
     return ReportUnreached("transactions not listed", states.status(), options.client);
@@ -142,7 +144,7 @@ int List(const TransactionOptions& options) {
     PrintLine(options.all ? "There are no transactional ids" : "No transaction is open");
     return kExitDone;
   }
-  Print(*states, options.client);
+  PrintTransactions(*states, options.client);
   return kExitDone;
 }
 
@@ -152,13 +154,14 @@ struct Found {
 };
 
 // Asks all brokers: to look for a coordinator the usual way makes the topic of transactions.
-absl::StatusOr<Found> Find(const TransactionOptions& options) {
+absl::StatusOr<Found> FindTransaction(const TransactionOptions& options) {
   Q_ASSIGN_OR_RETURN(const std::vector<Endpoint> brokers, BrokersOf(options.client));
   for (const Endpoint& broker : brokers) {
     Q_ASSIGN_OR_RETURN(auto client,
                        AdminClient::Connect(options.client.access.At(broker.ToString()),
                                             options.client.timeout_ms));
-    Q_ASSIGN_OR_RETURN(auto states, Describe(*client, {options.id}, options.client.timeout_ms));
+    Q_ASSIGN_OR_RETURN(auto states,
+                       DescribeTransactions(*client, {options.id}, options.client.timeout_ms));
     if (states.size() != 1) return absl::DataLossError("no answer for the id");
     if (states[0].error_code == Code(KafkaError::kNotCoordinator)) continue;
     Q_RETURN_IF_ERROR(CheckCode(states[0].error_code));
@@ -168,9 +171,9 @@ absl::StatusOr<Found> Find(const TransactionOptions& options) {
 }
 
 int DescribeOne(const TransactionOptions& options) {
-  const absl::StatusOr<Found> found = Find(options);
+  const absl::StatusOr<Found> found = FindTransaction(options);
   if (!found.ok()) return ReportUnreached("not described", found.status(), options.client);
-  Print({found->state}, options.client);
+  PrintTransactions({found->state}, options.client);
   return kExitDone;
 }
 
@@ -192,7 +195,7 @@ absl::Status Abort(AdminClient& coordinator, const TransactionOptions& options, 
 }
 
 int AbortOne(const TransactionOptions& options) {
-  const absl::StatusOr<Found> found = Find(options);
+  const absl::StatusOr<Found> found = FindTransaction(options);
   if (!found.ok()) return ReportUnreached("not aborted", found.status(), options.client);
   const State& state = found->state;
   if (state.transaction_state != "Ongoing") {
@@ -206,7 +209,7 @@ int AbortOne(const TransactionOptions& options) {
         "readers of committed records. Its producer %d gets an error and has to be started anew",
         options.id,
         std::max<int64_t>(PosixClock().WallNow() - state.transaction_start_time_ms, 0) / 1000,
-        PartitionsOf(state), state.producer_id));
+        TransactionPartitionsText(state), state.producer_id));
     return kExitDone;
   }
   const absl::Status aborted = Abort(*found->coordinator, options, state.transaction_timeout_ms);
@@ -227,7 +230,7 @@ void RegisterTransactionCommands(Command app) {
   Command list = transaction.AddCommand("list", "Open transactions, the oldest first");
   AddClientOptions(list, &options->client);
   list.AddFlag("--all", &options->all, "Every transactional id that is known, open or not");
-  list.OnRun([options] { return List(*options); });
+  list.OnRun([options] { return ListTransactions(*options); });
   const auto add = [&](const char* verb, const char* sentence,
                        int (*run)(const TransactionOptions&)) {
     auto own = std::make_shared<TransactionOptions>();

@@ -132,12 +132,12 @@ absl::Status CheckPolicy(AdminClient& client, const TopicOptions& options) {
 }
 
 // Groups that are asked how far they have read; each costs some requests.
-constexpr size_t kMostGroups = 100;
+constexpr size_t kMaxTrimGroups = 100;
 
 // ERRORS: as the trim itself, as far as can be told; as AdminClient.
-absl::StatusOr<std::map<int32_t, TrimPreview>> Preview(BrokerClients& clients, int64_t before,
-                                                       const TopicOptions& options,
-                                                       const std::vector<int32_t>& partitions) {
+absl::StatusOr<std::map<int32_t, TrimPreview>> TrimPreviewsOf(
+    BrokerClients& clients, int64_t before, const TopicOptions& options,
+    const std::vector<int32_t>& partitions) {
   std::map<PartitionName, GroupPlace> ends;
   for (const int32_t partition : partitions) ends[{options.topic, partition}];
   Q_RETURN_IF_ERROR(ReadEnds(clients, &ends));
@@ -160,14 +160,14 @@ absl::StatusOr<std::map<int32_t, TrimPreview>> Preview(BrokerClients& clients, i
 }
 
 // Adds who has not read what would go. False: there are more groups than are asked.
-bool AddReaders(BrokerClients& clients, const std::string& topic,
-                std::map<int32_t, TrimPreview>* previews) {
+bool AddTrimmedConsumers(BrokerClients& clients, const std::string& topic,
+                         std::map<int32_t, TrimPreview>* previews) {
   size_t asked = 0;
   for (const auto& [broker, address] : clients.brokers()) {
     const auto groups = GroupsAt(clients, broker);
     if (!groups.ok()) return false;
     for (const auto& [group, state] : *groups) {
-      if (++asked > kMostGroups) return false;
+      if (++asked > kMaxTrimGroups) return false;
       const absl::StatusOr<GroupView> view = ViewGroup(clients, group);
       if (!view.ok()) continue;  // it is gone
       for (const auto& [name, position] : view->positions) {
@@ -183,8 +183,8 @@ bool AddReaders(BrokerClients& clients, const std::string& topic,
   return true;
 }
 
-void Print(const std::map<int32_t, TrimPreview>& previews, bool all_asked,
-           const TopicOptions& options) {
+void PrintTrimResult(const std::map<int32_t, TrimPreview>& previews, bool all_asked,
+                     const TopicOptions& options) {
   json partitions = json::array();
   std::vector<std::vector<std::string>> rows;
   for (const auto& [partition, preview] : previews) {
@@ -224,9 +224,9 @@ int PreviewTrim(const TopicOptions& options, int64_t before, const std::string& 
     for (const auto& [leader, led] : leaders) {
       partitions.insert(partitions.end(), led.begin(), led.end());
     }
-    Q_ASSIGN_OR_RETURN(auto previews, Preview(clients, before, options, partitions));
-    const bool all_asked = AddReaders(clients, options.topic, &previews);
-    Print(previews, all_asked, options);
+    Q_ASSIGN_OR_RETURN(auto previews, TrimPreviewsOf(clients, before, options, partitions));
+    const bool all_asked = AddTrimmedConsumers(clients, options.topic, &previews);
+    PrintTrimResult(previews, all_asked, options);
     if (options.client.json()) return absl::OkStatus();
     Q_ASSIGN_OR_RETURN(const TopicStakes stakes, StakesOf(clients, options.topic));
     PrintLine("Of the whole topic:");
@@ -247,7 +247,7 @@ std::string QuestionFor(const TopicOptions& options, int64_t before) {
   return absl::StrFormat("Delete %s of %stopic %s?", records, where, options.topic);
 }
 
-void Print(const std::map<int32_t, int64_t>& starts, const TopicOptions& options) {
+void PrintTrimResult(const std::map<int32_t, int64_t>& starts, const TopicOptions& options) {
   if (options.client.json()) {
     json partitions = json::array();
     for (const auto& [partition, start] : starts) {
@@ -288,10 +288,10 @@ int TrimTopic(const TopicOptions& options) {
   for (const auto& [leader, partitions] : *leaders) {
     const absl::Status trimmed = TrimAt(leader, partitions, *before, options, &starts);
     if (trimmed.ok()) continue;
-    if (!starts.empty()) Print(starts, options);
+    if (!starts.empty()) PrintTrimResult(starts, options);
     return ReportError(starts.empty() ? what : what + " in full", trimmed);
   }
-  Print(starts, options);
+  PrintTrimResult(starts, options);
   return kExitDone;
 }
 

@@ -36,7 +36,7 @@ using nlohmann::json;
 
 // A voter that was level with the leader within this time keeps up.
 constexpr int64_t kKeepsUpMs = 1500;
-constexpr Micros kPause = Millis(250);
+constexpr Micros kUpgradePollInterval = Millis(250);
 constexpr Micros kLinePause = std::chrono::seconds(10);
 
 struct UpgradeOptions {
@@ -84,7 +84,8 @@ std::string WaitsOf(const Restarts& restarts) {
 }
 
 // Brokers of the version before end the connection: the others are asked.
-absl::StatusOr<kafka::UpgradeResponse> Ask(const ClientOptions& client, bool finish, bool dry_run) {
+absl::StatusOr<kafka::UpgradeResponse> RequestUpgrade(const ClientOptions& client, bool finish,
+                                                      bool dry_run) {
   Q_ASSIGN_OR_RETURN(const auto first, AdminClient::Connect(client.access, client.timeout_ms));
   Q_ASSIGN_OR_RETURN(BrokerClients clients, BrokerClients::Of(*first, client.timeout_ms));
   const kafka::UpgradeRequest request{finish, dry_run, client.timeout_ms};
@@ -121,9 +122,9 @@ std::string WayBackText(int32_t level, const std::optional<WallMillis>& until,
                          Suggest(client, "upgrade finish"));
 }
 
-void Print(const Restarts& restarts, const ClientOptions& client) {
+void PrintRestarts(const Restarts& restarts, const ClientOptions& client) {
   std::optional<kafka::UpgradeResponse> told;
-  if (auto answer = Ask(client, false, false); answer.ok()) told = *std::move(answer);
+  if (auto answer = RequestUpgrade(client, false, false); answer.ok()) told = *std::move(answer);
   std::optional<WallMillis> until;
   if (told && told->way_back_ms >= 0) until = PosixClock().WallNow() + told->way_back_ms;
   json out = {
@@ -151,16 +152,16 @@ void Print(const Restarts& restarts, const ClientOptions& client) {
   PrintLine(WayBackText(restarts.level, until, client));
 }
 
-int Check(const UpgradeOptions& options) {
+int CheckUpgrade(const UpgradeOptions& options) {
   if (options.wait) CatchStopSignals();
   const PosixClock clock;
   const MonoTime begin = clock.Now();
-  for (MonoTime said = begin; !Interrupted(); std::this_thread::sleep_for(kPause)) {
+  for (MonoTime said = begin; !Interrupted(); std::this_thread::sleep_for(kUpgradePollInterval)) {
     const absl::StatusOr<Restarts> restarts = LookAtRestarts(options);
     const std::string waits =
         restarts.ok() ? WaitsOf(*restarts) : std::string(restarts.status().message());
     if (restarts.ok() && (waits.empty() || !options.wait)) {
-      Print(*restarts, options.client);
+      PrintRestarts(*restarts, options.client);
       return waits.empty() ? kExitDone : kExitProblemsFound;
     }
     const absl::Status& why = restarts.status();
@@ -178,12 +179,12 @@ int Check(const UpgradeOptions& options) {
 
 int Finish(const UpgradeOptions& options) {
   const ClientOptions& client = options.client;
-  const auto before = Ask(client, /*finish=*/false, false);
-  auto after = before.ok() ? Ask(client, /*finish=*/true, /*dry_run=*/true) : before;
+  const auto before = RequestUpgrade(client, /*finish=*/false, false);
+  auto after = before.ok() ? RequestUpgrade(client, /*finish=*/true, /*dry_run=*/true) : before;
   const bool rises = after.ok() && after->metadata_level > before->metadata_level;
   if (rises && !options.dry_run) {
     after = Confirmed(options.yes, "Finish the upgrade? No node can go back afterwards.")
-                ? Ask(client, /*finish=*/true, false)
+                ? RequestUpgrade(client, /*finish=*/true, false)
                 : NotConfirmed();
   }
   if (!after.ok())
@@ -213,7 +214,7 @@ void RegisterUpgradeCommands(Command app) {
   AddClientOptions(check, &options->client);
   check.Add("node,--node", &options->node, "Only this node").Between(0, INT32_MAX);
   check.AddFlag("--wait", &options->wait, "Return when it may be restarted");
-  check.OnRun([options] { return Check(*options); });
+  check.OnRun([options] { return CheckUpgrade(*options); });
   check.Footer(
       "Exit code: 0 it may be restarted, 4 not now.\n"
       "Examples:\n  quorate upgrade check\n  quorate upgrade check 2 --wait && systemctl restart "

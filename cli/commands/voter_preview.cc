@@ -18,7 +18,7 @@ std::string IdsOf(const std::vector<NodeId>& nodes) {
   return absl::StrJoin(nodes, ", ", absl::StreamFormatter());
 }
 
-const QuorumReplicaView* Find(const QuorumView& view, NodeId node) {
+const QuorumReplicaView* FindQuorumReplica(const QuorumView& view, NodeId node) {
   const auto found = std::ranges::find_if(
       view.replicas, [&](const auto& replica) { return NodeId(replica.node_id) == node; });
   return found == view.replicas.end() ? nullptr : &*found;
@@ -35,7 +35,7 @@ raft::VoterSet VotersIn(const QuorumView& view) {
 }
 
 void AddRisksOfNewVoter(const QuorumView& view, NodeId node, std::vector<std::string>* risks) {
-  const QuorumReplicaView* const replica = Find(view, node);
+  const QuorumReplicaView* const replica = FindQuorumReplica(view, node);
   if (replica == nullptr || !FollowsNow(view, *replica)) {
     risks->push_back(absl::StrFormat(
         "node %d does not follow the metadata log now: it is refused until it does", node.value()));
@@ -50,7 +50,7 @@ void AddRisksOfVoters(const QuorumView& view, const VoterPreview& preview,
                       std::vector<std::string>* risks) {
   std::vector<NodeId> down;
   for (const NodeId node : preview.voters) {
-    const QuorumReplicaView* const replica = Find(view, node);
+    const QuorumReplicaView* const replica = FindQuorumReplica(view, node);
     if (replica == nullptr || !FollowsNow(view, *replica)) down.push_back(node);
   }
   const size_t up = preview.voters.size() - down.size();

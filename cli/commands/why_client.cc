@@ -27,10 +27,9 @@ namespace {
 using Event = pb::GroupEvent;
 using Weight = WhyFinding::Weight;
 
-constexpr WallMillis kDayMs = 24 * 60 * 60 * 1000;
 // `quorate why` asks for some more than what counts as now: clocks differ.
 constexpr WallMillis kLatelyMs = 10 * 60 * 1000;
-constexpr size_t kMostGroups = 10;
+constexpr size_t kMaxClientGroups = 10;
 constexpr size_t kMostChanges = 5;
 constexpr size_t kMostNames = 10;
 
@@ -112,7 +111,7 @@ void LookAtGroups(BrokerClients& clients, const std::string& client, Traces* tra
   for (auto& [key, found] : thrown_out) findings->push_back(std::move(found.second));
   size_t looked_at = 0;
   for (const auto& [group, one] : last) {
-    if (++looked_at > kMostGroups) break;
+    if (++looked_at > kMaxClientGroups) break;
     std::string place = PlaceIn(clients, group, client);
     if (place.empty()) {
       place = absl::StrFormat("%s is not in group %s any more: it %s, %s ago", client, group,
@@ -166,8 +165,8 @@ absl::Status NameDownBrokers(MetadataPast* past, std::vector<std::string>* missi
   return absl::OkStatus();
 }
 
-absl::Status LookAtMetadata(const MetadataAddress& place, const std::string& client, Traces* traces,
-                            std::vector<std::string>* missing) {
+absl::Status FindClientInMetadata(const MetadataAddress& place, const std::string& client,
+                                  Traces* traces, std::vector<std::string>* missing) {
   Q_ASSIGN_OR_RETURN(const auto past, OpenPast(place));
   Q_RETURN_IF_ERROR(NameDownBrokers(past.get(), missing));
   return LookAtChanges(past.get(), client, traces);
@@ -213,7 +212,8 @@ WhyFindings WhyClient(const MetadataAddress& place, BrokerClients& clients,
     }
   }
   LookAtGroups(clients, client, &traces, &findings, missing);
-  if (const absl::Status looked = LookAtMetadata(place, client, &traces, missing); !looked.ok()) {
+  if (const absl::Status looked = FindClientInMetadata(place, client, &traces, missing);
+      !looked.ok()) {
     missing->push_back("what it changed: " + std::string(looked.message()));
   }
   if (findings.empty() && traces.words.empty()) {

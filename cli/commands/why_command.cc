@@ -38,7 +38,7 @@ std::string WordOf(Weight weight) {
                                 : Coloured(Colour::kYellow, "next");
 }
 
-void PrintFinding(const FoldedFinding& folded) {
+void PrintWhyFinding(const FoldedFinding& folded) {
   const WhyFinding& finding = folded.first;
   PrintLine(WordOf(finding.weight) + "  " + Printable(finding.what));
   std::string since;
@@ -66,7 +66,8 @@ absl::StatusOr<BrokerClients> Connect(const ClientOptions& options) {
   return BrokerClients::Of(*client, options.timeout_ms);
 }
 
-void Explain(MetadataPast* past, WhyFindings* findings, std::vector<std::string>* missing) {
+void ExplainFromHistory(MetadataPast* past, WhyFindings* findings,
+                        std::vector<std::string>* missing) {
   const absl::Status explained = ExplainDeletions(past, WallNow(), findings);
   if (explained.ok()) return;
   missing->push_back("who set how long records are kept: " + std::string(explained.message()));
@@ -138,7 +139,7 @@ int WhyAnything(const WhyOptions& options) {
     AddFindings(*std::move(metadata), &findings);
     missing.push_back("disks, clients and groups: " + std::string(clients.status().message()));
   }
-  Explain(opened->get(), &findings, &missing);
+  ExplainFromHistory(opened->get(), &findings, &missing);
   return ReportFindings(kSchema, options, std::move(findings), words, missing, "Nothing is wrong.");
 }
 
@@ -162,7 +163,7 @@ int WhyTopic(const WhyOptions& options) {
       missing.push_back("its groups: " + std::string(clients.status().message()));
     }
   }
-  Explain(past, &*findings, &missing);
+  ExplainFromHistory(past, &*findings, &missing);
   return ReportFindings(
       kSchema, options, *std::move(findings), {}, missing,
       absl::StrFormat("Nothing is wrong with %s: it has its leaders, all replicas are in sync, and "
@@ -186,7 +187,7 @@ int WhyOneGroup(const WhyOptions& options) {
   if (lost) {
     const auto opened = OpenPast(options.place);
     if (opened.ok()) {
-      Explain(opened->get(), &*findings, &missing);
+      ExplainFromHistory(opened->get(), &*findings, &missing);
     } else {
       missing.push_back("who set how long records are kept: " +
                         std::string(opened.status().message()));
@@ -220,9 +221,9 @@ int WhyDisk(const WhyOptions& options) {
 }
 
 // `all`: those of `why` itself, where a directory stands.
-Command Add(Command why, const std::shared_ptr<WhyOptions>& all, const std::string& name,
-            const std::string& sentence, const std::string& subject,
-            int (*run)(const WhyOptions&)) {
+Command AddWhyCommand(Command why, const std::shared_ptr<WhyOptions>& all, const std::string& name,
+                      const std::string& sentence, const std::string& subject,
+                      int (*run)(const WhyOptions&)) {
   auto options = std::make_shared<WhyOptions>();
   Command command = why.AddCommand(name, sentence);
   AddServerOptions(command, &options->place.client);
@@ -275,7 +276,7 @@ int ReportFindings(const std::string& schema, const WhyOptions& options, WhyFind
     PrintJson(out);
   } else {
     for (const std::string& line : words) PrintLine(Printable(line));
-    for (const FoldedFinding& finding : Folded(findings)) PrintFinding(finding);
+    for (const FoldedFinding& finding : Folded(findings)) PrintWhyFinding(finding);
     if (is_well && missing.empty()) PrintLine(findings.empty() ? nothing : "Nothing is wrong now.");
     for (const std::string& one : missing) PrintLine(Printable("not looked at: " + one));
   }
@@ -288,14 +289,17 @@ void RegisterWhyCommand(Command app) {
   Command why = app.AddCommand("why", "What is wrong now, since when, and what to do about it");
   AddMetadataAddress(why, &options->place);
   AddTableOutput(why, &options->output);
-  Add(why, options, "topic", "Why a topic, or one of its partitions, cannot be written or read",
-      "orders, or orders/3", WhyTopic);
-  Add(why, options, "group", "Why a consumer group does not get on; watches it for some seconds",
-      "Its name: group.id of the consumers", WhyOneGroup);
-  Add(why, options, "client", "What a client was refused, by which broker, and what helps",
-      "Its client.id, its host, or its user", WhyOneClient);
-  Add(why, options, "disk", "What takes the space on each broker, and how fast that grows", "",
-      WhyDisk);
+  AddWhyCommand(why, options, "topic",
+                "Why a topic, or one of its partitions, cannot be written or read",
+                "orders, or orders/3", WhyTopic);
+  AddWhyCommand(why, options, "group",
+                "Why a consumer group does not get on; watches it for some seconds",
+                "Its name: group.id of the consumers", WhyOneGroup);
+  AddWhyCommand(why, options, "client",
+                "What a client was refused, by which broker, and what helps",
+                "Its client.id, its host, or its user", WhyOneClient);
+  AddWhyCommand(why, options, "disk",
+                "What takes the space on each broker, and how fast that grows", "", WhyDisk);
   why.OnRun([options] { return WhyAnything(*options); });
   why.Footer(
       "Examples:\n  quorate why\n  quorate why topic orders/3\n  quorate why group billing\n"

@@ -24,7 +24,7 @@ namespace {
 
 using nlohmann::json;
 
-constexpr size_t kMostTopics = 20;
+constexpr size_t kMaxDiskTopics = 20;
 constexpr size_t kMostMoves = 10;
 
 // The moves between disks that `quorate rebalance --disks` would make, of the brokers that tell.
@@ -148,7 +148,7 @@ absl::Status PrintDisks(BrokerClients& clients, const ClientOptions& client, boo
   PrintTable({"BROKER", "DIRECTORY", "TOPICS", "FREE", "DISK"}, disk_rows);
   PrintLine("");
   std::vector<std::vector<std::string>> topic_rows;
-  for (size_t i = 0; i < std::min(largest.size(), kMostTopics); ++i) {
+  for (size_t i = 0; i < std::min(largest.size(), kMaxDiskTopics); ++i) {
     const auto& [name, topic] = largest[i];
     topic_rows.push_back(
         {name, SizeText(topic.bytes), topic.growth == 0 ? "-" : SizeText(topic.growth)});

@@ -54,7 +54,7 @@ absl::StatusOr<int32_t> BrokersKnown(BrokerClients& clients) {
   return static_cast<int32_t>(cluster.brokers.size());
 }
 
-absl::StatusOr<WhyFindings> Look(BrokerClients& clients) {
+absl::StatusOr<WhyFindings> FindFirstUseProblems(BrokerClients& clients) {
   WhyFindings findings;
   Q_ASSIGN_OR_RETURN(const std::vector<FirstUse> absent, NotMadeYet(clients));
   if (absent.empty()) return findings;
@@ -73,7 +73,7 @@ absl::StatusOr<WhyFindings> Look(BrokerClients& clients) {
 }  // namespace
 
 WhyFindings WhyCannotBegin(BrokerClients& clients, std::vector<std::string>* missing) {
-  absl::StatusOr<WhyFindings> findings = Look(clients);
+  absl::StatusOr<WhyFindings> findings = FindFirstUseProblems(clients);
   if (findings.ok()) return *std::move(findings);
   missing->push_back("whether groups and transactions can begin: " +
                      std::string(findings.status().message()));

@@ -27,7 +27,7 @@ using Weight = WhyFinding::Weight;
 // How long a group is watched to see whether it gets on; twice as long if it seems not to, as many
 // clients commit every five seconds.
 constexpr int kWatchMs = 3000;
-constexpr size_t kMostGroups = 200;
+constexpr size_t kMaxExaminedGroups = 200;
 constexpr size_t kMostWatched = 20;  // of all groups
 
 // Of one group, or of all; in order of time.
@@ -320,7 +320,7 @@ WhyFindings WhyGroups(BrokerClients& clients, std::vector<std::string>* missing)
       const std::vector<pb::NodeEvent>& own = events[group];
       const bool is_watched = MayBeInVain(group, own) && watched.size() < kMostWatched;
       if (!is_watched) AddRestless(group, own, GroupPace::kUnknown, &findings);
-      if (++looked_at > kMostGroups && !is_watched) continue;
+      if (++looked_at > kMaxExaminedGroups && !is_watched) continue;
       const auto view = ViewGroup(clients, group);
       if (view.ok() && is_watched) watched.push_back({*view});
       if (!view.ok() || view->lag() == 0) continue;
@@ -349,14 +349,14 @@ WhyFindings WhyReaders(BrokerClients& clients, const std::string& topic,
       continue;
     }
     for (const auto& [group, state] : *groups) {
-      if (++looked_at > kMostGroups) break;
+      if (++looked_at > kMaxExaminedGroups) break;
       const auto view = ViewGroup(clients, group);
       if (!view.ok()) continue;  // it is gone
       AddFindings(DeletedUnread(*view, topic), &findings);
     }
   }
-  if (looked_at > kMostGroups) {
-    missing->push_back(absl::StrFormat("more than %d groups", kMostGroups));
+  if (looked_at > kMaxExaminedGroups) {
+    missing->push_back(absl::StrFormat("more than %d groups", kMaxExaminedGroups));
   }
   return findings;
 }

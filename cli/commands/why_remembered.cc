@@ -14,7 +14,6 @@
 namespace quorate {
 namespace {
 
-constexpr WallMillis kDayMs = 24 * 60 * 60 * 1000;
 constexpr size_t kMostClients = 10;
 constexpr char kMetadataLog[] = "__cluster_metadata-0";
 

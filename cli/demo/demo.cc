@@ -35,7 +35,7 @@ constexpr int kProducePhaseMs = 120000;
 constexpr int kConsumePhaseMs = 60000;
 constexpr int kExtraPollMs = 1500;
 
-void Say(const std::string& line) {
+void SayDemoStep(const std::string& line) {
   std::puts(line.c_str());
   std::fflush(stdout);
 }
@@ -82,7 +82,7 @@ class Demo {
 };
 
 absl::Status Demo::Tend() {
-  for (const std::string& event : cluster_.Supervise()) Say("  " + event);
+  for (const std::string& event : cluster_.Supervise()) SayDemoStep("  " + event);
   if (!cluster_.alive()) return absl::UnavailableError("all nodes are down");
   if (signals_.Wait(0)) return absl::CancelledError("stopped by a signal");
   return absl::OkStatus();
@@ -127,7 +127,7 @@ absl::Status Demo::KillBusiestLeader() {
   const auto busiest =
       std::max_element(leaders.begin(), leaders.end(),
                        [](const auto& a, const auto& b) { return a.second < b.second; });
-  Say(
+  SayDemoStep(
       absl::StrFormat("  %d of %d records acknowledged: SIGKILL to node %d, which leads %d of %d "
                       "partitions",
                       acked_, input_.size(), busiest->first, busiest->second, kPartitions));
@@ -140,7 +140,7 @@ absl::Status Demo::KillActiveController() {
   for (const LocalNode& node : cluster_.nodes()) controllers.push_back(node.controller);
   Q_ASSIGN_OR_RETURN(QuorumView quorum, QueryQuorum(controllers, kCallMs));
   if (quorum.leader_id < 0) return absl::UnavailableError("the quorum has no leader");
-  Say(
+  SayDemoStep(
       absl::StrFormat("  %d of %d records acknowledged: SIGKILL to node %d, the active controller "
                       "of term %d",
                       acked_, input_.size(), quorum.leader_id, quorum.term));
@@ -246,8 +246,8 @@ absl::Status Demo::ConsumeAll() {
   Q_RETURN_IF_ERROR(ConsumeUntil(*check_, total / 2));
   const int64_t first = check_->records();
   Q_RETURN_IF_ERROR(ConsumeUntil(*check_, total));
-  Say(absl::StrFormat("  group %s: %d records, restart, %d records", kGroup, first,
-                      check_->records() - first));
+  SayDemoStep(absl::StrFormat("  group %s: %d records, restart, %d records", kGroup, first,
+                              check_->records() - first));
   if (!check_->ok()) {
     failures_.push_back(absl::StrFormat("%d lost, %d twice, %d out of order, %d with other bytes",
                                         check_->lost(), check_->duplicates(), check_->misordered(),
@@ -264,33 +264,36 @@ absl::Status Demo::Run() {
   for (const PackageStanza& stanza : input_) {
     input_bytes_ += static_cast<int64_t>(stanza.name.size() + stanza.text.size());
   }
-  Say(absl::StrFormat("Input: %d stanzas of the package index, %.1f MB", input_.size(),
-                      static_cast<double>(input_bytes_) / 1e6));
+  SayDemoStep(absl::StrFormat("Input: %d stanzas of the package index, %.1f MB", input_.size(),
+                              static_cast<double>(input_bytes_) / 1e6));
   Q_RETURN_IF_ERROR(CreateTopic());
-  Say("Producing (idempotent, acks=all):");
+  SayDemoStep("Producing (idempotent, acks=all):");
   Q_RETURN_IF_ERROR(ProduceAll());
-  Say("Consuming:");
+  SayDemoStep("Consuming:");
   return ConsumeAll();
 }
 
 void Demo::PrintSummary() {
   const MovedLeaders moved = ReadMovedLeaders(cluster_.nodes(), kTopic);
-  Say("Summary");
-  Say(absl::StrFormat("  records            %d (%.1f MB), acknowledged %d", input_.size(),
-                      static_cast<double>(input_bytes_) / 1e6, acked_));
-  Say(absl::StrFormat("  throughput         %.1f MB/s over %.1f s, two kills included",
+  SayDemoStep("Summary");
+  SayDemoStep(absl::StrFormat("  records            %d (%.1f MB), acknowledged %d", input_.size(),
+                              static_cast<double>(input_bytes_) / 1e6, acked_));
+  SayDemoStep(
+      absl::StrFormat("  throughput         %.1f MB/s over %.1f s, two kills included",
                       static_cast<double>(input_bytes_) / 1e6 / std::max(produce_seconds_, 1e-9),
                       produce_seconds_));
-  Say(absl::StrFormat("  longest ack gap    %d ms (%d ms within one partition)",
-                      acks_.longest_gap_ms(), acks_.longest_partition_gap_ms()));
-  Say(absl::StrFormat("  leaders moved      %d", moved.moves));
-  for (const std::string& line : moved.chain) Say("    " + line);
+  SayDemoStep(absl::StrFormat("  longest ack gap    %d ms (%d ms within one partition)",
+                              acks_.longest_gap_ms(), acks_.longest_partition_gap_ms()));
+  SayDemoStep(absl::StrFormat("  leaders moved      %d", moved.moves));
+  for (const std::string& line : moved.chain) SayDemoStep("    " + line);
   if (check_) {
-    Say(absl::StrFormat("  lost %d, twice %d, out of order %d, other bytes %d", check_->lost(),
-                        check_->duplicates(), check_->misordered(), check_->foreign()));
+    SayDemoStep(absl::StrFormat("  lost %d, twice %d, out of order %d, other bytes %d",
+                                check_->lost(), check_->duplicates(), check_->misordered(),
+                                check_->foreign()));
   }
-  for (const std::string& failure : failures_) Say("  FAILED: " + failure);
-  Say(ok() ? "Demo passed: every record came out once, in order, unchanged." : "Demo failed.");
+  for (const std::string& failure : failures_) SayDemoStep("  FAILED: " + failure);
+  SayDemoStep(ok() ? "Demo passed: every record came out once, in order, unchanged."
+                   : "Demo failed.");
 }
 
 }  // namespace

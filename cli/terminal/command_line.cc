@@ -43,7 +43,7 @@ std::string AboutRepeated(const CLI::App& command) {
 }
 
 // In one or two lines, or the help where that says more.
-std::string Explain(const CLI::App& app, const CLI::ParseError& error) {
+std::string ExplainParseError(const CLI::App& app, const CLI::ParseError& error) {
   // The command that was meant, as far as it was understood, and the way to it.
   const CLI::App* command = &app;
   std::vector<NamedCommand> chain = {Named(app)};
@@ -232,7 +232,7 @@ int CommandLine::Run(std::vector<std::string> words) {
       Print(text.str());
       return kExitDone;
     }
-    std::fputs(Explain(*app_, error).c_str(), stderr);
+    std::fputs(ExplainParseError(*app_, error).c_str(), stderr);
     return kExitUsage;
   }
   return exit_code_;

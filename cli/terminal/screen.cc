@@ -13,7 +13,7 @@ namespace {
 
 constexpr int kSequenceMs = 20;  // between the bytes of one key
 
-std::string_view Variable(const char* name) {
+std::string_view ScreenVariable(const char* name) {
   const char* const value = std::getenv(name);
   return value == nullptr ? "" : value;
 }
@@ -21,7 +21,8 @@ std::string_view Variable(const char* name) {
 }  // namespace
 
 std::string Coloured(Colour colour, const std::string& text) {
-  if (isatty(STDOUT_FILENO) != 1 || !Variable("NO_COLOR").empty() || Variable("TERM") == "dumb") {
+  if (isatty(STDOUT_FILENO) != 1 || !ScreenVariable("NO_COLOR").empty() ||
+      ScreenVariable("TERM") == "dumb") {
     return text;
   }
   const char* const code = colour == Colour::kRed      ? "1;31"

@@ -85,7 +85,7 @@ Html UsedBy(const WebEnv& env, const Client& client) {
   return out;
 }
 
-void AddRow(const WebEnv& env, const Client& client, const WhyFindings& refused, Html* out) {
+void AddClientRow(const WebEnv& env, const Client& client, const WhyFindings& refused, Html* out) {
   const std::string_view does = client.writes() ? (client.reads() ? "writes, reads" : "writes")
                                                 : (client.reads() ? "reads" : "asks");
   *out << "<tr><td class=\"name\">" << (client.client_id().empty() ? "-" : client.client_id());
@@ -132,7 +132,7 @@ HttpResponse Compose(const WebEnv& env, const WebRequest& request, WhyFindings r
                 "Requests/s<th class=\"n wide\">Sends/s<th class=\"n "
                 "wide\">Connections</tr></thead><tbody>";
     for (int64_t i = (page - 1) * kPageSize; i < std::min(page * kPageSize, count); ++i) {
-      AddRow(env, clients[static_cast<size_t>(i)], refused, &out.body);
+      AddClientRow(env, clients[static_cast<size_t>(i)], refused, &out.body);
     }
     out.body << "</tbody></table></div>";
   }

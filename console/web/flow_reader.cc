@@ -8,7 +8,6 @@
 namespace quorate {
 namespace {
 
-constexpr WallMillis kDayMs = 24 * 3'600'000;
 constexpr size_t kMostBatches = 20'000;  // for one page; the next one reads on
 
 }  // namespace

@@ -17,7 +17,7 @@ constexpr Section kSections[] = {
     {"groups", "Groups", "/groups"},    {"map", "Map", "/map"},
     {"clients", "Clients", "/clients"}, {"metadata", "Metadata", "/metadata"}};
 
-int StatusOf(const absl::Status& why) {
+int HttpStatusOf(const absl::Status& why) {
   if (absl::IsInvalidArgument(why) || absl::IsOutOfRange(why)) return 400;
   if (absl::IsUnauthenticated(why)) return 401;
   if (absl::IsPermissionDenied(why)) return 403;
@@ -51,7 +51,7 @@ HttpResponse Framed(const WebPage& page) {
 }
 
 void Refuse(const absl::Status& why, WebPage* page) {
-  page->status = StatusOf(why);
+  page->status = HttpStatusOf(why);
   page->body << "<p class=\"card next\">" << std::string(why.message()) << "</p>";
 }
 

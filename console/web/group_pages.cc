@@ -92,7 +92,7 @@ Html PositionsOf(const GroupDetail& group, int64_t page) {
                 });
 }
 
-Html NumbersOf(const GroupDetail& group, const SeenFlow& flow) {
+Html GroupNumbers(const GroupDetail& group, const SeenFlow& flow) {
   int64_t lag = 0;
   for (const auto& [name, position] : group.positions) lag += position.lag();
   Html out;
@@ -170,7 +170,7 @@ HttpResponse ComposeGroup(const WebEnv& env, const GroupDetail& group, int64_t p
   out.title = group.id;
   out.section = "groups";
   out.follows = true;
-  out.body << "<h1>" << group.id << "</h1>" << NumbersOf(group, flow)
+  out.body << "<h1>" << group.id << "</h1>" << GroupNumbers(group, flow)
            << ChartsOf(flow, {{{"Lag", {{"last sample", 0}}}},
                               GroupUrl(group.id),
                               env.ShowsCluster(),

@@ -61,7 +61,7 @@ Html SumsOf(const Counts& counts) {
   return out;
 }
 
-void AddRow(const ClusterHealth& cluster, const TopicImage& topic, bool as_squares, Html* out) {
+void AddMapRow(const ClusterHealth& cluster, const TopicImage& topic, bool as_squares, Html* out) {
   std::map<NodeId, Counts> counts;
   std::map<NodeId, Html> squares;
   ForEachReplica(topic, [&](NodeId id, Role role, PartitionIndex index) {
@@ -133,8 +133,8 @@ HttpResponse MapPage(const WebEnv& env, const WebRequest& request) {
   for (const auto& [id, broker] : image.brokers()) out.body << "<td>" << SumsOf(all[id]);
   out.body << "</tr>";
   for (int64_t i = (page - 1) * size; i < std::min(page * size, count); ++i) {
-    AddRow(*env.cluster, *topics[static_cast<size_t>(i)].second, replicas <= kMostSquares,
-           &out.body);
+    AddMapRow(*env.cluster, *topics[static_cast<size_t>(i)].second, replicas <= kMostSquares,
+              &out.body);
   }
   out.body << "</tbody></table></div></div>" << Pager(page, size, count, [&filter](int64_t number) {
     return UrlOf({"map"}, {{"filter", filter}, {"page", std::to_string(number)}});

@@ -69,8 +69,8 @@ Html PartitionTroubles(const ClusterHealth& cluster) {
   return out;
 }
 
-Html NumbersOf(const ClusterHealth& cluster, const NodeReadings& readings,
-               const std::optional<ControllersReading>& controllers) {
+Html ClusterNumbers(const ClusterHealth& cluster, const NodeReadings& readings,
+                    const std::optional<ControllersReading>& controllers) {
   const MetadataImage& image = *cluster.image();
   const auto up = std::count_if(image.brokers().begin(), image.brokers().end(),
                                 [](const auto& entry) { return entry.second.IsActive(); });
@@ -192,7 +192,7 @@ Html FurthestBehind(const WebEnv& env, const SeenFlow& flow) {
   return out << "</tbody></table></div>";
 }
 
-Html FlowOf(const WebEnv& env, const SeenFlow& flow) {
+Html FlowCharts(const WebEnv& env, const SeenFlow& flow) {
   Html out =
       ChartsOf(flow, {{{"Records a second", {{"written", kRecordsIn}, {"read", kRecordsOut}}},
                        {"Bytes a second", {{"written", kBytesIn}, {"read", kBytesOut}}, true},
@@ -350,8 +350,8 @@ HttpResponse OverviewPage::Compose(const Parts& parts) const {
         << "<p class=\"soon\">This node starts, stops or does not answer itself: what follows "
            "may be old.</p>";
   }
-  page.body << FlowOf(*env_, parts.flow) << "<h2>The cluster</h2>"
-            << NumbersOf(*env_->cluster, readings, parts.controllers)
+  page.body << FlowCharts(*env_, parts.flow) << "<h2>The cluster</h2>"
+            << ClusterNumbers(*env_->cluster, readings, parts.controllers)
             << BrokersOf(*env_->cluster->image(), asked ? readings.quorum->leader : kNoNode,
                          condition)
             << "<p class=\"dim\">This is node " << env_->node.value()

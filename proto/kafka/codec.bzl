@@ -1,19 +1,22 @@
 # The generated part of the Kafka codec.
 
 def kafka_codec(name, schemas):
-    """Sources `name`_{hdrs,srcs}, test support `name`_random_{hdrs,srcs}, table and list."""
+    """Returns the generated files; the filegroup `name`_hdrs has the headers of the messages."""
     stems = [s.split("/")[-1][:-len(".schema")] for s in schemas]
     generate = "/usr/bin/python3 -B $(location gen/generate.py) "
+    generated = []
     for stem in stems:
+        outs = [
+            "messages/" + stem + ".h",
+            "messages/" + stem + ".cc",
+            "testing/" + stem + "_random.h",
+            "testing/" + stem + "_random.cc",
+        ]
+        generated += outs
         native.genrule(
             name = "gen_" + stem,
             srcs = ["schemas/" + stem + ".schema"],
-            outs = [
-                "messages/" + stem + ".h",
-                "messages/" + stem + ".cc",
-                "testing/" + stem + "_random.h",
-                "testing/" + stem + "_random.cc",
-            ],
+            outs = outs,
             cmd = generate + "message $(SRCS) $(RULEDIR)",
             tools = [":generator", "gen/generate.py"],
         )
@@ -25,6 +28,7 @@ def kafka_codec(name, schemas):
         "tree": "message_tree_table.inc",
         "list": "testing/all_messages.cc",
     }.items():
+        generated.append(out)
         native.genrule(
             name = "gen_" + what,
             srcs = schemas,
@@ -33,12 +37,4 @@ def kafka_codec(name, schemas):
             tools = [":generator", "gen/generate.py"],
         )
     native.filegroup(name = name + "_hdrs", srcs = ["messages/%s.h" % s for s in stems])
-    native.filegroup(name = name + "_srcs", srcs = ["messages/%s.cc" % s for s in stems])
-    native.filegroup(
-        name = name + "_random_hdrs",
-        srcs = ["testing/%s_random.h" % s for s in stems],
-    )
-    native.filegroup(
-        name = name + "_random_srcs",
-        srcs = ["testing/%s_random.cc" % s for s in stems],
-    )
+    return generated

@@ -12,9 +12,7 @@
 #include "proto/kafka/records.h"
 #include "proto/kafka/writer.h"
 
-namespace {
-size_t g_largest_allocation = 0;  // since last set to 0
-}  // namespace
+static size_t g_largest_allocation = 0;  // since last set to 0
 
 void* operator new(size_t size) {
   g_largest_allocation = std::max(g_largest_allocation, size);

@@ -145,7 +145,7 @@ std::string AddressText(std::string_view bytes) {
   return text.data();
 }
 
-void AddAlternativeNames(const X509* certificate, CertificateView* view) {
+void ReadAlternativeNames(const X509* certificate, CertificateView* view) {
   const Owned<GENERAL_NAMES, GENERAL_NAMES_free> names(static_cast<GENERAL_NAMES*>(
       X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr)));
   for (int i = 0; names != nullptr && i < sk_GENERAL_NAME_num(names.get()); ++i) {
@@ -181,7 +181,7 @@ CertificateView ViewOf(const Certificate& certificate) {
   CertificateView view;
   view.subject = NameText(X509_get_subject_name(certificate.get()));
   view.issuer = NameText(X509_get_issuer_name(certificate.get()));
-  AddAlternativeNames(certificate.get(), &view);
+  ReadAlternativeNames(certificate.get(), &view);
   view.not_before_ms = MillisOf(X509_get0_notBefore(certificate.get()));
   view.not_after_ms = MillisOf(X509_get0_notAfter(certificate.get()));
   view.fingerprint = FingerprintOf(certificate.get());

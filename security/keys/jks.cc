@@ -25,7 +25,7 @@ constexpr uint32_t kKeyEntry = 1;
 constexpr uint32_t kTrustedEntry = 2;
 constexpr char kKeyProtector[] = "1.3.6.1.4.1.42.2.17.1.1";
 
-absl::Status Damaged() { return absl::InvalidArgumentError("the JKS file is damaged"); }
+absl::Status CorruptJks() { return absl::InvalidArgumentError("the JKS file is damaged"); }
 
 std::string Sha1(std::initializer_list<std::string_view> parts) {
   std::string digest(kDigestBytes, '\0');
@@ -34,10 +34,6 @@ std::string Sha1(std::initializer_list<std::string_view> parts) {
   for (std::string_view part : parts) EVP_DigestUpdate(context.get(), part.data(), part.size());
   EVP_DigestFinal_ex(context.get(), reinterpret_cast<unsigned char*>(digest.data()), nullptr);
   return digest;
-}
-
-bool Same(std::string_view a, std::string_view b) {
-  return a.size() == b.size() && CRYPTO_memcmp(a.data(), b.data(), a.size()) == 0;
 }
 
 // A password as Java's characters, of two bytes each.
@@ -67,7 +63,7 @@ class Fields {
   explicit Fields(std::string_view bytes) : rest_(bytes) {}
 
   absl::StatusOr<std::string_view> Take(size_t size) {
-    if (size > rest_.size()) return Damaged();
+    if (size > rest_.size()) return CorruptJks();
     const std::string_view taken = rest_.substr(0, size);
     rest_.remove_prefix(size);
     return taken;
@@ -94,7 +90,7 @@ absl::StatusOr<Certificate> TakeCertificate(uint32_t version, Fields* fields) {
   if (version == 2) Q_RETURN_IF_ERROR(fields->TakeSized(2).status());
   Q_ASSIGN_OR_RETURN(const std::string_view der, fields->TakeSized(4));
   Certificate certificate = FromDer<d2i_X509, X509_free>(der);
-  if (certificate == nullptr) return Damaged();
+  if (certificate == nullptr) return CorruptJks();
   return certificate;
 }
 
@@ -103,7 +99,7 @@ absl::StatusOr<Certificate> TakeCertificate(uint32_t version, Fields* fields) {
 absl::StatusOr<PrivateKey> OpenKey(std::string_view bytes, const std::string& password) {
   if (password.empty()) return absl::InvalidArgumentError("it needs a password");
   const auto wrapped = FromDer<d2i_X509_SIG, X509_SIG_free>(bytes);
-  if (wrapped == nullptr) return Damaged();
+  if (wrapped == nullptr) return CorruptJks();
   const X509_ALGOR* algorithm = nullptr;
   const ASN1_OCTET_STRING* content = nullptr;
   X509_SIG_get0(wrapped.get(), &algorithm, &content);
@@ -114,7 +110,7 @@ absl::StatusOr<PrivateKey> OpenKey(std::string_view bytes, const std::string& pa
   Fields fields({reinterpret_cast<const char*>(ASN1_STRING_get0_data(content)),
                  static_cast<size_t>(ASN1_STRING_length(content))});
   Q_ASSIGN_OR_RETURN(const std::string_view salt, fields.Take(kDigestBytes));
-  if (fields.left() < kDigestBytes) return Damaged();
+  if (fields.left() < kDigestBytes) return CorruptJks();
   Q_ASSIGN_OR_RETURN(const std::string_view closed, fields.Take(fields.left() - kDigestBytes));
   Q_ASSIGN_OR_RETURN(const std::string_view digest, fields.Take(kDigestBytes));
 
@@ -125,13 +121,13 @@ absl::StatusOr<PrivateKey> OpenKey(std::string_view bytes, const std::string& pa
     if (i % kDigestBytes == 0) stream = Sha1({secret.bytes(), stream});
     open[i] = static_cast<char>(open[i] ^ stream[i % kDigestBytes]);
   }
-  if (!Same(Sha1({secret.bytes(), open}), digest)) {
+  if (!EqualInConstantTime(Sha1({secret.bytes(), open}), digest)) {
     return absl::InvalidArgumentError("its password is wrong, or it is damaged");
   }
   const auto plain = FromDer<d2i_PKCS8_PRIV_KEY_INFO, PKCS8_PRIV_KEY_INFO_free>(open);
-  if (plain == nullptr) return Damaged();
+  if (plain == nullptr) return CorruptJks();
   PrivateKey key(EVP_PKCS82PKEY(plain.get()), EVP_PKEY_free);
-  if (key == nullptr) return Damaged();
+  if (key == nullptr) return CorruptJks();
   return key;
 }
 
@@ -145,7 +141,7 @@ absl::Status TakeEntry(uint32_t version, const std::string& key_password, Fields
     store->trusted.push_back(std::move(certificate));
     return absl::OkStatus();
   }
-  if (kind != kKeyEntry) return Damaged();
+  if (kind != kKeyEntry) return CorruptJks();
   Q_ASSIGN_OR_RETURN(const std::string_view key, fields->TakeSized(4));
   Q_ASSIGN_OR_RETURN(const uint32_t count, fields->TakeNumber(4));
   std::vector<Certificate> chain;
@@ -162,12 +158,13 @@ absl::Status TakeEntry(uint32_t version, const std::string& key_password, Fields
 
 absl::StatusOr<KeyStore> ReadJks(std::string_view bytes, const KeyStorePasswords& passwords) {
   const OpenSslErrors errors;
-  if (bytes.size() < kDigestBytes) return Damaged();
+  if (bytes.size() < kDigestBytes) return CorruptJks();
   const std::string_view content = bytes.substr(0, bytes.size() - kDigestBytes);
   // Without a password Java reads the certificates, and checks nothing.
   if (!passwords.store.empty()) {
     const JavaPassword secret(passwords.store);
-    if (!Same(Sha1({secret.bytes(), "Mighty Aphrodite", content}), bytes.substr(content.size()))) {
+    if (!EqualInConstantTime(Sha1({secret.bytes(), "Mighty Aphrodite", content}),
+                             bytes.substr(content.size()))) {
       return absl::InvalidArgumentError(
           "the password of the JKS file is wrong, or the file is damaged");
     }
@@ -176,13 +173,13 @@ absl::StatusOr<KeyStore> ReadJks(std::string_view bytes, const KeyStorePasswords
   Q_RETURN_IF_ERROR(fields.Take(kJksBegin.size()).status());
   Q_ASSIGN_OR_RETURN(const uint32_t version, fields.TakeNumber(4));
   Q_ASSIGN_OR_RETURN(const uint32_t count, fields.TakeNumber(4));
-  if (version != 1 && version != 2) return Damaged();
+  if (version != 1 && version != 2) return CorruptJks();
   KeyStore store;
   const std::string& key_password = passwords.key.empty() ? passwords.store : passwords.key;
   for (uint32_t i = 0; i < count; ++i) {
     Q_RETURN_IF_ERROR(TakeEntry(version, key_password, &fields, &store));
   }
-  if (fields.left() != 0) return Damaged();
+  if (fields.left() != 0) return CorruptJks();
   return store;
 }
 

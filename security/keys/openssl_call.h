@@ -43,6 +43,9 @@ inline const unsigned char* Unsigned(std::string_view bytes) {
   return reinterpret_cast<const unsigned char*>(bytes.data());
 }
 
+// Compares two secrets. The time depends on their sizes, and not on their content.
+bool EqualInConstantTime(std::string_view a, std::string_view b);
+
 // Reads DER by one of OpenSSL's functions; null if it is damaged:
 //
 //   const auto file = FromDer<d2i_PKCS12, PKCS12_free>(bytes);

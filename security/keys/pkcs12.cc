@@ -27,7 +27,7 @@ using Bags = STACK_OF(PKCS12_SAFEBAG);
 void FreeBags(Bags* bags) { sk_PKCS12_SAFEBAG_pop_free(bags, PKCS12_SAFEBAG_free); }
 void FreeSafes(STACK_OF(PKCS7) * safes) { sk_PKCS7_pop_free(safes, PKCS7_free); }
 
-absl::Status Damaged() { return absl::InvalidArgumentError("the PKCS12 file is damaged"); }
+absl::Status CorruptPkcs12() { return absl::InvalidArgumentError("the PKCS12 file is damaged"); }
 
 // What is in one file, in its order.
 class Reader {
@@ -56,7 +56,7 @@ class Reader {
 
 absl::Status Reader::Read(const PKCS12* file) {
   const Owned<STACK_OF(PKCS7), FreeSafes> safes(PKCS12_unpack_authsafes(file));
-  if (safes == nullptr) return Damaged();
+  if (safes == nullptr) return CorruptPkcs12();
   for (int i = 0; i < sk_PKCS7_num(safes.get()); ++i) {
     Q_RETURN_IF_ERROR(ReadSafe(sk_PKCS7_value(safes.get(), i)));
   }
@@ -70,7 +70,7 @@ absl::Status Reader::ReadSafe(PKCS7* safe) {
   } else if (PKCS7_type_is_encrypted(safe) && safe->d.encrypted != nullptr &&
              safe->d.encrypted->enc_data != nullptr) {
     const PKCS7_ENC_CONTENT& content = *safe->d.encrypted->enc_data;
-    if (content.algorithm == nullptr || content.enc_data == nullptr) return Damaged();
+    if (content.algorithm == nullptr || content.enc_data == nullptr) return CorruptPkcs12();
     Q_ASSIGN_OR_RETURN(OSSL_LIB_CTX * context, ciphers_.ContextFor(content.algorithm));
     bags.reset(static_cast<Bags*>(
         PKCS12_item_decrypt_d2i_ex(content.algorithm, ASN1_ITEM_rptr(PKCS12_SAFEBAGS),
@@ -84,7 +84,7 @@ absl::Status Reader::ReadSafe(PKCS7* safe) {
               : "the password of the PKCS12 file is wrong, or the file is damaged");
     }
   }
-  if (bags == nullptr) return Damaged();
+  if (bags == nullptr) return CorruptPkcs12();
   for (int i = 0; i < sk_PKCS12_SAFEBAG_num(bags.get()); ++i) {
     Q_RETURN_IF_ERROR(ReadBag(sk_PKCS12_SAFEBAG_value(bags.get(), i)));
   }
@@ -108,16 +108,16 @@ std::string AliasOf(PKCS12_SAFEBAG* bag) {
 absl::Status Reader::ReadBag(PKCS12_SAFEBAG* bag) {
   const int kind = PKCS12_SAFEBAG_get_nid(bag);
   if (kind == NID_pkcs8ShroudedKeyBag) {
-    if (PKCS12_SAFEBAG_get0_pkcs8(bag) == nullptr) return Damaged();
+    if (PKCS12_SAFEBAG_get0_pkcs8(bag) == nullptr) return CorruptPkcs12();
     keys_.push_back({AliasOf(bag), ciphers_.Open(PKCS12_SAFEBAG_get0_pkcs8(bag), key_)});
   } else if (kind == NID_keyBag) {
-    if (PKCS12_SAFEBAG_get0_p8inf(bag) == nullptr) return Damaged();
+    if (PKCS12_SAFEBAG_get0_p8inf(bag) == nullptr) return CorruptPkcs12();
     PrivateKey key(EVP_PKCS82PKEY(PKCS12_SAFEBAG_get0_p8inf(bag)), EVP_PKEY_free);
-    if (key == nullptr) return Damaged();
+    if (key == nullptr) return CorruptPkcs12();
     keys_.push_back({AliasOf(bag), std::move(key)});
   } else if (kind == NID_certBag && PKCS12_SAFEBAG_get_bag_nid(bag) == NID_x509Certificate) {
     Certificate certificate(PKCS12_SAFEBAG_get1_cert(bag), X509_free);
-    if (certificate == nullptr) return Damaged();
+    if (certificate == nullptr) return CorruptPkcs12();
     if (HasAttribute(bag, kTrustedUsage) ||
         PKCS12_SAFEBAG_get0_attr(bag, NID_localKeyID) != nullptr) {
       entries_.push_back(certificate);
@@ -143,7 +143,7 @@ bool IsCheckAffordable(const PKCS12* file) {
          (ASN1_INTEGER_get_uint64(&number, rounds) == 1 && number <= kMostPasswordRounds);
 }
 
-bool Fits(PKCS12* file, const Password& password) {
+bool PasswordFits(PKCS12* file, const Password& password) {
   return PKCS12_verify_mac(file, password.has_value() ? password->c_str() : nullptr,
                            static_cast<int>(password.value_or("").size())) == 1;
 }
@@ -153,17 +153,17 @@ bool Fits(PKCS12* file, const Password& password) {
 absl::StatusOr<KeyStore> ReadPkcs12(std::string_view bytes, const KeyStorePasswords& passwords) {
   const OpenSslErrors errors;
   const auto file = FromDer<d2i_PKCS12, PKCS12_free>(bytes);
-  if (file == nullptr) return Damaged();
+  if (file == nullptr) return CorruptPkcs12();
   // Without a password Java reads what is open, and checks nothing.
   Password store = passwords.store;
   if (PKCS12_mac_present(file.get()) == 1) {
-    if (!IsCheckAffordable(file.get())) return Damaged();
-    if (!Fits(file.get(), store)) {
+    if (!IsCheckAffordable(file.get())) return CorruptPkcs12();
+    if (!PasswordFits(file.get(), store)) {
       if (!passwords.store.empty()) {
         return absl::InvalidArgumentError(
             "the password of the PKCS12 file is wrong, or the file is damaged");
       }
-      if (Fits(file.get(), std::nullopt)) store = std::nullopt;
+      if (PasswordFits(file.get(), std::nullopt)) store = std::nullopt;
     }
   }
   const Password key = passwords.key.empty() ? store : passwords.key;

@@ -12,13 +12,14 @@
 #include "security/keys/letter_case.h"
 
 namespace quorate {
-namespace {
 
 // What a rule puts in place of what its pattern finds: text, then a group of the pattern.
-struct Piece {
+struct ReplacementPiece {
   std::string text;
   int group = -1;  // 0: all that was found; -1: none
 };
+
+namespace {
 
 // Java takes [a-z&&[^b]] and [a[bc]] for sets made of sets, RE2 for something else.
 bool HasSetOfSets(std::string_view pattern) {
@@ -54,8 +55,8 @@ int TakeGroup(std::string_view* text, int groups) {
 
 // Reads "$1@$2": a backslash takes the next character's meaning away, and a group that the pattern
 // does not have is plain text, as long as the pattern has any.
-absl::StatusOr<std::vector<Piece>> ParseReplacement(std::string_view text, int groups) {
-  std::vector<Piece> pieces(1);
+absl::StatusOr<std::vector<ReplacementPiece>> ParseReplacement(std::string_view text, int groups) {
+  std::vector<ReplacementPiece> pieces(1);
   while (!text.empty()) {
     const char c = text.front();
     text.remove_prefix(1);
@@ -88,7 +89,7 @@ struct PrincipalRules::Rule {
   std::string Replaced(std::string_view subject) const;
 
   RE2 pattern;
-  std::vector<Piece> replacement;
+  std::vector<ReplacementPiece> replacement;
   char letters = '\0';  // 'L': small ones; 'U': capital ones; else as they are
 };
 
@@ -101,7 +102,7 @@ std::string PrincipalRules::Rule::Replaced(std::string_view subject) const {
                                                  found.data(), static_cast<int>(found.size()))) {
     const auto begin = static_cast<size_t>(found[0].data() - subject.data());
     out += subject.substr(done, begin - done);
-    for (const Piece& piece : replacement) {
+    for (const ReplacementPiece& piece : replacement) {
       out += piece.text;
       if (piece.group >= 0) out += std::string(found[static_cast<size_t>(piece.group)]);
     }

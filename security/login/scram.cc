@@ -1,6 +1,5 @@
 #include "security/login/scram.h"
 
-#include <openssl/crypto.h>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 #include <re2/re2.h>
@@ -44,10 +43,6 @@ std::string Hmac(ScramMechanism mechanism, std::string_view key, std::string_vie
   QCHECK(HMAC(HashOf(mechanism), key.data(), static_cast<int>(key.size()), Unsigned(text),
               text.size(), Out(&code), nullptr) != nullptr);
   return code;
-}
-
-bool Same(std::string_view a, std::string_view b) {
-  return a.size() == b.size() && CRYPTO_memcmp(a.data(), b.data(), a.size()) == 0;
 }
 
 // REQUIRES: equal sizes.
@@ -168,8 +163,9 @@ bool IsPasswordOf(ScramMechanism mechanism, const ScramCredential& credential,
   if (credential.iterations <= 0) return false;
   const std::string key =
       CredentialOf(mechanism, password, credential.salt, credential.iterations).stored_key;
-  const bool old = !credential.old_stored_key.empty() && Same(key, credential.old_stored_key);
-  return Same(key, credential.stored_key) || old;
+  const bool old =
+      !credential.old_stored_key.empty() && EqualInConstantTime(key, credential.old_stored_key);
+  return EqualInConstantTime(key, credential.stored_key) || old;
 }
 
 ScramServer::ScramServer(ScramMechanism mechanism, Find find, std::string nonce,
@@ -254,7 +250,7 @@ absl::StatusOr<std::string> ScramServer::AnswerFinal(std::string_view message) {
   const std::string messages = first_messages_ + "," + without_proof;
   const auto proves = [&](const std::string& stored_key) {
     const std::string client_key = Xor(Hmac(mechanism_, stored_key, messages), proof);
-    return Same(Hash(mechanism_, client_key), stored_key);
+    return EqualInConstantTime(Hash(mechanism_, client_key), stored_key);
   };
   // Users without an old password take as long.
   const bool has_old = !credential_.old_stored_key.empty();
@@ -333,7 +329,7 @@ absl::Status ScramClient::Check(std::string_view server_final) const {
   }
   std::string signature;
   if (!RE2::FullMatch(server_final, kMessage, &signature) ||
-      !Same(signature, absl::Base64Escape(server_signature_))) {
+      !EqualInConstantTime(signature, absl::Base64Escape(server_signature_))) {
     return absl::UnauthenticatedError("the server does not know the password itself");
   }
   return absl::OkStatus();

@@ -14,7 +14,7 @@
 namespace quorate {
 namespace {
 
-using Fields = std::map<std::string, std::string, std::less<>>;
+using CredentialFields = std::map<std::string, std::string, std::less<>>;
 
 constexpr std::string_view kKeys[] = {"name", "password", "saltedpassword", "salt", "iterations"};
 
@@ -38,8 +38,8 @@ std::string TakeValue(std::string_view* text) {
   return value;
 }
 
-absl::StatusOr<Fields> ParseFields(std::string_view text) {
-  Fields fields;
+absl::StatusOr<CredentialFields> ParseFields(std::string_view text) {
+  CredentialFields fields;
   while (!text.empty()) {
     const size_t equals = text.find('=');
     const std::string key(WithoutBlanks(text.substr(0, equals)));
@@ -58,13 +58,13 @@ absl::StatusOr<Fields> ParseFields(std::string_view text) {
   return fields;
 }
 
-absl::StatusOr<std::string> BytesOf(const Fields& fields, const std::string& key) {
+absl::StatusOr<std::string> DecodeField(const CredentialFields& fields, const std::string& key) {
   std::string bytes;
   if (absl::Base64Unescape(fields.at(key), &bytes) && !bytes.empty()) return bytes;
   return absl::InvalidArgumentError(key + ": Base64 expected");
 }
 
-absl::StatusOr<int32_t> IterationsOf(const Fields& fields) {
+absl::StatusOr<int32_t> IterationsOf(const CredentialFields& fields) {
   const auto given = fields.find("iterations");
   int32_t iterations = kLeastScramIterations;
   if (given != fields.end() && !absl::SimpleAtoi(given->second, &iterations)) iterations = 0;
@@ -73,15 +73,15 @@ absl::StatusOr<int32_t> IterationsOf(const Fields& fields) {
                                                     kLeastScramIterations, kMostScramIterations));
 }
 
-absl::StatusOr<ScramCredential> CredentialIn(const Fields& fields, ScramMechanism mechanism,
-                                             SecretSource& secrets) {
+absl::StatusOr<ScramCredential> CredentialIn(const CredentialFields& fields,
+                                             ScramMechanism mechanism, SecretSource& secrets) {
   if (fields.contains("password") == fields.contains("saltedpassword")) {
     return absl::InvalidArgumentError("either password or saltedpassword expected");
   }
   Q_ASSIGN_OR_RETURN(const int32_t iterations, IterationsOf(fields));
   std::string salt = NewNonce(secrets);
   if (fields.contains("salt")) {
-    Q_ASSIGN_OR_RETURN(salt, BytesOf(fields, "salt"));
+    Q_ASSIGN_OR_RETURN(salt, DecodeField(fields, "salt"));
   }
   if (const auto password = fields.find("password"); password != fields.end()) {
     if (password->second.empty()) return absl::InvalidArgumentError("the password is empty");
@@ -90,7 +90,7 @@ absl::StatusOr<ScramCredential> CredentialIn(const Fields& fields, ScramMechanis
   if (!fields.contains("salt")) {
     return absl::InvalidArgumentError("saltedpassword needs the salt that it was made with");
   }
-  Q_ASSIGN_OR_RETURN(const std::string salted, BytesOf(fields, "saltedpassword"));
+  Q_ASSIGN_OR_RETURN(const std::string salted, DecodeField(fields, "saltedpassword"));
   ScramCredential credential = CredentialOfSalted(mechanism, salted, std::move(salt), iterations);
   // Both are as long as the mechanism's hash.
   if (salted.size() == credential.stored_key.size()) return credential;
@@ -99,7 +99,7 @@ absl::StatusOr<ScramCredential> CredentialIn(const Fields& fields, ScramMechanis
                                                     credential.stored_key.size()));
 }
 
-absl::StatusOr<ScramUser> UserIn(const Fields& fields, ScramMechanism mechanism,
+absl::StatusOr<ScramUser> UserIn(const CredentialFields& fields, ScramMechanism mechanism,
                                  SecretSource& secrets) {
   const auto name = fields.find("name");
   if (name == fields.end() || name->second.empty()) {
@@ -126,7 +126,7 @@ absl::StatusOr<ScramUser> ParseScramUser(std::string_view text, SecretSource& se
         "'SCRAM-SHA-256=[name=NAME,password=PASSWORD]' expected, or the same with SCRAM-SHA-512");
   }
   text.remove_suffix(1);
-  Q_ASSIGN_OR_RETURN(const Fields fields, ParseFields(text.substr(open + 2)));
+  Q_ASSIGN_OR_RETURN(const CredentialFields fields, ParseFields(text.substr(open + 2)));
   return UserIn(fields, *mechanism, secrets);
 }
 

@@ -37,7 +37,7 @@ namespace {
 
 const PartitionName kPartition{"t", 0};
 
-class CheckersTest : public testing::Test {
+class CheckersTest : public ::testing::Test {
  protected:
   // The checker that spoke, or "" if none did.
   std::string Found() const { return verdict_.ok() ? "" : verdict_.violations()[0].checker; }

@@ -12,7 +12,7 @@ namespace {
 
 constexpr size_t kLookups = 16;
 
-std::string Text(const ProducerEntry* entry) {
+std::string ProducerText(const ProducerEntry* entry) {
   if (entry == nullptr) return "nothing";
   return absl::StrFormat("epoch %d, %d batches up to sequence %d at offset %d",
                          entry->epoch.value(), entry->batch_count, entry->last_sequence(),
@@ -90,8 +90,8 @@ void CheckDerivedState(const PartitionName& partition, int32_t node, const std::
   for (const auto& [id, entry] : producers.entries()) {
     const ProducerEntry* const known = state.producers->Find(id);
     if (known != nullptr && Agrees(*known, entry, state.compacted)) continue;
-    add(absl::StrFormat("of producer %d is known %s; its batches say %s", id.value(), Text(known),
-                        Text(&entry)),
+    add(absl::StrFormat("of producer %d is known %s; its batches say %s", id.value(),
+                        ProducerText(known), ProducerText(&entry)),
         entry.last_offset().value());
   }
 }

@@ -9,7 +9,7 @@ constexpr int32_t kLeader = 1;
 constexpr int32_t kFollower = 2;
 constexpr int64_t kClosed = -1;
 
-class RetentionCheckerTest : public testing::Test {
+class RetentionCheckerTest : public ::testing::Test {
  protected:
   RetentionCheckerTest() {
     See(kLeader, 10);

@@ -17,7 +17,7 @@ Wish ToRead(const std::string& topic) {
   return {1, "User:alice", "here", AclOperation::kRead, ResourceType::kTopic, topic};
 }
 
-class RightsCheckerTest : public testing::Test {
+class RightsCheckerTest : public ::testing::Test {
  protected:
   // The violations that come of a wish under `acls`.
   size_t Violations(const std::vector<Acl>& acls, const Wish& wish, bool passed) {

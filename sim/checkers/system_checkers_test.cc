@@ -19,7 +19,7 @@ namespace {
 
 const PartitionName kPartition{"t", 0};
 
-class SystemCheckersTest : public testing::Test {
+class SystemCheckersTest : public ::testing::Test {
  protected:
   // The checker that spoke, or "" if none did.
   std::string Found() const { return verdict_.ok() ? "" : verdict_.violations()[0].checker; }

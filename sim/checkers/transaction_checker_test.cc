@@ -9,7 +9,7 @@ const PartitionName kOne{"accounts", 0};
 const PartitionName kOther{"accounts", 1};
 const TransactionName kName{7, 0};
 
-class TransactionCheckerTest : public testing::Test {
+class TransactionCheckerTest : public ::testing::Test {
  protected:
   TransactionCheckerTest() { checker_.OnBegin(kName, 2); }
 

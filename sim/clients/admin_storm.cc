@@ -16,14 +16,14 @@ namespace {
 
 using kafka::KafkaError;
 
-constexpr Micros kPauseHigh = std::chrono::milliseconds(300);
-constexpr Micros kTimeout = std::chrono::seconds(3);
+constexpr Micros kAdminPauseHigh = std::chrono::milliseconds(300);
+constexpr Micros kAdminTimeout = std::chrono::seconds(3);
 constexpr uint64_t kTopics = 5;
 constexpr int32_t kMaxPartitions = 6;
 constexpr int8_t kTopicResource = 2;
 
 // What is an answer to requests that cross each other, or of a cluster under faults.
-bool MayHappen(KafkaError error) {
+bool AdminMayGet(KafkaError error) {
   switch (error) {
     case KafkaError::kNone:
     case KafkaError::kTopicAlreadyExists:
@@ -58,7 +58,8 @@ void AdminStorm::Ask() {
     return;
   }
   Random& random = client_.random();
-  client_.loop().RunAfter(Micros(random.Between(1'000, kPauseHigh.count())), [this] { Ask(); });
+  client_.loop().RunAfter(Micros(random.Between(1'000, kAdminPauseHigh.count())),
+                          [this] { Ask(); });
   const std::string topic = options_.prefix + std::to_string(random.Below(kTopics));
   switch (random.Below(5)) {
     case 0:
@@ -76,7 +77,7 @@ void AdminStorm::Ask() {
 void AdminStorm::OnAnswer(const char* what, const std::string& topic, int16_t code) {
   ++answers_;
   const KafkaError error = kafka::ErrorFromCode(code);
-  if (MayHappen(error)) return;
+  if (AdminMayGet(error)) return;
   history_.OnOutrage("admin",
                      absl::StrFormat("%s of topic %s: %s", what, topic, kafka::Name(error)), {});
 }
@@ -94,7 +95,7 @@ void AdminStorm::Create(const std::string& topic) {
     config.name = "quorate.durability";
     config.value = random.Chance(0.5) ? "os" : "flush-before-ack";
   }
-  client_.AnyPeer()->Call(7, request, kTimeout,
+  client_.AnyPeer()->Call(7, request, kAdminTimeout,
                           [this, topic](absl::StatusOr<kafka::CreateTopicsResponse> response) {
                             if (!response.ok() || response->topics.size() != 1) return;
                             OnAnswer("the creation", topic, response->topics[0].error_code);
@@ -105,7 +106,7 @@ void AdminStorm::Delete(const std::string& topic) {
   kafka::DeleteTopicsRequest request;
   request.timeout_ms = 2000;
   request.topics.emplace_back().name = topic;
-  client_.AnyPeer()->Call(6, request, kTimeout,
+  client_.AnyPeer()->Call(6, request, kAdminTimeout,
                           [this, topic](absl::StatusOr<kafka::DeleteTopicsResponse> response) {
                             if (!response.ok() || response->responses.size() != 1) return;
                             OnAnswer("the deletion", topic, response->responses[0].error_code);
@@ -118,7 +119,7 @@ void AdminStorm::Grow(const std::string& topic) {
   auto& wanted = request.topics.emplace_back();
   wanted.name = topic;
   wanted.count = static_cast<int32_t>(client_.random().Between(2, kMaxPartitions));
-  client_.AnyPeer()->Call(3, request, kTimeout,
+  client_.AnyPeer()->Call(3, request, kAdminTimeout,
                           [this, topic](absl::StatusOr<kafka::CreatePartitionsResponse> response) {
                             if (!response.ok() || response->results.size() != 1) return;
                             OnAnswer("more partitions", topic, response->results[0].error_code);
@@ -146,7 +147,7 @@ void AdminStorm::Configure(const std::string& topic) {
       config.value = std::to_string(random.Between(1 << 20, 1 << 24));
   }
   client_.AnyPeer()->Call(
-      1, request, kTimeout,
+      1, request, kAdminTimeout,
       [this, topic](absl::StatusOr<kafka::IncrementalAlterConfigsResponse> response) {
         if (!response.ok() || response->responses.size() != 1) return;
         OnAnswer("a change of configs", topic, response->responses[0].error_code);

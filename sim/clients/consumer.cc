@@ -17,12 +17,12 @@ namespace {
 
 using kafka::KafkaError;
 
-constexpr Micros kRequestTimeout = std::chrono::seconds(4);
+constexpr Micros kConsumerRequestTimeout = std::chrono::seconds(4);
 constexpr int32_t kMaxWaitMs = 500;
 constexpr int16_t kListOffsetsVersion = 7;
 constexpr double kAskForLatest = 0.02;  // with a fetch
 
-bool MayHappen(KafkaError error) {
+bool ConsumerMayGet(KafkaError error) {
   switch (error) {
     case KafkaError::kNotLeaderOrFollower:
     case KafkaError::kUnknownTopicOrPartition:
@@ -135,7 +135,7 @@ void SimConsumer::AskForLatest(int32_t broker, const std::vector<PartitionName>&
     partition.current_leader_epoch = epoch;
     partition.timestamp = -1;  // the latest
   }
-  peer->Call(kListOffsetsVersion, request, kRequestTimeout,
+  peer->Call(kListOffsetsVersion, request, kConsumerRequestTimeout,
              [this, asked = std::move(asked)](absl::StatusOr<kafka::ListOffsetsResponse> response) {
                if (response.ok()) OnLatest(*response, asked);
              });
@@ -150,7 +150,7 @@ void SimConsumer::OnLatest(const kafka::ListOffsetsResponse& response,
       const KafkaError error = kafka::ErrorFromCode(partition.error_code);
       if (it != asked.end() && error == KafkaError::kNone) {
         history_.OnLatest(name, it->second.epoch, it->second.floor, partition.offset);
-      } else if (it == asked.end() || !MayHappen(error)) {
+      } else if (it == asked.end() || !ConsumerMayGet(error)) {
         history_.OnOutrage("consumer",
                            absl::StrFormat("%s asks for the latest offset of %s: %s",
                                            client_.name(), name.ToString(), kafka::Name(error)),
@@ -182,7 +182,7 @@ void SimConsumer::FetchFrom(int32_t broker, const std::vector<PartitionName>& pa
     if (sends_epoch_) partition.current_leader_epoch = asked[name].epoch;
   }
   busy_.insert(broker);
-  peer->Call(version_, request, kRequestTimeout,
+  peer->Call(version_, request, kConsumerRequestTimeout,
              [this, broker,
               asked = std::move(asked)](const absl::StatusOr<kafka::FetchResponse>& response) {
                busy_.erase(broker);
@@ -237,7 +237,7 @@ void SimConsumer::JudgeRefusal(int32_t broker, const PartitionName& name, const 
   // epoch may have read from the next leader by those same news.
   const bool deposed = error == KafkaError::kOffsetOutOfRange &&
                        (asked.epoch < lane.newest_epoch || !history_.Leads(name, broker));
-  if (MayHappen(error) || deposed) return;
+  if (ConsumerMayGet(error) || deposed) return;
   history_.OnOutrage(error == KafkaError::kOffsetOutOfRange ? "consistent-read" : "consumer",
                      absl::StrFormat("%s reads %s at offset %d from node %d: %s", client_.name(),
                                      name.ToString(), lane.position, broker, kafka::Name(error)),

@@ -19,7 +19,7 @@ constexpr Micros kTimeout = std::chrono::seconds(5);
 constexpr char kProtocol[] = "sim";
 
 // The assignment of one member: "topic-0,topic-1".
-std::string Text(const std::vector<PartitionName>& partitions) {
+std::string PartitionsText(const std::vector<PartitionName>& partitions) {
   std::string text;
   for (const PartitionName& name : partitions) {
     text += (text.empty() ? "" : ",") + name.ToString();
@@ -164,7 +164,7 @@ void SimGroupMember::Sync(const kafka::JoinGroupResponse& joined) {
     for (size_t i = 0; i < shares.size(); ++i) {
       auto& assignment = request.assignments.emplace_back();
       assignment.member_id = joined.members[i].member_id;
-      assignment.assignment = SharedBytes::FromString(Text(shares[i]));
+      assignment.assignment = SharedBytes::FromString(PartitionsText(shares[i]));
     }
   }
   Call(5, request, [this](const kafka::SyncGroupResponse& response) { OnSynced(response); });

@@ -11,18 +11,18 @@
 namespace quorate::sim {
 namespace {
 
-constexpr int32_t kTimeoutMs = 2000;
-constexpr Micros kTimeout = std::chrono::seconds(3);
+constexpr int32_t kReassignTimeoutMs = 2000;
+constexpr Micros kReassignTimeout = std::chrono::seconds(3);
 
 }  // namespace
 
 template <typename Request>
 void Mover::Send(Request request) {
-  request.timeout_ms = kTimeoutMs;
+  request.timeout_ms = kReassignTimeoutMs;
   ++unanswered_;
   client_.loop().RunAfter(Micros(0), [this, request = std::move(request)] {
     client_.AnyPeer()->Call<Request>(
-        0, request, kTimeout,
+        0, request, kReassignTimeout,
         [this](const absl::StatusOr<kafka::ResponseTo<Request>>&) { --unanswered_; });
   });
 }
@@ -45,7 +45,7 @@ void Mover::MoveToDirectory(int32_t broker, const std::vector<PartitionName>& pa
   client_.loop().RunAfter(Micros(0), [this, broker, request = std::move(request)] {
     KafkaPeer* const peer = client_.PeerOf(broker);
     if (peer == nullptr) return client_.RefreshMetadata();
-    peer->Call(2, request, kTimeout,
+    peer->Call(2, request, kReassignTimeout,
                [](const absl::StatusOr<kafka::AlterReplicaLogDirsResponse>&) {});
   });
 }

@@ -16,8 +16,8 @@ namespace {
 
 using kafka::KafkaError;
 
-constexpr int64_t kPauseHigh = 2'000'000;
-constexpr Micros kTimeout = std::chrono::seconds(3);
+constexpr int64_t kAclPauseHigh = 2'000'000;
+constexpr Micros kAclTimeout = std::chrono::seconds(3);
 constexpr int8_t kAnything = 1;  // ANY, of filters
 constexpr int8_t kScramSha256 = 1;
 
@@ -26,7 +26,7 @@ int8_t NumberOf(E value) {
   return static_cast<int8_t>(value);
 }
 
-bool MayHappen(KafkaError error) {
+bool AclChangerMayGet(KafkaError error) {
   switch (error) {
     case KafkaError::kNone:
     case KafkaError::kResourceNotFound:    // the user is gone already
@@ -51,7 +51,7 @@ void RightsChanger::Start() {
 
 void RightsChanger::ChangeLater() {
   Random& random = client_.random();
-  client_.loop().RunAfter(Micros(random.Between(1000, kPauseHigh)), [this, &random] {
+  client_.loop().RunAfter(Micros(random.Between(1000, kAclPauseHigh)), [this, &random] {
     if (stopped_) return;
     ChangeLater();
     const uint64_t what = random.Below(10);
@@ -90,7 +90,7 @@ void RightsChanger::AddAcls() {
     acl.permission_type =
         NumberOf(random.Chance(0.8) ? AclPermission::kAllow : AclPermission::kDeny);
   }
-  client_.AnyPeer()->Call(3, request, kTimeout,
+  client_.AnyPeer()->Call(3, request, kAclTimeout,
                           [this](const absl::StatusOr<kafka::CreateAclsResponse>& response) {
                             if (!response.ok()) return;
                             for (const auto& result : response->results)
@@ -120,7 +120,7 @@ void RightsChanger::RemoveAcls() {
     default:
       filter.permission_type = NumberOf(AclPermission::kDeny);
   }
-  client_.AnyPeer()->Call(3, request, kTimeout,
+  client_.AnyPeer()->Call(3, request, kAclTimeout,
                           [this](const absl::StatusOr<kafka::DeleteAclsResponse>& response) {
                             if (!response.ok()) return;
                             for (const auto& result : response->filter_results) {
@@ -145,7 +145,7 @@ void RightsChanger::ChangeUser(const UserPlan& user, int64_t password) {
         SharedBytes::Copy(user.salted_passwords[static_cast<size_t>(password)]);
   }
   client_.AnyPeer()->Call(
-      0, request, kTimeout,
+      0, request, kAclTimeout,
       [this](const absl::StatusOr<kafka::AlterUserScramCredentialsResponse>& response) {
         if (!response.ok()) return;
         for (const auto& result : response->results) OnAnswer("another user", result.error_code);
@@ -154,7 +154,7 @@ void RightsChanger::ChangeUser(const UserPlan& user, int64_t password) {
 
 void RightsChanger::OnAnswer(const char* what, int16_t code) {
   const KafkaError error = kafka::ErrorFromCode(code);
-  if (MayHappen(error)) return;
+  if (AclChangerMayGet(error)) return;
   history_.OnOutrage("admin", absl::StrFormat("%s: %s", what, kafka::Name(error)), {});
 }
 

@@ -16,8 +16,8 @@ using kafka::KafkaError;
 
 constexpr int16_t kFirstWithSessions = 7;
 constexpr int16_t kFirstWithTopicIds = 13;
-constexpr int32_t kMaxWaitMs = 3000;
-constexpr int64_t kPauseHigh = 500'000;
+constexpr int32_t kSessionMaxWaitMs = 3000;
+constexpr int64_t kSessionPauseHigh = 500'000;
 // Without the topics that it may not read, a fetch can wait for records.
 constexpr int64_t kLeavesOutHigh = 2'000'000;
 
@@ -39,7 +39,7 @@ SessionReader::SessionReader(SimClient& client, const UserPlan& user,
 
 void SessionReader::Start() {
   client_.RefreshMetadata();
-  for (const auto& [broker, at] : user_.brokers) FetchLater(broker, kPauseHigh);
+  for (const auto& [broker, at] : user_.brokers) FetchLater(broker, kSessionPauseHigh);
 }
 
 void SessionReader::FetchLater(int32_t broker, int64_t pause_high) {
@@ -67,9 +67,9 @@ void SessionReader::Fetch(int32_t broker) {
             }
             sessions_[broker] = {};
             client_.RefreshMetadata();
-            FetchLater(broker, kPauseHigh);
+            FetchLater(broker, kSessionPauseHigh);
           });
-  if (!sent) return FetchLater(broker, kPauseHigh);
+  if (!sent) return FetchLater(broker, kSessionPauseHigh);
   sessions_[broker].topics = std::move(wanted);
   for (const std::string& topic : sessions_[broker].topics) places_[topic].moved = false;
 }
@@ -77,7 +77,7 @@ void SessionReader::Fetch(int32_t broker) {
 kafka::FetchRequest SessionReader::Request(int32_t broker, const std::set<std::string>& wanted) {
   const Session& session = sessions_[broker];
   kafka::FetchRequest request;
-  request.max_wait_ms = kMaxWaitMs;
+  request.max_wait_ms = kSessionMaxWaitMs;
   request.min_bytes = 1;
   request.max_bytes = 1 << 20;
   request.session_id = session.id;
@@ -128,7 +128,7 @@ void SessionReader::OnFetched(int32_t broker, const kafka::FetchResponse& respon
     }
   }
   if (failed) client_.RefreshMetadata();
-  FetchLater(broker, failed ? kPauseHigh : 0);
+  FetchLater(broker, failed ? kSessionPauseHigh : 0);
 }
 
 int64_t SessionReader::Read(int32_t broker, Place& place, std::string_view records) {

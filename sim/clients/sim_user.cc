@@ -14,16 +14,16 @@ namespace {
 
 using kafka::KafkaError;
 
-constexpr int64_t kPauseHigh = 800'000;
-constexpr int32_t kAckTimeoutMs = 1500;
-constexpr int16_t kFirstWithTopicIds = 13;  // of Produce
+constexpr int64_t kUserPauseHigh = 800'000;
+constexpr int32_t kUserAckTimeoutMs = 1500;
+constexpr int16_t kFirstProduceWithTopicIds = 13;  // of Produce
 constexpr char kNoTopic[] = "team-of-nobody";
 
 }  // namespace
 
 void SimUser::ActLater() {
   Random& random = client_.random();
-  client_.loop().RunAfter(Micros(random.Between(1000, kPauseHigh)), [this, &random] {
+  client_.loop().RunAfter(Micros(random.Between(1000, kUserPauseHigh)), [this, &random] {
     if (stopped_) return;
     ActLater();
     const std::string& topic = topics_[random.Below(topics_.size())];
@@ -49,12 +49,12 @@ void SimUser::Write(int32_t broker, const std::string& topic) {
   builder.Add(client_.loop().clock().WallNow(), std::nullopt, std::to_string(record));
   kafka::ProduceRequest request;
   request.acks = -1;
-  request.timeout_ms = kAckTimeoutMs;
+  request.timeout_ms = kUserAckTimeoutMs;
   auto& data = request.topic_data.emplace_back();
   data.name = topic;
   data.topic_id = *client_.TopicId(topic);
   data.partition_data.emplace_back().records = kafka::Records(SharedBytes::Copy(builder.Build()));
-  const auto version = static_cast<int16_t>(client_.random().Between(9, kFirstWithTopicIds));
+  const auto version = static_cast<int16_t>(client_.random().Between(9, kFirstProduceWithTopicIds));
   connections_.Call(
       broker, version, request,
       [this, broker, topic, record](const absl::StatusOr<kafka::ProduceResponse>& response,

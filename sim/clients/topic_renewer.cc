@@ -14,7 +14,7 @@ namespace {
 using kafka::KafkaError;
 
 constexpr int32_t kTimeoutMs = 2000;
-constexpr Micros kTimeout = std::chrono::seconds(3);
+constexpr Micros kRecreateTimeout = std::chrono::seconds(3);
 // What a broker passes on to the controller arrives up to 20 s late (Links::Lateness), also where a
 // second try was answered long before.
 constexpr Micros kLateness = std::chrono::seconds(21);
@@ -41,11 +41,11 @@ void TopicRenewer::RenewLater() {
 }
 
 void TopicRenewer::Delete() {
-  certain_ = client_.loop().Now() + kTimeout + kLateness;
+  certain_ = client_.loop().Now() + kRecreateTimeout + kLateness;
   kafka::DeleteTopicsRequest request;
   request.timeout_ms = kTimeoutMs;
   request.topics.emplace_back().name = plan_.name;
-  client_.AnyPeer()->Call(6, request, kTimeout,
+  client_.AnyPeer()->Call(6, request, kRecreateTimeout,
                           [this](const absl::StatusOr<kafka::DeleteTopicsResponse>& response) {
                             if (response.ok() && response->responses.size() == 1 &&
                                 response->responses[0].error_code == 0) {
@@ -66,7 +66,8 @@ void TopicRenewer::Make() {
   config.name = "min.insync.replicas";
   config.value = "2";
   client_.AnyPeer()->Call(
-      7, request, kTimeout, [this](const absl::StatusOr<kafka::CreateTopicsResponse>& response) {
+      7, request, kRecreateTimeout,
+      [this](const absl::StatusOr<kafka::CreateTopicsResponse>& response) {
         const KafkaError error = response.ok() && response->topics.size() == 1
                                      ? kafka::ErrorFromCode(response->topics[0].error_code)
                                      : KafkaError::kNetworkException;

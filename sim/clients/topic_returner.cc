@@ -14,11 +14,11 @@ namespace {
 
 using kafka::KafkaError;
 
-constexpr int32_t kTimeoutMs = 2000;
-constexpr Micros kTimeout = std::chrono::seconds(3);
+constexpr int32_t kRestoreTimeoutMs = 2000;
+constexpr Micros kRestoreTimeout = std::chrono::seconds(3);
 // Late calls arrive up to some seconds after the time that was set for them.
-constexpr Micros kLateness = std::chrono::seconds(10);
-constexpr Micros kLook = std::chrono::milliseconds(500);
+constexpr Micros kRestoreLateness = std::chrono::seconds(10);
+constexpr Micros kRestorePollInterval = std::chrono::milliseconds(500);
 
 }  // namespace
 
@@ -26,16 +26,16 @@ void TopicReturner::Begin(const std::string& topic, Micros away) {
   QCHECK(!busy_);
   busy_ = true;
   topic_ = topic;
-  client_.loop().RunAfter(kTimeout, [this, away] { Delete(away); });
+  client_.loop().RunAfter(kRestoreTimeout, [this, away] { Delete(away); });
 }
 
 void TopicReturner::Delete(Micros away) {
-  certain_ = client_.loop().Now() + kTimeout + kLateness;
+  certain_ = client_.loop().Now() + kRestoreTimeout + kRestoreLateness;
   kafka::DeleteTopicsRequest request;
-  request.timeout_ms = kTimeoutMs;
+  request.timeout_ms = kRestoreTimeoutMs;
   request.topics.emplace_back().name = topic_;
   client_.AnyPeer()->Call(
-      6, request, kTimeout,
+      6, request, kRestoreTimeout,
       [this, away](const absl::StatusOr<kafka::DeleteTopicsResponse>&) { RestoreLater(away); });
 }
 
@@ -45,10 +45,10 @@ void TopicReturner::RestoreLater(Micros pause) {
 
 void TopicReturner::Restore() {
   kafka::RestoreTopicsRequest request;
-  request.timeout_ms = kTimeoutMs;
+  request.timeout_ms = kRestoreTimeoutMs;
   request.topics.emplace_back().name = topic_;
   client_.AnyPeer()->Call(
-      0, request, kTimeout, [this](absl::StatusOr<kafka::RestoreTopicsResponse> response) {
+      0, request, kRestoreTimeout, [this](absl::StatusOr<kafka::RestoreTopicsResponse> response) {
         const KafkaError error = response.ok() && response->topics.size() == 1
                                      ? kafka::ErrorFromCode(response->topics[0].error_code)
                                      : KafkaError::kNetworkException;
@@ -64,7 +64,7 @@ void TopicReturner::Restore() {
                            error == KafkaError::kUnknownTopicOrPartition ||
                            error == KafkaError::kTopicAlreadyExists;
         busy_ = !there || client_.loop().Now() < certain_;
-        if (busy_) RestoreLater(kLook);
+        if (busy_) RestoreLater(kRestorePollInterval);
       });
 }
 

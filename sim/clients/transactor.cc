@@ -21,9 +21,9 @@ namespace {
 
 using kafka::KafkaError;
 
-constexpr Micros kRequestTimeout = std::chrono::seconds(4);
+constexpr Micros kTxnRequestTimeout = std::chrono::seconds(4);
 constexpr int32_t kTransactionTimeoutMs = 2500;
-constexpr int32_t kAckTimeoutMs = 1500;
+constexpr int32_t kTxnAckTimeoutMs = 1500;
 constexpr int kMostFailures = 8;  // of one step, in a row
 constexpr double kCommits = 0.7;
 constexpr double kFallsSilent = 0.02;
@@ -93,7 +93,7 @@ void SimTransactor::Call(int32_t broker, int16_t version, const Request& request
                          std::function<void(const kafka::ResponseTo<Request>&)> then) {
   KafkaPeer* const peer = broker < 0 ? client_.AnyPeer() : client_.PeerOf(broker);
   if (peer == nullptr) return Repeat("the broker's address is not known", step);
-  peer->Call<Request>(version, request, kRequestTimeout,
+  peer->Call<Request>(version, request, kTxnRequestTimeout,
                       [this, attempt = attempt_, step, then = std::move(then)](
                           absl::StatusOr<kafka::ResponseTo<Request>> response) {
                         if (attempt != attempt_) return;
@@ -229,7 +229,7 @@ void SimTransactor::Write() {
   kafka::ProduceRequest request;
   request.transactional_id = id_;
   request.acks = -1;
-  request.timeout_ms = kAckTimeoutMs;
+  request.timeout_ms = kTxnAckTimeoutMs;
   auto& topic = request.topic_data.emplace_back();
   topic.name = partition.topic;
   topic.topic_id = *topic_id;
@@ -330,7 +330,7 @@ void SimTransactor::ReadGroupOffset(std::function<void(int64_t)> done) {
   kafka::FindCoordinatorRequest find;
   find.key = GroupId();
   client_.AnyPeer()->Call(
-      3, find, kRequestTimeout,
+      3, find, kTxnRequestTimeout,
       [this, done, again](absl::StatusOr<kafka::FindCoordinatorResponse> found) {
         KafkaPeer* const peer = found.ok() ? client_.PeerOf(found->node_id) : nullptr;
         if (peer == nullptr) {
@@ -343,7 +343,7 @@ void SimTransactor::ReadGroupOffset(std::function<void(int64_t)> done) {
         auto& topic = request.topics->emplace_back();
         topic.name = partitions_[0].topic;
         topic.partition_indexes.push_back(partitions_[0].index);
-        peer->Call(7, request, kRequestTimeout,
+        peer->Call(7, request, kTxnRequestTimeout,
                    [done, again](absl::StatusOr<kafka::OffsetFetchResponse> response) {
                      if (!response.ok() || response->error_code != 0 ||
                          response->topics.size() != 1 ||

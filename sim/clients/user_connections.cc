@@ -8,7 +8,7 @@ namespace quorate::sim {
 namespace {
 
 constexpr int64_t kPauseLow = 100'000;  // between two logins
-constexpr int64_t kPauseHigh = 1'000'000;
+constexpr int64_t kConnectionPauseHigh = 1'000'000;
 
 }  // namespace
 
@@ -21,7 +21,8 @@ bool UserConnections::IsLoggedIn(int32_t broker) {
 
 void UserConnections::LogIn(int32_t broker, Lane& lane) {
   Random& random = client_.random();
-  lane.next_attempt = client_.loop().Now() + Micros(random.Between(kPauseLow, kPauseHigh));
+  lane.next_attempt =
+      client_.loop().Now() + Micros(random.Between(kPauseLow, kConnectionPauseHigh));
   lane.state = State::kLoggingIn;
   lane.password = password_;
   lane.since = history_.AppliedBy(broker);

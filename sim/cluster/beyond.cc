@@ -12,7 +12,7 @@ namespace {
 
 constexpr Micros kWhile = std::chrono::milliseconds(100);
 constexpr Micros kAftermath = std::chrono::seconds(10);
-constexpr Micros kPatience = std::chrono::seconds(40);
+constexpr Micros kBeyondTimeout = std::chrono::seconds(40);
 constexpr Micros kShortReadPatience = std::chrono::seconds(20);
 
 }  // namespace
@@ -27,7 +27,7 @@ void Simulation::RunBeyond() {
            (scenario_.faults.excess != ExcessKind::kLyingSyncs || view_.AllInSync());
   };
   const auto recovers = [&, this] {
-    const MonoTime late = world_.now() + kPatience;
+    const MonoTime late = world_.now() + kBeyondTimeout;
     while (verdict_.ok() && !is_ready() && world_.now() < late) {
       RunUnderFaults(world_.now() + kWhile);
     }
@@ -59,7 +59,7 @@ void Simulation::RunBeyond() {
 
 void Simulation::JudgeBeyond() {
   faults_->Heal();
-  const bool well = RunUntil([this] { return view_.WhatIsMissing().empty(); }, kPatience);
+  const bool well = RunUntil([this] { return view_.WhatIsMissing().empty(); }, kBeyondTimeout);
   // What waits for an acknowledgement that never comes holds the memory for requests.
   for (Process* producer : producer_processes_) producer->Kill();
   bad_crcs_.clear();

@@ -14,7 +14,7 @@
 namespace quorate::sim {
 namespace {
 
-constexpr size_t kReplicas = 3;
+constexpr size_t kReassignedReplicas = 3;
 
 void Shuffle(Random& random, ReplicaList* list) {
   for (size_t i = list->size(); i > 1; --i) std::swap((*list)[i - 1], (*list)[random.Below(i)]);
@@ -37,7 +37,7 @@ bool FaultInjector::Retarget(const PartitionName& partition, bool is_fault) {
   }
   Shuffle(draw_, &target);
   Shuffle(draw_, &spare);
-  if (target.size() < kReplicas) {
+  if (target.size() < kReassignedReplicas) {
     target.push_back(spare.front());
   } else if (spare.empty() || draw_.Chance(0.1)) {
     target.pop_back();
@@ -65,7 +65,7 @@ bool FaultInjector::Retarget(const PartitionName& partition, bool is_fault) {
 void FaultInjector::MovePartition() {
   const ImagePtr image = targets_.view.NewestImage();
   if (targets_.mover == nullptr || image == nullptr || Wounded()) return;
-  if (targets_.nodes.size() > kReplicas && draw_.Chance(0.2)) return Drain(*image);
+  if (targets_.nodes.size() > kReassignedReplicas && draw_.Chance(0.2)) return Drain(*image);
   const std::vector<PartitionName>& all = targets_.view.partitions();
   const PartitionName partition = all[draw_.Below(all.size())];
   if (!Retarget(partition, /*is_fault=*/true) || draw_.Chance(0.5)) return;

@@ -8,7 +8,7 @@ constexpr char kElections[] = "--profile elections";
 // Leaders change while answers are on their way.
 // Replicas miss records, and what happens to them.
 constexpr char kAway[] = "--minutes 0.4 --faults isolation";
-constexpr char kStorms[] = "--minutes 0.4 --faults storm,isolation,slow-disk,pause";
+constexpr char kStormOptions[] = "--minutes 0.4 --faults storm,isolation,slow-disk,pause";
 // Voters come, go and lose their disks, while leaders fall.
 constexpr char kVoters[] = "--minutes 0.6 --faults voters,isolation,process-crash,machine-crash";
 
@@ -29,7 +29,7 @@ const std::vector<Mutant>& Mutants() {
        [](S s) { s->broker_bugs.replicas.storage.keep_conflicting_epochs = true; }},
       {"A10", "believe-high-watermark-of-diverging-answer", kDense,
        [](S s) { s->broker_bugs.replicas.believe_high_watermark_of_diverging_answer = true; }},
-      {"A11", "accept-answer-after-leaving", kStorms,
+      {"A11", "accept-answer-after-leaving", kStormOptions,
        [](S s) { s->broker_bugs.replicas.accept_answer_after_leaving = true; }},
       {"A12", "accept-stale-fetch-answer", "--scenario A12",
        [](S s) { s->broker_bugs.replicas.accept_stale_fetch_answer = true; }},

@@ -13,7 +13,7 @@ namespace quorate::sim {
 namespace {
 
 constexpr int32_t kProducer = 200;  // number among the producers
-constexpr Micros kPatience = std::chrono::seconds(60);
+constexpr Micros kRenewalTimeout = std::chrono::seconds(60);
 
 }  // namespace
 
@@ -34,12 +34,13 @@ void Simulation::StartRenewals() {
 void Simulation::AuditRenewals() {
   if (!scenario_.renews_topic) return;
   const std::vector<PartitionName> partitions = PartitionsOf(RenewedTopic());
-  const bool there = RunUntil([this] { return renewer_->done(); }, kPatience);
+  const bool there = RunUntil([this] { return renewer_->done(); }, kRenewalTimeout);
   // Only records from here on must stay: a slow producer may give a partition none of them.
   for (const PartitionName& partition : partitions) renewals_.OnEnded(partition);
   Go(world_.now() + std::chrono::seconds(3));
   renewed_producer_->Stop();
-  const bool written = there && RunUntil([this] { return renewed_producer_->Idle(); }, kPatience);
+  const bool written =
+      there && RunUntil([this] { return renewed_producer_->Idle(); }, kRenewalTimeout);
   if (!written) {
     if (verdict_.ok()) {
       verdict_.Add("liveness", "a producer does not outlive its topic:" +
@@ -54,7 +55,7 @@ void Simulation::AuditRenewals() {
     renewals_.OnRead(partition, record.offset.value(), *name);
   };
   renewed_reader_ = StartConsumer("renewed-reader", partitions, options);
-  const bool all_read = RunUntil([this] { return renewed_reader_->IsAtEnd(); }, kPatience);
+  const bool all_read = RunUntil([this] { return renewed_reader_->IsAtEnd(); }, kRenewalTimeout);
   for (const PartitionName& partition : renewed_producer_->Ended()) renewals_.OnEnded(partition);
   if (all_read) return renewals_.Finish();
   if (!verdict_.ok()) return;

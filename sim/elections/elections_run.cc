@@ -19,7 +19,7 @@ using std::chrono::seconds;
 
 // Ten election timeouts of QuorumNode's configuration, and what a lost ping may take besides.
 constexpr Micros kHealPatience = seconds(5);
-constexpr size_t kStoryLines = 20;
+constexpr size_t kElectionStoryLines = 20;
 constexpr uint64_t kFoldBasis = 0xcbf29ce484222325u;
 // A snapshot has its hash so often, so that it comes in several pieces.
 constexpr int kCopies = 12;
@@ -30,7 +30,7 @@ constexpr FaultKind kKinds[] = {
     FaultKind::kPause,        FaultKind::kLateCalls,
 };
 
-uint64_t Fold(uint64_t hash, std::string_view text) {
+uint64_t FoldText(uint64_t hash, std::string_view text) {
   for (char c : text) hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001b3u;
   return (hash ^ text.size()) * 0x100000001b3u;
 }
@@ -85,8 +85,8 @@ void ElectionsRun::OnCommitted(int32_t node, uint64_t incarnation, const Metadat
     verdict_.Add("commit", absl::StrFormat("node %d hears of index %d after %d", node,
                                            batch.first.value(), heard.next));
   }
-  for (const std::string& record : batch.records) heard.hash = Fold(heard.hash, record);
-  heard.hash = Fold(heard.hash, absl::StrFormat("%d", batch.term.value()));
+  for (const std::string& record : batch.records) heard.hash = FoldText(heard.hash, record);
+  heard.hash = FoldText(heard.hash, absl::StrFormat("%d", batch.term.value()));
   heard.next = batch.end().value();
   heard.term = batch.term.value();
   world_.Trace(heard.hash);
@@ -370,7 +370,8 @@ RunResult ElectionsRun::Result() {
   RunResult result;
   result.violations = verdict_.violations();
   if (!verdict_.ok()) {
-    result.story = TellStory(log_.entries(), verdict_.violations()[0], std::nullopt, kStoryLines);
+    result.story =
+        TellStory(log_.entries(), verdict_.violations()[0], std::nullopt, kElectionStoryLines);
   }
   result.trace_hash = world_.trace_hash();
   result.events = world_.events_run();

@@ -102,7 +102,7 @@ class Broker final : public Connection::Handler {
   std::optional<ScramServer> scram_;
 };
 
-class LoginNetworkTest : public testing::Test {
+class LoginNetworkTest : public ::testing::Test {
  protected:
   void SetUp() override {
     for (const char* host : {"broker", "client"}) internet.AddHost(host);

@@ -17,7 +17,7 @@ namespace {
 constexpr Micros kTopicPatience = std::chrono::seconds(30);
 constexpr Micros kShortPatience = std::chrono::seconds(15);
 // Longer than any client waits for an answer: what was asked while something was broken is over.
-constexpr Micros kCalm = std::chrono::seconds(6);
+constexpr Micros kWorkloadCalm = std::chrono::seconds(6);
 
 TopicPlan RecordsTopic(const WorkloadNames& names, int16_t replicas) {
   return {.name = names.records, .partitions = kRecordPartitions, .replicas = replicas};
@@ -95,7 +95,8 @@ std::vector<Phase> Workload::Closing() {
          if (storm_ != nullptr) storm_->Stop();
          calm_since_ = loop_.Now();
        },
-       [this] { return loop_.Now() >= calm_since_ + kCalm ? "" : "earlier requests"; }, 2 * kCalm}};
+       [this] { return loop_.Now() >= calm_since_ + kWorkloadCalm ? "" : "earlier requests"; },
+       2 * kWorkloadCalm}};
   Append(records_->Closing(), &phases);
   // All is well by now.
   phases.push_back({"", [this] { judge_.answers().Begin(); }, nullptr, Micros(0)});

@@ -10,7 +10,7 @@ namespace {
 
 using std::chrono::seconds;
 
-constexpr size_t kPartitions = 4;
+constexpr size_t kReassignedPartitions = 4;
 
 void WithSpareBroker(Scenario* scenario) {
   scenario->nodes = 4;
@@ -19,7 +19,7 @@ void WithSpareBroker(Scenario* scenario) {
 
 void TwoLogDirs(Scenario* scenario) {
   scenario->log_dirs = 2;
-  scenario->topics.front().partitions = kPartitions;
+  scenario->topics.front().partitions = kReassignedPartitions;
   scenario->producer.pause_high = Micros(100'000);
 }
 
@@ -88,11 +88,11 @@ void H11(Stage& stage) {
   const uint64_t incarnation = node.incarnation();
   const auto in_sync = [&] {
     size_t count = 0;
-    for (size_t i = 0; i < kPartitions; ++i) count += stage.InIsr(node, i);
+    for (size_t i = 0; i < kReassignedPartitions; ++i) count += stage.InIsr(node, i);
     return count;
   };
   // The topic may be older than the cluster's knowledge of directories.
-  for (size_t i = 0; i < kPartitions; ++i) {
+  for (size_t i = 0; i < kReassignedPartitions; ++i) {
     stage.Wait("the metadata says where the replica is",
                [&] { return !stage.State(i)->DirectoryOf(node.id()).is_zero(); });
   }
@@ -100,11 +100,12 @@ void H11(Stage& stage) {
   stage.Expect(!node.FailLogDir(random).empty(), "a disk can be spared");
   stage.Wait("the directory fails", [&] { return node.HasFailedDirectory(); });
   stage.Wait(
-      "its replicas leave", [&] { return in_sync() == kPartitions / 2; }, seconds(1));
+      "its replicas leave", [&] { return in_sync() == kReassignedPartitions / 2; }, seconds(1));
   const uint64_t acked = stage.Acked();
   stage.RunFor(seconds(40));
   stage.Expect(node.up() && node.incarnation() == incarnation, "the broker goes on");
-  stage.Expect(in_sync() == kPartitions / 2, "no replica begins anew in the other directory");
+  stage.Expect(in_sync() == kReassignedPartitions / 2,
+               "no replica begins anew in the other directory");
   stage.Expect(stage.Acked() > acked, "producers go on");
   stage.Restart(node, SimNode::End::kProcess, seconds(1));
   stage.WaitForAllInSync();

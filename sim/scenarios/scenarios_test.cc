@@ -16,7 +16,7 @@
 namespace quorate::sim {
 namespace {
 
-class DirectedRun : public testing::TestWithParam<std::string> {};
+class DirectedRun : public ::testing::TestWithParam<std::string> {};
 
 TEST_P(DirectedRun, Passes) {
   FLAGS_logtostderr = false;
@@ -37,7 +37,7 @@ std::vector<std::string> AllIds() {
   return ids;
 }
 
-INSTANTIATE_TEST_SUITE_P(Scenarios, DirectedRun, testing::ValuesIn(AllIds()),
+INSTANTIATE_TEST_SUITE_P(Scenarios, DirectedRun, ::testing::ValuesIn(AllIds()),
                          [](const auto& info) { return info.param; });
 
 std::string Slurp(const std::string& path) {

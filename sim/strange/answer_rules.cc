@@ -80,7 +80,7 @@ bool IsAlwaysRefused(ApiKey key) {
 }
 
 // Whether `words`, separated by blanks, has `word`, whose own blanks are '-' there.
-bool Has(std::string_view words, std::string_view word) {
+bool HasWord(std::string_view words, std::string_view word) {
   while (!words.empty()) {
     const std::string_view next = words.substr(0, words.find(' '));
     if (next.size() == word.size() &&
@@ -95,14 +95,14 @@ bool Has(std::string_view words, std::string_view word) {
 
 // Whether `words`, of an API's `errors`, names `error` or a set that has it.
 bool Expects(std::string_view words, std::string_view error) {
-  return Has(words, error) ||
+  return HasWord(words, error) ||
          std::any_of(std::begin(kErrorSets), std::end(kErrorSets), [&](const ErrorSet& set) {
-           return Has(words, set.name) && Has(set.errors, error);
+           return HasWord(words, set.name) && HasWord(set.errors, error);
          });
 }
 
 bool FaultsExplain(ApiKey key, std::string_view error) {
-  if (Has(kOfAll, error)) return true;
+  if (HasWord(kOfAll, error)) return true;
   const auto all = kafka::AllExpectedErrors();
   return std::any_of(all.begin(), all.end(), [&](const kafka::ExpectedErrors& row) {
     return row.key == key && Expects(row.errors, error);
@@ -112,11 +112,11 @@ bool FaultsExplain(ApiKey key, std::string_view error) {
 std::string_view AnswersTo(ApiKey key, std::string_view path, std::string_view name,
                            std::string_view oddity) {
   for (const NamedRule& rule : kNamedRules) {
-    if (rule.name == name && Has(rule.oddities, oddity)) return rule.errors;
+    if (rule.name == name && HasWord(rule.oddities, oddity)) return rule.errors;
   }
   for (const kafka::FieldAnswers& rule : kafka::AllFieldAnswers()) {
     if (rule.key != key || rule.path != path) continue;
-    if (rule.oddities.empty() || Has(rule.oddities, oddity)) return rule.errors;
+    if (rule.oddities.empty() || HasWord(rule.oddities, oddity)) return rule.errors;
   }
   return "NONE";
 }
@@ -132,7 +132,7 @@ std::vector<KafkaError> ErrorsIn(kafka::ApiKey key, int16_t version, const Tree&
 bool MayNameAnothers(ApiKey key, std::string_view path) {
   const auto all = kafka::AllFieldAnswers();
   return std::any_of(all.begin(), all.end(), [&](const kafka::FieldAnswers& rule) {
-    return rule.key == key && rule.path == path && Has(rule.oddities, "another's");
+    return rule.key == key && rule.path == path && HasWord(rule.oddities, "another's");
   });
 }
 
@@ -165,7 +165,7 @@ std::string WhatIsWrong(ApiKey key, const std::vector<Change>& changes,
     refused = true;
     const std::string_view name = kafka::Name(error);
     const bool due = std::any_of(changes.begin(), changes.end(), [&](const Change& change) {
-      return Has(AnswersTo(key, change.path, change.name, change.oddity), name);
+      return HasWord(AnswersTo(key, change.path, change.name, change.oddity), name);
     });
     if (!due && !FaultsExplain(key, name)) return "answered with " + std::string(name);
   }
@@ -174,7 +174,7 @@ std::string WhatIsWrong(ApiKey key, const std::vector<Change>& changes,
   if (refused || changes.size() != 1) return "";
   const Change& change = changes.front();
   const std::string_view answers = AnswersTo(key, change.path, change.name, change.oddity);
-  if (Has(answers, "NONE")) return "";
+  if (HasWord(answers, "NONE")) return "";
   return absl::StrFormat("not refused; due is %s", std::string(answers));
 }
 

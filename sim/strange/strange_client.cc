@@ -15,7 +15,7 @@ namespace {
 using kafka::ApiKey;
 using kafka::Tree;
 
-constexpr Micros kPatience = std::chrono::seconds(3);
+constexpr Micros kStrangeTimeout = std::chrono::seconds(3);
 constexpr int64_t kOwnTopics = 3;
 constexpr char kOwnTopicPrefix[] = "of-strange";
 
@@ -185,7 +185,7 @@ void StrangeClient::Send(Random& random, int number) {
   if (!IsAnswered(form.key, request.tree)) return peer->Tell(form.key, asked.version, request.tree);
   const Micros wait = WaitIn(form.key, request.tree);
   peer->CallAny(form.key, asked.version, request.tree,
-                {kPatience + std::min(wait, kPatience), wait <= kPatience},
+                {kStrangeTimeout + std::min(wait, kStrangeTimeout), wait <= kStrangeTimeout},
                 [this, asked](const absl::StatusOr<Tree>& answer) { OnAnswer(asked, answer); });
 }
 

@@ -1,0 +1,2 @@
+// What commands and reports include.
+#include <nlohmann/json.hpp>
