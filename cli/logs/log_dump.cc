@@ -150,7 +150,7 @@ class Dump {
     }
     Q_ASSIGN_OR_RETURN(const int64_t size, file->Size());
     Line("file", {{"name", name}, {"bytes", size}}, 0);
-    if (suffix == ".log") return DumpSegment(SegmentWalk(file, *base, size));
+    if (suffix == ".log") return DumpSegment(*file, SegmentWalk(file, *base, size), size);
     Q_ASSIGN_OR_RETURN(const std::string bytes, files_.ReadFile(file->path(), INT32_MAX));
     const absl::Status parsed = !base                   ? DumpEpochs(bytes)
                                 : suffix == ".snapshot" ? DumpProducers(bytes)
@@ -160,13 +160,18 @@ class Dump {
     return absl::OkStatus();
   }
 
-  absl::Status DumpSegment(SegmentWalk walk) {
+  absl::Status DumpSegment(const File& file, SegmentWalk walk, int64_t size) {
     while (!ReaderIsGone()) {
       Q_ASSIGN_OR_RETURN(const std::optional<SegmentWalk::Piece> piece, walk.Next());
       if (!piece) break;
       if (piece->is_zeros && !is_sealed_) {
         Line("zeros", {{"position", piece->begin}, {"bytes", piece->end - piece->begin}});
         break;
+      }
+      if (!piece->batch && piece->end == size && !is_sealed_) {
+        // A broker was appending this batch when `size` was read.
+        Q_ASSIGN_OR_RETURN(const int64_t size_now, file.Size());
+        if (size_now > size) break;
       }
       if (!piece->batch) {
         Damage({{"position", piece->begin},
