@@ -131,8 +131,8 @@ def test_lost_metadata_of_a_lone_node(fixture):
     formatted(node, *settings)
     check(quorate(*arguments)[0] == 0, "--forget-metadata")
     node.start()
-    check("t-0" in "".join(name for name in os.listdir(a) if name.endswith(".stray")),
-          f"not set aside: {os.listdir(a)}")
+    eventually(lambda: "t-0" in "".join(name for name in os.listdir(a) if name.endswith(".stray")),
+               "the partition is not set aside")
 
 
 def test_a_disk_away_for_one_start(fixture):

@@ -3,10 +3,11 @@ import json
 import os
 import pathlib
 import shutil
+import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
 from fixture import Producer, check, create, eventually, produce_lines
-from node import quorate
+from node import BINARY, quorate
 from producer_tests import Transactor
 
 FINDINGS = 4
@@ -181,6 +182,26 @@ def test_a_dump_tells_what_the_files_hold(fixture):
     check("damage position=0" in log("dump", folder, "--to", 50, code=FINDINGS), "no damage")
     check("no partition" in log("dump", node.data, code=1), "a log directory is dumped")
     check("neither" in log("check", node.directory, code=1), "any directory is healthy")
+
+
+def test_a_batch_that_is_being_appended_is_not_corrupt(fixture):
+    node = fixture.node().start()
+    create(node, "t")
+    write(node, 0)
+    check(node.stop() == 0, "no clean stop")
+    [segment] = pathlib.Path(node.data, "t-0").glob("*.log")
+    whole = segment.read_bytes()
+    os.truncate(segment, len(whole) - 100)
+    log("dump", segment.parent, code=FINDINGS)
+    # The dump has read the size when its first byte arrives, and then waits for the full pipe.
+    with subprocess.Popen([BINARY, "log", "dump", segment.parent, "--records", "-o", "json"],
+                          stdout=subprocess.PIPE, text=True) as dump:
+        first = json.loads(dump.stdout.readline())
+        with segment.open("ab") as file:
+            file.write(whole[-100:])
+        rest = dump.stdout.read()
+    check(first["bytes"] == len(whole) - 100, first)
+    check(dump.returncode == 0, rest[-500:])
 
 
 def test_zeros_ahead_of_a_fast_log_are_no_damage(fixture):
