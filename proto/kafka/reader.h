@@ -15,12 +15,14 @@
 #include <bit>
 #include <cstddef>
 #include <cstdint>
+#include <cstring>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "absl/status/status.h"
+#include "base/byte_order.h"
 #include "base/bytes.h"
 #include "base/uuid.h"
 
@@ -118,12 +120,10 @@ class Reader {
       Fail("the frame ends inside a number");
       return 0;
     }
-    uint64_t value = 0;
-    for (size_t i = 0; i < N; ++i) {
-      value = value << 8 | static_cast<uint8_t>(frame_.data()[position_ + i]);
-    }
+    char wide[8] = {};
+    std::memcpy(wide, frame_.data() + position_, N);
     position_ += N;
-    return value;
+    return static_cast<uint64_t>(LoadBe64(wide)) >> (64 - 8 * N);
   }
 
   template <typename T>

@@ -9,6 +9,7 @@
 #include <bit>
 #include <cstddef>
 #include <cstdint>
+#include <cstring>
 #include <memory>
 #include <optional>
 #include <string>
@@ -16,6 +17,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/byte_order.h"
 #include "base/bytes.h"
 #include "base/uuid.h"
 
@@ -108,8 +110,9 @@ class Writer {
 
   template <size_t N>
   void Fixed(uint64_t value) {
-    char* at = Extend(N);
-    for (size_t i = 0; i < N; ++i) at[i] = static_cast<char>(value >> (8 * (N - 1 - i)));
+    char wide[8];
+    StoreBe64(wide, static_cast<int64_t>(value << (64 - 8 * N)));
+    std::memcpy(Extend(N), wide, N);
   }
 
   void WriteElement(int8_t value, bool) { Int8(value); }
