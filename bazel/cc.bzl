@@ -4,7 +4,7 @@ load("@rules_cc//cc:defs.bzl", _cc_binary = "cc_binary", _cc_library = "cc_libra
 load("//bazel:copts.bzl", "PROFILES")
 load("//bazel:units.bzl", "units")
 
-_FILES_PER_UNIT = 30
+_FILES_PER_UNIT = 32
 _TESTS = ["**/*_test.cc"]
 _TEST_SUPPORT = ["**/testing/**", "**/*_contract.h", "**/*_fixture.*"]
 
@@ -30,7 +30,7 @@ def cc_layer(
         name,
         deps = [],
         exclude = [],
-        catching_srcs = [],
+        other_profiles = {},
         generated = [],
         test_support = [],
         test_support_deps = [],
@@ -46,7 +46,7 @@ def cc_layer(
       name: the folder's name.
       deps: dependencies of the library.
       exclude: patterns of files that another target compiles.
-      catching_srcs: source files of the library that are compiled with exceptions.
+      other_profiles: for each further profile, patterns of the source files that use it.
       generated: generated files; those in testing/ belong to `testing`.
       test_support: patterns of further files that belong to `testing`.
       test_support_deps: further dependencies of `testing`.
@@ -56,17 +56,22 @@ def cc_layer(
     """
     tests = native.glob(_TESTS, exclude = exclude)
     support = native.glob(_TEST_SUPPORT + test_support, exclude = _TESTS + exclude)
-    files = native.glob(["**/*.cc", "**/*.h"], exclude = tests + support + exclude + catching_srcs)
+    parts = {
+        profile: native.glob(patterns, exclude = tests + support, allow_empty = False)
+        for profile, patterns in other_profiles.items()
+    }
+    elsewhere = tests + support + exclude + [path for srcs in parts.values() for path in srcs]
+    files = native.glob(["**/*.cc", "**/*.h"], exclude = elsewhere)
     files += [path for path in generated if not path.startswith("testing/")]
     support += [path for path in generated if path.startswith("testing/")]
     hdrs = [path for path in files if not path.endswith(".cc")]
-    if catching_srcs:
-        # It calls the rest of the layer, so it is linked whole and in no particular order.
+    for profile, srcs in parts.items():
+        # The parts of a layer call each other, so they are linked whole and in no particular order.
         cc_library(
-            name = "catching",
-            srcs = catching_srcs,
+            name = profile,
+            srcs = srcs,
             hdrs = hdrs,
-            profile = "exceptions",
+            profile = profile,
             alwayslink = True,
             deps = deps,
         )
@@ -74,8 +79,8 @@ def cc_layer(
         name = name,
         srcs = [path for path in files if path.endswith(".cc")],
         hdrs = hdrs,
-        alwayslink = bool(catching_srcs),
-        deps = ["catching"] if catching_srcs else deps,
+        alwayslink = bool(parts),
+        deps = parts.keys() or deps,
         visibility = ["//visibility:public"],
         **kwargs
     )

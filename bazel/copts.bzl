@@ -29,12 +29,27 @@ _WARNINGS = [
 # Cleanup code for exceptions takes a sixth of the compiler's time, and the product throws none.
 _PRODUCT = _WARNINGS + ["-fno-exceptions"]
 
+# -O1 without the passes that cost the most time and gain the least.
+_QUICKLY = [
+    "-O1",
+    "-fno-dse",
+    "-fno-inline-functions-called-once",
+    "-fno-ipa-modref",
+    "-fno-tree-dominator-opts",
+    "-fno-tree-dse",
+    "-fno-tree-loop-optimize",
+    "-fno-tree-pta",
+    # Without those passes this warning is mostly false.
+    "-Wno-maybe-uninitialized",
+]
+
 # The compiler options of each profile; headers/BUILD.bazel has the header that goes with them.
 PROFILES = {
     "core": _PRODUCT,
     "hot": _PRODUCT,
-    "cold": _PRODUCT + ["-O1"],
+    "cold": _PRODUCT + _QUICKLY,
     "exceptions": _WARNINGS,
+    "catching": _WARNINGS + _QUICKLY,
     # Tests are not worth optimising: what they test is. Fortify needs -O.
     "test": _WARNINGS + ["-O0", "-U_FORTIFY_SOURCE"],
 }
