@@ -34,7 +34,7 @@ void HoldStandardDescriptors(char** argv) {
     const int flags = fcntl(descriptor, F_GETFD);
     // What is closed by exec was not there when this process began.
     if (flags >= 0 && (flags & FD_CLOEXEC) == 0) continue;
-    const int nothing = open("/dev/null", mode);
+    const int nothing = open("/dev/null", mode, 0);
     if (nothing != descriptor) {
       dup2(nothing, descriptor);
       close(nothing);
