@@ -300,8 +300,9 @@ void TopicControl::AddPartitionRecords(const Uuid& topic_id, int32_t first,
                                        const std::vector<ReplicaList>& partitions,
                                        ChangeSet* changes) {
   const auto earlier = last_epochs_.find(changes->image().FindTopic(topic_id)->name);
-  const LeaderEpoch epoch =
-      earlier == last_epochs_.end() ? LeaderEpoch(0) : LeaderEpoch(earlier->second + 1);
+  // Records that a rescue has lost may have added the same partitions, whose logs still exist.
+  LeaderEpoch epoch(RescuesBefore(changes->next_index()) * kEpochsSkippedByRescue);
+  if (earlier != last_epochs_.end()) epoch = std::max(epoch, LeaderEpoch(earlier->second + 1));
   for (size_t i = 0; i < partitions.size(); ++i) {
     pb::MetadataRecord record;
     auto* out = record.mutable_partition();

@@ -146,6 +146,16 @@ struct EntryKey {
   auto operator<=>(const EntryKey&) const = default;
 };
 
+// A rescue of the metadata (node/rescue/rescue.h) leaves out so many indexes of the log, and so
+// many epochs of each partition: far more than the lost records can have used.
+inline constexpr int64_t kIndexesSkippedByRescue = 1'000'000'000;
+inline constexpr int32_t kEpochsSkippedByRescue = 1'000'000;
+
+// Returns how often the metadata was rescued before `index`.
+inline int32_t RescuesBefore(LogIndex index) {
+  return static_cast<int32_t>(index.value() / kIndexesSkippedByRescue);
+}
+
 class MetadataImage {
  public:
   // The empty image, at index 0.

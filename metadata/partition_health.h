@@ -32,14 +32,11 @@ struct PartitionHealth {
 // `min_insync_replicas`: that of its topic; at most the number of the partition's replicas counts.
 PartitionHealth HealthOf(const PartitionState& partition, int32_t min_insync_replicas);
 
-// After a rescue of the metadata (node/rescue/rescue.h) nobody knows who was in sync: the partition
-// has no leader until its replicas have told how far their logs go.
+// After a rescue of the metadata (node/rescue/rescue.h), and in an unclean election, nobody knows
+// who is in sync: the partition has no leader until its replicas have reported their log ends.
 inline bool AwaitsLogs(const PartitionState& state) {
   return state.leader_recovering && state.leader == kNoNode && state.isr.empty() &&
          state.elr.empty() && state.last_known_elr.empty();
 }
-
-// A rescue leaves out so many indexes of the metadata log.
-inline constexpr int64_t kIndexesSkippedByRescue = 1'000'000'000;
 
 }  // namespace quorate

@@ -10,6 +10,7 @@
 #include "base/metadata_topic.h"
 #include "base/status_macros.h"
 #include "raft/metadata_batch_codec.h"
+#include "raft/snapshot_file.h"
 #include "storage/record_iterator.h"
 
 namespace quorate {
@@ -126,11 +127,20 @@ absl::StatusOr<std::unique_ptr<MetadataLogScan>> MetadataLogScan::Open(
     if (!file.ok()) return file.status();
     segments.push_back({*begin, *std::move(file)});
   }
-  if (segments.empty()) return absl::NotFoundError(absl::StrFormat("%s: no segments", log));
+  if (segments.empty()) {
+    // Between a rescue and the next start there is only a snapshot.
+    LogIndex end(0);
+    for (const std::string& name : names) {
+      if (const auto id = ParseSnapshotFileName(name)) end = std::max(end, id->end);
+    }
+    if (end == LogIndex(0)) return absl::NotFoundError(absl::StrFormat("%s: no segments", log));
+    segments.push_back({end, nullptr});
+  }
   return std::unique_ptr<MetadataLogScan>(new MetadataLogScan(std::move(segments)));
 }
 
 absl::Status MetadataLogScan::Read(LogIndex from, MetadataBatchSink take) {
+  if (segments_.back().file == nullptr) return absl::OkStatus();
   size_t number = 0;
   while (number + 1 < segments_.size() && segments_[number + 1].begin <= from) ++number;
   LogIndex next = segments_[number].begin;
@@ -159,6 +169,7 @@ absl::Status MetadataLogScan::Read(LogIndex from, MetadataBatchSink take) {
 }
 
 absl::StatusOr<std::pair<LogIndex, int64_t>> MetadataLogScan::Tail() const {
+  if (segments_.back().file == nullptr) return std::pair(begin(), int64_t{0});
   Q_ASSIGN_OR_RETURN(const int64_t size, segments_.back().file->Size());
   return std::pair(segments_.back().begin, size);
 }

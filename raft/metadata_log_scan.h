@@ -94,7 +94,7 @@ class MetadataLogScan {
   };
   explicit MetadataLogScan(std::vector<Segment> segments) : segments_(std::move(segments)) {}
 
-  const std::vector<Segment> segments_;  // never empty, in order
+  const std::vector<Segment> segments_;  // never empty, in order; no file: only a snapshot
   int64_t torn_bytes_ = 0;
 };
 

@@ -217,7 +217,9 @@ void ReplicaManager::SetAsideUnassigned() {
   logs_.SetAsideUnassigned(assigned, [this](const std::string& name, PartitionIndex index) {
     const TopicImage* const topic = image_->FindTopicByName(name);
     const PartitionState* const state = topic == nullptr ? nullptr : topic->FindPartition(index);
-    const bool is_whole = state != nullptr && state->isr.size() >= state->replication_factor();
+    // A rescue may have undone the reassignment that brought the only copy here.
+    const bool is_whole = state != nullptr && state->isr.size() >= state->replication_factor() &&
+                          RescuesBefore(image_->index()) == 0;
     return is_whole ? topic->id : Uuid();
   });
 }

@@ -317,7 +317,11 @@ void LookAtQuorum(const ClientOptions& client, size_t brokers, WhyFindings* find
 absl::StatusOr<std::map<std::string, std::map<std::string, std::string>>> NewRules(
     MetadataPast* past, const MetadataImage& image) {
   Moment yesterday;
-  yesterday.time = std::max(WallNow() - kNewMs, past->known_since().time);
+  if (const WallMillis time = WallNow() - kNewMs; time > past->known_since().time) {
+    yesterday.time = time;
+  } else {
+    yesterday.index = past->known_since().index;
+  }
   Q_ASSIGN_OR_RETURN(const auto from, past->Find(yesterday));
   std::map<std::string, std::map<std::string, std::string>> before;
   if (!from) return before;

@@ -1,6 +1,7 @@
 #include "node/rescue/rescue.h"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <set>
 #include <utility>
@@ -62,6 +63,8 @@ absl::StatusOr<MetadataImage> ImageIn(FileSystem& files, const std::string& log,
   Q_ASSIGN_OR_RETURN(PastWalk walk, past->From(std::nullopt, RecordFocus(StatePath())));
   find->trouble = std::string(walk.GoTo(std::nullopt).message());
   find->time = walk.last_time();
+  find->since = past->known_since().time;
+  find->has_records = walk.image().index() > past->known_since().index;
   return walk.image();
 }
 
@@ -97,11 +100,14 @@ class Planner {
   absl::StatusOr<RescuePlan> Take(NodeId self) && {
     std::stable_sort(plan_.finds.begin(), plan_.finds.end(),
                      [](const auto& one, const auto& other) { return one.copy > other.copy; });
-    if (newest_.end == LogIndex(0)) {
+    if (images_.empty()) {
       return absl::NotFoundError(
           "no directory has a copy of the metadata that can be read: name those of other nodes, "
           "brokers too");
     }
+    Q_RETURN_IF_ERROR(CorrectEarlierRescue());
+    plan_.image = images_.at(plan_.finds.front().directory);
+    plan_.epochs_skipped *= 1 + RescuesBefore(plan_.known.end) - RescuesBefore(plan_.image.index());
     std::set<NodeId> seen = {self};
     for (const MetadataFind& find : plan_.finds) seen.insert(find.node);
     for (const auto& [id, broker] : plan_.image.brokers()) {
@@ -111,6 +117,27 @@ class Planner {
   }
 
  private:
+  // The result of a rescue has the highest term, but only the state of the copy that it was given.
+  absl::Status CorrectEarlierRescue() {
+    const MetadataFind& rescued = plan_.finds.front();
+    const auto newer = std::ranges::find_if(plan_.finds, [&rescued](const MetadataFind& find) {
+      return RescuesBefore(find.copy.end) < RescuesBefore(rescued.copy.end) &&
+             find.copy.end > LogIndex(0) && find.time > rescued.since;
+    });
+    if (newer == plan_.finds.end()) return absl::OkStatus();
+    if (rescued.has_records) {
+      return absl::FailedPreconditionError(absl::StrFormat(
+          "%s was rescued from an older copy than %s, and has run since: each has changes that the "
+          "other lacks. To keep what was changed after that rescue, leave out %s. To undo that "
+          "rescue, stop all nodes, move %s out of the log directories, name no copy that was made "
+          "after that rescue, and repeat this command",
+          rescued.directory, newer->directory, newer->directory,
+          MetadataLogDirectory(&files_, rescued.directory)));
+    }
+    std::rotate(plan_.finds.begin(), newer, std::next(newer));
+    return absl::OkStatus();
+  }
+
   absl::Status LookAtLog(MetadataFind* find) {
     const std::string log = MetadataLogDirectory(&files_, find->directory);
     if (const auto vote = ReadQuorumState(&files_, log + "/quorum-state"); vote.ok() && *vote) {
@@ -125,9 +152,7 @@ class Planner {
     Q_RETURN_IF_ERROR(Name(ReadFirstBatchFile(files_, log), find->directory));
     find->copy = {image->term(), image->index()};
     Know(find->copy);
-    if (find->copy <= newest_) return absl::OkStatus();
-    newest_ = find->copy;
-    plan_.image = *std::move(image);
+    if (find->copy.end > LogIndex(0)) images_[find->directory] = *std::move(image);
     return absl::OkStatus();
   }
 
@@ -150,7 +175,7 @@ class Planner {
   FileSystem& files_;
   const std::string cluster_id_;
   RescuePlan plan_;
-  MetadataPosition newest_;
+  std::map<std::string, MetadataImage> images_;  // by directory
   std::string named_by_;
 };
 

@@ -30,11 +30,13 @@ namespace quorate {
 // What one directory has of the metadata.
 struct MetadataFind {
   std::string directory;
-  NodeId node = kNoNode;   // whose it is; kNoNode: it does not say
-  MetadataPosition copy;   // as far as it can be read; end 0: it has none
-  WallMillis time = 0;     // of the copy's last record
-  MetadataPosition noted;  // on what its partitions rest
-  std::string trouble;     // why less of its copy counts than is there, or none
+  NodeId node = kNoNode;     // whose it is; kNoNode: it does not say
+  MetadataPosition copy;     // as far as it can be read; end 0: it has none
+  WallMillis time = 0;       // of the copy's last record
+  WallMillis since = 0;      // of the snapshot with which the copy begins; 0: there is none
+  bool has_records = false;  // after that snapshot
+  MetadataPosition noted;    // on what its partitions rest
+  std::string trouble;       // why less of its copy counts than is there, or none
 };
 
 struct RescuePlan {
@@ -44,13 +46,13 @@ struct RescuePlan {
   MetadataPosition known;  // the highest term and index that any directory tells of
   // The nodes of `image` of which no directory was looked at.
   std::vector<NodeId> unseen;
-  // Of partitions. Far more than the records that are not known can have used.
-  int32_t epochs_skipped = 1'000'000;
+  int32_t epochs_skipped = kEpochsSkippedByRescue;  // of partitions
 };
 
 // Looks at the directories of `config` and at `others`: log directories of other nodes, or copies
 // of them. Only reads. ERRORS: kFailedPrecondition: the node is no controller; a directory is of
-// another cluster, or of another metadata log. kNotFound: there is no copy, or one of `others` has
+// another cluster, or of another metadata log; a copy is newer than the one from which a quorum was
+// rescued that has run since. kNotFound: there is no copy, or one of `others` has
 // nothing. As CheckDirectories.
 absl::StatusOr<RescuePlan> PlanRescue(FileSystem& files, const ServerConfig& config,
                                       const std::vector<std::string>& others);

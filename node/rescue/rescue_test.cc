@@ -97,6 +97,26 @@ TEST_F(RescueTest, TheNewLogBeginsBeyondAllThatANoteTellsOf) {
   EXPECT_TRUE(files.Exists("/1/__cluster_metadata-0.00000001.stray"));
 }
 
+TEST_F(RescueTest, ASecondRescueKeepsWhatTheFirstHad) {
+  Make(4, /*topics=*/0);
+  ASSERT_TRUE(Rescue(files, Config(), Plan({}).value()).ok());
+  const RescuePlan plan = Plan({"/4"}).value();
+  EXPECT_EQ(plan.finds.front().directory, "/1");
+  EXPECT_EQ(plan.image.topics().size(), 1u);
+  EXPECT_EQ(plan.epochs_skipped, kEpochsSkippedByRescue);
+}
+
+TEST_F(RescueTest, ASecondRescueTakesANewerCopyAndReusesNoEpoch) {
+  Make(4, /*topics=*/2);
+  ASSERT_TRUE(Rescue(files, Config(), Plan({}).value()).ok());
+  const RescuePlan plan = Plan({"/4"}).value();
+  EXPECT_EQ(plan.image.topics().size(), 2u);
+  EXPECT_EQ(plan.epochs_skipped, 2 * kEpochsSkippedByRescue);
+  ASSERT_TRUE(Rescue(files, Config(), plan).ok());
+  EXPECT_EQ(RescuesBefore(ReadMetadataCopy(files, "/1")->end), 2);
+  EXPECT_EQ(Plan({"/4"})->finds.front().directory, "/1");
+}
+
 TEST_F(RescueTest, ARescueThatFailsAtAnyStepCanBeRepeated) {
   absl::Status status = absl::UnknownError("not tried");
   for (int failing = 0;
