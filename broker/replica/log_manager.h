@@ -233,6 +233,7 @@ class LogManager {
   // True if no removal, opening or checkpoint write is in progress.
   bool idle() const { return queues_.empty() && writes_under_way_ == 0; }
 
+  FileSystem* file_system() const { return env_.file_system; }
   int64_t stray_count() const { return strays_; }
   // The log directory of a partition; empty if unknown.
   std::string DirectoryOf(const LogName& name) const;

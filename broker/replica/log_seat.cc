@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "base/event_loop.h"
 #include "base/fault_point.h"
+#include "broker/replica/saved_tail.h"
 #include "storage/compaction.h"
 #include "storage/damage.h"
 
@@ -15,6 +16,17 @@ namespace {
 
 // Ten years are as good as more, and do not overflow.
 constexpr int64_t kFlushMsMax = INT64_C(10) * 365 * 24 * 3600 * 1000;
+
+void SaveCommitted(FileSystem* files, const Log& log, const Uuid& topic, Offset from) {
+  const absl::StatusOr<std::string> path = SaveTail(files, log, topic, from);
+  if (path.ok()) {
+    LOG(WARNING) << log.directory() << ": the leader lacks committed records; offsets " << from
+                 << " to " << log.end_offset() - 1 << " are saved in " << *path;
+  } else {
+    LOG(ERROR) << log.directory() << ": the leader lacks committed records; offsets " << from
+               << " to " << log.end_offset() - 1 << " could not be saved: " << path.status();
+  }
+}
 
 }  // namespace
 
@@ -87,7 +99,7 @@ void LogSeat::CheckPositions() const {
   QCHECK_LE(log_->flushed_end_offset(), log_->end_offset());
 }
 
-void LogSeat::Cut(Offset end, bool fully, CutDone done) {
+void LogSeat::Cut(Offset end, bool fully, CutDone done, Offset high_watermark) {
   env_->loop->AssertOnLoop();
   QCHECK_EQ(job_, Job::kNone);
   QCHECK(log_ != nullptr);
@@ -95,7 +107,10 @@ void LogSeat::Cut(Offset end, bool fully, CutDone done) {
     std::unique_ptr<Log> log;
     absl::Status status;
   };
-  auto cut = [log = std::move(log_), end, fully]() mutable {
+  auto cut = [log = std::move(log_), end, fully, high_watermark, topic = name_.topic_id,
+              files = env_->logs->file_system()]() mutable {
+    const Offset first = std::max(end, log->log_start_offset());
+    if (!fully && first < high_watermark) SaveCommitted(files, *log, topic, first);
     absl::Status status = fully ? log->TruncateFullyAndStartAt(end) : log->TruncateTo(end);
     return Outcome{std::move(log), std::move(status)};
   };

@@ -85,7 +85,9 @@ class LogSeat {
   // REQUIRES: no job, an open log. ERRORS to `done`: as Log::TruncateTo; the log is back in any
   // case.
   using CutDone = absl::AnyInvocable<void(const absl::Status&)>;
-  void Cut(Offset end, bool fully, CutDone done);
+  // Unless `fully`, a cut below `high_watermark` first saves what it removes (saved_tail.h), or
+  // logs that it could not.
+  void Cut(Offset end, bool fully, CutDone done, Offset high_watermark = Offset(0));
 
   // As LogManager::Move; the log has to be opened again. REQUIRES: no job, an open log.
   void Move(LogManager::LastStep step, CutDone done);

@@ -21,6 +21,13 @@ struct LogSeatTest : ::testing::Test, testing::SeatWorld {
     pool.Release();
     loop.Run();
   }
+  void CutTo(int64_t end, int64_t high_watermark) {
+    seat.Cut(
+        Offset(end), /*fully=*/false, [](const absl::Status& cut) { EXPECT_TRUE(cut.ok()); },
+        Offset(high_watermark));
+    loop.Run();
+    EXPECT_EQ(seat.log()->end_offset(), Offset(end));
+  }
   Offset flushed() const { return seat.log()->flushed_end_offset(); }
 };
 
@@ -72,6 +79,33 @@ TEST_F(LogSeatTest, TheLogIsAwayWhileItIsCut) {
   Release();
   EXPECT_TRUE(status.ok()) << status;
   EXPECT_EQ(seat.log()->end_offset(), Offset(1));
+}
+
+TEST_F(LogSeatTest, CommittedRecordsAreSavedBeforeTheyAreCut) {
+  Append(3);
+  const std::string tail =
+      seat.log()->Read(Offset(1), Offset(3), 1 << 20, true).value().ToBytes().value();
+  CutTo(1, /*high_watermark=*/2);
+  const std::string saved = "/d/t-0." + name.topic_id.ToString() + ".offsets-1-2.epoch-1.stray";
+  EXPECT_EQ(files.ReadFile(saved + "/00000000000000000001.log", 1 << 20).value_or(""), tail);
+}
+
+TEST_F(LogSeatTest, UncommittedRecordsAreNotSaved) {
+  Append(3);
+  const std::vector<std::string> before = files.List("/d").value();
+  CutTo(1, /*high_watermark=*/1);
+  EXPECT_EQ(files.List("/d").value(), before);
+}
+
+TEST_F(LogSeatTest, ATailThatDoesNotFitLeavesNothingBehind) {
+  Append(3);
+  const std::vector<std::string> before = files.List("/d").value();
+  files.set_hook([](MemoryFileSystem::Op, const std::string& path) {
+    const bool is_copy = path.find(".delete/") != std::string::npos;
+    return is_copy ? absl::ResourceExhaustedError("no space") : absl::OkStatus();
+  });
+  CutTo(1, /*high_watermark=*/3);
+  EXPECT_EQ(files.List("/d").value(), before);
 }
 
 TEST_F(LogSeatTest, ALogThatIsCutFullyStartsAndEndsAtTheOffset) {

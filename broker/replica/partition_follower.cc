@@ -164,7 +164,8 @@ void Partition::StartCut(Offset end, bool fully) {
   QCHECK(!leading_.leads());
   role_ = Role::kOpening;
   if (seat_.job() == LogSeat::Job::kNone) {
-    return seat_.Cut(end, fully, [this](const absl::Status& status) { OnCut(status); });
+    return seat_.Cut(
+        end, fully, [this](const absl::Status& status) { OnCut(status); }, high_watermark_);
   }
   // The pool has files of the log.
   seat_.WhenFlushed(Offset(0), [weak = weak_from_this(), end, fully] {
