@@ -13,6 +13,7 @@
 #include "metadata/deleted_topics.h"
 #include "metadata/entry_records.h"
 #include "metadata/internal_topics.h"
+#include "metadata/partition_health.h"
 #include "metadata/topic_config.h"
 #include "proto/kafka/status_to_error.h"
 #include "proto/quorate/controller.pb.h"
@@ -36,12 +37,13 @@ ReplicaList ListOf(const google::protobuf::RepeatedField<int32_t>& ids) {
 Partition Outline(const PartitionState& state) {
   ReplicaList whole = state.isr;
   whole.insert(whole.end(), state.elr.begin(), state.elr.end());
-  ReplicaList replicas = state.Original();
+  ReplicaList replicas = AwaitsLogs(state) ? state.replicas : state.Original();
   if (InOrderOf(replicas, whole).empty())
     replicas.insert(replicas.end(), whole.begin(), whole.end());
   Partition out;
   FillReplicas(replicas, out.mutable_replicas());
   FillReplicas(InOrderOf(replicas, whole), out.mutable_whole());
+  if (AwaitsLogs(state)) out.add_whole(kNoNode.value());
   out.set_leader_epoch(state.leader_epoch.value());
   out.set_partition_epoch(state.partition_epoch.value());
   if (state.directories.empty()) return out;
@@ -253,7 +255,8 @@ absl::Status DeletedTopicsControl::RestoreOne(const pb::DeletedTopicRecord& topi
     }
     PartitionState old = PlacesOf(kept);
     const CanLead can_lead = CanLeadIn(image, old);
-    old.isr = ListOf(kept.whole());
+    old.leader_recovering = AwaitedLogs(kept);
+    if (!old.leader_recovering) old.isr = ListOf(kept.whole());
     old.leader_epoch = LeaderEpoch(kept.leader_epoch());
     old.partition_epoch = PartitionEpoch(kept.partition_epoch());
     PartitionChange change{.isr = {}, .lost = {}};

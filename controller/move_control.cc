@@ -63,6 +63,17 @@ const ReplicaList& BestOf(const PartitionState& partition) {
   return partition.elr.empty() ? partition.last_known_elr : partition.elr;
 }
 
+// Whether a partition of a deleted topic could lack records without the replica on `broker`.
+bool IsNeededToRestore(const MetadataImage& image,
+                       const pb::DeletedTopicRecord::Partition& partition, NodeId broker) {
+  if (AwaitedLogs(partition)) return std::ranges::count(partition.replicas(), broker.value()) > 0;
+  const auto is_substitute = [&](int32_t id) {
+    return id != broker.value() && image.FindBroker(NodeId(id)) != nullptr;
+  };
+  return std::ranges::count(partition.whole(), broker.value()) > 0 &&
+         std::ranges::none_of(partition.whole(), is_substitute);
+}
+
 absl::Status SetDrained(NodeId broker, bool drained, const QuorumStatus& quorum,
                         ChangeSet* changes) {
   if (IsDrained(changes->image(), broker) == drained) return absl::OkStatus();
@@ -146,10 +157,10 @@ absl::Status MoveControl::CheckRemoval(const MetadataImage& image, NodeId id) co
   }
   for (const pb::DeletedTopicRecord& topic : DeletedTopics(image)) {
     for (const auto& partition : topic.partitions()) {
-      if (partition.whole_size() != 1 || partition.whole(0) != id.value()) continue;
+      if (!IsNeededToRestore(image, partition, id)) continue;
       return refuse(absl::StrFormat(
-          "has the only whole copy of the deleted topic %s: restore that, or wait until it is gone",
-          topic.name()));
+          "%s the only whole copy of the deleted topic %s: restore that, or wait until it is gone",
+          AwaitedLogs(partition) ? "may have" : "has", topic.name()));
     }
   }
   if (const BrokerImage* const broker = image.FindBroker(id); broker && broker->IsActive()) {

@@ -259,6 +259,15 @@ TEST_F(MoveControlTest, TheOnlyCopyOfADeletedTopicKeepsItsBroker) {
   EXPECT_EQ(ChangeBroker(4, Change::REMOVE), KafkaError::kPolicyViolation);
 }
 
+TEST_F(MoveControlTest, ACopyOnARemovedBrokerDoesNotCount) {
+  Create("u", {4, 5});
+  Delete("u");
+  h.Kill(4);
+  ASSERT_EQ(ChangeBroker(4, Change::REMOVE), KafkaError::kNone);
+  h.Kill(5);
+  EXPECT_EQ(ChangeBroker(5, Change::REMOVE), KafkaError::kPolicyViolation);
+}
+
 TEST_F(MoveControlTest, AnUnregisteredBrokerLeadsNothingAndCanStillBeDrained) {
   ASSERT_EQ(ChangeBroker(1, Change::UNREGISTER), KafkaError::kNone);
   EXPECT_EQ(State().replicas, Replicas({1, 2, 3}));

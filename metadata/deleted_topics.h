@@ -21,6 +21,11 @@ namespace quorate {
 // number behind that.
 inline constexpr char kDisplacedSuffix[] = "-meanwhile";
 
+// True if the partition awaited its logs when it was deleted (partition_health.h).
+inline bool AwaitedLogs(const pb::DeletedTopicRecord::Partition& partition) {
+  return partition.whole_size() == 1 && partition.whole(0) == kNoNode.value();
+}
+
 // In the order of their ids.
 std::vector<pb::DeletedTopicRecord> DeletedTopics(const MetadataImage& image);
 bool IsDeletedTopic(const MetadataImage& image, const Uuid& id);
