@@ -47,15 +47,17 @@ void LogTeller::Tell() {
   for (const TopicPartition& id : awaited_) {
     const Partition& partition = *env_.replicas->Find(id);
     const Log* const log = partition.log();
-    if (log == nullptr || !log->failure().ok()) continue;
+    const bool is_unreadable = partition.is_unreadable();
+    if (!is_unreadable && (log == nullptr || !log->failure().ok())) continue;
+    auto* const out = is_unreadable ? request.add_unreadable() : request.add_partitions();
+    out->set_topic_id(id.topic_id.ToBytes());
+    out->set_partition(id.partition.value());
+    out->set_leader_epoch(partition.leader_epoch().value());
+    if (is_unreadable) continue;
     // Where retention has left no record, the epoch in which the last one was written, or a later.
     const std::optional<LeaderEpoch> last = log->end_offset() > log->log_start_offset()
                                                 ? log->EpochAt(log->end_offset() - 1)
                                                 : log->latest_epoch();
-    auto* const out = request.add_partitions();
-    out->set_topic_id(id.topic_id.ToBytes());
-    out->set_partition(id.partition.value());
-    out->set_leader_epoch(partition.leader_epoch().value());
     out->set_last_epoch(last && log->end_offset() > Offset(0) ? last->value() : -1);
     out->set_end_offset(log->end_offset().value());
   }

@@ -30,7 +30,7 @@ struct ControllerBugSwitches {
   bool accept_metadata_logs_name = false;
   // O3: a topic's name may have any length.
   bool accept_long_names = false;
-  // F4: a block of producer ids is given out when it is proposed.
+  // F4: a block of producer ids follows the one before, and is given out when it is proposed.
   bool answer_producer_ids_before_commit = false;
   // Scenario I7: each broker gets the time of its own machine's clock, instead of the cluster's.
   bool leave_clocks_alone = false;

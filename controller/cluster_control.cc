@@ -309,15 +309,13 @@ void ClusterControl::FinishRemovals(ChangeSet* changes) const {
   }
 }
 
-ProducerId ClusterControl::AllocateProducerIds(const pb::CallerHeader& caller, int32_t count,
-                                               ChangeSet* changes) const {
-  const ProducerId first = changes->image().next_producer_id();
+void ClusterControl::AllocateProducerIds(const pb::CallerHeader& caller, ProducerId first,
+                                         int32_t count, ChangeSet* changes) const {
   pb::MetadataRecord record;
   record.mutable_producer_ids()->set_broker_id(caller.broker_id());
   record.mutable_producer_ids()->set_broker_epoch(caller.broker_epoch());
   record.mutable_producer_ids()->set_next_producer_id((first + count).value());
   changes->Add(record);
-  return first;
 }
 
 }  // namespace quorate

@@ -63,9 +63,9 @@ class ClusterControl {
   // may have left half done.
   void FinishRemovals(ChangeSet* changes) const;
 
-  // Allocates the next `count` (> 0) producer ids; returns the first one.
-  ProducerId AllocateProducerIds(const pb::CallerHeader& caller, int32_t count,
-                                 ChangeSet* changes) const;
+  // Allocates `count` (> 0) producer ids from `first` on, which is free (producer_ids.h).
+  void AllocateProducerIds(const pb::CallerHeader& caller, ProducerId first, int32_t count,
+                           ChangeSet* changes) const;
 
  private:
   void SetFenced(const BrokerImage& broker, bool fenced, ChangeSet* changes) const;

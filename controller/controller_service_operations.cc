@@ -11,6 +11,7 @@
 #include "controller/access_control.h"
 #include "controller/controller_service.h"
 #include "controller/marker_debts.h"
+#include "controller/producer_ids.h"
 #include "proto/kafka/status_to_error.h"
 
 namespace quorate {
@@ -81,7 +82,12 @@ ControllerService::Outcome ControllerService::AllocateProducerIds(
     pb::AllocateProducerIdsResponse* response) {
   const int32_t count =
       BUGGIFY("controller.producer_id_block_1", 0.9) ? 1 : c_.config_.producer_id_block;
-  response->set_first(c_.cluster_.AllocateProducerIds(request.caller(), count, changes).value());
+  ProducerId first = changes->image().next_producer_id();
+  if (!c_.config_.bugs.answer_producer_ids_before_commit) {
+    first = FirstFreeProducerId(first, c_.clock_->WallNow(), c_.random_);
+  }
+  c_.cluster_.AllocateProducerIds(request.caller(), first, count, changes);
+  response->set_first(first.value());
   response->set_count(count);
   return Purpose{"AllocateProducerIds",
                  absl::StrFormat("broker %d needs producer ids", request.caller().broker_id())};
@@ -137,6 +143,7 @@ ControllerService::Outcome ControllerService::ElectLeaders(const pb::ElectLeader
                                                            ChangeSet* changes,
                                                            pb::ElectLeadersResponse* response) {
   c_.replication_.ElectAsAsked(request, changes, response);
+  if (request.unclean()) c_.rescue_.AllowUnclean(*response, changes->image());
   return Purpose{
       "ElectLeaders",
       absl::StrFormat("asked for %s: %s",
@@ -184,7 +191,7 @@ ControllerService::Outcome ControllerService::UpdateFeatures(
 ControllerService::Outcome ControllerService::TellLogs(const pb::TellLogsRequest& request,
                                                        ChangeSet* changes, pb::TellLogsResponse*) {
   c_.rescue_.OnLogs(request, changes);
-  return Purpose{"rescue", "the metadata was rescued: the replica that is furthest leads"};
+  return Purpose{"rescue", "no replica was known to be in sync: the most complete one leads"};
 }
 
 ControllerService::Outcome ControllerService::AlterConfigs(const pb::AlterConfigsRequest& request,

@@ -63,6 +63,13 @@ void Elect(const ElectionRules& rules, const CanLead& can_lead, PartitionState* 
     return;
   }
   if (!rules.unclean || AwaitsLogs(*next)) return;
+  if (rules.compare_logs && std::ranges::count_if(next->replicas, can_lead) > 1) {
+    next->isr.clear();
+    next->elr.clear();
+    next->last_known_elr.clear();
+    next->leader_recovering = true;
+    return;
+  }
   NodeId any = FirstThatCanLead(next->replicas, next->last_known_elr, can_lead);
   if (any == kNoNode) any = FirstThatCanLead(next->replicas, next->replicas, can_lead);
   if (any == kNoNode) return;

@@ -36,7 +36,8 @@ class MetadataRecord;
 // The topic's configs that matter here.
 struct ElectionRules {
   int32_t min_insync_replicas = 1;
-  bool unclean = false;  // unclean.leader.election.enable
+  bool unclean = false;       // unclean.leader.election.enable
+  bool compare_logs = false;  // an unclean election asks the replicas (rescue_control.h)
   // Simulated mistakes (ControllerBugSwitches).
   bool forget_eligible_replicas = false;
   bool end_moves_early = false;
@@ -77,11 +78,12 @@ PartitionState Placed(PartitionState partition, const PartitionChange& change);
 
 // The partition after `change`. The leader stays if it can. If not, the first replica leads that
 // can: from the ISR, then from the ELR, then, if rules.unclean, from the last known ELR and from
-// all replicas, unless their logs are awaited; or there is no leader. A move ends once all replicas
-// that come are in sync, and as many of its target as min.insync.replicas asks for; all of the
-// target, if more leave than come. The leader epoch also rises when a replica leaves or the
-// replication factor changes: a leader counts with both. The result equals `old` if nothing
-// changes. Source: Kafka's PartitionReassignmentReplicas.
+// all replicas, unless their logs are awaited; or there is no leader. With rules.compare_logs, an
+// unclean election between several replicas makes the partition await their logs instead. A move
+// ends once all replicas that come are in sync, and as many of its target as min.insync.replicas
+// asks for; all of the target, if more leave than come. The leader epoch also rises when a replica
+// leaves or the replication factor changes: a leader counts with both. The result equals `old` if
+// nothing changes. Source: Kafka's PartitionReassignmentReplicas.
 PartitionState Next(const PartitionState& old, const PartitionChange& change,
                     const ElectionRules& rules, const CanLead& can_lead);
 

@@ -3,6 +3,7 @@
 #include <set>
 
 #include "gtest/gtest.h"
+#include "metadata/partition_health.h"
 #include "metadata/testing/records.h"
 #include "proto/quorate/metadata.pb.h"
 
@@ -107,6 +108,14 @@ TEST(ElectionTest, ALostReplicaLeavesBothSetsAndIsOnlyRemembered) {
   EXPECT_EQ(next.leader, kNoNode);
   EXPECT_EQ(next.last_known_elr, Replicas({1, 2}));
   EXPECT_EQ(Next(next, To({}), kMin2Unclean, Live({2, 3})).leader, NodeId(2));
+}
+
+TEST(ElectionTest, AnUncleanElectionBetweenSeveralReplicasAwaitsTheirLogs) {
+  ElectionRules rules = kMin2Unclean;
+  rules.compare_logs = true;
+  const PartitionState old = State({1}, 1);
+  EXPECT_TRUE(AwaitsLogs(Next(old, To({}), rules, Live({2, 3}))));
+  EXPECT_EQ(Next(old, To({}), rules, Live({3})).leader, NodeId(3));
 }
 
 // All three stopped uncleanly, and the disk of the first was replaced: it comes back as the last.

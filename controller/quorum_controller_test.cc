@@ -190,15 +190,17 @@ TEST(QuorumControllerTest, ProducerIdBlocksNeverOverlap) {
   const auto second = h.Call<pb::AllocateProducerIdsResponse>("AllocateProducerIds", request);
   EXPECT_FALSE(first.done());
   h.quorum.CommitAll();
-  EXPECT_EQ((*first).first(), 0);
+  const int64_t base = (*first).first();
+  EXPECT_EQ(base, h.clock.WallNow() * 1000);
   EXPECT_EQ((*first).count(), 1000);
-  EXPECT_EQ((*second).first(), 1000);
+  EXPECT_EQ((*second).first(), base + 1000);
   const auto lost = h.Call<pb::AllocateProducerIdsResponse>("AllocateProducerIds", request);
   h.quorum.Follow(NodeId(101), true);  // committed by the next leader, never answered
   EXPECT_EQ(lost.error(), Code(KafkaError::kNotController));
   h.quorum.Lead();
   h.Beat(1);
-  EXPECT_EQ(h.Do<pb::AllocateProducerIdsResponse>("AllocateProducerIds", request).first(), 3000);
+  EXPECT_EQ(h.Do<pb::AllocateProducerIdsResponse>("AllocateProducerIds", request).first(),
+            base + 3000);
 }
 
 TEST(QuorumControllerTest, ARecordThatCannotBeReplayedEndsItsOfficeWithoutACrash) {

@@ -5,6 +5,7 @@
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "controller/directory_choice.h"
+#include "controller/level_gate.h"
 #include "controller/report_error.h"
 #include "metadata/partition_health.h"
 #include "metadata/topic_config.h"
@@ -85,6 +86,7 @@ ElectionRules ReplicationControl::RulesFor(const MetadataImage& image,
   const std::string unclean =
       ResolveTopicConfigKey(image, topic, kNoNode, config_.static_broker, key).value;
   rules.forget_eligible_replicas = config_.bugs.forget_eligible_replicas;
+  rules.compare_logs = KnowsMoves(image);  // Brokers of earlier versions report no logs.
   rules.end_moves_early = config_.bugs.end_moves_early;
   rules.unclean = !unclean.empty() && (unclean[0] == 't' || unclean[0] == 'T');
   return rules;
@@ -97,7 +99,8 @@ bool ReplicationControl::Update(const TopicPartition& tp, const PartitionState& 
   rules.unclean |= change.unclean;
   const PartitionState placed = Placed(old, change);
   PartitionState next = Next(old, change, rules, CanLeadIn(image, placed));
-  if (next.leader == kNoNode && rules.unclean && !change.place) {
+  if (next.leader == kNoNode && rules.unclean && !change.place &&
+      std::ranges::none_of(placed.replicas, CanLeadIn(image, placed))) {
     // The only copies may be in directories that are gone for good: a person allows it to go on
     // without them.
     for (const NodeId id : placed.replicas) {
@@ -191,8 +194,9 @@ absl::Status ReplicationControl::ElectAsAsked(const TopicPartition& tp, bool unc
   }
   Update(tp, old, {.isr = old.isr, .lost = {}, .prefer_first = !unclean, .unclean = unclean},
          changes);
-  const NodeId leader = changes->image().FindPartition(tp)->leader;
-  if (unclean && leader == kNoNode) {
+  const PartitionState& next = *changes->image().FindPartition(tp);
+  const NodeId leader = next.leader;
+  if (unclean && std::ranges::none_of(next.replicas, CanLeadIn(changes->image(), next))) {
     return KafkaStatus(KafkaError::kEligibleLeadersNotAvailable, "no broker with a replica is up");
   }
   if (!unclean && leader != preferred) {

@@ -18,6 +18,7 @@
 namespace quorate {
 
 namespace pb {
+class ElectLeadersResponse;
 class TellLogsRequest;
 }  // namespace pb
 
@@ -27,19 +28,25 @@ class RescueControl {
   explicit RescueControl(const ReplicationControl* replication) : replication_(*replication) {}
 
   // Elects once all replicas of a partition have told, under their present registrations. If the
-  // topic allows unclean elections, those that cannot lead now are not waited for.
+  // topic allows unclean elections, those that cannot lead now or cannot read their logs are not
+  // waited for. Among equal logs, a replica that a reassignment adds comes last.
   void OnLogs(const pb::TellLogsRequest& request, ChangeSet* changes);
+
+  // Allows one unclean election of each partition for which `accepted` has no error. Another
+  // controller does not know of it, and waits for all replicas.
+  void AllowUnclean(const pb::ElectLeadersResponse& accepted, const MetadataImage& image);
 
  private:
   struct Told {
     BrokerEpoch broker_epoch = kNoBrokerEpoch;
     LeaderEpoch leader_epoch = kNoLeaderEpoch;
-    std::pair<LeaderEpoch, Offset> end;
+    std::pair<LeaderEpoch, Offset> end;  // a negative offset: the log cannot be read
   };
   void MaybeElect(const TopicPartition& tp, const PartitionState& state, ChangeSet* changes);
 
   const ReplicationControl& replication_;
   std::map<TopicPartition, std::map<NodeId, Told>> told_;
+  std::map<TopicPartition, LeaderEpoch> unclean_in_;  // by AllowUnclean
 };
 
 }  // namespace quorate

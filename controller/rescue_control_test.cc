@@ -5,6 +5,7 @@
 #include "metadata/metadata_image.h"
 #include "metadata/partition_health.h"
 #include "metadata/testing/records.h"
+#include "proto/quorate/controller.pb.h"
 #include "proto/quorate/rescue.pb.h"
 
 namespace quorate {
@@ -40,7 +41,7 @@ class RescueControlTest : public ::testing::Test {
     request.mutable_caller()->set_broker_id(broker);
     request.mutable_caller()->set_broker_epoch(
         changes.image().FindBroker(NodeId(broker))->epoch.value());
-    auto* const log = request.add_partitions();
+    auto* const log = end < 0 ? request.add_unreadable() : request.add_partitions();
     log->set_topic_id(TestUuid(1).ToBytes());
     log->set_leader_epoch(leader_epoch);
     log->set_last_epoch(last_epoch);
@@ -84,6 +85,40 @@ TEST_F(RescueControlTest, WhatAnEarlierProcessOrAnEarlierLeaderToldDoesNotCount)
   EXPECT_TRUE(AwaitsLogs(State()));
   Tell(3, 5, 60);
   EXPECT_EQ(State().leader, NodeId(3));
+}
+
+TEST_F(RescueControlTest, AReplicaThatCannotReadItsLogCountsAsMissing) {
+  Tell(1, -1, -1);
+  Tell(2, -1, 0);
+  Tell(3, -1, 0);
+  EXPECT_TRUE(AwaitsLogs(State()));
+  AllowUnclean();
+  Tell(1, -1, -1);
+  EXPECT_EQ(State().leader, NodeId(2));
+}
+
+TEST_F(RescueControlTest, AnOperatorCanAllowOneUncleanElection) {
+  Add({testing::FenceRecord(3, 3, true)});
+  pb::ElectLeadersRequest request;
+  request.set_unclean(true);
+  request.add_topics()->set_name("t");
+  request.mutable_topics(0)->add_partitions(0);
+  pb::ElectLeadersResponse response;
+  replication.ElectAsAsked(request, &changes, &response);
+  EXPECT_EQ(response.topics(0).partitions(0).error(), 0);
+  rescue.AllowUnclean(response, changes.image());
+  Tell(1, 5, 100);
+  Tell(2, 5, 101);
+  EXPECT_EQ(State().leader, NodeId(2));
+}
+
+TEST_F(RescueControlTest, AmongEqualLogsAReplicaThatIsBeingAddedComesLast) {
+  pb::MetadataRecord record;
+  record.mutable_partition_change()->set_topic_id(TestUuid(1).ToBytes());
+  record.mutable_partition_change()->mutable_move()->add_adding(1);
+  changes.Add(record);
+  for (const int broker : {1, 2, 3}) Tell(broker, 5, 100);
+  EXPECT_EQ(State().leader, NodeId(2));
 }
 
 TEST_F(RescueControlTest, AMissingReplicaIsWaitedForUntilAPersonGivesItUp) {

@@ -76,19 +76,25 @@ std::string AdviceForFailedDirectory(NodeId broker) {
       broker.value());
 }
 
+std::string OrUncleanElection(const std::string& advice, const std::string& topic) {
+  return absl::StrFormat(
+      "%s; if its records are lost: quorate topic alter %s -c "
+      "unclean.leader.election.enable=true   # goes on with what is left",
+      advice, topic);
+}
+
 std::string AdviceFor(const PartitionTrouble& trouble, const Absent& absent) {
   if (!trouble.failed.empty()) return AdviceForFailedDirectory(trouble.failed.front());
   if (!absent.misplaced.empty()) {
-    return absl::StrFormat(
+    const std::string advice = absl::StrFormat(
         "name the directory that holds it in log.dirs of broker %s again, and restart that broker",
         Ids(absent.misplaced));
+    return trouble.health.offline ? OrUncleanElection(advice, trouble.topic) : advice;
   }
   if (trouble.health.offline) {
     const std::vector<NodeId> safe = SafeLeaders(trouble.state);
     if (!safe.empty()) return absl::StrFormat("start broker %s again", Ids(safe));
-    return absl::StrFormat(
-        "%s; if its records are lost: quorate topic alter %s -c "
-        "unclean.leader.election.enable=true   # goes on with what is left",
+    return OrUncleanElection(
         absent.down.empty() && AwaitsLogs(trouble.state) ? "wait until the logs are open"
         : absent.down.empty()
             ? absl::StrFormat("bring back the disks that broker %s had", Ids(absent.behind))
@@ -118,9 +124,10 @@ WhyFinding FindingOf(const std::vector<const PartitionTrouble*>& alike, const Ab
   if (AwaitsLogs(first.state)) {
     finding.kind = "partition-offline";
     finding.what = absl::StrFormat(
-        "nobody can read or write %s: the metadata was rescued, and not all replicas have told how "
-        "far they are",
-        which);
+        "nobody can read or write %s: %s, and not all replicas have told how far they are", which,
+        first.state.leader_epoch >= LeaderEpoch(kEpochsSkippedByRescue)
+            ? "the metadata was rescued or an unclean election has begun"
+            : "an unclean election has begun");
   } else if (first.health.offline) {
     finding.kind = "partition-offline";
     finding.what = absl::StrFormat(

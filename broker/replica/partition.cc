@@ -71,6 +71,7 @@ void Partition::OnOpened(const absl::StatusOr<Offset>& opened) {
     NoteRewritten(Offset(0));
   }
   if (seat_.retired()) return;
+  if (role_ != Role::kOffline) offline_why_ = opened.status();
   if (absl::IsResourceExhausted(opened.status())) {
     LOG(WARNING) << name_.DirectoryName() << ": cannot be opened now: " << opened.status();
     env_->loop->RunAfter(LogSeat::kSpaceRepeat, [weak = weak_from_this()] {

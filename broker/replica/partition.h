@@ -195,6 +195,10 @@ class Partition final : public LogManager::Source,
   bool is_away() const { return role_ == Role::kOffline && absl::IsNotFound(offline_why_); }
   // Counts a fetch that was answered with `result`.
   void CountRead(const FetchSpec& spec, const FetchPartitionResult& result);
+  // Whether the log is offline, or the last try to open it lacked space or file descriptors.
+  bool is_unreadable() const {
+    return role_ == Role::kOffline || absl::IsResourceExhausted(offline_why_);
+  }
   // Whether a damaged log was set aside since the start.
   bool fetched_anew() const { return fetched_anew_; }
   NodeId leader() const { return state_.leader; }
@@ -317,7 +321,7 @@ class Partition final : public LogManager::Source,
   Role role_ = Role::kOpening;
   PartitionState state_;                      // of the image
   LeaderEpoch taken_epoch_ = kNoLeaderEpoch;  // leader epoch of the role taken
-  absl::Status offline_why_;
+  absl::Status offline_why_;                  // or why the last try to open the log failed
   ReplicaDamage damage_;
   SpaceShortage shortage_;
   ReplicaPlace place_;
