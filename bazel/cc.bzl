@@ -26,6 +26,12 @@ def cc_library(name, srcs = [], deps = [], profile = "hot", **kwargs):
 def cc_binary(name, srcs, deps = [], profile = "hot", **kwargs):
     _compile(_cc_binary, name, srcs, deps, profile, **kwargs)
 
+def _matching(patterns, generated, exclude):
+    """Returns the source files that match `patterns`, and the generated files that they name."""
+    globs = [pattern for pattern in patterns if pattern not in generated]
+    sources = native.glob(globs, exclude = exclude, allow_empty = False) if globs else []
+    return sources + [path for path in generated if path in patterns]
+
 def cc_layer(
         name,
         deps = [],
@@ -46,7 +52,8 @@ def cc_layer(
       name: the folder's name.
       deps: dependencies of the library.
       exclude: patterns of files that another target compiles.
-      other_profiles: for each further profile, patterns of the source files that use it.
+      other_profiles: for each further profile, patterns of the source files that use it, or names
+        from `generated`.
       generated: generated files; those in testing/ belong to `testing`.
       test_support: patterns of further files that belong to `testing`.
       test_support_deps: further dependencies of `testing`.
@@ -57,12 +64,12 @@ def cc_layer(
     tests = native.glob(_TESTS, exclude = exclude)
     support = native.glob(_TEST_SUPPORT + test_support, exclude = _TESTS + exclude)
     parts = {
-        profile: native.glob(patterns, exclude = tests + support, allow_empty = False)
+        profile: _matching(patterns, generated, tests + support)
         for profile, patterns in other_profiles.items()
     }
     elsewhere = tests + support + exclude + [path for srcs in parts.values() for path in srcs]
     files = native.glob(["**/*.cc", "**/*.h"], exclude = elsewhere)
-    files += [path for path in generated if not path.startswith("testing/")]
+    files += [path for path in generated if not path.startswith("testing/") and path not in elsewhere]
     support += [path for path in generated if path.startswith("testing/")]
     hdrs = [path for path in files if not path.endswith(".cc")]
     for profile, srcs in parts.items():
@@ -71,6 +78,7 @@ def cc_layer(
             name = profile,
             srcs = srcs,
             hdrs = hdrs,
+            files_per_unit = kwargs.get("files_per_unit", _FILES_PER_UNIT),
             profile = profile,
             alwayslink = True,
             deps = deps,

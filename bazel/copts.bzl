@@ -29,6 +29,22 @@ _WARNINGS = [
 # Cleanup code for exceptions takes a sixth of the compiler's time, and the product throws none.
 _PRODUCT = _WARNINGS + ["-fno-exceptions"]
 
+# -O2 without the passes that cost the most time and gain the least.
+_OPTIMISED = [
+    "-fno-code-hoisting",
+    "-fno-devirtualize-speculatively",
+    "-fno-gcse",
+    "-fno-ipa-cp",
+    "-fno-ipa-icf",
+    "-fno-ipa-modref",
+    "-fno-ipa-vrp",
+    "-fno-rerun-cse-after-loop",
+    "-fno-schedule-insns2",
+    "-fno-tree-pre",
+    "-fno-tree-tail-merge",
+    "-fno-tree-vrp",
+]
+
 # -O1 without the passes that cost the most time and gain the least.
 _QUICKLY = [
     "-O1",
@@ -46,8 +62,9 @@ _QUICKLY = [
 # The compiler options of each profile; headers/BUILD.bazel has the header that goes with them.
 PROFILES = {
     "core": _PRODUCT,
-    "hot": _PRODUCT,
+    "hot": _PRODUCT + _OPTIMISED,
     "cold": _PRODUCT + _QUICKLY,
+    "cold_core": _PRODUCT + _QUICKLY,
     "exceptions": _WARNINGS,
     "catching": _WARNINGS + _QUICKLY,
     # Tests are not worth optimising: what they test is. Fortify needs -O.
