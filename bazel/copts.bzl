@@ -29,7 +29,7 @@ _WARNINGS = [
 # Cleanup code for exceptions takes a sixth of the compiler's time, and the product throws none.
 _PRODUCT = _WARNINGS + ["-fno-exceptions"]
 
-# -O2 without the passes that cost the most time and gain the least.
+# -O2 without passes that take compile time and save a produce or a fetch no instructions.
 _OPTIMISED = [
     "-fno-code-hoisting",
     "-fno-devirtualize-speculatively",
