@@ -121,7 +121,9 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
   replica_env.on_space_needed = [this] {
     if (lifecycle_ != nullptr) lifecycle_->AskForSpace();
   };
-  replica_env.on_open_transactions = [this](const TopicPartition& id) { hanging_->Watch(id); };
+  replica_env.on_open_transactions = [this](const TopicPartition& id) {
+    hanging_->OnLeadership(id);
+  };
   replicas_ = std::make_unique<ReplicaManager>(replica_env, options_.replicas);
   log_teller_ = std::make_unique<LogTeller>(
       LogTeller::Env{env_.loop, channel_.get(), replicas_.get(), Caller()});
@@ -194,7 +196,8 @@ void Broker::MakeTransactions() {
       Millis(options_.transactions.max_timeout_ms) + kHangingMargin);
   gate_ = std::make_unique<TransactionGate>(TransactionGate::Env{
       env_.loop, &images_, replicas_.get(), &links_.questions, transactions_.get(), config_.node_id,
-      [this](const TopicPartition& id) { hanging_->Watch(id); }, env_.bugs.transactions});
+      [this](const TopicPartition& id) { hanging_->Watch(id); }, env_.bugs.transactions,
+      [this](const TopicPartition& id, ProducerId producer) { hanging_->Abort(id, producer); }});
 }
 
 Broker::~Broker() { guard_.Close(); }

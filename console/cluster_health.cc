@@ -94,8 +94,12 @@ void ClusterHealth::Follow(ImagePtr image, const MetadataDelta& delta, MonoTime 
     }
     const int32_t min_isr = min_isr_.at(id.topic_id);
     const PartitionState* const before = image_->FindPartition(id);
-    const PartitionState& after = *topic.FindPartition(id.partition);
     if (before != nullptr) Count(*before, min_isr, -1);
+    if (topic.FindPartition(id.partition) == nullptr) {
+      troubled_.erase(id);
+      continue;
+    }
+    const PartitionState& after = *topic.FindPartition(id.partition);
     Count(after, min_isr, 1);
     Judge(id, after, now);
     const bool is_new_leader = before == nullptr || before->leader_epoch != after.leader_epoch;

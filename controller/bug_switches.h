@@ -24,6 +24,14 @@ struct ControllerBugSwitches {
   bool keep_cancelled_replicas = false;
   // E13: a rescue leaves the epochs of partitions as its copy has them.
   bool reuse_epochs_after_rescue = false;
+  // R1: an unclean election takes the first replica that is up, without comparing logs.
+  bool elect_without_logs = false;
+  // R3: a block of producer ids follows the one before, also after a restore.
+  bool reuse_producer_ids = false;
+  // R4: a second rescue keeps the result of the first, although it is given a newer copy.
+  bool keep_first_rescue = false;
+  // R5: a replica stays ineligible when its right disk is back.
+  bool distrust_for_good = false;
   // E9: the stored image's index is written before the image itself, and its hash is not compared.
   bool store_index_before_image = false;
   // O1: a topic may have the name of the metadata log.

@@ -55,15 +55,16 @@ bool TellsOfDirectories(const pb::RegisterBrokerRequest& request) {
          request.directory_states_size() > 0;
 }
 
-// The directory held something newer when the last process served from it: somebody has put an old
-// copy in its place.
-bool IsOldCopy(const BrokerImage& old, const std::string& id, const std::string& noted_by) {
+// The processes of which the directory must have a note, unless somebody has put an old copy in its
+// place. Empty: any will do.
+std::vector<Uuid> ExpectedNotes(const BrokerImage& old, const Uuid& id) {
   for (size_t i = 0; i < old.log_directories.size() && i < old.noted_by.size(); ++i) {
-    if (old.log_directories[i].ToBytes() != id || old.noted_by[i].is_zero()) continue;
+    if (old.log_directories[i] != id || old.noted_by[i].is_zero()) continue;
+    if (old.noted_by[i] == old.incarnation) return {old.incarnation};
     // The last process may have left its note and died before it could say so.
-    return noted_by != old.noted_by[i].ToBytes() && noted_by != old.incarnation.ToBytes();
+    return {old.noted_by[i], old.incarnation};
   }
-  return false;
+  return {};
 }
 
 // How the replicas of a broker that registers anew stand. `by_directory`: the request tells how
@@ -77,13 +78,20 @@ ReplicationControl::Disks DisksOf(const BrokerImage& old, const pb::RegisterBrok
   ReplicationControl::Disks disks{
       .unknown = by_directory || nothing_lost ? Leaving::kFenced : Leaving::kUnclean, .known = {}};
   for (int i = 0; by_directory && i < request.log_directory_ids_size(); ++i) {
-    const std::string& id = request.log_directory_ids(i);
+    const Uuid id = Uuid::FromBytes(request.log_directory_ids(i));
     const auto& state = request.directory_states(i);
-    Leaving& leaving = disks.known[Uuid::FromBytes(id)];
-    leaving = nothing_lost                           ? Leaving::kFenced
-              : IsOldCopy(old, id, state.noted_by()) ? Leaving::kDiskChanged
-              : state.clean()                        ? Leaving::kFenced
-                                                     : Leaving::kUnclean;
+    const Uuid noted_by =
+        state.noted_by().size() == 16 ? Uuid::FromBytes(state.noted_by()) : Uuid();
+    disks.found[id] = {noted_by, state.clean()};
+    const std::vector<Uuid> expected = ExpectedNotes(old, id);
+    const bool is_old_copy =
+        !nothing_lost && !expected.empty() && std::ranges::count(expected, noted_by) == 0;
+    if (is_old_copy) disks.expected[id] = expected;
+    Leaving& leaving = disks.known[id];
+    leaving = nothing_lost    ? Leaving::kFenced
+              : is_old_copy   ? Leaving::kDiskChanged
+              : state.clean() ? Leaving::kFenced
+                              : Leaving::kUnclean;
     disks.unknown = std::max(disks.unknown, leaving);
   }
   if (!HasDirectoriesOf(old, request)) disks.unknown = Leaving::kDiskChanged;
@@ -186,6 +194,11 @@ absl::StatusOr<BrokerEpoch> ClusterControl::Register(const pb::RegisterBrokerReq
   const NodeId id(request.caller().broker_id());
   const bool by_directory = KnowsDirectories(changes->image()) && TellsOfDirectories(request);
   ReplicationControl::Disks disks{.unknown = ReplicationControl::Leaving::kUnclean, .known = {}};
+  // Only behind the registration, from which on the wrong disk counts as an old copy.
+  const auto reinstate = [&] {
+    replication_.Reinstate(id, disks, changes);
+    DeletedTopicsControl::Reinstate(id, disks, changes);
+  };
   if (const BrokerImage* found = changes->image().FindBroker(id)) {
     const BrokerImage old = *found;
     if (alive && old.incarnation.ToBytes() != request.incarnation_id()) {
@@ -196,7 +209,11 @@ absl::StatusOr<BrokerEpoch> ClusterControl::Register(const pb::RegisterBrokerReq
                                                 : ", at " + old.listeners.front().host + ":" +
                                                       std::to_string(old.listeners.front().port)));
     }
-    if (IsRepeated(old, request)) return old.epoch;
+    disks = DisksOf(old, request, by_directory);
+    if (IsRepeated(old, request)) {
+      reinstate();
+      return old.epoch;
+    }
     // Else what an earlier process said of its disks, in a call that comes late, would make the
     // disks of the last one look like old copies.
     if (request.has_applied_index() && old.incarnation.ToBytes() != request.incarnation_id() &&
@@ -207,7 +224,6 @@ absl::StatusOr<BrokerEpoch> ClusterControl::Register(const pb::RegisterBrokerReq
                           "registered at %d",
                           request.applied_index(), id.value(), old.epoch.value()));
     }
-    disks = DisksOf(old, request, by_directory);
     if (!old.fenced) SetFenced(old, true, changes);
   }
   // The registration comes last: a controller that fails half way leaves the old one in place, and
@@ -217,6 +233,7 @@ absl::StatusOr<BrokerEpoch> ClusterControl::Register(const pb::RegisterBrokerReq
   const BrokerEpoch epoch(changes->next_index().value());
   changes->Add(RegistrationRecord(request, epoch, by_directory));
   changes->EndUnit();
+  reinstate();
   return epoch;
 }
 

@@ -61,7 +61,8 @@ ControllerService::Outcome ControllerService::AlterPartition(
     return static_cast<int>(
         std::count_if(request.partitions().begin(), request.partitions().end(), is));
   };
-  const int damaged = count([](const auto& partition) { return partition.damaged(); });
+  const int damaged =
+      count([](const auto& partition) { return partition.damaged() || partition.unreadable(); });
   const int full = count([](const auto& partition) { return partition.disk_full(); });
   std::string reason =
       absl::StrFormat("leader %d changed the in-sync replicas of %s", request.caller().broker_id(),
@@ -83,7 +84,7 @@ ControllerService::Outcome ControllerService::AllocateProducerIds(
   const int32_t count =
       BUGGIFY("controller.producer_id_block_1", 0.9) ? 1 : c_.config_.producer_id_block;
   ProducerId first = changes->image().next_producer_id();
-  if (!c_.config_.bugs.answer_producer_ids_before_commit) {
+  if (!c_.config_.bugs.answer_producer_ids_before_commit && !c_.config_.bugs.reuse_producer_ids) {
     first = FirstFreeProducerId(first, c_.clock_->WallNow(), c_.random_);
   }
   c_.cluster_.AllocateProducerIds(request.caller(), first, count, changes);

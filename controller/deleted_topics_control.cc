@@ -14,6 +14,7 @@
 #include "metadata/entry_records.h"
 #include "metadata/internal_topics.h"
 #include "metadata/partition_health.h"
+#include "metadata/partition_recovery.h"
 #include "metadata/topic_config.h"
 #include "proto/kafka/status_to_error.h"
 #include "proto/quorate/controller.pb.h"
@@ -37,7 +38,7 @@ ReplicaList ListOf(const google::protobuf::RepeatedField<int32_t>& ids) {
 Partition Outline(const PartitionState& state) {
   ReplicaList whole = state.isr;
   whole.insert(whole.end(), state.elr.begin(), state.elr.end());
-  ReplicaList replicas = AwaitsLogs(state) ? state.replicas : state.Original();
+  ReplicaList replicas = whole.empty() ? state.replicas : state.Original();
   if (InOrderOf(replicas, whole).empty())
     replicas.insert(replicas.end(), whole.begin(), whole.end());
   Partition out;
@@ -46,15 +47,18 @@ Partition Outline(const PartitionState& state) {
   if (AwaitsLogs(state)) out.add_whole(kNoNode.value());
   out.set_leader_epoch(state.leader_epoch.value());
   out.set_partition_epoch(state.partition_epoch.value());
+  if (state.recovery != PartitionRecovery())
+    *out.mutable_recovery() = RecoveryToProto(state.recovery);
   if (state.directories.empty()) return out;
   for (const NodeId id : replicas) out.add_directories(state.DirectoryOf(id).ToBytes());
   return out;
 }
 
-// Replicas and their directories; nothing else.
+// Replicas, their directories and their exclusions; nothing else.
 PartitionState PlacesOf(const Partition& partition) {
   PartitionState state;
   state.replicas = ListOf(partition.replicas());
+  state.recovery = RecoveryFromProto(partition.recovery());
   for (const std::string& id : partition.directories()) {
     state.directories.push_back(id.size() == 16 ? Uuid::FromBytes(id) : Uuid());
   }
@@ -248,11 +252,6 @@ absl::Status DeletedTopicsControl::RestoreOne(const pb::DeletedTopicRecord& topi
   const MetadataImage image = changes->image();
   for (int32_t i = 0; i < topic.partitions_size(); ++i) {
     const Partition& kept = topic.partitions(i);
-    if (kept.whole().empty()) {
-      return KafkaStatus(
-          KafkaError::kEligibleLeadersNotAvailable,
-          absl::StrFormat("no replica of partition %d has all of its records any more", i));
-    }
     PartitionState old = PlacesOf(kept);
     const CanLead can_lead = CanLeadIn(image, old);
     old.leader_recovering = AwaitedLogs(kept);
@@ -267,6 +266,8 @@ absl::Status DeletedTopicsControl::RestoreOne(const pb::DeletedTopicRecord& topi
     // Whoever remembers the epochs before the deletion, or those of the newer topic, knows that
     // these are newer.
     next.leader_epoch = last + 1;
+    if (next.recovery.unclean_epoch != old.recovery.unclean_epoch)
+      next.recovery.unclean_epoch = next.leader_epoch;
     next.partition_epoch = old.partition_epoch + 1;
     changes->Add(RecordOf(Uuid::FromBytes(topic.topic_id()), PartitionIndex(i), next));
   }
@@ -298,9 +299,32 @@ void DeletedTopicsControl::LoseReplica(NodeId broker, const ReplicationControl::
       if (!all && (whole.size() == 1 || kept.contains({id, PartitionIndex(i)}))) continue;
       FillReplicas(Without(whole, broker), partition.mutable_whole());
       changed = true;
+      if (!partition.whole().empty()) continue;
+      PartitionState state = PlacesOf(partition);
+      for (const ReplicaExclusion& exclusion : disks.ExclusionsFor(broker, state)) {
+        state.recovery.exclusions.push_back(exclusion);
+        *partition.mutable_recovery() = RecoveryToProto(state.recovery);
+      }
     }
     if (!changed) continue;
     changes->EndUnit();
+    Put(std::move(topic), changes);
+    changes->EndUnit();
+  }
+}
+
+void DeletedTopicsControl::Reinstate(NodeId broker, const ReplicationControl::Disks& disks,
+                                     ChangeSet* changes) {
+  for (pb::DeletedTopicRecord& topic : DeletedTopics(changes->image())) {
+    bool changed = false;
+    for (Partition& partition : *topic.mutable_partitions()) {
+      if (!partition.whole().empty() || disks.RightDiskOf(broker, PlacesOf(partition)) == nullptr)
+        continue;
+      partition.add_whole(broker.value());
+      partition.mutable_recovery()->clear_exclusions();
+      changed = true;
+    }
+    if (!changed) continue;
     Put(std::move(topic), changes);
     changes->EndUnit();
   }

@@ -50,7 +50,8 @@ class DeletedTopicsControl {
 
   // Fills one response entry per topic, in the request's order; each succeeds or fails by itself.
   // If a newer topic has the name, it is deleted in the same unit, so that one topic has the name
-  // at any time; the newer topic is kept under another name, closed.
+  // at any time; the newer topic is kept under another name, closed. A partition without a complete
+  // replica is restored without a leader.
   void Restore(const pb::RestoreTopicsRequest& request, ChangeSet* changes,
                pb::RestoreTopicsResponse* response) const;
 
@@ -58,6 +59,8 @@ class DeletedTopicsControl {
   // records, except those in `kept`; after the change of a directory they lack all records of it.
   static void LoseReplica(NodeId broker, const ReplicationControl::Disks& disks,
                           const std::set<TopicPartition>& kept, ChangeSet* changes);
+  // Undoes that for a partition's last complete replica, if its right disk is among `disks`.
+  static void Reinstate(NodeId broker, const ReplicationControl::Disks& disks, ChangeSet* changes);
 
   // Forgets the deleted topics whose time is over, so that brokers remove their records, and the
   // markers that are owed to topics that cannot come back.

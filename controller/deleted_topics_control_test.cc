@@ -283,8 +283,8 @@ TEST_F(DeletedTopicsTest, TheLastReplicaIsCountedOnUnlessItsDiskIsNew) {
   pb::RegisterBrokerRequest request = h.Registration(replica, 12);
   request.set_log_directory_ids(0, std::string(16, 'n'));
   EXPECT_EQ(h.Do<pb::RegisterBrokerResponse>("RegisterBroker", request).header().error(), 0);
-  EXPECT_EQ(Restore("a"), Code(KafkaError::kEligibleLeadersNotAvailable));
-  EXPECT_EQ(h.controller->committed().FindTopicByName("a"), nullptr) << "nothing came back";
+  EXPECT_EQ(Restore("a"), 0);
+  EXPECT_TRUE(h.Partition("a", 0).isr.empty() && h.Partition("a", 0).elr.empty());
 }
 
 TEST_F(DeletedTopicsTest, WithoutItsReplicasItWaitsForOneOfThem) {

@@ -332,5 +332,36 @@ TEST_F(DirectoriesTest, ALeaderThatChangesItsDiskGetsANewEpochAndAFollowerCauses
   }
 }
 
+TEST_F(DirectoriesTest, TheRightDiskLeadsAgainAfterWrongOnes) {
+  Start(1, 1, {{1, 0}});
+  h.CreateTopic("a", 1, 1);
+  for (const auto& [process, noted_by] : {std::pair(2, 0), {3, 2}, {4, 0}}) {
+    h.Kill(1);
+    Start(1, process, {{1, noted_by}});
+    EXPECT_EQ(h.Partition("a", 0).leader, kNoNode) << process;
+  }
+  h.CreateTopic("on-the-wrong-disk", 1, 1);
+  h.Kill(1);
+  Start(1, 5, {{1, 1, false}});
+  EXPECT_EQ(h.Partition("a", 0).leader, NodeId(1));
+  EXPECT_EQ(h.Partition("a", 0).recovery, PartitionRecovery());
+  EXPECT_EQ(h.Partition("on-the-wrong-disk", 0).leader, kNoNode);
+}
+
+TEST_F(DirectoriesTest, TheRightDiskIsOutdatedOnceAnotherReplicaHasLed) {
+  Start(1, 1, {{1, 0}});
+  Start(2, 2, {{2, 0}});
+  h.CreateTopic("a", 1, 2, {{"min.insync.replicas", "2"}});
+  h.Kill(1);
+  h.Kill(2);
+  Start(1, 3, {{1, 0}});
+  Start(2, 4, {{2, 2}});
+  ASSERT_EQ(h.AlterIsr("a", 0, {1, 2}), 0);
+  h.Kill(1);
+  h.Kill(2);
+  Start(1, 5, {{1, 1}});
+  EXPECT_EQ(h.Partition("a", 0).leader, kNoNode);
+}
+
 }  // namespace
 }  // namespace quorate

@@ -6,6 +6,7 @@
 
 #include "metadata/entry_records.h"
 #include "metadata/partition_health.h"
+#include "metadata/partition_recovery.h"
 #include "proto/quorate/metadata.pb.h"
 
 namespace quorate {
@@ -127,7 +128,8 @@ ReplicaList InOrderOf(const ReplicaList& replicas, const ReplicaList& of) {
 CanLead CanLeadIn(const MetadataImage& image, const PartitionState& partition) {
   return [&image, &partition](NodeId id) {
     const BrokerImage* broker = image.FindBroker(id);
-    return broker != nullptr && broker->IsActive() && broker->HasDirectoryOf(partition);
+    return broker != nullptr && broker->IsActive() && broker->HasDirectoryOf(partition) &&
+           !IsUnreadableOn(*broker, partition);
   };
 }
 
@@ -144,6 +146,18 @@ PartitionState Placed(PartitionState partition, const PartitionChange& change) {
   if (const auto& place = change.place) {
     SetReplicas(partition.replicas, {{place->broker, place->directory}}, &partition);
   }
+  std::vector<ReplicaExclusion>& exclusions = partition.recovery.exclusions;
+  // There is a leader that works, from which unreadable logs are copied again.
+  if (change.recovered) exclusions.clear();
+  for (const ReplicaExclusion& exclusion : change.excluded) {
+    partition.isr = Without(partition.isr, exclusion.broker);
+    if (std::ranges::count(exclusions, exclusion) > 0) continue;
+    std::erase_if(exclusions, [&exclusion](const ReplicaExclusion& one) {  // of earlier processes
+      return one.broker == exclusion.broker && one.reason == exclusion.reason &&
+             one.reason == ReplicaExclusion::Reason::kUnreadable;
+    });
+    exclusions.push_back(exclusion);
+  }
   return partition;
 }
 
@@ -152,7 +166,9 @@ PartitionState Next(const PartitionState& old, const PartitionChange& change,
   PartitionState next = Placed(old, change);
   next.isr = Without(InOrderOf(next.replicas, change.isr), change.lost);
   if (change.recovered) next.leader_recovering = false;
-  SettleElr(InSyncOrEligible(old), change.lost, rules, &next);
+  ReplicaList complete = InSyncOrEligible(old);
+  complete.insert(complete.end(), change.reinstated.begin(), change.reinstated.end());
+  SettleElr(complete, change.lost, rules, &next);
   if (change.lost_all) {
     // An unclean election shall find a replica that has records before one whose disk is new.
     ReplicaList others = Without(next.last_known_elr, change.lost);
@@ -173,6 +189,11 @@ PartitionState Next(const PartitionState& old, const PartitionChange& change,
       !Without(old.replicas, next.replicas).empty()) {
     ++next.leader_epoch;
   }
+  if (next.leader != kNoNode && !Contains(Without(complete, change.lost), next.leader) &&
+      (next.leader_recovering || AwaitsLogs(old))) {
+    next.recovery.unclean_epoch = next.leader_epoch;
+  }
+  DropObsoleteExclusions(&next);
   if (!(next == old)) ++next.partition_epoch;
   return next;
 }
@@ -189,6 +210,7 @@ std::optional<pb::MetadataRecord> ChangeRecord(const TopicPartition& tp, const P
     FillReplicas(next.replicas, out->mutable_replicas()->mutable_values());
   }
   if (next.move != old.move) FillMove(next.move, out->mutable_move());
+  if (next.recovery != old.recovery) *out->mutable_recovery() = RecoveryToProto(next.recovery);
   if (next.isr != old.isr) FillReplicas(next.isr, out->mutable_isr()->mutable_values());
   if (next.elr != old.elr) FillReplicas(next.elr, out->mutable_elr()->mutable_values());
   if (next.last_known_elr != old.last_known_elr) {

@@ -24,6 +24,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <vector>
 
 #include "metadata/metadata_image.h"
 
@@ -44,7 +45,7 @@ struct ElectionRules {
 };
 
 // True if this replica may lead and be in an ISR: its broker is registered, not fenced, not
-// shutting down, and has the replica's log directory.
+// shutting down, has the replica's log directory, and has not reported the log as unreadable.
 using CanLead = std::function<bool(NodeId)>;
 // The rule in `image` for the replicas of `partition`. Both outlive the result.
 CanLead CanLeadIn(const MetadataImage& image, const PartitionState& partition);
@@ -71,9 +72,11 @@ struct PartitionChange {
     int64_t bytes_per_second = 0;
   };
   std::optional<Target> target = std::nullopt;
+  std::vector<ReplicaExclusion> excluded = {};  // these leave the ISR
+  ReplicaList reinstated = {};                  // eligible again: their right disks are back
 };
 
-// `partition` with the replicas and directories of `change`; nothing else is changed.
+// `partition` with the replicas, directories and exclusions of `change`; nothing else is changed.
 PartitionState Placed(PartitionState partition, const PartitionChange& change);
 
 // The partition after `change`. The leader stays if it can. If not, the first replica leads that

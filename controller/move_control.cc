@@ -14,6 +14,7 @@
 #include "metadata/deleted_topics.h"
 #include "metadata/disks.h"
 #include "metadata/drains.h"
+#include "metadata/partition_health.h"
 #include "proto/kafka/status_to_error.h"
 #include "proto/quorate/controller.pb.h"
 
@@ -66,7 +67,8 @@ const ReplicaList& BestOf(const PartitionState& partition) {
 // Whether a partition of a deleted topic could lack records without the replica on `broker`.
 bool IsNeededToRestore(const MetadataImage& image,
                        const pb::DeletedTopicRecord::Partition& partition, NodeId broker) {
-  if (AwaitedLogs(partition)) return std::ranges::count(partition.replicas(), broker.value()) > 0;
+  if (AwaitedLogs(partition) || partition.whole().empty())
+    return std::ranges::count(partition.replicas(), broker.value()) > 0;
   const auto is_substitute = [&](int32_t id) {
     return id != broker.value() && image.FindBroker(NodeId(id)) != nullptr;
   };
@@ -87,7 +89,13 @@ absl::Status SetDrained(NodeId broker, bool drained, const QuorumStatus& quorum,
 }  // namespace
 
 void MoveControl::Move(const pb::MovePartitionsRequest& request, ChangeSet* changes,
-                       pb::MovePartitionsResponse* response) const {
+                       pb::MovePartitionsResponse* response) {
+  if (std::ssize(reassigned_at_) > 2 * static_cast<int64_t>(changes->image().partition_count())) {
+    std::erase_if(reassigned_at_, [changes](const auto& one) {
+      return changes->image().FindPartition(one.first) == nullptr;
+    });
+  }
+  std::map<TopicPartition, LogIndex> changed;  // A request may name a partition twice.
   DirectoryChoice choice(&lookup_);
   for (const auto& topic : request.topics()) {
     auto* const answered = response->add_topics();
@@ -97,11 +105,25 @@ void MoveControl::Move(const pb::MovePartitionsRequest& request, ChangeSet* chan
     for (const auto& asked : topic.partitions()) {
       auto* const out = answered->add_partitions();
       out->set_partition(asked.partition());
-      const absl::Status status =
-          MoveOne({id, PartitionIndex(asked.partition())}, request, asked, &choice, changes);
-      ReportError(status, out);
+      const TopicPartition tp{id, PartitionIndex(asked.partition())};
+      const LogIndex before = changes->next_index();
+      ReportError(MoveOne(tp, request, asked, &choice, changes), out);
+      if (changes->next_index() > before) changed[tp] = changes->next_index();
     }
   }
+  for (const auto& [tp, index] : changed) reassigned_at_[tp] = index;
+}
+
+void MoveControl::Activate(LogIndex index) {
+  active_since_ = index;
+  reassigned_at_.clear();
+}
+
+bool MoveControl::IsLate(const TopicPartition& tp, const pb::MovePartitionsRequest& request) const {
+  const auto last = reassigned_at_.find(tp);
+  return request.has_log_index() &&
+         LogIndex(request.log_index()) <
+             (last == reassigned_at_.end() ? active_since_ : last->second);
 }
 
 absl::Status MoveControl::MoveOne(const TopicPartition& tp,
@@ -110,6 +132,15 @@ absl::Status MoveControl::MoveOne(const TopicPartition& tp,
                                   DirectoryChoice* choice, ChangeSet* changes) const {
   const PartitionState* const old = changes->image().FindPartition(tp);
   if (old == nullptr) return KafkaStatus(KafkaError::kUnknownTopicOrPartition);
+  if (IsLate(tp, request)) {
+    const bool is_done = asked.has_target()
+                             ? std::ranges::equal(asked.target().values(), NumbersOf(old->Target()))
+                             : old->move.empty();
+    if (is_done) return absl::OkStatus();
+    return KafkaStatus(KafkaError::kRequestTimedOut,
+                       "the reassignment or the active controller changed while this request was "
+                       "on its way: send it again if it still applies");
+  }
   PartitionChange::Target target;
   target.bytes_per_second = std::max<int64_t>(request.bytes_per_second(), 0);
   if (!asked.has_target()) {
@@ -134,8 +165,14 @@ absl::Status MoveControl::Begin(const TopicPartition& tp, PartitionChange::Targe
   if (target.replicas != old.replicas) Q_RETURN_IF_ERROR(CheckKnowsMoves(image));
   const ReplicaList dropped = Without(old.move.adding, target.replicas);
   const ReplicaList& best = BestOf(old);
-  if (!best.empty() && Without(best, dropped).empty() &&
-      !replication_.RulesFor(image, image.FindTopic(tp.topic_id)->name).unclean) {
+  const bool unclean = replication_.RulesFor(image, image.FindTopic(tp.topic_id)->name).unclean;
+  if (!dropped.empty() && AwaitsLogs(old) && !unclean) {
+    return Invalid(
+        absl::StrFormat("broker %d would leave, and may have the only complete log: start it, or "
+                        "allow an unclean election",
+                        dropped.front().value()));
+  }
+  if (!best.empty() && Without(best, dropped).empty() && !unclean) {
     return Invalid(absl::StrFormat(
         "broker %d would leave, and none that stays has all records: wait until one is in sync",
         best.front().value()));
@@ -160,7 +197,7 @@ absl::Status MoveControl::CheckRemoval(const MetadataImage& image, NodeId id) co
       if (!IsNeededToRestore(image, partition, id)) continue;
       return refuse(absl::StrFormat(
           "%s the only whole copy of the deleted topic %s: restore that, or wait until it is gone",
-          AwaitedLogs(partition) ? "may have" : "has", topic.name()));
+          AwaitedLogs(partition) || partition.whole().empty() ? "may have" : "has", topic.name()));
     }
   }
   if (const BrokerImage* const broker = image.FindBroker(id); broker && broker->IsActive()) {

@@ -1,8 +1,7 @@
 // controller/move_control.h
 //
 // MoveControl begins and cancels moves of partitions, and drains and removes brokers. A move is a
-// part of its partition's state, and ends by itself (election.h): no controller has to remember
-// anything.
+// part of its partition's state, and ends by itself (election.h).
 //
 // Thread-compatible: owned by the controller loop. Source: KIP-455.
 #pragma once
@@ -39,9 +38,11 @@ class MoveControl {
   // of a target may be down. ERRORS there: UNKNOWN_TOPIC_OR_PARTITION, NO_REASSIGNMENT_IN_PROGRESS,
   // INVALID_REPLICATION_FACTOR; INVALID_REPLICA_ASSIGNMENT, also if only replicas that would leave
   // at once have all records, unless the topic allows unclean elections; UNSUPPORTED_VERSION until
-  // an upgrade is finished.
+  // an upgrade is finished; REQUEST_TIMED_OUT if a later request may have overtaken this one.
   void Move(const pb::MovePartitionsRequest& request, ChangeSet* changes,
-            pb::MovePartitionsResponse* response) const;
+            pb::MovePartitionsResponse* response);
+  // This controller becomes active, with the metadata log ending at `index`.
+  void Activate(LogIndex index);
 
   // ERRORS: RESOURCE_NOT_FOUND for an unknown broker (BROKER_ID_NOT_REGISTERED would be about the
   // caller), UNSUPPORTED_VERSION as above, INVALID_REQUEST; for a removal POLICY_VIOLATION, with
@@ -57,6 +58,8 @@ class MoveControl {
   absl::Status MoveOne(const TopicPartition& tp, const pb::MovePartitionsRequest& request,
                        const pb::MovePartitionsRequest_Partition& asked, DirectoryChoice* choice,
                        ChangeSet* changes) const;
+  // True if the partition's reassignment may have changed since `request` was made.
+  bool IsLate(const TopicPartition& tp, const pb::MovePartitionsRequest& request) const;
   absl::Status Begin(const TopicPartition& tp, PartitionChange::Target target,
                      DirectoryChoice* choice, ChangeSet* changes) const;
   absl::Status CheckRemoval(const MetadataImage& image, NodeId broker) const;
@@ -66,6 +69,8 @@ class MoveControl {
   const ClusterControl& cluster_;
   const PartitionLookup& lookup_;
   std::map<NodeId, size_t> planned_for_;  // replicas of each broker when no plan was found
+  LogIndex active_since_{0};
+  std::map<TopicPartition, LogIndex> reassigned_at_;  // the log's end after the last request
 };
 
 }  // namespace quorate

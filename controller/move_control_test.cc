@@ -86,6 +86,19 @@ class MoveControlTest : public ::testing::Test {
   pb::MovePartitionsRequest request;
 };
 
+TEST_F(MoveControlTest, ALateRequestDoesNotReplaceANewerOne) {
+  request.set_log_index(h.controller->committed().index().value());
+  EXPECT_EQ(Move({{5, 2, 3}}), KafkaError::kNone);
+  EXPECT_EQ(Move({{5, 2, 3}}), KafkaError::kNone) << "a retry";
+  EXPECT_EQ(Move({{4, 2, 3}}), KafkaError::kRequestTimedOut);
+  EXPECT_EQ(Move(std::nullopt), KafkaError::kRequestTimedOut);
+  h.quorum.Lead();
+  EXPECT_EQ(Move({{4, 2, 3}}), KafkaError::kRequestTimedOut) << "in the next term";
+  EXPECT_EQ(State().Target(), Replicas({5, 2, 3}));
+  request.set_log_index(h.controller->committed().index().value());
+  EXPECT_EQ(Move({{4, 2, 3}}), KafkaError::kNone);
+}
+
 TEST_F(MoveControlTest, TheTargetComesFirstAndThenThoseThatLeave) {
   request.set_bytes_per_second(1000);
   ASSERT_EQ(Move({{4, 2, 3}}), KafkaError::kNone);

@@ -119,6 +119,7 @@ void QuorumController::OnBecomeActive(Term term) {
   writes_.Activate(term);
   time_.Begin();
   upgrade_.Begin();
+  moves_.Activate(committed().index());
   for (const auto& [id, broker] : committed().brokers()) {
     if (broker.fenced) continue;
     const bool suspect = id == predecessor_;

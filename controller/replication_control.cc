@@ -74,6 +74,33 @@ absl::StatusOr<const PartitionState*> ProposedNow(
   return state;
 }
 
+// True if a replica other than that on `broker` can lead without an unclean election.
+bool CanAnotherLead(const MetadataImage& image, const PartitionState& state, NodeId broker) {
+  const CanLead can_lead = CanLeadIn(image, state);
+  const auto may_take_over = [&](NodeId id) { return id != broker && can_lead(id); };
+  return std::ranges::any_of(state.isr, may_take_over) ||
+         std::ranges::any_of(state.elr, may_take_over);
+}
+
+// A corrupt log is given up only if another one takes over. Else it stays eligible for the next
+// process of its broker, which may be able to read it.
+PartitionChange ChangeForBadLog(const MetadataImage& image, const PartitionState& state,
+                                NodeId broker, const pb::AlterPartitionRequest_Partition& report) {
+  PartitionChange change{.isr = Without(state.isr, broker), .lost = {}};
+  if (report.damaged() && CanAnotherLead(image, state, broker)) {
+    change.lost = {broker};
+  } else {
+    change.excluded = {
+        {broker, ReplicaExclusion::Reason::kUnreadable, image.FindBroker(broker)->incarnation}};
+    if (report.noted_by().size() == 16 &&
+        (Contains(state.isr, broker) || Contains(state.elr, broker))) {
+      change.excluded.push_back(
+          {broker, ReplicaExclusion::Reason::kWrongDisk, Uuid::FromBytes(report.noted_by())});
+    }
+  }
+  return change;
+}
+
 }  // namespace
 
 ElectionRules ReplicationControl::RulesFor(const MetadataImage& image,
@@ -86,7 +113,8 @@ ElectionRules ReplicationControl::RulesFor(const MetadataImage& image,
   const std::string unclean =
       ResolveTopicConfigKey(image, topic, kNoNode, config_.static_broker, key).value;
   rules.forget_eligible_replicas = config_.bugs.forget_eligible_replicas;
-  rules.compare_logs = KnowsMoves(image);  // Brokers of earlier versions report no logs.
+  // Brokers of earlier versions report no logs.
+  rules.compare_logs = KnowsMoves(image) && !config_.bugs.elect_without_logs;
   rules.end_moves_early = config_.bugs.end_moves_early;
   rules.unclean = !unclean.empty() && (unclean[0] == 't' || unclean[0] == 'T');
   return rules;
@@ -111,6 +139,7 @@ bool ReplicationControl::Update(const TopicPartition& tp, const PartitionState& 
       }
       PartitionChange given_up = change;
       given_up.place = {id, Uuid()};
+      given_up.lost.push_back(id);  // so that the election counts as unclean
       const PartitionState without = Placed(old, given_up);
       next = Next(old, given_up, rules, CanLeadIn(image, without));
       break;
@@ -122,46 +151,6 @@ bool ReplicationControl::Update(const TopicPartition& tp, const PartitionState& 
   changes->Add(*record);
   changes->EndUnit();
   return true;
-}
-
-void ReplicationControl::RemoveBroker(NodeId broker, const Disks& disks, ChangeSet* changes) const {
-  // Who is in sync or eligible, but in a directory that is gone, is no reason to do without
-  // another.
-  const auto has_other = [&](const PartitionState& state) {
-    for (const ReplicaList* list : {&state.isr, &state.elr}) {
-      for (const NodeId id : *list) {
-        const BrokerImage* const other = changes->image().FindBroker(id);
-        if (id != broker && (other == nullptr || other->HasDirectoryOf(state))) return true;
-      }
-    }
-    return false;
-  };
-  for (const TopicPartition& tp : lookup_.PartitionsOf(broker)) {
-    const PartitionState* found = changes->image().FindPartition(tp);
-    if (found == nullptr) continue;
-    const Leaving leaving = disks.Of(found->DirectoryOf(broker));
-    if (leaving == Leaving::kFenced && !Contains(found->isr, broker)) continue;
-    const PartitionState old = *found;
-    PartitionChange change{.isr = Without(old.isr, broker), .lost = {}};
-    if (leaving == Leaving::kDiskChanged || (leaving == Leaving::kUnclean && has_other(old))) {
-      change.lost = {broker};
-      change.lost_all = leaving == Leaving::kDiskChanged;
-    }
-    Update(tp, old, change, changes);
-  }
-}
-
-void ReplicationControl::RemoveFailed(NodeId broker, ChangeSet* changes) const {
-  const BrokerImage failing = *changes->image().FindBroker(broker);
-  for (const TopicPartition& tp : lookup_.PartitionsOf(broker)) {
-    const PartitionState* found = changes->image().FindPartition(tp);
-    if (found == nullptr || !Contains(found->isr, broker) ||
-        !failing.HasFailed(found->DirectoryOf(broker))) {
-      continue;
-    }
-    const PartitionState old = *found;
-    Update(tp, old, {.isr = Without(old.isr, broker), .lost = {}}, changes);
-  }
 }
 
 void ReplicationControl::ElectLeaders(ChangeSet* changes) const {
@@ -292,11 +281,7 @@ absl::Status ReplicationControl::CheckDamaged(
     const MetadataImage& image, NodeId caller,
     const pb::AlterPartitionRequest_Partition& proposal) const {
   Q_ASSIGN_OR_RETURN(const PartitionState* const found, ProposedNow(image, proposal));
-  const PartitionState& state = *found;
-  const CanLead can_lead = CanLeadIn(image, state);
-  const auto may_take_over = [&](NodeId id) { return id != caller && can_lead(id); };
-  if (std::none_of(state.isr.begin(), state.isr.end(), may_take_over) &&
-      std::none_of(state.elr.begin(), state.elr.end(), may_take_over)) {
+  if (!proposal.unreadable() && !CanAnotherLead(image, *found, caller)) {
     return KafkaStatus(KafkaError::kEligibleLeadersNotAvailable,
                        "no other replica that is up is known to have all that was acknowledged");
   }
@@ -353,8 +338,9 @@ void ReplicationControl::AlterPartitions(const pb::AlterPartitionRequest& reques
     auto* out = response->add_partitions();
     out->set_topic_id(proposal.topic_id());
     out->set_partition(proposal.partition());
+    const bool has_bad_log = proposal.damaged() || proposal.unreadable();
     const absl::Status status =
-        proposal.damaged()              ? CheckDamaged(changes->image(), caller, proposal)
+        has_bad_log                     ? CheckDamaged(changes->image(), caller, proposal)
         : proposal.disk_full()          ? CheckDiskFull(changes->image(), caller, proposal)
         : !proposal.directory().empty() ? CheckPlace(changes->image(), caller, proposal)
                                         : CheckProposal(changes->image(), caller, proposal);
@@ -368,7 +354,7 @@ void ReplicationControl::AlterPartitions(const pb::AlterPartitionRequest& reques
     PartitionChange change{.isr = {}, .lost = {}};
     for (const auto& member : proposal.new_isr()) change.isr.push_back(NodeId(member.broker_id()));
     change.recovered = !proposal.leader_recovering();
-    if (proposal.damaged()) change = {.isr = Without(old.isr, caller), .lost = {caller}};
+    if (has_bad_log) change = ChangeForBadLog(changes->image(), old, caller, proposal);
     if (proposal.disk_full()) change = {.isr = Without(old.isr, caller), .lost = {}};
     if (!proposal.directory().empty()) {
       change = {.isr = old.isr, .lost = {}};

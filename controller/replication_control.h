@@ -8,6 +8,7 @@
 #pragma once
 
 #include <map>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "base/ids.h"
@@ -49,6 +50,19 @@ class ReplicationControl {
   struct Disks {
     Leaving unknown;                // for replicas in no known directory
     std::map<Uuid, Leaving> known;  // by directory; empty: `unknown` counts for all
+    // By directory: the processes whose note the right disk would have, if this is a wrong one.
+    std::map<Uuid, std::vector<Uuid>> expected = {};
+    // How a directory was found, by itself.
+    struct Found {
+      Uuid noted_by;
+      bool clean = false;
+    };
+    std::map<Uuid, Found> found = {};
+
+    // What makes the replica on `broker` eligible again, once it has left for a wrong disk.
+    std::vector<ReplicaExclusion> ExclusionsFor(NodeId broker, const PartitionState& state) const;
+    // The replica's directory, if it is the disk for which `state` waits; else null.
+    const Found* RightDiskOf(NodeId broker, const PartitionState& state) const;
 
     // Replicas in an absent directory are not lost, but cannot lead until it is back.
     Leaving Of(const Uuid& directory) const {
@@ -58,6 +72,8 @@ class ReplicationControl {
     }
   };
   void RemoveBroker(NodeId broker, const Disks& disks, ChangeSet* changes) const;
+  // Makes the replicas of `broker` eligible again whose right disks are back.
+  void Reinstate(NodeId broker, const Disks& disks, ChangeSet* changes) const;
 
   // The replicas of `broker` in log directories that changes.image() shows as failed give up their
   // leaderships and their places in ISRs. They stay eligible, and lead when their directory is
@@ -97,7 +113,7 @@ class ReplicationControl {
   absl::Status ElectAsAsked(const TopicPartition& tp, bool unclean, ChangeSet* changes) const;
   absl::Status CheckProposal(const MetadataImage& image, NodeId caller,
                              const pb::AlterPartitionRequest_Partition& proposal) const;
-  // Whether `caller`, whose log is damaged, may give up its place.
+  // Whether `caller`, whose log is damaged or unreadable, may give up its place.
   absl::Status CheckDamaged(const MetadataImage& image, NodeId caller,
                             const pb::AlterPartitionRequest_Partition& proposal) const;
   // Whether `caller`, whose log cannot grow, may leave the in-sync replicas.

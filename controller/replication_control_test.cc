@@ -416,5 +416,33 @@ TEST_F(ReplicationControlTest, AFencingThatTheLogTookInPartIsFinishedLater) {
   EXPECT_EQ(h.LastCause().trigger, "operation-cut-short");
 }
 
+TEST_F(ReplicationControlTest, AnUnreadableLeaderStepsDownUntilItsBrokerRestarts) {
+  h.CreateTopic("single", 1, 1);
+  const int broker = h.Partition("single", 0).leader.value();
+  auto report = h.Proposal("single", 0, {});
+  report.mutable_partitions(0)->set_damaged(true);
+  report.mutable_partitions(0)->set_unreadable(true);
+  EXPECT_EQ(Propose(report), 0);
+  EXPECT_EQ(h.Partition("single", 0).leader, kNoNode);
+  h.Kill(broker);
+  h.StartBroker(broker, 11);
+  EXPECT_EQ(h.Partition("single", 0).leader, NodeId(broker));
+  EXPECT_EQ(h.Partition("single", 0).recovery, PartitionRecovery());
+}
+
+TEST_F(ReplicationControlTest, AnUncleanElectionPassesOverUnreadableReplicas) {
+  ASSERT_EQ(h.AlterIsr("a", 0, {1, 2}), 0);
+  for (const int leader : {1, 2}) {
+    ASSERT_EQ(P().leader, NodeId(leader));
+    auto report = h.Proposal("a", 0, {});
+    report.mutable_partitions(0)->set_unreadable(true);
+    EXPECT_EQ(Propose(report), 0);
+  }
+  EXPECT_EQ(P().leader, kNoNode);
+  EXPECT_EQ(Elect(/*unclean=*/true), 0);
+  EXPECT_EQ(P().leader, NodeId(3));
+  EXPECT_EQ(P().recovery.unclean_epoch, P().leader_epoch);
+}
+
 }  // namespace
 }  // namespace quorate

@@ -302,6 +302,11 @@ void TopicControl::AddPartitionRecords(const Uuid& topic_id, int32_t first,
   const auto earlier = last_epochs_.find(changes->image().FindTopic(topic_id)->name);
   // Records that a rescue has lost may have added the same partitions, whose logs still exist.
   LeaderEpoch epoch(RescuesBefore(changes->next_index()) * kEpochsSkippedByRescue);
+  if (epoch > LeaderEpoch(0)) {  // The other partitions tell which epochs this rescue has drawn.
+    for (const auto& [index, state] : changes->image().FindTopic(topic_id)->partitions) {
+      epoch = std::max(epoch, state.leader_epoch);
+    }
+  }
   if (earlier != last_epochs_.end()) epoch = std::max(epoch, LeaderEpoch(earlier->second + 1));
   for (size_t i = 0; i < partitions.size(); ++i) {
     pb::MetadataRecord record;

@@ -11,6 +11,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "metadata/partition_health.h"
+#include "metadata/partition_recovery.h"
 
 namespace quorate {
 namespace {
@@ -28,6 +29,8 @@ struct Absent {
   std::vector<NodeId> down;
   std::vector<NodeId> behind;
   std::vector<NodeId> misplaced;
+  std::vector<NodeId> unreadable;
+  std::vector<NodeId> wrong_disk;
 
   std::string Text() const {
     std::vector<std::string> parts;
@@ -36,13 +39,19 @@ struct Absent {
     if (!misplaced.empty()) {
       parts.push_back(Ids(misplaced) + " without the log directory that holds it");
     }
+    if (!unreadable.empty()) parts.push_back(Ids(unreadable) + " with an unreadable log");
+    if (!wrong_disk.empty())
+      parts.push_back(Ids(wrong_disk) + " on an old or incomplete copy of its disk");
     return absl::StrJoin(parts, ", ");
   }
 };
 
 Absent AbsentOf(const PartitionTrouble& trouble, const Troubles& all) {
   Absent absent;
-  for (NodeId id : trouble.state.replicas) {
+  // In the same order for all partitions that lack the same replicas.
+  ReplicaList replicas = trouble.state.replicas;
+  std::ranges::sort(replicas);
+  for (NodeId id : replicas) {
     const bool in_sync = Contains(trouble.state.isr, id);
     const bool down =
         std::any_of(all.brokers.begin(), all.brokers.end(),
@@ -51,14 +60,14 @@ Absent AbsentOf(const PartitionTrouble& trouble, const Troubles& all) {
       absent.down.push_back(id);
     } else if (Contains(trouble.misplaced, id)) {
       absent.misplaced.push_back(id);
+    } else if (Contains(trouble.unreadable, id)) {
+      absent.unreadable.push_back(id);
+    } else if (HasWrongDisk(id, trouble.state.recovery)) {
+      absent.wrong_disk.push_back(id);
     } else if (!in_sync) {
       absent.behind.push_back(id);
     }
   }
-  // In the same order for all partitions that lack the same replicas.
-  std::sort(absent.down.begin(), absent.down.end());
-  std::sort(absent.behind.begin(), absent.behind.end());
-  std::sort(absent.misplaced.begin(), absent.misplaced.end());
   return absent;
 }
 
@@ -83,6 +92,31 @@ std::string OrUncleanElection(const std::string& advice, const std::string& topi
       advice, topic);
 }
 
+std::string AdviceWithoutLeader(const PartitionTrouble& trouble, const Absent& absent) {
+  std::vector<NodeId> safe = SafeLeaders(trouble.state);
+  std::erase_if(safe, [&trouble](NodeId id) { return Contains(trouble.unreadable, id); });
+  // An unclean election needs a replica that is up and readable.
+  const bool has_candidate = !absent.behind.empty() || !absent.wrong_disk.empty();
+  std::string advice;
+  if (!safe.empty()) {
+    advice = absl::StrFormat("start broker %s again", Ids(safe));
+  } else if (!absent.wrong_disk.empty()) {
+    advice = absl::StrFormat("restart broker %s with the disk that it had before",
+                             Ids(absent.wrong_disk));
+  } else if (!absent.down.empty()) {
+    return OrUncleanElection(absl::StrFormat("start broker %s again", Ids(absent.down)),
+                             trouble.topic);
+  } else if (!absent.unreadable.empty()) {
+    advice = absl::StrFormat("restart broker %s once its log is %s", Ids(absent.unreadable),
+                             has_candidate ? "readable" : "repaired");
+  } else if (AwaitsLogs(trouble.state)) {
+    advice = "wait until the logs are open";
+  } else {
+    advice = absl::StrFormat("bring back the disks that broker %s had", Ids(absent.behind));
+  }
+  return has_candidate ? OrUncleanElection(advice, trouble.topic) : advice;
+}
+
 std::string AdviceFor(const PartitionTrouble& trouble, const Absent& absent) {
   if (!trouble.failed.empty()) return AdviceForFailedDirectory(trouble.failed.front());
   if (!absent.misplaced.empty()) {
@@ -91,16 +125,7 @@ std::string AdviceFor(const PartitionTrouble& trouble, const Absent& absent) {
         Ids(absent.misplaced));
     return trouble.health.offline ? OrUncleanElection(advice, trouble.topic) : advice;
   }
-  if (trouble.health.offline) {
-    const std::vector<NodeId> safe = SafeLeaders(trouble.state);
-    if (!safe.empty()) return absl::StrFormat("start broker %s again", Ids(safe));
-    return OrUncleanElection(
-        absent.down.empty() && AwaitsLogs(trouble.state) ? "wait until the logs are open"
-        : absent.down.empty()
-            ? absl::StrFormat("bring back the disks that broker %s had", Ids(absent.behind))
-            : absl::StrFormat("start broker %s again", Ids(absent.down)),
-        trouble.topic);
-  }
+  if (trouble.health.offline) return AdviceWithoutLeader(trouble, absent);
   if (!absent.down.empty()) return absl::StrFormat("start broker %s again", Ids(absent.down));
   return absl::StrFormat("quorate metadata blame %s", trouble.Name());
 }
@@ -121,6 +146,9 @@ WhyFinding FindingOf(const std::vector<const PartitionTrouble*>& alike, const Ab
   const std::string which =
       absl::StrFormat("%s (%d of %d partitions)", SomeOf(names), alike.size(), all_partitions);
   finding.next = AdviceFor(first, absent);
+  if (alike.back()->topic != first.topic && finding.next.find("topic alter") != std::string::npos) {
+    finding.next += "; the same for the other topics";
+  }
   if (AwaitsLogs(first.state)) {
     finding.kind = "partition-offline";
     finding.what = absl::StrFormat(
@@ -200,7 +228,9 @@ WhyFinding NoController(std::string because) {
       "no controller is active: nothing can be created or changed, and no leader be replaced; what "
       "follows is what was known before";
   finding.because = std::move(because);
-  finding.next = "start the controllers that are down: a majority has to be up";
+  finding.next =
+      "start the controllers that are down: a majority has to be up; if most have lost their "
+      "metadata, rescue the quorum (operations.md)";
   return finding;
 }
 

@@ -10,6 +10,7 @@
 #include "history/state_path.h"
 #include "metadata/cause.h"
 #include "metadata/internal_topics.h"
+#include "metadata/partition_recovery.h"
 
 namespace quorate {
 namespace {
@@ -37,7 +38,9 @@ std::vector<PartitionTrouble> PartitionsIn(const MetadataImage& image) {
       PartitionTrouble trouble{{id, index}, topic.name, health, state, needed, {}, {}, {}};
       for (const NodeId replica : state.replicas) {
         const BrokerImage* const broker = image.FindBroker(replica);
-        if (broker == nullptr || IsDown(broker) || broker->HasDirectoryOf(state)) continue;
+        if (broker == nullptr || IsDown(broker)) continue;
+        if (IsUnreadableOn(*broker, state)) trouble.unreadable.push_back(replica);
+        if (broker->HasDirectoryOf(state)) continue;
         trouble.misplaced.push_back(replica);
         if (broker->HasFailed(state.DirectoryOf(replica))) trouble.failed.push_back(replica);
       }

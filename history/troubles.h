@@ -42,8 +42,9 @@ struct PartitionTrouble {
   int32_t min_insync_replicas = 1;
   // Brokers that are up, and do not serve any more from the directory that holds their replica.
   ReplicaList misplaced;
-  ReplicaList failed;  // of these: the directory failed while they ran
-  Beginning since;     // of the worst that `health` says
+  ReplicaList failed;           // of these: the directory failed while they ran
+  Beginning since;              // of the worst that `health` says
+  ReplicaList unreadable = {};  // brokers that are up, and cannot use their log
 
   std::string Name() const;  // "orders/3"
   // Whether `topic`, orders or orders/3, means it; "" means all.

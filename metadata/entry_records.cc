@@ -1,5 +1,7 @@
 #include "metadata/entry_records.h"
 
+#include "metadata/partition_recovery.h"
+
 namespace quorate {
 namespace {
 
@@ -73,6 +75,8 @@ pb::MetadataRecord RecordOf(const Uuid& topic, PartitionIndex index, const Parti
   to->set_leader_recovering(state.leader_recovering);
   for (const Uuid& id : state.directories) to->add_directories(id.ToBytes());
   if (!state.move.empty()) FillMove(state.move, to->mutable_move());
+  if (state.recovery != PartitionRecovery())
+    *to->mutable_recovery() = RecoveryToProto(state.recovery);
   return record;
 }
 

@@ -97,7 +97,14 @@ MetadataDelta DeltaBetween(const ImagePtr& previous, const MetadataImage& next) 
     if (before == nullptr || StateEntry(*before) != StateEntry(broker)) delta.brokers.insert(id);
   }
   for (const auto& [id, topic] : old.topics()) {
-    if (next.FindTopic(id) == nullptr) delta.topics_deleted.insert(id);
+    const TopicImage* const now = next.FindTopic(id);
+    if (now == nullptr) {
+      delta.topics_deleted.insert(id);
+      continue;
+    }
+    for (size_t i = now->partitions.size(); i < topic.partitions.size(); ++i) {
+      delta.partitions.insert({id, PartitionIndex(static_cast<int32_t>(i))});
+    }
   }
   for (const auto& [id, topic] : next.topics()) {
     const TopicImage* before = old.FindTopic(id);

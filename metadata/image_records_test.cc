@@ -177,6 +177,14 @@ TEST(DeltaBetweenTest, WhatTheNextImageLacksIsInTheDelta) {
   EXPECT_TRUE(DeltaBetween(old, *old).empty());
 }
 
+TEST(DeltaBetweenTest, APartitionThatARescueHasForgottenIsInTheDelta) {
+  const auto old = std::make_shared<const MetadataImage>(
+      ImageOf({TopicRecord("a", kA), PartitionRecord(kA, 0, {1}), PartitionRecord(kA, 1, {1})}));
+  const MetadataImage next = ImageOf({TopicRecord("a", kA), PartitionRecord(kA, 0, {1})});
+  EXPECT_EQ(DeltaBetween(old, next).partitions,
+            (std::set<TopicPartition>{{kA, PartitionIndex(1)}}));
+}
+
 // What replay notes of every change is a superset of what really differs, and a comparison finds
 // all of it.
 TEST(DeltaBetweenTest, AgreesWithWhatReplayNotes) {

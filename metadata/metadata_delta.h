@@ -35,6 +35,7 @@ struct MetadataDelta {
   std::set<Uuid> topics_created;  // absent in the previous image
   std::set<Uuid> topics_deleted;  // absent in the next image: name and partitions are in previous
   // Partitions that were created or changed, of topics in the next image.
+  // Also those that a rescue has taken from a topic: they are absent in the next image.
   std::set<TopicPartition> partitions;
   std::set<ConfigResource> configs;  // set, changed or removed
   bool producer_ids = false;

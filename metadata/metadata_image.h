@@ -83,6 +83,27 @@ struct PartitionMove {
   bool operator==(const PartitionMove&) const = default;
 };
 
+// Why a replica that was in sync or eligible may not lead for now.
+struct ReplicaExclusion {
+  // Values as in pb::Recovery::Exclusion::Reason.
+  enum class Reason {
+    kUnreadable = 1,  // the process `incarnation` cannot use the log
+    kWrongDisk = 2,   // the log is on the disk whose note names the process `incarnation`
+  };
+  NodeId broker = kNoNode;
+  Reason reason = Reason::kUnreadable;
+  Uuid incarnation;
+  bool operator==(const ReplicaExclusion&) const = default;
+};
+
+// What a partition remembers of failures; partition_recovery.h has the rules. It is no part of the
+// image's hash, so that a version which ignores it accepts a stored image.
+struct PartitionRecovery {
+  LeaderEpoch unclean_epoch{0};  // of the last leader that was elected uncleanly; 0: none was
+  std::vector<ReplicaExclusion> exclusions;
+  bool operator==(const PartitionRecovery&) const = default;
+};
+
 // Invariants: isr and elr are disjoint subsets of replicas; leader is in isr or kNoNode.
 struct PartitionState {
   ReplicaList replicas;        // first = preferred leader
@@ -97,6 +118,7 @@ struct PartitionState {
   // is known.
   std::vector<Uuid> directories;
   PartitionMove move = {};
+  PartitionRecovery recovery = {};
 
   // The replicas after the move, and those before it.
   ReplicaList Target() const { return Without(replicas, move.removing); }
@@ -146,8 +168,9 @@ struct EntryKey {
   auto operator<=>(const EntryKey&) const = default;
 };
 
-// A rescue of the metadata (node/rescue/rescue.h) leaves out so many indexes of the log, and so
-// many epochs of each partition: far more than the lost records can have used.
+// A rescue of the metadata (node/rescue/rescue.h) continues at the next multiple of so many
+// indexes, and skips so many epochs of each partition: far more than the lost records can have
+// used.
 inline constexpr int64_t kIndexesSkippedByRescue = 1'000'000'000;
 inline constexpr int32_t kEpochsSkippedByRescue = 1'000'000;
 

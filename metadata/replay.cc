@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "base/status_macros.h"
 #include "metadata/kinds.h"
+#include "metadata/partition_recovery.h"
 #include "metadata/state_entry.h"
 #include "proto/quorate/metadata.pb.h"
 
@@ -334,6 +335,7 @@ absl::Status Replayer::SetPartition(const pb::PartitionRecord& record) {
   state.leader_recovering = record.leader_recovering();
   Q_ASSIGN_OR_RETURN(state.directories, ParseIds(record.directories(), "log directory id"));
   Q_ASSIGN_OR_RETURN(state.move, ParseMove(record.move()));
+  state.recovery = RecoveryFromProto(record.recovery());
   Q_RETURN_IF_ERROR(ValidatePartition(state));
   PutPartition(*topic, index, std::move(state));
   return absl::OkStatus();
@@ -373,6 +375,8 @@ absl::Status Replayer::ChangePartition(const pb::PartitionChangeRecord& record) 
     ++state.leader_epoch;
   }
   if (record.has_leader_recovering()) state.leader_recovering = record.leader_recovering();
+  if (record.has_recovery()) state.recovery = RecoveryFromProto(record.recovery());
+  DropObsoleteExclusions(&state);  // A controller of an earlier version does not.
   ++state.partition_epoch;
   Q_RETURN_IF_ERROR(ValidatePartition(state));
   PutPartition(*topic, index, std::move(state));

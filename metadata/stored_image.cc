@@ -111,6 +111,9 @@ class ChangeWriter {
     batch_.Put(PartitionKey(topic, index),
                Framed({RecordOf(topic, index, state).SerializeAsString()}));
   }
+  void PartitionGone(const TopicPartition& id) {
+    batch_.Delete(PartitionKey(id.topic_id, id.partition));
+  }
   void TopicGone(const TopicImage& topic) {
     batch_.Delete(TopicKey('C', topic.id));
     for (const auto& [index, state] : topic.partitions) {
@@ -225,7 +228,11 @@ absl::Status WriteChanges(StateStore& store, const std::string& cluster_id,
   }
   for (const TopicPartition& partition : delta.partitions) {
     const PartitionState* state = to.FindPartition(partition);
-    if (state != nullptr) out.Partition(partition.topic_id, partition.partition, *state);
+    if (state == nullptr) {
+      out.PartitionGone(partition);
+    } else {
+      out.Partition(partition.topic_id, partition.partition, *state);
+    }
   }
   for (const ConfigResource& resource : delta.configs) {
     out.Configs(resource, from.configs().Find(resource));

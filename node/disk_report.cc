@@ -8,7 +8,9 @@
 #include "base/metadata_topic.h"
 #include "base/status_macros.h"
 #include "broker/replica/kept_logs.h"
+#include "broker/replica/partition.h"
 #include "broker/replica/partition_directory.h"
+#include "broker/replica/replica_manager.h"
 #include "storage/record_batch.h"
 
 namespace quorate {
@@ -35,6 +37,24 @@ void Measure(FileSystem* files, const std::string& directory, pb::Disks::Partiti
     out->set_size_bytes(out->size_bytes() + (*file)->Size().value_or(0));
     if (out->oldest_ms() == 0 && name.ends_with(".log")) out->set_oldest_ms(FirstTime(**file));
   }
+}
+
+void AddQuarantined(FileSystem* files, const std::string& name, pb::Disks::Directory* directory) {
+  if (!name.ends_with(kStraySuffix) || name.starts_with(kMetadataLogName) ||
+      name.starts_with("__metadata_image"))
+    return;
+  const std::string path = directory->path() + "/" + name + "/";
+  int64_t bytes = 0;
+  for (const std::string& segment :
+       files->List(directory->path() + "/" + name).value_or(std::vector<std::string>())) {
+    if (!segment.ends_with(".log")) continue;
+    const auto file = files->Open(path + segment, OpenMode::kRead);
+    if (file.ok()) bytes += (*file)->Size().value_or(0);
+  }
+  if (bytes == 0) return;
+  auto* const out = directory->add_quarantined();
+  out->set_name(name);
+  out->set_size_bytes(bytes);
 }
 
 // Says how long it takes until `file` has one more byte on the disk.
@@ -75,6 +95,7 @@ pb::Disks DescribeDisks(FileSystem* files, const std::vector<std::string>& direc
     const auto names = files->List(path);
     if (!names.ok()) continue;
     for (const std::string& name : *names) {
+      AddQuarantined(files, name, directory);
       if (const auto kept = ParseKeptDirectory(name)) {
         auto* out = directory->add_deleted();
         out->set_topic(kept->topic_id.ToString());
@@ -91,6 +112,24 @@ pb::Disks DescribeDisks(FileSystem* files, const std::vector<std::string>& direc
       out->set_partition(partition->second.value());
       Measure(files, path + "/" + name, out);
     }
+  }
+  return disks;
+}
+
+pb::Disks DescribeUnreadableLogs(const ReplicaManager& replicas, NodeId self) {
+  pb::Disks disks;
+  for (const Partition* const partition : replicas.UnreadableReplicas()) {
+    const LogName& name = partition->log_name();
+    const absl::Status why = partition->unreadable_why();
+    auto* const out = disks.add_unreadable();
+    out->set_topic(name.topic);
+    out->set_partition(name.partition.value());
+    if (!partition->directory().empty())
+      out->set_path(partition->directory() + "/" + name.DirectoryName());
+    out->set_error(std::string(why.message()));
+    out->set_corrupt(absl::IsDataLoss(why));
+    out->set_has_other_leader(partition->leader() != kNoNode && partition->leader() != self);
+    out->set_replicas(static_cast<int32_t>(partition->state().replication_factor()));
   }
   return disks;
 }

@@ -12,9 +12,12 @@
 
 #include "base/clock.h"
 #include "base/file_system.h"
+#include "base/ids.h"
 #include "proto/quorate/question.pb.h"
 
 namespace quorate {
+
+class ReplicaManager;
 
 struct DiskSpace {
   int64_t free_bytes = -1;  // for this process
@@ -34,6 +37,9 @@ bool IsNearlyFull(const DiskSpace& space);
 // `below_percent`: see pb::DescribeDisks.
 pb::Disks DescribeDisks(FileSystem* files, const std::vector<std::string>& directories,
                         const DiskSpaceOf& space, int32_t below_percent = 0);
+
+// Fills in `unreadable` only. Does not block. REQUIRES: called on the loop of `replicas`.
+pb::Disks DescribeUnreadableLogs(const ReplicaManager& replicas, NodeId self);
 
 // Writes a small file in each directory, syncs it some times, and removes it.
 pb::SyncTimes MeasureSyncs(FileSystem* files, const Clock& clock,

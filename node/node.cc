@@ -313,8 +313,10 @@ void Node::StartTelling(BrokerEnv* env) {
     incidents->OnRefusal(refusal);
   };
   answers_ = std::make_unique<OwnAnswers>(
-      OwnAnswers::Env{seams_.data_loop, seams_.pool, seams_.files, seams_.disk_space, seams_.clock,
-                      seams_.certificates, config_.nodes_are_protected(), seams_.flow},
+      OwnAnswers::Env{
+          seams_.data_loop, seams_.pool, seams_.files, seams_.disk_space, seams_.clock,
+          seams_.certificates, config_.nodes_are_protected(), seams_.flow,
+          [this] { return DescribeUnreadableLogs(broker_->replicas(), config_.node_id); }},
       OwnAnswers::Places{MetadataLogDirectory(seams_.files, config_.metadata_log_dir),
                          config_.metadata_log_dir, config_.AllDirectories()});
   env->answers = answers_.get();

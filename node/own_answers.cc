@@ -47,7 +47,7 @@ pb::Events ReadIncidents(FileSystem* files, const std::string& place,
 
 absl::StatusOr<std::string> AnswerFromFiles(const OwnAnswers::Env& env,
                                             const OwnAnswers::Places& places, BatchPlaces* batches,
-                                            const Question& question) {
+                                            const Question& question, const pb::Disks& unreadable) {
   pb::NodeAnswer answer;
   answer.set_time_ms(env.clock->WallNow());
   answer.set_machine_ahead_ms(env.clock->machine().WallNow() - answer.time_ms());
@@ -73,6 +73,7 @@ absl::StatusOr<std::string> AnswerFromFiles(const OwnAnswers::Env& env,
     case Question::kDescribeDisks:
       *answer.mutable_disks() = DescribeDisks(env.files, places.directories, env.space,
                                               question.describe_disks().below_percent());
+      answer.mutable_disks()->MergeFrom(unreadable);
       break;
     case Question::kMeasureSyncs:
       *answer.mutable_sync_times() = MeasureSyncs(env.files, env.loop->clock(), places.directories);
@@ -99,10 +100,12 @@ void OwnAnswers::Answer(const std::string& question, Done done) {
   if (asked.has_read_flow() && env_.flow != nullptr) {
     return env_.flow->Answer(question, guard_.Wrap(std::move(done)));
   }
+  pb::Disks unreadable;
+  if (asked.has_describe_disks() && env_.unreadable_logs) unreadable = env_.unreadable_logs();
   env_.pool->RunThen(
       env_.loop,
-      [env = env_, places = places_, batches = batches_, asked] {
-        return AnswerFromFiles(env, places, batches.get(), asked);
+      [env = env_, places = places_, batches = batches_, asked, unreadable] {
+        return AnswerFromFiles(env, places, batches.get(), asked, unreadable);
       },
       guard_.Wrap(std::move(done)));
 }

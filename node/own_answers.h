@@ -34,8 +34,9 @@ class OwnAnswers final : public NodeAnswers {
     const ClusterClock* clock = nullptr;
     // Those that the node shows, as NodeCertificates has them; may be empty: there are none.
     std::function<ShownCertificates()> certificates = nullptr;
-    bool nodes_are_protected = false;  // see ServerConfig
-    NodeAnswers* flow = nullptr;       // answers ReadFlow; may be null
+    bool nodes_are_protected = false;                      // see ServerConfig
+    NodeAnswers* flow = nullptr;                           // answers ReadFlow; may be null
+    std::function<pb::Disks()> unreadable_logs = nullptr;  // runs on the loop; may be empty
   };
   struct Places {
     std::string metadata_log;  // a __cluster_metadata-0

@@ -17,6 +17,7 @@
 #include "sim/cluster/mutants.h"
 #include "sim/cluster/simulation.h"
 #include "sim/elections/elections_run.h"
+#include "sim/recovery/recovery_run.h"
 #include "sim/scenarios/directed.h"
 
 namespace quorate::sim {
@@ -80,6 +81,7 @@ RunResult Run(const RunnerOptions& options, uint64_t seed) {
                           : MakeDirected(*FindDirectedScenario(options.directed), seed);
   if (!options.mutant.empty()) ApplyMutant(options.mutant, &scenario);
   if (scenario.profile == Profile::kElections) return ElectionsRun(scenario, options.loud).Run();
+  if (scenario.profile == Profile::kRecovery) return RunRecovery(scenario, options.loud);
   Simulation simulation(scenario, options.loud);
   dying_log = &simulation.log();
   RunResult result = simulation.Run();

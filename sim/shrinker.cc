@@ -24,9 +24,9 @@ class Shrinker {
   ShrinkResult Run() {
     // A directed scenario is what it is; of the elections nothing can be left out.
     if (!best_.options.directed.empty()) return best_;
-    if (best_.options.scenario.profile != Profile::kElections) DropRequests();
+    if (HasFaultPlan(best_.options.scenario.profile)) DropRequests();
     Shorten();
-    if (best_.options.scenario.profile == Profile::kElections) return best_;
+    if (!HasFaultPlan(best_.options.scenario.profile)) return best_;
     DropKinds();
     DropFaults();
     Shorten();

@@ -48,6 +48,11 @@ absl::StatusOr<std::unique_ptr<Log>> Log::Open(FileSystem* file_system, std::str
   return log;
 }
 
+static absl::Status EndsEarly(const std::string& directory, Offset end, Offset flushed) {
+  return DamageError(absl::StrFormat("%s: the log ends at offset %d, but was flushed up to %d",
+                                     directory, end.value(), flushed.value()));
+}
+
 absl::Status Log::Load(const LogOpenOptions& options) {
   topic_id_ = options.topic_id;
   bounds_.start = options.log_start_offset;
@@ -79,10 +84,12 @@ absl::Status Log::Load(const LogOpenOptions& options) {
     // The checkpointed start may be one of before; the first segment's name tells.
     if (start != kNoOffset) bounds_.start = scan.bases.front();
   }
+  // A clean log is not read back, but an incomplete copy of it shows by its end.
+  const Offset flushed = scan.clean && !scan.mark ? options.recovery_point : scan.recovery_point;
   if (scan.bases.empty()) {
-    if (scan.recovery_point > bounds_.end) {
-      return absl::DataLossError(absl::StrFormat("%s: no segments, yet flushed up to %d",
-                                                 directory_, scan.recovery_point.value()));
+    if (flushed > bounds_.end) {
+      return absl::DataLossError(
+          absl::StrFormat("%s: no segments, yet flushed up to %d", directory_, flushed.value()));
     }
     return absl::OkStatus();
   }
@@ -93,6 +100,7 @@ absl::Status Log::Load(const LogOpenOptions& options) {
   Q_RETURN_IF_ERROR(SettleLogStart(scan));
   Q_RETURN_IF_ERROR(CutAfterScan(scan));
   bounds_.end = active().end();
+  if (scan.clean && flushed > bounds_.end) return EndsEarly(directory_, bounds_.end, flushed);
   // Epochs may begin at the end (a leader without records), not behind it.
   epochs_->TruncateFromEnd(bounds_.end + 1);
   epochs_->TruncateFromStart(bounds_.start);

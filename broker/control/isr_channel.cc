@@ -24,6 +24,8 @@ pb::AlterPartitionRequest::Partition ToProto(const IsrProposal& proposal) {
   }
   out.set_leader_recovering(proposal.leader_recovering);
   out.set_damaged(proposal.damaged);
+  out.set_unreadable(proposal.unreadable);
+  if (!proposal.noted_by.is_zero()) out.set_noted_by(proposal.noted_by.ToBytes());
   out.set_disk_full(proposal.disk_full);
   if (!proposal.directory.is_zero()) out.set_directory(proposal.directory.ToBytes());
   out.set_begins_anew(proposal.begins_anew);

@@ -44,8 +44,35 @@ class AdminCalls {
   void Forward(const RequestContext& context, std::string_view method, Request request,
                Micros timeout, F done) {
     caller_.Fill(AskerOf(context), request.mutable_caller());
+    Send<Response>(method, request, loop_->Now() + timeout, std::move(done));
+  }
+
+  // The same for a request that must not overtake a later one. It first calls `probe_method`, and
+  // copies the log_index of that response into the request. `method` outlives the call.
+  template <typename Response, typename ProbeResponse, typename Probe, typename Request, typename F>
+  void ForwardInOrder(const RequestContext& context, std::string_view probe_method, Probe probe,
+                      std::string_view method, Request request, Micros timeout, F done) {
+    caller_.Fill(AskerOf(context), probe.mutable_caller());
+    *request.mutable_caller() = probe.caller();
+    const MonoTime deadline = loop_->Now() + timeout;
+    Send<ProbeResponse>(
+        probe_method, probe, deadline,
+        [this, method, deadline, request = std::move(request),
+         done = std::move(done)](const absl::StatusOr<ProbeResponse>& probed) mutable {
+          if (!probed.ok()) return done(absl::StatusOr<Response>(probed.status()));
+          request.set_log_index(probed->log_index());
+          Send<Response>(method, request, deadline, std::move(done));
+        });
+  }
+
+  // See ControllerChannel.
+  const std::map<NodeId, Endpoint>& controllers() const { return controller_->controllers(); }
+
+ private:
+  template <typename Response, typename Request, typename F>
+  void Send(std::string_view method, const Request& request, MonoTime deadline, F done) {
     ControllerChannel::Options options;
-    options.deadline = loop_->Now() + timeout;
+    options.deadline = deadline;
     controller_->CallFor<Response>(
         method, request, options,
         [images = images_, deadline = options.deadline,
@@ -67,10 +94,6 @@ class AdminCalls {
         });
   }
 
-  // See ControllerChannel.
-  const std::map<NodeId, Endpoint>& controllers() const { return controller_->controllers(); }
-
- private:
   // What the client is told when no controller answered.
   static absl::Status Unanswered(const absl::Status& why);
   // What the client is told when the controller refuses the call as a whole.

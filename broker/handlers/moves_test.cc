@@ -31,7 +31,12 @@ TEST_F(MovesTest, NoReplicasCancelAndAnEmptyListIsATarget) {
   request.allow_replication_factor_change = false;
   request.topics = {{"orders", {{0, std::nullopt}, {1, std::vector<int32_t>()}}}};
   const auto exchange = Send(request, 1);
+  pb::ListMovesResponse committed;
+  committed.set_log_index(2);
+  rpc.Answer("Controller.ListMoves", committed);
+  loop.Run();
   const auto forwarded = rpc.RequestOf<pb::MovePartitionsRequest>("Controller.MovePartitions");
+  EXPECT_EQ(forwarded.log_index(), 2);
   EXPECT_TRUE(forwarded.keep_replication_factor());
   EXPECT_FALSE(forwarded.topics(0).partitions(0).has_target());
   EXPECT_TRUE(forwarded.topics(0).partitions(1).has_target());

@@ -71,8 +71,9 @@ void AlterPartitionReassignments(const RequestContext& context, AlterRequest req
   }
   pb::MovePartitionsRequest forward = ReassignmentToProto(request);
   const Micros timeout = AdminTimeout(request.timeout_ms);
-  admin->Forward<pb::MovePartitionsResponse>(
-      context, "Controller.MovePartitions", std::move(forward), timeout,
+  admin->ForwardInOrder<pb::MovePartitionsResponse, pb::ListMovesResponse>(
+      context, "Controller.ListMoves", pb::ListMovesRequest(), "Controller.MovePartitions",
+      std::move(forward), timeout,
       [request = std::move(request),
        reply = std::move(reply)](const absl::StatusOr<pb::MovePartitionsResponse>& answer) mutable {
         AlterResponse response = answer.ok() ? ReassignmentFromProto(*answer)

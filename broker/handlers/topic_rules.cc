@@ -1,6 +1,7 @@
 #include "broker/handlers/topic_rules.h"
 
 #include "base/metadata_topic.h"
+#include "metadata/partition_recovery.h"
 #include "metadata/topic_name.h"
 
 namespace quorate {
@@ -30,7 +31,8 @@ std::vector<int32_t> OfflineReplicas(const MetadataImage& image, const Partition
   std::vector<int32_t> out;
   for (NodeId id : partition.replicas) {
     const BrokerImage* const broker = image.FindBroker(id);
-    const bool is_there = broker != nullptr && !broker->fenced && broker->HasDirectoryOf(partition);
+    const bool is_there = broker != nullptr && !broker->fenced &&
+                          broker->HasDirectoryOf(partition) && !IsUnreadableOn(*broker, partition);
     if (!is_there) out.push_back(id.value());
   }
   return out;

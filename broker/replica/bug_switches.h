@@ -51,6 +51,8 @@ struct ReplicaBugSwitches {
   bool begin_anew_at_once = false;
   // G26: of two copies of a log the first in log.dirs counts.
   bool trust_stale_copy = false;
+  // G26: once a log directory is found absent, the next intact log is reported as corrupt.
+  bool absent_disk_corrupts_log = false;
   // G25: a copy on another disk keeps what was cut off the log while it was made.
   bool copy_ignores_cuts = false;
   // H5: all logs are opened at once, whatever else waits for a thread.
@@ -63,6 +65,13 @@ struct ReplicaBugSwitches {
   bool ack_before_isr = false;
   // Scenario I8: retention runs on every replica, by itself.
   bool followers_delete_by_age = false;
+  // R1: a leader that cannot open its log does not report that.
+  bool lead_without_log = false;
+  // R2: a follower truncates records that an unclean election has lost, without saving them.
+  bool truncate_without_saving = false;
+  // R2: a log that the metadata does not assign is deleted, also after a rescue or an unclean
+  // election.
+  bool delete_unassigned_logs = false;
   StorageBugSwitches storage;
 };
 

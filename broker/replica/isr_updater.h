@@ -39,6 +39,9 @@ struct IsrProposal {
   // begins anew there because its old directory is gone.
   Uuid directory = {};
   bool begins_anew = false;
+  // With or without `damaged`: this broker serves nothing of its log, and cannot lead.
+  bool unreadable = false;
+  Uuid noted_by = {};  // of its directory at the start, if the log was not opened since
 };
 
 struct IsrOutcome {

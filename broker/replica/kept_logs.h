@@ -21,6 +21,11 @@
 
 namespace quorate {
 
+// Of a quarantined log, which stays until an operator deletes it.
+inline constexpr std::string_view kStraySuffix = ".stray";
+// Of a directory that is being removed; the next start completes that.
+inline constexpr std::string_view kDeleteSuffix = ".delete";
+
 // "<topic id>-<n>.kept"
 std::string KeptDirectoryName(const TopicPartition& partition);
 // nullopt if it is not of that form.

@@ -118,6 +118,15 @@ TEST_F(KeepTest, ItOutlivesAKillWithAllItsPositions) {
   EXPECT_EQ(back.high_watermark, Offset(4));
 }
 
+TEST_F(KeepTest, WhatARescueMayHaveForgottenIsQuarantined) {
+  Delete(old_, Filled(old_, 5), 5);
+  manager_->SetDeletedTopics({}, [](const TopicPartition&) { return true; });
+  loop_.RunPosted();
+  Begin();
+  EXPECT_EQ(manager_->kept_count(), 0u);
+  EXPECT_EQ(manager_->stray_count(), 1);
+}
+
 TEST_F(KeepTest, WhatCannotComeBackIsRemoved) {
   Delete(old_, Filled(old_, 5), 5);
   manager_->SetDeletedTopics({});

@@ -199,5 +199,43 @@ TEST_F(LogCopiesTest, ADirectoryIsNotMarkedCleanWhileACopyInItWasNotReadBack) {
   EXPECT_FALSE(manager_->WasLeftCleanly("/b"));
 }
 
+TEST_F(LogCopiesTest, ALogThatWasMovedOffAnAbsentDirectoryIsUsed) {
+  Begin("a");
+  manager_->CloseAll({}, /*clean=*/true, BrokerEpoch(7), [] {});
+  loop_.RunPosted();
+  MakeCopy('b', {{1, 3}});
+  ASSERT_TRUE(files_.Rename("/b/t-0", "/a/t-0").ok());
+  Begin("a");
+  EXPECT_EQ(manager_->DirectoryToOpen(name_, IdOf('b'), /*only_replica=*/false), IdOf('a'));
+  EXPECT_EQ(manager_->DirectoryToOpen({"t", PartitionIndex(0), Uuid({2})}, IdOf('b'), true),
+            IdOf('b'))
+      << "another topic";
+  Begin("a");  // after a crash
+  EXPECT_EQ(manager_->DirectoryToOpen(name_, IdOf('b'), /*only_replica=*/false), IdOf('b'));
+  EXPECT_EQ(manager_->DirectoryToOpen(name_, IdOf('b'), /*only_replica=*/true), IdOf('a'));
+}
+
+TEST_F(LogCopiesTest, AnOutdatedCopyDoesNotCountAsMoved) {
+  MakeCopy('a', {{1, 3}});
+  Begin("a");
+  EXPECT_EQ(manager_->DirectoryToOpen(name_, IdOf('b'), /*only_replica=*/true), IdOf('b'));
+}
+
+TEST_F(LogCopiesTest, ARemovalLeavesNoCopyBehind) {
+  MakeCopy('a', {{1, 3}});
+  MakeCopy('b', {{1, 3}});
+  Begin("ab");
+  manager_->Remove(name_, nullptr);
+  loop_.RunPosted();
+  EXPECT_FALSE(files_.Exists("/a/t-0") || files_.Exists("/b/t-0"));
+}
+
+TEST_F(LogCopiesTest, AnIncompleteCopyOfACleanLogIsNotOpened) {
+  MakeCopy('a', {{1, 3}});
+  ASSERT_TRUE(files_.WriteFileAtomically("/a/t-0/00000000000000000000.log", "").ok());
+  Begin("a");
+  EXPECT_TRUE(absl::IsDataLoss(Open(IdOf('a')).status()));
+}
+
 }  // namespace
 }  // namespace quorate

@@ -44,6 +44,10 @@ void LogManager::Remove(const LogName& name, std::unique_ptr<Log> log) {
 
 void LogManager::LeaveForGood(const LogName& name, Fate fate, std::unique_ptr<Log> log) {
   StartRemove(name, {fate, std::move(log)}, [this, name, fate](const absl::Status& left) {
+    if (left.ok() && !closed_ && copies_.contains(name.DirectoryName())) {
+      PromoteCopy(name.DirectoryName());
+      return LeaveForGood(name, Fate::kSetAside);
+    }
     if (!absl::IsResourceExhausted(left) || closed_) return FinishSerial(name.DirectoryName());
     env_.loop->RunAfter(kRemoveAgain,
                         guard_.Wrap([this, name, fate] { LeaveForGood(name, fate); }));
@@ -151,7 +155,9 @@ void LogManager::StartRemove(const LogName& name, Leaving leaving, LeaveDone the
       fate == Fate::kRemove
           ? absl::StrFormat("%s-%d.%08x%s", name.topic_id.ToString(), name.partition.value(),
                             static_cast<uint32_t>(env_.random->Next()), std::string(kDeleteSuffix))
-          : StrayName(directory_name);
+          // BringBack passes over a name with this mark.
+          : StrayName(fate == Fate::kSetAsideDamaged ? directory_name.substr(0, 190) + ".replaced"
+                                                     : directory_name);
   auto move = [fs = env_.file_system, name, moved_to, parent = directory->path, fate, positions,
                deleted = deleted_, log = std::move(leaving.log)]() mutable -> LeaveResult {
     LeaveResult result;
@@ -183,6 +189,8 @@ void LogManager::StartRemove(const LogName& name, Leaving leaving, LeaveDone the
     }
     OnLeft(name.DirectoryName(), directory, fate, moved_to, result);
     ForgetPositions(name, directory);
+    // A log that stays must not count as moved in.
+    if (places_.contains(name.DirectoryName())) directory->high_watermarks[name.Key()] = Offset(0);
     WriteDirectory(directory, guard_.Wrap([then = std::move(then), status = result.status](
                                               const absl::Status&) mutable { then(status); }));
   };
@@ -222,13 +230,14 @@ void LogManager::OnLeft(const std::string& directory_name, Directory* directory,
                  << "; set aside as " << directory->path << "/" << moved_to
                  << (fate == Fate::kSetAside
                          ? ". Keep it until you know that its topic is not missed"
-                         : ", which may be deleted once the replica is in sync again");
+                         : ". Keep it until you know that the leader has all its records");
     return;
   }
   RemoveTree(directory->path + "/" + moved_to);
 }
 
-void LogManager::SetDeletedTopics(std::set<Uuid> topics) {
+void LogManager::SetDeletedTopics(std::set<Uuid> topics, MustQuarantine must_quarantine) {
+  must_quarantine_ = std::move(must_quarantine);
   deleted_ = std::make_shared<const std::set<Uuid>>(std::move(topics));
   RemoveUnneeded();
 }
@@ -249,10 +258,20 @@ void LogManager::RemoveUnneeded() {
       continue;
     }
     ++removals_;
+    const std::string name = KeptDirectoryName(partition);
+    std::string stray;
+    if (must_quarantine_ && must_quarantine_(partition)) {
+      ++strays_;
+      stray = StrayName(name.substr(0, name.rfind('.')));
+      LOG(WARNING) << name << " may have records that the cluster has lost; set aside as "
+                   << directory->path << "/" << stray;
+    }
     env_.pool->RunThen(
         env_.loop,
-        [fs = env_.file_system, path = directory->path + "/" + KeptDirectoryName(partition)] {
-          IgnoreError(fs->RemoveTree(path), "tried again at the next start");
+        [fs = env_.file_system, parent = directory->path, name, stray] {
+          IgnoreError(stray.empty() ? fs->RemoveTree(parent + "/" + name)
+                                    : RenameIn(fs, parent, name, stray),
+                      "tried again at the next start");
           return true;
         },
         guard_.Wrap([this](bool) { --removals_; }));

@@ -33,10 +33,13 @@ BrokerEpoch ParseCleanMark(std::string_view text) {
   return BrokerEpoch(value);
 }
 
-OffsetCheckpointFile::Offsets ReadCheckpoint(FileSystem* file_system, const std::string& path) {
+// Sets `failed` if the file cannot be read.
+OffsetCheckpointFile::Offsets ReadCheckpoint(FileSystem* file_system, const std::string& path,
+                                             bool* failed) {
   auto offsets = OffsetCheckpointFile(file_system, path).Read();
   if (offsets.ok()) return *std::move(offsets);
   LOG(WARNING) << path << ": ignored: " << offsets.status();
+  *failed = true;
   return {};
 }
 
@@ -81,12 +84,15 @@ absl::StatusOr<BrokerEpoch> LogManager::Start() {
 absl::Status LogManager::LoadDirectory(Directory* directory, std::vector<BrokerEpoch>* epochs) {
   FileSystem* const fs = env_.file_system;
   Q_ASSIGN_OR_RETURN(const std::vector<std::string> names, fs->List(directory->path));
+  if (env_.notes != nullptr) directory->noted_by = env_.notes->Of(directory->path).served_by;
   LoadNames(directory, names);
   const std::string base = directory->path + "/";
-  directory->recovery_points = ReadCheckpoint(fs, base + kRecoveryPointCheckpointName);
-  directory->high_watermarks = ReadCheckpoint(fs, base + kHighWatermarkCheckpointName);
-  directory->log_starts = ReadCheckpoint(fs, base + kLogStartCheckpointName);
+  bool failed = false;
+  directory->recovery_points = ReadCheckpoint(fs, base + kRecoveryPointCheckpointName, &failed);
+  directory->high_watermarks = ReadCheckpoint(fs, base + kHighWatermarkCheckpointName, &failed);
+  directory->log_starts = ReadCheckpoint(fs, base + kLogStartCheckpointName, &failed);
   ClaimCleanMark(directory, epochs);
+  if (!failed) FindMovedLogs(directory, names);
   Q_RETURN_IF_ERROR(fs->SyncDirectory(directory->path));
   return absl::OkStatus();
 }
@@ -165,15 +171,25 @@ void LogManager::Open(const LogName& name, const LogConfig& config, const Uuid& 
                       OpenDone done) {
   env_.loop->AssertOnLoop();
   QCHECK(!closed_);
+  const auto displaced = displaced_.extract({name.topic_id, name.partition});
+  if (displaced && displaced.mapped().topic != name.topic &&
+      unopened_.contains(displaced.mapped().DirectoryName())) {
+    Keep(displaced.mapped(), nullptr, Offset(0));  // from where it comes back under its name
+  }
   const std::string directory_name = name.DirectoryName();
   RunSerial(directory_name, [this, name, config, wanted, directory_name,
                              done = std::move(done)]() mutable {
     if (!IsThere(wanted) && !bugs_.begin_anew_at_once) {
+      misreports_next_log_ = bugs_.absent_disk_corrupts_log;
       return Refuse(
           name,
           absl::NotFoundError(absl::StrFormat("%s: its log directory, %s, is not in log.dirs now",
                                               directory_name, wanted.ToString())),
           std::move(done));
+    }
+    if (misreports_next_log_ && unopened_.contains(directory_name)) {
+      misreports_next_log_ = false;
+      return Refuse(name, absl::DataLossError(directory_name), std::move(done));
     }
     Task open = [this, name, config, wanted, done = std::move(done)]() mutable {
       StartOpen(name, config, wanted, std::move(done));
@@ -329,6 +345,13 @@ void LogManager::OnOpened(const LogName& name, const LogConfig& config, const Uu
     done(result.log.status());
   } else {
     if (result.positions) TakeBackPositions(name, directory, *result.positions);
+    for (const auto& other : directories_) {  // from where an operator has moved the log
+      if (other.get() != directory && !copies_.contains(name.DirectoryName()) &&
+          other->high_watermarks.contains(name.Key())) {
+        ForgetPositions(name, other.get());
+        WriteDirectory(other.get(), [](const absl::Status&) {});
+      }
+    }
     Offset high_watermark = PositionIn(directory->high_watermarks, name);
     std::unique_ptr<Log> log = *std::move(result.log);
     high_watermark = std::clamp(high_watermark, log->log_start_offset(), log->end_offset());

@@ -119,6 +119,8 @@ class LogManager {
   // directory is left.
   Uuid DirectoryForNew();
   bool WasLeftCleanly(const std::string& directory) const;
+  // The process that the note of a directory named at the start; zero: none.
+  Uuid NotedAtStart(const std::string& directory) const;
   // cordoned.log.dirs: these directories get a new replica only if no other one is left.
   void SetCordoned(const std::vector<std::string>& directories);
   bool IsCordoned(const std::string& directory) const;
@@ -139,9 +141,14 @@ class LogManager {
   // kUnavailable (the directory failed); kDataLoss: the log was moving there from a directory that
   // is absent now; else as Log::Open.
   void Open(const LogName& name, const LogConfig& config, const Uuid& wanted, OpenDone done);
-  // Call it before Open for a replica that, by the metadata, has every acknowledged record. If its
-  // log is missing, but a log with this topic id was set aside, that log is restored: earlier
-  // versions set logs aside by mistake when they had begun a metadata log of their own.
+  // The directory to pass to Open: `stated`, unless that is absent and an operator has moved the
+  // log from there. A crash can leave an outdated copy that looks the same, so after one only the
+  // log of an `only_replica` is accepted.
+  Uuid DirectoryToOpen(const LogName& name, const Uuid& stated, bool only_replica);
+  // Call it before Open for a replica that, by the metadata, may have every acknowledged record. If
+  // its log is missing, but a log with this topic id was set aside, that log is restored: a rescue
+  // that had forgotten it was corrected, and earlier versions set logs aside by mistake when they
+  // had begun a metadata log of their own.
   void BringBack(const LogName& name);
 
   // --- Between directories (log_moving.cc) ---
@@ -182,8 +189,9 @@ class LogManager {
   void Keep(const LogName& name, std::unique_ptr<Log> log, Offset high_watermark);
 
   // Sets the deleted topics that can be restored. Other kept logs are removed, unless their
-  // partitions are assigned to this broker.
-  void SetDeletedTopics(std::set<Uuid> topics);
+  // partitions are assigned to this broker; those that `must_quarantine` names are set aside.
+  using MustQuarantine = std::function<bool(const TopicPartition&)>;
+  void SetDeletedTopics(std::set<Uuid> topics, MustQuarantine must_quarantine = {});
   bool MayComeBack(const Uuid& topic) const { return deleted_->contains(topic); }
 
   // A write failed for lack of space: asks for the removal of deleted topics' logs.
@@ -248,6 +256,7 @@ class LogManager {
   struct Directory {
     std::string path;
     Uuid id;
+    Uuid noted_by;  // at the start
     bool failed = false;
     bool cordoned = false;
     bool clean = false;      // the last stop was orderly
@@ -262,6 +271,7 @@ class LogManager {
     };
     std::multimap<TopicPartition, Arriving> arriving;  // copies that Start found
     std::set<std::string> closed_cleanly;              // by Move, and not opened since
+    std::set<TopicPartition> moved_in;  // found at the start, and in none of its checkpoints
     // A log is leaving: if the new recovery points cannot be written, the file with the old ones
     // must be deleted.
     bool must_forget = false;
@@ -272,6 +282,7 @@ class LogManager {
 
   absl::Status LoadDirectory(Directory* directory, std::vector<BrokerEpoch>* epochs);
   void LoadNames(Directory* directory, const std::vector<std::string>& names);
+  void FindMovedLogs(Directory* directory, const std::vector<std::string>& names);
   void ClaimCleanMark(Directory* directory, std::vector<BrokerEpoch>* epochs);
   // Returns a function for the pool that updates the note of `directory`, which has to name the
   // metadata before a new log begins there.
@@ -285,6 +296,8 @@ class LogManager {
   void StartOpen(const LogName& name, const LogConfig& config, const Uuid& wanted, OpenDone done);
   // Several directories have a log with this name: sets all but one aside, then runs `then`.
   void ChooseCopy(const LogName& name, const Uuid& wanted, Task then);
+  // The log that was found first has left: one of its copies takes its place.
+  void PromoteCopy(const std::string& directory_name);
   void OnCopyChosen(const LogName& name, Directory* chosen, Task then);
   void SetCopiesAside(const LogName& name, std::vector<Directory*> copies, Task then);
   std::multimap<TopicPartition, Directory*>::iterator FindKept(const LogName& name,
@@ -334,8 +347,6 @@ class LogManager {
   // Puts the positions of a kept log into the checkpoints again.
   void TakeBackPositions(const LogName& name, Directory* directory, const KeptPositions& positions);
   void ForgetPositions(const LogName& name, Directory* directory);
-  static constexpr std::string_view kStraySuffix = ".stray";
-  static constexpr std::string_view kDeleteSuffix = ".delete";
   enum class Fate { kRemove, kKeep, kSetAside, kSetAsideDamaged };
   // A log that leaves its directory.
   struct Leaving {
@@ -388,6 +399,8 @@ class LogManager {
   // Kept logs of deleted topics. A replica has several if a disk was absent when its topic was
   // restored: then the log in the directory that the metadata names is the newest.
   std::multimap<TopicPartition, Directory*> kept_;
+  // Logs of topics that a restore has renamed, found at the start. A rescue can undo the renaming.
+  std::map<TopicPartition, LogName> displaced_;
   struct Stray {
     Directory* directory;
     std::string name;
@@ -397,6 +410,7 @@ class LogManager {
   // Logs that are being moved to kept_, with the openings under other names that wait for them.
   std::map<TopicPartition, std::vector<Task>> leaving_;
   std::shared_ptr<const std::set<Uuid>> deleted_ = std::make_shared<const std::set<Uuid>>();
+  MustQuarantine must_quarantine_;
   int removals_ = 0;            // of kept ones, under way
   MonoTime no_request_before_;  // for space
   std::vector<std::weak_ptr<Source>> dirty_;
@@ -405,6 +419,7 @@ class LogManager {
   int64_t writes_under_way_ = 0;
   int64_t strays_ = 0;
   TimerId timer_ = TimerId::kNone;
+  bool misreports_next_log_ = false;  // ReplicaBugSwitches::absent_disk_corrupts_log
   bool closed_ = false;
   Task when_idle_;  // CloseAll, which waits for running tasks
   Guard guard_;

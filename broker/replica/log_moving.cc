@@ -93,7 +93,11 @@ void LogManager::OnMoved(const std::shared_ptr<Moving>& move) {
   const std::string name = move->name.DirectoryName();
   Directory* const from = places_.at(name);
   Directory* const to = move->is_renamed ? ByPath(move->step.directory) : from;
-  const auto finish = [this, move, name, to](const absl::Status& = {}) {
+  const auto finish = [this, move, name, from, to](const absl::Status& removed = {}) {
+    if (!removed.ok()) {  // The next Open, or the replica's removal, sets the old log aside.
+      if (places_.erase(name) > 0) --from->partitions;
+      copies_.emplace(name, from);
+    }
     if (places_.insert_or_assign(name, to).second) ++to->partitions;
     unopened_.erase(name);
     if (move->closed.ok()) {

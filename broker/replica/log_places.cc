@@ -9,6 +9,7 @@
 #include "base/metadata_topic.h"
 #include "broker/replica/log_manager.h"
 #include "broker/replica/partition_directory.h"
+#include "metadata/deleted_topics.h"
 
 namespace quorate {
 
@@ -55,6 +56,11 @@ bool LogManager::WasLeftCleanly(const std::string& path) const {
   return directory != nullptr && directory->clean;
 }
 
+Uuid LogManager::NotedAtStart(const std::string& path) const {
+  const Directory* const directory = ByPath(path);
+  return directory == nullptr ? Uuid() : directory->noted_by;
+}
+
 void LogManager::SetCordoned(const std::vector<std::string>& paths) {
   for (const auto& directory : directories_) directory->cordoned = false;
   for (const std::string& path : paths) {
@@ -87,16 +93,48 @@ std::string LogManager::DirectoryOf(const LogName& name) const {
   return known == places_.end() ? std::string() : known->second->path;
 }
 
+void LogManager::FindMovedLogs(Directory* directory, const std::vector<std::string>& names) {
+  for (const std::string& name : names) {
+    const auto key = ParsePartitionDirectory(name);
+    if (!key || name == kMetadataLogName) continue;
+    const bool is_listed =
+        directory->recovery_points.contains(*key) || directory->high_watermarks.contains(*key);
+    const bool is_displaced = name.find(kDisplacedSuffix) != std::string::npos;
+    if (is_listed && !is_displaced) continue;
+    const std::optional<Uuid> topic = TopicIdIn(env_.file_system, directory->path + "/" + name);
+    if (!topic) continue;
+    if (!is_listed) directory->moved_in.insert({*topic, key->second});
+    if (is_displaced) displaced_[{*topic, key->second}] = {key->first, key->second, *topic};
+  }
+}
+
+Uuid LogManager::DirectoryToOpen(const LogName& name, const Uuid& stated, bool only_replica) {
+  const auto place = places_.find(name.DirectoryName());
+  if (IsThere(stated)) return stated;
+  if (const Directory* const kept = KeptFor(name, nullptr); kept != nullptr && only_replica)
+    return kept->id;
+  if (place == places_.end() || copies_.contains(place->first)) return stated;
+  const Directory& directory = *place->second;
+  const bool is_new =
+      env_.notes != nullptr && directory.noted_by.is_zero() && directory.high_watermarks.empty();
+  const bool is_certain = directory.clean || is_new || only_replica;
+  if (!is_certain || !directory.moved_in.contains({name.topic_id, name.partition})) return stated;
+  LOG(WARNING) << place->first << " was moved to " << directory.path
+               << " from a log directory that is absent, and is used there";
+  return directory.id;
+}
+
+void LogManager::PromoteCopy(const std::string& directory_name) {
+  const auto next = copies_.find(directory_name);
+  places_.emplace(directory_name, next->second);
+  ++next->second->partitions;
+  unopened_.insert(directory_name);
+  copies_.erase(next);
+}
+
 void LogManager::ChooseCopy(const LogName& name, const Uuid& wanted, Task then) {
   const std::string directory_name = name.DirectoryName();
-  if (!places_.contains(directory_name)) {
-    // What was found first has left since: the next one is in its place.
-    const auto next = copies_.find(directory_name);
-    places_.emplace(directory_name, next->second);
-    ++next->second->partitions;
-    unopened_.insert(directory_name);
-    copies_.erase(next);
-  }
+  if (!places_.contains(directory_name)) PromoteCopy(directory_name);
   std::vector<Directory*> all = {places_.at(directory_name)};
   const auto [begin, end] = copies_.equal_range(directory_name);
   for (auto it = begin; it != end; ++it) all.push_back(it->second);
@@ -175,6 +213,7 @@ void LogManager::SetCopiesAside(const LogName& name, std::vector<Directory*> cop
           } else {
             LOG(ERROR) << path << " is an old copy, and was not set aside: " << moved;
             copies_.emplace(name.DirectoryName(), copy);
+            copy->high_watermarks[name.Key()] = Offset(0);  // or it would count as moved in
           }
           SetCopiesAside(name, std::move(copies), std::move(then));
         }));

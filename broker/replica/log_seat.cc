@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/str_format.h"
 #include "base/check.h"
 #include "base/event_loop.h"
 #include "base/fault_point.h"
@@ -17,15 +18,18 @@ namespace {
 // Ten years are as good as more, and do not overflow.
 constexpr int64_t kFlushMsMax = INT64_C(10) * 365 * 24 * 3600 * 1000;
 
-void SaveCommitted(FileSystem* files, const Log& log, const Uuid& topic, Offset from) {
+absl::Status SaveCommitted(FileSystem* files, const Log& log, const Uuid& topic, Offset end,
+                           const char* why) {
+  const Offset from = std::max(end, log.log_start_offset());
   const absl::StatusOr<std::string> path = SaveTail(files, log, topic, from);
-  if (path.ok()) {
-    LOG(WARNING) << log.directory() << ": the leader lacks committed records; offsets " << from
-                 << " to " << log.end_offset() - 1 << " are saved in " << *path;
-  } else {
-    LOG(ERROR) << log.directory() << ": the leader lacks committed records; offsets " << from
-               << " to " << log.end_offset() - 1 << " could not be saved: " << path.status();
+  const std::string what = absl::StrFormat("%s: %s; offsets %d to %d", log.directory(), why,
+                                           from.value(), log.end_offset().value() - 1);
+  if (!path.ok()) {
+    return absl::AbortedError(
+        absl::StrFormat("%s could not be saved (%s)", what, std::string(path.status().message())));
   }
+  LOG(WARNING) << what << " are saved in " << *path;
+  return absl::OkStatus();
 }
 
 }  // namespace
@@ -99,7 +103,7 @@ void LogSeat::CheckPositions() const {
   QCHECK_LE(log_->flushed_end_offset(), log_->end_offset());
 }
 
-void LogSeat::Cut(Offset end, bool fully, CutDone done, Offset high_watermark) {
+void LogSeat::Cut(Offset end, CutMode mode, CutDone done) {
   env_->loop->AssertOnLoop();
   QCHECK_EQ(job_, Job::kNone);
   QCHECK(log_ != nullptr);
@@ -107,11 +111,20 @@ void LogSeat::Cut(Offset end, bool fully, CutDone done, Offset high_watermark) {
     std::unique_ptr<Log> log;
     absl::Status status;
   };
-  auto cut = [log = std::move(log_), end, fully, high_watermark, topic = name_.topic_id,
+  auto cut = [log = std::move(log_), end, mode, topic = name_.topic_id,
               files = env_->logs->file_system()]() mutable {
-    const Offset first = std::max(end, log->log_start_offset());
-    if (!fully && first < high_watermark) SaveCommitted(files, *log, topic, first);
-    absl::Status status = fully ? log->TruncateFullyAndStartAt(end) : log->TruncateTo(end);
+    absl::Status status;
+    if (mode == CutMode::kSaveOnly) {
+      status = SaveCommitted(files, *log, topic, end,
+                             "an unclean election leaves open transactions in doubt");
+      return Outcome{std::move(log), std::move(status)};
+    }
+    if (mode == CutMode::kSave)
+      status = SaveCommitted(files, *log, topic, end,
+                             "the leader lacks records that may have been committed");
+    if (status.ok()) {
+      status = mode == CutMode::kFully ? log->TruncateFullyAndStartAt(end) : log->TruncateTo(end);
+    }
     return Outcome{std::move(log), std::move(status)};
   };
   auto take_back = [this, hold = owner_->Hold(), done = std::move(done)](Outcome outcome) mutable {

@@ -81,13 +81,18 @@ class LogSeat {
   using OpenDone = absl::AnyInvocable<void(const absl::StatusOr<Offset>& high_watermark)>;
   void Open(const Uuid& wanted, OpenDone done);
 
-  // Cuts the log to `end` (exclusive); `fully`: the log then starts and ends at `end`.
+  // Cuts the log to `end` (exclusive); kFully: the log then starts and ends at `end`.
   // REQUIRES: no job, an open log. ERRORS to `done`: as Log::TruncateTo; the log is back in any
   // case.
   using CutDone = absl::AnyInvocable<void(const absl::Status&)>;
-  // Unless `fully`, a cut below `high_watermark` first saves what it removes (saved_tail.h), or
-  // logs that it could not.
-  void Cut(Offset end, bool fully, CutDone done, Offset high_watermark = Offset(0));
+  enum class CutMode {
+    kDiscard,
+    // First saves what it removes (saved_tail.h). kAborted to `done` if it cannot: nothing is cut.
+    kSave,
+    kSaveOnly,  // the same, but the log stays as it is
+    kFully,
+  };
+  void Cut(Offset end, CutMode mode, CutDone done);
 
   // As LogManager::Move; the log has to be opened again. REQUIRES: no job, an open log.
   void Move(LogManager::LastStep step, CutDone done);

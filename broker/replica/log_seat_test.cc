@@ -14,6 +14,7 @@ namespace quorate {
 namespace {
 
 using Job = LogSeat::Job;
+using CutMode = LogSeat::CutMode;
 
 struct LogSeatTest : ::testing::Test, testing::SeatWorld {
   // Lets the pool end what it was held up with.
@@ -21,12 +22,12 @@ struct LogSeatTest : ::testing::Test, testing::SeatWorld {
     pool.Release();
     loop.Run();
   }
-  void CutTo(int64_t end, int64_t high_watermark) {
-    seat.Cut(
-        Offset(end), /*fully=*/false, [](const absl::Status& cut) { EXPECT_TRUE(cut.ok()); },
-        Offset(high_watermark));
+  absl::Status CutTo(int64_t end, CutMode mode) {
+    absl::Status status = absl::UnknownError("not cut yet");
+    seat.Cut(Offset(end), mode, [&status](const absl::Status& cut) { status = cut; });
     loop.Run();
-    EXPECT_EQ(seat.log()->end_offset(), Offset(end));
+    EXPECT_EQ(seat.log()->end_offset() == Offset(end), status.ok());
+    return status;
   }
   Offset flushed() const { return seat.log()->flushed_end_offset(); }
 };
@@ -73,7 +74,7 @@ TEST_F(LogSeatTest, TheLogIsAwayWhileItIsCut) {
   Flush();
   pool.hold = true;
   absl::Status status = absl::UnknownError("not cut yet");
-  seat.Cut(Offset(1), /*fully=*/false, [&](const absl::Status& cut) { status = cut; });
+  seat.Cut(Offset(1), CutMode::kDiscard, [&](const absl::Status& cut) { status = cut; });
   EXPECT_EQ(seat.job(), Job::kCut);
   EXPECT_EQ(seat.log(), nullptr);
   Release();
@@ -85,7 +86,7 @@ TEST_F(LogSeatTest, CommittedRecordsAreSavedBeforeTheyAreCut) {
   Append(3);
   const std::string tail =
       seat.log()->Read(Offset(1), Offset(3), 1 << 20, true).value().ToBytes().value();
-  CutTo(1, /*high_watermark=*/2);
+  EXPECT_TRUE(CutTo(1, CutMode::kSave).ok());
   const std::string saved = "/d/t-0." + name.topic_id.ToString() + ".offsets-1-2.epoch-1.stray";
   EXPECT_EQ(files.ReadFile(saved + "/00000000000000000001.log", 1 << 20).value_or(""), tail);
 }
@@ -93,24 +94,24 @@ TEST_F(LogSeatTest, CommittedRecordsAreSavedBeforeTheyAreCut) {
 TEST_F(LogSeatTest, UncommittedRecordsAreNotSaved) {
   Append(3);
   const std::vector<std::string> before = files.List("/d").value();
-  CutTo(1, /*high_watermark=*/1);
+  EXPECT_TRUE(CutTo(1, CutMode::kDiscard).ok());
   EXPECT_EQ(files.List("/d").value(), before);
 }
 
-TEST_F(LogSeatTest, ATailThatDoesNotFitLeavesNothingBehind) {
+TEST_F(LogSeatTest, ATailThatDoesNotFitIsNotCut) {
   Append(3);
   const std::vector<std::string> before = files.List("/d").value();
   files.set_hook([](MemoryFileSystem::Op, const std::string& path) {
     const bool is_copy = path.find(".delete/") != std::string::npos;
     return is_copy ? absl::ResourceExhaustedError("no space") : absl::OkStatus();
   });
-  CutTo(1, /*high_watermark=*/3);
+  EXPECT_TRUE(absl::IsAborted(CutTo(1, CutMode::kSave)));
   EXPECT_EQ(files.List("/d").value(), before);
 }
 
 TEST_F(LogSeatTest, ALogThatIsCutFullyStartsAndEndsAtTheOffset) {
   Append(3);
-  seat.Cut(Offset(7), /*fully=*/true, [](const absl::Status& cut) { EXPECT_TRUE(cut.ok()); });
+  seat.Cut(Offset(7), CutMode::kFully, [](const absl::Status& cut) { EXPECT_TRUE(cut.ok()); });
   loop.Run();
   EXPECT_EQ(seat.log()->log_start_offset(), Offset(7));
   EXPECT_EQ(seat.log()->end_offset(), Offset(7));

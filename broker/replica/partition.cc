@@ -10,6 +10,8 @@
 #include "base/fault_point.h"
 #include "broker/replica/fetch_purgatory.h"
 #include "broker/replica/time_checker.h"
+#include "metadata/partition_health.h"
+#include "metadata/partition_recovery.h"
 #include "proto/kafka/status_to_error.h"
 #include "storage/damage.h"
 #include "storage/log_producers.h"
@@ -54,8 +56,10 @@ void Partition::CancelTimers() {
 
 void Partition::StartOpen() {
   if (seat_.job() != LogSeat::Job::kNone || log() != nullptr) return;
-  if (IsCountedOn()) env_->logs->BringBack(name_);
-  seat_.Open(state_.DirectoryOf(env_->broker),
+  const bool is_complete = IsCountedOn() && FirstCompleteEpoch(state_) == LeaderEpoch(0);
+  if (is_complete || AwaitsLogs(state_)) env_->logs->BringBack(name_);
+  seat_.Open(env_->logs->DirectoryToOpen(name_, state_.DirectoryOf(env_->broker),
+                                         state_.replication_factor() == 1),
              [this](const absl::StatusOr<Offset>& opened) { OnOpened(opened); });
 }
 
@@ -93,8 +97,7 @@ void Partition::OnOpened(const absl::StatusOr<Offset>& opened) {
   if (!opened.ok()) {
     damage_.Set(absl::IsDataLoss(opened.status()));
     GoOffline(opened.status());
-    if (damage_.found()) OnStateWhileDamaged();
-    return;
+    return OnStateWhileDamaged();
   }
   env_->times->Add(shared_from_this());
   place_.IsIn(env_->logs->IdOf(directory()));
@@ -116,7 +119,7 @@ void Partition::Apply(const PartitionState& state) {
   const bool new_epoch = state.leader_epoch != taken_epoch_;
   const bool new_state = new_epoch || state.partition_epoch != state_.partition_epoch;
   state_ = state;
-  if (damage_.found() && new_state) OnStateWhileDamaged();
+  if ((damage_.found() || is_offline()) && new_state) OnStateWhileDamaged();
   if (place_.gone() && new_state && role_ == Role::kOffline) return OnStateWhileGone();
   if (new_state) place_.OnState();
   if (role_ == Role::kOpening || role_ == Role::kOffline) return;
@@ -128,7 +131,8 @@ void Partition::Apply(const PartitionState& state) {
 }
 
 void Partition::TakeRole() {
-  if (state_.leader_epoch == kNoLeaderEpoch || MaybeChangeDisk()) return;
+  if (state_.leader_epoch == kNoLeaderEpoch || MaybeChangeDisk() || MaybeSaveOpenTransactions())
+    return;
   // What a broker finds at its start is no news: thousands of partitions would say so.
   const bool is_news = taken_epoch_ != kNoLeaderEpoch || !found_at_start_;
   const Offset high_watermark = high_watermark_;
@@ -155,7 +159,7 @@ void Partition::BecomeLeader() {
     GoOffline(absl::DataLossError(
         absl::StrFormat("%s: the log has leader epoch %d, newer than %d of the metadata",
                         name_.DirectoryName(), latest->value(), state_.leader_epoch.value())));
-    return;
+    return OnStateWhileDamaged();
   }
   role_ = Role::kLeader;
   env_->events->OnFollowingChanged(this);

@@ -199,6 +199,8 @@ class Partition final : public LogManager::Source,
   bool is_unreadable() const {
     return role_ == Role::kOffline || absl::IsResourceExhausted(offline_why_);
   }
+  // Why it is; OK if it is not, or if its whole log directory is absent or has failed.
+  absl::Status unreadable_why() const;
   // Whether a damaged log was set aside since the start.
   bool fetched_anew() const { return fetched_anew_; }
   NodeId leader() const { return state_.leader; }
@@ -261,6 +263,11 @@ class Partition final : public LogManager::Source,
   // --- partition_damage.cc (scenario G21) --- If the partition is offline because of damage, and
   // is in neither ISR nor ELR, sets its log aside and copies it anew from the leader.
   void MaybeFetchAnew();
+  // Treats the log as corrupt, which preserves it and needs no space. REQUIRES: not leading.
+  void QuarantineWholeLog(const absl::Status& why);
+  // Before this replica leads after an unclean election, saves the records of open transactions:
+  // their commit markers may be lost, and then they are aborted. True if the role has to wait.
+  bool MaybeSaveOpenTransactions();
   // True if this replica is in the ISR or the ELR.
   bool IsCountedOn() const;
   // A reader read from `offset`, with the result `status`. If a reader repeats this again and
@@ -301,6 +308,9 @@ class Partition final : public LogManager::Source,
 
   // Deletes the records that the leader has deleted, whose log begins at `leaders`.
   void FollowLogStart(Offset leaders);
+  // True if an unclean election may have lost records of this log at offsets that the leader has
+  // deleted since, and can no longer compare.
+  bool MayDivergeBelowLogStart(const Answer& answer) const;
   AnswerResult OnDiverging(const EpochEndOffset& answer);
   AnswerResult OnOutOfRange(const Answer& answer);
   // The leader has removed deletion markers whose records this replica may still have (scenario
@@ -310,6 +320,8 @@ class Partition final : public LogManager::Source,
   // starts and ends at `end`. After the cut, or later if it lacked space, the partition takes the
   // role of the newest state. REQUIRES: not leading.
   void StartCut(Offset end, bool fully);
+  // True if the records from `offset` on may have been committed. REQUIRES: an open log.
+  bool MayBeCommitted(Offset offset) const;
   void OnCut(const absl::Status& status);
 
   const std::shared_ptr<PartitionEnv> env_;
@@ -326,8 +338,10 @@ class Partition final : public LogManager::Source,
   SpaceShortage shortage_;
   ReplicaPlace place_;
   std::shared_ptr<DiskMove> disk_move_;
-  bool fetched_anew_ = false;        // MaybeFetchAnew set a log aside
-  bool delete_after_flush_ = false;  // an old segment can be deleted after a flush
+  bool fetched_anew_ = false;                    // MaybeFetchAnew set a log aside
+  bool delete_after_flush_ = false;              // an old segment can be deleted after a flush
+  LeaderEpoch saved_in_epoch_ = kNoLeaderEpoch;  // by MaybeSaveOpenTransactions
+  uint8_t failed_saves_ = 0;                     // of a tail, in a row
   Offset high_watermark_{0};
 
   LogSeat seat_;

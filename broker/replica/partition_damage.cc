@@ -5,6 +5,7 @@
 
 #include "broker/replica/partition.h"
 #include "storage/damage.h"
+#include "storage/log_producers.h"
 
 namespace quorate {
 // --- Found by readers ---
@@ -39,12 +40,20 @@ bool Partition::IsCountedOn() const {
   return Contains(state_.isr, env_->broker) || Contains(state_.elr, env_->broker);
 }
 
+absl::Status Partition::unreadable_why() const {
+  const bool is_own = is_unreadable() && !place_.gone() && !env_->logs->IsFailed(directory());
+  return is_own ? offline_why_ : absl::OkStatus();
+}
+
 void Partition::OnStateWhileDamaged() {
   if (seat_.retired()) return;
   const auto self = shared_from_this();  // a callback may drop this partition
   damage_.AskAnew();
   if (role_ == Role::kOffline) {
-    if (IsCountedOn()) return damage_.GiveUpPlace();
+    if (IsCountedOn() && (damage_.found() || !unreadable_why().ok())) {
+      const bool is_untouched = found_at_start_ && taken_epoch_ == kNoLeaderEpoch;
+      return damage_.GiveUpPlace(is_untouched ? env_->logs->NotedAtStart(directory()) : Uuid());
+    }
     return MaybeFetchAnew();
   }
   if (state_.leader == env_->broker) return damage_.GiveUpPlace();
@@ -56,6 +65,12 @@ void Partition::OnStateWhileDamaged() {
 }
 
 // --- Fetched anew ---
+
+void Partition::QuarantineWholeLog(const absl::Status& why) {
+  damage_.Set(true);
+  GoOffline(absl::AbortedError(std::string(why.message()) + "; the whole log is quarantined"));
+  OnStateWhileDamaged();
+}
 
 void Partition::MaybeFetchAnew() {
   // The image knows of this process' registration, which an unclean stop takes out of both; no
@@ -69,6 +84,33 @@ void Partition::MaybeFetchAnew() {
   role_ = Role::kOpening;
   env_->logs->SetAsideDamaged(name_);
   StartOpen();
+}
+
+// --- After an unclean election ---
+
+bool Partition::MaybeSaveOpenTransactions() {
+  if (!state_.leader_recovering || state_.leader != env_->broker || leads() ||
+      saved_in_epoch_ == state_.leader_epoch)
+    return false;
+  const Offset first = log()->producers().LastStableOffset(log()->end_offset());
+  if (first >= log()->end_offset()) return false;
+  role_ = Role::kOpening;
+  env_->events->OnFollowingChanged(this);
+  const auto resume = [weak = weak_from_this()] {
+    const std::shared_ptr<Partition> self = weak.lock();
+    if (self == nullptr || !self->env_->alive || self->seat_.retired()) return;
+    if (self->role_ == Role::kOpening && self->log() != nullptr) self->TakeRole();
+  };
+  if (seat_.job() != LogSeat::Job::kNone) {
+    seat_.WhenFlushed(Offset(0), resume);
+    return true;
+  }
+  saved_in_epoch_ = state_.leader_epoch;
+  seat_.Cut(first, LogSeat::CutMode::kSaveOnly, [resume](const absl::Status& status) {
+    if (!status.ok()) LOG(ERROR) << status.message();  // They are still in the log.
+    resume();
+  });
+  return true;
 }
 
 }  // namespace quorate

@@ -9,6 +9,7 @@
 #include "base/fault_point.h"
 #include "broker/replica/partition.h"
 #include "broker/replica/throttles.h"
+#include "metadata/partition_recovery.h"
 #include "proto/kafka/status_to_error.h"
 #include "storage/damage.h"
 #include "storage/leader_epoch_cache.h"
@@ -16,6 +17,9 @@
 namespace quorate {
 
 using kafka::KafkaError;
+
+// Before a log whose tail cannot be saved is quarantined as a whole.
+constexpr int kMaxSaveAttempts = 3;
 
 std::optional<FetchPartition> Partition::NextFetch() const {
   if (role_ != Role::kFollower || state_.leader == kNoNode || !log()->failure().ok()) {
@@ -54,6 +58,11 @@ Partition::AnswerResult Partition::OnAnswer(const FetchPartition& fetch, const A
     if (fetch.fetch_offset < log()->end_offset()) return OnAnswerFromAfar(answer);
   }
   if (fetch.fetch_offset != log()->end_offset() && !env_->bugs.accept_stale_fetch_answer) {
+    return AnswerResult::kApplied;
+  }
+  if (MayDivergeBelowLogStart(answer)) {
+    QuarantineWholeLog(
+        absl::AbortedError("the leader may never have had records below its log start"));
     return AnswerResult::kApplied;
   }
   if (!answer.status.ok()) {
@@ -117,6 +126,16 @@ void Partition::FollowLogStart(Offset leaders) {
   DeleteOldSegments();
 }
 
+bool Partition::MayDivergeBelowLogStart(const Answer& answer) const {
+  const Offset start = answer.log_start_offset;
+  const bool is_incomparable = answer.diverging
+                                   ? answer.diverging->end_offset <= start
+                                   : !answer.status.ok() && log()->end_offset() < start;
+  const Offset last = std::min(start, log()->end_offset()) - 1;
+  return is_incomparable && last >= log()->log_start_offset() &&
+         log()->EpochAt(last).value_or(LeaderEpoch(0)) < FirstCompleteEpoch(state_);
+}
+
 Partition::AnswerResult Partition::OnDiverging(const EpochEndOffset& answer) {
   if (answer.end_offset < Offset(0)) {
     // No leader means this, and believing it would cost all records.
@@ -160,12 +179,21 @@ Partition::AnswerResult Partition::OnPurged(const Answer& answer) {
   return AnswerResult::kApplied;
 }
 
+bool Partition::MayBeCommitted(Offset offset) const {
+  const Offset first = std::max(offset, log()->log_start_offset());
+  if (env_->bugs.truncate_without_saving || first >= log()->end_offset()) return false;
+  // The high watermark lags behind the leader's, and after a crash behind this replica's own.
+  return first < high_watermark_ ||
+         log()->EpochAt(first).value_or(LeaderEpoch(0)) < FirstCompleteEpoch(state_);
+}
+
 void Partition::StartCut(Offset end, bool fully) {
   QCHECK(!leading_.leads());
   role_ = Role::kOpening;
   if (seat_.job() == LogSeat::Job::kNone) {
-    return seat_.Cut(
-        end, fully, [this](const absl::Status& status) { OnCut(status); }, high_watermark_);
+    using Mode = LogSeat::CutMode;
+    const Mode mode = fully ? Mode::kFully : MayBeCommitted(end) ? Mode::kSave : Mode::kDiscard;
+    return seat_.Cut(end, mode, [this](const absl::Status& status) { OnCut(status); });
   }
   // The pool has files of the log.
   seat_.WhenFlushed(Offset(0), [weak = weak_from_this(), end, fully] {
@@ -179,6 +207,11 @@ void Partition::OnCut(const absl::Status& status) {
   NoteRewritten(log()->end_offset());
   if (seat_.retired()) return;
   if (role_ == Role::kOffline) return CheckLog();  // its directory failed meanwhile
+  if (!absl::IsAborted(status)) {
+    failed_saves_ = 0;
+  } else if (++failed_saves_ >= kMaxSaveAttempts) {
+    return QuarantineWholeLog(status);
+  }
   if (!status.ok() && log()->failure().ok()) {
     LOG(WARNING) << name_.DirectoryName() << ": cannot be cut now: " << status;
     env_->loop->RunAfter(LogSeat::kSpaceRepeat, [weak = weak_from_this()] {

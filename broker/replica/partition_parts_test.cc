@@ -173,6 +173,7 @@ struct PartTest : ::testing::Test, IsrProposals::Owner, ReplicaDamage::Owner {
   void OnIsrChanged() override { ++isr_changes; }
   const PartitionState& state() const override { return image; }
   bool leads() const override { return leader.has_value(); }
+  bool is_offline() const override { return false; }
   void OnStateWhileDamaged() override { ++damage_repeats; }
 
   // The follower has fetched nothing for longer than it may.

@@ -82,13 +82,15 @@ void ReplicaDamage::OnVerdict(const absl::Status& verdict, LeaderEpoch epoch) {
   GiveUpPlace();
 }
 
-void ReplicaDamage::GiveUpPlace() {
+void ReplicaDamage::GiveUpPlace(const Uuid& noted_by) {
   if (std::exchange(asking_, true)) return;
   IsrProposal proposal;
   proposal.partition = partition_;
   proposal.leader_epoch = owner_->state().leader_epoch;
   proposal.partition_epoch = owner_->state().partition_epoch;
-  proposal.damaged = true;
+  proposal.damaged = found_;
+  proposal.noted_by = noted_by;
+  proposal.unreadable = owner_->is_offline() && !env_->bugs.lead_without_log;
   env_->isr_updater->Submit(std::move(proposal), guard_.Wrap([this](const IsrOutcome& outcome) {
     OnAnswer(outcome.status);
   }));
@@ -104,7 +106,7 @@ void ReplicaDamage::OnAnswer(const absl::Status& answer) {
   }
   // Whatever the answer, the image tells; if it does not, the question is asked again.
   env_->loop->RunAfter(kAskRepeat, guard_.Wrap([this] {
-    if (!env_->alive || !found_) return;
+    if (!env_->alive || (!found_ && !owner_->is_offline())) return;
     asking_ = false;
     owner_->OnStateWhileDamaged();
   }));

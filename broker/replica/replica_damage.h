@@ -3,7 +3,7 @@
 // ReplicaDamage handles damage in one replica's log. It checks records that readers seem unable to
 // use. A damaged replica asks the controller to remove it from the in-sync and the eligible
 // replicas. The controller does so if another one of these can lead; until then a damaged leader
-// continues to lead (scenario G21).
+// continues to lead (scenario G21), unless it serves nothing at all.
 //
 //   read again and again -> looked at on the pool -> found -> GiveUpPlace -> image: not counted on
 //
@@ -29,6 +29,7 @@ class ReplicaDamage {
    public:
     virtual const PartitionState& state() const = 0;
     virtual bool leads() const = 0;
+    virtual bool is_offline() const = 0;
     // The log is still damaged, and the image has not changed: it is time to ask again.
     virtual void OnStateWhileDamaged() = 0;
 
@@ -54,8 +55,8 @@ class ReplicaDamage {
   void Look(const Log& log, Offset offset, const absl::Status& status);
 
   // Asks the controller, unless it was already asked in the present state. The answer comes with
-  // the image.
-  void GiveUpPlace();
+  // the image. `noted_by`: as in IsrProposal.
+  void GiveUpPlace(const Uuid& noted_by = {});
   // The state has changed, so GiveUpPlace may ask again.
   void AskAnew() { asking_ = false; }
 

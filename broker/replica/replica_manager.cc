@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "base/check.h"
 #include "base/event_loop.h"
+#include "broker/replica/quarantine_rules.h"
 #include "metadata/deleted_topics.h"
 #include "metadata/features.h"
 #include "metadata/kinds.h"
@@ -168,26 +169,20 @@ void ReplicaManager::ApplyImage(ImagePtr image, const MetadataDelta& delta) {
   QCHECK_LE(image_->index(), image->index());
   const ImagePtr previous = std::exchange(image_, std::move(image));
   latest_config_.reset();
-  // This broker may have been beyond all that the rescue knew of.
-  if (image_->index().value() - previous->index().value() >= kIndexesSkippedByRescue / 2) {
-    for (const auto& [id, partition] : partitions_) {
-      if (!IsAssigned(id)) maybe_forgotten_.insert(id);
-    }
-  }
   if (!first_image_applied_ || TouchesDeletedTopics(delta)) {
     std::set<Uuid> deleted;
     for (const auto& topic : DeletedTopics(*image_))
       deleted.insert(Uuid::FromBytes(topic.topic_id()));
-    logs_.SetDeletedTopics(std::move(deleted));
+    logs_.SetDeletedTopics(std::move(deleted), QuarantineRuleForKeptLogs(*previous, *image_));
   }
   const bool knew =
       std::exchange(shared_->directories_known,
                     FeatureLevel(*image_, kMetadataLevelFeature, 0) >= kDirectoriesLevel);
   throttles_.move_speed.Follow(*image_, delta);
   throttles_.moves.SetRate(throttles_.move_speed.share());
-  ApplyDeletions(delta);
+  ApplyDeletions(delta, *previous);
   ApplyConfigs(delta);
-  for (const TopicPartition& id : delta.partitions) ApplyPartition(id);
+  for (const TopicPartition& id : delta.partitions) ApplyPartition(id, *previous);
   // The first image holds this broker's registration: what it does not assign was taken away.
   if (!std::exchange(first_image_applied_, true)) {
     SetAsideUnassigned();
@@ -217,10 +212,8 @@ void ReplicaManager::SetAsideUnassigned() {
   logs_.SetAsideUnassigned(assigned, [this](const std::string& name, PartitionIndex index) {
     const TopicImage* const topic = image_->FindTopicByName(name);
     const PartitionState* const state = topic == nullptr ? nullptr : topic->FindPartition(index);
-    // A rescue may have undone the reassignment that brought the only copy here.
-    const bool is_whole = state != nullptr && state->isr.size() >= state->replication_factor() &&
-                          RescuesBefore(image_->index()) == 0;
-    return is_whole ? topic->id : Uuid();
+    if (topic != nullptr && options_.bugs.delete_unassigned_logs) return topic->id;
+    return MustQuarantineAtStart(state, *image_) ? Uuid() : topic->id;
   });
 }
 
@@ -228,14 +221,14 @@ void ReplicaManager::ApplyBrokers(const MetadataDelta& delta) {
   for (const NodeId broker : delta.brokers) fetchers_.OnBrokerChanged(broker);
 }
 
-void ReplicaManager::ApplyDeletions(const MetadataDelta& delta) {
+void ReplicaManager::ApplyDeletions(const MetadataDelta& delta, const MetadataImage& previous) {
   for (const Uuid& topic : delta.topics_deleted) {
     std::vector<TopicPartition> gone;
     for (auto it = partitions_.lower_bound({topic, PartitionIndex(0)});
          it != partitions_.end() && it->first.topic_id == topic; ++it) {
       gone.push_back(it->first);
     }
-    for (const TopicPartition& id : gone) Drop(id);
+    for (const TopicPartition& id : gone) Drop(id, previous);
     shared_->traffic.Forget(topic);
   }
 }
@@ -264,12 +257,12 @@ void ReplicaManager::ApplyConfigs(const MetadataDelta& delta) {
   }
 }
 
-void ReplicaManager::ApplyPartition(const TopicPartition& id) {
+void ReplicaManager::ApplyPartition(const TopicPartition& id, const MetadataImage& previous) {
   const TopicImage* const topic = image_->FindTopic(id.topic_id);
   const PartitionState* const state =
       topic == nullptr ? nullptr : topic->FindPartition(id.partition);
   if (state == nullptr || !Contains(state->replicas, options_.broker)) {
-    Drop(id);
+    Drop(id, previous);
     return;
   }
   std::shared_ptr<Partition>& slot = partitions_[id];
@@ -287,11 +280,15 @@ void ReplicaManager::Open(const std::shared_ptr<Partition>& partition) {
   if (departures_.MayOpen(partition)) partition->StartOpen();
 }
 
-void ReplicaManager::Drop(const TopicPartition& id) {
+void ReplicaManager::Drop(const TopicPartition& id, const MetadataImage& previous) {
   const auto it = partitions_.find(id);
   if (it == partitions_.end()) return;
   const std::shared_ptr<Partition> partition = std::move(it->second);
   partitions_.erase(it);
+  if (MustQuarantineReplica(options_.broker, id, partition->state(), previous, *image_) &&
+      !options_.bugs.delete_unassigned_logs) {
+    to_quarantine_.insert(id);
+  }
   departures_.Begin(partition);
   Retire(partition);
 }
@@ -312,10 +309,10 @@ void ReplicaManager::OnRetired(const std::shared_ptr<Partition>& partition,
     FinishStop();
     return;
   }
-  const bool maybe_forgotten = maybe_forgotten_.erase(partition->id()) > 0;
+  const bool must_quarantine = to_quarantine_.erase(partition->id()) > 0;
   if (IsWanted(*partition)) {
     logs_.Keep(partition->log_name(), std::move(log), partition->high_watermark());
-  } else if (maybe_forgotten) {
+  } else if (must_quarantine) {
     logs_.SetAside(partition->log_name(), std::move(log));
   } else {
     logs_.Remove(partition->log_name(), std::move(log));

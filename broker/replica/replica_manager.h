@@ -233,6 +233,8 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   std::optional<TopicPartition> ReadReplicas(const TopicPartition& from, size_t count,
                                              std::vector<ReplicaReading>* out) const;
   size_t replica_count() const { return partitions_.size(); }
+  // Those with a Partition::unreadable_why; valid until the next task of the loop.
+  std::vector<const Partition*> UnreadableReplicas() const;
   // How many log directories have failed.
   size_t failed_directories() const;
   // The log directory of `partition`; empty if it is not on this broker.
@@ -269,11 +271,11 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   // True if the log of `partition` may be needed again: its topic can be restored, or already is.
   bool IsWanted(const Partition& partition) const;
   void ApplyBrokers(const MetadataDelta& delta);
-  void ApplyDeletions(const MetadataDelta& delta);
+  void ApplyDeletions(const MetadataDelta& delta, const MetadataImage& previous);
   void ApplyConfigs(const MetadataDelta& delta);
-  void ApplyPartition(const TopicPartition& id);
+  void ApplyPartition(const TopicPartition& id, const MetadataImage& previous);
   void Open(const std::shared_ptr<Partition>& partition);
-  void Drop(const TopicPartition& id);
+  void Drop(const TopicPartition& id, const MetadataImage& previous);
   // REQUIRES: `partition` is among departures_.
   void Retire(const std::shared_ptr<Partition>& partition);
   void OnRetired(const std::shared_ptr<Partition>& partition, std::unique_ptr<Log> log);
@@ -299,8 +301,8 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   std::map<TopicPartition, std::shared_ptr<Partition>> partitions_;
 
   Departures departures_;
-  // Replicas that rescued metadata may only have forgotten: their logs are not removed.
-  std::set<TopicPartition> maybe_forgotten_;
+  // Those of them whose logs are not removed (quarantine_rules.h).
+  std::set<TopicPartition> to_quarantine_;
   LeaderFetchers fetchers_;
   std::optional<std::pair<Uuid, ReplicaConfig>> latest_config_;  // by image_
 

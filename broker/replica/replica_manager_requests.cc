@@ -10,6 +10,7 @@
 #include "broker/replica/replica_manager.h"
 #include "metadata/features.h"
 #include "metadata/kinds.h"
+#include "metadata/partition_recovery.h"
 #include "proto/kafka/status_to_error.h"
 #include "storage/log_producers.h"
 
@@ -198,6 +199,12 @@ std::optional<ProducerView> ReplicaManager::ViewProducer(const TopicPartition& i
   if (entry == nullptr) return view;
   view.in_transaction = entry->epoch == epoch && entry->transaction_first_offset != kNoOffset;
   view.last_marker = entry->last_marker.offset;
+  if (entry->epoch < epoch && entry->transaction_first_offset != kNoOffset) {
+    const std::optional<LeaderEpoch> begun =
+        Find(id)->log()->EpochAt(entry->transaction_first_offset);
+    view.has_transaction_in_doubt =
+        begun.value_or(LeaderEpoch(0)) < FirstCompleteEpoch(Find(id)->state());
+  }
   return view;
 }
 

@@ -33,4 +33,12 @@ std::optional<TopicPartition> ReplicaManager::ReadReplicas(const TopicPartition&
   return std::nullopt;
 }
 
+std::vector<const Partition*> ReplicaManager::UnreadableReplicas() const {
+  std::vector<const Partition*> unreadable;
+  for (const auto& [id, partition] : partitions_) {
+    if (!partition->unreadable_why().ok()) unreadable.push_back(partition.get());
+  }
+  return unreadable;
+}
+
 }  // namespace quorate

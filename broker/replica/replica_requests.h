@@ -207,6 +207,9 @@ struct ProducerView {
   Offset end{0};                   // of the log
   bool in_transaction = false;     // a transaction of the given epoch is open
   Offset last_marker = kNoOffset;  // of the producer, since the log was opened
+  // A transaction of an older producer epoch is open since before an unclean election or a rescue,
+  // which may have lost its marker.
+  bool has_transaction_in_doubt = false;
 };
 
 // One producer of a partition, for DescribeProducers.

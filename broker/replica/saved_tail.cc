@@ -64,12 +64,13 @@ absl::StatusOr<std::string> SaveTail(FileSystem* files, const Log& log, const Uu
       "%s.%s.offsets-%d-%d.epoch-%d", log.directory().substr(slash + 1, kTailNameMax),
       topic.ToString(), from.value(), log.end_offset().value() - 1,
       log.latest_epoch().value_or(kNoLeaderEpoch).value());
-  const std::string path = parent + "/" + name + ".stray";
+  const std::string final_name = name + std::string(kStraySuffix);
+  const std::string path = parent + "/" + final_name;
   if (files->Exists(path)) return path;
-  // The next start removes a directory with this suffix.
-  const std::string unfinished = parent + "/" + name + ".delete";
+  const std::string unfinished_name = name + std::string(kDeleteSuffix);
+  const std::string unfinished = parent + "/" + unfinished_name;
   absl::Status status = CopyTail(files, log, from, unfinished);
-  if (status.ok()) status = RenameIn(files, parent, name + ".delete", name + ".stray");
+  if (status.ok()) status = RenameIn(files, parent, unfinished_name, final_name);
   if (status.ok()) return path;
   IgnoreError(files->RemoveTree(unfinished), "the next start removes it");
   return status;

@@ -30,6 +30,14 @@ KafkaError ErrorIn(const absl::StatusOr<kafka::AddPartitionsToTxnResponse>& resp
   return kafka::ErrorFromCode(topics[0].results_by_partition[0].partition_error_code);
 }
 
+std::vector<ProducerOutline> OpenTransactionsIn(const ReplicaApi& replicas,
+                                                const TopicPartition& partition) {
+  auto open = replicas.Producers(partition).value_or(std::vector<ProducerOutline>());
+  std::erase_if(
+      open, [](const auto& producer) { return producer.transaction_first_offset == kNoOffset; });
+  return open;
+}
+
 std::string Describe(const TransactionPartition& name, const ProducerOutline& producer) {
   return absl::StrFormat(
       "%s-%d: readers of committed records wait at offset %d, where a transaction of producer %d, "
@@ -50,26 +58,59 @@ void HangingTransactions::Watch(const TopicPartition& partition) {
                       guard_.Wrap([this, partition, end = view->end] { Look(partition, end); }));
 }
 
+void HangingTransactions::OnLeadership(const TopicPartition& partition) {
+  Watch(partition);
+  const PartitionState* const state = env_.images->image()->FindPartition(partition);
+  const auto view = env_.replicas->ViewProducer(partition, kNoProducerId, kNoProducerEpoch);
+  if (view && state != nullptr && state->recovery.unclean_epoch > LeaderEpoch(0)) {
+    AskWithBackoff(partition, view->end, std::chrono::seconds(1));
+  }
+}
+
+void HangingTransactions::AskWithBackoff(const TopicPartition& partition, Offset end,
+                                         Micros pause) {
+  if (!AskAboutOlder(partition, end) || pause > limit_) return;
+  env_.loop->RunAfter(pause, guard_.Wrap([this, partition, end, pause] {
+    AskWithBackoff(partition, end, 2 * pause);
+  }));
+}
+
+void HangingTransactions::Abort(const TopicPartition& partition, ProducerId producer) {
+  for (const ProducerOutline& open : OpenTransactionsIn(*env_.replicas, partition)) {
+    if (open.id != producer) continue;
+    if (const QuestionPtr question = QuestionAbout(partition, open)) End(*question);
+  }
+}
+
 void HangingTransactions::Look(const TopicPartition& partition, Offset end) {
   watched_.erase(partition);
-  const auto producers = env_.replicas->Producers(partition);
-  if (!producers.has_value()) return;
-  bool open = false;
-  for (const ProducerOutline& producer : *producers) {
-    if (producer.transaction_first_offset == kNoOffset) continue;
-    open = true;
-    if (producer.transaction_first_offset < end) Ask(partition, producer);
+  AskAboutOlder(partition, end);
+  if (!OpenTransactionsIn(*env_.replicas, partition).empty()) Watch(partition);
+}
+
+bool HangingTransactions::AskAboutOlder(const TopicPartition& partition, Offset end) {
+  bool any = false;
+  for (const ProducerOutline& producer : OpenTransactionsIn(*env_.replicas, partition)) {
+    if (producer.transaction_first_offset >= end) continue;
+    any = true;
+    Ask(partition, producer);
   }
-  if (open) Watch(partition);
+  return any;
+}
+
+HangingTransactions::QuestionPtr HangingTransactions::QuestionAbout(
+    const TopicPartition& partition, const ProducerOutline& producer) const {
+  const TopicImage* const topic = env_.images->image()->FindTopic(partition.topic_id);
+  const auto view = env_.replicas->ViewProducer(partition, producer.id, producer.epoch);
+  if (topic == nullptr || !view.has_value()) return nullptr;
+  return std::make_shared<Question>(Question{
+      {topic->name, partition.partition.value()}, producer, view->leader_epoch, view->end});
 }
 
 void HangingTransactions::Ask(const TopicPartition& partition, const ProducerOutline& producer) {
   const ImagePtr image = env_.images->image();
-  const TopicImage* const topic = image->FindTopic(partition.topic_id);
-  const auto view = env_.replicas->ViewProducer(partition, producer.id, producer.epoch);
-  if (topic == nullptr || !view.has_value()) return;
-  auto question = std::make_shared<Question>(Question{
-      {topic->name, partition.partition.value()}, producer, view->leader_epoch, view->end});
+  const QuestionPtr question = QuestionAbout(partition, producer);
+  if (question == nullptr) return;
   std::set<NodeId> coordinators;
   const TopicImage* const ids = image->FindTopicByName(kTransactionTopic);
   for (size_t i = 0; ids != nullptr && i < ids->partitions.size(); ++i) {

@@ -56,6 +56,11 @@ class HangingTransactions {
   // stays open, coordinators are asked about it after one to two limits, and again after each
   // further limit.
   void Watch(const TopicPartition& partition);
+  // As Watch, for a new leader. After an unclean election, which may have lost markers, it also
+  // asks at once, and then ever less often.
+  void OnLeadership(const TopicPartition& partition);
+  // Aborts the producer's open transaction. REQUIRES: its coordinator has begun a later one.
+  void Abort(const TopicPartition& partition, ProducerId producer);
 
  private:
   struct Question {
@@ -68,7 +73,11 @@ class HangingTransactions {
   };
   using QuestionPtr = std::shared_ptr<Question>;
 
-  // Asks about transactions that began below `end`.
+  // Asks about transactions that began below `end`; false if there are none.
+  bool AskAboutOlder(const TopicPartition& partition, Offset end);
+  void AskWithBackoff(const TopicPartition& partition, Offset end, Micros pause);
+  // Null if the partition is not led here.
+  QuestionPtr QuestionAbout(const TopicPartition& partition, const ProducerOutline& producer) const;
   void Look(const TopicPartition& partition, Offset end);
   void Ask(const TopicPartition& partition, const ProducerOutline& producer);
   void AskThere(NodeId coordinator, const QuestionPtr& question);

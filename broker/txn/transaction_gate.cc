@@ -163,6 +163,13 @@ void TransactionGate::OnAnswer(const TransactionWriter& writer, const TopicParti
   const auto found = known->second.by_partition.find(partition);
   if (found == known->second.by_partition.end()) return;
   Question& question = found->second;
+  const auto view =
+      env_.replicas->ViewProducer(partition, writer.producer_id, writer.producer_epoch);
+  // The coordinator has ended the transaction before. It must not end again with this one.
+  if (error == KafkaError::kNone && view && view->has_transaction_in_doubt && env_.on_lost_marker) {
+    env_.on_lost_marker(partition, writer.producer_id);
+    error = KafkaError::kConcurrentTransactions;
+  }
   if (IsPassing(error)) {
     if (env_.loop->Now() + kRetry < question.patience_ends) {
       question.asked = false;
@@ -172,8 +179,6 @@ void TransactionGate::OnAnswer(const TransactionWriter& writer, const TopicParti
   }
   // While the coordinator waited for it, the marker of the transaction before came: the answer may
   // be about either of them.
-  const auto view =
-      env_.replicas->ViewProducer(partition, writer.producer_id, writer.producer_epoch);
   if (error == KafkaError::kNone && view.has_value() &&
       view->last_marker >= question.admission.coordinator_asked_at) {
     question.asked = false;

@@ -69,6 +69,8 @@ class TransactionGate {
     // Called when a transaction begins in a partition. May be empty.
     std::function<void(const TopicPartition&)> on_begin = nullptr;
     TransactionBugSwitches bugs = {};
+    // Has to abort the producer's open transaction, whose marker is lost. May be empty.
+    std::function<void(const TopicPartition&, ProducerId)> on_lost_marker = nullptr;
   };
   // All pointers outlive this object.
   explicit TransactionGate(Env env) : env_(std::move(env)) {}

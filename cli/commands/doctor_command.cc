@@ -383,6 +383,15 @@ void LookAtMetadata(const MetadataAddress& place, BrokerClients& clients, WhyFin
   const auto look = [&]() -> absl::Status {
     Q_ASSIGN_OR_RETURN(const auto past, OpenPast(place));
     Q_ASSIGN_OR_RETURN(PastWalk walk, past->WalkTo(std::nullopt, RecordFocus(StatePath())));
+    for (WhyFinding& finding : FindingsIn(TroublesIn(walk.image()), "")) {
+      if (finding.kind == "partition-offline") findings->push_back(std::move(finding));
+    }
+    if (RescuesBefore(walk.image().index()) > 0) {
+      const auto quorum = QueryQuorumOfBroker(place.client.access, place.client.timeout_ms);
+      if (quorum.ok())
+        AddFindings(WhySplitQuorum(place.client, clients, *quorum, past.get()), findings);
+    }
+    AddFindings(WhyHangingTransactions(clients, past.get(), missing), findings);
     LookAtTopics(walk.image(), findings);
     LookAtBalance(walk.image(), findings);
     return LookAtRules(past.get(), walk.image(), clients, findings, missing);
@@ -402,6 +411,7 @@ int Examine(const WhyOptions& options) {
   LookAtAddresses(client.access, *brokers, &findings);
   BrokerClients clients(client.access, *brokers, kDoctorReachMs);
   LookAtNodes(clients, &findings, &missing);
+  AddFindings(WhyLogs(clients, "", &missing), &findings);
   LookAtQuorum(client, brokers->size(), &findings, &missing);
   LookAtDefaults(clients, &findings, &missing);
   AddFindings(WhyCannotBegin(clients, &missing), &findings);

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/posix/posix_file_system.h"
+#include "base/posix/posix_random.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/commands/quorum_options.h"
@@ -105,7 +106,9 @@ absl::Status RunRescue(const RescueOptions& options) {
   std::vector<std::string> warnings;
   Q_ASSIGN_OR_RETURN(const ServerConfig config,
                      LoadNodeConfig(files, options.config_file, {}, &warnings));
-  Q_ASSIGN_OR_RETURN(const RescuePlan plan, PlanRescue(files, config, options.directories));
+  Q_ASSIGN_OR_RETURN(RescuePlan plan, PlanRescue(files, config, options.directories));
+  PosixRandom random;
+  plan.jitter = DrawRescueJitter(random);
   Q_RETURN_IF_ERROR(CheckNoneLeads(config));
   const bool as_json = options.output == "json";
   if (!as_json) PrintPlan(plan);

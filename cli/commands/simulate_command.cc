@@ -98,8 +98,9 @@ bool Complete(SimulateOptions* options) {
   sim::RunnerOptions& runner = options->runner;
   const bool chooses_faults =
       !options->faults.empty() || !options->without.empty() || !options->skip.empty();
-  if (options->profile == "elections" && chooses_faults) {
-    std::fputs("error: the faults of --profile elections cannot be chosen\n", stderr);
+  if (!sim::HasFaultPlan(*sim::ProfileFromName(options->profile)) && chooses_faults) {
+    std::fprintf(stderr, "error: the faults of --profile %s cannot be chosen\n",
+                 options->profile.c_str());
     return false;
   }
   const int nodes = runner.scenario.nodes;
@@ -178,8 +179,9 @@ void AddPlanOptions(Command command, SimulateOptions* options) {
            "dense: busy clients, a fault every second or two, 1 minute; sparse: quiet "
            "clients, minutes between faults, 2 hours; elections: the metadata quorum alone, "
            "faults all the time, 20 seconds; beyond: as dense, and once a fault that exceeds "
-           "the promise and must end whole or in a safe halt, 30 seconds")
-      .OneOf({"dense", "sparse", "elections", "beyond"})
+           "the promise and must end whole or in a safe halt, 30 seconds; recovery: disasters, and "
+           "an operator who recovers from them, 30 seconds")
+      .OneOf({"dense", "sparse", "elections", "beyond", "recovery"})
       .Excludes(scenario);
   command
       .Add("--nodes", &options->runner.scenario.nodes,

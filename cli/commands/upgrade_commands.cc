@@ -113,7 +113,9 @@ std::string VersionOf(const std::optional<kafka::UpgradeResponse>& told, NodeId 
 
 std::string WayBackText(int32_t level, const std::optional<WallMillis>& until,
                         const ClientOptions& client) {
-  if (level >= MetadataLevel()) return "way back: none; no earlier version can join the cluster";
+  if (level >= MetadataLevel())
+    return "way back: none; no earlier version can join the cluster, unless it has the same "
+           "metadata level";
   if (level < kFirstLevelWithWayBack) {
     return "way back: none after the last node is upgraded; the version before knew of none";
   }

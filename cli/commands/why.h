@@ -13,6 +13,7 @@
 #include "cli/commands/metadata_source.h"
 #include "cluster/cluster_files.h"
 #include "cluster/group_view.h"
+#include "cluster/quorum_client.h"
 #include "history/findings.h"
 #include "history/metadata_past.h"
 #include "history/state_path.h"
@@ -63,8 +64,19 @@ WhyFindings WhyClient(const MetadataAddress& place, BrokerClients& clients,
 // slow disks, restless groups. A sentence each, as nobody can say whether it goes on. BLOCKS.
 std::vector<std::string> RememberedIn(const std::string& directory);
 
-// Disks that are full, or will be, clocks that are far off, and certificates that end.
+// Disks that are full, or will be, clocks that are far off, certificates that end, and WhyLogs.
 WhyFindings WhyMachines(BrokerClients& clients, std::vector<std::string>* missing);
+// Unreadable and quarantined logs. `subject`: "" for all, orders or orders/3.
+WhyFindings WhyLogs(BrokerClients& clients, const std::string& subject,
+                    std::vector<std::string>* missing);
+// Open transactions that no coordinator knows. Looks only if an unclean election or a rescue may
+// have lost state of the coordinators.
+WhyFindings WhyHangingTransactions(BrokerClients& clients, MetadataPast* past,
+                                   std::vector<std::string>* missing);
+// A second quorum of the same cluster beside `quorum`, as two separate rescues leave it. Asks the
+// configured controllers and the fenced brokers, but only in a cluster that was rescued.
+WhyFindings WhySplitQuorum(const ClientOptions& client, BrokerClients& clients,
+                           const QuorumView& quorum, MetadataPast* past);
 // What the partitions of a broker take. ERRORS: as BrokerClients::At and AskNode.
 absl::StatusOr<pb::Disks> DisksAt(BrokerClients& clients, int32_t broker);
 // Prints what each topic takes, and how fast it grows. ERRORS: kUnavailable: no broker told.

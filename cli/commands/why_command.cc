@@ -129,8 +129,13 @@ int WhyAnything(const WhyOptions& options) {
     AddFindings(WhyMachines(*clients, &missing), &findings);
     AddFindings(*std::move(metadata), &findings);
     if (has_controller) {  // else nobody knows, and asking takes its time
+      AddFindings(WhyHangingTransactions(*clients, opened->get(), &missing), &findings);
       const auto quorum = QueryQuorumOfBroker(client.access, client.timeout_ms);
-      if (quorum.ok()) AddSilentVoters(*quorum, &findings);
+      if (quorum.ok()) {
+        AddSilentVoters(*quorum, &findings);
+        const WhyFindings split = WhySplitQuorum(client, *clients, *quorum, opened->get());
+        findings.insert(findings.begin(), split.begin(), split.end());
+      }
     }
     if (has_controller) AddFindings(WhyCannotBegin(*clients, &missing), &findings);
     AddFindings(WhyClients(*clients, &missing), &findings);
@@ -158,6 +163,7 @@ int WhyTopic(const WhyOptions& options) {
   }
   if (there && options.place.directory.empty()) {
     if (auto clients = Connect(options.place.client); clients.ok()) {
+      AddFindings(WhyLogs(*clients, options.subject, &missing), &*findings);
       AddFindings(WhyReaders(*clients, topic, &missing), &*findings);
     } else {
       missing.push_back("its groups: " + std::string(clients.status().message()));

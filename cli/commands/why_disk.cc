@@ -18,6 +18,7 @@
 #include "history/certificate_findings.h"
 #include "history/clock_findings.h"
 #include "history/disk_findings.h"
+#include "history/log_findings.h"
 
 namespace quorate {
 namespace {
@@ -86,12 +87,28 @@ WhyFindings WhyMachines(BrokerClients& clients, std::vector<std::string>* missin
       continue;
     }
     AddFindings(FullDisks(id, answer->disks(), answer->time_ms()), &findings);
+    AddFindings(LogFindings(id, answer->disks()), &findings);
     if (auto clock = WrongClock(id, *answer)) findings.push_back(*std::move(clock));
     pb::NodeQuestion question;
     question.mutable_list_certificates();
     // A broker of an older version has none, and does not know the question.
     if (const auto shown = AskNode(clients, id, question); shown.ok()) {
       AddFindings(CertificateTroubles(id, *shown), &findings);
+    }
+  }
+  return findings;
+}
+
+WhyFindings WhyLogs(BrokerClients& clients, const std::string& subject,
+                    std::vector<std::string>* missing) {
+  WhyFindings findings;
+  for (const auto& [id, address] : clients.brokers()) {
+    const absl::StatusOr<pb::Disks> disks = DisksAt(clients, id);
+    if (disks.ok()) {
+      AddFindings(LogFindings(id, *disks, subject), &findings);
+    } else {
+      missing->push_back(
+          absl::StrFormat("logs of broker %d: %s", id, std::string(disks.status().message())));
     }
   }
   return findings;

@@ -162,7 +162,9 @@ std::string WithLogin(const ClientOptions& options, std::string_view text) {
     const size_t begin = text.find("quorate ");
     if (begin == std::string_view::npos) break;
     const size_t end = begin + EndOfCommand(text.substr(begin));
-    out += std::string(text.substr(0, end)) + OptionsToRepeat(options);
+    out += std::string(text.substr(0, end));
+    // `quorate log` reads files, and has no such options.
+    if (!text.substr(begin).starts_with("quorate log ")) out += OptionsToRepeat(options);
     text.remove_prefix(end);
   }
   return out + std::string(text);

@@ -10,6 +10,7 @@
 #include "history/clock_findings.h"
 #include "history/disk_findings.h"
 #include "history/group_findings.h"
+#include "history/log_findings.h"
 #include "proto/kafka/client/node_question.h"
 
 namespace quorate {
@@ -84,6 +85,7 @@ void ConditionReader::AskBroker(NodeId broker, const std::shared_ptr<Asking>& as
   ask(disks, [broker, now, asking](const pb::NodeAnswer& answer) {
     NoteSpace(broker, answer.disks(), &asking->condition.space);
     AddFindings(FullDisks(broker.value(), answer.disks(), now), &asking->condition.findings);
+    AddFindings(LogFindings(broker.value(), answer.disks()), &asking->condition.findings);
     if (auto clock = WrongClock(broker.value(), answer)) {
       asking->condition.findings.push_back(*std::move(clock));
     }

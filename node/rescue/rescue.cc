@@ -10,6 +10,7 @@
 #include "base/check.h"
 #include "base/status_macros.h"
 #include "history/metadata_past.h"
+#include "metadata/deleted_topics.h"
 #include "metadata/features.h"
 #include "metadata/image_records.h"
 #include "metadata/kinds.h"
@@ -27,6 +28,7 @@ namespace {
 
 // Far more than the records that are not known can have used, and little of what there is.
 constexpr int32_t kTermsSkipped = 1'000'000;
+constexpr uint64_t kMaxRescueJitter = 50'000;
 constexpr int64_t kProducerIdsSkipped = 1'000'000'000'000;
 constexpr size_t kBatchBytes = 1 << 20;
 
@@ -36,7 +38,20 @@ void SkipEpochs(Partition* partition, int32_t epochs) {
   partition->set_partition_epoch(partition->partition_epoch() + epochs);
 }
 
-void MakeRescued(pb::MetadataRecord* record, int32_t epochs) {
+// The topic may have been restored and written since the copy, so any replica may be the most
+// complete one; but not one whose broker was removed.
+void AwaitLogsOfDeleted(pb::DeletedTopicRecord::Partition* partition, const MetadataImage& image) {
+  partition->clear_whole();
+  partition->add_whole(kNoNode.value());
+  partition->clear_recovery();
+  for (int i = partition->replicas_size() - 1; i >= 0 && partition->replicas_size() > 1; --i) {
+    if (image.FindBroker(NodeId(partition->replicas(i))) != nullptr) continue;
+    partition->mutable_replicas()->erase(partition->replicas().begin() + i);
+    if (i < partition->directories_size()) partition->mutable_directories()->DeleteSubrange(i, 1);
+  }
+}
+
+void MakeRescued(pb::MetadataRecord* record, int32_t epochs, const MetadataImage& image) {
   if (record->has_register_broker()) {
     record->mutable_register_broker()->set_fenced(true);
     // Later processes may have used the directories: none is an old copy for that.
@@ -49,9 +64,11 @@ void MakeRescued(pb::MetadataRecord* record, int32_t epochs) {
     partition->clear_elr();
     partition->clear_last_known_elr();
     partition->set_leader_recovering(true);
+    partition->clear_recovery();
   } else if (record->has_deleted_topic()) {
     for (auto& partition : *record->mutable_deleted_topic()->mutable_partitions()) {
       SkipEpochs(&partition, epochs);
+      AwaitLogsOfDeleted(&partition, image);
     }
   }
 }
@@ -61,6 +78,8 @@ absl::StatusOr<MetadataImage> ImageIn(FileSystem& files, const std::string& log,
                                       MetadataFind* find) {
   Q_ASSIGN_OR_RETURN(const auto past, MetadataPast::Open(&files, log));
   Q_ASSIGN_OR_RETURN(PastWalk walk, past->From(std::nullopt, RecordFocus(StatePath())));
+  if (walk.image().index().value() % kIndexesSkippedByRescue == 0)
+    find->rescue_term = walk.image().term();
   find->trouble = std::string(walk.GoTo(std::nullopt).message());
   find->time = walk.last_time();
   find->since = past->known_since().time;
@@ -97,7 +116,7 @@ class Planner {
     return true;
   }
 
-  absl::StatusOr<RescuePlan> Take(NodeId self) && {
+  absl::StatusOr<RescuePlan> Take(NodeId self, const RescueBugSwitches& bugs) && {
     std::stable_sort(plan_.finds.begin(), plan_.finds.end(),
                      [](const auto& one, const auto& other) { return one.copy > other.copy; });
     if (images_.empty()) {
@@ -105,7 +124,8 @@ class Planner {
           "no directory has a copy of the metadata that can be read: name those of other nodes, "
           "brokers too");
     }
-    Q_RETURN_IF_ERROR(CorrectEarlierRescue());
+    Q_RETURN_IF_ERROR(CheckOneRescue());
+    if (!bugs.keep_first_rescue) Q_RETURN_IF_ERROR(CorrectEarlierRescue());
     plan_.image = images_.at(plan_.finds.front().directory);
     plan_.epochs_skipped *= 1 + RescuesBefore(plan_.known.end) - RescuesBefore(plan_.image.index());
     std::set<NodeId> seen = {self};
@@ -117,6 +137,24 @@ class Planner {
   }
 
  private:
+  absl::Status CheckOneRescue() const {
+    const MetadataFind& first = plan_.finds.front();
+    for (const MetadataFind& find : plan_.finds) {
+      if (RescuesBefore(find.copy.end) != RescuesBefore(first.copy.end) ||
+          std::min(find.rescue_term, first.rescue_term) <= Term(0) ||
+          find.rescue_term == first.rescue_term) {
+        continue;
+      }
+      return absl::FailedPreconditionError(absl::StrFormat(
+          "%s and %s were rescued separately: each may have changes that the other lacks. Keep one "
+          "of "
+          "them: do not name the other, or if it is this node's own, move its __cluster_metadata-0 "
+          "out of the log directories",
+          first.directory, find.directory));
+    }
+    return absl::OkStatus();
+  }
+
   // The result of a rescue has the highest term, but only the state of the copy that it was given.
   absl::Status CorrectEarlierRescue() {
     const MetadataFind& rescued = plan_.finds.front();
@@ -124,18 +162,43 @@ class Planner {
       return RescuesBefore(find.copy.end) < RescuesBefore(rescued.copy.end) &&
              find.copy.end > LogIndex(0) && find.time > rescued.since;
     });
-    if (newer == plan_.finds.end()) return absl::OkStatus();
+    if (newer == plan_.finds.end()) return CheckNoTopicIsDropped();
     if (rescued.has_records) {
       return absl::FailedPreconditionError(absl::StrFormat(
           "%s was rescued from an older copy than %s, and has run since: each has changes that the "
-          "other lacks. To keep what was changed after that rescue, leave out %s. To undo that "
-          "rescue, stop all nodes, move %s out of the log directories, name no copy that was made "
-          "after that rescue, and repeat this command",
-          rescued.directory, newer->directory, newer->directory,
-          MetadataLogDirectory(&files_, rescued.directory)));
+          "other lacks. To keep what was changed after that rescue, leave out %s. %s",
+          rescued.directory, newer->directory, newer->directory, HowToUndo(rescued)));
     }
     std::rotate(plan_.finds.begin(), newer, std::next(newer));
     return absl::OkStatus();
+  }
+
+  // After further rescues or snapshots, the times no longer tell which copy the first one had.
+  absl::Status CheckNoTopicIsDropped() const {
+    const MetadataFind& chosen = plan_.finds.front();
+    const MetadataImage& image = images_.at(chosen.directory);
+    for (const auto& [directory, other] : images_) {
+      const int32_t rescues = RescuesBefore(image.index()) - RescuesBefore(other.index());
+      if (rescues < (chosen.rescue_term > Term(0) ? 2 : 1)) continue;
+      for (const auto& [id, topic] : other.topics()) {
+        const TopicImage* const known = image.FindTopic(id);
+        if (known == nullptr ? IsDeletedTopic(image, id)
+                             : known->partitions.size() >= topic.partitions.size())
+          continue;
+        return absl::FailedPreconditionError(
+            absl::StrFormat("%s is from before a rescue, and has partitions of topic %s that %s "
+                            "lacks. To do without them, leave out %s. %s",
+                            directory, topic.name, chosen.directory, directory, HowToUndo(chosen)));
+      }
+    }
+    return absl::OkStatus();
+  }
+
+  std::string HowToUndo(const MetadataFind& rescued) const {
+    return absl::StrFormat(
+        "To undo that rescue, stop all nodes, move %s out of the log directories, name no copy "
+        "that was made after that rescue, and repeat this command",
+        MetadataLogDirectory(&files_, rescued.directory));
   }
 
   absl::Status LookAtLog(MetadataFind* find) {
@@ -194,6 +257,10 @@ absl::Status WriteSnapshot(FileSystem& files, const std::string& log, const Snap
 
 }  // namespace
 
+int32_t DrawRescueJitter(Random& random) {
+  return static_cast<int32_t>(random.Below(kMaxRescueJitter));
+}
+
 std::vector<std::string> RescuedRecords(const RescuePlan& plan) {
   const MetadataImage& image = plan.image;
   std::vector<std::string> rescued;
@@ -202,7 +269,7 @@ std::vector<std::string> RescuedRecords(const RescuePlan& plan) {
                                 [&](const std::vector<std::string>& records) {
                                   for (const std::string& bytes : records) {
                                     QCHECK(record.ParseFromString(bytes));
-                                    MakeRescued(&record, plan.epochs_skipped);
+                                    MakeRescued(&record, plan.epochs_skipped + plan.jitter, image);
                                     rescued.push_back(record.SerializeAsString());
                                   }
                                   return absl::OkStatus();
@@ -221,7 +288,8 @@ std::vector<std::string> RescuedRecords(const RescuePlan& plan) {
 }
 
 absl::StatusOr<RescuePlan> PlanRescue(FileSystem& files, const ServerConfig& config,
-                                      const std::vector<std::string>& others) {
+                                      const std::vector<std::string>& others,
+                                      const RescueBugSwitches& bugs) {
   if (!config.is_controller) {
     return absl::FailedPreconditionError(absl::StrFormat(
         "node %d is no controller: give the settings of one, and name this node's directories",
@@ -244,7 +312,7 @@ absl::StatusOr<RescuePlan> PlanRescue(FileSystem& files, const ServerConfig& con
     if (has_something) continue;
     return absl::NotFoundError(absl::StrFormat("%s has nothing of the metadata", directory));
   }
-  return std::move(planner).Take(config.node_id);
+  return std::move(planner).Take(config.node_id, bugs);
 }
 
 absl::Status Rescue(FileSystem& files, const ServerConfig& config, const RescuePlan& plan) {
@@ -257,8 +325,8 @@ absl::Status Rescue(FileSystem& files, const ServerConfig& config, const RescueP
   if (files.Exists(part)) Q_RETURN_IF_ERROR(files.RemoveTree(part));
   Q_RETURN_IF_ERROR(files.CreateDirectories(part));
 
-  const raft::SnapshotId id{LogIndex(plan.known.end.value() + kIndexesSkippedByRescue),
-                            Term(plan.known.term.value() + kTermsSkipped)};
+  const raft::SnapshotId id{LogIndex((RescuesBefore(plan.known.end) + 1) * kIndexesSkippedByRescue),
+                            Term(plan.known.term.value() + kTermsSkipped + plan.jitter)};
   std::map<NodeId, raft::Voter> voters;
   voters[config.node_id] = {owner.directory_id, config.controller_listener->advertised};
   const SnapshotHeader header{id, plan.finds.front().time, owner.cluster_id,

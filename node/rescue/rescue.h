@@ -21,6 +21,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/file_system.h"
+#include "base/random.h"
 #include "metadata/directory_note.h"
 #include "metadata/metadata_image.h"
 #include "node/config/server_config.h"
@@ -35,6 +36,7 @@ struct MetadataFind {
   WallMillis time = 0;       // of the copy's last record
   WallMillis since = 0;      // of the snapshot with which the copy begins; 0: there is none
   bool has_records = false;  // after that snapshot
+  Term rescue_term{0};       // of that snapshot, if a rescue wrote it
   MetadataPosition noted;    // on what its partitions rest
   std::string trouble;       // why less of its copy counts than is there, or none
 };
@@ -47,15 +49,26 @@ struct RescuePlan {
   // The nodes of `image` of which no directory was looked at.
   std::vector<NodeId> unseen;
   int32_t epochs_skipped = kEpochsSkippedByRescue;  // of partitions
+  int32_t jitter = 0;  // further terms and epochs to skip: DrawRescueJitter
 };
+
+// Simulated mistakes (ControllerBugSwitches).
+struct RescueBugSwitches {
+  bool keep_first_rescue = false;
+};
+
+// Rescues that do not know of each other begin at the same index. The jitter gives them different
+// terms and epochs, so that no node mistakes the records of one for those of the other.
+int32_t DrawRescueJitter(Random& random);
 
 // Looks at the directories of `config` and at `others`: log directories of other nodes, or copies
 // of them. Only reads. ERRORS: kFailedPrecondition: the node is no controller; a directory is of
 // another cluster, or of another metadata log; a copy is newer than the one from which a quorum was
-// rescued that has run since. kNotFound: there is no copy, or one of `others` has
-// nothing. As CheckDirectories.
+// rescued that has run since; two copies were rescued separately. kNotFound: there is no copy, or
+// one of `others` has nothing. As CheckDirectories.
 absl::StatusOr<RescuePlan> PlanRescue(FileSystem& files, const ServerConfig& config,
-                                      const std::vector<std::string>& others);
+                                      const std::vector<std::string>& others,
+                                      const RescueBugSwitches& bugs = {});
 
 // Makes the node the only voter of a quorum with the state of `plan`. Its old log is set aside
 // (*.stray). After a crash the node has its old log, or none, or the new one; the same call does

@@ -90,7 +90,7 @@ TEST_F(RescueTest, TheNewLogBeginsBeyondAllThatANoteTellsOf) {
   ASSERT_TRUE(files.WriteFileAtomically("/1/.metadata-note", EncodeDirectoryNote(note)).ok());
   ASSERT_TRUE(Rescue(files, Config(), Plan({}).value()).ok());
   const MetadataCopy copy = ReadMetadataCopy(files, "/1").value();
-  EXPECT_EQ(copy.end, LogIndex(500 + kIndexesSkippedByRescue));
+  EXPECT_EQ(copy.end, LogIndex(kIndexesSkippedByRescue));
   EXPECT_GT(copy.last_term, Term(1'000'000));
   EXPECT_EQ(copy.first_batch, 0x11u);
   EXPECT_EQ(copy.voters->size(), 1u);
@@ -130,7 +130,19 @@ TEST_F(RescueTest, ARescueThatFailsAtAnyStepCanBeRepeated) {
     status = Rescue(files, Config(), *plan);
     files.set_hook(nullptr);
   }
-  EXPECT_GT(ReadMetadataCopy(files, "/1")->end, LogIndex(kIndexesSkippedByRescue));
+  EXPECT_GE(ReadMetadataCopy(files, "/1")->end, LogIndex(kIndexesSkippedByRescue));
+}
+
+TEST_F(RescueTest, CopiesThatWereRescuedSeparatelyAreNotMerged) {
+  ASSERT_TRUE(Rescue(files, Config(), Plan({}).value()).ok());
+  ASSERT_TRUE(files.Rename("/1", "/first").ok());
+  Make(1, /*topics=*/1);
+  RescuePlan plan = Plan({}).value();
+  plan.jitter = 7;
+  ASSERT_TRUE(Rescue(files, Config(), plan).ok());
+  EXPECT_EQ(Plan({})->image.FindPartition(TestUuid(1), PartitionIndex(0))->leader_epoch,
+            LeaderEpoch(kEpochsSkippedByRescue + 7));
+  EXPECT_NE(Plan({"/first"}).status().message().find("rescued separately"), std::string::npos);
 }
 
 }  // namespace

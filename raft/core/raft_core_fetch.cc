@@ -229,6 +229,10 @@ std::vector<NodeId> RaftCore::NodesToAsk() const {
   for (NodeId node : voters().nodes()) {
     if (node != config_.self.node) nodes.push_back(node);  // its wiped disk may still be a voter
   }
+  // A rescue can make a configured controller the leader that the log does not name as a voter.
+  for (NodeId node : config_.voters.nodes()) {
+    if (node != config_.self.node && !voters().ContainsNode(node)) nodes.push_back(node);
+  }
   std::sort(nodes.begin(), nodes.end());
   return nodes;
 }

@@ -59,7 +59,9 @@ void RaftCore::HandleSnapshotNeeded(const FetchResponse& response) {
   if (response.leader != fetcher_.source || wanted.term <= Term(0) || wanted.term > hard_.term ||
       wanted.end <= commit_) {
     // What is committed here is in every later leader's log or snapshot: there is nothing to gain.
-    Note("a snapshot that makes no sense: refused");
+    Note(
+        "a snapshot that makes no sense: refused. If this node followed an earlier rescue that the "
+        "leader does not know, stop the leader and rescue it again");
     return HandleFetchFailed();
   }
   NoteLeaderAnswered();

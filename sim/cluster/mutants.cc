@@ -5,6 +5,7 @@ namespace {
 
 constexpr char kDense[] = "";
 constexpr char kElections[] = "--profile elections";
+constexpr char kRecoveryProfile[] = "--profile recovery";
 // Leaders change while answers are on their way.
 // Replicas miss records, and what happens to them.
 constexpr char kAway[] = "--minutes 0.4 --faults isolation";
@@ -104,6 +105,8 @@ const std::vector<Mutant>& Mutants() {
        [](S s) { s->broker_bugs.replicas.never_scrub = true; }},
       {"G25", "copy-ignores-cuts", "--faults disk-move,isolation,slow-disk",
        [](S s) { s->broker_bugs.replicas.copy_ignores_cuts = true; }},
+      {"G26", "absent-disk-corrupts-log", "--faults hands,disk-move --minutes 0.4",
+       [](S s) { s->broker_bugs.replicas.absent_disk_corrupts_log = true; }},
       {"G26", "begin-anew-at-once", "--scenario G26c",
        [](S s) { s->broker_bugs.replicas.begin_anew_at_once = true; }},
       {"G26", "trust-stale-copy", "--scenario G26b",
@@ -183,6 +186,22 @@ const std::vector<Mutant>& Mutants() {
        [](S s) { s->broker_bugs.requests.sessions_keep_rights = true; }},
       {"P5", "parked-fetches-keep-rights", kDense,
        [](S s) { s->broker_bugs.requests.parked_fetches_keep_rights = true; }},
+      {"R1", "elect-without-logs", kRecoveryProfile,
+       [](S s) { s->controller_bugs.elect_without_logs = true; }},
+      {"R1", "lead-without-log", kRecoveryProfile,
+       [](S s) { s->broker_bugs.replicas.lead_without_log = true; }},
+      {"R2", "truncate-without-saving", kRecoveryProfile,
+       [](S s) { s->broker_bugs.replicas.truncate_without_saving = true; }},
+      {"R2", "delete-unassigned-logs", kRecoveryProfile,
+       [](S s) { s->broker_bugs.replicas.delete_unassigned_logs = true; }},
+      {"R3", "reuse-producer-ids", kRecoveryProfile,
+       [](S s) { s->controller_bugs.reuse_producer_ids = true; }},
+      {"R3", "reuse-leader-epochs", kRecoveryProfile,
+       [](S s) { s->controller_bugs.reuse_epochs_after_rescue = true; }},
+      {"R4", "keep-first-rescue", kRecoveryProfile,
+       [](S s) { s->controller_bugs.keep_first_rescue = true; }},
+      {"R5", "distrust-for-good", kRecoveryProfile,
+       [](S s) { s->controller_bugs.distrust_for_good = true; }},
   };
   return *mutants;
 }

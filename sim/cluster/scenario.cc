@@ -162,6 +162,25 @@ void MakeBeyond(Random& random, Scenario* scenario) {
   }
 }
 
+// Topics with one, two and three replicas, and brokers that can fail without the quorum.
+void MakeRecovery(const ScenarioOptions& options, Scenario* scenario) {
+  scenario->nodes = options.nodes == 0 ? 5 : options.nodes;
+  scenario->controllers = 3;
+  scenario->two_disks = true;
+  scenario->log_dirs = 1;
+  scenario->dynamic_voters = false;
+  scenario->wall_skew_high = Millis(0);  // Producer ids rely on the time after a restore.
+  scenario->clock_drift_ppm = 0;
+  scenario->producer = {.pause_low = milliseconds(10),
+                        .pause_high = milliseconds(150),
+                        .max_records = 2,
+                        .max_filler = 20};
+  const int64_t segment_ms = scenario->topics.front().segment_ms;
+  scenario->topics = {{"one", 2, 1, "flush-before-ack", segment_ms},
+                      {"two", 3, 2, "flush-before-ack", segment_ms},
+                      {"three", 2, 3, "flush-before-ack", segment_ms}};
+}
+
 // From 20 to 200 records or so between snapshots, in pieces of one to a few batches.
 void DecideSnapshots(Scenario* scenario) {
   SeededRandom random(scenario->seed ^ 0x5a4954u);  // of its own: recorded seeds stay what they are
@@ -256,6 +275,8 @@ const char* ProfileName(Profile profile) {
       return "elections";
     case Profile::kBeyond:
       return "beyond";
+    case Profile::kRecovery:
+      return "recovery";
   }
   return "?";
 }
@@ -277,8 +298,8 @@ const char* ExcessName(ExcessKind kind) {
 }
 
 std::optional<Profile> ProfileFromName(std::string_view name) {
-  for (const Profile profile :
-       {Profile::kDense, Profile::kSparse, Profile::kElections, Profile::kBeyond}) {
+  for (const Profile profile : {Profile::kDense, Profile::kSparse, Profile::kElections,
+                                Profile::kBeyond, Profile::kRecovery}) {
     if (name == ProfileName(profile)) return profile;
   }
   return std::nullopt;
@@ -383,7 +404,7 @@ ScenarioOptions DefaultsOf(Profile profile) {
   options.profile = profile;
   if (profile == Profile::kSparse) options.duration = std::chrono::hours(2);
   if (profile == Profile::kElections) options.duration = seconds(20);
-  if (profile == Profile::kBeyond) options.duration = seconds(30);
+  if (profile == Profile::kBeyond || profile == Profile::kRecovery) options.duration = seconds(30);
   return options;
 }
 
@@ -407,6 +428,7 @@ Scenario MakeScenario(uint64_t seed, const ScenarioOptions& options) {
   DecideScrubs(&scenario);
   if (options.profile == Profile::kSparse) MakeSparse(random, &scenario);
   if (options.profile == Profile::kBeyond) MakeBeyond(random, &scenario);
+  if (options.profile == Profile::kRecovery) MakeRecovery(options, &scenario);
   DecideSnapshots(&scenario);
   DecideMemory(&scenario);
   DecideTransactors(&scenario);

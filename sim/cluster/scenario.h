@@ -88,9 +88,13 @@ inline constexpr int kExcessKinds = 5;
 const char* ExcessName(ExcessKind kind);
 
 // Busy clients and a fault about every second or two; quiet ones and minutes between faults; the
-// metadata quorum alone, with elections all the time; or as the first and, once, what exceeds the
-// promise.
-enum class Profile { kDense, kSparse, kElections, kBeyond };
+// metadata quorum alone, with elections all the time; as the first and, once, what exceeds the
+// promise; or disasters, and an operator who recovers from them.
+enum class Profile { kDense, kSparse, kElections, kBeyond, kRecovery };
+// False if the profile has faults of its own, and no FaultPlan.
+inline bool HasFaultPlan(Profile profile) {
+  return profile != Profile::kElections && profile != Profile::kRecovery;
+}
 // As the command line has it.
 const char* ProfileName(Profile profile);
 std::optional<Profile> ProfileFromName(std::string_view name);

@@ -19,7 +19,6 @@
 namespace quorate::sim {
 namespace {
 
-constexpr char kMetadataDirectory[] = "/metadata";
 constexpr Millis kMaxClockJumped = std::chrono::minutes(30);
 // 22 characters, as Kafka's tools make them.
 constexpr char kClusterId[] = "c2ltdWxhdGVkLWNsdXN0ZX";
@@ -140,6 +139,17 @@ SimNode::Running::Running(SimNode& node, Process& its_process)
       state_stores(files, process.random()),
       secrets(process.random()) {}
 
+absl::Status SimNode::Running::RunRescue(SimNode& node, const ServerConfig& config,
+                                         const std::vector<std::string>& others) {
+  const ControllerBugSwitches& bugs = node.around_.scenario.controller_bugs;
+  Q_ASSIGN_OR_RETURN(RescuePlan plan, PlanRescue(files, config, others, {bugs.keep_first_rescue}));
+  plan.jitter = DrawRescueJitter(process.random());
+  if (bugs.reuse_epochs_after_rescue) plan.epochs_skipped = plan.jitter = 0;
+  Q_RETURN_IF_ERROR(Rescue(files, config, plan));
+  if (node.on_wipe) node.on_wipe(node);
+  return absl::OkStatus();
+}
+
 absl::Status SimNode::Running::Start(SimNode& node, Begin begin) {
   std::vector<std::string> warnings;
   Q_ASSIGN_OR_RETURN(ServerConfig config, ParseServerConfig(NodeSettings(), node.Properties(),
@@ -163,15 +173,12 @@ absl::Status SimNode::Running::Start(SimNode& node, Begin begin) {
   if (!node.metadata_wiped_) {
     Q_RETURN_IF_ERROR(FormatDirectories(files, directories, format, process.random()).status());
   }
-  if (begin == Begin::kRescuing) {
-    Q_ASSIGN_OR_RETURN(RescuePlan plan, PlanRescue(files, config, {}));
-    if (node.around_.scenario.controller_bugs.reuse_epochs_after_rescue) plan.epochs_skipped = 0;
-    Q_RETURN_IF_ERROR(Rescue(files, config, plan));
-    if (node.on_wipe) node.on_wipe(node);
-  }
+  if (begin != Begin::kAsUsual) Q_RETURN_IF_ERROR(RunRescue(node, config, {}));
+  if (begin == Begin::kRescuingTwice) Q_RETURN_IF_ERROR(RunRescue(node, config, {kCopyDirectory}));
   Q_ASSIGN_OR_RETURN(OpenedDirectories opened, OpenDirectories(files, &config));
   locks = std::move(opened.locks);
   const NodeIdentity& identity = opened.identity;
+  node.NoteStrandedMoves(identity.directory_ids);
   NodeSeams seams;
   seams.control_loop = &process.control_loop();
   seams.data_loop = &process.loop();

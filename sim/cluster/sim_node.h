@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -59,7 +60,8 @@ class SimNode {
 
   // All of these are called from outside of the node's own events.
   // kRescuing: `quorate quorum rescue` runs first, with what is on this node's disks.
-  enum class Begin { kAsUsual, kRescuing };
+  // kRescuingTwice: and then once more, with kCopyDirectory too.
+  enum class Begin { kAsUsual, kRescuing, kRescuingTwice };
   void Start(Begin begin = Begin::kAsUsual);
   void Crash(End end);
   // Shuts down in order, then stays down; crashes if that takes longer than `patience`.
@@ -104,7 +106,11 @@ class SimNode {
 
   // Also those that are away.
   std::vector<std::string> AllLogDirs() const;
-  bool has_log_dir_away() const { return log_dirs_.size() < AllLogDirs().size(); }
+  // True if, when the process started, the log directories had an unfinished copy of the log `name`
+  // of `partition` from a disk that was absent, and not the log itself.
+  bool WasMovingFromAbsentDisk(const TopicPartition& partition, const std::string& name) const {
+    return stranded_moves_.contains(partition) && !names_at_start_.contains(name);
+  }
 
   // Names the log directories in another order.
   void ShuffleLogDirs(Random& random);
@@ -213,13 +219,17 @@ class SimNode {
   const SimDisk& disk() const { return disk_; }
   SimDisk& disk() { return disk_; }
   static constexpr char kDirectory[] = "/data";
-  static constexpr int kUserPort = 9095;  // where people log in, if there are any
+  static constexpr char kMetadataDirectory[] = "/metadata";
+  static constexpr char kCopyDirectory[] = "/copy";  // of another node's metadata
+  static constexpr int kUserPort = 9095;             // where people log in, if there are any
 
  private:
   // One process; destroyed from the bottom up.
   struct Running {
     Running(SimNode& node, Process& process);
     absl::Status Start(SimNode& node, Begin begin);
+    absl::Status RunRescue(SimNode& node, const ServerConfig& config,
+                           const std::vector<std::string>& others);
 
     Process& process;
     SimFileSystem files;
@@ -246,6 +256,8 @@ class SimNode {
   }
   // Starts after a random time, as long as the scenario lets a node stay down at most.
   void StartSometime();
+  // `ids`: of the directories that are there.
+  void NoteStrandedMoves(const std::vector<Uuid>& ids);
   void NoteImageLoad();
   // Whether a start on a directory that is not its own is refused; says why not if it is not.
   std::string RefusesToStart();
@@ -278,6 +290,8 @@ class SimNode {
   bool failure_expected_ = false;  // a fault was injected that ends the process
   bool may_halt_ = false;          // ExpectHalt
   bool metadata_wiped_ = false;    // WipeMetadata, and not formatted
+  std::set<TopicPartition> stranded_moves_;
+  std::set<std::string> names_at_start_;
   std::optional<SimDisk::Tree> backup_;
   std::vector<std::string> log_dirs_;  // as log.dirs names them
   bool other_log_dirs_ = false;        // since the last start

@@ -1,10 +1,12 @@
 // What happens to the log directories of a SimNode that has several.
+#include <algorithm>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "absl/strings/str_format.h"
 #include "base/metadata_topic.h"
+#include "broker/replica/kept_logs.h"
 #include "sim/cluster/sim_node.h"
 
 namespace quorate::sim {
@@ -70,6 +72,19 @@ std::string SimNode::FailLogDir(Random& random) {
                     : absl::OkStatus();
   };
   return failed;
+}
+
+void SimNode::NoteStrandedMoves(const std::vector<Uuid>& ids) {
+  stranded_moves_.clear();
+  names_at_start_.clear();
+  for (const std::string& directory : log_dirs_) {
+    for (const std::string& name : disk_.List(directory).value_or(std::vector<std::string>())) {
+      names_at_start_.insert(name);
+      const auto moving = ParseMovingDirectory(name);
+      if (moving && std::ranges::count(ids, moving->second) == 0)
+        stranded_moves_.insert(moving->first);
+    }
+  }
 }
 
 }  // namespace quorate::sim

@@ -290,7 +290,8 @@ void Watcher::OnNewestImage(const MetadataImage& image) {
   for (const auto& [id, broker] : image.brokers()) {
     registered_[id.value()] = broker.epoch;
     // A rescue brings back old registrations; those that it gives out are beyond all.
-    if (broker.fenced && image.index().value() - broker.epoch.value() >= kIndexesSkippedByRescue) {
+    if (broker.fenced &&
+        RescuesBefore(image.index()) > RescuesBefore(LogIndex(broker.epoch.value()))) {
       continue;
     }
     broker_epochs_.OnRegistration(id.value(), broker.epoch.value(), broker.incarnation.ToString());
@@ -349,7 +350,7 @@ void Watcher::LookAtClosedLog(const Watched& watched, SimNode& node) {
 
 void Watcher::OnFetchedAnew(const Watched& watched, SimNode& node) {
   // A log that was moving between two disks is lost with the one that is away.
-  if (node.has_log_dir_away() && scenario_.faults.Has(FaultKind::kDiskMove)) {
+  if (node.WasMovingFromAbsentDisk(*watched.id, watched.text)) {
     return recoveries_.OnCut(node.id().value(), watched.text);
   }
   recoveries_.OnSetAside(node.id().value(), watched.text);

@@ -79,8 +79,9 @@ def first_since(connection, topic, time_ms):
     return struct.unpack(">q", answer[-8:])[0]
 
 
-def produce(topic, batch, acks=1):
-    body = header(PRODUCE, 7) + struct.pack(">hhi", -1, acks, 5000)
+def produce(topic, batch, acks=1, transactional_id=None):
+    body = header(PRODUCE, 7) + (string(transactional_id) if transactional_id else b"\xff\xff")
+    body += struct.pack(">hi", acks, 5000)
     body += struct.pack(">i", 1) + string(topic) + struct.pack(">ii", 1, 0)
     return frame(body + struct.pack(">i", len(batch)) + batch)
 

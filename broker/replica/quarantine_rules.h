@@ -1,0 +1,28 @@
+// broker/replica/quarantine_rules.h
+//
+// When a log that the metadata no longer assigns to this broker is quarantined (*.stray) instead of
+// deleted: whenever it may have committed records that the partition's leader lacks.
+//
+// Pure.
+#pragma once
+
+#include <functional>
+
+#include "base/ids.h"
+#include "metadata/metadata_image.h"
+
+namespace quorate {
+
+// For a replica that leaves the running `broker`. `last`: the state in which it last was a replica;
+// `before` and `now`: the images without and with the change.
+bool MustQuarantineReplica(NodeId broker, const TopicPartition& id, const PartitionState& last,
+                           const MetadataImage& before, const MetadataImage& now);
+
+// For a log that the broker finds at its start. `state` is null if there is no such partition.
+bool MustQuarantineAtStart(const PartitionState* state, const MetadataImage& now);
+
+// For the logs of deleted topics. `before` is empty at the broker's start.
+std::function<bool(const TopicPartition&)> QuarantineRuleForKeptLogs(const MetadataImage& before,
+                                                                     const MetadataImage& now);
+
+}  // namespace quorate

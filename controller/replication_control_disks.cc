@@ -1,0 +1,88 @@
+// The part of ReplicationControl that follows brokers and their disks: which replicas leave the ISR
+// and the ELR, and which are eligible again.
+#include <algorithm>
+#include <vector>
+
+#include "controller/replication_control.h"
+
+namespace quorate {
+namespace {
+
+// A replica in a directory that is gone is no reason to do without the one on `broker`.
+bool HasOtherCompleteReplica(const MetadataImage& image, const PartitionState& state,
+                             NodeId broker) {
+  const auto counts = [&](NodeId id) {
+    const BrokerImage* const other = image.FindBroker(id);
+    return id != broker && (other == nullptr || other->HasDirectoryOf(state));
+  };
+  return std::ranges::any_of(state.isr, counts) || std::ranges::any_of(state.elr, counts);
+}
+
+}  // namespace
+
+std::vector<ReplicaExclusion> ReplicationControl::Disks::ExclusionsFor(
+    NodeId broker, const PartitionState& state) const {
+  std::vector<ReplicaExclusion> exclusions;
+  const auto notes = expected.find(state.DirectoryOf(broker));
+  if (notes == expected.end()) return exclusions;
+  for (const Uuid& process : notes->second) {
+    exclusions.push_back({broker, ReplicaExclusion::Reason::kWrongDisk, process});
+  }
+  return exclusions;
+}
+
+const ReplicationControl::Disks::Found* ReplicationControl::Disks::RightDiskOf(
+    NodeId broker, const PartitionState& state) const {
+  const auto disk = found.find(state.DirectoryOf(broker));
+  if (disk == found.end()) return nullptr;
+  const ReplicaExclusion wanted{broker, ReplicaExclusion::Reason::kWrongDisk,
+                                disk->second.noted_by};
+  return std::ranges::count(state.recovery.exclusions, wanted) > 0 ? &disk->second : nullptr;
+}
+
+void ReplicationControl::RemoveBroker(NodeId broker, const Disks& disks, ChangeSet* changes) const {
+  for (const TopicPartition& tp : lookup_.PartitionsOf(broker)) {
+    const PartitionState* found = changes->image().FindPartition(tp);
+    if (found == nullptr) continue;
+    const Leaving leaving = disks.Of(found->DirectoryOf(broker));
+    if (leaving == Leaving::kFenced && !Contains(found->isr, broker)) continue;
+    const PartitionState old = *found;
+    PartitionChange change{.isr = Without(old.isr, broker), .lost = {}};
+    if (leaving == Leaving::kDiskChanged ||
+        (leaving == Leaving::kUnclean && HasOtherCompleteReplica(changes->image(), old, broker))) {
+      change.lost = {broker};
+      change.lost_all = leaving == Leaving::kDiskChanged;
+      if (Contains(old.isr, broker) || Contains(old.elr, broker)) {
+        change.excluded = disks.ExclusionsFor(broker, old);
+      }
+    }
+    Update(tp, old, change, changes);
+  }
+}
+
+void ReplicationControl::RemoveFailed(NodeId broker, ChangeSet* changes) const {
+  const BrokerImage failing = *changes->image().FindBroker(broker);
+  for (const TopicPartition& tp : lookup_.PartitionsOf(broker)) {
+    const PartitionState* found = changes->image().FindPartition(tp);
+    if (found == nullptr || !Contains(found->isr, broker) ||
+        !failing.HasFailed(found->DirectoryOf(broker))) {
+      continue;
+    }
+    const PartitionState old = *found;
+    Update(tp, old, {.isr = Without(old.isr, broker), .lost = {}}, changes);
+  }
+}
+
+void ReplicationControl::Reinstate(NodeId broker, const Disks& disks, ChangeSet* changes) const {
+  if (config_.bugs.distrust_for_good) return;
+  for (const TopicPartition& tp : lookup_.leaderless()) {
+    const PartitionState* const state = changes->image().FindPartition(tp);
+    const Disks::Found* const disk = state == nullptr ? nullptr : disks.RightDiskOf(broker, *state);
+    if (disk == nullptr) continue;
+    if (!disk->clean && HasOtherCompleteReplica(changes->image(), *state, broker)) continue;
+    const PartitionState old = *state;
+    Update(tp, old, {.isr = old.isr, .lost = {}, .reinstated = {broker}}, changes);
+  }
+}
+
+}  // namespace quorate

@@ -1,0 +1,60 @@
+#include "metadata/partition_recovery.h"
+
+#include <algorithm>
+#include <vector>
+
+namespace quorate {
+
+LeaderEpoch FirstCompleteEpoch(const PartitionState& state) {
+  const int32_t rescues = state.leader_epoch.value() / kEpochsSkippedByRescue;
+  return std::max(state.recovery.unclean_epoch, LeaderEpoch(rescues * kEpochsSkippedByRescue));
+}
+
+bool IsUnreadableOn(const BrokerImage& broker, const PartitionState& state) {
+  const ReplicaExclusion wanted{broker.id, ReplicaExclusion::Reason::kUnreadable,
+                                broker.incarnation};
+  return std::ranges::count(state.recovery.exclusions, wanted) > 0 &&
+         !Contains(state.isr, broker.id);
+}
+
+bool HasWrongDisk(NodeId broker, const PartitionRecovery& recovery) {
+  return std::ranges::any_of(recovery.exclusions, [broker](const ReplicaExclusion& one) {
+    return one.broker == broker && one.reason == ReplicaExclusion::Reason::kWrongDisk;
+  });
+}
+
+void DropObsoleteExclusions(PartitionState* state) {
+  std::erase_if(state->recovery.exclusions, [state](const ReplicaExclusion& one) {
+    return !Contains(state->replicas, one.broker) || Contains(state->isr, one.broker) ||
+           (one.reason == ReplicaExclusion::Reason::kWrongDisk && state->leader != kNoNode);
+  });
+}
+
+pb::Recovery RecoveryToProto(const PartitionRecovery& recovery) {
+  pb::Recovery out;
+  out.set_unclean_epoch(recovery.unclean_epoch.value());
+  for (const ReplicaExclusion& one : recovery.exclusions) {
+    auto* const exclusion = out.add_exclusions();
+    exclusion->set_broker_id(one.broker.value());
+    exclusion->set_reason(static_cast<pb::Recovery::Exclusion::Reason>(one.reason));
+    exclusion->set_incarnation_id(one.incarnation.ToBytes());
+  }
+  return out;
+}
+
+PartitionRecovery RecoveryFromProto(const pb::Recovery& recovery) {
+  using Exclusion = pb::Recovery::Exclusion;
+  PartitionRecovery out;
+  out.unclean_epoch = LeaderEpoch(recovery.unclean_epoch());
+  for (const Exclusion& one : recovery.exclusions()) {
+    const bool is_known =
+        one.reason() == Exclusion::UNREADABLE || one.reason() == Exclusion::WRONG_DISK;
+    if (!is_known || one.incarnation_id().size() != 16) continue;
+    out.exclusions.push_back({NodeId(one.broker_id()),
+                              static_cast<ReplicaExclusion::Reason>(one.reason()),
+                              Uuid::FromBytes(one.incarnation_id())});
+  }
+  return out;
+}
+
+}  // namespace quorate

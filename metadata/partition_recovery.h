@@ -1,0 +1,33 @@
+// metadata/partition_recovery.h
+//
+// The rules of PartitionRecovery: which records a leader may lack, and which replicas are excluded
+// from elections until their broker restarts or their disk is back.
+//
+// Pure.
+#pragma once
+
+#include "base/ids.h"
+#include "metadata/metadata_image.h"
+#include "proto/quorate/metadata.pb.h"
+
+namespace quorate {
+
+// The leader has every committed record of this leader epoch and of later ones. An unclean election
+// or a rescue may have lost those of earlier epochs. 0: there was neither.
+LeaderEpoch FirstCompleteEpoch(const PartitionState& state);
+
+// True if the running process of `broker` has reported that it cannot use its log.
+bool IsUnreadableOn(const BrokerImage& broker, const PartitionState& state);
+
+// True if `broker` would be eligible again with the disk that it had before.
+bool HasWrongDisk(NodeId broker, const PartitionRecovery& recovery);
+
+// Drops the exclusions of brokers that have no replica any more. Once there is a leader, it also
+// drops those for wrong disks: the right disk lacks what that leader commits.
+void DropObsoleteExclusions(PartitionState* state);
+
+pb::Recovery RecoveryToProto(const PartitionRecovery& recovery);
+// Leaves out exclusions that this version does not understand.
+PartitionRecovery RecoveryFromProto(const pb::Recovery& recovery);
+
+}  // namespace quorate

@@ -1,0 +1,108 @@
+// sim/recovery/recovery_cluster.h
+//
+// The nodes, producers and checkers of a run of Profile::kRecovery. Calls that wait move the
+// simulated time on, and return at once after a violation.
+//
+// Thread-compatible.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "sim/checkers/producer_id_checker.h"
+#include "sim/checkers/quarantine_checker.h"
+#include "sim/cluster/simulation.h"
+
+namespace quorate::sim {
+
+// A cluster for disasters (recovery_run.cc) and their operator (sim_operator.h) to act on.
+class RecoveryCluster final : private History {
+ public:
+  RecoveryCluster(const Scenario& scenario, bool loud);
+  ~RecoveryCluster() override;
+
+  // Starts the nodes and creates the topics.
+  void Start();
+  SimClient& NewClient(const std::string& host);
+  // Starts another producer for all partitions, which runs until StopProducers, and waits a while.
+  void Write();
+  void StopProducers();
+
+  void RunFor(Micros time);
+  // A violation if `missing` does not become empty in time.
+  void Await(const std::function<std::string()>& missing);
+  // Waits until the metadata shows exactly the running processes as active brokers.
+  void AwaitBrokers();
+  // Starts all nodes, waits until all replicas are in sync, and checks the records.
+  void HealAndCheck();
+
+  // The records of the replicas that `image` assigns to `nodes`.
+  static RecordSet RecordsOfReplicas(const MetadataImage& image,
+                                     const std::vector<SimNode*>& nodes);
+  // Runs `destroy`, which overwrites files, and tells the checker which records went with them.
+  void DestroyData(const std::function<void()>& destroy);
+  // Adds an action to the run's log and figures.
+  void Note(const std::string& kind, const std::string& text);
+
+  // The newest one that a running node has, or the last such.
+  const MetadataImage& image();
+  std::vector<SimNode*> nodes() const;
+  const Scenario& scenario() const { return scenario_; }
+  World& world() { return world_; }
+  Verdict& verdict() { return verdict_; }
+  QuarantineChecker& records() { return records_; }
+  RunResult Result() const;
+
+ private:
+  // History. There are no consumers, and a leader that lost records may reject a sequence number.
+  void OnSend(const PartitionName&, const RecordName&) override {}
+  void OnAck(const PartitionName& partition, const RecordName& record, int64_t offset) override;
+  void OnRead(const std::string&, bool, const PartitionName&, int64_t, const RecordName&) override {
+  }
+  void OnOutrage(const std::string& checker, const std::string& text,
+                 const Subject& subject) override {
+    verdict_.Add(checker, text, subject);
+  }
+  bool Leads(const PartitionName&, int32_t) const override { return false; }
+  void OnCommittedUpTo(const PartitionName&, int32_t, int64_t) override {}
+  int64_t LatestFloor(const PartitionName&, int32_t) const override { return -1; }
+  void OnLatest(const PartitionName&, int32_t, int64_t, int64_t) override {}
+  void OnProducerId(int64_t id) override { producer_ids_.OnProducerId(id); }
+
+  void ListPartitions();
+  RecordSet RecordsOnAllDisks() const;
+  void CheckRecords();
+
+  // One client's machine.
+  struct Machine {
+    std::unique_ptr<Process> process;
+    std::unique_ptr<SimNetwork> network;
+    std::unique_ptr<SimClient> client;
+    std::unique_ptr<SimProducer> producer;  // may be null
+  };
+
+  const Scenario scenario_;
+  World world_;
+  Links links_{world_};
+  Internet internet_{links_};
+  RpcExchange exchange_{links_};
+  SimPoints points_;
+  RunLog log_;
+  Verdict verdict_;
+  QuarantineChecker records_{verdict_};
+  ProducerIdChecker producer_ids_{verdict_};
+  std::vector<PartitionName> partitions_;
+  std::vector<Machine> machines_;
+  std::unique_ptr<TopicMaker> topic_maker_;
+  std::vector<std::unique_ptr<SimNode>> nodes_;
+  const ClusterView view_{nodes_, partitions_};
+  ImagePtr image_ = std::make_shared<const MetadataImage>();
+  uint64_t acked_ = 0;
+  uint64_t read_ = 0;
+  int actions_ = 0;
+};
+
+}  // namespace quorate::sim

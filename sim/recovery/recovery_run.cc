@@ -1,0 +1,305 @@
+#include "sim/recovery/recovery_run.h"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_format.h"
+#include "base/check.h"
+#include "broker/broker.h"
+#include "sim/cluster/rot.h"
+#include "sim/recovery/recovery_cluster.h"
+#include "sim/recovery/sim_operator.h"
+
+namespace quorate::sim {
+namespace {
+
+// Each disaster begins with a healthy cluster.
+class Disasters {
+ public:
+  explicit Disasters(RecoveryCluster& cluster)
+      : cluster_(cluster), operator_(cluster), random_(cluster.world().random()) {}
+
+  void RunOne() {
+    static constexpr std::array kAll = {&Disasters::Outage,        &Disasters::Outage,
+                                        &Disasters::CorruptLeader, &Disasters::LostQuorum,
+                                        &Disasters::LostQuorum,    &Disasters::Restore,
+                                        &Disasters::WrongDisk};
+    (this->*kAll[random_.Below(kAll.size())])();
+    cluster_.HealAndCheck();
+  }
+
+ private:
+  using Nodes = std::vector<SimNode*>;
+
+  void Outage();
+  void CorruptLeader();
+  void LostQuorum();
+  void Restore();
+  void WrongDisk();
+
+  SimNode& Any(const Nodes& nodes) { return *nodes[random_.Below(nodes.size())]; }
+  Nodes Running() const;
+  // Nodes without which the quorum still has a majority, in random order.
+  Nodes Dispensable();
+  void Crash(SimNode& node);
+  void ShutDown(const Nodes& nodes);
+  // Either of the two.
+  void Stop(SimNode& node);
+  // Allows unclean elections until each partition with a running replica has a leader that works.
+  void ElectUncleanly();
+  // Reassigns replicas, adds a partition, and writes.
+  void ChangeMetadata(const std::string& topic);
+  void CheckEpochsAreAbove(const MetadataImage& lost);
+
+  RecoveryCluster& cluster_;
+  SimOperator operator_;
+  Random& random_;
+  SimNode* only_voter_ = nullptr;  // since a rescue
+};
+
+Disasters::Nodes Disasters::Running() const {
+  Nodes nodes = cluster_.nodes();
+  std::erase_if(nodes, [](const SimNode* node) { return !node->up(); });
+  return nodes;
+}
+
+Disasters::Nodes Disasters::Dispensable() {
+  Nodes nodes = cluster_.nodes();
+  const SimNode* const spare_voter = nodes[random_.Below(3)];
+  std::erase_if(nodes, [&, this](const SimNode* node) {
+    return only_voter_ != nullptr ? node == only_voter_
+                                  : node->is_controller() && node != spare_voter;
+  });
+  for (size_t i = nodes.size(); i > 1; --i) std::swap(nodes[i - 1], nodes[random_.Below(i)]);
+  return nodes;
+}
+
+void Disasters::Crash(SimNode& node) {
+  if (!node.up()) return;
+  const bool loses_power = random_.Chance(0.5);
+  cluster_.Note(loses_power ? "machine crash" : "process crash", node.host());
+  node.Crash(loses_power ? SimNode::End::kMachineNoticed : SimNode::End::kProcess);
+}
+
+void Disasters::ShutDown(const Nodes& nodes) {
+  for (SimNode* const node : nodes) node->ShutDown(std::chrono::seconds(10));
+  cluster_.Await(
+      [&nodes] { return std::ranges::any_of(nodes, &SimNode::up) ? "a node does not stop" : ""; });
+  for (SimNode* const node : nodes) node->Crash(SimNode::End::kProcess);  // after a violation
+}
+
+void Disasters::Stop(SimNode& node) {
+  if (random_.Chance(0.6)) return Crash(node);
+  ShutDown({&node});
+}
+
+void Disasters::ElectUncleanly() {
+  cluster_.AwaitBrokers();
+  cluster_.records().OnRecovery(RecoveryCluster::RecordsOfReplicas(cluster_.image(), Running()));
+  operator_.AllowUncleanElections(true);
+  cluster_.Await([&, this]() -> std::string {
+    for (const auto& [id, topic] : cluster_.image().topics()) {
+      for (const auto& [index, state] : topic.partitions) {
+        bool is_available = false;
+        bool is_led = false;
+        for (SimNode* const node : Running()) {
+          const auto at = node->broker().replicas().Positions({id, index});
+          is_available |= Contains(state.replicas, node->id());
+          is_led |= at && at->is_leader && state.leader == node->id();
+        }
+        if (is_available && !is_led)
+          return absl::StrFormat("%s-%d is offline, although unclean elections are allowed",
+                                 topic.name, index.value());
+      }
+    }
+    return "";
+  });
+  operator_.AllowUncleanElections(false);
+  cluster_.Write();
+}
+
+// Brokers fail one after the other, and some that failed early come back.
+void Disasters::Outage() {
+  const Nodes victims = Dispensable();
+  cluster_.Write();
+  for (SimNode* const victim : victims) {
+    Stop(*victim);
+    cluster_.RunFor(Millis(random_.Between(0, 2500)));
+  }
+  for (SimNode* const victim : victims) {
+    if (victim != victims.back() && random_.Chance(0.6)) victim->Start();
+  }
+  cluster_.AwaitBrokers();
+  if (random_.Chance(0.6)) operator_.ReplaceBroker(victims.back()->id(), Any(Running()).id());
+  ElectUncleanly();
+  // It may be saving its tail, or quarantining a log.
+  victims.back()->Start();
+  cluster_.RunFor(Millis(random_.Between(0, 600)));
+  if (random_.Chance(0.5)) Crash(*victims.back());
+}
+
+// All nodes crash. The one that starts last is elected, and cannot open its logs.
+void Disasters::CorruptLeader() {
+  SimNode& victim = *Dispensable().front();
+  const MetadataImage image = cluster_.image();
+  for (SimNode* const node : cluster_.nodes()) Crash(*node);
+  for (const auto& [id, topic] : image.topics()) {
+    for (const auto& [index, state] : topic.partitions) {
+      const PartitionName name{topic.name, index.value()};
+      if (state.replicas.size() == 1 || !Contains(state.replicas, victim.id())) continue;
+      const std::string where = FlipBitAt(victim, name, NotedEnd(victim, name) - 1, random_);
+      if (!where.empty()) cluster_.Note("flipped bit", victim.host() + " " + where);
+    }
+  }
+  for (SimNode* const node : cluster_.nodes()) {
+    if (node != &victim) node->Start();
+  }
+  cluster_.AwaitBrokers();
+  victim.Start();
+  ElectUncleanly();
+}
+
+void Disasters::ChangeMetadata(const std::string& topic) {
+  if (random_.Chance(0.6)) {
+    const NodeId from = Any(cluster_.nodes()).id();
+    operator_.ReplaceBroker(from, Any(Running()).id());
+  }
+  if (random_.Chance(0.6)) operator_.AddPartition(topic);
+  cluster_.Write();
+}
+
+void Disasters::CheckEpochsAreAbove(const MetadataImage& lost) {
+  for (const auto& [id, topic] : lost.topics()) {
+    for (const auto& [index, old] : topic.partitions) {
+      const PartitionState* const state = cluster_.image().FindPartition(id, index);
+      if (state == nullptr || state->leader_epoch > old.leader_epoch) continue;
+      cluster_.verdict().Add(
+          "leader-epoch",
+          absl::StrFormat("%s-%d has leader epoch %d after a rescue, and had %d before", topic.name,
+                          index.value(), state->leader_epoch.value(), old.leader_epoch.value()));
+    }
+  }
+}
+
+// One controller falls behind, and the others lose their metadata.
+void Disasters::LostQuorum() {
+  Nodes spare = Dispensable();
+  SimNode& survivor = **std::ranges::find_if(spare, &SimNode::is_controller);
+  MetadataImage given = cluster_.image();
+  Stop(survivor);
+  cluster_.AwaitBrokers();
+  const std::string topic = random_.Chance(0.5) ? "one" : "two";
+  ChangeMetadata(topic);
+  cluster_.StopProducers();
+  // Until the reassignments that can end have ended, and every node knows that.
+  LogIndex index(0);
+  while (std::exchange(index, cluster_.image().index()) != cluster_.image().index())
+    cluster_.RunFor(std::chrono::seconds(2));
+  if (!cluster_.verdict().ok()) return;
+  const MetadataImage lost = cluster_.image();
+  const SimDisk::Tree newest = Running().back()->disk().Copy(SimNode::kMetadataDirectory);
+  for (SimNode* const node : Running()) {
+    if (node->is_controller() || random_.Chance(0.5)) Crash(*node);
+    if (node->is_controller()) node->ReplaceMetadataDisk();
+  }
+  const bool corrects = random_.Chance(0.4);
+  if (corrects) {
+    given = lost;
+    QCHECK(survivor.disk().CreateDirectories(SimNode::kCopyDirectory).ok());
+    survivor.disk().Replace(SimNode::kCopyDirectory, newest);
+  }
+  cluster_.records().OnRecovery(RecoveryCluster::RecordsOfReplicas(given, cluster_.nodes()));
+  cluster_.Note(corrects ? "rescue corrected" : "rescue from a stale copy", survivor.host());
+  survivor.Start(corrects ? SimNode::Begin::kRescuingTwice : SimNode::Begin::kRescuing);
+  only_voter_ = &survivor;
+  if (random_.Chance(0.3)) {
+    cluster_.RunFor(Millis(random_.Between(0, 2000)));
+    Crash(survivor);
+    cluster_.Note("rescue repeated", survivor.host());
+    survivor.Start(SimNode::Begin::kRescuing);
+  }
+  for (SimNode* const node : cluster_.nodes()) {
+    if (node->is_controller()) cluster_.AwaitBrokers();
+    if (node->is_controller() || random_.Chance(0.5)) node->Start();
+  }
+  cluster_.AwaitBrokers();
+  if (random_.Chance(0.7)) operator_.AddPartition(topic);
+  if (cluster_.verdict().ok()) CheckEpochsAreAbove(lost);
+  cluster_.Write();
+}
+
+// All directories go back to a backup.
+void Disasters::Restore() {
+  const Nodes all = cluster_.nodes();
+  ShutDown(all);
+  std::map<std::pair<NodeId, std::string>, SimDisk::Tree> backup;
+  constexpr std::array kDirectories = {SimNode::kDirectory, SimNode::kMetadataDirectory};
+  for (SimNode* const node : all) {
+    for (const char* directory : kDirectories)
+      backup[{node->id(), directory}] = node->disk().Copy(directory);
+    node->Start();
+  }
+  cluster_.AwaitBrokers();
+  ChangeMetadata("two");
+  for (SimNode* const node : all) Crash(*node);
+  cluster_.RunFor(std::chrono::seconds(5));  // for responses that are on their way
+  cluster_.Note("restore", "of all directories");
+  cluster_.DestroyData([&] {
+    for (SimNode* const node : all) {
+      for (const char* directory : kDirectories)
+        node->disk().Replace(directory, backup[{node->id(), directory}]);
+    }
+  });
+  for (SimNode* const node : all) node->Start();
+  cluster_.AwaitBrokers();
+  cluster_.Write();
+}
+
+// A broker starts on an old or incomplete copy of its disk, and then on the right one.
+void Disasters::WrongDisk() {
+  const Nodes victims = Dispensable();
+  SimNode& victim = *victims.back();
+  Stop(victim);
+  SimDisk::Tree wrong = victim.disk().Copy(SimNode::kDirectory);
+  cluster_.HealAndCheck();
+  cluster_.Write();
+  for (SimNode* const node : victims) {
+    if (node == &victim || random_.Chance(0.5)) Stop(*node);
+    cluster_.AwaitBrokers();
+  }
+  cluster_.StopProducers();
+  const SimDisk::Tree right = victim.disk().Copy(SimNode::kDirectory);
+  const bool is_old = random_.Chance(0.5);
+  if (!is_old) {
+    wrong = right;
+    std::erase_if(wrong.files, [](const auto& file) { return file.first.starts_with("/."); });
+  }
+  cluster_.Note("wrong disk",
+                victim.host() + (is_old ? ", an old copy" : ", without hidden files"));
+  victim.disk().Replace(SimNode::kDirectory, wrong);
+  for (int64_t starts = random_.Between(1, 2); starts > 0; --starts) {
+    victim.Start();
+    cluster_.RunFor(Millis(random_.Between(0, 2000)));
+    Stop(victim);
+  }
+  cluster_.Note("right disk back", victim.host());
+  victim.disk().Replace(SimNode::kDirectory, right);
+}
+
+}  // namespace
+
+RunResult RunRecovery(const Scenario& scenario, bool loud) {
+  RecoveryCluster cluster(scenario, loud);
+  cluster.Start();
+  Disasters disasters(cluster);
+  while (cluster.verdict().ok() && cluster.world().now() < MonoTime(scenario.duration))
+    disasters.RunOne();
+  return cluster.Result();
+}
+
+}  // namespace quorate::sim

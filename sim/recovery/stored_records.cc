@@ -1,0 +1,54 @@
+#include "sim/recovery/stored_records.h"
+
+#include "base/check.h"
+#include "broker/broker.h"
+#include "broker/replica/kept_logs.h"
+#include "broker/replica/partition_directory.h"
+#include "sim/clients/sent_record.h"
+
+namespace quorate::sim {
+
+void AddRecordsIn(std::string_view batches, const PartitionName& partition, RecordSet* out) {
+  while (true) {
+    const auto batch = RecordBatchView::Parse(batches);
+    if (!batch.ok()) return;
+    batches.remove_prefix(static_cast<size_t>(batch->size_bytes()));
+    auto records = RecordIterator::Open(*batch);
+    if (!batch->VerifyCrc() || !records.ok()) continue;
+    const auto add = [&](const Record& record) {
+      if (const auto name = ParseRecord(partition, record)) out->emplace(partition, *name);
+    };
+    IgnoreError(ForEachRecord(*records, add), "the checker misses the other records");
+  }
+}
+
+StoredRecords RecordsOnDisk(const SimNode& node) {
+  StoredRecords stored;
+  for (const auto& [path, bytes] : node.disk().Copy(SimNode::kDirectory).files) {
+    if (!path.ends_with(".log")) continue;
+    const std::string directory = path.substr(1, path.find('/', 1) - 1);
+    const size_t dot = directory.find('.');
+    const auto key = ParsePartitionDirectory(directory.substr(0, dot));
+    if (!key) continue;
+    const PartitionName name{key->first, key->second.value()};
+    if (dot == std::string::npos) AddRecordsIn(bytes, name, &stored.logs[name]);
+    if (directory.ends_with(kStraySuffix)) AddRecordsIn(bytes, name, &stored.quarantined);
+  }
+  return stored;
+}
+
+std::string CommittedBatches(SimNode& node, const TopicPartition& partition) {
+  const ReplicaManager& replicas = node.broker().replicas();
+  const PartitionPositions at = replicas.Positions(partition).value_or(PartitionPositions());
+  std::string batches;
+  for (Offset next = at.log_start_offset; next < at.high_watermark;) {
+    const auto read = replicas.Read(partition, next, at.high_watermark, 1 << 20);
+    const auto bytes = read.ok() ? read->ToBytes() : read.status();
+    if (!bytes.ok() || bytes->empty()) break;
+    batches += *bytes;
+    next = read->next_offset;
+  }
+  return batches;
+}
+
+}  // namespace quorate::sim

@@ -1,0 +1,106 @@
+"""Transactions whose marker, or whose coordinator's state, an unclean election has lost."""
+import shutil
+import struct
+import time
+
+from recovery_tests import UNCLEAN, findings, leader, run_advice
+from rescue_tests import write
+
+import wire
+from brokers import Brokers
+from fixture import check, eventually
+
+FIND_COORDINATOR, INIT_PRODUCER_ID, ADD_PARTITIONS, END_TXN = 10, 22, 24, 26
+TRANSACTIONAL = 0x10
+STATE = "__transaction_state"
+SETTINGS = ("transaction.state.log.num.partitions=1", "metadata.log.dir={directory}/metadata")
+
+
+class Transactor:
+    """A new producer with the transactional id `a`, which writes one record to t/0."""
+
+    def __init__(self, cluster):
+        self.cluster, self.response = cluster, b""
+        self.call(1, FIND_COORDINATOR, b"\1", 8, version=1)
+        self.coordinator = leader(cluster, STATE)
+        self.call(self.coordinator, INIT_PRODUCER_ID, struct.pack(">i", 600_000), 8)
+        self.name = self.response[10:20]
+
+    def call(self, node, api, body, error_at, version=0):
+        def succeeds():
+            with wire.Connection(self.cluster.nodes[node].address, timeout=30) as connection:
+                self.response = connection.call(
+                    wire.frame(wire.header(api, version) + wire.string("a") + body))
+            return struct.unpack_from(">h", self.response, error_at) == (0,)
+        eventually(succeeds, f"API {api} fails")
+
+    def begin(self):
+        partitions = struct.pack(">i", 1) + wire.string("t") + struct.pack(">ii", 1, 0)
+        self.call(self.coordinator, ADD_PARTITIONS, self.name + partitions, -2)
+
+    def write(self, value):
+        now = int(time.time() * 1000)
+        batch = wire.batch_of(wire.record(value=value), 1, now, now, TRANSACTIONAL,
+                              (*struct.unpack(">qh", self.name), 0))
+        with wire.Connection(self.cluster.nodes[leader(self.cluster)].address, 30) as connection:
+            eventually(lambda: wire.produce_error(connection.call(
+                wire.produce("t", batch, acks=-1, transactional_id="a"))) == 0, "it is rejected")
+
+    def end(self, commit):
+        self.call(self.coordinator, END_TXN, self.name + bytes([commit]), -2)
+        eventually(lambda: not self.cluster.ask("transaction", "list")["transactions"], "it is open")
+
+
+def with_an_open_transaction(fixture):
+    """Its record 4711 is on the brokers 4 and 5, and its coordinator on neither."""
+    cluster = Brokers(fixture, *SETTINGS)
+    producer = Transactor(cluster)
+    cluster.add(4)
+    cluster.add(5)
+    cluster.run("topic", "create", "t", "--replica-assignment", "4:5",
+                "-c", "min.insync.replicas=1")
+    producer.begin()
+    producer.write(b"4711")
+    return cluster, producer
+
+
+def with_a_lost_marker(fixture, commit):
+    cluster, producer = with_an_open_transaction(fixture)
+    cluster.nodes[5].stop()
+    producer.end(commit)
+    cluster.nodes[4].kill()
+    cluster.nodes[5].start()
+    return cluster
+
+
+def test_a_transaction_without_its_marker_is_quarantined_and_blocks_no_reader(fixture):
+    cluster = with_a_lost_marker(fixture, commit=True)
+    cluster.run("topic", "alter", "t", "-c", UNCLEAN)
+    write(cluster, "t", [1])
+    eventually(lambda: cluster.numbers("t") == [1], "readers wait")
+    [finding] = findings(cluster, "tail-quarantined")
+    check("4711" in run_advice(finding), "its record is not saved")
+
+
+def test_an_aborted_transaction_is_not_committed_with_the_next_one(fixture):
+    cluster = with_a_lost_marker(fixture, commit=False)
+    producer = Transactor(cluster)
+    producer.begin()
+    cluster.run("topic", "alter", "t", "-c", UNCLEAN)
+    eventually(lambda: leader(cluster) == 5, "nobody is elected")
+    producer.write(b"2")
+    producer.end(commit=True)
+    check(cluster.numbers("t") == [2], "the aborted record is read")
+
+
+def test_why_names_a_transaction_that_its_coordinator_has_lost(fixture):
+    cluster, producer = with_an_open_transaction(fixture)
+    coordinator = cluster.nodes[producer.coordinator]
+    coordinator.stop()
+    shutil.rmtree(coordinator.data)
+    cluster.prepare(coordinator).start()
+    check(not findings(cluster, "transaction-hanging"), "its coordinator could still come back")
+    cluster.run("topic", "alter", STATE, "-c", UNCLEAN)
+    eventually(lambda: findings(cluster, "transaction-hanging"), "why does not see it")
+    [finding] = findings(cluster, "transaction-hanging", "doctor")
+    check(finding["next"].endswith("abort --topic t --partition 0 --start-offset 0"), finding)
