@@ -21,6 +21,7 @@
 
 namespace quorate::chaos {
 
+// Checked access to the fields of one object. Thread-compatible.
 template <typename Json>
 class JsonFields {
  public:

@@ -203,7 +203,11 @@ TEST(DeltaBetweenTest, AgreesWithWhatReplayNotes) {
     EXPECT_TRUE(within(found.topics_created, noted.topics_created));
     EXPECT_TRUE(within(found.topics_deleted, noted.topics_deleted));
     EXPECT_TRUE(within(found.brokers, noted.brokers));
-    EXPECT_TRUE(within(found.partitions, noted.partitions));
+    for (const TopicPartition& id : found.partitions) {
+      // A topic can be deleted, and return with its id and fewer partitions.
+      EXPECT_TRUE(image.FindPartition(id) == nullptr ? noted.topics_deleted.contains(id.topic_id)
+                                                     : noted.partitions.contains(id));
+    }
     EXPECT_TRUE(within(found.configs, noted.configs));
     EXPECT_LE(found.producer_ids, noted.producer_ids);
     EXPECT_TRUE(std::includes(noted.entries.begin(), noted.entries.end(), found.entries.begin(),

@@ -117,7 +117,7 @@ class ChangeWriter {
   void TopicGone(const TopicImage& topic) {
     batch_.Delete(TopicKey('C', topic.id));
     for (const auto& [index, state] : topic.partitions) {
-      batch_.Delete(PartitionKey(topic.id, index));
+      PartitionGone({topic.id, index});
     }
   }
   // `old`: what is stored of it, may be null.

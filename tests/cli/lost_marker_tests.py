@@ -48,7 +48,8 @@ class Transactor:
 
     def end(self, commit):
         self.call(self.coordinator, END_TXN, self.name + bytes([commit]), -2)
-        eventually(lambda: not self.cluster.ask("transaction", "list")["transactions"], "it is open")
+        eventually(lambda: not self.cluster.ask("transaction", "list")["transactions"],
+                   "it is open")
 
 
 def with_an_open_transaction(fixture):
