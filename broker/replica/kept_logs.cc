@@ -21,6 +21,7 @@ constexpr char kPositionsName[] = "/kept-offsets";
 const OffsetCheckpointFile::Key kHighWatermark{"high-watermark", PartitionIndex(0)};
 const OffsetCheckpointFile::Key kLogStart{"log-start", PartitionIndex(0)};
 const OffsetCheckpointFile::Key kMoved{"moved", PartitionIndex(0)};
+constexpr std::string_view kKeptInPrefix = "directory-";  // and its id
 
 }  // namespace
 
@@ -62,6 +63,10 @@ absl::Status WriteKeptPositions(FileSystem* files, const std::string& directory,
   OffsetCheckpointFile::Offsets offsets = {{kHighWatermark, positions.high_watermark},
                                            {kLogStart, positions.log_start}};
   if (!positions.was_deleted) offsets[kMoved] = Offset(1);
+  if (!positions.directory.is_zero()) {
+    offsets[{std::string(kKeptInPrefix) + positions.directory.ToString(), PartitionIndex(0)}] =
+        Offset(1);
+  }
   return OffsetCheckpointFile(files, directory + kPositionsName).Write(offsets);
 }
 
@@ -75,8 +80,13 @@ std::optional<KeptPositions> ReadKeptPositions(FileSystem* files, const std::str
                  << "again: " << offsets.status();
     return std::nullopt;
   }
-  return KeptPositions{(*offsets)[kHighWatermark], (*offsets)[kLogStart],
-                       !offsets->contains(kMoved)};
+  KeptPositions positions{(*offsets)[kHighWatermark], (*offsets)[kLogStart],
+                          !offsets->contains(kMoved)};
+  for (const auto& [key, offset] : *offsets) {
+    if (!key.first.starts_with(kKeptInPrefix)) continue;
+    positions.directory = Uuid::Parse(key.first.substr(kKeptInPrefix.size())).value_or(Uuid());
+  }
+  return positions;
 }
 
 void RemoveKeptPositions(FileSystem* files, const std::string& directory) {

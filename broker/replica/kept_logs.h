@@ -42,6 +42,7 @@ struct KeptPositions {
   Offset high_watermark{0};
   Offset log_start{0};
   bool was_deleted = true;  // false: the log has only changed its disk
+  Uuid directory = {};      // the log directory in which it was kept; zero: unknown
 };
 
 // Writes the positions into the log's own directory. DURABLE: when OK.

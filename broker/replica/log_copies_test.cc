@@ -221,6 +221,56 @@ TEST_F(LogCopiesTest, AnOutdatedCopyDoesNotCountAsMoved) {
   EXPECT_EQ(manager_->DirectoryToOpen(name_, IdOf('b'), /*only_replica=*/true), IdOf('b'));
 }
 
+// The topic is deleted while its log of three records is in "/a".
+class KeptCopiesTest : public LogCopiesTest {
+ protected:
+  KeptCopiesTest() {
+    MakeCopy('a', {{1, 3}});
+    Begin("a");
+    manager_->SetDeletedTopics({name_.topic_id});
+    manager_->Keep(name_, nullptr, Offset(3));
+    loop_.RunPosted();
+  }
+  const std::string kept_ = "/" + KeptDirectoryName({name_.topic_id, name_.partition});
+};
+
+TEST_F(KeptCopiesTest, OneThatWasMovedOffAnAbsentDirectoryIsUsed) {
+  ASSERT_TRUE(files_.Rename("/a" + kept_, "/b" + kept_).ok());
+  Begin("b");
+  EXPECT_EQ(manager_->DirectoryToOpen(name_, IdOf('a'), /*only_replica=*/false), IdOf('b'));
+  EXPECT_EQ(Open(IdOf('b'))->log->end_offset(), Offset(3));
+}
+
+TEST_F(KeptCopiesTest, AnOutdatedOneDoesNotStandInForAnAbsentDirectory) {
+  MakeCopy('b', {{2, 9}});
+  Begin("a");
+  EXPECT_EQ(manager_->DirectoryToOpen(name_, IdOf('b'), /*only_replica=*/true), IdOf('b'));
+}
+
+TEST_F(KeptCopiesTest, AnOutdatedOneIsQuarantinedAndDoesNotReturn) {
+  MakeCopy('b', {{2, 9}});
+  Begin("ab");
+  EXPECT_EQ(DirectoryOf(IdOf('b')), "/b");
+  EXPECT_FALSE(files_.Exists("/a" + kept_));
+  Begin("a");
+  manager_->BringBack(name_);
+  loop_.RunPosted();
+  EXPECT_EQ(StraysIn("/a"), 1);
+}
+
+TEST_F(LogCopiesTest, ADirectoryFailsIfALogCannotBeRemovedFromIt) {
+  MakeCopy('a', {{1, 3}});
+  Begin("ab");
+  files_.set_hook([](MemoryFileSystem::Op op, const std::string& path) {
+    const bool is_denied = op == MemoryFileSystem::Op::kRename && path.starts_with("/a/t-0");
+    return is_denied ? absl::PermissionDeniedError("read-only file system") : absl::OkStatus();
+  });
+  manager_->Remove(name_, nullptr);
+  loop_.RunPosted();
+  EXPECT_TRUE(manager_->IsFailed("/a"));
+  EXPECT_FALSE(manager_->IsFailed("/b"));
+}
+
 TEST_F(LogCopiesTest, ARemovalLeavesNoCopyBehind) {
   MakeCopy('a', {{1, 3}});
   MakeCopy('b', {{1, 3}});

@@ -132,6 +132,17 @@ std::string LogManager::StrayName(const std::string& name) const {
                          static_cast<uint32_t>(env_.random->Next()), std::string(kStraySuffix));
 }
 
+std::string LogManager::NameAfterLeaving(const LogName& name, Fate fate) const {
+  if (fate == Fate::kRemove) {
+    return absl::StrFormat("%s-%d.%08x%s", name.topic_id.ToString(), name.partition.value(),
+                           static_cast<uint32_t>(env_.random->Next()), std::string(kDeleteSuffix));
+  }
+  // BringBack passes over a name with this mark.
+  return StrayName(fate == Fate::kSetAsideDamaged
+                       ? name.DirectoryName().substr(0, 190) + ".replaced"
+                       : name.DirectoryName());
+}
+
 void LogManager::StartRemove(const LogName& name, Leaving leaving, LeaveDone then) {
   const std::string directory_name = name.DirectoryName();
   const auto place = places_.find(directory_name);
@@ -146,18 +157,12 @@ void LogManager::StartRemove(const LogName& name, Leaving leaving, LeaveDone the
   Directory* const directory = place->second;
   KeptPositions positions{
       std::max(leaving.high_watermark, PositionIn(directory->high_watermarks, name)),
-      PositionIn(directory->log_starts, name)};
+      PositionIn(directory->log_starts, name), /*was_deleted=*/true, directory->id};
   --directory->partitions;
   places_.erase(place);
   unopened_.erase(directory_name);
   const Fate fate = leaving.fate;
-  const std::string moved_to =
-      fate == Fate::kRemove
-          ? absl::StrFormat("%s-%d.%08x%s", name.topic_id.ToString(), name.partition.value(),
-                            static_cast<uint32_t>(env_.random->Next()), std::string(kDeleteSuffix))
-          // BringBack passes over a name with this mark.
-          : StrayName(fate == Fate::kSetAsideDamaged ? directory_name.substr(0, 190) + ".replaced"
-                                                     : directory_name);
+  const std::string moved_to = NameAfterLeaving(name, fate);
   auto move = [fs = env_.file_system, name, moved_to, parent = directory->path, fate, positions,
                deleted = deleted_, log = std::move(leaving.log)]() mutable -> LeaveResult {
     LeaveResult result;
@@ -218,6 +223,8 @@ void LogManager::OnLeft(const std::string& directory_name, Directory* directory,
     if (places_.emplace(directory_name, directory).second) ++directory->partitions;
     unopened_.insert(directory_name);
     if (fate == Fate::kRemove || !result.closed.ok()) directory->clean = false;
+    // As for a log that cannot be opened: nothing can be changed there until the next start.
+    if (absl::IsPermissionDenied(result.status)) FailDirectory(directory->path, result.status);
     return;
   }
   if (!result.moved) return;
@@ -257,26 +264,40 @@ void LogManager::RemoveUnneeded() {
       ++it;
       continue;
     }
-    ++removals_;
     const std::string name = KeptDirectoryName(partition);
-    std::string stray;
-    if (must_quarantine_ && must_quarantine_(partition)) {
-      ++strays_;
-      stray = StrayName(name.substr(0, name.rfind('.')));
-      LOG(WARNING) << name << " may have records that the cluster has lost; set aside as "
-                   << directory->path << "/" << stray;
-    }
-    env_.pool->RunThen(
-        env_.loop,
-        [fs = env_.file_system, parent = directory->path, name, stray] {
-          IgnoreError(stray.empty() ? fs->RemoveTree(parent + "/" + name)
-                                    : RenameIn(fs, parent, name, stray),
-                      "tried again at the next start");
-          return true;
-        },
-        guard_.Wrap([this](bool) { --removals_; }));
+    const bool quarantines = must_quarantine_ && must_quarantine_(partition);
+    DisposeOfKept(partition, *directory,
+                  quarantines ? StrayName(name.substr(0, name.rfind('.'))) : "");
     it = kept_.erase(it);
   }
+}
+
+void LogManager::QuarantineKept(const LogName& name) {
+  const auto [begin, end] = kept_.equal_range({name.topic_id, name.partition});
+  for (auto it = begin; it != end; ++it) {
+    DisposeOfKept(it->first, *it->second, NameAfterLeaving(name, Fate::kSetAsideDamaged));
+  }
+  kept_.erase(begin, end);
+}
+
+void LogManager::DisposeOfKept(const TopicPartition& partition, const Directory& directory,
+                               const std::string& stray) {
+  ++removals_;
+  const std::string name = KeptDirectoryName(partition);
+  if (!stray.empty()) {
+    ++strays_;
+    LOG(WARNING) << name << " may have records that the cluster has lost; set aside as "
+                 << directory.path << "/" << stray;
+  }
+  env_.pool->RunThen(
+      env_.loop,
+      [fs = env_.file_system, parent = directory.path, name, stray] {
+        IgnoreError(
+            stray.empty() ? fs->RemoveTree(parent + "/" + name) : RenameIn(fs, parent, name, stray),
+            "tried again at the next start");
+        return true;
+      },
+      guard_.Wrap([this](bool) { --removals_; }));
 }
 
 }  // namespace quorate

@@ -105,6 +105,9 @@ void LogManager::LoadNames(Directory* directory, const std::vector<std::string>&
       RemoveTree(path);
     } else if (const auto kept = ParseKeptDirectory(name)) {
       kept_.emplace(*kept, directory);
+      if (const auto positions = ReadKeptPositions(env_.file_system, path)) {
+        directory->kept_in[*kept] = positions->directory;
+      }
     } else if (const auto moving = ParseMovingDirectory(name)) {
       const bool is_wanted = env_.file_system->Exists(path + "/" + kPartitionMetadataName);
       directory->arriving.insert({moving->first, {moving->second, is_wanted}});
@@ -171,10 +174,12 @@ void LogManager::Open(const LogName& name, const LogConfig& config, const Uuid& 
                       OpenDone done) {
   env_.loop->AssertOnLoop();
   QCHECK(!closed_);
-  const auto displaced = displaced_.extract({name.topic_id, name.partition});
-  if (displaced && displaced.mapped().topic != name.topic &&
-      unopened_.contains(displaced.mapped().DirectoryName())) {
-    Keep(displaced.mapped(), nullptr, Offset(0));  // from where it comes back under its name
+  for (const auto& directory : directories_) {
+    const auto displaced = directory->displaced.extract({name.topic_id, name.partition});
+    if (displaced && displaced.mapped().topic != name.topic &&
+        unopened_.contains(displaced.mapped().DirectoryName())) {
+      Keep(displaced.mapped(), nullptr, Offset(0));  // from where it comes back under its name
+    }
   }
   const std::string directory_name = name.DirectoryName();
   RunSerial(directory_name, [this, name, config, wanted, directory_name,
@@ -345,6 +350,7 @@ void LogManager::OnOpened(const LogName& name, const LogConfig& config, const Uu
     done(result.log.status());
   } else {
     if (result.positions) TakeBackPositions(name, directory, *result.positions);
+    QuarantineKept(name);
     for (const auto& other : directories_) {  // from where an operator has moved the log
       if (other.get() != directory && !copies_.contains(name.DirectoryName()) &&
           other->high_watermarks.contains(name.Key())) {

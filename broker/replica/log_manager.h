@@ -142,13 +142,13 @@ class LogManager {
   // is absent now; else as Log::Open.
   void Open(const LogName& name, const LogConfig& config, const Uuid& wanted, OpenDone done);
   // The directory to pass to Open: `stated`, unless that is absent and an operator has moved the
-  // log from there. A crash can leave an outdated copy that looks the same, so after one only the
-  // log of an `only_replica` is accepted.
+  // log from there. A kept log names the directory that it came from. Of other logs a crash can
+  // leave an outdated copy that looks the same, so after one only that of an `only_replica` counts.
   Uuid DirectoryToOpen(const LogName& name, const Uuid& stated, bool only_replica);
   // Call it before Open for a replica that, by the metadata, may have every acknowledged record. If
   // its log is missing, but a log with this topic id was set aside, that log is restored: a rescue
   // that had forgotten it was corrected, and earlier versions set logs aside by mistake when they
-  // had begun a metadata log of their own.
+  // had begun a metadata log of their own. REQUIRES: the replica's directory is not absent.
   void BringBack(const LogName& name);
 
   // --- Between directories (log_moving.cc) ---
@@ -272,6 +272,10 @@ class LogManager {
     std::multimap<TopicPartition, Arriving> arriving;  // copies that Start found
     std::set<std::string> closed_cleanly;              // by Move, and not opened since
     std::set<TopicPartition> moved_in;  // found at the start, and in none of its checkpoints
+    // Of the kept logs that were found at the start: the directory in which each was kept.
+    std::map<TopicPartition, Uuid> kept_in;
+    // Logs of topics that a restore has renamed, found at the start. A rescue can undo that.
+    std::map<TopicPartition, LogName> displaced;
     // A log is leaving: if the new recovery points cannot be written, the file with the old ones
     // must be deleted.
     bool must_forget = false;
@@ -375,7 +379,14 @@ class LogManager {
               const std::string& moved_to, const LeaveResult& result);
   // Removes the logs that were kept for topics that cannot come back.
   void RemoveUnneeded();
+  // Renames a kept log to `stray`, or removes it if that is empty. The caller updates kept_.
+  void DisposeOfKept(const TopicPartition& partition, const Directory& directory,
+                     const std::string& stray);
+  // The replica uses another log, so kept ones are outdated.
+  void QuarantineKept(const LogName& name);
   std::string StrayName(const std::string& name) const;
+  // The name under which a log leaves its place, unless it is kept.
+  std::string NameAfterLeaving(const LogName& name, Fate fate) const;
   // Starts a write of the directory's checkpoint files; `done` runs once the present positions are
   // durable.
   void WriteDirectory(Directory* directory, absl::AnyInvocable<void(absl::Status)> done);
@@ -399,8 +410,6 @@ class LogManager {
   // Kept logs of deleted topics. A replica has several if a disk was absent when its topic was
   // restored: then the log in the directory that the metadata names is the newest.
   std::multimap<TopicPartition, Directory*> kept_;
-  // Logs of topics that a restore has renamed, found at the start. A rescue can undo the renaming.
-  std::map<TopicPartition, LogName> displaced_;
   struct Stray {
     Directory* directory;
     std::string name;

@@ -104,21 +104,25 @@ void LogManager::FindMovedLogs(Directory* directory, const std::vector<std::stri
     const std::optional<Uuid> topic = TopicIdIn(env_.file_system, directory->path + "/" + name);
     if (!topic) continue;
     if (!is_listed) directory->moved_in.insert({*topic, key->second});
-    if (is_displaced) displaced_[{*topic, key->second}] = {key->first, key->second, *topic};
+    if (is_displaced)
+      directory->displaced[{*topic, key->second}] = {key->first, key->second, *topic};
   }
 }
 
 Uuid LogManager::DirectoryToOpen(const LogName& name, const Uuid& stated, bool only_replica) {
   const auto place = places_.find(name.DirectoryName());
   if (IsThere(stated)) return stated;
-  if (const Directory* const kept = KeptFor(name, nullptr); kept != nullptr && only_replica)
-    return kept->id;
+  const TopicPartition id{name.topic_id, name.partition};
+  for (auto [kept, end] = kept_.equal_range(id); kept != end; ++kept) {
+    const auto from = kept->second->kept_in.find(id);
+    if (from != kept->second->kept_in.end() && from->second == stated) return kept->second->id;
+  }
   if (place == places_.end() || copies_.contains(place->first)) return stated;
   const Directory& directory = *place->second;
   const bool is_new =
       env_.notes != nullptr && directory.noted_by.is_zero() && directory.high_watermarks.empty();
   const bool is_certain = directory.clean || is_new || only_replica;
-  if (!is_certain || !directory.moved_in.contains({name.topic_id, name.partition})) return stated;
+  if (!is_certain || !directory.moved_in.contains(id)) return stated;
   LOG(WARNING) << place->first << " was moved to " << directory.path
                << " from a log directory that is absent, and is used there";
   return directory.id;

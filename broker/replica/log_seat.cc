@@ -8,6 +8,7 @@
 #include "base/check.h"
 #include "base/event_loop.h"
 #include "base/fault_point.h"
+#include "base/status_macros.h"
 #include "broker/replica/saved_tail.h"
 #include "storage/compaction.h"
 #include "storage/damage.h"
@@ -104,6 +105,27 @@ void LogSeat::CheckPositions() const {
 }
 
 void LogSeat::Cut(Offset end, CutMode mode, CutDone done) {
+  Lend(
+      [end, mode, topic = name_.topic_id, files = env_->logs->file_system()](Log& log) {
+        if (mode == CutMode::kSave) {
+          Q_RETURN_IF_ERROR(SaveCommitted(files, log, topic, end,
+                                          "the leader lacks records that may have been committed"));
+        }
+        return mode == CutMode::kFully ? log.TruncateFullyAndStartAt(end) : log.TruncateTo(end);
+      },
+      [this, done = std::move(done)](const absl::Status& status) mutable {
+        failed_saves_ = absl::IsAborted(status) ? failed_saves_ + 1 : 0;
+        done(status);
+      });
+}
+
+void LogSeat::SaveTail(Offset from, const char* why, CutDone done) {
+  Lend([from, why, topic = name_.topic_id, files = env_->logs->file_system()](
+           Log& log) { return SaveCommitted(files, log, topic, from, why); },
+       std::move(done));
+}
+
+void LogSeat::Lend(absl::AnyInvocable<absl::Status(Log&)> work, CutDone done) {
   env_->loop->AssertOnLoop();
   QCHECK_EQ(job_, Job::kNone);
   QCHECK(log_ != nullptr);
@@ -111,20 +133,8 @@ void LogSeat::Cut(Offset end, CutMode mode, CutDone done) {
     std::unique_ptr<Log> log;
     absl::Status status;
   };
-  auto cut = [log = std::move(log_), end, mode, topic = name_.topic_id,
-              files = env_->logs->file_system()]() mutable {
-    absl::Status status;
-    if (mode == CutMode::kSaveOnly) {
-      status = SaveCommitted(files, *log, topic, end,
-                             "an unclean election leaves open transactions in doubt");
-      return Outcome{std::move(log), std::move(status)};
-    }
-    if (mode == CutMode::kSave)
-      status = SaveCommitted(files, *log, topic, end,
-                             "the leader lacks records that may have been committed");
-    if (status.ok()) {
-      status = mode == CutMode::kFully ? log->TruncateFullyAndStartAt(end) : log->TruncateTo(end);
-    }
+  auto cut = [log = std::move(log_), work = std::move(work)]() mutable {
+    absl::Status status = work(*log);
     return Outcome{std::move(log), std::move(status)};
   };
   auto take_back = [this, hold = owner_->Hold(), done = std::move(done)](Outcome outcome) mutable {
@@ -159,6 +169,7 @@ void LogSeat::Move(LogManager::LastStep step, CutDone done) {
 }
 
 void LogSeat::Drop() {
+  failed_saves_ = 0;
   QCHECK_EQ(job_, Job::kNone);
   log_.reset();
   lacks_space_ = false;

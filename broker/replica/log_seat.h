@@ -87,12 +87,16 @@ class LogSeat {
   using CutDone = absl::AnyInvocable<void(const absl::Status&)>;
   enum class CutMode {
     kDiscard,
-    // First saves what it removes (saved_tail.h). kAborted to `done` if it cannot: nothing is cut.
-    kSave,
-    kSaveOnly,  // the same, but the log stays as it is
+    kSave,  // first saves what it removes, as SaveTail does; nothing is cut if that fails
     kFully,
   };
   void Cut(Offset end, CutMode mode, CutDone done);
+
+  // Copies the records from `from` on into quarantine (saved_tail.h), and logs that with `why`, a
+  // literal. REQUIRES: as Cut. ERRORS to `done`: kAborted.
+  void SaveTail(Offset from, const char* why, CutDone done);
+  // How many cuts in a row could not save their tail.
+  int failed_saves() const { return failed_saves_; }
 
   // As LogManager::Move; the log has to be opened again. REQUIRES: no job, an open log.
   void Move(LogManager::LastStep step, CutDone done);
@@ -154,6 +158,8 @@ class LogSeat {
   // True if the pool works on files of the log, while the replica uses it.
   bool is_flushing() const { return job_ == Job::kFlush || job_ == Job::kSwap; }
   void OnOpened(absl::StatusOr<LogManager::Opened> opened, OpenDone done);
+  // Hands the log to the pool for `work`, as Job::kCut.
+  void Lend(absl::AnyInvocable<absl::Status(Log&)> work, CutDone done);
   void TakeBack(std::unique_ptr<Log> log);
   // Checks that log start and flushed end are not above the log end.
   void CheckPositions() const;
@@ -178,6 +184,7 @@ class LogSeat {
   bool lacks_space_ = false;
   bool flush_again_ = false;  // a flush became due while a job was running
   bool failure_told_ = false;
+  uint8_t failed_saves_ = 0;
   TimerId flush_timer_ = TimerId::kNone;
   TimerId repeat_timer_ = TimerId::kNone;
   Guard guard_;

@@ -57,9 +57,12 @@ void Partition::CancelTimers() {
 void Partition::StartOpen() {
   if (seat_.job() != LogSeat::Job::kNone || log() != nullptr) return;
   const bool is_complete = IsCountedOn() && FirstCompleteEpoch(state_) == LeaderEpoch(0);
-  if (is_complete || AwaitsLogs(state_)) env_->logs->BringBack(name_);
-  seat_.Open(env_->logs->DirectoryToOpen(name_, state_.DirectoryOf(env_->broker),
-                                         state_.replication_factor() == 1),
+  const Uuid stated = state_.DirectoryOf(env_->broker);
+  // While the replica's disk is absent, a quarantined log on another one is an outdated copy.
+  if ((is_complete || AwaitsLogs(state_)) && env_->logs->IsThere(stated)) {
+    env_->logs->BringBack(name_);
+  }
+  seat_.Open(env_->logs->DirectoryToOpen(name_, stated, state_.replication_factor() == 1),
              [this](const absl::StatusOr<Offset>& opened) { OnOpened(opened); });
 }
 

@@ -202,7 +202,7 @@ class Partition final : public LogManager::Source,
   // Why it is; OK if it is not, or if its whole log directory is absent or has failed.
   absl::Status unreadable_why() const;
   // Whether a damaged log was set aside since the start.
-  bool fetched_anew() const { return fetched_anew_; }
+  bool fetched_anew() const { return damage_.was_replaced(); }
   NodeId leader() const { return state_.leader; }
   LeaderEpoch leader_epoch() const { return state_.leader_epoch; }
   LeaderHint hint() const { return {state_.leader, state_.leader_epoch}; }
@@ -308,9 +308,11 @@ class Partition final : public LogManager::Source,
 
   // Deletes the records that the leader has deleted, whose log begins at `leaders`.
   void FollowLogStart(Offset leaders);
-  // True if an unclean election may have lost records of this log at offsets that the leader has
-  // deleted since, and can no longer compare.
-  bool MayDivergeBelowLogStart(const Answer& answer) const;
+  // Appends the answer's records. Returns the result of OnAnswer if that failed or has to wait.
+  std::optional<AnswerResult> AppendAnswer(const Answer& answer);
+  // Quarantines the log, and returns true, if it may have lost records below the leader's log
+  // start, where the two can no longer be compared.
+  bool QuarantineIfIncomparable(Offset leaders_start);
   AnswerResult OnDiverging(const EpochEndOffset& answer);
   AnswerResult OnOutOfRange(const Answer& answer);
   // The leader has removed deletion markers whose records this replica may still have (scenario
@@ -320,8 +322,6 @@ class Partition final : public LogManager::Source,
   // starts and ends at `end`. After the cut, or later if it lacked space, the partition takes the
   // role of the newest state. REQUIRES: not leading.
   void StartCut(Offset end, bool fully);
-  // True if the records from `offset` on may have been committed. REQUIRES: an open log.
-  bool MayBeCommitted(Offset offset) const;
   void OnCut(const absl::Status& status);
 
   const std::shared_ptr<PartitionEnv> env_;
@@ -338,10 +338,8 @@ class Partition final : public LogManager::Source,
   SpaceShortage shortage_;
   ReplicaPlace place_;
   std::shared_ptr<DiskMove> disk_move_;
-  bool fetched_anew_ = false;                    // MaybeFetchAnew set a log aside
   bool delete_after_flush_ = false;              // an old segment can be deleted after a flush
   LeaderEpoch saved_in_epoch_ = kNoLeaderEpoch;  // by MaybeSaveOpenTransactions
-  uint8_t failed_saves_ = 0;                     // of a tail, in a row
   Offset high_watermark_{0};
 
   LogSeat seat_;

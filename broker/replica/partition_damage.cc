@@ -79,8 +79,7 @@ void Partition::MaybeFetchAnew() {
   if (state_.leader == kNoNode || state_.leader == env_->broker) return;
   if (seat_.job() != LogSeat::Job::kNone) return;  // comes back here
   seat_.Drop();
-  damage_.Set(false);
-  fetched_anew_ = true;
+  damage_.OnLogReplaced();
   role_ = Role::kOpening;
   env_->logs->SetAsideDamaged(name_);
   StartOpen();
@@ -106,10 +105,11 @@ bool Partition::MaybeSaveOpenTransactions() {
     return true;
   }
   saved_in_epoch_ = state_.leader_epoch;
-  seat_.Cut(first, LogSeat::CutMode::kSaveOnly, [resume](const absl::Status& status) {
-    if (!status.ok()) LOG(ERROR) << status.message();  // They are still in the log.
-    resume();
-  });
+  seat_.SaveTail(first, "an unclean election leaves open transactions in doubt",
+                 [resume](const absl::Status& status) {
+                   if (!status.ok()) LOG(ERROR) << status.message();  // They are still in the log.
+                   resume();
+                 });
   return true;
 }
 

@@ -8,8 +8,8 @@
 #include "base/event_loop.h"
 #include "base/fault_point.h"
 #include "broker/replica/partition.h"
+#include "broker/replica/quarantine_rules.h"
 #include "broker/replica/throttles.h"
-#include "metadata/partition_recovery.h"
 #include "proto/kafka/status_to_error.h"
 #include "storage/damage.h"
 #include "storage/leader_epoch_cache.h"
@@ -60,11 +60,6 @@ Partition::AnswerResult Partition::OnAnswer(const FetchPartition& fetch, const A
   if (fetch.fetch_offset != log()->end_offset() && !env_->bugs.accept_stale_fetch_answer) {
     return AnswerResult::kApplied;
   }
-  if (MayDivergeBelowLogStart(answer)) {
-    QuarantineWholeLog(
-        absl::AbortedError("the leader may never have had records below its log start"));
-    return AnswerResult::kApplied;
-  }
   if (!answer.status.ok()) {
     if (kafka::ErrorFor(answer.status) == KafkaError::kOffsetOutOfRange) {
       return OnOutOfRange(answer);
@@ -74,6 +69,10 @@ Partition::AnswerResult Partition::OnAnswer(const FetchPartition& fetch, const A
   }
   // First the cut; the high watermark of such an answer is of another log (scenario A10).
   if (answer.diverging.has_value()) {
+    if (answer.diverging->end_offset <= answer.log_start_offset &&
+        QuarantineIfIncomparable(answer.log_start_offset)) {
+      return AnswerResult::kApplied;
+    }
     const AnswerResult result = OnDiverging(*answer.diverging);
     if (env_->bugs.believe_high_watermark_of_diverging_answer) {
       high_watermark_ = std::max(high_watermark_, answer.high_watermark);
@@ -81,40 +80,43 @@ Partition::AnswerResult Partition::OnAnswer(const FetchPartition& fetch, const A
     return result;
   }
   following_.OnCompared(state_.leader_epoch, /*has_records=*/!answer.records.empty());
-  bool moved = false;
+  const Offset end_before = log()->end_offset();
   if (!answer.records.empty()) {
-    const bool begun_since =
-        following_.HasBegunSincePurges(state_.leader_epoch, answer.compacted_to, answer.purged_to);
-    const absl::StatusOr<bool> follows =
-        seat_.log()->FollowCompaction(answer.gaps_to, answer.purged_to, begun_since);
-    if (!follows.ok()) return AnswerResult::kRetry;
-    if (!*follows) return OnPurged(answer);
-    FAILPOINT("broker.follower_append");
-    const auto appended =
-        seat_.log()->AppendAsFollower(answer.records, env_->loop->clock().WallNow(),
-                                      state_.leader_epoch, answer.times_right_from);
-    moved = log()->end_offset() > fetch.fetch_offset;
-    if (!appended.ok()) {
-      // It asks again many times a second, and for each partition on a full disk.
-      LOG_EVERY_T(WARNING, 10) << name_.DirectoryName() << ": batches from " << state_.leader
-                               << " not appended: " << appended.status();
-      if (absl::IsResourceExhausted(appended.status())) shortage_.Begin();
-      CheckLog();
-      if (!log()->failure().ok()) GoOffline(log()->failure());
-      return AnswerResult::kRetry;
-    }
-    if (appended->rolled || seat_.MustFlush(log()->end_offset())) seat_.Flush();
-    seat_.FlushInTime();
+    if (const std::optional<AnswerResult> result = AppendAnswer(answer)) return *result;
   }
   FollowLogStart(answer.log_start_offset);
   following_.SetLevel(log()->end_offset() >= answer.high_watermark);
   const Offset high_watermark = std::min(answer.high_watermark, log()->end_offset());
   if (high_watermark > high_watermark_) {
     SetHighWatermark(high_watermark);
-  } else if (moved) {
+  } else if (log()->end_offset() > end_before) {
     env_->logs->MarkDirty(shared_from_this());
   }
   return AnswerResult::kApplied;
+}
+
+std::optional<Partition::AnswerResult> Partition::AppendAnswer(const Answer& answer) {
+  const bool begun_since =
+      following_.HasBegunSincePurges(state_.leader_epoch, answer.compacted_to, answer.purged_to);
+  const absl::StatusOr<bool> follows =
+      seat_.log()->FollowCompaction(answer.gaps_to, answer.purged_to, begun_since);
+  if (!follows.ok()) return AnswerResult::kRetry;
+  if (!*follows) return OnPurged(answer);
+  FAILPOINT("broker.follower_append");
+  const auto appended = seat_.log()->AppendAsFollower(answer.records, env_->loop->clock().WallNow(),
+                                                      state_.leader_epoch, answer.times_right_from);
+  if (!appended.ok()) {
+    // It asks again many times a second, and for each partition on a full disk.
+    LOG_EVERY_T(WARNING, 10) << name_.DirectoryName() << ": batches from " << state_.leader
+                             << " not appended: " << appended.status();
+    if (absl::IsResourceExhausted(appended.status())) shortage_.Begin();
+    CheckLog();
+    if (!log()->failure().ok()) GoOffline(log()->failure());
+    return AnswerResult::kRetry;
+  }
+  if (appended->rolled || seat_.MustFlush(log()->end_offset())) seat_.Flush();
+  seat_.FlushInTime();
+  return std::nullopt;
 }
 
 void Partition::FollowLogStart(Offset leaders) {
@@ -126,14 +128,11 @@ void Partition::FollowLogStart(Offset leaders) {
   DeleteOldSegments();
 }
 
-bool Partition::MayDivergeBelowLogStart(const Answer& answer) const {
-  const Offset start = answer.log_start_offset;
-  const bool is_incomparable = answer.diverging
-                                   ? answer.diverging->end_offset <= start
-                                   : !answer.status.ok() && log()->end_offset() < start;
-  const Offset last = std::min(start, log()->end_offset()) - 1;
-  return is_incomparable && last >= log()->log_start_offset() &&
-         log()->EpochAt(last).value_or(LeaderEpoch(0)) < FirstCompleteEpoch(state_);
+bool Partition::QuarantineIfIncomparable(Offset leaders_start) {
+  if (!MayBeLost(*log(), std::min(leaders_start, log()->end_offset()) - 1, state_)) return false;
+  QuarantineWholeLog(
+      absl::AbortedError("the leader may never have had records below its log start"));
+  return true;
 }
 
 Partition::AnswerResult Partition::OnDiverging(const EpochEndOffset& answer) {
@@ -163,6 +162,7 @@ Partition::AnswerResult Partition::OnDiverging(const EpochEndOffset& answer) {
 
 Partition::AnswerResult Partition::OnOutOfRange(const Answer& answer) {
   if (answer.log_start_offset <= log()->end_offset()) return AnswerResult::kRetry;
+  if (QuarantineIfIncomparable(answer.log_start_offset)) return AnswerResult::kApplied;
   // What we hold lies wholly below what the leader still has.
   LOG(WARNING) << name_.DirectoryName() << ": ends at " << log()->end_offset()
                << ", below the leader's log start " << answer.log_start_offset
@@ -179,20 +179,14 @@ Partition::AnswerResult Partition::OnPurged(const Answer& answer) {
   return AnswerResult::kApplied;
 }
 
-bool Partition::MayBeCommitted(Offset offset) const {
-  const Offset first = std::max(offset, log()->log_start_offset());
-  if (env_->bugs.truncate_without_saving || first >= log()->end_offset()) return false;
-  // The high watermark lags behind the leader's, and after a crash behind this replica's own.
-  return first < high_watermark_ ||
-         log()->EpochAt(first).value_or(LeaderEpoch(0)) < FirstCompleteEpoch(state_);
-}
-
 void Partition::StartCut(Offset end, bool fully) {
   QCHECK(!leading_.leads());
   role_ = Role::kOpening;
   if (seat_.job() == LogSeat::Job::kNone) {
     using Mode = LogSeat::CutMode;
-    const Mode mode = fully ? Mode::kFully : MayBeCommitted(end) ? Mode::kSave : Mode::kDiscard;
+    const bool saves =
+        MustSaveTail(*log(), end, high_watermark_, state_) && !env_->bugs.truncate_without_saving;
+    const Mode mode = fully ? Mode::kFully : saves ? Mode::kSave : Mode::kDiscard;
     return seat_.Cut(end, mode, [this](const absl::Status& status) { OnCut(status); });
   }
   // The pool has files of the log.
@@ -207,11 +201,7 @@ void Partition::OnCut(const absl::Status& status) {
   NoteRewritten(log()->end_offset());
   if (seat_.retired()) return;
   if (role_ == Role::kOffline) return CheckLog();  // its directory failed meanwhile
-  if (!absl::IsAborted(status)) {
-    failed_saves_ = 0;
-  } else if (++failed_saves_ >= kMaxSaveAttempts) {
-    return QuarantineWholeLog(status);
-  }
+  if (seat_.failed_saves() >= kMaxSaveAttempts) return QuarantineWholeLog(status);
   if (!status.ok() && log()->failure().ok()) {
     LOG(WARNING) << name_.DirectoryName() << ": cannot be cut now: " << status;
     env_->loop->RunAfter(LogSeat::kSpaceRepeat, [weak = weak_from_this()] {

@@ -16,6 +16,17 @@ bool WasRescuedBetween(const MetadataImage& before, const MetadataImage& now) {
 
 }  // namespace
 
+bool MayBeLost(const Log& log, Offset offset, const PartitionState& state) {
+  return offset >= log.log_start_offset() && offset < log.end_offset() &&
+         log.EpochAt(offset).value_or(LeaderEpoch(0)) < FirstCompleteEpoch(state);
+}
+
+bool MustSaveTail(const Log& log, Offset from, Offset high_watermark, const PartitionState& state) {
+  const Offset first = std::max(from, log.log_start_offset());
+  // The high watermark lags behind the leader's, and after a crash behind this replica's own.
+  return first < std::min(high_watermark, log.end_offset()) || MayBeLost(log, first, state);
+}
+
 bool MustQuarantineReplica(NodeId broker, const TopicPartition& id, const PartitionState& last,
                            const MetadataImage& before, const MetadataImage& now) {
   if (WasRescuedBetween(before, now)) return true;

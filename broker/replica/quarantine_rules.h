@@ -1,7 +1,8 @@
 // broker/replica/quarantine_rules.h
 //
-// When a log that the metadata no longer assigns to this broker is quarantined (*.stray) instead of
-// deleted: whenever it may have committed records that the partition's leader lacks.
+// When a log that the metadata no longer assigns to this broker, or the tail of a follower's log,
+// is quarantined (*.stray) instead of deleted: whenever it may have committed records that the
+// partition's leader lacks.
 //
 // Pure.
 #pragma once
@@ -10,8 +11,15 @@
 
 #include "base/ids.h"
 #include "metadata/metadata_image.h"
+#include "storage/log.h"
 
 namespace quorate {
+
+// True if `log` has a record at `offset` that an unclean election or a rescue may have lost.
+bool MayBeLost(const Log& log, Offset offset, const PartitionState& state);
+
+// For the records from `from` on, which a follower with `high_watermark` is about to truncate.
+bool MustSaveTail(const Log& log, Offset from, Offset high_watermark, const PartitionState& state);
 
 // For a replica that leaves the running `broker`. `last`: the state in which it last was a replica;
 // `before` and `now`: the images without and with the change.

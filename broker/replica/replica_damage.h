@@ -48,6 +48,12 @@ class ReplicaDamage {
   // Sets whether damage was found: when the log could not be opened or cut, `found` says whether
   // damage was the reason; false when the replica has left ISR and ELR, and is copied anew.
   void Set(bool found) { found_ = found; }
+  // The damaged log is quarantined, and an empty one takes its place.
+  void OnLogReplaced() {
+    found_ = false;
+    was_replaced_ = true;
+  }
+  bool was_replaced() const { return was_replaced_; }
 
   // A reader repeats its read from `offset`, or `status` is damage: checks the records there, but
   // not too often. REQUIRES: the partition leads, and `log` is its log. (A follower that left the
@@ -69,6 +75,7 @@ class ReplicaDamage {
   const std::string name_;
   Owner* const owner_;
   bool found_ = false;
+  bool was_replaced_ = false;
   absl::Status why_;
   bool asking_ = false;
   bool looking_ = false;
