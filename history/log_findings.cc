@@ -18,9 +18,10 @@ std::string AdviceForUnreadableLog(int32_t broker, const pb::Disks::UnreadableLo
   if (log.has_other_leader())
     return "wait: the broker quarantines the log, and copies the leader's";
   return absl::StrFormat(
-      "%sstop broker %d, and on its machine: quorate log repair %s   # loses the corrupt batches; "
-      "then start the broker",
-      log.replicas() > 1 ? "let another replica lead; only if none is left, " : "", broker,
+      "if this disk is a copy, restart the broker with the original%s; otherwise stop broker %d, "
+      "and on its machine: quorate log repair %s   # loses the corrupt batches; then start the "
+      "broker",
+      log.replicas() > 1 ? "; if another replica is left, let it lead" : "", broker,
       ShellWord(log.path()));
 }
 
@@ -43,10 +44,11 @@ WhyFinding QuarantineFinding(int32_t broker, const std::string& directory,
           .kind = is_tail ? "tail-quarantined" : "log-quarantined",
           .what = absl::StrFormat("broker %d has quarantined %s of records in %s", broker,
                                   SizeText(log.size_bytes()), path),
-          .because = is_tail ? "they were saved because a new leader lacked them, or the end of "
-                               "their transaction; consumers may not get them"
-                             : "the log was corrupt, or not assigned to the broker; it may have "
-                               "records that the cluster lacks",
+          .because =
+              is_tail ? "they were saved because a new leader lacked them, or the end of "
+                        "their transaction; consumers may not get them"
+                      : "the log was corrupt, outdated, or not assigned to the broker; it may have "
+                        "records that the cluster lacks",
           .next = absl::StrFormat("quorate log dump %s --records   # on that broker's machine; "
                                   "delete the directory once you do not need it",
                                   ShellWord(path))};

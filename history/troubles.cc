@@ -147,6 +147,7 @@ Troubles TroublesIn(const MetadataImage& image) {
   Troubles troubles;
   troubles.index = image.index();
   troubles.partition_count = image.partition_count();
+  troubles.image = image;
   troubles.brokers = BrokersIn(image);
   for (const auto& [id, broker] : image.brokers()) {
     if (IsDown(&broker) || broker.failed_directories.empty()) continue;

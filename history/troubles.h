@@ -52,7 +52,8 @@ struct PartitionTrouble {
 };
 
 struct Troubles {
-  LogIndex index{0};  // the state before this record
+  LogIndex index{0};    // the state before this record
+  MetadataImage image;  // that state
   // Of topics that refuse writes: who asked for as many replicas in sync as there are not.
   std::map<std::string, SettingOrigin> min_isr_origins;
   std::vector<BrokerTrouble> brokers;

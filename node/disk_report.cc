@@ -91,11 +91,11 @@ pb::Disks DescribeDisks(FileSystem* files, const std::vector<std::string>& direc
     directory->set_total_bytes(left.total_bytes);
     const bool has_room =
         left.total_bytes <= 0 || left.free_bytes * 100 / left.total_bytes >= below_percent;
-    if (below_percent > 0 && has_room) continue;
     const auto names = files->List(path);
     if (!names.ok()) continue;
+    for (const std::string& name : *names) AddQuarantined(files, name, directory);
+    if (below_percent > 0 && has_room) continue;
     for (const std::string& name : *names) {
-      AddQuarantined(files, name, directory);
       if (const auto kept = ParseKeptDirectory(name)) {
         auto* out = directory->add_deleted();
         out->set_topic(kept->topic_id.ToString());

@@ -389,9 +389,9 @@ void LookAtMetadata(const MetadataAddress& place, BrokerClients& clients, WhyFin
     if (RescuesBefore(walk.image().index()) > 0) {
       const auto quorum = QueryQuorumOfBroker(place.client.access, place.client.timeout_ms);
       if (quorum.ok())
-        AddFindings(WhySplitQuorum(place.client, clients, *quorum, past.get()), findings);
+        AddFindings(WhySplitQuorum(place.client, clients, *quorum, walk.image()), findings);
     }
-    AddFindings(WhyHangingTransactions(clients, past.get(), missing), findings);
+    AddFindings(WhyHangingTransactions(clients, walk.image(), missing), findings);
     LookAtTopics(walk.image(), findings);
     LookAtBalance(walk.image(), findings);
     return LookAtRules(past.get(), walk.image(), clients, findings, missing);

@@ -31,10 +31,6 @@ int WhyAnything(const WhyOptions& options);
 int WhyTopic(const WhyOptions& options);
 int WhyOneGroup(const WhyOptions& options);
 
-// Brokers and partitions, by the metadata log. `topic`: "" for all, orders or orders/3.
-// ERRORS: as FindTroubles; kNotFound (no such topic).
-absl::StatusOr<WhyFindings> WhyMetadata(MetadataPast* past, const std::string& topic);
-
 // Who deleted an earlier topic of this name that can still come back.
 std::optional<WhyFinding> DeletedTopic(MetadataPast* past, const std::string& name);
 // How the topic of `path` went, if it was there and is not any more.
@@ -71,12 +67,12 @@ WhyFindings WhyLogs(BrokerClients& clients, const std::string& subject,
                     std::vector<std::string>* missing);
 // Open transactions that no coordinator knows. Looks only if an unclean election or a rescue may
 // have lost state of the coordinators.
-WhyFindings WhyHangingTransactions(BrokerClients& clients, MetadataPast* past,
+WhyFindings WhyHangingTransactions(BrokerClients& clients, const MetadataImage& image,
                                    std::vector<std::string>* missing);
 // A second quorum of the same cluster beside `quorum`, as two separate rescues leave it. Asks the
 // configured controllers and the fenced brokers, but only in a cluster that was rescued.
 WhyFindings WhySplitQuorum(const ClientOptions& client, BrokerClients& clients,
-                           const QuorumView& quorum, MetadataPast* past);
+                           const QuorumView& quorum, const MetadataImage& image);
 // What the partitions of a broker take. ERRORS: as BrokerClients::At and AskNode.
 absl::StatusOr<pb::Disks> DisksAt(BrokerClients& clients, int32_t broker);
 // Prints what each topic takes, and how fast it grows. ERRORS: kUnavailable: no broker told.

@@ -92,6 +92,17 @@ int ReportSilence(const absl::Status& status, const ClientOptions& client) {
                      "quickstart starts a new cluster");
 }
 
+// `topic`: orders or orders/3. ERRORS: as FindTroubles; kNotFound (no such topic).
+absl::StatusOr<WhyFindings> WhyMetadata(MetadataPast* past, const std::string& topic) {
+  Q_ASSIGN_OR_RETURN(const StatePath path, StatePath::Parse("topics/" + topic));
+  if (const auto there = StateBefore(past, std::nullopt, path); !there.ok()) {
+    if (auto gone = TopicGone(past, path)) return WhyFindings{*std::move(gone)};
+    return there.status();
+  }
+  Q_ASSIGN_OR_RETURN(const Troubles troubles, FindTroubles(past, topic));
+  return FindingsIn(troubles, topic);
+}
+
 }  // namespace
 
 int WhyAnything(const WhyOptions& options) {
@@ -117,23 +128,24 @@ int WhyAnything(const WhyOptions& options) {
   }
   const auto opened = OpenPast(options.place);
   if (!opened.ok()) return MetadataExitCode("why", opened.status());
-  absl::StatusOr<WhyFindings> metadata = WhyMetadata(opened->get(), "");
-  if (!metadata.ok()) return MetadataExitCode("why", metadata.status());
+  const absl::StatusOr<Troubles> troubles = FindTroubles(opened->get());
+  if (!troubles.ok()) return MetadataExitCode("why", troubles.status());
+  WhyFindings metadata = FindingsIn(*troubles, "");
   // In this order: what comes later often follows from what is before it.
   std::vector<std::string> words;
   if (!options.place.directory.empty()) {
-    AddFindings(*std::move(metadata), &findings);
+    AddFindings(std::move(metadata), &findings);
     words = RememberedIn(options.place.directory);
   } else if (absl::StatusOr<BrokerClients> clients = Connect(has_controller ? client : quick);
              clients.ok()) {
     AddFindings(WhyMachines(*clients, &missing), &findings);
-    AddFindings(*std::move(metadata), &findings);
+    AddFindings(std::move(metadata), &findings);
     if (has_controller) {  // else nobody knows, and asking takes its time
-      AddFindings(WhyHangingTransactions(*clients, opened->get(), &missing), &findings);
+      AddFindings(WhyHangingTransactions(*clients, troubles->image, &missing), &findings);
       const auto quorum = QueryQuorumOfBroker(client.access, client.timeout_ms);
       if (quorum.ok()) {
         AddSilentVoters(*quorum, &findings);
-        const WhyFindings split = WhySplitQuorum(client, *clients, *quorum, opened->get());
+        const WhyFindings split = WhySplitQuorum(client, *clients, *quorum, troubles->image);
         findings.insert(findings.begin(), split.begin(), split.end());
       }
     }
@@ -141,7 +153,7 @@ int WhyAnything(const WhyOptions& options) {
     AddFindings(WhyClients(*clients, &missing), &findings);
     AddFindings(WhyGroups(*clients, &missing), &findings);
   } else {
-    AddFindings(*std::move(metadata), &findings);
+    AddFindings(std::move(metadata), &findings);
     missing.push_back("disks, clients and groups: " + std::string(clients.status().message()));
   }
   ExplainFromHistory(opened->get(), &findings, &missing);
@@ -243,18 +255,6 @@ Command AddWhyCommand(Command why, const std::shared_ptr<WhyOptions>& all, const
 }
 
 }  // namespace
-
-absl::StatusOr<WhyFindings> WhyMetadata(MetadataPast* past, const std::string& topic) {
-  if (!topic.empty()) {  // is there one?
-    Q_ASSIGN_OR_RETURN(const StatePath path, StatePath::Parse("topics/" + topic));
-    if (const auto there = StateBefore(past, std::nullopt, path); !there.ok()) {
-      if (auto gone = TopicGone(past, path)) return WhyFindings{*std::move(gone)};
-      return there.status();
-    }
-  }
-  Q_ASSIGN_OR_RETURN(const Troubles troubles, FindTroubles(past, topic));
-  return FindingsIn(troubles, topic);
-}
 
 int ReportFindings(const std::string& schema, const WhyOptions& options, WhyFindings findings,
                    std::vector<std::string> words, const std::vector<std::string>& missing,

@@ -101,11 +101,13 @@ WhyFindings WhyMachines(BrokerClients& clients, std::vector<std::string>* missin
 
 WhyFindings WhyLogs(BrokerClients& clients, const std::string& subject,
                     std::vector<std::string>* missing) {
+  pb::NodeQuestion question;
+  question.mutable_describe_disks()->set_below_percent(1);  // so that partitions are not measured
   WhyFindings findings;
   for (const auto& [id, address] : clients.brokers()) {
-    const absl::StatusOr<pb::Disks> disks = DisksAt(clients, id);
+    const absl::StatusOr<pb::NodeAnswer> disks = AskNode(clients, id, question);
     if (disks.ok()) {
-      AddFindings(LogFindings(id, *disks, subject), &findings);
+      AddFindings(LogFindings(id, disks->disks(), subject), &findings);
     } else {
       missing->push_back(
           absl::StrFormat("logs of broker %d: %s", id, std::string(disks.status().message())));

@@ -60,10 +60,9 @@ absl::StatusOr<OpenTransactions> OpenInPartitions(BrokerClients& clients,
   return open;
 }
 
-absl::StatusOr<OpenTransactions> FindHanging(BrokerClients& clients, MetadataPast* past) {
-  Q_ASSIGN_OR_RETURN(const PastWalk walk, past->WalkTo(std::nullopt, RecordFocus(StatePath())));
-  if (!MayHaveLostTransactions(walk.image())) return OpenTransactions();
-  Q_ASSIGN_OR_RETURN(OpenTransactions open, OpenInPartitions(clients, walk.image()));
+absl::StatusOr<OpenTransactions> FindHanging(BrokerClients& clients, const MetadataImage& image) {
+  if (!MayHaveLostTransactions(image)) return OpenTransactions();
+  Q_ASSIGN_OR_RETURN(OpenTransactions open, OpenInPartitions(clients, image));
   if (open.empty()) return open;
   std::set<int64_t> known;
   kafka::ListTransactionsRequest request;
@@ -75,7 +74,7 @@ absl::StatusOr<OpenTransactions> FindHanging(BrokerClients& clients, MetadataPas
     for (const auto& one : listed.transaction_states) known.insert(one.producer_id);
   }
   // Others have ended while the coordinators were asked.
-  Q_ASSIGN_OR_RETURN(const OpenTransactions still_open, OpenInPartitions(clients, walk.image()));
+  Q_ASSIGN_OR_RETURN(const OpenTransactions still_open, OpenInPartitions(clients, image));
   std::erase_if(open, [&](const auto& one) {
     return known.contains(one.second) || !still_open.contains(one.first);
   });
@@ -84,9 +83,9 @@ absl::StatusOr<OpenTransactions> FindHanging(BrokerClients& clients, MetadataPas
 
 }  // namespace
 
-WhyFindings WhyHangingTransactions(BrokerClients& clients, MetadataPast* past,
+WhyFindings WhyHangingTransactions(BrokerClients& clients, const MetadataImage& image,
                                    std::vector<std::string>* missing) {
-  const absl::StatusOr<OpenTransactions> hanging = FindHanging(clients, past);
+  const absl::StatusOr<OpenTransactions> hanging = FindHanging(clients, image);
   if (!hanging.ok()) {
     missing->push_back("open transactions: " + std::string(hanging.status().message()));
     return {};

@@ -35,7 +35,7 @@ std::set<Endpoint> ConfiguredControllers(BrokerClients& clients) {
 
 // The views of the nodes that `quorum` does not hear from.
 std::vector<QuorumView> ViewsOfOutsiders(const ClientOptions& client, BrokerClients& clients,
-                                         const QuorumView& quorum, MetadataPast* past) {
+                                         const QuorumView& quorum, const MetadataImage& image) {
   std::vector<QuorumView> views;
   for (const Endpoint& controller : ConfiguredControllers(clients)) {
     if (std::ranges::count(quorum.replicas, controller.ToString(), &QuorumReplicaView::address) > 0)
@@ -44,9 +44,7 @@ std::vector<QuorumView> ViewsOfOutsiders(const ClientOptions& client, BrokerClie
     if (view.ok() && view->leader_id == view->node_id) views.push_back(*view);
   }
   // Controllers that require TLS respond to nodes only.
-  const auto walk = past->WalkTo(std::nullopt, RecordFocus(StatePath()));
-  if (!walk.ok()) return views;
-  for (const BrokerTrouble& broker : TroublesIn(walk->image()).brokers) {
+  for (const BrokerTrouble& broker : TroublesIn(image).brokers) {
     const auto view = QueryQuorumOfBroker(client.access.At(broker.address), kSplitProbeTimeoutMs);
     if (view.ok()) views.push_back(*view);
   }
@@ -56,9 +54,9 @@ std::vector<QuorumView> ViewsOfOutsiders(const ClientOptions& client, BrokerClie
 }  // namespace
 
 WhyFindings WhySplitQuorum(const ClientOptions& client, BrokerClients& clients,
-                           const QuorumView& quorum, MetadataPast* past) {
+                           const QuorumView& quorum, const MetadataImage& image) {
   if (RescuesBefore(LogIndex(quorum.commit_index)) == 0) return {};
-  for (const QuorumView& other : ViewsOfOutsiders(client, clients, quorum, past)) {
+  for (const QuorumView& other : ViewsOfOutsiders(client, clients, quorum, image)) {
     const bool is_our_voter = std::ranges::any_of(quorum.replicas, [&other](const auto& replica) {
       return replica.voter && replica.node_id == other.leader_id;
     });
