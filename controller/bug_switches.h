@@ -22,6 +22,10 @@ struct ControllerBugSwitches {
   bool end_moves_early = false;
   // B12: the replicas that were coming stay when a move is cancelled.
   bool keep_cancelled_replicas = false;
+  // B17: a reassignment request that was delayed replaces a later one.
+  bool accept_late_reassignments = false;
+  // E13: a rescue leaves the brokers of its copy unfenced, with their old broker epochs.
+  bool keep_brokers_after_rescue = false;
   // E13: a rescue leaves the epochs of partitions as its copy has them.
   bool reuse_epochs_after_rescue = false;
   // R1: an unclean election takes the first replica that is up, without comparing logs.

@@ -121,7 +121,7 @@ void MoveControl::Activate(LogIndex index) {
 
 bool MoveControl::IsLate(const TopicPartition& tp, const pb::MovePartitionsRequest& request) const {
   const auto last = reassigned_at_.find(tp);
-  return request.has_log_index() &&
+  return request.has_log_index() && !config_.bugs.accept_late_reassignments &&
          LogIndex(request.log_index()) <
              (last == reassigned_at_.end() ? active_since_ : last->second);
 }

@@ -130,6 +130,11 @@ void RpcExchange::TravelUntil(const State& call, bool to_server, MonoTime patien
 void RpcExchange::ArriveAtServer(const State& call) {
   World& world = links_.world();
   if (call->server_ended) return;
+  if (const auto delay = delays_.extract(call->method)) {
+    call->late = true;
+    world.ScheduleIn(delay.mapped(), nullptr, [this, call] { ArriveAtServer(call); });
+    return;
+  }
   const auto it = servers_.find(call->to);
   const bool refused = it == servers_.end() || !it->second->process_.alive() ||
                        (call->late && it->second->process_.born() > call->sent_at);

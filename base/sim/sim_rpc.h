@@ -46,6 +46,8 @@ class RpcExchange {
   uint64_t orphaned_calls() const { return orphaned_calls_; }
   // Calls that were delivered a second time (LinkBehaviour::twice).
   uint64_t duplicated_calls() const { return duplicated_calls_; }
+  // The next call of `method` reaches its server `delay` later, also if its client has given up.
+  void DelayNextCall(const std::string& method, Micros delay) { delays_[method] = delay; }
   // `process` has not answered pings for Links::kPatience (it is paused): peers give it up.
   void OnHang(const Process& process);
 
@@ -77,6 +79,7 @@ class RpcExchange {
   std::map<uint64_t, State> open_;  // not ended at both sides
   uint64_t next_ = 1;
   std::map<std::string, uint64_t, std::less<>> counts_;
+  std::map<std::string, Micros> delays_;  // of DelayNextCall
   uint64_t late_calls_ = 0;
   uint64_t orphaned_calls_ = 0;
   uint64_t duplicated_calls_ = 0;

@@ -51,9 +51,10 @@ void AwaitLogsOfDeleted(pb::DeletedTopicRecord::Partition* partition, const Meta
   }
 }
 
-void MakeRescued(pb::MetadataRecord* record, int32_t epochs, const MetadataImage& image) {
+void MakeRescued(pb::MetadataRecord* record, const RescuePlan& plan) {
+  const int32_t epochs = plan.epochs_skipped + plan.jitter;
   if (record->has_register_broker()) {
-    record->mutable_register_broker()->set_fenced(true);
+    if (plan.fences_brokers) record->mutable_register_broker()->set_fenced(true);
     // Later processes may have used the directories: none is an old copy for that.
     record->mutable_register_broker()->clear_noted_by();
   } else if (record->has_partition()) {
@@ -68,7 +69,7 @@ void MakeRescued(pb::MetadataRecord* record, int32_t epochs, const MetadataImage
   } else if (record->has_deleted_topic()) {
     for (auto& partition : *record->mutable_deleted_topic()->mutable_partitions()) {
       SkipEpochs(&partition, epochs);
-      AwaitLogsOfDeleted(&partition, image);
+      AwaitLogsOfDeleted(&partition, plan.image);
     }
   }
 }
@@ -147,9 +148,8 @@ class Planner {
       }
       return absl::FailedPreconditionError(absl::StrFormat(
           "%s and %s were rescued separately: each may have changes that the other lacks. Keep one "
-          "of "
-          "them: do not name the other, or if it is this node's own, move its __cluster_metadata-0 "
-          "out of the log directories",
+          "of them: do not name the other, or if it is this node's own, move its "
+          "__cluster_metadata-0 out of the log directories",
           first.directory, find.directory));
     }
     return absl::OkStatus();
@@ -269,7 +269,7 @@ std::vector<std::string> RescuedRecords(const RescuePlan& plan) {
                                 [&](const std::vector<std::string>& records) {
                                   for (const std::string& bytes : records) {
                                     QCHECK(record.ParseFromString(bytes));
-                                    MakeRescued(&record, plan.epochs_skipped + plan.jitter, image);
+                                    MakeRescued(&record, plan);
                                     rescued.push_back(record.SerializeAsString());
                                   }
                                   return absl::OkStatus();

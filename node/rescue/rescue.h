@@ -50,6 +50,7 @@ struct RescuePlan {
   std::vector<NodeId> unseen;
   int32_t epochs_skipped = kEpochsSkippedByRescue;  // of partitions
   int32_t jitter = 0;  // further terms and epochs to skip: DrawRescueJitter
+  bool fences_brokers = true;
 };
 
 // Simulated mistakes (ControllerBugSwitches).

@@ -130,7 +130,7 @@ TEST_F(RescueTest, ARescueThatFailsAtAnyStepCanBeRepeated) {
     status = Rescue(files, Config(), *plan);
     files.set_hook(nullptr);
   }
-  EXPECT_GE(ReadMetadataCopy(files, "/1")->end, LogIndex(kIndexesSkippedByRescue));
+  EXPECT_EQ(ReadMetadataCopy(files, "/1")->end, LogIndex(kIndexesSkippedByRescue));
 }
 
 TEST_F(RescueTest, CopiesThatWereRescuedSeparatelyAreNotMerged) {

@@ -2,7 +2,6 @@
 
 #include <chrono>
 
-#include "absl/strings/str_format.h"
 #include "base/check.h"
 #include "base/event_loop.h"
 #include "proto/kafka/error.h"
@@ -52,12 +51,6 @@ void TopicReturner::Restore() {
         const KafkaError error = response.ok() && response->topics.size() == 1
                                      ? kafka::ErrorFromCode(response->topics[0].error_code)
                                      : KafkaError::kNetworkException;
-        if (error == KafkaError::kEligibleLeadersNotAvailable) {
-          history_.OnOutrage("liveness",
-                             absl::StrFormat("topic %s does not come back: %s", topic_,
-                                             response->topics[0].error_message.value_or("")),
-                             {});
-        }
         if (error == KafkaError::kNone) ++returned_;
         // "No such deleted topic": it is there, or its deletion is still to come.
         const bool there = error == KafkaError::kNone ||

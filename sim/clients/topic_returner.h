@@ -8,14 +8,13 @@
 #include <string>
 
 #include "base/clock.h"
-#include "sim/clients/history.h"
 #include "sim/clients/sim_client.h"
 
 namespace quorate::sim {
 
 class TopicReturner {
  public:
-  TopicReturner(SimClient& client, History& history) : client_(client), history_(history) {}
+  explicit TopicReturner(SimClient& client) : client_(client) {}
 
   // Deletes `topic` in a moment, when what others had sent before is done, and asks for it again
   // after about `away`. REQUIRES: !busy().
@@ -30,7 +29,6 @@ class TopicReturner {
   void RestoreLater(Micros pause);
 
   SimClient& client_;
-  History& history_;
   std::string topic_;
   bool busy_ = false;
   int returned_ = 0;

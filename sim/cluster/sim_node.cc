@@ -145,6 +145,7 @@ absl::Status SimNode::Running::RunRescue(SimNode& node, const ServerConfig& conf
   Q_ASSIGN_OR_RETURN(RescuePlan plan, PlanRescue(files, config, others, {bugs.keep_first_rescue}));
   plan.jitter = DrawRescueJitter(process.random());
   if (bugs.reuse_epochs_after_rescue) plan.epochs_skipped = plan.jitter = 0;
+  plan.fences_brokers = !bugs.keep_brokers_after_rescue;
   Q_RETURN_IF_ERROR(Rescue(files, config, plan));
   if (node.on_wipe) node.on_wipe(node);
   return absl::OkStatus();
@@ -178,7 +179,7 @@ absl::Status SimNode::Running::Start(SimNode& node, Begin begin) {
   Q_ASSIGN_OR_RETURN(OpenedDirectories opened, OpenDirectories(files, &config));
   locks = std::move(opened.locks);
   const NodeIdentity& identity = opened.identity;
-  node.NoteStrandedMoves(identity.directory_ids);
+  NoteStrandedMoves(node, identity.directory_ids);
   NodeSeams seams;
   seams.control_loop = &process.control_loop();
   seams.data_loop = &process.loop();

@@ -107,9 +107,9 @@ class SimNode {
   // Also those that are away.
   std::vector<std::string> AllLogDirs() const;
   // True if, when the process started, the log directories had an unfinished copy of the log `name`
-  // of `partition` from a disk that was absent, and not the log itself.
+  // of `partition` from a disk that was absent, and not the log itself. REQUIRES: up().
   bool WasMovingFromAbsentDisk(const TopicPartition& partition, const std::string& name) const {
-    return stranded_moves_.contains(partition) && !names_at_start_.contains(name);
+    return running_->stranded_moves.contains(partition) && !running_->names_at_start.contains(name);
   }
 
   // Names the log directories in another order.
@@ -230,6 +230,8 @@ class SimNode {
     absl::Status Start(SimNode& node, Begin begin);
     absl::Status RunRescue(SimNode& node, const ServerConfig& config,
                            const std::vector<std::string>& others);
+    // `ids`: of the directories that are there.
+    void NoteStrandedMoves(SimNode& node, const std::vector<Uuid>& ids);
 
     Process& process;
     SimFileSystem files;
@@ -243,6 +245,8 @@ class SimNode {
     std::vector<std::unique_ptr<FileLock>> locks;
     std::unique_ptr<Node> node;
     bool started = false;  // Start was OK
+    std::set<TopicPartition> stranded_moves;
+    std::set<std::string> names_at_start;
   };
 
   std::string Properties() const;
@@ -256,8 +260,6 @@ class SimNode {
   }
   // Starts after a random time, as long as the scenario lets a node stay down at most.
   void StartSometime();
-  // `ids`: of the directories that are there.
-  void NoteStrandedMoves(const std::vector<Uuid>& ids);
   void NoteImageLoad();
   // Whether a start on a directory that is not its own is refused; says why not if it is not.
   std::string RefusesToStart();
@@ -290,8 +292,6 @@ class SimNode {
   bool failure_expected_ = false;  // a fault was injected that ends the process
   bool may_halt_ = false;          // ExpectHalt
   bool metadata_wiped_ = false;    // WipeMetadata, and not formatted
-  std::set<TopicPartition> stranded_moves_;
-  std::set<std::string> names_at_start_;
   std::optional<SimDisk::Tree> backup_;
   std::vector<std::string> log_dirs_;  // as log.dirs names them
   bool other_log_dirs_ = false;        // since the last start

@@ -74,15 +74,15 @@ std::string SimNode::FailLogDir(Random& random) {
   return failed;
 }
 
-void SimNode::NoteStrandedMoves(const std::vector<Uuid>& ids) {
-  stranded_moves_.clear();
-  names_at_start_.clear();
-  for (const std::string& directory : log_dirs_) {
-    for (const std::string& name : disk_.List(directory).value_or(std::vector<std::string>())) {
-      names_at_start_.insert(name);
+void SimNode::Running::NoteStrandedMoves(SimNode& node, const std::vector<Uuid>& ids) {
+  for (const std::string& directory : node.log_dirs_) {
+    const std::vector<std::string> none;
+    for (const std::string& name : node.disk_.List(directory).value_or(none)) {
+      names_at_start.insert(name);
       const auto moving = ParseMovingDirectory(name);
-      if (moving && std::ranges::count(ids, moving->second) == 0)
-        stranded_moves_.insert(moving->first);
+      if (moving && std::ranges::count(ids, moving->second) == 0) {
+        stranded_moves.insert(moving->first);
+      }
     }
   }
 }

@@ -319,7 +319,7 @@ void Simulation::MakeStorms() {
     operators_.mover = std::make_unique<Mover>(NewClient("mover"));
   }
   if (scenario_.faults.Has(FaultKind::kReturn)) {
-    operators_.returner = std::make_unique<TopicReturner>(NewClient("returner"), *this);
+    operators_.returner = std::make_unique<TopicReturner>(NewClient("returner"));
   }
   if (!scenario_.faults.Has(FaultKind::kAdminStorm)) return;
   for (int i = 0; i < kStorms; ++i) {

@@ -88,6 +88,9 @@ class Stage {
   void HealLinks() { p_.links.HealAll(); }
   void HealLink(const SimNode& from, const SimNode& to) { p_.links.Heal(from.host(), to.host()); }
   void Weather(const LinkBehaviour& weather) { p_.links.set_behaviour(weather); }
+  void DelayNextCall(const std::string& method, Micros by) {
+    p_.exchange.DelayNextCall(method, by);
+  }
   void Restart(SimNode& node, SimNode::End end, Micros after);
   void PauseProducers(bool paused);
   // One of them; writers of keys come behind the others.

@@ -76,6 +76,14 @@ void RecoveryCluster::StopProducers() {
   for (const Machine& machine : machines_) {
     if (machine.producer != nullptr && machine.process->alive()) machine.process->Kill();
   }
+  may_lack_records_ = false;
+}
+
+bool RecoveryCluster::Leads(const PartitionName& partition, int32_t broker) const {
+  const ImagePtr newest = view_.NewestImage();
+  if (may_lack_records_ || newest == nullptr) return false;
+  const PartitionState* const state = newest->FindPartition(IdIn(newest.get(), partition));
+  return state != nullptr && state->leader == NodeId(broker);
 }
 
 void RecoveryCluster::OnAck(const PartitionName& partition, const RecordName& record,
@@ -147,8 +155,7 @@ void RecoveryCluster::CheckRecords() {
   read_ = readable.size();
 }
 
-RecordSet RecoveryCluster::RecordsOfReplicas(const MetadataImage& image,
-                                             const std::vector<SimNode*>& nodes) {
+void RecoveryCluster::OnRecovery(const MetadataImage& image, const std::vector<SimNode*>& nodes) {
   RecordSet records;
   for (const SimNode* const node : nodes) {
     StoredRecords stored = RecordsOnDisk(*node);
@@ -157,7 +164,8 @@ RecordSet RecoveryCluster::RecordsOfReplicas(const MetadataImage& image,
       if (state != nullptr && Contains(state->replicas, node->id())) records.merge(log);
     }
   }
-  return records;
+  records_.OnRecovery(records);
+  may_lack_records_ = true;
 }
 
 RecordSet RecoveryCluster::RecordsOnAllDisks() const {
@@ -174,6 +182,7 @@ void RecoveryCluster::DestroyData(const std::function<void()>& destroy) {
   const RecordSet before = RecordsOnAllDisks();
   destroy();
   records_.OnDisksDestroyed(before, RecordsOnAllDisks());
+  may_lack_records_ = true;
 }
 
 void RecoveryCluster::Note(const std::string& kind, const std::string& text) {

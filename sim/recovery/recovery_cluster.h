@@ -39,9 +39,8 @@ class RecoveryCluster final : private History {
   // Starts all nodes, waits until all replicas are in sync, and checks the records.
   void HealAndCheck();
 
-  // The records of the replicas that `image` assigns to `nodes`.
-  static RecordSet RecordsOfReplicas(const MetadataImage& image,
-                                     const std::vector<SimNode*>& nodes);
+  // A recovery begins that has only the replicas that `image` assigns to `nodes`.
+  void OnRecovery(const MetadataImage& image, const std::vector<SimNode*>& nodes);
   // Runs `destroy`, which overwrites files, and tells the checker which records went with them.
   void DestroyData(const std::function<void()>& destroy);
   // Adds an action to the run's log and figures.
@@ -53,11 +52,10 @@ class RecoveryCluster final : private History {
   const Scenario& scenario() const { return scenario_; }
   World& world() { return world_; }
   Verdict& verdict() { return verdict_; }
-  QuarantineChecker& records() { return records_; }
   RunResult Result() const;
 
  private:
-  // History. There are no consumers, and a leader that lost records may reject a sequence number.
+  // History. There are no consumers.
   void OnSend(const PartitionName&, const RecordName&) override {}
   void OnAck(const PartitionName& partition, const RecordName& record, int64_t offset) override;
   void OnRead(const std::string&, bool, const PartitionName&, int64_t, const RecordName&) override {
@@ -66,7 +64,8 @@ class RecoveryCluster final : private History {
                  const Subject& subject) override {
     verdict_.Add(checker, text, subject);
   }
-  bool Leads(const PartitionName&, int32_t) const override { return false; }
+  // False after a recovery: a leader that lost records may reject a sequence number.
+  bool Leads(const PartitionName& partition, int32_t broker) const override;
   void OnCommittedUpTo(const PartitionName&, int32_t, int64_t) override {}
   int64_t LatestFloor(const PartitionName&, int32_t) const override { return -1; }
   void OnLatest(const PartitionName&, int32_t, int64_t, int64_t) override {}
@@ -100,6 +99,7 @@ class RecoveryCluster final : private History {
   std::vector<std::unique_ptr<SimNode>> nodes_;
   const ClusterView view_{nodes_, partitions_};
   ImagePtr image_ = std::make_shared<const MetadataImage>();
+  bool may_lack_records_ = false;  // of the producers that run now
   uint64_t acked_ = 0;
   uint64_t read_ = 0;
   int actions_ = 0;

@@ -100,7 +100,7 @@ void Disasters::Stop(SimNode& node) {
 
 void Disasters::ElectUncleanly() {
   cluster_.AwaitBrokers();
-  cluster_.records().OnRecovery(RecoveryCluster::RecordsOfReplicas(cluster_.image(), Running()));
+  cluster_.OnRecovery(cluster_.image(), Running());
   operator_.AllowUncleanElections(true);
   cluster_.Await([&, this]() -> std::string {
     for (const auto& [id, topic] : cluster_.image().topics()) {
@@ -213,7 +213,7 @@ void Disasters::LostQuorum() {
     QCHECK(survivor.disk().CreateDirectories(SimNode::kCopyDirectory).ok());
     survivor.disk().Replace(SimNode::kCopyDirectory, newest);
   }
-  cluster_.records().OnRecovery(RecoveryCluster::RecordsOfReplicas(given, cluster_.nodes()));
+  cluster_.OnRecovery(given, cluster_.nodes());
   cluster_.Note(corrects ? "rescue corrected" : "rescue from a stale copy", survivor.host());
   survivor.Start(corrects ? SimNode::Begin::kRescuingTwice : SimNode::Begin::kRescuing);
   only_voter_ = &survivor;

@@ -1,4 +1,5 @@
-// Partitions that move, a log directory that fails, metadata that is rescued: B12, F6, H11, E13.
+// Partitions that move, a log directory that fails, metadata that is rescued: B12, B17, F6, H11,
+// E13.
 #include <algorithm>
 #include <vector>
 
@@ -63,6 +64,17 @@ void B12(Stage& stage) {
   spare.Start();
   stage.Wait("the move ends", [&] { return !Contains(stage.State()->replicas, leader); });
   stage.WaitForAllInSync();
+}
+
+// A request times out and is repeated, and the operator then reverts it. Only now does the first
+// request reach the controller.
+void B17(Stage& stage) {
+  const ReplicaList original = stage.State()->replicas;
+  stage.DelayNextCall("Controller.MovePartitions", seconds(15));
+  stage.Move(Replacing(stage, stage.Follower()->id(), Spare(stage).id()));
+  stage.Move(NumbersOf(original));
+  stage.RunFor(seconds(20));
+  stage.Expect(stage.State()->Target() == original, "the later reassignment stays");
 }
 
 // A replica moves away while its broker is down.
@@ -143,6 +155,7 @@ void E13(Stage& stage) {
 std::vector<DirectedScenario> MoveScenarios() {
   return {
       {"B12", "a move to a broker that is down, cancelled and begun again", B12, WithSpareBroker},
+      {"B17", "a reassignment request arrives after a later one", B17, WithSpareBroker},
       {"F6", "a replica moves away while its broker is down", F6, WithSpareBroker},
       {"E13", "two of three voters lose their metadata, and the third is behind", E13,
        MetadataApart},
