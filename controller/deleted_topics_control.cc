@@ -330,6 +330,24 @@ void DeletedTopicsControl::Reinstate(NodeId broker, const ReplicationControl::Di
   }
 }
 
+std::string DeletedTopicsControl::WhyNeeded(const MetadataImage& image, NodeId broker) {
+  for (const pb::DeletedTopicRecord& topic : DeletedTopics(image)) {
+    for (const Partition& partition : topic.partitions()) {
+      const PartitionState places = PlacesOf(partition);
+      const ReplicaList whole = ListOf(partition.whole());
+      const auto is_substitute = [&](NodeId id) {
+        const BrokerImage* const other = image.FindBroker(id);
+        return id != broker && other != nullptr && other->HasDirectoryOf(places);
+      };
+      if (!Contains(places.replicas, broker) || std::ranges::any_of(whole, is_substitute)) continue;
+      return absl::StrFormat(
+          "%s the only whole copy of the deleted topic %s: restore that, or wait until it is gone",
+          Contains(whole, broker) ? "has" : "may have", topic.name());
+    }
+  }
+  return "";
+}
+
 void DeletedTopicsControl::RemoveExpired(ChangeSet* changes) const {
   for (const pb::DeletedTopicRecord& topic : DeletedTopics(changes->image())) {
     if (Left(topic) > Millis(0)) continue;

@@ -62,6 +62,9 @@ class DeletedTopicsControl {
   // Undoes that for a partition's last complete replica, if its right disk is among `disks`.
   static void Reinstate(NodeId broker, const ReplicationControl::Disks& disks, ChangeSet* changes);
 
+  // Why a deleted topic could lack records without `broker`, to follow "broker N"; or empty.
+  static std::string WhyNeeded(const MetadataImage& image, NodeId broker);
+
   // Forgets the deleted topics whose time is over, so that brokers remove their records, and the
   // markers that are owed to topics that cannot come back.
   void RemoveExpired(ChangeSet* changes) const;

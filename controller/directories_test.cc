@@ -348,6 +348,21 @@ TEST_F(DirectoriesTest, TheRightDiskLeadsAgainAfterWrongOnes) {
   EXPECT_EQ(h.Partition("on-the-wrong-disk", 0).leader, kNoNode);
 }
 
+TEST_F(DirectoriesTest, ALogThatWasMovedOffAnAbsentDiskLeadsOnlyAsTheLastCompleteOne) {
+  Start(1, 1, {{1, 0}});
+  Start(2, 2, {{2, 0}});
+  h.CreateTopic("a", 1, 2, {{"min.insync.replicas", "2"}});
+  h.Kill(1);
+  h.Kill(2);
+  Start(1, 3, {{3, 0}});
+  ASSERT_EQ(Propose(1, "a", 0, 3, /*begins_anew=*/false), 0);
+  EXPECT_EQ(h.Partition("a", 0).leader, kNoNode);
+  Start(2, 4, {{4, 0}});
+  ASSERT_EQ(Propose(2, "a", 0, 4, /*begins_anew=*/false), 0);
+  EXPECT_EQ(h.Partition("a", 0).leader, NodeId(2));
+  EXPECT_EQ(h.Partition("a", 0).recovery.unclean_epoch, h.Partition("a", 0).leader_epoch);
+}
+
 TEST_F(DirectoriesTest, TheRightDiskIsOutdatedOnceAnotherReplicaHasLed) {
   Start(1, 1, {{1, 0}});
   Start(2, 2, {{2, 0}});

@@ -193,6 +193,7 @@ PartitionState Next(const PartitionState& old, const PartitionChange& change,
       (next.leader_recovering || AwaitsLogs(old))) {
     next.recovery.unclean_epoch = next.leader_epoch;
   }
+  if (change.is_in_doubt) next.recovery.unclean_epoch = old.leader_epoch + 1;
   DropObsoleteExclusions(&next);
   if (!(next == old)) ++next.partition_epoch;
   return next;

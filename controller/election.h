@@ -74,6 +74,8 @@ struct PartitionChange {
   std::optional<Target> target = std::nullopt;
   std::vector<ReplicaExclusion> excluded = {};  // these leave the ISR
   ReplicaList reinstated = {};                  // eligible again: their right disks are back
+  // The only complete replica may have lost records: its election counts as unclean.
+  bool is_in_doubt = false;
 };
 
 // `partition` with the replicas, directories and exclusions of `change`; nothing else is changed.

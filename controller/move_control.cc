@@ -9,9 +9,9 @@
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "controller/balance.h"
+#include "controller/deleted_topics_control.h"
 #include "controller/level_gate.h"
 #include "controller/report_error.h"
-#include "metadata/deleted_topics.h"
 #include "metadata/disks.h"
 #include "metadata/drains.h"
 #include "metadata/partition_health.h"
@@ -62,18 +62,6 @@ absl::StatusOr<ReplicaList> ParseTarget(const MetadataImage& image, const Partit
 const ReplicaList& BestOf(const PartitionState& partition) {
   if (!partition.isr.empty()) return partition.isr;
   return partition.elr.empty() ? partition.last_known_elr : partition.elr;
-}
-
-// Whether a partition of a deleted topic could lack records without the replica on `broker`.
-bool IsNeededToRestore(const MetadataImage& image,
-                       const pb::DeletedTopicRecord::Partition& partition, NodeId broker) {
-  if (AwaitedLogs(partition) || partition.whole().empty())
-    return std::ranges::count(partition.replicas(), broker.value()) > 0;
-  const auto is_substitute = [&](int32_t id) {
-    return id != broker.value() && image.FindBroker(NodeId(id)) != nullptr;
-  };
-  return std::ranges::count(partition.whole(), broker.value()) > 0 &&
-         std::ranges::none_of(partition.whole(), is_substitute);
 }
 
 absl::Status SetDrained(NodeId broker, bool drained, const QuorumStatus& quorum,
@@ -192,13 +180,8 @@ absl::Status MoveControl::CheckRemoval(const MetadataImage& image, NodeId id) co
   if (const size_t replicas = lookup_.PartitionsOf(id).size(); replicas > 0) {
     return refuse(absl::StrFormat("still has %s: drain it first", Counted(replicas, "replica")));
   }
-  for (const pb::DeletedTopicRecord& topic : DeletedTopics(image)) {
-    for (const auto& partition : topic.partitions()) {
-      if (!IsNeededToRestore(image, partition, id)) continue;
-      return refuse(absl::StrFormat(
-          "%s the only whole copy of the deleted topic %s: restore that, or wait until it is gone",
-          AwaitedLogs(partition) || partition.whole().empty() ? "may have" : "has", topic.name()));
-    }
+  if (const std::string why = DeletedTopicsControl::WhyNeeded(image, id); !why.empty()) {
+    return refuse(why);
   }
   if (const BrokerImage* const broker = image.FindBroker(id); broker && broker->IsActive()) {
     return refuse("still runs, and would register again: stop it first");

@@ -356,18 +356,8 @@ void ReplicationControl::AlterPartitions(const pb::AlterPartitionRequest& reques
     change.recovered = !proposal.leader_recovering();
     if (has_bad_log) change = ChangeForBadLog(changes->image(), old, caller, proposal);
     if (proposal.disk_full()) change = {.isr = Without(old.isr, caller), .lost = {}};
-    if (!proposal.directory().empty()) {
-      change = {.isr = old.isr, .lost = {}};
-      change.place = {caller, Uuid::FromBytes(proposal.directory())};
-      if (changes->image().FindBroker(caller)->HasFailed(change.place->directory)) {
-        change.isr = Without(old.isr, caller);
-      }
-      if (proposal.begins_anew()) {
-        change.isr = Without(old.isr, caller);
-        change.lost = {caller};
-        change.lost_all = true;
-      }
-    }
+    if (!proposal.directory().empty())
+      change = ChangeForPlace(changes->image(), old, caller, proposal);
     Update(tp, old, change, changes);
     const PartitionState& state = *changes->image().FindPartition(tp);
     out->set_leader(state.leader.value());

@@ -116,6 +116,10 @@ class ReplicationControl {
   // Whether `caller`, whose log is damaged or unreadable, may give up its place.
   absl::Status CheckDamaged(const MetadataImage& image, NodeId caller,
                             const pb::AlterPartitionRequest_Partition& proposal) const;
+  // The change for a `report` that the replica on `broker` is in another log directory.
+  static PartitionChange ChangeForPlace(const MetadataImage& image, const PartitionState& state,
+                                        NodeId broker,
+                                        const pb::AlterPartitionRequest_Partition& report);
   // Whether `caller`, whose log cannot grow, may leave the in-sync replicas.
   absl::Status CheckDiskFull(const MetadataImage& image, NodeId caller,
                              const pb::AlterPartitionRequest_Partition& proposal) const;

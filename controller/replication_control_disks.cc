@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "controller/replication_control.h"
+#include "proto/quorate/controller.pb.h"
 
 namespace quorate {
 namespace {
@@ -58,6 +59,26 @@ void ReplicationControl::RemoveBroker(NodeId broker, const Disks& disks, ChangeS
     }
     Update(tp, old, change, changes);
   }
+}
+
+PartitionChange ReplicationControl::ChangeForPlace(
+    const MetadataImage& image, const PartitionState& state, NodeId broker,
+    const pb::AlterPartitionRequest_Partition& report) {
+  const BrokerImage& reporter = *image.FindBroker(broker);
+  PartitionChange change{.isr = state.isr, .lost = {}};
+  change.place = {broker, Uuid::FromBytes(report.directory())};
+  if (report.begins_anew() || reporter.HasFailed(change.place->directory)) {
+    change.isr = Without(state.isr, broker);
+  }
+  if (report.begins_anew()) {
+    change.lost = {broker};
+    change.lost_all = true;
+  } else if (!reporter.HasDirectoryOf(state) && Contains(state.elr, broker)) {
+    // An operator has moved the log off a disk that is gone. Nothing shows that it is complete.
+    change.is_in_doubt = !HasOtherCompleteReplica(image, state, broker);
+    if (!change.is_in_doubt) change.lost = {broker};
+  }
+  return change;
 }
 
 void ReplicationControl::RemoveFailed(NodeId broker, ChangeSet* changes) const {

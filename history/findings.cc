@@ -27,6 +27,7 @@ std::string Ids(const std::vector<NodeId>& ids) {
 // The replicas that make the trouble, told apart by what has to be done about them.
 struct Absent {
   std::vector<NodeId> down;
+  std::vector<NodeId> removed;
   std::vector<NodeId> behind;
   std::vector<NodeId> misplaced;
   std::vector<NodeId> unreadable;
@@ -35,6 +36,7 @@ struct Absent {
   std::string Text() const {
     std::vector<std::string> parts;
     if (!down.empty()) parts.push_back(Ids(down) + " down");
+    if (!removed.empty()) parts.push_back(Ids(removed) + " not registered");
     if (!behind.empty()) parts.push_back(Ids(behind) + " behind");
     if (!misplaced.empty()) {
       parts.push_back(Ids(misplaced) + " without the log directory that holds it");
@@ -58,6 +60,8 @@ Absent AbsentOf(const PartitionTrouble& trouble, const Troubles& all) {
                     [id](const BrokerTrouble& broker) { return broker.broker == id; });
     if (down) {
       absent.down.push_back(id);
+    } else if (all.image.FindBroker(id) == nullptr) {
+      absent.removed.push_back(id);
     } else if (Contains(trouble.misplaced, id)) {
       absent.misplaced.push_back(id);
     } else if (Contains(trouble.unreadable, id)) {
@@ -92,9 +96,24 @@ std::string OrUncleanElection(const std::string& advice, const std::string& topi
       advice, topic);
 }
 
-std::string AdviceWithoutLeader(const PartitionTrouble& trouble, const Absent& absent) {
+// An unclean election needs a replica that is up. Empty if no broker could take one.
+std::string AdviceToReplace(NodeId gone, const PartitionState& state, const MetadataImage& image) {
+  for (const auto& [id, broker] : image.brokers()) {
+    if (!broker.IsActive() || Contains(state.replicas, id)) continue;
+    return absl::StrFormat("; if it is gone: quorate broker replace %d --by %d --no-wait",
+                           gone.value(), id.value());
+  }
+  return "";
+}
+
+std::string AdviceWithoutLeader(const PartitionTrouble& trouble, const Absent& absent,
+                                const MetadataImage& image) {
   std::vector<NodeId> safe = SafeLeaders(trouble.state);
   std::erase_if(safe, [&trouble](NodeId id) { return Contains(trouble.unreadable, id); });
+  // Those that are eligible lead once they can be read.
+  std::vector<NodeId> unreadable = absent.unreadable;
+  std::erase_if(unreadable, [&trouble](NodeId id) { return !Contains(trouble.state.elr, id); });
+  if (unreadable.empty()) unreadable = absent.unreadable;
   // An unclean election needs a replica that is up and readable.
   const bool has_candidate = !absent.behind.empty() || !absent.wrong_disk.empty();
   std::string advice;
@@ -103,12 +122,25 @@ std::string AdviceWithoutLeader(const PartitionTrouble& trouble, const Absent& a
   } else if (!absent.wrong_disk.empty()) {
     advice = absl::StrFormat("restart broker %s with the disk that it had before",
                              Ids(absent.wrong_disk));
+  } else if (!absent.down.empty() && AwaitsLogs(trouble.state)) {
+    advice = absl::StrFormat("start broker %s again", Ids(absent.down));
+    if (!has_candidate && trouble.state.move.empty())
+      advice += AdviceToReplace(absent.down.front(), trouble.state, image);
+    return OrUncleanElection(advice, trouble.topic);
   } else if (!absent.down.empty()) {
-    return OrUncleanElection(absl::StrFormat("start broker %s again", Ids(absent.down)),
-                             trouble.topic);
+    // It is not eligible, so starting it elects no leader.
+    return absl::StrFormat(
+        "%sstart broker %s again, and then: quorate topic alter %s -c "
+        "unclean.leader.election.enable=true   # elects the most complete log",
+        unreadable.empty()
+            ? ""
+            : absl::StrFormat("restart broker %s once its log is readable; or ", Ids(unreadable)),
+        Ids(absent.down), trouble.topic);
   } else if (!absent.unreadable.empty()) {
-    advice = absl::StrFormat("restart broker %s once its log is %s", Ids(absent.unreadable),
+    advice = absl::StrFormat("restart broker %s once its log is %s", Ids(unreadable),
                              has_candidate ? "readable" : "repaired");
+  } else if (!absent.removed.empty()) {
+    advice = absl::StrFormat("start broker %s again", Ids(absent.removed));
   } else if (AwaitsLogs(trouble.state)) {
     advice = "wait until the logs are open";
   } else {
@@ -117,21 +149,28 @@ std::string AdviceWithoutLeader(const PartitionTrouble& trouble, const Absent& a
   return has_candidate ? OrUncleanElection(advice, trouble.topic) : advice;
 }
 
-std::string AdviceFor(const PartitionTrouble& trouble, const Absent& absent) {
-  if (!trouble.failed.empty()) return AdviceForFailedDirectory(trouble.failed.front());
+std::string AdviceFor(const PartitionTrouble& trouble, const Absent& absent,
+                      const MetadataImage& image) {
   if (!absent.misplaced.empty()) {
-    const std::string advice = absl::StrFormat(
-        "name the directory that holds it in log.dirs of broker %s again, and restart that broker",
-        Ids(absent.misplaced));
+    const std::string advice = !trouble.failed.empty()
+                                   ? AdviceForFailedDirectory(trouble.failed.front())
+                                   : absl::StrFormat(
+                                         "name the directory that holds it in log.dirs of broker "
+                                         "%s again, and restart that broker",
+                                         Ids(absent.misplaced));
     return trouble.health.offline ? OrUncleanElection(advice, trouble.topic) : advice;
   }
-  if (trouble.health.offline) return AdviceWithoutLeader(trouble, absent);
+  if (trouble.health.offline) return AdviceWithoutLeader(trouble, absent, image);
   if (!absent.down.empty()) return absl::StrFormat("start broker %s again", Ids(absent.down));
+  if (!absent.removed.empty()) {
+    return absl::StrFormat("quorate broker drain %d   # copies its replicas to other brokers",
+                           absent.removed.front().value());
+  }
   return absl::StrFormat("quorate metadata blame %s", trouble.Name());
 }
 
 WhyFinding FindingOf(const std::vector<const PartitionTrouble*>& alike, const Absent& absent,
-                     int64_t all_partitions) {
+                     const Troubles& all) {
   const PartitionTrouble& first = *alike.front();
   std::vector<std::string> names;
   WhyFinding finding;
@@ -144,8 +183,8 @@ WhyFinding FindingOf(const std::vector<const PartitionTrouble*>& alike, const Ab
     }
   }
   const std::string which =
-      absl::StrFormat("%s (%d of %d partitions)", SomeOf(names), alike.size(), all_partitions);
-  finding.next = AdviceFor(first, absent);
+      absl::StrFormat("%s (%d of %d partitions)", SomeOf(names), alike.size(), all.partition_count);
+  finding.next = AdviceFor(first, absent, all.image);
   if (alike.back()->topic != first.topic && finding.next.find("topic alter") != std::string::npos) {
     finding.next += "; the same for the other topics";
   }
@@ -271,7 +310,7 @@ WhyFindings FindingsIn(const Troubles& troubles, const std::string& topic) {
   WhyFindings findings;
   if (topic.empty()) findings = BrokerFindings(troubles);  // mostly the reason of what follows
   for (const auto& [key, alike] : all_alike) {
-    findings.push_back(FindingOf(alike.partitions, alike.absent, troubles.partition_count));
+    findings.push_back(FindingOf(alike.partitions, alike.absent, troubles));
     if (alike.culprit == nullptr) continue;
     findings.back().because = alike.culprit->Text();
     findings.back().next = alike.culprit->undo;

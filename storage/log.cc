@@ -81,7 +81,8 @@ absl::Status Log::Fail(const absl::Status& why) {
 }
 
 absl::Status Log::FailIfDenied(const absl::Status& status) {
-  return absl::IsPermissionDenied(status) ? Fail(status) : status;
+  // A disk that denies a write with an I/O error is no better than a read-only one.
+  return absl::IsPermissionDenied(status) || absl::IsDataLoss(status) ? Fail(status) : status;
 }
 
 // --- Segments ---

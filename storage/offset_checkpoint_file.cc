@@ -27,12 +27,16 @@ absl::StatusOr<OffsetCheckpointFile::Offsets> OffsetCheckpointFile::Read() const
   return offsets;
 }
 
-absl::Status OffsetCheckpointFile::Write(const Offsets& offsets) const {
+std::string OffsetCheckpointFile::TextOf(const Offsets& offsets) {
   std::string text = absl::StrFormat("0\n%d\n", offsets.size());
   for (const auto& [key, offset] : offsets) {
     absl::StrAppendFormat(&text, "%s %d %d\n", key.first, key.second.value(), offset.value());
   }
-  return file_system_->WriteFileAtomically(path_, text);
+  return text;
+}
+
+absl::Status OffsetCheckpointFile::Write(const Offsets& offsets) const {
+  return file_system_->WriteFileAtomically(path_, TextOf(offsets));
 }
 
 }  // namespace quorate

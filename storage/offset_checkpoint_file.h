@@ -36,6 +36,8 @@ class OffsetCheckpointFile {
 
   // Replaces the file. DURABLE: when OK.
   absl::Status Write(const Offsets& offsets) const;
+  // The bytes that Write stores.
+  static std::string TextOf(const Offsets& offsets);
 
  private:
   FileSystem* file_system_;

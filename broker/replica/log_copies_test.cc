@@ -215,6 +215,15 @@ TEST_F(LogCopiesTest, ALogThatWasMovedOffAnAbsentDirectoryIsUsed) {
   EXPECT_EQ(manager_->DirectoryToOpen(name_, IdOf('b'), /*only_replica=*/true), IdOf('a'));
 }
 
+TEST_F(LogCopiesTest, AnIncompleteLogIsNotOpenedInTheDirectoryToWhichItWasMoved) {
+  MakeCopy('c', {{1, 2}});
+  MakeCopy('a', {{1, 3}});
+  ASSERT_TRUE(files_.RemoveTree("/a/t-0").ok());
+  ASSERT_TRUE(files_.Rename("/c/t-0", "/b/t-0").ok());
+  Begin("ab");
+  EXPECT_TRUE(absl::IsDataLoss(Open(IdOf('a')).status()));
+}
+
 TEST_F(LogCopiesTest, AnOutdatedCopyDoesNotCountAsMoved) {
   MakeCopy('a', {{1, 3}});
   Begin("a");

@@ -241,6 +241,7 @@ void LogManager::StartOpen(const LogName& name, const LogConfig& config, const U
                                 : "its log directory failed";
     return Refuse(name, absl::UnavailableError(directory_name + ": " + why), std::move(done));
   }
+  if (const Directory* const stated = ById(wanted)) AdoptPositions(name, *stated, directory);
   LogOpenOptions options = OptionsToOpen(name, config, *directory);
   Opening opening{name, directory->path, options, was_kept, NoteFor(directory->path)};
   auto open = [fs = env_.file_system, opening = std::move(opening)]() mutable {

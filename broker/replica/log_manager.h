@@ -287,6 +287,8 @@ class LogManager {
   absl::Status LoadDirectory(Directory* directory, std::vector<BrokerEpoch>* epochs);
   void LoadNames(Directory* directory, const std::vector<std::string>& names);
   void FindMovedLogs(Directory* directory, const std::vector<std::string>& names);
+  // A log that an operator has moved is checked against the positions that it had in `from`.
+  static void AdoptPositions(const LogName& name, const Directory& from, Directory* to);
   void ClaimCleanMark(Directory* directory, std::vector<BrokerEpoch>* epochs);
   // Returns a function for the pool that updates the note of `directory`, which has to name the
   // metadata before a new log begins there.

@@ -109,6 +109,15 @@ void LogManager::FindMovedLogs(Directory* directory, const std::vector<std::stri
   }
 }
 
+void LogManager::AdoptPositions(const LogName& name, const Directory& from, Directory* to) {
+  if (&from == to || !to->moved_in.contains({name.topic_id, name.partition})) return;
+  for (const auto positions :
+       {&Directory::recovery_points, &Directory::high_watermarks, &Directory::log_starts}) {
+    const auto found = (from.*positions).find(name.Key());
+    if (found != (from.*positions).end()) (to->*positions).insert(*found);
+  }
+}
+
 Uuid LogManager::DirectoryToOpen(const LogName& name, const Uuid& stated, bool only_replica) {
   const auto place = places_.find(name.DirectoryName());
   if (IsThere(stated)) return stated;

@@ -199,7 +199,8 @@ class Partition final : public LogManager::Source,
   bool is_unreadable() const {
     return role_ == Role::kOffline || absl::IsResourceExhausted(offline_why_);
   }
-  // Why it is; OK if it is not, or if its whole log directory is absent or has failed.
+  // Why it is; OK if it is not, or if its whole log directory is absent or has failed. For a
+  // leader, the corruption that its readers have met.
   absl::Status unreadable_why() const;
   // Whether a damaged log was set aside since the start.
   bool fetched_anew() const { return damage_.was_replaced(); }

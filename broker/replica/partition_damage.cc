@@ -23,6 +23,7 @@ absl::Status Partition::Mend(const ScrubPlace& place, std::string_view batches) 
   NoteRewritten(Offset(0));
   absl::StatusOr<std::shared_ptr<File>> to_sync = seat_.log()->Mend(place, batches);
   if (!to_sync.ok()) return to_sync.status();
+  damage_.OnMended();
   if (*to_sync == nullptr) {
     seat_.Flush();
     return absl::OkStatus();
@@ -41,6 +42,7 @@ bool Partition::IsCountedOn() const {
 }
 
 absl::Status Partition::unreadable_why() const {
+  if (leads()) return damage_.KnownFrom(log()->log_start_offset());
   const bool is_own = is_unreadable() && !place_.gone() && !env_->logs->IsFailed(directory());
   return is_own ? offline_why_ : absl::OkStatus();
 }
@@ -50,7 +52,9 @@ void Partition::OnStateWhileDamaged() {
   const auto self = shared_from_this();  // a callback may drop this partition
   damage_.AskAnew();
   if (role_ == Role::kOffline) {
-    if (IsCountedOn() && (damage_.found() || !unreadable_why().ok())) {
+    // Without a leader, an unclean election must not pick this replica either.
+    const bool may_be_elected = IsCountedOn() || state_.leader == kNoNode;
+    if (may_be_elected && (damage_.found() || !unreadable_why().ok())) {
       const bool is_untouched = found_at_start_ && taken_epoch_ == kNoLeaderEpoch;
       return damage_.GiveUpPlace(is_untouched ? env_->logs->NotedAtStart(directory()) : Uuid());
     }
@@ -76,7 +80,8 @@ void Partition::MaybeFetchAnew() {
   // The image knows of this process' registration, which an unclean stop takes out of both; no
   // answer to an earlier one's fetches can bring it back (scenario B5).
   if (role_ != Role::kOffline || !damage_.found() || seat_.retired() || IsCountedOn()) return;
-  if (state_.leader == kNoNode || state_.leader == env_->broker) return;
+  // A leader that is still recovering may turn out to have a worse log.
+  if (state_.leader == kNoNode || state_.leader == env_->broker || state_.leader_recovering) return;
   if (seat_.job() != LogSeat::Job::kNone) return;  // comes back here
   seat_.Drop();
   damage_.OnLogReplaced();

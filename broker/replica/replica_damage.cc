@@ -51,7 +51,8 @@ void ReplicaDamage::Look(const Log& log, Offset offset, const absl::Status& stat
   const LeaderEpoch leads = owner_->state().leader_epoch;
   if (IsDamage(status)) {
     // Later: whoever reads is in the middle of it.
-    env_->loop->Post(guard_.Wrap([this, status, leads] { OnVerdict(status, leads); }));
+    env_->loop->Post(
+        guard_.Wrap([this, status, offset, leads] { OnVerdict(status, offset, leads); }));
     return;
   }
   auto read = log.Read(offset, log.end_offset(), 1, /*at_least_one=*/true);
@@ -68,17 +69,18 @@ void ReplicaDamage::Look(const Log& log, Offset offset, const absl::Status& stat
         if (!verdict.ok()) {
           LOG(ERROR) << name_ << ": damaged at offset " << offset << ": " << verdict;
         }
-        OnVerdict(verdict, leads);
+        OnVerdict(verdict, offset, leads);
       }));
 }
 
-void ReplicaDamage::OnVerdict(const absl::Status& verdict, LeaderEpoch epoch) {
+void ReplicaDamage::OnVerdict(const absl::Status& verdict, Offset offset, LeaderEpoch epoch) {
   QCHECK(looking_);
   looking_ = false;
   if (verdict.ok() || found_ || !env_->alive) return;
   if (!owner_->leads() || owner_->state().leader_epoch != epoch) return;
   found_ = true;
   why_ = verdict;
+  found_at_ = offset;
   GiveUpPlace();
 }
 

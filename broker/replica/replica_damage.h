@@ -52,6 +52,13 @@ class ReplicaDamage {
   void OnLogReplaced() {
     found_ = false;
     was_replaced_ = true;
+    OnMended();
+  }
+  // If other damage is left, readers find it again.
+  void OnMended() { found_at_ = kNoOffset; }
+  // why(), if that damage is still in a log that begins at `start`; else OK.
+  absl::Status KnownFrom(Offset start) const {
+    return found_at_ >= start ? why_ : absl::OkStatus();
   }
   bool was_replaced() const { return was_replaced_; }
 
@@ -67,7 +74,7 @@ class ReplicaDamage {
   void AskAnew() { asking_ = false; }
 
  private:
-  void OnVerdict(const absl::Status& verdict, LeaderEpoch epoch);
+  void OnVerdict(const absl::Status& verdict, Offset offset, LeaderEpoch epoch);
   void OnAnswer(const absl::Status& answer);
 
   const std::shared_ptr<PartitionEnv> env_;
@@ -77,6 +84,7 @@ class ReplicaDamage {
   bool found_ = false;
   bool was_replaced_ = false;
   absl::Status why_;
+  Offset found_at_ = kNoOffset;  // of why_
   bool asking_ = false;
   bool looking_ = false;
   MonoTime no_look_before_;

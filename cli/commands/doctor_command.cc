@@ -384,14 +384,15 @@ void LookAtMetadata(const MetadataAddress& place, BrokerClients& clients, WhyFin
     Q_ASSIGN_OR_RETURN(const auto past, OpenPast(place));
     Q_ASSIGN_OR_RETURN(PastWalk walk, past->WalkTo(std::nullopt, RecordFocus(StatePath())));
     for (WhyFinding& finding : FindingsIn(TroublesIn(walk.image()), "")) {
-      if (finding.kind == "partition-offline") findings->push_back(std::move(finding));
+      if (finding.kind == "partition-offline" || finding.kind == "directory-failed")
+        findings->push_back(std::move(finding));
     }
     if (RescuesBefore(walk.image().index()) > 0) {
       const auto quorum = QueryQuorumOfBroker(place.client.access, place.client.timeout_ms);
       if (quorum.ok())
         AddFindings(WhySplitQuorum(place.client, clients, *quorum, walk.image()), findings);
     }
-    AddFindings(WhyHangingTransactions(clients, walk.image(), missing), findings);
+    AddFindings(WhyHangingTransactions(clients, walk.image(), "", missing), findings);
     LookAtTopics(walk.image(), findings);
     LookAtBalance(walk.image(), findings);
     return LookAtRules(past.get(), walk.image(), clients, findings, missing);

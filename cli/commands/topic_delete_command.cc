@@ -2,6 +2,7 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_format.h"
@@ -111,8 +112,9 @@ int DeleteTopic(const TopicOptions& options) {
 void TellNamesakes(const TopicOptions& options) {
   const absl::StatusOr<std::vector<DeletedTopicView>> topics = ReadDeletedTopics(options.client);
   if (!topics.ok()) return;
+  bool skips_first = options.dry_run;  // It is the one that would be restored.
   for (const DeletedTopicView& topic : *topics) {
-    if (topic.name != options.topic) continue;
+    if (topic.name != options.topic || std::exchange(skips_first, false)) continue;
     PrintLine(WithLogin(
         options.client,
         absl::StrFormat("One more of that name was deleted earlier, at %s. For that one: "

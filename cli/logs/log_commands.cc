@@ -55,7 +55,7 @@ const char* CureText(const LogFinding& finding) {
     case Cure::kEdit:
       return finding.lost ? "give up" : "correct";
     case Cure::kReplace:
-      return "compute anew";
+      return finding.lost ? "give up" : "compute anew";
     case Cure::kRemove:
       return "remove";
   }
@@ -105,10 +105,21 @@ class Inspection {
   // The logs that the path names, and the directory around them.
   absl::StatusOr<std::vector<std::string>> FindLogs() {
     directory_ = PlainPath(options_.path);
+    std::vector<std::string> names;
+    if (files_.IsDirectory(directory_)) {
+      Q_ASSIGN_OR_RETURN(names, files_.List(directory_));
+    }
+    if (HoldsLog(names)) return std::vector{std::exchange(directory_, ParentOf(directory_))};
+    // Only when it is named: in a whole directory, a log may be missing because it was moved.
+    if (auto missing = CheckMissingLog(&files_, ParentOf(directory_),
+                                       directory_.substr(directory_.rfind('/') + 1))) {
+      directory_ = ParentOf(directory_);
+      checked_.push_back({directory_, {}});
+      checked_.back().report.findings = {*std::move(missing)};
+      return std::vector<std::string>();
+    }
     if (!files_.IsDirectory(directory_))
       return absl::NotFoundError(directory_ + " is no directory");
-    Q_ASSIGN_OR_RETURN(const std::vector<std::string> names, files_.List(directory_));
-    if (HoldsLog(names)) return std::vector{std::exchange(directory_, ParentOf(directory_))};
     is_whole_directory_ = true;
     std::vector<std::string> logs;
     for (const std::string& name : names) {

@@ -294,6 +294,25 @@ void Checker::CompareIndexes(const IndexCheck& indexes, bool is_sealed) {
 
 }  // namespace
 
+std::optional<LogFinding> CheckMissingLog(FileSystem* files, const std::string& directory,
+                                          const std::string& name) {
+  auto points = OffsetCheckpointFile(files, directory + "/" + kRecoveryPointCheckpointName).Read();
+  if (!points.ok()) return std::nullopt;
+  const auto point = std::ranges::find_if(*points, [&name](const auto& one) {
+    return absl::StrFormat("%s-%d", one.first.first, one.first.second.value()) == name;
+  });
+  const Offset start = StoredDirectory::Read(files, directory).log_starts[name];
+  if (point == points->end() || point->second <= start) return std::nullopt;
+  LogFinding finding{
+      .file = kRecoveryPointCheckpointName,
+      .what = "it lists " + name + ", which is missing; a repair lets it start empty",
+      .cure = Cure::kReplace,
+      .lost = LostOffsets{start, point->second}};
+  points->erase(point);
+  finding.bytes = OffsetCheckpointFile::TextOf(*points);
+  return finding;
+}
+
 absl::StatusOr<LogReport> CheckLog(FileSystem* files, const std::string& path,
                                    const StoredDirectory& around) {
   Q_ASSIGN_OR_RETURN(StoredLog log, StoredLog::Read(files, path, around));

@@ -11,6 +11,7 @@
 // Calls BLOCK. Memory: one batch, the indexes of one segment, and the log's producers.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -25,6 +26,11 @@ namespace quorate {
 // Writes nothing. Findings about the metadata log have no cure. ERRORS: as FileSystem.
 absl::StatusOr<LogReport> CheckLog(FileSystem* files, const std::string& path,
                                    const StoredDirectory& around);
+
+// For the log `name`, of which the log directory `directory` has no files: if its checkpoint says
+// that there were records, the finding whose cure lets the log start again, empty.
+std::optional<LogFinding> CheckMissingLog(FileSystem* files, const std::string& directory,
+                                          const std::string& name);
 
 // Applies the cures of `findings`, which are those of CheckLog or of a StoredDirectory at `path`.
 // Each file is replaced atomically. DURABLE: when OK. ERRORS: as FileSystem.
