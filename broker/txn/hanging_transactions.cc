@@ -165,8 +165,8 @@ void HangingTransactions::OnAnswer(const QuestionPtr& question, KafkaError error
     LOG(WARNING) << what << "; whether it will be ended is not known yet: " << *unsure;
     return;
   }
-  LOG(WARNING) << what << "; no coordinator knows it. To abort it: kafka-transactions.sh "
-               << "--bootstrap-server HOST:PORT abort --topic " << question->name.topic
+  LOG(WARNING) << what << "; no coordinator knows it. To abort it: "
+               << "quorate transaction abort-hanging --topic " << question->name.topic
                << " --partition " << question->name.partition << " --start-offset "
                << question->producer.transaction_first_offset;
 }

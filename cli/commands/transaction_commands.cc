@@ -1,4 +1,4 @@
-// quorate transaction list, describe, abort: whose transactions are open, since when, and where.
+// quorate transaction: whose transactions are open, since when, and where; aborting them.
 // What an open one wrote, and all behind it, readers of committed records have to wait for.
 #include <algorithm>
 #include <memory>
@@ -11,6 +11,8 @@
 #include "base/posix/posix_clock.h"
 #include "base/status_macros.h"
 #include "cli/commands/commands.h"
+#include "cli/commands/hanging_transactions.h"
+#include "cli/commands/metadata_source.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
@@ -221,6 +223,65 @@ int AbortOne(const TransactionOptions& options) {
   return kExitDone;
 }
 
+struct HangingOptions {
+  ClientOptions client;
+  std::string topic;
+  int partition = 0;
+  int64_t start_offset = 0;
+  bool dry_run = false;
+};
+
+// Returns the producer's id.
+absl::StatusOr<int64_t> AbortIfHanging(const HangingOptions& options) {
+  const ClientOptions& client = options.client;
+  Q_ASSIGN_OR_RETURN(const MetadataImage image, ReadPresentImage(client));
+  if (!AreCoordinatorsOnline(image)) {
+    return absl::FailedPreconditionError("a coordinator is offline, and may know the transaction");
+  }
+  Q_ASSIGN_OR_RETURN(const auto first, AdminClient::Connect(client.access, client.timeout_ms));
+  Q_ASSIGN_OR_RETURN(BrokerClients clients, BrokerClients::Of(*first, client.timeout_ms));
+  Q_ASSIGN_OR_RETURN(const auto hanging, FindHangingTransactions(clients, image, options.topic));
+  for (const HangingTransaction& one : hanging) {
+    if (one.topic != options.topic || one.partition != options.partition ||
+        one.start_offset != options.start_offset) {
+      continue;
+    }
+    if (!options.dry_run) Q_RETURN_IF_ERROR(AbortHangingTransaction(clients, one));
+    return one.producer_id;
+  }
+  return absl::NotFoundError("no transaction that the coordinators have lost starts there");
+}
+
+int AbortHanging(const HangingOptions& options) {
+  const absl::StatusOr<int64_t> producer = AbortIfHanging(options);
+  if (!producer.ok()) {
+    return ReportError("not aborted", producer.status(), Suggest(options.client, "why"));
+  }
+  if (options.client.json()) {
+    PrintJson(nlohmann::json{{"schema", "quorate.transaction.abort-hanging/1"},
+                             {"producer_id", *producer},
+                             {"dry_run", options.dry_run}});
+  } else {
+    PrintLine(absl::StrFormat("%s the transaction of producer %d in %s/%d",
+                              options.dry_run ? "Would abort" : "Aborted", *producer, options.topic,
+                              options.partition));
+  }
+  return kExitDone;
+}
+
+void AddAbortHanging(Command transaction) {
+  auto options = std::make_shared<HangingOptions>();
+  Command command = transaction.AddCommand(
+      "abort-hanging", "Abort a transaction in one partition that no coordinator knows any more");
+  command.Add("--topic", &options->topic, "As `quorate why` names it").Required();
+  command.Add("--partition", &options->partition, "The partition's number").Required();
+  command.Add("--start-offset", &options->start_offset, "The transaction's first offset")
+      .Required();
+  command.AddFlag("--dry-run", &options->dry_run, "Only show what would be aborted");
+  AddClientOptions(command, &options->client);
+  command.OnRun([options] { return AbortHanging(*options); });
+}
+
 }  // namespace
 
 void RegisterTransactionCommands(Command app) {
@@ -243,6 +304,7 @@ void RegisterTransactionCommands(Command app) {
   add("describe", "One transactional id", &DescribeOne);
   auto [abort, own] = add("abort", "End an open transaction, and shut its producer out", &AbortOne);
   abort.AddFlag("--dry-run", &own->dry_run, "Only show what would be aborted");
+  AddAbortHanging(transaction);
 }
 
 }  // namespace quorate

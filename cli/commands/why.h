@@ -66,9 +66,9 @@ WhyFindings WhyMachines(BrokerClients& clients, std::vector<std::string>* missin
 WhyFindings WhyLogs(BrokerClients& clients, const std::string& subject,
                     std::vector<std::string>* missing);
 // Open transactions that no coordinator knows. Looks only if an unclean election or a rescue may
-// have lost state of the coordinators.
+// have lost state of the coordinators. `subject`: as for WhyLogs.
 WhyFindings WhyHangingTransactions(BrokerClients& clients, const MetadataImage& image,
-                                   std::vector<std::string>* missing);
+                                   const std::string& subject, std::vector<std::string>* missing);
 // A second quorum of the same cluster beside `quorum`, as two separate rescues leave it. Asks the
 // configured controllers and the fenced brokers, but only in a cluster that was rescued.
 WhyFindings WhySplitQuorum(const ClientOptions& client, BrokerClients& clients,

@@ -92,14 +92,17 @@ int ReportSilence(const absl::Status& status, const ClientOptions& client) {
                      "quickstart starts a new cluster");
 }
 
-// `topic`: orders or orders/3. ERRORS: as FindTroubles; kNotFound (no such topic).
-absl::StatusOr<WhyFindings> WhyMetadata(MetadataPast* past, const std::string& topic) {
+// `topic`: orders or orders/3. Sets `image` if the topic exists. ERRORS: as FindTroubles; kNotFound
+// (no such topic).
+absl::StatusOr<WhyFindings> WhyMetadata(MetadataPast* past, const std::string& topic,
+                                        MetadataImage* image) {
   Q_ASSIGN_OR_RETURN(const StatePath path, StatePath::Parse("topics/" + topic));
   if (const auto there = StateBefore(past, std::nullopt, path); !there.ok()) {
     if (auto gone = TopicGone(past, path)) return WhyFindings{*std::move(gone)};
     return there.status();
   }
   Q_ASSIGN_OR_RETURN(const Troubles troubles, FindTroubles(past, topic));
+  *image = troubles.image;
   return FindingsIn(troubles, topic);
 }
 
@@ -141,7 +144,7 @@ int WhyAnything(const WhyOptions& options) {
     AddFindings(WhyMachines(*clients, &missing), &findings);
     AddFindings(std::move(metadata), &findings);
     if (has_controller) {  // else nobody knows, and asking takes its time
-      AddFindings(WhyHangingTransactions(*clients, troubles->image, &missing), &findings);
+      AddFindings(WhyHangingTransactions(*clients, troubles->image, "", &missing), &findings);
       const auto quorum = QueryQuorumOfBroker(client.access, client.timeout_ms);
       if (quorum.ok()) {
         AddSilentVoters(*quorum, &findings);
@@ -164,7 +167,8 @@ int WhyTopic(const WhyOptions& options) {
   auto opened = OpenPast(options.place);
   if (!opened.ok()) return MetadataExitCode("why topic", opened.status());
   MetadataPast* const past = opened->get();
-  absl::StatusOr<WhyFindings> findings = WhyMetadata(past, options.subject);
+  MetadataImage image;
+  absl::StatusOr<WhyFindings> findings = WhyMetadata(past, options.subject, &image);
   if (!findings.ok()) return MetadataExitCode("why topic", findings.status());
   std::vector<std::string> missing;
   const std::string topic = options.subject.substr(0, options.subject.find('/'));
@@ -176,6 +180,7 @@ int WhyTopic(const WhyOptions& options) {
   if (there && options.place.directory.empty()) {
     if (auto clients = Connect(options.place.client); clients.ok()) {
       AddFindings(WhyLogs(*clients, options.subject, &missing), &*findings);
+      AddFindings(WhyHangingTransactions(*clients, image, options.subject, &missing), &*findings);
       AddFindings(WhyReaders(*clients, topic, &missing), &*findings);
     } else {
       missing.push_back("its groups: " + std::string(clients.status().message()));

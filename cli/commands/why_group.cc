@@ -249,6 +249,25 @@ void AddLost(const GroupView& view, WhyFindings* findings) {
   }
 }
 
+// After records were lost, their offsets are used again. `topic`: "" for all.
+void AddOffsetsBeyondEnd(const GroupView& view, const std::string& topic, WhyFindings* findings) {
+  for (const auto& [name, place] : view.positions) {
+    if (place.end < 0 || place.committed <= place.end || (!topic.empty() && name.first != topic))
+      continue;
+    findings->push_back(
+        {.weight = Weight::kNext,
+         .kind = "group-beyond-end",
+         .what = absl::StrFormat("group %s has committed offset %d of %s/%d, which ends at %d: it "
+                                 "may skip the records that are written up to there",
+                                 view.id, place.committed, name.first, name.second, place.end),
+         .because = "an unclean election, a rescue or a restore can take records away, and their "
+                    "offsets are used again",
+         .next = absl::StrFormat("quorate group reset %s --topic %s:%d --to-earliest --yes   # "
+                                 "with its consumers stopped; it reads the partition again",
+                                 ShellWord(view.id), name.first, name.second)});
+  }
+}
+
 WhyFinding Unread(const GroupView& view, const std::vector<pb::NodeEvent>& events) {
   WhyFinding finding;
   finding.kind = "group-without-members";
@@ -323,6 +342,7 @@ WhyFindings WhyGroups(BrokerClients& clients, std::vector<std::string>* missing)
       if (++looked_at > kMaxExaminedGroups && !is_watched) continue;
       const auto view = ViewGroup(clients, group);
       if (view.ok() && is_watched) watched.push_back({*view});
+      if (view.ok()) AddOffsetsBeyondEnd(*view, "", &findings);
       if (!view.ok() || view->lag() == 0) continue;
       AddFindings(DeletedUnread(*view, ""), &findings);
       if (state != "Empty" || WaitingIn(*view) == 0) continue;
@@ -353,6 +373,7 @@ WhyFindings WhyReaders(BrokerClients& clients, const std::string& topic,
       const auto view = ViewGroup(clients, group);
       if (!view.ok()) continue;  // it is gone
       AddFindings(DeletedUnread(*view, topic), &findings);
+      AddOffsetsBeyondEnd(*view, topic, &findings);
     }
   }
   if (looked_at > kMaxExaminedGroups) {
@@ -405,6 +426,7 @@ absl::StatusOr<WhyFindings> WhyGroup(BrokerClients& clients, const std::string& 
   }
   if (!now.members.empty()) AddMeanwhile(now, &findings);
   AddLost(now, &findings);
+  AddOffsetsBeyondEnd(now, "", &findings);
   return findings;
 }
 

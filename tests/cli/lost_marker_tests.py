@@ -104,4 +104,15 @@ def test_why_names_a_transaction_that_its_coordinator_has_lost(fixture):
     cluster.run("topic", "alter", STATE, "-c", UNCLEAN)
     eventually(lambda: findings(cluster, "transaction-hanging"), "why does not see it")
     [finding] = findings(cluster, "transaction-hanging", "doctor")
-    check(finding["next"].endswith("abort --topic t --partition 0 --start-offset 0"), finding)
+    check(findings(cluster, "transaction-hanging", "why", "topic", "t/0"), "why topic lacks it")
+    write(cluster, "t", [1])
+    run_advice(finding, "--bootstrap-server", cluster.servers)
+    check(cluster.numbers("t") == [1], "consumers still wait, or get the aborted record")
+
+
+def test_a_transaction_that_its_coordinator_knows_is_not_aborted_as_hanging(fixture):
+    cluster, producer = with_an_open_transaction(fixture)
+    cluster.run("transaction", "abort-hanging", "--topic", "t", "--partition", "0",
+                "--start-offset", "0", code=1)
+    producer.end(commit=True)
+    eventually(lambda: cluster.numbers("t") == [4711], "the committed record is missing")

@@ -268,3 +268,20 @@ def test_a_rescue_that_forgets_a_restore_keeps_both_topics(fixture):
     check(cluster.numbers("t") == list(range(10, 20)), "records of the newer topic are missing")
     cluster.run("topic", "restore", "t")
     eventually(lambda: cluster.numbers("t") == list(range(10)), "restored records are missing")
+
+
+def test_why_names_a_group_whose_offset_is_beyond_the_end(fixture):
+    cluster = with_the_last_in_sync_replica_down(fixture)
+    cluster.nodes[5].stop()
+    cluster.nodes[4].start()
+    eventually(lambda: leader(cluster) == 4, "broker 4 does not lead")
+    cluster.run("topic", "create", "__consumer_offsets", "--replica-assignment", "1:2:3")
+    cluster.run("consume", "t", "-g", "g", "--from-beginning", "-n", "1010")
+    cluster.nodes[4].stop()
+    cluster.nodes[5].start()
+    cluster.run("topic", "alter", "t", "-c", UNCLEAN)
+    eventually(lambda: findings(cluster, "group-beyond-end"), "why does not see it")
+    check(findings(cluster, "group-beyond-end", "why", "topic", "t"), "why topic lacks it")
+    [finding] = findings(cluster, "group-beyond-end", "why", "group", "g")
+    run_advice(finding, "--bootstrap-server", cluster.servers)
+    check(not findings(cluster, "group-beyond-end"), "the advice does not help")
