@@ -6,6 +6,7 @@
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "metadata/replay.h"
+#include "metadata/secrets.h"
 #include "raft/metadata_log_scan.h"
 #include "raft/snapshot_file.h"
 
@@ -14,7 +15,9 @@ namespace quorate {
 absl::Status PastWalk::AddStateRecord(const raft::SnapshotId& id, std::string_view record) {
   const int64_t number = state_records_++;
   if (!focus_.Takes(record)) return absl::OkStatus();
-  return ReplayStateRecord(id.end, number, record, &image_);
+  const absl::Status status = ReplayStateRecord(id.end, number, record, &image_);
+  if (!absl::IsDataLoss(status)) return status;
+  return ReplayStateRecord(id.end, number, WithoutBlankedMessages(record), &image_);
 }
 
 void PastWalk::EndState(const raft::SnapshotId& id, WallMillis time) {
@@ -65,7 +68,10 @@ absl::Status PastWalk::Take(const MetadataBatchView& batch, PastChangeSink on_ch
         delta.emplace();
       }
       records.push_back(index);
-      const absl::Status status = Replay(index, record, &image_, &*delta);
+      absl::Status status = Replay(index, record, &image_, &*delta);
+      if (absl::IsDataLoss(status)) {
+        status = Replay(index, WithoutBlankedMessages(record), &image_, &*delta);
+      }
       // It is the log that is wrong, not the question.
       return absl::IsInvalidArgument(status) ? absl::DataLossError(status.message()) : status;
     }));

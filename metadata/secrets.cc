@@ -2,6 +2,7 @@
 
 #include <google/protobuf/descriptor.h>
 #include <google/protobuf/io/coded_stream.h>
+#include <google/protobuf/unknown_field_set.h>
 #include <google/protobuf/wire_format_lite.h>
 
 #include <algorithm>
@@ -55,12 +56,38 @@ bool BlankIn(const Descriptor* type, std::span<char> message) {
   return blanked;
 }
 
+void DropBlankedIn(const Descriptor* type, std::string* message) {
+  google::protobuf::UnknownFieldSet fields;
+  if (!fields.ParseFromString(*message)) return;
+  for (int i = fields.field_count() - 1; i >= 0; --i) {
+    google::protobuf::UnknownField* const one = fields.mutable_field(i);
+    const FieldDescriptor* const field = type->FindFieldByNumber(one->number());
+    if (field == nullptr || field->message_type() == nullptr ||
+        one->type() != google::protobuf::UnknownField::TYPE_LENGTH_DELIMITED) {
+      continue;
+    }
+    std::string* const value = one->mutable_length_delimited();
+    if (!value->empty() && value->find_first_not_of('\0') == std::string::npos) {
+      fields.DeleteSubrange(i, 1);
+    } else {
+      DropBlankedIn(field->message_type(), value);
+    }
+  }
+  fields.SerializeToString(message);
+}
+
 }  // namespace
 
 bool IsSecret(const FieldDescriptor* field) { return field->options().GetExtension(pb::secret); }
 
 bool BlankSecrets(std::span<char> record) {
   return BlankIn(pb::MetadataRecord::descriptor(), record);
+}
+
+std::string WithoutBlankedMessages(std::string_view record) {
+  std::string rest(record);
+  DropBlankedIn(pb::MetadataRecord::descriptor(), &rest);
+  return rest;
 }
 
 }  // namespace quorate

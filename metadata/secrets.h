@@ -8,6 +8,7 @@
 #pragma once
 
 #include <span>
+#include <string>
 #include <string_view>
 
 namespace google::protobuf {
@@ -26,5 +27,9 @@ bool IsSecret(const google::protobuf::FieldDescriptor* field);
 // hold bytes are overwritten, too, and what cannot be read, from there to its end. Returns whether
 // there was anything to overwrite.
 bool BlankSecrets(std::span<char> record);
+
+// `record` without the nested messages that a node of an older version has blanked because it did
+// not know them. Zeros are no valid message, so the record does not parse with them.
+std::string WithoutBlankedMessages(std::string_view record);
 
 }  // namespace quorate

@@ -42,6 +42,19 @@ TEST(SecretsTest, ARecordWithoutSecretsStaysAsItIs) {
   }
 }
 
+TEST(SecretsTest, AMessageThatAnOlderVersionHasBlankedIsDropped) {
+  pb::MetadataRecord record;
+  pb::PartitionChangeRecord* const change = record.mutable_partition_change();
+  change->set_leader(3);
+  change->mutable_move();  // An empty message has a meaning.
+  const std::string expected = record.SerializeAsString();
+  change->GetReflection()->MutableUnknownFields(change)->AddLengthDelimited(
+      pb::PartitionChangeRecord::kRecoveryFieldNumber, std::string(2, '\0'));
+  const std::string blanked = record.SerializeAsString();
+  EXPECT_FALSE(record.ParseFromString(blanked));
+  EXPECT_EQ(WithoutBlankedMessages(blanked), expected);
+}
+
 TEST(SecretsTest, WhatOnlyALaterVersionKnowsIsBlanked) {
   pb::MetadataRecord record;
   record.mutable_topic()->set_name("a");
