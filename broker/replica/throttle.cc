@@ -54,7 +54,8 @@ void Throttle::WhenFree(Task task) {
 }
 
 void Throttle::Arm() {
-  loop_->Cancel(std::exchange(timer_, TimerId::kNone));
+  // The first rate is set before the loop's thread takes over, and must not touch the loop.
+  if (timer_ != TimerId::kNone) loop_->Cancel(std::exchange(timer_, TimerId::kNone));
   if (waiting_.empty()) return;
   timer_ = loop_->RunAt(std::max(free_at_, loop_->Now()), [this] {
     timer_ = TimerId::kNone;
