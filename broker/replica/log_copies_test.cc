@@ -280,6 +280,18 @@ TEST_F(LogCopiesTest, ADirectoryFailsIfALogCannotBeRemovedFromIt) {
   EXPECT_FALSE(manager_->IsFailed("/b"));
 }
 
+TEST_F(LogCopiesTest, AnIoErrorWhileALogIsMovedAwayFailsItsDirectory) {
+  MakeCopy('a', {{1, 3}});
+  Begin("ab");
+  files_.set_hook([](MemoryFileSystem::Op op, const std::string& path) {
+    const bool fails = op == MemoryFileSystem::Op::kRename && path.starts_with("/a/t-0");
+    return fails ? absl::DataLossError("input/output error") : absl::OkStatus();
+  });
+  manager_->Remove(name_, nullptr);
+  loop_.RunPosted();
+  EXPECT_TRUE(manager_->IsFailed("/a"));
+}
+
 TEST_F(LogCopiesTest, ARemovalLeavesNoCopyBehind) {
   MakeCopy('a', {{1, 3}});
   MakeCopy('b', {{1, 3}});

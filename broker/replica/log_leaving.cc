@@ -224,7 +224,8 @@ void LogManager::OnLeft(const std::string& directory_name, Directory* directory,
     unopened_.insert(directory_name);
     if (fate == Fate::kRemove || !result.closed.ok()) directory->clean = false;
     // As for a log that cannot be opened: nothing can be changed there until the next start.
-    if (absl::IsPermissionDenied(result.status)) FailDirectory(directory->path, result.status);
+    if (absl::IsPermissionDenied(result.status) || absl::IsDataLoss(result.status))
+      FailDirectory(directory->path, result.status);
     return;
   }
   if (!result.moved) return;

@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <string>
 #include <thread>
 #include <vector>
@@ -122,6 +123,23 @@ class DiskMoves {
     return absl::OkStatus();
   }
 
+  // `disks` lacks the log directories that have failed, and their replicas.
+  void AddFailed(int32_t broker, const std::vector<DiskLoad>& disks,
+                 std::vector<std::string>* lines) const {
+    std::set<std::string> working;
+    std::set<PartitionName> online;
+    for (const DiskLoad& disk : disks) {
+      working.insert(disk.path);
+      for (const DiskLoad::Replica& one : disk.replicas) online.insert({one.topic, one.partition});
+    }
+    for (const auto& [name, wish] : wishes_.at(broker)) {
+      const std::string& path = working.contains(wish.from) ? wish.to : wish.from;
+      if (online.contains(name) || working.contains(path)) continue;
+      lines->push_back(absl::StrFormat("%s/%d is offline on broker %d: %s has failed", name.first,
+                                       name.second, broker, path));
+    }
+  }
+
   // Adds the moves of `broker` that are under way; returns false if it does not answer.
   bool Look(int32_t broker, int64_t* replicas_left, int64_t* bytes_left) {
     const absl::StatusOr<std::vector<DiskLoad>> disks = Loads(broker);
@@ -142,6 +160,7 @@ class DiskMoves {
       }
     }
     if (*replicas_left > before) return true;
+    AddFailed(broker, *disks, &stayed);
     left_behind_.insert(left_behind_.end(), stayed.begin(), stayed.end());
     brokers_.erase(broker);
     return true;

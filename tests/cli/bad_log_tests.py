@@ -8,6 +8,7 @@ from rescue_tests import write
 
 from brokers import Brokers
 from fixture import check, eventually, flip
+from node import quorate
 
 APART = "metadata.log.dir={directory}/metadata"
 
@@ -50,8 +51,10 @@ def test_an_unclean_election_picks_no_unreadable_log(fixture):
     first.kill()
     flip(segment_of(first), 65)
     os.truncate(segment_of(second), 100)
-    for broker in first, second:
-        broker.start(wait=False)
+    first.start(wait=False)
+    # While broker 4 still leads, broker 5 would quarantine its log and fetch it again.
+    eventually(lambda: "4 with an unreadable log" in cluster.run("why", code=4), "4 leads")
+    second.start(wait=False)
     eventually(lambda: "4, 5 with an unreadable log" in cluster.run("why", code=4), "one is good")
     cluster.run("topic", "alter", "t", "-c", UNCLEAN)
     [finding] = [one for one in findings(cluster, "log-unreadable") if "broker 4" in one["what"]]
@@ -106,6 +109,26 @@ def test_a_disk_that_fails_before_the_first_record_causes_a_failover(fixture):
     write(cluster, "t", range(10))
     check(cluster.numbers("t") == list(range(10)), "records are missing")
     check(findings(cluster, "directory-failed", "doctor"), "doctor does not see the disk")
+
+
+def test_a_move_off_a_disk_that_fails_is_not_reported_as_done(fixture):
+    cluster = Brokers(fixture, APART)
+    good, bad = (os.path.join(fixture.directory, name) for name in ("good", "bad"))
+    cluster.add(4, f"log.dirs={good},{bad}", f"cordoned.log.dirs={good}",
+                "replica.alter.log.dirs.io.max.bytes.per.second=1000",
+                env=cluster.failing_disk(bad))
+    eventually(lambda: "told of its disks" in cluster.run("metadata", "log"), "not cordoned")
+    cluster.run("topic", "create", "t", "--replica-assignment", "4")
+    write(cluster, "t", range(200000))
+    cluster.run("config", "set", "--broker", "4", f"cordoned.log.dirs={bad}")
+    eventually(lambda: cluster.ask("rebalance", "--disks", "--plan")["moves"], "nothing to move")
+    command = cluster.begin("rebalance", "--disks")
+    eventually(lambda: any(name.endswith(".moving") for name in os.listdir(good)), "no move")
+    pathlib.Path(bad + ".broken").touch()
+    quorate("produce", "t", "--timeout-ms", "1000", "--bootstrap-server", cluster.servers,
+            stdin="0\n")
+    out = command.communicate(timeout=60)[0]
+    check(command.returncode == 5 and f"{bad} has failed" in out, out)
 
 
 def test_a_broker_stays_while_the_other_copy_of_a_deleted_topic_has_no_disk(fixture):
