@@ -36,6 +36,8 @@ struct ControllerBugSwitches {
   bool keep_first_rescue = false;
   // R5: a replica stays ineligible when its right disk is back.
   bool distrust_for_good = false;
+  // A log that turns up in another directory while its disk is absent counts as complete.
+  bool trust_moved_logs = false;
   // E9: the stored image's index is written before the image itself, and its hash is not compared.
   bool store_index_before_image = false;
   // O1: a topic may have the name of the metadata log.

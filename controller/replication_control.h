@@ -117,9 +117,9 @@ class ReplicationControl {
   absl::Status CheckDamaged(const MetadataImage& image, NodeId caller,
                             const pb::AlterPartitionRequest_Partition& proposal) const;
   // The change for a `report` that the replica on `broker` is in another log directory.
-  static PartitionChange ChangeForPlace(const MetadataImage& image, const PartitionState& state,
-                                        NodeId broker,
-                                        const pb::AlterPartitionRequest_Partition& report);
+  PartitionChange ChangeForPlace(const MetadataImage& image, const PartitionState& state,
+                                 NodeId broker,
+                                 const pb::AlterPartitionRequest_Partition& report) const;
   // Whether `caller`, whose log cannot grow, may leave the in-sync replicas.
   absl::Status CheckDiskFull(const MetadataImage& image, NodeId caller,
                              const pb::AlterPartitionRequest_Partition& proposal) const;

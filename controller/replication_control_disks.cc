@@ -63,7 +63,7 @@ void ReplicationControl::RemoveBroker(NodeId broker, const Disks& disks, ChangeS
 
 PartitionChange ReplicationControl::ChangeForPlace(
     const MetadataImage& image, const PartitionState& state, NodeId broker,
-    const pb::AlterPartitionRequest_Partition& report) {
+    const pb::AlterPartitionRequest_Partition& report) const {
   const BrokerImage& reporter = *image.FindBroker(broker);
   PartitionChange change{.isr = state.isr, .lost = {}};
   change.place = {broker, Uuid::FromBytes(report.directory())};
@@ -73,7 +73,8 @@ PartitionChange ReplicationControl::ChangeForPlace(
   if (report.begins_anew()) {
     change.lost = {broker};
     change.lost_all = true;
-  } else if (!reporter.HasDirectoryOf(state) && Contains(state.elr, broker)) {
+  } else if (!reporter.HasDirectoryOf(state) && Contains(state.elr, broker) &&
+             !config_.bugs.trust_moved_logs) {
     // An operator has moved the log off a disk that is gone. Nothing shows that it is complete.
     change.is_in_doubt = !HasOtherCompleteReplica(image, state, broker);
     if (!change.is_in_doubt) change.lost = {broker};

@@ -108,7 +108,10 @@ const std::vector<Mutant>& Mutants() {
       {"G26", "absent-disk-corrupts-log", "--faults hands,disk-move --minutes 0.4",
        [](S s) { s->broker_bugs.replicas.absent_disk_corrupts_log = true; }},
       {"G26", "begin-anew-at-once", "--scenario G26c",
-       [](S s) { s->broker_bugs.replicas.begin_anew_at_once = true; }},
+       [](S s) {
+         s->broker_bugs.replicas.begin_anew_at_once = true;
+         s->controller_bugs.trust_moved_logs = true;  // Either rule alone keeps the records.
+       }},
       {"G26", "trust-stale-copy", "--scenario G26b",
        [](S s) { s->broker_bugs.replicas.trust_stale_copy = true; }},
       {"E13", "reuse-epochs-after-rescue", "--scenario E13",
