@@ -1,7 +1,9 @@
 #include "controller/broker_leases.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
+#include <vector>
 
 #include "base/event_loop.h"
 #include "base/fault_point.h"
@@ -122,6 +124,18 @@ bool BrokerLeases::IsAlive(NodeId broker, BrokerEpoch epoch) const {
   const Entry& entry = it->second;
   return entry.lease_running && !entry.broken &&
          (entry.heard || loop_->Now() < entry.believed_until);
+}
+
+void BrokerLeases::RepeatLosses() {
+  std::vector<std::tuple<NodeId, BrokerEpoch, Reason>> losses;
+  for (const auto& [broker, entry] : entries_) {
+    if (entry.broken && entry.grace_timer == TimerId::kNone) {
+      losses.emplace_back(broker, entry.epoch, Reason::kSessionBroken);
+    } else if (!entry.lease_running) {
+      losses.emplace_back(broker, entry.epoch, Reason::kLeaseExpired);
+    }
+  }
+  for (const auto& [broker, epoch, reason] : losses) on_lost_(broker, epoch, reason);
 }
 
 void BrokerLeases::CancelTimers(Entry* entry) {

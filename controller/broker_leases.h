@@ -55,6 +55,9 @@ class BrokerLeases {
   // session has broken since the last message.
   bool IsAlive(NodeId broker, BrokerEpoch epoch) const;
 
+  // Calls `on_lost` again for each registration that is still lost.
+  void RepeatLosses();
+
   // The controller is not active any more: ends every session with this error, forgets everything.
   void Clear(int error, const std::string& message);
 

@@ -170,6 +170,7 @@ void QuorumController::FinishLater() {
     finish_timer_ = TimerId::kNone;
     if (!active() || writes_.term() != term) return;
     FinishHalfDone("operation-cut-short", "the log had no room for all of an earlier operation");
+    leases_.RepeatLosses();  // The log may have had no room for a fencing.
   }));
 }
 

@@ -416,6 +416,17 @@ TEST_F(ReplicationControlTest, AFencingThatTheLogTookInPartIsFinishedLater) {
   EXPECT_EQ(h.LastCause().trigger, "operation-cut-short");
 }
 
+TEST_F(ReplicationControlTest, AFencingThatTheLogRefusesIsRepeated) {
+  h.quorum.FailProposals(absl::ResourceExhaustedError("the disk is full"));
+  h.Kill(1);
+  ASSERT_EQ(P().leader, NodeId(1));
+  h.quorum.FailProposals(absl::OkStatus());
+  h.loop.Advance(Millis(1100));
+  h.quorum.CommitAll();
+  EXPECT_FALSE(h.controller->committed().IsUnfenced(NodeId(1)));
+  EXPECT_EQ(P().leader, NodeId(2));
+}
+
 TEST_F(ReplicationControlTest, AnUnreadableLeaderStepsDownUntilItsBrokerRestarts) {
   h.CreateTopic("single", 1, 1);
   const int broker = h.Partition("single", 0).leader.value();
