@@ -14,6 +14,7 @@
 #include "cli/commands/property.h"
 #include "cli/commands/record_format.h"
 #include "cli/kafka/rdkafka_client.h"
+#include "cli/kafka/until_exit.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/stop_signal.h"
@@ -354,17 +355,18 @@ int Consume(ConsumeOptions options) {
   if (!start.ok()) return ReportUsage("consume", start.status());
   const ClientProperties properties = ConsumerPropertiesFor(options, wanted);
   options.client.access = WithServersOf(properties, options.client.access);
-  auto consumer = Consumer::Create(options.client.access, properties);
-  if (!consumer.ok()) return ReportUsage("consume", consumer.status());
+  auto created = Consumer::Create(options.client.access, properties);
+  if (!created.ok()) return ReportUsage("consume", created.status());
+  Consumer& consumer = KeepUntilExit(*std::move(created));
   std::vector<std::string> topics;
-  if (const auto code = CannotBegin(options, properties, **consumer, &topics)) return *code;
-  const absl::StatusOr<int32_t> partitions = Begin(**consumer, options, topics, *start);
+  if (const auto code = CannotBegin(options, properties, consumer, &topics)) return *code;
+  const absl::StatusOr<int32_t> partitions = Begin(consumer, options, topics, *start);
   if (!partitions.ok()) return ReportError("consume", partitions.status());
   CatchStopSignals();
   std::signal(SIGPIPE, SIG_IGN);  // Who reads the output may go; the group is left all the same.
-  Reading reading(**consumer, options, format, *partitions);
+  Reading reading(consumer, options, format, *partitions);
   const int code = reading.Run();
-  (*consumer)->Close();  // Commits, with a group, and leaves it.
+  consumer.Close();  // Commits, with a group, and leaves it.
   return code;
 }
 

@@ -18,6 +18,7 @@
 #include "cli/commands/input_record.h"
 #include "cli/commands/property.h"
 #include "cli/kafka/rdkafka_client.h"
+#include "cli/kafka/until_exit.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/line_reader.h"
 #include "cli/terminal/output.h"
@@ -96,7 +97,7 @@ class Producing {
   const ProduceOptions& options_;
   const LineFormat format_;
   const std::optional<int64_t> limit_;  // max.message.bytes of the topic, if known
-  std::unique_ptr<Producer> producer_;
+  Producer* producer_ = nullptr;
   int64_t sent_ = 0;
   int64_t delivered_ = 0;
   int64_t failed_ = 0;
@@ -105,9 +106,10 @@ class Producing {
 };
 
 absl::Status Producing::Open(const ClientProperties& properties) {
-  Q_ASSIGN_OR_RETURN(producer_,
+  Q_ASSIGN_OR_RETURN(auto producer,
                      Producer::Create(options_.client.access, properties,
                                       [this](const DeliveryReport& report) { OnReport(report); }));
+  producer_ = &KeepUntilExit(std::move(producer));
   return absl::OkStatus();
 }
 

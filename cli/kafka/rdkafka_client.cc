@@ -280,7 +280,10 @@ absl::StatusOr<std::unique_ptr<Consumer>> Consumer::Create(const ClusterAccess& 
   return consumer;
 }
 
-Consumer::~Consumer() { Close(); }
+Consumer::~Consumer() {
+  Close();
+  if (handle_ != nullptr) rd_kafka_destroy(handle_);
+}
 
 void Consumer::OnRebalance(rd_kafka_s* handle, int error, rd_kafka_topic_partition_list_s* list,
                            void* self) {
@@ -317,11 +320,9 @@ void Consumer::DropMessage() {
 }
 
 void Consumer::Close() {
-  if (handle_ == nullptr) return;
+  if (handle_ == nullptr || std::exchange(closed_, true)) return;
   DropMessage();
   rd_kafka_consumer_close(handle_);
-  rd_kafka_destroy(handle_);
-  handle_ = nullptr;
 }
 
 absl::Status Consumer::WaitForLogin(int timeout_ms) {

@@ -144,7 +144,7 @@ class Consumer {
 
   // Commits what was polled so far, and waits for the answer.
   absl::Status Commit();
-  // Leaves the group and closes; no other call after it.
+  // Leaves the group; no other call after it.
   void Close();
 
   // First and next offset of a partition.
@@ -162,6 +162,7 @@ class Consumer {
   Positions FixBeginnings(rd_kafka_topic_partition_list_s* list);
   void DropMessage();
   rd_kafka_s* handle_ = nullptr;
+  bool closed_ = false;
   rd_kafka_message_s* message_ = nullptr;
   // Topic and partition, and whether it was read to its end.
   std::optional<std::map<std::pair<std::string, int32_t>, bool>> given_;
