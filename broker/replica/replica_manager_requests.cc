@@ -200,6 +200,7 @@ std::optional<ProducerView> ReplicaManager::ViewProducer(const TopicPartition& i
   view.in_transaction = entry->epoch == epoch && entry->transaction_first_offset != kNoOffset;
   view.last_marker = entry->last_marker.offset;
   if (entry->epoch < epoch && entry->transaction_first_offset != kNoOffset) {
+    view.has_older_transaction = true;
     const std::optional<LeaderEpoch> begun =
         Find(id)->log()->EpochAt(entry->transaction_first_offset);
     view.has_transaction_in_doubt =

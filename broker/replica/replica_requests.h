@@ -204,11 +204,11 @@ using TrimDone = absl::AnyInvocable<void(TrimOutcome)>;
 // The state of a producer's transaction in a leader's log.
 struct ProducerView {
   LeaderEpoch leader_epoch = kNoLeaderEpoch;
-  Offset end{0};                   // of the log
-  bool in_transaction = false;     // a transaction of the given epoch is open
-  Offset last_marker = kNoOffset;  // of the producer, since the log was opened
-  // A transaction of an older producer epoch is open since before an unclean election or a rescue,
-  // which may have lost its marker.
+  Offset end{0};                       // of the log
+  bool in_transaction = false;         // a transaction of the given epoch is open
+  Offset last_marker = kNoOffset;      // of the producer, since the log was opened
+  bool has_older_transaction = false;  // one of an older producer epoch is open
+  // That one is open since before an unclean election or a rescue, which may have lost its marker.
   bool has_transaction_in_doubt = false;
 };
 

@@ -5,6 +5,7 @@
 #include "base/event_loop.h"
 #include "base/fault_point.h"
 #include "metadata/owed_markers.h"
+#include "metadata/partition_recovery.h"
 #include "proto/kafka/messages/add_partitions_to_txn.h"
 #include "proto/kafka/status_to_error.h"
 #include "proto/kafka/topic_entry.h"
@@ -54,6 +55,23 @@ std::optional<ProducerView> TransactionGate::View(const TransactionWriter& write
   return env_.replicas->ViewProducer(partition, writer.producer_id, writer.producer_epoch);
 }
 
+const PartitionState* TransactionGate::CoordinatorPartition(const MetadataImage& image,
+                                                            const TransactionWriter& writer) const {
+  const TopicImage* const topic = image.FindTopicByName(kTransactionTopic);
+  return topic == nullptr ? nullptr
+                          : topic->FindPartition(env_.coordinator->PartitionFor(writer.id));
+}
+
+bool TransactionGate::MayLackMarker(const TransactionWriter& writer,
+                                    const ProducerView& view) const {
+  if (!view.has_older_transaction) return false;
+  // A coordinator that lost records may not know that the transaction was in this partition.
+  const ImagePtr image = env_.images->image();
+  const PartitionState* const state = CoordinatorPartition(*image, writer);
+  return view.has_transaction_in_doubt ||
+         (state != nullptr && FirstCompleteEpoch(*state) > LeaderEpoch(0));
+}
+
 void TransactionGate::Admit(const TransactionWriter& writer, const TopicPartition& partition,
                             Micros patience, Done done) {
   const auto view = View(writer, partition);
@@ -100,9 +118,7 @@ void TransactionGate::Ask(const TransactionWriter& writer) {
     OnAnswer(writer, partition, KafkaError::kNotLeaderOrFollower);
   }
   if (names.empty()) return;
-  const TopicImage* const topic = image->FindTopicByName(kTransactionTopic);
-  const PartitionState* const state =
-      topic == nullptr ? nullptr : topic->FindPartition(env_.coordinator->PartitionFor(writer.id));
+  const PartitionState* const state = CoordinatorPartition(*image, writer);
   if (state == nullptr || state->leader == kNoNode || BUGGIFY("txn.no_coordinator", 0.05)) {
     for (const auto& [partition, name] : names) {
       OnAnswer(writer, partition, KafkaError::kCoordinatorNotAvailable);
@@ -166,7 +182,7 @@ void TransactionGate::OnAnswer(const TransactionWriter& writer, const TopicParti
   const auto view =
       env_.replicas->ViewProducer(partition, writer.producer_id, writer.producer_epoch);
   // The coordinator has ended the transaction before. It must not end again with this one.
-  if (error == KafkaError::kNone && view && view->has_transaction_in_doubt && env_.on_lost_marker) {
+  if (error == KafkaError::kNone && view && MayLackMarker(writer, *view) && env_.on_lost_marker) {
     env_.on_lost_marker(partition, writer.producer_id);
     error = KafkaError::kConcurrentTransactions;
   }

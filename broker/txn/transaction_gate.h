@@ -103,6 +103,11 @@ class TransactionGate {
   // nullopt if the partition is not led here, or is owed the end of the writer's last transaction.
   std::optional<ProducerView> View(const TransactionWriter& writer,
                                    const TopicPartition& partition) const;
+  // Of __transaction_state; null if there is none yet.
+  const PartitionState* CoordinatorPartition(const MetadataImage& image,
+                                             const TransactionWriter& writer) const;
+  // True if an earlier transaction of the writer is open, and may never get its marker.
+  bool MayLackMarker(const TransactionWriter& writer, const ProducerView& view) const;
   void ScheduleAsk(const TransactionWriter& writer, Micros delay);
   // Sends the questions that are not sent yet.
   void Ask(const TransactionWriter& writer);

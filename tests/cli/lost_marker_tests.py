@@ -19,9 +19,9 @@ SETTINGS = ("transaction.state.log.num.partitions=1", "metadata.log.dir={directo
 class Transactor:
     """A new producer with the transactional id `a`, which writes one record to t/0."""
 
-    def __init__(self, cluster):
+    def __init__(self, cluster, via=1):
         self.cluster, self.response = cluster, b""
-        self.call(1, FIND_COORDINATOR, b"\1", 8, version=1)
+        self.call(via, FIND_COORDINATOR, b"\1", 8, version=1)
         self.coordinator = leader(cluster, STATE)
         self.call(self.coordinator, INIT_PRODUCER_ID, struct.pack(">i", 600_000), 8)
         self.name = self.response[10:20]
@@ -116,3 +116,27 @@ def test_a_transaction_that_its_coordinator_knows_is_not_aborted_as_hanging(fixt
                 "--start-offset", "0", code=1)
     producer.end(commit=True)
     eventually(lambda: cluster.numbers("t") == [4711], "the committed record is missing")
+
+
+def test_a_transaction_that_its_coordinator_forgot_is_not_committed_with_the_next_one(fixture):
+    cluster = Brokers(fixture, *SETTINGS, "transaction.state.log.replication.factor=2",
+                      "transaction.state.log.min.isr=1")
+    producer = Transactor(cluster)
+    cluster.add(4)
+    cluster.run("topic", "create", "t", "--replica-assignment", "4", "-c", "min.insync.replicas=1")
+    first = cluster.nodes[producer.coordinator]
+    [second] = [cluster.nodes[number] for number in cluster.partitions(STATE)[0]["replicas"]
+                if number != first.node_id]
+    second.stop()
+    producer.begin()
+    producer.write(b"4711")
+    first.kill()
+    second.start(wait=False)
+    eventually(lambda: second.node_id in cluster.up(), "the follower does not return")
+    cluster.run("topic", "alter", STATE, "-c", UNCLEAN)
+    eventually(lambda: leader(cluster, STATE) == second.node_id, "nobody is elected")
+    producer = Transactor(cluster, via=4)
+    producer.begin()
+    producer.write(b"2")
+    producer.end(commit=True)
+    eventually(lambda: cluster.numbers("t") == [2], "the forgotten record is read")
