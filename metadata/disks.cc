@@ -1,8 +1,11 @@
 #include "metadata/disks.h"
 
 #include <algorithm>
+#include <set>
 #include <string>
+#include <utility>
 
+#include "metadata/deleted_topics.h"
 #include "metadata/drains.h"
 #include "metadata/kinds.h"
 
@@ -34,6 +37,26 @@ bool IsCordoned(const MetadataImage& image, NodeId id) {
 
 bool TakesReplicas(const MetadataImage& image, NodeId broker) {
   return !IsDrained(image, broker) && !IsCordoned(image, broker);
+}
+
+std::vector<KeptOnDisk> DeletedTopicsOnCordonedDisks(const MetadataImage& image) {
+  std::vector<KeptOnDisk> found;
+  for (const pb::DeletedTopicRecord& topic : DeletedTopics(image)) {
+    std::set<std::pair<NodeId, Uuid>> places;
+    for (const auto& partition : topic.partitions()) {
+      for (int i = 0; i < std::min(partition.replicas_size(), partition.directories_size()); ++i) {
+        if (partition.directories(i).size() == 16)
+          places.emplace(NodeId(partition.replicas(i)), Uuid::FromBytes(partition.directories(i)));
+      }
+    }
+    for (const auto& [broker, directory] : places) {
+      const pb::DisksRecord disks = DisksOf(image, broker);
+      const pb::DisksRecord::Disk* const disk = FindDisk(disks, directory);
+      if (disk != nullptr && disk->cordoned())
+        found.push_back({topic.name(), topic.kept_until_ms(), broker, disk->path()});
+    }
+  }
+  return found;
 }
 
 }  // namespace quorate

@@ -7,6 +7,10 @@
 // Pure.
 #pragma once
 
+#include <string>
+#include <vector>
+
+#include "base/clock.h"
 #include "base/ids.h"
 #include "base/uuid.h"
 #include "metadata/metadata_image.h"
@@ -23,5 +27,14 @@ const pb::DisksRecord::Disk* FindDisk(const pb::DisksRecord& disks, const Uuid& 
 bool IsCordoned(const MetadataImage& image, NodeId broker);
 // False if the broker is cordoned or drained.
 bool TakesReplicas(const MetadataImage& image, NodeId broker);
+
+// A log directory with logs of a deleted topic that can be restored.
+struct KeptOnDisk {
+  std::string topic;
+  WallMillis kept_until = 0;
+  NodeId broker = kNoNode;
+  std::string path;
+};
+std::vector<KeptOnDisk> DeletedTopicsOnCordonedDisks(const MetadataImage& image);
 
 }  // namespace quorate

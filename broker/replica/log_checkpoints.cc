@@ -45,7 +45,22 @@ void LogManager::ArmTimer() {
   timer_ = env_.loop->RunAfter(interval, [this] {
     timer_ = TimerId::kNone;
     WriteCheckpoints();
+    WatchSpace();
   });
+}
+
+void LogManager::WatchSpace() {
+  if (kept_.empty() || !env_.nearly_full) return;
+  ArmTimer();
+  for (const auto& directory : directories_) {
+    if (directory->failed || directory->writing) continue;  // A write looks at the space, too.
+    env_.pool->RunThen(
+        env_.loop,
+        [nearly_full = env_.nearly_full, path = directory->path] { return nearly_full(path); },
+        guard_.Wrap([this](bool is_nearly_full) {
+          if (is_nearly_full) AskForSpace();
+        }));
+  }
 }
 
 void LogManager::WriteCheckpoints() {

@@ -191,6 +191,7 @@ void LogManager::StartRemove(const LogName& name, Leaving leaving, LeaveDone the
     if (result.status.ok() && result.kept) {
       const TopicPartition id{*result.kept, name.partition};
       kept_.emplace_hint(kept_.lower_bound(id), id, directory);  // before older copies
+      ArmTimer();                                                // for WatchSpace
     }
     OnLeft(name.DirectoryName(), directory, fate, moved_to, result);
     ForgetPositions(name, directory);
@@ -248,6 +249,7 @@ void LogManager::SetDeletedTopics(std::set<Uuid> topics, MustQuarantine must_qua
   must_quarantine_ = std::move(must_quarantine);
   deleted_ = std::make_shared<const std::set<Uuid>>(std::move(topics));
   RemoveUnneeded();
+  WatchSpace();
 }
 
 std::vector<TopicPartition> LogManager::Kept() const {

@@ -394,6 +394,8 @@ class LogManager {
   void WriteDirectory(Directory* directory, absl::AnyInvocable<void(absl::Status)> done);
   void StartWrite(Directory* directory);
   void ArmTimer();
+  // While logs of deleted topics are kept: asks for their space if a disk is nearly full.
+  void WatchSpace();
   void CloseAllNow(std::vector<ToClose> logs, bool clean, BrokerEpoch epoch, Task done);
   // Runs when_idle_ if idle.
   void CheckIdle();

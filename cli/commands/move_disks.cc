@@ -15,12 +15,15 @@
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/commands/disk_loads.h"
+#include "cli/commands/metadata_source.h"
 #include "cli/commands/move_progress_line.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/stop_signal.h"
 #include "cli/terminal/table.h"
 #include "cluster/group_view.h"
 #include "history/disk_findings.h"
+#include "history/moment.h"
+#include "metadata/disks.h"
 #include "proto/kafka/messages/alter_replica_log_dirs.h"
 #include "proto/kafka/status_to_error.h"
 
@@ -95,7 +98,25 @@ class DiskMoves {
       replicas_ += static_cast<int64_t>(wishes.size());
       for (const auto& [name, wish] : wishes) bytes_ += wish.replica.bytes;
     }
+    if (!options_.cancel &&
+        std::ranges::any_of(disks_, [](const Disk& one) { return one.now.cordoned; }))
+      AddDeletedTopics();
     return absl::OkStatus();
+  }
+
+  // Their logs do not move, and go away with a cordoned disk.
+  void AddDeletedTopics() {
+    const absl::StatusOr<MetadataImage> image = ReadPresentImage(options_.client);
+    if (!image.ok()) {
+      return left_behind_.push_back("deleted topics on cordoned disks were not looked for: " +
+                                    std::string(image.status().message()));
+    }
+    for (const KeptOnDisk& kept : DeletedTopicsOnCordonedDisks(*image)) {
+      left_behind_.push_back(absl::StrFormat(
+          "deleted topic %s stays in %s on broker %d, and can be restored until %s. Keep the disk "
+          "until then, or restore the topic and repeat this command",
+          kept.topic, kept.path, kept.broker.value(), TimeText(kept.kept_until)));
+    }
   }
 
   absl::Status Ask() {

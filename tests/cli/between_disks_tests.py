@@ -102,3 +102,44 @@ def test_a_cordoned_broker_gets_no_replicas(fixture):
     cluster.run("rebalance")
     check(4 not in cluster.shares("t"), "it has replicas")
     check("cordoned" in cluster.run("topic", "create", "u", "-r", "4", code=1), "no reason")
+
+
+def with_a_deleted_topic(fixture):
+    """Broker 4 has two disks, and keeps 1 MB of a deleted topic on the first."""
+    cluster = Brokers(fixture)
+    a, b = (os.path.join(fixture.directory, name) for name in ("a", "b"))
+    env = cluster.small_disks({a: 400_000_000, b: 400_000_000})
+    cluster.add(4, f"log.dirs={a},{b}", f"cordoned.log.dirs={b}", env=env)
+    noted(cluster, "told of its disks")
+    cluster.run("topic", "create", "gone", "--replica-assignment", "4",
+                "-c", "min.insync.replicas=1")
+    code, _, err = quorate("produce", "gone", "--bootstrap-server", cluster.servers,
+                           stdin="".join(f"{number:0999}\n" for number in range(1000)))
+    check(code == 0, err)
+    cluster.run("topic", "delete", "gone", "--yes")
+    eventually(lambda: kept_in(a), "nothing is kept")
+    return cluster, a
+
+
+def kept_in(directory):
+    return [name for name in os.listdir(directory) if name.endswith(".kept")]
+
+
+def test_a_disk_with_a_deleted_topic_is_not_called_empty(fixture):
+    cluster, a = with_a_deleted_topic(fixture)
+    configure(cluster, f"cordoned.log.dirs={a}")
+    noted(cluster, f"{a} is cordoned")
+    check(f"deleted topic gone stays in {a}" in cluster.run("rebalance", "--disks", code=5),
+          "the topic is not named")
+    cluster.run("topic", "restore", "gone")
+    eventually(lambda: logs_in(a, "gone") and not kept_in(a), "it is not restored")
+    cluster.run("rebalance", "--disks")
+    eventually(lambda: not logs_in(a, "gone"), "the disk is not emptied")
+
+
+def test_an_idle_broker_frees_the_space_of_a_deleted_topic(fixture):
+    cluster, a = with_a_deleted_topic(fixture)
+    cluster.nodes[4].stop()
+    cluster.nodes[4].start(env=cluster.small_disks({}))
+    cluster.small_disks({a: 1_050_000})
+    eventually(lambda: not kept_in(a), "the deleted topic stays on a full disk", 30)
