@@ -30,6 +30,8 @@ struct ControllerBugSwitches {
   bool reuse_epochs_after_rescue = false;
   // R1: an unclean election takes the first replica that is up, without comparing logs.
   bool elect_without_logs = false;
+  // R2: retention and compaction go on after a rescue, with the settings of its copy.
+  bool clean_up_after_rescue = false;
   // R3: a block of producer ids follows the one before, also after a restore.
   bool reuse_producer_ids = false;
   // R4: a second rescue keeps the result of the first, although it is given a newer copy.

@@ -192,6 +192,7 @@ absl::StatusOr<BrokerEpoch> ClusterControl::Register(const pb::RegisterBrokerReq
   Q_RETURN_IF_ERROR(CheckRegistration(request));
   Q_RETURN_IF_ERROR(CheckFollows(request.metadata_level(), changes->image()));
   const NodeId id(request.caller().broker_id());
+  Q_RETURN_IF_ERROR(CheckSavesDiverged(id, request.metadata_level(), changes->image()));
   const bool by_directory = KnowsDirectories(changes->image()) && TellsOfDirectories(request);
   ReplicationControl::Disks disks{.unknown = ReplicationControl::Leaving::kUnclean, .known = {}};
   // Only behind the registration, from which on the wrong disk counts as an old copy.

@@ -10,6 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "base/status_macros.h"
+#include "controller/level_gate.h"
 #include "controller/report_error.h"
 #include "metadata/config_table.h"
 #include "metadata/config_text.h"
@@ -193,6 +194,7 @@ absl::Status ConfigControl::AlterOne(const Request::Resource& resource, Naming n
       continue;
     }
     Q_ASSIGN_OR_RETURN(const Setting setting, Setting::Find(*config_.settings, id, entry.name()));
+    Q_RETURN_IF_ERROR(CheckConfigIsKnown(entry.name(), changes->image()));
     const auto set = now.find(entry.name());
     const std::string current = set != now.end()
                                     ? setting.Clean(set->second)

@@ -340,7 +340,9 @@ TEST_F(DirectoriesTest, TheRightDiskLeadsAgainAfterWrongOnes) {
     Start(1, process, {{1, noted_by}});
     EXPECT_EQ(h.Partition("a", 0).leader, kNoNode) << process;
   }
-  h.CreateTopic("on-the-wrong-disk", 1, 1);
+  Start(2, 20, {{3, 0}});
+  h.CreateTopic("on-the-wrong-disk", 1, 2);
+  h.Kill(2);
   h.Kill(1);
   Start(1, 5, {{1, 1, false}});
   EXPECT_EQ(h.Partition("a", 0).leader, NodeId(1));
@@ -376,6 +378,36 @@ TEST_F(DirectoriesTest, TheRightDiskIsOutdatedOnceAnotherReplicaHasLed) {
   h.Kill(2);
   Start(1, 5, {{1, 1}});
   EXPECT_EQ(h.Partition("a", 0).leader, kNoNode);
+}
+
+TEST_F(DirectoriesTest, NoNewPartitionDependsOnAnOutdatedDisk) {
+  Start(1, 1, {{1, 0}});
+  h.CreateTopic("a", 1, 1);
+  h.Kill(1);
+  Start(1, 2, {{1, 0}});
+  EXPECT_NE(h.CreateTopic("b", 1, 1).error_message().find("copy of its disk"), std::string::npos);
+  Start(2, 20, {{3, 0}});
+  h.CreateTopic("b", 4, 1);
+  for (int p = 0; p < 4; ++p) EXPECT_EQ(h.Partition("b", p).replicas, testing::Replicas({2}));
+
+  pb::MovePartitionsRequest move;
+  *move.mutable_caller() = h.Caller(2);
+  move.add_topics()->set_name("b");
+  move.mutable_topics(0)->add_partitions()->mutable_target()->add_values(1);
+  const auto move_error = [&, this] {
+    return h.Do<pb::MovePartitionsResponse>("MovePartitions", move).topics(0).partitions(0).error();
+  };
+  EXPECT_NE(move_error(), 0);
+  h.Kill(1);
+  Start(1, 3, {{1, 1}});
+  EXPECT_EQ(move_error(), 0);
+}
+
+TEST_F(DirectoriesTest, NewReplicasAvoidTheOutdatedOneOfTwoDisks) {
+  SpreadTopic();
+  h.Kill(1);
+  Start(1, 2, {{1, 0}, {2, 1}});
+  EXPECT_EQ(CountOnFirstDisk("b", 4), 0);
 }
 
 }  // namespace

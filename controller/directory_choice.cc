@@ -11,6 +11,8 @@
 #include "metadata/disks.h"
 #include "metadata/features.h"
 #include "metadata/kinds.h"
+#include "metadata/partition_recovery.h"
+#include "proto/kafka/status_to_error.h"
 
 namespace quorate {
 namespace {
@@ -51,19 +53,55 @@ std::vector<Uuid> DirectoryChoice::For(const MetadataImage& image, const Replica
   if (!KnowsDirectories(image)) return directories;
   for (const NodeId id : replicas) {
     const BrokerImage* const broker = image.FindBroker(id);
-    directories.push_back(broker == nullptr ? Uuid() : Choose(*broker, DisksOf(image, id)));
+    directories.push_back(broker == nullptr ? Uuid()
+                                            : Choose(*broker, DisksOf(image, id), Outdated(image)));
   }
   return directories;
 }
 
-Uuid DirectoryChoice::Choose(const BrokerImage& broker, const pb::DisksRecord& disks) {
+const std::set<Uuid>& DirectoryChoice::Outdated(const MetadataImage& image) {
+  if (outdated_) return *outdated_;
+  outdated_.emplace();
+  for (const TopicPartition& tp : lookup_.leaderless()) {
+    const PartitionState* const state = image.FindPartition(tp);
+    if (state == nullptr) continue;
+    for (const NodeId id : state->replicas) {
+      if (HasWrongDisk(id, state->recovery)) outdated_->insert(state->DirectoryOf(id));
+    }
+  }
+  return *outdated_;
+}
+
+bool DirectoryChoice::HasOnlyOutdated(const MetadataImage& image, NodeId id) {
+  const BrokerImage* const broker = image.FindBroker(id);
+  const std::set<Uuid>& outdated = Outdated(image);
+  if (broker == nullptr || broker->log_directories.empty() || outdated.empty()) return false;
+  return std::ranges::all_of(broker->log_directories, [&](const Uuid& directory) {
+    return outdated.contains(directory) || broker->HasFailed(directory);
+  });
+}
+
+absl::Status DirectoryChoice::CheckNotAllOutdated(const MetadataImage& image,
+                                                  const ReplicaList& replicas) {
+  if (!std::ranges::all_of(replicas, [&, this](NodeId id) { return HasOnlyOutdated(image, id); }))
+    return absl::OkStatus();
+  return kafka::KafkaStatus(
+      kafka::KafkaError::kInvalidReplicaAssignment,
+      absl::StrFormat(
+          "broker %s runs on an old or incomplete copy of its disk, so the records would "
+          "be gone once the right disk is back: `quorate why` names the next step",
+          absl::StrJoin(replicas, ", ", absl::StreamFormatter())));
+}
+
+Uuid DirectoryChoice::Choose(const BrokerImage& broker, const pb::DisksRecord& disks,
+                             const std::set<Uuid>& outdated) {
   const std::vector<Uuid>& all = broker.log_directories;
   const bool knows_space = std::all_of(all.begin(), all.end(), [&](const Uuid& directory) {
     const Disk* const disk = FindDisk(disks, directory);
     return broker.HasFailed(directory) || (disk != nullptr && disk->usable_bytes() >= 0);
   });
   const Uuid* best = nullptr;
-  std::tuple<bool, bool, int64_t> lowest;
+  std::tuple<bool, bool, bool, int64_t> lowest;
   for (const Uuid& directory : all) {
     if (broker.HasFailed(directory)) continue;
     const Disk* const found = FindDisk(disks, directory);
@@ -72,7 +110,8 @@ Uuid DirectoryChoice::Choose(const BrokerImage& broker, const pb::DisksRecord& d
     const int64_t replicas =
         lookup_.ReplicasIn(directory) + (chosen == chosen_.end() ? 0 : chosen->second);
     const int64_t room = knows_space ? disk.usable_bytes() / kBytesOfReplica : 0;
-    const std::tuple rank(disk.cordoned(), disk.nearly_full(), replicas - room);
+    const std::tuple rank(outdated.contains(directory), disk.cordoned(), disk.nearly_full(),
+                          replicas - room);
     if (best != nullptr && rank >= lowest) continue;
     best = &directory;
     lowest = rank;

@@ -2,17 +2,20 @@
 //
 // Chooses the log directory of its broker in which a new replica begins: of those that work, the
 // one with the most free space. Each replica counts as 1 GiB less of it, also those that the
-// present request has placed, as replicas grow. A directory that is cordoned or nearly full is
-// chosen only if all are.
+// present request has placed, as replicas grow. A directory that is outdated, cordoned or
+// nearly full is chosen only if all are.
 //
 // Thread-compatible: owned by the controller loop.
 #pragma once
 
 #include <cstdint>
 #include <map>
+#include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
+#include "absl/status/status.h"
 #include "base/uuid.h"
 #include "controller/partition_lookup.h"
 #include "metadata/metadata_image.h"
@@ -34,11 +37,20 @@ class DirectoryChoice {
   // Empty while some node cannot read this field.
   std::vector<Uuid> For(const MetadataImage& image, const ReplicaList& replicas);
 
+  // True if all directories of the broker are old or incomplete copies, while partitions wait for
+  // the right disks. What it stores now is gone once these are back.
+  bool HasOnlyOutdated(const MetadataImage& image, NodeId id);
+  // ERRORS: INVALID_REPLICA_ASSIGNMENT if that holds for all of `replicas`.
+  absl::Status CheckNotAllOutdated(const MetadataImage& image, const ReplicaList& replicas);
+
  private:
-  Uuid Choose(const BrokerImage& broker, const pb::DisksRecord& disks);
+  const std::set<Uuid>& Outdated(const MetadataImage& image);
+  Uuid Choose(const BrokerImage& broker, const pb::DisksRecord& disks,
+              const std::set<Uuid>& outdated);
 
   const PartitionLookup& lookup_;
   std::map<Uuid, int64_t> chosen_;  // how often this object has chosen it
+  std::optional<std::set<Uuid>> outdated_;
 };
 
 // True if the metadata names the directories of replicas, which every node must be able to read.

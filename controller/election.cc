@@ -194,6 +194,9 @@ PartitionState Next(const PartitionState& old, const PartitionChange& change,
     next.recovery.unclean_epoch = next.leader_epoch;
   }
   if (change.is_in_doubt) next.recovery.unclean_epoch = old.leader_epoch + 1;
+  if (rules.note_diverged && next.recovery.unclean_epoch != old.recovery.unclean_epoch) {
+    next.recovery.diverged = next.replicas;
+  }
   DropObsoleteExclusions(&next);
   if (!(next == old)) ++next.partition_epoch;
   return next;

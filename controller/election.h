@@ -37,8 +37,9 @@ class MetadataRecord;
 // The topic's configs that matter here.
 struct ElectionRules {
   int32_t min_insync_replicas = 1;
-  bool unclean = false;       // unclean.leader.election.enable
-  bool compare_logs = false;  // an unclean election asks the replicas (rescue_control.h)
+  bool unclean = false;        // unclean.leader.election.enable
+  bool compare_logs = false;   // an unclean election asks the replicas (rescue_control.h)
+  bool note_diverged = false;  // fills PartitionRecovery::diverged
   // Simulated mistakes (ControllerBugSwitches).
   bool forget_eligible_replicas = false;
   bool end_moves_early = false;

@@ -3,6 +3,7 @@
 #include <map>
 
 #include "absl/strings/str_format.h"
+#include "metadata/cleanup_pause.h"
 #include "metadata/features.h"
 #include "metadata/kinds.h"
 #include "proto/kafka/status_to_error.h"
@@ -37,6 +38,32 @@ std::map<NodeId, int32_t> LevelsOfNodes(const MetadataImage& image, const Quorum
 
 bool KnowsMoves(const MetadataImage& image) {
   return FeatureLevel(image, kMetadataLevelFeature, 0) >= kMovesLevel;
+}
+
+bool KnowsQuarantine(const MetadataImage& image) {
+  return FeatureLevel(image, kMetadataLevelFeature, 0) >= kQuarantineLevel;
+}
+
+absl::Status CheckConfigIsKnown(std::string_view name, const MetadataImage& image) {
+  if (!IsCleanupPauseKey(name) || KnowsQuarantine(image)) return absl::OkStatus();
+  return Unsupported(absl::StrFormat(
+      "the previous version ignores %s: upgrade every node, then run `quorate upgrade finish`",
+      name));
+}
+
+absl::Status CheckSavesDiverged(NodeId broker, int32_t level, const MetadataImage& image) {
+  if (level >= kQuarantineLevel) return absl::OkStatus();
+  for (const auto& [id, topic] : image.topics()) {
+    for (const auto& [index, state] : topic.partitions) {
+      if (!Contains(state.recovery.diverged, broker)) continue;
+      return Unsupported(absl::StrFormat(
+          "%s/%d had an unclean election, and this version would delete the records that the new "
+          "leader lacks. Run the newer version, which quarantines them, until the broker is in "
+          "sync",
+          topic.name, index.value()));
+    }
+  }
+  return absl::OkStatus();
 }
 
 absl::Status CheckAllFollow(int32_t level, const MetadataImage& image, const QuorumStatus& quorum) {

@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <map>
+#include <string_view>
 
 #include "absl/status/status.h"
 #include "metadata/metadata_image.h"
@@ -22,6 +23,16 @@ std::map<NodeId, int32_t> LevelsOfNodes(const MetadataImage& image, const Quorum
 
 // True if the metadata can tell of moves, drains and failed log directories.
 bool KnowsMoves(const MetadataImage& image);
+
+// True if no broker that lacks quarantine can register any more.
+bool KnowsQuarantine(const MetadataImage& image);
+
+// OK if every node knows the config `name`. ERRORS: UNSUPPORTED_VERSION.
+absl::Status CheckConfigIsKnown(std::string_view name, const MetadataImage& image);
+
+// OK unless `broker`, at `level`, would truncate records that an unclean election has left behind
+// without saving them. ERRORS: UNSUPPORTED_VERSION.
+absl::Status CheckSavesDiverged(NodeId broker, int32_t level, const MetadataImage& image);
 
 // OK if every voter and every registered broker can follow records of `level`, according to
 // `quorum`, the status of the quorum's leader.

@@ -95,5 +95,15 @@ TEST_F(LevelGateTest, ABrokerBelowTheLogsLevelIsNotRegistered) {
   EXPECT_TRUE(cluster.Register(request, false, &changes).ok());
 }
 
+TEST_F(LevelGateTest, CleanupCannotBePausedWhileABrokerMayIgnoreThat) {
+  const auto create = [this] {
+    return h.CreateTopic("paused", 1, 1, {{"quorate.cleanup.paused", "true"}}).error();
+  };
+  EXPECT_EQ(create(), static_cast<int>(KafkaError::kUnsupportedVersion));
+  h.SetLevels({1, 2}, MetadataLevel());
+  h.AskForLevel(1, MetadataLevel());
+  EXPECT_EQ(create(), 0);
+}
+
 }  // namespace
 }  // namespace quorate

@@ -166,6 +166,7 @@ absl::Status MoveControl::Begin(const TopicPartition& tp, PartitionChange::Targe
         best.front().value()));
   }
   const ReplicaList coming = Without(target.replicas, old.replicas);
+  if (!coming.empty()) Q_RETURN_IF_ERROR(choice->CheckNotAllOutdated(image, target.replicas));
   const std::vector<Uuid> directories = choice->For(image, coming);
   for (size_t i = 0; i < directories.size(); ++i) target.directories[coming[i]] = directories[i];
   replication_.Update(tp, old, {.isr = old.isr, .lost = {}, .target = std::move(target)}, changes);

@@ -115,6 +115,7 @@ ElectionRules ReplicationControl::RulesFor(const MetadataImage& image,
   rules.forget_eligible_replicas = config_.bugs.forget_eligible_replicas;
   // Brokers of earlier versions report no logs.
   rules.compare_logs = KnowsMoves(image) && !config_.bugs.elect_without_logs;
+  rules.note_diverged = !KnowsQuarantine(image);
   rules.end_moves_early = config_.bugs.end_moves_early;
   rules.unclean = !unclean.empty() && (unclean[0] == 't' || unclean[0] == 'T');
   return rules;

@@ -1,5 +1,6 @@
 #include "controller/rescue_control.h"
 
+#include "controller/level_gate.h"
 #include "controller/testing/controller_harness.h"
 #include "gtest/gtest.h"
 #include "metadata/metadata_image.h"
@@ -132,6 +133,24 @@ TEST_F(RescueControlTest, AMissingReplicaIsWaitedForUntilAPersonGivesItUp) {
   Tell(1, 5, 100);
   EXPECT_EQ(State().leader, NodeId(2));
   EXPECT_TRUE(State().leader_recovering);
+}
+
+TEST_F(RescueControlTest, AnOldBrokerCannotRegisterUntilItsDivergedReplicaIsInSync) {
+  const auto admits = [this](int broker, int32_t level) {
+    return CheckSavesDiverged(NodeId(broker), level, changes.image()).ok();
+  };
+  Add({testing::FenceRecord(3, 3, true)});
+  AllowUnclean();
+  Tell(1, 5, 100);
+  Tell(2, 5, 101);
+  EXPECT_EQ(State().recovery.diverged, Replicas({1, 3}));
+  EXPECT_TRUE(admits(2, kDisksLevel));
+  EXPECT_TRUE(admits(3, kQuarantineLevel));
+  EXPECT_FALSE(admits(3, kDisksLevel));
+  replication.Update(id, State(), {.isr = Replicas({1, 2}), .lost = {}, .recovered = true},
+                     &changes);
+  EXPECT_TRUE(admits(1, kDisksLevel));
+  EXPECT_FALSE(admits(3, kDisksLevel));
 }
 
 }  // namespace

@@ -10,6 +10,7 @@
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "controller/deleted_topics_control.h"
+#include "controller/level_gate.h"
 #include "controller/placement.h"
 #include "controller/report_error.h"
 #include "metadata/deleted_topics.h"
@@ -208,6 +209,7 @@ absl::Status TopicControl::CreateOne(const pb::CreateTopicsRequest_Topic& topic,
   }
   ConfigMap configs;
   Q_RETURN_IF_ERROR(CheckConfigs(topic, &configs));
+  for (const auto& [name, value] : configs) Q_RETURN_IF_ERROR(CheckConfigIsKnown(name, image));
   std::vector<ReplicaList> partitions;
   if (topic.assignments_size() > 0) {
     Q_ASSIGN_OR_RETURN(partitions, Assigned(image, topic));
@@ -218,6 +220,8 @@ absl::Status TopicControl::CreateOne(const pb::CreateTopicsRequest_Topic& topic,
                                                             : topic.replication_factor();
     Q_ASSIGN_OR_RETURN(partitions, Placed(image, count, factor));
   }
+  for (const ReplicaList& replicas : partitions)
+    Q_RETURN_IF_ERROR(directories_->CheckNotAllOutdated(image, replicas));
   if (topic.name() == kTransactionTopic) {
     Q_RETURN_IF_ERROR(changes->RequireLevel(kTransactionsLevel, quorum_.Status()));
   }
@@ -285,6 +289,14 @@ absl::StatusOr<std::vector<ReplicaList>> TopicControl::Placed(const MetadataImag
   std::vector<PlacementBroker> brokers;
   for (const auto& [id, broker] : image.brokers()) {
     if (TakesReplicas(image, id)) brokers.push_back({id, broker.rack, broker.IsActive()});
+  }
+  // Like those that are down, brokers on outdated disks get replicas only if too few others are
+  // left.
+  const auto is_sound = [&, this](const PlacementBroker& broker) {
+    return broker.is_up && !directories_->HasOnlyOutdated(image, broker.id);
+  };
+  if (std::ranges::any_of(brokers, is_sound)) {
+    for (PlacementBroker& broker : brokers) broker.is_up = is_sound(broker);
   }
   const size_t closed = image.brokers().size() - brokers.size();
   auto placed = PlaceReplicas(std::move(brokers), partitions, replication_factor, random_.Next());
@@ -434,6 +446,8 @@ absl::Status TopicControl::AddTo(const pb::CreatePartitionsRequest_Topic& topic,
     }
     partitions.push_back(std::move(replicas));
   }
+  for (const ReplicaList& replicas : partitions)
+    Q_RETURN_IF_ERROR(directories_->CheckNotAllOutdated(image, replicas));
   AddPartitionRecords(found->id, now, partitions, changes);
   return absl::OkStatus();
 }

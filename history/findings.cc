@@ -10,6 +10,8 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "history/moment.h"
+#include "metadata/cleanup_pause.h"
 #include "metadata/partition_health.h"
 #include "metadata/partition_recovery.h"
 
@@ -215,6 +217,21 @@ WhyFinding FindingOf(const std::vector<const PartitionTrouble*>& alike, const Ab
   return finding;
 }
 
+WhyFinding CleanupPauseFinding(const MetadataImage& image) {
+  WhyFinding finding{
+      .weight = Weight::kWas,  // Scripts wait after a rescue until `why` finds no problem.
+      .kind = "cleanup-paused",
+      .what = "retention and compaction were paused, and free no space until you resume them",
+      .next = absl::StrFormat("quorate config unset --broker-defaults %s   # first check the "
+                              "retention and cleanup.policy of the topics and the brokers",
+                              kDefaultCleanupPausedKey)};
+  if (const WallMillis copied = TimeOfRescuedCopy(image); copied != 0) {
+    finding.because = absl::StrFormat(
+        "a rescue pauses them; the last one brought back the settings of %s", TimeText(copied));
+  }
+  return finding;
+}
+
 WhyFindings BrokerFindings(const Troubles& troubles) {
   WhyFindings findings;
   for (const BrokerTrouble& broker : troubles.brokers) {
@@ -315,6 +332,8 @@ WhyFindings FindingsIn(const Troubles& troubles, const std::string& topic) {
     findings.back().because = alike.culprit->Text();
     findings.back().next = alike.culprit->undo;
   }
+  if (topic.empty() && IsCleanupPausedByDefault(troubles.image))
+    findings.push_back(CleanupPauseFinding(troubles.image));
   return findings;
 }
 

@@ -3,6 +3,7 @@
 #include "absl/strings/str_format.h"
 #include "base/check.h"
 #include "metadata/acls.h"
+#include "metadata/cleanup_pause.h"
 #include "metadata/cluster_time.h"
 #include "metadata/features.h"
 #include "metadata/owed_markers.h"
@@ -37,6 +38,8 @@ constexpr Kind kKinds[] = {
     {Record::kDisks,
      [](const Record& record) { return std::to_string(record.disks().broker_id()); },
      [](const Record& record) { return record.disks().disks().empty(); }, kDisksLevel},
+    {Record::kRescue, [](const Record&) { return std::string(kLastRescueKey); },
+     [](const Record&) { return false; }, kQuarantineLevel},
 };
 
 }  // namespace

@@ -27,12 +27,15 @@ inline constexpr int32_t kUsersLevel = 6;
 inline constexpr int32_t kMovesLevel = 7;
 // Replicas that move between disks, the state of disks, markers that are owed to deleted topics.
 inline constexpr int32_t kDisksLevel = 8;
+// Quarantine, and the pause of retention and compaction. Versions below it delete the records that
+// an unclean election or a rescue leaves behind.
+inline constexpr int32_t kQuarantineLevel = 9;
 
 // A log that needs this level, or a later one, does not rise to the next as soon as every node has
 // that: there is a way back first (controller/upgrade_control.h).
 inline constexpr int32_t kFirstLevelWithWayBack = kUsersLevel;
 
 // The level of this version: the last one above. Versions before levels existed have 0.
-constexpr int32_t MetadataLevel() { return kDisksLevel; }
+constexpr int32_t MetadataLevel() { return kQuarantineLevel; }
 
 }  // namespace quorate

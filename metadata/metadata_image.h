@@ -101,6 +101,9 @@ struct ReplicaExclusion {
 struct PartitionRecovery {
   LeaderEpoch unclean_epoch{0};  // of the last leader that was elected uncleanly; 0: none was
   std::vector<ReplicaExclusion> exclusions;
+  // Replicas that have not been in sync since that election. Kept only while brokers that cannot
+  // quarantine may still register.
+  ReplicaList diverged;
   bool operator==(const PartitionRecovery&) const = default;
 };
 

@@ -28,6 +28,8 @@ void DropObsoleteExclusions(PartitionState* state) {
     return !Contains(state->replicas, one.broker) || Contains(state->isr, one.broker) ||
            (one.reason == ReplicaExclusion::Reason::kWrongDisk && state->leader != kNoNode);
   });
+  ReplicaList& diverged = state->recovery.diverged;
+  diverged = Without(Without(diverged, state->isr), Without(diverged, state->replicas));
 }
 
 pb::Recovery RecoveryToProto(const PartitionRecovery& recovery) {
@@ -39,6 +41,7 @@ pb::Recovery RecoveryToProto(const PartitionRecovery& recovery) {
     exclusion->set_reason(static_cast<pb::Recovery::Exclusion::Reason>(one.reason));
     exclusion->set_incarnation_id(one.incarnation.ToBytes());
   }
+  for (const NodeId id : recovery.diverged) out.add_diverged(id.value());
   return out;
 }
 
@@ -54,6 +57,7 @@ PartitionRecovery RecoveryFromProto(const pb::Recovery& recovery) {
                               static_cast<ReplicaExclusion::Reason>(one.reason()),
                               Uuid::FromBytes(one.incarnation_id())});
   }
+  for (const int32_t id : recovery.diverged()) out.diverged.push_back(NodeId(id));
   return out;
 }
 

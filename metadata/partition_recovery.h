@@ -23,7 +23,8 @@ bool IsUnreadableOn(const BrokerImage& broker, const PartitionState& state);
 bool HasWrongDisk(NodeId broker, const PartitionRecovery& recovery);
 
 // Drops the exclusions of brokers that have no replica any more. Once there is a leader, it also
-// drops those for wrong disks: the right disk lacks what that leader commits.
+// drops those for wrong disks: the right disk lacks what that leader commits. A replica that is in
+// sync has no longer diverged.
 void DropObsoleteExclusions(PartitionState* state);
 
 pb::Recovery RecoveryToProto(const PartitionRecovery& recovery);

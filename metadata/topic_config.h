@@ -108,6 +108,7 @@ enum class TopicTimestampType : uint8_t { kCreateTime, kLogAppendTime };
 struct TopicConfig : LogLayout {
   bool cleanup_delete = true;
   bool cleanup_compact = false;
+  bool cleanup_paused = false;
   int64_t retention_ms = 604800000;  // -1 = for ever
   int64_t retention_bytes = -1;      // -1 = without limit
   int64_t min_compaction_lag_ms = 0;

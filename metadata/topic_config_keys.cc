@@ -163,6 +163,10 @@ constexpr TopicSetting kSettings[] = {
      .broker_key = "log.preallocate",
      .text = "Whether a new segment reserves its full size on disk at once.",
      .idle = {"a segment reserves a little room past its end, at any value", kBoolean, "false"}},
+    {"quorate.cleanup.paused", "quorate.default.cleanup.paused",
+     "Whether retention and compaction are paused, so that they remove no record. A rescue of the "
+     "quorum sets it for all brokers.",
+     &TopicConfig::cleanup_paused},
     {"quorate.closed", "",
      "Whether the topic takes no records from clients: one that made way for a deleted topic of "
      "its name, which is back.",

@@ -183,5 +183,17 @@ TEST_F(CompactorTest, ThreadsAndPauseCanChangeMeanwhile) {
   EXPECT_GT(LogOf(1, id).compaction().clean_to, Offset(0));
 }
 
+TEST_F(CompactorTest, NothingIsCompactedWhileCleanupIsPaused) {
+  AllowCompaction();
+  cluster_.Commit({BrokerConfigRecord("quorate.default.cleanup.paused", "true")});
+  const TopicPartition id = MakeTopic("t");
+  for (int i = 0; i < 20; ++i) Write(1, id, "a", std::to_string(i));
+  cluster_.Run(kWhile);
+  for (const int broker : {1, 2, 3}) EXPECT_EQ(LogOf(broker, id).compaction(), CompactionMarks());
+  cluster_.Commit({TopicConfigRecord("t", "quorate.cleanup.paused", "false")});
+  cluster_.Run(kWhile);
+  EXPECT_GT(LogOf(1, id).compaction().clean_to, Offset(0));
+}
+
 }  // namespace
 }  // namespace quorate::testing

@@ -10,8 +10,8 @@ namespace quorate {
 
 bool Partition::CanCompact() const {
   return log() != nullptr && !seat_.retired() && config_.compaction.has_value() &&
-         disk_move_ == nullptr && (role_ == Role::kLeader || role_ == Role::kFollower) &&
-         log()->failure().ok();
+         !config_.cleanup_paused && disk_move_ == nullptr &&
+         (role_ == Role::kLeader || role_ == Role::kFollower) && log()->failure().ok();
 }
 
 std::optional<CompactionNeed> Partition::NeedsCompaction() const {

@@ -37,7 +37,7 @@ void Partition::DeleteOldSegments() {
   // A follower deletes what its leader did: else each replica would go its own way, and records
   // that are there would be gone with the next leader.
   RetentionPolicy policy;
-  if (role_ == Role::kLeader || env_->bugs.followers_delete_by_age) {
+  if (!config_.cleanup_paused && (role_ == Role::kLeader || env_->bugs.followers_delete_by_age)) {
     policy.retention_ms = config_.retention_ms;
     policy.retention_bytes = config_.retention_bytes;
     policy.has_future_times = config_.intake.after_max_ms > ClusterClock::kMostAhead.count();

@@ -65,6 +65,7 @@ ReplicaConfig ResolveReplicaConfig(const MetadataImage& image, std::string_view 
     // Only what is sealed is compacted.
     config.log.segment_ms = std::min(config.log.segment_ms, from.max_compaction_lag_ms);
   }
+  config.cleanup_paused = from.cleanup_paused;
   config.closed = from.closed;
   config.min_isr = from.min_insync_replicas;
   config.flush_before_ack = from.durability == Durability::kFlushBeforeAck;

@@ -45,6 +45,7 @@ struct ReplicaConfig {
   int64_t retention_ms = -1;                   // -1 = for ever, or not by deletion
   int64_t retention_bytes = -1;                // -1 = all
   std::optional<CompactionPolicy> compaction;  // nullopt: every record stays
+  bool cleanup_paused = false;                 // neither retention nor compaction removes records
   int32_t min_isr = 1;
   bool closed = false;  // clients' records are refused
   // Durability level: true = flush-before-ack, false = os.

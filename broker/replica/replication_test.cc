@@ -339,6 +339,22 @@ TEST(ReplicationTest, I8AFollowerDeletesWhatItsLeaderDidAndNoMore) {
   EXPECT_EQ(cluster.Positions(1, id).log_start_offset, Offset(3));
 }
 
+TEST(ReplicationTest, RetentionWaitsWhileCleanupIsPaused) {
+  ReplicaCluster cluster(1);
+  const TopicPartition id = cluster.MakeTopic(
+      "t", {1},
+      {{"retention.ms", "1000"}, {"retention.bytes", "0"}, {"quorate.cleanup.paused", "true"}});
+  cluster.Produce(1, id, "a");
+  cluster.Run(std::chrono::seconds(3));
+  cluster.partition(1, id)->RunRetention();
+  cluster.Run();
+  EXPECT_EQ(cluster.Positions(1, id).log_start_offset, Offset(0));
+  cluster.Commit({RemoveTopicConfigRecord("t", "quorate.cleanup.paused")});
+  cluster.partition(1, id)->RunRetention();
+  cluster.Run();
+  EXPECT_EQ(cluster.Positions(1, id).log_start_offset, Offset(1));
+}
+
 // Scenario A18.
 TEST(ReplicationTest, A18ListOffsetsIsRefusedWhileTheHighWatermarkLagsAfterAnElection) {
   ReplicaCluster cluster(2);

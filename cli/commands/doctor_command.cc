@@ -384,7 +384,9 @@ void LookAtMetadata(const MetadataAddress& place, BrokerClients& clients, WhyFin
     Q_ASSIGN_OR_RETURN(const auto past, OpenPast(place));
     Q_ASSIGN_OR_RETURN(PastWalk walk, past->WalkTo(std::nullopt, RecordFocus(StatePath())));
     for (WhyFinding& finding : FindingsIn(TroublesIn(walk.image()), "")) {
-      if (finding.kind == "partition-offline" || finding.kind == "directory-failed")
+      if (finding.kind == "cleanup-paused") finding.weight = Weight::kNext;
+      if (finding.kind == "partition-offline" || finding.kind == "directory-failed" ||
+          finding.kind == "cleanup-paused")
         findings->push_back(std::move(finding));
     }
     if (RescuesBefore(walk.image().index()) > 0) {

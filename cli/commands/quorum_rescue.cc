@@ -14,6 +14,9 @@
 #include "cli/terminal/table.h"
 #include "cluster/quorum_client.h"
 #include "history/moment.h"
+#include "metadata/cleanup_pause.h"
+#include "metadata/features.h"
+#include "metadata/kinds.h"
 #include "node/own_host.h"
 #include "node/rescue/rescue.h"
 
@@ -52,6 +55,10 @@ std::vector<std::string> UnknownOf(const RescuePlan& plan) {
   return unknown;
 }
 
+bool EndsUpgrade(const RescuePlan& plan) {
+  return FeatureLevel(plan.image, kMetadataLevelFeature, 0) < kQuarantineLevel;
+}
+
 void PrintPlan(const RescuePlan& plan) {
   std::vector<std::vector<std::string>> rows;
   for (const MetadataFind& find : plan.finds) {
@@ -70,12 +77,17 @@ void PrintPlan(const RescuePlan& plan) {
       Counted(plan.image.brokers().size(), "broker"), Counted(plan.image.topics().size(), "topic"),
       Counted(plan.image.partition_count(), "partition")));
   for (const std::string& line : UnknownOf(plan)) PrintLine("unknown: " + Printable(line));
+  if (EndsUpgrade(plan)) {
+    PrintLine(
+        "A rescue with this version finishes the upgrade: all nodes have to run it afterwards");
+  }
   FlushOutput();
 }
 
 json RescuePlanJson(const RescuePlan& plan, bool dry_run) {
   json out = {{"schema", "quorate.quorum.rescue/1"},
               {"dry_run", dry_run},
+              {"finishes_upgrade", EndsUpgrade(plan)},
               {"unknown", UnknownOf(plan)},
               {"copies", json::array()}};
   for (const MetadataFind& find : plan.finds) {
@@ -127,6 +139,11 @@ absl::Status RunRescue(const RescueOptions& options) {
     PrintLine(absl::StrFormat("Node %d is the only voter now.", config.node_id.value()));
     PrintLine("  next  start it, then the other nodes one by one; on each other controller:");
     PrintLine("        quorate quorum add-voter -c server.properties");
+    PrintLine(
+        "  then  check the topics' retention and cleanup.policy, which are those of the copy.");
+    PrintLine("        Retention and compaction are paused until you run:");
+    PrintLine(absl::StrFormat("        quorate config unset --broker-defaults %s",
+                              kDefaultCleanupPausedKey));
   }
   return absl::OkStatus();
 }

@@ -9,7 +9,8 @@
 // It stays the same metadata log: other nodes find themselves behind and fetch the snapshot.
 // Nothing that the unknown records may have given out is given again: indexes, which are broker
 // epochs, terms, epochs of partitions, and producer ids all leap. No partition keeps its leader or
-// its in-sync replicas (controller/rescue_control.h).
+// its in-sync replicas (controller/rescue_control.h). Retention and compaction are paused
+// (metadata/cleanup_pause.h).
 //
 // All calls BLOCK.
 #pragma once
@@ -51,6 +52,7 @@ struct RescuePlan {
   int32_t epochs_skipped = kEpochsSkippedByRescue;  // of partitions
   int32_t jitter = 0;  // further terms and epochs to skip: DrawRescueJitter
   bool fences_brokers = true;
+  bool pauses_cleanup = true;
 };
 
 // Simulated mistakes (ControllerBugSwitches).
@@ -65,8 +67,8 @@ int32_t DrawRescueJitter(Random& random);
 // Looks at the directories of `config` and at `others`: log directories of other nodes, or copies
 // of them. Only reads. ERRORS: kFailedPrecondition: the node is no controller; a directory is of
 // another cluster, or of another metadata log; a copy is newer than the one from which a quorum was
-// rescued that has run since; two copies were rescued separately. kNotFound: there is no copy, or
-// one of `others` has nothing. As CheckDirectories.
+// rescued that has run since; two copies were rescued separately, or have diverged. kNotFound:
+// there is no copy, or one of `others` has nothing. As CheckDirectories.
 absl::StatusOr<RescuePlan> PlanRescue(FileSystem& files, const ServerConfig& config,
                                       const std::vector<std::string>& others,
                                       const RescueBugSwitches& bugs = {});

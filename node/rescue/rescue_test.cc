@@ -1,11 +1,14 @@
 #include "node/rescue/rescue.h"
 
+#include "absl/strings/match.h"
 #include "base/random.h"
 #include "gtest/gtest.h"
 #include "history/testing/written_log.h"
+#include "metadata/cleanup_pause.h"
 #include "metadata/image_records.h"
 #include "metadata/partition_health.h"
 #include "metadata/testing/records.h"
+#include "metadata/topic_config.h"
 #include "node/node_directory.h"
 #include "node/node_settings.h"
 #include "raft/metadata_copy.h"
@@ -29,13 +32,8 @@ class RescueTest : public ::testing::Test {
         "CONTROLLER://localhost:9093\ncontroller.quorum.voters=1@localhost:9093\nlog.dirs=/1",
         "f", {}, &warnings);
   }
-  // The directory of a node, with a log that has three brokers and so many topics.
-  void Make(int node, int topics, const std::string& cluster = "c", uint64_t name = 0x11) {
-    const std::string directory = "/" + std::to_string(node);
-    FormatOptions options;
-    options.cluster_id = cluster;
-    options.node_id = NodeId(node);
-    ASSERT_TRUE(FormatDirectories(files, {directory}, options, random).ok());
+  // Three brokers and so many topics.
+  testing::WrittenLog LogWith(const std::string& directory, int topics) {
     testing::WrittenLog log(&files, directory + "/__cluster_metadata-0");
     log.Add({testing::RegisterRecord(1, 0), testing::RegisterRecord(2, 1),
              testing::RegisterRecord(4, 2), testing::ProducerIdsRecord(1000)},
@@ -45,7 +43,16 @@ class RescueTest : public ::testing::Test {
                testing::PartitionRecord(TestUuid(i), 0, {1, 2})},
               1000 + i);
     }
-    log.Write();
+    return log;
+  }
+  // The directory of a node, with such a log.
+  void Make(int node, int topics, const std::string& cluster = "c", uint64_t name = 0x11) {
+    const std::string directory = "/" + std::to_string(node);
+    FormatOptions options;
+    options.cluster_id = cluster;
+    options.node_id = NodeId(node);
+    ASSERT_TRUE(FormatDirectories(files, {directory}, options, random).ok());
+    LogWith(directory, topics).Write();
     ASSERT_TRUE(WriteFirstBatchFile(files, directory + "/__cluster_metadata-0", name).ok());
   }
   absl::StatusOr<RescuePlan> Plan(const std::vector<std::string>& others) {
@@ -143,6 +150,40 @@ TEST_F(RescueTest, CopiesThatWereRescuedSeparatelyAreNotMerged) {
   EXPECT_EQ(Plan({})->image.FindPartition(TestUuid(1), PartitionIndex(0))->leader_epoch,
             LeaderEpoch(kEpochsSkippedByRescue + 7));
   EXPECT_NE(Plan({"/first"}).status().message().find("rescued separately"), std::string::npos);
+}
+
+TEST_F(RescueTest, CleanupIsPausedWithoutTheExceptionsOfTheCopy) {
+  RescuePlan plan = Plan({}).value();
+  std::vector<std::string> records = RescuedRecords(plan);
+  records.push_back(testing::TopicConfigRecord("t1", "quorate.cleanup.paused", "false"));
+  records.push_back(testing::BrokerConfigRecord("quorate.default.cleanup.paused", "false"));
+  records.push_back(testing::BrokerConfigRecord("quorate.default.cleanup.paused", "false", "2"));
+  plan.image = *ImageOfRecords(LogIndex(99), Term(9), records);
+  ASSERT_FALSE(IsCleanupPausedByDefault(plan.image));
+  const MetadataImage after = *ImageOfRecords(LogIndex(199), Term(9), RescuedRecords(plan));
+  EXPECT_TRUE(ResolveTopicConfig(after, "t1", NodeId(2), {}).cleanup_paused);
+  EXPECT_EQ(TimeOfRescuedCopy(after), 1001);
+}
+
+TEST_F(RescueTest, ALogThatWentOnFromABackupDoesNotReplaceALaterTopic) {
+  Make(4, /*topics=*/2);
+  testing::WrittenLog restored(&files, "/1/__cluster_metadata-0");
+  restored.Add({testing::RegisterRecord(1, 0)}, 1000);
+  for (int i = 1; i <= 20; ++i)
+    restored.Add({testing::ProducerIdsRecord(int64_t{1000} * i)}, 2000 + i);
+  restored.Write();
+  const absl::Status refused = Plan({"/4"}).status();
+  EXPECT_TRUE(absl::IsFailedPrecondition(refused));
+  EXPECT_TRUE(absl::StrContains(refused.message(), "move /1/__cluster_metadata-0 out")) << refused;
+  EXPECT_TRUE(absl::StrContains(refused.message(), "leave out /4")) << refused;
+}
+
+TEST_F(RescueTest, AnOlderCopyMayHaveATopicThatWasDeletedSince) {
+  Make(4, /*topics=*/1);
+  testing::WrittenLog later = LogWith("/1", /*topics=*/1);
+  later.Add({testing::RemoveTopicRecord(TestUuid(1))}, 2000);
+  later.Write();
+  EXPECT_EQ(Plan({"/4"}).value().image.topics().size(), 0u);
 }
 
 }  // namespace

@@ -201,6 +201,8 @@ const std::vector<Mutant>& Mutants() {
        [](S s) { s->broker_bugs.replicas.truncate_without_saving = true; }},
       {"R2", "delete-unassigned-logs", kRecoveryProfile,
        [](S s) { s->broker_bugs.replicas.delete_unassigned_logs = true; }},
+      {"R2", "clean-up-after-rescue", kRecoveryProfile,
+       [](S s) { s->controller_bugs.clean_up_after_rescue = true; }},
       {"R3", "reuse-producer-ids", kRecoveryProfile,
        [](S s) { s->controller_bugs.reuse_producer_ids = true; }},
       {"R3", "reuse-leader-epochs", kRecoveryProfile,

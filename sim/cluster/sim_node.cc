@@ -117,10 +117,12 @@ std::string SimNode::Properties() const {
              "broker.session.timeout.ms=%d\n%s",
              is_controller() ? ",controller" : "", id_.value(), host_, other_listeners, key, voters,
              host_, around_.scenario.scrub_ms, 2 * around_.scenario.heartbeat_ms,
-             around_.scenario.brief_writers > 0 ? 1000 : 300'000, absl::StrJoin(log_dirs_, ","),
-             around_.scenario.replica_lag_ms, around_.scenario.fetch_wait_ms,
-             around_.scenario.quorum_fetch_timeout_ms, around_.scenario.heartbeat_ms,
-             3 * around_.scenario.heartbeat_ms,
+             around_.scenario.brief_writers > 0 || around_.scenario.profile == Profile::kRecovery
+                 ? 1000
+                 : 300'000,
+             absl::StrJoin(log_dirs_, ","), around_.scenario.replica_lag_ms,
+             around_.scenario.fetch_wait_ms, around_.scenario.quorum_fetch_timeout_ms,
+             around_.scenario.heartbeat_ms, 3 * around_.scenario.heartbeat_ms,
              // Misplaced, it is taken out where it belongs, and named where it does not.
              around_.scenario.two_disks != misplaces_metadata_
                  ? absl::StrFormat("metadata.log.dir=%s\n", kMetadataDirectory)
@@ -146,6 +148,7 @@ absl::Status SimNode::Running::RunRescue(SimNode& node, const ServerConfig& conf
   plan.jitter = DrawRescueJitter(process.random());
   if (bugs.reuse_epochs_after_rescue) plan.epochs_skipped = plan.jitter = 0;
   plan.fences_brokers = !bugs.keep_brokers_after_rescue;
+  plan.pauses_cleanup = !bugs.clean_up_after_rescue;
   Q_RETURN_IF_ERROR(Rescue(files, config, plan));
   if (node.on_wipe) node.on_wipe(node);
   return absl::OkStatus();

@@ -36,11 +36,17 @@ void RecoveryCluster::Start() {
     nodes_.push_back(std::make_unique<SimNode>(surroundings, NodeId(id)));
   for (const auto& node : nodes_) node->Start();
   AwaitBrokers();
-  topic_maker_ = std::make_unique<TopicMaker>(NewClient("admin"), scenario_.topics);
-  world_.RunAs(*machines_.back().process, [this] { topic_maker_->Start(); });
-  Await([this] { return topic_maker_->done() ? "" : topic_maker_->last_error(); });
+  AddTopics(scenario_.topics);
   Write();
   HealAndCheck();
+}
+
+void RecoveryCluster::AddTopics(const std::vector<TopicPlan>& topics) {
+  topics_.insert(topics_.end(), topics.begin(), topics.end());
+  SimClient& client = NewClient("admin" + std::to_string(topic_makers_.size()));
+  TopicMaker& maker = *topic_makers_.emplace_back(std::make_unique<TopicMaker>(client, topics));
+  world_.RunAs(*machines_.back().process, [&maker] { maker.Start(); });
+  Await([&maker] { return maker.done() ? "" : "topic not created: " + maker.last_error(); });
 }
 
 SimClient& RecoveryCluster::NewClient(const std::string& host) {
@@ -52,8 +58,8 @@ SimClient& RecoveryCluster::NewClient(const std::string& host) {
   std::ranges::transform(nodes_, bootstrap.begin(), [](const auto& node) {
     return Endpoint{node->host(), 9092};
   });
-  std::vector<std::string> topics(scenario_.topics.size());
-  std::ranges::transform(scenario_.topics, topics.begin(), &TopicPlan::name);
+  std::vector<std::string> topics(topics_.size());
+  std::ranges::transform(topics_, topics.begin(), &TopicPlan::name);
   const ClientGround ground{machine.process->loop(), *machine.network, machine.process->random()};
   machine.client = std::make_unique<SimClient>(ground, host, bootstrap, topics);
   return *machine.client;
@@ -202,7 +208,7 @@ std::vector<SimNode*> RecoveryCluster::nodes() const {
 
 void RecoveryCluster::ListPartitions() {
   partitions_.clear();
-  for (TopicPlan plan : scenario_.topics) {
+  for (TopicPlan plan : topics_) {
     if (const TopicImage* const topic = image().FindTopicByName(plan.name)) {
       plan.partitions = static_cast<int32_t>(topic->partitions.size());
     }

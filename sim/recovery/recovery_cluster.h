@@ -26,6 +26,7 @@ class RecoveryCluster final : private History {
 
   // Starts the nodes and creates the topics.
   void Start();
+  void AddTopics(const std::vector<TopicPlan>& topics);
   SimClient& NewClient(const std::string& host);
   // Starts another producer for all partitions, which runs until StopProducers, and waits a while.
   void Write();
@@ -50,6 +51,7 @@ class RecoveryCluster final : private History {
   const MetadataImage& image();
   std::vector<SimNode*> nodes() const;
   const Scenario& scenario() const { return scenario_; }
+  const std::vector<TopicPlan>& topics() const { return topics_; }
   World& world() { return world_; }
   Verdict& verdict() { return verdict_; }
   RunResult Result() const;
@@ -93,9 +95,10 @@ class RecoveryCluster final : private History {
   Verdict verdict_;
   QuarantineChecker records_{verdict_};
   ProducerIdChecker producer_ids_{verdict_};
+  std::vector<TopicPlan> topics_;
   std::vector<PartitionName> partitions_;
   std::vector<Machine> machines_;
-  std::unique_ptr<TopicMaker> topic_maker_;
+  std::vector<std::unique_ptr<TopicMaker>> topic_makers_;
   std::vector<std::unique_ptr<SimNode>> nodes_;
   const ClusterView view_{nodes_, partitions_};
   ImagePtr image_ = std::make_shared<const MetadataImage>();

@@ -190,9 +190,21 @@ void Disasters::CheckEpochsAreAbove(const MetadataImage& lost) {
 void Disasters::LostQuorum() {
   Nodes spare = Dispensable();
   SimNode& survivor = **std::ranges::find_if(spare, &SimNode::is_controller);
+  // The survivor knows this topic only with a retention that is lifted before its first record.
+  const std::string brief =
+      random_.Chance(0.3) ? absl::StrFormat("brief%d", cluster_.topics().size()) : "";
+  if (!brief.empty()) {
+    cluster_.AddTopics({{.name = brief, .replicas = 2, .durability = "flush-before-ack"}});
+    operator_.SetRetentionBytes(brief, 0);
+    cluster_.HealAndCheck();
+  }
   MetadataImage given = cluster_.image();
   Stop(survivor);
   cluster_.AwaitBrokers();
+  if (!brief.empty()) {
+    operator_.SetRetentionBytes(brief, -1);
+    cluster_.RunFor(std::chrono::seconds(2));  // until every broker knows it
+  }
   const std::string topic = random_.Chance(0.5) ? "one" : "two";
   ChangeMetadata(topic);
   cluster_.StopProducers();
@@ -231,6 +243,11 @@ void Disasters::LostQuorum() {
   if (random_.Chance(0.7)) operator_.AddPartition(topic);
   if (cluster_.verdict().ok()) CheckEpochsAreAbove(lost);
   cluster_.Write();
+  if (!brief.empty()) {
+    cluster_.HealAndCheck();
+    operator_.SetRetentionBytes(brief, -1);
+  }
+  operator_.ResumeCleanup();
 }
 
 // All directories go back to a backup.

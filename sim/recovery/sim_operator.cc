@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "base/event_loop.h"
+#include "metadata/cleanup_pause.h"
 #include "proto/kafka/messages/alter_partition_reassignments.h"
 #include "proto/kafka/messages/create_partitions.h"
 #include "proto/kafka/messages/incremental_alter_configs.h"
@@ -32,25 +33,39 @@ void SimOperator::Repeat(int16_t version, const Request& request,
   });
 }
 
-void SimOperator::AllowUncleanElections(bool allowed) {
-  if (allowed) cluster_.Note("unclean elections allowed", "for all topics");
-  const std::string value = allowed ? "true" : "false";
+void SimOperator::SetConfig(ConfigResourceType type, const std::vector<std::string>& names,
+                            const std::string& key, const std::string& value) {
   kafka::IncrementalAlterConfigsRequest request;
-  for (const TopicPlan& topic : cluster_.scenario().topics) {
+  for (const std::string& name : names) {
     auto& resource = request.resources.emplace_back();
-    resource.resource_type = static_cast<int8_t>(ConfigResourceType::kTopic);
-    resource.resource_name = topic.name;
+    resource.resource_type = static_cast<int8_t>(type);
+    resource.resource_name = name;
     auto& config = resource.configs.emplace_back();
-    config.name = kUncleanElectionKey;
+    config.name = key;
     config.value = value;
   }
   Repeat(1, request, [&, this] {
-    return std::ranges::all_of(cluster_.scenario().topics, [&, this](const TopicPlan& topic) {
-      const ConfigMap& configs =
-          *cluster_.image().FindConfigs(ConfigResourceType::kTopic, topic.name);
-      return configs.contains(kUncleanElectionKey) && configs.at(kUncleanElectionKey) == value;
+    return std::ranges::all_of(names, [&, this](const std::string& name) {
+      const ConfigMap* const configs = cluster_.image().FindConfigs(type, name);
+      return configs != nullptr && configs->contains(key) && configs->at(key) == value;
     });
   });
+}
+
+void SimOperator::AllowUncleanElections(bool allowed) {
+  if (allowed) cluster_.Note("unclean elections allowed", "for all topics");
+  std::vector<std::string> topics(cluster_.topics().size());
+  std::ranges::transform(cluster_.topics(), topics.begin(), &TopicPlan::name);
+  SetConfig(ConfigResourceType::kTopic, topics, kUncleanElectionKey, allowed ? "true" : "false");
+}
+
+void SimOperator::SetRetentionBytes(const std::string& topic, int64_t bytes) {
+  cluster_.Note(bytes < 0 ? "retention lifted" : "retention shortened", topic);
+  SetConfig(ConfigResourceType::kTopic, {topic}, "retention.bytes", std::to_string(bytes));
+}
+
+void SimOperator::ResumeCleanup() {
+  SetConfig(ConfigResourceType::kBroker, {""}, std::string(kDefaultCleanupPausedKey), "false");
 }
 
 void SimOperator::ReplaceBroker(NodeId from, NodeId to) {

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "sim/recovery/recovery_cluster.h"
 
@@ -25,8 +26,12 @@ class SimOperator {
   // Begins to reassign the replicas of `from` to `to`, where `to` has none.
   void ReplaceBroker(NodeId from, NodeId to);
   void AddPartition(const std::string& topic);
+  void SetRetentionBytes(const std::string& topic, int64_t bytes);
+  void ResumeCleanup();
 
  private:
+  void SetConfig(ConfigResourceType type, const std::vector<std::string>& names,
+                 const std::string& key, const std::string& value);
   template <typename Request>
   void Repeat(int16_t version, const Request& request, const std::function<bool()>& is_done);
 

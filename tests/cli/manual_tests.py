@@ -56,11 +56,14 @@ def test_the_manual_rescues_a_lost_quorum(fixture):
     shutil.copytree(pathlib.Path(metadata_of(broker), "__cluster_metadata-0"),
                     copy / "__cluster_metadata-0")
     shutil.copy(pathlib.Path(metadata_of(broker), "meta.properties"), copy)
-    rescuing, joining = blocks_of("Rescue the quorum")
+    rescuing, joining, resuming = blocks_of("Rescue the quorum")
     type_on(cluster, first, rescuing)
     for node in (second, third):
         type_on(cluster, node, joining)
     cluster.wait_whole()
+    check("paused" in cluster.run("why"), "cleanup is not paused")
+    type_on(cluster, first, resuming)
+    eventually(lambda: "paused" not in cluster.run("why"), "cleanup stays paused")
     check(voters(cluster) == [1, 2, 3], "not all controllers vote")
     check(cluster.numbers("load") == list(range(2000)), "records of load are missing")
     check(cluster.numbers("later") == list(range(100)), "records of later are missing")

@@ -1,0 +1,18 @@
+#include "metadata/cleanup_pause.h"
+
+#include "metadata/kinds.h"
+#include "metadata/topic_config.h"
+
+namespace quorate {
+
+bool IsCleanupPausedByDefault(const MetadataImage& image) {
+  const TopicConfigKey& key = *FindTopicConfigKey(kCleanupPausedKey);
+  return ResolveTopicConfigKey(image, "", kNoNode, {}, key).value == "true";
+}
+
+WallMillis TimeOfRescuedCopy(const MetadataImage& image) {
+  const auto record = FindEntry(image, pb::MetadataRecord::kRescue, kLastRescueKey);
+  return record ? record->rescue().copy_time_ms() : 0;
+}
+
+}  // namespace quorate

@@ -1,0 +1,116 @@
+// The state with which a rescued quorum begins. Part of rescue.h.
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "base/check.h"
+#include "base/status_macros.h"
+#include "metadata/cleanup_pause.h"
+#include "metadata/features.h"
+#include "metadata/image_records.h"
+#include "metadata/kinds.h"
+#include "node/rescue/rescue.h"
+#include "proto/quorate/metadata.pb.h"
+
+namespace quorate {
+namespace {
+
+// Far more than the records that are not known can have used, and little of what there is.
+constexpr int64_t kProducerIdsSkipped = 1'000'000'000'000;
+constexpr size_t kBytesAtOnce = 1 << 20;
+
+template <typename Partition>
+void SkipEpochs(Partition* partition, int32_t epochs) {
+  partition->set_leader_epoch(partition->leader_epoch() + epochs);
+  partition->set_partition_epoch(partition->partition_epoch() + epochs);
+}
+
+// The topic may have been restored and written since the copy, so any replica may be the most
+// complete one; but not one whose broker was removed.
+void AwaitLogsOfDeleted(pb::DeletedTopicRecord::Partition* partition, const MetadataImage& image) {
+  partition->clear_whole();
+  partition->add_whole(kNoNode.value());
+  partition->clear_recovery();
+  for (int i = partition->replicas_size() - 1; i >= 0 && partition->replicas_size() > 1; --i) {
+    if (image.FindBroker(NodeId(partition->replicas(i))) != nullptr) continue;
+    partition->mutable_replicas()->erase(partition->replicas().begin() + i);
+    if (i < partition->directories_size()) partition->mutable_directories()->DeleteSubrange(i, 1);
+  }
+}
+
+// An exception to the pause, which was meant for the settings of its time.
+bool ResumesCleanup(const std::string& name, const std::string& value) {
+  return IsCleanupPauseKey(name) && value != "true";
+}
+
+void MakeRescued(pb::MetadataRecord* record, const RescuePlan& plan) {
+  const int32_t epochs = plan.epochs_skipped + plan.jitter;
+  if (record->has_register_broker()) {
+    if (plan.fences_brokers) record->mutable_register_broker()->set_fenced(true);
+    // Later processes may have used the directories: none is an old copy for that.
+    record->mutable_register_broker()->clear_noted_by();
+  } else if (record->has_partition()) {
+    pb::PartitionRecord* const partition = record->mutable_partition();
+    SkipEpochs(partition, epochs);
+    partition->set_leader(kNoNode.value());
+    partition->clear_isr();
+    partition->clear_elr();
+    partition->clear_last_known_elr();
+    partition->set_leader_recovering(true);
+    partition->clear_recovery();
+  } else if (record->has_deleted_topic()) {
+    for (auto& partition : *record->mutable_deleted_topic()->mutable_partitions()) {
+      SkipEpochs(&partition, epochs);
+      AwaitLogsOfDeleted(&partition, plan.image);
+    }
+    auto& configs = *record->mutable_deleted_topic()->mutable_configs();
+    const auto resumes = std::ranges::find_if(
+        configs, [](const auto& one) { return ResumesCleanup(one.name(), one.value()); });
+    if (resumes != configs.end()) configs.erase(resumes);
+  } else if (record->has_config() &&
+             ResumesCleanup(record->config().name(), record->config().value())) {
+    record->mutable_config()->clear_value();
+  }
+}
+
+// What a rescue adds to the state of its copy.
+std::vector<pb::MetadataRecord> RecordsOfRescue(const RescuePlan& plan) {
+  std::vector<pb::MetadataRecord> records;
+  records.emplace_back().mutable_producer_ids()->set_next_producer_id(
+      plan.image.next_producer_id().value() + kProducerIdsSkipped);
+  pb::FeatureLevelRecord* const level = records.emplace_back().mutable_feature_level();
+  level->set_name(std::string(kMetadataLevelFeature));
+  level->set_level(std::max(FeatureLevel(plan.image, kMetadataLevelFeature, 0), kQuarantineLevel));
+  records.emplace_back().mutable_rescue()->set_copy_time_ms(
+      plan.finds.empty() ? 0 : plan.finds.front().time);
+  if (plan.pauses_cleanup) {
+    pb::ConfigRecord* const pause = records.emplace_back().mutable_config();
+    pause->set_resource_type(pb::ConfigRecord::BROKER);
+    pause->set_name(std::string(kDefaultCleanupPausedKey));
+    pause->set_value("true");
+  }
+  return records;
+}
+
+}  // namespace
+
+std::vector<std::string> RescuedRecords(const RescuePlan& plan) {
+  const MetadataImage& image = plan.image;
+  std::vector<std::string> rescued;
+  pb::MetadataRecord record;
+  IgnoreError(WriteImageRecords(image, kBytesAtOnce,
+                                [&](const std::vector<std::string>& records) {
+                                  for (const std::string& bytes : records) {
+                                    QCHECK(record.ParseFromString(bytes));
+                                    MakeRescued(&record, plan);
+                                    rescued.push_back(record.SerializeAsString());
+                                  }
+                                  return absl::OkStatus();
+                                }),
+              "only the sink has errors");
+  for (const pb::MetadataRecord& added : RecordsOfRescue(plan))
+    rescued.push_back(added.SerializeAsString());
+  return rescued;
+}
+
+}  // namespace quorate
