@@ -194,8 +194,11 @@ PartitionState Next(const PartitionState& old, const PartitionChange& change,
     next.recovery.unclean_epoch = next.leader_epoch;
   }
   if (change.is_in_doubt) next.recovery.unclean_epoch = old.leader_epoch + 1;
-  if (rules.note_diverged && next.recovery.unclean_epoch != old.recovery.unclean_epoch) {
-    next.recovery.diverged = next.replicas;
+  ReplicaList& diverged = next.recovery.diverged;
+  if (!rules.note_diverged) {
+    diverged.clear();
+  } else if (next.recovery.unclean_epoch != old.recovery.unclean_epoch) {
+    for (const NodeId id : Without(old.replicas, diverged)) diverged.push_back(id);
   }
   DropObsoleteExclusions(&next);
   if (!(next == old)) ++next.partition_epoch;

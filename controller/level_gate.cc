@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_format.h"
 #include "metadata/cleanup_pause.h"
+#include "metadata/diverged_brokers.h"
 #include "metadata/features.h"
 #include "metadata/kinds.h"
 #include "proto/kafka/status_to_error.h"
@@ -53,17 +54,12 @@ absl::Status CheckConfigIsKnown(std::string_view name, const MetadataImage& imag
 
 absl::Status CheckSavesDiverged(NodeId broker, int32_t level, const MetadataImage& image) {
   if (level >= kQuarantineLevel) return absl::OkStatus();
-  for (const auto& [id, topic] : image.topics()) {
-    for (const auto& [index, state] : topic.partitions) {
-      if (!Contains(state.recovery.diverged, broker)) continue;
-      return Unsupported(absl::StrFormat(
-          "%s/%d had an unclean election, and this version would delete the records that the new "
-          "leader lacks. Run the newer version, which quarantines them, until the broker is in "
-          "sync",
-          topic.name, index.value()));
-    }
-  }
-  return absl::OkStatus();
+  const std::map<NodeId, std::string> diverged = DivergedBrokers(image);
+  if (!diverged.contains(broker)) return absl::OkStatus();
+  return Unsupported(absl::StrFormat(
+      "%s had an unclean election, and this version would delete the records that the new leader "
+      "lacks: run the newer version, which quarantines them",
+      diverged.at(broker)));
 }
 
 absl::Status CheckAllFollow(int32_t level, const MetadataImage& image, const QuorumStatus& quorum) {

@@ -150,6 +150,9 @@ TEST_F(RescueControlTest, AnOldBrokerCannotRegisterUntilItsDivergedReplicaIsInSy
   replication.Update(id, State(), {.isr = Replicas({1, 2}), .lost = {}, .recovered = true},
                      &changes);
   EXPECT_TRUE(admits(1, kDisksLevel));
+  const PartitionChange::Target without_3{Replicas({1, 2}), {}, 0};
+  replication.Update(id, State(), {.isr = State().isr, .lost = {}, .target = without_3}, &changes);
+  ASSERT_EQ(State().replicas, Replicas({1, 2}));
   EXPECT_FALSE(admits(3, kDisksLevel));
 }
 

@@ -12,6 +12,7 @@
 #include "absl/strings/str_join.h"
 #include "history/moment.h"
 #include "metadata/cleanup_pause.h"
+#include "metadata/diverged_brokers.h"
 #include "metadata/partition_health.h"
 #include "metadata/partition_recovery.h"
 
@@ -222,8 +223,8 @@ WhyFinding CleanupPauseFinding(const MetadataImage& image) {
       .weight = Weight::kWas,  // Scripts wait after a rescue until `why` finds no problem.
       .kind = "cleanup-paused",
       .what = "retention and compaction were paused, and free no space until you resume them",
-      .next = absl::StrFormat("quorate config unset --broker-defaults %s   # first check the "
-                              "retention and cleanup.policy of the topics and the brokers",
+      .next = absl::StrFormat("quorate config unset --broker-defaults %s   # try it with --dry-run "
+                              "first: the settings may be outdated",
                               kDefaultCleanupPausedKey)};
   if (const WallMillis copied = TimeOfRescuedCopy(image); copied != 0) {
     finding.because = absl::StrFormat(
@@ -234,6 +235,8 @@ WhyFinding CleanupPauseFinding(const MetadataImage& image) {
 
 WhyFindings BrokerFindings(const Troubles& troubles) {
   WhyFindings findings;
+  std::map<NodeId, std::string> diverged;
+  if (!troubles.brokers.empty()) diverged = DivergedBrokers(troubles.image);
   for (const BrokerTrouble& broker : troubles.brokers) {
     WhyFinding finding;
     finding.kind = broker.stopping ? "broker-stopping" : "broker-down";
@@ -245,6 +248,12 @@ WhyFindings BrokerFindings(const Troubles& troubles) {
     if (!broker.stopping && finding.because.ends_with("is about to stop"))
       finding.because = "it was told to stop, by a signal on its own machine";
     finding.next = "start it again; its log says why it ended";
+    if (diverged.contains(broker.broker)) {
+      finding.next = absl::StrFormat(
+          "start it with the new version: the previous one would delete its records of %s, which "
+          "had an unclean election",
+          diverged.at(broker.broker));
+    }
     finding.down_node = broker.broker.value();
     findings.push_back(std::move(finding));
   }

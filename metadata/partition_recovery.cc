@@ -28,8 +28,8 @@ void DropObsoleteExclusions(PartitionState* state) {
     return !Contains(state->replicas, one.broker) || Contains(state->isr, one.broker) ||
            (one.reason == ReplicaExclusion::Reason::kWrongDisk && state->leader != kNoNode);
   });
-  ReplicaList& diverged = state->recovery.diverged;
-  diverged = Without(Without(diverged, state->isr), Without(diverged, state->replicas));
+  // A broker whose replica was reassigned may still have the log.
+  state->recovery.diverged = Without(state->recovery.diverged, state->isr);
 }
 
 pb::Recovery RecoveryToProto(const PartitionRecovery& recovery) {

@@ -68,7 +68,8 @@ void DropBlankedIn(const Descriptor* type, std::string* message) {
     }
     std::string* const value = one->mutable_length_delimited();
     if (!value->empty() && value->find_first_not_of('\0') == std::string::npos) {
-      fields.DeleteSubrange(i, 1);
+      // A record of a kind that the node did not know keeps its kind.
+      type == pb::MetadataRecord::descriptor() ? value->clear() : fields.DeleteSubrange(i, 1);
     } else {
       DropBlankedIn(field->message_type(), value);
     }

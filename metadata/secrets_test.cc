@@ -55,6 +55,15 @@ TEST(SecretsTest, AMessageThatAnOlderVersionHasBlankedIsDropped) {
   EXPECT_EQ(WithoutBlankedMessages(blanked), expected);
 }
 
+TEST(SecretsTest, ARecordThatAnOlderNodeHasBlankedKeepsItsKind) {
+  pb::MetadataRecord record;
+  record.mutable_rescue()->set_copy_time_ms(1);
+  std::string blanked = record.SerializeAsString();
+  blanked.replace(blanked.size() - 2, 2, 2, '\0');
+  ASSERT_TRUE(record.ParseFromString(WithoutBlankedMessages(blanked)));
+  EXPECT_TRUE(record.has_rescue());
+}
+
 TEST(SecretsTest, WhatOnlyALaterVersionKnowsIsBlanked) {
   pb::MetadataRecord record;
   record.mutable_topic()->set_name("a");

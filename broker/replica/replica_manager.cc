@@ -169,6 +169,7 @@ void ReplicaManager::ApplyImage(ImagePtr image, const MetadataDelta& delta) {
   QCHECK_LE(image_->index(), image->index());
   const ImagePtr previous = std::exchange(image_, std::move(image));
   latest_config_.reset();
+  outdated_directories_.reset();
   if (!first_image_applied_ || TouchesDeletedTopics(delta)) {
     std::set<Uuid> deleted;
     for (const auto& topic : DeletedTopics(*image_))

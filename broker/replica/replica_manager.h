@@ -285,6 +285,8 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   std::string SettingOf(const std::string& topic, std::string_view key) const;
   // True if every node can follow compacted logs. If not, asks for that.
   bool MayCompact() const;
+  // True if partitions wait for the right disk in place of this log directory.
+  bool IsOutdated(const std::string& directory);
   std::optional<Endpoint> EndpointOf(NodeId broker) const;
   std::shared_ptr<Partition> Resolve(const TopicPartition& id, FetchPartitionResult* error) const;
   void FinishStop();
@@ -305,6 +307,7 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   std::set<TopicPartition> to_quarantine_;
   LeaderFetchers fetchers_;
   std::optional<std::pair<Uuid, ReplicaConfig>> latest_config_;  // by image_
+  std::optional<std::set<std::string>> outdated_directories_;    // by the present image
 
   Observers observers_;
   Scrubber scrubber_;

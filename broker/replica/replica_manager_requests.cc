@@ -1,5 +1,7 @@
 // What handlers and coordinators ask of ReplicaManager.
 
+#include <glog/logging.h>
+
 #include <algorithm>
 #include <cmath>
 #include <tuple>
@@ -156,6 +158,20 @@ void ReplicaManager::DescribeDirectories(const std::optional<std::set<TopicParti
       });
 }
 
+bool ReplicaManager::IsOutdated(const std::string& directory) {
+  if (!outdated_directories_) {
+    outdated_directories_.emplace();
+    for (const auto& [id, partition] : partitions_) {
+      if (HasWrongDisk(options_.broker, partition->state().recovery) &&
+          outdated_directories_->insert(partition->directory()).second) {
+        LOG(WARNING) << "no replica moves from or to " << partition->directory()
+                     << ": it is an old or incomplete copy, and partitions wait for the right disk";
+      }
+    }
+  }
+  return outdated_directories_->contains(directory);
+}
+
 absl::Status ReplicaManager::MoveToDirectory(const TopicPartition& id,
                                              const std::string& directory) {
   using kafka::KafkaError;
@@ -171,6 +187,9 @@ absl::Status ReplicaManager::MoveToDirectory(const TopicPartition& id,
   }
   if (partition == nullptr || partition->directory() != directory) {
     if (logs_.IsCordoned(directory)) return KafkaStatus(KafkaError::kInvalidReplicaAssignment);
+    if (IsOutdated(directory) || (partition != nullptr && IsOutdated(partition->directory()))) {
+      return KafkaStatus(KafkaError::kKafkaStorageError);
+    }
     if (FeatureLevel(*image_, kMetadataLevelFeature, 0) < kDisksLevel) {
       return KafkaStatus(KafkaError::kUnsupportedVersion);
     }

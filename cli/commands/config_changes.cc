@@ -7,9 +7,11 @@
 #include <vector>
 
 #include "absl/algorithm/container.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
 #include "base/posix/posix_file_system.h"
 #include "base/status_macros.h"
+#include "cli/commands/cleanup_risks.h"
 #include "cli/commands/config_options.h"
 #include "cli/commands/kafka_config_text.h"
 #include "cli/commands/property.h"
@@ -17,6 +19,7 @@
 #include "cli/commands/with_brokers.h"
 #include "cli/terminal/output.h"
 #include "history/past_answers.h"
+#include "metadata/cleanup_pause.h"
 #include "metadata/config_text.h"
 #include "metadata/topic_config.h"
 #include "node/config/properties.h"
@@ -150,6 +153,17 @@ std::string Before(const std::vector<DescribedConfig>& configs, const std::strin
 // What a shorter retention deletes, and the like.
 void PrintRisks(BrokerClients& clients, const ConfigOwner& owner,
                 const std::vector<ConfigEdit>& changes, const ConfigOptions& options) {
+  if (std::ranges::any_of(changes, [](const ConfigEdit& change) {
+        return IsCleanupPauseKey(change.key) &&
+               !absl::EqualsIgnoreCase(change.value.value_or(""), "true");
+      })) {
+    const auto risks = RisksOfResumedCleanup(clients, options.client,
+                                             owner.type == kTopicResource ? owner.name : "");
+    if (!risks.ok())
+      PrintLine("at risk: not known: " + Printable(std::string(risks.status().message())));
+    for (const std::string& risk : risks.value_or(std::vector<std::string>()))
+      PrintLine("at risk: " + Printable(risk));
+  }
   const auto client = clients.Any();
   if (owner.type != kTopicResource || !client.ok()) return;
   TopicOptions altered;

@@ -25,6 +25,7 @@
 #include "cluster/quorum_client.h"
 #include "history/moment.h"
 #include "history/restart_check.h"
+#include "metadata/diverged_brokers.h"
 #include "metadata/features.h"
 #include "metadata/kinds.h"
 #include "proto/kafka/messages/upgrade.h"
@@ -50,6 +51,7 @@ struct UpgradeOptions {
 struct Restarts {
   std::map<NodeId, RestartCheck> nodes;
   int32_t level = 0;  // that the metadata log needs
+  std::map<NodeId, std::string> diverged;
 };
 
 absl::StatusOr<Restarts> LookAtRestarts(const UpgradeOptions& options) {
@@ -67,7 +69,8 @@ absl::StatusOr<Restarts> LookAtRestarts(const UpgradeOptions& options) {
   if (image.index().value() < quorum.commit_index) {
     return absl::AbortedError("the broker that was asked is behind the controller");
   }
-  Restarts restarts{CheckRestarts(image, voters), FeatureLevel(image, kMetadataLevelFeature, 0)};
+  Restarts restarts{CheckRestarts(image, voters), FeatureLevel(image, kMetadataLevelFeature, 0),
+                    DivergedBrokers(image)};
   if (options.node < 0) return restarts;
   std::erase_if(restarts.nodes, [&](const auto& one) { return one.first != NodeId(options.node); });
   if (!restarts.nodes.empty()) return restarts;
@@ -149,9 +152,19 @@ void PrintRestarts(const Restarts& restarts, const ClientOptions& client) {
     for (const std::string& cost : check.costs) restart += "; meanwhile " + cost;
     rows.push_back({std::to_string(id.value()), VersionOf(told, id), restart});
   }
+  std::vector<std::string> risks;
+  risks.reserve(restarts.diverged.size());
+  for (const auto& [broker, partition] : restarts.diverged) {
+    risks.push_back(absl::StrFormat(
+        "broker %d missed an unclean election of %s. Do not roll back a controller before that "
+        "broker has run this version: the previous one deletes the records that the leader lacks",
+        broker.value(), partition));
+  }
+  out["at_risk"] = risks;
   if (client.json()) return PrintJson(out);
   PrintTable({"NODE", "VERSION", "RESTART"}, rows);
   PrintLine(WayBackText(restarts.level, until, client));
+  for (const std::string& risk : risks) PrintLine("at risk: " + Printable(risk));
 }
 
 int CheckUpgrade(const UpgradeOptions& options) {
@@ -197,6 +210,9 @@ int Finish(const UpgradeOptions& options) {
                       {"changed", rises},
                       {"metadata_level", after->metadata_level}};
     PrintJson(out);
+  } else if (!rises && after->metadata_level < MetadataLevel()) {
+    PrintLine(
+        "Nothing was finished: the active controller runs an earlier version than this command.");
   } else {
     PrintLine(!rises ? "No upgrade is under way."
               : options.dry_run

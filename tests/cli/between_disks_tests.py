@@ -1,5 +1,6 @@
 """Replicas go to the disk that has room, and move between disks while a client writes."""
 import os
+import shutil
 
 from brokers import Brokers
 from fixture import check, eventually
@@ -143,3 +144,24 @@ def test_an_idle_broker_frees_the_space_of_a_deleted_topic(fixture):
     cluster.nodes[4].start(env=cluster.small_disks({}))
     cluster.small_disks({a: 1_050_000})
     eventually(lambda: not kept_in(a), "the deleted topic stays on a full disk", 30)
+
+
+def test_no_replica_moves_from_or_to_an_outdated_disk(fixture):
+    cluster, a, b, env = lopsided(fixture)
+    node = cluster.nodes[4]
+    node.stop()
+    shutil.copytree(a, a + ".old")
+    node.start(env=env)
+    eventually(lambda: cluster.partitions("bulk")[0]["leader"] == 4, "it does not lead")
+    node.kill()
+    os.rename(a, a + ".right")
+    os.rename(a + ".old", a)
+    node.start(env=env)
+    eventually(lambda: "old" in cluster.run("why", code=4), "the copy is not noticed")
+    check("stays in" in cluster.run("rebalance", "--disks", code=5), "replicas move")
+    check(not logs_in(b, "bulk"), "an outdated log has moved")
+    node.stop()
+    shutil.rmtree(a)
+    os.rename(a + ".right", a)
+    node.start(env=env)
+    has_all(cluster, 37_400, "bulk")

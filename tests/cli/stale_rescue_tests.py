@@ -48,6 +48,8 @@ def test_old_cleanup_settings_wait_until_the_operator_resumes_them(fixture):
         check(cluster.numbers(topic) == list(range(110)), f"records of {topic} are gone")
     check(findings(cluster, "cleanup-paused", "doctor"), "doctor does not see the pause")
     [finding] = findings(cluster, "cleanup-paused")
+    risks = run_advice(finding, "--dry-run", "--bootstrap-server", cluster.servers)
+    check("110 records are too old" in risks and "each key of keyed" in risks, risks)
     run_advice(finding, "--bootstrap-server", cluster.servers)
     eventually(lambda: cluster.numbers("aged") == [], "retention does not resume")
     eventually(lambda: not findings(cluster, "cleanup-paused"), "why still reports the pause")
