@@ -85,7 +85,7 @@ def test_sweep_ends_with_what_is_known(fixture):
     writer = ["sh", "-c", 'while :; do echo paid; sleep 0.05; done | "$quorate" '
               "produce payments"]
     command = [BINARY, "chaos", "sweep", "--watch", "1", "--jobs", "1"]
-    done = subprocess.run([*command, "--minutes", "0.1", "--", *writer], env=environment(fixture),
+    done = subprocess.run([*command, "--minutes", "0.05", "--", *writer], env=environment(fixture),
                           capture_output=True, text=True, timeout=60, check=False)
     check(" left out" in done.stdout and "README" not in done.stdout, done.stdout + done.stderr)
     with subprocess.Popen([*command, "--", *writer], env=environment(fixture), text=True,
