@@ -1,12 +1,15 @@
 #include "cli/commands/cleanup_risks.h"
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
 #include "base/posix/posix_clock.h"
 #include "base/status_macros.h"
 #include "cli/commands/topic_stakes.h"
+#include "metadata/cleanup_pause.h"
 #include "metadata/internal_topics.h"
 
 namespace quorate {
+namespace {
 
 absl::StatusOr<std::vector<std::string>> RisksOfResumedCleanup(BrokerClients& clients,
                                                                const ClientOptions& client,
@@ -36,6 +39,21 @@ absl::StatusOr<std::vector<std::string>> RisksOfResumedCleanup(BrokerClients& cl
     }
   }
   return risks;
+}
+
+}  // namespace
+
+bool MayResumeCleanup(const std::string& key, const std::string& value) {
+  return IsCleanupPauseKey(key) && !absl::EqualsIgnoreCase(value, "true");
+}
+
+std::vector<std::string> CleanupRiskLines(BrokerClients& clients, const ClientOptions& client,
+                                          const std::string& only_topic) {
+  const auto risks = RisksOfResumedCleanup(clients, client, only_topic);
+  if (!risks.ok()) return {"at risk: not known: " + std::string(risks.status().message())};
+  std::vector<std::string> lines = *risks;
+  for (std::string& line : lines) line.insert(0, "at risk once cleanup resumes: ");
+  return lines;
 }
 
 }  // namespace quorate

@@ -6,16 +6,17 @@
 #include <string>
 #include <vector>
 
-#include "absl/status/statusor.h"
 #include "cli/commands/metadata_source.h"
 #include "cluster/group_view.h"
 
 namespace quorate {
 
-// A sentence for each topic that would lose records; only for `only_topic` unless that is empty.
-// ERRORS: as ReadPresentImage, KeepConfigsOf and ExcessOf.
-absl::StatusOr<std::vector<std::string>> RisksOfResumedCleanup(BrokerClients& clients,
-                                                               const ClientOptions& client,
-                                                               const std::string& only_topic);
+// True if giving the config `key` this value, or none (""), may resume them.
+bool MayResumeCleanup(const std::string& key, const std::string& value);
+
+// A line for each topic that would lose records, or one that says why that is not known. Only for
+// `only_topic` unless that is empty.
+std::vector<std::string> CleanupRiskLines(BrokerClients& clients, const ClientOptions& client,
+                                          const std::string& only_topic);
 
 }  // namespace quorate

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "absl/algorithm/container.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
 #include "base/posix/posix_file_system.h"
 #include "base/status_macros.h"
@@ -19,7 +18,6 @@
 #include "cli/commands/with_brokers.h"
 #include "cli/terminal/output.h"
 #include "history/past_answers.h"
-#include "metadata/cleanup_pause.h"
 #include "metadata/config_text.h"
 #include "metadata/topic_config.h"
 #include "node/config/properties.h"
@@ -153,16 +151,11 @@ std::string Before(const std::vector<DescribedConfig>& configs, const std::strin
 // What a shorter retention deletes, and the like.
 void PrintRisks(BrokerClients& clients, const ConfigOwner& owner,
                 const std::vector<ConfigEdit>& changes, const ConfigOptions& options) {
-  if (std::ranges::any_of(changes, [](const ConfigEdit& change) {
-        return IsCleanupPauseKey(change.key) &&
-               !absl::EqualsIgnoreCase(change.value.value_or(""), "true");
+  if (owner.type != kTopicResource && std::ranges::any_of(changes, [](const ConfigEdit& change) {
+        return MayResumeCleanup(change.key, change.value.value_or(""));
       })) {
-    const auto risks = RisksOfResumedCleanup(clients, options.client,
-                                             owner.type == kTopicResource ? owner.name : "");
-    if (!risks.ok())
-      PrintLine("at risk: not known: " + Printable(std::string(risks.status().message())));
-    for (const std::string& risk : risks.value_or(std::vector<std::string>()))
-      PrintLine("at risk: " + Printable(risk));
+    for (const std::string& line : CleanupRiskLines(clients, options.client, ""))
+      PrintLine("  " + Printable(line));
   }
   const auto client = clients.Any();
   if (owner.type != kTopicResource || !client.ok()) return;

@@ -1,4 +1,5 @@
 // quorate topic create, alter; the commands of quorate topic
+#include <algorithm>
 #include <map>
 #include <memory>
 #include <nlohmann/json.hpp>
@@ -10,6 +11,7 @@
 #include "absl/strings/str_split.h"
 #include "base/posix/posix_clock.h"
 #include "base/status_macros.h"
+#include "cli/commands/cleanup_risks.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/described_configs.h"
 #include "cli/commands/property.h"
@@ -19,6 +21,7 @@
 #include "cli/terminal/output.h"
 #include "cluster/admin_client.h"
 #include "history/past_answers.h"
+#include "metadata/cleanup_pause.h"
 #include "node/config/config_keys.h"
 #include "proto/kafka/error.h"
 #include "proto/kafka/messages/create_partitions.h"
@@ -212,6 +215,14 @@ int AddPartitions(AdminClient& client, const TopicOptions& options, const std::s
   return kExitDone;
 }
 
+bool ResumesCleanup(const TopicOptions& options) {
+  return std::ranges::any_of(options.deleted_configs, IsCleanupPauseKey) ||
+         std::ranges::any_of(options.configs, [](const std::string& text) {
+           const auto config = ParseProperty("--config", text);
+           return config.ok() && MayResumeCleanup(config->first, config->second);
+         });
+}
+
 }  // namespace
 
 std::vector<std::string> RisksOf(AdminClient& client, const TopicOptions& options) {
@@ -229,6 +240,7 @@ std::vector<std::string> RisksOf(AdminClient& client, const TopicOptions& option
   for (const std::string& name : options.deleted_configs) {
     if (wanted.contains(name)) wanted[name] = configs->without_own.at(name);
   }
+  if (ResumesCleanup(options)) lines = CleanupRiskLines(*clients, options.client, options.topic);
   const KeepRules before = KeepRules::Of(configs->values);
   const KeepRules after = KeepRules::Of(wanted);
   if (after.KeepLessThan(before)) {

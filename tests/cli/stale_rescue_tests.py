@@ -42,7 +42,9 @@ def test_old_cleanup_settings_wait_until_the_operator_resumes_them(fixture):
         eventually(lambda n=node: n.node_id in cluster.up(), "a node does not join")
     cluster.wait_whole()
 
-    cluster.run("topic", "alter", "witness", "-c", "quorate.cleanup.paused=false")
+    resume = ("topic", "alter", "witness", "-c", "quorate.cleanup.paused=false")
+    check("110 records are too old" in cluster.run(*resume, "--dry-run"), "no risk is named")
+    cluster.run(*resume)
     eventually(lambda: cluster.numbers("witness") == [], "retention does not run")
     for topic in ("aged", "keyed"):
         check(cluster.numbers(topic) == list(range(110)), f"records of {topic} are gone")
