@@ -318,9 +318,11 @@ void DeletedTopicsControl::Reinstate(NodeId broker, const ReplicationControl::Di
   for (pb::DeletedTopicRecord& topic : DeletedTopics(changes->image())) {
     bool changed = false;
     for (Partition& partition : *topic.mutable_partitions()) {
-      if (!partition.whole().empty() || disks.RightDiskOf(broker, PlacesOf(partition)) == nullptr)
+      const bool has_complete_replica = !Without(ListOf(partition.whole()), kNoNode).empty();
+      if (has_complete_replica || disks.RightDiskOf(broker, PlacesOf(partition)) == nullptr)
         continue;
-      partition.add_whole(broker.value());
+      // A partition that awaits its logs is still elected by them.
+      if (partition.whole().empty()) partition.add_whole(broker.value());
       partition.mutable_recovery()->clear_exclusions();
       changed = true;
     }

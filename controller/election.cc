@@ -167,7 +167,14 @@ PartitionState Next(const PartitionState& old, const PartitionChange& change,
   next.isr = Without(InOrderOf(next.replicas, change.isr), change.lost);
   if (change.recovered) next.leader_recovering = false;
   ReplicaList complete = InSyncOrEligible(old);
-  complete.insert(complete.end(), change.reinstated.begin(), change.reinstated.end());
+  if (!AwaitsLogsSinceRescue(old)) {
+    complete.insert(complete.end(), change.reinstated.begin(), change.reinstated.end());
+  } else if (!change.reinstated.empty()) {
+    // Another replica may have led since the rescued copy was made, so the logs still decide.
+    std::erase_if(next.recovery.exclusions, [](const ReplicaExclusion& one) {
+      return one.reason == ReplicaExclusion::Reason::kWrongDisk;
+    });
+  }
   SettleElr(complete, change.lost, rules, &next);
   if (change.lost_all) {
     // An unclean election shall find a replica that has records before one whose disk is new.

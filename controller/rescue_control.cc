@@ -1,6 +1,7 @@
 #include "controller/rescue_control.h"
 
 #include "metadata/partition_health.h"
+#include "metadata/partition_recovery.h"
 #include "proto/quorate/controller.pb.h"
 #include "proto/quorate/rescue.pb.h"
 
@@ -53,6 +54,7 @@ void RescueControl::MaybeElect(const TopicPartition& tp, const PartitionState& s
     if (of.broker_epoch != image.FindBroker(id)->epoch || of.leader_epoch != state.leader_epoch) {
       return;
     }
+    if (HasWrongDisk(id, state.recovery)) has_all = false;
     if (of.end.second < Offset(0)) {
       has_all = false;
     } else if (furthest == kNoNode || rank(id) > rank(furthest)) {

@@ -28,8 +28,8 @@ class RescueControl {
   explicit RescueControl(const ReplicationControl* replication) : replication_(*replication) {}
 
   // Elects once all replicas of a partition have told, under their present registrations. If the
-  // topic allows unclean elections, those that cannot lead now or cannot read their logs are not
-  // waited for. Among equal logs, a replica that a reassignment adds comes last.
+  // topic allows unclean elections, those that cannot lead now, cannot read their logs or are on a
+  // wrong disk are not waited for. Among equal logs, a replica that a reassignment adds comes last.
   void OnLogs(const pb::TellLogsRequest& request, ChangeSet* changes);
 
   // Allows one unclean election of each partition for which `accepted` has no error. Another

@@ -156,5 +156,25 @@ TEST_F(RescueControlTest, AnOldBrokerCannotRegisterUntilItsDivergedReplicaIsInSy
   EXPECT_FALSE(admits(3, kDisksLevel));
 }
 
+TEST_F(RescueControlTest, ALogOnAWrongDiskLeadsOnlyByAnUncleanElection) {
+  const ReplicaExclusion wrong{NodeId(1), ReplicaExclusion::Reason::kWrongDisk, TestUuid(9)};
+  replication.Update(id, State(), {.isr = {}, .lost = {}, .excluded = {wrong}}, &changes);
+  for (const int broker : {1, 2, 3}) Tell(broker, 5, 100 - broker);
+  EXPECT_TRUE(AwaitsLogs(State()));
+  AllowUnclean();
+  Tell(1, 5, 99);
+  EXPECT_EQ(State().leader, NodeId(1));
+}
+
+TEST_F(RescueControlTest, AfterARescueTheRightDiskEndsTheWaitButIsNotElectedUnseen) {
+  PartitionState rescued = State();
+  rescued.leader_epoch = LeaderEpoch(kEpochsSkippedByRescue);
+  rescued.recovery.exclusions = {{NodeId(1), ReplicaExclusion::Reason::kWrongDisk, TestUuid(9)}};
+  const PartitionState next = Next(rescued, {.isr = {}, .lost = {}, .reinstated = Replicas({1})},
+                                   {}, [](NodeId) { return true; });
+  EXPECT_TRUE(AwaitsLogs(next));
+  EXPECT_TRUE(next.recovery.exclusions.empty());
+}
+
 }  // namespace
 }  // namespace quorate

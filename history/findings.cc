@@ -161,6 +161,8 @@ std::string AdviceFor(const PartitionTrouble& trouble, const Absent& absent,
                                          "name the directory that holds it in log.dirs of broker "
                                          "%s again, and restart that broker",
                                          Ids(absent.misplaced));
+    if (trouble.health.offline && trouble.failed.size() == trouble.state.replicas.size())
+      return advice;  // No election gives up a directory that is still in log.dirs.
     return trouble.health.offline ? OrUncleanElection(advice, trouble.topic) : advice;
   }
   if (trouble.health.offline) return AdviceWithoutLeader(trouble, absent, image);
@@ -198,6 +200,9 @@ WhyFinding FindingOf(const std::vector<const PartitionTrouble*>& alike, const Ab
         first.state.leader_epoch >= LeaderEpoch(kEpochsSkippedByRescue)
             ? "the metadata was rescued or an unclean election has begun"
             : "an unclean election has begun");
+    if (!absent.wrong_disk.empty())
+      finding.what += absl::StrFormat("; broker %s is on an old or incomplete copy of its disk",
+                                      Ids(absent.wrong_disk));
   } else if (first.health.offline) {
     finding.kind = "partition-offline";
     finding.what = absl::StrFormat(
@@ -248,6 +253,11 @@ WhyFindings BrokerFindings(const Troubles& troubles) {
     if (!broker.stopping && finding.because.ends_with("is about to stop"))
       finding.because = "it was told to stop, by a signal on its own machine";
     finding.next = "start it again; its log says why it ended";
+    const BrokerImage* const registered = troubles.image.FindBroker(broker.broker);
+    if (registered != nullptr && RescuesBefore(LogIndex(registered->epoch.value())) <
+                                     RescuesBefore(troubles.image.index())) {
+      finding.next = "start it again, with the version that made the rescue or a later one";
+    }
     if (diverged.contains(broker.broker)) {
       finding.next = absl::StrFormat(
           "start it with the new version: the previous one would delete its records of %s, which "

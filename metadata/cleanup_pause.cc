@@ -1,9 +1,14 @@
 #include "metadata/cleanup_pause.h"
 
+#include "absl/strings/match.h"
 #include "metadata/kinds.h"
 #include "metadata/topic_config.h"
 
 namespace quorate {
+
+bool MayResumeCleanup(std::string_view name, const std::string& value) {
+  return IsCleanupPauseKey(name) && !absl::EqualsIgnoreCase(value, "true");
+}
 
 bool IsCleanupPausedByDefault(const MetadataImage& image) {
   const TopicConfigKey& key = *FindTopicConfigKey(kCleanupPausedKey);

@@ -6,6 +6,7 @@
 // Pure.
 #pragma once
 
+#include <string>
 #include <string_view>
 
 #include "base/clock.h"
@@ -22,6 +23,9 @@ inline constexpr std::string_view kLastRescueKey = "last";
 inline bool IsCleanupPauseKey(std::string_view name) {
   return name == kCleanupPausedKey || name == kDefaultCleanupPausedKey;
 }
+
+// True if giving the config `name` this value, or none (""), may end a pause.
+bool MayResumeCleanup(std::string_view name, const std::string& value);
 
 // True if the dynamic default of all brokers is to pause.
 bool IsCleanupPausedByDefault(const MetadataImage& image);

@@ -3,11 +3,17 @@
 #include <algorithm>
 #include <vector>
 
+#include "metadata/partition_health.h"
+
 namespace quorate {
 
 LeaderEpoch FirstCompleteEpoch(const PartitionState& state) {
   const int32_t rescues = state.leader_epoch.value() / kEpochsSkippedByRescue;
   return std::max(state.recovery.unclean_epoch, LeaderEpoch(rescues * kEpochsSkippedByRescue));
+}
+
+bool AwaitsLogsSinceRescue(const PartitionState& state) {
+  return AwaitsLogs(state) && FirstCompleteEpoch(state) > state.recovery.unclean_epoch;
 }
 
 bool IsUnreadableOn(const BrokerImage& broker, const PartitionState& state) {

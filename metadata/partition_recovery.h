@@ -16,6 +16,9 @@ namespace quorate {
 // or a rescue may have lost those of earlier epochs. 0: there was neither.
 LeaderEpoch FirstCompleteEpoch(const PartitionState& state);
 
+// True from a rescue until the partition has its first leader.
+bool AwaitsLogsSinceRescue(const PartitionState& state);
+
 // True if the running process of `broker` has reported that it cannot use its log.
 bool IsUnreadableOn(const BrokerImage& broker, const PartitionState& state);
 

@@ -3,13 +3,55 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <map>
+#include <set>
 #include <string>
+#include <vector>
 
+#include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "node/metadata_place.h"
 #include "raft/metadata_copy.h"
 
 namespace quorate {
+namespace {
+
+// `one` and `other` have the same directory id. Different disks that only share their
+// meta.properties have different partitions, and were last used by the same process.
+bool AreCopiesOfOneDisk(FileSystem& files, const std::string& one, const std::string& other) {
+  const auto last_user = [&files](const std::string& directory) {
+    return ReadDirectoryNote(files, directory)
+        .value_or(std::nullopt)
+        .value_or(DirectoryNote())
+        .served_by;
+  };
+  std::set<Uuid> users = {last_user(one), last_user(other)};
+  users.erase(Uuid());
+  const auto has_log = [&files](const std::string& directory, const std::string& name) {
+    return files.Exists(absl::StrFormat("%s/%s/partition.metadata", directory, name));
+  };
+  return users.size() > 1 ||
+         std::ranges::any_of(
+             files.List(one).value_or(std::vector<std::string>()),
+             [&](const std::string& name) { return has_log(one, name) && has_log(other, name); });
+}
+
+// The controller knows a disk by its id, so it could not tell which copy a replica is on.
+absl::Status CheckNoDiskTwice(FileSystem& files, const std::vector<std::string>& log_dirs) {
+  std::map<Uuid, std::string> paths;
+  for (const std::string& path : log_dirs) {
+    Q_ASSIGN_OR_RETURN(const DirectoryIdentity identity, ReadDirectoryIdentity(files, path));
+    const std::string& first = paths.emplace(identity.directory_id, path).first->second;
+    if (first == path || !AreCopiesOfOneDisk(files, first, path)) continue;
+    return absl::FailedPreconditionError(
+        absl::StrFormat("%s and %s are copies of one disk, with the same directory.id: keep only "
+                        "the one with the newest records in log.dirs",
+                        first, path));
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace
 
 absl::StatusOr<OpenedDirectories> OpenDirectories(FileSystem& files, ServerConfig* config) {
   Q_ASSIGN_OR_RETURN(const MetadataPlace place, FindMetadataPlace(files, *config));
@@ -19,6 +61,7 @@ absl::StatusOr<OpenedDirectories> OpenDirectories(FileSystem& files, ServerConfi
   NodeIdentity& identity = opened.identity;
   Q_ASSIGN_OR_RETURN(identity, CheckDirectories(files, directories, config->node_id));
   Q_ASSIGN_OR_RETURN(opened.locks, LockDirectories(files, directories));
+  Q_RETURN_IF_ERROR(CheckNoDiskTwice(files, config->log_dirs));
   if (!place.warning.empty()) LOG(WARNING) << place.warning;
   for (const std::string& directory : place.old_copies) {
     LOG(WARNING) << directory << " holds an older copy of the metadata log in " << place.directory

@@ -18,8 +18,8 @@ struct OpenedDirectories {
 
 // What a server does first: finds its metadata log, checks that all directories are its own, locks
 // them, and reads what they remember. `config` says from then on where the metadata is.
-// BLOCKS. ERRORS: as FindMetadataPlace, CheckDirectories and LockDirectories; nothing was changed
-// then.
+// BLOCKS. ERRORS: as FindMetadataPlace, CheckDirectories and LockDirectories; kFailedPrecondition
+// for two copies of one disk. Nothing was changed then.
 absl::StatusOr<OpenedDirectories> OpenDirectories(FileSystem& files, ServerConfig* config);
 
 }  // namespace quorate

@@ -1,11 +1,9 @@
 #include "cli/commands/cleanup_risks.h"
 
-#include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
 #include "base/posix/posix_clock.h"
 #include "base/status_macros.h"
 #include "cli/commands/topic_stakes.h"
-#include "metadata/cleanup_pause.h"
 #include "metadata/internal_topics.h"
 
 namespace quorate {
@@ -42,10 +40,6 @@ absl::StatusOr<std::vector<std::string>> RisksOfResumedCleanup(BrokerClients& cl
 }
 
 }  // namespace
-
-bool MayResumeCleanup(const std::string& key, const std::string& value) {
-  return IsCleanupPauseKey(key) && !absl::EqualsIgnoreCase(value, "true");
-}
 
 std::vector<std::string> CleanupRiskLines(BrokerClients& clients, const ClientOptions& client,
                                           const std::string& only_topic) {

@@ -11,9 +11,6 @@
 
 namespace quorate {
 
-// True if giving the config `key` this value, or none (""), may resume them.
-bool MayResumeCleanup(const std::string& key, const std::string& value);
-
 // A line for each topic that would lose records, or one that says why that is not known. Only for
 // `only_topic` unless that is empty.
 std::vector<std::string> CleanupRiskLines(BrokerClients& clients, const ClientOptions& client,

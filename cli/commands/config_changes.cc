@@ -18,6 +18,7 @@
 #include "cli/commands/with_brokers.h"
 #include "cli/terminal/output.h"
 #include "history/past_answers.h"
+#include "metadata/cleanup_pause.h"
 #include "metadata/config_text.h"
 #include "metadata/topic_config.h"
 #include "node/config/properties.h"

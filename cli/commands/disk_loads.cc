@@ -9,7 +9,8 @@
 
 namespace quorate {
 
-absl::StatusOr<std::vector<DiskLoad>> DiskLoadsAt(AdminClient& client, int timeout_ms) {
+absl::StatusOr<std::vector<DiskLoad>> DiskLoadsAt(AdminClient& client, int timeout_ms,
+                                                  std::vector<std::string>* failed) {
   kafka::DescribeLogDirsRequest request;
   request.topics.reset();
   Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, timeout_ms));
@@ -21,6 +22,7 @@ absl::StatusOr<std::vector<DiskLoad>> DiskLoadsAt(AdminClient& client, int timeo
   std::map<std::pair<std::string, int32_t>, Place> logs, copies;
   std::vector<DiskLoad> disks;
   for (const auto& directory : answer.results) {
+    if (directory.error_code != 0 && failed != nullptr) failed->push_back(directory.log_dir);
     if (directory.error_code != 0 || directory.total_bytes <= 0) continue;
     for (const auto& topic : directory.topics) {
       for (const auto& one : topic.partitions) {

@@ -5,6 +5,7 @@
 // Calls BLOCK.
 #pragma once
 
+#include <string>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -14,6 +15,8 @@
 namespace quorate {
 
 // Of the broker that `client` is connected to. ERRORS: as AdminClient; a KafkaStatus of a refusal.
-absl::StatusOr<std::vector<DiskLoad>> DiskLoadsAt(AdminClient& client, int timeout_ms);
+// Log directories that have failed are left out, and added to `failed`.
+absl::StatusOr<std::vector<DiskLoad>> DiskLoadsAt(AdminClient& client, int timeout_ms,
+                                                  std::vector<std::string>* failed = nullptr);
 
 }  // namespace quorate

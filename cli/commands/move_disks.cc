@@ -65,9 +65,10 @@ class DiskMoves {
                                 options_.client.timeout_ms);
   }
 
-  absl::StatusOr<std::vector<DiskLoad>> Loads(int32_t broker) const {
+  absl::StatusOr<std::vector<DiskLoad>> Loads(int32_t broker,
+                                              std::vector<std::string>* failed = nullptr) const {
     Q_ASSIGN_OR_RETURN(const auto client, Connect(broker));
-    return DiskLoadsAt(*client, options_.client.timeout_ms);
+    return DiskLoadsAt(*client, options_.client.timeout_ms, failed);
   }
 
   absl::Status Plan() {
@@ -75,7 +76,8 @@ class DiskMoves {
     Q_ASSIGN_OR_RETURN(const auto any, AdminClient::Connect(client.access, client.timeout_ms));
     Q_ASSIGN_OR_RETURN(brokers_, BrokersOf(*any, client.timeout_ms));
     for (const auto& [broker, address] : brokers_) {
-      Q_ASSIGN_OR_RETURN(const std::vector<DiskLoad> disks, Loads(broker));
+      std::vector<std::string> failed;
+      Q_ASSIGN_OR_RETURN(const std::vector<DiskLoad> disks, Loads(broker, &failed));
       const DiskPlan plan = PlanDisks(disks);
       std::map<PartitionName, Wish>& wishes = wishes_[broker];
       for (size_t i = 0; i < disks.size(); ++i) {
@@ -87,6 +89,10 @@ class DiskMoves {
         }
       }
       if (options_.cancel) continue;
+      for (const std::string& path : failed) {
+        left_behind_.push_back(absl::StrFormat(
+            "%s on broker %d has failed, so its replicas cannot be moved", path, broker));
+      }
       for (const auto& [replica, from, to] : plan.moves) {
         wishes[{replica.topic, replica.partition}] = {replica, disks[from].path, disks[to].path};
       }

@@ -25,22 +25,29 @@ void SkipEpochs(Partition* partition, int32_t epochs) {
   partition->set_partition_epoch(partition->partition_epoch() + epochs);
 }
 
+// A partition without a complete replica continues to wait for a disk that has one.
+template <typename Partition>
+void KeepOnlyAwaitedDisks(Partition* partition, bool has_complete_replica) {
+  const pb::Recovery old = partition->recovery();
+  partition->clear_recovery();
+  for (const auto& exclusion : old.exclusions()) {
+    if (!has_complete_replica && exclusion.reason() == pb::Recovery::Exclusion::WRONG_DISK)
+      *partition->mutable_recovery()->add_exclusions() = exclusion;
+  }
+}
+
 // The topic may have been restored and written since the copy, so any replica may be the most
 // complete one; but not one whose broker was removed.
 void AwaitLogsOfDeleted(pb::DeletedTopicRecord::Partition* partition, const MetadataImage& image) {
+  KeepOnlyAwaitedDisks(partition,
+                       std::ranges::any_of(partition->whole(), [](int32_t id) { return id >= 0; }));
   partition->clear_whole();
   partition->add_whole(kNoNode.value());
-  partition->clear_recovery();
   for (int i = partition->replicas_size() - 1; i >= 0 && partition->replicas_size() > 1; --i) {
     if (image.FindBroker(NodeId(partition->replicas(i))) != nullptr) continue;
     partition->mutable_replicas()->erase(partition->replicas().begin() + i);
     if (i < partition->directories_size()) partition->mutable_directories()->DeleteSubrange(i, 1);
   }
-}
-
-// An exception to the pause, which was meant for the settings of its time.
-bool ResumesCleanup(const std::string& name, const std::string& value) {
-  return IsCleanupPauseKey(name) && value != "true";
 }
 
 void MakeRescued(pb::MetadataRecord* record, const RescuePlan& plan) {
@@ -52,12 +59,12 @@ void MakeRescued(pb::MetadataRecord* record, const RescuePlan& plan) {
   } else if (record->has_partition()) {
     pb::PartitionRecord* const partition = record->mutable_partition();
     SkipEpochs(partition, epochs);
+    KeepOnlyAwaitedDisks(partition, partition->isr_size() + partition->elr_size() > 0);
     partition->set_leader(kNoNode.value());
     partition->clear_isr();
     partition->clear_elr();
     partition->clear_last_known_elr();
     partition->set_leader_recovering(true);
-    partition->clear_recovery();
   } else if (record->has_deleted_topic()) {
     for (auto& partition : *record->mutable_deleted_topic()->mutable_partitions()) {
       SkipEpochs(&partition, epochs);
@@ -65,10 +72,11 @@ void MakeRescued(pb::MetadataRecord* record, const RescuePlan& plan) {
     }
     auto& configs = *record->mutable_deleted_topic()->mutable_configs();
     const auto resumes = std::ranges::find_if(
-        configs, [](const auto& one) { return ResumesCleanup(one.name(), one.value()); });
+        configs, [](const auto& one) { return MayResumeCleanup(one.name(), one.value()); });
     if (resumes != configs.end()) configs.erase(resumes);
   } else if (record->has_config() &&
-             ResumesCleanup(record->config().name(), record->config().value())) {
+             MayResumeCleanup(record->config().name(), record->config().value())) {
+    // An exception to the pause was meant for the settings of its time.
     record->mutable_config()->clear_value();
   }
 }

@@ -55,6 +55,8 @@ class Disasters {
   // Reassigns replicas, adds a partition, and writes.
   void ChangeMetadata(const std::string& topic);
   void CheckEpochsAreAbove(const MetadataImage& lost);
+  // Starts `victim`, rescues another controller from the current metadata, and stops `victim`.
+  void RescueWhileOnWrongDisk(SimNode& victim);
 
   RecoveryCluster& cluster_;
   SimOperator operator_;
@@ -277,6 +279,28 @@ void Disasters::Restore() {
   cluster_.Write();
 }
 
+void Disasters::RescueWhileOnWrongDisk(SimNode& victim) {
+  const Nodes others = Running();
+  victim.Start();
+  cluster_.AwaitBrokers();
+  cluster_.RunFor(std::chrono::seconds(3));  // until every node knows that the disk is wrong
+  if (!cluster_.verdict().ok()) return Crash(victim);
+  if (only_voter_ == nullptr) only_voter_ = *std::ranges::find_if(others, &SimNode::is_controller);
+  for (SimNode* const node : cluster_.nodes()) {
+    if (node->is_controller()) Crash(*node);
+  }
+  cluster_.Note("rescue beside a wrong disk", only_voter_->host());
+  only_voter_->Start(SimNode::Begin::kRescuing);
+  for (SimNode* const node : cluster_.nodes()) {
+    cluster_.AwaitBrokers();
+    node->Start();
+  }
+  cluster_.AwaitBrokers();
+  operator_.ResumeCleanup();
+  cluster_.RunFor(std::chrono::seconds(5));  // for the elections that are possible
+  Stop(victim);
+}
+
 // A broker starts on an old or incomplete copy of its disk, and then on the right one.
 void Disasters::WrongDisk() {
   const Nodes victims = Dispensable();
@@ -304,6 +328,7 @@ void Disasters::WrongDisk() {
     cluster_.RunFor(Millis(random_.Between(0, 2000)));
     Stop(victim);
   }
+  if (random_.Chance(0.3)) RescueWhileOnWrongDisk(victim);
   cluster_.Note("right disk back", victim.host());
   victim.disk().Replace(SimNode::kDirectory, right);
 }

@@ -1,0 +1,81 @@
+"""An old copy of a disk never takes the place of the right one."""
+import os
+import pathlib
+import shutil
+
+from recovery_tests import findings, with_one_replica
+from rescue_tests import rescue, write
+
+from fixture import check, eventually, start_fails
+from node import quorate
+
+
+def on_an_old_copy(fixture):
+    """Broker 4 runs on a copy of its disk; `.right` has 100 more records of `t`, and `deleted`."""
+    cluster, broker = with_one_replica(fixture)
+    cluster.run("topic", "create", "deleted", "--replica-assignment", "4",
+                "-c", "min.insync.replicas=1")
+    write(cluster, "deleted", range(5))
+    broker.stop()
+    shutil.copytree(broker.data, broker.data + ".old")
+    broker.start(wait=False)
+    write(cluster, "t", range(1000, 1100))
+    write(cluster, "deleted", range(5, 10))
+    cluster.run("topic", "delete", "deleted", "--yes")
+    broker.stop()
+    os.rename(broker.data, broker.data + ".right")
+    os.rename(broker.data + ".old", broker.data)
+    broker.start(wait=False)
+    await_advice(cluster)
+    return cluster, broker
+
+
+def await_advice(cluster):
+    eventually(lambda: any("the disk that it had before" in one["next"]
+                           for one in findings(cluster, "partition-offline")), "the copy leads")
+
+
+def put_the_right_disk_back(cluster, broker):
+    shutil.rmtree(broker.data)
+    os.rename(broker.data + ".right", broker.data)
+    cluster.prepare(broker).start(wait=False)
+    eventually(lambda: not findings(cluster, "partition-offline"), "the right disk does not lead")
+    cluster.run("topic", "restore", "deleted")
+    check(cluster.numbers("t") == list(range(1100)), "records are missing")
+    eventually(lambda: cluster.numbers("deleted") == list(range(10)), "restored ones are missing")
+
+
+def test_a_rescue_still_waits_for_the_right_disk(fixture):
+    cluster, broker = on_an_old_copy(fixture)
+    for node in cluster.nodes.values():
+        node.kill()
+    rescue(cluster.nodes[1], "--yes", *(node.data for node in cluster.nodes.values()))
+    cluster.nodes[1].start()
+    check("made the rescue" in findings(cluster, "broker-down")[0]["next"], "no version is named")
+    broker.start(wait=False)
+    await_advice(cluster)
+    broker.stop()
+    put_the_right_disk_back(cluster, broker)
+
+
+def test_a_broker_does_not_start_with_a_disk_and_its_copy(fixture):
+    cluster, broker = on_an_old_copy(fixture)
+    broker.stop()
+    cluster.prepare(broker, f"log.dirs={broker.data},{broker.data}.right")
+    start_fails(broker, "copies of one disk")
+    put_the_right_disk_back(cluster, broker)
+
+
+def test_the_tools_offer_no_election_or_move_on_a_failed_disk(fixture):
+    cluster, broker = with_one_replica(fixture, "log.dirs={directory}/data,{directory}/second")
+    second = os.path.join(broker.directory, "second")
+    broker.stop()
+    broker.start(wait=False, env=cluster.failing_disk(second))
+    write(cluster, "t", range(100))
+    pathlib.Path(second + ".broken").touch()
+    quorate("produce", "t", "-X", "sticky.partitioning.linger.ms=0", "--timeout-ms", "2000",
+            "--bootstrap-server", cluster.servers, stdin="0\n" * 100)
+    eventually(lambda: findings(cluster, "partition-offline"), "no disk fails")
+    [finding] = findings(cluster, "partition-offline")
+    check("log.dirs" in finding["next"] and "unclean" not in finding["next"], finding["next"])
+    check("has failed" in cluster.run("rebalance", "--disks", code=5), "the disk is not named")
