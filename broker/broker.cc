@@ -294,8 +294,9 @@ BrokerRegistration Broker::MakeRegistration(BrokerEpoch previous_epoch) {
   out.log_directory_ids = config_.log_directory_ids;
   out.metadata_seen = config_.metadata_seen;
   for (const std::string& directory : options_.replicas.log_directories) {
-    const Uuid noted_by = env_.notes == nullptr ? Uuid() : env_.notes->Of(directory).served_by;
-    out.directory_states.push_back({noted_by, replicas_->WasLeftCleanly(directory)});
+    const DirectoryNote note = env_.notes == nullptr ? DirectoryNote() : env_.notes->Of(directory);
+    out.directory_states.push_back(
+        {note.served_by, replicas_->WasLeftCleanly(directory), note.committed.end});
   }
   out.kept = replicas_->KeptAtStart();
   out.patience = config_.registration_patience;

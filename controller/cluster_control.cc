@@ -70,7 +70,7 @@ std::vector<Uuid> ExpectedNotes(const BrokerImage& old, const Uuid& id) {
 // How the replicas of a broker that registers anew stand. `by_directory`: the request tells how
 // each log directory was found, and every node understands it.
 ReplicationControl::Disks DisksOf(const BrokerImage& old, const pb::RegisterBrokerRequest& request,
-                                  bool by_directory) {
+                                  bool by_directory, LogIndex now) {
   using Leaving = ReplicationControl::Leaving;
   // The marks of the last orderly stop are there: no note has to prove what they do.
   const bool nothing_lost = old.incarnation.ToBytes() == request.incarnation_id() ||
@@ -84,8 +84,11 @@ ReplicationControl::Disks DisksOf(const BrokerImage& old, const pb::RegisterBrok
         state.noted_by().size() == 16 ? Uuid::FromBytes(state.noted_by()) : Uuid();
     disks.found[id] = {noted_by, state.clean()};
     const std::vector<Uuid> expected = ExpectedNotes(old, id);
-    const bool is_old_copy =
-        !nothing_lost && !expected.empty() && std::ranges::count(expected, noted_by) == 0;
+    // A rescue forgets the processes that used the directory after its copy was made.
+    const bool is_newer = RescuesBefore(now) > RescuesBefore(LogIndex(old.epoch.value())) &&
+                          state.noted_index() > old.epoch.value();
+    const bool is_old_copy = !nothing_lost && !is_newer && !expected.empty() &&
+                             std::ranges::count(expected, noted_by) == 0;
     if (is_old_copy) disks.expected[id] = expected;
     Leaving& leaving = disks.known[id];
     leaving = nothing_lost    ? Leaving::kFenced
@@ -193,6 +196,13 @@ absl::StatusOr<BrokerEpoch> ClusterControl::Register(const pb::RegisterBrokerReq
   Q_RETURN_IF_ERROR(CheckFollows(request.metadata_level(), changes->image()));
   const NodeId id(request.caller().broker_id());
   Q_RETURN_IF_ERROR(CheckSavesDiverged(id, request.metadata_level(), changes->image()));
+  // Its epoch would be an index that it has applied already, from another history.
+  if (LogIndex(request.applied_index()) > changes->next_index()) {
+    return KafkaStatus(
+        KafkaError::kStaleBrokerEpoch,
+        "the broker has metadata that this controller lacks. If it followed an earlier rescue that "
+        "is lost, stop all nodes and rescue this controller again");
+  }
   const bool by_directory = KnowsDirectories(changes->image()) && TellsOfDirectories(request);
   ReplicationControl::Disks disks{.unknown = ReplicationControl::Leaving::kUnclean, .known = {}};
   // Only behind the registration, from which on the wrong disk counts as an old copy.
@@ -210,7 +220,7 @@ absl::StatusOr<BrokerEpoch> ClusterControl::Register(const pb::RegisterBrokerReq
                                                 : ", at " + old.listeners.front().host + ":" +
                                                       std::to_string(old.listeners.front().port)));
     }
-    disks = DisksOf(old, request, by_directory);
+    disks = DisksOf(old, request, by_directory, changes->next_index());
     if (IsRepeated(old, request)) {
       reinstate();
       return old.epoch;

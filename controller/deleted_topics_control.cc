@@ -290,7 +290,9 @@ void DeletedTopicsControl::LoseReplica(NodeId broker, const ReplicationControl::
     bool changed = false;
     for (int32_t i = 0; i < topic.partitions_size(); ++i) {
       Partition& partition = *topic.mutable_partitions(i);
-      const ReplicaList whole = ListOf(partition.whole());
+      const bool is_only_copy = partition.replicas_size() == 1 && AwaitedLogs(partition) &&
+                                partition.recovery().exclusions().empty();
+      const ReplicaList whole = ListOf(is_only_copy ? partition.replicas() : partition.whole());
       if (!Contains(whole, broker)) continue;
       const Leaving leaving = disks.Of(PlacesOf(partition).DirectoryOf(broker));
       if (leaving == Leaving::kFenced) continue;

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "controller/replication_control.h"
+#include "metadata/partition_recovery.h"
 #include "proto/quorate/controller.pb.h"
 
 namespace quorate {
@@ -53,7 +54,9 @@ void ReplicationControl::RemoveBroker(NodeId broker, const Disks& disks, ChangeS
         (leaving == Leaving::kUnclean && HasOtherCompleteReplica(changes->image(), old, broker))) {
       change.lost = {broker};
       change.lost_all = leaving == Leaving::kDiskChanged;
-      if (Contains(old.isr, broker) || Contains(old.elr, broker)) {
+      const bool is_only_copy = old.replicas.size() == 1 && AwaitsLogsSinceRescue(old) &&
+                                !HasWrongDisk(broker, old.recovery);
+      if (Contains(old.isr, broker) || Contains(old.elr, broker) || is_only_copy) {
         change.excluded = disks.ExclusionsFor(broker, old);
       }
     }

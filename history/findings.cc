@@ -256,7 +256,9 @@ WhyFindings BrokerFindings(const Troubles& troubles) {
     const BrokerImage* const registered = troubles.image.FindBroker(broker.broker);
     if (registered != nullptr && RescuesBefore(LogIndex(registered->epoch.value())) <
                                      RescuesBefore(troubles.image.index())) {
-      finding.next = "start it again, with the version that made the rescue or a later one";
+      finding.next =
+          "start it again, with the version that made the rescue or a later one; if it runs, and "
+          "followed an earlier rescue that is lost, stop all nodes and rescue the controller again";
     }
     if (diverged.contains(broker.broker)) {
       finding.next = absl::StrFormat(

@@ -94,6 +94,7 @@ void BrokerLifecycle::Register() {
     auto* const out = request.add_directory_states();
     if (!state.noted_by.is_zero()) out->set_noted_by(state.noted_by.ToBytes());
     out->set_clean(state.clean);
+    out->set_noted_index(state.noted_index.value());
   }
   request.set_min_insync_replicas(registration_.min_insync_replicas);
   request.set_metadata_level(MetadataLevel());
@@ -258,7 +259,10 @@ void BrokerLifecycle::GoOnWithoutNotes() {
 void BrokerLifecycle::OnDirectoriesNoted() {
   noted_ = true;
   awaits_notes_ = false;
-  for (auto& state : registration_.directory_states) state.noted_by = registration_.incarnation;
+  for (auto& state : registration_.directory_states) {
+    state.noted_by = registration_.incarnation;
+    state.noted_index = applied_;
+  }
   Heartbeat();
 }
 

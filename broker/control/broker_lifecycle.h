@@ -54,8 +54,9 @@ struct BrokerRegistration {
   std::vector<Uuid> log_directory_ids;
   // How each was found.
   struct DirectoryState {
-    Uuid noted_by;       // the process that served from it last; zero: it has no note
-    bool clean = false;  // that one left it in order
+    Uuid noted_by;            // the process that served from it last; zero: it has no note
+    bool clean = false;       // that one left it in order
+    LogIndex noted_index{0};  // DirectoryNote::committed
   };
   std::vector<DirectoryState> directory_states;
   // A serialised DisksRecord, which heartbeats tell; nullopt: not known yet.

@@ -1,9 +1,11 @@
 // Damaged logs: found by readers, given up, fetched anew. Part of Partition (partition.h).
 #include <glog/logging.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "broker/replica/partition.h"
+#include "broker/replica/quarantine_rules.h"
 #include "storage/damage.h"
 #include "storage/log_producers.h"
 
@@ -93,11 +95,13 @@ void Partition::MaybeFetchAnew() {
 // --- After an unclean election ---
 
 bool Partition::MaybeSaveOpenTransactions() {
-  if (!state_.leader_recovering || state_.leader != env_->broker || leads() ||
-      saved_in_epoch_ == state_.leader_epoch)
+  if (state_.leader != env_->broker || leads() || saved_in_epoch_ == state_.leader_epoch)
     return false;
   const Offset first = log()->producers().LastStableOffset(log()->end_offset());
   if (first >= log()->end_offset()) return false;
+  // A rescue elects a complete log, but may have forgotten a marker that was owed to it.
+  const Offset readable = std::max(first, log()->log_start_offset());
+  if (!state_.leader_recovering && !MayBeLost(*log(), readable, state_)) return false;
   role_ = Role::kOpening;
   env_->events->OnFollowingChanged(this);
   const auto resume = [weak = weak_from_this()] {
@@ -110,7 +114,7 @@ bool Partition::MaybeSaveOpenTransactions() {
     return true;
   }
   saved_in_epoch_ = state_.leader_epoch;
-  seat_.SaveTail(first, "an unclean election leaves open transactions in doubt",
+  seat_.SaveTail(readable, "an unclean election or a rescue leaves open transactions in doubt",
                  [resume](const absl::Status& status) {
                    if (!status.ok()) LOG(ERROR) << status.message();  // They are still in the log.
                    resume();

@@ -135,8 +135,9 @@ class Planner {
     if (rescued.has_records) {
       return absl::FailedPreconditionError(absl::StrFormat(
           "%s was rescued from an older copy than %s, and has run since: each has changes that the "
-          "other lacks. To keep what was changed after that rescue, leave out %s. %s",
-          rescued.directory, newer->directory, newer->directory, HowToUndo(rescued)));
+          "other lacks. To keep what was changed after that rescue, %s. %s",
+          rescued.directory, newer->directory, HowToLeaveOut(newer->directory),
+          HowToUndo(rescued)));
     }
     std::rotate(plan_.finds.begin(), newer, std::next(newer));
     return absl::OkStatus();
@@ -151,10 +152,10 @@ class Planner {
       if (rescues < (chosen.rescue_term > Term(0) ? 2 : 1)) continue;
       const std::string topic = TopicOnlyIn(other, image);
       if (topic.empty()) continue;
-      return absl::FailedPreconditionError(
-          absl::StrFormat("%s is from before a rescue, and has partitions of topic %s that %s "
-                          "lacks. To do without them, leave out %s. %s",
-                          directory, topic, chosen.directory, directory, HowToUndo(chosen)));
+      return absl::FailedPreconditionError(absl::StrFormat(
+          "%s is from before a rescue, and has partitions of topic %s that %s "
+          "lacks. To do without them, %s. %s",
+          directory, topic, chosen.directory, HowToLeaveOut(directory), HowToUndo(chosen)));
     }
     return absl::OkStatus();
   }

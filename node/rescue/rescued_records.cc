@@ -54,8 +54,6 @@ void MakeRescued(pb::MetadataRecord* record, const RescuePlan& plan) {
   const int32_t epochs = plan.epochs_skipped + plan.jitter;
   if (record->has_register_broker()) {
     if (plan.fences_brokers) record->mutable_register_broker()->set_fenced(true);
-    // Later processes may have used the directories: none is an old copy for that.
-    record->mutable_register_broker()->clear_noted_by();
   } else if (record->has_partition()) {
     pb::PartitionRecord* const partition = record->mutable_partition();
     SkipEpochs(partition, epochs);

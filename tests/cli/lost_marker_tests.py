@@ -4,7 +4,7 @@ import struct
 import time
 
 from recovery_tests import UNCLEAN, findings, leader, run_advice
-from rescue_tests import write
+from rescue_tests import metadata_of, rescue, write
 
 import wire
 from brokers import Brokers
@@ -140,3 +140,26 @@ def test_a_transaction_that_its_coordinator_forgot_is_not_committed_with_the_nex
     producer.write(b"2")
     producer.end(commit=True)
     eventually(lambda: cluster.numbers("t") == [2], "the forgotten record is read")
+
+
+def test_a_rescue_that_forgets_an_owed_marker_quarantines_the_transaction(fixture):
+    cluster = Brokers(fixture, *SETTINGS)
+    first = cluster.nodes[1]
+    first.stop()
+    cluster.add(4)
+    producer = Transactor(cluster, via=2)
+    cluster.run("topic", "create", "t", "--replica-assignment", "4", "-c", "min.insync.replicas=1")
+    producer.begin()
+    producer.write(b"4711")
+    copy = first.directory + "/copy"
+    shutil.copytree(metadata_of(cluster.nodes[4]) + "/__cluster_metadata-0",
+                    copy + "/__cluster_metadata-0")
+    cluster.run("topic", "delete", "t", "--yes")
+    producer.end(commit=True)
+    for number in 2, 3, 4:
+        cluster.nodes[number].kill()
+    rescue(first, "--yes", copy)
+    for node in cluster.nodes.values():
+        node.start()
+    eventually(lambda: findings(cluster, "tail-quarantined"), "the transaction is not saved")
+    check("4711" in run_advice(findings(cluster, "tail-quarantined")[0]), "its record is missing")

@@ -92,3 +92,31 @@ def test_a_restored_controller_with_a_higher_term_does_not_replace_a_longer_copy
     rescue(first, "--yes", metadata_of(broker))
     first.start()
     check("later" in cluster.run("topic", "list"), "the longer copy's topic is missing")
+
+
+def test_a_broker_of_a_lost_rescue_does_not_serve_with_its_metadata(fixture):
+    cluster = Brokers(fixture, *SETTINGS)
+    first, broker = cluster.nodes[1], cluster.add(4)
+    cluster.run("topic", "create", "t", "--replica-assignment", "4", "-c", "min.insync.replicas=1")
+    for node in cluster.nodes.values():
+        node.kill()
+    backup = shutil.copytree(first.directory, first.directory + ".backup")
+    copies = [metadata_of(cluster.nodes[number]) for number in (2, 3)]
+    rescue(first, "--yes", *copies)
+    first.start()
+    broker.start()
+    write(cluster, "t", range(10))
+    for node in first, broker:
+        node.kill()
+    shutil.rmtree(first.directory)
+    os.rename(backup, first.directory)
+    rescue(first, "--yes", *copies)
+    first.start()
+    broker.start(wait=False)
+    eventually(lambda: "rescue this controller again" in broker.log(), "the broker is admitted")
+    for node in first, broker:
+        node.kill()
+    rescue(first, "--yes")
+    first.start()
+    broker.start()
+    eventually(lambda: cluster.numbers("t") == list(range(10)), "records are missing")

@@ -10,7 +10,7 @@ from fixture import check, eventually, start_fails
 from node import quorate
 
 
-def on_an_old_copy(fixture):
+def on_an_old_copy(fixture, before_start=lambda cluster: None):
     """Broker 4 runs on a copy of its disk; `.right` has 100 more records of `t`, and `deleted`."""
     cluster, broker = with_one_replica(fixture)
     cluster.run("topic", "create", "deleted", "--replica-assignment", "4",
@@ -25,6 +25,7 @@ def on_an_old_copy(fixture):
     broker.stop()
     os.rename(broker.data, broker.data + ".right")
     os.rename(broker.data + ".old", broker.data)
+    before_start(cluster)
     broker.start(wait=False)
     await_advice(cluster)
     return cluster, broker
@@ -45,12 +46,22 @@ def put_the_right_disk_back(cluster, broker):
     eventually(lambda: cluster.numbers("deleted") == list(range(10)), "restored ones are missing")
 
 
-def test_a_rescue_still_waits_for_the_right_disk(fixture):
-    cluster, broker = on_an_old_copy(fixture)
+def rescue_the_quorum(cluster):
     for node in cluster.nodes.values():
         node.kill()
     rescue(cluster.nodes[1], "--yes", *(node.data for node in cluster.nodes.values()))
     cluster.nodes[1].start()
+
+
+def test_an_old_copy_is_noticed_at_the_first_start_after_a_rescue(fixture):
+    cluster, broker = on_an_old_copy(fixture, rescue_the_quorum)
+    broker.stop()
+    put_the_right_disk_back(cluster, broker)
+
+
+def test_a_rescue_still_waits_for_the_right_disk(fixture):
+    cluster, broker = on_an_old_copy(fixture)
+    rescue_the_quorum(cluster)
     check("made the rescue" in findings(cluster, "broker-down")[0]["next"], "no version is named")
     broker.start(wait=False)
     await_advice(cluster)
