@@ -2,6 +2,7 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
 #include <map>
 #include <utility>
 #include <vector>
@@ -247,8 +248,16 @@ absl::Status Node::KeepNotes(const MetadataImage* stored) {
     raft_->NoteCommitted(note.committed.end, note.committed.term);
   }
   if (stored != nullptr) raft_->NoteCommitted(stored->index(), stored->term());
+  // A directory that a broker has used keeps its position until the broker uses it again: after a
+  // rescue, that position tells the controller whether it is an old copy.
+  notes_->SetMetadata(raft_->first_batch(), MetadataPosition());
+  absl::Status kept = notes_->RaiseAll();
   notes_->SetMetadata(raft_->first_batch(), CommittedIn(*raft_));
-  const absl::Status kept = notes_->RaiseAll();
+  for (const auto& [directory, note] : identity_.notes) {
+    const bool has_logs = config_.is_broker && std::ranges::count(config_.log_dirs, directory) > 0;
+    if (!has_logs || note.served_by.is_zero())
+      kept.Update(notes_->Raise(directory, LogIndex(INT64_MAX)));
+  }
   if (!absl::IsResourceExhausted(kept)) return kept;
   LOG(WARNING) << "the notes of the data directories stay as they were: " << kept;
   return absl::OkStatus();

@@ -157,7 +157,8 @@ void PrintRestarts(const Restarts& restarts, const ClientOptions& client) {
   for (const auto& [broker, partition] : restarts.diverged) {
     risks.push_back(absl::StrFormat(
         "broker %d missed an unclean election of %s. Do not roll back a controller before that "
-        "broker has run this version: the previous one deletes the records that the leader lacks",
+        "broker has run this version: the previous one deletes the records that the leader lacks. "
+        "If its replica was reassigned, this line stays, and the broker cannot go back",
         broker.value(), partition));
   }
   out["at_risk"] = risks;

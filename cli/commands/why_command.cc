@@ -86,6 +86,11 @@ bool NeedsCluster(const WhyOptions& options) {
 
 // Nobody answers: perhaps all nodes are down, and their disks can still tell.
 int ReportSilence(const absl::Status& status, const ClientOptions& client) {
+  if (absl::IsDeadlineExceeded(status)) {
+    return ReportError("cluster not asked", status,
+                       "quorate why DIRECTORY   # the active controller's metadata directory; a "
+                       "broker that cannot register says why in its log");
+  }
   if (!absl::IsUnavailable(status)) return ReportUnreached("cluster not asked", status, client);
   return ReportError("cluster not asked", status,
                      "quorate why DIRECTORY   # a node's log directory tells what it knew; quorate "
@@ -130,6 +135,7 @@ int WhyAnything(const WhyOptions& options) {
     }
   }
   const auto opened = OpenPast(options.place);
+  if (absl::IsDeadlineExceeded(opened.status())) return ReportSilence(opened.status(), client);
   if (!opened.ok()) return MetadataExitCode("why", opened.status());
   const absl::StatusOr<Troubles> troubles = FindTroubles(opened->get());
   if (!troubles.ok()) return MetadataExitCode("why", troubles.status());

@@ -133,11 +133,12 @@ class Planner {
     });
     if (newer == plan_.finds.end()) return CheckNoTopicIsDropped();
     if (rescued.has_records) {
-      return absl::FailedPreconditionError(absl::StrFormat(
-          "%s was rescued from an older copy than %s, and has run since: each has changes that the "
-          "other lacks. To keep what was changed after that rescue, %s. %s",
-          rescued.directory, newer->directory, HowToLeaveOut(newer->directory),
-          HowToUndo(rescued)));
+      return absl::FailedPreconditionError(
+          absl::StrFormat("%s was rescued without the last changes of %s, and has run since: each "
+                          "has changes that the "
+                          "other lacks. To keep what was changed after that rescue, %s. %s",
+                          rescued.directory, newer->directory, HowToLeaveOut(newer->directory),
+                          HowToUndo(rescued)));
     }
     std::rotate(plan_.finds.begin(), newer, std::next(newer));
     return absl::OkStatus();

@@ -9,10 +9,12 @@ from rescue_tests import rescue, write
 from fixture import check, eventually, start_fails
 from node import quorate
 
+METADATA = "metadata.log.dir={directory}/metadata"  # stays current beside an old disk
+
 
 def on_an_old_copy(fixture, before_start=lambda cluster: None):
     """Broker 4 runs on a copy of its disk; `.right` has 100 more records of `t`, and `deleted`."""
-    cluster, broker = with_one_replica(fixture)
+    cluster, broker = with_one_replica(fixture, METADATA)
     cluster.run("topic", "create", "deleted", "--replica-assignment", "4",
                 "-c", "min.insync.replicas=1")
     write(cluster, "deleted", range(5))
@@ -39,7 +41,7 @@ def await_advice(cluster):
 def put_the_right_disk_back(cluster, broker):
     shutil.rmtree(broker.data)
     os.rename(broker.data + ".right", broker.data)
-    cluster.prepare(broker).start(wait=False)
+    cluster.prepare(broker, METADATA).start(wait=False)
     eventually(lambda: not findings(cluster, "partition-offline"), "the right disk does not lead")
     cluster.run("topic", "restore", "deleted")
     check(cluster.numbers("t") == list(range(1100)), "records are missing")
@@ -49,7 +51,7 @@ def put_the_right_disk_back(cluster, broker):
 def rescue_the_quorum(cluster):
     for node in cluster.nodes.values():
         node.kill()
-    rescue(cluster.nodes[1], "--yes", *(node.data for node in cluster.nodes.values()))
+    rescue(cluster.nodes[1], "--yes", cluster.nodes[2].data, cluster.nodes[3].data)
     cluster.nodes[1].start()
 
 
@@ -72,7 +74,7 @@ def test_a_rescue_still_waits_for_the_right_disk(fixture):
 def test_a_broker_does_not_start_with_a_disk_and_its_copy(fixture):
     cluster, broker = on_an_old_copy(fixture)
     broker.stop()
-    cluster.prepare(broker, f"log.dirs={broker.data},{broker.data}.right")
+    cluster.prepare(broker, METADATA, f"log.dirs={broker.data},{broker.data}.right")
     start_fails(broker, "copies of one disk")
     put_the_right_disk_back(cluster, broker)
 
