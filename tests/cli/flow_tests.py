@@ -82,7 +82,9 @@ def test_the_curve_falls_at_the_flags_of_its_causes(fixture):
     cluster.nodes[1].kill()
     cluster.nodes[1].start()
     eventually(lambda: len(written(page(cluster, "/"))) > len(heights), "the past is gone", 5)
-    has_all(cluster, producer.stop())
+    count = producer.stop()
+    cluster.wait_whole()  # A new leader's high watermark stands still below min.insync.replicas.
+    has_all(cluster, count)
 
 
 def test_the_same_numbers_everywhere(fixture):

@@ -26,7 +26,9 @@ def writing(cluster):
 
 
 def has_all(cluster, count, topic="load"):
-    check(cluster.numbers(topic) == list(range(count)), f"not the {count} records")
+    read = cluster.numbers(topic)
+    missing = sorted(set(range(count)) - set(read))
+    check(read == list(range(count)), f"{len(read)} of {count} records; missing: {missing[:20]}")
 
 
 def test_a_broker_more_and_one_less(fixture):
