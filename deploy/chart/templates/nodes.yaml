@@ -1,3 +1,29 @@
+{{- /* All pods of a set mount the same Secret. This container hands the node its own files. */}}
+{{- define "quorate.keyCopier" -}}
+image: "{{ .root.Values.image.repository }}:{{ .root.Values.image.tag }}"
+imagePullPolicy: {{ .root.Values.image.pullPolicy }}
+command: [bash, /mnt/shared/config/copy-keys]
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities:
+    drop: [ALL]
+env:
+  - name: POD_INDEX
+    valueFrom:
+      fieldRef:
+        fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
+  - name: NODE_ID
+    value: {{ .nodeId | quote }}
+resources:
+  requests: {cpu: 20m, memory: 32Mi}
+  limits: {cpu: 20m, memory: 32Mi}
+volumeMounts:
+  - {name: settings, mountPath: /mnt/shared/config, readOnly: true}
+  - {name: security, mountPath: /mnt/secret, readOnly: true}
+  - {name: own-keys, mountPath: /etc/quorate/security}
+{{- end }}
+
 {{- define "quorate.nodes" }}
 {{- $name := include "quorate.name" .root }}
 {{- $values := .root.Values }}
@@ -21,6 +47,7 @@ spec:
     metadata:
       labels: *own
       annotations:
+        kubectl.kubernetes.io/default-container: quorate
         prometheus.io/scrape: "true"
         prometheus.io/port: "9404"
         # A change of the settings restarts the nodes of this set, one after the other.
@@ -58,6 +85,11 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: *own
+      {{- if $values.security.secret }}
+      initContainers:
+        - name: copy-keys
+          {{- include "quorate.keyCopier" . | nindent 10 }}
+      {{- end }}
       containers:
         - name: quorate
           image: "{{ $values.image.repository }}:{{ $values.image.tag }}"
@@ -157,16 +189,21 @@ spec:
               mountPath: /mnt/shared/config
               readOnly: true
             {{- if $values.security.secret }}
-            # As a whole folder, so that new certificates reach a node that runs.
-            - name: security
+            - name: own-keys
               mountPath: /etc/quorate/security
               readOnly: true
+        - name: renew-keys
+          args: [--repeat]
+          {{- include "quorate.keyCopier" . | nindent 10 }}
             {{- end }}
       volumes:
         - name: settings
           configMap:
             name: {{ $name }}
         {{- with $values.security.secret }}
+        - name: own-keys
+          emptyDir:
+            medium: Memory
         - name: security
           secret:
             secretName: {{ . | quote }}

@@ -39,4 +39,19 @@ data:
     security.protocol=SSL
     ssl.keystore.location=/etc/quorate/security/admin.client.pem
     ssl.truststore.location=/etc/quorate/security/node-0.clients.pem
+  copy-keys: |
+    set -eu
+    trap exit TERM
+    cd /etc/quorate/security
+    while :; do
+      for name in "node-$NODE_ID".{node,nodes,server,clients}.pem node-0.clients.pem admin.client.pem; do
+        if [ ! -e "/mnt/secret/$name" ]; then
+          rm -f "$name"
+        elif ! cmp -s "/mnt/secret/$name" "$name"; then
+          cp -f "/mnt/secret/$name" .new && mv -f .new "$name"
+        fi
+      done
+      [ "${1:-}" = --repeat ] || exit 0
+      sleep 10 & wait
+    done
   {{- end }}

@@ -59,10 +59,26 @@ def start_pods(engine: Engine, manifests: dict[str, Any], secret: Path) -> dict[
     settings.mkdir()
     for name, text in manifests["ConfigMap/quorate"]["data"].items():
         (settings / name).write_text(text)
-    volumes = {"settings": settings, "security": secret}
-    specs = {f"{one['metadata']['name']}-{index}": one["spec"]["template"]["spec"]["containers"][0]
-             for one in manifests.values() if one["kind"] == "StatefulSet"
-             for index in range(one["spec"]["replicas"])}
+    templates = {f"{one['metadata']['name']}-{index}": one["spec"]["template"]["spec"]
+                 for one in manifests.values() if one["kind"] == "StatefulSet"
+                 for index in range(one["spec"]["replicas"])}
+    specs = {pod: one["containers"][0] for pod, one in templates.items()}
+
+    def files_of(spec: dict[str, Any], pod: str) -> dict[str, Path]:
+        volumes = {"settings": settings, "security": secret, "own-keys": engine.folder / pod}
+        return {mount["mountPath"]: volumes[mount["name"]] for mount in spec["volumeMounts"]
+                if mount["name"] != "data"}
+
+    def start_copier(spec: dict[str, Any], pod: str) -> Container:
+        return engine.container(command=spec["command"] + spec.get("args", []), read_only=True,
+                                env=variables_of(spec, pod), files=files_of(spec, pod)).start()
+
+    for pod, one in templates.items():
+        (engine.folder / pod).mkdir()
+        give_to_container(engine.folder / pod)
+        first = start_copier(one["initContainers"][0], pod)
+        assert first.process is not None and first.process.wait(20) == 0, first.log()
+    start_copier(templates["quorate-0"]["containers"][1], "quorate-0")
     hosts = {}
     for address, pod in enumerate(specs, 11 + len(engine.containers)):
         for name in (f"{pod}.quorate-nodes", f"{pod}.quorate-nodes.logs.svc", f"{pod}.example.org",
@@ -70,8 +86,7 @@ def start_pods(engine: Engine, manifests: dict[str, Any], secret: Path) -> dict[
             hosts[name] = f"{NETWORK}.{address}"
     pods = {pod: engine.container(
         env=variables_of(spec, pod), hostname=pod, hosts=hosts, read_only=True,
-        files={mount["mountPath"]: volumes[mount["name"]] for mount in spec["volumeMounts"]
-               if mount["name"] != "data"}).start() for pod, spec in specs.items()}
+        files=files_of(spec, pod)).start() for pod, spec in specs.items()}
     engine.resolve_names_as(pods["quorate-0"])
     for pod, container in pods.items():
         ports = {port["name"]: port["containerPort"] for port in specs[pod]["ports"]}
@@ -97,6 +112,11 @@ def test_the_chart_starts_a_protected_cluster(engine: Engine) -> None:
         assert done.returncode == 0, done
         return done.stdout
 
+    keys = pods["quorate-broker-0"].exec("grep", "-rl", "PRIVATE KEY", "/etc/quorate", "/mnt")
+    assert sorted(Path(path).name for path in keys.stdout.split()) == [
+        "admin.client.pem", "node-10.node.pem", "node-10.server.pem"], keys
+    with (security / "secret/node-0.server.pem").open("a") as file:
+        file.write("renewed\n")
     inside("topic create t --replication-factor 4")
     password = inside("user set ann").split()[-1]
     own = f"{security}/users/admin/client.pem"
@@ -115,4 +135,6 @@ def test_the_chart_starts_a_protected_cluster(engine: Engine) -> None:
             assert is_kept_out(f"quorate-0.quorate-nodes.logs.svc:{port}", settings), port
     for container in pods.values():
         assert "open to other machines" not in container.log(), container.log()
+    pods["quorate-0"].wait_until("the renewed file", lambda: pods["quorate-0"].exec(
+        "grep", "^renewed", "/etc/quorate/security/node-0.server.pem").returncode == 0)
     assert pods["quorate-broker-0"].stop() == 0
