@@ -48,11 +48,12 @@ inline size_t SizeOf(const OutPiece& piece) {
 
 // What the peer of a connection has proven about itself by a certificate that this end trusts.
 struct PeerProof {
-  // Subject of the certificate as Java writes it, "CN=alice,O=Acme"; empty: there was none.
+  // Subject of the certificate as Java writes it, "CN=alice,O=Acme"; it may be empty.
   std::string subject;
   // Which node of this cluster it is, by a certificate of the cluster's own authority; else
   // kNoNode.
   NodeId node = kNoNode;
+  bool has_certificate = false;
 };
 
 // One end of a stream. Owned by its user and by one loop: every call and callback happens there.

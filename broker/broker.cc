@@ -142,6 +142,11 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
   if (env_.on_refusal) {
     registry_.OnRefusal([this](Refusal refusal) { TellRefusal(std::move(refusal)); });
   }
+  registry_.connected().disconnect = [this](const auto&... arguments) {
+    int32_t count = 0;
+    for (const auto& listener : listeners_) count += listener->Disconnect(arguments...);
+    return count;
+  };
   registry_.SetAuthorizer(auth_.authorizer.get());
   ServeAll(registry_,
            {env_.loop, &config_, &images_, admin_.get(), replicas_.get(), topics_.get(),
@@ -231,7 +236,7 @@ absl::Status Broker::StartListeners() {
     options.name = listener.name;
     options.bind = listener.bind;
     options.limits = LimitsOf(config_);
-    options.max_connections = config_.max_connections;
+    options.max_connections = std::min(config_.max_connections, listener.max_connections);
     options.max_connections_per_host = config_.max_connections_per_ip;
     options.asks_for_login = listener.logins.required();
     if (listener.security_protocol != "PLAINTEXT") options.limits.max_stranger = kMaxStranger;
@@ -349,8 +354,11 @@ void Broker::TakeSettings(const MetadataImage& image) {
   const BrokerOptions now = env_.options_in(image);
   replicas_->SetOptions(now.replicas);
   if (replicas_started_) disk_teller_->Look();
-  for (const auto& listener : listeners_) {
-    listener->SetMostConnections(now.broker.max_connections, now.broker.max_connections_per_ip);
+  for (size_t i = 0; i < listeners_.size(); ++i) {
+    const size_t own =
+        i < now.broker.listeners.size() ? now.broker.listeners[i].max_connections : SIZE_MAX;
+    listeners_[i]->SetMostConnections(std::min(now.broker.max_connections, own),
+                                      now.broker.max_connections_per_ip);
   }
 }
 

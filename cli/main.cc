@@ -42,6 +42,15 @@ int Run(const std::vector<std::string>& words) {
   RegisterAclCommands(root);
   RegisterChaosCommands(root);
   RegisterSimulateCommand(root);
+  // The commands that remove or grant.
+  for (const char* path :
+       {"acl suggest", "user set", "user delete", "user disconnect", "security init", "topic trim",
+        "topic restore", "cluster down", "transaction abort-hanging", "quorum remove-voter"}) {
+    line.RejectEmptyValues(path);
+  }
+  for (const char* path : {"acl add", "acl remove"}) line.RejectEmptyValues(path, {"--host"});
+  for (const char* path : {"group reset", "group delete-offsets"})
+    line.RejectEmptyValues(path, {"--group"});
   return line.Run(words);
 }
 

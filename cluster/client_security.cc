@@ -9,6 +9,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_split.h"
 #include "base/posix/posix_file_system.h"
 #include "base/status_macros.h"
 #include "security/keys/key_store.h"
@@ -29,7 +30,7 @@ constexpr std::array kMachinesAuthorities = {
     "/etc/ssl/ca-bundle.pem",              // SUSE
 };
 
-constexpr std::array<std::string_view, 24> kKeys = {
+constexpr std::array<std::string_view, 25> kKeys = {
     "security.protocol",
     "sasl.jaas.config",
     "sasl.mechanism",
@@ -40,6 +41,7 @@ constexpr std::array<std::string_view, 24> kKeys = {
     "ssl.truststore.password",
     "ssl.truststore.certificates",
     "ssl.truststore.type",
+    "ssl.enabled.protocols",
     "ssl.ca.location",
     "ssl.ca.pem",
     "ssl.keystore.location",
@@ -153,7 +155,8 @@ absl::Status Reading::ReadKey(TlsKeys* keys) const {
     bytes = FileNamed(path);
   }
   if (!bytes.ok()) return Wrong(what, bytes.status());
-  if (bytes->empty()) return absl::OkStatus();
+  if (bytes->empty() && Value({"ssl.keystore.location", "ssl.key.location"}).empty())
+    return absl::OkStatus();
   const KeyStorePasswords passwords = {.store = Value({"ssl.keystore.password"}),
                                        .key = Value({"ssl.key.password"})};
   const absl::StatusOr<KeyStore> store = ReadKeyStore(*bytes, passwords);
@@ -166,6 +169,15 @@ absl::Status Reading::ReadKey(TlsKeys* keys) const {
 }
 
 absl::Status Reading::ReadTls(ClientSecurity* security) const {
+  const auto split = [](const std::string& list) -> std::vector<std::string> {
+    return absl::StrSplit(list, absl::ByAnyChar(", "), absl::SkipEmpty());
+  };
+  security->protocols = split(Value({"ssl.enabled.protocols"}));
+  // A list in OpenSSL's names is for librdkafka.
+  const std::string ciphers = Value({"ssl.cipher.suites"});
+  if ((ciphers.starts_with("TLS_") || ciphers.starts_with("SSL_")) &&
+      ciphers.find(':') == std::string::npos)
+    security->ciphers = split(ciphers);
   // Java checks the name unless the setting is there, and empty.
   const auto algorithm = settings_.values.find("ssl.endpoint.identification.algorithm");
   if (algorithm != settings_.values.end()) {
@@ -217,6 +229,15 @@ absl::StatusOr<ClientSecurity> SecurityIn(const ClientSettings& settings) {
   if (security.uses_tls()) Q_RETURN_IF_ERROR(reading.ReadTls(&security));
   if (security.uses_sasl()) Q_RETURN_IF_ERROR(reading.ReadLogin(&security));
   return security;
+}
+
+TlsSettings ClientSecurity::tls() const {
+  return {.side = TlsSide::kClient,
+          .keys = keys,
+          .between_nodes = is_node,
+          .check_host = check_host,
+          .protocols = protocols,
+          .ciphers = ciphers};
 }
 
 bool IsOfSecurity(std::string_view key) {

@@ -7,11 +7,13 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "cluster/client_settings.h"
 #include "security/keys/tls_keys.h"
+#include "security/tls/tls_context.h"
 
 namespace quorate {
 
@@ -25,7 +27,9 @@ struct ClientSecurity {
   std::string file = {};  // of client settings, as it was named; empty: there is none
   // It comes as a node of the cluster, by that node's `keys`, and may do everything. See AsNode.
   bool is_node = false;
+  std::vector<std::string> protocols = {}, ciphers = {};  // as in TlsSettings
 
+  TlsSettings tls() const;
   bool is_plaintext() const { return protocol == "PLAINTEXT"; }
   bool uses_tls() const { return protocol.ends_with("SSL"); }
   bool uses_sasl() const { return protocol.starts_with("SASL_"); }

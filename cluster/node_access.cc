@@ -36,7 +36,8 @@ absl::StatusOr<ClusterAccess> AsNode(const ServerConfig& config) {
   PosixFileSystem files;
   ClientSecurity security;
   security.protocol = "SSL";
-  Q_ASSIGN_OR_RETURN(security.keys, ReadKeysOfNode(config, files, PosixClock().WallNow()));
+  Q_ASSIGN_OR_RETURN(security.keys,
+                     ReadKeysOf(config, files, kNodeKeysPlace, PosixClock().WallNow()));
   security.check_host = false;
   security.file = config.file;
   security.is_node = true;

@@ -43,12 +43,7 @@ class TlsStream final : public Connection {
 absl::StatusOr<std::unique_ptr<Connection>> Secured(std::unique_ptr<BlockingStream> stream,
                                                     const ClientSecurity& security) {
   if (!security.uses_tls()) return stream;
-  TlsSettings settings;
-  settings.side = TlsSide::kClient;
-  settings.keys = security.keys;
-  settings.check_host = security.check_host;
-  settings.between_nodes = security.is_node;
-  Q_ASSIGN_OR_RETURN(auto context, TlsContext::Make(settings));
+  Q_ASSIGN_OR_RETURN(auto context, TlsContext::Make(security.tls()));
   BlockingStream* const below = stream.get();
   std::optional<absl::Status> settled;
   auto connection =

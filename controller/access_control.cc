@@ -11,6 +11,7 @@
 #include "proto/kafka/status_to_error.h"
 #include "proto/quorate/controller.pb.h"
 #include "security/rights/acl_filter.h"
+#include "security/rights/acl_validation.h"
 
 namespace quorate {
 namespace {
@@ -27,6 +28,20 @@ AclFilter FilterOf(const pb::AclFilter& in) {
   filter.operation = static_cast<int8_t>(in.operation());
   filter.permission = static_cast<int8_t>(in.permission());
   return filter;
+}
+
+// `quorate user set` gives both mechanisms one salt, which shows that they were set together.
+void SupersedeOtherMechanisms(const pb::UserCredentialRecord& newest, ChangeSet* changes) {
+  for (const ScramMechanism mechanism : kScramMechanisms) {
+    const std::string key =
+        KeyOfCredential(RecordOf(newest.user(), mechanism, std::nullopt).user_credential());
+    auto other = FindEntry(changes->image(), pb::MetadataRecord::kUserCredential, key);
+    if (!other) continue;
+    const bool is_superseded = other->user_credential().salt() != newest.salt();
+    if (other->user_credential().superseded() == is_superseded) continue;
+    other->mutable_user_credential()->set_superseded(is_superseded);
+    changes->Add(*other);
+  }
 }
 
 }  // namespace
@@ -51,16 +66,20 @@ absl::Status AccessControl::AlterUsers(const pb::AlterUsersRequest& request,
   for (const pb::UserCredentialRecord& credential : request.credentials()) {
     auto* const result = response->add_results();
     const std::string key = KeyOfCredential(credential);
-    const bool is_there =
-        FindEntry(changes->image(), pb::MetadataRecord::kUserCredential, key).has_value();
-    if (credential.gone() && !is_there) {
+    const auto stored = FindEntry(changes->image(), pb::MetadataRecord::kUserCredential, key);
+    if (credential.gone() && !stored) {
       result->set_error(Code(KafkaError::kResourceNotFound));
       result->set_error_message("Attempt to delete a user credential that does not exist");
       continue;
     }
     pb::MetadataRecord record;
     *record.mutable_user_credential() = credential;
+    // Both mechanisms get the new password, but only the current one may give the old one a grace.
+    const bool renews_both = credential.old_until_ms() != 0 && request.credentials_size() > 1;
+    record.mutable_user_credential()->set_superseded(renews_both && stored &&
+                                                     stored->user_credential().superseded());
     Q_RETURN_IF_ERROR(changes->AddEntry(record, quorum));
+    if (!credential.gone() && !renews_both) SupersedeOtherMechanisms(credential, changes);
   }
   return absl::OkStatus();
 }
@@ -73,9 +92,16 @@ absl::Status AccessControl::AlterAcls(const pb::AlterAclsRequest& request,
     if (!acl.ok()) {
       return kafka::KafkaStatus(KafkaError::kInvalidRequest, std::string(acl.status().message()));
     }
-    const bool is_there =
-        FindEntry(changes->image(), pb::MetadataRecord::kAcl, KeyOfAcl(added)).has_value();
-    if (!is_there) Q_RETURN_IF_ERROR(changes->AddEntry(RecordOf(*acl), quorum));
+    pb::MetadataRecord record = RecordOf(*acl);
+    record.mutable_acl()->set_normalized(NeedsNormalizing(*acl));
+    Q_RETURN_IF_ERROR(changes->RequireLevel(kUsersLevel, quorum));
+    if (record.acl().normalized() && !KnowsHostRanges(changes->image())) {
+      return kafka::KafkaStatus(KafkaError::kUnsupportedVersion,
+                                "the previous version would never match the host " + acl->host +
+                                    ": upgrade every node, then run `quorate upgrade finish`");
+    }
+    const auto stored = FindEntry(changes->image(), pb::MetadataRecord::kAcl, KeyOfAcl(added));
+    if (!stored || stored->acl().normalized() != record.acl().normalized()) changes->Add(record);
   }
   if (request.removed().empty()) return absl::OkStatus();
   const std::vector<Acl> before = AclsIn(changes->image());

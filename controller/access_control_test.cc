@@ -1,7 +1,12 @@
 #include "controller/access_control.h"
 
+#include <algorithm>
+
+#include "controller/renamed_topic_acls.h"
 #include "gtest/gtest.h"
 #include "metadata/acls.h"
+#include "metadata/features.h"
+#include "metadata/kinds.h"
 #include "metadata/testing/records.h"
 #include "metadata/users.h"
 #include "proto/kafka/status_to_error.h"
@@ -106,6 +111,59 @@ TEST_F(AccessControlTest, AnAclThatCannotBeIsRefused) {
   pb::AlterAclsResponse response;
   const absl::Status refused = AccessControl::AlterAcls(request, quorum_, &changes_, &response);
   EXPECT_EQ(kafka::ErrorFor(refused), KafkaError::kInvalidRequest);
+}
+
+TEST_F(AccessControlTest, TheMechanismThatWasSetLastSupersedesTheOtherUnlessBothHaveOneSalt) {
+  using enum ScramMechanism;
+  const auto set = [this](ScramMechanism mechanism, const std::string& salt) {
+    AlterUsers({RecordOf("alice", mechanism, ScramCredential{salt, "k", "k", 4096})});
+  };
+  const auto superseded = [this] {
+    return std::pair(FindCredential(changes_.image(), "alice", kSha256)->is_superseded,
+                     FindCredential(changes_.image(), "alice", kSha512)->is_superseded);
+  };
+  set(kSha256, "one");
+  set(kSha512, "two");
+  EXPECT_EQ(superseded(), std::pair(true, false));
+  set(kSha256, "three");
+  EXPECT_EQ(superseded(), std::pair(false, true));
+  set(kSha512, "three");
+  EXPECT_EQ(superseded(), std::pair(false, false));
+}
+
+TEST_F(AccessControlTest, ARangeIsRejectedUntilTheUpgradeIsFinished) {
+  pb::MetadataRecord level;
+  ASSERT_TRUE(level.ParseFromString(
+      testing::FeatureRecord(std::string(kMetadataLevelFeature), kDisksLevel)));
+  changes_.Add(level);
+  Acl acl = Reads("alice", "a");
+  acl.host = "10.0.0.0/8";
+  pb::AlterAclsRequest request;
+  *request.add_added() = RecordOf(acl).acl();
+  pb::AlterAclsResponse response;
+  EXPECT_FALSE(AccessControl::AlterAcls(request, quorum_, &changes_, &response).ok());
+  changes_.Add(RecordOf(acl));  // as the previous version stores it
+  ASSERT_TRUE(changes_.RequireLevel(kHostRangesLevel, quorum_).ok());
+  EXPECT_EQ(MatchingOf(acl, changes_.image()), AclMatching::kAsText);
+  AlterAcls({acl});
+  EXPECT_EQ(MatchingOf(acl, changes_.image()), AclMatching::kNormalized);
+}
+
+TEST_F(AccessControlTest, ARenamedTopicKeepsItsAclsAndGetsNoNewReader) {
+  Acl prefix = Reads("bob", "pay-");
+  prefix.pattern = PatternType::kPrefixed;
+  AlterAcls({Reads("alice", "pay"), prefix});
+  EXPECT_FALSE(CopyTopicAcls("pay", "pay-meanwhile", &changes_).ok());
+  Acl deny = Reads("bob", "pay");
+  deny.permission = AclPermission::kDeny;
+  AlterAcls({deny});
+  ASSERT_TRUE(CopyTopicAcls("pay", "pay-meanwhile", &changes_).ok());
+  deny.name = "pay-meanwhile";
+  for (const Acl& copy : {deny, Reads("alice", "pay-meanwhile")})
+    EXPECT_EQ(std::ranges::count(AclsIn(changes_.image()), copy), 1);
+  prefix.operation = AclOperation::kDelete;
+  AlterAcls({prefix});
+  EXPECT_FALSE(CopyTopicAcls("pay", "pay-meanwhile-2", &changes_).ok());
 }
 
 }  // namespace

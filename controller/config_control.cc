@@ -12,6 +12,7 @@
 #include "base/status_macros.h"
 #include "controller/level_gate.h"
 #include "controller/report_error.h"
+#include "metadata/config_constraints.h"
 #include "metadata/config_table.h"
 #include "metadata/config_text.h"
 #include "metadata/topic_config.h"
@@ -73,6 +74,11 @@ absl::StatusOr<Setting> Setting::Find(const ConfigTable& of_brokers, const Confi
     setting.topics_ = FindTopicConfigKey(name);
     if (setting.topics_ == nullptr) return InvalidConfig("Unknown topic config name: " + name);
     return setting;
+  }
+  if (IsListenerTlsKey(name)) {
+    return InvalidConfig(name +
+                         " can only be sent to the broker that it is for; each broker also reads "
+                         "its key files again by itself");
   }
   Setting setting("");
   setting.brokers_ = of_brokers.Find(name);
@@ -148,6 +154,36 @@ std::optional<std::string> ValueIn(const ConfigMap& configs, const std::string& 
   return found == configs.end() ? std::nullopt : std::make_optional(found->second);
 }
 
+// For each broker that the change of `resource` reaches. The controller's own file stands in for
+// the brokers' files.
+absl::Status CheckBrokerConstraints(const MetadataImage& image, const ControllerConfig& config,
+                                    const ConfigResource& resource,
+                                    const std::set<std::string>& changed) {
+  std::vector<std::string> brokers = {resource.name};
+  for (const auto& [id, broker] : image.brokers()) {
+    if (resource.name.empty()) brokers.push_back(std::to_string(id.value()));
+  }
+  for (const std::string& broker : brokers) {
+    const ConfigMap* const own = image.FindConfigs(ConfigResourceType::kBroker, broker);
+    const bool inherits = broker != resource.name;
+    if (inherits && own == nullptr) continue;
+    ConfigMap values;
+    for (const ConfigMap* source :
+         {own, image.FindConfigs(ConfigResourceType::kBroker, ""), &config.static_broker}) {
+      if (source != nullptr) values.insert(source->begin(), source->end());
+    }
+    for (const ConfigKey& key : config.settings->keys())
+      values.emplace(key.name, key.default_value);
+    const auto broken = FindBrokenConstraint(values, [&](std::string_view key) {
+      return changed.contains(std::string(key)) && !(inherits && own->contains(key));
+    });
+    if (broken)
+      return InvalidConfig(
+          absl::StrFormat("Invalid value for configuration %s: %s", broken->key, broken->reason));
+  }
+  return absl::OkStatus();
+}
+
 bool ConcernsElections(const std::string& name) {
   return name == "min.insync.replicas" || name == "unclean.leader.election.enable";
 }
@@ -221,6 +257,8 @@ absl::Status ConfigControl::AlterOne(const Request::Resource& resource, Naming n
     if (value != now.end()) record.mutable_config()->set_value(value->second);
     if (ValueIn(before, name) != ValueIn(now, name)) changes->Add(record);
   }
+  if (id.type == ConfigResourceType::kBroker)
+    Q_RETURN_IF_ERROR(CheckBrokerConstraints(changes->image(), config_, id, names));
   if (elections && id.type == ConfigResourceType::kTopic) {
     const TopicImage topic = *changes->image().FindTopicByName(id.name);
     replication_.ConfigsChanged(&topic, changes);

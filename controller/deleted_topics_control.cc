@@ -9,6 +9,7 @@
 #include "base/status_macros.h"
 #include "controller/election.h"
 #include "controller/marker_debts.h"
+#include "controller/renamed_topic_acls.h"
 #include "controller/report_error.h"
 #include "metadata/deleted_topics.h"
 #include "metadata/entry_records.h"
@@ -229,6 +230,7 @@ absl::Status DeletedTopicsControl::Displace(const TopicImage& newer, ChangeSet* 
   pb::MetadataRecord record;
   record.mutable_remove_topic()->set_topic_id(newer.id.ToBytes());
   changes->Add(record);
+  Q_RETURN_IF_ERROR(CopyTopicAcls(newer.name, name, changes));
   out->set_displaced_name(name);
   out->set_displaced_id(newer.id.ToBytes());
   return absl::OkStatus();

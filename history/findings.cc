@@ -125,6 +125,13 @@ std::string AdviceWithoutLeader(const PartitionTrouble& trouble, const Absent& a
   } else if (!absent.wrong_disk.empty()) {
     advice = absl::StrFormat("restart broker %s with the disk that it had before",
                              Ids(absent.wrong_disk));
+    if (RescuesBefore(image.index()) > 0) {
+      return absl::StrFormat(
+          "%s. A rescue can forget which disk is the right one; if it is this one, or if that one "
+          "is lost: "
+          "quorate topic alter %s -c unclean.leader.election.enable=true   # with all replicas up",
+          advice, trouble.topic);
+    }
   } else if (!absent.down.empty() && AwaitsLogs(trouble.state)) {
     advice = absl::StrFormat("start broker %s again", Ids(absent.down));
     if (!has_candidate && trouble.state.move.empty())

@@ -113,6 +113,8 @@ Fields FieldsOfEntry(const EntryKey& key, std::string bytes) {
     const FieldDescriptor* field = message.GetDescriptor()->field(i);
     const std::string& name = field->name();
     if (IsSecret(field) || name == "gone") continue;  // what is gone has no entry
+    if ((name == "superseded" || name == "normalized") && !reflection->GetBool(message, field))
+      continue;
     if (field->is_repeated() || field->cpp_type() == FieldDescriptor::CPPTYPE_MESSAGE) {
       fields.push_back({name, name, message.ShortDebugString()});
     } else if (field->cpp_type() == FieldDescriptor::CPPTYPE_INT32) {

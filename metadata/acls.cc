@@ -5,8 +5,10 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_format.h"
 #include "base/check.h"
+#include "metadata/features.h"
 #include "metadata/kinds.h"
 #include "security/rights/acl_text.h"
+#include "security/rights/acl_validation.h"
 
 namespace quorate {
 namespace {
@@ -74,11 +76,27 @@ std::vector<Acl> AclsIn(const MetadataImage& image) {
   return acls;
 }
 
+bool KnowsHostRanges(const MetadataImage& image) {
+  return FeatureLevel(image, kMetadataLevelFeature, 0) >= kHostRangesLevel;
+}
+
+AclMatching MatchingOf(const Acl& acl, const MetadataImage& image) {
+  if (!NeedsNormalizing(acl) || !KnowsHostRanges(image)) return AclMatching::kAsText;
+  const auto stored = FindEntry(image, pb::MetadataRecord::kAcl, KeyOfAcl(RecordOf(acl).acl()));
+  const bool is_normalized =
+      acl.permission == AclPermission::kDeny || (stored && stored->acl().normalized());
+  return is_normalized ? AclMatching::kNormalized : AclMatching::kAsText;
+}
+
 void FollowAcls(const MetadataImage& image, const MetadataDelta& delta, AclIndex* index) {
+  const auto add = [&](const Acl& acl) { index->Add(acl, MatchingOf(acl, image)); };
+  if (index->size() > 0 && delta.TouchesKind(pb::MetadataRecord::kFeatureLevel)) {
+    for (const Acl& acl : AclsIn(image)) add(acl);
+  }
   for (auto it = delta.entries.lower_bound(EntryKey{kAclKind, ""});
        it != delta.entries.end() && it->kind == kAclKind; ++it) {
     if (const std::string* now = image.entries().Find(*it)) {
-      index->Add(AclOfEntry(*now));
+      add(AclOfEntry(*now));
     } else if (const std::string* before = delta.previous->entries().Find(*it)) {
       index->Remove(AclOfEntry(*before));
     }

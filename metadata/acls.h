@@ -30,6 +30,12 @@ pb::MetadataRecord RecordOf(const Acl& acl, bool gone = false);
 
 std::vector<Acl> AclsIn(const MetadataImage& image);
 
+bool KnowsHostRanges(const MetadataImage& image);
+
+// How an ACL of `image` matches. All brokers change over at one record, which raises the level. A
+// stored DENY is normalized from then on, and a stored ALLOW once it is added again.
+AclMatching MatchingOf(const Acl& acl, const MetadataImage& image);
+
 // Brings an index that has the ACLs of `delta.previous` to those of `image`, to which `delta`
 // leads. Takes time with the changes. An empty index has the ACLs of the empty image, which is the
 // previous one of a first delta.

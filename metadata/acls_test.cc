@@ -6,6 +6,7 @@
 #include <set>
 
 #include "base/random.h"
+#include "metadata/features.h"
 #include "metadata/kinds.h"
 #include "metadata/replay.h"
 #include "metadata/testing/records.h"
@@ -101,6 +102,35 @@ TEST(AclsTest, AnIndexFollowsTheImages) {
 
 TEST(AclsTest, AllNodesHaveToKnowAclsBeforeThereAreAny) {
   EXPECT_EQ(FindKind(pb::MetadataRecord::kAcl)->level, kUsersLevel);
+}
+
+TEST(AclsTest, AStoredDenyMatchesItsRangeAfterTheUpgradeAndAnAllowOnceItIsAddedAgain) {
+  MetadataImage image;
+  AclIndex index;
+  const auto apply = [&](const std::string& record) {
+    MetadataDelta delta;
+    delta.previous = std::make_shared<const MetadataImage>(image);
+    ASSERT_TRUE(Replay(image.index(), record, &image, &delta).ok());
+    FollowAcls(image, delta, &index);
+  };
+  const auto decide = [&index](std::string_view host) {
+    return index.Decide({"User:alice", host}, kRead.operation, kRead.resource, "orders", true);
+  };
+  Acl allow = kRead;
+  allow.host = "10.0.0.0/8";
+  Acl deny = kRead;
+  deny.host = "11.0.0.0/8";
+  deny.permission = AclPermission::kDeny;
+  apply(Record(allow));
+  apply(Record(deny));
+  EXPECT_EQ(decide("11.0.0.1").by, std::nullopt);
+  apply(testing::FeatureRecord(std::string(kMetadataLevelFeature), kHostRangesLevel));
+  EXPECT_EQ(decide("11.0.0.1").by, deny);
+  EXPECT_FALSE(decide("10.0.0.1").allowed);
+  pb::MetadataRecord again = RecordOf(allow);
+  again.mutable_acl()->set_normalized(true);
+  apply(again.SerializeAsString());
+  EXPECT_TRUE(decide("10.0.0.1").allowed);
 }
 
 }  // namespace

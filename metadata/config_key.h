@@ -48,4 +48,11 @@ absl::Status CheckConfigValue(const ConfigKey& key, std::string_view value);
 // a plus, booleans in small letters.
 std::string CanonicalConfigValue(const ConfigKey& key, std::string_view value);
 
+// True for "listener.name.<listener>.ssl...". A broker takes a dynamic change of such a key as the
+// request to read its key files again, and nothing is stored.
+inline bool IsListenerTlsKey(std::string_view name) {
+  constexpr std::string_view kPrefix = "listener.name.";
+  return name.starts_with(kPrefix) && name.find(".ssl.", kPrefix.size()) != std::string_view::npos;
+}
+
 }  // namespace quorate

@@ -36,7 +36,7 @@ TEST(RecordJsonTest, SecretsAreHidden) {
       "{\"type\":\"user_credential\",\"user\":\"alice\",\"mechanism\":\"SCRAM_SHA_256\","
       "\"salt\":\"[hidden]\",\"stored_key\":\"[hidden]\",\"server_key\":\"[hidden]\","
       "\"iterations\":4096,\"gone\":false,\"old_stored_key\":\"\",\"old_server_key\":\"\","
-      "\"old_until_ms\":0}");
+      "\"old_until_ms\":0,\"superseded\":false}");
 }
 
 TEST(RecordJsonTest, BytesThatAreNoRecordGiveAnError) {

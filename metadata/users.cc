@@ -1,5 +1,7 @@
 #include "metadata/users.h"
 
+#include <algorithm>
+
 #include "absl/strings/str_format.h"
 #include "base/check.h"
 #include "metadata/kinds.h"
@@ -38,6 +40,7 @@ std::optional<ScramCredential> FindCredential(const MetadataImage& image, std::s
   if (!found) return std::nullopt;
   ScramCredential credential{found->salt(), found->stored_key(), found->server_key(),
                              found->iterations()};
+  credential.is_superseded = found->superseded();
   if (now < found->old_until_ms()) {
     credential.old_stored_key = found->old_stored_key();
     credential.old_server_key = found->old_server_key();
@@ -91,6 +94,11 @@ absl::StatusOr<pb::MetadataRecord> RecordWithGrace(const MetadataImage& image,
   }
   pb::MetadataRecord record = RecordOf(user, mechanism, credential);
   Credential& out = *record.mutable_user_credential();
+  if (old->stored_key() == credential.stored_key && old->old_until_ms() != 0) {
+    out = *old;  // A repeated change neither ends the grace nor prolongs it.
+    out.set_old_until_ms(std::min(until, old->old_until_ms()));
+    return record;
+  }
   out.set_old_stored_key(old->stored_key());
   out.set_old_server_key(old->server_key());
   out.set_old_until_ms(until);

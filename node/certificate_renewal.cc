@@ -8,7 +8,7 @@ namespace quorate {
 
 void CertificateRenewal::Look() {
   if (clock_->Now() < next_) return;
-  next_ = clock_->Now() + kEvery;
+  next_ = clock_->Now() + interval_;
   std::vector<std::string> problems = certificates_->ReadAgain(clock_->WallNow());
   if (problems == said_) return;
   for (const std::string& problem : problems) {

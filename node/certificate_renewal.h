@@ -9,21 +9,23 @@
 
 namespace quorate {
 
-// Has a node's certificates read again each minute, and says once what is wrong with a new one.
+// Has a node's certificates read again at an interval, and says once what is wrong with a new one.
 // Owned by one thread.
 class CertificateRenewal {
  public:
-  CertificateRenewal(const Clock* clock, NodeCertificates* certificates)
-      : clock_(clock), certificates_(certificates), next_(clock->Now() + kEvery) {}
+  CertificateRenewal(const Clock* clock, NodeCertificates* certificates, Micros interval)
+      : clock_(clock),
+        certificates_(certificates),
+        interval_(interval),
+        next_(clock->Now() + interval) {}
 
-  // To be called often. BLOCKS once a minute: small files.
+  // To be called often. BLOCKS once in an interval: small files.
   void Look();
 
  private:
-  static constexpr Micros kEvery = std::chrono::minutes(1);
-
   const Clock* const clock_;
   NodeCertificates* const certificates_;
+  const Micros interval_;
   MonoTime next_;
   std::vector<std::string> said_;
 };

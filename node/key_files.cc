@@ -1,5 +1,6 @@
 #include "node/key_files.h"
 
+#include <algorithm>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -8,6 +9,8 @@
 #include "base/status_macros.h"
 #include "security/keys/certificate_view.h"
 #include "security/keys/key_store.h"
+#include "security/keys/trust.h"
+#include "security/login/hide_secrets.h"
 #include "security/tls/node_uri.h"
 
 namespace quorate {
@@ -26,10 +29,14 @@ constexpr Source kOwn = {"ssl.keystore.location", "ssl.keystore.password", "ssl.
                          "ssl.keystore.certificate.chain"};
 constexpr Source kTrusted = {"ssl.truststore.location", "ssl.truststore.password",
                              "ssl.truststore.certificates", ""};
+constexpr Source kOwnOfNode = {"quorate.node.keystore.location", "quorate.node.keystore.password",
+                               "", ""};
+constexpr Source kTrustedOfNode = {"quorate.node.truststore.location",
+                                   "quorate.node.truststore.password", "", ""};
 
-absl::Status KeyFileError(const ServerConfig& config, std::string_view key,
-                          const absl::Status& status) {
-  return config.ErrorAt(key, std::string(status.message()));
+std::string KeySetting(const ServerConfig& config, const std::string& place, std::string_view key) {
+  if (place != kNodeKeysPlace) return config.TextFor(place, key);
+  return key.starts_with("quorate.node.") ? config.Text(key) : "";
 }
 
 absl::StatusOr<KeyStore> ReadFile(FileSystem& files, const std::string& path,
@@ -44,10 +51,20 @@ absl::StatusOr<KeyStore> ReadFile(FileSystem& files, const std::string& path,
 // Empty if the settings say nothing.
 absl::StatusOr<KeyStore> ReadSource(const ServerConfig& config, FileSystem& files,
                                     const std::string& listener, const Source& source) {
-  const std::string& file = config.TextFor(listener, source.file);
-  const std::string& text = config.TextFor(listener, source.text);
-  const KeyStorePasswords passwords{config.TextFor(listener, source.password),
-                                    config.TextFor(listener, "ssl.key.password")};
+  std::string file = KeySetting(config, listener, source.file);
+  const std::string text = KeySetting(config, listener, source.text);
+  if (!file.empty() && !text.empty()) {
+    const auto is_own = [&](std::string_view key) { return config.KeyFor(listener, key) != key; };
+    if (is_own(source.file) == is_own(source.text))
+      return config.ErrorAt(config.KeyFor(listener, source.text),
+                            absl::StrFormat("%s is set too: remove one of them", source.file));
+    if (is_own(source.text)) file.clear();
+  }
+  if (HoldsSecret(file) && !files.Exists(file))
+    return config.ErrorAt(config.KeyFor(listener, source.file),
+                          "a path is expected, not the key itself");
+  const KeyStorePasswords passwords{KeySetting(config, listener, source.password),
+                                    KeySetting(config, listener, "ssl.key.password")};
   absl::StatusOr<KeyStore> store = KeyStore();
   if (!file.empty()) {
     store = ReadFile(files, file, passwords);
@@ -80,48 +97,61 @@ absl::Status CheckCertificateOwner(const Certificate& certificate, NodeId node) 
 
 absl::Status ExplainSetting(const ServerConfig& config, const std::string& listener,
                             std::string_view key, const absl::Status& status) {
-  return KeyFileError(config, config.KeyFor(listener, key), status);
+  return config.ErrorAt(config.KeyFor(listener, key), std::string(status.message()));
 }
 
-absl::StatusOr<TlsKeys> ReadKeysOfListener(const ServerConfig& config, FileSystem& files,
-                                           const std::string& listener, int64_t now_ms) {
-  const auto explain = [&](const Source& source, const absl::Status& status) {
-    return ExplainSetting(config, listener, source.file, status);
-  };
+absl::Status KeystoreError(const ServerConfig& config, const std::string& place,
+                           const std::string& what) {
+  return config.ErrorAt(config.KeyFor(place, (place == kNodeKeysPlace ? kOwnOfNode : kOwn).file),
+                        what);
+}
+
+absl::Status ReadKeystoreOf(const ServerConfig& config, FileSystem& files, const std::string& place,
+                            int64_t now_ms, TlsKeys* keys) {
+  const bool of_node = place == kNodeKeysPlace;
+  Q_ASSIGN_OR_RETURN(const KeyStore store,
+                     ReadSource(config, files, place, of_node ? kOwnOfNode : kOwn));
+  const absl::StatusOr<KeyEntry> entry = KeyOf(store);
+  absl::Status usable = entry.status();
+  if (usable.ok() && of_node) usable = CheckCertificateOwner(entry->chain.front(), config.node_id);
+  if (usable.ok()) usable = CheckDate(entry->chain.front(), now_ms);
+  if (!usable.ok()) return KeystoreError(config, place, std::string(usable.message()));
+  keys->key = entry->key;
+  keys->chain = entry->chain;
+  return absl::OkStatus();
+}
+
+absl::Status ReadTruststoreOf(const ServerConfig& config, FileSystem& files,
+                              const std::string& place, TlsKeys* keys) {
+  const Source& source = place == kNodeKeysPlace ? kTrustedOfNode : kTrusted;
+  if (KeySetting(config, place, source.file).empty() &&
+      KeySetting(config, place, source.text).empty())
+    return absl::OkStatus();
+  Q_ASSIGN_OR_RETURN(const KeyStore store, ReadSource(config, files, place, source));
+  absl::StatusOr<std::vector<Certificate>> trusted = TrustedIn(store);
+  if (!trusted.ok()) return ExplainSetting(config, place, source.file, trusted.status());
+  keys->trusted = *std::move(trusted);
+  return absl::OkStatus();
+}
+
+absl::Status CheckNodesAccept(const ServerConfig& config, const TlsKeys& keys, int64_t now_ms) {
+  const absl::Status accepted = CheckMutualTrust(keys, now_ms);
+  if (accepted.ok()) return accepted;
+  return KeystoreError(config, kNodeKeysPlace,
+                       absl::StrFormat("nodes with the CAs of %s would reject the certificate: %s",
+                                       kTrustedOfNode.file, std::string(accepted.message())));
+}
+
+absl::StatusOr<TlsKeys> ReadKeysOf(const ServerConfig& config, FileSystem& files,
+                                   const std::string& place, int64_t now_ms) {
   TlsKeys keys;
-  Q_ASSIGN_OR_RETURN(const KeyStore own, ReadSource(config, files, listener, kOwn));
-  const absl::StatusOr<KeyEntry> entry = KeyOf(own);
-  if (!entry.ok()) return explain(kOwn, entry.status());
-  const absl::Status current = CheckDate(entry->chain.front(), now_ms);
-  if (!current.ok()) return explain(kOwn, current);
-  keys.key = entry->key;
-  keys.chain = entry->chain;
-  Q_ASSIGN_OR_RETURN(const KeyStore others, ReadSource(config, files, listener, kTrusted));
-  const bool says_nothing = config.TextFor(listener, kTrusted.file).empty() &&
-                            config.TextFor(listener, kTrusted.text).empty();
-  if (says_nothing) return keys;
-  absl::StatusOr<std::vector<Certificate>> trusted = TrustedIn(others);
-  if (!trusted.ok()) return explain(kTrusted, trusted.status());
-  keys.trusted = *std::move(trusted);
+  Q_RETURN_IF_ERROR(ReadKeystoreOf(config, files, place, now_ms, &keys));
+  Q_RETURN_IF_ERROR(ReadTruststoreOf(config, files, place, &keys));
+  if (place != kNodeKeysPlace) return keys;
+  // A machine may start before its clock is set.
+  now_ms = std::max(now_ms, ViewOf(keys.chain.front()).not_before_ms);
+  Q_RETURN_IF_ERROR(CheckNodesAccept(config, keys, now_ms));
   return keys;
-}
-
-absl::StatusOr<TlsKeys> ReadKeysOfNode(const ServerConfig& config, FileSystem& files,
-                                       int64_t now_ms) {
-  constexpr std::string_view kKey = "quorate.node.keystore.location";
-  constexpr std::string_view kAuthority = "quorate.node.truststore.location";
-  const absl::StatusOr<KeyStore> own = ReadFile(files, config.Text(kKey), {});
-  if (!own.ok()) return KeyFileError(config, kKey, own.status());
-  const absl::StatusOr<KeyEntry> entry = KeyOf(*own);
-  if (!entry.ok()) return KeyFileError(config, kKey, entry.status());
-  absl::Status usable = CheckCertificateOwner(entry->chain.front(), config.node_id);
-  usable.Update(CheckDate(entry->chain.front(), now_ms));
-  if (!usable.ok()) return KeyFileError(config, kKey, usable);
-  const absl::StatusOr<KeyStore> others = ReadFile(files, config.Text(kAuthority), {});
-  if (!others.ok()) return KeyFileError(config, kAuthority, others.status());
-  absl::StatusOr<std::vector<Certificate>> trusted = TrustedIn(*others);
-  if (!trusted.ok()) return KeyFileError(config, kAuthority, trusted.status());
-  return TlsKeys{entry->key, entry->chain, *std::move(trusted)};
 }
 
 }  // namespace quorate

@@ -325,7 +325,8 @@ void Node::StartTelling(BrokerEnv* env) {
       OwnAnswers::Env{
           seams_.data_loop, seams_.pool, seams_.files, seams_.disk_space, seams_.clock,
           seams_.certificates, config_.nodes_are_protected(), seams_.flow,
-          [this] { return DescribeUnreadableLogs(broker_->replicas(), config_.node_id); }},
+          [this] { return DescribeUnreadableLogs(broker_->replicas(), config_.node_id); },
+          seams_.reload_keys},
       OwnAnswers::Places{MetadataLogDirectory(seams_.files, config_.metadata_log_dir),
                          config_.metadata_log_dir, config_.AllDirectories()});
   env->answers = answers_.get();

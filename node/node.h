@@ -77,6 +77,8 @@ struct NodeSeams {
   BlockingPool* login_pool = nullptr;  // see BrokerEnv
   // See OwnAnswers::Env.
   std::function<ShownCertificates()> certificates = nullptr;
+  std::function<absl::Status(const std::string& key, const std::string& value, bool validate_only)>
+      reload_keys = nullptr;
   NodeAnswers* flow = nullptr;
   // The node cannot go on (failed fsync, damaged metadata log): the process has to end. May be
   // called from either loop, once or more.

@@ -4,10 +4,12 @@
 #include <chrono>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "metadata/config_text.h"
 #include "node/key_files.h"
+#include "node/key_renewal.h"
 #include "security/keys/authority.h"
 #include "security/keys/certificate_view.h"
 #include "security/keys/key_store.h"
@@ -17,7 +19,6 @@ namespace quorate {
 namespace {
 
 constexpr std::string_view kKeyStore = "ssl.keystore.location";
-constexpr char kNodes[] = "nodes";
 constexpr std::string_view kClientAuth = "ssl.client.auth";
 
 // Whether both show the same certificates, and trust the same authorities.
@@ -39,10 +40,11 @@ ClientCertificate AskedFor(std::string_view client_auth) {
 
 }  // namespace
 
-absl::StatusOr<TlsSettings> NodeCertificates::SettingsOf(const std::string& listener,
-                                                         int64_t now_ms) const {
+absl::Status NodeCertificates::UseForListener(const std::string& listener, const TlsKeys& keys) {
+  Shown& shown = of_listeners_[listener];
+  if (SameKeys(shown.keys, keys)) return absl::OkStatus();
   TlsSettings settings;
-  Q_ASSIGN_OR_RETURN(settings.keys, ReadKeysOfListener(config_, files_, listener, now_ms));
+  settings.keys = keys;
   settings.client_certificate = AskedFor(config_.ClientAuth(listener));
   if (settings.client_certificate != ClientCertificate::kNone && settings.keys.trusted.empty()) {
     return ExplainSetting(config_, listener, kClientAuth,
@@ -51,7 +53,12 @@ absl::StatusOr<TlsSettings> NodeCertificates::SettingsOf(const std::string& list
   }
   settings.protocols = SplitList(config_.TextFor(listener, "ssl.enabled.protocols"));
   settings.ciphers = SplitList(config_.TextFor(listener, "ssl.cipher.suites"));
-  return settings;
+  auto context = TlsContext::Make(settings);
+  if (!context.ok()) return ExplainSetting(config_, listener, kKeyStore, context.status());
+  if (shown.tls == nullptr) shown.tls = std::make_shared<CurrentTls>(nullptr);
+  shown.tls->Replace(*std::move(context));
+  shown.keys = keys;
+  return absl::OkStatus();
 }
 
 absl::Status NodeCertificates::UseForNodes(const TlsKeys& keys) {
@@ -62,6 +69,10 @@ absl::Status NodeCertificates::UseForNodes(const TlsKeys& keys) {
   Q_ASSIGN_OR_RETURN(auto server, TlsContext::Make(settings));
   settings.side = TlsSide::kClient;
   Q_ASSIGN_OR_RETURN(auto client, TlsContext::Make(settings));
+  if (!config_.makes_own_certificate) {
+    Q_RETURN_IF_ERROR(rpc_authorities_.Replace(ToPem(keys.trusted)));
+    Q_RETURN_IF_ERROR(rpc_key_.Replace(ToPem(keys.key) + ToPem(keys.chain)));
+  }
   if (server_of_nodes_ == nullptr) {
     server_of_nodes_ = std::make_shared<CurrentTls>(std::move(server));
     client_of_nodes_ = std::make_shared<CurrentTls>(std::move(client));
@@ -98,19 +109,15 @@ absl::StatusOr<std::unique_ptr<NodeCertificates>> NodeCertificates::Read(const S
                                                                          int64_t now_ms) {
   std::unique_ptr<NodeCertificates> made(new NodeCertificates(config, files));
   for (const std::string& listener : config.EncryptedListeners()) {
-    Q_ASSIGN_OR_RETURN(const TlsSettings settings, made->SettingsOf(listener, now_ms));
-    auto context = TlsContext::Make(settings);
-    if (!context.ok()) return ExplainSetting(config, listener, kKeyStore, context.status());
-    made->of_listeners_[listener] = {std::make_shared<CurrentTls>(*std::move(context)),
-                                     settings.keys};
+    Q_ASSIGN_OR_RETURN(const TlsKeys keys, ReadKeysOf(config, files, listener, now_ms));
+    Q_RETURN_IF_ERROR(made->UseForListener(listener, keys));
   }
   if (config.makes_own_certificate) {
     Q_RETURN_IF_ERROR(made->MakeOwn(now_ms));
   } else if (config.node_has_certificate()) {
-    Q_ASSIGN_OR_RETURN(const TlsKeys keys, ReadKeysOfNode(config, files, now_ms));
+    Q_ASSIGN_OR_RETURN(const TlsKeys keys, ReadKeysOf(config, files, kNodeKeysPlace, now_ms));
     Q_RETURN_IF_ERROR(made->UseForNodes(keys));
-    made->for_rpc_ = {config.Text("quorate.node.keystore.location"),
-                      config.Text("quorate.node.truststore.location"), /*are_files=*/true,
+    made->for_rpc_ = {made->rpc_key_.path(), made->rpc_authorities_.path(), /*are_files=*/true,
                       config.nodes_change_over()};
   }
   return made;
@@ -127,53 +134,56 @@ ShownCertificates NodeCertificates::Certificates() const {
     all[listener].view = ViewOf(shown.tls->Get()->certificate());
   }
   if (server_of_nodes_ != nullptr && !config_.makes_own_certificate) {
-    all[kNodes].view = ViewOf(server_of_nodes_->Get()->certificate());
+    all[kNodeKeysPlace].view = ViewOf(server_of_nodes_->Get()->certificate());
   }
   const MutexLock lock(&mu_);
   for (const auto& [place, why] : not_renewed_) all.at(place).not_renewed = why;
   return all;
 }
 
-absl::Status NodeCertificates::Renew(const std::string& listener, Shown* shown,
-                                     int64_t now_ms) const {
-  Q_ASSIGN_OR_RETURN(const TlsSettings settings, SettingsOf(listener, now_ms));
-  if (SameKeys(settings.keys, shown->keys)) return absl::OkStatus();
-  const CertificateView before = ViewOf(shown->keys.chain.front());
-  const CertificateView after = ViewOf(settings.keys.chain.front());
-  const auto refused = [&](std::string_view what, std::string_view allowed_by) {
-    return ExplainSetting(config_, listener, kKeyStore,
-                          absl::InvalidArgumentError(absl::StrFormat(
-                              "the new certificate has %s than the old one, and is not used; %s "
-                              "allows it",
-                              what, allowed_by)));
-  };
-  if (before.subject != after.subject && !config_.Bool("ssl.allow.dn.changes")) {
-    return refused("another subject", "ssl.allow.dn.changes");
+absl::Status NodeCertificates::Renew(const std::string& place, int64_t now_ms) {
+  const MutexLock renewing(&renewing_);
+  const bool of_node = place == kNodeKeysPlace;
+  absl::Status status;
+  // In this order, a node's certificate from a new CA waits one round for its peers' truststores.
+  for (const auto renew : {WithRenewedKeystore, WithRenewedTruststore}) {
+    const absl::StatusOr<TlsKeys> keys = renew(
+        config_, files_, place, of_node ? keys_of_node_ : of_listeners_.at(place).keys, now_ms);
+    status.Update(keys.status());
+    if (keys.ok()) status.Update(of_node ? UseForNodes(*keys) : UseForListener(place, *keys));
   }
-  if (before.hosts != after.hosts && !config_.Bool("ssl.allow.san.changes")) {
-    return refused("other names of hosts", "ssl.allow.san.changes");
-  }
-  auto context = TlsContext::Make(settings);
-  if (!context.ok()) return ExplainSetting(config_, listener, kKeyStore, context.status());
-  shown->tls->Replace(*std::move(context));
-  shown->keys = settings.keys;
-  return absl::OkStatus();
+  const MutexLock lock(&mu_);
+  not_renewed_[place] = std::string(status.message());
+  return status;
 }
 
 std::vector<std::string> NodeCertificates::ReadAgain(int64_t now_ms) {
   std::vector<std::string> problems;
-  std::map<std::string, std::string> by_place;
-  const auto note = [&](const std::string& place, const absl::Status& status) {
-    if (!status.ok()) problems.push_back(by_place[place] = std::string(status.message()));
-  };
-  for (auto& [listener, shown] : of_listeners_) note(listener, Renew(listener, &shown, now_ms));
-  if (config_.node_has_certificate() && !config_.makes_own_certificate) {
-    const absl::StatusOr<TlsKeys> keys = ReadKeysOfNode(config_, files_, now_ms);
-    note(kNodes, keys.ok() ? UseForNodes(*keys) : keys.status());
+  for (const auto& [place, shown] : Certificates()) {
+    const absl::Status renewed = Renew(place, now_ms);
+    if (!renewed.ok()) problems.emplace_back(renewed.message());
   }
-  const MutexLock lock(&mu_);
-  not_renewed_ = std::move(by_place);
   return problems;
+}
+
+absl::Status NodeCertificates::Reload(const std::string& key, const std::string& value,
+                                      bool validate_only, int64_t now_ms) {
+  for (const auto& [listener, shown] : of_listeners_) {
+    const std::string prefix =
+        absl::StrFormat("listener.name.%s.", absl::AsciiStrToLower(listener));
+    if (!absl::AsciiStrToLower(key).starts_with(prefix + "ssl.")) continue;
+    const ConfigKey* const known = config_.table->Find(key.substr(prefix.size()));
+    if (known == nullptr) break;
+    if (known->use != ConfigUse::kWithoutEffect &&
+        CanonicalConfigValue(*known, value) != config_.TextFor(listener, known->name)) {
+      return absl::InvalidArgumentError(
+          key +
+          " can only repeat its configured value while the broker runs. Replace the "
+          "configured file, which the broker reads again by itself");
+    }
+    return validate_only ? absl::OkStatus() : Renew(listener, now_ms);
+  }
+  return absl::InvalidArgumentError(key + " is no setting of a TLS listener of this broker");
 }
 
 }  // namespace quorate

@@ -6,7 +6,7 @@
 //   ssl.keystore.location ... ------> Of("EXTERNAL"), Of(kHttpListener)
 //   quorate.node.keystore.location -> server_of_nodes(), client_of_nodes(), for_rpc()
 //
-// Thread-safe but for ReadAgain, which one thread calls.
+// Thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -20,6 +20,7 @@
 #include "absl/status/statusor.h"
 #include "base/file_system.h"
 #include "base/mutex.h"
+#include "base/posix/memory_file.h"
 #include "node/config/server_config.h"
 #include "proto/rpc/grpc_rpc.h"
 #include "security/keys/shown_certificate.h"
@@ -48,10 +49,15 @@ class NodeCertificates {
   // that this node has made for itself.
   ShownCertificates Certificates() const;
 
-  // Reads the files again; new connections use what changed. Returns a line for each certificate
-  // that cannot take the place of the old one, which stays: it cannot be read, has expired, or is
-  // another server's (ssl.allow.dn.changes, ssl.allow.san.changes). BLOCKS.
+  // Reads the files again; new connections use what changed. Returns a line for each place
+  // where the old keys stay (key_renewal.h). BLOCKS.
   std::vector<std::string> ReadAgain(int64_t now_ms);
+
+  // What setting `key`, "listener.name.<listener>.ssl...", at run time does: it reads the
+  // listener's files again. BLOCKS. ERRORS: kInvalidArgument: `value` is not the configured one; as
+  // ReadAgain.
+  absl::Status Reload(const std::string& key, const std::string& value, bool validate_only,
+                      int64_t now_ms);
 
  private:
   // What a listener shows at present.
@@ -63,11 +69,11 @@ class NodeCertificates {
   NodeCertificates(const ServerConfig& config, FileSystem& files)
       : config_(config), files_(files) {}
 
-  // What the settings come to, with the files as they are now.
-  absl::StatusOr<TlsSettings> SettingsOf(const std::string& listener, int64_t now_ms) const;
   absl::Status MakeOwn(int64_t now_ms);
+  // ERRORS of these: the keys in use stay.
   absl::Status UseForNodes(const TlsKeys& keys);
-  absl::Status Renew(const std::string& listener, Shown* shown, int64_t now_ms) const;
+  absl::Status UseForListener(const std::string& listener, const TlsKeys& keys);
+  absl::Status Renew(const std::string& place, int64_t now_ms);
 
   const ServerConfig& config_;
   FileSystem& files_;
@@ -75,7 +81,10 @@ class NodeCertificates {
   std::shared_ptr<CurrentTls> server_of_nodes_;
   std::shared_ptr<CurrentTls> client_of_nodes_;
   TlsKeys keys_of_node_;
+  // gRPC renews keys only from files. It gets these, which have only what was validated.
+  MemoryFile rpc_key_, rpc_authorities_;
   RpcCertificates for_rpc_;
+  Mutex renewing_;  // held while keys change after the start; taken before mu_
   mutable Mutex mu_;
   // What the last ReadAgain found, by the names of Certificates().
   std::map<std::string, std::string> not_renewed_ ABSL_GUARDED_BY(mu_);

@@ -4,9 +4,11 @@
 #include <string>
 #include <vector>
 
+#include "base/posix/posix_file_system.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "node/node_settings.h"
+#include "node/protection.h"
 #include "security/keys/authority.h"
 #include "security/tls/node_uri.h"
 #include "storage/testing/memory_file_system.h"
@@ -38,8 +40,9 @@ class NodeCertificatesTest : public ::testing::Test {
             .value();
     return issued.key + issued.certificate;
   }
-  std::string NodePem(int node) {
-    const auto issued = authority_
+  std::string NodePem(int node) { return NodePem(node, authority_); }
+  static std::string NodePem(int node, const Authority& authority) {
+    const auto issued = authority
                             .Issue({.common_name = "n",
                                     .uri = NodeUri(NodeId(node)),
                                     .for_server = true,
@@ -47,6 +50,9 @@ class NodeCertificatesTest : public ::testing::Test {
                                    kNow)
                             .value();
     return issued.key + issued.certificate;
+  }
+  std::string KeyOfRpc() const {
+    return PosixFileSystem().ReadFile(certificates_->for_rpc().key, 1 << 20).value();
   }
   void Write(const std::string& path, const std::string& text) {
     ASSERT_TRUE(files_.WriteFileAtomically(path, text).ok());
@@ -128,7 +134,7 @@ TEST_F(NodeCertificatesTest, ANodesCertificateIsItsOwn) {
   EXPECT_THAT(ErrorOf(settings), HasSubstr("not that of a node"));
   Write("/node.pem", NodePem(1));
   ASSERT_TRUE(Read(settings).ok());
-  EXPECT_EQ(certificates_->for_rpc().key, "/node.pem");
+  EXPECT_EQ(KeyOfRpc(), files_.ReadFile("/node.pem", 1 << 20).value());
 }
 
 TEST_F(NodeCertificatesTest, ANewCertificateTakesThePlaceOfTheOld) {
@@ -161,6 +167,76 @@ TEST_F(NodeCertificatesTest, WhoAllowsItMayBecomeAnotherServer) {
   Write("/server.pem", ServerPem("another", {"elsewhere"}));
   EXPECT_THAT(certificates_->ReadAgain(kNow), IsEmpty());
   EXPECT_NE(certificates_->Of("SSL")->Get(), before);
+}
+
+TEST_F(NodeCertificatesTest, ARenewalMayAddNamesAndWaitsUntilItIsValid) {
+  ASSERT_TRUE(Read({}).ok());
+  Write("/server.pem", ServerPem("server", {"more", "LOCALHOST"}));
+  EXPECT_THAT(certificates_->ReadAgain(kNow - kYearMs), ElementsAre(HasSubstr("not valid yet")));
+  EXPECT_THAT(certificates_->ReadAgain(kNow), IsEmpty());
+  ASSERT_TRUE(Read({"listener.name.ssl.ssl.allow.san.changes=true"}).ok());
+  Write("/server.pem", ServerPem("server", {"other"}));
+  EXPECT_THAT(certificates_->ReadAgain(kNow), IsEmpty());
+}
+
+TEST_F(NodeCertificatesTest, ANodeChangesItsCaOnlyThroughATruststoreWithBoth) {
+  const std::string first = NodePem(1);
+  Write("/node.pem", first);
+  ASSERT_TRUE(Read({"quorate.node.keystore.location=/node.pem",
+                    "quorate.node.truststore.location=/clients.pem"})
+                  .ok());
+  const Authority next = Authority::Make("authority", kNow, hours(240)).value();
+  const std::string second = NodePem(1, next);
+  Write("/node.pem", second);
+  for (const std::string& trusted : {next.certificate_pem(), next.certificate_pem(),
+                                     authority_.certificate_pem() + next.certificate_pem()}) {
+    Write("/clients.pem", trusted);
+    EXPECT_THAT(certificates_->ReadAgain(kNow), ElementsAre(HasSubstr("would reject")));
+    EXPECT_EQ(KeyOfRpc(), first);
+  }
+  EXPECT_THAT(certificates_->ReadAgain(kNow), IsEmpty());
+  EXPECT_EQ(KeyOfRpc(), second);
+}
+
+TEST_F(NodeCertificatesTest, JavasProtocolAndCipherListsWorkUnlessNoClientCouldConnect) {
+  EXPECT_TRUE(Read({"ssl.enabled.protocols=TLSv1.2,TLSv1.1,TLSv1",
+                    "ssl.cipher.suites=TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384,TLS_EMPTY_"
+                    "RENEGOTIATION_INFO_SCSV"})
+                  .ok());
+  EXPECT_THAT(ErrorOf({"ssl.enabled.protocols=TLSv1.1"}), HasSubstr("not served"));
+  EXPECT_THAT(ErrorOf({"ssl.cipher.suites=TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384"}),
+              HasSubstr("no client could connect"));
+  EXPECT_THAT(
+      ErrorOf({"ssl.enabled.protocols=TLSv1.2", "ssl.cipher.suites=TLS_AES_128_GCM_SHA256"}),
+      HasSubstr("no client could connect"));
+}
+
+TEST_F(NodeCertificatesTest, ASettingThatSecuresIsNeverSilentlyOverridden) {
+  const std::string key = "ssl.keystore.key=" + ServerPem("inline", {"b"});
+  EXPECT_THAT(ErrorOf({key}), HasSubstr("is set too"));
+  ASSERT_TRUE(
+      Read({"listener.name.ssl." + key, "quorate.http.listener=HTTPS://127.0.0.1:8080"}).ok());
+  EXPECT_EQ(certificates_->Certificates().at("SSL").view.subject, "CN=inline");
+  EXPECT_NE(certificates_->Of(kHttpListener), nullptr);
+  EXPECT_THAT(ErrorOf({"listener.name.http.ssl.client.auth=required"}), HasSubstr("https://"));
+  EXPECT_THAT(ErrorOf({"quorate.http.listener=tls://127.0.0.1:8080"}), HasSubstr("https://"));
+  EXPECT_THAT(ErrorOf({"listener.security.protocol.map=SSL:PLAINTEXT,SSL:SSL"}),
+              HasSubstr("two different"));
+  EXPECT_THAT(ErrorOf({"listener.name.sasl_ssl.ssl.client.auth=required"}),
+              HasSubstr("no listener"));
+}
+
+TEST_F(NodeCertificatesTest, TheConsoleNamesUsersByCertificatesOnlyAsAListenerDoesOrOnRequest) {
+  std::vector<std::string> settings = {"ssl.client.auth=required",
+                                       "ssl.truststore.location=/clients.pem"};
+  for (const auto& [more, names] :
+       {std::pair("quorate.http.listener=https://127.0.0.1:8080", true),
+        {"listener.name.ssl.ssl.principal.mapping.rules=RULE:a/b/", false},
+        {"listener.name.http.ssl.client.auth=requested", true}}) {
+    settings.emplace_back(more);
+    ASSERT_TRUE(Read(settings).ok());
+    EXPECT_EQ(MakeDoorSettings(config_, "cluster").certificate_names_user, names) << more;
+  }
 }
 
 }  // namespace

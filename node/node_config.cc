@@ -121,6 +121,7 @@ void FillReplicas(const ServerConfig& config, const NodeIdentity& identity,
 
 void FillBroker(const ServerConfig& config, const NodeIdentity& identity, BrokerConfig* broker) {
   Fill(config, broker);
+  constexpr Millis kLongestSession = std::chrono::years(100);  // longer ones overflow a time
   broker->node_id = config.node_id;
   broker->cluster_id = identity.cluster_id;
   for (const ListenerConfig& listener : config.client_listeners) {
@@ -133,8 +134,15 @@ void FillBroker(const ServerConfig& config, const NodeIdentity& identity, Broker
          listener.bind,
          listener.advertised,
          PrincipalRules::Parse(rules).value(),
-         {listener.mechanisms, listener.plain_users, Millis(session),
+         {listener.mechanisms, listener.plain_users, std::min(Millis(session), kLongestSession),
           Millis(config.Int("connection.failed.authentication.delay.ms"))}});
+    BrokerListenerConfig& added = broker->listeners.back();
+    for (const std::string& mechanism : listener.mechanisms) {
+      const std::string key = absl::AsciiStrToLower(mechanism) + ".connections.max.reauth.ms";
+      if (const auto own = ParseInteger(config.TextFor(listener.name, key)))
+        added.logins.sessions[mechanism] = std::min(Millis(*own), kLongestSession);
+    }
+    added.max_connections = ParseInteger(config.TextFor(listener.name, "max.connections")).value();
   }
   broker->authorizer = MakeAuthorizerSettings(config);
   FillInternalListener(config, broker);

@@ -211,6 +211,9 @@ constexpr FieldSetting<BrokerOptions> kCommits[] = {
 };
 
 constexpr FieldSetting<ProcessLimits> kProcess[] = {
+    {"quorate.certificate.check.interval.ms",
+     "How often the node reads its keystores and truststores again.",
+     &ProcessLimits::certificate_check, 100, kInt},
     {"quorate.disk.stall.timeout.ms", "After so much time in one flush or read the node leaves.",
      &ProcessLimits::disk_stall, 100, kInt},
 };

@@ -81,7 +81,15 @@ absl::StatusOr<std::string> AnswerFromFiles(const OwnAnswers::Env& env,
     case Question::kListCertificates:
       *answer.mutable_certificates() = ListCertificates(env);
       break;
+    case Question::kReloadKeys:
+      if (!env.reload_keys) return absl::InvalidArgumentError("this node has no TLS listener");
+      for (const auto& config : question.reload_keys().configs()) {
+        Q_RETURN_IF_ERROR(
+            env.reload_keys(config.name(), config.value(), question.reload_keys().validate_only()));
+      }
+      break;
     case Question::kReadRights:  // others answer these
+    case Question::kDisconnectUser:
     case Question::kListClients:
     case Question::kReadFlow:
     case Question::QUESTION_NOT_SET:

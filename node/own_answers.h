@@ -37,6 +37,10 @@ class OwnAnswers final : public NodeAnswers {
     bool nodes_are_protected = false;                      // see ServerConfig
     NodeAnswers* flow = nullptr;                           // answers ReadFlow; may be null
     std::function<pb::Disks()> unreadable_logs = nullptr;  // runs on the loop; may be empty
+    // NodeCertificates::Reload; may be empty.
+    std::function<absl::Status(const std::string& key, const std::string& value,
+                               bool validate_only)>
+        reload_keys = nullptr;
   };
   struct Places {
     std::string metadata_log;  // a __cluster_metadata-0

@@ -10,6 +10,25 @@
 #include "node/node_config.h"
 
 namespace quorate {
+namespace {
+
+// The console inherits the TLS settings of all listeners. That must not make a user of a
+// certificate of which the Kafka listeners make none, or another one.
+bool ConsoleMayUseCertificates(const ServerConfig& config) {
+  if (config.KeyFor(kHttpListener, "ssl.client.auth") != "ssl.client.auth") return true;
+  if (config.EncryptedListeners().size() <= 1) return true;  // They are meant for the console.
+  return std::ranges::any_of(config.client_listeners, [&config](const ListenerConfig& listener) {
+    const auto is_shared = [&](std::string_view key) {
+      return config.KeyFor(kHttpListener, key) != key ||
+             config.TextFor(listener.name, key) == config.Text(key);
+    };
+    return listener.security_protocol == "SSL" && config.ClientAuth(listener.name) != "none" &&
+           is_shared("ssl.principal.mapping.rules") && is_shared("ssl.truststore.location") &&
+           is_shared("ssl.truststore.certificates");
+  });
+}
+
+}  // namespace
 
 DoorSettings MakeDoorSettings(const ServerConfig& config, const std::string& cluster_id) {
   DoorSettings door;
@@ -24,6 +43,7 @@ DoorSettings MakeDoorSettings(const ServerConfig& config, const std::string& clu
   door.logins.delay_of_refusal = Millis(config.Int("connection.failed.authentication.delay.ms"));
   door.principals =
       PrincipalRules::Parse(config.TextFor(kHttpListener, "ssl.principal.mapping.rules")).value();
+  door.certificate_names_user = ConsoleMayUseCertificates(config);
   door.disguise = cluster_id;
   return door;
 }

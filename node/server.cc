@@ -32,6 +32,7 @@
 #include "node/chaos/switches.h"
 #include "node/encrypted_networks.h"
 #include "node/live_view.h"
+#include "node/lone_node.h"
 #include "node/node.h"
 #include "node/node_certificates.h"
 #include "node/node_config.h"
@@ -41,6 +42,7 @@
 #include "node/service_manager.h"
 #include "node/space_reserve.h"
 #include "node/stop_signal.h"
+#include "node/tls_agreement.h"
 #include "proto/rpc/grpc_rpc.h"
 #include "security/login/password.h"
 #include "storage/rocksdb_state_store.h"
@@ -117,7 +119,7 @@ class FlowAnswers final : public NodeAnswers {
 class Server {
  public:
   // `switches` may be null.
-  Server(const ServerConfig& config, const NodeCertificates& certificates, FileSystem& files,
+  Server(const ServerConfig& config, NodeCertificates& certificates, FileSystem& files,
          SyncWatch& syncs, const NodeIdentity& identity, const ConsoleOptions& console,
          const SimulatedMistakes& mistakes, StopSignal& stop, const ChaosSwitches* switches)
       : machine_clock_(&real_clock_, switches),
@@ -152,6 +154,10 @@ class Server {
              std::make_unique<ConsoleDoor>(http_.loop(), &tls_pool_,
                                            MakeDoorSettings(config, identity.cluster_id))),
         flow_(data_.loop(), http_.loop(), &web_),
+        tls_agreement_(
+            {http_.loop(), &http_network_, rpc_client_.get(), certificates.client_of_nodes(),
+             [&stop](const absl::Status& why) { stop.Fail(why); }},
+            config),
         node_(Seams(certificates, files, mistakes, stop, switches != nullptr), config, identity),
         syncs_(syncs) {
     syncs_.Observe(kSlowSync, [this](const std::string& path, Micros took) {
@@ -176,6 +182,7 @@ class Server {
     Q_RETURN_IF_ERROR(RunOn(data_.loop(), [this] { return node_.StartData(); }));
     return RunOn(http_.loop(), [this, &config] {
       console_.Begin();
+      tls_agreement_.Start();
       if (config.is_broker) web_.sampler().Start();
       return absl::OkStatus();
     });
@@ -212,7 +219,7 @@ class Server {
     return Explain("quorate.http.listener", served);
   }
 
-  NodeSeams Seams(const NodeCertificates& certificates, FileSystem& files,
+  NodeSeams Seams(NodeCertificates& certificates, FileSystem& files,
                   const SimulatedMistakes& mistakes, StopSignal& stop, bool suffers) {
     NodeSeams seams;
     seams.raft_bugs = mistakes.raft;
@@ -239,13 +246,17 @@ class Server {
     seams.secrets = &chance_.secrets;
     seams.login_pool = &tls_pool_;
     seams.certificates = [&certificates] { return certificates.Certificates(); };
+    seams.reload_keys = [this, &certificates](const std::string& key, const std::string& value,
+                                              bool validate_only) {
+      return certificates.Reload(key, value, validate_only, real_clock_.WallNow());
+    };
     seams.on_fatal = [&stop](const absl::Status& why) { stop.Fail(why); };
     const char* const service_manager = std::getenv("NOTIFY_SOCKET");
-    if (service_manager != nullptr) {
-      seams.on_ready = [socket = std::string(service_manager)] {
-        NotifyServiceManager(socket, "READY=1");
-      };
-    }
+    seams.on_ready = [this,
+                      socket = std::string(service_manager == nullptr ? "" : service_manager)] {
+      http_.loop()->Post([this] { tls_agreement_.Stop(); });
+      if (!socket.empty()) NotifyServiceManager(socket, "READY=1");
+    };
     return seams;
   }
 
@@ -276,19 +287,21 @@ class Server {
   WebConsole web_;
   FlowAnswers flow_;
   RocksDbStateStores state_stores_;
+  TlsAgreement tls_agreement_;
   Node node_;
   SyncWatch& syncs_;
 };
 
 // Until the node is to stop. A disk whose syncs do not return fails nothing, so the node would keep
 // its leaderships and acknowledge nothing: it has to leave, that others can lead (scenario H5).
-void WaitForStop(StopSignal& stop, const SyncWatch& syncs, Micros stall_limit,
+void WaitForStop(StopSignal& stop, const SyncWatch& syncs, const ProcessLimits& limits,
                  const std::function<void()>& look_around) {
-  const auto pause = static_cast<int>(stall_limit / Millis(10));
+  const auto pause =
+      static_cast<int>(std::min(limits.disk_stall / 10, limits.certificate_check) / Millis(1));
   bool suspicious = false;
   while (!stop.Wait(pause)) {
     look_around();
-    const absl::Status disk = syncs.Check(stall_limit);
+    const absl::Status disk = syncs.Check(limits.disk_stall);
     // Twice: a process that stood still itself looks before its syncs can end.
     if (!disk.ok() && suspicious) stop.Fail(disk);
     suspicious = !disk.ok();
@@ -313,6 +326,7 @@ absl::Status RunServer(ServerConfig config, std::string_view version,
             << (config.is_controller ? "controller" : "")
             << (config.is_controller && config.is_broker ? " and " : "")
             << (config.is_broker ? "broker" : "");
+  Q_RETURN_IF_ERROR(CheckIsAloneIfSelfCertified(files, config));
   WarnOfOpenListeners(config);
   CloseDirectories(config);
   Q_ASSIGN_OR_RETURN(const auto certificates,
@@ -333,8 +347,9 @@ absl::Status RunServer(ServerConfig config, std::string_view version,
   Server server(config, *certificates, served, syncs, identity, console, mistakes, stop,
                 switches.get());
   Q_RETURN_IF_ERROR(server.Start(config));
-  CertificateRenewal renewal(&clock, certificates.get());
-  WaitForStop(stop, syncs, MakeProcessLimits(config).disk_stall, [&renewal] { renewal.Look(); });
+  const ProcessLimits limits = MakeProcessLimits(config);
+  CertificateRenewal renewal(&clock, certificates.get(), limits.certificate_check);
+  WaitForStop(stop, syncs, limits, [&renewal] { renewal.Look(); });
   if (absl::Status failure = stop.failure(); !failure.ok()) {
     LOG(ERROR) << "leaving at once: " << failure;
     // The disk or the metadata cannot be trusted: nothing more may be written.

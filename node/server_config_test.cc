@@ -325,7 +325,7 @@ TEST(ServerConfigTest, NoKeyOfKafkaIsUnknown) {
   for (const char* key :
        {"share.coordinator.threads=1", "remote.log.manager.task.interval.ms=30000",
         "zookeeper.connect=localhost:2181", "rsm.config.bucket=b", "log.cleaner.io.buffer.size=1",
-        "listener.name.plaintext.max.connections=5", "inter.broker.protocol.version=3.9"}) {
+        "listener.name.plaintext.num.network.threads=5", "inter.broker.protocol.version=3.9"}) {
     Parsed parsed = Parse(kCombined, {key});
     ASSERT_TRUE(parsed.config.ok()) << parsed.config.status();
     ASSERT_EQ(parsed.warnings.size(), 1u) << key;

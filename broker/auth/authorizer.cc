@@ -62,6 +62,21 @@ bool Authorizer::HasAny(const AclSubject& who, AclOperation operation, ResourceT
          acls_.AllowsAny(who, operation, type, settings_.allows_without_acl);
 }
 
+bool Authorizer::HidesAnyTopic(const AclSubject& who) const {
+  using enum AclOperation;
+  if (settings_.report_only || settings_.super_users.contains(who.principal)) return false;
+  // Where the cluster is open only by default, any ACL may have closed a topic.
+  const auto is_granted = [&](ResourceType type, std::string_view name) {
+    return acls_.Decide(who, kDescribeConfigs, type, name, false).allowed;
+  };
+  if (settings_.allows_without_acl && acls_.size() > 0 &&
+      !is_granted(ResourceType::kCluster, kClusterName) &&
+      !is_granted(ResourceType::kTopic, kAnyName))
+    return true;
+  return acls_.DeniesAny(who, kDescribe, ResourceType::kTopic) ||
+         acls_.DeniesAny(who, kDescribeConfigs, ResourceType::kTopic);
+}
+
 int32_t Access::Operations(ResourceType type, std::string_view name, int32_t possible) {
   if (IsOpen() || IsTrial()) return possible;
   int32_t allowed = 0;

@@ -31,6 +31,10 @@ namespace quorate {
 
 class Audit;
 
+inline constexpr char kMetadataLogHidden[] =
+    "the metadata log shows every topic and its configs, and an ACL denies this user Describe or "
+    "DescribeConfigs on a topic";
+
 // What becomes of a request that lacks the right.
 enum class Lacking {
   kRefused,  // it cannot have what it names
@@ -57,6 +61,8 @@ class Authorizer {
                    RightUses::Memo* memo) const;
   // See AclIndex::AllowsAny.
   bool HasAny(const AclSubject& who, AclOperation operation, ResourceType type) const;
+  // True if a DENY hides a topic or its configs from `who`. The metadata log would show them.
+  bool HidesAnyTopic(const AclSubject& who) const;
   // The same as Has, but nothing is remembered: nobody uses the right.
   bool WouldHave(const AclSubject& who, AclOperation operation, ResourceType type,
                  std::string_view name) const {
@@ -119,6 +125,12 @@ class Access {
   bool Shows(AclOperation operation, ResourceType type, std::string_view name) {
     return Has(operation, type, name, Lacking::kGoesOn) || IsTrial();
   }
+
+  // As Shows, but it is not remembered as a use.
+  bool WouldAllow(AclOperation operation, ResourceType type, std::string_view name) const {
+    return IsOpen() || IsTrial() || authorizer_->WouldHave(who(), operation, type, name);
+  }
+  bool HidesAnyTopic() const { return !IsOpen() && authorizer_->HidesAnyTopic(who()); }
 
   // Those of the operations `possible` on a resource that a client may do: bits by their numbers.
   int32_t Operations(ResourceType type, std::string_view name, int32_t possible);

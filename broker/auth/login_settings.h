@@ -22,6 +22,8 @@ struct LoginSettings {
   Micros session{0};
   // Who is refused hears it only after this time (connection.failed.authentication.delay.ms).
   Micros delay_of_refusal{0};
+  // In place of `session`, by mechanism.
+  std::map<std::string, Micros, std::less<>> sessions = {};
 
   bool required() const { return !mechanisms.empty(); }
 };

@@ -44,11 +44,11 @@ absl::Status Logins::Begin(const ConnectionInfo& connection, const std::string& 
   exchange.scram.reset();
   exchange.user.clear();
   if (const auto scram = ScramMechanismOf(mechanism)) {
-    const auto find = [&exchange, image = env_.image(), scram = *scram,
-                       now = env_.loop->clock().WallNow()](std::string_view user) {
-      std::optional<ScramCredential> credential = FindCredential(*image, user, scram, now);
-      if (credential) exchange.user = user;
-      return credential;
+    const auto find = [this, &exchange, scram = *scram](std::string_view user) {
+      exchange.credential =
+          FindCredential(*env_.image(), user, scram, env_.loop->clock().WallNow());
+      if (exchange.credential) exchange.user = user;
+      return exchange.credential;
     };
     exchange.scram.emplace(*scram, find, NewNonce(*env_.secrets), env_.disguise);
   }
@@ -89,6 +89,18 @@ void Logins::Take(std::shared_ptr<const ConnectionInfo> connection, std::string 
   ScramServer& scram = *found->second.scram;
   absl::StatusOr<std::string> answer = scram.Answer(token);
   if (!answer.ok()) return Refuse(*connection, std::move(done), answer.status());
+  if (scram.done()) {
+    // A client may wait between the two steps, while its password is revoked.
+    const auto now =
+        FindCredential(*env_.image(), scram.user(), *ScramMechanismOf(found->second.mechanism),
+                       env_.loop->clock().WallNow());
+    const auto counts = [&now](const std::string& key) {
+      return now && (key.empty() || key == now->stored_key || key == now->old_stored_key);
+    };
+    const ScramCredential& used = *found->second.credential;
+    if (!counts(used.stored_key) || !counts(used.old_stored_key))
+      return Refuse(*connection, std::move(done), absl::UnauthenticatedError(kRefused));
+  }
   Answer(*connection, std::move(done),
          scram.done() ? Finish(*connection, scram.user(), *std::move(answer))
                       : Step{*std::move(answer), nullptr});
@@ -130,11 +142,12 @@ absl::StatusOr<Logins::Step> Logins::Finish(const ConnectionInfo& connection, st
     env_.audit->LoggedIn({identified->principal, connection.peer.host}, connection.listener,
                          exchanges_.at(connection.id).mechanism);
   }
+  const LoginSettings& settings = *env_.settings(connection.listener);
+  const auto own = settings.sessions.find(exchanges_.at(connection.id).mechanism);
+  const Micros session = own == settings.sessions.end() ? settings.session : own->second;
   exchanges_.erase(connection.id);
   identified->logged_in = true;
-  const LoginSettings& settings = *env_.settings(connection.listener);
-  identified->session_end =
-      settings.session > Micros(0) ? env_.loop->Now() + settings.session : MonoTime::Max();
+  identified->session_end = session > Micros(0) ? env_.loop->Now() + session : MonoTime::Max();
   return Step{std::move(answer), std::move(identified)};
 }
 

@@ -74,8 +74,9 @@ class Logins {
  private:
   struct Exchange {
     std::string mechanism;
-    std::optional<ScramServer> scram;  // else PLAIN
-    std::string user;                  // whom the client named, if there is such a user
+    std::optional<ScramServer> scram;           // else PLAIN
+    std::string user;                           // whom the client named, if there is such a user
+    std::optional<ScramCredential> credential;  // with which SCRAM began
     bool failed = false;
     bool busy = false;  // the pool compares a password
   };

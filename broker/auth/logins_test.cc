@@ -154,5 +154,37 @@ TEST_F(LoginsTest, TheAuditHearsWhoLoggedInAndWhoFailedButNoNameThatNobodyHas) {
   EXPECT_EQ(audit_.counts().listeners.at("SASL").failed_logins, 2);
 }
 
+TEST_F(LoginsTest, APasswordThatIsRevokedBetweenTheStepsOfScramFails) {
+  ASSERT_TRUE(logins_.Begin(*connection_, "SCRAM-SHA-256").ok());
+  ScramClient client(ScramMechanism::kSha256, "alice", "secret", NewNonce(secrets_));
+  const auto first = Take(client.First());
+  image_ = std::make_shared<const MetadataImage>();
+  EXPECT_FALSE(Take(client.Final(first->answer).value()).ok());
+}
+
+TEST_F(LoginsTest, PlainTakesOnlyThePasswordThatWasSetLast) {
+  const auto record = [](ScramMechanism mechanism, const char* password, bool superseded) {
+    auto out = RecordOf("alice", mechanism,
+                        CredentialOf(mechanism, password, "salt", kLeastScramIterations));
+    out.mutable_user_credential()->set_superseded(superseded);
+    return out.SerializeAsString();
+  };
+  for (const bool order_is_known : {true, false}) {
+    image_ = std::make_shared<const MetadataImage>(
+        quorate::testing::ImageOf({record(ScramMechanism::kSha256, "old", order_is_known),
+                                   record(ScramMechanism::kSha512, "new", false)}));
+    ++connection_->id;
+    EXPECT_FALSE(LogInPlainly("alice", "old").ok());
+    ++connection_->id;
+    EXPECT_EQ(LogInPlainly("alice", "new").ok(), order_is_known);
+  }
+}
+
+TEST_F(LoginsTest, AMechanismMayHaveItsOwnSessionLifetime) {
+  settings_.sessions["PLAIN"] = Millis(5000);
+  EXPECT_EQ(LogInPlainly("alice", "secret")->identified->session_end, loop_.Now() + Millis(5000));
+  EXPECT_EQ(LogIn("alice", "secret")->identified->session_end, MonoTime::Max());
+}
+
 }  // namespace
 }  // namespace quorate

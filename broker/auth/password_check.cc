@@ -1,5 +1,6 @@
 #include "broker/auth/password_check.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "metadata/users.h"
@@ -14,21 +15,21 @@ PasswordCheck::PasswordCheck(std::string_view user, const LoginSettings& setting
     listed_ = listed->second;
     return;
   }
-  // Who has either credential has the password.
   for (const ScramMechanism one : kScramMechanisms) {
-    if (std::optional<ScramCredential> found = FindCredential(image, user, one, now)) {
-      mechanism_ = one;
-      credential_ = *std::move(found);
-      return;
-    }
+    std::optional<ScramCredential> found = FindCredential(image, user, one, now);
+    if (found && !found->is_superseded) credentials_[one] = *std::move(found);
   }
-  user_exists_ = false;
-  credential_ = CredentialOfNobody(mechanism_, user, disguise);
+  user_exists_ = !credentials_.empty();
+  if (!user_exists_)
+    credentials_[kScramMechanisms[0]] = CredentialOfNobody(kScramMechanisms[0], user, disguise);
 }
 
 bool PasswordCheck::Passes(std::string_view password) const {
   if (listed_) return IsSamePassword(*listed_, password);
-  return IsPasswordOf(mechanism_, credential_, password) && user_exists_;
+  const auto matches = [password](const auto& one) {
+    return IsPasswordOf(one.first, one.second, password);
+  };
+  return std::ranges::all_of(credentials_, matches) && user_exists_;
 }
 
 }  // namespace quorate

@@ -1,11 +1,13 @@
 // broker/auth/password_check.h
 //
 // PasswordCheck: whether a password that came as it is, by PLAIN or to the console, is that of a
-// user. Users of the settings come first, then those of the cluster.
+// user. Users of the settings come first, then those of the cluster. The password has to match
+// each SCRAM credential that is not superseded, so an earlier password never passes.
 //
 // A value: it is made on a loop, and may be used on any thread.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -30,8 +32,7 @@ class PasswordCheck {
  private:
   bool user_exists_ = true;
   std::optional<std::string> listed_;  // the password in the settings
-  ScramMechanism mechanism_ = kScramMechanisms[0];
-  ScramCredential credential_;
+  std::map<ScramMechanism, ScramCredential> credentials_;
 };
 
 }  // namespace quorate

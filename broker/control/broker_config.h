@@ -31,7 +31,8 @@ struct BrokerListenerConfig {
   Endpoint advertised;  // port 0: the bound one
   // Who shows a certificate is called by these rules (ssl.principal.mapping.rules).
   PrincipalRules principals;
-  LoginSettings logins;  // of SASL listeners
+  LoginSettings logins;               // of SASL listeners
+  size_t max_connections = SIZE_MAX;  // the broker's limit applies too
 };
 
 struct BrokerConfig {

@@ -18,6 +18,7 @@
 #include "proto/quorate/controller.pb.h"
 #include "security/rights/acl_filter.h"
 #include "security/rights/acl_text.h"
+#include "security/rights/acl_validation.h"
 
 namespace quorate {
 namespace {
@@ -93,7 +94,7 @@ absl::Status WhatIsWrong(const kafka::CreateAclsRequest::AclCreation& asked) {
 }
 
 void CreateAcls(const RequestContext& context, const kafka::CreateAclsRequest& request,
-                Reply<kafka::CreateAclsResponse> reply, AdminCalls* admin,
+                Reply<kafka::CreateAclsResponse> reply, AdminCalls* admin, ImageView* images,
                 const Authorizer* authorizer) {
   kafka::CreateAclsResponse response;
   const absl::Status refused = MayNot(authorizer, AclOperation::kAlter, reply.access());
@@ -111,6 +112,16 @@ void CreateAcls(const RequestContext& context, const kafka::CreateAclsRequest& r
                   asked.host,
                   *AclOperationOf(asked.operation),
                   *AclPermissionOf(asked.permission_type)};
+    if (const std::string why = WhyInvalid(acl); !why.empty()) {
+      SetError(&out, Wrong("The ACL could never match: " + why));
+      continue;
+    }
+    // A controller of the previous version would store it.
+    if (NeedsNormalizing(acl) && !KnowsHostRanges(*images->image())) {
+      SetError(&out, KafkaError::kUnsupportedVersion,
+               "This host needs a finished upgrade: quorate upgrade check");
+      continue;
+    }
     *forward.add_added() = RecordOf(acl).acl();
   }
   if (forward.added().empty()) return reply.Send(response);

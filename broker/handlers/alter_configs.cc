@@ -8,12 +8,16 @@
 #include <string_view>
 #include <utility>
 
+#include "broker/control/broker_config.h"
+#include "broker/control/node_answers.h"
 #include "broker/handlers/admin_calls.h"
 #include "broker/handlers/config_rights.h"
 #include "broker/handlers/serve.h"
+#include "metadata/config_key.h"
 #include "proto/kafka/error.h"
 #include "proto/kafka/messages/incremental_alter_configs.h"
 #include "proto/quorate/controller.pb.h"
+#include "proto/quorate/question.pb.h"
 
 namespace quorate {
 namespace {
@@ -96,9 +100,25 @@ void FillAlteredConfigs(const absl::StatusOr<pb::AlterConfigsResponse>& answer,
   }
 }
 
+// Takes the TLS configs of listeners out of `resource`.
+pb::NodeQuestion TakeKeyReloads(Forwarded::Resource* resource, bool validate_only) {
+  pb::NodeQuestion question;
+  for (int i = resource->entries_size() - 1; i >= 0; --i) {
+    const Forwarded::Entry& entry = resource->entries(i);
+    if (!IsListenerTlsKey(entry.name()) || entry.operation() != Forwarded::SET) continue;
+    question.mutable_reload_keys()->set_validate_only(validate_only);
+    auto* const config = question.mutable_reload_keys()->add_configs();
+    config->set_name(entry.name());
+    config->set_value(entry.value());
+    resource->mutable_entries()->DeleteSubrange(i, 1);
+  }
+  return question;
+}
+
 template <typename Request, typename Response>
 void Alter(std::string_view method, const RequestContext& context, const Request& request,
-           Reply<Response> reply, AdminCalls* admin) {
+           Reply<Response> reply, AdminCalls* admin, const BrokerConfig* broker,
+           NodeAnswers* node) {
   Response response;
   Forwarded forward;
   forward.set_validate_only(request.validate_only);
@@ -111,26 +131,47 @@ void Alter(std::string_view method, const RequestContext& context, const Request
     const bool repeated = keys.count({resource.resource_type, resource.resource_name}) > 1;
     Prepare(resource, repeated, reply.access(), &forward, &response.responses.emplace_back());
   }
-  if (forward.resources().empty()) return reply.Send(response);
-  admin->Forward<pb::AlterConfigsResponse>(
-      context, method, std::move(forward), kAdminTimeout,
-      [response = std::move(response),
-       reply = std::move(reply)](const absl::StatusOr<pb::AlterConfigsResponse>& answer) mutable {
-        FillAlteredConfigs(answer, &response);
-        reply.Send(response);
-      });
+  const std::string self = std::to_string(broker->node_id.value());
+  int own = -1;
+  pb::NodeQuestion reload;
+  for (int i = 0; i < forward.resources_size() && node != nullptr; ++i) {
+    if (forward.resources(i).type() != pb::ConfigRecord::BROKER ||
+        forward.resources(i).name() != self)
+      continue;
+    own = i;
+    reload = TakeKeyReloads(forward.mutable_resources(i), request.validate_only);
+  }
+  auto send = [=, reply = std::move(reply)](const absl::StatusOr<std::string>& reloaded) mutable {
+    for (auto& out : response.responses) {
+      if (reloaded.ok() || out.resource_type != kBrokerResource || out.resource_name != self)
+        continue;
+      SetError(&out, KafkaError::kInvalidConfig, std::string(reloaded.status().message()));
+    }
+    if (!reloaded.ok()) forward.mutable_resources()->DeleteSubrange(own, 1);
+    if (forward.resources().empty()) return reply.Send(response);
+    admin->Forward<pb::AlterConfigsResponse>(
+        context, method, std::move(forward), kAdminTimeout,
+        [response = std::move(response),
+         reply = std::move(reply)](const absl::StatusOr<pb::AlterConfigsResponse>& answer) mutable {
+          FillAlteredConfigs(answer, &response);
+          reply.Send(response);
+        });
+  };
+  if (!reload.has_reload_keys()) return send(std::string());
+  node->Answer(reload.SerializeAsString(), std::move(send));
 }
 
 void AlterConfigs(const RequestContext& context, const kafka::AlterConfigsRequest& request,
-                  Reply<kafka::AlterConfigsResponse> reply, AdminCalls* admin) {
-  Alter("Controller.ReplaceConfigs", context, request, std::move(reply), admin);
+                  Reply<kafka::AlterConfigsResponse> reply, AdminCalls* admin,
+                  const BrokerConfig* broker, NodeAnswers* node) {
+  Alter("Controller.ReplaceConfigs", context, request, std::move(reply), admin, broker, node);
 }
 
 void IncrementalAlterConfigs(const RequestContext& context,
                              const kafka::IncrementalAlterConfigsRequest& request,
-                             Reply<kafka::IncrementalAlterConfigsResponse> reply,
-                             AdminCalls* admin) {
-  Alter("Controller.AlterConfigs", context, request, std::move(reply), admin);
+                             Reply<kafka::IncrementalAlterConfigsResponse> reply, AdminCalls* admin,
+                             const BrokerConfig* broker, NodeAnswers* node) {
+  Alter("Controller.AlterConfigs", context, request, std::move(reply), admin, broker, node);
 }
 
 }  // namespace

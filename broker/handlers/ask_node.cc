@@ -8,7 +8,9 @@
 #include "base/event_loop.h"
 #include "broker/control/broker_config.h"
 #include "broker/control/broker_links.h"
+#include "broker/control/image_view.h"
 #include "broker/control/node_answers.h"
+#include "broker/handlers/ask_node_acls.h"
 #include "broker/handlers/rights_used.h"
 #include "broker/handlers/serve.h"
 #include "proto/kafka/error.h"
@@ -21,67 +23,89 @@ namespace {
 using kafka::AskNodeRequest;
 using kafka::AskNodeResponse;
 
-AskNodeResponse AskNodeResponseOf(std::string bytes) {
-  AskNodeResponse response;
-  response.answer = SharedBytes::FromString(std::move(bytes));
-  return response;
-}
-
-// The metadata log tells the settings, and to measure disks loads them. A question of a later
-// version, which another node may know, could do both: it is not set, or has unknown fields.
-bool MayAsk(const pb::NodeQuestion& question, Access& access) {
-  if (access.IsOpen()) return true;
-  using Question = pb::NodeQuestion;
-  const bool known = question.question_case() != Question::QUESTION_NOT_SET &&
-                     question.GetReflection()->GetUnknownFields(question).empty();
-  const auto is = [&](Question::QuestionCase which) {
-    return !known || question.question_case() == which;
+// Sends what the client may see of a serialised pb::NodeAnswer.
+NodeAnswers::Done FilteringReply(Reply<AskNodeResponse> reply, ImageView* images) {
+  return [reply = std::move(reply), images](absl::StatusOr<std::string> bytes) mutable {
+    if (!bytes.ok()) return reply.Refuse(bytes.status());
+    if (!reply.access().IsOpen()) {
+      pb::NodeAnswer answer;
+      if (!answer.ParseFromString(*bytes))
+        return reply.Refuse(absl::InternalError("the response cannot be read"));
+      FilterNodeAnswer(*images->image(), reply.access(), &answer);
+      bytes = answer.SerializeAsString();
+    }
+    AskNodeResponse response;
+    response.answer = SharedBytes::FromString(*std::move(bytes));
+    reply.Send(response);
   };
-  const bool reads_settings = is(Question::kListMetadataFiles) || is(Question::kReadMetadataFile);
-  return access.AllowsCluster(AclOperation::kDescribe) &&
-         (!reads_settings || access.AllowsCluster(AclOperation::kDescribeConfigs)) &&
-         (!is(Question::kMeasureSyncs) || access.AllowsCluster(AclOperation::kAlter));
 }
 
-void PassOn(BrokerLinks* links, const AskNodeRequest& request, Reply<AskNodeResponse> reply) {
+void PassOn(BrokerLinks* links, const AskNodeRequest& request, NodeAnswers::Done done) {
   const NodeId node(request.node_id);
   links->Call(
       node, request, AskNodeRequest::kMaxVersion,
-      [node, reply = std::move(reply)](absl::StatusOr<AskNodeResponse> answer) mutable {
-        if (answer.ok()) return reply.Send(*answer);
-        reply.Refuse(kafka::KafkaStatus(kafka::KafkaError::kBrokerNotAvailable,
-                                        absl::StrFormat("node %d did not answer: %s", node.value(),
-                                                        std::string(answer.status().message()))));
+      [node, done = std::move(done)](absl::StatusOr<AskNodeResponse> answer) mutable {
+        if (!answer.ok()) {
+          return done(kafka::KafkaStatus(kafka::KafkaError::kBrokerNotAvailable,
+                                         absl::StrFormat("node %d did not answer: %s", node.value(),
+                                                         std::string(answer.status().message()))));
+        }
+        if (answer->error_code == 0) return done(std::string(answer->answer.view()));
+        done(kafka::KafkaStatus(kafka::ErrorFromCode(answer->error_code),
+                                answer->error_message.value_or("")));
       });
 }
 
-void AskNode(const RequestContext& context, const AskNodeRequest& request,
-             Reply<AskNodeResponse> reply, const BrokerConfig* config, NodeAnswers* answers,
-             BrokerLinks* links, const Authorizer* authorizer, const ClientsSeen* clients,
-             ConnectedClients* connected, EventLoop* loop) {
+std::string DisconnectUser(const pb::DisconnectUser& wanted, uint64_t asker,
+                           const BrokerConfig& config, const ConnectedClients& connected) {
+  pb::NodeAnswer answer;
+  pb::UserConnections& out = *answer.mutable_user_connections();
+  if (connected.disconnect)
+    out.set_count(connected.disconnect(wanted.principal(), asker, wanted.validate_only()));
+  for (const BrokerListenerConfig& listener : config.listeners) {
+    for (const auto& [user, password] : listener.logins.plain_users) {
+      if ("User:" + user == wanted.principal()) out.set_is_in_jaas_config(true);
+    }
+  }
+  return answer.SerializeAsString();
+}
+
+void AskNode(const RequestContext& context, AskNodeRequest request, Reply<AskNodeResponse> reply,
+             const BrokerConfig* config, NodeAnswers* answers, BrokerLinks* links,
+             const Authorizer* authorizer, const ClientsSeen* clients, ConnectedClients* connected,
+             ImageView* images, EventLoop* loop) {
   pb::NodeQuestion question;
   if (!question.ParseFromString(std::string(request.question.view()))) question.Clear();
-  if (!MayAsk(question, reply.access())) return reply.Refuse(NoRightOnCluster());
+  const absl::Status allowed = AuthorizeQuestion(question, *images->image(), reply.access());
+  if (!allowed.ok()) return reply.Refuse(allowed);
+  NodeAnswers::Done done = FilteringReply(std::move(reply), images);
   const bool other = request.node_id >= 0 && NodeId(request.node_id) != config->node_id;
   // Whoever passes a question on knows whom it is for.
-  if (other && context.internal()) {
-    return reply.Refuse(absl::InvalidArgumentError("this is another node"));
+  if (other && context.internal()) return done(absl::InvalidArgumentError("this is another node"));
+  if (other && question.has_disconnect_user()) {
+    question.mutable_disconnect_user()->set_metadata_index(images->image()->index().value());
+    request.question = SharedBytes::FromString(question.SerializeAsString());
   }
-  if (other) return PassOn(links, request, std::move(reply));
-  if (question.has_read_rights()) {
-    return reply.Send(AskNodeResponseOf(TellRightsUsed(*authorizer, *clients, loop->clock())));
-  }
+  if (other) return PassOn(links, request, std::move(done));
+  if (question.has_read_rights()) return done(TellRightsUsed(*authorizer, *clients, loop->clock()));
   if (question.has_list_clients()) {
     pb::NodeAnswer answer;
     connected->Tell(loop->Now(), answer.mutable_clients());
-    return reply.Send(AskNodeResponseOf(answer.SerializeAsString()));
+    return done(answer.SerializeAsString());
   }
-  if (answers == nullptr) return reply.Refuse(absl::UnimplementedError("this node does not tell"));
-  answers->Answer(std::string(request.question.view()),
-                  [reply = std::move(reply)](absl::StatusOr<std::string> answer) mutable {
-                    if (!answer.ok()) return reply.Refuse(answer.status());
-                    reply.Send(AskNodeResponseOf(*std::move(answer)));
-                  });
+  if (question.has_disconnect_user()) {
+    const pb::DisconnectUser& wanted = question.disconnect_user();
+    return images->WaitFor(
+        LogIndex(wanted.metadata_index()), loop->Now() + Millis(2000),
+        [=, asker = context.connection->id, done = std::move(done)](bool is_current) mutable {
+          std::string answer = DisconnectUser(wanted, asker, *config, *connected);
+          if (is_current) return done(std::move(answer));
+          done(absl::UnavailableError(
+              "its metadata is behind, so it may still accept an old password"));
+        });
+  }
+  if (answers == nullptr) return done(absl::UnimplementedError("this node does not tell"));
+  answers->Answer(std::string(request.question.view()), std::move(done));
 }
 
 }  // namespace

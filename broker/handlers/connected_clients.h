@@ -10,6 +10,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -42,6 +43,9 @@ class ConnectedClients {
   void OnClosed(uint64_t connection) { connections_.erase(connection); }
 
   void Tell(MonoTime now, pb::Clients* out) const;
+
+  // KafkaListener::Disconnect on all client listeners. The broker sets it.
+  std::function<int32_t(const std::string& principal, uint64_t except, bool only_count)> disconnect;
 
  private:
   struct Count {

@@ -347,5 +347,32 @@ TEST_F(RightsTest, WhateverARequestNamesIsAskedFor) {
   }
 }
 
+TEST_F(RightsTest, WithoutAclsOrWithOnlyClusterDescribeEachApiShowsWhatItsRowAllows) {
+  const Right describe{kDescribe, kCluster};
+  for (const bool describes : {false, true}) {
+    for (const Row& row : kTable) {
+      ForEachVersion(row, [&](int16_t version) {
+        MakeGroup();
+        SetAcls(describes ? std::vector{AclFor(describe)} : std::vector<Acl>());
+        const bool is_allowed =
+            row.rights.empty() || (describes && row.rights == std::vector{describe});
+        const auto exchange = Ask(row, version);
+        EXPECT_EQ(RefusalsIn(row, version, *exchange).empty(), is_allowed);
+        // As in Kafka, Describe on the cluster lists all groups. From version 4 on, the request has
+        // a filter that no group passes.
+        const std::string request = MakeAnyRequest(row.api, version, subjects).frame;
+        for (const std::string& name :
+             {subjects.topic, subjects.group, subjects.transactional_id}) {
+          if (request.find(name) != std::string::npos) continue;
+          EXPECT_EQ(
+              exchange->frame.find(name) != std::string::npos,
+              describes && row.api == ApiKey::kListGroups && version < 4 && name == subjects.group)
+              << name;
+        }
+      });
+    }
+  }
+}
+
 }  // namespace
 }  // namespace quorate

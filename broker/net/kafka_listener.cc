@@ -118,12 +118,11 @@ absl::StatusOr<std::shared_ptr<const ConnectionInfo>> KafkaListener::Identify(
     const ConnectionInfo& info, const PeerProof& proof) const {
   auto known = std::make_shared<ConnectionInfo>(info);
   known->node = proof.node;
-  if (!proof.subject.empty() && options_.principal_of) {
+  // On a SASL listener the certificate names no principal.
+  if (proof.has_certificate && options_.principal_of && !options_.asks_for_login) {
     const absl::StatusOr<std::string> principal = options_.principal_of(proof.subject);
     if (principal.ok()) known->principal = *principal;
-    if (options_.on_tls_login && (!principal.ok() || !options_.asks_for_login)) {
-      options_.on_tls_login(*known, principal.status());
-    }
+    if (options_.on_tls_login) options_.on_tls_login(*known, principal.status());
     Q_RETURN_IF_ERROR(principal.status());
   }
   return known;
@@ -134,6 +133,18 @@ void KafkaListener::CloseConnection(uint64_t id, const absl::Status& why) {
   if (it == connections_.end()) return;
   const std::shared_ptr<KafkaConnection> connection = it->second;
   connection->Close(why);
+}
+
+int32_t KafkaListener::Disconnect(const std::string& principal, uint64_t except, bool only_count) {
+  std::vector<uint64_t> ids;
+  for (const auto& [id, connection] : connections_) {
+    const ConnectionInfo& info = connection->connection_info();
+    if (id != except && info.logged_in && info.principal == principal) ids.push_back(id);
+  }
+  for (const uint64_t id : ids) {
+    if (!only_count) CloseConnection(id, absl::AbortedError("its user was disconnected"));
+  }
+  return static_cast<int32_t>(ids.size());
 }
 
 void KafkaListener::Forget(uint64_t id, const absl::Status& why) {

@@ -65,6 +65,8 @@ class KafkaListener {
 
   // Ends one connection now; nothing happens if it is gone.
   void CloseConnection(uint64_t id, const absl::Status& why);
+  // Closes the connections of `principal`, but not that with the id `except`; returns their number.
+  int32_t Disconnect(const std::string& principal, uint64_t except, bool only_count);
 
   const std::string& name() const { return options_.name; }
   // The bound endpoint. REQUIRES: Start succeeded.

@@ -60,11 +60,13 @@ absl::StatusOr<pb::RightsUsed> AskForRights(BrokerClients& clients, int32_t brok
 // ERRORS: that of the first broker, if none told.
 absl::StatusOr<Remembered> ReadRemembered(BrokerClients& clients) {
   Remembered all;
+  bool is_filtered = false;
   absl::Status first = absl::UnavailableError("no broker is up");
   for (const auto& [id, address] : clients.brokers()) {
     const auto used = AskForRights(clients, id);
     if (used.ok()) {
       AddUses(*used, &all);
+      is_filtered |= used->is_filtered();
       continue;
     }
     if (all.missing.empty()) first = used.status();
@@ -72,6 +74,8 @@ absl::StatusOr<Remembered> ReadRemembered(BrokerClients& clients) {
                                           Printable(std::string(used.status().message()))));
   }
   if (all.missing.size() == clients.brokers().size()) return first;
+  if (is_filtered)
+    all.missing.emplace_back("requests for resources that you may not describe are left out");
   return all;
 }
 
@@ -123,20 +127,28 @@ std::set<std::string> ProgramsWithoutLogin(const std::vector<NeededRight>& neede
 }
 
 int PrintSuggestions(const AclOptions& options, const Remembered& all,
-                     const std::vector<Acl>& missing) {
+                     const std::vector<Acl>& acls) {
+  std::vector<NeededRight> needed = all.needed;
+  std::erase_if(needed, [&options](const NeededRight& one) {
+    return !options.user.empty() && one.principal != PrincipalOf(options.user);
+  });
+  const std::vector<Acl> missing = MissingAcls(needed, acls, all.defaults);
+  const std::set<std::string> denied = RemainingDenials(needed, acls, all.defaults);
   const std::set<std::string> strangers = ProgramsWithoutLogin(all.needed);
   if (options.client.json()) {
     json rules = json::array();
     for (const Acl& rule : missing) rules.push_back(AclJson(rule));
     PrintJson(json{{"schema", "quorate.acl.suggest/1"},
                    {"missing", rules},
+                   {"still_denied", denied},
                    {"without_login", strangers},
                    {"since_ms", all.since},
                    {"not_asked", all.missing}});
     return kExitDone;
   }
   for (const std::string& command : CommandsFor(missing, options.client)) PrintLine(command);
-  if (missing.empty()) {
+  for (const std::string& line : denied) PrintLine("# " + line);
+  if (missing.empty() && denied.empty() && all.missing.empty()) {
     PrintLine("# no rule is missing for what clients have done since " + TimeText(all.since));
   } else {
     PrintLine("# for what clients have done since " + TimeText(all.since));
@@ -203,13 +215,7 @@ int WithRights(const AclOptions& options, std::string_view what, Action action) 
 int SuggestAcls(const AclOptions& options) {
   return WithRights(options, "no rules to suggest",
                     [&](const Remembered& all, const std::vector<Acl>& rules) {
-                      std::vector<Acl> missing = MissingAcls(all.needed, rules, all.defaults);
-                      if (!options.user.empty()) {
-                        std::erase_if(missing, [&](const Acl& rule) {
-                          return rule.principal != PrincipalOf(options.user);
-                        });
-                      }
-                      return PrintSuggestions(options, all, missing);
+                      return PrintSuggestions(options, all, rules);
                     });
 }
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "base/printable.h"
 #include "cli/commands/acl_options.h"
 #include "cli/commands/as_node.h"
 #include "cli/commands/ask_once.h"
@@ -15,11 +16,14 @@
 #include "cli/terminal/table.h"
 #include "cli/terminal/terminal.h"
 #include "cluster/admin_client.h"
+#include "metadata/levels.h"
 #include "proto/kafka/messages/create_acls.h"
 #include "proto/kafka/messages/delete_acls.h"
+#include "proto/kafka/messages/upgrade.h"
 #include "security/rights/acl.h"
 #include "security/rights/acl_filter.h"
 #include "security/rights/acl_text.h"
+#include "security/rights/acl_validation.h"
 
 namespace quorate {
 namespace {
@@ -59,13 +63,31 @@ int ListAcls(const AclOptions& options) {
   return kExitDone;
 }
 
+// The previous version stores any ACL, so the command checks too.
+absl::Status CheckCanMatch(const Acl& acl, const ClientOptions& client) {
+  if (const std::string why = WhyInvalid(acl); !why.empty())
+    return absl::InvalidArgumentError("the ACL could never match: " + why);
+  if (!NeedsNormalizing(acl)) return absl::OkStatus();
+  const auto upgrade = AskOnce(client, kafka::UpgradeRequest{false, false, client.timeout_ms});
+  if (!upgrade.ok() || upgrade->error_code != 0 || upgrade->metadata_level >= kHostRangesLevel)
+    return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      "the previous version would never match this host: upgrade every node, then run `quorate "
+      "upgrade finish`");
+}
+
 int AddAcls(const AclOptions& options) {
   constexpr char kWhat[] = "no rule added";
   const auto rules = RulesToAdd(options);
   if (!rules.ok()) return ReportUsage(kWhat, rules.status());
+  for (const Acl& rule : *rules) {
+    if (const absl::Status valid = CheckCanMatch(rule, options.client); !valid.ok())
+      return ReportError(kWhat, valid);
+  }
   if (options.plan) return PlanAcls(options, *rules, {});
   kafka::CreateAclsRequest request;
   for (const Acl& rule : *rules) {
+    if (const std::string why = WhyDoubtful(rule); !why.empty()) SayOnStderr("warning: " + why);
     auto& out = request.creations.emplace_back();
     out.resource_type = static_cast<int8_t>(rule.resource);
     out.resource_name = rule.name;
@@ -102,6 +124,12 @@ int RemoveAcls(const AclOptions& options) {
       return ReportKafkaError(kWhat, result.error_code, result.error_message.value_or(""));
     }
     removed += result.matching_acls.size();
+    for (const auto& acl : result.matching_acls) {
+      if (options.deny || AclPermissionOf(acl.permission_type) != AclPermission::kDeny) continue;
+      SayOnStderr(
+          absl::StrFormat("warning: a DENY on %s was removed too, which may give the user access",
+                          Printable(acl.resource_name)));
+    }
   }
   PrintLine(absl::StrFormat("%d removed", removed));
   return kExitDone;
@@ -112,7 +140,12 @@ void AddResource(Command command, AclOptions* options) {
   command.Add("-g,--group", &options->group, "A consumer group");
   command.Add("--transactional-id", &options->transactional_id, "A transactional id");
   command.AddFlag("--cluster", &options->cluster, "The cluster itself");
-  command.Add("--host", &options->host, "From this IP address alone");
+  const Option host =
+      command.Add("--host", &options->host, "Only from this IP address or range (10.0.0.0/8)");
+  command.BeforeRun([options, host] {
+    options->has_host = host.given();
+    return +kExitDone;
+  });
 }
 
 void AddPlan(Command command, AclOptions* options) {
@@ -154,6 +187,9 @@ void RegisterAclCommands(Command app) {
   AddResource(remove, remove_options.get());
   AddPlan(remove, remove_options.get());
   remove.AddFlag("--deny", &remove_options->deny, "Only those that deny");
+  remove.AddFlag("--prefixed", &remove_options->prefixed, "Only those for a prefix");
+  remove.AddFlag("--exact", &remove_options->exact,
+                 "Only what `acl add` adds with the same arguments");
   auto [suggest, suggest_options] =
       add("suggest", "Name the rules that are missing for what clients do", &SuggestAcls);
   suggest.Add("--user", &suggest_options->user, "For one user");

@@ -59,6 +59,8 @@ absl::StatusOr<std::vector<Acl>> RulesToAdd(const AclOptions& options) {
     return absl::InvalidArgumentError(
         "say what for: --topic, --group, --transactional-id or --cluster");
   }
+  if (options.has_host && options.host.empty())
+    return absl::InvalidArgumentError("--host is empty");
   std::vector<Acl> rules;
   for (const AclOperation operation : operations) {
     rules.push_back({resource->type,
@@ -73,14 +75,25 @@ absl::StatusOr<std::vector<Acl>> RulesToAdd(const AclOptions& options) {
 absl::StatusOr<std::vector<AclFilter>> RulesToRemove(const AclOptions& options) {
   Q_ASSIGN_OR_RETURN(const std::optional<Resource> resource, ResourceOf(options));
   Q_ASSIGN_OR_RETURN(const std::vector<AclOperation> operations, OperationsOf(options));
+  // An earlier version may have stored an ACL with an empty host.
+  if (options.has_host && options.host.empty() && !options.exact)
+    return absl::InvalidArgumentError("--host is empty");
   AclFilter filter;
   filter.principal = PrincipalOf(options.user);
   if (resource) {
     filter.resource = static_cast<int8_t>(resource->type);
     filter.name = resource->name;
   }
-  if (!options.host.empty()) filter.host = options.host;
+  if (options.has_host) filter.host = options.host;
   if (options.deny) filter.permission = static_cast<int8_t>(AclPermission::kDeny);
+  if (options.prefixed) filter.pattern = static_cast<int8_t>(PatternType::kPrefixed);
+  if (options.exact) {
+    if (!resource || operations.empty())
+      return absl::InvalidArgumentError("--exact needs an operation and a resource");
+    filter.host = options.has_host ? options.host : std::string(kAnyName);
+    if (!options.prefixed) filter.pattern = static_cast<int8_t>(PatternType::kLiteral);
+    if (!options.deny) filter.permission = static_cast<int8_t>(AclPermission::kAllow);
+  }
   if (operations.empty()) return std::vector{filter};
   std::vector<AclFilter> filters;
   for (const AclOperation operation : operations) {

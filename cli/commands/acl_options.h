@@ -22,6 +22,8 @@ struct AclOptions {
   bool cluster = false;
   bool prefixed = false;
   bool deny = false;
+  bool exact = false;  // remove only what `acl add` adds with the same arguments
+  bool has_host = false;
   std::string host;
   bool plan = false;  // say what it would come to, and change nothing
 };

@@ -26,6 +26,7 @@
 #include "proto/kafka/error.h"
 #include "proto/kafka/messages/incremental_alter_configs.h"
 #include "proto/kafka/status_to_error.h"
+#include "security/login/hide_secrets.h"
 
 namespace quorate {
 namespace {
@@ -116,7 +117,8 @@ absl::Status CheckKeys(const ConfigOwner& owner, const std::vector<ConfigEdit>& 
     }
     if (absl::c_linear_search(names, change.key)) continue;
     // Brokers say why one that they have cannot change.
-    if (!of_topic && NodeSettings().Find(change.key) != nullptr) continue;
+    if (!of_topic && (NodeSettings().Find(change.key) != nullptr || IsListenerTlsKey(change.key)))
+      continue;
     return NotThere(
         of_topic ? "setting of topics" : "setting of brokers that changes while they run",
         change.key, names);
@@ -137,7 +139,12 @@ absl::Status SendConfigEdits(BrokerClients& clients, const ConfigOwner& owner,
     entry.config_operation = change.value ? kSet : kDelete;
     entry.value = change.value;
   }
-  Q_ASSIGN_OR_RETURN(AdminClient* const client, clients.Any());
+  const std::optional<int64_t> broker = ParseInteger(owner.name);
+  const bool reloads =
+      owner.type != kTopicResource && broker &&
+      std::ranges::any_of(changes, [](const ConfigEdit& one) { return IsListenerTlsKey(one.key); });
+  Q_ASSIGN_OR_RETURN(AdminClient* const client,
+                     reloads ? clients.At(static_cast<int32_t>(*broker)) : clients.Any());
   return ChangeConfigs(*client, request, clients.timeout_ms());
 }
 
@@ -184,10 +191,18 @@ void PrintConfigEdits(const ConfigOwner& owner, const std::vector<ConfigEdit>& c
               {"for", owner.Text()},
               {"dry_run", options.dry_run},
               {"configs", json::array()}};
-  for (const ConfigEdit& change : changes) {
+  for (ConfigEdit change : changes) {
+    const bool reloads = change.value && IsListenerTlsKey(change.key);
+    if (reloads && IsSecretKey(change.key)) change.value = "[hidden]";
     out["configs"].push_back(
         {{"key", change.key}, {"value", change.value ? json(*change.value) : json()}});
     if (options.client.json()) continue;
+    if (reloads) {
+      PrintLine(Printable(absl::StrFormat("%s the key files of %s for %s",
+                                          options.dry_run ? "Would reload" : "Reloaded",
+                                          owner.Text(), change.key)));
+      continue;
+    }
     const DescribedConfig* was = FindConfig(before, change.key);
     if (!change.value && (was == nullptr || !IsOwn(owner, *was))) {
       PrintLine(Printable(absl::StrFormat("%s is not set for %s", change.key, owner.Text())));
@@ -235,6 +250,13 @@ int Apply(const ConfigOptions& options, const absl::StatusOr<std::vector<ConfigE
     // What is refused may have another name.
     if (kafka::ErrorFor(done) == kafka::KafkaError::kInvalidConfig && !known.ok()) done = known;
     if (!done.ok()) return ReportConfigError(options, what, done);
+    for (const ConfigEdit& change : *changes) {
+      const ConfigKey* const key =
+          (*owner)->type == kTopicResource ? nullptr : NodeSettings().Find(change.key);
+      if (change.value && !options.kafka_output && key != nullptr &&
+          key->use == ConfigUse::kWithoutEffect)
+        SayOnStderr(absl::StrFormat("warning: %s has no effect: %s", key->name, key->text));
+    }
     PrintConfigEdits(**owner, *changes, before, options);
     if (options.dry_run && !options.client.json() && !options.kafka_output) {
       PrintRisks(clients, **owner, *changes, options);

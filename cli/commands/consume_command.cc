@@ -335,6 +335,8 @@ int Consume(ConsumeOptions options) {
     return ReportUsage("consume",
                        absl::InvalidArgumentError("give a topic, or --include with a pattern"));
   }
+  const absl::Status secured = TakeJavaSecurity(&options.client_properties, &options.client);
+  if (!secured.ok()) return ReportUsage("consume", secured);
   ClientProperties wanted;
   ApplyClientSettings(options.client, &wanted);
   const absl::Status read = ApplyClientProperties(options.client_properties, &wanted);

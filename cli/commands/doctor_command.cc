@@ -20,6 +20,7 @@
 #include "cli/terminal/text.h"
 #include "cluster/cluster_files.h"
 #include "cluster/quorum_client.h"
+#include "history/acl_findings.h"
 #include "history/clock_findings.h"
 #include "history/deletion_findings.h"
 #include "history/first_use_findings.h"
@@ -388,6 +389,10 @@ void LookAtMetadata(const MetadataAddress& place, BrokerClients& clients, WhyFin
       if (finding.kind == "partition-offline" || finding.kind == "directory-failed" ||
           finding.kind == "cleanup-paused")
         findings->push_back(std::move(finding));
+    }
+    for (WhyFinding& finding : IneffectiveAcls(walk.image())) {
+      finding.weight = Weight::kNext;
+      findings->push_back(std::move(finding));
     }
     if (RescuesBefore(walk.image().index()) > 0) {
       const auto quorum = QueryQuorumOfBroker(place.client.access, place.client.timeout_ms);

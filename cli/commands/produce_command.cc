@@ -257,6 +257,8 @@ int Produce(ProduceOptions options) {
     absl::Status status = ApplyReaderProperty(text, &format);
     if (!status.ok()) return ReportUsage("produce", status);
   }
+  const absl::Status secured = TakeJavaSecurity(&options.client_properties, &options.client);
+  if (!secured.ok()) return ReportUsage("produce", secured);
   absl::StatusOr<ClientProperties> properties = PropertiesFor(options);
   if (!properties.ok()) return ReportUsage("produce", properties.status());
   options.client.access = WithServersOf(*properties, options.client.access);

@@ -5,6 +5,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
+#include "security/login/hide_secrets.h"
 
 namespace quorate {
 
@@ -12,7 +13,8 @@ absl::StatusOr<std::pair<std::string, std::string>> ParseProperty(const std::str
                                                                   const std::string& text) {
   const size_t equals = text.find('=');
   if (equals == std::string::npos || equals == 0) {
-    return absl::InvalidArgumentError(absl::StrFormat("%s %s: key=value expected", option, text));
+    const std::string shown = IsSecretKey(text) ? "[hidden]" : text;
+    return absl::InvalidArgumentError(absl::StrFormat("%s %s: key=value expected", option, shown));
   }
   return std::pair(text.substr(0, equals), text.substr(equals + 1));
 }

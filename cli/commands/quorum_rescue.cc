@@ -56,7 +56,7 @@ std::vector<std::string> UnknownOf(const RescuePlan& plan) {
 }
 
 bool EndsUpgrade(const RescuePlan& plan) {
-  return FeatureLevel(plan.image, kMetadataLevelFeature, 0) < kQuarantineLevel;
+  return FeatureLevel(plan.image, kMetadataLevelFeature, 0) < MetadataLevel();
 }
 
 void PrintPlan(const RescuePlan& plan) {

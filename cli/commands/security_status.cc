@@ -8,10 +8,12 @@
 #include "absl/strings/str_format.h"
 #include "base/posix/posix_clock.h"
 #include "base/printable.h"
+#include "cli/commands/metadata_source.h"
 #include "cli/commands/with_brokers.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cluster/cluster_files.h"
+#include "history/acl_findings.h"
 #include "history/certificate_findings.h"
 #include "history/findings.h"
 #include "history/moment.h"
@@ -107,6 +109,12 @@ Status Read(BrokerClients& clients) {
   return status;
 }
 
+// Only for a user who may read the metadata log.
+void AddIneffectiveAcls(const ClientOptions& client, Status* status) {
+  for (const WhyFinding& acl : IneffectiveAcls(ReadPresentImage(client).value_or(MetadataImage())))
+    status->problems.push_back(Printable(acl.what + ": " + acl.because));
+}
+
 void PrintSecurityStatus(const Status& status) {
   if (!status.certificate_rows.empty()) {
     PrintTable({"BROKER", "LISTENER", "CERTIFICATE", "LAST DAY", "DAYS LEFT"},
@@ -130,7 +138,8 @@ void PrintSecurityStatus(const Status& status) {
 int ShowSecurityStatus(const ClientOptions& client) {
   return WithBrokers(client, "nothing is known of the cluster's security",
                      [&client](BrokerClients& clients) -> int {
-                       const Status status = Read(clients);
+                       Status status = Read(clients);
+                       AddIneffectiveAcls(client, &status);
                        if (client.json()) {
                          PrintJson(json{{"schema", "quorate.security.status/1"},
                                         {"certificates", status.certificates},

@@ -1,6 +1,7 @@
 // quorate server, quorate format, quorate storage, quorate config
 #include <glog/logging.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cstdio>
@@ -40,6 +41,7 @@
 #include "node/own_host.h"
 #include "node/server.h"
 #include "raft/metadata_copy.h"
+#include "security/login/hide_secrets.h"
 
 namespace quorate {
 namespace {
@@ -116,7 +118,10 @@ int ConfigCheck(const ConfigCheckOptions& options) {
   }
   const auto certificates = NodeCertificates::Read(*config, files, PosixClock().WallNow());
   if (!certificates.ok()) return ReportError("a server would not start", certificates.status());
-  const std::vector<SettledSetting> settings = SettledSettings(*config, options.defaults);
+  std::vector<SettledSetting> settings = SettledSettings(*config, options.defaults);
+  for (SettledSetting& setting : settings) {
+    if (HoldsSecret(setting.value)) setting.value = "[hidden]";
+  }
   if (options.output == "json") {
     nlohmann::json all = nlohmann::json::object();
     for (const SettledSetting& setting : settings) {
@@ -138,8 +143,12 @@ int ConfigPrint(const NodeOptions& options) {
   std::vector<std::string> warnings;  // The server that reads the file says them.
   const absl::StatusOr<ServerConfig> config = BuildNodeConfig(options, &warnings);
   if (!config.ok()) return ReportError("a server would not start", config.status());
-  const absl::StatusOr<std::vector<Property>> settings = ReadNodeSettings(options);
+  absl::StatusOr<std::vector<Property>> settings = ReadNodeSettings(options);
   if (!settings.ok()) return ReportError("a server would not start", settings.status());
+  for (Property& one : *settings) {
+    if ((IsSecretKey(one.key) || HoldsSecret(one.value)) && isatty(STDOUT_FILENO))
+      one.value = "[hidden]";
+  }
   Print(FormatProperties(*settings));
   return kExitDone;
 }
@@ -369,6 +378,7 @@ void AddConfigPrint(Command config) {
   AddNodeOptions(print, options.get());
   print.OnRun([options] { return ConfigPrint(*options); });
   print.Footer(
+      "A file or a pipe gets the passwords too; a terminal does not.\n"
       "Example:\n  KAFKA_NODE_ID=2 quorate config print --config-from-env > server.properties");
 }
 

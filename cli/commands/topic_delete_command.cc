@@ -135,6 +135,11 @@ int RestoreTopic(const TopicOptions& options) {
               "--id %s: 22 characters as `topic list --deleted` shows them expected", options.id)));
     }
     topic.id = *id;
+    for (const DeletedTopicView& one :
+         ReadDeletedTopics(options.client).value_or(std::vector<DeletedTopicView>())) {
+      if (one.id != *id || one.name == options.topic || options.topic.empty()) continue;
+      return ReportUsage(what, absl::InvalidArgumentError("--id is that of topic " + one.name));
+    }
   }
   return WithClient(options, what, [&](AdminClient& client) {
     const auto displaced =

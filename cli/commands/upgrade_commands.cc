@@ -23,6 +23,7 @@
 #include "cli/terminal/table.h"
 #include "cluster/group_view.h"
 #include "cluster/quorum_client.h"
+#include "history/acl_findings.h"
 #include "history/moment.h"
 #include "history/restart_check.h"
 #include "metadata/diverged_brokers.h"
@@ -52,6 +53,7 @@ struct Restarts {
   std::map<NodeId, RestartCheck> nodes;
   int32_t level = 0;  // that the metadata log needs
   std::map<NodeId, std::string> diverged;
+  WhyFindings acls;
 };
 
 absl::StatusOr<Restarts> LookAtRestarts(const UpgradeOptions& options) {
@@ -70,7 +72,7 @@ absl::StatusOr<Restarts> LookAtRestarts(const UpgradeOptions& options) {
     return absl::AbortedError("the broker that was asked is behind the controller");
   }
   Restarts restarts{CheckRestarts(image, voters), FeatureLevel(image, kMetadataLevelFeature, 0),
-                    DivergedBrokers(image)};
+                    DivergedBrokers(image), IneffectiveAcls(image)};
   if (options.node < 0) return restarts;
   std::erase_if(restarts.nodes, [&](const auto& one) { return one.first != NodeId(options.node); });
   if (!restarts.nodes.empty()) return restarts;
@@ -161,6 +163,8 @@ void PrintRestarts(const Restarts& restarts, const ClientOptions& client) {
         "If its replica was reassigned, this line stays, and the broker cannot go back",
         broker.value(), partition));
   }
+  for (const WhyFinding& acl : restarts.acls)
+    risks.push_back(absl::StrFormat("%s (%s): %s", acl.what, acl.because, acl.next));
   out["at_risk"] = risks;
   if (client.json()) return PrintJson(out);
   PrintTable({"NODE", "VERSION", "RESTART"}, rows);

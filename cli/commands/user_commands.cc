@@ -1,4 +1,6 @@
 // quorate user: who can log in with a password.
+#include <unistd.h>
+
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <string>
@@ -6,11 +8,13 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/commands/as_node.h"
 #include "cli/commands/ask_once.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/offset_goal.h"
+#include "cli/commands/user_connections.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
@@ -23,6 +27,7 @@
 #include "proto/kafka/messages/renew_password.h"
 #include "security/login/password.h"
 #include "security/login/scram.h"
+#include "security/rights/right_words.h"
 
 namespace quorate {
 namespace {
@@ -34,6 +39,8 @@ struct UserOptions {
   std::string name;
   std::string password_file;
   std::string grace;
+  bool disconnect = false;
+  bool yes = false;
 };
 
 std::string MechanismName(int8_t number) {
@@ -75,14 +82,12 @@ absl::StatusOr<std::string> PasswordFor(const UserOptions& options, SecretSource
 }
 
 // The old password counts for a while, if it is hashed as the new one is.
-int RenewPassword(const UserOptions& options, const char* what, const std::string& password,
-                  int64_t grace_ms) {
-  const auto client = AdminClient::Connect(options.client.access, options.client.timeout_ms);
-  if (!client.ok()) return ReportUnreached(what, client.status(), options.client);
+int RenewPassword(AdminClient& admin, const UserOptions& options, const char* what,
+                  const std::string& password, int64_t grace_ms) {
   kafka::RenewPasswordRequest request;
   request.user = options.name;
   for (const bool salted : {false, true}) {
-    const auto response = (*client)->Call(request, options.client.timeout_ms);
+    const auto response = admin.Call(request, options.client.timeout_ms);
     if (!response.ok()) return ReportUnreached(what, response.status(), options.client);
     if (response->error_code != 0) {
       return ReportKafkaError(what, response->error_code, response->error_message.value_or(""));
@@ -100,21 +105,41 @@ int RenewPassword(const UserOptions& options, const char* what, const std::strin
   return kExitDone;
 }
 
-int ReplacePassword(const UserOptions& options, const char* what, const std::string& password,
-                    SecretSource& secrets) {
+int AlterCredentials(AdminClient& admin, const UserOptions& options, const char* what,
+                     const kafka::AlterUserScramCredentialsRequest& request) {
+  const auto response = admin.Call(request, options.client.timeout_ms);
+  if (!response.ok()) return ReportUnreached(what, response.status(), options.client);
+  for (const auto& result : response->results) {
+    if (result.error_code != 0)
+      return ReportKafkaError(what, result.error_code, result.error_message.value_or(""));
+  }
+  return kExitDone;
+}
+
+int HandleOpenConnections(AdminClient& admin, const UserOptions& options) {
+  FlushOutput();
+  if (options.disconnect)
+    return DisconnectPrincipal(admin, options.client, "User:" + options.name, true);
+  WarnOfRemainingAccess(admin, options.client, "User:" + options.name);
+  return kExitDone;
+}
+
+int ReplacePassword(AdminClient& admin, const UserOptions& options, const char* what,
+                    const std::string& password, SecretSource& secrets) {
   // Clients choose one of the two by their own settings. Apache Kafka takes one of a user at a
-  // time.
+  // time. One salt tells the controller that both have the same password.
+  const std::string salt = NewNonce(secrets);
   for (const ScramMechanism mechanism : kScramMechanisms) {
     kafka::AlterUserScramCredentialsRequest request;
     auto& change = request.upsertions.emplace_back();
     change.name = options.name;
     change.mechanism = static_cast<int8_t>(mechanism);
     change.iterations = kLeastScramIterations;
-    const std::string salt = NewNonce(secrets);
     change.salt = SharedBytes::Copy(salt);
     change.salted_password =
         SharedBytes::FromString(SaltedPassword(mechanism, password, salt, kLeastScramIterations));
-    if (const int code = ChangeOnce(options.client, what, request); code != kExitDone) return code;
+    if (const int code = AlterCredentials(admin, options, what, request); code != kExitDone)
+      return code;
   }
   return kExitDone;
 }
@@ -133,17 +158,19 @@ int SetUser(const UserOptions& options) {
   OpenSslSecretSource secrets;
   const auto password = PasswordFor(options, secrets);
   if (!password.ok()) return ReportError(kWhat, password.status());
-  const int code = grace > 0 ? RenewPassword(options, kWhat, *password, grace)
-                             : ReplacePassword(options, kWhat, *password, secrets);
+  const auto client = AdminClient::Connect(options.client.access, options.client.timeout_ms);
+  if (!client.ok()) return ReportUnreached(kWhat, client.status(), options.client);
+  const int code = grace > 0 ? RenewPassword(**client, options, kWhat, *password, grace)
+                             : ReplacePassword(**client, options, kWhat, *password, secrets);
   if (code != kExitDone) return code;
   const bool is_new = options.password_file.empty();
   const std::string old =
-      grace > 0 ? absl::StrFormat("; the old one counts for %s more", options.grace) : "";
+      grace > 0 ? absl::StrFormat("; the old one counts for %s more at most", options.grace) : "";
   PrintLine(absl::StrFormat(
       "%s can log in by SCRAM-SHA-256, SCRAM-SHA-512 and PLAIN%s%s", options.name,
       is_new ? ", with this password, which is shown only now" : "", is_new ? old + ":" : old));
   if (is_new) PrintLine(*password);
-  return kExitDone;
+  return HandleOpenConnections(**client, options);
 }
 
 int DeleteUser(const UserOptions& options) {
@@ -155,15 +182,30 @@ int DeleteUser(const UserOptions& options) {
   who.users.emplace().push_back({options.name});
   const auto known = (*client)->Call(who, options.client.timeout_ms);
   if (!known.ok()) return ReportUnreached(kWhat, known.status(), options.client);
+  if (known->error_code != 0)
+    return ReportKafkaError(kWhat, known->error_code, known->error_message.value_or(""));
   for (const auto& user : known->results) {
     if (user.error_code != 0) {
-      return ReportKafkaError(kWhat, user.error_code, user.error_message.value_or(""));
+      const int code = ReportKafkaError(kWhat, user.error_code, user.error_message.value_or(""));
+      HandleOpenConnections(**client, options);  // The user may have been deleted before.
+      return code;
     }
     for (const auto& one : user.credential_infos) {
       request.deletions.push_back({options.name, one.mechanism});
     }
   }
-  return ChangeOnce(options.client, kWhat, request);
+  if (!Confirmed(options.yes || !isatty(STDIN_FILENO),
+                 absl::StrFormat("Delete user %s?", Printable(options.name))))
+    return ReportError(kWhat, NotConfirmed());
+  const int code = AlterCredentials(**client, options, kWhat, request);
+  return code == kExitDone ? HandleOpenConnections(**client, options) : code;
+}
+
+int DisconnectUser(const UserOptions& options) {
+  const auto client = AdminClient::Connect(options.client.access, options.client.timeout_ms);
+  if (!client.ok())
+    return ReportUnreached("user not disconnected", client.status(), options.client);
+  return DisconnectPrincipal(**client, options.client, "User:" + options.name, false);
 }
 
 }  // namespace
@@ -175,7 +217,10 @@ void RegisterUserCommands(Command app) {
     Command command = user.AddCommand(verb, sentence);
     AddClientOptions(command, &options->client);
     AddAsNode(command, &options->client);
-    command.OnRun([options, run] { return run(*options); });
+    command.OnRun([options, run] {
+      options->name = UserOf(options->name);  // "User:alice", as in ACLs
+      return run(*options);
+    });
     return std::pair(command, options);
   };
   add("list", "Show who can log in", &ListUsers);
@@ -189,7 +234,15 @@ void RegisterUserCommands(Command app) {
       "The old password counts for so long as well (30m, 1h), until all programs have the new one");
   set.Footer("Examples:\n  quorate user set alice\n  quorate user set billing --password-file pw");
   auto [remove, remove_options] = add("delete", "Do not let a user log in any more", &DeleteUser);
-  remove.Add("user,--user", &remove_options->name, "His name").Required();
+  remove.Add("user,--user", &remove_options->name, "The user's name").Required();
+  remove.AddFlag("-y,--yes", &remove_options->yes, "Do not ask on a terminal");
+  constexpr char kDisconnect[] = "Also close the user's open connections";
+  set.AddFlag("--disconnect", &set_options->disconnect, kDisconnect);
+  remove.AddFlag("--disconnect", &remove_options->disconnect, kDisconnect);
+  auto [disconnect, disconnect_options] =
+      add("disconnect", "Close a user's open connections on all brokers", &DisconnectUser);
+  disconnect.Add("user,--user", &disconnect_options->name, "The user's name, as in ACLs")
+      .Required();
 }
 
 }  // namespace quorate

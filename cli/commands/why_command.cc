@@ -18,6 +18,7 @@
 #include "cli/terminal/terminal.h"
 #include "cli/terminal/text.h"
 #include "cluster/quorum_client.h"
+#include "history/acl_findings.h"
 #include "history/deletion_findings.h"
 #include "history/for_people.h"
 #include "history/moment.h"
@@ -140,6 +141,7 @@ int WhyAnything(const WhyOptions& options) {
   const absl::StatusOr<Troubles> troubles = FindTroubles(opened->get());
   if (!troubles.ok()) return MetadataExitCode("why", troubles.status());
   WhyFindings metadata = FindingsIn(*troubles, "");
+  AddFindings(IneffectiveAcls(troubles->image), &metadata);
   // In this order: what comes later often follows from what is before it.
   std::vector<std::string> words;
   if (!options.place.directory.empty()) {

@@ -13,6 +13,8 @@
 #include "base/status_macros.h"
 #include "cli/kafka/rdkafka_security.h"
 #include "proto/kafka/status_to_error.h"
+#include "security/login/hide_secrets.h"
+#include "security/tls/library_contexts.h"
 
 namespace quorate {
 namespace {
@@ -79,23 +81,33 @@ std::optional<int64_t> ResetOf(const ClientProperties& properties) {
 
 void IgnoreLog(const rd_kafka_t*, int, const char*, const char*) {}
 
-// Whether a value may not be shown: passwords, keys.
-bool IsSecret(std::string_view key) {
-  const auto has = [key](std::string_view part) { return key.find(part) != std::string::npos; };
-  return has("password") || has("secret") || has(".pem") || has("oauthbearer.config");
+// Takes `conf` if it succeeds.
+absl::StatusOr<rd_kafka_t*> NewClient(rd_kafka_type_t type, const ClusterAccess& access,
+                                      ConfPtr& conf) {
+  char error[kErrorText];
+  rd_kafka_t* client = nullptr;
+  Q_RETURN_IF_ERROR(CreateWithSettings(access.security().tls(), [&] {
+    client = rd_kafka_new(type, conf.get(), error, sizeof(error));
+  }));
+  if (client == nullptr) return absl::InvalidArgumentError(error);
+  static_cast<void>(conf.release());
+  return client;
 }
 
 absl::StatusOr<ConfPtr> MakeConf(const ClusterAccess& access, const ClientProperties& properties) {
   ClientProperties all = properties;
-  all.merge(PropertiesOf(access));  // what is there stays
+  if (!access.security().ciphers.empty()) all.erase("ssl.cipher.suites");  // in Java's names
+  all.merge(PropertiesOf(access));                                         // what is there stays
   ConfPtr conf(rd_kafka_conf_new(), rd_kafka_conf_destroy);
   char error[kErrorText];
   for (const auto& [key, value] : all) {
-    if (rd_kafka_conf_set(conf.get(), key.c_str(), value.c_str(), error, sizeof(error)) !=
-        RD_KAFKA_CONF_OK) {
-      return absl::InvalidArgumentError(
-          absl::StrFormat("%s=%s: %s", key, IsSecret(key) ? "..." : value, error));
-    }
+    const auto result =
+        rd_kafka_conf_set(conf.get(), key.c_str(), value.c_str(), error, sizeof(error));
+    if (result == RD_KAFKA_CONF_OK) continue;
+    // An unknown key may be a misspelt one with a secret.
+    const bool is_hidden = result == RD_KAFKA_CONF_UNKNOWN || IsSecretKey(key);
+    return absl::InvalidArgumentError(
+        absl::StrFormat("%s%s: %s", key, is_hidden ? "" : "=" + value, error));
   }
   // Connection losses are part of life; errors that matter reach the caller by return value.
   if (!properties.contains("debug")) rd_kafka_conf_set_log_cb(conf.get(), IgnoreLog);
@@ -192,10 +204,7 @@ absl::StatusOr<std::unique_ptr<Producer>> Producer::Create(const ClusterAccess& 
   rd_kafka_conf_set_error_cb(conf.get(), [](rd_kafka_t*, int error, const char* why, void* self) {
     if (IsRefusal(error)) static_cast<Producer*>(self)->refused_ = absl::PermissionDeniedError(why);
   });
-  char error[kErrorText];
-  producer->handle_ = rd_kafka_new(RD_KAFKA_PRODUCER, conf.get(), error, sizeof(error));
-  if (producer->handle_ == nullptr) return absl::InvalidArgumentError(error);
-  static_cast<void>(conf.release());
+  Q_ASSIGN_OR_RETURN(producer->handle_, NewClient(RD_KAFKA_PRODUCER, access, conf));
   return producer;
 }
 
@@ -272,10 +281,7 @@ absl::StatusOr<std::unique_ptr<Consumer>> Consumer::Create(const ClusterAccess& 
   rd_kafka_conf_set_error_cb(conf.get(), [](rd_kafka_t*, int error, const char* why, void* self) {
     if (IsRefusal(error)) static_cast<Consumer*>(self)->refused_ = absl::PermissionDeniedError(why);
   });
-  char error[kErrorText];
-  consumer->handle_ = rd_kafka_new(RD_KAFKA_CONSUMER, conf.get(), error, sizeof(error));
-  if (consumer->handle_ == nullptr) return absl::InvalidArgumentError(error);
-  static_cast<void>(conf.release());
+  Q_ASSIGN_OR_RETURN(consumer->handle_, NewClient(RD_KAFKA_CONSUMER, access, conf));
   rd_kafka_poll_set_consumer(consumer->handle_);
   return consumer;
 }
@@ -340,6 +346,7 @@ absl::Status Consumer::Subscribe(const std::vector<std::string>& topics) {
   for (const std::string& topic : topics) {
     rd_kafka_topic_partition_list_add(list, topic.c_str(), RD_KAFKA_PARTITION_UA);
   }
+  subscribed_ = true;
   const rd_kafka_resp_err_t error = rd_kafka_subscribe(handle_, list);
   rd_kafka_topic_partition_list_destroy(list);
   return FromError(error, "subscribe");
@@ -373,6 +380,9 @@ absl::StatusOr<Consumer::Polled> Consumer::Poll(int timeout_ms) {
   if (message_->err != RD_KAFKA_RESP_ERR_NO_ERROR) {
     polled.all_brokers_down = message_->err == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN;
     if (IsTemporary(message_->err)) return polled;
+    // The library looks for a coordinator even if it is given its partitions.
+    if (!subscribed_ && message_->err == RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED)
+      return polled;
     return ToStatus(message_->err, rd_kafka_message_errstr(message_));
   }
   ConsumedRecord record;

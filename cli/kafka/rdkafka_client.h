@@ -163,6 +163,7 @@ class Consumer {
   void DropMessage();
   rd_kafka_s* handle_ = nullptr;
   bool closed_ = false;
+  bool subscribed_ = false;
   rd_kafka_message_s* message_ = nullptr;
   // Topic and partition, and whether it was read to its end.
   std::optional<std::map<std::pair<std::string, int32_t>, bool>> given_;

@@ -12,6 +12,7 @@
 #include "cli/terminal/terminal.h"
 #include "cli/terminal/text.h"
 #include "cli/terminal/usage.h"
+#include "security/login/hide_secrets.h"
 
 namespace quorate {
 namespace {
@@ -64,22 +65,41 @@ std::string ExplainParseError(const CLI::App& app, const CLI::ParseError& error)
   if (why.empty() && missing && !chain.back().commands.empty()) return app.help();
   const std::string path = PathOf(chain);
   return absl::StrFormat("error: %s: %s\n  next  %s --help\n", path,
-                         Printable(why.empty() ? error.what() : why), path);
+                         Printable(HideSecrets(why.empty() ? error.what() : why)), path);
+}
+
+// CLI11 takes `--topic=` for `--topic` with the next word, `--all=` for `--all`, and `[]` for no
+// word.
+void MakeEmptyValuesExplicit(const CLI::App& command, std::vector<std::string>* words) {
+  for (auto word = words->begin(); word != words->end() && *word != "--"; ++word) {
+    if (word->starts_with('[') && word->find_first_not_of("[,]") == std::string::npos &&
+        word->ends_with(']'))
+      throw CLI::ValidationError(*word, "an empty list is no value");
+    if (!word->starts_with("--") || !word->ends_with('=')) continue;
+    const CLI::Option* const option =
+        command.get_option_no_throw(word->substr(0, word->size() - 1));
+    if (option == nullptr) continue;
+    if (option->get_items_expected_max() == 0)
+      throw CLI::ValidationError(*word, "the value is empty");
+    word->pop_back();
+    word = words->insert(word + 1, "");
+  }
 }
 
 // CLI11 gives what follows a -- to the command above the one that takes the rest: that one begins
 // with its first word anyway.
-void DropMarkBeforeRest(const CLI::App& app, std::vector<std::string>* words) {
+void PrepareWords(const CLI::App& app, std::vector<std::string>* words) {
   const CLI::App* command = &app;
   auto word = words->begin();
   for (; word != words->end(); ++word) {
     const auto below =
-        command->get_subcommands([&](const CLI::App* one) { return one->get_name() == *word; });
+        command->get_subcommands([&](const CLI::App* one) { return one->check_name(*word); });
     if (below.empty()) break;
     command = below.front();
   }
   const auto mark = std::find(word, words->end(), "--");
   if (command->get_prefix_command() && mark != words->end()) words->erase(mark);
+  if (!command->get_prefix_command()) MakeEmptyValuesExplicit(*command, words);
 }
 
 }  // namespace
@@ -217,11 +237,24 @@ CommandLine::CommandLine(const std::string& name, const std::string& sentence,
 
 CommandLine::~CommandLine() = default;
 
+void CommandLine::RejectEmptyValues(const std::string& path, std::vector<std::string> except) {
+  CLI::App* command = app_.get();
+  std::istringstream names(path);
+  for (std::string name; names >> name;) command = command->get_subcommand(name);
+  except.insert(except.end(), {"--command-config", "--bootstrap-server"});
+  for (CLI::Option* option : command->get_options()) {
+    const auto is_it = [option](const std::string& name) { return option->check_name(name); };
+    if (option->get_items_expected_max() == 0 || std::ranges::any_of(except, is_it)) continue;
+    option->check(
+        [](const std::string& value) { return value.empty() ? "the value is empty" : ""; });
+  }
+}
+
 int CommandLine::Run(std::vector<std::string> words) {
   try {
     // CLI11 takes the arguments alone, the last one first.
     if (!words.empty()) words.erase(words.begin());
-    DropMarkBeforeRest(*app_, &words);
+    PrepareWords(*app_, &words);
     std::reverse(words.begin(), words.end());
     app_->parse(std::move(words));
   } catch (const CLI::ParseError& error) {

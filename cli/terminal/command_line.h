@@ -115,6 +115,10 @@ class CommandLine {
 
   Command root() { return Command(app_.get(), this); }
 
+  // The command `path` ("acl remove") rejects an empty value, which an unset shell variable gives
+  // and which would otherwise mean "all" or 0. The options in `except` may have one.
+  void RejectEmptyValues(const std::string& path, std::vector<std::string> except = {});
+
   // Runs the command that `words`, from the program's name on, ask for, and returns its exit
   // code. Help and version go to stdout (kExitDone); why a command line is refused goes to stderr
   // (kExitUsage).

@@ -16,6 +16,7 @@
 #include "cli/terminal/text.h"
 #include "proto/kafka/error.h"
 #include "proto/kafka/status_to_error.h"
+#include "security/login/hide_secrets.h"
 
 namespace quorate {
 namespace {
@@ -90,6 +91,8 @@ int CodeFor(const absl::Status& status) {
 
 void Explain(std::string_view what, std::string_view why, std::optional<kafka::KafkaError> error,
              std::string_view next) {
+  const std::string without_secrets = HideSecrets(std::string(why));
+  why = without_secrets;
   std::string text = absl::StrFormat("error: %s: ", Printable(what));
   // A reason of several lines stays apart from what follows it.
   for (size_t end = 0; (end = why.find('\n')) != std::string_view::npos;) {

@@ -61,8 +61,8 @@ void ConsoleDoor::Admit(const HttpMessage& request, Done done) {
   if (const auto header = request.headers.find("authorization"); header != request.headers.end()) {
     return AdmitByPassword(request, header->second, std::move(done));
   }
-  if (!request.peer_subject.empty()) {
-    const absl::StatusOr<std::string> name = settings_.principals.NameOf(request.peer_subject);
+  if (request.peer_subject && settings_.certificate_names_user) {
+    const absl::StatusOr<std::string> name = settings_.principals.NameOf(*request.peer_subject);
     if (!name.ok())
       return Refuse({"", request.peer_host}, std::string(name.status().message()), std::move(done));
     Visitor visitor{"User:" + *name, request.peer_host};
@@ -114,11 +114,11 @@ absl::Status ConsoleDoor::Check(const Visitor& visitor, AclOperation operation, 
       {visitor.principal, visitor.host}, kConsoleClientId, operation, type, name};
   const AclDecision decision = rights_.Decide(asked);
   audit_.Refused(asked, decision, /*on_trial=*/false);
-  return absl::PermissionDeniedError(absl::StrFormat(
-      "%s may not %s: %s. An administrator can change that: quorate %s", visitor.principal,
-      RightText(operation, type, name), RefusalText(decision.by),
-      decision.by ? WordsToRemove(*decision.by)
-                  : WordsToAllow(visitor.principal, WordFor(operation), type, name)));
+  return absl::PermissionDeniedError(
+      absl::StrFormat("%s may not %s: %s. An administrator can change that: %s", visitor.principal,
+                      RightText(operation, type, name), RefusalText(decision.by),
+                      decision.by ? "quorate " + WordsToRemove(*decision.by)
+                                  : AdviceToAllow(visitor.principal, operation, type, name)));
 }
 
 }  // namespace quorate

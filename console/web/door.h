@@ -44,6 +44,9 @@ class ConsoleDoor {
   // For what a list leaves out.
   bool Shows(const Visitor& visitor, AclOperation operation, ResourceType type,
              std::string_view name) const;
+  bool HidesAnyTopic(const Visitor& visitor) const {
+    return rights_.HidesAnyTopic({visitor.principal, visitor.host});
+  }
   // For what he asked for. ERRORS: kPermissionDenied, with the rule and what helps; the log hears
   // of it.
   absl::Status Check(const Visitor& visitor, AclOperation operation, ResourceType type,

@@ -19,6 +19,7 @@ struct DoorSettings {
   LoginSettings logins = {};       // the users of the node's settings, and the delay of a refusal
   PrincipalRules principals = {};  // names those who show a certificate
   std::string disguise = {};       // see CredentialOfNobody
+  bool certificate_names_user = true;  // else its owner still needs a password
 };
 
 }  // namespace quorate

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/status_macros.h"
+#include "broker/auth/authorizer.h"
 #include "console/web/frame.h"
 #include "console/web/map_page.h"
 #include "console/web/web_request.h"
@@ -77,7 +78,10 @@ absl::Status VisitorPages::CheckRights(const WebRequest& wanted) const {
   }
   // All other pages, also those still to come, may tell what the metadata log has: as AskNode.
   Q_RETURN_IF_ERROR(env_.Check(kDescribe, ResourceType::kCluster, kClusterName));
-  return env_.Check(kDescribeConfigs, ResourceType::kCluster, kClusterName);
+  Q_RETURN_IF_ERROR(env_.Check(kDescribeConfigs, ResourceType::kCluster, kClusterName));
+  if (env_.ShowsCluster()) return absl::OkStatus();
+  return env_.visitor.has_logged_in() ? absl::PermissionDeniedError(kMetadataLogHidden)
+                                      : absl::UnauthenticatedError(kMetadataLogHidden);
 }
 
 }  // namespace quorate

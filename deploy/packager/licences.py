@@ -10,7 +10,8 @@ from packager.build import ROOT, run
 # Compiled into the binaries themselves, as archives and headers, beside the compiler's own parts.
 COMPILED_IN = ["libabsl-dev", "libbsd-dev", "libc-ares-dev", "libc6-dev", "libcli11-dev",
                "libedit-dev", "libgrpc++-dev", "libgrpc-dev", "libmd-dev", "libncurses-dev",
-               "libprotobuf-dev", "libre2-dev", "librocksdb-dev", "nlohmann-json3-dev"]
+               "libpcre2-dev", "libprotobuf-dev", "libre2-dev", "librocksdb-dev",
+               "nlohmann-json3-dev"]
 COMPILERS_PARTS = ["libgcc.a", "libstdc++.a"]
 COMMON = Path("/usr/share/common-licenses")
 NOTE = """\

@@ -47,10 +47,9 @@ std::optional<WhyFinding> LackOf(const Use& use, const pb::NodeAnswer& answer) {
     finding.what =
         absl::StrFormat("%s at %s may not write to any topic", use.principal(), use.client_host());
     finding.next =
-        "quorate " + WordsToAllow(use.principal(), "write", ResourceType::kTopic, "TOPIC");
+        AdviceToAllow(use.principal(), AclOperation::kWrite, ResourceType::kTopic, "TOPIC");
   } else {
-    finding.next =
-        "quorate " + WordsToAllow(use.principal(), WordFor(*operation), *type, use.resource_name());
+    finding.next = AdviceToAllow(use.principal(), *operation, *type, use.resource_name());
   }
   return finding;
 }

@@ -48,7 +48,8 @@ TEST(LackingRightsTest, TheRuleThatDeniesIsNamed) {
           .acl();
   const WhyFinding finding = LackingRights({answer}, "shop").at(0);
   EXPECT_TRUE(finding.because.starts_with("a rule says \"deny User:* to write topic ord*\""));
-  EXPECT_EQ(finding.next, "quorate acl remove 'User:*' write --topic ord --deny");
+  EXPECT_EQ(finding.next,
+            "quorate acl remove 'User:*' write --topic ord --prefixed --deny --exact");
 }
 
 TEST(LackingRightsTest, WhoHasNotLoggedInGetsNoRule) {

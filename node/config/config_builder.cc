@@ -6,8 +6,10 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
 #include "base/status_macros.h"
+#include "metadata/config_constraints.h"
 #include "metadata/config_text.h"
 #include "node/config/config_keys.h"
+#include "security/login/hide_secrets.h"
 
 namespace quorate {
 namespace {
@@ -26,7 +28,7 @@ bool AsksForNothing(const ConfigKey* key, std::string_view value) {
 
 // Secrets do not go into messages.
 std::string_view ShownValue(const ConfigKey& key, std::string_view value) {
-  return key.type == ConfigType::kPassword ? "[hidden]" : value;
+  return key.type == ConfigType::kPassword || HoldsSecret(value) ? "[hidden]" : value;
 }
 
 // An error that does not show the value, which may be a secret.
@@ -109,6 +111,12 @@ absl::Status ConfigBuilder::TakeUnknown(const std::string& where, const Property
                         "unnoticed%s",
                         where, property.key, prefix, hint));
   }
+  if (after_secret_ && property.line > 0 && hint.empty()) {
+    Warn(where +
+         ": an unknown key is ignored; if it continues the line above, that line has to end with a "
+         "backslash");
+    return absl::OkStatus();
+  }
   Warn(absl::StrFormat("%s: unknown key %s is ignored%s", where, property.key, hint));
   return absl::OkStatus();
 }
@@ -117,10 +125,20 @@ absl::Status ConfigBuilder::TakeUnknown(const std::string& where, const Property
 absl::Status ConfigBuilder::TakeListenersOwn(const std::string& where, const Property& property) {
   constexpr std::string_view kPrefix = "listener.name.";
   const size_t dot = property.key.find('.', kPrefix.size());
-  const std::string rest = dot == std::string::npos ? "" : property.key.substr(dot + 1);
+  std::string rest = dot == std::string::npos ? "" : property.key.substr(dot + 1);
   // A mechanism may stand before it: "plain.sasl.jaas.config".
-  const bool is_jaas = rest.ends_with(".sasl.jaas.config");
-  const ConfigKey* key = table_.Find(is_jaas ? "sasl.jaas.config" : rest);
+  const ConfigKey* key = table_.Find(rest);
+  for (const char* name : {"sasl.jaas.config", "connections.max.reauth.ms"}) {
+    if (!rest.ends_with(std::string(".") + name)) continue;
+    rest = absl::AsciiStrToLower(rest);
+    key = table_.Find(name);
+    const std::string mechanism = rest.substr(0, rest.size() - key->name.size() - 1);
+    if (mechanism == "plain" || mechanism == "scram-sha-256" || mechanism == "scram-sha-512")
+      continue;
+    if (key->type != ConfigType::kPassword) return TakeUnknown(where, property);
+    Warn(absl::StrFormat("%s: %s has no effect: there is no mechanism %s", where, property.key,
+                         mechanism));
+  }
   const bool protects =
       key != nullptr ? key->use == ConfigUse::kProtects : rest.find("sasl.") != std::string::npos;
   if (protects) {
@@ -136,6 +154,8 @@ absl::Status ConfigBuilder::TakeListenersOwn(const std::string& where, const Pro
     config_.origins[property.key] = where;
     return absl::OkStatus();
   }
+  if (!CheckConfigValue(*key, property.value).ok())
+    return CheckValue(where, property.key, *key, property.value);
   Warn(absl::StrFormat("%s: %s has no effect: %s counts for all listeners alike", where,
                        property.key, rest));
   return absl::OkStatus();
@@ -160,6 +180,8 @@ absl::Status ConfigBuilder::CheckValue(const std::string& where, std::string_vie
 absl::Status ConfigBuilder::Take(const Property& property) {
   const std::string where =
       property.line > 0 ? absl::StrFormat("%s:%d", config_.file, property.line) : property.source;
+  if (table_.Find(property.key) != nullptr || property.key.starts_with("listener.name."))
+    after_secret_ = IsSecretKey(property.key);
   if (property.key.starts_with("listener.name.")) return TakeListenersOwn(where, property);
   const ConfigKey* key = table_.Find(property.key);
   if (key == nullptr) return TakeUnknown(where, property);
@@ -327,37 +349,13 @@ absl::Status ConfigBuilder::CheckProviders() const {
   return absl::OkStatus();
 }
 
-// Zero would delete all data at once; who writes it often means the opposite. Only the key that
-// counts is looked at.
-absl::Status ConfigBuilder::CheckRetention() const {
-  for (const char* key : {"log.retention.ms", "log.retention.minutes", "log.retention.hours"}) {
-    if (!IsSet(key)) continue;
-    if (config_.values.find(key)->second.first != "0") break;
-    return Bad(key, "at least 1 expected, or -1 to keep the data for ever");
-  }
-  return absl::OkStatus();
-}
-
 // Values that are allowed on their own, but not beside each other.
 absl::Status ConfigBuilder::CheckTogether() const {
-  struct Pair {
-    std::string_view lower;
-    std::string_view upper;
-  };
-  constexpr Pair kPairs[] = {
-      {"log.cleaner.min.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms"},
-      // Else followers that wait for new records would leave the in-sync replicas.
-      {"replica.fetch.wait.max.ms", "replica.lag.time.max.ms"},
-  };
-  for (const Pair& pair : kPairs) {
-    if (ParseInteger(config_.values.find(pair.lower)->second.first) <=
-        ParseInteger(config_.values.find(pair.upper)->second.first)) {
-      continue;
-    }
-    return Bad(IsSet(pair.lower) ? pair.lower : pair.upper,
-               absl::StrFormat("%s is above %s", pair.lower, pair.upper));
-  }
-  return CheckRetention();
+  ConfigMap values;
+  for (const auto& [key, value] : config_.values) values[key] = value.first;
+  const auto broken =
+      FindBrokenConstraint(values, [this](std::string_view key) { return IsSet(key); });
+  return broken ? Bad(broken->key, broken->reason) : absl::OkStatus();
 }
 
 // A broker that reports less often than three times within a session is taken for dead. Files from

@@ -65,7 +65,6 @@ class ConfigBuilder {
   absl::Status BadOpen(const ListenerConfig& listener) const;
   absl::Status CheckProviders() const;
   absl::Status CheckTogether() const;
-  absl::Status CheckRetention() const;
   void ShortenHeartbeat();
   absl::StatusOr<std::vector<ListenerConfig>> ParseListeners(std::string_view key);
   std::optional<std::string> ProtocolOf(const std::string& listener) const;
@@ -75,6 +74,7 @@ class ConfigBuilder {
   ServerConfig config_;
   // By the known key that an unknown one is most like: where it stands, and what is wrong with it.
   std::map<std::string, std::string, std::less<>> near_misses_;
+  bool after_secret_ = false;  // the next line may be a part of it
   bool of_zookeeper_ = false;  // the file was written for it
   std::vector<std::string>* warnings_;
 };

@@ -130,8 +130,12 @@ absl::Status ConfigBuilder::FillListeners() {
 absl::StatusOr<std::optional<Endpoint>> ConfigBuilder::HttpPlace(std::string_view key,
                                                                  bool* tls) const {
   std::string_view value = config_.Text(key);
-  *tls = value.starts_with("https://");
+  *tls = false;
   if (const size_t scheme = value.find("://"); scheme != std::string_view::npos) {
+    const std::string name = absl::AsciiStrToLower(std::string(value.substr(0, scheme)));
+    *tls = name == "https" || name == "ssl";
+    if (!*tls && name != "http" && name != "plaintext")
+      return Bad(key, "http:// or https:// expected");
     value.remove_prefix(scheme + 3);
   }
   const std::optional<Endpoint> place = ParseEndpoint(value);

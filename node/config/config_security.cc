@@ -2,6 +2,7 @@
 // (config_builder.h).
 #include <algorithm>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
@@ -48,7 +49,7 @@ absl::Status ConfigBuilder::FillLogins(ListenerConfig* listener) const {
   for (const JaasModule& module : *modules) {
     if (module.short_name() != "PlainLoginModule") continue;
     for (const auto& [option, value] : module.options) {
-      if (option.starts_with("user_")) listener->plain_users[option.substr(5)] = value;
+      if (option.starts_with("user_")) listener->plain_users.emplace(option.substr(5), value);
     }
   }
   return absl::OkStatus();
@@ -56,13 +57,43 @@ absl::Status ConfigBuilder::FillLogins(ListenerConfig* listener) const {
 
 // Settings for a listener that does not exist: its name may be mistyped.
 absl::Status ConfigBuilder::CheckNamesOfListeners() {
+  constexpr std::string_view kMap = "listener.security.protocol.map";
+  for (const std::string& item : SplitList(absl::AsciiStrToUpper(config_.Text(kMap)))) {
+    const std::string name(TrimBlanks(item.substr(0, item.find(':'))));
+    if (ProtocolOf(name) != TrimBlanks(item.substr(item.find(':') + 1)))
+      return Bad(kMap, name + " has two different protocols");
+  }
   const bool lets_strangers_in = std::any_of(
       config_.client_listeners.begin(), config_.client_listeners.end(), [this](const auto& one) {
         return one.security_protocol == "SSL" && !config_.AsksWhoItIs(one);
       });
   for (const auto& [name, own] : config_.of_listeners) {
+    if (IsForControllers(name)) {
+      const std::string key = config_.KeyFor(name, own.begin()->first);
+      Warn(absl::StrFormat(
+          "%s: %s has no effect, like all settings of this listener: nodes use %s and %s",
+          config_.Where(key), key, kNodeKeys, kNodeAuthority));
+      continue;
+    }
+    const std::string protocol = name != kHttpListener ? ProtocolOf(name).value_or("SASL_SSL")
+                                 : config_.http_tls || config_.metrics_tls ? "SSL"
+                                                                           : "plain HTTP";
+    for (const auto& [key, value] : own) {
+      const bool is_unused = key.starts_with("ssl.")
+                                 ? !protocol.ends_with("SSL")
+                                 : key != "max.connections" && !protocol.starts_with("SASL_");
+      if (!is_unused) continue;
+      const std::string whole = config_.KeyFor(name, key);
+      Warn(absl::StrFormat("%s: %s has no effect: the listener's protocol is %s",
+                           config_.Where(whole), whole, protocol));
+    }
+    if (name == kHttpListener && own.contains("ssl.client.auth") &&
+        config_.ClientAuth(name) == "required" && config_.http_listener && protocol != "SSL")
+      return Bad("quorate.http.listener", "client certificates need https://");
     // One file for all nodes has the settings of listeners that this node's roles lack.
-    if (!config_.is_broker || name == kHttpListener || ProtocolOf(name)) continue;
+    if (!config_.is_broker || name == kHttpListener ||
+        std::ranges::count(config_.client_listeners, name, &ListenerConfig::name) > 0)
+      continue;
     const bool was_to_close = lets_strangers_in && config_.ClientAuth(name) == "required" &&
                               own.contains("ssl.client.auth");
     const std::string key =
@@ -96,7 +127,18 @@ absl::Status ConfigBuilder::CheckAuthorizer() const {
 
 // Whether the node is a cluster of its own.
 bool ConfigBuilder::IsAlone() const {
-  return config_.is_broker && config_.is_controller && config_.voters.size() == 1;
+  if (!config_.is_broker || !config_.is_controller) return false;
+  if (!config_.voters.empty()) return config_.voters.size() == 1;
+  if (config_.bootstrap_servers.size() != 1) return false;
+  // A quorum that can grow stays open to other nodes wherever its settings allow that.
+  const ListenerConfig& own = *config_.controller_listener;
+  const bool needs_tls =
+      config_.client_listeners[config_.inter_broker_listener].security_protocol != "PLAINTEXT" ||
+      config_.Text("security.inter.broker.protocol") != "PLAINTEXT" || !CheckInsecure().ok() ||
+      (own.security_protocol != "PLAINTEXT" && IsOpenHost(own.bind.host));
+  const Endpoint& first = config_.bootstrap_servers.front();
+  return needs_tls && (first == own.advertised || first == own.bind ||
+                       (first.port == own.bind.port && !IsOpenHost(first.host)));
 }
 
 absl::Status ConfigBuilder::CheckCertificates() {

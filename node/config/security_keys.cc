@@ -9,7 +9,7 @@ namespace {
 using namespace key_rows;  // NOLINT: the words of the rows
 
 constexpr ConfigKey kServed[] = {
-    With("What counts for users without any ACL on a resource: true allows them everything.",
+    With("Whether every user may do everything with a resource that has no ACL at all.",
          Foreign(Bool("allow.everyone.if.no.acl.found", "false"))),
     With("Whether users need rights: org.apache.kafka.metadata.authorizer.StandardAuthorizer. "
          "Without a value each user may do everything.",
@@ -31,25 +31,30 @@ constexpr ConfigKey kServed[] = {
         "Whether the authoriser refuses nobody, and only remembers what it would have refused, for "
         "`quorate acl suggest`.",
         Bool("quorate.authorizer.report.only", "false")),
-    With("PEM file with this node's private key and certificate, by which the nodes of a cluster "
+    With("PEM, PKCS12 or JKS file with this node's private key and certificate, by which the nodes "
+         "of a cluster "
          "know each other; `quorate security init` makes it. Without it they talk in the clear.",
          Text("quorate.node.keystore.location")),
+    With("Password of that file, and of its key.", Password("quorate.node.keystore.password")),
     With(
         "Whether nodes talk by TLS alone, once they have certificates, or, while a cluster changes "
         "over, with nodes without them, too: both keeps nobody out.",
         Choice("quorate.node.tls", "required", "required,both")),
-    With("PEM file with the authority that has signed the certificates of the nodes.",
-         Text("quorate.node.truststore.location")),
+    With(
+        "PEM, PKCS12 or JKS file with the authority that has signed the certificates of the nodes.",
+        Text("quorate.node.truststore.location")),
+    With("Password of that file.", Password("quorate.node.truststore.password")),
     With("Whether a new certificate may have another subject than the one that it replaces.",
          Bool("ssl.allow.dn.changes", "false")),
-    With("Whether a new certificate may have other names of hosts than the one that it replaces.",
+    With("Whether a new certificate may lack alternative names of the one that it replaces.",
          Bool("ssl.allow.san.changes", "false")),
     With("Ciphers, by Java's names; without a value those that OpenSSL thinks safe.",
          List("ssl.cipher.suites")),
     With("Whether a client has to show a certificate.",
          Choice("ssl.client.auth", "none", "required,requested,none", true)),
-    With("Versions of TLS.",
-         Choices("ssl.enabled.protocols", "TLSv1.2,TLSv1.3", "TLSv1.2,TLSv1.3")),
+    With("Versions of TLS. Those below 1.2 are accepted beside others, and stay off.",
+         Choices("ssl.enabled.protocols", "TLSv1.2,TLSv1.3",
+                 "TLSv1.2,TLSv1.3,TLSv1.1,TLSv1,SSLv3,SSLv2Hello")),
     With("Password of the private key, if it is not that of the file.",
          Password("ssl.key.password")),
     With("Certificates of ssl.keystore.key, as PEM text.",
@@ -102,7 +107,8 @@ std::vector<ConfigKey> KeysOfSecurity() {
 
 bool IsOfListeners(std::string_view key) {
   return key.starts_with("ssl.") || key == "sasl.enabled.mechanisms" || key == "sasl.mechanism" ||
-         key == "connections.max.reauth.ms" || key.ends_with("sasl.jaas.config");
+         key == "max.connections" || key.ends_with("connections.max.reauth.ms") ||
+         key.ends_with("sasl.jaas.config");
 }
 
 }  // namespace quorate

@@ -9,6 +9,7 @@
 #include "node/config/config_builder.h"
 #include "node/config/config_keys.h"
 #include "node/config/environment.h"
+#include "security/login/hide_secrets.h"
 
 namespace quorate {
 namespace {
@@ -168,7 +169,8 @@ absl::StatusOr<ServerConfig> ParseServerConfig(const ConfigTable& table, std::st
 absl::StatusOr<Property> ParseSetting(const std::string& source, const std::string& text) {
   const size_t equals = text.find('=');
   if (equals == std::string::npos || equals == 0) {
-    return absl::InvalidArgumentError(absl::StrFormat("%s %s: key=value expected", source, text));
+    return absl::InvalidArgumentError(absl::StrFormat("%s %s: key=value expected", source,
+                                                      IsSecretKey(text) ? "[hidden]" : text));
   }
   return Property{text.substr(0, equals), text.substr(equals + 1), 0, source};
 }

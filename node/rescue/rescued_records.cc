@@ -86,7 +86,7 @@ std::vector<pb::MetadataRecord> RecordsOfRescue(const RescuePlan& plan) {
       plan.image.next_producer_id().value() + kProducerIdsSkipped);
   pb::FeatureLevelRecord* const level = records.emplace_back().mutable_feature_level();
   level->set_name(std::string(kMetadataLevelFeature));
-  level->set_level(std::max(FeatureLevel(plan.image, kMetadataLevelFeature, 0), kQuarantineLevel));
+  level->set_level(std::max(FeatureLevel(plan.image, kMetadataLevelFeature, 0), MetadataLevel()));
   records.emplace_back().mutable_rescue()->set_copy_time_ms(
       plan.finds.empty() ? 0 : plan.finds.front().time);
   if (plan.pauses_cleanup) {

@@ -28,7 +28,7 @@ struct HttpMessage {
   // Of a request that a server has read: who sent it, and the subject of the certificate that he
   // showed, if any.
   std::string peer_host;
-  std::string peer_subject;
+  std::optional<std::string> peer_subject;
 };
 
 class HttpReader {

@@ -99,7 +99,8 @@ class HttpServer::Stream final : public Connection::Handler,
       std::optional<HttpMessage> request = reader_.Next();
       if (!request) return;
       request->peer_host = connection_->peer().host;
-      request->peer_subject = connection_->proof().subject;
+      if (const PeerProof proof = connection_->proof(); proof.has_certificate)
+        request->peer_subject = proof.subject;
       busy_ = true;
       connection_->PauseReading();
       server_->handler_(

@@ -3,12 +3,12 @@
 #include <grpcpp/security/tls_certificate_provider.h>
 #include <grpcpp/security/tls_certificate_verifier.h>
 #include <grpcpp/security/tls_credentials_options.h>
-#include <openssl/ssl.h>
 
 #include <functional>
 #include <string>
 #include <vector>
 
+#include "security/tls/library_contexts.h"
 #include "security/tls/node_uri.h"
 
 namespace quorate {
@@ -16,7 +16,7 @@ namespace {
 
 namespace tls = grpc::experimental;
 
-constexpr unsigned kReadFilesAgainS = 10;
+constexpr unsigned kReadFilesAgainS = 1;
 
 // Lets in who has a node's certificate. Which host a node runs on does not matter.
 class NodesAlone final : public tls::ExternalCertificateVerifier {
@@ -47,28 +47,17 @@ std::shared_ptr<tls::CertificateProviderInterface> ProviderOf(const RpcCertifica
 }
 
 void LetInNodesAlone(tls::TlsCredentialsOptions* options) {
+  ConfigureLibraryContexts();
   options->watch_identity_key_cert_pairs();
   options->watch_root_certs();
   options->set_certificate_verifier(tls::ExternalCertificateVerifier::Create<NodesAlone>());
   options->set_check_call_host(false);
 }
 
-// gRPC has no setting for it, so each context of OpenSSL that is made from now on is told: a server
-// takes the cipher that it prefers, not the client's first one.
-void PreferOwnCiphers() {
-  [[maybe_unused]] static const int once = SSL_CTX_get_ex_new_index(
-      0, nullptr,
-      [](void* context, void*, CRYPTO_EX_DATA*, int, long, void*) {
-        SSL_CTX_set_options(static_cast<SSL_CTX*>(context), SSL_OP_CIPHER_SERVER_PREFERENCE);
-      },
-      nullptr, nullptr);
-}
-
 }  // namespace
 
 std::shared_ptr<grpc::ServerCredentials> ServerCredentialsOf(const RpcCertificates& certificates) {
   if (!certificates.in_use()) return grpc::InsecureServerCredentials();
-  PreferOwnCiphers();
   tls::TlsServerCredentialsOptions options(ProviderOf(certificates));
   LetInNodesAlone(&options);
   options.set_cert_request_type(GRPC_SSL_REQUEST_AND_REQUIRE_CLIENT_CERTIFICATE_AND_VERIFY);

@@ -21,7 +21,8 @@ namespace quorate {
 struct RpcCertificates {
   std::string key;          // this node's private key and certificates
   std::string authorities;  // who signs those of nodes
-  // Both are PEM files, which are read again while they are in use; else they are PEM texts.
+  // Both are PEM files, which are read again each second; else they are PEM texts. gRPC does not
+  // validate them, so they must not be files that an operator writes.
   bool are_files = true;
   // The node changes over: as a server it also takes calls in the clear, and as a client it makes
   // them where TLS fails. Nobody is kept out so.

@@ -1,7 +1,6 @@
 #include "security/keys/key_chain.h"
 
 #include <openssl/x509.h>
-#include <openssl/x509v3.h>
 
 #include <algorithm>
 #include <utility>
@@ -9,25 +8,22 @@
 #include "absl/strings/str_format.h"
 #include "base/printable.h"
 #include "security/keys/openssl_call.h"
+#include "security/keys/trust.h"
 
 namespace quorate {
 namespace {
-
-bool Signed(const Certificate& issuer, const Certificate& certificate) {
-  return X509_check_issued(issuer.get(), certificate.get()) == X509_V_OK;
-}
 
 std::vector<Certificate> ChainOf(const PrivateKey& key,
                                  const std::vector<Certificate>& certificates) {
   std::vector<Certificate> chain;
   const auto is_next = [&key, &chain](const Certificate& candidate) {
     if (chain.empty()) return X509_check_private_key(candidate.get(), key.get()) == 1;
-    return Signed(candidate, chain.back()) &&
+    return IsSignedBy(chain.back(), candidate) &&
            std::none_of(chain.begin(), chain.end(), [&candidate](const Certificate& known) {
              return X509_cmp(known.get(), candidate.get()) == 0;
            });
   };
-  while (chain.empty() || !Signed(chain.back(), chain.back())) {
+  while (chain.empty() || !IsSignedBy(chain.back(), chain.back())) {
     const auto next = std::find_if(certificates.begin(), certificates.end(), is_next);
     if (next == certificates.end()) break;
     chain.push_back(*next);

@@ -99,10 +99,15 @@ absl::StatusOr<KeyStore> ReadPem(std::string_view text, const std::string& passw
     if (absl::EndsWith(block.label, "PRIVATE KEY")) {
       keys.push_back(ReadKey(block, password));
     } else if (absl::EndsWith(block.label, "CERTIFICATE")) {
-      store.trusted.push_back(FromDer<d2i_X509, X509_free>(DerOf(block)));
+      store.trusted.push_back(FromDer<d2i_X509_AUX, X509_free>(DerOf(block)));
       if (store.trusted.back() == nullptr) return Damaged(block.label);
+      // OpenSSL's "TRUSTED CERTIFICATE" can say that a CA is not to be trusted.
+      if (X509_get0_reject_objects(store.trusted.back().get()) != nullptr) store.trusted.pop_back();
     }
   }
+  // The file was cut off within the first line of a block.
+  const std::string_view last_line = text.substr(text.rfind('\n') + 1);
+  if (!last_line.empty() && kPemBegin.starts_with(last_line)) return Damaged("");
   if (keys.empty() && store.trusted.empty()) {
     return absl::InvalidArgumentError("there is neither a certificate nor a private key in it");
   }

@@ -9,6 +9,8 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_format.h"
 #include "base/printable.h"
+#include "base/status_macros.h"
+#include "security/keys/java_pattern.h"
 #include "security/keys/letter_case.h"
 
 namespace quorate {
@@ -20,25 +22,6 @@ struct ReplacementPiece {
 };
 
 namespace {
-
-// Java takes [a-z&&[^b]] and [a[bc]] for sets made of sets, RE2 for something else.
-bool HasSetOfSets(std::string_view pattern) {
-  bool in_set = false;
-  for (size_t i = 0; i < pattern.size(); ++i) {
-    if (pattern[i] == '\\') {
-      ++i;
-    } else if (!in_set && pattern[i] == '[') {
-      in_set = true;
-      // A bracket that comes first is one of the set's characters.
-      if (pattern.substr(i + 1, 1) == "^") ++i;
-      if (pattern.substr(i + 1, 1) == "]") ++i;
-    } else if (in_set) {
-      if (pattern[i] == '[' || pattern.substr(i, 2) == "&&") return true;
-      in_set = pattern[i] != ']';
-    }
-  }
-  return false;
-}
 
 // Takes the number of a group off `text`: as many digits as name one of `groups`. -1: the first
 // digit names none.
@@ -55,7 +38,9 @@ int TakeGroup(std::string_view* text, int groups) {
 
 // Reads "$1@$2": a backslash takes the next character's meaning away, and a group that the pattern
 // does not have is plain text, as long as the pattern has any.
-absl::StatusOr<std::vector<ReplacementPiece>> ParseReplacement(std::string_view text, int groups) {
+absl::StatusOr<std::vector<ReplacementPiece>> ParseReplacement(std::string_view text,
+                                                               const JavaPattern& pattern) {
+  const int groups = pattern.group_count();
   std::vector<ReplacementPiece> pieces(1);
   while (!text.empty()) {
     const char c = text.front();
@@ -65,6 +50,11 @@ absl::StatusOr<std::vector<ReplacementPiece>> ParseReplacement(std::string_view 
       text.remove_prefix(1);
     } else if (c != '$') {
       pieces.back().text += c;
+    } else if (const size_t end = text.find('}'); text.starts_with('{') && end != text.npos) {
+      pieces.back().group = pattern.GroupNamed(std::string(text.substr(1, end - 1)));
+      if (pieces.back().group < 0) return absl::InvalidArgumentError("no group has that name");
+      pieces.emplace_back();
+      text.remove_prefix(end + 1);
     } else if (text.empty() || std::isdigit(static_cast<unsigned char>(text.front())) == 0) {
       return absl::InvalidArgumentError("after $ the number of a group is missing (a $ is \\$)");
     } else if (const int group = TakeGroup(&text, groups); group >= 0) {
@@ -82,24 +72,25 @@ absl::StatusOr<std::vector<ReplacementPiece>> ParseReplacement(std::string_view 
 }  // namespace
 
 struct PrincipalRules::Rule {
-  explicit Rule(const std::string& expression) : pattern(expression, RE2::Quiet) {}
+  explicit Rule(JavaPattern compiled) : pattern(std::move(compiled)) {}
 
   // What Java's String.replaceAll makes of `subject`: it replaces all that the pattern finds, which
   // may be less than the whole and more than one place (".*" also finds the nothing at the end).
-  std::string Replaced(std::string_view subject) const;
+  absl::StatusOr<std::string> Replaced(std::string_view subject) const;
 
-  RE2 pattern;
+  JavaPattern pattern;
   std::vector<ReplacementPiece> replacement;
   char letters = '\0';  // 'L': small ones; 'U': capital ones; else as they are
 };
 
-std::string PrincipalRules::Rule::Replaced(std::string_view subject) const {
-  std::vector<re2::StringPiece> found(static_cast<size_t>(pattern.NumberOfCapturingGroups()) + 1);
+absl::StatusOr<std::string> PrincipalRules::Rule::Replaced(std::string_view subject) const {
   std::string out;
   size_t done = 0;  // the bytes of `subject` that `out` stands for
   size_t next = 0;  // where to look on
-  while (next <= subject.size() && pattern.Match(subject, next, subject.size(), RE2::UNANCHORED,
-                                                 found.data(), static_cast<int>(found.size()))) {
+  while (next <= subject.size()) {
+    Q_ASSIGN_OR_RETURN(const auto found,
+                       pattern.Match(subject, next, JavaPattern::Extent::kAnywhere));
+    if (found.empty()) break;
     const auto begin = static_cast<size_t>(found[0].data() - subject.data());
     out += subject.substr(done, begin - done);
     for (const ReplacementPiece& piece : replacement) {
@@ -146,10 +137,10 @@ absl::StatusOr<PrincipalRules> PrincipalRules::Parse(std::string_view rules) {
     if (!RE2::FullMatch(text, kParts, &pattern, &replacement, &letters)) {
       return error("is neither DEFAULT nor RULE:pattern/replacement/, with L or U behind it");
     }
-    const auto rule = std::make_shared<Rule>(pattern);
-    if (!rule->pattern.ok()) return error(rule->pattern.error());
-    if (HasSetOfSets(pattern)) return error("has a set [...] within a set");
-    auto pieces = ParseReplacement(replacement, rule->pattern.NumberOfCapturingGroups());
+    const auto compiled = JavaPattern::Compile(pattern);
+    if (!compiled.ok()) return error(std::string(compiled.status().message()));
+    const auto rule = std::make_shared<Rule>(*compiled);
+    auto pieces = ParseReplacement(replacement, rule->pattern);
     if (!pieces.ok()) return error(std::string(pieces.status().message()));
     rule->replacement = *std::move(pieces);
     if (!letters.empty()) rule->letters = letters.front();
@@ -161,8 +152,10 @@ absl::StatusOr<PrincipalRules> PrincipalRules::Parse(std::string_view rules) {
 absl::StatusOr<std::string> PrincipalRules::NameOf(std::string_view subject) const {
   for (const std::shared_ptr<const Rule>& rule : rules_) {
     if (rule == nullptr) return std::string(subject);
-    if (!RE2::FullMatch(subject, rule->pattern)) continue;
-    std::string name = rule->Replaced(subject);
+    Q_ASSIGN_OR_RETURN(const auto found,
+                       rule->pattern.Match(subject, 0, JavaPattern::Extent::kWhole));
+    if (found.empty()) continue;
+    Q_ASSIGN_OR_RETURN(std::string name, rule->Replaced(subject));
     if (rule->letters == 'L') return LowerCase(name);
     if (rule->letters == 'U') return UpperCase(name);
     return name;

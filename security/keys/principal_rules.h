@@ -25,11 +25,11 @@ class PrincipalRules {
  public:
   // DEFAULT alone.
   PrincipalRules();
-  // ERRORS: kInvalidArgument, naming the rule: it is malformed, or its pattern is one that RE2 does
-  // not have (lookahead, back references) or reads in another way than Java (sets within sets).
+  // ERRORS: kInvalidArgument, naming the rule: it is malformed; as JavaPattern::Compile.
   static absl::StatusOr<PrincipalRules> Parse(std::string_view rules);
 
-  // ERRORS: kNotFound: no rule fits, so nobody may come in by this certificate.
+  // ERRORS: kNotFound: no rule fits, so nobody may come in by this certificate. As
+  // JavaPattern::Match.
   absl::StatusOr<std::string> NameOf(std::string_view subject) const;
 
  private:

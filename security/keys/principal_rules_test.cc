@@ -90,9 +90,19 @@ TEST(PrincipalRulesTest, AMalformedRuleIsNamed) {
   }
 }
 
-TEST(PrincipalRulesTest, WhatRe2ReadsInAnotherWayThanJavaIsRefused) {
-  for (const char* bad : {"RULE:CN=(?=a).*/x/", R"(RULE:(.)\1/x/)", "RULE:(?<name>a)/x/",
-                          "RULE:[a-z&&[^b]]/x/", "RULE:[a[bc]]/x/", "RULE:a*+/x/"}) {
+TEST(PrincipalRulesTest, LookaroundBackReferencesAndNamedGroupsWork) {
+  EXPECT_EQ(NameBy("RULE:^CN=(?!test-)(.*)$/$1/", "CN=a"), "a");
+  EXPECT_EQ(NameBy("RULE:^CN=(?!test-)(.*)$/$1/", "CN=test-a"), "(nobody)");
+  EXPECT_EQ(NameBy(R"(RULE:^CN=(?<user>\w++),OU=\1$/${user}/)", "CN=ab,OU=ab"), "ab");
+}
+
+TEST(PrincipalRulesTest, ARuleThatTakesTooLongDoesNotFallThroughToTheNext) {
+  EXPECT_FALSE(
+      PrincipalRules::Parse("RULE:(a+)+/x/,DEFAULT")->NameOf(std::string(60, 'a') + "!").ok());
+}
+
+TEST(PrincipalRulesTest, NestedCharacterClassesAreRejected) {
+  for (const char* bad : {"RULE:[a-z&&[^b]]/x/", "RULE:[a[bc]]/x/"}) {
     EXPECT_TRUE(absl::IsInvalidArgument(PrincipalRules::Parse(bad).status())) << bad;
   }
   EXPECT_EQ(NameBy(R"(RULE:[]a\[]+[^]]/x/)", "a[]b"), "x");
@@ -102,6 +112,15 @@ TEST(PrincipalRulesTest, AReplacementThatFailsInJavaIsRefused) {
   for (const char* bad : {"RULE:a/$1/", "RULE:(a)/$/", "RULE:(a)/${x}/", "RULE:(a)/$x/"}) {
     EXPECT_TRUE(absl::IsInvalidArgument(PrincipalRules::Parse(bad).status())) << bad;
   }
+}
+
+TEST(PrincipalRulesTest, ClassesEscapesAndFlagsMeanWhatTheyMeanInJava) {
+  for (const std::string pattern :
+       {R"((?U)^CN=([\w-]+).*$)", R"(^CN=([\w-.\u00e4]+).*$)", R"(^CN=([\p{IsLatin}-_]+).*$)",
+        R"((?iu)^cn=(?:\Q[\E)?([a-z-]+Ä).*$)"})
+    EXPECT_EQ(NameBy("RULE:" + pattern + "/$1/", "CN=a-bä,O=c"), "a-bä") << pattern;
+  EXPECT_EQ(NameBy(R"(RULE:^CN=(\p{Alnum}+).*$/$1/)", "CN=a1ä"), "a1");
+  EXPECT_FALSE(PrincipalRules::Parse("RULE:(?i)^CN=service$/service/")->NameOf("CN=ſervice").ok());
 }
 
 }  // namespace

@@ -43,6 +43,7 @@ struct ScramCredential {
   // Of another password that counts as well, with the same salt and iterations; empty: none does.
   std::string old_stored_key = {};
   std::string old_server_key = {};
+  bool is_superseded = false;  // by a later password for the user's other mechanism
 };
 
 inline constexpr int32_t kLeastScramIterations = 4096;

@@ -46,7 +46,7 @@ absl::StatusOr<CredentialFields> ParseFields(std::string_view text) {
     if (equals == std::string_view::npos ||
         std::find(std::begin(kKeys), std::end(kKeys), key) == std::end(kKeys)) {
       return absl::InvalidArgumentError(absl::StrFormat(
-          "part %d is none of name=, password=, saltedpassword=, salt=, iterations=; a value with "
+          "part %d is none of name, password, saltedpassword, salt, iterations; a value with "
           "a comma needs double quotes",
           fields.size() + 1));
     }
@@ -123,7 +123,7 @@ absl::StatusOr<ScramUser> ParseScramUser(std::string_view text, SecretSource& se
   const std::optional<ScramMechanism> mechanism = ScramMechanismOf(text.substr(0, open));
   if (open == std::string_view::npos || !mechanism || !text.ends_with(']')) {
     return absl::InvalidArgumentError(
-        "'SCRAM-SHA-256=[name=NAME,password=PASSWORD]' expected, or the same with SCRAM-SHA-512");
+        "'SCRAM-SHA-256=[name=NAME,...]' with a password expected, or the same with SCRAM-SHA-512");
   }
   text.remove_suffix(1);
   Q_ASSIGN_OR_RETURN(const CredentialFields fields, ParseFields(text.substr(open + 2)));

@@ -57,7 +57,7 @@ struct Acl {
   PatternType pattern = PatternType::kLiteral;
   std::string name;       // of the resource, not empty
   std::string principal;  // "User:alice"; "User:*" is anybody
-  std::string host;       // an IP address; "*" is anywhere
+  std::string host;       // an IP address or a range; "*" is anywhere
   AclOperation operation = AclOperation::kAll;
   AclPermission permission = AclPermission::kAllow;
 

@@ -2,7 +2,10 @@
 
 #include <algorithm>
 
+#include "absl/strings/str_format.h"
+#include "base/printable.h"
 #include "security/rights/acl_index.h"
+#include "security/rights/right_words.h"
 
 namespace quorate {
 namespace {
@@ -10,7 +13,12 @@ namespace {
 class Rules {
  public:
   Rules(const std::vector<Acl>& acls, const AclDefaults& defaults) : defaults_(defaults) {
-    for (const Acl& acl : acls) index_.Add(acl);
+    for (Acl acl : acls) {
+      index_.Add(acl);
+      if (acl.host == kAnyName || acl.permission == AclPermission::kDeny) continue;
+      acl.host = kAnyName;
+      from_other_hosts_.Add(acl);
+    }
   }
   void Add(const Acl& acl) { index_.Add(acl); }
 
@@ -19,10 +27,23 @@ class Rules {
     return index_.Decide({one.principal, one.host}, one.operation, one.type, one.name,
                          defaults_.allows_without_acl);
   }
+  // Of a denied request; empty if an ACL can be suggested.
+  std::string WhyNoSuggestion(const NeededRight& one) const {
+    if (from_other_hosts_
+            .Decide({one.principal, one.host}, one.operation, one.type, one.name, false)
+            .allowed)
+      return "its ACL is for other hosts than " + Printable(one.host);
+    return WhyNotSuggested(one.principal, one.type, one.name);
+  }
+  bool MayWriteAny(const NeededRight& one) const {
+    return index_.AllowsAny({one.principal, one.host}, AclOperation::kWrite, ResourceType::kTopic,
+                            defaults_.allows_without_acl);
+  }
 
  private:
   const AclDefaults& defaults_;
   AclIndex index_;
+  AclIndex from_other_hosts_;
 };
 
 bool IsImplied(AclOperation operation) {
@@ -46,6 +67,7 @@ std::vector<Acl> MissingAcls(const std::vector<NeededRight>& needed, const std::
     const AclDecision decision = known.Decide(one);
     if (decision.allowed || decision.by || one.principal == kAnonymous) continue;
     if (one.operation == AclOperation::kIdempotentWrite) continue;  // comes with any WRITE
+    if (!known.WhyNoSuggestion(one).empty()) continue;
     missing.push_back({one.type, PatternType::kLiteral, one.name, one.principal,
                        std::string(kAnyName), one.operation, AclPermission::kAllow});
     known.Add(missing.back());
@@ -55,6 +77,28 @@ std::vector<Acl> MissingAcls(const std::vector<NeededRight>& needed, const std::
            std::tie(b.principal, b.resource, b.name, b.operation);
   });
   return missing;
+}
+
+std::set<std::string> RemainingDenials(const std::vector<NeededRight>& needed,
+                                       const std::vector<Acl>& rules, const AclDefaults& defaults) {
+  Rules then(rules, defaults);
+  for (const Acl& acl : MissingAcls(needed, rules, defaults)) then.Add(acl);
+  std::set<std::string> lines;
+  for (const NeededRight& one : needed) {
+    const AclDecision decision = then.Decide(one);
+    if (decision.allowed || one.principal == kAnonymous) continue;
+    const std::string user = Printable(UserOf(one.principal));
+    if (one.operation != AclOperation::kIdempotentWrite) {
+      lines.insert(
+          absl::StrFormat("%s may not %s: %s", user, RightText(one.operation, one.type, one.name),
+                          decision.by ? RefusalText(decision.by) : then.WhyNoSuggestion(one)));
+    } else if (!then.MayWriteAny(one)) {
+      lines.insert(absl::StrFormat(
+          "%s may not write to any topic, so its producer cannot start: %s", user,
+          AdviceToAllow(one.principal, AclOperation::kWrite, ResourceType::kTopic, "TOPIC")));
+    }
+  }
+  return lines;
 }
 
 std::vector<NeededRight> LostRights(const std::vector<NeededRight>& needed,

@@ -37,9 +37,13 @@ struct AclDefaults {
 
 // The ACLs that are missing in `rules` for all that was needed, without those that others imply.
 // None is for clients that did not log in: they would let in everybody. None helps where a DENY
-// stands in the way.
+// stands in the way, and none has a wildcard.
 std::vector<Acl> MissingAcls(const std::vector<NeededRight>& needed, const std::vector<Acl>& rules,
                              const AclDefaults& defaults);
+
+// A sentence for each request of an authenticated client that is denied even with those ACLs.
+std::set<std::string> RemainingDenials(const std::vector<NeededRight>& needed,
+                                       const std::vector<Acl>& rules, const AclDefaults& defaults);
 
 // Those that `before` allows and `after` does not.
 std::vector<NeededRight> LostRights(const std::vector<NeededRight>& needed,

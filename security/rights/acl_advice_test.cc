@@ -70,5 +70,24 @@ TEST(AclAdviceTest, TheRightToWriteIdempotentlyIsNeverMissing) {
   EXPECT_TRUE(MissingAcls({Need("a", AclOperation::kIdempotentWrite, "t")}, {}, {}).empty());
 }
 
+TEST(AclAdviceTest, WhatNoExactAclAllowsIsListedAndNotSuggested) {
+  const std::vector<NeededRight> needed = {
+      Need("a", kRead, "*"),      Need("*", kRead, "t"),
+      Need("a", kRead, "x\ny"),   Need("a", kRead, ""),
+      Need("a", kRead, "denied"), Need("a", AclOperation::kIdempotentWrite, "t")};
+  const std::vector<Acl> rules = {Rule("a", kRead, "denied", AclPermission::kDeny)};
+  EXPECT_TRUE(MissingAcls(needed, rules, {}).empty());
+  EXPECT_EQ(RemainingDenials(needed, rules, {}).size(), needed.size());
+  EXPECT_TRUE(
+      RemainingDenials({needed.back(), Need("a", AclOperation::kWrite, "t")}, {}, {}).empty());
+}
+
+TEST(AclAdviceTest, ASuggestionLiftsNoHostRestriction) {
+  Acl restricted = Rule("a", kRead, "t");
+  restricted.host = "11.0.0.0/8";
+  EXPECT_TRUE(MissingAcls({Need("a", kRead, "t")}, {restricted}, {}).empty());
+  EXPECT_EQ(RemainingDenials({Need("a", kRead, "t")}, {restricted}, {}).size(), 1u);
+}
+
 }  // namespace
 }  // namespace quorate

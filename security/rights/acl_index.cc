@@ -4,6 +4,8 @@
 #include <bit>
 #include <utility>
 
+#include "security/rights/acl_validation.h"
+
 namespace quorate {
 namespace {
 
@@ -71,43 +73,38 @@ Acl AclOf(const Rule& rule, ResourceType type) {
 
 }  // namespace
 
-bool AclIndex::Put(const Acl& acl, bool there, OfType* type) {
-  Rules rules = ValueOf(type->by_principal, acl.principal);
+bool AclIndex::Put(const Acl& acl, AclMatching matching, bool there, OfType* type) {
+  const bool as_text = matching == AclMatching::kAsText;
+  if (!as_text && !NeedsNormalizing(acl)) return false;
+  const std::string principal = as_text ? acl.principal : NormalizedPrincipal(acl.principal);
+  Rules rules = ValueOf(type->by_principal, principal);
   const ByHost* found = rules.Find(acl.pattern, acl.name);
   ByHost hosts = found == nullptr ? ByHost() : *found;
-  Operations operations = ValueOf(hosts, acl.host);
-
-  uint16_t& bits = acl.permission == AclPermission::kDeny ? operations.denied : operations.allowed;
-  const uint16_t bit = BitOf(acl.operation);
-  if (((bits & bit) != 0) == there) return false;
-  bits ^= bit;
-
-  if (operations.allowed == 0 && operations.denied == 0) {
-    hosts.Erase(acl.host);
-  } else {
-    hosts.Set(acl.host, operations);
-  }
+  if (!hosts.Put(acl, matching, there)) return false;
   if (hosts.empty()) {
     rules.Erase(acl.pattern, acl.name);
   } else {
     rules.Set(acl.pattern, acl.name, std::move(hosts));
   }
-  Store(acl.principal, std::move(rules), &type->by_principal);
+  Store(principal, std::move(rules), &type->by_principal);
   return true;
 }
 
-void AclIndex::Add(const Acl& acl) {
+void AclIndex::Add(const Acl& acl, AclMatching matching) {
   OfType type = ValueOf(types_, acl.resource);
-  if (!Put(acl, true, &type)) return;
-  const size_t* count = type.counts.Find(acl.pattern, acl.name);
-  type.counts.Set(acl.pattern, acl.name, count == nullptr ? 1 : *count + 1);
+  Put(acl, AclMatching::kNormalized, matching == AclMatching::kNormalized, &type);
+  if (Put(acl, AclMatching::kAsText, true, &type)) {
+    const size_t* count = type.counts.Find(acl.pattern, acl.name);
+    type.counts.Set(acl.pattern, acl.name, count == nullptr ? 1 : *count + 1);
+    ++size_;
+  }
   types_.Set(acl.resource, std::move(type));
-  ++size_;
 }
 
 void AclIndex::Remove(const Acl& acl) {
   OfType type = ValueOf(types_, acl.resource);
-  if (!Put(acl, false, &type)) return;
+  if (!Put(acl, AclMatching::kAsText, false, &type)) return;
+  Put(acl, AclMatching::kNormalized, false, &type);
   const size_t left = *type.counts.Find(acl.pattern, acl.name) - 1;
   if (left == 0) {
     type.counts.Erase(acl.pattern, acl.name);
@@ -130,18 +127,17 @@ AclDecision AclIndex::Decide(const AclSubject& who, AclOperation operation, Reso
     if (rules == nullptr) continue;
     const bool denied = rules->AnyFitting(
         name, [&](PatternType pattern, std::string_view pattern_name, const ByHost& hosts) {
-          for (const std::string_view host : {who.host, kAnyName}) {
-            const Operations* found = hosts.Find(host);
-            if (found == nullptr) continue;
-            if (const uint16_t bits = found->denied & denying; bits != 0) {
-              by = Rule{pattern, pattern_name, principal, host, bits, AclPermission::kDeny};
+          return hosts.AnyFor(who.host, [&](const HostRules::Entry& one) {
+            if (const uint16_t bits = one.denied & denying; bits != 0) {
+              by = Rule{pattern, pattern_name, one.principal, one.host, bits, AclPermission::kDeny};
               return true;
             }
-            if (const uint16_t bits = found->allowed & allowing; bits != 0 && !by) {
-              by = Rule{pattern, pattern_name, principal, host, bits, AclPermission::kAllow};
+            if (const uint16_t bits = one.allowed & allowing; bits != 0 && !by) {
+              by =
+                  Rule{pattern, pattern_name, one.principal, one.host, bits, AclPermission::kAllow};
             }
-          }
-          return false;
+            return false;
+          });
         });
     if (denied) break;
   }
@@ -149,6 +145,17 @@ AclDecision AclIndex::Decide(const AclSubject& who, AclOperation operation, Reso
   const bool named = otherwise && of_type->counts.AnyFitting(name, [](PatternType, std::string_view,
                                                                       size_t) { return true; });
   return {otherwise && !named, std::nullopt};
+}
+
+bool AclIndex::DeniesAny(const AclSubject& who, AclOperation operation, ResourceType type) const {
+  const OfType of_type = ValueOf(types_, type);
+  const auto denies = [&](PatternType, std::string_view, const ByHost& hosts) {
+    return hosts.AnyFor(who.host, [&](const HostRules::Entry& one) {
+      return (one.denied & Denying(operation)) != 0;
+    });
+  };
+  return ValueOf(of_type.by_principal, who.principal).Any(denies) ||
+         ValueOf(of_type.by_principal, kAnybody).Any(denies);
 }
 
 bool AclIndex::AllowsAny(const AclSubject& who, AclOperation operation, ResourceType type,
@@ -159,12 +166,10 @@ bool AclIndex::AllowsAny(const AclSubject& who, AclOperation operation, Resource
   if (of_type == nullptr) return false;
 
   const uint16_t bits = Denying(operation);  // no operation implies another one here
+  using Operations = HostRules::Entry;
   const auto has = [&who, bits](const ByHost& hosts, uint16_t Operations::*permission) {
-    for (const std::string_view host : {who.host, kAnyName}) {
-      const Operations* found = hosts.Find(host);
-      if (found != nullptr && (found->*permission & bits) != 0) return true;
-    }
-    return false;
+    return hosts.AnyFor(who.host,
+                        [&](const Operations& one) { return (one.*permission & bits) != 0; });
   };
   const Rules none;
   const Rules* own = of_type->by_principal.Find(who.principal);

@@ -23,6 +23,7 @@
 #include "base/persistent_hash_map.h"
 #include "base/persistent_map.h"
 #include "security/rights/acl.h"
+#include "security/rights/host_rules.h"
 #include "security/rights/name_patterns.h"
 
 namespace quorate {
@@ -42,8 +43,8 @@ struct AclDecision {
 class AclIndex {
  public:
   // ENSURES: the answers go by the ACLs that were added and not removed; neither their order nor
-  // how often each was added matters.
-  void Add(const Acl& acl);
+  // how often each was added matters. The last `matching` of an ACL counts.
+  void Add(const Acl& acl, AclMatching matching = AclMatching::kNormalized);
   void Remove(const Acl& acl);
 
   // Whether `who` may do `operation` to the resource `name` (a literal one). `otherwise`: what
@@ -58,15 +59,13 @@ class AclIndex {
   bool AllowsAny(const AclSubject& who, AclOperation operation, ResourceType type,
                  bool otherwise) const;
 
+  // Whether a DENY keeps `who` from `operation` on at least one resource of that type.
+  bool DeniesAny(const AclSubject& who, AclOperation operation, ResourceType type) const;
+
   size_t size() const { return size_; }
 
  private:
-  // Bit n stands for the operation with number n.
-  struct Operations {
-    uint16_t allowed = 0;
-    uint16_t denied = 0;
-  };
-  using ByHost = PersistentMap<std::string, Operations>;
+  using ByHost = HostRules;
   using Rules = NamePatterns<ByHost>;  // of one principal
   struct OfType {
     PersistentHashMap<Rules> by_principal;
@@ -74,7 +73,7 @@ class AclIndex {
   };
 
   // Adds the ACL, or takes it away; false if that changes nothing.
-  bool Put(const Acl& acl, bool there, OfType* type);
+  bool Put(const Acl& acl, AclMatching matching, bool there, OfType* type);
 
   PersistentMap<ResourceType, OfType> types_;
   size_t size_ = 0;

@@ -5,9 +5,11 @@
 #include <algorithm>
 #include <set>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
 #include "base/random.h"
 
 namespace quorate {
@@ -318,6 +320,57 @@ TEST(AclIndexTest, DecidesAsAListDoesThatIsLookedThroughFromEndToEnd) {
       for (int i = 0; i < 5; ++i) CompareOnce(index, list, &random);
       if (HasFailure()) return;
     }
+  }
+}
+
+// KIP-1276.
+TEST(AclIndexTest, HostsAreComparedAsAddresses) {
+  const std::vector<std::tuple<std::string, std::string, bool>> cases = {
+      {"10.0.0.0/8", "10.0.0.0", true},      {"10.0.0.0/8", "10.255.255.255", true},
+      {"10.0.0.0/8", "11.0.0.0", false},     {"10.0.0.0/8", "::ffff:10.1.1.1", true},
+      {"10.0.0.1", "::ffff:10.0.0.1", true}, {"::ffff:a00:1", "10.0.0.1", true},
+      {"0:0:0:0:0:0:0:1", "::1", true},      {"FE80::/10", "fe80::1%eth0", true},
+      {"::/0", "10.0.0.1", false},           {"0.0.0.0/0", "::1", false}};
+  for (const auto& [host, client, matches] : cases) {
+    const AclIndex index = IndexOf({Topic(kLiteral, "t", "a", kWrite, kAllow, host)});
+    EXPECT_EQ(May(index, "a", kWrite, "t", client), matches) << host << " " << client;
+    EXPECT_EQ(index.AllowsAny({"User:a", client}, kWrite, kTopic, false), matches) << host;
+  }
+}
+
+TEST(AclIndexTest, OverlappingRangesDecideLikeAPlainList) {
+  SeededRandom random(1);
+  AclIndex index;
+  std::vector<std::tuple<uint64_t, uint64_t, Acl>> list;  // address, host bits
+  for (int step = 0; step < 300; ++step) {
+    const uint64_t address = random.Below(256);
+    const uint64_t bits = random.Below(8);
+    const Acl acl = Topic(kLiteral, "t", "a", kRead, random.Chance(0.3) ? kDeny : kAllow,
+                          absl::StrFormat("10.0.0.%d/%d", address, 32 - bits));
+    index.Add(acl);
+    list.emplace_back(address, bits, acl);
+    if (const auto oldest = list.front(); list.size() > 12) {
+      index.Remove(std::get<Acl>(oldest));
+      std::erase(list, oldest);
+    }
+    for (uint64_t client = step % 5; client < 256; client += 5) {
+      bool allowed = false;
+      bool denied = false;
+      for (const auto& [first, shift, one] : list)
+        (one.permission == kDeny ? denied : allowed) |= first >> shift == client >> shift;
+      ASSERT_EQ(May(index, "a", kRead, "t", absl::StrFormat("10.0.0.%d", client)),
+                allowed && !denied);
+    }
+  }
+}
+
+TEST(AclIndexTest, RemovingOneSpellingLeavesTheOther) {
+  const Acl usual = Topic(kLiteral, "t", "a", kRead, kDeny, "::1");
+  const Acl other = Topic(kLiteral, "t", " a", kRead, kDeny, "0::1");
+  for (const Acl& removed : {usual, other}) {
+    AclIndex index = IndexOf({Topic(kLiteral, "t", "a", kRead, kAllow), usual, other});
+    index.Remove(removed);
+    EXPECT_FALSE(May(index, "a", kRead, "t", "::1"));
   }
 }
 

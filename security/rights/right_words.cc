@@ -5,6 +5,7 @@
 #include "absl/strings/str_replace.h"
 #include "base/printable.h"
 #include "security/rights/acl_text.h"
+#include "security/rights/acl_validation.h"
 
 namespace quorate {
 namespace {
@@ -19,6 +20,14 @@ std::string Lower(std::string_view name, const char* between) {
 std::string OptionFor(ResourceType type, std::string_view name) {
   if (type == ResourceType::kCluster) return "--cluster";
   return absl::StrFormat("--%s %s", Lower(NameOf(type), "-"), ShellWord(name));
+}
+
+std::string ArgumentsOf(const Acl& rule) {
+  return absl::StrFormat("%s %s %s%s%s%s", ShellWord(rule.principal), WordFor(rule.operation),
+                         OptionFor(rule.resource, rule.name),
+                         rule.pattern == PatternType::kPrefixed ? " --prefixed" : "",
+                         rule.host == kAnyName ? "" : " --host " + ShellWord(rule.host),
+                         rule.permission == AclPermission::kDeny ? " --deny" : "");
 }
 
 }  // namespace
@@ -51,18 +60,34 @@ std::string RefusalText(const std::optional<Acl>& rule) {
 
 std::string WordsToAllow(std::string_view principal, std::string_view operations, ResourceType type,
                          std::string_view name) {
-  // With a colon, a name alone would be taken for a principal.
+  // With a colon, a name alone would be taken for a principal; with a dash, for an option.
   const std::string user = UserOf(principal);
-  return absl::StrFormat("acl add %s %s %s",
-                         ShellWord(user.find(':') == std::string::npos ? user : principal),
-                         operations, OptionFor(type, name));
+  return absl::StrFormat(
+      "acl add %s %s %s",
+      ShellWord(user.find(':') == std::string::npos && !user.starts_with('-') ? user : principal),
+      operations, OptionFor(type, name));
 }
 
+std::string WordsToAdd(const Acl& rule) { return "acl add " + ArgumentsOf(rule); }
+
 std::string WordsToRemove(const Acl& rule) {
-  return absl::StrFormat("acl remove %s %s %s%s%s", ShellWord(rule.principal),
-                         WordFor(rule.operation), OptionFor(rule.resource, rule.name),
-                         rule.host == kAnyName ? "" : " --host " + ShellWord(rule.host),
-                         rule.permission == AclPermission::kDeny ? " --deny" : "");
+  return "acl remove " + ArgumentsOf(rule) + " --exact";
+}
+
+std::string WhyNotSuggested(std::string_view principal, ResourceType type, std::string_view name) {
+  if (name == kAnyName || principal == kAnybody) return "an ACL for the name * would be a wildcard";
+  if (name.empty() || principal == "User:") return "the name is empty";
+  if (Printable(name) != name || Printable(principal) != principal)
+    return "the name cannot be printed";
+  return WhyInvalid({type, PatternType::kLiteral, std::string(name), std::string(principal),
+                     std::string(kAnyName)});
+}
+
+std::string AdviceToAllow(std::string_view principal, AclOperation operation, ResourceType type,
+                          std::string_view name) {
+  const std::string why = WhyNotSuggested(principal, type, name);
+  return why.empty() ? "quorate " + WordsToAllow(principal, WordFor(operation), type, name)
+                     : "have the client use another name: " + why;
 }
 
 }  // namespace quorate

@@ -31,5 +31,12 @@ std::string WordsToAllow(std::string_view principal, std::string_view operations
                          std::string_view name);
 // "acl remove alice write --topic orders --deny"
 std::string WordsToRemove(const Acl& rule);
+std::string WordsToAdd(const Acl& rule);
+
+// Clients choose names. Empty if a command can allow exactly this principal on exactly this name.
+std::string WhyNotSuggested(std::string_view principal, ResourceType type, std::string_view name);
+// That command, or what to do in its place.
+std::string AdviceToAllow(std::string_view principal, AclOperation operation, ResourceType type,
+                          std::string_view name);
 
 }  // namespace quorate

@@ -29,7 +29,8 @@ TEST(RightWordsTest, CommandsCanBePasted) {
             "acl add alice write --transactional-id 'a b'");
   EXPECT_NE(WordsToAllow("User:a:b", "read", ResourceType::kTopic, "t").find("User:a:b"),
             std::string::npos);
-  EXPECT_TRUE(WordsToRemove(kDeny).ends_with(" write --topic ord --host 10.0.0.1 --deny"));
+  EXPECT_TRUE(WordsToRemove(kDeny).ends_with(
+      " write --topic ord --prefixed --host 10.0.0.1 --deny --exact"));
 }
 
 }  // namespace

@@ -8,6 +8,9 @@
 
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
+#include "security/keys/openssl_call.h"
+#include "security/keys/trust.h"
+#include "security/tls/session_tickets.h"
 #include "security/tls/tls_error.h"
 
 namespace quorate {
@@ -27,7 +30,13 @@ absl::StatusOr<int> VersionOf(std::string_view protocol) {
 absl::Status SetProtocols(const std::vector<std::string>& protocols, SSL_CTX* context) {
   int least = protocols.empty() ? TLS1_2_VERSION : TLS1_3_VERSION;
   int most = protocols.empty() ? TLS1_3_VERSION : TLS1_2_VERSION;
+  // As in a current Java, obsolete versions stay off.
+  const auto is_obsolete = [](const std::string& name) {
+    return name == "TLSv1.1" || name == "TLSv1" || name == "SSLv3" || name == "SSLv2Hello";
+  };
+  const bool has_others = !std::ranges::all_of(protocols, is_obsolete);
   for (const std::string& protocol : protocols) {
+    if (has_others && is_obsolete(protocol)) continue;
     Q_ASSIGN_OR_RETURN(const int version, VersionOf(protocol));
     least = std::min(least, version);
     most = std::max(most, version);
@@ -43,9 +52,13 @@ absl::Status SetCiphers(const std::vector<std::string>& ciphers, SSL_CTX* contex
   std::string of_13;
   std::string older;
   for (const std::string& cipher : ciphers) {
+    if (cipher == "TLS_EMPTY_RENEGOTIATION_INFO_SCSV") continue;  // a signal, not a cipher
     const char* const name = OPENSSL_cipher_name(cipher.c_str());
     if (name == nullptr || std::string_view(name) == "(NONE)") {
-      return absl::InvalidArgumentError(absl::StrFormat("no such cipher suite: %s", cipher));
+      // Java still names ciphers that OpenSSL has dropped.
+      if (cipher.find("_WITH_") != std::string::npos) continue;
+      return absl::InvalidArgumentError(
+          absl::StrFormat("ssl.cipher.suites: no such cipher suite: %s", cipher));
     }
     // In TLS 1.3 the two names are the same.
     std::string& list = cipher == name ? of_13 : older;
@@ -87,11 +100,32 @@ void SetTrusted(const TlsSettings& settings, SSL_CTX* context) {
     // Java's clients choose their certificate by the names that a server sends.
     if (settings.side == TlsSide::kServer) SSL_CTX_add_client_CA(context, authority.get());
   }
-  // A certificate that people put into a trust store is trusted, whoever signed it.
-  X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN);
+  ApplyTrustRules(store);
   if (settings.side == TlsSide::kClient && settings.keys.trusted.empty()) {
     SSL_CTX_set_default_verify_paths(context);
   }
+}
+
+// Fails if the server would reject even a client that offers everything.
+absl::Status CheckAcceptsHello(SSL_CTX* context) {
+  const OpenSslErrors errors;
+  const Owned<SSL_CTX, SSL_CTX_free> any(SSL_CTX_new(TLS_client_method()));
+  SSL_CTX_set_cipher_list(any.get(), "ALL:COMPLEMENTOFALL:@SECLEVEL=0");
+  SSL_CTX_set_ciphersuites(any.get(),
+                           "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_"
+                           "SHA256:TLS_AES_128_CCM_SHA256:TLS_AES_128_CCM_8_SHA256");
+  const Owned<SSL, SSL_free> client(SSL_new(any.get()));
+  const Owned<SSL, SSL_free> server(SSL_new(context));
+  BIO* const hello = BIO_new(BIO_s_mem());
+  BIO_up_ref(hello);
+  SSL_set_bio(client.get(), BIO_new(BIO_s_mem()), hello);
+  SSL_set_bio(server.get(), hello, BIO_new(BIO_s_mem()));
+  SSL_connect(client.get());
+  if (SSL_get_error(server.get(), SSL_accept(server.get())) == SSL_ERROR_WANT_READ)
+    return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      "no client could connect with this key, ssl.cipher.suites and ssl.enabled.protocols: " +
+      errors.Last());
 }
 
 int VerifyMode(const TlsSettings& settings) {
@@ -104,6 +138,11 @@ int VerifyMode(const TlsSettings& settings) {
 }
 
 }  // namespace
+
+absl::Status RestrictProtocolsAndCiphers(const TlsSettings& settings, ssl_ctx_st* context) {
+  Q_RETURN_IF_ERROR(SetProtocols(settings.protocols, context));
+  return SetCiphers(settings.ciphers, context);
+}
 
 TlsContext::~TlsContext() { SSL_CTX_free(context_); }
 
@@ -121,13 +160,15 @@ absl::StatusOr<std::shared_ptr<const TlsContext>> TlsContext::Make(const TlsSett
   SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS);
   // Clients come back by tickets, which cost a server no memory.
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
+  if (is_server) UseExpiringTickets(context);
+  SSL_CTX_set_dh_auto(context, 1);
   constexpr unsigned char kSessions[] = "quorate";
   SSL_CTX_set_session_id_context(context, kSessions, sizeof(kSessions) - 1);
-  Q_RETURN_IF_ERROR(SetProtocols(settings.protocols, context));
-  Q_RETURN_IF_ERROR(SetCiphers(settings.ciphers, context));
+  Q_RETURN_IF_ERROR(RestrictProtocolsAndCiphers(settings, context));
   Q_RETURN_IF_ERROR(SetKey(settings.keys, context));
   SetTrusted(settings, context);
   SSL_CTX_set_verify(context, VerifyMode(settings), nullptr);
+  if (is_server && !settings.ciphers.empty()) Q_RETURN_IF_ERROR(CheckAcceptsHello(context));
   return made;
 }
 

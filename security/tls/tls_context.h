@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/mutex.h"
 #include "security/keys/tls_keys.h"
@@ -33,6 +34,9 @@ struct TlsSettings {
   std::vector<std::string> protocols;  // of "TLSv1.2" and "TLSv1.3"; empty: both
   std::vector<std::string> ciphers;    // as Java names them; empty: what OpenSSL thinks safe
 };
+
+// ERRORS: kInvalidArgument: an unknown protocol or cipher.
+absl::Status RestrictProtocolsAndCiphers(const TlsSettings& settings, ssl_ctx_st* context);
 
 // Immutable, thread-safe.
 class TlsContext {

@@ -7,6 +7,9 @@
 
 namespace quorate {
 
+// Is in the error of a handshake with a peer that speaks TLS and is not trusted.
+inline constexpr char kPeerCertificateRejected[] = "the certificate of the other side is refused";
+
 // The oldest error in this thread's queue, which is emptied; "unknown error" if there is none.
 std::string TakeTlsError();
 

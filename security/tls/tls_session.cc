@@ -129,9 +129,8 @@ absl::Status TlsSession::WhyNot() const {
   const long verified = SSL_get_verify_result(ssl_);
   if (verified != X509_V_OK) {
     ERR_clear_error();
-    return absl::InvalidArgumentError(
-        absl::StrFormat("the certificate of the other side is refused: %s",
-                        X509_verify_cert_error_string(verified)));
+    return absl::InvalidArgumentError(absl::StrFormat("%s: %s", kPeerCertificateRejected,
+                                                      X509_verify_cert_error_string(verified)));
   }
   return absl::InvalidArgumentError(TakeTlsError());
 }
@@ -152,6 +151,7 @@ absl::Status TlsSession::CheckPeer() {
   const Certificate shown(SSL_get1_peer_certificate(ssl_), X509_free);
   if (shown != nullptr) {
     const CertificateView view = ViewOf(shown);
+    proof_.has_certificate = true;
     proof_.subject = view.subject;
     if (context_->between_nodes()) proof_.node = NodeIn(view.uris);
   }

@@ -11,7 +11,9 @@ namespace {
 bool Fits(const Acl& acl, const Wish& wish) {
   if (acl.resource != wish.resource) return false;
   if (acl.principal != wish.principal && acl.principal != kAnybody) return false;
-  if (acl.host != wish.host && acl.host != kAnyName) return false;
+  // The simulator's only ranges are the /24 networks of its users.
+  const std::string network = wish.host.substr(0, wish.host.rfind('.')) + ".0/24";
+  if (acl.host != wish.host && acl.host != network && acl.host != kAnyName) return false;
   if (acl.pattern == PatternType::kPrefixed) return wish.name.starts_with(acl.name);
   return acl.name == wish.name || acl.name == kAnyName;
 }

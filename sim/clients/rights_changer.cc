@@ -84,8 +84,8 @@ void RightsChanger::AddAcls() {
       acl.resource_name = std::string(kAnyName);
     }
     acl.principal = AnyPrincipal();
-    // Hosts have the names of the users.
-    acl.host = random.Chance(0.7) ? std::string(kAnyName) : AnyUser().name;
+    acl.host =
+        random.Chance(0.7) ? std::string(kAnyName) : AnyUser().subnet + (i % 2 == 0 ? "1" : "0/24");
     acl.operation = NumberOf(kOperations[random.Below(std::size(kOperations))]);
     acl.permission_type =
         NumberOf(random.Chance(0.8) ? AclPermission::kAllow : AclPermission::kDeny);

@@ -37,6 +37,7 @@ struct UserPlan {
   // As clients send them when they set a password; their hashing alone is not simulated.
   std::vector<std::string> salted_passwords;
   std::map<int32_t, Endpoint> brokers;  // by node: where users log in
+  std::string subnet = {};              // "10.0.1.": the user's address ends with 1
 
   std::string principal() const { return "User:" + name; }
 };

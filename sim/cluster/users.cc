@@ -35,7 +35,8 @@ Users::Users(int users, const std::vector<std::unique_ptr<SimNode>>& nodes, Verd
     : nodes_(nodes), verdict_(verdict), checker_(verdict) {
   for (int i = 0; i < users; ++i) {
     const std::string name = kNames[i];
-    plans_.push_back({name, {name + "'s first", name + "'s second"}, {}});
+    plans_.push_back(
+        {name, {name + "'s first", name + "'s second"}, {}, "10.0." + std::to_string(i) + "."});
   }
 }
 
@@ -128,7 +129,7 @@ int64_t Users::OnRecordRead(int64_t record, int32_t broker) {
 void Simulation::StartUsers() {
   if (users_ == nullptr) return;
   for (const UserPlan& plan : users_->plans()) {
-    SimClient& client = NewClient(plan.name);
+    SimClient& client = NewClient(plan.subnet + "1");
     RunAs(client, [this, &client, &plan] { users_->StartUser(client, plan); });
   }
   SimClient& client = NewClient("rights-changer");

@@ -1,0 +1,42 @@
+#include "security/login/hide_secrets.h"
+
+#include <re2/re2.h>
+
+namespace quorate {
+namespace {
+
+constexpr char kSecretKeyEnd[] =
+    R"((?i:passw(?:or)?d|secret|token|jaas\.config|oauthbearer\.config|keystore\.key|key\.pem|)"
+    R"(\.user\.info|\buser_[\w.@-]+))";
+// As PEM text, or that or DER in Base64.
+constexpr char kPrivateKeyText[] =
+    R"((?s:-----BEGIN [A-Z ]*PRIVATE KEY.*?(?:-----END [A-Z ]*-----|$))|)"
+    R"(\b(?:LS0tLS1CRUdJTi|MI[GHI])[A-Za-z0-9+/=]{60,})";
+
+}  // namespace
+
+bool IsSecretKey(std::string_view key) {
+  static const RE2 kKey(kSecretKeyEnd, RE2::Latin1);
+  return RE2::PartialMatch(key, kKey);
+}
+
+bool HoldsSecret(std::string_view value) {
+  static const RE2 kSecret(std::string(kPrivateKeyText) + "|" + kSecretKeyEnd + R"((?:\s*=|:\s))",
+                           RE2::Latin1);
+  return RE2::PartialMatch(value, kSecret);
+}
+
+std::string HideSecrets(std::string message) {
+  static const RE2 kPrivateKey(kPrivateKeyText, RE2::Latin1);
+  static const RE2 kAssignment(
+      std::string("(") + kSecretKeyEnd + R"(\s*=\s*)(?:"(?:\\.|[^"])*"?|'[^']*'?|\S*[^\s:]))",
+      RE2::Latin1);
+  RE2::GlobalReplace(&message, kPrivateKey, "[hidden]");
+  RE2::GlobalReplace(&message, kAssignment, R"(\1[hidden])");
+  // A mistyped separator.
+  static const RE2 kRunOn(R"((\b(?:ssl|sasl|quorate)\.[\w.]*password[-:;])\S*[^\s:])", RE2::Latin1);
+  RE2::GlobalReplace(&message, kRunOn, R"(\1[hidden])");
+  return message;
+}
+
+}  // namespace quorate

@@ -1,0 +1,146 @@
+"""No command and no console page gives more access than the ACLs do."""
+import pathlib
+import re
+import secrets
+import socket
+import ssl
+import struct
+import subprocess
+
+from console_login_tests import closed, do
+from security_tests import SCRAM
+
+import wire
+from fixture import check, eventually
+from login_tests import SASL_AUTHENTICATE, SASL_HANDSHAKE, receive
+from node import free_port, quorate
+
+# For each route: what follows it, and the status for users without ACLs on topics and groups.
+ROUTES = {
+    "/": ("", 403), "/map": ("", 200), "/clients": ("", 403), "/topics": ("", 200),
+    "/topics/": ("payroll", 403), "/groups": ("", 200), "/groups/": ("salaries", 403),
+    "/console.css": ("", 200), "/console.js": ("", 200), "/console.svg": ("", 200),
+    "/metadata": ("", 403), "/metadata/undo": ("?record=5", 403), "/do/": ("", 403),
+    "/metadata/state": ("", 403), "/metadata/diff": ("", 403), "/metadata/blame": ("", 403),
+    "/metadata/blame/": ("payroll", 403),
+    "/do/produce": ("?topic=payroll&partition=0&offset=0", 403),
+    "/do/reset": ("?group=salaries", 403), "/do/undo": ("?record=5", 403),
+}
+
+
+def test_each_console_route_shows_what_the_manual_says(fixture):
+    sources = pathlib.Path(__file__).parents[2].glob("console/web/*.cc")
+    served = {route for path in sources if not path.name.endswith("_test.cc")
+              for route in re.findall(r'\b[aA]dd\w*\(\s*"(/[^"]*)"', path.read_text())}
+    check(served == set(ROUTES), f"routes and rows differ: {served ^ set(ROUTES)}")
+    port = free_port()
+    cluster = closed(fixture, f"quorate.http.listener=127.0.0.1:{port}")
+    do(cluster, "produce", "payroll", stdin="one-million\n")
+    do(cluster, "consume", "payroll", "--from-beginning", "-e", "--group", "salaries",
+       "-X", "client.id=paymaster")
+    do(cluster, "acl", "add", "monitor", "describe", "--cluster")
+    origin = f"http://127.0.0.1:{port}"
+    for user in "guest", "monitor":
+        login = f"{user}:" + do(cluster, "user", "set", user).split()[-1]
+        for route, (rest, status) in [*ROUTES.items(), ("/topics/", ("payroll/messages", 403))]:
+            post = ["-H", f"Origin: {origin}", "-d", "minutes=5"] * route.startswith("/do/")
+            page = subprocess.check_output(["curl", "-s", "-w", "%{http_code}", "-u", login, *post,
+                                            origin + route + rest], text=True)
+            check(int(page[-3:]) == status, f"{user} gets {page[-3:]} for {route}")
+            revealed = {word for word in ("payroll", "salaries", "paymaster", "one-million")
+                        if word in page and word not in rest}
+            # ListGroups shows the names of all groups to a user with Describe on the cluster.
+            allowed = {"salaries"} if (user, route) == ("monitor", "/groups") else set()
+            check(revealed == allowed, f"{route} shows {revealed} to {user}")
+
+
+def test_an_empty_argument_never_means_all(fixture):
+    cluster = closed(fixture)
+    do(cluster, "produce", "t", stdin="x\n")
+    do(cluster, "acl", "add", "bob", "read", "--topic", "t", "--deny")
+    before = do(cluster, "acl", "list")
+    for command in ("acl remove bob --topic", "acl remove bob --group", "acl remove bob --host",
+                    "acl remove bob", "acl add bob read --topic t --host", "acl suggest --user",
+                    "user set bob --password-file", "user delete", "user disconnect",
+                    "topic trim t --before latest --yes --partition", "topic restore t --id"):
+        check(cluster.admin(*command.split(), "")[0] == 2, command)
+    for command in ("acl remove bob [] -t t", "acl add bob read -t t --prefixed=",
+                    "acl add bob read --topic= --deny", "group delete --all-groups= --yes"):
+        check(cluster.admin(*command.split())[0] == 2, command)
+    err = cluster.admin("acl", "add", "bob", "read", "--topic", "t", "--host", "db-1")[2]
+    check("never match" in err, err)
+    do(cluster, "acl", "remove", "bob", "read", "--topic", "t", "--exact")
+    check(do(cluster, "acl", "list") == before, "an ACL has changed")
+
+
+def test_a_restore_keeps_records_under_their_deny(fixture):
+    cluster = closed(fixture)
+    bob = cluster.user("bob", do(cluster, "user", "set", "bob").split()[-1])
+    do(cluster, "acl", "add", "bob", "all", "--topic", "*")
+    for network in "127.0.0.0/8", "::/64":
+        do(cluster, "acl", "add", "bob", "read", "--topic", "pay", "--deny", "--host", network)
+    do(cluster, "topic", "create", "pay")
+    do(cluster, "topic", "delete", "pay", "--yes")
+    for topic in "pay", "news":
+        do(cluster, "produce", topic, stdin="x\n")
+    check(bob("topic", "restore", "pay")[0] == 0, "not restored")
+    check(bob("consume", "news", "--from-beginning", "-e")[1] == "x\n", "it needs a group ACL")
+    check(do(cluster, "consume", "pay-meanwhile", "--from-beginning", "-e") == "x\n", "no record")
+    check(bob("consume", "pay-meanwhile", "--from-beginning", "-e")[1] == "", "bob reads it")
+
+
+def test_a_revoked_user_can_be_disconnected(fixture):
+    cluster = closed(fixture)
+    context = ssl.create_default_context(cafile=f"{cluster.made}/users/admin/server.pem")
+
+    def connect(user):
+        token = f"\0{user}\0{do(cluster, 'user', 'set', user).split()[-1]}".encode()
+        stream = context.wrap_socket(socket.create_connection(
+            ("localhost", cluster.by_password), 20), server_hostname="localhost")
+        for request in (wire.header(SASL_HANDSHAKE, 1) + wire.string("PLAIN"),
+                        wire.header(SASL_AUTHENTICATE, 0) + wire.frame(token)):
+            stream.sendall(wire.frame(request))
+            check(struct.unpack_from(">ih", receive(stream))[1] == 0, "not authenticated")
+        return stream
+
+    with connect("ann") as ann, connect("bob") as bob:
+        check("user disconnect User:ann" in cluster.admin("user", "set", "ann")[2], "no offer")
+        check("1 connection" in do(cluster, "user", "disconnect", "User:ann"), "not counted")
+        check(receive(ann) == b"", "the connection stays")
+        check("1 connection" in cluster.admin("user", "delete", "bob", "--disconnect")[2], "bob")
+        check(receive(bob) == b"", "the connection stays")
+
+
+def test_a_cluster_that_is_open_by_default_hides_the_metadata_of_secured_topics(fixture):
+    cluster = closed(fixture, "allow.everyone.if.no.acl.found=true")
+    bob = cluster.user("bob", do(cluster, "user", "set", "bob").split()[-1])
+    check(bob("metadata", "log")[0] == 0, "nothing is secured yet")
+    do(cluster, "acl", "add", "joe", "all", "--topic", "payroll")
+    check("AUTHORIZATION_FAILED" in bob("metadata", "log")[2], "bob reads the metadata log")
+
+
+def test_a_repeated_password_change_keeps_its_grace(fixture):
+    cluster = closed(fixture)
+    old = cluster.user("ann", do(cluster, "user", "set", "ann").split()[-1], "PLAIN")
+    new = pathlib.Path(fixture.directory, "password")
+    new.write_text(secrets.token_hex())
+    for _ in range(2):
+        do(cluster, "user", "set", "ann", "--password-file", str(new), "--grace", "1h")
+    check(old("topic", "list")[0] == 0, "the grace has ended")
+    do(cluster, "user", "set", "User:ann", "--password-file", str(new), "--grace", "1s")
+    eventually(lambda: old("topic", "list")[0] != 0, "the old password works")
+
+
+def test_no_error_repeats_a_secret_of_the_command_line(fixture):
+    secret = secrets.token_hex()
+    node = fixture.node().start()
+    jaas = f'sasl.jaas.config={SCRAM} required username="a" password="{secret}'
+    for arguments in (["produce", "t", "-X", "security.protocol=SASL_PLAINTEXT", "-X", jaas],
+                      ["produce", "t", "-X", *jaas.split()],
+                      ["consume", "t", "-X", f"sasl.pasword={secret}"],
+                      ["consume", "t", "-X", f"sasl.password:{secret}"],
+                      ["consume", "t", "--property", jaas],
+                      ["config", "set", "--broker", "1", "--add-config", jaas],
+                      ["config", "set", "--broker", "1", f"ssl.key.password={secret}"]):
+        code, out, err = quorate(*arguments, "--bootstrap-server", node.address)
+        check(code != 0 and secret not in out + err, (out + err).replace(secret, "THE SECRET"))
