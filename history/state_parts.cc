@@ -113,8 +113,6 @@ Fields FieldsOfEntry(const EntryKey& key, std::string bytes) {
     const FieldDescriptor* field = message.GetDescriptor()->field(i);
     const std::string& name = field->name();
     if (IsSecret(field) || name == "gone") continue;  // what is gone has no entry
-    if ((name == "superseded" || name == "normalized") && !reflection->GetBool(message, field))
-      continue;
     if (field->is_repeated() || field->cpp_type() == FieldDescriptor::CPPTYPE_MESSAGE) {
       fields.push_back({name, name, message.ShortDebugString()});
     } else if (field->cpp_type() == FieldDescriptor::CPPTYPE_INT32) {
@@ -123,7 +121,9 @@ Fields FieldsOfEntry(const EntryKey& key, std::string bytes) {
       const int64_t number = reflection->GetInt64(message, field);
       fields.push_back({name, name, number, /*minor=*/number == 0});
     } else if (field->cpp_type() == FieldDescriptor::CPPTYPE_BOOL) {
-      fields.push_back({name, name, reflection->GetBool(message, field)});
+      const bool value = reflection->GetBool(message, field);
+      const bool is_usual = !value && (name == "superseded" || name == "normalized");
+      fields.push_back({name, name, value, /*minor=*/is_usual});
     } else if (field->cpp_type() == FieldDescriptor::CPPTYPE_STRING) {
       const std::string text = reflection->GetString(message, field);
       if (text != key.name) fields.push_back({name, name, text});

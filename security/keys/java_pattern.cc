@@ -29,8 +29,8 @@ struct Translation {
 // Translates the escape that `rest` begins with, and takes it off.
 std::string TakeEscape(re2::StringPiece* rest, bool in_class) {
   static const RE2 kCharacter(R"(\\u([0-9a-fA-F]{4}))");
-  static const RE2 kPosixClass(
-      R"(\\([pP])\{(Lower|Upper|ASCII|Alpha|Digit|Alnum|Punct|Graph|Print|Blank|Cntrl|XDigit|Space)\})");
+  static const RE2 kPosixClass(R"(\\([pP])\{(Lower|Upper|ASCII|Alpha|Digit|Alnum|Punct|)"
+                               R"(Graph|Print|Blank|Cntrl|XDigit|Space)\})");
   static const RE2 kProperty(R"(\\([pP])\{(?:Is)?([^}]*)\})");
   static const RE2 kOther(R"((?s)(\\Q.*?(?:\\E|$)|\\.?))", RE2::Latin1);
   std::string sign;
