@@ -130,7 +130,11 @@ constexpr std::string_view kGeneralAdvice[] = {
     "a transaction committed the result without its input's offset: send the next offset of every "
     "partition that the transaction has processed",
     "the input was processed again after its transaction had committed: after an error or a "
-    "rebalance, drop buffered records and resume at the committed offsets"};
+    "rebalance, drop buffered records and resume at the committed offsets",
+    "catch errors for each record: skip this input or write it to a dead-letter topic, and "
+    "continue with the rest of its batch",
+    "--poison sent this value twice: if that must not count twice, deduplicate by an id in the "
+    "record, not by offset"};
 
 }  // namespace
 

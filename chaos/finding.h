@@ -42,6 +42,8 @@ enum class Remedy {
   kNoSeek,                // resume at the committed offset
   kAllOffsets,            // a transaction commits the offsets of all its inputs
   kNoReplay,              // do not process committed inputs again
+  kSkipInput,             // an unusual input must not stop or cost the others
+  kDeduplicate,           // the input topic itself has a record twice
 };
 
 struct Finding {

@@ -60,12 +60,13 @@ class Page {
         "<p class=\"sum %s\">%s</p>"
         "<p class=\"dim\">%s, in %s.</p>",
         Escaped(subject_),
-        open > 0                  ? "bad"
-        : coverage.covers_results ? "good"
-                                  : "",
-        open == 0 ? "No finding" : Counted(open, "finding"),
+        open > 0                                                      ? "bad"
+        : coverage.covers_results && !verdict_.contains("not_judged") ? "good"
+                                                                      : "",
+        open == 0 ? Escaped(verdict_.value("not_judged", "No finding")) : Counted(open, "finding"),
         TrafficText(verdict_.value("clients", int64_t{0}),
-                    verdict_.value("records_written", int64_t{0}), verdict_["events"].size()),
+                    verdict_.value("records_written", int64_t{0}),
+                    verdict_.value("steps_happened", verdict_["events"].size())),
         TimeOf(seconds_ * 1000));
     for (const std::string& line : coverage.Lines())
       page_ += "<p class=\"dim\">" + Escaped(line) + "</p>";
@@ -249,11 +250,12 @@ std::string JunitReport(const std::string& verdict_text, const std::string& subj
     tests += "</testcase>\n";
   }
   tests += JunitOutput(coverage);
-  if (verdict.value("clients", int64_t{0}) == 0) {
+  const bool has_clients = verdict.value("clients", int64_t{0}) > 0;
+  if (!has_clients || verdict.contains("not_judged")) {
     tests = absl::StrFormat(
-        "  <testcase classname=\"%s\" name=\"connects\"><error "
-        "message=\"no client connected\"/></testcase>\n",
-        Escaped(subject));
+        "  <testcase classname=\"%s\" name=\"%s\"><error message=\"%s\"/></testcase>\n",
+        Escaped(subject), has_clients ? "verdict" : "connects",
+        has_clients ? Escaped(verdict.value("not_judged", "")) : "no client connected");
     return absl::StrFormat(
         "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"
         "<testsuite name=\"quorate chaos\" tests=\"1\" errors=\"1\">\n%s</testsuite>\n",

@@ -98,12 +98,14 @@ std::string WorksJson(const std::vector<Work>& works) {
                        {"offset", item.offset},
                        {"name", item.name},
                        {"overtaken", item.is_overtaken},
+                       {"sent_twice", item.is_sent_twice},
                        {"results", item.results}});
     }
     all.push_back({{"results", work.results},
                    {"by_key", work.by_key},
                    {"allow_duplicates", work.allows_duplicates},
                    {"poison", work.has_poison},
+                   {"poison_at_gap", work.poison_at_gap},
                    {"items", items}});
   }
   return json{{"works", all}}.dump(-1, ' ', false, json::error_handler_t::replace);
@@ -120,6 +122,7 @@ absl::StatusOr<std::vector<Work>> ParseWorks(const std::string& text) {
     one.ReadOptional("by_key", &work.by_key);
     one.ReadOptional("allow_duplicates", &work.allows_duplicates);
     one.ReadOptional("poison", &work.has_poison);
+    one.ReadOptional("poison_at_gap", &work.poison_at_gap);
     one.ReadEach("items", [&work](auto& given) {
       WorkItem& item = work.items.emplace_back();
       given.Read("topic", &item.input.first);
@@ -127,6 +130,7 @@ absl::StatusOr<std::vector<Work>> ParseWorks(const std::string& text) {
       given.Read("offset", &item.offset);
       given.Read("name", &item.name);
       given.ReadOptional("overtaken", &item.is_overtaken);
+      given.ReadOptional("sent_twice", &item.is_sent_twice);
       given.Read("results", &item.results);
     });
   });

@@ -90,6 +90,9 @@ class WorkJudge {
       if (evidence_.clients.empty()) continue;
       if (work_.results.empty()) {
         JudgeUnread(item);
+      } else if (item.is_sent_twice && !item.results.empty()) {
+        findings_.Add(CaseOf(Kind::kRepeated, AnyMember(), Remedy::kDeduplicate, /*is_note=*/true),
+                      evidence_.begin, 1, "", ExampleOf(item));
       } else if (work_.is_external() && !item.results.empty()) {
         JudgeStoredTwice(item);
       } else if (group_ == nullptr) {  // nobody of those who wrote results has read it
@@ -235,6 +238,7 @@ class WorkJudge {
       --lost_;  // which input it was of nobody knows
       return;
     }
+    if (!work_.poison_at_gap.empty() && sent == nullptr) return JudgePoisoned(item);
     if (const Commit* const done = DoneBy(item)) {
       const Remedy remedy = RemedyForLoss(item, sent, done->at);
       return findings_.Add(CaseOf(Kind::kUnprocessed, done->client, remedy), done->at, 1,
@@ -254,6 +258,15 @@ class WorkJudge {
       found = CaseOf(Kind::kUnprocessed, client, Remedy::kOwnPlace);
     }
     findings_.Add(found, at, 1, std::nullopt, ExampleOf(item));
+  }
+
+  void JudgePoisoned(const WorkItem& item) {
+    const std::string step = "input " + work_.poison_at_gap;
+    const auto sent = std::ranges::find(evidence_.failures, step, &Failure::what);
+    findings_.Add(CaseOf(DoneBy(item) != nullptr ? Kind::kUnprocessed : Kind::kStopped, AnyMember(),
+                         Remedy::kSkipInput),
+                  sent == evidence_.failures.end() ? evidence_.begin : sent->at, 1, step,
+                  ExampleOf(item));
   }
 
   bool WritesOnAfter(const Sending& sending) const { return last_write_ > sending.ended; }

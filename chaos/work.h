@@ -22,7 +22,8 @@ struct WorkItem {
   std::string name;  // by which results name it: its key
   // Its results, each as often as it is there: partition of the results' topic, and hash.
   std::vector<std::pair<int32_t, uint64_t>> results;
-  bool is_overtaken = false;  // a later input of its partition has a result
+  bool is_overtaken = false;   // a later input of its partition has a result
+  bool is_sent_twice = false;  // by --poison
 };
 
 // In place of a topic, for the results that --results-command prints.
@@ -35,7 +36,8 @@ struct Work {
   bool by_key = true;  // results name their inputs by their own keys
   std::vector<WorkItem> items;
   bool allows_duplicates = false;
-  bool has_poison = false;  // unusual inputs are tried too
+  bool has_poison = false;         // unusual inputs are tried too
+  std::string poison_at_gap = {};  // the unusual input next to the first missing result, if any
 
   bool is_external() const { return results == kResultStore; }
 };

@@ -359,5 +359,30 @@ TEST_F(JudgeWorkTest, TwoTransactionsForOneInputAreNotBlamedOnTheLibrary) {
   EXPECT_EQ(Only().remedy, Remedy::kNoReplay);
 }
 
+TEST_F(JudgeWorkTest, ResultsThatEndAtAnUnusualInputNameThatInput) {
+  evidence.failures = {{At(19), "input tombstone", At(19)}, {At(20), "input null-key", At(20)}};
+  work.poison_at_gap = "tombstone";
+  Miss(20);
+  work = ParseWorks(WorksJson({work})).value().front();
+  EXPECT_EQ(Only().kind, Kind::kStopped);
+  EXPECT_EQ(Only().beside, "input tombstone");
+  EXPECT_EQ(Only().at, At(19));
+  EXPECT_NE(Only().advice.find("dead-letter"), std::string::npos);
+  work.items[0].offset = 15;
+  EXPECT_EQ(Only().kind, Kind::kUnprocessed);
+}
+
+TEST_F(JudgeWorkTest, TwoResultsOfAnInputThatWasSentTwiceAreANote) {
+  work.results = kResultStore;
+  Repeat(15);
+  EXPECT_FALSE(Only().is_note);
+  work.items[0].is_sent_twice = true;
+  work = ParseWorks(WorksJson({work})).value().front();
+  EXPECT_TRUE(Only().is_note);
+  EXPECT_NE(Only().advice.find("deduplicate"), std::string::npos);
+  work.items[0].results.clear();
+  EXPECT_FALSE(Only().is_note);
+}
+
 }  // namespace
 }  // namespace quorate::chaos

@@ -167,7 +167,8 @@ absl::Status ChaosProgram::Start() {
   if (!exists_) return absl::OkStatus();
   next_start_ = clock_.Now() + kStartPause;
   was_killed_ = false;
-  return process_->Start();
+  Q_RETURN_IF_ERROR(process_->Start());
+  return guard_.Guard(process_->pid());
 }
 
 void ChaosProgram::Kill() {

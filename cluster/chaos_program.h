@@ -20,6 +20,7 @@
 #include "base/posix/posix_clock.h"
 #include "cluster/child_process.h"
 #include "cluster/kept_clusters.h"
+#include "cluster/process_group_guard.h"
 #include "cluster/program_ends.h"
 
 namespace quorate {
@@ -76,6 +77,7 @@ class ChaosProgram {
   const std::vector<std::string> arguments_;
   std::unique_ptr<Output> output_;  // once it has failed
   std::unique_ptr<ChildProcess> process_;
+  ProcessGroupGuard guard_;
   MonoTime next_start_;
   bool was_killed_ = false;  // by Kill, since it was started
   std::function<void()> on_crash_;

@@ -36,7 +36,7 @@ absl::StatusOr<bool> ChaosSeries::Run(const std::vector<PlanStep>& plan, Micros 
   const Micros pause = time / static_cast<int64_t>(plan.size() + 1);
   steps_ = plan.size();
   const auto reckon = [&] {
-    end_ = clock_.Now() + pause * static_cast<int64_t>(steps_ - steps_done_ + 1) + calm;
+    end_ = clock_.Now() + pause * static_cast<int64_t>(steps_ - reports_.size() + 1) + calm;
   };
   reckon();
   bool has_backlog = false;  // the next step has to meet it
@@ -45,10 +45,11 @@ absl::StatusOr<bool> ChaosSeries::Run(const std::vector<PlanStep>& plan, Micros 
     if (!goes_on) return false;
     has_backlog = step.kind == PlanStep::Kind::kBacklog;
     step_times_.push_back(clock_.Now());
+    reports_.emplace_back().line = step.line;
     const absl::StatusOr<std::string> done = Do(step);
     const std::string how =
         done.ok() ? *done : absl::StrFormat("left out, %s", done.status().message());
-    ++steps_done_;
+    reports_.back().skipped = std::string(done.status().message());
     reckon();
     say_(absl::StrFormat("%s: %s (%s)", Printable(step.title), Printable(how), Progress()));
   }
@@ -61,7 +62,7 @@ absl::StatusOr<bool> ChaosSeries::Run(const std::vector<PlanStep>& plan, Micros 
 
 std::string ChaosSeries::Progress() const {
   const int64_t left = std::max<int64_t>((end_ - clock_.Now()) / std::chrono::seconds(1), 0);
-  return absl::StrFormat("%d of %d failures, %d:%02d left", steps_done_, steps_, left / 60,
+  return absl::StrFormat("%d of %d failures, %d:%02d left", reports_.size(), steps_, left / 60,
                          left % 60);
 }
 
@@ -103,9 +104,14 @@ absl::StatusOr<std::string> ChaosSeries::WithNames(std::string text, bool in_rul
 
 absl::StatusOr<std::string> ChaosSeries::AddRule(const PlanStep& step) {
   Q_ASSIGN_OR_RETURN(const std::string rule, WithNames(step.what, /*in_rule=*/true));
-  const std::string target = "/v1/rules?for=" + step.life;
+  const auto add = [&](const std::string& text) -> absl::Status {
+    Q_ASSIGN_OR_RETURN(const std::string added,
+                       control_.Ask("POST", "/v1/rules?for=" + step.life, text));
+    reports_.back().rules.push_back(nlohmann::json::parse(added).value("rule", ""));
+    return absl::OkStatus();
+  };
   if (!absl::StrContains(rule, "{client}")) {
-    Q_RETURN_IF_ERROR(control_.Ask("POST", target, rule).status());
+    Q_RETURN_IF_ERROR(add(rule));
     return rule;
   }
   Q_ASSIGN_OR_RETURN(const std::vector<std::string> clients,
@@ -114,7 +120,7 @@ absl::StatusOr<std::string> ChaosSeries::AddRule(const PlanStep& step) {
   if (ids.empty()) return absl::NotFoundError("no client is there");
   for (const std::string& id : ids) {
     const std::string one = absl::StrReplaceAll(rule, {{"{client}", chaos::PatternFor(id)}});
-    Q_RETURN_IF_ERROR(control_.Ask("POST", target, one).status());
+    Q_RETURN_IF_ERROR(add(one));
   }
   return absl::StrFormat("%s, for each of %d clients",
                          absl::StrReplaceAll(rule, {{" client={client}", ""}}), ids.size());

@@ -20,6 +20,7 @@
 #include "base/status_macros.h"
 #include "chaos/evidence.h"
 #include "chaos/plan.h"
+#include "chaos/results/plan_coverage.h"
 #include "cluster/chaos_control.h"
 #include "cluster/chaos_program.h"
 #include "node/stop_signal.h"
@@ -55,6 +56,7 @@ class ChaosSeries {
   void OnInput(std::function<absl::Status(const chaos::PlanStep&)> send) {
     send_ = std::move(send);
   }
+  const std::vector<chaos::StepReport>& reports() const { return reports_; }
   // When each step began.
   const std::vector<MonoTime>& step_times() const { return step_times_; }
 
@@ -97,8 +99,8 @@ class ChaosSeries {
   std::function<absl::Status(const chaos::PlanStep&)> send_;
   std::vector<MonoTime> step_times_;
   size_t steps_ = 0;
-  size_t steps_done_ = 0;
-  MonoTime end_;  // as far as it is known
+  std::vector<chaos::StepReport> reports_;  // of the steps that have begun
+  MonoTime end_;                            // as far as it is known
 };
 
 }  // namespace quorate

@@ -38,7 +38,9 @@ absl::StatusOr<std::string> RunResultsCommand(const std::string& command,
   const std::string how = "exited with " + std::string(absl::StripAsciiWhitespace(read("/code")));
   if (output.size() >= kMaxOutput)
     return absl::ResourceExhaustedError("--results-command printed more than 16 MiB");
-  if (has_ended && how == kProgramSucceeded) return output;
+  // A pipeline exits with 0 although its query has failed.
+  const bool only_complains = output.empty() && !read("/err").empty();
+  if (has_ended && how == kProgramSucceeded && !only_complains) return output;
   const std::string said(absl::StripAsciiWhitespace((read("/err") + output).substr(0, kMaxQuoted)));
   const std::string quoted = said.empty() ? "" : ": " + Printable(said);
   if (!has_ended)
@@ -46,7 +48,7 @@ absl::StatusOr<std::string> RunResultsCommand(const std::string& command,
         "--results-command did not finish within %d s%s", timeout.count() / 1000, quoted));
   return absl::Status(
       MeansNoProgram(how) ? absl::StatusCode::kNotFound : absl::StatusCode::kUnavailable,
-      "--results-command " + how + quoted);
+      "--results-command " + (how == kProgramSucceeded ? "printed only to stderr" : how) + quoted);
 }
 
 }  // namespace quorate

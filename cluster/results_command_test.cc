@@ -24,5 +24,11 @@ TEST(ResultsCommandTest, TimeAndOutputAreLimited) {
   EXPECT_TRUE(absl::IsResourceExhausted(RunResultsCommand("yes", {}).status()));
 }
 
+TEST(ResultsCommandTest, AFailureInAPipelineIsNotAnEmptyStore) {
+  EXPECT_EQ(RunResultsCommand("echo no such table >&2 | sort", {}).status(),
+            absl::UnavailableError("--results-command printed only to stderr: no such table"));
+  EXPECT_EQ(RunResultsCommand("true | sort", {}).value(), "");
+}
+
 }  // namespace
 }  // namespace quorate

@@ -12,6 +12,7 @@
 
 #include "absl/status/status.h"
 #include "cluster/child_process.h"
+#include "cluster/process_group_guard.h"
 
 namespace quorate {
 
@@ -24,15 +25,13 @@ class SecondInstance {
   ~SecondInstance() {
     process_.SignalAll(SIGTERM);
     process_.WaitOrKill(kExitTimeoutMs);
-    if (group_ > 0) kill(-group_, SIGKILL);
   }
   SecondInstance(const SecondInstance&) = delete;
   SecondInstance& operator=(const SecondInstance&) = delete;
 
   absl::Status Start() {
     absl::Status started = process_.Start();
-    group_ = process_.pid();
-    return started;
+    return started.ok() ? guard_.Guard(process_.pid()) : started;
   }
   // "exited with 1"; empty while it runs.
   const std::string& Ending() { return ending_ = process_.Reap().value_or(ending_); }
@@ -41,7 +40,7 @@ class SecondInstance {
   static constexpr int kExitTimeoutMs = 2000;
 
   ChildProcess process_;
-  pid_t group_ = 0;
+  ProcessGroupGuard guard_;
   std::string ending_;
 };
 

@@ -79,7 +79,7 @@ absl::Status SweptProgram::Keep() {
   director_.Note(++starts_ == 1 ? "the program starts" : "the program starts again");
   Q_RETURN_IF_ERROR(process_.Start());
   group_ = process_.pid();
-  return absl::OkStatus();
+  return guard_.Guard(group_);
 }
 
 std::string SweptProgram::Said() const {

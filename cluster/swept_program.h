@@ -19,6 +19,7 @@
 #include "chaos/sweep/try_director.h"
 #include "cluster/chaos_control.h"
 #include "cluster/child_process.h"
+#include "cluster/process_group_guard.h"
 #include "cluster/program_ends.h"
 
 namespace quorate {
@@ -61,6 +62,7 @@ class SweptProgram {
   const std::vector<std::string> arguments_;
   ChildProcess process_;
   std::atomic<pid_t> group_ = 0;  // of the processes that run; 0: none do
+  ProcessGroupGuard guard_;
   MonoTime next_start_;
   int64_t starts_ = 0;
   ProgramEnds ends_;

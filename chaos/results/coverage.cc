@@ -40,12 +40,13 @@ Coverage CoverageOf(const Evidence& evidence, const std::vector<Work>& works) {
     if (work.results.empty()) continue;
     add(true, "each input has a result in " + work.results, "");
     add(!work.allows_duplicates && (work.is_external() || !evidence.transactional_ids.empty()),
-        "no input has two results in " + work.results,
+        "no input has two results in " + work.results +
+            (work.has_poison ? ", unless it was sent twice" : ""),
         work.allows_duplicates
             ? "leave out --allow-duplicates"
             : "needs transactions; without them a duplicate after a crash is a note");
   }
-  add(!works.empty() && works.front().has_poison, "unusual inputs do no harm", "needs --poison");
+  add(!works.empty() && works.front().has_poison, kPoisonProperty, "needs --poison");
   return coverage;
 }
 

@@ -13,6 +13,8 @@
 
 namespace quorate::chaos {
 
+inline constexpr char kPoisonProperty[] = "unusual inputs do no harm";
+
 // The properties behind a verdict, as phrases.
 struct Coverage {
   std::vector<std::string> checked;

@@ -21,8 +21,9 @@ absl::StatusOr<std::vector<std::string>> ParseStoredKeys(const std::string& outp
                                                absl::ByAnyChar("\r\n"), absl::SkipWhitespace())) {
     line = absl::StripAsciiWhitespace(line);
     const absl::string_view key = line.substr(0, line.find_first_of("|,; \t"));
+    const char* const quote = line.front() == '"' ? "\"" : "'";
     uint64_t number = 0;
-    if (absl::SimpleAtoi(absl::StripSuffix(absl::StripPrefix(key, "\""), "\""), &number) &&
+    if (absl::SimpleAtoi(absl::StripSuffix(absl::StripPrefix(key, quote), quote), &number) &&
         number >= 1 && number <= inputs) {
       keys.push_back(std::to_string(number));
     } else if (unknown.insert(key).second && unknown.size() > max_unknown) {

@@ -62,6 +62,11 @@ Tally::Tally(std::vector<Moment> moments, std::optional<Mishap> only,
   };
   std::stable_sort(waiting_.begin(), waiting_.end(),
                    [&](size_t a, size_t b) { return turn(a) < turn(b); });
+  // Each kind of failure comes once before any comes again.
+  std::map<Mishap, size_t> firsts;
+  for (const size_t index : waiting_) firsts.emplace(tries_[index].aim.mishap, index);
+  std::ranges::stable_partition(
+      waiting_, [&](size_t index) { return firsts[tries_[index].aim.mishap] == index; });
 }
 
 std::optional<size_t> Tally::Next() {

@@ -78,6 +78,14 @@ TEST(TallyTest, TheMostDifferentTriesComeFirst) {
   EXPECT_EQ(order, (Texts{"a:1", "b", "join-group", "a:3", "a:2"}));
 }
 
+TEST(TallyTest, EachKindOfFailureComesOnceBeforeAnyComesAgain) {
+  Tally tally({At({"a"}), At({"b"})}, std::nullopt, {});
+  Texts order;
+  while (const auto next = tally.Next())
+    order.emplace_back(WordFor(tally.tries()[*next].aim.mishap));
+  EXPECT_EQ(order, (Texts{"kill", "lose", "refuse", "kill", "lose", "refuse"}));
+}
+
 class OutcomesTest : public testing::Test {
  protected:
   void Ends(const TryResult& result) { tally.Take(tally.Next().value(), result); }

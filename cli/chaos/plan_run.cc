@@ -15,6 +15,7 @@
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "chaos/report.h"
+#include "chaos/results/plan_coverage.h"
 #include "chaos/verdict_json.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/terminal.h"
@@ -164,7 +165,8 @@ class PlanRunner {
                                            series_.longest_stall() / std::chrono::seconds(1));
       return outcome;
     }
-    Q_ASSIGN_OR_RETURN(outcome.verdict, Verdict(failure));
+    Q_ASSIGN_OR_RETURN(const std::string verdict, Verdict(failure));
+    outcome.verdict = chaos::WithPlanCoverage(verdict, series_.reports());
     for (const MonoTime at : series_.step_times())
       outcome.steps_ago_ms.push_back((clock_.Now() - at) / Millis(1));
     if (!deadline_) SayRefusals(control_);
@@ -202,7 +204,8 @@ absl::StatusOr<PlanOutcome> RunPlan(const RunOptions& options,
   ChaosControl control{cluster.chaos_url};
   Q_ASSIGN_OR_RETURN(control.login, ClusterAccess::ByFile("", cluster.command_config()));
   PosixFileSystem files;
-  Q_ASSIGN_OR_RETURN(const auto folder, ClusterDirectory::Make("", TemporaryBase(), files));
+  // The cluster removes its directory also if this process is killed.
+  Q_ASSIGN_OR_RETURN(const auto folder, ClusterDirectory::Make("", cluster.directory, files));
   PlanRunner runner(options, cluster, control, folder->path(), deadline);
   if (!options.setup.empty())
     Q_RETURN_IF_ERROR(RunChaosSetup(InFolder(options.setup, folder->path()), cluster));

@@ -119,7 +119,10 @@ int RunUnderChaos(RunOptions options) {
   if (!usable.ok()) return ReportError("not started", usable);
   options.report.subject = options.attach ? "Clients" : ShortNameOf(options.program);
   absl::StatusOr<PlanOutcome> done = RunPlan(options, *plan);
-  if (absl::IsCancelled(done.status())) return kExitInterrupted;
+  if (absl::IsCancelled(done.status())) {
+    SayOnStderr("Interrupted: there is no verdict");
+    return kExitInterrupted;
+  }
   if (!done.ok()) return ReportError("not judged", done.status());
   if (done->not_judged.empty()) return ReportPlanOutcome(options, *plan, *std::move(done));
   ReportError("not judged", absl::FailedPreconditionError(done->not_judged));

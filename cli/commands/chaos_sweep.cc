@@ -16,6 +16,7 @@
 #include "absl/strings/str_split.h"
 #include "base/edit_distance.h"
 #include "base/status_macros.h"
+#include "chaos/results/poison.h"
 #include "chaos/sweep/result_tries.h"
 #include "chaos/sweep/sweep_report.h"
 #include "chaos/sweep/tally.h"
@@ -78,6 +79,8 @@ absl::Status Prepare(SweepOptions* options) {
   if (setup.work.shares_store()) options->jobs = 1;
   Q_RETURN_IF_ERROR(setup.work.Check());
   Q_RETURN_IF_ERROR(ChoiceOf(options->only).status());
+  if (options->only.starts_with(chaos::kPoisonPrefix) && !setup.work.poison)
+    return absl::InvalidArgumentError("--only: an unusual input needs --poison");
   if (!(options->minutes >= 0 && options->minutes <= 24 * 60))
     return absl::InvalidArgumentError("--minutes: up to 1440 are expected");
   if (!(options->watch > 0 && options->watch <= 600))
@@ -203,7 +206,7 @@ class Sweeper {
 
   void ShowProgress(const chaos::Tally& tally, size_t running) {
     const MonoTime now = clock_.Now();
-    if (runs_ == 0 ||
+    if (runs_ == 0 || running + tally.waiting() == 0 ||
         now - std::max(shown_, tries_begin_) < (on_terminal_ ? Millis(250) : Millis(10'000)))
       return;
     shown_ = now;
@@ -241,7 +244,7 @@ std::optional<int> ReportFirstRun(const SweepOptions& options, TryResult run) {
     for (const chaos::Moment& moment : run.moments) {
       if (chaos::IsWork(moment.api)) kinds.insert(moment.kind());
     }
-    SayOnStderr(Printable("Check --input and --results against what it did: " +
+    SayOnStderr(Printable("Check --input and --results or --results-command against what it did: " +
                           absl::StrJoin(kinds, ", ")));
   } else if (outcome == Outcome::kNotJudged || run.moments.empty()) {
     const std::string why = run.not_judged.empty()
@@ -311,6 +314,14 @@ int RunSweep(SweepOptions options) {
   if (!whole.ok()) return ReportError("not all was tried", whole.status());
   chaos::Sweep sweep{tally, options.report.subject, ArgumentsOf(options), sweeper.took()};
   sweep.coverage = chaos::CoverageIn(first->front().verdict);
+  const auto poisons = std::ranges::count_if(tally.tries(), [](const chaos::Try& one) {
+    return one.aim.mishap == chaos::Mishap::kPoison && one.judged > 0;
+  });
+  if (poisons < std::ssize(chaos::kPoisons) &&
+      std::erase(sweep.coverage.checked, chaos::kPoisonProperty) > 0) {
+    sweep.coverage.not_checked.push_back(absl::StrFormat(
+        "%s (%d of %d were tried)", chaos::kPoisonProperty, poisons, std::size(chaos::kPoisons)));
+  }
   sweep.is_whole = options.only.empty();
   if (sweep.is_whole) {
     sweep.unsteady = script.unsteady;
@@ -345,7 +356,8 @@ void RegisterChaosSweep(Command chaos) {
   sweep.Footer(
       "The program finds the cluster in $BOOTSTRAP_SERVERS, and in its arguments for {bootstrap}.\n"
       "{folder} there, in --setup and in --results-command is an empty directory of each try.\n"
-      "Exit code: 0 nothing found, 4 findings, 5 nothing was tried, or not all could be judged.\n"
+      "Exit code: 0 nothing found, 4 findings, 5 nothing was tried, or not all could be judged,\n"
+      "1 an error, as of --setup, 2 wrong usage.\n"
       "Examples:\n"
       "  quorate chaos sweep --input orders --results invoices -- ./billing\n"
       "  quorate chaos sweep --input orders \\\n"

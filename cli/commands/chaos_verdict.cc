@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "base/posix/posix_file_system.h"
 #include "base/status_macros.h"
+#include "chaos/advice.h"
 #include "chaos/finding.h"
 #include "chaos/report.h"
 #include "chaos/verdict_json.h"
@@ -45,7 +46,8 @@ void PrintVerdict(const json& verdict, const chaos::Coverage& coverage) {
   PrintLine(absl::StrFormat(
       "%s; %s%s", Counted(static_cast<int64_t>(verdict["findings"].size()), "finding"),
       chaos::TrafficText(verdict.value("clients", int64_t{0}),
-                         verdict.value("records_written", int64_t{0}), verdict["events"].size()),
+                         verdict.value("records_written", int64_t{0}),
+                         verdict.value("steps_happened", verdict["events"].size())),
       not_judged == 0 ? "" : absl::StrFormat("; not judged: %d", not_judged)));
 }
 
@@ -54,7 +56,8 @@ void ExplainStopped(const std::string& failure, std::string* verdict) {
   json parsed = json::parse(*verdict);
   for (json& finding : parsed["findings"]) {
     if (finding.value("kind", "") == KindName(chaos::Finding::Kind::kStopped)) {
-      finding["advice"] = failure;
+      const std::string skip = chaos::AdviceFor(chaos::Remedy::kSkipInput, "");
+      finding["advice"] = finding["advice"] == skip ? skip + "; " + failure : failure;
     }
   }
   *verdict = parsed.dump(2, ' ', false, json::error_handler_t::replace) + "\n";
@@ -76,11 +79,15 @@ void AddReportOptions(Command command, ReportOptions* options) {
 }
 
 absl::Status ReportOptions::Check() {
-  PosixFileSystem files;
-  for (const std::string& path : {html, junit}) {
-    // Better now than once all is over.
-    if (!path.empty()) Q_RETURN_IF_ERROR(files.WriteFileAtomically(path, ""));
-  }
+  // An unwritable file shows now, and a command that ends without a verdict leaves a valid one.
+  const std::string none = "There is no verdict; see the output of the command.";
+  Q_RETURN_IF_ERROR(
+      Write([&] { return "<!doctype html><title>quorate chaos</title><p>" + none + "</p>\n"; },
+            [&] {
+              return R"(<testsuite name="quorate chaos" tests="1" errors="1">)"
+                     R"(<testcase name="verdict"><error>)" +
+                     none + "</error></testcase></testsuite>\n";
+            }));
   if (accept.empty()) return absl::OkStatus();
   Q_ASSIGN_OR_RETURN(const std::vector<std::string> lines, ReadLines(accept));
   absl::StatusOr<std::vector<chaos::AcceptedFinding>> parsed = chaos::ParseAccepted(lines);
@@ -127,6 +134,10 @@ int ShowVerdict(std::string answer, const std::string& output, const ReportOptio
                     [&] { return chaos::JunitReport(answer, options.subject); });
   if (!written.ok()) return ReportError("no report written", written);
   if (open > 0) return kExitProblemsFound;
+  if (verdict.contains("not_judged")) {
+    ReportError("not judged", absl::FailedPreconditionError(verdict.value("not_judged", "")));
+    return kExitPartly;
+  }
   return verdict.value("clients", int64_t{0}) == 0 ? kExitPartly : kExitDone;
 }
 

@@ -40,6 +40,8 @@ absl::Status WorkOptions::Check() const {
   if (input.empty() && has_results())
     return absl::InvalidArgumentError(results.empty() ? "--results-command needs --input"
                                                       : "--results needs --input");
+  if (input != topic() && file().empty())
+    return absl::InvalidArgumentError("--input: a file is expected after `=`");
   if (poison && input.empty()) return absl::InvalidArgumentError("--poison needs --input");
   if (allow_duplicates && !has_results())
     return absl::InvalidArgumentError("--allow-duplicates needs --results-command or --results");
@@ -81,8 +83,11 @@ void AddWorkOptions(Command command, WorkOptions* options) {
            "How a result names its input, whose key is its number: key, header:NAME, or a command "
            "that reads values and prints numbers, a line each")
       .ShowDefault();
-  command.Add("--results-command", &options->results_command,
-              "Shell command that prints a line for each stored result, with the key of its input");
+  command
+      .Add("--results-command", &options->results_command,
+           "Shell command that prints a line for each stored result, with the key of its input")
+      .Check(
+          {"", [](const std::string& value) { return value.empty() ? "the value is empty" : ""; }});
   command.AddFlag("--allow-duplicates", &options->allow_duplicates,
                   "A second result of an input is a note, not a finding");
   command.AddFlag(
@@ -182,6 +187,8 @@ absl::Status ChaosWork::FeedMore(int64_t count, int64_t reserve) {
 }
 
 absl::Status ChaosWork::FeedPoison(std::string_view poison, int64_t neighbours) {
+  for (uint64_t number = sent_; number < Ahead(neighbours, /*reserve=*/0);)
+    neighbours_[++number] = poison;
   Q_RETURN_IF_ERROR(SendUpTo(std::max<uint64_t>(Ahead(neighbours / 3, /*reserve=*/1), 1)));
   std::optional<std::string> key = std::to_string(kFirstPoisonKey + ++poisons_);
   std::optional<std::string> value = ValueOf(sent_);
@@ -279,13 +286,17 @@ absl::StatusOr<ChaosWork::Found> ChaosWork::ReadStore() {
 chaos::Work ChaosWork::Compare(const std::string& results, Found found) const {
   chaos::Work work{results, by_key(), {}, options_.allow_duplicates, options_.poison};
   std::map<int32_t, int64_t> last_done;  // offsets, by partition
+  uint64_t first_missing = UINT64_MAX;
   for (const Input& input : inputs_) {
     const std::string name = std::to_string(input.number);
     auto& of_it = found[name];
     if (!of_it.empty()) last_done[input.partition] = input.offset;
-    if (of_it.size() == 1 || (!of_it.empty() && resent_.contains(input.number))) continue;
+    if (of_it.empty()) first_missing = std::min(first_missing, input.number);
+    if (of_it.size() == 1) continue;
     work.items.push_back({{topic_, input.partition}, input.offset, name, std::move(of_it)});
+    work.items.back().is_sent_twice = resent_.contains(input.number);
   }
+  if (neighbours_.contains(first_missing)) work.poison_at_gap = neighbours_.at(first_missing);
   for (chaos::WorkItem& item : work.items)
     item.is_overtaken = item.offset < last_done[item.input.second];
   return work;

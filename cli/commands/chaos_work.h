@@ -125,7 +125,8 @@ class ChaosWork {
   uint64_t sent_ = 0;
   uint64_t early_ = 0;  // of those, sent ahead of their time
   size_t poisons_ = 0;
-  std::set<uint64_t> resent_;  // inputs that may have several results
+  std::set<uint64_t> resent_;                   // inputs that may have several results
+  std::map<uint64_t, std::string> neighbours_;  // inputs, and the unusual one sent among them
   std::function<absl::StatusOr<std::string>()> read_store_;
   absl::Status store_error_;
   absl::Status refused_;

@@ -1,9 +1,10 @@
 """`quorate chaos` with results outside Kafka, unusual inputs, and a shrunk plan."""
 import json
+from xml.etree import ElementTree
 
 from kept_cluster_tests import data_left, running, shell
 
-from fixture import check
+from fixture import check, eventually
 
 CONSUME = ('"$quorate" consume orders --group sink --from-beginning '
            "-X auto.commit.interval.ms=100")
@@ -36,9 +37,12 @@ def test_a_results_command_that_does_not_work_judges_nothing(fixture):
     for command, words in (("echo order_id", "unknown key: 'order_id'"),
                            ("no-such-tool {folder}", "not found"),
                            ("echo 1", "before the application starts")):
-        said = sweep(fixture, f"--results-command '{command}' -- {SINK}", 5)
+        report = f"{fixture.directory}/junit.xml"
+        said = sweep(fixture, f"--junit {report} --results-command '{command}' -- {SINK}", 5)
+        check(ElementTree.parse(report).find(".//error") is not None, "the report has no error")
         check(words in said, said)
-    for arguments in ("--allow-duplicates", "--results-command true --jobs 2"):
+    for arguments in ("--allow-duplicates", "--results-command true --jobs 2",
+                      "--results-command ''", "--only 'input tombstone'"):
         sweep(fixture, f"{arguments} -- true", 2)
 
 
@@ -51,16 +55,20 @@ def test_a_zombie_is_skipped_if_a_second_instance_cannot_start(fixture):
 
 def test_an_unusual_input_must_not_cost_its_neighbours(fixture):
     only = f"--poison --only 'input empty-value' {ROWS}"
-    check("1 survived" in sweep(fixture, f"{only} -- {SINK}", 0), "the sink is accused")
+    said = sweep(fixture, f"{only} -- {SINK}", 0)
+    check("1 survived" in said and "not checked: unusual inputs do no harm (1 of 5" in said, said)
     lossy = f"""sh -c '{CONSUME} | sed -u "/^$/,+1d" >>"$0/rows"' {{folder}}"""
-    check("Data loss" in sweep(fixture, f"{only} -- {lossy}", 4), "the loss is missed")
+    said = sweep(fixture, f"{only} -- {lossy}", 4)
+    check("Data loss" in said and "catch errors for each record" in said, said)
 
 
 def test_chaos_run_shrinks_its_plan_to_a_command_that_shows_the_finding(fixture):
     kill = "program kill-before offset-commit"
+    # A commit that follows another one closely may only repeat it, and then its loss does no harm.
+    sink = SINK.replace("interval.ms=100", "interval.ms=1500")
     verdict = json.loads(shell(
         fixture, f""""$quorate" chaos run --nodes 1 --minutes 0.1 -o json --step 'clock +1s' \
-        --step '{kill}' --setup 'touch {{folder}}/rows' --input orders {ROWS} -- {SINK}""", 4))
+        --step '{kill}' --setup 'touch {{folder}}/rows' --input orders {ROWS} -- {sink}""", 4))
     found = verdict["reproduction"]
     check(found["plan"] == [kill] and found["minimal"], f"{found}")
     said = shell(fixture, found["again"].replace("quorate", '"$quorate"', 1), 4)
@@ -71,3 +79,16 @@ def test_chaos_run_takes_inputs_without_results(fixture):
     said = shell(fixture, '"$quorate" chaos run --nodes 1 --minutes 0.05 --poison '
                           f"--step 'input backlog' --input orders -- {SINK}")
     check("keeps fetching" in said and "not checked: each input" in said, said)
+
+
+def test_chaos_run_without_a_failure_is_not_judged(fixture):
+    said = shell(fixture, '"$quorate" chaos run --nodes 1 --minutes 0.03 --input orders '
+                          f"--step 'add produce topic=typo -> close' -- {SINK} 2>&1", 5)
+    check("no request matched" in said and ", 0 failures" in said, said)
+
+
+def test_a_killed_chaos_run_leaves_no_process_and_no_folder(fixture):
+    shell(fixture, """mkfifo started
+        "$quorate" chaos run --nodes 1 -- flock lock sh -c 'echo >started; sleep 50' &>/dev/null &
+        read -r <started; kill -9 $!; flock --timeout 20 lock true""")
+    eventually(lambda: running(fixture) == [] and data_left(fixture) == [], "something is left")

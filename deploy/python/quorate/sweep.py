@@ -34,7 +34,7 @@ def sweep(
     Each option is the flag of the same name in `quorate chaos sweep --help`.
 
     Raises AssertionError with the report if there are findings, and RuntimeError with the exit
-    code, the report and standard error if the sweep could not run or check everything."""
+    code, the report and standard error if the sweep could not run or judge a try."""
     __tracebackhide__ = True  # pytest shows the caller's line instead of this function.
     if isinstance(application, str):
         raise TypeError('application must be a list of arguments, such as ["./billing"]')

@@ -117,7 +117,7 @@ public final class Sweep {
    *
    * @throws AssertionError with the report, if there are findings
    * @throws UncheckedIOException with the exit code, the report and standard error, if the sweep
-   *     could not run or check everything; also after an interrupt
+   *     could not run or judge a try; also after an interrupt
    */
   public String run() {
     List<String> command = new ArrayList<>(List.of(Binary.path(), "chaos", "sweep"));

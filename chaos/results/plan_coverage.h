@@ -1,0 +1,24 @@
+// chaos/results/plan_coverage.h
+//
+// Which steps of a plan really happened to an application.
+//
+// Pure.
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace quorate::chaos {
+
+// What became of one step.
+struct StepReport {
+  std::string line;                // of the plan
+  std::string skipped;             // why it was left out; empty: it was carried out
+  std::vector<std::string> rules;  // that it added; it happened if one of them matched a request
+};
+
+// Returns `verdict` (verdict_json.h) with `steps_happened`, and with the other steps under
+// `not_checked`. With neither a finding nor a step that happened, it also gets `not_judged`.
+std::string WithPlanCoverage(const std::string& verdict, const std::vector<StepReport>& steps);
+
+}  // namespace quorate::chaos
