@@ -1,5 +1,7 @@
 #include "node/config/server_config.h"
 
+#include <algorithm>
+
 #include "gtest/gtest.h"
 #include "node/node_settings.h"
 
@@ -632,6 +634,23 @@ TEST(ServerConfigTest, AControllersConsoleNeedsAuthenticationWhileNodesSwitchToT
   ServerConfig controller = *parsed.config;
   controller.is_broker = false;
   EXPECT_TRUE(controller.ConsoleAsksForLogin());
+}
+
+TEST(ServerConfigTest, AListenerSettingThatKafkaWouldIgnoreGetsAWarning) {
+  const auto warnings_for = [](const std::string& prefix) {
+    const std::string users = "sasl.jaas.config=PlainLoginModule required user_a=\"b\";";
+    const Parsed parsed = Parse(
+        std::string(kCombined) + "\n" + (prefix.empty() ? "" : "listener.name.") + prefix + users,
+        {"listeners=SASL_PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093",
+         "controller.quorum.voters=1@127.0.0.1:9093", "sasl.enabled.mechanisms=PLAIN"});
+    return std::ranges::count_if(parsed.warnings, [](const std::string& warning) {
+      return warning.find("Apache Kafka") != std::string::npos;
+    });
+  };
+  EXPECT_EQ(warnings_for("sasl_plaintext.plain."), 0);
+  for (const char* prefix :
+       {"SASL_PLAINTEXT.plain.", "sasl_plaintext.PLAIN.", "sasl_plaintext.", ""})
+    EXPECT_EQ(warnings_for(prefix), 1) << prefix;
 }
 
 }  // namespace

@@ -40,6 +40,20 @@ NodeAnswers::Done FilteringReply(Reply<AskNodeResponse> reply, ImageView* images
   };
 }
 
+// Serialised messages merge when they are concatenated.
+NodeAnswers::Done AddingUnlistedBrokers(const RequestContext& context, const MetadataImage& image,
+                                        NodeAnswers::Done done) {
+  pb::NodeAnswer more;
+  for (const auto& [id, broker] : image.brokers()) {
+    if (broker.FindListener(context.listener()) == nullptr) more.add_unlisted_brokers(id.value());
+  }
+  return [more = more.SerializeAsString(),
+          done = std::move(done)](absl::StatusOr<std::string> bytes) mutable {
+    if (bytes.ok()) *bytes += more;
+    done(std::move(bytes));
+  };
+}
+
 void PassOn(BrokerLinks* links, const AskNodeRequest& request, NodeAnswers::Done done) {
   const NodeId node(request.node_id);
   links->Call(
@@ -79,6 +93,8 @@ void AskNode(const RequestContext& context, AskNodeRequest request, Reply<AskNod
   const absl::Status allowed = AuthorizeQuestion(question, *images->image(), reply.access());
   if (!allowed.ok()) return reply.Refuse(allowed);
   NodeAnswers::Done done = FilteringReply(std::move(reply), images);
+  if (!context.internal() && (question.has_read_rights() || question.has_disconnect_user()))
+    done = AddingUnlistedBrokers(context, *images->image(), std::move(done));
   const bool other = request.node_id >= 0 && NodeId(request.node_id) != config->node_id;
   // Whoever passes a question on knows whom it is for.
   if (other && context.internal()) return done(absl::InvalidArgumentError("this is another node"));

@@ -48,10 +48,12 @@ void AddUses(const pb::RightsUsed& used, Remembered* all) {
   all->since = std::max(all->since, used.since_ms());
 }
 
-absl::StatusOr<pb::RightsUsed> AskForRights(BrokerClients& clients, int32_t broker) {
+absl::StatusOr<pb::RightsUsed> AskForRights(BrokerClients& clients, int32_t broker,
+                                            std::set<int32_t>* unlisted) {
   pb::NodeQuestion question;
   question.mutable_read_rights();
   Q_ASSIGN_OR_RETURN(const pb::NodeAnswer answer, AskNode(clients, broker, question));
+  unlisted->insert(answer.unlisted_brokers().begin(), answer.unlisted_brokers().end());
   if (answer.rights_used().has_authorizer()) return answer.rights_used();
   return absl::FailedPreconditionError(
       "it has no authoriser, and asks nobody for rights (authorizer.class.name)");
@@ -61,9 +63,10 @@ absl::StatusOr<pb::RightsUsed> AskForRights(BrokerClients& clients, int32_t brok
 absl::StatusOr<Remembered> ReadRemembered(BrokerClients& clients) {
   Remembered all;
   bool is_filtered = false;
+  std::set<int32_t> unlisted;
   absl::Status first = absl::UnavailableError("no broker is up");
   for (const auto& [id, address] : clients.brokers()) {
-    const auto used = AskForRights(clients, id);
+    const auto used = AskForRights(clients, id, &unlisted);
     if (used.ok()) {
       AddUses(*used, &all);
       is_filtered |= used->is_filtered();
@@ -74,6 +77,8 @@ absl::StatusOr<Remembered> ReadRemembered(BrokerClients& clients) {
                                           Printable(std::string(used.status().message()))));
   }
   if (all.missing.size() == clients.brokers().size()) return first;
+  for (const int32_t id : unlisted)
+    all.missing.push_back(absl::StrFormat("broker %d lacks this listener and was not asked", id));
   if (is_filtered)
     all.missing.emplace_back("requests for resources that you may not describe are left out");
   return all;

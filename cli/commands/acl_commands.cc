@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "base/printable.h"
 #include "cli/commands/acl_options.h"
+#include "cli/commands/acl_subjects.h"
 #include "cli/commands/as_node.h"
 #include "cli/commands/ask_once.h"
 #include "cli/commands/commands.h"
@@ -88,6 +89,8 @@ int AddAcls(const AclOptions& options) {
     if (const absl::Status valid = CheckCanMatch(rule, options.client); !valid.ok())
       return ReportError(kWhat, valid);
   }
+  for (const std::string& warning : MappedSubjectWarnings(options.client, *rules))
+    SayOnStderr("warning: " + warning);
   if (options.plan) return PlanAcls(options, *rules, {});
   kafka::CreateAclsRequest request;
   for (const Acl& rule : *rules) {

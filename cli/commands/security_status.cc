@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "absl/strings/str_format.h"
 #include "base/posix/posix_clock.h"
 #include "base/printable.h"
+#include "cli/commands/acl_subjects.h"
 #include "cli/commands/metadata_source.h"
 #include "cli/commands/with_brokers.h"
 #include "cli/terminal/output.h"
@@ -17,6 +19,7 @@
 #include "history/certificate_findings.h"
 #include "history/findings.h"
 #include "history/moment.h"
+#include "metadata/acls.h"
 #include "security/rights/acl_advice.h"
 
 namespace quorate {
@@ -93,6 +96,7 @@ void AddRights(int32_t broker, const pb::RightsUsed& used, int64_t now_ms, Statu
 
 Status Read(BrokerClients& clients) {
   Status status;
+  std::set<int32_t> unlisted;
   const int64_t now_ms = PosixClock().WallNow();
   for (const auto& [id, address] : clients.brokers()) {
     const auto certificates = AskAboutSecurity(clients, id, true);
@@ -105,13 +109,28 @@ Status Read(BrokerClients& clients) {
     }
     AddCertificates(id, *certificates, now_ms, &status);
     AddRights(id, rights->rights_used(), now_ms, &status);
+    unlisted.insert(rights->unlisted_brokers().begin(), rights->unlisted_brokers().end());
+  }
+  for (const int32_t id : unlisted) {
+    status.problems.push_back(absl::StrFormat(
+        "broker %d lacks this listener and was not checked: repeat this with its address", id));
   }
   return status;
 }
 
 // Only for a user who may read the metadata log.
-void AddIneffectiveAcls(const ClientOptions& client, Status* status) {
-  for (const WhyFinding& acl : IneffectiveAcls(ReadPresentImage(client).value_or(MetadataImage())))
+void AddMetadataProblems(const ClientOptions& client, Status* status) {
+  const MetadataImage image = ReadPresentImage(client).value_or(MetadataImage());
+  for (const auto& [id, broker] : image.brokers()) {
+    if (broker.fenced)
+      status->problems.push_back(
+          absl::StrFormat("broker %d is down and was not checked", id.value()));
+  }
+  std::vector<Acl> denials = AclsIn(image);
+  std::erase_if(denials, [](const Acl& acl) { return acl.permission != AclPermission::kDeny; });
+  for (const std::string& warning : MappedSubjectWarnings(client, denials))
+    status->problems.push_back(warning);
+  for (const WhyFinding& acl : IneffectiveAcls(image))
     status->problems.push_back(Printable(acl.what + ": " + acl.because));
 }
 
@@ -139,7 +158,7 @@ int ShowSecurityStatus(const ClientOptions& client) {
   return WithBrokers(client, "nothing is known of the cluster's security",
                      [&client](BrokerClients& clients) -> int {
                        Status status = Read(clients);
-                       AddIneffectiveAcls(client, &status);
+                       AddMetadataProblems(client, &status);
                        if (client.json()) {
                          PrintJson(json{{"schema", "quorate.security.status/1"},
                                         {"certificates", status.certificates},

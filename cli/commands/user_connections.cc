@@ -1,5 +1,6 @@
 #include "cli/commands/user_connections.h"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <vector>
 
@@ -30,16 +31,22 @@ absl::StatusOr<ConnectionsOfUser> RequestDisconnect(AdminClient& admin,
   question.mutable_disconnect_user()->set_principal(principal);
   question.mutable_disconnect_user()->set_validate_only(only_count);
   ConnectionsOfUser all;
-  for (const auto& broker : cluster.brokers) {
-    const auto answer = AskNode(admin, broker.broker_id, question, timeout_ms);
+  std::vector<int32_t> brokers;
+  brokers.reserve(cluster.brokers.size());
+  for (const auto& broker : cluster.brokers) brokers.push_back(broker.broker_id);
+  for (size_t i = 0; i < brokers.size(); ++i) {
+    const auto answer = AskNode(admin, brokers[i], question, timeout_ms);
     if (answer.ok()) {
+      for (const int32_t id : answer->unlisted_brokers()) {
+        if (std::ranges::count(brokers, id) == 0) brokers.push_back(id);
+      }
       all.count += answer->user_connections().count();
       all.is_in_jaas_config |= answer->user_connections().is_in_jaas_config();
     } else if (kafka::ErrorFor(answer.status()) == kafka::KafkaError::kClusterAuthorizationFailed) {
       return answer.status();
     } else {
-      all.unreached.push_back(Printable(absl::StrFormat("broker %d: %s", broker.broker_id,
-                                                        std::string(answer.status().message()))));
+      all.unreached.push_back(Printable(
+          absl::StrFormat("broker %d: %s", brokers[i], std::string(answer.status().message()))));
     }
   }
   return all;

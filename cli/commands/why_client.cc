@@ -206,6 +206,10 @@ WhyFindings WhyClient(const MetadataAddress& place, BrokerClients& clients,
                       const std::string& client, std::vector<std::string>* words,
                       std::vector<std::string>* missing) {
   const auto rights = AskRights(clients);
+  if (!rights.empty()) {
+    for (const int32_t id : rights.front().unlisted_brokers())
+      missing->push_back(absl::StrFormat("what broker %d remembers: it lacks this listener", id));
+  }
   WhyFindings findings = LackingRights(rights, client, {});
   // Without an authorizer DescribeAcls fails, and that would be a finding of its own.
   if (!findings.empty()) findings = LackingRights(rights, client, StoredAcls(clients));

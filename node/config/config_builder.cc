@@ -52,6 +52,16 @@ std::optional<std::string_view> BrokerKeyFor(std::string_view topic_key) {
   return BrokerSynonymsOf(*topic).front().name;
 }
 
+// Sections of a JAAS file and lists of users become such keys too, but nobody wrote those.
+bool IsJaasWithoutMechanism(const Property& property) {
+  const std::string& key = property.key;
+  const bool has_no_mechanism = key == "sasl.jaas.config" || (key.starts_with("listener.name.") &&
+                                                              key.ends_with(".sasl.jaas.config") &&
+                                                              std::ranges::count(key, '.') == 5);
+  return has_no_mechanism && (property.line > 0 || property.source.starts_with("--") ||
+                              property.source.ends_with("JAAS_CONFIG"));
+}
+
 }  // namespace
 
 absl::Status ConfigBuilder::Bad(std::string_view key, std::string_view allowed) const {
@@ -151,7 +161,14 @@ absl::Status ConfigBuilder::TakeListenersOwn(const std::string& where, const Pro
     Q_RETURN_IF_ERROR(CheckValue(where, property.key, *key, value));
     const std::string listener = property.key.substr(kPrefix.size(), dot - kPrefix.size());
     config_.of_listeners[absl::AsciiStrToUpper(listener)][rest] = value;
-    config_.origins[property.key] = where;
+    const std::string standard = absl::AsciiStrToLower(property.key);
+    config_.origins[standard] = where;
+    if (standard != property.key) {
+      Warn(
+          absl::StrFormat("%s: %s applies here, but Apache Kafka ignores it: write the names of "
+                          "the listener and the mechanism in lower case, or remove it",
+                          where, property.key));
+    }
     return absl::OkStatus();
   }
   if (!CheckConfigValue(*key, property.value).ok())
@@ -182,6 +199,12 @@ absl::Status ConfigBuilder::Take(const Property& property) {
       property.line > 0 ? absl::StrFormat("%s:%d", config_.file, property.line) : property.source;
   if (table_.Find(property.key) != nullptr || property.key.starts_with("listener.name."))
     after_secret_ = IsSecretKey(property.key);
+  if (IsJaasWithoutMechanism(property)) {
+    Warn(
+        absl::StrFormat("%s: Apache Kafka ignores %s, but here it can define the PLAIN users: "
+                        "write listener.name.LISTENER.plain.sasl.jaas.config, or remove it",
+                        where, property.key));
+  }
   if (property.key.starts_with("listener.name.")) return TakeListenersOwn(where, property);
   const ConfigKey* key = table_.Find(property.key);
   if (key == nullptr) return TakeUnknown(where, property);

@@ -219,3 +219,31 @@ def test_the_console_of_a_node_that_has_not_caught_up_trusts_no_stored_user(fixt
     eventually(lambda: page().endswith("200"), "ann stays rejected")
     err = quorate("user", "set", "ann", *at_second)[2]
     check("controller 1 denies User:ANONYMOUS" in err, err)
+
+
+def test_a_broker_without_the_commands_listener_is_not_forgotten(fixture):
+    first = fixture.node("1").start()
+    second = fixture.node("2", node_id=2, controller=first)
+    second.write_config([f"listeners=OTHER://{second.address}", "inter.broker.listener.name=OTHER",
+                         "listener.security.protocol.map=CONTROLLER:PLAINTEXT,OTHER:PLAINTEXT"])
+    second.start()
+    at_first = ("--bootstrap-server", first.address)
+    eventually(lambda: "broker 2 lacks" in quorate("security", "status", *at_first)[1], "is named")
+    host, port = second.address.split(":")
+    with socket.create_connection((host, int(port)), 20) as stream:
+        stream.sendall(wire.frame(wire.header(18, 0)))  # ApiVersions
+        check(receive(stream), "no response")
+        check(quorate("user", "disconnect", "ANONYMOUS", *at_first)[0] == 0, "it fails")
+        check(receive(stream) == b"", "the connection stays")
+    said = quorate("why", "client", "billing", *at_first)
+    check("it lacks this listener" in said[1] + said[2], said)
+    second.stop()
+    eventually(lambda: "broker 2 is down" in quorate("security", "status", *at_first)[1], "is down")
+
+
+def test_a_deny_for_a_subject_that_the_mapping_rules_rename_is_reported(fixture):
+    cluster = closed(fixture)
+    for principal, is_renamed in ("bob", False), ("CN=bob,O=shop", False), ("CN=bob", True):
+        code, _, err = cluster.admin("acl", "add", principal, "read", "--topic", "t", "--deny")
+        check(code == 0 and ("makes it User:bob" in err if is_renamed else not err), err)
+    eventually(lambda: "makes it User:bob" in cluster.admin("security", "status")[1], "is listed")
