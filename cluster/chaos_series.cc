@@ -45,7 +45,7 @@ absl::StatusOr<bool> ChaosSeries::Run(const std::vector<PlanStep>& plan, Micros 
     if (!goes_on) return false;
     has_backlog = step.kind == PlanStep::Kind::kBacklog;
     step_times_.push_back(clock_.Now());
-    reports_.emplace_back().line = step.line;
+    reports_.push_back({step.line, "", {}, !has_backlog});
     const absl::StatusOr<std::string> done = Do(step);
     const std::string how =
         done.ok() ? *done : absl::StrFormat("left out, %s", done.status().message());

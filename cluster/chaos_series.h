@@ -39,6 +39,7 @@ class ChaosSeries {
         tend_(std::move(tend)),
         say_(std::move(say)) {
     program_.OnCrash([this] {
+      if (!tend_) ++late_crashes_;
       IgnoreError(Tell(chaos::kProgramExited), "the verdict reports a lost proxy");
       IgnoreError(EndSessions(), "they time out");
     });
@@ -65,6 +66,9 @@ class ChaosSeries {
 
   // The longest time that this process got no turn, though it wanted one.
   Micros longest_stall() const { return longest_stall_; }
+
+  // How often the program has failed by itself after the plan.
+  int late_crashes() const { return late_crashes_; }
 
  private:
   absl::StatusOr<bool> Wait(Micros time);
@@ -99,6 +103,7 @@ class ChaosSeries {
   std::function<absl::Status(const chaos::PlanStep&)> send_;
   std::vector<MonoTime> step_times_;
   size_t steps_ = 0;
+  int late_crashes_ = 0;
   std::vector<chaos::StepReport> reports_;  // of the steps that have begun
   MonoTime end_;                            // as far as it is known
 };

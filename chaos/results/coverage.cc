@@ -46,7 +46,10 @@ Coverage CoverageOf(const Evidence& evidence, const std::vector<Work>& works) {
             ? "leave out --allow-duplicates"
             : "needs transactions; without them a duplicate after a crash is a note");
   }
-  add(!works.empty() && works.front().has_poison, kPoisonProperty, "needs --poison");
+  // A library keeps fetching for an application that hangs or crashes at one record.
+  add(coverage.covers_results && works.front().has_poison, kPoisonProperty,
+      coverage.covers_results ? "needs --poison"
+                              : "needs --poison, and --results or --results-command");
   return coverage;
 }
 

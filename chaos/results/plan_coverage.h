@@ -15,10 +15,11 @@ struct StepReport {
   std::string line;                // of the plan
   std::string skipped;             // why it was left out; empty: it was carried out
   std::vector<std::string> rules;  // that it added; it happened if one of them matched a request
+  bool is_failure = true;          // a backlog only prepares one
 };
 
 // Returns `verdict` (verdict_json.h) with `steps_happened`, and with the other steps under
-// `not_checked`. With neither a finding nor a step that happened, it also gets `not_judged`.
+// `not_checked`. With neither a finding nor a failure that happened, it also gets `not_judged`.
 std::string WithPlanCoverage(const std::string& verdict, const std::vector<StepReport>& steps);
 
 }  // namespace quorate::chaos

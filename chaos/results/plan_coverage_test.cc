@@ -30,7 +30,8 @@ TEST(PlanCoverageTest, CountsOnlyTheStepsThatHappened) {
 }
 
 TEST(PlanCoverageTest, ARunWithoutAFailureIsNotGreen) {
-  const std::string verdict = VerdictAfterOneRule({{"b", "", {"fetch -> close"}}});
+  const std::string verdict =
+      VerdictAfterOneRule({{"input backlog", "", {}, false}, {"b", "", {"fetch -> close"}}});
   EXPECT_NE(JunitReport(verdict, "billing").find("<error message=\"no failure"), std::string::npos);
   EXPECT_EQ(HtmlReport(verdict, "billing").find("sum good"), std::string::npos);
 }

@@ -166,6 +166,14 @@ class PlanRunner {
       return outcome;
     }
     Q_ASSIGN_OR_RETURN(const std::string verdict, Verdict(failure));
+    constexpr int kCrashLoop = 3;
+    if (work_ != nullptr && !options_.work.has_results() && series_.late_crashes() >= kCrashLoop &&
+        nlohmann::json::parse(verdict)["findings"].empty()) {
+      outcome.not_judged =
+          "the program keeps failing after the last step; --results shows whether it processes its "
+          "inputs";
+      return outcome;
+    }
     outcome.verdict = chaos::WithPlanCoverage(verdict, series_.reports());
     for (const MonoTime at : series_.step_times())
       outcome.steps_ago_ms.push_back((clock_.Now() - at) / Millis(1));

@@ -61,7 +61,6 @@ Reproduction FindReproduction(const RunOptions& options, const std::vector<chaos
       PosixClock().Now() + Micros(static_cast<int64_t>(options.shrink_minutes * 60e6));
   std::string ended;
   const auto shows = [&](const std::vector<size_t>& steps) -> std::optional<bool> {
-    if (plan.size() == 1) return false;
     std::vector<chaos::PlanStep> fewer;
     fewer.reserve(steps.size());
     for (const size_t step : steps) fewer.push_back(plan[step]);

@@ -119,6 +119,8 @@ int RunUnderChaos(RunOptions options) {
   if (!usable.ok()) return ReportError("not started", usable);
   options.report.subject = options.attach ? "Clients" : ShortNameOf(options.program);
   absl::StatusOr<PlanOutcome> done = RunPlan(options, *plan);
+  if (!done.ok() || !done->not_judged.empty())
+    IgnoreError(options.report.Check(), "this only replaces the growing page");
   if (absl::IsCancelled(done.status())) {
     SayOnStderr("Interrupted: there is no verdict");
     return kExitInterrupted;

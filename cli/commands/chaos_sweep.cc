@@ -292,7 +292,10 @@ int RunSweep(SweepOptions options) {
     SayOnStderr("--results-command has no {folder}, so the tries run one at a time");
   SayOnStderr("Two runs without failures show the moments");
   const absl::StatusOr<std::vector<TryResult>> first = sweeper.LookTwice();
-  if (absl::IsCancelled(first.status())) return kExitInterrupted;
+  if (absl::IsCancelled(first.status())) {
+    SayOnStderr("Interrupted: nothing was tried");
+    return kExitInterrupted;
+  }
   if (!first.ok()) return ReportError("nothing was tried", first.status());
   for (const TryResult& run : *first) {
     if (const std::optional<int> code = ReportFirstRun(options, run)) return *code;

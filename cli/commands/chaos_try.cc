@@ -234,8 +234,13 @@ class TryRun {
           "given up, and the library's log says why";
     }
     Q_ASSIGN_OR_RETURN(result_.verdict, AskForVerdict(session_.control(), works, failure));
-    if (left_unread_ && nlohmann::json::parse(result_.verdict)["findings"].empty()) {
+    const bool has_no_finding = nlohmann::json::parse(result_.verdict)["findings"].empty();
+    if (left_unread_ && has_no_finding) {
       result_.not_judged = "it did not read all inputs; --results lets that be judged";
+    } else if (aim_ && aim_->mishap == chaos::Mishap::kPoison && !setup_.work.has_results() &&
+               session_.program().was_restarted() && has_no_finding) {
+      result_.not_judged =
+          "the program exited at this input; --results shows whether it gets past it";
     }
     return absl::OkStatus();
   }

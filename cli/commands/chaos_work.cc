@@ -187,8 +187,11 @@ absl::Status ChaosWork::FeedMore(int64_t count, int64_t reserve) {
 }
 
 absl::Status ChaosWork::FeedPoison(std::string_view poison, int64_t neighbours) {
-  for (uint64_t number = sent_; number < Ahead(neighbours, /*reserve=*/0);)
-    neighbours_[++number] = poison;
+  // The inputs of the second before can be in the same batch.
+  constexpr uint64_t kRecent = std::chrono::seconds(1) / kWorkPause;
+  for (uint64_t number = sent_ - std::min(sent_, kRecent);
+       number < Ahead(neighbours, /*reserve=*/0);)
+    neighbours_.emplace(++number, poison);
   Q_RETURN_IF_ERROR(SendUpTo(std::max<uint64_t>(Ahead(neighbours / 3, /*reserve=*/1), 1)));
   std::optional<std::string> key = std::to_string(kFirstPoisonKey + ++poisons_);
   std::optional<std::string> value = ValueOf(sent_);

@@ -79,6 +79,15 @@ def test_chaos_run_takes_inputs_without_results(fixture):
     said = shell(fixture, '"$quorate" chaos run --nodes 1 --minutes 0.05 --poison '
                           f"--step 'input backlog' --input orders -- {SINK}")
     check("keeps fetching" in said and "not checked: each input" in said, said)
+    check("not checked: unusual inputs" in said, said)
+
+
+def test_a_crash_loop_is_not_green_without_results(fixture):
+    crashing = '"$quorate" consume orders --from-beginning -e >/dev/null; exit 1'
+    said = shell(fixture, '"$quorate" chaos run --nodes 1 --minutes 0.02 --input orders '
+                 f"--report page --step 'input tombstone' -- sh -c '{crashing}' 2>&1", 5)
+    check("keeps failing" in said, said)
+    check("There is no verdict" in shell(fixture, "cat page"), "the page still grows")
 
 
 def test_chaos_run_without_a_failure_is_not_judged(fixture):
