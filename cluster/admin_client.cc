@@ -27,6 +27,9 @@ constexpr int kPatienceWithOneMs = 2000;
 absl::Status TryEach(
     std::string_view list, int timeout_ms,
     absl::FunctionRef<absl::Status(const Endpoint& server, int timeout_ms, bool is_last)> connect) {
+  if (list.find('@') != std::string_view::npos)
+    return absl::InvalidArgumentError(
+        "bootstrap server: host:port expected; a user and a password belong in sasl.jaas.config");
   std::string problems;
   const std::vector<std::string> items = SplitList(list);
   for (const std::string& item : items) {

@@ -121,5 +121,49 @@ TEST_F(ImageSecurityTest, UsersOfAJaasFile) {
             absl::StatusCode::kNotFound);
 }
 
+TEST_F(ImageSecurityTest, NoSourceLosesSilently) {
+  Write("/run/passwords", "new");
+  const auto warnings_for = [this](const std::vector<std::string>& variables) {
+    std::vector<Property> settings = SettingsIn(variables);
+    settings.insert(settings.begin(), Property{"authorizer.class.name", "A", 1});
+    std::vector<std::string> warnings;
+    EXPECT_TRUE(TranslateImageSecurity(files_, &settings, &warnings).ok());
+    return warnings.empty() ? "" : warnings.front();
+  };
+  for (const std::string loser : {"KAFKA_CFG_SSL_CLIENT_AUTH", "KAFKA_TLS_CLIENT_AUTH"}) {
+    EXPECT_EQ(warnings_for({"KAFKA_SSL_CLIENT_AUTH=none", loser + "=required"}),
+              loser + " is overridden by KAFKA_SSL_CLIENT_AUTH");
+    EXPECT_EQ(warnings_for({"KAFKA_SSL_CLIENT_AUTH=none", loser + "=none"}), "");
+  }
+  EXPECT_EQ(warnings_for({"KAFKA_AUTHORIZER_CLASS_NAME=B"}), "");
+  EXPECT_TRUE(warnings_for({"KAFKA_AUTHORIZER_CLASS_NAME="}).starts_with("the file's authorizer"));
+  std::vector<std::string> users = {"KAFKA_CLIENT_USERS=a", "KAFKA_CLIENT_PASSWORDS=old",
+                                    "KAFKA_CLIENT_PASSWORDS_FILE=/run/passwords"};
+  EXPECT_TRUE(warnings_for(users).ends_with("_FILE"));
+  EXPECT_EQ(PasswordsOfImage(files_, users).value().at("a"), "new");
+  users.back() = "KAFKA_SASL_JAAS_CONFIG=m required;";
+  EXPECT_TRUE(warnings_for(users).starts_with("KAFKA_CLIENT_USERS"));
+}
+
+TEST_F(ImageSecurityTest, BitnamisVariablesRequireCertificatesWhereverTheKeystoreIs) {
+  const std::string keystore = "KAFKA_CFG_SSL_KEYSTORE_LOCATION=/mine.jks";
+  EXPECT_FALSE(Translated({keystore}).contains("ssl.client.auth"));
+  for (const char* variable : {"KAFKA_CERTIFICATE_PASSWORD=x", "KAFKA_TLS_TRUSTSTORE_FILE=/t"})
+    EXPECT_EQ(Translated({keystore, variable})["ssl.client.auth"], "required") << variable;
+}
+
+TEST_F(ImageSecurityTest, BitnamisJaasFileCountsOnlyWithVariables) {
+  Write("/opt/bitnami/kafka/config/kafka_jaas.conf", "KafkaServer { PlainLoginModule required; };");
+  EXPECT_TRUE(SettingsOfJaasFile(files_, {})->empty());
+  EXPECT_EQ(SettingsOfJaasFile(files_, {}, /*as_image=*/true)->size(), 1u);
+}
+
+TEST_F(ImageSecurityTest, TheListenerSaslSslNeedsNoDoubleUnderscore) {
+  EXPECT_EQ(SettingsIn({"KAFKA_CFG_LISTENER_NAME_SASL_SSL_SSL_CLIENT_AUTH=x"})[0].key,
+            "listener.name.sasl_ssl.ssl.client.auth");
+  EXPECT_EQ(SettingsIn({"KAFKA_CFG_LISTENER_NAME_SASL_SSL_CLIENT_AUTH=x"})[0].key,
+            "listener.name.sasl.ssl.client.auth");
+}
+
 }  // namespace
 }  // namespace quorate

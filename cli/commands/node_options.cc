@@ -40,10 +40,11 @@ std::vector<std::string> EnvironmentVariables() {
   return variables;
 }
 
-absl::StatusOr<std::vector<Property>> ReadNodeSettings(const NodeOptions& options) {
+absl::StatusOr<std::vector<Property>> ReadNodeSettings(const NodeOptions& options,
+                                                       std::vector<std::string>* warnings) {
   PosixFileSystem files;
   Q_ASSIGN_OR_RETURN(std::vector<Property> settings,
-                     SettingsOfJaasFile(files, EnvironmentVariables()));
+                     SettingsOfJaasFile(files, EnvironmentVariables(), options.from_environment));
   if (!options.file.empty()) {
     Q_ASSIGN_OR_RETURN(const std::string text, files.ReadFile(options.file, kMostFileBytes));
     Q_ASSIGN_OR_RETURN(const std::vector<Property> said, ParseProperties(text, options.file));
@@ -57,7 +58,7 @@ absl::StatusOr<std::vector<Property>> ReadNodeSettings(const NodeOptions& option
   if (options.from_environment) {
     const std::vector<Property> variables = SettingsIn(EnvironmentVariables());
     settings.insert(settings.end(), variables.begin(), variables.end());
-    Q_RETURN_IF_ERROR(TranslateImageSecurity(files, &settings));
+    Q_RETURN_IF_ERROR(TranslateImageSecurity(files, &settings, warnings));
     Q_RETURN_IF_ERROR(AddDefaults(options.defaults, &settings));
     std::vector<Property> written = settings;
     written.insert(written.end(), overrides.begin(), overrides.end());
@@ -70,7 +71,7 @@ absl::StatusOr<std::vector<Property>> ReadNodeSettings(const NodeOptions& option
 
 absl::StatusOr<ServerConfig> BuildNodeConfig(const NodeOptions& options,
                                              std::vector<std::string>* warnings) {
-  Q_ASSIGN_OR_RETURN(const std::vector<Property> settings, ReadNodeSettings(options));
+  Q_ASSIGN_OR_RETURN(const std::vector<Property> settings, ReadNodeSettings(options, warnings));
   return BuildServerConfig(NodeSettings(), settings,
                            options.file.empty() ? "KAFKA_* variables" : options.file, warnings);
 }

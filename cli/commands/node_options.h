@@ -30,7 +30,8 @@ std::vector<std::string> EnvironmentVariables();
 
 // All settings, in the order in which they count.
 // ERRORS: kInvalidArgument; as FileSystem::ReadFile.
-absl::StatusOr<std::vector<Property>> ReadNodeSettings(const NodeOptions& options);
+absl::StatusOr<std::vector<Property>> ReadNodeSettings(
+    const NodeOptions& options, std::vector<std::string>* warnings = nullptr);
 
 // What they come to, with the warnings; listeners without a host have no name yet (NameOwnHost).
 absl::StatusOr<ServerConfig> BuildNodeConfig(const NodeOptions& options,

@@ -80,6 +80,12 @@ void AddRights(int32_t broker, const pb::RightsUsed& used, int64_t now_ms, Statu
                         "(quorate.authorizer.report.only)",
                         broker));
   }
+  if (used.has_authorizer() && used.allows_without_acl()) {
+    out->problems.push_back(
+        absl::StrFormat("broker %d opens each resource without an ACL to every user, also the "
+                        "cluster (allow.everyone.if.no.acl.found)",
+                        broker));
+  }
   for (const auto& client : used.clients()) {
     if (client.principal() != kAnonymous) continue;
     const int64_t ago = std::max<int64_t>(now_ms - client.last_ms(), 0);

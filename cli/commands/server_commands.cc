@@ -143,7 +143,9 @@ int ConfigPrint(const NodeOptions& options) {
   std::vector<std::string> warnings;  // The server that reads the file says them.
   const absl::StatusOr<ServerConfig> config = BuildNodeConfig(options, &warnings);
   if (!config.ok()) return ReportError("a server would not start", config.status());
-  absl::StatusOr<std::vector<Property>> settings = ReadNodeSettings(options);
+  std::vector<std::string> conflicts;  // The file does not show these.
+  absl::StatusOr<std::vector<Property>> settings = ReadNodeSettings(options, &conflicts);
+  for (const std::string& conflict : conflicts) SayOnStderr("warning: " + conflict);
   if (!settings.ok()) return ReportError("a server would not start", settings.status());
   for (Property& one : *settings) {
     if ((IsSecretKey(one.key) || HoldsSecret(one.value)) && isatty(STDOUT_FILENO))

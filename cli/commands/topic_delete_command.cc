@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/posix/posix_clock.h"
+#include "cli/commands/ask_once.h"
 #include "cli/commands/deleted_topics.h"
 #include "cli/commands/topic_options.h"
 #include "cli/commands/topic_stakes.h"
@@ -16,6 +17,7 @@
 #include "history/moment.h"
 #include "proto/kafka/error.h"
 #include "proto/kafka/messages/delete_topics.h"
+#include "proto/kafka/messages/restore_topics.h"
 #include "proto/kafka/status_to_error.h"
 
 namespace quorate {
@@ -123,6 +125,16 @@ void TellNamesakes(const TopicOptions& options) {
   }
 }
 
+// By a dry run, which needs no ACL on the cluster. Empty if the topic cannot be restored.
+std::string NameOfDeletedTopic(const ClientOptions& client, const Uuid& id) {
+  kafka::RestoreTopicsRequest request;
+  request.timeout_ms = client.timeout_ms;
+  request.validate_only = true;
+  request.topics.emplace_back().topic_id = id;
+  const auto response = AskOnce(client, request);
+  return response.ok() && !response->topics.empty() ? response->topics[0].name.value_or("") : "";
+}
+
 int RestoreTopic(const TopicOptions& options) {
   const std::string what = absl::StrFormat("topic '%s' not restored", options.topic);
   TopicToRestore topic{.name = options.topic};
@@ -135,11 +147,9 @@ int RestoreTopic(const TopicOptions& options) {
               "--id %s: 22 characters as `topic list --deleted` shows them expected", options.id)));
     }
     topic.id = *id;
-    for (const DeletedTopicView& one :
-         ReadDeletedTopics(options.client).value_or(std::vector<DeletedTopicView>())) {
-      if (one.id != *id || one.name == options.topic || options.topic.empty()) continue;
-      return ReportUsage(what, absl::InvalidArgumentError("--id is that of topic " + one.name));
-    }
+    const std::string name = NameOfDeletedTopic(options.client, *id);
+    if (!name.empty() && !options.topic.empty() && name != options.topic)
+      return ReportUsage(what, absl::InvalidArgumentError("--id is that of topic " + name));
   }
   return WithClient(options, what, [&](AdminClient& client) {
     const auto displaced =

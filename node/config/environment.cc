@@ -55,7 +55,19 @@ bool IsServiceLink(std::string_view name, std::string_view value) {
 std::string KeyOf(std::string_view name) {
   const std::string lower = absl::AsciiStrToLower(absl::string_view(name.data(), name.size()));
   const std::string dots = absl::StrReplaceAll(lower, {{"_", "."}});
-  return absl::StrReplaceAll(absl::StrReplaceAll(dots, {{"...", "-"}}), {{"..", "_"}});
+  std::string key = absl::StrReplaceAll(absl::StrReplaceAll(dots, {{"...", "-"}}), {{"..", "_"}});
+  // Bitnami's image keeps the underscore of these two listeners. One named SASL has "sasl.ssl."
+  // too.
+  for (const std::string_view prefix :
+       {"listener.name.sasl.plaintext.", "listener.name.sasl.ssl."}) {
+    if (!key.starts_with(prefix)) continue;
+    for (const std::string_view rest :
+         {"ssl.", "sasl.", "plain.", "scram-", "connections.", "max."}) {
+      if (key.substr(prefix.size()).starts_with(rest))
+        key[std::string_view("listener.name.sasl").size()] = '_';
+    }
+  }
+  return key;
 }
 
 // Where one listener is: "NAME://host:port".

@@ -21,9 +21,9 @@ namespace {
 
 constexpr int64_t kMostFileBytes = 1 << 20;
 constexpr std::string_view kKafkaSecrets = "/etc/kafka/secrets/";
-constexpr std::string_view kBitnamiCertificates[] = {
-    "/bitnami/kafka/config/certs/", "/opt/bitnami/kafka/config/certs/",
-    "/bitnami/kafka/conf/certs/", "/opt/bitnami/kafka/conf/certs/"};
+constexpr std::string_view kBitnamiDirectories[] = {
+    "/bitnami/kafka/config/", "/opt/bitnami/kafka/config/", "/bitnami/kafka/conf/",
+    "/opt/bitnami/kafka/conf/"};
 constexpr std::pair<std::string_view, std::string_view> kBitnamiPem[] = {
     {"ssl.keystore.key", "kafka.keystore.key"},
     {"ssl.keystore.certificate.chain", "kafka.keystore.pem"},
@@ -71,10 +71,34 @@ void JoinLines(Property* setting) {
   if (is_pem) absl::StrReplaceAll({{"\\n", "\n"}}, &setting->value);
 }
 
+// Where the file is mounted; if it is nowhere, where it is looked for first.
+std::string FindBitnamiFile(FileSystem& files, std::string_view name) {
+  for (const std::string_view directory : kBitnamiDirectories) {
+    std::string path = std::string(directory).append(name);
+    if (files.Exists(path)) return path;
+  }
+  return std::string(kBitnamiDirectories[0]).append(name);
+}
+
 class Translation {
  public:
-  Translation(FileSystem& files, std::vector<Property>* settings)
-      : files_(files), settings_(settings) {}
+  Translation(FileSystem& files, std::vector<Property>* settings,
+              std::vector<std::string>* warnings = nullptr)
+      : files_(files), settings_(settings), warnings_(warnings) {}
+
+  // A variable is meant to replace a line of the file, unless it is empty.
+  void WarnOfConflicts() {
+    std::map<std::string, const Property*> latest;
+    for (const Property& one : *settings_) {
+      const Property* const earlier = std::exchange(latest[one.key], &one);
+      if (earlier == nullptr || !IsVariable(one) || earlier->value == one.value) continue;
+      if (IsVariable(*earlier)) {
+        WarnOverridden(earlier->source, one);
+      } else if (TrimBlanks(one.value).empty()) {
+        WarnOverridden("the file's " + one.key, one);
+      }
+    }
+  }
 
   absl::Status OfKafka() {
     for (const auto& [key, setting] : kNamedStores) {
@@ -90,6 +114,11 @@ class Translation {
   }
 
   absl::Status OfBitnami() {
+    const bool has_variables = std::ranges::any_of(*settings_, [](const Property& one) {
+      return !TrimBlanks(one.value).empty() &&
+             (one.key == "client.users" || one.key.starts_with("tls.") ||
+              one.key.starts_with("certificate.password"));
+    });
     Q_RETURN_IF_ERROR(AddUsers());
     AddClientAuth();
     Q_ASSIGN_OR_RETURN(const auto password, TakeSecret("certificate.password"));
@@ -102,7 +131,13 @@ class Translation {
     if (const auto trusted = Take("tls.truststore.file")) {
       Set("ssl.truststore.location", std::string(TrimBlanks(trusted->value)), trusted->source);
     }
-    return AddCertificates();
+    Q_RETURN_IF_ERROR(AddCertificates());
+    const bool has_keystore = std::ranges::any_of(*settings_, [](const Property& one) {
+      return one.key.ends_with("ssl.keystore.location") || one.key.ends_with("ssl.keystore.key");
+    });
+    if (has_variables && has_keystore)
+      Fill("ssl.client.auth", "required", "the default of KAFKA_TLS_CLIENT_AUTH");
+    return absl::OkStatus();
   }
 
   // Of KAFKA_CLIENT_USERS and KAFKA_CLIENT_PASSWORDS.
@@ -124,6 +159,13 @@ class Translation {
   }
 
  private:
+  void WarnOverridden(const std::string& loser, const Property& winner) {
+    if (warnings_ == nullptr) return;
+    warnings_->push_back(absl::StrFormat("%s is overridden by %s%s", loser,
+                                         TrimBlanks(winner.value).empty() ? "the empty " : "",
+                                         winner.source.empty() ? winner.key : winner.source));
+  }
+
   static std::string InSecrets(std::string_view name) {
     name = TrimBlanks(name);
     return name.starts_with('/') ? std::string(name)
@@ -144,7 +186,8 @@ class Translation {
   absl::StatusOr<std::optional<Property>> TakeSecret(const std::string& key) {
     const auto file = Take(key + ".file");
     std::optional<Property> secret = Take(key);
-    if (secret || !file) return secret;
+    if (!file) return secret;
+    if (secret) WarnOverridden(secret->source, *file);
     Q_ASSIGN_OR_RETURN(std::string text, Read(std::string(TrimBlanks(file->value)), file->source));
     return Property{key, std::move(text), 0, file->source};
   }
@@ -158,10 +201,14 @@ class Translation {
 
   // What a variable says: it counts before a file, and behind the variable of the setting itself.
   void Set(std::string_view key, std::string value, const std::string& source) {
-    const bool is_there = std::any_of(settings_->begin(), settings_->end(), [&](const auto& one) {
+    const auto own = std::find_if(settings_->rbegin(), settings_->rend(), [&](const auto& one) {
       return one.key == key && IsVariable(one);
     });
-    if (!is_there) settings_->push_back({std::string(key), std::move(value), 0, source});
+    if (own == settings_->rend()) {
+      settings_->push_back({std::string(key), std::move(value), 0, source});
+    } else if (own->value != value) {
+      WarnOverridden(source, *own);
+    }
   }
   // What an image takes if nothing is said.
   void Fill(std::string_view key, std::string value, const std::string& source) {
@@ -178,6 +225,10 @@ class Translation {
     if (passwords.empty()) return absl::OkStatus();
     JaasModule module{"org.apache.kafka.common.security.plain.PlainLoginModule", "required", {}};
     for (const auto& [user, password] : passwords) module.options["user_" + user] = password;
+    for (const Property& one : *settings_) {
+      if (one.key == "sasl.jaas.config")
+        WarnOverridden("KAFKA_CLIENT_USERS still creates SCRAM users, but its list for PLAIN", one);
+    }
     Fill("sasl.jaas.config", TextOf({module}), kSource);
     Fill("sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512", kSource);
     return absl::OkStatus();
@@ -201,13 +252,8 @@ class Translation {
     }
   }
 
-  // Where the file is mounted; if it is nowhere, where it is looked for first.
   std::string OfBitnamisCertificates(std::string_view name) const {
-    for (const std::string_view folder : kBitnamiCertificates) {
-      std::string path = std::string(folder).append(name);
-      if (files_.Exists(path)) return path;
-    }
-    return std::string(kBitnamiCertificates[0]).append(name);
+    return FindBitnamiFile(files_, std::string("certs/").append(name));
   }
 
   absl::Status AddCertificates() {
@@ -237,13 +283,16 @@ class Translation {
 
   FileSystem& files_;
   std::vector<Property>* settings_;
+  std::vector<std::string>* warnings_;  // may be null
 };
 
 }  // namespace
 
-absl::Status TranslateImageSecurity(FileSystem& files, std::vector<Property>* settings) {
+absl::Status TranslateImageSecurity(FileSystem& files, std::vector<Property>* settings,
+                                    std::vector<std::string>* warnings) {
   for (Property& setting : *settings) JoinLines(&setting);
-  Translation translation(files, settings);
+  Translation translation(files, settings, warnings);
+  translation.WarnOfConflicts();
   Q_RETURN_IF_ERROR(translation.OfKafka());
   return translation.OfBitnami();
 }
@@ -271,8 +320,9 @@ absl::Status CheckProtectionHasListener(const std::vector<Property>& settings) {
       protects->source.empty() ? protects->key : protects->source));
 }
 
-absl::StatusOr<std::vector<Property>> SettingsOfJaasFile(
-    FileSystem& files, const std::vector<std::string>& variables) {
+absl::StatusOr<std::vector<Property>> SettingsOfJaasFile(FileSystem& files,
+                                                         const std::vector<std::string>& variables,
+                                                         bool as_image) {
   constexpr std::string_view kOptions = "KAFKA_OPTS=";
   constexpr std::string_view kNamesFile = "-Djava.security.auth.login.config=";
   constexpr std::string_view kSection = "KafkaServer";
@@ -289,10 +339,13 @@ absl::StatusOr<std::vector<Property>> SettingsOfJaasFile(
   }
   if (path.starts_with('=')) path.erase(0, 1);  // "==" tells Java to take no other file
   std::vector<Property> settings;
-  if (path.empty()) return settings;
-  const auto explain = [&path](const absl::Status& why) {
-    return absl::Status(why.code(), absl::StrFormat("the JAAS file %s, which KAFKA_OPTS names: %s",
-                                                    path, std::string(why.message())));
+  const bool is_named = !path.empty();
+  if (!is_named) path = FindBitnamiFile(files, "kafka_jaas.conf");
+  if (!is_named && !(as_image && files.Exists(path))) return settings;
+  const auto explain = [&](const absl::Status& why) {
+    return absl::Status(why.code(), absl::StrFormat("the JAAS file %s%s: %s", path,
+                                                    is_named ? ", which KAFKA_OPTS names" : "",
+                                                    std::string(why.message())));
   };
   const auto text = files.ReadFile(path, kMostFileBytes);
   if (!text.ok()) return explain(text.status());

@@ -25,9 +25,11 @@ namespace quorate {
 //   [/opt]/bitnami/kafka/config/certs; of passwords there is each with _FILE, too. As in Bitnami's
 //   image, clients have to show a certificate unless something else is said;
 // - JAAS and PEM text may have the backslashes of a server.properties.
-// The variable of a setting of Kafka counts before them.
-// ERRORS: as FileSystem::ReadFile, naming the variable; kInvalidArgument: users without passwords.
-absl::Status TranslateImageSecurity(FileSystem& files, std::vector<Property>* settings);
+// The variable of a setting of Kafka counts before them. `warnings`, if not null, names each
+// variable that loses to another source. ERRORS: as FileSystem::ReadFile, naming the variable;
+// kInvalidArgument: users without passwords.
+absl::Status TranslateImageSecurity(FileSystem& files, std::vector<Property>* settings,
+                                    std::vector<std::string>* warnings = nullptr);
 
 // By user, the passwords of KAFKA_CLIENT_USERS and _PASSWORDS among `variables`. ERRORS: the same.
 absl::StatusOr<std::map<std::string, std::string>> PasswordsOfImage(
@@ -38,9 +40,10 @@ absl::StatusOr<std::map<std::string, std::string>> PasswordsOfImage(
 absl::Status CheckProtectionHasListener(const std::vector<Property>& settings);
 
 // The settings that stand in the JAAS file which KAFKA_OPTS names among `variables`
-// (-Djava.security.auth.login.config=FILE); none if it names none.
-// ERRORS: the same, and as ParseJaasFile.
+// (-Djava.security.auth.login.config=FILE); else with `as_image` those of Bitnami's
+// kafka_jaas.conf, if that exists. ERRORS: the same, and as ParseJaasFile.
 absl::StatusOr<std::vector<Property>> SettingsOfJaasFile(FileSystem& files,
-                                                         const std::vector<std::string>& variables);
+                                                         const std::vector<std::string>& variables,
+                                                         bool as_image = false);
 
 }  // namespace quorate

@@ -17,9 +17,10 @@ namespace {
 constexpr std::string_view kJceksBegin = "\xCE\xCE\xCE\xCE";
 constexpr std::string_view kUtf16Begins[] = {"\xFF\xFE", "\xFE\xFF"};
 
-// A sequence in DER, as all of PKCS12 is, of 128 bytes or more: no text begins like that.
+// A sequence in DER, as all of PKCS12 is, long or with version 3: no text begins like that.
 bool IsDer(std::string_view bytes) {
-  return bytes.size() > 1 && bytes[0] == '\x30' && (bytes[1] & 0x80) != 0;
+  return bytes.size() > 1 && bytes[0] == '\x30' &&
+         ((bytes[1] & 0x80) != 0 || bytes.substr(2).starts_with("\x02\x01\x03"));
 }
 
 std::string TextIn(BIO* bio) {

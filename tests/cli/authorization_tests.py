@@ -247,3 +247,16 @@ def test_a_deny_for_a_subject_that_the_mapping_rules_rename_is_reported(fixture)
         code, _, err = cluster.admin("acl", "add", principal, "read", "--topic", "t", "--deny")
         check(code == 0 and ("makes it User:bob" in err if is_renamed else not err), err)
     eventually(lambda: "makes it User:bob" in cluster.admin("security", "status")[1], "is listed")
+
+
+def test_security_status_reports_that_resources_without_acls_are_open(fixture):
+    code, out, _ = closed(fixture, "allow.everyone.if.no.acl.found=true").admin(
+        "security", "status")
+    check(code == 4 and "allow.everyone.if.no.acl.found" in out, out)
+
+
+def test_a_password_in_a_bootstrap_address_is_not_printed(_fixture):
+    password = secrets.token_hex(8)
+    for command in ("topic", "list"), ("produce", "t"), ("consume", "t"), ("why",):
+        code, out, err = quorate(*command, "--bootstrap-server", f"ann:{password}@127.0.0.1:1")
+        check(code != 0 and password not in out + err, f"{command}: {code}")
