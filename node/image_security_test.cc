@@ -148,7 +148,9 @@ TEST_F(ImageSecurityTest, NoSourceLosesSilently) {
 TEST_F(ImageSecurityTest, BitnamisVariablesRequireCertificatesWhereverTheKeystoreIs) {
   const std::string keystore = "KAFKA_CFG_SSL_KEYSTORE_LOCATION=/mine.jks";
   EXPECT_FALSE(Translated({keystore}).contains("ssl.client.auth"));
-  for (const char* variable : {"KAFKA_CERTIFICATE_PASSWORD=x", "KAFKA_TLS_TRUSTSTORE_FILE=/t"})
+  for (const char* variable :
+       {"KAFKA_CERTIFICATE_PASSWORD=x", "KAFKA_TLS_TRUSTSTORE_FILE=/t", "KAFKA_CLIENT_PASSWORDS=x",
+        "KAFKA_CFG_SSL_TRUSTSTORE_LOCATION=/bitnami/kafka/config/certs/t"})
     EXPECT_EQ(Translated({keystore, variable})["ssl.client.auth"], "required") << variable;
 }
 
@@ -163,6 +165,18 @@ TEST_F(ImageSecurityTest, TheListenerSaslSslNeedsNoDoubleUnderscore) {
             "listener.name.sasl_ssl.ssl.client.auth");
   EXPECT_EQ(SettingsIn({"KAFKA_CFG_LISTENER_NAME_SASL_SSL_CLIENT_AUTH=x"})[0].key,
             "listener.name.sasl.ssl.client.auth");
+}
+
+TEST_F(ImageSecurityTest, AJaasFileWithoutEffectGetsAWarning) {
+  Write("/jaas.conf", "Kafkaserver { PlainLoginModule required; };");
+  for (const std::string variable : {"KAFKA_OPTS", "JAVA_TOOL_OPTIONS"}) {
+    std::vector<std::string> warnings;
+    EXPECT_TRUE(SettingsOfJaasFile(files_,
+                                   {variable + "=-Djava.security.auth.login.config=/jaas.conf"},
+                                   true, &warnings)
+                    ->empty());
+    EXPECT_EQ(warnings.size(), 1u) << variable;
+  }
 }
 
 }  // namespace

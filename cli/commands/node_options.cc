@@ -43,8 +43,9 @@ std::vector<std::string> EnvironmentVariables() {
 absl::StatusOr<std::vector<Property>> ReadNodeSettings(const NodeOptions& options,
                                                        std::vector<std::string>* warnings) {
   PosixFileSystem files;
-  Q_ASSIGN_OR_RETURN(std::vector<Property> settings,
-                     SettingsOfJaasFile(files, EnvironmentVariables(), options.from_environment));
+  Q_ASSIGN_OR_RETURN(
+      std::vector<Property> settings,
+      SettingsOfJaasFile(files, EnvironmentVariables(), options.from_environment, warnings));
   if (!options.file.empty()) {
     Q_ASSIGN_OR_RETURN(const std::string text, files.ReadFile(options.file, kMostFileBytes));
     Q_ASSIGN_OR_RETURN(const std::vector<Property> said, ParseProperties(text, options.file));

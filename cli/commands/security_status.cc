@@ -86,6 +86,11 @@ void AddRights(int32_t broker, const pb::RightsUsed& used, int64_t now_ms, Statu
                         "cluster (allow.everyone.if.no.acl.found)",
                         broker));
   }
+  if (std::ranges::count(used.super_users(), kAnonymous) > 0) {
+    out->problems.push_back(absl::StrFormat(
+        "broker %d lets unauthenticated clients do everything (User:ANONYMOUS in super.users)",
+        broker));
+  }
   for (const auto& client : used.clients()) {
     if (client.principal() != kAnonymous) continue;
     const int64_t ago = std::max<int64_t>(now_ms - client.last_ms(), 0);

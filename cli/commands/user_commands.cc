@@ -78,6 +78,8 @@ absl::StatusOr<std::string> PasswordFor(const UserOptions& options, SecretSource
   const std::string_view text = lines.empty() ? std::string_view() : lines.front();
   std::string password(TrimBlanks(text));
   if (password.empty()) return absl::InvalidArgumentError(options.password_file + " is empty");
+  if (lines.size() > 1)
+    SayOnStderr("warning: --password-file has several lines; the first one is the password");
   return password;
 }
 
@@ -228,7 +230,7 @@ void RegisterUserCommands(Command app) {
       add("set", "Let a user log in, with a new password or with one of yours", &SetUser);
   set.Add("user,--user", &set_options->name, "His name").Required();
   set.Add("--password-file", &set_options->password_file,
-          "The file that has the password (default: one is made and shown)");
+          "File whose first line is the password (default: one is made and shown)");
   set.Add(
       "--grace", &set_options->grace,
       "The old password counts for so long as well (30m, 1h), until all programs have the new one");

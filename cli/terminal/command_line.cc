@@ -86,6 +86,21 @@ void MakeEmptyValuesExplicit(const CLI::App& command, std::vector<std::string>* 
   }
 }
 
+// With an empty variable, `--topic $T --deny` would name a topic and leave out the flag.
+void RejectOptionsAsValues(const CLI::App& command, const std::vector<std::string>& words) {
+  const auto option_of = [&command](const std::string& word) {
+    return word.starts_with('-') ? command.get_option_no_throw(word) : nullptr;
+  };
+  for (size_t i = 0; i + 1 < words.size() && words[i] != "--"; ++i) {
+    const CLI::Option* const option = option_of(words[i]);
+    const std::string& next = words[i + 1];
+    if (option != nullptr && option->get_items_expected_min() > 0 && next.starts_with("--") &&
+        option_of(next.substr(0, next.find('='))) != nullptr)
+      throw CLI::ValidationError(
+          words[i], "the value is missing; one that is the name of an option needs `=` before it");
+  }
+}
+
 // CLI11 gives what follows a -- to the command above the one that takes the rest: that one begins
 // with its first word anyway.
 void PrepareWords(const CLI::App& app, std::vector<std::string>* words) {
@@ -99,7 +114,9 @@ void PrepareWords(const CLI::App& app, std::vector<std::string>* words) {
   }
   const auto mark = std::find(word, words->end(), "--");
   if (command->get_prefix_command() && mark != words->end()) words->erase(mark);
-  if (!command->get_prefix_command()) MakeEmptyValuesExplicit(*command, words);
+  if (command->get_prefix_command()) return;
+  RejectOptionsAsValues(*command, *words);
+  MakeEmptyValuesExplicit(*command, words);
 }
 
 }  // namespace

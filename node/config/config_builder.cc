@@ -127,6 +127,12 @@ absl::Status ConfigBuilder::TakeUnknown(const std::string& where, const Property
          "backslash");
     return absl::OkStatus();
   }
+  // It can be a line of a key file or of a password file.
+  if (property.line > 0 && hint.empty() &&
+      property.value.find_first_not_of('=') == std::string::npos) {
+    Warn(where + ": a line without a known key and without a value is ignored");
+    return absl::OkStatus();
+  }
   Warn(absl::StrFormat("%s: unknown key %s is ignored%s", where, property.key, hint));
   return absl::OkStatus();
 }

@@ -71,6 +71,18 @@ void JoinLines(Property* setting) {
   if (is_pem) absl::StrReplaceAll({{"\\n", "\n"}}, &setting->value);
 }
 
+bool IsBitnamiSecurity(const Property& setting) {
+  constexpr std::string_view kKeys[] = {
+      "client.users",         "client.passwords",   "tls.",
+      "certificate.password", "inter.broker.user",  "inter.broker.password",
+      "controller.user",      "controller.password"};
+  const std::string& path = IsVariable(setting) ? setting.value : setting.source;
+  return !TrimBlanks(setting.value).empty() &&
+         (std::ranges::any_of(kKeys, [&](auto key) { return setting.key.starts_with(key); }) ||
+          std::ranges::any_of(kBitnamiDirectories,
+                              [&](auto one) { return path.starts_with(one); }));
+}
+
 // Where the file is mounted; if it is nowhere, where it is looked for first.
 std::string FindBitnamiFile(FileSystem& files, std::string_view name) {
   for (const std::string_view directory : kBitnamiDirectories) {
@@ -114,11 +126,7 @@ class Translation {
   }
 
   absl::Status OfBitnami() {
-    const bool has_variables = std::ranges::any_of(*settings_, [](const Property& one) {
-      return !TrimBlanks(one.value).empty() &&
-             (one.key == "client.users" || one.key.starts_with("tls.") ||
-              one.key.starts_with("certificate.password"));
-    });
+    const bool has_variables = std::ranges::any_of(*settings_, IsBitnamiSecurity);
     Q_RETURN_IF_ERROR(AddUsers());
     AddClientAuth();
     Q_ASSIGN_OR_RETURN(const auto password, TakeSecret("certificate.password"));
@@ -322,13 +330,24 @@ absl::Status CheckProtectionHasListener(const std::vector<Property>& settings) {
 
 absl::StatusOr<std::vector<Property>> SettingsOfJaasFile(FileSystem& files,
                                                          const std::vector<std::string>& variables,
-                                                         bool as_image) {
+                                                         bool as_image,
+                                                         std::vector<std::string>* warnings) {
+  const auto warn = [warnings](std::string text) {
+    if (warnings != nullptr) warnings->push_back(std::move(text));
+  };
   constexpr std::string_view kOptions = "KAFKA_OPTS=";
   constexpr std::string_view kNamesFile = "-Djava.security.auth.login.config=";
   constexpr std::string_view kSection = "KafkaServer";
   std::string path;
+  bool has_users = false;
   for (const std::string& variable : variables) {
-    if (!variable.starts_with(kOptions)) continue;
+    has_users |= variable.starts_with("KAFKA_CLIENT_USERS=");
+    if (!variable.starts_with(kOptions)) {
+      if (variable.find(kNamesFile) != std::string::npos)
+        warn(variable.substr(0, variable.find('=')) +
+             " names a JAAS file, but only that of KAFKA_OPTS is read");
+      continue;
+    }
     // A list of variables in a file of Compose keeps the quotes that people put around a value.
     const std::string options =
         absl::StrReplaceAll(variable.substr(kOptions.size()), {{"\"", ""}, {"'", ""}});
@@ -358,6 +377,10 @@ absl::StatusOr<std::vector<Property>> SettingsOfJaasFile(FileSystem& files,
         {listener.empty() ? "sasl.jaas.config" : "listener.name." + listener + "sasl.jaas.config",
          TextOf(modules), 0, path});
   }
+  if ((settings.empty() || has_users) &&
+      std::ranges::count(settings, "sasl.jaas.config", &Property::key) == 0)
+    warn("the JAAS file " + path +
+         " has no section KafkaServer, so users from other sources apply");
   return settings;
 }
 

@@ -42,8 +42,8 @@ absl::Status CheckProtectionHasListener(const std::vector<Property>& settings);
 // The settings that stand in the JAAS file which KAFKA_OPTS names among `variables`
 // (-Djava.security.auth.login.config=FILE); else with `as_image` those of Bitnami's
 // kafka_jaas.conf, if that exists. ERRORS: the same, and as ParseJaasFile.
-absl::StatusOr<std::vector<Property>> SettingsOfJaasFile(FileSystem& files,
-                                                         const std::vector<std::string>& variables,
-                                                         bool as_image = false);
+absl::StatusOr<std::vector<Property>> SettingsOfJaasFile(
+    FileSystem& files, const std::vector<std::string>& variables, bool as_image = false,
+    std::vector<std::string>* warnings = nullptr);
 
 }  // namespace quorate

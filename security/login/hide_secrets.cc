@@ -36,6 +36,9 @@ std::string HideSecrets(std::string message) {
   // A mistyped separator.
   static const RE2 kRunOn(R"((\b(?:ssl|sasl|quorate)\.[\w.]*password[-:;])\S*[^\s:])", RE2::Latin1);
   RE2::GlobalReplace(&message, kRunOn, R"(\1[hidden])");
+  // "user:password@host:port", but no list of voters.
+  static const RE2 kInAddress(R"((\w:)[^\s/@,;]+(@[\w.-]+:\d))", RE2::Latin1);
+  RE2::GlobalReplace(&message, kInAddress, R"(\1[hidden]\2)");
   return message;
 }
 

@@ -19,7 +19,8 @@ std::string Lower(std::string_view name, const char* between) {
 
 std::string OptionFor(ResourceType type, std::string_view name) {
   if (type == ResourceType::kCluster) return "--cluster";
-  return absl::StrFormat("--%s %s", Lower(NameOf(type), "-"), ShellWord(name));
+  return absl::StrFormat("--%s%s%s", Lower(NameOf(type), "-"), name.starts_with("--") ? "=" : " ",
+                         ShellWord(name));
 }
 
 std::string ArgumentsOf(const Acl& rule) {

@@ -27,6 +27,8 @@ TEST(RightWordsTest, NamesStayTextAndShort) {
 TEST(RightWordsTest, CommandsCanBePasted) {
   EXPECT_EQ(WordsToAllow("User:alice", "write", ResourceType::kTransactionalId, "a b"),
             "acl add alice write --transactional-id 'a b'");
+  EXPECT_EQ(WordsToAllow("User:a", "read", ResourceType::kTopic, "--deny"),
+            "acl add a read --topic=--deny");
   EXPECT_NE(WordsToAllow("User:a:b", "read", ResourceType::kTopic, "t").find("User:a:b"),
             std::string::npos);
   EXPECT_TRUE(WordsToRemove(kDeny).ends_with(

@@ -250,13 +250,35 @@ def test_a_deny_for_a_subject_that_the_mapping_rules_rename_is_reported(fixture)
 
 
 def test_security_status_reports_that_resources_without_acls_are_open(fixture):
-    code, out, _ = closed(fixture, "allow.everyone.if.no.acl.found=true").admin(
-        "security", "status")
-    check(code == 4 and "allow.everyone.if.no.acl.found" in out, out)
+    code, out, _ = closed(fixture, "allow.everyone.if.no.acl.found=true",
+                          "super.users=User:admin;User:ANONYMOUS").admin("security", "status")
+    check(code == 4 and "allow.everyone.if.no.acl.found" in out and "super.users" in out, out)
 
 
-def test_a_password_in_a_bootstrap_address_is_not_printed(_fixture):
+def test_a_password_in_an_address_is_not_printed(fixture):
     password = secrets.token_hex(8)
     for command in ("topic", "list"), ("produce", "t"), ("consume", "t"), ("why",):
         code, out, err = quorate(*command, "--bootstrap-server", f"ann:{password}@127.0.0.1:1")
         check(code != 0 and password not in out + err, f"{command}: {code}")
+    node = fixture.node()
+    node.write_config([f"quorate.http.listener=https://ann:{password}@localhost:1"])
+    code, out, err = quorate("config", "check", node.config)
+    check(code != 0 and password not in out + err, f"config check: {code}")
+
+
+def test_a_key_file_in_place_of_settings_is_not_printed(fixture):
+    pem = issue("/CN=ann", None).pem
+    path = pathlib.Path(fixture.directory, "server.pem")
+    path.write_text(pem)
+    for command in (("config", "check"), ("server",),
+                    ("topic", "list", "--bootstrap-server", "127.0.0.1:1", "--command-config")):
+        code, out, err = quorate(*command, str(path))
+        check(code != 0 and not any(line in out + err for line in re.findall(r"\S{40}", pem)),
+              f"{command}: {code}")
+
+
+def test_an_option_does_not_become_a_missing_value(_fixture):
+    for flag in "--deny", "--plan", "--host=10.0.0.1":
+        code, _, err = quorate("acl", "add", "bob", "all", "--topic", flag,
+                               "--bootstrap-server", "127.0.0.1:1")
+        check(code == 2 and "the value is missing" in err, err)
