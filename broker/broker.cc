@@ -231,6 +231,7 @@ void Broker::TellRefusal(Refusal refusal) const {
 
 absl::Status Broker::StartListeners() {
   QCHECK(!config_.listeners.empty());
+  const auto per_host = ListenerOptions().per_host;
   for (const BrokerListenerConfig& listener : config_.listeners) {
     ListenerOptions options;
     options.name = listener.name;
@@ -238,6 +239,7 @@ absl::Status Broker::StartListeners() {
     options.limits = LimitsOf(config_);
     options.max_connections = std::min(config_.max_connections, listener.max_connections);
     options.max_connections_per_host = config_.max_connections_per_ip;
+    options.per_host = per_host;
     options.asks_for_login = listener.logins.required();
     if (listener.security_protocol != "PLAINTEXT") options.limits.max_stranger = kMaxStranger;
     options.principal_of = [&config = listener](const std::string& subject) {

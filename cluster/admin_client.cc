@@ -98,6 +98,17 @@ absl::StatusOr<std::unique_ptr<AdminClient>> AdminClient::Connect(const ClusterA
   return client;
 }
 
+absl::Status AdminClient::ExplainLostResponse(kafka::ApiKey api, const absl::Status& why) const {
+  const std::string_view name = kafka::ApiFor(api).name;
+  for (const char* verb : {"Create", "Delete", "Alter", "Add", "Remove", "Restore", "Renew",
+                           "Elect", "Unregister", "Commit"}) {
+    if (name.find(verb) == std::string_view::npos) continue;
+    return absl::Status(why.code(), std::string(Explain(why).message()) +
+                                        "; the change may still take effect, so check it");
+  }
+  return Explain(why);
+}
+
 absl::Status AdminClient::Explain(const absl::Status& why) const {
   const bool strange = absl::IsDataLoss(why) || (absl::IsUnavailable(why) && !answered_);
   return absl::Status(why.code(),

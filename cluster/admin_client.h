@@ -74,7 +74,8 @@ class AdminClient {
     });
     while (!response.has_value()) stream_->Wait();
     answered_ = answered_ || response->ok();
-    if (!response->ok()) return Explain(response->status());
+    if (!response->ok())
+      return ExplainLostResponse(kafka::ApiKey{Request::kApiKey}, response->status());
     return *std::move(response);
   }
 
@@ -89,6 +90,8 @@ class AdminClient {
   AdminClient(ClusterAccess access, std::unique_ptr<Connection> connection, BlockingStream* stream);
   // Names the server, and what may be wrong with it.
   absl::Status Explain(const absl::Status& why) const;
+  // Also says that a change may have been made.
+  absl::Status ExplainLostResponse(kafka::ApiKey api, const absl::Status& why) const;
 
   const ClusterAccess access_;
   const PosixClock clock_;

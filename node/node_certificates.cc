@@ -179,7 +179,8 @@ absl::Status NodeCertificates::Reload(const std::string& key, const std::string&
       return absl::InvalidArgumentError(
           key +
           " can only repeat its configured value while the broker runs. Replace the "
-          "configured file, which the broker reads again by itself");
+          "configured file, which the broker reads again by itself, or restart it with the new "
+          "setting");
     }
     return validate_only ? absl::OkStatus() : Renew(listener, now_ms);
   }

@@ -40,6 +40,9 @@ struct ListenerOptions {
   // Hears of each peer that has come in by its certificate (`why_not` is OK), and of each that TLS
   // or `principal_of` has kept out. May be empty.
   std::function<void(const ConnectionInfo& peer, const absl::Status& why_not)> on_tls_login = {};
+  // Open connections by address. Listeners that share this share the limit.
+  std::shared_ptr<std::map<std::string, size_t>> per_host =
+      std::make_shared<std::map<std::string, size_t>>();
 };
 
 class KafkaListener {
@@ -95,7 +98,7 @@ class KafkaListener {
   std::unique_ptr<Listener> listener_;
   Endpoint local_;
   std::map<uint64_t, std::shared_ptr<KafkaConnection>> connections_;
-  std::map<std::string, size_t> per_host_;
+  std::map<std::string, size_t>& per_host_ = *options_.per_host;
   std::deque<uint64_t> newcomers_;  // by age; those that are no strangers any more go in time
   MonoTime next_log_;
   int64_t logs_suppressed_ = 0;

@@ -323,6 +323,20 @@ TEST_F(KafkaListenerTest, RefusesConnectionsAboveTheLimitOfOneHost) {
   EXPECT_FALSE(d.stream->server_closed);
 }
 
+TEST_F(KafkaListenerTest, ListenersShareTheLimitOfOneHost) {
+  ListenerOptions options;
+  options.max_connections_per_host = 1;
+  StartListener(options);
+  options.bind = {"", 9094};
+  KafkaListener other(&loop, &network, options, &memory, &handler);
+  ASSERT_TRUE(other.Start().ok());
+  other.Serve();
+  auto first = Connect();
+  EXPECT_TRUE(network.Open(9094).stream->server_closed);
+  first.End();
+  EXPECT_FALSE(network.Open(9094).stream->server_closed);
+}
+
 TEST_F(KafkaListenerTest, ALowerLimitClosesNobodyButTakesNoNewOnes) {
   StartListener();
   auto a = Connect();

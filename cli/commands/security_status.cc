@@ -137,8 +137,16 @@ void AddMetadataProblems(const ClientOptions& client, Status* status) {
       status->problems.push_back(
           absl::StrFormat("broker %d is down and was not checked", id.value()));
   }
-  std::vector<Acl> denials = AclsIn(image);
-  std::erase_if(denials, [](const Acl& acl) { return acl.permission != AclPermission::kDeny; });
+  std::vector<Acl> denials;
+  for (const Acl& acl : AclsIn(image)) {
+    if (acl.permission == AclPermission::kDeny) {
+      denials.push_back(acl);
+    } else if ((acl.principal == kAnybody || acl.principal == kAnonymous) &&
+               acl.resource == ResourceType::kCluster &&
+               (acl.operation == AclOperation::kAll || acl.operation == AclOperation::kAlter)) {
+      status->problems.push_back("an ACL lets " + acl.principal + " change all ACLs and passwords");
+    }
+  }
   for (const std::string& warning : MappedSubjectWarnings(client, denials))
     status->problems.push_back(warning);
   for (const WhyFinding& acl : IneffectiveAcls(image))

@@ -135,6 +135,8 @@ int Create(const TopicOptions& options) {
       PrintJson(out);
     } else if (options.kafka_output) {
       PrintLine(absl::StrFormat("Created topic %s.", topic.name));
+    } else if (topic.num_partitions < 0) {  // the user may not describe it
+      PrintLine((options.dry_run ? "Could create topic " : "Created topic ") + topic.name);
     } else {
       PrintLine(absl::StrFormat("%s topic %s: %d partitions, replication factor %d",
                                 options.dry_run ? "Could create" : "Created", topic.name,

@@ -101,6 +101,8 @@ void Explain(std::string_view what, std::string_view why, std::optional<kafka::K
   }
   text += Printable(why) + "\n";
   if (error) text += absl::StrFormat("  code  %s (%d)\n", kafka::Name(*error), Code(*error));
+  if (error == kafka::KafkaError::kRequestTimedOut)
+    text += "  note  a change may still take effect after a timeout\n";
   if (!next.empty()) text += absl::StrFormat("  next  %s\n", Printable(next));
   std::fputs(text.c_str(), stderr);
 }
@@ -196,11 +198,12 @@ int ReportUnreached(std::string_view what, const absl::Status& status,
   if (refused) return ReportError(what, status);  // it was reached
   if (absl::IsInvalidArgument(status)) return ReportUsage(what, status);
   // Who named a server knows of it; who did not may have none.
-  return ReportError(what, status,
-                     options.access.servers() == DefaultBootstrap()
-                         ? "quorate quickstart   # starts a cluster here; or give "
-                           "--bootstrap-server host:port"
-                         : "");
+  return ReportError(
+      what, status,
+      options.access.servers() == DefaultBootstrap() && !absl::IsDeadlineExceeded(status)
+          ? "quorate quickstart   # starts a cluster here; or give "
+            "--bootstrap-server host:port"
+          : "");
 }
 
 bool Confirmed(bool yes, std::string_view question) {

@@ -101,6 +101,8 @@ std::string WhyDoubtful(const Acl& acl) {
   if (RE2::PartialMatch(acl.principal, kInvisible) || RE2::PartialMatch(acl.name, kInvisible))
     return "the principal or the resource name has an invisible character";
   if (acl.principal.starts_with("User:User:")) return "the principal has the prefix User: twice";
+  if (acl.principal == "User:anonymous" || acl.principal == "User:Anonymous")
+    return "an unauthenticated client is User:ANONYMOUS, in upper case";
   if (IsOperationOf(acl.resource, acl.operation)) return "";
   return absl::StrFormat("no request needs %s on a resource of type %s", NameOf(acl.operation),
                          NameOf(acl.resource));

@@ -247,6 +247,8 @@ def test_a_deny_for_a_subject_that_the_mapping_rules_rename_is_reported(fixture)
         code, _, err = cluster.admin("acl", "add", principal, "read", "--topic", "t", "--deny")
         check(code == 0 and ("makes it User:bob" in err if is_renamed else not err), err)
     eventually(lambda: "makes it User:bob" in cluster.admin("security", "status")[1], "is listed")
+    do(cluster, "acl", "add", "*", "alter", "--cluster")
+    eventually(lambda: "lets User:* change" in cluster.admin("security", "status")[1], "is open")
 
 
 def test_security_status_reports_that_resources_without_acls_are_open(fixture):
@@ -282,3 +284,12 @@ def test_an_option_does_not_become_a_missing_value(_fixture):
         code, _, err = quorate("acl", "add", "bob", "all", "--topic", flag,
                                "--bootstrap-server", "127.0.0.1:1")
         check(code == 2 and "the value is missing" in err, err)
+
+
+def test_a_change_that_times_out_is_not_called_undone(fixture):
+    first = fixture.node("1").start()
+    second = fixture.node("2", node_id=2, controller=first).start()
+    first.kill()
+    code, _, err = quorate("user", "set", "ann", "--timeout-ms", "1500",
+                           "--bootstrap-server", second.address)
+    check(code != 0 and "may still take effect" in err, err)
