@@ -240,6 +240,24 @@ TlsSettings ClientSecurity::tls() const {
           .ciphers = ciphers};
 }
 
+std::vector<std::string> OverriddenIn(const ClientSettings& settings) {
+  // Each by precedence.
+  const std::vector<std::vector<const char*>> alternatives = {
+      {"ssl.truststore.certificates", "ssl.ca.pem", "ssl.truststore.location", "ssl.ca.location"},
+      {"ssl.keystore.key", "ssl.key.pem", "ssl.key.location", "ssl.keystore.location"},
+      {"sasl.mechanism", "sasl.mechanisms"},
+      {"sasl.jaas.config", "sasl.username"}};
+  std::vector<std::string> sentences;
+  for (std::vector<const char*> keys : alternatives) {
+    std::erase_if(keys, [&settings](const char* key) { return settings.Value({key}).empty(); });
+    for (const char* key : keys) {
+      if (settings.Value({key}) != settings.Value({keys.front()}))
+        sentences.push_back(absl::StrFormat("%s is overridden by %s", key, keys.front()));
+    }
+  }
+  return sentences;
+}
+
 bool IsOfSecurity(std::string_view key) {
   return std::find(kKeys.begin(), kKeys.end(), key) != kKeys.end();
 }

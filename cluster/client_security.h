@@ -43,6 +43,9 @@ struct ClientSecurity {
 // BLOCKS. ERRORS: kInvalidArgument, naming the file and the setting, and no secret.
 absl::StatusOr<ClientSecurity> SecurityIn(const ClientSettings& settings);
 
+// A sentence for each setting that SecurityIn ignores because another one has the same purpose.
+std::vector<std::string> OverriddenIn(const ClientSettings& settings);
+
 // Whether SecurityIn heeds a setting of this name.
 bool IsOfSecurity(std::string_view key);
 

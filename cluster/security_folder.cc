@@ -109,6 +109,15 @@ class Maker {
   // True if `folder` has to be filled; what was interrupted is made anew.
   absl::StatusOr<bool> Begin(const std::string& folder, std::string_view last_file) {
     if (files_.Exists(absl::StrFormat("%s/%s", folder, last_file))) {
+      Q_ASSIGN_OR_RETURN(const std::vector<std::string> names, files_.List(folder));
+      for (const std::string& name : names) {
+        if (!name.ends_with(".pem") ||
+            !files_.ReadFile(folder + "/" + name).value_or("unread").empty())
+          continue;
+        return absl::FailedPreconditionError(absl::StrFormat(
+            "%s/%s is empty: restore it, or remove its directory to get a new certificate", folder,
+            name));
+      }
       done_.kept.push_back(folder);
       return false;
     }

@@ -46,6 +46,7 @@ absl::Status TakeJavaSecurity(std::vector<std::string>* texts, ClientOptions* cl
     return true;
   });
   Q_ASSIGN_OR_RETURN(ClientSecurity security, SecurityIn(settings));
+  for (const std::string& one : OverriddenIn(settings)) SayOnStderr("warning: " + one);
   client->access = ClusterAccess(client->access.servers(), std::move(security));
   return absl::OkStatus();
 }

@@ -82,6 +82,15 @@ int Init(const InitOptions& options) {
   if (!request.ok()) return ReportUsage("no certificates made", request.status());
   const auto made = MakeSecurityFolder(files, *request, PosixClock().WallNow());
   if (!made.ok()) return ReportError("no certificates made", made.status());
+  for (const std::string& user : request->users) {
+    // A subject escapes these characters, and `acl add` takes a colon for the end of a type.
+    if (user.find_first_of(",+\"\\<>;=#:") == std::string::npos && user == TrimBlanks(user))
+      continue;
+    SayOnStderr(absl::StrFormat(
+        "warning: an ACL for '%s' will not match this certificate, whose principal is spelt "
+        "differently: use the principal in the broker's log, or a name without special characters",
+        Printable(user)));
+  }
   for (const std::string& folder : made->made) PrintLine("made  " + folder);
   for (const std::string& folder : made->kept) PrintLine("kept  " + folder);
   PrintLine("");

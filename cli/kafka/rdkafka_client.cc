@@ -97,7 +97,11 @@ absl::StatusOr<rd_kafka_t*> NewClient(rd_kafka_type_t type, const ClusterAccess&
 absl::StatusOr<ConfPtr> MakeConf(const ClusterAccess& access, const ClientProperties& properties) {
   ClientProperties all = properties;
   if (!access.security().ciphers.empty()) all.erase("ssl.cipher.suites");  // in Java's names
-  all.merge(PropertiesOf(access));                                         // what is there stays
+  ClientProperties loaded = PropertiesOf(access);
+  for (const std::string part : {"ssl.ca.", "ssl.key.", "ssl.certificate."}) {
+    if (all.contains(part + "location")) loaded.erase(part + "pem");
+  }
+  all.merge(loaded);  // what is there stays
   ConfPtr conf(rd_kafka_conf_new(), rd_kafka_conf_destroy);
   char error[kErrorText];
   for (const auto& [key, value] : all) {

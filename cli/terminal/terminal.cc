@@ -40,6 +40,7 @@ struct NamedAccess {
 absl::Status Resolve(const NamedAccess& named, bool servers_typed, ClientOptions* options) {
   Q_ASSIGN_OR_RETURN(options->settings, ReadClientSettings(named.config));
   Q_ASSIGN_OR_RETURN(ClientSecurity security, SecurityIn(options->settings));
+  for (const std::string& one : OverriddenIn(options->settings)) SayOnStderr("warning: " + one);
   options->default_servers = Variable("QUORATE_BOOTSTRAP_SERVER", "");
   if (options->default_servers.empty()) {
     options->default_servers =

@@ -293,3 +293,26 @@ def test_a_change_that_times_out_is_not_called_undone(fixture):
     code, _, err = quorate("user", "set", "ann", "--timeout-ms", "1500",
                            "--bootstrap-server", second.address)
     check(code != 0 and "may still take effect" in err, err)
+
+
+def test_a_second_ca_setting_is_not_ignored_silently(fixture):
+    cluster = closed(fixture)
+    do(cluster, "produce", "t", stdin="secret\n")
+    other = f"ssl.ca.location={cluster.made}/authority/nodes.pem"
+    code, out, _ = cluster.admin("consume", "t", "--from-beginning", "-e", "--timeout-ms", "2000",
+                                 "-X", other)
+    check(code != 0 and "secret" not in out, "-X has no effect")
+    with open(f"{cluster.made}/users/admin/client.properties", "a") as settings:
+        settings.write(other)
+    err = cluster.admin("topic", "list")[2]
+    check("ssl.ca.location is overridden by ssl.truststore.location" in err, err)
+
+
+def test_security_init_names_escaped_users_and_empty_files(fixture):
+    made = pathlib.Path(fixture.directory, "security")
+    for user in "ann@example.org", "ann+ci", "CORP\\dan", "User:eve":
+        code, _, err = quorate("security", "init", str(made), "--user", user)
+        check(code == 0 and ("will not match" in err) == ("@" not in user), f"{user}: {err}")
+    (made / "users/ann+ci/client.pem").write_text("")
+    code, _, err = quorate("security", "init", str(made), "--user", "ann+ci")
+    check(code != 0 and "client.pem is empty" in err, err)
