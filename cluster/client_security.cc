@@ -248,6 +248,9 @@ std::vector<std::string> OverriddenIn(const ClientSettings& settings) {
       {"sasl.mechanism", "sasl.mechanisms"},
       {"sasl.jaas.config", "sasl.username"}};
   std::vector<std::string> sentences;
+  if (settings.values.contains("security.protocol") &&
+      settings.Value({"security.protocol"}).empty())
+    sentences.emplace_back("security.protocol is empty, so TLS and SASL settings are ignored");
   for (std::vector<const char*> keys : alternatives) {
     std::erase_if(keys, [&settings](const char* key) { return settings.Value({key}).empty(); });
     for (const char* key : keys) {

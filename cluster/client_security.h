@@ -43,7 +43,7 @@ struct ClientSecurity {
 // BLOCKS. ERRORS: kInvalidArgument, naming the file and the setting, and no secret.
 absl::StatusOr<ClientSecurity> SecurityIn(const ClientSettings& settings);
 
-// A sentence for each setting that SecurityIn ignores because another one has the same purpose.
+// A sentence for each setting that SecurityIn ignores because of another one.
 std::vector<std::string> OverriddenIn(const ClientSettings& settings);
 
 // Whether SecurityIn heeds a setting of this name.

@@ -111,7 +111,7 @@ class Maker {
     if (files_.Exists(absl::StrFormat("%s/%s", folder, last_file))) {
       Q_ASSIGN_OR_RETURN(const std::vector<std::string> names, files_.List(folder));
       for (const std::string& name : names) {
-        if (!name.ends_with(".pem") ||
+        if (!(name.ends_with(".pem") || name.ends_with(".properties")) ||
             !files_.ReadFile(folder + "/" + name).value_or("unread").empty())
           continue;
         return absl::FailedPreconditionError(absl::StrFormat(

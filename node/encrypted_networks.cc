@@ -8,7 +8,8 @@ EncryptedNetworks::EncryptedNetworks(const ServerConfig& config,
   const auto serving = [&](EventLoop* loop, Network* network, const std::string& listener) {
     return std::make_unique<TlsNetwork>(
         loop, network,
-        TlsNetwork::Options{certificates.Of(listener), nullptr, under.handshakes, false});
+        TlsNetwork::Options{certificates.Of(listener), nullptr, under.handshakes, false,
+                            /*reverifies=*/listener == kHttpListener});
   };
   for (const ListenerConfig& listener : config.client_listeners) {
     if (certificates.Of(listener.name) == nullptr) continue;

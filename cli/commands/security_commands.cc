@@ -80,6 +80,12 @@ int Init(const InitOptions& options) {
   PosixFileSystem files;
   const absl::StatusOr<SecurityRequest> request = RequestOf(options, files);
   if (!request.ok()) return ReportUsage("no certificates made", request.status());
+  for (const char* name : {"/authority/clients.pem", "/authority/nodes.pem"}) {
+    if (!files.Exists(request->directory + "/users") || files.Exists(request->directory + name))
+      continue;
+    SayOnStderr("warning: " + Printable(request->directory) + name +
+                " is missing, so a new CA is made, which the existing nodes do not trust");
+  }
   const auto made = MakeSecurityFolder(files, *request, PosixClock().WallNow());
   if (!made.ok()) return ReportError("no certificates made", made.status());
   for (const std::string& user : request->users) {

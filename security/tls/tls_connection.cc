@@ -65,6 +65,9 @@ std::span<char> TlsConnection::ReadBuffer() {
 
 void TlsConnection::OnRead(size_t length) {
   if (to_user_) return handler_->OnRead(length);
+  if (options_.current != nullptr && options_.current->Get() != options_.context &&
+      (phase_ == Phase::kHandshake || proof().has_certificate))
+    return End(absl::UnavailableError("the key files have changed"));
   session_->AddInput(length);
   if (!std::exchange(began_, true) && options_.accept_plain &&
       session_->input().front() != kFirstByteOfTls) {

@@ -38,6 +38,8 @@ class TlsConnection final : public Connection, private Connection::Handler {
     BlockingPool* pool = nullptr;
     // Of a server: a peer whose first byte begins no TLS is served without it.
     bool accept_plain = false;
+    // If set, a peer's certificate counts only while this still has `context`.
+    std::shared_ptr<const CurrentTls> current = nullptr;
   };
   // Called once, never inside the constructor: the handshake is done, or why it never will be.
   using Settled = absl::AnyInvocable<void(const absl::Status&)>;

@@ -23,7 +23,8 @@ absl::StatusOr<std::unique_ptr<Listener>> TlsNetwork::Listen(const Endpoint& at,
                                 std::unique_ptr<Connection> stream) mutable {
     on_accept(std::make_unique<TlsConnection>(
         loop, std::move(stream),
-        TlsConnection::Options{options.server->Get(), "", options.handshakes, options.or_plain}));
+        TlsConnection::Options{options.server->Get(), "", options.handshakes, options.or_plain,
+                               options.reverifies ? options.server : nullptr}));
   });
 }
 

@@ -29,6 +29,8 @@ class TlsNetwork final : public Network {
     BlockingPool* handshakes = nullptr;        // see TlsConnection::Options
     // Peers that speak no TLS are served, and called, without it.
     bool or_plain = false;
+    // An accepted stream with a client certificate ends once `server` has changed.
+    bool reverifies = false;
   };
 
   // `loop`, `under` and the pool outlive it.

@@ -1,4 +1,6 @@
 """No command and no console page gives more access than the ACLs do."""
+import contextlib
+import http.client
 import pathlib
 import re
 import secrets
@@ -316,3 +318,30 @@ def test_security_init_names_escaped_users_and_empty_files(fixture):
     (made / "users/ann+ci/client.pem").write_text("")
     code, _, err = quorate("security", "init", str(made), "--user", "ann+ci")
     check(code != 0 and "client.pem is empty" in err, err)
+    (made / "authority").rename(made / "elsewhere")
+    check("a new CA" in quorate("security", "init", str(made))[2], "no warning")
+
+
+def test_no_silent_or_console_connection_outlives_a_revocation(fixture):
+    port = free_port()
+    cluster = closed(fixture, f"quorate.http.listener=https://localhost:{port}",
+                     "quorate.certificate.check.interval.ms=1000")
+    made = pathlib.Path(cluster.made)
+    context = ssl.create_default_context(cafile=made / "authority/clients.pem")
+    context.load_cert_chain(made / "users/admin/client.pem")
+    with context.wrap_socket(socket.create_connection(("localhost", cluster.by_certificate), 20),
+                             server_hostname="localhost") as silent:
+        do(cluster, "user", "disconnect", "admin")
+        check(silent.recv(1) == b"", "the connection stays")
+    with contextlib.closing(
+            http.client.HTTPSConnection("localhost", port, context=context, timeout=20)) as console:
+        def is_served():
+            with contextlib.suppress(OSError):
+                console.request("GET", "/topics")
+                response = console.getresponse()
+                return response.read() and response.status == 200
+            return False
+
+        check(is_served(), "the certificate is rejected")
+        (made / "node-1/clients.pem").write_text((made / "authority/nodes.pem").read_text())
+        eventually(lambda: not is_served(), "the open connection is still served")
