@@ -248,6 +248,9 @@ std::vector<std::string> OverriddenIn(const ClientSettings& settings) {
       {"sasl.mechanism", "sasl.mechanisms"},
       {"sasl.jaas.config", "sasl.username"}};
   std::vector<std::string> sentences;
+  if (settings.values.contains("{"))
+    sentences.emplace_back(
+        "the client settings are JSON and have no effect: use client.properties");
   if (settings.values.contains("security.protocol") &&
       settings.Value({"security.protocol"}).empty())
     sentences.emplace_back("security.protocol is empty, so TLS and SASL settings are ignored");

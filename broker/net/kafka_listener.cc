@@ -137,16 +137,16 @@ void KafkaListener::CloseConnection(uint64_t id, const absl::Status& why) {
 
 int32_t KafkaListener::Disconnect(const std::string& principal, uint64_t except, bool only_count) {
   std::vector<uint64_t> ids;
-  std::vector<uint64_t> silent;  // their certificates are not known yet, and may be the user's
+  std::vector<uint64_t> pending;  // not authenticated yet, so they may be the user's
   for (const auto& [id, connection] : connections_) {
     const ConnectionInfo& info = connection->connection_info();
-    if (options_.on_tls_login && !connection->has_spoken()) silent.push_back(id);
+    if (options_.on_tls_login && connection->is_stranger()) pending.push_back(id);
     if (id != except && info.logged_in && info.principal == principal) ids.push_back(id);
   }
   if (!only_count) {
     for (const uint64_t id : ids)
       CloseConnection(id, absl::AbortedError("its user was disconnected"));
-    for (const uint64_t id : silent) CloseConnection(id, absl::OkStatus());
+    for (const uint64_t id : pending) CloseConnection(id, absl::OkStatus());
   }
   return static_cast<int32_t>(ids.size());
 }

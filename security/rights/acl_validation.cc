@@ -96,7 +96,8 @@ std::string WhyDoubtful(const Acl& acl) {
     return "the * in this principal is a character, not a wildcard";
   if (acl.principal.find('=') != std::string::npos && !RE2::FullMatch(acl.principal, kJavaSubject))
     return "unless a mapping rule changes it, a subject is spelt as in the broker's log: CN=a,O=b";
-  if (RE2::PartialMatch(acl.principal, kList)) return "the principal is one name, not a list";
+  if (acl.principal.ends_with(',') || RE2::PartialMatch(acl.principal, kList))
+    return "the principal is one name, not a list";
   static const RE2 kInvisible(R"([\p{Cc}\p{Cf}\x{a0}]|^ | $)");
   if (RE2::PartialMatch(acl.principal, kInvisible) || RE2::PartialMatch(acl.name, kInvisible))
     return "the principal or the resource name has an invisible character";

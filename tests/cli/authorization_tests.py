@@ -308,6 +308,10 @@ def test_a_second_ca_setting_is_not_ignored_silently(fixture):
         settings.write(other)
     err = cluster.admin("topic", "list")[2]
     check("ssl.ca.location is overridden by ssl.truststore.location" in err, err)
+    for text in "security.protocol=", '{\n  "security_protocol": "SSL"\n}':
+        err = quorate("topic", "list", "--bootstrap-server", "127.0.0.1:1",
+                      "--command-config", str(save(fixture, "ignored", text)))[2]
+        check("warning: " in err, err)
 
 
 def test_security_init_names_escaped_users_and_empty_files(fixture):
@@ -333,6 +337,12 @@ def test_no_silent_or_console_connection_outlives_a_revocation(fixture):
                              server_hostname="localhost") as silent:
         do(cluster, "user", "disconnect", "admin")
         check(silent.recv(1) == b"", "the connection stays")
+    with context.wrap_socket(socket.create_connection(("localhost", cluster.by_password), 20),
+                             server_hostname="localhost") as pending:
+        pending.sendall(wire.frame(wire.header(18, 0)))  # ApiVersions
+        check(receive(pending), "no response")
+        do(cluster, "user", "disconnect", "admin")
+        check(receive(pending) == b"", "the connection can still authenticate")
     with contextlib.closing(
             http.client.HTTPSConnection("localhost", port, context=context, timeout=20)) as console:
         def is_served():

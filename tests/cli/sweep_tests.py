@@ -82,13 +82,14 @@ def test_sweep_says_why_it_tries_nothing(fixture):
 
 def test_sweep_ends_with_what_is_known(fixture):
     """After its time, and after Ctrl-C; what was not tried has not survived."""
-    writer = ["sh", "-c", 'while :; do echo paid; sleep 0.05; done | "$quorate" '
-              "produce payments"]
-    command = [BINARY, "chaos", "sweep", "--watch", "1", "--jobs", "1"]
-    done = subprocess.run([*command, "--minutes", "0.05", "--", *writer], env=environment(fixture),
+    # With inputs, the number of moments does not depend on the machine's speed.
+    sink = ["sh", "-c", 'exec "$quorate" consume orders --from-beginning >>{folder}/rows']
+    command = [BINARY, "chaos", "sweep", "--input", "orders", "--jobs", "1",
+               "--results-command", "sort -u {folder}/rows"]
+    done = subprocess.run([*command, "--minutes", "0.05", "--", *sink], env=environment(fixture),
                           capture_output=True, text=True, timeout=60, check=False)
     check(" left out" in done.stdout and "README" not in done.stdout, done.stdout + done.stderr)
-    with subprocess.Popen([*command, "--", *writer], env=environment(fixture), text=True,
+    with subprocess.Popen([*command, "--", *sink], env=environment(fixture), text=True,
                           stdout=subprocess.PIPE, stderr=subprocess.PIPE) as process:
         for line in process.stderr:
             if " tried, " in line:
