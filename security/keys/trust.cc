@@ -21,13 +21,13 @@ int HasIssued(X509_STORE_CTX* /*context*/, X509* certificate, X509* issuer) {
                           X509_verify(certificate, X509_get0_pubkey(issuer)) == 1);
 }
 
-// The kinds of keys with which TLS 1.3 can sign.
+// The kinds of keys with which TLS 1.3 can sign, except Ed448, whose handshakes fail here.
 bool HasKeyForTls(X509* certificate) {
   const EVP_PKEY* const key = X509_get0_pubkey(certificate);
   const int type = key == nullptr ? EVP_PKEY_NONE : EVP_PKEY_get_base_id(key);
   if (type == EVP_PKEY_RSA || type == EVP_PKEY_RSA_PSS) return true;
   if ((X509_get_key_usage(certificate) & KU_DIGITAL_SIGNATURE) == 0) return false;
-  if (type != EVP_PKEY_EC) return type == EVP_PKEY_ED25519 || type == EVP_PKEY_ED448;
+  if (type != EVP_PKEY_EC) return type == EVP_PKEY_ED25519;
   std::array<char, 64> name{};
   int is_explicit = 0;
   EVP_PKEY_get_group_name(key, name.data(), name.size(), nullptr);
@@ -92,7 +92,7 @@ bool IsSignedBy(const Certificate& certificate, const Certificate& issuer) {
 std::string WhyUnfitForServer(const Certificate& certificate) {
   const OpenSslErrors errors;
   if (!HasKeyForTls(certificate.get()))
-    return "needs an RSA, EdDSA, P-256, P-384 or P-521 key that may sign";
+    return "needs an RSA, Ed25519, P-256, P-384 or P-521 key that may sign";
   return X509_check_purpose(certificate.get(), X509_PURPOSE_SSL_SERVER, 0) == 1
              ? ""
              : "lacks the key usage serverAuth";

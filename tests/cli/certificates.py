@@ -47,8 +47,8 @@ def issue(subject: str, issuer: Issued | None, *extensions: str, seconds: int = 
         (directory / "settings").write_text(SETTINGS + "\n".join(extensions))
         (directory / "issuer").write_text(issuer.pem if issuer else "")
         signer = "-cert issuer -keyfile issuer" if issuer else "-selfsign -keyfile key"
-        for command in (f"req -new -nodes -newkey ec -pkeyopt ec_paramgen_curve:{curve} "
-                        f"-keyout key -subj {subject} -out request",
+        key = curve if curve.startswith("ed") else f"ec -pkeyopt ec_paramgen_curve:{curve}"
+        for command in (f"req -new -nodes -newkey {key} -keyout key -subj {subject} -out request",
                         f"ca -config settings -batch -notext -extensions extensions {signer} "
                         f"-startdate {at(-7200)} -enddate {at(seconds)} -in request -out made"):
             subprocess.run(["openssl", *command.split()], cwd=name, check=True, capture_output=True)

@@ -192,6 +192,8 @@ def test_repeating_the_keystore_location_reloads_it(fixture):
                               ("server.pem", new.key, "none of the certificates"),
                               ("server.pem", issue("/CN=server", ca, SERVER, curve="secp256k1").pem,
                                "P-256"),
+                              ("server.pem", issue("/CN=server", ca, SERVER, curve="ed448").pem,
+                               "Ed25519"),
                               ("server.pem", issue("/CN=server", new, SERVER).pem + new.certificate,
                                "new certificate"),
                               ("server.pem", issue("/CN=server", ca, SERVER,
