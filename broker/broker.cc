@@ -16,11 +16,11 @@
 #include "broker/handlers/serve.h"
 #include "broker/mistaken_authorizer.h"
 #include "broker/txn/owed_markers.h"
+#include "metadata/config/topic_config.h"
 #include "metadata/directory_note.h"
 #include "metadata/features.h"
 #include "metadata/kinds.h"
 #include "metadata/metadata_delta.h"
-#include "metadata/topic_config.h"
 
 namespace quorate {
 namespace {

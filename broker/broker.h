@@ -45,7 +45,7 @@
 #include "broker/log_teller.h"
 #include "broker/net/kafka_listener.h"
 #include "broker/reading_taker.h"
-#include "broker/replica/fetch_session.h"
+#include "broker/replica/fetch/fetch_session.h"
 #include "broker/replica/replica_manager.h"
 #include "broker/txn/hanging_transactions.h"
 #include "broker/txn/transaction_gate.h"

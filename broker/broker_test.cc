@@ -21,7 +21,7 @@
 #include "proto/kafka/messages/metadata.h"
 #include "proto/kafka/messages/produce.h"
 #include "proto/quorate/controller.pb.h"
-#include "storage/record_batch_builder.h"
+#include "storage/records/record_batch_builder.h"
 #include "storage/testing/memory_file_system.h"
 
 namespace quorate {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/event_loop.h"
-#include "broker/replica/partition.h"
+#include "broker/replica/partition/partition.h"
 #include "broker/replica/replica_manager.h"
 #include "metadata/partition_health.h"
 #include "proto/quorate/rescue.pb.h"

@@ -26,7 +26,7 @@
 #include "chaos/message_reading.h"
 #include "chaos/proxy_tls.h"
 #include "chaos/record_hash.h"
-#include "proto/kafka/client/kafka_client_connection.h"
+#include "client/kafka_client_connection.h"
 #include "proto/kafka/messages/api_versions.h"
 #include "proto/kafka/messages/delete_topics.h"
 #include "proto/kafka/messages/fetch.h"
@@ -36,7 +36,7 @@
 #include "proto/kafka/messages/sasl_handshake.h"
 #include "security/keys/authority.h"
 #include "security/keys/key_store.h"
-#include "storage/record_batch_builder.h"
+#include "storage/records/record_batch_builder.h"
 
 namespace quorate::chaos {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "absl/status/status.h"
 #include "base/clock.h"
-#include "storage/record_iterator.h"
+#include "storage/records/record_iterator.h"
 
 namespace quorate::chaos {
 

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "absl/status/status.h"
-#include "chaos/json_fields.h"
+#include "base/json_fields.h"
 #include "chaos/silence.h"
 
 namespace quorate::chaos {

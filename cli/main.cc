@@ -5,7 +5,7 @@
 
 #include "base/posix/own_binary.h"
 #include "cli/commands/commands.h"
-#include "cli/commands/kafka_tools.h"
+#include "cli/kafka_tools/kafka_tools.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/terminal.h"

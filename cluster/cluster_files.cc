@@ -7,8 +7,8 @@
 
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
+#include "client/node_question.h"
 #include "cluster/group_view.h"
-#include "proto/kafka/client/node_question.h"
 #include "proto/kafka/messages/describe_cluster.h"
 #include "raft/metadata_log_scan.h"
 #include "raft/snapshot_file.h"

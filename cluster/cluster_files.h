@@ -16,7 +16,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/read_only_files.h"
-#include "cluster/admin_client.h"
+#include "client/blocking/admin_client.h"
 #include "proto/quorate/question.pb.h"
 
 namespace quorate {

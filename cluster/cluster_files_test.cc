@@ -10,7 +10,7 @@
 
 #include "absl/strings/match.h"
 #include "base/mutex.h"
-#include "cluster/testing/answering_broker.h"
+#include "client/blocking/testing/answering_broker.h"
 #include "proto/kafka/messages/ask_node.h"
 #include "proto/kafka/messages/describe_cluster.h"
 #include "proto/kafka/status_to_error.h"

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "absl/strings/match.h"
-#include "cluster/testing/answering_broker.h"
+#include "client/blocking/testing/answering_broker.h"
 #include "proto/kafka/messages/delete_groups.h"
 #include "proto/kafka/messages/find_coordinator.h"
 #include "proto/kafka/messages/offset_commit.h"

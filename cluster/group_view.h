@@ -17,7 +17,7 @@
 #include "absl/status/statusor.h"
 #include "base/clock.h"
 #include "base/records_behind.h"
-#include "cluster/admin_client.h"
+#include "client/blocking/admin_client.h"
 
 namespace quorate {
 

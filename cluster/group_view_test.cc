@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "cluster/testing/answering_broker.h"
-#include "cluster/testing/strange_servers.h"
+#include "client/blocking/testing/answering_broker.h"
+#include "client/blocking/testing/strange_servers.h"
 #include "proto/kafka/messages/describe_cluster.h"
 #include "proto/kafka/messages/describe_groups.h"
 #include "proto/kafka/messages/list_groups.h"

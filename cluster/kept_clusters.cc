@@ -17,12 +17,11 @@
 #include "absl/cleanup/cleanup.h"
 #include "absl/functional/function_ref.h"
 #include "absl/strings/str_format.h"
+#include "base/json_fields.h"
 #include "base/posix/posix_clock.h"
 #include "base/posix/posix_file_system.h"
 #include "base/posix/posix_random.h"
 #include "base/status_macros.h"
-#include "chaos/json_fields.h"
-#include "cluster/chaos_host.h"
 #include "cluster/child_process.h"
 #include "cluster/cluster_directory.h"
 #include "cluster/local_cluster.h"
@@ -93,7 +92,7 @@ absl::StatusOr<KeptCluster> FromJson(const std::string& text) {
   const json entry = json::parse(text, nullptr, /*allow_exceptions=*/false);
   if (!entry.is_object()) return absl::DataLossError("not the entry of a cluster");
   KeptCluster cluster;
-  chaos::JsonFields fields(entry);
+  JsonFields fields(entry);
   fields.ReadOptional("name", &cluster.name);
   fields.ReadOptional("keeper", &cluster.keeper);
   fields.ReadOptional("bootstrap_servers", &cluster.bootstrap);
@@ -128,7 +127,7 @@ absl::StatusOr<Kept> Prepare(const KeepOptions& options, const std::string& regi
   LocalClusterOptions of_cluster;
   of_cluster.binary = options.binary;
   of_cluster.directory = kept.directory->path();
-  of_cluster.chaos = options.chaos;
+  of_cluster.chaos = options.start_proxy != nullptr;
   of_cluster.secure = options.secure;
   Q_ASSIGN_OR_RETURN(of_cluster.nodes,
                      LocalCluster::NodesFor(files, options.directory, options.nodes));
@@ -151,34 +150,12 @@ absl::StatusOr<Kept> Prepare(const KeepOptions& options, const std::string& regi
 }
 
 // Supervises until it is told to end, or its owner has.
-void Supervise(LocalCluster& cluster, ChaosHost* chaos, StopSignal& signals, int owner) {
+void Supervise(LocalCluster& cluster, ClusterProxy* chaos, StopSignal& signals, int owner) {
   while (cluster.alive() && (owner < 0 || !HasEnded(owner))) {
     if (chaos != nullptr) chaos->RunOrders(cluster);
     cluster.Supervise();
     if (signals.Wait(kSuperviseMs)) return;
   }
-}
-
-// A chaos proxy before the cluster, with a door for each node.
-absl::StatusOr<std::unique_ptr<ChaosHost>> StartChaos(LocalCluster& cluster, FileSystem& files,
-                                                      uint64_t seed) {
-  ChaosHost::Options options;
-  Q_ASSIGN_OR_RETURN(options.login, cluster.access());
-  const bool secure = !cluster.user_folder().empty();
-  if (secure) {
-    Q_ASSIGN_OR_RETURN(const Authority authority,
-                       ReadAuthorityOfClients(files, cluster.security_folder()));
-    Q_ASSIGN_OR_RETURN(options.shown, IssueKeysOfProxy(authority, PosixClock().WallNow()));
-  }
-  options.takes_orders = true;
-  options.proxy.seed = seed;
-  for (const LocalNode& node : cluster.nodes()) {
-    options.proxy.brokers.push_back(node.client);
-    options.nodes.emplace_back(node.id, node.client);
-  }
-  Q_ASSIGN_OR_RETURN(std::unique_ptr<ChaosHost> host, ChaosHost::Start(options));
-  if (secure) Q_RETURN_IF_ERROR(cluster.SendClientsTo(host->bootstrap()));
-  return host;
 }
 
 // The keeper's life; `told` hears once how the start went.
@@ -194,10 +171,10 @@ absl::Status Keep(const KeepOptions& options, const std::string& registry,
   Q_ASSIGN_OR_RETURN(Kept kept, Prepare(options, registry, files, random));
   Q_RETURN_IF_ERROR(kept.cluster->Start());
   Q_RETURN_IF_ERROR(WaitUntilReady(*kept.cluster, signals, kReadyTimeoutMs));
-  std::unique_ptr<ChaosHost> chaos;
-  if (options.chaos) {
+  std::unique_ptr<ClusterProxy> chaos;
+  if (options.start_proxy != nullptr) {
     const uint64_t seed = options.chaos_seed != 0 ? options.chaos_seed : random.Next();
-    Q_ASSIGN_OR_RETURN(chaos, StartChaos(*kept.cluster, files, seed));
+    Q_ASSIGN_OR_RETURN(chaos, options.start_proxy(*kept.cluster, files, seed));
   }
   const KeptCluster cluster{std::to_string(kept.port),
                             getpid(),

@@ -13,6 +13,7 @@
 #include <sys/types.h>
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -35,15 +36,30 @@ struct KeptCluster {
   std::string command_config() const { return user.empty() ? "" : user + "/client.properties"; }
 };
 
+class FileSystem;
+class LocalCluster;
+
+// A proxy between a kept cluster and its clients, which runs in the keeper's process.
+class ClusterProxy {
+ public:
+  virtual ~ClusterProxy() = default;
+  virtual const std::string& bootstrap() const = 0;  // for clients
+  virtual const std::string& url() const = 0;        // of the control server
+  // Does to the cluster's processes what was requested since the last call.
+  virtual void RunOrders(LocalCluster& cluster) = 0;
+};
+using StartProxy = absl::StatusOr<std::unique_ptr<ClusterProxy>>(LocalCluster& cluster,
+                                                                 FileSystem& files, uint64_t seed);
+
 struct KeepOptions {
   std::string binary;
   std::string directory;  // empty: a temporary one, that goes with the cluster
   bool in_memory = false;
-  bool chaos = false;       // with a chaos proxy between clients and brokers
-  bool secure = false;      // see LocalClusterOptions
-  uint64_t chaos_seed = 0;  // of its rules with a share; 0: any
-  int nodes = 0;            // 0: as many as the directory holds, else 3
-  pid_t owner = 0;          // the cluster ends with this process; 0: with EndKeptCluster
+  StartProxy* start_proxy = nullptr;  // null: clients connect to the brokers directly
+  bool secure = false;                // see LocalClusterOptions
+  uint64_t chaos_seed = 0;            // of its rules with a share; 0: any
+  int nodes = 0;                      // 0: as many as the directory holds, else 3
+  pid_t owner = 0;                    // the cluster ends with this process; 0: with EndKeptCluster
 };
 
 // Returns once all nodes serve. ERRORS: as LocalCluster, WaitUntilReady; kNotFound if the owner has

@@ -18,9 +18,9 @@
 #include "base/ids.h"
 #include "base/network.h"
 #include "base/random.h"
+#include "chaos/node/switches.h"
+#include "client/blocking/cluster_access.h"
 #include "cluster/child_process.h"
-#include "cluster/cluster_access.h"
-#include "node/chaos/switches.h"
 
 namespace quorate {
 

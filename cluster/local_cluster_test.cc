@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "absl/strings/match.h"
+#include "client/blocking/testing/strange_servers.h"
 #include "cluster/testing/shell_cluster.h"
-#include "cluster/testing/strange_servers.h"
 
 namespace quorate {
 namespace {

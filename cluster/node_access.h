@@ -4,7 +4,7 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "cluster/cluster_access.h"
+#include "client/blocking/cluster_access.h"
 #include "node/config/server_config.h"
 
 namespace quorate {

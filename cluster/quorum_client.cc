@@ -11,7 +11,7 @@
 #include "base/posix/posix_clock.h"
 #include "base/status_macros.h"
 #include "base/uuid.h"
-#include "cluster/admin_client.h"
+#include "client/blocking/admin_client.h"
 #include "node/config/server_config.h"
 #include "proto/kafka/messages/add_raft_voter.h"
 #include "proto/kafka/messages/describe_cluster.h"

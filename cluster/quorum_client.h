@@ -11,7 +11,7 @@
 
 #include "absl/status/statusor.h"
 #include "base/network.h"
-#include "cluster/admin_client.h"
+#include "client/blocking/admin_client.h"
 #include "raft/voter_change.h"
 
 namespace quorate {

@@ -10,9 +10,9 @@
 
 #include "absl/strings/match.h"
 #include "base/mutex.h"
-#include "cluster/testing/answering_broker.h"
-#include "cluster/testing/server_thread.h"
-#include "cluster/testing/strange_servers.h"
+#include "client/blocking/testing/answering_broker.h"
+#include "client/blocking/testing/server_thread.h"
+#include "client/blocking/testing/strange_servers.h"
 #include "proto/kafka/messages/add_raft_voter.h"
 #include "proto/kafka/messages/describe_cluster.h"
 #include "proto/kafka/messages/describe_quorum.h"

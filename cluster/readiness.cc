@@ -6,7 +6,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
-#include "cluster/admin_client.h"
+#include "client/blocking/admin_client.h"
 #include "cluster/topic_metadata.h"
 
 namespace quorate {

@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "absl/strings/match.h"
-#include "cluster/testing/answering_broker.h"
+#include "client/blocking/testing/answering_broker.h"
 #include "cluster/testing/shell_cluster.h"
 #include "proto/kafka/messages/metadata.h"
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "cluster/admin_client.h"
+#include "client/blocking/admin_client.h"
 #include "proto/kafka/messages/metadata.h"
 
 namespace quorate {

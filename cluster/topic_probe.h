@@ -11,7 +11,7 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "cluster/admin_client.h"
+#include "client/blocking/admin_client.h"
 
 namespace quorate {
 

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "cluster/testing/answering_broker.h"
+#include "client/blocking/testing/answering_broker.h"
 #include "proto/kafka/messages/describe_configs.h"
 #include "proto/kafka/messages/metadata.h"
 #include "proto/kafka/status_to_error.h"

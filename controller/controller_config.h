@@ -13,7 +13,7 @@
 #include "base/clock.h"
 #include "base/ids.h"
 #include "controller/bug_switches.h"
-#include "metadata/config_table.h"
+#include "metadata/config/config_table.h"
 #include "metadata/metadata_image.h"
 #include "security/login/scram_user.h"
 #include "security/rights/acl.h"

@@ -11,12 +11,12 @@
 #include "controller/marker_debts.h"
 #include "controller/renamed_topic_acls.h"
 #include "controller/report_error.h"
+#include "metadata/config/topic_config.h"
 #include "metadata/deleted_topics.h"
 #include "metadata/entry_records.h"
 #include "metadata/internal_topics.h"
 #include "metadata/partition_health.h"
 #include "metadata/partition_recovery.h"
-#include "metadata/topic_config.h"
 #include "proto/kafka/status_to_error.h"
 #include "proto/quorate/controller.pb.h"
 

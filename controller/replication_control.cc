@@ -7,8 +7,8 @@
 #include "controller/directory_choice.h"
 #include "controller/level_gate.h"
 #include "controller/report_error.h"
+#include "metadata/config/topic_config.h"
 #include "metadata/partition_health.h"
-#include "metadata/topic_config.h"
 #include "proto/kafka/status_to_error.h"
 #include "proto/quorate/controller.pb.h"
 

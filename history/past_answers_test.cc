@@ -4,7 +4,6 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/str_format.h"
-#include "history/findings.h"
 #include "history/testing/written_log.h"
 #include "history/timeline.h"
 #include "metadata/testing/records.h"
@@ -113,14 +112,6 @@ TEST_F(PastAnswersTest, ADiffTellsWhatIsDifferentAtTheEndAlone) {
   EXPECT_EQ(diff.changes[0].path.ToShortString(), "a/0");
   EXPECT_TRUE(absl::IsInvalidArgument(
       DiffBetween(past_.get(), LogIndex(3), LogIndex(1), StatePath()).status()));
-}
-
-TEST_F(PastAnswersTest, FindingsSayWhatIsWrongAndSinceWhen) {
-  const WhyFindings findings = FindingsIn(*FindTroubles(past_.get()), "");
-  ASSERT_EQ(findings.size(), 1u);
-  EXPECT_EQ(findings[0].kind, "partition-under-replicated");
-  EXPECT_EQ(findings[0].because, "broker 1 is gone");
-  EXPECT_TRUE(FindingsIn(*FindTroubles(past_.get()), "b").empty());
 }
 
 }  // namespace

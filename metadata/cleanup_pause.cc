@@ -1,8 +1,8 @@
 #include "metadata/cleanup_pause.h"
 
 #include "absl/strings/match.h"
+#include "metadata/config/topic_config.h"
 #include "metadata/kinds.h"
-#include "metadata/topic_config.h"
 
 namespace quorate {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "metadata/topic_config.h"
+#include "metadata/config/topic_config.h"
 
 namespace quorate {
 

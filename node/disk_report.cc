@@ -7,11 +7,11 @@
 
 #include "base/metadata_topic.h"
 #include "base/status_macros.h"
-#include "broker/replica/kept_logs.h"
-#include "broker/replica/partition.h"
-#include "broker/replica/partition_directory.h"
+#include "broker/replica/log_dirs/kept_logs.h"
+#include "broker/replica/partition/partition.h"
+#include "broker/replica/partition/partition_directory.h"
 #include "broker/replica/replica_manager.h"
-#include "storage/record_batch.h"
+#include "storage/records/record_batch.h"
 
 namespace quorate {
 namespace {

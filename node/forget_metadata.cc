@@ -2,7 +2,7 @@
 
 #include "base/metadata_topic.h"
 #include "base/status_macros.h"
-#include "broker/replica/partition_directory.h"
+#include "broker/replica/partition/partition_directory.h"
 #include "metadata/directory_note.h"
 #include "node/metadata_place.h"
 #include "node/node_directory.h"

@@ -7,7 +7,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
-#include "metadata/config_text.h"
+#include "metadata/config/config_text.h"
 #include "node/key_files.h"
 #include "node/key_renewal.h"
 #include "security/keys/authority.h"

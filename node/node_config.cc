@@ -5,7 +5,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_split.h"
-#include "metadata/config_text.h"
+#include "metadata/config/config_text.h"
 #include "metadata/kinds.h"
 #include "node/node_settings.h"
 #include "node/protection.h"

@@ -20,8 +20,8 @@
 
 #include "broker/broker_options.h"
 #include "controller/controller_config.h"
-#include "metadata/config_table.h"
-#include "metadata/setting_field.h"
+#include "metadata/config/config_table.h"
+#include "metadata/config/setting_field.h"
 #include "node/config/server_config.h"
 #include "node/process_limits.h"
 #include "raft/raft_config.h"

@@ -9,7 +9,7 @@
 #include "base/status_macros.h"
 #include "metadata/secrets.h"
 #include "storage/batch_reader.h"
-#include "storage/record_iterator.h"
+#include "storage/records/record_iterator.h"
 #include "storage/sparse_index.h"
 
 namespace quorate {

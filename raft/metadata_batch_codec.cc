@@ -8,8 +8,8 @@
 #include "base/status_macros.h"
 #include "proto/quorate/raft.pb.h"
 #include "raft/voters_record.h"
-#include "storage/record_batch_builder.h"
-#include "storage/record_iterator.h"
+#include "storage/records/record_batch_builder.h"
+#include "storage/records/record_iterator.h"
 
 namespace quorate {
 namespace {

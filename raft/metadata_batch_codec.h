@@ -18,7 +18,7 @@
 #include "raft/core/messages.h"
 #include "raft/core/ready.h"
 #include "raft/metadata_quorum.h"
-#include "storage/record_batch.h"
+#include "storage/records/record_batch.h"
 
 namespace quorate {
 

@@ -11,7 +11,7 @@
 #include "base/status_macros.h"
 #include "raft/metadata_batch_codec.h"
 #include "raft/snapshot_file.h"
-#include "storage/record_iterator.h"
+#include "storage/records/record_iterator.h"
 
 namespace quorate {
 namespace {

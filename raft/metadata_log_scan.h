@@ -24,7 +24,7 @@
 #include "base/file_system.h"
 #include "base/ids.h"
 #include "raft/metadata_quorum.h"
-#include "storage/record_batch.h"
+#include "storage/records/record_batch.h"
 
 namespace quorate {
 

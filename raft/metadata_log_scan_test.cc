@@ -4,7 +4,7 @@
 
 #include "absl/strings/str_format.h"
 #include "raft/metadata_batch_codec.h"
-#include "storage/record_batch.h"
+#include "storage/records/record_batch.h"
 #include "storage/testing/memory_file_system.h"
 
 namespace quorate {

@@ -5,7 +5,7 @@
 #include "absl/strings/str_format.h"
 #include "base/event_loop.h"
 #include "raft/metadata_copy.h"
-#include "storage/record_batch.h"
+#include "storage/records/record_batch.h"
 
 namespace quorate {
 namespace {

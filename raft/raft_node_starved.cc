@@ -5,7 +5,7 @@
 
 #include "base/event_loop.h"
 #include "raft/raft_node.h"
-#include "storage/record_batch.h"
+#include "storage/records/record_batch.h"
 
 namespace quorate {
 

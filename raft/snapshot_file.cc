@@ -10,8 +10,8 @@
 #include "raft/metadata_batch_codec.h"
 #include "raft/voters_record.h"
 #include "storage/batch_reader.h"
-#include "storage/record_batch_builder.h"
-#include "storage/record_iterator.h"
+#include "storage/records/record_batch_builder.h"
+#include "storage/records/record_iterator.h"
 
 namespace quorate {
 namespace {

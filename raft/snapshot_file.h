@@ -25,7 +25,7 @@
 #include "raft/core/messages.h"
 #include "raft/core/voter_set.h"
 #include "raft/metadata_quorum.h"
-#include "storage/record_batch.h"
+#include "storage/records/record_batch.h"
 
 namespace quorate {
 

@@ -7,7 +7,7 @@
 #include <memory>
 #include <string>
 
-#include "storage/record_batch_builder.h"
+#include "storage/records/record_batch_builder.h"
 #include "storage/testing/memory_file_system.h"
 
 namespace quorate {

@@ -8,8 +8,8 @@
 #include "base/byte_order.h"
 #include "base/status_macros.h"
 #include "proto/quorate/raft.pb.h"
-#include "storage/record_batch_builder.h"
-#include "storage/record_iterator.h"
+#include "storage/records/record_batch_builder.h"
+#include "storage/records/record_iterator.h"
 
 namespace quorate {
 namespace {

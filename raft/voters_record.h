@@ -16,7 +16,7 @@
 #include "base/file_system.h"
 #include "raft/core/voter_history.h"
 #include "raft/core/voter_set.h"
-#include "storage/record_batch.h"
+#include "storage/records/record_batch.h"
 
 namespace quorate {
 

@@ -16,7 +16,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/file_system.h"
-#include "storage/record_batch.h"
+#include "storage/records/record_batch.h"
 
 namespace quorate {
 

@@ -9,9 +9,9 @@
 #include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "storage/checkpoint_text.h"
-#include "storage/compression.h"
 #include "storage/damage.h"
 #include "storage/log_files.h"
+#include "storage/records/compression.h"
 #include "storage/transaction_index.h"
 
 namespace quorate {

@@ -44,8 +44,8 @@
 #include "storage/key_offsets.h"
 #include "storage/leader_epoch_cache.h"
 #include "storage/log_types.h"
-#include "storage/record_batch.h"
-#include "storage/record_iterator.h"
+#include "storage/records/record_batch.h"
+#include "storage/records/record_iterator.h"
 #include "storage/segment.h"
 
 namespace quorate {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "storage/sequence.h"
+#include "storage/records/sequence.h"
 
 namespace quorate {
 namespace {

@@ -23,7 +23,7 @@
 #include <vector>
 
 #include "base/ids.h"
-#include "storage/record_batch.h"
+#include "storage/records/record_batch.h"
 
 namespace quorate {
 

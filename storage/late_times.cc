@@ -5,7 +5,7 @@
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "storage/checkpoint_text.h"
-#include "storage/record_frames.h"
+#include "storage/records/record_frames.h"
 
 namespace quorate {
 WallMillis LateTimes::NewestIn(Offset begin, Offset end) const {

@@ -42,7 +42,7 @@
 #include "storage/log_files.h"
 #include "storage/log_times.h"
 #include "storage/log_types.h"
-#include "storage/record_batch.h"
+#include "storage/records/record_batch.h"
 #include "storage/scrub.h"
 
 namespace quorate {

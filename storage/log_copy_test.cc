@@ -8,7 +8,7 @@
 
 #include "base/random.h"
 #include "storage/log.h"
-#include "storage/record_batch_builder.h"
+#include "storage/records/record_batch_builder.h"
 #include "storage/testing/memory_file_system.h"
 
 namespace quorate {

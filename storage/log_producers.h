@@ -21,7 +21,7 @@
 #include "storage/first_batches.h"
 #include "storage/log_types.h"
 #include "storage/producer_state.h"
-#include "storage/record_batch.h"
+#include "storage/records/record_batch.h"
 
 namespace quorate {
 

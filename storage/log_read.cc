@@ -8,7 +8,7 @@
 #include "base/status_macros.h"
 #include "storage/batch_reader.h"
 #include "storage/log.h"
-#include "storage/record_frames.h"
+#include "storage/records/record_frames.h"
 #include "storage/segment.h"
 
 namespace quorate {

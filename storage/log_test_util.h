@@ -11,8 +11,8 @@
 #include "storage/leader_epoch_cache.h"
 #include "storage/log.h"
 #include "storage/log_producers.h"
-#include "storage/record_batch_builder.h"
-#include "storage/record_iterator.h"
+#include "storage/records/record_batch_builder.h"
+#include "storage/records/record_iterator.h"
 #include "storage/testing/memory_file_system.h"
 
 namespace quorate {

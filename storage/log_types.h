@@ -21,7 +21,7 @@
 #include "base/network.h"
 #include "base/uuid.h"
 #include "storage/bug_switches.h"
-#include "storage/record_batch.h"
+#include "storage/records/record_batch.h"
 
 namespace quorate {
 

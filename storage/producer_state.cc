@@ -5,8 +5,8 @@
 
 #include "base/byte_order.h"
 #include "base/crc32c.h"
-#include "storage/record_iterator.h"
-#include "storage/sequence.h"
+#include "storage/records/record_iterator.h"
+#include "storage/records/sequence.h"
 
 namespace quorate {
 namespace {

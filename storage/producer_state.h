@@ -20,7 +20,7 @@
 #include "absl/status/statusor.h"
 #include "base/ids.h"
 #include "storage/log_types.h"
-#include "storage/record_batch.h"
+#include "storage/records/record_batch.h"
 
 namespace quorate {
 

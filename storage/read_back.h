@@ -25,7 +25,7 @@
 #include "storage/batch_reader.h"
 #include "storage/leader_epoch_cache.h"
 #include "storage/log_types.h"
-#include "storage/record_batch.h"
+#include "storage/records/record_batch.h"
 #include "storage/segment.h"
 
 namespace quorate {

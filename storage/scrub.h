@@ -19,7 +19,7 @@
 #include "base/file_system.h"
 #include "base/ids.h"
 #include "storage/leader_epoch_cache.h"
-#include "storage/record_batch.h"
+#include "storage/records/record_batch.h"
 
 namespace quorate {
 

@@ -20,7 +20,7 @@
 #include "base/ids.h"
 #include "storage/known_batches.h"
 #include "storage/log_types.h"
-#include "storage/record_batch.h"
+#include "storage/records/record_batch.h"
 #include "storage/sparse_index.h"
 #include "storage/warm_bytes.h"
 #include "storage/zeros_ahead.h"

@@ -17,7 +17,7 @@
 #include "base/uuid.h"
 #include "broker/auth/authorizer_settings.h"
 #include "broker/auth/login_settings.h"
-#include "metadata/config_table.h"
+#include "metadata/config/config_table.h"
 #include "metadata/metadata_image.h"
 #include "security/keys/principal_rules.h"
 

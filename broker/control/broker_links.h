@@ -8,7 +8,7 @@
 
 #include "base/clock.h"
 #include "broker/control/image_view.h"
-#include "proto/kafka/client/kafka_links.h"
+#include "client/kafka_links.h"
 
 namespace quorate {
 

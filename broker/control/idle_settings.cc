@@ -2,8 +2,8 @@
 
 #include <glog/logging.h>
 
+#include "metadata/config/topic_config.h"
 #include "metadata/internal_topics.h"
-#include "metadata/topic_config.h"
 
 namespace quorate {
 

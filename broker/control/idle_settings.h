@@ -13,7 +13,7 @@
 #include <string_view>
 
 #include "base/ids.h"
-#include "metadata/config_table.h"
+#include "metadata/config/config_table.h"
 #include "metadata/metadata_delta.h"
 #include "metadata/metadata_image.h"
 

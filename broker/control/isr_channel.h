@@ -13,7 +13,7 @@
 #include "base/ids.h"
 #include "broker/control/calling_broker.h"
 #include "broker/control/controller_channel.h"
-#include "broker/replica/isr_updater.h"
+#include "broker/replica/leader/isr_updater.h"
 
 namespace quorate {
 

@@ -8,8 +8,8 @@
 #include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "proto/kafka/status_to_error.h"
-#include "storage/record_batch_builder.h"
-#include "storage/record_iterator.h"
+#include "storage/records/record_batch_builder.h"
+#include "storage/records/record_iterator.h"
 
 namespace quorate {
 namespace {

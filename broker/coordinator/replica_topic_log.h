@@ -13,7 +13,7 @@
 #include "base/clock.h"
 #include "base/guard.h"
 #include "broker/coordinator/topic_log.h"
-#include "broker/replica/partition_observer.h"
+#include "broker/replica/partition/partition_observer.h"
 #include "broker/replica/replica_manager.h"
 
 namespace quorate {

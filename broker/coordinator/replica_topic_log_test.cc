@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "broker/replica/testing/replica_cluster.h"
-#include "storage/record_batch_builder.h"
+#include "storage/records/record_batch_builder.h"
 
 namespace quorate {
 namespace {

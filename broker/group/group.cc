@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/check.h"
-#include "proto/kafka/client/assignment.h"
+#include "client/assignment.h"
 
 namespace quorate {
 

@@ -1,4 +1,4 @@
-#include "broker/handlers/api_versions.h"
+#include "broker/handlers/cluster/api_versions.h"
 #include "proto/kafka/error.h"
 #include "proto/kafka/messages/api_versions.h"
 

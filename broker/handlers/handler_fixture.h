@@ -23,7 +23,7 @@
 #include "broker/control/topic_creator.h"
 #include "broker/handlers/admin_calls.h"
 #include "broker/handlers/serve.h"
-#include "broker/replica/fetch_session.h"
+#include "broker/replica/fetch/fetch_session.h"
 #include "broker/replica/replica_api.h"
 #include "broker/testing/fake_rpc.h"
 #include "metadata/acls.h"

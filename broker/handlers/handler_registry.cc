@@ -2,7 +2,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/event_loop.h"
-#include "broker/handlers/api_versions.h"
+#include "broker/handlers/cluster/api_versions.h"
 
 namespace quorate {
 namespace {

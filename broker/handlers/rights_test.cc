@@ -13,7 +13,7 @@
 #include "broker/handlers/any_request_fixture.h"
 #include "broker/handlers/coordinators_fixture.h"
 #include "proto/kafka/messages/offset_commit.h"
-#include "storage/record_batch_builder.h"
+#include "storage/records/record_batch_builder.h"
 
 namespace quorate {
 namespace {

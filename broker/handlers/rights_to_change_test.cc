@@ -18,7 +18,7 @@
 #include "proto/kafka/messages/restore_topics.h"
 #include "proto/quorate/controller.pb.h"
 #include "proto/quorate/question.pb.h"
-#include "storage/record_batch_builder.h"
+#include "storage/records/record_batch_builder.h"
 
 namespace quorate {
 namespace {

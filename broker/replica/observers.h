@@ -13,8 +13,8 @@
 #include <string>
 
 #include "base/guard.h"
-#include "broker/replica/partition.h"
-#include "broker/replica/partition_observer.h"
+#include "broker/replica/partition/partition.h"
+#include "broker/replica/partition/partition_observer.h"
 
 namespace quorate {
 

@@ -6,7 +6,7 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
-#include "metadata/topic_config.h"
+#include "metadata/config/topic_config.h"
 #include "storage/zeros_ahead.h"
 
 namespace quorate {

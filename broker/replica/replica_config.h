@@ -12,7 +12,7 @@
 #include <string_view>
 
 #include "base/ids.h"
-#include "broker/replica/batch_intake.h"
+#include "broker/replica/leader/batch_intake.h"
 #include "metadata/metadata_image.h"
 #include "storage/log_types.h"
 

@@ -5,7 +5,7 @@
 #include "base/event_loop.h"
 #include "broker/replica/testing/replica_cluster.h"
 #include "proto/kafka/status_to_error.h"
-#include "storage/record_batch_builder.h"
+#include "storage/records/record_batch_builder.h"
 
 namespace quorate::testing {
 namespace {

@@ -9,7 +9,7 @@
 #include "broker/group/group_placement.h"
 #include "metadata/owed_markers.h"
 #include "proto/kafka/status_to_error.h"
-#include "storage/record_batch_builder.h"
+#include "storage/records/record_batch_builder.h"
 
 namespace quorate {
 namespace {

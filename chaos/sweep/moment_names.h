@@ -24,7 +24,7 @@
 
 #include "chaos/director.h"
 #include "chaos/evidence.h"
-#include "storage/record_iterator.h"
+#include "storage/records/record_iterator.h"
 
 namespace quorate::chaos {
 

@@ -18,7 +18,7 @@
 #include "proto/kafka/messages/offset_commit.h"
 #include "proto/kafka/messages/offset_fetch.h"
 #include "proto/kafka/messages/produce.h"
-#include "storage/record_batch_builder.h"
+#include "storage/records/record_batch_builder.h"
 
 namespace quorate::chaos {
 namespace {

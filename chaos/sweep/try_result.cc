@@ -4,7 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "absl/status/status.h"
-#include "chaos/json_fields.h"
+#include "base/json_fields.h"
 
 namespace quorate::chaos {
 

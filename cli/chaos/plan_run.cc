@@ -16,12 +16,13 @@
 #include "base/status_macros.h"
 #include "chaos/report.h"
 #include "chaos/results/plan_coverage.h"
+#include "chaos/runner/chaos_host.h"
+#include "chaos/runner/chaos_program.h"
+#include "chaos/runner/chaos_series.h"
 #include "chaos/verdict_json.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/terminal.h"
-#include "cluster/admin_client.h"
-#include "cluster/chaos_program.h"
-#include "cluster/chaos_series.h"
+#include "client/blocking/admin_client.h"
 #include "cluster/cluster_directory.h"
 #include "cluster/kept_clusters.h"
 #include "node/stop_signal.h"
@@ -201,7 +202,7 @@ absl::StatusOr<PlanOutcome> RunPlan(const RunOptions& options,
   KeepOptions keep;
   keep.binary = OwnBinary();
   keep.nodes = options.nodes;
-  keep.chaos = true;
+  keep.start_proxy = StartChaosProxy;
   keep.secure = options.certificate.secure;
   keep.chaos_seed = options.certificate.seed;
   keep.owner = getpid();

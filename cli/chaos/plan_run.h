@@ -14,9 +14,9 @@
 #include "absl/status/statusor.h"
 #include "base/clock.h"
 #include "chaos/plan.h"
-#include "cli/commands/chaos_certificate.h"
-#include "cli/commands/chaos_verdict.h"
-#include "cli/commands/chaos_work.h"
+#include "cli/chaos/chaos_certificate.h"
+#include "cli/chaos/chaos_verdict.h"
+#include "cli/chaos/chaos_work.h"
 
 namespace quorate {
 

@@ -6,8 +6,8 @@
 
 #include "base/status_macros.h"
 #include "chaos/evidence.h"
+#include "chaos/runner/second_instance.h"
 #include "chaos/sweep/result_tries.h"
-#include "cluster/second_instance.h"
 
 namespace quorate {
 namespace {

@@ -6,8 +6,8 @@
 
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
-#include "cluster/chaos_events.h"
-#include "cluster/chaos_program.h"
+#include "chaos/runner/chaos_events.h"
+#include "chaos/runner/chaos_program.h"
 #include "node/config/server_config.h"
 
 namespace quorate {

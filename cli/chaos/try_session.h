@@ -14,11 +14,11 @@
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
+#include "chaos/runner/chaos_host.h"
+#include "chaos/runner/swept_program.h"
 #include "chaos/sweep/try_director.h"
-#include "cli/commands/chaos_try.h"
-#include "cluster/chaos_host.h"
+#include "cli/chaos/chaos_try.h"
 #include "cluster/kept_clusters.h"
-#include "cluster/swept_program.h"
 #include "node/stop_signal.h"
 
 namespace quorate {

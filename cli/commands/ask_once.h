@@ -9,7 +9,7 @@
 
 #include "base/status_macros.h"
 #include "cli/terminal/terminal.h"
-#include "cluster/admin_client.h"
+#include "client/blocking/admin_client.h"
 
 namespace quorate {
 

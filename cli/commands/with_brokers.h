@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "cli/terminal/terminal.h"
-#include "cluster/admin_client.h"
+#include "client/blocking/admin_client.h"
 #include "cluster/group_view.h"
 
 namespace quorate {

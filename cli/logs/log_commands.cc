@@ -19,7 +19,7 @@
 #include "cli/commands/commands.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/terminal.h"
-#include "history/disk_findings.h"
+#include "diagnosis/disk_findings.h"
 #include "storage/inspect/log_check.h"
 #include "storage/log_files.h"
 

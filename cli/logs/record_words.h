@@ -8,8 +8,8 @@
 #include <string>
 #include <string_view>
 
-#include "storage/record_batch.h"
-#include "storage/record_iterator.h"
+#include "storage/records/record_batch.h"
+#include "storage/records/record_iterator.h"
 
 namespace quorate {
 

@@ -11,8 +11,8 @@
 
 #include "absl/status/status.h"
 #include "cli/terminal/command_line.h"
-#include "cluster/client_settings.h"
-#include "cluster/cluster_access.h"
+#include "client/blocking/client_settings.h"
+#include "client/blocking/cluster_access.h"
 #include "proto/kafka/error.h"
 
 namespace quorate {

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/check.h"
-#include "cluster/testing/strange_servers.h"
+#include "client/blocking/testing/strange_servers.h"
 
 namespace quorate {
 namespace {

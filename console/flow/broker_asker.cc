@@ -8,7 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "base/event_loop.h"
 #include "broker/readings/traffic.h"
-#include "proto/kafka/client/node_question.h"
+#include "client/node_question.h"
 
 namespace quorate {
 namespace {

@@ -13,8 +13,8 @@
 #include "absl/functional/any_invocable.h"
 #include "base/guard.h"
 #include "base/network.h"
+#include "client/kafka_links.h"
 #include "console/cluster_health.h"
-#include "proto/kafka/client/kafka_links.h"
 #include "proto/quorate/question.pb.h"
 
 namespace quorate {

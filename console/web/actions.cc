@@ -8,22 +8,22 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "admin/inverse.h"
 #include "base/event_loop.h"
 #include "base/printable.h"
+#include "client/check_code.h"
 #include "console/cluster_health.h"
 #include "console/web/broker_caller.h"
 #include "console/web/frame.h"
 #include "console/web/group_pages.h"
 #include "console/web/list_offsets.h"
 #include "console/web/past_reader.h"
-#include "history/undo/inverse.h"
-#include "proto/kafka/client/check_code.h"
 #include "proto/kafka/messages/list_offsets.h"
 #include "proto/kafka/messages/offset_commit.h"
 #include "proto/kafka/messages/produce.h"
 #include "proto/kafka/status_to_error.h"
 #include "proto/kafka/topic_entry.h"
-#include "storage/record_batch_builder.h"
+#include "storage/records/record_batch_builder.h"
 
 namespace quorate {
 namespace {

@@ -5,8 +5,8 @@
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "broker/readings/traffic.h"
+#include "client/check_code.h"
 #include "console/cluster_health.h"
-#include "proto/kafka/client/check_code.h"
 #include "proto/kafka/messages/act_for.h"
 
 namespace quorate {

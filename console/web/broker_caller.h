@@ -6,8 +6,8 @@
 // Thread-compatible: owned by the HTTP loop.
 #pragma once
 
+#include "client/kafka_links.h"
 #include "console/web/web_env.h"
-#include "proto/kafka/client/kafka_links.h"
 
 namespace quorate {
 

@@ -5,8 +5,8 @@
 #include <cstdint>
 
 #include "absl/strings/str_format.h"
-#include "history/disk_findings.h"
-#include "history/flow_words.h"
+#include "diagnosis/disk_findings.h"
+#include "diagnosis/flow_words.h"
 #include "history/moment.h"
 
 namespace quorate {

@@ -21,7 +21,7 @@
 #include "console/web/frame.h"
 #include "console/web/group_pages.h"
 #include "console/web/overview_page.h"
-#include "history/disk_findings.h"
+#include "diagnosis/disk_findings.h"
 
 namespace quorate {
 namespace {

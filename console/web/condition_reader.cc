@@ -5,13 +5,13 @@
 
 #include "absl/strings/str_format.h"
 #include "base/event_loop.h"
-#include "history/certificate_findings.h"
-#include "history/clients/client_troubles.h"
-#include "history/clock_findings.h"
-#include "history/disk_findings.h"
-#include "history/group_findings.h"
-#include "history/log_findings.h"
-#include "proto/kafka/client/node_question.h"
+#include "client/node_question.h"
+#include "diagnosis/certificate_findings.h"
+#include "diagnosis/client_troubles.h"
+#include "diagnosis/clock_findings.h"
+#include "diagnosis/disk_findings.h"
+#include "diagnosis/group_findings.h"
+#include "diagnosis/log_findings.h"
 
 namespace quorate {
 namespace {

@@ -17,7 +17,7 @@
 #include "base/network.h"
 #include "console/cluster_health.h"
 #include "console/web/broker_caller.h"
-#include "history/findings.h"
+#include "diagnosis/findings.h"
 #include "proto/quorate/question.pb.h"
 
 namespace quorate {

@@ -12,7 +12,7 @@
 #include "console/flow/cluster_flow.h"
 #include "console/web/web_env.h"
 #include "console/web/web_request.h"
-#include "history/flags.h"
+#include "diagnosis/flags.h"
 
 namespace quorate {
 

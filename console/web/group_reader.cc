@@ -4,12 +4,12 @@
 #include <optional>
 
 #include "absl/strings/str_format.h"
+#include "client/assignment.h"
+#include "client/check_code.h"
 #include "console/cluster_health.h"
 #include "console/flow/broker_asker.h"
 #include "console/web/broker_caller.h"
 #include "console/web/list_offsets.h"
-#include "proto/kafka/client/assignment.h"
-#include "proto/kafka/client/check_code.h"
 #include "proto/kafka/messages/describe_groups.h"
 #include "proto/kafka/messages/list_groups.h"
 #include "proto/kafka/messages/list_offsets.h"

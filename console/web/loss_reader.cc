@@ -6,7 +6,7 @@
 #include "base/event_loop.h"
 #include "base/status_macros.h"
 #include "console/web/past_reader.h"
-#include "history/deletion_findings.h"
+#include "diagnosis/deletion_findings.h"
 
 namespace quorate {
 

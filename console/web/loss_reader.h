@@ -18,7 +18,7 @@
 #include "console/flow/cluster_flow.h"
 #include "console/web/group_reader.h"
 #include "console/web/web_env.h"
-#include "history/findings.h"
+#include "diagnosis/findings.h"
 
 namespace quorate {
 

@@ -5,9 +5,9 @@
 
 #include "base/blocking_pool.h"
 #include "base/event_loop.h"
+#include "client/check_code.h"
 #include "console/web/broker_caller.h"
 #include "console/web/list_offsets.h"
-#include "proto/kafka/client/check_code.h"
 #include "proto/kafka/messages/fetch.h"
 #include "proto/kafka/messages/list_offsets.h"
 

@@ -6,7 +6,7 @@
 
 #include "absl/strings/ascii.h"
 #include "base/status_macros.h"
-#include "storage/record_iterator.h"
+#include "storage/records/record_iterator.h"
 
 namespace quorate {
 namespace {

@@ -16,7 +16,7 @@
 #include "console/web/frame.h"
 #include "console/web/topic_pages.h"
 #include "console/web/value_text.h"
-#include "history/findings.h"
+#include "diagnosis/findings.h"
 #include "history/moment.h"
 
 namespace quorate {

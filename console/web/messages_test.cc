@@ -3,7 +3,7 @@
 
 #include "console/web/message_stretch.h"
 #include "console/web/value_text.h"
-#include "storage/record_batch_builder.h"
+#include "storage/records/record_batch_builder.h"
 
 namespace quorate {
 namespace {

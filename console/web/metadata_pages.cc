@@ -16,7 +16,7 @@
 #include "console/web/past_html.h"
 #include "console/web/past_reader.h"
 #include "console/web/topic_pages.h"
-#include "history/for_people.h"
+#include "diagnosis/for_people.h"
 #include "history/moment.h"
 #include "history/timeline.h"
 

@@ -20,8 +20,8 @@
 #include "console/web/group_pages.h"
 #include "console/web/loss_reader.h"
 #include "console/web/past_reader.h"
-#include "history/disk_findings.h"
-#include "history/for_people.h"
+#include "diagnosis/disk_findings.h"
+#include "diagnosis/for_people.h"
 
 namespace quorate {
 namespace {

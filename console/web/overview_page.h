@@ -17,7 +17,7 @@
 #include "console/web/flow_reader.h"
 #include "console/web/html.h"
 #include "console/web/web_env.h"
-#include "history/findings.h"
+#include "diagnosis/findings.h"
 
 namespace quorate {
 

@@ -15,10 +15,10 @@
 #include "console/web/charts.h"
 #include "console/web/frame.h"
 #include "console/web/group_pages.h"
-#include "history/disk_findings.h"
+#include "diagnosis/disk_findings.h"
+#include "metadata/config/topic_config.h"
 #include "metadata/internal_topics.h"
 #include "metadata/partition_health.h"
-#include "metadata/topic_config.h"
 
 namespace quorate {
 namespace {

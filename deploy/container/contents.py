@@ -14,7 +14,7 @@ DATA = "var/lib/quorate"
 DATA_OF_OTHERS = ["var/lib/kafka/data", "bitnami/kafka", "tmp/kraft-combined-logs",
                   "tmp/kafka-logs"]
 SCRIPTS = "etc/kafka/docker"  # also where Confluent's image has them
-# Kafka's tools whose work Quorate's own commands do (cli/commands/kafka_tools.h).
+# Kafka's tools whose work Quorate's own commands do (cli/kafka_tools/kafka_tools.h).
 TOOLS = ["broker-api-versions", "cluster", "configs", "console-consumer", "console-producer",
          "consumer-groups", "get-offsets", "server-start", "storage", "topics"]
 

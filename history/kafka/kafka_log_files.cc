@@ -11,7 +11,7 @@
 #include "raft/metadata_log_scan.h"
 #include "raft/snapshot_file.h"
 #include "storage/batch_reader.h"
-#include "storage/record_iterator.h"
+#include "storage/records/record_iterator.h"
 
 namespace quorate {
 namespace {

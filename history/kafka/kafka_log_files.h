@@ -16,7 +16,7 @@
 
 #include "absl/status/statusor.h"
 #include "base/read_only_files.h"
-#include "storage/record_batch.h"
+#include "storage/records/record_batch.h"
 
 namespace quorate {
 

@@ -7,7 +7,7 @@
 #include "history/metadata_past.h"
 #include "history/metadata_state.h"
 #include "raft/metadata_log_scan.h"
-#include "storage/record_batch_builder.h"
+#include "storage/records/record_batch_builder.h"
 #include "storage/testing/memory_file_system.h"
 
 namespace quorate {

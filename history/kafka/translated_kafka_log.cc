@@ -8,7 +8,7 @@
 #include "history/kafka/kafka_record.h"
 #include "metadata/record_json.h"
 #include "raft/voters_record.h"
-#include "storage/record_batch_builder.h"
+#include "storage/records/record_batch_builder.h"
 
 namespace quorate {
 

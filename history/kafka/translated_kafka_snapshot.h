@@ -13,7 +13,7 @@
 #include "history/kafka/translated_file.h"
 #include "raft/snapshot_file.h"
 #include "storage/batch_reader.h"
-#include "storage/record_iterator.h"
+#include "storage/records/record_iterator.h"
 
 namespace quorate {
 

@@ -6,8 +6,8 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
 #include "base/status_macros.h"
-#include "metadata/config_constraints.h"
-#include "metadata/config_text.h"
+#include "metadata/config/config_constraints.h"
+#include "metadata/config/config_text.h"
 #include "node/config/config_keys.h"
 #include "security/login/hide_secrets.h"
 

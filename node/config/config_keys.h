@@ -11,8 +11,8 @@
 #include <string_view>
 #include <vector>
 
-#include "metadata/config_key.h"
-#include "metadata/config_text.h"
+#include "metadata/config/config_key.h"
+#include "metadata/config/config_text.h"
 
 namespace quorate {
 

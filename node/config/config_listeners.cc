@@ -4,7 +4,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
-#include "metadata/config_text.h"
+#include "metadata/config/config_text.h"
 #include "node/config/config_builder.h"
 
 namespace quorate {

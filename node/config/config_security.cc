@@ -7,7 +7,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
 #include "base/status_macros.h"
-#include "metadata/config_text.h"
+#include "metadata/config/config_text.h"
 #include "node/config/config_builder.h"
 #include "security/keys/principal_rules.h"
 #include "security/login/jaas.h"

@@ -12,7 +12,7 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "base/status_macros.h"
-#include "metadata/config_text.h"
+#include "metadata/config/config_text.h"
 #include "node/config/environment.h"
 #include "security/login/jaas.h"
 

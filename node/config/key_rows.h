@@ -10,7 +10,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "metadata/config_key.h"
+#include "metadata/config/config_key.h"
 
 namespace quorate::key_rows {
 

@@ -18,7 +18,7 @@
 #include "base/file_system.h"
 #include "base/ids.h"
 #include "base/network.h"
-#include "metadata/config_table.h"
+#include "metadata/config/config_table.h"
 #include "node/config/properties.h"
 
 namespace quorate {

@@ -3,7 +3,7 @@
 #include <string_view>
 
 #include "absl/strings/str_format.h"
-#include "storage/record_batch.h"
+#include "storage/records/record_batch.h"
 
 namespace quorate::sim {
 

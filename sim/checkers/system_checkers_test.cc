@@ -7,12 +7,12 @@
 #include "sim/checkers/follower_checker.h"
 #include "sim/checkers/latest_offset_checker.h"
 #include "sim/checkers/memory_checker.h"
-#include "sim/checkers/read_barrier_checker.h"
+#include "sim/checkers/quorum/read_barrier_checker.h"
 #include "sim/checkers/stale_message_checker.h"
 #include "sim/checkers/stall_checker.h"
 #include "sim/checkers/step_checker.h"
-#include "storage/record_batch.h"
-#include "storage/record_batch_builder.h"
+#include "storage/records/record_batch.h"
+#include "storage/records/record_batch_builder.h"
 
 namespace quorate::sim {
 namespace {

@@ -9,8 +9,8 @@
 #include "proto/kafka/error.h"
 #include "proto/kafka/messages/fetch.h"
 #include "sim/clients/sent_record.h"
-#include "storage/record_batch.h"
-#include "storage/record_iterator.h"
+#include "storage/records/record_batch.h"
+#include "storage/records/record_iterator.h"
 
 namespace quorate::sim {
 namespace {

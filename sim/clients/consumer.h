@@ -17,8 +17,8 @@
 #include "proto/kafka/messages/list_offsets.h"
 #include "sim/clients/history.h"
 #include "sim/clients/sim_client.h"
-#include "storage/record_batch.h"
-#include "storage/record_iterator.h"
+#include "storage/records/record_batch.h"
+#include "storage/records/record_iterator.h"
 
 namespace quorate::sim {
 

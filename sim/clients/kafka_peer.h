@@ -19,7 +19,7 @@
 #include "base/guard.h"
 #include "base/network.h"
 #include "base/timer_id.h"
-#include "proto/kafka/client/kafka_client_connection.h"
+#include "client/kafka_client_connection.h"
 #include "proto/kafka/message_tree.h"
 
 namespace quorate {

@@ -10,8 +10,8 @@
 
 #include "base/clock.h"
 #include "sim/clients/record_name.h"
-#include "storage/record_batch_builder.h"
-#include "storage/record_iterator.h"
+#include "storage/records/record_batch_builder.h"
+#include "storage/records/record_iterator.h"
 
 namespace quorate::sim {
 

@@ -11,7 +11,7 @@
 #include "proto/kafka/messages/produce.h"
 #include "sim/clients/keyed_record.h"
 #include "sim/clients/sent_record.h"
-#include "storage/record_batch_builder.h"
+#include "storage/records/record_batch_builder.h"
 
 namespace quorate::sim {
 namespace {

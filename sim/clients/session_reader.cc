@@ -6,8 +6,8 @@
 #include "absl/strings/numbers.h"
 #include "base/event_loop.h"
 #include "proto/kafka/error.h"
-#include "storage/record_batch.h"
-#include "storage/record_iterator.h"
+#include "storage/records/record_batch.h"
+#include "storage/records/record_iterator.h"
 
 namespace quorate::sim {
 namespace {

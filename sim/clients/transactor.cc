@@ -14,7 +14,7 @@
 #include "proto/kafka/messages/offset_fetch.h"
 #include "proto/kafka/messages/produce.h"
 #include "proto/kafka/messages/txn_offset_commit.h"
-#include "storage/record_batch_builder.h"
+#include "storage/records/record_batch_builder.h"
 
 namespace quorate::sim {
 namespace {

@@ -6,7 +6,7 @@
 #include "absl/strings/str_format.h"
 #include "storage/log_files.h"
 #include "storage/offset_checkpoint_file.h"
-#include "storage/record_batch.h"
+#include "storage/records/record_batch.h"
 #include "storage/recovery_point_file.h"
 
 namespace quorate::sim {

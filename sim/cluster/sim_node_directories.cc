@@ -6,7 +6,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/metadata_topic.h"
-#include "broker/replica/kept_logs.h"
+#include "broker/replica/log_dirs/kept_logs.h"
 #include "sim/cluster/sim_node.h"
 
 namespace quorate::sim {

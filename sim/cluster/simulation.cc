@@ -8,7 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "broker/broker.h"
 #include "broker/group/group_placement.h"
-#include "broker/replica/partition.h"
+#include "broker/replica/partition/partition.h"
 #include "broker/replica/replica_manager.h"
 #include "broker/txn/transaction_record.h"
 #include "proto/kafka/error.h"
@@ -20,7 +20,7 @@
 #include "storage/leader_epoch_cache.h"
 #include "storage/log.h"
 #include "storage/log_producers.h"
-#include "storage/record_batch.h"
+#include "storage/records/record_batch.h"
 
 namespace quorate::sim {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "base/sim/process.h"
 #include "broker/broker.h"
-#include "broker/replica/partition.h"
+#include "broker/replica/partition/partition.h"
 #include "broker/replica/replica_manager.h"
 #include "proto/quorate/controller.pb.h"
 #include "proto/quorate/raft.pb.h"

@@ -9,7 +9,7 @@
 #include "absl/strings/str_join.h"
 #include "base/sim/process.h"
 #include "broker/broker.h"
-#include "broker/replica/partition.h"
+#include "broker/replica/partition/partition.h"
 #include "broker/replica/replica_manager.h"
 #include "metadata/partition_health.h"
 #include "metadata/replay.h"

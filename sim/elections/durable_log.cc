@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "storage/record_batch.h"
+#include "storage/records/record_batch.h"
 
 namespace quorate::sim {
 

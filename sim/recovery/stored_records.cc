@@ -2,8 +2,8 @@
 
 #include "base/check.h"
 #include "broker/broker.h"
-#include "broker/replica/kept_logs.h"
-#include "broker/replica/partition_directory.h"
+#include "broker/replica/log_dirs/kept_logs.h"
+#include "broker/replica/partition/partition_directory.h"
 #include "sim/clients/sent_record.h"
 
 namespace quorate::sim {

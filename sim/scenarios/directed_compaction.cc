@@ -3,7 +3,7 @@
 #include <chrono>
 
 #include "broker/broker.h"
-#include "broker/replica/partition.h"
+#include "broker/replica/partition/partition.h"
 #include "broker/replica/replica_manager.h"
 #include "sim/scenarios/directed.h"
 #include "storage/log.h"

@@ -1,6 +1,6 @@
 // In-sync replicas, eligible leaders, min.insync.replicas, brokers' lives: groups B and F.
 #include "broker/broker.h"
-#include "broker/replica/partition.h"
+#include "broker/replica/partition/partition.h"
 #include "broker/replica/replica_manager.h"
 #include "raft/raft_node.h"
 #include "sim/scenarios/directed.h"

@@ -4,11 +4,11 @@
 
 #include "base/sim/sim_disk.h"
 #include "broker/broker.h"
-#include "broker/replica/partition.h"
+#include "broker/replica/partition/partition.h"
 #include "broker/replica/replica_manager.h"
 #include "sim/scenarios/directed.h"
 #include "storage/log.h"
-#include "storage/record_batch_builder.h"
+#include "storage/records/record_batch_builder.h"
 
 namespace quorate::sim {
 namespace {

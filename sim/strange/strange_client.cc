@@ -7,7 +7,7 @@
 #include "base/event_loop.h"
 #include "proto/kafka/error.h"
 #include "sim/strange/oddity.h"
-#include "storage/record_batch_builder.h"
+#include "storage/records/record_batch_builder.h"
 
 namespace quorate::sim {
 namespace {

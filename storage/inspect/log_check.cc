@@ -16,7 +16,7 @@
 #include "storage/inspect/producer_replay.h"
 #include "storage/inspect/segment_walk.h"
 #include "storage/log_files.h"
-#include "storage/record_batch_builder.h"
+#include "storage/records/record_batch_builder.h"
 
 namespace quorate {
 namespace {

@@ -11,7 +11,7 @@
 #include "base/random.h"
 #include "storage/log.h"
 #include "storage/log_producers.h"
-#include "storage/record_batch_builder.h"
+#include "storage/records/record_batch_builder.h"
 #include "storage/segment.h"
 #include "storage/testing/memory_file_system.h"
 

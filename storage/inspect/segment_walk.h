@@ -16,7 +16,7 @@
 #include "base/file_system.h"
 #include "base/ids.h"
 #include "storage/batch_reader.h"
-#include "storage/record_batch.h"
+#include "storage/records/record_batch.h"
 
 namespace quorate {
 

@@ -19,7 +19,7 @@
 #include "metadata/testing/records.h"
 #include "raft/metadata_batch_codec.h"
 #include "raft/snapshot_file.h"
-#include "storage/record_batch.h"
+#include "storage/records/record_batch.h"
 #include "tests/bench/flags.h"
 
 namespace quorate {

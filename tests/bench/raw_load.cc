@@ -25,7 +25,7 @@
 #include <string_view>
 #include <vector>
 
-#include "storage/record_batch_builder.h"
+#include "storage/records/record_batch_builder.h"
 #include "tests/bench/flags.h"
 #include "tests/bench/latency_histogram.h"
 

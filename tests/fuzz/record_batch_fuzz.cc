@@ -5,9 +5,9 @@
 #include "base/byte_order.h"
 #include "base/check.h"
 #include "base/crc32c.h"
-#include "storage/record_batch.h"
-#include "storage/record_frames.h"
-#include "storage/record_iterator.h"
+#include "storage/records/record_batch.h"
+#include "storage/records/record_frames.h"
+#include "storage/records/record_iterator.h"
 
 namespace quorate {
 namespace {

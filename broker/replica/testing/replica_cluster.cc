@@ -10,8 +10,8 @@
 #include "proto/kafka/header.h"
 #include "proto/kafka/messages/fetch.h"
 #include "proto/kafka/status_to_error.h"
-#include "storage/record_batch_builder.h"
-#include "storage/record_iterator.h"
+#include "storage/records/record_batch_builder.h"
+#include "storage/records/record_iterator.h"
 
 namespace quorate::testing {
 namespace {

@@ -14,7 +14,7 @@
 
 #include "base/random.h"
 #include "base/testing/test_loop.h"
-#include "broker/replica/fetch_session.h"
+#include "broker/replica/fetch/fetch_session.h"
 #include "broker/replica/replica_manager.h"
 #include "broker/replica/testing/pipe_network.h"
 #include "metadata/testing/records.h"

@@ -12,7 +12,7 @@
 #include "base/check.h"
 #include "base/random.h"
 #include "base/testing/test_loop.h"
-#include "broker/replica/log_seat.h"
+#include "broker/replica/partition/log_seat.h"
 #include "broker/replica/testing/replica_cluster.h"
 #include "storage/testing/memory_file_system.h"
 

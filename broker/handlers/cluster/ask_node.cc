@@ -1,0 +1,133 @@
+// AskNode (31000): what people's tools ask a node about itself.
+#include "proto/kafka/messages/ask_node.h"
+
+#include <string>
+#include <utility>
+
+#include "absl/strings/str_format.h"
+#include "base/event_loop.h"
+#include "broker/control/broker_config.h"
+#include "broker/control/broker_links.h"
+#include "broker/control/image_view.h"
+#include "broker/control/node_answers.h"
+#include "broker/handlers/rights_used.h"
+#include "broker/handlers/security/ask_node_acls.h"
+#include "broker/handlers/serve.h"
+#include "proto/kafka/error.h"
+#include "proto/kafka/status_to_error.h"
+#include "proto/quorate/question.pb.h"
+
+namespace quorate {
+namespace {
+
+using kafka::AskNodeRequest;
+using kafka::AskNodeResponse;
+
+// Sends what the client may see of a serialised pb::NodeAnswer.
+NodeAnswers::Done FilteringReply(Reply<AskNodeResponse> reply, ImageView* images) {
+  return [reply = std::move(reply), images](absl::StatusOr<std::string> bytes) mutable {
+    if (!bytes.ok()) return reply.Refuse(bytes.status());
+    if (!reply.access().IsOpen()) {
+      pb::NodeAnswer answer;
+      if (!answer.ParseFromString(*bytes))
+        return reply.Refuse(absl::InternalError("the response cannot be read"));
+      FilterNodeAnswer(*images->image(), reply.access(), &answer);
+      bytes = answer.SerializeAsString();
+    }
+    AskNodeResponse response;
+    response.answer = SharedBytes::FromString(*std::move(bytes));
+    reply.Send(response);
+  };
+}
+
+// Serialised messages merge when they are concatenated.
+NodeAnswers::Done AddingUnlistedBrokers(const RequestContext& context, const MetadataImage& image,
+                                        NodeAnswers::Done done) {
+  pb::NodeAnswer more;
+  for (const auto& [id, broker] : image.brokers()) {
+    if (broker.FindListener(context.listener()) == nullptr) more.add_unlisted_brokers(id.value());
+  }
+  return [more = more.SerializeAsString(),
+          done = std::move(done)](absl::StatusOr<std::string> bytes) mutable {
+    if (bytes.ok()) *bytes += more;
+    done(std::move(bytes));
+  };
+}
+
+void PassOn(BrokerLinks* links, const AskNodeRequest& request, NodeAnswers::Done done) {
+  const NodeId node(request.node_id);
+  links->Call(
+      node, request, AskNodeRequest::kMaxVersion,
+      [node, done = std::move(done)](absl::StatusOr<AskNodeResponse> answer) mutable {
+        if (!answer.ok()) {
+          return done(kafka::KafkaStatus(kafka::KafkaError::kBrokerNotAvailable,
+                                         absl::StrFormat("node %d did not answer: %s", node.value(),
+                                                         std::string(answer.status().message()))));
+        }
+        if (answer->error_code == 0) return done(std::string(answer->answer.view()));
+        done(kafka::KafkaStatus(kafka::ErrorFromCode(answer->error_code),
+                                answer->error_message.value_or("")));
+      });
+}
+
+std::string DisconnectUser(const pb::DisconnectUser& wanted, uint64_t asker,
+                           const BrokerConfig& config, const ConnectedClients& connected) {
+  pb::NodeAnswer answer;
+  pb::UserConnections& out = *answer.mutable_user_connections();
+  if (connected.disconnect)
+    out.set_count(connected.disconnect(wanted.principal(), asker, wanted.validate_only()));
+  for (const BrokerListenerConfig& listener : config.listeners) {
+    for (const auto& [user, password] : listener.logins.plain_users) {
+      if ("User:" + user == wanted.principal()) out.set_is_in_jaas_config(true);
+    }
+  }
+  return answer.SerializeAsString();
+}
+
+void AskNode(const RequestContext& context, AskNodeRequest request, Reply<AskNodeResponse> reply,
+             const BrokerConfig* config, NodeAnswers* answers, BrokerLinks* links,
+             const Authorizer* authorizer, const ClientsSeen* clients, ConnectedClients* connected,
+             ImageView* images, EventLoop* loop) {
+  pb::NodeQuestion question;
+  if (!question.ParseFromString(std::string(request.question.view()))) question.Clear();
+  const absl::Status allowed = AuthorizeQuestion(question, *images->image(), reply.access());
+  if (!allowed.ok()) return reply.Refuse(allowed);
+  NodeAnswers::Done done = FilteringReply(std::move(reply), images);
+  if (!context.internal() && (question.has_read_rights() || question.has_disconnect_user()))
+    done = AddingUnlistedBrokers(context, *images->image(), std::move(done));
+  const bool other = request.node_id >= 0 && NodeId(request.node_id) != config->node_id;
+  // Whoever passes a question on knows whom it is for.
+  if (other && context.internal()) return done(absl::InvalidArgumentError("this is another node"));
+  if (other && question.has_disconnect_user()) {
+    question.mutable_disconnect_user()->set_metadata_index(images->image()->index().value());
+    request.question = SharedBytes::FromString(question.SerializeAsString());
+  }
+  if (other) return PassOn(links, request, std::move(done));
+  if (question.has_read_rights()) return done(TellRightsUsed(*authorizer, *clients, loop->clock()));
+  if (question.has_list_clients()) {
+    pb::NodeAnswer answer;
+    connected->Tell(loop->Now(), answer.mutable_clients());
+    return done(answer.SerializeAsString());
+  }
+  if (question.has_disconnect_user()) {
+    const pb::DisconnectUser& wanted = question.disconnect_user();
+    return images->WaitFor(
+        LogIndex(wanted.metadata_index()), loop->Now() + Millis(2000),
+        [=, asker = context.connection->id, done = std::move(done)](bool is_current) mutable {
+          std::string answer = DisconnectUser(wanted, asker, *config, *connected);
+          if (is_current) return done(std::move(answer));
+          done(absl::UnavailableError(
+              "its metadata is behind, so it may still accept an old password"));
+        });
+  }
+  if (answers == nullptr) return done(absl::UnimplementedError("this node does not tell"));
+  answers->Answer(std::string(request.question.view()), std::move(done));
+}
+
+}  // namespace
+
+void ServeAskNode(HandlerRegistry& registry, const BrokerParts& parts) {
+  Serve(registry, Listeners::kBoth, Rights::kAsked, parts, AskNode);
+}
+
+}  // namespace quorate

@@ -1,0 +1,187 @@
+// AlterConfigs (33) names all configs that a resource is to have, IncrementalAlterConfigs (44) what
+// changes: set, delete, append, subtract. The controller decides.
+#include "proto/kafka/messages/alter_configs.h"
+
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "broker/control/broker_config.h"
+#include "broker/control/node_answers.h"
+#include "broker/handlers/admin_calls.h"
+#include "broker/handlers/configs/config_rights.h"
+#include "broker/handlers/serve.h"
+#include "metadata/config/config_key.h"
+#include "proto/kafka/error.h"
+#include "proto/kafka/messages/incremental_alter_configs.h"
+#include "proto/quorate/controller.pb.h"
+#include "proto/quorate/question.pb.h"
+
+namespace quorate {
+namespace {
+
+using kafka::KafkaError;
+using Forwarded = pb::AlterConfigsRequest;
+using ResourceKey = std::pair<int8_t, std::string>;
+
+// Why the request itself is wrong about `config`; empty if it is not.
+template <typename Config>
+std::string_view ValidateAlteredConfig(const Config& config) {
+  if constexpr (requires { config.config_operation; }) {
+    if (config.config_operation < 0 || config.config_operation > 3) {
+      return "unknown config operation";
+    }
+  } else if (!config.value.has_value()) {
+    return "a config has no value";
+  }
+  return "";
+}
+
+template <typename Resource, typename Result>
+void Prepare(const Resource& asked, bool repeated, Access& access, Forwarded* forward,
+             Result* out) {
+  out->resource_type = asked.resource_type;
+  out->resource_name = asked.resource_name;
+  const KafkaError refusal =
+      CheckConfigs(access, AclOperation::kAlterConfigs, asked.resource_type, asked.resource_name);
+  if (repeated) {
+    return SetError(out, KafkaError::kInvalidRequest, "the request names this resource twice");
+  }
+  if (refusal != KafkaError::kNone) return SetError(out, refusal);
+  if (asked.resource_type != kTopicResource && asked.resource_type != kBrokerResource) {
+    return SetError(out, KafkaError::kInvalidRequest,
+                    "only configs of topics and brokers can be altered");
+  }
+  Forwarded::Resource resource;
+  resource.set_type(static_cast<pb::ConfigRecord::ResourceType>(asked.resource_type));
+  resource.set_name(asked.resource_name);
+  std::set<std::string> keys;
+  for (const auto& config : asked.configs) {
+    if (!keys.insert(config.name).second) {
+      return SetError(out, KafkaError::kInvalidRequest,
+                      "the request names the key " + config.name + " twice");
+    }
+    if (const std::string_view wrong = ValidateAlteredConfig(config); !wrong.empty()) {
+      return SetError(out, KafkaError::kInvalidRequest, std::string(wrong));
+    }
+    auto* entry = resource.add_entries();
+    entry->set_name(config.name);
+    if constexpr (requires { config.config_operation; }) {
+      entry->set_operation(static_cast<Forwarded::Operation>(config.config_operation));
+    }
+    if (config.value.has_value()) entry->set_value(*config.value);
+  }
+  *forward->add_resources() = std::move(resource);
+}
+
+// Puts the controller's answer where no error is yet.
+template <typename Response>
+void FillAlteredConfigs(const absl::StatusOr<pb::AlterConfigsResponse>& answer,
+                        Response* response) {
+  std::map<ResourceKey, const pb::AlterConfigsResponse::Resource*> answers;
+  if (answer.ok()) {
+    for (const auto& resource : answer->resources()) {
+      answers[{static_cast<int8_t>(resource.type()), resource.name()}] = &resource;
+    }
+  }
+  for (auto& out : response->responses) {
+    if (out.error_code != 0) continue;
+    const auto found = answers.find({out.resource_type, out.resource_name});
+    if (found != answers.end()) {
+      CopyError(*found->second, &out);
+    } else if (answer.ok()) {
+      SetError(&out, KafkaError::kUnknownServerError,
+               "the controller did not answer this resource");
+    } else {
+      SetError(&out, answer.status());
+    }
+  }
+}
+
+// Takes the TLS configs of listeners out of `resource`.
+pb::NodeQuestion TakeKeyReloads(Forwarded::Resource* resource, bool validate_only) {
+  pb::NodeQuestion question;
+  for (int i = resource->entries_size() - 1; i >= 0; --i) {
+    const Forwarded::Entry& entry = resource->entries(i);
+    if (!IsListenerTlsKey(entry.name()) || entry.operation() != Forwarded::SET) continue;
+    question.mutable_reload_keys()->set_validate_only(validate_only);
+    auto* const config = question.mutable_reload_keys()->add_configs();
+    config->set_name(entry.name());
+    config->set_value(entry.value());
+    resource->mutable_entries()->DeleteSubrange(i, 1);
+  }
+  return question;
+}
+
+template <typename Request, typename Response>
+void Alter(std::string_view method, const RequestContext& context, const Request& request,
+           Reply<Response> reply, AdminCalls* admin, const BrokerConfig* broker,
+           NodeAnswers* node) {
+  Response response;
+  Forwarded forward;
+  forward.set_validate_only(request.validate_only);
+  std::multiset<ResourceKey> keys;
+  for (const auto& resource : request.resources) {
+    keys.insert({resource.resource_type, resource.resource_name});
+  }
+  reply.access().AsksForEach(request.resources);
+  for (const auto& resource : request.resources) {
+    const bool repeated = keys.count({resource.resource_type, resource.resource_name}) > 1;
+    Prepare(resource, repeated, reply.access(), &forward, &response.responses.emplace_back());
+  }
+  const std::string self = std::to_string(broker->node_id.value());
+  int own = -1;
+  pb::NodeQuestion reload;
+  for (int i = 0; i < forward.resources_size() && node != nullptr; ++i) {
+    if (forward.resources(i).type() != pb::ConfigRecord::BROKER ||
+        forward.resources(i).name() != self)
+      continue;
+    own = i;
+    reload = TakeKeyReloads(forward.mutable_resources(i), request.validate_only);
+  }
+  auto send = [=, reply = std::move(reply)](const absl::StatusOr<std::string>& reloaded) mutable {
+    for (auto& out : response.responses) {
+      if (reloaded.ok() || out.resource_type != kBrokerResource || out.resource_name != self)
+        continue;
+      SetError(&out, KafkaError::kInvalidConfig, std::string(reloaded.status().message()));
+    }
+    if (!reloaded.ok()) forward.mutable_resources()->DeleteSubrange(own, 1);
+    if (forward.resources().empty()) return reply.Send(response);
+    admin->Forward<pb::AlterConfigsResponse>(
+        context, method, std::move(forward), kAdminTimeout,
+        [response = std::move(response),
+         reply = std::move(reply)](const absl::StatusOr<pb::AlterConfigsResponse>& answer) mutable {
+          FillAlteredConfigs(answer, &response);
+          reply.Send(response);
+        });
+  };
+  if (!reload.has_reload_keys()) return send(std::string());
+  node->Answer(reload.SerializeAsString(), std::move(send));
+}
+
+void AlterConfigs(const RequestContext& context, const kafka::AlterConfigsRequest& request,
+                  Reply<kafka::AlterConfigsResponse> reply, AdminCalls* admin,
+                  const BrokerConfig* broker, NodeAnswers* node) {
+  Alter("Controller.ReplaceConfigs", context, request, std::move(reply), admin, broker, node);
+}
+
+void IncrementalAlterConfigs(const RequestContext& context,
+                             const kafka::IncrementalAlterConfigsRequest& request,
+                             Reply<kafka::IncrementalAlterConfigsResponse> reply, AdminCalls* admin,
+                             const BrokerConfig* broker, NodeAnswers* node) {
+  Alter("Controller.AlterConfigs", context, request, std::move(reply), admin, broker, node);
+}
+
+}  // namespace
+
+void ServeAlterConfigs(HandlerRegistry& registry, const BrokerParts& parts) {
+  Serve(registry, Listeners::kClient, Rights::kAsked, parts, AlterConfigs);
+}
+
+void ServeIncrementalAlterConfigs(HandlerRegistry& registry, const BrokerParts& parts) {
+  Serve(registry, Listeners::kClient, Rights::kAsked, parts, IncrementalAlterConfigs);
+}
+
+}  // namespace quorate

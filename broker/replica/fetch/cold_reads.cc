@@ -1,0 +1,53 @@
+#include "broker/replica/fetch/cold_reads.h"
+
+#include <utility>
+
+#include "base/check.h"
+#include "base/event_loop.h"
+#include "storage/load_job.h"
+
+namespace quorate {
+
+ColdReads::ColdReads(std::shared_ptr<PartitionEnv> env, const LogSeat& seat,
+                     std::function<void()> on_loaded)
+    : env_(std::move(env)), seat_(seat), on_loaded_(std::move(on_loaded)) {}
+
+ColdReads::~ColdReads() = default;
+
+ColdReads::Found ColdReads::Find(Offset from, int64_t max_bytes, bool may_load) {
+  QCHECK(seat_.log() != nullptr);
+  LoadJob job = seat_.log()->PrepareLoad(from, max_bytes, env_->loop->Now());
+  const bool is_needed = job.is_needed();
+  if (may_load && !is_loading_ && !job.empty()) {
+    Load(std::move(job));
+  } else if (may_load && is_needed && next_ == nullptr) {
+    next_ = std::make_unique<LoadJob>(std::move(job));
+  }
+  if (!is_needed) return Found::kInMemory;
+  if (!is_loading_) return Found::kOnDisk;
+  is_awaited_ = true;
+  return Found::kLoading;
+}
+
+void ColdReads::Load(LoadJob job) {
+  is_loading_ = true;
+  env_->read_pool->RunThen(
+      env_->loop,
+      [job = std::move(job)]() mutable {
+        job.Run();
+        return std::move(job);
+      },
+      guard_.Wrap([this](const LoadJob& done) {
+        if (env_->alive) OnLoaded(done);
+      }));
+}
+
+void ColdReads::OnLoaded(const LoadJob& job) {
+  QCHECK(is_loading_);
+  is_loading_ = false;
+  if (seat_.log() != nullptr) seat_.log()->CompleteLoad(job, env_->loop->Now());
+  if (const std::unique_ptr<LoadJob> next = std::move(next_)) Load(std::move(*next));
+  if (std::exchange(is_awaited_, false)) on_loaded_();
+}
+
+}  // namespace quorate

@@ -1,0 +1,204 @@
+#include "broker/replica/fetch/fetch_purgatory.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/check.h"
+#include "base/event_loop.h"
+#include "base/fault_point.h"
+#include "broker/replica/fetch/session_partitions.h"
+#include "proto/kafka/status_to_error.h"
+
+namespace quorate {
+
+FetchPurgatory::FetchPurgatory(EventLoop* loop, Resolver resolver)
+    : loop_(loop), resolver_(std::move(resolver)) {}
+
+FetchPurgatory::~FetchPurgatory() {
+  guard_.Close();
+  for (const auto& [id, fetch] : parked_) loop_->Cancel(fetch->timer);
+}
+
+void FetchPurgatory::Evaluate(Parked* fetch, uint32_t index) {
+  FetchPartitionResult& slot = fetch->result.partitions[index];
+  Partition* const partition = fetch->partitions[index].get();
+  if (partition == nullptr) return;
+  fetch->bytes -= slot.record_bytes;
+  QCHECK_GE(fetch->bytes, 0);
+  const FetchPartition& wanted = fetch->spec.partitions[index];
+  const int64_t share = std::max(wanted.max_bytes, 1);
+  if (slot.is_loading) fetch->loading_bytes -= share;
+  QCHECK_GE(fetch->loading_bytes, 0);
+  const int64_t room = std::max<int64_t>(fetch->spec.max_bytes - fetch->bytes, 0);
+  // The first partition with records gives one whole batch, whatever the limits.
+  const bool at_least_one = fetch->bytes == 0;
+  int64_t limit = std::min<int64_t>(room, wanted.max_bytes);
+  if (BUGGIFY("broker.fetch_one_byte", 0.05)) limit = std::min<int64_t>(limit, 1);
+  if (at_least_one) limit = std::max<int64_t>(limit, 1);
+  // Not much more is loaded than one answer can have.
+  const bool may_load = fetch->loading_bytes <= room;
+  slot =
+      partition->ReadFor(fetch->spec, wanted, {limit, at_least_one, may_load}, &fetch->answer_now);
+  fetch->bytes += slot.record_bytes;
+  if (slot.is_loading) fetch->loading_bytes += share;
+}
+
+bool FetchPurgatory::IsReady(const Parked& fetch) {
+  if (fetch.is_overdue) return fetch.spec.is_follower() || fetch.loading_bytes == 0;
+  return fetch.answer_now || fetch.bytes >= fetch.spec.min_bytes;
+}
+
+Partition* FetchPurgatory::Resolve(Parked* fetch) const {
+  FetchPartitionResult& slot = fetch->result.partitions.emplace_back();
+  slot.partition = fetch->spec.partitions[fetch->partitions.size()].partition;
+  Partition* const partition =
+      fetch->partitions.emplace_back(resolver_(slot.partition, &slot)).get();
+  if (partition == nullptr) fetch->answer_now = true;
+  return partition;
+}
+
+void FetchPurgatory::EvaluateWoken(FetchId id, Parked* fetch) {
+  for (const uint32_t index : std::exchange(fetch->woken, {})) {
+    if (index != kRestingEntry) Evaluate(fetch, index);
+  }
+  SessionPartitions* const session = fetch->spec.session.get();
+  if (session == nullptr || session->waiter() != id) return;
+  // Not admitted again: what the follower has of it was told by an earlier request.
+  for (const FetchPartition& wanted : session->TakeStirred()) {
+    const auto index = static_cast<uint32_t>(fetch->partitions.size());
+    fetch->spec.partitions.push_back(wanted);
+    if (Partition* const partition = Resolve(fetch))
+      partition->Watch({id, index}, fetch->spec, wanted);
+    Evaluate(fetch, index);
+  }
+}
+
+void FetchPurgatory::Finish(Parked* fetch, FetchDone done) {
+  for (size_t i = 0; i < fetch->partitions.size(); ++i) {
+    Partition* const partition = fetch->partitions[i].get();
+    if (partition == nullptr) continue;
+    FetchPartitionResult& result = fetch->result.partitions[i];
+    partition->CountRead(fetch->spec, result);
+    if (fetch->spec.session != nullptr)
+      partition->LetRest(fetch->spec, fetch->spec.partitions[i], &result);
+  }
+  done(std::move(fetch->result));
+}
+
+FetchId FetchPurgatory::Fetch(FetchSpec spec, FetchDone done) {
+  loop_->AssertOnLoop();
+  const bool follower = spec.is_follower();
+  if (follower) {
+    const auto older = by_follower_.find(spec.replica);
+    if (older != by_follower_.end()) Answer(older->second);
+  }
+  auto fetch = std::make_unique<Parked>();
+  fetch->spec = std::move(spec);
+  const size_t count = fetch->spec.partitions.size();
+  fetch->partitions.reserve(count);
+  fetch->result.partitions.reserve(count);
+  for (const FetchPartition& wanted : fetch->spec.partitions) {
+    Partition* const partition = Resolve(fetch.get());
+    if (partition != nullptr && follower) partition->Admit(fetch->spec, wanted);
+  }
+  for (size_t i = 0; i < count; ++i) Evaluate(fetch.get(), static_cast<uint32_t>(i));
+  if (BUGGIFY("broker.fetch_waits_1ms", 0.05)) {
+    fetch->spec.max_wait = std::min(fetch->spec.max_wait, Micros(Millis(1)));
+  }
+  SessionPartitions* const session = fetch->spec.session.get();
+  fetch->is_overdue = fetch->spec.max_wait <= Micros(0) || (count == 0 && session == nullptr) ||
+                      BUGGIFY("broker.fetch_answers_at_once", 0.02);
+  if (IsReady(*fetch)) {
+    Finish(fetch.get(), std::move(done));
+    return FetchId::kNone;
+  }
+  const FetchId id{++last_id_};
+  fetch->done = std::move(done);
+  for (size_t i = 0; i < count; ++i) {
+    if (Partition* const partition = fetch->partitions[i].get())
+      partition->Watch({id, static_cast<uint32_t>(i)}, fetch->spec, fetch->spec.partitions[i]);
+  }
+  if (follower) by_follower_[fetch->spec.replica] = id;
+  if (!fetch->is_overdue)
+    fetch->timer = loop_->RunAfter(fetch->spec.max_wait, [this, id] { OnTimeUp(id); });
+  parked_.emplace(id, std::move(fetch));
+  if (session != nullptr) session->set_waiter(id);
+  if (session != nullptr && session->has_stirred()) Wake({id, kRestingEntry});
+  if (count > 0 && BUGGIFY("broker.wake_for_nothing", 0.1)) Wake({id, 0});
+  return id;
+}
+
+void FetchPurgatory::OnTimeUp(FetchId id) {
+  Parked* const fetch = parked_.at(id).get();
+  fetch->timer = TimerId::kNone;
+  fetch->is_overdue = true;
+  EvaluateWoken(id, fetch);
+  if (IsReady(*fetch)) Answer(id);
+}
+
+void FetchPurgatory::Wake(WatchKey key) {
+  loop_->AssertOnLoop();
+  const auto it = parked_.find(key.first);
+  if (it == parked_.end()) return;
+  QCHECK(key.second < it->second->partitions.size() || key.second == kRestingEntry);
+  std::vector<uint32_t>& woken = it->second->woken;
+  if (std::find(woken.begin(), woken.end(), key.second) != woken.end()) return;
+  if (woken.empty()) woken_.push_back(key.first);
+  woken.push_back(key.second);
+  if (drain_posted_) return;
+  drain_posted_ = true;
+  loop_->Post(guard_.Wrap([this] { Drain(); }));
+}
+
+void FetchPurgatory::Drain() {
+  drain_posted_ = false;
+  const Guard::Watch watch = guard_.watch();
+  for (const FetchId id : std::exchange(woken_, {})) {
+    const auto it = parked_.find(id);
+    if (it == parked_.end()) continue;
+    Parked* const fetch = it->second.get();
+    EvaluateWoken(id, fetch);
+    if (IsReady(*fetch)) Answer(id);
+    if (watch.gone()) return;
+  }
+}
+
+std::unique_ptr<FetchPurgatory::Parked> FetchPurgatory::Take(FetchId id) {
+  const auto it = parked_.find(id);
+  if (it == parked_.end()) return nullptr;
+  std::unique_ptr<Parked> fetch = std::move(it->second);
+  parked_.erase(it);
+  loop_->Cancel(fetch->timer);
+  for (size_t i = 0; i < fetch->partitions.size(); ++i) {
+    if (fetch->partitions[i] != nullptr)
+      fetch->partitions[i]->Unwatch({id, static_cast<uint32_t>(i)});
+  }
+  const auto follower = by_follower_.find(fetch->spec.replica);
+  if (follower != by_follower_.end() && follower->second == id) by_follower_.erase(follower);
+  return fetch;
+}
+
+void FetchPurgatory::Answer(FetchId id) {
+  const auto it = parked_.find(id);
+  if (it == parked_.end()) return;
+  EvaluateWoken(id, it->second.get());
+  const std::unique_ptr<Parked> fetch = Take(id);
+  if (fetch == nullptr) return;
+  Finish(fetch.get(), std::move(fetch->done));
+}
+
+void FetchPurgatory::Cancel(FetchId id) { Take(id); }
+
+void FetchPurgatory::AnswerAll() {
+  while (!parked_.empty()) {
+    const FetchId id = parked_.begin()->first;
+    EvaluateWoken(id, parked_.begin()->second.get());
+    const std::unique_ptr<Parked> fetch = Take(id);
+    for (FetchPartitionResult& one : fetch->result.partitions) {
+      if (one.is_loading) one.status = kafka::KafkaStatus(kafka::KafkaError::kNotLeaderOrFollower);
+    }
+    Finish(fetch.get(), std::move(fetch->done));
+  }
+}
+
+}  // namespace quorate

@@ -1,0 +1,58 @@
+#include "broker/replica/follower/following.h"
+
+#include <utility>
+
+#include "base/check.h"
+
+namespace quorate {
+
+void Following::Begin(NodeId leader) {
+  const NodeId before = std::exchange(followed_, leader);
+  if (bugs_.skip_check_of_same_leader) compares_epochs_ = before != leader;
+}
+
+std::optional<FetchPartition> Following::NextFetch(LeaderEpoch epoch, Offset high_watermark) const {
+  QCHECK(seat_.log() != nullptr);
+  const Log& log = *seat_.log();
+  FetchPartition fetch;
+  fetch.partition = partition_;
+  fetch.current_leader_epoch = epoch;
+  fetch.fetch_offset = log.end_offset();
+  fetch.last_fetched_epoch = log.latest_epoch().value_or(kNoLeaderEpoch);
+  if (!compares_epochs_) fetch.last_fetched_epoch = kNoLeaderEpoch;  // scenarios A5, A14
+  if (shortage_.lasts()) {
+    if (!look_due_ || shortage_.is_leaving()) return std::nullopt;
+    if (compared_epoch_ == epoch) {
+      LookFromAfar(&fetch);
+    } else if (seat_.lacks_space()) {
+      return std::nullopt;
+    }
+    if (fetch.fetch_offset < log.log_start_offset()) return std::nullopt;
+  }
+  fetch.log_start_offset = log.log_start_offset();
+  fetch.high_watermark = high_watermark;
+  return fetch;
+}
+
+void Following::LookFromAfar(FetchPartition* fetch) const {
+  QCHECK(shortage_.lasts());
+  fetch->fetch_offset = seat_.held_end();
+  if (!shortage_.in_isr()) fetch->fetch_offset = fetch->fetch_offset - 1;
+  fetch->last_fetched_epoch =
+      seat_.log()->EpochAt(fetch->fetch_offset - 1).value_or(kNoLeaderEpoch);
+}
+
+void Following::OnCompared(LeaderEpoch epoch, bool has_records) {
+  compared_epoch_ = epoch;
+  if (bugs_.forget_epoch_after_empty_answer) compares_epochs_ = has_records;
+}
+
+bool Following::HasBegunSincePurges(LeaderEpoch epoch, Offset compacted_to, Offset purged_to) {
+  if (seat_.log()->empty()) {
+    copied_epoch_ = epoch;
+    copied_after_ = compacted_to;
+  }
+  return copied_epoch_ == epoch && purged_to <= copied_after_;
+}
+
+}  // namespace quorate

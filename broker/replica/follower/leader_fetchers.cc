@@ -1,0 +1,57 @@
+#include "broker/replica/follower/leader_fetchers.h"
+
+#include <iterator>
+#include <utility>
+
+#include "base/event_loop.h"
+
+namespace quorate {
+
+LeaderFetchers::LeaderFetchers(FetcherEnv env, EndpointOf endpoint_of)
+    : lost_leaders_(env.loop->clock()), env_(env), endpoint_of_(std::move(endpoint_of)) {
+  env_.lost_leaders = &lost_leaders_;
+}
+
+void LeaderFetchers::OnFollowingChanged(Partition* partition) {
+  env_.loop->AssertOnLoop();
+  const NodeId leader = partition->leader();
+  const bool follows = partition->role() == Partition::Role::kFollower && leader != kNoNode;
+  const auto known = followed_.find(partition->id());
+  if (known != followed_.end() && (!follows || known->second != leader)) {
+    const auto fetcher = fetchers_.find(known->second);
+    if (fetcher != fetchers_.end()) {
+      fetcher->second->Remove(partition->id());
+      if (fetcher->second->empty() && !std::exchange(drop_posted_, true)) {
+        env_.loop->Post(guard_.Wrap([this] { DropIdle(); }));
+      }
+    }
+    followed_.erase(known);
+  }
+  if (!follows) return;
+  followed_[partition->id()] = leader;
+  std::unique_ptr<ReplicaFetcher>& fetcher = fetchers_[leader];
+  if (fetcher == nullptr) {
+    fetcher = std::make_unique<ReplicaFetcher>(&env_, leader);
+    fetcher->SetEndpoint(endpoint_of_(leader));
+  }
+  fetcher->Add(partition->shared_from_this());
+}
+
+void LeaderFetchers::OnBrokerChanged(NodeId broker) {
+  const auto fetcher = fetchers_.find(broker);
+  if (fetcher != fetchers_.end()) fetcher->second->SetEndpoint(endpoint_of_(broker));
+}
+
+void LeaderFetchers::Stop() {
+  fetchers_.clear();
+  followed_.clear();
+}
+
+void LeaderFetchers::DropIdle() {
+  drop_posted_ = false;
+  for (auto it = fetchers_.begin(); it != fetchers_.end();) {
+    it = it->second->empty() ? fetchers_.erase(it) : std::next(it);
+  }
+}
+
+}  // namespace quorate

@@ -1,0 +1,145 @@
+// broker/replica/follower/replica_fetcher.h
+//
+// ReplicaFetcher replicates from one leader broker all partitions that follow it, over one
+// connection to its replication listener and one incremental fetch session.
+//
+//   send fetch -> (leader parks it) -> answer -> append -> flush where the level asks for it -+
+//       ^-------------------------------------------------------------------------------------+
+//
+// The next fetch is sent as soon as the records of the last one are stored: it acknowledges them. A
+// partition that joins, or whose epoch changes, while a fetch is parked is sent at once in a second
+// one, which makes the leader answer the first. Requests and answers have only the partitions that
+// changed.
+//
+// For each partition, an answer is compared with its request; an answer that does not fit the
+// partition's present state is dropped (scenarios A11, A12).
+//
+// Thread-compatible: owned by the data loop. Source: KIP-227, KIP-320, KIP-903, KIP-1166.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "base/clock.h"
+#include "base/guard.h"
+#include "base/network.h"
+#include "base/random.h"
+#include "base/timer_id.h"
+#include "broker/replica/follower/lost_leaders.h"
+#include "broker/replica/partition/partition.h"
+#include "broker/replica/replica_requests.h"
+#include "client/kafka_client_connection.h"
+
+namespace quorate {
+
+class EventLoop;
+
+struct FetcherEnv {
+  EventLoop* loop = nullptr;
+  Network* network = nullptr;
+  Random* random = nullptr;
+  NodeId broker = kNoNode;             // this broker
+  BrokerEpoch epoch = kNoBrokerEpoch;  // may change
+  Micros wait_max{0};
+  int32_t partition_max_bytes = 0;
+  int32_t response_max_bytes = 0;
+  Micros backoff_min{0};
+  Micros backoff_max{0};
+  Micros patience{0};  // with a leader that does not answer
+  LostLeaders* lost_leaders = nullptr;
+  ReplicaBugSwitches bugs;
+};
+
+class ReplicaFetcher {
+ public:
+  // `env` outlives the fetcher.
+  ReplicaFetcher(const FetcherEnv* env, NodeId leader);
+  ~ReplicaFetcher();
+  ReplicaFetcher(const ReplicaFetcher&) = delete;
+  ReplicaFetcher& operator=(const ReplicaFetcher&) = delete;
+
+  // Sets the leader's address; nullopt: unknown, wait. A new address means a new connection.
+  void SetEndpoint(const std::optional<Endpoint>& endpoint);
+
+  // Begins to fetch the partition, or updates its state.
+  void Add(const std::shared_ptr<Partition>& partition);
+  void Remove(const TopicPartition& partition);
+  bool empty() const { return entries_.empty(); }
+
+ private:
+  struct Entry {
+    std::shared_ptr<Partition> partition;
+    Micros backoff{0};
+    MonoTime retry_at;  // not fetched before
+    bool flushing = false;
+    // A throttled partition waits for its turn, pays for one portion, and gets back what the answer
+    // did not bring.
+    bool waits_for_turn = false;
+    Throttle* paid_to = nullptr;
+    int32_t paid_bytes = 0;
+  };
+  using Requests = std::map<TopicPartition, FetchPartition>;
+  // The request in flight, with its changes of the session.
+  struct InFlight {
+    Requests changed;
+    std::vector<TopicPartition> forgotten;
+    bool full = false;
+    bool void_session = false;  // the session was reset since
+  };
+
+  void ScheduleSend();
+  void MaybeSend();
+  void Connect();
+  void Disconnect();
+  // The connection failed, or its bytes were invalid.
+  void OnDisconnected(const absl::Status& why);
+  void RetryConnectLater();
+  // Starts flushes of touched partitions; true if a flush of a partition in the session is running.
+  bool WaitForFlushes();
+  // What may be fetched of the partition now; 0: it has to wait for its throttle.
+  int32_t BytesFor(const TopicPartition& id, Entry* entry);
+  // The changes for the next request. `urgent`: it must not wait for the answer to the present one.
+  InFlight Collect(bool* urgent);
+  void Send(InFlight request);
+  void ResetSession();
+  void OnResponse(const absl::StatusOr<kafka::FetchResponse>& response);
+  void HandleAnswers(const InFlight& request, const kafka::FetchResponse& response);
+  void HandleAnswer(const TopicPartition& id, const Partition::Answer& answer);
+  void Delay(const TopicPartition& id, Entry* entry);
+  // Exponential with jitter: in [next / 2, next].
+  Micros NextBackoff(Micros* backoff);
+  void ArmRetryTimer(MonoTime at);
+
+  const FetcherEnv* const env_;
+  const NodeId leader_;
+  std::optional<Endpoint> endpoint_;
+  std::unique_ptr<KafkaClientConnection> connection_;
+  bool connecting_ = false;
+  uint64_t connect_generation_ = 0;
+  TimerId connect_timer_ = TimerId::kNone;
+  Micros connect_backoff_{0};
+
+  std::map<TopicPartition, Entry> entries_;
+  std::set<TopicPartition> touched_;   // whose next fetch may differ from the last one
+  std::set<TopicPartition> flushing_;  // of the session; the next fetch waits for them
+  int32_t session_id_ = 0;
+  int32_t session_epoch_ = 0;  // of the next request; 0: a full one
+  bool sessionless_ = false;   // the leader gave no session
+  Requests sent_;              // the session as sent
+  Requests answered_;          // the session as of the last answer
+  // Partitions that left, for a simulated mistake only (ReplicaBugSwitches, A11).
+  std::map<TopicPartition, std::weak_ptr<Partition>> left_;
+  std::deque<InFlight> in_flight_;
+  bool send_posted_ = false;
+  TimerId retry_timer_ = TimerId::kNone;
+  MonoTime retry_due_;
+  Guard guard_;
+};
+
+}  // namespace quorate

@@ -1,0 +1,93 @@
+#include "broker/replica/leader/ack_waiters.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "base/check.h"
+#include "base/event_loop.h"
+#include "base/fault_point.h"
+#include "proto/kafka/status_to_error.h"
+
+namespace quorate {
+
+using kafka::KafkaError;
+using kafka::KafkaStatus;
+
+void AckWaiters::WaitForReplicas(Offset needed, MonoTime deadline, AppendOutcome outcome,
+                                 AppendDone done) {
+  loop_->AssertOnLoop();
+  QCHECK_GT(needed, Offset(0));
+  by_high_watermark_.emplace(needed, Waiter{std::move(outcome), std::move(done), deadline});
+  ArmTimer(deadline);
+}
+
+void AckWaiters::WaitForFlush(Offset needed, AppendOutcome outcome, AppendDone done) {
+  loop_->AssertOnLoop();
+  QCHECK_GT(needed, Offset(0));
+  by_flushed_end_.emplace(needed, Waiter{std::move(outcome), std::move(done), MonoTime::Max()});
+}
+
+void AckWaiters::OnHighWatermark(Offset high_watermark, bool enough) {
+  loop_->AssertOnLoop();
+  std::vector<Waiter> ready;
+  while (!by_high_watermark_.empty() && by_high_watermark_.begin()->first <= high_watermark) {
+    ready.push_back(std::move(by_high_watermark_.begin()->second));
+    by_high_watermark_.erase(by_high_watermark_.begin());
+  }
+  if (!ready.empty()) FAILPOINT("broker.before_ack");
+  for (Waiter& waiter : ready) {
+    if (!enough) waiter.outcome.status = KafkaStatus(KafkaError::kNotEnoughReplicasAfterAppend);
+    waiter.done(std::move(waiter.outcome));
+  }
+}
+
+void AckWaiters::OnFlushed(absl::FunctionRef<bool(Offset needed)> held) {
+  while (!by_flushed_end_.empty() && held(by_flushed_end_.begin()->first)) {
+    Waiter waiter = std::move(by_flushed_end_.begin()->second);
+    by_flushed_end_.erase(by_flushed_end_.begin());
+    waiter.done(std::move(waiter.outcome));
+  }
+}
+
+void AckWaiters::RefuseReplicas(const absl::Status& why) {
+  for (auto& [needed, waiter] : std::exchange(by_high_watermark_, {})) waiter.done(refusal_(why));
+}
+
+void AckWaiters::RefuseFlush(const absl::Status& why) {
+  for (auto& [needed, waiter] : std::exchange(by_flushed_end_, {})) waiter.done(refusal_(why));
+}
+
+void AckWaiters::CancelTimer() {
+  loop_->Cancel(timer_);
+  timer_ = TimerId::kNone;
+}
+
+void AckWaiters::ArmTimer(MonoTime due) {
+  if (timer_ != TimerId::kNone && timer_due_ <= due) return;
+  loop_->Cancel(timer_);
+  timer_due_ = due;
+  timer_ = loop_->RunAt(due, [this] {
+    timer_ = TimerId::kNone;
+    OnTimer();
+  });
+}
+
+void AckWaiters::OnTimer() {
+  const MonoTime now = loop_->Now();
+  MonoTime next = MonoTime::Max();
+  std::vector<AppendDone> expired;
+  for (auto it = by_high_watermark_.begin(); it != by_high_watermark_.end();) {
+    if (it->second.deadline > now) {
+      next = std::min(next, it->second.deadline);
+      ++it;
+      continue;
+    }
+    expired.push_back(std::move(it->second.done));
+    it = by_high_watermark_.erase(it);
+  }
+  if (!by_high_watermark_.empty()) ArmTimer(next);
+  for (AppendDone& done : expired) done(refusal_(KafkaStatus(KafkaError::kRequestTimedOut)));
+}
+
+}  // namespace quorate

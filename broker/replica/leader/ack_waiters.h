@@ -1,0 +1,68 @@
+// broker/replica/leader/ack_waiters.h
+//
+// AckWaiters has the appends that are in a partition's log but not answered yet. Appends with acks
+// = -1 wait until the high watermark has passed them or their time is up; appends with acks = 1 may
+// wait for a flush (flush.messages).
+//
+// Thread-compatible: owned by a Partition. The callback of an answer may append again.
+#pragma once
+
+#include <functional>
+#include <map>
+
+#include "absl/functional/function_ref.h"
+#include "absl/status/status.h"
+#include "base/clock.h"
+#include "base/ids.h"
+#include "base/timer_id.h"
+#include "broker/replica/replica_requests.h"
+
+namespace quorate {
+
+class EventLoop;
+
+class AckWaiters {
+ public:
+  // `refusal` turns the reason of a failure into the outcome of an append.
+  AckWaiters(EventLoop* loop, std::function<AppendOutcome(absl::Status)> refusal)
+      : loop_(loop), refusal_(std::move(refusal)) {}
+
+  // The append is answered with `outcome` once the high watermark is at `needed`, or refused with
+  // REQUEST_TIMED_OUT at `deadline`.
+  void WaitForReplicas(Offset needed, MonoTime deadline, AppendOutcome outcome, AppendDone done);
+  // The append is answered with `outcome` once the log is flushed up to `needed`.
+  void WaitForFlush(Offset needed, AppendOutcome outcome, AppendDone done);
+
+  bool waits_for_replicas() const { return !by_high_watermark_.empty(); }
+
+  // The high watermark is `high_watermark`. `enough`: at least min.insync.replicas are in sync; if
+  // not, the waiting appends are answered with that error.
+  void OnHighWatermark(Offset high_watermark, bool enough);
+  // Answers, in order, the appends that wait for a flush and for which `held` returns true.
+  void OnFlushed(absl::FunctionRef<bool(Offset needed)> held);
+
+  // Refuses all appends that wait for replicas, or all that wait for a flush.
+  void RefuseReplicas(const absl::Status& why);
+  void RefuseFlush(const absl::Status& why);
+
+  // From now on no append is refused because its time is up.
+  void CancelTimer();
+
+ private:
+  struct Waiter {
+    AppendOutcome outcome;
+    AppendDone done;
+    MonoTime deadline;
+  };
+  void ArmTimer(MonoTime due);
+  void OnTimer();
+
+  EventLoop* const loop_;
+  const std::function<AppendOutcome(absl::Status)> refusal_;
+  std::multimap<Offset, Waiter> by_high_watermark_;  // by the high watermark they need
+  std::multimap<Offset, Waiter> by_flushed_end_;     // by the flushed end they need; no deadline
+  TimerId timer_ = TimerId::kNone;
+  MonoTime timer_due_;
+};
+
+}  // namespace quorate

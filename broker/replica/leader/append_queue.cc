@@ -1,0 +1,63 @@
+#include "broker/replica/leader/append_queue.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "base/check.h"
+#include "base/event_loop.h"
+#include "base/fault_point.h"
+
+namespace quorate {
+
+void AppendQueue::Add(AppendRequest request, AppendDone done) {
+  loop_->AssertOnLoop();
+  const MonoTime deadline = loop_->Now() + request.timeout;
+  entries_.push_back(Entry{std::move(request), std::move(done), deadline});
+}
+
+bool AppendQueue::Read(const IntakeRules& rules, Entry* entry) {
+  if (entry->intake.has_value() || entry->request.origin != AppendOrigin::kClient) return true;
+  if (entry->reading != nullptr) {
+    entry->intake = std::exchange(*entry->reading, std::nullopt);
+    return entry->intake.has_value();
+  }
+  const SharedBytes& batch = entry->request.batches;
+  if (!BUGGIFY("broker.read_batch_on_pool", 0.05)) {
+    entry->intake = TakeInQuickly(batch, rules);
+    if (entry->intake.has_value()) return true;
+  }
+  entry->reading = std::make_shared<std::optional<Intake>>();
+  pool_->RunThen(
+      loop_, [batch, rules] { return TakeIn(batch, rules); },
+      guard_.Wrap([this, reading = entry->reading](Intake intake) {
+        *reading = std::move(intake);
+        on_ready_();
+      }));
+  return false;
+}
+
+std::vector<AppendQueue::Entry> AppendQueue::Take(const IntakeRules* rules) {
+  size_t ready = entries_.size();
+  // They keep their order; those behind one that takes longer are read meanwhile.
+  for (size_t i = 0; i < entries_.size() && rules != nullptr; ++i) {
+    if (!Read(*rules, &entries_[i])) ready = std::min(ready, i);
+  }
+  if (ready > 1 && BUGGIFY("broker.append_one_by_one", 0.5)) {
+    ready = 1;
+    on_ready_();
+  }
+  return TakeFirst(ready);
+}
+
+std::vector<AppendQueue::Entry> AppendQueue::TakeAll() { return TakeFirst(entries_.size()); }
+
+std::vector<AppendQueue::Entry> AppendQueue::TakeFirst(size_t count) {
+  QCHECK_LE(count, entries_.size());
+  const auto end = entries_.begin() + static_cast<std::ptrdiff_t>(count);
+  std::vector<Entry> taken(std::make_move_iterator(entries_.begin()), std::make_move_iterator(end));
+  entries_.erase(entries_.begin(), end);
+  return taken;
+}
+
+}  // namespace quorate

@@ -1,0 +1,61 @@
+// broker/replica/leader/append_queue.h
+//
+// AppendQueue has the appends to a partition that are not in its log yet, in order. Every record of
+// a client's batch is read first (batch_intake.h): at once, or on the pool if that takes longer.
+//
+// Thread-compatible: owned by a Partition.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "base/blocking_pool.h"
+#include "base/clock.h"
+#include "base/guard.h"
+#include "broker/replica/leader/batch_intake.h"
+#include "broker/replica/replica_requests.h"
+
+namespace quorate {
+
+class EventLoop;
+
+class AppendQueue {
+ public:
+  struct Entry {
+    AppendRequest request;
+    AppendDone done;
+    MonoTime deadline;
+    // Set for a client's batch once it has been read.
+    std::optional<Intake> intake = std::nullopt;
+    // Set from the moment on at which the pool begins to read the batch.
+    std::shared_ptr<std::optional<Intake>> reading = nullptr;
+  };
+
+  // `on_ready` runs when Take may return more appends than before.
+  AppendQueue(EventLoop* loop, BlockingPool* pool, std::function<void()> on_ready)
+      : loop_(loop), pool_(pool), on_ready_(std::move(on_ready)) {}
+
+  void Add(AppendRequest request, AppendDone done);
+  bool empty() const { return entries_.empty(); }
+
+  // Removes and returns the next appends, up to the first one whose batch is still being read.
+  // `rules`: those for the batches. Null: the batches need not be read, as they will be refused.
+  std::vector<Entry> Take(const IntakeRules* rules);
+  // Removes and returns all appends, read or not.
+  std::vector<Entry> TakeAll();
+
+ private:
+  // True if the batch has been read. If that would take longer, the pool reads it.
+  bool Read(const IntakeRules& rules, Entry* entry);
+  std::vector<Entry> TakeFirst(size_t count);
+
+  EventLoop* const loop_;
+  BlockingPool* const pool_;
+  const std::function<void()> on_ready_;
+  std::vector<Entry> entries_;
+  Guard guard_;
+};
+
+}  // namespace quorate

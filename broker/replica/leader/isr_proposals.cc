@@ -1,0 +1,113 @@
+#include "broker/replica/leader/isr_proposals.h"
+
+#include <algorithm>
+
+#include "base/check.h"
+#include "base/event_loop.h"
+#include "base/fault_point.h"
+
+namespace quorate {
+namespace {
+
+constexpr Micros kBackoffMin = std::chrono::milliseconds(50);
+constexpr Micros kBackoffMax = std::chrono::seconds(1);
+
+}  // namespace
+
+void IsrProposals::BeginEpoch() {
+  backoff_ = Micros(0);
+  submitted_.reset();
+}
+
+void IsrProposals::CancelTimers() {
+  for (TimerId* timer : {&lag_timer_, &retry_timer_}) {
+    env_->loop->Cancel(*timer);
+    *timer = TimerId::kNone;
+  }
+}
+
+void IsrProposals::MaybePropose() {
+  if (!leader_.has_value()) return;
+  auto proposal = leader_->MaybePropose(owner_->log_end(), env_->loop->Now(), env_->brokers);
+  if (proposal.has_value()) Submit(*proposal);
+}
+
+void IsrProposals::Submit(const IsrProposal& proposal) {
+  env_->loop->AssertOnLoop();
+  // Only for what is pending does the high watermark wait.
+  QCHECK(leader_->pending().has_value());
+  QCHECK_EQ(leader_->pending()->partition_epoch, proposal.partition_epoch);
+  if (submitted_ == proposal.partition_epoch) return;
+  submitted_ = proposal.partition_epoch;
+  env_->isr_updater->Submit(proposal, guard_.Wrap([this, proposal](const IsrOutcome& outcome) {
+    // Another role, or one in another epoch, asked for something else.
+    if (!env_->alive || !leader_.has_value()) return;
+    if (leader_->leader_epoch() != proposal.leader_epoch) return;
+    if (submitted_ == proposal.partition_epoch) submitted_.reset();
+    OnOutcome(proposal, outcome);
+  }));
+}
+
+void IsrProposals::OnOutcome(const IsrProposal& proposal, const IsrOutcome& told) {
+  FAILPOINT("broker.isr_answer");
+  const size_t before = leader_->isr().size();
+  IsrOutcome outcome = told;
+  if (BUGGIFY("broker.lose_isr_answer", 0.1)) {
+    outcome.status = absl::UnavailableError("the answer was lost");
+  }
+  switch (leader_->OnOutcome(proposal, outcome, env_->loop->Now())) {
+    case ProposalFate::kCommitted:
+      backoff_ = Micros(0);
+      CountChange(before);
+      owner_->OnIsrChanged();
+      return;
+    case ProposalFate::kRefused:
+      env_->failed_isr_updates += !outcome.status.ok();
+      RetryLater(kBackoffMax);
+      return;
+    case ProposalFate::kUnknown:
+      ++env_->failed_isr_updates;
+      backoff_ = std::clamp(backoff_ * 2, kBackoffMin, kBackoffMax);
+      RetryLater(backoff_);
+      return;
+  }
+}
+
+void IsrProposals::CountChange(size_t before) {
+  env_->isr_shrinks += leader_->isr().size() < before;
+  env_->isr_expands += leader_->isr().size() > before;
+}
+
+void IsrProposals::RetryLater(Micros delay) {
+  if (retry_timer_ != TimerId::kNone) return;
+  retry_timer_ = env_->loop->RunAfter(delay, [this] {
+    retry_timer_ = TimerId::kNone;
+    if (!leader_.has_value()) return;
+    if (leader_->pending().has_value()) {
+      Submit(*leader_->pending());
+    } else {
+      MaybePropose();
+      ArmLagTimer();
+    }
+  });
+}
+
+void IsrProposals::ArmLagTimer() {
+  if (lag_timer_ != TimerId::kNone || !leader_.has_value() || leader_->pending().has_value()) {
+    return;
+  }
+  if (retry_timer_ != TimerId::kNone) return;
+  const MonoTime now = env_->loop->Now();
+  const std::optional<MonoTime> due = leader_->NextLagCheck(owner_->log_end(), now);
+  if (!due.has_value()) return;
+  Micros delay = std::max(*due - now, Micros(0));
+  if (BUGGIFY("broker.check_lag_early", 0.05)) delay = Millis(1);
+  lag_timer_ = env_->loop->RunAfter(delay, [this] {
+    lag_timer_ = TimerId::kNone;
+    owner_->AdvanceHighWatermark();
+    MaybePropose();
+    ArmLagTimer();
+  });
+}
+
+}  // namespace quorate

@@ -1,0 +1,71 @@
+// broker/replica/leader/isr_proposals.h
+//
+// IsrProposals sends a leader's changes of its in-sync replicas to the controller: it finds out
+// when the next change is due, sends it, and repeats it until its outcome is certain.
+//
+//   LeaderState::MaybePropose -> IsrUpdater -> LeaderState::OnOutcome -> Owner::OnIsrChanged
+//
+// Thread-compatible: owned by a Partition, whether it leads or not.
+// Source: KIP-497.
+#pragma once
+
+#include <memory>
+#include <optional>
+
+#include "base/clock.h"
+#include "base/guard.h"
+#include "base/ids.h"
+#include "base/timer_id.h"
+#include "broker/replica/leader/isr_updater.h"
+#include "broker/replica/leader/leader_state.h"
+#include "broker/replica/partition/partition_env.h"
+
+namespace quorate {
+
+class IsrProposals {
+ public:
+  class Owner {
+   public:
+    virtual Offset log_end() const = 0;
+    // Time has passed, so the high watermark may now advance without a lagging replica.
+    virtual void AdvanceHighWatermark() = 0;
+    // The committed in-sync replicas changed.
+    virtual void OnIsrChanged() = 0;
+
+   protected:
+    ~Owner() = default;
+  };
+
+  // `leader` is set exactly while the partition leads; like `owner` it outlives this.
+  IsrProposals(std::shared_ptr<PartitionEnv> env, std::optional<LeaderState>* leader, Owner* owner)
+      : env_(std::move(env)), leader_(*leader), owner_(owner) {}
+
+  // The partition leads in a new epoch: earlier proposals no longer matter.
+  void BeginEpoch();
+  // Sends the change that is due, if one is and none is pending.
+  void MaybePropose();
+  // Sets the timer for the moment at which the next replica will have lagged for too long.
+  void ArmLagTimer();
+  // Counts a change of the in-sync replicas, of which there were `before`.
+  void CountChange(size_t before);
+  void CancelTimers();
+
+ private:
+  void Submit(const IsrProposal& proposal);
+  void OnOutcome(const IsrProposal& proposal, const IsrOutcome& told);
+  void RetryLater(Micros delay);
+
+  const std::shared_ptr<PartitionEnv> env_;
+  std::optional<LeaderState>& leader_;
+  Owner* const owner_;
+  TimerId lag_timer_ = TimerId::kNone;
+  TimerId retry_timer_ = TimerId::kNone;
+  Micros backoff_{0};
+  // Partition epoch of the proposal whose outcome is not known yet. It must not be sent twice: if
+  // the controller refused one copy and carried out the other, the committed ISR would have a
+  // member for which this leader does not wait.
+  std::optional<PartitionEpoch> submitted_;
+  Guard guard_;
+};
+
+}  // namespace quorate

@@ -1,0 +1,233 @@
+#include "broker/replica/leader/leading.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "base/check.h"
+#include "base/event_loop.h"
+#include "base/fault_point.h"
+#include "proto/kafka/status_to_error.h"
+
+namespace quorate {
+namespace {
+
+using kafka::KafkaError;
+using kafka::KafkaStatus;
+
+constexpr Micros kOwnFlushPatience = std::chrono::seconds(1);
+// How long the end of the log may wait for replicas to have what was acknowledged without them.
+constexpr Micros kEndPatience = std::chrono::milliseconds(200);
+
+}  // namespace
+
+Leading::Leading(std::shared_ptr<PartitionEnv> env, const TopicPartition& partition,
+                 const LogSeat& seat, const ReplicaConfig& config, Owner* owner)
+    : env_(std::move(env)),
+      partition_(partition),
+      seat_(seat),
+      config_(config),
+      owner_(owner),
+      isr_(env_, &state_, this),
+      acks_(env_->loop, [this](absl::Status why) { return owner_->Refusal(std::move(why)); }),
+      trims_(env_->loop) {}
+
+void Leading::CancelTimers() {
+  acks_.CancelTimer();
+  trims_.CancelTimer();
+  isr_.CancelTimers();
+  env_->loop->Cancel(end_timer_);
+  end_timer_ = TimerId::kNone;
+}
+
+// --- The role ---
+
+void Leading::Begin(const PartitionState& state) {
+  env_->loop->AssertOnLoop();
+  QCHECK(seat_.log() != nullptr);
+  QCHECK_EQ(state.leader, env_->broker);
+  state_.emplace(env_->broker, partition_, state, log_end(), owner_->high_watermark(),
+                 env_->lag_max, env_->loop->Now(), env_->bugs);
+  isr_.BeginEpoch();
+  log_starts_.clear();
+  acked_end_ = Offset(0);
+}
+
+void Leading::Update(const PartitionState& state) {
+  env_->loop->AssertOnLoop();
+  QCHECK(leads());
+  const size_t before = state_->isr().size();
+  state_->Update(state, env_->loop->Now());
+  isr_.CountChange(before);
+  OnIsrChanged();
+}
+
+void Leading::End() {
+  env_->loop->AssertOnLoop();
+  QCHECK(leads());
+  state_.reset();
+  isr_.CancelTimers();
+  const absl::Status why = KafkaStatus(KafkaError::kNotLeaderOrFollower);
+  acks_.RefuseReplicas(why);
+  acks_.RefuseFlush(why);
+  AnswerEndQueries(/*all=*/true);
+  trims_.Refuse(why);
+}
+
+bool Leading::HasMinIsr() const {
+  QCHECK(leads());
+  return state_->HasMinIsr(config_.min_isr) || env_->bugs.ignore_min_isr;
+}
+
+// --- What lets the high watermark rise ---
+
+void Leading::OnFetch(const FetchSpec& spec, const FetchPartition& fetch) {
+  env_->loop->AssertOnLoop();
+  QCHECK(leads());
+  QCHECK_LE(fetch.fetch_offset, log_end());
+  const FetchVerdict verdict =
+      state_->RecordFetch(spec.replica, spec.replica_epoch, fetch.fetch_offset, log_end(),
+                          env_->loop->Now(), env_->brokers);
+  if (verdict != FetchVerdict::kAccepted) return;
+  log_starts_[spec.replica] = fetch.log_start_offset;
+  TellLowWatermark();
+  if (!state_->InIsr(spec.replica)) isr_.MaybePropose();
+  AdvanceHighWatermark();
+}
+
+void Leading::BeforeAppend() {
+  QCHECK(leads());
+  state_->OnAppend(log_end(), env_->loop->Now());
+}
+
+void Leading::AfterAppend() {
+  AdvanceHighWatermark();
+  isr_.ArmLagTimer();
+}
+
+void Leading::AdvanceHighWatermark() {
+  if (!leads()) return;
+  if (state_->AdvanceHighWatermark(seat_.held_end(), log_end(), config_.min_isr, env_->loop->Now(),
+                                   env_->brokers)) {
+    owner_->SetHighWatermark(state_->high_watermark());
+  }
+}
+
+void Leading::OnIsrChanged() {
+  if (!leads()) return;
+  const auto hold = owner_->Hold();
+  if (!HasMinIsr()) acks_.RefuseReplicas(KafkaStatus(KafkaError::kNotEnoughReplicasAfterAppend));
+  AdvanceHighWatermark();
+  TellLowWatermark();
+  isr_.MaybePropose();
+  isr_.ArmLagTimer();
+}
+
+// --- Who waits ---
+
+void Leading::Acknowledge(AppendQueue::Entry append, Offset needed, AppendOutcome outcome) {
+  env_->loop->AssertOnLoop();
+  QCHECK_LE(needed, log_end());
+  // The client's time is for the replicas. It does not end with the leader's own flush, which takes
+  // its moment however little the client has.
+  if (needed > seat_.log()->flushed_end_offset() && seat_.MustFlush(needed)) {
+    append.deadline = std::max(append.deadline, env_->loop->Now() + kOwnFlushPatience);
+  }
+  if (BUGGIFY("broker.ack_times_out_early", 0.003)) append.deadline = env_->loop->Now();
+  if (append.request.acks != -1) acked_end_ = std::max(acked_end_, needed);
+  if (append.request.acks == 1 && !config_.flush_before_ack && leads() && seat_.MustFlush(needed)) {
+    acks_.WaitForFlush(needed, std::move(outcome), std::move(append.done));
+    return;
+  }
+  if (append.request.acks != -1 || needed <= owner_->high_watermark() ||
+      env_->bugs.ack_before_isr) {
+    append.done(std::move(outcome));
+    return;
+  }
+  if (!leads()) {  // a callback before this one ended the role
+    append.done(owner_->Refusal(KafkaStatus(KafkaError::kNotLeaderOrFollower)));
+    return;
+  }
+  acks_.WaitForReplicas(needed, append.deadline, std::move(outcome), std::move(append.done));
+}
+
+bool Leading::end_is_ahead() const {
+  return leads() && acked_end_ > owner_->high_watermark() && state_->HasMinIsr(config_.min_isr);
+}
+
+void Leading::WaitForEnd(const ListOffsetsQuery& query, OffsetDone done) {
+  env_->loop->AssertOnLoop();
+  QCHECK(leads());
+  const MonoTime deadline = env_->loop->Now() + kEndPatience;
+  end_queries_.push_back({acked_end_, deadline, query, std::move(done)});
+  AnswerEndQueries(/*all=*/false);
+}
+
+void Leading::AnswerEndQueries(bool all) {
+  if (end_queries_.empty()) return;
+  const MonoTime now = env_->loop->Now();
+  std::vector<EndQuery> ready;
+  for (EndQuery& one : std::exchange(end_queries_, {})) {
+    const bool over = all || one.needed <= owner_->high_watermark() || one.deadline <= now;
+    (over ? ready : end_queries_).push_back(std::move(one));
+  }
+  if (!end_queries_.empty() && end_timer_ == TimerId::kNone) {
+    end_timer_ = env_->loop->RunAt(end_queries_.front().deadline, guard_.Wrap([this] {
+      end_timer_ = TimerId::kNone;
+      AnswerEndQueries(/*all=*/false);
+    }));
+  }
+  for (EndQuery& one : ready) one.done(owner_->OffsetFor(one.query));
+}
+
+void Leading::WaitForTrim(Offset start, Micros patience, TrimDone done) {
+  env_->loop->AssertOnLoop();
+  QCHECK(leads());
+  QCHECK_LE(start, owner_->high_watermark());
+  trims_.Add(start, patience, std::move(done));
+}
+
+void Leading::TellLowWatermark() {
+  if (trims_.empty() || !leads()) return;
+  Offset low = seat_.log()->log_start_offset();
+  for (const NodeId replica : state_->isr()) {
+    if (replica == env_->broker) continue;
+    const auto start = log_starts_.find(replica);
+    low = std::min(low, start == log_starts_.end() ? Offset(0) : start->second);
+  }
+  trims_.OnLowWatermark(low);
+}
+
+bool Leading::OthersHoldAll() const {
+  if (!leads()) return true;
+  const std::vector<NodeId>& isr = state_->isr();
+  return std::all_of(isr.begin(), isr.end(), [this](NodeId member) {
+    return member == env_->broker || state_->ReplicaEnd(member).value_or(kNoOffset) >= acked_end_;
+  });
+}
+
+void Leading::OnHighWatermark() {
+  AnswerEndQueries(/*all=*/false);
+  AckCommitted();
+}
+
+void Leading::AckCommitted() {
+  if (acks_.waits_for_replicas() && BUGGIFY("broker.ack_late", 0.01)) {
+    env_->loop->RunAfter(Millis(30), guard_.Wrap([this] {
+      if (env_->alive) AckCommitted();
+    }));
+    return;
+  }
+  acks_.OnHighWatermark(owner_->high_watermark(), leads() && HasMinIsr());
+}
+
+void Leading::OnFlushed() {
+  const auto hold = owner_->Hold();
+  // An append that came while the flush was under way may have to wait for the next one.
+  acks_.OnFlushed([this](Offset needed) {
+    const Log* const log = seat_.log();
+    return log != nullptr && (needed <= log->flushed_end_offset() || !seat_.MustFlush(needed));
+  });
+}
+
+}  // namespace quorate

@@ -1,0 +1,149 @@
+// broker/replica/leader/leading.h
+//
+// Leading is the state of a replica while it leads its partition: the progress of the other
+// replicas, and the requests that wait for them. It raises the high watermark, and answers the
+// requests that wait for that.
+//
+//   followers' fetches, flushes, time --> LeaderState --> high watermark --> appends are
+//   acknowledged
+//                                             |                              ends of the log are
+//                                             told
+//                                             '--> IsrProposals --> controller
+//
+// While the replica does not lead, it is empty. If the same leader gets a newer epoch, waiting
+// requests stay.
+//
+// Thread-compatible: owned by a Partition, whether it leads or not.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "base/clock.h"
+#include "base/guard.h"
+#include "base/ids.h"
+#include "base/timer_id.h"
+#include "broker/replica/leader/ack_waiters.h"
+#include "broker/replica/leader/append_queue.h"
+#include "broker/replica/leader/isr_proposals.h"
+#include "broker/replica/leader/leader_state.h"
+#include "broker/replica/leader/trim_waiters.h"
+#include "broker/replica/partition/log_seat.h"
+#include "broker/replica/partition/partition_env.h"
+#include "broker/replica/replica_config.h"
+#include "broker/replica/replica_requests.h"
+
+namespace quorate {
+
+class Leading final : private IsrProposals::Owner {
+ public:
+  class Owner {
+   public:
+    // The result keeps the owner alive, and this object with it: an answer may drop the partition.
+    virtual std::shared_ptr<void> Hold() = 0;
+    // The replica's high watermark, which exists in every role.
+    virtual Offset high_watermark() const = 0;
+    // Raises the high watermark to `high_watermark`. Afterwards the owner calls OnHighWatermark.
+    virtual void SetHighWatermark(Offset high_watermark) = 0;
+    // The answer to an append that is refused for `why`.
+    virtual AppendOutcome Refusal(absl::Status why) const = 0;
+    // The answer to `query` in the current state.
+    virtual ListOffsetsOutcome OffsetFor(const ListOffsetsQuery& query) const = 0;
+
+   protected:
+    ~Owner() = default;
+  };
+
+  // All references outlive this object. `config` may change: then call OnIsrChanged.
+  Leading(std::shared_ptr<PartitionEnv> env, const TopicPartition& partition, const LogSeat& seat,
+          const ReplicaConfig& config, Owner* owner);
+
+  // --- The role ---
+
+  // The partition leads from now on, in the leader epoch of `state`. REQUIRES: an open log.
+  void Begin(const PartitionState& state);
+  // The image's newer state of the same leader epoch.
+  void Update(const PartitionState& state);
+  // The role ends: all waiting requests are refused with NOT_LEADER_OR_FOLLOWER. REQUIRES: leads().
+  void End();
+  bool leads() const { return state_.has_value(); }
+  // Null unless leads().
+  const LeaderState* state() const { return state_.has_value() ? &*state_ : nullptr; }
+  // True if enough replicas are in sync for acks=all. REQUIRES: leads().
+  bool HasMinIsr() const;
+
+  // --- What lets the high watermark rise ---
+
+  // A follower has all records below fetch.fetch_offset. REQUIRES: leads(), and the logs do not
+  // diverge.
+  void OnFetch(const FetchSpec& spec, const FetchPartition& fetch);
+  // The log is about to grow. REQUIRES: leads().
+  void BeforeAppend();
+  // The log grew, and Acknowledge was called for each append.
+  void AfterAppend();
+  // Raises the high watermark as far as the replicas allow. Without effect unless leads().
+  void AdvanceHighWatermark() override;
+  // The in-sync replicas changed, or the topic's settings about them. Without effect unless
+  // leads().
+  void OnIsrChanged() override;
+
+  // --- Who waits ---
+
+  // `append` is in the log, and ends at `needed` (exclusive). It is answered with `outcome` as its
+  // acks ask: at once, after a flush, or when the in-sync replicas have the records.
+  void Acknowledge(AppendQueue::Entry append, Offset needed, AppendOutcome outcome);
+  // True if records that were acknowledged without the other replicas are still above the high
+  // watermark.
+  bool end_is_ahead() const;
+  // Answers a query for the end of the log once the high watermark has passed all records that are
+  // acknowledged now, or after a short time. REQUIRES: end_is_ahead().
+  void WaitForEnd(const ListOffsetsQuery& query, OffsetDone done);
+  // The log start was raised to at least `start`; `done` runs once all in-sync replicas have raised
+  // theirs, too.
+  void WaitForTrim(Offset start, Micros patience, TrimDone done);
+  // Answers waiting trims if the logs of the in-sync replicas start high enough.
+  void TellLowWatermark();
+  // True if the other in-sync replicas have all acknowledged records, or if this replica does not
+  // lead.
+  bool OthersHoldAll() const;
+
+  // The replica's high watermark has moved, whatever its role.
+  void OnHighWatermark();
+  // The log was flushed.
+  void OnFlushed();
+  // Before PartitionEnv::alive turns false.
+  void CancelTimers();
+
+ private:
+  // A waiting query for the end of the log.
+  struct EndQuery {
+    Offset needed;  // the high watermark for which it waits
+    MonoTime deadline;
+    ListOffsetsQuery query;
+    OffsetDone done;
+  };
+  Offset log_end() const override { return seat_.log()->end_offset(); }
+  void AckCommitted();
+  // Answers the queries whose wait is over, or `all`.
+  void AnswerEndQueries(bool all);
+
+  const std::shared_ptr<PartitionEnv> env_;
+  const TopicPartition partition_;
+  const LogSeat& seat_;
+  const ReplicaConfig& config_;
+  Owner* const owner_;
+  std::optional<LeaderState> state_;  // set exactly while leading
+  IsrProposals isr_;
+  AckWaiters acks_;
+  Offset acked_end_{0};  // exclusive end of records acknowledged with acks=1
+  std::vector<EndQuery> end_queries_;
+  TimerId end_timer_ = TimerId::kNone;
+  TrimWaiters trims_;
+  std::map<NodeId, Offset> log_starts_;  // of followers, by their fetches in this epoch
+  Guard guard_;
+};
+
+}  // namespace quorate

@@ -1,0 +1,191 @@
+// A test per promise of Leading.
+#include "broker/replica/leader/leading.h"
+
+#include <gtest/gtest.h>
+
+#include <memory>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "broker/replica/testing/seat_world.h"
+#include "proto/kafka/status_to_error.h"
+
+namespace quorate {
+namespace {
+
+using kafka::KafkaError;
+
+// Keeps what it is asked for, and does not answer.
+struct DeafController final : IsrUpdater {
+  void Submit(IsrProposal proposal, Done) override { proposals.push_back(std::move(proposal)); }
+  std::vector<IsrProposal> proposals;
+};
+
+// Broker 1 leads; 2 is in sync with it, 3 is not.
+struct LeadingTest : ::testing::Test, testing::SeatWorld, Leading::Owner {
+  LeadingTest() {
+    env->isr_updater = &controller;
+    image.leader = NodeId(1);
+    image.leader_epoch = LeaderEpoch(1);
+    image.partition_epoch = PartitionEpoch(4);
+    image.replicas = {NodeId(1), NodeId(2), NodeId(3)};
+    image.isr = {NodeId(1), NodeId(2)};
+    config.min_isr = 2;
+    leading.Begin(image);
+  }
+
+  std::shared_ptr<void> Hold() override { return held; }
+  void OnFlushed(const absl::Status& status) override {
+    SeatWorld::OnFlushed(status);
+    leading.AdvanceHighWatermark();
+    leading.OnFlushed();
+  }
+  Offset high_watermark() const override { return committed; }
+  void SetHighWatermark(Offset high_watermark) override {
+    committed = high_watermark;
+    leading.OnHighWatermark();
+  }
+  AppendOutcome Refusal(absl::Status why) const override {
+    AppendOutcome outcome;
+    outcome.status = std::move(why);
+    return outcome;
+  }
+  ListOffsetsOutcome OffsetFor(const ListOffsetsQuery&) const override {
+    ListOffsetsOutcome outcome;
+    outcome.offset = committed;
+    return outcome;
+  }
+
+  // Appends one record and has it acknowledged; the error appears when that is done.
+  std::shared_ptr<std::optional<KafkaError>> Produce(int16_t acks) {
+    auto told = std::make_shared<std::optional<KafkaError>>();
+    AppendQueue::Entry entry;
+    entry.request.acks = acks;
+    entry.deadline = loop.Now() + std::chrono::seconds(30);
+    entry.done = [told](const AppendOutcome& outcome) { *told = kafka::ErrorFor(outcome.status); };
+    leading.BeforeAppend();
+    Append(1);
+    leading.Acknowledge(std::move(entry), seat.log()->end_offset(), {});
+    leading.AfterAppend();
+    return told;
+  }
+  void FetchFrom(int replica, Offset offset, Offset log_start = Offset(0)) {
+    FetchSpec spec;
+    spec.internal = true;
+    spec.replica = NodeId(replica);
+    spec.replica_epoch = BrokerEpoch(1);
+    FetchPartition fetch;
+    fetch.fetch_offset = offset;
+    fetch.log_start_offset = log_start;
+    leading.OnFetch(spec, fetch);
+  }
+
+  DeafController controller;
+  PartitionState image;
+  Offset committed{0};
+  Leading leading{env, id, seat, config, this};
+};
+
+TEST_F(LeadingTest, TheHighWatermarkRisesOnceTheInSyncReplicasHoldTheRecords) {
+  Produce(-1);
+  FetchFrom(2, Offset(1));
+  EXPECT_EQ(committed, Offset(0));  // this replica has not flushed them
+  Flush();
+  EXPECT_EQ(committed, Offset(1));
+}
+
+TEST_F(LeadingTest, AnAppendIsAcknowledgedByThoseItAsksFor) {
+  const auto all = Produce(-1);
+  const auto leader = Produce(1);
+  EXPECT_EQ(*leader, KafkaError::kNone);
+  EXPECT_FALSE(all->has_value());
+  Flush();
+  FetchFrom(2, Offset(1));
+  EXPECT_EQ(*all, KafkaError::kNone);
+}
+
+TEST_F(LeadingTest, TheEndOfTheLogIsToldOnceItCoversWhatWasAcknowledged) {
+  EXPECT_FALSE(leading.end_is_ahead());
+  Produce(1);
+  ASSERT_TRUE(leading.end_is_ahead());
+  std::vector<Offset> told;
+  const auto take = [&](const ListOffsetsOutcome& outcome) { told.push_back(outcome.offset); };
+  leading.WaitForEnd({}, take);
+  EXPECT_TRUE(told.empty());
+  Flush();
+  FetchFrom(2, Offset(1));
+  EXPECT_EQ(told, std::vector<Offset>{Offset(1)});
+}
+
+TEST_F(LeadingTest, TheEndOfTheLogIsToldAfterAMomentInAnyCase) {
+  Produce(1);
+  int told = 0;
+  leading.WaitForEnd({}, [&](const ListOffsetsOutcome&) { ++told; });
+  loop.Advance(Millis(199));
+  EXPECT_EQ(told, 0);
+  loop.Advance(Millis(1));
+  EXPECT_EQ(told, 1);
+}
+
+TEST_F(LeadingTest, WhoeverWaitsIsRefusedWhenTheRoleEnds) {
+  const auto produced = Produce(-1);
+  KafkaError trimmed = KafkaError::kNone;
+  leading.WaitForTrim(Offset(0), std::chrono::seconds(30), [&](const TrimOutcome& outcome) {
+    trimmed = kafka::ErrorFor(outcome.status);
+  });
+  leading.End();
+  EXPECT_EQ(*produced, KafkaError::kNotLeaderOrFollower);
+  EXPECT_EQ(trimmed, KafkaError::kNotLeaderOrFollower);
+  EXPECT_EQ(leading.state(), nullptr);
+}
+
+TEST_F(LeadingTest, ANewerEpochOfTheSameLeaderKeepsWhoWaits) {
+  const auto produced = Produce(-1);
+  image.leader_epoch = LeaderEpoch(2);
+  leading.Begin(image);
+  EXPECT_FALSE(produced->has_value());
+  Flush();
+  FetchFrom(2, Offset(1));
+  EXPECT_EQ(*produced, KafkaError::kNone);
+}
+
+TEST_F(LeadingTest, AppendsAreRefusedWhenTooFewReplicasAreInSync) {
+  const auto produced = Produce(-1);
+  image.isr = {NodeId(1)};
+  image.partition_epoch = PartitionEpoch(5);
+  leading.Update(image);
+  EXPECT_FALSE(leading.HasMinIsr());
+  EXPECT_EQ(*produced, KafkaError::kNotEnoughReplicasAfterAppend);
+}
+
+TEST_F(LeadingTest, AReplicaThatHasCaughtUpIsProposedForTheIsr) {
+  Flush();
+  FetchFrom(3, Offset(0));
+  ASSERT_EQ(controller.proposals.size(), 1u);
+  EXPECT_EQ(controller.proposals[0].isr.size(), 3u);
+}
+
+TEST_F(LeadingTest, ATrimIsDoneOnceAllInSyncReplicasStartThere) {
+  Produce(-1);
+  Flush();
+  FetchFrom(2, Offset(1));
+  ASSERT_TRUE(seat.log()->IncrementLogStartOffset(Offset(1)).ok());
+  Offset low = kNoOffset;
+  leading.WaitForTrim(Offset(1), std::chrono::seconds(30),
+                      [&](const TrimOutcome& outcome) { low = outcome.low_watermark; });
+  leading.TellLowWatermark();
+  EXPECT_EQ(low, kNoOffset);
+  FetchFrom(2, Offset(1), /*log_start=*/Offset(1));
+  EXPECT_EQ(low, Offset(1));
+}
+
+TEST_F(LeadingTest, TheOthersHoldAllOnceTheyFetchedWhatWasAcknowledged) {
+  Produce(1);
+  EXPECT_FALSE(leading.OthersHoldAll());
+  FetchFrom(2, Offset(1));
+  EXPECT_TRUE(leading.OthersHoldAll());
+}
+
+}  // namespace
+}  // namespace quorate

@@ -1,0 +1,104 @@
+// broker/replica/log_dirs/disk_mover.h
+//
+// DiskMover moves replicas between the log directories of this broker, one after the other. It has
+// the pool copy a log while the log is in use. Once the copy is level, the controller is told, and
+// the partition changes to the copy (disk_move.h).
+//
+// A move that was asked for has its directory on the new disk at once, and begins again after a
+// restart. A move that fails, or whose new disk gets nearly full, is given up and logged.
+//
+// Thread-compatible: owned by the data loop. Files: broker/replica/FORMAT.md. Source: KIP-113.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "base/file_system.h"
+#include "base/guard.h"
+#include "broker/replica/follower/throttle.h"
+#include "broker/replica/log_dirs/disk_move.h"
+#include "broker/replica/partition/partition_env.h"
+#include "metadata/metadata_image.h"
+
+namespace quorate {
+
+class Partition;
+
+class DiskMover {
+ public:
+  using Partitions = std::map<TopicPartition, std::shared_ptr<Partition>>;
+  // All pointers outlive this object; `shared` is filled before the first call.
+  struct Env {
+    EventLoop* loop = nullptr;
+    const PartitionEnv* shared = nullptr;
+    FileSystem* files = nullptr;
+    const Partitions* partitions = nullptr;  // those on this broker
+    // Whether the disk under a log directory has little space left; BLOCKS. May be empty.
+    std::function<bool(const std::string& directory)> nearly_full;
+  };
+  explicit DiskMover(Env env) : env_(std::move(env)), throttle_(env_.loop) {}
+  ~DiskMover() { guard_.Close(); }
+
+  // replica.alter.log.dirs.io.max.bytes.per.second
+  void SetRate(int64_t rate) { throttle_.SetRate(rate); }
+
+  // Goes on with the moves of the last process. Call it once, when the partitions are known.
+  void Resume();
+  // The replica shall be in `directory`. That replaces an earlier wish, so the directory in which
+  // the replica is cancels a move. A replica that is not on this broker is awaited for an hour.
+  // REQUIRES: `directory` is a log directory with an id.
+  void Ask(const TopicPartition& partition, const std::string& directory);
+  // Nothing more is begun.
+  void Stop() { stopped_ = true; }
+
+  // nullptr if the replica does not move.
+  const DiskMove* Find(const TopicPartition& partition) const;
+
+ private:
+  struct Entry {
+    std::shared_ptr<DiskMove> move;
+    std::weak_ptr<Partition> partition;
+  };
+  struct Wish {
+    std::string directory;
+    MonoTime until;
+  };
+
+  // Does what is due, unless the pool is at work for this object.
+  void Advance();
+  void AdvanceAfter(Micros pause);
+  void TakeWishes();
+  // False if the wish has to wait.
+  bool TakeWish(const TopicPartition& id, const std::string& directory);
+  // Why the move cannot go on; OK if it can.
+  absl::Status Obstacle(const TopicPartition& id, const Entry& entry) const;
+  // Makes `current_` a move whose log can be copied; false if there is none.
+  bool ChooseCurrent();
+  void Copy(const TopicPartition& id, const std::shared_ptr<Partition>& partition);
+  void OnCopied(const TopicPartition& id, const absl::Status& status, int64_t left_bytes);
+  // Removes the entry, and unless `outcome` is OK the copy.
+  void End(const TopicPartition& id, const absl::Status& outcome);
+  // True if the metadata names `directory` for the replica.
+  bool IsNamed(const TopicPartition& id, const std::string& directory) const;
+
+  const Env env_;
+  Throttle throttle_;
+  std::map<TopicPartition, Wish> wishes_;
+  std::map<TopicPartition, Entry> moves_;
+  std::optional<TopicPartition> current_;
+  MonoTime level_until_;  // then the current copy is no longer taken for level
+  std::deque<std::function<absl::Status()>> chores_;  // for the pool, before the next step
+  bool is_busy_ = false;                              // the pool or the throttle will call
+  bool looks_again_ = false;
+  bool stopped_ = false;
+  Guard guard_;
+};
+
+}  // namespace quorate

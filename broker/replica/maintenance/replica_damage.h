@@ -1,0 +1,94 @@
+// broker/replica/maintenance/replica_damage.h
+//
+// ReplicaDamage handles damage in one replica's log. It checks records that readers seem unable to
+// use. A damaged replica asks the controller to remove it from the in-sync and the eligible
+// replicas. The controller does so if another one of these can lead; until then a damaged leader
+// continues to lead (scenario G21), unless it serves nothing at all.
+//
+//   read again and again -> looked at on the pool -> found -> GiveUpPlace -> image: not counted on
+//
+// Thread-compatible: owned by a Partition, which sets the log aside in the end.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "absl/status/status.h"
+#include "base/clock.h"
+#include "base/guard.h"
+#include "base/ids.h"
+#include "broker/replica/partition/partition_env.h"
+#include "metadata/metadata_image.h"
+#include "storage/log.h"
+
+namespace quorate {
+
+class ReplicaDamage {
+ public:
+  class Owner {
+   public:
+    virtual const PartitionState& state() const = 0;
+    virtual bool leads() const = 0;
+    virtual bool is_offline() const = 0;
+    // The log is still damaged, and the image has not changed: it is time to ask again.
+    virtual void OnStateWhileDamaged() = 0;
+
+   protected:
+    ~Owner() = default;
+  };
+
+  // `owner` outlives this. `name`: for log lines.
+  ReplicaDamage(std::shared_ptr<PartitionEnv> env, const TopicPartition& partition,
+                std::string name, Owner* owner)
+      : env_(std::move(env)), partition_(partition), name_(std::move(name)), owner_(owner) {}
+
+  bool found() const { return found_; }
+  // The damage that was found while this replica led.
+  const absl::Status& why() const { return why_; }
+  // Sets whether damage was found: when the log could not be opened or cut, `found` says whether
+  // damage was the reason; false when the replica has left ISR and ELR, and is copied anew.
+  void Set(bool found) { found_ = found; }
+  // The damaged log is quarantined, and an empty one takes its place.
+  void OnLogReplaced() {
+    found_ = false;
+    was_replaced_ = true;
+    OnMended();
+  }
+  // If other damage is left, readers find it again.
+  void OnMended() { found_at_ = kNoOffset; }
+  // why(), if that damage is still in a log that begins at `start`; else OK.
+  absl::Status KnownFrom(Offset start) const {
+    return found_at_ >= start ? why_ : absl::OkStatus();
+  }
+  bool was_replaced() const { return was_replaced_; }
+
+  // A reader repeats its read from `offset`, or `status` is damage: checks the records there, but
+  // not too often. REQUIRES: the partition leads, and `log` is its log. (A follower that left the
+  // ISR could come back by its earlier fetches.)
+  void Look(const Log& log, Offset offset, const absl::Status& status);
+
+  // Asks the controller, unless it was already asked in the present state. The answer comes with
+  // the image. `noted_by`: as in IsrProposal.
+  void GiveUpPlace(const Uuid& noted_by = {});
+  // The state has changed, so GiveUpPlace may ask again.
+  void AskAnew() { asking_ = false; }
+
+ private:
+  void OnVerdict(const absl::Status& verdict, Offset offset, LeaderEpoch epoch);
+  void OnAnswer(const absl::Status& answer);
+
+  const std::shared_ptr<PartitionEnv> env_;
+  const TopicPartition partition_;
+  const std::string name_;
+  Owner* const owner_;
+  bool found_ = false;
+  bool was_replaced_ = false;
+  absl::Status why_;
+  Offset found_at_ = kNoOffset;  // of why_
+  bool asking_ = false;
+  bool looking_ = false;
+  MonoTime no_look_before_;
+  Guard guard_;
+};
+
+}  // namespace quorate

@@ -1,0 +1,87 @@
+#include "broker/replica/maintenance/space_shortage.h"
+
+#include <algorithm>
+#include <chrono>
+
+#include "base/check.h"
+#include "base/event_loop.h"
+#include "proto/kafka/status_to_error.h"
+
+namespace quorate {
+namespace {
+
+using kafka::KafkaError;
+
+constexpr Micros kSpaceCheckInterval = std::chrono::seconds(1);
+// Until the others have all, or the image has come that the controller knows.
+constexpr Micros kAskPause = std::chrono::milliseconds(50);
+// The image may show only later that it is in sync.
+constexpr Micros kStatePause = std::chrono::milliseconds(200);
+constexpr Micros kRefusedPause = std::chrono::seconds(2);
+
+}  // namespace
+
+void SpaceShortage::Begin() {
+  env_->loop->AssertOnLoop();
+  if (std::exchange(lasts_, true)) return;
+  next_look_ = env_->loop->Now() + kSpaceCheckInterval;
+  LookAfter(Micros(0));  // whoever calls is in the middle of a write
+}
+
+void SpaceShortage::CancelTimers() {
+  env_->loop->Cancel(timer_);
+  timer_ = TimerId::kNone;
+}
+
+void SpaceShortage::LookAfter(Micros delay) {
+  CancelTimers();
+  timer_ = env_->loop->RunAfter(delay, guard_.Wrap([this] {
+    timer_ = TimerId::kNone;
+    if (env_->alive) Look();
+  }));
+}
+
+void SpaceShortage::Look() {
+  const MonoTime now = env_->loop->Now();
+  if (now >= next_look_) {
+    next_look_ = now + kSpaceCheckInterval;
+    lasts_ = !owner_->FindsSpace();
+    owner_->OnLook();
+    if (!lasts_) return;
+  }
+  MaybeAsk();
+  const bool to_ask = in_isr() && !asking_ && now >= no_question_before_;
+  LookAfter(to_ask ? kAskPause : std::min<Micros>(next_look_ - now, kStatePause));
+}
+
+void SpaceShortage::MaybeAsk() {
+  if (is_leaving() || !in_isr() || owner_->state().isr.size() == 1 ||
+      env_->loop->Now() < no_question_before_)
+    return;
+  if (!owner_->MayLeaveIsr()) return;
+  asking_ = true;
+  IsrProposal proposal;
+  proposal.partition = partition_;
+  proposal.leader_epoch = owner_->state().leader_epoch;
+  proposal.partition_epoch = owner_->state().partition_epoch;
+  proposal.disk_full = true;
+  env_->isr_updater->Submit(std::move(proposal), guard_.Wrap([this](const IsrOutcome& outcome) {
+    if (env_->alive) OnAnswer(outcome);
+  }));
+}
+
+void SpaceShortage::OnAnswer(const IsrOutcome& outcome) {
+  QCHECK(asking_);
+  asking_ = false;
+  const KafkaError error = kafka::ErrorFor(outcome.status);
+  if (outcome.status.ok()) {
+    left_at_ = outcome.partition_epoch;
+  } else if (error != KafkaError::kInvalidUpdateVersion &&
+             error != KafkaError::kFencedLeaderEpoch) {
+    // Too few others, a controller that does not know the question, or none that answers.
+    no_question_before_ = env_->loop->Now() + kRefusedPause;
+  }
+  if (lasts_) LookAfter(kAskPause);
+}
+
+}  // namespace quorate

@@ -1,0 +1,343 @@
+#include "broker/replica/partition/log_seat.h"
+
+#include <glog/logging.h>
+
+#include <algorithm>
+
+#include "absl/strings/str_format.h"
+#include "base/check.h"
+#include "base/event_loop.h"
+#include "base/fault_point.h"
+#include "base/status_macros.h"
+#include "broker/replica/log_dirs/saved_tail.h"
+#include "storage/compaction.h"
+#include "storage/damage.h"
+
+namespace quorate {
+namespace {
+
+// Ten years are as good as more, and do not overflow.
+constexpr int64_t kFlushMsMax = INT64_C(10) * 365 * 24 * 3600 * 1000;
+
+absl::Status SaveCommitted(FileSystem* files, const Log& log, const Uuid& topic, Offset end,
+                           const char* why) {
+  const Offset from = std::max(end, log.log_start_offset());
+  const absl::StatusOr<std::string> path = SaveTail(files, log, topic, from);
+  const std::string what = absl::StrFormat("%s: %s; offsets %d to %d", log.directory(), why,
+                                           from.value(), log.end_offset().value() - 1);
+  if (!path.ok()) {
+    return absl::AbortedError(
+        absl::StrFormat("%s could not be saved (%s)", what, std::string(path.status().message())));
+  }
+  LOG(WARNING) << what << " are saved in " << *path;
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+std::ostream& operator<<(std::ostream& out, LogSeat::Job job) {
+  switch (job) {
+    case LogSeat::Job::kNone:
+      return out << "no job";
+    case LogSeat::Job::kOpen:
+      return out << "opening";
+    case LogSeat::Job::kCut:
+      return out << "cutting";
+    case LogSeat::Job::kMove:
+      return out << "moving";
+    case LogSeat::Job::kFlush:
+      return out << "flushing";
+    case LogSeat::Job::kSwap:
+      return out << "swapping";
+  }
+  return out << "job " << static_cast<int>(job);
+}
+
+void LogSeat::CancelTimers() {
+  for (TimerId* timer : {&flush_timer_, &repeat_timer_}) {
+    env_->loop->Cancel(*timer);
+    *timer = TimerId::kNone;
+  }
+}
+
+// --- Where the log goes ---
+
+void LogSeat::Open(const Uuid& wanted, OpenDone done) {
+  env_->loop->AssertOnLoop();
+  QCHECK_EQ(job_, Job::kNone);
+  QCHECK(log_ == nullptr);
+  QCHECK(!retired_);
+  job_ = Job::kOpen;
+  ++env_->logs_opening;
+  env_->logs->Open(name_, config_.log, wanted,
+                   [this, hold = owner_->Hold(),
+                    done = std::move(done)](absl::StatusOr<LogManager::Opened> opened) mutable {
+                     if (env_->alive) OnOpened(std::move(opened), std::move(done));
+                   });
+}
+
+void LogSeat::OnOpened(absl::StatusOr<LogManager::Opened> opened, OpenDone done) {
+  QCHECK_EQ(job_, Job::kOpen);
+  job_ = Job::kNone;
+  --env_->logs_opening;
+  if (opened.ok()) {
+    ++env_->logs_opened;
+    directory_ = opened->directory;
+    TakeBack(std::move(opened->log));
+    done(opened->high_watermark);
+  } else {
+    directory_ = env_->logs->DirectoryOf(name_);
+    done(opened.status());
+  }
+  MaybeGiveAway();
+}
+
+void LogSeat::TakeBack(std::unique_ptr<Log> log) {
+  QCHECK(log != nullptr);
+  log_ = std::move(log);
+  log_->UpdateConfig(config_.log);  // which may have changed meanwhile
+  CheckPositions();
+}
+
+void LogSeat::CheckPositions() const {
+  QCHECK_LE(log_->log_start_offset(), log_->end_offset());
+  QCHECK_LE(log_->flushed_end_offset(), log_->end_offset());
+}
+
+void LogSeat::Cut(Offset end, CutMode mode, CutDone done) {
+  Lend(
+      [end, mode, topic = name_.topic_id, files = env_->logs->file_system()](Log& log) {
+        if (mode == CutMode::kSave) {
+          Q_RETURN_IF_ERROR(SaveCommitted(files, log, topic, end,
+                                          "the leader lacks records that may have been committed"));
+        }
+        return mode == CutMode::kFully ? log.TruncateFullyAndStartAt(end) : log.TruncateTo(end);
+      },
+      [this, done = std::move(done)](const absl::Status& status) mutable {
+        failed_saves_ = absl::IsAborted(status) ? failed_saves_ + 1 : 0;
+        done(status);
+      });
+}
+
+void LogSeat::SaveTail(Offset from, const char* why, CutDone done) {
+  Lend([from, why, topic = name_.topic_id, files = env_->logs->file_system()](
+           Log& log) { return SaveCommitted(files, log, topic, from, why); },
+       std::move(done));
+}
+
+void LogSeat::Lend(absl::AnyInvocable<absl::Status(Log&)> work, CutDone done) {
+  env_->loop->AssertOnLoop();
+  QCHECK_EQ(job_, Job::kNone);
+  QCHECK(log_ != nullptr);
+  struct Outcome {
+    std::unique_ptr<Log> log;
+    absl::Status status;
+  };
+  auto cut = [log = std::move(log_), work = std::move(work)]() mutable {
+    absl::Status status = work(*log);
+    return Outcome{std::move(log), std::move(status)};
+  };
+  auto take_back = [this, hold = owner_->Hold(), done = std::move(done)](Outcome outcome) mutable {
+    if (!env_->alive) return;
+    QCHECK_EQ(job_, Job::kCut);
+    job_ = Job::kNone;
+    TakeBack(std::move(outcome.log));
+    done(outcome.status);
+    MaybeGiveAway();
+  };
+  job_ = Job::kCut;
+  if (env_->bugs.cut_on_loop) return take_back(cut());
+  env_->pool->RunThen(env_->loop, std::move(cut), std::move(take_back));
+}
+
+void LogSeat::Move(LogManager::LastStep step, CutDone done) {
+  env_->loop->AssertOnLoop();
+  QCHECK_EQ(job_, Job::kNone);
+  QCHECK(log_ != nullptr);
+  job_ = Job::kMove;
+  lacks_space_ = false;
+  env_->logs->Move(
+      name_, std::move(log_), std::move(step),
+      [this, hold = owner_->Hold(), done = std::move(done)](const absl::Status& status) mutable {
+        if (!env_->alive) return;
+        job_ = Job::kNone;
+        directory_ = env_->logs->DirectoryOf(name_);
+        done(status);
+        MaybeGiveAway();
+      });
+  StopWaiting();
+}
+
+void LogSeat::Drop() {
+  failed_saves_ = 0;
+  QCHECK_EQ(job_, Job::kNone);
+  log_.reset();
+  lacks_space_ = false;
+}
+
+void LogSeat::GiveAway(GiveDone done) {
+  env_->loop->AssertOnLoop();
+  QCHECK(retired_);
+  QCHECK(!give_away_);
+  give_away_ = std::move(done);
+  MaybeGiveAway();
+}
+
+void LogSeat::MaybeGiveAway() {
+  if (!give_away_ || job_ != Job::kNone) return;
+  GiveDone give_away = std::exchange(give_away_, nullptr);
+  StopWaiting();
+  give_away(std::move(log_));
+}
+
+// --- Flushes ---
+
+bool LogSeat::MustFlush(Offset end) const {
+  return config_.flush_before_ack || end - log_->flushed_end_offset() >= config_.flush_messages;
+}
+
+Offset LogSeat::held_end() const {
+  const Offset end = log_->end_offset();
+  return MustFlush(end) ? log_->flushed_end_offset() : end;
+}
+
+void LogSeat::Flush() {
+  env_->loop->AssertOnLoop();
+  if (job_ != Job::kNone || log_ == nullptr) return;
+  if (!log_->failure().ok() || !log_->needs_flush()) return;
+  job_ = Job::kFlush;
+  struct Done {
+    std::shared_ptr<FlushJob> job;
+    absl::Status status;
+  };
+  env_->pool->RunThen(
+      env_->loop,
+      [job = std::make_shared<FlushJob>(log_->PrepareFlush())] {
+        absl::Status status = job->Run();
+        return Done{job, std::move(status)};
+      },
+      [this, hold = owner_->Hold()](const Done& done) {
+        if (env_->alive) OnFlushed(*done.job, done.status);
+      });
+}
+
+void LogSeat::OnFlushed(const FlushJob& job, const absl::Status& status) {
+  FAILPOINT("broker.after_flush");
+  QCHECK_EQ(job_, Job::kFlush);
+  log_->CompleteFlush(job, status);
+  EndFlush(status);
+}
+
+void LogSeat::EndFlush(const absl::Status& status) {
+  CheckPositions();
+  job_ = Job::kNone;
+  for (Task& task : std::exchange(next_, {})) task();
+  if (retired_) return MaybeGiveAway();
+  lacks_space_ = !status.ok() && log_->failure().ok();
+  owner_->OnFlushed(status);
+}
+
+void LogSeat::FlushInTime() {
+  if (flush_timer_ != TimerId::kNone || config_.flush_before_ack || retired_) return;
+  if (config_.flush_ms == INT64_MAX || log_->flushed_end_offset() >= log_->end_offset()) return;
+  const Micros delay = Millis(std::min(config_.flush_ms, kFlushMsMax));
+  flush_timer_ = env_->loop->RunAfter(delay, guard_.Wrap([this] {
+    flush_timer_ = TimerId::kNone;
+    if (retired_) return;
+    flush_again_ = is_flushing();
+    Flush();
+  }));
+}
+
+void LogSeat::WhenFlushed(Offset end, Task task) {
+  waiters_.emplace_back(end, std::move(task));
+  Flush();
+}
+
+std::vector<Task> LogSeat::TakeFlushed(bool all) {
+  const Offset flushed = log_->flushed_end_offset();
+  const bool whole = flushed >= log_->end_offset();
+  std::vector<Task> ready;
+  for (auto& [end, task] : std::exchange(waiters_, {})) {
+    if (all || whole || end <= flushed) {
+      ready.push_back(std::move(task));
+    } else {
+      waiters_.emplace_back(end, std::move(task));
+    }
+  }
+  if (std::exchange(flush_again_, false) || !waiters_.empty()) Flush();
+  return ready;
+}
+
+void LogSeat::StopWaiting() {
+  for (auto& [end, task] : std::exchange(waiters_, {})) task();
+}
+
+void LogSeat::RepeatFlush() {
+  env_->loop->Cancel(repeat_timer_);
+  repeat_timer_ = env_->loop->RunAfter(kSpaceRepeat, guard_.Wrap([this] {
+    repeat_timer_ = TimerId::kNone;
+    if (retired_ || !lacks_space_ || owner_->is_offline() || is_flushing()) return;
+    if (log_ == nullptr) return RepeatFlush();  // it is being cut
+    Flush();
+    // A cut may have taken away all that there was to flush.
+    if (!is_flushing()) lacks_space_ = false;
+  }));
+}
+
+absl::Status LogSeat::TakeFailure() {
+  if (failure_told_ || log_ == nullptr || log_->failure().ok()) return absl::OkStatus();
+  if (IsDamage(log_->failure())) return absl::OkStatus();  // concerns no other log
+  failure_told_ = true;
+  return log_->failure();
+}
+
+// --- Compaction ---
+
+void LogSeat::WhenFree(Task task) {
+  QCHECK(is_flushing());
+  next_.push_back(std::move(task));
+}
+
+void LogSeat::Swap(CompactionJob* job, SwapDone done) {
+  env_->loop->AssertOnLoop();
+  QCHECK_EQ(job_, Job::kNone);
+  QCHECK(log_ != nullptr);
+  absl::StatusOr<std::shared_ptr<SwapJob>> swap = log_->PrepareSwap(job);
+  if (!swap.ok()) return done(swap.status());
+  job_ = Job::kSwap;
+  RunSwap(*std::move(swap), std::move(done));
+}
+
+void LogSeat::RunSwap(std::shared_ptr<SwapJob> job, SwapDone done) {
+  env_->pool->RunThen(
+      env_->loop, [job] { return job->Run(); },
+      [this, hold = owner_->Hold(), job,
+       done = std::move(done)](const absl::Status& status) mutable {
+        if (!env_->alive) return;
+        if (absl::IsResourceExhausted(status) && job->begun()) {
+          // There is no way back, and soon a file descriptor.
+          env_->loop->RunAfter(kSpaceRepeat, [this, hold, job, done = std::move(done)]() mutable {
+            if (env_->alive) RunSwap(std::move(job), std::move(done));
+          });
+          return;
+        }
+        OnSwapped(job.get(), status);
+        done(status);
+      });
+}
+
+void LogSeat::OnSwapped(SwapJob* job, const absl::Status& status) {
+  QCHECK_EQ(job_, Job::kSwap);
+  RemovalJob removal = log_->CompleteSwap(job, status);
+  if (!removal.empty()) {
+    env_->pool->Run([removal = std::move(removal), name = name_.DirectoryName()] {
+      const absl::Status removed = removal.Run();
+      if (!removed.ok()) LOG(WARNING) << name << ": compacted segments not removed: " << removed;
+    });
+  }
+  const absl::Status failure = log_->failure();
+  EndFlush(failure);
+}
+
+}  // namespace quorate

@@ -1,0 +1,195 @@
+// broker/replica/partition/log_seat.h
+//
+// LogSeat has the log of one replica, and knows whether the replica or the pool uses it now. One
+// job runs at a time:
+//
+//   job     the log                                  log()
+//   kOpen   is read from the disk                    null
+//   kCut    is with the pool, which cuts its end     null
+//   kMove   is closed, and changes its disk          null, also afterwards
+//   kFlush  is here; the pool syncs its files        appends go on
+//   kSwap   is here; the pool replaces segments      appends go on
+//
+// A flush covers the records that were appended before it began. Later records wait for the next
+// flush.
+//
+// Thread-compatible: owned by a Partition. Files are touched on the BlockingPool.
+// On disk: storage/FORMAT.md.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <ostream>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/functional/any_invocable.h"
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "base/clock.h"
+#include "base/guard.h"
+#include "base/ids.h"
+#include "base/task.h"
+#include "base/timer_id.h"
+#include "base/uuid.h"
+#include "broker/replica/log_dirs/log_manager.h"
+#include "broker/replica/partition/partition_env.h"
+#include "broker/replica/replica_config.h"
+#include "storage/log.h"
+
+namespace quorate {
+
+class LogSeat {
+ public:
+  enum class Job : uint8_t { kNone, kOpen, kCut, kMove, kFlush, kSwap };
+
+  class Owner {
+   public:
+    // The result keeps the owner alive, and this seat with it. Each job has one until it ends.
+    virtual std::shared_ptr<void> Hold() = 0;
+    // A flush or a swap has ended with `status`, and another job may have begun since. Not called
+    // for a retired log.
+    virtual void OnFlushed(const absl::Status& status) = 0;
+    // True if the log cannot be used: then a flush that lacked space is not repeated.
+    virtual bool is_offline() const = 0;
+
+   protected:
+    ~Owner() = default;
+  };
+
+  // How long to wait before an operation is repeated that failed for lack of space or file
+  // descriptors.
+  static constexpr Micros kSpaceRepeat = std::chrono::milliseconds(200);
+
+  // `name`, `config` and `owner` outlive this. `config` may change.
+  LogSeat(std::shared_ptr<PartitionEnv> env, const LogName& name, const ReplicaConfig& config,
+          Owner* owner)
+      : env_(std::move(env)), name_(name), config_(config), owner_(owner) {}
+
+  Job job() const { return job_; }
+  Log* log() const { return log_.get(); }  // null while the pool has it, or if it is not open
+  // The log directory that the log is in; empty if unknown.
+  const std::string& directory() const { return directory_; }
+
+  // --- Where the log goes ---
+
+  // Opens the log in the directory `wanted`; see LogManager::Open, also for errors. `done` gets the
+  // high watermark of the last checkpoint, in [log start, end].
+  // REQUIRES: no job, no log.
+  using OpenDone = absl::AnyInvocable<void(const absl::StatusOr<Offset>& high_watermark)>;
+  void Open(const Uuid& wanted, OpenDone done);
+
+  // Cuts the log to `end` (exclusive); kFully: the log then starts and ends at `end`.
+  // REQUIRES: no job, an open log. ERRORS to `done`: as Log::TruncateTo; the log is back in any
+  // case.
+  using CutDone = absl::AnyInvocable<void(const absl::Status&)>;
+  enum class CutMode {
+    kDiscard,
+    kSave,  // first saves what it removes, as SaveTail does; nothing is cut if that fails
+    kFully,
+  };
+  void Cut(Offset end, CutMode mode, CutDone done);
+
+  // Copies the records from `from` on into quarantine (saved_tail.h), and logs that with `why`, a
+  // literal. REQUIRES: as Cut. ERRORS to `done`: kAborted.
+  void SaveTail(Offset from, const char* why, CutDone done);
+  // How many cuts in a row could not save their tail.
+  int failed_saves() const { return failed_saves_; }
+
+  // As LogManager::Move; the log has to be opened again. REQUIRES: no job, an open log.
+  void Move(LogManager::LastStep step, CutDone done);
+
+  // Closes a log that cannot be used, so that another one can be opened. REQUIRES: no job.
+  void Drop();
+
+  // The replica leaves this broker: no flush begins by itself any more.
+  void Retire() { retired_ = true; }
+  bool retired() const { return retired_; }
+  // Passes the log (null if none is open) to `done`, once no job is running. REQUIRES: retired().
+  using GiveDone = absl::AnyInvocable<void(std::unique_ptr<Log>)>;
+  void GiveAway(GiveDone done);
+
+  // --- Flushes ---
+
+  // True if an append that ends at `end` (exclusive) is answered only after a flush.
+  bool MustFlush(Offset end) const;
+  // Exclusive end of the records that count as stored on this replica, by the durability level.
+  // REQUIRES: a log.
+  Offset held_end() const;
+
+  // Begins a flush, if records or files wait for one and no job is running.
+  void Flush();
+  // Makes sure that no record stays unflushed for longer than flush.ms. REQUIRES: a log.
+  void FlushInTime();
+  // Flushes. Once the log is flushed up to `end`, TakeFlushed returns `task`; it also runs when the
+  // log leaves.
+  void WhenFlushed(Offset end, Task task);
+  // For the owner, after a flush: the tasks whose wait is over, or `all`. Begins the next flush if
+  // other tasks wait, or if flush.ms has passed.
+  std::vector<Task> TakeFlushed(bool all);
+  // Runs all waiting tasks.
+  void StopWaiting();
+
+  // The last flush lacked space for the files beside the records. Until a flush succeeds, the
+  // records that it covered do not count as flushed.
+  bool lacks_space() const { return lacks_space_; }
+  // Flushes again after kSpaceRepeat.
+  void RepeatFlush();
+
+  // --- Compaction ---
+
+  // Runs `task` when the present flush or swap ends, before another flush can begin: under load,
+  // flushes follow each other without a pause. REQUIRES: a flush or a swap is running.
+  void WhenFree(Task task);
+  // Replaces segments of the log by the one that `job` has rewritten. `done` may run at once.
+  // REQUIRES: no job, an open log. ERRORS to `done`: as Log::PrepareSwap and SwapJob::Run.
+  using SwapDone = absl::AnyInvocable<void(absl::Status)>;
+  void Swap(CompactionJob* job, SwapDone done);
+
+  // Why the log failed, if that concerns its whole directory and was not returned before; else OK.
+  absl::Status TakeFailure();
+
+  // Before PartitionEnv::alive turns false.
+  void CancelTimers();
+
+ private:
+  // True if the pool works on files of the log, while the replica uses it.
+  bool is_flushing() const { return job_ == Job::kFlush || job_ == Job::kSwap; }
+  void OnOpened(absl::StatusOr<LogManager::Opened> opened, OpenDone done);
+  // Hands the log to the pool for `work`, as Job::kCut.
+  void Lend(absl::AnyInvocable<absl::Status(Log&)> work, CutDone done);
+  void TakeBack(std::unique_ptr<Log> log);
+  // Checks that log start and flushed end are not above the log end.
+  void CheckPositions() const;
+  void MaybeGiveAway();
+  void OnFlushed(const FlushJob& job, const absl::Status& status);
+  void RunSwap(std::shared_ptr<SwapJob> job, SwapDone done);
+  void OnSwapped(SwapJob* job, const absl::Status& status);
+  // The pool no longer works on files of the log.
+  void EndFlush(const absl::Status& status);
+
+  const std::shared_ptr<PartitionEnv> env_;
+  const LogName& name_;
+  const ReplicaConfig& config_;
+  Owner* const owner_;
+  Job job_ = Job::kNone;
+  std::unique_ptr<Log> log_;
+  std::string directory_;
+  bool retired_ = false;
+  GiveDone give_away_;                            // waits for the running job
+  std::vector<std::pair<Offset, Task>> waiters_;  // run once flushed up to the offset
+  std::vector<Task> next_;                        // of WhenFree
+  bool lacks_space_ = false;
+  bool flush_again_ = false;  // a flush became due while a job was running
+  bool failure_told_ = false;
+  uint8_t failed_saves_ = 0;
+  TimerId flush_timer_ = TimerId::kNone;
+  TimerId repeat_timer_ = TimerId::kNone;
+  Guard guard_;
+};
+
+std::ostream& operator<<(std::ostream& out, LogSeat::Job job);
+
+}  // namespace quorate

@@ -1,0 +1,334 @@
+#include "broker/replica/partition/partition.h"
+
+#include <glog/logging.h>
+
+#include <utility>
+
+#include "absl/strings/str_format.h"
+#include "base/check.h"
+#include "base/event_loop.h"
+#include "base/fault_point.h"
+#include "broker/replica/fetch/fetch_purgatory.h"
+#include "broker/replica/maintenance/time_checker.h"
+#include "metadata/partition_health.h"
+#include "metadata/partition_recovery.h"
+#include "proto/kafka/status_to_error.h"
+#include "storage/damage.h"
+#include "storage/log_producers.h"
+
+namespace quorate {
+
+using kafka::KafkaError;
+using kafka::KafkaStatus;
+
+Partition::Partition(std::shared_ptr<PartitionEnv> env, LogName name, ReplicaConfig config,
+                     bool found_at_start)
+    : env_(std::move(env)),
+      name_(std::move(name)),
+      found_at_start_(found_at_start),
+      id_{name_.topic_id, name_.partition},
+      traffic_(env_->traffic.For(id_.topic_id)),
+      config_(config),
+      damage_(env_, id_, name_.DirectoryName(), this),
+      shortage_(env_, id_, this),
+      place_(env_, id_, this),
+      seat_(env_, name_, config_, this),
+      leading_(env_, id_, seat_, config_, this),
+      following_(id_, seat_, shortage_, env_->bugs),
+      appends_(env_->loop, env_->pool,
+               [this] {
+                 if (env_->alive && !seat_.retired()) ScheduleDrain();
+               }),
+      watches_([purgatory = env_->purgatory](WatchKey key) { purgatory->Wake(key); }),
+      cold_reads_(env_, seat_, [this] { watches_.WakeAll(); }) {
+  state_.leader_epoch = kNoLeaderEpoch;
+}
+
+Partition::~Partition() {
+  if (env_->alive) CancelTimers();
+}
+
+void Partition::CancelTimers() {
+  seat_.CancelTimers();
+  leading_.CancelTimers();
+  shortage_.CancelTimers();
+}
+
+void Partition::StartOpen() {
+  if (seat_.job() != LogSeat::Job::kNone || log() != nullptr) return;
+  const bool is_complete = IsCountedOn() && FirstCompleteEpoch(state_) == LeaderEpoch(0);
+  const Uuid stated = state_.DirectoryOf(env_->broker);
+  // While the replica's disk is absent, a quarantined log on another one is an outdated copy.
+  if ((is_complete || AwaitsLogs(state_)) && env_->logs->IsThere(stated)) {
+    env_->logs->BringBack(name_);
+  }
+  seat_.Open(env_->logs->DirectoryToOpen(name_, stated, state_.replication_factor() == 1),
+             [this](const absl::StatusOr<Offset>& opened) { OnOpened(opened); });
+}
+
+void Partition::OnOpened(const absl::StatusOr<Offset>& opened) {
+  if (opened.ok()) {
+    high_watermark_ = *opened;
+    CheckHighWatermark();
+    // As if its checkpoint were an old one.
+    if (BUGGIFY("broker.high_watermark_forgotten", 0.3)) {
+      high_watermark_ = log()->log_start_offset();
+    }
+    role_ = Role::kNone;
+    NoteRewritten(Offset(0));
+  }
+  if (seat_.retired()) return;
+  if (role_ != Role::kOffline) offline_why_ = opened.status();
+  if (absl::IsResourceExhausted(opened.status())) {
+    LOG(WARNING) << name_.DirectoryName() << ": cannot be opened now: " << opened.status();
+    env_->loop->RunAfter(LogSeat::kSpaceRepeat, [weak = weak_from_this()] {
+      const std::shared_ptr<Partition> self = weak.lock();
+      if (self != nullptr && self->env_->alive && !self->seat_.retired()) self->StartOpen();
+    });
+    return;
+  }
+  if (absl::IsNotFound(opened.status()) && !env_->logs->IsThere(state_.DirectoryOf(env_->broker))) {
+    GoOffline(opened.status());
+    place_.IsGone();
+    return;
+  }
+  if (env_->logs->IsFailed(directory())) {
+    GoOffline(opened.ok() ? absl::UnavailableError("its log directory failed") : opened.status());
+    // The controller takes a replica out of service only if it knows where that is.
+    return place_.IsIn(env_->logs->IdOf(directory()));
+  }
+  if (!opened.ok()) {
+    damage_.Set(absl::IsDataLoss(opened.status()));
+    GoOffline(opened.status());
+    return OnStateWhileDamaged();
+  }
+  env_->times->Add(shared_from_this());
+  place_.IsIn(env_->logs->IdOf(directory()));
+  TakeRole();
+}
+
+void Partition::OnStateWhileGone() {
+  if (!env_->logs->IsThere(state_.DirectoryOf(env_->broker))) return place_.OnState();
+  role_ = Role::kOpening;
+  StartOpen();
+}
+
+void Partition::Apply(const PartitionState& state) {
+  env_->loop->AssertOnLoop();
+  if (seat_.retired() || state.leader_epoch < state_.leader_epoch) return;
+  if (state.leader_epoch == state_.leader_epoch && state.partition_epoch < state_.partition_epoch) {
+    return;
+  }
+  const bool new_epoch = state.leader_epoch != taken_epoch_;
+  const bool new_state = new_epoch || state.partition_epoch != state_.partition_epoch;
+  state_ = state;
+  if ((damage_.found() || is_offline()) && new_state) OnStateWhileDamaged();
+  if (place_.gone() && new_state && role_ == Role::kOffline) return OnStateWhileGone();
+  if (new_state) place_.OnState();
+  if (role_ == Role::kOpening || role_ == Role::kOffline) return;
+  if (new_epoch) {
+    TakeRole();
+  } else if (!MaybeChangeDisk() && leading_.leads()) {
+    leading_.Update(state_);
+  }
+}
+
+void Partition::TakeRole() {
+  if (state_.leader_epoch == kNoLeaderEpoch || MaybeChangeDisk() || MaybeSaveOpenTransactions())
+    return;
+  // What a broker finds at its start is no news: thousands of partitions would say so.
+  const bool is_news = taken_epoch_ != kNoLeaderEpoch || !found_at_start_;
+  const Offset high_watermark = high_watermark_;
+  taken_epoch_ = state_.leader_epoch;
+  if (state_.leader == env_->broker) {
+    BecomeLeader();
+  } else {
+    BecomeFollower();
+  }
+  if (is_news) LogRole(high_watermark);
+}
+
+void Partition::LogRole(Offset high_watermark) const {
+  if (role_ != Role::kLeader && role_ != Role::kFollower) return;
+  const std::string role =
+      role_ == Role::kLeader ? "leads" : absl::StrFormat("follows %d", state_.leader.value());
+  LOG(INFO) << name_.DirectoryName() << ": " << role << " in epoch " << state_.leader_epoch
+            << " from offset " << log()->end_offset() << ", high watermark " << high_watermark;
+}
+
+void Partition::BecomeLeader() {
+  const std::optional<LeaderEpoch> latest = log()->latest_epoch();
+  if (latest.has_value() && *latest > state_.leader_epoch) {
+    GoOffline(absl::DataLossError(
+        absl::StrFormat("%s: the log has leader epoch %d, newer than %d of the metadata",
+                        name_.DirectoryName(), latest->value(), state_.leader_epoch.value())));
+    return OnStateWhileDamaged();
+  }
+  role_ = Role::kLeader;
+  env_->events->OnFollowingChanged(this);
+  if (env_->bugs.epoch_begins_at_high_watermark) {
+    seat_.log()->MisassignEpoch(state_.leader_epoch, high_watermark_);
+  } else {
+    seat_.log()->AssignEpoch(state_.leader_epoch);
+  }
+  leading_.Begin(state_);
+  FAILPOINT("broker.becomes_leader");
+  env_->events->OnBecomeLeader(this);
+  if (seat_.MustFlush(log()->end_offset())) seat_.Flush();
+  leading_.AdvanceHighWatermark();
+  leading_.OnIsrChanged();
+  watches_.WakeAll();
+  if (!appends_.empty()) ScheduleDrain();
+}
+
+void Partition::BecomeFollower() {
+  if (role_ == Role::kLeader) StopLeading();
+  if (env_->bugs.truncate_to_own_high_watermark && high_watermark_ < log()->end_offset()) {
+    return StartCut(high_watermark_, false);
+  }
+  role_ = Role::kFollower;
+  following_.Begin(state_.leader);
+  env_->events->OnFollowingChanged(this);
+  watches_.WakeAll();
+  if (!appends_.empty()) ScheduleDrain();
+}
+
+void Partition::StopLeading() {
+  role_ = Role::kNone;
+  leading_.End();
+  env_->events->OnStopLeading(this);
+}
+
+void Partition::UpdateConfig(const ReplicaConfig& config) {
+  env_->loop->AssertOnLoop();
+  config_ = config;
+  if (log() == nullptr) return;
+  seat_.log()->UpdateConfig(config_.log);
+  seat_.FlushInTime();
+  if (!leading_.leads()) return;
+  if (seat_.MustFlush(log()->end_offset())) seat_.Flush();
+  leading_.AdvanceHighWatermark();
+  leading_.OnIsrChanged();
+}
+
+void Partition::Retire(LogSeat::GiveDone done) {
+  env_->loop->AssertOnLoop();
+  QCHECK(!seat_.retired());
+  seat_.Retire();
+  if (role_ == Role::kLeader) StopLeading();
+  role_ = Role::kNone;
+  env_->events->OnFollowingChanged(this);
+  for (AppendQueue::Entry& append : appends_.TakeAll()) {
+    append.done(Refusal(KafkaStatus(KafkaError::kNotLeaderOrFollower)));
+  }
+  watches_.WakeAll();
+  seat_.GiveAway(std::move(done));
+}
+
+void Partition::GoOffline(const absl::Status& why) {
+  env_->loop->AssertOnLoop();
+  if (role_ == Role::kOffline || seat_.retired()) return;
+  LOG(ERROR) << name_.DirectoryName() << ": offline: " << why;
+  offline_why_ = why;
+  if (role_ == Role::kLeader) StopLeading();
+  role_ = Role::kOffline;
+  env_->events->OnFollowingChanged(this);
+  for (AppendQueue::Entry& append : appends_.TakeAll()) {
+    append.done(Refusal(KafkaStatus(KafkaError::kKafkaStorageError)));
+  }
+  seat_.StopWaiting();
+  watches_.WakeAll();
+}
+
+void Partition::CheckLog() {
+  const absl::Status failure = seat_.TakeFailure();
+  if (!failure.ok()) env_->events->OnLogFailed(this, failure);
+}
+
+void Partition::OnFlushed(const absl::Status& status) {
+  if (damage_.found() && role_ == Role::kOffline) {
+    CheckLog();
+    return MaybeFetchAnew();
+  }
+  if (seat_.lacks_space()) {
+    // The records are flushed, for what lies beside them there was no space: until there is, nobody
+    // is told of it (scenario G4).
+    shortage_.Begin();
+    // A fetcher waits with all of its partitions.
+    if (role_ == Role::kFollower) seat_.StopWaiting();
+    seat_.RepeatFlush();
+    return;
+  }
+  if (!status.ok()) {
+    CheckLog();
+    GoOffline(status);
+    return;
+  }
+  env_->logs->MarkDirty(shared_from_this());
+  if (std::exchange(delete_after_flush_, false)) DeleteOldSegments();
+  std::vector<Task> ready = seat_.TakeFlushed(/*all=*/role_ != Role::kFollower);
+  if (leading_.leads() && seat_.MustFlush(log()->end_offset())) seat_.Flush();
+  seat_.FlushInTime();
+  leading_.AdvanceHighWatermark();
+  for (Task& task : ready) task();
+  leading_.OnFlushed();
+}
+
+void Partition::SetHighWatermark(Offset high_watermark) {
+  FAILPOINT("broker.high_watermark_rises");
+  QCHECK_GT(high_watermark, high_watermark_);
+  high_watermark_ = high_watermark;
+  CheckHighWatermark();
+  seat_.log()->producers().ForgetDecided(high_watermark);
+  env_->logs->MarkDirty(shared_from_this());
+  env_->events->OnHighWatermarkMoved(this);
+  watches_.OnHighWatermark(high_watermark_);
+  leading_.OnHighWatermark();
+}
+
+void Partition::CheckHighWatermark() const {
+  QCHECK_LE(log()->log_start_offset(), high_watermark_);
+  QCHECK_LE(high_watermark_, log()->end_offset());
+}
+
+std::optional<PartitionPositions> Partition::Positions() const {
+  if (log() == nullptr) return std::nullopt;
+  PartitionPositions positions;
+  positions.is_leader = role_ == Role::kLeader;
+  positions.leader_epoch = state_.leader_epoch;
+  positions.log_start_offset = log()->log_start_offset();
+  positions.high_watermark = high_watermark_;
+  positions.last_stable_offset = log()->producers().LastStableOffset(high_watermark_);
+  positions.flushed_end_offset = log()->flushed_end_offset();
+  positions.end_offset = log()->end_offset();
+  return positions;
+}
+
+std::optional<LogPositions> Partition::CheckpointPositions() const {
+  if (log() == nullptr) return std::nullopt;
+  LogPositions positions;
+  positions.recovery_point = log()->flushed_end_offset();
+  positions.high_watermark = high_watermark_;
+  positions.log_start = log()->checkpointable_log_start();
+  positions.truncation_count = log()->truncation_count();
+  return positions;
+}
+
+void Partition::OnCheckpointed(uint64_t truncation_count) {
+  if (!env_->alive || log() == nullptr || seat_.retired()) return;
+  seat_.log()->RecoveryPointCheckpointed(truncation_count);
+}
+
+bool Partition::TakeTimeCheck(const TimeCheck& check) {
+  if (log() == nullptr || seat_.retired() || !log()->failure().ok()) return false;
+  for (const TimeCheck::Unreadable& batch : check.unreadable()) {
+    LOG(ERROR) << name_.DirectoryName() << ": nobody can read the records from offset "
+               << batch.base << " on (" << batch.why << "); consumers can go on from offset "
+               << batch.next;
+  }
+  const bool taken = seat_.log()->times().Take(check);
+  seat_.Flush();
+  return taken;
+}
+
+}  // namespace quorate

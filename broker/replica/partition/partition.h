@@ -1,0 +1,357 @@
+// broker/replica/partition/partition.h
+//
+// Partition is one replica on this broker. It takes its role from the metadata image, and has the
+// state that all roles share. Each other part of the state has an owner:
+//
+//   LogSeat    the log, and who has it now
+//   Leading    the other replicas, and who waits for them
+//   Following  how this log stands to its leader's
+//
+//               image: leader = me            image: leader = other
+//   opening ----------------------> leader <-----------------------> follower
+//      |  image                       |  failed sync, unusable log      |
+//      +--> follower                  +-----------> offline <-----------+
+//
+// While a follower's log is cut, because it diverges from its leader's, and while a log changes its
+// disk, the replica is in role "opening" again.
+//
+// A replica whose log is damaged is offline; once it is in neither ISR nor ELR, and another broker
+// leads, its log is set aside and it opens an empty one.
+//
+// A newer leader epoch is a new role even if the leader stays the same (scenario A5).
+//
+// Thread-compatible: owned by the data loop. Code: partition.cc (roles), partition_append.cc
+// (produce), partition_fetch.cc (reads, offsets), partition_follower.cc, partition_trim.cc
+// (retention, trimming), partition_compaction.cc, partition_damage.cc, partition_space.cc,
+// partition_disk.cc.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/clock.h"
+#include "base/task.h"
+#include "broker/readings/traffic.h"
+#include "broker/replica/fetch/cold_reads.h"
+#include "broker/replica/fetch/fetch_watches.h"
+#include "broker/replica/follower/following.h"
+#include "broker/replica/leader/append_queue.h"
+#include "broker/replica/leader/leading.h"
+#include "broker/replica/log_dirs/log_manager.h"
+#include "broker/replica/maintenance/replica_damage.h"
+#include "broker/replica/maintenance/space_shortage.h"
+#include "broker/replica/partition/log_seat.h"
+#include "broker/replica/partition/partition_env.h"
+#include "broker/replica/partition/replica_place.h"
+#include "broker/replica/replica_config.h"
+#include "broker/replica/replica_requests.h"
+#include "storage/log.h"
+
+namespace quorate {
+
+class Partition;
+class Throttle;
+struct DiskMove;
+
+// Gets the events of partitions; implemented by ReplicaManager. The calls come in the middle of a
+// partition's work, so an implementation may only take notes or post tasks.
+class PartitionEvents {
+ public:
+  virtual ~PartitionEvents() = default;
+  virtual void OnBecomeLeader(Partition* partition) = 0;
+  virtual void OnStopLeading(Partition* partition) = 0;
+  // The partition follows a leader in a new epoch, or no longer follows, and the fetchers have to
+  // know.
+  virtual void OnFollowingChanged(Partition* partition) = 0;
+  virtual void OnHighWatermarkMoved(Partition* partition) = 0;
+  // The log failed, and so its whole directory may be bad.
+  virtual void OnLogFailed(Partition* partition, const absl::Status& why) = 0;
+};
+
+class Partition final : public LogManager::Source,
+                        public std::enable_shared_from_this<Partition>,
+                        private LogSeat::Owner,
+                        private Leading::Owner,
+                        private ReplicaDamage::Owner,
+                        private ReplicaPlace::Owner,
+                        private SpaceShortage::Owner {
+ public:
+  enum class Role { kOpening, kNone, kLeader, kFollower, kOffline };
+
+  // `found_at_start`: the broker had it before.
+  Partition(std::shared_ptr<PartitionEnv> env, LogName name, ReplicaConfig config,
+            bool found_at_start = false);
+  ~Partition() override;
+
+  // --- Life and roles (partition.cc) ---
+
+  // Opens the log, unless it is open or being opened; the partition takes a role once the log is
+  // open. The call may come twice: when there is space again, and when a log directory is back.
+  void StartOpen();
+  // Applies the image's state. A state with an older leader epoch than the known one is ignored.
+  void Apply(const PartitionState& state);
+  // From now on, the metadata can name the log directory of each replica.
+  void TellPlace() { place_.OnState(); }
+  void UpdateConfig(const ReplicaConfig& config);
+  // Ends the role, and fails all waiting requests. Passes the log (null if none is open) to `done`
+  // once no job runs on it. Only destruction may follow.
+  void Retire(LogSeat::GiveDone done);
+  // Call it before PartitionEnv::alive turns false: tasks may keep this object alive for longer.
+  void CancelTimers();
+  // The log cannot be used (its directory failed): every request gets KAFKA_STORAGE_ERROR.
+  void GoOffline(const absl::Status& why);
+
+  // --- Produce (partition_append.cc) ---
+
+  void Append(AppendRequest request, AppendDone done);
+
+  // --- Fetch and offsets (partition_fetch.cc) ---
+
+  // Checks whether the partition may serve `fetch`. For a follower, its fetch offset acknowledges
+  // the records below. Call it once per request, before ReadFor.
+  void Admit(const FetchSpec& spec, const FetchPartition& fetch);
+  struct ReadLimit {
+    int64_t max_bytes = 0;
+    bool at_least_one = false;  // one batch, whatever its size
+    bool may_load = true;       // records that are not in memory
+  };
+  // The present result for `fetch`. Sets `answer_now` if the fetch must not wait any longer:
+  // because of an error, a divergence, or a new high watermark.
+  FetchPartitionResult ReadFor(const FetchSpec& spec, const FetchPartition& fetch, ReadLimit limit,
+                               bool* answer_now);
+  // Adds a parked fetch: FetchPurgatory::Wake is called with `key` when ReadFor may have a new
+  // result.
+  void Watch(WatchKey key, const FetchSpec& spec, const FetchPartition& fetch);
+  void Unwatch(WatchKey key) { watches_.Remove(key); }
+  // If `result`, for `fetch`, is still right and there is nothing more to read, sets `is_quiet`
+  // and has the next news told to the session. REQUIRES: `spec` has one.
+  void LetRest(const FetchSpec& spec, const FetchPartition& fetch, FetchPartitionResult* result);
+  // `done` runs within the call, except for the end of the log. That answer has to be above all
+  // acknowledged records, including those with acks=1, so it may wait a short time for the high
+  // watermark.
+  void FindOffset(const ListOffsetsQuery& query, OffsetDone done);
+  EpochEndOutcome EndOffsetFor(const EpochEndQuery& query) const;
+
+  // Deletes the oldest records, up to the high watermark at most; answered once the in-sync
+  // replicas have done it too (partition_trim.cc).
+  void Trim(const TrimQuery& query, TrimDone done);
+
+  // --- Following (partition_follower.cc) ---
+
+  // The next fetch; nullopt if not following. All records below its offset are stored by the
+  // durability level: see FlushForFetch.
+  std::optional<FetchPartition> NextFetch() const;
+  // The throttle that the next fetch has to pass; null: none.
+  Throttle* FetchThrottle() const;
+  // True if a flush has to end before NextFetch may be asked; `done` runs then.
+  bool FlushForFetch(Task done);
+  // The leader's answer to `fetch`.
+  struct Answer {
+    absl::Status status;  // the answer's error code
+    Offset high_watermark = kNoOffset;
+    Offset log_start_offset = kNoOffset;
+    std::optional<EpochEndOffset> diverging;
+    SharedBytes records;
+    Offset times_right_from{INT64_MAX};  // LogTimes::right_from() of the leader
+    Offset gaps_to{0};                   // and from its Log::compaction()
+    Offset purged_to{0};
+    Offset compacted_to{0};
+  };
+  enum class AnswerResult {
+    kApplied,  // or rightly ignored: continue
+    kRetry,    // pause before the next fetch of this partition
+  };
+  AnswerResult OnAnswer(const FetchPartition& fetch, const Answer& answer);
+
+  // --- Compaction (partition_compaction.cc) ---
+
+  // nullopt: the topic is not compacted, or the log cannot be compacted now.
+  std::optional<CompactionNeed> NeedsCompaction() const;
+  // As Log::PrepareCompaction. REQUIRES: NeedsCompaction() has returned a value in this task.
+  absl::StatusOr<std::shared_ptr<CompactionJob>> PrepareCompaction(const KeyTableOptions& keys);
+  // Replaces segments of the log by the one that `job` has rewritten, between two flushes. `done`
+  // may run at once.
+  // ERRORS: kAborted (the log was cut or replaced, or has left); else as SwapJob::Run.
+  void SwapIn(std::shared_ptr<CompactionJob> job, LogSeat::SwapDone done);
+  void EndCompaction(const CompactionJob& job);
+
+  // --- Moves between disks (partition_disk.cc) ---
+
+  // True if the log may be copied now: it is in use, and is where the metadata says.
+  bool CanBeCopied() const;
+  // The log is being copied, and is not compacted meanwhile; null: no longer. Call it again when
+  // the phase has changed. Once a level copy's directory is in the metadata, the partition changes
+  // to it. REQUIRES: no earlier move is in phase kChanging.
+  void SetDiskMove(std::shared_ptr<DiskMove> move);
+
+  // --- Looking in ---
+
+  const TopicPartition& id() const { return id_; }
+  Role role() const { return role_; }
+  // True if the partition is offline because its log directory is absent.
+  bool is_away() const { return role_ == Role::kOffline && absl::IsNotFound(offline_why_); }
+  // Counts a fetch that was answered with `result`.
+  void CountRead(const FetchSpec& spec, const FetchPartitionResult& result);
+  // Whether the log is offline, or the last try to open it lacked space or file descriptors.
+  bool is_unreadable() const {
+    return role_ == Role::kOffline || absl::IsResourceExhausted(offline_why_);
+  }
+  // Why it is; OK if it is not, or if its whole log directory is absent or has failed. For a
+  // leader, the corruption that its readers have met.
+  absl::Status unreadable_why() const;
+  // Whether a damaged log was set aside since the start.
+  bool fetched_anew() const { return damage_.was_replaced(); }
+  NodeId leader() const { return state_.leader; }
+  LeaderEpoch leader_epoch() const { return state_.leader_epoch; }
+  LeaderHint hint() const { return {state_.leader, state_.leader_epoch}; }
+  Offset high_watermark() const override { return high_watermark_; }
+  const Log* log() const { return seat_.log(); }
+  Log* mutable_log() { return seat_.log(); }
+  const LeaderState* leader_state() const { return leading_.state(); }
+  const ReplicaConfig& config() const { return config_; }
+  const PartitionState& state() const override { return state_; }
+  const std::string& directory() const { return seat_.directory(); }
+  // True while the pool cuts the log.
+  bool cutting() const { return seat_.job() == LogSeat::Job::kCut; }
+  std::optional<PartitionPositions> Positions() const;
+  void RunRetention();
+  // Deletes segments that are too old or too much, or below the log start.
+  void DeleteOldSegments();
+  // False if the check had no effect.
+  bool TakeTimeCheck(const TimeCheck& check);
+  // Replaces damaged batches that a scrub found by those of another replica. See Log::Mend.
+  absl::Status Mend(const ScrubPlace& place, std::string_view batches);
+
+  // LogManager::Source
+  const LogName& log_name() const override { return name_; }
+  std::optional<LogPositions> CheckpointPositions() const override;
+  void OnCheckpointed(uint64_t truncation_count) override;
+
+ private:
+  // LogSeat::Owner, Leading::Owner
+  std::shared_ptr<void> Hold() override { return shared_from_this(); }
+  void OnFlushed(const absl::Status& status) override;
+  bool is_offline() const override { return role_ == Role::kOffline; }
+  void SetHighWatermark(Offset high_watermark) override;
+  AppendOutcome Refusal(absl::Status why) const override;
+  ListOffsetsOutcome OffsetFor(const ListOffsetsQuery& query) const override;
+  // ReplicaDamage::Owner, SpaceShortage::Owner
+  bool leads() const override { return role_ == Role::kLeader; }
+  void OnStateWhileDamaged() override;
+  bool MayLeaveIsr() const override { return leading_.OthersHoldAll(); }
+  bool FindsSpace() override;
+  void OnLook() override;
+
+  void OnOpened(const absl::StatusOr<Offset>& high_watermark);
+  // Log start <= high watermark <= end. REQUIRES: an open log.
+  void CheckHighWatermark() const;
+  // Handles a new state of the image while the log directory is absent.
+  void OnStateWhileGone();
+  void TakeRole();
+  // `high_watermark`: the one at the beginning of the role.
+  void LogRole(Offset high_watermark) const;
+  void BecomeLeader();
+  void BecomeFollower();
+  void StopLeading();
+  // Reports a failed log, once.
+  void CheckLog();
+  // True if retention may check the log now.
+  bool CanDelete() const;
+
+  // --- partition_damage.cc (scenario G21) --- If the partition is offline because of damage, and
+  // is in neither ISR nor ELR, sets its log aside and copies it anew from the leader.
+  void MaybeFetchAnew();
+  // Treats the log as corrupt, which preserves it and needs no space. REQUIRES: not leading.
+  void QuarantineWholeLog(const absl::Status& why);
+  // Before this replica leads after an unclean election, saves the records of open transactions:
+  // their commit markers may be lost, and then they are aborted. True if the role has to wait.
+  bool MaybeSaveOpenTransactions();
+  // True if this replica is in the ISR or the ELR.
+  bool IsCountedOn() const;
+  // A reader read from `offset`, with the result `status`. If a reader repeats this again and
+  // again, the records may be damaged, so they are checked.
+  void NoteRead(Offset offset, const absl::Status& status);
+
+  // --- partition_space.cc (scenario H7) --- Handles the answer to a fetch without records to
+  // append: see Following.
+  AnswerResult OnAnswerFromAfar(const Answer& answer);
+
+  bool CanCompact() const;
+
+  // Bytes of the log from `offset` on are no longer what they were.
+  void NoteRewritten(Offset offset);
+  // Ends the role and begins the change of the disk, if the time for that has come.
+  bool MaybeChangeDisk();
+  void ChangeDisk();
+  void OnDiskChanged(const absl::Status& status);
+
+  void ScheduleDrain();
+  void Drain();
+  absl::Status CheckAppend(const AppendQueue::Entry& append, WallMillis now) const;
+  absl::Status CheckBatch(const AppendQueue::Entry& append, WallMillis now) const;
+  void OnAppended(AppendQueue::Entry append, absl::StatusOr<AppendResult> result);
+
+  absl::Status CheckLeader(LeaderEpoch current_leader_epoch) const;
+  absl::Status CheckFetch(const FetchSpec& spec, const FetchPartition& fetch) const;
+  // Adds the batches in [from, upper) to `result`, unless a throttle holds them back, or they are
+  // not in memory.
+  absl::Status ReadRecords(const FetchSpec& spec, Offset from, Offset upper, ReadLimit limit,
+                           FetchPartitionResult* result);
+  // The throttle that records for this follower have to pass; null: none.
+  Throttle* ThrottleFor(NodeId follower) const;
+  // Wakes the parked fetches when `throttle` is free.
+  void WaitFor(Throttle* throttle);
+  std::optional<EpochEndOffset> Divergence(const FetchSpec& spec,
+                                           const FetchPartition& fetch) const;
+
+  // Deletes the records that the leader has deleted, whose log begins at `leaders`.
+  void FollowLogStart(Offset leaders);
+  // Appends the answer's records. Returns the result of OnAnswer if that failed or has to wait.
+  std::optional<AnswerResult> AppendAnswer(const Answer& answer);
+  // Quarantines the log, and returns true, if it may have lost records below the leader's log
+  // start, where the two can no longer be compared.
+  bool QuarantineIfIncomparable(Offset leaders_start);
+  AnswerResult OnDiverging(const EpochEndOffset& answer);
+  AnswerResult OnOutOfRange(const Answer& answer);
+  // The leader has removed deletion markers whose records this replica may still have (scenario
+  // I6).
+  AnswerResult OnPurged(const Answer& answer);
+  // Ends the role, and lets the pool cut the log, which needs several syncs; `fully`: the log then
+  // starts and ends at `end`. After the cut, or later if it lacked space, the partition takes the
+  // role of the newest state. REQUIRES: not leading.
+  void StartCut(Offset end, bool fully);
+  void OnCut(const absl::Status& status);
+
+  const std::shared_ptr<PartitionEnv> env_;
+  const LogName name_;
+  const bool found_at_start_;
+  const TopicPartition id_;
+  const std::shared_ptr<TopicTraffic> traffic_;  // shared with the topic's other partitions
+  ReplicaConfig config_;
+  Role role_ = Role::kOpening;
+  PartitionState state_;                      // of the image
+  LeaderEpoch taken_epoch_ = kNoLeaderEpoch;  // leader epoch of the role taken
+  absl::Status offline_why_;                  // or why the last try to open the log failed
+  ReplicaDamage damage_;
+  SpaceShortage shortage_;
+  ReplicaPlace place_;
+  std::shared_ptr<DiskMove> disk_move_;
+  bool delete_after_flush_ = false;              // an old segment can be deleted after a flush
+  LeaderEpoch saved_in_epoch_ = kNoLeaderEpoch;  // by MaybeSaveOpenTransactions
+  Offset high_watermark_{0};
+
+  LogSeat seat_;
+  Leading leading_;
+  Following following_;
+
+  AppendQueue appends_;  // not yet in the log
+  bool drain_posted_ = false;
+  FetchWatches watches_;
+  ColdReads cold_reads_;
+  bool waits_for_throttle_ = false;
+};
+
+}  // namespace quorate

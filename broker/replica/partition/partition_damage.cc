@@ -1,0 +1,125 @@
+// Damaged logs: found by readers, given up, fetched anew. Part of Partition (partition.h).
+#include <glog/logging.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/replica/log_dirs/quarantine_rules.h"
+#include "broker/replica/partition/partition.h"
+#include "storage/damage.h"
+#include "storage/log_producers.h"
+
+namespace quorate {
+// --- Found by readers ---
+
+void Partition::NoteRead(Offset offset, const absl::Status& status) {
+  if (env_->bugs.ignore_repeated_reads) return;
+  if (!env_->repeated_reads.Note(id_, offset) && !IsDamage(status)) return;
+  if (role_ == Role::kLeader) damage_.Look(*log(), offset, status);
+}
+
+// --- Mended ---
+
+absl::Status Partition::Mend(const ScrubPlace& place, std::string_view batches) {
+  if (log() == nullptr || seat_.retired()) return absl::AbortedError("the replica is closed");
+  NoteRewritten(Offset(0));
+  absl::StatusOr<std::shared_ptr<File>> to_sync = seat_.log()->Mend(place, batches);
+  if (!to_sync.ok()) return to_sync.status();
+  damage_.OnMended();
+  if (*to_sync == nullptr) {
+    seat_.Flush();
+    return absl::OkStatus();
+  }
+  env_->pool->Run([file = *std::move(to_sync)] {
+    const absl::Status synced = file->Sync();
+    if (!synced.ok()) LOG(ERROR) << "what was mended may be lost again: " << synced;
+  });
+  return absl::OkStatus();
+}
+
+// --- Given up ---
+
+bool Partition::IsCountedOn() const {
+  return Contains(state_.isr, env_->broker) || Contains(state_.elr, env_->broker);
+}
+
+absl::Status Partition::unreadable_why() const {
+  if (leads()) return damage_.KnownFrom(log()->log_start_offset());
+  const bool is_own = is_unreadable() && !place_.gone() && !env_->logs->IsFailed(directory());
+  return is_own ? offline_why_ : absl::OkStatus();
+}
+
+void Partition::OnStateWhileDamaged() {
+  if (seat_.retired()) return;
+  const auto self = shared_from_this();  // a callback may drop this partition
+  damage_.AskAnew();
+  if (role_ == Role::kOffline) {
+    // Without a leader, an unclean election must not pick this replica either.
+    const bool may_be_elected = IsCountedOn() || state_.leader == kNoNode;
+    if (may_be_elected && (damage_.found() || !unreadable_why().ok())) {
+      const bool is_untouched = found_at_start_ && taken_epoch_ == kNoLeaderEpoch;
+      return damage_.GiveUpPlace(is_untouched ? env_->logs->NotedAtStart(directory()) : Uuid());
+    }
+    return MaybeFetchAnew();
+  }
+  if (state_.leader == env_->broker) return damage_.GiveUpPlace();
+  // Somebody else leads. If that is not for the damage, this replica is in sync as a follower, and
+  // may not leave without a word from its leader: the damage will be found again if it leads.
+  damage_.Set(!IsCountedOn());
+  if (damage_.found()) GoOffline(damage_.why());
+  MaybeFetchAnew();
+}
+
+// --- Fetched anew ---
+
+void Partition::QuarantineWholeLog(const absl::Status& why) {
+  damage_.Set(true);
+  GoOffline(absl::AbortedError(std::string(why.message()) + "; the whole log is quarantined"));
+  OnStateWhileDamaged();
+}
+
+void Partition::MaybeFetchAnew() {
+  // The image knows of this process' registration, which an unclean stop takes out of both; no
+  // answer to an earlier one's fetches can bring it back (scenario B5).
+  if (role_ != Role::kOffline || !damage_.found() || seat_.retired() || IsCountedOn()) return;
+  // A leader that is still recovering may turn out to have a worse log.
+  if (state_.leader == kNoNode || state_.leader == env_->broker || state_.leader_recovering) return;
+  if (seat_.job() != LogSeat::Job::kNone) return;  // comes back here
+  seat_.Drop();
+  damage_.OnLogReplaced();
+  role_ = Role::kOpening;
+  env_->logs->SetAsideDamaged(name_);
+  StartOpen();
+}
+
+// --- After an unclean election ---
+
+bool Partition::MaybeSaveOpenTransactions() {
+  if (state_.leader != env_->broker || leads() || saved_in_epoch_ == state_.leader_epoch)
+    return false;
+  const Offset first = log()->producers().LastStableOffset(log()->end_offset());
+  if (first >= log()->end_offset()) return false;
+  // A rescue elects a complete log, but may have forgotten a marker that was owed to it.
+  const Offset readable = std::max(first, log()->log_start_offset());
+  if (!state_.leader_recovering && !MayBeLost(*log(), readable, state_)) return false;
+  role_ = Role::kOpening;
+  env_->events->OnFollowingChanged(this);
+  const auto resume = [weak = weak_from_this()] {
+    const std::shared_ptr<Partition> self = weak.lock();
+    if (self == nullptr || !self->env_->alive || self->seat_.retired()) return;
+    if (self->role_ == Role::kOpening && self->log() != nullptr) self->TakeRole();
+  };
+  if (seat_.job() != LogSeat::Job::kNone) {
+    seat_.WhenFlushed(Offset(0), resume);
+    return true;
+  }
+  saved_in_epoch_ = state_.leader_epoch;
+  seat_.SaveTail(readable, "an unclean election or a rescue leaves open transactions in doubt",
+                 [resume](const absl::Status& status) {
+                   if (!status.ok()) LOG(ERROR) << status.message();  // They are still in the log.
+                   resume();
+                 });
+  return true;
+}
+
+}  // namespace quorate

@@ -1,0 +1,61 @@
+// broker/replica/partition/partition_env.h
+//
+// PartitionEnv has what all partitions of a broker share.
+//
+// Thread-compatible: owned by the data loop.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+
+#include "base/blocking_pool.h"
+#include "base/clock.h"
+#include "base/ids.h"
+#include "broker/readings/traffic.h"
+#include "broker/replica/bug_switches.h"
+#include "broker/replica/leader/isr_updater.h"
+#include "broker/replica/leader/leader_state.h"
+#include "broker/replica/maintenance/repeated_reads.h"
+
+namespace quorate {
+
+class EventLoop;
+class FetchPurgatory;
+class LogManager;
+class PartitionEvents;
+class RetentionLog;
+class TimeChecker;
+struct Throttles;
+
+// Its users keep it alive. In a task, they have to check `alive` before they use one of its
+// pointers.
+struct PartitionEnv {
+  bool alive = true;
+  EventLoop* loop = nullptr;
+  BlockingPool* pool = nullptr;
+  BlockingPool* read_pool = nullptr;
+  LogManager* logs = nullptr;
+  FetchPurgatory* purgatory = nullptr;
+  TimeChecker* times = nullptr;
+  RetentionLog* retention_log = nullptr;
+  Throttles* throttles = nullptr;
+  IsrUpdater* isr_updater = nullptr;
+  PartitionEvents* events = nullptr;
+  NodeId broker = kNoNode;
+  Micros lag_max{0};
+  ReplicaBugSwitches bugs;
+  bool directories_known = false;  // the metadata can name a replica's log directory
+  std::function<BrokerView(NodeId)> brokers;
+  RepeatedReads repeated_reads;
+  TrafficBook traffic;
+  // Sums over all partitions.
+  int64_t logs_opened = 0;
+  int64_t logs_opening = 0;
+  int64_t isr_shrinks = 0;
+  int64_t isr_expands = 0;
+  int64_t failed_isr_updates = 0;
+  int64_t truncations = 0;
+  int64_t disk_changes = 0;
+};
+
+}  // namespace quorate

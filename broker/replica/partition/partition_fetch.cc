@@ -1,0 +1,288 @@
+// The read side of Partition: fetches, waiting for them, offsets by time and by epoch.
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "absl/strings/str_format.h"
+#include "base/event_loop.h"
+#include "base/fault_point.h"
+#include "base/status_macros.h"
+#include "broker/replica/fetch/fetch_purgatory.h"
+#include "broker/replica/fetch/session_partitions.h"
+#include "broker/replica/follower/throttles.h"
+#include "broker/replica/partition/partition.h"
+#include "proto/kafka/status_to_error.h"
+#include "storage/log_producers.h"
+
+namespace quorate {
+namespace {
+
+using kafka::KafkaError;
+using kafka::KafkaStatus;
+
+}  // namespace
+
+absl::Status Partition::CheckLeader(LeaderEpoch current_leader_epoch) const {
+  if (role_ == Role::kOffline) {
+    return KafkaStatus(KafkaError::kKafkaStorageError, std::string(offline_why_.message()));
+  }
+  if (current_leader_epoch != kNoLeaderEpoch && state_.leader_epoch != kNoLeaderEpoch) {
+    if (current_leader_epoch < state_.leader_epoch) {
+      return KafkaStatus(KafkaError::kFencedLeaderEpoch);
+    }
+    if (current_leader_epoch > state_.leader_epoch) {
+      return KafkaStatus(KafkaError::kUnknownLeaderEpoch);
+    }
+  }
+  if (!leading_.leads()) return KafkaStatus(KafkaError::kNotLeaderOrFollower);
+  return absl::OkStatus();
+}
+
+absl::Status Partition::CheckFetch(const FetchSpec& spec, const FetchPartition& fetch) const {
+  const absl::Status leads = CheckLeader(fetch.current_leader_epoch);
+  // A broker that mends its log takes the batches from any replica (scrubber.h).
+  const bool mends =
+      spec.internal && !spec.is_follower() && fetch.current_leader_epoch == state_.leader_epoch;
+  if (role_ == Role::kFollower && (mends || spec.any_replica)) return absl::OkStatus();
+  if (!leads.ok() || !spec.is_follower()) return leads;
+  if (!leader_state()->ReplicaEnd(spec.replica).has_value()) {
+    return KafkaStatus(KafkaError::kNotLeaderOrFollower,
+                       absl::StrFormat("broker %d is no replica of %s", spec.replica.value(),
+                                       name_.DirectoryName()));
+  }
+  if (spec.replica_epoch < env_->brokers(spec.replica).epoch) {
+    return KafkaStatus(KafkaError::kStaleBrokerEpoch);
+  }
+  return absl::OkStatus();
+}
+
+std::optional<EpochEndOffset> Partition::Divergence(const FetchSpec& spec,
+                                                    const FetchPartition& fetch) const {
+  const Offset start = log()->log_start_offset();
+  const Offset end = log()->end_offset();
+  if (fetch.last_fetched_epoch == kNoLeaderEpoch || env_->bugs.leader_ignores_epochs) {
+    // A follower without epochs that is ahead of us can only be told our end.
+    if (spec.is_follower() && fetch.fetch_offset > end) {
+      return EpochEndOffset{log()->latest_epoch().value_or(state_.leader_epoch), end};
+    }
+    return std::nullopt;
+  }
+  if (fetch.fetch_offset < start) return std::nullopt;  // OFFSET_OUT_OF_RANGE
+  const absl::StatusOr<EpochEndOffset> ours = log()->EndOffsetFor(fetch.last_fetched_epoch);
+  if (!ours.ok()) {
+    // All our epochs are later than the fetcher's: nothing above our start can be of its epoch.
+    if (fetch.fetch_offset == start) return std::nullopt;
+    return EpochEndOffset{fetch.last_fetched_epoch, start};
+  }
+  if (ours->epoch < fetch.last_fetched_epoch || ours->end_offset < fetch.fetch_offset) {
+    return *ours;
+  }
+  return std::nullopt;
+}
+
+void Partition::Admit(const FetchSpec& spec, const FetchPartition& fetch) {
+  if (!spec.is_follower() || !CheckFetch(spec, fetch).ok()) return;
+  // What diverges is not held, however far it reaches.
+  if (fetch.fetch_offset > log()->end_offset() || Divergence(spec, fetch).has_value()) return;
+  leading_.OnFetch(spec, fetch);
+}
+
+FetchPartitionResult Partition::ReadFor(const FetchSpec& spec, const FetchPartition& fetch,
+                                        ReadLimit limit, bool* answer_now) {
+  FetchPartitionResult result;
+  result.partition = id_;
+  if ((role_ == Role::kOpening || taken_epoch_ == kNoLeaderEpoch) && !seat_.retired()) {
+    // Answered like this only if the wait ends before the log is open.
+    result.status = KafkaStatus(KafkaError::kNotLeaderOrFollower, "the log is being opened");
+    result.current_leader = hint();
+    return result;
+  }
+  const auto fail = [&](absl::Status why) {
+    *answer_now = true;
+    const KafkaError error = kafka::ErrorFor(why);
+    if (error == KafkaError::kNotLeaderOrFollower || error == KafkaError::kFencedLeaderEpoch) {
+      result.current_leader = hint();
+    }
+    result.status = std::move(why);
+    return result;
+  };
+  if (absl::Status status = CheckFetch(spec, fetch); !status.ok()) return fail(std::move(status));
+  if (BUGGIFY("broker.fetch_refused", 0.002)) {
+    return fail(KafkaStatus(KafkaError::kNotLeaderOrFollower));
+  }
+  result.high_watermark = high_watermark_;
+  result.last_stable_offset = log()->producers().LastStableOffset(high_watermark_);
+  result.log_start_offset = log()->log_start_offset();
+  if ((result.diverging = Divergence(spec, fetch)).has_value()) {
+    *answer_now = true;
+    return result;
+  }
+  if (fetch.fetch_offset < log()->log_start_offset() || fetch.fetch_offset > log()->end_offset()) {
+    return fail(KafkaStatus(
+        KafkaError::kOffsetOutOfRange,
+        absl::StrFormat("offset %d is outside of [%d, %d]", fetch.fetch_offset.value(),
+                        log()->log_start_offset().value(), log()->end_offset().value())));
+  }
+  const bool follower = spec.is_follower();
+  const Offset upper = follower || env_->bugs.read_above_high_watermark ? log()->end_offset()
+                       : spec.isolation == Isolation::kReadCommitted    ? result.last_stable_offset
+                                                                        : high_watermark_;
+  if (follower && (LacksHighWatermark(fetch, high_watermark_) ||
+                   fetch.log_start_offset < log()->log_start_offset())) {
+    *answer_now = true;
+  }
+  if (fetch.fetch_offset >= upper || limit.max_bytes <= 0) return result;
+  if (absl::Status read = ReadRecords(spec, fetch.fetch_offset, upper, limit, &result);
+      !read.ok()) {
+    return fail(KafkaStatus(KafkaError::kKafkaStorageError, std::string(read.message())));
+  }
+  return result;
+}
+
+absl::Status Partition::ReadRecords(const FetchSpec& spec, Offset from, Offset upper,
+                                    ReadLimit limit, FetchPartitionResult* result) {
+  const bool follower = spec.is_follower();
+  Throttle* const throttle = follower ? ThrottleFor(spec.replica) : nullptr;
+  if (throttle != nullptr && !throttle->is_free()) {
+    WaitFor(throttle);
+    return absl::OkStatus();
+  }
+  if (throttle != nullptr)
+    limit.max_bytes = std::min<int64_t>(limit.max_bytes, throttle->portion());
+  const ColdReads::Found found = cold_reads_.Find(from, limit.max_bytes, limit.may_load);
+  result->is_loading = found == ColdReads::Found::kLoading;
+  if (found != ColdReads::Found::kInMemory) return absl::OkStatus();
+  auto read = log()->Read(from, upper, limit.max_bytes, limit.at_least_one);
+  if (throttle != nullptr && read.ok()) throttle->Pay(read->bytes);
+  // Who mends its own log says nothing of this one.
+  const bool mends = spec.internal && !follower;
+  if (!mends && (!read.ok() || read->bytes > 0)) NoteRead(from, read.status());
+  if (!read.ok()) return read.status();
+  if (follower) {
+    result->times_right_from = log()->times().right_from();
+    result->gaps_to = log()->compaction().gaps_to;
+    result->purged_to = log()->compaction().purged_to;
+    result->compacted_to = log()->compaction().compacted_to();
+  } else if (read->bytes > 0 && spec.isolation == Isolation::kReadCommitted) {
+    Q_ASSIGN_OR_RETURN(result->aborted, log()->AbortedTransactions(from, read->next_offset));
+  }
+  result->records = std::move(read->slices);
+  result->record_bytes = read->bytes;
+  result->offsets = read->next_offset.value() - from.value();
+  return absl::OkStatus();
+}
+
+Throttle* Partition::ThrottleFor(NodeId follower) const {
+  const bool is_throttled =
+      config_.throttled_as_leader.Has(id_.partition) && env_->throttles->leader.limits() &&
+      leader_state()->IsBehind(follower, log()->end_offset(), env_->loop->Now());
+  return is_throttled ? &env_->throttles->leader : nullptr;
+}
+
+void Partition::WaitFor(Throttle* throttle) {
+  if (std::exchange(waits_for_throttle_, true)) return;
+  throttle->WhenFree([weak = weak_from_this()] {
+    const std::shared_ptr<Partition> self = weak.lock();
+    if (self == nullptr) return;
+    self->waits_for_throttle_ = false;
+    self->watches_.WakeAll();
+  });
+}
+
+void Partition::CountRead(const FetchSpec& spec, const FetchPartitionResult& result) {
+  ++traffic_->reads;
+  if (kafka::ErrorFor(result.status) == KafkaError::kKafkaStorageError) ++traffic_->failed_reads;
+  if (spec.of_console) return;
+  (spec.internal ? traffic_->replication_bytes_out : traffic_->bytes_out) += result.record_bytes;
+  if (!spec.internal) traffic_->records_out += result.offsets;
+}
+
+void Partition::Watch(WatchKey key, const FetchSpec& spec, const FetchPartition& fetch) {
+  watches_.Add(key, spec.is_follower(), fetch);
+}
+
+void Partition::LetRest(const FetchSpec& spec, const FetchPartition& fetch,
+                        FetchPartitionResult* result) {
+  result->is_quiet =
+      result->status.ok() && !result->diverging.has_value() && leading_.leads() &&
+      result->high_watermark == high_watermark_ &&
+      fetch.fetch_offset >= (spec.is_follower() ? log()->end_offset() : high_watermark_);
+  if (result->is_quiet && spec.session->Arm(id_)) watches_.AddSession(spec.session, id_);
+}
+
+void Partition::FindOffset(const ListOffsetsQuery& query, OffsetDone done) {
+  const bool waits = query.timestamp == kLatestTimestamp && !query.for_replica &&
+                     leading_.end_is_ahead() && CheckLeader(query.current_leader_epoch).ok();
+  if (waits) return leading_.WaitForEnd(query, std::move(done));
+  done(OffsetFor(query));
+}
+
+ListOffsetsOutcome Partition::OffsetFor(const ListOffsetsQuery& query) const {
+  ListOffsetsOutcome outcome;
+  if (role_ != Role::kFollower || !query.any_replica) {
+    outcome.status = CheckLeader(query.current_leader_epoch);
+  }
+  if (!outcome.status.ok()) return outcome;
+  // Right after an election the high watermark may be one this leader's predecessor has passed.
+  const bool behind = !query.for_replica && (high_watermark_ < leader_state()->epoch_start() ||
+                                             BUGGIFY("broker.offset_not_available", 0.1));
+  const Offset upper = query.for_replica ? log()->end_offset()
+                       : query.isolation == Isolation::kReadCommitted
+                           ? log()->producers().LastStableOffset(high_watermark_)
+                           : high_watermark_;
+  absl::StatusOr<std::optional<TimestampedOffset>> found;
+  switch (query.timestamp) {
+    case kLatestTimestamp:
+      if (behind) {
+        outcome.status = KafkaStatus(KafkaError::kOffsetNotAvailable);
+        return outcome;
+      }
+      outcome.offset = upper;
+      outcome.log_start_offset = log()->log_start_offset();
+      outcome.leader_epoch = state_.leader_epoch;
+      return outcome;
+    case kEarliestTimestamp:
+    case kEarliestLocalTimestamp:
+      outcome.offset = log()->log_start_offset();
+      outcome.leader_epoch = log()->EpochAt(outcome.offset).value_or(kNoLeaderEpoch);
+      return outcome;
+    case kLatestTieredTimestamp:
+    case kEarliestPendingUploadTimestamp:
+      return outcome;  // nothing is tiered
+    case kMaxTimestamp:
+      found = log()->MaxTimestamp();
+      break;
+    default:
+      if (query.timestamp < 0) {
+        outcome.status = KafkaStatus(KafkaError::kUnsupportedVersion, "unknown timestamp");
+        return outcome;
+      }
+      found = log()->OffsetForTimestamp(query.timestamp, log()->end_offset());
+  }
+  if (!found.ok()) {
+    outcome.status =
+        KafkaStatus(KafkaError::kKafkaStorageError, std::string(found.status().message()));
+  } else if (found->has_value() && (*found)->offset < upper) {
+    outcome.offset = (*found)->offset;
+    outcome.timestamp = (*found)->timestamp;
+    outcome.leader_epoch = (*found)->epoch;
+  } else if (behind) {
+    outcome.status = KafkaStatus(KafkaError::kOffsetNotAvailable);
+  }
+  return outcome;
+}
+
+EpochEndOutcome Partition::EndOffsetFor(const EpochEndQuery& query) const {
+  EpochEndOutcome outcome;
+  outcome.status = CheckLeader(query.current_leader_epoch);
+  if (!outcome.status.ok()) return outcome;
+  const std::optional<LeaderEpoch> latest = log()->latest_epoch();
+  if (query.epoch < LeaderEpoch(0) || !latest.has_value() || query.epoch > *latest) return outcome;
+  const auto end = log()->EndOffsetFor(query.epoch);
+  // Older than all known: its records are gone, and none lies below where the known ones begin.
+  outcome.end =
+      end.ok() ? *end : EpochEndOffset{query.epoch, log()->epochs().entries().front().start_offset};
+  return outcome;
+}
+
+}  // namespace quorate

@@ -1,0 +1,65 @@
+#include "broker/replica/partition/replica_place.h"
+
+#include <utility>
+
+#include "base/event_loop.h"
+#include "broker/replica/log_dirs/log_manager.h"
+
+namespace quorate {
+namespace {
+
+constexpr Micros kTellAgain = std::chrono::seconds(2);
+
+}  // namespace
+
+void ReplicaPlace::IsIn(const Uuid& directory) {
+  directory_ = directory;
+  next_ = Uuid();
+  gone_ = false;
+  OnState();
+}
+
+void ReplicaPlace::MovesTo(const Uuid& directory) {
+  if (gone_) return;
+  next_ = directory;
+  OnState();
+}
+
+void ReplicaPlace::IsGone() {
+  directory_ = next_ = Uuid();
+  gone_ = true;
+  OnState();
+}
+
+void ReplicaPlace::OnState() {
+  const PartitionState& state = owner_->state();
+  if (!env_->directories_known || state.leader_epoch == kNoLeaderEpoch) return;
+  if (gone_) {
+    if (state.leader == kNoNode || state.leader == env_->broker) return;
+    if (next_.is_zero()) next_ = env_->logs->DirectoryForNew();
+    return Tell(next_, /*begins_anew=*/true);
+  }
+  const Uuid& wanted = next_.is_zero() ? directory_ : next_;
+  if (wanted != state.DirectoryOf(env_->broker)) Tell(wanted, /*begins_anew=*/false);
+}
+
+void ReplicaPlace::Tell(const Uuid& directory, bool begins_anew) {
+  if (directory.is_zero() || std::exchange(telling_, true)) return;
+  IsrProposal proposal;
+  proposal.partition = partition_;
+  proposal.leader_epoch = owner_->state().leader_epoch;
+  proposal.partition_epoch = owner_->state().partition_epoch;
+  proposal.directory = directory;
+  proposal.begins_anew = begins_anew;
+  env_->isr_updater->Submit(std::move(proposal), guard_.Wrap([this](const IsrOutcome&) {
+    if (!env_->alive) return;
+    // Whatever the answer, the image tells; if it does not, this is said again.
+    env_->loop->RunAfter(kTellAgain, guard_.Wrap([this] {
+      if (!env_->alive) return;
+      telling_ = false;
+      OnState();
+    }));
+  }));
+}
+
+}  // namespace quorate

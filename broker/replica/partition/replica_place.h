@@ -1,0 +1,64 @@
+// broker/replica/partition/replica_place.h
+//
+// ReplicaPlace makes sure that the metadata names the log directory of a replica. If that directory
+// is gone, the replica begins anew in another one, once another replica leads from which it can be
+// copied. The only copy of a partition waits for its disk.
+//
+//   the log is open in D      metadata: D' or nothing  -> "it is in D"
+//   a copy in D' is level     metadata: D              -> "it is in D'"
+//   its directory is gone     another replica leads    -> "it begins anew in D"
+//
+// Thread-compatible: owned by a Partition.
+#pragma once
+
+#include <memory>
+
+#include "base/clock.h"
+#include "base/guard.h"
+#include "base/ids.h"
+#include "base/uuid.h"
+#include "broker/replica/leader/isr_updater.h"
+#include "broker/replica/partition/partition_env.h"
+#include "metadata/metadata_image.h"
+
+namespace quorate {
+
+class ReplicaPlace {
+ public:
+  class Owner {
+   public:
+    virtual const PartitionState& state() const = 0;
+
+   protected:
+    ~Owner() = default;
+  };
+
+  // `owner` outlives this.
+  ReplicaPlace(std::shared_ptr<PartitionEnv> env, const TopicPartition& partition, Owner* owner)
+      : env_(std::move(env)), partition_(partition), owner_(owner) {}
+
+  // The log is open in `directory`; a zero id stands for one that has none.
+  void IsIn(const Uuid& directory);
+  // The log is ready to move to `directory`; zero: it no longer is.
+  void MovesTo(const Uuid& directory);
+  // The directory that the metadata names is absent.
+  void IsGone();
+  bool gone() const { return gone_; }
+
+  // The metadata may name another directory now, or can name one for the first time.
+  void OnState();
+
+ private:
+  void Tell(const Uuid& directory, bool begins_anew);
+
+  const std::shared_ptr<PartitionEnv> env_;
+  const TopicPartition partition_;
+  Owner* const owner_;
+  Uuid directory_;
+  Uuid next_;  // where the replica begins anew, or moves to
+  bool gone_ = false;
+  bool telling_ = false;
+  Guard guard_;
+};
+
+}  // namespace quorate

@@ -1,0 +1,75 @@
+#include "chaos/runner/chaos_control.h"
+
+#include <nlohmann/json.hpp>
+
+#include "absl/strings/cord.h"
+#include "absl/strings/str_format.h"
+#include "base/status_macros.h"
+#include "client/blocking/admin_client.h"
+#include "client/blocking/http_call.h"
+
+namespace quorate {
+namespace {
+
+using nlohmann::json;
+
+constexpr char kUnreached[] = "quorate.dev/chaos-unreached";
+
+absl::Status NoControl(const std::string& url) {
+  return absl::DataLossError(url + " is no control of a chaos proxy");
+}
+
+absl::Status Unreached(absl::Status status) {
+  status.SetPayload(kUnreached, absl::Cord());
+  return status;
+}
+
+}  // namespace
+
+absl::StatusOr<std::string> ChaosControl::Ask(const std::string& method, const std::string& target,
+                                              const std::string& body, int timeout_ms) const {
+  if (url.empty()) {
+    return Unreached(absl::FailedPreconditionError(
+        absl::StrFormat("no proxy is known: give --control, or set %s", kChaosVariable)));
+  }
+  const absl::StatusOr<HttpMessage> answer = HttpCall(url, method, target, body, timeout_ms);
+  if (absl::IsUnavailable(answer.status())) return Unreached(answer.status());
+  if (!answer.ok()) return answer.status();
+  const json said = json::parse(answer->body, nullptr, /*allow_exceptions=*/false);
+  if (!said.is_object()) return NoControl(url);
+  if (answer->status < 400) return answer->body;
+  const auto error = said.find("error");
+  const bool says_why = error != said.end() && error->is_string();
+  const std::string why = says_why ? error->get<std::string>() : "refused";
+  return answer->status == 400   ? absl::InvalidArgumentError(why)
+         : answer->status == 404 ? absl::NotFoundError(why)
+                                 : absl::FailedPreconditionError(why);
+}
+
+absl::StatusOr<std::vector<std::string>> ChaosControl::Texts(const std::string& target,
+                                                             const char* list,
+                                                             const char* field) const {
+  Q_ASSIGN_OR_RETURN(const std::string answer, Ask("GET", target));
+  const json found = json::parse(answer).value(list, json::array());
+  if (!found.is_array()) return NoControl(url);
+  std::vector<std::string> texts;
+  for (const json& one : found) {
+    const json text = field == nullptr ? one : one.is_object() ? one.value(field, json()) : json();
+    if (!text.is_string()) return NoControl(url);
+    texts.push_back(text.get<std::string>());
+  }
+  return texts;
+}
+
+absl::StatusOr<std::vector<Endpoint>> ChaosControl::Brokers() const {
+  Q_ASSIGN_OR_RETURN(const std::vector<std::string> servers, Texts("/v1/brokers", "brokers"));
+  std::vector<Endpoint> brokers;
+  for (const std::string& server : servers) {
+    if (const auto endpoint = ParseServer(server)) brokers.push_back(*endpoint);
+  }
+  return brokers;
+}
+
+bool IsUnreached(const absl::Status& status) { return status.GetPayload(kUnreached).has_value(); }
+
+}  // namespace quorate

@@ -1,0 +1,422 @@
+#include "chaos/runner/chaos_events.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_format.h"
+#include "base/posix/posix_clock.h"
+#include "base/printable.h"
+#include "base/status_macros.h"
+#include "client/blocking/admin_client.h"
+#include "cluster/topic_metadata.h"
+#include "node/stop_signal.h"
+#include "proto/kafka/messages/describe_groups.h"
+#include "proto/kafka/messages/describe_quorum.h"
+#include "proto/kafka/messages/find_coordinator.h"
+#include "proto/kafka/messages/init_producer_id.h"
+#include "proto/kafka/messages/leave_group.h"
+#include "proto/kafka/messages/metadata.h"
+#include "proto/kafka/status_to_error.h"
+
+namespace quorate {
+namespace {
+
+constexpr int kTimeoutMs = 10'000;
+constexpr int kLookAgainMs = 50;
+// A leader alone: its followers are not missed by the controllers yet.
+constexpr int kAloneMs = 700;
+constexpr Micros kMovePatience = std::chrono::seconds(20);
+constexpr int kTransactionTimeoutMs = 60'000;
+constexpr int8_t kTransactionKey = 1;
+
+struct Order {
+  const ChaosControl& control;
+  const ChaosEvent& event;
+};
+
+// Asks the cluster itself, past the proxy and its rules.
+class Cluster {
+ public:
+  static absl::StatusOr<Cluster> Of(const ChaosControl& control) {
+    Cluster cluster;
+    cluster.login_ = control.login;
+    Q_ASSIGN_OR_RETURN(cluster.brokers_, control.Brokers());
+    return cluster;
+  }
+
+  // `except`: "host:port" of a broker that stands still.
+  absl::StatusOr<std::unique_ptr<AdminClient>> Connect(const std::string& except = "") const {
+    std::vector<Endpoint> others;
+    for (const Endpoint& broker : brokers_) {
+      if (broker.ToString() != except) others.push_back(broker);
+    }
+    if (others.empty()) return absl::FailedPreconditionError("there is no other broker");
+    return ConnectTo(ListOf(others));
+  }
+  absl::StatusOr<std::unique_ptr<AdminClient>> ConnectTo(const std::string& servers) const {
+    return AdminClient::Connect(login_.At(servers), kTimeoutMs);
+  }
+
+ private:
+  ClusterAccess login_;
+  std::vector<Endpoint> brokers_;
+};
+
+struct Node {
+  int32_t id = -1;
+  std::string address;
+  size_t followers = 0;  // that are in sync with a leader
+};
+
+// "orders/2" or "orders", which means its first partition.
+absl::StatusOr<Node> LeaderOf(AdminClient& client, const std::string& partition) {
+  const size_t slash = partition.rfind('/');
+  int32_t index = 0;
+  if (slash != std::string::npos && !absl::SimpleAtoi(partition.substr(slash + 1), &index)) {
+    return absl::InvalidArgumentError(
+        absl::StrFormat("'%s': TOPIC/PARTITION is expected", Printable(partition)));
+  }
+  Q_ASSIGN_OR_RETURN(const auto answer,
+                     MetadataOf(client, {partition.substr(0, slash)}, kTimeoutMs));
+  if (answer.topics.size() != 1) return absl::DataLossError("no answer for the topic");
+  Q_RETURN_IF_ERROR(CheckCode(answer.topics[0].error_code));
+  for (const auto& found : answer.topics[0].partitions) {
+    if (found.partition_index != index) continue;
+    Node leader{found.leader_id, "", std::max<size_t>(found.isr_nodes.size(), 1) - 1};
+    for (const auto& broker : answer.brokers) {
+      if (broker.node_id == leader.id)
+        leader.address = Endpoint{broker.host, broker.port}.ToString();
+    }
+    return leader;
+  }
+  return absl::NotFoundError(absl::StrFormat("no partition %s", Printable(partition)));
+}
+
+absl::StatusOr<Node> CoordinatorOf(AdminClient& client, const std::string& key, int8_t type) {
+  kafka::FindCoordinatorRequest request;
+  request.key_type = type;
+  request.coordinator_keys = {key};
+  Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, kTimeoutMs));
+  if (answer.coordinators.size() != 1) return absl::DataLossError("no answer for the coordinator");
+  const auto& found = answer.coordinators[0];
+  Q_RETURN_IF_ERROR(CheckCode(found.error_code));
+  return Node{found.node_id, Endpoint{found.host, found.port}.ToString(), 0};
+}
+
+absl::StatusOr<Node> ControllerOf(AdminClient& client) {
+  kafka::DescribeQuorumRequest request;
+  auto& topic = request.topics.emplace_back();
+  topic.topic_name = "__cluster_metadata";
+  topic.partitions.emplace_back();
+  Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, kTimeoutMs));
+  Q_RETURN_IF_ERROR(CheckCode(answer.error_code));
+  if (answer.topics.empty() || answer.topics[0].partitions.empty()) {
+    return absl::DataLossError("no answer for the controller");
+  }
+  return Node{answer.topics[0].partitions[0].leader_id, "", 0};
+}
+
+// ERRORS: kUnavailable if nobody has the place that was asked for.
+absl::StatusOr<int32_t> IdOf(const absl::StatusOr<Node>& node) {
+  if (!node.ok()) return node.status();
+  if (node->id >= 0) return node->id;
+  return absl::UnavailableError("no node leads there just now: try again");
+}
+
+// "2", "controller", "leader:orders/0", "coordinator:billing".
+absl::StatusOr<int32_t> NodeFor(const Order& order) {
+  int32_t number = 0;
+  if (absl::SimpleAtoi(order.event.target, &number)) return number;
+  Q_ASSIGN_OR_RETURN(const Cluster cluster, Cluster::Of(order.control));
+  Q_ASSIGN_OR_RETURN(const auto client, cluster.Connect());
+  absl::StatusOr<Node> node = absl::InvalidArgumentError(
+      absl::StrFormat("'%s': 2, controller, leader:TOPIC/0 or coordinator:GROUP is expected",
+                      Printable(order.event.target)));
+  const size_t colon = order.event.target.find(':');
+  const std::string kind = order.event.target.substr(0, colon);
+  const std::string name = colon == std::string::npos ? "" : order.event.target.substr(colon + 1);
+  if (kind == "controller" && name.empty()) node = ControllerOf(*client);
+  if (kind == "leader" && !name.empty()) node = LeaderOf(*client, name);
+  if (kind == "coordinator" && !name.empty()) node = CoordinatorOf(*client, name, kGroupKey);
+  return IdOf(node);
+}
+
+absl::Status OrderNode(const ChaosControl& control, int32_t node, const std::string& what,
+                       const char* how = "") {
+  return control.Ask("POST", absl::StrFormat("/v1/nodes/%d/%s%s", node, what, how)).status();
+}
+// Part of an event: not put among the failures, and done whoever is left.
+constexpr char kAsPart[] = "?anyway=1&quiet=1";
+
+// Puts the event among the failures, as it was asked for: the proxy cannot have seen it.
+absl::Status Tell(const Order& order) {
+  return order.control.Ask("POST", "/v1/failures", order.event.name + " " + order.event.target)
+      .status();
+}
+
+absl::StatusOr<std::string> OrderOne(const Order& order) {
+  Q_ASSIGN_OR_RETURN(const int32_t node, NodeFor(order));
+  Q_RETURN_IF_ERROR(
+      OrderNode(order.control, node, order.event.name, order.event.anyway ? "?anyway=1" : ""));
+  return absl::StrFormat("Node %d: %s", node, order.event.name);
+}
+
+// Asks, past a node that does not answer, until `find` names another one.
+absl::StatusOr<int32_t> WaitForOther(
+    const Cluster& cluster, const Node& old, StopSignal& stop,
+    const std::function<absl::StatusOr<Node>(AdminClient&)>& find) {
+  const PosixClock clock;
+  const MonoTime end = clock.Now() + kMovePatience;
+  Q_ASSIGN_OR_RETURN(const auto client, cluster.Connect(old.address));
+  while (clock.Now() < end && !stop.Wait(kLookAgainMs)) {
+    const absl::StatusOr<Node> now = find(*client);
+    if (now.ok() && now->id >= 0 && now->id != old.id) return now->id;
+  }
+  return absl::DeadlineExceededError(absl::StrFormat("nobody took over from node %d", old.id));
+}
+
+absl::StatusOr<std::vector<int32_t>> NodesBut(AdminClient& client, int32_t one) {
+  kafka::MetadataRequest request;
+  request.topics.emplace();
+  Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, kTimeoutMs));
+  std::vector<int32_t> nodes;
+  for (const auto& broker : answer.brokers) {
+    if (broker.node_id != one) nodes.push_back(broker.node_id);
+  }
+  return nodes;
+}
+
+// Whoever leads now stands still until another one does.
+absl::StatusOr<std::string> Move(const Order& order) {
+  const auto find = [&order](AdminClient& client) {
+    return order.event.name == "move-leader" ? LeaderOf(client, order.event.target)
+                                             : CoordinatorOf(client, order.event.target, kGroupKey);
+  };
+  Q_ASSIGN_OR_RETURN(const Cluster cluster, Cluster::Of(order.control));
+  Q_ASSIGN_OR_RETURN(const auto first, cluster.Connect());
+  Q_ASSIGN_OR_RETURN(const Node old, find(*first));
+  Q_RETURN_IF_ERROR(IdOf(old).status());
+  Q_RETURN_IF_ERROR(OrderNode(order.control, old.id, "pause", "?quiet=1"));
+  absl::Status status = Tell(order);
+  StopSignal stop(StopSignal::Kind::kProcess);
+  const absl::StatusOr<int32_t> next = WaitForOther(cluster, old, stop, find);
+  status.Update(OrderNode(order.control, old.id, "resume"));
+  Q_RETURN_IF_ERROR(status);
+  Q_RETURN_IF_ERROR(next.status());
+  return absl::StrFormat("Node %d took over from node %d", *next, old.id);
+}
+
+// The leader, once somebody could take over from it: a node may just be on its way back.
+absl::StatusOr<Node> LeaderWithFollower(AdminClient& client, const std::string& partition,
+                                        StopSignal& stop) {
+  const PosixClock clock;
+  const MonoTime end = clock.Now() + kMovePatience;
+  while (true) {
+    Q_ASSIGN_OR_RETURN(const Node leader, LeaderOf(client, partition));
+    if (leader.id >= 0 && leader.followers > 0) return leader;
+    if (clock.Now() >= end || stop.Wait(kLookAgainMs)) {
+      return absl::FailedPreconditionError("no other replica is in sync: nobody could take over");
+    }
+  }
+}
+
+// The leader dies while its followers stand still: what it acknowledged meanwhile is nowhere else.
+absl::StatusOr<std::string> LoseTail(const Order& order) {
+  Q_ASSIGN_OR_RETURN(const Cluster cluster, Cluster::Of(order.control));
+  Q_ASSIGN_OR_RETURN(const auto first, cluster.Connect());
+  StopSignal stop(StopSignal::Kind::kProcess);
+  Q_ASSIGN_OR_RETURN(const Node leader, LeaderWithFollower(*first, order.event.target, stop));
+  Q_ASSIGN_OR_RETURN(const std::vector<int32_t> others, NodesBut(*first, leader.id));
+  // Whatever fails, all go on afterwards.
+  absl::Status status;
+  for (const int32_t node : others) {
+    status.Update(OrderNode(order.control, node, "pause", kAsPart));
+  }
+  stop.Wait(kAloneMs);
+  if (status.ok()) status = OrderNode(order.control, leader.id, "halt", kAsPart);
+  if (status.ok()) status = Tell(order);
+  for (const int32_t node : others) status.Update(OrderNode(order.control, node, "resume"));
+  absl::StatusOr<int32_t> next = leader.id;
+  if (status.ok()) {
+    next = WaitForOther(cluster, leader, stop, [&order](AdminClient& client) {
+      return LeaderOf(client, order.event.target);
+    });
+  }
+  status.Update(OrderNode(order.control, leader.id, "start"));
+  Q_RETURN_IF_ERROR(status);
+  Q_RETURN_IF_ERROR(next.status());
+  return absl::StrFormat("Node %d died with what only it had, node %d took over", leader.id, *next);
+}
+
+// Does it again while the coordinator moves, loads, or ends what was under way.
+absl::StatusOr<std::string> Insist(const std::function<absl::StatusOr<std::string>()>& once) {
+  const PosixClock clock;
+  const MonoTime end = clock.Now() + kMovePatience;
+  StopSignal stop(StopSignal::Kind::kProcess);
+  while (true) {
+    absl::StatusOr<std::string> outcome = once();
+    const std::optional<kafka::KafkaError> error = kafka::CarriedError(outcome.status());
+    const bool passes = error.has_value() && IsRetriable(*error);
+    if (!passes || clock.Now() >= end || stop.Wait(kLookAgainMs)) return outcome;
+  }
+}
+
+absl::StatusOr<std::string> Remembered(const Order& order, absl::StatusOr<std::string> outcome) {
+  if (outcome.ok()) Q_RETURN_IF_ERROR(Tell(order));
+  return outcome;
+}
+
+absl::StatusOr<std::unique_ptr<AdminClient>> ConnectToCoordinator(const Order& order, int8_t type) {
+  Q_ASSIGN_OR_RETURN(const Cluster cluster, Cluster::Of(order.control));
+  Q_ASSIGN_OR_RETURN(const auto any, cluster.Connect());
+  Q_ASSIGN_OR_RETURN(const Node node, CoordinatorOf(*any, order.event.target, type));
+  return cluster.ConnectTo(node.address);
+}
+
+absl::Status Leave(AdminClient& coordinator, const kafka::LeaveGroupRequest& leave) {
+  Q_ASSIGN_OR_RETURN(const auto left, coordinator.Call(leave, kTimeoutMs));
+  Q_RETURN_IF_ERROR(CheckCode(left.error_code));
+  for (const auto& one : left.members) Q_RETURN_IF_ERROR(CheckCode(one.error_code));
+  return absl::OkStatus();
+}
+
+// As if the first members, `most` of them, had not been heard of for their session's time. Returns
+// the first one's id.
+absl::StatusOr<std::string> ExpireMembers(const Order& order, size_t most) {
+  Q_ASSIGN_OR_RETURN(const auto coordinator, ConnectToCoordinator(order, kGroupKey));
+  kafka::DescribeGroupsRequest describe;
+  describe.groups = {order.event.target};
+  Q_ASSIGN_OR_RETURN(const auto found, coordinator->Call(describe, kTimeoutMs));
+  if (found.groups.size() != 1) return absl::DataLossError("no answer for the group");
+  Q_RETURN_IF_ERROR(CheckCode(found.groups[0].error_code));
+  if (found.groups[0].members.empty()) return absl::FailedPreconditionError("it has no member");
+  kafka::LeaveGroupRequest leave;
+  leave.group_id = order.event.target;
+  for (const auto& member : found.groups[0].members) {
+    if (leave.members.size() >= most) break;
+    auto& leaving = leave.members.emplace_back();
+    leaving.member_id = member.member_id;
+    leaving.group_instance_id = member.group_instance_id;
+    leaving.reason = "quorate chaos do expire";
+  }
+  Q_RETURN_IF_ERROR(Leave(*coordinator, leave));
+  return leave.members[0].member_id;
+}
+
+absl::StatusOr<std::string> Expire(const Order& order) {
+  Q_ASSIGN_OR_RETURN(const std::string member,
+                     Remembered(order, Insist([&order] { return ExpireMembers(order, 1); })));
+  return absl::StrFormat("%s is no member of %s any more", Printable(member),
+                         Printable(order.event.target));
+}
+
+// As a new producer with the same id does.
+absl::StatusOr<std::string> FenceOnce(const Order& order) {
+  Q_ASSIGN_OR_RETURN(const auto coordinator, ConnectToCoordinator(order, kTransactionKey));
+  kafka::InitProducerIdRequest request;
+  request.transactional_id = order.event.target;
+  request.transaction_timeout_ms = kTransactionTimeoutMs;
+  Q_ASSIGN_OR_RETURN(const auto answer, coordinator->Call(request, kTimeoutMs));
+  Q_RETURN_IF_ERROR(CheckCode(answer.error_code));
+  // A new id begins with epoch 0.
+  return absl::StrFormat("The producer of %s is fenced%s", Printable(order.event.target),
+                         answer.producer_epoch > 0 ? "" : "; but nobody had used this id so far");
+}
+
+absl::StatusOr<std::string> Fence(const Order& order) {
+  return Remembered(order, Insist([&order] { return FenceOnce(order); }));
+}
+
+struct Kind {
+  const char* name;
+  absl::StatusOr<std::string> (*run)(const Order&);
+};
+
+constexpr Kind kKinds[] = {
+    {"kill", OrderOne},      {"stop", OrderOne},      {"start", OrderOne},
+    {"restart", OrderOne},   {"pause", OrderOne},     {"resume", OrderOne},
+    {"isolate", OrderOne},   {"fill-disk", OrderOne}, {"slow-disk", OrderOne},
+    {"heal", OrderOne},      {"move-leader", Move},   {"move-coordinator", Move},
+    {"lose-tail", LoseTail}, {"expire", Expire},      {"fence", Fence},
+};
+
+// nullptr if there is none.
+const Kind* KindNamed(const std::string& name) {
+  const auto* const found = std::find_if(std::begin(kKinds), std::end(kKinds),
+                                         [&name](const Kind& one) { return name == one.name; });
+  return found == std::end(kKinds) ? nullptr : found;
+}
+
+}  // namespace
+
+std::vector<std::string> ChaosEventNames() {
+  std::vector<std::string> names;
+  for (const Kind& kind : kKinds) names.emplace_back(kind.name);
+  return names;
+}
+
+bool IsChaosEvent(const std::string& name) { return KindNamed(name) != nullptr; }
+
+absl::StatusOr<std::string> DoChaosEvent(const ChaosControl& control, const ChaosEvent& event) {
+  const Kind* const known = KindNamed(event.name);
+  if (known == nullptr) return absl::InvalidArgumentError("no event " + event.name);
+  return known->run({control, event});
+}
+
+absl::Status EndMembers(const ChaosControl& control, const std::string& group) {
+  return ExpireMembers({control, {.name = "expire", .target = group}}, SIZE_MAX).status();
+}
+
+absl::Status EndMembers(const ChaosControl& control, const std::string& group,
+                        const std::set<std::string>& ids) {
+  Q_ASSIGN_OR_RETURN(
+      const auto coordinator,
+      ConnectToCoordinator({control, {.name = "expire", .target = group}}, kGroupKey));
+  kafka::LeaveGroupRequest leave;
+  leave.group_id = group;
+  for (const std::string& id : ids) leave.members.emplace_back().member_id = id;
+  return Leave(*coordinator, leave);
+}
+
+absl::Status EndTransaction(const ChaosControl& control, const std::string& transactional_id) {
+  return Insist([&] {
+           return FenceOnce({control, {.name = "fence", .target = transactional_id}});
+         })
+      .status();
+}
+
+absl::Status WakeCoordinators(const ChaosControl& control) {
+  Q_ASSIGN_OR_RETURN(const Cluster cluster, Cluster::Of(control));
+  Q_ASSIGN_OR_RETURN(const auto client, cluster.Connect());
+  return Insist([&client]() -> absl::StatusOr<std::string> {
+           absl::Status found = CoordinatorOf(*client, "any", kGroupKey).status();
+           found.Update(CoordinatorOf(*client, "any", kTransactionKey).status());
+           Q_RETURN_IF_ERROR(found);
+           return "";
+         })
+      .status();
+}
+
+absl::Status JumpChaosClock(const ChaosControl& control, const std::string& by) {
+  // Whatever is wrong with the text, the control says.
+  if (by.find_first_of("&# \t\r\n") != std::string::npos) {
+    return absl::InvalidArgumentError(absl::StrFormat("'%s': +7d is expected", Printable(by)));
+  }
+  return control.Ask("POST", "/v1/clock?by=" + by).status();
+}
+
+absl::StatusOr<std::vector<int32_t>> NodesBehind(const ChaosControl& control) {
+  Q_ASSIGN_OR_RETURN(const Cluster cluster, Cluster::Of(control));
+  Q_ASSIGN_OR_RETURN(const auto client, cluster.Connect());
+  Q_ASSIGN_OR_RETURN(std::vector<int32_t> nodes, NodesBut(*client, -1));
+  std::sort(nodes.begin(), nodes.end());
+  return nodes;
+}
+
+}  // namespace quorate

@@ -1,0 +1,145 @@
+#include "chaos/runner/chaos_host.h"
+
+#include "absl/strings/str_format.h"
+#include "base/status_macros.h"
+#include "chaos/proxy_tls.h"
+#include "chaos/runner/final_logs.h"
+#include "client/blocking/admin_client.h"
+#include "cluster/local_cluster.h"
+#include "cluster/security_folder.h"
+#include "node/stop_signal.h"
+#include "security/keys/key_store.h"
+
+namespace quorate {
+
+absl::Status CheckPassesProxy(const ClientSecurity& login) {
+  if (login.uses_sasl() || login.keys.key == nullptr) return absl::OkStatus();
+  return absl::InvalidArgumentError(absl::StrFormat("%s: %s", login.file, chaos::kCertificateEnds));
+}
+
+absl::StatusOr<TlsKeys> IssueKeysOfProxy(const Authority& authority, int64_t now_ms) {
+  const CertificateRequest request{
+      .common_name = "chaos proxy", .hosts = {"127.0.0.1", "localhost"}, .for_server = true};
+  Q_ASSIGN_OR_RETURN(const IssuedCertificate issued, authority.Issue(request, now_ms));
+  Q_ASSIGN_OR_RETURN(const KeyStore own, ReadKeyStore(issued.key + issued.certificate, {}));
+  Q_ASSIGN_OR_RETURN(const KeyEntry entry, KeyOf(own));
+  Q_ASSIGN_OR_RETURN(const KeyStore signer, ReadKeyStore(authority.certificate_pem(), {}));
+  return TlsKeys{entry.key, entry.chain, signer.trusted};
+}
+
+ChaosHost::ChaosHost(const Options& options, const std::optional<TlsNetwork::Options>& tls)
+    : thread_("chaos", &clock_), pool_(2, "chaos-pool"), network_(thread_.loop(), &pool_) {
+  Network* of_proxy = &network_;
+  if (tls) {
+    tls_ = std::make_unique<TlsNetwork>(thread_.loop(), &network_, *tls);
+    of_proxy = tls_.get();
+  }
+  chaos::ProxyOptions proxy = options.proxy;
+  proxy.asks_for_login = options.login.security().uses_sasl();
+  proxy_ = std::make_unique<chaos::ChaosProxy>(thread_.loop(), of_proxy, std::move(proxy));
+  chaos::ChaosControl::Hands hands;
+  const ClusterAccess brokers = options.login.At(ListOf(options.proxy.brokers));
+  hands.read_logs = [this, brokers](auto partitions, auto done) {
+    pool_.RunThen(
+        thread_.loop(),
+        [brokers, partitions = std::move(partitions)] {
+          return ReadFinalLogs(brokers, partitions);
+        },
+        std::move(done));
+  };
+  if (options.takes_orders) {
+    hands.order_node = [this](int32_t node, const std::string& what, bool anyway, auto done) {
+      Take({[node, what, anyway](LocalCluster& cluster) {
+              return cluster.Order(NodeId(node), what, anyway);
+            },
+            std::move(done)});
+    };
+    hands.age = [this](Millis by, auto done) {
+      Take({[by, now = clock_.WallNow()](LocalCluster& cluster) { return cluster.Age(by, now); },
+            std::move(done)});
+    };
+  }
+  if (!options.takes_orders && options.order_node) {
+    hands.order_node = [this, run = options.order_node](int32_t node, const std::string& what, bool,
+                                                        auto done) {
+      pool_.RunThen(
+          thread_.loop(), [run, node, what] { return run(NodeId(node), what); }, std::move(done));
+    };
+  }
+  control_ = std::make_unique<chaos::ChaosControl>(thread_.loop(), &network_, proxy_.get(),
+                                                   std::move(hands));
+}
+
+void ChaosHost::Take(Order order) {
+  const MutexLock lock(&mu_);
+  orders_.push_back(std::move(order));
+}
+
+ChaosHost::~ChaosHost() { thread_.StopAndJoin(); }
+
+absl::Status ChaosHost::Open(const Options& options) {
+  Q_RETURN_IF_ERROR(proxy_->Start());
+  Q_RETURN_IF_ERROR(control_->Start(options.control));
+  for (const auto& [node, real] : options.nodes) {
+    Q_ASSIGN_OR_RETURN(const Endpoint door, proxy_->DoorOf(node.value(), real));
+    absl::StrAppendFormat(&bootstrap_, "%s%s", bootstrap_.empty() ? "" : ",", door.ToString());
+  }
+  if (bootstrap_.empty()) bootstrap_ = proxy_->local().ToString();
+  url_ = "http://" + control_->local().ToString();
+  return absl::OkStatus();
+}
+
+absl::StatusOr<std::unique_ptr<ChaosHost>> ChaosHost::Start(const Options& options) {
+  const ClientSecurity& own = options.login.security();
+  Q_RETURN_IF_ERROR(CheckPassesProxy(own));
+  std::optional<TlsNetwork::Options> tls;
+  if (own.uses_tls()) {
+    Q_ASSIGN_OR_RETURN(tls, chaos::TlsOfProxy(options.shown, own.keys, own.check_host));
+  }
+  std::unique_ptr<ChaosHost> host(new ChaosHost(options, tls));
+  StopSignal opened(StopSignal::Kind::kInternal);
+  absl::Status status;
+  host->thread_.loop()->Post([&] {
+    status = host->Open(options);
+    opened.Notify();
+  });
+  host->thread_.Start();
+  opened.Wait(-1);
+  Q_RETURN_IF_ERROR(status);
+  return host;
+}
+
+void ChaosHost::RunOrders(LocalCluster& cluster) {
+  std::deque<Order> orders;
+  {
+    const MutexLock lock(&mu_);
+    orders.swap(orders_);
+  }
+  for (Order& order : orders) {
+    thread_.loop()->Post(
+        [done = std::move(order.done), status = order.run(cluster)]() mutable { done(status); });
+  }
+}
+
+absl::StatusOr<std::unique_ptr<ClusterProxy>> StartChaosProxy(LocalCluster& cluster,
+                                                              FileSystem& files, uint64_t seed) {
+  ChaosHost::Options options;
+  Q_ASSIGN_OR_RETURN(options.login, cluster.access());
+  const bool secure = !cluster.user_folder().empty();
+  if (secure) {
+    Q_ASSIGN_OR_RETURN(const Authority authority,
+                       ReadAuthorityOfClients(files, cluster.security_folder()));
+    Q_ASSIGN_OR_RETURN(options.shown, IssueKeysOfProxy(authority, PosixClock().WallNow()));
+  }
+  options.takes_orders = true;
+  options.proxy.seed = seed;
+  for (const LocalNode& node : cluster.nodes()) {
+    options.proxy.brokers.push_back(node.client);
+    options.nodes.emplace_back(node.id, node.client);
+  }
+  Q_ASSIGN_OR_RETURN(std::unique_ptr<ChaosHost> host, ChaosHost::Start(options));
+  if (secure) Q_RETURN_IF_ERROR(cluster.SendClientsTo(host->bootstrap()));
+  return host;
+}
+
+}  // namespace quorate

@@ -1,0 +1,225 @@
+#include "chaos/runner/chaos_program.h"
+
+#include <fcntl.h>
+#include <glog/logging.h>
+#include <poll.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <chrono>
+#include <cstdio>
+#include <iterator>
+#include <optional>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
+#include "base/posix/posix_blocking_pool.h"
+#include "base/status_macros.h"
+#include "chaos/runner/chaos_control.h"
+
+namespace quorate {
+namespace {
+
+constexpr int kProgramExitTimeoutMs = 15'000;
+constexpr int kSetupTimeoutMs = 600'000;
+constexpr Micros kStartPause = std::chrono::seconds(1);
+constexpr size_t kLongestLine = 1000;
+// A program that fails at its first record gets that again so much later: its group waits for the
+// member that died, 45 s in most libraries.
+constexpr Micros kNextFailure = std::chrono::seconds(75);
+
+}  // namespace
+
+std::vector<std::string> ProgramArguments(const std::vector<std::string>& words,
+                                          const KeptCluster& cluster) {
+  std::vector<std::string> all = {"/usr/bin/env", "BOOTSTRAP_SERVERS=" + cluster.bootstrap,
+                                  "QUORATE_BOOTSTRAP_SERVER=" + cluster.bootstrap,
+                                  "QUORATE_COMMAND_CONFIG=" + cluster.command_config(),
+                                  std::string(kChaosVariable) + "=" + cluster.chaos_url};
+  for (const std::string& word : words) {
+    all.push_back(absl::StrReplaceAll(word, {{"{bootstrap}", cluster.bootstrap}}));
+  }
+  return all;
+}
+
+std::string InFolder(const std::string& text, const std::string& folder) {
+  return absl::StrReplaceAll(text, {{"{folder}", folder}});
+}
+
+std::vector<std::string> InFolder(std::vector<std::string> words, const std::string& folder) {
+  for (std::string& word : words) word = InFolder(word, folder);
+  return words;
+}
+
+// As env says that there is none, or that it is not to be executed.
+bool MeansNoProgram(const std::string& how) {
+  return how == "exited with 127" || how == "exited with 126";
+}
+
+std::string ShortNameOf(const std::vector<std::string>& program) {
+  constexpr size_t kLongest = 100;
+  std::string name = absl::StrJoin(program, " ");
+  if (name.size() <= kLongest) return name;
+  size_t end = kLongest;
+  while (end > 0 && (name[end] & 0xc0) == 0x80) --end;  // not within a character
+  return name.substr(0, end) + "...";
+}
+
+// Passes on to standard error what a program says, and remembers its last line.
+class ChaosProgram::Output {
+ public:
+  static absl::StatusOr<std::unique_ptr<Output>> Open() {
+    int said[2];
+    int stop[2];
+    if (pipe2(said, O_CLOEXEC) != 0) return absl::InternalError("no pipe for the program");
+    if (pipe2(stop, O_CLOEXEC) != 0) {
+      close(said[0]);
+      close(said[1]);
+      return absl::InternalError("no pipe for the program");
+    }
+    return std::unique_ptr<Output>(new Output(said, stop));
+  }
+  ~Output() {
+    Finish();
+    for (const int descriptor : {said_, to_say_, stopped_}) close(descriptor);
+  }
+
+  // The program writes there.
+  std::string path() const { return absl::StrFormat("/proc/self/fd/%d", to_say_); }
+
+  // The program has ended. What it left behind may still write.
+  void Mark() {
+    if (write(to_say_, &kEnd, 1) != 1) PLOG(WARNING) << "the end of a program is not noted";
+  }
+  // That was not blank, before the latest Mark. Nothing is passed on any more.
+  std::string LastLine() {
+    Finish();
+    return at_end_;
+  }
+
+ private:
+  Output(const int (&said)[2], const int (&stop)[2])
+      : said_(said[0]), to_say_(said[1]), stopped_(stop[0]), stop_(stop[1]) {
+    reader_ = std::make_unique<PosixBlockingPool>(1, "chaos-output");
+    reader_->Run([this] { PassOn(); });
+  }
+
+  void Finish() {
+    if (reader_ == nullptr) return;
+    close(stop_);
+    reader_.reset();
+  }
+
+  // Until there is nothing left, and Finish was called: others may still hold the pipe.
+  void PassOn() {
+    char piece[4096];
+    while (true) {
+      pollfd waiting[] = {{said_, POLLIN, 0}, {stopped_, 0, 0}};
+      if (poll(waiting, std::size(waiting), -1) < 0 && errno != EINTR) return;
+      if ((waiting[0].revents & POLLIN) != 0) {
+        const ssize_t got = read(said_, piece, sizeof(piece));
+        if (got > 0) Take({piece, static_cast<size_t>(got)});
+      } else if (waiting[1].revents != 0) {
+        return;
+      }
+    }
+  }
+
+  void Take(std::string text) {
+    for (const char c : text) {
+      if (c != '\n' && c != kEnd) {
+        if (line_.size() < kLongestLine) line_ += c;
+        continue;
+      }
+      if (!absl::StripAsciiWhitespace(line_).empty()) last_ = line_;
+      line_.clear();
+      if (c == kEnd) at_end_ = std::exchange(last_, "");
+    }
+    std::erase(text, kEnd);
+    std::fwrite(text.data(), 1, text.size(), stderr);
+  }
+
+  static constexpr char kEnd = '\0';  // in the pipe, behind all that the program wrote
+
+  const int said_;
+  const int to_say_;
+  const int stopped_;
+  const int stop_;
+  std::string line_;  // these three are the reader's until it has ended
+  std::string last_;
+  std::string at_end_;
+  std::unique_ptr<PosixBlockingPool> reader_;
+};
+
+ChaosProgram::ChaosProgram(const std::vector<std::string>& words, const KeptCluster& cluster,
+                           SayLine say)
+    : say_(std::move(say)),
+      exists_(!words.empty()),
+      arguments_(ProgramArguments(words, cluster)),
+      process_(std::make_unique<ChildProcess>(arguments_, /*log_path=*/"")) {}
+
+ChaosProgram::~ChaosProgram() { Kill(); }
+
+absl::Status ChaosProgram::Start() {
+  if (!exists_) return absl::OkStatus();
+  next_start_ = clock_.Now() + kStartPause;
+  was_killed_ = false;
+  Q_RETURN_IF_ERROR(process_->Start());
+  return guard_.Guard(process_->pid());
+}
+
+void ChaosProgram::Kill() {
+  was_killed_ = process_->running();
+  process_->SignalAll(SIGKILL);
+}
+
+absl::Status ChaosProgram::OnEnd(const std::string& how) {
+  if (MeansNoProgram(how)) {
+    return absl::NotFoundError("the program cannot be started");
+  }
+  say_(absl::StrFormat("  the program %s; it is started again", how));
+  if (was_killed_) return absl::OkStatus();
+  if (output_ != nullptr) output_->Mark();
+  ends_.Add(how);
+  if (on_crash_ && how != kProgramSucceeded) on_crash_();
+  last_end_ = clock_.Now();
+  if (output_ != nullptr || how == kProgramSucceeded) return absl::OkStatus();
+  // Only now: a program may write otherwise to a pipe than to a terminal.
+  Q_ASSIGN_OR_RETURN(output_, Output::Open());
+  process_ = std::make_unique<ChildProcess>(arguments_, output_->path());
+  return absl::OkStatus();
+}
+
+absl::Status ChaosProgram::Keep() {
+  if (const std::optional<std::string> how = process_->Reap()) Q_RETURN_IF_ERROR(OnEnd(*how));
+  if (process_->running() || clock_.Now() < next_start_) return absl::OkStatus();
+  return Start();
+}
+
+void ChaosProgram::End() {
+  if (!process_->running()) return;
+  const pid_t group = process_->pid();
+  process_->SignalAll(SIGTERM);
+  process_->WaitOrKill(kProgramExitTimeoutMs);
+  kill(-group, SIGKILL);  // what it started and left behind
+}
+
+std::string ChaosProgram::Failure() {
+  const std::string failure = ends_.Failure();
+  if (failure.empty() || clock_.Now() - last_end_ > kNextFailure) return "";
+  const std::string line = output_->LastLine();
+  return line.empty() ? failure : failure + "; it said last: " + line;
+}
+
+absl::Status RunChaosSetup(const std::string& command, const KeptCluster& cluster) {
+  ChildProcess process(ProgramArguments({"/bin/sh", "-c", command}, cluster), /*log_path=*/"");
+  if (const absl::Status started = process.Start(); !started.ok()) return started;
+  const std::string how = process.WaitOrKill(kSetupTimeoutMs);
+  if (how == kProgramSucceeded) return absl::OkStatus();
+  return absl::AbortedError("the command of --setup " + how);
+}
+
+}  // namespace quorate

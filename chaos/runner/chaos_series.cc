@@ -1,0 +1,247 @@
+#include "chaos/runner/chaos_series.h"
+
+#include <algorithm>
+#include <chrono>
+#include <nlohmann/json.hpp>
+#include <set>
+#include <string_view>
+
+#include "absl/cleanup/cleanup.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_replace.h"
+#include "base/printable.h"
+#include "base/status_macros.h"
+#include "chaos/evidence.h"
+#include "chaos/rule.h"
+#include "chaos/runner/chaos_events.h"
+#include "chaos/runner/second_instance.h"
+
+namespace quorate {
+namespace {
+
+using chaos::PlanStep;
+
+constexpr char kClients[] = "/v1/clients";
+constexpr int kLookMs = 50;
+constexpr Micros kWatchEvery = std::chrono::seconds(3);
+// Longer than the interval of automatic commits.
+constexpr Micros kRequestTimeout = std::chrono::seconds(10);
+// A resumed member learns with its next heartbeat that it has lost its partitions.
+constexpr Micros kZombieOverlap = std::chrono::seconds(4);
+
+}  // namespace
+
+absl::StatusOr<bool> ChaosSeries::Run(const std::vector<PlanStep>& plan, Micros time, Micros calm) {
+  const Micros pause = time / static_cast<int64_t>(plan.size() + 1);
+  steps_ = plan.size();
+  const auto reckon = [&] {
+    end_ = clock_.Now() + pause * static_cast<int64_t>(steps_ - reports_.size() + 1) + calm;
+  };
+  reckon();
+  bool has_backlog = false;  // the next step has to meet it
+  for (const PlanStep& step : plan) {
+    Q_ASSIGN_OR_RETURN(const bool goes_on, Wait(has_backlog ? Micros(0) : pause));
+    if (!goes_on) return false;
+    has_backlog = step.kind == PlanStep::Kind::kBacklog;
+    step_times_.push_back(clock_.Now());
+    reports_.push_back({step.line, "", {}, !has_backlog});
+    const absl::StatusOr<std::string> done = Do(step);
+    const std::string how =
+        done.ok() ? *done : absl::StrFormat("left out, %s", done.status().message());
+    reports_.back().skipped = std::string(done.status().message());
+    reckon();
+    say_(absl::StrFormat("%s: %s (%s)", Printable(step.title), Printable(how), Progress()));
+  }
+  Q_ASSIGN_OR_RETURN(const bool goes_on, Wait(pause));
+  if (!goes_on) return false;
+  Q_RETURN_IF_ERROR(control_.Ask("DELETE", "/v1/rules").status());
+  tend_ = nullptr;
+  return Wait(calm);
+}
+
+std::string ChaosSeries::Progress() const {
+  const int64_t left = std::max<int64_t>((end_ - clock_.Now()) / std::chrono::seconds(1), 0);
+  return absl::StrFormat("%d of %d failures, %d:%02d left", reports_.size(), steps_, left / 60,
+                         left % 60);
+}
+
+absl::StatusOr<bool> ChaosSeries::Wait(Micros time) {
+  const MonoTime end = clock_.Now() + time;
+  for (MonoTime now = clock_.Now(); now < end;) {
+    if (stop_.Wait(kLookMs)) return false;
+    const MonoTime woken = clock_.Now();
+    longest_stall_ = std::max(longest_stall_, woken - now - Millis(kLookMs));
+    Q_RETURN_IF_ERROR(program_.Keep());
+    if (tend_) Q_RETURN_IF_ERROR(tend_());
+    if (watch_ && woken - watched_ >= kWatchEvery) {
+      watched_ = woken;
+      watch_(Progress());
+    }
+    now = clock_.Now();
+  }
+  return true;
+}
+
+absl::StatusOr<std::vector<std::string>> ChaosSeries::Used(const char* list) {
+  return control_.Texts(kClients, list);
+}
+
+absl::StatusOr<std::string> ChaosSeries::WithNames(std::string text, bool in_rule) {
+  for (const auto& [place, list] :
+       {std::pair("{topic}", "topics_written"), std::pair("{group}", "groups")}) {
+    if (!absl::StrContains(text, place)) continue;
+    Q_ASSIGN_OR_RETURN(std::vector<std::string> names, Used(list));
+    if (names.empty() && place == std::string_view("{topic}")) {
+      Q_ASSIGN_OR_RETURN(names, Used("topics_read"));
+    }
+    if (names.empty()) return absl::NotFoundError("the program uses none");
+    const std::string& name = names[0];
+    text = absl::StrReplaceAll(text, {{place, in_rule ? chaos::PatternFor(name) : name}});
+  }
+  return text;
+}
+
+absl::StatusOr<std::string> ChaosSeries::AddRule(const PlanStep& step) {
+  Q_ASSIGN_OR_RETURN(const std::string rule, WithNames(step.what, /*in_rule=*/true));
+  const auto add = [&](const std::string& text) -> absl::Status {
+    Q_ASSIGN_OR_RETURN(const std::string added,
+                       control_.Ask("POST", "/v1/rules?for=" + step.life, text));
+    reports_.back().rules.push_back(nlohmann::json::parse(added).value("rule", ""));
+    return absl::OkStatus();
+  };
+  if (!absl::StrContains(rule, "{client}")) {
+    Q_RETURN_IF_ERROR(add(rule));
+    return rule;
+  }
+  Q_ASSIGN_OR_RETURN(const std::vector<std::string> clients,
+                     control_.Texts(kClients, "clients", "client"));
+  const std::set<std::string> ids(clients.begin(), clients.end());
+  if (ids.empty()) return absl::NotFoundError("no client is there");
+  for (const std::string& id : ids) {
+    const std::string one = absl::StrReplaceAll(rule, {{"{client}", chaos::PatternFor(id)}});
+    Q_RETURN_IF_ERROR(add(one));
+  }
+  return absl::StrFormat("%s, for each of %d clients",
+                         absl::StrReplaceAll(rule, {{" client={client}", ""}}), ids.size());
+}
+
+absl::Status ChaosSeries::Tell(const std::string& what) {
+  return control_.Ask("POST", "/v1/failures", what).status();
+}
+
+// Else whoever is started next waits for the dead one's session, 45 s in most libraries, and the
+// failures that follow meet nobody at work.
+absl::Status ChaosSeries::EndGroups() {
+  Q_ASSIGN_OR_RETURN(const std::vector<std::string> groups, Used("groups"));
+  for (const std::string& group : groups) {
+    IgnoreError(EndMembers(control_, group), "its session ends later");
+  }
+  return absl::OkStatus();
+}
+
+absl::StatusOr<std::string> ChaosSeries::Do(const PlanStep& step) {
+  switch (step.kind) {
+    case PlanStep::Kind::kRule:
+      return AddRule(step);
+    case PlanStep::Kind::kEvent: {
+      Q_ASSIGN_OR_RETURN(const std::string target, WithNames(step.target, /*in_rule=*/false));
+      return DoChaosEvent(control_, {.name = step.what, .target = target});
+    }
+    case PlanStep::Kind::kClock:
+      Q_RETURN_IF_ERROR(JumpChaosClock(control_, step.what));
+      return step.what;
+    case PlanStep::Kind::kBacklog:
+    case PlanStep::Kind::kPoison:
+      if (!send_) return absl::NotFoundError("it needs --input");
+      Q_RETURN_IF_ERROR(send_(step));
+      Q_RETURN_IF_ERROR(Tell(step.line));
+      return "sent";
+    default:
+      return DoToProgram(step);
+  }
+}
+
+absl::Status ChaosSeries::EndSessions() {
+  Q_ASSIGN_OR_RETURN(const std::vector<std::string> ids, Used("transactional_ids"));
+  for (const std::string& id : ids) IgnoreError(EndTransaction(control_, id), "it times out");
+  return EndGroups();
+}
+
+absl::Status ChaosSeries::KillProgram() {
+  program_.Kill();  // what comes after the word is the next one's
+  Q_RETURN_IF_ERROR(Tell(chaos::kProgramKilled));
+  return EndSessions();
+}
+
+absl::Status ChaosSeries::KillWhileHeld(const std::string& rule, Micros delay) {
+  using nlohmann::json;
+  Q_ASSIGN_OR_RETURN(const std::string added, control_.Ask("POST", "/v1/rules", rule));
+  const int64_t id = json::parse(added).value("id", int64_t{0});
+  const absl::Cleanup remove = [&] {
+    IgnoreError(control_.Ask("DELETE", absl::StrFormat("/v1/rules/%d", id)).status(),
+                "all rules end with the plan");
+  };
+  for (const MonoTime end = clock_.Now() + kRequestTimeout; clock_.Now() < end;) {
+    Q_ASSIGN_OR_RETURN(const bool goes_on, Wait(Millis(kLookMs)));
+    if (!goes_on) return absl::CancelledError("interrupted");
+    Q_ASSIGN_OR_RETURN(const std::string rules, control_.Ask("GET", "/v1/rules"));
+    for (const json& one : json::parse(rules).value("rules", json::array())) {
+      if (one["id"] != id || one["struck"] == 0) continue;
+      // Without a delay, the program stands still while the broker carries out the request.
+      if (delay == Micros(0)) program_.Pause();
+      IgnoreError(Wait(std::max<Micros>(delay, Millis(kLookMs))).status(), "the next wait has it");
+      return KillProgram();
+    }
+  }
+  return absl::NotFoundError("the program sent no such request");
+}
+
+absl::Status ChaosSeries::TakeOver(Micros time) {
+  Q_RETURN_IF_ERROR(Tell("a second instance takes over"));
+  std::string ending;
+  {
+    SecondInstance second(program_.arguments(), /*log_path=*/"");
+    program_.Pause();
+    absl::Cleanup resume = [this] { program_.Resume(); };
+    Q_RETURN_IF_ERROR(EndGroups());
+    Q_RETURN_IF_ERROR(second.Start());
+    Q_RETURN_IF_ERROR(Wait(time).status());
+    ending = second.Ending();
+    std::move(resume).Invoke();
+    if (ending.empty()) Q_RETURN_IF_ERROR(Wait(kZombieOverlap).status());
+  }
+  Q_RETURN_IF_ERROR(Tell(chaos::kProgramKilled));
+  Q_RETURN_IF_ERROR(EndGroups());
+  return ending.empty()
+             ? absl::OkStatus()
+             : absl::FailedPreconditionError("a second instance cannot start: it " + ending);
+}
+
+absl::StatusOr<std::string> ChaosSeries::DoToProgram(const PlanStep& step) {
+  using enum PlanStep::Kind;
+  if (!program_.exists()) return absl::NotFoundError("there is none");
+  const Micros time(absl::ToInt64Microseconds(step.time));
+  if (step.kind == kDelayKill || step.kind == kZombie) {
+    Q_ASSIGN_OR_RETURN(const auto used, Used(step.kind == kZombie ? "groups" : "topics_written"));
+    if (used.empty())
+      return absl::NotFoundError(step.kind == kZombie ? "the program is in no group"
+                                                      : "the program writes no records");
+    Q_RETURN_IF_ERROR(step.kind == kZombie ? TakeOver(time)
+                                           : KillWhileHeld("produce -> silence", time));
+  } else if (step.kind == kPauseProgram) {
+    Q_RETURN_IF_ERROR(Tell("pause the program"));
+    program_.Pause();
+    const absl::StatusOr<bool> waited = Wait(time);
+    program_.Resume();
+    Q_RETURN_IF_ERROR(waited.status());
+  } else {
+    const char* const effect = step.kind == kKillAfter ? " -> silence after" : " -> silence";
+    Q_RETURN_IF_ERROR(step.kind == kKillProgram ? KillProgram()
+                                                : KillWhileHeld(step.what + effect, Micros(0)));
+    return "kill -9";
+  }
+  return "for " + absl::FormatDuration(step.time);
+}
+
+}  // namespace quorate

@@ -1,0 +1,94 @@
+#include "chaos/runner/swept_program.h"
+
+#include <signal.h>
+
+#include <algorithm>
+#include <chrono>
+#include <fstream>
+#include <iterator>
+#include <optional>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "base/status_macros.h"
+#include "chaos/runner/chaos_events.h"
+#include "chaos/runner/chaos_program.h"
+
+namespace quorate {
+namespace {
+
+constexpr int kSweptExitTimeoutMs = 5000;
+constexpr Micros kSweptRestartDelay =
+    std::chrono::seconds(1);         // of a program that ends again and again
+constexpr int64_t kMostSaid = 1500;  // bytes
+
+}  // namespace
+
+SweptProgram::SweptProgram(std::vector<std::string> arguments, const std::string& log_path,
+                           bool may_finish, const ChaosControl& control,
+                           chaos::TryDirector& director)
+    : may_finish_(may_finish),
+      control_(control),
+      director_(director),
+      arguments_(std::move(arguments)),
+      process_(arguments_, log_path) {}
+
+void SweptProgram::Kill() {
+  if (const pid_t group = group_.exchange(0); group > 0) kill(-group, SIGKILL);
+}
+
+void SweptProgram::Signal(int number) {
+  if (const pid_t group = group_; group > 0) kill(-group, number);
+}
+
+void SweptProgram::End() {
+  process_.SignalAll(SIGTERM);
+  process_.WaitOrKill(kSweptExitTimeoutMs);
+  Kill();
+}
+
+void SweptProgram::Dismiss(const chaos::TryDirector::Leftovers& left) const {
+  for (const auto& [group, ids] : left.members) {
+    IgnoreError(EndMembers(control_, group, ids), "most have left by themselves");
+  }
+  for (const std::string& id : left.transactional_ids) {
+    IgnoreError(EndTransaction(control_, id), "its transaction ends later");
+  }
+}
+
+absl::Status SweptProgram::OnEnd(const std::string& how) {
+  Kill();  // what it started and left behind
+  const bool was_killed = director_.progress().killed;
+  if (!was_killed) {
+    if (MeansNoProgram(how)) return absl::NotFoundError("the program cannot be started: " + Said());
+    director_.Note("the program " + how);
+    has_finished_ = may_finish_ && how == kProgramSucceeded;
+    ends_.Add(how);
+    Q_RETURN_IF_ERROR(control_.Ask("POST", "/v1/failures", chaos::kProgramExited).status());
+    if (ends_.count() > 1) next_start_ = clock_.Now() + kSweptRestartDelay;
+  }
+  Dismiss(director_.TakeLeftovers(/*has_ended=*/true));
+  return absl::OkStatus();
+}
+
+absl::Status SweptProgram::Keep() {
+  if (const std::optional<std::string> how = process_.Reap()) Q_RETURN_IF_ERROR(OnEnd(*how));
+  Dismiss(director_.TakeLeftovers(/*has_ended=*/false));
+  if (process_.running() || has_finished_ || clock_.Now() < next_start_) return absl::OkStatus();
+  director_.Resume();
+  director_.Note(++starts_ == 1 ? "the program starts" : "the program starts again");
+  Q_RETURN_IF_ERROR(process_.Start());
+  group_ = process_.pid();
+  return guard_.Guard(group_);
+}
+
+std::string SweptProgram::Said() const {
+  std::ifstream log(process_.log_path(), std::ios::binary | std::ios::ate);
+  const int64_t begin = std::max<int64_t>(static_cast<int64_t>(log.tellg()) - kMostSaid, 0);
+  log.seekg(begin);
+  std::string text(std::istreambuf_iterator<char>(log), {});
+  if (begin > 0) text.erase(0, text.find('\n') + 1);  // whole lines, if there is more than one
+  return std::string(absl::StripTrailingAsciiWhitespace(text));
+}
+
+}  // namespace quorate

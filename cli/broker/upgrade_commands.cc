@@ -1,0 +1,256 @@
+// quorate upgrade check, finish. The check asks only what the version before can answer, too: it is
+// needed first while all nodes run that one.
+#include <algorithm>
+#include <chrono>
+#include <cstdio>
+#include <map>
+#include <memory>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <string>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_format.h"
+#include "base/posix/posix_clock.h"
+#include "base/printable.h"
+#include "base/status_macros.h"
+#include "cli/commands/commands.h"
+#include "cli/metadata/metadata_source.h"
+#include "cli/terminal/output.h"
+#include "cli/terminal/stop_signal.h"
+#include "cli/terminal/table.h"
+#include "cluster/group_view.h"
+#include "cluster/quorum_client.h"
+#include "diagnosis/acl_findings.h"
+#include "diagnosis/restart_check.h"
+#include "history/moment.h"
+#include "metadata/diverged_brokers.h"
+#include "metadata/features.h"
+#include "metadata/kinds.h"
+#include "proto/kafka/messages/upgrade.h"
+
+namespace quorate {
+namespace {
+
+using nlohmann::json;
+
+// A voter that was level with the leader within this time keeps up.
+constexpr int64_t kKeepsUpMs = 1500;
+constexpr Micros kUpgradePollInterval = Millis(250);
+constexpr Micros kLinePause = std::chrono::seconds(10);
+
+struct UpgradeOptions {
+  ClientOptions client;
+  int node = -1;  // -1: all
+  bool wait = false;
+  bool dry_run = false;
+  bool yes = false;
+};
+
+struct Restarts {
+  std::map<NodeId, RestartCheck> nodes;
+  int32_t level = 0;  // that the metadata log needs
+  std::map<NodeId, std::string> diverged;
+  WhyFindings acls;
+};
+
+absl::StatusOr<Restarts> LookAtRestarts(const UpgradeOptions& options) {
+  const ClientOptions& client = options.client;
+  Q_ASSIGN_OR_RETURN(const QuorumView quorum,
+                     QueryQuorumOfBroker(client.access, client.timeout_ms));
+  std::map<NodeId, bool> voters;
+  for (const QuorumReplicaView& replica : quorum.replicas) {
+    const int64_t age = replica.last_caught_up_age_ms;
+    if (!replica.voter) continue;
+    voters[NodeId(replica.node_id)] =
+        replica.node_id == quorum.leader_id || (age >= 0 && age <= kKeepsUpMs);
+  }
+  Q_ASSIGN_OR_RETURN(const MetadataImage image, ReadPresentImage(client));
+  if (image.index().value() < quorum.commit_index) {
+    return absl::AbortedError("the broker that was asked is behind the controller");
+  }
+  Restarts restarts{CheckRestarts(image, voters), FeatureLevel(image, kMetadataLevelFeature, 0),
+                    DivergedBrokers(image), IneffectiveAcls(image)};
+  if (options.node < 0) return restarts;
+  std::erase_if(restarts.nodes, [&](const auto& one) { return one.first != NodeId(options.node); });
+  if (!restarts.nodes.empty()) return restarts;
+  return absl::InvalidArgumentError(absl::StrFormat("there is no node %d", options.node));
+}
+
+// Empty if each may be restarted.
+std::string WaitsOf(const Restarts& restarts) {
+  for (const auto& [id, check] : restarts.nodes) {
+    if (!check.waits_for.empty())
+      return absl::StrFormat("node %d: %s", id.value(), check.waits_for);
+  }
+  return "";
+}
+
+// Brokers of the version before end the connection: the others are asked.
+absl::StatusOr<kafka::UpgradeResponse> RequestUpgrade(const ClientOptions& client, bool finish,
+                                                      bool dry_run) {
+  Q_ASSIGN_OR_RETURN(const auto first, AdminClient::Connect(client.access, client.timeout_ms));
+  Q_ASSIGN_OR_RETURN(BrokerClients clients, BrokerClients::Of(*first, client.timeout_ms));
+  const kafka::UpgradeRequest request{finish, dry_run, client.timeout_ms};
+  for (const auto& [id, address] : clients.brokers()) {
+    const absl::StatusOr<AdminClient*> broker = clients.At(id);
+    if (!broker.ok()) continue;
+    auto answer = (*broker)->Call(request, client.timeout_ms + 1000);
+    if (!answer.ok()) continue;
+    Q_RETURN_IF_ERROR(CheckAnswer(*answer));
+    return answer;
+  }
+  return absl::FailedPreconditionError("no broker runs this version yet");
+}
+
+// "this", "earlier", "later": compared with that of this command.
+std::string VersionOf(const std::optional<kafka::UpgradeResponse>& told, NodeId node) {
+  if (!told) return "?";
+  for (const auto& one : told->nodes) {
+    if (one.id != node.value() || one.metadata_level < 0) continue;
+    if (one.metadata_level == MetadataLevel()) return "this";
+    return one.metadata_level < MetadataLevel() ? "earlier" : "later";
+  }
+  return "?";
+}
+
+std::string WayBackText(int32_t level, const std::optional<WallMillis>& until,
+                        const ClientOptions& client) {
+  if (level >= MetadataLevel())
+    return "way back: none; no earlier version can join the cluster, unless it has the same "
+           "metadata level";
+  if (level < kFirstLevelWithWayBack) {
+    return "way back: none after the last node is upgraded; the version before knew of none";
+  }
+  if (!until) return "way back: open, and stays so for a time after the last node is upgraded";
+  return absl::StrFormat("way back: open until %s at least, or until: %s", TimeText(*until),
+                         Suggest(client, "upgrade finish"));
+}
+
+void PrintRestarts(const Restarts& restarts, const ClientOptions& client) {
+  std::optional<kafka::UpgradeResponse> told;
+  if (auto answer = RequestUpgrade(client, false, false); answer.ok()) told = *std::move(answer);
+  std::optional<WallMillis> until;
+  if (told && told->way_back_ms >= 0) until = PosixClock().WallNow() + told->way_back_ms;
+  json out = {
+      {"schema", "quorate.upgrade.check/1"},
+      {"metadata_level", restarts.level},
+      {"way_back", restarts.level < MetadataLevel() && restarts.level >= kFirstLevelWithWayBack},
+      {"way_back_until_ms", until ? json(*until) : json()},
+      {"nodes", json::array()}};
+  std::vector<std::vector<std::string>> rows;
+  for (const auto& [id, check] : restarts.nodes) {
+    out["nodes"].push_back({{"node", id.value()},
+                            {"version", VersionOf(told, id)},
+                            {"up", check.is_up},
+                            {"may_restart", check.waits_for.empty()},
+                            {"waits_for", check.waits_for},
+                            {"costs", check.costs}});
+    std::string restart = !check.waits_for.empty() ? "not now: " + check.waits_for
+                          : check.is_up            ? "yes"
+                                                   : "yes: it is down";
+    for (const std::string& cost : check.costs) restart += "; meanwhile " + cost;
+    rows.push_back({std::to_string(id.value()), VersionOf(told, id), restart});
+  }
+  std::vector<std::string> risks;
+  risks.reserve(restarts.diverged.size());
+  for (const auto& [broker, partition] : restarts.diverged) {
+    risks.push_back(absl::StrFormat(
+        "broker %d missed an unclean election of %s. Do not roll back a controller before that "
+        "broker has run this version: the previous one deletes the records that the leader lacks. "
+        "If its replica was reassigned, this line stays, and the broker cannot go back",
+        broker.value(), partition));
+  }
+  for (const WhyFinding& acl : restarts.acls)
+    risks.push_back(absl::StrFormat("%s (%s): %s", acl.what, acl.because, acl.next));
+  out["at_risk"] = risks;
+  if (client.json()) return PrintJson(out);
+  PrintTable({"NODE", "VERSION", "RESTART"}, rows);
+  PrintLine(WayBackText(restarts.level, until, client));
+  for (const std::string& risk : risks) PrintLine("at risk: " + Printable(risk));
+}
+
+int CheckUpgrade(const UpgradeOptions& options) {
+  if (options.wait) CatchStopSignals();
+  const PosixClock clock;
+  const MonoTime begin = clock.Now();
+  for (MonoTime said = begin; !Interrupted(); std::this_thread::sleep_for(kUpgradePollInterval)) {
+    const absl::StatusOr<Restarts> restarts = LookAtRestarts(options);
+    const std::string waits =
+        restarts.ok() ? WaitsOf(*restarts) : std::string(restarts.status().message());
+    if (restarts.ok() && (waits.empty() || !options.wait)) {
+      PrintRestarts(*restarts, options.client);
+      return waits.empty() ? kExitDone : kExitProblemsFound;
+    }
+    const absl::Status& why = restarts.status();
+    const bool is_final = absl::IsInvalidArgument(why) || absl::IsPermissionDenied(why);
+    const bool is_behind = absl::IsAborted(why) && clock.Now() - begin < kLinePause;
+    if (is_final || (!options.wait && !is_behind)) {
+      return ReportUnreached("cluster not checked", why, options.client);
+    }
+    if (clock.Now() - said < kLinePause) continue;
+    said = clock.Now();
+    std::fprintf(stderr, "waits: %s\n", Printable(waits).c_str());
+  }
+  return kExitInterrupted;
+}
+
+int Finish(const UpgradeOptions& options) {
+  const ClientOptions& client = options.client;
+  const auto before = RequestUpgrade(client, /*finish=*/false, false);
+  auto after = before.ok() ? RequestUpgrade(client, /*finish=*/true, /*dry_run=*/true) : before;
+  const bool rises = after.ok() && after->metadata_level > before->metadata_level;
+  if (rises && !options.dry_run) {
+    after = Confirmed(options.yes, "Finish the upgrade? No node can go back afterwards.")
+                ? RequestUpgrade(client, /*finish=*/true, false)
+                : NotConfirmed();
+  }
+  if (!after.ok())
+    return ReportError("upgrade not finished", after.status(), Suggest(client, "upgrade check"));
+  if (client.json()) {
+    const json out = {{"schema", "quorate.upgrade.finish/1"},
+                      {"dry_run", options.dry_run},
+                      {"changed", rises},
+                      {"metadata_level", after->metadata_level}};
+    PrintJson(out);
+  } else if (!rises && after->metadata_level < MetadataLevel()) {
+    PrintLine(
+        "Nothing was finished: the active controller runs an earlier version than this command.");
+  } else {
+    PrintLine(!rises ? "No upgrade is under way."
+              : options.dry_run
+                  ? "Every node is upgraded: the upgrade can be finished."
+                  : "The upgrade is finished: no earlier version can join the cluster.");
+  }
+  return kExitDone;
+}
+
+}  // namespace
+
+void RegisterUpgradeCommands(Command app) {
+  Command upgrade = app.AddCommand("upgrade", "Upgrade node by node, with a way back");
+  auto options = std::make_shared<UpgradeOptions>();
+  Command check = upgrade.AddCommand(
+      "check", "Say for each node whether it may be restarted now, and what it waits for");
+  AddClientOptions(check, &options->client);
+  check.Add("node,--node", &options->node, "Only this node").Between(0, INT32_MAX);
+  check.AddFlag("--wait", &options->wait, "Return when it may be restarted");
+  check.OnRun([options] { return CheckUpgrade(*options); });
+  check.Footer(
+      "Exit code: 0 it may be restarted, 4 not now.\n"
+      "Examples:\n  quorate upgrade check\n  quorate upgrade check 2 --wait && systemctl restart "
+      "quorate");
+
+  options = std::make_shared<UpgradeOptions>();
+  Command finish = upgrade.AddCommand(
+      "finish", "End the way back to the version before, so that what is new can be used");
+  AddClientOptions(finish, &options->client);
+  finish.AddFlag("--dry-run", &options->dry_run, "Only say whether it can be finished");
+  finish.AddFlag("-y,--yes", &options->yes, "Do not ask");
+  finish.OnRun([options] { return Finish(*options); });
+  finish.Footer("Examples:\n  quorate upgrade finish --dry-run\n  quorate upgrade finish --yes");
+}
+
+}  // namespace quorate

@@ -1,0 +1,111 @@
+// quorate chaos do, clock: what happens to a cluster, once.
+#include "chaos/runner/chaos_events.h"
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/match.h"
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "cli/chaos/chaos_options.h"
+#include "cli/terminal/output.h"
+#include "cli/terminal/terminal.h"
+#include "cli/terminal/text.h"
+
+namespace quorate {
+namespace {
+
+struct EventOptions {
+  ChaosOptions chaos;
+  ChaosEvent event;
+  std::string command_config;  // for the cluster behind the proxy
+};
+
+// "quorate chaos do kill 1   # or 2, 3", for who named no node.
+std::string WithNodes(const ChaosControl& control, const std::string& command) {
+  std::vector<int32_t> nodes = NodesBehind(control).value_or(std::vector<int32_t>());
+  if (nodes.empty()) return "";
+  const std::string first = absl::StrFormat("%s %d", command, nodes.front());
+  nodes.erase(nodes.begin());
+  return nodes.empty() ? first : first + "   # or " + absl::StrJoin(nodes, ", ");
+}
+
+// What helps who was refused.
+std::string NextFor(const EventOptions& options, const absl::Status& refusal) {
+  const std::string command =
+      "quorate chaos do" + ConfigToRepeat(options.command_config) + " " + options.event.name;
+  if (absl::StrContains(std::string(refusal.message()), "--anyway")) {
+    return absl::StrFormat("%s %s --anyway", command, ShellWord(options.event.target));
+  }
+  int32_t number = 0;
+  if (!absl::IsNotFound(refusal) || !absl::SimpleAtoi(options.event.target, &number)) return "";
+  return WithNodes(options.chaos.control, command);
+}
+
+int Do(EventOptions options) {
+  absl::StatusOr<ClusterAccess> login = ClusterAccess::ByFile("", options.command_config);
+  if (!login.ok()) return ReportUsage("--command-config", login.status());
+  options.chaos.control.login = *std::move(login);
+  const absl::StatusOr<std::string> outcome = DoChaosEvent(options.chaos.control, options.event);
+  if (!outcome.ok()) {
+    return ReportChaos(options.event.name + " not done", outcome.status(),
+                       NextFor(options, outcome.status()));
+  }
+  PrintLine(*outcome);
+  return kExitDone;
+}
+
+struct JumpOptions {
+  ChaosOptions chaos;
+  std::string by;
+};
+
+int Jump(const JumpOptions& options) {
+  const absl::Status jumped = JumpChaosClock(options.chaos.control, options.by);
+  if (!jumped.ok()) return ReportChaos("the clock has not jumped", jumped);
+  PrintLine("What is there is older by " + Printable(options.by));
+  return kExitDone;
+}
+
+}  // namespace
+
+void RegisterChaosEvents(Command chaos) {
+  auto options = std::make_shared<EventOptions>();
+  Command command = chaos.AddCommand("do", "Have something happen to the cluster, once");
+  command.Add("event", &options->event.name, "What").Required().OneOf(ChaosEventNames());
+  command.Add("target", &options->event.target, "To whom").Required();
+  command.AddFlag("--anyway", &options->event.anyway,
+                  "Also if too few nodes are left to accept anything");
+  AddChaosOptions(command, &options->chaos);
+  AddConfigOption(command, &options->command_config, "How to log in to the cluster itself");
+  command.OnRun([options] { return Do(*options); });
+  command.Footer(
+      "kill, stop, start, restart, pause, resume NODE: 2, controller, leader:TOPIC/0 or "
+      "coordinator:GROUP;\n"
+      "  who was killed comes back at once, who was stopped with start\n"
+      "isolate NODE: the others do not reach it, clients do; fill-disk NODE, slow-disk NODE; heal "
+      "NODE ends these\n"
+      "move-leader TOPIC/0, move-coordinator GROUP: another node takes over\n"
+      "lose-tail TOPIC/0: the leader dies with what only it has: acks=1 does not hold\n"
+      "expire GROUP: one of its members is taken for dead\n"
+      "fence TRANSACTIONAL-ID: its producer is shut out\n"
+      "Examples:\n"
+      "  quorate chaos do kill leader:orders/0\n"
+      "  quorate chaos do expire billing");
+
+  auto jump = std::make_shared<JumpOptions>();
+  Command clock = chaos.AddCommand("clock", "Make all that is there older");
+  clock.Add("by", &jump->by, "+7d, +36h, +90m").Required();
+  AddChaosOptions(clock, &jump->chaos);
+  clock.OnRun([jump] { return Jump(*jump); });
+  clock.Footer(
+      "Records, deletion markers, offsets of empty groups, producers' ids and open transactions\n"
+      "age; what is written later is new. What has grown too old goes within seconds.\n"
+      "Example:\n  quorate chaos clock +7d");
+}
+
+}  // namespace quorate

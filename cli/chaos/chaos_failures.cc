@@ -1,0 +1,124 @@
+#include "cli/chaos/chaos_failures.h"
+
+#include <algorithm>
+#include <chrono>
+#include <iterator>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "absl/strings/str_format.h"
+#include "base/status_macros.h"
+#include "chaos/runner/chaos_events.h"
+#include "client/blocking/admin_client.h"
+#include "cluster/topic_metadata.h"
+#include "node/config/config_keys.h"
+
+namespace quorate {
+namespace {
+
+using nlohmann::json;
+
+constexpr int kFailureTimeoutMs = 10'000;
+constexpr char kLife[] = "3s";  // of a rule
+constexpr Micros kStorm = std::chrono::seconds(3);
+
+}  // namespace
+
+Failures::Failures(const ChaosControl& control, ClusterAccess brokers,
+                   const sim::WorkloadNames& names, sim::LiveWorkload& workload, Random& random)
+    : control_(control),
+      brokers_(std::move(brokers)),
+      names_(names),
+      workload_(workload),
+      random_(random) {}
+
+std::vector<FailureKind> Failures::Kinds(bool processes) {
+  std::vector<FailureKind> kinds = OfAnswers();
+  if (processes) {
+    std::vector<FailureKind> more = OfProcesses();
+    std::move(more.begin(), more.end(), std::back_inserter(kinds));
+  }
+  return kinds;
+}
+
+std::vector<FailureKind> Failures::OfAnswers() {
+  return {
+      Rule("Brokers refuse writes", "produce -> NOT_ENOUGH_REPLICAS"),
+      Rule("Answers to writes are lost", "produce share=50% -> close after"),
+      Rule("Writes time out, and are done", "produce share=50% -> REQUEST_TIMED_OUT after"),
+      Rule("Reads are refused", "fetch -> NOT_LEADER_OR_FOLLOWER"),
+      Rule("Answers to commits are lost",
+           "offset-commit,txn-offset-commit,end-txn share=50% -> close after"),
+      Rule("Connections end", "any share=10% -> close"),
+      Rule("Connections fall silent", "any share=2% -> silence"),
+      Rule("Answers stop in the middle", "any share=5% -> half"),
+      Rule("All is slow", "any -> slow 300ms"),
+      Event("A member is taken for dead", "expire", [this] { return names_.group; }),
+      Event("A producer is fenced", "fence", [this] { return names_.transactional_id; }),
+      {"Topics come and go",
+       [this]() -> absl::StatusOr<std::string> {
+         workload_.Storm(kStorm);
+         return std::string("admin requests for 3s");
+       }},
+  };
+}
+
+std::vector<FailureKind> Failures::OfProcesses() {
+  const auto leader = [this] { return "leader:" + Partition(); };
+  return {
+      Event("A leader dies", "kill", leader),
+      Event("A coordinator dies", "kill", [this] { return "coordinator:" + names_.group; }),
+      Event("The controller dies", "kill", [] { return std::string("controller"); }),
+      Event("A leader restarts", "restart", leader),
+      Event("A leader stands still", "move-leader", [this] { return Partition(); }),
+      Event("A coordinator stands still", "move-coordinator", [this] { return names_.group; }),
+      Event("A leader dies with what only it has", "lose-tail", [this] { return Partition(); }),
+  };
+}
+
+FailureKind Failures::Rule(const std::string& what, const std::string& rule) {
+  return {what, [this, rule]() -> absl::StatusOr<std::string> {
+            const std::string target = absl::StrFormat("/v1/rules?for=%s", kLife);
+            Q_RETURN_IF_ERROR(control_.Ask("POST", target, rule).status());
+            return rule;
+          }};
+}
+
+FailureKind Failures::Event(const std::string& what, const std::string& event,
+                            std::function<std::string()> target) {
+  return {what, [this, event, target = std::move(target)] {
+            return DoChaosEvent(control_, {.name = event, .target = target()});
+          }};
+}
+
+std::string Failures::Partition() {
+  return absl::StrFormat("%s/%d", names_.records, random_.Below(sim::kRecordPartitions));
+}
+
+absl::StatusOr<bool> Failures::AreOver() {
+  Q_ASSIGN_OR_RETURN(const std::string rules, control_.Ask("GET", "/v1/rules"));
+  for (const json& rule : json::parse(rules).value("rules", json::array())) {
+    if (rule.value("ends_in_ms", int64_t{0}) > 0) return false;
+  }
+  // One that was just started answers by what it knew before.
+  for (const std::string& broker : SplitList(brokers_.servers())) {
+    Q_ASSIGN_OR_RETURN(const bool whole, IsWhole(broker));
+    if (!whole) return false;
+  }
+  return true;
+}
+
+absl::StatusOr<bool> Failures::IsWhole(const std::string& broker) {
+  Q_ASSIGN_OR_RETURN(const auto client,
+                     AdminClient::Connect(brokers_.At(broker), kFailureTimeoutMs));
+  Q_ASSIGN_OR_RETURN(
+      const auto answer,
+      MetadataOf(*client, {names_.records, names_.accounts, names_.keys}, kFailureTimeoutMs));
+  return std::ranges::all_of(answer.topics, [](const auto& topic) {
+    return std::ranges::all_of(topic.partitions, [](const auto& one) {
+      return one.leader_id >= 0 && one.isr_nodes.size() == one.replica_nodes.size();
+    });
+  });
+}
+
+}  // namespace quorate

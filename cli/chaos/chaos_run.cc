@@ -1,0 +1,172 @@
+// quorate chaos run: a program meets one failure after the other, and is judged.
+#include <memory>
+#include <nlohmann/json.hpp>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "base/status_macros.h"
+#include "chaos/plan.h"
+#include "chaos/results/poison.h"
+#include "chaos/runner/chaos_events.h"
+#include "chaos/runner/chaos_program.h"
+#include "cli/chaos/chaos_options.h"
+#include "cli/chaos/plan_run.h"
+#include "cli/chaos/reproduction.h"
+#include "cli/terminal/output.h"
+#include "cli/terminal/terminal.h"
+#include "cli/terminal/text.h"
+#include "cli/terminal/text_file.h"
+
+namespace quorate {
+namespace {
+
+using nlohmann::json;
+
+std::vector<std::string> WithPoison(const RunOptions& options, std::vector<std::string> lines) {
+  for (const std::string_view poison : chaos::kPoisons) {
+    if (options.work.poison) lines.push_back("input " + std::string(poison));
+  }
+  return lines;
+}
+
+absl::StatusOr<std::vector<chaos::PlanStep>> PlanOf(const RunOptions& options) {
+  std::vector<std::string> lines = options.steps.empty() ? chaos::DefaultPlan() : options.steps;
+  const std::string source = options.plan.empty() ? "--step" : Printable(options.plan);
+  if (!options.plan.empty()) {
+    Q_ASSIGN_OR_RETURN(lines, ReadLines(options.plan));
+  }
+  absl::StatusOr<std::vector<chaos::PlanStep>> plan = chaos::ParsePlan(WithPoison(options, lines));
+  if (!plan.ok()) {
+    return absl::InvalidArgumentError(absl::StrFormat("%s, %s", source, plan.status().message()));
+  }
+  for (const chaos::PlanStep& step : *plan) {
+    if (step.kind == chaos::PlanStep::Kind::kEvent && !IsChaosEvent(step.what)) {
+      return absl::InvalidArgumentError(
+          absl::StrFormat("%s: `quorate chaos do` knows no %s", source, Printable(step.what)));
+    }
+  }
+  if (options.certificate.seed != 0 && options.steps.empty())
+    chaos::Shuffle(options.certificate.seed, &*plan);
+  return plan;
+}
+
+absl::Status CheckRunOptions(const RunOptions& options) {
+  if (!options.program.empty() && options.attach) {
+    return absl::InvalidArgumentError("--attach starts no program: leave out what is behind --");
+  }
+  const bool judges_program = !options.program.empty() || options.attach;
+  if (judges_program && !options.certificate.bootstrap.empty()) {
+    return absl::InvalidArgumentError("--bootstrap-server is for a cluster that is judged itself");
+  }
+  const bool has_more = !options.work.input.empty() || !options.plan.empty() ||
+                        !options.steps.empty() || !options.setup.empty() || options.report.wanted();
+  if (!judges_program && has_more) {
+    return absl::InvalidArgumentError(
+        "--input, --plan, --setup, --accept and the reports are for a program: name it behind --");
+  }
+  if (!options.plan.empty() && !options.steps.empty())
+    return absl::InvalidArgumentError("use either --plan or --step");
+  if (!(options.shrink_minutes >= 0 && options.shrink_minutes <= 24 * 60))
+    return absl::InvalidArgumentError("--shrink-minutes: 0 to 1440 are expected");
+  Q_RETURN_IF_ERROR(options.work.Check());
+  if (options.minutes <= 0 || options.minutes > 24 * 60) {
+    return absl::InvalidArgumentError("--minutes: up to 1440 are expected");
+  }
+  return absl::OkStatus();
+}
+
+// The verdict comes first, unless it is JSON, which includes the reproduction.
+int ReportPlanOutcome(const RunOptions& options, const std::vector<chaos::PlanStep>& plan,
+                      PlanOutcome outcome) {
+  const bool shrinks = chaos::Accept(options.report.accepted, &outcome.verdict) > 0 &&
+                       !options.attach && options.shrink_minutes > 0;
+  if (shrinks && options.output == "json") {
+    const Reproduction found = FindReproduction(options, plan, outcome);
+    json verdict = json::parse(outcome.verdict);
+    verdict["reproduction"] = {
+        {"plan", found.steps}, {"minimal", found.is_minimal}, {"again", found.command}};
+    outcome.verdict = verdict.dump(2, ' ', false, json::error_handler_t::replace) + "\n";
+  }
+  const int code = ShowVerdict(outcome.verdict, options.output, options.report);
+  if (!shrinks || options.output == "json") return code;
+  FlushOutput();
+  const Reproduction found = FindReproduction(options, plan, outcome);
+  PrintLine(Printable(found.summary));
+  for (const std::string& step : found.steps) PrintLine("  step     " + Printable(step));
+  if (!found.command.empty()) PrintLine("  again    " + found.command);
+  return code;
+}
+
+int RunUnderChaos(RunOptions options) {
+  const absl::StatusOr<std::vector<chaos::PlanStep>> plan = PlanOf(options);
+  if (!plan.ok()) return ReportError("no plan", plan.status());
+  if (options.print_plan) {
+    PrintLine(absl::StrJoin(WithPoison(options, chaos::DefaultPlan()), "\n"));
+    return kExitDone;
+  }
+  absl::Status usable = CheckRunOptions(options);
+  if (!usable.ok()) return ReportUsage("not started", usable);
+  if (options.program.empty() && !options.attach) {
+    options.certificate.minutes = options.minutes;
+    options.certificate.nodes = options.nodes;
+    options.certificate.output = options.output;
+    return RunCertificate(options.certificate);
+  }
+  usable = options.report.Check();
+  if (!usable.ok()) return ReportError("not started", usable);
+  options.report.subject = options.attach ? "Clients" : ShortNameOf(options.program);
+  absl::StatusOr<PlanOutcome> done = RunPlan(options, *plan);
+  if (!done.ok() || !done->not_judged.empty())
+    IgnoreError(options.report.Check(), "this only replaces the growing page");
+  if (absl::IsCancelled(done.status())) {
+    SayOnStderr("Interrupted: there is no verdict");
+    return kExitInterrupted;
+  }
+  if (!done.ok()) return ReportError("not judged", done.status());
+  if (done->not_judged.empty()) return ReportPlanOutcome(options, *plan, *std::move(done));
+  ReportError("not judged", absl::FailedPreconditionError(done->not_judged));
+  return kExitPartly;
+}
+
+}  // namespace
+
+void RegisterChaosRun(Command chaos) {
+  auto options = std::make_shared<RunOptions>();
+  Command run = chaos.AddCommand("run",
+                                 "Start a cluster and a program, have each kind of failure happen "
+                                 "once, and judge the program; "
+                                 "without one, the cluster");
+  run.TakeRest(&options->program, "");
+  run.AddFlag("--attach", &options->attach,
+              "Start no program, and judge whoever connects to the address that it prints");
+  run.Add("--minutes", &options->minutes, "How long the failures go on").ShowDefault();
+  run.Add("--nodes", &options->nodes, "Of the cluster").Between(1, 9).ShowDefault();
+  run.Add("--plan", &options->plan, "File with the failures, as --print-plan shows them");
+  run.Add("--step", &options->steps, "One line of a plan, in place of --plan; can be repeated");
+  run.Add("--shrink-minutes", &options->shrink_minutes,
+          "Time to search for the fewest failures that show the first finding; 0: no search")
+      .ShowDefault();
+  run.AddFlag("--print-plan", &options->print_plan, "Print the plan that is used without --plan");
+  AddCertificateOptions(run, &options->certificate);
+  run.Add("--setup", &options->setup, "Command for a shell, before the program starts");
+  AddWorkOptions(run, &options->work);
+  AddReportOptions(run, &options->report);
+  AddTableOutput(run, &options->output);
+  run.OnRun([options] { return RunUnderChaos(*options); });
+  run.Footer(
+      "The program finds the cluster in $BOOTSTRAP_SERVERS, and in its arguments for {bootstrap}.\n"
+      "{folder} there, in --setup and in --results-command is an empty directory of the run.\n"
+      "With --secure, librdkafka.properties and kafka-python.json lie beside "
+      "$QUORATE_COMMAND_CONFIG.\n"
+      "The program is started again when it ends.\n"
+      "Exit code: 0 nothing found, 4 findings, 5 no client connected, or the run was not judged.\n"
+      "Examples:\n"
+      "  quorate chaos run -- ./my-application --kafka {bootstrap}\n"
+      "  quorate chaos run --input orders --results invoices --report chaos.html -- ./billing\n"
+      "  quorate chaos run --minutes 10");
+}
+
+}  // namespace quorate

@@ -1,0 +1,93 @@
+#include "cli/cluster/node_options.h"
+
+#include <unistd.h>
+
+#include "absl/strings/str_format.h"
+#include "base/posix/posix_file_system.h"
+#include "base/status_macros.h"
+#include "cli/terminal/command_line.h"
+#include "cli/terminal/output.h"
+#include "node/config/environment.h"
+#include "node/config/image_security.h"
+#include "node/node_settings.h"
+#include "node/own_host.h"
+
+namespace quorate {
+namespace {
+
+constexpr size_t kMostFileBytes = 1 << 20;
+
+}  // namespace
+
+void AddNodeOptions(Command command, NodeOptions* options) {
+  Option file = command.Add("file", &options->file, "server.properties");
+  Option from_environment =
+      command.AddFlag("--config-from-env", &options->from_environment,
+                      "Take settings from variables too, as images of Apache Kafka do: "
+                      "KAFKA_NODE_ID=1 is node.id=1 and wins over the file, which may be left out");
+  command
+      .Add("--default", &options->defaults,
+           "key=value, where neither file nor variables set the key")
+      .Needs(from_environment);
+  command.Add("--override", &options->overrides, "key=value, wins over all others");
+  command.AddFlag("--strict-config", &options->strict, "A warning about the settings is an error");
+  command.RequireIf(file, [options] { return !options->from_environment; });
+}
+
+std::vector<std::string> EnvironmentVariables() {
+  std::vector<std::string> variables;
+  for (char** at = environ; at != nullptr && *at != nullptr; ++at) variables.emplace_back(*at);
+  return variables;
+}
+
+absl::StatusOr<std::vector<Property>> ReadNodeSettings(const NodeOptions& options,
+                                                       std::vector<std::string>* warnings) {
+  PosixFileSystem files;
+  Q_ASSIGN_OR_RETURN(
+      std::vector<Property> settings,
+      SettingsOfJaasFile(files, EnvironmentVariables(), options.from_environment, warnings));
+  if (!options.file.empty()) {
+    Q_ASSIGN_OR_RETURN(const std::string text, files.ReadFile(options.file, kMostFileBytes));
+    Q_ASSIGN_OR_RETURN(const std::vector<Property> said, ParseProperties(text, options.file));
+    settings.insert(settings.end(), said.begin(), said.end());
+  }
+  std::vector<Property> overrides;
+  for (const std::string& text : options.overrides) {
+    Q_ASSIGN_OR_RETURN(Property setting, ParseSetting("--override", text));
+    overrides.push_back(std::move(setting));
+  }
+  if (options.from_environment) {
+    const std::vector<Property> variables = SettingsIn(EnvironmentVariables());
+    settings.insert(settings.end(), variables.begin(), variables.end());
+    Q_RETURN_IF_ERROR(TranslateImageSecurity(files, &settings, warnings));
+    Q_RETURN_IF_ERROR(AddDefaults(options.defaults, &settings));
+    std::vector<Property> written = settings;
+    written.insert(written.end(), overrides.begin(), overrides.end());
+    Q_RETURN_IF_ERROR(CheckProtectionHasListener(WithoutShell(written)));
+    Q_RETURN_IF_ERROR(CompleteSettings(&settings));
+  }
+  settings.insert(settings.end(), overrides.begin(), overrides.end());
+  return settings;
+}
+
+absl::StatusOr<ServerConfig> BuildNodeConfig(const NodeOptions& options,
+                                             std::vector<std::string>* warnings) {
+  Q_ASSIGN_OR_RETURN(const std::vector<Property> settings, ReadNodeSettings(options, warnings));
+  return BuildServerConfig(NodeSettings(), settings,
+                           options.file.empty() ? "KAFKA_* variables" : options.file, warnings);
+}
+
+absl::StatusOr<ServerConfig> ReadNodeConfig(const NodeOptions& options) {
+  std::vector<std::string> warnings;
+  absl::StatusOr<ServerConfig> config = BuildNodeConfig(options, &warnings);
+  if (config.ok()) NameOwnHost(&*config, LookUpOwnHost, &warnings);
+  for (const std::string& warning : warnings) {
+    SayOnStderr(absl::StrFormat("warning: %s", warning));
+  }
+  if (config.ok() && options.strict && !warnings.empty()) {
+    return absl::InvalidArgumentError("--strict-config, and there are warnings");
+  }
+  return config;
+}
+
+}  // namespace quorate

@@ -1,0 +1,113 @@
+// quorate ready: whether one node serves, for the checks of containers.
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_format.h"
+#include "base/status_macros.h"
+#include "cli/cluster/node_options.h"
+#include "cli/commands/commands.h"
+#include "cli/terminal/command_line.h"
+#include "cli/terminal/output.h"
+#include "cli/terminal/terminal.h"
+#include "client/blocking/admin_client.h"
+#include "client/blocking/http_call.h"
+#include "cluster/node_access.h"
+#include "metadata/config/config_text.h"
+#include "proto/kafka/messages/describe_cluster.h"
+
+namespace quorate {
+namespace {
+
+struct ReadyOptions {
+  NodeOptions node;
+  int timeout_ms = 1000;
+};
+
+// Where this machine itself reaches a listener.
+Endpoint FromHere(Endpoint place) {
+  if (IsAnyHost(place.host)) place.host = "127.0.0.1";
+  return place;
+}
+
+// OK if the broker knows itself as one that clients may use.
+absl::Status CheckBroker(AdminClient& client, const ServerConfig& config, int timeout_ms) {
+  kafka::DescribeClusterRequest request;
+  request.include_fenced_brokers = true;
+  Q_ASSIGN_OR_RETURN(const auto cluster, client.Call(request, timeout_ms));
+  for (const auto& broker : cluster.brokers) {
+    if (broker.broker_id != config.node_id.value()) continue;
+    if (!broker.is_fenced) return absl::OkStatus();
+    return absl::UnavailableError("the controller keeps this broker out of the cluster (fenced)");
+  }
+  return absl::UnavailableError("this broker is not in the cluster yet");
+}
+
+// The node's pages say it, too, to whoever cannot log in. ERRORS: kNotFound: it has none.
+absl::Status CheckPages(const ServerConfig& config, int timeout_ms) {
+  const std::optional<Endpoint>& place =
+      config.metrics_listener ? config.metrics_listener : config.http_listener;
+  const bool has_tls = config.metrics_listener ? config.metrics_tls : config.http_tls;
+  if (!place || has_tls) {
+    return absl::NotFoundError("no listener says without a login whether it is ready");
+  }
+  const std::string url = "http://" + FromHere(*place).ToString();
+  Q_ASSIGN_OR_RETURN(const HttpMessage answer, HttpCall(url, "GET", "/readyz", "", timeout_ms));
+  if (answer.status == 200) return absl::OkStatus();
+  return absl::UnavailableError(std::string(TrimBlanks(answer.body)));
+}
+
+// Where the node can be asked without a user's login: where nobody has to log in, or as the node
+// itself. ERRORS: kInvalidArgument: nowhere.
+absl::StatusOr<ClusterAccess> AccessTo(const ServerConfig& config) {
+  if (!config.is_broker) {
+    return ClusterAccess::WithoutLogin(FromHere(config.controller_listener->bind).ToString());
+  }
+  for (const ListenerConfig& listener : config.client_listeners) {
+    if (listener.security_protocol != "PLAINTEXT") continue;
+    return ClusterAccess::WithoutLogin(FromHere(listener.bind).ToString());
+  }
+  return AsNode(config);
+}
+
+absl::Status CheckNode(const ServerConfig& config, int timeout_ms) {
+  const absl::StatusOr<ClusterAccess> access = AccessTo(config);
+  if (!access.ok()) return CheckPages(config, timeout_ms);
+  if (!config.is_broker) return CheckReachable(access->servers(), timeout_ms);
+  Q_ASSIGN_OR_RETURN(const auto client, AdminClient::Connect(*access, timeout_ms));
+  return CheckBroker(*client, config, timeout_ms);
+}
+
+int Ready(const ReadyOptions& options) {
+  std::vector<std::string> warnings;  // The server has said them.
+  const absl::StatusOr<ServerConfig> config = BuildNodeConfig(options.node, &warnings);
+  if (!config.ok()) return ReportError("not ready", config.status());
+  const absl::Status ready = CheckNode(*config, options.timeout_ms);
+  if (!ready.ok()) return ReportError("not ready", ready);
+  const ListenerConfig& listener = config->is_broker
+                                       ? config->client_listeners[config->inter_broker_listener]
+                                       : *config->controller_listener;
+  PrintLine(absl::StrFormat("node %d is ready at %s", config->node_id.value(),
+                            FromHere(listener.bind).ToString()));
+  return kExitDone;
+}
+
+}  // namespace
+
+void RegisterReadyCommand(Command app) {
+  auto options = std::make_shared<ReadyOptions>();
+  Command command = app.AddCommand(
+      "ready", "Whether the node with these settings serves, asked on its own machine");
+  AddNodeOptions(command, &options->node);
+  command.Add("--timeout-ms", &options->timeout_ms, "How long to wait for each answer")
+      .Between(1, INT_MAX)
+      .ShowDefault();
+  command.OnRun([options] { return Ready(*options); });
+  command.Footer(
+      "A broker is ready once the cluster gives it to clients, a controller once it takes\n"
+      "connections.\n"
+      "Examples:\n  quorate ready server.properties\n  quorate ready --config-from-env");
+}
+
+}  // namespace quorate

@@ -1,0 +1,125 @@
+// The commands of quorate config that ask a cluster, and their options.
+#include <memory>
+
+#include "absl/strings/str_format.h"
+#include "cli/commands/commands.h"
+#include "cli/config/config_options.h"
+#include "cli/terminal/command_line.h"
+#include "node/config/config_keys.h"
+
+namespace quorate {
+namespace {
+
+using SharedConfigOptions = std::shared_ptr<ConfigOptions>;
+
+Command AddConfigVerb(Command config, const std::string& verb, const std::string& sentence,
+                      const SharedConfigOptions& options, int (*run)(const ConfigOptions&)) {
+  Command command = config.AddCommand(verb, sentence);
+  AddClientOptions(command, &options->client);
+  command.OnRun([options, run] { return run(*options); });
+  return command;
+}
+
+void AddOwner(Command command, const SharedConfigOptions& options) {
+  command.Add("-t,--topic", &options->topic, "Settings of this topic");
+  command.Add("--broker", &options->broker, "Settings of the broker with this id");
+  command.AddFlag("--broker-defaults", &options->broker_defaults, "Settings of all brokers");
+  command.Add("--entity-type", &options->entity_type, "Kafka's way to say it: topics or brokers");
+  command.Add("--entity-name", &options->entity_name, "The topic's name, or the broker's id");
+  command.AddFlag("--entity-default", &options->entity_default, "All brokers");
+  command.AddFlag("--kafka-output", &options->kafka_output, "Print what kafka-configs.sh prints")
+      .Excludes(command.Get("--output"));
+}
+
+void AddConfigDescribe(Command config) {
+  const auto options = std::make_shared<ConfigOptions>();
+  Command describe = AddConfigVerb(config, "describe", "Show what counts for a topic or a broker",
+                                   options, &DescribeOwners);
+  describe.Add("setting", &options->settings, "Only these").TakesWords();
+  AddOwner(describe, options);
+  describe.AddFlag("--all", &options->all, "Also what nobody has set");
+  describe.Footer(
+      "What each setting does: docs/settings.md.\n"
+      "Examples:\n  quorate config describe --topic orders\n"
+      "  quorate config describe --broker 1 --all -o json");
+}
+
+void AddSet(Command config) {
+  const auto options = std::make_shared<ConfigOptions>();
+  Command set =
+      AddConfigVerb(config, "set", "Change settings while the cluster runs", options, &SetConfigs);
+  set.Add("setting", &options->settings, "key=value; there may be several").TakesWords();
+  AddOwner(set, options);
+  set.Add("--add-config", &options->add, "Kafka's way to say it: k=v,k2=[a,b]");
+  set.Add("--add-config-file", &options->add_file, "A file with a key=value in each line");
+  set.Add("--delete-config", &options->remove, "Keys to take back in the same step, as k,k2");
+  set.AddFlag("--dry-run", &options->dry_run, "Only check, and show what would change");
+  set.Footer(
+      "Brokers take the defaults of topics' settings, as log.retention.ms, and some others, as\n"
+      "log.cleaner.threads; all else stands in their server.properties.\n"
+      "Examples:\n  quorate config set --topic orders retention.ms=86400000\n"
+      "  quorate config set --broker-defaults log.retention.ms=604800000 --dry-run");
+}
+
+void AddUnset(Command config) {
+  const auto options = std::make_shared<ConfigOptions>();
+  Command unset =
+      AddConfigVerb(config, "unset", "Take settings back, so that the default counts again",
+                    options, &UnsetConfigs);
+  unset.Add("setting", &options->settings, "The key; there may be several").TakesWords().Required();
+  AddOwner(unset, options);
+  unset.AddFlag("--dry-run", &options->dry_run, "Only check, and show what would change");
+  unset.Footer("Example:\n  quorate config unset --topic orders retention.ms");
+}
+
+}  // namespace
+
+absl::StatusOr<std::optional<ConfigOwner>> OwnerOf(const ConfigOptions& options) {
+  constexpr char kTopics[] = "topics";
+  constexpr char kBrokers[] = "brokers";
+  std::vector<ConfigOwner> owners;
+  if (!options.topic.empty()) owners.push_back({kTopicResource, options.topic});
+  if (!options.broker.empty()) owners.push_back({kBrokerResource, options.broker});
+  if (options.broker_defaults) owners.push_back({kBrokerResource, ""});
+  const std::string& type = options.entity_type;
+  if (!type.empty() && type != kTopics && type != kBrokers) {
+    return absl::InvalidArgumentError(absl::StrFormat(
+        "--entity-type %s: there are settings of topics and brokers here, of nothing else", type));
+  }
+  const bool has_entity = !options.entity_name.empty() || options.entity_default;
+  if (has_entity && type.empty()) {
+    return absl::InvalidArgumentError("--entity-type is missing: topics or brokers");
+  }
+  if (options.entity_default && type == kTopics) {
+    return absl::InvalidArgumentError(
+        "topics have no --entity-default: their defaults are those of --entity-type brokers");
+  }
+  if (!type.empty() && !has_entity && owners.empty()) return std::optional<ConfigOwner>();
+  if (options.entity_default) owners.push_back({kBrokerResource, ""});
+  if (!options.entity_name.empty()) {
+    owners.push_back({type == kTopics ? kTopicResource : kBrokerResource, options.entity_name});
+  }
+  if (owners.size() != 1) {
+    return absl::InvalidArgumentError(
+        owners.empty() ? "whose settings? Give --topic orders, --broker 1 or --broker-defaults"
+                       : "settings of one topic or broker at a time");
+  }
+  const ConfigOwner& owner = owners[0];
+  if (owner.type == kBrokerResource && !owner.name.empty() && !ParseInteger(owner.name)) {
+    return absl::InvalidArgumentError(
+        absl::StrFormat("'%s' is no broker's id: quorate cluster info shows them", owner.name));
+  }
+  return std::optional(owner);
+}
+
+void RegisterConfigCommands(Command config) {
+  const auto options = std::make_shared<ConfigOptions>();
+  AddConfigVerb(config, "list", "List what was set for topics and brokers while the cluster ran",
+                options, &ListConfigs)
+      .Footer("Examples:\n  quorate config list\n  quorate config list -o json");
+  AddConfigDescribe(config);
+  AddSet(config);
+  AddUnset(config);
+}
+
+}  // namespace quorate

@@ -1,0 +1,145 @@
+// quorate group delete-offsets: a group forgets where it was in some topics.
+#include <nlohmann/json.hpp>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_format.h"
+#include "base/status_macros.h"
+#include "cli/commands/with_brokers.h"
+#include "cli/group/group_options.h"
+#include "cli/terminal/output.h"
+#include "cli/terminal/table.h"
+#include "cli/terminal/text.h"
+#include "cli/topic/partition_names.h"
+#include "cluster/group_changes.h"
+#include "proto/kafka/error.h"
+#include "proto/kafka/messages/offset_delete.h"
+#include "proto/kafka/status_to_error.h"
+#include "proto/kafka/topic_entry.h"
+
+namespace quorate {
+namespace {
+
+using kafka::KafkaError;
+using nlohmann::json;
+
+// But for the topics that the group's members read. ERRORS: GROUP_ID_NOT_FOUND.
+absl::StatusOr<OffsetOutcomes> DeleteOffsets(BrokerClients& clients, const std::string& group,
+                                             const std::vector<PartitionName>& partitions) {
+  kafka::OffsetDeleteRequest request;
+  request.group_id = group;
+  for (const auto& [topic, partition] : partitions) {
+    kafka::TopicEntry(request.topics, topic).partitions.emplace_back().partition_index = partition;
+  }
+  OffsetOutcomes outcomes;
+  const auto forget = [&](AdminClient& coordinator) -> absl::Status {
+    Q_ASSIGN_OR_RETURN(const auto answer, coordinator.Call(request, clients.timeout_ms()));
+    Q_RETURN_IF_ERROR(CheckCode(answer.error_code));
+    for (const auto& topic : answer.topics) {
+      for (const auto& partition : topic.partitions) {
+        outcomes[{topic.name, partition.partition_index}] = CheckCode(partition.error_code);
+      }
+    }
+    return absl::OkStatus();
+  };
+  Q_RETURN_IF_ERROR(AtCoordinator(clients, group, forget));
+  return outcomes;
+}
+
+int ReportOutcomes(const OffsetOutcomes& outcomes, const GroupOptions& options,
+                   const std::string& what) {
+  json out = {{"schema", "quorate.group.delete-offsets/1"},
+              {"group", options.groups[0]},
+              {"dry_run", options.dry_run},
+              {"partitions", json::array()}};
+  std::vector<std::vector<std::string>> rows;
+  absl::Status first;
+  for (const auto& [name, status] : outcomes) {
+    if (!status.ok() && first.ok()) first = status;
+    if (!status.ok()) continue;
+    rows.push_back({name.first, std::to_string(name.second)});
+    out["partitions"].push_back({{"topic", name.first}, {"partition", name.second}});
+  }
+  if (options.client.json()) {
+    PrintJson(out);
+  } else if (!rows.empty()) {
+    PrintLine(options.dry_run ? "Would delete the offsets of" : "Deleted the offsets of");
+    PrintTable({"TOPIC", "PARTITION"}, rows);
+  }
+  if (first.ok()) return kExitDone;
+  const std::string why = kafka::ErrorFor(first) == KafkaError::kGroupSubscribedToTopic
+                              ? "its members read there; stop them first"
+                              : std::string(first.message());
+  const int code = ReportError(
+      what, kafka::KafkaStatus(kafka::ErrorFor(first), why),
+      Suggest(options.client, "group describe --members " + ShellWord(options.groups[0])));
+  return rows.empty() ? code : +kExitPartly;
+}
+
+// Of the partitions that are named, or of all that the group has offsets of.
+absl::StatusOr<std::vector<PartitionName>> PartitionsToDelete(BrokerClients& clients,
+                                                              const GroupOptions& options) {
+  if (!options.all_topics) return PartitionsNamed(clients, options.topics);
+  Q_ASSIGN_OR_RETURN(const GroupView view, ViewOrNearest(clients, options.groups[0]));
+  std::vector<PartitionName> names;
+  for (const auto& [name, position] : view.positions) {
+    if (position.committed >= 0) names.push_back(name);
+  }
+  return names;
+}
+
+// Kafka's tool leaves out topics that are not there, and goes on.
+int DeleteAsKafka(BrokerClients& clients, const GroupOptions& options) {
+  OffsetOutcomes missing;
+  std::vector<PartitionName> names;
+  for (const std::string& topic : options.topics) {
+    const auto found = PartitionsNamed(clients, {topic});
+    if (found.ok()) {
+      names.insert(names.end(), found->begin(), found->end());
+    } else if (absl::IsNotFound(found.status())) {
+      missing[{topic, -1}] = kafka::KafkaStatus(KafkaError::kUnknownTopicOrPartition);
+    } else {
+      return ReportError("offsets not deleted", found.status());
+    }
+  }
+  auto outcomes = DeleteOffsets(clients, options.groups[0], names);
+  if (!outcomes.ok() && !absl::IsNotFound(outcomes.status())) {
+    return ReportError("offsets not deleted", outcomes.status());
+  }
+  OffsetOutcomes all = missing;
+  for (const PartitionName& name : names) {
+    all[name] = outcomes.ok() ? (*outcomes)[name] : outcomes.status();
+  }
+  Print(KafkaDeletedOffsetsText(options.groups[0], outcomes.status(), all));
+  return kExitDone;
+}
+
+}  // namespace
+
+int DeleteGroupOffsets(const GroupOptions& options) {
+  const std::string& group = options.groups[0];
+  const std::string what = absl::StrFormat("offsets of group '%s' not deleted", group);
+  return WithBrokers(options.client, what, [&](BrokerClients& clients) {
+    if (options.kafka_output) return DeleteAsKafka(clients, options);
+    const auto view = ViewOrNearest(clients, group);
+    if (!view.ok()) return ReportError(what, view.status(), Suggest(options.client, "group list"));
+    const auto names = PartitionsToDelete(clients, options);
+    if (!names.ok()) return ReportError(what, names.status());
+    if (options.dry_run) {
+      OffsetOutcomes planned;
+      for (const PartitionName& name : *names) planned[name];
+      return ReportOutcomes(planned, options, what);
+    }
+    const std::string question =
+        absl::StrFormat("Have group %s forget where it is in %s?", Printable(group),
+                        Counted(std::ssize(*names), "partition"));
+    if (!Confirmed(options.yes, question)) {
+      return ReportError(what, NotConfirmed());
+    }
+    const auto outcomes = DeleteOffsets(clients, group, *names);
+    if (!outcomes.ok()) return ReportError(what, outcomes.status());
+    return ReportOutcomes(*outcomes, options, what);
+  });
+}
+
+}  // namespace quorate

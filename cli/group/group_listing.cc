@@ -1,0 +1,276 @@
+// quorate group list, describe
+#include <algorithm>
+#include <cstdio>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "base/status_macros.h"
+#include "cli/commands/with_brokers.h"
+#include "cli/group/group_options.h"
+#include "cli/terminal/output.h"
+#include "cli/terminal/table.h"
+#include "cli/terminal/text.h"
+#include "history/past_answers.h"
+#include "node/config/config_keys.h"
+#include "proto/kafka/error.h"
+#include "proto/kafka/messages/list_groups.h"
+#include "proto/kafka/status_to_error.h"
+
+namespace quorate {
+namespace {
+
+using nlohmann::json;
+
+constexpr char kAll[] = "all";
+
+// The words of `text`, each of which is one of `known`. ERRORS: kInvalidArgument.
+absl::StatusOr<std::vector<std::string>> FilterOf(const char* option, const std::string& text,
+                                                  const std::vector<std::string>& known) {
+  if (text == kAll) return std::vector<std::string>();
+  std::vector<std::string> words = SplitList(text);
+  for (const std::string& word : words) {
+    if (std::ranges::none_of(
+            known, [&word](const std::string& one) { return absl::EqualsIgnoreCase(one, word); })) {
+      return absl::InvalidArgumentError(
+          absl::StrFormat("%s %s: some of %s expected", option, text, absl::StrJoin(known, ", ")));
+    }
+  }
+  return words;
+}
+
+std::string NumberOrNone(int64_t number) { return number < 0 ? "-" : std::to_string(number); }
+
+void Show(const std::vector<GroupLine>& groups, const GroupOptions& options) {
+  if (options.kafka_output) {
+    return Print(KafkaListText(groups, !options.list.types.empty(), !options.list.states.empty()));
+  }
+  if (options.client.json()) {
+    json out = {{"schema", "quorate.group.list/1"}, {"groups", json::array()}};
+    for (const GroupLine& group : groups) {
+      out["groups"].push_back({{"group", group.id},
+                               {"state", group.state},
+                               {"type", absl::AsciiStrToLower(group.type)},
+                               {"protocol", group.protocol},
+                               {"coordinator", group.coordinator}});
+    }
+    return PrintJson(out);
+  }
+  std::vector<std::vector<std::string>> rows;
+  for (const GroupLine& group : groups) {
+    rows.push_back({group.id, group.state, group.protocol.empty() ? "-" : group.protocol,
+                    std::to_string(group.coordinator)});
+  }
+  PrintTable({"GROUP", "STATE", "PROTOCOL", "COORDINATOR"}, rows);
+}
+
+json JsonOf(const GroupView& view) {
+  json members = json::array();
+  for (const GroupMemberView& member : view.members) {
+    json partitions = json::array();
+    for (const auto& [topic, partition] : member.partitions) {
+      partitions.push_back({{"topic", topic}, {"partition", partition}});
+    }
+    members.push_back({{"member_id", member.id},
+                       {"instance_id", member.instance_id},
+                       {"client_id", member.client_id},
+                       {"host", member.host},
+                       {"partitions", partitions}});
+  }
+  json positions = json::array();
+  for (const auto& [name, position] : view.positions) {
+    const GroupMemberView* member = view.ReaderOf(name);
+    positions.push_back({{"topic", name.first},
+                         {"partition", name.second},
+                         {"committed_offset", position.committed},
+                         {"log_start_offset", position.begin},
+                         {"log_end_offset", position.end},
+                         {"lag", position.lag()},
+                         {"member_id", member == nullptr ? json() : json(member->id)}});
+  }
+  return {{"group", view.id},          {"state", view.state},
+          {"assignor", view.assignor}, {"coordinator", view.coordinator},
+          {"lag", view.lag()},         {"members", members},
+          {"partitions", positions}};
+}
+
+void PrintMembers(const GroupView& view) {
+  std::vector<std::vector<std::string>> rows;
+  for (const GroupMemberView& member : view.members) {
+    std::vector<std::string> partitions;
+    for (const auto& [topic, partition] : member.partitions) {
+      partitions.push_back(absl::StrFormat("%s/%d", topic, partition));
+    }
+    rows.push_back({member.client_id, member.host, member.id, absl::StrJoin(partitions, " ")});
+  }
+  PrintTable({"CLIENT", "HOST", "MEMBER", "PARTITIONS"}, rows);
+}
+
+void PrintPositions(const GroupView& view) {
+  std::vector<std::vector<std::string>> rows;
+  for (const auto& [name, position] : view.positions) {
+    const GroupMemberView* member = view.ReaderOf(name);
+    rows.push_back({name.first, std::to_string(name.second), NumberOrNone(position.committed),
+                    NumberOrNone(position.end), std::to_string(position.lag()),
+                    member == nullptr ? "-" : member->client_id + " at " + member->host});
+  }
+  PrintTable({"TOPIC", "PARTITION", "COMMITTED", "END", "LAG", "READ BY"}, rows);
+}
+
+void Show(const GroupView& view, const GroupOptions& options) {
+  const std::string assignor =
+      view.assignor.empty() ? "" : absl::StrFormat(", assignor %s", view.assignor);
+  PrintLine(Printable(absl::StrFormat("Group %s: %s, %s, coordinator %d%s, lag %d", view.id,
+                                      view.state, Counted(std::ssize(view.members), "member"),
+                                      view.coordinator, assignor, view.lag())));
+  if (options.show.state) return;
+  if (options.show.members && !view.members.empty()) PrintMembers(view);
+  if (!options.show.members && !view.positions.empty()) PrintPositions(view);
+  if (view.lag() > 0) {
+    PrintLine("Why it is behind: " + Suggest(options.client, "why group " + ShellWord(view.id)));
+  }
+}
+
+void PrintAsKafka(BrokerClients& clients, const GroupView& view, const GroupOptions& options) {
+  FlushOutput();
+  std::fputs(KafkaStateNote(view).c_str(), stderr);
+  if (options.show.members) {
+    Print(KafkaMembersText(view, options.show.verbose));
+  } else if (options.show.state) {
+    const auto coordinator = clients.brokers().find(view.coordinator);
+    Print(KafkaStateText(view, coordinator == clients.brokers().end() ? "" : coordinator->second,
+                         options.show.verbose));
+  } else {
+    Print(KafkaOffsetsText(view, options.show.verbose));
+  }
+}
+
+// All are known before the first is shown: one that is not there is an error of the whole command.
+int DescribeAll(BrokerClients& clients, const GroupOptions& options, const std::string& what) {
+  const auto names = GroupsAsked(clients, options);
+  if (!names.ok()) return ReportError(what, names.status());
+  std::map<std::string, GroupView> views;
+  for (const std::string& name : *names) {
+    auto view = ViewOrNearest(clients, name);
+    const bool has_gone = options.groups.empty() && absl::IsNotFound(view.status());
+    if (has_gone) continue;
+    if (!view.ok() && options.kafka_output && absl::IsNotFound(view.status())) {
+      return ReportAsKafka(KafkaFailure(absl::StrFormat(
+          "org.apache.kafka.common.errors.GroupIdNotFoundException: Group %s not found.", name)));
+    }
+    if (!view.ok()) {
+      return ReportError(what, view.status(), Suggest(options.client, "group list"));
+    }
+    views.emplace(name, *std::move(view));
+  }
+  json out = {{"schema", "quorate.group.describe/1"}, {"groups", json::array()}};
+  for (const auto& [name, view] : views) {
+    if (options.kafka_output) {
+      PrintAsKafka(clients, view, options);
+    } else if (options.client.json()) {
+      out["groups"].push_back(JsonOf(view));
+    } else {
+      if (name != views.begin()->first) PrintLine("");
+      Show(view, options);
+    }
+  }
+  if (options.client.json()) {
+    PrintJson(out);
+  } else if (views.empty() && !options.kafka_output) {
+    PrintLine("There are no groups");
+  }
+  return kExitDone;
+}
+
+}  // namespace
+
+absl::StatusOr<std::vector<GroupLine>> ListedGroups(BrokerClients& clients,
+                                                    const std::vector<std::string>& states,
+                                                    const std::vector<std::string>& types) {
+  std::vector<GroupLine> groups;
+  kafka::ListGroupsRequest request;
+  request.states_filter = states;
+  request.types_filter = types;
+  for (const auto& [broker, address] : clients.brokers()) {
+    Q_ASSIGN_OR_RETURN(AdminClient* const client, clients.At(broker));
+    Q_ASSIGN_OR_RETURN(const auto answer, client->Call(request, clients.timeout_ms()));
+    Q_RETURN_IF_ERROR(CheckCode(answer.error_code));
+    for (const auto& group : answer.groups) {
+      std::string type = group.group_type;
+      if (!type.empty()) type[0] = absl::ascii_toupper(type[0]);
+      groups.push_back(
+          {group.group_id, group.group_state, std::move(type), group.protocol_type, broker});
+    }
+  }
+  std::ranges::sort(groups, {}, &GroupLine::id);
+  return groups;
+}
+
+absl::StatusOr<std::vector<std::string>> GroupsAsked(BrokerClients& clients,
+                                                     const GroupOptions& options) {
+  if (!options.all_groups && !options.groups.empty()) return options.groups;
+  Q_ASSIGN_OR_RETURN(const auto groups, ListedGroups(clients, {}, {}));
+  std::vector<std::string> names;
+  for (const GroupLine& group : groups) {
+    if (group.of_consumers()) names.push_back(group.id);
+  }
+  return names;
+}
+
+absl::StatusOr<GroupView> ViewOrNearest(BrokerClients& clients, const std::string& group) {
+  absl::StatusOr<GroupView> view = ViewGroup(clients, group);
+  if (!absl::IsNotFound(view.status())) return view;
+  Q_ASSIGN_OR_RETURN(const auto groups, ListedGroups(clients, {}, {}));
+  std::vector<std::string> names;
+  for (const GroupLine& one : groups) names.push_back(one.id);
+  return kafka::KafkaStatus(kafka::KafkaError::kGroupIdNotFound,
+                            std::string(NotThere("group", group, names).message()));
+}
+
+std::string MembersText(const GroupView& group) {
+  std::vector<std::string> members;
+  for (const GroupMemberView& member : group.members) {
+    members.push_back(absl::StrFormat("%s at %s", member.client_id, member.host));
+  }
+  return absl::StrFormat("%s: %s", Counted(std::ssize(members), "member"),
+                         absl::StrJoin(members, ", "));
+}
+
+int ReportAsKafka(const std::string& error) {
+  PrintLine("\nError: " + error);
+  return kExitDone;
+}
+
+int ListGroups(const GroupOptions& options) {
+  const std::string what = "groups not listed";
+  const auto states = FilterOf("--state", options.list.states,
+                               {"Stable", "Empty", "PreparingRebalance", "CompletingRebalance",
+                                "Dead", "Assigning", "Reconciling"});
+  const auto types = FilterOf("--type", options.list.types, {"classic", "consumer"});
+  if (!states.ok() || !types.ok()) {
+    return ReportUsage(what, states.ok() ? types.status() : states.status());
+  }
+  return WithBrokers(options.client, what, [&](BrokerClients& clients) {
+    auto groups = ListedGroups(clients, *states, *types);
+    if (!groups.ok()) return ReportError(what, groups.status());
+    if (options.kafka_output) {
+      std::erase_if(*groups, [](const GroupLine& group) { return !group.of_consumers(); });
+    }
+    Show(*groups, options);
+    return +kExitDone;
+  });
+}
+
+int DescribeGroups(const GroupOptions& options) {
+  const std::string what = "groups not described";
+  return WithBrokers(options.client, what,
+                     [&](BrokerClients& clients) { return DescribeAll(clients, options, what); });
+}
+
+}  // namespace quorate

@@ -1,0 +1,68 @@
+// cli/group/group_options.h
+//
+// What the commands under `quorate group` have in common.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "cli/group/offset_goal.h"
+#include "cli/kafka_tools/kafka_group_text.h"
+#include "cli/terminal/terminal.h"
+#include "cluster/group_view.h"
+
+namespace quorate {
+
+struct GroupOptions {
+  ClientOptions client;
+  std::vector<std::string> groups;
+  bool all_groups = false;
+  std::vector<std::string> topics;  // as PartitionsNamed takes them
+  bool all_topics = false;
+  bool kafka_output = false;
+  bool dry_run = false;
+  bool yes = false;
+
+  struct Listed {  // of `list`; the words that filter, "all", or empty: not asked for
+    std::string states;
+    std::string types;
+  } list;
+  struct Shown {  // of `describe`
+    bool offsets = false;
+    bool members = false;
+    bool state = false;
+    bool verbose = false;
+  } show;
+  GoalWords goal;           // of `reset`
+  bool export_csv = false;  // of `reset`
+};
+
+// All groups, by name, that are in one of `states` and of one of `types`; empty: any.
+// ERRORS: as AdminClient.
+absl::StatusOr<std::vector<GroupLine>> ListedGroups(BrokerClients& clients,
+                                                    const std::vector<std::string>& states,
+                                                    const std::vector<std::string>& types);
+
+// Those that options.groups names; all groups of consumers if it names none, or with
+// options.all_groups. ERRORS: as AdminClient.
+absl::StatusOr<std::vector<std::string>> GroupsAsked(BrokerClients& clients,
+                                                     const GroupOptions& options);
+
+// ViewGroup. A group that is not there is GROUP_ID_NOT_FOUND, with the nearest one that is.
+absl::StatusOr<GroupView> ViewOrNearest(BrokerClients& clients, const std::string& group);
+
+// "2 members: billing-1 at 10.0.0.7, ..".
+std::string MembersText(const GroupView& group);
+
+// What kafka-consumer-groups.sh says on stdout of what went wrong. Its exit code is 0 all the same.
+int ReportAsKafka(const std::string& error);
+
+// Each returns the exit code.
+int ListGroups(const GroupOptions& options);
+int DescribeGroups(const GroupOptions& options);
+int ResetGroups(const GroupOptions& options);
+int DeleteGroups(const GroupOptions& options);
+int DeleteGroupOffsets(const GroupOptions& options);
+
+}  // namespace quorate

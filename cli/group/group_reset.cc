@@ -1,0 +1,150 @@
+// quorate group reset: a group without members goes on at other offsets.
+#include <map>
+#include <nlohmann/json.hpp>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "cli/commands/with_brokers.h"
+#include "cli/group/group_options.h"
+#include "cli/group/reset_plan.h"
+#include "cli/terminal/output.h"
+#include "cli/terminal/table.h"
+#include "cli/terminal/text.h"
+#include "proto/kafka/error.h"
+#include "proto/kafka/status_to_error.h"
+
+namespace quorate {
+namespace {
+
+using nlohmann::json;
+using Plans = std::map<std::string, ResetPlan>;  // by group
+
+std::string ChangeText(int64_t committed, int64_t offset) {
+  if (committed < 0 || committed == offset) return "-";
+  return committed > offset ? absl::StrFormat("%d again", committed - offset)
+                            : absl::StrFormat("%d skipped", offset - committed);
+}
+
+int64_t CommittedIn(const ResetPlan& plan, const PartitionName& name) {
+  const auto found = plan.view.positions.find(name);
+  return found == plan.view.positions.end() ? -1 : found->second.committed;
+}
+
+void ShowPlans(const Plans& plans) {
+  std::vector<std::vector<std::string>> rows;
+  for (const auto& [group, plan] : plans) {
+    for (const auto& [name, offset] : plan.offsets) {
+      const int64_t committed = CommittedIn(plan, name);
+      rows.push_back({group, name.first, std::to_string(name.second),
+                      committed < 0 ? "-" : std::to_string(committed), std::to_string(offset),
+                      ChangeText(committed, offset)});
+    }
+  }
+  PrintTable({"GROUP", "TOPIC", "PARTITION", "COMMITTED", "GOES ON AT", "READS"}, rows);
+}
+
+void PrintResetAsJson(const Plans& plans, bool dry_run) {
+  json out = {{"schema", "quorate.group.reset/1"}, {"dry_run", dry_run}, {"groups", json::array()}};
+  for (const auto& [group, plan] : plans) {
+    json partitions = json::array();
+    for (const auto& [name, offset] : plan.offsets) {
+      partitions.push_back({{"topic", name.first},
+                            {"partition", name.second},
+                            {"committed_offset", CommittedIn(plan, name)},
+                            {"new_offset", offset}});
+    }
+    out["groups"].push_back({{"group", group}, {"partitions", partitions}});
+  }
+  PrintJson(out);
+}
+
+// As --export and Kafka's tool have it.
+void PrintOffsets(const Plans& plans, const GroupOptions& options) {
+  std::map<std::string, GroupOffsets> offsets;
+  for (const auto& [group, plan] : plans) offsets[group] = plan.offsets;
+  const bool with_group = options.groups.size() != 1;
+  if (options.kafka_output) {
+    Print(options.export_csv ? KafkaExportText(offsets, with_group) + "\n"
+                             : KafkaResetText(offsets));
+  } else {
+    Print(KafkaExportText(offsets, with_group));
+  }
+}
+
+absl::Status Commit(BrokerClients& clients, const Plans& plans) {
+  std::vector<std::string> done;
+  for (const auto& [group, plan] : plans) {
+    if (plan.offsets.empty()) continue;
+    const absl::Status status = CommitOffsets(clients, group, plan.offsets);
+    if (status.ok()) {
+      done.push_back(group);
+      continue;
+    }
+    const bool has_members = kafka::ErrorFor(status) == kafka::KafkaError::kUnknownMemberId;
+    return absl::Status(
+        status.code(),
+        absl::StrFormat("group '%s': %s%s", group,
+                        has_members ? "it has members by now" : std::string(status.message()),
+                        done.empty() ? "" : "; done already: " + absl::StrJoin(done, ", ")));
+  }
+  return absl::OkStatus();
+}
+
+int ReportResetError(const absl::Status& status, const GroupOptions& options,
+                     const std::string& what) {
+  if (!options.kafka_output) return ReportError(what, status);
+  return ReportAsKafka(KafkaFailure(absl::IsNotFound(status)
+                                        ? "This server does not host this topic-partition."
+                                        : std::string(status.message())));
+}
+
+int Reset(BrokerClients& clients, const GroupOptions& options, const ResetWish& wish,
+          const std::string& what) {
+  const absl::StatusOr<Plans> plans = PlansFor(clients, options, wish);
+  if (!plans.ok()) return ReportResetError(plans.status(), options, what);
+  const bool is_table = !options.kafka_output && !options.client.json() && !options.export_csv;
+  if (is_table) ShowPlans(*plans);
+  for (const auto& [group, plan] : *plans) {
+    if (plan.missing.empty() || options.kafka_output) continue;
+    Note(absl::StrFormat("note: %s. This makes it", plan.missing));
+  }
+  const bool only_shows = options.dry_run || (options.kafka_output && !options.yes);
+  if (!only_shows) {
+    if (!Confirmed(options.yes,
+                   absl::StrFormat("Have %s go on there?",
+                                   plans->size() == 1 ? "group " + Printable(plans->begin()->first)
+                                                      : Counted(std::ssize(*plans), "group")))) {
+      return ReportError(what, NotConfirmed());
+    }
+    const absl::Status done = Commit(clients, *plans);
+    if (!done.ok()) return ReportResetError(done, options, what);
+  }
+  if (options.client.json()) {
+    PrintResetAsJson(*plans, options.dry_run);
+  } else if (!is_table) {
+    PrintOffsets(*plans, options);
+  } else {
+    PrintLine(options.dry_run ? "Nothing is changed yet; --yes in place of --dry-run does it"
+                              : "Done");
+  }
+  return kExitDone;
+}
+
+}  // namespace
+
+int ResetGroups(const GroupOptions& options) {
+  const std::string what = options.groups.size() == 1
+                               ? absl::StrFormat("group '%s' not reset", options.groups[0])
+                               : "groups not reset";
+  const absl::StatusOr<ResetWish> wish = WishOf(options);
+  if (!wish.ok()) return ReportUsage(what, wish.status());
+  if (options.kafka_output && !options.dry_run && !options.yes) {
+    Note("WARN: No action will be performed as the --execute option is missing.");
+  }
+  return WithBrokers(options.client, what,
+                     [&](BrokerClients& clients) { return Reset(clients, options, *wish, what); });
+}
+
+}  // namespace quorate

@@ -1,0 +1,63 @@
+// cli/kafka_tools/kafka_group_text.h
+//
+// Consumer groups in the words of kafka-consumer-groups.sh, which scripts read. Each text ends its
+// lines itself; the empty line before a table is Kafka's.
+//
+// Pure.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "cluster/group_changes.h"
+#include "cluster/group_view.h"
+
+namespace quorate {
+
+struct GroupLine {
+  std::string id;
+  std::string state;  // "Stable"
+  std::string type;   // "Classic"
+  // "consumer", "connect" for Kafka Connect's workers; empty: it only ever had offsets.
+  std::string protocol;
+  int32_t coordinator = -1;
+
+  bool of_consumers() const { return protocol.empty() || protocol == "consumer"; }
+};
+
+// Of --list: names alone, or with the columns that are asked for.
+std::string KafkaListText(const std::vector<GroupLine>& groups, bool with_type, bool with_state);
+
+// What is said on stderr before a group is described; empty for a group at work.
+std::string KafkaStateNote(const GroupView& group);
+// Of --describe: with --offsets or nothing, with --members, with --state. `coordinator` is its
+// address.
+std::string KafkaOffsetsText(const GroupView& group, bool verbose);
+std::string KafkaMembersText(const GroupView& group, bool verbose);
+std::string KafkaStateText(const GroupView& group, const std::string& coordinator, bool verbose);
+
+// Of --reset-offsets: the offsets by group, as a table or, with --export, as lines that --from-file
+// takes, which begin with the group if `with_group`.
+std::string KafkaResetText(const std::map<std::string, GroupOffsets>& groups);
+std::string KafkaExportText(const std::map<std::string, GroupOffsets>& groups, bool with_group);
+
+// What went wrong, by group; OK for those that are gone.
+using GroupOutcomes = std::map<std::string, absl::Status>;
+// Of --delete.
+std::string KafkaDeletedText(const GroupOutcomes& groups);
+
+// What became of the offset of each partition: OK where it is gone.
+using OffsetOutcomes = std::map<PartitionName, absl::Status>;
+// Of --delete-offsets. `whole`: whether there is such a group. A partition of -1 stands for a topic
+// that is not there.
+std::string KafkaDeletedOffsetsText(const std::string& group, const absl::Status& whole,
+                                    const OffsetOutcomes& partitions);
+
+// Why the whole tool failed.
+std::string KafkaFailure(std::string_view why);
+
+}  // namespace quorate

@@ -1,0 +1,125 @@
+#include "cli/kafka_tools/kafka_tools.h"
+
+#include <algorithm>
+#include <iterator>
+
+#include "absl/strings/ascii.h"
+
+namespace quorate {
+namespace {
+
+// What a tool is to do is an option there, of which it takes one, wherever it stands; here it is a
+// command, with options of its own.
+struct Verb {
+  std::string_view option;
+  std::vector<std::string> words;
+};
+
+struct Tool {
+  std::string_view name;
+  std::vector<std::string> command;
+  std::vector<Verb> verbs = {};
+};
+
+const std::vector<Tool>& Tools() {
+  static const auto& tools = *new std::vector<Tool>{
+      {"kafka-broker-api-versions", {"cluster", "api-versions"}},
+      {"kafka-cluster", {"cluster"}},
+      {"kafka-configs", {"config"}, {{"--alter", {"set"}}, {"--describe", {"describe"}}}},
+      {"kafka-console-consumer", {"consume"}},
+      {"kafka-console-producer", {"produce"}},
+      {"kafka-consumer-groups",
+       {"group"},
+       {{"--delete", {"delete", "--yes"}},  // Kafka's does not ask.
+        {"--delete-offsets", {"delete-offsets", "--yes"}},
+        {"--describe", {"describe"}},
+        {"--list", {"list"}},
+        {"--reset-offsets", {"reset"}}}},
+      {"kafka-get-offsets", {"topic", "offsets", "--kafka-output"}},
+      {"kafka-server-start", {"server"}},
+      {"kafka-storage", {"storage"}},
+      {"kafka-topics",
+       {"topic"},
+       {{"--alter", {"alter"}},
+        {"--create", {"create"}},
+        {"--delete", {"delete", "--yes"}},
+        {"--describe", {"describe"}},
+        {"--list", {"list"}}}}};
+  return tools;
+}
+
+const Tool* FindTool(std::string_view program) {
+  program.remove_prefix(program.rfind('/') + 1);  // npos + 1 is 0
+  if (program.ends_with(".sh")) program.remove_suffix(3);
+  const auto at = std::find_if(Tools().begin(), Tools().end(),
+                               [&](const Tool& tool) { return tool.name == program; });
+  return at == Tools().end() ? nullptr : &*at;
+}
+
+// Gives an option the name that it has here; its value may follow behind "=".
+void Rename(std::vector<std::string>* arguments, std::string_view from, std::string_view to) {
+  for (std::string& word : *arguments) {
+    if (word == from || word.starts_with(std::string(from) + "=")) {
+      word.replace(0, from.size(), to);
+    }
+  }
+}
+
+// Takes the first of the tool's verbs out of `arguments`, and returns its words.
+std::vector<std::string> TakeVerb(const Tool& tool, std::vector<std::string>* arguments) {
+  for (auto at = arguments->begin(); at != arguments->end(); ++at) {
+    const auto verb = std::find_if(tool.verbs.begin(), tool.verbs.end(),
+                                   [&](const Verb& one) { return one.option == *at; });
+    if (verb == tool.verbs.end()) continue;
+    std::vector<std::string> words = verb->words;
+    words.insert(words.begin() + 1, "--kafka-output");
+    arguments->erase(at);
+    return words;
+  }
+  return {};
+}
+
+// Options whose value Kafka's tools can do without get one.
+void GiveValue(std::vector<std::string>* arguments, std::string_view option) {
+  for (size_t i = 0; i < arguments->size(); ++i) {
+    const bool is_last = i + 1 == arguments->size() || (*arguments)[i + 1].starts_with("-");
+    if ((*arguments)[i] == option && is_last) (*arguments)[i] += "=all";
+  }
+}
+
+}  // namespace
+
+bool IsKafkaTool(std::string_view program) { return FindTool(program) != nullptr; }
+
+std::vector<std::string> NativeCommandLine(std::vector<std::string> words) {
+  const Tool* tool = words.empty() ? nullptr : FindTool(words[0]);
+  if (tool == nullptr) return words;
+  std::vector<std::string> arguments(std::next(words.begin()), words.end());
+  // Kafka's tools take a long option with one dash, too: -bootstrap-server.
+  for (std::string& word : arguments) {
+    const bool is_long = word.size() > 2 && word[0] == '-' && absl::ascii_isalpha(word[1]);
+    if (is_long) word.insert(0, 1, '-');
+  }
+  words.resize(1);
+  if (std::find(arguments.begin(), arguments.end(), "--version") != arguments.end()) {
+    words.emplace_back("--version");  // Each of Kafka's tools has it; here the program does.
+    return words;
+  }
+  words.insert(words.end(), tool->command.begin(), tool->command.end());
+  const std::vector<std::string> verb = TakeVerb(*tool, &arguments);
+  words.insert(words.end(), verb.begin(), verb.end());
+  if (tool->name == "kafka-consumer-groups") {
+    Rename(&arguments, "--timeout", "--timeout-ms");
+    if (!verb.empty() && verb[0] == "list") {
+      GiveValue(&arguments, "--state");
+      GiveValue(&arguments, "--type");
+    }
+  }
+  if (tool->name == "kafka-console-consumer") Rename(&arguments, "--timeout-ms", "--idle-ms");
+  Rename(&arguments, "--broker-list", "--bootstrap-server");
+  words.insert(words.end(), std::make_move_iterator(arguments.begin()),
+               std::make_move_iterator(arguments.end()));
+  return words;
+}
+
+}  // namespace quorate

@@ -1,0 +1,23 @@
+// cli/kafka_tools/kafka_tools.h
+//
+// The binary started by the name of one of Kafka's tools, as by a link kafka-topics.sh: its command
+// line becomes that of the command here that does the same.
+//
+// Pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace quorate {
+
+// Whether `program`, a path, is one of Kafka's tools that are served.
+bool IsKafkaTool(std::string_view program);
+
+// `words` (the program's name, then its arguments) as this binary takes them. They stay as they are
+// if it was not started as one of Kafka's tools. What the command does not know of is left for it
+// to refuse.
+std::vector<std::string> NativeCommandLine(std::vector<std::string> words);
+
+}  // namespace quorate

@@ -1,0 +1,289 @@
+// quorate metadata cat, diff, blame
+#include <cstdint>
+#include <memory>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_format.h"
+#include "base/status_macros.h"
+#include "cli/metadata/metadata_commands.h"
+#include "cli/metadata/metadata_source.h"
+#include "cli/terminal/output.h"
+#include "cli/terminal/table.h"
+#include "cli/terminal/terminal.h"
+#include "cli/terminal/text.h"
+#include "diagnosis/for_people.h"
+#include "history/metadata_past.h"
+#include "history/moment.h"
+#include "history/past_answers.h"
+#include "history/state_parts.h"
+#include "history/state_path.h"
+#include "metadata/record_json.h"
+
+namespace quorate {
+namespace {
+
+using nlohmann::json;
+using Rows = std::vector<std::vector<std::string>>;
+
+struct QuestionOptions {
+  MetadataAddress place;
+  std::string path;
+  std::string output = "table";
+  std::string at = "now";
+  std::string from;
+  std::string to;
+  int64_t count = -1;
+  bool epochs = false;
+  bool json() const { return output == "json"; }
+};
+
+json ToJson(const PartValue& value) {
+  return std::visit([](const auto& one) { return json(one); }, value);
+}
+
+json PlaceJson(const PastPlace& place) {
+  return {{"before_index", place.index.value()},
+          {"time_ms", place.next_time ? json(*place.next_time) : json()},
+          {"last_time_ms", place.last_time}};
+}
+
+json KnownSinceJson(const KnownSince& since) {
+  if (since.index == LogIndex(0)) return json();
+  return {{"index", since.index.value()}, {"time_ms", since.time}};
+}
+
+// --- cat ---
+
+// One table for each run of parts that have the same fields; settings are a table together.
+void PrintParts(const std::vector<StatePart>& parts) {
+  std::vector<std::string> header;
+  Rows rows;
+  const auto flush = [&] {
+    if (!rows.empty()) PrintTable(header, std::exchange(rows, {}));
+  };
+  for (const StatePart& part : parts) {
+    std::vector<std::string> names = {"PATH"};
+    std::vector<std::string> row = {part.path.ToShortString()};
+    for (const PartField& field : part.fields) {
+      names.push_back(absl::AsciiStrToUpper(field.words.empty() ? field.name : field.words));
+      row.push_back(ToString(field.value));
+    }
+    if (names != header) {
+      const bool first = header.empty();
+      flush();
+      if (!first) PrintLine("");
+      header = std::move(names);
+    }
+    rows.push_back(std::move(row));
+  }
+  flush();
+}
+
+absl::Status Cat(const QuestionOptions& options) {
+  Q_ASSIGN_OR_RETURN(const StatePath path, StatePath::Parse(options.path));
+  Q_ASSIGN_OR_RETURN(const Moment moment, ParseMoment(options.at, WallNow()));
+  Q_ASSIGN_OR_RETURN(const auto past, OpenPast(options.place));
+  Q_ASSIGN_OR_RETURN(const std::optional<LogIndex> index, past->Find(moment));
+  Q_ASSIGN_OR_RETURN(const PastState state, StateBefore(past.get(), index, path));
+  if (!options.json()) {
+    PrintLine(ToString(state.place) + (state.parts.empty() ? ": nothing" : ""));
+    PrintParts(state.parts);
+    return absl::OkStatus();
+  }
+  json out = PlaceJson(state.place);
+  out["schema"] = "quorate.metadata.cat/1";
+  out["parts"] = json::array();
+  for (const StatePart& part : state.parts) {
+    json fields = json::object();
+    for (const PartField& field : part.fields) fields[field.name] = ToJson(field.value);
+    out["parts"].push_back({{"path", part.path.ToString()}, {"fields", std::move(fields)}});
+  }
+  PrintJson(out);
+  return absl::OkStatus();
+}
+
+// --- diff ---
+
+const char* KindName(PartChange::Kind kind) {
+  if (kind == PartChange::Kind::kCreated) return "created";
+  return kind == PartChange::Kind::kRemoved ? "removed" : "changed";
+}
+
+json ToJson(const PartChange& change) {
+  json fields = json::object();
+  for (const FieldChange& field : change.fields) {
+    const json now = ToJson(field.now.value);
+    const bool removed = change.kind == PartChange::Kind::kRemoved;
+    fields[field.now.name] = {{"before", removed        ? now
+                                         : field.before ? ToJson(*field.before)
+                                                        : json()},
+                              {"after", removed ? json() : now}};
+  }
+  return {{"path", change.path.ToString()},
+          {"kind", KindName(change.kind)},
+          {"fields", std::move(fields)},
+          {"words", InWords(change)}};
+}
+
+void PrintDiff(const QuestionOptions& options, const MetadataPast& past, bool cut_short,
+               const PastDiff& diff) {
+  if (options.json()) {
+    json out = {{"schema", "quorate.metadata.diff/1"},
+                {"from", PlaceJson(diff.from)},
+                {"to", PlaceJson(diff.to)},
+                {"known_since", cut_short ? KnownSinceJson(past.known_since()) : json()},
+                {"changes", json::array()}};
+    for (const PartChange& change : diff.changes) out["changes"].push_back(ToJson(change));
+    PrintJson(out);
+    return;
+  }
+  if (cut_short) PrintLine(past.KnownSinceText() + ": what changed before is not on this disk");
+  PrintLine(absl::StrFormat("from %s to %s%s", ToString(diff.from), ToString(diff.to),
+                            diff.changes.empty() ? ": nothing changed" : ""));
+  std::vector<PartChange> changes = diff.changes;
+  const size_t left_out = SortForPeople(options.epochs, &changes);
+  for (const PartChange& change : changes) {
+    PrintLine(Printable(change.path.ToShortString() + ": " + InWords(change)));
+  }
+  if (left_out > 0) {
+    PrintLine(absl::StrFormat(
+        "left out, as only epochs and counters differ: %d; --epochs shows them", left_out));
+  }
+}
+
+absl::Status Diff(const QuestionOptions& options) {
+  if (options.from.empty()) return absl::InvalidArgumentError("the earlier moment is missing");
+  Q_ASSIGN_OR_RETURN(const StatePath path, StatePath::Parse(options.path));
+  const WallMillis now = WallNow();
+  Q_ASSIGN_OR_RETURN(const Moment from_moment, ParseMoment(options.from, now));
+  Q_ASSIGN_OR_RETURN(const Moment to_moment,
+                     ParseMoment(options.to.empty() ? "now" : options.to, now));
+  Q_ASSIGN_OR_RETURN(const auto past, OpenPast(options.place));
+  Q_ASSIGN_OR_RETURN(const std::optional<LogIndex> to, past->Find(to_moment));
+  absl::StatusOr<std::optional<LogIndex>> from = past->Find(from_moment);
+  const bool cut_short = absl::IsOutOfRange(from.status());
+  if (cut_short) from = std::optional(past->known_since().index);
+  Q_RETURN_IF_ERROR(from.status());
+  Q_ASSIGN_OR_RETURN(const PastDiff diff, DiffBetween(past.get(), *from, to, path));
+  PrintDiff(options, *past, cut_short, diff);
+  return absl::OkStatus();
+}
+
+// --- blame ---
+
+void PrintBlameTable(const StatePath& path, const std::vector<PastDecision>& history) {
+  Rows rows;
+  for (const PastDecision& blamed : history) {
+    const absl::StatusOr<Cause> cause = DecodeCause(blamed.batch->cause);
+    std::string by = cause.ok() ? WhoAndWhy(*cause) : std::string(cause.status().message());
+    if (blamed.batch->cause.empty()) by = "-";  // Kafka's log does not say
+    rows.push_back({std::to_string(blamed.records.front().value()),
+                    TimeText(blamed.batch->append_time), ChangesText(blamed.changes, path),
+                    std::move(by)});
+  }
+  if (!rows.empty()) PrintTable({"RECORD", "TIME", "CHANGE", "BY"}, rows);
+}
+
+void PrintBlameJson(const MetadataPast& past, const StatePath& path,
+                    const std::vector<PastDecision>& history) {
+  json out = {{"schema", "quorate.metadata.blame/1"},
+              {"path", path.ToString()},
+              {"known_since", KnownSinceJson(past.known_since())},
+              {"changes", json::array()}};
+  for (const PastDecision& blamed : history) {
+    json one = {{"index", blamed.records.front().value()},
+                {"records", json::array()},
+                {"term", blamed.batch->term.value()},
+                {"time_ms", blamed.batch->append_time},
+                {"cause", blamed.batch->cause.empty()
+                              ? json()
+                              : json::parse(CauseToJson(blamed.batch->cause), nullptr, false)},
+                {"parts", json::array()}};
+    for (LogIndex index : blamed.records) one["records"].push_back(index.value());
+    for (const PartChange& change : blamed.changes) one["parts"].push_back(ToJson(change));
+    out["changes"].push_back(std::move(one));
+  }
+  PrintJson(out);
+}
+
+absl::Status Blame(const QuestionOptions& options) {
+  if (options.path.empty()) return absl::InvalidArgumentError("what to tell about is missing");
+  Q_ASSIGN_OR_RETURN(const StatePath path, StatePath::Parse(options.path));
+  Q_ASSIGN_OR_RETURN(const Moment moment, ParseMoment(options.at, WallNow()));
+  Q_ASSIGN_OR_RETURN(const auto past, OpenPast(options.place));
+  Q_ASSIGN_OR_RETURN(const std::optional<LogIndex> index, past->Find(moment));
+  Q_ASSIGN_OR_RETURN(const std::vector<PastDecision> history,
+                     DecisionsOn(past.get(), path, options.count, index));
+  if (options.json()) {
+    PrintBlameJson(*past, path, history);
+    return absl::OkStatus();
+  }
+  if (past->known_since().index > LogIndex(0)) {
+    PrintLine(past->KnownSinceText() + ": what shaped it before is not on this disk");
+  }
+  PrintBlameTable(path, history);
+  if (history.empty()) PrintLine("no change since");
+  return absl::OkStatus();
+}
+
+// `words` follow the directory; the first has to be there.
+void AddQuestion(Command command, const std::shared_ptr<QuestionOptions>& options,
+                 const std::string& name, const std::vector<std::string*>& words,
+                 absl::Status (*answer)(const QuestionOptions&)) {
+  AddTableOutput(command, &options->output);
+  command.OnRun([options, name, words, answer] {
+    TakeDirectory(&options->place, words);
+    return QuestionExitCode("metadata " + name, answer(*options));
+  });
+}
+
+constexpr char kPathForms[] =
+    "topics/orders, orders/3, brokers/2, configs/orders, configs/brokers/2, ...";
+
+}  // namespace
+
+void RegisterMetadataQuestionCommands(Command metadata) {
+  auto of_cat = std::make_shared<QuestionOptions>();
+  Command cat = metadata.AddCommand("cat", "A part of the cluster's state, now or as it was");
+  AddMetadataAddress(cat, &of_cat->place);
+  cat.Add("path", &of_cat->path, std::string("What to show: ") + kPathForms);
+  cat.Add("--at", &of_cat->at, std::string("The state before this moment: ") + kMomentForms)
+      .ShowDefault();
+  AddQuestion(cat, of_cat, "cat", {&of_cat->path}, Cat);
+  cat.Footer(
+      "Examples:\n  quorate metadata cat orders/3 --at -2h\n"
+      "  quorate metadata cat /var/lib/quorate/data brokers --at '2026-12-19 03:14'");
+
+  auto of_diff = std::make_shared<QuestionOptions>();
+  Command diff = metadata.AddCommand("diff", "What changed between two moments");
+  AddMetadataAddress(diff, &of_diff->place);
+  diff.Add("from", &of_diff->from, std::string("The earlier moment: ") + kMomentForms);
+  diff.Add("to", &of_diff->to, "The later one; now if it is not given");
+  diff.Add("path", &of_diff->path, std::string("Only what changed here: ") + kPathForms);
+  diff.AddFlag("--epochs", &of_diff->epochs, "Also what differs only in epochs and counters");
+  AddQuestion(diff, of_diff, "diff", {&of_diff->from, &of_diff->to, &of_diff->path}, Diff);
+  diff.Footer(
+      "Examples:\n  quorate metadata diff -2h\n"
+      "  quorate metadata diff /var/lib/quorate/data 12345 12400 orders");
+
+  auto of_blame = std::make_shared<QuestionOptions>();
+  Command blame = metadata.AddCommand(
+      "blame", "What shaped a part of the state, when, and who asked for it; newest first");
+  AddMetadataAddress(blame, &of_blame->place);
+  blame.Add("path", &of_blame->path, std::string("Of what: ") + kPathForms);
+  blame.Add("-n,--count", &of_blame->count, "At most so many changes");
+  blame.Add("--at", &of_blame->at, std::string("What shaped it before: ") + kMomentForms)
+      .ShowDefault();
+  AddQuestion(blame, of_blame, "blame", {&of_blame->path}, Blame);
+  blame.Footer(
+      "Examples:\n  quorate metadata blame orders/3\n"
+      "  quorate metadata blame /var/lib/quorate/data configs/orders -o json");
+}
+
+}  // namespace quorate

@@ -1,0 +1,35 @@
+// cli/quorum/quorum_options.h
+//
+// What the commands under `quorate quorum` have in common: whom they ask.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "base/network.h"
+#include "cli/terminal/command_line.h"
+#include "cli/terminal/terminal.h"
+
+namespace quorate {
+
+struct QuorumOptions {
+  ClientOptions client;
+  std::string controllers;
+  std::string config_file;
+};
+
+// Adds the options of ClientOptions, --config and --controllers.
+void AddQuorumOptions(Command command, QuorumOptions* options);
+
+// The controllers that were given; none means that a broker is to be asked.
+// ERRORS: kInvalidArgument; as LoadServerConfig.
+absl::StatusOr<std::vector<Endpoint>> ControllersOf(const QuorumOptions& options);
+
+// add-voter, remove-voter, upgrade.
+void RegisterVoterCommands(Command quorum);
+
+// rescue.
+void RegisterRescueCommand(Command quorum);
+
+}  // namespace quorate

@@ -1,0 +1,428 @@
+// quorate consume: prints records of a topic.
+#include <chrono>
+#include <csignal>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_replace.h"
+#include "base/status_macros.h"
+#include "cli/commands/commands.h"
+#include "cli/config/client_config.h"
+#include "cli/records/property.h"
+#include "cli/records/record_format.h"
+#include "cli/terminal/command_line.h"
+#include "cli/terminal/output.h"
+#include "cli/terminal/stop_signal.h"
+#include "cli/terminal/terminal.h"
+#include "cli/terminal/text.h"
+#include "cli/topic/name_pattern.h"
+#include "client/blocking/admin_client.h"
+#include "client/rdkafka/rdkafka_client.h"
+#include "client/rdkafka/until_exit.h"
+#include "cluster/topic_metadata.h"
+#include "cluster/topic_probe.h"
+#include "node/config/config_keys.h"
+
+namespace quorate {
+namespace {
+
+using SteadyClock = std::chrono::steady_clock;
+
+constexpr int64_t kBeginning = -2;
+constexpr int64_t kEnd = -1;
+constexpr int kConsumerPollMs = 200;
+constexpr int64_t kRecordsPerFlush = 1000;
+
+struct ConsumeOptions {
+  ClientOptions client;
+  std::string topic;
+  std::string include;  // a pattern of topics, in place of one
+  std::string formatter;
+  std::string group;
+  int partition = -1;
+  std::string offset = "latest";
+  bool from_beginning = false;
+  int64_t max_messages = -1;
+  int64_t idle_ms = -1;
+  bool exit_at_end = false;
+  std::string output = "text";
+  std::string isolation;
+  std::vector<std::string> properties;
+  std::vector<std::string> client_properties;
+  // Whether they were typed.
+  bool has_partition = false;
+  bool has_offset = false;
+  bool has_timeout = false;
+};
+
+// What cannot be had together.
+absl::Status CheckTogether(const ConsumeOptions& options) {
+  if (!options.group.empty() && options.has_partition) {
+    return absl::InvalidArgumentError(
+        "--partition and --group: in a group each member is given its partitions; without --group "
+        "any partition can be read");
+  }
+  if (!options.group.empty() && options.has_offset) {
+    return absl::InvalidArgumentError(
+        "--offset and --group: a group goes on from its committed offsets (--from-beginning: from "
+        "the first record where it has none); without --group any offset can be read");
+  }
+  if (options.from_beginning && options.has_offset && options.offset != "earliest") {
+    return absl::InvalidArgumentError(absl::StrFormat(
+        "--from-beginning and --offset %s name two places to begin at", options.offset));
+  }
+  if (options.has_partition && options.partition < 0) {
+    return absl::InvalidArgumentError(
+        absl::StrFormat("--partition %d: a number from 0 expected", options.partition));
+  }
+  return absl::OkStatus();
+}
+
+ClientProperties ConsumerPropertiesFor(const ConsumeOptions& options,
+                                       const ClientProperties& given) {
+  ClientProperties properties = {
+      {"group.id", options.group.empty() ? "quorate-consume" : options.group},
+      {"enable.auto.commit", options.group.empty() ? "false" : "true"},
+      {"enable.auto.offset.store", "false"},  // A record counts once it is written.
+      {"enable.partition.eof", "true"},
+      {"auto.offset.reset", options.from_beginning ? "earliest" : "latest"}};
+  if (!options.isolation.empty()) properties["isolation.level"] = options.isolation;
+  for (const auto& [key, value] : given) properties[key] = value;
+  return properties;
+}
+
+// A group and a begin may also be given as client properties, as Kafka's console consumer takes
+// them.
+void HeedProperties(const ClientProperties& given, ConsumeOptions* options) {
+  const bool by_hand = options->has_partition || options->has_offset;
+  if (const auto group = given.find("group.id"); group != given.end() && !by_hand) {
+    options->group = group->second;
+  }
+  const auto reset = given.find("auto.offset.reset");
+  if (reset != given.end() && !by_hand) {
+    options->from_beginning = options->from_beginning || reset->second == "earliest" ||
+                              reset->second == "smallest" || reset->second == "beginning";
+  }
+}
+
+absl::StatusOr<int64_t> StartOffset(const ConsumeOptions& options) {
+  if (options.from_beginning || options.offset == "earliest") return kBeginning;
+  if (options.offset == "latest") return kEnd;
+  const std::optional<int64_t> number = ParseInteger(options.offset);
+  if (!number || *number < 0) {
+    return absl::InvalidArgumentError(absl::StrFormat(
+        "--offset %s: earliest, latest or a number from 0 expected", options.offset));
+  }
+  return *number;
+}
+
+// Subscribes (with --group) or assigns; returns how many partitions `topics` have.
+absl::StatusOr<int32_t> Begin(Consumer& consumer, const ConsumeOptions& options,
+                              const std::vector<std::string>& topics, int64_t start) {
+  int32_t all = 0;
+  std::vector<std::pair<std::string, int32_t>> partitions;
+  for (const std::string& topic : topics) {
+    Q_ASSIGN_OR_RETURN(const int32_t count,
+                       consumer.PartitionCount(topic, options.client.timeout_ms));
+    all += count;
+    for (int32_t i = 0; i < count; ++i) {
+      if (!options.has_partition || i == options.partition) partitions.emplace_back(topic, i);
+    }
+  }
+  if (!options.group.empty()) {
+    // Topics that come later and match belong to it, too.
+    const std::string pattern = "^(" + absl::StrReplaceAll(options.include, {{",", "|"}}) + ")$";
+    Q_RETURN_IF_ERROR(
+        consumer.Subscribe(options.include.empty() ? topics : std::vector<std::string>{pattern}));
+    return all;
+  }
+  if (partitions.empty()) {
+    return absl::NotFoundError(absl::StrFormat("topic %s has no partition %d, only 0 to %d",
+                                               topics.front(), options.partition, all - 1));
+  }
+  Q_RETURN_IF_ERROR(consumer.Assign(partitions, start));
+  return all;
+}
+
+// Prints what a consumer reads, until one of the ends that were asked for.
+class Reading {
+ public:
+  Reading(Consumer& consumer, const ConsumeOptions& options, const RecordFormat& format,
+          int32_t partitions)
+      : consumer_(consumer), options_(options), format_(format), partitions_(partitions) {
+    consumer_.BeforeRevocation([this] { Flush(); });
+  }
+  ~Reading() { consumer_.BeforeRevocation(nullptr); }
+  Reading(const Reading&) = delete;
+  Reading& operator=(const Reading&) = delete;
+
+  // Returns the exit code, whatever was wrong being said.
+  int Run();
+
+ private:
+  void Write(const ConsumedRecord& record);
+  bool Flush();
+  // After a poll that brought no record: the exit code if that is the end.
+  std::optional<int> OnSilence();
+  std::optional<int> OnSilenceOfTheGroup(int64_t silent_ms);
+  int EndOfAll() const;
+  void MaybeExplainTimeout();
+  bool EndsByItself() const { return options_.exit_at_end || options_.idle_ms >= 0; }
+
+  Consumer& consumer_;
+  const ConsumeOptions& options_;
+  const RecordFormat& format_;
+  const int32_t partitions_;
+  int64_t count_ = 0;
+  Consumer::Positions positions_;  // behind the last records
+  SteadyClock::time_point last_event_ = SteadyClock::now();
+  bool given_ = false;  // the group gave partitions when they were last looked at
+  bool all_brokers_down_ = false;
+  bool explained_ = false;
+};
+
+void Reading::Write(const ConsumedRecord& record) {
+  Print(options_.output == "text" ? FormatRecord(record, format_) : JsonRecord(record));
+  positions_[{std::string(record.topic), record.partition}] = record.offset + 1;
+  ++count_;
+}
+
+bool Reading::Flush() {
+  if (!FlushOutput()) return false;
+  if (!options_.group.empty()) {
+    IgnoreError(consumer_.StorePositions(std::exchange(positions_, {})),
+                "a partition that was taken away has its offset committed");
+  }
+  return true;
+}
+
+// Who knows Kafka's console consumer means its --timeout-ms, which is --idle-ms here.
+void Reading::MaybeExplainTimeout() {
+  if (explained_ || EndsByItself() || !options_.has_timeout) return;
+  explained_ = true;
+  SayOnStderr(
+      absl::StrFormat("note: --timeout-ms is how long to wait for a server's answer; to stop "
+                      "when no record comes for so long: --idle-ms %d",
+                      options_.client.timeout_ms));
+}
+
+// Every partition that this consumer was given is read: was that all of them?
+int Reading::EndOfAll() const {
+  const auto given = static_cast<int32_t>(consumer_.partitions_given().value_or(0));
+  if (options_.group.empty() || given == partitions_) return kExitDone;
+  ReportError("consume",
+              absl::UnavailableError(absl::StrFormat(
+                  "%d of %d partitions read to their end: the others belong to other members of "
+                  "group %s",
+                  given, partitions_, options_.group)));
+  return kExitPartly;
+}
+
+std::optional<int> Reading::OnSilenceOfTheGroup(int64_t silent_ms) {
+  const int64_t patience = std::max<int64_t>(options_.client.timeout_ms, options_.idle_ms);
+  if (!EndsByItself() || silent_ms < patience) return std::nullopt;
+  return ReportError("consume", absl::DeadlineExceededError(absl::StrFormat(
+                                    "group %s gave this consumer no partitions within %d ms; after "
+                                    "the death of a member that "
+                                    "can take its session timeout (--timeout-ms waits longer)",
+                                    options_.group, patience)));
+}
+
+std::optional<int> Reading::OnSilence() {
+  if (ReaderIsGone()) return kExitReaderGone;
+  const auto now = SteadyClock::now();
+  const bool given = consumer_.partitions_given().has_value();
+  if (given && !given_) last_event_ = now;  // only from here on can records come
+  given_ = given;
+  const int64_t silent_ms =
+      std::chrono::duration_cast<std::chrono::milliseconds>(now - last_event_).count();
+  if (!given) return OnSilenceOfTheGroup(silent_ms);
+  if (options_.exit_at_end && consumer_.AtEnd()) return EndOfAll();
+  if (silent_ms >= options_.client.timeout_ms) MaybeExplainTimeout();
+  const bool idle = options_.idle_ms >= 0 && silent_ms >= options_.idle_ms;
+  const bool stuck = options_.exit_at_end && silent_ms >= options_.client.timeout_ms;
+  if (!idle && !stuck) return std::nullopt;
+  if (all_brokers_down_) {
+    const absl::Status reached =
+        CheckReachable(options_.client.access.servers(), options_.client.timeout_ms);
+    if (!reached.ok()) return ReportUnreached("consume", reached, options_.client);
+  }
+  if (idle) return kExitDone;
+  return ReportError("consume",
+                     absl::DeadlineExceededError(absl::StrFormat(
+                         "nothing came for %d ms, and the end is not reached", silent_ms)),
+                     Suggest(options_.client, "topic describe " + ShellWord(options_.topic),
+                             "shows partitions without a leader"));
+}
+
+int Reading::Run() {
+  std::optional<int> end;
+  while (!end && !Interrupted() && (options_.max_messages < 0 || count_ < options_.max_messages)) {
+    absl::StatusOr<Consumer::Polled> polled = consumer_.Poll(kConsumerPollMs);
+    if (!polled.ok()) {
+      FlushOutput();
+      return ReportError("consume", polled.status());
+    }
+    if (polled->record) {
+      Write(*polled->record);
+      last_event_ = SteadyClock::now();
+      all_brokers_down_ = false;
+      if (count_ % kRecordsPerFlush == 0 && !Flush()) break;
+      continue;
+    }
+    if (!Flush()) break;
+    if (polled->end_of_partition) all_brokers_down_ = false;
+    if (polled->all_brokers_down) all_brokers_down_ = true;
+    end = OnSilence();
+  }
+  if (!Flush()) return kExitFailed;  // main says why. The group goes on with what was lost.
+  if (end == kExitReaderGone) return *end;
+  SayOnStderr(absl::StrFormat("Processed a total of %d messages", count_));
+  if (!Interrupted()) return end.value_or(kExitDone);
+  MaybeExplainTimeout();
+  return kExitInterrupted;
+}
+
+// The topics that the pattern matches as a whole, without the cluster's own.
+absl::StatusOr<std::vector<std::string>> Included(AdminClient& client,
+                                                  const ConsumeOptions& options) {
+  Q_ASSIGN_OR_RETURN(const NamePattern pattern, NamePattern::Of(options.include));
+  Q_ASSIGN_OR_RETURN(const auto answer, MetadataOfAll(client, options.client.timeout_ms));
+  std::vector<std::string> topics;
+  for (const auto& topic : answer.topics) {
+    const std::string name = topic.name.value_or("");
+    if (!topic.is_internal && pattern.Matches(name)) topics.push_back(name);
+  }
+  if (topics.empty()) {
+    return absl::NotFoundError(absl::StrFormat("no topic matches %s", options.include));
+  }
+  return topics;
+}
+
+// Says at once, and with the reason, if no server is there or it has no such topic. Else `topics`
+// gets what is to be read.
+std::optional<int> CannotBegin(const ConsumeOptions& options, const ClientProperties& properties,
+                               Consumer& consumer, std::vector<std::string>* topics) {
+  const int timeout_ms = options.client.timeout_ms;
+  *topics = {options.topic};
+  const std::optional<ClusterAccess> access = AdminAccess(properties, options.client.access);
+  if (!access && options.include.empty()) {
+    absl::Status let_in = CheckReachable(options.client.access.servers(), timeout_ms);
+    if (let_in.ok()) let_in = consumer.WaitForLogin(timeout_ms);
+    if (let_in.ok()) return std::nullopt;
+    return ReportUnreached("consume", let_in, options.client);
+  }
+  const auto server = AdminClient::Connect(access.value_or(options.client.access), timeout_ms);
+  if (!server.ok()) return ReportUnreached("consume", server.status(), options.client);
+  if (!options.include.empty()) {
+    auto included = Included(**server, options);
+    if (!included.ok()) {
+      return ReportError("consume", included.status(), Suggest(options.client, "topic list"));
+    }
+    *topics = *std::move(included);
+    return std::nullopt;
+  }
+  const absl::Status topic = ProbeTopic(**server, options.topic, /*create=*/false, timeout_ms);
+  if (topic.ok()) return std::nullopt;
+  return ReportError(absl::StrFormat("topic '%s' not read", options.topic), topic,
+                     absl::IsNotFound(topic) ? Suggest(options.client, "topic list") : "");
+}
+
+int Consume(ConsumeOptions options) {
+  if (options.topic.empty() == options.include.empty()) {
+    return ReportUsage("consume",
+                       absl::InvalidArgumentError("give a topic, or --include with a pattern"));
+  }
+  const absl::Status secured = TakeJavaSecurity(&options.client_properties, &options.client);
+  if (!secured.ok()) return ReportUsage("consume", secured);
+  ClientProperties wanted;
+  ApplyClientSettings(options.client, &wanted);
+  const absl::Status read = ApplyClientProperties(options.client_properties, &wanted);
+  if (!read.ok()) return ReportUsage("consume", read);
+  HeedProperties(wanted, &options);
+  if (absl::Status status = CheckTogether(options); !status.ok()) {
+    return ReportUsage("consume", status);
+  }
+  RecordFormat format;
+  if (absl::Status status = ApplyFormatter(options.formatter, &format); !status.ok()) {
+    return ReportUsage("consume", status);
+  }
+  for (const std::string& text : options.properties) {
+    absl::Status status = ApplyFormatterProperty(text, &format);
+    if (!status.ok()) return ReportUsage("consume", status);
+  }
+  const absl::StatusOr<int64_t> start = StartOffset(options);
+  if (!start.ok()) return ReportUsage("consume", start.status());
+  const ClientProperties properties = ConsumerPropertiesFor(options, wanted);
+  options.client.access = WithServersOf(properties, options.client.access);
+  auto created = Consumer::Create(options.client.access, properties);
+  if (!created.ok()) return ReportUsage("consume", created.status());
+  Consumer& consumer = KeepUntilExit(*std::move(created));
+  std::vector<std::string> topics;
+  if (const auto code = CannotBegin(options, properties, consumer, &topics)) return *code;
+  const absl::StatusOr<int32_t> partitions = Begin(consumer, options, topics, *start);
+  if (!partitions.ok()) return ReportError("consume", partitions.status());
+  CatchStopSignals();
+  std::signal(SIGPIPE, SIG_IGN);  // Who reads the output may go; the group is left all the same.
+  Reading reading(consumer, options, format, *partitions);
+  const int code = reading.Run();
+  consumer.Close();  // Commits, with a group, and leaves it.
+  return code;
+}
+
+void AddEnds(Command command, ConsumeOptions* options) {
+  command.Add("-n,--max-messages", &options->max_messages, "Stop after so many records");
+  command.Add("--idle-ms", &options->idle_ms,
+              "Stop when no record came for so long: --timeout-ms of Kafka's console "
+              "consumer");
+  command.AddFlag("-e,--exit-at-end", &options->exit_at_end,
+                  "Stop at the end of all partitions, as it is when it is reached");
+}
+
+}  // namespace
+
+void RegisterConsumeCommand(Command app) {
+  auto options = std::make_shared<ConsumeOptions>();
+  Command command = app.AddCommand("consume", "Print the records of a topic");
+  AddServerOptions(command, &options->client, "--command-config,--consumer.config");
+  command.Get("--timeout-ms")
+      .Describe("How long to wait for a server's answer; see also --idle-ms");
+  AddRecordOutput(command, &options->output);
+  command.Add("topic,--topic", &options->topic, "The topic");
+  command.Add("--include,--whitelist", &options->include,
+              "All topics that a regular expression matches as a whole, in place of one");
+  command.Add("-g,--group", &options->group,
+              "Read as a member of this group, from its committed offsets");
+  command.AddFlag("--from-beginning", &options->from_beginning,
+                  "Start at the first record (a group: where it has no committed offset)");
+  command.Add("--partition", &options->partition, "Only this partition (without --group)");
+  command.Add("--offset", &options->offset, "earliest, latest or a number (without --group)")
+      .ShowDefault();
+  AddEnds(command, options.get());
+  command
+      .Add("--isolation-level", &options->isolation,
+           "Of transactions: read_committed, the default, or read_uncommitted")
+      .OneOf({"read_committed", "read_uncommitted"});
+  command.Add("--property,--formatter-property", &options->properties,
+              "print.key=true, print.offset=true, ...; may be repeated");
+  command.Add("-X,--command-property,--consumer-property", &options->client_properties,
+              "Any librdkafka property, key=value; may be repeated");
+  command.Add("--formatter", &options->formatter,
+              "As Kafka's console consumer has it: DefaultMessageFormatter, "
+              "LoggingMessageFormatter or NoOpMessageFormatter");
+  command.OnRun([options, command] {
+    options->has_partition = command.Get("--partition").given();
+    options->has_offset = command.Get("--offset").given();
+    options->has_timeout = command.Get("--timeout-ms").given();
+    return Consume(*options);
+  });
+  command.Footer(
+      "Without --idle-ms, --max-messages or --exit-at-end it goes on until Ctrl-C.\n"
+      "Examples:\n  quorate consume greetings --from-beginning\n"
+      "  quorate consume orders --from-beginning --exit-at-end > orders.txt\n"
+      "  quorate consume orders --group billing --from-beginning -o jsonl");
+}
+
+}  // namespace quorate

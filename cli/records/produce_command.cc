@@ -1,0 +1,320 @@
+// quorate produce: lines of standard input become records.
+#include <unistd.h>
+
+#include <algorithm>
+#include <bit>
+#include <chrono>
+#include <cstdio>
+#include <memory>
+#include <optional>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include "absl/strings/str_format.h"
+#include "base/status_macros.h"
+#include "cli/commands/commands.h"
+#include "cli/config/client_config.h"
+#include "cli/records/input_record.h"
+#include "cli/records/property.h"
+#include "cli/terminal/command_line.h"
+#include "cli/terminal/line_reader.h"
+#include "cli/terminal/output.h"
+#include "cli/terminal/stop_signal.h"
+#include "cli/terminal/terminal.h"
+#include "cli/terminal/text.h"
+#include "client/blocking/admin_client.h"
+#include "client/rdkafka/rdkafka_client.h"
+#include "client/rdkafka/until_exit.h"
+#include "cluster/topic_probe.h"
+#include "metadata/config/config_text.h"
+#include "node/config/server_config.h"
+#include "proto/kafka/status_to_error.h"
+
+namespace quorate {
+namespace {
+
+using SteadyClock = std::chrono::steady_clock;
+
+constexpr int kPollMs = 100;
+// Who ends it does not wait for servers that are gone.
+constexpr int kStopMs = 2000;
+// librdkafka's own defaults, and the most it takes.
+constexpr int64_t kBatchBytes = 1000000;
+constexpr int64_t kMostRecordBytes = 1000000000;
+// What a record and its batch take beside key and value.
+constexpr size_t kOverheadBytes = 1024;
+
+struct ProduceOptions {
+  ClientOptions client;
+  std::string topic;
+  std::vector<std::string> properties;  // console habits: parse.key, key.separator, ...
+  std::vector<std::string> client_properties;
+  std::string compression = "none";
+  std::string acks = "all";
+};
+
+absl::StatusOr<ClientProperties> PropertiesFor(const ProduceOptions& options) {
+  ClientProperties properties = {
+      {"acks", options.acks}, {"compression.type", options.compression}, {"linger.ms", "5"}};
+  if (options.acks == "all" || options.acks == "-1") properties["enable.idempotence"] = "true";
+  ApplyClientSettings(options.client, &properties);
+  Q_RETURN_IF_ERROR(ApplyClientProperties(options.client_properties, &properties));
+  return properties;
+}
+
+// The topic decides how large a record may be, not this client; and batches stay below that, as a
+// batch that is too large is refused whole.
+void ApplyLimit(int64_t limit, ClientProperties* properties) {
+  const int64_t record = std::clamp(limit, kBatchBytes, kMostRecordBytes);
+  const int64_t batch = std::clamp<int64_t>(limit, 1, kBatchBytes);
+  properties->try_emplace("message.max.bytes", std::to_string(record));
+  properties->try_emplace("batch.size", std::to_string(batch));
+}
+
+// Makes records of lines, and says what became of them.
+class Producing {
+ public:
+  Producing(const ProduceOptions& options, LineFormat format, std::optional<int64_t> limit)
+      : options_(options), format_(std::move(format)), limit_(limit) {}
+
+  // ERRORS: as Producer::Create.
+  absl::Status Open(const ClientProperties& properties);
+  // ERRORS: as Producer::WaitForLogin.
+  absl::Status WaitForLogin() { return producer_->WaitForLogin(options_.client.timeout_ms); }
+  // Returns the exit code, whatever was wrong being said.
+  int Run();
+
+ private:
+  void OnReport(const DeliveryReport& report);
+  // Says why a record was refused; `where` names it.
+  int Explain(const std::string& where, const absl::Status& why, size_t bytes) const;
+  void MaybeExplainFirstFailure();
+  absl::Status ReadAll();
+  absl::Status Drain();
+  int Summary() const;
+
+  const ProduceOptions& options_;
+  const LineFormat format_;
+  const std::optional<int64_t> limit_;  // max.message.bytes of the topic, if known
+  Producer* producer_ = nullptr;
+  int64_t sent_ = 0;
+  int64_t delivered_ = 0;
+  int64_t failed_ = 0;
+  DeliveryReport first_failure_;
+  bool explained_ = false;
+};
+
+absl::Status Producing::Open(const ClientProperties& properties) {
+  Q_ASSIGN_OR_RETURN(auto producer,
+                     Producer::Create(options_.client.access, properties,
+                                      [this](const DeliveryReport& report) { OnReport(report); }));
+  producer_ = &KeepUntilExit(std::move(producer));
+  return absl::OkStatus();
+}
+
+void Producing::OnReport(const DeliveryReport& report) {
+  if (report.status.ok()) {
+    ++delivered_;
+  } else if (failed_++ == 0 || report.opaque < first_failure_.opaque) {
+    first_failure_ = report;  // partitions tell in any order
+  }
+}
+
+int Producing::Explain(const std::string& where, const absl::Status& why, size_t bytes) const {
+  const std::string topic = ShellWord(options_.topic);
+  if (kafka::CarriedError(why) == kafka::KafkaError::kInvalidRecord) {
+    return ReportError(
+        where, why, "a compacted topic takes no record without a key: --property parse.key=true");
+  }
+  if (kafka::CarriedError(why) != kafka::KafkaError::kMessageTooLarge) {
+    return ReportError(where, why,
+                       absl::IsUnavailable(why) || absl::IsDeadlineExceeded(why)
+                           ? Suggest(options_.client, "topic describe " + topic,
+                                     "shows leaders and in-sync replicas")
+                           : "");
+  }
+  const std::string limit =
+      limit_ ? absl::StrFormat("%d bytes", *limit_) : std::string("less than that");
+  const size_t enough = std::bit_ceil(bytes + kOverheadBytes);
+  return ReportError(
+      where,
+      kafka::KafkaStatus(kafka::KafkaError::kMessageTooLarge,
+                         absl::StrFormat("the record has %d bytes, and topic %s takes %s with what "
+                                         "belongs to it (max.message.bytes)",
+                                         bytes, options_.topic, limit)),
+      Suggest(options_.client,
+              absl::StrFormat("topic alter %s -c max.message.bytes=%d", topic, enough)));
+}
+
+// While lines still come, the first failure is said at once: they may come for hours.
+void Producing::MaybeExplainFirstFailure() {
+  if (failed_ == 0 || std::exchange(explained_, true)) return;
+  Explain(absl::StrFormat("line %d not delivered", first_failure_.opaque), first_failure_.status,
+          first_failure_.bytes);
+}
+
+absl::Status Producing::ReadAll() {
+  LineReader lines(STDIN_FILENO);
+  std::string line;
+  while (!Interrupted()) {
+    Q_ASSIGN_OR_RETURN(const LineReader::Found found, lines.Next(kPollMs, &line));
+    producer_->Poll(0);
+    MaybeExplainFirstFailure();
+    if (found == LineReader::Found::kEnd) break;
+    if (found == LineReader::Found::kNothingYet) continue;
+    ++sent_;
+    const absl::StatusOr<InputRecord> record = ParseLine(line, format_);
+    if (!record.ok()) {
+      // What follows may be wrong in the same way.
+      Explain(absl::StrFormat("line %d", sent_--), record.status(), line.size());
+      return absl::CancelledError("said already");
+    }
+    const auto number = static_cast<uint64_t>(sent_);
+    const absl::Status taken =
+        producer_->Produce(options_.topic, record->key, record->value, record->headers, number);
+    if (!taken.ok()) {
+      DeliveryReport refused;
+      refused.status = taken;
+      refused.opaque = number;
+      refused.bytes = record->key.value_or("").size() + record->value.value_or("").size();
+      OnReport(refused);
+    }
+  }
+  return absl::OkStatus();
+}
+
+// Waits until the fate of every record is known, as long as that goes on.
+absl::Status Producing::Drain() {
+  int64_t known = delivered_ + failed_;
+  auto last_progress = SteadyClock::now();
+  while (!producer_->Flush(kPollMs).ok()) {
+    const auto now = SteadyClock::now();
+    const auto patience = std::chrono::milliseconds(
+        Interrupted() ? std::min(options_.client.timeout_ms, kStopMs) : options_.client.timeout_ms);
+    if (delivered_ + failed_ > known) {
+      known = delivered_ + failed_;
+      last_progress = now;
+    } else if (now - last_progress >= patience) {
+      return absl::DeadlineExceededError(
+          absl::StrFormat("no answer for %d of %d records within %d "
+                          "ms; they may be in the topic or not",
+                          sent_ - known, sent_, patience.count()));
+    }
+  }
+  return absl::OkStatus();
+}
+
+int Producing::Summary() const {
+  if (failed_ == 0) return Interrupted() ? kExitInterrupted : kExitDone;
+  const std::string count = absl::StrFormat("%d of %d records not delivered", failed_, sent_);
+  if (!explained_) {
+    Explain(absl::StrFormat("%s; the first is line %d", count, first_failure_.opaque),
+            first_failure_.status, first_failure_.bytes);
+  } else if (failed_ > 1) {
+    SayOnStderr(absl::StrFormat("error: %s", count));
+  }
+  return delivered_ > 0 ? kExitPartly : kExitFailed;
+}
+
+int Producing::Run() {
+  if (isatty(STDIN_FILENO) != 0) {
+    std::fputs("Each line becomes a record; Ctrl-D ends.\n", stderr);
+  }
+  const absl::Status read = ReadAll();
+  const absl::Status drained = Drain();
+  if (!read.ok()) {
+    if (!absl::IsCancelled(read)) ReportError("standard input", read);
+    return kExitFailed;
+  }
+  if (!drained.ok()) return Explain("produce", drained, 0);
+  return Summary();
+}
+
+// Whoever types several commands at once has just started the server on this machine: it is waited
+// for a moment. ERRORS: as AdminClient::Connect.
+absl::StatusOr<std::unique_ptr<AdminClient>> ConnectSoon(const ClusterAccess& access,
+                                                         int timeout_ms) {
+  constexpr Millis kPause{50};
+  constexpr int kTries = 60;
+  const std::vector<std::string> servers = SplitList(access.servers());
+  const bool is_here = std::ranges::none_of(servers, [](const std::string& item) {
+    const std::optional<Endpoint> server = ParseServer(item);
+    return !server || IsOpenHost(server->host);
+  });
+  for (int i = 1;; ++i) {
+    auto client = AdminClient::Connect(access, timeout_ms);
+    if (client.ok() || !is_here || !absl::IsUnavailable(client.status()) || i == kTries) {
+      return client;
+    }
+    std::this_thread::sleep_for(kPause);
+  }
+}
+
+int Produce(ProduceOptions options) {
+  LineFormat format;
+  for (const std::string& text : options.properties) {
+    absl::Status status = ApplyReaderProperty(text, &format);
+    if (!status.ok()) return ReportUsage("produce", status);
+  }
+  const absl::Status secured = TakeJavaSecurity(&options.client_properties, &options.client);
+  if (!secured.ok()) return ReportUsage("produce", secured);
+  absl::StatusOr<ClientProperties> properties = PropertiesFor(options);
+  if (!properties.ok()) return ReportUsage("produce", properties.status());
+  options.client.access = WithServersOf(*properties, options.client.access);
+  const int timeout_ms = options.client.timeout_ms;
+  std::optional<int64_t> limit;
+  const std::optional<ClusterAccess> access = AdminAccess(*properties, options.client.access);
+  if (access) {
+    const auto server = ConnectSoon(*access, timeout_ms);
+    if (!server.ok()) return ReportUnreached("produce", server.status(), options.client);
+    const absl::Status topic = ProbeTopic(**server, options.topic, /*create=*/true, timeout_ms);
+    if (!topic.ok()) {
+      return ReportError(absl::StrFormat("nothing written to topic '%s'", options.topic), topic,
+                         absl::IsNotFound(topic)
+                             ? Suggest(options.client, "topic create " + ShellWord(options.topic))
+                             : "");
+    }
+    limit = MaxMessageBytes(**server, options.topic, timeout_ms);
+    if (limit) ApplyLimit(*limit, &*properties);
+  }
+  Producing producing(options, format, limit);
+  if (absl::Status opened = producing.Open(*properties); !opened.ok()) {
+    return ReportUsage("produce", opened);
+  }
+  if (!access) {
+    absl::Status let_in = CheckReachable(options.client.access.servers(), timeout_ms);
+    if (let_in.ok()) let_in = producing.WaitForLogin();
+    if (!let_in.ok()) return ReportUnreached("produce", let_in, options.client);
+  }
+  CatchStopSignals();
+  return producing.Run();
+}
+
+}  // namespace
+
+void RegisterProduceCommand(Command app) {
+  auto options = std::make_shared<ProduceOptions>();
+  options->client.timeout_ms = 60000;
+  Command command = app.AddCommand("produce", "Write each line of standard input as a record");
+  AddClientOptions(command, &options->client, "--command-config,--producer.config");
+  command.Add("topic,--topic", &options->topic, "The topic").Required();
+  command.Add("--property,--reader-property", &options->properties,
+              "parse.key=true, key.separator=: (a tab if not given), parse.headers=true, "
+              "null.marker=, ignore.error=true; may be repeated");
+  command.Add("--compression-codec", &options->compression, "Compression of batches")
+      .OneOf({"none", "gzip", "snappy", "lz4", "zstd"})
+      .ShowDefault();
+  command.Add("--request-required-acks", &options->acks, "0, 1 or all")
+      .OneOf({"0", "1", "-1", "all"})
+      .ShowDefault();
+  command.Add("-X,--command-property,--producer-property", &options->client_properties,
+              "Any librdkafka property, key=value; may be repeated");
+  command.OnRun([options] { return Produce(*options); });
+  command.Footer(
+      "Examples:\n  echo hello | quorate produce greetings\n"
+      "  printf 'k1:v1\\nk2:v2\\n' | quorate produce kv --property parse.key=true "
+      "--property key.separator=:");
+}
+
+}  // namespace quorate

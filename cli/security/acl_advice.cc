@@ -1,0 +1,254 @@
+// quorate acl suggest, and --plan of add and remove: what the rights that clients have used say of
+// the rules.
+#include "security/rights/acl_advice.h"
+
+#include <algorithm>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <set>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <vector>
+
+#include "absl/strings/str_format.h"
+#include "base/printable.h"
+#include "base/status_macros.h"
+#include "cli/commands/with_brokers.h"
+#include "cli/security/acl_options.h"
+#include "cli/terminal/output.h"
+#include "cluster/cluster_files.h"
+#include "history/moment.h"
+#include "security/rights/acl_text.h"
+#include "security/rights/right_words.h"
+
+namespace quorate {
+namespace {
+
+using nlohmann::json;
+
+// What the brokers that answered remember.
+struct Remembered {
+  std::vector<NeededRight> needed;
+  AclDefaults defaults;
+  WallMillis since = 0;              // all of them remember everything from then on
+  std::vector<std::string> missing;  // a line for each broker that did not tell
+};
+
+void AddUses(const pb::RightsUsed& used, Remembered* all) {
+  for (const auto& one : used.uses()) {
+    const auto type = ResourceTypeOf(one.resource_type());
+    const auto operation = AclOperationOf(one.operation());
+    if (!type || !operation) continue;  // a later version's
+    all->needed.push_back({one.principal(), one.client_host(), one.client_id(), *type,
+                           one.resource_name(), *operation, one.times(), one.last_ms()});
+  }
+  all->defaults.super_users.insert(used.super_users().begin(), used.super_users().end());
+  all->defaults.allows_without_acl |= used.allows_without_acl();
+  all->since = std::max(all->since, used.since_ms());
+}
+
+absl::StatusOr<pb::RightsUsed> AskForRights(BrokerClients& clients, int32_t broker,
+                                            std::set<int32_t>* unlisted) {
+  pb::NodeQuestion question;
+  question.mutable_read_rights();
+  Q_ASSIGN_OR_RETURN(const pb::NodeAnswer answer, AskNode(clients, broker, question));
+  unlisted->insert(answer.unlisted_brokers().begin(), answer.unlisted_brokers().end());
+  if (answer.rights_used().has_authorizer()) return answer.rights_used();
+  return absl::FailedPreconditionError(
+      "it has no authoriser, and asks nobody for rights (authorizer.class.name)");
+}
+
+// ERRORS: that of the first broker, if none told.
+absl::StatusOr<Remembered> ReadRemembered(BrokerClients& clients) {
+  Remembered all;
+  bool is_filtered = false;
+  std::set<int32_t> unlisted;
+  absl::Status first = absl::UnavailableError("no broker is up");
+  for (const auto& [id, address] : clients.brokers()) {
+    const auto used = AskForRights(clients, id, &unlisted);
+    if (used.ok()) {
+      AddUses(*used, &all);
+      is_filtered |= used->is_filtered();
+      continue;
+    }
+    if (all.missing.empty()) first = used.status();
+    all.missing.push_back(absl::StrFormat("broker %d did not tell: %s", id,
+                                          Printable(std::string(used.status().message()))));
+  }
+  if (all.missing.size() == clients.brokers().size()) return first;
+  for (const int32_t id : unlisted)
+    all.missing.push_back(absl::StrFormat("broker %d lacks this listener and was not asked", id));
+  if (is_filtered)
+    all.missing.emplace_back("requests for resources that you may not describe are left out");
+  return all;
+}
+
+json AclJson(const Acl& acl) {
+  return {{"principal", acl.principal},
+          {"operation", std::string(NameOf(acl.operation))},
+          {"resource_type", std::string(NameOf(acl.resource))},
+          {"resource_name", Printable(acl.name)}};
+}
+
+json AclJson(const NeededRight& one) {
+  return {{"principal", one.principal},
+          {"operation", std::string(NameOf(one.operation))},
+          {"resource_type", std::string(NameOf(one.type))},
+          {"resource_name", Printable(one.name)},
+          {"client_id", Printable(one.client_id)},
+          {"host", one.host},
+          {"times", one.times},
+          {"last_ms", one.last_ms}};
+}
+
+// "app at 10.0.0.1"
+std::string Program(const NeededRight& one) {
+  return (one.client_id.empty() ? "a client" : Printable(one.client_id)) + " at " + one.host;
+}
+
+// Commands that add the rules: one for each user and resource.
+std::vector<std::string> CommandsFor(const std::vector<Acl>& rules, const ClientOptions& client) {
+  std::map<std::tuple<std::string, ResourceType, std::string>, std::string> operations;
+  for (const Acl& rule : rules) {
+    std::string& words = operations[{rule.principal, rule.resource, rule.name}];
+    words += (words.empty() ? "" : " ") + WordFor(rule.operation);
+  }
+  std::vector<std::string> commands;
+  for (const auto& [key, words] : operations) {
+    const auto& [principal, type, name] = key;
+    commands.push_back(Suggest(client, WordsToAllow(principal, words, type, name)));
+  }
+  return commands;
+}
+
+// Who has to log in before rights count: no rule can be for him.
+std::set<std::string> ProgramsWithoutLogin(const std::vector<NeededRight>& needed) {
+  std::set<std::string> programs;
+  for (const NeededRight& one : needed) {
+    if (one.principal == kAnonymous) programs.insert(Program(one));
+  }
+  return programs;
+}
+
+int PrintSuggestions(const AclOptions& options, const Remembered& all,
+                     const std::vector<Acl>& acls) {
+  std::vector<NeededRight> needed = all.needed;
+  std::erase_if(needed, [&options](const NeededRight& one) {
+    return !options.user.empty() && one.principal != PrincipalOf(options.user);
+  });
+  const std::vector<Acl> missing = MissingAcls(needed, acls, all.defaults);
+  const std::set<std::string> denied = RemainingDenials(needed, acls, all.defaults);
+  const std::set<std::string> strangers = ProgramsWithoutLogin(all.needed);
+  if (options.client.json()) {
+    json rules = json::array();
+    for (const Acl& rule : missing) rules.push_back(AclJson(rule));
+    PrintJson(json{{"schema", "quorate.acl.suggest/1"},
+                   {"missing", rules},
+                   {"still_denied", denied},
+                   {"without_login", strangers},
+                   {"since_ms", all.since},
+                   {"not_asked", all.missing}});
+    return kExitDone;
+  }
+  for (const std::string& command : CommandsFor(missing, options.client)) PrintLine(command);
+  for (const std::string& line : denied) PrintLine("# " + line);
+  if (missing.empty() && denied.empty() && all.missing.empty()) {
+    PrintLine("# no rule is missing for what clients have done since " + TimeText(all.since));
+  } else {
+    PrintLine("# for what clients have done since " + TimeText(all.since));
+  }
+  for (const std::string& program : strangers) {
+    PrintLine(absl::StrFormat("# %s comes without a login: no rule can be for it", program));
+  }
+  for (const std::string& broker : all.missing) PrintLine("# " + broker);
+  return kExitDone;
+}
+
+std::vector<Acl> Changed(const std::vector<Acl>& rules, const std::vector<Acl>& added,
+                         const std::vector<AclFilter>& removed) {
+  std::vector<Acl> changed;
+  for (const Acl& rule : rules) {
+    const bool goes =
+        std::ranges::any_of(removed, [&](const AclFilter& filter) { return Fits(filter, rule); });
+    if (!goes) changed.push_back(rule);
+  }
+  changed.insert(changed.end(), added.begin(), added.end());
+  return changed;
+}
+
+int PrintLost(const AclOptions& options, const Remembered& all,
+              const std::vector<NeededRight>& lost) {
+  if (options.client.json()) {
+    json rights = json::array();
+    for (const NeededRight& one : lost) rights.push_back(AclJson(one));
+    PrintJson(json{{"schema", "quorate.acl.plan/1"},
+                   {"lost", rights},
+                   {"since_ms", all.since},
+                   {"not_asked", all.missing}});
+  } else {
+    for (const NeededRight& one : lost) {
+      PrintLine(absl::StrFormat("%s could not %s any more: %s did so %d times, last %s",
+                                Printable(UserOf(one.principal)),
+                                RightText(one.operation, one.type, one.name), Program(one),
+                                one.times, TimeText(one.last_ms)));
+    }
+    if (lost.empty()) {
+      PrintLine("nobody would be refused what he has done since " + TimeText(all.since));
+    }
+    for (const std::string& broker : all.missing) PrintLine(broker);
+  }
+  return lost.empty() ? kExitDone : kExitProblemsFound;
+}
+
+// Both need what brokers remember, and the rules there are.
+template <typename Action>
+int WithRights(const AclOptions& options, std::string_view what, Action action) {
+  return WithBrokers(options.client, what, [&](BrokerClients& clients) {
+    const auto all = ReadRemembered(clients);
+    if (!all.ok()) return ReportUnreached(what, all.status(), options.client);
+    const auto client = clients.Any();
+    if (!client.ok()) return ReportUnreached(what, client.status(), options.client);
+    const auto rules = ReadAcls(**client, {}, options.client.timeout_ms);
+    if (!rules.ok()) return ReportUnreached(what, rules.status(), options.client);
+    return action(*all, *rules);
+  });
+}
+
+}  // namespace
+
+int SuggestAcls(const AclOptions& options) {
+  return WithRights(options, "no rules to suggest",
+                    [&](const Remembered& all, const std::vector<Acl>& rules) {
+                      return PrintSuggestions(options, all, rules);
+                    });
+}
+
+void WarnAfterRemoval(const ClientOptions& options, const std::vector<Acl>& removed) {
+  const absl::Status checked = [&]() -> absl::Status {
+    Q_ASSIGN_OR_RETURN(const auto client, AdminClient::Connect(options.access, options.timeout_ms));
+    Q_ASSIGN_OR_RETURN(std::vector<Acl> remaining, ReadAcls(*client, {}, options.timeout_ms));
+    const std::set<Acl> gone(removed.begin(), removed.end());  // this broker may lag
+    std::erase_if(remaining, [&gone](const Acl& acl) { return gone.contains(acl); });
+    Q_ASSIGN_OR_RETURN(BrokerClients clients, BrokerClients::Of(*client, options.timeout_ms));
+    const AclDefaults defaults = ReadRemembered(clients).value_or(Remembered()).defaults;
+    for (const std::string& warning : RemovalWarnings(removed, remaining, defaults))
+      SayOnStderr("warning: " + warning);
+    return absl::OkStatus();
+  }();
+  if (!checked.ok())
+    SayOnStderr("warning: the remaining ACLs were not checked: " +
+                Printable(std::string(checked.message())));
+}
+
+int PlanAcls(const AclOptions& options, const std::vector<Acl>& added,
+             const std::vector<AclFilter>& removed) {
+  return WithRights(options, "nobody can say who would lose a right",
+                    [&](const Remembered& all, const std::vector<Acl>& rules) {
+                      return PrintLost(options, all,
+                                       LostRights(all.needed, rules, Changed(rules, added, removed),
+                                                  all.defaults));
+                    });
+}
+
+}  // namespace quorate

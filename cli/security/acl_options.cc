@@ -1,0 +1,135 @@
+#include "cli/security/acl_options.h"
+
+#include <optional>
+
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_replace.h"
+#include "base/status_macros.h"
+#include "proto/kafka/messages/describe_acls.h"
+#include "security/rights/acl_text.h"
+
+namespace quorate {
+namespace {
+
+struct Resource {
+  ResourceType type;
+  std::string name;
+};
+
+absl::StatusOr<std::optional<Resource>> ResourceOf(const AclOptions& options) {
+  std::vector<Resource> named;
+  if (!options.topic.empty()) named.push_back({ResourceType::kTopic, options.topic});
+  if (!options.group.empty()) named.push_back({ResourceType::kGroup, options.group});
+  if (!options.transactional_id.empty()) {
+    named.push_back({ResourceType::kTransactionalId, options.transactional_id});
+  }
+  if (options.cluster) named.push_back({ResourceType::kCluster, std::string(kClusterName)});
+  if (named.size() > 1) {
+    return absl::InvalidArgumentError(
+        "only one of --topic, --group, --transactional-id, --cluster");
+  }
+  return named.empty() ? std::nullopt : std::optional(named.front());
+}
+
+absl::StatusOr<std::vector<AclOperation>> OperationsOf(const AclOptions& options) {
+  std::vector<AclOperation> operations;
+  for (const std::string& word : options.operations) {
+    const auto operation = AclOperationOf(absl::StrReplaceAll(word, {{"-", "_"}}));
+    if (!operation) {
+      return absl::InvalidArgumentError(
+          absl::StrFormat("no operation '%s'; read, write, create, delete, alter, describe, "
+                          "describe-configs, alter-configs and all are some",
+                          word));
+    }
+    operations.push_back(*operation);
+  }
+  return operations;
+}
+
+}  // namespace
+
+std::string PrincipalOf(const std::string& user) {
+  return user.find(':') == std::string::npos ? "User:" + user : user;
+}
+
+absl::StatusOr<std::vector<Acl>> RulesToAdd(const AclOptions& options) {
+  Q_ASSIGN_OR_RETURN(const std::optional<Resource> resource, ResourceOf(options));
+  Q_ASSIGN_OR_RETURN(const std::vector<AclOperation> operations, OperationsOf(options));
+  if (!resource) {
+    return absl::InvalidArgumentError(
+        "say what for: --topic, --group, --transactional-id or --cluster");
+  }
+  if (options.has_host && options.host.empty())
+    return absl::InvalidArgumentError("--host is empty");
+  std::vector<Acl> rules;
+  for (const AclOperation operation : operations) {
+    rules.push_back({resource->type,
+                     options.prefixed ? PatternType::kPrefixed : PatternType::kLiteral,
+                     resource->name, PrincipalOf(options.user),
+                     options.host.empty() ? std::string(kAnyName) : options.host, operation,
+                     options.deny ? AclPermission::kDeny : AclPermission::kAllow});
+  }
+  return rules;
+}
+
+absl::StatusOr<std::vector<AclFilter>> RulesToRemove(const AclOptions& options) {
+  Q_ASSIGN_OR_RETURN(const std::optional<Resource> resource, ResourceOf(options));
+  Q_ASSIGN_OR_RETURN(const std::vector<AclOperation> operations, OperationsOf(options));
+  // An earlier version may have stored an ACL with an empty host.
+  if (options.has_host && options.host.empty() && !options.exact)
+    return absl::InvalidArgumentError("--host is empty");
+  AclFilter filter;
+  filter.principal = PrincipalOf(options.user);
+  if (resource) {
+    filter.resource = static_cast<int8_t>(resource->type);
+    filter.name = resource->name;
+  }
+  if (options.has_host) filter.host = options.host;
+  if (options.deny) filter.permission = static_cast<int8_t>(AclPermission::kDeny);
+  if (options.prefixed) filter.pattern = static_cast<int8_t>(PatternType::kPrefixed);
+  if (options.exact) {
+    if (!resource || operations.empty())
+      return absl::InvalidArgumentError("--exact needs an operation and a resource");
+    filter.host = options.has_host ? options.host : std::string(kAnyName);
+    if (!options.prefixed) filter.pattern = static_cast<int8_t>(PatternType::kLiteral);
+    if (!options.deny) filter.permission = static_cast<int8_t>(AclPermission::kAllow);
+  }
+  if (operations.empty()) return std::vector{filter};
+  std::vector<AclFilter> filters;
+  for (const AclOperation operation : operations) {
+    filter.operation = static_cast<int8_t>(operation);
+    filters.push_back(filter);
+  }
+  return filters;
+}
+
+absl::StatusOr<std::vector<Acl>> ReadAcls(AdminClient& client, const AclFilter& filter,
+                                          int timeout_ms) {
+  kafka::DescribeAclsRequest request;
+  request.resource_type_filter = filter.resource;
+  request.pattern_type_filter = filter.pattern;
+  request.resource_name_filter = filter.name;
+  request.principal_filter = filter.principal;
+  request.host_filter = filter.host;
+  request.operation = filter.operation;
+  request.permission_type = filter.permission;
+  Q_ASSIGN_OR_RETURN(const kafka::DescribeAclsResponse response, client.Call(request, timeout_ms));
+  Q_RETURN_IF_ERROR(CheckAnswer(response));
+  std::vector<Acl> acls;
+  for (const auto& resource : response.resources) {
+    const auto type = ResourceTypeOf(resource.resource_type);
+    const auto pattern = PatternTypeOf(resource.pattern_type);
+    for (const auto& acl : resource.acls) {
+      const auto operation = AclOperationOf(acl.operation);
+      const auto permission = AclPermissionOf(acl.permission_type);
+      if (!type || !pattern || !operation || !permission) {
+        return absl::UnimplementedError("the cluster has a rule that this version does not know");
+      }
+      acls.push_back({*type, *pattern, resource.resource_name, acl.principal, acl.host, *operation,
+                      *permission});
+    }
+  }
+  return acls;
+}
+
+}  // namespace quorate

@@ -1,0 +1,147 @@
+// quorate security: certificates for the nodes of a cluster and for its first users; how protected
+// a cluster is.
+#include <filesystem>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "absl/algorithm/container.h"
+#include "absl/strings/str_format.h"
+#include "base/posix/posix_clock.h"
+#include "base/posix/posix_file_system.h"
+#include "base/status_macros.h"
+#include "cli/commands/commands.h"
+#include "cli/security/security_status.h"
+#include "cli/terminal/command_line.h"
+#include "cli/terminal/output.h"
+#include "cli/terminal/terminal.h"
+#include "cli/terminal/text.h"
+#include "cluster/security_folder.h"
+#include "metadata/config/config_text.h"
+#include "node/own_host.h"
+
+namespace quorate {
+namespace {
+
+constexpr int kClientPort = 9092;
+
+struct InitOptions {
+  std::string directory = "security";
+  std::vector<std::string> nodes;
+  std::vector<std::string> users = {"admin"};
+  std::string servers;
+  std::string nodes_at;
+};
+
+// "2=kafka-2,10.0.0.2"
+absl::StatusOr<SecuredNode> ParseNode(const std::string& text) {
+  const size_t equals = text.find('=');
+  const auto id = ParseInteger(text.substr(0, equals));
+  SecuredNode node;
+  if (equals != std::string::npos) node.hosts = SplitList(text.substr(equals + 1));
+  if (!id || *id < 0 || *id > INT32_MAX || node.hosts.empty()) {
+    return absl::InvalidArgumentError(
+        absl::StrFormat("--node %s: ID=HOST[,HOST...] is expected, as 1=kafka-1", text));
+  }
+  node.id = NodeId(static_cast<int32_t>(*id));
+  return node;
+}
+
+// Without --node: node 1 on this machine.
+SecuredNode ThisMachine() {
+  SecuredNode node{NodeId(1), {"localhost", "127.0.0.1"}};
+  const std::string own = LookUpOwnHost().name;
+  if (!absl::c_linear_search(node.hosts, own)) {
+    node.hosts.push_back(own);
+  }
+  return node;
+}
+
+absl::StatusOr<SecurityRequest> RequestOf(const InitOptions& options, PosixFileSystem& files) {
+  SecurityRequest request;
+  request.directory = std::filesystem::absolute(options.directory + "/").parent_path();
+  request.users = options.users;
+  request.nodes_at = options.nodes_at;
+  for (const std::string& node : options.nodes) {
+    Q_ASSIGN_OR_RETURN(request.nodes.emplace_back(), ParseNode(node));
+  }
+  const bool is_first = !files.Exists(request.directory + "/authority");
+  if (request.nodes.empty() && is_first) request.nodes.push_back(ThisMachine());
+  request.servers = options.servers;
+  if (!request.servers.empty()) return request;
+  for (const SecuredNode& node : request.nodes) {
+    request.servers +=
+        (request.servers.empty() ? "" : ",") + Endpoint{node.hosts.front(), kClientPort}.ToString();
+  }
+  return request;
+}
+
+int Init(const InitOptions& options) {
+  PosixFileSystem files;
+  const absl::StatusOr<SecurityRequest> request = RequestOf(options, files);
+  if (!request.ok()) return ReportUsage("no certificates made", request.status());
+  for (const char* name : {"/authority/clients.pem", "/authority/nodes.pem"}) {
+    if (!files.Exists(request->directory + "/users") || files.Exists(request->directory + name))
+      continue;
+    SayOnStderr("warning: " + Printable(request->directory) + name +
+                " is missing, so a new CA is made, which the existing nodes do not trust");
+  }
+  const auto made = MakeSecurityFolder(files, *request, PosixClock().WallNow());
+  if (!made.ok()) return ReportError("no certificates made", made.status());
+  for (const std::string& user : request->users) {
+    // A subject escapes these characters, and `acl add` takes a colon for the end of a type.
+    if (user.find_first_of(",+\"\\<>;=#:") == std::string::npos && user == TrimBlanks(user))
+      continue;
+    SayOnStderr(absl::StrFormat(
+        "warning: an ACL for '%s' will not match this certificate, whose principal is spelt "
+        "differently: use the principal in the broker's log, or a name without special characters",
+        Printable(user)));
+  }
+  for (const std::string& folder : made->made) PrintLine("made  " + folder);
+  for (const std::string& folder : made->kept) PrintLine("kept  " + folder);
+  PrintLine("");
+  if (!request->nodes.empty()) {
+    PrintLine(
+        "Each node gets its folder, and into its settings the lines of the file "
+        "server.properties there,");
+    PrintLine("with listeners like SSL://:9092 for clients.");
+  }
+  PrintLine(absl::StrFormat("Keep %s/authority safe, and off the servers: it lets anybody in.",
+                            request->directory));
+  PrintLine(absl::StrFormat(
+      "Commands log in with --command-config %s",
+      ShellWord(FolderOfUser(request->directory, request->users.front()) + "/client.properties")));
+  return kExitDone;
+}
+
+}  // namespace
+
+void RegisterSecurityCommands(Command app) {
+  Command security = app.AddCommand("security", "Certificates of a cluster and its users");
+  auto options = std::make_shared<InitOptions>();
+  Command init = security.AddCommand(
+      "init", "Make certificates for nodes and users; what is there stays, so more can be added");
+  init.Add("directory,--dir", &options->directory, "Where to make them").ShowDefault();
+  init.Add("--node", &options->nodes,
+           "A node and the names by which clients reach it, ID=HOST[,HOST...]; may be repeated "
+           "(default: node 1 on this machine)");
+  init.Add("--user", &options->users, "A user; may be repeated (default: admin)");
+  init.Add("--servers", &options->servers,
+           "host:port[,host:port...] for the files of users (default: the nodes' first names, port "
+           "9092)");
+  init.Add("--nodes-at", &options->nodes_at,
+           "Where the nodes' folders will be on their machines (default: where they are made)");
+  init.OnRun([options] { return Init(*options); });
+  init.Footer(
+      "Examples:\n  quorate security init\n"
+      "  quorate security init --node 1=kafka-1 --node 2=kafka-2 --node 3=kafka-3 "
+      "--nodes-at /etc/quorate\n"
+      "  quorate security init --user billing");
+  Command status = security.AddCommand(
+      "status", "Show which certificates end when, what is open, and who comes without a login");
+  const auto client = std::make_shared<ClientOptions>();
+  AddClientOptions(status, client.get());
+  status.OnRun([client] { return ShowSecurityStatus(*client); });
+}
+
+}  // namespace quorate

@@ -1,0 +1,201 @@
+// quorate topic delete, restore, list --deleted
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_format.h"
+#include "base/posix/posix_clock.h"
+#include "cli/commands/ask_once.h"
+#include "cli/terminal/output.h"
+#include "cli/terminal/table.h"
+#include "cli/terminal/text.h"
+#include "cli/topic/deleted_topics.h"
+#include "cli/topic/topic_options.h"
+#include "cli/topic/topic_stakes.h"
+#include "history/moment.h"
+#include "proto/kafka/error.h"
+#include "proto/kafka/messages/delete_topics.h"
+#include "proto/kafka/messages/restore_topics.h"
+#include "proto/kafka/status_to_error.h"
+
+namespace quorate {
+namespace {
+
+using kafka::KafkaError;
+using nlohmann::json;
+
+int PreviewDeletion(AdminClient& client, const TopicOptions& options, const std::string& what) {
+  const absl::StatusOr<TopicSize> size =
+      SizeOfTopic(client, options.topic, options.client.timeout_ms);
+  if (!size.ok()) {
+    return ReportTopicError(options, what, Code(kafka::ErrorFor(size.status())),
+                            std::string(size.status().message()));
+  }
+  PrintLine(absl::StrFormat("Would delete topic %s: %s%s", options.topic, ToString(*size),
+                            options.now ? ", for good" : ""));
+  auto clients = BrokerClients::Of(client, options.client.timeout_ms);
+  if (!clients.ok()) return kExitDone;
+  const auto stakes = StakesOf(*clients, options.topic);
+  if (!stakes.ok()) return kExitDone;
+  for (const std::string& line : InWords(*stakes, PosixClock().WallNow())) {
+    PrintLine("  " + Printable(line));
+  }
+  return kExitDone;
+}
+
+void PrintDeleted(const TopicOptions& options, const absl::StatusOr<TopicSize>& size,
+                  int64_t kept_until_ms) {
+  PrintLine("Deleted topic " + options.topic);
+  if (kept_until_ms <= 0) return;
+  PrintLine(absl::StrFormat("It can come back until %s, unless space runs low%s: %s",
+                            TimeText(kept_until_ms), size.ok() ? " (" + ToString(*size) + ")" : "",
+                            Suggest(options.client, "topic restore " + ShellWord(options.topic))));
+}
+
+int DeleteOne(const TopicOptions& options) {
+  const std::string what = absl::StrFormat("topic '%s' not deleted", options.topic);
+  if (!options.dry_run &&
+      !Confirmed(options.yes,
+                 absl::StrFormat("Delete topic %s and all its records?", options.topic))) {
+    return ReportError(what, NotConfirmed());
+  }
+  return WithClient(options, what, [&](AdminClient& client) {
+    if (options.dry_run) return PreviewDeletion(client, options, what);
+    const bool tells = !options.client.json() && !options.kafka_output;
+    absl::StatusOr<TopicSize> size = absl::UnknownError("not asked for");
+    if (tells && !options.now) size = SizeOfTopic(client, options.topic, options.client.timeout_ms);
+    kafka::DeleteTopicsRequest request;
+    request.timeout_ms = options.client.timeout_ms;
+    request.topics.emplace_back().name = options.topic;
+    request.now = options.now;
+    request.tell_kept = true;
+    const auto response = client.Call(request, options.client.timeout_ms + 1000);
+    if (!response.ok()) return ReportError(what, response.status());
+    for (const auto& result : response->responses) {
+      const KafkaError error = kafka::ErrorFromCode(result.error_code);
+      if (error == KafkaError::kUnknownTopicOrPartition && options.if_exists) {
+        if (tells) PrintLine("There was no topic " + options.topic);
+        return +kExitDone;
+      }
+      if (error != KafkaError::kNone) {
+        return ReportTopicError(options, what, result.error_code,
+                                result.error_message.value_or(""));
+      }
+      if (tells) PrintDeleted(options, size, result.kept_until_ms);
+    }
+    return +kExitDone;
+  });
+}
+
+}  // namespace
+
+int DeleteTopic(const TopicOptions& options) {
+  // Kafka's tool deletes all topics that a pattern matches.
+  if (!options.kafka_output || CanBeName(options.topic)) return DeleteOne(options);
+  const std::string what = absl::StrFormat("topics '%s' not deleted", options.topic);
+  return WithClient(options, what, [&](AdminClient& client) {
+    const auto names = TopicsNamed(client, options);
+    if (!names.ok()) return ReportError(what, names.status());
+    if (names->empty() && !options.if_exists) {
+      return ReportTopicError(options, what, Code(KafkaError::kUnknownTopicOrPartition), "");
+    }
+    for (const std::string& name : *names) {
+      TopicOptions one = options;
+      one.topic = name;
+      if (const int code = DeleteOne(one); code != kExitDone) return code;
+    }
+    return +kExitDone;
+  });
+}
+
+// The last one of a name comes back, which may be one that a client made by itself meanwhile.
+void TellNamesakes(const TopicOptions& options) {
+  const absl::StatusOr<std::vector<DeletedTopicView>> topics = ReadDeletedTopics(options.client);
+  if (!topics.ok()) return;
+  bool skips_first = options.dry_run;  // It is the one that would be restored.
+  for (const DeletedTopicView& topic : *topics) {
+    if (topic.name != options.topic || std::exchange(skips_first, false)) continue;
+    PrintLine(WithLogin(
+        options.client,
+        absl::StrFormat("One more of that name was deleted earlier, at %s. For that one: "
+                        "quorate topic restore %s --id %s, which gives this one another name",
+                        TimeText(topic.deleted_ms), ShellWord(topic.name), topic.id.ToString())));
+  }
+}
+
+// By a dry run, which needs no ACL on the cluster. Empty if the topic cannot be restored.
+std::string NameOfDeletedTopic(const ClientOptions& client, const Uuid& id) {
+  kafka::RestoreTopicsRequest request;
+  request.timeout_ms = client.timeout_ms;
+  request.validate_only = true;
+  request.topics.emplace_back().topic_id = id;
+  const auto response = AskOnce(client, request);
+  return response.ok() && !response->topics.empty() ? response->topics[0].name.value_or("") : "";
+}
+
+int RestoreTopic(const TopicOptions& options) {
+  const std::string what = absl::StrFormat("topic '%s' not restored", options.topic);
+  TopicToRestore topic{.name = options.topic};
+  if (!options.id.empty()) {
+    const std::optional<Uuid> id = Uuid::Parse(options.id);
+    if (!id) {
+      return ReportUsage(
+          what,
+          absl::InvalidArgumentError(absl::StrFormat(
+              "--id %s: 22 characters as `topic list --deleted` shows them expected", options.id)));
+    }
+    topic.id = *id;
+    const std::string name = NameOfDeletedTopic(options.client, *id);
+    if (!name.empty() && !options.topic.empty() && name != options.topic)
+      return ReportUsage(what, absl::InvalidArgumentError("--id is that of topic " + name));
+  }
+  return WithClient(options, what, [&](AdminClient& client) {
+    const auto displaced =
+        RestoreTopics(client, {topic}, options.dry_run, options.client.timeout_ms);
+    if (!displaced.ok()) {
+      return ReportError(what, displaced.status(), Suggest(options.client, "topic list --deleted"));
+    }
+    if (!options.client.json() && !options.kafka_output) {
+      PrintLine((options.dry_run ? "Would restore topic " : "Restored topic ") + options.topic);
+    }
+    if (!options.dry_run) {
+      const absl::Status all = RestoreDisplaced(client, *displaced, options.client);
+      if (!all.ok()) return ReportError("only the older topic is back", all);
+    }
+    const bool tells = !options.client.json() && !options.kafka_output;
+    if (tells && options.id.empty()) TellNamesakes(options);
+    return +kExitDone;
+  });
+}
+
+int ListDeletedTopics(const TopicOptions& options) {
+  const absl::StatusOr<std::vector<DeletedTopicView>> topics = ReadDeletedTopics(options.client);
+  if (!topics.ok()) return ReportUnreached("topics not listed", topics.status(), options.client);
+  if (options.client.json()) {
+    json out = {{"schema", "quorate.topic.deleted/1"}, {"topics", json::array()}};
+    for (const DeletedTopicView& topic : *topics) {
+      out["topics"].push_back({{"name", topic.name},
+                               {"topic_id", topic.id.ToString()},
+                               {"partitions", topic.partitions},
+                               {"deleted_ms", topic.deleted_ms},
+                               {"kept_until_ms", topic.kept_until_ms}});
+    }
+    PrintJson(out);
+    return kExitDone;
+  }
+  if (topics->empty()) {
+    PrintLine("No deleted topic can come back");
+    return kExitDone;
+  }
+  std::vector<std::vector<std::string>> rows;
+  for (const DeletedTopicView& topic : *topics) {
+    rows.push_back({topic.name, std::to_string(topic.partitions), TimeText(topic.deleted_ms),
+                    TimeText(topic.kept_until_ms), topic.id.ToString()});
+  }
+  PrintTable({"NAME", "PARTITIONS", "DELETED", "KEPT UNTIL", "ID"}, rows);
+  return kExitDone;
+}
+
+}  // namespace quorate

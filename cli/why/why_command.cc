@@ -1,0 +1,328 @@
+// quorate why
+#include <algorithm>
+#include <memory>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "absl/strings/str_format.h"
+#include "base/posix/posix_file_system.h"
+#include "base/status_macros.h"
+#include "cli/cluster/freshness.h"
+#include "cli/commands/commands.h"
+#include "cli/metadata/metadata_commands.h"
+#include "cli/terminal/output.h"
+#include "cli/terminal/screen.h"
+#include "cli/terminal/terminal.h"
+#include "cli/terminal/text.h"
+#include "cli/why/quorum_findings.h"
+#include "cli/why/why.h"
+#include "cli/why/why_first_use.h"
+#include "cluster/quorum_client.h"
+#include "diagnosis/acl_findings.h"
+#include "diagnosis/deletion_findings.h"
+#include "diagnosis/for_people.h"
+#include "history/moment.h"
+#include "history/past_answers.h"
+
+namespace quorate {
+namespace {
+
+using nlohmann::json;
+using Weight = WhyFinding::Weight;
+
+constexpr char kSchema[] = "quorate.why/1";
+constexpr int kQuickMs = 500;
+
+std::string WordOf(Weight weight) {
+  if (weight == Weight::kWas) return "was ";
+  return weight == Weight::kNow ? Coloured(Colour::kRed, "now ")
+                                : Coloured(Colour::kYellow, "next");
+}
+
+void PrintWhyFinding(const FoldedFinding& folded) {
+  const WhyFinding& finding = folded.first;
+  PrintLine(WordOf(finding.weight) + "  " + Printable(finding.what));
+  std::string since;
+  if (finding.since != 0) {
+    since = absl::StrFormat("since %s, %s", TimeText(finding.since),
+                            SpanText(std::max<WallMillis>(WallNow() - finding.since, 0)));
+  }
+  if (!finding.because.empty()) since += (since.empty() ? "" : ": ") + finding.because;
+  if (!since.empty()) PrintLine(Printable("      " + since));
+  if (!finding.next.empty()) PrintLine(Printable("      -> " + finding.next));
+  for (const std::string& what : folded.alike) PrintLine(Printable("      also: " + what));
+  if (folded.more > 0)
+    PrintLine(absl::StrFormat("      and %d more like it; -o json has all", folded.more));
+}
+
+// No majority of controllers: then all else is as old as that.
+std::optional<WhyFinding> WithoutController(AdminClient& client, int timeout_ms) {
+  const absl::Status fresh = CheckFresh(client, timeout_ms);
+  if (fresh.ok()) return std::nullopt;
+  return NoController(std::string(fresh.message()));
+}
+
+absl::StatusOr<BrokerClients> Connect(const ClientOptions& options) {
+  Q_ASSIGN_OR_RETURN(const auto client, AdminClient::Connect(options.access, options.timeout_ms));
+  return BrokerClients::Of(*client, options.timeout_ms);
+}
+
+void ExplainFromHistory(MetadataPast* past, WhyFindings* findings,
+                        std::vector<std::string>* missing) {
+  const absl::Status explained = ExplainDeletions(past, WallNow(), findings);
+  if (explained.ok()) return;
+  missing->push_back("who set how long records are kept: " + std::string(explained.message()));
+}
+
+// A directory tells of brokers and topics; of the others only what `quorate why DIRECTORY` says.
+bool NeedsCluster(const WhyOptions& options) {
+  if (options.place.directory.empty()) return false;
+  ReportError(
+      "cluster not asked",
+      absl::InvalidArgumentError(
+          "a directory does not answer that: quorate why DIRECTORY tells what its node "
+          "remembers of groups, clients and disks; without a directory the cluster is asked"));
+  return true;
+}
+
+// Nobody answers: perhaps all nodes are down, and their disks can still tell.
+int ReportSilence(const absl::Status& status, const ClientOptions& client) {
+  if (absl::IsDeadlineExceeded(status)) {
+    return ReportError("cluster not asked", status,
+                       "quorate why DIRECTORY   # the active controller's metadata directory; a "
+                       "broker that cannot register says why in its log");
+  }
+  if (!absl::IsUnavailable(status)) return ReportUnreached("cluster not asked", status, client);
+  return ReportError("cluster not asked", status,
+                     "quorate why DIRECTORY   # a node's log directory tells what it knew; quorate "
+                     "quickstart starts a new cluster");
+}
+
+// `topic`: orders or orders/3. Sets `image` if the topic exists. ERRORS: as FindTroubles; kNotFound
+// (no such topic).
+absl::StatusOr<WhyFindings> WhyMetadata(MetadataPast* past, const std::string& topic,
+                                        MetadataImage* image) {
+  Q_ASSIGN_OR_RETURN(const StatePath path, StatePath::Parse("topics/" + topic));
+  if (const auto there = StateBefore(past, std::nullopt, path); !there.ok()) {
+    if (auto gone = TopicGone(past, path)) return WhyFindings{*std::move(gone)};
+    return there.status();
+  }
+  Q_ASSIGN_OR_RETURN(const Troubles troubles, FindTroubles(past, topic));
+  *image = troubles.image;
+  return FindingsIn(troubles, topic);
+}
+
+}  // namespace
+
+int WhyAnything(const WhyOptions& options) {
+  const ClientOptions& client = options.place.client;
+  if (!options.place.directory.empty() && !PosixFileSystem().IsDirectory(options.place.directory)) {
+    return ReportUsage("why", absl::InvalidArgumentError(absl::StrFormat(
+                                  "there is no directory '%s'; for a topic: quorate why topic %s",
+                                  options.place.directory, ShellWord(options.place.directory))));
+  }
+  WhyFindings findings;
+  std::vector<std::string> missing;
+  bool has_controller = true;
+  // Brokers that nobody could declare dead keep those waiting who ask them.
+  ClientOptions quick = client;
+  quick.timeout_ms = std::min(client.timeout_ms, kQuickMs);
+  if (options.place.directory.empty()) {
+    const auto first = AdminClient::Connect(client.access, client.timeout_ms);
+    if (!first.ok()) return ReportSilence(first.status(), client);
+    if (auto finding = WithoutController(**first, client.timeout_ms)) {
+      findings.push_back(*std::move(finding));
+      has_controller = false;
+    }
+  }
+  const auto opened = OpenPast(options.place);
+  if (absl::IsDeadlineExceeded(opened.status())) return ReportSilence(opened.status(), client);
+  if (!opened.ok()) return MetadataExitCode("why", opened.status());
+  const absl::StatusOr<Troubles> troubles = FindTroubles(opened->get());
+  if (!troubles.ok()) return MetadataExitCode("why", troubles.status());
+  WhyFindings metadata = FindingsIn(*troubles, "");
+  AddFindings(IneffectiveAcls(troubles->image), &metadata);
+  // In this order: what comes later often follows from what is before it.
+  std::vector<std::string> words;
+  if (!options.place.directory.empty()) {
+    AddFindings(std::move(metadata), &findings);
+    words = RememberedIn(options.place.directory);
+  } else if (absl::StatusOr<BrokerClients> clients = Connect(has_controller ? client : quick);
+             clients.ok()) {
+    AddFindings(WhyMachines(*clients, &missing), &findings);
+    AddFindings(std::move(metadata), &findings);
+    if (has_controller) {  // else nobody knows, and asking takes its time
+      AddFindings(WhyHangingTransactions(*clients, troubles->image, "", &missing), &findings);
+      const auto quorum = QueryQuorumOfBroker(client.access, client.timeout_ms);
+      if (quorum.ok()) {
+        AddSilentVoters(*quorum, &findings);
+        const WhyFindings split = WhySplitQuorum(client, *clients, *quorum, troubles->image);
+        findings.insert(findings.begin(), split.begin(), split.end());
+      }
+    }
+    if (has_controller) AddFindings(WhyCannotBegin(*clients, &missing), &findings);
+    AddFindings(WhyClients(*clients, &missing), &findings);
+    AddFindings(WhyGroups(*clients, &missing), &findings);
+  } else {
+    AddFindings(std::move(metadata), &findings);
+    missing.push_back("disks, clients and groups: " + std::string(clients.status().message()));
+  }
+  ExplainFromHistory(opened->get(), &findings, &missing);
+  return ReportFindings(kSchema, options, std::move(findings), words, missing, "Nothing is wrong.");
+}
+
+int WhyTopic(const WhyOptions& options) {
+  auto opened = OpenPast(options.place);
+  if (!opened.ok()) return MetadataExitCode("why topic", opened.status());
+  MetadataPast* const past = opened->get();
+  MetadataImage image;
+  absl::StatusOr<WhyFindings> findings = WhyMetadata(past, options.subject, &image);
+  if (!findings.ok()) return MetadataExitCode("why topic", findings.status());
+  std::vector<std::string> missing;
+  const std::string topic = options.subject.substr(0, options.subject.find('/'));
+  const bool there = std::ranges::none_of(
+      *findings, [](const WhyFinding& one) { return one.kind == "topic-deleted"; });
+  if (there) {
+    if (auto earlier = DeletedTopic(past, topic)) findings->push_back(*std::move(earlier));
+  }
+  if (there && options.place.directory.empty()) {
+    if (auto clients = Connect(options.place.client); clients.ok()) {
+      AddFindings(WhyLogs(*clients, options.subject, &missing), &*findings);
+      AddFindings(WhyHangingTransactions(*clients, image, options.subject, &missing), &*findings);
+      AddFindings(WhyReaders(*clients, topic, &missing), &*findings);
+    } else {
+      missing.push_back("its groups: " + std::string(clients.status().message()));
+    }
+  }
+  ExplainFromHistory(past, &*findings, &missing);
+  return ReportFindings(
+      kSchema, options, *std::move(findings), {}, missing,
+      absl::StrFormat("Nothing is wrong with %s: it has its leaders, all replicas are in sync, and "
+                      "no group lost records.",
+                      options.subject));
+}
+
+int WhyOneGroup(const WhyOptions& options) {
+  const ClientOptions& client = options.place.client;
+  if (NeedsCluster(options)) return kExitUsage;
+  absl::StatusOr<BrokerClients> clients = Connect(client);
+  if (!clients.ok()) return ReportUnreached("cluster not asked", clients.status(), client);
+  std::vector<std::string> words;
+  std::vector<std::string> missing;
+  absl::StatusOr<WhyFindings> findings = WhyGroup(*clients, options.subject, &words, &missing);
+  if (!findings.ok()) {
+    return ReportError("group not looked at", findings.status(), Suggest(client, "why"));
+  }
+  const bool lost = std::ranges::any_of(
+      *findings, [](const WhyFinding& finding) { return !finding.topic.empty(); });
+  if (lost) {
+    const auto opened = OpenPast(options.place);
+    if (opened.ok()) {
+      ExplainFromHistory(opened->get(), &*findings, &missing);
+    } else {
+      missing.push_back("who set how long records are kept: " +
+                        std::string(opened.status().message()));
+    }
+  }
+  return ReportFindings(kSchema, options, *std::move(findings), words, missing,
+                        "Nothing is wrong with it.");
+}
+
+namespace {
+
+int WhyOneClient(const WhyOptions& options) {
+  const ClientOptions& client = options.place.client;
+  if (NeedsCluster(options)) return kExitUsage;
+  absl::StatusOr<BrokerClients> clients = Connect(client);
+  if (!clients.ok()) return ReportUnreached("cluster not asked", clients.status(), client);
+  std::vector<std::string> words;
+  std::vector<std::string> missing;
+  WhyFindings findings = WhyClient(options.place, *clients, options.subject, &words, &missing);
+  return ReportFindings(kSchema, options, std::move(findings), words, missing,
+                        "No broker refused it anything within a day.");
+}
+
+int WhyDisk(const WhyOptions& options) {
+  const ClientOptions& client = options.place.client;
+  if (NeedsCluster(options)) return kExitUsage;
+  absl::StatusOr<BrokerClients> clients = Connect(client);
+  if (!clients.ok()) return ReportUnreached("cluster not asked", clients.status(), client);
+  const absl::Status printed = PrintDisks(*clients, client, options.output == "json");
+  return printed.ok() ? +kExitDone : ReportError("disks not looked at", printed);
+}
+
+// `all`: those of `why` itself, where a directory stands.
+Command AddWhyCommand(Command why, const std::shared_ptr<WhyOptions>& all, const std::string& name,
+                      const std::string& sentence, const std::string& subject,
+                      int (*run)(const WhyOptions&)) {
+  auto options = std::make_shared<WhyOptions>();
+  Command command = why.AddCommand(name, sentence);
+  AddServerOptions(command, &options->place.client);
+  AddTableOutput(command, &options->output);
+  if (!subject.empty()) command.Add(name, &options->subject, subject).Required();
+  command.OnRun([options, all, run] {
+    options->place.directory = all->place.directory;
+    return run(*options);
+  });
+  return command;
+}
+
+}  // namespace
+
+int ReportFindings(const std::string& schema, const WhyOptions& options, WhyFindings findings,
+                   std::vector<std::string> words, const std::vector<std::string>& missing,
+                   const std::string& nothing) {
+  std::ranges::stable_sort(findings, {}, &WhyFinding::weight);
+  const bool is_well = std::ranges::all_of(
+      findings, [](const WhyFinding& finding) { return finding.weight == Weight::kWas; });
+  const ClientOptions& client = options.place.client;
+  for (WhyFinding& finding : findings) finding.next = WithLogin(client, finding.next);
+  for (std::string& line : words) line = WithLogin(client, line);
+  if (options.output == "json") {
+    json out = {{"schema", schema},
+                {"findings", json::array()},
+                {"notes", words},
+                {"not_looked_at", missing}};
+    for (const WhyFinding& finding : findings) {
+      out["findings"].push_back({{"kind", finding.kind},
+                                 {"now", finding.weight == Weight::kNow},
+                                 {"over", finding.weight == Weight::kWas},
+                                 {"what", finding.what},
+                                 {"since_ms", finding.since == 0 ? json() : json(finding.since)},
+                                 {"because", finding.because},
+                                 {"next", finding.next}});
+    }
+    PrintJson(out);
+  } else {
+    for (const std::string& line : words) PrintLine(Printable(line));
+    for (const FoldedFinding& finding : Folded(findings)) PrintWhyFinding(finding);
+    if (is_well && missing.empty()) PrintLine(findings.empty() ? nothing : "Nothing is wrong now.");
+    for (const std::string& one : missing) PrintLine(Printable("not looked at: " + one));
+  }
+  if (!is_well) return kExitProblemsFound;
+  return missing.empty() ? kExitDone : kExitPartly;
+}
+
+void RegisterWhyCommand(Command app) {
+  auto options = std::make_shared<WhyOptions>();
+  Command why = app.AddCommand("why", "What is wrong now, since when, and what to do about it");
+  AddMetadataAddress(why, &options->place);
+  AddTableOutput(why, &options->output);
+  AddWhyCommand(why, options, "topic",
+                "Why a topic, or one of its partitions, cannot be written or read",
+                "orders, or orders/3", WhyTopic);
+  AddWhyCommand(why, options, "group",
+                "Why a consumer group does not get on; watches it for some seconds",
+                "Its name: group.id of the consumers", WhyOneGroup);
+  AddWhyCommand(why, options, "client",
+                "What a client was refused, by which broker, and what helps",
+                "Its client.id, its host, or its user", WhyOneClient);
+  AddWhyCommand(why, options, "disk",
+                "What takes the space on each broker, and how fast that grows", "", WhyDisk);
+  why.OnRun([options] { return WhyAnything(*options); });
+  why.Footer(
+      "Examples:\n  quorate why\n  quorate why topic orders/3\n  quorate why group billing\n"
+      "  quorate why client shop");
+}
+
+}  // namespace quorate

@@ -1,0 +1,85 @@
+// quorate why: two controllers that were rescued separately, and each lead a quorum.
+#include <algorithm>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_split.h"
+#include "cli/config/described_configs.h"
+#include "cli/why/why.h"
+#include "diagnosis/troubles.h"
+#include "node/config/server_config.h"
+
+namespace quorate {
+namespace {
+
+constexpr int kSplitProbeTimeoutMs = 500;
+
+std::set<Endpoint> ConfiguredControllers(BrokerClients& clients) {
+  std::set<Endpoint> controllers;
+  const auto settings = SettingsOfBrokers(
+      clients, {"controller.quorum.voters", "controller.quorum.bootstrap.servers"});
+  if (!settings.ok()) return controllers;
+  for (const auto& [key, values] : *settings) {
+    for (const auto& [broker, list] : values) {
+      for (const absl::string_view entry : absl::StrSplit(list, ',')) {
+        const std::string address(absl::StripAsciiWhitespace(entry.substr(entry.find('@') + 1)));
+        if (const auto endpoint = ParseEndpoint(address)) controllers.insert(*endpoint);
+      }
+    }
+  }
+  return controllers;
+}
+
+// The views of the nodes that `quorum` does not hear from.
+std::vector<QuorumView> ViewsOfOutsiders(const ClientOptions& client, BrokerClients& clients,
+                                         const QuorumView& quorum, const MetadataImage& image) {
+  std::vector<QuorumView> views;
+  for (const Endpoint& controller : ConfiguredControllers(clients)) {
+    if (std::ranges::count(quorum.replicas, controller.ToString(), &QuorumReplicaView::address) > 0)
+      continue;
+    const auto view = QueryQuorum({controller}, kSplitProbeTimeoutMs);
+    if (view.ok() && view->leader_id == view->node_id) views.push_back(*view);
+  }
+  // Controllers that require TLS respond to nodes only.
+  for (const BrokerTrouble& broker : TroublesIn(image).brokers) {
+    const auto view = QueryQuorumOfBroker(client.access.At(broker.address), kSplitProbeTimeoutMs);
+    if (view.ok()) views.push_back(*view);
+  }
+  return views;
+}
+
+}  // namespace
+
+WhyFindings WhySplitQuorum(const ClientOptions& client, BrokerClients& clients,
+                           const QuorumView& quorum, const MetadataImage& image) {
+  if (RescuesBefore(LogIndex(quorum.commit_index)) == 0) return {};
+  for (const QuorumView& other : ViewsOfOutsiders(client, clients, quorum, image)) {
+    const bool is_our_voter = std::ranges::any_of(quorum.replicas, [&other](const auto& replica) {
+      return replica.voter && replica.node_id == other.leader_id;
+    });
+    if (other.cluster_id != quorum.cluster_id || other.leader_id < 0 || is_our_voter) continue;
+    // The same advice on both sides, and for the later rescue if the other has not reached it.
+    const auto rank = [](const QuorumView& view) {
+      return std::pair(RescuesBefore(LogIndex(view.commit_index)), -view.leader_id);
+    };
+    const auto [dropped, kept] = std::ranges::minmax(quorum, other, {}, rank);
+    return {{.kind = "quorum-split",
+             .what = absl::StrFormat(
+                 "the cluster is split: controllers %d and %d each lead a quorum of their own",
+                 kept.leader_id, dropped.leader_id),
+             .because = RescuesBefore(LogIndex(other.commit_index)) > 0
+                            ? "they were rescued separately"
+                            : "the quorum from before the rescue is running again",
+             .next = absl::StrFormat("stop all nodes; move __cluster_metadata-0 out of the "
+                                     "directories of every controller but %d; "
+                                     "rescue controller %d again, without naming other "
+                                     "directories; start it, then the others",
+                                     kept.leader_id, kept.leader_id)}};
+  }
+  return {};
+}
+
+}  // namespace quorate

@@ -1,0 +1,40 @@
+#include "client/kafka_links.h"
+
+#include "base/event_loop.h"
+
+namespace quorate {
+
+int64_t KafkaLinks::Open(NodeId broker) {
+  Link& link = links_[broker];
+  if (link.connection != nullptr && link.connection->failure().ok()) return link.number;
+  // It may just be telling who waited, of whom one called this.
+  if (link.connection != nullptr) loop_->Post([ended = std::move(link.connection)] {});
+  const int64_t number = link.number = ++last_number_;
+  link.connection = std::make_unique<KafkaClientConnection>(loop_, options_);
+  if (greet_) greet_(broker, *link.connection);
+  auto connected =
+      guard_.Wrap([this, broker, number](absl::StatusOr<std::unique_ptr<Connection>> stream) {
+        OnConnected(broker, number, std::move(stream));
+      });
+  const absl::StatusOr<Endpoint> address = address_of_(broker);
+  if (address.ok()) {
+    network_->Connect(*address, kConnectTimeout, std::move(connected));
+  } else {
+    loop_->Post(
+        [connected = std::move(connected), why = address.status()]() mutable { connected(why); });
+  }
+  return number;
+}
+
+void KafkaLinks::OnConnected(NodeId broker, int64_t number,
+                             absl::StatusOr<std::unique_ptr<Connection>> stream) {
+  const auto link = links_.find(broker);
+  if (link == links_.end() || link->second.number != number) return;
+  if (stream.ok()) {
+    link->second.connection->Start(*std::move(stream));
+  } else {
+    link->second.connection->Fail(stream.status());
+  }
+}
+
+}  // namespace quorate

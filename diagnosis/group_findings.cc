@@ -1,0 +1,163 @@
+#include "diagnosis/group_findings.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <map>
+#include <tuple>
+#include <utility>
+
+#include "absl/strings/str_format.h"
+
+namespace quorate {
+namespace {
+
+using Event = pb::GroupEvent;
+
+// A group that was left alone for so long is not in trouble, however close its rebalances were.
+constexpr WallMillis kSettledMs = 15'000;
+
+// Clients commit every five seconds, as they are made: what waits for longer was not read.
+constexpr WallMillis kLongBehindMs = 10'000;
+
+// Whether another rebalance is to be expected: no more time has passed since the last one than
+// usually passes between two. `times` are at least two, in order.
+bool GoesOn(const std::vector<WallMillis>& times, WallMillis now) {
+  std::vector<WallMillis> pauses;
+  for (size_t i = 1; i < times.size(); ++i) pauses.push_back(times[i] - times[i - 1]);
+  const auto middle = pauses.begin() + static_cast<std::ptrdiff_t>(pauses.size() / 2);
+  std::nth_element(pauses.begin(), middle, pauses.end());
+  return now - times.back() <= std::max(2 * *middle, kSettledMs);
+}
+
+// What disturbed a group.
+struct Unrest {
+  std::vector<WallMillis> rebalances;  // their times
+  // Who did most of it, and how; nullopt: not known.
+  std::optional<std::pair<std::string, Event::Kind>> worst;
+  int worst_times = 0;
+  int most_goings = 0;    // of one member that left or was thrown out
+  bool all_left = false;  // some members went, and each said so itself
+};
+
+bool IsGoing(Event::Kind kind) { return kind != Event::JOINED && kind != Event::ASKED_AGAIN; }
+
+Unrest UnrestIn(const std::vector<pb::NodeEvent>& events, WallMillis begin) {
+  Unrest unrest;
+  std::map<std::pair<std::string, Event::Kind>, int> causes;
+  std::map<std::string, int> goings;
+  for (const pb::NodeEvent& event : events) {
+    if (event.time_ms() < begin) continue;
+    const Event::Kind kind = event.group().kind();
+    if (kind == Event::REBALANCED) {
+      unrest.rebalances.push_back(event.time_ms());
+      continue;
+    }
+    const std::string member = MemberOf(event.group());
+    ++causes[{member, kind}];
+    if (IsGoing(kind)) unrest.most_goings = std::max(unrest.most_goings, ++goings[member]);
+  }
+  // Whoever is thrown out joins again: what threw it out is the reason.
+  std::tuple<bool, int, bool> most(false, 0, false);
+  for (const auto& [cause, times] : causes) {
+    const std::tuple rank(cause.second != Event::JOINED, times, IsGoing(cause.second));
+    if (rank <= most) continue;
+    most = rank;
+    unrest.worst = cause;
+    unrest.worst_times = times;
+  }
+  unrest.all_left =
+      !goings.empty() && std::none_of(causes.begin(), causes.end(), [](const auto& c) {
+        return IsGoing(c.first.second) && c.first.second != Event::LEFT;
+      });
+  return unrest;
+}
+
+}  // namespace
+
+MemberReason ReasonOf(Event::Kind kind) {
+  switch (kind) {
+    case Event::JOINED:
+      return {"joined", "see why it starts again and again"};
+    case Event::ASKED_AGAIN:
+      return {"asked for a new assignment",
+              "see whether its subscription, or the topics it matches, change all the time"};
+    case Event::LEFT:
+      return {"left", ""};
+    case Event::SILENT:
+      return {"was silent for longer than its session.timeout.ms",
+              "see whether it was killed, paused, or cut off"};
+    case Event::NOT_BACK:
+      return {"did not come back for a rebalance within its max.poll.interval.ms",
+              "smaller max.poll.records, or a longer max.poll.interval.ms"};
+    case Event::NO_SYNC:
+      return {"did not fetch its assignment", "see what it does after it joined"};
+    case Event::TOO_MANY:
+      return {"was one too many for group.max.size", "fewer members"};
+    default:
+      return {"changed", ""};
+  }
+}
+
+std::string HostOf(const Event& event) {
+  const std::string& host = event.client_host();
+  return !host.empty() && host[0] == '/' ? host.substr(1) : host;
+}
+
+std::string MemberOf(const Event& event) {
+  const std::string host = HostOf(event);
+  return absl::StrFormat("%s%s%s",
+                         event.client_id().empty() ? event.member_id() : event.client_id(),
+                         host.empty() ? "" : " at ", host);
+}
+
+bool FallsBehind(int64_t read, int64_t written, int64_t waiting, WallMillis span) {
+  return read * 4 < written * 3 && waiting * span > written * kLongBehindMs;
+}
+
+std::optional<WhyFinding> RestlessGroup(const std::string& group,
+                                        const std::vector<pb::NodeEvent>& events, WallMillis now,
+                                        GroupPace pace) {
+  const Unrest unrest = UnrestIn(events, now - kRestlessMs);
+  const std::vector<WallMillis>& rebalances = unrest.rebalances;
+  const bool in_vain = pace == GroupPace::kStandsStill && unrest.most_goings >= kRestlessGoings;
+  if (rebalances.size() < (in_vain ? 2 : kRestlessRebalances)) return std::nullopt;
+  const bool goes_on = GoesOn(rebalances, now);
+  const bool harms = goes_on && pace != GroupPace::kGetsOn &&
+                     (pace == GroupPace::kStandsStill || !unrest.all_left);
+  WhyFinding finding;
+  finding.since = rebalances.front();
+  finding.weight = harms ? WhyFinding::Weight::kNow : WhyFinding::Weight::kWas;
+  finding.kind = "group-rebalances";
+  std::string meanwhile = "has been quiet for " + SpanText(now - rebalances.back());
+  if (harms) {
+    meanwhile =
+        pace == GroupPace::kStandsStill ? "gets nothing committed" : "stands still meanwhile";
+  } else if (goes_on) {
+    meanwhile = pace == GroupPace::kGetsOn ? "gets on" : "its members left by themselves";
+  }
+  finding.what = absl::StrFormat("group %s was rebalanced %d times within %s, and %s", group,
+                                 rebalances.size(), SpanText(kRestlessMs), meanwhile);
+  if (!unrest.worst) return finding;
+  const auto& [member, kind] = *unrest.worst;
+  const MemberReason reason = ReasonOf(kind);
+  finding.because = absl::StrFormat("%s %s, %d times", member, reason.what, unrest.worst_times);
+  if (harms) finding.next = reason.help;
+  if (harms && kind == Event::LEFT) {
+    finding.because +=
+        ", as clients do that take longer than max.poll.interval.ms for what one poll() gave them";
+    finding.next = ReasonOf(Event::NOT_BACK).help;
+  }
+  return finding;
+}
+
+WhyFindings RestlessGroups(const std::vector<pb::NodeEvent>& events, WallMillis now) {
+  std::map<std::string, std::vector<pb::NodeEvent>> groups;
+  for (const pb::NodeEvent& event : events) groups[event.group().group()].push_back(event);
+  WhyFindings findings;
+  for (const auto& [group, own] : groups) {
+    if (auto restless = RestlessGroup(group, own, now)) findings.push_back(*std::move(restless));
+  }
+  return findings;
+}
+
+}  // namespace quorate

@@ -1,0 +1,189 @@
+#include "diagnosis/refusal_words.h"
+
+#include <cstdint>
+#include <string_view>
+
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_replace.h"
+#include "base/printable.h"
+#include "proto/kafka/api.h"
+#include "proto/kafka/error.h"
+
+namespace quorate {
+namespace {
+
+using kafka::KafkaError;
+
+struct Row {
+  KafkaError error;
+  RefusalWeight weight;
+  // $T: the topic, $G: the group, as words of a command line.
+  std::string_view help;
+};
+
+constexpr char kWhyTopic[] = "quorate why topic $T";
+constexpr char kWhyGroup[] = "quorate why group $G";
+constexpr char kWhyCoordinator[] = "quorate why   # what is wrong with the brokers";
+constexpr char kTakenOver[] =
+    "one producer at a time for each transactional.id: another with the same took over";
+constexpr char kOldState[] = "start the producer again; if it comes back: quorate why topic $T";
+
+constexpr char kRights[] = "quorate acl suggest   # the rules that clients lack";
+
+constexpr RefusalWeight kHarm = RefusalWeight::kHarm;
+constexpr RefusalWeight kPassing = RefusalWeight::kPassing;
+constexpr RefusalWeight kHarmless = RefusalWeight::kHarmless;
+
+constexpr Row kRows[] = {
+    // Topics and records.
+    {KafkaError::kUnknownTopicOrPartition, kHarm,
+     "quorate why topic $T   # was it deleted? Else: quorate topic create $T, or the client has "
+     "the "
+     "name wrong"},
+    {KafkaError::kUnknownTopicId, kPassing,
+     "the topic was deleted, maybe made again: start the client again if it does not notice"},
+    {KafkaError::kInvalidTopicException, kHarm,
+     "letters, digits, '.', '_' and '-' make a topic's name, at most 249"},
+    {KafkaError::kNotEnoughReplicas, kPassing, kWhyTopic},
+    {KafkaError::kNotEnoughReplicasAfterAppend, kPassing, kWhyTopic},
+    {KafkaError::kRequestTimedOut, kPassing, kWhyTopic},
+    {KafkaError::kNotLeaderOrFollower, kPassing, kWhyTopic},
+    {KafkaError::kLeaderNotAvailable, kPassing, kWhyTopic},
+    {KafkaError::kFencedLeaderEpoch, kPassing, kWhyTopic},
+    {KafkaError::kUnknownLeaderEpoch, kPassing, kWhyTopic},
+    {KafkaError::kOffsetNotAvailable, kPassing, kWhyTopic},
+    {KafkaError::kKafkaStorageError, kHarm, "quorate why disk"},
+    {KafkaError::kMessageTooLarge, kHarm,
+     "smaller batches (batch.size, max.request.size), or: quorate topic alter $T -c "
+     "max.message.bytes=BYTES"},
+    {KafkaError::kRecordListTooLarge, kHarm,
+     "smaller batches, or: quorate topic alter $T -c segment.bytes=BYTES"},
+    {KafkaError::kInvalidRecord, kHarm,
+     "a compacted topic takes no record without a key; the client's log has the reason"},
+    {KafkaError::kInvalidTimestamp, kHarm,
+     "the clock of the client, or message.timestamp.before.max.ms and .after.max.ms of the topic"},
+    {KafkaError::kCorruptMessage, kPassing, "the network or the memory between it and here"},
+    {KafkaError::kUnsupportedCompressionType, kHarm, "another compression.type, or a newer client"},
+    {KafkaError::kInvalidRequiredAcks, kHarm, "acks=all, 1 or 0"},
+    {KafkaError::kOffsetOutOfRange, kHarm,
+     "retention took what it wanted to read, or the topic was made anew: auto.offset.reset says "
+     "where it goes on"},
+    // Groups.
+    {KafkaError::kUnknownMemberId, kPassing, kWhyGroup},
+    {KafkaError::kIllegalGeneration, kPassing, kWhyGroup},
+    {KafkaError::kFencedInstanceId, kHarm, "a group.instance.id of its own for each member"},
+    {KafkaError::kInconsistentGroupProtocol, kHarm,
+     "a partition.assignment.strategy that all members of $G have"},
+    {KafkaError::kInvalidSessionTimeout, kHarm,
+     "session.timeout.ms within the broker's group.min.session.timeout.ms and group.max..."},
+    {KafkaError::kGroupMaxSizeReached, kHarm, "fewer members, or a larger group.max.size"},
+    {KafkaError::kInvalidGroupId, kHarm, "a group.id"},
+    {KafkaError::kNotCoordinator, kPassing, kWhyCoordinator},
+    {KafkaError::kCoordinatorNotAvailable, kPassing, kWhyCoordinator},
+    {KafkaError::kCoordinatorLoadInProgress, kPassing, kWhyCoordinator},
+    {KafkaError::kUnstableOffsetCommit, kPassing, "quorate transaction list"},
+    {KafkaError::kGroupIdNotFound, kHarmless, ""},
+    // Transactions and idempotent producers.
+    {KafkaError::kInvalidProducerEpoch, kHarm, kTakenOver},
+    {KafkaError::kProducerFenced, kHarm, kTakenOver},
+    {KafkaError::kInvalidTransactionTimeout, kHarm,
+     "a transaction.timeout.ms up to the broker's transaction.max.timeout.ms"},
+    {KafkaError::kTransactionAbortable, kHarm, "the client has to abort its transaction"},
+    {KafkaError::kInvalidTxnState, kHarm, "quorate transaction list"},
+    {KafkaError::kOutOfOrderSequenceNumber, kHarm, kOldState},
+    {KafkaError::kUnknownProducerId, kHarm, kOldState},
+    {KafkaError::kInvalidProducerIdMapping, kHarm, kOldState},
+    // Logins and rights.
+    {KafkaError::kIllegalSaslState, kHarm,
+     "a login: security.protocol=SASL_SSL, a mechanism and a user in the client's settings"},
+    {KafkaError::kUnsupportedSaslMechanism, kHarm,
+     "a sasl.mechanism that is among the broker's sasl.enabled.mechanisms"},
+    {KafkaError::kSaslAuthenticationFailed, kHarm,
+     "quorate user list   # the broker's log says whether the name or the password is wrong"},
+    {KafkaError::kTopicAuthorizationFailed, kHarm, kRights},
+    {KafkaError::kGroupAuthorizationFailed, kHarm, kRights},
+    {KafkaError::kTransactionalIdAuthorizationFailed, kHarm, kRights},
+    {KafkaError::kClusterAuthorizationFailed, kHarm, kRights},
+    // What people and tools ask for.
+    {KafkaError::kTopicAlreadyExists, kHarmless, "nothing, if it only makes sure that $T is there"},
+    {KafkaError::kInvalidReplicationFactor, kHarm,
+     "quorate cluster info   # as many replicas as there are brokers, at most"},
+    {KafkaError::kNotController, kPassing, "quorate quorum status"},
+};
+
+std::string_view ApiName(int32_t key) {
+  const kafka::ApiVersionRange* const api = kafka::FindApi(static_cast<int16_t>(key));
+  return api == nullptr ? "a request" : api->name;
+}
+
+std::string Asked(const pb::Refusal& refusal) {
+  std::string text(ApiName(refusal.api_key()));
+  if (!refusal.topic().empty()) {
+    const bool gives = refusal.api_key() == static_cast<int32_t>(kafka::ApiKey::kProduce);
+    text += (gives ? " to " : " of ") + refusal.topic();
+  }
+  if (!refusal.group().empty()) text += " for group " + refusal.group();
+  return text;
+}
+
+RefusalWords OfFault(pb::Refusal::Fault fault) {
+  switch (fault) {
+    case pb::Refusal::TOO_MANY:
+      return {kHarm, "", "there are too many connections",
+              "a larger max.connections or max.connections.per.ip, or a client that opens fewer"};
+    case pb::Refusal::TLS:
+      return {kHarm, "", "it speaks TLS, and this port does not",
+              "security.protocol=PLAINTEXT in the client's settings"};
+    case pb::Refusal::HTTP:
+      return {kHarm, "", "it speaks HTTP: this is the port of Kafka clients",
+              "the console has a port of its own: quorate.http.listener"};
+    case pb::Refusal::TOO_LARGE:
+      return {kHarm, "", "it sends a request above the limit",
+              "a smaller max.request.size, or a larger socket.request.max.bytes"};
+    case pb::Refusal::AUTHENTICATE:
+      return {kHarm, "", "it wants to log in (SASL), and there is no login here",
+              "security.protocol=PLAINTEXT in the client's settings"};
+    case pb::Refusal::NO_TLS:
+      return {kHarm, "", "this port encrypts, and the handshake of TLS fails",
+              "security.protocol=SSL or SASL_SSL, the broker's authority among those that the "
+              "client trusts, and its own certificate where one is asked for; the broker's log "
+              "says which it is, behind \"login failed\""};
+    default:
+      return {kHarm, "", "it does not speak the Kafka protocol",
+              "see what runs there: a health check, a scanner, a wrong port"};
+  }
+}
+
+std::string UnsupportedVersion(const pb::Refusal& refusal) {
+  const auto* const api = kafka::FindApi(static_cast<int16_t>(refusal.api_key()));
+  if (api == nullptr || api->Decodes(static_cast<int16_t>(refusal.api_version()))) {
+    return "the request is not served here";
+  }
+  return absl::StrFormat("it asks in version %d; %d to %d are served", refusal.api_version(),
+                         api->codec_min_version, api->max_version);
+}
+
+}  // namespace
+
+RefusalWords WordsFor(const pb::Refusal& refusal) {
+  if (refusal.fault() != pb::Refusal::NONE) return OfFault(refusal.fault());
+  const KafkaError error = kafka::ErrorFromCode(static_cast<int16_t>(refusal.error()));
+  RefusalWords words;
+  words.asked = refusal.others() ? "" : Asked(refusal);
+  words.why = absl::StrFormat("%s (%s)", std::string(kafka::Message(error)),
+                              std::string(kafka::Name(error)));
+  if (error == KafkaError::kUnsupportedVersion) {
+    words.why = UnsupportedVersion(refusal);
+    words.help = "a client library of these years: docs/compatibility.md";
+  }
+  for (const Row& row : kRows) {
+    if (row.error != error) continue;
+    const std::string topic = refusal.topic().empty() ? "TOPIC" : ShellWord(refusal.topic());
+    const std::string group = refusal.group().empty() ? "GROUP" : ShellWord(refusal.group());
+    words.weight = row.weight;
+    words.help = absl::StrReplaceAll(std::string(row.help), {{"$T", topic}, {"$G", group}});
+  }
+  return words;
+}
+
+}  // namespace quorate
