@@ -4,14 +4,12 @@
 #include <cstdint>
 
 #include "absl/strings/str_format.h"
+#include "admin/configs.h"
 #include "base/status_macros.h"
 #include "history/state_parts.h"
 
 namespace quorate {
 namespace {
-
-constexpr int8_t kSet = 0;
-constexpr int8_t kUnset = 1;
 
 absl::Status Refusal(const std::string& why) { return absl::FailedPreconditionError(why); }
 
@@ -110,25 +108,19 @@ absl::StatusOr<Inverse> InverseOf(MetadataPast* past, LogIndex index) {
   return inverse;
 }
 
-kafka::IncrementalAlterConfigsRequest RequestToSet(const std::vector<OldSetting>& settings) {
-  kafka::IncrementalAlterConfigsRequest request;
-  for (const OldSetting& old : settings) {
+absl::StatusOr<std::vector<DisplacedTopic>> ApplyInverse(BrokerChannel& broker,
+                                                         const Inverse& inverse, bool dry_run) {
+  ConfigEdits edits;
+  for (const OldSetting& old : inverse.settings) {
     const auto& parts = old.path.parts();  // configs, topics or brokers, name, key
-    const auto type = static_cast<int8_t>(parts[1] == "topics" ? ConfigResourceType::kTopic
-                                                               : ConfigResourceType::kBroker);
+    const int8_t type = parts[1] == "topics" ? kTopicResource : kBrokerResource;
     const std::string name = parts[1] == "brokers" && parts[2] == kDefaultConfigs ? "" : parts[2];
-    if (request.resources.empty() || request.resources.back().resource_name != name ||
-        request.resources.back().resource_type != type) {
-      auto& resource = request.resources.emplace_back();
-      resource.resource_type = type;
-      resource.resource_name = name;
-    }
-    auto& config = request.resources.back().configs.emplace_back();
-    config.name = parts[3];
-    config.config_operation = old.value ? kSet : kUnset;
-    config.value = old.value;
+    edits[{type, name}].push_back({parts[3], old.value});
   }
-  return request;
+  if (!edits.empty()) Q_RETURN_IF_ERROR(ChangeConfigs(broker, edits, dry_run));
+  if (!dry_run) Q_RETURN_IF_ERROR(DeleteTopics(broker, inverse.topics_to_delete).status());
+  if (inverse.topics_to_restore.empty()) return std::vector<DisplacedTopic>();
+  return RestoreTopics(broker, inverse.topics_to_restore, dry_run);
 }
 
 }  // namespace quorate

@@ -9,10 +9,11 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "admin/deleted_topics.h"
 #include "base/uuid.h"
+#include "client/broker_channel.h"
 #include "history/metadata_past.h"
 #include "history/state_path.h"
-#include "proto/kafka/messages/incremental_alter_configs.h"
 
 namespace quorate {
 
@@ -25,7 +26,7 @@ struct OldSetting {
 struct Inverse {
   std::vector<OldSetting> settings;
   std::vector<std::string> topics_to_delete;
-  std::vector<std::pair<std::string, Uuid>> topics_to_restore;
+  std::vector<TopicToRestore> topics_to_restore;
   std::vector<std::string> words;
 };
 
@@ -33,6 +34,8 @@ struct Inverse {
 // it back, or something has changed the same since; kOutOfRange; as MetadataPast::From.
 absl::StatusOr<Inverse> InverseOf(MetadataPast* past, LogIndex index);
 
-kafka::IncrementalAlterConfigsRequest RequestToSet(const std::vector<OldSetting>& settings);
+// Applies it, or only validates it. Returns the topics for RestoreDisplaced.
+absl::StatusOr<std::vector<DisplacedTopic>> ApplyInverse(BrokerChannel& broker,
+                                                         const Inverse& inverse, bool dry_run);
 
 }  // namespace quorate

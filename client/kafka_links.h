@@ -51,8 +51,13 @@ class KafkaLinks {
   template <typename Request>
   void Call(NodeId broker, const Request& request, int16_t version,
             absl::AnyInvocable<void(absl::StatusOr<kafka::ResponseTo<Request>>)> done) {
+    To(broker).Call(request, version, std::move(done));
+  }
+
+  // The connection that Open makes sure of, valid until the next call.
+  KafkaClientConnection& To(NodeId broker) {
     Open(broker);
-    links_.at(broker).connection->Call(request, version, std::move(done));
+    return *links_.at(broker).connection;
   }
 
  private:

@@ -6,9 +6,8 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "admin/nodes.h"
 #include "base/status_macros.h"
-#include "client/node_question.h"
-#include "cluster/group_view.h"
 #include "proto/kafka/messages/describe_cluster.h"
 #include "raft/metadata_log_scan.h"
 #include "raft/snapshot_file.h"
@@ -88,43 +87,29 @@ class ClusterFile final : public ReadOnlyFile {
   mutable int64_t piece_begin_ = 0;
 };
 
-absl::StatusOr<pb::MetadataFiles> FilesOf(AdminClient& client, int32_t node, int timeout_ms) {
+absl::StatusOr<pb::MetadataFiles> FilesOf(AdminClient& client, int32_t node) {
   pb::NodeQuestion question;
   question.mutable_list_metadata_files();
-  Q_ASSIGN_OR_RETURN(pb::NodeAnswer answer, AskNode(client, node, question, timeout_ms));
+  Q_ASSIGN_OR_RETURN(pb::NodeAnswer answer, AskNode(client, question, node));
   return std::move(*answer.mutable_metadata_files());
 }
 
 }  // namespace
 
-absl::StatusOr<pb::NodeAnswer> AskNode(AdminClient& client, int32_t node,
-                                       const pb::NodeQuestion& question, int timeout_ms) {
-  Q_ASSIGN_OR_RETURN(const kafka::AskNodeResponse response,
-                     client.Call(NodeRequest(node, question), timeout_ms));
-  return AnswerOfNode(response);
-}
-
-absl::StatusOr<pb::NodeAnswer> AskNode(BrokerClients& clients, int32_t broker,
-                                       const pb::NodeQuestion& question) {
-  Q_ASSIGN_OR_RETURN(AdminClient* const client, clients.At(broker));
-  return AskNode(*client, -1, question, clients.timeout_ms());
-}
-
 absl::StatusOr<std::unique_ptr<ClusterFiles>> ClusterFiles::Connect(const ClusterAccess& access,
                                                                     int timeout_ms) {
   Q_ASSIGN_OR_RETURN(auto client, AdminClient::Connect(access, timeout_ms));
-  std::unique_ptr<ClusterFiles> files(new ClusterFiles(std::move(client), timeout_ms));
+  std::unique_ptr<ClusterFiles> files(new ClusterFiles(std::move(client)));
   Q_RETURN_IF_ERROR(files->Choose());
   return files;
 }
 
 absl::Status ClusterFiles::Choose() {
-  Q_ASSIGN_OR_RETURN(const kafka::DescribeClusterResponse cluster,
-                     client_->Call(kafka::DescribeClusterRequest(), timeout_ms_));
+  Q_ASSIGN_OR_RETURN(const kafka::DescribeClusterResponse cluster, DescribeCluster(*client_));
   std::optional<LogIndex> oldest;
   absl::Status problem = absl::NotFoundError("no broker has a metadata log");
   for (const auto& broker : cluster.brokers) {
-    const auto files = FilesOf(*client_, broker.broker_id, timeout_ms_);
+    const auto files = FilesOf(*client_, broker.broker_id);
     if (!client_->usable()) {
       return absl::UnimplementedError(absl::StrFormat(
           "%s does not tell its metadata log: it is older than this program, or no Quorate. Give a "
@@ -147,7 +132,7 @@ absl::Status ClusterFiles::Choose() {
 }
 
 absl::Status ClusterFiles::Refresh() {
-  Q_ASSIGN_OR_RETURN(const pb::MetadataFiles files, FilesOf(*client_, node_, timeout_ms_));
+  Q_ASSIGN_OR_RETURN(const pb::MetadataFiles files, FilesOf(*client_, node_));
   Remember(files);
   return absl::OkStatus();
 }
@@ -183,7 +168,7 @@ absl::StatusOr<std::shared_ptr<File>> ClusterFiles::Open(const std::string& path
     piece->set_name(name);
     piece->set_offset(offset);
     piece->set_length(static_cast<int32_t>(length));
-    Q_ASSIGN_OR_RETURN(pb::NodeAnswer answer, AskNode(*client_, node_, question, timeout_ms_));
+    Q_ASSIGN_OR_RETURN(pb::NodeAnswer answer, AskNode(*client_, question, node_));
     return std::move(*answer.mutable_file_contents()->mutable_contents());
   };
   return std::make_shared<ClusterFile>(path, sizes_.at(name), fetch);

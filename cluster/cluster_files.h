@@ -21,18 +21,6 @@
 
 namespace quorate {
 
-class BrokerClients;
-
-// Asks a node about itself through the broker that `client` is connected to; `node` -1 is that one.
-// ERRORS: as AdminClient; a KafkaStatus of what it answered: UNSUPPORTED_VERSION if it is older
-// than the question.
-absl::StatusOr<pb::NodeAnswer> AskNode(AdminClient& client, int32_t node,
-                                       const pb::NodeQuestion& question, int timeout_ms);
-
-// Asks a broker about itself, on a connection to it. ERRORS: as BrokerClients, and as above.
-absl::StatusOr<pb::NodeAnswer> AskNode(BrokerClients& clients, int32_t broker,
-                                       const pb::NodeQuestion& question);
-
 class ClusterFiles final : public ReadOnlyFileSystem {
  public:
   // Connects to a broker, and chooses a node.
@@ -50,14 +38,12 @@ class ClusterFiles final : public ReadOnlyFileSystem {
   bool IsDirectory(const std::string& path) override { return path == directory_; }
 
  private:
-  ClusterFiles(std::unique_ptr<AdminClient> client, int timeout_ms)
-      : client_(std::move(client)), timeout_ms_(timeout_ms) {}
+  explicit ClusterFiles(std::unique_ptr<AdminClient> client) : client_(std::move(client)) {}
   absl::Status Choose();
   absl::Status Refresh();
   void Remember(const pb::MetadataFiles& files);
 
   const std::unique_ptr<AdminClient> client_;
-  const int timeout_ms_;
   int32_t node_ = -1;
   std::string directory_;
   std::map<std::string, int64_t> sizes_;  // of the files, by name, as last listed

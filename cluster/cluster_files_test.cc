@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "absl/strings/match.h"
+#include "admin/nodes.h"
 #include "base/mutex.h"
 #include "client/blocking/testing/answering_broker.h"
 #include "proto/kafka/messages/ask_node.h"
@@ -206,17 +207,17 @@ TEST_F(ClusterFilesTest, AskNodeSaysWhatTheNodeAnswered) {
   ASSERT_TRUE(client.ok()) << client.status();
   pb::NodeQuestion known;
   known.mutable_list_metadata_files();
-  const auto answer = AskNode(**client, 2, known, kTimeoutMs);
+  const auto answer = AskNode(**client, known, 2);
   ASSERT_TRUE(answer.ok()) << answer.status();
   EXPECT_EQ(answer->metadata_files().files_size(), 1);
   pb::NodeQuestion newer;
   newer.mutable_describe_disks();
-  EXPECT_EQ(kafka::CarriedError(AskNode(**client, 2, newer, kTimeoutMs).status()),
+  EXPECT_EQ(kafka::CarriedError(AskNode(**client, newer, 2).status()),
             KafkaError::kUnsupportedVersion);
   kafka::AskNodeResponse garbage;
   garbage.answer = SharedBytes::FromString("\xff\xff");
   broker.Say<kafka::AskNodeRequest>(garbage);
-  EXPECT_TRUE(absl::IsDataLoss(AskNode(**client, 2, known, kTimeoutMs).status()));
+  EXPECT_TRUE(absl::IsDataLoss(AskNode(**client, known, 2).status()));
 }
 
 }  // namespace

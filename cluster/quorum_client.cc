@@ -6,17 +6,11 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
-#include "base/mutex.h"
 #include "base/posix/loop_thread.h"
 #include "base/posix/posix_clock.h"
 #include "base/status_macros.h"
 #include "base/uuid.h"
 #include "client/blocking/admin_client.h"
-#include "node/config/server_config.h"
-#include "proto/kafka/messages/add_raft_voter.h"
-#include "proto/kafka/messages/describe_cluster.h"
-#include "proto/kafka/messages/describe_quorum.h"
-#include "proto/kafka/messages/remove_raft_voter.h"
 #include "proto/quorate/raft.pb.h"
 #include "proto/rpc/grpc_rpc.h"
 
@@ -75,45 +69,6 @@ void OnAnswer(Answers& answers, const Endpoint& from, absl::StatusOr<std::string
   answers.mu.WakeAll();
 }
 
-QuorumView ToView(const kafka::DescribeQuorumResponse::PartitionData& quorum) {
-  using Replica = kafka::DescribeQuorumResponse::ReplicaState;
-  QuorumView view;
-  view.node_id = quorum.leader_id;
-  view.role = "leader";
-  view.term = quorum.leader_epoch;
-  view.leader_id = quorum.leader_id;
-  view.commit_index = quorum.high_watermark;
-  int64_t now = -1;  // on the leader's clock
-  for (const Replica& replica : quorum.current_voters) {
-    if (replica.replica_id != quorum.leader_id) continue;
-    view.log_end = replica.log_end_offset;
-    now = replica.last_caught_up_timestamp;
-  }
-  const auto age = [now](int64_t then) { return now < 0 || then < 0 ? -1 : now - then; };
-  for (const auto* replicas : {&quorum.current_voters, &quorum.observers}) {
-    for (const Replica& replica : *replicas) {
-      QuorumReplicaView& out = view.replicas.emplace_back();
-      out.node_id = replica.replica_id;
-      out.directory_id =
-          replica.replica_directory_id.is_zero() ? "-" : replica.replica_directory_id.ToString();
-      out.voter = replicas == &quorum.current_voters;
-      out.log_end = replica.log_end_offset;
-      out.lag = view.log_end - std::max<int64_t>(replica.log_end_offset, 0);
-      out.last_fetch_age_ms = age(replica.last_fetch_timestamp);
-      out.last_caught_up_age_ms = age(replica.last_caught_up_timestamp);
-    }
-  }
-  return view;
-}
-
-absl::StatusOr<kafka::DescribeQuorumResponse> DescribeQuorum(AdminClient& client, int timeout_ms) {
-  kafka::DescribeQuorumRequest request;
-  request.topics.push_back({"__cluster_metadata", {{0}}});
-  Q_ASSIGN_OR_RETURN(auto quorum, client.Call(request, timeout_ms));
-  Q_RETURN_IF_ERROR(CheckAnswer(quorum));
-  return quorum;
-}
-
 bool Leads(const QuorumView& view) { return view.leader_id == view.node_id; }
 
 }  // namespace
@@ -159,28 +114,7 @@ absl::StatusOr<QuorumView> QueryQuorum(const std::vector<Endpoint>& controllers,
 
 absl::StatusOr<QuorumView> QueryQuorumOfBroker(const ClusterAccess& access, int timeout_ms) {
   Q_ASSIGN_OR_RETURN(auto client, AdminClient::Connect(access, timeout_ms));
-  Q_ASSIGN_OR_RETURN(auto quorum, DescribeQuorum(*client, timeout_ms));
-  if (quorum.topics.size() != 1 || quorum.topics[0].partitions.size() != 1) {
-    return absl::InvalidArgumentError("the broker's answer does not describe the quorum");
-  }
-  const auto& partition = quorum.topics[0].partitions[0];
-  Q_RETURN_IF_ERROR(CheckAnswer(partition));
-  QuorumView view = ToView(partition);
-  Q_ASSIGN_OR_RETURN(auto cluster, client->Call(kafka::DescribeClusterRequest(), timeout_ms));
-  Q_RETURN_IF_ERROR(CheckAnswer(cluster));
-  view.cluster_id = cluster.cluster_id;
-  for (const auto& node : quorum.nodes) {
-    for (QuorumReplicaView& replica : view.replicas) {
-      if (!replica.voter || replica.node_id != node.node_id || node.listeners.empty()) continue;
-      const auto& listener = node.listeners.front();
-      replica.address = Endpoint{listener.host, listener.port}.ToString();
-    }
-  }
-  return view;
-}
-
-absl::Status CheckControllerActive(AdminClient& client, int timeout_ms) {
-  return DescribeQuorum(client, timeout_ms).status();
+  return DescribeQuorum(*client);
 }
 
 absl::Status ChangeVoters(const std::vector<Endpoint>& controllers, const VoterChange& change,
@@ -224,30 +158,8 @@ absl::Status ChangeVoters(const std::vector<Endpoint>& controllers, const VoterC
 
 absl::Status ChangeVotersByBroker(const ClusterAccess& access, const VoterChange& change,
                                   int timeout_ms) {
-  const auto outcome = [](const auto& response) {
-    return response.ok() ? CheckAnswer(*response) : response.status();
-  };
   Q_ASSIGN_OR_RETURN(auto client, AdminClient::Connect(access, timeout_ms));
-  if (change.kind == VoterChange::Kind::kAdd) {
-    kafka::AddRaftVoterRequest request;
-    request.cluster_id.reset();
-    request.timeout_ms = timeout_ms;
-    request.voter_id = change.voter.node.value();
-    request.voter_directory_id = change.voter.directory;
-    auto& listener = request.listeners.emplace_back();
-    listener.name = "CONTROLLER";
-    listener.host = change.endpoint.host;
-    listener.port = static_cast<uint16_t>(change.endpoint.port);
-    return outcome(client->Call(request, timeout_ms));
-  }
-  if (change.kind == VoterChange::Kind::kRemove) {
-    kafka::RemoveRaftVoterRequest request;
-    request.cluster_id.reset();
-    request.voter_id = change.voter.node.value();
-    request.voter_directory_id = change.voter.directory;
-    return outcome(client->Call(request, timeout_ms));
-  }
-  return absl::InvalidArgumentError("a broker passes on additions and removals only");
+  return ChangeVoters(*client, change);
 }
 
 }  // namespace quorate

@@ -10,6 +10,7 @@
 
 #include "absl/strings/match.h"
 #include "base/mutex.h"
+#include "client/blocking/admin_client.h"
 #include "client/blocking/testing/answering_broker.h"
 #include "client/blocking/testing/server_thread.h"
 #include "client/blocking/testing/strange_servers.h"

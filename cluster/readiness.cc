@@ -5,9 +5,9 @@
 #include <string>
 
 #include "absl/strings/str_format.h"
+#include "admin/topics.h"
 #include "base/status_macros.h"
 #include "client/blocking/admin_client.h"
-#include "cluster/topic_metadata.h"
 
 namespace quorate {
 namespace {
@@ -19,7 +19,7 @@ constexpr int kPauseMs = 5;
 absl::Status Probe(const ClusterAccess& access, const LocalNode& node, size_t expected) {
   Q_ASSIGN_OR_RETURN(const auto client,
                      AdminClient::Connect(access.At(node.client.ToString()), kProbeTimeoutMs));
-  Q_ASSIGN_OR_RETURN(const auto response, MetadataOf(*client, {}, kProbeTimeoutMs));
+  Q_ASSIGN_OR_RETURN(const auto response, MetadataOf(*client, {}));
   if (response.brokers.size() < expected) {
     return absl::UnavailableError(absl::StrFormat("node %d sees %d of %d brokers", node.id.value(),
                                                   response.brokers.size(), expected));

@@ -52,4 +52,10 @@ WhyFindings DeletedUnread(const Group& group, const std::string& topic) {
 // MetadataPast::From.
 absl::Status ExplainDeletions(MetadataPast* past, WallMillis now, WhyFindings* findings);
 
+// Who deleted an earlier topic of this name that can still come back.
+std::optional<WhyFinding> DeletedTopic(MetadataPast* past, const std::string& name);
+
+// How the topic of `path` went, if it was there and is not any more.
+std::optional<WhyFinding> TopicGone(MetadataPast* past, const StatePath& path);
+
 }  // namespace quorate

@@ -10,18 +10,17 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
+#include "admin/group_changes.h"
+#include "admin/quorum.h"
+#include "admin/topics.h"
+#include "admin/transactions.h"
 #include "base/posix/posix_clock.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "client/blocking/admin_client.h"
-#include "cluster/topic_metadata.h"
 #include "node/stop_signal.h"
 #include "proto/kafka/messages/describe_groups.h"
-#include "proto/kafka/messages/describe_quorum.h"
-#include "proto/kafka/messages/find_coordinator.h"
-#include "proto/kafka/messages/init_producer_id.h"
 #include "proto/kafka/messages/leave_group.h"
-#include "proto/kafka/messages/metadata.h"
 #include "proto/kafka/status_to_error.h"
 
 namespace quorate {
@@ -82,8 +81,7 @@ absl::StatusOr<Node> LeaderOf(AdminClient& client, const std::string& partition)
     return absl::InvalidArgumentError(
         absl::StrFormat("'%s': TOPIC/PARTITION is expected", Printable(partition)));
   }
-  Q_ASSIGN_OR_RETURN(const auto answer,
-                     MetadataOf(client, {partition.substr(0, slash)}, kTimeoutMs));
+  Q_ASSIGN_OR_RETURN(const auto answer, MetadataOf(client, {partition.substr(0, slash)}));
   if (answer.topics.size() != 1) return absl::DataLossError("no answer for the topic");
   Q_RETURN_IF_ERROR(CheckCode(answer.topics[0].error_code));
   for (const auto& found : answer.topics[0].partitions) {
@@ -99,27 +97,13 @@ absl::StatusOr<Node> LeaderOf(AdminClient& client, const std::string& partition)
 }
 
 absl::StatusOr<Node> CoordinatorOf(AdminClient& client, const std::string& key, int8_t type) {
-  kafka::FindCoordinatorRequest request;
-  request.key_type = type;
-  request.coordinator_keys = {key};
-  Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, kTimeoutMs));
-  if (answer.coordinators.size() != 1) return absl::DataLossError("no answer for the coordinator");
-  const auto& found = answer.coordinators[0];
-  Q_RETURN_IF_ERROR(CheckCode(found.error_code));
+  Q_ASSIGN_OR_RETURN(const auto found, FindCoordinator(client, key, type));
   return Node{found.node_id, Endpoint{found.host, found.port}.ToString(), 0};
 }
 
 absl::StatusOr<Node> ControllerOf(AdminClient& client) {
-  kafka::DescribeQuorumRequest request;
-  auto& topic = request.topics.emplace_back();
-  topic.topic_name = "__cluster_metadata";
-  topic.partitions.emplace_back();
-  Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, kTimeoutMs));
-  Q_RETURN_IF_ERROR(CheckCode(answer.error_code));
-  if (answer.topics.empty() || answer.topics[0].partitions.empty()) {
-    return absl::DataLossError("no answer for the controller");
-  }
-  return Node{answer.topics[0].partitions[0].leader_id, "", 0};
+  Q_ASSIGN_OR_RETURN(const QuorumView quorum, DescribeQuorum(client));
+  return Node{quorum.leader_id, "", 0};
 }
 
 // ERRORS: kUnavailable if nobody has the place that was asked for.
@@ -182,9 +166,7 @@ absl::StatusOr<int32_t> WaitForOther(
 }
 
 absl::StatusOr<std::vector<int32_t>> NodesBut(AdminClient& client, int32_t one) {
-  kafka::MetadataRequest request;
-  request.topics.emplace();
-  Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, kTimeoutMs));
+  Q_ASSIGN_OR_RETURN(const auto answer, MetadataOf(client, {}));
   std::vector<int32_t> nodes;
   for (const auto& broker : answer.brokers) {
     if (broker.node_id != one) nodes.push_back(broker.node_id);
@@ -319,14 +301,11 @@ absl::StatusOr<std::string> Expire(const Order& order) {
 // As a new producer with the same id does.
 absl::StatusOr<std::string> FenceOnce(const Order& order) {
   Q_ASSIGN_OR_RETURN(const auto coordinator, ConnectToCoordinator(order, kTransactionKey));
-  kafka::InitProducerIdRequest request;
-  request.transactional_id = order.event.target;
-  request.transaction_timeout_ms = kTransactionTimeoutMs;
-  Q_ASSIGN_OR_RETURN(const auto answer, coordinator->Call(request, kTimeoutMs));
-  Q_RETURN_IF_ERROR(CheckCode(answer.error_code));
+  Q_ASSIGN_OR_RETURN(const int16_t epoch,
+                     FenceProducer(*coordinator, order.event.target, kTransactionTimeoutMs));
   // A new id begins with epoch 0.
   return absl::StrFormat("The producer of %s is fenced%s", Printable(order.event.target),
-                         answer.producer_epoch > 0 ? "" : "; but nobody had used this id so far");
+                         epoch > 0 ? "" : "; but nobody had used this id so far");
 }
 
 absl::StatusOr<std::string> Fence(const Order& order) {

@@ -11,12 +11,12 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "admin/records.h"
+#include "admin/topics.h"
 #include "base/status_macros.h"
 #include "chaos/record_hash.h"
 #include "client/blocking/admin_client.h"
-#include "cluster/topic_metadata.h"
 #include "proto/kafka/messages/fetch.h"
-#include "proto/kafka/messages/list_offsets.h"
 #include "storage/records/record_iterator.h"
 
 namespace quorate {
@@ -31,7 +31,6 @@ constexpr int kFinalReadTimeoutMs = 15'000;
 constexpr std::chrono::milliseconds kPatience(20'000);
 constexpr int kFinalReadRetryMs = 200;
 constexpr int32_t kPieceBytes = 8 << 20;
-constexpr int16_t kFetchVersion = 11;  // names topics, and takes no session
 
 constexpr int32_t kEach = -1;  // partition of a topic
 
@@ -40,8 +39,8 @@ absl::StatusOr<std::map<PartitionKey, std::string>> LeadersOf(
     AdminClient& client, const std::set<PartitionKey>& partitions) {
   std::set<std::string> names;
   for (const auto& [topic, index] : partitions) names.insert(topic);
-  Q_ASSIGN_OR_RETURN(const auto answer, MetadataOf(client, std::vector(names.begin(), names.end()),
-                                                   kFinalReadTimeoutMs));
+  Q_ASSIGN_OR_RETURN(const auto answer,
+                     MetadataOf(client, std::vector(names.begin(), names.end())));
   std::map<int32_t, std::string> brokers;
   for (const auto& broker : answer.brokers) {
     brokers[broker.node_id] = Endpoint{broker.host, broker.port}.ToString();
@@ -64,27 +63,10 @@ absl::StatusOr<std::map<PartitionKey, std::string>> LeadersOf(
   return leaders;
 }
 
-absl::StatusOr<int64_t> StartOf(AdminClient& client, const PartitionKey& partition) {
-  kafka::ListOffsetsRequest request;
-  request.replica_id = -1;
-  auto& topic = request.topics.emplace_back();
-  topic.name = partition.first;
-  auto& asked = topic.partitions.emplace_back();
-  asked.partition_index = partition.second;
-  asked.timestamp = kEarliest;
-  Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, kFinalReadTimeoutMs));
-  if (answer.topics.size() != 1 || answer.topics[0].partitions.size() != 1) {
-    return absl::DataLossError("no answer for the partition");
-  }
-  Q_RETURN_IF_ERROR(CheckCode(answer.topics[0].partitions[0].error_code));
-  return answer.topics[0].partitions[0].offset;
-}
-
-using FinalPartition = kafka::FetchResponse::PartitionData;
 using TakeRecord = std::function<void(const Record&)>;
 
 // Takes the records of one answer that count; returns where to go on.
-absl::StatusOr<int64_t> Take(const FinalPartition& answer, int64_t at, const TakeRecord& take,
+absl::StatusOr<int64_t> Take(const FetchedPartition& answer, int64_t at, const TakeRecord& take,
                              bool* has_gaps) {
   auto aborted =
       answer.aborted_transactions.value_or(std::vector<kafka::FetchResponse::AbortedTransaction>());
@@ -118,25 +100,11 @@ absl::StatusOr<int64_t> Take(const FinalPartition& answer, int64_t at, const Tak
 absl::StatusOr<FinalLog> ReadOne(AdminClient& client, const PartitionKey& partition,
                                  const TakeRecord& take) {
   FinalLog log;
-  Q_ASSIGN_OR_RETURN(log.start, StartOf(client, partition));
+  Q_ASSIGN_OR_RETURN(log.start, OffsetAt(client, partition, kEarliest));
   int64_t at = log.start;
   while (true) {
-    kafka::FetchRequest request;
-    request.isolation_level = kCommittedOnly;
-    request.max_bytes = kPieceBytes;
-    auto& topic = request.topics.emplace_back();
-    topic.topic = partition.first;
-    auto& asked = topic.partitions.emplace_back();
-    asked.partition = partition.second;
-    asked.fetch_offset = at;
-    asked.partition_max_bytes = kPieceBytes;
-    Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, kFinalReadTimeoutMs, kFetchVersion));
-    Q_RETURN_IF_ERROR(CheckCode(answer.error_code));
-    if (answer.responses.size() != 1 || answer.responses[0].partitions.size() != 1) {
-      return absl::DataLossError("no answer for the partition");
-    }
-    const FinalPartition& found = answer.responses[0].partitions[0];
-    Q_RETURN_IF_ERROR(CheckCode(found.error_code));
+    Q_ASSIGN_OR_RETURN(const auto found,
+                       FetchRecords(client, partition, at, kPieceBytes, /*read_committed=*/true));
     Q_ASSIGN_OR_RETURN(const int64_t next, Take(found, at, take, &log.has_gaps));
     if (next >= found.last_stable_offset || next == at) {
       if (next < found.high_watermark) log.end = next;

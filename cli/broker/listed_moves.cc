@@ -1,7 +1,7 @@
 #include "cli/broker/listed_moves.h"
 
+#include "admin/reassignments.h"
 #include "client/blocking/admin_client.h"
-#include "proto/kafka/messages/list_partition_reassignments.h"
 
 namespace quorate {
 namespace {
@@ -21,15 +21,8 @@ void ListedMoves::Ask(const AdminClient& client) {
   const auto own =
       AdminClient::Connect(client.access().At(client.server().ToString()), kPatienceMs);
   if (!own.ok()) return;
-  kafka::ListPartitionReassignmentsRequest request;
-  request.timeout_ms = kPatienceMs;
-  const auto listed = (*own)->Call(request, kPatienceMs);
-  if (!listed.ok()) return;
-  for (const auto& topic : listed->topics) {
-    for (const auto& one : topic.partitions) {
-      Add(topic.name, one.partition_index, {one.adding_replicas, one.removing_replicas});
-    }
-  }
+  for (const auto& [name, move] : ListReassignments(**own).value_or(OngoingMoves()))
+    Add(name.first, name.second, {move.adding, move.removing});
 }
 
 }  // namespace quorate

@@ -9,36 +9,20 @@
 #include <cstdint>
 #include <map>
 #include <memory>
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "admin/log_dirs.h"
+#include "admin/nodes.h"
+#include "admin/reassignments.h"
 #include "cli/terminal/terminal.h"
-#include "cluster/group_view.h"
+#include "client/blocking/admin_client.h"
 #include "metadata/metadata_image.h"
 
 namespace quorate {
-
-// The log directories of one broker together.
-struct BrokerSpace {
-  int64_t total_bytes = 0;  // 0: not known
-  int64_t usable_bytes = 0;
-  std::map<PartitionName, int64_t> replicas;  // their bytes
-};
-
-struct OngoingMove {
-  std::vector<int32_t> adding;
-  std::vector<int32_t> removing;
-  std::vector<int32_t> isr;
-  int32_t leader = -1;
-};
-using OngoingMoves = std::map<PartitionName, OngoingMove>;
-
-// The numbers of ChangeBroker.
-enum class BrokerChange : int8_t { kDrain = 1, kUndrain = 2, kRemove = 3 };
 
 class MoveCalls {
  public:
@@ -48,8 +32,7 @@ class MoveCalls {
   absl::Status ChangeBroker(int32_t broker, BrokerChange change, bool validate_only);
   // A partition without a target stays where it was. One that is gone, or whose move is over, is
   // passed over. `bytes_per_second` 0: no limit.
-  absl::Status Move(const std::map<PartitionName, std::optional<std::vector<int32_t>>>& targets,
-                    int64_t bytes_per_second);
+  absl::Status Move(const ReplicaTargets& targets, int64_t bytes_per_second);
   absl::StatusOr<OngoingMoves> Moves();
   // Of the brokers that answer; of all their replicas, or of those in `moves`.
   std::map<int32_t, BrokerSpace> Space(const OngoingMoves* moves = nullptr);

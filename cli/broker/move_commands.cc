@@ -31,7 +31,6 @@ namespace quorate {
 namespace {
 
 using nlohmann::json;
-using Targets = std::map<PartitionName, std::optional<std::vector<int32_t>>>;
 
 constexpr Micros kFirstPause = Millis(100);
 constexpr Micros kLongestPause = std::chrono::seconds(1);
@@ -101,8 +100,8 @@ class Mover {
     return PlanDrain(image, sizes, drained_, successor);
   }
 
-  Targets TargetsOf(const MetadataImage& image, const std::vector<PlannedMove>& plan) {
-    Targets targets;
+  ReplicaTargets TargetsOf(const MetadataImage& image, const std::vector<PlannedMove>& plan) {
+    ReplicaTargets targets;
     for (const auto& [id, topic] : image.topics()) {
       for (const auto& [index, state] : topic.partitions) {
         const int64_t has = state.move.bytes_per_second;
@@ -126,7 +125,7 @@ class Mover {
     Q_ASSIGN_OR_RETURN(const MetadataImage image, calls_.Image());
     const std::map<int32_t, BrokerSpace> spaces = calls_.Space();
     Q_ASSIGN_OR_RETURN(const auto plan, Plan(image, SizesIn(image, spaces)));
-    const Targets targets = TargetsOf(image, plan);
+    const ReplicaTargets targets = TargetsOf(image, plan);
     PlanSummary summary = Summarize(image, plan, spaces);
     for (const auto& [id, broker] : image.brokers()) {
       if (broker.IsActive() || IsDrained(image, id) || id == drained_) continue;
@@ -140,7 +139,7 @@ class Mover {
     return calls_.Move(targets, speed_);
   }
 
-  void Show(const PlanSummary& summary, const Targets& targets) {
+  void Show(const PlanSummary& summary, const ReplicaTargets& targets) {
     const auto to_json = [](const PlanSummary::Share& share) {
       return json{{"replicas", share.replicas}, {"leaders", share.leaders}, {"bytes", share.bytes}};
     };
@@ -256,7 +255,7 @@ class Mover {
 // Undrains options.broker and cancels the moves away from it; without a broker cancels all moves.
 int Cancel(const MoveOptions& options) {
   MoveCalls calls(options.client);
-  Targets cancelled;
+  ReplicaTargets cancelled;
   const auto cancel = [&]() -> absl::Status {
     if (options.broker >= 0) {
       Q_RETURN_IF_ERROR(

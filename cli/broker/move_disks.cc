@@ -11,20 +11,20 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "admin/log_dirs.h"
 #include "base/posix/posix_clock.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
-#include "cli/broker/disk_loads.h"
 #include "cli/broker/move_progress_line.h"
 #include "cli/metadata/metadata_source.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/stop_signal.h"
 #include "cli/terminal/table.h"
-#include "cluster/group_view.h"
+#include "client/blocking/admin_client.h"
+#include "client/blocking/blocking_brokers.h"
 #include "diagnosis/disk_findings.h"
 #include "history/moment.h"
 #include "metadata/disks.h"
-#include "proto/kafka/messages/alter_replica_log_dirs.h"
 #include "proto/kafka/status_to_error.h"
 
 namespace quorate {
@@ -68,13 +68,13 @@ class DiskMoves {
   absl::StatusOr<std::vector<DiskLoad>> Loads(int32_t broker,
                                               std::vector<std::string>* failed = nullptr) const {
     Q_ASSIGN_OR_RETURN(const auto client, Connect(broker));
-    return DiskLoadsAt(*client, options_.client.timeout_ms, failed);
+    return DiskLoadsAt(*client, failed);
   }
 
   absl::Status Plan() {
     const ClientOptions& client = options_.client;
     Q_ASSIGN_OR_RETURN(const auto any, AdminClient::Connect(client.access, client.timeout_ms));
-    Q_ASSIGN_OR_RETURN(brokers_, BrokersOf(*any, client.timeout_ms));
+    Q_ASSIGN_OR_RETURN(brokers_, BrokersOf(*any));
     for (const auto& [broker, address] : brokers_) {
       std::vector<std::string> failed;
       Q_ASSIGN_OR_RETURN(const std::vector<DiskLoad> disks, Loads(broker, &failed));
@@ -128,23 +128,17 @@ class DiskMoves {
   absl::Status Ask() {
     for (const auto& [broker, wishes] : wishes_) {
       if (wishes.empty()) continue;
-      kafka::AlterReplicaLogDirsRequest request;
-      for (const auto& [name, wish] : wishes) {
-        if (request.dirs.empty() || request.dirs.back().path != wish.to)
-          request.dirs.emplace_back().path = wish.to;
-        request.dirs.back().topics.push_back({name.first, {name.second}});
-      }
+      std::map<PartitionName, std::string> paths;
+      for (const auto& [name, wish] : wishes) paths[name] = wish.to;
       Q_ASSIGN_OR_RETURN(const auto client, Connect(broker));
-      Q_ASSIGN_OR_RETURN(const auto answer, client->Call(request, options_.client.timeout_ms));
-      for (const auto& topic : answer.results) {
-        for (const auto& one : topic.partitions) {
-          const KafkaError error = kafka::ErrorFromCode(one.error_code);
-          // For other errors the end names each replica that has not moved.
-          if (error == KafkaError::kUnsupportedVersion) {
-            return kafka::KafkaStatus(error, "an upgrade is not finished: quorate upgrade check");
-          }
-          if (error == KafkaError::kClusterAuthorizationFailed) return kafka::KafkaStatus(error);
+      Q_ASSIGN_OR_RETURN(const PartitionResults results, AlterLogDirs(*client, paths));
+      for (const auto& [name, status] : results) {
+        const KafkaError error = kafka::ErrorFor(status);
+        // For other errors the end names each replica that has not moved.
+        if (error == KafkaError::kUnsupportedVersion) {
+          return kafka::KafkaStatus(error, "an upgrade is not finished: quorate upgrade check");
         }
+        if (error == KafkaError::kClusterAuthorizationFailed) return status;
       }
     }
     return absl::OkStatus();

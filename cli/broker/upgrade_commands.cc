@@ -17,11 +17,12 @@
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/commands/commands.h"
+#include "cli/commands/with_brokers.h"
 #include "cli/metadata/metadata_source.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/stop_signal.h"
 #include "cli/terminal/table.h"
-#include "cluster/group_view.h"
+#include "client/blocking/blocking_brokers.h"
 #include "cluster/quorum_client.h"
 #include "diagnosis/acl_findings.h"
 #include "diagnosis/restart_check.h"
@@ -88,21 +89,10 @@ std::string WaitsOf(const Restarts& restarts) {
   return "";
 }
 
-// Brokers of the version before end the connection: the others are asked.
 absl::StatusOr<kafka::UpgradeResponse> RequestUpgrade(const ClientOptions& client, bool finish,
                                                       bool dry_run) {
-  Q_ASSIGN_OR_RETURN(const auto first, AdminClient::Connect(client.access, client.timeout_ms));
-  Q_ASSIGN_OR_RETURN(BrokerClients clients, BrokerClients::Of(*first, client.timeout_ms));
-  const kafka::UpgradeRequest request{finish, dry_run, client.timeout_ms};
-  for (const auto& [id, address] : clients.brokers()) {
-    const absl::StatusOr<AdminClient*> broker = clients.At(id);
-    if (!broker.ok()) continue;
-    auto answer = (*broker)->Call(request, client.timeout_ms + 1000);
-    if (!answer.ok()) continue;
-    Q_RETURN_IF_ERROR(CheckAnswer(*answer));
-    return answer;
-  }
-  return absl::FailedPreconditionError("no broker runs this version yet");
+  Q_ASSIGN_OR_RETURN(BlockingBrokers clients, ConnectBrokers(client));
+  return quorate::RequestUpgrade(clients, finish, dry_run);
 }
 
 // "this", "earlier", "later": compared with that of this command.

@@ -12,9 +12,12 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "admin/deleted_topics.h"
+#include "admin/topics.h"
 #include "base/posix/own_binary.h"
 #include "base/posix/posix_clock.h"
 #include "base/posix/posix_random.h"
+#include "base/printable.h"
 #include "base/random.h"
 #include "base/status_macros.h"
 #include "chaos/runner/chaos_host.h"
@@ -24,14 +27,12 @@
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/terminal.h"
-#include "cli/terminal/text.h"
 #include "client/blocking/admin_client.h"
 #include "cluster/child_process.h"
 #include "cluster/kept_clusters.h"
+#include "metadata/config/config_text.h"
 #include "node/config/config_keys.h"
 #include "node/stop_signal.h"
-#include "proto/kafka/messages/delete_topics.h"
-#include "proto/kafka/messages/metadata.h"
 #include "security/keys/authority.h"
 #include "security/tls/tls_context.h"
 
@@ -146,9 +147,7 @@ absl::StatusOr<sim::WorkloadAccess> AccessFor(const Subject& subject) {
 absl::StatusOr<int16_t> ReplicasOf(const ClusterAccess& brokers) {
   Q_ASSIGN_OR_RETURN(const auto client,
                      AdminClient::Connect(brokers, kCertificateRequestTimeoutMs));
-  kafka::MetadataRequest request;
-  request.topics.emplace();
-  Q_ASSIGN_OR_RETURN(const auto answer, client->Call(request, kCertificateRequestTimeoutMs));
+  Q_ASSIGN_OR_RETURN(const auto answer, MetadataOf(*client, {}));
   return static_cast<int16_t>(std::clamp<size_t>(answer.brokers.size(), 1, 3));
 }
 
@@ -156,19 +155,12 @@ absl::StatusOr<int16_t> ReplicasOf(const ClusterAccess& brokers) {
 absl::Status RemoveTopics(const ClusterAccess& brokers, const std::string& prefix) {
   Q_ASSIGN_OR_RETURN(const auto client,
                      AdminClient::Connect(brokers, kCertificateRequestTimeoutMs));
-  kafka::MetadataRequest all;
-  all.topics.reset();
-  Q_ASSIGN_OR_RETURN(const auto answer, client->Call(all, kCertificateRequestTimeoutMs));
-  kafka::DeleteTopicsRequest request;
-  request.timeout_ms = kCertificateRequestTimeoutMs;
+  Q_ASSIGN_OR_RETURN(const auto answer, MetadataOfAll(*client));
+  std::vector<std::string> names;
   for (const auto& topic : answer.topics) {
-    if (topic.name.value_or("").starts_with(prefix))
-      request.topics.emplace_back().name = topic.name;
+    if (topic.name.value_or("").starts_with(prefix)) names.push_back(*topic.name);
   }
-  if (request.topics.empty()) return absl::OkStatus();
-  Q_ASSIGN_OR_RETURN(const auto deleted, client->Call(request, kCertificateRequestTimeoutMs));
-  for (const auto& topic : deleted.responses) Q_RETURN_IF_ERROR(CheckCode(topic.error_code));
-  return absl::OkStatus();
+  return DeleteTopics(*client, names).status();
 }
 
 class Judging {

@@ -7,10 +7,11 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "admin/topics.h"
 #include "base/status_macros.h"
 #include "chaos/runner/chaos_events.h"
 #include "client/blocking/admin_client.h"
-#include "cluster/topic_metadata.h"
+#include "metadata/config/config_text.h"
 #include "node/config/config_keys.h"
 
 namespace quorate {
@@ -111,9 +112,8 @@ absl::StatusOr<bool> Failures::AreOver() {
 absl::StatusOr<bool> Failures::IsWhole(const std::string& broker) {
   Q_ASSIGN_OR_RETURN(const auto client,
                      AdminClient::Connect(brokers_.At(broker), kFailureTimeoutMs));
-  Q_ASSIGN_OR_RETURN(
-      const auto answer,
-      MetadataOf(*client, {names_.records, names_.accounts, names_.keys}, kFailureTimeoutMs));
+  Q_ASSIGN_OR_RETURN(const auto answer,
+                     MetadataOf(*client, {names_.records, names_.accounts, names_.keys}));
   return std::ranges::all_of(answer.topics, [](const auto& topic) {
     return std::ranges::all_of(topic.partitions, [](const auto& one) {
       return one.leader_id >= 0 && one.isr_nodes.size() == one.replica_nodes.size();

@@ -12,18 +12,18 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
+#include "admin/topics.h"
 #include "base/posix/posix_file_system.h"
+#include "base/printable.h"
 #include "base/status_macros.h"
 #include "chaos/results/poison.h"
 #include "chaos/results/stored_keys.h"
 #include "chaos/runner/chaos_program.h"
 #include "chaos/runner/final_logs.h"
 #include "chaos/runner/results_command.h"
-#include "cli/terminal/text.h"
 #include "cli/terminal/text_file.h"
 #include "client/blocking/admin_client.h"
 #include "cluster/cluster_directory.h"
-#include "proto/kafka/messages/create_topics.h"
 
 namespace quorate {
 namespace {
@@ -140,22 +140,14 @@ absl::StatusOr<std::unique_ptr<ChaosWork>> ChaosWork::Start(const WorkOptions& o
 
 absl::Status ChaosWork::MakeTopics() {
   Q_ASSIGN_OR_RETURN(const auto client, AdminClient::Connect(brokers_, kTimeoutMs));
-  kafka::CreateTopicsRequest request;
-  request.timeout_ms = kTimeoutMs;
   std::vector<std::string> names = {topic_};
   for (const std::string& results : options_.results) {
     for (std::string& topic : chaos::TopicsOf(results)) names.push_back(std::move(topic));
   }
   for (const std::string& name : names) {
-    auto& topic = request.topics.emplace_back();
-    topic.name = name;
-    topic.num_partitions = kWorkPartitions;
-    topic.replication_factor = -1;
-  }
-  Q_ASSIGN_OR_RETURN(const auto answer, client->Call(request, kTimeoutMs));
-  for (const auto& topic : answer.topics) {
-    if (topic.error_code == Code(kafka::KafkaError::kTopicAlreadyExists)) continue;  // --setup
-    Q_RETURN_IF_ERROR(CheckCode(topic.error_code));
+    const absl::Status status = CreateTopic(*client, {name, kWorkPartitions, -1, {}, {}}).status();
+    if (kafka::ErrorFor(status) == kafka::KafkaError::kTopicAlreadyExists) continue;  // --setup
+    Q_RETURN_IF_ERROR(status);
   }
   return absl::OkStatus();
 }

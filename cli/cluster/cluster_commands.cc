@@ -6,6 +6,8 @@
 #include <set>
 
 #include "absl/strings/str_format.h"
+#include "admin/nodes.h"
+#include "admin/topics.h"
 #include "base/status_macros.h"
 #include "cli/broker/listed_moves.h"
 #include "cli/cluster/freshness.h"
@@ -15,8 +17,6 @@
 #include "cli/terminal/table.h"
 #include "cli/terminal/terminal.h"
 #include "client/blocking/admin_client.h"
-#include "cluster/quorum_client.h"
-#include "cluster/topic_metadata.h"
 #include "proto/kafka/messages/describe_cluster.h"
 #include "proto/kafka/messages/metadata.h"
 
@@ -38,12 +38,9 @@ struct ClusterView {
 };
 
 absl::StatusOr<ClusterView> ReadCluster(AdminClient& client, int timeout_ms) {
-  kafka::DescribeClusterRequest describe;
-  describe.include_fenced_brokers = true;
   ClusterView view;
-  Q_ASSIGN_OR_RETURN(view.cluster, client.Call(describe, timeout_ms));
-  Q_RETURN_IF_ERROR(CheckAnswer(view.cluster));
-  Q_ASSIGN_OR_RETURN(view.metadata, MetadataOfAll(client, timeout_ms));
+  Q_ASSIGN_OR_RETURN(view.cluster, DescribeCluster(client, /*include_fenced=*/true));
+  Q_ASSIGN_OR_RETURN(view.metadata, MetadataOfAll(client));
   view.fresh = CheckFresh(client, timeout_ms);
   if (view.fresh.ok()) {
     for (const auto& topic : view.metadata.topics) view.moves.AskAbout(topic, client);

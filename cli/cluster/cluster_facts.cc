@@ -5,9 +5,10 @@
 #include <string>
 
 #include "absl/strings/str_format.h"
+#include "admin/nodes.h"
 #include "base/status_macros.h"
-#include "cli/commands/ask_once.h"
 #include "cli/commands/commands.h"
+#include "cli/commands/with_brokers.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/terminal.h"
@@ -21,14 +22,8 @@ namespace {
 
 using DescribedBroker = kafka::DescribeClusterResponse::DescribeClusterBroker;
 
-absl::StatusOr<kafka::DescribeClusterResponse> AskForCluster(const ClientOptions& options) {
-  Q_ASSIGN_OR_RETURN(auto cluster, AskOnce(options, kafka::DescribeClusterRequest()));
-  Q_RETURN_IF_ERROR(CheckAnswer(cluster));
-  return cluster;
-}
-
 int ClusterIdOf(const ClientOptions& options) {
-  const auto cluster = AskForCluster(options);
+  const auto cluster = RunOnce(options, DescribeCluster, /*include_fenced=*/false);
   if (!cluster.ok()) return ReportUnreached("cluster not asked", cluster.status(), options);
   PrintLine("Cluster ID: " + cluster->cluster_id);
   return kExitDone;
@@ -52,10 +47,7 @@ absl::Status PrintVersions(const DescribedBroker& broker, const ClientOptions& o
   const std::string address = Endpoint{broker.host, broker.port}.ToString();
   Q_ASSIGN_OR_RETURN(const auto client,
                      AdminClient::Connect(options.access.At(address), options.timeout_ms));
-  kafka::ApiVersionsRequest request;
-  request.client_software_name = "quorate-cli";
-  request.client_software_version = "1";
-  Q_ASSIGN_OR_RETURN(const auto answer, client->Call(request, options.timeout_ms));
+  Q_ASSIGN_OR_RETURN(const auto answer, SupportedApis(*client));
   std::string lines;
   for (const auto& api : answer.api_keys) lines += (lines.empty() ? "" : ",\n") + ApiLine(api);
   PrintLine(absl::StrFormat("%s (id: %d rack: %s isFenced: %s) -> (\n%s\n)", address,
@@ -65,7 +57,7 @@ absl::Status PrintVersions(const DescribedBroker& broker, const ClientOptions& o
 }
 
 int ApiVersionsOf(const ClientOptions& options) {
-  const auto cluster = AskForCluster(options);
+  const auto cluster = RunOnce(options, DescribeCluster, /*include_fenced=*/false);
   if (!cluster.ok()) return ReportUnreached("cluster not asked", cluster.status(), options);
   for (const DescribedBroker& broker : cluster->brokers) {
     const absl::Status printed = PrintVersions(broker, options);

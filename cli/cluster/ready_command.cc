@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "admin/nodes.h"
 #include "base/status_macros.h"
 #include "cli/cluster/node_options.h"
 #include "cli/commands/commands.h"
@@ -15,7 +16,7 @@
 #include "client/blocking/http_call.h"
 #include "cluster/node_access.h"
 #include "metadata/config/config_text.h"
-#include "proto/kafka/messages/describe_cluster.h"
+#include "node/config/config_keys.h"
 
 namespace quorate {
 namespace {
@@ -32,10 +33,8 @@ Endpoint FromHere(Endpoint place) {
 }
 
 // OK if the broker knows itself as one that clients may use.
-absl::Status CheckBroker(AdminClient& client, const ServerConfig& config, int timeout_ms) {
-  kafka::DescribeClusterRequest request;
-  request.include_fenced_brokers = true;
-  Q_ASSIGN_OR_RETURN(const auto cluster, client.Call(request, timeout_ms));
+absl::Status CheckBroker(AdminClient& client, const ServerConfig& config) {
+  Q_ASSIGN_OR_RETURN(const auto cluster, DescribeCluster(client, /*include_fenced=*/true));
   for (const auto& broker : cluster.brokers) {
     if (broker.broker_id != config.node_id.value()) continue;
     if (!broker.is_fenced) return absl::OkStatus();
@@ -76,7 +75,7 @@ absl::Status CheckNode(const ServerConfig& config, int timeout_ms) {
   if (!access.ok()) return CheckPages(config, timeout_ms);
   if (!config.is_broker) return CheckReachable(access->servers(), timeout_ms);
   Q_ASSIGN_OR_RETURN(const auto client, AdminClient::Connect(*access, timeout_ms));
-  return CheckBroker(*client, config, timeout_ms);
+  return CheckBroker(*client, config);
 }
 
 int Ready(const ReadyOptions& options) {

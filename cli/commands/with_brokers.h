@@ -1,27 +1,32 @@
 // cli/commands/with_brokers.h
 //
-// How commands that need more than one broker begin.
+// How commands connect before they call the operations of admin/. Everything here BLOCKS.
 #pragma once
-
-#include <memory>
-#include <string_view>
 
 #include "cli/terminal/terminal.h"
 #include "client/blocking/admin_client.h"
-#include "cluster/group_view.h"
+#include "client/blocking/blocking_brokers.h"
 
 namespace quorate {
 
-// Has `action` ask the brokers that are up, as a BrokerClients&, and returns its exit code. A
-// cluster that does not answer is reported as the reason why `what`. BLOCKS.
-template <typename Action>
-int WithBrokers(const ClientOptions& options, std::string_view what, Action action) {
-  const absl::StatusOr<std::unique_ptr<AdminClient>> client =
-      AdminClient::Connect(options.access, options.timeout_ms);
-  if (!client.ok()) return ReportUnreached(what, client.status(), options);
-  auto clients = BrokerClients::Of(**client, options.timeout_ms);
-  if (!clients.ok()) return ReportUnreached(what, clients.status(), options);
-  return action(*clients);
+inline absl::StatusOr<BlockingBrokers> ConnectBrokers(const ClientOptions& options) {
+  return BlockingBrokers::Connect(options.access, options.timeout_ms);
+}
+
+// Calls `action` with the BrokerClients, and returns its exit code. A failure to connect is
+// reported as the reason why `what`.
+inline int WithBrokers(const ClientOptions& options, std::string_view what,
+                       absl::FunctionRef<int(BrokerClients&)> action) {
+  absl::StatusOr<BlockingBrokers> clients = ConnectBrokers(options);
+  return clients.ok() ? action(*clients) : ReportUnreached(what, clients.status(), options);
+}
+
+// Runs one operation on a bootstrap server: RunOnce(options, ReadAcls, filter).
+template <typename Result, typename... Parameters>
+Result RunOnce(const ClientOptions& options, Result (*operation)(BrokerChannel&, Parameters...),
+               const auto&... arguments) {
+  Q_ASSIGN_OR_RETURN(const auto client, AdminClient::Connect(options.access, options.timeout_ms));
+  return operation(*client, arguments...);
 }
 
 }  // namespace quorate

@@ -3,8 +3,10 @@
 #include "absl/strings/str_format.h"
 #include "base/posix/posix_clock.h"
 #include "base/status_macros.h"
-#include "cli/topic/topic_stakes.h"
+#include "cli/metadata/metadata_source.h"
+#include "diagnosis/topic_stakes.h"
 #include "metadata/internal_topics.h"
+#include "metadata/metadata_image.h"
 
 namespace quorate {
 namespace {

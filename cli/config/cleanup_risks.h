@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "cli/metadata/metadata_source.h"
-#include "cluster/group_view.h"
+#include "cli/terminal/terminal.h"
+#include "client/broker_channel.h"
 
 namespace quorate {
 

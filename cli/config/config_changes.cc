@@ -9,6 +9,7 @@
 #include "absl/algorithm/container.h"
 #include "absl/strings/str_format.h"
 #include "base/posix/posix_file_system.h"
+#include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/commands/with_brokers.h"
 #include "cli/config/cleanup_risks.h"
@@ -21,10 +22,10 @@
 #include "metadata/cleanup_pause.h"
 #include "metadata/config/config_text.h"
 #include "metadata/config/topic_config.h"
+#include "node/config/config_keys.h"
 #include "node/config/properties.h"
 #include "node/node_settings.h"
 #include "proto/kafka/error.h"
-#include "proto/kafka/messages/incremental_alter_configs.h"
 #include "proto/kafka/status_to_error.h"
 #include "security/login/hide_secrets.h"
 
@@ -32,14 +33,6 @@ namespace quorate {
 namespace {
 
 using nlohmann::json;
-
-constexpr int8_t kSet = 0;
-constexpr int8_t kDelete = 1;
-
-struct ConfigEdit {
-  std::string key;
-  std::optional<std::string> value;  // nullopt: taken back
-};
 
 // The last value of a key counts, as in a file.
 void Put(std::string key, std::string value, std::vector<ConfigEdit>* changes) {
@@ -128,24 +121,12 @@ absl::Status CheckKeys(const ConfigOwner& owner, const std::vector<ConfigEdit>& 
 
 absl::Status SendConfigEdits(BrokerClients& clients, const ConfigOwner& owner,
                              const std::vector<ConfigEdit>& changes, bool only_check) {
-  kafka::IncrementalAlterConfigsRequest request;
-  request.validate_only = only_check;
-  auto& resource = request.resources.emplace_back();
-  resource.resource_type = owner.type;
-  resource.resource_name = owner.name;
-  for (const ConfigEdit& change : changes) {
-    auto& entry = resource.configs.emplace_back();
-    entry.name = change.key;
-    entry.config_operation = change.value ? kSet : kDelete;
-    entry.value = change.value;
-  }
   const std::optional<int64_t> broker = ParseInteger(owner.name);
   const bool reloads =
       owner.type != kTopicResource && broker &&
       std::ranges::any_of(changes, [](const ConfigEdit& one) { return IsListenerTlsKey(one.key); });
-  Q_ASSIGN_OR_RETURN(AdminClient* const client,
-                     reloads ? clients.At(static_cast<int32_t>(*broker)) : clients.Any());
-  return ChangeConfigs(*client, request, clients.timeout_ms());
+  return ChangeConfigs(reloads ? clients.At(static_cast<int32_t>(*broker)) : clients,
+                       {{{owner.type, owner.name}, changes}}, only_check);
 }
 
 // "1000 (the topic)", or "-" if nothing counts there yet.
@@ -165,19 +146,12 @@ void PrintRisks(BrokerClients& clients, const ConfigOwner& owner,
     for (const std::string& line : CleanupRiskLines(clients, options.client, ""))
       PrintLine("  " + Printable(line));
   }
-  const auto client = clients.Any();
-  if (owner.type != kTopicResource || !client.ok()) return;
+  if (owner.type != kTopicResource) return;
   TopicOptions altered;
   altered.client = options.client;
   altered.topic = owner.name;
-  for (const ConfigEdit& change : changes) {
-    if (change.value) {
-      altered.configs.push_back(change.key + "=" + *change.value);
-    } else {
-      altered.deleted_configs.push_back(change.key);
-    }
-  }
-  for (const std::string& line : RisksOf(**client, altered)) PrintLine("  " + Printable(line));
+  for (const std::string& line : RisksOf(clients, altered, changes))
+    PrintLine("  " + Printable(line));
 }
 
 void PrintConfigEdits(const ConfigOwner& owner, const std::vector<ConfigEdit>& changes,

@@ -15,6 +15,7 @@
 #include "cli/terminal/table.h"
 #include "cli/topic/partition_names.h"
 #include "history/past_answers.h"
+#include "metadata/config/config_text.h"
 #include "metadata/config/topic_config.h"
 #include "node/config/config_keys.h"
 
@@ -164,16 +165,14 @@ bool IsOwn(const ConfigOwner& owner, const DescribedConfig& config) {
 
 absl::StatusOr<std::vector<DescribedConfig>> SettingsOf(BrokerClients& clients,
                                                         const ConfigOwner& owner) {
-  absl::StatusOr<AdminClient*> client = clients.Any();
   if (owner.type == kBrokerResource && !owner.name.empty()) {
     const auto id = static_cast<int32_t>(*ParseInteger(owner.name));
     if (!clients.brokers().contains(id)) {
       return absl::NotFoundError(absl::StrFormat("broker %s is not up", owner.name));
     }
-    client = clients.At(id);
+    return DescribeConfigs(clients.At(id), owner.type, owner.name);
   }
-  Q_RETURN_IF_ERROR(client.status());
-  return DescribeConfigs(**client, owner.type, owner.name, clients.timeout_ms());
+  return DescribeConfigs(clients, owner.type, owner.name);
 }
 
 int ReportConfigError(const ConfigOptions& options, std::string_view what,

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "cli/config/described_configs.h"
+#include "admin/configs.h"
 #include "cli/terminal/terminal.h"
 
 namespace quorate {

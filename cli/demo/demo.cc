@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "admin/topics.h"
 #include "base/status_macros.h"
 #include "cli/demo/ack_clock.h"
 #include "cli/demo/moved_partition.h"
@@ -18,8 +19,6 @@
 #include "client/blocking/admin_client.h"
 #include "client/rdkafka/rdkafka_client.h"
 #include "cluster/quorum_client.h"
-#include "proto/kafka/messages/create_topics.h"
-#include "proto/kafka/messages/metadata.h"
 
 namespace quorate {
 namespace {
@@ -90,29 +89,15 @@ absl::Status Demo::Tend() {
 
 absl::Status Demo::CreateTopic() {
   Q_ASSIGN_OR_RETURN(auto client, AdminClient::Connect(access(), kCallMs));
-  kafka::CreateTopicsRequest request;
-  request.timeout_ms = kCallMs;
-  auto& topic = request.topics.emplace_back();
-  topic.name = kTopic;
-  topic.num_partitions = kPartitions;
-  topic.replication_factor = static_cast<int16_t>(std::min<size_t>(3, cluster_.nodes().size()));
-  auto& config = topic.configs.emplace_back();
-  config.name = "min.insync.replicas";
-  config.value = cluster_.nodes().size() >= 3 ? "2" : "1";
-  Q_ASSIGN_OR_RETURN(auto response, client->Call(request, kCallMs));
-  if (response.topics.size() != 1 || response.topics[0].error_code != 0) {
-    return absl::InternalError(absl::StrFormat(
-        "topic %s not created: %s", kTopic,
-        response.topics.empty() ? "" : response.topics[0].error_message.value_or("?")));
-  }
-  return absl::OkStatus();
+  const auto replicas = static_cast<int16_t>(std::min<size_t>(3, cluster_.nodes().size()));
+  NewTopic topic{kTopic, kPartitions, replicas, {}, {}};
+  topic.configs.push_back({"min.insync.replicas", replicas == 3 ? "2" : "1"});
+  return quorate::CreateTopic(*client, topic).status();
 }
 
 absl::StatusOr<std::map<int32_t, int>> Demo::LeadersByNode() {
   Q_ASSIGN_OR_RETURN(auto client, AdminClient::Connect(access(), kCallMs));
-  kafka::MetadataRequest request;
-  request.topics.emplace().emplace_back().name = kTopic;
-  Q_ASSIGN_OR_RETURN(auto response, client->Call(request, kCallMs));
+  Q_ASSIGN_OR_RETURN(const auto response, MetadataOf(*client, {kTopic}));
   std::map<int32_t, int> leaders;
   for (const auto& topic : response.topics) {
     for (const auto& partition : topic.partitions) ++leaders[partition.leader_id];

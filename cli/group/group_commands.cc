@@ -3,6 +3,7 @@
 
 #include "cli/commands/commands.h"
 #include "cli/group/group_options.h"
+#include "cli/kafka_tools/kafka_group_text.h"
 #include "cli/terminal/command_line.h"
 
 namespace quorate {

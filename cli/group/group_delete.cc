@@ -5,11 +5,12 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "admin/group_changes.h"
+#include "base/printable.h"
 #include "cli/commands/with_brokers.h"
 #include "cli/group/group_options.h"
+#include "cli/kafka_tools/kafka_group_text.h"
 #include "cli/terminal/output.h"
-#include "cli/terminal/text.h"
-#include "cluster/group_changes.h"
 #include "proto/kafka/error.h"
 #include "proto/kafka/status_to_error.h"
 

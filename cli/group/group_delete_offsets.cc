@@ -4,18 +4,17 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "admin/group_changes.h"
+#include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/commands/with_brokers.h"
 #include "cli/group/group_options.h"
+#include "cli/kafka_tools/kafka_group_text.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
-#include "cli/terminal/text.h"
 #include "cli/topic/partition_names.h"
-#include "cluster/group_changes.h"
 #include "proto/kafka/error.h"
-#include "proto/kafka/messages/offset_delete.h"
 #include "proto/kafka/status_to_error.h"
-#include "proto/kafka/topic_entry.h"
 
 namespace quorate {
 namespace {
@@ -23,30 +22,7 @@ namespace {
 using kafka::KafkaError;
 using nlohmann::json;
 
-// But for the topics that the group's members read. ERRORS: GROUP_ID_NOT_FOUND.
-absl::StatusOr<OffsetOutcomes> DeleteOffsets(BrokerClients& clients, const std::string& group,
-                                             const std::vector<PartitionName>& partitions) {
-  kafka::OffsetDeleteRequest request;
-  request.group_id = group;
-  for (const auto& [topic, partition] : partitions) {
-    kafka::TopicEntry(request.topics, topic).partitions.emplace_back().partition_index = partition;
-  }
-  OffsetOutcomes outcomes;
-  const auto forget = [&](AdminClient& coordinator) -> absl::Status {
-    Q_ASSIGN_OR_RETURN(const auto answer, coordinator.Call(request, clients.timeout_ms()));
-    Q_RETURN_IF_ERROR(CheckCode(answer.error_code));
-    for (const auto& topic : answer.topics) {
-      for (const auto& partition : topic.partitions) {
-        outcomes[{topic.name, partition.partition_index}] = CheckCode(partition.error_code);
-      }
-    }
-    return absl::OkStatus();
-  };
-  Q_RETURN_IF_ERROR(AtCoordinator(clients, group, forget));
-  return outcomes;
-}
-
-int ReportOutcomes(const OffsetOutcomes& outcomes, const GroupOptions& options,
+int ReportOutcomes(const PartitionResults& outcomes, const GroupOptions& options,
                    const std::string& what) {
   json out = {{"schema", "quorate.group.delete-offsets/1"},
               {"group", options.groups[0]},
@@ -90,7 +66,7 @@ absl::StatusOr<std::vector<PartitionName>> PartitionsToDelete(BrokerClients& cli
 
 // Kafka's tool leaves out topics that are not there, and goes on.
 int DeleteAsKafka(BrokerClients& clients, const GroupOptions& options) {
-  OffsetOutcomes missing;
+  PartitionResults missing;
   std::vector<PartitionName> names;
   for (const std::string& topic : options.topics) {
     const auto found = PartitionsNamed(clients, {topic});
@@ -106,7 +82,7 @@ int DeleteAsKafka(BrokerClients& clients, const GroupOptions& options) {
   if (!outcomes.ok() && !absl::IsNotFound(outcomes.status())) {
     return ReportError("offsets not deleted", outcomes.status());
   }
-  OffsetOutcomes all = missing;
+  PartitionResults all = missing;
   for (const PartitionName& name : names) {
     all[name] = outcomes.ok() ? (*outcomes)[name] : outcomes.status();
   }
@@ -126,7 +102,7 @@ int DeleteGroupOffsets(const GroupOptions& options) {
     const auto names = PartitionsToDelete(clients, options);
     if (!names.ok()) return ReportError(what, names.status());
     if (options.dry_run) {
-      OffsetOutcomes planned;
+      PartitionResults planned;
       for (const PartitionName& name : *names) planned[name];
       return ReportOutcomes(planned, options, what);
     }

@@ -11,16 +11,17 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/commands/with_brokers.h"
 #include "cli/group/group_options.h"
+#include "cli/kafka_tools/kafka_group_text.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
-#include "cli/terminal/text.h"
 #include "history/past_answers.h"
+#include "metadata/config/config_text.h"
 #include "node/config/config_keys.h"
 #include "proto/kafka/error.h"
-#include "proto/kafka/messages/list_groups.h"
 #include "proto/kafka/status_to_error.h"
 
 namespace quorate {
@@ -190,34 +191,13 @@ int DescribeAll(BrokerClients& clients, const GroupOptions& options, const std::
 
 }  // namespace
 
-absl::StatusOr<std::vector<GroupLine>> ListedGroups(BrokerClients& clients,
-                                                    const std::vector<std::string>& states,
-                                                    const std::vector<std::string>& types) {
-  std::vector<GroupLine> groups;
-  kafka::ListGroupsRequest request;
-  request.states_filter = states;
-  request.types_filter = types;
-  for (const auto& [broker, address] : clients.brokers()) {
-    Q_ASSIGN_OR_RETURN(AdminClient* const client, clients.At(broker));
-    Q_ASSIGN_OR_RETURN(const auto answer, client->Call(request, clients.timeout_ms()));
-    Q_RETURN_IF_ERROR(CheckCode(answer.error_code));
-    for (const auto& group : answer.groups) {
-      std::string type = group.group_type;
-      if (!type.empty()) type[0] = absl::ascii_toupper(type[0]);
-      groups.push_back(
-          {group.group_id, group.group_state, std::move(type), group.protocol_type, broker});
-    }
-  }
-  std::ranges::sort(groups, {}, &GroupLine::id);
-  return groups;
-}
-
 absl::StatusOr<std::vector<std::string>> GroupsAsked(BrokerClients& clients,
                                                      const GroupOptions& options) {
   if (!options.all_groups && !options.groups.empty()) return options.groups;
-  Q_ASSIGN_OR_RETURN(const auto groups, ListedGroups(clients, {}, {}));
+  const GroupList list = ListGroups(clients);
+  Q_RETURN_IF_ERROR(list.status);
   std::vector<std::string> names;
-  for (const GroupLine& group : groups) {
+  for (const GroupLine& group : list.groups) {
     if (group.of_consumers()) names.push_back(group.id);
   }
   return names;
@@ -226,11 +206,8 @@ absl::StatusOr<std::vector<std::string>> GroupsAsked(BrokerClients& clients,
 absl::StatusOr<GroupView> ViewOrNearest(BrokerClients& clients, const std::string& group) {
   absl::StatusOr<GroupView> view = ViewGroup(clients, group);
   if (!absl::IsNotFound(view.status())) return view;
-  Q_ASSIGN_OR_RETURN(const auto groups, ListedGroups(clients, {}, {}));
-  std::vector<std::string> names;
-  for (const GroupLine& one : groups) names.push_back(one.id);
   return kafka::KafkaStatus(kafka::KafkaError::kGroupIdNotFound,
-                            std::string(NotThere("group", group, names).message()));
+                            std::string(NotThere("group", group, GroupNames(clients)).message()));
 }
 
 std::string MembersText(const GroupView& group) {
@@ -257,12 +234,12 @@ int ListGroups(const GroupOptions& options) {
     return ReportUsage(what, states.ok() ? types.status() : states.status());
   }
   return WithBrokers(options.client, what, [&](BrokerClients& clients) {
-    auto groups = ListedGroups(clients, *states, *types);
-    if (!groups.ok()) return ReportError(what, groups.status());
+    GroupList list = ListGroups(clients, *states, *types);
+    if (!list.status.ok()) return ReportError(what, list.status);
     if (options.kafka_output) {
-      std::erase_if(*groups, [](const GroupLine& group) { return !group.of_consumers(); });
+      std::erase_if(list.groups, [](const GroupLine& group) { return !group.of_consumers(); });
     }
-    Show(*groups, options);
+    Show(list.groups, options);
     return +kExitDone;
   });
 }

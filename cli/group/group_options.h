@@ -7,10 +7,9 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "admin/group_view.h"
 #include "cli/group/offset_goal.h"
-#include "cli/kafka_tools/kafka_group_text.h"
 #include "cli/terminal/terminal.h"
-#include "cluster/group_view.h"
 
 namespace quorate {
 
@@ -37,12 +36,6 @@ struct GroupOptions {
   GoalWords goal;           // of `reset`
   bool export_csv = false;  // of `reset`
 };
-
-// All groups, by name, that are in one of `states` and of one of `types`; empty: any.
-// ERRORS: as AdminClient.
-absl::StatusOr<std::vector<GroupLine>> ListedGroups(BrokerClients& clients,
-                                                    const std::vector<std::string>& states,
-                                                    const std::vector<std::string>& types);
 
 // Those that options.groups names; all groups of consumers if it names none, or with
 // options.all_groups. ERRORS: as AdminClient.

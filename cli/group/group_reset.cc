@@ -9,6 +9,7 @@
 #include "cli/commands/with_brokers.h"
 #include "cli/group/group_options.h"
 #include "cli/group/reset_plan.h"
+#include "cli/kafka_tools/kafka_group_text.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/text.h"

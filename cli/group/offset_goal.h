@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "admin/group_changes.h"
 #include "base/clock.h"
-#include "cluster/group_view.h"
 
 namespace quorate {
 
@@ -29,22 +29,6 @@ struct GoalWords {
   std::string to_datetime = {};
   std::string by_duration = {};
   std::string from_file = {};
-};
-
-struct OffsetGoal {
-  enum class Kind {
-    kEarliest,
-    kLatest,
-    kCurrent,  // where the group is; the end where it has committed nothing
-    kOffset,
-    kShift,
-    kSince,  // the first record of a time or later
-    kFile,   // ParseOffsetLines has the offsets
-  };
-  Kind kind = Kind::kCurrent;
-  // Of kOffset the offset, of kShift how many further on (< 0: back), of kSince the time in ms.
-  int64_t value = 0;
-  bool operator==(const OffsetGoal&) const = default;
 };
 
 // ERRORS: kInvalidArgument: none of the options, or several; a value that is none.

@@ -4,9 +4,9 @@
 
 #include "absl/strings/str_format.h"
 #include "base/posix/posix_clock.h"
+#include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/terminal/output.h"
-#include "cli/terminal/text.h"
 #include "cli/terminal/text_file.h"
 #include "cli/topic/partition_names.h"
 
@@ -38,89 +38,39 @@ absl::StatusOr<GroupOffsets> Scope(BrokerClients& clients, const GroupOptions& o
           : absl::StrFormat("group '%s' has no offsets yet; --topic names topics", view.id));
 }
 
-// `offset`, or the nearest one that the partition has.
-int64_t Clamped(const PartitionName& name, int64_t offset, const GroupPlace& ends,
-                const GroupOptions& options) {
-  if (offset >= ends.begin && offset <= ends.end) return offset;
-  const bool is_behind = offset > ends.end;
-  const int64_t nearest = is_behind ? ends.end : ends.begin;
-  if (options.kafka_output) {
+// Says that the partition does not have the offset that was asked for.
+void NoteAdjusted(const PartitionName& name, const PlannedOffset& planned, bool by_time,
+                  bool as_kafka) {
+  const auto& [topic, index] = name;
+  const bool is_higher = planned.wanted > planned.offset;
+  if (by_time && as_kafka) {
+    PrintLine(absl::StrFormat(
+        "\nWarn: Partition %d from topic %s is empty. Falling back to latest known offset.", index,
+        topic));
+  } else if (by_time) {
+    Note(absl::StrFormat("note: %s/%d has no record since then: the group goes on at its end",
+                         topic, index));
+  } else if (as_kafka) {
     Note(absl::StrFormat(
         "WARN New offset (%d) is %s offset for topic partition %s-%d. Value will be set to %d",
-        offset, is_behind ? "higher than latest" : "lower than earliest", name.first, name.second,
-        nearest));
+        planned.wanted, is_higher ? "higher than latest" : "lower than earliest", topic, index,
+        planned.offset));
   } else {
     Note(absl::StrFormat("note: %s/%d has no offset %d: it %s at %d, and the group goes on there",
-                         name.first, name.second, offset, is_behind ? "ends" : "begins", nearest));
+                         topic, index, planned.wanted, is_higher ? "ends" : "begins",
+                         planned.offset));
   }
-  return nearest;
-}
-
-// Where one partition is read on. `since`: its first record of the time that is wished for; -1:
-// there is none.
-absl::StatusOr<int64_t> OffsetFor(const PartitionName& name, const GroupPlace& at,
-                                  const ResetWish& wish, int64_t given, int64_t since,
-                                  const GroupOptions& options) {
-  switch (wish.goal.kind) {
-    case GoalKind::kEarliest:
-      return at.begin;
-    case GoalKind::kLatest:
-      return at.end;
-    case GoalKind::kCurrent:
-      return at.committed >= 0 ? at.committed : at.end;
-    case GoalKind::kShift:
-      if (at.committed < 0) {
-        return absl::FailedPreconditionError(absl::StrFormat(
-            "the group has no offset of %s/%d that could be shifted", name.first, name.second));
-      }
-      return Clamped(name, at.committed + wish.goal.value, at, options);
-    case GoalKind::kSince:
-      if (since >= 0) return since;
-      if (options.kafka_output) {
-        PrintLine(
-            absl::StrFormat("\nWarn: Partition %d from topic %s is empty. Falling back to "
-                            "latest known offset.",
-                            name.second, name.first));
-      } else {
-        Note(absl::StrFormat("note: %s/%d has no record since then: the group goes on at its end",
-                             name.first, name.second));
-      }
-      return at.end;
-    case GoalKind::kOffset:
-    case GoalKind::kFile:
-      return Clamped(name, given, at, options);
-  }
-  return absl::InternalError("no such goal");
 }
 
 absl::StatusOr<GroupOffsets> OffsetsFor(BrokerClients& clients, const GroupOptions& options,
                                         const ResetWish& wish, const GroupView& view) {
   Q_ASSIGN_OR_RETURN(const GroupOffsets scope, Scope(clients, options, wish, view));
-  std::map<PartitionName, GroupPlace> positions;
-  std::vector<PartitionName> names;
-  for (const auto& [name, offset] : scope) {
-    const auto known = view.positions.find(name);
-    if (known != view.positions.end()) positions[name].committed = known->second.committed;
-    positions[name];
-    names.push_back(name);
-  }
-  Q_RETURN_IF_ERROR(ReadEnds(clients, &positions));
-  std::map<PartitionName, int64_t> since;
-  if (wish.goal.kind == GoalKind::kSince) {
-    Q_ASSIGN_OR_RETURN(since, OffsetsSince(clients, names, wish.goal.value));
-  }
+  Q_ASSIGN_OR_RETURN(const auto plan, PlanReset(clients, view, scope, wish.goal));
   GroupOffsets offsets;
-  for (const auto& [name, given] : scope) {
-    const GroupPlace& at = positions[name];
-    const auto found = since.find(name);
-    if (at.begin < 0 || at.end < 0 ||
-        (wish.goal.kind == GoalKind::kSince && found == since.end())) {
-      return absl::UnavailableError(
-          absl::StrFormat("%s/%d is not there, or has no leader", name.first, name.second));
-    }
-    Q_ASSIGN_OR_RETURN(
-        offsets[name],
-        OffsetFor(name, at, wish, given, found == since.end() ? -1 : found->second, options));
+  for (const auto& [name, planned] : plan) {
+    offsets[name] = planned.offset;
+    if (planned.offset != planned.wanted)
+      NoteAdjusted(name, planned, wish.goal.kind == GoalKind::kSince, options.kafka_output);
   }
   return offsets;
 }

@@ -12,8 +12,8 @@
 #include "absl/status/statusor.h"
 #include "cli/group/group_options.h"
 #include "cli/group/offset_goal.h"
-#include "cluster/group_changes.h"
-#include "cluster/group_view.h"
+#include "admin/group_changes.h"
+#include "admin/group_view.h"
 
 namespace quorate {
 

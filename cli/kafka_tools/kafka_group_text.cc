@@ -255,7 +255,7 @@ std::string KafkaDeletedText(const GroupOutcomes& groups) {
 }
 
 std::string KafkaDeletedOffsetsText(const std::string& group, const absl::Status& whole,
-                                    const OffsetOutcomes& partitions) {
+                                    const PartitionResults& partitions) {
   std::vector<Row> rows = {{"TOPIC", "PARTITION", "STATUS"}};
   bool has_refused = false;
   for (const auto& [name, status] : partitions) {

@@ -6,28 +6,16 @@
 // Pure.
 #pragma once
 
-#include <cstdint>
 #include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "absl/status/status.h"
-#include "cluster/group_changes.h"
-#include "cluster/group_view.h"
+#include "admin/group_changes.h"
+#include "admin/group_view.h"
 
 namespace quorate {
-
-struct GroupLine {
-  std::string id;
-  std::string state;  // "Stable"
-  std::string type;   // "Classic"
-  // "consumer", "connect" for Kafka Connect's workers; empty: it only ever had offsets.
-  std::string protocol;
-  int32_t coordinator = -1;
-
-  bool of_consumers() const { return protocol.empty() || protocol == "consumer"; }
-};
 
 // Of --list: names alone, or with the columns that are asked for.
 std::string KafkaListText(const std::vector<GroupLine>& groups, bool with_type, bool with_state);
@@ -51,11 +39,10 @@ using GroupOutcomes = std::map<std::string, absl::Status>;
 std::string KafkaDeletedText(const GroupOutcomes& groups);
 
 // What became of the offset of each partition: OK where it is gone.
-using OffsetOutcomes = std::map<PartitionName, absl::Status>;
 // Of --delete-offsets. `whole`: whether there is such a group. A partition of -1 stands for a topic
 // that is not there.
 std::string KafkaDeletedOffsetsText(const std::string& group, const absl::Status& whole,
-                                    const OffsetOutcomes& partitions);
+                                    const PartitionResults& partitions);
 
 // Why the whole tool failed.
 std::string KafkaFailure(std::string_view why);

@@ -6,7 +6,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "cli/config/described_configs.h"
+#include "admin/configs.h"
 
 namespace quorate {
 namespace {

@@ -11,9 +11,6 @@
 namespace quorate {
 namespace {
 
-// Silent for longer, a replica counts as down: it fetches several times a second.
-constexpr int64_t kSilentMs = 5000;
-
 std::string IdsOf(const std::vector<NodeId>& nodes) {
   return absl::StrJoin(nodes, ", ", absl::StreamFormatter());
 }
@@ -39,7 +36,8 @@ void AddRisksOfNewVoter(const QuorumView& view, NodeId node, std::vector<std::st
   if (replica == nullptr || !FollowsNow(view, *replica)) {
     risks->push_back(absl::StrFormat(
         "node %d does not follow the metadata log now: it is refused until it does", node.value()));
-  } else if (replica->last_caught_up_age_ms < 0 || replica->last_caught_up_age_ms >= kSilentMs) {
+  } else if (replica->last_caught_up_age_ms < 0 ||
+             replica->last_caught_up_age_ms >= kVoterSilentMs) {
     risks->push_back(
         absl::StrFormat("node %d is %d records behind: it is refused until it has caught up",
                         node.value(), replica->lag));
@@ -68,11 +66,6 @@ void AddRisksOfVoters(const QuorumView& view, const VoterPreview& preview,
 }
 
 }  // namespace
-
-bool FollowsNow(const QuorumView& view, const QuorumReplicaView& replica) {
-  return replica.node_id == view.leader_id ||
-         (replica.last_fetch_age_ms >= 0 && replica.last_fetch_age_ms < kSilentMs);
-}
 
 absl::StatusOr<VoterPreview> PreviewOf(const QuorumView& view, const VoterChange& change) {
   const raft::VoterSet voters = VotersIn(view);

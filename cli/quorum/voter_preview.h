@@ -5,19 +5,15 @@
 // Pure.
 #pragma once
 
-#include <cstddef>
 #include <string>
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "admin/quorum.h"
 #include "base/ids.h"
-#include "cluster/quorum_client.h"
 #include "raft/voter_change.h"
 
 namespace quorate {
-
-// `replica`, of the active controller's `view`, leads or follows the metadata log now.
-bool FollowsNow(const QuorumView& view, const QuorumReplicaView& replica);
 
 struct VoterPreview {
   std::vector<NodeId> voters;      // afterwards

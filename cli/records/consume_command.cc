@@ -7,6 +7,8 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
+#include "admin/topics.h"
+#include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/commands/commands.h"
 #include "cli/config/client_config.h"
@@ -16,13 +18,11 @@
 #include "cli/terminal/output.h"
 #include "cli/terminal/stop_signal.h"
 #include "cli/terminal/terminal.h"
-#include "cli/terminal/text.h"
 #include "cli/topic/name_pattern.h"
 #include "client/blocking/admin_client.h"
 #include "client/rdkafka/rdkafka_client.h"
 #include "client/rdkafka/until_exit.h"
-#include "cluster/topic_metadata.h"
-#include "cluster/topic_probe.h"
+#include "metadata/config/config_text.h"
 #include "node/config/config_keys.h"
 
 namespace quorate {
@@ -289,7 +289,7 @@ int Reading::Run() {
 absl::StatusOr<std::vector<std::string>> Included(AdminClient& client,
                                                   const ConsumeOptions& options) {
   Q_ASSIGN_OR_RETURN(const NamePattern pattern, NamePattern::Of(options.include));
-  Q_ASSIGN_OR_RETURN(const auto answer, MetadataOfAll(client, options.client.timeout_ms));
+  Q_ASSIGN_OR_RETURN(const auto answer, MetadataOfAll(client));
   std::vector<std::string> topics;
   for (const auto& topic : answer.topics) {
     const std::string name = topic.name.value_or("");
@@ -324,7 +324,7 @@ std::optional<int> CannotBegin(const ConsumeOptions& options, const ClientProper
     *topics = *std::move(included);
     return std::nullopt;
   }
-  const absl::Status topic = ProbeTopic(**server, options.topic, /*create=*/false, timeout_ms);
+  const absl::Status topic = ProbeTopic(**server, options.topic, /*create=*/false);
   if (topic.ok()) return std::nullopt;
   return ReportError(absl::StrFormat("topic '%s' not read", options.topic), topic,
                      absl::IsNotFound(topic) ? Suggest(options.client, "topic list") : "");

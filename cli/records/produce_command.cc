@@ -2,7 +2,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <bit>
 #include <chrono>
 #include <cstdio>
 #include <memory>
@@ -12,6 +11,9 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "admin/configs.h"
+#include "admin/topics.h"
+#include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/commands/commands.h"
 #include "cli/config/client_config.h"
@@ -22,12 +24,11 @@
 #include "cli/terminal/output.h"
 #include "cli/terminal/stop_signal.h"
 #include "cli/terminal/terminal.h"
-#include "cli/terminal/text.h"
 #include "client/blocking/admin_client.h"
 #include "client/rdkafka/rdkafka_client.h"
 #include "client/rdkafka/until_exit.h"
-#include "cluster/topic_probe.h"
 #include "metadata/config/config_text.h"
+#include "node/config/config_keys.h"
 #include "node/config/server_config.h"
 #include "proto/kafka/status_to_error.h"
 
@@ -268,14 +269,15 @@ int Produce(ProduceOptions options) {
   if (access) {
     const auto server = ConnectSoon(*access, timeout_ms);
     if (!server.ok()) return ReportUnreached("produce", server.status(), options.client);
-    const absl::Status topic = ProbeTopic(**server, options.topic, /*create=*/true, timeout_ms);
+    const absl::Status topic = ProbeTopic(**server, options.topic, /*create=*/true);
     if (!topic.ok()) {
       return ReportError(absl::StrFormat("nothing written to topic '%s'", options.topic), topic,
                          absl::IsNotFound(topic)
                              ? Suggest(options.client, "topic create " + ShellWord(options.topic))
                              : "");
     }
-    limit = MaxMessageBytes(**server, options.topic, timeout_ms);
+    limit =
+        ParseInteger(TopicConfigValue(**server, options.topic, "max.message.bytes").value_or(""));
     if (limit) ApplyLimit(*limit, &*properties);
   }
   Producing producing(options, format, limit);

@@ -12,12 +12,13 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "admin/acls.h"
+#include "admin/nodes.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/commands/with_brokers.h"
 #include "cli/security/acl_options.h"
 #include "cli/terminal/output.h"
-#include "cluster/cluster_files.h"
 #include "history/moment.h"
 #include "security/rights/acl_text.h"
 #include "security/rights/right_words.h"
@@ -52,7 +53,7 @@ absl::StatusOr<pb::RightsUsed> AskForRights(BrokerClients& clients, int32_t brok
                                             std::set<int32_t>* unlisted) {
   pb::NodeQuestion question;
   question.mutable_read_rights();
-  Q_ASSIGN_OR_RETURN(const pb::NodeAnswer answer, AskNode(clients, broker, question));
+  Q_ASSIGN_OR_RETURN(const pb::NodeAnswer answer, AskNode(clients.At(broker), question));
   unlisted->insert(answer.unlisted_brokers().begin(), answer.unlisted_brokers().end());
   if (answer.rights_used().has_authorizer()) return answer.rights_used();
   return absl::FailedPreconditionError(
@@ -207,9 +208,7 @@ int WithRights(const AclOptions& options, std::string_view what, Action action) 
   return WithBrokers(options.client, what, [&](BrokerClients& clients) {
     const auto all = ReadRemembered(clients);
     if (!all.ok()) return ReportUnreached(what, all.status(), options.client);
-    const auto client = clients.Any();
-    if (!client.ok()) return ReportUnreached(what, client.status(), options.client);
-    const auto rules = ReadAcls(**client, {}, options.client.timeout_ms);
+    const auto rules = ReadAcls(clients, {});
     if (!rules.ok()) return ReportUnreached(what, rules.status(), options.client);
     return action(*all, *rules);
   });
@@ -226,11 +225,10 @@ int SuggestAcls(const AclOptions& options) {
 
 void WarnAfterRemoval(const ClientOptions& options, const std::vector<Acl>& removed) {
   const absl::Status checked = [&]() -> absl::Status {
-    Q_ASSIGN_OR_RETURN(const auto client, AdminClient::Connect(options.access, options.timeout_ms));
-    Q_ASSIGN_OR_RETURN(std::vector<Acl> remaining, ReadAcls(*client, {}, options.timeout_ms));
+    Q_ASSIGN_OR_RETURN(BlockingBrokers clients, ConnectBrokers(options));
+    Q_ASSIGN_OR_RETURN(std::vector<Acl> remaining, ReadAcls(clients, {}));
     const std::set<Acl> gone(removed.begin(), removed.end());  // this broker may lag
     std::erase_if(remaining, [&gone](const Acl& acl) { return gone.contains(acl); });
-    Q_ASSIGN_OR_RETURN(BrokerClients clients, BrokerClients::Of(*client, options.timeout_ms));
     const AclDefaults defaults = ReadRemembered(clients).value_or(Remembered()).defaults;
     for (const std::string& warning : RemovalWarnings(removed, remaining, defaults))
       SayOnStderr("warning: " + warning);

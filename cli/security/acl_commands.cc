@@ -6,8 +6,9 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "admin/acls.h"
+#include "admin/nodes.h"
 #include "base/printable.h"
-#include "cli/commands/ask_once.h"
 #include "cli/commands/commands.h"
 #include "cli/security/acl_options.h"
 #include "cli/security/acl_subjects.h"
@@ -16,11 +17,7 @@
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/terminal.h"
-#include "client/blocking/admin_client.h"
 #include "metadata/levels.h"
-#include "proto/kafka/messages/create_acls.h"
-#include "proto/kafka/messages/delete_acls.h"
-#include "proto/kafka/messages/upgrade.h"
 #include "security/rights/acl.h"
 #include "security/rights/acl_filter.h"
 #include "security/rights/acl_text.h"
@@ -33,11 +30,9 @@ using nlohmann::json;
 
 int ListAcls(const AclOptions& options) {
   constexpr char kWhat[] = "rules not listed";
-  const auto client = AdminClient::Connect(options.client.access, options.client.timeout_ms);
-  if (!client.ok()) return ReportUnreached(kWhat, client.status(), options.client);
   AclFilter filter;
   if (!options.user.empty()) filter.principal = PrincipalOf(options.user);
-  const auto acls = ReadAcls(**client, filter, options.client.timeout_ms);
+  const auto acls = RunOnce(options.client, ReadAcls, filter);
   if (!acls.ok()) return ReportUnreached(kWhat, acls.status(), options.client);
   json rules = json::array();
   std::vector<std::vector<std::string>> rows;
@@ -69,8 +64,10 @@ absl::Status CheckCanMatch(const Acl& acl, const ClientOptions& client) {
   if (const std::string why = WhyInvalid(acl); !why.empty())
     return absl::InvalidArgumentError("the ACL could never match: " + why);
   if (!NeedsNormalizing(acl)) return absl::OkStatus();
-  const auto upgrade = AskOnce(client, kafka::UpgradeRequest{false, false, client.timeout_ms});
-  if (!upgrade.ok() || upgrade->error_code != 0) {
+  auto clients = ConnectBrokers(client);
+  const auto upgrade = clients.ok() ? RequestUpgrade(*clients, /*finish=*/false, /*dry_run=*/false)
+                                    : clients.status();
+  if (!upgrade.ok()) {
     SayOnStderr("warning: the cluster did not confirm that it can match the host " +
                 Printable(acl.host));
     return absl::OkStatus();
@@ -92,19 +89,11 @@ int AddAcls(const AclOptions& options) {
   for (const std::string& warning : MappedSubjectWarnings(options.client, *rules))
     SayOnStderr("warning: " + warning);
   if (options.plan) return PlanAcls(options, *rules, {});
-  kafka::CreateAclsRequest request;
   for (const Acl& rule : *rules) {
     if (const std::string why = WhyDoubtful(rule); !why.empty()) SayOnStderr("warning: " + why);
-    auto& out = request.creations.emplace_back();
-    out.resource_type = static_cast<int8_t>(rule.resource);
-    out.resource_name = rule.name;
-    out.resource_pattern_type = static_cast<int8_t>(rule.pattern);
-    out.principal = rule.principal;
-    out.host = rule.host;
-    out.operation = static_cast<int8_t>(rule.operation);
-    out.permission_type = static_cast<int8_t>(rule.permission);
   }
-  return ChangeOnce(options.client, kWhat, request);
+  const absl::Status added = RunOnce(options.client, CreateAcls, *rules);
+  return added.ok() ? +kExitDone : ReportRejected(kWhat, added, options.client);
 }
 
 int RemoveAcls(const AclOptions& options) {
@@ -112,41 +101,17 @@ int RemoveAcls(const AclOptions& options) {
   const auto filters = RulesToRemove(options);
   if (!filters.ok()) return ReportUsage(kWhat, filters.status());
   if (options.plan) return PlanAcls(options, {}, *filters);
-  kafka::DeleteAclsRequest request;
-  for (const AclFilter& filter : *filters) {
-    auto& out = request.filters.emplace_back();
-    out.resource_type_filter = filter.resource;
-    out.pattern_type_filter = filter.pattern;
-    out.resource_name_filter = filter.name;
-    out.principal_filter = filter.principal;
-    out.host_filter = filter.host;
-    out.operation = filter.operation;
-    out.permission_type = filter.permission;
-  }
-  const auto response = AskOnce(options.client, request);
-  if (!response.ok()) return ReportUnreached(kWhat, response.status(), options.client);
-  size_t removed = 0;
+  const auto removed = RunOnce(options.client, DeleteAcls, *filters);
+  if (!removed.ok()) return ReportRejected(kWhat, removed.status(), options.client);
   std::vector<Acl> known;
-  for (const auto& result : response->filter_results) {
-    if (result.error_code != 0) {
-      return ReportKafkaError(kWhat, result.error_code, result.error_message.value_or(""));
-    }
-    removed += result.matching_acls.size();
-    for (const auto& acl : result.matching_acls) {
-      const auto type = ResourceTypeOf(acl.resource_type);
-      const auto pattern = PatternTypeOf(acl.pattern_type);
-      const auto operation = AclOperationOf(acl.operation);
-      const auto permission = AclPermissionOf(acl.permission_type);
-      if (type && pattern && operation && permission)
-        known.push_back(
-            {*type, *pattern, acl.resource_name, acl.principal, acl.host, *operation, *permission});
-      if (options.deny || permission != AclPermission::kDeny) continue;
-      SayOnStderr(
-          absl::StrFormat("warning: a DENY on %s was removed too, which may give the user access",
-                          Printable(acl.resource_name)));
-    }
+  for (const std::optional<Acl>& acl : *removed) {
+    if (acl) known.push_back(*acl);
+    if (!acl || options.deny || acl->permission != AclPermission::kDeny) continue;
+    SayOnStderr(
+        absl::StrFormat("warning: a DENY on %s was removed too, which may give the user access",
+                        Printable(acl->name)));
   }
-  PrintLine(absl::StrFormat("%d removed", removed));
+  PrintLine(absl::StrFormat("%d removed", removed->size()));
   if (!known.empty()) WarnAfterRemoval(options.client, known);
   return kExitDone;
 }
@@ -165,8 +130,8 @@ void AddResource(Command command, AclOptions* options) {
 }
 
 void AddPlan(Command command, AclOptions* options) {
-  command.AddFlag("--plan", &options->plan,
-                  "Change nothing: say who would be refused what he uses now");
+  command.AddFlag("--plan,--dry-run", &options->plan,
+                  "Change nothing; show which users would lose access that they use now");
 }
 
 }  // namespace

@@ -5,7 +5,6 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
 #include "base/status_macros.h"
-#include "proto/kafka/messages/describe_acls.h"
 #include "security/rights/acl_text.h"
 
 namespace quorate {
@@ -101,35 +100,6 @@ absl::StatusOr<std::vector<AclFilter>> RulesToRemove(const AclOptions& options) 
     filters.push_back(filter);
   }
   return filters;
-}
-
-absl::StatusOr<std::vector<Acl>> ReadAcls(AdminClient& client, const AclFilter& filter,
-                                          int timeout_ms) {
-  kafka::DescribeAclsRequest request;
-  request.resource_type_filter = filter.resource;
-  request.pattern_type_filter = filter.pattern;
-  request.resource_name_filter = filter.name;
-  request.principal_filter = filter.principal;
-  request.host_filter = filter.host;
-  request.operation = filter.operation;
-  request.permission_type = filter.permission;
-  Q_ASSIGN_OR_RETURN(const kafka::DescribeAclsResponse response, client.Call(request, timeout_ms));
-  Q_RETURN_IF_ERROR(CheckAnswer(response));
-  std::vector<Acl> acls;
-  for (const auto& resource : response.resources) {
-    const auto type = ResourceTypeOf(resource.resource_type);
-    const auto pattern = PatternTypeOf(resource.pattern_type);
-    for (const auto& acl : resource.acls) {
-      const auto operation = AclOperationOf(acl.operation);
-      const auto permission = AclPermissionOf(acl.permission_type);
-      if (!type || !pattern || !operation || !permission) {
-        return absl::UnimplementedError("the cluster has a rule that this version does not know");
-      }
-      acls.push_back({*type, *pattern, resource.resource_name, acl.principal, acl.host, *operation,
-                      *permission});
-    }
-  }
-  return acls;
 }
 
 }  // namespace quorate

@@ -8,7 +8,6 @@
 
 #include "absl/status/statusor.h"
 #include "cli/terminal/terminal.h"
-#include "client/blocking/admin_client.h"
 #include "security/rights/acl.h"
 #include "security/rights/acl_filter.h"
 
@@ -35,10 +34,6 @@ std::string PrincipalOf(const std::string& user);
 absl::StatusOr<std::vector<Acl>> RulesToAdd(const AclOptions& options);
 // What fits those that `acl remove` is to remove. ERRORS: as RulesToAdd.
 absl::StatusOr<std::vector<AclFilter>> RulesToRemove(const AclOptions& options);
-
-// The cluster's rules that fit. ERRORS: as AdminClient; a KafkaStatus of what the broker answered.
-absl::StatusOr<std::vector<Acl>> ReadAcls(AdminClient& client, const AclFilter& filter,
-                                          int timeout_ms);
 
 // acl_advice.cc
 //

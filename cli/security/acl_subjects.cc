@@ -1,10 +1,9 @@
 #include "cli/security/acl_subjects.h"
 
 #include "absl/strings/str_format.h"
+#include "admin/configs.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
-#include "cli/config/described_configs.h"
-#include "client/blocking/admin_client.h"
 #include "security/keys/principal_rules.h"
 
 namespace quorate {
@@ -14,8 +13,7 @@ constexpr char kMappingRulesKey[] = "ssl.principal.mapping.rules";
 
 absl::Status AddMappedSubjects(const ClientOptions& options, const std::set<std::string>& subjects,
                                std::set<std::string>* warnings) {
-  Q_ASSIGN_OR_RETURN(const auto client, AdminClient::Connect(options.access, options.timeout_ms));
-  Q_ASSIGN_OR_RETURN(BrokerClients clients, BrokerClients::Of(*client, options.timeout_ms));
+  Q_ASSIGN_OR_RETURN(BlockingBrokers clients, ConnectBrokers(options));
   Q_ASSIGN_OR_RETURN(BrokerSettings settings, SettingsOfBrokers(clients, {kMappingRulesKey}));
   for (const auto& [broker, text] : settings[kMappingRulesKey]) {
     Q_ASSIGN_OR_RETURN(const PrincipalRules rules, PrincipalRules::Parse(text));

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "admin/nodes.h"
 #include "base/posix/posix_clock.h"
 #include "base/printable.h"
 #include "cli/commands/with_brokers.h"
@@ -14,7 +15,6 @@
 #include "cli/security/acl_subjects.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
-#include "cluster/cluster_files.h"
 #include "diagnosis/acl_findings.h"
 #include "diagnosis/certificate_findings.h"
 #include "diagnosis/findings.h"
@@ -42,7 +42,7 @@ absl::StatusOr<pb::NodeAnswer> AskAboutSecurity(BrokerClients& clients, int32_t 
   } else {
     question.mutable_read_rights();
   }
-  return AskNode(clients, broker, question);
+  return AskNode(clients.At(broker), question);
 }
 
 void AddCertificates(int32_t broker, const pb::NodeAnswer& answer, int64_t now_ms, Status* out) {

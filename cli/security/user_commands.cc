@@ -8,10 +8,11 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "admin/users.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
-#include "cli/commands/ask_once.h"
 #include "cli/commands/commands.h"
+#include "cli/commands/with_brokers.h"
 #include "cli/group/offset_goal.h"
 #include "cli/security/as_node.h"
 #include "cli/security/user_connections.h"
@@ -22,9 +23,7 @@
 #include "cli/terminal/text_file.h"
 #include "client/blocking/admin_client.h"
 #include "metadata/config/config_text.h"
-#include "proto/kafka/messages/alter_user_scram_credentials.h"
-#include "proto/kafka/messages/describe_user_scram_credentials.h"
-#include "proto/kafka/messages/renew_password.h"
+#include "node/config/config_keys.h"
 #include "security/login/password.h"
 #include "security/login/scram.h"
 #include "security/rights/right_words.h"
@@ -40,6 +39,7 @@ struct UserOptions {
   std::string password_file;
   std::string grace;
   bool disconnect = false;
+  bool dry_run = false;
   bool yes = false;
 };
 
@@ -50,18 +50,15 @@ std::string MechanismName(int8_t number) {
 
 int ListUsers(const UserOptions& options) {
   constexpr char kWhat[] = "users not listed";
-  const auto response = AskOnce(options.client, kafka::DescribeUserScramCredentialsRequest());
-  if (!response.ok()) return ReportUnreached(kWhat, response.status(), options.client);
-  if (response->error_code != 0) {
-    return ReportKafkaError(kWhat, response->error_code, response->error_message.value_or(""));
-  }
+  const auto all = RunOnce(options.client, DescribeUsers, std::nullopt);
+  if (!all.ok()) return ReportRejected(kWhat, all.status(), options.client);
   json users = json::array();
   std::vector<std::vector<std::string>> rows;
-  for (const auto& user : response->results) {
+  for (const auto& [user, mechanisms] : *all) {
     std::vector<std::string> names;
-    for (const auto& one : user.credential_infos) names.push_back(MechanismName(one.mechanism));
-    rows.push_back({user.user, absl::StrJoin(names, ",")});
-    users.push_back({{"name", user.user}, {"mechanisms", names}});
+    for (const int8_t one : mechanisms) names.push_back(MechanismName(one));
+    rows.push_back({user, absl::StrJoin(names, ",")});
+    users.push_back({{"name", user}, {"mechanisms", names}});
   }
   if (options.client.json()) {
     PrintJson(json{{"schema", "quorate.user.list/1"}, {"users", users}});
@@ -83,66 +80,12 @@ absl::StatusOr<std::string> PasswordFor(const UserOptions& options, SecretSource
   return password;
 }
 
-// The old password counts for a while, if it is hashed as the new one is.
-int RenewPassword(AdminClient& admin, const UserOptions& options, const char* what,
-                  const std::string& password, int64_t grace_ms) {
-  kafka::RenewPasswordRequest request;
-  request.user = options.name;
-  for (const bool salted : {false, true}) {
-    const auto response = admin.Call(request, options.client.timeout_ms);
-    if (!response.ok()) return ReportUnreached(what, response.status(), options.client);
-    if (response->error_code != 0) {
-      return ReportKafkaError(what, response->error_code, response->error_message.value_or(""));
-    }
-    if (salted) break;
-    request.grace_ms = grace_ms;
-    for (const auto& known : response->credentials) {
-      const auto mechanism = ScramMechanismOf(known.mechanism);
-      if (!mechanism) continue;  // a later version's
-      request.credentials.push_back(
-          {known.mechanism, SharedBytes::FromString(SaltedPassword(
-                                *mechanism, password, known.salt.view(), known.iterations))});
-    }
-  }
-  return kExitDone;
-}
-
-int AlterCredentials(AdminClient& admin, const UserOptions& options, const char* what,
-                     const kafka::AlterUserScramCredentialsRequest& request) {
-  const auto response = admin.Call(request, options.client.timeout_ms);
-  if (!response.ok()) return ReportUnreached(what, response.status(), options.client);
-  for (const auto& result : response->results) {
-    if (result.error_code != 0)
-      return ReportKafkaError(what, result.error_code, result.error_message.value_or(""));
-  }
-  return kExitDone;
-}
-
 int HandleOpenConnections(AdminClient& admin, const UserOptions& options) {
   FlushOutput();
   if (options.disconnect)
-    return DisconnectPrincipal(admin, options.client, "User:" + options.name, true);
+    return DisconnectPrincipal(admin, options.client, "User:" + options.name, true,
+                               options.dry_run);
   WarnOfRemainingAccess(admin, options.client, "User:" + options.name);
-  return kExitDone;
-}
-
-int ReplacePassword(AdminClient& admin, const UserOptions& options, const char* what,
-                    const std::string& password, SecretSource& secrets) {
-  // Clients choose one of the two by their own settings. Apache Kafka takes one of a user at a
-  // time. One salt tells the controller that both have the same password.
-  const std::string salt = NewNonce(secrets);
-  for (const ScramMechanism mechanism : kScramMechanisms) {
-    kafka::AlterUserScramCredentialsRequest request;
-    auto& change = request.upsertions.emplace_back();
-    change.name = options.name;
-    change.mechanism = static_cast<int8_t>(mechanism);
-    change.iterations = kLeastScramIterations;
-    change.salt = SharedBytes::Copy(salt);
-    change.salted_password =
-        SharedBytes::FromString(SaltedPassword(mechanism, password, salt, kLeastScramIterations));
-    if (const int code = AlterCredentials(admin, options, what, request); code != kExitDone)
-      return code;
-  }
   return kExitDone;
 }
 
@@ -162,9 +105,18 @@ int SetUser(const UserOptions& options) {
   if (!password.ok()) return ReportError(kWhat, password.status());
   const auto client = AdminClient::Connect(options.client.access, options.client.timeout_ms);
   if (!client.ok()) return ReportUnreached(kWhat, client.status(), options.client);
-  const int code = grace > 0 ? RenewPassword(**client, options, kWhat, *password, grace)
-                             : ReplacePassword(**client, options, kWhat, *password, secrets);
-  if (code != kExitDone) return code;
+  if (options.dry_run) {
+    const absl::Status known = DescribeUsers(**client, options.name).status();
+    const bool creates =
+        grace == 0 && kafka::CarriedError(known) == kafka::KafkaError::kResourceNotFound;
+    if (!known.ok() && !creates) return ReportRejected(kWhat, known, options.client);
+    PrintLine((creates ? "Would create user " : "Would change the password of user ") +
+              Printable(options.name));
+    return HandleOpenConnections(**client, options);
+  }
+  const absl::Status set = grace > 0 ? RenewPassword(**client, options.name, *password, grace)
+                                     : SetPassword(**client, options.name, *password, secrets);
+  if (!set.ok()) return ReportRejected(kWhat, set, options.client);
   const bool is_new = options.password_file.empty();
   const std::string old =
       grace > 0 ? absl::StrFormat("; the old one counts for %s more at most", options.grace) : "";
@@ -176,38 +128,34 @@ int SetUser(const UserOptions& options) {
 }
 
 int DeleteUser(const UserOptions& options) {
-  kafka::AlterUserScramCredentialsRequest request;
   constexpr char kWhat[] = "user not deleted";
   const auto client = AdminClient::Connect(options.client.access, options.client.timeout_ms);
   if (!client.ok()) return ReportUnreached(kWhat, client.status(), options.client);
-  kafka::DescribeUserScramCredentialsRequest who;
-  who.users.emplace().push_back({options.name});
-  const auto known = (*client)->Call(who, options.client.timeout_ms);
-  if (!known.ok()) return ReportUnreached(kWhat, known.status(), options.client);
-  if (known->error_code != 0)
-    return ReportKafkaError(kWhat, known->error_code, known->error_message.value_or(""));
-  for (const auto& user : known->results) {
-    if (user.error_code != 0) {
-      const int code = ReportKafkaError(kWhat, user.error_code, user.error_message.value_or(""));
+  const auto known = DescribeUsers(**client, options.name);
+  if (!known.ok()) {
+    const int code = ReportRejected(kWhat, known.status(), options.client);
+    if (kafka::CarriedError(known.status()) == kafka::KafkaError::kResourceNotFound)
       HandleOpenConnections(**client, options);  // The user may have been deleted before.
-      return code;
-    }
-    for (const auto& one : user.credential_infos) {
-      request.deletions.push_back({options.name, one.mechanism});
-    }
+    return code;
+  }
+  if (options.dry_run) {
+    PrintLine("Would delete user " + Printable(options.name));
+    return HandleOpenConnections(**client, options);
   }
   if (!Confirmed(options.yes || !isatty(STDIN_FILENO),
                  absl::StrFormat("Delete user %s?", Printable(options.name))))
     return ReportError(kWhat, NotConfirmed());
-  const int code = AlterCredentials(**client, options, kWhat, request);
-  return code == kExitDone ? HandleOpenConnections(**client, options) : code;
+  const absl::Status deleted = DeleteUsers(**client, *known);
+  if (!deleted.ok()) return ReportRejected(kWhat, deleted, options.client);
+  return HandleOpenConnections(**client, options);
 }
 
 int DisconnectUser(const UserOptions& options) {
   const auto client = AdminClient::Connect(options.client.access, options.client.timeout_ms);
   if (!client.ok())
     return ReportUnreached("user not disconnected", client.status(), options.client);
-  return DisconnectPrincipal(**client, options.client, "User:" + options.name, false);
+  return DisconnectPrincipal(**client, options.client, "User:" + options.name, false,
+                             options.dry_run);
 }
 
 }  // namespace
@@ -219,6 +167,8 @@ void RegisterUserCommands(Command app) {
     Command command = user.AddCommand(verb, sentence);
     AddClientOptions(command, &options->client);
     AddAsNode(command, &options->client);
+    if (run != &ListUsers)
+      command.AddFlag("--dry-run", &options->dry_run, "Only show what would change");
     command.OnRun([options, run] {
       options->name = UserOf(options->name);  // "User:alice", as in ACLs
       return run(*options);

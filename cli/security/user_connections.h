@@ -16,7 +16,7 @@ namespace quorate {
 // Closes them and says so; returns the exit code, kExitPartly if a broker was not reached. The
 // result goes to stderr if `is_side_effect`.
 int DisconnectPrincipal(AdminClient& admin, const ClientOptions& client,
-                        const std::string& principal, bool is_side_effect);
+                        const std::string& principal, bool is_side_effect, bool dry_run);
 
 // Says on stderr by what the user still has access after a password was revoked.
 void WarnOfRemainingAccess(AdminClient& admin, const ClientOptions& client,

@@ -11,9 +11,9 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/terminal/output.h"
-#include "cli/terminal/text.h"
 #include "proto/kafka/error.h"
 #include "proto/kafka/status_to_error.h"
 #include "security/login/hide_secrets.h"
@@ -186,13 +186,6 @@ int ReportUsage(std::string_view what, const absl::Status& status, std::string_v
   return kExitUsage;
 }
 
-int ReportKafkaError(std::string_view what, int16_t code, std::string_view message,
-                     std::string_view next) {
-  const kafka::KafkaError error = kafka::ErrorFromCode(code);
-  Explain(what, message.empty() ? kafka::Message(error) : message, error, next);
-  return kExitFailed;
-}
-
 int ReportUnreached(std::string_view what, const absl::Status& status,
                     const ClientOptions& options) {
   const bool refused = kafka::CarriedError(status) || absl::IsPermissionDenied(status);
@@ -205,6 +198,12 @@ int ReportUnreached(std::string_view what, const absl::Status& status,
           ? "quorate quickstart   # starts a cluster here; or give "
             "--bootstrap-server host:port"
           : "");
+}
+
+int ReportRejected(std::string_view what, const absl::Status& status,
+                   const ClientOptions& options) {
+  const int code = ReportUnreached(what, status, options);
+  return kafka::CarriedError(status) ? +kExitFailed : code;
 }
 
 bool Confirmed(bool yes, std::string_view question) {

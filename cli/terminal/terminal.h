@@ -13,7 +13,6 @@
 #include "cli/terminal/command_line.h"
 #include "client/blocking/client_settings.h"
 #include "client/blocking/cluster_access.h"
-#include "proto/kafka/error.h"
 
 namespace quorate {
 
@@ -79,14 +78,14 @@ int ReportError(std::string_view what, const absl::Status& status, std::string_v
 
 // ReportError for what is wrong with the command line. Returns kExitUsage.
 int ReportUsage(std::string_view what, const absl::Status& status, std::string_view next = "");
-// An error a broker answered with: its code and text. Returns kExitFailed.
-int ReportKafkaError(std::string_view what, int16_t code, std::string_view message,
-                     std::string_view next = "");
 
-// The same for a server that was not reached, or not found in --bootstrap-server at all
+// ReportError for a server that was not reached, or not found in --bootstrap-server at all
 // (kInvalidArgument, kExitUsage).
 int ReportUnreached(std::string_view what, const absl::Status& status,
                     const ClientOptions& options);
+
+// ReportUnreached, but every Kafka error gives kExitFailed, even a timeout.
+int ReportRejected(std::string_view what, const absl::Status& status, const ClientOptions& options);
 
 // Whether the person says yes to `question`; without one at the terminal, whether `yes` was given.
 bool Confirmed(bool yes, std::string_view question);

@@ -7,9 +7,10 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "admin/topics.h"
 #include "base/status_macros.h"
-#include "cluster/topic_metadata.h"
 #include "history/past_answers.h"
+#include "metadata/config/config_text.h"
 #include "node/config/config_keys.h"
 
 namespace quorate {
@@ -33,8 +34,7 @@ absl::StatusOr<NamedPartitions> ParseNamedPartitions(std::string_view text) {
 }
 
 absl::StatusOr<std::map<std::string, TopicPartitions>> TopicsOf(BrokerClients& clients) {
-  Q_ASSIGN_OR_RETURN(AdminClient* const any, clients.Any());
-  Q_ASSIGN_OR_RETURN(const auto answer, MetadataOfAll(*any, clients.timeout_ms()));
+  Q_ASSIGN_OR_RETURN(const auto answer, MetadataOfAll(clients));
   std::map<std::string, TopicPartitions> topics;
   for (const auto& topic : answer.topics) {
     TopicPartitions& out = topics[topic.name.value_or("")];

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "cluster/group_view.h"
+#include "client/broker_channel.h"
 
 namespace quorate {
 

@@ -1,5 +1,4 @@
 // quorate topic create, alter; the commands of quorate topic
-#include <algorithm>
 #include <map>
 #include <memory>
 #include <nlohmann/json.hpp>
@@ -9,40 +8,41 @@
 #include "absl/algorithm/container.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
+#include "admin/configs.h"
+#include "admin/topics.h"
 #include "base/posix/posix_clock.h"
+#include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/commands/commands.h"
+#include "cli/commands/with_brokers.h"
 #include "cli/config/cleanup_risks.h"
-#include "cli/config/described_configs.h"
 #include "cli/records/property.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/output.h"
 #include "cli/topic/topic_options.h"
-#include "cli/topic/topic_stakes.h"
 #include "client/blocking/admin_client.h"
+#include "diagnosis/topic_stakes.h"
 #include "history/past_answers.h"
 #include "metadata/cleanup_pause.h"
+#include "metadata/config/config_text.h"
 #include "node/config/config_keys.h"
 #include "proto/kafka/error.h"
-#include "proto/kafka/messages/create_partitions.h"
-#include "proto/kafka/messages/create_topics.h"
-#include "proto/kafka/messages/describe_configs.h"
-#include "proto/kafka/messages/incremental_alter_configs.h"
 
 namespace quorate {
 
-int ReportTopicError(const TopicOptions& options, std::string_view what, int16_t code,
-                     std::string_view message) {
+int ReportTopicError(const TopicOptions& options, std::string_view what,
+                     const absl::Status& status) {
   using kafka::KafkaError;
+  if (!kafka::CarriedError(status)) return ReportError(what, status);
+  const KafkaError error = kafka::ErrorFor(status);
   if (options.kafka_output) {
-    const KafkaError error = kafka::ErrorFromCode(code);
     PrintLine("Error while executing topic command : " +
               (error == KafkaError::kUnknownTopicOrPartition
                    ? absl::StrFormat("Topic '%s' does not exist as expected", options.topic)
-                   : std::string(message.empty() ? kafka::Message(error) : message)));
+                   : std::string(status.message())));
   }
   std::string next;
-  switch (kafka::ErrorFromCode(code)) {
+  switch (error) {
     case KafkaError::kUnknownTopicOrPartition:
       next = Suggest(options.client, "topic list");
       break;
@@ -56,7 +56,8 @@ int ReportTopicError(const TopicOptions& options, std::string_view what, int16_t
     default:
       break;  // The reason says it all.
   }
-  return ReportKafkaError(what, code, message, next);
+  ReportError(what, status, next);
+  return kExitFailed;
 }
 
 namespace {
@@ -64,10 +65,6 @@ namespace {
 using nlohmann::json;
 
 constexpr char kNames[] = "Only this topic, or those that a regular expression matches as a whole";
-constexpr int8_t kConfigSet = 0;
-constexpr int8_t kConfigDelete = 1;
-constexpr int16_t kNone = 0;
-constexpr int16_t kTopicAlreadyExists = 36;
 
 // "1:2,2:3" -> one list of brokers per partition.
 absl::StatusOr<std::vector<std::vector<int32_t>>> ParseAssignment(const std::string& text) {
@@ -87,44 +84,37 @@ absl::StatusOr<std::vector<std::vector<int32_t>>> ParseAssignment(const std::str
   return partitions;
 }
 
-absl::StatusOr<kafka::CreateTopicsRequest> BuildCreate(const TopicOptions& options) {
-  kafka::CreateTopicsRequest request;
-  request.timeout_ms = options.client.timeout_ms;
-  request.validate_only = options.dry_run;
-  auto& topic = request.topics.emplace_back();
-  topic.name = options.topic;
-  topic.num_partitions = options.partitions;
-  topic.replication_factor = static_cast<int16_t>(options.replication_factor);
-  Q_ASSIGN_OR_RETURN(auto assignment, ParseAssignment(options.assignment));
-  for (size_t i = 0; i < assignment.size(); ++i) {
-    auto& entry = topic.assignments.emplace_back();
-    entry.partition_index = static_cast<int32_t>(i);
-    entry.broker_ids = assignment[i];
-  }
+absl::StatusOr<std::vector<ConfigEdit>> EditsOf(const TopicOptions& options) {
+  std::vector<ConfigEdit> edits;
   for (const std::string& text : options.configs) {
-    Q_ASSIGN_OR_RETURN(auto config, ParseProperty("--config", text));
-    auto& entry = topic.configs.emplace_back();
-    entry.name = config.first;
-    entry.value = config.second;
+    Q_ASSIGN_OR_RETURN(const auto config, ParseProperty("--config", text));
+    edits.push_back({config.first, config.second});
   }
-  return request;
+  for (const std::string& key : options.deleted_configs) edits.push_back({key, std::nullopt});
+  return edits;
+}
+
+absl::StatusOr<NewTopic> NewTopicOf(const TopicOptions& options) {
+  NewTopic topic{
+      options.topic, options.partitions, static_cast<int16_t>(options.replication_factor), {}, {}};
+  Q_ASSIGN_OR_RETURN(const auto assignment, ParseAssignment(options.assignment));
+  for (int32_t i = 0; i < std::ssize(assignment); ++i)
+    topic.assignments.push_back({i, assignment[i]});
+  Q_ASSIGN_OR_RETURN(const std::vector<ConfigEdit> edits, EditsOf(options));
+  for (const auto& [key, value] : edits) topic.configs.push_back({key, value});
+  return topic;
 }
 
 int Create(const TopicOptions& options) {
   const std::string what = absl::StrFormat("topic '%s' not created", options.topic);
-  absl::StatusOr<kafka::CreateTopicsRequest> request = BuildCreate(options);
+  const absl::StatusOr<NewTopic> request = NewTopicOf(options);
   if (!request.ok()) return ReportUsage(what, request.status());
   return WithClient(options, what, [&](AdminClient& client) {
-    auto response = client.Call(*request, options.client.timeout_ms + 1000);
-    if (!response.ok()) return ReportError(what, response.status());
-    if (response->topics.size() != 1) {
-      return ReportError(what, absl::InternalError("the answer does not name the topic"));
-    }
-    const auto& topic = response->topics[0];
-    if (topic.error_code == kTopicAlreadyExists && options.if_not_exists) return +kExitDone;
-    if (topic.error_code != kNone) {
-      return ReportTopicError(options, what, topic.error_code, topic.error_message.value_or(""));
-    }
+    const auto created = CreateTopic(client, *request, options.dry_run);
+    const bool exists = kafka::ErrorFor(created.status()) == kafka::KafkaError::kTopicAlreadyExists;
+    if (exists && options.if_not_exists) return +kExitDone;
+    if (!created.ok()) return ReportTopicError(options, what, created.status());
+    const CreatedTopic& topic = *created;
     if (options.client.json()) {
       const json out = {{"schema", "quorate.topic.create/1"},
                         {"name", topic.name},
@@ -147,19 +137,13 @@ int Create(const TopicOptions& options) {
 }
 
 // A wrong word would take nothing back, and say that it did. ERRORS: kNotFound with the nearest.
-absl::Status CheckNames(AdminClient& client, const TopicOptions& options) {
+absl::Status CheckNames(BrokerChannel& client, const TopicOptions& options) {
   if (options.deleted_configs.empty()) return absl::OkStatus();
-  kafka::DescribeConfigsRequest request;
-  auto& resource = request.resources.emplace_back();
-  resource.resource_type = kTopicResource;
-  resource.resource_name = options.topic;
-  resource.configuration_keys.reset();  // all
-  Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, options.client.timeout_ms));
+  const auto configs = DescribeConfigs(client, kTopicResource, options.topic);
+  if (kafka::CarriedError(configs.status())) return absl::OkStatus();  // the change itself says it
+  Q_RETURN_IF_ERROR(configs.status());
   std::vector<std::string> names;
-  for (const auto& result : answer.results) {
-    if (result.error_code != kNone) return absl::OkStatus();  // the change itself says it
-    for (const auto& config : result.configs) names.push_back(config.name);
-  }
+  for (const DescribedConfig& config : *configs) names.push_back(config.name);
   for (const std::string& name : options.deleted_configs) {
     if (!absl::c_linear_search(names, name)) {
       return NotThere("setting", name, names);
@@ -168,86 +152,26 @@ absl::Status CheckNames(AdminClient& client, const TopicOptions& options) {
   return absl::OkStatus();
 }
 
-int AlterConfigs(AdminClient& client, const TopicOptions& options, const std::string& what) {
-  kafka::IncrementalAlterConfigsRequest request;
-  request.validate_only = options.dry_run;
-  auto& resource = request.resources.emplace_back();
-  resource.resource_type = kTopicResource;
-  resource.resource_name = options.topic;
-  for (const std::string& text : options.configs) {
-    auto config = ParseProperty("--config", text);
-    if (!config.ok()) return ReportUsage(what, config.status());
-    auto& entry = resource.configs.emplace_back();
-    entry.name = config->first;
-    entry.config_operation = kConfigSet;
-    entry.value = config->second;
-  }
-  for (const std::string& name : options.deleted_configs) {
-    auto& entry = resource.configs.emplace_back();
-    entry.name = name;
-    entry.config_operation = kConfigDelete;
-    entry.value.reset();
-  }
-  auto response = client.Call(request, options.client.timeout_ms);
-  if (!response.ok()) return ReportError(what, response.status());
-  for (const auto& result : response->responses) {
-    if (result.error_code != kNone) {
-      return ReportTopicError(options, what, result.error_code, result.error_message.value_or(""));
-    }
-  }
-  return kExitDone;
-}
-
-int AddPartitions(AdminClient& client, const TopicOptions& options, const std::string& what,
-                  bool only_check) {
-  kafka::CreatePartitionsRequest request;
-  request.timeout_ms = options.client.timeout_ms;
-  request.validate_only = only_check;
-  auto& topic = request.topics.emplace_back();
-  topic.name = options.topic;
-  topic.count = options.partitions;
-  topic.assignments.reset();
-  auto response = client.Call(request, options.client.timeout_ms + 1000);
-  if (!response.ok()) return ReportError(what, response.status());
-  for (const auto& result : response->results) {
-    if (result.error_code != kNone) {
-      return ReportTopicError(options, what, result.error_code, result.error_message.value_or(""));
-    }
-  }
-  return kExitDone;
-}
-
-bool ResumesCleanup(const TopicOptions& options) {
-  return std::ranges::any_of(options.deleted_configs, IsCleanupPauseKey) ||
-         std::ranges::any_of(options.configs, [](const std::string& text) {
-           const auto config = ParseProperty("--config", text);
-           return config.ok() && MayResumeCleanup(config->first, config->second);
-         });
-}
-
 }  // namespace
 
-std::vector<std::string> RisksOf(AdminClient& client, const TopicOptions& options) {
-  auto clients = BrokerClients::Of(client, options.client.timeout_ms);
-  if (!clients.ok()) return {};
+std::vector<std::string> RisksOf(BrokerClients& clients, const TopicOptions& options,
+                                 const std::vector<ConfigEdit>& edits) {
   std::vector<std::string> lines;
-  const auto stakes = StakesOf(*clients, options.topic);
-  const auto configs = KeepConfigsOf(*clients, options.topic);
+  const auto stakes = StakesOf(clients, options.topic);
+  const auto configs = KeepConfigsOf(clients, options.topic);
   if (!stakes.ok() || !configs.ok()) return {};
   std::map<std::string, std::string> wanted = configs->values;
-  for (const std::string& text : options.configs) {
-    const auto config = ParseProperty("--config", text);
-    if (config.ok() && wanted.contains(config->first)) wanted[config->first] = config->second;
+  bool resumes_cleanup = false;
+  for (const auto& [key, value] : edits) {
+    if (wanted.contains(key)) wanted[key] = value.value_or(configs->without_own.at(key));
+    resumes_cleanup |= value ? MayResumeCleanup(key, *value) : IsCleanupPauseKey(key);
   }
-  for (const std::string& name : options.deleted_configs) {
-    if (wanted.contains(name)) wanted[name] = configs->without_own.at(name);
-  }
-  if (ResumesCleanup(options)) lines = CleanupRiskLines(*clients, options.client, options.topic);
+  if (resumes_cleanup) lines = CleanupRiskLines(clients, options.client, options.topic);
   const KeepRules before = KeepRules::Of(configs->values);
   const KeepRules after = KeepRules::Of(wanted);
   if (after.KeepLessThan(before)) {
     const auto excess =
-        ExcessOf(*clients, stakes->partitions, before, after, PosixClock().WallNow());
+        ExcessOf(clients, stakes->partitions, before, after, PosixClock().WallNow());
     lines.push_back(absl::StrFormat("keeps records: %s, in place of: %s%s", after.Text(),
                                     before.Text(),
                                     excess.ok() && excess->any() ? "; " + excess->Text() : ""));
@@ -271,30 +195,30 @@ int Alter(const TopicOptions& options) {
     return ReportUsage(what, absl::InvalidArgumentError(
                                  "give --partitions, --config key=value or --delete-config key"));
   }
-  const bool changes_configs = !options.configs.empty() || !options.deleted_configs.empty();
-  return WithClient(options, what, [&](AdminClient& client) {
+  const auto edits = EditsOf(options);
+  if (!edits.ok()) return ReportUsage(what, edits.status());
+  return WithBrokers(options.client, what, [&](BrokerClients& client) {
     if (const absl::Status known = CheckNames(client, options); !known.ok()) {
       return ReportError(what, known);
     }
     // All or nothing: what can be refused is checked before the first change.
-    if (options.partitions >= 0) {
-      const bool only_check = options.dry_run || changes_configs;
-      if (int code = AddPartitions(client, options, what, only_check); code != kExitDone) {
-        return code;
-      }
-    }
-    if (changes_configs) {
-      if (int code = AlterConfigs(client, options, what); code != kExitDone) return code;
-    }
-    if (options.partitions >= 0 && changes_configs && !options.dry_run) {
-      const int code = AddPartitions(client, options, what + " in full", /*only_check=*/false);
-      if (code != kExitDone) return code;
-    }
+    const auto grow = [&](bool dry_run) {
+      return options.partitions < 0
+                 ? absl::OkStatus()
+                 : AddPartitions(client, options.topic, options.partitions, dry_run);
+    };
+    absl::Status status = grow(options.dry_run || !edits->empty());
+    if (status.ok() && !edits->empty())
+      status = ChangeConfigs(client, {{{kTopicResource, options.topic}, *edits}}, options.dry_run);
+    if (!status.ok()) return ReportTopicError(options, what, status);
+    if (!edits->empty() && !options.dry_run) status = grow(/*dry_run=*/false);
+    if (!status.ok()) return ReportTopicError(options, what + " in full", status);
     if (!options.client.json() && !options.kafka_output) {
       PrintLine(absl::StrFormat("%s topic %s", options.dry_run ? "Could alter" : "Altered",
                                 options.topic));
       if (options.dry_run) {
-        for (const std::string& line : RisksOf(client, options)) PrintLine("  " + Printable(line));
+        for (const std::string& line : RisksOf(client, options, *edits))
+          PrintLine("  " + Printable(line));
       }
     }
     return +kExitDone;

@@ -6,18 +6,18 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "admin/deleted_topics.h"
 #include "base/posix/posix_clock.h"
-#include "cli/commands/ask_once.h"
+#include "base/printable.h"
+#include "cli/commands/with_brokers.h"
+#include "cli/metadata/metadata_source.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
-#include "cli/terminal/text.h"
-#include "cli/topic/deleted_topics.h"
 #include "cli/topic/topic_options.h"
-#include "cli/topic/topic_stakes.h"
+#include "diagnosis/disk_findings.h"
+#include "diagnosis/topic_stakes.h"
 #include "history/moment.h"
 #include "proto/kafka/error.h"
-#include "proto/kafka/messages/delete_topics.h"
-#include "proto/kafka/messages/restore_topics.h"
 #include "proto/kafka/status_to_error.h"
 
 namespace quorate {
@@ -26,18 +26,22 @@ namespace {
 using kafka::KafkaError;
 using nlohmann::json;
 
-int PreviewDeletion(AdminClient& client, const TopicOptions& options, const std::string& what) {
-  const absl::StatusOr<TopicSize> size =
-      SizeOfTopic(client, options.topic, options.client.timeout_ms);
-  if (!size.ok()) {
-    return ReportTopicError(options, what, Code(kafka::ErrorFor(size.status())),
-                            std::string(size.status().message()));
-  }
-  PrintLine(absl::StrFormat("Would delete topic %s: %s%s", options.topic, ToString(*size),
+std::string TopicSizeText(const TopicSize& size) {
+  return absl::StrFormat("%s, %s on all replicas", Counted(size.partitions, "partition"),
+                         SizeText(size.bytes));
+}
+
+absl::StatusOr<std::vector<DeletedTopicView>> ReadDeletedTopics(const ClientOptions& client) {
+  Q_ASSIGN_OR_RETURN(const auto past, OpenPast({"", client}));
+  return DeletedTopicsIn(past.get());
+}
+
+int PreviewDeletion(BrokerClients& client, const TopicOptions& options, const std::string& what) {
+  const absl::StatusOr<TopicSize> size = SizeOfTopic(client, options.topic);
+  if (!size.ok()) return ReportTopicError(options, what, size.status());
+  PrintLine(absl::StrFormat("Would delete topic %s: %s%s", options.topic, TopicSizeText(*size),
                             options.now ? ", for good" : ""));
-  auto clients = BrokerClients::Of(client, options.client.timeout_ms);
-  if (!clients.ok()) return kExitDone;
-  const auto stakes = StakesOf(*clients, options.topic);
+  const auto stakes = StakesOf(client, options.topic);
   if (!stakes.ok()) return kExitDone;
   for (const std::string& line : InWords(*stakes, PosixClock().WallNow())) {
     PrintLine("  " + Printable(line));
@@ -50,7 +54,8 @@ void PrintDeleted(const TopicOptions& options, const absl::StatusOr<TopicSize>& 
   PrintLine("Deleted topic " + options.topic);
   if (kept_until_ms <= 0) return;
   PrintLine(absl::StrFormat("It can come back until %s, unless space runs low%s: %s",
-                            TimeText(kept_until_ms), size.ok() ? " (" + ToString(*size) + ")" : "",
+                            TimeText(kept_until_ms),
+                            size.ok() ? " (" + TopicSizeText(*size) + ")" : "",
                             Suggest(options.client, "topic restore " + ShellWord(options.topic))));
 }
 
@@ -61,30 +66,19 @@ int DeleteOne(const TopicOptions& options) {
                  absl::StrFormat("Delete topic %s and all its records?", options.topic))) {
     return ReportError(what, NotConfirmed());
   }
-  return WithClient(options, what, [&](AdminClient& client) {
+  return WithBrokers(options.client, what, [&](BrokerClients& client) {
     if (options.dry_run) return PreviewDeletion(client, options, what);
     const bool tells = !options.client.json() && !options.kafka_output;
     absl::StatusOr<TopicSize> size = absl::UnknownError("not asked for");
-    if (tells && !options.now) size = SizeOfTopic(client, options.topic, options.client.timeout_ms);
-    kafka::DeleteTopicsRequest request;
-    request.timeout_ms = options.client.timeout_ms;
-    request.topics.emplace_back().name = options.topic;
-    request.now = options.now;
-    request.tell_kept = true;
-    const auto response = client.Call(request, options.client.timeout_ms + 1000);
-    if (!response.ok()) return ReportError(what, response.status());
-    for (const auto& result : response->responses) {
-      const KafkaError error = kafka::ErrorFromCode(result.error_code);
-      if (error == KafkaError::kUnknownTopicOrPartition && options.if_exists) {
-        if (tells) PrintLine("There was no topic " + options.topic);
-        return +kExitDone;
-      }
-      if (error != KafkaError::kNone) {
-        return ReportTopicError(options, what, result.error_code,
-                                result.error_message.value_or(""));
-      }
-      if (tells) PrintDeleted(options, size, result.kept_until_ms);
+    if (tells && !options.now) size = SizeOfTopic(client, options.topic);
+    const auto kept_until = DeleteTopics(client, {options.topic}, options.now);
+    if (options.if_exists &&
+        kafka::CarriedError(kept_until.status()) == KafkaError::kUnknownTopicOrPartition) {
+      if (tells) PrintLine("There was no topic " + options.topic);
+      return +kExitDone;
     }
+    if (!kept_until.ok()) return ReportTopicError(options, what, kept_until.status());
+    if (tells) PrintDeleted(options, size, *kept_until);
     return +kExitDone;
   });
 }
@@ -99,7 +93,8 @@ int DeleteTopic(const TopicOptions& options) {
     const auto names = TopicsNamed(client, options);
     if (!names.ok()) return ReportError(what, names.status());
     if (names->empty() && !options.if_exists) {
-      return ReportTopicError(options, what, Code(KafkaError::kUnknownTopicOrPartition), "");
+      return ReportTopicError(options, what,
+                              kafka::KafkaStatus(KafkaError::kUnknownTopicOrPartition));
     }
     for (const std::string& name : *names) {
       TopicOptions one = options;
@@ -125,16 +120,6 @@ void TellNamesakes(const TopicOptions& options) {
   }
 }
 
-// By a dry run, which needs no ACL on the cluster. Empty if the topic cannot be restored.
-std::string NameOfDeletedTopic(const ClientOptions& client, const Uuid& id) {
-  kafka::RestoreTopicsRequest request;
-  request.timeout_ms = client.timeout_ms;
-  request.validate_only = true;
-  request.topics.emplace_back().topic_id = id;
-  const auto response = AskOnce(client, request);
-  return response.ok() && !response->topics.empty() ? response->topics[0].name.value_or("") : "";
-}
-
 int RestoreTopic(const TopicOptions& options) {
   const std::string what = absl::StrFormat("topic '%s' not restored", options.topic);
   TopicToRestore topic{.name = options.topic};
@@ -147,13 +132,12 @@ int RestoreTopic(const TopicOptions& options) {
               "--id %s: 22 characters as `topic list --deleted` shows them expected", options.id)));
     }
     topic.id = *id;
-    const std::string name = NameOfDeletedTopic(options.client, *id);
-    if (!name.empty() && !options.topic.empty() && name != options.topic)
-      return ReportUsage(what, absl::InvalidArgumentError("--id is that of topic " + name));
   }
   return WithClient(options, what, [&](AdminClient& client) {
-    const auto displaced =
-        RestoreTopics(client, {topic}, options.dry_run, options.client.timeout_ms);
+    const std::string name = options.id.empty() ? "" : NameOfDeletedTopic(client, topic.id);
+    if (!name.empty() && !options.topic.empty() && name != options.topic)
+      return ReportUsage(what, absl::InvalidArgumentError("--id is that of topic " + name));
+    const auto displaced = RestoreTopics(client, {topic}, options.dry_run);
     if (!displaced.ok()) {
       return ReportError(what, displaced.status(), Suggest(options.client, "topic list --deleted"));
     }
@@ -196,6 +180,23 @@ int ListDeletedTopics(const TopicOptions& options) {
   }
   PrintTable({"NAME", "PARTITIONS", "DELETED", "KEPT UNTIL", "ID"}, rows);
   return kExitDone;
+}
+
+absl::Status RestoreDisplaced(BrokerChannel& client, const std::vector<DisplacedTopic>& topics,
+                              const ClientOptions& options) {
+  for (const DisplacedTopic& topic : topics) {
+    const absl::Status status = RestoreDisplaced(client, topic);
+    if (!status.ok()) {
+      return absl::Status(
+          status.code(),
+          absl::StrFormat(
+              "what was written to '%s' meanwhile is not readable yet (%s); later: %s", topic.name,
+              status.message(),
+              WithLogin(options, "quorate topic restore " + ShellWord(topic.name_now))));
+    }
+    PrintLine(absl::StrFormat("What was written meanwhile is in topic %s", topic.name_now));
+  }
+  return absl::OkStatus();
 }
 
 }  // namespace quorate

@@ -1,5 +1,4 @@
 // quorate topic offsets: where partitions begin and end, or their offsets at a time.
-#include <algorithm>
 #include <map>
 #include <memory>
 #include <nlohmann/json.hpp>
@@ -16,6 +15,7 @@
 #include "cli/terminal/table.h"
 #include "cli/topic/partition_filter.h"
 #include "cli/topic/partition_names.h"
+#include "metadata/config/config_text.h"
 #include "node/config/config_keys.h"
 
 namespace quorate {
@@ -131,7 +131,6 @@ absl::Status ShowFilteredOffsets(BrokerClients& clients, const PartitionFilter& 
     }
     return absl::OkStatus();
   }
-  constexpr int64_t kLatest = -1;
   Q_ASSIGN_OR_RETURN(const auto begins, OffsetsSince(clients, names, kEarliest));
   Q_ASSIGN_OR_RETURN(const auto ends, OffsetsSince(clients, names, kLatest));
   PrintOffsetColumns(

@@ -3,15 +3,15 @@
 // What the commands under `quorate topic` have in common.
 #pragma once
 
-#include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "admin/configs.h"
+#include "admin/deleted_topics.h"
 #include "cli/kafka_tools/kafka_topic_view.h"
 #include "cli/terminal/terminal.h"
-#include "cli/terminal/text.h"
 #include "client/blocking/admin_client.h"
 
 namespace quorate {
@@ -48,8 +48,8 @@ int WithClient(const TopicOptions& options, std::string_view what, Action action
 }
 
 // An error a broker answered with for options.topic, with the command that helps with it.
-int ReportTopicError(const TopicOptions& options, std::string_view what, int16_t code,
-                     std::string_view message);
+int ReportTopicError(const TopicOptions& options, std::string_view what,
+                     const absl::Status& status);
 
 // Whether `text` is a topic's name, and no pattern of names.
 bool CanBeName(const std::string& text);
@@ -59,7 +59,12 @@ absl::StatusOr<std::vector<std::string>> TopicsNamed(AdminClient& client,
                                                      const TopicOptions& options);
 
 // What `alter` with these options puts at risk, a sentence each; nothing if nobody tells.
-std::vector<std::string> RisksOf(AdminClient& client, const TopicOptions& options);
+std::vector<std::string> RisksOf(BrokerClients& clients, const TopicOptions& options,
+                                 const std::vector<ConfigEdit>& edits);
+
+// Restores them, and says where their records are. An error says how to do it later.
+absl::Status RestoreDisplaced(BrokerChannel& client, const std::vector<DisplacedTopic>& topics,
+                              const ClientOptions& options);
 
 // Each returns the exit code.
 int ListTopics(const TopicOptions& options);

@@ -5,18 +5,17 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
+#include "admin/configs.h"
+#include "admin/topics.h"
+#include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/broker/listed_moves.h"
 #include "cli/cluster/freshness.h"
-#include "cli/config/described_configs.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/topic/name_pattern.h"
 #include "cli/topic/topic_options.h"
-#include "cluster/topic_metadata.h"
 #include "proto/kafka/error.h"
-#include "proto/kafka/messages/describe_configs.h"
-#include "proto/kafka/messages/describe_topic_partitions.h"
 #include "proto/kafka/messages/metadata.h"
 #include "proto/kafka/status_to_error.h"
 
@@ -32,7 +31,7 @@ using Topic = kafka::MetadataResponse::MetadataResponseTopic;
 absl::StatusOr<std::map<std::string, Topic>> FindTopics(AdminClient& client,
                                                         const TopicOptions& options) {
   Q_ASSIGN_OR_RETURN(const NamePattern pattern, NamePattern::Of(options.topic));
-  Q_ASSIGN_OR_RETURN(auto response, MetadataOfAll(client, options.client.timeout_ms));
+  Q_ASSIGN_OR_RETURN(auto response, MetadataOfAll(client));
   std::map<std::string, Topic> topics;
   for (Topic& topic : response.topics) {
     const std::string name = topic.name.value_or("");
@@ -61,29 +60,6 @@ void PrintNames(const std::map<std::string, Topic>& topics, const AdminClient& c
                     std::to_string(moves.Factor(topic)), std::to_string(leaderless)});
   }
   PrintTable({"TOPIC", "PARTITIONS", "REPLICAS", "LEADERLESS"}, rows);
-}
-
-using TopicDescription =
-    kafka::DescribeTopicPartitionsResponse::DescribeTopicPartitionsResponseTopic;
-
-// All partitions of a topic, page by page.
-absl::StatusOr<TopicDescription> DescribeTopic(AdminClient& client, const std::string& name,
-                                               int timeout_ms) {
-  kafka::DescribeTopicPartitionsRequest request;
-  request.topics.emplace_back().name = name;
-  TopicDescription topic;
-  while (true) {
-    Q_ASSIGN_OR_RETURN(auto page, client.Call(request, timeout_ms));
-    if (page.topics.size() != 1) return absl::InternalError("the answer does not name the topic");
-    auto partitions = std::move(topic.partitions);
-    topic = std::move(page.topics[0]);
-    partitions.insert(partitions.end(), topic.partitions.begin(), topic.partitions.end());
-    topic.partitions = std::move(partitions);
-    if (!page.next_cursor || topic.error_code != 0) return topic;
-    request.cursor.emplace();
-    request.cursor->topic_name = page.next_cursor->topic_name;
-    request.cursor->partition_index = page.next_cursor->partition_index;
-  }
 }
 
 json PartitionJson(const TopicDescription& topic, const ListedMoves& moves) {
@@ -230,16 +206,18 @@ int DescribeTopics(const TopicOptions& options) {
     json out = {{"schema", "quorate.topic.describe/1"}, {"topics", json::array()}};
     ListedMoves moves;
     for (const std::string& name : *names) {
-      const auto topic = DescribeTopic(client, name, options.client.timeout_ms);
-      if (!topic.ok()) return ReportError(what, topic.status());
-      const KafkaError error = kafka::ErrorFromCode(topic->error_code);
-      if (error == KafkaError::kUnknownTopicOrPartition && options.if_exists) continue;
-      if (error != KafkaError::kNone) {
+      const auto topic = DescribeTopic(client, name);
+      const bool is_missing =
+          kafka::CarriedError(topic.status()) == KafkaError::kUnknownTopicOrPartition;
+      if (is_missing && options.if_exists) continue;
+      if (!topic.ok()) {
         return ReportTopicError(
-            options, absl::StrFormat("topic '%s' not described", name), topic->error_code,
-            error == KafkaError::kUnknownTopicOrPartition ? "there is no such topic" : "");
+            options, absl::StrFormat("topic '%s' not described", name),
+            is_missing
+                ? kafka::KafkaStatus(KafkaError::kUnknownTopicOrPartition, "there is no such topic")
+                : topic.status());
       }
-      const auto configs = DescribeConfigs(client, kTopicResource, name, options.client.timeout_ms);
+      const auto configs = DescribeConfigs(client, kTopicResource, name);
       if (!configs.ok()) return ReportError(what, configs.status());
       moves.AskAbout(*topic, client);
       if (options.kafka_output) {

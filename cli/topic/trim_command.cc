@@ -7,20 +7,21 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "admin/configs.h"
+#include "admin/group_view.h"
+#include "admin/topics.h"
 #include "base/posix/posix_clock.h"
+#include "base/printable.h"
 #include "base/status_macros.h"
-#include "cli/config/described_configs.h"
+#include "cli/commands/with_brokers.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
-#include "cli/terminal/text.h"
 #include "cli/topic/topic_options.h"
-#include "cli/topic/topic_stakes.h"
-#include "cluster/group_view.h"
-#include "cluster/topic_metadata.h"
+#include "client/blocking/blocking_brokers.h"
+#include "diagnosis/topic_stakes.h"
+#include "metadata/config/config_text.h"
 #include "node/config/config_keys.h"
 #include "proto/kafka/error.h"
-#include "proto/kafka/messages/delete_records.h"
-#include "proto/kafka/messages/describe_configs.h"
 #include "proto/kafka/status_to_error.h"
 
 namespace quorate {
@@ -29,7 +30,6 @@ namespace {
 using kafka::KafkaError;
 using nlohmann::json;
 
-constexpr int64_t kLatest = -1;
 constexpr char kCleanupPolicy[] = "cleanup.policy";
 constexpr char kKeepsAll[] = "its cleanup.policy does not let records be deleted";
 
@@ -42,28 +42,18 @@ absl::StatusOr<int64_t> ParseBefore(const std::string& text) {
       absl::StrFormat("--before %s: an offset, or 'latest', expected", text));
 }
 
-// Partitions of the topic by the address of their leader.
-absl::StatusOr<std::map<std::string, std::vector<int32_t>>> ByLeader(const TopicOptions& options) {
-  Q_ASSIGN_OR_RETURN(const auto client,
-                     AdminClient::Connect(options.client.access, options.client.timeout_ms));
-  Q_ASSIGN_OR_RETURN(const auto answer,
-                     MetadataOf(*client, {options.topic}, options.client.timeout_ms));
-  if (answer.topics.size() != 1) return absl::InternalError("the answer does not name the topic");
-  const auto& topic = answer.topics[0];
-  if (topic.error_code != 0) return kafka::KafkaStatus(kafka::ErrorFromCode(topic.error_code));
-  std::map<int32_t, std::string> brokers;
-  for (const auto& broker : answer.brokers) {
-    brokers[broker.node_id] = Endpoint{broker.host, broker.port}.ToString();
-  }
-  std::map<std::string, std::vector<int32_t>> found;
+// The partitions to trim, by their leader.
+absl::StatusOr<std::map<int32_t, std::vector<int32_t>>> ByLeader(BrokerClients& clients,
+                                                                 const TopicOptions& options) {
+  Q_ASSIGN_OR_RETURN(const TopicMetadata topic, MetadataOfTopic(clients, options.topic));
+  std::map<int32_t, std::vector<int32_t>> found;
   for (const auto& partition : topic.partitions) {
     if (options.partitions >= 0 && partition.partition_index != options.partitions) continue;
-    const auto leader = brokers.find(partition.leader_id);
-    if (leader == brokers.end()) {
+    if (!clients.brokers().contains(partition.leader_id)) {
       return absl::UnavailableError(
           absl::StrFormat("partition %d has no leader", partition.partition_index));
     }
-    found[leader->second].push_back(partition.partition_index);
+    found[partition.leader_id].push_back(partition.partition_index);
   }
   if (found.empty()) {
     return absl::NotFoundError(absl::StrFormat("there is no partition %d", options.partitions));
@@ -72,36 +62,22 @@ absl::StatusOr<std::map<std::string, std::vector<int32_t>>> ByLeader(const Topic
 }
 
 // Where each partition begins afterwards.
-absl::Status TrimAt(const std::string& leader, const std::vector<int32_t>& partitions,
-                    int64_t before, const TopicOptions& options,
-                    std::map<int32_t, int64_t>* starts) {
-  Q_ASSIGN_OR_RETURN(const auto client, AdminClient::Connect(options.client.access.At(leader),
-                                                             options.client.timeout_ms));
-  kafka::DeleteRecordsRequest request;
-  request.timeout_ms = options.client.timeout_ms;
-  auto& topic = request.topics.emplace_back();
-  topic.name = options.topic;
-  for (const int32_t partition : partitions) {
-    auto& asked = topic.partitions.emplace_back();
-    asked.partition_index = partition;
-    asked.offset = before;
-  }
-  Q_ASSIGN_OR_RETURN(const auto answer, client->Call(request, options.client.timeout_ms + 1000));
+absl::Status TrimAt(BrokerChannel& leader, const std::vector<int32_t>& partitions, int64_t before,
+                    const TopicOptions& options, std::map<int32_t, int64_t>* starts) {
+  Q_ASSIGN_OR_RETURN(const auto results, DeleteRecords(leader, options.topic, partitions, before));
   absl::Status first;
-  for (const auto& answered : answer.topics) {
-    for (const auto& partition : answered.partitions) {
-      const KafkaError error = kafka::ErrorFromCode(partition.error_code);
-      if (error == KafkaError::kNone) {
-        (*starts)[partition.partition_index] = partition.low_watermark;
-      } else if (first.ok()) {
-        const char* why = error == KafkaError::kPolicyViolation ? kKeepsAll
-                          : error == KafkaError::kOffsetOutOfRange
-                              ? "it ends before that offset; -p names another one"
-                              : "";
-        first =
-            kafka::KafkaStatus(error, absl::StrFormat("partition %d: %s", partition.partition_index,
-                                                      *why == '\0' ? kafka::Message(error) : why));
-      }
+  for (const auto& [partition, start] : results) {
+    const KafkaError error = kafka::ErrorFor(start.status());
+    if (start.ok()) {
+      (*starts)[partition] = *start;
+    } else if (first.ok()) {
+      const char* why = error == KafkaError::kPolicyViolation ? kKeepsAll
+                        : error == KafkaError::kOffsetOutOfRange
+                            ? "it ends before that offset; -p names another one"
+                            : "";
+      first =
+          kafka::KafkaStatus(error, absl::StrFormat("partition %d: %s", partition,
+                                                    *why == '\0' ? kafka::Message(error) : why));
     }
   }
   return first;
@@ -113,23 +89,6 @@ struct TrimPreview {
   int64_t new_begin = 0;
   std::map<std::string, int64_t> unread;  // records that go, by group
 };
-
-absl::Status CheckPolicy(AdminClient& client, const TopicOptions& options) {
-  kafka::DescribeConfigsRequest request;
-  auto& resource = request.resources.emplace_back();
-  resource.resource_type = kTopicResource;
-  resource.resource_name = options.topic;
-  resource.configuration_keys = {kCleanupPolicy};
-  Q_ASSIGN_OR_RETURN(const auto answer, client.Call(request, options.client.timeout_ms));
-  for (const auto& result : answer.results) {
-    for (const auto& config : result.configs) {
-      if (config.name != kCleanupPolicy) continue;
-      if (config.value.value_or("").find("delete") != std::string::npos) return absl::OkStatus();
-      return kafka::KafkaStatus(KafkaError::kPolicyViolation, kKeepsAll);
-    }
-  }
-  return absl::OkStatus();
-}
 
 // Groups that are asked how far they have read; each costs some requests.
 constexpr size_t kMaxTrimGroups = 100;
@@ -162,25 +121,18 @@ absl::StatusOr<std::map<int32_t, TrimPreview>> TrimPreviewsOf(
 // Adds who has not read what would go. False: there are more groups than are asked.
 bool AddTrimmedConsumers(BrokerClients& clients, const std::string& topic,
                          std::map<int32_t, TrimPreview>* previews) {
-  size_t asked = 0;
-  for (const auto& [broker, address] : clients.brokers()) {
-    const auto groups = GroupsAt(clients, broker);
-    if (!groups.ok()) return false;
-    for (const auto& [group, state] : *groups) {
-      if (++asked > kMaxTrimGroups) return false;
-      const absl::StatusOr<GroupView> view = ViewGroup(clients, group);
-      if (!view.ok()) continue;  // it is gone
-      for (const auto& [name, position] : view->positions) {
-        const auto preview = previews->find(name.second);
-        if (name.first != topic || preview == previews->end()) continue;
-        const int64_t from = std::max(position.committed, preview->second.begin);
-        if (from < preview->second.new_begin) {
-          preview->second.unread[group] = preview->second.new_begin - from;
-        }
+  std::vector<std::string> missing;
+  for (const GroupView& view : ViewGroups(clients, kMaxTrimGroups, &missing)) {
+    for (const auto& [name, position] : view.positions) {
+      const auto preview = previews->find(name.second);
+      if (name.first != topic || preview == previews->end()) continue;
+      const int64_t from = std::max(position.committed, preview->second.begin);
+      if (from < preview->second.new_begin) {
+        preview->second.unread[view.id] = preview->second.new_begin - from;
       }
     }
   }
-  return true;
+  return missing.empty();
 }
 
 void PrintTrimResult(const std::map<int32_t, TrimPreview>& previews, bool all_asked,
@@ -214,12 +166,11 @@ void PrintTrimResult(const std::map<int32_t, TrimPreview>& previews, bool all_as
 
 int PreviewTrim(const TopicOptions& options, int64_t before, const std::string& what) {
   const auto preview = [&]() -> absl::Status {
-    Q_ASSIGN_OR_RETURN(const auto client,
-                       AdminClient::Connect(options.client.access, options.client.timeout_ms));
-    Q_ASSIGN_OR_RETURN(BrokerClients clients,
-                       BrokerClients::Of(*client, options.client.timeout_ms));
-    Q_ASSIGN_OR_RETURN(const auto leaders, ByLeader(options));
-    Q_RETURN_IF_ERROR(CheckPolicy(*client, options));
+    Q_ASSIGN_OR_RETURN(BlockingBrokers clients, ConnectBrokers(options.client));
+    Q_ASSIGN_OR_RETURN(const auto leaders, ByLeader(clients, options));
+    const auto policy = TopicConfigValue(clients, options.topic, kCleanupPolicy);
+    if (policy && policy->find("delete") == std::string::npos)
+      return kafka::KafkaStatus(KafkaError::kPolicyViolation, kKeepsAll);
     std::vector<int32_t> partitions;
     for (const auto& [leader, led] : leaders) {
       partitions.insert(partitions.end(), led.begin(), led.end());
@@ -282,11 +233,12 @@ int TrimTopic(const TopicOptions& options) {
   if (!Confirmed(options.yes, QuestionFor(options, *before))) {
     return ReportError(what, NotConfirmed());
   }
-  const auto leaders = ByLeader(options);
+  auto clients = ConnectBrokers(options.client);
+  const auto leaders = clients.ok() ? ByLeader(*clients, options) : clients.status();
   if (!leaders.ok()) return ReportUnreached(what, leaders.status(), options.client);
   std::map<int32_t, int64_t> starts;
   for (const auto& [leader, partitions] : *leaders) {
-    const absl::Status trimmed = TrimAt(leader, partitions, *before, options, &starts);
+    const absl::Status trimmed = TrimAt(clients->At(leader), partitions, *before, options, &starts);
     if (trimmed.ok()) continue;
     if (!starts.empty()) PrintTrimResult(starts, options);
     return ReportError(starts.empty() ? what : what + " in full", trimmed);

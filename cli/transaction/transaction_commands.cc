@@ -8,20 +8,17 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "admin/transactions.h"
 #include "base/posix/posix_clock.h"
 #include "base/status_macros.h"
 #include "cli/commands/commands.h"
+#include "cli/commands/with_brokers.h"
 #include "cli/metadata/metadata_source.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/terminal.h"
-#include "cli/transaction/hanging_transactions.h"
-#include "client/blocking/admin_client.h"
-#include "proto/kafka/messages/describe_cluster.h"
-#include "proto/kafka/messages/describe_transactions.h"
-#include "proto/kafka/messages/init_producer_id.h"
-#include "proto/kafka/messages/list_transactions.h"
+#include "client/blocking/blocking_brokers.h"
 #include "proto/kafka/status_to_error.h"
 
 namespace quorate {
@@ -29,7 +26,6 @@ namespace {
 
 using kafka::KafkaError;
 using nlohmann::json;
-using State = kafka::DescribeTransactionsResponse::TransactionState;
 
 constexpr int kAbortTries = 10;
 
@@ -40,54 +36,7 @@ struct TransactionOptions {
   bool dry_run = false;  // of `abort`
 };
 
-absl::StatusOr<std::vector<State>> DescribeTransactions(AdminClient& client,
-                                                        std::vector<std::string> ids,
-                                                        int timeout_ms) {
-  kafka::DescribeTransactionsRequest request;
-  request.transactional_ids = std::move(ids);
-  Q_ASSIGN_OR_RETURN(auto answer, client.Call(request, timeout_ms));
-  return std::move(answer.transaction_states);
-}
-
-absl::StatusOr<std::vector<Endpoint>> BrokersOf(const ClientOptions& options) {
-  Q_ASSIGN_OR_RETURN(const auto first, AdminClient::Connect(options.access, options.timeout_ms));
-  Q_ASSIGN_OR_RETURN(const auto cluster,
-                     first->Call(kafka::DescribeClusterRequest(), options.timeout_ms));
-  Q_RETURN_IF_ERROR(CheckCode(cluster.error_code));
-  std::vector<Endpoint> brokers;
-  for (const auto& broker : cluster.brokers) brokers.push_back({broker.host, broker.port});
-  return brokers;
-}
-
-// Of all brokers, the oldest first; open ones only, unless `all`.
-absl::StatusOr<std::vector<State>> Collect(const ClientOptions& options, bool all) {
-  Q_ASSIGN_OR_RETURN(const std::vector<Endpoint> brokers, BrokersOf(options));
-  std::vector<State> found;
-  for (const Endpoint& broker : brokers) {
-    Q_ASSIGN_OR_RETURN(const auto client, AdminClient::Connect(options.access.At(broker.ToString()),
-                                                               options.timeout_ms));
-    kafka::ListTransactionsRequest request;
-    if (!all) request.state_filters = {"Ongoing", "PrepareCommit", "PrepareAbort"};
-    // Older brokers have no newer version.
-    Q_ASSIGN_OR_RETURN(const auto listed, client->Call(request, options.timeout_ms, 1));
-    Q_RETURN_IF_ERROR(CheckCode(listed.error_code));
-    std::vector<std::string> ids;
-    for (const auto& one : listed.transaction_states) ids.push_back(one.transactional_id);
-    if (ids.empty()) continue;
-    Q_ASSIGN_OR_RETURN(auto states,
-                       DescribeTransactions(*client, std::move(ids), options.timeout_ms));
-    for (State& state : states) {
-      if (state.error_code == 0) found.push_back(std::move(state));  // else it is forgotten by now
-    }
-  }
-  std::sort(found.begin(), found.end(), [](const State& a, const State& b) {
-    return std::pair(a.transaction_start_time_ms, a.transactional_id) <
-           std::pair(b.transaction_start_time_ms, b.transactional_id);
-  });
-  return found;
-}
-
-std::string TransactionPartitionsText(const State& state) {
+std::string TransactionPartitionsText(const DescribedTransaction& state) {
   std::string text;
   for (const auto& topic : state.topics) {
     for (const int32_t partition : topic.partitions) {
@@ -97,7 +46,7 @@ std::string TransactionPartitionsText(const State& state) {
   return text.empty() ? "-" : text;
 }
 
-json TransactionJson(const State& state) {
+json TransactionJson(const DescribedTransaction& state) {
   json partitions = json::array();
   for (const auto& topic : state.topics) {
     for (const int32_t partition : topic.partitions) {
@@ -114,16 +63,17 @@ json TransactionJson(const State& state) {
           {"partitions", std::move(partitions)}};
 }
 
-void PrintTransactions(const std::vector<State>& states, const ClientOptions& options) {
+void PrintTransactions(const std::vector<DescribedTransaction>& states,
+                       const ClientOptions& options) {
   if (options.json()) {
     json transactions = json::array();
-    for (const State& state : states) transactions.push_back(TransactionJson(state));
+    for (const DescribedTransaction& state : states) transactions.push_back(TransactionJson(state));
     const json out = {{"schema", "quorate.transactions/1"}, {"transactions", transactions}};
     return PrintJson(out);
   }
   const WallMillis now = PosixClock().WallNow();
   std::vector<std::vector<std::string>> rows;
-  for (const State& state : states) {
+  for (const DescribedTransaction& state : states) {
     const int64_t start = state.transaction_start_time_ms;
     rows.push_back(
         {state.transactional_id, state.transaction_state,
@@ -138,7 +88,9 @@ void PrintTransactions(const std::vector<State>& states, const ClientOptions& op
 }
 
 int ListTransactions(const TransactionOptions& options) {
-  const auto states = Collect(options.client, options.all);
+  auto clients = ConnectBrokers(options.client);
+  const auto states =
+      clients.ok() ? quorate::ListTransactions(*clients, options.all) : clients.status();
   if (!states.ok()) {
     return ReportUnreached("transactions not listed", states.status(), options.client);
   }
@@ -150,46 +102,20 @@ int ListTransactions(const TransactionOptions& options) {
   return kExitDone;
 }
 
-struct Found {
-  std::unique_ptr<AdminClient> coordinator;
-  State state;
-};
-
-// Asks all brokers: to look for a coordinator the usual way makes the topic of transactions.
-absl::StatusOr<Found> FindTransaction(const TransactionOptions& options) {
-  Q_ASSIGN_OR_RETURN(const std::vector<Endpoint> brokers, BrokersOf(options.client));
-  for (const Endpoint& broker : brokers) {
-    Q_ASSIGN_OR_RETURN(auto client,
-                       AdminClient::Connect(options.client.access.At(broker.ToString()),
-                                            options.client.timeout_ms));
-    Q_ASSIGN_OR_RETURN(auto states,
-                       DescribeTransactions(*client, {options.id}, options.client.timeout_ms));
-    if (states.size() != 1) return absl::DataLossError("no answer for the id");
-    if (states[0].error_code == Code(KafkaError::kNotCoordinator)) continue;
-    Q_RETURN_IF_ERROR(CheckCode(states[0].error_code));
-    return Found{std::move(client), std::move(states[0])};
-  }
-  return kafka::KafkaStatus(KafkaError::kTransactionalIdNotFound);
-}
-
 int DescribeOne(const TransactionOptions& options) {
-  const absl::StatusOr<Found> found = FindTransaction(options);
+  auto clients = ConnectBrokers(options.client);
+  int32_t coordinator = -1;
+  const auto found =
+      clients.ok() ? FindTransaction(*clients, options.id, &coordinator) : clients.status();
   if (!found.ok()) return ReportUnreached("not described", found.status(), options.client);
-  PrintTransactions({found->state}, options.client);
+  PrintTransactions({*found}, options.client);
   return kExitDone;
 }
 
-// As a new producer under the id would: the coordinator aborts what is open, and fences who wrote
-// it.
-absl::Status Abort(AdminClient& coordinator, const TransactionOptions& options, int timeout_ms) {
-  kafka::InitProducerIdRequest request;
-  request.transactional_id = options.id;
-  request.transaction_timeout_ms = timeout_ms;
-  for (int i = 0; i < kAbortTries; ++i) {
-    Q_ASSIGN_OR_RETURN(const auto answer, coordinator.Call(request, options.client.timeout_ms));
-    // The coordinator has waited for the markers already.
-    if (answer.error_code == Code(KafkaError::kConcurrentTransactions)) continue;
-    return CheckCode(answer.error_code);
+absl::Status Abort(BrokerChannel& coordinator, const TransactionOptions& options, int timeout_ms) {
+  for (int i = 0; i < kAbortTries; ++i) {  // The coordinator waits for the markers each time.
+    const absl::Status status = FenceProducer(coordinator, options.id, timeout_ms).status();
+    if (kafka::CarriedError(status) != KafkaError::kConcurrentTransactions) return status;
   }
   return absl::DeadlineExceededError(WithLogin(
       options.client,
@@ -197,9 +123,12 @@ absl::Status Abort(AdminClient& coordinator, const TransactionOptions& options, 
 }
 
 int AbortOne(const TransactionOptions& options) {
-  const absl::StatusOr<Found> found = FindTransaction(options);
+  auto clients = ConnectBrokers(options.client);
+  int32_t coordinator = -1;
+  const auto found =
+      clients.ok() ? FindTransaction(*clients, options.id, &coordinator) : clients.status();
   if (!found.ok()) return ReportUnreached("not aborted", found.status(), options.client);
-  const State& state = found->state;
+  const DescribedTransaction& state = *found;
   if (state.transaction_state != "Ongoing") {
     PrintLine(absl::StrFormat("Nothing done: no transaction of %s is open (%s)", options.id,
                               state.transaction_state));
@@ -214,7 +143,8 @@ int AbortOne(const TransactionOptions& options) {
         TransactionPartitionsText(state), state.producer_id));
     return kExitDone;
   }
-  const absl::Status aborted = Abort(*found->coordinator, options, state.transaction_timeout_ms);
+  const absl::Status aborted =
+      Abort(clients->At(coordinator), options, state.transaction_timeout_ms);
   if (!aborted.ok()) return ReportError("not aborted", aborted);
   PrintLine(
       absl::StrFormat("Aborted the transaction of %s. Its producer gets an error and has to be "
@@ -238,8 +168,7 @@ absl::StatusOr<int64_t> AbortIfHanging(const HangingOptions& options) {
   if (!AreCoordinatorsOnline(image)) {
     return absl::FailedPreconditionError("a coordinator is offline, and may know the transaction");
   }
-  Q_ASSIGN_OR_RETURN(const auto first, AdminClient::Connect(client.access, client.timeout_ms));
-  Q_ASSIGN_OR_RETURN(BrokerClients clients, BrokerClients::Of(*first, client.timeout_ms));
+  Q_ASSIGN_OR_RETURN(BlockingBrokers clients, ConnectBrokers(client));
   Q_ASSIGN_OR_RETURN(const auto hanging, FindHangingTransactions(clients, image, options.topic));
   for (const HangingTransaction& one : hanging) {
     if (one.topic != options.topic || one.partition != options.partition ||

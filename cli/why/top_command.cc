@@ -10,7 +10,11 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "admin/group_view.h"
+#include "admin/nodes.h"
+#include "admin/topics.h"
 #include "base/posix/posix_clock.h"
+#include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/broker/listed_moves.h"
 #include "cli/commands/commands.h"
@@ -19,10 +23,10 @@
 #include "cli/terminal/stop_signal.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/terminal.h"
-#include "cli/terminal/text.h"
 #include "cli/why/top_view.h"
 #include "cli/why/why.h"
-#include "cluster/topic_metadata.h"
+#include "client/blocking/admin_client.h"
+#include "client/blocking/blocking_brokers.h"
 #include "history/moment.h"
 
 namespace quorate {
@@ -71,10 +75,8 @@ std::vector<std::string> GroupsToWatch(BrokerClients& clients, size_t* left_out)
   pb::NodeQuestion question;
   question.mutable_read_flow()->set_groups(true);
   std::map<std::string, int64_t> lags;
-  for (const auto& [id, address] : clients.brokers()) {
-    const auto answer = AskNode(clients, id, question);
-    if (!answer.ok()) continue;
-    for (const pb::Flow::Group& group : answer->flow().groups()) lags[group.id()] = group.lag();
+  for (const auto& [id, answer] : AskBrokers(clients, question)) {
+    for (const pb::Flow::Group& group : answer.flow().groups()) lags[group.id()] = group.lag();
   }
   std::ranges::stable_sort(names, {}, [&lags](const std::string& name) { return -lags[name]; });
   *left_out = names.size() - kMaxTopGroups;
@@ -85,8 +87,9 @@ std::vector<std::string> GroupsToWatch(BrokerClients& clients, size_t* left_out)
 absl::StatusOr<Sight> Look(const TopOptions& options) {
   const int timeout_ms = options.client.timeout_ms;
   Q_ASSIGN_OR_RETURN(const auto first, AdminClient::Connect(options.client.access, timeout_ms));
-  Q_ASSIGN_OR_RETURN(BrokerClients clients, BrokerClients::Of(*first, timeout_ms));
-  Q_ASSIGN_OR_RETURN(const auto metadata, MetadataOfAll(*first, timeout_ms));
+  Q_ASSIGN_OR_RETURN(const auto brokers, BrokersOf(*first));
+  BlockingBrokers clients(first->access(), brokers, timeout_ms);
+  Q_ASSIGN_OR_RETURN(const auto metadata, MetadataOfAll(*first));
   Sight sight;
   sight.brokers = clients.brokers().size();
   std::map<PartitionName, GroupPlace> ends;

@@ -1,4 +1,4 @@
-// quorate why
+// quorate why, quorate doctor
 #include <algorithm>
 #include <memory>
 #include <nlohmann/json.hpp>
@@ -6,19 +6,17 @@
 
 #include "absl/strings/str_format.h"
 #include "base/posix/posix_file_system.h"
+#include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/cluster/freshness.h"
 #include "cli/commands/commands.h"
+#include "cli/commands/with_brokers.h"
 #include "cli/metadata/metadata_commands.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/screen.h"
 #include "cli/terminal/terminal.h"
-#include "cli/terminal/text.h"
-#include "cli/why/quorum_findings.h"
 #include "cli/why/why.h"
-#include "cli/why/why_first_use.h"
-#include "cluster/quorum_client.h"
-#include "diagnosis/acl_findings.h"
+#include "diagnosis/checks.h"
 #include "diagnosis/deletion_findings.h"
 #include "diagnosis/for_people.h"
 #include "history/moment.h"
@@ -31,6 +29,7 @@ using nlohmann::json;
 using Weight = WhyFinding::Weight;
 
 constexpr char kSchema[] = "quorate.why/1";
+constexpr int kDoctorReachMs = 3000;
 constexpr int kQuickMs = 500;
 
 std::string WordOf(Weight weight) {
@@ -62,9 +61,9 @@ std::optional<WhyFinding> WithoutController(AdminClient& client, int timeout_ms)
   return NoController(std::string(fresh.message()));
 }
 
-absl::StatusOr<BrokerClients> Connect(const ClientOptions& options) {
-  Q_ASSIGN_OR_RETURN(const auto client, AdminClient::Connect(options.access, options.timeout_ms));
-  return BrokerClients::Of(*client, options.timeout_ms);
+absl::StatusOr<MetadataPast*> Borrow(const absl::StatusOr<std::shared_ptr<MetadataPast>>& past) {
+  if (!past.ok()) return past.status();
+  return past->get();
 }
 
 void ExplainFromHistory(MetadataPast* past, WhyFindings* findings,
@@ -140,33 +139,21 @@ int WhyAnything(const WhyOptions& options) {
   if (!opened.ok()) return MetadataExitCode("why", opened.status());
   const absl::StatusOr<Troubles> troubles = FindTroubles(opened->get());
   if (!troubles.ok()) return MetadataExitCode("why", troubles.status());
-  WhyFindings metadata = FindingsIn(*troubles, "");
-  AddFindings(IneffectiveAcls(troubles->image), &metadata);
-  // In this order: what comes later often follows from what is before it.
+  CheckResults nodes;
+  CheckResults groups;
   std::vector<std::string> words;
   if (!options.place.directory.empty()) {
-    AddFindings(std::move(metadata), &findings);
     words = RememberedIn(options.place.directory);
-  } else if (absl::StatusOr<BrokerClients> clients = Connect(has_controller ? client : quick);
-             clients.ok()) {
-    AddFindings(WhyMachines(*clients, &missing), &findings);
-    AddFindings(std::move(metadata), &findings);
-    if (has_controller) {  // else nobody knows, and asking takes its time
-      AddFindings(WhyHangingTransactions(*clients, troubles->image, "", &missing), &findings);
-      const auto quorum = QueryQuorumOfBroker(client.access, client.timeout_ms);
-      if (quorum.ok()) {
-        AddSilentVoters(*quorum, &findings);
-        const WhyFindings split = WhySplitQuorum(client, *clients, *quorum, troubles->image);
-        findings.insert(findings.begin(), split.begin(), split.end());
-      }
-    }
-    if (has_controller) AddFindings(WhyCannotBegin(*clients, &missing), &findings);
-    AddFindings(WhyClients(*clients, &missing), &findings);
-    AddFindings(WhyGroups(*clients, &missing), &findings);
+  } else if (auto clients = ConnectBrokers(has_controller ? client : quick); clients.ok()) {
+    nodes = CheckNodes(*clients, troubles->image, has_controller);
+    groups = CheckGroups(*clients, [](const std::string&) { return true; });
+    missing = nodes.missing;
+    missing.insert(missing.end(), groups.missing.begin(), groups.missing.end());
+    if (nodes.quorum) AddFindings(WhySplitQuorum(client, *clients, *nodes.quorum), &findings);
   } else {
-    AddFindings(std::move(metadata), &findings);
     missing.push_back("disks, clients and groups: " + std::string(clients.status().message()));
   }
+  AddFindings(AllFindings(MetadataFindings(*troubles), nodes, groups), &findings);
   ExplainFromHistory(opened->get(), &findings, &missing);
   return ReportFindings(kSchema, options, std::move(findings), words, missing, "Nothing is wrong.");
 }
@@ -186,7 +173,7 @@ int WhyTopic(const WhyOptions& options) {
     if (auto earlier = DeletedTopic(past, topic)) findings->push_back(*std::move(earlier));
   }
   if (there && options.place.directory.empty()) {
-    if (auto clients = Connect(options.place.client); clients.ok()) {
+    if (auto clients = ConnectBrokers(options.place.client); clients.ok()) {
       AddFindings(WhyLogs(*clients, options.subject, &missing), &*findings);
       AddFindings(WhyHangingTransactions(*clients, image, options.subject, &missing), &*findings);
       AddFindings(WhyReaders(*clients, topic, &missing), &*findings);
@@ -205,11 +192,18 @@ int WhyTopic(const WhyOptions& options) {
 int WhyOneGroup(const WhyOptions& options) {
   const ClientOptions& client = options.place.client;
   if (NeedsCluster(options)) return kExitUsage;
-  absl::StatusOr<BrokerClients> clients = Connect(client);
+  auto clients = ConnectBrokers(client);
   if (!clients.ok()) return ReportUnreached("cluster not asked", clients.status(), client);
   std::vector<std::string> words;
   std::vector<std::string> missing;
   absl::StatusOr<WhyFindings> findings = WhyGroup(*clients, options.subject, &words, &missing);
+  if (absl::IsNotFound(findings.status())) {
+    const auto image = ReadPresentImage(client);
+    for (const WhyFinding& one :
+         image.ok() ? WhyCannotBegin(*clients, *image, &missing) : WhyFindings()) {
+      if (one.what.starts_with("consumer")) findings = WhyFindings{one};
+    }
+  }
   if (!findings.ok()) {
     return ReportError("group not looked at", findings.status(), Suggest(client, "why"));
   }
@@ -233,11 +227,12 @@ namespace {
 int WhyOneClient(const WhyOptions& options) {
   const ClientOptions& client = options.place.client;
   if (NeedsCluster(options)) return kExitUsage;
-  absl::StatusOr<BrokerClients> clients = Connect(client);
+  auto clients = ConnectBrokers(client);
   if (!clients.ok()) return ReportUnreached("cluster not asked", clients.status(), client);
   std::vector<std::string> words;
   std::vector<std::string> missing;
-  WhyFindings findings = WhyClient(options.place, *clients, options.subject, &words, &missing);
+  const auto past = OpenPast(options.place);
+  WhyFindings findings = WhyClient(Borrow(past), *clients, options.subject, &words, &missing);
   return ReportFindings(kSchema, options, std::move(findings), words, missing,
                         "No broker refused it anything within a day.");
 }
@@ -245,10 +240,22 @@ int WhyOneClient(const WhyOptions& options) {
 int WhyDisk(const WhyOptions& options) {
   const ClientOptions& client = options.place.client;
   if (NeedsCluster(options)) return kExitUsage;
-  absl::StatusOr<BrokerClients> clients = Connect(client);
+  auto clients = ConnectBrokers(client);
   if (!clients.ok()) return ReportUnreached("cluster not asked", clients.status(), client);
   const absl::Status printed = PrintDisks(*clients, client, options.output == "json");
   return printed.ok() ? +kExitDone : ReportError("disks not looked at", printed);
+}
+
+int Examine(const WhyOptions& options) {
+  const ClientOptions& client = options.place.client;
+  auto clients = ConnectBrokers(client);
+  if (!clients.ok()) return ReportUnreached("cluster not asked", clients.status(), client);
+  clients->set_timeout_ms(kDoctorReachMs);
+  const auto past = OpenPast(options.place);
+  CheckResults risks = CheckRisks(*clients, Borrow(past));
+  if (risks.quorum) AddFindings(WhySplitQuorum(client, *clients, *risks.quorum), &risks.findings);
+  return ReportFindings("quorate.doctor/1", options, risks.findings, {}, risks.missing,
+                        "Nothing to mend.");
 }
 
 // `all`: those of `why` itself, where a directory stands.
@@ -323,6 +330,19 @@ void RegisterWhyCommand(Command app) {
   why.Footer(
       "Examples:\n  quorate why\n  quorate why topic orders/3\n  quorate why group billing\n"
       "  quorate why client shop");
+}
+
+void RegisterDoctorCommand(Command app) {
+  auto options = std::make_shared<WhyOptions>();
+  Command doctor = app.AddCommand(
+      "doctor",
+      "Find what will go wrong: addresses, clocks, disks, topics without a spare replica");
+  AddServerOptions(doctor, &options->place.client);
+  AddTableOutput(doctor, &options->output);
+  doctor.OnRun([options] { return Examine(*options); });
+  doctor.Footer(
+      "Exit code: 0 nothing to mend, 4 findings, 5 something could not be looked at.\n"
+      "Examples:\n  quorate doctor\n  quorate doctor --bootstrap-server kafka-1:9092 -o json");
 }
 
 }  // namespace quorate

@@ -1,24 +1,18 @@
-// quorate why disk: what takes the space, how fast that grows, what may go. And clocks, which the
-// same answers tell of.
+// quorate why disk: what takes the space, how fast that grows, what may go.
 #include <algorithm>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "admin/log_dirs.h"
+#include "admin/nodes.h"
 #include "base/printable.h"
-#include "base/status_macros.h"
-#include "cli/broker/disk_loads.h"
 #include "cli/metadata/metadata_commands.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/why/why.h"
-#include "cluster/cluster_files.h"
-#include "cluster/group_view.h"
-#include "diagnosis/certificate_findings.h"
-#include "diagnosis/clock_findings.h"
 #include "diagnosis/disk_findings.h"
-#include "diagnosis/log_findings.h"
 
 namespace quorate {
 namespace {
@@ -32,9 +26,7 @@ constexpr size_t kMostMoves = 10;
 json HelpfulMoves(BrokerClients& clients) {
   json moves = json::array();
   for (const auto& [id, address] : clients.brokers()) {
-    const absl::StatusOr<AdminClient*> client = clients.At(id);
-    if (!client.ok()) continue;
-    const auto disks = DiskLoadsAt(**client, clients.timeout_ms());
+    const auto disks = DiskLoadsAt(clients.At(id));
     if (!disks.ok()) continue;
     for (const auto& [replica, from, to] : PlanDisks(*disks).moves) {
       moves.push_back({{"broker", id},
@@ -66,56 +58,6 @@ void PrintMoves(const json& moves, const ClientOptions& client) {
 
 }  // namespace
 
-static absl::StatusOr<pb::NodeAnswer> AskForDisks(BrokerClients& clients, int32_t broker) {
-  pb::NodeQuestion question;
-  question.mutable_describe_disks();
-  return AskNode(clients, broker, question);
-}
-
-absl::StatusOr<pb::Disks> DisksAt(BrokerClients& clients, int32_t broker) {
-  Q_ASSIGN_OR_RETURN(pb::NodeAnswer answer, AskForDisks(clients, broker));
-  return std::move(*answer.mutable_disks());
-}
-
-WhyFindings WhyMachines(BrokerClients& clients, std::vector<std::string>* missing) {
-  WhyFindings findings;
-  for (const auto& [id, address] : clients.brokers()) {
-    const auto answer = AskForDisks(clients, id);
-    if (!answer.ok()) {
-      missing->push_back(
-          absl::StrFormat("disks of broker %d: %s", id, std::string(answer.status().message())));
-      continue;
-    }
-    AddFindings(FullDisks(id, answer->disks(), answer->time_ms()), &findings);
-    AddFindings(LogFindings(id, answer->disks()), &findings);
-    if (auto clock = WrongClock(id, *answer)) findings.push_back(*std::move(clock));
-    pb::NodeQuestion question;
-    question.mutable_list_certificates();
-    // A broker of an older version has none, and does not know the question.
-    if (const auto shown = AskNode(clients, id, question); shown.ok()) {
-      AddFindings(CertificateTroubles(id, *shown), &findings);
-    }
-  }
-  return findings;
-}
-
-WhyFindings WhyLogs(BrokerClients& clients, const std::string& subject,
-                    std::vector<std::string>* missing) {
-  pb::NodeQuestion question;
-  question.mutable_describe_disks()->set_below_percent(1);  // so that partitions are not measured
-  WhyFindings findings;
-  for (const auto& [id, address] : clients.brokers()) {
-    const absl::StatusOr<pb::NodeAnswer> disks = AskNode(clients, id, question);
-    if (disks.ok()) {
-      AddFindings(LogFindings(id, disks->disks(), subject), &findings);
-    } else {
-      missing->push_back(
-          absl::StrFormat("logs of broker %d: %s", id, std::string(disks.status().message())));
-    }
-  }
-  return findings;
-}
-
 absl::Status PrintDisks(BrokerClients& clients, const ClientOptions& client, bool as_json) {
   const WallMillis now = WallNow();
   std::vector<std::vector<std::string>> disk_rows;
@@ -124,13 +66,15 @@ absl::Status PrintDisks(BrokerClients& clients, const ClientOptions& client, boo
   json out = {{"schema", "quorate.why.disk/1"}, {"disks", json::array()}};
   absl::Status problem = absl::UnavailableError("no broker is up");
   for (const auto& [id, address] : clients.brokers()) {
-    const auto disks = DisksAt(clients, id);
+    pb::NodeQuestion question;
+    question.mutable_describe_disks();
+    const auto disks = AskNode(clients.At(id), question);
     if (!disks.ok()) {
       problem = disks.status();
       disk_rows.push_back({std::to_string(id), "?", std::string(problem.message())});
       continue;
     }
-    for (const auto& directory : disks->directories()) {
+    for (const auto& directory : disks->disks().directories()) {
       int64_t taken = 0;
       int64_t kept = 0;
       for (const auto& partition : directory.deleted()) kept += partition.size_bytes();

@@ -7,8 +7,9 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
-#include "cli/config/described_configs.h"
+#include "admin/configs.h"
 #include "cli/why/why.h"
+#include "cluster/quorum_client.h"
 #include "diagnosis/troubles.h"
 #include "node/config/server_config.h"
 
@@ -35,7 +36,7 @@ std::set<Endpoint> ConfiguredControllers(BrokerClients& clients) {
 
 // The views of the nodes that `quorum` does not hear from.
 std::vector<QuorumView> ViewsOfOutsiders(const ClientOptions& client, BrokerClients& clients,
-                                         const QuorumView& quorum, const MetadataImage& image) {
+                                         const QuorumView& quorum) {
   std::vector<QuorumView> views;
   for (const Endpoint& controller : ConfiguredControllers(clients)) {
     if (std::ranges::count(quorum.replicas, controller.ToString(), &QuorumReplicaView::address) > 0)
@@ -43,6 +44,7 @@ std::vector<QuorumView> ViewsOfOutsiders(const ClientOptions& client, BrokerClie
     const auto view = QueryQuorum({controller}, kSplitProbeTimeoutMs);
     if (view.ok() && view->leader_id == view->node_id) views.push_back(*view);
   }
+  const MetadataImage image = ReadPresentImage(client).value_or(MetadataImage());
   // Controllers that require TLS respond to nodes only.
   for (const BrokerTrouble& broker : TroublesIn(image).brokers) {
     const auto view = QueryQuorumOfBroker(client.access.At(broker.address), kSplitProbeTimeoutMs);
@@ -54,9 +56,9 @@ std::vector<QuorumView> ViewsOfOutsiders(const ClientOptions& client, BrokerClie
 }  // namespace
 
 WhyFindings WhySplitQuorum(const ClientOptions& client, BrokerClients& clients,
-                           const QuorumView& quorum, const MetadataImage& image) {
+                           const QuorumView& quorum) {
   if (RescuesBefore(LogIndex(quorum.commit_index)) == 0) return {};
-  for (const QuorumView& other : ViewsOfOutsiders(client, clients, quorum, image)) {
+  for (const QuorumView& other : ViewsOfOutsiders(client, clients, quorum)) {
     const bool is_our_voter = std::ranges::any_of(quorum.replicas, [&other](const auto& replica) {
       return replica.voter && replica.node_id == other.leader_id;
     });

@@ -89,6 +89,7 @@ absl::StatusOr<std::unique_ptr<AdminClient>> AdminClient::Connect(const ClusterA
     BlockingStream* const raw = stream.get();
     Q_ASSIGN_OR_RETURN(auto connection, Secured(std::move(stream), access.security()));
     client.reset(new AdminClient(access, std::move(connection), raw));
+    client->timeout_ms_ = timeout_ms;
     Q_RETURN_IF_ERROR(LogIn(*client, access.security(), patience_ms));
     if (is_last) return absl::OkStatus();
     // One that ends, or stands still, takes connections and answers none.
@@ -97,6 +98,21 @@ absl::StatusOr<std::unique_ptr<AdminClient>> AdminClient::Connect(const ClusterA
   Q_RETURN_IF_ERROR(TryEach(access.servers(), timeout_ms, connect));
   return client;
 }
+
+absl::Status AdminClient::Run(const Exchange& exchange) {
+  if (!connection_.failure().ok()) return Explain(connection_.failure());
+  std::optional<absl::Status> status;
+  stream_->SetTimeout(exchange.timeout_ms);
+  connection_.CallAny(exchange.api, exchange.version, exchange.encode,
+                      [&](absl::StatusOr<kafka::Reader> in) {
+                        status = in.ok() ? exchange.decode(*in) : in.status();
+                      });
+  while (!status.has_value()) stream_->Wait();
+  answered_ = answered_ || status->ok();
+  return status->ok() ? *status : ExplainLostResponse(exchange.api, *status);
+}
+
+void AdminClient::Sleep(Micros time) { std::this_thread::sleep_for(time); }
 
 absl::Status AdminClient::ExplainLostResponse(kafka::ApiKey api, const absl::Status& why) const {
   const std::string_view name = kafka::ApiFor(api).name;

@@ -6,7 +6,6 @@
 // Thread-compatible; composition root code.
 #pragma once
 
-#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -21,15 +20,10 @@
 #include "base/posix/posix_event_loop.h"
 #include "client/blocking/blocking_stream.h"
 #include "client/blocking/cluster_access.h"
-#include "client/check_code.h"
+#include "client/broker_channel.h"
 #include "client/kafka_client_connection.h"
 
 namespace quorate {
-
-// Special values of request fields.
-inline constexpr int8_t kGroupKey = 0;       // FindCoordinator's key type of a consumer group
-inline constexpr int64_t kEarliest = -2;     // ListOffsets' timestamp of the log start offset
-inline constexpr int8_t kCommittedOnly = 1;  // the isolation level read_committed
 
 // One server of a bootstrap list, host:port as Kafka's clients take it: also with a protocol before
 // it, or without the port.
@@ -42,14 +36,7 @@ std::string ListOf(const std::vector<Endpoint>& servers);
 // ERRORS: as AdminClient::Connect.
 absl::Status CheckReachable(std::string_view list, int timeout_ms);
 
-// What the `error_code` and `error_message` of an answer, or of a part of one, say; OK for code 0.
-template <typename Answer>
-absl::Status CheckAnswer(const Answer& answer) {
-  return kafka::KafkaStatus(kafka::ErrorFromCode(answer.error_code),
-                            answer.error_message.value_or(""));
-}
-
-class AdminClient {
+class AdminClient final : public BrokerChannel {
  public:
   // Connects to the first server of "host:port,host:port" that answers, and logs in; the port is
   // 9092 if none is given, and a protocol before the host (PLAINTEXT://) is passed over.
@@ -60,24 +47,11 @@ class AdminClient {
   AdminClient(const AdminClient&) = delete;
   AdminClient& operator=(const AdminClient&) = delete;
 
-  // Sends `request`, by default in the newest version the codec knows, and waits for its answer as
-  // long as no `timeout_ms` pass in silence. After an error the client is unusable.
-  // ERRORS: kUnavailable, kDeadlineExceeded, kDataLoss (no answer of this API).
-  template <typename Request>
-  absl::StatusOr<kafka::ResponseTo<Request>> Call(const Request& request, int timeout_ms,
-                                                  int16_t version = Request::kMaxVersion) {
-    if (!connection_.failure().ok()) return Explain(connection_.failure());
-    std::optional<absl::StatusOr<kafka::ResponseTo<Request>>> response;
-    stream_->SetTimeout(timeout_ms);
-    connection_.Call(request, version, [&](absl::StatusOr<kafka::ResponseTo<Request>> r) {
-      response = std::move(r);
-    });
-    while (!response.has_value()) stream_->Wait();
-    answered_ = answered_ || response->ok();
-    if (!response->ok())
-      return ExplainLostResponse(kafka::ApiKey{Request::kApiKey}, response->status());
-    return *std::move(response);
-  }
+  // The timeout counts silence. After an error the client is unusable.
+  absl::Status Run(const Exchange& exchange) override;
+  void Sleep(Micros time) override;
+  int timeout_ms() const override { return timeout_ms_; }  // that of Connect
+  const Clock& clock() const override { return clock_; }
 
   // False once the connection has ended.
   bool usable() const { return connection_.failure().ok(); }
@@ -98,6 +72,7 @@ class AdminClient {
   PosixEventLoop loop_{&clock_};  // never runs: the connection only asks it for the time
   KafkaClientConnection connection_;
   BlockingStream* const stream_;  // the connection's
+  int timeout_ms_ = 0;
   bool answered_ = false;
 };
 

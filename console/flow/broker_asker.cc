@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "admin/nodes.h"
 #include "base/event_loop.h"
 #include "broker/readings/traffic.h"
-#include "client/node_question.h"
 
 namespace quorate {
 namespace {
@@ -60,21 +60,19 @@ void BrokerAsker::Ask(const std::vector<NodeId>& brokers, const pb::NodeQuestion
   asking->done = std::move(done);
   asking->timer = loop_->RunAfter(kPatience, guard_.Wrap([asking] { asking->Finish(); }));
   for (const NodeId broker : brokers) {
-    links_.Call(
-        broker, NodeRequest(-1, question), kafka::AskNodeRequest::kMaxVersion,
-        guard_.Wrap([this, asking, broker](const absl::StatusOr<kafka::AskNodeResponse>& told) {
-          if (!asking->done) return;
-          absl::StatusOr<pb::NodeAnswer> answer = told.ok() ? AnswerOfNode(*told) : told.status();
-          if (answer.ok()) {
-            asking->answers.told[broker] = *std::move(answer);
-          } else {
-            asking->Miss(broker, std::string(answer.status().message()));
-          }
-          asking->left.erase(broker);
-          if (!asking->left.empty()) return;
-          loop_->Cancel(asking->timer);
-          asking->Finish();
-        }));
+    AskNode(links_, broker, question,
+            guard_.Wrap([this, asking, broker](absl::StatusOr<pb::NodeAnswer> answer) {
+              if (!asking->done) return;
+              if (answer.ok()) {
+                asking->answers.told[broker] = *std::move(answer);
+              } else {
+                asking->Miss(broker, std::string(answer.status().message()));
+              }
+              asking->left.erase(broker);
+              if (!asking->left.empty()) return;
+              loop_->Cancel(asking->timer);
+              asking->Finish();
+            }));
   }
 }
 

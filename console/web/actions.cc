@@ -2,35 +2,24 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
-#include <optional>
 #include <utility>
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "admin/group_changes.h"
 #include "admin/inverse.h"
 #include "base/event_loop.h"
 #include "base/printable.h"
-#include "client/check_code.h"
 #include "console/cluster_health.h"
 #include "console/web/broker_caller.h"
 #include "console/web/frame.h"
 #include "console/web/group_pages.h"
-#include "console/web/list_offsets.h"
 #include "console/web/past_reader.h"
-#include "proto/kafka/messages/list_offsets.h"
-#include "proto/kafka/messages/offset_commit.h"
-#include "proto/kafka/messages/produce.h"
-#include "proto/kafka/status_to_error.h"
-#include "proto/kafka/topic_entry.h"
 #include "storage/records/record_batch_builder.h"
 
 namespace quorate {
 namespace {
 
-// The last ones that name topics.
-constexpr int16_t kProduceVersion = 12;
-constexpr int16_t kOffsetCommitVersion = 9;
 constexpr int64_t kMostMinutes = 10'000'000;
 constexpr size_t kMostWords = 100;  // lines about what is taken back
 
@@ -99,10 +88,6 @@ HttpResponse NotTried(std::string_view section, const absl::Status& why) {
   return Outcome(section, absl::FailedPreconditionError(why.message()));
 }
 
-absl::Status StatusOf(int16_t code, const std::optional<std::string>& message) {
-  return kafka::KafkaStatus(kafka::ErrorFromCode(code), message.value_or(""));
-}
-
 void ReadInverse(const WebEnv& env, const WebRequest& request,
                  absl::AnyInvocable<void(absl::StatusOr<Inverse>)> done) {
   const int64_t record = request.Number("record").value_or(-1);
@@ -116,13 +101,39 @@ bool FitsInLine(const std::string& text, std::string_view marks) {
   return IsUtf8(text) && Printable(text) == text && text.find_first_of(marks) == std::string::npos;
 }
 
+// The offsets that move back. Adds to `records` how many the group then reads again.
+absl::StatusOr<GroupOffsets> PlanRewind(const WebEnv& env, BrokerClients& clients,
+                                        const std::string& group, WallMillis time,
+                                        int64_t* records) {
+  Q_ASSIGN_OR_RETURN(const GroupView view, ViewGroup(clients, group));
+  if (!view.members.empty())
+    return absl::FailedPreconditionError("The group has members: stop them first.");
+  GroupOffsets committed;
+  for (const auto& [name, position] : view.positions) {
+    if (PartitionNamed(*env.cluster->image(), name.first, name.second) == nullptr) continue;
+    // All or nothing, so that a second try does the same as the first.
+    if (!env.Shows(AclOperation::kRead, ResourceType::kTopic, name.first))
+      return absl::PermissionDeniedError("You may not read the topic " + name.first);
+    committed[name] = position.committed;
+  }
+  Q_ASSIGN_OR_RETURN(const auto plan,
+                     PlanReset(clients, view, committed, {OffsetGoal::Kind::kRewind, time}));
+  GroupOffsets offsets;
+  for (const auto& [name, planned] : plan) {
+    if (planned.offset < committed[name]) offsets[name] = planned.offset;
+    *records += committed[name] - planned.offset;
+  }
+  if (!offsets.empty()) return offsets;
+  return absl::FailedPreconditionError("The group has read nothing that was written since then.");
+}
+
 }  // namespace
 
 Html CommandHtml(const WebEnv& env, const std::string& words) {
   return Html() << "<code class=\"command\">quorate " << words << ServerOption(env) << "</code>";
 }
 
-Html OfferToSetBack(const WebEnv& env, const GroupDetail& group) {
+Html OfferToSetBack(const WebEnv& env, const GroupView& group) {
   Html out;
   if (group.positions.empty()) return out;
   out << "<h2>Set it back</h2><p>Stop its members first. The command lets it go on at the first "
@@ -216,19 +227,15 @@ void Actions::Undo(const WebRequest& request, HttpServer::Reply reply) {
           "metadata", absl::PermissionDeniedError(
                           "The console takes back only settings, for who may alter them all.")));
     }
-    const BrokerImage* const broker = AnyBroker(*env_->cluster->image());
-    if (broker == nullptr)
+    if (AnyBroker(*env_->cluster->image()) == nullptr)
       return reply(Outcome("metadata", absl::FailedPreconditionError("No broker is up.")));
-    env_->brokers->Call(broker->id, RequestToSet(inverse->settings),
-                        kafka::IncrementalAlterConfigsRequest::kMaxVersion,
-                        [words = WordsOf(*inverse), reply = std::move(reply)](
-                            absl::StatusOr<kafka::IncrementalAlterConfigsResponse> told) mutable {
-                          if (!told.ok()) return reply(Outcome("metadata", told.status()));
-                          absl::Status status;
-                          for (const auto& one : told->responses)
-                            status.Update(StatusOf(one.error_code, one.error_message));
-                          reply(Outcome("metadata", status, words));
-                        });
+    env_->brokers->Run(
+        [inverse](BrokerClients& clients) {
+          return ApplyInverse(clients, *inverse, /*dry_run=*/false).status();
+        },
+        [words = WordsOf(*inverse), reply = std::move(reply)](const absl::Status& status) mutable {
+          reply(Outcome("metadata", status, words));
+        });
   };
   ReadInverse(*env_, request, guard_.Wrap(std::move(known)));
 }
@@ -265,40 +272,22 @@ void Actions::Write(const MessageQuestion& place, const ShownMessage& message,
   for (const auto& [name, value] : message.headers) headers.push_back({name, value});
   RecordBatchBuilder batch;
   batch.Add(env_->loop->clock().WallNow(), message.key, message.value, headers);
-  kafka::ProduceRequest request;
-  request.acks = -1;
-  request.timeout_ms = 4000;
-  request.topic_data.emplace_back().name = place.topic;
-  auto& partition = request.topic_data.back().partition_data.emplace_back();
-  partition.index = place.partition.value();
-  partition.records = kafka::Records(SharedBytes::FromString(batch.Build()));
-  env_->brokers->Call(
-      place.leader, request, kProduceVersion,
-      [place, reply = std::move(reply)](absl::StatusOr<kafka::ProduceResponse> told) mutable {
-        if (!told.ok()) return reply(Outcome("topics", told.status()));
-        if (told->responses.empty() || told->responses[0].partition_responses.empty()) {
-          return reply(
-              Outcome("topics", absl::UnavailableError("The answer is about another thing.")));
-        }
-        const auto& written = told->responses[0].partition_responses[0];
+  env_->brokers->Run(
+      [place, bytes = batch.Build()](BrokerClients& clients) {
+        return ProduceBatch(clients.At(place.leader.value()),
+                            {place.topic, place.partition.value()}, bytes);
+      },
+      [place, reply = std::move(reply)](const absl::StatusOr<int64_t>& offset) mutable {
+        if (!offset.ok()) return reply(Outcome("topics", offset.status()));
         const std::string url = UrlOf({"topics", place.topic, "messages"},
                                       {{"partition", std::to_string(place.partition.value())},
-                                       {"from", std::to_string(written.base_offset)},
+                                       {"from", std::to_string(*offset)},
                                        {"one", "1"}});
-        reply(Outcome("topics", StatusOf(written.error_code, written.error_message),
+        reply(Outcome("topics", absl::OkStatus(),
                       Html() << "<p>It is there once more: <a href=\"" << url << "\">offset "
-                             << written.base_offset << "</a>.</p>"));
+                             << *offset << "</a>.</p>"));
       });
 }
-
-struct Actions::Reset {
-  GroupDetail group;
-  WallMillis to = 0;
-  HttpServer::Reply reply;
-  std::map<PartitionName, int64_t> offsets = {};  // of those that go back
-  size_t answers_owed = 0;
-  absl::Status status = {};
-};
 
 void Actions::SetBack(const WebRequest& request, HttpServer::Reply reply) {
   const std::string& name = request.Exact("group");
@@ -309,84 +298,19 @@ void Actions::SetBack(const WebRequest& request, HttpServer::Reply reply) {
     return reply(Outcome("groups", absl::InvalidArgumentError("Minutes are a number, as 60.")));
   }
   const WallMillis to = std::max<WallMillis>(env_->loop->clock().WallNow() - minutes * 60'000, 0);
-  groups_.Describe(
-      name,
-      guard_.Wrap([this, to, reply = std::move(reply)](absl::StatusOr<GroupDetail> group) mutable {
-        if (!group.ok()) return reply(NotTried("groups", group.status()));
-        if (!group->members.empty()) {
-          return reply(Outcome(
-              "groups", absl::FailedPreconditionError("The group has members: stop them first.")));
-        }
-        FindOffsets(std::make_shared<Reset>(Reset{*std::move(group), to, std::move(reply)}));
-      }));
-}
-
-void Actions::FindOffsets(const std::shared_ptr<Reset>& reset) {
-  std::map<NodeId, kafka::ListOffsetsRequest> requests;
-  for (const auto& [name, position] : reset->group.positions) {
-    const PartitionState* const state =
-        PartitionNamed(*env_->cluster->image(), name.first, name.second);
-    if (state == nullptr) continue;
-    // All or nothing, so that a second try does the same as the first.
-    if (state->leader == kNoNode ||
-        !env_->Shows(AclOperation::kRead, ResourceType::kTopic, name.first)) {
-      return reset->reply(Outcome(
-          "groups", absl::FailedPreconditionError(absl::StrFormat(
-                        "%s/%d has no leader, or you may not read it.", name.first, name.second))));
-    }
-    AskForOffset(name.first, name.second, reset->to, &requests[state->leader]);
-  }
-  reset->answers_owed = requests.size();
-  if (requests.empty()) return Commit(reset);
-  const auto take = [this, reset](const absl::StatusOr<kafka::ListOffsetsResponse>& told) {
-    reset->status.Update(told.status());
-    for (const auto& topic : told.value_or(kafka::ListOffsetsResponse()).topics) {
-      for (const auto& partition : topic.partitions) {
-        reset->status.Update(CheckCode(partition.error_code));
-        const PartitionName name = {topic.name, partition.partition_index};
-        // Never forward: what the group has not read stays for it.
-        if (partition.offset >= 0 && partition.offset < reset->group.positions[name].committed) {
-          reset->offsets[name] = partition.offset;
-        }
-      }
-    }
-    if (--reset->answers_owed == 0) Commit(reset);
-  };
-  for (const auto& [leader, request] : requests) {
-    env_->brokers->Call(leader, request, kListOffsetsVersion, guard_.Wrap(take));
-  }
-}
-
-void Actions::Commit(const std::shared_ptr<Reset>& reset) {
-  if (reset->status.ok() && reset->offsets.empty()) {
-    reset->status =
-        absl::FailedPreconditionError("The group has read nothing that was written since then.");
-  }
-  if (!reset->status.ok()) {
-    return reset->reply(NotTried("groups", reset->status));
-  }
-  kafka::OffsetCommitRequest request;
-  request.group_id = reset->group.id;
-  int64_t records = 0;
-  for (const auto& [name, offset] : reset->offsets) {
-    auto& partition = kafka::TopicEntry(request.topics, name.first).partitions.emplace_back();
-    partition.partition_index = name.second;
-    partition.committed_offset = offset;
-    records += reset->group.positions[name].committed - offset;
-  }
-  env_->brokers->Call(
-      reset->group.coordinator, request, kOffsetCommitVersion,
-      [reset, records](absl::StatusOr<kafka::OffsetCommitResponse> told) {
-        if (!told.ok()) return reset->reply(Outcome("groups", told.status()));
-        absl::Status status;
-        for (const auto& topic : told->topics) {
-          for (const auto& partition : topic.partitions)
-            status.Update(CheckCode(partition.error_code));
-        }
-        reset->reply(Outcome("groups", status,
-                             Html() << "<p class=\"said\"><a href=\"" << GroupUrl(reset->group.id)
-                                    << "\">" << reset->group.id << "</a> will read "
-                                    << Counted(records, "record") << " again.</p>"));
+  env_->brokers->Run(
+      [env = env_, name, to](BrokerClients& clients) -> absl::StatusOr<int64_t> {
+        int64_t records = 0;
+        const auto offsets = PlanRewind(*env, clients, name, to, &records);
+        if (!offsets.ok()) return absl::FailedPreconditionError(offsets.status().message());
+        Q_RETURN_IF_ERROR(CommitOffsets(clients, name, *offsets));
+        return records;
+      },
+      [name, reply = std::move(reply)](const absl::StatusOr<int64_t>& records) mutable {
+        reply(Outcome("groups", records.status(),
+                      Html() << "<p class=\"said\"><a href=\"" << GroupUrl(name) << "\">" << name
+                             << "</a> will read " << Counted(records.value_or(0), "record")
+                             << " again.</p>"));
       });
 }
 

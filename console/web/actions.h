@@ -11,12 +11,11 @@
 // Thread-compatible: owned by the HTTP loop.
 #pragma once
 
-#include <memory>
 #include <string>
 
+#include "admin/group_view.h"
 #include "base/guard.h"
 #include "console/router.h"
-#include "console/web/group_reader.h"
 #include "console/web/html.h"
 #include "console/web/message_reader.h"
 #include "console/web/web_env.h"
@@ -27,30 +26,25 @@ namespace quorate {
 class Actions {
  public:
   // `env` outlives it and the router.
-  explicit Actions(const WebEnv* env) : env_(env), messages_(env), groups_(env) {}
+  explicit Actions(const WebEnv* env) : env_(env), messages_(env) {}
   void AddTo(Router* router);
 
  private:
-  struct Reset;
-
   void ShowUndo(const WebRequest& request, HttpServer::Reply reply);
   void Undo(const WebRequest& request, HttpServer::Reply reply);
   void Produce(const WebRequest& request, HttpServer::Reply reply);
   void Write(const MessageQuestion& place, const ShownMessage& message, HttpServer::Reply reply);
   void SetBack(const WebRequest& request, HttpServer::Reply reply);
-  void FindOffsets(const std::shared_ptr<Reset>& reset);
-  void Commit(const std::shared_ptr<Reset>& reset);
 
   const WebEnv* const env_;
   MessageReader messages_;
-  GroupReader groups_;
   Guard guard_;
 };
 
 // "quorate <words>" with a broker of this cluster, to copy.
 Html CommandHtml(const WebEnv& env, const std::string& words);
 // The command, and maybe the button, with a heading.
-Html OfferToSetBack(const WebEnv& env, const GroupDetail& group);
+Html OfferToSetBack(const WebEnv& env, const GroupView& group);
 Html OfferToProduce(const WebEnv& env, const std::string& topic, const ShownMessage& message);
 
 }  // namespace quorate

@@ -3,11 +3,10 @@
 #include <algorithm>
 
 #include "absl/strings/str_format.h"
+#include "admin/nodes.h"
 #include "base/status_macros.h"
 #include "broker/readings/traffic.h"
-#include "client/check_code.h"
 #include "console/cluster_health.h"
-#include "proto/kafka/messages/act_for.h"
 
 namespace quorate {
 namespace {
@@ -38,32 +37,31 @@ absl::StatusOr<Way> WayTo(NodeId id, const WebEnv& env) {
   return Way{{open->host, open->port}};
 }
 
-void AskFor(const Visitor& visitor, KafkaClientConnection& connection) {
-  kafka::ActForRequest request;
-  request.principal = visitor.principal;
-  request.host = visitor.host;
-  connection.Call(request, 0, [&connection](absl::StatusOr<kafka::ActForResponse> response) {
-    const absl::Status allowed =
-        response.ok() ? CheckCode(response->error_code) : response.status();
-    if (!allowed.ok()) connection.Fail(allowed);
-  });
+std::unique_ptr<KafkaLinks> LinksFor(const WebEnv& env, Network* network) {
+  const auto address = [&env](NodeId broker) -> absl::StatusOr<Endpoint> {
+    Q_ASSIGN_OR_RETURN(const Way way, WayTo(broker, env));
+    return way.at;
+  };
+  const auto greet = [&env](NodeId broker, KafkaClientConnection& connection) {
+    const absl::StatusOr<Way> way = WayTo(broker, env);
+    if (way.ok() && way->of_nodes) ActFor(connection, env.visitor.principal, env.visitor.host);
+  };
+  const KafkaClientConnection::Options options{kConsoleClientId, kMaxAnswerBytes, kPatience};
+  return std::make_unique<KafkaLinks>(env.loop, network, address, options, greet);
+}
+
+std::map<int32_t, std::string> AddressesOf(const WebEnv& env) {
+  std::map<int32_t, std::string> up;
+  for (const auto& [id, broker] : env.cluster->image()->brokers()) {
+    if (const auto way = WayTo(id, env); way.ok()) up[id.value()] = way->at.ToString();
+  }
+  return up;
 }
 
 }  // namespace
 
-BrokerCaller::BrokerCaller(const WebEnv& env, Network* network)
-    : KafkaLinks(
-          env.loop, network,
-          [&env](NodeId broker) -> absl::StatusOr<Endpoint> {
-            Q_ASSIGN_OR_RETURN(const Way way, WayTo(broker, env));
-            return way.at;
-          },
-          {.client_id = kConsoleClientId,
-           .max_frame_bytes = kMaxAnswerBytes,
-           .patience = kPatience},
-          [&env](NodeId broker, KafkaClientConnection& connection) {
-            const absl::StatusOr<Way> way = WayTo(broker, env);
-            if (way.ok() && way->of_nodes) AskFor(env.visitor, connection);
-          }) {}
+BrokerCaller::BrokerCaller(const WebEnv& env, Network* network, int timeout_ms)
+    : LoopOperations(env.loop, LinksFor(env, network),
+                     {[&env] { return AddressesOf(env); }, env.node.value(), timeout_ms}) {}
 
 }  // namespace quorate

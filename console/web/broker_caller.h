@@ -1,21 +1,21 @@
 // console/web/broker_caller.h
 //
-// BrokerCaller asks brokers as any client does, in Kafka's protocol: over their client listeners,
+// BrokerCaller runs the operations of admin/ for the console: over the brokers' client listeners,
 // or over that of the nodes in the name of a visitor, whose rights then count.
 //
 // Thread-compatible: owned by the HTTP loop.
 #pragma once
 
-#include "client/kafka_links.h"
+#include "client/loop_operations.h"
 #include "console/web/web_env.h"
 
 namespace quorate {
 
-class BrokerCaller : public KafkaLinks {
+class BrokerCaller : public LoopOperations {
  public:
   // `env` and `network`, that of the loop to other nodes, outlive it. kUnavailable: a broker that
   // is down.
-  BrokerCaller(const WebEnv& env, Network* network);
+  BrokerCaller(const WebEnv& env, Network* network, int timeout_ms = 4000);
 };
 
 }  // namespace quorate

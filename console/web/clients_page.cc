@@ -2,10 +2,8 @@
 
 #include <algorithm>
 #include <cmath>
-#include <cstddef>
 #include <cstdint>
 #include <map>
-#include <memory>
 #include <set>
 #include <string>
 #include <tuple>
@@ -148,17 +146,17 @@ HttpResponse Compose(const WebEnv& env, const WebRequest& request, WhyFindings r
 }  // namespace
 
 void ClientsPage::Answer(const WebRequest& request, HttpServer::Reply reply) {
-  env_->condition->Read(guard_.Wrap([this, request, reply = std::move(reply)](
-                                        std::shared_ptr<const Condition> condition) mutable {
-    pb::NodeQuestion question;
-    question.mutable_list_clients();
-    env_->all_brokers->Ask(
-        env_->all_brokers->BrokersUp(), question,
-        guard_.Wrap([this, request, condition = std::move(condition),
-                     reply = std::move(reply)](const BrokersAnswers& answers) mutable {
-          reply(Compose(*env_, request, condition->refused, answers));
-        }));
-  }));
+  env_->condition->Read(guard_.Wrap(
+      [this, request, reply = std::move(reply)](ConditionReader::Results condition) mutable {
+        pb::NodeQuestion question;
+        question.mutable_list_clients();
+        env_->all_brokers->Ask(
+            env_->all_brokers->BrokersUp(), question,
+            guard_.Wrap([this, request, condition = std::move(condition),
+                         reply = std::move(reply)](const BrokersAnswers& answers) mutable {
+              reply(Compose(*env_, request, condition->rejected, answers));
+            }));
+      }));
 }
 
 }  // namespace quorate

@@ -1,67 +1,48 @@
 // console/web/condition_reader.h
 //
-// ConditionReader asks all brokers how their disks, their clients and their consumer groups are.
-//
-// Thread-compatible: owned by the HTTP loop.
+// Runs the checks of diagnosis/ for the console and caches their results, because pages reload
+// every few seconds.
 #pragma once
 
-#include <chrono>
-#include <cstdint>
-#include <map>
-#include <memory>
-#include <string>
-#include <vector>
-
-#include "absl/functional/any_invocable.h"
-#include "base/guard.h"
-#include "base/network.h"
-#include "console/cluster_health.h"
 #include "console/web/broker_caller.h"
-#include "diagnosis/findings.h"
-#include "proto/quorate/question.pb.h"
+#include "diagnosis/checks.h"
 
 namespace quorate {
 
-struct Condition {
-  struct Space {
-    int64_t free_bytes = 0;
-    int64_t total_bytes = 0;
-  };
-  // Full and slow disks, wrong clocks, certificates that end, clients that are refused, restless
-  // groups.
-  WhyFindings findings;
-  WhyFindings refused;               // all clients that were in the last minutes
-  std::map<NodeId, Space> space;     // of each broker's fullest disk
-  std::vector<std::string> missing;  // brokers that did not tell, and why
-};
-
+// Thread-compatible: owned by the HTTP loop.
 class ConditionReader {
  public:
-  // Both outlive it. It has connections of its own: what is asked behind a slow answer waits for
-  // it.
-  ConditionReader(const WebEnv& env, Network* network)
-      : loop_(env.loop), cluster_(env.cluster), brokers_(env, network) {}
+  enum class Scope { kNodes, kGroups };
+  using Results = std::shared_ptr<const CheckResults>;
 
-  static constexpr Micros kPatience = std::chrono::seconds(1);
-  // So long an answer is taken again: pages are fetched anew every few seconds, by many.
+  // Read waits this long, then returns older results. The checks continue for the next caller.
+  static constexpr Micros kMaxWait = Millis(1500);
+  // Results are reused this long, and longer for each group that was viewed.
   static constexpr Micros kLasting = std::chrono::seconds(2);
+  static constexpr Micros kLastingPerGroup = Millis(250);
 
-  // `done` runs once, within kPatience.
-  void Read(absl::AnyInvocable<void(std::shared_ptr<const Condition>)> done);
+  // `env` and `network` outlive it. It has its own connections, so a slow check delays no other
+  // page.
+  ConditionReader(const WebEnv* env, Network* network, Scope scope)
+      : env_(env), scope_(scope), brokers_(*env, network, scope == Scope::kNodes ? 1000 : 4000) {}
+
+  // `done` runs once, maybe within the call.
+  void Read(absl::AnyInvocable<void(Results)> done);
 
  private:
-  struct Asking;
+  void Check(bool has_controller);
+  void Explain(CheckResults results);
+  void Finish(CheckResults results);
+  void RespondToAll();
 
-  void Ask();
-  void AskBroker(NodeId broker, const std::shared_ptr<Asking>& asking);
-  void Finish(const std::shared_ptr<Asking>& asking);
-
-  EventLoop* const loop_;
-  const ClusterHealth* const cluster_;
+  const WebEnv* const env_;
+  const Scope scope_;
   BrokerCaller brokers_;
-  std::vector<absl::AnyInvocable<void(std::shared_ptr<const Condition>)>> waiting_;
-  std::shared_ptr<const Condition> last_;
-  MonoTime read_at_;  // `last_`
+  std::vector<absl::AnyInvocable<void(Results)>> waiting_;
+  TimerId timer_ = TimerId::kNone;  // while any wait
+  bool checking_ = false;
+  Results last_;
+  MonoTime expiry_;  // of `last_`
   Guard guard_;
 };
 

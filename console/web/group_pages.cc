@@ -2,9 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
-#include <cstddef>
 #include <cstdint>
-#include <iterator>
 #include <map>
 #include <set>
 #include <utility>
@@ -12,7 +10,9 @@
 
 #include "base/printable.h"
 #include "console/web/actions.h"
+#include "console/web/broker_caller.h"
 #include "console/web/charts.h"
+#include "console/web/flow_reader.h"
 #include "console/web/frame.h"
 
 namespace quorate {
@@ -28,7 +28,7 @@ Html PartitionLink(const PartitionName& name) {
              << "\">" << name.first << "/" << name.second << "</a>";
 }
 
-Html MembersOf(const GroupDetail& group) {
+Html MembersOf(const GroupView& group) {
   Html out;
   out << "<h2>Members</h2>";
   if (group.members.empty()) return out << "<p>Nobody reads for it now.</p>";
@@ -36,7 +36,7 @@ Html MembersOf(const GroupDetail& group) {
       << "<thead><tr><th>Client id<th>Host<th class=\"n\">Partitions"
          "<th class=\"wide\">Member id</tr></thead><tbody>";
   for (size_t i = 0; i < std::min(group.members.size(), kMostMembers); ++i) {
-    const ShownMember& member = group.members[i];
+    const GroupMemberView& member = group.members[i];
     out << "<tr><td class=\"name\">" << member.client_id << "<td>" << member.host
         << "<td class=\"n\">" << member.partitions.size() << "<td class=\"wide\"><code>"
         << member.id << "</code></tr>";
@@ -49,26 +49,26 @@ Html MembersOf(const GroupDetail& group) {
 }
 
 // What was deleted before the group read it.
-Html LostText(const ShownPosition& position) {
+Html LostText(const GroupPlace& position) {
   Html out;
   if (position.lost() == 0) return out;
   return out << " <span class=\"tag bad\" title=\"Retention or a trim was faster than the group\">"
              << Grouped(position.lost()) << " deleted unread</span>";
 }
 
-Html PositionsOf(const GroupDetail& group, int64_t page) {
+Html PositionsOf(const GroupView& group, int64_t page) {
   Html out;
   out << "<h2>Offsets</h2>";
   if (group.positions.empty()) {
     return out << "<p>It has committed nothing, and no member has a partition.</p>";
   }
   std::map<PartitionName, std::string> readers;
-  for (const ShownMember& member : group.members) {
+  for (const GroupMemberView& member : group.members) {
     for (const PartitionName& name : member.partitions) readers[name] = member.client_id;
   }
   // Who waits longest comes first.
-  std::vector<std::pair<PartitionName, ShownPosition>> rows(group.positions.begin(),
-                                                            group.positions.end());
+  std::vector<std::pair<PartitionName, GroupPlace>> rows(group.positions.begin(),
+                                                         group.positions.end());
   std::stable_sort(rows.begin(), rows.end(),
                    [](const auto& a, const auto& b) { return a.second.lag() > b.second.lag(); });
   out << OpenTable("Offsets")
@@ -92,11 +92,9 @@ Html PositionsOf(const GroupDetail& group, int64_t page) {
                 });
 }
 
-Html GroupNumbers(const GroupDetail& group, const SeenFlow& flow) {
-  int64_t lag = 0;
-  for (const auto& [name, position] : group.positions) lag += position.lag();
+Html GroupNumbers(const GroupView& group, const SeenFlow& flow) {
   Html out;
-  out << "<dl class=\"numbers\"><div><dt>Lag</dt><dd>" << Grouped(lag);
+  out << "<dl class=\"numbers\"><div><dt>Lag</dt><dd>" << Grouped(group.lag());
   if (const auto told = flow.groups.find(group.id); told != flow.groups.end()) {
     out << "<small>" << OutlookHtml(told->second)
         << "</small></dd></div><div><dt>Reads a second</dt><dd>"
@@ -105,12 +103,12 @@ Html GroupNumbers(const GroupDetail& group, const SeenFlow& flow) {
   }
   return out << "</dd></div><div><dt>Members</dt><dd>" << group.members.size() << "<small>"
              << group.state << "</small></dd></div><div><dt>Coordinator</dt><dd>node "
-             << group.coordinator.value() << "</dd></div></dl>";
+             << group.coordinator << "</dd></div></dl>";
 }
 
 struct GroupRow {
   const std::string* name;
-  const ListedGroup* listed;
+  const GroupLine* listed;
   const pb::Flow::Group* flow;  // null: not known, or not for this visitor
 };
 
@@ -119,7 +117,8 @@ HttpResponse ComposeList(const WebEnv& env, const WebRequest& request, const Gro
   const std::string filter = request.Word("filter");
   const int64_t page = request.PageNumber();
   std::vector<GroupRow> rows;
-  for (const auto& [name, group] : list.groups) {
+  for (const GroupLine& group : list.groups) {
+    const std::string& name = group.id;
     if (name.find(filter) == std::string::npos) continue;
     const auto told = flow.groups.find(name);
     const bool shows =
@@ -162,7 +161,7 @@ HttpResponse ComposeList(const WebEnv& env, const WebRequest& request, const Gro
   return Framed(out);
 }
 
-HttpResponse ComposeGroup(const WebEnv& env, const GroupDetail& group, int64_t page,
+HttpResponse ComposeGroup(const WebEnv& env, const GroupView& group, int64_t page,
                           const SeenFlow& flow) {
   std::set<std::string> topics;
   for (const auto& [name, position] : group.positions) topics.insert(name.first);
@@ -208,11 +207,18 @@ void GroupPages::AddTo(Router* router) {
 }
 
 void GroupPages::AnswerList(const WebRequest& request, HttpServer::Reply reply) {
-  reader_.List(guard_.Wrap([this, request, reply = std::move(reply)](GroupList list) mutable {
+  const auto list_all = [](BrokerClients& clients) -> absl::StatusOr<GroupList> {
+    GroupList list = ListGroups(clients);
+    if (clients.brokers().empty()) list.missing.emplace_back("no broker is up");
+    return list;
+  };
+  env_->brokers->Run(list_all, guard_.Wrap([this, request, reply = std::move(reply)](
+                                               absl::StatusOr<GroupList> list) mutable {
+    if (!list.ok()) return reply(Refused("groups", list.status()));
     pb::ReadFlow wanted;
     wanted.set_groups(true);
     env_->flow->Read(wanted, request,
-                     guard_.Wrap([this, request, list = std::move(list),
+                     guard_.Wrap([this, request, list = *std::move(list),
                                   reply = std::move(reply)](const SeenFlow& flow) mutable {
                        reply(ComposeList(*env_, request, list, flow));
                      }));
@@ -221,7 +227,7 @@ void GroupPages::AnswerList(const WebRequest& request, HttpServer::Reply reply) 
 
 void GroupPages::AnswerGroup(const WebRequest& request, HttpServer::Reply reply) {
   auto described = [this, request,
-                    reply = std::move(reply)](absl::StatusOr<GroupDetail> found) mutable {
+                    reply = std::move(reply)](absl::StatusOr<GroupView> found) mutable {
     if (!found.ok()) return reply(Refused("groups", found.status()));
     pb::ReadFlow wanted;
     wanted.set_groups(true);
@@ -232,7 +238,9 @@ void GroupPages::AnswerGroup(const WebRequest& request, HttpServer::Reply reply)
                        reply(ComposeGroup(*env_, group, page, flow));
                      }));
   };
-  reader_.Describe(GroupIn(request), guard_.Wrap(std::move(described)));
+  env_->brokers->Run(
+      [id = GroupIn(request)](BrokerClients& clients) { return ViewGroup(clients, id); },
+      guard_.Wrap(std::move(described)));
 }
 
 }  // namespace quorate

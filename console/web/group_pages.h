@@ -10,7 +10,6 @@
 
 #include "base/guard.h"
 #include "console/router.h"
-#include "console/web/group_reader.h"
 #include "console/web/web_env.h"
 #include "console/web/web_request.h"
 
@@ -19,7 +18,7 @@ namespace quorate {
 class GroupPages {
  public:
   // `env` outlives it and the router.
-  explicit GroupPages(const WebEnv* env) : env_(env), reader_(env) {}
+  explicit GroupPages(const WebEnv* env) : env_(env) {}
   void AddTo(Router* router);
 
   static constexpr int64_t kPageSize = 100;  // groups, partitions
@@ -29,7 +28,6 @@ class GroupPages {
   void AnswerGroup(const WebRequest& request, HttpServer::Reply reply);
 
   const WebEnv* const env_;
-  GroupReader reader_;
   Guard guard_;
 };
 

@@ -5,7 +5,6 @@
 // Thread-compatible: owned by the HTTP loop; records are taken apart on the blocking pool.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -19,6 +18,13 @@
 #include "console/web/web_env.h"
 
 namespace quorate {
+
+// The state of a partition that is known by its topic's name; null if `image` has none.
+inline const PartitionState* PartitionNamed(const MetadataImage& image, const std::string& topic,
+                                            int32_t partition) {
+  const TopicImage* const found = image.FindTopicByName(topic);
+  return found == nullptr ? nullptr : found->FindPartition(PartitionIndex(partition));
+}
 
 struct MessageQuestion {
   enum class From { kStart, kEnd, kOffset, kTime };
@@ -52,16 +58,13 @@ class MessageReader {
 
   using Done = absl::AnyInvocable<void(absl::StatusOr<MessageAnswer>)>;
   // `done` runs once. An offset outside the log is taken for its begin or its end.
-  // ERRORS to `done`: kResourceExhausted: kMostAtOnce are being read; as BrokerCaller::Call; what
+  // ERRORS to `done`: kResourceExhausted: kMostAtOnce are being read; as BrokerChannel::Call; what
   // the leader says.
   void Read(const MessageQuestion& question, Done done);
 
  private:
   struct Reading;
 
-  void AskOffset(const std::shared_ptr<Reading>& reading, int64_t timestamp,
-                 absl::AnyInvocable<void(Offset)> done);
-  void Begin(const std::shared_ptr<Reading>& reading, Offset from);
   void Fetch(const std::shared_ptr<Reading>& reading);
   void Finish(const std::shared_ptr<Reading>& reading, const absl::Status& status);
 

@@ -15,10 +15,11 @@
 #include "base/status_macros.h"
 #include "console/cluster_health.h"
 #include "console/flow/flow_book.h"
+#include "console/node_reader.h"
 #include "console/web/charts.h"
+#include "console/web/flow_reader.h"
 #include "console/web/frame.h"
 #include "console/web/group_pages.h"
-#include "console/web/loss_reader.h"
 #include "console/web/past_reader.h"
 #include "diagnosis/disk_findings.h"
 #include "diagnosis/for_people.h"
@@ -70,7 +71,7 @@ Html PartitionTroubles(const ClusterHealth& cluster) {
 }
 
 Html ClusterNumbers(const ClusterHealth& cluster, const NodeReadings& readings,
-                    const std::optional<ControllersReading>& controllers) {
+                    const std::optional<QuorumView>& controllers) {
   const MetadataImage& image = *cluster.image();
   const auto up = std::count_if(image.brokers().begin(), image.brokers().end(),
                                 [](const auto& entry) { return entry.second.IsActive(); });
@@ -85,11 +86,16 @@ Html ClusterNumbers(const ClusterHealth& cluster, const NodeReadings& readings,
               Plain(absl::StrFormat("term %d", quorum.term.value())));
   }
   if (controllers.has_value()) {
-    const auto behind = static_cast<int>(controllers->behind.size());
-    AddNumber(&out, "Controllers",
-              absl::StrFormat("%d of %d", controllers->voters - behind, controllers->voters),
-              Plain(behind == 0 ? "have all metadata"
-                                : "missing or behind: " + NodesText(controllers->behind)));
+    size_t voters = 0;
+    std::vector<NodeId> behind;
+    for (const QuorumReplicaView& one : controllers->replicas) {
+      const int64_t age = one.last_caught_up_age_ms;
+      voters += one.voter;
+      if (one.voter && (age < 0 || age > kVoterSilentMs)) behind.emplace_back(one.node_id);
+    }
+    AddNumber(
+        &out, "Controllers", absl::StrFormat("%d of %d", voters - behind.size(), voters),
+        Plain(behind.empty() ? "have all metadata" : "missing or behind: " + NodesText(behind)));
   }
   AddNumber(&out, "Topics", Grouped(static_cast<int64_t>(image.topics().size())),
             Html() << "<a href=\"/topics\">all topics</a>");
@@ -99,7 +105,7 @@ Html ClusterNumbers(const ClusterHealth& cluster, const NodeReadings& readings,
   return out << "</dl>";
 }
 
-Html BrokersOf(const MetadataImage& image, NodeId controller, const Condition& condition) {
+Html BrokersOf(const MetadataImage& image, NodeId controller, const CheckResults& condition) {
   Html out;
   out << "<h2>Brokers</h2>" << OpenTable("Brokers")
       << "<thead><tr><th>Node<th>State<th>Clients reach it at"
@@ -252,47 +258,29 @@ void OverviewPage::Answer(const WebRequest& request, HttpServer::Reply reply) {
   pb::ReadFlow wanted;
   wanted.set_groups(true);
   wanted.set_of_brokers(true);
-  env_->flow->Read(wanted, request, guard_.Wrap([this, parts](const SeenFlow& flow) {
-    parts->flow = flow;
-    env_->losses->Read(flow, guard_.Wrap([this, parts](const WhyFindings& losses) {
-      parts->losses = losses;
-      if (--parts->owed == 0) AskNodes(parts);
-    }));
-  }));
-  FindTroubles(parts);
-}
-
-void OverviewPage::FindTroubles(const PartsPtr& parts) {
-  FindOut(guard_.Wrap([this, parts] {
-    env_->condition->Read(guard_.Wrap([this, parts](std::shared_ptr<const Condition> condition) {
-      parts->condition = std::move(condition);
-      if (--parts->owed == 0) AskNodes(parts);
-    }));
-  }));
-}
-
-void OverviewPage::AskNodes(const PartsPtr& parts) {
-  env_->reader->Read({}, guard_.Wrap([this, parts](NodeReadings readings) {
-    parts->readings = std::move(readings);
-    const std::optional<QuorumReading>& quorum = parts->readings.quorum;
-    // Without an active one nobody could answer.
-    if (!quorum.has_value() || quorum->leader == kNoNode) return parts->reply(Compose(*parts));
-    env_->controllers->Read(
-        guard_.Wrap([this, parts](const std::optional<ControllersReading>& controllers) {
-          parts->controllers = controllers;
-          parts->reply(Compose(*parts));
-        }));
-  }));
+  const auto count = [this, parts] {
+    if (--parts->owed == 0) parts->reply(Compose(*parts));
+  };
+  const auto into = [this, &count](auto* part) {
+    return guard_.Wrap([part, count](const auto& value) {
+      *part = value;
+      count();
+    });
+  };
+  env_->flow->Read(wanted, request, into(&parts->flow));
+  env_->condition->Read(into(&parts->nodes));
+  env_->group_condition->Read(into(&parts->groups));
+  env_->reader->Read({}, into(&parts->readings));
+  FindOut(guard_.Wrap(count));
 }
 
 void OverviewPage::FindOut(absl::AnyInvocable<void()> done) {
   const ImagePtr image = env_->cluster->image();
   if (known_ && known_->index == image->index()) return done();
   if (IsWell(*env_->cluster)) {
-    known_ = Known{image->index(), {}, ""};
+    known_ = Known{image->index(), MetadataFindings(TroublesIn(*image)), ""};
     return done();
   }
-  const auto troubles = std::make_shared<Troubles>();
   env_->past->Ask<Troubles>(
       [image](MetadataPast& past) -> absl::StatusOr<Troubles> {
         Troubles found = TroublesIn(*image);
@@ -300,7 +288,7 @@ void OverviewPage::FindOut(absl::AnyInvocable<void()> done) {
         return found;
       },
       guard_.Wrap([this, image, done = std::move(done)](absl::StatusOr<Troubles> found) mutable {
-        known_ = Known{image->index(), FindingsIn(found.ok() ? *found : TroublesIn(*image), ""),
+        known_ = Known{image->index(), MetadataFindings(found.ok() ? *found : TroublesIn(*image)),
                        std::string(found.status().message())};
         done();
       }));
@@ -308,10 +296,9 @@ void OverviewPage::FindOut(absl::AnyInvocable<void()> done) {
 
 HttpResponse OverviewPage::Compose(const Parts& parts) const {
   const NodeReadings& readings = parts.readings;
-  const Condition& condition = *parts.condition;
-  WhyFindings findings = condition.findings;  // mostly the reason of what follows
-  findings.insert(findings.end(), known_->findings.begin(), known_->findings.end());
-  findings.insert(findings.end(), parts.losses.begin(), parts.losses.end());
+  WhyFindings findings = AllFindings(known_->findings, *parts.nodes, *parts.groups);
+  std::vector<std::string> missing = parts.nodes->missing;
+  missing.insert(missing.end(), parts.groups->missing.begin(), parts.groups->missing.end());
   const bool asked = readings.quorum.has_value();
   if (asked && readings.quorum->leader == kNoNode) {
     findings.insert(findings.begin(), NoController("this node knows of none"));
@@ -320,27 +307,27 @@ HttpResponse OverviewPage::Compose(const Parts& parts) const {
                    [](const WhyFinding& a, const WhyFinding& b) { return a.weight < b.weight; });
   WebPage page;
   page.section = "overview";
-  page.title = findings.empty() ? "Nothing is wrong" : "What is wrong";
+  const bool is_well = findings.empty() || findings.front().weight == WhyFinding::Weight::kWas;
+  page.title = is_well ? "Nothing is wrong" : "What is wrong";
   page.follows = true;
   page.body << "<h1>" << page.title << "</h1>";
-  const size_t forbidden = env_->losses->forbidden();
-  if (findings.empty() && condition.missing.empty() && parts.flow.missing.empty() &&
-      forbidden == 0) {
+  const size_t forbidden = parts.groups->hidden_groups;
+  if (findings.empty() && missing.empty() && parts.flow.missing.empty() && forbidden == 0) {
     page.body << "<p class=\"dim\">All brokers are up, all partitions have their leader and their "
                  "replicas, disks have space, no client is refused what it needs, no group is "
                  "rebalanced again and again, and none lost records that it had not read.</p>";
   }
   page.body << ListOf(findings, env_->loop->clock().WallNow());
   if (!findings.empty()) {
-    page.body << "<p class=\"dim\"><b>now</b>: somebody cannot work. <b>next</b>: one more "
-                 "failure, or some more time, and somebody cannot.</p>";
+    page.body
+        << "<p class=\"dim\"><b>now</b>: clients are affected. <b>next</b>: they will be after one "
+           "more failure, or in time. <b>was</b>: it is over, or may be intended.</p>";
   }
   if (!known_->left_out.empty()) {
     page.body << "<p class=\"dim\">Since when is not known: " << known_->left_out << "</p>";
   }
-  for (const std::string& missing : condition.missing) {
-    page.body << "<p class=\"dim\">Disks and groups not looked at: " << missing << "</p>";
-  }
+  for (const std::string& line : missing)
+    page.body << "<p class=\"dim\">Not looked at: " << line << "</p>";
   if (forbidden > 0) {
     page.body << "<p class=\"dim\">Groups not looked at, as " << env_->visitor.principal
               << " may not describe them: " << forbidden << "</p>";
@@ -351,9 +338,9 @@ HttpResponse OverviewPage::Compose(const Parts& parts) const {
            "may be old.</p>";
   }
   page.body << FlowCharts(*env_, parts.flow) << "<h2>The cluster</h2>"
-            << ClusterNumbers(*env_->cluster, readings, parts.controllers)
+            << ClusterNumbers(*env_->cluster, readings, parts.nodes->quorum)
             << BrokersOf(*env_->cluster->image(), asked ? readings.quorum->leader : kNoNode,
-                         condition)
+                         *parts.nodes)
             << "<p class=\"dim\">This is node " << env_->node.value()
             << (env_->visitor.has_logged_in() ? ", and you are " + env_->visitor.principal : "")
             << ". For programs: <a href=\"/metrics\">metrics</a>, <a "

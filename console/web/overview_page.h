@@ -5,7 +5,6 @@
 // Thread-compatible: owned by the HTTP loop.
 #pragma once
 
-#include <memory>
 #include <optional>
 #include <string>
 
@@ -13,7 +12,6 @@
 #include "console/node_reader.h"
 #include "console/router.h"
 #include "console/web/condition_reader.h"
-#include "console/web/controllers_reader.h"
 #include "console/web/flow_reader.h"
 #include "console/web/html.h"
 #include "console/web/web_env.h"
@@ -31,18 +29,14 @@ class OverviewPage {
   // What a page is made of.
   struct Parts {
     SeenFlow flow;
-    WhyFindings losses;  // of consumer groups
-    std::shared_ptr<const Condition> condition;
+    ConditionReader::Results nodes;
+    ConditionReader::Results groups;
     NodeReadings readings;
-    std::optional<ControllersReading> controllers;
     HttpServer::Reply reply;
-    int owed = 2;  // flow and troubles are asked for side by side: each may have to wait
+    int owed = 5;  // the parts are read side by side, as each may have to wait
   };
-  using PartsPtr = std::shared_ptr<Parts>;
 
   void Answer(const WebRequest& request, HttpServer::Reply reply);
-  void FindTroubles(const PartsPtr& parts);
-  void AskNodes(const PartsPtr& parts);
   // Since when something is wrong is read from the log, once for each state of the metadata.
   void FindOut(absl::AnyInvocable<void()> done);
   HttpResponse Compose(const Parts& parts) const;

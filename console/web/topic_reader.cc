@@ -7,7 +7,6 @@
 #include "absl/strings/str_format.h"
 #include "base/event_loop.h"
 #include "console/cluster_health.h"
-#include "console/web/list_offsets.h"
 
 namespace quorate {
 

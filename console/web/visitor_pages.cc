@@ -14,9 +14,8 @@ namespace quorate {
 VisitorPages::VisitorPages(WebEnv env, Network* network)
     : env_(std::move(env)),
       brokers_(env_, network),
-      controllers_(env_, network),
-      condition_(env_, network),
-      losses_(&env_),
+      condition_(&env_, network, ConditionReader::Scope::kNodes),
+      group_condition_(&env_, network, ConditionReader::Scope::kGroups),
       overview_(&env_),
       topics_(&env_),
       metadata_(&env_),
@@ -25,9 +24,8 @@ VisitorPages::VisitorPages(WebEnv env, Network* network)
       clients_(&env_),
       actions_(&env_) {
   env_.brokers = &brokers_;
-  env_.controllers = &controllers_;
   env_.condition = &condition_;
-  env_.losses = &losses_;
+  env_.group_condition = &group_condition_;
   overview_.AddTo(&router_);
   metadata_.AddTo(&router_);
   groups_.AddTo(&router_);

@@ -17,9 +17,7 @@
 #include "console/web/broker_caller.h"
 #include "console/web/clients_page.h"
 #include "console/web/condition_reader.h"
-#include "console/web/controllers_reader.h"
 #include "console/web/group_pages.h"
-#include "console/web/loss_reader.h"
 #include "console/web/messages_page.h"
 #include "console/web/metadata_pages.h"
 #include "console/web/overview_page.h"
@@ -30,7 +28,7 @@ namespace quorate {
 
 class VisitorPages {
  public:
-  // What `env` names outlives this, but for `brokers`, `controllers`, `condition` and `losses`,
+  // What `env` names outlives this, but for `brokers`, `condition` and `group_condition`,
   // which are made here; so does `network`, that of the loop.
   VisitorPages(WebEnv env, Network* network);
 
@@ -42,9 +40,8 @@ class VisitorPages {
 
   WebEnv env_;
   BrokerCaller brokers_;
-  ControllersReader controllers_;
   ConditionReader condition_;
-  LossReader losses_;
+  ConditionReader group_condition_;
   OverviewPage overview_;
   TopicPages topics_;
   MetadataPages metadata_;

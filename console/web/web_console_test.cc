@@ -122,12 +122,12 @@ TEST_F(WebConsoleTest, ThatNoControllerIsActiveComesFirst) {
 }
 
 TEST_F(WebConsoleTest, TheOverviewNamesBrokersWhoseDisksAreNotKnown) {
-  EXPECT_TRUE(Has(Ask("/"), "Disks and groups not looked at: broker 1: "));
+  EXPECT_TRUE(Has(Ask("/"), "Not looked at: disks of broker 1: "));
   Add({FenceRecord(1, 0, true), FenceRecord(2, 1, true)}, {});
   loop.Advance(ConditionReader::kLasting);
   const HttpResponse page = Ask("/");
   EXPECT_TRUE(Has(page, "0 of 2"));
-  EXPECT_FALSE(Has(page, "not looked at"));
+  EXPECT_FALSE(Has(page, "Not looked at"));
 }
 
 TEST_F(WebConsoleTest, WithoutItsLogTheOverviewStillSaysWhatIsWrong) {

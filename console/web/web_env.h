@@ -18,11 +18,9 @@ class BrokerAsker;
 class BrokerCaller;
 class ClusterHealth;
 class ConditionReader;
-class ControllersReader;
 class ConsoleDoor;
 class EventLoop;
 class FlowReader;
-class LossReader;
 class NodeReader;
 class PastReader;
 
@@ -33,9 +31,8 @@ struct WebEnv {
   const ClusterHealth* cluster = nullptr;  // has the newest image
   PastReader* past = nullptr;
   BrokerCaller* brokers = nullptr;
-  ControllersReader* controllers = nullptr;
   ConditionReader* condition = nullptr;
-  LossReader* losses = nullptr;
+  ConditionReader* group_condition = nullptr;
   NodeId node = kNoNode;         // this one
   ConfigMap static_broker = {};  // its server.properties
   ConsoleDoor* door = nullptr;

@@ -1,0 +1,59 @@
+#include "admin/configs.h"
+
+#include <algorithm>
+
+#include "absl/status/status.h"
+#include "base/status_macros.h"
+#include "proto/kafka/messages/incremental_alter_configs.h"
+
+namespace quorate {
+
+absl::StatusOr<std::vector<DescribedConfig>> DescribeConfigs(
+    BrokerChannel& client, int8_t type, const std::string& resource,
+    const std::optional<std::vector<std::string>>& keys) {
+  kafka::DescribeConfigsRequest request;
+  request.include_synonyms = true;
+  auto& asked = request.resources.emplace_back();
+  asked.resource_type = type;
+  asked.resource_name = resource;
+  asked.configuration_keys = keys;
+  Q_ASSIGN_OR_RETURN(auto response, client.Send(request));
+  Q_ASSIGN_OR_RETURN(auto result, OnlyResult(std::move(response.results)));
+  return std::move(result.configs);
+}
+
+absl::StatusOr<BrokerSettings> SettingsOfBrokers(BrokerClients& clients,
+                                                 const std::vector<std::string>& keys) {
+  BrokerSettings settings;
+  for (const auto& [id, address] : clients.brokers()) {
+    if (!clients.Reach(id).ok()) continue;
+    Q_ASSIGN_OR_RETURN(const auto configs,
+                       DescribeConfigs(clients.At(id), kBrokerResource, std::to_string(id), keys));
+    for (const auto& config : configs) settings[config.name][id] = config.value.value_or("");
+  }
+  return settings;
+}
+
+std::optional<std::string> TopicConfigValue(BrokerChannel& broker, const std::string& topic,
+                                            const std::string& key) {
+  const auto configs = DescribeConfigs(broker, kTopicResource, topic, std::vector{key});
+  if (!configs.ok()) return std::nullopt;
+  const auto found = std::ranges::find(*configs, key, &DescribedConfig::name);
+  return found == configs->end() ? std::nullopt : found->value;
+}
+
+absl::Status ChangeConfigs(BrokerChannel& broker, const ConfigEdits& edits, bool dry_run) {
+  constexpr int8_t kSet = 0;
+  constexpr int8_t kDelete = 1;
+  kafka::IncrementalAlterConfigsRequest request;
+  request.validate_only = dry_run;
+  for (const auto& [owner, changes] : edits) {
+    request.resources.push_back({owner.first, owner.second, {}});
+    for (const auto& [key, value] : changes)
+      request.resources.back().configs.push_back({key, value ? kSet : kDelete, value});
+  }
+  Q_ASSIGN_OR_RETURN(const auto response, broker.Send(request));
+  return CheckEach(response.responses);
+}
+
+}  // namespace quorate

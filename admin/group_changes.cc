@@ -1,0 +1,154 @@
+#include "admin/group_changes.h"
+
+#include "absl/strings/str_format.h"
+#include "base/status_macros.h"
+#include "proto/kafka/error.h"
+#include "proto/kafka/messages/delete_groups.h"
+#include "proto/kafka/messages/find_coordinator.h"
+#include "proto/kafka/messages/offset_commit.h"
+#include "proto/kafka/messages/offset_delete.h"
+#include "proto/kafka/topic_entry.h"
+
+namespace quorate {
+namespace {
+
+using kafka::KafkaError;
+
+constexpr int kGroupRetryMs = 100;
+constexpr int16_t kOffsetCommitByName = 9;  // later versions name topics by their ids
+
+// Whether the group has no coordinator that could answer, which is soon over.
+bool IsMoving(const absl::Status& status) {
+  if (status.ok()) return false;
+  const KafkaError error = kafka::ErrorFor(status);
+  return error == KafkaError::kCoordinatorLoadInProgress ||
+         error == KafkaError::kCoordinatorNotAvailable || error == KafkaError::kNotCoordinator;
+}
+
+// Runs `change` on the group's coordinator, and retries while that moves or loads.
+absl::Status AtCoordinator(BrokerClients& clients, const std::string& group,
+                           absl::FunctionRef<absl::Status(BrokerChannel&)> change) {
+  const MonoTime deadline = clients.clock().Now() + Millis(clients.timeout_ms());
+  while (true) {
+    const auto found = FindCoordinator(clients, group);
+    const absl::Status status = found.ok() ? change(clients.At(found->node_id)) : found.status();
+    if (!IsMoving(status) || clients.clock().Now() >= deadline) return status;
+    clients.Sleep(Millis(kGroupRetryMs));
+  }
+}
+
+kafka::OffsetCommitRequest CommitOf(const std::string& group, const GroupOffsets& offsets) {
+  kafka::OffsetCommitRequest request;
+  request.group_id = group;
+  for (const auto& [name, offset] : offsets) {
+    auto& partition = kafka::TopicEntry(request.topics, name.first).partitions.emplace_back();
+    partition.partition_index = name.second;
+    partition.committed_offset = offset;
+    partition.committed_metadata = "";
+  }
+  return request;
+}
+
+// `since` is the offset at the goal's time.
+PlannedOffset PlanPartition(const GroupPlace& at, const OffsetGoal& goal, int64_t given,
+                            int64_t since) {
+  using Kind = OffsetGoal::Kind;
+  const auto exactly = [](int64_t offset) { return PlannedOffset{offset, offset}; };
+  if (goal.kind == Kind::kEarliest) return exactly(at.begin);
+  if (goal.kind == Kind::kLatest) return exactly(at.end);
+  if (goal.kind == Kind::kCurrent) return exactly(at.committed >= 0 ? at.committed : at.end);
+  if (goal.kind == Kind::kSince) return {since >= 0 ? since : at.end, since};
+  if (goal.kind == Kind::kRewind)
+    return exactly(since >= 0 ? std::min(since, at.committed) : at.committed);
+  const int64_t wanted = goal.kind == Kind::kShift ? at.committed + goal.value : given;
+  return {wanted > at.end ? at.end : std::max(wanted, at.begin), wanted};
+}
+
+}  // namespace
+
+absl::StatusOr<kafka::FindCoordinatorResponse::Coordinator> FindCoordinator(BrokerChannel& broker,
+                                                                            const std::string& key,
+                                                                            int8_t type) {
+  kafka::FindCoordinatorRequest request;
+  request.key_type = type;
+  request.coordinator_keys = {key};
+  Q_ASSIGN_OR_RETURN(const auto response, broker.Send(request));
+  return OnlyResult(response.coordinators);
+}
+
+absl::Status CommitOffsets(BrokerClients& clients, const std::string& group,
+                           const GroupOffsets& offsets) {
+  const kafka::OffsetCommitRequest request = CommitOf(group, offsets);
+  return AtCoordinator(clients, group, [&](BrokerChannel& coordinator) -> absl::Status {
+    Q_ASSIGN_OR_RETURN(const auto answer, coordinator.Send(request, kOffsetCommitByName));
+    for (const auto& topic : answer.topics) {
+      for (const auto& partition : topic.partitions) {
+        const KafkaError error = kafka::ErrorFromCode(partition.error_code);
+        if (error == KafkaError::kNone) continue;
+        return kafka::KafkaStatus(
+            error,
+            absl::StrFormat("%s/%d: %s", topic.name, partition.partition_index, Message(error)));
+      }
+    }
+    return absl::OkStatus();
+  });
+}
+
+absl::Status DeleteGroup(BrokerClients& clients, const std::string& group) {
+  return AtCoordinator(clients, group, [&](BrokerChannel& coordinator) -> absl::Status {
+    kafka::DeleteGroupsRequest request;
+    request.groups_names = {group};
+    Q_ASSIGN_OR_RETURN(const auto answer, coordinator.Send(request));
+    return OnlyResult(answer.results).status();
+  });
+}
+
+absl::StatusOr<PartitionResults> DeleteOffsets(BrokerClients& clients, const std::string& group,
+                                               const std::vector<PartitionName>& partitions) {
+  kafka::OffsetDeleteRequest request;
+  request.group_id = group;
+  for (const auto& [topic, partition] : partitions) {
+    kafka::TopicEntry(request.topics, topic).partitions.emplace_back().partition_index = partition;
+  }
+  PartitionResults outcomes;
+  const auto forget = [&](BrokerChannel& coordinator) -> absl::Status {
+    Q_ASSIGN_OR_RETURN(const auto answer, coordinator.Send(request));
+    for (const auto& topic : answer.topics) {
+      for (const auto& partition : topic.partitions) {
+        outcomes[{topic.name, partition.partition_index}] = CheckCode(partition.error_code);
+      }
+    }
+    return absl::OkStatus();
+  };
+  Q_RETURN_IF_ERROR(AtCoordinator(clients, group, forget));
+  return outcomes;
+}
+
+absl::StatusOr<std::map<PartitionName, PlannedOffset>> PlanReset(BrokerClients& clients,
+                                                                 const GroupView& view,
+                                                                 const GroupOffsets& scope,
+                                                                 const OffsetGoal& goal) {
+  using Kind = OffsetGoal::Kind;
+  std::map<PartitionName, GroupPlace> positions;
+  std::vector<PartitionName> timed;
+  for (const auto& [name, offset] : scope) {
+    const auto known = view.positions.find(name);
+    positions[name].committed = known == view.positions.end() ? -1 : known->second.committed;
+    if (goal.kind == Kind::kSince || goal.kind == Kind::kRewind) timed.push_back(name);
+  }
+  Q_RETURN_IF_ERROR(ReadEnds(clients, &positions));
+  Q_ASSIGN_OR_RETURN(GroupOffsets since, OffsetsSince(clients, timed, goal.value));
+  std::map<PartitionName, PlannedOffset> plan;
+  for (const auto& [name, at] : positions) {
+    const std::string text = absl::StrFormat("%s/%d", name.first, name.second);
+    if (at.begin < 0 || at.end < 0 || (!timed.empty() && !since.contains(name)))
+      return absl::UnavailableError(text + " is not there, or has no leader");
+    if (goal.kind == Kind::kShift && at.committed < 0)
+      return absl::FailedPreconditionError("the group has no offset of " + text +
+                                           " that could be shifted");
+    plan[name] = PlanPartition(at, goal, scope.at(name), since[name]);
+  }
+  return plan;
+}
+
+}  // namespace quorate

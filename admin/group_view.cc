@@ -1,0 +1,162 @@
+#include "admin/group_view.h"
+
+#include <algorithm>
+#include <functional>
+
+#include "absl/algorithm/container.h"
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_format.h"
+#include "admin/topics.h"
+#include "base/status_macros.h"
+#include "client/assignment.h"
+#include "proto/kafka/error.h"
+#include "proto/kafka/messages/describe_groups.h"
+#include "proto/kafka/messages/list_groups.h"
+#include "proto/kafka/messages/offset_fetch.h"
+
+namespace quorate {
+namespace {
+
+using kafka::KafkaError;
+
+constexpr int16_t kOffsetFetchByName = 9;  // later versions name topics by their ids
+constexpr char kConsumers[] = "consumer";
+constexpr char kGroupOffsetsTopic[] = "__consumer_offsets";
+
+// The group as its coordinator describes it; nullopt: another broker coordinates it, or nobody, or
+// `is_unknown`: the coordinator has none of that name.
+absl::StatusOr<std::optional<GroupView>> DescribeAt(BrokerClients& clients, int32_t broker,
+                                                    const std::string& group, bool* is_unknown) {
+  kafka::DescribeGroupsRequest request;
+  request.groups = {group};
+  Q_ASSIGN_OR_RETURN(const auto answer, clients.At(broker).Send(request));
+  if (answer.groups.size() != 1) return absl::DataLossError("no answer for the group");
+  const auto& found = answer.groups[0];
+  const KafkaError error = kafka::ErrorFromCode(found.error_code);
+  if (error == KafkaError::kNotCoordinator) return std::optional<GroupView>();
+  if (error == KafkaError::kGroupIdNotFound || found.group_state == "Dead") {
+    *is_unknown = true;
+    return std::optional<GroupView>();
+  }
+  Q_RETURN_IF_ERROR(CheckCode(found.error_code));
+  GroupView view;
+  view.id = group;
+  view.state = found.group_state;
+  view.assignor = found.protocol_data;
+  view.coordinator = broker;
+  for (const auto& member : found.members) {
+    auto& out = view.members.emplace_back();
+    out.id = member.member_id;
+    out.client_id = member.client_id;
+    out.instance_id = member.group_instance_id.value_or("");
+    out.host = member.client_host;
+    if (!out.host.empty() && out.host[0] == '/') out.host.erase(0, 1);
+    if (found.protocol_type == kConsumers)
+      out.partitions = kafka::ParseAssignment(member.member_assignment);
+  }
+  return std::optional(std::move(view));
+}
+
+absl::Status ReadCommitted(BrokerClients& clients, GroupView* view) {
+  kafka::OffsetFetchRequest request;
+  auto& group = request.groups.emplace_back();
+  group.group_id = view->id;
+  group.topics.reset();  // all
+  Q_ASSIGN_OR_RETURN(const auto answer,
+                     clients.At(view->coordinator).Send(request, kOffsetFetchByName));
+  Q_ASSIGN_OR_RETURN(const auto fetched, OnlyResult(answer.groups));
+  for (const auto& topic : fetched.topics) {
+    for (const auto& partition : topic.partitions) {
+      if (partition.committed_offset < 0) continue;
+      GroupPlace& position = view->positions[{topic.name, partition.partition_index}];
+      position.committed = partition.committed_offset;
+      position.committed_epoch = partition.committed_leader_epoch;
+    }
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+int64_t GroupView::lag() const {
+  int64_t sum = 0;
+  for (const auto& [name, position] : positions) sum += position.lag();
+  return sum;
+}
+
+const GroupMemberView* GroupView::ReaderOf(const PartitionName& partition) const {
+  for (const GroupMemberView& member : members) {
+    if (absl::c_linear_search(member.partitions, partition)) return &member;
+  }
+  return nullptr;
+}
+
+GroupList ListGroups(BrokerClients& clients, const std::vector<std::string>& states,
+                     const std::vector<std::string>& types) {
+  GroupList list;
+  for (const auto& [id, address] : clients.brokers()) {
+    const auto response = clients.At(id).Send(kafka::ListGroupsRequest{states, types});
+    if (!response.ok()) {
+      list.status.Update(response.status());
+      list.missing.push_back(
+          absl::StrFormat("groups of broker %d: %s", id, response.status().message()));
+      continue;
+    }
+    for (const auto& group : response->groups) {
+      std::string type = group.group_type;
+      if (!type.empty()) type[0] = absl::ascii_toupper(type[0]);
+      list.groups.push_back({group.group_id, group.group_state, type, group.protocol_type, id});
+    }
+  }
+  std::ranges::sort(list.groups, {}, &GroupLine::id);
+  return list;
+}
+
+std::vector<GroupView> ViewGroups(BrokerClients& clients, size_t limit,
+                                  std::vector<std::string>* missing) {
+  const GroupList list = ListGroups(clients);
+  missing->insert(missing->end(), list.missing.begin(), list.missing.end());
+  if (list.groups.size() > limit) missing->push_back(absl::StrFormat("more than %d groups", limit));
+  std::vector<GroupView> views;
+  for (size_t i = 0; i < std::min(list.groups.size(), limit); ++i) {
+    auto view = ViewGroup(clients, list.groups[i].id);
+    if (view.ok()) views.push_back(*std::move(view));  // else it is gone
+  }
+  return views;
+}
+
+std::vector<std::string> GroupNames(BrokerClients& clients) {
+  std::vector<std::string> names;
+  for (const GroupLine& group : ListGroups(clients).groups) names.push_back(group.id);
+  return names;
+}
+
+absl::StatusOr<GroupView> ViewGroup(BrokerClients& clients, const std::string& group) {
+  // To look for a coordinator the usual way would make the topic of groups.
+  bool is_unknown = false;
+  absl::Status silent;  // a broker that did not answer
+  for (const auto& [id, address] : clients.brokers()) {
+    auto found = DescribeAt(clients, id, group, &is_unknown);
+    if (!found.ok()) silent = found.status();
+    if (is_unknown) break;
+    if (!found.ok() || !*found) continue;
+    std::optional<GroupView> view = *std::move(found);
+    Q_RETURN_IF_ERROR(ReadCommitted(clients, &*view));
+    for (const GroupMemberView& member : view->members) {
+      for (const PartitionName& partition : member.partitions) view->positions[partition];
+    }
+    Q_RETURN_IF_ERROR(ReadEnds(clients, &view->positions));
+    return *std::move(view);
+  }
+  if (!is_unknown && !silent.ok()) return silent;
+  if (!is_unknown) {
+    Q_ASSIGN_OR_RETURN(const auto metadata, MetadataOf(clients, {kGroupOffsetsTopic}));
+    if (OnlyResult(metadata.topics).ok()) {
+      return absl::UnavailableError(
+          absl::StrFormat("no broker coordinates the group '%s' just now: try again", group));
+    }
+  }
+  return absl::NotFoundError(absl::StrFormat("there is no group '%s'", group));
+}
+
+}  // namespace quorate

@@ -1,0 +1,74 @@
+// admin/group_view.h
+//
+// What a cluster tells of a consumer group: who is in it, how far it is, and how much waits.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "admin/records.h"
+#include "client/broker_channel.h"
+
+namespace quorate {
+
+struct GroupMemberView {
+  std::string id;
+  std::string client_id;
+  std::string host;
+  std::string instance_id;                // group.instance.id; empty: it has none
+  std::vector<PartitionName> partitions;  // empty too if its protocol is not that of consumers
+};
+
+struct GroupView {
+  std::string id;
+  std::string state;     // "Stable"
+  std::string assignor;  // "range"; empty: its members have not agreed on one
+  int32_t coordinator = -1;
+  std::vector<GroupMemberView> members;
+  // Where it has committed something, and what its members have.
+  std::map<PartitionName, GroupPlace> positions;
+
+  int64_t lag() const;
+  // The member that has `partition`; null: none has.
+  const GroupMemberView* ReaderOf(const PartitionName& partition) const;
+};
+
+// A group as ListGroups returns it.
+struct GroupLine {
+  std::string id;
+  std::string state;  // "Stable"
+  std::string type;   // "Classic"
+  // "consumer", "connect" for Kafka Connect's workers; empty: it only ever had offsets.
+  std::string protocol;
+  int32_t coordinator = -1;
+
+  bool of_consumers() const { return protocol.empty() || protocol == "consumer"; }
+};
+
+// The groups of the brokers that responded.
+struct GroupList {
+  std::vector<GroupLine> groups;     // by id
+  absl::Status status;               // the first failure
+  std::vector<std::string> missing;  // a line for each broker that failed
+};
+// Those in one of `states` and of one of `types`; empty: any.
+GroupList ListGroups(BrokerClients& clients, const std::vector<std::string>& states = {},
+                     const std::vector<std::string>& types = {});
+
+// Views at most `limit` groups, as each costs several requests. Adds to `missing` what it left out.
+std::vector<GroupView> ViewGroups(BrokerClients& clients, size_t limit,
+                                  std::vector<std::string>* missing);
+
+// The ids of all groups. Brokers that do not tell theirs are passed over.
+std::vector<std::string> GroupNames(BrokerClients& clients);
+
+// ERRORS: kNotFound if there is no such group; kUnavailable while no broker coordinates it, as
+// after a restart.
+absl::StatusOr<GroupView> ViewGroup(BrokerClients& clients, const std::string& group);
+
+}  // namespace quorate

@@ -1,0 +1,65 @@
+#include "admin/reassignments.h"
+
+#include "admin/topics.h"
+#include "proto/kafka/messages/alter_partition_reassignments.h"
+#include "proto/kafka/messages/elect_leaders.h"
+#include "proto/kafka/messages/list_partition_reassignments.h"
+#include "proto/kafka/topic_entry.h"
+
+namespace quorate {
+
+absl::StatusOr<OngoingMoves> ListReassignments(BrokerChannel& broker, bool with_isr) {
+  Q_ASSIGN_OR_RETURN(const auto listed, broker.Send(kafka::ListPartitionReassignmentsRequest()));
+  OngoingMoves moves;
+  std::vector<std::string> names;
+  for (const auto& topic : listed.topics) {
+    names.push_back(topic.name);
+    for (const auto& partition : topic.partitions) {
+      moves[{topic.name, partition.partition_index}] = {
+          partition.adding_replicas, partition.removing_replicas, {}, -1, partition.replicas};
+    }
+  }
+  if (!with_isr) return moves;
+  Q_ASSIGN_OR_RETURN(const auto told, MetadataOf(broker, names));
+  for (const auto& topic : told.topics) {
+    for (const auto& partition : topic.partitions) {
+      const auto move = moves.find({topic.name.value_or(""), partition.partition_index});
+      if (move == moves.end()) continue;
+      move->second.isr = partition.isr_nodes;
+      move->second.leader = partition.leader_id;
+    }
+  }
+  return moves;
+}
+
+absl::StatusOr<PartitionResults> Reassign(BrokerChannel& broker, const ReplicaTargets& targets,
+                                          int64_t bytes_per_second) {
+  constexpr int kMaxPerRequest = 2000;
+  PartitionResults results;
+  for (auto it = targets.begin(); it != targets.end();) {
+    kafka::AlterPartitionReassignmentsRequest request;
+    request.bytes_per_second = bytes_per_second;
+    for (int count = 0; count < kMaxPerRequest && it != targets.end(); ++count, ++it) {
+      const auto& [topic, partition] = it->first;
+      kafka::TopicEntry(request.topics, topic).partitions.push_back({partition, it->second});
+    }
+    Q_ASSIGN_OR_RETURN(const auto response, broker.Send(request));
+    for (const auto& topic : response.responses) {
+      for (const auto& one : topic.partitions)
+        results[{topic.name, one.partition_index}] = CheckAnswer(one);
+    }
+  }
+  return results;
+}
+
+absl::Status ElectPreferredLeaders(BrokerChannel& broker,
+                                   const std::vector<PartitionName>& partitions) {
+  kafka::ElectLeadersRequest request;
+  auto& topics = request.topic_partitions.emplace();
+  for (const auto& [topic, partition] : partitions) {
+    kafka::TopicEntry(topics, topic).partitions.push_back(partition);
+  }
+  return broker.Send(request).status();
+}
+
+}  // namespace quorate

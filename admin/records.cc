@@ -1,0 +1,161 @@
+#include "admin/records.h"
+
+#include <set>
+
+#include "admin/topics.h"
+#include "proto/kafka/messages/delete_records.h"
+#include "proto/kafka/messages/list_offsets.h"
+#include "proto/kafka/messages/produce.h"
+#include "proto/kafka/topic_entry.h"
+
+namespace quorate {
+namespace {
+
+using ListedOffset = kafka::ListOffsetsResponse::ListOffsetsPartitionResponse;
+using PartitionsByLeader = std::map<int32_t, std::vector<PartitionName>>;
+
+constexpr int64_t kMaxTimestamp = -3;
+constexpr int8_t kUncommitted = 0;
+// Versions that name topics; the newest use topic ids.
+constexpr int16_t kFetchByName = 11;
+constexpr int16_t kProduceByName = 12;
+
+// Leaves out partitions without a leader.
+absl::StatusOr<PartitionsByLeader> ByLeader(BrokerClients& clients,
+                                            const std::vector<PartitionName>& all) {
+  const std::set<PartitionName> names(all.begin(), all.end());
+  PartitionsByLeader leaders;
+  if (names.empty()) return leaders;
+  std::set<std::string> topics;
+  for (const auto& [topic, index] : names) topics.insert(topic);
+  Q_ASSIGN_OR_RETURN(const auto response, MetadataOf(clients, {topics.begin(), topics.end()}));
+  for (const auto& topic : response.topics) {
+    for (const auto& one : topic.partitions) {
+      const PartitionName name(topic.name.value_or(""), one.partition_index);
+      if (names.contains(name) && clients.brokers().contains(one.leader_id))
+        leaders[one.leader_id].push_back(name);
+    }
+  }
+  return leaders;
+}
+
+absl::StatusOr<kafka::ListOffsetsResponse> ListOffsets(BrokerChannel& leader,
+                                                       const std::vector<PartitionName>& names,
+                                                       WallMillis time, int8_t isolation) {
+  kafka::ListOffsetsRequest request;
+  request.replica_id = -1;
+  request.isolation_level = isolation;
+  request.timeout_ms = leader.timeout_ms();
+  for (const auto& [topic, index] : names) {
+    auto& partition = kafka::TopicEntry(request.topics, topic).partitions.emplace_back();
+    partition.partition_index = index;
+    partition.timestamp = time;
+  }
+  return leader.Call(request, leader.timeout_ms());
+}
+
+// Skips unreachable leaders, and partitions that have an error.
+absl::Status ListAtLeaders(BrokerClients& clients, const PartitionsByLeader& leaders,
+                           WallMillis time, int8_t isolation,
+                           absl::FunctionRef<void(const PartitionName&, const ListedOffset&)> add) {
+  for (const auto& [id, names] : leaders) {
+    const auto response = ListOffsets(clients.At(id), names, time, isolation);
+    if (!response.ok() && !clients.Reach(id).ok()) continue;
+    Q_RETURN_IF_ERROR(response.status());
+    for (const auto& topic : response->topics) {
+      for (const ListedOffset& one : topic.partitions) {
+        if (one.error_code == 0) add({topic.name, one.partition_index}, one);
+      }
+    }
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+absl::Status ReadEnds(BrokerClients& clients, std::map<PartitionName, GroupPlace>* positions) {
+  std::vector<PartitionName> names;
+  for (const auto& [name, position] : *positions) names.push_back(name);
+  Q_ASSIGN_OR_RETURN(const PartitionsByLeader leaders, ByLeader(clients, names));
+  const auto read = [&](WallMillis time, int8_t isolation, int64_t GroupPlace::*field) {
+    return ListAtLeaders(clients, leaders, time, isolation, [&](const auto& name, const auto& one) {
+      if (positions->contains(name)) positions->at(name).*field = one.offset;
+    });
+  };
+  // The last stable offset comes first, because the others only grow.
+  Q_RETURN_IF_ERROR(read(kLatest, kCommittedOnly, &GroupPlace::stable_end));
+  Q_RETURN_IF_ERROR(read(kLatest, kUncommitted, &GroupPlace::end));
+  return read(kEarliest, kUncommitted, &GroupPlace::begin);
+}
+
+absl::StatusOr<std::map<PartitionName, int64_t>> OffsetsSince(
+    BrokerClients& clients, const std::vector<PartitionName>& partitions, WallMillis time) {
+  Q_ASSIGN_OR_RETURN(const PartitionsByLeader leaders, ByLeader(clients, partitions));
+  std::map<PartitionName, int64_t> offsets;
+  const auto add = [&](const auto& name, const auto& one) { offsets[name] = one.offset; };
+  Q_RETURN_IF_ERROR(ListAtLeaders(clients, leaders, time, kUncommitted, add));
+  return offsets;
+}
+
+absl::StatusOr<WallMillis> NewestRecord(BrokerClients& clients,
+                                        const std::vector<PartitionName>& partitions) {
+  Q_ASSIGN_OR_RETURN(const PartitionsByLeader leaders, ByLeader(clients, partitions));
+  WallMillis newest = -1;
+  const auto add = [&](const auto&, const auto& one) { newest = std::max(newest, one.timestamp); };
+  Q_RETURN_IF_ERROR(ListAtLeaders(clients, leaders, kMaxTimestamp, kUncommitted, add));
+  return newest;
+}
+
+absl::StatusOr<int64_t> OffsetAt(BrokerChannel& leader, const PartitionName& partition,
+                                 WallMillis time) {
+  Q_ASSIGN_OR_RETURN(const auto response, ListOffsets(leader, {partition}, time, kUncommitted));
+  Q_ASSIGN_OR_RETURN(const auto topic, OnlyResult(response.topics));
+  Q_ASSIGN_OR_RETURN(const ListedOffset found, OnlyResult(topic.partitions));
+  return found.offset;
+}
+
+absl::StatusOr<FetchedPartition> FetchRecords(BrokerChannel& leader, const PartitionName& partition,
+                                              int64_t offset, int32_t max_bytes,
+                                              bool read_committed) {
+  kafka::FetchRequest request;
+  request.isolation_level = read_committed ? kCommittedOnly : kUncommitted;
+  request.max_bytes = max_bytes;
+  auto& wanted = kafka::TopicEntry(request.topics, partition.first).partitions.emplace_back();
+  wanted.partition = partition.second;
+  wanted.fetch_offset = offset;
+  wanted.partition_max_bytes = max_bytes;
+  Q_ASSIGN_OR_RETURN(auto response, leader.Send(request, kFetchByName));
+  Q_ASSIGN_OR_RETURN(auto topic, OnlyResult(std::move(response.responses)));
+  return OnlyResult(std::move(topic.partitions));
+}
+
+absl::StatusOr<int64_t> ProduceBatch(BrokerChannel& leader, const PartitionName& partition,
+                                     std::string batch) {
+  kafka::ProduceRequest request;
+  request.acks = -1;
+  kafka::TopicEntry(request.topic_data, partition.first)
+      .partition_data.push_back(
+          {partition.second, kafka::Records(SharedBytes::FromString(std::move(batch)))});
+  Q_ASSIGN_OR_RETURN(const auto response, leader.Send(request, kProduceByName));
+  Q_ASSIGN_OR_RETURN(const auto topic, OnlyResult(response.responses));
+  Q_ASSIGN_OR_RETURN(const auto written, OnlyResult(topic.partition_responses));
+  return written.base_offset;
+}
+
+absl::StatusOr<std::map<int32_t, absl::StatusOr<int64_t>>> DeleteRecords(
+    BrokerChannel& leader, const std::string& topic, const std::vector<int32_t>& partitions,
+    int64_t before) {
+  kafka::DeleteRecordsRequest request;
+  for (const int32_t index : partitions)
+    kafka::TopicEntry(request.topics, topic).partitions.push_back({index, before});
+  Q_ASSIGN_OR_RETURN(const auto response, leader.Send(request));
+  Q_ASSIGN_OR_RETURN(const auto result, OnlyResult(response.topics));
+  std::map<int32_t, absl::StatusOr<int64_t>> starts;
+  for (const auto& one : result.partitions) {
+    starts[one.partition_index] = one.low_watermark;
+    if (one.error_code != 0) starts[one.partition_index] = CheckAnswer(one);
+  }
+  return starts;
+}
+
+}  // namespace quorate

@@ -1,0 +1,185 @@
+#include "diagnosis/checks.h"
+
+#include "absl/strings/str_format.h"
+#include "admin/configs.h"
+#include "admin/nodes.h"
+#include "admin/transactions.h"
+#include "diagnosis/acl_findings.h"
+#include "diagnosis/certificate_findings.h"
+#include "diagnosis/clock_findings.h"
+#include "diagnosis/disk_findings.h"
+#include "diagnosis/first_use_findings.h"
+#include "diagnosis/log_findings.h"
+#include "diagnosis/quorum_findings.h"
+#include "metadata/config/config_text.h"
+#include "metadata/partition_recovery.h"
+
+namespace quorate {
+namespace {
+
+// `quorate why` asks for some more than what counts as now: clocks differ.
+constexpr WallMillis kLatelyMs = 10 * 60 * 1000;
+
+std::vector<RememberedEvent> EventsIn(const std::map<int32_t, pb::NodeAnswer>& responses) {
+  std::vector<RememberedEvent> events;
+  for (const auto& [id, response] : responses) {
+    for (const pb::NodeEvent& event : response.events().events())
+      events.push_back({id, response.time_ms() - event.time_ms(), event});
+  }
+  std::ranges::stable_sort(events, {}, [](const auto& one) { return one.event.time_ms(); });
+  return events;
+}
+
+bool MayHaveLostTransactions(const MetadataImage& image) {
+  const TopicImage* const topic = image.FindTopicByName(kTransactionTopic);
+  bool may_have = RescuesBefore(image.index()) > 0;
+  if (topic == nullptr) return may_have;
+  for (const auto& [index, state] : topic->partitions) {
+    may_have |= FirstCompleteEpoch(state) > LeaderEpoch(0);
+  }
+  return may_have;
+}
+
+// Of the disk that has the smallest part left; nothing if that is not known.
+void NoteSpace(NodeId broker, const pb::Disks& disks,
+               std::map<NodeId, CheckResults::Space>* space) {
+  for (const auto& directory : disks.directories()) {
+    if (directory.total_bytes() <= 0 || directory.free_bytes() < 0) continue;
+    const CheckResults::Space here = {directory.free_bytes(), directory.total_bytes()};
+    const auto share = [](const CheckResults::Space& one) {
+      return static_cast<double>(one.free_bytes) / static_cast<double>(one.total_bytes);
+    };
+    const auto [known, is_first] = space->emplace(broker, here);
+    if (!is_first && share(here) < share(known->second)) known->second = here;
+  }
+}
+
+void CheckMachines(BrokerClients& clients, CheckResults* out) {
+  pb::NodeQuestion disks;
+  disks.mutable_describe_disks()->set_below_percent(kTightPercent);
+  pb::NodeQuestion certificates;
+  certificates.mutable_list_certificates();
+  for (const auto& [id, response] : AskBrokers(clients, disks, "disks", &out->missing)) {
+    NoteSpace(NodeId(id), response.disks(), &out->space);
+    AddFindings(FullDisks(id, response.disks(), response.time_ms()), &out->causes);
+    AddFindings(LogFindings(id, response.disks()), &out->causes);
+    if (auto clock = WrongClock(id, response)) out->causes.push_back(*std::move(clock));
+    // A broker of an older version has none, and does not know the question.
+    if (const auto listed = AskNode(clients.At(id), certificates); listed.ok())
+      AddFindings(CertificateTroubles(id, *listed), &out->causes);
+  }
+}
+
+}  // namespace
+
+std::vector<RememberedEvent> GroupEvents(BrokerClients& clients, const std::string& group,
+                                         std::vector<std::string>* missing) {
+  pb::NodeQuestion question;
+  question.mutable_read_events()->set_group(group);
+  return EventsIn(AskBrokers(clients, question, "group events", missing));
+}
+
+std::vector<RememberedEvent> AskIncidents(BrokerClients& clients, WallMillis span,
+                                          std::vector<std::string>* missing) {
+  pb::NodeQuestion question;
+  question.mutable_read_incidents()->set_since_ms(clients.clock().WallNow() - span);
+  return EventsIn(AskBrokers(clients, question, "client errors", missing));
+}
+
+WhyFindings WhyLogs(BrokerClients& clients, const std::string& subject,
+                    std::vector<std::string>* missing) {
+  pb::NodeQuestion question;
+  question.mutable_describe_disks()->set_below_percent(1);  // so that partitions are not measured
+  WhyFindings findings;
+  for (const auto& [id, response] : AskBrokers(clients, question, "logs", missing))
+    AddFindings(LogFindings(id, response.disks(), subject), &findings);
+  return findings;
+}
+
+WhyFindings WhyHangingTransactions(BrokerClients& clients, const MetadataImage& image,
+                                   const std::string& subject, std::vector<std::string>* missing) {
+  // A coordinator that is offline may know the transactions.
+  if (!MayHaveLostTransactions(image) || !AreCoordinatorsOnline(image)) return {};
+  const std::string topic = subject.substr(0, subject.find('/'));
+  const auto hanging = FindHangingTransactions(clients, image, topic);
+  if (!hanging.ok()) {
+    missing->push_back("open transactions: " + std::string(hanging.status().message()));
+    return {};
+  }
+  WhyFindings findings;
+  for (const HangingTransaction& one : *hanging) {
+    const std::string name = absl::StrFormat("%s/%d", one.topic, one.partition);
+    if (subject != topic && subject != name) continue;
+    findings.push_back(
+        {.kind = "transaction-hanging",
+         .what = absl::StrFormat("read_committed consumers of %s wait at offset %d, where a "
+                                 "transaction of producer %d is open",
+                                 name, one.start_offset, one.producer_id),
+         .because = "no coordinator lists it: an unclean election or a rescue has lost it, unless "
+                    "an ACL hides its transactional id from you",
+         .next = absl::StrFormat(
+             "quorate transaction abort-hanging --topic %s --partition %d --start-offset %d",
+             one.topic, one.partition, one.start_offset)});
+  }
+  return findings;
+}
+
+WhyFindings WhyCannotBegin(BrokerClients& clients, const MetadataImage& image,
+                           std::vector<std::string>* missing) {
+  WhyFindings findings;
+  for (const FirstUse& use : kFirstUses) {
+    if (image.FindTopicByName(use.topic) != nullptr) continue;
+    const std::string key(use.replicas_key);
+    absl::StatusOr<BrokerSettings> settings = SettingsOfBrokers(clients, {key});
+    if (!settings.ok()) {
+      missing->push_back("whether groups and transactions can begin: " +
+                         std::string(settings.status().message()));
+      break;
+    }
+    int64_t wanted = 0;  // the highest value, as a client may come to any broker
+    for (const auto& [id, text] : (*settings)[key])
+      wanted = std::max(wanted, ParseInteger(text).value_or(0));
+    const auto brokers = static_cast<int32_t>(image.brokers().size());  // also those that are down
+    if (auto finding = CannotBegin(use, static_cast<int32_t>(wanted), brokers))
+      findings.push_back(*std::move(finding));
+  }
+  return findings;
+}
+
+WhyFindings MetadataFindings(const Troubles& troubles) {
+  WhyFindings findings = FindingsIn(troubles, "");
+  AddFindings(IneffectiveAcls(troubles.image), &findings);
+  return findings;
+}
+
+CheckResults CheckNodes(BrokerClients& clients, const MetadataImage& image, bool has_controller) {
+  CheckResults out;
+  CheckMachines(clients, &out);
+  if (has_controller) {
+    AddFindings(WhyHangingTransactions(clients, image, "", &out.missing), &out.findings);
+    AddFindings(WhyCannotBegin(clients, image, &out.missing), &out.findings);
+  }
+  const std::vector<RememberedEvent> incidents = AskIncidents(clients, kLatelyMs, &out.missing);
+  const std::vector<ClientTrouble> troubles = SumUp(incidents);
+  for (const ClientTrouble& trouble : troubles) {
+    if (!trouble.of_own_tool()) out.rejected.push_back(FindingOf(trouble));
+  }
+  AddFindings(RefusedNow(troubles), &out.findings);
+  AddFindings(SlowNow(incidents), &out.findings);
+  if (!has_controller) return out;
+  // This comes last: during an election it delays all later responses of its connection.
+  if (auto quorum = DescribeQuorum(clients); quorum.ok()) out.quorum = *std::move(quorum);
+  return out;
+}
+
+WhyFindings AllFindings(const WhyFindings& metadata, const CheckResults& nodes,
+                        const CheckResults& groups) {
+  WhyFindings all = nodes.causes;
+  AddFindings(metadata, &all);
+  if (nodes.quorum) AddSilentVoters(*nodes.quorum, &all);
+  AddFindings(nodes.findings, &all);
+  AddFindings(groups.findings, &all);
+  return all;
+}
+
+}  // namespace quorate

@@ -1,0 +1,90 @@
+// diagnosis/checks.h
+//
+// The checks that ask a running cluster. `quorate why` and the console's overview both report
+//
+//   AllFindings(MetadataFindings(troubles), CheckNodes(...), CheckGroups(...))
+//
+// so a check that is added to one of these appears in both. A check adds what it could not look at
+// to `missing`.
+#pragma once
+
+#include "admin/quorum.h"
+#include "client/broker_channel.h"
+#include "diagnosis/client_troubles.h"
+#include "history/metadata_past.h"
+#include "metadata/metadata_image.h"
+
+namespace quorate {
+
+// What a pass over the cluster found.
+struct CheckResults {
+  struct Space {
+    int64_t free_bytes = 0;
+    int64_t total_bytes = 0;
+  };
+
+  WhyFindings causes;  // disks, clocks and certificates, which often explain the others
+  WhyFindings findings;
+  WhyFindings rejected;  // all clients that got errors in the last minutes, even harmless ones
+  std::optional<QuorumView> quorum;
+  std::map<NodeId, Space> space;  // of each broker's fullest disk
+  size_t groups = 0;              // that were viewed
+  size_t hidden_groups = 0;       // that the user may not describe
+  std::vector<std::string> missing;
+};
+
+// Brokers, partitions and ACLs. Pure.
+WhyFindings MetadataFindings(const Troubles& troubles);
+
+// Machines, clients, and, if a controller is active, transactions, internal topics and voters.
+CheckResults CheckNodes(BrokerClients& clients, const MetadataImage& image, bool has_controller);
+
+// Groups that keep rebalancing, lost records, or have lag and no members.
+CheckResults CheckGroups(BrokerClients& clients,
+                         absl::FunctionRef<bool(const std::string& group)> may_describe);
+
+// In an order in which causes precede their effects. Pure.
+WhyFindings AllFindings(const WhyFindings& metadata, const CheckResults& nodes,
+                        const CheckResults& groups);
+
+// What `quorate doctor` reports: problems that the next failure or the next client will meet.
+// BLOCKS while it reads `past`.
+CheckResults CheckRisks(BrokerClients& clients, const absl::StatusOr<MetadataPast*>& past);
+
+// The groups that lost records of `topic`.
+WhyFindings WhyReaders(BrokerClients& clients, const std::string& topic,
+                       std::vector<std::string>* missing);
+
+// One group, looked at for some seconds. `words` gets how it is, whether anything is wrong or not.
+// ERRORS: as ViewGroup.
+absl::StatusOr<WhyFindings> WhyGroup(BrokerClients& clients, const std::string& group,
+                                     std::vector<std::string>* words,
+                                     std::vector<std::string>* missing);
+
+// One client, by its id, its host or its user, over a day. `words` gets its groups and what it
+// changed, or that nothing is known.
+WhyFindings WhyClient(const absl::StatusOr<MetadataPast*>& past, BrokerClients& clients,
+                      const std::string& client, std::vector<std::string>* words,
+                      std::vector<std::string>* missing);
+
+// Unreadable and quarantined logs. `subject`: "" for all, orders or orders/3.
+WhyFindings WhyLogs(BrokerClients& clients, const std::string& subject,
+                    std::vector<std::string>* missing);
+
+// Open transactions that no coordinator knows. Looks only if an unclean election or a rescue may
+// have lost state of the coordinators. `subject`: as for WhyLogs.
+WhyFindings WhyHangingTransactions(BrokerClients& clients, const MetadataImage& image,
+                                   const std::string& subject, std::vector<std::string>* missing);
+
+// Consumer groups and transactions that cannot start, because the cluster has too few brokers.
+WhyFindings WhyCannotBegin(BrokerClients& clients, const MetadataImage& image,
+                           std::vector<std::string>* missing);
+
+// What the brokers' journals have about one group, or all (""), and about clients and disks within
+// the last `span`; in order of time.
+std::vector<RememberedEvent> GroupEvents(BrokerClients& clients, const std::string& group,
+                                         std::vector<std::string>* missing);
+std::vector<RememberedEvent> AskIncidents(BrokerClients& clients, WallMillis span,
+                                          std::vector<std::string>* missing);
+
+}  // namespace quorate

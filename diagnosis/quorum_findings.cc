@@ -1,0 +1,58 @@
+#include "diagnosis/quorum_findings.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_format.h"
+
+namespace quorate {
+namespace {
+
+// The node runs, with another disk than the one that votes.
+bool HasNewDisk(const QuorumView& view, int32_t node) {
+  return std::any_of(view.replicas.begin(), view.replicas.end(), [&](const auto& replica) {
+    return replica.node_id == node && !replica.voter && FollowsNow(view, replica);
+  });
+}
+
+WhyFinding FindingOf(const QuorumView& view, const QuorumReplicaView& voter) {
+  WhyFinding finding;
+  finding.weight = WhyFinding::Weight::kNext;
+  if (HasNewDisk(view, voter.node_id)) {
+    finding.kind = "controller-disk-replaced";
+    finding.what = absl::StrFormat(
+        "controller %d does not vote: it has a new disk, and the lost one is still among the "
+        "voters",
+        voter.node_id);
+    finding.next = absl::StrFormat(
+        "quorate quorum remove-voter --id %d   # then add-voter, as controllers.md has it",
+        voter.node_id);
+    return finding;
+  }
+  finding.kind = "controller-down";
+  finding.what = absl::StrFormat("controller %d%s is silent", voter.node_id,
+                                 voter.address.empty() ? "" : " (" + voter.address + ")");
+  if (voter.last_fetch_age_ms >= 0) {
+    finding.because =
+        absl::StrFormat("it was heard %s ago for the last time", SpanText(voter.last_fetch_age_ms));
+  }
+  finding.next = "start it again; its log says why it ended";
+  return finding;
+}
+
+}  // namespace
+
+void AddSilentVoters(const QuorumView& view, WhyFindings* findings) {
+  for (const QuorumReplicaView& voter : view.replicas) {
+    if (!voter.voter || FollowsNow(view, voter)) continue;
+    const auto down =
+        std::find_if(findings->begin(), findings->end(),
+                     [&](const WhyFinding& finding) { return finding.down_node == voter.node_id; });
+    if (down == findings->end()) {
+      findings->push_back(FindingOf(view, voter));
+    } else {
+      down->what += ", and it is a controller that votes";
+    }
+  }
+}
+
+}  // namespace quorate

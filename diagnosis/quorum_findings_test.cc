@@ -1,0 +1,55 @@
+#include "diagnosis/quorum_findings.h"
+
+#include <gtest/gtest.h>
+
+namespace quorate {
+namespace {
+
+QuorumReplicaView Replica(int32_t node, bool voter, int64_t last_fetch_age_ms) {
+  return {node, "disk", voter, "host:9093", 100, 0, last_fetch_age_ms, last_fetch_age_ms};
+}
+
+// Node 1 leads; 2 follows.
+QuorumView Quorum(std::vector<QuorumReplicaView> others) {
+  QuorumView view;
+  view.leader_id = 1;
+  view.replicas = {Replica(1, true, 0), Replica(2, true, 100)};
+  view.replicas.insert(view.replicas.end(), others.begin(), others.end());
+  return view;
+}
+
+TEST(QuorumFindings, WhoFollowsIsNotNamed) {
+  WhyFindings findings;
+  AddSilentVoters(Quorum({Replica(9, false, 60'000)}), &findings);  // an observer may go
+  EXPECT_TRUE(findings.empty());
+}
+
+TEST(QuorumFindings, ASilentVoterIsNamedWithItsSilence) {
+  WhyFindings findings;
+  AddSilentVoters(Quorum({Replica(3, true, 60'000)}), &findings);
+  ASSERT_EQ(findings.size(), 1u);
+  EXPECT_EQ(findings[0].kind, "controller-down");
+  EXPECT_NE(findings[0].what.find("controller 3 (host:9093)"), std::string::npos);
+  EXPECT_NE(findings[0].because.find("60 s ago"), std::string::npos);
+}
+
+TEST(QuorumFindings, OneThatIsDownAsABrokerIsNotNamedTwice) {
+  WhyFinding down;
+  down.what = "broker 3 is down";
+  down.down_node = 3;
+  WhyFindings findings = {down};
+  AddSilentVoters(Quorum({Replica(3, true, 60'000)}), &findings);
+  ASSERT_EQ(findings.size(), 1u);
+  EXPECT_NE(findings[0].what.find("controller"), std::string::npos);
+}
+
+TEST(QuorumFindings, AReplacedDiskAsksForANewVote) {
+  WhyFindings findings;
+  AddSilentVoters(Quorum({Replica(3, true, -1), Replica(3, false, 100)}), &findings);
+  ASSERT_EQ(findings.size(), 1u);
+  EXPECT_EQ(findings[0].kind, "controller-disk-replaced");
+  EXPECT_NE(findings[0].next.find("remove-voter --id 3"), std::string::npos);
+}
+
+}  // namespace
+}  // namespace quorate
