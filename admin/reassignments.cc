@@ -33,12 +33,13 @@ absl::StatusOr<OngoingMoves> ListReassignments(BrokerChannel& broker, bool with_
 }
 
 absl::StatusOr<PartitionResults> Reassign(BrokerChannel& broker, const ReplicaTargets& targets,
-                                          int64_t bytes_per_second) {
+                                          int64_t bytes_per_second, bool may_change_factor) {
   constexpr int kMaxPerRequest = 2000;
   PartitionResults results;
   for (auto it = targets.begin(); it != targets.end();) {
     kafka::AlterPartitionReassignmentsRequest request;
     request.bytes_per_second = bytes_per_second;
+    request.allow_replication_factor_change = may_change_factor;
     for (int count = 0; count < kMaxPerRequest && it != targets.end(); ++count, ++it) {
       const auto& [topic, partition] = it->first;
       kafka::TopicEntry(request.topics, topic).partitions.push_back({partition, it->second});

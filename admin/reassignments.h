@@ -25,7 +25,8 @@ using ReplicaTargets = std::map<PartitionName, std::optional<std::vector<int32_t
 
 // `bytes_per_second` limits all copies together; 0: no limit.
 absl::StatusOr<PartitionResults> Reassign(BrokerChannel& broker, const ReplicaTargets& targets,
-                                          int64_t bytes_per_second = 0);
+                                          int64_t bytes_per_second = 0,
+                                          bool may_change_factor = true);
 
 // Makes the first replica of each partition its leader, where that is possible.
 absl::Status ElectPreferredLeaders(BrokerChannel& broker,

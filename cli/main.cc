@@ -42,10 +42,13 @@ int Run(const std::vector<std::string>& words) {
   RegisterAclCommands(root);
   RegisterChaosCommands(root);
   RegisterSimulateCommand(root);
+  RegisterKafkaAcls(root);
+  RegisterKafkaReassign(root);
   // The commands that remove or grant.
   for (const char* path :
        {"acl suggest", "user set", "user delete", "user disconnect", "security init", "topic trim",
-        "topic restore", "cluster down", "transaction abort-hanging", "quorum remove-voter"}) {
+        "topic restore", "cluster down", "transaction abort-hanging", "quorum remove-voter",
+        "kafka-acls", "kafka-reassign-partitions"}) {
     line.RejectEmptyValues(path);
   }
   for (const char* path : {"acl add", "acl remove"}) line.RejectEmptyValues(path, {"--host"});

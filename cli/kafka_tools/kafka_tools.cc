@@ -23,6 +23,7 @@ struct Tool {
 
 const std::vector<Tool>& Tools() {
   static const auto& tools = *new std::vector<Tool>{
+      {"kafka-acls", {"kafka-acls"}},
       {"kafka-broker-api-versions", {"cluster", "api-versions"}},
       {"kafka-cluster", {"cluster"}},
       {"kafka-configs", {"config"}, {{"--alter", {"set"}}, {"--describe", {"describe"}}}},
@@ -36,6 +37,7 @@ const std::vector<Tool>& Tools() {
         {"--list", {"list"}},
         {"--reset-offsets", {"reset"}}}},
       {"kafka-get-offsets", {"topic", "offsets", "--kafka-output"}},
+      {"kafka-reassign-partitions", {"kafka-reassign-partitions"}},
       {"kafka-server-start", {"server"}},
       {"kafka-storage", {"storage"}},
       {"kafka-topics",
@@ -116,7 +118,8 @@ std::vector<std::string> NativeCommandLine(std::vector<std::string> words) {
     }
   }
   if (tool->name == "kafka-console-consumer") Rename(&arguments, "--timeout-ms", "--idle-ms");
-  Rename(&arguments, "--broker-list", "--bootstrap-server");
+  if (tool->name != "kafka-reassign-partitions")
+    Rename(&arguments, "--broker-list", "--bootstrap-server");
   words.insert(words.end(), std::make_move_iterator(arguments.begin()),
                std::make_move_iterator(arguments.end()));
   return words;

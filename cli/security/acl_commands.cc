@@ -82,16 +82,10 @@ int AddAcls(const AclOptions& options) {
   constexpr char kWhat[] = "no rule added";
   const auto rules = RulesToAdd(options);
   if (!rules.ok()) return ReportUsage(kWhat, rules.status());
-  for (const Acl& rule : *rules) {
-    if (const absl::Status valid = CheckCanMatch(rule, options.client); !valid.ok())
-      return ReportError(kWhat, valid);
-  }
-  for (const std::string& warning : MappedSubjectWarnings(options.client, *rules))
-    SayOnStderr("warning: " + warning);
+  if (const absl::Status valid = CheckNewAcls(*rules, options.client); !valid.ok())
+    return ReportError(kWhat, valid);
   if (options.plan) return PlanAcls(options, *rules, {});
-  for (const Acl& rule : *rules) {
-    if (const std::string why = WhyDoubtful(rule); !why.empty()) SayOnStderr("warning: " + why);
-  }
+
   const absl::Status added = RunOnce(options.client, CreateAcls, *rules);
   return added.ok() ? +kExitDone : ReportRejected(kWhat, added, options.client);
 }
@@ -135,6 +129,16 @@ void AddPlan(Command command, AclOptions* options) {
 }
 
 }  // namespace
+
+absl::Status CheckNewAcls(const std::vector<Acl>& acls, const ClientOptions& client) {
+  for (const Acl& acl : acls) Q_RETURN_IF_ERROR(CheckCanMatch(acl, client));
+  for (const std::string& warning : MappedSubjectWarnings(client, acls))
+    SayOnStderr("warning: " + warning);
+  for (const Acl& acl : acls) {
+    if (const std::string why = WhyDoubtful(acl); !why.empty()) SayOnStderr("warning: " + why);
+  }
+  return absl::OkStatus();
+}
 
 void RegisterAclCommands(Command app) {
   Command acl = app.AddCommand("acl", "What users may do (authorizer.class.name makes it count)");

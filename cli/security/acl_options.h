@@ -35,6 +35,9 @@ absl::StatusOr<std::vector<Acl>> RulesToAdd(const AclOptions& options);
 // What fits those that `acl remove` is to remove. ERRORS: as RulesToAdd.
 absl::StatusOr<std::vector<AclFilter>> RulesToRemove(const AclOptions& options);
 
+// Rejects ACLs that could never match, and warns of those that probably will not.
+absl::Status CheckNewAcls(const std::vector<Acl>& acls, const ClientOptions& client);
+
 // acl_advice.cc
 //
 // quorate acl suggest: the rules that are missing for what clients do.

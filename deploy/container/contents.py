@@ -15,8 +15,9 @@ DATA_OF_OTHERS = ["var/lib/kafka/data", "bitnami/kafka", "tmp/kraft-combined-log
                   "tmp/kafka-logs"]
 SCRIPTS = "etc/kafka/docker"  # also where Confluent's image has them
 # Kafka's tools whose work Quorate's own commands do (cli/kafka_tools/kafka_tools.h).
-TOOLS = ["broker-api-versions", "cluster", "configs", "console-consumer", "console-producer",
-         "consumer-groups", "get-offsets", "server-start", "storage", "topics"]
+TOOLS = ["acls", "broker-api-versions", "cluster", "configs", "console-consumer",
+         "console-producer", "consumer-groups", "get-offsets", "reassign-partitions",
+         "server-start", "storage", "topics"]
 
 
 def add_quorate(layer: Layer, tarball: tarfile.TarFile) -> None:

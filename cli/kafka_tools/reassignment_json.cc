@@ -1,0 +1,95 @@
+#include "cli/kafka_tools/reassignment_json.h"
+
+#include <nlohmann/json.hpp>
+
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "base/json_fields.h"
+
+namespace quorate {
+namespace {
+
+using nlohmann::json;
+
+absl::StatusOr<json> JsonEntries(const std::string& text, const char* key) {
+  json file = json::parse(text, nullptr, /*allow_exceptions=*/false);
+  if (!file.is_object()) return absl::InvalidArgumentError("the file is not one valid JSON object");
+  if (file.contains("version") && file["version"] != 1)
+    return absl::InvalidArgumentError("only version 1 is supported");
+  if (!file[key].is_array() || file[key].empty())
+    return absl::InvalidArgumentError(absl::StrFormat("the list '%s' is missing or empty", key));
+  return std::move(file[key]);
+}
+
+// Returns what is wrong with the entry, or nothing.
+std::string AddPlannedPartition(const json& entry, ReplicaLayout* layout) {
+  PartitionName name;
+  std::vector<int32_t> ids;
+  JsonFields fields(entry);
+  fields.Read("topic", &name.first);
+  fields.Read("partition", &name.second);
+  fields.Read("replicas", &ids);
+  std::vector<std::string> paths(ids.size(), "any");
+  fields.ReadOptional("log_dirs", &paths);
+  if (!fields.ok()) return fields.error();
+  if (entry["partition"] != name.second || entry["replicas"] != json(ids))
+    return "partitions and broker ids must be 32-bit integers";
+  if (ids.empty()) return "the list of replicas is empty";
+  if (std::set(ids.begin(), ids.end()).size() < ids.size()) return "a replica is listed twice";
+  if (paths.size() != ids.size()) return "log_dirs needs one value for each replica";
+  if (!layout->replicas.emplace(name, ids).second)
+    return KafkaPartitionName(name) + " is listed twice";
+  for (size_t i = 0; i < ids.size(); ++i) {
+    if (paths[i] != "any") layout->paths[ids[i]][name] = paths[i];
+  }
+  return "";
+}
+
+}  // namespace
+
+std::string KafkaPartitionName(const PartitionName& name) {
+  return absl::StrFormat("%s-%d", name.first, name.second);
+}
+
+absl::StatusOr<ReplicaLayout> ParseReassignmentJson(const std::string& text) {
+  Q_ASSIGN_OR_RETURN(const json entries, JsonEntries(text, "partitions"));
+  ReplicaLayout layout;
+  for (const json& entry : entries) {
+    const size_t number = layout.replicas.size() + 1;
+    const std::string problem = AddPlannedPartition(entry, &layout);
+    if (!problem.empty())
+      return absl::InvalidArgumentError(absl::StrFormat("entry %d: %s", number, problem));
+  }
+  return layout;
+}
+
+absl::StatusOr<std::vector<std::string>> ParseTopicsJson(const std::string& text) {
+  Q_ASSIGN_OR_RETURN(const json entries, JsonEntries(text, "topics"));
+  std::vector<std::string> topics;
+  for (const json& entry : entries) {
+    JsonFields fields(entry);
+    fields.Read("topic", &topics.emplace_back());
+    if (!fields.ok())
+      return absl::InvalidArgumentError(
+          absl::StrFormat("entry %d: %s", topics.size(), fields.error()));
+  }
+  return topics;
+}
+
+std::string ReassignmentJson(ReplicaLayout layout) {
+  const auto dump = [](const json& value) {
+    return value.dump(-1, ' ', false, json::error_handler_t::replace);
+  };
+  std::vector<std::string> entries;
+  for (const auto& [name, ids] : layout.replicas) {
+    std::vector<std::string> paths;
+    for (const int32_t id : ids)
+      paths.push_back(layout.paths[id].emplace(name, "any").first->second);
+    // Formatted by hand, because the library would sort the keys.
+    entries.push_back(absl::StrFormat(R"({"topic":%s,"partition":%d,"replicas":%s,"log_dirs":%s})",
+                                      dump(name.first), name.second, dump(ids), dump(paths)));
+  }
+  return absl::StrFormat(R"({"version":1,"partitions":[%s]})", absl::StrJoin(entries, ","));
+}
+
+}  // namespace quorate
