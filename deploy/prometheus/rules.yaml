@@ -1,4 +1,4 @@
-# Alerts for Quorate. docs/operations.md has a section for each: what it means, and what to type.
+# Alerts for Quorate. docs/monitoring.md has a section for each: what it means, and what to type.
 #
 # "page": somebody has to look now. "warn": during the day.
 # A job is taken for a cluster: give each cluster a job of its own, whose name begins with quorate.
@@ -11,7 +11,7 @@ groups:
           severity: page
         annotations:
           summary: "{{ $value }} partitions of {{ $labels.job }} have no leader: they can be neither read nor written"
-          runbook: docs/operations.md#offlinepartitions
+          runbook: docs/monitoring.md#offlinepartitions
       - alert: UnderMinIsrPartitionCount
         expr: sum by (job) (kafka_server_replicamanager_underminisrpartitioncount) > 0
         for: 1m
@@ -19,14 +19,14 @@ groups:
           severity: page
         annotations:
           summary: "{{ $value }} partitions of {{ $labels.job }} refuse producers with acks=all: too few replicas are in sync"
-          runbook: docs/operations.md#underminisrpartitioncount
+          runbook: docs/monitoring.md#underminisrpartitioncount
       - alert: UncleanLeaderElection
         expr: sum by (job) (increase(kafka_controller_controllerstats_uncleanleaderelections_total[10m])) > 0
         labels:
           severity: page
         annotations:
           summary: "a replica of {{ $labels.job }} that lacks records was made leader: acknowledged records may be lost"
-          runbook: docs/operations.md#uncleanleaderelection
+          runbook: docs/monitoring.md#uncleanleaderelection
       - alert: UnderReplicatedPartitions
         expr: sum by (job) (kafka_server_replicamanager_underreplicatedpartitions) > 0
         for: 10m
@@ -34,7 +34,7 @@ groups:
           severity: warn
         annotations:
           summary: "{{ $value }} partitions of {{ $labels.job }} lack replicas"
-          runbook: docs/operations.md#underreplicatedpartitions
+          runbook: docs/monitoring.md#underreplicatedpartitions
       - alert: OneReplicaFromRefusal
         expr: >-
           sum by (job) (kafka_cluster_partition_atminisr
@@ -44,7 +44,7 @@ groups:
           severity: warn
         annotations:
           summary: "{{ $value }} partitions of {{ $labels.job }} refuse producers with acks=all if one more replica fails"
-          runbook: docs/operations.md#underreplicatedpartitions
+          runbook: docs/monitoring.md#underreplicatedpartitions
 
   - name: quorate-controllers
     rules:
@@ -55,21 +55,21 @@ groups:
           severity: page
         annotations:
           summary: "{{ $labels.job }} has {{ $value }} active controllers instead of one"
-          runbook: docs/operations.md#abnormalcontrollerstate
+          runbook: docs/monitoring.md#abnormalcontrollerstate
       - alert: MetadataStuck
         expr: quorate_metadata_stuck > 0
         labels:
           severity: page
         annotations:
           summary: "{{ $labels.instance }} cannot follow the metadata log any more"
-          runbook: docs/operations.md#metadatastuck
+          runbook: docs/monitoring.md#metadatastuck
       - alert: ElectionsTooOften
         expr: max by (job) (changes(kafka_server_raftmetrics_current_epoch[10m])) > 3
         labels:
           severity: warn
         annotations:
           summary: "the controllers of {{ $labels.job }} elected a leader {{ $value }} times in 10 minutes"
-          runbook: docs/operations.md#electionstoooften
+          runbook: docs/monitoring.md#electionstoooften
       - alert: ControllerLagging
         expr: quorate_quorum_replica_lag_seconds{voter="true"} > 10
         for: 1m
@@ -77,7 +77,7 @@ groups:
           severity: warn
         annotations:
           summary: "controller {{ $labels.node }} of {{ $labels.job }} is {{ $value | humanizeDuration }} behind"
-          runbook: docs/operations.md#controllerlagging
+          runbook: docs/monitoring.md#controllerlagging
 
   - name: quorate-nodes
     rules:
@@ -88,35 +88,35 @@ groups:
           severity: page
         annotations:
           summary: "{{ $labels.instance }} does not answer"
-          runbook: docs/operations.md#scrapeproblem
+          runbook: docs/monitoring.md#scrapeproblem
       - alert: RestartsTooOften
         expr: changes(process_start_time_seconds{job=~"quorate.*"}[30m]) > 3
         labels:
           severity: warn
         annotations:
           summary: "{{ $labels.instance }} started {{ $value }} times in 30 minutes"
-          runbook: docs/operations.md#restartstoooften
+          runbook: docs/monitoring.md#restartstoooften
       - alert: DamagedData
         expr: increase(quorate_damage_found_total[1h]) > 0
         labels:
           severity: page
         annotations:
           summary: "{{ $labels.instance }} found damaged records on its disks"
-          runbook: docs/operations.md#damageddata
+          runbook: docs/monitoring.md#damageddata
       - alert: LogDirectoryFailed
         expr: kafka_log_logmanager_offlinelogdirectorycount > 0
         labels:
           severity: page
         annotations:
           summary: "{{ $labels.instance }} runs without {{ $value }} of its log directories"
-          runbook: docs/operations.md#logdirectoryfailed
+          runbook: docs/monitoring.md#logdirectoryfailed
       - alert: KafkaRunningOutOfSpace
         expr: quorate_log_directory_free_bytes / quorate_log_directory_size_bytes < 0.05
         labels:
           severity: page
         annotations:
           summary: "{{ $labels.directory }} of {{ $labels.instance }} has {{ $value | humanizePercentage }} left"
-          runbook: docs/operations.md#kafkarunningoutofspace
+          runbook: docs/monitoring.md#kafkarunningoutofspace
       - alert: SpaceIsLow
         expr: quorate_log_directory_free_bytes / quorate_log_directory_size_bytes < 0.15
         for: 10m
@@ -124,7 +124,7 @@ groups:
           severity: warn
         annotations:
           summary: "{{ $labels.directory }} of {{ $labels.instance }} has {{ $value | humanizePercentage }} left"
-          runbook: docs/operations.md#kafkarunningoutofspace
+          runbook: docs/monitoring.md#kafkarunningoutofspace
       - alert: SlowDisk
         expr: >-
           histogram_quantile(0.99,
@@ -134,14 +134,14 @@ groups:
           severity: warn
         annotations:
           summary: "one sync in a hundred takes {{ $value | humanizeDuration }} on {{ $labels.instance }}"
-          runbook: docs/operations.md#slowdisk
+          runbook: docs/monitoring.md#slowdisk
       - alert: CertificateEnds
         expr: quorate_certificate_end_seconds - time() < 30 * 24 * 3600
         labels:
           severity: warn
         annotations:
           summary: "the certificate of {{ $labels.listener }} on {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"
-          runbook: docs/operations.md#certificateends
+          runbook: docs/monitoring.md#certificateends
       - alert: CertificateNotRenewed
         expr: quorate_certificate_not_renewed == 1
         for: 5m
@@ -149,7 +149,7 @@ groups:
           severity: warn
         annotations:
           summary: "{{ $labels.instance }} cannot use the new certificate of {{ $labels.listener }}"
-          runbook: docs/operations.md#certificatenotrenewed
+          runbook: docs/monitoring.md#certificatenotrenewed
 
   - name: quorate-consumers
     rules:
@@ -160,4 +160,4 @@ groups:
           severity: warn
         annotations:
           summary: "{{ $labels.consumergroup }} is {{ $value | humanizeDuration }} behind in {{ $labels.topic }}"
-          runbook: docs/operations.md#consumerlag
+          runbook: docs/monitoring.md#consumerlag

@@ -1,4 +1,4 @@
-"""Runs the recovery procedures of docs/operations.md, with the commands that stand there."""
+"""Runs the recovery procedures of docs/recovery.md, with the commands that stand there."""
 import os
 import pathlib
 import re
@@ -13,11 +13,11 @@ from node import BINARY, ROOT
 
 
 def blocks_of(heading):
-    """The `sh` blocks of a section, each as a list of lines."""
-    manual = pathlib.Path(ROOT, "docs/operations.md").read_text()
+    """The `bash` blocks of a section, each as a list of lines."""
+    manual = pathlib.Path(ROOT, "docs/recovery.md").read_text()
     section = manual.split(f"\n## {heading}\n")[1].split("\n## ")[0]
     return [[line.strip() for line in block.strip().splitlines()]
-            for block in re.findall(r"```sh\n(.*?)```", section, re.DOTALL)]
+            for block in re.findall(r"```bash\n(.*?)```", section, re.DOTALL)]
 
 
 def type_on(cluster, node, block):
@@ -41,7 +41,7 @@ def test_the_manual_replaces_a_lost_disk(fixture):
     write(cluster, "t", range(1000))
     cluster.nodes[1].stop()
     shutil.rmtree(cluster.nodes[1].data)
-    [block] = blocks_of("Replace a disk or a node")
+    [block] = blocks_of("Replace a lost disk or node")
     type_on(cluster, cluster.nodes[1], block)
     cluster.wait_whole()
     cluster.nodes[2].stop()
@@ -72,7 +72,7 @@ def test_the_manual_rescues_a_lost_quorum(fixture):
 def test_the_manual_restores_a_backup(fixture):
     cluster = Brokers(fixture, "log.dirs={directory}/quorate/data")
     cluster.run("topic", "create", "t", "-p", "3")
-    backing_up, restoring = blocks_of("Back up")
+    backing_up, restoring = blocks_of("Backup and restore")
     for block, numbers in ((backing_up, range(1000)), (restoring, range(5000, 5100))):
         write(cluster, "t", numbers)
         for node in cluster.nodes.values():

@@ -1,4 +1,4 @@
-"""Brokers and disks come and go while a client writes, as docs/operations.md says."""
+"""Brokers and disks come and go while a client writes, as docs/brokers.md and disks.md say."""
 import os
 import signal
 

@@ -1,4 +1,4 @@
-"""The manual's page about security, typed by somebody who reads it from top to bottom."""
+"""Follows the manual's security pages in order, on the node that docs/tls.md starts."""
 import collections
 import contextlib
 import os
@@ -9,7 +9,7 @@ import subprocess
 from fixture import check, eventually
 from node import BINARY, ROOT, free_port, quorate
 
-PAGE = os.path.join(ROOT, "docs", "security.md")
+PAGES = ("tls.md", "authentication.md", "authorization.md", "console.md")
 LOGIN = "--command-config security/users/admin/client.properties"
 READY = f"until quorate topic list {LOGIN} >/dev/null 2>&1; do sleep 0.1; done\n"
 
@@ -22,11 +22,13 @@ def low_port():
 
 
 def blocks(ports):
-    """(language, text) of each block of the page; only its ports are others."""
-    with open(PAGE) as f:
-        page = f.read()
-    for language, text in re.findall(r"^```(\w+)\n(.*?)^```", page, re.M | re.S):
-        yield language, re.sub(r"\b(909\d|8080)\b", lambda port: str(ports[port[0]]), text)
+    """Yields (language, text) of each block to apply, with free ports substituted."""
+    for name in PAGES:
+        with open(os.path.join(ROOT, "docs", name)) as f:
+            page = f.read()
+        for language, text in re.findall(r"^```(\w+)\n(.*?)^```", page, re.M | re.S):
+            if language in ("sh", "bash", "properties") and "/etc/quorate/" not in text:
+                yield language, re.sub(r"\b(919\d|8080)\b", lambda port: str(ports[port[0]]), text)
 
 
 class Terminal:
@@ -85,9 +87,9 @@ def test_the_page_about_security_works_as_it_is_typed(fixture):
     ports = collections.defaultdict(low_port)
     with Terminal(fixture) as terminal:
         for language, text in blocks(ports):
-            (terminal.type if language == "sh" else terminal.change_settings)(text)
+            (terminal.change_settings if language == "properties" else terminal.type)(text)
             said = terminal.type(f"quorate consume greetings --from-beginning -e {LOGIN}\n")
             check("hello" in said.splitlines(), said)
         code, out, err = quorate("topic", "list", "--bootstrap-server",
-                                 f"localhost:{ports['9092']}", "--timeout-ms", "2000")
+                                 f"localhost:{ports['9192']}", "--timeout-ms", "2000")
         check(code != 0 and "greetings" not in out, f"without a login: {code} {out} {err}")
