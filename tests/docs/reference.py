@@ -1,0 +1,40 @@
+"""Generates the command reference from the binary's help."""
+import re
+from collections import Counter
+from collections.abc import Iterator
+from pathlib import Path
+
+from packager.help_text import INDENT, Command
+
+INTRODUCTION = """# Command reference
+
+This page is generated from `quorate COMMAND --help` by `tests/docs/run --update`. Do not edit it.
+"""
+OPTION = re.compile(rf"^  -.*\n(?: {{{INDENT}}}.*\n)*", re.M)
+COMMON_USES_MIN = 20  # An option with the same help in this many commands is explained once.
+
+
+def section(command: Command, common: list[str]) -> str:
+    summary, _, text = command.said.partition("\n")
+    flags = [f"`{option.split()[0].split(',')[-1]}`" for option in OPTION.findall(text)
+             if option in common and "--help" not in option]
+    text = OPTION.sub(lambda option: "" if option[0] in common else option[0], text)
+    text = re.sub(r"^Options:\n(?! )\n?| +$", "", text, flags=re.M).strip()
+    level = "#" * max(2, len(command.name.split()))
+    shared = f"\n[Common options](#common-options): {', '.join(flags)}.\n" if flags else ""
+    return f"{level} {command.name}\n\n{summary.rstrip('.')}.\n\n```text\n{text}\n```\n{shared}"
+
+
+def render(root: Command) -> str:
+    uses = Counter(option for command in root.all() for option in OPTION.findall(command.said))
+    common = [option for option, count in uses.items() if count >= COMMON_USES_MIN]
+    contents = "".join(f"| [`{command.name}`](#{command.name.replace(' ', '-')}) "
+                       f"| {command.explanation} |\n" for command in root.below)
+    return "\n".join([INTRODUCTION, f"| Command | Purpose |\n|---|---|\n{contents}",
+                      f"## Common options\n\n```text\n{''.join(common)}```\n",
+                      *(section(command, common) for command in root.all())])
+
+
+def check(path: Path, root: Command) -> Iterator[str]:
+    if not path.exists() or path.read_text() != render(root):
+        yield "the page differs from the binary's help; run tests/docs/run --update"
