@@ -68,15 +68,16 @@ class Reasons:
 
 def table() -> str:
     """What the page says of APIs and differences."""
-    out = ["## APIs\n", "| API | key | versions |", "|---|---|---|"]
+    out = ["## APIs\n", "| API | Key | Versions |", "|---|---|---|"]
     for of in sorted(served().values(), key=lambda of: int(of.key)):
         first, last = of.advertise
         out.append(f"| {of.name} | {of.key} | {spans(list(range(first, last + 1)))[1:]} |")
     out += ["", "## Differences\n",
-            "| API | versions | asked with | in the answer | Apache Kafka | Quorate | why |",
+            "| API | Versions | Request | Response field | Apache Kafka | Quorate | Reason |",
             "|---|---|---|---|---|---|---|"]
     for entry in Reasons().entries:
         apis = "all" if entry["api"] == "*" else ", ".join(listed(entry, "api"))
+        apis = apis.replace("Logins", "SASL exchange")
         values = [error_name(entry[of]) if entry["field"].endswith("ErrorCode")
                   else shown(entry[of]) for of in ("kafka", "ours")]
         cells = [apis, entry.get("versions", "all"), ", ".join(map(code, listed(entry, "when"))),
@@ -90,7 +91,9 @@ def code(text: str) -> str:
 
 
 def shown(value: Any) -> str:
-    return {"*": "any", "default": "empty", "~text": "text"}.get(str(value), code(str(value)))
+    words = {"*": "any", "default": "empty", "~text": "text", "no answer*": "no response",
+             "there": "present", "missing": "absent"}
+    return words.get(str(value), code(str(value)))
 
 
 def error_name(number: str) -> str:
