@@ -34,6 +34,7 @@ def read(binary: Path, name: str = "quorate", explanation: str = "") -> Command:
     said = subprocess.run([binary, *name.split()[1:], "--help"], check=True, text=True,
                           stdout=subprocess.PIPE).stdout
     command = Command(name, explanation or said.splitlines()[0].partition(": ")[2], said, [])
-    for word, text in command.section("Subcommands"):
+    for names, text in command.section("Subcommands"):
+        word = names.split(",")[0]  # Aliases follow the name.
         command.below.append(read(binary, f"{name} {word}", text))
     return command

@@ -18,6 +18,7 @@ systemctl enable quorate --now  # it's a service
 sudo -u quorate quorate topic create "$(date)" \\
   --partitions=3 | grep --quiet x
 eval "$(quorate cluster up --keep)"
+quorate cluster id
 cat <<END
 quorate is not called here
 END
