@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "admin/group_changes.h"
 #include "admin/nodes.h"
 #include "client/blocking/blocking_brokers.h"
 #include "client/blocking/testing/answering_broker.h"
@@ -304,6 +305,40 @@ TEST_F(GroupViewTest, DoesNotDenyAGroupThatASilentBrokerMayHave) {
                           {{1, brokers[1].address()}, {2, shut.address()}}, kTimeoutMs);
   const absl::Status status = ViewGroup(clients, kGroup).status();
   EXPECT_TRUE(absl::IsUnavailable(status)) << status;
+}
+
+TEST_F(GroupViewTest, ALoadingCoordinatorIsNotAMissingGroup) {
+  brokers[2].Say<kafka::DescribeGroupsRequest>(Described(KafkaError::kCoordinatorLoadInProgress));
+  BlockingBrokers clients = Clients();
+  EXPECT_EQ(kafka::CarriedError(ViewGroup(clients, kGroup).status()),
+            KafkaError::kCoordinatorLoadInProgress);
+}
+
+TEST_F(GroupViewTest, PlansEachKindOfReset) {
+  using Kind = OffsetGoal::Kind;
+  const PartitionName name("orders", 0);
+  logs[name] = {.leader = 1, .begin = 3, .stable_end = 9, .end = 9, .newest = 500};
+  BlockingBrokers clients = Clients();
+  GroupView view;
+  const auto plan = [&](int64_t committed, Kind kind, int64_t value) {
+    view.positions[name].committed = committed;
+    const PlannedOffset one = PlanReset(clients, view, {{name, value}}, {kind, value})->at(name);
+    return std::pair<int, int>(one.offset, one.wanted);
+  };
+  EXPECT_EQ(plan(5, Kind::kEarliest, 0), std::pair(3, 3));
+  EXPECT_EQ(plan(5, Kind::kLatest, 0), std::pair(9, 9));
+  EXPECT_EQ(plan(5, Kind::kOffset, 20), std::pair(9, 20));
+  EXPECT_EQ(plan(5, Kind::kShift, -4), std::pair(3, 1));
+  EXPECT_EQ(plan(5, Kind::kSince, 400), std::pair(8, 8));
+  EXPECT_EQ(plan(5, Kind::kSince, 600), std::pair(9, -1));
+  EXPECT_EQ(plan(9, Kind::kRewind, 400), std::pair(8, 8));
+  EXPECT_EQ(plan(5, Kind::kRewind, 400), std::pair(5, 5));
+  EXPECT_EQ(plan(5, Kind::kRewind, 600), std::pair(5, 5));
+  EXPECT_EQ(plan(-1, Kind::kCurrent, 0), std::pair(9, 9));
+  EXPECT_TRUE(absl::IsFailedPrecondition(
+      PlanReset(clients, view, {{name, 0}}, {Kind::kShift, 1}).status()));
+  EXPECT_TRUE(
+      absl::IsUnavailable(PlanReset(clients, view, {{{"gone", 0}, 0}}, {Kind::kLatest}).status()));
 }
 
 }  // namespace

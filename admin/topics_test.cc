@@ -101,5 +101,29 @@ TEST_F(TopicProbeTest, KnowsNoLongestMessageIfTheBrokerDoesNotTell) {
   EXPECT_EQ(TopicConfigValue(*client, "orders", "max.message.bytes"), std::nullopt);
 }
 
+TEST_F(TopicProbeTest, DescribeJoinsThePagesOfALargeTopic) {
+  broker.On<kafka::DescribeTopicPartitionsRequest>([](const auto& request) {
+    kafka::DescribeTopicPartitionsResponse page;
+    const int32_t index = request.cursor ? request.cursor->partition_index : 0;
+    page.topics.emplace_back().partitions.emplace_back().partition_index = index;
+    if (index < 2) page.next_cursor = {"orders", index + 1};
+    return page;
+  });
+  const TopicDescription topic = *DescribeTopic(*client, "orders");
+  ASSERT_EQ(topic.partitions.size(), 3u);
+  EXPECT_EQ(topic.partitions[2].partition_index, 2);
+}
+
+TEST_F(TopicProbeTest, CreatePassesTheTimeoutAndReturnsTheBrokersReason) {
+  kafka::CreateTopicsResponse response;
+  response.topics.emplace_back().error_code = Code(KafkaError::kInvalidPartitions);
+  response.topics[0].error_message = "too many";
+  broker.Say<kafka::CreateTopicsRequest>(response);
+  EXPECT_EQ(CreateTopic(*client, {}, /*dry_run=*/true).status(),
+            kafka::KafkaStatus(KafkaError::kInvalidPartitions, "too many"));
+  EXPECT_TRUE(broker.Asked<kafka::CreateTopicsRequest>().at(0).validate_only);
+  EXPECT_EQ(broker.Asked<kafka::CreateTopicsRequest>().at(0).timeout_ms, kTimeoutMs);
+}
+
 }  // namespace
 }  // namespace quorate

@@ -14,7 +14,7 @@ bool HasNewDisk(const QuorumView& view, int32_t node) {
   });
 }
 
-WhyFinding FindingOf(const QuorumView& view, const QuorumReplicaView& voter) {
+WhyFinding SilentVoterFinding(const QuorumView& view, const QuorumReplicaView& voter) {
   WhyFinding finding;
   finding.weight = WhyFinding::Weight::kNext;
   if (HasNewDisk(view, voter.node_id)) {
@@ -48,7 +48,7 @@ void AddSilentVoters(const QuorumView& view, WhyFindings* findings) {
         std::find_if(findings->begin(), findings->end(),
                      [&](const WhyFinding& finding) { return finding.down_node == voter.node_id; });
     if (down == findings->end()) {
-      findings->push_back(FindingOf(view, voter));
+      findings->push_back(SilentVoterFinding(view, voter));
     } else {
       down->what += ", and it is a controller that votes";
     }
