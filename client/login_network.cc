@@ -8,13 +8,8 @@
 #include "absl/functional/any_invocable.h"
 #include "absl/strings/str_format.h"
 #include "base/event_loop.h"
-#include "base/status_macros.h"
+#include "client/sasl_exchange.h"
 #include "proto/kafka/header.h"
-#include "proto/kafka/messages/sasl_authenticate.h"
-#include "proto/kafka/messages/sasl_handshake.h"
-#include "security/login/password.h"
-#include "security/login/plain.h"
-#include "security/login/scram.h"
 
 namespace quorate::sim {
 namespace {
@@ -23,16 +18,15 @@ constexpr int16_t kVersion = 1;  // of both requests
 constexpr size_t kSizeBytes = 4;
 constexpr size_t kMostAnswerBytes = 64 << 10;
 
-absl::Status NoAnswer() { return absl::UnavailableError("an answer to a login that is none"); }
+absl::Status NoAnswer() { return absl::UnavailableError("malformed SASL response"); }
 
 template <typename Response>
-absl::StatusOr<Response> Decode(const SharedBytes& frame) {
+absl::Status HandleSaslFrame(const SharedBytes& frame, SaslExchange& sasl) {
   kafka::Reader in(frame);
   const auto api = static_cast<kafka::ApiKey>(Response::kApiKey);
   if (!DecodeResponseHeader(in, api, kVersion).ok()) return NoAnswer();
   absl::StatusOr<Response> response = kafka::DecodeMessage<Response>(in, kVersion);
-  if (!response.ok()) return NoAnswer();
-  return response;
+  return response.ok() ? sasl.Handle(*response) : NoAnswer();
 }
 
 }  // namespace
@@ -45,15 +39,12 @@ class LoginNetwork::Stream final : public Connection, private Connection::Handle
 
   Stream(EventLoop* loop, std::unique_ptr<Connection> under, const PasswordLogin& login,
          SecretSource& secrets, Settled on_settled)
-      : loop_(loop), under_(std::move(under)), on_settled_(std::move(on_settled)) {
-    if (const auto mechanism = ScramMechanismOf(login.mechanism)) {
-      scram_.emplace(*mechanism, login.user, login.password, NewNonce(secrets));
-    }
-    first_token_ = scram_ ? scram_->First() : FormatPlain({login.user, login.password});
+      : loop_(loop),
+        under_(std::move(under)),
+        on_settled_(std::move(on_settled)),
+        sasl_(login.mechanism, login.user, login.password, secrets) {
     under_->Start(this);
-    kafka::SaslHandshakeRequest handshake;
-    handshake.mechanism = login.mechanism;
-    Ask(handshake);
+    Ask(sasl_.Handshake());
   }
 
   // Connection
@@ -86,7 +77,7 @@ class LoginNetwork::Stream final : public Connection, private Connection::Handle
   void OnClosed(const absl::Status& why) override {
     if (user_ != nullptr) return user_->OnClosed(why);
     end_ = why;
-    Settle(why.ok() ? absl::UnavailableError("the connection ended during its login") : why);
+    Settle(why.ok() ? absl::UnavailableError("disconnected during authentication") : why);
   }
 
   template <typename Request>
@@ -97,13 +88,6 @@ class LoginNetwork::Stream final : public Connection, private Connection::Handle
         {.api_version = kVersion, .correlation_id = ++asked_, .client_id = "quorate-login"},
         request));
   }
-  void SendToken(std::string token) {
-    kafka::SaslAuthenticateRequest request;
-    request.auth_bytes = SharedBytes::FromString(std::move(token));
-    Ask(request);
-  }
-  // Asks the next question; true if there is none, and the login is done.
-  absl::StatusOr<bool> HandleAnswer(const SharedBytes& frame);
   void Settle(const absl::Status& outcome) {
     if (on_settled_) std::exchange(on_settled_, nullptr)(outcome);
   }
@@ -111,8 +95,7 @@ class LoginNetwork::Stream final : public Connection, private Connection::Handle
   EventLoop* const loop_;
   const std::unique_ptr<Connection> under_;
   Settled on_settled_;
-  std::optional<ScramClient> scram_;  // none: PLAIN
-  std::string first_token_;
+  SaslExchange sasl_;
   int32_t asked_ = 0;                    // requests so far
   std::string answer_;                   // with its size; as long as it is known to be
   size_t filled_ = 0;                    // bytes of answer_
@@ -131,32 +114,13 @@ void LoginNetwork::Stream::OnRead(size_t length) {
     if (size == 0 || size > kMostAnswerBytes) return Settle(NoAnswer());
     return answer_.resize(kSizeBytes + size);
   }
-  const absl::StatusOr<bool> done =
-      HandleAnswer(SharedBytes::FromString(answer_.substr(kSizeBytes)));
-  if (done.ok() && !*done) return;
+  const SharedBytes frame = SharedBytes::FromString(answer_.substr(kSizeBytes));
+  const absl::Status status = asked_ == 1
+                                  ? HandleSaslFrame<kafka::SaslHandshakeResponse>(frame, sasl_)
+                                  : HandleSaslFrame<kafka::SaslAuthenticateResponse>(frame, sasl_);
+  if (status.ok() && !sasl_.done()) return Ask(sasl_.NextRequest());
   under_->PauseReading();
-  Settle(done.status());
-}
-
-absl::StatusOr<bool> LoginNetwork::Stream::HandleAnswer(const SharedBytes& frame) {
-  if (asked_ == 1) {
-    Q_ASSIGN_OR_RETURN(const auto known, Decode<kafka::SaslHandshakeResponse>(frame));
-    if (known.error_code != 0) return absl::UnauthenticatedError("the mechanism is not served");
-    SendToken(std::move(first_token_));
-    return false;
-  }
-  Q_ASSIGN_OR_RETURN(const auto answer, Decode<kafka::SaslAuthenticateResponse>(frame));
-  if (answer.error_code != 0) {
-    return absl::UnauthenticatedError(answer.error_message.value_or("the login is refused"));
-  }
-  if (!scram_) return true;
-  if (asked_ == 2) {
-    Q_ASSIGN_OR_RETURN(std::string proof, scram_->Final(answer.auth_bytes.view()));
-    SendToken(std::move(proof));
-    return false;
-  }
-  Q_RETURN_IF_ERROR(scram_->Check(answer.auth_bytes.view()));
-  return true;
+  Settle(status);
 }
 
 LoginNetwork::LoginNetwork(EventLoop* loop, Network* under, PasswordLogin login,
@@ -183,7 +147,7 @@ void LoginNetwork::LogIn(std::unique_ptr<Connection> under, MonoTime until, Conn
   attempt.done = std::move(done);
   attempt.timer = loop_->RunAt(until, [this, id, to = under->peer()] {
     Finish(id, absl::DeadlineExceededError(
-                   absl::StrFormat("connect to %s: no login in time", to.ToString())));
+                   absl::StrFormat("connect to %s: authentication timed out", to.ToString())));
   });
   attempt.stream =
       std::make_unique<Stream>(loop_, std::move(under), login_, *secrets_,

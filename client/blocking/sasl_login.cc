@@ -1,46 +1,28 @@
 #include "client/blocking/sasl_login.h"
 
-#include <optional>
 #include <string>
-#include <utility>
 
 #include "absl/strings/str_format.h"
-#include "absl/strings/str_join.h"
 #include "base/status_macros.h"
+#include "client/sasl_exchange.h"
 #include "proto/kafka/error.h"
 #include "proto/kafka/messages/act_for.h"
-#include "proto/kafka/messages/sasl_authenticate.h"
-#include "proto/kafka/messages/sasl_handshake.h"
-#include "security/login/password.h"
-#include "security/login/plain.h"
-#include "security/login/scram.h"
 
 namespace quorate {
 namespace {
 
 absl::Status Refused(const AdminClient& client, std::string_view why) {
   return absl::InvalidArgumentError(
-      absl::StrFormat("%s: no login: %s", client.server().ToString(), why));
+      absl::StrFormat("%s: cannot authenticate: %s", client.server().ToString(), why));
 }
 
-// Sends a token; returns the answer to it.
-absl::StatusOr<std::string> Exchange(AdminClient& client, std::string token, int timeout_ms) {
-  kafka::SaslAuthenticateRequest request;
-  request.auth_bytes = SharedBytes::FromString(std::move(token));
+// Sends `request`, and passes its response to `sasl`.
+template <typename Request>
+absl::Status Exchange(AdminClient& client, SaslExchange& sasl, const Request& request,
+                      int timeout_ms) {
   Q_ASSIGN_OR_RETURN(const auto response, client.Call(request, timeout_ms));
-  if (response.error_code != 0) return Refused(client, response.error_message.value_or("refused"));
-  return std::string(response.auth_bytes.view());
-}
-
-absl::Status ByScram(AdminClient& client, const ClientSecurity& security, ScramMechanism mechanism,
-                     int timeout_ms) {
-  OpenSslSecretSource secrets;
-  ScramClient scram(mechanism, security.user, security.password, NewNonce(secrets));
-  Q_ASSIGN_OR_RETURN(const std::string first, Exchange(client, scram.First(), timeout_ms));
-  Q_ASSIGN_OR_RETURN(std::string proof, scram.Final(first));
-  Q_ASSIGN_OR_RETURN(const std::string last, Exchange(client, std::move(proof), timeout_ms));
-  const absl::Status checked = scram.Check(last);
-  return checked.ok() ? checked : Refused(client, std::string(checked.message()));
+  const absl::Status status = sasl.Handle(response);
+  return status.ok() ? status : Refused(client, std::string(status.message()));
 }
 
 // From then on the connection is a client's, with all rights.
@@ -60,19 +42,11 @@ absl::Status LogIn(AdminClient& client, const ClientSecurity& security, int time
     return Refused(client, absl::StrFormat("%s: sasl.mechanism=%s is for produce and consume alone",
                                            security.file, security.mechanism));
   }
-  kafka::SaslHandshakeRequest handshake;
-  handshake.mechanism = security.mechanism;
-  Q_ASSIGN_OR_RETURN(const auto known, client.Call(handshake, timeout_ms));
-  if (known.error_code != 0) {
-    return Refused(
-        client, known.mechanisms.empty()
-                    ? std::string("this listener asks for none")
-                    : absl::StrFormat("it knows %s, and not %s",
-                                      absl::StrJoin(known.mechanisms, ", "), security.mechanism));
-  }
-  const std::optional<ScramMechanism> scram = ScramMechanismOf(security.mechanism);
-  if (scram) return ByScram(client, security, *scram, timeout_ms);
-  return Exchange(client, FormatPlain({security.user, security.password}), timeout_ms).status();
+  OpenSslSecretSource secrets;
+  SaslExchange sasl(security.mechanism, security.user, security.password, secrets);
+  Q_RETURN_IF_ERROR(Exchange(client, sasl, sasl.Handshake(), timeout_ms));
+  while (!sasl.done()) Q_RETURN_IF_ERROR(Exchange(client, sasl, sasl.NextRequest(), timeout_ms));
+  return absl::OkStatus();
 }
 
 }  // namespace quorate

@@ -1,9 +1,5 @@
 #include "sim/clients/user_connections.h"
 
-#include "base/bytes.h"
-#include "proto/kafka/messages/sasl_handshake.h"
-#include "security/login/scram.h"
-
 namespace quorate::sim {
 namespace {
 
@@ -30,40 +26,29 @@ void UserConnections::LogIn(int32_t broker, Lane& lane) {
   client_.loop().Post([old = std::shared_ptr<KafkaPeer>(std::move(lane.peer))] {});
   lane.peer = std::make_unique<KafkaPeer>(&client_.loop(), &client_.network(),
                                           user_.brokers.at(broker), client_.name(), Micros(0));
-  kafka::SaslHandshakeRequest request;
-  request.mechanism = "SCRAM-SHA-256";
-  const auto scram = std::make_shared<ScramClient>(ScramClient::WithSaltedPassword(
-      ScramMechanism::kSha256, user_.name, user_.salted_passwords[lane.password],
-      std::to_string(random.Next())));
-  lane.peer->Call(
-      1, request, kTimeout,
-      [this, broker, scram](const absl::StatusOr<kafka::SaslHandshakeResponse>& handshake) {
-        if (!handshake.ok()) return;
-        SendToken(broker, scram->First(), [this, broker, scram](const auto& answer) {
-          SendToken(broker, scram->Final(answer.auth_bytes.view()).value(),
-                    [this, broker](const auto& last) {
-                      // A broker's clock may be slow.
-                      const Millis lifetime(last.session_lifetime_ms * 11 / 10);
-                      lanes_[broker].surely_over = client_.loop().Now() + lifetime;
-                      EndLogin(broker, /*passed=*/true);
-                    });
-        });
-      });
+  const auto sasl = std::make_shared<SaslExchange>(
+      "SCRAM-SHA-256", ScramClient::WithSaltedPassword(ScramMechanism::kSha256, user_.name,
+                                                       user_.salted_passwords[lane.password],
+                                                       std::to_string(random.Next())));
+  const auto handle = [this, broker, sasl](const auto& response) {
+    if (!response.ok()) return;
+    if (!sasl->Handle(*response).ok()) return EndLogin(broker, /*passed=*/false);
+    SendToken(broker, sasl);
+  };
+  lane.peer->Call(1, sasl->Handshake(), kTimeout, handle);
 }
 
-void UserConnections::SendToken(int32_t broker, std::string token,
-                                std::function<void(const kafka::SaslAuthenticateResponse&)> next) {
-  kafka::SaslAuthenticateRequest request;
-  request.auth_bytes = SharedBytes::FromString(std::move(token));
-  lanes_[broker].peer->Call(2, request, kTimeout,
-                            [this, broker, next = std::move(next)](
-                                const absl::StatusOr<kafka::SaslAuthenticateResponse>& answer) {
-                              if (!answer.ok()) return;
-                              if (answer->error_code != 0) {
-                                return EndLogin(broker, /*passed=*/false);
-                              }
-                              next(*answer);
-                            });
+void UserConnections::SendToken(int32_t broker, const std::shared_ptr<SaslExchange>& sasl) {
+  const auto handle = [this, broker, sasl](const auto& response) {
+    if (!response.ok()) return;
+    if (!sasl->Handle(*response).ok()) return EndLogin(broker, /*passed=*/false);
+    if (!sasl->done()) return SendToken(broker, sasl);
+    // A broker's clock may be slow.
+    const Millis lifetime(response->session_lifetime_ms * 11 / 10);
+    lanes_[broker].surely_over = client_.loop().Now() + lifetime;
+    EndLogin(broker, /*passed=*/true);
+  };
+  lanes_[broker].peer->Call(2, sasl->NextRequest(), kTimeout, handle);
 }
 
 void UserConnections::EndLogin(int32_t broker, bool passed) {

@@ -24,7 +24,7 @@
 #include "base/clock.h"
 #include "base/event_loop.h"
 #include "base/network.h"
-#include "proto/kafka/messages/sasl_authenticate.h"
+#include "client/sasl_exchange.h"
 #include "proto/kafka/response_to.h"
 #include "sim/clients/kafka_peer.h"
 #include "sim/clients/rights_history.h"
@@ -81,9 +81,8 @@ class UserConnections {
 
   bool IsLoggedIn(int32_t broker);
   void LogIn(int32_t broker, Lane& lane);
-  // Sends the next token of a login; `next` gets the answer to it, unless the login is refused.
-  void SendToken(int32_t broker, std::string token,
-                 std::function<void(const kafka::SaslAuthenticateResponse&)> next);
+  // Continues `sasl` until it succeeds or fails.
+  void SendToken(int32_t broker, const std::shared_ptr<SaslExchange>& sasl);
   void EndLogin(int32_t broker, bool passed);
 
   SimClient& client_;

@@ -152,7 +152,7 @@ def test_secure_chaos_proxy_before_another_cluster(fixture):
             ([config], 2, "--keystore"),
             ([config, "--keystore", config], 2, "--keystore"),
             ([f"{other.made}/users/admin/client.properties", "--keystore", keystore], 2, ENDS),
-            ([config.replace("admin-", "mallory-"), "--keystore", keystore], 1, "no login")):
+            ([config.replace("admin-", "mallory-"), "--keystore", keystore], 1, "authenticate")):
         result = quorate("chaos", "proxy", "--command-config", *arguments)
         check(result[0] == code and expected in result[2], f"{arguments}: {result}")
     password = other.admin("user", "set", "alice")[1].split()[-1]
