@@ -3,7 +3,7 @@
 // Broker is the composition of a node's broker half: listeners and handlers, partitions, the life
 // as a registered broker, and the channel to the controller.
 //
-//   clients  -> KafkaListener -> HandlerRegistry -> handlers -> ReplicaManager
+//   clients  -> BrokerListeners -> HandlerRegistry -> handlers -> ReplicaManager, Coordinators
 //   image    -> Broker::OnImage -> ReplicaManager, ImageView, BrokerLifecycle
 //   handlers, ISR proposals, producer ids, new topics, lifecycle -> ControllerChannel -> controller
 //
@@ -25,10 +25,9 @@
 #include "base/random.h"
 #include "base/rpc.h"
 #include "base/task.h"
-#include "broker/auth/audit.h"
-#include "broker/auth/authorizer.h"
-#include "broker/auth/logins.h"
+#include "broker/broker_listeners.h"
 #include "broker/broker_options.h"
+#include "broker/broker_security.h"
 #include "broker/bug_switches.h"
 #include "broker/control/broker_lifecycle.h"
 #include "broker/control/calling_broker.h"
@@ -38,23 +37,18 @@
 #include "broker/control/node_answers.h"
 #include "broker/control/producer_id_allocator.h"
 #include "broker/control/topic_creator.h"
-#include "broker/coordinator/replica_topic_log.h"
-#include "broker/group/group_coordinator.h"
+#include "broker/coordinators.h"
 #include "broker/handlers/admin_calls.h"
 #include "broker/handlers/handler_registry.h"
 #include "broker/log_teller.h"
-#include "broker/net/kafka_listener.h"
 #include "broker/reading_taker.h"
 #include "broker/replica/fetch/fetch_session.h"
 #include "broker/replica/replica_manager.h"
-#include "broker/txn/hanging_transactions.h"
-#include "broker/txn/transaction_gate.h"
 #include "metadata/image_loader.h"
 
 namespace quorate {
 
 class DiskTeller;
-class OwedMarkers;
 class DirectoryNotes;
 class EventLoop;
 
@@ -133,18 +127,12 @@ class Broker final : public ImagePublisher, private BrokerLifecycle::Observer {
 
   bool active() const { return lifecycle_ != nullptr && lifecycle_->active(); }
   BrokerEpoch epoch() const;
-  // The bound endpoint of a client listener. REQUIRES: Start succeeded, there is such a listener.
-  const Endpoint& endpoint(std::string_view listener) const;
-  const Endpoint& replication_endpoint() const;
 
   ReplicaManager& replicas() { return *replicas_; }
-  const GroupCoordinator& groups() const { return *groups_; }
-  const TransactionCoordinator& transactions() const { return *transactions_; }
+  const GroupCoordinator& groups() const { return coordinators_->groups(); }
+  const TransactionCoordinator& transactions() const { return coordinators_->transactions(); }
   const ImageView& images() const { return images_; }
-  size_t connection_count() const;
-  // Bytes of clients' requests that are not answered yet.
-  size_t request_bytes() const { return memory_.produce.used() + memory_.other.used(); }
-  size_t request_bytes_max() const { return memory_.produce.limit() + memory_.other.limit(); }
+  const BrokerListeners& listeners() const { return listeners_; }
   // What this broker tells of itself; see ReadingTaker::Take. REQUIRES: Start succeeded.
   void Read(const ReadingLimits& limits, ReadingTaker::Done done) {
     readings_->Take(limits, std::move(done));
@@ -156,14 +144,8 @@ class Broker final : public ImagePublisher, private BrokerLifecycle::Observer {
   void OnRefused(const absl::Status& why) override;
 
   // What neither replicas nor groups know.
-  void ReadRest(BrokerReadings* out) const;
+  void ReadRest(BrokerReadings* out);
   CallingBroker Caller() const;
-  Logins::Env LoginsEnv();
-  // What serves transactions. REQUIRES: replicas, groups and producer ids are there.
-  void MakeTransactions();
-  absl::Status StartListeners();
-  // See ListenerOptions::on_tls_login.
-  void TellTlsLogin(const ConnectionInfo& peer, const absl::Status& why_not);
   void TellRefusal(Refusal refusal) const;
   BrokerRegistration MakeRegistration(BrokerEpoch previous_epoch);
   void ApplyImage(const ImagePtr& image, const MetadataDelta& delta);
@@ -174,7 +156,6 @@ class Broker final : public ImagePublisher, private BrokerLifecycle::Observer {
   void OnDirectoryFailed(const std::string& directory, const absl::Status& why);
   // The first image with our registration starts the partitions; true if it was given to them.
   bool MaybeStartReplicas(const ImagePtr& image);
-  void StopListeners(Task done);
 
   const BrokerEnv env_;
   const BrokerOptions options_;
@@ -189,45 +170,17 @@ class Broker final : public ImagePublisher, private BrokerLifecycle::Observer {
   std::unique_ptr<TopicCreator> topics_;
   std::unique_ptr<ProducerIdAllocator> producer_ids_;
   std::unique_ptr<FetchSessionCache> sessions_;
-  std::unique_ptr<ReplicaTopicLog> offsets_log_;
-  std::unique_ptr<GroupCoordinator> groups_;
-  // An answer holds back those behind it: those to markers wait for replicas, those to questions
-  // for markers. What people ask may be long.
-  struct {
-    BrokerLinks markers;
-    BrokerLinks questions;
-    BrokerLinks people;
-    BrokerLinks readings;
-  } links_;
-  struct {
-    std::unique_ptr<MarkerWriter> writer;
-    std::unique_ptr<OwedMarkers> owed;
-    std::unique_ptr<MarkerSender> sender;
-  } markers_;
-  std::unique_ptr<ReplicaTopicLog> transactions_log_;
-  std::unique_ptr<TransactionCoordinator> transactions_;
-  std::unique_ptr<HangingTransactions> hanging_;
-  std::unique_ptr<TransactionGate> gate_;
-  // Who may come in and do what.
-  struct {
-    Audit audit;
-    std::unique_ptr<Authorizer> authorizer;
-    Logins logins;
-  } auth_;
+  std::unique_ptr<Coordinators> coordinators_;
+  // A response delays those behind it, and the responses to admin tools may be long.
+  BrokerLinks admin_links_;
+  BrokerLinks metrics_links_;
+  BrokerSecurity security_;
   HandlerRegistry registry_;
   std::unique_ptr<ReadingTaker> readings_;
   IdleSettings idle_settings_;
   std::unique_ptr<BrokerLifecycle> lifecycle_;
   std::unique_ptr<DiskTeller> disk_teller_;
-  // Clients' Produce requests wait for replicas, and so for fetches of all kinds: none of these may
-  // wait for the memory of those.
-  struct {
-    RequestMemory produce;
-    RequestMemory other;
-    RequestMemory replication;
-  } memory_;
-  std::vector<std::unique_ptr<KafkaListener>> listeners_;
-  std::unique_ptr<KafkaListener> replication_listener_;
+  BrokerListeners listeners_;
   bool replicas_started_ = false;
   bool stopping_ = false;
   Guard guard_;

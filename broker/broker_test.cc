@@ -159,7 +159,9 @@ TEST_F(BrokerTest, RegistersWithTheListenersItBound) {
   EXPECT_EQ(request.listeners(0).host(), "host1");
   EXPECT_EQ(request.listeners(0).port(), 9092);
   EXPECT_EQ(request.replication_listener().host(), "host1");
-  EXPECT_EQ(request.replication_listener().port(), broker->replication_endpoint().port);
+  BrokerRegistration bound;
+  broker->listeners().FillEndpoints(&bound);
+  EXPECT_EQ(request.replication_listener().port(), bound.replication_listener.port);
   EXPECT_NE(request.replication_listener().port(), 9092);
   EXPECT_EQ(request.incarnation_id().size(), 16u);
   EXPECT_EQ(request.previous_broker_epoch(), -1);

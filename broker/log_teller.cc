@@ -52,7 +52,7 @@ void LogTeller::Tell() {
     auto* const out = is_unreadable ? request.add_unreadable() : request.add_partitions();
     out->set_topic_id(id.topic_id.ToBytes());
     out->set_partition(id.partition.value());
-    out->set_leader_epoch(partition.leader_epoch().value());
+    out->set_leader_epoch(partition.state().leader_epoch.value());
     if (is_unreadable) continue;
     // Where retention has left no record, the epoch in which the last one was written, or a later.
     const std::optional<LeaderEpoch> last = log->end_offset() > log->log_start_offset()

@@ -94,10 +94,10 @@ void Audit::Changed(const MetadataImage& image, const MetadataDelta& delta) {
     if (!record) continue;  // it came and went
     ++(is_rule ? counts_.rule_changes : counts_.user_changes);
     if (++changes > kMostChanges) continue;
-    write_(absl::StrFormat("rights changed%s: %s", ByWhom(delta), ChangeText(*record, !now)));
+    write_(absl::StrFormat("permissions changed%s: %s", ByWhom(delta), ChangeText(*record, !now)));
   }
   if (changes > kMostChanges) {
-    write_(absl::StrFormat("rights changed%s: %d more rules and users, before record %d",
+    write_(absl::StrFormat("permissions changed%s: %d more ACLs and users, before record %d",
                            ByWhom(delta), changes - kMostChanges, image.index().value()));
   }
 }

@@ -81,7 +81,7 @@ TEST_F(AuditTest, ChangesAreToldWithWhoMadeThemAndWithoutSecrets) {
   const ScramCredential keys{"the-salt", std::string(32, 'S'), std::string(32, 'K'), 4096};
   Become({RecordOf(Writing("orders", AclPermission::kAllow))});
   Become({RecordOf("alice", ScramMechanism::kSha256, keys)});
-  const std::string by = "rights changed by User:admin: ";
+  const std::string by = "permissions changed by User:admin: ";
   std::sort(lines.begin(), lines.end());
   EXPECT_EQ(lines, (Lines{by + "password of user alice for SCRAM-SHA-256 set",
                           by + "rule added: allow User:alice to write topic orders",
@@ -97,7 +97,7 @@ TEST_F(AuditTest, ManyChangesAtOnceAreCounted) {
   }
   Become(rules);
   ASSERT_EQ(lines.size(), Audit::kMostChanges + 1u);
-  EXPECT_NE(lines.back().find("80 more rules"), std::string::npos);
+  EXPECT_NE(lines.back().find("80 more ACLs"), std::string::npos);
   EXPECT_EQ(audit.counts().rule_changes, 100);
 }
 

@@ -9,6 +9,7 @@
 #include "base/event_loop.h"
 #include "base/fault_point.h"
 #include "base/printable.h"
+#include "broker/control/calling_broker.h"
 #include "metadata/kinds.h"
 #include "proto/quorate/controller.pb.h"
 
@@ -33,10 +34,8 @@ void Fill(const BrokerListener& from, pb::ListenerEndpoint* to) {
   to->set_security_protocol(from.security_protocol);
 }
 
-void FillCaller(const BrokerRegistration& registration, BrokerEpoch epoch, pb::CallerHeader* to) {
-  to->set_cluster_id(registration.cluster_id);
-  to->set_broker_id(registration.node_id.value());
-  to->set_broker_epoch(epoch.value());
+CallingBroker CallerOf(const BrokerRegistration& registration, BrokerEpoch epoch) {
+  return {registration.cluster_id, registration.node_id, [epoch] { return epoch; }};
 }
 
 }  // namespace
@@ -66,7 +65,7 @@ void BrokerLifecycle::RegisterOnceCurrent() {
     LOG(WARNING) << "broker " << registration_.node_id << " waits: it knows the metadata up to "
                  << applied_ << ", and the partitions on its disks rest on it up to "
                  << registration_.metadata_seen
-                 << ". It goes on once a controller that has more is up";
+                 << ". It continues once a controller with newer metadata is up";
     RegisterOnceCurrent();
   });
 }
@@ -74,7 +73,7 @@ void BrokerLifecycle::RegisterOnceCurrent() {
 void BrokerLifecycle::Register() {
   state_ = State::kRegistering;
   pb::RegisterBrokerRequest request;
-  FillCaller(registration_, kNoBrokerEpoch, request.mutable_caller());
+  CallerOf(registration_, kNoBrokerEpoch).Fill(request.mutable_caller());
   request.set_incarnation_id(registration_.incarnation.ToBytes());
   for (const auto& listener : registration_.listeners) Fill(listener, request.add_listeners());
   Fill(registration_.replication_listener, request.mutable_replication_listener());
@@ -132,12 +131,12 @@ void BrokerLifecycle::HandleRefusal(int error, const std::string& why) {
   if (error == kInconsistentClusterId || error == kUnsupportedVersion ||
       (duplicate && now - *refused_since_ >= registration_.patience)) {
     return observer_->OnRefused(absl::FailedPreconditionError(
-        absl::StrFormat("the controller refuses broker %d: %s%s", registration_.node_id.value(),
+        absl::StrFormat("the controller rejected broker %d: %s%s", registration_.node_id.value(),
                         why, duplicate ? "; give each node its own node.id" : "")));
   }
   if (first || now - refusal_said_ >= kSayAgain) {
     refusal_said_ = now;
-    LOG(WARNING) << "registration of broker " << registration_.node_id << " was refused: " << why
+    LOG(WARNING) << "registration of broker " << registration_.node_id << " was rejected: " << why
                  << (duplicate ? " (or it died just now, and still counts as alive)" : "")
                  << "; trying on";
   }
@@ -149,7 +148,7 @@ void BrokerLifecycle::HandleRefusal(int error, const std::string& why) {
 
 void BrokerLifecycle::OpenSession() {
   pb::SessionRequest request;
-  FillCaller(registration_, epoch_, request.mutable_caller());
+  CallerOf(registration_, epoch_).Fill(request.mutable_caller());
   ControllerChannel::Options options;
   options.attempt_timeout = Micros::max();
   session_ = channel_->CallFor<pb::SessionResponse>(
@@ -210,7 +209,7 @@ void BrokerLifecycle::Heartbeat() {
     channel_->Cancel(std::exchange(session_, ControllerCallId::kNone));
   }
   pb::HeartbeatRequest request;
-  FillCaller(registration_, epoch_, request.mutable_caller());
+  CallerOf(registration_, epoch_).Fill(request.mutable_caller());
   // Until it has applied its own registration the broker stays fenced.
   request.set_applied_index(awaits_notes_ ? 0 : applied_.value());
   request.set_want_shutdown(state_ == State::kShuttingDown);

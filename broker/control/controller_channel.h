@@ -73,7 +73,7 @@ class ControllerChannel {
                   Response response;
                   if (!response.ParseFromString(*bytes)) {
                     return done(absl::StatusOr<Response>(
-                        absl::DataLossError("the controller's answer cannot be read")));
+                        absl::DataLossError("the controller's response is malformed")));
                   }
                   done(absl::StatusOr<Response>(std::move(response)));
                 });

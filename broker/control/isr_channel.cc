@@ -95,10 +95,10 @@ void IsrChannel::Send() {
           failed.status = response.status();
         } else if (response->header().error() != 0) {
           failed.status = absl::UnavailableError(
-              absl::StrFormat("the controller refused the call: %d %s", response->header().error(),
-                              response->header().error_message()));
+              absl::StrFormat("the controller rejected the request: %d %s",
+                              response->header().error(), response->header().error_message()));
         } else {
-          failed.status = absl::UnavailableError("the controller did not answer this partition");
+          failed.status = absl::UnavailableError("the controller's response omits this partition");
           for (const auto& partition : response->partitions()) {
             if (partition.topic_id().size() != 16) continue;
             auto node = sent.extract(TopicPartition{Uuid::FromBytes(partition.topic_id()),

@@ -57,7 +57,7 @@ void TopicCreator::Create(const NewTopicSpec& spec, Done done) {
           return Finish(name, absl::UnavailableError(response->header().error_message()));
         }
         if (response->topics_size() != 1) {
-          return Finish(name, absl::InternalError("the controller answered for no topic"));
+          return Finish(name, absl::InternalError("the controller's response has no topic"));
         }
         const auto error = kafka::ErrorFromCode(static_cast<int16_t>(response->topics(0).error()));
         if (error != kafka::KafkaError::kNone && error != kafka::KafkaError::kTopicAlreadyExists) {

@@ -8,7 +8,6 @@
 #include "absl/strings/str_format.h"
 #include "broker/control/image_view.h"
 #include "broker/group/group_coordinator.h"
-#include "broker/group/group_placement.h"
 #include "broker/txn/transaction_coordinator.h"
 
 namespace quorate {

@@ -85,9 +85,10 @@ void HandlerRegistry::HandleFrame(std::shared_ptr<const ConnectionInfo> connecti
   const bool is_over = context.received >= context.connection->session_end;
   if ((!context.connection->logged_in || is_over) && !BelongsToLogin(context.header.key())) {
     Refuse(context, kafka::KafkaError::kIllegalSaslState);
-    responder.Close(absl::PermissionDeniedError(absl::StrFormat(
-        "API key %d was asked for %s", context.header.api_key,
-        is_over ? "after the session had ended, without a new login" : "before a login")));
+    responder.Close(absl::PermissionDeniedError(
+        absl::StrFormat("API key %d was asked for %s", context.header.api_key,
+                        is_over ? "after the session expired, without re-authentication"
+                                : "before authentication")));
     return;
   }
   auto found = entries_.find(context.header.api_key);

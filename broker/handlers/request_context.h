@@ -54,7 +54,7 @@ class Reply {
 
   void Send(const Response& response) {
     if (!access_.asked()) {
-      return responder_.Close(absl::InternalError("an answer for which no right was asked"));
+      return responder_.Close(absl::InternalError("a response without an authorization check"));
     }
     if (wanted() && meter_->OnAnswer(response, received_)) refusals_.Tell(response);
     responder_.Reply(kafka::ResponseFrame(correlation_id_, version_, response));

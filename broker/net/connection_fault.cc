@@ -40,7 +40,7 @@ std::string_view Describe(ConnectionFault fault) {
     case ConnectionFault::kNotKafka:
       return "it does not speak the Kafka protocol";
     case ConnectionFault::kAuthenticate:
-      return "it wants to log in, and this listener knows no login";
+      return "the client uses SASL, which this listener does not enable";
     case ConnectionFault::kNoTls:
       return "the handshake of TLS fails";
   }

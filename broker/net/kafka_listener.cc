@@ -110,7 +110,7 @@ bool KafkaListener::SendAwayAStranger() {
   const KafkaConnection& oldest = *connections_.find(newcomers_.front())->second;
   if (loop_->Now() - oldest.begun() < std::chrono::seconds(1)) return false;
   CloseConnection(newcomers_.front(),
-                  absl::ResourceExhaustedError("others need the place of who does not log in"));
+                  absl::ResourceExhaustedError("unauthenticated client at the connection limit"));
   return true;
 }
 

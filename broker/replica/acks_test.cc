@@ -149,7 +149,7 @@ TEST_F(AcksTest, WhatIsOldGoesFromAnIdleLogOfAnIdempotentProducer) {
   ASSERT_TRUE(Append(id, builder.Build()).status.ok());
   cluster_.Run(milliseconds(2000));
   for (int looks = 0; looks < 2; ++looks) {
-    cluster_.partition(1, id)->RunRetention();
+    cluster_.partition(1, id)->maintenance().RunRetention();
     cluster_.Run();
   }
   EXPECT_EQ(cluster_.Positions(1, id).log_start_offset, Offset(1));

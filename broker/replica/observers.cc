@@ -24,7 +24,7 @@ void Observers::Tell(const Partition& partition, std::function<void(PartitionObs
 }
 
 void Observers::OnBecomeLeader(const Partition& partition) {
-  Tell(partition, [id = partition.id(), epoch = partition.leader_epoch()](
+  Tell(partition, [id = partition.id(), epoch = partition.state().leader_epoch](
                       PartitionObserver* observer) { observer->OnBecomeLeader(id, epoch); });
 }
 

@@ -436,7 +436,7 @@ void ReplicaManager::RunRetention(TopicPartition from) {
   if (stopping_) return;
   auto it = partitions_.lower_bound(from);
   for (int i = 0; i < kRetentionChunk && it != partitions_.end(); ++i, ++it) {
-    it->second->RunRetention();
+    it->second->maintenance().RunRetention();
   }
   if (it == partitions_.end()) {
     ArmRetention();

@@ -87,7 +87,7 @@ void ReplicaManager::ListOffsets(std::vector<ListOffsetsQuery> queries, ListOffs
   AskEach<ListOffsetsOutcome>(
       queries, std::move(done),
       [](Partition* partition, const ListOffsetsQuery& query, OffsetDone take) {
-        partition->FindOffset(query, std::move(take));
+        partition->reads().FindOffset(query, std::move(take));
       });
 }
 
@@ -103,9 +103,9 @@ std::vector<EpochEndOutcome> ReplicaManager::EndOffsetsFor(
   std::vector<EpochEndOutcome> outcomes;
   outcomes.reserve(queries.size());
   for (const EpochEndQuery& query : queries) {
-    const Partition* const partition = Find(query.partition);
+    Partition* const partition = Find(query.partition);
     if (partition != nullptr) {
-      outcomes.push_back(partition->EndOffsetFor(query));
+      outcomes.push_back(partition->reads().EndOffsetFor(query));
     } else {
       LeaderHint hint;
       outcomes.emplace_back().status = Missing(query.partition, &hint);

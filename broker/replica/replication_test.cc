@@ -303,7 +303,7 @@ TEST(ReplicationTest, A15AFollowerBelowTheLeadersLogStartBeginsAnew) {
   cluster.Fence(2);
   for (int i = 0; i < 3; ++i) cluster.Produce(1, id, std::string(900000, 'x'));
   cluster.Run();
-  cluster.partition(1, id)->RunRetention();
+  cluster.partition(1, id)->maintenance().RunRetention();
   const Offset start = cluster.Positions(1, id).log_start_offset;
   ASSERT_GT(start, Offset(1));
   cluster.Restart(2);
@@ -321,19 +321,19 @@ TEST(ReplicationTest, I8AFollowerDeletesWhatItsLeaderDidAndNoMore) {
       cluster.MakeTopic("t", {1, 2}, {{"segment.bytes", "1048576"}, {"retention.ms", "1000"}});
   for (int i = 0; i < 3; ++i) cluster.Produce(1, id, std::string(900000, 'x'));
   cluster.Run(std::chrono::seconds(3));
-  cluster.partition(2, id)->RunRetention();
+  cluster.partition(2, id)->maintenance().RunRetention();
   cluster.Run();
   EXPECT_EQ(cluster.Positions(2, id).log_start_offset, Offset(0));
   // Taken back before the leader looked: all is kept, whoever leads next.
   cluster.Commit({TopicConfigRecord("t", "retention.ms", "-1")});
-  cluster.partition(1, id)->RunRetention();
+  cluster.partition(1, id)->maintenance().RunRetention();
   cluster.Run();
   cluster.Commit({IsrRecord(id.topic_id, 0, {1, 2}, 2)});
   cluster.Run();
   EXPECT_EQ(cluster.Values(2, id).size(), 3u);
   // What a leader deletes, its follower does at once.
   cluster.Commit({TopicConfigRecord("t", "retention.ms", "1000")});
-  cluster.partition(2, id)->RunRetention();
+  cluster.partition(2, id)->maintenance().RunRetention();
   cluster.Run();
   EXPECT_EQ(cluster.Positions(2, id).log_start_offset, Offset(3));
   EXPECT_EQ(cluster.Positions(1, id).log_start_offset, Offset(3));
@@ -346,11 +346,11 @@ TEST(ReplicationTest, RetentionWaitsWhileCleanupIsPaused) {
       {{"retention.ms", "1000"}, {"retention.bytes", "0"}, {"quorate.cleanup.paused", "true"}});
   cluster.Produce(1, id, "a");
   cluster.Run(std::chrono::seconds(3));
-  cluster.partition(1, id)->RunRetention();
+  cluster.partition(1, id)->maintenance().RunRetention();
   cluster.Run();
   EXPECT_EQ(cluster.Positions(1, id).log_start_offset, Offset(0));
   cluster.Commit({RemoveTopicConfigRecord("t", "quorate.cleanup.paused")});
-  cluster.partition(1, id)->RunRetention();
+  cluster.partition(1, id)->maintenance().RunRetention();
   cluster.Run();
   EXPECT_EQ(cluster.Positions(1, id).log_start_offset, Offset(1));
 }

@@ -40,7 +40,7 @@ std::vector<ProducerOutline> OpenTransactionsIn(const ReplicaApi& replicas,
 
 std::string Describe(const TransactionPartition& name, const ProducerOutline& producer) {
   return absl::StrFormat(
-      "%s-%d: readers of committed records wait at offset %d, where a transaction of producer %d, "
+      "%s-%d: read_committed consumers wait at offset %d, where a transaction of producer %d, "
       "epoch %d, is open, last written to at %d ms",
       name.topic, name.partition, producer.transaction_first_offset.value(), producer.id.value(),
       producer.epoch.value(), producer.last_timestamp);

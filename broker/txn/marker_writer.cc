@@ -6,7 +6,6 @@
 
 #include "base/event_loop.h"
 #include "base/fault_point.h"
-#include "broker/group/group_placement.h"
 #include "metadata/owed_markers.h"
 #include "proto/kafka/status_to_error.h"
 #include "storage/records/record_batch_builder.h"

@@ -429,7 +429,7 @@ bool TransactionCoordinator::ForgetExpired(TransactionShard& shard) {
        expiration_ms](const absl::Status& status) {
         if (watch.gone()) return;
         LOG(INFO) << kTransactionTopic << '-' << shard->partition() << ": " << ids.size()
-                  << " transactional ids that nobody used for " << expiration_ms
+                  << " transactional ids that were unused for " << expiration_ms
                   << " ms: " << (status.ok() ? "forgotten" : status.ToString());
         // Who came meanwhile waited.
         for (const std::string& id : ids) {

@@ -249,7 +249,7 @@ void Simulation::AuditGroups() {
       },
       kHealPatience);
   if (!well && verdict_.ok()) {
-    verdict_.Add("liveness", "nobody reads what a group committed for some partitions" + missing);
+    verdict_.Add("liveness", "some committed offsets of a group are never read" + missing);
   }
 }
 
@@ -338,8 +338,8 @@ void Simulation::Go(MonoTime time) {
   for (const auto& node : nodes_) {
     if (!node->started()) continue;
     const Broker& broker = node->broker();
-    memory_.OnUse(node->id().value(), broker.request_bytes(), broker.request_bytes_max(),
-                  broker.connection_count());
+    memory_.OnUse(node->id().value(), broker.listeners().request_bytes(),
+                  broker.listeners().request_bytes_max(), broker.listeners().connection_count());
   }
 }
 
@@ -394,7 +394,7 @@ void Simulation::CheckTopics() {
         StrangeClient::MayHaveMade(name)) {
       continue;
     }
-    verdict_.Add("topics", absl::StrFormat("topic '%s' is there, and nobody asked for it", name));
+    verdict_.Add("topics", absl::StrFormat("topic '%s' exists, but no client created it", name));
   }
 }
 
@@ -551,7 +551,7 @@ void Simulation::BeIdle() {
   // Not sooner: whoever joined a group is answered when that is complete, gone or not.
   for (const auto& node : nodes_) {
     if (node->started()) {
-      memory_.OnQuiet(node->id().value(), node->broker().request_bytes());
+      memory_.OnQuiet(node->id().value(), node->broker().listeners().request_bytes());
     }
   }
 }

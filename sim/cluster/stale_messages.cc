@@ -152,7 +152,7 @@ void StaleMessages::AskLeader(SimNode& node, const PartitionName& name) {
     fetch.replica_epoch = BrokerEpoch(broker->epoch.value() - 1);
   }
   const uint64_t before = HashOfLeader(*partition, *at, *state);
-  node.Do([&] { partition->Admit(fetch, wanted); });
+  node.Do([&] { partition->reads().Admit(fetch, wanted); });
   const auto then = replicas.Positions(id);
   if (!then) return;
   checker_.OnTaken(node.id().value(), what, before, HashOfLeader(*partition, *then, *state));

@@ -160,7 +160,7 @@ void Watcher::OnProcessEnds(SimNode& node) {
     const Partition* const partition = node.broker().replicas().Find(*watched.id);
     const Log* const log = partition == nullptr ? nullptr : partition->log();
     const bool may_have_left =
-        partition != nullptr && partition->leader_epoch() < watched.left_before;
+        partition != nullptr && partition->state().leader_epoch < watched.left_before;
     if (may_have_left || (partition != nullptr && partition->cutting())) {
       recoveries_.OnCut(id, watched.text);
       continue;

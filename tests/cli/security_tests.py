@@ -164,8 +164,10 @@ def test_who_is_refused_and_why_is_in_why_the_log_and_the_metrics(fixture):
                  "login: User:alice at 127.0.0.1 on listener SASL_SSL, by SCRAM-SHA-512",
                  "login failed: User:alice at 127.0.0.1 on listener SASL_SSL: wrong password",
                  "on listener SASL_SSL: no TLS: the other side does not speak TLS",
-                 "rights changed by User:admin: rule added: allow User:alice to write topic orders",
-                 "rights changed by User:admin: password of user alice for SCRAM-SHA-512 set"):
+                 "permissions changed by User:admin: "
+                 "rule added: allow User:alice to write topic orders",
+                 "permissions changed by User:admin: "
+                 "password of user alice for SCRAM-SHA-512 set"):
         check(log.count(line) == 1, f"{line} in {log[-3000:]}")
     check(f"may not write topic orders: {rule}" in log, log[-3000:])
     metrics = ask(port, "/metrics")[1]

@@ -142,7 +142,7 @@ def test_a_taken_number_ends(fixture):
     first = fixture.node(name="first", node_id=2, controller=controller, extra=extra).start()
     second = fixture.node(name="second", node_id=2, controller=controller, extra=extra)
     start_fails(second, "registered as broker 2", first.address, "node.id")
-    check(second.log().count("was refused") <= 3, "told again and again")
+    check(second.log().count("was rejected") <= 3, "told again and again")
     check(first.process.poll() is None, "the first one ended")
 
 

@@ -93,7 +93,7 @@ void FillAlteredConfigs(const absl::StatusOr<pb::AlterConfigsResponse>& answer,
       CopyError(*found->second, &out);
     } else if (answer.ok()) {
       SetError(&out, KafkaError::kUnknownServerError,
-               "the controller did not answer this resource");
+               "the controller's response omits this resource");
     } else {
       SetError(&out, answer.status());
     }

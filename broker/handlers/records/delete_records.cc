@@ -16,7 +16,6 @@
 #include "broker/handlers/topics/topic_rules.h"
 #include "broker/replica/replica_api.h"
 #include "proto/kafka/error.h"
-#include "proto/kafka/status_to_error.h"
 
 namespace quorate {
 namespace {

@@ -116,7 +116,7 @@ void FinishCreateTopics(CreateTopicsCall& call,
     }
     auto found = answers.find(out.name);
     if (found == answers.end()) {
-      SetError(&out, KafkaError::kUnknownServerError, "the controller did not answer this topic");
+      SetError(&out, KafkaError::kUnknownServerError, "the controller's response omits this topic");
       continue;
     }
     const auto& topic = *found->second;

@@ -65,7 +65,7 @@ void FinishDeleteTopics(DeleteTopicsCall& call,
     if (!answer.ok()) {
       SetError(&out, answer.status());
     } else if (i >= static_cast<size_t>(answer->topics_size())) {
-      SetError(&out, KafkaError::kUnknownServerError, "the controller did not answer this topic");
+      SetError(&out, KafkaError::kUnknownServerError, "the controller's response omits this topic");
     } else {
       // In the order asked.
       const auto& topic = answer->topics(static_cast<int>(i));

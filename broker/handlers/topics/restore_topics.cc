@@ -95,7 +95,7 @@ RestoreTopicsResponse RestoreResponseOf(const RestoreTopicsRequest& request,
     absl::Status why = kafka::KafkaStatus(refusals[i]);
     if (why.ok()) why = answer.status();
     if (why.ok() && next == answer->topics_size()) {
-      why = absl::InternalError("the controller did not answer this topic");
+      why = absl::InternalError("the controller's response omits this topic");
     }
     response.topics.push_back(why.ok() ? RestoredFromProto(answer->topics(next++))
                                        : NotRestored(request.topics[i], why));

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "broker/group/group_coordinator.h"
-#include "broker/group/group_placement.h"
 #include "broker/handlers/coordinator_kind.h"
 #include "broker/handlers/for_version.h"
 #include "broker/handlers/serve.h"

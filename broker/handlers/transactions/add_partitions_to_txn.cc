@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "broker/control/image_view.h"
-#include "broker/group/group_placement.h"
 #include "broker/handlers/for_version.h"
 #include "broker/handlers/serve.h"
 #include "broker/handlers/topics/topic_rules.h"

@@ -7,7 +7,6 @@
 
 #include "broker/control/image_view.h"
 #include "broker/group/group_coordinator.h"
-#include "broker/group/group_placement.h"
 #include "broker/handlers/groups/offset_entries.h"
 #include "broker/handlers/serve.h"
 #include "broker/handlers/topic_rights.h"

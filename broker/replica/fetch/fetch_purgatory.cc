@@ -37,8 +37,8 @@ void FetchPurgatory::Evaluate(Parked* fetch, uint32_t index) {
   if (at_least_one) limit = std::max<int64_t>(limit, 1);
   // Not much more is loaded than one answer can have.
   const bool may_load = fetch->loading_bytes <= room;
-  slot =
-      partition->ReadFor(fetch->spec, wanted, {limit, at_least_one, may_load}, &fetch->answer_now);
+  slot = partition->reads().ReadFor(fetch->spec, wanted, {limit, at_least_one, may_load},
+                                    &fetch->answer_now);
   fetch->bytes += slot.record_bytes;
   if (slot.is_loading) fetch->loading_bytes += share;
 }
@@ -68,7 +68,7 @@ void FetchPurgatory::EvaluateWoken(FetchId id, Parked* fetch) {
     const auto index = static_cast<uint32_t>(fetch->partitions.size());
     fetch->spec.partitions.push_back(wanted);
     if (Partition* const partition = Resolve(fetch))
-      partition->Watch({id, index}, fetch->spec, wanted);
+      partition->reads().watches().Add({id, index}, fetch->spec.is_follower(), wanted);
     Evaluate(fetch, index);
   }
 }
@@ -78,9 +78,9 @@ void FetchPurgatory::Finish(Parked* fetch, FetchDone done) {
     Partition* const partition = fetch->partitions[i].get();
     if (partition == nullptr) continue;
     FetchPartitionResult& result = fetch->result.partitions[i];
-    partition->CountRead(fetch->spec, result);
+    partition->reads().CountRead(fetch->spec, result);
     if (fetch->spec.session != nullptr)
-      partition->LetRest(fetch->spec, fetch->spec.partitions[i], &result);
+      partition->reads().LetRest(fetch->spec, fetch->spec.partitions[i], &result);
   }
   done(std::move(fetch->result));
 }
@@ -99,7 +99,7 @@ FetchId FetchPurgatory::Fetch(FetchSpec spec, FetchDone done) {
   fetch->result.partitions.reserve(count);
   for (const FetchPartition& wanted : fetch->spec.partitions) {
     Partition* const partition = Resolve(fetch.get());
-    if (partition != nullptr && follower) partition->Admit(fetch->spec, wanted);
+    if (partition != nullptr && follower) partition->reads().Admit(fetch->spec, wanted);
   }
   for (size_t i = 0; i < count; ++i) Evaluate(fetch.get(), static_cast<uint32_t>(i));
   if (BUGGIFY("broker.fetch_waits_1ms", 0.05)) {
@@ -116,7 +116,8 @@ FetchId FetchPurgatory::Fetch(FetchSpec spec, FetchDone done) {
   fetch->done = std::move(done);
   for (size_t i = 0; i < count; ++i) {
     if (Partition* const partition = fetch->partitions[i].get())
-      partition->Watch({id, static_cast<uint32_t>(i)}, fetch->spec, fetch->spec.partitions[i]);
+      partition->reads().watches().Add({id, static_cast<uint32_t>(i)}, fetch->spec.is_follower(),
+                                       fetch->spec.partitions[i]);
   }
   if (follower) by_follower_[fetch->spec.replica] = id;
   if (!fetch->is_overdue)
@@ -171,34 +172,31 @@ std::unique_ptr<FetchPurgatory::Parked> FetchPurgatory::Take(FetchId id) {
   loop_->Cancel(fetch->timer);
   for (size_t i = 0; i < fetch->partitions.size(); ++i) {
     if (fetch->partitions[i] != nullptr)
-      fetch->partitions[i]->Unwatch({id, static_cast<uint32_t>(i)});
+      fetch->partitions[i]->reads().watches().Remove({id, static_cast<uint32_t>(i)});
   }
   const auto follower = by_follower_.find(fetch->spec.replica);
   if (follower != by_follower_.end() && follower->second == id) by_follower_.erase(follower);
   return fetch;
 }
 
-void FetchPurgatory::Answer(FetchId id) {
+void FetchPurgatory::Answer(FetchId id, bool fail_loading) {
   const auto it = parked_.find(id);
   if (it == parked_.end()) return;
   EvaluateWoken(id, it->second.get());
   const std::unique_ptr<Parked> fetch = Take(id);
   if (fetch == nullptr) return;
+  if (fail_loading) {
+    for (FetchPartitionResult& one : fetch->result.partitions) {
+      if (one.is_loading) one.status = kafka::KafkaStatus(kafka::KafkaError::kNotLeaderOrFollower);
+    }
+  }
   Finish(fetch.get(), std::move(fetch->done));
 }
 
 void FetchPurgatory::Cancel(FetchId id) { Take(id); }
 
 void FetchPurgatory::AnswerAll() {
-  while (!parked_.empty()) {
-    const FetchId id = parked_.begin()->first;
-    EvaluateWoken(id, parked_.begin()->second.get());
-    const std::unique_ptr<Parked> fetch = Take(id);
-    for (FetchPartitionResult& one : fetch->result.partitions) {
-      if (one.is_loading) one.status = kafka::KafkaStatus(kafka::KafkaError::kNotLeaderOrFollower);
-    }
-    Finish(fetch.get(), std::move(fetch->done));
-  }
+  while (!parked_.empty()) Answer(parked_.begin()->first, /*fail_loading=*/true);
 }
 
 }  // namespace quorate

@@ -77,7 +77,7 @@ class FetchPurgatory {
   static void Finish(Parked* fetch, FetchDone done);
   void Drain();
   // Removes the fetch and answers it.
-  void Answer(FetchId id);
+  void Answer(FetchId id, bool fail_loading = false);  // see AnswerAll
   std::unique_ptr<Parked> Take(FetchId id);
 
   EventLoop* const loop_;

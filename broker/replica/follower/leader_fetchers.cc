@@ -14,7 +14,7 @@ LeaderFetchers::LeaderFetchers(FetcherEnv env, EndpointOf endpoint_of)
 
 void LeaderFetchers::OnFollowingChanged(Partition* partition) {
   env_.loop->AssertOnLoop();
-  const NodeId leader = partition->leader();
+  const NodeId leader = partition->state().leader;
   const bool follows = partition->role() == Partition::Role::kFollower && leader != kNoNode;
   const auto known = followed_.find(partition->id());
   if (known != followed_.end() && (!follows || known->second != leader)) {

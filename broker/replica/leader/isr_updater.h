@@ -44,6 +44,11 @@ struct IsrProposal {
   Uuid noted_by = {};  // of its directory at the start, if the log was not opened since
 };
 
+// An empty proposal that is based on `state`.
+inline IsrProposal ProposalFor(const TopicPartition& partition, const PartitionState& state) {
+  return {partition, state.leader_epoch, state.partition_epoch, /*isr=*/{}};
+}
+
 struct IsrOutcome {
   // OK: the fields below are the partition's committed state.
   // With a Kafka error (proto/kafka/status_to_error.h): the controller refused. Fenced leader

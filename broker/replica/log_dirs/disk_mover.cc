@@ -115,7 +115,8 @@ void DiskMover::Advance() {
   is_busy_ = true;
   env_.shared->pool->RunThen(env_.loop, std::move(chores_.front()),
                              guard_.Wrap([this](const absl::Status& status) {
-                               if (!status.ok()) LOG(WARNING) << "a move between disks: " << status;
+                               if (!status.ok())
+                                 LOG(WARNING) << "reassignment between disks: " << status;
                                is_busy_ = false;
                                Advance();
                              }));

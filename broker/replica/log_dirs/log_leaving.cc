@@ -235,8 +235,8 @@ void LogManager::OnLeft(const std::string& directory_name, Directory* directory,
     ++strays_;
     LOG(WARNING) << directory_name << ": "
                  << (fate == Fate::kSetAside ? "this broker has no such replica any more"
-                                             : "damaged, and fetched anew from its leader")
-                 << "; set aside as " << directory->path << "/" << moved_to
+                                             : "corrupt, and replicated again from its leader")
+                 << "; quarantined as " << directory->path << "/" << moved_to
                  << (fate == Fate::kSetAside
                          ? ". Keep it until you know that its topic is not missed"
                          : ". Keep it until you know that the leader has all its records");
@@ -289,7 +289,7 @@ void LogManager::DisposeOfKept(const TopicPartition& partition, const Directory&
   const std::string name = KeptDirectoryName(partition);
   if (!stray.empty()) {
     ++strays_;
-    LOG(WARNING) << name << " may have records that the cluster has lost; set aside as "
+    LOG(WARNING) << name << " may have records that the cluster has lost; quarantined as "
                  << directory.path << "/" << stray;
   }
   env_.pool->RunThen(

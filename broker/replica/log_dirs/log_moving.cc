@@ -1,6 +1,5 @@
 // LogManager: the last step of a log's move to another directory. What a crash leaves at each point
 // is in broker/replica/FORMAT.md.
-#include <glog/logging.h>
 
 #include <algorithm>
 #include <utility>

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/event_loop.h"
 #include "base/metadata_topic.h"
 #include "broker/replica/log_dirs/log_manager.h"
 #include "broker/replica/partition/partition_directory.h"
@@ -221,10 +220,10 @@ void LogManager::SetCopiesAside(const LogName& name, std::vector<Directory*> cop
           const std::string path = copy->path + "/" + name.DirectoryName();
           if (moved.ok()) {
             ++strays_;
-            LOG(WARNING) << path << " is an old copy: this broker goes on with that in "
-                         << DirectoryOf(name) << "; set aside as " << stray;
+            LOG(WARNING) << path << " is an old copy: this broker uses the one in "
+                         << DirectoryOf(name) << "; quarantined as " << stray;
           } else {
-            LOG(ERROR) << path << " is an old copy, and was not set aside: " << moved;
+            LOG(ERROR) << path << " is an old copy, and could not be quarantined: " << moved;
             copies_.emplace(name.DirectoryName(), copy);
             copy->high_watermarks[name.Key()] = Offset(0);  // or it would count as moved in
           }

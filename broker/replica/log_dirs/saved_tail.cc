@@ -7,7 +7,6 @@
 #include <string_view>
 
 #include "absl/strings/str_format.h"
-#include "base/check.h"
 #include "base/status_macros.h"
 #include "broker/replica/log_dirs/kept_logs.h"
 #include "storage/segment.h"

@@ -20,7 +20,7 @@ absl::StatusOr<SharedBytes> BatchesOf(const absl::StatusOr<kafka::FetchResponse>
     return kafka::KafkaStatus(static_cast<kafka::KafkaError>(response->error_code));
   }
   if (response->responses.size() != 1 || response->responses[0].partitions.size() != 1) {
-    return absl::InvalidArgumentError("not the answer for one partition");
+    return absl::InvalidArgumentError("expected one partition in the response");
   }
   const Partition::Answer answer = FromWire(response->responses[0].partitions[0]);
   if (!answer.status.ok()) return answer.status;

@@ -76,7 +76,7 @@ void Compactor::Look(TopicPartition from) {
   for (int i = 0; i < kLooksAtOnce && it != env_.partitions->end(); ++i, ++it) {
     const auto trouble = troubles_.find(it->first);
     if (trouble != troubles_.end() && env_.loop->Now() < trouble->second.until) continue;
-    const std::optional<CompactionNeed> need = it->second->NeedsCompaction();
+    const std::optional<CompactionNeed> need = it->second->maintenance().NeedsCompaction();
     if (need.has_value() && need->due) due_.emplace_back(need->dirty_ratio, it->first);
   }
   if (it != env_.partitions->end()) {
@@ -93,7 +93,7 @@ std::shared_ptr<Partition> Compactor::TakeNeediest() {
     due_.pop_back();
     if (it == env_.partitions->end()) continue;
     if (at_work_.contains(it->second->log_name().DirectoryName())) continue;
-    const std::optional<CompactionNeed> need = it->second->NeedsCompaction();
+    const std::optional<CompactionNeed> need = it->second->maintenance().NeedsCompaction();
     if (need.has_value() && need->due) return it->second;
   }
   return nullptr;
@@ -107,7 +107,8 @@ void Compactor::BeginJobs() {
     auto work = std::make_shared<Work>(Work{partition, nullptr, env_.loop->Now()});
     const bool is_free = at_work_.insert(partition->log_name().DirectoryName()).second;
     QCHECK(is_free);
-    absl::StatusOr<std::shared_ptr<CompactionJob>> job = partition->PrepareCompaction(keys_);
+    absl::StatusOr<std::shared_ptr<CompactionJob>> job =
+        partition->maintenance().PrepareCompaction(keys_);
     if (!job.ok()) return OnFailed(work, job.status());
     if (*job == nullptr) {
       End(work);
@@ -142,13 +143,14 @@ void Compactor::OnPiece(const std::shared_ptr<Work>& work,
   if (!outcome.ok()) return OnFailed(work, outcome.status());
   if (*outcome == CompactionJob::Outcome::kDone) return OnDone(work);
   if (*outcome == CompactionJob::Outcome::kMore) return RunLater(work);
-  work->partition->SwapIn(work->job, guard_.Wrap([this, work](const absl::Status& status) {
-    status.ok() ? RunLater(work) : OnFailed(work, status);
-  }));
+  work->partition->maintenance().SwapIn(work->job,
+                                        guard_.Wrap([this, work](const absl::Status& status) {
+                                          status.ok() ? RunLater(work) : OnFailed(work, status);
+                                        }));
 }
 
 void Compactor::OnDone(const std::shared_ptr<Work>& work) {
-  work->partition->EndCompaction(*work->job);
+  work->partition->maintenance().EndCompaction(*work->job);
   const CompactionTally& tally = work->job->tally();
   ++stats_.jobs;
   stats_.bytes_read += tally.bytes_read;

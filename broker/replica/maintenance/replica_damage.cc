@@ -33,9 +33,8 @@ absl::Status Verify(const LogReadResult& read, std::optional<LeaderEpoch> epoch,
   RecordFrames frames(*batch);
   while (frames.Next()) continue;
   if (!frames.status().ok()) {
-    LOG(ERROR) << name << ": nobody can read the records from offset " << batch->base_offset()
-               << " on (" << frames.status() << "); consumers can go on from offset "
-               << batch->next_offset();
+    LOG(ERROR) << name << ": records are unreadable from offset " << batch->base_offset() << " on ("
+               << frames.status() << "); consumers can resume at offset " << batch->next_offset();
   }
   return absl::OkStatus();
 }
@@ -67,7 +66,7 @@ void ReplicaDamage::Look(const Log& log, Offset offset, const absl::Status& stat
       },
       guard_.Wrap([this, offset, leads](const absl::Status& verdict) {
         if (!verdict.ok()) {
-          LOG(ERROR) << name_ << ": damaged at offset " << offset << ": " << verdict;
+          LOG(ERROR) << name_ << ": corrupt at offset " << offset << ": " << verdict;
         }
         OnVerdict(verdict, offset, leads);
       }));
@@ -86,10 +85,7 @@ void ReplicaDamage::OnVerdict(const absl::Status& verdict, Offset offset, Leader
 
 void ReplicaDamage::GiveUpPlace(const Uuid& noted_by) {
   if (std::exchange(asking_, true)) return;
-  IsrProposal proposal;
-  proposal.partition = partition_;
-  proposal.leader_epoch = owner_->state().leader_epoch;
-  proposal.partition_epoch = owner_->state().partition_epoch;
+  IsrProposal proposal = ProposalFor(partition_, owner_->state());
   proposal.damaged = found_;
   proposal.noted_by = noted_by;
   proposal.unreadable = owner_->is_offline() && !env_->bugs.lead_without_log;

@@ -137,7 +137,7 @@ void Scrubber::OnRead(const std::shared_ptr<Partition>& partition, Piece piece) 
     LOG(ERROR) << piece.status;
   }
   if (++attempts_ > kAttempts) {
-    LOG(ERROR) << partition->log_name().DirectoryName() << ": stays damaged at offset "
+    LOG(ERROR) << partition->log_name().DirectoryName() << ": still corrupt at offset "
                << place_.next << ": no other replica could help";
     attempts_ = 0;
     place_ = log->Behind(place_);
@@ -147,7 +147,7 @@ void Scrubber::OnRead(const std::shared_ptr<Partition>& partition, Piece piece) 
   for (const NodeId replica : partition->state().replicas) {
     if (replica != env_.broker) helpers_.push_back(replica);
   }
-  if (partition->role() != Partition::Role::kLeader) helpers_ = {partition->leader()};
+  if (partition->role() != Partition::Role::kLeader) helpers_ = {partition->state().leader};
   AskNext(partition);
 }
 
@@ -160,7 +160,7 @@ void Scrubber::AskNext(const std::shared_ptr<Partition>& partition) {
     if (!endpoint.has_value() || log == nullptr) continue;
     FetchPartition wanted;
     wanted.partition = partition->id();
-    wanted.current_leader_epoch = partition->leader_epoch();
+    wanted.current_leader_epoch = partition->state().leader_epoch;
     wanted.fetch_offset = std::max(place_.next, log->log_start_offset());
     wanted.max_bytes = kPieceBytes << (attempts_ - 1);  // there may be more of it
     wanted.last_fetched_epoch = log->EpochAt(wanted.fetch_offset - 1).value_or(kNoLeaderEpoch);
@@ -180,12 +180,12 @@ void Scrubber::OnBatches(const std::shared_ptr<Partition>& partition, NodeId fro
   const absl::Status mended =
       batches.ok() ? partition->Mend(place_, batches->view()) : batches.status();
   if (!mended.ok()) {
-    LOG(WARNING) << partition->log_name().DirectoryName() << ": not mended by broker " << from
+    LOG(WARNING) << partition->log_name().DirectoryName() << ": not repaired from broker " << from
                  << " at offset " << place_.next << ": " << mended;
     return AskNext(partition);
   }
   ++stats_.mended;
-  LOG(INFO) << partition->log_name().DirectoryName() << ": mended at offset " << place_.next
+  LOG(INFO) << partition->log_name().DirectoryName() << ": repaired at offset " << place_.next
             << " with what broker " << from << " has";
   Continue();  // looks at it again
 }

@@ -60,10 +60,7 @@ void SpaceShortage::MaybeAsk() {
     return;
   if (!owner_->MayLeaveIsr()) return;
   asking_ = true;
-  IsrProposal proposal;
-  proposal.partition = partition_;
-  proposal.leader_epoch = owner_->state().leader_epoch;
-  proposal.partition_epoch = owner_->state().partition_epoch;
+  IsrProposal proposal = ProposalFor(partition_, owner_->state());
   proposal.disk_full = true;
   env_->isr_updater->Submit(std::move(proposal), guard_.Wrap([this](const IsrOutcome& outcome) {
     if (env_->alive) OnAnswer(outcome);

@@ -29,7 +29,7 @@ void TimeChecker::Next() {
     const auto [key, weak] = std::move(queue_.front());
     queue_.pop_front();
     const std::shared_ptr<Partition> partition = weak.lock();
-    Log* const log = partition == nullptr ? nullptr : partition->mutable_log();
+    Log* const log = partition == nullptr ? nullptr : partition->maintenance().log();
     absl::StatusOr<std::optional<TimeCheck>> check = std::nullopt;
     if (log != nullptr) check = PrepareTimeCheck(*log);
     if (IsDamage(check.status())) SkipTimeCheck(log);
@@ -53,12 +53,12 @@ void TimeChecker::OnRead(const std::shared_ptr<Partition>& partition, const Read
   QCHECK(reading_);
   queued_.erase(partition.get());
   if (absl::IsDataLoss(read.status) && partition->log() != nullptr) {
-    SkipTimeCheck(partition->mutable_log());
+    SkipTimeCheck(partition->maintenance().log());
   }
   if (!read.status.ok()) {
     LOG(WARNING) << partition->log_name().DirectoryName()
                  << ": times of old records not checked: " << read.status;
-  } else if (partition->TakeTimeCheck(read.check)) {
+  } else if (partition->maintenance().TakeTimeCheck(read.check)) {
     Add(partition);  // the next piece, after the other partitions'
   }
   // Nobody waits for it: most of the disk and the processor is for others.

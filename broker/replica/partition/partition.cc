@@ -8,7 +8,6 @@
 #include "base/check.h"
 #include "base/event_loop.h"
 #include "base/fault_point.h"
-#include "broker/replica/fetch/fetch_purgatory.h"
 #include "broker/replica/maintenance/time_checker.h"
 #include "metadata/partition_health.h"
 #include "metadata/partition_recovery.h"
@@ -31,7 +30,7 @@ Partition::Partition(std::shared_ptr<PartitionEnv> env, LogName name, ReplicaCon
       config_(config),
       damage_(env_, id_, name_.DirectoryName(), this),
       shortage_(env_, id_, this),
-      place_(env_, id_, this),
+      place_(env_, id_, state_),
       seat_(env_, name_, config_, this),
       leading_(env_, id_, seat_, config_, this),
       following_(id_, seat_, shortage_, env_->bugs),
@@ -39,8 +38,8 @@ Partition::Partition(std::shared_ptr<PartitionEnv> env, LogName name, ReplicaCon
                [this] {
                  if (env_->alive && !seat_.retired()) ScheduleDrain();
                }),
-      watches_([purgatory = env_->purgatory](WatchKey key) { purgatory->Wake(key); }),
-      cold_reads_(env_, seat_, [this] { watches_.WakeAll(); }) {
+      reads_(env_, *this, seat_, leading_, damage_, traffic_.get()),
+      maintenance_(env_.get(), *this, seat_) {
   state_.leader_epoch = kNoLeaderEpoch;
 }
 
@@ -177,7 +176,7 @@ void Partition::BecomeLeader() {
   if (seat_.MustFlush(log()->end_offset())) seat_.Flush();
   leading_.AdvanceHighWatermark();
   leading_.OnIsrChanged();
-  watches_.WakeAll();
+  reads_.watches().WakeAll();
   if (!appends_.empty()) ScheduleDrain();
 }
 
@@ -189,7 +188,7 @@ void Partition::BecomeFollower() {
   role_ = Role::kFollower;
   following_.Begin(state_.leader);
   env_->events->OnFollowingChanged(this);
-  watches_.WakeAll();
+  reads_.watches().WakeAll();
   if (!appends_.empty()) ScheduleDrain();
 }
 
@@ -197,6 +196,13 @@ void Partition::StopLeading() {
   role_ = Role::kNone;
   leading_.End();
   env_->events->OnStopLeading(this);
+}
+
+void Partition::StopServing(Role role, const absl::Status& why) {
+  if (role_ == Role::kLeader) StopLeading();
+  role_ = role;
+  env_->events->OnFollowingChanged(this);
+  for (AppendQueue::Entry& append : appends_.TakeAll()) append.done(Refusal(why));
 }
 
 void Partition::UpdateConfig(const ReplicaConfig& config) {
@@ -215,13 +221,8 @@ void Partition::Retire(LogSeat::GiveDone done) {
   env_->loop->AssertOnLoop();
   QCHECK(!seat_.retired());
   seat_.Retire();
-  if (role_ == Role::kLeader) StopLeading();
-  role_ = Role::kNone;
-  env_->events->OnFollowingChanged(this);
-  for (AppendQueue::Entry& append : appends_.TakeAll()) {
-    append.done(Refusal(KafkaStatus(KafkaError::kNotLeaderOrFollower)));
-  }
-  watches_.WakeAll();
+  StopServing(Role::kNone, KafkaStatus(KafkaError::kNotLeaderOrFollower));
+  reads_.watches().WakeAll();
   seat_.GiveAway(std::move(done));
 }
 
@@ -230,14 +231,9 @@ void Partition::GoOffline(const absl::Status& why) {
   if (role_ == Role::kOffline || seat_.retired()) return;
   LOG(ERROR) << name_.DirectoryName() << ": offline: " << why;
   offline_why_ = why;
-  if (role_ == Role::kLeader) StopLeading();
-  role_ = Role::kOffline;
-  env_->events->OnFollowingChanged(this);
-  for (AppendQueue::Entry& append : appends_.TakeAll()) {
-    append.done(Refusal(KafkaStatus(KafkaError::kKafkaStorageError)));
-  }
+  StopServing(Role::kOffline, KafkaStatus(KafkaError::kKafkaStorageError));
   seat_.StopWaiting();
-  watches_.WakeAll();
+  reads_.watches().WakeAll();
 }
 
 void Partition::CheckLog() {
@@ -265,7 +261,7 @@ void Partition::OnFlushed(const absl::Status& status) {
     return;
   }
   env_->logs->MarkDirty(shared_from_this());
-  if (std::exchange(delete_after_flush_, false)) DeleteOldSegments();
+  maintenance_.OnFlushed();
   std::vector<Task> ready = seat_.TakeFlushed(/*all=*/role_ != Role::kFollower);
   if (leading_.leads() && seat_.MustFlush(log()->end_offset())) seat_.Flush();
   seat_.FlushInTime();
@@ -282,7 +278,7 @@ void Partition::SetHighWatermark(Offset high_watermark) {
   seat_.log()->producers().ForgetDecided(high_watermark);
   env_->logs->MarkDirty(shared_from_this());
   env_->events->OnHighWatermarkMoved(this);
-  watches_.OnHighWatermark(high_watermark_);
+  reads_.watches().OnHighWatermark(high_watermark_);
   leading_.OnHighWatermark();
 }
 
@@ -319,16 +315,11 @@ void Partition::OnCheckpointed(uint64_t truncation_count) {
   seat_.log()->RecoveryPointCheckpointed(truncation_count);
 }
 
-bool Partition::TakeTimeCheck(const TimeCheck& check) {
-  if (log() == nullptr || seat_.retired() || !log()->failure().ok()) return false;
-  for (const TimeCheck::Unreadable& batch : check.unreadable()) {
-    LOG(ERROR) << name_.DirectoryName() << ": nobody can read the records from offset "
-               << batch.base << " on (" << batch.why << "); consumers can go on from offset "
-               << batch.next;
-  }
-  const bool taken = seat_.log()->times().Take(check);
-  seat_.Flush();
-  return taken;
+Task Partition::WhileOpening(Task task) {
+  return [this, weak = weak_from_this(), task = std::move(task)]() mutable {
+    const std::shared_ptr<Partition> self = weak.lock();
+    if (self != nullptr && env_->alive && !seat_.retired() && role_ == Role::kOpening) task();
+  };
 }
 
 }  // namespace quorate

@@ -3,9 +3,11 @@
 // Partition is one replica on this broker. It takes its role from the metadata image, and has the
 // state that all roles share. Each other part of the state has an owner:
 //
-//   LogSeat    the log, and who has it now
-//   Leading    the other replicas, and who waits for them
-//   Following  how this log stands to its leader's
+//   LogSeat         the log, and who has it now
+//   Leading         the other replicas, and who waits for them
+//   Following       how this log stands to its leader's
+//   PartitionReads  fetches and offset lookups
+//   LogMaintenance  compaction and retention
 //
 //               image: leader = me            image: leader = other
 //   opening ----------------------> leader <-----------------------> follower
@@ -21,9 +23,7 @@
 // A newer leader epoch is a new role even if the leader stays the same (scenario A5).
 //
 // Thread-compatible: owned by the data loop. Code: partition.cc (roles), partition_append.cc
-// (produce), partition_fetch.cc (reads, offsets), partition_follower.cc, partition_trim.cc
-// (retention, trimming), partition_compaction.cc, partition_damage.cc, partition_space.cc,
-// partition_disk.cc.
+// (writes), partition_follower.cc, partition_damage.cc, partition_space.cc, partition_disk.cc.
 #pragma once
 
 #include <cstdint>
@@ -35,16 +35,16 @@
 #include "base/clock.h"
 #include "base/task.h"
 #include "broker/readings/traffic.h"
-#include "broker/replica/fetch/cold_reads.h"
-#include "broker/replica/fetch/fetch_watches.h"
 #include "broker/replica/follower/following.h"
 #include "broker/replica/leader/append_queue.h"
 #include "broker/replica/leader/leading.h"
 #include "broker/replica/log_dirs/log_manager.h"
 #include "broker/replica/maintenance/replica_damage.h"
 #include "broker/replica/maintenance/space_shortage.h"
+#include "broker/replica/partition/log_maintenance.h"
 #include "broker/replica/partition/log_seat.h"
 #include "broker/replica/partition/partition_env.h"
+#include "broker/replica/partition/partition_reads.h"
 #include "broker/replica/partition/replica_place.h"
 #include "broker/replica/replica_config.h"
 #include "broker/replica/replica_requests.h"
@@ -76,7 +76,6 @@ class Partition final : public LogManager::Source,
                         private LogSeat::Owner,
                         private Leading::Owner,
                         private ReplicaDamage::Owner,
-                        private ReplicaPlace::Owner,
                         private SpaceShortage::Owner {
  public:
   enum class Role { kOpening, kNone, kLeader, kFollower, kOffline };
@@ -103,40 +102,22 @@ class Partition final : public LogManager::Source,
   void CancelTimers();
   // The log cannot be used (its directory failed): every request gets KAFKA_STORAGE_ERROR.
   void GoOffline(const absl::Status& why);
+  // Reports a failed log, once.
+  void CheckLog();
 
-  // --- Produce (partition_append.cc) ---
+  // --- Parts with their own callers ---
 
+  PartitionReads& reads() { return reads_; }
+  LogMaintenance& maintenance() { return maintenance_; }
+
+  // --- Leading (partition_append.cc) ---
+
+  // OK if this replica leads in `current_leader_epoch` (kNoLeaderEpoch: any), else a Kafka error.
+  absl::Status CheckLeader(LeaderEpoch current_leader_epoch) const;
   void Append(AppendRequest request, AppendDone done);
 
-  // --- Fetch and offsets (partition_fetch.cc) ---
-
-  // Checks whether the partition may serve `fetch`. For a follower, its fetch offset acknowledges
-  // the records below. Call it once per request, before ReadFor.
-  void Admit(const FetchSpec& spec, const FetchPartition& fetch);
-  struct ReadLimit {
-    int64_t max_bytes = 0;
-    bool at_least_one = false;  // one batch, whatever its size
-    bool may_load = true;       // records that are not in memory
-  };
-  // The present result for `fetch`. Sets `answer_now` if the fetch must not wait any longer:
-  // because of an error, a divergence, or a new high watermark.
-  FetchPartitionResult ReadFor(const FetchSpec& spec, const FetchPartition& fetch, ReadLimit limit,
-                               bool* answer_now);
-  // Adds a parked fetch: FetchPurgatory::Wake is called with `key` when ReadFor may have a new
-  // result.
-  void Watch(WatchKey key, const FetchSpec& spec, const FetchPartition& fetch);
-  void Unwatch(WatchKey key) { watches_.Remove(key); }
-  // If `result`, for `fetch`, is still right and there is nothing more to read, sets `is_quiet`
-  // and has the next news told to the session. REQUIRES: `spec` has one.
-  void LetRest(const FetchSpec& spec, const FetchPartition& fetch, FetchPartitionResult* result);
-  // `done` runs within the call, except for the end of the log. That answer has to be above all
-  // acknowledged records, including those with acks=1, so it may wait a short time for the high
-  // watermark.
-  void FindOffset(const ListOffsetsQuery& query, OffsetDone done);
-  EpochEndOutcome EndOffsetFor(const EpochEndQuery& query) const;
-
   // Deletes the oldest records, up to the high watermark at most; answered once the in-sync
-  // replicas have done it too (partition_trim.cc).
+  // replicas have done it too.
   void Trim(const TrimQuery& query, TrimDone done);
 
   // --- Following (partition_follower.cc) ---
@@ -166,18 +147,6 @@ class Partition final : public LogManager::Source,
   };
   AnswerResult OnAnswer(const FetchPartition& fetch, const Answer& answer);
 
-  // --- Compaction (partition_compaction.cc) ---
-
-  // nullopt: the topic is not compacted, or the log cannot be compacted now.
-  std::optional<CompactionNeed> NeedsCompaction() const;
-  // As Log::PrepareCompaction. REQUIRES: NeedsCompaction() has returned a value in this task.
-  absl::StatusOr<std::shared_ptr<CompactionJob>> PrepareCompaction(const KeyTableOptions& keys);
-  // Replaces segments of the log by the one that `job` has rewritten, between two flushes. `done`
-  // may run at once.
-  // ERRORS: kAborted (the log was cut or replaced, or has left); else as SwapJob::Run.
-  void SwapIn(std::shared_ptr<CompactionJob> job, LogSeat::SwapDone done);
-  void EndCompaction(const CompactionJob& job);
-
   // --- Moves between disks (partition_disk.cc) ---
 
   // True if the log may be copied now: it is in use, and is where the metadata says.
@@ -186,15 +155,16 @@ class Partition final : public LogManager::Source,
   // the phase has changed. Once a level copy's directory is in the metadata, the partition changes
   // to it. REQUIRES: no earlier move is in phase kChanging.
   void SetDiskMove(std::shared_ptr<DiskMove> move);
+  bool is_being_copied() const { return disk_move_ != nullptr; }
 
   // --- Looking in ---
 
   const TopicPartition& id() const { return id_; }
   Role role() const { return role_; }
+  // True until the log is open and the replica has taken its role. Requests wait meanwhile.
+  bool awaits_role() const { return role_ == Role::kOpening || taken_epoch_ == kNoLeaderEpoch; }
   // True if the partition is offline because its log directory is absent.
   bool is_away() const { return role_ == Role::kOffline && absl::IsNotFound(offline_why_); }
-  // Counts a fetch that was answered with `result`.
-  void CountRead(const FetchSpec& spec, const FetchPartitionResult& result);
   // Whether the log is offline, or the last try to open it lacked space or file descriptors.
   bool is_unreadable() const {
     return role_ == Role::kOffline || absl::IsResourceExhausted(offline_why_);
@@ -204,12 +174,9 @@ class Partition final : public LogManager::Source,
   absl::Status unreadable_why() const;
   // Whether a damaged log was set aside since the start.
   bool fetched_anew() const { return damage_.was_replaced(); }
-  NodeId leader() const { return state_.leader; }
-  LeaderEpoch leader_epoch() const { return state_.leader_epoch; }
   LeaderHint hint() const { return {state_.leader, state_.leader_epoch}; }
   Offset high_watermark() const override { return high_watermark_; }
   const Log* log() const { return seat_.log(); }
-  Log* mutable_log() { return seat_.log(); }
   const LeaderState* leader_state() const { return leading_.state(); }
   const ReplicaConfig& config() const { return config_; }
   const PartitionState& state() const override { return state_; }
@@ -217,27 +184,24 @@ class Partition final : public LogManager::Source,
   // True while the pool cuts the log.
   bool cutting() const { return seat_.job() == LogSeat::Job::kCut; }
   std::optional<PartitionPositions> Positions() const;
-  void RunRetention();
-  // Deletes segments that are too old or too much, or below the log start.
-  void DeleteOldSegments();
-  // False if the check had no effect.
-  bool TakeTimeCheck(const TimeCheck& check);
   // Replaces damaged batches that a scrub found by those of another replica. See Log::Mend.
   absl::Status Mend(const ScrubPlace& place, std::string_view batches);
 
-  // LogManager::Source
   const LogName& log_name() const override { return name_; }
-  std::optional<LogPositions> CheckpointPositions() const override;
-  void OnCheckpointed(uint64_t truncation_count) override;
 
  private:
+  // LogManager::Source
+  std::optional<LogPositions> CheckpointPositions() const override;
+  void OnCheckpointed(uint64_t truncation_count) override;
   // LogSeat::Owner, Leading::Owner
   std::shared_ptr<void> Hold() override { return shared_from_this(); }
   void OnFlushed(const absl::Status& status) override;
   bool is_offline() const override { return role_ == Role::kOffline; }
   void SetHighWatermark(Offset high_watermark) override;
   AppendOutcome Refusal(absl::Status why) const override;
-  ListOffsetsOutcome OffsetFor(const ListOffsetsQuery& query) const override;
+  ListOffsetsOutcome OffsetFor(const ListOffsetsQuery& query) const override {
+    return reads_.OffsetFor(query);
+  }
   // ReplicaDamage::Owner, SpaceShortage::Owner
   bool leads() const override { return role_ == Role::kLeader; }
   void OnStateWhileDamaged() override;
@@ -256,10 +220,10 @@ class Partition final : public LogManager::Source,
   void BecomeLeader();
   void BecomeFollower();
   void StopLeading();
-  // Reports a failed log, once.
-  void CheckLog();
-  // True if retention may check the log now.
-  bool CanDelete() const;
+  // Ends the role for `role`, and fails the queued appends with `why`.
+  void StopServing(Role role, const absl::Status& why);
+  // Wraps `task`, so that it runs only if this partition still exists and is in role kOpening.
+  Task WhileOpening(Task task);
 
   // --- partition_damage.cc (scenario G21) --- If the partition is offline because of damage, and
   // is in neither ISR nor ELR, sets its log aside and copies it anew from the leader.
@@ -271,15 +235,10 @@ class Partition final : public LogManager::Source,
   bool MaybeSaveOpenTransactions();
   // True if this replica is in the ISR or the ELR.
   bool IsCountedOn() const;
-  // A reader read from `offset`, with the result `status`. If a reader repeats this again and
-  // again, the records may be damaged, so they are checked.
-  void NoteRead(Offset offset, const absl::Status& status);
 
   // --- partition_space.cc (scenario H7) --- Handles the answer to a fetch without records to
   // append: see Following.
   AnswerResult OnAnswerFromAfar(const Answer& answer);
-
-  bool CanCompact() const;
 
   // Bytes of the log from `offset` on are no longer what they were.
   void NoteRewritten(Offset offset);
@@ -293,19 +252,6 @@ class Partition final : public LogManager::Source,
   absl::Status CheckAppend(const AppendQueue::Entry& append, WallMillis now) const;
   absl::Status CheckBatch(const AppendQueue::Entry& append, WallMillis now) const;
   void OnAppended(AppendQueue::Entry append, absl::StatusOr<AppendResult> result);
-
-  absl::Status CheckLeader(LeaderEpoch current_leader_epoch) const;
-  absl::Status CheckFetch(const FetchSpec& spec, const FetchPartition& fetch) const;
-  // Adds the batches in [from, upper) to `result`, unless a throttle holds them back, or they are
-  // not in memory.
-  absl::Status ReadRecords(const FetchSpec& spec, Offset from, Offset upper, ReadLimit limit,
-                           FetchPartitionResult* result);
-  // The throttle that records for this follower have to pass; null: none.
-  Throttle* ThrottleFor(NodeId follower) const;
-  // Wakes the parked fetches when `throttle` is free.
-  void WaitFor(Throttle* throttle);
-  std::optional<EpochEndOffset> Divergence(const FetchSpec& spec,
-                                           const FetchPartition& fetch) const;
 
   // Deletes the records that the leader has deleted, whose log begins at `leaders`.
   void FollowLogStart(Offset leaders);
@@ -339,7 +285,6 @@ class Partition final : public LogManager::Source,
   SpaceShortage shortage_;
   ReplicaPlace place_;
   std::shared_ptr<DiskMove> disk_move_;
-  bool delete_after_flush_ = false;              // an old segment can be deleted after a flush
   LeaderEpoch saved_in_epoch_ = kNoLeaderEpoch;  // by MaybeSaveOpenTransactions
   Offset high_watermark_{0};
 
@@ -349,9 +294,8 @@ class Partition final : public LogManager::Source,
 
   AppendQueue appends_;  // not yet in the log
   bool drain_posted_ = false;
-  FetchWatches watches_;
-  ColdReads cold_reads_;
-  bool waits_for_throttle_ = false;
+  PartitionReads reads_;
+  LogMaintenance maintenance_;
 };
 
 }  // namespace quorate

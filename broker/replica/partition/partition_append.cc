@@ -1,4 +1,4 @@
-// The produce path of Partition.
+// The write path of Partition: Produce and DeleteRecords.
 #include <glog/logging.h>
 
 #include <algorithm>
@@ -85,7 +85,7 @@ AppendOutcome Partition::Refusal(absl::Status why) const {
 void Partition::Append(AppendRequest request, AppendDone done) {
   env_->loop->AssertOnLoop();
   appends_.Add(std::move(request), std::move(done));
-  if (role_ != Role::kOpening && taken_epoch_ != kNoLeaderEpoch) ScheduleDrain();
+  if (!awaits_role()) ScheduleDrain();
 }
 
 void Partition::ScheduleDrain() {
@@ -175,7 +175,7 @@ void Partition::Drain() {
     QCHECK_EQ(results.size(), accepted.size());
     bool rolled = false;
     for (const auto& result : results) rolled = rolled || (result.ok() && result->rolled);
-    if (log()->end_offset() > end_before) watches_.OnAppend();
+    if (log()->end_offset() > end_before) reads_.watches().OnAppend();
     if (rolled || seat_.MustFlush(log()->end_offset()) || BUGGIFY("broker.flush_early", 0.1)) {
       seat_.Flush();
     }
@@ -200,8 +200,7 @@ void Partition::OnAppended(AppendQueue::Entry append, absl::StatusOr<AppendResul
                          "not committed yet");
   }
   if (absl::IsResourceExhausted(result.status()) && !Log::IsBatchTooLarge(result.status())) {
-    LOG_EVERY_T(WARNING, 10) << name_.DirectoryName()
-                             << ": producers are refused: " << result.status();
+    LOG_EVERY_T(WARNING, 10) << name_.DirectoryName() << ": rejecting writes: " << result.status();
     shortage_.Begin();
   }
   // Clients take a duplicate for a success, whether or not its offsets are still known: the answer
@@ -227,6 +226,49 @@ void Partition::OnAppended(AppendQueue::Entry append, absl::StatusOr<AppendResul
   outcome.leader_epoch = taken_epoch_;
   const Offset needed = forgotten ? log()->end_offset() : result->last_offset + 1;
   leading_.Acknowledge(std::move(append), needed, std::move(outcome));
+}
+
+void Partition::Trim(const TrimQuery& query, TrimDone done) {
+  env_->loop->AssertOnLoop();
+  absl::Status status = CheckLeader(kNoLeaderEpoch);
+  const Offset before = query.before == kNoOffset ? high_watermark_ : query.before;
+  if (status.ok() && config_.compaction.has_value() && !config_.deletes) {
+    status = KafkaStatus(KafkaError::kPolicyViolation, "cleanup.policy lacks 'delete'");
+  } else if (status.ok() && (before < Offset(0) || before > high_watermark_)) {
+    status = KafkaStatus(KafkaError::kOffsetOutOfRange,
+                         absl::StrFormat("%d is above the high watermark, %d", before.value(),
+                                         high_watermark_.value()));
+  }
+  if (!status.ok()) return done({std::move(status), kNoOffset});
+  const absl::StatusOr<bool> raised = seat_.log()->IncrementLogStartOffset(before);
+  if (!raised.ok()) {
+    return done({KafkaStatus(KafkaError::kKafkaStorageError, raised.status().ToString()), {}});
+  }
+  FAILPOINT("broker.trimmed");
+  leading_.WaitForTrim(before, query.patience, std::move(done));
+  if (*raised) {
+    maintenance_.DeleteOldSegments();  // those that lie wholly below
+    env_->logs->MarkDirty(shared_from_this());
+    env_->logs->WriteCheckpoints();
+    reads_.watches().WakeAll();  // the followers are to hear of it
+  }
+  leading_.TellLowWatermark();
+}
+
+absl::Status Partition::CheckLeader(LeaderEpoch current_leader_epoch) const {
+  if (role_ == Role::kOffline) {
+    return KafkaStatus(KafkaError::kKafkaStorageError, std::string(offline_why_.message()));
+  }
+  if (current_leader_epoch != kNoLeaderEpoch && state_.leader_epoch != kNoLeaderEpoch) {
+    if (current_leader_epoch < state_.leader_epoch) {
+      return KafkaStatus(KafkaError::kFencedLeaderEpoch);
+    }
+    if (current_leader_epoch > state_.leader_epoch) {
+      return KafkaStatus(KafkaError::kUnknownLeaderEpoch);
+    }
+  }
+  if (!leading_.leads()) return KafkaStatus(KafkaError::kNotLeaderOrFollower);
+  return absl::OkStatus();
 }
 
 }  // namespace quorate

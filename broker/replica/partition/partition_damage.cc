@@ -1,4 +1,4 @@
-// Damaged logs: found by readers, given up, fetched anew. Part of Partition (partition.h).
+// Damaged logs: repaired, given up, fetched anew. Part of Partition (partition.h).
 #include <glog/logging.h>
 
 #include <algorithm>
@@ -10,13 +10,6 @@
 #include "storage/log_producers.h"
 
 namespace quorate {
-// --- Found by readers ---
-
-void Partition::NoteRead(Offset offset, const absl::Status& status) {
-  if (env_->bugs.ignore_repeated_reads) return;
-  if (!env_->repeated_reads.Note(id_, offset) && !IsDamage(status)) return;
-  if (role_ == Role::kLeader) damage_.Look(*log(), offset, status);
-}
 
 // --- Mended ---
 
@@ -32,7 +25,7 @@ absl::Status Partition::Mend(const ScrubPlace& place, std::string_view batches) 
   }
   env_->pool->Run([file = *std::move(to_sync)] {
     const absl::Status synced = file->Sync();
-    if (!synced.ok()) LOG(ERROR) << "what was mended may be lost again: " << synced;
+    if (!synced.ok()) LOG(ERROR) << "cannot sync the repaired batches: " << synced;
   });
   return absl::OkStatus();
 }
@@ -104,18 +97,16 @@ bool Partition::MaybeSaveOpenTransactions() {
   if (!state_.leader_recovering && !MayBeLost(*log(), readable, state_)) return false;
   role_ = Role::kOpening;
   env_->events->OnFollowingChanged(this);
-  const auto resume = [weak = weak_from_this()] {
-    const std::shared_ptr<Partition> self = weak.lock();
-    if (self == nullptr || !self->env_->alive || self->seat_.retired()) return;
-    if (self->role_ == Role::kOpening && self->log() != nullptr) self->TakeRole();
-  };
+  Task resume = WhileOpening([this] {
+    if (log() != nullptr) TakeRole();
+  });
   if (seat_.job() != LogSeat::Job::kNone) {
-    seat_.WhenFlushed(Offset(0), resume);
+    seat_.WhenFlushed(Offset(0), std::move(resume));
     return true;
   }
   saved_in_epoch_ = state_.leader_epoch;
   seat_.SaveTail(readable, "an unclean election or a rescue leaves open transactions in doubt",
-                 [resume](const absl::Status& status) {
+                 [resume = std::move(resume)](const absl::Status& status) mutable {
                    if (!status.ok()) LOG(ERROR) << status.message();  // They are still in the log.
                    resume();
                  });

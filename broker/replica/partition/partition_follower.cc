@@ -125,7 +125,7 @@ void Partition::FollowLogStart(Offset leaders) {
   env_->logs->MarkDirty(shared_from_this());
   // What a leader has deleted, it had committed.
   if (high_watermark_ < log()->log_start_offset()) SetHighWatermark(log()->log_start_offset());
-  DeleteOldSegments();
+  maintenance_.DeleteOldSegments();
 }
 
 bool Partition::QuarantineIfIncomparable(Offset leaders_start) {
@@ -166,7 +166,7 @@ Partition::AnswerResult Partition::OnOutOfRange(const Answer& answer) {
   // What we hold lies wholly below what the leader still has.
   LOG(WARNING) << name_.DirectoryName() << ": ends at " << log()->end_offset()
                << ", below the leader's log start " << answer.log_start_offset
-               << "; begins anew there";
+               << "; replicating from there";
   StartCut(answer.log_start_offset, true);
   return AnswerResult::kApplied;
 }
@@ -174,7 +174,7 @@ Partition::AnswerResult Partition::OnOutOfRange(const Answer& answer) {
 Partition::AnswerResult Partition::OnPurged(const Answer& answer) {
   LOG(WARNING) << name_.DirectoryName() << ": ends at " << log()->end_offset()
                << "; the leader has forgotten deletions up to " << answer.purged_to
-               << " that this replica has not heard of; begins anew";
+               << " that this replica has not seen; replicating from scratch";
   StartCut(std::max(answer.log_start_offset, Offset(0)), true);
   return AnswerResult::kApplied;
 }
@@ -190,11 +190,9 @@ void Partition::StartCut(Offset end, bool fully) {
     return seat_.Cut(end, mode, [this](const absl::Status& status) { OnCut(status); });
   }
   // The pool has files of the log.
-  seat_.WhenFlushed(Offset(0), [weak = weak_from_this(), end, fully] {
-    const std::shared_ptr<Partition> self = weak.lock();
-    if (self == nullptr || !self->env_->alive || self->seat_.retired()) return;
-    if (self->role_ == Role::kOpening && self->log() != nullptr) self->StartCut(end, fully);
-  });
+  seat_.WhenFlushed(Offset(0), WhileOpening([this, end, fully] {
+                      if (log() != nullptr) StartCut(end, fully);
+                    }));
 }
 
 void Partition::OnCut(const absl::Status& status) {
@@ -204,11 +202,8 @@ void Partition::OnCut(const absl::Status& status) {
   if (seat_.failed_saves() >= kMaxSaveAttempts) return QuarantineWholeLog(status);
   if (!status.ok() && log()->failure().ok()) {
     LOG(WARNING) << name_.DirectoryName() << ": cannot be cut now: " << status;
-    env_->loop->RunAfter(LogSeat::kSpaceRepeat, [weak = weak_from_this()] {
-      const std::shared_ptr<Partition> self = weak.lock();
-      if (self == nullptr || !self->env_->alive || self->seat_.retired()) return;
-      if (self->role_ == Role::kOpening) self->TakeRole();  // and is told again where to cut
-    });
+    // The leader will say again where to cut.
+    env_->loop->RunAfter(LogSeat::kSpaceRepeat, WhileOpening([this] { TakeRole(); }));
     return;
   }
   if (!status.ok()) {

@@ -32,23 +32,19 @@ void ReplicaPlace::IsGone() {
 }
 
 void ReplicaPlace::OnState() {
-  const PartitionState& state = owner_->state();
-  if (!env_->directories_known || state.leader_epoch == kNoLeaderEpoch) return;
+  if (!env_->directories_known || state_.leader_epoch == kNoLeaderEpoch) return;
   if (gone_) {
-    if (state.leader == kNoNode || state.leader == env_->broker) return;
+    if (state_.leader == kNoNode || state_.leader == env_->broker) return;
     if (next_.is_zero()) next_ = env_->logs->DirectoryForNew();
     return Tell(next_, /*begins_anew=*/true);
   }
   const Uuid& wanted = next_.is_zero() ? directory_ : next_;
-  if (wanted != state.DirectoryOf(env_->broker)) Tell(wanted, /*begins_anew=*/false);
+  if (wanted != state_.DirectoryOf(env_->broker)) Tell(wanted, /*begins_anew=*/false);
 }
 
 void ReplicaPlace::Tell(const Uuid& directory, bool begins_anew) {
   if (directory.is_zero() || std::exchange(telling_, true)) return;
-  IsrProposal proposal;
-  proposal.partition = partition_;
-  proposal.leader_epoch = owner_->state().leader_epoch;
-  proposal.partition_epoch = owner_->state().partition_epoch;
+  IsrProposal proposal = ProposalFor(partition_, state_);
   proposal.directory = directory;
   proposal.begins_anew = begins_anew;
   env_->isr_updater->Submit(std::move(proposal), guard_.Wrap([this](const IsrOutcome&) {

@@ -25,17 +25,10 @@ namespace quorate {
 
 class ReplicaPlace {
  public:
-  class Owner {
-   public:
-    virtual const PartitionState& state() const = 0;
-
-   protected:
-    ~Owner() = default;
-  };
-
-  // `owner` outlives this.
-  ReplicaPlace(std::shared_ptr<PartitionEnv> env, const TopicPartition& partition, Owner* owner)
-      : env_(std::move(env)), partition_(partition), owner_(owner) {}
+  // `state` outlives this, and may change.
+  ReplicaPlace(std::shared_ptr<PartitionEnv> env, const TopicPartition& partition,
+               const PartitionState& state)
+      : env_(std::move(env)), partition_(partition), state_(state) {}
 
   // The log is open in `directory`; a zero id stands for one that has none.
   void IsIn(const Uuid& directory);
@@ -53,7 +46,7 @@ class ReplicaPlace {
 
   const std::shared_ptr<PartitionEnv> env_;
   const TopicPartition partition_;
-  Owner* const owner_;
+  const PartitionState& state_;
   Uuid directory_;
   Uuid next_;  // where the replica begins anew, or moves to
   bool gone_ = false;

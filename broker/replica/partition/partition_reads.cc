@@ -1,9 +1,11 @@
-// The read side of Partition: fetches, waiting for them, offsets by time and by epoch.
+#include "broker/replica/partition/partition_reads.h"
+
 #include <algorithm>
 #include <memory>
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "base/check.h"
 #include "base/event_loop.h"
 #include "base/fault_point.h"
 #include "base/status_macros.h"
@@ -12,6 +14,7 @@
 #include "broker/replica/follower/throttles.h"
 #include "broker/replica/partition/partition.h"
 #include "proto/kafka/status_to_error.h"
+#include "storage/damage.h"
 #include "storage/log_producers.h"
 
 namespace quorate {
@@ -22,33 +25,32 @@ using kafka::KafkaStatus;
 
 }  // namespace
 
-absl::Status Partition::CheckLeader(LeaderEpoch current_leader_epoch) const {
-  if (role_ == Role::kOffline) {
-    return KafkaStatus(KafkaError::kKafkaStorageError, std::string(offline_why_.message()));
-  }
-  if (current_leader_epoch != kNoLeaderEpoch && state_.leader_epoch != kNoLeaderEpoch) {
-    if (current_leader_epoch < state_.leader_epoch) {
-      return KafkaStatus(KafkaError::kFencedLeaderEpoch);
-    }
-    if (current_leader_epoch > state_.leader_epoch) {
-      return KafkaStatus(KafkaError::kUnknownLeaderEpoch);
-    }
-  }
-  if (!leading_.leads()) return KafkaStatus(KafkaError::kNotLeaderOrFollower);
-  return absl::OkStatus();
+PartitionReads::PartitionReads(const std::shared_ptr<PartitionEnv>& env, const Partition& partition,
+                               LogSeat& seat, Leading& leading, ReplicaDamage& damage,
+                               TopicTraffic* traffic)
+    : env_(env.get()),
+      partition_(partition),
+      seat_(seat),
+      leading_(leading),
+      damage_(damage),
+      traffic_(traffic),
+      watches_([purgatory = env->purgatory](WatchKey key) { purgatory->Wake(key); }),
+      cold_reads_(env, seat, [this] { watches_.WakeAll(); }) {
+  QCHECK(traffic != nullptr);
 }
 
-absl::Status Partition::CheckFetch(const FetchSpec& spec, const FetchPartition& fetch) const {
-  const absl::Status leads = CheckLeader(fetch.current_leader_epoch);
+absl::Status PartitionReads::CheckFetch(const FetchSpec& spec, const FetchPartition& fetch) const {
+  const absl::Status leads = partition_.CheckLeader(fetch.current_leader_epoch);
   // A broker that mends its log takes the batches from any replica (scrubber.h).
-  const bool mends =
-      spec.internal && !spec.is_follower() && fetch.current_leader_epoch == state_.leader_epoch;
-  if (role_ == Role::kFollower && (mends || spec.any_replica)) return absl::OkStatus();
+  const bool mends = spec.internal && !spec.is_follower() &&
+                     fetch.current_leader_epoch == partition_.state().leader_epoch;
+  if (partition_.role() == Partition::Role::kFollower && (mends || spec.any_replica))
+    return absl::OkStatus();
   if (!leads.ok() || !spec.is_follower()) return leads;
-  if (!leader_state()->ReplicaEnd(spec.replica).has_value()) {
+  if (!partition_.leader_state()->ReplicaEnd(spec.replica).has_value()) {
     return KafkaStatus(KafkaError::kNotLeaderOrFollower,
                        absl::StrFormat("broker %d is no replica of %s", spec.replica.value(),
-                                       name_.DirectoryName()));
+                                       partition_.log_name().DirectoryName()));
   }
   if (spec.replica_epoch < env_->brokers(spec.replica).epoch) {
     return KafkaStatus(KafkaError::kStaleBrokerEpoch);
@@ -56,14 +58,14 @@ absl::Status Partition::CheckFetch(const FetchSpec& spec, const FetchPartition& 
   return absl::OkStatus();
 }
 
-std::optional<EpochEndOffset> Partition::Divergence(const FetchSpec& spec,
-                                                    const FetchPartition& fetch) const {
+std::optional<EpochEndOffset> PartitionReads::Divergence(const FetchSpec& spec,
+                                                         const FetchPartition& fetch) const {
   const Offset start = log()->log_start_offset();
   const Offset end = log()->end_offset();
   if (fetch.last_fetched_epoch == kNoLeaderEpoch || env_->bugs.leader_ignores_epochs) {
     // A follower without epochs that is ahead of us can only be told our end.
     if (spec.is_follower() && fetch.fetch_offset > end) {
-      return EpochEndOffset{log()->latest_epoch().value_or(state_.leader_epoch), end};
+      return EpochEndOffset{log()->latest_epoch().value_or(partition_.state().leader_epoch), end};
     }
     return std::nullopt;
   }
@@ -80,28 +82,28 @@ std::optional<EpochEndOffset> Partition::Divergence(const FetchSpec& spec,
   return std::nullopt;
 }
 
-void Partition::Admit(const FetchSpec& spec, const FetchPartition& fetch) {
+void PartitionReads::Admit(const FetchSpec& spec, const FetchPartition& fetch) {
   if (!spec.is_follower() || !CheckFetch(spec, fetch).ok()) return;
   // What diverges is not held, however far it reaches.
   if (fetch.fetch_offset > log()->end_offset() || Divergence(spec, fetch).has_value()) return;
   leading_.OnFetch(spec, fetch);
 }
 
-FetchPartitionResult Partition::ReadFor(const FetchSpec& spec, const FetchPartition& fetch,
-                                        ReadLimit limit, bool* answer_now) {
+FetchPartitionResult PartitionReads::ReadFor(const FetchSpec& spec, const FetchPartition& fetch,
+                                             ReadLimit limit, bool* answer_now) {
   FetchPartitionResult result;
-  result.partition = id_;
-  if ((role_ == Role::kOpening || taken_epoch_ == kNoLeaderEpoch) && !seat_.retired()) {
+  result.partition = partition_.id();
+  if (partition_.awaits_role() && !seat_.retired()) {
     // Answered like this only if the wait ends before the log is open.
     result.status = KafkaStatus(KafkaError::kNotLeaderOrFollower, "the log is being opened");
-    result.current_leader = hint();
+    result.current_leader = partition_.hint();
     return result;
   }
   const auto fail = [&](absl::Status why) {
     *answer_now = true;
     const KafkaError error = kafka::ErrorFor(why);
     if (error == KafkaError::kNotLeaderOrFollower || error == KafkaError::kFencedLeaderEpoch) {
-      result.current_leader = hint();
+      result.current_leader = partition_.hint();
     }
     result.status = std::move(why);
     return result;
@@ -110,8 +112,8 @@ FetchPartitionResult Partition::ReadFor(const FetchSpec& spec, const FetchPartit
   if (BUGGIFY("broker.fetch_refused", 0.002)) {
     return fail(KafkaStatus(KafkaError::kNotLeaderOrFollower));
   }
-  result.high_watermark = high_watermark_;
-  result.last_stable_offset = log()->producers().LastStableOffset(high_watermark_);
+  result.high_watermark = partition_.high_watermark();
+  result.last_stable_offset = log()->producers().LastStableOffset(partition_.high_watermark());
   result.log_start_offset = log()->log_start_offset();
   if ((result.diverging = Divergence(spec, fetch)).has_value()) {
     *answer_now = true;
@@ -126,8 +128,8 @@ FetchPartitionResult Partition::ReadFor(const FetchSpec& spec, const FetchPartit
   const bool follower = spec.is_follower();
   const Offset upper = follower || env_->bugs.read_above_high_watermark ? log()->end_offset()
                        : spec.isolation == Isolation::kReadCommitted    ? result.last_stable_offset
-                                                                        : high_watermark_;
-  if (follower && (LacksHighWatermark(fetch, high_watermark_) ||
+                                                                     : partition_.high_watermark();
+  if (follower && (LacksHighWatermark(fetch, partition_.high_watermark()) ||
                    fetch.log_start_offset < log()->log_start_offset())) {
     *answer_now = true;
   }
@@ -139,8 +141,8 @@ FetchPartitionResult Partition::ReadFor(const FetchSpec& spec, const FetchPartit
   return result;
 }
 
-absl::Status Partition::ReadRecords(const FetchSpec& spec, Offset from, Offset upper,
-                                    ReadLimit limit, FetchPartitionResult* result) {
+absl::Status PartitionReads::ReadRecords(const FetchSpec& spec, Offset from, Offset upper,
+                                         ReadLimit limit, FetchPartitionResult* result) {
   const bool follower = spec.is_follower();
   Throttle* const throttle = follower ? ThrottleFor(spec.replica) : nullptr;
   if (throttle != nullptr && !throttle->is_free()) {
@@ -172,24 +174,24 @@ absl::Status Partition::ReadRecords(const FetchSpec& spec, Offset from, Offset u
   return absl::OkStatus();
 }
 
-Throttle* Partition::ThrottleFor(NodeId follower) const {
+Throttle* PartitionReads::ThrottleFor(NodeId follower) const {
   const bool is_throttled =
-      config_.throttled_as_leader.Has(id_.partition) && env_->throttles->leader.limits() &&
-      leader_state()->IsBehind(follower, log()->end_offset(), env_->loop->Now());
+      partition_.config().throttled_as_leader.Has(partition_.id().partition) &&
+      env_->throttles->leader.limits() &&
+      partition_.leader_state()->IsBehind(follower, log()->end_offset(), env_->loop->Now());
   return is_throttled ? &env_->throttles->leader : nullptr;
 }
 
-void Partition::WaitFor(Throttle* throttle) {
+void PartitionReads::WaitFor(Throttle* throttle) {
   if (std::exchange(waits_for_throttle_, true)) return;
-  throttle->WhenFree([weak = weak_from_this()] {
-    const std::shared_ptr<Partition> self = weak.lock();
-    if (self == nullptr) return;
-    self->waits_for_throttle_ = false;
-    self->watches_.WakeAll();
+  throttle->WhenFree([this, weak = partition_.weak_from_this()] {
+    if (weak.expired()) return;
+    waits_for_throttle_ = false;
+    watches_.WakeAll();
   });
 }
 
-void Partition::CountRead(const FetchSpec& spec, const FetchPartitionResult& result) {
+void PartitionReads::CountRead(const FetchSpec& spec, const FetchPartitionResult& result) {
   ++traffic_->reads;
   if (kafka::ErrorFor(result.status) == KafkaError::kKafkaStorageError) ++traffic_->failed_reads;
   if (spec.of_console) return;
@@ -197,39 +199,38 @@ void Partition::CountRead(const FetchSpec& spec, const FetchPartitionResult& res
   if (!spec.internal) traffic_->records_out += result.offsets;
 }
 
-void Partition::Watch(WatchKey key, const FetchSpec& spec, const FetchPartition& fetch) {
-  watches_.Add(key, spec.is_follower(), fetch);
+void PartitionReads::LetRest(const FetchSpec& spec, const FetchPartition& fetch,
+                             FetchPartitionResult* result) {
+  result->is_quiet = result->status.ok() && !result->diverging.has_value() && leading_.leads() &&
+                     result->high_watermark == partition_.high_watermark() &&
+                     fetch.fetch_offset >=
+                         (spec.is_follower() ? log()->end_offset() : partition_.high_watermark());
+  if (result->is_quiet && spec.session->Arm(partition_.id()))
+    watches_.AddSession(spec.session, partition_.id());
 }
 
-void Partition::LetRest(const FetchSpec& spec, const FetchPartition& fetch,
-                        FetchPartitionResult* result) {
-  result->is_quiet =
-      result->status.ok() && !result->diverging.has_value() && leading_.leads() &&
-      result->high_watermark == high_watermark_ &&
-      fetch.fetch_offset >= (spec.is_follower() ? log()->end_offset() : high_watermark_);
-  if (result->is_quiet && spec.session->Arm(id_)) watches_.AddSession(spec.session, id_);
-}
-
-void Partition::FindOffset(const ListOffsetsQuery& query, OffsetDone done) {
+void PartitionReads::FindOffset(const ListOffsetsQuery& query, OffsetDone done) {
   const bool waits = query.timestamp == kLatestTimestamp && !query.for_replica &&
-                     leading_.end_is_ahead() && CheckLeader(query.current_leader_epoch).ok();
+                     leading_.end_is_ahead() &&
+                     partition_.CheckLeader(query.current_leader_epoch).ok();
   if (waits) return leading_.WaitForEnd(query, std::move(done));
   done(OffsetFor(query));
 }
 
-ListOffsetsOutcome Partition::OffsetFor(const ListOffsetsQuery& query) const {
+ListOffsetsOutcome PartitionReads::OffsetFor(const ListOffsetsQuery& query) const {
   ListOffsetsOutcome outcome;
-  if (role_ != Role::kFollower || !query.any_replica) {
-    outcome.status = CheckLeader(query.current_leader_epoch);
+  if (partition_.role() != Partition::Role::kFollower || !query.any_replica) {
+    outcome.status = partition_.CheckLeader(query.current_leader_epoch);
   }
   if (!outcome.status.ok()) return outcome;
   // Right after an election the high watermark may be one this leader's predecessor has passed.
-  const bool behind = !query.for_replica && (high_watermark_ < leader_state()->epoch_start() ||
-                                             BUGGIFY("broker.offset_not_available", 0.1));
+  const bool behind = !query.for_replica &&
+                      (partition_.high_watermark() < partition_.leader_state()->epoch_start() ||
+                       BUGGIFY("broker.offset_not_available", 0.1));
   const Offset upper = query.for_replica ? log()->end_offset()
                        : query.isolation == Isolation::kReadCommitted
-                           ? log()->producers().LastStableOffset(high_watermark_)
-                           : high_watermark_;
+                           ? log()->producers().LastStableOffset(partition_.high_watermark())
+                           : partition_.high_watermark();
   absl::StatusOr<std::optional<TimestampedOffset>> found;
   switch (query.timestamp) {
     case kLatestTimestamp:
@@ -239,7 +240,7 @@ ListOffsetsOutcome Partition::OffsetFor(const ListOffsetsQuery& query) const {
       }
       outcome.offset = upper;
       outcome.log_start_offset = log()->log_start_offset();
-      outcome.leader_epoch = state_.leader_epoch;
+      outcome.leader_epoch = partition_.state().leader_epoch;
       return outcome;
     case kEarliestTimestamp:
     case kEarliestLocalTimestamp:
@@ -272,9 +273,9 @@ ListOffsetsOutcome Partition::OffsetFor(const ListOffsetsQuery& query) const {
   return outcome;
 }
 
-EpochEndOutcome Partition::EndOffsetFor(const EpochEndQuery& query) const {
+EpochEndOutcome PartitionReads::EndOffsetFor(const EpochEndQuery& query) const {
   EpochEndOutcome outcome;
-  outcome.status = CheckLeader(query.current_leader_epoch);
+  outcome.status = partition_.CheckLeader(query.current_leader_epoch);
   if (!outcome.status.ok()) return outcome;
   const std::optional<LeaderEpoch> latest = log()->latest_epoch();
   if (query.epoch < LeaderEpoch(0) || !latest.has_value() || query.epoch > *latest) return outcome;
@@ -283,6 +284,12 @@ EpochEndOutcome Partition::EndOffsetFor(const EpochEndQuery& query) const {
   outcome.end =
       end.ok() ? *end : EpochEndOffset{query.epoch, log()->epochs().entries().front().start_offset};
   return outcome;
+}
+
+void PartitionReads::NoteRead(Offset offset, const absl::Status& status) {
+  if (env_->bugs.ignore_repeated_reads) return;
+  if (!env_->repeated_reads.Note(partition_.id(), offset) && !IsDamage(status)) return;
+  if (partition_.role() == Partition::Role::kLeader) damage_.Look(*log(), offset, status);
 }
 
 }  // namespace quorate

@@ -1,0 +1,37 @@
+#include "broker/coordinators.h"
+
+#include "broker/broker.h"
+
+namespace quorate {
+
+// As kafka-transactions.sh find-hanging has it.
+constexpr Micros kHangingMargin = std::chrono::minutes(5);
+
+Coordinators::Coordinators(const BrokerEnv& env, const BrokerOptions& options,
+                           const CallingBroker& caller, ImageView* images,
+                           ControllerChannel* channel, ReplicaManager* replicas,
+                           ProducerIdAllocator* producer_ids)
+    : offsets_log_(env.loop, env.pool, replicas, std::string(kOffsetsTopic),
+                   options.offsets_commit_timeout),
+      groups_({env.loop, env.random, &offsets_log_, images, env.on_group_event}, options.groups),
+      marker_links_(env.loop, env.network, images, std::chrono::seconds(10)),
+      query_links_(env.loop, env.network, images, std::chrono::seconds(3)),
+      marker_writer_(env.loop, images, replicas, &groups_),
+      owed_markers_({env.loop, channel, &marker_writer_, caller, env.bugs.transactions}),
+      marker_sender_({env.loop, images, &marker_links_, &marker_writer_, caller.node_id,
+                      caller.epoch, &owed_markers_}),
+      transactions_log_(env.loop, env.pool, replicas, std::string(kTransactionTopic),
+                        options.offsets_commit_timeout),
+      transactions_({env.loop, &transactions_log_, images, &marker_sender_,
+                     [producer_ids](auto done) { producer_ids->Allocate(std::move(done)); }},
+                    options.transactions),
+      hanging_({env.loop, images, replicas, &query_links_, &transactions_, &marker_writer_,
+                caller.node_id},
+               Millis(options.transactions.max_timeout_ms) + kHangingMargin),
+      gate_({env.loop, images, replicas, &query_links_, &transactions_, caller.node_id,
+             [this](const TopicPartition& id) { hanging_.Watch(id); }, env.bugs.transactions,
+             [this](const TopicPartition& id, ProducerId producer) {
+               hanging_.Abort(id, producer);
+             }}) {}
+
+}  // namespace quorate

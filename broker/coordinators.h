@@ -1,0 +1,55 @@
+// broker/coordinators.h
+//
+// Coordinators composes the group coordinator and the transaction coordinator of a broker. They
+// belong together, because a transaction's markers also commit the offsets of groups.
+//
+//   TransactionCoordinator -> MarkerSender -> MarkerWriter -> partitions, GroupCoordinator
+//
+// Thread-compatible: owned by the broker's loop.
+#pragma once
+
+#include "broker/broker_options.h"
+#include "broker/control/producer_id_allocator.h"
+#include "broker/coordinator/replica_topic_log.h"
+#include "broker/group/group_coordinator.h"
+#include "broker/txn/hanging_transactions.h"
+#include "broker/txn/owed_markers.h"
+#include "broker/txn/transaction_gate.h"
+
+namespace quorate {
+
+class ReplicaManager;
+struct BrokerEnv;
+
+// Both coordinators, with their logs and their connections to other brokers.
+class Coordinators {
+ public:
+  // The pointers outlive this object.
+  Coordinators(const BrokerEnv& env, const BrokerOptions& options, const CallingBroker& caller,
+               ImageView* images, ControllerChannel* channel, ReplicaManager* replicas,
+               ProducerIdAllocator* producer_ids);
+
+  GroupCoordinator& groups() { return groups_; }
+  TransactionCoordinator& transactions() { return transactions_; }
+  MarkerWriter& marker_writer() { return marker_writer_; }
+  OwedMarkers& owed_markers() { return owed_markers_; }
+  HangingTransactions& hanging() { return hanging_; }
+  TransactionGate& gate() { return gate_; }
+
+ private:
+  // Each part may use those above it.
+  ReplicaTopicLog offsets_log_;
+  GroupCoordinator groups_;
+  // A response delays those behind it: markers wait for replicas, and queries wait for markers.
+  BrokerLinks marker_links_;
+  BrokerLinks query_links_;
+  MarkerWriter marker_writer_;
+  OwedMarkers owed_markers_;
+  MarkerSender marker_sender_;
+  ReplicaTopicLog transactions_log_;
+  TransactionCoordinator transactions_;
+  HangingTransactions hanging_;
+  TransactionGate gate_;
+};
+
+}  // namespace quorate

@@ -1,0 +1,120 @@
+#include "broker/replica/partition/log_maintenance.h"
+
+#include <glog/logging.h>
+
+#include <utility>
+
+#include "base/check.h"
+#include "base/cluster_clock.h"
+#include "base/event_loop.h"
+#include "broker/replica/maintenance/retention_log.h"
+#include "broker/replica/maintenance/time_checker.h"
+#include "broker/replica/partition/partition.h"
+#include "storage/compaction.h"
+#include "storage/log_producers.h"
+
+namespace quorate {
+
+bool LogMaintenance::CanCompact() const {
+  return log() != nullptr && !seat_.retired() && partition_.config().compaction.has_value() &&
+         !partition_.config().cleanup_paused && !partition_.is_being_copied() &&
+         (partition_.role() == Partition::Role::kLeader ||
+          partition_.role() == Partition::Role::kFollower) &&
+         log()->failure().ok();
+}
+
+std::optional<CompactionNeed> LogMaintenance::NeedsCompaction() const {
+  if (!CanCompact()) return std::nullopt;
+  CompactionPolicy policy = *partition_.config().compaction;
+  policy.bound = log()->producers().LastStableOffset(partition_.high_watermark());
+  return log()->NeedsCompaction(policy, AgeNow(env_->loop->clock()));
+}
+
+absl::StatusOr<std::shared_ptr<CompactionJob>> LogMaintenance::PrepareCompaction(
+    const KeyTableOptions& keys) {
+  QCHECK(CanCompact());
+  CompactionPolicy policy = *partition_.config().compaction;
+  policy.bound = env_->bugs.compact_uncommitted
+                     ? log()->end_offset()
+                     : log()->producers().LastStableOffset(partition_.high_watermark());
+  return log()->PrepareCompaction(policy, keys, AgeNow(env_->loop->clock()));
+}
+
+void LogMaintenance::SwapIn(std::shared_ptr<CompactionJob> job, LogSeat::SwapDone done) {
+  env_->loop->AssertOnLoop();
+  if (!CanCompact()) return done(absl::AbortedError("the replica is closed, or is being cut"));
+  if (seat_.job() == LogSeat::Job::kNone) return seat_.Swap(job.get(), std::move(done));
+  seat_.WhenFree([this, job = std::move(job), done = std::move(done)]() mutable {
+    SwapIn(std::move(job), std::move(done));
+  });
+}
+
+void LogMaintenance::EndCompaction(const CompactionJob& job) {
+  if (!CanCompact()) return;
+  log()->EndCompaction(job, env_->loop->clock().WallNow());
+  seat_.Flush();
+}
+
+// --- Retention ---
+
+bool LogMaintenance::CanDelete() const {
+  return log() != nullptr && partition_.role() != Partition::Role::kOffline && !seat_.retired() &&
+         log()->failure().ok();
+}
+
+void LogMaintenance::RunRetention() {
+  if (!CanDelete()) return;
+  env_->times->Add(partition_.shared_from_this());
+  log()->producers().Expire(AgeNow(env_->loop->clock()));
+  DeleteOldSegments();
+}
+
+void LogMaintenance::DeleteOldSegments() {
+  if (!CanDelete()) return;
+  // A follower deletes what its leader did: else each replica would go its own way, and records
+  // that are there would be gone with the next leader.
+  RetentionPolicy policy;
+  if (!partition_.config().cleanup_paused &&
+      (partition_.role() == Partition::Role::kLeader || env_->bugs.followers_delete_by_age)) {
+    policy.retention_ms = partition_.config().retention_ms;
+    policy.retention_bytes = partition_.config().retention_bytes;
+    policy.has_future_times =
+        partition_.config().intake.after_max_ms > ClusterClock::kMostAhead.count();
+  }
+  policy.bound = partition_.high_watermark();
+  const Offset start = log()->log_start_offset();
+  absl::StatusOr<RemovalJob> job = log()->DeleteOldSegments(policy, AgeNow(env_->loop->clock()));
+  if (!job.ok()) {
+    LOG(ERROR) << partition_.log_name().DirectoryName() << ": retention: " << job.status();
+    partition_.CheckLog();
+    return;
+  }
+  if (log()->snapshot_pending()) {
+    delete_after_flush_ = true;
+    seat_.Flush();
+  }
+  if (log()->log_start_offset() > start)
+    partition_.reads().watches().WakeAll();  // the followers are to hear of it
+  env_->retention_log->Note(partition_.log_name().topic, partition_.log_name().partition,
+                            job->deleted);
+  if (job->empty()) return;
+  env_->logs->MarkDirty(partition_.shared_from_this());
+  env_->pool->Run([job = *std::move(job), name = partition_.log_name().DirectoryName()] {
+    const absl::Status status = job.Run();
+    if (!status.ok()) LOG(WARNING) << name << ": old segments not removed: " << status;
+  });
+}
+
+bool LogMaintenance::TakeTimeCheck(const TimeCheck& check) {
+  if (log() == nullptr || seat_.retired() || !log()->failure().ok()) return false;
+  for (const TimeCheck::Unreadable& batch : check.unreadable()) {
+    LOG(ERROR) << partition_.log_name().DirectoryName() << ": records are unreadable from offset "
+               << batch.base << " on (" << batch.why << "); consumers can resume at offset "
+               << batch.next;
+  }
+  const bool taken = log()->times().Take(check);
+  seat_.Flush();
+  return taken;
+}
+
+}  // namespace quorate

@@ -1,0 +1,60 @@
+// broker/replica/partition/log_maintenance.h
+//
+// LogMaintenance applies compaction, retention and timestamp checks to the log of one replica.
+// The Compactor, the retention timer and the TimeChecker decide when. It removes only records below
+// the high watermark, and does nothing once the log has failed or left.
+//
+// Thread-compatible: owned by a Partition, in every role.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "broker/replica/partition/log_seat.h"
+
+namespace quorate {
+
+class Partition;
+
+// The background work on the log of a Partition.
+class LogMaintenance {
+ public:
+  // `partition` owns this object, and keeps the other arguments alive.
+  LogMaintenance(PartitionEnv* env, Partition& partition, LogSeat& seat)
+      : env_(env), partition_(partition), seat_(seat) {}
+
+  // nullopt: the topic is not compacted, or the log cannot be compacted now.
+  std::optional<CompactionNeed> NeedsCompaction() const;
+  // As Log::PrepareCompaction. REQUIRES: NeedsCompaction() has returned a value in this task.
+  absl::StatusOr<std::shared_ptr<CompactionJob>> PrepareCompaction(const KeyTableOptions& keys);
+  // Replaces segments of the log by the one that `job` has rewritten, between two flushes. `done`
+  // may run at once.
+  // ERRORS: kAborted (the log was cut or replaced, or has left); else as SwapJob::Run.
+  void SwapIn(std::shared_ptr<CompactionJob> job, LogSeat::SwapDone done);
+  void EndCompaction(const CompactionJob& job);
+
+  void RunRetention();
+  // Deletes segments that are too old or too much, or below the log start.
+  void DeleteOldSegments();
+  // False if the check had no effect.
+  bool TakeTimeCheck(const TimeCheck& check);
+  // Resumes a deletion that waited for a flush.
+  void OnFlushed() {
+    if (std::exchange(delete_after_flush_, false)) DeleteOldSegments();
+  }
+
+  Log* log() const { return seat_.log(); }  // null unless it is open
+
+ private:
+  bool CanCompact() const;
+  // True if retention may check the log now.
+  bool CanDelete() const;
+
+  PartitionEnv* const env_;
+  Partition& partition_;
+  LogSeat& seat_;
+  bool delete_after_flush_ = false;  // an old segment can be deleted after a flush
+};
+
+}  // namespace quorate
