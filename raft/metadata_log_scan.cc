@@ -7,9 +7,9 @@
 
 #include "absl/strings/str_format.h"
 #include "base/byte_order.h"
-#include "base/metadata_topic.h"
 #include "base/status_macros.h"
 #include "raft/metadata_batch_codec.h"
+#include "raft/metadata_copy.h"
 #include "raft/snapshot_file.h"
 #include "storage/records/record_iterator.h"
 
@@ -97,7 +97,7 @@ class FileBatches {
 std::string MetadataLogDirectory(FileSystem* file_system, const std::string& directory) {
   std::string log = directory;
   while (log.size() > 1 && log.ends_with('/')) log.pop_back();
-  const std::string inner = log + "/" + std::string(kMetadataLogName);
+  const std::string inner = MetadataLogIn(log);
   return file_system->IsDirectory(inner) ? inner : log;
 }
 

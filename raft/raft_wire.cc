@@ -1,10 +1,12 @@
 #include "raft/raft_wire.h"
 
+#include <algorithm>
 #include <limits>
 #include <memory>
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "base/check.h"
 #include "base/status_macros.h"
 #include "proto/quorate/raft.pb.h"
 #include "raft/metadata_batch_codec.h"
@@ -55,6 +57,20 @@ void SetQuorum(const QuorumName& quorum, Message* message) {
   message->set_first_batch(quorum.first_batch);
 }
 
+// Far above all terms that elections reach, far below where counting would overflow.
+constexpr int32_t kMaxTerm = 1 << 30;
+
+absl::Status CheckTerm(int32_t value, const char* what) {
+  if (value >= 0 && value <= kMaxTerm) return absl::OkStatus();
+  return absl::InvalidArgumentError(absl::StrFormat("%s is %d", what, value));
+}
+
+template <typename Message>
+absl::Status ParseResponse(std::string_view bytes, Message* message) {
+  Q_RETURN_IF_ERROR(ParseMessage(bytes, message));
+  return CheckTerm(message->term(), "term");
+}
+
 template <typename Message>
 absl::Status ParseRequest(std::string_view bytes, const QuorumName& quorum, Message* message) {
   Q_RETURN_IF_ERROR(ParseMessage(bytes, message));
@@ -69,7 +85,7 @@ absl::Status ParseRequest(std::string_view bytes, const QuorumName& quorum, Mess
         "the two nodes have different metadata logs: one of them was formatted as a cluster of its "
         "own");
   }
-  return absl::OkStatus();
+  return CheckTerm(message->term(), "term");
 }
 
 absl::Status NotNegative(int64_t value, const char* what) {
@@ -77,51 +93,36 @@ absl::Status NotNegative(int64_t value, const char* what) {
   return absl::InvalidArgumentError(absl::StrFormat("%s is %d", what, value));
 }
 
-// Far above all terms that elections reach, far below where counting would overflow.
-constexpr int32_t kMaxTerm = 1 << 30;
-
-absl::Status CheckTerm(int32_t value, const char* what) {
-  if (value >= 0 && value <= kMaxTerm) return absl::OkStatus();
-  return absl::InvalidArgumentError(absl::StrFormat("%s is %d", what, value));
-}
-
 NodeId NodeOrNone(int32_t value) { return value < 0 ? kNoNode : NodeId(value); }
 
-pb::FetchResponse::Outcome OutcomeOf(raft::FetchOutcome outcome) {
-  switch (outcome) {
-    case raft::FetchOutcome::kOk:
-      return pb::FetchResponse::OK;
-    case raft::FetchOutcome::kNotLeader:
-      return pb::FetchResponse::NOT_LEADER;
-    case raft::FetchOutcome::kDiverging:
-      return pb::FetchResponse::DIVERGING;
-    case raft::FetchOutcome::kFencedTerm:
-      return pb::FetchResponse::FENCED_TERM;
-    case raft::FetchOutcome::kWrongCluster:
-      return pb::FetchResponse::WRONG_CLUSTER;
-    case raft::FetchOutcome::kSnapshotNeeded:
-      return pb::FetchResponse::SNAPSHOT_NEEDED;
-  }
-  return pb::FetchResponse::NOT_LEADER;
+constexpr std::pair<raft::FetchOutcome, pb::FetchResponse::Outcome> kFetchOutcomes[] = {
+    {raft::FetchOutcome::kOk, pb::FetchResponse::OK},
+    {raft::FetchOutcome::kNotLeader, pb::FetchResponse::NOT_LEADER},
+    {raft::FetchOutcome::kDiverging, pb::FetchResponse::DIVERGING},
+    {raft::FetchOutcome::kFencedTerm, pb::FetchResponse::FENCED_TERM},
+    {raft::FetchOutcome::kWrongCluster, pb::FetchResponse::WRONG_CLUSTER},
+    {raft::FetchOutcome::kSnapshotNeeded, pb::FetchResponse::SNAPSHOT_NEEDED},
+};
+constexpr std::pair<raft::SnapshotOutcome, pb::FetchSnapshotResponse::Outcome> kSnapshotOutcomes[] =
+    {
+        {raft::SnapshotOutcome::kOk, pb::FetchSnapshotResponse::OK},
+        {raft::SnapshotOutcome::kNotLeader, pb::FetchSnapshotResponse::NOT_LEADER},
+        {raft::SnapshotOutcome::kFencedTerm, pb::FetchSnapshotResponse::FENCED_TERM},
+        {raft::SnapshotOutcome::kNotFound, pb::FetchSnapshotResponse::NOT_FOUND},
+};
+
+template <typename Core, typename Wire, size_t kSize>
+Wire OutcomeToWire(const std::pair<Core, Wire> (&table)[kSize], Core outcome) {
+  const auto* const row = std::ranges::find(table, outcome, &std::pair<Core, Wire>::first);
+  QCHECK(row != std::end(table));
+  return row->second;
 }
 
-absl::StatusOr<raft::FetchOutcome> OutcomeOf(pb::FetchResponse::Outcome outcome) {
-  switch (outcome) {
-    case pb::FetchResponse::OK:
-      return raft::FetchOutcome::kOk;
-    case pb::FetchResponse::NOT_LEADER:
-      return raft::FetchOutcome::kNotLeader;
-    case pb::FetchResponse::DIVERGING:
-      return raft::FetchOutcome::kDiverging;
-    case pb::FetchResponse::FENCED_TERM:
-      return raft::FetchOutcome::kFencedTerm;
-    case pb::FetchResponse::WRONG_CLUSTER:
-      return raft::FetchOutcome::kWrongCluster;
-    case pb::FetchResponse::SNAPSHOT_NEEDED:
-      return raft::FetchOutcome::kSnapshotNeeded;
-    default:
-      return absl::InvalidArgumentError("an unknown fetch outcome");
-  }
+template <typename Core, typename Wire, size_t kSize>
+absl::StatusOr<Core> OutcomeFromWire(const std::pair<Core, Wire> (&table)[kSize], Wire outcome) {
+  const auto* const row = std::ranges::find(table, outcome, &std::pair<Core, Wire>::second);
+  if (row == std::end(table)) return absl::InvalidArgumentError("an unknown fetch outcome");
+  return row->first;
 }
 
 void SetSnapshot(const raft::SnapshotId& id, pb::SnapshotId* out) {
@@ -134,35 +135,6 @@ absl::Status GetSnapshot(const pb::SnapshotId& in, raft::SnapshotId* out) {
   Q_RETURN_IF_ERROR(CheckTerm(in.term(), "snapshot.term"));
   *out = {LogIndex(in.end_index()), Term(in.term())};
   return absl::OkStatus();
-}
-
-pb::FetchSnapshotResponse::Outcome OutcomeOf(raft::SnapshotOutcome outcome) {
-  switch (outcome) {
-    case raft::SnapshotOutcome::kOk:
-      return pb::FetchSnapshotResponse::OK;
-    case raft::SnapshotOutcome::kNotLeader:
-      return pb::FetchSnapshotResponse::NOT_LEADER;
-    case raft::SnapshotOutcome::kFencedTerm:
-      return pb::FetchSnapshotResponse::FENCED_TERM;
-    case raft::SnapshotOutcome::kNotFound:
-      return pb::FetchSnapshotResponse::NOT_FOUND;
-  }
-  return pb::FetchSnapshotResponse::NOT_FOUND;
-}
-
-absl::StatusOr<raft::SnapshotOutcome> OutcomeOf(pb::FetchSnapshotResponse::Outcome outcome) {
-  switch (outcome) {
-    case pb::FetchSnapshotResponse::OK:
-      return raft::SnapshotOutcome::kOk;
-    case pb::FetchSnapshotResponse::NOT_LEADER:
-      return raft::SnapshotOutcome::kNotLeader;
-    case pb::FetchSnapshotResponse::FENCED_TERM:
-      return raft::SnapshotOutcome::kFencedTerm;
-    case pb::FetchSnapshotResponse::NOT_FOUND:
-      return raft::SnapshotOutcome::kNotFound;
-    default:
-      return absl::InvalidArgumentError("an unknown outcome of a fetch of a snapshot");
-  }
 }
 
 }  // namespace
@@ -232,7 +204,7 @@ std::string Serialise(const raft::FetchResponse& message, std::string_view batch
   if (!message.leader_endpoint.host.empty()) {
     SetAddress(message.leader_endpoint, out.mutable_leader_address());
   }
-  out.set_outcome(OutcomeOf(message.outcome));
+  out.set_outcome(OutcomeToWire(kFetchOutcomes, message.outcome));
   out.set_term(message.term.value());
   out.set_leader_id(message.leader.value());
   out.set_diverging_term(message.diverging_term.value());
@@ -258,7 +230,7 @@ std::string Serialise(const raft::FetchSnapshotRequest& message, const QuorumNam
 
 std::string Serialise(const raft::FetchSnapshotResponse& message, std::string_view piece) {
   pb::FetchSnapshotResponse out;
-  out.set_outcome(OutcomeOf(message.outcome));
+  out.set_outcome(OutcomeToWire(kSnapshotOutcomes, message.outcome));
   out.set_term(message.term.value());
   out.set_leader_id(message.leader.value());
   SetSnapshot(message.snapshot, out.mutable_snapshot());
@@ -284,7 +256,6 @@ std::string Serialise(const raft::EndTermResponse& message) {
 absl::Status Parse(std::string_view bytes, const QuorumName& quorum, raft::VoteRequest* out) {
   pb::VoteRequest in;
   Q_RETURN_IF_ERROR(ParseRequest(bytes, quorum, &in));
-  Q_RETURN_IF_ERROR(CheckTerm(in.term(), "term"));
   Q_RETURN_IF_ERROR(NotNegative(in.log_end_index(), "log_end_index"));
   Q_RETURN_IF_ERROR(CheckTerm(in.last_log_term(), "last_log_term"));
   Q_RETURN_IF_ERROR(GetKey(in.candidate(), &out->candidate));
@@ -299,7 +270,6 @@ absl::Status Parse(std::string_view bytes, const QuorumName& quorum, raft::VoteR
 absl::Status Parse(std::string_view bytes, const QuorumName& quorum, raft::FetchRequest* out) {
   pb::FetchRequest in;
   Q_RETURN_IF_ERROR(ParseRequest(bytes, quorum, &in));
-  Q_RETURN_IF_ERROR(CheckTerm(in.term(), "term"));
   Q_RETURN_IF_ERROR(NotNegative(in.fetch_index(), "fetch_index"));
   Q_RETURN_IF_ERROR(CheckTerm(in.last_fetched_term(), "last_fetched_term"));
   Q_RETURN_IF_ERROR(GetKey(in.replica(), &out->replica));
@@ -318,7 +288,6 @@ absl::Status Parse(std::string_view bytes, const QuorumName& quorum, raft::Fetch
 absl::Status Parse(std::string_view bytes, const QuorumName& quorum, raft::BeginTermRequest* out) {
   pb::BeginTermRequest in;
   Q_RETURN_IF_ERROR(ParseRequest(bytes, quorum, &in));
-  Q_RETURN_IF_ERROR(CheckTerm(in.term(), "term"));
   out->leader_endpoint = GetAddress(in.leader_address());
   out->term = Term(in.term());
   out->leader = NodeOrNone(in.leader_id());
@@ -328,7 +297,6 @@ absl::Status Parse(std::string_view bytes, const QuorumName& quorum, raft::Begin
 absl::Status Parse(std::string_view bytes, const QuorumName& quorum, raft::EndTermRequest* out) {
   pb::EndTermRequest in;
   Q_RETURN_IF_ERROR(ParseRequest(bytes, quorum, &in));
-  Q_RETURN_IF_ERROR(CheckTerm(in.term(), "term"));
   out->term = Term(in.term());
   out->leader = NodeOrNone(in.leader_id());
   for (int32_t node : in.preferred_candidates()) out->preferred.push_back(NodeOrNone(node));
@@ -337,8 +305,7 @@ absl::Status Parse(std::string_view bytes, const QuorumName& quorum, raft::EndTe
 
 absl::Status Parse(std::string_view bytes, raft::VoteResponse* out) {
   pb::VoteResponse in;
-  Q_RETURN_IF_ERROR(ParseMessage(bytes, &in));
-  Q_RETURN_IF_ERROR(CheckTerm(in.term(), "term"));
+  Q_RETURN_IF_ERROR(ParseResponse(bytes, &in));
   *out = {Term(in.term()), NodeOrNone(in.leader_id()), in.vote_granted(), in.pre_vote(),
           GetAddress(in.leader_address())};
   return absl::OkStatus();
@@ -346,9 +313,8 @@ absl::Status Parse(std::string_view bytes, raft::VoteResponse* out) {
 
 absl::Status Parse(std::string_view bytes, raft::FetchResponse* out, SharedBytes* batches) {
   auto in = std::make_shared<pb::FetchResponse>();
-  Q_RETURN_IF_ERROR(ParseMessage(bytes, in.get()));
-  Q_RETURN_IF_ERROR(CheckTerm(in->term(), "term"));
-  Q_ASSIGN_OR_RETURN(out->outcome, OutcomeOf(in->outcome()));
+  Q_RETURN_IF_ERROR(ParseResponse(bytes, in.get()));
+  Q_ASSIGN_OR_RETURN(out->outcome, OutcomeFromWire(kFetchOutcomes, in->outcome()));
   out->term = Term(in->term());
   out->leader = NodeOrNone(in->leader_id());
   out->diverging_term = Term(in->diverging_term());
@@ -369,7 +335,6 @@ absl::Status Parse(std::string_view bytes, const QuorumName& quorum,
                    raft::FetchSnapshotRequest* out) {
   pb::FetchSnapshotRequest in;
   Q_RETURN_IF_ERROR(ParseRequest(bytes, quorum, &in));
-  Q_RETURN_IF_ERROR(CheckTerm(in.term(), "term"));
   Q_RETURN_IF_ERROR(GetKey(in.replica(), &out->replica));
   Q_RETURN_IF_ERROR(GetSnapshot(in.snapshot(), &out->snapshot));
   Q_RETURN_IF_ERROR(NotNegative(in.position(), "position"));
@@ -381,9 +346,8 @@ absl::Status Parse(std::string_view bytes, const QuorumName& quorum,
 
 absl::Status Parse(std::string_view bytes, raft::FetchSnapshotResponse* out, SharedBytes* piece) {
   auto in = std::make_shared<pb::FetchSnapshotResponse>();
-  Q_RETURN_IF_ERROR(ParseMessage(bytes, in.get()));
-  Q_RETURN_IF_ERROR(CheckTerm(in->term(), "term"));
-  Q_ASSIGN_OR_RETURN(out->outcome, OutcomeOf(in->outcome()));
+  Q_RETURN_IF_ERROR(ParseResponse(bytes, in.get()));
+  Q_ASSIGN_OR_RETURN(out->outcome, OutcomeFromWire(kSnapshotOutcomes, in->outcome()));
   Q_RETURN_IF_ERROR(GetSnapshot(in->snapshot(), &out->snapshot));
   Q_RETURN_IF_ERROR(NotNegative(in->size(), "size"));
   Q_RETURN_IF_ERROR(NotNegative(in->position(), "position"));
@@ -399,16 +363,14 @@ absl::Status Parse(std::string_view bytes, raft::FetchSnapshotResponse* out, Sha
 
 absl::Status Parse(std::string_view bytes, raft::BeginTermResponse* out) {
   pb::BeginTermResponse in;
-  Q_RETURN_IF_ERROR(ParseMessage(bytes, &in));
-  Q_RETURN_IF_ERROR(CheckTerm(in.term(), "term"));
+  Q_RETURN_IF_ERROR(ParseResponse(bytes, &in));
   *out = {Term(in.term()), NodeOrNone(in.leader_id())};
   return absl::OkStatus();
 }
 
 absl::Status Parse(std::string_view bytes, raft::EndTermResponse* out) {
   pb::EndTermResponse in;
-  Q_RETURN_IF_ERROR(ParseMessage(bytes, &in));
-  Q_RETURN_IF_ERROR(CheckTerm(in.term(), "term"));
+  Q_RETURN_IF_ERROR(ParseResponse(bytes, &in));
   *out = {Term(in.term())};
   return absl::OkStatus();
 }

@@ -19,10 +19,6 @@ constexpr int32_t kSessionMs = 6000;
 GroupsPart::GroupsPart(LiveClients& clients, const TopicPlan& topic, std::string group)
     : WorkloadPart(clients, topic), group_(std::move(group)) {}
 
-std::vector<Phase> GroupsPart::Opening() {
-  return {{"liveness", [this] { Start(); }, [this] { return NotBegun(); }, kStartPatience}};
-}
-
 std::vector<Phase> GroupsPart::Closing() {
   return {{"liveness",
            [this] {

@@ -18,15 +18,14 @@ class GroupsPart final : public WorkloadPart {
   // `group` is the name of the one with several members.
   GroupsPart(LiveClients& clients, const TopicPlan& topic, std::string group);
 
-  std::vector<Phase> Opening() override;
   std::vector<Phase> Closing() override;
 
   uint64_t commits() const;  // offsets whose commit was acknowledged
 
  private:
-  void Start();
+  void Start() override;
+  std::string NotBegun() const override;
   void Add(const std::string& role, const std::string& group, bool alone);
-  std::string NotBegun() const;
   std::string NotAudited() const;
 
   const std::string group_;

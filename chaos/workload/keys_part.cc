@@ -8,12 +8,8 @@ constexpr char kFinalReader[] = "final-key-reader";
 
 }  // namespace
 
-std::vector<Phase> KeysPart::Opening() {
-  return {{"liveness", [this] { Start(); },
-           [this] {
-             return writer_->acked() > 0 ? "" : "nothing is written to " + partitions_[0].topic;
-           },
-           kStartPatience}};
+std::string KeysPart::NotBegun() const {
+  return writer_->acked() > 0 ? "" : "nothing is written to " + partitions_[0].topic;
 }
 
 std::vector<Phase> KeysPart::Closing() {

@@ -16,11 +16,11 @@ class KeysPart final : public WorkloadPart {
  public:
   using WorkloadPart::WorkloadPart;
 
-  std::vector<Phase> Opening() override;
   std::vector<Phase> Closing() override;
 
  private:
-  void Start();
+  void Start() override;
+  std::string NotBegun() const override;
   void Judge();
 
   std::unique_ptr<SimProducer> writer_;

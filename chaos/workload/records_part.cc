@@ -14,10 +14,6 @@ constexpr Micros kRewindPause = std::chrono::seconds(20);
 
 }  // namespace
 
-std::vector<Phase> RecordsPart::Opening() {
-  return {{"liveness", [this] { Start(); }, [this] { return NotBegun(); }, kStartPatience}};
-}
-
 std::vector<Phase> RecordsPart::Closing() {
   return {
       {"liveness",

@@ -19,16 +19,15 @@ class RecordsPart final : public WorkloadPart {
  public:
   using WorkloadPart::WorkloadPart;
 
-  std::vector<Phase> Opening() override;
   std::vector<Phase> Closing() override;
 
   uint64_t written() const;  // records that were acknowledged
   uint64_t read() const;     // by all consumers together
 
  private:
-  void Start();
+  void Start() override;
+  std::string NotBegun() const override;
   void RewindLater();
-  std::string NotBegun() const;
   std::string NotAcknowledged() const;
   void ReadAll();
   std::string NotRead() const;

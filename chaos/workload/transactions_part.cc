@@ -18,10 +18,6 @@ int IdOf(int client) { return std::max(0, client - 1); }
 TransactionsPart::TransactionsPart(LiveClients& clients, const TopicPlan& topic, std::string id)
     : WorkloadPart(clients, topic), id_(std::move(id)) {}
 
-std::vector<Phase> TransactionsPart::Opening() {
-  return {{"liveness", [this] { Start(); }, [this] { return NotBegun(); }, kStartPatience}};
-}
-
 std::vector<Phase> TransactionsPart::Closing() {
   return {
       {"transactions", [this] { before_ = CommittedById(); }, [this] { return NotCommitting(); },

@@ -21,15 +21,14 @@ class TransactionsPart final : public WorkloadPart {
   // The topic is theirs alone; their ids are `id` with a number behind it.
   TransactionsPart(LiveClients& clients, const TopicPlan& topic, std::string id);
 
-  std::vector<Phase> Opening() override;
   std::vector<Phase> Closing() override;
 
   uint64_t committed() const { return judge_.transactions().committed(); }
 
  private:
-  void Start();
+  void Start() override;
+  std::string NotBegun() const override;
   std::map<int, uint64_t> CommittedById() const;
-  std::string NotBegun() const;
   std::string NotCommitting() const;
   std::string NotEnded() const;
   void ReadAll();

@@ -22,7 +22,9 @@ class WorkloadPart {
       : clients_(clients), judge_(clients.judge()), partitions_(PartitionsOf(topic)) {}
   virtual ~WorkloadPart() = default;
   // Its clients begin; done once they do what they are for. The topics are there.
-  virtual std::vector<Phase> Opening() = 0;
+  std::vector<Phase> Opening() {
+    return {{"liveness", [this] { Start(); }, [this] { return NotBegun(); }, kStartPatience}};
+  }
   // After the last failure: they end, and all is read back and judged.
   virtual std::vector<Phase> Closing() = 0;
 
@@ -30,6 +32,10 @@ class WorkloadPart {
   static constexpr Micros kStartPatience = std::chrono::seconds(90);
   static constexpr Micros kHealPatience = std::chrono::seconds(120);
   static constexpr Micros kReadPatience = std::chrono::seconds(60);
+
+  virtual void Start() = 0;
+  // What the clients have not begun to do yet; empty: nothing.
+  virtual std::string NotBegun() const = 0;
 
   // Starts a consumer of the part's topic on a new client.
   std::unique_ptr<SimConsumer> StartReader(const std::string& role, const ConsumerOptions& options);
