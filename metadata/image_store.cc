@@ -57,7 +57,7 @@ struct ImageStore::Core {
     absl::Status moved = files->RemoveTree(aside);
     if (moved.ok()) moved = files->Rename(directory, aside);
     if (moved.ok()) return;
-    LOG(WARNING) << directory << " cannot be set aside, it is deleted: " << moved;
+    LOG(WARNING) << directory << " cannot be quarantined, so it is deleted: " << moved;
     Delete();
   }
 
@@ -107,7 +107,7 @@ ImagePtr ImageStore::Load(Justify justify) {
   if (found_ == Found::kNothing) return nullptr;
   const bool damaged = found_ == Found::kUnreadable || found_ == Found::kMismatch;
   LOG(WARNING) << options_.directory << " cannot be used and is "
-               << (damaged ? "set aside" : "deleted")
+               << (damaged ? "quarantined" : "deleted")
                << ", the metadata image is built from the log: " << loaded.why;
   damaged ? core_->SetAside() : core_->Delete();
   return nullptr;

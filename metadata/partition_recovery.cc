@@ -1,7 +1,6 @@
 #include "metadata/partition_recovery.h"
 
 #include <algorithm>
-#include <vector>
 
 #include "metadata/partition_health.h"
 

@@ -86,10 +86,10 @@ absl::StatusOr<std::vector<ScramUser>> ReadFirstUsers(FileSystem& files,
   std::vector<ScramUser> users;
   if (!files.Exists(path)) return users;
   Q_ASSIGN_OR_RETURN(const std::string text, files.ReadFile(path));
-  const absl::Status damaged = absl::DataLossError(absl::StrFormat(
-      "%s, with the users of --add-scram, is damaged: delete it, and the node starts without "
-      "them; or empty the directory and format it again",
-      path));
+  const absl::Status damaged = absl::DataLossError(
+      absl::StrFormat("%s, with the users of --add-scram, is corrupt: delete it, and the node "
+                      "starts without them; or empty the directory and format it again",
+                      path));
   const std::string lines = text.substr(text.find('\n') + 1);
   if (text != WithChecksum(lines)) return damaged;
   for (const absl::string_view line : absl::StrSplit(lines, '\n', absl::SkipEmpty())) {

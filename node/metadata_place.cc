@@ -49,18 +49,17 @@ absl::Status LiesElsewhere(FileSystem& files, const ServerConfig& config, const 
                 "%s",
                 config.Where("metadata.log.dir"), at)
           : absl::StrFormat("set metadata.log.dir=%s (%s)", at, config.Where("metadata.log.dir"));
-  return absl::FailedPreconditionError(
-      absl::StrFormat("the metadata of this node is in %s, and not in %s, where metadata.log.dir "
-                      "looks for it. Without it all partitions would be set aside. To leave it "
-                      "where it is, %s. To move it: %s",
-                      at, wanted, back, HowToMove(files, config, at, wanted)));
+  return absl::FailedPreconditionError(absl::StrFormat(
+      "the metadata of this node is in %s, and not in %s, where metadata.log.dir looks for it. "
+      "Without it all partitions would be quarantined. To leave it where it is, %s. To move it: %s",
+      at, wanted, back, HowToMove(files, config, at, wanted)));
 }
 
 // It was found in `at`, where no setting looks any more.
 absl::Status NotLookedAt(FileSystem& files, const ServerConfig& config, const std::string& at) {
   return absl::FailedPreconditionError(absl::StrFormat(
       "the metadata of this node is in %s, which neither metadata.log.dir nor log.dirs (%s) names "
-      "any more. Without it all partitions would be set aside. To leave it where it is, set "
+      "any more. Without it all partitions would be quarantined. To leave it where it is, set "
       "metadata.log.dir=%s. To move it: %s",
       at, config.Where("log.dirs"), at, HowToMove(files, config, at, config.log_dirs.front())));
 }
@@ -198,7 +197,7 @@ absl::StatusOr<MetadataPlace> FindMetadataPlace(FileSystem& files, const ServerC
       });
       if (same) continue;
       place.warning =
-          absl::StrFormat("%s holds another metadata log than %s, which this node goes on with",
+          absl::StrFormat("%s holds a different metadata log than %s, which this node uses",
                           MetadataLogIn(directory), MetadataLogIn(copies.front().directory));
     }
     for (size_t i = 1; i < copies.size(); ++i) {

@@ -286,7 +286,7 @@ void Node::MakeBroker() {
   env.metadata_directory = config_.metadata_log_dir;
   env.on_directory_failed = [fatal = seams_.on_fatal](const std::string& directory,
                                                       const absl::Status& why) {
-    LOG(ERROR) << "the node cannot go on without log directory " << directory << ": " << why;
+    LOG(ERROR) << "the node cannot continue without log directory " << directory << ": " << why;
     fatal(why);
   };
   env.on_refused = seams_.on_fatal;

@@ -99,7 +99,7 @@ absl::StatusOr<DirectoryIdentity> ReadDirectoryIdentity(FileSystem& files,
   }
   if (values["cluster.id"].empty() || !node || *node < 0 || *node > INT32_MAX || !id) {
     return absl::DataLossError(absl::StrFormat(
-        "%s: damaged: cluster.id, node.id or directory.id is missing or malformed", path));
+        "%s: corrupt: cluster.id, node.id or directory.id is missing or malformed", path));
   }
   return DirectoryIdentity{values["cluster.id"], NodeId(static_cast<int32_t>(*node)), *id};
 }

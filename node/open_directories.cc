@@ -65,7 +65,7 @@ absl::StatusOr<OpenedDirectories> OpenDirectories(FileSystem& files, ServerConfi
   if (!place.warning.empty()) LOG(WARNING) << place.warning;
   for (const std::string& directory : place.old_copies) {
     LOG(WARNING) << directory << " holds an older copy of the metadata log in " << place.directory
-                 << ": it is set aside";
+                 << ": it is quarantined";
   }
   Q_RETURN_IF_ERROR(SetOldCopiesAside(files, place));
   const std::string log = MetadataLogIn(place.directory);

@@ -108,12 +108,12 @@ void WarnOfOpenListeners(const ServerConfig& config) {
   }
   if (!in_the_clear.empty()) {
     LOG(WARNING) << "open to other machines, without encryption: " << in_the_clear
-                 << ". Whoever hears the network can read what is said there";
+                 << ". Anyone on the network can read this traffic";
   }
   if (open.empty()) return;
-  LOG(WARNING) << "open to other machines, without a login: " << open
-               << ". Whoever reaches a port can read, write and delete everything: let only a "
-                  "network that you trust reach it";
+  LOG(WARNING) << "open to other machines, without authentication: " << open
+               << ". Any client that reaches a port can read, write and delete everything: "
+                  "restrict access to a trusted network";
 }
 
 void CloseDirectories(const ServerConfig& config) {

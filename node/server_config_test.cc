@@ -174,7 +174,7 @@ TEST(ServerConfigTest, TheConsoleOfAProtectedNodeAsksForALoginAndMayBeOpenWithTl
   ExpectContains(ErrorOf(kCombined, settings), "write https://");
   ExpectContains(ErrorOf(kCombined, {"quorate.http.listener=https://:8080",
                                      "ssl.keystore.location=/server.pem"}),
-                 "asks for no login");
+                 "requires no authentication");
 }
 
 TEST(ServerConfigTest, ALoneNodeWithRightsLetsNobodyInWhereNodesTalk) {
@@ -274,7 +274,7 @@ TEST(ServerConfigTest, ListenersThatCannotBeMeantStopTheStart) {
                  "listener CONTROLLER is for controllers");
   ExpectContains(
       ErrorOf(kCombined, {"listeners=SASL_SSL://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093"}),
-      "cannot have clients log in by GSSAPI");
+      "the SASL mechanism GSSAPI");
   ExpectContains(
       ErrorOf(kCombined, {"listeners=PLAINTEXT://127.0.0.1:9093,CONTROLLER://127.0.0.1:9093"}),
       "the same port");
@@ -395,7 +395,7 @@ TEST(ServerConfigTest, WhoEncryptsNeedsACertificate) {
 }
 
 TEST(ServerConfigTest, BeyondThisMachineAListenerHasToAskWhoComes) {
-  ExpectContains(ErrorOf(kAlone), "asks nobody who it is");
+  ExpectContains(ErrorOf(kAlone), "does not authenticate clients");
   const Parsed asks = Parse(kAlone, {"ssl.client.auth=required"});
   ASSERT_TRUE(asks.config.ok()) << asks.config.status();
   // Nobody else is to come in where other nodes would.
@@ -432,7 +432,8 @@ TEST(ServerConfigTest, ANodeThatChangesOverKeepsNobodyOut) {
 
   std::vector<std::string> open = certificate;
   open.push_back("listeners=PLAINTEXT://127.0.0.1:9092,CONTROLLER://:9093");
-  ExpectContains(ErrorOf(changes, open), "quorate.node.tls=both: both keeps nobody out");
+  ExpectContains(ErrorOf(changes, open),
+                 "quorate.node.tls=both: both accepts unauthenticated nodes");
   open.emplace_back("quorate.allow.insecure.listeners=true");
   EXPECT_TRUE(Parse(changes, open).config.ok());
 }

@@ -259,7 +259,7 @@ std::string TypeName(ConfigType type, bool of_words) {
     case ConfigType::kInt:
     case ConfigType::kShort:
     case ConfigType::kLong:
-      return "whole number";
+      return "integer";
     case ConfigType::kDouble:
       return "number";
     case ConfigType::kList:
@@ -279,7 +279,7 @@ std::string Cell(std::string_view text) {
 std::string NodeRows(ConfigUse use) {
   const bool served = use == ConfigUse::kServed;
   std::string out =
-      served ? "| key | type | default | what it does | a change counts |\n|---|---|---|---|---|\n"
+      served ? "| key | type | default | what it does | a change applies |\n|---|---|---|---|---|\n"
              : "| key | type | default | why |\n|---|---|---|---|\n";
   for (const ConfigKey& key : NodeSettings().keys()) {
     if (key.use != use) continue;
@@ -320,12 +320,12 @@ std::string Page() {
          "sets the\ndefault of all topics.\n\n" +
          TopicRows() +
          "\n## Of a node\n\nIn `server.properties`, or by `--override key=value`. Where a change "
-         "counts at once, it can also be made\nwhile brokers run, for all or for one:\n\n"
+         "applies at once, it can also be made\nwhile brokers run, for all or for one:\n\n"
          "```sh\n"
          "quorate config set --broker-defaults log.cleaner.threads=2   # or --broker 1\n"
          "```\n\n"
-         "What is set for one broker counts before what is set for all, and that before the file. "
-         "It outlives\nrestarts; once it is taken back, the file counts again.\n\n" +
+         "A value for one broker overrides the cluster-wide default, which overrides the file. "
+         "Dynamic values\nsurvive restarts; once they are removed, the file applies again.\n\n" +
          NodeRows(ConfigUse::kServed) +
          "\nThose that begin with `ssl.` can be set for one listener alone: "
          "`listener.name.external.ssl.client.auth`.\n"

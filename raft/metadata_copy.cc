@@ -54,7 +54,7 @@ absl::Status AddRecords(FileSystem& files, const std::string& log, MetadataCopy*
     copy->last_append = batch.append_time();
     return true;
   });
-  IgnoreError(read, "the copy ends before its damage");
+  IgnoreError(read, "the copy ends before the corruption");
   return absl::OkStatus();
 }
 

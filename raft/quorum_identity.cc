@@ -3,7 +3,6 @@
 #include <glog/logging.h>
 
 #include "absl/strings/str_format.h"
-#include "base/event_loop.h"
 #include "raft/metadata_copy.h"
 #include "storage/records/record_batch.h"
 
@@ -15,7 +14,7 @@ uint64_t ReadKept(FileSystem* file_system, const std::string& log_directory) {
   const uint64_t value = ReadFirstBatchFile(*file_system, log_directory);
   const std::string path = absl::StrFormat("%s/%s", log_directory, kFirstBatchFileName);
   if (value == 0 && file_system->Exists(path)) {
-    LOG(WARNING) << path << " cannot be read, and is made anew";
+    LOG(WARNING) << path << " cannot be read, and is recreated";
   }
   return value;
 }

@@ -91,9 +91,11 @@ absl::Status FileReader::TakeHeader(const MetadataBatch& batch, ControlRecordTyp
     return Damage(position, "the file does not begin with a snapshot header");
   }
   if (in.version() != kSnapshotVersion) {
-    return Damage(position, absl::StrFormat("version %d of the format is not known to this "
-                                            "program, which writes version %d",
-                                            in.version(), kSnapshotVersion));
+    return Damage(
+        position,
+        absl::StrFormat(
+            "version %d of the format is not known to this binary, which writes version %d",
+            in.version(), kSnapshotVersion));
   }
   if (in.end_index() != id_.end.value() || in.term() != id_.term.value()) {
     return Damage(position,

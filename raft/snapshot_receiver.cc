@@ -5,7 +5,6 @@
 #include <string_view>
 
 #include "base/check.h"
-#include "base/event_loop.h"
 #include "base/status_macros.h"
 #include "raft/snapshot_file.h"
 

@@ -60,7 +60,7 @@ absl::StatusOr<std::shared_ptr<const MetadataSnapshot>> SnapshotStore::LoadNewes
       return loaded;
     }
     if (!absl::IsDataLoss(loaded.status())) return loaded.status();
-    LOG(ERROR) << loaded.status().message() << "; set aside as " << path << kCorrupt;
+    LOG(ERROR) << loaded.status().message() << "; quarantined as " << path << kCorrupt;
     Q_RETURN_IF_ERROR(file_system_->Rename(path, path + kCorrupt));
     Q_RETURN_IF_ERROR(file_system_->SyncDirectory(directory_));
     set_aside_.push_back(path + kCorrupt);

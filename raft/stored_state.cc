@@ -23,16 +23,15 @@ absl::Status BeginWithoutSnapshot(const RaftConfig& config, const RaftEnvironmen
   const std::string state = absl::StrFormat(
       "%s: the log starts at %d and there is no readable snapshot of what came before%s",
       stored->log->directory(), stored->log->log_start_offset().value(),
-      set_aside.empty() ? "" : " (set aside: " + set_aside.front() + ")");
+      set_aside.empty() ? "" : " (quarantined: " + set_aside.front() + ")");
   if (config.is_controller) {
     // Its log may be what makes a majority, now or in a voter set to come: it is not for the node
     // to forget it.
-    return absl::DataLossError(
-        state +
-        ". Put the snapshot file back; or, if a majority of the other voters is healthy, remove "
-        "this directory and let the node join anew");
+    return absl::DataLossError(state +
+                               ". Put the snapshot file back; or, if a majority of the other "
+                               "voters is healthy, remove this directory and let the node rejoin");
   }
-  LOG(ERROR) << state << ". It is a broker's, which nothing rests on: all of it is fetched anew";
+  LOG(ERROR) << state << ". This broker is not a voter, so it fetches all metadata again";
   stored->newest.reset();
   stored->snapshots->RemoveOn(environment.pool, stored->snapshots->TakeBefore(LogIndex(INT64_MAX)));
   return stored->log->TruncateFullyAndStartAt(Offset(0));
@@ -139,8 +138,8 @@ absl::StatusOr<raft::InitialState> InitialStateOf(
 
 std::string WhatHelps(const RaftConfig& config) {
   return absl::StrFormat(
-      "Put the disk or the directory back that has it%s. If it is gone for good, `quorate format "
-      "--forget-metadata` says which partitions would be set aside, and does so",
+      "Restore the disk or the directory that has it%s. If it is permanently lost, `quorate format "
+      "--forget-metadata` lists the affected partitions and quarantines them",
       config.seen.place.empty() ? "" : absl::StrFormat(" (it was in %s)", config.seen.place));
 }
 

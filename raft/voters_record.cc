@@ -59,7 +59,7 @@ absl::StatusOr<raft::VoterSet> DecodeVoters(std::string_view bytes) {
       return BadRecord("that names a node twice");
     }
   }
-  if (voters.empty()) return BadRecord("that names nobody");
+  if (voters.empty()) return BadRecord("without voters");
   std::vector<raft::ReplicaKey> removed;
   for (const pb::ReplicaKey& in : record.removed()) {
     Q_ASSIGN_OR_RETURN(const Uuid directory, DirectoryOf(in.directory_id()));

@@ -12,7 +12,6 @@
 #include "storage/damage.h"
 #include "storage/log_files.h"
 #include "storage/records/compression.h"
-#include "storage/transaction_index.h"
 
 namespace quorate {
 namespace {
@@ -133,7 +132,7 @@ absl::Status CompactionJob::Check(const RecordBatchView& batch) {
   const Offset expected = base > next_ && base <= plan_.gaps_to ? base : next_;
   const absl::Status sound = CheckStoredBatch(batch, expected, plan_.epochs.EpochAt(expected));
   if (sound.ok()) return sound;
-  return DamageError(absl::StrFormat("%s: damaged at byte %d: %s", path_, reader_->position(),
+  return DamageError(absl::StrFormat("%s: corrupt at byte %d: %s", path_, reader_->position(),
                                      std::string(sound.message())));
 }
 

@@ -74,7 +74,7 @@ absl::Status Log::Usable() const {
 
 absl::Status Log::Fail(const absl::Status& why) {
   if (failure_.ok()) {
-    LOG(ERROR) << directory_ << ": log failed for good: " << why;
+    LOG(ERROR) << directory_ << ": log failed permanently: " << why;
     failure_ = why;
   }
   return Usable();

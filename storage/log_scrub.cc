@@ -177,7 +177,7 @@ absl::StatusOr<std::shared_ptr<File>> Log::Mend(const ScrubPlace& place, std::st
     return flushes ? nullptr : std::move(file);
   }
   return absl::FailedPreconditionError(
-      absl::StrFormat("%s: %d bytes offered do not fill the damaged place at offset %d", directory_,
+      absl::StrFormat("%s: %d bytes offered do not fill the corrupt place at offset %d", directory_,
                       batches.size(), place.next.value()));
 }
 

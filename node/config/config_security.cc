@@ -46,10 +46,9 @@ absl::Status ConfigBuilder::FillLogins(ListenerConfig* listener) const {
   };
   for (const std::string& mechanism : SplitList(config_.TextFor(listener->name, kMechanisms))) {
     if (std::find(std::begin(kServed), std::end(kServed), mechanism) == std::end(kServed)) {
-      return bad(kMechanisms,
-                 absl::StrFormat("listener %s cannot have clients log in by %s; there are "
-                                 "SCRAM-SHA-256, SCRAM-SHA-512, PLAIN",
-                                 listener->name, mechanism));
+      return bad(kMechanisms, absl::StrFormat("listener %s does not support the SASL mechanism %s; "
+                                              "use SCRAM-SHA-256, SCRAM-SHA-512 or PLAIN",
+                                              listener->name, mechanism));
     }
     listener->mechanisms.push_back(mechanism);
     const std::string jaas = absl::AsciiStrToLower(mechanism) + ".sasl.jaas.config";
@@ -249,7 +248,7 @@ absl::Status ConfigBuilder::CheckInsecure() const {
                         "quorate.metrics.listener), %s",
                         config_.ConsoleAsksForLogin()
                             ? "passwords could be read on the way; write https:// before it, or"
-                            : "asks for no login;",
+                            : "requires no authentication;",
                         kHowToTrust));
   }
   for (const ListenerConfig& listener : config_.client_listeners) {
@@ -257,19 +256,18 @@ absl::Status ConfigBuilder::CheckInsecure() const {
     if (!listener.security_protocol.ends_with("SSL")) return BadOpen(listener);
     if (config_.AsksWhoItIs(listener)) continue;
     return Bad("listeners",
-               absl::StrFormat("listener %s asks nobody who it is, and is open to other machines: "
-                               "set ssl.client.auth=required, %s",
+               absl::StrFormat("listener %s does not authenticate clients, and is open to other "
+                               "machines: set ssl.client.auth=required, %s",
                                listener.name, kHowToTrust));
   }
   if (config_.nodes_are_protected()) return absl::OkStatus();
   if (config_.nodes_change_over()) {
     if ((config_.controller_listener && IsOpenHost(config_.controller_listener->bind.host)) ||
         (config_.is_broker && IsOpenHost(FollowersPlace(config_).host))) {
-      return Bad(
-          "quorate.node.tls",
-          absl::StrFormat("both keeps nobody out, and other machines reach the ports on which "
-                          "nodes talk: set required, %s",
-                          kHowToTrust));
+      return Bad("quorate.node.tls",
+                 absl::StrFormat("both accepts unauthenticated nodes, and other machines can reach "
+                                 "the inter-node ports: set required, %s",
+                                 kHowToTrust));
     }
     return absl::OkStatus();
   }
@@ -277,10 +275,11 @@ absl::Status ConfigBuilder::CheckInsecure() const {
     return BadOpen(*config_.controller_listener);
   }
   if (config_.internal_listener && IsOpenHost(config_.internal_listener->host)) {
-    return Bad("quorate.internal.listener",
-               absl::StrFormat("nodes talk in the clear there, and it is open to other machines: "
-                               "set %s, %s",
-                               kNodeKeys, kHowToTrust));
+    return Bad(
+        "quorate.internal.listener",
+        absl::StrFormat(
+            "nodes communicate in plaintext there, and it is open to other machines: set %s, %s",
+            kNodeKeys, kHowToTrust));
   }
   return absl::OkStatus();
 }

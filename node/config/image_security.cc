@@ -323,8 +323,9 @@ absl::Status CheckProtectionHasListener(const std::vector<Property>& settings) {
   }
   if (protects == nullptr) return absl::OkStatus();
   return absl::InvalidArgumentError(absl::StrFormat(
-      "%s asks for encryption or logins, but no listener is named, and the default lets everybody "
-      "in: set KAFKA_ADVERTISED_LISTENERS=SASL_SSL://HOST:9092, or with SSL or SASL_PLAINTEXT",
+      "%s configures encryption or authentication, but no listener is named, and the default "
+      "accepts every client: set KAFKA_ADVERTISED_LISTENERS=SASL_SSL://HOST:9092, or with SSL or "
+      "SASL_PLAINTEXT",
       protects->source.empty() ? protects->key : protects->source));
 }
 

@@ -11,38 +11,33 @@ using namespace key_rows;  // NOLINT: the words of the rows
 constexpr ConfigKey kServed[] = {
     With("Whether every user may do everything with a resource that has no ACL at all.",
          Foreign(Bool("allow.everyone.if.no.acl.found", "false"))),
-    With("Whether users need rights: org.apache.kafka.metadata.authorizer.StandardAuthorizer. "
-         "Without a value each user may do everything.",
+    With("Set to org.apache.kafka.metadata.authorizer.StandardAuthorizer to enforce ACLs. Without "
+         "an authorizer, every user has full access.",
          Text("authorizer.class.name")),
-    With("Who is refused a login hears it only after this time, so that nobody can try many.",
+    With("Delay before a failed authentication is reported, which slows down password guessing.",
          Int("connection.failed.authentication.delay.ms", "100", 0)),
-    With("After this time a client has to log in again; 0: never.",
+    With("Time after which a client must re-authenticate; 0: never.",
          Long("connections.max.reauth.ms", "0", 0)),
-    With(
-        "How clients log in on SASL listeners: SCRAM-SHA-256, SCRAM-SHA-512, PLAIN. Apache Kafka's "
-        "default, Kerberos, is not served.",
-        List("sasl.enabled.mechanisms", "GSSAPI")),
-    With("Users that log in by PLAIN, as user_NAME=\"PASSWORD\" of a PlainLoginModule; SCRAM's "
-         "users "
-         "can, too.",
+    With("Authentication mechanisms of SASL listeners: SCRAM-SHA-256, SCRAM-SHA-512, PLAIN. Apache "
+         "Kafka's default, Kerberos, is not supported.",
+         List("sasl.enabled.mechanisms", "GSSAPI")),
+    With("Users for PLAIN authentication, as user_NAME=\"PASSWORD\" of a PlainLoginModule. SCRAM "
+         "users can use PLAIN too.",
          Password("sasl.jaas.config")),
     With("Who may do everything, whatever the ACLs say: User:admin;User:bob.", Text("super.users")),
-    With(
-        "Whether the authoriser refuses nobody, and only remembers what it would have refused, for "
-        "`quorate acl suggest`.",
-        Bool("quorate.authorizer.report.only", "false")),
-    With("PEM, PKCS12 or JKS file with this node's private key and certificate, by which the nodes "
-         "of a cluster "
-         "know each other; `quorate security init` makes it. Without it they talk in the clear.",
+    With("Whether the authorizer allows every request and only records what it would have denied, "
+         "for `quorate acl suggest`.",
+         Bool("quorate.authorizer.report.only", "false")),
+    With("Keystore (PEM, PKCS12 or JKS) with this node's private key and certificate for mTLS "
+         "between nodes; `quorate security init` creates it. Without it, nodes communicate in "
+         "plaintext.",
          Text("quorate.node.keystore.location")),
     With("Password of that file, and of its key.", Password("quorate.node.keystore.password")),
-    With(
-        "Whether nodes talk by TLS alone, once they have certificates, or, while a cluster changes "
-        "over, with nodes without them, too: both keeps nobody out.",
-        Choice("quorate.node.tls", "required", "required,both")),
-    With(
-        "PEM, PKCS12 or JKS file with the authority that has signed the certificates of the nodes.",
-        Text("quorate.node.truststore.location")),
+    With("Whether nodes with certificates require TLS from each other. Use both only during a "
+         "migration, because it accepts unauthenticated nodes.",
+         Choice("quorate.node.tls", "required", "required,both")),
+    With("Truststore (PEM, PKCS12 or JKS) with the CA that signed the certificates of the nodes.",
+         Text("quorate.node.truststore.location")),
     With("Password of that file.", Password("quorate.node.truststore.password")),
     With("Whether a new certificate may have another subject than the one that it replaces.",
          Bool("ssl.allow.dn.changes", "false")),
@@ -67,9 +62,9 @@ constexpr ConfigKey kServed[] = {
     With("What a client is called that shows a certificate: DEFAULT is the whole subject, "
          "RULE:pattern/replacement/ takes a part of it.",
          Text("ssl.principal.mapping.rules", "DEFAULT")),
-    With("Authorities that sign certificates of clients, as PEM text.",
+    With("CAs that sign client certificates, as PEM text.",
          Password("ssl.truststore.certificates")),
-    With("File with the authorities that sign certificates of clients: PEM, PKCS12 or JKS.",
+    With("Truststore (PEM, PKCS12 or JKS) with the CAs that sign client certificates.",
          Text("ssl.truststore.location")),
     With("Password of that file.", Password("ssl.truststore.password")),
 };
@@ -81,7 +76,8 @@ constexpr ConfigKey kIdle[] = {
          Text("sasl.mechanism.controller.protocol", "GSSAPI")),
     With("nodes know each other by certificates of their own",
          Text("sasl.mechanism.inter.broker.protocol", "GSSAPI")),
-    With("tokens of a login are small here anyway", Int("sasl.server.max.receive.size", "524288")),
+    With("the tokens of the supported SASL mechanisms are small",
+         Int("sasl.server.max.receive.size", "524288")),
     With("nodes know each other by certificates of their own, and clients have no host name to "
          "check",
          Text("ssl.endpoint.identification.algorithm", "https")),

@@ -5,7 +5,6 @@
 
 #include "base/status_macros.h"
 #include "metadata/image_records.h"
-#include "metadata/partition_health.h"
 #include "node/metadata_place.h"
 #include "node/node_directory.h"
 #include "raft/metadata_copy.h"

@@ -191,7 +191,7 @@ void RaftCore::Handle(const Request<BeginTermRequest>& event) {
       ObserveFrom(request.leader, now_);
     } else if (role_ == Role::kLeader || role_ == Role::kResigned ||
                (role_ == Role::kFollower && fetcher_.source != request.leader)) {
-      Note("another leader announced itself in this term: refused");
+      Note("another leader announced itself in this term: rejected");
     }
   }
   ready_.replies.push_back({event.id, BeginTermResponse{hard_.term, leader()}});

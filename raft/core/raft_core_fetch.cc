@@ -114,18 +114,18 @@ bool RaftCore::CheckSpans(const FetchResponse& response) {
   Term term = term_starts_.last_term();
   for (const BatchSpan& span : response.batches) {
     if (span.first != next || span.end <= span.first) {
-      Note("fetched batches are not contiguous: refused");
+      Note("fetched batches are not contiguous: rejected");
       return false;
     }
     if (span.term < term || span.term > hard_.term || span.term <= Term(0)) {
-      Note("a fetched batch has an impossible term: refused");
+      Note("a fetched batch has an impossible term: rejected");
       return false;
     }
     next = span.end;
     term = span.term;
   }
   if (!response.batches.empty() && fetcher_.fetch_index != log_end_) {
-    Note("batches came that were not asked for: refused");
+    Note("unrequested batches: rejected");
     return false;
   }
   return true;
@@ -153,7 +153,7 @@ void RaftCore::HandleDiverging(const FetchResponse& response) {
   // The answer's commit index is not looked at: first the logs must agree (scenario A10).
   if (response.diverging_term < Term(0) || response.diverging_end < LogIndex(0) ||
       response.leader != fetcher_.source) {
-    Note("a diverging point that makes no sense: refused");
+    Note("an invalid diverging point: rejected");
     return HandleFetchFailed();
   }
   NoteLeaderAnswered();
@@ -161,7 +161,7 @@ void RaftCore::HandleDiverging(const FetchResponse& response) {
   const LogIndex cut =
       own.term == response.diverging_term ? std::min(own.end, response.diverging_end) : own.end;
   if (cut >= log_end_) {
-    Note("a diverging point at the end of the log: refused");
+    Note("a diverging point at the end of the log: rejected");
     return HandleFetchFailed();
   }
   // What is committed is on a majority for ever; a leader without it means that a majority lost

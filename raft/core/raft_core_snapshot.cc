@@ -60,8 +60,8 @@ void RaftCore::HandleSnapshotNeeded(const FetchResponse& response) {
       wanted.end <= commit_) {
     // What is committed here is in every later leader's log or snapshot: there is nothing to gain.
     Note(
-        "a snapshot that makes no sense: refused. If this node followed an earlier rescue that the "
-        "leader does not know, stop the leader and rescue it again");
+        "an invalid snapshot: rejected. If this node followed an earlier rescue that the leader "
+        "does not know, stop the leader and rescue it again");
     return HandleFetchFailed();
   }
   NoteLeaderAnswered();
@@ -136,7 +136,7 @@ void RaftCore::Handle(const SnapshotChecked& event) {
   if (event.ok) {
     if (download.snapshot.end > commit_) Install(download.snapshot, event.voters);
   } else {
-    Note("the snapshot fetched cannot be used: to be fetched anew");
+    Note("the fetched snapshot is unusable and will be fetched again");
     fetcher_.retry_at = now_ + config_.fetch_timeout / 8;
   }
   MaybeFetch();

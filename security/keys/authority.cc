@@ -187,7 +187,7 @@ absl::StatusOr<Authority> Authority::FromPem(std::string_view certificate, std::
   Q_ASSIGN_OR_RETURN(KeyEntry own, KeyOf(store));
   const OpenSslErrors errors;
   if (X509_check_ca(own.chain.front().get()) == 0) {
-    return absl::InvalidArgumentError("the certificate is not that of an authority");
+    return absl::InvalidArgumentError("the certificate is not a CA certificate");
   }
   return Authority(std::move(own.chain.front()), std::move(own.key));
 }
@@ -200,7 +200,7 @@ absl::StatusOr<IssuedCertificate> Authority::Issue(const CertificateRequest& req
   Q_ASSIGN_OR_RETURN(const int64_t wanted_end_ms, EndOf(now_ms, request.lifetime));
   const int64_t last_ms = ViewOf(certificate_).not_after_ms;
   if (last_ms <= now_ms) {
-    return absl::FailedPreconditionError("the authority's own certificate is over");
+    return absl::FailedPreconditionError("the CA certificate has expired");
   }
   const PrivateKey key = NewKey();
   if (key == nullptr) return Failed(errors);

@@ -25,7 +25,7 @@ constexpr uint32_t kKeyEntry = 1;
 constexpr uint32_t kTrustedEntry = 2;
 constexpr char kKeyProtector[] = "1.3.6.1.4.1.42.2.17.1.1";
 
-absl::Status CorruptJks() { return absl::InvalidArgumentError("the JKS file is damaged"); }
+absl::Status CorruptJks() { return absl::InvalidArgumentError("the JKS file is corrupt"); }
 
 std::string Sha1(std::initializer_list<std::string_view> parts) {
   std::string digest(kDigestBytes, '\0');
@@ -122,7 +122,7 @@ absl::StatusOr<PrivateKey> OpenKey(std::string_view bytes, const std::string& pa
     open[i] = static_cast<char>(open[i] ^ stream[i % kDigestBytes]);
   }
   if (!EqualInConstantTime(Sha1({secret.bytes(), open}), digest)) {
-    return absl::InvalidArgumentError("its password is wrong, or it is damaged");
+    return absl::InvalidArgumentError("its password is wrong, or it is corrupt");
   }
   const auto plain = FromDer<d2i_PKCS8_PRIV_KEY_INFO, PKCS8_PRIV_KEY_INFO_free>(open);
   if (plain == nullptr) return CorruptJks();
@@ -166,7 +166,7 @@ absl::StatusOr<KeyStore> ReadJks(std::string_view bytes, const KeyStorePasswords
     if (!EqualInConstantTime(Sha1({secret.bytes(), "Mighty Aphrodite", content}),
                              bytes.substr(content.size()))) {
       return absl::InvalidArgumentError(
-          "the password of the JKS file is wrong, or the file is damaged");
+          "the password of the JKS file is wrong, or the file is corrupt");
     }
   }
   Fields fields(content);

@@ -115,7 +115,7 @@ TEST_F(JksTest, OfAKeyOnlyItsOwnCertificateIsTrusted) {
 }
 
 TEST_F(JksTest, ADigestTellsDamageAndAWrongPassword) {
-  const char* error = "the password of the JKS file is wrong, or the file is damaged";
+  const char* error = "the password of the JKS file is wrong, or the file is corrupt";
   EXPECT_EQ(ErrorOf(File(), {.store = "wrong"}), error);
   std::string damaged = File();
   damaged[20] = static_cast<char>(damaged[20] ^ 1);
@@ -124,7 +124,7 @@ TEST_F(JksTest, ADigestTellsDamageAndAWrongPassword) {
 
 TEST_F(JksTest, AKeyMayHaveAPasswordOfItsOwn) {
   EXPECT_EQ(ErrorOf(File(), {.store = "store"}),
-            "private key \"alice\": its password is wrong, or it is damaged");
+            "private key \"alice\": its password is wrong, or it is corrupt");
   EXPECT_EQ(ErrorOf(File(), {.store = "store", .key = "key"}), "");
 }
 
@@ -144,7 +144,7 @@ TEST_F(JksTest, LengthsBeyondTheFileAreErrors) {
     ErrorOf(changed, {.key = "key"});
   }
   const std::string endless = "\xFE\xED\xFE\xED" + Number(2, 4) + Number(0xffffffff, 4);
-  EXPECT_EQ(ErrorOf(endless + std::string(20, '\0'), {}), "the JKS file is damaged");
+  EXPECT_EQ(ErrorOf(endless + std::string(20, '\0'), {}), "the JKS file is corrupt");
 }
 
 }  // namespace

@@ -140,7 +140,7 @@ TEST_F(PemTest, KeysAreReadInAllTheirForms) {
     for (const std::string& text : {TextOf(old_encrypted), TextOf(encrypted)}) {
       EXPECT_EQ(ErrorOf(text + SelfSigned(made)), "private key: it needs a password");
       EXPECT_EQ(ErrorOf(text + SelfSigned(made), {.key = "wrong"}),
-                "private key: its password is wrong, or it is damaged");
+                "private key: its password is wrong, or it is corrupt");
     }
   }
 }
@@ -154,9 +154,9 @@ TEST_F(PemTest, AKeyWithoutItsCertificateIsNone) {
 
 TEST_F(PemTest, DamageIsNamed) {
   const std::string& text = alice_.certificate;
-  EXPECT_EQ(ErrorOf(text.substr(0, text.size() - 30)), "the PEM block \"CERTIFICATE\" is damaged");
+  EXPECT_EQ(ErrorOf(text.substr(0, text.size() - 30)), "the PEM block \"CERTIFICATE\" is corrupt");
   EXPECT_EQ(ErrorOf(absl::StrReplaceAll(text, {{"MII", "MI?"}})),
-            "the PEM block \"CERTIFICATE\" is damaged");
+            "the PEM block \"CERTIFICATE\" is corrupt");
   EXPECT_EQ(ErrorOf(absl::StrReplaceAll(text, {{"CERTIFICATE", "X"}})),
             "there is neither a certificate nor a private key in it");
 }
@@ -243,10 +243,10 @@ TEST_F(Pkcs12Test, WhereOldCiphersAreMissingTheErrorSaysWhatToDo) {
 TEST_F(Pkcs12Test, AWrongOrMissingPasswordIsNamed) {
   const std::string bytes = Pkcs12Of({.own = &alice_});
   EXPECT_EQ(ErrorOf(bytes, {.store = "wrong"}),
-            "the password of the PKCS12 file is wrong, or the file is damaged");
+            "the password of the PKCS12 file is wrong, or the file is corrupt");
   EXPECT_EQ(ErrorOf(bytes), "the PKCS12 file needs a password");
   EXPECT_EQ(ErrorOf(bytes, {.store = kPassword, .key = "wrong"}),
-            "private key \"alice\": its password is wrong, or it is damaged");
+            "private key \"alice\": its password is wrong, or it is corrupt");
 }
 
 TEST_F(Pkcs12Test, WhatIsOpenNeedsNoPassword) {
@@ -266,7 +266,7 @@ TEST_F(Pkcs12Test, TooManyRoundsAreNotBegun) {
   ASN1_INTEGER_set(const_cast<ASN1_INTEGER*>(rounds), INT32_MAX);
   const auto bio = NewBio();
   i2d_PKCS12_bio(bio.get(), file.get());
-  EXPECT_EQ(ErrorOf(TextOf(bio), {.store = kPassword}), "the PKCS12 file is damaged");
+  EXPECT_EQ(ErrorOf(TextOf(bio), {.store = kPassword}), "the PKCS12 file is corrupt");
 
   const Owned<X509_ALGOR, X509_ALGOR_free> slow(
       PKCS5_pbe2_set(EVP_aes_128_cbc(), INT32_MAX, nullptr, 0));
@@ -280,7 +280,7 @@ TEST_F(Pkcs12Test, TooManyRoundsAreNotBegun) {
   const auto pem = NewBio();
   PEM_write_bio_PKCS8(pem.get(), key.get());
   EXPECT_EQ(ErrorOf(TextOf(pem), {.key = kPassword}),
-            "private key: it is damaged, or its password goes through more than 1000000 rounds");
+            "private key: it is corrupt, or its password goes through more than 1000000 rounds");
 }
 
 TEST_F(KeyStoreTest, TheFirstKeyByNameIsUsed) {

@@ -103,16 +103,16 @@ absl::StatusOr<OSSL_LIB_CTX*> PasswordCiphers::ContextFor(const X509_ALGOR* algo
   if (cipher == nullptr) return absl::InvalidArgumentError("it is encrypted in an unknown way");
   if (!wanted.affordable) {
     return absl::InvalidArgumentError(absl::StrFormat(
-        "it is damaged, or its password goes through more than %d rounds", kMostPasswordRounds));
+        "it is corrupt, or its password goes through more than %d rounds", kMostPasswordRounds));
   }
   if (Has(nullptr, cipher)) return nullptr;
   if (legacy_ == nullptr) legacy_ = std::make_unique<Legacy>();
   if (Has(legacy_->context.get(), cipher)) return legacy_->context.get();
-  return absl::InvalidArgumentError(absl::StrFormat(
-      "it is encrypted by %s, as old versions of Java and OpenSSL do it, and OpenSSL's legacy "
-      "provider, which knows that, is not installed here. Install it, or write the file anew with "
-      "today's keytool (-importkeystore) or openssl",
-      cipher));
+  return absl::InvalidArgumentError(
+      absl::StrFormat("it is encrypted by %s, as old versions of Java and OpenSSL do it, and "
+                      "OpenSSL's legacy provider, which knows that, is not installed here. Install "
+                      "it, or convert the file with a current keytool (-importkeystore) or openssl",
+                      cipher));
 }
 
 absl::StatusOr<PrivateKey> PasswordCiphers::Open(const X509_SIG* key,
@@ -125,7 +125,7 @@ absl::StatusOr<PrivateKey> PasswordCiphers::Open(const X509_SIG* key,
       PKCS8_decrypt_ex(key, password.has_value() ? password->c_str() : nullptr,
                        static_cast<int>(password.value_or("").size()), context, nullptr));
   if (open == nullptr) {
-    return absl::InvalidArgumentError("its password is wrong, or it is damaged");
+    return absl::InvalidArgumentError("its password is wrong, or it is corrupt");
   }
   PrivateKey result(EVP_PKCS82PKEY(open.get()), EVP_PKEY_free);
   if (result == nullptr) return absl::InvalidArgumentError(errors.Last());

@@ -28,7 +28,7 @@ struct Block {
 
 absl::Status Damaged(std::string_view label) {
   return absl::InvalidArgumentError(
-      absl::StrFormat("the PEM block \"%s\" is damaged", Printable(label)));
+      absl::StrFormat("the PEM block \"%s\" is corrupt", Printable(label)));
 }
 
 // The block that `text` begins with, which is cut off.
@@ -82,7 +82,7 @@ absl::StatusOr<PrivateKey> ReadKey(const Block& block, const std::string& passwo
                           : FromDer<d2i_AutoPrivateKey, EVP_PKEY_free>(DerOf(block));
   if (key != nullptr) return key;
   if (!is_old) return Damaged(block.label);
-  return absl::InvalidArgumentError("its password is wrong, or it is damaged");
+  return absl::InvalidArgumentError("its password is wrong, or it is corrupt");
 }
 
 }  // namespace

@@ -27,7 +27,7 @@ using Bags = STACK_OF(PKCS12_SAFEBAG);
 void FreeBags(Bags* bags) { sk_PKCS12_SAFEBAG_pop_free(bags, PKCS12_SAFEBAG_free); }
 void FreeSafes(STACK_OF(PKCS7) * safes) { sk_PKCS7_pop_free(safes, PKCS7_free); }
 
-absl::Status CorruptPkcs12() { return absl::InvalidArgumentError("the PKCS12 file is damaged"); }
+absl::Status CorruptPkcs12() { return absl::InvalidArgumentError("the PKCS12 file is corrupt"); }
 
 // What is in one file, in its order.
 class Reader {
@@ -81,7 +81,7 @@ absl::Status Reader::ReadSafe(PKCS7* safe) {
       return absl::InvalidArgumentError(
           store_.value_or("").empty()
               ? "the PKCS12 file needs a password"
-              : "the password of the PKCS12 file is wrong, or the file is damaged");
+              : "the password of the PKCS12 file is wrong, or the file is corrupt");
     }
   }
   if (bags == nullptr) return CorruptPkcs12();
@@ -161,7 +161,7 @@ absl::StatusOr<KeyStore> ReadPkcs12(std::string_view bytes, const KeyStorePasswo
     if (!PasswordFits(file.get(), store)) {
       if (!passwords.store.empty()) {
         return absl::InvalidArgumentError(
-            "the password of the PKCS12 file is wrong, or the file is damaged");
+            "the password of the PKCS12 file is wrong, or the file is corrupt");
       }
       if (PasswordFits(file.get(), std::nullopt)) store = std::nullopt;
     }

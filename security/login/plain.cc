@@ -24,7 +24,7 @@ absl::StatusOr<PlainLogin> ParsePlain(std::string_view message) {
   if (user.empty()) return absl::InvalidArgumentError("the user name is empty");
   if (password.empty()) return absl::InvalidArgumentError("the password is empty");
   if (!acting.empty() && acting != user) {
-    return absl::InvalidArgumentError("the login is to act for another user than the one it names");
+    return absl::InvalidArgumentError("the authorization ID differs from the user name");
   }
   return PlainLogin{std::string(user), std::string(password)};
 }

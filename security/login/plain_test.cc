@@ -25,8 +25,7 @@ TEST(PlainTest, AMessageHasAUserAndAPassword) {
 
 TEST(PlainTest, AUserMayActForItselfAlone) {
   EXPECT_EQ(Parsed("alice\0alice\0secret"s), "alice secret");
-  EXPECT_EQ(Parsed("Ursel\0Kurt\0secret"s),
-            "the login is to act for another user than the one it names");
+  EXPECT_EQ(Parsed("Ursel\0Kurt\0secret"s), "the authorization ID differs from the user name");
 }
 
 TEST(PlainTest, NeitherNameNorPasswordIsEmpty) {

@@ -188,7 +188,7 @@ absl::StatusOr<std::string> ScramServer::Answer(std::string_view message) {
     case Expects::kNothing:
       break;
   }
-  return absl::InvalidArgumentError("this login is over: no message may follow");
+  return absl::InvalidArgumentError("the SCRAM exchange has already ended");
 }
 
 absl::StatusOr<std::string> ScramServer::AnswerFirst(std::string_view message) {
@@ -207,7 +207,7 @@ absl::StatusOr<std::string> ScramServer::AnswerFirst(std::string_view message) {
   }
   user_ = UserOfName(name);
   if (!acting.empty() && acting != name) {
-    return absl::InvalidArgumentError("the login is to act for another user than the one it names");
+    return absl::InvalidArgumentError("the authorization ID differs from the user name");
   }
   if (RE2::PartialMatch(extensions, kAsksForToken)) {
     return absl::InvalidArgumentError("delegation tokens are not served yet");
@@ -244,7 +244,7 @@ absl::StatusOr<std::string> ScramServer::AnswerFinal(std::string_view message) {
   // librdkafka before 2.6.1 puts its own nonce before that of both.
   const std::string both = client_nonce_ + nonce_;
   if (nonce != both && nonce != client_nonce_ + both) {
-    return absl::InvalidArgumentError("the nonce is not that of this login");
+    return absl::InvalidArgumentError("the nonce belongs to another SCRAM exchange");
   }
 
   const std::string messages = first_messages_ + "," + without_proof;
@@ -298,7 +298,7 @@ absl::StatusOr<std::string> ScramClient::Final(std::string_view server_first) {
   const std::optional<std::string> salt = FromBase64(salt_text);
   if (!salt.has_value()) return NoMessage("first message of a SCRAM server");
   if (!nonce.starts_with(nonce_) || nonce == nonce_) {
-    return absl::InvalidArgumentError("the server's nonce does not go on from the client's");
+    return absl::InvalidArgumentError("the server's nonce does not extend the client's");
   }
   if (iterations < kLeastScramIterations || iterations > kMostScramIterations) {
     return absl::InvalidArgumentError(
@@ -325,7 +325,8 @@ absl::Status ScramClient::Check(std::string_view server_final) const {
   QCHECK(!server_signature_.empty());
   std::string reason;
   if (RE2::FullMatch(server_final, kRefusal, &reason)) {
-    return absl::UnauthenticatedError("the server refuses the login: " + Printable(reason));
+    return absl::UnauthenticatedError("the server rejected the authentication: " +
+                                      Printable(reason));
   }
   std::string signature;
   if (!RE2::FullMatch(server_final, kMessage, &signature) ||

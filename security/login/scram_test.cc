@@ -224,7 +224,7 @@ TEST(ScramServerTest, AUserMayActForItselfAlone) {
   EXPECT_EQ(AnswerToFirst("n,a=user,n=user,r=client"), kServerFirst);
   EXPECT_EQ(AnswerToFirst("n,a=a=3Db=2Cc,n=a=3Db=2Cc,r=client"), kServerFirst);
   for (const char* first : {"n,a=admin,n=user,r=client", "n,a=admin,n=nobody,r=client"}) {
-    EXPECT_EQ(AnswerToFirst(first), "the login is to act for another user than the one it names");
+    EXPECT_EQ(AnswerToFirst(first), "the authorization ID differs from the user name");
   }
 }
 
@@ -262,7 +262,7 @@ TEST(ScramServerTest, TheNonceIsThatOfThisLogin) {
   for (const char* nonce : {"client", "server", "clientserver2", "other", "xclientserver",
                             "clientclientclientserver"}) {
     EXPECT_EQ(AnswerToFinal(Proven(std::string("c=biws,r=") + nonce)),
-              "the nonce is not that of this login");
+              "the nonce belongs to another SCRAM exchange");
   }
 }
 
@@ -292,7 +292,7 @@ TEST(ScramServerTest, MessagesHaveAnOrderAndAnErrorEndsTheLogin) {
     ScramServer server = Server();
     for (const std::string& message : messages) IgnoreError(server.Answer(message).status(), "");
     EXPECT_FALSE(server.done());
-    EXPECT_EQ(Text(server.Answer(kFirst)), "this login is over: no message may follow");
+    EXPECT_EQ(Text(server.Answer(kFirst)), "the SCRAM exchange has already ended");
   }
 }
 
@@ -352,7 +352,7 @@ TEST(ScramClientTest, AnAnswerOfNoServerIsRefused) {
   }
   for (const char* nonce : {"client", "server", "other"}) {
     EXPECT_EQ(answer(std::string("r=") + nonce + ",s=c2FsdA==,i=4096"),
-              "the server's nonce does not go on from the client's");
+              "the server's nonce does not extend the client's");
   }
   for (const char* iterations : {"4095", "16385"}) {
     EXPECT_EQ(answer(std::string("r=clientserver,s=c2FsdA==,i=") + iterations),
@@ -377,7 +377,7 @@ TEST(ScramClientTest, AServerThatDoesNotKnowThePasswordIsRefused) {
   }
   const absl::Status refusal = client.Check("e=invalid-proof\n,x=1");
   EXPECT_TRUE(absl::IsUnauthenticated(refusal));
-  EXPECT_EQ(refusal.message(), "the server refuses the login: invalid-proof\\x0a");
+  EXPECT_EQ(refusal.message(), "the server rejected the authentication: invalid-proof\\x0a");
 }
 
 }  // namespace

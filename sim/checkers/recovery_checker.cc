@@ -11,16 +11,16 @@ void RecoveryChecker::OnWipe(int32_t node) {
 void RecoveryChecker::OnSetAside(int32_t node, const std::string& log) {
   OnCut(node, log);
   if (!sound_disks_) return;
-  verdict_.Add(
-      "recovery",
-      absl::StrFormat("%s on node %d was taken for damaged, and nothing had damaged it", log, node),
-      {{}, -1, node});
+  verdict_.Add("recovery",
+               absl::StrFormat("%s on node %d was reported corrupt, but no corruption was injected",
+                               log, node),
+               {{}, -1, node});
 }
 
 void RecoveryChecker::OnScrub(int32_t node, int64_t damaged) {
   if (!sound_disks_ || damaged == 0) return;
   verdict_.Add("recovery",
-               absl::StrFormat("a scrub of node %d finds damage, and nothing had damaged it", node),
+               absl::StrFormat("a scrub of node %d finds corruption, but none was injected", node),
                {{}, -1, node});
 }
 

@@ -19,9 +19,7 @@ class StallChecker {
       : verdict_(verdict), longest_stand_(lease / 3), election_timeout_(election_timeout) {}
 
   // A loop of `node` waited for its disk for so long and ran nothing else.
-  void OnStand(int32_t node, Micros time) {
-    Check(node, "a loop stood still", time, longest_stand_);
-  }
+  void OnStand(int32_t node, Micros time) { Check(node, "a loop stalled", time, longest_stand_); }
   // A vote was asked for, and answered after `time`.
   void OnVote(int32_t node, Micros time) {
     Check(node, "a candidate waited", time, election_timeout_);

@@ -89,7 +89,7 @@ class SimGroupMember {
   uint64_t attempt_ = 0;                    // tells steps and answers of earlier attempts
   std::set<PartitionName> audited_;
   uint64_t commits_ = 0;
-  std::string last_error_ = "no answer yet";
+  std::string last_error_ = "no response yet";
 };
 
 }  // namespace quorate::sim

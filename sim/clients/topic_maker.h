@@ -37,7 +37,7 @@ class TopicMaker {
   SimClient& client_;
   const std::vector<TopicPlan> plans_;
   size_t next_ = 0;
-  std::string last_error_ = "no answer yet";
+  std::string last_error_ = "no response yet";
 };
 
 }  // namespace quorate::sim

@@ -93,7 +93,7 @@ class SimTransactor {
   bool stopped_ = false;
   bool idle_ = false;
   uint64_t committed_ = 0;
-  std::string last_error_ = "no answer yet";
+  std::string last_error_ = "no response yet";
 };
 
 }  // namespace quorate::sim

@@ -58,7 +58,7 @@ void FaultInjector::SlowDisk(SimNode& node, const char* what) {
 
 void FaultInjector::StickDisk(SimNode& node, const char* what) {
   Fault(FaultKind::kSlowDisk,
-        absl::StrFormat("%s, %s, stands still; the process leaves after %d s", node.host(), what,
+        absl::StrFormat("%s, %s, hangs; the process exits after %d s", node.host(), what,
                         kStallLimit / std::chrono::seconds(1)),
         {node.id().value()});
   stuck_ = &node;

@@ -113,7 +113,7 @@ void Excess::Rot() {
       where += ", " + node->host() + " " + FlipBitAt(*node, partition, offset, draw_);
     }
     Log(absl::StrFormat("offset %d of %s, %s%s", offset, partition.ToString(),
-                        killed ? "all killed" : "all go on", where));
+                        killed ? "all killed" : "all resume", where));
   }
   for (const auto& node : targets_.nodes) StartAgain(*node);
 }

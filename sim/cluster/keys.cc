@@ -28,7 +28,7 @@ void Simulation::AuditKeys() {
   key_readers_.push_back(StartConsumer(name, PartitionsOf(KeysTopic()), KeyReaderOptions(name)));
   const bool all_read = RunUntil([this] { return key_readers_.back()->IsAtEnd(); }, kReadPatience);
   if (all_read) return last_values_.Finish(name);
-  if (verdict_.ok()) verdict_.Add("last-value", "a reader of a compacted topic never ends");
+  if (verdict_.ok()) verdict_.Add("last-value", "a consumer of a compacted topic never ends");
 }
 
 }  // namespace quorate::sim

@@ -71,7 +71,7 @@ void FaultInjector::MovePartition() {
   if (!Retarget(partition, /*is_fault=*/true) || draw_.Chance(0.5)) return;
   RunLater(Micros(draw_.Between(0, draw_.Chance(0.5) ? 30'000 : 1'500'000)), [this, partition] {
     if (draw_.Chance(0.5) && Retarget(partition, /*is_fault=*/false)) return;
-    targets_.log.FaultEnds("the move of " + partition.ToString() + " is cancelled", {});
+    targets_.log.FaultEnds("the reassignment of " + partition.ToString() + " is cancelled", {});
     targets_.mover->Move(partition, std::nullopt);
   });
 }

@@ -59,7 +59,7 @@ void FaultInjector::Pause(SimNode& node, const char* what) {
   });
   RunLater(time, [this, &node, is_it] {
     if (!is_it()) return;
-    targets_.log.FaultEnds(node.host() + " goes on", {node.id().value()});
+    targets_.log.FaultEnds(node.host() + " resumes", {node.id().value()});
     node.Resume();
   });
 }

@@ -65,7 +65,7 @@ void Simulation::AuditRenewals() {
                     renewed_reader_->position(partition), " of ",
                     renewed_reader_->high_watermark(partition));
   }
-  verdict_.Add("liveness", "a reader of a renewed topic never ends:" + places);
+  verdict_.Add("liveness", "a consumer of a renewed topic never ends:" + places);
 }
 
 }  // namespace quorate::sim

@@ -29,7 +29,7 @@ std::string DamageOf(std::string_view bytes, int64_t end) {
     if (end == INT64_MAX && bytes.find_first_not_of('\0', at) == std::string_view::npos) break;
     const auto batch = RecordBatchView::Parse(bytes.substr(at));
     const bool whole = batch.ok() && batch->VerifyCrc();
-    if (!whole) return absl::StrFormat(" is damaged at byte %d", at);
+    if (!whole) return absl::StrFormat(" is corrupt at byte %d", at);
     if (batch->next_offset().value() >= end) break;
     at += static_cast<size_t>(batch->size_bytes());
   }

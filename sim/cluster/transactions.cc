@@ -45,7 +45,7 @@ void Simulation::AuditTransactions() {
       RunUntil([&] { return std::ranges::all_of(transactors_, has_committed); }, kHealPatience);
   std::string errors;
   for (const auto& client : transactors_) errors += "; " + client->last_error();
-  if (!expect(works, "somebody commits nothing any more" + errors)) return;
+  if (!expect(works, "a transactional producer no longer commits" + errors)) return;
   for (const auto& client : transactors_) client->Stop();
   const bool ended = RunUntil(
       [&] { return std::ranges::all_of(transactors_, &SimTransactor::idle); }, kReadPatience);
@@ -56,7 +56,7 @@ void Simulation::AuditTransactions() {
                                              CommittedReaderOptions(/*last=*/true)));
   const bool all_read =
       RunUntil([this] { return committed_readers_.back()->IsAtEnd(); }, kReadPatience);
-  if (!expect(all_read, "a reader of committed records never gets to the end")) return;
+  if (!expect(all_read, "a read_committed consumer never reaches the end")) return;
 
   std::map<int32_t, int64_t> offsets;
   for (const auto& transactor : transactors_) {

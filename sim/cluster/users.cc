@@ -120,7 +120,7 @@ int64_t Users::OnRecordRead(int64_t record, int32_t broker) {
   const SentRecord& sent = records_.at(static_cast<size_t>(record));
   if (sent.refused) {
     verdict_.Add("rights",
-                 absl::StrFormat("record %d was refused, and node %d has it", record, broker),
+                 absl::StrFormat("record %d was rejected, and node %d has it", record, broker),
                  {{}, -1, broker});
   }
   return sent.applied.at(broker);

@@ -1,7 +1,6 @@
 #include "sim/recovery/sim_operator.h"
 
 #include <algorithm>
-#include <chrono>
 
 #include "base/event_loop.h"
 #include "metadata/cleanup_pause.h"

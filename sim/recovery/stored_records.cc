@@ -1,6 +1,5 @@
 #include "sim/recovery/stored_records.h"
 
-#include "base/check.h"
 #include "broker/broker.h"
 #include "broker/replica/log_dirs/kept_logs.h"
 #include "broker/replica/partition/partition_directory.h"

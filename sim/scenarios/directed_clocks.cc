@@ -71,7 +71,7 @@ void KeepBriefly(Scenario* scenario) {
 std::vector<DirectedScenario> ClockScenarios() {
   return {
       {"I7", "the clock of each leader is a year ahead for a while", I7, KeepBriefly},
-      {"I7b", "all clocks go a year ahead at once, and all nodes start anew", I7b, KeepBriefly},
+      {"I7b", "all clocks go a year ahead at once, and all nodes restart", I7b, KeepBriefly},
       {"I8", "leaders come and go while retention takes records", I8, KeepBriefly},
   };
 }

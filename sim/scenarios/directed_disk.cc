@@ -222,11 +222,11 @@ void LittleMemory(Scenario* scenario) {
 std::vector<DirectedScenario> DiskScenarios() {
   return {
       {"G21", "bits flip in a batch of a leader", G21, ALeaderRots},
-      {"G21b", "bits flip in all replicas where nobody reads", G21b, AllAreReadBack},
+      {"G21b", "bits flip in all replicas where no consumer reads", G21b, AllAreReadBack},
       {"F9", "memory for one request at a time", F9, LittleMemory},
       {"H3", "all machines lose power at once", H3},
-      {"H4", "one machine loses power, the others are cut off or stand still", H4},
-      {"H5", "a disk that stalls for seconds, again and again, and at last for good", H5},
+      {"H4", "one machine loses power, the others are cut off or stall", H4},
+      {"H5", "a disk that stalls repeatedly for seconds, and then permanently", H5},
       {"H5b", "an election while 200 logs are read back from a slow disk", H5b,
        ManyPartitionsOnASlowDisk},
       {"H7", "the disk of a leader is full, then that of a follower", H7, ABusyProducer},

@@ -296,7 +296,7 @@ std::vector<DirectedScenario> IsrScenarios() {
          scenario->quorum_fetch_timeout_ms = 3000;
        }},
       {"B6", "AlterPartition reaches a controller that is behind", B6},
-      {"B7", "answers to AlterPartition are lost", B7},
+      {"B7", "AlterPartition responses are lost", B7},
       {"B8", "the high watermark counts the maximal ISR", B8},
       {"B15", "an unclean stop removes a broker from its ISRs", B15},
       {"F4", "producer ids across fail-overs of the controller", F4,

@@ -154,7 +154,8 @@ void E13(Stage& stage) {
 
 std::vector<DirectedScenario> MoveScenarios() {
   return {
-      {"B12", "a move to a broker that is down, cancelled and begun again", B12, WithSpareBroker},
+      {"B12", "a reassignment to a broker that is down, cancelled and restarted", B12,
+       WithSpareBroker},
       {"B17", "a reassignment request arrives after a later one", B17, WithSpareBroker},
       {"F6", "a replica moves away while its broker is down", F6, WithSpareBroker},
       {"E13", "two of three voters lose their metadata, and the third is behind", E13,

@@ -259,7 +259,7 @@ std::vector<DirectedScenario> QuorumScenarios() {
       {"C24", "slow followers during the leader's first record", C24},
       {"D8", "a voter is removed while it fetches a snapshot", D8, AndManySnapshots},
       {"L1", "rings, bridges and flapping one-way cuts", L1, FiveNodes},
-      {"L10", "processes stand still and go on", L10},
+      {"L10", "processes pause and resume", L10},
   };
 }
 

@@ -271,9 +271,9 @@ std::vector<DirectedScenario> ReplicationScenarios() {
       {"A5", "a follower misses epochs of one and the same leader", A5},
       {"A6", "elections without records in between", A6},
       {"A10", "a deposed leader's log diverges: first the cut, then the high watermark", A10},
-      {"A12", "answers of an older epoch come late", A12},
+      {"A12", "responses of an older epoch arrive late", A12},
       {"A18", "the latest offset right after an election", A18},
-      {"A23", "retention empties a log, which goes on", A23},
+      {"A23", "retention empties a log, and writes continue", A23},
       {"J2", "a producer repeats what was written already", J2},
       {"K1", "coordinators move away and back: committed offsets never go back", K1,
        [](Scenario* scenario) {

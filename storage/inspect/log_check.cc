@@ -107,7 +107,7 @@ absl::StatusOr<LogReport> Checker::Run() {
   Q_RETURN_IF_ERROR(CheckTopicId());
   if (log_.has_bad_marks && log_.is_closed) {
     report_.findings.push_back(
-        {kCompactionMarksName, "it is damaged, so gaps in this log cannot be told from losses"});
+        {kCompactionMarksName, "it is corrupt, so gaps in this log cannot be told from losses"});
   }
   Q_ASSIGN_OR_RETURN(const auto checkpoint, ReadIfThere(kEpochCheckpointName));
   noted_epochs_ = LeaderEpochCache::Parse(checkpoint.value_or("")).value_or(LeaderEpochCache());
@@ -234,7 +234,7 @@ absl::Status Checker::CloseHole(const Hole& hole, Offset end) {
   is_damaged_ = true;
   LogFinding finding{file, hole.why, Cure::kEdit, {}, hole.begin, hole.end};
   if (hole.end > hole.begin) {
-    finding.what = absl::StrFormat("%d bytes from byte %d on are damaged: %s",
+    finding.what = absl::StrFormat("%d bytes from byte %d on are corrupt: %s",
                                    hole.end - hole.begin, hole.begin, hole.why);
   }
   if (end > report_.end) finding.lost = {report_.end, end};

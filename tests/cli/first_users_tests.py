@@ -115,4 +115,4 @@ def test_damaged_first_users_stop_the_start(fixture):
     [node] = nodes_with_logins(fixture, 1)
     format_with(node, "-S", ALICE)
     flip(os.path.join(node.data, ".first-users"), 40)
-    start_fails(node, ".first-users", "damaged")
+    start_fails(node, ".first-users", "corrupt")

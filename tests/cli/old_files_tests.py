@@ -66,7 +66,7 @@ def test_a_listener_with_logins_is_not_called_open(fixture):
     cluster.replace(f"SASL_SSL://localhost:{cluster.by_password}", f"SASL_SSL://:{port}")
     cluster.node.start()
     log = cluster.node.log()
-    check("without a login" not in log, log[log.find("open to other"):][:300])
+    check("without authentication" not in log, log[log.find("open to other"):][:300])
 
 
 def test_the_first_record_after_a_server_was_started(fixture):
