@@ -30,7 +30,8 @@ absl::StatusOr<std::optional<GroupView>> DescribeAt(BrokerClients& clients, int3
   kafka::DescribeGroupsRequest request;
   request.groups = {group};
   Q_ASSIGN_OR_RETURN(const auto answer, clients.At(broker).Send(request));
-  if (answer.groups.size() != 1) return absl::DataLossError("no answer for the group");
+  if (answer.groups.size() != 1)
+    return absl::DataLossError("the response does not include the group");
   const auto& found = answer.groups[0];
   const KafkaError error = kafka::ErrorFromCode(found.error_code);
   if (error == KafkaError::kNotCoordinator) return std::optional<GroupView>();

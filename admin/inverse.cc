@@ -44,13 +44,13 @@ absl::Status Add(const PartChange& change, Inverse* inverse) {
       inverse->words.push_back(absl::StrFormat("%s: comes back, with its records", name));
       return absl::OkStatus();
     }
-    return Refusal(absl::StrFormat("%s: partitions cannot be taken away again", name));
+    return Refusal(absl::StrFormat("%s: partitions cannot be removed", name));
   }
   if (parts[0] == "acl" || parts[0] == "user_credential") {
-    return Refusal(absl::StrFormat(
-        "%s: rights and users are changed by quorate acl and quorate user alone", name));
+    return Refusal(
+        absl::StrFormat("%s: use quorate acl or quorate user to change ACLs and users", name));
   }
-  return Refusal(absl::StrFormat("%s: nobody asked for that change, the cluster made it (%s)", name,
+  return Refusal(absl::StrFormat("%s: the cluster made that change automatically (%s)", name,
                                  InWords(change)));
 }
 
@@ -60,7 +60,7 @@ absl::Status CheckUntouched(MetadataPast* past, LogIndex behind, const PartChang
   return walk.GoTo(std::nullopt, [&](const PastChange& later) {
     for (const PartChange& one : ChangesIn(later.before, later.after, later.delta, change.path)) {
       if (one.path != change.path) continue;
-      return Refusal(absl::StrFormat("record %d changed %s since (%s): take that back first",
+      return Refusal(absl::StrFormat("record %d changed %s since (%s): undo that first",
                                      later.records.front().value(), change.path.ToShortString(),
                                      InWords(one)));
     }

@@ -57,7 +57,7 @@ bool FollowsNow(const QuorumView& view, const QuorumReplicaView& replica) {
 absl::StatusOr<QuorumView> DescribeQuorum(BrokerChannel& broker) {
   Q_ASSIGN_OR_RETURN(auto quorum, RequestQuorum(broker, broker.timeout_ms()));
   if (quorum.topics.size() != 1 || quorum.topics[0].partitions.size() != 1) {
-    return absl::InvalidArgumentError("the broker's answer does not describe the quorum");
+    return absl::InvalidArgumentError("the broker's response does not describe the quorum");
   }
   const auto& partition = quorum.topics[0].partitions[0];
   Q_RETURN_IF_ERROR(CheckAnswer(partition));
@@ -97,7 +97,7 @@ absl::Status ChangeVoters(BrokerChannel& client, const VoterChange& change) {
     request.voter_directory_id = change.voter.directory;
     return client.Send(request).status();
   }
-  return absl::InvalidArgumentError("a broker passes on additions and removals only");
+  return absl::InvalidArgumentError("a broker only forwards requests to add or remove voters");
 }
 
 }  // namespace quorate

@@ -10,7 +10,8 @@ namespace {
 constexpr size_t kRemedies = static_cast<size_t>(Remedy::kOwnPlace) + 1;
 
 constexpr std::string_view kTakePart =
-    "let the program read the topic of --input in a consumer group, and write to that of --results";
+    "let the application read the topic of --input in a consumer group, and write to that of "
+    "--results";
 
 constexpr std::string_view kOwnPlace =
     "save the place in the log only after the results are stored, or both in one transaction";
@@ -68,7 +69,7 @@ constexpr Row kRows[] = {
       "kgo.OnPartitionsRevoked() and kgo.OnPartitionsLost() that drop what is left of partitions",
       "kgo.NewGroupTransactSession() in place of CommitRecords()",
       "kgo.NewGroupTransactSession() in place of offsets of your own",
-      "an error ended the loop around PollFetches(): go on after it, or let the process end",
+      "an error ended the loop around PollFetches(): continue after it, or exit the process",
       "kgo.NewGroupTransactSession(), which reads the inputs again after an abort", kTakePart,
       "CommitRecords(), which commits what comes behind them, or an offset + 1 of your own",
       kOwnPlace}},
@@ -93,7 +94,7 @@ constexpr Row kRows[] = {
       "a ConsumerRebalanceListener that drops what is left of partitions in "
       "on_partitions_revoked()",
       "transactions, with send_offsets_to_transaction() in place of commits",
-      "a transactional_id that is the same for whoever takes the partition over",
+      "a transactional_id that stays the same when another instance takes the partition over",
       "an exception ended the loop around the consumer: catch it, or let the process end",
       "after abort_transaction() go back to the offsets that are committed: committed(), seek()",
       kTakePart, "commit offset + 1 of the last record that is done, in OffsetAndMetadata",
@@ -105,14 +106,14 @@ constexpr Row kUnknown = {
     "",
     {"", "acks=all",
      "an idempotent producer (enable.idempotence=true, idempotent: true); where the library has "
-     "none, readers that drop the second",
+     "none, consumers that drop duplicates",
      "delivery.timeout.ms", "a start at the earliest offset (auto.offset.reset=earliest)",
      "commit an input only once its result is acknowledged, and those of all inputs before",
      "more time between two polls (max.poll.interval.ms, session.timeout.ms)",
      "drop what is left of partitions that are revoked or lost",
      "transactions, with the offsets of the inputs among what they commit",
      "say in the transaction which member commits, or use one transactional.id for a partition",
-     "an error ended the loop around the consumer: go on after it, or let the process end",
+     "an error ended the loop around the consumer: continue after it, or exit the process",
      "after a transaction was aborted, read its inputs again, from the offsets that are committed",
      kTakePart, "commit the offset behind the last input that is done, offset + 1, not its own",
      kOwnPlace}};
@@ -150,9 +151,9 @@ std::string AdviceFor(Remedy remedy, std::string_view software) {
   if (remedy == Remedy::kCommitLater)
     return advice + "; a commit by a timer does not wait for that";
   if (remedy != Remedy::kDeliveryTime) return advice;
-  return "the program, or its library after a time-out, sent them again as new records, which no "
-         "idempotence covers: a longer " +
-         advice + ", transactions, or a key by which readers drop the second";
+  return "the application, or its library after a timeout, sent them again as new records, which "
+         "no idempotence covers: a longer " +
+         advice + ", transactions, or a key by which consumers drop duplicates";
 }
 
 }  // namespace quorate::chaos

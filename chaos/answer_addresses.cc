@@ -38,7 +38,7 @@ absl::StatusOr<SharedBytes> AnswerAddresses::Edited(int16_t version, const Share
   const absl::StatusOr<int32_t> correlation = DecodeResponseHeader(in, kApi, version);
   absl::StatusOr<Response> response = kafka::DecodeMessage<Response>(in, version);
   if (!correlation.ok() || !response.ok()) {
-    return absl::DataLossError(absl::StrFormat("an answer to %s that is none: %s", Response::kName,
+    return absl::DataLossError(absl::StrFormat("malformed response to %s: %s", Response::kName,
                                                std::string(response.status().message())));
   }
   Q_ASSIGN_OR_RETURN(const bool changed, edit(&*response));

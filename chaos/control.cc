@@ -95,7 +95,8 @@ ChaosControl::ChaosControl(EventLoop* loop, Network* network, ChaosProxy* proxy,
 
 void ChaosControl::Handle(const HttpMessage& request, HttpServer::Reply reply) {
   if (!IsMeantForLoopback(request)) {
-    return reply(Say({{"error", "only programs of this machine are heard, no web pages"}}, 403));
+    return reply(Say(
+        {{"error", "only requests from local processes are accepted, not from web pages"}}, 403));
   }
   const std::string path = request.target.substr(0, request.target.find('?'));
   if (path.starts_with(kNodes)) return HandleNode(request, path, std::move(reply));

@@ -246,7 +246,7 @@ void ChaosProxy::Door::SetOpen(bool open) {
   if (!open) return listener_.StopAccepting();
   const absl::Status status = listener_.Start();
   if (status.ok()) return;
-  LOG(ERROR) << "the door of a broker that is back cannot be opened: " << status;
+  LOG(ERROR) << "cannot reopen the proxy listener for a broker that is back: " << status;
   open_ = false;
 }
 

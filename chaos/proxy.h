@@ -39,9 +39,8 @@ namespace quorate::chaos {
 
 // Why a certificate cannot say who a client of a proxy is.
 inline constexpr char kCertificateEnds[] =
-    "a client's certificate ends at the proxy, and brokers would not see it: log in with a "
-    "password "
-    "(SASL_SSL)";
+    "the proxy terminates TLS, so brokers cannot see client certificates: authenticate with a "
+    "password (SASL_SSL)";
 
 class Director;
 

@@ -105,7 +105,8 @@ class Page {
       absl::StrAppendFormat(&page_, "<p><b>What avoids it:</b> <code>%s</code></p>",
                             Escaped(advice));
     } else {
-      page_ += "<p>Its settings were right: the library, or the cluster, broke its promise.</p>";
+      page_ +=
+          "<p>Its settings were correct: the library, or the cluster, broke its guarantee.</p>";
     }
     page_ += "</div>";
   }
@@ -192,8 +193,9 @@ class Page {
 }  // namespace
 
 std::string AdviceText(const std::string& advice) {
-  return advice.empty() ? "its settings were right: the library, or the cluster, broke its promise"
-                        : advice;
+  return advice.empty()
+             ? "its settings were correct: the library, or the cluster, broke its guarantee"
+             : advice;
 }
 
 std::string TrafficText(int64_t clients, int64_t records, size_t failures) {

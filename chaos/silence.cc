@@ -48,7 +48,7 @@ std::string Silence::ToString(MonoTime begin) const {
   std::string text = absl::StrFormat(
       "no record was %s for %d s from %d:%02d on, %s", of_readers ? "read" : "written",
       std::chrono::duration_cast<seconds>(length).count(), at / 60, at % 60,
-      beside.empty() ? "though nothing was broken then: it is the program's own"
+      beside.empty() ? "although no fault was active: the cause is in the application"
                      : "after: " + beside);
   return cause.empty() ? text : text + "; " + cause;
 }

@@ -73,7 +73,7 @@ void Upstream::OnRead(size_t length) {
     }
     if (!frame.ok()) return End(frame.status());
     if (!frame->has_value()) return;
-    if (answers_.empty()) return End(absl::DataLossError("an answer to no request"));
+    if (answers_.empty()) return End(absl::DataLossError("a response without a matching request"));
     OnAnswer on_answer = std::move(answers_.front());
     answers_.pop_front();
     on_answer(**std::move(frame));
@@ -82,7 +82,7 @@ void Upstream::OnRead(size_t length) {
 }
 
 void Upstream::OnClosed(const absl::Status& why) {
-  End(why.ok() ? absl::UnavailableError("the broker ended the connection") : why);
+  End(why.ok() ? absl::UnavailableError("the broker closed the connection") : why);
 }
 
 void Upstream::End(const absl::Status& why) {

@@ -59,7 +59,7 @@ TEST(SilenceTest, TheLongestOneIsNamedWithWhatItCameOf) {
   EXPECT_FALSE(LongestSilence(evidence).has_value());
   for (size_t i = 60; i < 101; ++i) evidence.timeline[i].read = 0;
   for (size_t i = 10; i < 22; ++i) evidence.timeline[i].read = 0;
-  EXPECT_NE(LongestSilence(evidence)->ToString(evidence.begin).find("nothing was broken"),
+  EXPECT_NE(LongestSilence(evidence)->ToString(evidence.begin).find("no fault was active"),
             std::string::npos);
   evidence.failures = {{MonoTime(seconds(1059)), kProgramKilled, MonoTime(seconds(1059))}};
   EXPECT_EQ(LongestSilence(evidence)->ToString(evidence.begin),

@@ -101,7 +101,7 @@ void KafkaClientConnection::OnSize() {
     return Fail(absl::DataLossError(absl::StrFormat("a response of %d bytes, at most %d are taken",
                                                     size, options_.max_frame_bytes)));
   }
-  if (pending_.empty()) return Fail(absl::DataLossError("a response that nobody asked for"));
+  if (pending_.empty()) return Fail(absl::DataLossError("a response without a matching request"));
   body_ = std::make_shared_for_overwrite<char[]>(size);
   body_size_ = size;
   filled_ = 0;

@@ -19,7 +19,7 @@ absl::StatusOr<pb::NodeAnswer> AnswerOfNode(const kafka::AskNodeResponse& respon
   }
   pb::NodeAnswer answer;
   if (!answer.ParseFromArray(response.answer.data(), static_cast<int>(response.answer.size()))) {
-    return absl::DataLossError("the node's answer cannot be read");
+    return absl::DataLossError("the node's response cannot be read");
   }
   return answer;
 }

@@ -111,10 +111,10 @@ absl::Status ClusterFiles::Choose() {
   for (const auto& broker : cluster.brokers) {
     const auto files = FilesOf(*client_, broker.broker_id);
     if (!client_->usable()) {
-      return absl::UnimplementedError(absl::StrFormat(
-          "%s does not tell its metadata log: it is older than this program, or no Quorate. Give a "
-          "node's log directory",
-          client_->server().ToString()));
+      return absl::UnimplementedError(
+          absl::StrFormat("%s does not serve its metadata log: it is older than this tool, or is "
+                          "not Quorate. Give a node's log directory",
+                          client_->server().ToString()));
     }
     if (!files.ok()) {
       problem = files.status();

@@ -198,7 +198,7 @@ TEST_F(ClusterFilesTest, SaysThatTheClusterIsNoQuorate) {
   kafka.Say<kafka::DescribeClusterRequest>(cluster);
   const absl::Status status = ClusterFiles::Connect(kafka.access(), kTimeoutMs).status();
   EXPECT_TRUE(absl::IsUnimplemented(status)) << status;
-  EXPECT_TRUE(absl::StrContains(status.message(), "or no Quorate")) << status;
+  EXPECT_TRUE(absl::StrContains(status.message(), "or is not Quorate")) << status;
 }
 
 TEST_F(ClusterFilesTest, AskNodeSaysWhatTheNodeAnswered) {

@@ -72,7 +72,7 @@ absl::StatusOr<std::string> Registry() {
   if (lstat(path.c_str(), &found) != 0 || !S_ISDIR(found.st_mode) || found.st_uid != getuid() ||
       (found.st_mode & (S_IWGRP | S_IWOTH)) != 0) {
     return absl::FailedPreconditionError(
-        absl::StrFormat("%s: no directory of this user alone", path));
+        absl::StrFormat("%s: not a directory private to this user", path));
   }
   return path;
 }

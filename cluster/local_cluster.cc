@@ -307,8 +307,8 @@ std::string LocalCluster::HandleDeath(LocalNode& node, const std::string& how) {
     node.wanted = false;
     node.gave_up = true;
     return absl::StrFormat(
-        "%s; died %d times soon after its start and stays down. Its last words "
-        "in %s:\n%s",
+        "%s; died %d times soon after its start and stays down. Its last log lines in %s:\n"
+        "%s",
         line, node.quick_deaths, node.process->log_path(),
         Tail(files_, node.process->log_path(), 5));
   }

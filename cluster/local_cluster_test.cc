@@ -233,7 +233,7 @@ TEST_F(RunningClusterTest, GivesUpOnANodeThatDiesAgainAndAgain) {
     event = NextEvent();
   }
   EXPECT_TRUE(StrContains(event, "died 6 times soon after its start and stays down")) << event;
-  EXPECT_TRUE(StrContains(event, "last words")) << event;
+  EXPECT_TRUE(StrContains(event, "last log lines")) << event;
   EXPECT_FALSE(cluster->alive());
 }
 

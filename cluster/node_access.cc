@@ -24,7 +24,8 @@ absl::StatusOr<ClusterAccess> AsNode(const ServerConfig& config) {
   const auto refused = [&config](std::string_view why) {
     return absl::InvalidArgumentError(absl::StrFormat("%s: %s", config.file, why));
   };
-  if (!config.is_broker) return refused("this node is no broker; take the file of one");
+  if (!config.is_broker)
+    return refused("this node is not a broker; use a broker's server.properties");
   if (!config.node_has_certificate() || config.makes_own_certificate) {
     return refused(
         "the node has no certificate by which others know it "

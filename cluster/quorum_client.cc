@@ -64,7 +64,7 @@ void OnAnswer(Answers& answers, const Endpoint& from, absl::StatusOr<std::string
   } else {
     answers.problems += absl::StrFormat(
         "%s%s: %s", answers.problems.empty() ? "" : "; ", from.ToString(),
-        response.ok() ? "a malformed answer" : std::string(response.status().message()));
+        response.ok() ? "a malformed response" : std::string(response.status().message()));
   }
   answers.mu.WakeAll();
 }
@@ -107,7 +107,7 @@ absl::StatusOr<QuorumView> QueryQuorum(const std::vector<Endpoint>& controllers,
   thread.StopAndJoin();
   rpc.reset();
   if (!best) {
-    return absl::UnavailableError(absl::StrFormat("no controller answered: %s", problems));
+    return absl::UnavailableError(absl::StrFormat("no controller responded: %s", problems));
   }
   return *std::move(best);
 }

@@ -255,8 +255,8 @@ absl::StatusOr<SecurityFiles> MakeSecurityFolder(FileSystem& files, const Securi
                                                  int64_t now_ms) {
   for (const std::string& user : request.users) {
     if (IsFileName(user)) continue;
-    return absl::InvalidArgumentError(
-        absl::StrFormat("'%s' cannot be a user's name here: it becomes that of a folder", user));
+    return absl::InvalidArgumentError(absl::StrFormat(
+        "'%s' cannot be a user's name here: it must be a valid directory name", user));
   }
   const Private only_for_us;
   return Maker(files, request, now_ms).Make();

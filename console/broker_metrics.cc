@@ -19,7 +19,7 @@ constexpr std::array<TrafficMetric, 8> kTraffic = {{
     {"replicationbytesout", &TopicTraffic::replication_bytes_out, "Bytes sent to followers"},
     {"totalproducerequests", &TopicTraffic::appends, "Appends asked for, one for each partition"},
     {"failedproducerequests", &TopicTraffic::failed_appends,
-     "Appends refused, but for what clients find the new leader for or have to send differently"},
+     "Rejected appends, excluding leader changes and requests that the client must correct"},
     {"totalfetchrequests", &TopicTraffic::reads,
      "Reads asked for by clients and followers, one for each partition"},
     {"failedfetchrequests", &TopicTraffic::failed_reads, "Reads of logs that cannot be read"},
@@ -36,10 +36,12 @@ void WriteAudit(const AuditCounts& audit, MetricsText* out) {
       out->Add(Label("listener", listener) + "," + Label("networkProcessor", "0"), counts.*count);
     }
   };
-  add("successful", &AuditCounts::OfListener::logins, "Logins by password or certificate.");
-  add("failed", &AuditCounts::OfListener::failed_logins, "Failed logins and handshakes of TLS.");
+  add("successful", &AuditCounts::OfListener::logins,
+      "Successful authentications by password or certificate.");
+  add("failed", &AuditCounts::OfListener::failed_logins,
+      "Failed authentications and TLS handshakes.");
   out->One("quorate_rights_refused_total", kCounter,
-           "Times that a client lacked a right, also while rights are on trial.", audit.refusals);
+           "Authorization failures, including those in report-only mode.", audit.refusals);
   out->One("quorate_acl_changes_total", kCounter, "ACLs added or removed.", audit.rule_changes);
   out->One("quorate_user_changes_total", kCounter,
            "Passwords set or removed, one for each mechanism.", audit.user_changes);
@@ -80,7 +82,7 @@ void WriteRequests(const BrokerReadings& broker,
   out->Begin("kafka_network_requestmetrics_requests_total", kCounter, "Requests that came.");
   for (const ApiReading& api : broker.apis) out->Add(Label("request", api.name), api.requests);
   out->Begin("kafka_network_requestmetrics_errors_total", kCounter,
-             "Error codes in answers, NONE too, one for each thing asked for.");
+             "Error codes in responses, including NONE, one for each requested item.");
   for (const ApiReading& api : broker.apis) {
     const std::string request = Label("request", api.name);
     for (const auto& [error, count] : api.errors) {
@@ -88,14 +90,14 @@ void WriteRequests(const BrokerReadings& broker,
     }
   }
   out->Begin("kafka_network_requestmetrics_totaltimems", kGauge,
-             "Milliseconds from a request to its answer, of the last minutes.");
+             "Milliseconds from a request to its response, over the last minutes.");
   for (const ApiReading& api : broker.apis) {
     const auto before = earlier.find(api.name);
     const TimeHistogram recent =
         before == earlier.end() ? api.times : api.times.Since(before->second);
     if (recent.count() > 0) AddQuantiles(Label("request", api.name), recent, out);
   }
-  out->Begin("kafka_network_requestmetrics_totaltimems_count", kCounter, "Requests answered.");
+  out->Begin("kafka_network_requestmetrics_totaltimems_count", kCounter, "Requests completed.");
   for (const ApiReading& api : broker.apis) {
     out->Add(Label("request", api.name), api.times.count());
   }
@@ -116,21 +118,21 @@ void WriteBroker(const BrokerReadings& broker, MetricsText* out) {
   out->One("kafka_server_replicamanager_isrexpands_total", kCounter,
            "Replicas of partitions led here that came back in sync.", broker.isr_expands);
   out->One("kafka_server_replicamanager_failedisrupdates_total", kCounter,
-           "Changes of in-sync replicas that the controller refused.", broker.failed_isr_updates);
+           "ISR changes that the controller rejected.", broker.failed_isr_updates);
   out->One("quorate_broker_active", kGauge, "1 while the broker serves clients.",
            broker.active ? 1 : 0);
   out->One("quorate_logs_opening", kGauge, "Logs that are being read back, or wait for it.",
            broker.logs_opening);
-  out->One("quorate_request_memory_bytes", kGauge, "Bytes of requests that are not answered.",
+  out->One("quorate_request_memory_bytes", kGauge, "Bytes of requests that await a response.",
            broker.request_bytes);
   out->One("quorate_request_memory_limit_bytes", kGauge,
            "Bytes of requests above which clients have to wait.", broker.request_bytes_max);
   out->One("quorate_scrubbed_bytes_total", kCounter,
            "Stored bytes that were read back and are good.", broker.scrubbed_bytes);
-  out->One("quorate_damage_found_total", kCounter, "Damaged places found in stored data.",
+  out->One("quorate_damage_found_total", kCounter, "Corrupt ranges found in stored data.",
            broker.damaged_places);
-  out->One("quorate_damage_mended_total", kCounter,
-           "Damaged places put right with another replica's records.", broker.mended_places);
+  out->One("quorate_damage_mended_total", kCounter, "Corrupt ranges repaired from another replica.",
+           broker.mended_places);
 }
 
 }  // namespace quorate

@@ -36,12 +36,12 @@ void WriteCountsHere(const ClusterHealth& health, MetricsText* out) {
 void WriteChannel(const QuorumReading& quorum, MetricsText* out) {
   out->One("kafka_server_raftchannelmetrics_request_total", kCounter,
            "Requests to other members of the quorum.", quorum.requests);
-  out->One("kafka_server_raftchannelmetrics_response_total", kCounter, "Their answers.",
+  out->One("kafka_server_raftchannelmetrics_response_total", kCounter, "Their responses.",
            quorum.answers);
   out->One("kafka_server_raftchannelmetrics_outgoing_byte_total", kCounter,
            "Bytes of requests to other members of the quorum.", quorum.bytes_out);
   out->One("kafka_server_raftchannelmetrics_incoming_byte_total", kCounter,
-           "Bytes of their answers.", quorum.bytes_in);
+           "Bytes of their responses.", quorum.bytes_in);
 }
 
 int64_t ServingBrokers(const MetadataImage& image) {
@@ -107,7 +107,7 @@ void WriteQuorum(const QuorumReading& quorum, NodeId self, const MetadataImage& 
   out->One("kafka_server_raftmetrics_current_epoch", kGauge, "The quorum's term.",
            quorum.term.value());
   out->One("kafka_server_raftmetrics_current_vote", kGauge,
-           "Whom this node voted for in the term; -1: nobody.", quorum.vote.value());
+           "The node that this node voted for in the term; -1: none.", quorum.vote.value());
   out->One("kafka_server_raftmetrics_high_watermark", kGauge,
            "Where the committed part of the metadata log ends.", quorum.committed.value());
   out->One("kafka_server_raftmetrics_log_end_offset", kGauge, "Where the metadata log ends.",

@@ -22,7 +22,7 @@ HttpResponse Say(bool well, const json& body) {
           .body = body.dump(2, ' ', false, json::error_handler_t::replace) + "\n"};
 }
 
-constexpr char kNoAnswer[] = "no answer within a second";
+constexpr char kNoAnswer[] = "no response within a second";
 
 }  // namespace
 

@@ -46,9 +46,10 @@ absl::Status NodeConsole::Serve(const Endpoint& at, Network* network, const Rout
       loop_, network, HttpServer::Options{.max_body = kMaxBody},
       [router, from_here_only](const HttpMessage& request, HttpServer::Reply reply) {
         if (from_here_only && !IsMeantForLoopback(request)) {
-          return reply({.status = 403,
-                        .content_type = "text/plain",
-                        .body = "only programs of this machine are heard, no web pages\n"});
+          return reply(
+              {.status = 403,
+               .content_type = "text/plain",
+               .body = "only requests from local processes are accepted, not from web pages\n"});
         }
         router->Handle(request, std::move(reply));
       });

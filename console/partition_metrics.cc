@@ -21,7 +21,7 @@ struct PartitionMetric {
 };
 constexpr std::array<PartitionMetric, 12> kMetrics = {{
     {"kafka_log_log_size", kReplica, "Bytes of this broker's replica."},
-    {"kafka_topic_partition_current_offset", kLeader, "Where the partition ends for readers."},
+    {"kafka_topic_partition_current_offset", kLeader, "The end offset visible to consumers."},
     {"kafka_topic_partition_oldest_offset", kLeader, "Where the partition begins."},
     {"kafka_topic_partition_leader", kOneNode, "The broker that leads; -1: none."},
     {"kafka_topic_partition_leader_is_preferred", kOneNode, "1 if the first replica leads."},

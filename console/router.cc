@@ -25,7 +25,7 @@ void Router::Handle(const HttpMessage& request, HttpServer::Reply reply) const {
                   .body = "only the console's own pages may send this\n"});
   }
   if (request.method != "GET" && request.method != "HEAD") {
-    return reply({.status = 405, .content_type = "text/plain", .body = "only GET is answered\n"});
+    return reply({.status = 405, .content_type = "text/plain", .body = "only GET is supported\n"});
   }
   const Page* const page = Find(pages_, wanted);
   if (page == nullptr) {

@@ -9,7 +9,7 @@ using Weight = WhyFinding::Weight;
 
 // As the alert CertificateEnds has it.
 constexpr WallMillis kSoonMs = WallMillis{30} * 24 * 60 * 60 * 1000;
-constexpr char kNewOne[] = "put a new one in the place of its file: it counts within a minute";
+constexpr char kNewOne[] = "replace the certificate file: it is reloaded within a minute";
 
 }  // namespace
 
@@ -21,7 +21,7 @@ WhyFindings CertificateTroubles(int32_t broker, const pb::NodeAnswer& answer) {
     const WallMillis left = one.ends_ms() - answer.time_ms();
     if (left <= 0) {
       findings.push_back({Weight::kNow, "certificate-ends", which + " is over", one.ends_ms(),
-                          "nobody can make a new connection there", kNewOne});
+                          "new connections to it fail", kNewOne});
     } else if (left <= kSoonMs) {
       findings.push_back({Weight::kNext, "certificate-ends", which + " ends in " + SpanText(left),
                           0, "", kNewOne});

@@ -89,7 +89,7 @@ void LookAtGroups(BrokerClients& clients, const std::string& client, Traces* tra
     if (++times == 1) finding.since = one.event.time_ms();
     finding.kind = "client-thrown-out";
     finding.weight = one.age < ClientTrouble::kStillMs ? Weight::kNow : Weight::kWas;
-    finding.what = absl::StrFormat("%s was thrown out of group %s, %s", MemberOf(event),
+    finding.what = absl::StrFormat("%s was removed from group %s, %s", MemberOf(event),
                                    event.group(), Times(times));
     finding.because = "it " + ReasonOf(event.kind()).what;
     finding.next = ReasonOf(event.kind()).help;

@@ -23,7 +23,7 @@ std::optional<WhyFinding> WrongClock(int32_t broker, const pb::NodeAnswer& answe
   finding.because =
       "the broker goes by the cluster's time and deletes nothing too early; but when most clocks "
       "are wrong, new records get wrong times";
-  finding.next = "chrony or another client of NTP on its machine";
+  finding.next = "run chrony or another NTP client on its machine";
   return finding;
 }
 

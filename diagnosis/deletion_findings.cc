@@ -39,8 +39,9 @@ WhyFinding FindingOf(const UnreadLoss& loss) {
       "%d records of %s were deleted unread by group %s: it is at %d of partition %d, which begins "
       "at %d",
       loss.records, loss.topic, loss.group, loss.committed, loss.partition, loss.begin);
-  finding.because = "retention, or somebody who deleted records, was faster than the group";
-  finding.next = "auto.offset.reset of its consumers says where they go on";
+  finding.because =
+      "retention or a DeleteRecords request removed records before the group consumed them";
+  finding.next = "auto.offset.reset of its consumers decides where they resume";
   finding.topic = loss.topic;
   return finding;
 }

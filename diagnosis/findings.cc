@@ -87,15 +87,15 @@ std::vector<NodeId> SafeLeaders(const PartitionState& state) {
 
 std::string AdviceForFailedDirectory(NodeId broker) {
   return absl::StrFormat(
-      "the log of broker %d names the directory: mend its disk, or take it out of log.dirs; then "
+      "the log of broker %d names the directory: repair its disk, or remove it from log.dirs; then "
       "restart that broker",
       broker.value());
 }
 
 std::string OrUncleanElection(const std::string& advice, const std::string& topic) {
   return absl::StrFormat(
-      "%s; if its records are lost: quorate topic alter %s -c "
-      "unclean.leader.election.enable=true   # goes on with what is left",
+      "%s; if its records are lost: quorate topic alter %s -c unclean.leader.election.enable=true  "
+      " # continues with the remaining records",
       advice, topic);
 }
 
@@ -203,7 +203,9 @@ WhyFinding FindingOf(const std::vector<const PartitionTrouble*>& alike, const Ab
   if (AwaitsLogs(first.state)) {
     finding.kind = "partition-offline";
     finding.what = absl::StrFormat(
-        "nobody can read or write %s: %s, and not all replicas have told how far they are", which,
+        "clients cannot read or write %s: %s, and not all replicas have reported their log end "
+        "offset",
+        which,
         first.state.leader_epoch >= LeaderEpoch(kEpochsSkippedByRescue)
             ? "the metadata was rescued or an unclean election has begun"
             : "an unclean election has begun");
@@ -213,14 +215,13 @@ WhyFinding FindingOf(const std::vector<const PartitionTrouble*>& alike, const Ab
   } else if (first.health.offline) {
     finding.kind = "partition-offline";
     finding.what = absl::StrFormat(
-        "nobody can read or write %s: no replica that is up has all "
-        "that was acknowledged; broker %s",
+        "clients cannot read or write %s: no online replica has all acknowledged records; broker "
+        "%s",
         which, absent.Text());
   } else if (first.health.under_min_isr) {
     finding.kind = "partition-under-min-isr";
     finding.what = absl::StrFormat(
-        "nobody can write to %s with acks=all: %d in sync, min.insync.replicas=%d; broker "
-        "%s",
+        "clients cannot write to %s with acks=all: %d in sync, min.insync.replicas=%d; broker %s",
         which, first.state.isr.size(), first.min_insync_replicas, absent.Text());
   } else {
     finding.kind = "partition-under-replicated";
@@ -277,13 +278,12 @@ WhyFindings BrokerFindings(const Troubles& troubles) {
     findings.push_back(std::move(finding));
   }
   for (const NodeId broker : troubles.with_failed_directory) {
-    findings.push_back(
-        {.weight = Weight::kNext,
-         .kind = "directory-failed",
-         .what = absl::StrFormat("a log directory of broker %d has failed: the broker "
-                                 "goes on without the replicas in it",
-                                 broker.value()),
-         .next = AdviceForFailedDirectory(broker)});
+    findings.push_back({.weight = Weight::kNext,
+                        .kind = "directory-failed",
+                        .what = absl::StrFormat("a log directory of broker %d has failed: the "
+                                                "broker continues without the replicas in it",
+                                                broker.value()),
+                        .next = AdviceForFailedDirectory(broker)});
   }
   return findings;
 }

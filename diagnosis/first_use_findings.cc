@@ -8,7 +8,7 @@ std::optional<WhyFinding> CannotBegin(const FirstUse& use, int32_t wanted, int32
   if (wanted <= brokers) return std::nullopt;
   WhyFinding finding;
   finding.kind = "too-few-brokers";
-  finding.what = absl::StrFormat("%s cannot begin: %d brokers are wanted for that, and there %s %d",
+  finding.what = absl::StrFormat("%s cannot start: %d brokers are required, and there %s %d",
                                  use.users, wanted, brokers == 1 ? "is" : "are", brokers);
   finding.because = absl::StrFormat("%s, where they are kept, is made with %s=%d", use.topic,
                                     use.replicas_key, wanted);

@@ -26,7 +26,7 @@ Outlook OutlookOf(int64_t lag, int64_t members, double reads, double writes) {
   const auto records = static_cast<double>(lag);
   if (records <= reads * kCommitSeconds) return {"keeps up"};
   if (writes > reads) {
-    const char* const why = members == 0 && reads == 0 ? ", nobody reads" : "";
+    const char* const why = members == 0 && reads == 0 ? ", no consumers" : "";
     return {"never: +" + RateText(writes - reads) + "/s" + why, true};
   }
   const double seconds = records / (reads - writes);
@@ -34,7 +34,7 @@ Outlook OutlookOf(int64_t lag, int64_t members, double reads, double writes) {
     return {"catches up in " + SpanText(static_cast<WallMillis>(std::ceil(seconds) * 1000))};
   }
   if (reads > 0) return {"never: +0/s", true};
-  return {members == 0 ? "never: nobody reads" : "never: stands still", true};
+  return {members == 0 ? "never: no consumers" : "never: stalled", true};
 }
 
 }  // namespace quorate

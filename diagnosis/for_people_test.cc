@@ -55,9 +55,9 @@ TEST(FlowWords, SayWhenAGroupWillHaveCaughtUp) {
   EXPECT_EQ(OutlookOf(500, 1, 100, 104).text, "keeps up");
   EXPECT_EQ(OutlookOf(18'000, 1, 200, 100).text, "catches up in 3 min");
   EXPECT_EQ(OutlookOf(18'000, 1, 55, 200).text, "never: +145/s");
-  EXPECT_EQ(OutlookOf(45, 0, 0, 9).text, "never: +9/s, nobody reads");
-  EXPECT_EQ(OutlookOf(45, 0, 0, 0).text, "never: nobody reads");
-  EXPECT_EQ(OutlookOf(45, 2, 0, 0).text, "never: stands still");
+  EXPECT_EQ(OutlookOf(45, 0, 0, 9).text, "never: +9/s, no consumers");
+  EXPECT_EQ(OutlookOf(45, 0, 0, 0).text, "never: no consumers");
+  EXPECT_EQ(OutlookOf(45, 2, 0, 0).text, "never: stalled");
   EXPECT_EQ(RateText(0.01), "0.1");
 }
 

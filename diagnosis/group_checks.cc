@@ -84,12 +84,12 @@ WhyFinding Stuck(const GroupView& view, const PartitionName& name, const GroupPl
     finding.kind = "group-open-transaction";
     finding.what = absl::StrFormat("%s waits at %d of %s, with %d records behind it", view.id,
                                    position.committed, Name(name), position.lag());
-    finding.because = "a transaction is open there, and readers of committed records wait for it";
+    finding.because = "a transaction is open there, and read_committed consumers wait for it";
     finding.next = "quorate transaction list";
   } else {
     finding.kind = "group-stands-still";
     finding.what = absl::StrFormat(
-        "%s stands still at %d of %s, with %d records to come%s", view.id, position.committed,
+        "%s is stalled at %d of %s, with %d records to come%s", view.id, position.committed,
         Name(name), position.lag(),
         member.empty() ? "; no member has the partition" : "; it is " + member + "'s");
     finding.because = "it may fail with the same record again and again, or not commit";
@@ -270,7 +270,7 @@ WhyFinding Unread(const GroupView& view, const std::vector<pb::NodeEvent>& event
   finding.what =
       absl::StrFormat("group %s has no members, and %d records wait", view.id, WaitingIn(view));
   ExplainEmpty(events, &finding);
-  finding.next = "start its consumers, unless it has served its time";
+  finding.next = "start its consumers, unless the group is no longer needed";
   return finding;
 }
 
@@ -304,11 +304,11 @@ void AddWaiting(const WatchedGroup& group, WhyFindings* findings) {
   if (PaceOf(group) == GroupPace::kGetsOn) return;
   WhyFinding finding;
   finding.kind = "group-waits-for-members";
-  finding.what = absl::StrFormat("nobody reads in group %s: it waits for its members to come back",
+  finding.what = absl::StrFormat("group %s is not consuming: it waits for its members to come back",
                                  group.after.id);
-  finding.because = "it was so for all the time that it was watched, " + SpanText(group.span) +
-                    "; members come back with their next poll(), or are thrown out after "
-                    "max.poll.interval.ms";
+  finding.because =
+      "it was so for all the time that it was watched, " + SpanText(group.span) +
+      "; members rejoin with their next poll(), or are removed after max.poll.interval.ms";
   finding.next = ReasonOf(Event::NOT_BACK).help;
   findings->push_back(std::move(finding));
 }

@@ -77,7 +77,7 @@ Unrest UnrestIn(const std::vector<pb::NodeEvent>& events, WallMillis begin) {
 MemberReason ReasonOf(Event::Kind kind) {
   switch (kind) {
     case Event::JOINED:
-      return {"joined", "see why it starts again and again"};
+      return {"joined", "check why it restarts repeatedly"};
     case Event::ASKED_AGAIN:
       return {"asked for a new assignment",
               "see whether its subscription, or the topics it matches, change all the time"};
@@ -130,8 +130,7 @@ std::optional<WhyFinding> RestlessGroup(const std::string& group,
   finding.kind = "group-rebalances";
   std::string meanwhile = "has been quiet for " + SpanText(now - rebalances.back());
   if (harms) {
-    meanwhile =
-        pace == GroupPace::kStandsStill ? "gets nothing committed" : "stands still meanwhile";
+    meanwhile = pace == GroupPace::kStandsStill ? "gets nothing committed" : "is stalled meanwhile";
   } else if (goes_on) {
     meanwhile = pace == GroupPace::kGetsOn ? "gets on" : "its members left by themselves";
   }

@@ -37,13 +37,15 @@ std::optional<WhyFinding> LackOf(const Use& use, const pb::NodeAnswer& answer,
   if (answer.time_ms() - use.last_ms() >= ClientTrouble::kStillMs) finding.weight = Weight::kWas;
   finding.what = absl::StrFormat("%s at %s may not %s%s", use.principal(), use.client_host(),
                                  RightText(*operation, *type, use.resource_name()),
-                                 on_trial ? ", once rights count" : "");
+                                 on_trial ? ", once ACLs are enforced" : "");
   finding.because =
       absl::StrFormat("%s; it last tried at %s", RefusalText(rule), TimeText(use.last_ms()));
   if (rule) {
     finding.next = "quorate " + WordsToRemove(*rule);
   } else if (use.principal() == kAnonymous) {
-    finding.next = "a login for the client: a rule for User:ANONYMOUS would let everybody in";
+    finding.next =
+        "configure authentication for the client: an ACL for User:ANONYMOUS would apply to every "
+        "unauthenticated client";
   } else if (*operation == AclOperation::kIdempotentWrite) {
     finding.what =
         absl::StrFormat("%s at %s may not write to any topic", use.principal(), use.client_host());

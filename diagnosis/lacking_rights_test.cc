@@ -53,7 +53,9 @@ TEST(LackingRightsTest, TheRuleThatDeniesIsNamed) {
 }
 
 TEST(LackingRightsTest, WhoHasNotLoggedInGetsNoRule) {
-  EXPECT_TRUE(LackingRights({Refused("User:ANONYMOUS")}, "shop").at(0).next.starts_with("a login"));
+  EXPECT_TRUE(LackingRights({Refused("User:ANONYMOUS")}, "shop")
+                  .at(0)
+                  .next.starts_with("configure authentication"));
 }
 
 TEST(LackingRightsTest, ARightThatWasUsedSinceIsNotLacking) {

@@ -77,12 +77,11 @@ TEST(FirstUseFindingsTest, GroupsAndTransactionsNeedAsManyBrokersAsTheirTopicGet
   EXPECT_FALSE(CannotBegin(kFirstUses[0], 3, 3).has_value());
   const auto found = CannotBegin(kFirstUses[0], 3, 1);
   ASSERT_TRUE(found.has_value());
-  EXPECT_EQ(found->what,
-            "consumer groups cannot begin: 3 brokers are wanted for that, and there is 1");
+  EXPECT_EQ(found->what, "consumer groups cannot start: 3 brokers are required, and there is 1");
   EXPECT_EQ(found->next,
             "start 2 more, or set offsets.topic.replication.factor=1 in the file of each node, and "
             "restart it");
-  EXPECT_EQ(CannotBegin(kFirstUses[1], 3, 2)->what.substr(0, 25), "transactions cannot begin");
+  EXPECT_EQ(CannotBegin(kFirstUses[1], 3, 2)->what.substr(0, 25), "transactions cannot start");
 }
 
 TEST(FirstUseFindingsTest, NobodyIsToldToMakeATopicOfCoordinatorsAnew) {

@@ -24,7 +24,7 @@ WhyFinding FindingOf(const QuorumView& view, const QuorumReplicaView& voter) {
         "voters",
         voter.node_id);
     finding.next = absl::StrFormat(
-        "quorate quorum remove-voter --id %d   # then add-voter, as controllers.md has it",
+        "quorate quorum remove-voter --id %d   # then add-voter, as described in controllers.md",
         voter.node_id);
     return finding;
   }
@@ -33,7 +33,7 @@ WhyFinding FindingOf(const QuorumView& view, const QuorumReplicaView& voter) {
                                  voter.address.empty() ? "" : " (" + voter.address + ")");
   if (voter.last_fetch_age_ms >= 0) {
     finding.because =
-        absl::StrFormat("it was heard %s ago for the last time", SpanText(voter.last_fetch_age_ms));
+        absl::StrFormat("it was last heard from %s ago", SpanText(voter.last_fetch_age_ms));
   }
   finding.next = "start it again; its log says why it ended";
   return finding;

@@ -28,7 +28,7 @@ constexpr char kTakenOver[] =
     "one producer at a time for each transactional.id: another with the same took over";
 constexpr char kOldState[] = "start the producer again; if it comes back: quorate why topic $T";
 
-constexpr char kRights[] = "quorate acl suggest   # the rules that clients lack";
+constexpr char kRights[] = "quorate acl suggest   # the ACLs that clients lack";
 
 constexpr RefusalWeight kHarm = RefusalWeight::kHarm;
 constexpr RefusalWeight kPassing = RefusalWeight::kPassing;
@@ -43,7 +43,7 @@ constexpr Row kRows[] = {
     {KafkaError::kUnknownTopicId, kPassing,
      "the topic was deleted, maybe made again: start the client again if it does not notice"},
     {KafkaError::kInvalidTopicException, kHarm,
-     "letters, digits, '.', '_' and '-' make a topic's name, at most 249"},
+     "a topic name has at most 249 characters: letters, digits, '.', '_' and '-'"},
     {KafkaError::kNotEnoughReplicas, kPassing, kWhyTopic},
     {KafkaError::kNotEnoughReplicasAfterAppend, kPassing, kWhyTopic},
     {KafkaError::kRequestTimedOut, kPassing, kWhyTopic},
@@ -62,16 +62,17 @@ constexpr Row kRows[] = {
      "a compacted topic takes no record without a key; the client's log has the reason"},
     {KafkaError::kInvalidTimestamp, kHarm,
      "the clock of the client, or message.timestamp.before.max.ms and .after.max.ms of the topic"},
-    {KafkaError::kCorruptMessage, kPassing, "the network or the memory between it and here"},
+    {KafkaError::kCorruptMessage, kPassing,
+     "check the network and memory between the client and the broker"},
     {KafkaError::kUnsupportedCompressionType, kHarm, "another compression.type, or a newer client"},
     {KafkaError::kInvalidRequiredAcks, kHarm, "acks=all, 1 or 0"},
     {KafkaError::kOffsetOutOfRange, kHarm,
-     "retention took what it wanted to read, or the topic was made anew: auto.offset.reset says "
-     "where it goes on"},
+     "retention deleted the requested records, or the topic was recreated: auto.offset.reset "
+     "decides where it resumes"},
     // Groups.
     {KafkaError::kUnknownMemberId, kPassing, kWhyGroup},
     {KafkaError::kIllegalGeneration, kPassing, kWhyGroup},
-    {KafkaError::kFencedInstanceId, kHarm, "a group.instance.id of its own for each member"},
+    {KafkaError::kFencedInstanceId, kHarm, "a unique group.instance.id for each member"},
     {KafkaError::kInconsistentGroupProtocol, kHarm,
      "a partition.assignment.strategy that all members of $G have"},
     {KafkaError::kInvalidSessionTimeout, kHarm,
@@ -95,7 +96,7 @@ constexpr Row kRows[] = {
     {KafkaError::kInvalidProducerIdMapping, kHarm, kOldState},
     // Logins and rights.
     {KafkaError::kIllegalSaslState, kHarm,
-     "a login: security.protocol=SASL_SSL, a mechanism and a user in the client's settings"},
+     "authentication: security.protocol=SASL_SSL, a mechanism and a user in the client's settings"},
     {KafkaError::kUnsupportedSaslMechanism, kHarm,
      "a sasl.mechanism that is among the broker's sasl.enabled.mechanisms"},
     {KafkaError::kSaslAuthenticationFailed, kHarm,
@@ -141,13 +142,13 @@ RefusalWords OfFault(pb::Refusal::Fault fault) {
       return {kHarm, "", "it sends a request above the limit",
               "a smaller max.request.size, or a larger socket.request.max.bytes"};
     case pb::Refusal::AUTHENTICATE:
-      return {kHarm, "", "it wants to log in (SASL), and there is no login here",
+      return {kHarm, "", "it tries SASL authentication, which this listener does not use",
               "security.protocol=PLAINTEXT in the client's settings"};
     case pb::Refusal::NO_TLS:
-      return {kHarm, "", "this port encrypts, and the handshake of TLS fails",
-              "security.protocol=SSL or SASL_SSL, the broker's authority among those that the "
-              "client trusts, and its own certificate where one is asked for; the broker's log "
-              "says which it is, behind \"login failed\""};
+      return {kHarm, "", "this port is encrypted, and the TLS handshake fails",
+              "security.protocol=SSL or SASL_SSL, the broker's CA in the client's truststore, and "
+              "a client certificate if required; the broker's log says which it is, after \"login "
+              "failed\""};
     default:
       return {kHarm, "", "it does not speak the Kafka protocol",
               "see what runs there: a health check, a scanner, a wrong port"};
@@ -174,7 +175,7 @@ RefusalWords WordsFor(const pb::Refusal& refusal) {
                               std::string(kafka::Name(error)));
   if (error == KafkaError::kUnsupportedVersion) {
     words.why = UnsupportedVersion(refusal);
-    words.help = "a client library of these years: docs/compatibility.md";
+    words.help = "use a supported client library: docs/compatibility.md";
   }
   for (const Row& row : kRows) {
     if (row.error != error) continue;

@@ -57,10 +57,10 @@ std::map<NodeId, RestartCheck> CheckRestarts(const MetadataImage& image,
       absl::StrAppendFormat(&check.waits_for, "; so %d more", stopped.for_now.size() - 1);
     }
     if (!stopped.offline.empty()) {
-      check.costs.push_back("nobody can read or write " + SomeOf(stopped.offline));
+      check.costs.push_back("clients cannot read or write " + SomeOf(stopped.offline));
     }
     if (!stopped.no_spare.empty()) {
-      check.costs.push_back("nobody can write with acks=all to " + SomeOf(stopped.no_spare));
+      check.costs.push_back("clients cannot write with acks=all to " + SomeOf(stopped.no_spare));
     }
   }
   // The controllers notice a process that has ended sooner as a broker than as a voter.

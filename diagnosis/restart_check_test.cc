@@ -52,8 +52,8 @@ TEST_F(RestartCheckTest, WhatNoWaitingAvoidsIsACost) {
   records.push_back(testing::PartitionRecord(kTopic, 2, {1, 2}));
   voters = {{NodeId(1), true}};
   EXPECT_EQ(Of(1).waits_for, "");
-  EXPECT_EQ(Of(1).costs, (std::vector<std::string>{"nobody can read or write t/1",
-                                                   "nobody can write with acks=all to t/2",
+  EXPECT_EQ(Of(1).costs, (std::vector<std::string>{"clients cannot read or write t/1",
+                                                   "clients cannot write with acks=all to t/2",
                                                    "no controller is active"}));
 }
 

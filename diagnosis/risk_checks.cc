@@ -58,7 +58,7 @@ void LookAtAddresses(BrokerClients& clients, WhyFindings* findings) {
     WhyFinding finding;
     finding.kind = "address-unreachable";
     finding.what = absl::StrFormat(
-        "clients here cannot use broker %d: it sends them to %s, which does not answer", id,
+        "clients here cannot use broker %d: it sends them to %s, which does not respond", id,
         address);
     finding.because = std::string(reached.message());
     finding.next =
@@ -85,7 +85,7 @@ void CompareClocks(std::vector<NodeClock> clocks, WhyFindings* findings) {
   finding.what = absl::StrFormat(
       "the clock of broker %d is %d ms ahead of that of broker %d: times in their logs do not fit",
       fastest->node, apart, slowest->node);
-  finding.next = "chrony or another client of NTP on each machine";
+  finding.next = "run chrony or another NTP client on each machine";
   findings->push_back(std::move(finding));
 }
 
@@ -108,8 +108,8 @@ void JudgeSyncs(int32_t node, const pb::SyncTimes& times, WhyFindings* findings)
     } else if (median < kUnbelievableMicros) {
       finding.kind = "lying-syncs";
       finding.what = absl::StrFormat(
-          "%s of broker %d is durable after %d us, which no disk is: a power cut takes what was "
-          "acknowledged",
+          "%s of broker %d is durable after %d us, too fast for a real disk: a power failure would "
+          "lose acknowledged records",
           directory.path(), node, median);
       finding.next = "a directory that is not in memory, and a disk that keeps what it confirms";
     } else {
@@ -210,16 +210,17 @@ void LookAtTopics(const MetadataImage& image, WhyFindings* findings) {
     findings->push_back({Weight::kNext, kind, SomeOf(topics) + what, 0, "", next});
   };
   const size_t brokers = image.brokers().size();
-  add("one-replica", std::move(single), ": the only copy is on one broker, and goes with its disk",
-      brokers > 1 ? "give them more replicas with kafka-reassign-partitions, or make them anew "
-                    "with --replication-factor 3"
+  add("one-replica", std::move(single),
+      ": the only copy is on one broker, and is lost if its disk fails",
+      brokers > 1 ? "give them more replicas with kafka-reassign-partitions, or recreate them with "
+                    "--replication-factor 3"
                   : "more brokers");
   std::ranges::sort(all_needed, {}, &StrictTopic::name);
   std::vector<std::string> strict;
   for (const StrictTopic& topic : all_needed) strict.push_back(topic.name);
   add("no-spare-replica", std::move(strict),
-      ": writes with acks=all stop with the first broker that does, as min.insync.replicas is the "
-      "number of replicas",
+      ": writes with acks=all fail as soon as one broker stops, because min.insync.replicas equals "
+      "the replication factor",
       RelaxText(all_needed));
   add("one-rack", std::move(one_rack), ": all replicas of a partition are in one rack",
       "quorate rebalance");
@@ -272,7 +273,7 @@ void LookAtDefaults(BrokerClients& clients, WhyFindings* findings,
     finding.weight = Weight::kNext;
     finding.kind = "defaults-differ";
     finding.what = absl::StrFormat("the nodes differ in %s: %s", key, absl::StrJoin(parts, "; "));
-    finding.because = "which one counts depends on the node that makes a topic";
+    finding.because = "which one applies depends on the node that creates a topic";
     finding.next = absl::StrFormat("the same %s in the file of each node, and restart it", key);
     findings->push_back(std::move(finding));
   }
@@ -290,7 +291,7 @@ void LookAtQuorum(const QuorumView& quorum, size_t brokers, WhyFindings* finding
       "%s is a controller: without %s nothing can be changed, and no "
       "leader be replaced",
       voters == 1 ? "one node alone" : "only two nodes", voters == 1 ? "it" : "either");
-  finding.next = "quorate quorum add-voter   # three of them bear the loss of one";
+  finding.next = "quorate quorum add-voter   # three controllers tolerate the loss of one";
   findings->push_back(std::move(finding));
 }
 

@@ -81,7 +81,7 @@ bool KeepRules::KeepLessThan(const KeepRules& other) const {
 }
 
 std::string KeepRules::Text() const {
-  std::string text = ms < 0 ? "for ever" : SpanText(ms);
+  std::string text = ms < 0 ? "forever" : SpanText(ms);
   if (bytes >= 0) text += absl::StrFormat(", at most %s a partition", SizeText(bytes));
   return text;
 }

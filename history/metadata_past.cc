@@ -41,7 +41,7 @@ absl::Status PastWalk::GoTo(std::optional<LogIndex> index, PastChangeSink on_cha
     }
     if (first != image_.index()) {
       return absl::StatusOr<bool>(absl::DataLossError(
-          absl::StrFormat("the state at index %d is not continued by the log, which goes on at %d",
+          absl::StrFormat("the state at index %d is not continued by the log, which resumes at %d",
                           image_.index().value(), first.value())));
     }
     const absl::Status status = Take(batch, on_change);

@@ -66,7 +66,7 @@ absl::StatusOr<Moment> ParseMoment(std::string_view text, WallMillis now) {
   }
   if (!time) {
     return absl::InvalidArgumentError(
-        absl::StrFormat("'%s' is no moment: give %s", text, kMomentForms));
+        absl::StrFormat("'%s' is not a point in time: give %s", text, kMomentForms));
   }
   if (*time > now) {
     return absl::InvalidArgumentError(

@@ -33,7 +33,8 @@ TEST(MomentTest, ATimeAsItIsPrintedCanBeGivenBack) {
 TEST(MomentTest, WhatIsNoMomentIsRefusedWithTheForms) {
   for (const char* text : {"", "yesterday", "-", "-2", "-h", "--2h", "2h", "12x", "-inf",
                            "-5000000d", "2026-13-01", "2026-12-19 25:00", "99999999999999999999"}) {
-    EXPECT_TRUE(Parsed(text).starts_with("refused: '" + std::string(text) + "' is no moment: give"))
+    EXPECT_TRUE(Parsed(text).starts_with("refused: '" + std::string(text) +
+                                         "' is not a point in time: give"))
         << text << ": " << Parsed(text);
   }
 }

@@ -126,7 +126,7 @@ absl::StatusOr<PastState> StateBefore(MetadataPast* past, std::optional<LogIndex
 absl::StatusOr<PastDiff> DiffBetween(MetadataPast* past, std::optional<LogIndex> from,
                                      std::optional<LogIndex> to, const StatePath& path) {
   if (to && (!from || *from > *to)) {
-    return absl::InvalidArgumentError("give the earlier moment first");
+    return absl::InvalidArgumentError("give the earlier point in time first");
   }
   RecordFocus focus(path);
   // Where a snapshot lies between the two, what is before it need not be read.

@@ -95,7 +95,7 @@ class ChaosNetwork::Link final : public Connection {
 void ChaosNetwork::Connect(const Endpoint& to, Micros timeout, ConnectHandler done) {
   if (switches_->IsCut(to.port)) {
     loop_->RunAfter(timeout, [to, done = std::move(done)]() mutable {
-      done(absl::DeadlineExceededError(to.ToString() + " does not answer"));
+      done(absl::DeadlineExceededError(to.ToString() + " does not respond"));
     });
     return;
   }
@@ -120,7 +120,7 @@ RpcCallId ChaosRpcClient::Call(const Endpoint& to, std::string_view method, std:
   }
   loop->Post([this, id, to, timeout, loop, done = std::move(done)]() mutable {
     loop->RunAfter(timeout, [this, id, to, done = std::move(done)]() mutable {
-      if (Forget(id)) done(absl::DeadlineExceededError(to.ToString() + " does not answer"));
+      if (Forget(id)) done(absl::DeadlineExceededError(to.ToString() + " does not respond"));
     });
   });
   return id;

@@ -82,7 +82,8 @@ absl::StatusOr<Node> LeaderOf(AdminClient& client, const std::string& partition)
         absl::StrFormat("'%s': TOPIC/PARTITION is expected", Printable(partition)));
   }
   Q_ASSIGN_OR_RETURN(const auto answer, MetadataOf(client, {partition.substr(0, slash)}));
-  if (answer.topics.size() != 1) return absl::DataLossError("no answer for the topic");
+  if (answer.topics.size() != 1)
+    return absl::DataLossError("the response does not include the topic");
   Q_RETURN_IF_ERROR(CheckCode(answer.topics[0].error_code));
   for (const auto& found : answer.topics[0].partitions) {
     if (found.partition_index != index) continue;
@@ -162,7 +163,8 @@ absl::StatusOr<int32_t> WaitForOther(
     const absl::StatusOr<Node> now = find(*client);
     if (now.ok() && now->id >= 0 && now->id != old.id) return now->id;
   }
-  return absl::DeadlineExceededError(absl::StrFormat("nobody took over from node %d", old.id));
+  return absl::DeadlineExceededError(
+      absl::StrFormat("no other node took over from node %d", old.id));
 }
 
 absl::StatusOr<std::vector<int32_t>> NodesBut(AdminClient& client, int32_t one) {
@@ -203,7 +205,7 @@ absl::StatusOr<Node> LeaderWithFollower(AdminClient& client, const std::string& 
     Q_ASSIGN_OR_RETURN(const Node leader, LeaderOf(client, partition));
     if (leader.id >= 0 && leader.followers > 0) return leader;
     if (clock.Now() >= end || stop.Wait(kLookAgainMs)) {
-      return absl::FailedPreconditionError("no other replica is in sync: nobody could take over");
+      return absl::FailedPreconditionError("no other replica is in sync, so none can take over");
     }
   }
 }
@@ -275,7 +277,8 @@ absl::StatusOr<std::string> ExpireMembers(const Order& order, size_t most) {
   kafka::DescribeGroupsRequest describe;
   describe.groups = {order.event.target};
   Q_ASSIGN_OR_RETURN(const auto found, coordinator->Call(describe, kTimeoutMs));
-  if (found.groups.size() != 1) return absl::DataLossError("no answer for the group");
+  if (found.groups.size() != 1)
+    return absl::DataLossError("the response does not include the group");
   Q_RETURN_IF_ERROR(CheckCode(found.groups[0].error_code));
   if (found.groups[0].members.empty()) return absl::FailedPreconditionError("it has no member");
   kafka::LeaveGroupRequest leave;
@@ -305,7 +308,7 @@ absl::StatusOr<std::string> FenceOnce(const Order& order) {
                      FenceProducer(*coordinator, order.event.target, kTransactionTimeoutMs));
   // A new id begins with epoch 0.
   return absl::StrFormat("The producer of %s is fenced%s", Printable(order.event.target),
-                         epoch > 0 ? "" : "; but nobody had used this id so far");
+                         epoch > 0 ? "" : "; but no producer had used this id so far");
 }
 
 absl::StatusOr<std::string> Fence(const Order& order) {

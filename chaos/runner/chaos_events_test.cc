@@ -257,7 +257,7 @@ TEST_F(ChaosEventsTest, SaysThatAFencedProducerWasNone) {
   one.Say<kafka::InitProducerIdRequest>({});
   const auto done = Do("fence", "payments");
   ASSERT_TRUE(done.ok()) << done.status();
-  EXPECT_TRUE(absl::EndsWith(*done, "nobody had used this id so far")) << *done;
+  EXPECT_TRUE(absl::EndsWith(*done, "no producer had used this id so far")) << *done;
 }
 
 TEST_F(ChaosEventsTest, MakesAllOlder) {

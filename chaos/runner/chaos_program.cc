@@ -74,11 +74,12 @@ class ChaosProgram::Output {
   static absl::StatusOr<std::unique_ptr<Output>> Open() {
     int said[2];
     int stop[2];
-    if (pipe2(said, O_CLOEXEC) != 0) return absl::InternalError("no pipe for the program");
+    if (pipe2(said, O_CLOEXEC) != 0)
+      return absl::InternalError("cannot create a pipe for the application");
     if (pipe2(stop, O_CLOEXEC) != 0) {
       close(said[0]);
       close(said[1]);
-      return absl::InternalError("no pipe for the program");
+      return absl::InternalError("cannot create a pipe for the application");
     }
     return std::unique_ptr<Output>(new Output(said, stop));
   }
@@ -92,7 +93,7 @@ class ChaosProgram::Output {
 
   // The program has ended. What it left behind may still write.
   void Mark() {
-    if (write(to_say_, &kEnd, 1) != 1) PLOG(WARNING) << "the end of a program is not noted";
+    if (write(to_say_, &kEnd, 1) != 1) PLOG(WARNING) << "cannot watch for the application's exit";
   }
   // That was not blank, before the latest Mark. Nothing is passed on any more.
   std::string LastLine() {
@@ -178,9 +179,9 @@ void ChaosProgram::Kill() {
 
 absl::Status ChaosProgram::OnEnd(const std::string& how) {
   if (MeansNoProgram(how)) {
-    return absl::NotFoundError("the program cannot be started");
+    return absl::NotFoundError("the application cannot be started");
   }
-  say_(absl::StrFormat("  the program %s; it is started again", how));
+  say_(absl::StrFormat("  the application %s; it is started again", how));
   if (was_killed_) return absl::OkStatus();
   if (output_ != nullptr) output_->Mark();
   ends_.Add(how);

@@ -78,7 +78,7 @@ TEST_F(ChaosProgramTest, IsStartedAgainOnceASecondAtMost) {
   KeepThroughEnds(program, 2);
   EXPECT_GE(clock.Now() - begin, std::chrono::seconds(1));
   EXPECT_EQ(Written(), "run\nrun\n");
-  EXPECT_EQ(said[0], "  the program exited with 0; it is started again");
+  EXPECT_EQ(said[0], "  the application exited with 0; it is started again");
   program.End();
   EXPECT_EQ(program.Failure(), "");  // it ended well each time
 }
@@ -96,8 +96,9 @@ TEST_F(ChaosProgramTest, TellsAFailureThatIsTheSameEachTimeAndItsLastWords) {
   ASSERT_TRUE(program.Start().ok());
   KeepThroughEnds(program, 2);
   program.End();
-  EXPECT_EQ(program.Failure(),
-            "the program exited with 4 each time that it ran, 2 times; it said last: no brokers");
+  EXPECT_EQ(
+      program.Failure(),
+      "the application exited with 4 each time that it ran, 2 times; it said last: no brokers");
 }
 
 TEST_F(ChaosProgramTest, TellsNoFailureThatChanges) {

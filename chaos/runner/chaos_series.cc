@@ -95,7 +95,7 @@ absl::StatusOr<std::string> ChaosSeries::WithNames(std::string text, bool in_rul
     if (names.empty() && place == std::string_view("{topic}")) {
       Q_ASSIGN_OR_RETURN(names, Used("topics_read"));
     }
-    if (names.empty()) return absl::NotFoundError("the program uses none");
+    if (names.empty()) return absl::NotFoundError("the application uses none");
     const std::string& name = names[0];
     text = absl::StrReplaceAll(text, {{place, in_rule ? chaos::PatternFor(name) : name}});
   }
@@ -194,7 +194,7 @@ absl::Status ChaosSeries::KillWhileHeld(const std::string& rule, Micros delay) {
       return KillProgram();
     }
   }
-  return absl::NotFoundError("the program sent no such request");
+  return absl::NotFoundError("the application sent no such request");
 }
 
 absl::Status ChaosSeries::TakeOver(Micros time) {
@@ -225,8 +225,8 @@ absl::StatusOr<std::string> ChaosSeries::DoToProgram(const PlanStep& step) {
   if (step.kind == kDelayKill || step.kind == kZombie) {
     Q_ASSIGN_OR_RETURN(const auto used, Used(step.kind == kZombie ? "groups" : "topics_written"));
     if (used.empty())
-      return absl::NotFoundError(step.kind == kZombie ? "the program is in no group"
-                                                      : "the program writes no records");
+      return absl::NotFoundError(step.kind == kZombie ? "the application is in no group"
+                                                      : "the application writes no records");
     Q_RETURN_IF_ERROR(step.kind == kZombie ? TakeOver(time)
                                            : KillWhileHeld("produce -> silence", time));
   } else if (step.kind == kPauseProgram) {

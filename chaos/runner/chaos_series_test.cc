@@ -35,7 +35,7 @@ class ChaosSeriesTest : public testing::Test {
     if (!steps.ok()) return steps.status();
     const SayLine say = [this](const std::string& line) {
       said.push_back(line);
-      if (absl::StrContains(line, "the program killed")) stop.Notify();
+      if (absl::StrContains(line, "the application killed")) stop.Notify();
     };
     ChaosProgram program(words, {}, say);
     if (const absl::Status started = program.Start(); !started.ok()) return started;
@@ -96,7 +96,7 @@ TEST_F(ChaosSeriesTest, KillsAndPausesTheProgram) {
   ASSERT_GE(told.size(), 2u);
   EXPECT_EQ(told[0], "POST /v1/failures pause the program");
   EXPECT_EQ(told[1], "POST /v1/failures kill the program");
-  EXPECT_TRUE(absl::StrContains(said.back(), "the program killed by signal 9")) << said.back();
+  EXPECT_TRUE(absl::StrContains(said.back(), "the application killed by signal 9")) << said.back();
 }
 
 TEST_F(ChaosSeriesTest, EndsAtOnceForAPerson) {

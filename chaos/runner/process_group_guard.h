@@ -28,7 +28,8 @@ class ProcessGroupGuard {
   // Kills the group that it has guarded so far. ERRORS: kInternal.
   absl::Status Guard(pid_t group) {
     Close();
-    if (pipe2(ends_.data(), O_CLOEXEC) != 0) return absl::InternalError("no pipe for the program");
+    if (pipe2(ends_.data(), O_CLOEXEC) != 0)
+      return absl::InternalError("cannot create a pipe for the application");
     // When one end of a pipe closes, Linux signals the owner of the other end.
     for (const int end : ends_) {
       fcntl(end, F_SETOWN, -group);

@@ -25,7 +25,7 @@ class ProgramEnds {
   // "the program exited with 1 each time that it ran, 5 times", if it was so; else empty.
   std::string Failure() const {
     if (count_ < 2 || same_.empty() || same_ == kProgramSucceeded) return "";
-    return absl::StrFormat("the program %s each time that it ran, %d times", same_, count_);
+    return absl::StrFormat("the application %s each time that it ran, %d times", same_, count_);
   }
 
  private:

@@ -60,8 +60,9 @@ absl::Status SweptProgram::OnEnd(const std::string& how) {
   Kill();  // what it started and left behind
   const bool was_killed = director_.progress().killed;
   if (!was_killed) {
-    if (MeansNoProgram(how)) return absl::NotFoundError("the program cannot be started: " + Said());
-    director_.Note("the program " + how);
+    if (MeansNoProgram(how))
+      return absl::NotFoundError("the application cannot be started: " + Said());
+    director_.Note("the application " + how);
     has_finished_ = may_finish_ && how == kProgramSucceeded;
     ends_.Add(how);
     Q_RETURN_IF_ERROR(control_.Ask("POST", "/v1/failures", chaos::kProgramExited).status());
@@ -76,7 +77,7 @@ absl::Status SweptProgram::Keep() {
   Dismiss(director_.TakeLeftovers(/*has_ended=*/false));
   if (process_.running() || has_finished_ || clock_.Now() < next_start_) return absl::OkStatus();
   director_.Resume();
-  director_.Note(++starts_ == 1 ? "the program starts" : "the program starts again");
+  director_.Note(++starts_ == 1 ? "the application starts" : "the application starts again");
   Q_RETURN_IF_ERROR(process_.Start());
   group_ = process_.pid();
   return guard_.Guard(group_);

@@ -87,7 +87,7 @@ MomentNames::Names MomentNames::OfProduce(const Director::Asked& asked, const To
       Add("write " + RecordName("write", name, record), &names);
     };
     for (const auto& partition : topic.partition_data) {
-      IgnoreError(ForEachRecord(partition.records.bytes().view(), take), "the broker refuses it");
+      IgnoreError(ForEachRecord(partition.records.bytes().view(), take), "the broker rejects it");
     }
   }
   return names;

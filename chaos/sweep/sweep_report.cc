@@ -99,7 +99,7 @@ std::vector<std::string> Untried(const Sweep& sweep) {
   }
   if (sweep.alike > 0) {
     lines.push_back(absl::StrFormat("not tried: %s like those before them",
-                                    Counted(sweep.alike, "later moment")));
+                                    Counted(sweep.alike, "later injection point")));
   }
   return lines;
 }
@@ -148,7 +148,7 @@ void AddFindingLines(const Sweep& sweep, std::vector<std::string>* lines) {
 // All that is known of a try that failed or was not judged, as plain text.
 std::string StoryOf(const Try& one) {
   std::string text = absl::StrJoin(one.result.story, "\n");
-  if (!one.result.said.empty()) text += "\n\nThe program said last:\n" + one.result.said;
+  if (!one.result.said.empty()) text += "\n\nLast output of the application:\n" + one.result.said;
   return text;
 }
 
@@ -316,10 +316,10 @@ std::string SweepJson(const Sweep& sweep) {
 std::string SweepPage(const Sweep& sweep) {
   const Tally& tally = sweep.tally;
   const bool all = SurvivesAll(sweep);
-  std::string page = PageHead(sweep.subject + " at each moment", kSquares);
+  std::string page = PageHead(sweep.subject + " at each injection point", kSquares);
   absl::StrAppendFormat(&page,
-                        "<h1><code>%s</code> at each moment</h1><p class=\"sum %s\">It %s</p><p "
-                        "class=\"dim\">%s.</p>",
+                        "<h1><code>%s</code> at each injection point</h1><p class=\"sum %s\">It "
+                        "%s</p><p class=\"dim\">%s.</p>",
                         Escaped(sweep.subject),
                         all                                 ? "good"
                         : tally.Count(Outcome::kFailed) > 0 ? "bad"
@@ -328,8 +328,8 @@ std::string SweepPage(const Sweep& sweep) {
   for (const std::string& line : Untried(sweep))
     page += "<p class=\"dim\">" + Escaped(line) + "</p>";
   page +=
-      "<h2>In the order of its life</h2><p class=\"dim\">Green: no finding. Red: a finding; the "
-      "square leads to its story. Grey: not reached, not judged, skipped, accepted or left "
+      "<h2>In order of execution</h2><p class=\"dim\">Green: no finding. Red: a finding; the "
+      "square links to its details. Grey: not reached, not judged, skipped, accepted or left "
       "out.</p>" +
       Grid(sweep);
   std::string cards;

@@ -244,7 +244,7 @@ bool TryDirector::StrikeNoMore() {
 
 void TryDirector::Kill() {
   const MutexLock lock(&mu_);
-  Tell("the program is killed");
+  Tell("the application is killed");
   kill_();
   progress_.killed = deaf_ = true;
 }

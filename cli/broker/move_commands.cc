@@ -192,7 +192,8 @@ class Mover {
       return true;
     }
     if (!IsDrained(image, drained_)) {
-      return kafka::KafkaStatus(kafka::KafkaError::kPolicyViolation, "somebody has undrained it");
+      return kafka::KafkaStatus(kafka::KafkaError::kPolicyViolation,
+                                "another command has undrained it");
     }
     Q_ASSIGN_OR_RETURN(const auto plan, Plan(image, SizesIn(image, calls_.Space())));
     Q_RETURN_IF_ERROR(calls_.Move(TargetsOf(image, plan), speed_));
@@ -226,7 +227,7 @@ class Mover {
       return Suggest(options_.client, absl::StrFormat("broker %s %d", verb, options_.broker), why);
     };
     if (!is_done) {
-      PrintLine("The moves go on; the same command shows how far they are.");
+      PrintLine("The reassignments continue; run the same command to see their progress.");
       PrintLine("  back  " + (is_drain() ? about_broker("undrain", "")
                                          : Suggest(options_.client, "rebalance --cancel")));
     } else if (is_drain()) {
@@ -335,13 +336,15 @@ Command AddReassignmentVerb(Command parent, const std::string& name, const std::
 void AddMoving(Command command, const std::shared_ptr<MoveOptions>& options) {
   command
       .Add("--speed", &options->speed,
-           absl::StrFormat("Bytes a second for all copies together, as 80MB, or unlimited; also "
-                           "changes that of moves under way (default: %s)",
+           absl::StrFormat("Total replication throttle per second, such as 80MB, or unlimited; "
+                           "also applies to reassignments in progress (default: %s)",
                            SizeText(kUsualMoveSpeed)))
       .Check({"SPEED", [](const std::string& value) {
-                return ParseSpeed(value) ? "" : "a speed from 1kB on, as 80MB, or unlimited";
+                return ParseSpeed(value) ? ""
+                                         : "a rate of at least 1kB, such as 80MB, or unlimited";
               }});
-  command.AddFlag("--no-wait", &options->no_wait, "Begin the moves and return");
+  command.AddFlag("--no-wait", &options->no_wait,
+                  "Start the reassignments without waiting for them");
   command.OnRun([options] {
     if (options->disks) {
       return RebalanceDisks({options->client, options->dry_run, options->no_wait, options->cancel});
@@ -353,31 +356,32 @@ void AddMoving(Command command, const std::shared_ptr<MoveOptions>& options) {
 }  // namespace
 
 void RegisterMoveCommands(Command app) {
-  Command broker = app.AddCommand("broker", "Take brokers away: drain, remove, replace");
+  Command broker = app.AddCommand("broker", "Decommission brokers: drain, remove, replace");
   auto options = std::make_shared<MoveOptions>();
-  Command drain = AddReassignmentVerb(broker, "drain",
-                                      "Move all replicas of a broker to the others", options.get());
+  Command drain = AddReassignmentVerb(
+      broker, "drain", "Reassign all replicas of a broker to the other brokers", options.get());
   AddMoving(drain, options);
   drain.Footer(
       "Examples:\n  quorate broker drain 4 --dry-run\n  quorate broker drain 4 --speed 80MB");
 
   options = std::make_shared<MoveOptions>();
-  Command undrain = AddReassignmentVerb(
-      broker, "undrain", "Cancel the moves away from a broker, and let it have new replicas",
-      options.get());
+  Command undrain = AddReassignmentVerb(broker, "undrain",
+                                        "Cancel a drain and allow new replicas on the broker again",
+                                        options.get());
   undrain.OnRun([options] { return Cancel(*options); });
   undrain.Footer("Examples:\n  quorate broker undrain 4 --dry-run\n  quorate broker undrain 4");
 
   options = std::make_shared<MoveOptions>();
   Command remove = AddReassignmentVerb(
-      broker, "remove", "Forget a broker that is drained and stopped", options.get());
+      broker, "remove", "Unregister a broker that is drained and stopped", options.get());
   remove.AddFlag("-y,--yes", &options->yes, "Do not ask");
   remove.OnRun([options] { return RemoveBroker(*options); });
   remove.Footer("Examples:\n  quorate broker remove 4 --dry-run\n  quorate broker remove 4 --yes");
 
   options = std::make_shared<MoveOptions>();
   Command replace = AddReassignmentVerb(
-      broker, "replace", "Drain a broker, which may be dead, into one other broker", options.get());
+      broker, "replace", "Reassign all replicas of a broker, running or not, to one other broker",
+      options.get());
   replace.Add("--by", &options->successor, "The broker that gets its replicas")
       .Between(0, INT32_MAX)
       .Required();
@@ -389,12 +393,12 @@ void RegisterMoveCommands(Command app) {
   Command rebalance = AddReassignmentVerb(
       app, "rebalance", "Spread replicas, leaders and bytes over brokers and racks", options.get());
   AddMoving(rebalance, options);
-  rebalance.AddFlag("--cancel", &options->cancel, "Cancel all moves that are under way")
+  rebalance.AddFlag("--cancel", &options->cancel, "Cancel all reassignments in progress")
       .Excludes(rebalance.Get("--speed"));
   rebalance
       .AddFlag("--disks", &options->disks,
-               "Instead, empty the cordoned disks of each broker and make its others equally full; "
-               "the speed is replica.alter.log.dirs.io.max.bytes.per.second")
+               "Balance the disks within each broker (JBOD) instead, and empty cordoned disks; "
+               "throttled by replica.alter.log.dirs.io.max.bytes.per.second")
       .Excludes(rebalance.Get("--speed"));
   rebalance.Footer(
       "Examples:\n  quorate rebalance --plan\n  quorate rebalance --speed 80MB\n  quorate "

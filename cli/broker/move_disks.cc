@@ -198,7 +198,7 @@ class DiskMoves {
       for (const auto& [broker, wishes] : wishes_) {
         if (wishes.empty()) brokers_.erase(broker);
         if (brokers_.contains(broker) && !Look(broker, &replicas_left, &bytes_left)) {
-          waits = absl::StrFormat("; waits: for broker %d, which does not answer", broker);
+          waits = absl::StrFormat("; waits: for broker %d, which does not respond", broker);
         }
       }
       if (brokers_.empty()) return true;
@@ -235,7 +235,7 @@ class DiskMoves {
     }
     if (options_.dry_run || replicas_ == 0) return;
     if (is_done) return PrintLine(absl::StrFormat("Done after %s.", SpanText(took_ms)));
-    PrintLine("The moves go on; the same command shows how far they are.");
+    PrintLine("The reassignments continue; run the same command to see their progress.");
     PrintLine("  back  " + Suggest(options_.client, "rebalance --disks --cancel"));
   }
 

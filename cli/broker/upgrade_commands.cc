@@ -109,13 +109,14 @@ std::string VersionOf(const std::optional<kafka::UpgradeResponse>& told, NodeId 
 std::string WayBackText(int32_t level, const std::optional<WallMillis>& until,
                         const ClientOptions& client) {
   if (level >= MetadataLevel())
-    return "way back: none; no earlier version can join the cluster, unless it has the same "
+    return "rollback: impossible; no earlier version can join the cluster, unless it has the same "
            "metadata level";
   if (level < kFirstLevelWithWayBack) {
-    return "way back: none after the last node is upgraded; the version before knew of none";
+    return "rollback: impossible after the last node is upgraded; the previous version does not "
+           "support it";
   }
-  if (!until) return "way back: open, and stays so for a time after the last node is upgraded";
-  return absl::StrFormat("way back: open until %s at least, or until: %s", TimeText(*until),
+  if (!until) return "rollback: possible, also for some time after the last node is upgraded";
+  return absl::StrFormat("rollback: possible until %s at least, or until: %s", TimeText(*until),
                          Suggest(client, "upgrade finish"));
 }
 
@@ -193,7 +194,7 @@ int Finish(const UpgradeOptions& options) {
   auto after = before.ok() ? RequestUpgrade(client, /*finish=*/true, /*dry_run=*/true) : before;
   const bool rises = after.ok() && after->metadata_level > before->metadata_level;
   if (rises && !options.dry_run) {
-    after = Confirmed(options.yes, "Finish the upgrade? No node can go back afterwards.")
+    after = Confirmed(options.yes, "Finish the upgrade? Rollback is impossible afterwards.")
                 ? RequestUpgrade(client, /*finish=*/true, false)
                 : NotConfirmed();
   }
@@ -220,24 +221,25 @@ int Finish(const UpgradeOptions& options) {
 }  // namespace
 
 void RegisterUpgradeCommands(Command app) {
-  Command upgrade = app.AddCommand("upgrade", "Upgrade node by node, with a way back");
+  Command upgrade = app.AddCommand("upgrade", "Check and finalize a rolling upgrade");
   auto options = std::make_shared<UpgradeOptions>();
-  Command check = upgrade.AddCommand(
-      "check", "Say for each node whether it may be restarted now, and what it waits for");
+  Command check =
+      upgrade.AddCommand("check", "Show whether each node is safe to restart, and if not, why");
   AddClientOptions(check, &options->client);
   check.Add("node,--node", &options->node, "Only this node").Between(0, INT32_MAX);
-  check.AddFlag("--wait", &options->wait, "Return when it may be restarted");
+  check.AddFlag("--wait", &options->wait, "Wait until a restart is safe");
   check.OnRun([options] { return CheckUpgrade(*options); });
   check.Footer(
-      "Exit code: 0 it may be restarted, 4 not now.\n"
-      "Examples:\n  quorate upgrade check\n  quorate upgrade check 2 --wait && systemctl restart "
-      "quorate");
+      "Exit code: 0 safe to restart, 4 not safe now.\n"
+      "Examples:\n"
+      "  quorate upgrade check\n"
+      "  quorate upgrade check 2 --wait && systemctl restart quorate");
 
   options = std::make_shared<UpgradeOptions>();
   Command finish = upgrade.AddCommand(
-      "finish", "End the way back to the version before, so that what is new can be used");
+      "finish", "Finalize the upgrade and enable new features; rollback is then impossible");
   AddClientOptions(finish, &options->client);
-  finish.AddFlag("--dry-run", &options->dry_run, "Only say whether it can be finished");
+  finish.AddFlag("--dry-run", &options->dry_run, "Only check whether the upgrade can be finalized");
   finish.AddFlag("-y,--yes", &options->yes, "Do not ask");
   finish.OnRun([options] { return Finish(*options); });
   finish.Footer("Examples:\n  quorate upgrade finish --dry-run\n  quorate upgrade finish --yes");

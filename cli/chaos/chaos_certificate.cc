@@ -233,7 +233,7 @@ class Judging {
       const absl::StatusOr<bool> over = failures.AreOver();
       if (over.ok() && *over) return absl::OkStatus();  // else a broker may be on its way up
     }
-    Say("  the cluster is not over it after a minute");
+    Say("  the cluster has not recovered after a minute");
     return absl::OkStatus();
   }
 
@@ -308,15 +308,17 @@ int ReportCertificate(const CertificateOptions& options, const sim::WorkloadOutc
 }  // namespace
 
 void AddCertificateOptions(Command run, CertificateOptions* options) {
-  run.Add("--seed", &options->seed, "Of the order of failures: the same seed, the same order");
-  Option cluster = run.Add("--bootstrap-server", &options->bootstrap,
-                           "Judge this cluster, host:port,..., and start none; Apache Kafka's too");
+  run.Add("--seed", &options->seed, "Random seed for the order of failures");
+  Option cluster = run.Add(
+      "--bootstrap-server", &options->bootstrap,
+      "Test this existing Quorate or Apache Kafka cluster (host:port,...) instead of starting one");
   run.AddFlag("--secure", &options->secure,
-              "The cluster has TLS and logins; $QUORATE_COMMAND_CONFIG has the settings")
+              "Enable TLS and authentication; the client settings are in $QUORATE_COMMAND_CONFIG")
       .Excludes(cluster);
-  AddConfigOption(run, &options->command_config, "How to log in to that cluster").Needs(cluster);
+  AddConfigOption(run, &options->command_config, "Client properties file for that cluster")
+      .Needs(cluster);
   run.Add("--node-program", &options->node_program,
-          "What kills and restarts the nodes of that cluster, called as PROGRAM NODE ORDER")
+          "Executable that kills and restarts the nodes of that cluster, called with NODE ACTION")
       .Needs(cluster);
 }
 
@@ -326,7 +328,7 @@ int RunCertificate(const CertificateOptions& options) {
   absl::StatusOr<Subject> subject = own ? StartOwn(options) : Subject();
   StopSignal stop(StopSignal::Kind::kProcess);
   if (!own) subject = StandBefore(options, seed);
-  if (!subject.ok()) return ReportError("no cluster to judge", subject.status());
+  if (!subject.ok()) return ReportError("no cluster to test", subject.status());
   Judging certificate(options, seed, *subject, stop);
   const absl::StatusOr<sim::WorkloadOutcome> outcome = certificate.Run();
   // Those that show a broken promise stay.

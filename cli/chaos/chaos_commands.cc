@@ -185,24 +185,28 @@ int Clear(const ChaosOptions& options) {
 void AddProxy(Command chaos) {
   auto options = std::make_shared<ProxyCommandOptions>();
   Command proxy = chaos.AddCommand(
-      "proxy", "Stand between clients and a cluster of Quorate or Apache Kafka, until Ctrl-C");
+      "proxy",
+      "Run a fault injection proxy in front of a Quorate or Apache Kafka cluster, until Ctrl-C");
   AddServerOptions(proxy, &options->client);
-  proxy.Add("--listen", &options->listen, "Where clients begin; port 0: any free one")
+  proxy.Add("--listen", &options->listen, "Bootstrap address for clients; port 0 picks a free port")
       .ShowDefault();
-  proxy.Add("--control", &options->control, "Where `quorate chaos` is heard").ShowDefault();
-  proxy.Add("--seed", &options->seed, "Of rules with a share: the same seed strikes the same");
+  proxy.Add("--control", &options->control, "Control address for `quorate chaos` commands")
+      .ShowDefault();
+  proxy.Add("--seed", &options->seed, "Random seed for rules with share=");
   Option keystore = proxy.Add(
       "--keystore", &options->keystore,
-      "Before a cluster with TLS: the key and certificate that clients see (PEM, PKCS12 or JKS)");
+      "For a cluster with TLS: keystore that the proxy presents to clients (PEM, PKCS12 or JKS)");
   proxy
       .Add("--keystore-password-file", &options->keystore_password_file,
-           "The file that has the password of the key store")
+           "File containing the keystore password")
       .Needs(keystore);
   proxy.OnRun([options] { return RunProxy(*options); });
   proxy.Footer(
       "Each broker gets an address on the same host, with a free port.\n"
-      "Clients log in by themselves; the login of --command-config reads the logs for a verdict.\n"
-      "Examples:\n  quorate chaos proxy --bootstrap-server kafka:9092 --listen 127.0.0.1:19092\n"
+      "Clients use their own credentials; --command-config is used to read the logs for a "
+      "verdict.\n"
+      "Examples:\n"
+      "  quorate chaos proxy --bootstrap-server kafka:9092 --listen 127.0.0.1:19092\n"
       "  quorate chaos proxy --command-config client.properties --keystore proxy.pem");
 }
 
@@ -212,7 +216,7 @@ void AddChaosOptions(Command command, ChaosOptions* options) {
   const char* const known = std::getenv(kChaosVariable);
   if (known != nullptr) options->control.url = known;
   command.Add("--control", &options->control.url,
-              absl::StrFormat("URL of the proxy's control (default: $%s)", kChaosVariable));
+              absl::StrFormat("Control URL of the proxy (default: $%s)", kChaosVariable));
 }
 
 void LogErrors() {
@@ -228,44 +232,43 @@ int ReportChaos(const std::string& what, const absl::Status& status, const std::
 }
 
 void RegisterChaosCommands(Command app) {
-  Command chaos = app.AddCommand("chaos", "Have clients meet failures, on command");
+  Command chaos = app.AddCommand("chaos", "Test Kafka clients with fault injection");
   AddProxy(chaos);
 
   auto add_options = std::make_shared<AddOptions>();
-  Command add = chaos.AddCommand("add", "Break what a rule says: REQUEST [CONDITION...] -> EFFECT");
-  add.Add("rule", &add_options->words, "In quotes, because of the >").Required();
-  add.Add("--for", &add_options->life, "How long it is on, up to 24h").ShowDefault();
+  Command add = chaos.AddCommand("add", "Add a fault rule: REQUEST [CONDITION...] -> EFFECT");
+  add.Add("rule", &add_options->words, "The rule; quote it, because it contains >").Required();
+  add.Add("--for", &add_options->life, "How long the rule is active, up to 24h").ShowDefault();
   AddChaosOptions(add, &add_options->chaos);
   AddTableOutput(add, &add_options->chaos.output);
   add.OnRun([add_options] { return AddChaosRule(*add_options); });
   add.Footer(
-      "REQUEST: any, or names of the protocol: produce, fetch, offset-commit, ...\n"
+      "REQUEST: any, or Kafka API names: produce, fetch, offset-commit, ...\n"
       "CONDITION: topic= client= group= transactional-id= (with * and ?; client=\"a name with "
       "blanks\"),\n"
       "  partition=, nth=5, share=2%\n"
-      "EFFECT: an error's name, delay 2s, slow 2s, throttle 2s, close, silence, half; then x3 or "
+      "EFFECT: an error name, delay 2s, slow 2s, throttle 2s, close, silence, half; then x3 or "
       "once.\n"
-      "  `after` behind an error, close or silence: the broker did it, the client does not learn "
-      "it.\n"
+      "  Add `after` to an error, close or silence to let the broker process the request first.\n"
       "Examples:\n"
       "  quorate chaos add 'produce topic=orders -> NOT_ENOUGH_REPLICAS x3'\n"
       "  quorate chaos add 'produce client=billing* -> close after once' --for 30s");
 
   auto list_options = std::make_shared<ChaosOptions>();
-  Command list = chaos.AddCommand("list", "The rules that are on, and what they struck");
+  Command list = chaos.AddCommand("list", "List the active rules and their matches");
   AddChaosOptions(list, list_options.get());
   AddTableOutput(list, &list_options->output);
   list.OnRun([list_options] { return ListChaosRules(*list_options); });
 
   auto remove_options = std::make_shared<ChaosOptions>();
   auto removed = std::make_shared<std::vector<std::string>>();
-  Command remove = chaos.AddCommand("remove", "End rules before their time");
-  remove.Add("id", removed.get(), "As `list` numbers them").Required();
+  Command remove = chaos.AddCommand("remove", "Remove rules before they expire");
+  remove.Add("id", removed.get(), "Rule numbers, as shown by `list`").Required();
   AddChaosOptions(remove, remove_options.get());
   remove.OnRun([remove_options, removed] { return RemoveChaosRules(*remove_options, *removed); });
 
   auto clear_options = std::make_shared<ChaosOptions>();
-  Command clear = chaos.AddCommand("clear", "End all rules");
+  Command clear = chaos.AddCommand("clear", "Remove all rules");
   AddChaosOptions(clear, clear_options.get());
   clear.OnRun([clear_options] { return Clear(*clear_options); });
 

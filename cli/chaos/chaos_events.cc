@@ -75,37 +75,40 @@ int Jump(const JumpOptions& options) {
 
 void RegisterChaosEvents(Command chaos) {
   auto options = std::make_shared<EventOptions>();
-  Command command = chaos.AddCommand("do", "Have something happen to the cluster, once");
+  Command command = chaos.AddCommand("do", "Inject a single fault into the cluster");
   command.Add("event", &options->event.name, "What").Required().OneOf(ChaosEventNames());
   command.Add("target", &options->event.target, "To whom").Required();
   command.AddFlag("--anyway", &options->event.anyway,
-                  "Also if too few nodes are left to accept anything");
+                  "Proceed even if too few nodes would remain to accept writes");
   AddChaosOptions(command, &options->chaos);
-  AddConfigOption(command, &options->command_config, "How to log in to the cluster itself");
+  AddConfigOption(command, &options->command_config,
+                  "Client properties file for connecting directly to the cluster");
   command.OnRun([options] { return Do(*options); });
   command.Footer(
       "kill, stop, start, restart, pause, resume NODE: 2, controller, leader:TOPIC/0 or "
       "coordinator:GROUP;\n"
-      "  who was killed comes back at once, who was stopped with start\n"
-      "isolate NODE: the others do not reach it, clients do; fill-disk NODE, slow-disk NODE; heal "
-      "NODE ends these\n"
+      "  a killed node restarts at once, a stopped node waits for start\n"
+      "isolate NODE: only clients can reach it; fill-disk NODE, slow-disk NODE; heal NODE ends "
+      "these\n"
       "move-leader TOPIC/0, move-coordinator GROUP: another node takes over\n"
-      "lose-tail TOPIC/0: the leader dies with what only it has: acks=1 does not hold\n"
-      "expire GROUP: one of its members is taken for dead\n"
-      "fence TRANSACTIONAL-ID: its producer is shut out\n"
+      "lose-tail TOPIC/0: the leader crashes and loses unreplicated records, including acks=1 "
+      "writes\n"
+      "expire GROUP: the session of one member expires\n"
+      "fence TRANSACTIONAL-ID: its producer is fenced\n"
       "Examples:\n"
       "  quorate chaos do kill leader:orders/0\n"
       "  quorate chaos do expire billing");
 
   auto jump = std::make_shared<JumpOptions>();
-  Command clock = chaos.AddCommand("clock", "Make all that is there older");
+  Command clock = chaos.AddCommand("clock", "Age all existing data by a duration");
   clock.Add("by", &jump->by, "+7d, +36h, +90m").Required();
   AddChaosOptions(clock, &jump->chaos);
   clock.OnRun([jump] { return Jump(*jump); });
   clock.Footer(
-      "Records, deletion markers, offsets of empty groups, producers' ids and open transactions\n"
-      "age; what is written later is new. What has grown too old goes within seconds.\n"
-      "Example:\n  quorate chaos clock +7d");
+      "Ages records, tombstones, offsets of empty groups, producer ids and open transactions.\n"
+      "Later writes are not affected. Expired data is removed within seconds.\n"
+      "Example:\n"
+      "  quorate chaos clock +7d");
 }
 
 }  // namespace quorate

@@ -55,17 +55,20 @@ absl::StatusOr<std::vector<chaos::PlanStep>> PlanOf(const RunOptions& options) {
 
 absl::Status CheckRunOptions(const RunOptions& options) {
   if (!options.program.empty() && options.attach) {
-    return absl::InvalidArgumentError("--attach starts no program: leave out what is behind --");
+    return absl::InvalidArgumentError(
+        "--attach does not start an application: remove the arguments after --");
   }
   const bool judges_program = !options.program.empty() || options.attach;
   if (judges_program && !options.certificate.bootstrap.empty()) {
-    return absl::InvalidArgumentError("--bootstrap-server is for a cluster that is judged itself");
+    return absl::InvalidArgumentError(
+        "--bootstrap-server is only for testing the cluster itself, without an application");
   }
   const bool has_more = !options.work.input.empty() || !options.plan.empty() ||
                         !options.steps.empty() || !options.setup.empty() || options.report.wanted();
   if (!judges_program && has_more) {
     return absl::InvalidArgumentError(
-        "--input, --plan, --setup, --accept and the reports are for a program: name it behind --");
+        "--input, --plan, --setup, --accept and the reports need an application: give its command "
+        "after --");
   }
   if (!options.plan.empty() && !options.steps.empty())
     return absl::InvalidArgumentError("use either --plan or --step");
@@ -136,33 +139,34 @@ int RunUnderChaos(RunOptions options) {
 void RegisterChaosRun(Command chaos) {
   auto options = std::make_shared<RunOptions>();
   Command run = chaos.AddCommand("run",
-                                 "Start a cluster and a program, have each kind of failure happen "
-                                 "once, and judge the program; "
-                                 "without one, the cluster");
+                                 "Start a cluster, inject each kind of failure once and check your "
+                                 "application; without an application, check the cluster");
   run.TakeRest(&options->program, "");
   run.AddFlag("--attach", &options->attach,
-              "Start no program, and judge whoever connects to the address that it prints");
-  run.Add("--minutes", &options->minutes, "How long the failures go on").ShowDefault();
-  run.Add("--nodes", &options->nodes, "Of the cluster").Between(1, 9).ShowDefault();
-  run.Add("--plan", &options->plan, "File with the failures, as --print-plan shows them");
+              "Print an address and check the clients that connect to it, instead of starting an "
+              "application");
+  run.Add("--minutes", &options->minutes, "How long to inject failures").ShowDefault();
+  run.Add("--nodes", &options->nodes, "Number of nodes in the cluster").Between(1, 9).ShowDefault();
+  run.Add("--plan", &options->plan, "Failure plan file, in the format of --print-plan");
   run.Add("--step", &options->steps, "One line of a plan, in place of --plan; can be repeated");
   run.Add("--shrink-minutes", &options->shrink_minutes,
           "Time to search for the fewest failures that show the first finding; 0: no search")
       .ShowDefault();
-  run.AddFlag("--print-plan", &options->print_plan, "Print the plan that is used without --plan");
+  run.AddFlag("--print-plan", &options->print_plan, "Print the default plan");
   AddCertificateOptions(run, &options->certificate);
-  run.Add("--setup", &options->setup, "Command for a shell, before the program starts");
+  run.Add("--setup", &options->setup, "Shell command to run before the application starts");
   AddWorkOptions(run, &options->work);
   AddReportOptions(run, &options->report);
   AddTableOutput(run, &options->output);
   run.OnRun([options] { return RunUnderChaos(*options); });
   run.Footer(
-      "The program finds the cluster in $BOOTSTRAP_SERVERS, and in its arguments for {bootstrap}.\n"
-      "{folder} there, in --setup and in --results-command is an empty directory of the run.\n"
-      "With --secure, librdkafka.properties and kafka-python.json lie beside "
+      "The cluster address is in $BOOTSTRAP_SERVERS and replaces {bootstrap} in the arguments.\n"
+      "{folder} there, in --setup and in --results-command is an empty directory for the run.\n"
+      "With --secure, librdkafka.properties and kafka-python.json are next to "
       "$QUORATE_COMMAND_CONFIG.\n"
-      "The program is started again when it ends.\n"
-      "Exit code: 0 nothing found, 4 findings, 5 no client connected, or the run was not judged.\n"
+      "The application is restarted when it exits.\n"
+      "Exit code: 0 nothing found, 4 findings, 5 no client connected, or the run could not be "
+      "checked.\n"
       "Examples:\n"
       "  quorate chaos run -- ./my-application --kafka {bootstrap}\n"
       "  quorate chaos run --input orders --results invoices --report chaos.html -- ./billing\n"

@@ -66,8 +66,8 @@ absl::StatusOr<Choice> ChoiceOf(const std::string& only) {
       chaos::MishapNamed(std::string(absl::StripAsciiWhitespace(only.substr(comma + 1))));
   if (choice.mishap) return choice;
   return absl::InvalidArgumentError(
-      "--only: kill, kill-before, lose or refuse is expected behind the comma, or another "
-      "failure that a report names, such as reject, zombie or outage");
+      "--only: kill, kill-before, lose or refuse is expected after the comma, or another failure "
+      "that a report names, such as reject, zombie or outage");
 }
 
 absl::Status Prepare(SweepOptions* options) {
@@ -94,7 +94,8 @@ absl::Status Prepare(SweepOptions* options) {
   }
   if (available < 2) {
     return absl::InvalidArgumentError(
-        "--input: two lines are needed at least; the last shows that the program works on");
+        "--input: at least two lines are needed; the last one shows that the application keeps "
+        "working");
   }
   setup.rounds = chaos::RoundsFor(options->inputs, available);
   return absl::OkStatus();
@@ -129,14 +130,14 @@ absl::StatusOr<std::vector<chaos::Moment>> Chosen(const Choice& choice,
     moment.names = {nearest};
     const std::vector<chaos::Mishap> possible = moment.mishaps();
     if (choice.mishap && std::count(possible.begin(), possible.end(), *choice.mishap) == 0) {
-      return absl::NotFoundError(
-          absl::StrFormat("--only: %s does not happen at this moment", WordFor(*choice.mishap)));
+      return absl::NotFoundError(absl::StrFormat(
+          "--only: %s does not happen at this injection point", WordFor(*choice.mishap)));
     }
     return std::vector{std::move(moment)};
   }
-  return absl::NotFoundError(
-      absl::StrFormat("--only: the program has no moment '%s' in each run; the nearest is '%s'",
-                      choice.moment, nearest));
+  return absl::NotFoundError(absl::StrFormat(
+      "--only: the application has no injection point '%s' in each run; the nearest is '%s'",
+      choice.moment, nearest));
 }
 
 class Sweeper {
@@ -239,7 +240,7 @@ class Sweeper {
 std::optional<int> ReportFirstRun(const SweepOptions& options, TryResult run) {
   const Outcome outcome = chaos::OutcomeOf(options.report.accepted, &run);
   if (outcome == Outcome::kFailed) {
-    SayOnStderr("The program has findings without any failure, so none was tried.");
+    SayOnStderr("The application has findings without any failure, so none was tried.");
     std::set<std::string> kinds;
     for (const chaos::Moment& moment : run.moments) {
       if (chaos::IsWork(moment.api)) kinds.insert(moment.kind());
@@ -248,14 +249,14 @@ std::optional<int> ReportFirstRun(const SweepOptions& options, TryResult run) {
                           absl::StrJoin(kinds, ", ")));
   } else if (outcome == Outcome::kNotJudged || run.moments.empty()) {
     const std::string why = run.not_judged.empty()
-                                ? "no request of the program came; it finds the cluster in "
-                                  "$BOOTSTRAP_SERVERS, and in its arguments for {bootstrap}"
+                                ? "the application sent no request; the cluster address is in "
+                                  "$BOOTSTRAP_SERVERS and replaces {bootstrap} in its arguments"
                                 : run.not_judged;
     ReportError("nothing was tried", absl::FailedPreconditionError(why));
   } else {
     return std::nullopt;
   }
-  if (!run.said.empty()) SayOnStderr("The program said last:");
+  if (!run.said.empty()) SayOnStderr("Last output of the application:");
   for (const absl::string_view line : absl::StrSplit(run.said, '\n', absl::SkipEmpty()))
     SayOnStderr("  " + Printable(std::string(line)));
   return outcome == Outcome::kFailed
@@ -290,7 +291,7 @@ int RunSweep(SweepOptions options) {
   Sweeper sweeper(options);
   if (options.setup.work.shares_store())
     SayOnStderr("--results-command has no {folder}, so the tries run one at a time");
-  SayOnStderr("Two runs without failures show the moments");
+  SayOnStderr("Two runs without failures find the injection points");
   const absl::StatusOr<std::vector<TryResult>> first = sweeper.LookTwice();
   if (absl::IsCancelled(first.status())) {
     SayOnStderr("Interrupted: nothing was tried");
@@ -304,7 +305,7 @@ int RunSweep(SweepOptions options) {
       ScriptOf((*first)[0], (*first)[1], static_cast<int32_t>(options.setup.rounds.size()));
   if (script.moments.empty()) {
     ReportError("nothing was tried",
-                absl::FailedPreconditionError("two runs had no moment in common"));
+                absl::FailedPreconditionError("two runs had no injection point in common"));
     return kExitPartly;
   }
   if (options.setup.work.has_results()) chaos::AddResultTries(&script.moments);
@@ -338,29 +339,31 @@ int RunSweep(SweepOptions options) {
 void RegisterChaosSweep(Command chaos) {
   auto options = std::make_shared<SweepOptions>();
   Command sweep = chaos.AddCommand("sweep",
-                                   "Have a failure happen at each request of a program, each time "
-                                   "in a fresh cluster, and judge the program");
+                                   "Inject a failure at each request of an application, each time "
+                                   "in a fresh cluster, and check the result");
   sweep.TakeRest(&options->setup.program, "program");
   AddWorkOptions(sweep, &options->setup.work);
-  sweep.Add("--inputs", &options->inputs, "How many inputs have their moments tried")
+  sweep.Add("--inputs", &options->inputs, "Number of inputs whose injection points are tested")
       .Between(1, 200)
       .ShowDefault();
-  sweep.Add("--watch", &options->watch, "Seconds for which a program without --input is watched")
+  sweep.Add("--watch", &options->watch, "Seconds to observe an application that has no --input")
       .ShowDefault();
-  sweep.Add("--only", &options->only, "One moment, or one failure there: 'commit orders:5, kill'");
-  sweep.Add("--minutes", &options->minutes,
-            "End after this time; the most different tries come first");
-  sweep.Add("--jobs", &options->jobs, "Tries at once; as many as the machine bears by default")
+  sweep.Add("--only", &options->only,
+            "Test one injection point, or one failure at it: 'commit orders:5, kill'");
+  sweep.Add("--minutes", &options->minutes, "Time limit; the most varied tries run first");
+  sweep
+      .Add("--jobs", &options->jobs,
+           "Number of parallel tries (default: based on this machine's capacity)")
       .Between(1, 256);
-  sweep.Add("--setup", &options->setup.setup, "Command for a shell, before each try");
+  sweep.Add("--setup", &options->setup.setup, "Shell command to run before each try");
   AddReportOptions(sweep, &options->report);
   AddTableOutput(sweep, &options->output);
   sweep.OnRun([options] { return RunSweep(*options); });
   sweep.Footer(
-      "The program finds the cluster in $BOOTSTRAP_SERVERS, and in its arguments for {bootstrap}.\n"
-      "{folder} there, in --setup and in --results-command is an empty directory of each try.\n"
-      "Exit code: 0 nothing found, 4 findings, 5 nothing was tried, or not all could be judged,\n"
-      "1 an error, as of --setup, 2 wrong usage.\n"
+      "The cluster address is in $BOOTSTRAP_SERVERS and replaces {bootstrap} in the arguments.\n"
+      "{folder} there, in --setup and in --results-command is an empty directory for each try.\n"
+      "Exit code: 0 nothing found, 4 findings, 5 nothing was tried, or not all could be checked,\n"
+      "1 an error, such as a failed --setup, 2 invalid usage.\n"
       "Examples:\n"
       "  quorate chaos sweep --input orders --results invoices -- ./billing\n"
       "  quorate chaos sweep --input orders \\\n"

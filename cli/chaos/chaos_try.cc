@@ -170,7 +170,7 @@ class TryRun {
     result_.start = session_.Now() - begin;
     if (!aim_ && !awaits()) {
       result_.not_judged = session_.program().Failure().empty()
-                               ? "the program did not ask for records of " + setup_.work.topic()
+                               ? "the application did not fetch records of " + setup_.work.topic()
                                : session_.program().Failure();
       return absl::OkStatus();
     }
@@ -230,17 +230,17 @@ class TryRun {
     std::string failure = session_.program().Failure();
     if (failure.empty() && !director_.progress().awaits_input) {
       failure =
-          "after this failure the program runs, and never asks for records: it or its library has "
-          "given up, and the library's log says why";
+          "after this failure the application runs but never fetches records: it or its library "
+          "has given up, and the library's log says why";
     }
     Q_ASSIGN_OR_RETURN(result_.verdict, AskForVerdict(session_.control(), works, failure));
     const bool has_no_finding = nlohmann::json::parse(result_.verdict)["findings"].empty();
     if (left_unread_ && has_no_finding) {
-      result_.not_judged = "it did not read all inputs; --results lets that be judged";
+      result_.not_judged = "it did not read all inputs; use --results to check that";
     } else if (aim_ && aim_->mishap == chaos::Mishap::kPoison && !setup_.work.has_results() &&
                session_.program().was_restarted() && has_no_finding) {
       result_.not_judged =
-          "the program exited at this input; --results shows whether it gets past it";
+          "the application exited at this input; --results shows whether it gets past it";
     }
     return absl::OkStatus();
   }

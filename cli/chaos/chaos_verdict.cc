@@ -72,10 +72,10 @@ void SayRefusals(const ChaosControl& control) {
 }
 
 void AddReportOptions(Command command, ReportOptions* options) {
-  command.Add("--report", &options->html, "Write a page with all that happened to this file");
-  command.Add("--junit", &options->junit, "Write the findings for a build server to this file");
+  command.Add("--report", &options->html, "Write an HTML report to this file");
+  command.Add("--junit", &options->junit, "Write the findings to this file as JUnit XML");
   command.Add("--accept", &options->accept,
-              "File with findings that are meant so: 'doubled topic=audit: REASON'");
+              "File of accepted findings, such as 'doubled topic=audit: REASON'");
 }
 
 absl::Status ReportOptions::Check() {
@@ -147,8 +147,8 @@ void RegisterChaosVerdict(Command chaos) {
     ReportOptions report;
   };
   auto options = std::make_shared<Options>();
-  Command verdict =
-      chaos.AddCommand("verdict", "Which records clients lost, wrote twice or went past, so far");
+  Command verdict = chaos.AddCommand(
+      "verdict", "Report the records that clients have lost, duplicated or skipped so far");
   AddChaosOptions(verdict, &options->control);
   AddReportOptions(verdict, &options->report);
   AddTableOutput(verdict, &options->control.output);
@@ -158,7 +158,7 @@ void RegisterChaosVerdict(Command chaos) {
     }
     return ReportVerdict(options->control, options->report);
   });
-  verdict.Footer("Exit code: 0 nothing found, 4 findings, 5 no client was there.");
+  verdict.Footer("Exit code: 0 nothing found, 4 findings, 5 no client connected.");
 }
 
 }  // namespace quorate

@@ -72,16 +72,17 @@ std::string WorkOptions::Arguments() const {
 }
 
 void AddWorkOptions(Command command, WorkOptions* options) {
-  command.Add("--input", &options->input,
-              "Topic with work for the program: numbers, or TOPIC=FILE, a line each");
+  command.Add(
+      "--input", &options->input,
+      "Input topic of the application, filled with numbers; TOPIC=FILE sends one record per line");
   command
       .Add("--results", &options->results,
-           "Topic where each input has to show up, once; A+B: in one of the two; A,B: in each")
+           "Topic where each input must appear exactly once; A+B: in either topic; A,B: in both")
       .SplitAt(',');
   command
       .Add("--match", &options->match,
-           "How a result names its input, whose key is its number: key, header:NAME, or a command "
-           "that reads values and prints numbers, a line each")
+           "Where a result holds the number (the key) of its input: key, header:NAME, or a command "
+           "that reads values and prints one number per line")
       .ShowDefault();
   command
       .Add("--results-command", &options->results_command,
@@ -89,7 +90,7 @@ void AddWorkOptions(Command command, WorkOptions* options) {
       .Check(
           {"", [](const std::string& value) { return value.empty() ? "the value is empty" : ""; }});
   command.AddFlag("--allow-duplicates", &options->allow_duplicates,
-                  "A second result of an input is a note, not a finding");
+                  "Report duplicate results as notes instead of findings");
   command.AddFlag(
       "--poison", &options->poison,
       "Also send a tombstone, a null key, an empty value, invalid UTF-8 and a duplicate");

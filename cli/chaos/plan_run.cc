@@ -162,7 +162,7 @@ class PlanRunner {
     const std::string failure = program_.Failure();
     if (!failure.empty()) say_(Printable(failure));
     if (series_.longest_stall() > kStarved) {
-      outcome.not_judged = absl::StrFormat("this machine was too busy: nothing went on for %d s",
+      outcome.not_judged = absl::StrFormat("this machine was too busy: no progress for %d s",
                                            series_.longest_stall() / std::chrono::seconds(1));
       return outcome;
     }
@@ -171,8 +171,8 @@ class PlanRunner {
     if (work_ != nullptr && !options_.work.has_results() && series_.late_crashes() >= kCrashLoop &&
         nlohmann::json::parse(verdict)["findings"].empty()) {
       outcome.not_judged =
-          "the program keeps failing after the last step; --results shows whether it processes its "
-          "inputs";
+          "the application keeps failing after the last step; --results shows whether it processes "
+          "its inputs";
       return outcome;
     }
     outcome.verdict = chaos::WithPlanCoverage(verdict, series_.reports());

@@ -58,7 +58,7 @@ ValueCheck UpTo(uint64_t most) {
                 std::from_chars(text.data(), text.data() + text.size(), number);
             const bool whole = error == std::errc() && end == text.data() + text.size();
             if (whole && number >= 1 && number <= most) return std::string();
-            return "takes a whole number from 1 to " + std::to_string(most) + ", not " + text;
+            return "takes an integer from 1 to " + std::to_string(most) + ", not " + text;
           }};
 }
 
@@ -173,14 +173,14 @@ int Simulate(SimulateOptions* options) {
 void AddPlanOptions(Command command, SimulateOptions* options) {
   Option scenario =
       command.Add("--scenario", &options->runner.directed,
-                  "Instead of random faults: a known failure, by its id, brought about exactly");
+                  "Reproduce the known failure with this id instead of injecting random faults");
   command
       .Add("--profile", &options->profile,
-           "dense: busy clients, a fault every second or two, 1 minute; sparse: quiet "
-           "clients, minutes between faults, 2 hours; elections: the metadata quorum alone, "
-           "faults all the time, 20 seconds; beyond: as dense, and once a fault that exceeds "
-           "the promise and must end whole or in a safe halt, 30 seconds; recovery: disasters, and "
-           "an operator who recovers from them, 30 seconds")
+           "dense: busy clients, a fault every second or two, 1 minute; sparse: quiet clients, "
+           "minutes between faults, 2 hours; elections: the metadata quorum alone, faults all the "
+           "time, 20 seconds; beyond: as dense, and one fault beyond the guarantees, after which "
+           "the cluster must recover or halt safely, 30 seconds; recovery: disasters, and an "
+           "operator who recovers from them, 30 seconds")
       .OneOf({"dense", "sparse", "elections", "beyond", "recovery"})
       .Excludes(scenario);
   command
@@ -189,7 +189,7 @@ void AddPlanOptions(Command command, SimulateOptions* options) {
            "controllers")
       .Between(3, 9)
       .Excludes(scenario);
-  command.Add("--minutes", &options->minutes, "Simulated minutes under faults of each run")
+  command.Add("--minutes", &options->minutes, "Simulated minutes of faults per run")
       .Check(Minutes())
       .Excludes(scenario);
   command
@@ -200,21 +200,22 @@ void AddPlanOptions(Command command, SimulateOptions* options) {
       .Excludes(scenario);
   command
       .Add("--without", &options->without,
-           "Leave out the planned faults of these kinds, and nothing else")
+           "Skip the planned faults of these kinds and keep the rest of the plan")
       .SplitAt(',')
       .Excludes(scenario);
-  command.Add("--skip", &options->skip, "Leave out planned faults by their numbers, e.g. 3,7-12")
+  command.Add("--skip", &options->skip, "Skip planned faults by number, such as 3,7-12")
       .SplitAt(',')
       .Excludes(scenario);
-  command.Add("--mutant", &options->runner.mutant, "Switch a known mistake on, to see it found");
+  command.Add("--mutant", &options->runner.mutant,
+              "Enable a known bug to verify that the checks detect it");
   command.AddFlag("--list-scenarios", &options->list_scenarios,
                   "Print the directed scenarios: id, what happens");
   command.AddFlag("--list-faults", &options->list_faults, "Print the kinds of faults");
-  command.AddFlag("--list-points", &options->list_points,
-                  "Print the places in the code that runs disturb (buggify) or end processes at "
-                  "(failpoint)");
+  command.AddFlag(
+      "--list-points", &options->list_points,
+      "Print the injection points in the code: disturbances (buggify) and crashes (failpoint)");
   command.AddFlag("--list-mutants", &options->list_mutants,
-                  "Print the known mistakes: id of the failure, name, the options that find it");
+                  "Print the known bugs: id of the failure, name, the options that find it");
 }
 
 }  // namespace
@@ -222,32 +223,32 @@ void AddPlanOptions(Command command, SimulateOptions* options) {
 void RegisterSimulateCommand(Command app) {
   auto options = std::make_shared<SimulateOptions>();
   sim::RunnerOptions& runner = options->runner;
-  Command simulate = app.AddCommand(
-      "simulate", "Run whole clusters under faults in a simulated world and check every promise");
+  Command simulate =
+      app.AddCommand("simulate", "Simulate whole clusters under faults and check every guarantee");
   Option seed = simulate.Add("--seed", &options->seed, "Run this seed").Check(UpTo(kLastSeed));
   simulate.Add("--seeds", &runner.seeds, "Run this many seeds")
       .Check(UpTo(kMostSeeds))
       .Excludes(seed);
-  simulate.Add("--first", &runner.first, "The first of --seeds")
+  simulate.Add("--first", &runner.first, "First seed for --seeds")
       .Check(UpTo(kLastSeed))
       .Excludes(seed);
-  simulate.Add("--jobs", &runner.jobs, "Seeds at the same time").Between(1, 256);
+  simulate.Add("--jobs", &runner.jobs, "Number of seeds to run in parallel").Between(1, 256);
   AddPlanOptions(simulate, options.get());
-  simulate.AddFlag("--new-calls", &runner.scenario.new_calls,
-                   "Strange clients also send the newest calls, with which some runs still fail");
+  simulate.AddFlag(
+      "--new-calls", &runner.scenario.new_calls,
+      "Let misbehaving clients also send the newest requests; some runs still fail with these");
   simulate.AddFlag("--check-determinism", &runner.check_determinism,
                    "Run every tenth seed twice: both must leave the same trace");
   simulate.AddFlag("--until-found", &runner.until_found, "Stop at the first seed that fails");
   simulate.AddFlag("--shrink", &runner.shrink,
                    "Stop at the first seed that fails and look for a smaller run that does");
   simulate.AddFlag("--json", &runner.json, "One JSON object per seed, then one of totals");
-  simulate.AddFlag("--loud", &runner.loud, "Everything that happens, on stderr");
-  simulate.AddFlag("--logs", &options->logs, "The nodes' own log lines, on stderr");
+  simulate.AddFlag("--loud", &runner.loud, "Print every event to stderr");
+  simulate.AddFlag("--logs", &options->logs, "Print the nodes' logs to stderr");
   simulate.OnRun([options] { return Simulate(options.get()); });
   simulate.Footer(
-      "One seed decides everything: the same seed of the same binary gives the same run. Faults\n"
-      "stay within what the cluster promises to survive; sim/README.md says what is "
-      "checked.\n"
+      "Runs are deterministic: the same seed and binary give the same run. Faults\n"
+      "stay within what the cluster is guaranteed to survive; sim/README.md says what is checked.\n"
       "Exit code 0: all runs passed; 1: one failed.\n"
       "Examples:\n"
       "  quorate simulate --seed 7 --loud\n"

@@ -152,14 +152,15 @@ int ClusterInfo(const ClientOptions& options) {
 }  // namespace
 
 void RegisterClusterCommands(Command app) {
-  Command cluster = app.AddCommand("cluster", "Look at a cluster, or have one for tests");
+  Command cluster = app.AddCommand("cluster", "Inspect a cluster, or start one for tests");
   auto client = std::make_shared<ClientOptions>();
-  Command describe = cluster.AddCommand("info", "Brokers, their state and load");
+  Command describe = cluster.AddCommand("info", "Show the brokers with their state and load");
   AddClientOptions(describe, client.get());
   describe.OnRun([client] { return ClusterInfo(*client); });
   describe.Footer(
-      "Exit code 3: no controller is active, so what is shown may be old.\n"
-      "Examples:\n  quorate cluster info\n"
+      "Exit code 3: no controller is active, so the output may be stale.\n"
+      "Examples:\n"
+      "  quorate cluster info\n"
       "  quorate cluster info -o json --bootstrap-server host1:9092,host2:9092");
   RegisterClusterFacts(cluster);
   RegisterKeptClusterCommands(cluster);

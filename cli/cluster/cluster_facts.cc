@@ -80,8 +80,8 @@ Command AddFactCommand(Command cluster, const std::string& verb, const std::stri
 }  // namespace
 
 void RegisterClusterFacts(Command cluster) {
-  AddFactCommand(cluster, "id", "The cluster's id", &ClusterIdOf).Alias("cluster-id");
-  AddFactCommand(cluster, "api-versions", "The requests that each broker takes, and their versions",
+  AddFactCommand(cluster, "id", "Print the cluster id", &ClusterIdOf).Alias("cluster-id");
+  AddFactCommand(cluster, "api-versions", "Show the API versions that each broker supports",
                  &ApiVersionsOf);
 }
 

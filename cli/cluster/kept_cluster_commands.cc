@@ -135,40 +135,43 @@ int ListKeptClusters(const std::string& output) {
 void RegisterKeptClusterCommands(Command cluster) {
   auto options = std::make_shared<UpOptions>();
   Command up = cluster.AddCommand(
-      "up", "Start a cluster in the background, for tests: it ends with the process that asks");
+      "up", "Start a test cluster in the background; it stops when the calling process exits");
   up.Add("--nodes", &options->keep.nodes,
          "How many nodes, 1 to 9 (default: as many as --dir holds, else 3)")
       .Between(1, 9);
   Option directory = up.Add("--dir", &options->keep.directory,
-                            "Keep data and logs here (default: they go with it)");
-  up.AddFlag("--memory", &options->keep.in_memory, "Data in memory, not on a disk")
+                            "Keep data and logs here (default: deleted when the cluster stops)");
+  up.AddFlag("--memory", &options->keep.in_memory, "Keep data in memory instead of on disk")
       .Excludes(directory);
-  up.AddFlag("--chaos", &options->chaos, "Clients meet the failures that `quorate chaos` asks for");
+  up.AddFlag("--chaos", &options->chaos, "Enable fault injection with `quorate chaos`");
   up.AddFlag("--secure", &options->keep.secure,
-             "Clients prove who they are by a certificate, with --chaos by a password; "
-             "$QUORATE_COMMAND_CONFIG has the settings");
+             "Authenticate clients with mTLS, or with a password if --chaos is set; the client "
+             "settings are in $QUORATE_COMMAND_CONFIG");
   Option owner = up.Add("--owner", &options->keep.owner,
-                        "The process with which it ends (default: the one that runs this command, "
-                        "which in a pipe is a short one)")
+                        "Stop the cluster when this process exits (default: the parent process, "
+                        "which is short-lived in a pipeline)")
                      .Between(1, INT_MAX);
-  up.AddFlag("--keep", &options->stays, "It runs until `quorate cluster down`").Excludes(owner);
+  up.AddFlag("--keep", &options->stays, "Keep running until `quorate cluster down`")
+      .Excludes(owner);
   up.Add("-o,--output", &options->output, "shell (lines for eval) or json")
       .OneOf({"shell", "json"})
       .ShowDefault();
   up.OnRun([options] { return Up(*options); });
   up.Footer(
-      "Its ports are free ones on 127.0.0.1.\n"
-      "Examples:\n  eval \"$(quorate cluster up --owner $$)\"   # sets BOOTSTRAP_SERVERS\n"
+      "The cluster listens on free ports of 127.0.0.1.\n"
+      "Examples:\n"
+      "  eval \"$(quorate cluster up --owner $$)\"   # sets BOOTSTRAP_SERVERS\n"
       "  quorate cluster up --nodes 1 --memory -o json");
 
   auto down_options = std::make_shared<DownOptions>();
-  Command down = cluster.AddCommand("down", "End clusters that `up` started");
-  down.Add("cluster", &down_options->names, "As `list` names them (default: $QUORATE_CLUSTER)");
-  down.AddFlag("--all", &down_options->all, "All of this user");
+  Command down = cluster.AddCommand("down", "Stop clusters that `up` started");
+  down.Add("cluster", &down_options->names,
+           "Cluster names, as shown by `list` (default: $QUORATE_CLUSTER)");
+  down.AddFlag("--all", &down_options->all, "All clusters of the current user");
   down.OnRun([down_options] { return Down(*down_options); });
 
   auto output = std::make_shared<std::string>("table");
-  Command list = cluster.AddCommand("list", "Clusters that `up` started and that run");
+  Command list = cluster.AddCommand("list", "List the running clusters that `up` started");
   AddTableOutput(list, output.get());
   list.OnRun([output] { return ListKeptClusters(*output); });
 }

@@ -21,16 +21,16 @@ constexpr size_t kMostFileBytes = 1 << 20;
 
 void AddNodeOptions(Command command, NodeOptions* options) {
   Option file = command.Add("file", &options->file, "server.properties");
-  Option from_environment =
-      command.AddFlag("--config-from-env", &options->from_environment,
-                      "Take settings from variables too, as images of Apache Kafka do: "
-                      "KAFKA_NODE_ID=1 is node.id=1 and wins over the file, which may be left out");
+  Option from_environment = command.AddFlag(
+      "--config-from-env", &options->from_environment,
+      "Also read settings from environment variables, as Apache Kafka images do: KAFKA_NODE_ID=1 "
+      "sets node.id=1 and overrides the file, which becomes optional");
   command
       .Add("--default", &options->defaults,
-           "key=value, where neither file nor variables set the key")
+           "key=value, used if neither the file nor the environment sets the key")
       .Needs(from_environment);
-  command.Add("--override", &options->overrides, "key=value, wins over all others");
-  command.AddFlag("--strict-config", &options->strict, "A warning about the settings is an error");
+  command.Add("--override", &options->overrides, "key=value, overrides all other sources");
+  command.AddFlag("--strict-config", &options->strict, "Treat configuration warnings as errors");
   command.RequireIf(file, [options] { return !options->from_environment; });
 }
 

@@ -153,37 +153,37 @@ int Quickstart(const QuickstartOptions& options) {
 void RegisterQuickstartCommand(Command app) {
   auto options = std::make_shared<QuickstartOptions>();
   Command command = app.AddCommand(
-      "quickstart", "Start a cluster on this machine, each node controller and broker");
+      "quickstart", "Start a cluster on this machine; each node is both controller and broker");
   command
       .Add("--nodes", &options->nodes,
            "How many nodes, 1 to 9 (default: as many as --dir holds, else 3)")
       .Between(1, 9);
   command.Add("--port", &options->port, "Port of the first node; the others follow").ShowDefault();
-  command.Add("--dir", &options->directory,
-              "Keep data and logs here; a second run finds them again");
-  command.AddFlag("--no-restart", &options->no_restart, "Leave a node down that died");
-  command.AddFlag("--secure", &options->secure,
-                  "Clients and nodes encrypt, and prove who they are by certificates");
+  command.Add("--dir", &options->directory, "Keep data and logs here and reuse them in later runs");
+  command.AddFlag("--no-restart", &options->no_restart, "Do not restart nodes that exit");
+  command.AddFlag("--secure", &options->secure, "Use mutual TLS (mTLS) for clients and nodes");
   Option demo =
       command.AddFlag("--demo", &options->demo,
                       "Produce the package index, kill nodes meanwhile, check every record");
   command
       .Add("--records", &options->demo_options.max_records,
-           "Demo: at most so many records (0 = all)")
+           "Demo: maximum number of records (0 = all)")
       .Needs(demo);
   command
       .Add("--rate", &options->demo_options.records_per_second,
-           "Demo: records per second (0 = as fast as it goes)")
+           "Demo: records per second (0 = unlimited)")
       .ShowDefault()
       .Needs(demo);
   command.OnRun([options] { return Quickstart(*options); });
   command.Footer(
-      "Ports, all on 127.0.0.1. Node 1 takes --port for clients, the one 1000 above it for\n"
-      "controllers, the one 10000 above it for followers (any free one if that is taken) and the\n"
-      "one 11000 above it for health and metrics: 9092, 10092, 19092 and 20092. Node 2 takes the\n"
-      "next of each, and so on.\n\n"
-      "Examples:\n  quorate quickstart\n  quorate quickstart --nodes 1 --port 19092\n"
-      "  quorate quickstart --dir ./data\n  quorate quickstart --demo");
+      "All ports are on 127.0.0.1. Node 1 uses --port for clients, +1000 for controllers, +10000\n"
+      "for replication (or any free port if that is in use) and +11000 for health and metrics:\n"
+      "9092, 10092, 19092 and 20092. Each further node adds 1 to these ports.\n\n"
+      "Examples:\n"
+      "  quorate quickstart\n"
+      "  quorate quickstart --nodes 1 --port 19092\n"
+      "  quorate quickstart --dir ./data\n"
+      "  quorate quickstart --demo");
 }
 
 }  // namespace quorate

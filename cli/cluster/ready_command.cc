@@ -49,7 +49,7 @@ absl::Status CheckPages(const ServerConfig& config, int timeout_ms) {
       config.metrics_listener ? config.metrics_listener : config.http_listener;
   const bool has_tls = config.metrics_listener ? config.metrics_tls : config.http_tls;
   if (!place || has_tls) {
-    return absl::NotFoundError("no listener says without a login whether it is ready");
+    return absl::NotFoundError("cannot check readiness: every listener requires authentication");
   }
   const std::string url = "http://" + FromHere(*place).ToString();
   Q_ASSIGN_OR_RETURN(const HttpMessage answer, HttpCall(url, "GET", "/readyz", "", timeout_ms));
@@ -96,17 +96,19 @@ int Ready(const ReadyOptions& options) {
 
 void RegisterReadyCommand(Command app) {
   auto options = std::make_shared<ReadyOptions>();
-  Command command = app.AddCommand(
-      "ready", "Whether the node with these settings serves, asked on its own machine");
+  Command command =
+      app.AddCommand("ready", "Check whether the local node with this configuration is ready");
   AddNodeOptions(command, &options->node);
-  command.Add("--timeout-ms", &options->timeout_ms, "How long to wait for each answer")
+  command.Add("--timeout-ms", &options->timeout_ms, "How long to wait for each response")
       .Between(1, INT_MAX)
       .ShowDefault();
   command.OnRun([options] { return Ready(*options); });
   command.Footer(
-      "A broker is ready once the cluster gives it to clients, a controller once it takes\n"
+      "A broker is ready once the cluster advertises it to clients, a controller once it accepts\n"
       "connections.\n"
-      "Examples:\n  quorate ready server.properties\n  quorate ready --config-from-env");
+      "Examples:\n"
+      "  quorate ready server.properties\n"
+      "  quorate ready --config-from-env");
 }
 
 }  // namespace quorate

@@ -191,8 +191,8 @@ void SayHowOthersJoin(const ServerConfig& config) {
 void CloseToOthers(const std::string& directory) {
   if (chmod(directory.c_str(), S_IRWXU) == 0) return;
   SayOnStderr(
-      absl::StrFormat("warning: others may be able to read what checks the passwords of "
-                      "users; its owner can close the directory: chmod 700 %s",
+      absl::StrFormat("warning: others may be able to read the users' SCRAM credentials; restrict "
+                      "the directory as its owner: chmod 700 %s",
                       ShellWord(directory)));
 }
 
@@ -227,7 +227,7 @@ void SayIfNobodyLogsIn(const ServerConfig& config) {
     if (!by_scram || !listener.plain_users.empty()) return;
   }
   std::fputs(
-      "warning: all listeners ask for a login, and a new cluster has no users of SCRAM: unless "
+      "warning: all listeners require authentication, and a new cluster has no SCRAM users: unless "
       "this node joins a cluster, empty its directories and format them with --add-scram "
       "'SCRAM-SHA-256=[name=NAME,password=PASSWORD]'\n",
       stderr);
@@ -255,8 +255,8 @@ absl::Status GiveUpMetadata(FileSystem& files, const ServerConfig& config, bool 
   Q_ASSIGN_OR_RETURN(const ForgottenMetadata what, WhatWouldBeForgotten(files, config));
   std::puts(absl::StrFormat("%s %d partitions on this node's disks that the metadata it follows "
                             "next does not have; nothing is deleted (*.stray)%s",
-                            dry_run ? "The next start would set aside those of"
-                                    : "The next start sets aside those of",
+                            dry_run ? "The next start would quarantine those of"
+                                    : "The next start quarantines those of",
                             what.partitions.size(), what.partitions.empty() ? "" : ":")
                 .c_str());
   for (size_t i = 0; i < std::min(what.partitions.size(), kNamedPartitions); ++i) {
@@ -301,8 +301,7 @@ int Format(FormatCommandOptions options) {
   const bool settled = options.ignore_formatted && SaysNothing(options.voters) && has_identity;
   if (options.ignore_formatted && !SaysNothing(options.voters) && has_identity) {
     SayOnStderr(
-        absl::StrFormat("warning: %s is formatted already: what it was told then of the "
-                        "first controllers stays as it was",
+        absl::StrFormat("warning: %s is formatted already: its initial controllers are unchanged",
                         config->metadata_log_dir));
   }
   const auto first = settled ? FirstVoters() : ChooseFirstVoters(*config, options.voters, random);
@@ -339,23 +338,23 @@ void AddFormat(Command parent) {
       .Required();
   command.Add("-c,--config", &options->config_file, "server.properties of the node").Required();
   command.AddFlag("-g,--ignore-formatted", &options->ignore_formatted,
-                  "Leave directories alone that are formatted for this node already");
+                  "Skip directories that are already formatted for this node");
   command.AddFlag("--only-new", &options->only_new,
-                  "Do nothing if any directory is formatted already, for whichever cluster");
+                  "Do nothing if any directory is already formatted, for any cluster");
   command.AddFlag("--dry-run", &options->dry_run, "Only show what would be formatted");
   command.AddFlag("--forget-metadata", &options->forget_metadata,
-                  "The metadata that this node's disks have seen is gone for good: names the "
-                  "partitions that would be set aside, and lets the node begin without it");
+                  "Let the node start although its cluster metadata is permanently lost; lists the "
+                  "partitions that would be quarantined");
   command.AddFlag("-s,--standalone", &options->voters.standalone,
-                  "This controller is the only voter at first; others are added later");
+                  "Make this controller the only initial voter; others can be added later");
   command.Add("-I,--initial-controllers", &options->voters.initial_controllers,
-              "The first voters, id@host:port:directory-id,...; the same on all of them");
+              "The initial voters, id@host:port:directory-id,...; the same on all of them");
   command.AddFlag("-N,--no-initial-controllers", &options->voters.no_initial_controllers,
                   "This controller is added to the voters of a running cluster later");
   command.Add("-f,--feature", &options->features.features,
-              "NAME=LEVEL; may be repeated. A level that cannot be had is refused");
+              "Feature level, NAME=LEVEL; may be repeated. Unsupported levels are rejected");
   command.Add("-r,--release-version", &options->features.release,
-              "The release of Apache Kafka whose metadata the cluster shall have");
+              "Apache Kafka release whose metadata version the cluster uses");
   command.Add("-S,--add-scram", &options->users,
               "A user of the new cluster, SCRAM-SHA-256=[name=NAME,password=PASSWORD]; also with "
               "SCRAM-SHA-512, iterations, salt and saltedpassword; may be repeated");
@@ -375,22 +374,22 @@ void AddFormat(Command parent) {
 
 void AddConfigPrint(Command config) {
   auto options = std::make_shared<NodeOptions>();
-  Command print = config.AddCommand(
-      "print", "Write all settings as one server.properties, from wherever they are taken");
+  Command print =
+      config.AddCommand("print", "Print the settings from all sources as one server.properties");
   AddNodeOptions(print, options.get());
   print.OnRun([options] { return ConfigPrint(*options); });
   print.Footer(
-      "A file or a pipe gets the passwords too; a terminal does not.\n"
-      "Example:\n  KAFKA_NODE_ID=2 quorate config print --config-from-env > server.properties");
+      "Passwords are written to a file or a pipe, but hidden on a terminal.\n"
+      "Example:\n"
+      "  KAFKA_NODE_ID=2 quorate config print --config-from-env > server.properties");
 }
 
 void AddConfigCheck(Command config) {
   auto options = std::make_shared<ConfigCheckOptions>();
   Command check = config.AddCommand(
-      "check",
-      "Show what a file comes to, as a server reads it at its start, or why it is refused");
+      "check", "Validate a configuration file as the server does, and show the effective settings");
   AddNodeOptions(check, &options->node);
-  check.AddFlag("--defaults", &options->defaults, "Also the settings that the file leaves out");
+  check.AddFlag("--defaults", &options->defaults, "Include settings that the file does not set");
   AddTableOutput(check, &options->output);
   check.OnRun([options] { return ConfigCheck(*options); });
   check.Footer(
@@ -405,8 +404,8 @@ void RegisterServerCommands(Command app) {
   Command server = app.AddCommand("server", "Run a node: controller, broker or both");
   AddNodeOptions(server, &options->node);
   server.AddFlag("--format-new", &options->format_new,
-                 "Format directories that nobody has formatted, for the cluster that the variable "
-                 "CLUSTER_ID names, or for one that all nodes without it belong to");
+                 "Format unformatted directories with the cluster id in $CLUSTER_ID, or with a "
+                 "fixed default id if it is not set");
   server.OnRun([options] { return Server(*options); });
   server.Footer(
       "Examples:\n  quorate server server.properties\n"
@@ -414,13 +413,14 @@ void RegisterServerCommands(Command app) {
       "  KAFKA_LOG_DIRS=/data/1 quorate server --config-from-env --format-new");
 
   AddFormat(app);
-  Command config =
-      app.AddCommand("config", "Settings of topics and brokers, and what a node's file comes to");
+  Command config = app.AddCommand(
+      "config", "Manage topic and broker configuration, and check configuration files");
   RegisterConfigCommands(config);
   AddConfigCheck(config);
   AddConfigPrint(config);
 
-  Command storage = app.AddCommand("storage", "Kafka's names for preparing storage");
+  Command storage =
+      app.AddCommand("storage", "Prepare storage with the commands of kafka-storage.sh");
   AddFormat(storage);
   Command uuid = storage.AddCommand("random-uuid", "Print a fresh cluster id");
   uuid.OnRun([] {

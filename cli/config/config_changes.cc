@@ -182,8 +182,8 @@ void PrintConfigEdits(const ConfigOwner& owner, const std::vector<ConfigEdit>& c
       PrintLine(Printable(absl::StrFormat("%s is not set for %s", change.key, owner.Text())));
       continue;
     }
-    const char* verb = options.dry_run ? (change.value ? "Would set" : "Would take back")
-                                       : (change.value ? "Set" : "Took back");
+    const char* verb = options.dry_run ? (change.value ? "Would set" : "Would unset")
+                                       : (change.value ? "Set" : "Unset");
     const std::string key = change.value ? change.key + "=" + *change.value : change.key;
     PrintLine(Printable(absl::StrFormat("%s %s for %s; before: %s", verb, key, owner.Text(),
                                         Before(before, change.key))));

@@ -24,7 +24,8 @@ void AddOwner(Command command, const SharedConfigOptions& options) {
   command.Add("-t,--topic", &options->topic, "Settings of this topic");
   command.Add("--broker", &options->broker, "Settings of the broker with this id");
   command.AddFlag("--broker-defaults", &options->broker_defaults, "Settings of all brokers");
-  command.Add("--entity-type", &options->entity_type, "Kafka's way to say it: topics or brokers");
+  command.Add("--entity-type", &options->entity_type,
+              "Entity type, as in Kafka: topics or brokers");
   command.Add("--entity-name", &options->entity_name, "The topic's name, or the broker's id");
   command.AddFlag("--entity-default", &options->entity_default, "All brokers");
   command.AddFlag("--kafka-output", &options->kafka_output, "Print what kafka-configs.sh prints")
@@ -33,11 +34,12 @@ void AddOwner(Command command, const SharedConfigOptions& options) {
 
 void AddConfigDescribe(Command config) {
   const auto options = std::make_shared<ConfigOptions>();
-  Command describe = AddConfigVerb(config, "describe", "Show what counts for a topic or a broker",
-                                   options, &DescribeOwners);
+  Command describe =
+      AddConfigVerb(config, "describe", "Show the effective configuration of a topic or a broker",
+                    options, &DescribeOwners);
   describe.Add("setting", &options->settings, "Only these").TakesWords();
   AddOwner(describe, options);
-  describe.AddFlag("--all", &options->all, "Also what nobody has set");
+  describe.AddFlag("--all", &options->all, "Include default values");
   describe.Footer(
       "What each setting does: docs/settings.md.\n"
       "Examples:\n  quorate config describe --topic orders\n"
@@ -48,25 +50,26 @@ void AddSet(Command config) {
   const auto options = std::make_shared<ConfigOptions>();
   Command set =
       AddConfigVerb(config, "set", "Change settings while the cluster runs", options, &SetConfigs);
-  set.Add("setting", &options->settings, "key=value; there may be several").TakesWords();
+  set.Add("setting", &options->settings, "key=value; may be repeated").TakesWords();
   AddOwner(set, options);
-  set.Add("--add-config", &options->add, "Kafka's way to say it: k=v,k2=[a,b]");
-  set.Add("--add-config-file", &options->add_file, "A file with a key=value in each line");
-  set.Add("--delete-config", &options->remove, "Keys to take back in the same step, as k,k2");
+  set.Add("--add-config", &options->add, "Settings in Kafka's syntax: k=v,k2=[a,b]");
+  set.Add("--add-config-file", &options->add_file, "File with one key=value per line");
+  set.Add("--delete-config", &options->remove, "Keys to unset in the same request, such as k,k2");
   set.AddFlag("--dry-run", &options->dry_run, "Only check, and show what would change");
   set.Footer(
-      "Brokers take the defaults of topics' settings, as log.retention.ms, and some others, as\n"
-      "log.cleaner.threads; all else stands in their server.properties.\n"
-      "Examples:\n  quorate config set --topic orders retention.ms=86400000\n"
+      "Dynamic broker settings are topic defaults, such as log.retention.ms, and some others, "
+      "such\n"
+      "as log.cleaner.threads. Set all others in server.properties.\n"
+      "Examples:\n"
+      "  quorate config set --topic orders retention.ms=86400000\n"
       "  quorate config set --broker-defaults log.retention.ms=604800000 --dry-run");
 }
 
 void AddUnset(Command config) {
   const auto options = std::make_shared<ConfigOptions>();
   Command unset =
-      AddConfigVerb(config, "unset", "Take settings back, so that the default counts again",
-                    options, &UnsetConfigs);
-  unset.Add("setting", &options->settings, "The key; there may be several").TakesWords().Required();
+      AddConfigVerb(config, "unset", "Revert settings to their defaults", options, &UnsetConfigs);
+  unset.Add("setting", &options->settings, "One or more keys").TakesWords().Required();
   AddOwner(unset, options);
   unset.AddFlag("--dry-run", &options->dry_run, "Only check, and show what would change");
   unset.Footer("Example:\n  quorate config unset --topic orders retention.ms");
@@ -101,21 +104,22 @@ absl::StatusOr<std::optional<ConfigOwner>> OwnerOf(const ConfigOptions& options)
   }
   if (owners.size() != 1) {
     return absl::InvalidArgumentError(
-        owners.empty() ? "whose settings? Give --topic orders, --broker 1 or --broker-defaults"
-                       : "settings of one topic or broker at a time");
+        owners.empty()
+            ? "no topic or broker is selected. Give --topic orders, --broker 1 or --broker-defaults"
+            : "settings of one topic or broker at a time");
   }
   const ConfigOwner& owner = owners[0];
   if (owner.type == kBrokerResource && !owner.name.empty() && !ParseInteger(owner.name)) {
     return absl::InvalidArgumentError(
-        absl::StrFormat("'%s' is no broker's id: quorate cluster info shows them", owner.name));
+        absl::StrFormat("'%s' is not a broker id: quorate cluster info shows them", owner.name));
   }
   return std::optional(owner);
 }
 
 void RegisterConfigCommands(Command config) {
   const auto options = std::make_shared<ConfigOptions>();
-  AddConfigVerb(config, "list", "List what was set for topics and brokers while the cluster ran",
-                options, &ListConfigs)
+  AddConfigVerb(config, "list", "List the dynamic configuration of topics and brokers", options,
+                &ListConfigs)
       .Footer("Examples:\n  quorate config list\n  quorate config list -o json");
   AddConfigDescribe(config);
   AddSet(config);

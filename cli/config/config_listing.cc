@@ -83,7 +83,7 @@ absl::Status PrintAll(BrokerClients& clients, const ConfigOptions& options) {
   if (options.client.json()) {
     PrintJson(out);
   } else if (rows.empty()) {
-    PrintLine("Nothing was set while the cluster ran: defaults and server.properties count");
+    PrintLine("No dynamic configuration is set: defaults and server.properties apply");
   } else {
     PrintTable({"FOR", "KEY", "VALUE"}, rows);
   }

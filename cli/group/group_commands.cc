@@ -32,9 +32,8 @@ Command AddGroupVerb(Command noun, const std::string& verb, const std::string& s
 // `needed`: whether a group has to be named.
 void AddGroups(Command command, const SharedGroupOptions& options, bool needed) {
   const Option groups =
-      command.Add("group,--group", &options->groups, "The group's name; there may be several")
-          .TakesWords();
-  command.AddFlag("--all-groups", &options->all_groups, "All groups there are").Excludes(groups);
+      command.Add("group,--group", &options->groups, "One or more group ids").TakesWords();
+  command.AddFlag("--all-groups", &options->all_groups, "All consumer groups").Excludes(groups);
   // Without any, Kafka's tool wants --all-groups.
   command.RequireIf(groups, [options, needed] {
     return !options->all_groups && (needed || options->kafka_output);
@@ -45,59 +44,66 @@ void AddTopics(Command command, const SharedGroupOptions& options) {
   const Option topics =
       command.Add("-t,--topic", &options->topics,
                   "A topic, or some of its partitions as orders:0,2; may be repeated");
-  command.AddFlag("--all-topics", &options->all_topics, "All topics that the group has offsets of")
+  command
+      .AddFlag("--all-topics", &options->all_topics,
+               "All topics for which the group has committed offsets")
       .Excludes(topics);
 }
 
 void AddGroupList(Command noun, const SharedGroupOptions& options) {
   Command list = AddGroupVerb(noun, "list", "List groups", options, &ListGroups);
-  list.Add("--state", &options->list.states, "Only groups in these states, as Stable,Empty");
+  list.Add("--state", &options->list.states, "Only groups in these states, such as Stable,Empty");
   list.Add("--type", &options->list.types, "Only groups of these types; all are classic today");
   list.Footer("Examples:\n  quorate group list\n  quorate group list --state Empty -o json");
 }
 
 void AddGroupDescribe(Command noun, const SharedGroupOptions& options) {
-  Command describe = AddGroupVerb(noun, "describe", "Show how far groups are, and who is in them",
-                                  options, &DescribeGroups);
+  Command describe =
+      AddGroupVerb(noun, "describe", "Show the offsets, consumer lag and members of groups",
+                   options, &DescribeGroups);
   AddGroups(describe, options, /*needed=*/false);
   const Option offsets = describe.AddFlag("--offsets", &options->show.offsets,
-                                          "How far each partition is read (default)");
+                                          "Show the offset and lag of each partition (default)");
   const Option members =
-      describe.AddFlag("--members", &options->show.members, "Who reads what").Excludes(offsets);
-  describe.AddFlag("--state", &options->show.state, "Only the group's own line")
+      describe
+          .AddFlag("--members", &options->show.members, "Show the members and their assignments")
+          .Excludes(offsets);
+  describe.AddFlag("--state", &options->show.state, "Show only the state of the group")
       .Excludes(offsets)
       .Excludes(members);
   describe.AddFlag("--verbose", &options->show.verbose, "More columns")
       .Needs(describe.Get("--kafka-output"));
   describe.Footer(
-      "Why a group is behind: quorate why group.\n"
-      "Examples:\n  quorate group describe billing\n  quorate group describe --members -o json");
+      "To find the cause of consumer lag, run quorate why group.\n"
+      "Examples:\n"
+      "  quorate group describe billing\n"
+      "  quorate group describe --members -o json");
 }
 
 void AddReset(Command noun, const SharedGroupOptions& options) {
-  Command reset = AddGroupVerb(noun, "reset", "Have a group without members go on at other offsets",
-                               options, &ResetGroups);
+  Command reset =
+      AddGroupVerb(noun, "reset", "Reset the offsets of a group that has no active members",
+                   options, &ResetGroups);
   AddGroups(reset, options, /*needed=*/true);
   AddTopics(reset, options);
   GoalWords& goal = options->goal;
-  reset.AddFlag("--to-earliest", &goal.to_earliest, "At the first record there is");
-  reset.AddFlag("--to-latest", &goal.to_latest, "Behind the last record there is");
+  reset.AddFlag("--to-earliest", &goal.to_earliest, "Reset to the earliest offset");
+  reset.AddFlag("--to-latest", &goal.to_latest, "Reset to the latest offset");
   reset.AddFlag("--to-current", &goal.to_current,
-                "Where it is; behind the last record where it has read nothing");
-  reset.Add("--to-offset", &goal.to_offset, "At this offset");
-  reset.Add("--shift-by", &goal.shift_by, "So many offsets further on; -10: back");
+                "Keep the committed offset, or use the latest offset if there is none");
+  reset.Add("--to-offset", &goal.to_offset, "Reset to this offset");
+  reset.Add("--shift-by", &goal.shift_by, "Shift the offsets by this number; -10 shifts backward");
   reset.Add("--to-datetime", &goal.to_datetime,
-            "At the first record since then, as 2026-12-19T03:14:07.000 (UTC)");
-  reset.Add("--by-duration", &goal.by_duration,
-            "At the first record of the last PT2H30M, or 2h30m");
-  reset.Add("--from-file", &goal.from_file, "At the offsets of a file that --export wrote");
+            "Reset to the first record since this time, such as 2026-12-19T03:14:07.000 (UTC)");
+  reset.Add("--by-duration", &goal.by_duration, "Reset to this long ago, such as PT2H30M or 2h30m");
+  reset.Add("--from-file", &goal.from_file, "Reset to the offsets in a file written by --export");
   reset.AddFlag("--export", &options->export_csv, "Print the offsets as lines for --from-file");
   const Option yes = reset.AddFlag("-y,--yes,--execute", &options->yes, "Do not ask");
-  reset.AddFlag("--dry-run", &options->dry_run, "Only show where the group would go on")
-      .Excludes(yes);
+  reset.AddFlag("--dry-run", &options->dry_run, "Only show the new offsets").Excludes(yes);
   reset.Footer(
-      "Offsets beyond a partition's records become its first or last one.\n"
-      "Examples:\n  quorate group reset billing --topic orders --to-earliest --dry-run\n"
+      "An offset that is out of range becomes the partition's earliest or latest offset.\n"
+      "Examples:\n"
+      "  quorate group reset billing --topic orders --to-earliest --dry-run\n"
       "  quorate group reset billing --topic orders:0,2 --by-duration 2h --yes\n"
       "  quorate group reset billing --all-topics --to-current --export --dry-run > offsets.csv");
 }
@@ -107,19 +113,19 @@ void AddGroupDelete(Command noun, const SharedGroupOptions& options) {
                                 options, &DeleteGroups);
   AddGroups(remove, options, /*needed=*/true);
   const Option yes = remove.AddFlag("-y,--yes", &options->yes, "Do not ask");
-  remove.AddFlag("--dry-run", &options->dry_run, "Only show what would go").Excludes(yes);
+  remove.AddFlag("--dry-run", &options->dry_run, "Only show what would be deleted").Excludes(yes);
   remove.Footer("Examples:\n  quorate group delete billing --yes\n  quorate group delete a b");
 }
 
 void AddDeleteOffsets(Command noun, const SharedGroupOptions& options) {
   Command remove =
-      AddGroupVerb(noun, "delete-offsets", "Have a group forget where it is in some topics",
+      AddGroupVerb(noun, "delete-offsets", "Delete a group's committed offsets for some topics",
                    options, &DeleteGroupOffsets);
   remove.Add("group,--group", &options->groups, "The group's name").Required();
   AddTopics(remove, options);
   remove.RequireIf(remove.Get("--topic"), [options] { return !options->all_topics; });
   const Option yes = remove.AddFlag("-y,--yes", &options->yes, "Do not ask");
-  remove.AddFlag("--dry-run", &options->dry_run, "Only show what would go").Excludes(yes);
+  remove.AddFlag("--dry-run", &options->dry_run, "Only show what would be deleted").Excludes(yes);
   remove.Footer("Example:\n  quorate group delete-offsets billing --topic orders:0,2 --yes");
 }
 

@@ -44,7 +44,7 @@ int ReportOutcomes(const PartitionResults& outcomes, const GroupOptions& options
   }
   if (first.ok()) return kExitDone;
   const std::string why = kafka::ErrorFor(first) == KafkaError::kGroupSubscribedToTopic
-                              ? "its members read there; stop them first"
+                              ? "its members are subscribed to the topic; stop them first"
                               : std::string(first.message());
   const int code = ReportError(
       what, kafka::KafkaStatus(kafka::ErrorFor(first), why),
@@ -107,7 +107,7 @@ int DeleteGroupOffsets(const GroupOptions& options) {
       return ReportOutcomes(planned, options, what);
     }
     const std::string question =
-        absl::StrFormat("Have group %s forget where it is in %s?", Printable(group),
+        absl::StrFormat("Delete the offsets of group %s for %s?", Printable(group),
                         Counted(std::ssize(*names), "partition"));
     if (!Confirmed(options.yes, question)) {
       return ReportError(what, NotConfirmed());

@@ -114,7 +114,7 @@ int Reset(BrokerClients& clients, const GroupOptions& options, const ResetWish& 
   const bool only_shows = options.dry_run || (options.kafka_output && !options.yes);
   if (!only_shows) {
     if (!Confirmed(options.yes,
-                   absl::StrFormat("Have %s go on there?",
+                   absl::StrFormat("Reset the offsets of %s?",
                                    plans->size() == 1 ? "group " + Printable(plans->begin()->first)
                                                       : Counted(std::ssize(*plans), "group")))) {
       return ReportError(what, NotConfirmed());

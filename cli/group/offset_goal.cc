@@ -105,7 +105,7 @@ absl::StatusOr<WallMillis> ParseTime(std::string_view text) {
   const absl::StatusOr<Moment> moment = ParseMoment(text, INT64_MAX);
   if (moment.ok() && moment->time && !text.starts_with('-')) return *moment->time;
   return absl::InvalidArgumentError(absl::StrFormat(
-      "'%s' is no time: 2026-12-19T03:14:07.000 expected (UTC, or with +02:00 behind it)", text));
+      "'%s' is not a time: 2026-12-19T03:14:07.000 expected (UTC, or with +02:00 after it)", text));
 }
 
 absl::StatusOr<WallMillis> ParseSpan(std::string_view text) {
@@ -122,7 +122,7 @@ absl::StatusOr<WallMillis> ParseSpan(std::string_view text) {
     return static_cast<WallMillis>(std::llround(*seconds * 1000));
   }
   return absl::InvalidArgumentError(
-      absl::StrFormat("'%s' is no duration: PT2H30M, P7D, 2h30m or 7d expected", text));
+      absl::StrFormat("'%s' is not a duration: PT2H30M, P7D, 2h30m or 7d expected", text));
 }
 
 absl::StatusOr<OffsetGoal> ParseGoal(const GoalWords& words, WallMillis now) {
@@ -154,7 +154,7 @@ absl::StatusOr<OffsetGoal> ParseGoal(const GoalWords& words, WallMillis now) {
   if (given.size() == 1) return goal;
   return absl::InvalidArgumentError(
       given.empty()
-          ? absl::StrFormat("where is it to go on? Give %s", kGoals)
+          ? absl::StrFormat("the target offset is missing. Give %s", kGoals)
           : absl::StrFormat("%s are several places; give one", absl::StrJoin(given, ", ")));
 }
 

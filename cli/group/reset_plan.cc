@@ -48,7 +48,7 @@ void NoteAdjusted(const PartitionName& name, const PlannedOffset& planned, bool 
         "\nWarn: Partition %d from topic %s is empty. Falling back to latest known offset.", index,
         topic));
   } else if (by_time) {
-    Note(absl::StrFormat("note: %s/%d has no record since then: the group goes on at its end",
+    Note(absl::StrFormat("note: %s/%d has no record since then: the group resumes at its end",
                          topic, index));
   } else if (as_kafka) {
     Note(absl::StrFormat(
@@ -56,7 +56,7 @@ void NoteAdjusted(const PartitionName& name, const PlannedOffset& planned, bool 
         planned.wanted, is_higher ? "higher than latest" : "lower than earliest", topic, index,
         planned.offset));
   } else {
-    Note(absl::StrFormat("note: %s/%d has no offset %d: it %s at %d, and the group goes on there",
+    Note(absl::StrFormat("note: %s/%d has no offset %d: it %s at %d, and the group resumes there",
                          topic, index, planned.wanted, is_higher ? "ends" : "begins",
                          planned.offset));
   }
@@ -95,7 +95,7 @@ absl::StatusOr<ResetWish> WishOf(const GroupOptions& options) {
     }
     wish.lines = *std::move(offsets);
   } else if (options.topics.empty() && !options.all_topics) {
-    return absl::InvalidArgumentError("of which topics? Give --topic orders, or --all-topics");
+    return absl::InvalidArgumentError("no topic is selected. Give --topic orders, or --all-topics");
   }
   return wish;
 }
@@ -126,9 +126,9 @@ absl::StatusOr<std::map<std::string, ResetPlan>> PlansFor(BrokerClients& clients
                           "current state is %s.",
                           group, plan.view.state));
     } else {
-      return absl::FailedPreconditionError(
-          absl::StrFormat("group '%s' has %s; they would go on where they are. Stop them first",
-                          group, MembersText(plan.view)));
+      return absl::FailedPreconditionError(absl::StrFormat(
+          "cannot reset offsets: group '%s' has %s. Stop its consumers and try again", group,
+          MembersText(plan.view)));
     }
   }
   return plans;

@@ -19,7 +19,7 @@ int main(int argc, char** argv) {
   const char* const started_as = reinterpret_cast<const char*>(getauxval(AT_EXECFN));
   char resolved[PATH_MAX];
   if (started_as == nullptr || realpath(started_as, resolved) == nullptr) {
-    std::perror("error: quorate does not find its own directory");
+    std::perror("error: quorate cannot find its own directory");
     return 1;
   }
   std::string package = resolved;

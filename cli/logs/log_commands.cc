@@ -77,7 +77,7 @@ class Inspection {
           sums_.lost == 0 ||
                   Confirmed(options_.yes, "Give up " + Counted(sums_.lost, "offset") + "?")
               ? Repair()
-              : absl::FailedPreconditionError("records would be given up; --yes confirms");
+              : absl::FailedPreconditionError("records would be discarded; --yes confirms");
       if (!repaired.ok()) return ReportError(what, repaired);
     }
     is_json() ? PrintAsJson(changes) : PrintEnd(changes);
@@ -224,16 +224,16 @@ class Inspection {
   }
 
   void PrintEnd(bool repaired) const {
-    PrintLine(
-        absl::StrFormat("%s, %s, %s: %s.", Counted(log_count_, "log"),
-                        Counted(sums_.records, "record"), SizeText(sums_.bytes),
-                        sums_.findings == 0 ? "no damage" : Counted(sums_.findings, "finding")));
+    PrintLine(absl::StrFormat(
+        "%s, %s, %s: %s.", Counted(log_count_, "log"), Counted(sums_.records, "record"),
+        SizeText(sums_.bytes),
+        sums_.findings == 0 ? "no corruption" : Counted(sums_.findings, "finding")));
     if (sums_.findings == 0) return;
     const std::string loss =
         sums_.lost == 0 ? "no record" : "the records of " + Counted(sums_.lost, "offset");
     if (repaired) {
       return PrintLine(
-          absl::StrFormat("The repair gave up %s; findings left: %d.", loss, sums_.left));
+          absl::StrFormat("The repair discarded %s; findings left: %d.", loss, sums_.left));
     }
     if (sums_.curable == 0) return PrintLine("No repair helps here.");
     PrintLine(absl::StrFormat("A repair gives up %s.", loss));
@@ -303,20 +303,22 @@ std::string PlainPath(const std::string& path) {
 }
 
 void RegisterLogCommands(Command app) {
-  Command log = app.AddCommand("log", "Look into the files of partitions: dump, check, repair");
+  Command log = app.AddCommand("log", "Inspect partition log files: dump, check, repair");
   RegisterLogDump(log);
-  AddInspection(log, "check", "Read every batch of a stopped node, and compare what is derived",
+  AddInspection(log, "check",
+                "Verify every batch of a stopped node, and derived files such as indexes",
                 std::make_shared<CheckOptions>())
       .Footer(
-          "Exit code 0: no damage; 4: findings; 5: a log could not be read.\nExamples:\n  quorate "
-          "log check /var/lib/quorate\n  quorate log check /var/lib/quorate/orders-0 -o json");
+          "Exit code 0: no corruption; 4: findings; 5: a log could not be read.\n"
+          "Examples:\n"
+          "  quorate log check /var/lib/quorate\n"
+          "  quorate log check /var/lib/quorate/orders-0 -o json");
   auto options = std::make_shared<CheckOptions>();
   options->repairs = true;
   Command repair = AddInspection(
-      log, "repair", "Mend what a check finds; damaged records are given up, all others stay",
-      options);
+      log, "repair", "Repair what a check finds; only corrupt records are discarded", options);
   repair.AddFlag("--dry-run", &options->dry_run, "Only show what would be lost");
-  repair.AddFlag("-y,--yes", &options->yes, "Do not ask before records are given up");
+  repair.AddFlag("-y,--yes", &options->yes, "Discard records without asking for confirmation");
   repair.Footer(
       "Examples:\n  quorate log repair /var/lib/quorate/orders-0 --dry-run\n  quorate log repair "
       "/var/lib/quorate/orders-0 --yes");

@@ -122,8 +122,8 @@ class Dump {
     log_ = path;
     Q_ASSIGN_OR_RETURN(const StoredLog log, StoredLog::Read(&files_, path, {}));
     if (!HoldsLog({log.names.begin(), log.names.end()})) {
-      return absl::NotFoundError(path +
-                                 " is no partition's directory, as orders-0 in one of log.dirs is");
+      return absl::NotFoundError(
+          path + " is not a partition directory, such as orders-0 in one of log.dirs");
     }
     for (const std::string& name : log.names) {
       if (const std::optional<Offset> base = ParseSegmentFileName(name, ".log")) {
@@ -281,23 +281,24 @@ class Dump {
 
 void RegisterLogDump(Command log) {
   auto options = std::make_shared<DumpOptions>();
-  Command dump =
-      log.AddCommand("dump", "Show the batches of a partition, or what else its files hold");
+  Command dump = log.AddCommand(
+      "dump", "Show a partition's record batches, indexes, leader epochs or producer snapshots");
   dump.Add("path,--files", &options->path, "A partition's directory, or one file in it").Required();
   dump.AddFlag("--records,--print-data-log", &options->records,
-               "Each record too; those of groups and transactions in words");
+               "Also show each record; group and transaction records are decoded");
   dump.Add("--from", &options->from, "The first offset to show");
   dump.Add("--to", &options->to, "The last offset to show");
   dump.AddFlag("--indexes", &options->indexes,
-               "The indexes of offsets, times and aborted transactions");
-  dump.AddFlag("--epochs", &options->epochs, "Where each leader epoch begins");
-  dump.AddFlag("--producers", &options->producers, "The snapshots of producers");
+               "Show the offset, time and aborted transaction indexes");
+  dump.AddFlag("--epochs", &options->epochs, "Show the start offset of each leader epoch");
+  dump.AddFlag("--producers", &options->producers, "Show the producer state snapshots");
   AddTableOutput(dump, &options->output);
   dump.OnRun([options] { return Dump(*options).Run(); });
   dump.Footer(
-      "JSON has one object a line. Exit code 4: there is damage.\nExamples:\n  quorate log dump "
-      "/var/lib/quorate/orders-0 --records --from 100 --to 110\n  quorate log dump "
-      "/var/lib/quorate/orders-0 --epochs --producers -o json");
+      "JSON output has one object per line. Exit code 4: corruption was found.\n"
+      "Examples:\n"
+      "  quorate log dump /var/lib/quorate/orders-0 --records --from 100 --to 110\n"
+      "  quorate log dump /var/lib/quorate/orders-0 --epochs --producers -o json");
 }
 
 }  // namespace quorate

@@ -93,7 +93,7 @@ void AddStateCommand(Command metadata, const char* name, const char* about, bool
   AddMetadataAddress(command, &options->place);
   if (takes_index) {
     command.Add("--at", &options->at,
-                "The state of all records before this index; all there are if not given");
+                "Apply only the records before this index (default: all records)");
   }
   AddRecordOutput(command, &options->output);
   const std::string full = std::string("metadata ") + name;
@@ -119,7 +119,7 @@ WallMillis WallNow() { return PosixClock().WallNow(); }
 void RegisterMetadataCommands(Command app) {
   Command metadata = app.AddCommand("metadata", "Read the metadata log and its snapshots");
   RegisterMetadataLogCommand(metadata);
-  AddStateCommand(metadata, "snapshots", "The snapshots beside the log, each read from end to end",
+  AddStateCommand(metadata, "snapshots", "List and verify the metadata snapshots",
                   /*takes_index=*/false, PrintSnapshots);
   AddStateCommand(metadata, "state",
                   "The cluster's state at an index, as records: snapshot plus log",

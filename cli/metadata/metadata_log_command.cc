@@ -368,17 +368,16 @@ void RegisterMetadataLogCommand(Command metadata) {
       "log", "Every record in order: index, term, time, cause, names, and the record as JSON");
   AddMetadataAddress(log, &options->place);
   log.Add("--from", &options->from, "First index to show").ShowDefault();
-  log.Add("-n,--count", &options->count, "At most so many records");
+  log.Add("-n,--count", &options->count, "Maximum number of records");
   log.AddFlag("--control", &options->control, "Also the quorum's own records (leader changes)");
-  log.Add("--topic", &options->topic, "Only what concerns this topic");
+  log.Add("--topic", &options->topic, "Only records about this topic");
   log.Add("--broker", &options->broker,
-          "Only what concerns this broker: itself, and where it begins or ceases to lead or to be "
-          "in sync");
-  log.Add("--type", &options->type, "Only records of this type, as partition_change");
-  log.Add("--client", &options->client, "Only what the client with this id asked for");
-  log.Add("--since", &options->since, std::string("From this moment on: ") + kMomentForms);
-  log.Add("--until", &options->until, "Up to this moment, without it");
-  log.AddFlag("-f,--follow", &options->follow, "Go on with what comes, until Ctrl-C");
+          "Only records about this broker, including changes to its leadership and ISR membership");
+  log.Add("--type", &options->type, "Only records of this type, such as partition_change");
+  log.Add("--client", &options->client, "Only changes requested by this client id");
+  log.Add("--since", &options->since, std::string("Start at this point in time: ") + kMomentForms);
+  log.Add("--until", &options->until, "Stop before this point in time");
+  log.AddFlag("-f,--follow", &options->follow, "Keep printing new records until Ctrl-C");
   AddRecordOutput(log, &options->output);
   log.OnRun([options] {
     const int code = QuestionExitCode("metadata log", LogPrinter(*options).Run());

@@ -158,7 +158,8 @@ void PrintDiff(const QuestionOptions& options, const MetadataPast& past, bool cu
 }
 
 absl::Status Diff(const QuestionOptions& options) {
-  if (options.from.empty()) return absl::InvalidArgumentError("the earlier moment is missing");
+  if (options.from.empty())
+    return absl::InvalidArgumentError("the earlier point in time is missing");
   Q_ASSIGN_OR_RETURN(const StatePath path, StatePath::Parse(options.path));
   const WallMillis now = WallNow();
   Q_ASSIGN_OR_RETURN(const Moment from_moment, ParseMoment(options.from, now));
@@ -225,7 +226,7 @@ absl::Status Blame(const QuestionOptions& options) {
     return absl::OkStatus();
   }
   if (past->known_since().index > LogIndex(0)) {
-    PrintLine(past->KnownSinceText() + ": what shaped it before is not on this disk");
+    PrintLine(past->KnownSinceText() + ": its earlier changes are not on this disk");
   }
   PrintBlameTable(path, history);
   if (history.empty()) PrintLine("no change since");
@@ -250,10 +251,11 @@ constexpr char kPathForms[] =
 
 void RegisterMetadataQuestionCommands(Command metadata) {
   auto of_cat = std::make_shared<QuestionOptions>();
-  Command cat = metadata.AddCommand("cat", "A part of the cluster's state, now or as it was");
+  Command cat =
+      metadata.AddCommand("cat", "Show part of the cluster metadata, current or historical");
   AddMetadataAddress(cat, &of_cat->place);
   cat.Add("path", &of_cat->path, std::string("What to show: ") + kPathForms);
-  cat.Add("--at", &of_cat->at, std::string("The state before this moment: ") + kMomentForms)
+  cat.Add("--at", &of_cat->at, std::string("The state before this point in time: ") + kMomentForms)
       .ShowDefault();
   AddQuestion(cat, of_cat, "cat", {&of_cat->path}, Cat);
   cat.Footer(
@@ -261,24 +263,27 @@ void RegisterMetadataQuestionCommands(Command metadata) {
       "  quorate metadata cat /var/lib/quorate/data brokers --at '2026-12-19 03:14'");
 
   auto of_diff = std::make_shared<QuestionOptions>();
-  Command diff = metadata.AddCommand("diff", "What changed between two moments");
+  Command diff = metadata.AddCommand("diff", "Show what changed between two points in time");
   AddMetadataAddress(diff, &of_diff->place);
-  diff.Add("from", &of_diff->from, std::string("The earlier moment: ") + kMomentForms);
-  diff.Add("to", &of_diff->to, "The later one; now if it is not given");
-  diff.Add("path", &of_diff->path, std::string("Only what changed here: ") + kPathForms);
-  diff.AddFlag("--epochs", &of_diff->epochs, "Also what differs only in epochs and counters");
+  diff.Add("from", &of_diff->from, std::string("The earlier point in time: ") + kMomentForms);
+  diff.Add("to", &of_diff->to, "The later point in time (default: now)");
+  diff.Add("path", &of_diff->path, std::string("Only changes under this path: ") + kPathForms);
+  diff.AddFlag("--epochs", &of_diff->epochs,
+               "Include changes that affect only epochs and counters");
   AddQuestion(diff, of_diff, "diff", {&of_diff->from, &of_diff->to, &of_diff->path}, Diff);
   diff.Footer(
       "Examples:\n  quorate metadata diff -2h\n"
       "  quorate metadata diff /var/lib/quorate/data 12345 12400 orders");
 
   auto of_blame = std::make_shared<QuestionOptions>();
-  Command blame = metadata.AddCommand(
-      "blame", "What shaped a part of the state, when, and who asked for it; newest first");
+  Command blame =
+      metadata.AddCommand("blame", "Show who changed part of the metadata and when, newest first");
   AddMetadataAddress(blame, &of_blame->place);
   blame.Add("path", &of_blame->path, std::string("Of what: ") + kPathForms);
-  blame.Add("-n,--count", &of_blame->count, "At most so many changes");
-  blame.Add("--at", &of_blame->at, std::string("What shaped it before: ") + kMomentForms)
+  blame.Add("-n,--count", &of_blame->count, "Maximum number of changes");
+  blame
+      .Add("--at", &of_blame->at,
+           std::string("Only changes before this point in time: ") + kMomentForms)
       .ShowDefault();
   AddQuestion(blame, of_blame, "blame", {&of_blame->path}, Blame);
   blame.Footer(

@@ -37,7 +37,7 @@ int RunShell(const MetadataAddress& place) {
 void RegisterMetadataShellCommand(Command metadata) {
   auto place = std::make_shared<MetadataAddress>();
   Command shell = metadata.AddCommand(
-      "shell", "Look around in the state, now and as it was: ls, cd, cat, blame, diff, log, at");
+      "shell", "Browse the metadata and its history: ls, cd, cat, blame, diff, log, at");
   AddMetadataAddress(shell, place.get());
   shell.OnRun([place] { return RunShell(*place); });
   shell.Footer(

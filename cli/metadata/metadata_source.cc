@@ -31,8 +31,8 @@ bool IsDirectory(const std::string& word) {
 Option AddMetadataAddress(Command command, MetadataAddress* place) {
   AddServerOptions(command, &place->client);
   return command.Add("directory", &place->directory,
-                     "A node's log directory, or its __cluster_metadata-0; may be in use. Without "
-                     "one the cluster is asked");
+                     "A node's log directory, or its __cluster_metadata-0; may be in use. If "
+                     "omitted, read from the cluster");
 }
 
 void TakeDirectory(MetadataAddress* place, const std::vector<std::string*>& words) {

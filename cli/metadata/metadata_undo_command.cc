@@ -42,12 +42,13 @@ absl::Status Undo(const UndoOptions& options) {
 void RegisterMetadataUndoCommand(Command metadata) {
   auto options = std::make_shared<UndoOptions>();
   Command undo = metadata.AddCommand(
-      "undo", "Take back what one request changed: settings, and topics that it made or deleted");
+      "undo", "Undo one request: revert its configuration changes, topic creations or deletions");
   AddServerOptions(undo, &options->place.client);
-  undo.Add("index", &options->index, "A record of it, as `metadata blame` shows them").Required();
+  undo.Add("index", &options->index, "Index of one of its records, as shown by `metadata blame`")
+      .Required();
   undo.AddFlag("--dry-run", &options->dry_run, "Only show what would change");
   undo.AddFlag("-y,--yes", &options->yes, "Do not ask");
-  undo.OnRun([options] { return MetadataExitCode("not taken back", Undo(*options)); });
+  undo.OnRun([options] { return MetadataExitCode("not undone", Undo(*options)); });
   undo.Footer("Examples:\n  quorate metadata undo 12345 --dry-run\n  quorate metadata undo 12345");
 }
 

@@ -52,11 +52,11 @@ void AddQuorumOptions(Command command, QuorumOptions* options) {
   const Option login = command.Get("--command-config");  // controllers know none
   command
       .Add("-c,--config", &options->config_file,
-           "server.properties of a node: its controller.quorum.voters or "
-           "controller.quorum.bootstrap.servers are asked instead, also when no broker "
-           "is up")
+           "server.properties of a node: query its controller.quorum.voters or "
+           "controller.quorum.bootstrap.servers directly; works without a running broker")
       .Excludes(login);
-  command.Add("--controllers", &options->controllers, "Controllers to ask instead, host:port,...")
+  command
+      .Add("--controllers", &options->controllers, "Controllers to query directly, host:port,...")
       .Excludes(login);
 }
 
@@ -151,16 +151,18 @@ int ShowQuorumStatus(const QuorumOptions& options) {
 }  // namespace
 
 void RegisterQuorumCommand(Command app) {
-  Command quorum = app.AddCommand("quorum", "Look at the metadata quorum, change its voters");
+  Command quorum = app.AddCommand("quorum", "Inspect the metadata quorum and change its voters");
   auto options = std::make_shared<QuorumOptions>();
   Command status =
-      quorum.AddCommand("status", "Leader, term, commit index, and how far each replica is behind");
+      quorum.AddCommand("status", "Show the leader, term, commit index and lag of each replica");
   AddQuorumOptions(status, options.get());
   status.OnRun([options] { return ShowQuorumStatus(*options); });
   status.Footer(
-      "A broker has the active controller answer. Controllers that are asked directly answer\n"
-      "also when none is active.\n"
-      "Examples:\n  quorate quorum status\n  quorate quorum status -c server.properties\n"
+      "Brokers forward the request to the active controller. Controllers that you query directly\n"
+      "respond even when none is active.\n"
+      "Examples:\n"
+      "  quorate quorum status\n"
+      "  quorate quorum status -c server.properties\n"
       "  quorate quorum status --controllers 127.0.0.1:10092 -o json");
   RegisterVoterCommands(quorum);
   RegisterRescueCommand(quorum);

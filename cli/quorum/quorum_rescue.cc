@@ -37,10 +37,10 @@ struct RescueOptions {
 
 std::vector<std::string> UnknownOf(const RescuePlan& plan) {
   const MetadataFind& newest = plan.finds.front();
-  std::vector<std::string> unknown = {absl::StrFormat(
-      "what was changed after %s: topics, settings, users, rights. Partitions of later topics are "
-      "set aside, not deleted",
-      newest.time == 0 ? "that record" : TimeText(newest.time))};
+  std::vector<std::string> unknown = {
+      absl::StrFormat("what was changed after %s: topics, settings, users, ACLs. Partitions of "
+                      "later topics are quarantined, not deleted",
+                      newest.time == 0 ? "that record" : TimeText(newest.time))};
   for (const MetadataFind& find : plan.finds) {
     if (find.noted <= newest.copy) continue;
     unknown.push_back(
@@ -70,7 +70,7 @@ void PrintPlan(const RescuePlan& plan) {
   }
   PrintTable({"NODE", "DIRECTORY", "TERM", "RECORDS", "LAST CHANGE"}, rows);
   for (const MetadataFind& find : plan.finds) {
-    if (!find.trouble.empty()) PrintLine("damaged: " + Printable(find.trouble));
+    if (!find.trouble.empty()) PrintLine("corrupt: " + Printable(find.trouble));
   }
   PrintLine(absl::StrFormat(
       "The newest is in %s: %s, %s, %s", Printable(plan.finds.front().directory),
@@ -153,14 +153,16 @@ absl::Status RunRescue(const RescueOptions& options) {
 void RegisterRescueCommand(Command quorum) {
   auto options = std::make_shared<RescueOptions>();
   Command rescue = quorum.AddCommand(
-      "rescue", "Begin a new quorum when most controllers have lost their metadata for good");
-  rescue.Add("-c,--config", &options->config_file, "Settings of a controller, which is stopped")
+      "rescue",
+      "Start a new quorum after a majority of controllers permanently lost their metadata");
+  rescue.Add("-c,--config", &options->config_file, "server.properties of a stopped controller")
       .Required();
   rescue
       .Add("directories", &options->directories,
            "Log directories of other nodes, brokers too, or copies of them")
       .TakesWords();
-  rescue.AddFlag("--dry-run", &options->dry_run, "Only show what is left, and what is unknown");
+  rescue.AddFlag("--dry-run", &options->dry_run,
+                 "Only show what can be recovered and what is unknown");
   rescue.AddFlag("-y,--yes", &options->yes, "Do not ask");
   rescue.Add("-o,--output", &options->output, "table or json").OneOf({"table", "json"});
   rescue.OnRun([options] {

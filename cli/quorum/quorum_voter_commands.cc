@@ -78,7 +78,7 @@ absl::StatusOr<VoterChange> NewVoter(const VoterOptions& options) {
   if (change.voter.node < NodeId(0) || change.voter.directory.is_zero() ||
       change.endpoint.host.empty()) {
     return absl::InvalidArgumentError(
-        "say who is to vote: -c with the new controller's server.properties, on its machine, or "
+        "specify the new voter: -c with the new controller's server.properties, on its machine, or "
         "--id, --directory-id and --address");
   }
   return change;
@@ -155,7 +155,7 @@ int RunVoterChange(const char* what, const VoterOptions& options,
 }
 
 void AddDryRun(Command command, VoterOptions* options) {
-  command.AddFlag("--dry-run", &options->dry_run, "Only show who would vote, and what is at risk");
+  command.AddFlag("--dry-run", &options->dry_run, "Only show the resulting voters and the risks");
 }
 
 void AddVoterOptions(Command command, VoterOptions* options, bool with_address) {
@@ -174,7 +174,7 @@ void AddVoterOptions(Command command, VoterOptions* options, bool with_address) 
 void RegisterVoterCommands(Command quorum) {
   auto add = std::make_shared<VoterOptions>();
   Command command = quorum.AddCommand(
-      "add-voter", "Let a controller that runs and has caught up vote in the metadata quorum");
+      "add-voter", "Add a running, caught-up controller as a voter of the metadata quorum");
   AddVoterOptions(command, add.get(), true);
   command.OnRun([add] {
     const absl::StatusOr<VoterChange> change = NewVoter(*add);
@@ -189,20 +189,21 @@ void RegisterVoterCommands(Command quorum) {
 
   auto remove = std::make_shared<VoterOptions>();
   command = quorum.AddCommand(
-      "remove-voter", "Take a controller out of the voters; also one that is gone for ever");
+      "remove-voter", "Remove a controller from the voters, even if it is permanently lost");
   AddVoterOptions(command, remove.get(), false);
   command.OnRun([remove] {
     return RunVoterChange("quorum remove-voter", *remove, LeavingVoter(*remove),
                           absl::StrFormat("Node %d votes no more", remove->id));
   });
   command.Footer(
-      "The active controller hands over when it is removed itself.\n"
-      "Examples:\n  quorate quorum remove-voter --id 3\n"
+      "If you remove the active controller, it transfers leadership to another voter.\n"
+      "Examples:\n"
+      "  quorate quorum remove-voter --id 3\n"
       "  quorate quorum remove-voter --id 3 --controllers host1:9093 -o json");
 
   auto upgrade = std::make_shared<VoterOptions>();
   command = quorum.AddCommand(
-      "upgrade", "Voters of controller.quorum.voters become voters that can be changed");
+      "upgrade", "Convert a static quorum (controller.quorum.voters) to a dynamic quorum");
   AddQuorumOptions(command, &upgrade->quorum);
   AddDryRun(command, upgrade.get());
   command.OnRun([upgrade] {
@@ -210,17 +211,19 @@ void RegisterVoterCommands(Command quorum) {
     change.kind = VoterChange::Kind::kUpgrade;
     const absl::StatusOr<std::vector<Endpoint>> controllers = ControllersOf(upgrade->quorum);
     if (controllers.ok() && controllers->empty()) {
-      return ReportUsage("quorum upgrade", absl::InvalidArgumentError(
-                                               "the controllers themselves are asked: give -c or "
-                                               "--controllers"));
+      return ReportUsage(
+          "quorum upgrade",
+          absl::InvalidArgumentError(
+              "this command connects directly to the controllers: give -c or --controllers"));
     }
     return RunVoterChange("quorum upgrade", *upgrade, change,
                           "Voters can be added and removed now (kraft.version 1)");
   });
   command.Footer(
-      "Needs all voters up once; there is no way back. Then controller.quorum.voters may go from\n"
-      "all server.properties, and controller.quorum.bootstrap.servers takes its place.\n"
-      "Example:\n  quorate quorum upgrade -c server.properties");
+      "All voters must be running, and rollback is impossible. Afterwards you can replace\n"
+      "controller.quorum.voters with controller.quorum.bootstrap.servers on every node.\n"
+      "Example:\n"
+      "  quorate quorum upgrade -c server.properties");
 }
 
 }  // namespace quorate

@@ -35,11 +35,12 @@ void AddRisksOfNewVoter(const QuorumView& view, NodeId node, std::vector<std::st
   const QuorumReplicaView* const replica = FindQuorumReplica(view, node);
   if (replica == nullptr || !FollowsNow(view, *replica)) {
     risks->push_back(absl::StrFormat(
-        "node %d does not follow the metadata log now: it is refused until it does", node.value()));
+        "node %d does not follow the metadata log now: it cannot be added until it does",
+        node.value()));
   } else if (replica->last_caught_up_age_ms < 0 ||
              replica->last_caught_up_age_ms >= kVoterSilentMs) {
     risks->push_back(
-        absl::StrFormat("node %d is %d records behind: it is refused until it has caught up",
+        absl::StrFormat("node %d is %d records behind: it cannot be added until it has caught up",
                         node.value(), replica->lag));
   }
 }
@@ -55,7 +56,7 @@ void AddRisksOfVoters(const QuorumView& view, const VoterPreview& preview,
   const std::string without =
       down.empty() ? "" : absl::StrFormat(", as node %s is down", IdsOf(down));
   if (up < preview.majority) {
-    risks->push_back("the cluster would stand still" + without);
+    risks->push_back("the cluster would stall" + without);
   } else if (up == preview.majority) {
     risks->push_back("the next controller that fails stops the cluster" + without);
   }
@@ -70,7 +71,7 @@ void AddRisksOfVoters(const QuorumView& view, const VoterPreview& preview,
 absl::StatusOr<VoterPreview> PreviewOf(const QuorumView& view, const VoterChange& change) {
   const raft::VoterSet voters = VotersIn(view);
   if (voters.empty() || view.leader_id < 0) {
-    return absl::UnavailableError("no controller is active: nobody can change the voters now");
+    return absl::UnavailableError("no controller is active: the voters cannot be changed now");
   }
   raft::VoterSet next = voters;
   if (change.kind == VoterChange::Kind::kUpgrade) {

@@ -57,7 +57,7 @@ TEST(VoterPreviewTest, NamesWhatIsAtRisk) {
   QuorumView view = Quorum(3);
   view.replicas[2].last_fetch_age_ms = 60'000;
   EXPECT_EQ(Said(view, Change(Kind::kRemove, 2)),
-            "Nodes 1, 3 would vote; 2 of them have to be up; the cluster would stand still, as "
+            "Nodes 1, 3 would vote; 2 of them have to be up; the cluster would stall, as "
             "node 3 is down; 2 voters survive no more failures than 1");
   view = Quorum(2);
   view.replicas[2].last_caught_up_age_ms = 60'000;

@@ -66,12 +66,12 @@ absl::Status CheckTogether(const ConsumeOptions& options) {
   }
   if (!options.group.empty() && options.has_offset) {
     return absl::InvalidArgumentError(
-        "--offset and --group: a group goes on from its committed offsets (--from-beginning: from "
+        "--offset and --group: a group resumes from its committed offsets (--from-beginning: from "
         "the first record where it has none); without --group any offset can be read");
   }
   if (options.from_beginning && options.has_offset && options.offset != "earliest") {
     return absl::InvalidArgumentError(absl::StrFormat(
-        "--from-beginning and --offset %s name two places to begin at", options.offset));
+        "--from-beginning and --offset %s conflict: give only one", options.offset));
   }
   if (options.has_partition && options.partition < 0) {
     return absl::InvalidArgumentError(
@@ -203,8 +203,8 @@ void Reading::MaybeExplainTimeout() {
   if (explained_ || EndsByItself() || !options_.has_timeout) return;
   explained_ = true;
   SayOnStderr(
-      absl::StrFormat("note: --timeout-ms is how long to wait for a server's answer; to stop "
-                      "when no record comes for so long: --idle-ms %d",
+      absl::StrFormat("note: --timeout-ms is how long to wait for a server response; to stop when "
+                      "no record arrives for that long: --idle-ms %d",
                       options_.client.timeout_ms));
 }
 
@@ -373,12 +373,12 @@ int Consume(ConsumeOptions options) {
 }
 
 void AddEnds(Command command, ConsumeOptions* options) {
-  command.Add("-n,--max-messages", &options->max_messages, "Stop after so many records");
-  command.Add("--idle-ms", &options->idle_ms,
-              "Stop when no record came for so long: --timeout-ms of Kafka's console "
-              "consumer");
+  command.Add("-n,--max-messages", &options->max_messages, "Stop after this many records");
+  command.Add(
+      "--idle-ms", &options->idle_ms,
+      "Stop when no record arrives for this long, like --timeout-ms of Kafka's console consumer");
   command.AddFlag("-e,--exit-at-end", &options->exit_at_end,
-                  "Stop at the end of all partitions, as it is when it is reached");
+                  "Stop on reaching the end of every partition");
 }
 
 }  // namespace
@@ -388,29 +388,29 @@ void RegisterConsumeCommand(Command app) {
   Command command = app.AddCommand("consume", "Print the records of a topic");
   AddServerOptions(command, &options->client, "--command-config,--consumer.config");
   command.Get("--timeout-ms")
-      .Describe("How long to wait for a server's answer; see also --idle-ms");
+      .Describe("How long to wait for a server response; see also --idle-ms");
   AddRecordOutput(command, &options->output);
   command.Add("topic,--topic", &options->topic, "The topic");
   command.Add("--include,--whitelist", &options->include,
-              "All topics that a regular expression matches as a whole, in place of one");
+              "Consume all topics whose whole name matches this regular expression");
   command.Add("-g,--group", &options->group,
               "Read as a member of this group, from its committed offsets");
   command.AddFlag("--from-beginning", &options->from_beginning,
-                  "Start at the first record (a group: where it has no committed offset)");
+                  "Start at the earliest offset, unless the group has a committed offset");
   command.Add("--partition", &options->partition, "Only this partition (without --group)");
   command.Add("--offset", &options->offset, "earliest, latest or a number (without --group)")
       .ShowDefault();
   AddEnds(command, options.get());
   command
       .Add("--isolation-level", &options->isolation,
-           "Of transactions: read_committed, the default, or read_uncommitted")
+           "Isolation level: read_committed (default) or read_uncommitted")
       .OneOf({"read_committed", "read_uncommitted"});
   command.Add("--property,--formatter-property", &options->properties,
               "print.key=true, print.offset=true, ...; may be repeated");
   command.Add("-X,--command-property,--consumer-property", &options->client_properties,
               "Any librdkafka property, key=value; may be repeated");
   command.Add("--formatter", &options->formatter,
-              "As Kafka's console consumer has it: DefaultMessageFormatter, "
+              "Formatter, as in Kafka's console consumer: DefaultMessageFormatter, "
               "LoggingMessageFormatter or NoOpMessageFormatter");
   command.OnRun([options, command] {
     options->has_partition = command.Get("--partition").given();
@@ -419,8 +419,9 @@ void RegisterConsumeCommand(Command app) {
     return Consume(*options);
   });
   command.Footer(
-      "Without --idle-ms, --max-messages or --exit-at-end it goes on until Ctrl-C.\n"
-      "Examples:\n  quorate consume greetings --from-beginning\n"
+      "Without --idle-ms, --max-messages or --exit-at-end the command runs until Ctrl-C.\n"
+      "Examples:\n"
+      "  quorate consume greetings --from-beginning\n"
       "  quorate consume orders --from-beginning --exit-at-end > orders.txt\n"
       "  quorate consume orders --group billing --from-beginning -o jsonl");
 }

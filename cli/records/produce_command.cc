@@ -141,8 +141,8 @@ int Producing::Explain(const std::string& where, const absl::Status& why, size_t
   return ReportError(
       where,
       kafka::KafkaStatus(kafka::KafkaError::kMessageTooLarge,
-                         absl::StrFormat("the record has %d bytes, and topic %s takes %s with what "
-                                         "belongs to it (max.message.bytes)",
+                         absl::StrFormat("the record has %d bytes, and topic %s takes %s including "
+                                         "overhead (max.message.bytes)",
                                          bytes, options_.topic, limit)),
       Suggest(options_.client,
               absl::StrFormat("topic alter %s -c max.message.bytes=%d", topic, enough)));
@@ -197,10 +197,9 @@ absl::Status Producing::Drain() {
       known = delivered_ + failed_;
       last_progress = now;
     } else if (now - last_progress >= patience) {
-      return absl::DeadlineExceededError(
-          absl::StrFormat("no answer for %d of %d records within %d "
-                          "ms; they may be in the topic or not",
-                          sent_ - known, sent_, patience.count()));
+      return absl::DeadlineExceededError(absl::StrFormat(
+          "no response for %d of %d records within %d ms; they may or may not be in the topic",
+          sent_ - known, sent_, patience.count()));
     }
   }
   return absl::OkStatus();

@@ -45,7 +45,7 @@ absl::StatusOr<Serialised> DeserialiserOf(const std::string& property, const std
   const auto found = known.find(WithoutPackage(name));
   if (found != known.end()) return found->second;
   return absl::InvalidArgumentError(absl::StrFormat(
-      "%s: only Kafka's own deserialisers of strings, bytes, numbers and truth values are there",
+      "%s: only Kafka's own deserializers for strings, bytes, numbers and booleans are supported",
       property));
 }
 

@@ -57,7 +57,7 @@ absl::StatusOr<pb::RightsUsed> AskForRights(BrokerClients& clients, int32_t brok
   unlisted->insert(answer.unlisted_brokers().begin(), answer.unlisted_brokers().end());
   if (answer.rights_used().has_authorizer()) return answer.rights_used();
   return absl::FailedPreconditionError(
-      "it has no authoriser, and asks nobody for rights (authorizer.class.name)");
+      "it has no authorizer and does not enforce ACLs (authorizer.class.name)");
 }
 
 // ERRORS: that of the first broker, if none told.
@@ -160,7 +160,7 @@ int PrintSuggestions(const AclOptions& options, const Remembered& all,
     PrintLine("# for what clients have done since " + TimeText(all.since));
   }
   for (const std::string& program : strangers) {
-    PrintLine(absl::StrFormat("# %s comes without a login: no rule can be for it", program));
+    PrintLine(absl::StrFormat("# %s is not authenticated: no ACL can identify it", program));
   }
   for (const std::string& broker : all.missing) PrintLine("# " + broker);
   return kExitDone;
@@ -195,7 +195,7 @@ int PrintLost(const AclOptions& options, const Remembered& all,
                                 one.times, TimeText(one.last_ms)));
     }
     if (lost.empty()) {
-      PrintLine("nobody would be refused what he has done since " + TimeText(all.since));
+      PrintLine("the ACLs allow every request seen since " + TimeText(all.since));
     }
     for (const std::string& broker : all.missing) PrintLine(broker);
   }
@@ -241,7 +241,7 @@ void WarnAfterRemoval(const ClientOptions& options, const std::vector<Acl>& remo
 
 int PlanAcls(const AclOptions& options, const std::vector<Acl>& added,
              const std::vector<AclFilter>& removed) {
-  return WithRights(options, "nobody can say who would lose a right",
+  return WithRights(options, "cannot determine which users would lose a permission",
                     [&](const Remembered& all, const std::vector<Acl>& rules) {
                       return PrintLost(options, all,
                                        LostRights(all.needed, rules, Changed(rules, added, removed),

@@ -141,7 +141,7 @@ absl::Status CheckNewAcls(const std::vector<Acl>& acls, const ClientOptions& cli
 }
 
 void RegisterAclCommands(Command app) {
-  Command acl = app.AddCommand("acl", "What users may do (authorizer.class.name makes it count)");
+  Command acl = app.AddCommand("acl", "Manage ACLs (enforced when authorizer.class.name is set)");
   const auto add = [&acl](const char* verb, const char* sentence, int (*run)(const AclOptions&)) {
     const auto options = std::make_shared<AclOptions>();
     Command command = acl.AddCommand(verb, sentence);
@@ -150,37 +150,40 @@ void RegisterAclCommands(Command app) {
     command.OnRun([options, run] { return run(*options); });
     return std::pair(command, options);
   };
-  auto [list, list_options] = add("list", "Show all rules, or those for one user", &ListAcls);
-  list.Add("--user", &list_options->user, "His name");
-  auto [create, create_options] = add("add", "Allow a user something, or deny it", &AddAcls);
-  create.Add("user,--user", &create_options->user, "His name; '*' is anybody").Required();
+  auto [list, list_options] = add("list", "List all ACLs, or those of one user", &ListAcls);
+  list.Add("--user", &list_options->user, "The user name");
+  auto [create, create_options] =
+      add("add", "Add ACLs that allow or deny operations for a user", &AddAcls);
+  create.Add("user,--user", &create_options->user, "The user name; '*' matches all users")
+      .Required();
   create
       .Add("operation,--operation", &create_options->operations,
-           "read, write, describe, ...; several")
+           "One or more operations: read, write, describe, ...")
       .TakesWords()
       .Required();
   AddResource(create, create_options.get());
   AddPlan(create, create_options.get());
-  create.AddFlag("--prefixed", &create_options->prefixed, "All names that begin so");
-  create.AddFlag("--deny", &create_options->deny, "Deny it: that wins over all that is allowed");
+  create.AddFlag("--prefixed", &create_options->prefixed, "Treat the resource name as a prefix");
+  create.AddFlag("--deny", &create_options->deny,
+                 "Deny the operations; a deny ACL overrides any allow ACL");
   create.Footer(
       "Examples:\n  quorate acl add billing read describe --topic orders\n"
       "  quorate acl add billing read --group billing- --prefixed");
-  auto [remove, remove_options] = add("remove", "Take rules of a user away", &RemoveAcls);
-  remove.Add("user,--user", &remove_options->user, "His name").Required();
+  auto [remove, remove_options] = add("remove", "Remove ACLs of a user", &RemoveAcls);
+  remove.Add("user,--user", &remove_options->user, "The user name").Required();
   remove.Add("operation,--operation", &remove_options->operations, "Only these").TakesWords();
   AddResource(remove, remove_options.get());
   AddPlan(remove, remove_options.get());
-  remove.AddFlag("--deny", &remove_options->deny, "Only those that deny").OnlyTrue();
-  remove.AddFlag("--prefixed", &remove_options->prefixed, "Only those for a prefix").OnlyTrue();
+  remove.AddFlag("--deny", &remove_options->deny, "Only deny ACLs").OnlyTrue();
+  remove.AddFlag("--prefixed", &remove_options->prefixed, "Only prefixed ACLs").OnlyTrue();
   remove.AddFlag("--exact", &remove_options->exact,
                  "Only what `acl add` adds with the same arguments");
   auto [suggest, suggest_options] =
-      add("suggest", "Name the rules that are missing for what clients do", &SuggestAcls);
-  suggest.Add("--user", &suggest_options->user, "For one user");
+      add("suggest", "Suggest the missing ACLs, based on observed client requests", &SuggestAcls);
+  suggest.Add("--user", &suggest_options->user, "Only this user");
   suggest.Footer(
-      "It prints commands, to look at and to paste. quorate.authorizer.report.only=true lets\n"
-      "clients go on meanwhile.");
+      "Prints commands for you to review and run. With quorate.authorizer.report.only=true,\n"
+      "clients keep working in the meantime.");
 }
 
 }  // namespace quorate

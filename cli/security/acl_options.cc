@@ -56,7 +56,7 @@ absl::StatusOr<std::vector<Acl>> RulesToAdd(const AclOptions& options) {
   Q_ASSIGN_OR_RETURN(const std::vector<AclOperation> operations, OperationsOf(options));
   if (!resource) {
     return absl::InvalidArgumentError(
-        "say what for: --topic, --group, --transactional-id or --cluster");
+        "specify a resource: --topic, --group, --transactional-id or --cluster");
   }
   if (options.has_host && options.host.empty())
     return absl::InvalidArgumentError("--host is empty");

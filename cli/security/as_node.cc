@@ -9,10 +9,9 @@ namespace quorate {
 
 void AddAsNode(Command command, ClientOptions* options) {
   const auto file = std::make_shared<std::string>();
-  command.Add(
-      "--as-node", file.get(),
-      "Come in by the certificate of a broker, whose server.properties this is: for who has "
-      "lost all logins");
+  command.Add("--as-node", file.get(),
+              "Authenticate with the certificate in this broker's server.properties; use it if all "
+              "other credentials are lost");
   command.BeforeRun([file, options]() -> int {
     if (file->empty()) return kExitDone;
     absl::StatusOr<ClusterAccess> access = AsNode(*file);

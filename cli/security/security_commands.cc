@@ -102,14 +102,15 @@ int Init(const InitOptions& options) {
   PrintLine("");
   if (!request->nodes.empty()) {
     PrintLine(
-        "Each node gets its folder, and into its settings the lines of the file "
-        "server.properties there,");
+        "Copy each node's directory to it, and add the lines of the server.properties there to its "
+        "settings,");
     PrintLine("with listeners like SSL://:9092 for clients.");
   }
-  PrintLine(absl::StrFormat("Keep %s/authority safe, and off the servers: it lets anybody in.",
-                            request->directory));
   PrintLine(absl::StrFormat(
-      "Commands log in with --command-config %s",
+      "Keep %s/authority safe, and off the servers: this CA can issue a certificate for any user.",
+      request->directory));
+  PrintLine(absl::StrFormat(
+      "Commands authenticate with --command-config %s",
       ShellWord(FolderOfUser(request->directory, request->users.front()) + "/client.properties")));
   return kExitDone;
 }
@@ -117,20 +118,22 @@ int Init(const InitOptions& options) {
 }  // namespace
 
 void RegisterSecurityCommands(Command app) {
-  Command security = app.AddCommand("security", "Certificates of a cluster and its users");
+  Command security =
+      app.AddCommand("security", "Create TLS certificates and check the cluster's security");
   auto options = std::make_shared<InitOptions>();
   Command init = security.AddCommand(
-      "init", "Make certificates for nodes and users; what is there stays, so more can be added");
-  init.Add("directory,--dir", &options->directory, "Where to make them").ShowDefault();
+      "init",
+      "Create certificates for nodes and users; existing ones are kept, so you can add more later");
+  init.Add("directory,--dir", &options->directory, "Output directory").ShowDefault();
   init.Add("--node", &options->nodes,
            "A node and the names by which clients reach it, ID=HOST[,HOST...]; may be repeated "
            "(default: node 1 on this machine)");
   init.Add("--user", &options->users, "A user; may be repeated (default: admin)");
   init.Add("--servers", &options->servers,
-           "host:port[,host:port...] for the files of users (default: the nodes' first names, port "
-           "9092)");
+           "Bootstrap servers for the client files, host:port[,host:port...] (default: each node's "
+           "first host name, port 9092)");
   init.Add("--nodes-at", &options->nodes_at,
-           "Where the nodes' folders will be on their machines (default: where they are made)");
+           "Where the node directories will be installed (default: where they are created)");
   init.OnRun([options] { return Init(*options); });
   init.Footer(
       "Examples:\n  quorate security init\n"
@@ -138,7 +141,7 @@ void RegisterSecurityCommands(Command app) {
       "--nodes-at /etc/quorate\n"
       "  quorate security init --user billing");
   Command status = security.AddCommand(
-      "status", "Show which certificates end when, what is open, and who comes without a login");
+      "status", "Show certificate expiry dates, unsecured access and unauthenticated clients");
   const auto client = std::make_shared<ClientOptions>();
   AddClientOptions(status, client.get());
   status.OnRun([client] { return ShowSecurityStatus(*client); });

@@ -62,21 +62,22 @@ void AddCertificates(int32_t broker, const pb::NodeAnswer& answer, int64_t now_m
         Printable(trouble.what + (trouble.because.empty() ? "" : ": " + trouble.because)));
   }
   if (!shown.nodes_are_protected()) {
-    out->problems.push_back(absl::StrFormat(
-        "broker %d lets others than nodes in where nodes talk (quorate.node.keystore.location, "
-        "quorate.node.tls)",
-        broker));
+    out->problems.push_back(
+        absl::StrFormat("broker %d does not restrict its internal listeners to cluster nodes "
+                        "(quorate.node.keystore.location, quorate.node.tls)",
+                        broker));
   }
 }
 
 void AddRights(int32_t broker, const pb::RightsUsed& used, int64_t now_ms, Status* out) {
   if (!used.has_authorizer()) {
-    out->problems.push_back(absl::StrFormat(
-        "broker %d asks nobody for rights: who is in may do everything (authorizer.class.name)",
-        broker));
+    out->problems.push_back(
+        absl::StrFormat("broker %d does not enforce ACLs: every connected client has full access "
+                        "(authorizer.class.name)",
+                        broker));
   } else if (used.report_only()) {
     out->problems.push_back(
-        absl::StrFormat("broker %d refuses nobody: it only remembers what it would refuse "
+        absl::StrFormat("broker %d denies no requests: it only records what it would deny "
                         "(quorate.authorizer.report.only)",
                         broker));
   }
@@ -160,7 +161,7 @@ void PrintSecurityStatus(const Status& status) {
   }
   if (!status.stranger_rows.empty()) {
     PrintLine("");
-    PrintLine("Who comes without a login:");
+    PrintLine("Unauthenticated clients:");
     PrintTable({"BROKER", "LISTENER", "CLIENT", "HOST", "LAST"}, status.stranger_rows);
   }
   if (!status.problems.empty()) PrintLine("");

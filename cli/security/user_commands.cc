@@ -119,9 +119,9 @@ int SetUser(const UserOptions& options) {
   if (!set.ok()) return ReportRejected(kWhat, set, options.client);
   const bool is_new = options.password_file.empty();
   const std::string old =
-      grace > 0 ? absl::StrFormat("; the old one counts for %s more at most", options.grace) : "";
+      grace > 0 ? absl::StrFormat("; the old one is valid for %s more at most", options.grace) : "";
   PrintLine(absl::StrFormat(
-      "%s can log in by SCRAM-SHA-256, SCRAM-SHA-512 and PLAIN%s%s", options.name,
+      "%s can authenticate with SCRAM-SHA-256, SCRAM-SHA-512 and PLAIN%s%s", options.name,
       is_new ? ", with this password, which is shown only now" : "", is_new ? old + ":" : old));
   if (is_new) PrintLine(*password);
   return HandleOpenConnections(**client, options);
@@ -161,7 +161,7 @@ int DisconnectUser(const UserOptions& options) {
 }  // namespace
 
 void RegisterUserCommands(Command app) {
-  Command user = app.AddCommand("user", "Users that log in with a password");
+  Command user = app.AddCommand("user", "Manage users that authenticate with a password (SASL)");
   const auto add = [&user](const char* verb, const char* sentence, int (*run)(const UserOptions&)) {
     const auto options = std::make_shared<UserOptions>();
     Command command = user.AddCommand(verb, sentence);
@@ -175,19 +175,18 @@ void RegisterUserCommands(Command app) {
     });
     return std::pair(command, options);
   };
-  add("list", "Show who can log in", &ListUsers);
-  auto [set, set_options] =
-      add("set", "Let a user log in, with a new password or with one of yours", &SetUser);
-  set.Add("user,--user", &set_options->name, "His name").Required();
+  add("list", "List the users that have a password", &ListUsers);
+  auto [set, set_options] = add("set", "Create a user or change a password", &SetUser);
+  set.Add("user,--user", &set_options->name, "The user name").Required();
   set.Add("--password-file", &set_options->password_file,
-          "File whose first line is the password (default: one is made and shown)");
-  set.Add(
-      "--grace", &set_options->grace,
-      "The old password counts for so long as well (30m, 1h), until all programs have the new one");
+          "File whose first line is the password (default: generate and print one)");
+  set.Add("--grace", &set_options->grace,
+          "Also accept the old password for this long (30m, 1h), while applications switch to the "
+          "new one");
   set.Footer("Examples:\n  quorate user set alice\n  quorate user set billing --password-file pw");
-  auto [remove, remove_options] = add("delete", "Do not let a user log in any more", &DeleteUser);
+  auto [remove, remove_options] = add("delete", "Delete a user's credentials", &DeleteUser);
   remove.Add("user,--user", &remove_options->name, "The user's name").Required();
-  remove.AddFlag("-y,--yes", &remove_options->yes, "Do not ask on a terminal");
+  remove.AddFlag("-y,--yes", &remove_options->yes, "Do not ask for confirmation");
   constexpr char kDisconnect[] = "Also close the user's open connections";
   set.AddFlag("--disconnect", &set_options->disconnect, kDisconnect);
   remove.AddFlag("--disconnect", &remove_options->disconnect, kDisconnect);

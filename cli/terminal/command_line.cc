@@ -254,7 +254,7 @@ CommandLine::CommandLine(const std::string& name, const std::string& sentence,
                          const std::string& version)
     : app_(std::make_unique<CLI::App>(sentence, name)) {
   app_->set_version_flag("--version", version);
-  app_->set_help_all_flag("--help-all", "Help of every command");
+  app_->set_help_all_flag("--help-all", "Show the help of every command");
 }
 
 CommandLine::~CommandLine() = default;

@@ -112,22 +112,21 @@ void Explain(std::string_view what, std::string_view why, std::optional<kafka::K
 
 void AddServerOptions(Command command, ClientOptions* options, const std::string& config_names) {
   const auto named = std::make_shared<NamedAccess>();
-  const Option servers = command
-                             .Add("--bootstrap-server", &named->servers,
-                                  "Servers to ask first, host:port[,host:port...] "
-                                  "(also $QUORATE_BOOTSTRAP_SERVER)")
-                             .ShowDefault();
-  const Option config =
-      command.Add(config_names, &named->config,
-                  "A file with client settings, as Kafka's tools take it: servers "
-                  "and how to log in (also $QUORATE_COMMAND_CONFIG)");
+  const Option servers =
+      command
+          .Add("--bootstrap-server", &named->servers,
+               "Bootstrap servers, host:port[,host:port...] (also $QUORATE_BOOTSTRAP_SERVER)")
+          .ShowDefault();
+  const Option config = command.Add(config_names, &named->config,
+                                    "Client properties file, as for Kafka's tools: servers and "
+                                    "authentication (also $QUORATE_COMMAND_CONFIG)");
   command.BeforeRun([=] {
     const absl::Status resolved = Resolve(*named, servers.given(), options);
     if (resolved.ok()) return +kExitDone;
     return ReportUsage(
         config.given() ? "--command-config" : absl::StrFormat("$%s", kConfigVariable), resolved);
   });
-  command.Add("--timeout-ms", &options->timeout_ms, "How long to wait for an answer")
+  command.Add("--timeout-ms", &options->timeout_ms, "How long to wait for a response")
       .Between(1, 3600000)
       .ShowDefault();
 }
@@ -147,7 +146,7 @@ void AddTableOutput(Command command, std::string* output) {
 }
 
 void AddRecordOutput(Command command, std::string* output) {
-  command.Add("-o,--output", output, "text, or jsonl: an object in each line")
+  command.Add("-o,--output", output, "text, or jsonl for one JSON object per line")
       .OneOf({"text", "jsonl", "json"})
       .ShowDefault();
 }

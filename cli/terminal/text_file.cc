@@ -40,7 +40,7 @@ absl::StatusOr<std::vector<std::string>> ReadLines(const std::string& path) {
   if (text.starts_with("\xef\xbb\xbf")) text.erase(0, 3);
   if (!IsUtf8(text) || text.find('\0') != std::string::npos) {
     return absl::InvalidArgumentError(
-        absl::StrFormat("%s is no text in UTF-8; save it as that", Printable(path)));
+        absl::StrFormat("%s is not UTF-8 text; save it as UTF-8", Printable(path)));
   }
   text = absl::StrReplaceAll(text, {{"\r\n", "\n"}, {"\r", "\n"}});
   if (text.ends_with('\n')) text.pop_back();

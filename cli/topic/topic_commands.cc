@@ -64,7 +64,8 @@ namespace {
 
 using nlohmann::json;
 
-constexpr char kNames[] = "Only this topic, or those that a regular expression matches as a whole";
+constexpr char kNames[] =
+    "Only this topic, or topics whose whole name matches this regular expression";
 
 // "1:2,2:3" -> one list of brokers per partition.
 absl::StatusOr<std::vector<std::vector<int32_t>>> ParseAssignment(const std::string& text) {
@@ -177,11 +178,11 @@ std::vector<std::string> RisksOf(BrokerClients& clients, const TopicOptions& opt
                                     excess.ok() && excess->any() ? "; " + excess->Text() : ""));
   }
   if (options.partitions > static_cast<int>(stakes->partitions.size())) {
-    lines.push_back(absl::StrFormat(
-        "%d partitions, in place of %d: new records of most keys go to another partition than the "
-        "older ones, so their order is lost; what keeps state by partition, as Kafka Streams does, "
-        "has to begin anew",
-        options.partitions, stakes->partitions.size()));
+    lines.push_back(
+        absl::StrFormat("%d partitions, in place of %d: new records of most keys go to another "
+                        "partition than the older ones, so their order is lost; applications with "
+                        "state per partition, such as Kafka Streams, must rebuild it",
+                        options.partitions, stakes->partitions.size()));
   }
   for (std::string& line : InWords(*stakes, PosixClock().WallNow())) lines.push_back(line);
   return lines;
@@ -244,14 +245,14 @@ void AddCreate(Command noun, const std::shared_ptr<TopicOptions>& options) {
       create.Add("-p,--partitions", &options->partitions, "Partitions (default: the cluster's)");
   const Option replicas = create
                               .Add("-r,--replication-factor", &options->replication_factor,
-                                   "Replicas of each partition (default: the cluster's)")
+                                   "Replication factor (default: the cluster's)")
                               .Between(-1, 32767);
   create
       .Add("--replica-assignment", &options->assignment, "Brokers of each partition, e.g. 1:2,2:3")
       .Excludes(partitions)
       .Excludes(replicas);
   create.Add("-c,--config", &options->configs, "key=value, may be repeated");
-  create.AddFlag("--if-not-exists", &options->if_not_exists, "An existing topic is no error");
+  create.AddFlag("--if-not-exists", &options->if_not_exists, "Succeed if the topic already exists");
   create.AddFlag("--dry-run", &options->dry_run, "Only check");
   create.Footer(
       "Examples:\n  quorate topic create orders -p 6 -r 3\n"
@@ -260,8 +261,8 @@ void AddCreate(Command noun, const std::shared_ptr<TopicOptions>& options) {
 
 void AddList(Command noun, const std::shared_ptr<TopicOptions>& options) {
   Command list = AddVerb(noun, "list", "List topics", options, false, &ListTopics);
-  list.AddFlag("--deleted", &options->deleted, "Those that can come back instead");
-  list.AddFlag("--exclude-internal", &options->exclude_internal, "Leave out internal topics");
+  list.AddFlag("--deleted", &options->deleted, "List deleted topics that can be restored instead");
+  list.AddFlag("--exclude-internal", &options->exclude_internal, "Exclude internal topics");
   list.Get("--topic").Describe(kNames);
   list.Footer("Examples:\n  quorate topic list\n  quorate topic list 'orders-.*' -o json");
 }
@@ -269,19 +270,21 @@ void AddList(Command noun, const std::shared_ptr<TopicOptions>& options) {
 void AddDescribe(Command noun, const std::shared_ptr<TopicOptions>& options) {
   Command describe = AddVerb(noun, "describe", "Show partitions, leaders, ISR, durability", options,
                              false, &DescribeTopics);
-  describe.AddFlag("--if-exists", &options->if_exists, "A missing topic is no error");
-  describe.AddFlag("--exclude-internal", &options->exclude_internal, "Leave out internal topics");
+  describe.AddFlag("--if-exists", &options->if_exists, "Succeed if the topic does not exist");
+  describe.AddFlag("--exclude-internal", &options->exclude_internal, "Exclude internal topics");
   describe.Get("--topic").Describe(kNames);
   Option kafka = describe.Get("--kafka-output");
   KafkaTopicFilter& filter = options->filter;
   const std::tuple<const char*, bool*, const char*> filters[] = {
       {"--under-replicated-partitions", &filter.under_replicated,
-       "Only partitions that lack in-sync replicas"},
+       "Only under-replicated partitions"},
       {"--unavailable-partitions", &filter.unavailable, "Only partitions without a leader"},
-      {"--under-min-isr-partitions", &filter.under_min_isr, "Only partitions that refuse acks=all"},
+      {"--under-min-isr-partitions", &filter.under_min_isr,
+       "Only partitions below min.insync.replicas, which reject acks=all"},
       {"--at-min-isr-partitions", &filter.at_min_isr,
-       "Only partitions that can lose no further replica"},
-      {"--topics-with-overrides", &filter.with_overrides, "Only topics with settings of their own"},
+       "Only partitions whose ISR size equals min.insync.replicas"},
+      {"--topics-with-overrides", &filter.with_overrides,
+       "Only topics with configuration overrides"},
   };
   for (const auto& [name, wanted, help] : filters) {
     describe.AddFlag(name, wanted, help).Needs(kafka);
@@ -295,7 +298,7 @@ void AddAlter(Command noun, const std::shared_ptr<TopicOptions>& options) {
   Command alter = AddVerb(noun, "alter", "Add partitions or change configs", options, true, &Alter);
   alter.Add("-p,--partitions", &options->partitions, "The new number of partitions");
   alter.Add("-c,--config", &options->configs, "key=value, may be repeated");
-  alter.Add("--delete-config", &options->deleted_configs, "key back to its default");
+  alter.Add("--delete-config", &options->deleted_configs, "Key to revert to its default");
   alter.AddFlag("--dry-run", &options->dry_run, "Only check");
   alter.Footer(
       "Examples:\n  quorate topic alter orders -p 12\n"
@@ -309,7 +312,8 @@ void AddTrim(Command noun, const std::shared_ptr<TopicOptions>& options) {
       .Required();
   trim.Add("-p,--partition", &options->partitions, "Only this partition (default: all)")
       .Between(0, INT32_MAX);
-  trim.AddFlag("--dry-run", &options->dry_run, "Only show what would go, and who has not read it");
+  trim.AddFlag("--dry-run", &options->dry_run,
+               "Only show what would be deleted and which groups have not consumed it");
   trim.AddFlag("-y,--yes", &options->yes, "Do not ask");
   trim.Footer(
       "Examples:\n  quorate topic trim orders -p 0 --before 1500 --yes\n"
@@ -319,28 +323,31 @@ void AddTrim(Command noun, const std::shared_ptr<TopicOptions>& options) {
 void AddDelete(Command noun, const std::shared_ptr<TopicOptions>& options) {
   Command remove =
       AddVerb(noun, "delete", "Delete a topic and its records", options, true, &DeleteTopic);
-  remove.AddFlag("--if-exists", &options->if_exists, "A missing topic is no error");
+  remove.AddFlag("--if-exists", &options->if_exists, "Succeed if the topic does not exist");
   remove.AddFlag("--now", &options->now,
-                 "For good: its space is free at once, it cannot come back");
-  remove.AddFlag("--dry-run", &options->dry_run, "Only show what would go");
+                 "Delete permanently and free the space now; the topic cannot be restored");
+  remove.AddFlag("--dry-run", &options->dry_run, "Only show what would be deleted");
   remove.AddFlag("-y,--yes", &options->yes, "Do not ask");
   remove.Footer(
-      "The topic can come back, with its records, for quorate.deleted.topic.retention.ms\n"
+      "You can restore the topic and its records for quorate.deleted.topic.retention.ms\n"
       "(a day), unless space runs low.\n"
-      "Examples:\n  quorate topic delete orders --yes\n"
+      "Examples:\n"
+      "  quorate topic delete orders --yes\n"
       "  quorate topic delete orders --now --yes");
 }
 
 void AddRestore(Command noun, const std::shared_ptr<TopicOptions>& options) {
-  Command restore = AddVerb(noun, "restore", "Bring a deleted topic back, with its records",
-                            options, true, &RestoreTopic);
-  restore.Add("--id", &options->id, "This one of several of that name; topic list --deleted");
+  Command restore = AddVerb(noun, "restore", "Restore a deleted topic with its records", options,
+                            true, &RestoreTopic);
+  restore.Add("--id", &options->id,
+              "Topic id, if several deleted topics have this name; see topic list --deleted");
   restore.AddFlag("--dry-run", &options->dry_run, "Only check");
   restore.Footer(
-      "Consumer groups go on where they were. Producers may write meanwhile: what a newer topic "
-      "of\n"
-      "the name got since is readable under another name, which is printed.\n"
-      "Example:\n  quorate topic restore orders");
+      "Consumer groups resume at their committed offsets. Producers can keep running: records in "
+      "a\n"
+      "newer topic of the same name stay readable under another name, which is printed.\n"
+      "Example:\n"
+      "  quorate topic restore orders");
 }
 
 }  // namespace

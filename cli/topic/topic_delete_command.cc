@@ -40,7 +40,7 @@ int PreviewDeletion(BrokerClients& client, const TopicOptions& options, const st
   const absl::StatusOr<TopicSize> size = SizeOfTopic(client, options.topic);
   if (!size.ok()) return ReportTopicError(options, what, size.status());
   PrintLine(absl::StrFormat("Would delete topic %s: %s%s", options.topic, TopicSizeText(*size),
-                            options.now ? ", for good" : ""));
+                            options.now ? ", permanently" : ""));
   const auto stakes = StakesOf(client, options.topic);
   if (!stakes.ok()) return kExitDone;
   for (const std::string& line : InWords(*stakes, PosixClock().WallNow())) {
@@ -53,7 +53,7 @@ void PrintDeleted(const TopicOptions& options, const absl::StatusOr<TopicSize>& 
                   int64_t kept_until_ms) {
   PrintLine("Deleted topic " + options.topic);
   if (kept_until_ms <= 0) return;
-  PrintLine(absl::StrFormat("It can come back until %s, unless space runs low%s: %s",
+  PrintLine(absl::StrFormat("It can be restored until %s, unless space runs low%s: %s",
                             TimeText(kept_until_ms),
                             size.ok() ? " (" + TopicSizeText(*size) + ")" : "",
                             Suggest(options.client, "topic restore " + ShellWord(options.topic))));

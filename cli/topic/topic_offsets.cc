@@ -172,23 +172,23 @@ int ShowOffsets(const OffsetsOptions& options) {
 void RegisterTopicOffsets(Command topic) {
   const auto options = std::make_shared<OffsetsOptions>();
   Command offsets = topic.AddCommand(
-      "offsets", "Show where partitions begin and end, or their offsets at a time");
+      "offsets", "Show the start and end offsets of partitions, or their offsets at a time");
   AddClientOptions(offsets, &options->client);
-  const Option name = offsets.Add("topic,--topic", &options->topic,
-                                  "Only this topic, or those that a regular expression matches as "
-                                  "a whole");
+  const Option name =
+      offsets.Add("topic,--topic", &options->topic,
+                  "Only this topic, or topics whose whole name matches this regular expression");
   const Option partitions =
-      offsets.Add("-p,--partitions", &options->partitions, "Only these partitions, as 0,1");
+      offsets.Add("-p,--partitions", &options->partitions, "Only these partitions, such as 0,1");
   offsets
       .Add("--topic-partitions", &options->topic_partitions,
-           "Only these, as orders:1,returns:0-3,audit:5-; 3 is not in 0-3")
+           "Only these partitions, such as orders:1,returns:0-3,audit:5-; a range excludes its end")
       .Excludes(name)
       .Excludes(partitions);
   offsets.Add("--time", &options->time,
-              "The first offset since then: latest, earliest, max-timestamp, a time as "
+              "Offset to look up: latest, earliest, max-timestamp, a time such as "
               "2026-12-19T03:14:07.000 (UTC) or in milliseconds since 1970");
   offsets.AddFlag("--exclude-internal-topics", &options->exclude_internal,
-                  "Leave out internal topics");
+                  "Exclude internal topics");
   offsets
       .AddFlag("--kafka-output", &options->kafka_output, "Print what kafka-get-offsets.sh prints")
       .Excludes(offsets.Get("--output"));

@@ -137,7 +137,7 @@ int AbortOne(const TransactionOptions& options) {
   if (options.dry_run) {
     PrintLine(absl::StrFormat(
         "Would abort the transaction of %s, open for %d s: what it wrote to %s is never read by "
-        "readers of committed records. Its producer %d gets an error and has to be started anew",
+        "read_committed consumers. Its producer %d gets an error and must be restarted",
         options.id,
         std::max<int64_t>(PosixClock().WallNow() - state.transaction_start_time_ms, 0) / 1000,
         TransactionPartitionsText(state), state.producer_id));
@@ -146,10 +146,9 @@ int AbortOne(const TransactionOptions& options) {
   const absl::Status aborted =
       Abort(clients->At(coordinator), options, state.transaction_timeout_ms);
   if (!aborted.ok()) return ReportError("not aborted", aborted);
-  PrintLine(
-      absl::StrFormat("Aborted the transaction of %s. Its producer gets an error and has to be "
-                      "started anew",
-                      options.id));
+  PrintLine(absl::StrFormat(
+      "Aborted the transaction of %s. Its producer gets an error and must be restarted",
+      options.id));
   return kExitDone;
 }
 
@@ -201,8 +200,8 @@ int AbortHanging(const HangingOptions& options) {
 void AddAbortHanging(Command transaction) {
   auto options = std::make_shared<HangingOptions>();
   Command command = transaction.AddCommand(
-      "abort-hanging", "Abort a transaction in one partition that no coordinator knows any more");
-  command.Add("--topic", &options->topic, "As `quorate why` names it").Required();
+      "abort-hanging", "Abort a hanging transaction, which no coordinator knows, in one partition");
+  command.Add("--topic", &options->topic, "The topic, as shown by `quorate why`").Required();
   command.Add("--partition", &options->partition, "The partition's number").Required();
   command.Add("--start-offset", &options->start_offset, "The transaction's first offset")
       .Required();
@@ -214,12 +213,11 @@ void AddAbortHanging(Command transaction) {
 }  // namespace
 
 void RegisterTransactionCommands(Command app) {
-  Command transaction =
-      app.AddCommand("transaction", "Look at transactions, abort one that was left open");
+  Command transaction = app.AddCommand("transaction", "List, describe and abort transactions");
   auto options = std::make_shared<TransactionOptions>();
-  Command list = transaction.AddCommand("list", "Open transactions, the oldest first");
+  Command list = transaction.AddCommand("list", "List open transactions, oldest first");
   AddClientOptions(list, &options->client);
-  list.AddFlag("--all", &options->all, "Every transactional id that is known, open or not");
+  list.AddFlag("--all", &options->all, "Include transactional ids without an open transaction");
   list.OnRun([options] { return ListTransactions(*options); });
   const auto add = [&](const char* verb, const char* sentence,
                        int (*run)(const TransactionOptions&)) {
@@ -230,8 +228,8 @@ void RegisterTransactionCommands(Command app) {
     command.OnRun([own, run] { return run(*own); });
     return std::pair(command, own);
   };
-  add("describe", "One transactional id", &DescribeOne);
-  auto [abort, own] = add("abort", "End an open transaction, and shut its producer out", &AbortOne);
+  add("describe", "Describe one transactional id", &DescribeOne);
+  auto [abort, own] = add("abort", "Abort an open transaction and fence its producer", &AbortOne);
   abort.AddFlag("--dry-run", &own->dry_run, "Only show what would be aborted");
   AddAbortHanging(transaction);
 }

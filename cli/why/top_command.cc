@@ -145,7 +145,7 @@ class Watcher {
         Draw();
       } else {
         // It may come back: that is what one watches for.
-        head_ = Printable("not answered: " + std::string(now.status().message()));
+        head_ = Printable("no response: " + std::string(now.status().message()));
         PrintLine(head_);
       }
       if (!FlushOutput()) break;
@@ -217,9 +217,9 @@ void RegisterTopCommand(Command app) {
   Command top = app.AddCommand(
       "top", "Watch the cluster: the busiest topics, the groups that are furthest behind");
   AddServerOptions(top, &options->client);
-  top.Add("--every", &options->every, "Seconds between two looks").Between(1, 3600).ShowDefault();
-  top.Add("-n,--count", &options->count, "Look so many times; else until Ctrl-C");
-  top.AddFlag("-a,--all", &options->all, "Also topics and groups in which nothing moves");
+  top.Add("--every", &options->every, "Seconds between refreshes").Between(1, 3600).ShowDefault();
+  top.Add("-n,--count", &options->count, "Number of refreshes (default: until Ctrl-C)");
+  top.AddFlag("-a,--all", &options->all, "Include idle topics and groups");
   top.OnRun([options] {
     CatchStopSignals();
     return Watcher(*options).Run();

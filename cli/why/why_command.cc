@@ -76,11 +76,10 @@ void ExplainFromHistory(MetadataPast* past, WhyFindings* findings,
 // A directory tells of brokers and topics; of the others only what `quorate why DIRECTORY` says.
 bool NeedsCluster(const WhyOptions& options) {
   if (options.place.directory.empty()) return false;
-  ReportError(
-      "cluster not asked",
-      absl::InvalidArgumentError(
-          "a directory does not answer that: quorate why DIRECTORY tells what its node "
-          "remembers of groups, clients and disks; without a directory the cluster is asked"));
+  ReportError("cluster not asked",
+              absl::InvalidArgumentError(
+                  "this needs a running cluster: omit the directory. quorate why DIRECTORY only "
+                  "shows what its node recorded about groups, clients and disks"));
   return true;
 }
 
@@ -234,7 +233,7 @@ int WhyOneClient(const WhyOptions& options) {
   const auto past = OpenPast(options.place);
   WhyFindings findings = WhyClient(Borrow(past), *clients, options.subject, &words, &missing);
   return ReportFindings(kSchema, options, std::move(findings), words, missing,
-                        "No broker refused it anything within a day.");
+                        "No broker rejected its requests in the last day.");
 }
 
 int WhyDisk(const WhyOptions& options) {
@@ -255,7 +254,7 @@ int Examine(const WhyOptions& options) {
   CheckResults risks = CheckRisks(*clients, Borrow(past));
   if (risks.quorum) AddFindings(WhySplitQuorum(client, *clients, *risks.quorum), &risks.findings);
   return ReportFindings("quorate.doctor/1", options, risks.findings, {}, risks.missing,
-                        "Nothing to mend.");
+                        "Nothing to fix.");
 }
 
 // `all`: those of `why` itself, where a directory stands.
@@ -312,20 +311,21 @@ int ReportFindings(const std::string& schema, const WhyOptions& options, WhyFind
 
 void RegisterWhyCommand(Command app) {
   auto options = std::make_shared<WhyOptions>();
-  Command why = app.AddCommand("why", "What is wrong now, since when, and what to do about it");
+  Command why = app.AddCommand(
+      "why", "Troubleshoot the cluster: what is wrong, since when, and how to fix it");
   AddMetadataAddress(why, &options->place);
   AddTableOutput(why, &options->output);
   AddWhyCommand(why, options, "topic",
-                "Why a topic, or one of its partitions, cannot be written or read",
+                "Explain why a topic, or one of its partitions, cannot be written or read",
                 "orders, or orders/3", WhyTopic);
   AddWhyCommand(why, options, "group",
-                "Why a consumer group does not get on; watches it for some seconds",
-                "Its name: group.id of the consumers", WhyOneGroup);
+                "Explain why a consumer group lags or stalls; observes it for a few seconds",
+                "The group.id of the consumers", WhyOneGroup);
   AddWhyCommand(why, options, "client",
-                "What a client was refused, by which broker, and what helps",
-                "Its client.id, its host, or its user", WhyOneClient);
+                "Show which brokers rejected a client's requests, and how to fix it",
+                "The client.id, host or user of the client", WhyOneClient);
   AddWhyCommand(why, options, "disk",
-                "What takes the space on each broker, and how fast that grows", "", WhyDisk);
+                "Show what uses the disk space of each broker and how fast it grows", "", WhyDisk);
   why.OnRun([options] { return WhyAnything(*options); });
   why.Footer(
       "Examples:\n  quorate why\n  quorate why topic orders/3\n  quorate why group billing\n"
@@ -335,14 +335,15 @@ void RegisterWhyCommand(Command app) {
 void RegisterDoctorCommand(Command app) {
   auto options = std::make_shared<WhyOptions>();
   Command doctor = app.AddCommand(
-      "doctor",
-      "Find what will go wrong: addresses, clocks, disks, topics without a spare replica");
+      "doctor", "Check for risks: addresses, clocks, disks, topics without a spare replica");
   AddServerOptions(doctor, &options->place.client);
   AddTableOutput(doctor, &options->output);
   doctor.OnRun([options] { return Examine(*options); });
   doctor.Footer(
-      "Exit code: 0 nothing to mend, 4 findings, 5 something could not be looked at.\n"
-      "Examples:\n  quorate doctor\n  quorate doctor --bootstrap-server kafka-1:9092 -o json");
+      "Exit code: 0 no findings, 4 findings, 5 something could not be checked.\n"
+      "Examples:\n"
+      "  quorate doctor\n"
+      "  quorate doctor --bootstrap-server kafka-1:9092 -o json");
 }
 
 }  // namespace quorate

@@ -24,7 +24,7 @@ namespace {
 
 absl::Status FromErrno(int error) {
   if (error == EAGAIN || error == EWOULDBLOCK || error == ETIMEDOUT || error == EINPROGRESS) {
-    return absl::DeadlineExceededError("no answer in time");
+    return absl::DeadlineExceededError("no response in time");
   }
   return absl::UnavailableError(strerror(error));
 }

@@ -113,7 +113,7 @@ absl::StatusOr<std::string> AuthoritiesOfMachine() {
     absl::StatusOr<std::string> found = ReadWhole(path, kMostBytes);
     if (found.ok()) return found;
   }
-  return absl::NotFoundError("there is none, and this machine trusts no authority by itself");
+  return absl::NotFoundError("none is set, and this machine has no default CA certificates");
 }
 
 absl::Status Reading::ReadTrusted(TlsKeys* keys) const {

@@ -176,7 +176,7 @@ absl::Status WaitUntilLetIn(rd_kafka_t* handle, int timeout_ms,
     }
     Q_RETURN_IF_ERROR(refusal());
   }
-  return absl::DeadlineExceededError(absl::StrFormat("no server answered in %d ms", timeout_ms));
+  return absl::DeadlineExceededError(absl::StrFormat("no server responded in %d ms", timeout_ms));
 }
 
 }  // namespace

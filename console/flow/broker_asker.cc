@@ -23,7 +23,7 @@ struct Asking {
     answers.missing.push_back(absl::StrFormat("broker %d: %s", broker.value(), why));
   }
   void Finish() {
-    for (const NodeId broker : left) Miss(broker, "it has not answered within a second");
+    for (const NodeId broker : left) Miss(broker, "it has not responded within a second");
     std::exchange(done, nullptr)(std::move(answers));
   }
 };

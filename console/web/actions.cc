@@ -136,15 +136,15 @@ Html CommandHtml(const WebEnv& env, const std::string& words) {
 Html OfferToSetBack(const WebEnv& env, const GroupView& group) {
   Html out;
   if (group.positions.empty()) return out;
-  out << "<h2>Set it back</h2><p>Stop its members first. The command lets it go on at the first "
-         "record of the last hour, which skips records if it is further behind; it shows the "
-         "offsets, and asks.</p>"
+  out << "<h2>Reset offsets</h2><p>Stop its members first. The command resets the group to the "
+         "first record of the last hour, which skips records if it is further behind; it shows the "
+         "offsets and asks for confirmation.</p>"
       << CommandHtml(
              env, "group reset --group=" + ShellWord(group.id) + " --all-topics --by-duration 1h");
   if (!group.members.empty() || !MayPress(env, AclOperation::kRead, ResourceType::kGroup, group.id))
     return out;
   return out << Button(
-             UrlOf({"do", "reset"}, {{"group", group.id}}), "Set back",
+             UrlOf({"do", "reset"}, {{"group", group.id}}), "Reset offsets",
              Html() << "<label>To so many minutes ago<input type=\"number\" name=\"minutes\" "
                        "min=\"1\" value=\"60\" required></label>");
 }
@@ -189,8 +189,7 @@ void Actions::AddTo(Router* router) {
     router->AddAction(path, [this, act](const HttpMessage& request, HttpServer::Reply reply) {
       if (!env_->visitor.has_logged_in()) {
         return reply(Outcome(
-            "", absl::PermissionDeniedError(
-                    "Only who has logged in may change something here. The command does it.")));
+            "", absl::PermissionDeniedError("Log in to make changes here, or use the command.")));
       }
       (this->*act)(WebRequest(request.target + "&" + request.body), std::move(reply));
     });
@@ -202,30 +201,31 @@ void Actions::AddTo(Router* router) {
 
 void Actions::ShowUndo(const WebRequest& request, HttpServer::Reply reply) {
   const std::string record = std::to_string(request.Number("record").value_or(-1));
-  ReadInverse(*env_, request,
-              guard_.Wrap([this, record, reply = std::move(reply)](
-                              const absl::StatusOr<Inverse>& inverse) mutable {
-                WebPage page;
-                page.section = "metadata";
-                page.title = "Take record " + record + " back";
-                page.body << "<h1>" << page.title << "</h1>";
-                if (!inverse.ok()) return reply(Refused(page, inverse.status()));
-                page.body << "<p>This would happen:</p>" << WordsOf(*inverse)
-                          << CommandHtml(*env_, "metadata undo " + record);
-                if (MayUndo(*env_, *inverse)) {
-                  page.body << Button(UrlOf({"do", "undo"}, {{"record", record}}), "Take it back");
-                }
-                reply(Framed(page));
-              }));
+  ReadInverse(
+      *env_, request,
+      guard_.Wrap(
+          [this, record, reply = std::move(reply)](const absl::StatusOr<Inverse>& inverse) mutable {
+            WebPage page;
+            page.section = "metadata";
+            page.title = "Take record " + record + " back";
+            page.body << "<h1>" << page.title << "</h1>";
+            if (!inverse.ok()) return reply(Refused(page, inverse.status()));
+            page.body << "<p>This would happen:</p>" << WordsOf(*inverse)
+                      << CommandHtml(*env_, "metadata undo " + record);
+            if (MayUndo(*env_, *inverse)) {
+              page.body << Button(UrlOf({"do", "undo"}, {{"record", record}}), "Undo this change");
+            }
+            reply(Framed(page));
+          }));
 }
 
 void Actions::Undo(const WebRequest& request, HttpServer::Reply reply) {
   auto known = [this, reply = std::move(reply)](const absl::StatusOr<Inverse>& inverse) mutable {
     if (!inverse.ok()) return reply(NotTried("metadata", inverse.status()));
     if (!MayUndo(*env_, *inverse)) {
-      return reply(Outcome(
-          "metadata", absl::PermissionDeniedError(
-                          "The console takes back only settings, for who may alter them all.")));
+      return reply(Outcome("metadata", absl::PermissionDeniedError(
+                                           "The console can only undo configuration changes, and "
+                                           "you need permission to alter all of them.")));
     }
     if (AnyBroker(*env_->cluster->image()) == nullptr)
       return reply(Outcome("metadata", absl::FailedPreconditionError("No broker is up.")));

@@ -133,7 +133,7 @@ Html ListOf(const std::vector<const Flag*>& flags, size_t older) {
     if (flag->more > 0) out << ", and " << Grouped(flag->more) << " more like it";
     if (flag->is_setting) {
       out << " &middot; <a href=\"" << UrlOf({"metadata", "undo"}, {{"record", record}})
-          << "\">how to take it back</a>";
+          << "\">how to undo it</a>";
     }
   }
   out << "</ol>";
@@ -155,8 +155,8 @@ Html ChartsOf(const SeenFlow& flow, const ChartsWanted& wanted) {
     out << "<h2>The last hour <a href=\"" << wanted.url << mark << "span=day\">last day</a></h2>";
   }
   if (flow.has_no_curve) {
-    return out << "<p class=\"dim\">No curve: a broker keeps only those of its busiest topics and "
-                  "groups.</p>";
+    return out << "<p class=\"dim\">No graph: a broker keeps history only for its busiest topics "
+                  "and groups.</p>";
   }
   const bool has_curves = std::ranges::all_of(wanted.charts, [&flow](const Chart& chart) {
     return chart.lines.back().curve < flow.curves.size();

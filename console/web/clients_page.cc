@@ -91,7 +91,7 @@ void AddClientRow(const WebEnv& env, const Client& client, const WhyFindings& re
     return one.weight == WhyFinding::Weight::kNow &&
            one.what.starts_with(client.client_id() + " at " + client.host() + " ");
   };
-  if (std::ranges::any_of(refused, is_of_it)) *out << " <span class=\"bad\">is refused</span>";
+  if (std::ranges::any_of(refused, is_of_it)) *out << " <span class=\"bad\">is rejected</span>";
   if (client.principal() != kAnonymous)
     *out << " <span class=\"dim\">" << client.principal() << "</span>";
   *out << "<td class=\"name\">" << does << " " << UsedBy(env, client) << "<td class=\"name\">"
@@ -116,7 +116,8 @@ HttpResponse Compose(const WebEnv& env, const WebRequest& request, WhyFindings r
   out.title = "Clients";
   out.section = "clients";
   out.follows = true;
-  out.body << "<h1>Clients</h1>" << FilterForm(filter) << "<h2>Refused in the last ten minutes</h2>"
+  out.body << "<h1>Clients</h1>" << FilterForm(filter)
+           << "<h2>Rejected in the last ten minutes</h2>"
            << (refused.empty() ? Html() << "<p>None.</p>" : ListOf(refused, now));
   if (more > 0) out.body << "<p class=\"dim\">and " << more << " more</p>";
   out.body << "<h2>Connected</h2>";

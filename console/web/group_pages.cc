@@ -31,7 +31,7 @@ Html PartitionLink(const PartitionName& name) {
 Html MembersOf(const GroupView& group) {
   Html out;
   out << "<h2>Members</h2>";
-  if (group.members.empty()) return out << "<p>Nobody reads for it now.</p>";
+  if (group.members.empty()) return out << "<p>The group has no active consumers.</p>";
   out << OpenTable("Members")
       << "<thead><tr><th>Client id<th>Host<th class=\"n\">Partitions"
          "<th class=\"wide\">Member id</tr></thead><tbody>";

@@ -106,7 +106,7 @@ absl::StatusOr<MessageQuestion> QuestionOf(const Wish& wish, const MetadataImage
     question.partition = PartitionIndex(static_cast<int32_t>(*wish.partition));
     question.leader = topic->FindPartition(question.partition)->leader;
     if (question.leader == kNoNode) {
-      return absl::UnavailableError("the partition has no leader: nobody can read it now");
+      return absl::UnavailableError("the partition has no leader, so it cannot be read now");
     }
   }
   question.text = wish.text;
@@ -194,11 +194,11 @@ Html HtmlOf(const ShownMessage& message, const Wish& wish, size_t room) {
   }
   out << "</span>";
   if (message.fate == Fate::kAborted) {
-    out << "<span class=\"tag bad\" title=\"Its transaction was aborted: readers of committed "
-           "records never get it\">aborted</span>";
+    out << "<span class=\"tag bad\" title=\"Its transaction was aborted: read_committed consumers "
+           "never get it\">aborted</span>";
   } else if (message.fate == Fate::kWaits) {
-    out << "<span class=\"tag soon\" title=\"A transaction is open before it: readers of committed "
-           "records have to wait\">waits</span>";
+    out << "<span class=\"tag soon\" title=\"A transaction is open before it: read_committed "
+           "consumers have to wait\">waits</span>";
   }
   const std::string schema = SchemaOf(message.value.value_or(""));
   if (!schema.empty()) out << "<b title=\"By its first bytes\">" << schema << "</b>";

@@ -38,7 +38,7 @@ Html Top(std::string_view here, std::string_view title) {
   };
   constexpr Tab kTabs[] = {{"timeline", "/metadata", "Decisions"},
                            {"state", "/metadata/state", "State then and now"},
-                           {"diff", "/metadata/diff", "Two moments compared"},
+                           {"diff", "/metadata/diff", "Two points in time compared"},
                            {"blame", "/metadata/blame", "What shaped it"}};
   Html out;
   out << "<h1>" << title << "</h1><nav class=\"tabs\" aria-label=\"Metadata\">";
@@ -213,7 +213,7 @@ void MetadataPages::AnswerState(const WebRequest& request, HttpServer::Reply rep
 }
 
 void MetadataPages::AnswerDiff(const WebRequest& request, HttpServer::Reply reply) {
-  WebPage page = PageOf("diff", "Two moments compared");
+  WebPage page = PageOf("diff", "Two points in time compared");
   const std::string from = request.Word("from");
   const std::string to = request.Word("to");
   const std::string path_text = request.Word("path");

@@ -65,7 +65,7 @@ Html PartitionTroubles(const ClusterHealth& cluster) {
     out << Grouped(count) << " " << what;
   };
   add(all.offline, "without leader");
-  add(all.under_min_isr, "refuse acks=all");
+  add(all.under_min_isr, "reject acks=all");
   add(all.under_replicated, "lack a replica");
   return out;
 }
@@ -314,8 +314,8 @@ HttpResponse OverviewPage::Compose(const Parts& parts) const {
   const size_t forbidden = parts.groups->hidden_groups;
   if (findings.empty() && missing.empty() && parts.flow.missing.empty() && forbidden == 0) {
     page.body << "<p class=\"dim\">All brokers are up, all partitions have their leader and their "
-                 "replicas, disks have space, no client is refused what it needs, no group is "
-                 "rebalanced again and again, and none lost records that it had not read.</p>";
+                 "replicas, disks have space, no client requests are rejected, no group rebalances "
+                 "repeatedly, and none lost records that it had not read.</p>";
   }
   page.body << ListOf(findings, env_->loop->clock().WallNow());
   if (!findings.empty()) {
@@ -333,19 +333,17 @@ HttpResponse OverviewPage::Compose(const Parts& parts) const {
               << " may not describe them: " << forbidden << "</p>";
   }
   if (!asked) {
-    page.body
-        << "<p class=\"soon\">This node starts, stops or does not answer itself: what follows "
-           "may be old.</p>";
+    page.body << "<p class=\"soon\">This node is starting, stopping or not responding: this page "
+                 "may be stale.</p>";
   }
-  page.body << FlowCharts(*env_, parts.flow) << "<h2>The cluster</h2>"
-            << ClusterNumbers(*env_->cluster, readings, parts.nodes->quorum)
-            << BrokersOf(*env_->cluster->image(), asked ? readings.quorum->leader : kNoNode,
-                         *parts.nodes)
-            << "<p class=\"dim\">This is node " << env_->node.value()
-            << (env_->visitor.has_logged_in() ? ", and you are " + env_->visitor.principal : "")
-            << ". For programs: <a href=\"/metrics\">metrics</a>, <a "
-               "href=\"/readyz\">readiness</a>, <a "
-               "href=\"/v1/cluster/health_overview\">health</a>.</p>";
+  page.body
+      << FlowCharts(*env_, parts.flow) << "<h2>The cluster</h2>"
+      << ClusterNumbers(*env_->cluster, readings, parts.nodes->quorum)
+      << BrokersOf(*env_->cluster->image(), asked ? readings.quorum->leader : kNoNode, *parts.nodes)
+      << "<p class=\"dim\">This is node " << env_->node.value()
+      << (env_->visitor.has_logged_in() ? ", and you are " + env_->visitor.principal : "")
+      << ". For monitoring: <a href=\"/metrics\">metrics</a>, <a href=\"/readyz\">readiness</a>, "
+         "<a href=\"/v1/cluster/health_overview\">health</a>.</p>";
   return Framed(page);
 }
 

@@ -41,7 +41,7 @@ void AddRow(const PastDecision& decision, const StatePath& path, Html* out) {
       (cause->trigger.ends_with("AlterConfigs") || cause->trigger.ends_with("Topics"));
   if (can_undo) {
     *out << " &middot; <a href=\"" << UrlOf({"metadata", "undo"}, {{"record", first}})
-         << "\">how to take it back</a>";
+         << "\">how to undo it</a>";
   }
   *out << "</tr>";
 }

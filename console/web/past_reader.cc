@@ -16,7 +16,7 @@ void PastReader::Enqueue(Work work, absl::AnyInvocable<void(const absl::Status&)
   // stands still.
   asked->timer =
       env_.loop->RunAfter(kPatience + std::chrono::seconds(1), guard_.Wrap([this, asked] {
-        Finish(asked.get(), absl::DeadlineExceededError("the disk did not answer in time"));
+        Finish(asked.get(), absl::DeadlineExceededError("the disk did not respond in time"));
       }));
   waiting_.push_back(asked);
   StartNext();

@@ -17,7 +17,7 @@ class TimedFile final : public ReadOnlyFile {
 
   absl::StatusOr<size_t> ReadAt(int64_t offset, char* out, size_t length) const override {
     if (clock_->Now() >= until_) {
-      return absl::DeadlineExceededError("it took too long to read all that the answer needs");
+      return absl::DeadlineExceededError("it took too long to read the data for this page");
     }
     return file_->ReadAt(offset, out, length);
   }

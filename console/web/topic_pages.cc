@@ -98,7 +98,7 @@ Html NumbersOf(const TopicFlow* flow) {
 Html StateOf(const PartitionState& partition, const PartitionHealth& health) {
   Html out;
   if (health.offline) return out << "<span class=\"bad\">no leader</span>";
-  if (health.under_min_isr) return out << "<span class=\"bad\">refuses acks=all</span>";
+  if (health.under_min_isr) return out << "<span class=\"bad\">rejects acks=all</span>";
   if (health.under_replicated) return out << "<span class=\"soon\">lacks a replica</span>";
   if (partition.leader != partition.replicas.front()) return out << "led by another than usual";
   return out << "well";
@@ -175,7 +175,7 @@ Html TroubleOf(const ClusterHealth& cluster, const Uuid& topic) {
   if (counts.offline > 0)
     return out << "<span class=\"bad\">no leader: " << counts.offline << "</span>";
   if (counts.under_min_isr > 0) {
-    return out << "<span class=\"bad\">refuses acks=all: " << counts.under_min_isr << "</span>";
+    return out << "<span class=\"bad\">rejects acks=all: " << counts.under_min_isr << "</span>";
   }
   if (counts.partitions == 0) return out;
   return out << "<span class=\"soon\">lacks a replica: " << counts.partitions << "</span>";

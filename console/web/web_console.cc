@@ -47,8 +47,9 @@ void WebConsole::Answer(const Visitor& visitor, const HttpMessage& request,
                         HttpServer::Reply reply) {
   if (!visits_.contains(visitor)) {
     if (visits_.size() == kMostVisitors && !MakeRoom()) {
-      return reply(Refused("", absl::ResourceExhaustedError(
-                                   "Too many people wait for a page. Try again in a moment.")));
+      return reply(
+          Refused("", absl::ResourceExhaustedError(
+                          "The console is busy with too many requests. Try again shortly.")));
     }
     WebEnv env = env_;
     env.visitor = visitor;

@@ -277,9 +277,10 @@ absl::StatusOr<KafkaTranslation> Translate(std::string_view value) {
     return out;
   }
   if (version > type->latest_version) {
-    return Damage(type->name, absl::StrFormat("version %d is not known to this program, only those "
-                                              "up to %d",
-                                              version, type->latest_version));
+    return Damage(
+        type->name,
+        absl::StrFormat("version %d is not supported by this tool, which reads versions up to %d",
+                        version, type->latest_version));
   }
   type->read(in, version, &out);
   const absl::Status status = in.ExpectEnd();

@@ -117,7 +117,7 @@ TEST(KafkaRecordTest, WhatHasNoCounterpartKeepsItsNameAndWhatItSays) {
 
 TEST(KafkaRecordTest, DamageAndLaterVersionsAreErrors) {
   EXPECT_EQ(Translated(KafkaValue(2, 1, [](kafka::Writer&) {})),
-            "TopicRecord: version 1 is not known to this program, only those up to 0");
+            "TopicRecord: version 1 is not supported by this tool, which reads versions up to 0");
   std::string cut = KafkaTopicValue("orders", kTopic);
   cut.resize(cut.size() - 5);
   EXPECT_EQ(TranslateKafkaRecord(cut).status().code(), absl::StatusCode::kDataLoss);

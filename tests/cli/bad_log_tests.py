@@ -90,7 +90,7 @@ def test_why_leads_from_a_deleted_partition_directory_to_a_leader(fixture):
     eventually(lambda: findings(cluster, "log-unreadable"), "why does not see it")
     [finding] = findings(cluster, "log-unreadable")
     broker.stop()
-    check("The repair gave up the records of" in run_advice(finding, "--yes"), "no loss is named")
+    check("The repair discarded the records of" in run_advice(finding, "--yes"), "no loss is named")
     broker.start(wait=False)
     cluster.wait_whole()
     check(leader(cluster) == 4, "the partition has no leader")

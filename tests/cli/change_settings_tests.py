@@ -73,7 +73,7 @@ def test_wrong_settings_are_explained(fixture):
     for arguments, said in ((("set", "a=1"), "--broker-defaults"), (("set", *topic), "key=value"),
                             (("set", *topic, *brokers, "a=1"), "at a time"),
                             (("describe", "--entity-type", "users"), "topics and brokers"),
-                            (("describe", "--broker", "one"), "no broker's id")):
+                            (("describe", "--broker", "one"), "not a broker id")):
         code, _, err = quorate("config", *arguments, "--bootstrap-server", node.address)
         check(code == 2 and said in err, f"{arguments}: {code} {err}")
     check("defaults" in on(node, "config", "list"), "a refused change did something")

@@ -73,8 +73,8 @@ def test_the_curve_falls_at_the_flags_of_its_causes(fixture):
         check([x for x in flags(overview, words) if fall[0] - sample <= x <= fall[1] + sample],
               f"{words}: {flags(overview, words)}, the fall: {fall}")
     check("min.insync.replicas=3 (before: 2)" in overview, "not what the brokers' files say")
-    check("<b>quorate-cli</b>: " in overview and "take it back" in overview, overview)
-    check("refuses acks=all" in row(page(cluster, "/topics?trouble=1"), "load")[0], "state")
+    check("<b>quorate-cli</b>: " in overview and "undo it" in overview, overview)
+    check("rejects acks=all" in row(page(cluster, "/topics?trouble=1"), "load")[0], "state")
     check('class="x"' in page(cluster, "/map?filter=load").split("<tbody>")[1], "none is missing")
 
     cluster.nodes[2].start()
@@ -181,7 +181,7 @@ def test_top_has_keys_and_only_a_terminal_gets_colours(fixture):
         quorate("produce", topic, *server, stdin="x\n" * 50)
     quorate("consume", "orders", "-g", "billing", "--from-beginning", "-n", "5", *server)
     top = Terminal("top", "--every", "1", *server)
-    top.shows("never: nobody reads", "2 idle", "q quit", lacks="archive")
+    top.shows("never: no consumers", "2 idle", "q quit", lacks="archive")
     top.press("/arch\n")
     top.shows("archive", "q quit", lacks="billing")
     top.press("/bill\n\x1b[B")

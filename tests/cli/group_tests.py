@@ -177,7 +177,7 @@ def test_offsets_are_forgotten(fixture):
     member.stdout.readline()
     forget = ("group", "delete-offsets", "billing", "--topic")
     err = on(node, *forget, "orders", "--yes", code=FAILED)
-    check("its members read there" in err, err)
+    check("its members are subscribed" in err, err)
     check("returns" in on(node, *forget, "returns", "--dry-run"), "a dry run")
     check(("returns", 0) in committed(node, "billing"), "a dry run changes something")
     on(node, *forget, "returns:0", "--yes")

@@ -155,7 +155,7 @@ def test_nothing_is_found_in_healthy_directories(fixture):
             produce_lines(node, "gone", ["x"])
             quorate("topic", "delete", "gone", "--yes", *server)
         node.kill() if turn % 2 else node.stop()
-        check("no damage" in log("check", node.data), f"turn {turn}")
+        check("no corruption" in log("check", node.data), f"turn {turn}")
         node.start()
     producer.stop()
     check(os.path.exists(os.path.join(node.data, "keys-0", "compaction-marks")), "not compacted")
@@ -180,7 +180,7 @@ def test_a_dump_tells_what_the_files_hold(fixture):
                                         code=1), "the keys of users are shown")
     change(min(folder.glob("*.log")), 100)
     check("damage position=0" in log("dump", folder, "--to", 50, code=FINDINGS), "no damage")
-    check("no partition" in log("dump", node.data, code=1), "a log directory is dumped")
+    check("not a partition" in log("dump", node.data, code=1), "a log directory is dumped")
     check("neither" in log("check", node.directory, code=1), "any directory is healthy")
 
 

@@ -149,7 +149,7 @@ def test_upgrade_check_waits_for_the_node_before(fixture):
     cluster = filled(fixture)
     cluster.run("topic", "create", "lone", "--replica-assignment", "3")
     said = cluster.run("upgrade", "check", "--wait")
-    check("nobody can read or write lone/0" in said, said)
+    check("clients cannot read or write lone/0" in said, said)
     cluster.nodes[1].stop()
     said = cluster.run("upgrade", "check", "2", code=4)
     check("would have 1 in sync, and needs 2" in said, said)

@@ -16,7 +16,7 @@ from fixture import check, eventually
 from login_tests import SASL_HANDSHAKE, receive
 from node import BINARY, quorate
 
-ENDS = "a client's certificate ends at the proxy"
+ENDS = "the proxy terminates TLS, so brokers cannot see client certificates"
 
 
 @contextlib.contextmanager

@@ -158,7 +158,7 @@ def test_who_is_refused_and_why_is_in_why_the_log_and_the_metrics(fixture):
     rule = 'a rule says "deny User:alice to write topic ord*"'
     code, said, _ = cluster.admin("why", "client", "alice")
     check(code != 0 and rule in said, said)
-    check("handshake of TLS fails" in cluster.admin("why", "client", "127.0.0.1")[1], "no TLS")
+    check("the TLS handshake fails" in cluster.admin("why", "client", "127.0.0.1")[1], "no TLS")
     log = cluster.node.log()
     for line in ("login: User:admin at 127.0.0.1 on listener SSL, by certificate",
                  "login: User:alice at 127.0.0.1 on listener SASL_SSL, by SCRAM-SHA-512",

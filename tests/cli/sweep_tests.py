@@ -69,7 +69,7 @@ def test_sweep_finds_a_place_that_is_saved_too_early(fixture):
 def test_sweep_says_why_it_tries_nothing(fixture):
     for arguments, code, words in (
             ("-- ./there-is-none", 1, "cannot be started"),
-            ("-- true", 5, "no request of the program came"),
+            ("-- true", 5, "the application sent no request"),
             ("--input a --results b -- sh -c 'echo no such key >&2; exit 3'", 5, "no such key"),
             (f"--setup false -- {WRITER % 'true'}", 1, "--setup"),
             (f"--only 'write payment#1' -- {WRITER % 'true'}", 2, "nearest is 'write payments#1'"),

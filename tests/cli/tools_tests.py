@@ -242,7 +242,7 @@ def test_flags_that_contradict(fixture):
     """What cannot be had together is refused with the reason, before any server is asked."""
     for flags, reason in ((["-g", "g", "--offset", "5"], "committed offsets"),
                           (["-g", "g", "--partition", "0"], "given its partitions"),
-                          (["--from-beginning", "--offset", "5"], "two places")):
+                          (["--from-beginning", "--offset", "5"], "conflict: give only one")):
         code, _, err = quorate("consume", "t", *flags, "--bootstrap-server", "127.0.0.1:1")
         check(code == 2 and reason in err, f"{flags}: exit {code}: {err}")
 

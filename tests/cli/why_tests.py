@@ -64,7 +64,7 @@ def test_a_cluster_without_that_request_says_so(fixture):
     code, _, err = quorate("metadata", "log", os.path.join(fixture.directory, "nowhere"))
     check(code == FAILED and "nowhere" in err, err)
     code, _, err = quorate("metadata", "diff", "--bootstrap-server", node.address)
-    check(code == 2 and "the earlier moment is missing" in err, err)
+    check(code == 2 and "the earlier point in time is missing" in err, err)
 
 
 def test_why_finds_a_broker_that_died(fixture):
@@ -84,7 +84,7 @@ def test_why_finds_a_broker_that_died(fixture):
     check(found["partition-offline"]["next"] == "start broker 2 again", found)
     check(not found["partition-under-replicated"]["now"], found)
     text = on(node, "why", "topic", "alone", code=FINDINGS)
-    check("nobody can read or write alone/0" in text and "both" not in text, text)
+    check("clients cannot read or write alone/0" in text and "both" not in text, text)
     check("the nearest is both" in on(node, "why", "topic", "btoh", code=FAILED), "a typing error")
     node.kill()
     code, out, err = quorate("why", node.data)
@@ -92,7 +92,7 @@ def test_why_finds_a_broker_that_died(fixture):
     code, out, err = quorate("why", node.data, "topic", "both")
     check("both/0" in out and "alone" not in out, f"{out} {err}")
     code, _, err = quorate("why", node.data, "group", "g", "--bootstrap-server", other.address)
-    check(code == 2 and "does not answer that" in err, err)
+    check(code == 2 and "needs a running cluster" in err, err)
     code, _, err = quorate("why", "alone")
     check(code == 2 and "quorate why topic alone" in err, err)
     node.start(wait=False)
@@ -107,10 +107,10 @@ def test_groups_that_cannot_begin_are_explained(fixture):
     create(node, "orders")
     for question, of in (((), "why"), ((), "doctor"), (("group", "billing"), "why")):
         text = on(node, of, *question, code=FINDINGS)
-        check("consumer groups cannot begin: 3 brokers are wanted for that, and there is 1" in text,
+        check("consumer groups cannot start: 3 brokers are required, and there is 1" in text,
               text)
         check(f"set {keys[0]}=1 in the file of each node" in text, text)
-        check(("transactions cannot begin" in text) == (not question), text)
+        check(("transactions cannot start" in text) == (not question), text)
     node.stop()
     node.write_config()
     node.start()
