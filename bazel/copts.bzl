@@ -68,5 +68,5 @@ PROFILES = {
     "exceptions": _WARNINGS,
     "catching": _WARNINGS + _QUICKLY,
     # Tests are not worth optimising: what they test is. Fortify needs -O.
-    "test": _WARNINGS + ["-O0", "-U_FORTIFY_SOURCE"],
+    "test": _PRODUCT + ["-O0", "-U_FORTIFY_SOURCE"],
 }

@@ -10,10 +10,10 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "cli/group/group_options.h"
-#include "cli/group/offset_goal.h"
 #include "admin/group_changes.h"
 #include "admin/group_view.h"
+#include "cli/group/group_options.h"
+#include "cli/group/offset_goal.h"
 
 namespace quorate {
 

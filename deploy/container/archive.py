@@ -66,7 +66,7 @@ def write(path: Path, name: str, config: dict[str, Any], layer: IO[bytes], work:
     """
     config = {**config, "rootfs": {"type": "layers", "diff_ids": [f"sha256:{digest_of(layer)}"]}}
     layer.seek(0)
-    with gzip.GzipFile("", "wb", 9, work, mtime=0) as packed:
+    with gzip.GzipFile("", "wb", 6, work, mtime=0) as packed:
         shutil.copyfileobj(layer, packed)
     _, _, tag = name.rpartition(":")
     names = {"io.containerd.image.name": f"docker.io/library/{name}" if "/" not in name else name,

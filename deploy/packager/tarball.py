@@ -18,7 +18,7 @@ def write_tree(tree: Path, name: str, time: int, path: Path) -> None:
         entry.mode = 0o755 if entry.isdir() or entry.mode & 0o100 else 0o644
         return entry
 
-    with (path.open("wb") as file, gzip.GzipFile("", "wb", 9, file, mtime=time) as packed,
+    with (path.open("wb") as file, gzip.GzipFile("", "wb", 6, file, mtime=time) as packed,
           tarfile.open(fileobj=packed, mode="w", format=tarfile.GNU_FORMAT) as archive):
         archive.add(tree, name, filter=anonymous)  # in the order of the names
 

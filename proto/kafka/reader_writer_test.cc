@@ -17,7 +17,7 @@ static size_t g_largest_allocation = 0;  // since last set to 0
 void* operator new(size_t size) {
   g_largest_allocation = std::max(g_largest_allocation, size);
   if (void* memory = std::malloc(size)) return memory;
-  throw std::bad_alloc();
+  std::abort();
 }
 void operator delete(void* memory) noexcept { std::free(memory); }
 void operator delete(void* memory, size_t) noexcept { std::free(memory); }

@@ -13,6 +13,7 @@ from brokers import Brokers
 from fixture import check, eventually, produce_lines
 from node import quorate
 
+LOADING = "the coordinator still reads its state"
 AUTHORIZER = ("authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
               "super.users=User:ANONYMOUS")
 
@@ -72,10 +73,10 @@ def test_why_and_the_console_report_the_same_findings(fixture):
         connection.sendall(offset_commit_v2("billing", "orders", 4))
         check(connection.recv(100)[-2:] != b"\0\0", "the commit succeeded without a replica")
     follower.kill()
-    expect_same_findings(cluster, port, "coordinator is loading")
-    check("coordinator is loading" in cluster.run("group", "describe", "billing", code=3), "CLI")
+    expect_same_findings(cluster, port, LOADING)
+    check(LOADING in cluster.run("group", "describe", "billing", code=3), "CLI")
     status, page = console_page(port, "/groups/billing")
-    check(status == 503 and "coordinator is loading" in page, page)
+    check(status == 503 and LOADING in page, page)
 
     expect_same_findings(cluster, port, "controller that votes")
 

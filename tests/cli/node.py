@@ -1,5 +1,8 @@
 """One Quorate server process on loopback, for tests of the real binary."""
+import contextlib
+import itertools
 import os
+import random
 import shutil
 import signal
 import socket
@@ -10,17 +13,16 @@ ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "..", ".."))
 BINARY = os.environ.get("QUORATE", os.path.join(ROOT, "bazel-bin/cli/quorate"))
 
 
-PORTS_GIVEN = set()
+# These and their replication ports (+10000) lie below the kernel's ephemeral range, so that no
+# outgoing connection takes one before its node listens.
+PORTS = itertools.cycle(random.sample(range(10100, 13000), 2900))
 
 
 def free_port():
-    """A port that nobody uses, and that was not given out before: its user may not listen yet."""
-    while True:
-        with socket.socket() as s:
-            s.bind(("127.0.0.1", 0))
-            port = s.getsockname()[1]
-        if port not in PORTS_GIVEN:
-            PORTS_GIVEN.add(port)
+    """A port that nobody uses, and that was not given out lately: its user may not listen yet."""
+    for port in PORTS:
+        with socket.socket() as s, contextlib.suppress(OSError):
+            s.bind(("127.0.0.1", port))
             return port
 
 
