@@ -3,6 +3,7 @@
 #include "proto/kafka/messages/create_acls.h"
 #include "proto/kafka/messages/delete_acls.h"
 #include "proto/kafka/messages/describe_acls.h"
+#include "proto/kafka/messages/describe_cluster.h"
 #include "security/rights/acl_text.h"
 
 namespace quorate {
@@ -73,6 +74,16 @@ absl::StatusOr<std::vector<std::optional<Acl>>> DeleteAcls(BrokerChannel& broker
     for (const auto& one : result.matching_acls) deleted.push_back(AclIn(one, one));
   }
   return deleted;
+}
+
+absl::Status CheckMayAlterCluster(BrokerChannel& broker) {
+  kafka::DescribeClusterRequest request;
+  request.include_cluster_authorized_operations = true;
+  Q_ASSIGN_OR_RETURN(const auto response, broker.Send(request));
+  constexpr int32_t kAlterBit = 1 << static_cast<int>(AclOperation::kAlter);
+  if ((response.cluster_authorized_operations & kAlterBit) != 0) return absl::OkStatus();
+  return kafka::KafkaStatus(kafka::KafkaError::kClusterAuthorizationFailed,
+                            "this change needs the Alter permission on the cluster");
 }
 
 }  // namespace quorate

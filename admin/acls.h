@@ -12,6 +12,9 @@ namespace quorate {
 // ERRORS: kUnimplemented if an ACL has a value that this version does not know.
 absl::StatusOr<std::vector<Acl>> ReadAcls(BrokerChannel& broker, const AclFilter& filter);
 
+// For dry runs of requests that cannot be validated. ERRORS: CLUSTER_AUTHORIZATION_FAILED.
+absl::Status CheckMayAlterCluster(BrokerChannel& broker);
+
 absl::Status CreateAcls(BrokerChannel& broker, const std::vector<Acl>& acls);
 
 // Returns the deleted ACLs; nullopt for one that this version cannot represent.

@@ -34,7 +34,11 @@ absl::StatusOr<ReplicaLayout> ReadLayout(BrokerClients& clients,
   std::map<int32_t, std::vector<PartitionName>> by_broker;
   for (const TopicMetadata& topic : metadata.topics) {
     if (topic.error_code == Code(kafka::KafkaError::kUnknownTopicOrPartition)) continue;
-    Q_RETURN_IF_ERROR(CheckAnswer(topic));
+    if (const absl::Status status = CheckAnswer(topic); !status.ok()) {
+      return kafka::KafkaStatus(
+          kafka::ErrorFor(status),
+          absl::StrFormat("'%s': %s", topic.name.value_or(""), status.message()));
+    }
     for (const auto& one : topic.partitions) {
       const PartitionName name(topic.name.value_or(""), one.partition_index);
       layout.replicas[name] = one.replica_nodes;

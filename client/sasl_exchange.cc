@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "absl/strings/str_join.h"
+#include "base/bytes.h"
 #include "base/check.h"
 #include "base/status_macros.h"
 #include "security/login/plain.h"

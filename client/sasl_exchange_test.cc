@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "base/bytes.h"
 #include "security/login/plain.h"
 
 namespace quorate {

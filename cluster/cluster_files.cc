@@ -110,6 +110,7 @@ absl::Status ClusterFiles::Choose() {
   absl::Status problem = absl::NotFoundError("no broker has a metadata log");
   for (const auto& broker : cluster.brokers) {
     const auto files = FilesOf(*client_, broker.broker_id);
+    if (absl::IsDeadlineExceeded(files.status()) && !client_->usable()) return files.status();
     if (!client_->usable()) {
       return absl::UnimplementedError(
           absl::StrFormat("%s does not serve its metadata log: it is older than this tool, or is "

@@ -99,6 +99,7 @@ class Maker {
       return ReadAuthority(files_, absl::StrFormat("%s/%s", folder, name));
     }
     Q_ASSIGN_OR_RETURN(Authority made, Authority::Make(common_name, now_ms_, kLifeOfAuthority));
+    if (request_.dry_run) return made;
     Q_RETURN_IF_ERROR(files_.CreateDirectories(folder));
     // The key first: a certificate without it could not be used, nor made again.
     Q_RETURN_IF_ERROR(files_.WriteFileAtomically(key, made.key_pem()));
@@ -121,8 +122,9 @@ class Maker {
       done_.kept.push_back(folder);
       return false;
     }
-    Q_RETURN_IF_ERROR(files_.CreateDirectories(folder));
     done_.made.push_back(folder);
+    if (request_.dry_run) return false;
+    Q_RETURN_IF_ERROR(files_.CreateDirectories(folder));
     return true;
   }
 

@@ -45,6 +45,7 @@ struct SecurityRequest {
   std::vector<std::string> users;
   std::string servers;   // host:port,... for the files of users; empty: they name no servers
   std::string nodes_at;  // where each node has its folder; empty: where it is made
+  bool dry_run = false;  // write nothing
 };
 
 // What was written, by path.

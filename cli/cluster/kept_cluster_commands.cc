@@ -78,6 +78,7 @@ int Up(UpOptions options) {
 struct DownOptions {
   std::vector<std::string> names;
   bool all = false;
+  bool dry_run = false;
 };
 
 int Down(DownOptions options) {
@@ -106,7 +107,10 @@ int Down(DownOptions options) {
   for (const KeptCluster& cluster : *running) {
     const auto& names = options.names;
     if (!options.all && !absl::c_linear_search(names, cluster.name)) continue;
-    if (const absl::Status ended = EndKeptCluster(cluster); !ended.ok()) {
+    if (options.dry_run) {
+      PrintLine("Would stop cluster " + cluster.name +
+                (cluster.temporary ? " and delete its data" : ""));
+    } else if (const absl::Status ended = EndKeptCluster(cluster); !ended.ok()) {
       exit_code = ReportError("cluster not ended", ended);
     }
   }
@@ -168,6 +172,7 @@ void RegisterKeptClusterCommands(Command cluster) {
   down.Add("cluster", &down_options->names,
            "Cluster names, as shown by `list` (default: $QUORATE_CLUSTER)");
   down.AddFlag("--all", &down_options->all, "All clusters of the current user");
+  down.AddFlag("--dry-run", &down_options->dry_run, "Only show what would be stopped");
   down.OnRun([down_options] { return Down(*down_options); });
 
   auto output = std::make_shared<std::string>("table");

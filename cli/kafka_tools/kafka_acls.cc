@@ -24,6 +24,7 @@ struct KafkaAclOptions {
   KafkaAclFlags flags;
   bool add = false, remove = false, list = false;
   std::vector<std::string> listed_principals;
+  std::string cluster_name;
   bool force = false;
   bool dry_run = false;
 };
@@ -140,7 +141,9 @@ int RunKafkaAcls(const KafkaAclOptions& options) {
   const auto action = options.add      ? AddSelectedAcls
                       : options.remove ? RemoveSelectedAcls
                                        : ListSelectedAcls;
-  const absl::Status status = RunOnce(options.client, action, options, *selected);
+  absl::Status status;
+  if (options.dry_run && !options.list) status = RunOnce(options.client, CheckMayAlterCluster);
+  if (status.ok()) status = RunOnce(options.client, action, options, *selected);
   FlushOutput();
   return status.ok() ? +kExitDone : ReportUnreached(kWhat, status, options.client);
 }
@@ -166,7 +169,10 @@ void RegisterKafkaAcls(Command app) {
   command.Add("--delegation-token", &flags.names[ResourceType::kDelegationToken],
               "A delegation token");
   command.Add("--user-principal", &flags.names[ResourceType::kUser], "A user, as a resource");
-  command.AddFlag("--cluster", &flags.cluster, "The cluster").OnlyTrue();
+  const Option cluster = command.AddFlag("--cluster", &flags.cluster, "The cluster").OnlyTrue();
+  command.Add("cluster-name", &options->cluster_name, "May follow --cluster, as in older scripts")
+      .OneOf({std::string(kClusterName)})
+      .Needs(cluster);
   command
       .Add("--resource-pattern-type", &flags.pattern,
            "literal or prefixed; to list or remove, also any or match")

@@ -3,6 +3,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "admin/acls.h"
 #include "admin/configs.h"
 #include "admin/log_dirs.h"
 #include "admin/nodes.h"
@@ -100,7 +101,9 @@ class Reassigner {
     return absl::OkStatus();
   }
 
-  absl::Status Execute() {
+  // Finds what brokers would reject, before the first change.
+  absl::Status CheckPlan() {
+    if (options_.dry_run) Q_RETURN_IF_ERROR(CheckMayAlterCluster(clients_));
     if (!ongoing_.empty() && !options_.additional)
       return absl::FailedPreconditionError(
           "a reassignment is in progress; --additional starts another one or changes the throttle");
@@ -111,7 +114,26 @@ class Reassigner {
         if (!clients_.brokers().contains(id))
           return absl::NotFoundError(absl::StrFormat("broker %d is unknown or down", id));
       }
+      const size_t leaving = ongoing_.contains(name) ? ongoing_[name].removing.size() : 0;
+      if (options_.keep_factor && ids.size() + leaving != now_.replicas[name].size())
+        return absl::FailedPreconditionError("the plan changes the replication factor of " +
+                                             KafkaPartitionName(name));
     }
+    for (const auto& [id, paths] : plan_.paths) {
+      Q_ASSIGN_OR_RETURN(const auto described, DescribeLogDirs(clients_.At(id)));
+      std::set<std::string> known;
+      for (const auto& directory : described.results) known.insert(directory.log_dir);
+      for (const auto& [name, path] : paths) {
+        if (known.contains(path)) continue;
+        return absl::NotFoundError(absl::StrFormat("broker %d has no log directory %s, only %s", id,
+                                                   path, absl::StrJoin(known, ", ")));
+      }
+    }
+    return absl::OkStatus();
+  }
+
+  absl::Status Execute() {
+    Q_RETURN_IF_ERROR(CheckPlan());
     PrintLine("Current partition replica assignment\n\n" + ReassignmentJson(now_));
     PrintLine("\nSave this to use as the --reassignment-json-file option during rollback");
     if (options_.throttle >= 0 || options_.log_dir_throttle >= 0) {
@@ -188,7 +210,10 @@ class Reassigner {
     // Kafka's tool prints no line end here.
     if (back.empty()) Print("None of the specified partition moves are active.");
     Q_RETURN_IF_ERROR(MoveLogs(back));
-    return ClearThrottles();
+    if (ongoing_.size() == cancelled.size()) return ClearThrottles();
+    if (back.empty()) PrintLine("");
+    SayOnStderr("note: the throttles stay for other reassignments; --verify clears them later");
+    return absl::OkStatus();
   }
 
   absl::Status Submit(const ReplicaTargets& targets) {

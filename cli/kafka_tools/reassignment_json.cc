@@ -1,5 +1,6 @@
 #include "cli/kafka_tools/reassignment_json.h"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "absl/strings/str_format.h"
@@ -11,11 +12,25 @@ namespace {
 
 using nlohmann::json;
 
+// Without exceptions, the library reports a position only to a SAX handler.
+struct JsonErrorFinder : nlohmann::detail::json_sax_acceptor<json> {
+  bool parse_error(size_t at, const std::string&, const json::exception&) {
+    position = at;
+    return false;
+  }
+  size_t position = 1;
+};
+
 absl::StatusOr<json> JsonEntries(const std::string& text, const char* key) {
   json file = json::parse(text, nullptr, /*allow_exceptions=*/false);
+  if (JsonErrorFinder finder; file.is_discarded() && !json::sax_parse(text, &finder)) {
+    const auto line = 1 + std::ranges::count(text.substr(0, finder.position - 1), '\n');
+    return absl::InvalidArgumentError(
+        absl::StrFormat("line %d (byte %d) is not valid JSON", line, finder.position));
+  }
   if (!file.is_object()) return absl::InvalidArgumentError("the file is not one valid JSON object");
   if (file.contains("version") && file["version"] != 1)
-    return absl::InvalidArgumentError("only version 1 is supported");
+    return absl::InvalidArgumentError("the version must be the number 1");
   if (!file[key].is_array() || file[key].empty())
     return absl::InvalidArgumentError(absl::StrFormat("the list '%s' is missing or empty", key));
   return std::move(file[key]);

@@ -22,7 +22,7 @@ TEST(ReassignmentJson, NamesWhatIsWrongWithAnEntry) {
       {R"(["1"])", "'replicas'"},
       {R"([1],"log_dirs":[])", "log_dirs"},
       {R"([1]},{"topic":"t","partition":0,"replicas":[2])", "entry 2: t-0"},
-      {"[1,]", "valid JSON"}};
+      {"\n[1,]", "line 2"}};
   for (const auto& [replicas, cause] : causes) {
     const auto parsed = ParseReassignmentJson(
         R"({"partitions":[{"topic":"t","partition":0,"replicas":)" + replicas + "}]}");

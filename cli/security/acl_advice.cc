@@ -3,6 +3,7 @@
 #include "security/rights/acl_advice.h"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <set>
@@ -178,6 +179,18 @@ std::vector<Acl> Changed(const std::vector<Acl>& rules, const std::vector<Acl>& 
   return changed;
 }
 
+void NoteAclChanges(const std::set<Acl>& before, const std::set<Acl>& after) {
+  std::vector<Acl> changed;
+  std::ranges::set_symmetric_difference(before, after, std::back_inserter(changed));
+  if (changed.empty()) SayOnStderr("No ACL would change");
+  for (const Acl& acl : changed) {
+    SayOnStderr(Printable(absl::StrFormat(
+        "Would %s: %s %s %s on %s %s (%s) from %s", after.contains(acl) ? "add" : "remove",
+        acl.principal, NameOf(acl.permission), NameOf(acl.operation), NameOf(acl.resource),
+        acl.name, NameOf(acl.pattern), acl.host)));
+  }
+}
+
 int PrintLost(const AclOptions& options, const Remembered& all,
               const std::vector<NeededRight>& lost) {
   if (options.client.json()) {
@@ -241,12 +254,15 @@ void WarnAfterRemoval(const ClientOptions& options, const std::vector<Acl>& remo
 
 int PlanAcls(const AclOptions& options, const std::vector<Acl>& added,
              const std::vector<AclFilter>& removed) {
-  return WithRights(options, "cannot determine which users would lose a permission",
-                    [&](const Remembered& all, const std::vector<Acl>& rules) {
-                      return PrintLost(options, all,
-                                       LostRights(all.needed, rules, Changed(rules, added, removed),
-                                                  all.defaults));
-                    });
+  return WithRights(
+      options, "cannot determine which users would lose a permission",
+      [&](const Remembered& all, const std::vector<Acl>& rules) {
+        const std::vector<Acl> changed = Changed(rules, added, removed);
+        NoteAclChanges({rules.begin(), rules.end()}, {changed.begin(), changed.end()});
+        const absl::Status allowed = RunOnce(options.client, CheckMayAlterCluster);
+        if (!allowed.ok()) SayOnStderr("warning: " + std::string(allowed.message()));
+        return PrintLost(options, all, LostRights(all.needed, rules, changed, all.defaults));
+      });
 }
 
 }  // namespace quorate

@@ -135,6 +135,7 @@ absl::Status CheckNewAcls(const std::vector<Acl>& acls, const ClientOptions& cli
   for (const std::string& warning : MappedSubjectWarnings(client, acls))
     SayOnStderr("warning: " + warning);
   for (const Acl& acl : acls) {
+    if (acl.principal == "User:") SayOnStderr("warning: the principal has an empty name");
     if (const std::string why = WhyDoubtful(acl); !why.empty()) SayOnStderr("warning: " + why);
   }
   return absl::OkStatus();

@@ -31,6 +31,7 @@ struct InitOptions {
   std::vector<std::string> users = {"admin"};
   std::string servers;
   std::string nodes_at;
+  bool dry_run = false;
 };
 
 // "2=kafka-2,10.0.0.2"
@@ -62,6 +63,7 @@ absl::StatusOr<SecurityRequest> RequestOf(const InitOptions& options, PosixFileS
   request.directory = std::filesystem::absolute(options.directory + "/").parent_path();
   request.users = options.users;
   request.nodes_at = options.nodes_at;
+  request.dry_run = options.dry_run;
   for (const std::string& node : options.nodes) {
     Q_ASSIGN_OR_RETURN(request.nodes.emplace_back(), ParseNode(node));
   }
@@ -97,8 +99,10 @@ int Init(const InitOptions& options) {
         "differently: use the principal in the broker's log, or a name without special characters",
         Printable(user)));
   }
-  for (const std::string& folder : made->made) PrintLine("made  " + folder);
+  for (const std::string& folder : made->made)
+    PrintLine((options.dry_run ? "would make  " : "made  ") + folder);
   for (const std::string& folder : made->kept) PrintLine("kept  " + folder);
+  if (options.dry_run) return kExitDone;
   PrintLine("");
   if (!request->nodes.empty()) {
     PrintLine(
@@ -134,6 +138,7 @@ void RegisterSecurityCommands(Command app) {
            "first host name, port 9092)");
   init.Add("--nodes-at", &options->nodes_at,
            "Where the node directories will be installed (default: where they are created)");
+  init.AddFlag("--dry-run", &options->dry_run, "Only show what would be created");
   init.OnRun([options] { return Init(*options); });
   init.Footer(
       "Examples:\n  quorate security init\n"

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "admin/acls.h"
 #include "admin/users.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
@@ -80,6 +81,18 @@ absl::StatusOr<std::string> PasswordFor(const UserOptions& options, SecretSource
   return password;
 }
 
+// `password` is one that was generated. It and `text` may be empty.
+void PrintUserChange(const UserOptions& options, const std::string& verb, const std::string& text,
+                     const std::string& password = "") {
+  json out = {{"schema", "quorate.user." + verb + "/1"},
+              {"name", options.name},
+              {"dry_run", options.dry_run}};
+  if (!password.empty()) out["password"] = password;
+  if (options.client.json()) return PrintJson(out);
+  if (!text.empty()) PrintLine(text);
+  if (!password.empty()) PrintLine(password);
+}
+
 int HandleOpenConnections(AdminClient& admin, const UserOptions& options) {
   FlushOutput();
   if (options.disconnect)
@@ -110,8 +123,9 @@ int SetUser(const UserOptions& options) {
     const bool creates =
         grace == 0 && kafka::CarriedError(known) == kafka::KafkaError::kResourceNotFound;
     if (!known.ok() && !creates) return ReportRejected(kWhat, known, options.client);
-    PrintLine((creates ? "Would create user " : "Would change the password of user ") +
-              Printable(options.name));
+    PrintUserChange(options, "set",
+                    (creates ? "Would create user " : "Would change the password of user ") +
+                        Printable(options.name));
     return HandleOpenConnections(**client, options);
   }
   const absl::Status set = grace > 0 ? RenewPassword(**client, options.name, *password, grace)
@@ -120,10 +134,12 @@ int SetUser(const UserOptions& options) {
   const bool is_new = options.password_file.empty();
   const std::string old =
       grace > 0 ? absl::StrFormat("; the old one is valid for %s more at most", options.grace) : "";
-  PrintLine(absl::StrFormat(
-      "%s can authenticate with SCRAM-SHA-256, SCRAM-SHA-512 and PLAIN%s%s", options.name,
-      is_new ? ", with this password, which is shown only now" : "", is_new ? old + ":" : old));
-  if (is_new) PrintLine(*password);
+  PrintUserChange(
+      options, "set",
+      absl::StrFormat("%s can authenticate with SCRAM-SHA-256, SCRAM-SHA-512 and PLAIN%s%s",
+                      options.name, is_new ? ", with this password, which is shown only now" : "",
+                      is_new ? old + ":" : old),
+      is_new ? *password : "");
   return HandleOpenConnections(**client, options);
 }
 
@@ -139,7 +155,7 @@ int DeleteUser(const UserOptions& options) {
     return code;
   }
   if (options.dry_run) {
-    PrintLine("Would delete user " + Printable(options.name));
+    PrintUserChange(options, "delete", "Would delete user " + Printable(options.name));
     return HandleOpenConnections(**client, options);
   }
   if (!Confirmed(options.yes || !isatty(STDIN_FILENO),
@@ -147,6 +163,7 @@ int DeleteUser(const UserOptions& options) {
     return ReportError(kWhat, NotConfirmed());
   const absl::Status deleted = DeleteUsers(**client, *known);
   if (!deleted.ok()) return ReportRejected(kWhat, deleted, options.client);
+  PrintUserChange(options, "delete", "");
   return HandleOpenConnections(**client, options);
 }
 
@@ -171,7 +188,9 @@ void RegisterUserCommands(Command app) {
       command.AddFlag("--dry-run", &options->dry_run, "Only show what would change");
     command.OnRun([options, run] {
       options->name = UserOf(options->name);  // "User:alice", as in ACLs
-      return run(*options);
+      const absl::Status allowed =
+          options->dry_run ? RunOnce(options->client, CheckMayAlterCluster) : absl::OkStatus();
+      return allowed.ok() ? run(*options) : ReportRejected("dry run", allowed, options->client);
     });
     return std::pair(command, options);
   };

@@ -193,7 +193,15 @@ Command Command::Alias(const std::string& name) {
 template <typename Value>
 Option Command::Add(const std::string& names, Value* value, const std::string& sentence) {
   // Otherwise what follows is swallowed: `-c a=1 orders` is a config and a topic.
-  return Option(app_->add_option(names, *value, sentence)->allow_extra_args(false));
+  CLI::Option* const option = app_->add_option(names, *value, sentence)->allow_extra_args(false);
+  if constexpr (std::is_integral_v<Value>) {
+    option->transform([](std::string text) {  // The library would read 010 as octal.
+      const size_t at = text.starts_with('-') || text.starts_with('+');
+      while (text[at] == '0' && text[at + 1] >= '0' && text[at + 1] <= '9') text.erase(at, 1);
+      return text;
+    });
+  }
+  return Option(option);
 }
 template Option Command::Add(const std::string&, std::string*, const std::string&);
 template Option Command::Add(const std::string&, int*, const std::string&);

@@ -169,7 +169,7 @@ def test_chaos_refusals(fixture):
             ("run --nodes 1 -- /no/such/program", 1, "cannot be started"),
             ("run --attach -- true", 2, "--attach"),
             ("run --results done -- true", 2, "--input"),
-            ("run --input orders --results done", 2, "behind --"),
+            ("run --input orders --results done", 2, "after --"),
             ("run --input orders --results done+ -- true", 2, "a topic of its own"),
             ("run --plan /no/such/plan -- true", 1, "/no/such/plan"),
             ("do explode 1", 2, "explode")):

@@ -112,7 +112,9 @@ def test_dry_runs_of_acls_and_users_change_nothing(fixture):
     run("user delete bob --dry-run", 1)
     run("kafka-acls --remove --topic orders", 1)  # not confirmed
     check(run("metadata log") == before, "the metadata log grew")
-    run("kafka-acls --remove --force --topic orders")
+    check(json.loads(run("user set bob -o json"))["password"], "no password in the JSON")
+    check("10 partitions" in run("topic create ten -p 010"), "010 is read as octal")
+    run("kafka-acls --remove --force --topic orders --cluster kafka-cluster")
     check(run("kafka-acls --list") == "", "ACLs remain")
 
 
@@ -132,3 +134,44 @@ def test_kafka_reassign_partitions_throttles_and_completes_a_plan(fixture):
     eventually(lambda: "is completed" in cluster.run(*tool, "--verify"), "it does not complete")
     eventually(lambda: "throttled" not in cluster.run("config", "list"), "the throttle stays")
     check(cluster.numbers("orders") == list(range(100)), "records changed")
+
+
+def test_dry_runs_of_security_init_and_cluster_down_change_nothing(fixture):
+    keys = pathlib.Path(fixture.directory, "keys")
+    code, out, err = quorate("security", "init", str(keys), "--dry-run")
+    check(code == 0 and f"would make  {keys}/node-1" in out and not keys.exists(), out + err)
+    cluster = json.loads(quorate("cluster", "up", "--nodes", "1", "-o", "json")[1])
+    said = quorate("cluster", "down", cluster["name"], "--dry-run")[1]
+    check(quorate("cluster", "down", cluster["name"])[0] == 0, "the dry run stopped the cluster")
+    check("and delete its data" in said, said)
+
+
+def test_a_dry_run_fails_without_the_permission_for_the_change(fixture):
+    node = fixture.node(extra=(AUTHORIZER[0], "allow.everyone.if.no.acl.found=true")).start()
+    server = ("--bootstrap-server", node.address)
+    check(quorate("acl", "add", "ANONYMOUS", "describe", "--cluster", *server)[0] == 0, "acl add")
+    for line in ("user set bob", "kafka-acls --remove --cluster"):
+        code, _, err = quorate(*line.split(), "--dry-run", *server)
+        check(code == 1 and "Alter permission" in err, f"{line}: {err}")
+
+
+def test_a_rejected_or_cancelled_plan_leaves_other_reassignments_alone(fixture):
+    cluster = Brokers(fixture)
+    plan = pathlib.Path(fixture.directory, "plan.json")
+
+    def run(flags, topic, replicas, code=0, **more):
+        plan.write_text(json.dumps({"partitions": [
+            {"topic": topic, "partition": 0, "replicas": replicas, **more}]}))
+        cluster.run("kafka-reassign-partitions", "--reassignment-json-file", str(plan),
+                    *flags.split(), code=code)
+
+    for topic in ("large", "idle"):
+        cluster.run("topic", "create", topic, "--replica-assignment", "1:2")
+    produce_lines(cluster.nodes[1], "large", ["x" * 999] * 8000)
+    run("--execute --throttle 1000 --disallow-replication-factor-change", "idle", [1], code=1)
+    run("--execute --throttle 1000", "idle", [3], code=1, log_dirs=["/nowhere"])
+    check("throttled" not in cluster.run("config", "list"), "a rejected plan set a throttle")
+    check(cluster.partitions("idle")[0]["replicas"] == [1, 2], "a rejected plan was started")
+    run("--execute --throttle 1000", "large", [1, 3])
+    run("--cancel", "idle", [3])
+    check("throttled.rate" in cluster.run("config", "list"), "the other plan lost its throttle")
