@@ -16,6 +16,7 @@
 #include "client/blocking/testing/answering_broker.h"
 #include "client/blocking/testing/answering_web.h"
 #include "node/stop_signal.h"
+#include "proto/kafka/messages/describe_cluster.h"
 #include "proto/kafka/messages/describe_groups.h"
 #include "proto/kafka/messages/describe_quorum.h"
 #include "proto/kafka/messages/find_coordinator.h"
@@ -43,6 +44,7 @@ class ChaosEventsTest : public testing::Test {
       kafka::DescribeQuorumResponse quorum;
       quorum.topics.emplace_back().partitions.emplace_back().leader_id = 2;
       broker->Say<kafka::DescribeQuorumRequest>(quorum);
+      broker->Say<kafka::DescribeClusterRequest>({});
     }
   }
   // Takes back the signal of EndWaits.

@@ -27,6 +27,8 @@ void ConditionReader::Read(absl::AnyInvocable<void(Results)> done) {
   }));
 }
 
+void ConditionReader::Expire() { expiry_ = std::min(expiry_, env_->loop->Now()); }
+
 void ConditionReader::Check(bool has_controller) {
   const auto check = [env = env_, scope = scope_,
                       has_controller](BrokerClients& clients) -> absl::StatusOr<CheckResults> {

@@ -29,6 +29,9 @@ class ConditionReader {
   // `done` runs once, maybe within the call.
   void Read(absl::AnyInvocable<void(Results)> done);
 
+  // Makes the next Read check again.
+  void Expire();
+
  private:
   void Check(bool has_controller);
   void Explain(CheckResults results);

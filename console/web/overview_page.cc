@@ -267,9 +267,17 @@ void OverviewPage::Answer(const WebRequest& request, HttpServer::Reply reply) {
       count();
     });
   };
-  env_->flow->Read(wanted, request, into(&parts->flow));
+  const auto on_flow = [this, parts, on_groups = into(&parts->groups)](const SeenFlow& flow) {
+    parts->flow = flow;
+    std::vector<std::string> suspects;
+    for (const auto& [name, group] : flow.groups) {
+      if (!group.has_lost_nothing()) suspects.push_back(name);
+    }
+    if (std::exchange(suspects_, suspects) != suspects) env_->group_condition->Expire();
+    env_->group_condition->Read(on_groups);
+  };
+  env_->flow->Read(wanted, request, guard_.Wrap(on_flow));
   env_->condition->Read(into(&parts->nodes));
-  env_->group_condition->Read(into(&parts->groups));
   env_->reader->Read({}, into(&parts->readings));
   FindOut(guard_.Wrap(count));
 }

@@ -33,7 +33,7 @@ class OverviewPage {
     ConditionReader::Results groups;
     NodeReadings readings;
     HttpServer::Reply reply;
-    int owed = 5;  // the parts are read side by side, as each may have to wait
+    int owed = 4;  // the parts are read side by side, as each may have to wait
   };
 
   void Answer(const WebRequest& request, HttpServer::Reply reply);
@@ -49,6 +49,7 @@ class OverviewPage {
 
   const WebEnv* const env_;
   std::optional<Known> known_;
+  std::vector<std::string> suspects_;  // groups whose coordinators cannot rule out lost records
   Guard guard_;
 };
 
