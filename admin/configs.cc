@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "absl/status/status.h"
+#include "absl/strings/str_format.h"
+#include "admin/outages.h"
 #include "base/status_macros.h"
 #include "proto/kafka/messages/incremental_alter_configs.h"
 
@@ -22,16 +24,22 @@ absl::StatusOr<std::vector<DescribedConfig>> DescribeConfigs(
   return std::move(result.configs);
 }
 
-absl::StatusOr<BrokerSettings> SettingsOfBrokers(BrokerClients& clients,
-                                                 const std::vector<std::string>& keys) {
-  BrokerSettings settings;
-  for (const auto& [id, address] : clients.brokers()) {
-    if (!clients.Reach(id).ok()) continue;
-    Q_ASSIGN_OR_RETURN(const auto configs,
-                       DescribeConfigs(clients.At(id), kBrokerResource, std::to_string(id), keys));
-    for (const auto& config : configs) settings[config.name][id] = config.value.value_or("");
-  }
-  return settings;
+Partial<absl::StatusOr<BrokerSettings>> SettingsOfBrokers(BrokerClients& clients,
+                                                          const std::vector<std::string>& keys) {
+  return CollectGaps([&](Gaps* gaps) -> absl::StatusOr<BrokerSettings> {
+    BrokerSettings settings;
+    *gaps = DownBrokers(clients);
+    for (const auto& [id, address] : clients.brokers()) {
+      if (const absl::Status reached = clients.Reach(id); !reached.ok()) {
+        gaps->push_back(absl::StrFormat("configs of broker %d: %s", id, reached.message()));
+        continue;
+      }
+      Q_ASSIGN_OR_RETURN(const auto configs, DescribeConfigs(clients.At(id), kBrokerResource,
+                                                             std::to_string(id), keys));
+      for (const auto& config : configs) settings[config.name][id] = config.value.value_or("");
+    }
+    return settings;
+  });
 }
 
 std::optional<std::string> TopicConfigValue(BrokerChannel& broker, const std::string& topic,

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "admin/partial.h"
 #include "client/broker_channel.h"
 #include "proto/kafka/messages/describe_configs.h"
 
@@ -31,8 +32,8 @@ absl::StatusOr<std::vector<DescribedConfig>> DescribeConfigs(
 // The values of `keys` by key and broker, of their own files and defaults; brokers that cannot be
 // reached are left out.
 using BrokerSettings = std::map<std::string, std::map<int32_t, std::string>>;
-absl::StatusOr<BrokerSettings> SettingsOfBrokers(BrokerClients& clients,
-                                                 const std::vector<std::string>& keys);
+Partial<absl::StatusOr<BrokerSettings>> SettingsOfBrokers(BrokerClients& clients,
+                                                          const std::vector<std::string>& keys);
 
 // One value of a topic; nullopt if the broker does not return it.
 std::optional<std::string> TopicConfigValue(BrokerChannel& broker, const std::string& topic,

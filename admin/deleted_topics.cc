@@ -11,11 +11,14 @@
 
 namespace quorate {
 
-absl::StatusOr<TopicSize> SizeOfTopic(BrokerClients& clients, const std::string& topic) {
-  Q_ASSIGN_OR_RETURN(const TopicMetadata metadata, MetadataOfTopic(clients, topic));
-  TopicSize size{.partitions = static_cast<int>(metadata.partitions.size())};
-  for (const ReplicaSize& replica : ReplicaSizesOf(clients, topic)) size.bytes += replica.bytes;
-  return size;
+Partial<absl::StatusOr<TopicSize>> SizeOfTopic(BrokerClients& clients, const std::string& topic) {
+  return CollectGaps([&](Gaps* gaps) -> absl::StatusOr<TopicSize> {
+    Q_ASSIGN_OR_RETURN(const TopicMetadata metadata, MetadataOfTopic(clients, topic));
+    TopicSize size{.partitions = static_cast<int>(metadata.partitions.size())};
+    for (const ReplicaSize& replica : ReplicaSizesOf(clients, topic).Take(gaps))
+      size.bytes += replica.bytes;
+    return size;
+  });
 }
 
 absl::StatusOr<WallMillis> DeleteTopics(BrokerChannel& broker,

@@ -9,6 +9,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "admin/partial.h"
 #include "base/clock.h"
 #include "base/uuid.h"
 #include "client/broker_channel.h"
@@ -21,7 +22,7 @@ struct TopicSize {
   int partitions = 0;
   int64_t bytes = 0;
 };
-absl::StatusOr<TopicSize> SizeOfTopic(BrokerClients& clients, const std::string& topic);
+Partial<absl::StatusOr<TopicSize>> SizeOfTopic(BrokerClients& clients, const std::string& topic);
 // Returns until when they can be restored; 0 or less if they cannot, as with `permanently`.
 absl::StatusOr<WallMillis> DeleteTopics(BrokerChannel& broker,
                                         const std::vector<std::string>& topics,

@@ -136,13 +136,15 @@ absl::StatusOr<std::map<PartitionName, PlannedOffset>> PlanReset(BrokerClients& 
     positions[name].committed = known == view.positions.end() ? -1 : known->second.committed;
     if (goal.kind == Kind::kSince || goal.kind == Kind::kRewind) timed.push_back(name);
   }
-  Q_RETURN_IF_ERROR(ReadEnds(clients, &positions));
-  Q_ASSIGN_OR_RETURN(GroupOffsets since, OffsetsSince(clients, timed, goal.value));
+  Gaps gaps;
+  Q_RETURN_IF_ERROR(ReadEnds(clients, &positions).Take(&gaps));
+  Q_ASSIGN_OR_RETURN(GroupOffsets since, OffsetsSince(clients, timed, goal.value).Take(&gaps));
   std::map<PartitionName, PlannedOffset> plan;
   for (const auto& [name, at] : positions) {
     const std::string text = absl::StrFormat("%s/%d", name.first, name.second);
     if (at.begin < 0 || at.end < 0 || (!timed.empty() && !since.contains(name)))
-      return absl::UnavailableError(text + " is not there, or has no leader");
+      return absl::UnavailableError(text + " is not there, or has no leader" +
+                                    (gaps.empty() ? "" : " (" + gaps[0] + ")"));
     if (goal.kind == Kind::kShift && at.committed < 0)
       return absl::FailedPreconditionError("the group has no offset of " + text +
                                            " that could be shifted");

@@ -6,6 +6,7 @@
 #include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
+#include "admin/outages.h"
 #include "admin/topics.h"
 #include "base/status_macros.h"
 #include "client/assignment.h"
@@ -92,72 +93,87 @@ const GroupMemberView* GroupView::ReaderOf(const PartitionName& partition) const
   return nullptr;
 }
 
-GroupList ListGroups(BrokerClients& clients, const std::vector<std::string>& states,
-                     const std::vector<std::string>& types) {
-  GroupList list;
-  for (const auto& [id, address] : clients.brokers()) {
-    const auto response = clients.At(id).Send(kafka::ListGroupsRequest{states, types});
-    if (!response.ok()) {
-      list.status.Update(response.status());
-      list.missing.push_back(
-          absl::StrFormat("groups of broker %d: %s", id, response.status().message()));
-      continue;
+Partial<GroupList> ListGroups(BrokerClients& clients, const std::vector<std::string>& states,
+                              const std::vector<std::string>& types) {
+  return CollectGaps([&](Gaps* gaps) -> GroupList {
+    GroupList list;
+    for (const auto& [id, address] : clients.brokers()) {
+      const auto response = clients.At(id).Send(kafka::ListGroupsRequest{states, types});
+      if (!response.ok()) {
+        list.status.Update(response.status());
+        gaps->push_back(
+            absl::StrFormat("groups of broker %d: %s", id, response.status().message()));
+        continue;
+      }
+      for (const auto& group : response->groups) {
+        std::string type = group.group_type;
+        if (!type.empty()) type[0] = absl::ascii_toupper(type[0]);
+        list.groups.push_back({group.group_id, group.group_state, type, group.protocol_type, id});
+      }
     }
-    for (const auto& group : response->groups) {
-      std::string type = group.group_type;
-      if (!type.empty()) type[0] = absl::ascii_toupper(type[0]);
-      list.groups.push_back({group.group_id, group.group_state, type, group.protocol_type, id});
-    }
-  }
-  std::ranges::sort(list.groups, {}, &GroupLine::id);
-  return list;
+    AddGaps(OfflineCoordinators(clients, kGroupOffsetsTopic, "groups"), gaps);
+    std::ranges::sort(list.groups, {}, &GroupLine::id);
+    return list;
+  });
 }
 
-std::vector<GroupView> ViewGroups(BrokerClients& clients, size_t limit,
-                                  std::vector<std::string>* missing) {
-  const GroupList list = ListGroups(clients);
-  missing->insert(missing->end(), list.missing.begin(), list.missing.end());
-  if (list.groups.size() > limit) missing->push_back(absl::StrFormat("more than %d groups", limit));
-  std::vector<GroupView> views;
-  for (size_t i = 0; i < std::min(list.groups.size(), limit); ++i) {
-    auto view = ViewGroup(clients, list.groups[i].id);
-    if (view.ok()) views.push_back(*std::move(view));  // else it is gone
-  }
-  return views;
+Partial<std::vector<GroupView>> ViewGroups(BrokerClients& clients, size_t limit) {
+  return CollectGaps([&](Gaps* gaps) -> std::vector<GroupView> {
+    const GroupList list = ListGroups(clients).Take(gaps);
+    if (list.groups.size() > limit)
+      gaps->push_back(absl::StrFormat("groups after the first %d", limit));
+    std::vector<GroupView> views;
+    for (size_t i = 0; i < std::min(list.groups.size(), limit); ++i) {
+      auto view = ViewGroup(clients, list.groups[i].id).IgnoreGaps("callers look at one topic");
+      if (view.ok()) {
+        views.push_back(*std::move(view));
+      } else if (!absl::IsNotFound(view.status())) {
+        gaps->push_back(
+            absl::StrFormat("group %s: %s", list.groups[i].id, view.status().message()));
+      }
+    }
+    return views;
+  });
 }
 
 std::vector<std::string> GroupNames(BrokerClients& clients) {
   std::vector<std::string> names;
-  for (const GroupLine& group : ListGroups(clients).groups) names.push_back(group.id);
+  const GroupList list = ListGroups(clients).IgnoreGaps("only a hint");
+  for (const GroupLine& group : list.groups) names.push_back(group.id);
   return names;
 }
 
-absl::StatusOr<GroupView> ViewGroup(BrokerClients& clients, const std::string& group) {
-  // To look for a coordinator the usual way would make the topic of groups.
-  bool is_unknown = false;
-  absl::Status silent;  // a broker that did not answer
-  for (const auto& [id, address] : clients.brokers()) {
-    auto found = DescribeAt(clients, id, group, &is_unknown);
-    if (!found.ok()) silent = found.status();
-    if (is_unknown) break;
-    if (!found.ok() || !*found) continue;
-    std::optional<GroupView> view = *std::move(found);
-    Q_RETURN_IF_ERROR(ReadCommitted(clients, &*view));
-    for (const GroupMemberView& member : view->members) {
-      for (const PartitionName& partition : member.partitions) view->positions[partition];
+Partial<absl::StatusOr<GroupView>> ViewGroup(BrokerClients& clients, const std::string& group) {
+  return CollectGaps([&](Gaps* gaps) -> absl::StatusOr<GroupView> {
+    // To look for a coordinator the usual way would make the topic of groups.
+    bool is_unknown = false;
+    absl::Status silent;  // a broker that did not answer
+    for (const auto& [id, address] : clients.brokers()) {
+      auto found = DescribeAt(clients, id, group, &is_unknown);
+      if (!found.ok()) silent = found.status();
+      if (!found.ok() && !kafka::CarriedError(silent))
+        silent = {silent.code(), absl::StrFormat("broker %d: %s", id, silent.message())};
+      if (is_unknown) break;
+      if (!found.ok() || !*found) continue;
+      std::optional<GroupView> view = *std::move(found);
+      Q_RETURN_IF_ERROR(ReadCommitted(clients, &*view));
+      for (const GroupMemberView& member : view->members) {
+        for (const PartitionName& partition : member.partitions) view->positions[partition];
+      }
+      Q_RETURN_IF_ERROR(ReadEnds(clients, &view->positions).Take(gaps));
+      return *std::move(view);
     }
-    Q_RETURN_IF_ERROR(ReadEnds(clients, &view->positions));
-    return *std::move(view);
-  }
-  if (!is_unknown && !silent.ok()) return silent;
-  if (!is_unknown) {
-    Q_ASSIGN_OR_RETURN(const auto metadata, MetadataOf(clients, {kGroupOffsetsTopic}));
-    if (OnlyResult(metadata.topics).ok()) {
-      return absl::UnavailableError(
-          absl::StrFormat("no broker coordinates the group '%s' just now: try again", group));
+    if (!is_unknown && !silent.ok()) return silent;
+    if (!is_unknown) {
+      Q_ASSIGN_OR_RETURN(const auto metadata, MetadataOf(clients, {kGroupOffsetsTopic}));
+      if (OnlyResult(metadata.topics).ok()) {
+        *gaps = OfflineCoordinators(clients, kGroupOffsetsTopic, "groups");
+        return absl::UnavailableError(
+            absl::StrFormat("no broker coordinates the group '%s' just now: try again", group));
+      }
     }
-  }
-  return absl::NotFoundError(absl::StrFormat("there is no group '%s'", group));
+    return absl::NotFoundError(absl::StrFormat("there is no group '%s'", group));
+  });
 }
 
 }  // namespace quorate

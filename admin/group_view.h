@@ -11,11 +11,13 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "admin/partial.h"
 #include "admin/records.h"
 #include "client/broker_channel.h"
 
 namespace quorate {
 
+// One consumer of a group.
 struct GroupMemberView {
   std::string id;
   std::string client_id;
@@ -24,6 +26,7 @@ struct GroupMemberView {
   std::vector<PartitionName> partitions;  // empty too if its protocol is not that of consumers
 };
 
+// A group with its members and offsets.
 struct GroupView {
   std::string id;
   std::string state;     // "Stable"
@@ -52,23 +55,21 @@ struct GroupLine {
 
 // The groups of the brokers that responded.
 struct GroupList {
-  std::vector<GroupLine> groups;     // by id
-  absl::Status status;               // the first failure
-  std::vector<std::string> missing;  // a line for each broker that failed
+  std::vector<GroupLine> groups;  // by id
+  absl::Status status;            // the first failure
 };
 // Those in one of `states` and of one of `types`; empty: any.
-GroupList ListGroups(BrokerClients& clients, const std::vector<std::string>& states = {},
-                     const std::vector<std::string>& types = {});
+Partial<GroupList> ListGroups(BrokerClients& clients, const std::vector<std::string>& states = {},
+                              const std::vector<std::string>& types = {});
 
-// Views at most `limit` groups, as each costs several requests. Adds to `missing` what it left out.
-std::vector<GroupView> ViewGroups(BrokerClients& clients, size_t limit,
-                                  std::vector<std::string>* missing);
+// Views at most `limit` groups, as each costs several requests.
+Partial<std::vector<GroupView>> ViewGroups(BrokerClients& clients, size_t limit);
 
-// The ids of all groups. Brokers that do not tell theirs are passed over.
+// The ids of the groups that could be listed, to find a misspelled one.
 std::vector<std::string> GroupNames(BrokerClients& clients);
 
 // ERRORS: kNotFound if there is no such group; kUnavailable while no broker coordinates it, as
 // after a restart.
-absl::StatusOr<GroupView> ViewGroup(BrokerClients& clients, const std::string& group);
+Partial<absl::StatusOr<GroupView>> ViewGroup(BrokerClients& clients, const std::string& group);
 
 }  // namespace quorate

@@ -75,6 +75,7 @@ class GroupViewTest : public testing::Test {
         auto& partition = topic.partitions.emplace_back();
         partition.partition_index = name.second;
         partition.leader_id = log.leader;
+        partition.replica_nodes = {7};
       }
       if (topic.partitions.empty()) topic.error_code = Code(KafkaError::kUnknownTopicOrPartition);
     }
@@ -102,6 +103,7 @@ class GroupViewTest : public testing::Test {
     return response;
   }
 
+  Gaps gaps;
   std::map<PartitionName, Log> logs;
   std::map<int32_t, AnsweringBroker> brokers;
 };
@@ -190,7 +192,7 @@ TEST_F(GroupViewTest, ReadsEndsFromTheLeaders) {
   for (const auto& [name, log] : logs) places[name];
   places[{"gone", 0}];
   BlockingBrokers clients = Clients();
-  ASSERT_TRUE(ReadEnds(clients, &places).ok());
+  ASSERT_TRUE(ReadEnds(clients, &places).Take(&gaps).ok());
   const auto ends = [&places](const std::string& topic, int32_t number) {
     const GroupPlace& place = places.at({topic, number});
     return std::vector<int64_t>{place.begin, place.stable_end, place.end};
@@ -200,6 +202,7 @@ TEST_F(GroupViewTest, ReadsEndsFromTheLeaders) {
   EXPECT_EQ(ends("orders", 2), (std::vector<int64_t>{-1, -1, -1}));
   EXPECT_EQ(ends("gone", 0), (std::vector<int64_t>{-1, -1, -1}));
   EXPECT_EQ(places.size(), 4u);
+  EXPECT_EQ(gaps, Gaps{"offsets of orders/2: no leader; the replicas are on broker 7"});
 }
 
 TEST_F(GroupViewTest, FindsOffsetsByTimeAndTheNewestRecord) {
@@ -208,12 +211,12 @@ TEST_F(GroupViewTest, FindsOffsetsByTimeAndTheNewestRecord) {
   logs[{"orders", 2}] = {};
   const std::vector<PartitionName> all = {{"orders", 0}, {"orders", 1}, {"orders", 2}};
   BlockingBrokers clients = Clients();
-  const auto since = OffsetsSince(clients, all, 600);
+  const auto since = OffsetsSince(clients, all, 600).Take(&gaps);
   ASSERT_TRUE(since.ok()) << since.status();
   EXPECT_EQ(*since, (std::map<PartitionName, int64_t>{{{"orders", 0}, -1}, {{"orders", 1}, 3}}));
-  EXPECT_EQ(NewestRecord(clients, all).value(), 700);
-  EXPECT_EQ(NewestRecord(clients, {{"orders", 2}}).value(), -1);
-  EXPECT_TRUE(OffsetsSince(clients, {}, 600).value().empty());
+  EXPECT_EQ(NewestRecord(clients, all).Take(&gaps).value(), 700);
+  EXPECT_EQ(NewestRecord(clients, {{"orders", 2}}).Take(&gaps).value(), -1);
+  EXPECT_TRUE(OffsetsSince(clients, {}, 600).Take(&gaps).value().empty());
 }
 
 TEST_F(GroupViewTest, ListsTheGroupsOfABroker) {
@@ -224,7 +227,7 @@ TEST_F(GroupViewTest, ListsTheGroupsOfABroker) {
   brokers[2].Say<kafka::ListGroupsRequest>(response);
   BlockingBrokers clients = Clients();
   brokers[1].Say<kafka::ListGroupsRequest>({});
-  const GroupList list = ListGroups(clients);
+  const GroupList list = ListGroups(clients).Take(&gaps);
   ASSERT_TRUE(list.status.ok()) << list.status;
   ASSERT_EQ(list.groups.size(), 1u);
   EXPECT_EQ(list.groups[0].id, kGroup);
@@ -232,7 +235,7 @@ TEST_F(GroupViewTest, ListsTheGroupsOfABroker) {
   EXPECT_EQ(list.groups[0].coordinator, 2);
   response.error_code = Code(KafkaError::kCoordinatorLoadInProgress);
   brokers[2].Say<kafka::ListGroupsRequest>(response);
-  EXPECT_EQ(kafka::CarriedError(ListGroups(clients).status),
+  EXPECT_EQ(kafka::CarriedError(ListGroups(clients).Take(&gaps).status),
             KafkaError::kCoordinatorLoadInProgress);
 }
 
@@ -259,7 +262,7 @@ TEST_F(GroupViewTest, ShowsWhoIsInAGroupAndHowFarItIs) {
   logs[{"orders", 1}] = {.leader = 2, .begin = 0, .stable_end = 4, .end = 4};
 
   BlockingBrokers clients = Clients();
-  const auto view = ViewGroup(clients, kGroup);
+  const auto view = ViewGroup(clients, kGroup).Take(&gaps);
   ASSERT_TRUE(view.ok()) << view.status();
   EXPECT_EQ(view->id, kGroup);
   EXPECT_EQ(view->state, "Stable");
@@ -281,17 +284,17 @@ TEST_F(GroupViewTest, KnowsThatThereIsNoSuchGroup) {
        {Described(KafkaError::kGroupIdNotFound), Described(KafkaError::kNone, "Dead")}) {
     brokers[2].Say<kafka::DescribeGroupsRequest>(answer);
     BlockingBrokers clients = Clients();
-    const absl::Status status = ViewGroup(clients, kGroup).status();
+    const absl::Status status = ViewGroup(clients, kGroup).Take(&gaps).status();
     EXPECT_TRUE(absl::IsNotFound(status)) << status;
   }
 }
 
 TEST_F(GroupViewTest, TellsAGroupWithoutACoordinatorFromNone) {
   BlockingBrokers clients = Clients();
-  const absl::Status never = ViewGroup(clients, kGroup).status();
+  const absl::Status never = ViewGroup(clients, kGroup).Take(&gaps).status();
   EXPECT_TRUE(absl::IsNotFound(never)) << never;  // there was no group in this cluster so far
   logs[{"__consumer_offsets", 0}] = {};
-  const absl::Status moving = ViewGroup(clients, kGroup).status();
+  const absl::Status moving = ViewGroup(clients, kGroup).Take(&gaps).status();
   EXPECT_TRUE(absl::IsUnavailable(moving)) << moving;
   // Neither question made the topic of groups.
   for (const auto& request : brokers[1].Asked<kafka::MetadataRequest>()) {
@@ -303,14 +306,14 @@ TEST_F(GroupViewTest, DoesNotDenyAGroupThatASilentBrokerMayHave) {
   const Door shut(Door::Kind::kShut);
   BlockingBrokers clients(ClusterAccess::WithoutLogin(""),
                           {{1, brokers[1].address()}, {2, shut.address()}}, kTimeoutMs);
-  const absl::Status status = ViewGroup(clients, kGroup).status();
+  const absl::Status status = ViewGroup(clients, kGroup).Take(&gaps).status();
   EXPECT_TRUE(absl::IsUnavailable(status)) << status;
 }
 
 TEST_F(GroupViewTest, ALoadingCoordinatorIsNotAMissingGroup) {
   brokers[2].Say<kafka::DescribeGroupsRequest>(Described(KafkaError::kCoordinatorLoadInProgress));
   BlockingBrokers clients = Clients();
-  EXPECT_EQ(kafka::CarriedError(ViewGroup(clients, kGroup).status()),
+  EXPECT_EQ(kafka::CarriedError(ViewGroup(clients, kGroup).Take(&gaps).status()),
             KafkaError::kCoordinatorLoadInProgress);
 }
 

@@ -79,19 +79,21 @@ BrokerSpace SpaceIn(const kafka::DescribeLogDirsResponse& answer) {
   return space;
 }
 
-std::vector<ReplicaSize> ReplicaSizesOf(BrokerClients& clients, const std::string& topic) {
-  pb::NodeQuestion question;
-  question.mutable_describe_disks();
-  std::vector<ReplicaSize> sizes;
-  for (const auto& [id, response] : AskBrokers(clients, question)) {
-    for (const auto& directory : response.disks().directories()) {
-      for (const auto& one : directory.partitions()) {
-        if (one.topic() == topic)
-          sizes.push_back({one.partition(), one.size_bytes(), one.oldest_ms()});
+Partial<std::vector<ReplicaSize>> ReplicaSizesOf(BrokerClients& clients, const std::string& topic) {
+  return CollectGaps([&](Gaps* gaps) -> std::vector<ReplicaSize> {
+    pb::NodeQuestion question;
+    question.mutable_describe_disks();
+    std::vector<ReplicaSize> sizes;
+    for (const auto& [id, response] : AskBrokers(clients, question, "sizes").Take(gaps)) {
+      for (const auto& directory : response.disks().directories()) {
+        for (const auto& one : directory.partitions()) {
+          if (one.topic() == topic)
+            sizes.push_back({one.partition(), one.size_bytes(), one.oldest_ms()});
+        }
       }
     }
-  }
-  return sizes;
+    return sizes;
+  });
 }
 
 absl::StatusOr<PartitionResults> AlterLogDirs(BrokerChannel& broker,

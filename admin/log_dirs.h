@@ -8,6 +8,7 @@
 
 #include "absl/status/statusor.h"
 #include "admin/disk_plan.h"
+#include "admin/partial.h"
 #include "client/broker_channel.h"
 #include "proto/kafka/messages/describe_log_dirs.h"
 
@@ -38,7 +39,7 @@ struct ReplicaSize {
   WallMillis oldest = 0;  // time of its first record; 0 or less: unknown
 };
 // On the brokers that respond.
-std::vector<ReplicaSize> ReplicaSizesOf(BrokerClients& clients, const std::string& topic);
+Partial<std::vector<ReplicaSize>> ReplicaSizesOf(BrokerClients& clients, const std::string& topic);
 
 // Starts to move replicas of the broker to these directories.
 absl::StatusOr<PartitionResults> AlterLogDirs(BrokerChannel& broker,

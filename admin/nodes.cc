@@ -1,6 +1,7 @@
 #include "admin/nodes.h"
 
 #include "absl/strings/str_format.h"
+#include "admin/outages.h"
 #include "client/node_question.h"
 #include "proto/kafka/messages/act_for.h"
 #include "proto/kafka/messages/change_broker.h"
@@ -35,19 +36,22 @@ void AskNode(KafkaLinks& links, NodeId broker, const pb::NodeQuestion& question,
              });
 }
 
-std::map<int32_t, pb::NodeAnswer> AskBrokers(BrokerClients& clients,
-                                             const pb::NodeQuestion& question,
-                                             std::string_view what,
-                                             std::vector<std::string>* missing) {
+Partial<std::map<int32_t, pb::NodeAnswer>> AskBrokers(BrokerClients& clients,
+                                                      const pb::NodeQuestion& question,
+                                                      std::string_view what) {
   std::map<int32_t, pb::NodeAnswer> responses;
+  Gaps gaps = DownBrokers(clients);
   for (const auto& [id, address] : clients.brokers()) {
-    if (auto one = AskNode(clients.At(id), question); one.ok()) {
-      responses[id] = *std::move(one);
-    } else if (missing != nullptr) {
-      missing->push_back(absl::StrFormat("%s of broker %d: %s", what, id, one.status().message()));
+    auto one = AskNode(clients.At(id), question);
+    if (!one.ok()) {
+      gaps.push_back(absl::StrFormat("%s of broker %d: %s", what, id, one.status().message()));
+      continue;
     }
+    for (const int32_t other : one->unlisted_brokers())
+      AddGaps({absl::StrFormat("broker %d: it lacks this listener", other)}, &gaps);
+    responses[id] = *std::move(one);
   }
-  return responses;
+  return {std::move(responses), std::move(gaps)};
 }
 
 void ActFor(KafkaClientConnection& connection, const std::string& principal,

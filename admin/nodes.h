@@ -3,6 +3,7 @@
 // The nodes of a cluster: who they are, what they report about themselves, and their versions.
 #pragma once
 
+#include "admin/partial.h"
 #include "client/broker_channel.h"
 #include "client/kafka_client_connection.h"
 #include "client/kafka_links.h"
@@ -24,11 +25,10 @@ absl::StatusOr<pb::NodeAnswer> AskNode(BrokerChannel& broker, const pb::NodeQues
 // The same with a callback, to ask many brokers at once.
 void AskNode(KafkaLinks& links, NodeId broker, const pb::NodeQuestion& question,
              absl::AnyInvocable<void(absl::StatusOr<pb::NodeAnswer>)> done);
-// Asks every broker. For each that fails, `missing` gets "<what> of broker 2: <why>".
-std::map<int32_t, pb::NodeAnswer> AskBrokers(BrokerClients& clients,
-                                             const pb::NodeQuestion& question,
-                                             std::string_view what = "",
-                                             std::vector<std::string>* missing = nullptr);
+// Asks every broker. The gap for one that fails reads "<what> of broker 2: <why>".
+Partial<std::map<int32_t, pb::NodeAnswer>> AskBrokers(BrokerClients& clients,
+                                                      const pb::NodeQuestion& question,
+                                                      std::string_view what);
 
 // Has a node's connection use the permissions of `principal`. It closes if the broker denies that.
 void ActFor(KafkaClientConnection& connection, const std::string& principal,

@@ -2,6 +2,9 @@
 
 #include <set>
 
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "admin/outages.h"
 #include "admin/topics.h"
 #include "proto/kafka/messages/delete_records.h"
 #include "proto/kafka/messages/list_offsets.h"
@@ -22,7 +25,7 @@ constexpr int16_t kProduceByName = 12;
 
 // Leaves out partitions without a leader.
 absl::StatusOr<PartitionsByLeader> ByLeader(BrokerClients& clients,
-                                            const std::vector<PartitionName>& all) {
+                                            const std::vector<PartitionName>& all, Gaps* gaps) {
   const std::set<PartitionName> names(all.begin(), all.end());
   PartitionsByLeader leaders;
   if (names.empty()) return leaders;
@@ -30,11 +33,21 @@ absl::StatusOr<PartitionsByLeader> ByLeader(BrokerClients& clients,
   for (const auto& [topic, index] : names) topics.insert(topic);
   Q_ASSIGN_OR_RETURN(const auto response, MetadataOf(clients, {topics.begin(), topics.end()}));
   for (const auto& topic : response.topics) {
+    std::vector<int32_t> offline;
+    std::set<int32_t> replicas;
     for (const auto& one : topic.partitions) {
       const PartitionName name(topic.name.value_or(""), one.partition_index);
-      if (names.contains(name) && clients.brokers().contains(one.leader_id))
+      if (!names.contains(name)) continue;
+      if (clients.brokers().contains(one.leader_id)) {
         leaders[one.leader_id].push_back(name);
+      } else {
+        offline.push_back(name.second);
+        replicas.insert(one.replica_nodes.begin(), one.replica_nodes.end());
+      }
     }
+    if (offline.empty()) continue;
+    gaps->push_back(absl::StrFormat("offsets of %s/%s: %s", topic.name.value_or(""),
+                                    absl::StrJoin(offline, ","), NoLeaderText(replicas)));
   }
   return leaders;
 }
@@ -56,15 +69,23 @@ absl::StatusOr<kafka::ListOffsetsResponse> ListOffsets(BrokerChannel& leader,
 
 // Skips unreachable leaders, and partitions that have an error.
 absl::Status ListAtLeaders(BrokerClients& clients, const PartitionsByLeader& leaders,
-                           WallMillis time, int8_t isolation,
+                           WallMillis time, int8_t isolation, Gaps* gaps,
                            absl::FunctionRef<void(const PartitionName&, const ListedOffset&)> add) {
   for (const auto& [id, names] : leaders) {
     const auto response = ListOffsets(clients.At(id), names, time, isolation);
-    if (!response.ok() && !clients.Reach(id).ok()) continue;
+    if (!response.ok() && !clients.Reach(id).ok()) {
+      gaps->push_back(absl::StrFormat("offsets on broker %d: %s", id, clients.Reach(id).message()));
+      continue;
+    }
     Q_RETURN_IF_ERROR(response.status());
     for (const auto& topic : response->topics) {
       for (const ListedOffset& one : topic.partitions) {
-        if (one.error_code == 0) add({topic.name, one.partition_index}, one);
+        if (one.error_code == 0) {
+          add({topic.name, one.partition_index}, one);
+        } else {
+          gaps->push_back(absl::StrFormat("offsets of %s on broker %d: %s", topic.name, id,
+                                          CheckCode(one.error_code).message()));
+        }
       }
     }
   }
@@ -73,37 +94,47 @@ absl::Status ListAtLeaders(BrokerClients& clients, const PartitionsByLeader& lea
 
 }  // namespace
 
-absl::Status ReadEnds(BrokerClients& clients, std::map<PartitionName, GroupPlace>* positions) {
-  std::vector<PartitionName> names;
-  for (const auto& [name, position] : *positions) names.push_back(name);
-  Q_ASSIGN_OR_RETURN(const PartitionsByLeader leaders, ByLeader(clients, names));
-  const auto read = [&](WallMillis time, int8_t isolation, int64_t GroupPlace::*field) {
-    return ListAtLeaders(clients, leaders, time, isolation, [&](const auto& name, const auto& one) {
-      if (positions->contains(name)) positions->at(name).*field = one.offset;
-    });
-  };
-  // The last stable offset comes first, because the others only grow.
-  Q_RETURN_IF_ERROR(read(kLatest, kCommittedOnly, &GroupPlace::stable_end));
-  Q_RETURN_IF_ERROR(read(kLatest, kUncommitted, &GroupPlace::end));
-  return read(kEarliest, kUncommitted, &GroupPlace::begin);
+Partial<absl::Status> ReadEnds(BrokerClients& clients,
+                               std::map<PartitionName, GroupPlace>* positions) {
+  return CollectGaps([&](Gaps* gaps) -> absl::Status {
+    std::vector<PartitionName> names;
+    for (const auto& [name, position] : *positions) names.push_back(name);
+    Q_ASSIGN_OR_RETURN(const PartitionsByLeader leaders, ByLeader(clients, names, gaps));
+    const auto read = [&](WallMillis time, int8_t isolation, int64_t GroupPlace::*field) {
+      return ListAtLeaders(clients, leaders, time, isolation, gaps,
+                           [&](const auto& name, const auto& one) {
+                             if (positions->contains(name)) positions->at(name).*field = one.offset;
+                           });
+    };
+    // The last stable offset comes first, because the others only grow.
+    Q_RETURN_IF_ERROR(read(kLatest, kCommittedOnly, &GroupPlace::stable_end));
+    Q_RETURN_IF_ERROR(read(kLatest, kUncommitted, &GroupPlace::end));
+    return read(kEarliest, kUncommitted, &GroupPlace::begin);
+  });
 }
 
-absl::StatusOr<std::map<PartitionName, int64_t>> OffsetsSince(
+Partial<absl::StatusOr<std::map<PartitionName, int64_t>>> OffsetsSince(
     BrokerClients& clients, const std::vector<PartitionName>& partitions, WallMillis time) {
-  Q_ASSIGN_OR_RETURN(const PartitionsByLeader leaders, ByLeader(clients, partitions));
-  std::map<PartitionName, int64_t> offsets;
-  const auto add = [&](const auto& name, const auto& one) { offsets[name] = one.offset; };
-  Q_RETURN_IF_ERROR(ListAtLeaders(clients, leaders, time, kUncommitted, add));
-  return offsets;
+  return CollectGaps([&](Gaps* gaps) -> absl::StatusOr<std::map<PartitionName, int64_t>> {
+    Q_ASSIGN_OR_RETURN(const PartitionsByLeader leaders, ByLeader(clients, partitions, gaps));
+    std::map<PartitionName, int64_t> offsets;
+    const auto add = [&](const auto& name, const auto& one) { offsets[name] = one.offset; };
+    Q_RETURN_IF_ERROR(ListAtLeaders(clients, leaders, time, kUncommitted, gaps, add));
+    return offsets;
+  });
 }
 
-absl::StatusOr<WallMillis> NewestRecord(BrokerClients& clients,
-                                        const std::vector<PartitionName>& partitions) {
-  Q_ASSIGN_OR_RETURN(const PartitionsByLeader leaders, ByLeader(clients, partitions));
-  WallMillis newest = -1;
-  const auto add = [&](const auto&, const auto& one) { newest = std::max(newest, one.timestamp); };
-  Q_RETURN_IF_ERROR(ListAtLeaders(clients, leaders, kMaxTimestamp, kUncommitted, add));
-  return newest;
+Partial<absl::StatusOr<WallMillis>> NewestRecord(BrokerClients& clients,
+                                                 const std::vector<PartitionName>& partitions) {
+  return CollectGaps([&](Gaps* gaps) -> absl::StatusOr<WallMillis> {
+    Q_ASSIGN_OR_RETURN(const PartitionsByLeader leaders, ByLeader(clients, partitions, gaps));
+    WallMillis newest = -1;
+    const auto add = [&](const auto&, const auto& one) {
+      newest = std::max(newest, one.timestamp);
+    };
+    Q_RETURN_IF_ERROR(ListAtLeaders(clients, leaders, kMaxTimestamp, kUncommitted, gaps, add));
+    return newest;
+  });
 }
 
 absl::StatusOr<int64_t> OffsetAt(BrokerChannel& leader, const PartitionName& partition,

@@ -3,6 +3,7 @@
 // The records of partitions: finds offsets, and reads, writes and deletes records.
 #pragma once
 
+#include "admin/partial.h"
 #include "base/records_behind.h"
 #include "client/broker_channel.h"
 #include "proto/kafka/messages/fetch.h"
@@ -25,17 +26,18 @@ struct GroupPlace {
 
 // What brokers say of where the partitions begin and end. `positions` has them as keys; of those
 // that have no leader, or are gone, nothing is known.
-absl::Status ReadEnds(BrokerClients& clients, std::map<PartitionName, GroupPlace>* positions);
+Partial<absl::Status> ReadEnds(BrokerClients& clients,
+                               std::map<PartitionName, GroupPlace>* positions);
 
 // The first offset of each partition whose record is of `time` or later; -1: there is none. `time`
 // may also be one of the negative ones by which ListOffsets names an offset: -2 the first one, -1
 // the end, -3 that of the newest record. Partitions that have no leader are left out.
-absl::StatusOr<std::map<PartitionName, int64_t>> OffsetsSince(
+Partial<absl::StatusOr<std::map<PartitionName, int64_t>>> OffsetsSince(
     BrokerClients& clients, const std::vector<PartitionName>& partitions, WallMillis time);
 
 // The time of the newest record in all of them; -1: there is none.
-absl::StatusOr<WallMillis> NewestRecord(BrokerClients& clients,
-                                        const std::vector<PartitionName>& partitions);
+Partial<absl::StatusOr<WallMillis>> NewestRecord(BrokerClients& clients,
+                                                 const std::vector<PartitionName>& partitions);
 
 // OffsetsSince for one partition. ERRORS of this and the following: also the partition's own.
 absl::StatusOr<int64_t> OffsetAt(BrokerChannel& leader, const PartitionName& partition,

@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_format.h"
+#include "admin/outages.h"
 #include "base/status_macros.h"
 #include "metadata/internal_topics.h"
 #include "proto/kafka/messages/describe_producers.h"
@@ -54,24 +56,32 @@ absl::StatusOr<kafka::ListTransactionsResponse> TransactionsAt(BrokerChannel& br
 
 }  // namespace
 
-absl::StatusOr<std::vector<DescribedTransaction>> ListTransactions(BrokerClients& clients,
-                                                                   bool all) {
-  std::vector<DescribedTransaction> found;
-  for (const auto& [id, address] : clients.brokers()) {
-    Q_ASSIGN_OR_RETURN(const auto listed, TransactionsAt(clients.At(id), all));
-    kafka::DescribeTransactionsRequest request;
-    for (const auto& one : listed.transaction_states)
-      request.transactional_ids.push_back(one.transactional_id);
-    if (request.transactional_ids.empty()) continue;
-    Q_ASSIGN_OR_RETURN(const auto described, clients.At(id).Send(request));
-    for (const DescribedTransaction& one : described.transaction_states) {
-      if (one.error_code == 0) found.push_back(one);  // else it has expired meanwhile
+Partial<absl::StatusOr<std::vector<DescribedTransaction>>> ListTransactions(BrokerClients& clients,
+                                                                            bool all) {
+  return CollectGaps([&](Gaps* gaps) -> absl::StatusOr<std::vector<DescribedTransaction>> {
+    std::vector<DescribedTransaction> found;
+    for (const auto& [id, address] : clients.brokers()) {
+      const auto listed = TransactionsAt(clients.At(id), all);
+      if (!listed.ok()) {
+        gaps->push_back(
+            absl::StrFormat("transactions of broker %d: %s", id, listed.status().message()));
+        continue;
+      }
+      kafka::DescribeTransactionsRequest request;
+      for (const auto& one : listed->transaction_states)
+        request.transactional_ids.push_back(one.transactional_id);
+      if (request.transactional_ids.empty()) continue;
+      Q_ASSIGN_OR_RETURN(const auto described, clients.At(id).Send(request));
+      for (const DescribedTransaction& one : described.transaction_states) {
+        if (one.error_code == 0) found.push_back(one);  // else it has expired meanwhile
+      }
     }
-  }
-  std::ranges::sort(found, {}, [](const DescribedTransaction& one) {
-    return std::pair(one.transaction_start_time_ms, one.transactional_id);
+    AddGaps(OfflineCoordinators(clients, kTransactionTopic, "transactions"), gaps);
+    std::ranges::sort(found, {}, [](const DescribedTransaction& one) {
+      return std::pair(one.transaction_start_time_ms, one.transactional_id);
+    });
+    return found;
   });
-  return found;
 }
 
 absl::StatusOr<DescribedTransaction> FindTransaction(BrokerClients& clients, const std::string& id,
@@ -83,6 +93,8 @@ absl::StatusOr<DescribedTransaction> FindTransaction(BrokerClients& clients, con
     *coordinator = broker;
     if (kafka::CarriedError(found.status()) != kafka::KafkaError::kNotCoordinator) return found;
   }
+  const Gaps offline = OfflineCoordinators(clients, kTransactionTopic, "transactions");
+  if (!offline.empty()) return absl::UnavailableError("its coordinator is offline: " + offline[0]);
   return kafka::KafkaStatus(kafka::KafkaError::kTransactionalIdNotFound);
 }
 

@@ -12,6 +12,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "admin/partial.h"
 #include "client/broker_channel.h"
 #include "metadata/metadata_image.h"
 #include "proto/kafka/messages/describe_producers.h"
@@ -22,8 +23,8 @@ namespace quorate {
 using DescribedTransaction = kafka::DescribeTransactionsResponse::TransactionState;
 
 // The open transactions, or `all` transactional ids; the oldest first.
-absl::StatusOr<std::vector<DescribedTransaction>> ListTransactions(BrokerClients& clients,
-                                                                   bool all);
+Partial<absl::StatusOr<std::vector<DescribedTransaction>>> ListTransactions(BrokerClients& clients,
+                                                                            bool all);
 
 // Asks every broker, because FindCoordinator would create the internal topic. Sets `coordinator`.
 // ERRORS: TRANSACTIONAL_ID_NOT_FOUND.

@@ -64,12 +64,14 @@ bool PrintsForEval(const std::vector<std::string>& words) {
                       [](const std::string& word) { return word.ends_with("json"); });
 }
 
-// Kafka's tools know no other failure than 1.
+// Kafka's tools know no other failure than 1, and no exit code for a partial result.
 int RunAsStarted(const std::vector<std::string>& words) {
   const int exit_code = Run(NativeCommandLine(words));
   if (exit_code != kExitDone && PrintsForEval(words)) PrintLine("false");
   const bool is_kafka_tool = !words.empty() && IsKafkaTool(words[0]);
-  return is_kafka_tool && exit_code != kExitDone ? +kExitFailed : exit_code;
+  const int with_gaps = FinishGaps(exit_code);
+  if (!is_kafka_tool) return with_gaps;
+  return exit_code == kExitDone ? kExitDone : kExitFailed;
 }
 
 }  // namespace

@@ -59,7 +59,7 @@ void CheckMachines(BrokerClients& clients, CheckResults* out) {
   disks.mutable_describe_disks()->set_below_percent(kTightPercent);
   pb::NodeQuestion certificates;
   certificates.mutable_list_certificates();
-  for (const auto& [id, response] : AskBrokers(clients, disks, "disks", &out->missing)) {
+  for (const auto& [id, response] : AskBrokers(clients, disks, "disks").Take(&out->missing)) {
     NoteSpace(NodeId(id), response.disks(), &out->space);
     AddFindings(FullDisks(id, response.disks(), response.time_ms()), &out->causes);
     AddFindings(LogFindings(id, response.disks()), &out->causes);
@@ -76,14 +76,14 @@ std::vector<RememberedEvent> GroupEvents(BrokerClients& clients, const std::stri
                                          std::vector<std::string>* missing) {
   pb::NodeQuestion question;
   question.mutable_read_events()->set_group(group);
-  return EventsIn(AskBrokers(clients, question, "group events", missing));
+  return EventsIn(AskBrokers(clients, question, "group events").Take(missing));
 }
 
 std::vector<RememberedEvent> AskIncidents(BrokerClients& clients, WallMillis span,
                                           std::vector<std::string>* missing) {
   pb::NodeQuestion question;
   question.mutable_read_incidents()->set_since_ms(clients.clock().WallNow() - span);
-  return EventsIn(AskBrokers(clients, question, "client errors", missing));
+  return EventsIn(AskBrokers(clients, question, "client errors").Take(missing));
 }
 
 WhyFindings WhyLogs(BrokerClients& clients, const std::string& subject,
@@ -91,7 +91,7 @@ WhyFindings WhyLogs(BrokerClients& clients, const std::string& subject,
   pb::NodeQuestion question;
   question.mutable_describe_disks()->set_below_percent(1);  // so that partitions are not measured
   WhyFindings findings;
-  for (const auto& [id, response] : AskBrokers(clients, question, "logs", missing))
+  for (const auto& [id, response] : AskBrokers(clients, question, "logs").Take(missing))
     AddFindings(LogFindings(id, response.disks(), subject), &findings);
   return findings;
 }
@@ -130,7 +130,7 @@ WhyFindings WhyCannotBegin(BrokerClients& clients, const MetadataImage& image,
   for (const FirstUse& use : kFirstUses) {
     if (image.FindTopicByName(use.topic) != nullptr) continue;
     const std::string key(use.replicas_key);
-    absl::StatusOr<BrokerSettings> settings = SettingsOfBrokers(clients, {key});
+    absl::StatusOr<BrokerSettings> settings = SettingsOfBrokers(clients, {key}).Take(missing);
     if (!settings.ok()) {
       missing->push_back("whether groups and transactions can begin: " +
                          std::string(settings.status().message()));

@@ -37,12 +37,12 @@ struct Traces {
   std::set<std::string> others;  // clients that are known
 };
 
-// A broker that does not tell is named where it is asked for its incidents.
-std::vector<pb::NodeAnswer> AskRights(BrokerClients& clients) {
+std::vector<pb::NodeAnswer> AskRights(BrokerClients& clients, Gaps* gaps) {
   pb::NodeQuestion question;
   question.mutable_read_rights();
   std::vector<pb::NodeAnswer> answers;
-  for (auto& [id, one] : AskBrokers(clients, question)) answers.push_back(std::move(one));
+  for (auto& [id, one] : AskBrokers(clients, question, "denied requests").Take(gaps))
+    answers.push_back(std::move(one));
   return answers;
 }
 
@@ -52,8 +52,9 @@ bool IsThrownOut(Event::Kind kind) {
 }
 
 // What the client has in a group now; nothing if it is in none, or the group cannot be looked at.
-std::string PlaceIn(BrokerClients& clients, const std::string& group, const std::string& client) {
-  const absl::StatusOr<GroupView> view = ViewGroup(clients, group);
+std::string PlaceIn(BrokerClients& clients, const std::string& group, const std::string& client,
+                    Gaps* gaps) {
+  const absl::StatusOr<GroupView> view = ViewGroup(clients, group).Take(gaps);
   if (!view.ok()) return "";
   size_t members = 0;
   std::vector<std::string> partitions;
@@ -98,7 +99,7 @@ void LookAtGroups(BrokerClients& clients, const std::string& client, Traces* tra
   size_t looked_at = 0;
   for (const auto& [group, one] : last) {
     if (++looked_at > kMaxClientGroups) break;
-    std::string place = PlaceIn(clients, group, client);
+    std::string place = PlaceIn(clients, group, client, missing);
     if (place.empty()) {
       place = absl::StrFormat("%s is not in group %s any more: it %s, %s ago", client, group,
                               ReasonOf(one.event.group().kind()).what, SpanText(one.age));
@@ -139,19 +140,6 @@ absl::Status LookAtChanges(MetadataPast* past, WallMillis now, const std::string
   return absl::OkStatus();
 }
 
-// Brokers that are down remember, too.
-absl::Status NameDownBrokers(MetadataPast* past, std::vector<std::string>* missing) {
-  RecordFocus brokers;
-  brokers.AddBrokers();
-  Q_ASSIGN_OR_RETURN(PastWalk walk, past->WalkTo(std::nullopt, brokers));
-  for (const BrokerTrouble& broker : TroublesIn(walk.image()).brokers) {
-    missing->push_back(absl::StrFormat("what broker %d (%s) remembers: it is %s",
-                                       broker.broker.value(), broker.address,
-                                       broker.stopping ? "stopping" : "down"));
-  }
-  return absl::OkStatus();
-}
-
 // The nearest first: it may have been a typing error.
 std::string KnownClients(const std::string& client, const std::set<std::string>& known) {
   if (known.empty()) return "no other client is known either";
@@ -170,11 +158,7 @@ std::string KnownClients(const std::string& client, const std::set<std::string>&
 WhyFindings WhyClient(const absl::StatusOr<MetadataPast*>& past, BrokerClients& clients,
                       const std::string& client, std::vector<std::string>* words,
                       std::vector<std::string>* missing) {
-  const auto rights = AskRights(clients);
-  if (!rights.empty()) {
-    for (const int32_t id : rights.front().unlisted_brokers())
-      missing->push_back(absl::StrFormat("what broker %d remembers: it lacks this listener", id));
-  }
+  const auto rights = AskRights(clients, missing);
   WhyFindings findings = LackingRights(rights, client, {});
   // Without an authorizer DescribeAcls fails, and that would be a finding of its own.
   if (!findings.empty())
@@ -187,13 +171,12 @@ WhyFindings WhyClient(const absl::StatusOr<MetadataPast*>& past, BrokerClients& 
       findings.push_back(std::move(finding));
     } else if (!trouble.of_own_tool()) {
       const bool passes = WordsFor(trouble.refusal).weight == RefusalWeight::kPassing;
-      traces.words.push_back(absl::StrFormat("%s: %s; %s",
-                                             passes ? "it asks again by itself" : "no harm",
+      traces.words.push_back(absl::StrFormat("%s: %s; %s", passes ? "retriable" : "no harm",
                                              finding.what, finding.because));
     }
   }
   LookAtGroups(clients, client, &traces, &findings, missing);
-  absl::Status looked = past.ok() ? NameDownBrokers(*past, missing) : past.status();
+  absl::Status looked = past.status();
   if (looked.ok()) looked = LookAtChanges(*past, clients.clock().WallNow(), client, &traces);
   if (!looked.ok()) {
     missing->push_back("what it changed: " + std::string(looked.message()));

@@ -135,7 +135,8 @@ void Watch(BrokerClients& clients, std::vector<WatchedGroup>* groups) {
     clients.Sleep(Millis(kWatchMs));
     for (WatchedGroup& group : *groups) {
       if (!is_watched(group)) continue;
-      if (auto view = ViewGroup(clients, group.before.id); view.ok())
+      if (auto view = ViewGroup(clients, group.before.id).IgnoreGaps("named by the first view");
+          view.ok())
         group.after = *std::move(view);
       group.span = std::max<WallMillis>(clients.clock().WallNow() - begin, 1);
     }
@@ -317,9 +318,8 @@ void AddWaiting(const WatchedGroup& group, WhyFindings* findings) {
 
 CheckResults CheckGroups(BrokerClients& clients,
                          absl::FunctionRef<bool(const std::string& group)> may_describe) {
-  const GroupList list = ListGroups(clients);
   CheckResults out;
-  out.missing = list.missing;
+  const GroupList list = ListGroups(clients).Take(&out.missing);
   WhyFindings& findings = out.findings;
   std::vector<WatchedGroup> watched;
   std::map<std::string, std::vector<pb::NodeEvent>> events;  // by group
@@ -337,7 +337,7 @@ CheckResults CheckGroups(BrokerClients& clients,
     if (!is_watched) AddRestless(clients.clock(), group, own, GroupPace::kUnknown, &findings);
     if (is_hidden || (out.groups >= kMaxExaminedGroups && !is_watched)) continue;
     ++out.groups;
-    const auto view = ViewGroup(clients, group);
+    const auto view = ViewGroup(clients, group).Take(&out.missing);
     if (view.ok() && is_watched) watched.push_back({*view});
     if (view.ok()) AddOffsetsBeyondEnd(*view, "", &findings);
     if (!view.ok() || view->lag() == 0) continue;
@@ -357,7 +357,7 @@ CheckResults CheckGroups(BrokerClients& clients,
 WhyFindings WhyReaders(BrokerClients& clients, const std::string& topic,
                        std::vector<std::string>* missing) {
   WhyFindings findings;
-  for (const GroupView& view : ViewGroups(clients, kMaxExaminedGroups, missing)) {
+  for (const GroupView& view : ViewGroups(clients, kMaxExaminedGroups).Take(missing)) {
     AddFindings(DeletedUnread(view, topic), &findings);
     AddOffsetsBeyondEnd(view, topic, &findings);
   }
@@ -367,7 +367,7 @@ WhyFindings WhyReaders(BrokerClients& clients, const std::string& topic,
 absl::StatusOr<WhyFindings> WhyGroup(BrokerClients& clients, const std::string& group,
                                      std::vector<std::string>* words,
                                      std::vector<std::string>* missing) {
-  const absl::StatusOr<GroupView> found = ViewGroup(clients, group);
+  const absl::StatusOr<GroupView> found = ViewGroup(clients, group).Take(missing);
   if (absl::IsNotFound(found.status())) return NotThere("group", group, GroupNames(clients));
   Q_RETURN_IF_ERROR(found.status());
   std::vector<pb::NodeEvent> events = ReadEvents(clients, group, missing);

@@ -254,9 +254,11 @@ void LookAtBalance(const MetadataImage& image, WhyFindings* findings) {
 // What is made with defaults would depend on which node a client or the lead comes to.
 void LookAtDefaults(BrokerClients& clients, WhyFindings* findings,
                     std::vector<std::string>* missing) {
-  const auto settings = SettingsOfBrokers(
-      clients, {"default.replication.factor", "min.insync.replicas", "num.partitions",
-                "offsets.topic.replication.factor", "transaction.state.log.replication.factor"});
+  const auto settings =
+      SettingsOfBrokers(
+          clients, {"default.replication.factor", "min.insync.replicas", "num.partitions",
+                    "offsets.topic.replication.factor", "transaction.state.log.replication.factor"})
+          .Take(missing);
   if (!settings.ok()) {
     missing->push_back("the nodes' defaults: " + std::string(settings.status().message()));
     return;

@@ -49,7 +49,7 @@ std::set<int64_t> ProducersAt(BrokerClients& clients, int32_t broker,
 
 void AddReaders(BrokerClients& clients, const std::string& topic, TopicStakes* stakes) {
   std::vector<std::string> missing;
-  for (const GroupView& view : ViewGroups(clients, kMostGroups, &missing)) {
+  for (const GroupView& view : ViewGroups(clients, kMostGroups).Take(&missing)) {
     const bool reads = std::ranges::any_of(
         view.positions, [&topic](const auto& entry) { return entry.first.first == topic; });
     if (!reads) continue;
@@ -64,6 +64,7 @@ void AddReaders(BrokerClients& clients, const std::string& topic, TopicStakes* s
         }));
   }
   stakes->all_groups_asked = missing.empty();
+  AddGaps(std::move(missing), &stakes->missing);
 }
 
 }  // namespace
@@ -100,11 +101,13 @@ absl::StatusOr<Excess> ExcessOf(BrokerClients& clients,
   if (IsLess(now.ms, before.ms)) {
     std::map<PartitionName, GroupPlace> ends;
     for (const PartitionName& name : partitions) ends[name];
-    Q_RETURN_IF_ERROR(ReadEnds(clients, &ends));
+    Q_RETURN_IF_ERROR(ReadEnds(clients, &ends).Take(&excess.missing));
     // The first record that is young enough, by either rule.
-    Q_ASSIGN_OR_RETURN(const auto kept, OffsetsSince(clients, partitions, time - now.ms));
+    Q_ASSIGN_OR_RETURN(const auto kept,
+                       OffsetsSince(clients, partitions, time - now.ms).Take(&excess.missing));
     const int64_t long_ago = before.ms < 0 ? 0 : std::max<int64_t>(time - before.ms, 0);
-    Q_ASSIGN_OR_RETURN(const auto kept_before, OffsetsSince(clients, partitions, long_ago));
+    Q_ASSIGN_OR_RETURN(const auto kept_before,
+                       OffsetsSince(clients, partitions, long_ago).Take(&excess.missing));
     for (const auto& [name, position] : ends) {
       if (position.end < 0) continue;
       const auto first = [&name, &position](const std::map<PartitionName, int64_t>& offsets) {
@@ -117,7 +120,7 @@ absl::StatusOr<Excess> ExcessOf(BrokerClients& clients,
   if (IsLess(now.bytes, before.bytes) && !partitions.empty()) {
     std::set<PartitionName> large;
     const std::string& topic = partitions.front().first;
-    for (const ReplicaSize& replica : ReplicaSizesOf(clients, topic)) {
+    for (const ReplicaSize& replica : ReplicaSizesOf(clients, topic).Take(&excess.missing)) {
       if (replica.bytes > now.bytes) large.emplace(topic, replica.partition);
     }
     for (const PartitionName& name : partitions) excess.too_large += large.contains(name);
@@ -133,17 +136,17 @@ absl::StatusOr<TopicStakes> StakesOf(BrokerClients& clients, const std::string& 
   const std::vector<PartitionName>& partitions = stakes.partitions;
   std::map<PartitionName, GroupPlace> ends;
   for (const PartitionName& name : partitions) ends[name];
-  Q_RETURN_IF_ERROR(ReadEnds(clients, &ends));
+  Q_RETURN_IF_ERROR(ReadEnds(clients, &ends).Take(&stakes.missing));
   for (const auto& [name, position] : ends) {
     stakes.records += std::max<int64_t>(position.end - position.begin, 0);
   }
-  Q_ASSIGN_OR_RETURN(stakes.last_write, NewestRecord(clients, partitions));
+  Q_ASSIGN_OR_RETURN(stakes.last_write, NewestRecord(clients, partitions).Take(&stakes.missing));
   const WallMillis now = clients.clock().WallNow();
   std::set<int64_t> producers;
   for (const auto& [broker, address] : clients.brokers()) {
     producers.merge(ProducersAt(clients, broker, partitions, now - kAtWorkMs));
   }
-  for (const ReplicaSize& one : ReplicaSizesOf(clients, topic)) {
+  for (const ReplicaSize& one : ReplicaSizesOf(clients, topic).Take(&stakes.missing)) {
     if (one.oldest > 0 && (stakes.oldest == 0 || one.oldest < stakes.oldest))
       stakes.oldest = one.oldest;
   }

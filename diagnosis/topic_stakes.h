@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "admin/partial.h"
 #include "base/clock.h"
 #include "client/broker_channel.h"
 
@@ -35,6 +36,7 @@ struct KeepRules {
 struct Excess {
   int64_t records = 0;
   int64_t too_large = 0;  // partitions
+  Gaps missing = {};
   bool any() const { return records > 0 || too_large > 0; }
   // "351 records go that stayed before"
   std::string Text() const;
@@ -56,6 +58,7 @@ struct TopicStakes {
   };
   std::map<std::string, Reader> readers;  // groups with members there, or a place
   bool all_groups_asked = true;
+  Gaps missing = {};
 };
 absl::StatusOr<TopicStakes> StakesOf(BrokerClients& clients, const std::string& topic);
 

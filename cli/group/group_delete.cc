@@ -24,7 +24,7 @@ using nlohmann::json;
 absl::Status ExplainGroupError(BrokerClients& clients, const std::string& group,
                                const absl::Status& status) {
   if (kafka::ErrorFor(status) == KafkaError::kNonEmptyGroup) {
-    const auto view = ViewGroup(clients, group);
+    const auto view = ViewGroup(clients, group).IgnoreGaps("only the members count");
     if (view.ok() && !view->members.empty()) {
       return kafka::KafkaStatus(KafkaError::kNonEmptyGroup,
                                 absl::StrFormat("it has %s; stop them first", MembersText(*view)));
@@ -42,7 +42,7 @@ int PreviewGroupDeletion(BrokerClients& clients, const std::vector<std::string>&
                          const GroupOptions& options, const std::string& what) {
   json out = {{"schema", "quorate.group.delete/1"}, {"dry_run", true}, {"groups", groups}};
   for (const std::string& group : groups) {
-    const auto view = ViewOrNearest(clients, group);
+    const auto view = ViewOrNearest(clients, group, /*shows_lag=*/true);
     if (!view.ok()) return ReportError(what, view.status(), Suggest(options.client, "group list"));
     if (!view->members.empty()) {
       return ReportError(

@@ -158,9 +158,13 @@ int DescribeAll(BrokerClients& clients, const GroupOptions& options, const std::
   if (!names.ok()) return ReportError(what, names.status());
   std::map<std::string, GroupView> views;
   for (const std::string& name : *names) {
-    auto view = ViewOrNearest(clients, name);
+    auto view = ViewOrNearest(clients, name, /*shows_lag=*/true);
     const bool has_gone = options.groups.empty() && absl::IsNotFound(view.status());
     if (has_gone) continue;
+    if (!view.ok() && options.groups.empty() && !options.kafka_output) {
+      CommandGaps()->push_back(absl::StrFormat("group %s: %s", name, view.status().message()));
+      continue;
+    }
     if (!view.ok() && options.kafka_output && absl::IsNotFound(view.status())) {
       return ReportAsKafka(KafkaFailure(absl::StrFormat(
           "org.apache.kafka.common.errors.GroupIdNotFoundException: Group %s not found.", name)));
@@ -184,7 +188,7 @@ int DescribeAll(BrokerClients& clients, const GroupOptions& options, const std::
   if (options.client.json()) {
     PrintJson(out);
   } else if (views.empty() && !options.kafka_output) {
-    PrintLine("There are no groups");
+    PrintLine(CommandGaps()->empty() ? "There are no groups" : "No groups were found");
   }
   return kExitDone;
 }
@@ -194,8 +198,8 @@ int DescribeAll(BrokerClients& clients, const GroupOptions& options, const std::
 absl::StatusOr<std::vector<std::string>> GroupsAsked(BrokerClients& clients,
                                                      const GroupOptions& options) {
   if (!options.all_groups && !options.groups.empty()) return options.groups;
-  const GroupList list = ListGroups(clients);
-  Q_RETURN_IF_ERROR(list.status);
+  const GroupList list = ListGroups(clients).Take(CommandGaps());
+  if (options.kafka_output) Q_RETURN_IF_ERROR(list.status);
   std::vector<std::string> names;
   for (const GroupLine& group : list.groups) {
     if (group.of_consumers()) names.push_back(group.id);
@@ -203,8 +207,11 @@ absl::StatusOr<std::vector<std::string>> GroupsAsked(BrokerClients& clients,
   return names;
 }
 
-absl::StatusOr<GroupView> ViewOrNearest(BrokerClients& clients, const std::string& group) {
-  absl::StatusOr<GroupView> view = ViewGroup(clients, group);
+absl::StatusOr<GroupView> ViewOrNearest(BrokerClients& clients, const std::string& group,
+                                        bool shows_lag) {
+  Gaps gaps;
+  absl::StatusOr<GroupView> view = ViewGroup(clients, group).Take(&gaps);
+  if (shows_lag || !view.ok()) AddGaps(std::move(gaps), CommandGaps());
   if (!absl::IsNotFound(view.status())) return view;
   return kafka::KafkaStatus(kafka::KafkaError::kGroupIdNotFound,
                             std::string(NotThere("group", group, GroupNames(clients)).message()));
@@ -234,8 +241,8 @@ int ListGroups(const GroupOptions& options) {
     return ReportUsage(what, states.ok() ? types.status() : states.status());
   }
   return WithBrokers(options.client, what, [&](BrokerClients& clients) {
-    GroupList list = ListGroups(clients, *states, *types);
-    if (!list.status.ok()) return ReportError(what, list.status);
+    GroupList list = ListGroups(clients, *states, *types).Take(CommandGaps());
+    if (!list.status.ok() && options.kafka_output) return ReportError(what, list.status);
     if (options.kafka_output) {
       std::erase_if(list.groups, [](const GroupLine& group) { return !group.of_consumers(); });
     }

@@ -43,7 +43,8 @@ absl::StatusOr<std::vector<std::string>> GroupsAsked(BrokerClients& clients,
                                                      const GroupOptions& options);
 
 // ViewGroup. A group that is not there is GROUP_ID_NOT_FOUND, with the nearest one that is.
-absl::StatusOr<GroupView> ViewOrNearest(BrokerClients& clients, const std::string& group);
+absl::StatusOr<GroupView> ViewOrNearest(BrokerClients& clients, const std::string& group,
+                                        bool shows_lag = false);
 
 // "2 members: billing-1 at 10.0.0.7, ..".
 std::string MembersText(const GroupView& group);

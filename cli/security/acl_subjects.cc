@@ -14,7 +14,9 @@ constexpr char kMappingRulesKey[] = "ssl.principal.mapping.rules";
 absl::Status AddMappedSubjects(const ClientOptions& options, const std::set<std::string>& subjects,
                                std::set<std::string>* warnings) {
   Q_ASSIGN_OR_RETURN(BlockingBrokers clients, ConnectBrokers(options));
-  Q_ASSIGN_OR_RETURN(BrokerSettings settings, SettingsOfBrokers(clients, {kMappingRulesKey}));
+  Q_ASSIGN_OR_RETURN(
+      BrokerSettings settings,
+      SettingsOfBrokers(clients, {kMappingRulesKey}).IgnoreGaps("only for a warning"));
   for (const auto& [broker, text] : settings[kMappingRulesKey]) {
     Q_ASSIGN_OR_RETURN(const PrincipalRules rules, PrincipalRules::Parse(text));
     for (const std::string& subject : subjects) {

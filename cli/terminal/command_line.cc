@@ -106,6 +106,7 @@ void RejectOptionsAsValues(const CLI::App& command, const std::vector<std::strin
 void PrepareWords(const CLI::App& app, std::vector<std::string>* words) {
   const CLI::App* command = &app;
   auto word = words->begin();
+  if (word != words->end() && *word == "--check-usage") ++word;
   for (; word != words->end(); ++word) {
     const auto below =
         command->get_subcommands([&](const CLI::App* one) { return one->check_name(*word); });
@@ -239,7 +240,7 @@ void Command::Footer(const std::string& text) { app_->footer(text); }
 void Command::OnRun(std::function<int()> run) {
   if (!app_->get_subcommands({}).empty()) app_->require_subcommand(0, 1);
   app_->callback([app = app_, run = std::move(run), line = line_] {
-    if (!app->get_subcommands().empty()) return;
+    if (!app->get_subcommands().empty() || line->only_checks_) return;
     const auto prepare = line->before_run_.find(app);
     line->exit_code_ = prepare == line->before_run_.end() ? +kExitDone : prepare->second();
     if (line->exit_code_ == kExitDone) line->exit_code_ = run();
@@ -263,6 +264,8 @@ CommandLine::CommandLine(const std::string& name, const std::string& sentence,
     : app_(std::make_unique<CLI::App>(sentence, name)) {
   app_->set_version_flag("--version", version);
   app_->set_help_all_flag("--help-all", "Show the help of every command");
+  app_->add_flag("--check-usage", only_checks_,
+                 "Only check the command line that follows; run nothing");
 }
 
 CommandLine::~CommandLine() = default;

@@ -132,6 +132,7 @@ class CommandLine {
   std::unique_ptr<CLI::App> app_;
   std::map<const CLI::App*, std::function<int()>> before_run_;
   int exit_code_ = 0;
+  bool only_checks_ = false;
 };
 
 }  // namespace quorate

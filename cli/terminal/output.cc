@@ -11,6 +11,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/posix/own_binary.h"
+#include "base/printable.h"
 #include "cli/terminal/terminal.h"
 
 namespace quorate {
@@ -73,6 +74,19 @@ int FinishOutput(int exit_code) {
   std::fputs(absl::StrFormat("error: output not written: %s\n", strerror(first_failure)).c_str(),
              stderr);
   return exit_code == kExitDone ? kExitFailed : exit_code;
+}
+
+Gaps* CommandGaps() {
+  static Gaps* const gaps = new Gaps;
+  return gaps;
+}
+
+int FinishGaps(int exit_code) {
+  const Gaps gaps = std::exchange(*CommandGaps(), {});
+  if (gaps.empty()) return exit_code;
+  FlushOutput();
+  for (const std::string& line : gaps) SayOnStderr("missing: " + Printable(line));
+  return exit_code == kExitDone ? +kExitPartly : exit_code;
 }
 
 }  // namespace quorate

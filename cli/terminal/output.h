@@ -9,6 +9,8 @@
 #include <string>
 #include <string_view>
 
+#include "admin/partial.h"
+
 namespace quorate {
 
 // If the process was started with standard input, output or error closed, a library has taken its
@@ -21,10 +23,16 @@ void Print(std::string_view text);
 // The same with a line end.
 void PrintLine(std::string_view text);
 
+// What the command's result lacks. FinishGaps reports it, and PrintJson adds it as "missing".
+Gaps* CommandGaps();
+// Names the gaps on stderr. Returns kExitPartly for a success that has any, else `exit_code`.
+int FinishGaps(int exit_code);
+
 // Prints an nlohmann::json indented, with a line end. Bytes that are no UTF-8 become U+FFFD. A
 // template, so that this header needs none of that library.
 template <typename Json>
-void PrintJson(const Json& document) {
+void PrintJson(Json document) {
+  if (document.is_object() && !CommandGaps()->empty()) document["missing"] = *CommandGaps();
   PrintLine(document.dump(2, ' ', false, Json::error_handler_t::replace));
 }
 

@@ -156,6 +156,11 @@ void AddClientOptions(Command command, ClientOptions* options, const std::string
   AddTableOutput(command, &options->output);
 }
 
+std::string Suggest(const ClientOptions& options, const Suggestion& command, std::string_view why) {
+  const std::string line = command.text() + OptionsToRepeat(options);
+  return why.empty() ? line : absl::StrFormat("%s   # %s", line, why);
+}
+
 std::string Suggest(const ClientOptions& options, std::string_view command, std::string_view why) {
   const std::string line = absl::StrFormat("quorate %s%s", command, OptionsToRepeat(options));
   return why.empty() ? line : absl::StrFormat("%s   # %s", line, why);

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "admin/suggestion.h"
 #include "cli/terminal/command_line.h"
 #include "client/blocking/client_settings.h"
 #include "client/blocking/cluster_access.h"
@@ -61,6 +62,8 @@ void AddClientOptions(Command command, ClientOptions* options,
 
 // "quorate <command>" for a person to copy: with --bootstrap-server and --command-config if the
 // same cluster is not asked without them, and with `why` as a comment behind it.
+std::string Suggest(const ClientOptions& options, const Suggestion& command,
+                    std::string_view why = "");
 std::string Suggest(const ClientOptions& options, std::string_view command,
                     std::string_view why = "");
 // A text about the cluster: each command in it, "quorate ..." up to the next mark, gets the same

@@ -37,11 +37,14 @@ absl::StatusOr<std::vector<DeletedTopicView>> ReadDeletedTopics(const ClientOpti
 }
 
 int PreviewDeletion(BrokerClients& client, const TopicOptions& options, const std::string& what) {
-  const absl::StatusOr<TopicSize> size = SizeOfTopic(client, options.topic);
+  const absl::StatusOr<TopicSize> size = SizeOfTopic(client, options.topic).Take(CommandGaps());
   if (!size.ok()) return ReportTopicError(options, what, size.status());
   PrintLine(absl::StrFormat("Would delete topic %s: %s%s", options.topic, TopicSizeText(*size),
                             options.now ? ", permanently" : ""));
   const auto stakes = StakesOf(client, options.topic);
+  AddGaps(stakes.ok() ? stakes->missing
+                      : Gaps{"its clients: " + std::string(stakes.status().message())},
+          CommandGaps());
   if (!stakes.ok()) return kExitDone;
   for (const std::string& line : InWords(*stakes, PosixClock().WallNow())) {
     PrintLine("  " + Printable(line));
@@ -70,7 +73,9 @@ int DeleteOne(const TopicOptions& options) {
     if (options.dry_run) return PreviewDeletion(client, options, what);
     const bool tells = !options.client.json() && !options.kafka_output;
     absl::StatusOr<TopicSize> size = absl::UnknownError("not asked for");
-    if (tells && !options.now) size = SizeOfTopic(client, options.topic);
+    Gaps unmeasured;
+    if (tells && !options.now) size = SizeOfTopic(client, options.topic).Take(&unmeasured);
+    if (!unmeasured.empty()) size = absl::UnavailableError(unmeasured[0]);
     const auto kept_until = DeleteTopics(client, {options.topic}, options.now);
     if (options.if_exists &&
         kafka::CarriedError(kept_until.status()) == KafkaError::kUnknownTopicOrPartition) {

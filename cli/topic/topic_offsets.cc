@@ -123,7 +123,7 @@ absl::Status ShowFilteredOffsets(BrokerClients& clients, const PartitionFilter& 
                                  const OffsetsOptions& options) {
   Q_ASSIGN_OR_RETURN(const auto names, FilteredPartitions(clients, filter, options));
   if (time) {
-    Q_ASSIGN_OR_RETURN(const auto offsets, OffsetsSince(clients, names, *time));
+    Q_ASSIGN_OR_RETURN(const auto offsets, OffsetsSince(clients, names, *time).Take(CommandGaps()));
     if (options.kafka_output) {
       PrintOffsetsAsKafka(names, offsets);
     } else {
@@ -131,8 +131,9 @@ absl::Status ShowFilteredOffsets(BrokerClients& clients, const PartitionFilter& 
     }
     return absl::OkStatus();
   }
-  Q_ASSIGN_OR_RETURN(const auto begins, OffsetsSince(clients, names, kEarliest));
-  Q_ASSIGN_OR_RETURN(const auto ends, OffsetsSince(clients, names, kLatest));
+  Q_ASSIGN_OR_RETURN(const auto begins,
+                     OffsetsSince(clients, names, kEarliest).Take(CommandGaps()));
+  Q_ASSIGN_OR_RETURN(const auto ends, OffsetsSince(clients, names, kLatest).Take(CommandGaps()));
   PrintOffsetColumns(
       options, names,
       {{"EARLIEST", "log_start_offset", begins}, {"LATEST", "log_end_offset", ends}});

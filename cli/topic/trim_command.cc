@@ -99,7 +99,7 @@ absl::StatusOr<std::map<int32_t, TrimPreview>> TrimPreviewsOf(
     const std::vector<int32_t>& partitions) {
   std::map<PartitionName, GroupPlace> ends;
   for (const int32_t partition : partitions) ends[{options.topic, partition}];
-  Q_RETURN_IF_ERROR(ReadEnds(clients, &ends));
+  Q_RETURN_IF_ERROR(ReadEnds(clients, &ends).Take(CommandGaps()));
   std::map<int32_t, TrimPreview> previews;
   for (const auto& [name, position] : ends) {
     if (position.end < 0) {
@@ -122,7 +122,7 @@ absl::StatusOr<std::map<int32_t, TrimPreview>> TrimPreviewsOf(
 bool AddTrimmedConsumers(BrokerClients& clients, const std::string& topic,
                          std::map<int32_t, TrimPreview>* previews) {
   std::vector<std::string> missing;
-  for (const GroupView& view : ViewGroups(clients, kMaxTrimGroups, &missing)) {
+  for (const GroupView& view : ViewGroups(clients, kMaxTrimGroups).Take(&missing)) {
     for (const auto& [name, position] : view.positions) {
       const auto preview = previews->find(name.second);
       if (name.first != topic || preview == previews->end()) continue;
@@ -132,6 +132,7 @@ bool AddTrimmedConsumers(BrokerClients& clients, const std::string& topic,
       }
     }
   }
+  AddGaps(missing, CommandGaps());
   return missing.empty();
 }
 
@@ -180,6 +181,7 @@ int PreviewTrim(const TopicOptions& options, int64_t before, const std::string& 
     PrintTrimResult(previews, all_asked, options);
     if (options.client.json()) return absl::OkStatus();
     Q_ASSIGN_OR_RETURN(const TopicStakes stakes, StakesOf(clients, options.topic));
+    AddGaps(stakes.missing, CommandGaps());
     PrintLine("Of the whole topic:");
     for (const std::string& line : InWords(stakes, PosixClock().WallNow())) {
       PrintLine("  " + Printable(line));
@@ -240,8 +242,10 @@ int TrimTopic(const TopicOptions& options) {
   for (const auto& [leader, partitions] : *leaders) {
     const absl::Status trimmed = TrimAt(clients->At(leader), partitions, *before, options, &starts);
     if (trimmed.ok()) continue;
-    if (!starts.empty()) PrintTrimResult(starts, options);
-    return ReportError(starts.empty() ? what : what + " in full", trimmed);
+    if (starts.empty()) return ReportError(what, trimmed);
+    PrintTrimResult(starts, options);
+    ReportError(what + " in full", trimmed);
+    return kExitPartly;
   }
   PrintTrimResult(starts, options);
   return kExitDone;

@@ -51,6 +51,7 @@ struct Sight {
   size_t leaderless = 0;
   size_t under_replicated = 0;
   TopSight flow;
+  Gaps missing;
 };
 
 TopSight::Group SumsOf(const GroupView& view) {
@@ -69,13 +70,15 @@ TopSight::Group SumsOf(const GroupView& view) {
 }
 
 // Of more than kMaxTopGroups those with most lag, if the brokers tell that.
-std::vector<std::string> GroupsToWatch(BrokerClients& clients, size_t* left_out) {
-  std::vector<std::string> names = GroupNames(clients);
+std::vector<std::string> GroupsToWatch(BrokerClients& clients, size_t* left_out, Gaps* gaps) {
+  const GroupList list = ListGroups(clients).Take(gaps);
+  std::vector<std::string> names;
+  for (const GroupLine& group : list.groups) names.push_back(group.id);
   if (names.size() <= kMaxTopGroups) return names;
   pb::NodeQuestion question;
   question.mutable_read_flow()->set_groups(true);
   std::map<std::string, int64_t> lags;
-  for (const auto& [id, answer] : AskBrokers(clients, question)) {
+  for (const auto& [id, answer] : AskBrokers(clients, question, "lag").Take(gaps)) {
     for (const pb::Flow::Group& group : answer.flow().groups()) lags[group.id()] = group.lag();
   }
   std::ranges::stable_sort(names, {}, [&lags](const std::string& name) { return -lags[name]; });
@@ -104,15 +107,16 @@ absl::StatusOr<Sight> Look(const TopOptions& options) {
       if (!topic.is_internal) ends[{topic.name.value_or(""), partition.partition_index}];
     }
   }
-  Q_RETURN_IF_ERROR(ReadEnds(clients, &ends));
+  Q_RETURN_IF_ERROR(ReadEnds(clients, &ends).Take(&sight.missing));
   sight.flow.time = PosixClock().Now();
   for (const auto& [name, place] : ends) {
     TopSight::Topic& topic = sight.flow.topics[name.first];
     topic.records += std::max<int64_t>(place.end - place.begin, 0);
     if (place.end >= 0) topic.ends[name.second] = place.end;
   }
-  for (const std::string& name : GroupsToWatch(clients, &sight.flow.groups_left_out)) {
-    if (const auto view = ViewGroup(clients, name); view.ok())
+  for (const std::string& name :
+       GroupsToWatch(clients, &sight.flow.groups_left_out, &sight.missing)) {
+    if (const auto view = ViewGroup(clients, name).Take(&sight.missing); view.ok())
       sight.flow.groups[name] = SumsOf(*view);
   }
   return sight;
@@ -156,6 +160,8 @@ class Watcher {
  private:
   void Take(const Sight& sight) {
     head_ = HeadOf(options_, sight);
+    *CommandGaps() = sight.missing;
+    if (!sight.missing.empty()) head_ += "\nmissing: " + Printable(sight.missing[0]);
     view_.Add(sight.flow);
   }
 

@@ -147,7 +147,7 @@ int WhyAnything(const WhyOptions& options) {
     nodes = CheckNodes(*clients, troubles->image, has_controller);
     groups = CheckGroups(*clients, [](const std::string&) { return true; });
     missing = nodes.missing;
-    missing.insert(missing.end(), groups.missing.begin(), groups.missing.end());
+    AddGaps(groups.missing, &missing);
     if (nodes.quorum) AddFindings(WhySplitQuorum(client, *clients, *nodes.quorum), &findings);
   } else {
     missing.push_back("disks, clients and groups: " + std::string(clients.status().message()));
@@ -204,6 +204,7 @@ int WhyOneGroup(const WhyOptions& options) {
     }
   }
   if (!findings.ok()) {
+    AddGaps(missing, CommandGaps());
     return ReportError("group not looked at", findings.status(), Suggest(client, "why"));
   }
   const bool lost = std::ranges::any_of(

@@ -20,8 +20,9 @@ constexpr int kSplitProbeTimeoutMs = 500;
 
 std::set<Endpoint> ConfiguredControllers(BrokerClients& clients) {
   std::set<Endpoint> controllers;
-  const auto settings = SettingsOfBrokers(
-      clients, {"controller.quorum.voters", "controller.quorum.bootstrap.servers"});
+  const auto settings = SettingsOfBrokers(clients, {"controller.quorum.voters",
+                                                    "controller.quorum.bootstrap.servers"})
+                            .IgnoreGaps("the other checks name them");
   if (!settings.ok()) return controllers;
   for (const auto& [key, values] : *settings) {
     for (const auto& [broker, list] : values) {

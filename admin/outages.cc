@@ -1,0 +1,51 @@
+#include "admin/outages.h"
+
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "admin/nodes.h"
+#include "admin/topics.h"
+#include "base/printable.h"
+
+namespace quorate {
+
+Gaps DownBrokers(BrokerChannel& any) {
+  const auto cluster = DescribeCluster(any, /*include_fenced=*/true);
+  if (!cluster.ok()) return {"brokers that are down: " + std::string(cluster.status().message())};
+  Gaps gaps;
+  for (const auto& broker : cluster->brokers) {
+    if (broker.is_fenced)
+      gaps.push_back(absl::StrFormat("broker %d: it is down", broker.broker_id));
+  }
+  return gaps;
+}
+
+std::string NoLeaderText(const std::set<int32_t>& replicas) {
+  return "no leader; the replicas are on broker " + absl::StrJoin(replicas, ", ");
+}
+
+Gaps OfflineCoordinators(BrokerChannel& any, std::string_view topic, std::string_view things) {
+  // Listing from a cursor skips a hidden topic. Naming it would be logged as a denied request.
+  const std::string name(topic);
+  kafka::DescribeTopicPartitionsRequest request;
+  request.cursor.emplace().topic_name = name;
+  const auto listed = any.Send(request);
+  if (!listed.ok() || listed->topics.empty() || listed->topics[0].name != name) {
+    const Gaps down = DownBrokers(any);
+    const bool is_complete =
+        down.empty() || kafka::CarriedError(MetadataOfTopic(any, name).status()) ==
+                            kafka::KafkaError::kUnknownTopicOrPartition;
+    return is_complete ? Gaps() : down;
+  }
+  int64_t offline = 0;
+  std::set<int32_t> replicas;
+  for (const auto& one : listed->topics[0].partitions) {
+    if (one.leader_id >= 0) continue;
+    ++offline;
+    replicas.insert(one.replica_nodes.begin(), one.replica_nodes.end());
+  }
+  if (offline == 0) return {};
+  return {absl::StrFormat("%s in %s of %s: %s", things, Counted(offline, "partition"), topic,
+                          NoLeaderText(replicas))};
+}
+
+}  // namespace quorate
