@@ -4,14 +4,50 @@
 #include <cstdint>
 
 #include "absl/strings/str_format.h"
+#include "admin/acls.h"
 #include "admin/configs.h"
 #include "base/status_macros.h"
+#include "history/access_words.h"
 #include "history/state_parts.h"
+#include "security/rights/acl_validation.h"
 
 namespace quorate {
 namespace {
 
 absl::Status Refusal(const std::string& why) { return absl::FailedPreconditionError(why); }
+
+absl::Status AddAclInverse(const PartChange& change, const Acl& acl, Inverse* inverse) {
+  if (change.kind == PartChange::Kind::kCreated) {
+    inverse->acls_to_delete.push_back(acl);
+    inverse->words.push_back("delete ACL: " + AclSentence(acl));
+    return absl::OkStatus();
+  }
+  const bool was_normalized = std::ranges::any_of(change.fields, [](const FieldChange& field) {
+    return field.now.name == "normalized" && field.now.value == PartValue(true);
+  });
+  const bool would_grant_more =
+      acl.permission == AclPermission::kAllow && NeedsNormalizing(acl) && !was_normalized;
+  if (change.kind == PartChange::Kind::kChanged || would_grant_more)
+    return Refusal(
+        "this ACL was stored by an earlier version, and would match other clients now: " +
+        AclSentence(acl));
+  inverse->acls_to_create.push_back(acl);
+  inverse->words.push_back("create ACL: " + AclSentence(acl));
+  return absl::OkStatus();
+}
+
+absl::Status ApplyAclInverse(BrokerChannel& broker, const Inverse& inverse) {
+  if (!inverse.acls_to_create.empty())
+    Q_RETURN_IF_ERROR(CreateAcls(broker, inverse.acls_to_create));
+  std::vector<AclFilter> filters;
+  filters.reserve(inverse.acls_to_delete.size());
+  for (const Acl& acl : inverse.acls_to_delete) {
+    filters.push_back({static_cast<int8_t>(acl.resource), static_cast<int8_t>(acl.pattern),
+                       acl.name, acl.principal, acl.host, static_cast<int8_t>(acl.operation),
+                       static_cast<int8_t>(acl.permission)});
+  }
+  return filters.empty() ? absl::OkStatus() : DeleteAcls(broker, filters).status();
+}
 
 // What takes `change` back. ERRORS: kFailedPrecondition: nothing does.
 absl::Status Add(const PartChange& change, Inverse* inverse) {
@@ -46,9 +82,12 @@ absl::Status Add(const PartChange& change, Inverse* inverse) {
     }
     return Refusal(absl::StrFormat("%s: partitions cannot be removed", name));
   }
-  if (parts[0] == "acl" || parts[0] == "user_credential") {
+  if (const std::optional<Acl> acl = AclAt(change.path))
+    return AddAclInverse(change, *acl, inverse);
+  if (parts[0] == "user_credential") {
     return Refusal(
-        absl::StrFormat("%s: use quorate acl or quorate user to change ACLs and users", name));
+        name +
+        ": passwords cannot be read from the log; use `quorate user set` or `quorate user delete`");
   }
   return Refusal(absl::StrFormat("%s: the cluster made that change automatically (%s)", name,
                                  InWords(change)));
@@ -102,14 +141,21 @@ absl::StatusOr<Inverse> InverseOf(MetadataPast* past, LogIndex index) {
   Inverse inverse;
   for (const PartChange& change : changes) {
     if (GoesWithATopic(change, changes)) continue;
+    // The first ACL or user may raise the metadata level.
+    if (change.path.parts()[0] == "feature_level" && !OwnerAt(changes.back().path).empty())
+      continue;
     Q_RETURN_IF_ERROR(Add(change, &inverse));
     Q_RETURN_IF_ERROR(CheckUntouched(past, *end, change));
   }
+  if (inverse.changes_acls() && !inverse.topics_to_delete.empty())
+    return Refusal("that restore also copied ACLs: delete the topic and its ACLs separately");
   return inverse;
 }
 
 absl::StatusOr<std::vector<DisplacedTopic>> ApplyInverse(BrokerChannel& broker,
                                                          const Inverse& inverse, bool dry_run) {
+  if (inverse.changes_acls())
+    Q_RETURN_IF_ERROR(dry_run ? CheckMayAlterCluster(broker) : ApplyAclInverse(broker, inverse));
   ConfigEdits edits;
   for (const OldSetting& old : inverse.settings) {
     const auto& parts = old.path.parts();  // configs, topics or brokers, name, key

@@ -14,6 +14,7 @@
 #include "client/broker_channel.h"
 #include "history/metadata_past.h"
 #include "history/state_path.h"
+#include "security/rights/acl.h"
 
 namespace quorate {
 
@@ -27,7 +28,11 @@ struct Inverse {
   std::vector<OldSetting> settings;
   std::vector<std::string> topics_to_delete;
   std::vector<TopicToRestore> topics_to_restore;
+  std::vector<Acl> acls_to_create;
+  std::vector<Acl> acls_to_delete;
   std::vector<std::string> words;
+
+  bool changes_acls() const { return !acls_to_create.empty() || !acls_to_delete.empty(); }
 };
 
 // Of the decision that has the record `index`. BLOCKS. ERRORS: kFailedPrecondition: nothing takes

@@ -63,4 +63,26 @@ absl::Status ElectPreferredLeaders(BrokerChannel& broker,
   return broker.Send(request).status();
 }
 
+ReplicaTargets PlanUndrain(const OngoingMoves& moves, int32_t broker) {
+  ReplicaTargets targets;
+  for (const auto& [name, move] : moves) {
+    if (std::ranges::count(move.removing, broker) == 0) continue;
+    auto& target = targets[name];
+    if (move.removing.size() == 1 && move.adding.size() <= 1) continue;  // cancelled
+    std::vector<int32_t> replicas = move.replicas;
+    for (const int32_t id : move.removing) std::erase(replicas, id);
+    if (move.adding.empty()) {
+      replicas.push_back(broker);
+    } else {
+      int32_t spare = move.adding.back();  // preferably one whose copy is not complete
+      for (const int32_t id : move.adding) {
+        if (std::ranges::count(move.isr, id) == 0) spare = id;
+      }
+      std::ranges::replace(replicas, spare, broker);
+    }
+    target = std::move(replicas);
+  }
+  return targets;
+}
+
 }  // namespace quorate

@@ -32,4 +32,7 @@ absl::StatusOr<PartitionResults> Reassign(BrokerChannel& broker, const ReplicaTa
 absl::Status ElectPreferredLeaders(BrokerChannel& broker,
                                    const std::vector<PartitionName>& partitions);
 
+// The targets that keep the replicas of `broker` where they are. Other brokers still leave. Pure.
+ReplicaTargets PlanUndrain(const OngoingMoves& moves, int32_t broker);
+
 }  // namespace quorate

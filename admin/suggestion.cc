@@ -11,14 +11,13 @@ std::string Suggestion::Fill(std::string_view pattern, const std::vector<std::st
     const size_t close = pattern.find('}');
     const std::string_view before = pattern.substr(0, open);
     line += before;
-    if (value.starts_with('-') && before.ends_with(' ')) {
-      if (before.find(" --") != std::string_view::npos) {
-        line.back() = '=';
-      } else {
-        line += "--" + std::string(pattern.substr(open + 1, close - open - 1)) + "=";
-      }
+    const bool starts_word = before.ends_with(' ');
+    if (starts_word && before.find(" --") == std::string_view::npos) {
+      line += PositionalWord(pattern.substr(open + 1, close - open - 1), value);
+    } else {
+      if (starts_word && value.starts_with('-')) line.back() = '=';
+      line += ShellWord(value);
     }
-    line += ShellWord(value);
     pattern.remove_prefix(close + 1);
   }
   return line + std::string(pattern);
@@ -26,6 +25,10 @@ std::string Suggestion::Fill(std::string_view pattern, const std::vector<std::st
 
 std::string Suggestion::text(std::string_view why) const {
   return why.empty() ? text_ : text_ + "   # " + std::string(why);
+}
+
+std::string PositionalWord(std::string_view name, std::string_view value) {
+  return (value.starts_with('-') ? "--" + std::string(name) + "=" : "") + ShellWord(value);
 }
 
 }  // namespace quorate

@@ -58,4 +58,7 @@ class Suggestion {
   std::string text_;
 };
 
+// `value` as a positional argument for which the option `name` can stand.
+std::string PositionalWord(std::string_view name, std::string_view value);
+
 }  // namespace quorate

@@ -84,12 +84,26 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
   }
   registry_.connected().disconnect = std::bind_front(&BrokerListeners::Disconnect, &listeners_);
   registry_.SetAuthorizer(&security_.authorizer());
-  ServeAll(registry_,
-           {env_.loop, &config_, &images_, admin_.get(), replicas_.get(), topics_.get(),
-            producer_ids_.get(), sessions_.get(), &coordinators_->gate(), &coordinators_->groups(),
-            &coordinators_->transactions(), &coordinators_->marker_writer(), &security_.logins(),
-            &security_.authorizer(), &registry_.clients_seen(), &registry_.connected(),
-            env_.answers, &admin_links_, &env_.bugs.requests});
+  ServeAll(registry_, {env_.loop,
+                       &config_,
+                       &images_,
+                       admin_.get(),
+                       replicas_.get(),
+                       topics_.get(),
+                       producer_ids_.get(),
+                       sessions_.get(),
+                       &coordinators_->gate(),
+                       &coordinators_->groups(),
+                       &coordinators_->transactions(),
+                       &coordinators_->marker_writer(),
+                       &security_.logins(),
+                       &security_.authorizer(),
+                       &registry_.clients_seen(),
+                       &registry_.connected(),
+                       &env_.on_offset_change,
+                       env_.answers,
+                       &admin_links_,
+                       &env_.bugs.requests});
   readings_ = std::make_unique<ReadingTaker>(
       ReadingTaker::Env{env_.loop, replicas_.get(), &coordinators_->groups(), &metrics_links_,
                         &images_, config_.node_id, [this](BrokerReadings* out) { ReadRest(out); }});

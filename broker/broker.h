@@ -48,6 +48,10 @@
 
 namespace quorate {
 
+namespace pb {
+class OffsetChange;
+}
+
 class DiskTeller;
 class DirectoryNotes;
 class EventLoop;
@@ -91,6 +95,8 @@ struct BrokerEnv {
   std::function<void(const GroupEvent& event)> on_group_event;
   // See HandlerRegistry::OnRefusal. Topics have their names, where they are known. May be empty.
   RefusalSink on_refusal;
+  // See OffsetAudit. May be empty.
+  std::function<void(const pb::OffsetChange& change)> on_offset_change;
   // What this broker would be told if it started with `image`, where settings may be changed.
   // Called on `loop`. May be empty: none are.
   std::function<BrokerOptions(const MetadataImage& image)> options_in;

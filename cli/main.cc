@@ -47,8 +47,8 @@ int Run(const std::vector<std::string>& words) {
   // The commands that remove or grant.
   for (const char* path :
        {"acl suggest", "user set", "user delete", "user disconnect", "security init", "topic trim",
-        "topic restore", "cluster down", "transaction abort-hanging", "quorum remove-voter",
-        "kafka-acls", "kafka-reassign-partitions"}) {
+        "topic restore", "why client", "why group", "cluster down", "transaction abort-hanging",
+        "quorum remove-voter", "kafka-acls", "kafka-reassign-partitions"}) {
     line.RejectEmptyValues(path);
   }
   for (const char* path : {"acl add", "acl remove"}) line.RejectEmptyValues(path, {"--host"});

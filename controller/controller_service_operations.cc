@@ -228,7 +228,7 @@ ControllerService::Outcome ControllerService::AlterAcls(const pb::AlterAclsReque
   Q_RETURN_IF_ERROR(AccessControl::AlterAcls(request, c_.quorum_->Status(), changes, response));
   const bool adds = request.added_size() > 0;
   return Purpose{adds ? "CreateAcls" : "DeleteAcls",
-                 adds ? "rights were given" : "rights were taken away"};
+                 adds ? "ACLs were created" : "ACLs were deleted"};
 }
 
 }  // namespace quorate

@@ -3,6 +3,7 @@
 #include "absl/strings/str_format.h"
 #include "admin/configs.h"
 #include "admin/nodes.h"
+#include "admin/suggestion.h"
 #include "admin/transactions.h"
 #include "diagnosis/acl_findings.h"
 #include "diagnosis/certificate_findings.h"
@@ -117,9 +118,10 @@ WhyFindings WhyHangingTransactions(BrokerClients& clients, const MetadataImage& 
                                  name, one.start_offset, one.producer_id),
          .because = "no coordinator lists it: an unclean election or a rescue has lost it, unless "
                     "an ACL hides its transactional id from you",
-         .next = absl::StrFormat(
-             "quorate transaction abort-hanging --topic %s --partition %d --start-offset %d",
-             one.topic, one.partition, one.start_offset)});
+         .next = Suggestion(
+                     "transaction abort-hanging --topic {topic} --partition {n} --start-offset {n}",
+                     one.topic, one.partition, one.start_offset)
+                     .text()});
   }
   return findings;
 }
@@ -164,7 +166,14 @@ CheckResults CheckNodes(BrokerClients& clients, const MetadataImage& image, bool
   for (const ClientTrouble& trouble : troubles) {
     if (!trouble.of_own_tool()) out.rejected.push_back(FindingOf(trouble));
   }
-  AddFindings(RefusedNow(troubles), &out.findings);
+  WhyFindings refused = RefusedNow(troubles);
+  if (refused.empty()) {  // Some denials cause no error, as in report-only mode.
+    Gaps named_above;
+    refused = DeniedRequests(clients, "", &named_above);
+    std::erase_if(refused,
+                  [](const WhyFinding& one) { return one.weight == WhyFinding::Weight::kWas; });
+  }
+  AddFindings(std::move(refused), &out.findings);
   AddFindings(SlowNow(incidents), &out.findings);
   if (!has_controller) return out;
   // This comes last: during an election it delays all later responses of its connection.

@@ -8,6 +8,7 @@
 // to `missing`.
 #pragma once
 
+#include "admin/partial.h"
 #include "admin/quorum.h"
 #include "client/broker_channel.h"
 #include "diagnosis/client_troubles.h"
@@ -39,9 +40,12 @@ WhyFindings MetadataFindings(const Troubles& troubles);
 // Machines, clients, and, if a controller is active, transactions, internal topics and voters.
 CheckResults CheckNodes(BrokerClients& clients, const MetadataImage& image, bool has_controller);
 
-// Groups that keep rebalancing, lost records, or have lag and no members.
+// Commands examine this many groups, and the console fewer; each costs several requests.
+inline constexpr size_t kMaxExaminedGroups = 5000;
+// What WhyGroup finds, for all groups. Watches those with members and lag for some seconds.
 CheckResults CheckGroups(BrokerClients& clients,
-                         absl::FunctionRef<bool(const std::string& group)> may_describe);
+                         absl::FunctionRef<bool(const std::string& group)> may_describe,
+                         size_t max_groups = 200);
 
 // In an order in which causes precede their effects. Pure.
 WhyFindings AllFindings(const WhyFindings& metadata, const CheckResults& nodes,
@@ -66,6 +70,11 @@ absl::StatusOr<WhyFindings> WhyGroup(BrokerClients& clients, const std::string& 
 WhyFindings WhyClient(const absl::StatusOr<MetadataPast*>& past, BrokerClients& clients,
                       const std::string& client, std::vector<std::string>* words,
                       std::vector<std::string>* missing);
+
+// Members that their coordinator removed within the last `span`. Pure.
+WhyFindings RemovedMembers(const std::vector<RememberedEvent>& events, WallMillis span);
+// The permissions that one client lacks, or any ("").
+WhyFindings DeniedRequests(BrokerClients& clients, const std::string& client, Gaps* gaps);
 
 // Unreadable and quarantined logs. `subject`: "" for all, orders or orders/3.
 WhyFindings WhyLogs(BrokerClients& clients, const std::string& subject,

@@ -10,6 +10,7 @@
 #include "admin/acls.h"
 #include "admin/group_view.h"
 #include "admin/nodes.h"
+#include "admin/suggestion.h"
 #include "base/edit_distance.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
@@ -76,7 +77,7 @@ std::string PlaceIn(BrokerClients& clients, const std::string& group, const std:
 void LookAtGroups(BrokerClients& clients, const std::string& client, Traces* traces,
                   WhyFindings* findings, std::vector<std::string>* missing) {
   std::map<std::string, RememberedEvent> last;  // of the client, by group
-  std::map<std::pair<std::string, Event::Kind>, std::pair<int, WhyFinding>> thrown_out;
+  std::vector<RememberedEvent> own;
   for (const RememberedEvent& one : GroupEvents(clients, "", missing)) {
     const Event& event = one.event.group();
     if (event.kind() == Event::REBALANCED) continue;
@@ -84,18 +85,9 @@ void LookAtGroups(BrokerClients& clients, const std::string& client, Traces* tra
       if (!event.client_id().empty()) traces->others.insert(event.client_id());
       continue;
     }
-    last[event.group()] = one;
-    if (!IsThrownOut(event.kind()) || one.age > kDayMs) continue;
-    auto& [times, finding] = thrown_out[{event.group(), event.kind()}];
-    if (++times == 1) finding.since = one.event.time_ms();
-    finding.kind = "client-thrown-out";
-    finding.weight = one.age < ClientTrouble::kStillMs ? Weight::kNow : Weight::kWas;
-    finding.what = absl::StrFormat("%s was removed from group %s, %s", MemberOf(event),
-                                   event.group(), Times(times));
-    finding.because = "it " + ReasonOf(event.kind()).what;
-    finding.next = ReasonOf(event.kind()).help;
+    last[event.group()] = own.emplace_back(one);
   }
-  for (auto& [key, found] : thrown_out) findings->push_back(std::move(found.second));
+  AddFindings(RemovedMembers(own, kDayMs), findings);
   size_t looked_at = 0;
   for (const auto& [group, one] : last) {
     if (++looked_at > kMaxClientGroups) break;
@@ -134,8 +126,9 @@ absl::Status LookAtChanges(MetadataPast* past, WallMillis now, const std::string
   const size_t shown = std::min(changes.size(), kMostChanges);
   traces->words.insert(traces->words.end(), changes.end() - shown, changes.end());
   if (shown < changes.size()) {
-    traces->words.push_back(absl::StrFormat("and in %d more: quorate metadata log --client %s",
-                                            changes.size() - shown, ShellWord(client)));
+    traces->words.push_back(
+        absl::StrFormat("and in %d more: %s", changes.size() - shown,
+                        Suggestion("metadata log --client {client}", client).text()));
   }
   return absl::OkStatus();
 }
@@ -158,16 +151,13 @@ std::string KnownClients(const std::string& client, const std::set<std::string>&
 WhyFindings WhyClient(const absl::StatusOr<MetadataPast*>& past, BrokerClients& clients,
                       const std::string& client, std::vector<std::string>* words,
                       std::vector<std::string>* missing) {
-  const auto rights = AskRights(clients, missing);
-  WhyFindings findings = LackingRights(rights, client, {});
-  // Without an authorizer DescribeAcls fails, and that would be a finding of its own.
-  if (!findings.empty())
-    findings = LackingRights(rights, client, ReadAcls(clients, {}).value_or(std::vector<Acl>()));
+  WhyFindings findings = DeniedRequests(clients, client, missing);
   Traces traces;
   for (const ClientTrouble& trouble : SumUp(AskIncidents(clients, kDayMs, missing))) {
     if (!trouble.Concerns(client)) {
       if (!trouble.Client().empty()) traces.others.insert(trouble.Client());
     } else if (WhyFinding finding = FindingOf(trouble); trouble.harms()) {
+      if (trouble.of_own_tool()) finding.weight = Weight::kWas;  // The command has ended.
       findings.push_back(std::move(finding));
     } else if (!trouble.of_own_tool()) {
       const bool passes = WordsFor(trouble.refusal).weight == RefusalWeight::kPassing;
@@ -188,6 +178,32 @@ WhyFindings WhyClient(const absl::StatusOr<MetadataPast*>& past, BrokerClients& 
   }
   words->insert(words->end(), traces.words.begin(), traces.words.end());
   return findings;
+}
+
+WhyFindings RemovedMembers(const std::vector<RememberedEvent>& events, WallMillis span) {
+  std::map<std::pair<std::string, Event::Kind>, std::pair<int, WhyFinding>> removed;
+  for (const RememberedEvent& one : events) {
+    const Event& event = one.event.group();
+    if (!IsThrownOut(event.kind()) || one.age >= span) continue;
+    auto& [times, finding] = removed[{event.group(), event.kind()}];
+    if (++times == 1) finding.since = one.event.time_ms();
+    finding.kind = "client-thrown-out";
+    finding.weight = one.age < ClientTrouble::kStillMs ? Weight::kNow : Weight::kWas;
+    finding.what = absl::StrFormat("%s was removed from group %s, %s", MemberOf(event),
+                                   event.group(), Times(times));
+    finding.because = "it " + ReasonOf(event.kind()).what;
+    finding.next = ReasonOf(event.kind()).help;
+  }
+  WhyFindings findings;
+  for (auto& [key, found] : removed) findings.push_back(std::move(found.second));
+  return findings;
+}
+
+WhyFindings DeniedRequests(BrokerClients& clients, const std::string& client, Gaps* gaps) {
+  const auto rights = AskRights(clients, gaps);
+  // Without an authorizer DescribeAcls fails, and that would be a finding of its own.
+  if (LackingRights(rights, client, {}).empty()) return {};
+  return LackingRights(rights, client, ReadAcls(clients, {}).value_or(std::vector<Acl>()));
 }
 
 }  // namespace quorate

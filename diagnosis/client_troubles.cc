@@ -10,6 +10,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "admin/suggestion.h"
 #include "base/printable.h"
 #include "history/moment.h"
 
@@ -155,7 +156,7 @@ WhyFindings RefusedNow(const std::vector<ClientTrouble>& troubles) {
     }
     found[client] = findings.size();
     findings.push_back(FindingOf(trouble));
-    if (!client.empty()) findings.back().next = "quorate why client " + ShellWord(client);
+    if (!client.empty()) findings.back().next = Suggestion("why client {client}", client).text();
   }
   if (left_out > 0) {
     findings.back().what += absl::StrFormat("; and so are %d more clients", left_out);

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_format.h"
 #include "admin/deleted_topics.h"
+#include "admin/suggestion.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "diagnosis/setting_origin.h"
@@ -43,6 +44,7 @@ WhyFinding FindingOf(const UnreadLoss& loss) {
       "retention or a DeleteRecords request removed records before the group consumed them";
   finding.next = "auto.offset.reset of its consumers decides where they resume";
   finding.topic = loss.topic;
+  finding.log_start = {loss.partition, loss.begin};
   return finding;
 }
 
@@ -82,9 +84,8 @@ std::optional<WhyFinding> DeletedTopic(MetadataPast* past, const std::string& na
       "a topic %s was deleted, with its records; the one that is there now was made since", name);
   finding.since = last->deleted_ms;
   finding.because = DeleterOf(past, last->id);
-  finding.next = absl::StrFormat(
-      "quorate topic restore %s   # what was written since stays readable, under another name",
-      ShellWord(name));
+  finding.next = Suggestion("topic restore {topic}", name)
+                     .text("what was written since stays readable, under another name");
   return finding;
 }
 
@@ -102,9 +103,25 @@ std::optional<WhyFinding> TopicGone(MetadataPast* past, const StatePath& path) {
   finding.since = batch.append_time;
   if (const auto cause = DecodeCause(batch.cause); cause.ok()) finding.because = WhoAndWhy(*cause);
   finding.next = DeletedTopic(past, name).has_value()
-                     ? "quorate topic restore " + ShellWord(name)
-                     : "its records are gone; quorate topic create " + ShellWord(name);
+                     ? Suggestion("topic restore {topic}", name).text()
+                     : "its records are gone; " + Suggestion("topic create {topic}", name).text();
   return finding;
+}
+
+WhyFindings DeletedUnread(const GroupView& group, const std::string& topic) {
+  std::map<std::string, UnreadLoss> losses;  // by topic
+  for (const auto& [name, position] : group.positions) {
+    if (position.lost() == 0 || (!topic.empty() && name.first != topic)) continue;
+    const auto [loss, is_new] = losses.try_emplace(name.first);
+    if (is_new) {
+      loss->second = {group.id,    !group.members.empty(), name.first,    0,
+                      name.second, position.committed,     position.begin};
+    }
+    loss->second.records += position.lost();
+  }
+  WhyFindings findings;
+  for (const auto& [name, loss] : losses) findings.push_back(FindingOf(loss));
+  return findings;
 }
 
 }  // namespace quorate

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "absl/status/status.h"
+#include "admin/group_view.h"
 #include "base/clock.h"
 #include "diagnosis/findings.h"
 #include "history/metadata_past.h"
@@ -28,23 +29,8 @@ struct UnreadLoss {
 WhyFinding FindingOf(const UnreadLoss& loss);
 
 // The records of `topic`, or of any if that is "", that were deleted before the group read them: a
-// finding for each topic. `Group` is what the tools, or the console, know of a group.
-template <typename Group>
-WhyFindings DeletedUnread(const Group& group, const std::string& topic) {
-  std::map<std::string, UnreadLoss> losses;  // by topic
-  for (const auto& [name, position] : group.positions) {
-    if (position.lost() == 0 || (!topic.empty() && name.first != topic)) continue;
-    const auto [loss, is_new] = losses.try_emplace(name.first);
-    if (is_new) {
-      loss->second = {group.id,    !group.members.empty(), name.first,    0,
-                      name.second, position.committed,     position.begin};
-    }
-    loss->second.records += position.lost();
-  }
-  WhyFindings findings;
-  for (const auto& [name, loss] : losses) findings.push_back(FindingOf(loss));
-  return findings;
-}
+// finding for each topic.
+WhyFindings DeletedUnread(const GroupView& group, const std::string& topic);
 
 // Names the settings behind findings that have a `topic`, who made them, and what takes them back.
 // A setting that was changed within a day is trouble now, whoever reads; unless the records are

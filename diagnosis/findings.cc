@@ -10,9 +10,12 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "admin/suggestion.h"
+#include "diagnosis/replication_findings.h"
 #include "history/moment.h"
 #include "metadata/cleanup_pause.h"
 #include "metadata/diverged_brokers.h"
+#include "metadata/drains.h"
 #include "metadata/partition_health.h"
 #include "metadata/partition_recovery.h"
 
@@ -92,19 +95,21 @@ std::string AdviceForFailedDirectory(NodeId broker) {
       broker.value());
 }
 
+Suggestion UncleanElection(const std::string& topic) {
+  return Suggestion("topic alter {topic} -c unclean.leader.election.enable=true", topic);
+}
+
 std::string OrUncleanElection(const std::string& advice, const std::string& topic) {
-  return absl::StrFormat(
-      "%s; if its records are lost: quorate topic alter %s -c unclean.leader.election.enable=true  "
-      " # continues with the remaining records",
-      advice, topic);
+  return advice + "; if its records are lost: " +
+         UncleanElection(topic).text("continues with the remaining records");
 }
 
 // An unclean election needs a replica that is up. Empty if no broker could take one.
 std::string AdviceToReplace(NodeId gone, const PartitionState& state, const MetadataImage& image) {
   for (const auto& [id, broker] : image.brokers()) {
     if (!broker.IsActive() || Contains(state.replicas, id)) continue;
-    return absl::StrFormat("; if it is gone: quorate broker replace %d --by %d --no-wait",
-                           gone.value(), id.value());
+    return "; if it is gone: " +
+           Suggestion("broker replace {n} --by {n} --no-wait", gone.value(), id.value()).text();
   }
   return "";
 }
@@ -128,9 +133,8 @@ std::string AdviceWithoutLeader(const PartitionTrouble& trouble, const Absent& a
     if (RescuesBefore(image.index()) > 0) {
       return absl::StrFormat(
           "%s. A rescue can forget which disk is the right one; if it is this one, or if that one "
-          "is lost: "
-          "quorate topic alter %s -c unclean.leader.election.enable=true   # with all replicas up",
-          advice, trouble.topic);
+          "is lost: %s",
+          advice, UncleanElection(trouble.topic).text("with all replicas up"));
     }
   } else if (!absent.down.empty() && AwaitsLogs(trouble.state)) {
     advice = absl::StrFormat("start broker %s again", Ids(absent.down));
@@ -140,12 +144,11 @@ std::string AdviceWithoutLeader(const PartitionTrouble& trouble, const Absent& a
   } else if (!absent.down.empty()) {
     // It is not eligible, so starting it elects no leader.
     return absl::StrFormat(
-        "%sstart broker %s again, and then: quorate topic alter %s -c "
-        "unclean.leader.election.enable=true   # elects the most complete log",
+        "%sstart broker %s again, and then: %s",
         unreadable.empty()
             ? ""
             : absl::StrFormat("restart broker %s once its log is readable; or ", Ids(unreadable)),
-        Ids(absent.down), trouble.topic);
+        Ids(absent.down), UncleanElection(trouble.topic).text("elects the most complete log"));
   } else if (!absent.unreadable.empty()) {
     advice = absl::StrFormat("restart broker %s once its log is %s", Ids(unreadable),
                              has_candidate ? "readable" : "repaired");
@@ -175,10 +178,16 @@ std::string AdviceFor(const PartitionTrouble& trouble, const Absent& absent,
   if (trouble.health.offline) return AdviceWithoutLeader(trouble, absent, image);
   if (!absent.down.empty()) return absl::StrFormat("start broker %s again", Ids(absent.down));
   if (!absent.removed.empty()) {
-    return absl::StrFormat("quorate broker drain %d   # copies its replicas to other brokers",
-                           absent.removed.front().value());
+    return Suggestion("broker drain {n}", absent.removed.front().value())
+        .text("copies its replicas to other brokers");
   }
-  return absl::StrFormat("quorate metadata blame %s", trouble.Name());
+  return Suggestion("metadata blame {path}",
+                    trouble.topic.starts_with('-') || trouble.topic.starts_with('.')
+                        ? "topics/" + trouble.Name()
+                        : StatePath({"topics", trouble.topic,
+                                     std::to_string(trouble.id.partition.value())})
+                              .ToShortString())
+      .text();
 }
 
 WhyFinding FindingOf(const std::vector<const PartitionTrouble*>& alike, const Absent& absent,
@@ -236,9 +245,8 @@ WhyFinding CleanupPauseFinding(const MetadataImage& image) {
       .weight = Weight::kWas,  // Scripts wait after a rescue until `why` finds no problem.
       .kind = "cleanup-paused",
       .what = "retention and compaction were paused, and free no space until you resume them",
-      .next = absl::StrFormat("quorate config unset --broker-defaults %s   # try it with --dry-run "
-                              "first: the settings may be outdated",
-                              kDefaultCleanupPausedKey)};
+      .next = Suggestion("config unset --broker-defaults {key}", kDefaultCleanupPausedKey)
+                  .text("try it with --dry-run first: the settings may be outdated")};
   if (const WallMillis copied = TimeOfRescuedCopy(image); copied != 0) {
     finding.because = absl::StrFormat(
         "a rescue pauses them; the last one brought back the settings of %s", TimeText(copied));
@@ -273,6 +281,10 @@ WhyFindings BrokerFindings(const Troubles& troubles) {
           "start it with the new version: the previous one would delete its records of %s, which "
           "had an unclean election",
           diverged.at(broker.broker));
+    }
+    if (!broker.stopping && IsDrained(troubles.image, broker.broker)) {
+      finding.what += " and drained";
+      finding.next = AdviceForDrained(troubles.image, broker.broker);
     }
     finding.down_node = broker.broker.value();
     findings.push_back(std::move(finding));
@@ -314,7 +326,7 @@ WhyFinding NoController(std::string because) {
   finding.because = std::move(because);
   finding.next =
       "start the controllers that are down: a majority has to be up; if most have lost their "
-      "metadata, rescue the quorum (operations.md)";
+      "metadata, rescue the quorum (recovery.md)";
   return finding;
 }
 
@@ -340,6 +352,7 @@ WhyFindings FindingsIn(const Troubles& troubles, const std::string& topic) {
     std::vector<const PartitionTrouble*> partitions;
     Absent absent;
     const SettingOrigin* culprit = nullptr;
+    std::optional<ThrottleCause> throttle;
   };
   std::map<std::tuple<int, std::string, std::string>, Alike> all_alike;
   for (const PartitionTrouble& trouble : troubles.partitions) {
@@ -347,7 +360,10 @@ WhyFindings FindingsIn(const Troubles& troubles, const std::string& topic) {
     Absent absent = AbsentOf(trouble, troubles);
     const int rank = trouble.health.offline ? 0 : trouble.health.under_min_isr ? 1 : 2;
     const SettingOrigin* const culprit = CulpritOf(trouble, troubles);
-    Alike& alike = all_alike[{rank, absent.Text(), culprit == nullptr ? "" : culprit->undo}];
+    const auto throttle = ThrottleOf(troubles.image, trouble, absent.behind);
+    const std::string undo = culprit == nullptr ? "" : culprit->undo;
+    Alike& alike = all_alike[{rank, absent.Text(), throttle ? throttle->text : undo}];
+    alike.throttle = throttle;
     alike.partitions.push_back(&trouble);
     alike.absent = std::move(absent);
     alike.culprit = culprit;
@@ -356,10 +372,18 @@ WhyFindings FindingsIn(const Troubles& troubles, const std::string& topic) {
   if (topic.empty()) findings = BrokerFindings(troubles);  // mostly the reason of what follows
   for (const auto& [key, alike] : all_alike) {
     findings.push_back(FindingOf(alike.partitions, alike.absent, troubles));
-    if (alike.culprit == nullptr) continue;
-    findings.back().because = alike.culprit->Text();
-    findings.back().next = alike.culprit->undo;
+    WhyFinding& finding = findings.back();
+    if (alike.throttle) {
+      finding.because = alike.throttle->text;
+      finding.next = alike.throttle->remedy;
+    } else if (alike.culprit != nullptr) {
+      finding.because = alike.culprit->Text();
+      finding.next = alike.absent.down.empty()
+                         ? alike.culprit->undo
+                         : finding.next + "; or accept less durability: " + alike.culprit->undo;
+    }
   }
+  AddFindings(StalledReassignments(troubles, topic), &findings);
   if (topic.empty() && IsCleanupPausedByDefault(troubles.image))
     findings.push_back(CleanupPauseFinding(troubles.image));
   return findings;

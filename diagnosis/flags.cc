@@ -9,6 +9,8 @@
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "diagnosis/findings.h"
+#include "history/access_words.h"
+#include "metadata/acls.h"
 #include "metadata/cause.h"
 #include "proto/quorate/metadata.pb.h"
 
@@ -38,6 +40,8 @@ std::string SettingText(const pb::ConfigRecord& config) {
 struct Gist {
   std::vector<std::string> created;
   std::vector<std::string> settings;
+  std::vector<std::string> acls;
+  std::vector<std::string> users;
   std::set<std::string> topics;  // "": brokers
   bool is_of_broker = false;     // one that has started, stops or has failed
   bool has_start = false;
@@ -53,6 +57,17 @@ struct Gist {
       const bool of_topic = record.config().resource_type() == pb::ConfigRecord::TOPIC;
       settings.push_back(SettingText(record.config()));
       topics.insert(of_topic ? record.config().resource_name() : "");
+    } else if (record.has_acl()) {
+      if (const auto acl = AclOf(record.acl()); acl.ok()) acls.push_back(AclSentence(*acl));
+      const bool of_topic = record.acl().resource_type() == pb::AclRecord::TOPIC &&
+                            record.acl().pattern_type() == pb::AclRecord::LITERAL &&
+                            record.acl().resource_name() != kAnyName;
+      topics.insert(of_topic ? record.acl().resource_name() : "");
+    } else if (record.has_user_credential()) {
+      const auto& credential = record.user_credential();
+      const std::string text =
+          (credential.gone() ? "deleted" : "set") + (" the password of user " + credential.user());
+      if (users.empty() || users.back() != text) users.push_back(text);
     } else if (record.has_deleted_topic()) {
       topics.insert(record.deleted_topic().name());
     }
@@ -111,6 +126,11 @@ absl::Status FlagFinder::Take(const MetadataBatchView& batch, const MetadataImag
       flag.what = SomeOf(gist.settings);
     } else if (cause.trigger == "CreateTopics" && !gist.created.empty()) {
       flag.what = "created " + SomeOf(gist.created);
+    } else if (cause.trigger.ends_with("Acls") && !gist.acls.empty()) {
+      flag.what =
+          (cause.trigger == "CreateAcls" ? "created ACL: " : "deleted ACL: ") + SomeOf(gist.acls);
+    } else if (!gist.users.empty()) {
+      flag.what = SomeOf(gist.users);
     } else {
       flag.what = absl::StrFormat("%s, %s", cause.trigger, cause.reason);
     }

@@ -67,8 +67,8 @@ WhyFindings LackingRights(const std::vector<pb::NodeAnswer>& answers, const std:
   for (const pb::NodeAnswer& answer : answers) {
     for (const Use& use : answer.rights_used().uses()) {
       if (IsOwnTool(use.client_id())) continue;
-      if (use.client_id() == client || use.client_host() == client || use.principal() == client ||
-          UserOf(use.principal()) == client) {
+      if (client.empty() || use.client_id() == client || use.client_host() == client ||
+          use.principal() == client || UserOf(use.principal()) == client) {
         uses.emplace_back(&use, &answer);
       }
     }

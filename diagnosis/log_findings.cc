@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "absl/strings/str_format.h"
+#include "admin/suggestion.h"
 #include "base/printable.h"
 #include "diagnosis/disk_findings.h"
 
@@ -19,10 +20,10 @@ std::string AdviceForUnreadableLog(int32_t broker, const pb::Disks::UnreadableLo
     return "wait: the broker quarantines the log, and copies the leader's";
   return absl::StrFormat(
       "if this disk is a copy, restart the broker with the original%s; otherwise stop broker %d, "
-      "and on its machine: quorate log repair %s   # loses the corrupt batches; then start the "
-      "broker",
+      "and on its machine: %s",
       log.replicas() > 1 ? "; if another replica is left, let it lead" : "", broker,
-      ShellWord(log.path()));
+      Suggestion("log repair {path}", log.path())
+          .text("loses the corrupt batches; then start the broker"));
 }
 
 // `name` begins with that of its log: "orders-3.1a2b3c4d.stray".
@@ -40,18 +41,18 @@ WhyFinding QuarantineFinding(int32_t broker, const std::string& directory,
                              const pb::Disks::Quarantined& log) {
   const std::string path = directory + "/" + log.name();
   const bool is_tail = log.name().find(".offsets-") != std::string::npos;
-  return {.weight = WhyFinding::Weight::kWas,
-          .kind = is_tail ? "tail-quarantined" : "log-quarantined",
-          .what = absl::StrFormat("broker %d has quarantined %s of records in %s", broker,
-                                  SizeText(log.size_bytes()), path),
-          .because =
-              is_tail ? "they were saved because a new leader lacked them, or the end of "
-                        "their transaction; consumers may not get them"
-                      : "the log was corrupt, outdated, or not assigned to the broker; it may have "
-                        "records that the cluster lacks",
-          .next = absl::StrFormat("quorate log dump %s --records   # on that broker's machine; "
-                                  "delete the directory once you do not need it",
-                                  ShellWord(path))};
+  return {
+      .weight = WhyFinding::Weight::kWas,
+      .kind = is_tail ? "tail-quarantined" : "log-quarantined",
+      .what = absl::StrFormat("broker %d has quarantined %s of records in %s", broker,
+                              SizeText(log.size_bytes()), path),
+      .because = is_tail
+                     ? "they were saved because a new leader lacked them, or the end of "
+                       "their transaction; consumers may not get them"
+                     : "the log was corrupt, outdated, or not assigned to the broker; it may have "
+                       "records that the cluster lacks",
+      .next = Suggestion("log dump {path} --records", path)
+                  .text("on that broker's machine; delete the directory once you do not need it")};
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_format.h"
+#include "admin/suggestion.h"
 
 namespace quorate {
 namespace {
@@ -23,9 +24,8 @@ WhyFinding SilentVoterFinding(const QuorumView& view, const QuorumReplicaView& v
         "controller %d does not vote: it has a new disk, and the lost one is still among the "
         "voters",
         voter.node_id);
-    finding.next = absl::StrFormat(
-        "quorate quorum remove-voter --id %d   # then add-voter, as described in controllers.md",
-        voter.node_id);
+    finding.next = Suggestion("quorum remove-voter --id {n}", voter.node_id)
+                       .text("then add-voter, as described in controllers.md");
     return finding;
   }
   finding.kind = "controller-down";
@@ -35,7 +35,8 @@ WhyFinding SilentVoterFinding(const QuorumView& view, const QuorumReplicaView& v
     finding.because =
         absl::StrFormat("it was last heard from %s ago", SpanText(voter.last_fetch_age_ms));
   }
-  finding.next = "start it again; its log says why it ended";
+  finding.next = "start it again; its log says why it ended; if it was decommissioned: " +
+                 Suggestion("quorum remove-voter --id {n}", voter.node_id).text();
   return finding;
 }
 

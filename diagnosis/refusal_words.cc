@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
+#include "admin/suggestion.h"
 #include "base/printable.h"
 #include "proto/kafka/api.h"
 #include "proto/kafka/error.h"
@@ -179,8 +180,10 @@ RefusalWords WordsFor(const pb::Refusal& refusal) {
   }
   for (const Row& row : kRows) {
     if (row.error != error) continue;
-    const std::string topic = refusal.topic().empty() ? "TOPIC" : ShellWord(refusal.topic());
-    const std::string group = refusal.group().empty() ? "GROUP" : ShellWord(refusal.group());
+    const std::string topic =
+        refusal.topic().empty() ? "TOPIC" : PositionalWord("topic", refusal.topic());
+    const std::string group =
+        refusal.group().empty() ? "GROUP" : PositionalWord("group", refusal.group());
     words.weight = row.weight;
     words.help = absl::StrReplaceAll(std::string(row.help), {{"$T", topic}, {"$G", group}});
   }

@@ -9,6 +9,7 @@
 #include "absl/strings/str_join.h"
 #include "admin/configs.h"
 #include "admin/nodes.h"
+#include "admin/suggestion.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "diagnosis/acl_findings.h"
@@ -166,8 +167,9 @@ std::string RelaxText(const std::vector<StrictTopic>& topics) {
   const size_t shown = std::min(topics.size(), kMostCommands);
   std::vector<std::string> commands;
   for (size_t i = 0; i < shown; ++i) {
-    commands.push_back(absl::StrFormat("quorate topic alter %s -c min.insync.replicas=%d",
-                                       ShellWord(topics[i].name), topics[i].enough));
+    commands.push_back(Suggestion("topic alter {topic} -c min.insync.replicas={n}", topics[i].name,
+                                  topics[i].enough)
+                           .text());
   }
   std::string text = absl::StrJoin(commands, "; ");
   if (shown < topics.size()) {
@@ -293,7 +295,9 @@ void LookAtQuorum(const QuorumView& quorum, size_t brokers, WhyFindings* finding
       "%s is a controller: without %s nothing can be changed, and no "
       "leader be replaced",
       voters == 1 ? "one node alone" : "only two nodes", voters == 1 ? "it" : "either");
-  finding.next = "quorate quorum add-voter   # three controllers tolerate the loss of one";
+  finding.next =
+      "quorate quorum add-voter -c server.properties   # on each new controller; three controllers "
+      "tolerate the loss of one";
   findings->push_back(std::move(finding));
 }
 

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "admin/suggestion.h"
 #include "base/status_macros.h"
 #include "history/moment.h"
 #include "history/past_answers.h"
@@ -65,8 +66,8 @@ absl::StatusOr<std::optional<SettingOrigin>> OriginOf(MetadataPast* past,
   // To take a creation back would delete the topic.
   const bool with_topic = cause.ok() && cause->trigger == kCreation;
   origin.undo = with_topic
-                    ? absl::StrFormat("quorate topic alter %s --delete-config %s", topic, key)
-                    : absl::StrFormat("quorate metadata undo %d", decision.records.front().value());
+                    ? Suggestion("topic alter {topic} --delete-config {key}", topic, key).text()
+                    : Suggestion("metadata undo {n}", decision.records.front().value()).text();
   return origin;
 }
 

@@ -28,14 +28,17 @@ int Rank(const PartitionHealth& health) {
 
 bool IsDown(const BrokerImage* broker) { return broker != nullptr && !broker->IsActive(); }
 
-std::vector<PartitionTrouble> PartitionsIn(const MetadataImage& image) {
+std::vector<PartitionTrouble> PartitionsIn(const MetadataImage& image,
+                                           std::vector<PartitionTrouble>* reassigning) {
   std::vector<PartitionTrouble> found;
   for (const auto& [id, topic] : image.topics()) {
     const int32_t needed = MinInsyncReplicas(image, topic.name, {});
     for (const auto& [index, state] : topic.partitions) {
       const PartitionHealth health = HealthOf(state, needed);
-      if (health.ok()) continue;
+      if (health.ok() && state.move.empty()) continue;
       PartitionTrouble trouble{{id, index}, topic.name, health, state, needed, {}, {}, {}};
+      if (!state.move.empty()) reassigning->push_back(trouble);
+      if (health.ok()) continue;
       for (const NodeId replica : state.replicas) {
         const BrokerImage* const broker = image.FindBroker(replica);
         if (broker == nullptr || IsDown(broker)) continue;
@@ -153,7 +156,7 @@ Troubles TroublesIn(const MetadataImage& image) {
     if (IsDown(&broker) || broker.failed_directories.empty()) continue;
     troubles.with_failed_directory.push_back(id);
   }
-  troubles.partitions = PartitionsIn(image);
+  troubles.partitions = PartitionsIn(image, &troubles.reassigning);
   return troubles;
 }
 

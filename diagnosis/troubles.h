@@ -59,6 +59,7 @@ struct Troubles {
   std::vector<BrokerTrouble> brokers;
   std::vector<NodeId> with_failed_directory;  // brokers that are up
   std::vector<PartitionTrouble> partitions;   // the worst first, and people's before our own
+  std::vector<PartitionTrouble> reassigning;  // healthy or not; without a beginning
   int64_t partition_count = 0;                // of the cluster
   bool empty() const {
     return brokers.empty() && with_failed_directory.empty() && partitions.empty();

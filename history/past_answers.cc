@@ -10,6 +10,7 @@
 #include "absl/strings/str_join.h"
 #include "base/edit_distance.h"
 #include "base/status_macros.h"
+#include "history/access_words.h"
 #include "history/moment.h"
 #include "history/record_focus.h"
 #include "metadata/image_records.h"
@@ -194,7 +195,7 @@ std::string ChangesText(const std::vector<PartChange>& changes, const StatePath&
       words.push_back(absl::StrFormat("and %d more", changes.size() - kMostChanges));
       break;
     }
-    const bool same = change.path == path;
+    const bool same = change.path == path || !OwnerAt(change.path).empty();
     words.push_back((same ? "" : change.path.ToShortString() + ": ") + InWords(change));
   }
   return absl::StrJoin(words, "; ");

@@ -10,6 +10,7 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "history/access_words.h"
 #include "metadata/kinds.h"
 #include "metadata/secrets.h"
 #include "proto/quorate/metadata.pb.h"
@@ -295,12 +296,18 @@ std::vector<std::string> NamesBelow(const MetadataImage& image, const StatePath&
   const size_t depth = path.parts().size();
   if (depth == 0) return StatePath::Roots();
   std::vector<std::string> names;
+  std::set<std::string> owners;
   const auto add = [&](const StatePath& at) {
     if (at.parts().size() <= depth || at.parts()[0] != path.parts()[0] || !path.Covers(at)) return;
+    if (const std::string owner = OwnerAt(at); !owner.empty()) {
+      owners.insert(owner);
+      return;
+    }
     const std::string& name = at.parts()[depth];
     if (names.empty() || names.back() != name) names.push_back(name);
   };
   for (const StatePart& part : PartsAt(image, path)) add(part.path);
+  names.insert(names.end(), owners.begin(), owners.end());
   return names;
 }
 
@@ -332,6 +339,7 @@ std::vector<PartChange> ChangesIn(const MetadataImage& before, const MetadataIma
 }
 
 std::string InWords(const PartChange& change) {
+  if (std::string text = AccessChangeText(change); !text.empty()) return text;
   const bool setting = change.fields.size() == 1 && change.fields[0].now.words.empty();
   if (setting && change.kind != PartChange::Kind::kChanged) {
     const std::string value = ToString(change.fields[0].now.value);

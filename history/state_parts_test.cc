@@ -131,10 +131,9 @@ TEST(StatePartsTest, ANewPasswordIsAChangeThatIsNotTold) {
         .SerializeAsString();
   };
   EXPECT_EQ(Changed({}, {keys("old")}),
-            Texts{"user_credential/5:alice 1:1: created: user alice, mechanism SCRAM_SHA_256, "
-                  "iterations 4096"});
+            Texts{"users/alice: created the SCRAM-SHA-256 password of user alice"});
   EXPECT_EQ(Changed({keys("old")}, {keys("new")}),
-            Texts{"user_credential/5:alice 1:1: secrets [hidden] -> [hidden]"});
+            Texts{"users/alice: changed the SCRAM-SHA-256 password of user alice"});
   for (const StatePart& part : PartsAt(ImageOf({keys("old")}), StatePath())) {
     for (const PartField& field : part.fields) {
       EXPECT_EQ(ToString(field.value).find("KEY"), std::string::npos) << field.name;

@@ -7,6 +7,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "history/access_words.h"
 #include "metadata/kinds.h"
 #include "proto/quorate/metadata.pb.h"
 
@@ -63,6 +64,8 @@ absl::StatusOr<StatePath> StatePath::Parse(std::string_view text) {
   if (text.ends_with('/')) text.remove_suffix(1);
   if (text.empty()) return StatePath();
   Parts parts = absl::StrSplit(std::string(text), '/');
+  // users/3 is a partition of the topic "users".
+  if (parts[0] == "users" && parts.size() > 1 && !IsNumber(parts[1])) parts[0] = "user_credential";
   if (!IsRoot(parts[0])) parts.insert(parts.begin(), "topics");
   if (parts[0] == "configs" && parts.size() > 1 && !IsConfigGroup(parts[1])) {
     parts.insert(parts.begin() + 1, "topics");
@@ -96,6 +99,8 @@ absl::StatusOr<StatePath> StatePath::Parse(std::string_view text) {
 
 bool StatePath::Covers(const StatePath& other) const {
   if (BeginsWith(other.parts_, parts_)) return true;
+  if (parts_.size() == 2 && !other.parts_.empty() && other.parts_[0] == parts_[0])
+    return SelectsEntry(parts_[1], other);
   const bool has_configs = !parts_.empty() && parts_.size() <= 2 && IsConfigGroup(parts_[0]);
   if (!has_configs || other.parts_.empty() || other.parts_[0] != "configs") return false;
   return BeginsWith({other.parts_.begin() + 1, other.parts_.end()}, parts_);
@@ -105,6 +110,8 @@ std::string StatePath::ToString() const { return absl::StrJoin(parts_, "/"); }
 
 std::string StatePath::ToShortString() const {
   Parts parts = parts_;
+  if (const std::string owner = OwnerAt(*this); !owner.empty()) parts[1] = owner;
+  if (parts.size() == 2 && parts[0] == "user_credential" && !IsNumber(parts[1])) parts[0] = "users";
   if (parts.size() > 1 && parts[0] == "topics" && !IsRoot(parts[1])) parts.erase(parts.begin());
   if (parts.size() > 2 && parts[0] == "configs" && parts[1] == "topics" &&
       !IsConfigGroup(parts[2])) {

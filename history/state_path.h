@@ -44,7 +44,7 @@ class StatePath {
 
   // "topics/orders/3"; "" for the whole state.
   std::string ToString() const;
-  // The shortest that Parse understands: "orders/3".
+  // The shortest that Parse understands: "orders/3". For an ACL or credential, all of its owner.
   std::string ToShortString() const;
 
   bool operator==(const StatePath&) const = default;

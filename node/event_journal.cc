@@ -104,4 +104,18 @@ std::vector<pb::NodeEvent> EventJournal::Read(FileSystem* files, const std::stri
   return events;
 }
 
+pb::Events OffsetChangesIn(FileSystem* files, const std::string& directory,
+                           const pb::ReadOffsetChanges& wanted) {
+  constexpr int kMaxChanges = 1000;
+  pb::Events events;
+  for (pb::NodeEvent& event : EventJournal::Read(files, directory, EventJournal::kOffsets)) {
+    const pb::OffsetChange& change = event.offset_change();
+    if ((wanted.group().empty() || wanted.group() == change.group()) &&
+        (wanted.topic().empty() || wanted.topic() == change.topic()))
+      *events.add_events() = std::move(event);
+  }
+  events.mutable_events()->DeleteSubrange(0, std::max(events.events_size() - kMaxChanges, 0));
+  return events;
+}
+
 }  // namespace quorate

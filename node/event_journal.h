@@ -8,7 +8,7 @@
 //
 // The two take turns: one that is full stays until the other is. They may be deleted.
 //
-// Groups have a journal, and incidents: what comes often must not push out what is rare.
+// Each subject has its own journal: what comes often must not push out what is rare.
 //
 // Owned by one loop. Writes go to the page cache; a power cut may take the last ones.
 #pragma once
@@ -33,6 +33,7 @@ class EventJournal {
   // Names.
   static constexpr char kGroups[] = "events";
   static constexpr char kIncidents[] = "incidents";  // refusals and slow syncs
+  static constexpr char kOffsets[] = "offset-changes";
 
   // All outlive it. BLOCKS: reads the two files. If they cannot be written, it says so in the log
   // and remembers nothing.
@@ -60,5 +61,9 @@ class EventJournal {
   int64_t last_number_ = 0;
   bool failed_ = false;  // the last write did
 };
+
+// The part of the journal kOffsets that `wanted` selects. BLOCKS.
+pb::Events OffsetChangesIn(FileSystem* files, const std::string& directory,
+                           const pb::ReadOffsetChanges& wanted);
 
 }  // namespace quorate

@@ -49,6 +49,7 @@ Incidents::Incidents(FileSystem* files, EventLoop* loop, const std::string& plac
                      std::vector<std::string> directories)
     : directories_(std::move(directories)),
       journal_(files, &loop->clock(), place, EventJournal::kIncidents),
+      offsets_(files, &loop->clock(), place, EventJournal::kOffsets),
       sums_(loop, [this](pb::NodeEvent event) { journal_.Note(std::move(event)); }) {}
 
 void Incidents::OnRefusal(const Refusal& refusal) { sums_.Add(IncidentEvent(refusal)); }
@@ -64,6 +65,12 @@ void Incidents::OnSlowSync(const std::string& path, Micros took) {
   event.mutable_slow_sync()->set_directory(std::string(nearest));
   event.mutable_slow_sync()->set_longest_ms(std::chrono::duration_cast<Millis>(took).count());
   sums_.Add(std::move(event));
+}
+
+void Incidents::OnOffsetChange(const pb::OffsetChange& change) {
+  pb::NodeEvent event;
+  *event.mutable_offset_change() = change;
+  offsets_.Note(std::move(event));
 }
 
 }  // namespace quorate

@@ -24,12 +24,15 @@ class Incidents {
             std::vector<std::string> directories);
 
   void OnRefusal(const Refusal& refusal);
+  // Each is kept whole, in a separate journal.
+  void OnOffsetChange(const pb::OffsetChange& change);
   // A sync of the file or directory `path` took that long.
   void OnSlowSync(const std::string& path, Micros took);
 
  private:
   const std::vector<std::string> directories_;
   EventJournal journal_;
+  EventJournal offsets_;
   EventSums sums_;
 };
 

@@ -325,6 +325,7 @@ void Node::StartTelling(BrokerEnv* env) {
   env->on_refusal = [incidents = incidents_.get()](const Refusal& refusal) {
     incidents->OnRefusal(refusal);
   };
+  env->on_offset_change = std::bind_front(&Incidents::OnOffsetChange, incidents_.get());
   answers_ = std::make_unique<OwnAnswers>(
       OwnAnswers::Env{
           seams_.data_loop, seams_.pool, seams_.files, seams_.disk_space, seams_.clock,

@@ -70,6 +70,10 @@ absl::StatusOr<std::string> AnswerFromFiles(const OwnAnswers::Env& env,
       *answer.mutable_events() =
           ReadIncidents(env.files, places.journal, question.read_incidents());
       break;
+    case Question::kReadOffsetChanges:
+      *answer.mutable_events() =
+          OffsetChangesIn(env.files, places.journal, question.read_offset_changes());
+      break;
     case Question::kDescribeDisks:
       *answer.mutable_disks() = DescribeDisks(env.files, places.directories, env.space,
                                               question.describe_disks().below_percent());

@@ -66,7 +66,19 @@ void ConnectedClients::OnTopic(uint64_t connection, const Uuid& topic) {
 
 void ConnectedClients::OnGroup(uint64_t connection, const std::string& group) {
   const auto found = connections_.find(connection);
-  if (found != connections_.end() && group.size() <= kMostGroupBytes) found->second.group = group;
+  if (found == connections_.end() || found->second.group == group) return;
+  found->second.has_committed = false;
+  if (group.size() <= kMostGroupBytes) found->second.group = group;
+}
+
+void ConnectedClients::OnCommitted(uint64_t connection) {
+  const auto found = connections_.find(connection);
+  if (found != connections_.end()) found->second.has_committed = true;
+}
+
+bool ConnectedClients::HasCommitted(uint64_t connection) const {
+  const auto found = connections_.find(connection);
+  return found != connections_.end() && found->second.has_committed;
 }
 
 void ConnectedClients::Tell(MonoTime now, pb::Clients* out) const {

@@ -40,6 +40,9 @@ class ConnectedClients {
   // It writes to this topic or reads it; it joins this group or commits for it.
   void OnTopic(uint64_t connection, const Uuid& topic);
   void OnGroup(uint64_t connection, const std::string& group);
+  // A commit from outside its last group succeeded.
+  void OnCommitted(uint64_t connection);
+  bool HasCommitted(uint64_t connection) const;
   void OnClosed(uint64_t connection) { connections_.erase(connection); }
 
   void Tell(MonoTime now, pb::Clients* out) const;
@@ -58,6 +61,7 @@ class ConnectedClients {
     MonoTime since;
     bool writes = false;
     bool reads = false;
+    bool has_committed = false;
     bool is_named = false;  // since its login
     std::string client_id;
     std::string host;

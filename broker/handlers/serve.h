@@ -38,6 +38,9 @@ class TransactionCoordinator;
 class TransactionGate;
 struct BrokerConfig;
 struct RequestBugSwitches;
+namespace pb {
+class OffsetChange;
+}
 
 // What a broker has, each of its own type. Each outlives the registry; null only in tests, and
 // what the comments say.
@@ -46,6 +49,7 @@ using BrokerParts =
                ProducerIdAllocator*, FetchSessionCache*, TransactionGate*, GroupCoordinator*,
                TransactionCoordinator*, MarkerWriter*, Logins*, const Authorizer*,
                const ClientsSeen*, ConnectedClients*,
+               const std::function<void(const pb::OffsetChange&)>*,  // OffsetAudit::Sink
                NodeAnswers*,                // null: this node tells nothing about itself
                BrokerLinks*,                // for questions of people to other nodes
                const RequestBugSwitches*>;  // simulated mistakes
@@ -66,6 +70,8 @@ void Serve(HandlerRegistry& registry, Listeners where, Rights rights, const Brok
 // One for each API, beside its handler.
 #define QUORATE_API(name, key) \
   void Serve##name(HandlerRegistry& registry, const BrokerParts& parts);
+#include <functional>
+
 #include "proto/kafka/api_list.inc"
 #undef QUORATE_API
 

@@ -123,6 +123,7 @@ void ReplicaManager::DescribeDirectories(const std::optional<std::set<TopicParti
                         .id = logs_.IdOf(path),
                         .cordoned = logs_.IsCordoned(path)});
   }
+  mover_.TakeWishes();
   const auto add = [this, &outlines](const Partition& partition) {
     const DiskMove* const move = mover_.Find(partition.id());
     const int64_t size = partition.log() == nullptr ? 0 : partition.log()->size_bytes();

@@ -4,6 +4,7 @@
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "cli/metadata/metadata_source.h"
+#include "cli/terminal/output.h"
 #include "client/blocking/blocking_brokers.h"
 #include "metadata/config/config_text.h"
 #include "node/config/config_keys.h"
@@ -44,13 +45,17 @@ absl::Status MoveCalls::ChangeBroker(int32_t broker, BrokerChange change, bool v
 absl::Status MoveCalls::Move(const ReplicaTargets& targets, int64_t bytes_per_second) {
   Q_ASSIGN_OR_RETURN(const auto client, Connect());
   Q_ASSIGN_OR_RETURN(const PartitionResults results, Reassign(*client, targets, bytes_per_second));
+  const bool any_started =
+      std::ranges::any_of(results, [](const auto& one) { return one.second.ok(); });
   for (const auto& [name, status] : results) {
     const KafkaError error = kafka::ErrorFor(status);
     if (status.ok() || error == KafkaError::kUnknownTopicOrPartition ||
         error == KafkaError::kNoReassignmentInProgress)
       continue;
-    return kafka::KafkaStatus(
-        error, absl::StrFormat("%s/%d: %s", name.first, name.second, status.message()));
+    const std::string line =
+        absl::StrFormat("%s/%d: %s", name.first, name.second, status.message());
+    if (!any_started) return kafka::KafkaStatus(error, line);
+    CommandGaps()->push_back("the reassignment of " + line);
   }
   return absl::OkStatus();
 }

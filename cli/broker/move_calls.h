@@ -31,7 +31,7 @@ class MoveCalls {
   absl::StatusOr<MetadataImage> Image();
   absl::Status ChangeBroker(int32_t broker, BrokerChange change, bool validate_only);
   // A partition without a target stays where it was. One that is gone, or whose move is over, is
-  // passed over. `bytes_per_second` 0: no limit.
+  // passed over. `bytes_per_second` 0: no limit. If only some fail, they go to CommandGaps.
   absl::Status Move(const ReplicaTargets& targets, int64_t bytes_per_second);
   absl::StatusOr<OngoingMoves> Moves();
   // Of the brokers that answer; of all their replicas, or of those in `moves`.

@@ -13,6 +13,7 @@
 #include "base/posix/posix_clock.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
+#include "cli/broker/move_cancel.h"
 #include "cli/broker/move_disks.h"
 #include "cli/broker/move_progress_line.h"
 #include "cli/broker/move_text.h"
@@ -130,6 +131,8 @@ class Mover {
     for (const auto& [id, broker] : image.brokers()) {
       if (broker.IsActive() || IsDrained(image, id) || id == drained_) continue;
       summary.risks.push_back(absl::StrFormat("broker %d is down, and is left out", id.value()));
+      if (!is_drain())
+        CommandGaps()->push_back(absl::StrFormat("broker %d: it is down", id.value()));
     }
     Show(summary, targets);
     if (options_.dry_run) return absl::OkStatus();
@@ -223,17 +226,19 @@ class Mover {
       return exit_code;
     }
     if (options_.dry_run) return exit_code;
-    const auto about_broker = [this](std::string_view verb, std::string_view why) {
-      return Suggest(options_.client, absl::StrFormat("broker %s %d", verb, options_.broker), why);
-    };
+
     if (!is_done) {
       PrintLine("The reassignments continue; run the same command to see their progress.");
-      PrintLine("  back  " + (is_drain() ? about_broker("undrain", "")
-                                         : Suggest(options_.client, "rebalance --cancel")));
+      PrintLine("  back  " +
+                (is_drain()
+                     ? Suggest(options_.client, Suggestion("broker undrain {n}", options_.broker))
+                     : Suggest(options_.client, Suggestion("rebalance --cancel"))));
     } else if (is_drain()) {
       PrintLine(absl::StrFormat("Broker %d is empty after %s, and gets no new replicas.",
                                 options_.broker, SpanText(took_ms)));
-      PrintLine("  next  " + about_broker("remove", "once it is stopped"));
+      PrintLine("  next  " + Suggest(options_.client,
+                                     Suggestion("broker remove {n}", options_.broker),
+                                     "once it is stopped"));
     } else if (moving_.replicas + moving_.leaders > 0) {
       PrintLine(absl::StrFormat("Done after %s.", SpanText(took_ms)));
     }
@@ -252,41 +257,6 @@ class Mover {
   std::string waits_;
   json out_;
 };
-
-// Undrains options.broker and cancels the moves away from it; without a broker cancels all moves.
-int Cancel(const MoveOptions& options) {
-  MoveCalls calls(options.client);
-  ReplicaTargets cancelled;
-  const auto cancel = [&]() -> absl::Status {
-    if (options.broker >= 0) {
-      Q_RETURN_IF_ERROR(
-          calls.ChangeBroker(options.broker, BrokerChange::kUndrain, options.dry_run));
-    }
-    Q_ASSIGN_OR_RETURN(const OngoingMoves moves, calls.Moves());
-    for (const auto& [name, move] : moves) {
-      const auto leaves = std::count(move.removing.begin(), move.removing.end(), options.broker);
-      if (options.broker < 0 || leaves > 0) cancelled[name];
-    }
-    return options.dry_run ? absl::OkStatus() : calls.Move(cancelled, 0);
-  };
-  if (const absl::Status status = cancel(); !status.ok()) {
-    return ReportReassignmentError(
-        options.broker < 0 ? "moves not cancelled" : "broker not undrained", status, options);
-  }
-  if (options.client.json()) {
-    const json out = {{"schema", "quorate.moves.cancel/1"},
-                      {"dry_run", options.dry_run},
-                      {"cancelled", cancelled.size()}};
-    PrintJson(out);
-    return kExitDone;
-  }
-  PrintLine(absl::StrFormat("%s %s.", Counted(static_cast<int64_t>(cancelled.size()), "move"),
-                            options.dry_run ? "would be cancelled" : "cancelled"));
-  if (options.broker < 0 || options.dry_run) return kExitDone;
-  PrintLine(absl::StrFormat("Broker %d takes replicas again.", options.broker));
-  PrintLine("  next  " + Suggest(options.client, "rebalance", "gives it its share"));
-  return kExitDone;
-}
 
 int RemoveBroker(const MoveOptions& options) {
   const std::string what = absl::StrFormat("broker %d not removed", options.broker);
@@ -315,7 +285,7 @@ int RemoveBroker(const MoveOptions& options) {
                             options.dry_run ? "can be removed" : "is removed"));
   if (votes) {
     PrintLine("  next  " + Suggest(options.client,
-                                   absl::StrFormat("quorum remove-voter %d", options.broker),
+                                   Suggestion("quorum remove-voter --id {n}", options.broker),
                                    "it is a controller too"));
   }
   return kExitDone;
@@ -349,7 +319,8 @@ void AddMoving(Command command, const std::shared_ptr<MoveOptions>& options) {
     if (options->disks) {
       return RebalanceDisks({options->client, options->dry_run, options->no_wait, options->cancel});
     }
-    return options->cancel ? Cancel(*options) : Mover(*options).Run();
+    return options->cancel ? CancelMoves(options->client, options->broker, options->dry_run)
+                           : Mover(*options).Run();
   });
 }
 
@@ -368,7 +339,8 @@ void RegisterMoveCommands(Command app) {
   Command undrain = AddReassignmentVerb(broker, "undrain",
                                         "Cancel a drain and allow new replicas on the broker again",
                                         options.get());
-  undrain.OnRun([options] { return Cancel(*options); });
+  undrain.OnRun(
+      [options] { return CancelMoves(options->client, options->broker, options->dry_run); });
   undrain.Footer("Examples:\n  quorate broker undrain 4 --dry-run\n  quorate broker undrain 4");
 
   options = std::make_shared<MoveOptions>();
@@ -393,7 +365,8 @@ void RegisterMoveCommands(Command app) {
   Command rebalance = AddReassignmentVerb(
       app, "rebalance", "Spread replicas, leaders and bytes over brokers and racks", options.get());
   AddMoving(rebalance, options);
-  rebalance.AddFlag("--cancel", &options->cancel, "Cancel all reassignments in progress")
+  rebalance
+      .AddFlag("--cancel", &options->cancel, "Cancel the reassignments in progress, except drains")
       .Excludes(rebalance.Get("--speed"));
   rebalance
       .AddFlag("--disks", &options->disks,

@@ -12,6 +12,8 @@
 
 #include "absl/strings/str_format.h"
 #include "admin/log_dirs.h"
+#include "admin/outages.h"
+#include "admin/topics.h"
 #include "base/posix/posix_clock.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
@@ -75,6 +77,7 @@ class DiskMoves {
     const ClientOptions& client = options_.client;
     Q_ASSIGN_OR_RETURN(const auto any, AdminClient::Connect(client.access, client.timeout_ms));
     Q_ASSIGN_OR_RETURN(brokers_, BrokersOf(*any));
+    left_behind_ = DownBrokers(*any);
     for (const auto& [broker, address] : brokers_) {
       std::vector<std::string> failed;
       Q_ASSIGN_OR_RETURN(const std::vector<DiskLoad> disks, Loads(broker, &failed));
@@ -161,9 +164,30 @@ class DiskMoves {
     }
   }
 
+  // A broker that has just started lists a replica only once its log is open.
+  bool IsOpening(int32_t broker, const std::set<PartitionName>& listed) const {
+    const auto client = Connect(broker);
+    if (!client.ok()) return true;
+    for (const auto& [name, wish] : wishes_.at(broker)) {
+      if (listed.contains(name)) continue;
+      if (const auto up = BrokersOf(**client); !up.ok() || !up->contains(broker)) return true;
+      const auto topic = MetadataOfTopic(**client, name.first);
+      if (!topic.ok() && !kafka::CarriedError(topic.status())) return true;
+      for (const auto& one : topic.value_or(TopicMetadata()).partitions) {
+        if (one.partition_index == name.second &&
+            std::ranges::count(one.replica_nodes, broker) >
+                std::ranges::count(one.offline_replicas, broker))
+          return true;
+      }
+    }
+    return false;
+  }
+
   // Adds the moves of `broker` that are under way; returns false if it does not answer.
   bool Look(int32_t broker, int64_t* replicas_left, int64_t* bytes_left) {
-    const absl::StatusOr<std::vector<DiskLoad>> disks = Loads(broker);
+    std::vector<std::string> failed;
+    std::set<PartitionName> listed;
+    const absl::StatusOr<std::vector<DiskLoad>> disks = Loads(broker, &failed);
     if (!disks.ok()) return false;
     std::vector<std::string> stayed;
     const int64_t before = *replicas_left;
@@ -171,6 +195,7 @@ class DiskMoves {
       for (const DiskLoad::Replica& one : disk.replicas) {
         const auto wish = wishes_[broker].find({one.topic, one.partition});
         if (wish == wishes_[broker].end()) continue;
+        listed.insert(wish->first);
         if (!one.comes_from.empty()) {
           ++*replicas_left;
           *bytes_left += one.bytes - one.copied_bytes;
@@ -181,6 +206,7 @@ class DiskMoves {
       }
     }
     if (*replicas_left > before) return true;
+    if (failed.empty() && IsOpening(broker, listed)) return false;
     AddFailed(broker, *disks, &stayed);
     left_behind_.insert(left_behind_.end(), stayed.begin(), stayed.end());
     brokers_.erase(broker);
@@ -198,7 +224,8 @@ class DiskMoves {
       for (const auto& [broker, wishes] : wishes_) {
         if (wishes.empty()) brokers_.erase(broker);
         if (brokers_.contains(broker) && !Look(broker, &replicas_left, &bytes_left)) {
-          waits = absl::StrFormat("; waits: for broker %d, which does not respond", broker);
+          waits = absl::StrFormat(
+              "; waits: for broker %d, which does not respond or is opening its logs", broker);
         }
       }
       if (brokers_.empty()) return true;
@@ -236,7 +263,7 @@ class DiskMoves {
     if (options_.dry_run || replicas_ == 0) return;
     if (is_done) return PrintLine(absl::StrFormat("Done after %s.", SpanText(took_ms)));
     PrintLine("The reassignments continue; run the same command to see their progress.");
-    PrintLine("  back  " + Suggest(options_.client, "rebalance --disks --cancel"));
+    PrintLine("  back  " + Suggest(options_.client, Suggestion("rebalance --disks --cancel")));
   }
 
   void PrintAsJson(bool is_done, int64_t took_ms) const {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <set>
 
 #include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
@@ -9,6 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/strip.h"
+#include "base/printable.h"
 #include "diagnosis/disk_findings.h"
 #include "diagnosis/findings.h"
 
@@ -26,6 +28,14 @@ void AddToShares(const ReplicaList& replicas, int64_t bytes,
     share.leaders += id == replicas.front();
     share.bytes += bytes;
   }
+}
+
+size_t RackCount(const MetadataImage& image, const ReplicaList& replicas) {
+  std::set<std::string> racks;
+  for (const NodeId id : replicas) {
+    if (const BrokerImage* const broker = image.FindBroker(id)) racks.insert(broker->rack);
+  }
+  return racks.size();
 }
 
 int64_t BytesAt(const std::map<int32_t, BrokerSpace>& spaces, int32_t broker,
@@ -82,6 +92,7 @@ PlanSummary Summarize(const MetadataImage& image, const std::vector<PlannedMove>
   for (const auto& [id, broker] : image.brokers()) summary.brokers[id.value()];
   std::map<int32_t, int64_t> coming;  // bytes
   std::vector<std::string> alone;
+  std::map<size_t, std::vector<std::string>> fewer_racks;  // by how many remain
   std::vector<std::string> leaderless;
   for (const auto& [id, topic] : image.topics()) {
     for (const auto& [index, state] : topic.partitions) {
@@ -97,6 +108,8 @@ PlanSummary Summarize(const MetadataImage& image, const std::vector<PlannedMove>
       summary.moving.replicas += static_cast<int64_t>(copies.size());
       summary.moving.bytes += bytes * static_cast<int64_t>(copies.size());
       for (const NodeId copy : copies) coming[copy.value()] += bytes;
+      if (const size_t racks = RackCount(image, then); racks < RackCount(image, now))
+        fewer_racks[racks].push_back(absl::StrFormat("%s/%d", topic.name, index.value()));
       if (state.isr.size() > 1) continue;
       (state.isr.empty() ? leaderless : alone)
           .push_back(absl::StrFormat("%s/%d", topic.name, index.value()));
@@ -106,6 +119,9 @@ PlanSummary Summarize(const MetadataImage& image, const std::vector<PlannedMove>
     summary.risks.push_back(SomeOf(leaderless) +
                             ": no leader to copy from until a replica is back");
   }
+  for (const auto& [racks, names] : fewer_racks)
+    summary.risks.push_back(SomeOf(names) + ": the replicas would span only " +
+                            Counted(static_cast<int64_t>(racks), "rack"));
   if (!alone.empty()) {
     summary.risks.push_back(SomeOf(alone) + ": only one replica is in sync until the copy is made");
   }

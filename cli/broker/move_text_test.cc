@@ -59,5 +59,17 @@ TEST(WaitsOf, NamesWhatNoCopyingBrings) {
             "t/1 for a leader; t/0 for broker 2, which is down");
 }
 
+TEST(Summarize, WarnsOfFewerRacks) {
+  const Uuid topic = testing::TestUuid(1);
+  const MetadataImage image = testing::ImageOf(
+      {testing::RegisterRecord(1, 0, false, "a"), testing::RegisterRecord(2, 1, false, "a"),
+       testing::RegisterRecord(3, 2, false, "b"), testing::TopicRecord("t", topic),
+       testing::PartitionRecord(topic, 0, {1, 3})});
+  const TopicPartition id{topic, PartitionIndex(0)};
+  EXPECT_EQ(Summarize(image, {{id, testing::Replicas({1, 2})}}, {}).risks,
+            std::vector<std::string>{"t/0: the replicas would span only 1 rack"});
+  EXPECT_TRUE(Summarize(image, {{id, testing::Replicas({2, 3})}}, {}).risks.empty());
+}
+
 }  // namespace
 }  // namespace quorate

@@ -117,7 +117,7 @@ std::string WayBackText(int32_t level, const std::optional<WallMillis>& until,
   }
   if (!until) return "rollback: possible, also for some time after the last node is upgraded";
   return absl::StrFormat("rollback: possible until %s at least, or until: %s", TimeText(*until),
-                         Suggest(client, "upgrade finish"));
+                         Suggest(client, Suggestion("upgrade finish")));
 }
 
 void PrintRestarts(const Restarts& restarts, const ClientOptions& client) {
@@ -199,7 +199,8 @@ int Finish(const UpgradeOptions& options) {
                 : NotConfirmed();
   }
   if (!after.ok())
-    return ReportError("upgrade not finished", after.status(), Suggest(client, "upgrade check"));
+    return ReportError("upgrade not finished", after.status(),
+                       Suggest(client, Suggestion("upgrade check")));
   if (client.json()) {
     const json out = {{"schema", "quorate.upgrade.finish/1"},
                       {"dry_run", options.dry_run},

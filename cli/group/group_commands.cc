@@ -74,7 +74,7 @@ void AddGroupDescribe(Command noun, const SharedGroupOptions& options) {
   describe.AddFlag("--verbose", &options->show.verbose, "More columns")
       .Needs(describe.Get("--kafka-output"));
   describe.Footer(
-      "To find the cause of consumer lag, run quorate why group.\n"
+      "To find the cause of consumer lag, use `quorate why group`.\n"
       "Examples:\n"
       "  quorate group describe billing\n"
       "  quorate group describe --members -o json");

@@ -43,7 +43,8 @@ int PreviewGroupDeletion(BrokerClients& clients, const std::vector<std::string>&
   json out = {{"schema", "quorate.group.delete/1"}, {"dry_run", true}, {"groups", groups}};
   for (const std::string& group : groups) {
     const auto view = ViewOrNearest(clients, group, /*shows_lag=*/true);
-    if (!view.ok()) return ReportError(what, view.status(), Suggest(options.client, "group list"));
+    if (!view.ok())
+      return ReportError(what, view.status(), Suggest(options.client, Suggestion("group list")));
     if (!view->members.empty()) {
       return ReportError(
           what, ExplainGroupError(clients, group, kafka::KafkaStatus(KafkaError::kNonEmptyGroup)));
@@ -68,7 +69,7 @@ int ReportGroupDeletion(BrokerClients& clients, const GroupOutcomes& outcomes,
     }
     code = ReportError(absl::StrFormat("group '%s' not deleted", group),
                        ExplainGroupError(clients, group, status),
-                       Suggest(options.client, "group list"));
+                       Suggest(options.client, Suggestion("group list")));
   }
   if (options.client.json()) {
     PrintJson(json{{"schema", "quorate.group.delete/1"}, {"dry_run", false}, {"groups", gone}});

@@ -48,7 +48,7 @@ int ReportOutcomes(const PartitionResults& outcomes, const GroupOptions& options
                               : std::string(first.message());
   const int code = ReportError(
       what, kafka::KafkaStatus(kafka::ErrorFor(first), why),
-      Suggest(options.client, "group describe --members " + ShellWord(options.groups[0])));
+      Suggest(options.client, Suggestion("group describe {group} --members", options.groups[0])));
   return rows.empty() ? code : +kExitPartly;
 }
 
@@ -98,7 +98,8 @@ int DeleteGroupOffsets(const GroupOptions& options) {
   return WithBrokers(options.client, what, [&](BrokerClients& clients) {
     if (options.kafka_output) return DeleteAsKafka(clients, options);
     const auto view = ViewOrNearest(clients, group);
-    if (!view.ok()) return ReportError(what, view.status(), Suggest(options.client, "group list"));
+    if (!view.ok())
+      return ReportError(what, view.status(), Suggest(options.client, Suggestion("group list")));
     const auto names = PartitionsToDelete(clients, options);
     if (!names.ok()) return ReportError(what, names.status());
     if (options.dry_run) {

@@ -134,7 +134,8 @@ void Show(const GroupView& view, const GroupOptions& options) {
   if (options.show.members && !view.members.empty()) PrintMembers(view);
   if (!options.show.members && !view.positions.empty()) PrintPositions(view);
   if (view.lag() > 0) {
-    PrintLine("Why it is behind: " + Suggest(options.client, "why group " + ShellWord(view.id)));
+    PrintLine("Why it is behind: " +
+              Suggest(options.client, Suggestion("why group {group}", view.id)));
   }
 }
 
@@ -170,7 +171,7 @@ int DescribeAll(BrokerClients& clients, const GroupOptions& options, const std::
           "org.apache.kafka.common.errors.GroupIdNotFoundException: Group %s not found.", name)));
     }
     if (!view.ok()) {
-      return ReportError(what, view.status(), Suggest(options.client, "group list"));
+      return ReportError(what, view.status(), Suggest(options.client, Suggestion("group list")));
     }
     views.emplace(name, *std::move(view));
   }

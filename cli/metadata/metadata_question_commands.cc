@@ -11,6 +11,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
+#include "cli/metadata/blamed_offsets.h"
 #include "cli/metadata/metadata_commands.h"
 #include "cli/metadata/metadata_source.h"
 #include "cli/terminal/output.h"
@@ -34,6 +35,7 @@ using Rows = std::vector<std::vector<std::string>>;
 struct QuestionOptions {
   MetadataAddress place;
   std::string path;
+  std::string group;
   std::string output = "table";
   std::string at = "now";
   std::string from;
@@ -178,9 +180,18 @@ absl::Status Diff(const QuestionOptions& options) {
 
 // --- blame ---
 
-void PrintBlameTable(const StatePath& path, const std::vector<PastDecision>& history) {
+void PrintBlameTable(const StatePath& path, const std::vector<PastDecision>& history,
+                     const OffsetChanges& offsets, int64_t count) {
   Rows rows;
+  auto next = offsets.begin();
+  const auto add_offsets_since = [&](WallMillis time) {
+    for (; next != offsets.end() && next->time_ms() >= time; ++next)
+      rows.push_back({"-", TimeText(next->time_ms()),
+                      Printable(OffsetChangeText(next->offset_change())),
+                      Printable(AuthorOf(next->offset_change()))});
+  };
   for (const PastDecision& blamed : history) {
+    add_offsets_since(blamed.batch->append_time);
     const absl::StatusOr<Cause> cause = DecodeCause(blamed.batch->cause);
     std::string by = cause.ok() ? WhoAndWhy(*cause) : std::string(cause.status().message());
     if (blamed.batch->cause.empty()) by = "-";  // Kafka's log does not say
@@ -188,12 +199,31 @@ void PrintBlameTable(const StatePath& path, const std::vector<PastDecision>& his
                     TimeText(blamed.batch->append_time), ChangesText(blamed.changes, path),
                     std::move(by)});
   }
+  add_offsets_since(0);
+  if (count >= 0 && std::ssize(rows) > count) rows.resize(count);
   if (!rows.empty()) PrintTable({"RECORD", "TIME", "CHANGE", "BY"}, rows);
 }
 
+json OffsetChangeJson(const pb::NodeEvent& event) {
+  const pb::OffsetChange& change = event.offset_change();
+  json partitions = json::array();
+  for (const auto& one : change.partitions())
+    partitions.push_back(
+        {{"partition", one.index()}, {"before", one.before()}, {"after", one.after()}});
+  return {{"time_ms", event.time_ms()},
+          {"kind", absl::AsciiStrToLower(pb::OffsetChange::Kind_Name(change.kind()))},
+          {"group", change.group()},
+          {"topic", change.topic()},
+          {"principal", change.principal()},
+          {"client_id", change.client_id()},
+          {"client_host", change.client_host()},
+          {"partitions", partitions}};
+}
+
 void PrintBlameJson(const MetadataPast& past, const StatePath& path,
-                    const std::vector<PastDecision>& history) {
+                    const std::vector<PastDecision>& history, const OffsetChanges& offsets) {
   json out = {{"schema", "quorate.metadata.blame/1"},
+              {"offset_changes", json::array()},
               {"path", path.ToString()},
               {"known_since", KnownSinceJson(past.known_since())},
               {"changes", json::array()}};
@@ -210,26 +240,41 @@ void PrintBlameJson(const MetadataPast& past, const StatePath& path,
     for (const PartChange& change : blamed.changes) one["parts"].push_back(ToJson(change));
     out["changes"].push_back(std::move(one));
   }
+  for (const pb::NodeEvent& event : offsets)
+    out["offset_changes"].push_back(OffsetChangeJson(event));
   PrintJson(out);
 }
 
 absl::Status Blame(const QuestionOptions& options) {
-  if (options.path.empty()) return absl::InvalidArgumentError("what to tell about is missing");
+  if (options.path.empty() == options.group.empty())
+    return absl::InvalidArgumentError(options.path.empty() ? "what to tell about is missing"
+                                                           : "give either a path or --group");
   Q_ASSIGN_OR_RETURN(const StatePath path, StatePath::Parse(options.path));
   Q_ASSIGN_OR_RETURN(const Moment moment, ParseMoment(options.at, WallNow()));
   Q_ASSIGN_OR_RETURN(const auto past, OpenPast(options.place));
   Q_ASSIGN_OR_RETURN(const std::optional<LogIndex> index, past->Find(moment));
-  Q_ASSIGN_OR_RETURN(const std::vector<PastDecision> history,
-                     DecisionsOn(past.get(), path, options.count, index));
+  std::vector<PastDecision> history;
+  if (options.group.empty()) {
+    Q_ASSIGN_OR_RETURN(history, DecisionsOn(past.get(), path, options.count, index));
+  }
+  OffsetChanges offsets = OffsetChangesAt(options.place, options.group, path);
+  if (options.at != "now" && !offsets.empty()) {
+    Q_ASSIGN_OR_RETURN(const PastWalk walk, past->WalkTo(index, RecordFocus()));
+    const WallMillis until = moment.time.value_or(walk.next_time().value_or(INT64_MAX));
+    std::erase_if(offsets, [until](const pb::NodeEvent& one) { return one.time_ms() >= until; });
+  }
+  if (options.count >= 0 && std::ssize(offsets) > options.count) offsets.resize(options.count);
   if (options.json()) {
-    PrintBlameJson(*past, path, history);
+    PrintBlameJson(*past, path, history, offsets);
     return absl::OkStatus();
   }
   if (past->known_since().index > LogIndex(0)) {
     PrintLine(past->KnownSinceText() + ": its earlier changes are not on this disk");
   }
-  PrintBlameTable(path, history);
-  if (history.empty()) PrintLine("no change since");
+  PrintBlameTable(path, history, offsets, options.count);
+  if (history.empty() && offsets.empty())
+    PrintLine(options.group.empty() ? "no change since"
+                                    : "no offset reset or deletion is recorded");
   return absl::OkStatus();
 }
 
@@ -245,7 +290,8 @@ void AddQuestion(Command command, const std::shared_ptr<QuestionOptions>& option
 }
 
 constexpr char kPathForms[] =
-    "topics/orders, orders/3, brokers/2, configs/orders, configs/brokers/2, ...";
+    "topics/orders, orders/3, brokers/2, configs/orders, configs/brokers/2, acl/User:alice, "
+    "acl/topic:orders, users/alice, ...";
 
 }  // namespace
 
@@ -280,6 +326,8 @@ void RegisterMetadataQuestionCommands(Command metadata) {
       metadata.AddCommand("blame", "Show who changed part of the metadata and when, newest first");
   AddMetadataAddress(blame, &of_blame->place);
   blame.Add("path", &of_blame->path, std::string("Of what: ") + kPathForms);
+  blame.Add("--group", &of_blame->group,
+            "Show the offset resets and deletions of this group instead");
   blame.Add("-n,--count", &of_blame->count, "Maximum number of changes");
   blame
       .Add("--at", &of_blame->at,

@@ -7,6 +7,7 @@
 #include "base/status_macros.h"
 #include "cli/metadata/metadata_commands.h"
 #include "cli/metadata/metadata_source.h"
+#include "cli/security/acl_options.h"
 #include "cli/terminal/output.h"
 #include "cli/topic/topic_options.h"
 #include "client/blocking/admin_client.h"
@@ -29,6 +30,8 @@ absl::Status Undo(const UndoOptions& options) {
   Q_ASSIGN_OR_RETURN(const auto client,
                      AdminClient::Connect(options.place.client.access, timeout_ms));
   Q_RETURN_IF_ERROR(ApplyInverse(*client, inverse, /*dry_run=*/true).status());
+  if (!inverse.acls_to_delete.empty())
+    WarnAfterRemoval(options.place.client, inverse.acls_to_delete);
   if (options.dry_run) return absl::OkStatus();
   if (!Confirmed(options.yes, "Do that?")) return NotConfirmed();
   Q_ASSIGN_OR_RETURN(const auto displaced, ApplyInverse(*client, inverse, /*dry_run=*/false));
@@ -42,7 +45,8 @@ absl::Status Undo(const UndoOptions& options) {
 void RegisterMetadataUndoCommand(Command metadata) {
   auto options = std::make_shared<UndoOptions>();
   Command undo = metadata.AddCommand(
-      "undo", "Undo one request: revert its configuration changes, topic creations or deletions");
+      "undo",
+      "Undo one request: revert its configuration or ACL changes, topic creations or deletions");
   AddServerOptions(undo, &options->place.client);
   undo.Add("index", &options->index, "Index of one of its records, as shown by `metadata blame`")
       .Required();

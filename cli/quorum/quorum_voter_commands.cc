@@ -112,7 +112,8 @@ int PreviewVoterChange(const char* what, const VoterOptions& options, const Vote
   if (!view.ok()) return ReportError(what, view.status());
   const absl::StatusOr<VoterPreview> preview = PreviewOf(*view, change);
   if (!preview.ok()) {
-    return ReportError(what, preview.status(), Suggest(client, "quorum status", "shows who votes"));
+    return ReportError(what, preview.status(),
+                       Suggest(client, Suggestion("quorum status"), "shows who votes"));
   }
   if (client.json()) {
     json out = VoterChangeJson(what, change);
@@ -142,7 +143,8 @@ int RunVoterChange(const char* what, const VoterOptions& options,
     const bool answered = !absl::IsUnavailable(status) && !absl::IsDeadlineExceeded(status);
     return ReportError(
         what, status,
-        answered ? Suggest(options.quorum.client, "quorum status", "shows who votes") : "");
+        answered ? Suggest(options.quorum.client, Suggestion("quorum status"), "shows who votes")
+                 : "");
   }
   if (options.quorum.client.json()) {
     json out = VoterChangeJson(what, *change);

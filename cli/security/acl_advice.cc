@@ -15,6 +15,7 @@
 #include "absl/strings/str_format.h"
 #include "admin/acls.h"
 #include "admin/nodes.h"
+#include "admin/outages.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/commands/with_brokers.h"
@@ -81,6 +82,7 @@ absl::StatusOr<Remembered> ReadRemembered(BrokerClients& clients) {
   if (all.missing.size() == clients.brokers().size()) return first;
   for (const int32_t id : unlisted)
     all.missing.push_back(absl::StrFormat("broker %d lacks this listener and was not asked", id));
+  AddGaps(DownBrokers(clients), &all.missing);
   if (is_filtered)
     all.missing.emplace_back("requests for resources that you may not describe are left out");
   return all;
@@ -119,7 +121,7 @@ std::vector<std::string> CommandsFor(const std::vector<Acl>& rules, const Client
   std::vector<std::string> commands;
   for (const auto& [key, words] : operations) {
     const auto& [principal, type, name] = key;
-    commands.push_back(Suggest(client, WordsToAllow(principal, words, type, name)));
+    commands.push_back(WithLogin(client, "quorate " + WordsToAllow(principal, words, type, name)));
   }
   return commands;
 }
@@ -223,7 +225,8 @@ int WithRights(const AclOptions& options, std::string_view what, Action action) 
     if (!all.ok()) return ReportUnreached(what, all.status(), options.client);
     const auto rules = ReadAcls(clients, {});
     if (!rules.ok()) return ReportUnreached(what, rules.status(), options.client);
-    return action(*all, *rules);
+    const int code = action(*all, *rules);
+    return code == kExitDone && !all->missing.empty() ? +kExitPartly : code;
   });
 }
 

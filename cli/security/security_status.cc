@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_format.h"
 #include "admin/nodes.h"
+#include "admin/outages.h"
 #include "base/posix/posix_clock.h"
 #include "base/printable.h"
 #include "cli/commands/with_brokers.h"
@@ -123,6 +124,8 @@ Status Read(BrokerClients& clients) {
     AddRights(id, rights->rights_used(), now_ms, &status);
     unlisted.insert(rights->unlisted_brokers().begin(), rights->unlisted_brokers().end());
   }
+  for (const std::string& down : DownBrokers(clients))
+    status.problems.push_back(down + " and was not checked");
   for (const int32_t id : unlisted) {
     status.problems.push_back(absl::StrFormat(
         "broker %d lacks this listener and was not checked: repeat this with its address", id));
@@ -133,11 +136,7 @@ Status Read(BrokerClients& clients) {
 // Only for a user who may read the metadata log.
 void AddMetadataProblems(const ClientOptions& client, Status* status) {
   const MetadataImage image = ReadPresentImage(client).value_or(MetadataImage());
-  for (const auto& [id, broker] : image.brokers()) {
-    if (broker.fenced)
-      status->problems.push_back(
-          absl::StrFormat("broker %d is down and was not checked", id.value()));
-  }
+
   std::vector<Acl> denials;
   for (const Acl& acl : AclsIn(image)) {
     if (acl.permission == AclPermission::kDeny) {

@@ -49,7 +49,7 @@ void WarnOfRemainingAccess(AdminClient& admin, const ClientOptions& client,
   if (open.count == 0) return;
   SayOnStderr(absl::StrFormat(
       "note: the user still has %s\n  next  %s", Counted(open.count, "open connection"),
-      Printable(Suggest(client, "user disconnect " + ShellWord(principal)))));
+      Printable(Suggest(client, Suggestion("user disconnect {user}", principal)))));
 }
 
 }  // namespace quorate

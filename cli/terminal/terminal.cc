@@ -168,7 +168,7 @@ std::string Suggest(const ClientOptions& options, std::string_view command, std:
 
 std::string WithLogin(const ClientOptions& options, std::string_view text) {
   std::string out;
-  while (!ConfigToRepeat(options.settings.file).empty()) {
+  while (!OptionsToRepeat(options).empty()) {
     const size_t begin = text.find("quorate ");
     if (begin == std::string_view::npos) break;
     const size_t end = begin + EndOfCommand(text.substr(begin));

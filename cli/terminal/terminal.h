@@ -67,7 +67,7 @@ std::string Suggest(const ClientOptions& options, const Suggestion& command,
 std::string Suggest(const ClientOptions& options, std::string_view command,
                     std::string_view why = "");
 // A text about the cluster: each command in it, "quorate ..." up to the next mark, gets the same
-// options where --command-config is one of them. Else whoever copied it would not be let in.
+// options.
 std::string WithLogin(const ClientOptions& options, std::string_view text);
 
 // Prints

@@ -38,7 +38,7 @@ TEST(TerminalTest, OnlyWhoReachedNoClusterIsToldHowToStartOne) {
 TEST(TerminalTest, ASuggestionGoesToTheClusterThatWasAsked) {
   ClientOptions options;
   options.access = ClusterAccess::WithoutLogin("a b:1");
-  EXPECT_EQ(Suggest(options, "topic list", "why"),
+  EXPECT_EQ(Suggest(options, Suggestion("topic list"), "why"),
             "quorate topic list --bootstrap-server 'a b:1'   # why");
 }
 
@@ -46,7 +46,7 @@ TEST(TerminalTest, ATextGetsTheLoginBehindEachOfItsCommands) {
   ClientOptions options;
   options.access = ClusterAccess::WithoutLogin("a:1");
   const std::string one = "now: quorate why topic t   # or so";
-  EXPECT_EQ(WithLogin(options, one), one);
+  EXPECT_EQ(WithLogin(options, one), "now: quorate why topic t --bootstrap-server a:1   # or so");
   options.settings.file = "my f";
   options.default_servers = "a:1";
   EXPECT_EQ(WithLogin(options, one), "now: quorate why topic t --command-config 'my f'   # or so");
@@ -111,13 +111,13 @@ TEST_F(AccessTest, WhatIsTypedCountsBeforeTheEnvironmentAndThatBeforeTheFile) {
 TEST_F(AccessTest, ASuggestionRepeatsWhatWasTyped) {
   const std::string one = PathOf("one");
   Run({"--command-config", one});
-  EXPECT_EQ(Suggest(options_, "why"), "quorate why --command-config " + one);
+  EXPECT_EQ(Suggest(options_, Suggestion("why")), "quorate why --command-config " + one);
   Run({"--command-config", one, "--bootstrap-server", "localhost:9092"});
-  EXPECT_EQ(Suggest(options_, "why"),
+  EXPECT_EQ(Suggest(options_, Suggestion("why")),
             "quorate why --bootstrap-server localhost:9092 --command-config " + one);
   ::setenv("QUORATE_COMMAND_CONFIG", one.c_str(), 1);
   Run({});
-  EXPECT_EQ(Suggest(options_, "why"), "quorate why");
+  EXPECT_EQ(Suggest(options_, Suggestion("why")), "quorate why");
 }
 
 TEST_F(AccessTest, ACommandWithoutItsFileDoesNotRun) {

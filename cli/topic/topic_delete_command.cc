@@ -56,10 +56,10 @@ void PrintDeleted(const TopicOptions& options, const absl::StatusOr<TopicSize>& 
                   int64_t kept_until_ms) {
   PrintLine("Deleted topic " + options.topic);
   if (kept_until_ms <= 0) return;
-  PrintLine(absl::StrFormat("It can be restored until %s, unless space runs low%s: %s",
-                            TimeText(kept_until_ms),
-                            size.ok() ? " (" + TopicSizeText(*size) + ")" : "",
-                            Suggest(options.client, "topic restore " + ShellWord(options.topic))));
+  PrintLine(
+      absl::StrFormat("It can be restored until %s, unless space runs low%s: %s",
+                      TimeText(kept_until_ms), size.ok() ? " (" + TopicSizeText(*size) + ")" : "",
+                      Suggest(options.client, Suggestion("topic restore {topic}", options.topic))));
 }
 
 int DeleteOne(const TopicOptions& options) {
@@ -117,11 +117,14 @@ void TellNamesakes(const TopicOptions& options) {
   bool skips_first = options.dry_run;  // It is the one that would be restored.
   for (const DeletedTopicView& topic : *topics) {
     if (topic.name != options.topic || std::exchange(skips_first, false)) continue;
-    PrintLine(WithLogin(
-        options.client,
-        absl::StrFormat("One more of that name was deleted earlier, at %s. For that one: "
-                        "quorate topic restore %s --id %s, which gives this one another name",
-                        TimeText(topic.deleted_ms), ShellWord(topic.name), topic.id.ToString())));
+    PrintLine(
+        WithLogin(options.client,
+                  absl::StrFormat(
+                      "One more of that name was deleted earlier, at %s. For that one: "
+                      "%s, which gives this one another name",
+                      TimeText(topic.deleted_ms),
+                      Suggestion("topic restore {topic} --id {id}", topic.name, topic.id.ToString())
+                          .text())));
   }
 }
 
@@ -144,7 +147,8 @@ int RestoreTopic(const TopicOptions& options) {
       return ReportUsage(what, absl::InvalidArgumentError("--id is that of topic " + name));
     const auto displaced = RestoreTopics(client, {topic}, options.dry_run);
     if (!displaced.ok()) {
-      return ReportError(what, displaced.status(), Suggest(options.client, "topic list --deleted"));
+      return ReportError(what, displaced.status(),
+                         Suggest(options.client, Suggestion("topic list --deleted")));
     }
     if (!options.client.json() && !options.kafka_output) {
       PrintLine((options.dry_run ? "Would restore topic " : "Restored topic ") + options.topic);
@@ -197,7 +201,7 @@ absl::Status RestoreDisplaced(BrokerChannel& client, const std::vector<Displaced
           absl::StrFormat(
               "what was written to '%s' meanwhile is not readable yet (%s); later: %s", topic.name,
               status.message(),
-              WithLogin(options, "quorate topic restore " + ShellWord(topic.name_now))));
+              WithLogin(options, Suggestion("topic restore {topic}", topic.name_now).text())));
     }
     PrintLine(absl::StrFormat("What was written meanwhile is in topic %s", topic.name_now));
   }

@@ -144,8 +144,9 @@ int ShowOffsets(const OffsetsOptions& options) {
   const std::string what = "offsets not shown";
   const auto fail = [&](const absl::Status& status) {
     if (!options.kafka_output) {
-      return ReportError(what, status,
-                         absl::IsNotFound(status) ? Suggest(options.client, "topic list") : "");
+      return ReportError(
+          what, status,
+          absl::IsNotFound(status) ? Suggest(options.client, Suggestion("topic list")) : "");
     }
     SayOnStderr(absl::StrFormat("Error occurred: %s", status.message()));
     return +kExitFailed;

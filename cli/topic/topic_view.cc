@@ -45,7 +45,8 @@ absl::StatusOr<std::map<std::string, Topic>> FindTopics(AdminClient& client,
 
 int ReportNotFound(const TopicOptions& options, std::string_view what, const absl::Status& status) {
   const int code = ReportError(
-      what, status, absl::IsNotFound(status) ? Suggest(options.client, "topic list") : "");
+      what, status,
+      absl::IsNotFound(status) ? Suggest(options.client, Suggestion("topic list")) : "");
   return absl::IsInvalidArgument(status) ? +kExitUsage : code;
 }
 

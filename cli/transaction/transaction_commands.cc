@@ -184,7 +184,8 @@ absl::StatusOr<int64_t> AbortIfHanging(const HangingOptions& options) {
 int AbortHanging(const HangingOptions& options) {
   const absl::StatusOr<int64_t> producer = AbortIfHanging(options);
   if (!producer.ok()) {
-    return ReportError("not aborted", producer.status(), Suggest(options.client, "why"));
+    return ReportError("not aborted", producer.status(),
+                       Suggest(options.client, Suggestion("why")));
   }
   if (options.client.json()) {
     PrintJson(nlohmann::json{{"schema", "quorate.transaction.abort-hanging/1"},

@@ -197,10 +197,10 @@ class Watcher {
     why.place.client = options_.client;
     why.subject = row ? row->name : "";
     Print(kClear);
-    PrintLine(
-        !row ? "$ quorate why"
-             : Printable(absl::StrFormat("$ quorate why %s %s", row->is_group ? "group" : "topic",
-                                         ShellWord(row->name))));
+    PrintLine(!row ? "$ quorate why"
+                   : "$ " + Printable((row->is_group ? Suggestion("why group {group}", row->name)
+                                                     : Suggestion("why topic {topic}", row->name))
+                                          .text()));
     FlushOutput();
     (!row ? WhyAnything : row->is_group ? WhyOneGroup : WhyTopic)(why);
     PrintLine("\n" + Coloured(Colour::kInverse, "any key goes back"));

@@ -15,6 +15,7 @@
 
 namespace quorate {
 
+// The command line of `why` and `doctor`.
 struct WhyOptions {
   MetadataAddress place;
   std::string output = "table";
@@ -34,6 +35,9 @@ std::vector<std::string> RememberedIn(const std::string& directory);
 // configured controllers and the fenced brokers, but only in a cluster that was rescued.
 WhyFindings WhySplitQuorum(const ClientOptions& client, BrokerClients& clients,
                            const QuorumView& quorum);
+// Names the configured controllers that do not respond, or else such brokers; may be empty.
+std::string SilentControllers(BrokerClients& clients);
+
 // Prints what each topic takes, and how fast it grows. ERRORS: kUnavailable: no broker told.
 absl::Status PrintDisks(BrokerClients& clients, const ClientOptions& client, bool as_json);
 

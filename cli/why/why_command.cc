@@ -19,6 +19,8 @@
 #include "diagnosis/checks.h"
 #include "diagnosis/deletion_findings.h"
 #include "diagnosis/for_people.h"
+#include "diagnosis/offset_changes.h"
+#include "diagnosis/replication_findings.h"
 #include "history/moment.h"
 #include "history/past_answers.h"
 
@@ -54,11 +56,17 @@ void PrintWhyFinding(const FoldedFinding& folded) {
     PrintLine(absl::StrFormat("      and %d more like it; -o json has all", folded.more));
 }
 
-// No majority of controllers: then all else is as old as that.
-std::optional<WhyFinding> WithoutController(AdminClient& client, int timeout_ms) {
-  const absl::Status fresh = CheckFresh(client, timeout_ms);
-  if (fresh.ok()) return std::nullopt;
-  return NoController(std::string(fresh.message()));
+// Adds a finding if no controller is active, and then returns a short timeout for further requests:
+// dead brokers are not fenced, and would keep the command waiting.
+absl::StatusOr<ClientOptions> CheckQuorum(ClientOptions client, WhyFindings* findings) {
+  Q_ASSIGN_OR_RETURN(const auto first, AdminClient::Connect(client.access, client.timeout_ms));
+  const absl::Status fresh = CheckFresh(*first, client.timeout_ms);
+  if (fresh.ok()) return client;
+  client.timeout_ms = std::min(client.timeout_ms, kQuickMs);
+  auto clients = ConnectBrokers(client);
+  const std::string silent = clients.ok() ? SilentControllers(*clients) : "";
+  findings->push_back(NoController(silent.empty() ? std::string(fresh.message()) : silent));
+  return client;
 }
 
 absl::StatusOr<MetadataPast*> Borrow(const absl::StatusOr<std::shared_ptr<MetadataPast>>& past) {
@@ -78,7 +86,7 @@ bool NeedsCluster(const WhyOptions& options) {
   if (options.place.directory.empty()) return false;
   ReportError("cluster not asked",
               absl::InvalidArgumentError(
-                  "this needs a running cluster: omit the directory. quorate why DIRECTORY only "
+                  "this needs a running cluster: omit the directory. `quorate why DIRECTORY` only "
                   "shows what its node recorded about groups, clients and disks"));
   return true;
 }
@@ -92,14 +100,14 @@ int ReportSilence(const absl::Status& status, const ClientOptions& client) {
   }
   if (!absl::IsUnavailable(status)) return ReportUnreached("cluster not asked", status, client);
   return ReportError("cluster not asked", status,
-                     "quorate why DIRECTORY   # a node's log directory tells what it knew; quorate "
-                     "quickstart starts a new cluster");
+                     "quorate why DIRECTORY   # a node's log directory tells what it knew; "
+                     "`quorate quickstart` starts a new cluster");
 }
 
 // `topic`: orders or orders/3. Sets `image` if the topic exists. ERRORS: as FindTroubles; kNotFound
 // (no such topic).
 absl::StatusOr<WhyFindings> WhyMetadata(MetadataPast* past, const std::string& topic,
-                                        MetadataImage* image) {
+                                        MetadataImage* image, std::vector<std::string>* words) {
   Q_ASSIGN_OR_RETURN(const StatePath path, StatePath::Parse("topics/" + topic));
   if (const auto there = StateBefore(past, std::nullopt, path); !there.ok()) {
     if (auto gone = TopicGone(past, path)) return WhyFindings{*std::move(gone)};
@@ -107,6 +115,7 @@ absl::StatusOr<WhyFindings> WhyMetadata(MetadataPast* past, const std::string& t
   }
   Q_ASSIGN_OR_RETURN(const Troubles troubles, FindTroubles(past, topic));
   *image = troubles.image;
+  *words = ReassignmentNotes(troubles, topic);
   return FindingsIn(troubles, topic);
 }
 
@@ -115,24 +124,16 @@ absl::StatusOr<WhyFindings> WhyMetadata(MetadataPast* past, const std::string& t
 int WhyAnything(const WhyOptions& options) {
   const ClientOptions& client = options.place.client;
   if (!options.place.directory.empty() && !PosixFileSystem().IsDirectory(options.place.directory)) {
-    return ReportUsage("why", absl::InvalidArgumentError(absl::StrFormat(
-                                  "there is no directory '%s'; for a topic: quorate why topic %s",
-                                  options.place.directory, ShellWord(options.place.directory))));
+    return ReportUsage(
+        "why", absl::InvalidArgumentError(absl::StrFormat(
+                   "there is no directory '%s'; for a topic: %s", options.place.directory,
+                   Suggest(client, Suggestion("why topic {topic}", options.place.directory)))));
   }
   WhyFindings findings;
   std::vector<std::string> missing;
-  bool has_controller = true;
-  // Brokers that nobody could declare dead keep those waiting who ask them.
-  ClientOptions quick = client;
-  quick.timeout_ms = std::min(client.timeout_ms, kQuickMs);
-  if (options.place.directory.empty()) {
-    const auto first = AdminClient::Connect(client.access, client.timeout_ms);
-    if (!first.ok()) return ReportSilence(first.status(), client);
-    if (auto finding = WithoutController(**first, client.timeout_ms)) {
-      findings.push_back(*std::move(finding));
-      has_controller = false;
-    }
-  }
+  const auto asking = options.place.directory.empty() ? CheckQuorum(client, &findings) : client;
+  if (!asking.ok()) return ReportSilence(asking.status(), client);
+  const bool has_controller = findings.empty();
   const auto opened = OpenPast(options.place);
   if (absl::IsDeadlineExceeded(opened.status())) return ReportSilence(opened.status(), client);
   if (!opened.ok()) return MetadataExitCode("why", opened.status());
@@ -140,12 +141,13 @@ int WhyAnything(const WhyOptions& options) {
   if (!troubles.ok()) return MetadataExitCode("why", troubles.status());
   CheckResults nodes;
   CheckResults groups;
-  std::vector<std::string> words;
+  std::vector<std::string> words = ReassignmentNotes(*troubles, "");
   if (!options.place.directory.empty()) {
     words = RememberedIn(options.place.directory);
-  } else if (auto clients = ConnectBrokers(has_controller ? client : quick); clients.ok()) {
+  } else if (auto clients = ConnectBrokers(*asking); clients.ok()) {
     nodes = CheckNodes(*clients, troubles->image, has_controller);
-    groups = CheckGroups(*clients, [](const std::string&) { return true; });
+    groups = CheckGroups(
+        *clients, [](const std::string&) { return true; }, kMaxExaminedGroups);
     missing = nodes.missing;
     AddGaps(groups.missing, &missing);
     if (nodes.quorum) AddFindings(WhySplitQuorum(client, *clients, *nodes.quorum), &findings);
@@ -162,7 +164,8 @@ int WhyTopic(const WhyOptions& options) {
   if (!opened.ok()) return MetadataExitCode("why topic", opened.status());
   MetadataPast* const past = opened->get();
   MetadataImage image;
-  absl::StatusOr<WhyFindings> findings = WhyMetadata(past, options.subject, &image);
+  std::vector<std::string> words;
+  absl::StatusOr<WhyFindings> findings = WhyMetadata(past, options.subject, &image, &words);
   if (!findings.ok()) return MetadataExitCode("why topic", findings.status());
   std::vector<std::string> missing;
   const std::string topic = options.subject.substr(0, options.subject.find('/'));
@@ -172,7 +175,10 @@ int WhyTopic(const WhyOptions& options) {
     if (auto earlier = DeletedTopic(past, topic)) findings->push_back(*std::move(earlier));
   }
   if (there && options.place.directory.empty()) {
-    if (auto clients = ConnectBrokers(options.place.client); clients.ok()) {
+    const auto asking = CheckQuorum(options.place.client, &*findings);
+    if (auto clients = ConnectBrokers(asking.value_or(options.place.client)); clients.ok()) {
+      for (auto& note : OffsetChangeNotes(ReadOffsetChanges(*clients, "", topic).Take(&missing)))
+        words.push_back(std::move(note));
       AddFindings(WhyLogs(*clients, options.subject, &missing), &*findings);
       AddFindings(WhyHangingTransactions(*clients, image, options.subject, &missing), &*findings);
       AddFindings(WhyReaders(*clients, topic, &missing), &*findings);
@@ -182,7 +188,7 @@ int WhyTopic(const WhyOptions& options) {
   }
   ExplainFromHistory(past, &*findings, &missing);
   return ReportFindings(
-      kSchema, options, *std::move(findings), {}, missing,
+      kSchema, options, *std::move(findings), words, missing,
       absl::StrFormat("Nothing is wrong with %s: it has its leaders, all replicas are in sync, and "
                       "no group lost records.",
                       options.subject));
@@ -191,7 +197,9 @@ int WhyTopic(const WhyOptions& options) {
 int WhyOneGroup(const WhyOptions& options) {
   const ClientOptions& client = options.place.client;
   if (NeedsCluster(options)) return kExitUsage;
-  auto clients = ConnectBrokers(client);
+  WhyFindings quorum;
+  const auto asking = CheckQuorum(client, &quorum);
+  auto clients = asking.ok() ? ConnectBrokers(*asking) : asking.status();
   if (!clients.ok()) return ReportUnreached("cluster not asked", clients.status(), client);
   std::vector<std::string> words;
   std::vector<std::string> missing;
@@ -203,10 +211,16 @@ int WhyOneGroup(const WhyOptions& options) {
       if (one.what.starts_with("consumer")) findings = WhyFindings{one};
     }
   }
+  if (!findings.ok() && !quorum.empty()) {
+    missing.push_back("the group: " + std::string(findings.status().message()));
+    findings = WhyFindings();
+  }
   if (!findings.ok()) {
     AddGaps(missing, CommandGaps());
-    return ReportError("group not looked at", findings.status(), Suggest(client, "why"));
+    return ReportError("group not looked at", findings.status(),
+                       Suggest(client, Suggestion("why")));
   }
+  findings->insert(findings->begin(), quorum.begin(), quorum.end());
   const bool lost = std::ranges::any_of(
       *findings, [](const WhyFinding& finding) { return !finding.topic.empty(); });
   if (lost) {
@@ -266,7 +280,7 @@ Command AddWhyCommand(Command why, const std::shared_ptr<WhyOptions>& all, const
   Command command = why.AddCommand(name, sentence);
   AddServerOptions(command, &options->place.client);
   AddTableOutput(command, &options->output);
-  if (!subject.empty()) command.Add(name, &options->subject, subject).Required();
+  if (!subject.empty()) command.Add(name + ",--" + name, &options->subject, subject).Required();
   command.OnRun([options, all, run] {
     options->place.directory = all->place.directory;
     return run(*options);

@@ -7,6 +7,7 @@
 #include "absl/strings/str_format.h"
 #include "admin/log_dirs.h"
 #include "admin/nodes.h"
+#include "admin/outages.h"
 #include "base/printable.h"
 #include "cli/metadata/metadata_commands.h"
 #include "cli/terminal/output.h"
@@ -53,7 +54,19 @@ void PrintMoves(const json& moves, const ClientOptions& client) {
   PrintLine("");
   PrintLine(absl::StrFormat("%s would help: %s",
                             Counted(static_cast<int64_t>(moves.size()), "move"),
-                            Suggest(client, "rebalance --disks")));
+                            Suggest(client, Suggestion("rebalance --disks"))));
+}
+
+void PrintWaysToFreeSpace(int64_t deleted, const ClientOptions& client) {
+  if (deleted > 0) {
+    PrintLine(
+        WithLogin(client, absl::StrFormat("Besides, %s of deleted topics, which go first when "
+                                          "space runs low: quorate topic list --deleted",
+                                          SizeText(deleted))));
+  }
+  PrintLine(WithLogin(client,
+                      "Less: quorate topic alter TOPIC -c retention.ms=86400000   # or "
+                      "retention.bytes; or quorate topic delete TOPIC"));
 }
 
 }  // namespace
@@ -71,6 +84,7 @@ absl::Status PrintDisks(BrokerClients& clients, const ClientOptions& client, boo
     const auto disks = AskNode(clients.At(id), question);
     if (!disks.ok()) {
       problem = disks.status();
+      CommandGaps()->push_back(absl::StrFormat("disks of broker %d: %s", id, problem.message()));
       disk_rows.push_back({std::to_string(id), "?", std::string(problem.message())});
       continue;
     }
@@ -94,6 +108,7 @@ absl::Status PrintDisks(BrokerClients& clients, const ClientOptions& client, boo
                               {"total_bytes", directory.total_bytes()}});
     }
   }
+  AddGaps(DownBrokers(clients), CommandGaps());
   if (out["disks"].empty()) return problem;
   std::vector<std::pair<std::string, TopicSpace>> largest(topics.begin(), topics.end());
   std::stable_sort(largest.begin(), largest.end(),
@@ -119,15 +134,7 @@ absl::Status PrintDisks(BrokerClients& clients, const ClientOptions& client, boo
   PrintTable({"TOPIC", "ALL REPLICAS", "WRITTEN A DAY"}, topic_rows);
   PrintLine("");
   PrintMoves(out["moves"], client);
-  if (deleted > 0) {
-    PrintLine(
-        WithLogin(client, absl::StrFormat("Besides, %s of deleted topics, which go first when "
-                                          "space runs low: quorate topic list --deleted",
-                                          SizeText(deleted))));
-  }
-  PrintLine(WithLogin(client,
-                      "Less: quorate topic alter TOPIC -c retention.ms=86400000   # or "
-                      "retention.bytes; or quorate topic delete TOPIC"));
+  PrintWaysToFreeSpace(deleted, client);
   return absl::OkStatus();
 }
 

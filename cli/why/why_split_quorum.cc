@@ -85,4 +85,18 @@ WhyFindings WhySplitQuorum(const ClientOptions& client, BrokerClients& clients,
   return {};
 }
 
+std::string SilentControllers(BrokerClients& clients) {
+  const std::set<Endpoint> controllers = ConfiguredControllers(clients);
+  std::vector<std::string> silent;
+  for (const Endpoint& controller : controllers) {
+    if (!QueryQuorum({controller}, kSplitProbeTimeoutMs).ok())
+      silent.push_back("the controller at " + controller.ToString());
+  }
+  if (silent.size() == controllers.size()) silent.clear();  // They may respond only to nodes.
+  for (const auto& [id, address] : clients.brokers()) {
+    if (!clients.Reach(id).ok()) silent.push_back(absl::StrFormat("broker %d", id));
+  }
+  return silent.empty() ? "" : "there is no response from " + SomeOf(silent);
+}
+
 }  // namespace quorate

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "broker/group/group_coordinator.h"
+#include "broker/handlers/offset_audit.h"
 #include "broker/handlers/serve.h"
 #include "proto/kafka/error.h"
 
@@ -19,8 +20,9 @@ using kafka::DeleteGroupsRequest;
 using kafka::DeleteGroupsResponse;
 using kafka::KafkaError;
 
-void DeleteGroups(const RequestContext&, const DeleteGroupsRequest& request,
-                  Reply<DeleteGroupsResponse> reply, GroupCoordinator* groups) {
+void DeleteGroups(const RequestContext& context, const DeleteGroupsRequest& request,
+                  Reply<DeleteGroupsResponse> reply, GroupCoordinator* groups,
+                  const OffsetAudit::Sink* sink) {
   struct Waiting {
     Reply<DeleteGroupsResponse> reply;
     DeleteGroupsResponse response;
@@ -44,7 +46,10 @@ void DeleteGroups(const RequestContext&, const DeleteGroupsRequest& request,
   if (places.empty()) return waiting->reply.Send(waiting->response);
   waiting->left = places.size();
   for (const size_t i : places) {
-    groups->Delete(waiting->response.results[i].group_id, [waiting, i](KafkaError error) {
+    const std::string& group = waiting->response.results[i].group_id;
+    const OffsetAudit audit(sink, context, pb::OffsetChange::GROUP_DELETED, group);
+    groups->Delete(group, [waiting, i, audit](KafkaError error) {
+      if (error == KafkaError::kNone) audit.Record();
       waiting->response.results[i].error_code = Code(error);
       if (--waiting->left == 0) waiting->reply.Send(waiting->response);
     });

@@ -9,6 +9,7 @@
 #include "broker/group/group_coordinator.h"
 #include "broker/handlers/connected_clients.h"
 #include "broker/handlers/groups/offset_entries.h"
+#include "broker/handlers/offset_audit.h"
 #include "broker/handlers/serve.h"
 #include "broker/handlers/topic_rights.h"
 #include "proto/kafka/error.h"
@@ -54,10 +55,31 @@ CommitRequest ToCommit(const MetadataImage& image, int16_t version,
   return commit;
 }
 
+// The offsets that a reset replaces, one for each entry; empty for an ordinary commit. A consumer
+// that assigns its own partitions sends the same request as a reset, but again and again on one
+// connection, and forward.
+std::vector<int64_t> OffsetsBeforeReset(const GroupCoordinator& groups, const CommitRequest& commit,
+                                        const RequestContext& context,
+                                        const ConnectedClients& clients) {
+  if (commit.generation >= 0 || !commit.member_id.empty()) return {};
+  std::vector<OffsetKey> keys;
+  for (const CommitRequest::Entry& entry : commit.entries) keys.push_back(entry.key);
+  bool is_reset = !clients.HasCommitted(context.connection->id) ||
+                  context.client_id().find("admin") != std::string::npos;
+  std::vector<int64_t> before;
+  for (const auto& [key, stored] : groups.FetchOffsets(commit.group_id, keys).offsets) {
+    is_reset |= stored && stored->offset > commit.entries.at(before.size()).offset;
+    before.push_back(stored ? stored->offset : -1);
+  }
+  if (!is_reset) before.clear();
+  return before;
+}
+
 void OffsetCommit(const RequestContext& context, const OffsetCommitRequest& request,
                   Reply<OffsetCommitResponse> reply, ImageView* images, GroupCoordinator* groups,
-                  ConnectedClients* clients) {
-  clients->OnGroup(context.connection->id, request.group_id);
+                  ConnectedClients* clients, const OffsetAudit::Sink* sink) {
+  const uint64_t connection = context.connection->id;
+  clients->OnGroup(connection, request.group_id);
   Entries entries;
   const CommitRequest commit =
       ToCommit(*images->image(), context.version(), request, reply.access(), &entries);
@@ -68,7 +90,21 @@ void OffsetCommit(const RequestContext& context, const OffsetCommitRequest& requ
     reply.Send(response);
   };
   if (commit.entries.empty()) return answer({});
-  groups->Commit(commit, std::move(answer));
+  const std::vector<int64_t> before = OffsetsBeforeReset(*groups, commit, context, *clients);
+  if (before.empty()) return groups->Commit(commit, std::move(answer));
+  groups->Commit(commit,
+                 [answer = std::move(answer), clients, connection, before, after = commit.entries,
+                  audit = OffsetAudit(sink, context, pb::OffsetChange::RESET, commit.group_id)](
+                     const std::vector<KafkaError>& errors) mutable {
+                   for (size_t i = 0; i < before.size(); ++i) {
+                     const auto& [topic, partition] = after[i].key;
+                     if (errors[i] == KafkaError::kNone && before[i] != after[i].offset)
+                       audit.Add(topic, partition, before[i], after[i].offset);
+                   }
+                   if (errors[0] == KafkaError::kNone) clients->OnCommitted(connection);
+                   audit.Record();
+                   answer(errors);
+                 });
 }
 
 }  // namespace

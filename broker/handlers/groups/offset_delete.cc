@@ -7,6 +7,7 @@
 
 #include "broker/control/image_view.h"
 #include "broker/group/group_coordinator.h"
+#include "broker/handlers/offset_audit.h"
 #include "broker/handlers/serve.h"
 #include "broker/handlers/topic_rights.h"
 #include "proto/kafka/error.h"
@@ -20,19 +21,21 @@ using kafka::OffsetDeleteResponse;
 
 // Puts the coordinator's outcomes where no error is yet.
 void FillDeletedOffsets(const GroupCoordinator::DeletedOffsets& outcome,
-                        OffsetDeleteResponse* response) {
+                        OffsetDeleteResponse* response, OffsetAudit* audit) {
   response->error_code = Code(outcome.error);
   if (outcome.error != KafkaError::kNone) response->topics.clear();
   size_t next = 0;
   for (auto& topic : response->topics) {
     for (auto& partition : topic.partitions) {
       if (partition.error_code == 0) partition.error_code = Code(outcome.partitions.at(next++));
+      if (partition.error_code == 0) audit->Add(topic.name, partition.partition_index);
     }
   }
 }
 
-void OffsetDelete(const RequestContext&, const OffsetDeleteRequest& request,
-                  Reply<OffsetDeleteResponse> reply, ImageView* images, GroupCoordinator* groups) {
+void OffsetDelete(const RequestContext& context, const OffsetDeleteRequest& request,
+                  Reply<OffsetDeleteResponse> reply, ImageView* images, GroupCoordinator* groups,
+                  const OffsetAudit::Sink* sink) {
   OffsetDeleteResponse response;
   Access& access = reply.access();
   if (!access.AllowsGroup(AclOperation::kDelete, request.group_id)) {
@@ -59,12 +62,15 @@ void OffsetDelete(const RequestContext&, const OffsetDeleteRequest& request,
       }
     }
   }
-  groups->DeleteOffsets(request.group_id, keys,
-                        [reply = std::move(reply), response = std::move(response)](
-                            const GroupCoordinator::DeletedOffsets& outcome) mutable {
-                          FillDeletedOffsets(outcome, &response);
-                          reply.Send(response);
-                        });
+  groups->DeleteOffsets(
+      request.group_id, keys,
+      [reply = std::move(reply), response = std::move(response),
+       audit = OffsetAudit(sink, context, pb::OffsetChange::OFFSETS_DELETED, request.group_id)](
+          const GroupCoordinator::DeletedOffsets& outcome) mutable {
+        FillDeletedOffsets(outcome, &response, &audit);
+        audit.Record();
+        reply.Send(response);
+      });
 }
 
 }  // namespace

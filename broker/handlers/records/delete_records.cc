@@ -12,6 +12,7 @@
 #include "absl/strings/str_format.h"
 #include "base/check.h"
 #include "broker/control/image_view.h"
+#include "broker/handlers/offset_audit.h"
 #include "broker/handlers/serve.h"
 #include "broker/handlers/topics/topic_rules.h"
 #include "broker/replica/replica_api.h"
@@ -36,7 +37,7 @@ KafkaError DeleteRecordsError(const std::string& name, const TopicImage* topic,
   return there ? KafkaError::kNone : KafkaError::kUnknownTopicOrPartition;
 }
 
-// Says in the server's log who deleted what: no other log does.
+// Says in the server's log who deleted what.
 void TellOfTrims(const DeleteRecordsResponse& response, const std::string& client) {
   for (const auto& topic : response.topics) {
     std::string trimmed;
@@ -52,7 +53,8 @@ void TellOfTrims(const DeleteRecordsResponse& response, const std::string& clien
 }
 
 void DeleteRecords(const RequestContext& context, const DeleteRecordsRequest& request,
-                   Reply<DeleteRecordsResponse> reply, ImageView* images, ReplicaApi* replicas) {
+                   Reply<DeleteRecordsResponse> reply, ImageView* images, ReplicaApi* replicas,
+                   const OffsetAudit::Sink* sink) {
   auto response = std::make_shared<DeleteRecordsResponse>();
   const ImagePtr image = images->image();
   Access& access = reply.access();
@@ -83,14 +85,19 @@ void DeleteRecords(const RequestContext& context, const DeleteRecordsRequest& re
                                        context.connection->peer.host);
   replicas->Trim(
       std::move(queries), [response, places = std::move(places), client = std::move(client),
+                           audit = OffsetAudit(sink, context, pb::OffsetChange::RECORDS_DELETED),
                            reply = std::move(reply)](const std::vector<TrimOutcome>& all) mutable {
         QCHECK_EQ(all.size(), places.size());
         for (size_t i = 0; i < all.size(); ++i) {
           auto& answer = response->topics[places[i].topic].partitions[places[i].partition];
           answer.error_code = Code(ErrorByName(all[i].status));
           answer.low_watermark = all[i].low_watermark.value();
+          if (all[i].status.ok() && answer.low_watermark > 0)
+            audit.Add(response->topics[places[i].topic].name, answer.partition_index, -1,
+                      answer.low_watermark);
         }
         TellOfTrims(*response, client);
+        audit.Record();
         reply.Send(*response);
       });
 }

@@ -19,6 +19,7 @@ std::vector<AclOperation> ClusterOperationsFor(const pb::NodeQuestion& question)
   const bool is_known = Question::GetReflection()->GetUnknownFields(question).empty();
   switch (is_known ? question.question_case() : Question::QUESTION_NOT_SET) {
     case Question::kReadEvents:
+    case Question::kReadOffsetChanges:
     case Question::kDescribeDisks:
     case Question::kReadRights:
     case Question::kListCertificates:
@@ -65,10 +66,19 @@ class NodeAnswerFilter {
   void Apply(pb::Events* events) const {
     KeepOnly(events->mutable_events(), [this](const pb::NodeEvent& event) {
       const pb::Refusal& refusal = event.refusal();
-      return (!event.has_group() || ShowsGroup(event.group().group())) &&
+      const pb::OffsetChange& change = event.offset_change();
+      const bool is_of_group =
+          event.has_offset_change() && change.kind() != pb::OffsetChange::RECORDS_DELETED;
+      return (!is_of_group || ShowsGroup(change.group())) &&
+             (change.topic().empty() || Shows(ResourceType::kTopic, change.topic())) &&
+             (!event.has_group() || ShowsGroup(event.group().group())) &&
              (refusal.group().empty() || ShowsGroup(refusal.group())) &&
              (refusal.topic().empty() || Shows(ResourceType::kTopic, refusal.topic()));
     });
+    if (HasOnCluster(AclOperation::kDescribeConfigs)) return;
+    for (pb::NodeEvent& event : *events->mutable_events()) {
+      if (event.has_offset_change()) event.mutable_offset_change()->clear_principal();
+    }
   }
 
   void Apply(pb::Flow* flow) const {

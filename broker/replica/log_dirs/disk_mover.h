@@ -55,6 +55,8 @@ class DiskMover {
   // the replica is cancels a move. A replica that is not on this broker is awaited for an hour.
   // REQUIRES: `directory` is a log directory with an id.
   void Ask(const TopicPartition& partition, const std::string& directory);
+  // Starts the moves whose logs have opened, so that Find knows them.
+  void TakeWishes();
   // Nothing more is begun.
   void Stop() { stopped_ = true; }
 
@@ -74,7 +76,6 @@ class DiskMover {
   // Does what is due, unless the pool is at work for this object.
   void Advance();
   void AdvanceAfter(Micros pause);
-  void TakeWishes();
   // False if the wish has to wait.
   bool TakeWish(const TopicPartition& id, const std::string& directory);
   // Why the move cannot go on; OK if it can.

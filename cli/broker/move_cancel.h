@@ -1,0 +1,15 @@
+// cli/broker/move_cancel.h
+//
+// `quorate broker undrain` and `quorate rebalance --cancel`. Each leaves the drains of other
+// brokers alone.
+#pragma once
+
+#include "cli/terminal/terminal.h"
+
+namespace quorate {
+
+// Undrains `broker`; -1 cancels the reassignments that are no part of a drain. Returns the exit
+// code.
+int CancelMoves(const ClientOptions& client, int32_t broker, bool dry_run);
+
+}  // namespace quorate

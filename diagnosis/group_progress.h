@@ -1,0 +1,31 @@
+// diagnosis/group_progress.h
+//
+// Watches consumer groups for some seconds, to find those that stall or fall behind.
+#pragma once
+
+#include "admin/group_view.h"
+#include "diagnosis/group_findings.h"
+
+namespace quorate {
+
+// A group at two moments.
+struct WatchedGroup {
+  GroupView before;
+  GroupView after = before;
+  WallMillis span = 0;  // between the two
+};
+
+// The lag without the records that are already deleted.
+int64_t WaitingIn(const GroupPlace& position);
+int64_t WaitingIn(const GroupView& view);
+// Whether a member is assigned a partition of the topic.
+bool IsRead(const GroupView& view, const std::string& topic);
+
+// Waits, and sets `after` and `span` of each.
+void Watch(BrokerClients& clients, std::vector<WatchedGroup>* groups);
+GroupPace PaceOf(const WatchedGroup& group);
+// `words` gets the rates. REQUIRES: the group was watched.
+void CompareProgress(const WatchedGroup& group, WhyFindings* findings,
+                     std::vector<std::string>* words);
+
+}  // namespace quorate

@@ -1,0 +1,136 @@
+"""`why` and `blame` name the real cause, and who made a change."""
+import json
+import os
+import shlex
+import subprocess
+
+import wire
+from brokers import Brokers
+from fixture import check, create, eventually, produce_lines
+from library_tests import AUTHORIZER, offset_commit_v2
+from node import BINARY, quorate
+from why_tests import FAILED, FINDINGS, findings, on
+
+
+def run_as_printed(advice, *more):
+    for command in advice[advice.index("quorate "):].split("; "):
+        code, out, err = quorate(*shlex.split(command, comments=True)[1:], *more)
+        check(code == 0, f"{command}: {out}{err}")
+
+
+def test_resets_and_trims_are_recorded_and_survive_a_kill(fixture):
+    node = fixture.node().start()
+    create(node, "orders", "-p", "1", "-c", "retention.ms=9000000")
+    produce_lines(node, "orders", map(str, range(10)))
+    on(node, "consume", "orders", "--group", "billing", "--from-beginning", "-e")
+    on(node, "group", "reset", "billing", "--topic", "orders", "--to-offset", "2", "--yes")
+    on(node, "topic", "trim", "orders", "--before", "6", "--yes")
+    node.kill()
+    reset, trim = "billing in orders/0: 10 -> 2", "orders/0 before offset 6"
+    check(reset in quorate("metadata", "blame", node.data, "orders")[1], "not on the disk")
+    node.start()
+    eventually(lambda: on(node, "group", "describe", "billing"), "no coordinator")
+    for text in (on(node, "metadata", "blame", "orders/0"), on(node, "why", "topic", "orders"),
+                 on(node, "why", "group", "billing", code=FINDINGS)):
+        check(reset in text and trim in text and "'quorate-cli' at 127.0.0.1" in text, text)
+    check(trim in findings(node)["group-records-gone"]["because"], "retention is blamed")
+    on(node, "group", "delete-offsets", "billing", "--topic", "orders", "--yes")
+    on(node, "group", "delete", "billing", "--yes")
+    blamed = json.loads(on(node, "metadata", "blame", "--group", "billing", "-o", "json"))
+    check([one["kind"] for one in blamed["offset_changes"]]
+          == ["group_deleted", "offsets_deleted", "reset"], blamed)
+    check("deleted group billing" in on(node, "why", "group", "billing", code=FAILED), "why group")
+
+    # A consumer that assigns its own partitions does not fill the journal.
+    with wire.Connection(node.address) as connection:
+        for offset in 6, 7, 8, 9, 7:
+            check(connection.call(offset_commit_v2("own", "orders", offset))[-2:] == b"\0\0", offset)
+    blamed = json.loads(on(node, "metadata", "blame", "--group", "own", "-o", "json"))
+    check([one["partitions"][0]["before"] for one in blamed["offset_changes"]] == [9, -1], blamed)
+
+
+def test_offset_changes_are_shown_only_for_what_the_user_may_describe(fixture):
+    node = fixture.node(extra=(AUTHORIZER[0], "allow.everyone.if.no.acl.found=true")).start()
+    for topic in "open", "payroll":
+        create(node, topic)
+        on(node, "group", "reset", "g", "--topic", topic, "--to-earliest", "--yes")
+    on(node, "acl", "add", "boss", "all", "--topic", "payroll")
+    text = on(node, "why", "group", "g")
+    check("open/0" in text and "payroll" not in text, text)
+
+
+def test_acl_changes_are_blamed_in_words_and_undone(fixture):
+    node = fixture.node(extra=AUTHORIZER).start()
+
+    def last(path):
+        return on(node, "metadata", "blame", path, "-n", "1").splitlines()[-1]
+
+    on(node, "acl", "add", "billing", "read", "write", "--topic", "invoices")
+    created = last("acl/billing")
+    check("created ACL: User:billing may read topic invoices" in created, created)
+    on(node, "acl", "add", "billing", "read", "--topic", "invoices", "--prefixed", "--deny")
+    acls = on(node, "acl", "list")
+    on(node, "acl", "remove", "billing", "--deny")
+    deleted = last("acl/topic:invoices-2026").split()[0]
+    on(node, "metadata", "undo", deleted, "--dry-run")
+    check(on(node, "acl", "list") != acls, "the dry run changed an ACL")
+    on(node, "metadata", "undo", deleted, "--yes")
+    check(on(node, "acl", "list") == acls, "the ACL is not back")
+    check("since" in on(node, "metadata", "undo", deleted, "--yes", code=FAILED), "undone twice")
+    on(node, "user", "set", "alice")
+    check("password of user alice" in last("users/alice"), "users")
+    for command in ("log", "diff 0", "cat acl", "blame user_credential"):
+        text = on(node, "metadata", *command.split())
+        check("8:invoices" not in text and "5:alice" not in text, text)
+
+
+def test_undoing_an_acl_leaves_similar_acls_alone(fixture):
+    node = fixture.node(extra=AUTHORIZER).start()
+    acl = ("acl", "add", "billing", "read", "--topic", "t")
+    on(node, *acl)
+    record = on(node, "metadata", "blame", "acl").splitlines()[-1].split()[0]
+    for flag in "--prefixed", "--deny", "--host=127.0.0.9":
+        on(node, *acl, flag)
+    on(node, "metadata", "undo", record, "--yes")
+    check(on(node, "acl", "list").count("billing") == 3, on(node, "acl", "list"))
+
+
+def test_why_reports_the_stalled_group_that_why_group_finds(fixture):
+    node = fixture.node().start()
+    create(node, "orders", "-p", "1")
+    produce_lines(node, "orders", ["x" * 999] * 2000)
+    # It blocks on its output, which is never read.
+    with subprocess.Popen([BINARY, "consume", "orders", "--group", "stuck", "--from-beginning",
+                           "--bootstrap-server", node.address], stdout=subprocess.PIPE) as consumer:
+        try:
+            os.read(consumer.stdout.fileno(), 1)
+            eventually(lambda: "stuck" in on(node, "why", code=FINDINGS), "nothing is wrong", 40)
+        finally:
+            consumer.kill()
+
+
+def test_why_names_a_throttle_a_drain_and_a_lost_quorum(fixture):
+    cluster = Brokers(fixture)
+    node, extra = cluster.nodes[1], cluster.add(4)
+    create(node, "t", "--replica-assignment", "1:4", "-c", "min.insync.replicas=1",
+           "-c", "follower.replication.throttled.replicas=*")
+    cluster.run("config", "set", "--broker", "4", "follower.replication.throttled.rate=1024")
+    extra.stop()
+    produce_lines(node, "t", ["x" * 999] * 8000)
+    extra.start()
+    behind = "partition-under-replicated"
+    eventually(lambda: "throttled" in findings(node)[behind]["because"], "no throttle")
+    run_as_printed(findings(node, "topic", "t")[behind]["next"])
+    cluster.wait_whole()
+
+    cluster.run("broker", "drain", "4")
+    extra.stop()
+    eventually(lambda: "broker-down" in findings(node), "broker 4 is up")
+    run_as_printed(findings(node)["broker-down"]["next"], "--yes")
+    cluster.wait_whole()
+
+    for number in 2, 3:
+        cluster.nodes[number].kill()
+    eventually(lambda: "no-controller" in findings(node), "the quorum is not lost")
+    because = findings(node, "topic", "t")["no-controller"]["because"]
+    check(all(cluster.nodes[n].controller_address in because for n in (2, 3)), because)

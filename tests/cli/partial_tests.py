@@ -1,0 +1,92 @@
+"""A result that lacks something says so, and undoing one operation leaves others alone."""
+import pathlib
+import re
+
+from brokers import Brokers
+from fixture import check, eventually, produce_lines
+from library_tests import AUTHORIZER
+from node import quorate
+
+# The output is the same as with all brokers up.
+COMPLETE = ("topic list --deleted", "topic offsets safe", "cluster id", "user list", "acl list",
+            "config describe --topic lone", "metadata cat configs", "metadata blame acl",
+            "kafka-acls --list", "kafka-reassign-partitions --list")
+# The output comes from the metadata or from one broker, and shows the present state.
+CURRENT = {"topic list": "lone", "topic describe lone": r"none|-1", "cluster info": r"3 .*fenced",
+           "quorum status": r"\n3 ", "metadata log": "brokers/3", "metadata diff 0": "brokers/3",
+           "metadata state": "lone", "metadata snapshots": "", "cluster api-versions": "Produce"}
+# The output names the broker; with the exit code.
+PARTIAL = {"topic offsets": 5, "topic offsets lone --time latest": 5, "group list": 5,
+           "group describe --all-groups": 5, "transaction list": 5, "config list": 5,
+           "why disk": 5, "why client nobody": 5, "why topic safe": 5, "top -n 1 --every 1": 5,
+           "acl suggest": 5, "acl remove alice --dry-run": 5, "user disconnect alice --dry-run": 5,
+           "metadata blame safe": 5, "topic delete lone --dry-run": 5, "rebalance --plan": 5,
+           "rebalance --disks --plan": 5, "topic alter lone -c retention.ms=1000 --dry-run": 5,
+           "why": 4, "why topic lone": 4, "doctor": 4, "security status": 4, "upgrade check": 4,
+           "why group b": 3, "group describe b": 3, "transaction describe b": 3,
+           "config describe --broker 3": 3, "consume lone --from-beginning -e --timeout-ms 2000": 5}
+# These change the cluster, or need none. The shell has the same code as cat and log.
+OTHERS = (r"quickstart|server|format|storage|ready|produce|broker|log|chaos|simulate|"
+          r"config (set|unset|check|print)|topic (create|trim|restore)|group (reset|delete)|"
+          r"cluster (up|down|list)|upgrade finish|transaction abort|metadata (undo|shell)|"
+          r"quorum (add|remove|upgrade|rescue)|security init|user (set|delete)|acl add")
+
+
+def test_each_read_only_command_is_complete_or_names_the_broker_that_is_down(fixture):
+    reference = (pathlib.Path(__file__).parents[2] / "docs/commands.md").read_text()
+    for name in re.findall(r"^#+ quorate (.+)", reference, re.M):
+        check(re.match(OTHERS, name) or any(line.startswith(name) for line in
+                                            (*COMPLETE, *CURRENT, *PARTIAL)), f"{name} is untested")
+    cluster = Brokers(fixture, *AUTHORIZER)
+    # The key "a" belongs to partition 1, and "b" to partition 0.
+    for topic, replicas in (("safe", "1:2"), ("lone", "3,1"), ("__consumer_offsets", "3,1"),
+                            ("__transaction_state", "3,1")):
+        cluster.run("topic", "create", topic, "--replica-assignment", replicas,
+                    "-c", "min.insync.replicas=1")
+    cluster.run("acl", "add", "alice", "read", "--topic", "lone")
+    produce_lines(cluster.nodes[1], "lone", "123")
+    for group in "ab":
+        eventually(lambda g=group: cluster.run("group", "reset", g, "--topic", "lone",
+                                               "--to-earliest", "--yes"), "no group")
+
+    def run(line):
+        code, out, err = quorate(*line.split(), "--bootstrap-server", cluster.nodes[1].address)
+        return code, re.sub(r"now, behind record.*", "", out + err)
+
+    before = {line: run(line) for line in COMPLETE}
+    cluster.nodes[3].kill()
+    eventually(lambda: run("why topic lone")[0] == 4 and 3 not in cluster.up(), "not fenced")
+    wrong = {line: got for line in COMPLETE if (got := run(line)) != (0, before[line][1])}
+    for line, shown in CURRENT.items():
+        code, text = run(line)
+        if code != 0 or not re.search(shown, text):
+            wrong[line] = code, text
+    for line, expected in PARTIAL.items():
+        code, text = run(line)
+        if code != expected or not re.search(r"(broker|node) 3", text):
+            wrong[line] = code, text
+    check(not wrong, wrong)
+    listed = cluster.ask("group", "list")
+    check(len(listed["groups"]) == 1 and "broker 3" in listed["missing"][0], listed)
+    tool = pathlib.Path(fixture.directory, "kafka-get-offsets")
+    tool.symlink_to(pathlib.Path(cluster.binary).resolve())
+    code, _, err = quorate("--topic", "lone", "--bootstrap-server", cluster.nodes[1].address,
+                           binary=str(tool))
+    check(code == 0 and "broker 3" in err, f"{code}: {err}")
+
+
+def test_cancelling_leaves_the_drain_of_another_broker_alone(fixture):
+    cluster = Brokers(fixture)
+    cluster.add(4)
+    cluster.run("topic", "create", "t", "--replica-assignment", "3:4")
+    produce_lines(cluster.nodes[1], "t", ["x" * 999] * 8000)
+    for broker in "43":
+        cluster.run("broker", "drain", broker, "--speed", "10kB", "--no-wait")
+    for line in ("broker undrain 3", "broker undrain 3", "rebalance --cancel"):
+        check("drain of broker 4 continues" in cluster.run(*line.split()), line)
+        eventually(lambda: re.search(r"leaving 4$", cluster.run("topic", "describe", "t"), re.M),
+                   f"after {line}")
+    check("throttled to 10" in cluster.run("why"), "the drain lost its speed")
+    cluster.run("broker", "drain", "4", "--speed", "unlimited")
+    replicas = cluster.partitions("t")[0]["replicas"]
+    check(len(replicas) == 2 and 3 in replicas and 4 not in replicas, replicas)
