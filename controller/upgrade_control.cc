@@ -26,7 +26,9 @@ std::string WhyNot(const Update& update, const Feature& feature, int32_t now,
     return absl::StrFormat("this version has the levels %d to %d", feature.min, feature.max);
   }
   if (feature.name == "kraft.version" && !quorum.dynamic_voters) {
-    return level == 0 ? "" : "`quorate quorum upgrade` makes voters that can be changed";
+    return level == 0
+               ? ""
+               : "`quorate quorum upgrade -c server.properties` makes voters that can be changed";
   }
   if (level < now && !update.may_lower()) return "it is lower, and no downgrade was asked for";
   if (level > now && update.may_lower()) return "it is higher, and a downgrade was asked for";

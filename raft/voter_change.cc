@@ -65,9 +65,10 @@ absl::StatusOr<VoterSet> Add(const VoterSet& voters, const VoterChange& change) 
                         node.value(), known->directory.ToString()));
   }
   if (change.automatic && voters.WasRemoved(change.voter)) {
-    return absl::FailedPreconditionError(absl::StrFormat(
-        "node %d was removed and does not join again on its own: `quorate quorum add-voter`",
-        node.value()));
+    return absl::FailedPreconditionError(
+        absl::StrFormat("node %d was removed and does not join again on its own: `quorate quorum "
+                        "add-voter -c server.properties`",
+                        node.value()));
   }
   return voters.With(change.voter, change.endpoint);
 }

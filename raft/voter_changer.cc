@@ -87,7 +87,7 @@ absl::StatusOr<raft::VoterSet> VoterChanger::CheckedVotersAfter(const VoterChang
   } else if (!core_.voter_history().dynamic()) {
     return absl::FailedPreconditionError(
         "the voters are those of controller.quorum.voters (kraft.version 0): run `quorate quorum "
-        "upgrade` first");
+        "upgrade -c server.properties` first");
   } else {
     Q_ASSIGN_OR_RETURN(next, VotersAfter(core_.voters(), change));
     Q_RETURN_IF_ERROR(CheckLevels(next));

@@ -193,6 +193,7 @@ void RegisterVoterCommands(Command quorum) {
   command = quorum.AddCommand(
       "remove-voter", "Remove a controller from the voters, even if it is permanently lost");
   AddVoterOptions(command, remove.get(), false);
+  command.Get("--id").Required();
   command.OnRun([remove] {
     return RunVoterChange("quorum remove-voter", *remove, LeavingVoter(*remove),
                           absl::StrFormat("Node %d votes no more", remove->id));

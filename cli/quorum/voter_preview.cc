@@ -80,7 +80,8 @@ absl::StatusOr<VoterPreview> PreviewOf(const QuorumView& view, const VoterChange
     }
   } else if (view.dynamic_voters == false) {
     return absl::FailedPreconditionError(
-        "the voters are those of controller.quorum.voters: run `quorate quorum upgrade` first");
+        "the voters are those of controller.quorum.voters: run `quorate quorum upgrade -c "
+        "server.properties` first");
   } else {
     Q_ASSIGN_OR_RETURN(next, VotersAfter(voters, change));
   }
@@ -95,7 +96,8 @@ absl::StatusOr<VoterPreview> PreviewOf(const QuorumView& view, const VoterChange
   AddRisksOfVoters(view, preview, &preview.risks);
   if (!view.dynamic_voters && change.kind != VoterChange::Kind::kUpgrade) {
     preview.risks.push_back(
-        "voters of controller.quorum.voters cannot be changed before `quorate quorum upgrade`; the "
+        "voters of controller.quorum.voters cannot be changed before `quorate quorum upgrade -c "
+        "server.properties`; the "
         "controllers themselves (-c) can tell whether they are");
   }
   return preview;

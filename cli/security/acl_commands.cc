@@ -87,6 +87,8 @@ int AddAcls(const AclOptions& options) {
   if (options.plan) return PlanAcls(options, *rules, {});
 
   const absl::Status added = RunOnce(options.client, CreateAcls, *rules);
+  if (added.ok() && options.client.json())
+    PrintJson(json{{"schema", "quorate.acl.add/1"}, {"added", rules->size()}});
   return added.ok() ? +kExitDone : ReportRejected(kWhat, added, options.client);
 }
 
@@ -105,7 +107,11 @@ int RemoveAcls(const AclOptions& options) {
         absl::StrFormat("warning: a DENY on %s was removed too, which may give the user access",
                         Printable(acl->name)));
   }
-  PrintLine(absl::StrFormat("%d removed", removed->size()));
+  if (options.client.json()) {
+    PrintJson(json{{"schema", "quorate.acl.remove/1"}, {"removed", removed->size()}});
+  } else {
+    PrintLine(absl::StrFormat("%d removed", removed->size()));
+  }
   if (!known.empty()) WarnAfterRemoval(options.client, known);
   return kExitDone;
 }

@@ -36,9 +36,16 @@ absl::StatusOr<std::vector<DeletedTopicView>> ReadDeletedTopics(const ClientOpti
   return DeletedTopicsIn(past.get());
 }
 
+void PrintTopicChange(const char* schema, const TopicOptions& options, json fields) {
+  fields.update(json{{"schema", schema}, {"name", options.topic}, {"dry_run", options.dry_run}});
+  if (options.client.json()) PrintJson(std::move(fields));
+}
+
 int PreviewDeletion(BrokerClients& client, const TopicOptions& options, const std::string& what) {
   const absl::StatusOr<TopicSize> size = SizeOfTopic(client, options.topic).Take(CommandGaps());
   if (!size.ok()) return ReportTopicError(options, what, size.status());
+  PrintTopicChange("quorate.topic.delete/1", options, {{"existed", true}, {"bytes", size->bytes}});
+  if (options.client.json()) return kExitDone;
   PrintLine(absl::StrFormat("Would delete topic %s: %s%s", options.topic, TopicSizeText(*size),
                             options.now ? ", permanently" : ""));
   const auto stakes = StakesOf(client, options.topic);
@@ -79,10 +86,13 @@ int DeleteOne(const TopicOptions& options) {
     const auto kept_until = DeleteTopics(client, {options.topic}, options.now);
     if (options.if_exists &&
         kafka::CarriedError(kept_until.status()) == KafkaError::kUnknownTopicOrPartition) {
+      PrintTopicChange("quorate.topic.delete/1", options, {{"existed", false}});
       if (tells) PrintLine("There was no topic " + options.topic);
       return +kExitDone;
     }
     if (!kept_until.ok()) return ReportTopicError(options, what, kept_until.status());
+    PrintTopicChange("quorate.topic.delete/1", options,
+                     {{"existed", true}, {"kept_until_ms", *kept_until}});
     if (tells) PrintDeleted(options, size, *kept_until);
     return +kExitDone;
   });
@@ -158,6 +168,9 @@ int RestoreTopic(const TopicOptions& options) {
       if (!all.ok()) return ReportError("only the older topic is back", all);
     }
     const bool tells = !options.client.json() && !options.kafka_output;
+    PrintTopicChange(
+        "quorate.topic.restore/1", options,
+        {{"newer_topic", displaced->empty() ? json() : json(displaced->front().name_now)}});
     if (tells && options.id.empty()) TellNamesakes(options);
     return +kExitDone;
   });
@@ -203,7 +216,8 @@ absl::Status RestoreDisplaced(BrokerChannel& client, const std::vector<Displaced
               status.message(),
               WithLogin(options, Suggestion("topic restore {topic}", topic.name_now).text())));
     }
-    PrintLine(absl::StrFormat("What was written meanwhile is in topic %s", topic.name_now));
+    if (!options.json())
+      PrintLine(absl::StrFormat("What was written meanwhile is in topic %s", topic.name_now));
   }
   return absl::OkStatus();
 }

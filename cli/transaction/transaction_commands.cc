@@ -130,13 +130,20 @@ int AbortOne(const TransactionOptions& options) {
       clients.ok() ? FindTransaction(*clients, options.id, &coordinator) : clients.status();
   if (!found.ok()) return ReportUnreached("not aborted", found.status(), options.client);
   const DescribedTransaction& state = *found;
+  const auto report = [&](const std::string& text) {
+    if (!options.client.json()) return PrintLine(text);
+    PrintJson(nlohmann::json{{"schema", "quorate.transaction.abort/1"},
+                             {"transactional_id", options.id},
+                             {"was_open", state.transaction_state == "Ongoing"},
+                             {"dry_run", options.dry_run}});
+  };
   if (state.transaction_state != "Ongoing") {
-    PrintLine(absl::StrFormat("Nothing done: no transaction of %s is open (%s)", options.id,
-                              state.transaction_state));
+    report(absl::StrFormat("Nothing done: no transaction of %s is open (%s)", options.id,
+                           state.transaction_state));
     return kExitDone;
   }
   if (options.dry_run) {
-    PrintLine(absl::StrFormat(
+    report(absl::StrFormat(
         "Would abort the transaction of %s, open for %d s: what it wrote to %s is never read by "
         "read_committed consumers. Its producer %d gets an error and must be restarted",
         options.id,
@@ -147,7 +154,7 @@ int AbortOne(const TransactionOptions& options) {
   const absl::Status aborted =
       Abort(clients->At(coordinator), options, state.transaction_timeout_ms);
   if (!aborted.ok()) return ReportError("not aborted", aborted);
-  PrintLine(absl::StrFormat(
+  report(absl::StrFormat(
       "Aborted the transaction of %s. Its producer gets an error and must be restarted",
       options.id));
   return kExitDone;

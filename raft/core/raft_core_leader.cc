@@ -57,7 +57,7 @@ absl::Status RaftCore::CheckVoterChange(const VoterSet& next, MonoTime now) cons
   if (!voter_history_.dynamic() && next.DistanceTo(voters()) != 0) {
     return absl::FailedPreconditionError(
         "the voters are those of controller.quorum.voters (kraft.version 0): run `quorate quorum "
-        "upgrade` first");
+        "upgrade -c server.properties` first");
   }
   if (!is_active_leader()) {
     return absl::FailedPreconditionError(

@@ -1,4 +1,5 @@
 """A result that lacks something says so, and undoing one operation leaves others alone."""
+import json
 import pathlib
 import re
 
@@ -90,3 +91,12 @@ def test_cancelling_leaves_the_drain_of_another_broker_alone(fixture):
     cluster.run("broker", "drain", "4", "--speed", "unlimited")
     replicas = cluster.partitions("t")[0]["replicas"]
     check(len(replicas) == 2 and 3 in replicas and 4 not in replicas, replicas)
+
+
+def test_changes_print_json_when_asked_to(fixture):
+    node = fixture.node(extra=AUTHORIZER).start()
+    for line, field in (("topic create t", "schema"), ("topic delete t --dry-run", "dry_run"),
+                        ("topic delete t --yes", "kept_until_ms"), ("topic restore t", "name"),
+                        ("acl add a read --topic t", "added"), ("acl remove a", "removed")):
+        _, out, err = quorate(*line.split(), "-o", "json", "--bootstrap-server", node.address)
+        check(json.loads(out)[field], f"{line}: {out}{err}")
