@@ -104,6 +104,13 @@ std::map<std::string_view, ConfigKey> ToTell(const BrokerConfig& config, const M
   return keys;
 }
 
+// Cruise Control deletes a throttle, and then waits until it is no longer described.
+bool IsUnsetThrottle(std::string_view name, const std::vector<ResolvedConfig>& places) {
+  const bool is_throttle = name.ends_with(".replication.throttled.rate") ||
+                           name == "replica.alter.log.dirs.io.max.bytes.per.second";
+  return is_throttle && (places.empty() || places.front().source == ConfigSource::kDefault);
+}
+
 void DescribeBroker(const BrokerConfig* config, ImageView* images,
                     const DescribeConfigsRequest& request, const Resource& asked,
                     DescribedResource* out) {
@@ -124,6 +131,7 @@ void DescribeBroker(const BrokerConfig* config, ImageView* images,
         return place.source != ConfigSource::kDynamicDefaultBroker;
       });
     }
+    if (IsUnsetThrottle(name, places)) continue;
     const bool idle = key.use == ConfigUse::kWithoutEffect;
     Entry& entry = out->configs.emplace_back(EntryOf(
         request, name, key.type, (idle ? "No effect: " : "") + std::string(key.text), places));
