@@ -5,8 +5,10 @@
 #include <vector>
 
 #include "absl/functional/function_ref.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
+#include "client/blocking/listener_hint.h"
 #include "client/blocking/sasl_login.h"
 #include "client/blocking/secured.h"
 #include "node/config/config_keys.h"
@@ -81,14 +83,29 @@ AdminClient::AdminClient(ClusterAccess access, std::unique_ptr<Connection> conne
   connection_.Start(std::move(connection));
 }
 
+absl::StatusOr<std::unique_ptr<AdminClient>> AdminClient::Open(const Endpoint& server,
+                                                               const ClusterAccess& access,
+                                                               int timeout_ms) {
+  Q_ASSIGN_OR_RETURN(auto stream, BlockingStream::Connect(server, timeout_ms));
+  BlockingStream* const raw = stream.get();
+  Q_ASSIGN_OR_RETURN(auto connection, Secured(std::move(stream), access.security()));
+  std::unique_ptr<AdminClient> client(new AdminClient(access, std::move(connection), raw));
+  client->timeout_ms_ = timeout_ms;
+  return client;
+}
+
 absl::StatusOr<std::unique_ptr<AdminClient>> AdminClient::Connect(const ClusterAccess& access,
                                                                   int timeout_ms) {
   std::unique_ptr<AdminClient> client;
   const auto connect = [&](const Endpoint& server, int patience_ms, bool is_last) -> absl::Status {
-    Q_ASSIGN_OR_RETURN(auto stream, BlockingStream::Connect(server, patience_ms));
-    BlockingStream* const raw = stream.get();
-    Q_ASSIGN_OR_RETURN(auto connection, Secured(std::move(stream), access.security()));
-    client.reset(new AdminClient(access, std::move(connection), raw));
+    auto opened = Open(server, access, patience_ms);
+    if (absl::Status why = opened.status(); !why.ok()) {
+      if (!access.security().uses_tls() || absl::IsDeadlineExceeded(why)) return why;
+      return absl::Status(why.code(), std::string(why.message()) +
+                                          ListenerHint(server, access.security(), patience_ms));
+    }
+    client = *std::move(opened);
+    client->may_need_hint_ = true;
     client->timeout_ms_ = timeout_ms;
     Q_RETURN_IF_ERROR(LogIn(*client, access.security(), patience_ms));
     if (is_last) return absl::OkStatus();
@@ -109,7 +126,13 @@ absl::Status AdminClient::Run(const Exchange& exchange) {
                       });
   while (!status.has_value()) stream_->Wait();
   answered_ = answered_ || status->ok();
-  return status->ok() ? *status : ExplainLostResponse(exchange.api, *status);
+  if (status->ok()) {
+    if (exchange.api != kafka::ApiKey::kApiVersions) may_need_hint_ = false;
+    return *status;
+  }
+  if (may_need_hint_ && !usable() && !absl::IsDeadlineExceeded(*status))
+    hint_ = ListenerHint(server(), access_.security(), exchange.timeout_ms);
+  return hint_.empty() ? ExplainLostResponse(exchange.api, *status) : Explain(*status);
 }
 
 void AdminClient::Sleep(Micros time) { std::this_thread::sleep_for(time); }
@@ -127,9 +150,11 @@ absl::Status AdminClient::ExplainLostResponse(kafka::ApiKey api, const absl::Sta
 
 absl::Status AdminClient::Explain(const absl::Status& why) const {
   const bool strange = absl::IsDataLoss(why) || (absl::IsUnavailable(why) && !answered_);
-  return absl::Status(why.code(),
-                      absl::StrFormat("%s: %s%s", server().ToString(), std::string(why.message()),
-                                      strange ? "; is it a listener for Kafka's clients?" : ""));
+  const bool has_cause = !hint_.empty() || absl::StrContains(why.message(), "certificate");
+  return absl::Status(
+      why.code(),
+      absl::StrFormat("%s: %s%s", server().ToString(), std::string(why.message()),
+                      strange && !has_cause ? "; is it a listener for Kafka's clients?" : hint_));
 }
 
 }  // namespace quorate

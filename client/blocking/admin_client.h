@@ -44,6 +44,12 @@ class AdminClient final : public BrokerChannel {
   // server and what it said.
   static absl::StatusOr<std::unique_ptr<AdminClient>> Connect(const ClusterAccess& access,
                                                               int timeout_ms);
+  // Connects to `server`, with TLS if `access` has it, but without SASL. Its errors get no
+  // ListenerHint. ERRORS: as BlockingStream::Connect and Secured.
+  static absl::StatusOr<std::unique_ptr<AdminClient>> Open(const Endpoint& server,
+                                                           const ClusterAccess& access,
+                                                           int timeout_ms);
+
   AdminClient(const AdminClient&) = delete;
   AdminClient& operator=(const AdminClient&) = delete;
 
@@ -74,6 +80,8 @@ class AdminClient final : public BrokerChannel {
   BlockingStream* const stream_;  // the connection's
   int timeout_ms_ = 0;
   bool answered_ = false;
+  bool may_need_hint_ = false;  // from Connect until a response other than ApiVersions
+  std::string hint_;            // the ListenerHint for the failure
 };
 
 }  // namespace quorate
