@@ -9,7 +9,9 @@
 #include "absl/status/status.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
 #include "base/posix/posix_file_system.h"
 #include "base/status_macros.h"
 #include "security/keys/key_store.h"
@@ -193,15 +195,28 @@ absl::Status Reading::ReadTls(ClientSecurity* security) const {
   return ReadKey(&security->keys);
 }
 
+// None if the file has no such section, as on a broker's machine.
+absl::StatusOr<std::vector<JaasModule>> ClientModulesIn(const std::string& file) {
+  Q_ASSIGN_OR_RETURN(const std::string text, ReadWhole(file, kMostBytes));
+  Q_ASSIGN_OR_RETURN(auto sections, ParseJaasFile(text));
+  return sections["KafkaClient"];
+}
+
 absl::Status Reading::ReadLogin(ClientSecurity* security) const {
   security->mechanism = Value({"sasl.mechanism", "sasl.mechanisms"});
   if (security->mechanism.empty()) security->mechanism = kDefaultMechanism;
   security->user = Value({"sasl.username"});
   security->password = Value({"sasl.password"});
   const std::string text = Value({"sasl.jaas.config"});
-  if (text.empty()) return absl::OkStatus();
-  const absl::StatusOr<std::vector<JaasModule>> modules = ParseJaas(text);
-  if (!modules.ok()) return Wrong("sasl.jaas.config", modules.status());
+  const std::string file = ClientJaasFile();
+  if (text.empty() && (file.empty() || !security->user.empty() || !security->is_by_password()))
+    return absl::OkStatus();
+  const auto modules = text.empty() ? ClientModulesIn(file) : ParseJaas(text);
+  if (!modules.ok()) {
+    return Wrong(text.empty() ? "the JAAS file of KAFKA_OPTS" : "sasl.jaas.config",
+                 modules.status());
+  }
+  if (modules->empty()) return absl::OkStatus();
   const auto& options = modules->front().options;
   if (const auto user = options.find("username"); user != options.end()) {
     security->user = user->second;
@@ -262,6 +277,19 @@ std::vector<std::string> OverriddenIn(const ClientSettings& settings) {
     }
   }
   return sentences;
+}
+
+std::string ClientJaasFile() {
+  const char* const options = std::getenv("KAFKA_OPTS");
+  if (options == nullptr) return "";
+  std::string file;
+  for (absl::string_view word : absl::StrSplit(options, absl::ByAnyChar(" \t\r\n"))) {
+    const std::string unquoted = absl::StrReplaceAll(word, {{"\"", ""}, {"'", ""}, {"==", "="}});
+    word = unquoted;
+    if (absl::ConsumePrefix(&word, "-Djava.security.auth.login.config="))
+      file = std::string(absl::StripPrefix(word, "file:"));
+  }
+  return file;
 }
 
 bool IsOfSecurity(std::string_view key) {

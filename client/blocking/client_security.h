@@ -46,6 +46,10 @@ absl::StatusOr<ClientSecurity> SecurityIn(const ClientSettings& settings);
 // A sentence for each setting that SecurityIn ignores because of another one.
 std::vector<std::string> OverriddenIn(const ClientSettings& settings);
 
+// The JAAS file that $KAFKA_OPTS names, or "". SecurityIn reads its section KafkaClient if the
+// settings have no credentials.
+std::string ClientJaasFile();
+
 // Whether SecurityIn heeds a setting of this name.
 bool IsOfSecurity(std::string_view key);
 

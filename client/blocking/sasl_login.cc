@@ -45,6 +45,11 @@ absl::Status LogIn(AdminClient& client, const ClientSecurity& security, int time
   OpenSslSecretSource secrets;
   SaslExchange sasl(security.mechanism, security.user, security.password, secrets);
   Q_RETURN_IF_ERROR(Exchange(client, sasl, sasl.Handshake(), timeout_ms));
+  if (security.user.empty()) {
+    return Refused(client,
+                   "no user is set; set sasl.jaas.config, or name a JAAS file with a KafkaClient "
+                   "section in KAFKA_OPTS");
+  }
   while (!sasl.done()) Q_RETURN_IF_ERROR(Exchange(client, sasl, sasl.NextRequest(), timeout_ms));
   return absl::OkStatus();
 }
