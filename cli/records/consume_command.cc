@@ -12,6 +12,7 @@
 #include "base/status_macros.h"
 #include "cli/commands/commands.h"
 #include "cli/config/client_config.h"
+#include "cli/records/consume_options.h"
 #include "cli/records/property.h"
 #include "cli/records/record_format.h"
 #include "cli/terminal/command_line.h"
@@ -22,7 +23,6 @@
 #include "client/blocking/admin_client.h"
 #include "client/rdkafka/rdkafka_client.h"
 #include "client/rdkafka/until_exit.h"
-#include "metadata/config/config_text.h"
 #include "node/config/config_keys.h"
 
 namespace quorate {
@@ -30,93 +30,8 @@ namespace {
 
 using SteadyClock = std::chrono::steady_clock;
 
-constexpr int64_t kBeginning = -2;
-constexpr int64_t kEnd = -1;
 constexpr int kConsumerPollMs = 200;
 constexpr int64_t kRecordsPerFlush = 1000;
-
-struct ConsumeOptions {
-  ClientOptions client;
-  std::string topic;
-  std::string include;  // a pattern of topics, in place of one
-  std::string formatter;
-  std::string group;
-  int partition = -1;
-  std::string offset = "latest";
-  bool from_beginning = false;
-  int64_t max_messages = -1;
-  int64_t idle_ms = -1;
-  bool exit_at_end = false;
-  std::string output = "text";
-  std::string isolation;
-  std::vector<std::string> properties;
-  std::vector<std::string> client_properties;
-  // Whether they were typed.
-  bool has_partition = false;
-  bool has_offset = false;
-  bool has_timeout = false;
-};
-
-// What cannot be had together.
-absl::Status CheckTogether(const ConsumeOptions& options) {
-  if (!options.group.empty() && options.has_partition) {
-    return absl::InvalidArgumentError(
-        "--partition and --group: in a group each member is given its partitions; without --group "
-        "any partition can be read");
-  }
-  if (!options.group.empty() && options.has_offset) {
-    return absl::InvalidArgumentError(
-        "--offset and --group: a group resumes from its committed offsets (--from-beginning: from "
-        "the first record where it has none); without --group any offset can be read");
-  }
-  if (options.from_beginning && options.has_offset && options.offset != "earliest") {
-    return absl::InvalidArgumentError(absl::StrFormat(
-        "--from-beginning and --offset %s conflict: give only one", options.offset));
-  }
-  if (options.has_partition && options.partition < 0) {
-    return absl::InvalidArgumentError(
-        absl::StrFormat("--partition %d: a number from 0 expected", options.partition));
-  }
-  return absl::OkStatus();
-}
-
-ClientProperties ConsumerPropertiesFor(const ConsumeOptions& options,
-                                       const ClientProperties& given) {
-  ClientProperties properties = {
-      {"group.id", options.group.empty() ? "quorate-consume" : options.group},
-      {"enable.auto.commit", options.group.empty() ? "false" : "true"},
-      {"enable.auto.offset.store", "false"},  // A record counts once it is written.
-      {"enable.partition.eof", "true"},
-      {"auto.offset.reset", options.from_beginning ? "earliest" : "latest"}};
-  if (!options.isolation.empty()) properties["isolation.level"] = options.isolation;
-  for (const auto& [key, value] : given) properties[key] = value;
-  return properties;
-}
-
-// A group and a begin may also be given as client properties, as Kafka's console consumer takes
-// them.
-void HeedProperties(const ClientProperties& given, ConsumeOptions* options) {
-  const bool by_hand = options->has_partition || options->has_offset;
-  if (const auto group = given.find("group.id"); group != given.end() && !by_hand) {
-    options->group = group->second;
-  }
-  const auto reset = given.find("auto.offset.reset");
-  if (reset != given.end() && !by_hand) {
-    options->from_beginning = options->from_beginning || reset->second == "earliest" ||
-                              reset->second == "smallest" || reset->second == "beginning";
-  }
-}
-
-absl::StatusOr<int64_t> StartOffset(const ConsumeOptions& options) {
-  if (options.from_beginning || options.offset == "earliest") return kBeginning;
-  if (options.offset == "latest") return kEnd;
-  const std::optional<int64_t> number = ParseInteger(options.offset);
-  if (!number || *number < 0) {
-    return absl::InvalidArgumentError(absl::StrFormat(
-        "--offset %s: earliest, latest or a number from 0 expected", options.offset));
-  }
-  return *number;
-}
 
 // Subscribes (with --group) or assigns; returns how many partitions `topics` have.
 absl::StatusOr<int32_t> Begin(Consumer& consumer, const ConsumeOptions& options,
@@ -184,7 +99,13 @@ class Reading {
 };
 
 void Reading::Write(const ConsumedRecord& record) {
-  Print(options_.output == "text" ? FormatRecord(record, format_) : JsonRecord(record));
+  if (options_.skip_on_error && !CanDeserialize(record, format_)) {
+    SayOnStderr(
+        absl::StrFormat("warning: skipped offset %d of %s-%d, which the deserializer cannot read",
+                        record.offset, record.topic, record.partition));
+  } else {
+    Print(options_.output == "text" ? FormatRecord(record, format_) : JsonRecord(record));
+  }
   positions_[{std::string(record.topic), record.partition}] = record.offset + 1;
   ++count_;
 }
@@ -309,8 +230,8 @@ std::optional<int> CannotBegin(const ConsumeOptions& options, const ClientProper
   *topics = {options.topic};
   const std::optional<ClusterAccess> access = AdminAccess(properties, options.client.access);
   if (!access && options.include.empty()) {
-    absl::Status let_in = CheckReachable(options.client.access.servers(), timeout_ms);
-    if (let_in.ok()) let_in = consumer.WaitForLogin(timeout_ms);
+    const absl::Status let_in = AwaitConnection(
+        options.client, properties, [&](int wait_ms) { return consumer.WaitForLogin(wait_ms); });
     if (let_in.ok()) return std::nullopt;
     return ReportUnreached("consume", let_in, options.client);
   }
@@ -338,8 +259,8 @@ int Consume(ConsumeOptions options) {
   const absl::Status secured = TakeJavaSecurity(&options.client_properties, &options.client);
   if (!secured.ok()) return ReportUsage("consume", secured);
   ClientProperties wanted;
-  ApplyClientSettings(options.client, &wanted);
-  const absl::Status read = ApplyClientProperties(options.client_properties, &wanted);
+  absl::Status read = ApplyClientSettings(options.client, options.client_properties, &wanted);
+  read.Update(PrependPropertiesFile(options.formatter_config, &options.properties));
   if (!read.ok()) return ReportUsage("consume", read);
   HeedProperties(wanted, &options);
   if (absl::Status status = CheckTogether(options); !status.ok()) {
@@ -408,10 +329,15 @@ void RegisterConsumeCommand(Command app) {
   command.Add("--property,--formatter-property", &options->properties,
               "print.key=true, print.offset=true, ...; may be repeated");
   command.Add("-X,--command-property,--consumer-property", &options->client_properties,
-              "Any librdkafka property, key=value; may be repeated");
+              "A librdkafka or Java consumer property, key=value; may be repeated");
   command.Add("--formatter", &options->formatter,
               "Formatter, as in Kafka's console consumer: DefaultMessageFormatter, "
               "LoggingMessageFormatter or NoOpMessageFormatter");
+  command.Add("--formatter-config", &options->formatter_config,
+              "File with defaults for --property");
+  command.AddFlag(
+      "--skip-message-on-error", &options->skip_on_error,
+      "Skip records that the deserializer cannot read, and name them on standard error");
   command.OnRun([options, command] {
     options->has_partition = command.Get("--partition").given();
     options->has_offset = command.Get("--offset").given();

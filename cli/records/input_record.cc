@@ -11,16 +11,21 @@ namespace quorate {
 namespace {
 
 // "a:1,b:2" as Kafka's console producer reads it.
-absl::Status ParseHeaders(std::string_view text, std::vector<ClientHeader>* headers) {
+absl::Status ParseHeaders(std::string_view text, const LineFormat& format,
+                          std::vector<ClientHeader>* headers) {
+  if (text == format.null_marker) return absl::OkStatus();
   while (!text.empty()) {
-    const size_t comma = std::min(text.find(','), text.size());
-    const std::string_view item = text.substr(0, comma);
-    text.remove_prefix(std::min(comma + 1, text.size()));
-    const size_t colon = item.find(':');
-    if (colon == std::string_view::npos) {
-      return absl::InvalidArgumentError(absl::StrFormat("header '%s' has no ':'", item));
+    const std::string_view item = text.substr(0, text.find(format.headers_separator));
+    text.remove_prefix(std::min(item.size() + format.headers_separator.size(), text.size()));
+    const size_t colon = item.find(format.headers_key_separator);
+    headers->push_back({std::string(item.substr(0, colon)), std::nullopt});
+    if (colon != std::string_view::npos) {
+      const std::string_view value = item.substr(colon + format.headers_key_separator.size());
+      if (value.empty() || value != format.null_marker) headers->back().value = std::string(value);
+    } else if (!format.ignore_error) {
+      return absl::InvalidArgumentError(
+          absl::StrFormat("header '%s' has no '%s'", item, format.headers_key_separator));
     }
-    headers->push_back({std::string(item.substr(0, colon)), std::string(item.substr(colon + 1))});
   }
   return absl::OkStatus();
 }
@@ -33,15 +38,22 @@ absl::Status ApplyReaderProperty(const std::string& text, LineFormat* format) {
   const std::map<std::string, bool*> flags = {{"parse.key", &format->parse_key},
                                               {"parse.headers", &format->parse_headers},
                                               {"ignore.error", &format->ignore_error}};
+  const std::map<std::string, std::string*> separators = {
+      {"key.separator", &format->key_separator},
+      {"headers.delimiter", &format->headers_delimiter},
+      {"headers.separator", &format->headers_separator},
+      {"headers.key.separator", &format->headers_key_separator}};
   if (const auto flag = flags.find(key); flag != flags.end()) {
     Q_ASSIGN_OR_RETURN(*flag->second, ParseTruth(text, value));
-  } else if (key == "key.separator" && !value.empty()) {
-    format->key_separator = value;
+  } else if (separators.contains(key) && !value.empty()) {
+    *separators.at(key) = value;
   } else if (key == "null.marker") {
     format->null_marker = value;
   } else {
     return absl::InvalidArgumentError(absl::StrFormat(
-        "%s: parse.key, key.separator, parse.headers, null.marker or ignore.error expected", text));
+        "%s: parse.key, key.separator, parse.headers, headers.{delimiter,separator,key.separator}, "
+        "null.marker or ignore.error expected",
+        text));
   }
   return absl::OkStatus();
 }
@@ -53,12 +65,15 @@ absl::StatusOr<InputRecord> ParseLine(std::string_view line, const LineFormat& f
     return std::string(text);
   };
   if (format.parse_headers) {
-    const size_t tab = line.find('\t');
-    if (tab == std::string_view::npos) {
-      return absl::InvalidArgumentError("no tab after the headers");
+    const size_t end = line.find(format.headers_delimiter);
+    if (end != std::string_view::npos) {
+      Q_RETURN_IF_ERROR(ParseHeaders(line.substr(0, end), format, &record.headers));
+      line.remove_prefix(end + format.headers_delimiter.size());
+    } else if (!format.ignore_error) {
+      return absl::InvalidArgumentError(
+          absl::StrFormat("no %s after the headers",
+                          format.headers_delimiter == "\t" ? "tab" : "headers.delimiter"));
     }
-    Q_RETURN_IF_ERROR(ParseHeaders(line.substr(0, tab), &record.headers));
-    line.remove_prefix(tab + 1);
   }
   if (format.parse_key) {
     const size_t at = line.find(format.key_separator);

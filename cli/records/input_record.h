@@ -20,6 +20,9 @@ struct LineFormat {
   bool parse_key = false;
   std::string key_separator = "\t";
   bool parse_headers = false;
+  std::string headers_delimiter = "\t";
+  std::string headers_separator = ",";
+  std::string headers_key_separator = ":";
   std::string null_marker;
   bool ignore_error = false;
 };

@@ -25,7 +25,10 @@
 #include "cli/terminal/stop_signal.h"
 #include "cli/terminal/terminal.h"
 #include "client/blocking/admin_client.h"
+#include "client/blocking/listener_hint.h"
+#include "client/rdkafka/java_properties.h"
 #include "client/rdkafka/rdkafka_client.h"
+#include "client/rdkafka/retried_errors.h"
 #include "client/rdkafka/until_exit.h"
 #include "metadata/config/config_text.h"
 #include "node/config/config_keys.h"
@@ -40,6 +43,8 @@ using SteadyClock = std::chrono::steady_clock;
 constexpr int kPollMs = 100;
 // Who ends it does not wait for servers that are gone.
 constexpr int kStopMs = 2000;
+// A failover causes shorter runs of retries.
+constexpr Millis kRetryWarningDelay{5000};
 // librdkafka's own defaults, and the most it takes.
 constexpr int64_t kBatchBytes = 1000000;
 constexpr int64_t kMostRecordBytes = 1000000000;
@@ -53,14 +58,30 @@ struct ProduceOptions {
   std::vector<std::string> client_properties;
   std::string compression = "none";
   std::string acks = "all";
+  std::string reader_config;
+  bool sync = false;
+  int64_t max_block_ms = INT64_MAX;  // for the topic's metadata, and for room in the queue
 };
+
+// librdkafka has no max.block.ms, so the command applies it.
+absl::Status TakeMaxBlock(ProduceOptions* options) {
+  constexpr std::string_view kPrefix = "max.block.ms=";
+  std::optional<std::string> value;
+  if (auto entry = options->client.settings.values.extract("max.block.ms")) value = entry.mapped();
+  std::erase_if(options->client_properties, [&](const std::string& text) {
+    if (text.starts_with(kPrefix)) value = text.substr(kPrefix.size());
+    return text.starts_with(kPrefix);
+  });
+  if (value) options->max_block_ms = ParseInteger(*value).value_or(-1);
+  if (options->max_block_ms >= 0) return absl::OkStatus();
+  return absl::InvalidArgumentError("max.block.ms: a number from 0 expected");
+}
 
 absl::StatusOr<ClientProperties> PropertiesFor(const ProduceOptions& options) {
   ClientProperties properties = {
       {"acks", options.acks}, {"compression.type", options.compression}, {"linger.ms", "5"}};
-  if (options.acks == "all" || options.acks == "-1") properties["enable.idempotence"] = "true";
-  ApplyClientSettings(options.client, &properties);
-  Q_RETURN_IF_ERROR(ApplyClientProperties(options.client_properties, &properties));
+  Q_RETURN_IF_ERROR(ApplyClientSettings(options.client, options.client_properties, &properties));
+  DefaultToIdempotence(&properties);
   return properties;
 }
 
@@ -82,7 +103,7 @@ class Producing {
   // ERRORS: as Producer::Create.
   absl::Status Open(const ClientProperties& properties);
   // ERRORS: as Producer::WaitForLogin.
-  absl::Status WaitForLogin() { return producer_->WaitForLogin(options_.client.timeout_ms); }
+  absl::Status WaitForLogin(int timeout_ms) { return producer_->WaitForLogin(timeout_ms); }
   // Returns the exit code, whatever was wrong being said.
   int Run();
 
@@ -91,6 +112,9 @@ class Producing {
   // Says why a record was refused; `where` names it.
   int Explain(const std::string& where, const absl::Status& why, size_t bytes) const;
   void MaybeExplainFirstFailure();
+  void WatchRetries();
+  // `timeout`, with the broker's error if retries of it have used up the time.
+  absl::Status WithRetriedError(const absl::Status& timeout) const;
   absl::Status ReadAll();
   absl::Status Drain();
   int Summary() const;
@@ -104,12 +128,16 @@ class Producing {
   int64_t failed_ = 0;
   DeliveryReport first_failure_;
   bool explained_ = false;
+  absl::Status retried_;  // the broker's latest error since the last delivery
+  SteadyClock::time_point retried_since_;
+  bool warned_of_retries_ = false;
 };
 
 absl::Status Producing::Open(const ClientProperties& properties) {
-  Q_ASSIGN_OR_RETURN(auto producer,
-                     Producer::Create(options_.client.access, properties,
-                                      [this](const DeliveryReport& report) { OnReport(report); }));
+  Q_ASSIGN_OR_RETURN(auto producer, Producer::Create(
+                                        options_.client.access, properties,
+                                        [this](const DeliveryReport& report) { OnReport(report); },
+                                        /*watch_retries=*/true));
   producer_ = &KeepUntilExit(std::move(producer));
   return absl::OkStatus();
 }
@@ -117,9 +145,30 @@ absl::Status Producing::Open(const ClientProperties& properties) {
 void Producing::OnReport(const DeliveryReport& report) {
   if (report.status.ok()) {
     ++delivered_;
+    retried_ = absl::OkStatus();
   } else if (failed_++ == 0 || report.opaque < first_failure_.opaque) {
     first_failure_ = report;  // partitions tell in any order
+    if (absl::IsDeadlineExceeded(report.status))
+      first_failure_.status = WithRetriedError(report.status);
   }
+}
+
+void Producing::WatchRetries() {
+  absl::Status error = TakeRetriedError();
+  if (error.ok()) return;
+  if (retried_.ok()) retried_since_ = SteadyClock::now();
+  retried_ = std::move(error);
+  if (SteadyClock::now() - retried_since_ < kRetryWarningDelay ||
+      std::exchange(warned_of_retries_, true))
+    return;
+  SayOnStderr(absl::StrFormat("warning: retrying, because %s (%s)", retried_.message(),
+                              kafka::Name(kafka::ErrorFor(retried_))));
+}
+
+absl::Status Producing::WithRetriedError(const absl::Status& timeout) const {
+  if (retried_.ok()) return timeout;
+  return kafka::KafkaStatus(kafka::ErrorFor(retried_),
+                            absl::StrFormat("%s: %s", retried_.message(), timeout.message()));
 }
 
 int Producing::Explain(const std::string& where, const absl::Status& why, size_t bytes) const {
@@ -160,6 +209,7 @@ absl::Status Producing::ReadAll() {
   std::string line;
   while (!Interrupted()) {
     Q_ASSIGN_OR_RETURN(const LineReader::Found found, lines.Next(kPollMs, &line));
+    WatchRetries();
     producer_->Poll(0);
     MaybeExplainFirstFailure();
     if (found == LineReader::Found::kEnd) break;
@@ -172,8 +222,8 @@ absl::Status Producing::ReadAll() {
       return absl::CancelledError("said already");
     }
     const auto number = static_cast<uint64_t>(sent_);
-    const absl::Status taken =
-        producer_->Produce(options_.topic, record->key, record->value, record->headers, number);
+    const absl::Status taken = producer_->Produce(options_.topic, record->key, record->value,
+                                                  record->headers, number, options_.max_block_ms);
     if (!taken.ok()) {
       DeliveryReport refused;
       refused.status = taken;
@@ -181,6 +231,9 @@ absl::Status Producing::ReadAll() {
       refused.bytes = record->key.value_or("").size() + record->value.value_or("").size();
       OnReport(refused);
     }
+    if (!options_.sync) continue;
+    Q_RETURN_IF_ERROR(Drain());
+    if (failed_ > 0) break;
   }
   return absl::OkStatus();
 }
@@ -190,6 +243,7 @@ absl::Status Producing::Drain() {
   int64_t known = delivered_ + failed_;
   auto last_progress = SteadyClock::now();
   while (!producer_->Flush(kPollMs).ok()) {
+    WatchRetries();
     const auto now = SteadyClock::now();
     const auto patience = std::chrono::milliseconds(
         Interrupted() ? std::min(options_.client.timeout_ms, kStopMs) : options_.client.timeout_ms);
@@ -198,8 +252,8 @@ absl::Status Producing::Drain() {
       last_progress = now;
     } else if (now - last_progress >= patience) {
       return absl::DeadlineExceededError(absl::StrFormat(
-          "no response for %d of %d records within %d ms; they may or may not be in the topic",
-          sent_ - known, sent_, patience.count()));
+          "no %s for %d of %d records within %d ms; they may or may not be in the topic",
+          retried_.ok() ? "response" : "acknowledgment", sent_ - known, sent_, patience.count()));
     }
   }
   return absl::OkStatus();
@@ -222,12 +276,13 @@ int Producing::Run() {
     std::fputs("Each line becomes a record; Ctrl-D ends.\n", stderr);
   }
   const absl::Status read = ReadAll();
+  if (absl::IsDeadlineExceeded(read)) return Explain("produce", WithRetriedError(read), 0);
   const absl::Status drained = Drain();
   if (!read.ok()) {
     if (!absl::IsCancelled(read)) ReportError("standard input", read);
     return kExitFailed;
   }
-  if (!drained.ok()) return Explain("produce", drained, 0);
+  if (!drained.ok()) return Explain("produce", WithRetriedError(drained), 0);
   return Summary();
 }
 
@@ -244,7 +299,8 @@ absl::StatusOr<std::unique_ptr<AdminClient>> ConnectSoon(const ClusterAccess& ac
   });
   for (int i = 1;; ++i) {
     auto client = AdminClient::Connect(access, timeout_ms);
-    if (client.ok() || !is_here || !absl::IsUnavailable(client.status()) || i == kTries) {
+    if (client.ok() || !is_here || !absl::IsUnavailable(client.status()) ||
+        HasListenerHint(client.status()) || i == kTries) {
       return client;
     }
     std::this_thread::sleep_for(kPause);
@@ -252,6 +308,9 @@ absl::StatusOr<std::unique_ptr<AdminClient>> ConnectSoon(const ClusterAccess& ac
 }
 
 int Produce(ProduceOptions options) {
+  absl::Status valid = PrependPropertiesFile(options.reader_config, &options.properties);
+  valid.Update(TakeMaxBlock(&options));
+  if (!valid.ok()) return ReportUsage("produce", valid);
   LineFormat format;
   for (const std::string& text : options.properties) {
     absl::Status status = ApplyReaderProperty(text, &format);
@@ -262,7 +321,8 @@ int Produce(ProduceOptions options) {
   absl::StatusOr<ClientProperties> properties = PropertiesFor(options);
   if (!properties.ok()) return ReportUsage("produce", properties.status());
   options.client.access = WithServersOf(*properties, options.client.access);
-  const int timeout_ms = options.client.timeout_ms;
+  const auto timeout_ms =
+      static_cast<int>(std::clamp<int64_t>(options.max_block_ms, 1, options.client.timeout_ms));
   std::optional<int64_t> limit;
   const std::optional<ClusterAccess> access = AdminAccess(*properties, options.client.access);
   if (access) {
@@ -284,8 +344,8 @@ int Produce(ProduceOptions options) {
     return ReportUsage("produce", opened);
   }
   if (!access) {
-    absl::Status let_in = CheckReachable(options.client.access.servers(), timeout_ms);
-    if (let_in.ok()) let_in = producing.WaitForLogin();
+    const absl::Status let_in = AwaitConnection(
+        options.client, *properties, [&](int wait_ms) { return producing.WaitForLogin(wait_ms); });
     if (!let_in.ok()) return ReportUnreached("produce", let_in, options.client);
   }
   CatchStopSignals();
@@ -303,6 +363,9 @@ void RegisterProduceCommand(Command app) {
   command.Add("--property,--reader-property", &options->properties,
               "parse.key=true, key.separator=: (a tab if not given), parse.headers=true, "
               "null.marker=, ignore.error=true; may be repeated");
+  command.Add("--reader-config", &options->reader_config, "File with defaults for --property");
+  command.AddFlag("--sync", &options->sync,
+                  "Send one record at a time, and stop at the first failure");
   command.Add("--compression-codec", &options->compression, "Compression of batches")
       .OneOf({"none", "gzip", "snappy", "lz4", "zstd"})
       .ShowDefault();
@@ -310,7 +373,7 @@ void RegisterProduceCommand(Command app) {
       .OneOf({"0", "1", "-1", "all"})
       .ShowDefault();
   command.Add("-X,--command-property,--producer-property", &options->client_properties,
-              "Any librdkafka property, key=value; may be repeated");
+              "A librdkafka or Java producer property, key=value; may be repeated");
   command.OnRun([options] { return Produce(*options); });
   command.Footer(
       "Examples:\n  echo hello | quorate produce greetings\n"

@@ -5,6 +5,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
+#include "node/config/properties.h"
 #include "security/login/hide_secrets.h"
 
 namespace quorate {
@@ -23,6 +24,16 @@ absl::StatusOr<bool> ParseTruth(const std::string& property, const std::string& 
   if (absl::EqualsIgnoreCase(value, "true")) return true;
   if (absl::EqualsIgnoreCase(value, "false")) return false;
   return absl::InvalidArgumentError(absl::StrFormat("%s: true or false expected", property));
+}
+
+absl::Status PrependPropertiesFile(const std::string& file, std::vector<std::string>* texts) {
+  if (file.empty()) return absl::OkStatus();
+  // Not ReadClientSettings, which would trim a separator that is a tab.
+  Q_ASSIGN_OR_RETURN(const std::string text, ReadWhole(file, size_t{1} << 20));
+  Q_ASSIGN_OR_RETURN(const std::vector<Property> entries, ParseProperties(text, file));
+  auto at = texts->begin();
+  for (const Property& entry : entries) at = texts->insert(at, entry.key + "=" + entry.value) + 1;
+  return absl::OkStatus();
 }
 
 absl::Status ApplyClientProperties(const std::vector<std::string>& texts,

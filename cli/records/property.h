@@ -2,7 +2,7 @@
 //
 // The key=value texts that options of `produce` and `consume` take.
 //
-// Pure.
+// Pure, except for PrependPropertiesFile.
 #pragma once
 
 #include <optional>
@@ -22,6 +22,10 @@ absl::StatusOr<std::pair<std::string, std::string>> ParseProperty(const std::str
 
 // "true" or "false", in any letter case. ERRORS: kInvalidArgument that names `property`.
 absl::StatusOr<bool> ParseTruth(const std::string& property, const std::string& value);
+
+// Puts the entries of a properties file, if `file` is not empty, before `texts`.
+// BLOCKS. ERRORS: as ReadWhole and ParseProperties.
+absl::Status PrependPropertiesFile(const std::string& file, std::vector<std::string>* texts);
 
 // Lets the -X options have the last word. ERRORS: as ParseProperty.
 absl::Status ApplyClientProperties(const std::vector<std::string>& texts,

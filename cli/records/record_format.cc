@@ -1,5 +1,6 @@
 #include "cli/records/record_format.h"
 
+#include <algorithm>
 #include <bit>
 #include <cstdint>
 #include <map>
@@ -83,7 +84,24 @@ std::string TextOf(std::string_view bytes, Serialised kind) {
   return std::string(bytes);
 }
 
+bool HasSizeOf(std::optional<std::string_view> bytes, Serialised kind) {
+  using enum Serialised;
+  if (!bytes || kind == kText) return true;
+  if (kind == kLong || kind == kDouble) return bytes->size() == 8;
+  if (kind == kInt || kind == kFloat) return bytes->size() == 4;
+  return bytes->size() == (kind == kShort ? 2u : 1u);
+}
+
 }  // namespace
+
+bool CanDeserialize(const ConsumedRecord& record, const RecordFormat& format) {
+  const auto fits = [&format](const ClientHeader& header) {
+    return HasSizeOf(header.value, format.headers_are);
+  };
+  return (!format.key || HasSizeOf(record.key, format.key_is)) &&
+         (!format.value || HasSizeOf(record.value, format.value_is)) &&
+         (!format.headers || std::ranges::all_of(record.headers, fits));
+}
 
 absl::Status ApplyFormatter(const std::string& java_class, RecordFormat* format) {
   const std::string_view name = WithoutPackage(java_class);
@@ -116,6 +134,13 @@ absl::Status ApplyFormatterProperty(const std::string& text, RecordFormat* forma
   if (key == "key.deserializer" || key == "value.deserializer") {
     Serialised* const kind = key[0] == 'k' ? &format->key_is : &format->value_is;
     Q_ASSIGN_OR_RETURN(*kind, DeserialiserOf(text, value));
+  } else if (key == "headers.deserializer") {
+    Q_ASSIGN_OR_RETURN(format->headers_are, DeserialiserOf(text, value));
+  } else if (key == "print.epoch" || key == "print.delivery") {
+    Q_ASSIGN_OR_RETURN(const bool wanted, ParseTruth(text, value));
+    if (wanted)
+      return absl::InvalidArgumentError(key +
+                                        " is not supported; use Apache Kafka's console consumer");
   } else if (const auto flag = flags.find(key); flag != flags.end()) {
     Q_ASSIGN_OR_RETURN(*flag->second, ParseTruth(text, value));
   } else if (const auto it = texts.find(key); it != texts.end()) {
@@ -142,7 +167,7 @@ std::string FormatRecord(const ConsumedRecord& record, const RecordFormat& forma
     std::string headers;
     for (const ClientHeader& header : record.headers) {
       headers += (headers.empty() ? "" : format.headers_separator) + header.name + ":" +
-                 header.value.value_or(format.null_literal);
+                 (header.value ? TextOf(*header.value, format.headers_are) : format.null_literal);
     }
     parts.push_back(record.headers.empty() ? "NO_HEADERS" : headers);
   }

@@ -19,6 +19,7 @@ enum class Serialised { kText, kShort, kInt, kLong, kFloat, kDouble, kBoolean };
 struct RecordFormat {
   Serialised key_is = Serialised::kText;
   Serialised value_is = Serialised::kText;
+  Serialised headers_are = Serialised::kText;
   bool nothing = false;  // print no record at all
   bool timestamp = false;
   bool key = false;
@@ -41,6 +42,9 @@ absl::Status ApplyFormatter(const std::string& java_class, RecordFormat* format)
 
 // The bytes as they are, in the order of Kafka's DefaultMessageFormatter.
 std::string FormatRecord(const ConsumedRecord& record, const RecordFormat& format);
+
+// False if a printed part of the record has the wrong size for its deserializer.
+bool CanDeserialize(const ConsumedRecord& record, const RecordFormat& format);
 
 // One line of JSON. A key, value or header that is no UTF-8 is there twice: readable, with U+FFFD
 // for what is no text, and whole, in a field with _base64 behind its name.

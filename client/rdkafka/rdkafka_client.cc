@@ -12,6 +12,7 @@
 #include "base/check.h"
 #include "base/status_macros.h"
 #include "client/rdkafka/rdkafka_security.h"
+#include "client/rdkafka/retried_errors.h"
 #include "proto/kafka/status_to_error.h"
 #include "security/login/hide_secrets.h"
 #include "security/tls/library_contexts.h"
@@ -80,6 +81,7 @@ std::optional<int64_t> ResetOf(const ClientProperties& properties) {
 }
 
 void IgnoreLog(const rd_kafka_t*, int, const char*, const char*) {}
+void WatchLog(const rd_kafka_t*, int, const char*, const char* line) { NoteRetriedError(line); }
 
 // Takes `conf` if it succeeds.
 absl::StatusOr<rd_kafka_t*> NewClient(rd_kafka_type_t type, const ClusterAccess& access,
@@ -196,11 +198,14 @@ std::vector<std::string> DropUnknown(ClientProperties* properties) {
 
 absl::StatusOr<std::unique_ptr<Producer>> Producer::Create(const ClusterAccess& access,
                                                            const ClientProperties& properties,
-                                                           ReportHandler on_report) {
+                                                           ReportHandler on_report,
+                                                           bool watch_retries) {
   ClientProperties complete = properties;
   // Keys go where Kafka's own producer puts them; the library's default is another hash.
   complete.try_emplace("partitioner", "murmur2_random");
+  watch_retries = watch_retries && complete.try_emplace("debug", "msg").second;
   Q_ASSIGN_OR_RETURN(ConfPtr conf, MakeConf(access, complete));
+  if (watch_retries) rd_kafka_conf_set_log_cb(conf.get(), WatchLog);
   std::unique_ptr<Producer> producer(new Producer());
   producer->on_report_ = std::move(on_report);
   rd_kafka_conf_set_opaque(conf.get(), producer.get());
@@ -237,8 +242,9 @@ void Producer::OnReport(rd_kafka_s*, const rd_kafka_message_s* message, void* se
 
 absl::Status Producer::Produce(const std::string& topic, std::optional<std::string_view> key,
                                std::optional<std::string_view> value,
-                               const std::vector<ClientHeader>& headers, uint64_t opaque) {
-  while (true) {
+                               const std::vector<ClientHeader>& headers, uint64_t opaque,
+                               int64_t max_block_ms) {
+  for (int64_t waited_ms = 0;;) {
     rd_kafka_headers_t* list = nullptr;
     if (!headers.empty()) {
       list = rd_kafka_headers_new(headers.size());
@@ -259,8 +265,11 @@ absl::Status Producer::Produce(const std::string& topic, std::optional<std::stri
         RD_KAFKA_V_HEADERS(list), RD_KAFKA_V_OPAQUE(tag), RD_KAFKA_V_END);
     if (error == RD_KAFKA_RESP_ERR_NO_ERROR) return absl::OkStatus();
     if (list != nullptr) rd_kafka_headers_destroy(list);
-    if (error != RD_KAFKA_RESP_ERR__QUEUE_FULL) return FromError(error, "record not accepted");
-    Poll(100);
+    // A record that is larger than the empty queue never fits.
+    const bool may_wait = waited_ms < max_block_ms && rd_kafka_outq_len(handle_) > 0;
+    if (error != RD_KAFKA_RESP_ERR__QUEUE_FULL || !may_wait)
+      return FromError(error, "record not accepted");
+    if (rd_kafka_poll(handle_, 100) == 0) waited_ms += 100;
   }
 }
 

@@ -53,10 +53,12 @@ class Producer {
 
   // Of what `access` says `properties` may say something else. Keys choose partitions as in Kafka's
   // own producer, unless a partitioner is named.
+  // `watch_retries` enables TakeRetriedError, unless the property "debug" is set.
   // ERRORS: kInvalidArgument for a property librdkafka refuses.
   static absl::StatusOr<std::unique_ptr<Producer>> Create(const ClusterAccess& access,
                                                           const ClientProperties& properties,
-                                                          ReportHandler on_report);
+                                                          ReportHandler on_report,
+                                                          bool watch_retries = false);
   ~Producer();
   Producer(const Producer&) = delete;
   Producer& operator=(const Producer&) = delete;
@@ -66,10 +68,11 @@ class Producer {
   absl::Status WaitForLogin(int timeout_ms);
 
   // Queues one record; waits while the queue is full. nullopt = null key or value.
-  // ERRORS: kInternal with librdkafka's reason.
+  // ERRORS: kInternal with librdkafka's reason, also if the queue stays full for `max_block_ms`.
   absl::Status Produce(const std::string& topic, std::optional<std::string_view> key,
                        std::optional<std::string_view> value,
-                       const std::vector<ClientHeader>& headers, uint64_t opaque);
+                       const std::vector<ClientHeader>& headers, uint64_t opaque,
+                       int64_t max_block_ms = INT64_MAX);
 
   // Delivers reports that are due, waiting for one at most `timeout_ms`.
   void Poll(int timeout_ms);
