@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
 #include <optional>
 #include <utility>
 
@@ -11,6 +12,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "base/status_macros.h"
+#include "cli/terminal/partition_csv.h"
 #include "history/moment.h"
 #include "node/config/config_keys.h"
 
@@ -66,26 +68,6 @@ std::optional<double> JavaSeconds(std::string_view text) {
   return has_part ? std::optional(seconds) : std::nullopt;
 }
 
-// The fields between commas; one in quotes may have commas, and quotes written twice.
-std::vector<std::string> FieldsOf(std::string_view line) {
-  std::vector<std::string> fields(1);
-  bool is_quoted = false;
-  for (size_t i = 0; i < line.size(); ++i) {
-    const char c = line[i];
-    if (c == '"' && is_quoted && i + 1 < line.size() && line[i + 1] == '"') {
-      fields.back() += line[++i];
-    } else if (c == '"') {
-      is_quoted = !is_quoted;
-    } else if (c == ',' && !is_quoted) {
-      fields.emplace_back();
-    } else {
-      fields.back() += c;
-    }
-  }
-  for (std::string& field : fields) field = std::string(TrimBlanks(field));
-  return fields;
-}
-
 std::optional<OffsetLine> LineOf(const std::vector<std::string>& fields, const std::string& group) {
   if (fields.size() != 3 && fields.size() != 4) return std::nullopt;
   const size_t topic = fields.size() - 3;
@@ -96,6 +78,25 @@ std::optional<OffsetLine> LineOf(const std::vector<std::string>& fields, const s
   }
   return OffsetLine{
       topic == 0 ? group : fields[0], {fields[topic], static_cast<int32_t>(*partition)}, *offset};
+}
+
+// Puts the columns that the header names in the order of --export, and drops the others.
+absl::Status OrderOffsetColumns(PartitionCsv* table) {
+  if (!table->header) return absl::OkStatus();
+  const auto group = table->Column({"group", "groupid", "groupname", "consumergroup"});
+  const auto topic = table->TopicColumn();
+  const auto partition = table->PartitionColumn();
+  const auto offset = table->Column({"newoffset", "offset", "currentoffset", "committedoffset"});
+  if (!topic || !partition || !offset)
+    return table->header->Error("the header row needs the columns topic, partition and offset");
+  for (CsvRow& row : table->rows) {
+    if (row.fields.size() > table->header->fields.size())
+      return row.Error("it has more fields than the header row");
+    std::vector<std::string> fields = {row.Field(topic), row.Field(partition), row.Field(offset)};
+    if (group) fields.insert(fields.begin(), row.Field(group));
+    row.fields = std::move(fields);
+  }
+  return absl::OkStatus();
 }
 
 }  // namespace
@@ -161,20 +162,21 @@ absl::StatusOr<OffsetGoal> ParseGoal(const GoalWords& words, WallMillis now) {
 absl::StatusOr<std::vector<OffsetLine>> ParseOffsetLines(const std::vector<std::string>& lines,
                                                          const std::string& group) {
   std::vector<OffsetLine> offsets;
-  for (size_t i = 0; i < lines.size(); ++i) {
-    if (TrimBlanks(lines[i]).empty()) continue;
-    std::optional<OffsetLine> line = LineOf(FieldsOf(lines[i]), group);
+  PartitionCsv table = SplitPartitionCsv(lines);
+  Q_RETURN_IF_ERROR(OrderOffsetColumns(&table));
+  std::map<std::pair<std::string, PartitionName>, int64_t> seen;
+  for (const CsvRow& row : table.rows) {
+    std::optional<OffsetLine> line = LineOf(row.fields, group);
     if (!line) {
-      return absl::InvalidArgumentError(
-          absl::StrFormat("line %d, '%s': topic,partition,offset expected, or "
-                          "group,topic,partition,offset",
-                          i + 1, lines[i]));
+      return row.Error(
+          "topic,partition,offset expected, or group,topic,partition,offset, with numbers in plain "
+          "digits and the same separator in all lines");
     }
-    if (line->group.empty()) {
-      return absl::InvalidArgumentError(absl::StrFormat(
-          "line %d, '%s', is of no group: name one group, or begin the line with it", i + 1,
-          lines[i]));
-    }
+    if (line->group.empty())
+      return row.Error("it has no group: name one group, or begin the line with it");
+    if (seen.try_emplace({line->group, line->partition}, line->offset).first->second !=
+        line->offset)
+      return row.Error("an earlier line has another offset for this partition");
     offsets.push_back(*std::move(line));
   }
   return offsets;

@@ -52,8 +52,9 @@ struct OffsetLine {
 };
 
 // Lines as `group reset --export` and kafka-consumer-groups.sh write them: "orders,0,120", which
-// are of `group`, or "billing,orders,0,120". Empty lines count for nothing. ERRORS:
-// kInvalidArgument that names the line; also if a line names no group, and `group` is empty.
+// are of `group`, or "billing,orders,0,120". partition_csv.h has the other forms.
+// ERRORS: kInvalidArgument that names the line; also if a line names no group, and `group` is
+// empty, or if it contradicts an earlier one.
 absl::StatusOr<std::vector<OffsetLine>> ParseOffsetLines(const std::vector<std::string>& lines,
                                                          const std::string& group);
 

@@ -80,6 +80,35 @@ TEST(OffsetLinesTest, QuotesAreTakenAndMade) {
   EXPECT_EQ(CsvField("a-name-of-25-characters-x"), "\"a-name-of-25-characters-x\"");
 }
 
+TEST(OffsetLinesTest, SpreadsheetFormsGiveTheSameOffsets) {
+  const std::vector<std::vector<std::string>> files = {
+      {"topic,partition,offset", "orders,0,120", "topic,partition,offset"},
+      {"sep=;", "orders;0;120;;", ";;;;"},
+      {"Saved on Monday;;", "", R"("Topic";"Partition";"Offset")", R"("orders";"0";"120")"},
+      {"LAG\tCURRENT-OFFSET\tPARTITION\tTOPIC\tGROUP", "5\t120\t0\torders\tg"},
+      {"topic,partition,offset,new offset", "orders,0,7,120"},
+      {"# before the upgrade", ",orders,0,120"}};
+  for (const auto& file : files) {
+    const auto lines = ParseOffsetLines(file, "g");
+    ASSERT_TRUE(lines.ok()) << lines.status();
+    EXPECT_EQ(*lines, (std::vector<OffsetLine>{{"g", {"orders", 0}, 120}})) << file[0];
+  }
+}
+
+TEST(OffsetLinesTest, NoDoubtfulLineIsGuessedOrDropped) {
+  const std::vector<std::pair<std::string, std::vector<std::string>>> files = {
+      {"line 1", {"orders,zero,five", "orders,1,5"}},
+      {"line 2", {"orders,1,5", "topic,partition,offset"}},
+      {"header row needs", {"topic,partition,lag", "orders,1,5"}},
+      {"more fields", {"topic,partition,offset", "orders,1,5,000"}},
+      {"plain digits", {"orders;1;1,23E+11"}},
+      {"plain digits", {"orders;1;1.000"}},
+      {"another offset", {"orders,1,5", "g,orders,1,6"}}};
+  for (const auto& [cause, file] : files)
+    EXPECT_NE(ParseOffsetLines(file, "g").status().message().find(cause), std::string::npos)
+        << file[0];
+}
+
 TEST(OffsetLinesTest, TheWrongLineIsNamed) {
   for (const char* line :
        {"orders,0", "orders,x,1", "orders,0,", ",0,1", "orders,-1,1", "a,b,orders,0,1"}) {

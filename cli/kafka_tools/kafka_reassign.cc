@@ -56,7 +56,7 @@ class Reassigner {
     Q_ASSIGN_OR_RETURN(ongoing_, ListReassignments(clients_));
     if (options_.generate) return Generate();
     if (options_.list) return List();
-    Q_ASSIGN_OR_RETURN(plan_, ReadJsonFile(options_.plan_file, ParseReassignmentJson));
+    Q_ASSIGN_OR_RETURN(plan_, ReadJsonFile(options_.plan_file, ParseReassignmentPlan));
     Q_ASSIGN_OR_RETURN(now_, ReadLayout(clients_, plan_.Topics()));
     std::erase_if(now_.replicas,
                   [this](const auto& one) { return !plan_.replicas.contains(one.first); });
@@ -326,7 +326,8 @@ void RegisterKafkaReassign(Command app) {
       app.AddCommand("kafka-reassign-partitions",
                      "Reassign replicas by a JSON plan, with the flags and output of Kafka's tool");
   AddServerOptions(command, &options->client);
-  const Option plan = command.Add("--reassignment-json-file", &options->plan_file, "The plan");
+  const Option plan = command.Add("--reassignment-json-file", &options->plan_file,
+                                  "The plan: JSON, or CSV with topic, partition and replicas");
   const Option generate =
       command.AddFlag("--generate", &options->generate, "Propose a plan").Excludes(plan);
   const Option execute =

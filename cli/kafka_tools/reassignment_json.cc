@@ -5,7 +5,10 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "base/json_fields.h"
+#include "cli/terminal/partition_csv.h"
+#include "metadata/config/config_text.h"
 
 namespace quorate {
 namespace {
@@ -60,7 +63,69 @@ std::string AddPlannedPartition(const json& entry, ReplicaLayout* layout) {
   return "";
 }
 
+// What is no integer stays a string, which AddPlannedPartition rejects.
+json PlannedNumber(const std::string& text) {
+  const std::optional<int64_t> number = ParseInteger(text);
+  return number ? json(*number) : json(text);
+}
+
+std::vector<std::string> PlannedList(const std::string& field, const char* separators) {
+  std::vector<std::string> items =
+      absl::StrSplit(field, absl::ByAnyChar(separators), absl::SkipWhitespace());
+  for (std::string& item : items) item = std::string(TrimBlanks(item));
+  return items;
+}
+
+absl::StatusOr<ReplicaLayout> ParseReassignmentTable(const std::vector<std::string>& lines) {
+  const PartitionCsv table = SplitPartitionCsv(lines);
+  const std::optional<size_t> named = table.Column({"newreplicas", "replicas"});
+  if (table.header && !(table.TopicColumn() && table.PartitionColumn() && named))
+    return table.header->Error("the header row needs the columns topic, partition and replicas");
+  if (table.rows.empty()) return absl::InvalidArgumentError("the plan is empty");
+  const size_t replicas = named.value_or(2);
+  const size_t width = table.header ? table.header->fields.size() : 3;
+  ReplicaLayout layout;
+  for (const CsvRow& row : table.rows) {
+    if (row.fields.size() < 3) return row.Error("JSON or topic,partition,replicas expected");
+    std::string ids = row.Field(replicas);
+    if (row.fields.size() > width && replicas + 1 != width)
+      return row.Error("it has more fields than the header row; put the replicas in quotes");
+    for (size_t i = width; i < row.fields.size(); ++i) ids += "," + row.fields[i];
+    json entry = {{"topic", row.Field(table.TopicColumn().value_or(0))},
+                  {"partition", PlannedNumber(row.Field(table.PartitionColumn().value_or(1)))}};
+    for (const std::string& id : PlannedList(ids, "[],;: "))
+      entry["replicas"].push_back(PlannedNumber(id));
+    for (const std::string& path : PlannedList(row.Field(table.Column({"logdirs"})), "[],;\""))
+      entry["log_dirs"].push_back(path);
+    const std::string problem = AddPlannedPartition(entry, &layout);
+    if (!problem.empty()) return row.Error(problem);
+  }
+  return layout;
+}
+
+// Whether --generate or --execute prints this line beside a plan.
+bool IsTextAroundPlan(const std::string& line) {
+  for (const char* start :
+       {"Current partition", "Proposed partition", "Save this", "Warning: You must",
+        "The inter-broker", "The replica-alter-dir", "Successfully started"}) {
+    if (line.starts_with(start)) return true;
+  }
+  return false;
+}
+
 }  // namespace
+
+absl::StatusOr<ReplicaLayout> ParseReassignmentPlan(const std::string& text) {
+  std::vector<std::string> lines = absl::StrSplit(text, '\n');
+  if (text.find('{') == std::string::npos) return ParseReassignmentTable(lines);
+  if (std::ranges::count_if(
+          lines, [](const std::string& line) { return line.starts_with("{\"version\""); }) > 1) {
+    return absl::InvalidArgumentError(
+        "the file has more than one plan; keep either the current or the proposed assignment");
+  }
+  std::ranges::replace_if(lines, IsTextAroundPlan, std::string());
+  return ParseReassignmentJson(absl::StrJoin(lines, "\n"));
+}
 
 std::string KafkaPartitionName(const PartitionName& name) {
   return absl::StrFormat("%s-%d", name.first, name.second);

@@ -14,6 +14,9 @@
 namespace quorate {
 
 absl::StatusOr<ReplicaLayout> ParseReassignmentJson(const std::string& text);
+// A plan as people save it: the JSON, also with the text that the tool prints around it, or a table
+// (partition_csv.h) of topic, partition, replicas and, under a header, log_dirs.
+absl::StatusOr<ReplicaLayout> ParseReassignmentPlan(const std::string& text);
 absl::StatusOr<std::vector<std::string>> ParseTopicsJson(const std::string& text);
 std::string ReassignmentJson(ReplicaLayout layout);
 

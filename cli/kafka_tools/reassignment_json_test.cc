@@ -30,6 +30,29 @@ TEST(ReassignmentJson, NamesWhatIsWrongWithAnEntry) {
   }
 }
 
+TEST(ReassignmentJson, ReadsAPlanAsPeopleSaveIt) {
+  const std::string plan = R"({"version":1,"partitions":[{"topic":"t","partition":2,)"
+                           R"("replicas":[3,1],"log_dirs":["any","any"]}]})";
+  for (const std::string& text : std::vector<std::string>{
+           "Proposed partition reassignment configuration\n" + plan + "\n\n", "t,2,3,1",
+           "t;2;3,1\n;;", "Topic,Partition,Replicas\n\n\"t\",2,\"[3, 1]\"",
+           "replicas;log_dirs;topic;partition\n3:1;any,any;t;2"}) {
+    const auto layout = ParseReassignmentPlan(text);
+    ASSERT_TRUE(layout.ok()) << layout.status();
+    EXPECT_EQ(ReassignmentJson(*layout), plan) << text;
+  }
+  const std::map<std::string, std::string> causes = {
+      {plan + "\n" + plan, "more than one plan"},
+      {"", "empty"},
+      {"t,2,3\nt,2,1", "line 2"},
+      {"t;2;3.1", "'replicas'"},
+      {"topic,partition,leader\nt,2,3", "header row needs"},
+      {"topic,replicas,partition\nt,3,1,2", "in quotes"}};
+  for (const auto& [text, cause] : causes)
+    EXPECT_NE(ParseReassignmentPlan(text).status().message().find(cause), std::string::npos)
+        << text;
+}
+
 TEST(ReassignmentJson, ReadsOnlyAListOfTopicsOfVersionOne) {
   EXPECT_EQ(ParseTopicsJson(R"({"topics":[{"topic":"a"}]})")->at(0), "a");
   for (const char* text : {"", "[]", R"({"topics":["a"]})", R"({"topics":[]})",

@@ -3,6 +3,7 @@
 #include <array>
 #include <filesystem>
 #include <fstream>
+#include <optional>
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
@@ -33,10 +34,45 @@ absl::StatusOr<std::string> ReadText(const std::string& path) {
   return text;
 }
 
+void AppendCodePoint(uint32_t code, std::string* text) {
+  constexpr uint32_t kLeadBits[] = {0, 0xc0, 0xe0, 0xf0};
+  int following = (code >= 0x80) + (code >= 0x800) + (code >= 0x10000);
+  *text += static_cast<char>(kLeadBits[following] | code >> (6 * following));
+  while (following-- > 0) *text += static_cast<char>(0x80 | (code >> (6 * following) & 0x3f));
+}
+
+// PowerShell's ">" and a spreadsheet's "Unicode text" write UTF-16. Without a byte order mark, the
+// first two characters must be Latin. Returns nullopt for other bytes.
+std::optional<std::string> DecodeUtf16(std::string_view bytes) {
+  if (bytes.size() % 2 != 0) return std::nullopt;
+  const auto has_zeros = [bytes](size_t at) {
+    return bytes.size() >= 4 && bytes[at] == 0 && bytes[at + 2] == 0;
+  };
+  const bool is_little = bytes.starts_with("\xff\xfe") || has_zeros(1);
+  if (!is_little && !bytes.starts_with("\xfe\xff") && !has_zeros(0)) return std::nullopt;
+  const auto unit = [&](size_t at) -> uint32_t {
+    return static_cast<uint8_t>(bytes[at + is_little]) << 8 |
+           static_cast<uint8_t>(bytes[at + !is_little]);
+  };
+  std::string text;
+  for (size_t at = 0; at < bytes.size(); at += 2) {
+    uint32_t code = unit(at);
+    if ((code & 0xf800) == 0xd800) {
+      at += 2;
+      if (code >= 0xdc00 || at == bytes.size() || (unit(at) & 0xfc00) != 0xdc00)
+        return std::nullopt;
+      code = 0x10000 + ((code & 0x3ff) << 10 | (unit(at) & 0x3ff));
+    }
+    AppendCodePoint(code, &text);
+  }
+  return text;
+}
+
 }  // namespace
 
 absl::StatusOr<std::vector<std::string>> ReadLines(const std::string& path) {
   Q_ASSIGN_OR_RETURN(std::string text, ReadText(path));
+  if (std::optional<std::string> decoded = DecodeUtf16(text)) text = *std::move(decoded);
   if (text.starts_with("\xef\xbb\xbf")) text.erase(0, 3);
   if (!IsUtf8(text) || text.find('\0') != std::string::npos) {
     return absl::InvalidArgumentError(
