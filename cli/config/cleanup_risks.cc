@@ -4,6 +4,7 @@
 #include "base/posix/posix_clock.h"
 #include "base/status_macros.h"
 #include "cli/metadata/metadata_source.h"
+#include "cli/terminal/output.h"
 #include "diagnosis/topic_stakes.h"
 #include "metadata/internal_topics.h"
 #include "metadata/metadata_image.h"
@@ -27,6 +28,7 @@ absl::StatusOr<std::vector<std::string>> RisksOfResumedCleanup(BrokerClients& cl
     const KeepRules rules = KeepRules::Of(configs.values);
     Q_ASSIGN_OR_RETURN(const Excess excess,
                        ExcessOf(clients, partitions, {}, rules, PosixClock().WallNow()));
+    AddGaps(excess.missing, CommandGaps());
     if (excess.any()) {
       risks.push_back(
           absl::StrFormat("retention deletes records of %s, which keeps them for %s: %s",

@@ -154,8 +154,10 @@ void PrintRisks(BrokerClients& clients, const ConfigOwner& owner,
     PrintLine("  " + Printable(line));
 }
 
+// `unknown` says why `before` could not be read, or is OK.
 void PrintConfigEdits(const ConfigOwner& owner, const std::vector<ConfigEdit>& changes,
-                      const std::vector<DescribedConfig>& before, const ConfigOptions& options) {
+                      const std::vector<DescribedConfig>& before, const absl::Status& unknown,
+                      const ConfigOptions& options) {
   if (options.kafka_output) {
     return PrintLine(owner.is_all_brokers()
                          ? "Completed updating default config for brokers in the cluster."
@@ -178,7 +180,7 @@ void PrintConfigEdits(const ConfigOwner& owner, const std::vector<ConfigEdit>& c
       continue;
     }
     const DescribedConfig* was = FindConfig(before, change.key);
-    if (!change.value && (was == nullptr || !IsOwn(owner, *was))) {
+    if (unknown.ok() && !change.value && (was == nullptr || !IsOwn(owner, *was))) {
       PrintLine(Printable(absl::StrFormat("%s is not set for %s", change.key, owner.Text())));
       continue;
     }
@@ -186,7 +188,9 @@ void PrintConfigEdits(const ConfigOwner& owner, const std::vector<ConfigEdit>& c
                                        : (change.value ? "Set" : "Unset");
     const std::string key = change.value ? change.key + "=" + *change.value : change.key;
     PrintLine(Printable(absl::StrFormat("%s %s for %s; before: %s", verb, key, owner.Text(),
-                                        Before(before, change.key))));
+                                        unknown.ok()
+                                            ? Before(before, change.key)
+                                            : absl::StrFormat("unknown (%s)", unknown.message()))));
   }
   if (options.client.json()) PrintJson(out);
 }
@@ -207,11 +211,13 @@ int Apply(const ConfigOptions& options, const absl::StatusOr<std::vector<ConfigE
   }
   return WithBrokers(options.client, what, [&](BrokerClients& clients) {
     std::vector<DescribedConfig> before;
+    absl::Status unknown;
     if (!options.kafka_output) {
       auto found = SettingsOf(clients, **owner);
       if (!found.ok() && (*owner)->type == kTopicResource) {
         return ReportConfigError(options, what, found.status());
       }
+      unknown = found.status();
       if (found.ok()) before = *std::move(found);  // a broker can be down
     }
     absl::Status known;
@@ -231,7 +237,7 @@ int Apply(const ConfigOptions& options, const absl::StatusOr<std::vector<ConfigE
           key->use == ConfigUse::kWithoutEffect)
         SayOnStderr(absl::StrFormat("warning: %s has no effect: %s", key->name, key->text));
     }
-    PrintConfigEdits(**owner, *changes, before, options);
+    PrintConfigEdits(**owner, *changes, before, unknown, options);
     if (options.dry_run && !options.client.json() && !options.kafka_output) {
       PrintRisks(clients, **owner, *changes, options);
     }

@@ -7,6 +7,7 @@
 
 #include "absl/algorithm/container.h"
 #include "absl/strings/str_format.h"
+#include "admin/outages.h"
 #include "base/status_macros.h"
 #include "cli/commands/with_brokers.h"
 #include "cli/config/config_options.h"
@@ -18,6 +19,7 @@
 #include "metadata/config/config_text.h"
 #include "metadata/config/topic_config.h"
 #include "node/config/config_keys.h"
+#include "node/node_settings.h"
 
 namespace quorate {
 namespace {
@@ -57,7 +59,13 @@ absl::StatusOr<std::vector<ConfigOwner>> Owners(BrokerClients& clients, bool top
     for (const auto& [name, partitions] : found) owners.push_back({kTopicResource, name});
   }
   if (brokers) {
+    AddGaps(DownBrokers(clients), CommandGaps());
     for (const auto& [id, address] : clients.brokers()) {
+      if (const absl::Status reached = clients.Reach(id); !reached.ok()) {
+        CommandGaps()->push_back(
+            absl::StrFormat("configs of broker %d: %s", id, reached.message()));
+        continue;
+      }
       owners.push_back({kBrokerResource, std::to_string(id)});
     }
     owners.push_back({kBrokerResource, ""});
@@ -83,7 +91,9 @@ absl::Status PrintAll(BrokerClients& clients, const ConfigOptions& options) {
   if (options.client.json()) {
     PrintJson(out);
   } else if (rows.empty()) {
-    PrintLine("No dynamic configuration is set: defaults and server.properties apply");
+    PrintLine(CommandGaps()->empty()
+                  ? "No dynamic configuration is set: defaults and server.properties apply"
+                  : "No dynamic configuration was found");
   } else {
     PrintTable({"FOR", "KEY", "VALUE"}, rows);
   }
@@ -98,6 +108,8 @@ absl::StatusOr<std::vector<DescribedConfig>> Asked(std::vector<DescribedConfig> 
   for (const DescribedConfig& config : configs) names.push_back(config.name);
   const auto& asked = options.settings;
   for (const std::string& name : asked) {
+    // Brokers leave out a throttle that is not set.
+    if (owner.type == kBrokerResource && NodeSettings().Find(name) != nullptr) continue;
     if (!absl::c_linear_search(names, name)) {
       return NotThere("setting", name, names);
     }
@@ -116,6 +128,7 @@ absl::Status DescribeOwnerConfigs(BrokerClients& clients, const ConfigOwner& own
                                   const ConfigOptions& options) {
   auto found = SettingsOf(clients, owner);
   if (options.kafka_output && !options.all && absl::IsNotFound(found.status())) {
+    if (owner.type == kBrokerResource) AddGaps(DownBrokers(clients), CommandGaps());
     PrintLine(absl::StrFormat("The %s '%s' doesn't exist and doesn't have dynamic config.",
                               KindOf(owner), owner.name));
     return absl::OkStatus();
@@ -135,6 +148,11 @@ absl::Status DescribeOwnerConfigs(BrokerClients& clients, const ConfigOwner& own
     PrintJson(out);
     return absl::OkStatus();
   }
+  for (const std::string& name : options.settings) {
+    if (std::ranges::count(configs, name, &DescribedConfig::name) == 0)
+      PrintLine(absl::StrFormat("%s is not set for %s", name, owner.Text()));
+  }
+  if (configs.empty() && !options.settings.empty()) return absl::OkStatus();
   if (configs.empty()) {
     PrintLine(absl::StrFormat("Nothing is set for %s%s", owner.Text(),
                               owner.is_all_brokers() ? "" : "; --all shows what counts"));

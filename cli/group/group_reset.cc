@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
-#include "absl/strings/str_join.h"
 #include "cli/commands/with_brokers.h"
 #include "cli/group/group_options.h"
 #include "cli/group/reset_plan.h"
@@ -74,23 +73,24 @@ void PrintOffsets(const Plans& plans, const GroupOptions& options) {
   }
 }
 
-absl::Status Commit(BrokerClients& clients, const Plans& plans) {
-  std::vector<std::string> done;
-  for (const auto& [group, plan] : plans) {
-    if (plan.offsets.empty()) continue;
+// Removes the plans that fail, and names them as gaps. ERRORS: every plan has failed.
+absl::Status Commit(BrokerClients& clients, Plans* plans) {
+  absl::Status first;
+  Gaps failed;
+  std::erase_if(*plans, [&](const auto& entry) {
+    const auto& [group, plan] = entry;
+    if (plan.offsets.empty()) return false;
     const absl::Status status = CommitOffsets(clients, group, plan.offsets);
-    if (status.ok()) {
-      done.push_back(group);
-      continue;
-    }
+    if (status.ok()) return false;
     const bool has_members = kafka::ErrorFor(status) == kafka::KafkaError::kUnknownMemberId;
-    return absl::Status(
-        status.code(),
-        absl::StrFormat("group '%s': %s%s", group,
-                        has_members ? "it has members by now" : std::string(status.message()),
-                        done.empty() ? "" : "; done already: " + absl::StrJoin(done, ", ")));
-  }
-  return absl::OkStatus();
+    failed.push_back(
+        absl::StrFormat("group '%s': %s", group,
+                        has_members ? "it has members by now" : std::string(status.message())));
+    first.Update(absl::Status(status.code(), failed.back()));
+    return true;
+  });
+  if (failed.size() > 1 || !plans->empty()) AddGaps(std::move(failed), CommandGaps());
+  return plans->empty() ? first : absl::OkStatus();
 }
 
 int ReportResetError(const absl::Status& status, const GroupOptions& options,
@@ -103,7 +103,7 @@ int ReportResetError(const absl::Status& status, const GroupOptions& options,
 
 int Reset(BrokerClients& clients, const GroupOptions& options, const ResetWish& wish,
           const std::string& what) {
-  const absl::StatusOr<Plans> plans = PlansFor(clients, options, wish);
+  absl::StatusOr<Plans> plans = PlansFor(clients, options, wish);
   if (!plans.ok()) return ReportResetError(plans.status(), options, what);
   const bool is_table = !options.kafka_output && !options.client.json() && !options.export_csv;
   if (is_table) ShowPlans(*plans);
@@ -119,7 +119,7 @@ int Reset(BrokerClients& clients, const GroupOptions& options, const ResetWish& 
                                                       : Counted(std::ssize(*plans), "group")))) {
       return ReportError(what, NotConfirmed());
     }
-    const absl::Status done = Commit(clients, *plans);
+    const absl::Status done = Commit(clients, &*plans);
     if (!done.ok()) return ReportResetError(done, options, what);
   }
   if (options.client.json()) {
@@ -128,7 +128,8 @@ int Reset(BrokerClients& clients, const GroupOptions& options, const ResetWish& 
     PrintOffsets(*plans, options);
   } else {
     PrintLine(options.dry_run ? "Nothing is changed yet; --yes in place of --dry-run does it"
-                              : "Done");
+              : CommandGaps()->empty() ? "Done"
+                                       : "Done in part");
   }
   return kExitDone;
 }

@@ -1,5 +1,6 @@
 #include "cli/group/reset_plan.h"
 
+#include <set>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -31,11 +32,14 @@ absl::StatusOr<GroupOffsets> Scope(BrokerClients& clients, const GroupOptions& o
     Q_ASSIGN_OR_RETURN(const auto names, PartitionsNamed(clients, options.topics));
     for (const PartitionName& name : names) scope[name] = wish.goal.value;
   }
-  if (!scope.empty() || options.kafka_output) return scope;
-  return absl::FailedPreconditionError(
+  if (!scope.empty()) return scope;
+  absl::Status nothing = absl::FailedPreconditionError(
       wish.goal.kind == GoalKind::kFile
           ? absl::StrFormat("%s has no line of group '%s'", options.goal.from_file, view.id)
           : absl::StrFormat("group '%s' has no offsets yet; --topic names topics", view.id));
+  if (!options.kafka_output) return nothing;
+  CommandGaps()->emplace_back(nothing.message());
+  return scope;
 }
 
 // Says that the partition does not have the offset that was asked for.
@@ -75,6 +79,20 @@ absl::StatusOr<GroupOffsets> OffsetsFor(BrokerClients& clients, const GroupOptio
   return offsets;
 }
 
+// With a file, --all-groups means the file's groups, also those that the cluster does not have.
+absl::StatusOr<std::vector<std::string>> GroupsToReset(BrokerClients& clients,
+                                                       const GroupOptions& options,
+                                                       const ResetWish& wish) {
+  if (wish.goal.kind != GoalKind::kFile) return GroupsAsked(clients, options);
+  std::set<std::string> in_file;
+  for (const OffsetLine& line : wish.lines) in_file.insert(line.group);
+  if (options.groups.empty()) return std::vector<std::string>(in_file.begin(), in_file.end());
+  for (const std::string& group : options.groups) in_file.erase(group);
+  for (const std::string& group : in_file)
+    Note(absl::StrFormat("note: group '%s' is not selected, so its lines are not applied", group));
+  return options.groups;
+}
+
 }  // namespace
 
 void Note(const std::string& text) {
@@ -93,6 +111,8 @@ absl::StatusOr<ResetWish> WishOf(const GroupOptions& options) {
       return absl::InvalidArgumentError(
           absl::StrFormat("%s: %s", options.goal.from_file, offsets.status().message()));
     }
+    if (offsets->empty())
+      return absl::InvalidArgumentError(options.goal.from_file + " has no offsets");
     wish.lines = *std::move(offsets);
   } else if (options.topics.empty() && !options.all_topics) {
     return absl::InvalidArgumentError("no topic is selected. Give --topic orders, or --all-topics");
@@ -104,11 +124,11 @@ absl::StatusOr<std::map<std::string, ResetPlan>> PlansFor(BrokerClients& clients
                                                           const GroupOptions& options,
                                                           const ResetWish& wish) {
   std::map<std::string, ResetPlan> plans;
-  Q_ASSIGN_OR_RETURN(const auto groups, GroupsAsked(clients, options));
+  Q_ASSIGN_OR_RETURN(const auto groups, GroupsToReset(clients, options, wish));
   for (const std::string& group : groups) {
     absl::StatusOr<GroupView> view = ViewOrNearest(clients, group);
     const bool has_gone = options.groups.empty() && absl::IsNotFound(view.status());
-    if (has_gone) continue;
+    if (has_gone && wish.goal.kind != GoalKind::kFile) continue;
     ResetPlan& plan = plans[group];
     if (view.ok()) {
       plan.view = *std::move(view);

@@ -7,6 +7,7 @@
 #include "admin/configs.h"
 #include "admin/log_dirs.h"
 #include "admin/nodes.h"
+#include "admin/outages.h"
 #include "base/printable.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/with_brokers.h"
@@ -54,6 +55,8 @@ class Reassigner {
 
   absl::Status Run() {
     Q_ASSIGN_OR_RETURN(ongoing_, ListReassignments(clients_));
+    // The log directories of a broker that is down appear as "any".
+    if (!options_.list) AddGaps(DownBrokers(clients_), CommandGaps());
     if (options_.generate) return Generate();
     if (options_.list) return List();
     Q_ASSIGN_OR_RETURN(plan_, ReadJsonFile(options_.plan_file, ParseReassignmentPlan));

@@ -171,11 +171,14 @@ std::optional<int> Reading::OnSilence() {
     if (!reached.ok()) return ReportUnreached("consume", reached, options_.client);
   }
   if (idle) return kExitDone;
-  return ReportError("consume",
-                     absl::DeadlineExceededError(absl::StrFormat(
-                         "nothing came for %d ms, and the end is not reached", silent_ms)),
-                     Suggest(options_.client, "topic describe " + ShellWord(options_.topic),
-                             "shows partitions without a leader"));
+  return ReportError(
+      "consume",
+      absl::DeadlineExceededError(
+          absl::StrFormat("nothing came for %d ms, and the end is not reached", silent_ms)),
+      Suggest(options_.client,
+              options_.topic.empty() ? Suggestion("topic describe")
+                                     : Suggestion("topic describe {topic}", options_.topic),
+              "shows partitions without a leader"));
 }
 
 int Reading::Run() {
@@ -240,15 +243,17 @@ std::optional<int> CannotBegin(const ConsumeOptions& options, const ClientProper
   if (!options.include.empty()) {
     auto included = Included(**server, options);
     if (!included.ok()) {
-      return ReportError("consume", included.status(), Suggest(options.client, "topic list"));
+      return ReportError("consume", included.status(),
+                         Suggest(options.client, Suggestion("topic list")));
     }
     *topics = *std::move(included);
     return std::nullopt;
   }
   const absl::Status topic = ProbeTopic(**server, options.topic, /*create=*/false);
   if (topic.ok()) return std::nullopt;
-  return ReportError(absl::StrFormat("topic '%s' not read", options.topic), topic,
-                     absl::IsNotFound(topic) ? Suggest(options.client, "topic list") : "");
+  return ReportError(
+      absl::StrFormat("topic '%s' not read", options.topic), topic,
+      absl::IsNotFound(topic) ? Suggest(options.client, Suggestion("topic list")) : "");
 }
 
 int Consume(ConsumeOptions options) {

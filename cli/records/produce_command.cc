@@ -172,17 +172,17 @@ absl::Status Producing::WithRetriedError(const absl::Status& timeout) const {
 }
 
 int Producing::Explain(const std::string& where, const absl::Status& why, size_t bytes) const {
-  const std::string topic = ShellWord(options_.topic);
   if (kafka::CarriedError(why) == kafka::KafkaError::kInvalidRecord) {
     return ReportError(
         where, why, "a compacted topic takes no record without a key: --property parse.key=true");
   }
   if (kafka::CarriedError(why) != kafka::KafkaError::kMessageTooLarge) {
-    return ReportError(where, why,
-                       absl::IsUnavailable(why) || absl::IsDeadlineExceeded(why)
-                           ? Suggest(options_.client, "topic describe " + topic,
-                                     "shows leaders and in-sync replicas")
-                           : "");
+    return ReportError(
+        where, why,
+        absl::IsUnavailable(why) || absl::IsDeadlineExceeded(why)
+            ? Suggest(options_.client, Suggestion("topic describe {topic}", options_.topic),
+                      "shows leaders and in-sync replicas")
+            : "");
   }
   const std::string limit =
       limit_ ? absl::StrFormat("%d bytes", *limit_) : std::string("less than that");
@@ -194,7 +194,7 @@ int Producing::Explain(const std::string& where, const absl::Status& why, size_t
                                          "overhead (max.message.bytes)",
                                          bytes, options_.topic, limit)),
       Suggest(options_.client,
-              absl::StrFormat("topic alter %s -c max.message.bytes=%d", topic, enough)));
+              Suggestion("topic alter {topic} -c max.message.bytes={n}", options_.topic, enough)));
 }
 
 // While lines still come, the first failure is said at once: they may come for hours.
@@ -330,10 +330,11 @@ int Produce(ProduceOptions options) {
     if (!server.ok()) return ReportUnreached("produce", server.status(), options.client);
     const absl::Status topic = ProbeTopic(**server, options.topic, /*create=*/true);
     if (!topic.ok()) {
-      return ReportError(absl::StrFormat("nothing written to topic '%s'", options.topic), topic,
-                         absl::IsNotFound(topic)
-                             ? Suggest(options.client, "topic create " + ShellWord(options.topic))
-                             : "");
+      return ReportError(
+          absl::StrFormat("nothing written to topic '%s'", options.topic), topic,
+          absl::IsNotFound(topic)
+              ? Suggest(options.client, Suggestion("topic create {topic}", options.topic))
+              : "");
     }
     limit =
         ParseInteger(TopicConfigValue(**server, options.topic, "max.message.bytes").value_or(""));

@@ -44,14 +44,15 @@ int ReportTopicError(const TopicOptions& options, std::string_view what,
   std::string next;
   switch (error) {
     case KafkaError::kUnknownTopicOrPartition:
-      next = Suggest(options.client, "topic list");
+      next = Suggest(options.client, Suggestion("topic list"));
       break;
     case KafkaError::kTopicAlreadyExists:
-      next = Suggest(options.client, "topic describe " + ShellWord(options.topic));
+      next = Suggest(options.client, Suggestion("topic describe {topic}", options.topic));
       break;
     case KafkaError::kInvalidReplicationFactor:
     case KafkaError::kInvalidReplicaAssignment:
-      next = Suggest(options.client, "cluster info", "shows the brokers and their state");
+      next =
+          Suggest(options.client, Suggestion("cluster info"), "shows the brokers and their state");
       break;
     default:
       break;  // The reason says it all.
@@ -161,6 +162,7 @@ std::vector<std::string> RisksOf(BrokerClients& clients, const TopicOptions& opt
   const auto stakes = StakesOf(clients, options.topic);
   const auto configs = KeepConfigsOf(clients, options.topic);
   if (!stakes.ok() || !configs.ok()) return {};
+  AddGaps(stakes->missing, CommandGaps());
   std::map<std::string, std::string> wanted = configs->values;
   bool resumes_cleanup = false;
   for (const auto& [key, value] : edits) {
@@ -173,6 +175,7 @@ std::vector<std::string> RisksOf(BrokerClients& clients, const TopicOptions& opt
   if (after.KeepLessThan(before)) {
     const auto excess =
         ExcessOf(clients, stakes->partitions, before, after, PosixClock().WallNow());
+    if (excess.ok()) AddGaps(excess->missing, CommandGaps());
     lines.push_back(absl::StrFormat("keeps records: %s, in place of: %s%s", after.Text(),
                                     before.Text(),
                                     excess.ok() && excess->any() ? "; " + excess->Text() : ""));

@@ -6,6 +6,7 @@
 #include "absl/strings/str_format.h"
 #include "proto/kafka/messages/api_versions.h"
 #include "proto/kafka/messages/metadata.h"
+#include "security/tls/tls_error.h"
 
 namespace quorate {
 namespace {
@@ -41,10 +42,10 @@ std::string FailedHandshakeHint(const Endpoint& server, const ClientSecurity& se
 
 std::string NoResponseHint(const Endpoint& server, const ClientSecurity& security, int timeout_ms) {
   if (security.uses_tls()) return security.keys.key == nullptr ? CertificateHint() : "";
-  // The certificate is not verified, because nothing follows the handshake.
-  const ClusterAccess any_tls("", {.protocol = "SSL", .check_host = false});
+  const ClusterAccess any_tls("", {.protocol = "SSL"});
   const absl::Status handshake = AdminClient::Open(server, any_tls, timeout_ms).status();
-  if (!handshake.ok() && !IsHandshakeAlert(handshake)) return "";
+  const bool has_certificate = absl::StrContains(handshake.message(), kPeerCertificateRejected);
+  if (!handshake.ok() && !has_certificate && !IsHandshakeAlert(handshake)) return "";
   return HintText("requires TLS", security.uses_sasl() ? "security.protocol=SASL_SSL"
                                                        : "security.protocol=SSL or SASL_SSL");
 }
