@@ -12,33 +12,52 @@
 
 namespace quorate {
 
-absl::StatusOr<ScramUsers> DescribeUsers(BrokerChannel& broker,
-                                         const std::optional<std::string>& name) {
+absl::StatusOr<ScramIterations> DescribeCredentials(BrokerChannel& broker,
+                                                    const std::optional<std::string>& name) {
   kafka::DescribeUserScramCredentialsRequest request;
   if (name) request.users.emplace().push_back({*name});
   Q_ASSIGN_OR_RETURN(const auto response, broker.Send(request));
   Q_RETURN_IF_ERROR(CheckEach(response.results));
-  ScramUsers users;
+  ScramIterations users;
   for (const auto& user : response.results) {
-    for (const auto& one : user.credential_infos) users[user.user].push_back(one.mechanism);
+    for (const auto& one : user.credential_infos) users[user.user][one.mechanism] = one.iterations;
+  }
+  return users;
+}
+
+absl::StatusOr<ScramUsers> DescribeUsers(BrokerChannel& broker,
+                                         const std::optional<std::string>& name) {
+  Q_ASSIGN_OR_RETURN(const ScramIterations described, DescribeCredentials(broker, name));
+  ScramUsers users;
+  for (const auto& [user, credentials] : described) {
+    for (const auto& [mechanism, iterations] : credentials) users[user].push_back(mechanism);
   }
   return users;
 }
 
 absl::Status SetPassword(BrokerChannel& broker, const std::string& user,
                          const std::string& password, SecretSource& secrets) {
-  // Clients choose one of the two by their own settings. Apache Kafka takes one of a user at a
-  // time. One salt tells the controller that both have the same password.
-  const std::string salt = NewNonce(secrets);
-  for (const ScramMechanism mechanism : kScramMechanisms) {
+  // Clients choose one of the two by their own settings.
+  return SetCredentials(broker, user,
+                        {{ScramMechanism::kSha256, password}, {ScramMechanism::kSha512, password}},
+                        secrets);
+}
+
+absl::Status SetCredentials(BrokerChannel& broker, const std::string& user,
+                            const std::vector<ScramPassword>& passwords, SecretSource& secrets) {
+  // Apache Kafka takes one credential of a user at a time. One salt tells the controller that two
+  // have the same password.
+  std::map<std::string, std::string> salts;
+  for (const auto& [mechanism, password, iterations] : passwords) {
+    const std::string& salt = salts.try_emplace(password, NewNonce(secrets)).first->second;
     kafka::AlterUserScramCredentialsRequest request;
     auto& change = request.upsertions.emplace_back();
     change.name = user;
     change.mechanism = static_cast<int8_t>(mechanism);
-    change.iterations = kLeastScramIterations;
+    change.iterations = iterations;
     change.salt = SharedBytes::Copy(salt);
     change.salted_password =
-        SharedBytes::FromString(SaltedPassword(mechanism, password, salt, kLeastScramIterations));
+        SharedBytes::FromString(SaltedPassword(mechanism, password, salt, iterations));
     Q_ASSIGN_OR_RETURN(const auto response, broker.Send(request));
     Q_RETURN_IF_ERROR(CheckEach(response.results));
   }

@@ -5,6 +5,7 @@
 
 #include "client/broker_channel.h"
 #include "security/login/password.h"
+#include "security/login/scram.h"
 
 namespace quorate {
 
@@ -14,6 +15,20 @@ using ScramUsers = std::map<std::string, std::vector<int8_t>>;
 absl::StatusOr<ScramUsers> DescribeUsers(BrokerChannel& broker,
                                          const std::optional<std::string>& name);
 
+// The same with the iterations of each mechanism.
+using ScramIterations = std::map<std::string, std::map<int8_t, int32_t>>;
+absl::StatusOr<ScramIterations> DescribeCredentials(BrokerChannel& broker,
+                                                    const std::optional<std::string>& name);
+
+// A user's password for one mechanism.
+struct ScramPassword {
+  ScramMechanism mechanism;
+  std::string password;
+  int32_t iterations = kLeastScramIterations;
+};
+// Creates the user or replaces these credentials, one after the other.
+absl::Status SetCredentials(BrokerChannel& broker, const std::string& user,
+                            const std::vector<ScramPassword>& passwords, SecretSource& secrets);
 // Creates the user or replaces the password, for all mechanisms.
 absl::Status SetPassword(BrokerChannel& broker, const std::string& user,
                          const std::string& password, SecretSource& secrets);

@@ -14,6 +14,7 @@
 #include "cli/commands/with_brokers.h"
 #include "cli/config/cleanup_risks.h"
 #include "cli/config/config_options.h"
+#include "cli/config/user_configs.h"
 #include "cli/kafka_tools/kafka_config_text.h"
 #include "cli/records/property.h"
 #include "cli/terminal/output.h"
@@ -44,7 +45,9 @@ void Put(std::string key, std::string value, std::vector<ConfigEdit>* changes) {
 absl::StatusOr<std::vector<ConfigEdit>> ChangesOf(const ConfigOptions& options) {
   constexpr int64_t kMostBytes = 1 << 20;
   std::vector<ConfigEdit> changes;
-  for (std::string& key : SplitList(options.remove)) changes.push_back({std::move(key), {}});
+  for (const std::string& keys : options.remove) {
+    for (std::string& key : SplitList(keys)) changes.push_back({std::move(key), {}});
+  }
   for (const std::string& text : options.settings) {
     Q_ASSIGN_OR_RETURN(auto setting, ParseProperty("setting", text));
     Put(std::move(setting.first), std::move(setting.second), &changes);
@@ -196,6 +199,7 @@ void PrintConfigEdits(const ConfigOwner& owner, const std::vector<ConfigEdit>& c
 }
 
 int Apply(const ConfigOptions& options, const absl::StatusOr<std::vector<ConfigEdit>>& changes) {
+  if (SelectsUsers(options)) return AlterUserConfigs(options, changes);
   const auto owner = OwnerOf(options);
   const std::string what = owner.ok() && *owner
                                ? absl::StrFormat("settings of %s not changed", (*owner)->Text())

@@ -86,8 +86,10 @@ absl::StatusOr<std::optional<ConfigOwner>> OwnerOf(const ConfigOptions& options)
   if (options.broker_defaults) owners.push_back({kBrokerResource, ""});
   const std::string& type = options.entity_type;
   if (!type.empty() && type != kTopics && type != kBrokers) {
-    return absl::InvalidArgumentError(absl::StrFormat(
-        "--entity-type %s: there are settings of topics and brokers here, of nothing else", type));
+    return absl::InvalidArgumentError(
+        absl::StrFormat("--entity-type %s is not supported: topics and brokers have configs, and "
+                        "users have SCRAM credentials (kafka-configs --user NAME)",
+                        type));
   }
   const bool has_entity = !options.entity_name.empty() || options.entity_default;
   if (has_entity && type.empty()) {
@@ -110,8 +112,8 @@ absl::StatusOr<std::optional<ConfigOwner>> OwnerOf(const ConfigOptions& options)
   }
   const ConfigOwner& owner = owners[0];
   if (owner.type == kBrokerResource && !owner.name.empty() && !ParseInteger(owner.name)) {
-    return absl::InvalidArgumentError(
-        absl::StrFormat("'%s' is not a broker id: quorate cluster info shows them", owner.name));
+    return absl::InvalidArgumentError(absl::StrFormat(
+        "'%s' is not a broker id: %s shows them", owner.name, Suggestion("cluster info").text()));
   }
   return std::optional(owner);
 }

@@ -11,6 +11,7 @@
 #include "base/status_macros.h"
 #include "cli/commands/with_brokers.h"
 #include "cli/config/config_options.h"
+#include "cli/config/user_configs.h"
 #include "cli/kafka_tools/kafka_config_text.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
@@ -209,6 +210,7 @@ int ListConfigs(const ConfigOptions& options) {
 }
 
 int DescribeOwners(const ConfigOptions& options) {
+  if (SelectsUsers(options)) return DescribeUserConfigs(options);
   const std::string what = "settings not described";
   const auto owner = OwnerOf(options);
   if (!owner.ok()) {

@@ -30,7 +30,7 @@ struct ConfigOptions {
   std::vector<std::string> settings;  // "retention.ms=1000" of `set`; "retention.ms" of the others
   std::string add;                    // as ParseAddConfig takes it
   std::string add_file;
-  std::string remove;  // names with commas between them
+  std::vector<std::string> remove;  // names with commas between them
   bool all = false;
   bool dry_run = false;
   bool kafka_output = false;
