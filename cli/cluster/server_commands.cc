@@ -18,7 +18,9 @@
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "base/uuid.h"
+#include "cli/cluster/kafka_cluster.h"
 #include "cli/cluster/node_options.h"
+#include "cli/cluster/storage_info.h"
 #include "cli/commands/commands.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/output.h"
@@ -422,12 +424,14 @@ void RegisterServerCommands(Command app) {
   Command storage =
       app.AddCommand("storage", "Prepare storage with the commands of kafka-storage.sh");
   AddFormat(storage);
+  RegisterStorageInfo(storage);
   Command uuid = storage.AddCommand("random-uuid", "Print a fresh cluster id");
   uuid.OnRun([] {
     PosixRandom random;
     std::puts(Uuid::Generate(random).ToString().c_str());
     return +kExitDone;
   });
+  RegisterKafkaCluster(app);
 }
 
 }  // namespace quorate

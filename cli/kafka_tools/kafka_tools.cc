@@ -4,6 +4,8 @@
 #include <iterator>
 
 #include "absl/strings/ascii.h"
+#include "cli/terminal/output.h"
+#include "cli/terminal/terminal.h"
 
 namespace quorate {
 namespace {
@@ -58,15 +60,6 @@ const Tool* FindTool(std::string_view program) {
   return at == Tools().end() ? nullptr : &*at;
 }
 
-// Gives an option the name that it has here; its value may follow behind "=".
-void Rename(std::vector<std::string>* arguments, std::string_view from, std::string_view to) {
-  for (std::string& word : *arguments) {
-    if (word == from || word.starts_with(std::string(from) + "=")) {
-      word.replace(0, from.size(), to);
-    }
-  }
-}
-
 // Takes the first of the tool's verbs out of `arguments`, and returns its words.
 std::vector<std::string> TakeVerb(const Tool& tool, std::vector<std::string>* arguments) {
   for (auto at = arguments->begin(); at != arguments->end(); ++at) {
@@ -81,19 +74,11 @@ std::vector<std::string> TakeVerb(const Tool& tool, std::vector<std::string>* ar
   return {};
 }
 
-// Options whose value Kafka's tools can do without get one.
-void GiveValue(std::vector<std::string>* arguments, std::string_view option) {
-  for (size_t i = 0; i < arguments->size(); ++i) {
-    const bool is_last = i + 1 == arguments->size() || (*arguments)[i + 1].starts_with("-");
-    if ((*arguments)[i] == option && is_last) (*arguments)[i] += "=all";
-  }
-}
-
 }  // namespace
 
 bool IsKafkaTool(std::string_view program) { return FindTool(program) != nullptr; }
 
-std::vector<std::string> NativeCommandLine(std::vector<std::string> words) {
+std::vector<std::string> NativeCommandLine(std::vector<std::string> words, ToolRemarks* remarks) {
   const Tool* tool = words.empty() ? nullptr : FindTool(words[0]);
   if (tool == nullptr) return words;
   std::vector<std::string> arguments(std::next(words.begin()), words.end());
@@ -107,22 +92,30 @@ std::vector<std::string> NativeCommandLine(std::vector<std::string> words) {
     words.emplace_back("--version");  // Each of Kafka's tools has it; here the program does.
     return words;
   }
+  if (std::erase(arguments, "--check-usage") > 0) words.emplace_back("--check-usage");
   words.insert(words.end(), tool->command.begin(), tool->command.end());
+  if (tool->name == "kafka-cluster" &&
+      (arguments.empty() || arguments[0].starts_with('-') || arguments[0] == "list-endpoints" ||
+       arguments[0] == "unregister"))
+    words.back() = "kafka-cluster";
   const std::vector<std::string> verb = TakeVerb(*tool, &arguments);
   words.insert(words.end(), verb.begin(), verb.end());
-  if (tool->name == "kafka-consumer-groups") {
-    Rename(&arguments, "--timeout", "--timeout-ms");
-    if (!verb.empty() && verb[0] == "list") {
-      GiveValue(&arguments, "--state");
-      GiveValue(&arguments, "--type");
-    }
-  }
-  if (tool->name == "kafka-console-consumer") Rename(&arguments, "--timeout-ms", "--idle-ms");
-  if (tool->name != "kafka-reassign-partitions")
-    Rename(&arguments, "--broker-list", "--bootstrap-server");
+  ToolRemarks unwanted;
+  arguments = TranslateKafkaOptions(tool->name, verb.empty() ? "" : verb[0], arguments,
+                                    remarks == nullptr ? &unwanted : remarks);
   words.insert(words.end(), std::make_move_iterator(arguments.begin()),
                std::make_move_iterator(arguments.end()));
   return words;
+}
+
+int RunTranslated(const std::vector<std::string>& words,
+                  int (*run)(const std::vector<std::string>&)) {
+  ToolRemarks remarks;
+  const std::vector<std::string> native = NativeCommandLine(words, &remarks);
+  if (!remarks.refusal.empty())
+    return ReportUsage(FindTool(words[0])->name, absl::InvalidArgumentError(remarks.refusal));
+  for (const std::string& note : remarks.notes) SayOnStderr("note: " + note);
+  return run(native);
 }
 
 }  // namespace quorate

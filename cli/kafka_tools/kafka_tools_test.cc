@@ -52,6 +52,33 @@ TEST(KafkaToolsTest, StateAndTypeOfListedGroupsMayHaveNoValue) {
             (Words{"kafka-consumer-groups", "group", "describe", "--kafka-output", "--state"}));
 }
 
+TEST(KafkaToolsTest, ProducerOptionsBecomePropertiesWithKafkasPrecedence) {
+  EXPECT_EQ(NativeCommandLine({"kafka-console-producer", "--max-partition-memory-bytes=3",
+                               "--batch-size", "2", "--request-required-acks", "-1",
+                               "--compression-codec", "--producer-property", "batch.size=1"}),
+            (Words{"kafka-console-producer", "produce", "--compression-codec=gzip",
+                   "--producer-property", "batch.size=1", "--command-property=batch.size=2",
+                   "--command-property=batch.size=3", "--command-property=acks=-1"}));
+}
+
+TEST(KafkaToolsTest, AMissingValueOrACustomClassIsRefused) {
+  for (const Words& words :
+       {Words{"kafka-configs", "--user", "--all"}, Words{"kafka-configs", "--user", ""},
+        Words{"kafka-console-producer", "--line-reader", "my.OwnLineMessageReader"}}) {
+    ToolRemarks remarks;
+    NativeCommandLine(words, &remarks);
+    EXPECT_TRUE(remarks.refusal.starts_with(words[1])) << remarks.refusal;
+  }
+}
+
+TEST(KafkaToolsTest, AnOptionWithoutEffectGetsANote) {
+  ToolRemarks remarks;
+  EXPECT_EQ(NativeCommandLine(
+                {"kafka-topics", "--list", "--partition-size-limit-per-response", "9"}, &remarks),
+            (Words{"kafka-topics", "topic", "list", "--kafka-output"}));
+  EXPECT_EQ(remarks.notes.size(), 1u);
+}
+
 TEST(KafkaToolsTest, EachToolTellsTheVersion) {
   EXPECT_EQ(NativeCommandLine({"kafka-topics.sh", "--version"}),
             (Words{"kafka-topics.sh", "--version"}));

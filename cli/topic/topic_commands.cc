@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
 #include "admin/configs.h"
+#include "admin/manual_placement.h"
 #include "admin/topics.h"
 #include "base/posix/posix_clock.h"
 #include "base/printable.h"
@@ -193,7 +194,7 @@ std::vector<std::string> RisksOf(BrokerClients& clients, const TopicOptions& opt
 
 namespace {
 
-int Alter(const TopicOptions& options) {
+int AlterOneTopic(const TopicOptions& options) {
   const std::string what = absl::StrFormat("topic '%s' not altered", options.topic);
   if (options.partitions < 0 && options.configs.empty() && options.deleted_configs.empty()) {
     return ReportUsage(what, absl::InvalidArgumentError(
@@ -201,12 +202,20 @@ int Alter(const TopicOptions& options) {
   }
   const auto edits = EditsOf(options);
   if (!edits.ok()) return ReportUsage(what, edits.status());
+  const auto replicas = ParseAssignment(options.assignment);
+  if (!replicas.ok()) return ReportUsage(what, replicas.status());
+  if (!replicas->empty() && std::ssize(*replicas) != options.partitions) {
+    return ReportUsage(what, absl::InvalidArgumentError(
+                                 "--replica-assignment needs an entry for each of --partitions"));
+  }
   return WithBrokers(options.client, what, [&](BrokerClients& client) {
     if (const absl::Status known = CheckNames(client, options); !known.ok()) {
       return ReportError(what, known);
     }
     // All or nothing: what can be refused is checked before the first change.
     const auto grow = [&](bool dry_run) {
+      if (!replicas->empty())
+        return AddAssignedPartitions(client, options.topic, *replicas, dry_run);
       return options.partitions < 0
                  ? absl::OkStatus()
                  : AddPartitions(client, options.topic, options.partitions, dry_run);
@@ -214,6 +223,7 @@ int Alter(const TopicOptions& options) {
     absl::Status status = grow(options.dry_run || !edits->empty());
     if (status.ok() && !edits->empty())
       status = ChangeConfigs(client, {{{kTopicResource, options.topic}, *edits}}, options.dry_run);
+    if (options.if_exists && absl::IsNotFound(status)) return +kExitDone;
     if (!status.ok()) return ReportTopicError(options, what, status);
     if (!edits->empty() && !options.dry_run) status = grow(/*dry_run=*/false);
     if (!status.ok()) return ReportTopicError(options, what + " in full", status);
@@ -226,6 +236,25 @@ int Alter(const TopicOptions& options) {
       }
     }
     return +kExitDone;
+  });
+}
+
+// Kafka's tool also takes a regular expression.
+int Alter(const TopicOptions& options) {
+  if (!options.kafka_output || options.topic.empty() || CanBeName(options.topic))
+    return AlterOneTopic(options);
+  const std::string what = absl::StrFormat("topics '%s' not altered", options.topic);
+  return WithClient(options, what, [&](AdminClient& client) {
+    auto names = TopicsNamed(client, options);
+    if (names.ok() && names->empty() && !options.if_exists)
+      names = kafka::KafkaStatus(kafka::KafkaError::kUnknownTopicOrPartition);
+    if (!names.ok()) return ReportTopicError(options, what, names.status());
+    int code = kExitDone;
+    for (TopicOptions one = options; const std::string& name : *names) {
+      one.topic = name;
+      code = std::max(code, AlterOneTopic(one));
+    }
+    return code;
   });
 }
 
@@ -300,6 +329,9 @@ void AddDescribe(Command noun, const std::shared_ptr<TopicOptions>& options) {
 void AddAlter(Command noun, const std::shared_ptr<TopicOptions>& options) {
   Command alter = AddVerb(noun, "alter", "Add partitions or change configs", options, true, &Alter);
   alter.Add("-p,--partitions", &options->partitions, "The new number of partitions");
+  alter.Add("--replica-assignment", &options->assignment,
+            "Brokers of all partitions, such as 1:2,2:3; existing partitions do not move");
+  alter.AddFlag("--if-exists", &options->if_exists, "Succeed if the topic does not exist");
   alter.Add("-c,--config", &options->configs, "key=value, may be repeated");
   alter.Add("--delete-config", &options->deleted_configs, "Key to revert to its default");
   alter.AddFlag("--dry-run", &options->dry_run, "Only check");
