@@ -121,7 +121,8 @@ class Producing {
 
   const ProduceOptions& options_;
   const LineFormat format_;
-  const std::optional<int64_t> limit_;  // max.message.bytes of the topic, if known
+  const std::optional<int64_t> limit_;    // max.message.bytes of the topic, if known
+  std::optional<int64_t> request_limit_;  // of the client
   Producer* producer_ = nullptr;
   int64_t sent_ = 0;
   int64_t delivered_ = 0;
@@ -138,6 +139,8 @@ absl::Status Producing::Open(const ClientProperties& properties) {
                                         options_.client.access, properties,
                                         [this](const DeliveryReport& report) { OnReport(report); },
                                         /*watch_retries=*/true));
+  if (properties.contains("message.max.bytes"))
+    request_limit_ = ParseInteger(properties.at("message.max.bytes"));
   producer_ = &KeepUntilExit(std::move(producer));
   return absl::OkStatus();
 }
@@ -183,6 +186,12 @@ int Producing::Explain(const std::string& where, const absl::Status& why, size_t
             ? Suggest(options_.client, Suggestion("topic describe {topic}", options_.topic),
                       "shows leaders and in-sync replicas")
             : "");
+  }
+  if (request_limit_ && request_limit_ < limit_ &&
+      request_limit_ < static_cast<int64_t>(bytes + kOverheadBytes)) {
+    return ReportError(
+        where, why,
+        absl::StrFormat("the record has %d bytes; raise the client's max.request.size", bytes));
   }
   const std::string limit =
       limit_ ? absl::StrFormat("%d bytes", *limit_) : std::string("less than that");
