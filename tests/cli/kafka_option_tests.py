@@ -34,6 +34,8 @@ CONTEXTS = {
 }
 VALUES = {"--compression-codec": "lz4", "--isolation-level": "read_committed",
           "--line-reader": "org.apache.kafka.tools.LineMessageReader"}
+# Kafka's parser lets these go without a value, which is more likely an unset shell variable.
+NEED_A_VALUE = {"--bootstrap-server", "--command-config", "--principal"}
 PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required"
 READ = "kafka-console-consumer --topic t --from-beginning"
 
@@ -68,6 +70,9 @@ def test_each_option_of_kafkas_tools_is_accepted_or_explained(_):
     for row in rows:
         command, option, kind = row.rsplit(" ", 2)
         value = VALUES.get(option, "1")
+        if kind == "optional" and option in NEED_A_VALUE:
+            check(option in tool(f"{command} --check-usage --list {option}", code=1).stderr, row)
+            kind = "value"
         for given in {"flag": [""], "value": [value], "optional": ["", value]}[kind]:
             refused.add(refusal_of(command, option, given))
     manual = pathlib.Path(ROOT, "docs/kafka-tools.md").read_text().split("\n## ")[1]
