@@ -1,6 +1,7 @@
 #include "cli/terminal/partition_csv.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
