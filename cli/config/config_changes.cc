@@ -14,6 +14,7 @@
 #include "cli/commands/with_brokers.h"
 #include "cli/config/cleanup_risks.h"
 #include "cli/config/config_options.h"
+#include "cli/config/user_configs.h"
 #include "cli/kafka_tools/kafka_config_text.h"
 #include "cli/records/property.h"
 #include "cli/terminal/output.h"
@@ -44,7 +45,9 @@ void Put(std::string key, std::string value, std::vector<ConfigEdit>* changes) {
 absl::StatusOr<std::vector<ConfigEdit>> ChangesOf(const ConfigOptions& options) {
   constexpr int64_t kMostBytes = 1 << 20;
   std::vector<ConfigEdit> changes;
-  for (std::string& key : SplitList(options.remove)) changes.push_back({std::move(key), {}});
+  for (const std::string& keys : options.remove) {
+    for (std::string& key : SplitList(keys)) changes.push_back({std::move(key), {}});
+  }
   for (const std::string& text : options.settings) {
     Q_ASSIGN_OR_RETURN(auto setting, ParseProperty("setting", text));
     Put(std::move(setting.first), std::move(setting.second), &changes);
@@ -154,8 +157,10 @@ void PrintRisks(BrokerClients& clients, const ConfigOwner& owner,
     PrintLine("  " + Printable(line));
 }
 
+// `unknown` says why `before` could not be read, or is OK.
 void PrintConfigEdits(const ConfigOwner& owner, const std::vector<ConfigEdit>& changes,
-                      const std::vector<DescribedConfig>& before, const ConfigOptions& options) {
+                      const std::vector<DescribedConfig>& before, const absl::Status& unknown,
+                      const ConfigOptions& options) {
   if (options.kafka_output) {
     return PrintLine(owner.is_all_brokers()
                          ? "Completed updating default config for brokers in the cluster."
@@ -178,7 +183,7 @@ void PrintConfigEdits(const ConfigOwner& owner, const std::vector<ConfigEdit>& c
       continue;
     }
     const DescribedConfig* was = FindConfig(before, change.key);
-    if (!change.value && (was == nullptr || !IsOwn(owner, *was))) {
+    if (unknown.ok() && !change.value && (was == nullptr || !IsOwn(owner, *was))) {
       PrintLine(Printable(absl::StrFormat("%s is not set for %s", change.key, owner.Text())));
       continue;
     }
@@ -186,12 +191,15 @@ void PrintConfigEdits(const ConfigOwner& owner, const std::vector<ConfigEdit>& c
                                        : (change.value ? "Set" : "Unset");
     const std::string key = change.value ? change.key + "=" + *change.value : change.key;
     PrintLine(Printable(absl::StrFormat("%s %s for %s; before: %s", verb, key, owner.Text(),
-                                        Before(before, change.key))));
+                                        unknown.ok()
+                                            ? Before(before, change.key)
+                                            : absl::StrFormat("unknown (%s)", unknown.message()))));
   }
   if (options.client.json()) PrintJson(out);
 }
 
 int Apply(const ConfigOptions& options, const absl::StatusOr<std::vector<ConfigEdit>>& changes) {
+  if (SelectsUsers(options)) return AlterUserConfigs(options, changes);
   const auto owner = OwnerOf(options);
   const std::string what = owner.ok() && *owner
                                ? absl::StrFormat("settings of %s not changed", (*owner)->Text())
@@ -207,11 +215,13 @@ int Apply(const ConfigOptions& options, const absl::StatusOr<std::vector<ConfigE
   }
   return WithBrokers(options.client, what, [&](BrokerClients& clients) {
     std::vector<DescribedConfig> before;
+    absl::Status unknown;
     if (!options.kafka_output) {
       auto found = SettingsOf(clients, **owner);
       if (!found.ok() && (*owner)->type == kTopicResource) {
         return ReportConfigError(options, what, found.status());
       }
+      unknown = found.status();
       if (found.ok()) before = *std::move(found);  // a broker can be down
     }
     absl::Status known;
@@ -231,7 +241,7 @@ int Apply(const ConfigOptions& options, const absl::StatusOr<std::vector<ConfigE
           key->use == ConfigUse::kWithoutEffect)
         SayOnStderr(absl::StrFormat("warning: %s has no effect: %s", key->name, key->text));
     }
-    PrintConfigEdits(**owner, *changes, before, options);
+    PrintConfigEdits(**owner, *changes, before, unknown, options);
     if (options.dry_run && !options.client.json() && !options.kafka_output) {
       PrintRisks(clients, **owner, *changes, options);
     }

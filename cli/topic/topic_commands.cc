@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
 #include "admin/configs.h"
+#include "admin/manual_placement.h"
 #include "admin/topics.h"
 #include "base/posix/posix_clock.h"
 #include "base/printable.h"
@@ -44,14 +45,15 @@ int ReportTopicError(const TopicOptions& options, std::string_view what,
   std::string next;
   switch (error) {
     case KafkaError::kUnknownTopicOrPartition:
-      next = Suggest(options.client, "topic list");
+      next = Suggest(options.client, Suggestion("topic list"));
       break;
     case KafkaError::kTopicAlreadyExists:
-      next = Suggest(options.client, "topic describe " + ShellWord(options.topic));
+      next = Suggest(options.client, Suggestion("topic describe {topic}", options.topic));
       break;
     case KafkaError::kInvalidReplicationFactor:
     case KafkaError::kInvalidReplicaAssignment:
-      next = Suggest(options.client, "cluster info", "shows the brokers and their state");
+      next =
+          Suggest(options.client, Suggestion("cluster info"), "shows the brokers and their state");
       break;
     default:
       break;  // The reason says it all.
@@ -161,6 +163,7 @@ std::vector<std::string> RisksOf(BrokerClients& clients, const TopicOptions& opt
   const auto stakes = StakesOf(clients, options.topic);
   const auto configs = KeepConfigsOf(clients, options.topic);
   if (!stakes.ok() || !configs.ok()) return {};
+  AddGaps(stakes->missing, CommandGaps());
   std::map<std::string, std::string> wanted = configs->values;
   bool resumes_cleanup = false;
   for (const auto& [key, value] : edits) {
@@ -173,6 +176,7 @@ std::vector<std::string> RisksOf(BrokerClients& clients, const TopicOptions& opt
   if (after.KeepLessThan(before)) {
     const auto excess =
         ExcessOf(clients, stakes->partitions, before, after, PosixClock().WallNow());
+    if (excess.ok()) AddGaps(excess->missing, CommandGaps());
     lines.push_back(absl::StrFormat("keeps records: %s, in place of: %s%s", after.Text(),
                                     before.Text(),
                                     excess.ok() && excess->any() ? "; " + excess->Text() : ""));
@@ -190,7 +194,7 @@ std::vector<std::string> RisksOf(BrokerClients& clients, const TopicOptions& opt
 
 namespace {
 
-int Alter(const TopicOptions& options) {
+int AlterOneTopic(const TopicOptions& options) {
   const std::string what = absl::StrFormat("topic '%s' not altered", options.topic);
   if (options.partitions < 0 && options.configs.empty() && options.deleted_configs.empty()) {
     return ReportUsage(what, absl::InvalidArgumentError(
@@ -198,12 +202,20 @@ int Alter(const TopicOptions& options) {
   }
   const auto edits = EditsOf(options);
   if (!edits.ok()) return ReportUsage(what, edits.status());
+  const auto replicas = ParseAssignment(options.assignment);
+  if (!replicas.ok()) return ReportUsage(what, replicas.status());
+  if (!replicas->empty() && std::ssize(*replicas) != options.partitions) {
+    return ReportUsage(what, absl::InvalidArgumentError(
+                                 "--replica-assignment needs an entry for each of --partitions"));
+  }
   return WithBrokers(options.client, what, [&](BrokerClients& client) {
     if (const absl::Status known = CheckNames(client, options); !known.ok()) {
       return ReportError(what, known);
     }
     // All or nothing: what can be refused is checked before the first change.
     const auto grow = [&](bool dry_run) {
+      if (!replicas->empty())
+        return AddAssignedPartitions(client, options.topic, *replicas, dry_run);
       return options.partitions < 0
                  ? absl::OkStatus()
                  : AddPartitions(client, options.topic, options.partitions, dry_run);
@@ -211,6 +223,7 @@ int Alter(const TopicOptions& options) {
     absl::Status status = grow(options.dry_run || !edits->empty());
     if (status.ok() && !edits->empty())
       status = ChangeConfigs(client, {{{kTopicResource, options.topic}, *edits}}, options.dry_run);
+    if (options.if_exists && absl::IsNotFound(status)) return +kExitDone;
     if (!status.ok()) return ReportTopicError(options, what, status);
     if (!edits->empty() && !options.dry_run) status = grow(/*dry_run=*/false);
     if (!status.ok()) return ReportTopicError(options, what + " in full", status);
@@ -223,6 +236,25 @@ int Alter(const TopicOptions& options) {
       }
     }
     return +kExitDone;
+  });
+}
+
+// Kafka's tool also takes a regular expression.
+int Alter(const TopicOptions& options) {
+  if (!options.kafka_output || options.topic.empty() || CanBeName(options.topic))
+    return AlterOneTopic(options);
+  const std::string what = absl::StrFormat("topics '%s' not altered", options.topic);
+  return WithClient(options, what, [&](AdminClient& client) {
+    auto names = TopicsNamed(client, options);
+    if (names.ok() && names->empty() && !options.if_exists)
+      names = kafka::KafkaStatus(kafka::KafkaError::kUnknownTopicOrPartition);
+    if (!names.ok()) return ReportTopicError(options, what, names.status());
+    int code = kExitDone;
+    for (TopicOptions one = options; const std::string& name : *names) {
+      one.topic = name;
+      code = std::max(code, AlterOneTopic(one));
+    }
+    return code;
   });
 }
 
@@ -297,6 +329,9 @@ void AddDescribe(Command noun, const std::shared_ptr<TopicOptions>& options) {
 void AddAlter(Command noun, const std::shared_ptr<TopicOptions>& options) {
   Command alter = AddVerb(noun, "alter", "Add partitions or change configs", options, true, &Alter);
   alter.Add("-p,--partitions", &options->partitions, "The new number of partitions");
+  alter.Add("--replica-assignment", &options->assignment,
+            "Brokers of all partitions, such as 1:2,2:3; existing partitions do not move");
+  alter.AddFlag("--if-exists", &options->if_exists, "Succeed if the topic does not exist");
   alter.Add("-c,--config", &options->configs, "key=value, may be repeated");
   alter.Add("--delete-config", &options->deleted_configs, "Key to revert to its default");
   alter.AddFlag("--dry-run", &options->dry_run, "Only check");
