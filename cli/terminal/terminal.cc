@@ -161,11 +161,6 @@ std::string Suggest(const ClientOptions& options, const Suggestion& command, std
   return why.empty() ? line : absl::StrFormat("%s   # %s", line, why);
 }
 
-std::string Suggest(const ClientOptions& options, std::string_view command, std::string_view why) {
-  const std::string line = absl::StrFormat("quorate %s%s", command, OptionsToRepeat(options));
-  return why.empty() ? line : absl::StrFormat("%s   # %s", line, why);
-}
-
 std::string WithLogin(const ClientOptions& options, std::string_view text) {
   std::string out;
   while (!OptionsToRepeat(options).empty()) {

@@ -64,8 +64,6 @@ void AddClientOptions(Command command, ClientOptions* options,
 // same cluster is not asked without them, and with `why` as a comment behind it.
 std::string Suggest(const ClientOptions& options, const Suggestion& command,
                     std::string_view why = "");
-std::string Suggest(const ClientOptions& options, std::string_view command,
-                    std::string_view why = "");
 // A text about the cluster: each command in it, "quorate ..." up to the next mark, gets the same
 // options.
 std::string WithLogin(const ClientOptions& options, std::string_view text);
