@@ -28,13 +28,14 @@ bool IsHandshakeAlert(const absl::Status& status) {
   return absl::StrContains(status.message(), "no cipher in common");
 }
 
-std::string FailedHandshakeHint(const Endpoint& server, const ClientSecurity& security,
-                                const absl::Status& failure, int timeout_ms) {
+std::string FailedHandshakeHint(const ClientSecurity& security, const absl::Status& failure) {
   if (IsHandshakeAlert(failure) && security.keys.key == nullptr && security.ciphers.empty())
     return CertificateHint();
-  if (absl::IsInvalidArgument(failure)) return "";  // TLS has named the cause.
-  const auto plain = AdminClient::Open(server, ClusterAccess::WithoutLogin(""), timeout_ms);
-  if (!plain.ok() || !(*plain)->Send(kafka::ApiVersionsRequest(), 0).ok()) return "";
+  // A plaintext listener closes the connection without an alert. That is not confirmed with a
+  // request, because a client that is configured for TLS never sends plaintext.
+  if (!absl::StrContains(failure.message(), "before TLS began") &&
+      !absl::StrContains(failure.message(), "reset by peer"))
+    return "";
   return HintText("does not use TLS", security.uses_sasl()
                                           ? "security.protocol=SASL_PLAINTEXT"
                                           : "security.protocol=PLAINTEXT or SASL_PLAINTEXT");
@@ -57,8 +58,7 @@ std::string ListenerHint(const Endpoint& server, const ClientSecurity& security,
   timeout_ms = std::min(timeout_ms, kMaxProbeMs);
   const auto client = AdminClient::Open(server, ClusterAccess("", security), timeout_ms);
   if (!client.ok()) {
-    return security.uses_tls() ? FailedHandshakeHint(server, security, client.status(), timeout_ms)
-                               : "";
+    return security.uses_tls() ? FailedHandshakeHint(security, client.status()) : "";
   }
   const auto versions = (*client)->Send(kafka::ApiVersionsRequest(), 0);
   if (absl::IsDeadlineExceeded(versions.status())) return "";
