@@ -92,7 +92,7 @@ absl::Status DeleteUsers(BrokerChannel& broker, const ScramUsers& users) {
 absl::StatusOr<ConnectionsOfUser> RequestDisconnect(BrokerChannel& admin,
                                                     const std::string& principal, bool only_count) {
   // Fenced brokers may still serve their connections.
-  Q_ASSIGN_OR_RETURN(const auto cluster, DescribeCluster(admin, /*include_fenced=*/!only_count));
+  Q_ASSIGN_OR_RETURN(const auto cluster, DescribeCluster(admin, /*include_fenced=*/true));
   pb::NodeQuestion question;
   question.mutable_disconnect_user()->set_principal(principal);
   question.mutable_disconnect_user()->set_validate_only(only_count);

@@ -66,7 +66,7 @@ bool PrintsForEval(const std::vector<std::string>& words) {
 
 // Kafka's tools know no other failure than 1, and no exit code for a partial result.
 int RunAsStarted(const std::vector<std::string>& words) {
-  const int exit_code = Run(NativeCommandLine(words));
+  const int exit_code = RunTranslated(words, Run);
   if (exit_code != kExitDone && PrintsForEval(words)) PrintLine("false");
   const bool is_kafka_tool = !words.empty() && IsKafkaTool(words[0]);
   const int with_gaps = FinishGaps(exit_code);

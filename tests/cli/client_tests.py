@@ -52,7 +52,7 @@ def test_why_client_tells_what_it_was_refused(fixture):
     other.kill()
     eventually(lambda: produce_as(node, b"shop", "strict") == 19, "too few replicas are in sync")
     text = on(node, "why", "client", "shop", code=5)  # broker 2 cannot be asked
-    check("it asks again by itself" in text, text)
+    check("retriable" in text, text)
     eventually(lambda: produce_as(node, b"shop", "strict") == 19 and refused(node, "shop"),
                "what lasts for ten seconds is no trifle")
     eventually(lambda: times(refused(node, "shop")) >= 6, "all are counted")
