@@ -8,9 +8,11 @@
 #include "absl/strings/str_format.h"
 #include "admin/group_changes.h"
 #include "admin/inverse.h"
+#include "admin/suggestion.h"
 #include "base/event_loop.h"
 #include "base/printable.h"
 #include "console/cluster_health.h"
+#include "console/web/action_form.h"
 #include "console/web/broker_caller.h"
 #include "console/web/frame.h"
 #include "console/web/group_pages.h"
@@ -22,21 +24,6 @@ namespace {
 
 constexpr int64_t kMostMinutes = 10'000'000;
 constexpr size_t kMostWords = 100;  // lines about what is taken back
-
-// One that is up, if any is.
-const BrokerImage* AnyBroker(const MetadataImage& image) {
-  for (const auto& [id, broker] : image.brokers()) {
-    if (broker.IsActive() && !broker.listeners.empty()) return &broker;
-  }
-  return nullptr;
-}
-
-std::string ServerOption(const WebEnv& env) {
-  const BrokerImage* const broker = AnyBroker(*env.cluster->image());
-  if (broker == nullptr) return "";
-  const BrokerListener& listener = broker->listeners.front();
-  return " --bootstrap-server " + ShellWord(Endpoint{listener.host, listener.port}.ToString());
-}
 
 Html Button(const std::string& url, std::string_view title, const Html& fields = {}) {
   return Html() << "<form method=\"post\" action=\"" << url << "\">" << fields << "<button>"
@@ -68,24 +55,9 @@ Html WordsOf(const Inverse& inverse) {
   return out << "</ul>";
 }
 
-HttpResponse Outcome(std::string_view section, const absl::Status& status, const Html& done = {}) {
-  WebPage page;
-  page.section = section;
-  // Without an answer nobody knows.
-  const bool is_open = absl::IsUnavailable(status) || absl::IsDeadlineExceeded(status);
-  page.title = status.ok() ? "Done" : is_open ? "Not known whether it is done" : "Not done";
-  page.body << "<h1>" << page.title << "</h1>";
-  if (status.ok()) {
-    page.body << done;
-  } else {
-    Refuse(status, &page);
-  }
-  return Framed(page);
-}
-
 // Nothing was sent that changes anything.
 HttpResponse NotTried(std::string_view section, const absl::Status& why) {
-  return Outcome(section, absl::FailedPreconditionError(why.message()));
+  return OutcomePage(section, absl::FailedPreconditionError(why.message()));
 }
 
 void ReadInverse(const WebEnv& env, const WebRequest& request,
@@ -96,16 +68,13 @@ void ReadInverse(const WebEnv& env, const WebRequest& request,
       [record](MetadataPast& past) { return InverseOf(&past, LogIndex(record)); }, std::move(done));
 }
 
-// Whether a line between two commands carries it as it is.
-bool FitsInLine(const std::string& text, std::string_view marks) {
-  return IsUtf8(text) && Printable(text) == text && text.find_first_of(marks) == std::string::npos;
-}
-
 // The offsets that move back. Adds to `records` how many the group then reads again.
 absl::StatusOr<GroupOffsets> PlanRewind(const WebEnv& env, BrokerClients& clients,
                                         const std::string& group, WallMillis time,
                                         int64_t* records) {
-  Q_ASSIGN_OR_RETURN(const GroupView view, ViewGroup(clients, group));
+  Gaps gaps;
+  Q_ASSIGN_OR_RETURN(const GroupView view, ViewGroup(clients, group).Take(&gaps));
+  if (!gaps.empty()) return absl::UnavailableError("Cannot read the " + gaps.front());
   if (!view.members.empty())
     return absl::FailedPreconditionError("The group has members: stop them first.");
   GroupOffsets committed;
@@ -129,10 +98,6 @@ absl::StatusOr<GroupOffsets> PlanRewind(const WebEnv& env, BrokerClients& client
 
 }  // namespace
 
-Html CommandHtml(const WebEnv& env, const std::string& words) {
-  return Html() << "<code class=\"command\">quorate " << words << ServerOption(env) << "</code>";
-}
-
 Html OfferToSetBack(const WebEnv& env, const GroupView& group) {
   Html out;
   if (group.positions.empty()) return out;
@@ -140,7 +105,7 @@ Html OfferToSetBack(const WebEnv& env, const GroupView& group) {
          "first record of the last hour, which skips records if it is further behind; it shows the "
          "offsets and asks for confirmation.</p>"
       << CommandHtml(
-             env, "group reset --group=" + ShellWord(group.id) + " --all-topics --by-duration 1h");
+             env, Suggestion("group reset {group} --all-topics --by-duration 1h", group.id).text());
   if (!group.members.empty() || !MayPress(env, AclOperation::kRead, ResourceType::kGroup, group.id))
     return out;
   return out << Button(
@@ -165,12 +130,11 @@ Html OfferToProduce(const WebEnv& env, const std::string& topic, const ShownMess
       return (message.key ? absl::StrFormat(" --property %s.key=true", verb) : "") +
              (message.headers.empty() ? "" : absl::StrFormat(" --property %s.headers=true", verb));
     };
-    out << CommandHtml(
-        env,
-        absl::StrFormat(
-            "consume --topic=%s --partition %s --offset %s -n 1%s%s | quorate produce --topic=%s%s",
-            topic, partition, offset, isolation + properties("print"), ServerOption(env), topic,
-            properties("parse")));
+    const auto consume = Suggestion("consume {topic} --partition {n} --offset {n} -n 1", topic,
+                                    message.partition.value(), message.offset.value());
+    out << CommandHtml(env, consume.text() + isolation + properties("print") + ServerOption(env) +
+                                " | " + Suggestion("produce {topic}", topic).text() +
+                                properties("parse"));
   } else {
     out << "<p class=\"dim\">No command does that: the message is not one line of text.</p>";
   }
@@ -188,7 +152,7 @@ void Actions::AddTo(Router* router) {
                                   void (Actions::*act)(const WebRequest&, HttpServer::Reply)) {
     router->AddAction(path, [this, act](const HttpMessage& request, HttpServer::Reply reply) {
       if (!env_->visitor.has_logged_in()) {
-        return reply(Outcome(
+        return reply(OutcomePage(
             "", absl::PermissionDeniedError("Log in to make changes here, or use the command.")));
       }
       (this->*act)(WebRequest(request.target + "&" + request.body), std::move(reply));
@@ -200,18 +164,19 @@ void Actions::AddTo(Router* router) {
 }
 
 void Actions::ShowUndo(const WebRequest& request, HttpServer::Reply reply) {
-  const std::string record = std::to_string(request.Number("record").value_or(-1));
+  const int64_t index = request.Number("record").value_or(-1);
   ReadInverse(
       *env_, request,
       guard_.Wrap(
-          [this, record, reply = std::move(reply)](const absl::StatusOr<Inverse>& inverse) mutable {
+          [this, index, reply = std::move(reply)](const absl::StatusOr<Inverse>& inverse) mutable {
+            const std::string record = std::to_string(index);
             WebPage page;
             page.section = "metadata";
-            page.title = "Take record " + record + " back";
+            page.title = "Undo record " + record;
             page.body << "<h1>" << page.title << "</h1>";
             if (!inverse.ok()) return reply(Refused(page, inverse.status()));
             page.body << "<p>This would happen:</p>" << WordsOf(*inverse)
-                      << CommandHtml(*env_, "metadata undo " + record);
+                      << CommandHtml(*env_, Suggestion("metadata undo {n}", index).text());
             if (MayUndo(*env_, *inverse)) {
               page.body << Button(UrlOf({"do", "undo"}, {{"record", record}}), "Undo this change");
             }
@@ -223,18 +188,19 @@ void Actions::Undo(const WebRequest& request, HttpServer::Reply reply) {
   auto known = [this, reply = std::move(reply)](const absl::StatusOr<Inverse>& inverse) mutable {
     if (!inverse.ok()) return reply(NotTried("metadata", inverse.status()));
     if (!MayUndo(*env_, *inverse)) {
-      return reply(Outcome("metadata", absl::PermissionDeniedError(
-                                           "The console can only undo configuration changes, and "
-                                           "you need permission to alter all of them.")));
+      return reply(OutcomePage(
+          "metadata",
+          absl::PermissionDeniedError("The console can only undo configuration changes, and "
+                                      "you need permission to alter all of them.")));
     }
     if (AnyBroker(*env_->cluster->image()) == nullptr)
-      return reply(Outcome("metadata", absl::FailedPreconditionError("No broker is up.")));
+      return reply(OutcomePage("metadata", absl::FailedPreconditionError("No broker is up.")));
     env_->brokers->Run(
         [inverse](BrokerClients& clients) {
           return ApplyInverse(clients, *inverse, /*dry_run=*/false).status();
         },
         [words = WordsOf(*inverse), reply = std::move(reply)](const absl::Status& status) mutable {
-          reply(Outcome("metadata", status, words));
+          reply(OutcomePage("metadata", status, words));
         });
   };
   ReadInverse(*env_, request, guard_.Wrap(std::move(known)));
@@ -245,7 +211,7 @@ void Actions::Produce(const WebRequest& request, HttpServer::Reply reply) {
   place.topic = request.Word("topic");
   absl::Status allowed = env_->Check(AclOperation::kRead, ResourceType::kTopic, place.topic);
   allowed.Update(env_->Check(AclOperation::kWrite, ResourceType::kTopic, place.topic));
-  if (!allowed.ok()) return reply(Outcome("topics", allowed));
+  if (!allowed.ok()) return reply(OutcomePage("topics", allowed));
   place.partition = PartitionIndex(static_cast<int32_t>(
       std::clamp<int64_t>(request.Number("partition").value_or(-1), -1, INT32_MAX)));
   place.from = MessageQuestion::From::kOffset;
@@ -255,13 +221,14 @@ void Actions::Produce(const WebRequest& request, HttpServer::Reply reply) {
       PartitionNamed(*env_->cluster->image(), place.topic, place.partition.value());
   const absl::Status gone =
       absl::NotFoundError("The message is not there, or its partition has no leader.");
-  if (state == nullptr || state->leader == kNoNode) return reply(Outcome("topics", gone));
+  if (state == nullptr || state->leader == kNoNode) return reply(OutcomePage("topics", gone));
   place.leader = state->leader;
   messages_.Read(place, guard_.Wrap([this, place, gone, reply = std::move(reply)](
                                         const absl::StatusOr<MessageAnswer>& answer) mutable {
     if (!answer.ok()) return reply(NotTried("topics", answer.status()));
     const std::vector<ShownMessage>& found = answer->stretch.messages();
-    if (found.empty() || found[0].offset != Offset(place.at)) return reply(Outcome("topics", gone));
+    if (found.empty() || found[0].offset != Offset(place.at))
+      return reply(OutcomePage("topics", gone));
     Write(place, found[0], std::move(reply));
   }));
 }
@@ -278,24 +245,24 @@ void Actions::Write(const MessageQuestion& place, const ShownMessage& message,
                             {place.topic, place.partition.value()}, bytes);
       },
       [place, reply = std::move(reply)](const absl::StatusOr<int64_t>& offset) mutable {
-        if (!offset.ok()) return reply(Outcome("topics", offset.status()));
+        if (!offset.ok()) return reply(OutcomePage("topics", offset.status()));
         const std::string url = UrlOf({"topics", place.topic, "messages"},
                                       {{"partition", std::to_string(place.partition.value())},
                                        {"from", std::to_string(*offset)},
                                        {"one", "1"}});
-        reply(Outcome("topics", absl::OkStatus(),
-                      Html() << "<p>It is there once more: <a href=\"" << url << "\">offset "
-                             << *offset << "</a>.</p>"));
+        reply(OutcomePage("topics", absl::OkStatus(),
+                          Html() << "<p>It is there once more: <a href=\"" << url << "\">offset "
+                                 << *offset << "</a>.</p>"));
       });
 }
 
 void Actions::SetBack(const WebRequest& request, HttpServer::Reply reply) {
   const std::string& name = request.Exact("group");
   const absl::Status allowed = env_->Check(AclOperation::kRead, ResourceType::kGroup, name);
-  if (!allowed.ok()) return reply(Outcome("groups", allowed));
+  if (!allowed.ok()) return reply(OutcomePage("groups", allowed));
   const int64_t minutes = request.Number("minutes").value_or(0);
   if (minutes < 1 || minutes > kMostMinutes) {
-    return reply(Outcome("groups", absl::InvalidArgumentError("Minutes are a number, as 60.")));
+    return reply(OutcomePage("groups", absl::InvalidArgumentError("Minutes are a number, as 60.")));
   }
   const WallMillis to = std::max<WallMillis>(env_->loop->clock().WallNow() - minutes * 60'000, 0);
   env_->brokers->Run(
@@ -307,10 +274,10 @@ void Actions::SetBack(const WebRequest& request, HttpServer::Reply reply) {
         return records;
       },
       [name, reply = std::move(reply)](const absl::StatusOr<int64_t>& records) mutable {
-        reply(Outcome("groups", records.status(),
-                      Html() << "<p class=\"said\"><a href=\"" << GroupUrl(name) << "\">" << name
-                             << "</a> will read " << Counted(records.value_or(0), "record")
-                             << " again.</p>"));
+        reply(OutcomePage("groups", records.status(),
+                          Html() << "<p class=\"said\"><a href=\"" << GroupUrl(name) << "\">"
+                                 << name << "</a> will read "
+                                 << Counted(records.value_or(0), "record") << " again.</p>"));
       });
 }
 

@@ -41,8 +41,6 @@ class Actions {
   Guard guard_;
 };
 
-// "quorate <words>" with a broker of this cluster, to copy.
-Html CommandHtml(const WebEnv& env, const std::string& words);
 // The command, and maybe the button, with a heading.
 Html OfferToSetBack(const WebEnv& env, const GroupView& group);
 Html OfferToProduce(const WebEnv& env, const std::string& topic, const ShownMessage& message);

@@ -27,7 +27,8 @@ header a:hover{text-decoration:underline}
 header a[aria-current]{border-color:currentColor;font-weight:600}
 header :focus-visible{outline-color:currentColor;outline-offset:-3px}
 main{max-width:78rem;margin:0 auto;padding:1.25rem 1rem 3rem;overflow-wrap:break-word}
-h1{font-size:1.5rem;line-height:1.25;margin:0 0 .75rem;overflow-wrap:anywhere}
+h1{font-size:1.5rem;line-height:1.25;margin:0 0 .75rem;overflow-wrap:anywhere;
+display:-webkit-box;-webkit-box-orient:vertical;-webkit-line-clamp:4;overflow:hidden}
 h2{font-size:1.1rem;margin:1.75rem 0 .5rem}
 p{margin:.4rem 0;max-width:60rem}
 .said{overflow-wrap:anywhere}
@@ -49,6 +50,7 @@ max-width:none}.card.now{border-color:var(--bad)}.card.next{border-color:var(--s
 .tag{font-size:.8rem;font-weight:600;text-transform:uppercase;letter-spacing:.04em}
 .scroll{overflow-x:auto;margin:.5rem 0}
 table{border-collapse:collapse;width:100%;font-size:.94rem}
+.even{table-layout:fixed}
 th,td{text-align:left;padding:.4rem .9rem .4rem 0;border-bottom:1px solid var(--line);
 vertical-align:top}
 th{color:var(--dim);font-weight:600;white-space:nowrap}
@@ -59,15 +61,34 @@ form{display:flex;flex-wrap:wrap;gap:.6rem .9rem;align-items:end;margin:.75rem 0
 label{display:flex;flex-direction:column;font-size:.88rem;color:var(--dim);gap:.15rem;
 max-width:100%}
 label.long{flex:1 1 16rem}
-input,select,button{font:inherit;color:var(--ink);background:var(--page);
+label.whole{flex:1 1 100%}
+input,select,textarea,button,.button{font:inherit;color:var(--ink);background:var(--page);
 border:1px solid var(--dim);border-radius:.3rem;padding:.35rem .55rem;max-width:100%;
 min-height:2.4rem}
 input[type=range]{padding:0;border:0;width:100%;accent-color:var(--link)}
 input[type=number]{width:9rem}
-button{background:var(--card);font-weight:600;cursor:pointer}
+textarea{font-family:ui-monospace,SFMono-Regular,Menlo,monospace;resize:vertical}
+button,.button{background:var(--card);font-weight:600;cursor:pointer;text-decoration:none}
+button[name=confirm]{background:var(--link);border-color:var(--link);color:var(--page)}
+.title{display:flex;justify-content:space-between;align-items:start;gap:1rem}
+#action{align-content:start}#action label.long{flex-basis:10rem;min-width:0}
+#action p{flex:1 1 100%;margin:0}#action .check,#action label:first-child{flex-basis:100%}
+#preview{border:1px solid var(--line);border-radius:.4rem;padding:.75rem 1rem;margin:.75rem 0;
+align-self:start;overflow-wrap:anywhere}#preview h2{margin-top:0}
+.plan{display:grid;grid-template-columns:fit-content(30%) minmax(0,1fr);
+gap:.25rem 1rem;margin:.5rem 0 1rem}
+.plan dt{color:var(--dim)}.plan dd{margin:0}
+progress{display:block;width:90%;accent-color:var(--link)}
 .pager,.tabs{display:flex;flex-wrap:wrap;gap:.25rem 1.25rem;margin:.75rem 0;align-items:center}
 .tabs a[aria-current]{color:inherit;font-weight:600;text-decoration:none}
-.message{border-top:1px solid var(--line);padding:.6rem 0}
+.message,.columns{border-bottom:1px solid var(--line);font-size:.94rem}
+.message details{margin:0}.message details[open]{padding-bottom:.5rem}
+.message summary,.columns{display:grid;gap:0 .6rem;padding:.3rem 0;align-items:baseline;
+grid-template-columns:.7rem 4.8rem 7rem 13rem minmax(0,1fr) minmax(0,4fr)}
+.columns{color:var(--dim)}.columns::before{content:""}
+.message summary::before{content:"\25B8"}.message [open] summary::before{content:"\25BE"}
+.message summary:hover{background:var(--card)}
+.message summary>*{white-space:nowrap;overflow:hidden;text-overflow:ellipsis}
 .message pre{background:var(--card);border-radius:.3rem;padding:.45rem .7rem;margin:.3rem 0;
 max-height:24rem;overflow:auto}
 .facts{display:flex;flex-wrap:wrap;gap:.1rem 1.25rem;margin:0}
@@ -88,8 +109,17 @@ stroke-linejoin:round;vector-effect:non-scaling-stroke}
 .flag{stroke:var(--soon);stroke-width:2}.failed{stroke:var(--bad);stroke-dasharray:4 3}
 .started{stroke:var(--dim);stroke-width:1}
 .chart text{fill:var(--ink);font-size:13px;font-weight:700;text-anchor:middle}
-.axis{display:flex;justify-content:space-between;max-width:none;margin:0;font-size:.8rem;
-color:var(--dim)}
+.chart .tick,.chart .unit{fill:var(--dim);font-size:12px;font-weight:400}
+.chart .tick{text-anchor:end}
+.plot{position:relative;margin-left:56px}
+.hover{position:absolute;inset:42px 0 0;display:flex}.hover i{flex:1}
+.hover [data-v]:hover{background:#8884;position:relative}
+.hover [data-v]:hover::after{content:attr(data-v);position:absolute;bottom:100%;left:0;z-index:1;
+white-space:pre;font:.82rem/1.35 system-ui,sans-serif;background:var(--ink);color:var(--page);
+padding:.25rem .5rem;border-radius:.3rem;pointer-events:none}
+.hover :nth-child(n+16):nth-last-child(-n+30):hover::after{left:auto;right:0}
+.axis{display:flex;justify-content:space-between;max-width:none;margin:0 0 0 56px;
+font-size:.8rem;color:var(--dim)}
 .flags{margin:.4rem 0;padding-left:1.8rem;overflow-wrap:anywhere}.flags li{padding:.1rem 0}
 .map td{min-width:4.5rem}
 .map i{display:inline-block;width:12px;height:12px;margin:0 3px 0 0;background:var(--link)}
@@ -98,9 +128,15 @@ color:var(--dim)}
 80% 100%,50% 70%,20% 100%,0 80%,30% 50%,0 20%)}
 @media(min-width:60rem){td>.bad,td>.soon{white-space:nowrap}}
 .command{display:block;background:var(--card);border-radius:.3rem;padding:.45rem .7rem;
-user-select:all}
+user-select:all;white-space:pre-wrap}
 @media(max-width:46rem){header{gap:0}header a{padding:.5rem .3rem;font-size:.86rem}
-.map th{white-space:normal}
+th,th.n{white-space:normal;vertical-align:bottom}
+.numbers{grid-template-columns:repeat(auto-fit,minmax(6.3rem,1fr));gap:.4rem}
+.numbers>div{padding:.4rem .55rem}.numbers dd{font-size:1.1rem}
+.numbers dt,.numbers small{font-size:.78rem}.tabs{gap:.25rem .9rem}
+.message summary,.columns{grid-template-columns:.7rem 4.2rem minmax(0,1fr) minmax(0,2.5fr)}
+.message summary>:is(:first-child,time),.columns>:is(:first-child,:nth-child(3)){display:none}
+.message [open] summary>time{display:block;grid-area:2/2/3/5}
 .wide{display:none}th,td,.n{padding-right:.6rem}
 .stack,.stack tbody,.stack tr,.stack td{display:block}.stack thead{display:none}
 .stack tr{border-bottom:1px solid var(--line);padding:.5rem 0}
@@ -145,7 +181,7 @@ if (slider) {
 }
 document.addEventListener('keydown', event => {
   const field = document.querySelector('input[type=search]');
-  if (event.key !== '/' || !field || event.target.matches('input,select')) return;
+  if (event.key !== '/' || !field || event.target.matches('input,select,textarea')) return;
   event.preventDefault();
   field.focus();
 });

@@ -13,6 +13,9 @@ namespace quorate {
 
 class BrokerCaller : public LoopOperations {
  public:
+  // For details that a page can do without.
+  static constexpr int kPageTimeoutMs = 1000;
+
   // `env` and `network`, that of the loop to other nodes, outlive it. kUnavailable: a broker that
   // is down.
   BrokerCaller(const WebEnv& env, Network* network, int timeout_ms = 4000);

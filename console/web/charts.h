@@ -1,7 +1,7 @@
 // console/web/charts.h
 //
-// Curves as SVG, with a numbered flag at each thing that a person or a failure caused, and the
-// flags' words below. Texts keep their size at any width, and all is said in words too.
+// Curves as SVG, with a numbered flag at each event and a collapsed list of the events below. Texts
+// keep their size at any width. Values appear on hover through the style sheet, without script.
 //
 // Pure.
 #pragma once
@@ -22,6 +22,7 @@ struct Chart {
     size_t curve = 0;  // of ClusterFlow::curves
   };
   std::string_view caption;
+  std::string_view unit;    // labels the y axis
   std::vector<Line> lines;  // one or two
   bool of_bytes = false;
 };
@@ -30,8 +31,9 @@ struct ChartsWanted {
   std::vector<Chart> charts;
   std::string url;  // of the page
   bool with_flags = false;
-  // Only the flags of these topics, and those that concern all; none: all flags.
-  std::vector<std::string> topics = {};
+  // If either is set, only the events that concern them are marked.
+  std::vector<const TopicImage*> topics = {};
+  std::string group = {};
 };
 
 // With a heading, and the link to the other span.
@@ -43,7 +45,5 @@ std::string GroupedRate(float rate);
 Html OutlookHtml(const pb::Flow::Group& group);
 // With "at least" if some of it is not known.
 std::string LagText(const pb::Flow::Group& group);
-// Of brokers that did not tell, or are down; `what` is missing.
-Html MissingFrom(const SeenFlow& flow, const MetadataImage& image, std::string_view what);
 
 }  // namespace quorate

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/event_loop.h"
+#include "base/printable.h"
 #include "broker/readings/traffic.h"
 #include "console/cluster_health.h"
 #include "console/flow/broker_asker.h"
@@ -19,6 +20,7 @@
 #include "console/web/frame.h"
 #include "console/web/group_pages.h"
 #include "console/web/overview_page.h"
+#include "diagnosis/client_troubles.h"
 #include "diagnosis/disk_findings.h"
 
 namespace quorate {
@@ -101,14 +103,29 @@ void AddClientRow(const WebEnv& env, const Client& client, const WhyFindings& re
        << "<td class=\"n wide\">" << client.connections() << "</tr>";
 }
 
-HttpResponse Compose(const WebEnv& env, const WebRequest& request, WhyFindings refused,
+Html RoutineErrorsHtml(const WhyFindings& routine) {
+  Html out;
+  if (routine.empty()) return out;
+  out << "<details><summary>" << Counted(std::ssize(routine), "routine leader error")
+      << "</summary><p class=\"dim\">Clients get these when a leader or coordinator changes, and "
+         "retry automatically.</p><ul class=\"said\">";
+  for (size_t i = 0; i < std::min(routine.size(), kMostRefused); ++i)
+    out << "<li>" << TimeElement(routine[i].since) << " " << routine[i].what;
+  if (routine.size() > kMostRefused) out << "<li>and " << routine.size() - kMostRefused << " more";
+  return out << "</ul></details>";
+}
+
+HttpResponse Compose(const WebEnv& env, const WebRequest& request, const CheckResults& condition,
                      const BrokersAnswers& answers) {
   const WallMillis now = env.loop->clock().WallNow();
   const std::string filter = request.Word("filter");
   const int64_t page = request.PageNumber();
-  std::erase_if(refused, [&filter](const WhyFinding& one) {
-    return one.what.find(filter) == std::string::npos;
-  });
+  WhyFindings refused;
+  WhyFindings routine;
+  for (const WhyFinding& one : condition.rejected) {
+    if (one.what.find(filter) == std::string::npos) continue;
+    (IsRoutineLeaderError(one, condition.findings, now) ? routine : refused).push_back(one);
+  }
   std::ranges::stable_sort(refused, {}, &WhyFinding::weight);
   const size_t more = refused.size() - std::min(refused.size(), kMostRefused);
   refused.resize(refused.size() - more);
@@ -117,10 +134,11 @@ HttpResponse Compose(const WebEnv& env, const WebRequest& request, WhyFindings r
   out.section = "clients";
   out.follows = true;
   out.body << "<h1>Clients</h1>" << FilterForm(filter)
-           << "<h2>Rejected in the last ten minutes</h2>"
-           << (refused.empty() ? Html() << "<p>None.</p>" : ListOf(refused, now));
+           << GapsHtml(env.BrokerGaps("clients", answers.missing))
+           << "<h2>Rejected in the last ten minutes</h2>" << ListOf(refused, now);
+  if (refused.empty() && routine.empty()) out.body << "<p>None.</p>";
   if (more > 0) out.body << "<p class=\"dim\">and " << more << " more</p>";
-  out.body << "<h2>Connected</h2>";
+  out.body << RoutineErrorsHtml(routine) << "<h2>Connected</h2>";
   const std::vector<Client> clients = ClientsIn(answers, filter);
   const auto count = static_cast<int64_t>(clients.size());
   if ((page - 1) * kPageSize >= count) {
@@ -138,13 +156,25 @@ HttpResponse Compose(const WebEnv& env, const WebRequest& request, WhyFindings r
   out.body << Pager(page, kPageSize, count, [&filter](int64_t number) {
     return UrlOf({"clients"}, {{"filter", filter}, {"page", std::to_string(number)}});
   });
-  for (const std::string& missing : answers.missing) {
-    out.body << "<p class=\"dim\">Without the clients of " << missing << "</p>";
-  }
   return Framed(out);
 }
 
 }  // namespace
+
+bool IsRoutineLeaderError(const WhyFinding& rejection, const WhyFindings& reported,
+                          WallMillis now) {
+  constexpr std::string_view kErrors[] = {
+      "(NOT_LEADER_OR_FOLLOWER)",    "(LEADER_NOT_AVAILABLE)",        "(FENCED_LEADER_EPOCH)",
+      "(UNKNOWN_LEADER_EPOCH)",      "(OFFSET_NOT_AVAILABLE)",        "(NOT_COORDINATOR)",
+      "(COORDINATOR_NOT_AVAILABLE)", "(COORDINATOR_LOAD_IN_PROGRESS)"};
+  const auto is_it = [&](std::string_view error) { return rejection.what.ends_with(error); };
+  if (std::ranges::none_of(kErrors, is_it)) return false;
+  if (rejection.weight == WhyFinding::Weight::kWas) return true;
+  // The overview reports only one error of each client, so the duration counts too.
+  return now - rejection.since < 2 * ClientTrouble::kStillMs &&
+         std::ranges::none_of(
+             reported, [&](const WhyFinding& one) { return one.what.starts_with(rejection.what); });
+}
 
 void ClientsPage::Answer(const WebRequest& request, HttpServer::Reply reply) {
   env_->condition->Read(guard_.Wrap(
@@ -155,7 +185,7 @@ void ClientsPage::Answer(const WebRequest& request, HttpServer::Reply reply) {
             env_->all_brokers->BrokersUp(), question,
             guard_.Wrap([this, request, condition = std::move(condition),
                          reply = std::move(reply)](const BrokersAnswers& answers) mutable {
-              reply(Compose(*env_, request, condition->rejected, answers));
+              reply(Compose(*env_, request, *condition, answers));
             }));
       }));
 }

@@ -11,6 +11,7 @@
 #include "console/router.h"
 #include "console/web/web_env.h"
 #include "console/web/web_request.h"
+#include "diagnosis/findings.h"
 
 namespace quorate {
 
@@ -25,5 +26,9 @@ class ClientsPage {
   const WebEnv* const env_;
   Guard guard_;
 };
+
+// True for the errors that clients get, and retry, whenever a leader or coordinator changes. They
+// are not routine if they persist; `reported` are the findings of the overview.
+bool IsRoutineLeaderError(const WhyFinding& rejection, const WhyFindings& reported, WallMillis now);
 
 }  // namespace quorate

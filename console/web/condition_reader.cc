@@ -21,13 +21,21 @@ void ConditionReader::Read(absl::AnyInvocable<void(Results)> done) {
   waiting_.push_back(std::move(done));
   if (waiting_.size() == 1)
     timer_ = env_->loop->RunAfter(kMaxWait, guard_.Wrap([this] { RespondToAll(); }));
-  if (std::exchange(checking_, true)) return;
+  if (!checking_) Start();
+}
+
+void ConditionReader::Start() {
+  checking_ = true;
+  is_outdated_ = false;
   env_->reader->Read({}, guard_.Wrap([this](const NodeReadings& readings) {
     Check(readings.quorum && readings.quorum->leader != kNoNode);
   }));
 }
 
-void ConditionReader::Expire() { expiry_ = std::min(expiry_, env_->loop->Now()); }
+void ConditionReader::Expire() {
+  expiry_ = std::min(expiry_, env_->loop->Now());
+  is_outdated_ = true;
+}
 
 void ConditionReader::Check(bool has_controller) {
   const auto check = [env = env_, scope = scope_,
@@ -62,7 +70,9 @@ void ConditionReader::Finish(CheckResults results) {
   expiry_ = env_->loop->Now() + kLasting + kLastingPerGroup * static_cast<int>(results.groups);
   last_ = std::make_shared<const CheckResults>(std::move(results));
   checking_ = false;
-  RespondToAll();
+  if (!is_outdated_) return RespondToAll();
+  expiry_ = env_->loop->Now();
+  if (!waiting_.empty()) Start();
 }
 
 void ConditionReader::RespondToAll() {

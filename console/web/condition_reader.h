@@ -29,10 +29,11 @@ class ConditionReader {
   // `done` runs once, maybe within the call.
   void Read(absl::AnyInvocable<void(Results)> done);
 
-  // Makes the next Read check again.
+  // Makes the next Read wait for a check that starts after this call.
   void Expire();
 
  private:
+  void Start();
   void Check(bool has_controller);
   void Explain(CheckResults results);
   void Finish(CheckResults results);
@@ -44,6 +45,7 @@ class ConditionReader {
   std::vector<absl::AnyInvocable<void(Results)>> waiting_;
   TimerId timer_ = TimerId::kNone;  // while any wait
   bool checking_ = false;
+  bool is_outdated_ = false;  // the running check started before the last Expire
   Results last_;
   MonoTime expiry_;  // of `last_`
   Guard guard_;

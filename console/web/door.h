@@ -43,6 +43,8 @@ class ConsoleDoor {
   using Done = absl::AnyInvocable<void(absl::StatusOr<Visitor>)>;
   void Admit(const HttpMessage& request, Done done);
 
+  const AuthorizerSettings& authorizer() const { return settings_.rights; }
+
   // For what a list leaves out.
   bool Shows(const Visitor& visitor, AclOperation operation, ResourceType type,
              std::string_view name) const;

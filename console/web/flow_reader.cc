@@ -28,10 +28,12 @@ void FlowReader::Read(pb::ReadFlow wanted, const WebRequest& request,
   reading->flow.day = request.Word("span") == "day";
   if (has_curves) {
     AskForSlots(reading->flow.now, reading->flow.day, &wanted);
-    ReadFlags([reading](std::shared_ptr<const FlagFinder> flags) {
-      reading->flow.flags = std::move(flags);
-      reading->Count();
-    });
+    ReadFlags(
+        [this, reading, is_of_all = wanted.of_brokers()](std::shared_ptr<const FlagFinder> flags) {
+          reading->flow.flags = std::move(flags);
+          if (is_of_all || reading->flow.flags == nullptr) return reading->Count();
+          ReadScopes(&reading->flow, [reading] { reading->Count(); });
+        });
   }
   pb::NodeQuestion question;
   *question.mutable_read_flow() = wanted;
@@ -57,6 +59,26 @@ void FlowReader::ReadFlags(absl::AnyInvocable<void(std::shared_ptr<const FlagFin
         if (!found.ok()) return done(nullptr);
         flags_ = std::make_shared<const FlagFinder>(*std::move(found));
         done(flags_->next() < image->index() ? nullptr : flags_);
+      }));
+}
+
+void FlowReader::ReadScopes(SeenFlow* flow, absl::AnyInvocable<void()> done) {
+  const auto& flags = flow->flags->flags();
+  if (flags.empty() || (!scopes_.empty() && scopes_.rbegin()->second->end >= flags.back().end)) {
+    flow->scopes = scopes_;
+    return done();
+  }
+  env_->past->Ask<EventScopes>(
+      [image = env_->cluster->image(), finder = flow->flags, known = scopes_](MetadataPast& past) {
+        return ReadEventScopes(&past, *image, *finder, known);
+      },
+      guard_.Wrap([this, flow, done = std::move(done)](absl::StatusOr<EventScopes> found) mutable {
+        if (found.ok()) {
+          flow->scopes = scopes_ = *std::move(found);
+        } else {
+          flow->flags = nullptr;
+        }
+        done();
       }));
 }
 

@@ -10,6 +10,7 @@
 #include "absl/functional/any_invocable.h"
 #include "base/guard.h"
 #include "console/flow/cluster_flow.h"
+#include "console/web/event_scope.h"
 #include "console/web/web_env.h"
 #include "console/web/web_request.h"
 #include "diagnosis/flags.h"
@@ -20,6 +21,7 @@ struct SeenFlow : ClusterFlow {
   WallMillis now = 0;
   bool day = false;                         // the curves are those of a day, not of an hour
   std::shared_ptr<const FlagFinder> flags;  // null: not asked for, or the log did not answer
+  EventScopes scopes;                       // of `flags`; only for a topic or group
 };
 
 class FlowReader {
@@ -34,9 +36,12 @@ class FlowReader {
 
  private:
   void ReadFlags(absl::AnyInvocable<void(std::shared_ptr<const FlagFinder>)> done);
+  // Sets the scopes of `flow`, which lives until `done` runs, or drops its flags.
+  void ReadScopes(SeenFlow* flow, absl::AnyInvocable<void()> done);
 
   const WebEnv* const env_;
   std::shared_ptr<const FlagFinder> flags_ = std::make_shared<const FlagFinder>();
+  EventScopes scopes_;
   Guard guard_;
 };
 

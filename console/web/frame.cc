@@ -1,5 +1,6 @@
 #include "console/web/frame.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "history/moment.h"
@@ -12,16 +13,21 @@ struct Section {
   std::string_view title;
   std::string_view path;
 };
-constexpr Section kSections[] = {
-    {"overview", "Overview", "/"},      {"topics", "Topics", "/topics"},
-    {"groups", "Groups", "/groups"},    {"map", "Map", "/map"},
-    {"clients", "Clients", "/clients"}, {"metadata", "Metadata", "/metadata"}};
+constexpr Section kSections[] = {{"overview", "Overview", "/"},
+                                 {"topics", "Topics", "/topics"},
+                                 {"groups", "Groups", "/groups"},
+                                 {"map", "Map", "/map"},
+                                 {"reassignments", "Reassignments", "/reassignments"},
+                                 {"clients", "Clients", "/clients"},
+                                 {"users", "Users", "/users"},
+                                 {"acls", "ACLs", "/acls"},
+                                 {"metadata", "Metadata", "/metadata"}};
 
 int HttpStatusOf(const absl::Status& why) {
   if (absl::IsInvalidArgument(why) || absl::IsOutOfRange(why)) return 400;
   if (absl::IsUnauthenticated(why)) return 401;
   if (absl::IsPermissionDenied(why)) return 403;
-  if (absl::IsFailedPrecondition(why)) return 409;
+  if (absl::IsFailedPrecondition(why) || absl::IsAlreadyExists(why)) return 409;
   return absl::IsNotFound(why) ? 404 : 503;
 }
 
@@ -87,6 +93,39 @@ Html FilterForm(const std::string& filter, const Html& more) {
             "name=\"filter\" value=\""
          << filter << "\" autocomplete=\"off\" spellcheck=\"false\"></label>" << more
          << "<button>Show</button></form>";
+}
+
+Html TextField(std::string_view label, std::string_view name, std::string_view value,
+               std::string_view hint) {
+  Html out;
+  out << "<label class=\"long\">" << label << "<input name=\"" << name << "\" value=\"";
+  return out.AddFieldValue(value)
+         << "\" placeholder=\"" << hint
+         << "\" autocomplete=\"off\" autocapitalize=\"off\" spellcheck=\"false\"></label>";
+}
+
+Html TextArea(std::string_view label, std::string_view name, std::string_view value,
+              std::string_view hint, int rows) {
+  Html out;
+  // Browsers drop one line break after the start tag, which must not be the value's own.
+  out << "<label class=\"whole\">" << label << "<textarea name=\"" << name << "\" rows=\"" << rows
+      << "\" placeholder=\"" << hint << "\" autocapitalize=\"off\" spellcheck=\"false\">\n";
+  return out.AddFieldValue(value) << "</textarea></label>";
+}
+
+Html Checkbox(std::string_view label, std::string_view name, bool is_checked) {
+  return Html() << "<label class=\"check\"><input type=\"checkbox\" name=\"" << name << "\""
+                << std::string_view(is_checked ? " checked" : "") << ">" << label << "</label>";
+}
+
+Html GapsHtml(const Gaps& gaps) {
+  constexpr size_t kMaxLines = 10;
+  Html out;
+  if (gaps.empty()) return out;
+  out << "<div class=\"card next gaps\"><b>Missing from this page</b><ul>";
+  for (size_t i = 0; i < std::min(gaps.size(), kMaxLines); ++i) out << "<li>" << gaps[i];
+  if (gaps.size() > kMaxLines) out << "<li>and " << gaps.size() - kMaxLines << " more";
+  return out << "</ul></div>";
 }
 
 Html TimeElement(WallMillis time) {

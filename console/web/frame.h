@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "absl/status/status.h"
+#include "admin/partial.h"
 #include "base/clock.h"
 #include "console/web/html.h"
 #include "proto/http/http_server.h"
@@ -47,6 +48,16 @@ Html TabLink(std::string_view url, std::string_view title, bool is_current);
 
 // The field above a list, with `more` of them.
 Html FilterForm(const std::string& filter, const Html& more = {});
+
+// Form fields with their labels. `hint` appears while the field is empty.
+Html TextField(std::string_view label, std::string_view name, std::string_view value,
+               std::string_view hint);
+Html TextArea(std::string_view label, std::string_view name, std::string_view value,
+              std::string_view hint, int rows);
+Html Checkbox(std::string_view label, std::string_view name, bool is_checked);
+
+// A notice that names what a page lacks; nothing if it lacks nothing.
+Html GapsHtml(const Gaps& gaps);
 
 // "2026-12-19 03:14:07", as an element that also tells programs the time.
 Html TimeElement(WallMillis time);

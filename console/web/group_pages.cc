@@ -4,11 +4,14 @@
 #include <cmath>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <set>
 #include <utility>
 #include <vector>
 
-#include "base/printable.h"
+#include "admin/suggestion.h"
+#include "console/cluster_health.h"
+#include "console/web/action_form.h"
 #include "console/web/actions.h"
 #include "console/web/broker_caller.h"
 #include "console/web/charts.h"
@@ -92,14 +95,15 @@ Html PositionsOf(const GroupView& group, int64_t page) {
                 });
 }
 
-Html GroupNumbers(const GroupView& group, const SeenFlow& flow) {
+Html GroupNumbers(const GroupView& group, const SeenFlow& flow, bool is_partial) {
   Html out;
-  out << "<dl class=\"numbers\"><div><dt>Lag</dt><dd>" << Grouped(group.lag());
+  out << "<dl class=\"numbers\"><div><dt>Lag</dt><dd>"
+      << std::string_view(is_partial ? "\u2265" : "") << Grouped(group.lag());
+  if (is_partial) out << "<small>some partitions are not counted</small>";
   if (const auto told = flow.groups.find(group.id); told != flow.groups.end()) {
-    out << "<small>" << OutlookHtml(told->second)
-        << "</small></dd></div><div><dt>Reads a second</dt><dd>"
-        << GroupedRate(told->second.reads()) << "<small>" << GroupedRate(told->second.writes())
-        << " a second arrive</small>";
+    if (!is_partial) out << "<small>" << OutlookHtml(told->second) << "</small>";
+    out << "</dd></div><div><dt>Reads a second</dt><dd>" << GroupedRate(told->second.reads())
+        << "<small>" << GroupedRate(told->second.writes()) << " a second arrive</small>";
   }
   return out << "</dd></div><div><dt>Members</dt><dd>" << group.members.size() << "<small>"
              << group.state << "</small></dd></div><div><dt>Coordinator</dt><dd>node "
@@ -113,7 +117,7 @@ struct GroupRow {
 };
 
 HttpResponse ComposeList(const WebEnv& env, const WebRequest& request, const GroupList& list,
-                         const SeenFlow& flow) {
+                         const SeenFlow& flow, Gaps gaps) {
   const std::string filter = request.Word("filter");
   const int64_t page = request.PageNumber();
   std::vector<GroupRow> rows;
@@ -136,9 +140,10 @@ HttpResponse ComposeList(const WebEnv& env, const WebRequest& request, const Gro
            << Grouped(count)
            << std::string_view(count == 1 ? " group" : " groups, those with most lag first")
            << "</p>";
-  for (const std::string& missing : list.missing) {
-    out.body << "<p class=\"card next\">Not asked: " << missing << "</p>";
-  }
+  const bool lacks_lag = std::ranges::any_of(
+      rows, [](const GroupRow& row) { return row.flow == nullptr || row.flow->lag_is_partial(); });
+  if (lacks_lag) AddGaps(env.BrokerGaps("offsets", flow.missing), &gaps);
+  out.body << GapsHtml(gaps);
   const int64_t first = (page - 1) * GroupPages::kPageSize;
   if (first < count) {
     out.body << OpenTable("Groups")
@@ -162,20 +167,25 @@ HttpResponse ComposeList(const WebEnv& env, const WebRequest& request, const Gro
 }
 
 HttpResponse ComposeGroup(const WebEnv& env, const GroupView& group, int64_t page,
-                          const SeenFlow& flow) {
-  std::set<std::string> topics;
-  for (const auto& [name, position] : group.positions) topics.insert(name.first);
+                          const SeenFlow& flow, const Gaps& gaps) {
+  std::set<const TopicImage*> topics;
+  for (const auto& [name, position] : group.positions)
+    topics.insert(env.cluster->image()->FindTopicByName(name.first));
+  topics.erase(nullptr);
   WebPage out;
   out.title = group.id;
   out.section = "groups";
   out.follows = true;
-  out.body << "<h1>" << group.id << "</h1>" << GroupNumbers(group, flow)
-           << ChartsOf(flow, {{{"Lag", {{"last sample", 0}}}},
+  out.body << "<h1>" << group.id << "</h1>" << GroupNumbers(group, flow, !gaps.empty())
+           << GapsHtml(gaps)
+           << ChartsOf(flow, {{{"Consumer lag", "records", {{"lag", 0}}}},
                               GroupUrl(group.id),
                               env.ShowsCluster(),
-                              {topics.begin(), topics.end()}})
+                              {topics.begin(), topics.end()},
+                              group.id})
            << PositionsOf(group, page) << MembersOf(group) << "<h2>Watch it for some seconds</h2>"
-           << CommandHtml(env, "why group " + ShellWord(group.id)) << OfferToSetBack(env, group);
+           << CommandHtml(env, Suggestion("why group {group}", group.id).text())
+           << OfferToSetBack(env, group);
   return Framed(out);
 }
 
@@ -207,39 +217,50 @@ void GroupPages::AddTo(Router* router) {
 }
 
 void GroupPages::AnswerList(const WebRequest& request, HttpServer::Reply reply) {
-  const auto list_all = [](BrokerClients& clients) -> absl::StatusOr<GroupList> {
-    GroupList list = ListGroups(clients);
-    if (clients.brokers().empty()) list.missing.emplace_back("no broker is up");
+  const auto gaps = std::make_shared<Gaps>();
+  const auto list_all = [gaps](BrokerClients& clients) -> absl::StatusOr<GroupList> {
+    GroupList list = ListGroups(clients).Take(gaps.get());
+    if (clients.brokers().empty()) gaps->emplace_back("all groups: no broker is up");
     return list;
   };
-  env_->brokers->Run(list_all, guard_.Wrap([this, request, reply = std::move(reply)](
+  env_->brokers->Run(list_all, guard_.Wrap([this, request, gaps, reply = std::move(reply)](
                                                absl::StatusOr<GroupList> list) mutable {
     if (!list.ok()) return reply(Refused("groups", list.status()));
     pb::ReadFlow wanted;
     wanted.set_groups(true);
     env_->flow->Read(wanted, request,
-                     guard_.Wrap([this, request, list = *std::move(list),
+                     guard_.Wrap([this, request, gaps, list = *std::move(list),
                                   reply = std::move(reply)](const SeenFlow& flow) mutable {
-                       reply(ComposeList(*env_, request, list, flow));
+                       reply(ComposeList(*env_, request, list, flow, *gaps));
                      }));
   }));
 }
 
 void GroupPages::AnswerGroup(const WebRequest& request, HttpServer::Reply reply) {
-  auto described = [this, request,
+  const auto gaps = std::make_shared<Gaps>();
+  auto described = [this, request, gaps,
                     reply = std::move(reply)](absl::StatusOr<GroupView> found) mutable {
+    if (absl::IsUnavailable(found.status())) {
+      const std::string& id = GroupIn(request);
+      return reply(Refused(
+          {id, "groups", Html() << "<h1>" << id << "</h1>" << GapsHtml(env_->BrokerGaps("groups"))},
+          found.status()));
+    }
     if (!found.ok()) return reply(Refused("groups", found.status()));
     pb::ReadFlow wanted;
     wanted.set_groups(true);
     wanted.set_of_group(found->id);
-    env_->flow->Read(wanted, request,
-                     guard_.Wrap([this, page = request.PageNumber(), group = *std::move(found),
-                                  reply = std::move(reply)](const SeenFlow& flow) mutable {
-                       reply(ComposeGroup(*env_, group, page, flow));
-                     }));
+    env_->flow->Read(
+        wanted, request,
+        guard_.Wrap([this, gaps, page = request.PageNumber(), group = *std::move(found),
+                     reply = std::move(reply)](const SeenFlow& flow) mutable {
+          reply(ComposeGroup(*env_, group, page, flow, *gaps));
+        }));
   };
   env_->brokers->Run(
-      [id = GroupIn(request)](BrokerClients& clients) { return ViewGroup(clients, id); },
+      [id = GroupIn(request), gaps](BrokerClients& clients) {
+        return ViewGroup(clients, id).Take(gaps.get());
+      },
       guard_.Wrap(std::move(described)));
 }
 

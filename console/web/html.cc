@@ -64,6 +64,11 @@ Html& Html::AddLines(std::string_view text) {
   }
 }
 
+Html& Html::AddFieldValue(std::string_view text) {
+  AppendEscaped(text, &bytes_);
+  return *this;
+}
+
 std::string UrlOf(std::initializer_list<std::string_view> path,
                   std::initializer_list<std::pair<std::string_view, std::string>> parameters) {
   std::string url;

@@ -41,6 +41,8 @@ class Html {
   }
   // Text whose lines stay lines, for <pre>.
   Html& AddLines(std::string_view text);
+  // Text that a form must send back unchanged, so its control characters are not written out.
+  Html& AddFieldValue(std::string_view text);
 
   size_t size() const { return bytes_.size(); }
   bool empty() const { return bytes_.empty(); }

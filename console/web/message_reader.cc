@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "admin/outages.h"
 #include "admin/records.h"
 #include "base/blocking_pool.h"
 #include "base/event_loop.h"
@@ -118,6 +119,11 @@ void MessageReader::Finish(const std::shared_ptr<Reading>& reading, const absl::
   --reading_;
   auto done = std::exchange(reading->done, nullptr);
   status.ok() ? done(std::move(reading->answer)) : done(status);
+}
+
+std::string WhyOffline(const PartitionState& partition) {
+  const std::vector<int32_t> replicas = NumbersOf(partition.replicas);
+  return NoLeaderText({replicas.begin(), replicas.end()});
 }
 
 }  // namespace quorate

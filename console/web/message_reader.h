@@ -26,6 +26,9 @@ inline const PartitionState* PartitionNamed(const MetadataImage& image, const st
   return found == nullptr ? nullptr : found->FindPartition(PartitionIndex(partition));
 }
 
+// "no leader; the replicas are on broker 2, 3".
+std::string WhyOffline(const PartitionState& partition);
+
 struct MessageQuestion {
   enum class From { kStart, kEnd, kOffset, kTime };
 

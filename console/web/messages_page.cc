@@ -14,6 +14,7 @@
 #include "console/cluster_health.h"
 #include "console/web/actions.h"
 #include "console/web/frame.h"
+#include "console/web/message_html.h"
 #include "console/web/topic_pages.h"
 #include "console/web/value_text.h"
 #include "diagnosis/findings.h"
@@ -24,8 +25,6 @@ namespace {
 
 constexpr size_t kPageRoom = 40'000;  // bytes of markup for all messages together
 constexpr size_t kValueRoom = 1600;   // of it for each one among others
-constexpr size_t kKeyRoom = 300;      // of it for each key and each header
-constexpr size_t kMostHeaders = 5;    // of a message among others
 
 // What was asked for, as the form and the links have it.
 struct Wish {
@@ -106,7 +105,8 @@ absl::StatusOr<MessageQuestion> QuestionOf(const Wish& wish, const MetadataImage
     question.partition = PartitionIndex(static_cast<int32_t>(*wish.partition));
     question.leader = topic->FindPartition(question.partition)->leader;
     if (question.leader == kNoNode) {
-      return absl::UnavailableError("the partition has no leader, so it cannot be read now");
+      return absl::UnavailableError("The partition cannot be read: " +
+                                    WhyOffline(*topic->FindPartition(question.partition)));
     }
   }
   question.text = wish.text;
@@ -158,80 +158,18 @@ Html FormOf(const Wish& wish, size_t partitions) {
   return out << "</select></label><button>Show</button></form>";
 }
 
-Html OneLine(const std::optional<std::string>& bytes) {
-  if (!bytes) return Html() << "<i>null</i>";
-  bool cut = false;
-  Html out;
-  if (IsUtf8(*bytes)) {
-    out << "<code>" << std::string_view(*bytes).substr(0, kKeyRoom) << "</code>";
-    cut = bytes->size() > kKeyRoom;
-  } else {
-    out << "<code>0x" << absl::BytesToHexString(bytes->substr(0, kKeyRoom / 2)) << "</code>";
-    cut = bytes->size() > kKeyRoom / 2;
-  }
-  if (cut) out << " (" << Grouped(static_cast<int64_t>(bytes->size())) << " bytes)";
-  return out;
-}
-
 Html HtmlOf(const ShownMessage& message, const Wish& wish, size_t room) {
   const std::string offset = std::to_string(message.offset.value());
-  const std::string partition = std::to_string(message.partition.value());
-  const std::string whole =
-      UrlTo({wish.topic, message.partition.value(), offset, "", wish.as, true});
-  Html out;
-  out << "<article class=\"message\" id=\"m" << (wish.partition ? offset : partition + "-" + offset)
-      << "\"><p class=\"facts\"><a href=\"" << whole << "\">";
-  if (!wish.partition) out << "partition " << partition << ", ";
-  out << "offset " << offset << "</a>";
-  if (message.time >= 0) out << TimeElement(message.time);
-  out << "<span>key ";
-  if (message.key && !message.key->empty() && message.key->size() <= kKeyRoom) {
-    out << "<a title=\"All with this key\" href=\""
-        << UrlTo({wish.topic, std::nullopt, "start", *message.key, wish.as}) << "\">"
-        << OneLine(message.key) << "</a>";
-  } else {
-    out << OneLine(message.key);
-  }
-  out << "</span>";
-  if (message.fate == Fate::kAborted) {
-    out << "<span class=\"tag bad\" title=\"Its transaction was aborted: read_committed consumers "
-           "never get it\">aborted</span>";
-  } else if (message.fate == Fate::kWaits) {
-    out << "<span class=\"tag soon\" title=\"A transaction is open before it: read_committed "
-           "consumers have to wait\">waits</span>";
-  }
-  const std::string schema = SchemaOf(message.value.value_or(""));
-  if (!schema.empty()) out << "<b title=\"By its first bytes\">" << schema << "</b>";
-  if (message.value && (wish.one || !schema.empty())) {
-    out << "<a href=\"" << whole << "&amp;save=1\" download=\"" << wish.topic << "-" << partition
-        << "-" << offset << ".bin\">save</a>";
-  }
-  out << "</p>";
-  const size_t headers =
-      wish.one ? message.headers.size() : std::min(message.headers.size(), kMostHeaders);
-  if (headers > 0) {
-    out << "<p class=\"facts dim\">";
-    for (size_t i = 0; i < headers && out.size() < room; ++i) {
-      const auto& [name, value] = message.headers[i];
-      out << "<span><code>" << std::string_view(name).substr(0, kKeyRoom)
-          << "</code>: " << OneLine(value) << "</span>";
-    }
-    if (headers < message.headers.size()) {
-      out << "<span>and " << message.headers.size() - headers << " more</span>";
-    }
-    out << "</p>";
-  }
-  if (!message.value) return out << "<p><i>null: the key is deleted</i></p></article>";
-  bool cut = false;
-  out << "<pre tabindex=\"0\">" << ValueText(*message.value, ValueFormOf(wish.as), room, &cut)
-      << "</pre>";
-  if (cut) {
-    out << "<p class=\"dim\">The begin of " << Grouped(static_cast<int64_t>(message.value->size()))
-        << " bytes";
-    if (!wish.one) out << ": <a href=\"" << whole << "\">more of it</a>";
-    out << "</p>";
-  }
-  return out << "</article>";
+  return MessageRow(
+      message,
+      {.topic = wish.topic,
+       .url = UrlTo({wish.topic, message.partition.value(), offset, "", wish.as, true}),
+       .key_url =
+           HasShortKey(message) ? UrlTo({wish.topic, std::nullopt, "", *message.key, wish.as}) : "",
+       .form = ValueFormOf(wish.as),
+       .room = room,
+       .is_alone = wish.one,
+       .mixes_partitions = !wish.partition});
 }
 
 // Who asks for the end wants to see what came last.
@@ -270,6 +208,7 @@ Html ResultOf(const WebEnv& env, const Wish& wish, const MessageAnswer& answer) 
                                             : "There is no message from there on.")
         << "</p>";
   }
+  if (!messages.empty()) out << MessageColumns();
   const bool latest_first = IsLatestFirst(wish);
   for (size_t i = 0; i < messages.size(); ++i) {
     ShownMessage message = messages[latest_first ? messages.size() - 1 - i : i];
@@ -298,9 +237,11 @@ Html ResultOf(const WebEnv& env, const Wish& wish, const MessageAnswer& answer) 
 // Of all partitions.
 Html ResultOf(Wish wish, TopicAnswer answer, size_t partitions) {
   Html list;
+  if (!answer.messages.empty()) list << MessageColumns();
   for (const ShownMessage& message : answer.messages) {
     if (list.size() > kPageRoom) {
       if (!IsLatestFirst(wish)) answer.next = {message.partition.value(), message.offset};
+      list << "<p class=\"dim\">The page is full.</p>";
       break;
     }
     list << HtmlOf(message, wish, kValueRoom);

@@ -54,13 +54,6 @@ WebPage PageOf(std::string_view here, std::string title) {
   return page;
 }
 
-void AddField(Html* out, std::string_view label, std::string_view name, const std::string& value,
-              std::string_view hint) {
-  *out << "<label class=\"long\">" << label << "<input name=\"" << name << "\" value=\"" << value
-       << "\" placeholder=\"" << hint
-       << "\" autocomplete=\"off\" autocapitalize=\"off\" spellcheck=\"false\"></label>";
-}
-
 void NoteKnownSince(const KnownSince& since, Html* out) {
   if (since.index == LogIndex(0)) return;
   *out << "<p class=\"dim\">Known since record " << since.index.value() << " ("
@@ -84,6 +77,24 @@ struct BlameAnswer {
   KnownSince since;
   std::vector<PastDecision> decisions;
 };
+
+// If routine decisions are folded, it reads further while they would leave the page nearly empty.
+absl::StatusOr<TimelineAnswer> ReadTimeline(MetadataPast& past, const WantedRecords& wanted,
+                                            std::optional<LogIndex> before, bool folds) {
+  constexpr int kMaxRounds = 4;
+  constexpr int64_t kMinRows = 5;
+  Timeline all;
+  for (int round = 0; round < kMaxRounds; ++round) {
+    Q_ASSIGN_OR_RETURN(Timeline next,
+                       LatestDecisions(&past, wanted, before, kDecisions, kMostRecords));
+    all.more = next.more;
+    for (PastDecision& decision : next.decisions) all.decisions.push_back(std::move(decision));
+    const int64_t folded = folds ? std::ranges::count_if(all.decisions, IsRoutine) : 0;
+    if (!all.more || folded == 0 || std::ssize(all.decisions) - folded >= kMinRows) break;
+    before = all.decisions.back().batch->first;
+  }
+  return TimelineAnswer{past.known_since(), std::move(all)};
+}
 
 absl::StatusOr<DiffAnswer> Compare(MetadataPast& past, const Moment& from, const Moment& to,
                                    const StatePath& path) {
@@ -120,10 +131,12 @@ void MetadataPages::AnswerTimeline(const WebRequest& request, HttpServer::Reply 
   const std::string broker = request.Word("broker");
   const std::string client = request.Word("client");
   page.body << "<form>";
-  AddField(&page.body, "Topic", "topic", topic, "any");
-  AddField(&page.body, "Broker", "broker", broker, "any");
-  AddField(&page.body, "Client id", "client", client, "any");
-  page.body << "<button>Show</button></form>";
+  page.body << TextField("Topic", "topic", topic, "any");
+  page.body << TextField("Broker", "broker", broker, "any");
+  page.body << TextField("Client id", "client", client, "any");
+  const bool folds = request.Word("isr").empty();
+  page.body << Checkbox("With routine ISR changes", "isr", !folds)
+            << "<button>Show</button></form>";
   WantedRecords wanted = {topic, std::nullopt, "", client};
   if (!broker.empty()) {
     const std::optional<int64_t> id = request.Number("broker");
@@ -135,32 +148,31 @@ void MetadataPages::AnswerTimeline(const WebRequest& request, HttpServer::Reply 
   std::optional<LogIndex> before;
   if (const auto number = request.Number("before"))
     before = LogIndex(std::max<int64_t>(*number, 0));
-  const auto older = [topic, broker, client](const Timeline& timeline) {
-    const LogIndex last = timeline.decisions.back().batch->first;
+  const auto url = [topic, broker, client](LogIndex last, bool with_isr = true) {
     return UrlOf({"metadata"}, {{"topic", topic},
                                 {"broker", broker},
                                 {"client", client},
+                                {"isr", with_isr ? "on" : ""},
                                 {"before", std::to_string(last.value())}});
   };
   env_->past->Ask<TimelineAnswer>(
-      [wanted, before](MetadataPast& past) -> absl::StatusOr<TimelineAnswer> {
-        Q_ASSIGN_OR_RETURN(Timeline timeline,
-                           LatestDecisions(&past, wanted, before, kDecisions, kMostRecords));
-        return TimelineAnswer{past.known_since(), std::move(timeline)};
+      [wanted, before, folds](MetadataPast& past) {
+        return ReadTimeline(past, wanted, before, folds);
       },
-      guard_.Wrap([page, older, before,
+      guard_.Wrap([page, url, before, folds,
                    reply = std::move(reply)](absl::StatusOr<TimelineAnswer> answer) mutable {
         if (!answer.ok()) return reply(Refused(page, answer.status()));
         const Timeline& timeline = answer->timeline;
         if (timeline.decisions.empty()) {
           page.body << "<p>No decision fits.</p>";
         } else {
-          page.body << TableOf(timeline.decisions, StatePath());
+          page.body << TableOf(timeline.decisions, StatePath(), folds ? UnfoldedUrl(url) : nullptr);
         }
         page.body << "<nav class=\"pager\" aria-label=\"Pages\">";
         if (before) page.body << "<a href=\"/metadata\">Latest</a> ";
         if (timeline.more) {
-          page.body << "<a rel=\"next\" href=\"" << older(timeline) << "\">Older</a>";
+          page.body << "<a rel=\"next\" href=\""
+                    << url(timeline.decisions.back().batch->first, !folds) << "\">Older</a>";
         }
         page.body << "</nav>";
         if (!timeline.more) NoteKnownSince(answer->since, &page.body);
@@ -179,8 +191,8 @@ void MetadataPages::AnswerState(const WebRequest& request, HttpServer::Reply rep
                     const KnownSince& since, const absl::StatusOr<PastState>& state) mutable {
     const int64_t here = state.ok() ? state->place.index.value() : end;
     page.body << "<form data-live>";
-    AddField(&page.body, "Of what", "path", path_text, kPathHint);
-    AddField(&page.body, "Before record, or when", "at", at, "812, -2h, 2026-12-19 03:14, now");
+    page.body << TextField("Of what", "path", path_text, kPathHint);
+    page.body << TextField("Before record, or when", "at", at, "812, -2h, 2026-12-19 03:14, now");
     page.body << "<button>Show</button><label class=\"long\" hidden>The known past"
                  "<input type=\"range\" min=\""
               << since.index.value() << "\" max=\"" << end << "\" value=\"" << here
@@ -218,13 +230,11 @@ void MetadataPages::AnswerDiff(const WebRequest& request, HttpServer::Reply repl
   const std::string to = request.Word("to");
   const std::string path_text = request.Word("path");
   page.body << "<form>";
-  AddField(&page.body, "From", "from", from.empty() ? "-1h" : from, "-1h");
-  AddField(&page.body, "To", "to", to.empty() ? "now" : to, "now");
-  AddField(&page.body, "Only of", "path", path_text, kPathHint);
+  page.body << TextField("From", "from", from.empty() ? "-1h" : from, "-1h");
+  page.body << TextField("To", "to", to.empty() ? "now" : to, "now");
+  page.body << TextField("Only of", "path", path_text, kPathHint);
   const bool epochs = !request.Word("epochs").empty();
-  page.body << "<label class=\"check\"><input type=\"checkbox\" name=\"epochs\""
-            << std::string_view(epochs ? " checked" : "")
-            << ">With epochs</label><button>Compare</button></form>";
+  page.body << Checkbox("With epochs", "epochs", epochs) << "<button>Compare</button></form>";
   const WallMillis now = env_->loop->clock().WallNow();
   const absl::StatusOr<Moment> begin = ParseMoment(from.empty() ? "-1h" : from, now);
   const absl::StatusOr<Moment> end = ParseMoment(to.empty() ? "now" : to, now);
@@ -269,17 +279,21 @@ void MetadataPages::AnswerBlame(const WebRequest& request, HttpServer::Reply rep
     page.body = Html() << "<h1>" << page.title << "</h1>" << TopicTabs(path->parts()[1], "history");
   }
   page.body << "<form action=\"/metadata/blame\">";
-  AddField(&page.body, "Of what", "path", path.ok() ? path->ToShortString() : text, kPathHint);
+  page.body << TextField("Of what", "path", path.ok() ? path->ToShortString() : text, kPathHint);
   page.body << "<button>Show</button></form>";
   if (text.empty()) return reply(Framed(page));
   if (!path.ok()) return reply(Refused(page, path.status()));
+  UnfoldedUrl unfolded;
+  // The history of a single partition is mostly that of its ISR.
+  if (request.Word("isr").empty() && path->parts().size() < 3)
+    unfolded = [url = BlameUrl(*path)](LogIndex) { return url + "?isr=on"; };
   env_->past->Ask<BlameAnswer>(
       [path = *path](MetadataPast& past) -> absl::StatusOr<BlameAnswer> {
         Q_ASSIGN_OR_RETURN(std::vector<PastDecision> decisions,
                            DecisionsOn(&past, path, kMostBlamed + 1));
         return BlameAnswer{past.known_since(), std::move(decisions)};
       },
-      guard_.Wrap([page, path = *path,
+      guard_.Wrap([page, path = *path, unfolded,
                    reply = std::move(reply)](absl::StatusOr<BlameAnswer> answer) mutable {
         if (!answer.ok()) return reply(Refused(page, answer.status()));
         const bool more = answer->decisions.size() > kMostBlamed;
@@ -289,7 +303,7 @@ void MetadataPages::AnswerBlame(const WebRequest& request, HttpServer::Reply rep
         if (answer->decisions.empty()) {
           page.body << "<p>No change since.</p>";
         } else {
-          page.body << TableOf(answer->decisions, path);
+          page.body << TableOf(answer->decisions, path, unfolded);
         }
         if (more) page.body << "<p class=\"dim\">The latest " << kMostBlamed << " are shown.</p>";
         if (!more) NoteKnownSince(answer->since, &page.body);

@@ -30,11 +30,13 @@ namespace {
 constexpr size_t kMostBrokers = 200;
 constexpr size_t kMostNamed = 5;  // groups
 
+// True if no partition needs a closer look. It takes time only with the number of brokers.
 bool IsWell(const ClusterHealth& cluster) {
   const auto& brokers = cluster.image()->brokers();
-  return cluster.troubled().empty() &&
-         std::all_of(brokers.begin(), brokers.end(),
-                     [](const auto& entry) { return entry.second.IsActive(); });
+  return cluster.troubled().empty() && cluster.all().moving == 0 &&
+         std::all_of(brokers.begin(), brokers.end(), [](const auto& entry) {
+           return entry.second.IsActive() && entry.second.failed_directories.empty();
+         });
 }
 
 // One number with its name and what else is to say.
@@ -199,12 +201,12 @@ Html FurthestBehind(const WebEnv& env, const SeenFlow& flow) {
 }
 
 Html FlowCharts(const WebEnv& env, const SeenFlow& flow) {
-  Html out =
-      ChartsOf(flow, {{{"Records a second", {{"written", kRecordsIn}, {"read", kRecordsOut}}},
-                       {"Bytes a second", {{"written", kBytesIn}, {"read", kBytesOut}}, true},
-                       {"Lag of all groups", {{"last sample", kLag}}}},
-                      "/",
-                      true});
+  Html out = ChartsOf(
+      flow, {{{"Records a second", "records/s", {{"written", kRecordsIn}, {"read", kRecordsOut}}},
+              {"Bytes a second", "bytes/s", {{"written", kBytesIn}, {"read", kBytesOut}}, true},
+              {"Lag of all groups", "records", {{"lag", kLag}}}},
+             "/",
+             true});
   for (const std::string& missing : flow.missing) {
     out << "<p class=\"dim\">The flow of " << missing << "</p>";
   }
@@ -218,11 +220,11 @@ Html ListOf(const WhyFindings& findings, WallMillis now) {
   for (const auto& [finding, alike, more] : Folded(findings)) {
     const bool is_now = finding.weight == WhyFinding::Weight::kNow;
     if (is_now) {
-      out << "<div class=\"card now\"><p><span class=\"tag bad\">now</span> ";
+      out << "<div class=\"card now\"><p><span class=\"tag bad\">critical</span> ";
     } else if (finding.weight == WhyFinding::Weight::kWas) {
-      out << "<div class=\"card\"><p><span class=\"tag dim\">was</span> ";
+      out << "<div class=\"card\"><p><span class=\"tag dim\">resolved</span> ";
     } else {
-      out << "<div class=\"card next\"><p><span class=\"tag soon\">next</span> ";
+      out << "<div class=\"card next\"><p><span class=\"tag soon\">warning</span> ";
     }
     out << finding.what << "</p>";
     if (finding.since != 0 || !finding.because.empty()) {
@@ -286,7 +288,11 @@ void OverviewPage::FindOut(absl::AnyInvocable<void()> done) {
   const ImagePtr image = env_->cluster->image();
   if (known_ && known_->index == image->index()) return done();
   if (IsWell(*env_->cluster)) {
-    known_ = Known{image->index(), MetadataFindings(TroublesIn(*image)), ""};
+    Troubles none;
+    none.index = image->index();
+    none.image = *image;
+    none.partition_count = image->partition_count();
+    known_ = Known{image->index(), MetadataFindings(none), ""};
     return done();
   }
   env_->past->Ask<Troubles>(
@@ -305,8 +311,9 @@ void OverviewPage::FindOut(absl::AnyInvocable<void()> done) {
 HttpResponse OverviewPage::Compose(const Parts& parts) const {
   const NodeReadings& readings = parts.readings;
   WhyFindings findings = AllFindings(known_->findings, *parts.nodes, *parts.groups);
-  std::vector<std::string> missing = parts.nodes->missing;
-  missing.insert(missing.end(), parts.groups->missing.begin(), parts.groups->missing.end());
+  Gaps missing;
+  AddGaps(parts.nodes->missing, &missing);
+  AddGaps(parts.groups->missing, &missing);
   const bool asked = readings.quorum.has_value();
   if (asked && readings.quorum->leader == kNoNode) {
     findings.insert(findings.begin(), NoController("this node knows of none"));
@@ -318,7 +325,8 @@ HttpResponse OverviewPage::Compose(const Parts& parts) const {
   const bool is_well = findings.empty() || findings.front().weight == WhyFinding::Weight::kWas;
   page.title = is_well ? "Nothing is wrong" : "What is wrong";
   page.follows = true;
-  page.body << "<h1>" << page.title << "</h1>";
+  page.body << "<h1>" << page.title << "</h1>"
+            << ClusterNumbers(*env_->cluster, readings, parts.nodes->quorum);
   const size_t forbidden = parts.groups->hidden_groups;
   if (findings.empty() && missing.empty() && parts.flow.missing.empty() && forbidden == 0) {
     page.body << "<p class=\"dim\">All brokers are up, all partitions have their leader and their "
@@ -327,9 +335,9 @@ HttpResponse OverviewPage::Compose(const Parts& parts) const {
   }
   page.body << ListOf(findings, env_->loop->clock().WallNow());
   if (!findings.empty()) {
-    page.body
-        << "<p class=\"dim\"><b>now</b>: clients are affected. <b>next</b>: they will be after one "
-           "more failure, or in time. <b>was</b>: it is over, or may be intended.</p>";
+    page.body << "<p class=\"dim\"><b>Critical</b>: clients are affected. <b>Warning</b>: they "
+                 "will be after one more failure, or in time. <b>Resolved</b>: it is over, or may "
+                 "be intended.</p>";
   }
   if (!known_->left_out.empty()) {
     page.body << "<p class=\"dim\">Since when is not known: " << known_->left_out << "</p>";
@@ -345,8 +353,7 @@ HttpResponse OverviewPage::Compose(const Parts& parts) const {
                  "may be stale.</p>";
   }
   page.body
-      << FlowCharts(*env_, parts.flow) << "<h2>The cluster</h2>"
-      << ClusterNumbers(*env_->cluster, readings, parts.nodes->quorum)
+      << FlowCharts(*env_, parts.flow)
       << BrokersOf(*env_->cluster->image(), asked ? readings.quorum->leader : kNoNode, *parts.nodes)
       << "<p class=\"dim\">This is node " << env_->node.value()
       << (env_->visitor.has_logged_in() ? ", and you are " + env_->visitor.principal : "")

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/printable.h"
 #include "console/web/frame.h"
+#include "security/rights/right_words.h"
 
 namespace quorate {
 namespace {
@@ -11,7 +13,27 @@ namespace {
 constexpr size_t kMostChanges = 8;  // of one decision
 constexpr size_t kMostParts = 300;
 
-void AddRow(const PastDecision& decision, const StatePath& path, Html* out) {
+bool IsIsrChange(const PartChange& change) {
+  const auto is_isr = [](const FieldChange& field) { return field.now.name == "isr"; };
+  return change.kind == PartChange::Kind::kChanged && std::ranges::any_of(change.fields, is_isr) &&
+         std::ranges::all_of(change.fields, [&](const FieldChange& field) {
+           return is_isr(field) || field.now.minor;
+         });
+}
+
+Html ChangesOf(const PastDecision& decision, const StatePath& path, bool folds) {
+  const int64_t folded = folds ? std::ranges::count_if(decision.changes, IsIsrChange) : 0;
+  if (folded == 0) {
+    const Cause cause = DecodeCause(decision.batch->cause).value_or(Cause());
+    return ListOf(decision.changes, path, kMostChanges, UserOf(cause.principal));
+  }
+  std::vector<PartChange> others = decision.changes;
+  std::erase_if(others, IsIsrChange);
+  return ListOf(others, path, kMostChanges)
+         << "<div class=\"dim\">" << Counted(folded, "ISR change") << "</div>";
+}
+
+void AddRow(const PastDecision& decision, const StatePath& path, bool folds, Html* out) {
   const std::string first = std::to_string(decision.records.front().value());
   const LogIndex begin = decision.batch->first;
   *out << "<tr><td class=\"n\"><a title=\"All that this decision changed\" href=\""
@@ -21,7 +43,7 @@ void AddRow(const PastDecision& decision, const StatePath& path, Html* out) {
   if (decision.changes.empty()) {
     *out << "<span class=\"dim\">nothing that is shown</span>";
   } else {
-    *out << ListOf(decision.changes, path, kMostChanges);
+    *out << ChangesOf(decision, path, folds);
   }
   const absl::StatusOr<Cause> cause = DecodeCause(decision.batch->cause);
   *out << "<td>";
@@ -36,9 +58,9 @@ void AddRow(const PastDecision& decision, const StatePath& path, Html* out) {
     if (!cause->reason.empty() && !cause->reason.starts_with("asked for: "))
       *out << ": " << cause->reason;
   }
-  const bool can_undo =
-      cause.ok() && cause->principal.starts_with("User:") &&
-      (cause->trigger.ends_with("AlterConfigs") || cause->trigger.ends_with("Topics"));
+  const bool can_undo = cause.ok() && cause->principal.starts_with("User:") &&
+                        (cause->trigger.ends_with("AlterConfigs") ||
+                         cause->trigger.ends_with("Topics") || cause->trigger.ends_with("Acls"));
   if (can_undo) {
     *out << " &middot; <a href=\"" << UrlOf({"metadata", "undo"}, {{"record", first}})
          << "\">how to undo it</a>";
@@ -54,10 +76,18 @@ std::string BlameUrl(const StatePath& path) {
   return url;
 }
 
-Html ListOf(const std::vector<PartChange>& changes, const StatePath& path, size_t most) {
+Html ListOf(const std::vector<PartChange>& changes, const StatePath& path, size_t most,
+            std::string_view actor) {
   Html out;
   for (size_t i = 0; i < std::min(changes.size(), most); ++i) {
     out << "<div>";
+    const std::string& root = changes[i].path.parts().front();
+    if (root == "acl" || root == "user_credential") {
+      if (!actor.empty()) out << "<b>" << actor << "</b> ";
+      out << "<a href=\"" << BlameUrl(changes[i].path) << "\">" << InWords(changes[i])
+          << "</a></div>";
+      continue;
+    }
     if (changes[i].path != path) {
       out << "<a href=\"" << BlameUrl(changes[i].path) << "\">" << changes[i].path.ToShortString()
           << "</a>: ";
@@ -71,11 +101,28 @@ Html ListOf(const std::vector<PartChange>& changes, const StatePath& path, size_
   return out;
 }
 
-Html TableOf(const std::vector<PastDecision>& decisions, const StatePath& path) {
+bool IsRoutine(const PastDecision& decision) {
+  return !decision.changes.empty() && std::ranges::all_of(decision.changes, IsIsrChange);
+}
+
+Html TableOf(const std::vector<PastDecision>& decisions, const StatePath& path,
+             const UnfoldedUrl& unfolded_url) {
   Html out;
   out << "<table class=\"stack\"><thead><tr><th class=\"n\">Record<th>Time (UTC)<th>Change"
          "<th>Who and why</tr></thead><tbody>";
-  for (const PastDecision& decision : decisions) AddRow(decision, path, &out);
+  const bool folds = unfolded_url != nullptr;
+  for (auto it = decisions.begin(); it != decisions.end();) {
+    if (!folds || !IsRoutine(*it)) {
+      AddRow(*it++, path, folds, &out);
+      continue;
+    }
+    const MetadataBatch& latest = *it->batch;
+    int64_t count = 0;
+    for (; it != decisions.end() && IsRoutine(*it); ++it) count += std::ssize(it->changes);
+    out << "<tr class=\"dim\"><td><td>" << TimeElement(latest.append_time)
+        << "<td colspan=\"2\"><a href=\"" << unfolded_url(latest.end()) << "\">"
+        << Counted(count, "routine ISR change") << "</a></tr>";
+  }
   return out << "</tbody></table>";
 }
 

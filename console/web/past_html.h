@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -18,13 +19,22 @@ namespace quorate {
 // "/metadata/blame/topics/orders/3".
 std::string BlameUrl(const StatePath& path);
 
+// True if it only shrinks or expands ISRs, and none has fallen below min.insync.replicas.
+bool IsRoutine(const PastDecision& decision);
+
+// The address of a page that shows the decisions before an index without folding any.
+using UnfoldedUrl = std::function<std::string(LogIndex)>;
+
 // A table of decisions: when, what changed, who asked and why. Paths that are `path` are left out.
-Html TableOf(const std::vector<PastDecision>& decisions, const StatePath& path);
+// Unless `unfolded_url` is null, each run of routine decisions is one row with a link.
+Html TableOf(const std::vector<PastDecision>& decisions, const StatePath& path,
+             const UnfoldedUrl& unfolded_url);
 
 // Tables of parts of the state; one for each run of parts that have the same fields.
 Html TablesOf(const std::vector<StatePart>& parts);
 
-// What changed, each with its path.
-Html ListOf(const std::vector<PartChange>& changes, const StatePath& path, size_t most);
+// What changed, each with its path. Changes of ACLs and users are sentences about `actor`.
+Html ListOf(const std::vector<PartChange>& changes, const StatePath& path, size_t most,
+            std::string_view actor = "");
 
 }  // namespace quorate

@@ -5,13 +5,16 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <utility>
 #include <vector>
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "base/printable.h"
 #include "console/cluster_health.h"
 #include "console/flow/flow_book.h"
+#include "console/web/broker_caller.h"
 #include "console/web/charts.h"
 #include "console/web/frame.h"
 #include "console/web/group_pages.h"
@@ -24,10 +27,6 @@ namespace quorate {
 namespace {
 
 constexpr size_t kMostReaders = 2;  // that are named in a row
-
-std::string Ids(const ReplicaList& ids) {
-  return ids.empty() ? "none" : absl::StrJoin(ids, ", ", absl::StreamFormatter());
-}
 
 // The groups that the visitor may see, by topic.
 using Readers = std::map<std::string_view, std::vector<const pb::Flow::Group*>>;
@@ -100,26 +99,40 @@ Html StateOf(const PartitionState& partition, const PartitionHealth& health) {
   if (health.offline) return out << "<span class=\"bad\">no leader</span>";
   if (health.under_min_isr) return out << "<span class=\"bad\">rejects acks=all</span>";
   if (health.under_replicated) return out << "<span class=\"soon\">lacks a replica</span>";
-  if (partition.leader != partition.replicas.front()) return out << "led by another than usual";
+  if (partition.leader != partition.replicas.front()) return out << "not on its preferred leader";
   return out << "well";
 }
 
-Html PartitionsOf(const TopicImage& topic, int32_t min_isr, int64_t page) {
+Html OffsetCells(const PartitionNumbers& numbers, const PartitionName& name, NodeId leader) {
+  const auto found = numbers.offsets.find(name);
+  const GroupPlace place = found == numbers.offsets.end() ? GroupPlace() : found->second;
+  Html out;
+  for (const int64_t offset : {place.begin, place.end})
+    out << "<td class=\"n\">" << (offset < 0 ? "?" : Grouped(offset));
+  if (numbers.sizes) out << "<td class=\"n\">" << SizeText(numbers.sizes->Of(name, leader.value()));
+  return out;
+}
+
+Html PartitionsOf(const TopicImage& topic, int32_t min_isr, int64_t page,
+                  const PartitionNumbers& numbers) {
   Html out;
   out << OpenTable("Partitions")
-      << "<thead><tr><th class=\"n\">Partition<th class=\"n\">Leader<th>In sync<th "
-         "class=\"wide\">Replicas"
-         "<th>State<th>More</tr></thead><tbody>";
+      << "<thead><tr><th class=\"n\">Partition<th>State<th class=\"n\">Start offset<th "
+         "class=\"n\">End offset";
+  if (numbers.sizes) out << "<th class=\"n\">Size";
+  out << "<th class=\"n\">Leader<th>In sync<th class=\"wide\">Replicas<th>More</tr></thead><tbody>";
   const int64_t first = (page - 1) * TopicPages::kPageSize;
   const auto size = static_cast<int64_t>(topic.partitions.size());
   for (int64_t i = first; i < std::min(first + TopicPages::kPageSize, size); ++i) {
     const PartitionState* const one = topic.FindPartition(PartitionIndex(static_cast<int32_t>(i)));
     if (one == nullptr) continue;
     const std::string number = std::to_string(i);
-    out << "<tr><td class=\"n\">" << i << "<td class=\"n\">"
-        << (one->leader == kNoNode ? "none" : std::to_string(one->leader.value())) << "<td>"
-        << Ids(one->isr) << "<td class=\"wide\">" << Ids(one->replicas) << "<td>"
-        << StateOf(*one, HealthOf(*one, min_isr)) << "<td><a href=\""
+    out << "<tr><td class=\"n\">" << i << "<td>" << StateOf(*one, HealthOf(*one, min_isr))
+        << OffsetCells(numbers, {topic.name, static_cast<int32_t>(i)}, one->leader)
+        << "<td class=\"n\">"
+        << (one->leader == kNoNode ? "none" : std::to_string(one->leader.value()))
+        << "<td class=\"keep\">" << BrokerListText(one->isr) << "<td class=\"wide\">"
+        << BrokerListText(one->replicas) << "<td class=\"keep\"><a href=\""
         << UrlOf({"topics", topic.name, "messages"}, {{"partition", number}})
         << "\">messages</a> <a href=\""
         << UrlOf({"metadata", "blame", "topics", topic.name, number}) << "\">history</a></tr>";
@@ -127,10 +140,37 @@ Html PartitionsOf(const TopicImage& topic, int32_t min_isr, int64_t page) {
   return out << "</tbody></table></div>";
 }
 
+PartitionNumbers ReadPartitionNumbers(const WebEnv& env, BrokerClients& clients,
+                                      const TopicImage& topic, int64_t page) {
+  clients.set_timeout_ms(BrokerCaller::kPageTimeoutMs);
+  PartitionNumbers numbers;
+  ReplicasByBroker leaders;
+  const auto end =
+      std::min(page * TopicPages::kPageSize, static_cast<int64_t>(topic.partitions.size()));
+  for (int64_t i = (page - 1) * TopicPages::kPageSize; i < end; ++i) {
+    const PartitionName name(topic.name, static_cast<int32_t>(i));
+    const PartitionState* const state = topic.FindPartition(PartitionIndex(name.second));
+    numbers.offsets[name];
+    if (state != nullptr && state->leader != kNoNode)
+      leaders[state->leader.value()].push_back(name);
+  }
+  const absl::Status read = ReadEnds(clients, &numbers.offsets).Take(&numbers.gaps);
+  if (!read.ok()) numbers.gaps.push_back("offsets: " + std::string(read.message()));
+  if (env.Shows(AclOperation::kDescribe, ResourceType::kCluster, kClusterName))
+    numbers.sizes = ReadReplicaBytes(clients, leaders).Take(&numbers.gaps);
+  return numbers;
+}
+
+}  // namespace
+
+std::string BrokerListText(const ReplicaList& ids) {
+  return ids.empty() ? "none" : absl::StrJoin(ids, ", ", absl::StreamFormatter());
+}
+
 // Those that somebody set first; what is left as it came is behind a click.
 Html SettingsOf(const WebEnv& env, const std::string& topic) {
   if (!env.Shows(AclOperation::kDescribeConfigs, ResourceType::kTopic, topic)) {
-    return Html() << "<h2>Settings</h2><p class=\"dim\">" << env.visitor.principal
+    return Html() << "<h2>Configs</h2><p class=\"dim\">" << env.visitor.principal
                   << " lacks the right describe-configs for this topic.</p>";
   }
   Html set;
@@ -139,28 +179,28 @@ Html SettingsOf(const WebEnv& env, const std::string& topic) {
     const ResolvedConfig found =
         ResolveTopicConfigKey(*env.cluster->image(), topic, env.node, env.static_broker, key);
     Html& rows = found.source == ConfigSource::kDefault ? untouched : set;
-    rows << "<tr><td><code>" << key.name << "</code><td><code>"
-         << (found.value.empty() ? "-" : found.value) << "</code><td>" << SetFor(found.source)
-         << "<td class=\"wide\">" << key.documentation << "</tr>";
+    rows << "<tr><td><a href=\""
+         << UrlOf({"topics", topic, "configs"}, {{"key", std::string(key.name)}}) << "\"><code>"
+         << key.name << "</code></a><td><code>" << (found.value.empty() ? "-" : found.value)
+         << "</code><td>" << SetFor(found.source) << "<td class=\"wide\">" << key.documentation
+         << "</tr>";
   }
   Html out;
-  out << "<h2>Settings</h2>";
+  out << "<h2>Configs</h2>";
   const auto add_table = [&out](std::string_view name, const Html& rows) {
     out << OpenTable(name)
         << "<thead><tr><th>Name<th>Value<th>Set for<th class=\"wide\">Meaning</tr></thead><tbody>"
         << rows << "</tbody></table></div>";
   };
   if (set.empty()) {
-    out << "<p>All as they came.</p>";
+    out << "<p>All configs have their default values.</p>";
   } else {
-    add_table("Settings", set);
+    add_table("Configs", set);
   }
   out << "<details><summary>Defaults</summary>";
   add_table("Defaults", untouched);
   return out << "</details>";
 }
-
-}  // namespace
 
 Html TroubleOf(const ClusterHealth& cluster, const Uuid& topic) {
   const auto& troubled = cluster.troubled();
@@ -187,9 +227,11 @@ absl::Status NoSuchTopic(const std::string& name) {
 
 Html TopicTabs(const std::string& topic, std::string_view here) {
   return Html() << "<nav class=\"tabs\" aria-label=\"Topic\">"
-                << TabLink(UrlOf({"topics", topic}), "Flow, partitions and settings",
-                           here == "partitions")
+                << TabLink(UrlOf({"topics", topic}), "Partitions", here == "partitions")
                 << TabLink(UrlOf({"topics", topic, "messages"}), "Messages", here == "messages")
+                << TabLink(UrlOf({"topics", topic, "produce"}), "Produce", here == "produce")
+                << TabLink(UrlOf({"topics", topic, "configs"}), "Configs", here == "configs")
+                << TabLink(UrlOf({"acls"}, {{"topic", topic}}), "Access", here == "acls")
                 << TabLink(UrlOf({"metadata", "blame", "topics", topic}), "History",
                            here == "history")
                 << "</nav>";
@@ -234,14 +276,11 @@ HttpResponse TopicPages::ComposeList(const WebRequest& request, const SeenFlow& 
   out.title = "Topics";
   out.section = "topics";
   out.follows = true;
-  out.body << "<h1>Topics</h1>"
-           << FilterForm(
-                  filter,
-                  Html() << "<label class=\"check\"><input type=\"checkbox\" name=\"trouble\""
-                         << std::string_view(trouble.empty() ? "" : " checked")
-                         << ">Only trouble</label>")
-           << "<p class=\"dim\">" << Grouped(count)
-           << std::string_view(count == 1 ? " topic" : " topics");
+  out.body << "<div class=\"title\"><h1>Topics</h1><a class=\"button\" "
+              "href=\"/create-topic\">Create a topic</a></div>"
+           << FilterForm(filter, Checkbox("Only trouble", "trouble", !trouble.empty()))
+           << GapsHtml(env_->BrokerGaps("rates and sizes", flow.missing)) << "<p class=\"dim\">"
+           << Grouped(count) << std::string_view(count == 1 ? " topic" : " topics");
   if (!filter.empty() || !trouble.empty()) out.body << " of " << Grouped(shown);
   if (env_->visitor != Visitor()) out.body << " that " << env_->visitor.principal << " may see";
   out.body << "</p>";
@@ -262,9 +301,8 @@ HttpResponse TopicPages::ComposeList(const WebRequest& request, const SeenFlow& 
     }
     out.body << "</tbody></table></div>";
   }
-  out.body << Pager(page, kPageSize, count, [&](int64_t number) {
-    return url(sort, std::to_string(number));
-  }) << MissingFrom(flow, *env_->cluster->image(), "Without the numbers");
+  out.body << Pager(page, kPageSize, count,
+                    [&](int64_t number) { return url(sort, std::to_string(number)); });
   return Framed(out);
 }
 
@@ -276,14 +314,34 @@ void TopicPages::Topic(const WebRequest& request, HttpServer::Reply reply) {
   wanted.set_groups(true);
   wanted.set_without_lag(true);
   wanted.set_of_topic(topic->id.ToBytes());
-  env_->flow->Read(
-      wanted, request,
-      guard_.Wrap([this, request, reply = std::move(reply)](const SeenFlow& flow) mutable {
-        reply(ComposeTopic(request, flow));
+  // Both are read at once, because each may have to wait for the same broker.
+  struct Parts {
+    std::optional<SeenFlow> flow;
+    std::optional<PartitionNumbers> numbers;
+    HttpServer::Reply reply;
+  };
+  const auto parts = std::make_shared<Parts>(Parts{{}, {}, std::move(reply)});
+  const auto maybe_reply = [this, request, parts] {
+    if (parts->flow && parts->numbers)
+      parts->reply(ComposeTopic(request, *parts->flow, *parts->numbers));
+  };
+  env_->brokers->Run(
+      [env = env_, topic = *topic, page = request.PageNumber()](BrokerClients& clients) {
+        return ReadPartitionNumbers(*env, clients, topic, page);
+      },
+      guard_.Wrap([parts, maybe_reply](const absl::StatusOr<PartitionNumbers>& numbers) {
+        parts->numbers = numbers.value_or(
+            PartitionNumbers{{}, {}, {"offsets: " + std::string(numbers.status().message())}});
+        maybe_reply();
       }));
+  env_->flow->Read(wanted, request, guard_.Wrap([parts, maybe_reply](const SeenFlow& flow) {
+    parts->flow = flow;
+    maybe_reply();
+  }));
 }
 
-HttpResponse TopicPages::ComposeTopic(const WebRequest& request, const SeenFlow& flow) const {
+HttpResponse TopicPages::ComposeTopic(const WebRequest& request, const SeenFlow& flow,
+                                      const PartitionNumbers& numbers) const {
   const std::string& name = request.part(1);
   const TopicImage* const topic = env_->cluster->image()->FindTopicByName(name);
   if (topic == nullptr) return Refused("topics", NoSuchTopic(name));
@@ -298,21 +356,24 @@ HttpResponse TopicPages::ComposeTopic(const WebRequest& request, const SeenFlow&
     out.body << "<p class=\"card next\">" << trouble
              << " of its partitions. The <a href=\"/\">overview</a> says why.</p>";
   }
-  out.body << NumbersOf(FlowOf(flow, topic->id))
-           << "<p class=\"said\">Read by: " << ReadersOf(ReadersIn(*env_, flow), name, 20) << "</p>"
-           << ChartsOf(flow,
-                       {{{"Records a second", {{"written", kRecordsIn}, {"read", kRecordsOut}}}},
-                        UrlOf({"topics", name}),
-                        env_->ShowsCluster(),
-                        {name}})
-           << MissingFrom(flow, *env_->cluster->image(), "Without the numbers")
-           << "<p class=\"dim\">Id <code>" << topic->id.ToString()
-           << "</code></p><h2>Partitions</h2>" << PartitionsOf(*topic, min_isr, page)
+  Gaps gaps = env_->BrokerGaps("rates and sizes", flow.missing);
+  AddGaps(numbers.gaps, &gaps);
+  out.body << NumbersOf(FlowOf(flow, topic->id)) << GapsHtml(gaps)
+           << "<p class=\"said\">Read by: " << ReadersOf(ReadersIn(*env_, flow), name, 20)
+           << "</p><h2>" << Counted(static_cast<int64_t>(topic->partitions.size()), "partition")
+           << "</h2>" << PartitionsOf(*topic, min_isr, page, numbers)
            << Pager(page, kPageSize, static_cast<int64_t>(topic->partitions.size()),
                     [&name](int64_t number) {
                       return UrlOf({"topics", name}, {{"page", std::to_string(number)}});
                     })
-           << SettingsOf(*env_, name);
+           << ChartsOf(flow, {{{"Records a second",
+                                "records/s",
+                                {{"written", kRecordsIn}, {"read", kRecordsOut}}}},
+                              UrlOf({"topics", name}),
+                              env_->ShowsCluster(),
+                              {topic}})
+           << SettingsOf(*env_, name) << "<p class=\"dim\">Topic ID <code>" << topic->id.ToString()
+           << "</code></p>";
   return Framed(out);
 }
 

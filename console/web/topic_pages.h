@@ -8,6 +8,8 @@
 
 #include <string>
 
+#include "admin/records.h"
+#include "admin/replica_bytes.h"
 #include "base/guard.h"
 #include "console/router.h"
 #include "console/web/flow_reader.h"
@@ -16,6 +18,13 @@
 #include "console/web/web_request.h"
 
 namespace quorate {
+
+// What the brokers report about the partitions on one page.
+struct PartitionNumbers {
+  std::map<PartitionName, GroupPlace> offsets;
+  std::optional<ReplicaBytes> sizes;  // nullopt: the user may not describe log directories
+  Gaps gaps;
+};
 
 class TopicPages {
  public:
@@ -30,7 +39,8 @@ class TopicPages {
 
  private:
   HttpResponse ComposeList(const WebRequest& request, const SeenFlow& flow) const;
-  HttpResponse ComposeTopic(const WebRequest& request, const SeenFlow& flow) const;
+  HttpResponse ComposeTopic(const WebRequest& request, const SeenFlow& flow,
+                            const PartitionNumbers& numbers) const;
 
   const WebEnv* const env_;
   Guard guard_;
@@ -40,7 +50,12 @@ class TopicPages {
 Html TroubleOf(const ClusterHealth& cluster, const Uuid& topic);
 // The error for a topic that is not there.
 absl::Status NoSuchTopic(const std::string& name);
-// Tabs of the pages about a topic; `here` is one of "partitions", "messages", "history".
+// The topic's configs, each with a link to edit it.
+Html SettingsOf(const WebEnv& env, const std::string& topic);
+// "1, 2, 3", or "none".
+std::string BrokerListText(const ReplicaList& ids);
+// Tabs of the pages about a topic; `here` is "partitions", "messages", "produce", "configs", "acls"
+// or "history".
 Html TopicTabs(const std::string& topic, std::string_view here);
 
 }  // namespace quorate

@@ -41,7 +41,7 @@ void TopicReader::ReadOn(const std::shared_ptr<Reading>& reading) {
         PartitionNamed(*env_->cluster->image(), reading->question.topic, reading->place.partition);
     if (state == nullptr) return reading->done(std::move(reading->answer));
     if (state->leader != kNoNode) break;
-    reading->Skip("it has no leader");
+    reading->Skip(WhyOffline(*state));
   }
   MessageQuestion question = reading->question;
   question.patience = reading->until - env_->loop->Now();

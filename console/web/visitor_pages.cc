@@ -1,5 +1,6 @@
 #include "console/web/visitor_pages.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -7,9 +8,27 @@
 #include "broker/auth/authorizer.h"
 #include "console/web/frame.h"
 #include "console/web/map_page.h"
+#include "console/web/reassignments_page.h"
+#include "console/web/security_pages.h"
+#include "console/web/topic_actions.h"
 #include "console/web/web_request.h"
 
 namespace quorate {
+
+namespace {
+
+constexpr const FormAction* kFormActions[] = {&kCreateTopicAction, &kEditConfigAction,
+                                              &kProduceMessageAction};
+
+// The action whose form is at /topics/<topic>/<tab>; null for any other page.
+const FormAction* FormAt(const WebRequest& wanted) {
+  for (const FormAction* const action : kFormActions) {
+    if (wanted.path().size() == 3 && wanted.part(2) == action->tab) return action;
+  }
+  return nullptr;
+}
+
+}  // namespace
 
 VisitorPages::VisitorPages(WebEnv env, Network* network)
     : env_(std::move(env)),
@@ -30,8 +49,18 @@ VisitorPages::VisitorPages(WebEnv env, Network* network)
   metadata_.AddTo(&router_);
   groups_.AddTo(&router_);
   actions_.AddTo(&router_);
-  router_.Add("/map", [this](const HttpMessage& request, HttpServer::Reply reply) {
-    reply(MapPage(env_, WebRequest(request.target)));
+  AddForms();
+  const auto add = [this](const char* path,
+                          HttpResponse (*page)(const WebEnv&, const WebRequest&)) {
+    router_.Add(path, [this, page](const HttpMessage& request, HttpServer::Reply reply) {
+      reply(page(env_, WebRequest(request.target)));
+    });
+  };
+  add("/map", MapPage);
+  add("/users", UsersPage);
+  add("/acls", AclsPage);
+  router_.Add("/reassignments", [this](const HttpMessage& request, HttpServer::Reply reply) {
+    ShowReassignments(env_, WebRequest(request.target), std::move(reply));
   });
   router_.Add("/clients", [this](const HttpMessage& request, HttpServer::Reply reply) {
     clients_.Answer(WebRequest(request.target), std::move(reply));
@@ -46,8 +75,23 @@ VisitorPages::VisitorPages(WebEnv env, Network* network)
     if (wanted.path().size() == 3 && wanted.part(2) == "messages") {
       return messages_.Answer(wanted, std::move(reply));
     }
+    if (const FormAction* const action = FormAt(wanted))
+      return reply(ShowForm(*action, env_, wanted, wanted.part(1)));
     reply(Refused("topics", absl::NotFoundError("There is no such page about a topic.")));
   });
+}
+
+void VisitorPages::AddForms() {
+  router_.Add("/create-topic", [this](const HttpMessage& request, HttpServer::Reply reply) {
+    reply(ShowForm(kCreateTopicAction, env_, WebRequest(request.target), ""));
+  });
+  for (const FormAction* const action : kFormActions) {
+    router_.AddAction(UrlOf({"do", action->name}), [this, action](const HttpMessage& request,
+                                                                  HttpServer::Reply reply) {
+      const char mark = request.target.find('?') == std::string::npos ? '?' : '&';
+      SubmitForm(*action, env_, WebRequest(request.target + mark + request.body), std::move(reply));
+    });
+  }
 }
 
 void VisitorPages::Answer(const HttpMessage& request, HttpServer::Reply reply) {
@@ -63,13 +107,19 @@ absl::Status VisitorPages::CheckRights(const WebRequest& wanted) const {
   using enum AclOperation;
   if (wanted.part(0) == "topics") {
     if (wanted.path().size() == 1) return absl::OkStatus();
-    return env_.Check(wanted.path().size() == 2 ? kDescribe : kRead, ResourceType::kTopic,
-                      wanted.part(1));
+    const bool has_records = wanted.path().size() > 2 && FormAt(wanted) == nullptr;
+    return env_.Check(has_records ? kRead : kDescribe, ResourceType::kTopic, wanted.part(1));
   }
   // These look at the rights for each thing that they name.
   const bool is_own_action =
-      wanted.part(0) == "do" && (wanted.part(1) == "produce" || wanted.part(1) == "reset");
-  if (wanted.part(0) == "map" || is_own_action) return absl::OkStatus();
+      wanted.part(0) == "do" &&
+      (wanted.part(1) == "produce" || wanted.part(1) == "reset" ||
+       std::ranges::count(kFormActions, std::string_view(wanted.part(1)), &FormAction::name) > 0);
+  if (wanted.part(0) == "map" || wanted.part(0) == "create-topic" || is_own_action)
+    return absl::OkStatus();
+  // As the Kafka APIs that list these.
+  if (wanted.part(0) == "users" || wanted.part(0) == "acls" || wanted.part(0) == "reassignments")
+    return env_.Check(kDescribe, ResourceType::kCluster, kClusterName);
   if (wanted.part(0) == "groups") {
     const std::string& group = GroupIn(wanted);
     return group.empty() ? absl::OkStatus() : env_.Check(kDescribe, ResourceType::kGroup, group);

@@ -35,6 +35,7 @@ class VisitorPages {
   void Answer(const HttpMessage& request, HttpServer::Reply reply);
 
  private:
+  void AddForms();
   // Whether the visitor has the rights for a page. ERRORS: as ConsoleDoor::Check.
   absl::Status CheckRights(const WebRequest& wanted) const;
 

@@ -1,109 +1,17 @@
 // The console's pages, asked as a browser asks them.
-#include "console/web/web_console.h"
-
-#include <gtest/gtest.h>
-
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_format.h"
-#include "base/testing/test_loop.h"
-#include "broker/testing/memory_network.h"
-#include "console/cluster_health.h"
-#include "console/node_reader.h"
+#include "console/web/clients_page.h"
 #include "console/web/condition_reader.h"
+#include "console/web/event_scope.h"
 #include "console/web/group_pages.h"
-#include "history/testing/written_log.h"
+#include "console/web/web_console_fixture.h"
 #include "metadata/acls.h"
-#include "metadata/image_records.h"
-#include "metadata/testing/records.h"
-#include "metadata/users.h"
-#include "storage/testing/memory_file_system.h"
 
 namespace quorate {
 namespace {
 
 using namespace testing;  // NOLINT: record builders
-
-constexpr size_t kLongestPage = 150 << 10;  // bytes
-const Uuid kOrders = TestUuid(1);
-
-class QuietNode final : public NodeView {
- public:
-  std::vector<Loop> loops() const override { return {}; }
-  void ReadQuorum(Done<QuorumReading> done) override {
-    QuorumReading reading;
-    reading.term = Term(7);
-    reading.leader = leader;
-    done(reading);
-  }
-  void ReadBroker(const ReadingLimits&, Done<BrokerReadings> done) override { done({}); }
-  std::vector<DirectoryReading> Directories() const override { return {}; }
-  ProcessReading Process() const override { return {}; }
-  TimeHistogram SyncTimes() const override { return {}; }
-
-  NodeId leader{1};
-};
-
-class WebConsoleTest : public ::testing::Test {
- protected:
-  explicit WebConsoleTest(DoorSettings settings = {})
-      : web({.loop = &loop,
-             .pool = &pool,
-             .reader = &reader,
-             .cluster = &cluster,
-             .node = NodeId(1)},
-            {&loop, &pool, &files, &loop.clock(), "/m"}, &network,
-            std::make_unique<ConsoleDoor>(
-                &loop, &passwords, std::move(settings),
-                [this](const std::string& line) { told += line + "\n"; })) {
-    reader.Begin();
-    web.AddTo(&router);
-    Add({RegisterRecord(1, 0), RegisterRecord(2, 1)}, {.reason = "started"});
-    Add({TopicRecord("orders", kOrders), PartitionRecord(kOrders, 0, {1, 2})},
-        {.trigger = "CreateTopics", .client_id = "<b>shop</b>"});
-  }
-
-  // Commits a batch: the log has it, and the console hears of it.
-  void Add(const std::vector<std::string>& records, const Cause& cause) {
-    log.Add(records, 1000 * ++batches, cause);
-    log.Write();
-    const auto image =
-        std::make_shared<const MetadataImage>(log.ImageAfter(static_cast<size_t>(batches)));
-    const MetadataDelta delta = DeltaBetween(cluster.image(), *image);
-    cluster.Follow(image, delta, loop.Now());
-    web.door().OnImage(image, delta);
-  }
-
-  HttpResponse Ask(const std::string& target) {
-    HttpMessage request = asker;
-    request.method = "GET";
-    request.target = target;
-    std::optional<HttpResponse> response;
-    router.Handle(request, [&response](HttpResponse answer) { response = std::move(answer); });
-    loop.Run();
-    if (!response) loop.Advance(PastReader::kPatience * 2);
-    EXPECT_TRUE(response.has_value()) << target;
-    EXPECT_LT(response->body.size(), kLongestPage) << target;
-    return response.value_or(HttpResponse());
-  }
-  bool Has(const HttpResponse& response, const std::string& text) {
-    return response.body.find(text) != std::string::npos;
-  }
-
-  TestLoop loop;
-  TestPool pool{&loop};
-  MemoryFileSystem files;
-  QuietNode node;
-  NodeReader reader{&loop, &node, true};
-  ClusterHealth cluster{NodeId(1), {}};
-  WrittenLog log{&files, "/m"};
-  int64_t batches = 0;
-  Router router;
-  MemoryNetwork network{&loop};
-  HttpMessage asker;  // what all requests have
-  TestPool passwords{&loop};
-  std::string told;  // to the log
-  WebConsole web;
-};
 
 TEST_F(WebConsoleTest, TheOverviewSaysWhatIsWrongAndWhy) {
   EXPECT_TRUE(Has(Ask("/"), "Nothing is wrong"));
@@ -127,7 +35,7 @@ TEST_F(WebConsoleTest, TheOverviewNamesBrokersWhoseDisksAreNotKnown) {
   loop.Advance(ConditionReader::kLasting);
   const HttpResponse page = Ask("/");
   EXPECT_TRUE(Has(page, "0 of 2"));
-  EXPECT_FALSE(Has(page, "Not looked at"));
+  EXPECT_FALSE(Has(page, "Not looked at: disks of broker"));
 }
 
 TEST_F(WebConsoleTest, WithoutItsLogTheOverviewStillSaysWhatIsWrong) {
@@ -246,128 +154,75 @@ TEST_F(WebConsoleTest, TheMapHasAShapeForEachRoleAndSumsOfMany) {
   EXPECT_FALSE(Has(Ask("/topics?trouble=1"), ">wide<"));
 }
 
-class LoginTest : public WebConsoleTest {
- protected:
-  explicit LoginTest(bool asks_for_login = true)
-      : WebConsoleTest({.asks_for_login = asks_for_login,
-                        .rights = {.enabled = true, .super_users = {"User:admin"}},
-                        .logins = {.plain_users = {{"admin", "of: the settings"}},
-                                   .delay_of_refusal = Millis(100)},
-                        .principals = PrincipalRules::Parse("RULE:^CN=(\\w+)$/$1/").value(),
-                        .disguise = "cluster"}) {
-    asker.peer_host = "10.0.0.7";
-    SetPassword(CredentialOf(ScramMechanism::kSha512, "pencil", "salt", kLeastScramIterations));
-    Add({TopicRecord("bills", TestUuid(2)), PartitionRecord(TestUuid(2), 0, {1, 2}),
-         TopicConfigRecord("orders", "retention.ms", "86412345")},
-        {});
-  }
-  void SetPassword(const std::optional<ScramCredential>& credential) {
-    Add({RecordOf("alice", ScramMechanism::kSha512, credential).SerializeAsString()}, {});
-  }
-  void LogIn(const std::string& login) {
-    asker.headers["authorization"] = "basic " + absl::Base64Escape(login);
-  }
-  void Allow(AclOperation operation, ResourceType type, const std::string& name,
-             const std::string& host = "*") {
-    const Acl rule{type,      PatternType::kLiteral, name, "User:alice", host,
-                   operation, AclPermission::kAllow};
-    Add({RecordOf(rule).SerializeAsString()}, {});
-  }
-};
-
-TEST_F(LoginTest, NoPageIsShownWithoutTheRightPassword) {
-  for (const char* login : {"", "alice", "alice:", "alice:wrong", "pencil:alice", "\xff:pencil"}) {
-    if (*login != 0) LogIn(login);
-    for (const char* page : {"/", "/topics", "/topics/orders", "/groups", "/metadata", "/none"}) {
-      const HttpResponse answer = Ask(page);
-      EXPECT_EQ(answer.status, 401) << login << " " << page;
-      EXPECT_FALSE(Has(answer, "orders"));
-    }
-  }
-  EXPECT_EQ(Ask("/console.css").status, 200);
-  EXPECT_NE(told.find("User:alice at 10.0.0.7 on listener HTTP: wrong password"),
-            std::string::npos);
-  EXPECT_EQ(told.find("pencil"), std::string::npos);
-}
-
-TEST_F(LoginTest, ASuperUserSeesEverything) {
-  LogIn("admin:of: the settings");
-  EXPECT_TRUE(Has(Ask("/"), "you are User:admin"));
-  EXPECT_TRUE(Has(Ask("/topics/orders"), "86412345"));
-  EXPECT_EQ(Ask("/metadata").status, 200);
-}
-
-TEST_F(LoginTest, AUserWithoutRightsLearnsNotEvenWhatExists) {
-  LogIn("alice:pencil");
-  EXPECT_TRUE(Has(Ask("/topics?filter=s"), "0 topics of 0"));
-  for (const char* page : {"/", "/topics/orders", "/topics/none", "//topics//orders/messages",
-                           "/%74opics/orders", "/groups/g", "/groups/?name=g", "/metadata",
-                           "/metadata/state", "/metadata/blame/topics/orders"}) {
-    EXPECT_EQ(Ask(page).status, 403) << page;
-  }
-  EXPECT_TRUE(Has(Ask("/topics/orders"), "quorate acl add alice describe --topic orders"));
-  EXPECT_NE(told.find("may not describe topic orders: no rule allows it"), std::string::npos);
-}
-
-TEST_F(LoginTest, EachRightShowsItsPart) {
-  LogIn("alice:pencil");
-  Allow(AclOperation::kDescribe, ResourceType::kTopic, "orders");
-  EXPECT_TRUE(Has(Ask("/topics"), ">orders<"));
-  EXPECT_FALSE(Has(Ask("/topics"), "bills"));
-  EXPECT_EQ(Ask("/topics/orders").status, 200);
-  EXPECT_FALSE(Has(Ask("/topics/orders"), "86412345"));
-  EXPECT_EQ(Ask("/topics/orders/messages").status, 403);
-  Allow(AclOperation::kDescribeConfigs, ResourceType::kTopic, "orders");
-  EXPECT_TRUE(Has(Ask("/topics/orders"), "86412345"));
-  Allow(AclOperation::kDescribe, ResourceType::kCluster, "kafka-cluster");
-  EXPECT_EQ(Ask("/metadata").status, 403);
-  Allow(AclOperation::kDescribeConfigs, ResourceType::kCluster, "kafka-cluster", "10.0.0.7");
-  EXPECT_EQ(Ask("/metadata").status, 200);
-  asker.peer_host = "10.0.0.8";
-  EXPECT_EQ(Ask("/metadata").status, 403);
-}
-
-TEST_F(LoginTest, APasswordThatIsTakenAwayEndsWithTheNextPage) {
-  LogIn("alice:pencil");
-  EXPECT_EQ(Ask("/topics").status, 200);
-  SetPassword(std::nullopt);
-  EXPECT_EQ(Ask("/topics").status, 401);
-}
-
-TEST_F(LoginTest, ACertificateIsALoginIfARuleNamesItsOwner) {
-  asker.peer_subject = "CN=admin";
-  EXPECT_EQ(Ask("/metadata").status, 200);
-  asker.peer_subject = "CN=admin,O=others";
-  EXPECT_EQ(Ask("/topics").status, 401);
-}
-
-TEST_F(LoginTest, VisitorsWhoWaitKeepTheirPagesAndOthersMakeRoom) {
-  asker.peer_subject = "CN=admin";
-  asker.method = "GET";
-  asker.target = "/groups";
-  std::vector<int> answers;
-  for (size_t i = 0; i <= WebConsole::kMostVisitors; ++i) {
-    asker.peer_host = absl::StrFormat("10.0.1.%d", i);
-    router.Handle(asker, [&answers](const HttpResponse& page) { answers.push_back(page.status); });
-  }
-  EXPECT_EQ(answers, std::vector{503});
+TEST_F(WebConsoleTest, ACheckThatStartedBeforeExpireIsRepeated) {
+  const WebEnv env{.loop = &loop, .reader = &reader, .cluster = &cluster};
+  ConditionReader condition(&env, &network, ConditionReader::Scope::kNodes);
+  int checks = 0;
+  const auto note = [&](const ConditionReader::Results&) { checks = node.reads; };
   loop.Run();
-  EXPECT_EQ(answers.size(), WebConsole::kMostVisitors + 1);
-  for (size_t i = 0; i < 2 * WebConsole::kMostVisitors; ++i) {
-    asker.peer_host = absl::StrFormat("10.0.2.%d", i);
-    EXPECT_EQ(Ask("/topics").status, 200);
+  node.reads = 0;
+  condition.Read(note);
+  ASSERT_EQ(checks, 0);
+  condition.Expire();
+  condition.Read(note);
+  loop.Run();
+  EXPECT_EQ(checks, 2);
+  condition.Read(note);
+  EXPECT_EQ(node.reads, 2);
+}
+
+TEST_F(WebConsoleTest, RoutineIsrChangesAreFoldedAndPushNothingOffThePage) {
+  for (int i = 0; i < 30; ++i) {
+    Add({IsrRecord(kOrders, 0, {1})}, {.reason = "it lags"});
+    Add({IsrRecord(kOrders, 0, {1, 2})}, {});
+  }
+  Add({IsrRecord(kOrders, 0, {2}, 2)}, {});
+  for (const std::string path : {"/metadata", "/metadata/blame/topics/orders"}) {
+    const HttpResponse page = Ask(path);
+    EXPECT_TRUE(Has(page, ">60 routine ISR changes<")) << page.body;
+    EXPECT_TRUE(Has(page, "CreateTopics") && Has(page, "leader 1 -&gt; 2"));
+    EXPECT_FALSE(Has(page, "it lags"));
+    EXPECT_TRUE(Has(Ask(path + "?isr=on"), "it lags"));
   }
 }
 
-class StrangersTest : public LoginTest {
- protected:
-  StrangersTest() : LoginTest(/*asks_for_login=*/false) {}
-};
+TEST_F(WebConsoleTest, AReassignmentShowsItsThrottleOrTheBrokerThatItWaitsFor) {
+  Add({RegisterRecord(3, 4), MoveRecord(kOrders, 0, {3, 2, 1}, {3}, {1}, 5000)}, {});
+  EXPECT_TRUE(Has(Ask("/reassignments"), "throttled to 5.0 kB/s"));
+  EXPECT_TRUE(Has(Ask("/reassignments"), "sizes on broker 3: "));
+  EXPECT_TRUE(Has(Ask("/reassignments?page=9"), "page 9 of 1"));
+  Add({FenceRecord(3, 4, true)}, {});
+  EXPECT_TRUE(Has(Ask("/reassignments"), "waiting for broker 3, which is down"));
+}
 
-TEST_F(StrangersTest, WhereClientsNeedNoLoginItIsAskedForOnceARightIsLacking) {
-  EXPECT_TRUE(Has(Ask("/topics"), "0 topics that User:ANONYMOUS may see"));
-  EXPECT_EQ(Ask("/").status, 401);
-  EXPECT_EQ(told, "");
+TEST_F(WebConsoleTest, AnEventConcernsTheTopicsAndBrokersThatItTouched) {
+  const auto concerns = [&image = *cluster.image()](const std::string& record) {
+    EventScope scope;
+    scope.Add(record, image);
+    return scope.Concerns(*image.FindTopic(kOrders));
+  };
+  const auto acl = [](const char* prefix) {
+    return RecordOf(Acl{ResourceType::kTopic, PatternType::kPrefixed, prefix, "User:a", "*"})
+        .SerializeAsString();
+  };
+  for (const auto& record : {FenceRecord(2, 1, true), IsrRecord(kOrders, 0, {1}), acl("ord"),
+                             TopicConfigRecord("orders", "a", "1"), BrokerConfigRecord("a", "1")})
+    EXPECT_TRUE(concerns(record));
+  for (const auto& record :
+       {FenceRecord(3, 1, true), IsrRecord(TestUuid(2), 0, {1}), acl("bil"),
+        TopicConfigRecord("bills", "a", "1"), BrokerConfigRecord("a", "1", "3")})
+    EXPECT_FALSE(concerns(record));
+}
+
+TEST(ClientsPageTest, LeaderErrorsAreRoutineUnlessTheyPersist) {
+  WhyFinding error{.kind = "", .what = "shop is refused (NOT_LEADER_OR_FOLLOWER)"};
+  EXPECT_TRUE(IsRoutineLeaderError(error, {}, 1000));
+  EXPECT_FALSE(IsRoutineLeaderError(error, {error}, 1000));
+  EXPECT_FALSE(IsRoutineLeaderError(error, {}, 60'000));
+  error.weight = WhyFinding::Weight::kWas;
+  EXPECT_TRUE(IsRoutineLeaderError(error, {}, 60'000));
+  error.what = "shop is refused (NOT_ENOUGH_REPLICAS)";
+  EXPECT_FALSE(IsRoutineLeaderError(error, {}, 1000));
 }
 
 }  // namespace

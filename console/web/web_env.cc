@@ -1,5 +1,7 @@
 #include "console/web/web_env.h"
 
+#include "absl/strings/str_format.h"
+#include "console/cluster_health.h"
 #include "console/web/door.h"
 
 namespace quorate {
@@ -16,6 +18,17 @@ bool WebEnv::ShowsCluster() const {
 
 absl::Status WebEnv::Check(AclOperation operation, ResourceType type, std::string_view name) const {
   return door->Check(visitor, operation, type, name);
+}
+
+Gaps WebEnv::BrokerGaps(std::string_view what, const Gaps& unreachable) const {
+  Gaps gaps;
+  for (const auto& [id, broker] : cluster->image()->brokers()) {
+    if (broker.fenced)
+      gaps.push_back(absl::StrFormat("%s of broker %d: it is down", what, id.value()));
+  }
+  for (const std::string& line : unreachable)
+    gaps.push_back(absl::StrFormat("%s of %s", what, line));
+  return gaps;
 }
 
 }  // namespace quorate

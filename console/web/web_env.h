@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "absl/status/status.h"
+#include "admin/partial.h"
 #include "base/ids.h"
 #include "console/web/visitor.h"
 #include "metadata/metadata_image.h"
@@ -46,6 +47,9 @@ struct WebEnv {
   absl::Status Check(AclOperation operation, ResourceType type, std::string_view name) const;
   // Whether he may see what the metadata log has.
   bool ShowsCluster() const;
+
+  // "<what> of broker 2: <why>" for each broker that is down, and each line of `unreachable`.
+  Gaps BrokerGaps(std::string_view what, const Gaps& unreachable = {}) const;
 };
 
 }  // namespace quorate
