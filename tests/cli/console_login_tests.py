@@ -1,8 +1,12 @@
 """The console of a protected node: who gets in, and what he sees."""
+import base64
+import functools
+import http.client
 import os
 import re
 import ssl
 import subprocess
+import urllib.parse
 
 from http_tests import ask
 from security_tests import Secured
@@ -72,7 +76,8 @@ def test_buttons_are_for_who_has_the_right_and_for_no_other_site(fixture):
     do(cluster, "topic", "alter", "orders", "-c", "retention.ms=99000000")
     do(cluster, "acl", "add", "alice", "read", "--topic", "orders")
     do(cluster, "acl", "add", "alice", "describe", "--group", "billing")
-    undo = re.search(r'/metadata/undo\?record=\d+', ask(port, "/metadata", admin)[1])[0]
+    undo = re.search(r'/metadata/undo\?record=\d+',
+                     ask(port, "/metadata/blame/configs/orders", admin)[1])[0]
 
     def press(url, login, *headers):
         words = [word for header in headers for word in ("-H", header)]
@@ -96,6 +101,77 @@ def test_buttons_are_for_who_has_the_right_and_for_no_other_site(fixture):
           "not twice")
     blamed = do(cluster, "metadata", "blame", "configs/orders", "-n", "1")
     check("removed; was 99000000" in blamed and "User:admin" in blamed, blamed)
+
+
+def submit(port, login, action, site="same-origin", **fields):
+    """Returns the status, the page, and the value of its confirmation button, if it has one."""
+    headers = {"Sec-Fetch-Site": site}
+    if login:
+        headers["Authorization"] = "Basic " + base64.b64encode(login.encode()).decode()
+    connection = http.client.HTTPConnection("127.0.0.1", port, timeout=20)
+    connection.request("POST", "/do/" + action, urllib.parse.urlencode(fields), headers)
+    response = connection.getresponse()
+    page = response.read().decode()
+    connection.close()
+    return response.status, page, "".join(re.findall(r'name="confirm" value="(\d+)"', page))
+
+
+def test_console_forms_need_a_login_the_acl_and_a_preview(fixture):
+    port = free_port()
+    cluster = Secured(fixture, f"quorate.http.listener=127.0.0.1:{port}",
+                      "super.users=User:admin;User:ANONYMOUS")
+    cluster.node.start()
+    alice = "alice:" + do(cluster, "user", "set", "alice").split()[-1]
+    for action, operation, fields in (
+            ("create-topic", "create", {"partitions": 1}),
+            ("edit-config", "alter-configs", {"key": "retention.ms", "value": 99000000}),
+            ("produce-message", "write", {"value": "once"})):
+        send = functools.partial(submit, port, action=action, topic="orders", **fields)
+        check(send(alice)[0] == 403, f"{action} without the ACL")
+        do(cluster, "acl", "add", "alice", operation, "--topic", "orders")
+        status, page, digest = send(alice)
+        check(status == 200 and digest, page)
+        check(send("")[::2] == (200, ""), f"{action}: anonymous users get only a preview")
+        check(send("", confirm=digest)[0] == 403, f"{action} without a login")
+        check(send(alice, confirm=digest, site="same-site")[0] == 403, f"{action} from elsewhere")
+        check("Nothing was changed" in send(alice, confirm="1")[1], f"{action} without a preview")
+        check("<h1>Done" in (page := send(alice, confirm=digest)[1]), page)
+    check(do(cluster, "consume", "orders", "--from-beginning", "-e") == "once\n", "not once")
+    blamed = do(cluster, "metadata", "blame", "configs/orders")
+    check("99000000" in blamed and "User:alice" in blamed, blamed)
+    check(re.search("<b>admin</b> <a [^>]*>created", ask(port, "/metadata")[1]), "no sentence")
+
+
+def test_console_previews_reject_bad_input_and_partition_as_producers_do(fixture):
+    port = free_port()
+    node = fixture.node(extra=[f"quorate.http.listener=127.0.0.1:{port}"]).start()
+    server = ("--bootstrap-server", node.address)
+    quorate("topic", "create", "kv", "-p", "11", "-c", "cleanup.policy=compact", *server)
+    for action, fields, status, words in (
+            ("create-topic", {}, 409, "exists"),
+            ("create-topic", {"topic": ""}, 400, "Enter a topic name"),
+            ("create-topic", {"topic": "n", "replicas": 65537}, 400, "from 1 to 32767"),
+            ("create-topic", {"topic": "n", "replicas": 2}, 400, "broker"),
+            ("create-topic", {"topic": "n", "configs": "a"}, 400, "must have the form"),
+            ("edit-config", {"key": "retention.ms", "value": "soon"}, 400, "soon"),
+            ("edit-config", {"key": "retention.ms", "revert": "on"}, 409, "already uses"),
+            ("edit-config", {"key": "cleanup.policy", "revert": "on"}, 200, "forever to 7 days"),
+            ("edit-config", {"key": "none"}, 400, "Choose a config"),
+            ("produce-message", {"topic": "none"}, 404, "There is no topic"),
+            ("produce-message", {"partition": 11}, 400, "from 0 to 10"),
+            ("produce-message", {}, 400, "needs a key"),
+            ("produce-message", {"value": "v", "tombstone": "on"}, 400, "has no value"),
+            ("produce-message", {"key": "k", "tombstone": "on"}, 200, "Compaction will delete")):
+        got, page, _ = submit(port, "", action, **{"topic": "kv", **fields})
+        preview = page.partition('id="preview"')[2]
+        check(got == status and words in preview, f"{action} {fields}: {got} {preview}")
+    keys = ["k" * size + "\u00e9" for size in range(9)]
+    quorate("produce", "kv", "--property", "parse.key=true", *server,
+            stdin="".join(f"{key}\tv\n" for key in keys))
+    for key in keys:
+        preview = submit(port, "", "produce-message", topic="kv", key=key)[1]
+        partition = re.search(r"Partition<dd><pre>\n(\d+)", preview)[1]
+        check(f">{key}<" in ask(port, f"/topics/kv/messages?partition={partition}")[1], key)
 
 
 def test_a_certificate_is_a_login_to_the_console(fixture):

@@ -33,10 +33,12 @@ def row(text, name):
 
 
 def written(overview):
-    """The curve of records written: places from 0 to 1000, heights from 0 to 100."""
+    """The curve of records written: places from 0 to 1000, heights in % of its peak."""
     found = re.search('<path class="k0" d="([^"]*)"', overview)
     numbers = [int(one) for one in re.findall(r"\d+", found[1])] if found else []
-    return sorted({(x, 100 - y) for x, y in zip(numbers[::2], numbers[1::2], strict=True)})
+    peak = 100 - min([99, *numbers[1::2]])
+    return sorted({(x, (100 - y) * 100 / peak)
+                   for x, y in zip(numbers[::2], numbers[1::2], strict=True)})
 
 
 def flags(overview, words):

@@ -33,8 +33,9 @@ def expect_same_findings(cluster, port, wanted):
         why = cluster.ask("why")
         check(wanted in json.dumps(why), f"why lacks it: {why}")
         expected = sorted([one["what"] for one in why["findings"]] + why["not_looked_at"])
-        shown = re.findall(r"(?:>(?:now|next|was)</span> |>Also: |>Not looked at: )(.*?)</p>",
-                           console_page(port, "/")[1])
+        shown = re.findall(
+            r"(?:>(?:critical|warning|resolved)</span> |>Also: |>Not looked at: )(.*?)</p>",
+            console_page(port, "/")[1])
         check(sorted(map(html.unescape, shown)) == expected, f"{shown} differs from {expected}")
         return True
 
