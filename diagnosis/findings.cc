@@ -378,9 +378,10 @@ WhyFindings FindingsIn(const Troubles& troubles, const std::string& topic) {
       finding.next = alike.throttle->remedy;
     } else if (alike.culprit != nullptr) {
       finding.because = alike.culprit->Text();
-      finding.next = alike.absent.down.empty()
-                         ? alike.culprit->undo
-                         : finding.next + "; or accept less durability: " + alike.culprit->undo;
+      // A value from the topic's creation is no mistake, so the broker comes first.
+      const std::string& undo = alike.culprit->undo;
+      const bool is_intended = alike.culprit->is_from_creation && !alike.absent.down.empty();
+      finding.next = is_intended ? finding.next + "; or accept less durability: " + undo : undo;
     }
   }
   AddFindings(StalledReassignments(troubles, topic), &findings);

@@ -65,6 +65,7 @@ absl::StatusOr<std::optional<SettingOrigin>> OriginOf(MetadataPast* past,
   if (cause.ok()) origin.who = WhoInShort(*cause);
   // To take a creation back would delete the topic.
   const bool with_topic = cause.ok() && cause->trigger == kCreation;
+  origin.is_from_creation = with_topic;
   origin.undo = with_topic
                     ? Suggestion("topic alter {topic} --delete-config {key}", topic, key).text()
                     : Suggestion("metadata undo {n}", decision.records.front().value()).text();

@@ -21,6 +21,7 @@ struct SettingOrigin {
   WallMillis time = 0;
   std::string who;   // as WhoInShort
   std::string undo;  // a command
+  bool is_from_creation = false;
 
   // "min.insync.replicas=3 (before: 2), set at 2026-12-19T03:14:07.120Z by <who>"
   std::string Text() const;

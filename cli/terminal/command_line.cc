@@ -101,6 +101,14 @@ void RejectOptionsAsValues(const CLI::App& command, const std::vector<std::strin
   }
 }
 
+// A script may append the servers to a suggested command that has them already.
+void DropRepeatedServers(std::vector<std::string>* words) {
+  const auto first = std::ranges::find(*words, "--bootstrap-server");
+  if (words->end() - first < 4) return;
+  const auto second = std::search(first + 2, words->end(), first, first + 2);
+  if (second != words->end()) words->erase(second, second + 2);
+}
+
 // CLI11 gives what follows a -- to the command above the one that takes the rest: that one begins
 // with its first word anyway.
 void PrepareWords(const CLI::App& app, std::vector<std::string>* words) {
@@ -117,6 +125,7 @@ void PrepareWords(const CLI::App& app, std::vector<std::string>* words) {
   if (command->get_prefix_command() && mark != words->end()) words->erase(mark);
   if (command->get_prefix_command()) return;
   RejectOptionsAsValues(*command, *words);
+  DropRepeatedServers(words);
   MakeEmptyValuesExplicit(*command, words);
 }
 

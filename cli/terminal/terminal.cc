@@ -14,6 +14,7 @@
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/terminal/output.h"
+#include "client/blocking/listener_hint.h"
 #include "proto/kafka/error.h"
 #include "proto/kafka/status_to_error.h"
 #include "security/login/hide_secrets.h"
@@ -187,7 +188,8 @@ int ReportUsage(std::string_view what, const absl::Status& status, std::string_v
 
 int ReportUnreached(std::string_view what, const absl::Status& status,
                     const ClientOptions& options) {
-  const bool refused = kafka::CarriedError(status) || absl::IsPermissionDenied(status);
+  const bool refused =
+      kafka::CarriedError(status) || absl::IsPermissionDenied(status) || HasListenerHint(status);
   if (refused) return ReportError(what, status);  // it was reached
   if (absl::IsInvalidArgument(status)) return ReportUsage(what, status);
   // Who named a server knows of it; who did not may have none.

@@ -226,7 +226,14 @@ int AlterOneTopic(const TopicOptions& options) {
     if (options.if_exists && absl::IsNotFound(status)) return +kExitDone;
     if (!status.ok()) return ReportTopicError(options, what, status);
     if (!edits->empty() && !options.dry_run) status = grow(/*dry_run=*/false);
-    if (!status.ok()) return ReportTopicError(options, what + " in full", status);
+    if (!status.ok()) {
+      ReportTopicError(options, what + " in full", status);
+      return +kExitPartly;
+    }
+    if (options.client.json())
+      PrintJson(json{{"schema", "quorate.topic.alter/1"},
+                     {"name", options.topic},
+                     {"dry_run", options.dry_run}});
     if (!options.client.json() && !options.kafka_output) {
       PrintLine(absl::StrFormat("%s topic %s", options.dry_run ? "Could alter" : "Altered",
                                 options.topic));

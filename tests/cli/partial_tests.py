@@ -14,7 +14,7 @@ COMPLETE = ("topic list --deleted", "topic offsets safe", "cluster id", "user li
             "kafka-acls --list", "kafka-reassign-partitions --list")
 # The output comes from the metadata or from one broker, and shows the present state.
 CURRENT = {"topic list": "lone", "topic describe lone": r"none|-1", "cluster info": r"3 .*fenced",
-           "quorum status": r"\n3 ", "metadata log": "brokers/3", "metadata diff 0": "brokers/3",
+           "quorum status": r"\n3 ", "metadata log": "broker 3", "metadata diff 0": "brokers/3",
            "metadata state": "lone", "metadata snapshots": "", "cluster api-versions": "Produce"}
 # The output names the broker; with the exit code.
 PARTIAL = {"topic offsets": 5, "topic offsets lone --time latest": 5, "group list": 5,
@@ -61,11 +61,11 @@ def test_each_read_only_command_is_complete_or_names_the_broker_that_is_down(fix
     for line, shown in CURRENT.items():
         code, text = run(line)
         if code != 0 or not re.search(shown, text):
-            wrong[line] = code, text
+            wrong[line] = code, text[-500:]
     for line, expected in PARTIAL.items():
         code, text = run(line)
         if code != expected or not re.search(r"(broker|node) 3", text):
-            wrong[line] = code, text
+            wrong[line] = code, text[-500:]
     check(not wrong, wrong)
     listed = cluster.ask("group", "list")
     check(len(listed["groups"]) == 1 and "broker 3" in listed["missing"][0], listed)

@@ -36,7 +36,10 @@ def literals():
 
 
 def usage_error(line):
-    code, _, err = quorate("--check-usage", *shlex.split(line))
+    try:
+        code, _, err = quorate("--check-usage", *shlex.split(line))
+    except ValueError as error:
+        return f"{line}: {error}"
     return f"{line}: {err.splitlines()[0]}" if code else ""
 
 
