@@ -48,4 +48,16 @@ Gaps OfflineCoordinators(BrokerChannel& any, std::string_view topic, std::string
                           NoLeaderText(replicas))};
 }
 
+absl::StatusOr<Gaps> OfflinePartitions(BrokerChannel& any, const std::string& topic, int32_t only) {
+  Q_ASSIGN_OR_RETURN(const TopicMetadata metadata, MetadataOfTopic(any, topic));
+  Gaps gaps;
+  for (const auto& one : metadata.partitions) {
+    if (one.leader_id >= 0 || (only >= 0 && one.partition_index != only)) continue;
+    gaps.push_back(
+        absl::StrFormat("records of %s/%d: %s", topic, one.partition_index,
+                        NoLeaderText({one.replica_nodes.begin(), one.replica_nodes.end()})));
+  }
+  return gaps;
+}
+
 }  // namespace quorate

@@ -20,4 +20,7 @@ std::string NoLeaderText(const std::set<int32_t>& replicas);
 // `things` ("groups"). For a user who may not describe the topic, the brokers that are down.
 Gaps OfflineCoordinators(BrokerChannel& any, std::string_view topic, std::string_view things);
 
+// A line for each partition of `topic` without a leader. `only`: one partition, or -1 for all.
+absl::StatusOr<Gaps> OfflinePartitions(BrokerChannel& any, const std::string& topic, int32_t only);
+
 }  // namespace quorate

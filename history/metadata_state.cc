@@ -93,8 +93,8 @@ absl::StatusOr<MetadataImage> StateAt(FileSystem* file_system, const std::string
       }
       return absl::OutOfRangeError(absl::StrFormat(
           "%s: the state at index %d cannot be shown: the log begins at %d and the "
-          "oldest readable snapshot that would tell lies behind (see 'quorate "
-          "metadata snapshots')",
+          "oldest readable snapshot that would tell lies behind (see `quorate "
+          "metadata snapshots`)",
           directory, index ? index->value() : batch.first.value(), batch.first.value()));
     }
     if (!index || batch.end() <= *index) Q_RETURN_IF_ERROR(ReplayBatch(batch, &image));

@@ -165,10 +165,12 @@ void HangingTransactions::OnAnswer(const QuestionPtr& question, KafkaError error
     LOG(WARNING) << what << "; whether it will be ended is not known yet: " << *unsure;
     return;
   }
-  LOG(WARNING) << what << "; no coordinator knows it. To abort it: "
-               << "quorate transaction abort-hanging --topic " << question->name.topic
-               << " --partition " << question->name.partition << " --start-offset "
-               << question->producer.transaction_first_offset;
+  LOG(WARNING)
+      << what << "; no coordinator knows it. To abort it: "
+      << absl::StrFormat(
+             "quorate transaction abort-hanging --topic %s --partition %s --start-offset %s",
+             question->name.topic, absl::FormatStreamed(question->name.partition),
+             absl::FormatStreamed(question->producer.transaction_first_offset));
 }
 
 void HangingTransactions::End(const Question& question) {

@@ -203,7 +203,7 @@ void SayFirstUsers(const ServerConfig& config, const std::vector<ScramUser>& use
   if (!is_new || !config.is_controller) {
     SayOnStderr(
         absl::StrFormat("warning: --add-scram has no effect: %s; a cluster that runs gets "
-                        "users by: quorate user set",
+                        "users by: quorate user set NAME",
                         is_new ? "only controllers begin a cluster"
                                : config.metadata_log_dir + " is formatted already"));
     return;

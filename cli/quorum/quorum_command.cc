@@ -115,7 +115,7 @@ int ShowQuorumStatus(const QuorumOptions& options) {
   if (!view.ok()) {
     return ReportError("quorum status", view.status(),
                        controllers->empty() ? "quorate quorum status --controllers host:port,..."
-                                              " asks the controllers themselves"
+                                              "   # asks the controllers themselves"
                                             : "");
   }
   if (!options.client.json()) {

@@ -7,10 +7,12 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
+#include "admin/outages.h"
 #include "admin/topics.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/commands/commands.h"
+#include "cli/commands/with_brokers.h"
 #include "cli/config/client_config.h"
 #include "cli/records/consume_options.h"
 #include "cli/records/property.h"
@@ -169,6 +171,11 @@ std::optional<int> Reading::OnSilence() {
     const absl::Status reached =
         CheckReachable(options_.client.access.servers(), options_.client.timeout_ms);
     if (!reached.ok()) return ReportUnreached("consume", reached, options_.client);
+  }
+  if (!consumer_.AtEnd() && !options_.topic.empty()) {
+    const auto offline =
+        RunOnce(options_.client, OfflinePartitions, options_.topic, options_.partition);
+    AddGaps(offline.value_or(Gaps()), CommandGaps());
   }
   if (idle) return kExitDone;
   return ReportError(

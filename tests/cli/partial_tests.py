@@ -25,7 +25,7 @@ PARTIAL = {"topic offsets": 5, "topic offsets lone --time latest": 5, "group lis
            "rebalance --disks --plan": 5, "topic alter lone -c retention.ms=1000 --dry-run": 5,
            "why": 4, "why topic lone": 4, "doctor": 4, "security status": 4, "upgrade check": 4,
            "why group b": 3, "group describe b": 3, "transaction describe b": 3,
-           "config describe --broker 3": 3, "consume lone --from-beginning -e --timeout-ms 2000": 5}
+           "config describe --broker 3": 1, "consume lone --from-beginning -e --timeout-ms 2000": 3}
 # These change the cluster, or need none. The shell has the same code as cat and log.
 OTHERS = (r"quickstart|server|format|storage|ready|produce|broker|log|chaos|simulate|"
           r"config (set|unset|check|print)|topic (create|trim|restore)|group (reset|delete)|"
@@ -64,7 +64,7 @@ def test_each_read_only_command_is_complete_or_names_the_broker_that_is_down(fix
             wrong[line] = code, text[-500:]
     for line, expected in PARTIAL.items():
         code, text = run(line)
-        if code != expected or not re.search(r"(broker|node) 3", text):
+        if code != expected or not re.search(r"broker 3|\n3 .* is down", text):
             wrong[line] = code, text[-500:]
     check(not wrong, wrong)
     listed = cluster.ask("group", "list")

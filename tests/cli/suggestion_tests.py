@@ -19,6 +19,8 @@ NOT_COMMANDS = (
     "asked for by a rule of quorate chaos", "as quorate chaos has it", 'name="quorate chaos',
     "<title>quorate chaos", "quorate cannot find", "quorate session", "# Written by quorate",
 )
+# Whole literals that are no complete command: two prefixes, and the reason in a LeaveGroup request.
+FRAGMENTS = ("quorate log ", "quorate chaos do", "quorate chaos do expire")
 
 
 def literals():
@@ -56,8 +58,9 @@ def instances(pattern):
 
 def commands_in(text):
     """In backticks, the bare name of a command refers to it and needs no arguments."""
-    if any(mention in text for mention in NOT_COMMANDS):
+    if text in FRAGMENTS or any(mention in text for mention in NOT_COMMANDS):
         return
+    text = text.replace("$(quorate storage random-uuid)", "ID")
     for match in COMMAND.finditer(text):
         line = re.sub(r"%[sdg]|\$[TG$]", "1", match[1])
         is_name = text[:match.start()].endswith("`") and re.fullmatch(r"[a-z][a-z -]*", line)
