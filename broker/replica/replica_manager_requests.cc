@@ -92,7 +92,12 @@ void ReplicaManager::ListOffsets(std::vector<ListOffsetsQuery> queries, ListOffs
 }
 
 void ReplicaManager::Trim(std::vector<TrimQuery> queries, TrimAllDone done) {
-  AskEach<TrimOutcome>(queries, std::move(done),
+  // Until the log start offset is in its checkpoint, a crash would bring the records back.
+  TrimAllDone once_stored = [this, done = std::move(done)](std::vector<TrimOutcome> all) mutable {
+    logs_.AfterCheckpoints(
+        [all = std::move(all), done = std::move(done)]() mutable { done(std::move(all)); });
+  };
+  AskEach<TrimOutcome>(queries, std::move(once_stored),
                        [](Partition* partition, const TrimQuery& query, TrimDone take) {
                          partition->Trim(query, std::move(take));
                        });

@@ -101,6 +101,19 @@ void LogManager::WriteCheckpoints() {
   }
 }
 
+void LogManager::AfterCheckpoints(Task done) {
+  const auto waiting = std::make_shared<std::pair<int, Task>>(1, std::move(done));
+  const auto count_down = [waiting](const absl::Status&) {
+    if (--waiting->first == 0) waiting->second();
+  };
+  for (const auto& directory : directories_) {
+    if (!directory->writing) continue;
+    ++waiting->first;
+    WriteDirectory(directory.get(), count_down);
+  }
+  count_down(absl::OkStatus());
+}
+
 void LogManager::WriteDirectory(Directory* directory, absl::AnyInvocable<void(absl::Status)> done) {
   directory->after_next.push_back(std::move(done));
   if (!directory->writing) StartWrite(directory);

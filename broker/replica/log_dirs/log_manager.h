@@ -234,6 +234,8 @@ class LogManager {
 
   // Writes the dirty positions now.
   void WriteCheckpoints();
+  // Calls `done` once the checkpoints requested so far are written or have failed; maybe at once.
+  void AfterCheckpoints(Task done);
   // Logs of deleted topics that can be restored.
   std::vector<TopicPartition> Kept() const;
   size_t kept_count() const { return kept_.size(); }
