@@ -20,8 +20,13 @@ absl::StatusOr<std::vector<DescribedConfig>> DescribeConfigs(
   asked.resource_name = resource;
   asked.configuration_keys = keys;
   Q_ASSIGN_OR_RETURN(auto response, client.Send(request));
-  Q_ASSIGN_OR_RETURN(auto result, OnlyResult(std::move(response.results)));
-  return std::move(result.configs);
+  auto result = OnlyResult(std::move(response.results));
+  if (const auto error = kafka::CarriedError(result.status());
+      error == kafka::KafkaError::kTopicAuthorizationFailed)
+    return kafka::KafkaStatus(*error,
+                              "not authorized to describe the configs of topic " + resource);
+  Q_RETURN_IF_ERROR(result.status());
+  return std::move(result->configs);
 }
 
 Partial<absl::StatusOr<BrokerSettings>> SettingsOfBrokers(BrokerClients& clients,

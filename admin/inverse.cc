@@ -99,9 +99,12 @@ absl::Status CheckUntouched(MetadataPast* past, LogIndex behind, const PartChang
   return walk.GoTo(std::nullopt, [&](const PastChange& later) {
     for (const PartChange& one : ChangesIn(later.before, later.after, later.delta, change.path)) {
       if (one.path != change.path) continue;
-      return Refusal(absl::StrFormat("record %d changed %s since (%s): undo that first",
-                                     later.records.front().value(), change.path.ToShortString(),
-                                     InWords(one)));
+      return Refusal(
+          absl::StrFormat("record %d changed %s since (%s): %s", later.records.front().value(),
+                          change.path.ToShortString(), InWords(one),
+                          one.path.parts()[0] == "topics" && one.kind == PartChange::Kind::kChanged
+                              ? "use `quorate topic delete` instead"
+                              : "undo that first"));
     }
     return absl::OkStatus();
   });

@@ -173,6 +173,10 @@ CheckResults CheckNodes(BrokerClients& clients, const MetadataImage& image, bool
     std::erase_if(refused,
                   [](const WhyFinding& one) { return one.weight == WhyFinding::Weight::kWas; });
   }
+  // Report-only denials keep the exit code at 0: the rolling restart into that mode waits for it.
+  for (WhyFinding& one : refused) {
+    if (one.weight == WhyFinding::Weight::kNext) one.weight = WhyFinding::Weight::kWas;
+  }
   AddFindings(std::move(refused), &out.findings);
   AddFindings(SlowNow(incidents), &out.findings);
   if (!has_controller) return out;
@@ -189,6 +193,12 @@ WhyFindings AllFindings(const WhyFindings& metadata, const CheckResults& nodes,
   AddFindings(nodes.findings, &all);
   AddFindings(groups.findings, &all);
   return all;
+}
+
+WhyFindings RejectedOn(BrokerClients& clients, const std::string& topic, Gaps* gaps) {
+  std::vector<ClientTrouble> troubles = SumUp(AskIncidents(clients, kLatelyMs, gaps));
+  std::erase_if(troubles, [&](const ClientTrouble& one) { return one.refusal.topic() != topic; });
+  return RefusedNow(troubles);
 }
 
 }  // namespace quorate

@@ -55,6 +55,8 @@ WhyFindings AllFindings(const WhyFindings& metadata, const CheckResults& nodes,
 // BLOCKS while it reads `past`.
 CheckResults CheckRisks(BrokerClients& clients, const absl::StatusOr<MetadataPast*>& past);
 
+// The clients whose requests for `topic` are being rejected.
+WhyFindings RejectedOn(BrokerClients& clients, const std::string& topic, Gaps* gaps);
 // The groups that lost records of `topic`.
 WhyFindings WhyReaders(BrokerClients& clients, const std::string& topic,
                        std::vector<std::string>* missing);

@@ -3,18 +3,15 @@
 #include "absl/strings/str_format.h"
 #include "admin/suggestion.h"
 #include "diagnosis/disk_findings.h"
+#include "metadata/config/config_text.h"
 
 namespace quorate {
 namespace {
 
 std::string DynamicValue(const MetadataImage& image, const ConfigResource& resource,
                          const std::string& key) {
-  const ConfigMap* const configs = image.configs().Find(resource);
-  if (configs == nullptr) return "";
-  for (const auto& [name, value] : *configs) {
-    if (name == key) return value;
-  }
-  return "";
+  const std::string* const value = image.FindConfig(resource.type, resource.name, key);
+  return value == nullptr ? "" : *value;
 }
 
 // A throttle needs both a rate on the broker and the replica in the topic's list (KIP-73).
@@ -33,7 +30,9 @@ void AddThrottle(const MetadataImage& image, const PartitionTrouble& partition,
       DynamicValue(image, {ConfigResourceType::kBroker, std::to_string(broker.value())}, key);
   const std::string rate =
       own.empty() ? DynamicValue(image, {ConfigResourceType::kBroker, ""}, key) : own;
-  if (rate.empty() || rate == std::to_string(INT64_MAX)) return;
+  const int64_t bytes = ParseInteger(rate).value_or(INT64_MAX);
+  if (bytes == INT64_MAX) return;
+  cause->bytes_per_second = std::min(cause->bytes_per_second, bytes);
   const std::string separator = cause->text.empty() ? "" : "; ";
   cause->text +=
       absl::StrFormat("%sbroker %d is throttled by %s=%s", separator, broker.value(), key, rate);

@@ -15,6 +15,7 @@ namespace quorate {
 struct ThrottleCause {
   std::string text;    // "broker 2 is throttled by follower.replication.throttled.rate=1024"
   std::string remedy;  // commands
+  int64_t bytes_per_second = INT64_MAX;  // the lowest rate
 };
 // For the first of `followers` that the dynamic configuration throttles.
 std::optional<ThrottleCause> ThrottleOf(const MetadataImage& image,

@@ -1,6 +1,7 @@
 #include "cli/broker/move_cancel.h"
 
 #include <nlohmann/json.hpp>
+#include <set>
 
 #include "absl/strings/str_format.h"
 #include "base/printable.h"

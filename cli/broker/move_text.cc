@@ -92,6 +92,7 @@ PlanSummary Summarize(const MetadataImage& image, const std::vector<PlannedMove>
   for (const auto& [id, broker] : image.brokers()) summary.brokers[id.value()];
   std::map<int32_t, int64_t> coming;  // bytes
   std::vector<std::string> alone;
+  std::vector<std::string> replaced;
   std::map<size_t, std::vector<std::string>> fewer_racks;  // by how many remain
   std::vector<std::string> leaderless;
   for (const auto& [id, topic] : image.topics()) {
@@ -103,6 +104,8 @@ PlanSummary Summarize(const MetadataImage& image, const std::vector<PlannedMove>
       AddToShares(now, bytes, &PlanSummary::Broker::now, &summary);
       AddToShares(then, bytes, &PlanSummary::Broker::then, &summary);
       summary.moving.leaders += now.front() != then.front();
+      if (!Without(state.move.adding, then).empty())
+        replaced.push_back(absl::StrFormat("%s/%d", topic.name, index.value()));
       const ReplicaList copies = Without(then, now);
       if (copies.empty()) continue;
       summary.moving.replicas += static_cast<int64_t>(copies.size());
@@ -122,6 +125,8 @@ PlanSummary Summarize(const MetadataImage& image, const std::vector<PlannedMove>
   for (const auto& [racks, names] : fewer_racks)
     summary.risks.push_back(SomeOf(names) + ": the replicas would span only " +
                             Counted(static_cast<int64_t>(racks), "rack"));
+  if (!replaced.empty())
+    summary.risks.push_back(SomeOf(replaced) + ": this replaces a reassignment in progress");
   if (!alone.empty()) {
     summary.risks.push_back(SomeOf(alone) + ": only one replica is in sync until the copy is made");
   }

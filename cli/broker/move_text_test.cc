@@ -31,6 +31,9 @@ TEST(Summarize, CountsWhatIsCopiedAndSaysWhatIsAtRisk) {
   const PlanSummary summary =
       Summarize(image, {{{topic, PartitionIndex(0)}, testing::Replicas({2})}},
                 {{1, {0, 0, {{kFirst, 30}, {kSecond, 20}}}}, {2, {100, 55, {{kSecond, 5}}}}});
+  EXPECT_EQ(
+      Summarize(image, {{{topic, PartitionIndex(1)}, testing::Replicas({3, 1})}}, {}).risks.at(0),
+      "t/1: this replaces a reassignment in progress");
   EXPECT_EQ(summary.moving.replicas, 2);
   EXPECT_EQ(summary.moving.bytes, 50);
   EXPECT_EQ(summary.moving.leaders, 1);

@@ -57,9 +57,13 @@ absl::Status PrintVersions(const DescribedBroker& broker, const ClientOptions& o
 }
 
 int ApiVersionsOf(const ClientOptions& options) {
-  const auto cluster = RunOnce(options, DescribeCluster, /*include_fenced=*/false);
+  const auto cluster = RunOnce(options, DescribeCluster, /*include_fenced=*/true);
   if (!cluster.ok()) return ReportUnreached("cluster not asked", cluster.status(), options);
   for (const DescribedBroker& broker : cluster->brokers) {
+    if (broker.is_fenced) {
+      CommandGaps()->push_back(absl::StrFormat("broker %d: it is down", broker.broker_id));
+      continue;
+    }
     const absl::Status printed = PrintVersions(broker, options);
     if (!printed.ok()) {
       return ReportError(absl::StrFormat("broker %d not asked", broker.broker_id), printed);

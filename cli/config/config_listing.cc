@@ -21,6 +21,7 @@
 #include "metadata/config/topic_config.h"
 #include "node/config/config_keys.h"
 #include "node/node_settings.h"
+#include "security/login/hide_secrets.h"
 
 namespace quorate {
 namespace {
@@ -197,7 +198,7 @@ absl::StatusOr<std::vector<DescribedConfig>> SettingsOf(BrokerClients& clients,
 int ReportConfigError(const ConfigOptions& options, std::string_view what,
                       const absl::Status& status) {
   if (!options.kafka_output) return ReportError(what, status);
-  SayOnStderr(std::string(status.message()));
+  SayOnStderr(HideSecrets(std::string(status.message())));
   return kExitFailed;
 }
 

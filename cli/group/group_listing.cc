@@ -118,7 +118,8 @@ void PrintPositions(const GroupView& view) {
   for (const auto& [name, position] : view.positions) {
     const GroupMemberView* member = view.ReaderOf(name);
     rows.push_back({name.first, std::to_string(name.second), NumberOrNone(position.committed),
-                    NumberOrNone(position.end), std::to_string(position.lag()),
+                    NumberOrNone(position.end),
+                    position.end < 0 ? "-" : std::to_string(position.lag()),
                     member == nullptr ? "-" : member->client_id + " at " + member->host});
   }
   PrintTable({"TOPIC", "PARTITION", "COMMITTED", "END", "LAG", "READ BY"}, rows);

@@ -162,7 +162,7 @@ absl::StatusOr<OffsetGoal> ParseGoal(const GoalWords& words, WallMillis now) {
 absl::StatusOr<std::vector<OffsetLine>> ParseOffsetLines(const std::vector<std::string>& lines,
                                                          const std::string& group) {
   std::vector<OffsetLine> offsets;
-  PartitionCsv table = SplitPartitionCsv(lines);
+  Q_ASSIGN_OR_RETURN(PartitionCsv table, SplitPartitionCsv(lines));
   Q_RETURN_IF_ERROR(OrderOffsetColumns(&table));
   std::map<std::pair<std::string, PartitionName>, int64_t> seen;
   for (const CsvRow& row : table.rows) {
@@ -172,6 +172,11 @@ absl::StatusOr<std::vector<OffsetLine>> ParseOffsetLines(const std::vector<std::
           "topic,partition,offset expected, or group,topic,partition,offset, with numbers in plain "
           "digits and the same separator in all lines");
     }
+    if (!table.header && row.fields.size() == 4 && !group.empty() && line->group != group &&
+        ParseInteger(row.fields[1]))
+      return row.Error(
+          "the offset seems to have a thousands separator; if the topic's name is a number, add a "
+          "header row");
     if (line->group.empty())
       return row.Error("it has no group: name one group, or begin the line with it");
     if (seen.try_emplace({line->group, line->partition}, line->offset).first->second !=

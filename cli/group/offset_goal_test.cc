@@ -118,5 +118,11 @@ TEST(OffsetLinesTest, TheWrongLineIsNamed) {
   EXPECT_FALSE(ParseOffsetLines({"orders,0,1"}, "").ok());
 }
 
+TEST(OffsetFile, ATruncatedOrAmbiguousLineIsRejected) {
+  EXPECT_FALSE(ParseOffsetLines({"pay,0,\"5"}, "g").ok());
+  EXPECT_FALSE(ParseOffsetLines({"pay,0,1,050", "pay,1,0"}, "g").ok());
+  EXPECT_TRUE(ParseOffsetLines({"g,2026,1,50"}, "g").ok());
+}
+
 }  // namespace
 }  // namespace quorate

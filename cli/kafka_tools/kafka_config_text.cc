@@ -73,7 +73,10 @@ absl::StatusOr<std::vector<std::pair<std::string, std::string>>> ParseAddConfig(
           "Invalid entity config: all configs to be added must be in the format \"key=val\" or  "
           "\"key=[val1,val2]\" to group values which contain commas.");
     }
-    std::erase_if(parts[1], [](char c) { return c == '[' || c == ']'; });
+    const size_t brackets = std::erase_if(parts[1], [](char c) { return c == '[' || c == ']'; });
+    if (brackets > 2 && TrimBlanks(parts[0]).starts_with("SCRAM-"))
+      return absl::InvalidArgumentError(
+          "--add-config would drop the square brackets of this password; use `quorate user set`");
     configs.emplace_back(TrimBlanks(parts[0]), TrimBlanks(parts[1]));
   }
   return configs;

@@ -30,7 +30,7 @@ const std::vector<Tool>& Tools() {
       {"kafka-cluster", {"cluster"}},
       {"kafka-configs", {"config"}, {{"--alter", {"set"}}, {"--describe", {"describe"}}}},
       {"kafka-console-consumer", {"consume"}},
-      {"kafka-console-producer", {"produce"}},
+      {"kafka-console-producer", {"produce", "--crlf"}},
       {"kafka-consumer-groups",
        {"group"},
        {{"--delete", {"delete", "--yes"}},  // Kafka's does not ask.

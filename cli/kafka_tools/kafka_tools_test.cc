@@ -56,7 +56,7 @@ TEST(KafkaToolsTest, ProducerOptionsBecomePropertiesWithKafkasPrecedence) {
   EXPECT_EQ(NativeCommandLine({"kafka-console-producer", "--max-partition-memory-bytes=3",
                                "--batch-size", "2", "--request-required-acks", "-1",
                                "--compression-codec", "--producer-property", "batch.size=1"}),
-            (Words{"kafka-console-producer", "produce", "--compression-codec=gzip",
+            (Words{"kafka-console-producer", "produce", "--crlf", "--compression-codec=gzip",
                    "--producer-property", "batch.size=1", "--command-property=batch.size=2",
                    "--command-property=batch.size=3", "--command-property=acks=-1"}));
 }
@@ -96,7 +96,8 @@ TEST(KafkaToolsTest, OptionsGetTheNamesThatTheyHaveHere) {
   EXPECT_EQ(NativeCommandLine({"kafka-console-consumer.sh", "--timeout-ms", "5", "--topic", "t"}),
             (Words{"kafka-console-consumer.sh", "consume", "--idle-ms", "5", "--topic", "t"}));
   EXPECT_EQ(NativeCommandLine({"kafka-console-producer", "--broker-list=h:1", "--topic", "t"}),
-            (Words{"kafka-console-producer", "produce", "--bootstrap-server=h:1", "--topic", "t"}));
+            (Words{"kafka-console-producer", "produce", "--crlf", "--bootstrap-server=h:1",
+                   "--topic", "t"}));
 }
 
 }  // namespace

@@ -77,7 +77,7 @@ std::vector<std::string> PlannedList(const std::string& field, const char* separ
 }
 
 absl::StatusOr<ReplicaLayout> ParseReassignmentTable(const std::vector<std::string>& lines) {
-  const PartitionCsv table = SplitPartitionCsv(lines);
+  Q_ASSIGN_OR_RETURN(const PartitionCsv table, SplitPartitionCsv(lines));
   const std::optional<size_t> named = table.Column({"newreplicas", "replicas"});
   if (table.header && !(table.TopicColumn() && table.PartitionColumn() && named))
     return table.header->Error("the header row needs the columns topic, partition and replicas");

@@ -274,6 +274,14 @@ int Consume(ConsumeOptions options) {
   absl::Status read = ApplyClientSettings(options.client, options.client_properties, &wanted);
   read.Update(PrependPropertiesFile(options.formatter_config, &options.properties));
   if (!read.ok()) return ReportUsage("consume", read);
+  if (const auto reset = wanted.find("auto.offset.reset"); reset != wanted.end()) {
+    if (options.from_beginning && !options.group.empty() && reset->second == "latest")
+      SayOnStderr("warning: auto.offset.reset=latest overrides --from-beginning");
+    if (reset->second.starts_with("by_duration"))
+      return ReportUsage(
+          "consume", absl::InvalidArgumentError("auto.offset.reset=by_duration is not supported; "
+                                                "use --by-duration of `quorate group reset`"));
+  }
   HeedProperties(wanted, &options);
   if (absl::Status status = CheckTogether(options); !status.ok()) {
     return ReportUsage("consume", status);

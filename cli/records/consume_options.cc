@@ -41,6 +41,10 @@ ClientProperties ConsumerPropertiesFor(const ConsumeOptions& options,
   if (const auto fetch = given.find("fetch.max.bytes");
       fetch != given.end() && ParseInteger(fetch->second) < 1'000'000)
     properties.try_emplace("message.max.bytes", fetch->second);
+  // It also rejects a poll interval below the session timeout, which is 45 s by default.
+  if (const auto poll = given.find("max.poll.interval.ms");
+      poll != given.end() && ParseInteger(poll->second) < 45'000)
+    properties.try_emplace("session.timeout.ms", poll->second);
   return properties;
 }
 

@@ -60,6 +60,7 @@ struct ProduceOptions {
   std::string acks = "all";
   std::string reader_config;
   bool sync = false;
+  bool crlf = false;
   int64_t max_block_ms = INT64_MAX;  // for the topic's metadata, and for room in the queue
 };
 
@@ -224,6 +225,7 @@ absl::Status Producing::ReadAll() {
     if (found == LineReader::Found::kEnd) break;
     if (found == LineReader::Found::kNothingYet) continue;
     ++sent_;
+    if (options_.crlf && line.ends_with('\r')) line.pop_back();
     const absl::StatusOr<InputRecord> record = ParseLine(line, format_);
     if (!record.ok()) {
       // What follows may be wrong in the same way.
@@ -374,6 +376,9 @@ void RegisterProduceCommand(Command app) {
               "parse.key=true, key.separator=: (a tab if not given), parse.headers=true, "
               "null.marker=, ignore.error=true; may be repeated");
   command.Add("--reader-config", &options->reader_config, "File with defaults for --property");
+  command.AddFlag(
+      "--crlf", &options->crlf,
+      "Remove a carriage return at the end of each line, as kafka-console-producer does");
   command.AddFlag("--sync", &options->sync,
                   "Send one record at a time, and stop at the first failure");
   command.Add("--compression-codec", &options->compression, "Compression of batches")

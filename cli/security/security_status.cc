@@ -124,8 +124,7 @@ Status Read(BrokerClients& clients) {
     AddRights(id, rights->rights_used(), now_ms, &status);
     unlisted.insert(rights->unlisted_brokers().begin(), rights->unlisted_brokers().end());
   }
-  for (const std::string& down : DownBrokers(clients))
-    status.problems.push_back(down + " and was not checked");
+
   for (const int32_t id : unlisted) {
     status.problems.push_back(absl::StrFormat(
         "broker %d lacks this listener and was not checked: repeat this with its address", id));
@@ -134,9 +133,16 @@ Status Read(BrokerClients& clients) {
 }
 
 // Only for a user who may read the metadata log.
-void AddMetadataProblems(const ClientOptions& client, Status* status) {
+void AddMetadataProblems(BrokerClients& clients, const ClientOptions& client, Status* status) {
   const MetadataImage image = ReadPresentImage(client).value_or(MetadataImage());
 
+  // The metadata also has the brokers that lack this listener.
+  for (const auto& [id, broker] : image.brokers()) {
+    if (broker.fenced)
+      status->problems.push_back(
+          absl::StrFormat("broker %d is down and was not checked", id.value()));
+  }
+  if (image.brokers().size() == 0) AddGaps(DownBrokers(clients), &status->problems);
   std::vector<Acl> denials;
   for (const Acl& acl : AclsIn(image)) {
     if (acl.permission == AclPermission::kDeny) {
@@ -177,7 +183,7 @@ int ShowSecurityStatus(const ClientOptions& client) {
   return WithBrokers(client, "nothing is known of the cluster's security",
                      [&client](BrokerClients& clients) -> int {
                        Status status = Read(clients);
-                       AddMetadataProblems(client, &status);
+                       AddMetadataProblems(clients, client, &status);
                        if (client.json()) {
                          PrintJson(json{{"schema", "quorate.security.status/1"},
                                         {"certificates", status.certificates},

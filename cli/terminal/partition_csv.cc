@@ -83,7 +83,7 @@ std::optional<size_t> PartitionCsv::Column(std::initializer_list<std::string_vie
   return std::nullopt;
 }
 
-PartitionCsv SplitPartitionCsv(const std::vector<std::string>& lines) {
+absl::StatusOr<PartitionCsv> SplitPartitionCsv(const std::vector<std::string>& lines) {
   const char separator = CsvSeparatorOf(lines);
   PartitionCsv table;
   bool has_data = false;
@@ -98,6 +98,10 @@ PartitionCsv SplitPartitionCsv(const std::vector<std::string>& lines) {
       has_data |= IsCsvData(row.fields);
       table.rows.push_back(std::move(row));
     }
+  }
+  for (const CsvRow& row : table.rows) {
+    if (std::ranges::count(row.text, '"') % 2 != 0)
+      return row.Error("a quote is not closed; the file may be truncated");
   }
   const auto is_indented = [](const CsvRow& row) { return row.fields.front().empty(); };
   while (!table.header && !table.rows.empty() && std::ranges::all_of(table.rows, is_indented)) {

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 
 namespace quorate {
 
@@ -44,6 +45,6 @@ struct PartitionCsv {
   std::optional<size_t> PartitionColumn() const { return Column({"partition", "partitionid"}); }
 };
 
-PartitionCsv SplitPartitionCsv(const std::vector<std::string>& lines);
+absl::StatusOr<PartitionCsv> SplitPartitionCsv(const std::vector<std::string>& lines);
 
 }  // namespace quorate

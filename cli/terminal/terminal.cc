@@ -193,12 +193,11 @@ int ReportUnreached(std::string_view what, const absl::Status& status,
   if (refused) return ReportError(what, status);  // it was reached
   if (absl::IsInvalidArgument(status)) return ReportUsage(what, status);
   // Who named a server knows of it; who did not may have none.
-  return ReportError(
-      what, status,
-      options.access.servers() == DefaultBootstrap() && !absl::IsDeadlineExceeded(status)
-          ? "quorate quickstart   # starts a cluster here; or give "
-            "--bootstrap-server host:port"
-          : "");
+  return ReportError(what, status,
+                     options.access.servers() == DefaultBootstrap() && absl::IsUnavailable(status)
+                         ? "quorate quickstart   # starts a cluster here; or give "
+                           "--bootstrap-server host:port"
+                         : "");
 }
 
 int ReportRejected(std::string_view what, const absl::Status& status,

@@ -181,6 +181,7 @@ int WhyTopic(const WhyOptions& options) {
         words.push_back(std::move(note));
       AddFindings(WhyLogs(*clients, options.subject, &missing), &*findings);
       AddFindings(WhyHangingTransactions(*clients, image, options.subject, &missing), &*findings);
+      AddFindings(RejectedOn(*clients, topic, &missing), &*findings);
       AddFindings(WhyReaders(*clients, topic, &missing), &*findings);
     } else {
       missing.push_back("its groups: " + std::string(clients.status().message()));
@@ -317,7 +318,10 @@ int ReportFindings(const std::string& schema, const WhyOptions& options, WhyFind
   } else {
     for (const std::string& line : words) PrintLine(Printable(line));
     for (const FoldedFinding& finding : Folded(findings)) PrintWhyFinding(finding);
-    if (is_well && missing.empty()) PrintLine(findings.empty() ? nothing : "Nothing is wrong now.");
+    const bool would_deny = options.subject.empty() &&
+                            std::ranges::count(findings, "right-lacking", &WhyFinding::kind) > 0;
+    if (is_well && !would_deny && missing.empty())
+      PrintLine(findings.empty() ? nothing : "Nothing is wrong now.");
     for (const std::string& one : missing) PrintLine(Printable("not looked at: " + one));
   }
   if (!is_well) return kExitProblemsFound;

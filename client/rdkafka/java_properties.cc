@@ -106,6 +106,7 @@ std::vector<std::string> TranslateJavaProperties(ClientProperties* properties) {
   if (const auto strategy = all.find("partition.assignment.strategy"); strategy != all.end()) {
     absl::StrReplaceAll({{"org.apache.kafka.clients.consumer.", ""},
                          {"RangeAssignor", "range"},
+                         {"StickyAssignor", "cooperative-sticky"},
                          {"RoundRobinAssignor", "roundrobin"},
                          {"CooperativeStickyAssignor", "cooperative-sticky"}},
                         &strategy->second);

@@ -20,12 +20,14 @@ void ConditionReader::Read(absl::AnyInvocable<void(Results)> done) {
   }
   waiting_.push_back(std::move(done));
   if (waiting_.size() == 1)
-    timer_ = env_->loop->RunAfter(kMaxWait, guard_.Wrap([this] { RespondToAll(); }));
+    timer_ = env_->loop->RunAfter(is_slow_ && !is_outdated_ ? Micros(0) : kMaxWait,
+                                  guard_.Wrap([this] { RespondToAll(); }));
   if (!checking_) Start();
 }
 
 void ConditionReader::Start() {
   checking_ = true;
+  started_ = env_->loop->Now();
   is_outdated_ = false;
   env_->reader->Read({}, guard_.Wrap([this](const NodeReadings& readings) {
     Check(readings.quorum && readings.quorum->leader != kNoNode);
@@ -70,6 +72,7 @@ void ConditionReader::Finish(CheckResults results) {
   expiry_ = env_->loop->Now() + kLasting + kLastingPerGroup * static_cast<int>(results.groups);
   last_ = std::make_shared<const CheckResults>(std::move(results));
   checking_ = false;
+  is_slow_ = env_->loop->Now() - started_ > kMaxWait;
   if (!is_outdated_) return RespondToAll();
   expiry_ = env_->loop->Now();
   if (!waiting_.empty()) Start();

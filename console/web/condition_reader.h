@@ -44,6 +44,8 @@ class ConditionReader {
   BrokerCaller brokers_;
   std::vector<absl::AnyInvocable<void(Results)>> waiting_;
   TimerId timer_ = TimerId::kNone;  // while any wait
+  bool is_slow_ = false;  // the last check outlasted kMaxWait, so pages do not wait for the next
+  MonoTime started_;
   bool checking_ = false;
   bool is_outdated_ = false;  // the running check started before the last Expire
   Results last_;

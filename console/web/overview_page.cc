@@ -222,7 +222,12 @@ Html ListOf(const WhyFindings& findings, WallMillis now) {
     if (is_now) {
       out << "<div class=\"card now\"><p><span class=\"tag bad\">critical</span> ";
     } else if (finding.weight == WhyFinding::Weight::kWas) {
-      out << "<div class=\"card\"><p><span class=\"tag dim\">resolved</span> ";
+      // These affect no client, but are not over.
+      const bool lasts = finding.kind == "group-without-members" ||
+                         finding.kind == "right-lacking" || finding.kind == "cleanup-paused" ||
+                         finding.kind.ends_with("quarantined");
+      out << "<div class=\"card\"><p><span class=\"tag dim\">"
+          << std::string(lasts ? "note" : "resolved") << "</span> ";
     } else {
       out << "<div class=\"card next\"><p><span class=\"tag soon\">warning</span> ";
     }

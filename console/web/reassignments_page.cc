@@ -13,6 +13,7 @@
 #include "console/web/message_reader.h"
 #include "console/web/topic_pages.h"
 #include "diagnosis/disk_findings.h"
+#include "diagnosis/replication_findings.h"
 #include "metadata/config/topic_config.h"
 
 namespace quorate {
@@ -56,24 +57,13 @@ Html CopyProgress(const ReassignmentRow& row, const ReplicaBytes& sizes) {
 // The lowest rate in bytes per second that limits the copy; INT64_MAX if none does.
 int64_t LowestThrottle(const MetadataImage& image, const ReassignmentRow& row) {
   const PartitionMove& move = row.state->move;
-  int64_t lowest = move.bytes_per_second > 0 ? move.bytes_per_second : INT64_MAX;
-  const auto add = [&](const std::string& side, NodeId broker) {
-    const std::string id = std::to_string(broker.value());
-    const std::string key = side + ".replication.throttled.";
-    const std::string* const replicas =
-        image.FindConfig(ConfigResourceType::kTopic, row.name.first, key + "replicas");
-    const std::string entry = "," + std::to_string(row.name.second) + ":" + id + ",";
-    if (replicas == nullptr ||
-        (*replicas != "*" && ("," + *replicas + ",").find(entry) == std::string::npos))
-      return;
-    const std::string* rate = image.FindConfig(ConfigResourceType::kBroker, id, key + "rate");
-    if (rate == nullptr) rate = image.FindConfig(ConfigResourceType::kBroker, "", key + "rate");
-    if (int64_t bytes = 0; rate != nullptr && absl::SimpleAtoi(*rate, &bytes))
-      lowest = std::min(lowest, bytes);
-  };
-  add("leader", row.state->leader);
-  for (const NodeId broker : move.adding) add("follower", broker);
-  return lowest;
+  PartitionTrouble partition;
+  partition.id.partition = PartitionIndex(row.name.second);
+  partition.topic = row.name.first;
+  partition.state = *row.state;
+  const auto configured = ThrottleOf(image, partition, {move.adding.begin(), move.adding.end()});
+  return std::min(move.bytes_per_second > 0 ? move.bytes_per_second : INT64_MAX,
+                  configured ? configured->bytes_per_second : INT64_MAX);
 }
 
 Html ReassignmentState(const WebEnv& env, const MetadataImage& image, const ReassignmentRow& row) {
@@ -135,7 +125,7 @@ WebPage ReassignmentsPage(const WebEnv& env, BrokerClients& clients, int64_t pag
     out.body << "<h2>Plan a rebalance</h2>"
              << CommandHtml(env, Suggestion("rebalance --plan").text());
   } else {
-    out.body << "<h2>Cancel all reassignments</h2>"
+    out.body << "<h2>Cancel all reassignments except drains</h2>"
              << CommandHtml(env, Suggestion("rebalance --cancel").text());
   }
   return out;

@@ -29,7 +29,10 @@ ROUTES = {
     "/metadata/blame/": ("payroll", 403),
     "/do/produce": ("?topic=payroll&partition=0&offset=0", 403),
     "/do/reset": ("?group=salaries", 403), "/do/undo": ("?record=5", 403),
+    "/create-topic": ("", 200), "/acls": ("", 200), "/users": ("", 200),
+    "/reassignments": ("", 200),
 }
+NEED_DESCRIBE_ON_CLUSTER = ("/acls", "/users", "/reassignments")
 
 
 def test_each_console_route_shows_what_the_manual_says(fixture):
@@ -50,7 +53,9 @@ def test_each_console_route_shows_what_the_manual_says(fixture):
             post = ["-H", f"Origin: {origin}", "-d", "minutes=5"] * route.startswith("/do/")
             page = subprocess.check_output(["curl", "-s", "-w", "%{http_code}", "-u", login, *post,
                                             origin + route + rest], text=True)
-            check(int(page[-3:]) == status, f"{user} gets {page[-3:]} for {route}")
+            denied = user == "guest" and route in NEED_DESCRIBE_ON_CLUSTER
+            check(int(page[-3:]) == (403 if denied else status),
+                  f"{user} gets {page[-3:]} for {route}")
             revealed = {word for word in ("payroll", "salaries", "paymaster", "one-million")
                         if word in page and word not in rest}
             # ListGroups shows the names of all groups to a user with Describe on the cluster.

@@ -44,7 +44,8 @@ def test_resets_and_trims_are_recorded_and_survive_a_kill(fixture):
     # A consumer that assigns its own partitions does not fill the journal.
     with wire.Connection(node.address) as connection:
         for offset in 6, 7, 8, 9, 7:
-            check(connection.call(offset_commit_v2("own", "orders", offset))[-2:] == b"\0\0", offset)
+            response = connection.call(offset_commit_v2("own", "orders", offset))
+            check(response[-2:] == b"\0\0", offset)
     blamed = json.loads(on(node, "metadata", "blame", "--group", "own", "-o", "json"))
     check([one["partitions"][0]["before"] for one in blamed["offset_changes"]] == [9, -1], blamed)
 
@@ -134,3 +135,14 @@ def test_why_names_a_throttle_a_drain_and_a_lost_quorum(fixture):
     eventually(lambda: "no-controller" in findings(node), "the quorum is not lost")
     because = findings(node, "topic", "t")["no-controller"]["because"]
     check(all(cluster.nodes[n].controller_address in because for n in (2, 3)), because)
+
+
+def test_why_topic_reports_rejected_writes_and_crlf_is_optional(fixture):
+    node = fixture.node().start()
+    create(node, "t", "-p", "1", "-c", "max.message.bytes=200")
+    for flags, line in ((["--crlf"], "a\r"), ([], "b\r"), ([], "x" * 500)):
+        quorate("produce", "t", *flags, "--bootstrap-server", node.address, stdin=line + "\n")
+    records = on(node, "consume", "t", "--from-beginning", "-e", "-o", "jsonl",
+                 "-X", "max.poll.interval.ms=30000").splitlines()
+    check([json.loads(one)["value"] for one in records] == ["a", "b\r"], records)
+    check("MESSAGE_TOO_LARGE" in on(node, "why", "topic", "t", code=FINDINGS), "not reported")

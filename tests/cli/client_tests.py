@@ -60,7 +60,7 @@ def test_why_client_tells_what_it_was_refused(fixture):
     check(found["now"] and found["since_ms"] > 0, found)
     check("refused Produce to strict" in found["what"] and "NOT_ENOUGH_REPLICAS" in found["what"],
           found)
-    check(found["next"] == "quorate why topic strict", found)
+    check(found["next"] == f"quorate why topic strict --bootstrap-server {node.address}", found)
     text = on(node, "why", "client", "shop", code=4)
     check("what broker 2 (" in text and "remembers: it is down" in text, text)
     check(findings(node)["client-refused"]["next"] == "quorate why client shop", "among all")

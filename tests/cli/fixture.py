@@ -56,12 +56,12 @@ class Producer:
             self.process.stdin.flush()
             self.next += 1
 
-    def stop(self):
+    def stop(self, warning=""):
         """Returns the number that was not written any more."""
         self.stopping.set()
         self.thread.join()
         _, err = self.process.communicate(timeout=60)
-        check(self.process.returncode == 0 and err == "", f"a client failed: {err}")
+        check(self.process.returncode == 0 and err in ("", warning), f"a client failed: {err}")
         return self.next
 
 

@@ -84,7 +84,8 @@ def test_the_curve_falls_at_the_flags_of_its_causes(fixture):
     cluster.nodes[1].kill()
     cluster.nodes[1].start()
     eventually(lambda: len(written(page(cluster, "/"))) > len(heights), "the past is gone", 5)
-    count = producer.stop()
+    count = producer.stop("warning: retrying, because the partition has fewer in-sync replicas "
+                          "than min.insync.replicas (NOT_ENOUGH_REPLICAS)\n")
     cluster.wait_whole()  # A new leader's high watermark stands still below min.insync.replicas.
     has_all(cluster, count)
 

@@ -34,7 +34,7 @@ def expect_same_findings(cluster, port, wanted):
         check(wanted in json.dumps(why), f"why lacks it: {why}")
         expected = sorted([one["what"] for one in why["findings"]] + why["not_looked_at"])
         shown = re.findall(
-            r"(?:>(?:critical|warning|resolved)</span> |>Also: |>Not looked at: )(.*?)</p>",
+            r"(?:>(?:critical|warning|resolved|note)</span> |>Also: |>Not looked at: )(.*?)</p>",
             console_page(port, "/")[1])
         check(sorted(map(html.unescape, shown)) == expected, f"{shown} differs from {expected}")
         return True

@@ -15,7 +15,8 @@ COMPLETE = ("topic list --deleted", "topic offsets safe", "cluster id", "user li
 # The output comes from the metadata or from one broker, and shows the present state.
 CURRENT = {"topic list": "lone", "topic describe lone": r"none|-1", "cluster info": r"3 .*fenced",
            "quorum status": r"\n3 ", "metadata log": "broker 3", "metadata diff 0": "brokers/3",
-           "metadata state": "lone", "metadata snapshots": "", "cluster api-versions": "Produce"}
+           "metadata state": "lone", "metadata snapshots": "",
+           "kafka-cluster list-endpoints --include-fenced-brokers": r"\n3 .* fenced"}
 # The output names the broker; with the exit code.
 PARTIAL = {"topic offsets": 5, "topic offsets lone --time latest": 5, "group list": 5,
            "group describe --all-groups": 5, "transaction list": 5, "config list": 5,
@@ -24,13 +25,15 @@ PARTIAL = {"topic offsets": 5, "topic offsets lone --time latest": 5, "group lis
            "metadata blame safe": 5, "topic delete lone --dry-run": 5, "rebalance --plan": 5,
            "rebalance --disks --plan": 5, "topic alter lone -c retention.ms=1000 --dry-run": 5,
            "why": 4, "why topic lone": 4, "doctor": 4, "security status": 4, "upgrade check": 4,
+           "cluster api-versions": 5, "consume lone --from-beginning --idle-ms 1000": 5,
            "why group b": 3, "group describe b": 3, "transaction describe b": 3,
            "config describe --broker 3": 1, "consume lone --from-beginning -e --timeout-ms 2000": 3}
 # These change the cluster, or need none. The shell has the same code as cat and log.
 OTHERS = (r"quickstart|server|format|storage|ready|produce|broker|log|chaos|simulate|"
           r"config (set|unset|check|print)|topic (create|trim|restore)|group (reset|delete)|"
           r"cluster (up|down|list)|upgrade finish|transaction abort|metadata (undo|shell)|"
-          r"quorum (add|remove|upgrade|rescue)|security init|user (set|delete)|acl add")
+          r"quorum (add|remove|upgrade|rescue)|security init|user (set|delete)|acl add|"
+          r"kafka-cluster unregister")
 
 
 def test_each_read_only_command_is_complete_or_names_the_broker_that_is_down(fixture):
