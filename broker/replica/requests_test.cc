@@ -160,6 +160,17 @@ TEST_F(RequestsTest, AGapInTheSequenceIsRefused) {
   EXPECT_EQ(ErrorFor(AppendBytes(Sequenced(2)).status), KafkaError::kOutOfOrderSequenceNumber);
 }
 
+TEST_F(RequestsTest, AGapBehindARetriableErrorIsRetriableForAWhile) {
+  AppendBytes(Sequenced(0));
+  AppendRequest rejected;
+  rejected.batches = SharedBytes::FromString(Sequenced(1));
+  rejected.refusal = kafka::KafkaStatus(KafkaError::kNotEnoughReplicas);
+  Append(std::move(rejected));
+  EXPECT_EQ(ErrorFor(AppendBytes(Sequenced(2)).status), KafkaError::kNotEnoughReplicas);
+  cluster_.Run(std::chrono::seconds(2));
+  EXPECT_EQ(ErrorFor(AppendBytes(Sequenced(2)).status), KafkaError::kOutOfOrderSequenceNumber);
+}
+
 // It may not lead any more, and its successor may know the producer well.
 TEST_F(RequestsTest, ALeaderThatCannotCommitEndsNoProducer) {
   AppendBytes(Sequenced(0));

@@ -6,6 +6,7 @@
 // Thread-compatible: owned by a Partition.
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -46,6 +47,11 @@ class AppendQueue {
   // Removes and returns all appends, read or not.
   std::vector<Entry> TakeAll();
 
+  // A batch was rejected with a retriable error. Its producer may have later ones in flight, which
+  // then arrive with a gap in their sequence numbers.
+  void NoteRetriableError(MonoTime now) { gaps_until_ = now + std::chrono::seconds(2); }
+  bool ExpectsGaps(MonoTime now) const { return gaps_until_ && now < *gaps_until_; }
+
  private:
   // True if the batch has been read. If that would take longer, the pool reads it.
   bool Read(const IntakeRules& rules, Entry* entry);
@@ -56,6 +62,7 @@ class AppendQueue {
   const std::function<void()> on_ready_;
   std::vector<Entry> entries_;
   Guard guard_;
+  std::optional<MonoTime> gaps_until_;
 };
 
 }  // namespace quorate

@@ -148,6 +148,11 @@ void Partition::Drain() {
       if (log() != nullptr && append.request.origin == AppendOrigin::kClient) {
         seat_.log()->producers().NoteRefused(append.request.batches.view(),
                                              append.request.connection);
+        const KafkaError error = kafka::ErrorFor(status);
+        const bool is_retriable =
+            error == KafkaError::kNotEnoughReplicas || error == KafkaError::kNotLeaderOrFollower;
+        if (is_retriable && log()->end_offset() > Offset(0))
+          appends_.NoteRetriableError(env_->loop->Now());
       }
       refused.emplace_back(std::move(append.done), std::move(status));
       continue;
@@ -198,6 +203,11 @@ void Partition::OnAppended(AppendQueue::Entry append, absl::StatusOr<AppendResul
     status = KafkaStatus(KafkaError::kNotEnoughReplicas,
                          "sequence numbers are missing before this batch, and earlier records are "
                          "not committed yet");
+  } else if (result.ok() && result->verdict == ProducerVerdict::kOutOfOrderSequence &&
+             appends_.ExpectsGaps(env_->loop->Now())) {
+    // librdkafka would bump its epoch, and then write the batches again that were appended but not
+    // yet acknowledged.
+    status = KafkaStatus(KafkaError::kNotEnoughReplicas, "an earlier batch must be retried first");
   }
   if (absl::IsResourceExhausted(result.status()) && !Log::IsBatchTooLarge(result.status())) {
     LOG_EVERY_T(WARNING, 10) << name_.DirectoryName() << ": rejecting writes: " << result.status();
