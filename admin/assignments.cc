@@ -77,14 +77,18 @@ absl::StatusOr<ReplicaAssignments> ProposeAssignments(BrokerChannel& any,
           "only some of the brokers have a rack; disable rack awareness");
   }
   std::map<std::string, std::pair<int32_t, int32_t>> shapes;  // partitions, replication factor
-  for (const auto& [name, ids] : current)
-    ++shapes.try_emplace(name.first, 0, ids.size()).first->second.first;
+  for (const auto& [name, ids] : current) {
+    auto& [partitions, factor] = shapes[name.first];
+    ++partitions;
+    factor = std::max(factor, static_cast<int32_t>(ids.size()));
+  }
   ReplicaAssignments proposed;
   for (const auto& [topic, shape] : shapes) {
     Q_ASSIGN_OR_RETURN(const auto placed,
                        PlaceReplicas(usable, shape.first, shape.second, /*start=*/proposed.size()));
     for (int32_t i = 0; i < shape.first; ++i) proposed[{topic, i}] = NumbersOf(placed[i]);
   }
+  for (auto& [name, ids] : proposed) ids.resize(current.at(name).size());
   return proposed;
 }
 

@@ -31,8 +31,9 @@ struct ReplicaLayout {
 absl::StatusOr<ReplicaLayout> ReadLayout(BrokerClients& clients,
                                          const std::vector<std::string>& topics);
 
-// Spreads the partitions of `current` over `brokers`, and keeps each topic's replication factor.
-// ERRORS: kInvalidArgument: a broker is not up, there are too few, or only some have a rack.
+// Spreads the partitions of `current` over `brokers`, and keeps each partition's replication
+// factor. ERRORS: kInvalidArgument: a broker is not up, there are too few, or only some have a
+// rack.
 absl::StatusOr<ReplicaAssignments> ProposeAssignments(BrokerChannel& any,
                                                       const ReplicaAssignments& current,
                                                       const std::set<int32_t>& brokers,

@@ -8,6 +8,7 @@
 #include "admin/configs.h"
 #include "base/status_macros.h"
 #include "history/access_words.h"
+#include "history/past_answers.h"
 #include "history/state_parts.h"
 #include "security/rights/acl_validation.h"
 
@@ -93,8 +94,25 @@ absl::Status Add(const PartChange& change, Inverse* inverse) {
                                  InWords(change)));
 }
 
+// False if `config` belongs to a topic that was deleted or recreated after `since`.
+bool IsSameTopic(MetadataPast* past, LogIndex since, const StatePath& config) {
+  if (config.parts()[1] != "topics") return true;
+  const StatePath topic({"topics", config.parts()[2]});
+  const auto diff = DiffBetween(past, since, std::nullopt, topic);
+  return diff.ok() && std::ranges::none_of(diff->changes, [&](const PartChange& one) {
+           return one.path == topic && one.kind == PartChange::Kind::kRemoved;
+         });
+}
+
 // Whether all that is to be taken back is still as the change left it; else names who changed it.
 absl::Status CheckUntouched(MetadataPast* past, LogIndex behind, const PartChange& change) {
+  if (change.path.parts()[0] != "topics") {  // Later changes may have been undone.
+    const auto since = DiffBetween(past, behind, std::nullopt, change.path);
+    const bool is_acl = AclAt(change.path).has_value();
+    if (is_acl && absl::IsNotFound(since.status())) return absl::OkStatus();
+    if (since.ok() && since->changes.empty() && (is_acl || IsSameTopic(past, behind, change.path)))
+      return absl::OkStatus();
+  }
   Q_ASSIGN_OR_RETURN(PastWalk walk, past->WalkTo(behind, RecordFocus(change.path)));
   return walk.GoTo(std::nullopt, [&](const PastChange& later) {
     for (const PartChange& one : ChangesIn(later.before, later.after, later.delta, change.path)) {

@@ -204,8 +204,9 @@ CheckResults CheckGroups(BrokerClients& clients,
     const auto view = ViewGroup(clients, group).Take(&out.missing);
     if (!view.ok() && !absl::IsNotFound(view.status()))
       out.missing.push_back(absl::StrFormat("group %s: %s", group, view.status().message()));
-    const bool has_work =
-        view.ok() && !view->members.empty() && (WaitingIn(*view) > 0 || view->state != "Stable");
+    // A loss is reported at once.
+    const bool has_work = view.ok() && DeletedUnread(*view, "").empty() && !view->members.empty() &&
+                          (WaitingIn(*view) > 0 || view->state != "Stable");
     if (has_work || (view.ok() && MayBeInVain(clients.clock(), group, own))) {
       watched.push_back({*view});
     } else {

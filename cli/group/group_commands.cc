@@ -23,7 +23,8 @@ Command AddGroupVerb(Command noun, const std::string& verb, const std::string& s
     const int code = run(*options);
     const bool has_failed = code != kExitDone && code != kExitUsage;
     // Kafka's tool says so on stdout, and its exit code is 0.
-    if (options->kafka_output && has_failed) return ReportAsKafka(KafkaFailure("what stderr says"));
+    if (options->kafka_output && has_failed)
+      return ReportAsKafka(KafkaFailure("the error reported on standard error"));
     return code;
   });
   return command;

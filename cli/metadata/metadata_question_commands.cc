@@ -273,8 +273,9 @@ absl::Status Blame(const QuestionOptions& options) {
   }
   PrintBlameTable(path, history, offsets, options.count);
   if (history.empty() && offsets.empty())
-    PrintLine(options.group.empty() ? "no change since"
-                                    : "no offset reset or deletion is recorded");
+    PrintLine(options.group.empty()
+                  ? "no change since"
+                  : "no offset reset or deletion is recorded, unless ACLs hide the group from you");
   return absl::OkStatus();
 }
 

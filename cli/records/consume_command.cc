@@ -305,6 +305,14 @@ int Consume(ConsumeOptions options) {
   if (const auto code = CannotBegin(options, properties, consumer, &topics)) return *code;
   const absl::StatusOr<int32_t> partitions = Begin(consumer, options, topics, *start);
   if (!partitions.ok()) return ReportError("consume", partitions.status());
+  if (*start >= 0 && options.has_partition) {
+    const auto range =
+        consumer.QueryWatermarks(topics[0], options.partition, options.client.timeout_ms);
+    if (range.ok() && *start < range->first)
+      CommandGaps()->push_back(absl::StrFormat(
+          "offset %d is deleted, so auto.offset.reset applied; the partition starts at %d", *start,
+          range->first));
+  }
   CatchStopSignals();
   std::signal(SIGPIPE, SIG_IGN);  // Who reads the output may go; the group is left all the same.
   Reading reading(consumer, options, format, *partitions);

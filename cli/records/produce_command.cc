@@ -82,6 +82,9 @@ absl::StatusOr<ClientProperties> PropertiesFor(const ProduceOptions& options) {
   ClientProperties properties = {
       {"acks", options.acks}, {"compression.type", options.compression}, {"linger.ms", "5"}};
   Q_RETURN_IF_ERROR(ApplyClientSettings(options.client, options.client_properties, &properties));
+  if (properties.contains("transactional.id"))
+    return absl::InvalidArgumentError(
+        "transactional.id is not supported by this command; use a client library");
   DefaultToIdempotence(&properties);
   return properties;
 }

@@ -3,6 +3,7 @@
 #include <librdkafka/rdkafka.h>
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <iterator>
 #include <utility>
@@ -230,9 +231,14 @@ absl::Status Producer::WaitForLogin(int timeout_ms) {
   });
 }
 
-void Producer::OnReport(rd_kafka_s*, const rd_kafka_message_s* message, void* self) {
+void Producer::OnReport(rd_kafka_s* handle, const rd_kafka_message_s* message, void* self) {
   DeliveryReport report;
   report.status = ToStatus(message->err, rd_kafka_err2str(message->err));
+  if (message->err == RD_KAFKA_RESP_ERR__PURGE_QUEUE) {  // A fatal error empties the queue.
+    std::array<char, 256> why{};
+    const rd_kafka_resp_err_t fatal = rd_kafka_fatal_error(handle, why.data(), why.size());
+    if (fatal != RD_KAFKA_RESP_ERR_NO_ERROR) report.status = ToStatus(fatal, why.data());
+  }
   report.partition = message->partition;
   report.offset = message->offset;
   report.opaque = reinterpret_cast<uint64_t>(message->_private);

@@ -86,13 +86,18 @@ std::string ProduceCommand(const std::string& topic, const DraftMessage& draft) 
   return "printf '" + format + "%s\\n' " + words + ShellWord(*draft.value) + " | " + command;
 }
 
-absl::StatusOr<Html> SendDraft(BrokerChannel& leader, const PartitionName& to,
-                               const DraftMessage& draft) {
+std::string BatchOfDraft(const DraftMessage& draft, WallMillis now) {
   std::vector<RecordHeader> headers;
   for (const auto& [name, value] : draft.headers) headers.push_back({name, value});
   RecordBatchBuilder batch;
-  batch.Add(leader.clock().WallNow(), draft.key, draft.value, headers);
-  Q_ASSIGN_OR_RETURN(const int64_t offset, ProduceBatch(leader, to, batch.Build()));
+  batch.Add(now, draft.key, draft.value, headers);
+  return batch.Build();
+}
+
+absl::StatusOr<Html> SendDraft(BrokerChannel& leader, const PartitionName& to,
+                               const DraftMessage& draft) {
+  Q_ASSIGN_OR_RETURN(const int64_t offset,
+                     ProduceBatch(leader, to, BatchOfDraft(draft, leader.clock().WallNow())));
   const std::string url = UrlOf(
       {"topics", to.first, "messages"},
       {{"partition", std::to_string(to.second)}, {"from", std::to_string(offset)}, {"one", "1"}});
@@ -122,6 +127,11 @@ absl::StatusOr<ActionPlan> PlanMessage(const FormAction::Input& in, BrokerClient
       ResolveTopicConfig(image, in.topic, state.leader, in.env.static_broker).cleanup_compact;
   if (is_compacted && !draft.key)
     return absl::InvalidArgumentError("A message for a compacted topic needs a key.");
+  const int64_t limit =
+      ResolveTopicConfig(image, in.topic, state.leader, in.env.static_broker).max_message_bytes;
+  if (std::ssize(BatchOfDraft(draft, 0)) > limit)
+    return absl::InvalidArgumentError(
+        absl::StrFormat("The message exceeds max.message.bytes=%d.", limit));
   ActionPlan plan;
   const auto add_nullable = [&plan](std::string_view name, const std::optional<std::string>& text) {
     if (text && !text->empty()) return plan.Add(name, *text);

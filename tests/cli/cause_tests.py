@@ -4,12 +4,13 @@ import os
 import shlex
 import subprocess
 
+from library_tests import AUTHORIZER, offset_commit_v2
+from why_tests import FAILED, FINDINGS, findings, on
+
 import wire
 from brokers import Brokers
 from fixture import check, create, eventually, produce_lines
-from library_tests import AUTHORIZER, offset_commit_v2
 from node import BINARY, quorate
-from why_tests import FAILED, FINDINGS, findings, on
 
 
 def run_as_printed(advice, *more):
@@ -92,6 +93,10 @@ def test_undoing_an_acl_leaves_similar_acls_alone(fixture):
     record = on(node, "metadata", "blame", "acl").splitlines()[-1].split()[0]
     for flag in "--prefixed", "--deny", "--host=127.0.0.9":
         on(node, *acl, flag)
+    on(node, "acl", "remove", *acl[2:], "--exact")
+    later = on(node, "metadata", "blame", "acl").splitlines()[1].split()[0]
+    check("undo that first" in on(node, "metadata", "undo", record, "--yes", code=FAILED), later)
+    on(node, "metadata", "undo", later, "--yes")
     on(node, "metadata", "undo", record, "--yes")
     check(on(node, "acl", "list").count("billing") == 3, on(node, "acl", "list"))
 

@@ -62,8 +62,9 @@ def test_why_client_tells_what_it_was_refused(fixture):
           found)
     check(found["next"] == f"quorate why topic strict --bootstrap-server {node.address}", found)
     text = on(node, "why", "client", "shop", code=4)
-    check("what broker 2 (" in text and "remembers: it is down" in text, text)
-    check(findings(node)["client-refused"]["next"] == "quorate why client shop", "among all")
+    check("not looked at: broker 2: it is down" in text, text)
+    check(findings(node)["client-refused"]["next"]
+          == f"quorate why client shop --bootstrap-server {node.address}", "among all")
     check(refused(node, "127.0.0.1")["what"] == found["what"], "by its host")
     check("known are: shop" in on(node, "why", "client", "shpo", code=5), "a typing error")
 

@@ -3,9 +3,10 @@ import json
 import pathlib
 import re
 
+from library_tests import AUTHORIZER
+
 from brokers import Brokers
 from fixture import check, eventually, produce_lines
-from library_tests import AUTHORIZER
 from node import quorate
 
 # The output is the same as with all brokers up.
