@@ -28,6 +28,7 @@ Gaps OfflineCoordinators(BrokerChannel& any, std::string_view topic, std::string
   const std::string name(topic);
   kafka::DescribeTopicPartitionsRequest request;
   request.cursor.emplace().topic_name = name;
+  request.response_partition_limit = 1;
   const auto listed = any.Send(request);
   if (!listed.ok() || listed->topics.empty() || listed->topics[0].name != name) {
     const Gaps down = DownBrokers(any);
@@ -36,9 +37,12 @@ Gaps OfflineCoordinators(BrokerChannel& any, std::string_view topic, std::string
                             kafka::KafkaError::kUnknownTopicOrPartition;
     return is_complete ? Gaps() : down;
   }
+  const auto metadata = MetadataOfTopic(any, name);
+  if (!metadata.ok())
+    return {absl::StrFormat("%s in %s: %s", things, topic, metadata.status().message())};
   int64_t offline = 0;
   std::set<int32_t> replicas;
-  for (const auto& one : listed->topics[0].partitions) {
+  for (const auto& one : metadata->partitions) {
     if (one.leader_id >= 0) continue;
     ++offline;
     replicas.insert(one.replica_nodes.begin(), one.replica_nodes.end());

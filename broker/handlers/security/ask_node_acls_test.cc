@@ -37,6 +37,7 @@ TEST_F(AskNodeAclsTest, EachQuestionNeedsTheOperationOfItsRow) {
   const std::map<std::string, AclOperation> rows = {{"list_metadata_files", kDescribeConfigs},
                                                     {"read_metadata_file", kDescribeConfigs},
                                                     {"read_events", kDescribe},
+                                                    {"read_offset_changes", kDescribe},
                                                     {"describe_disks", kDescribe},
                                                     {"measure_syncs", kAlter},
                                                     {"read_incidents", kDescribeConfigs},
@@ -70,6 +71,8 @@ TEST_F(AskNodeAclsTest, AResponseNamesOnlyWhatTheClientMayDescribe) {
         "events { events { refusal { topic: 'payroll' } } }", "flow { groups { id: 'payroll' } }",
         "flow { groups { id: 'open' topics: 'payroll' } }",
         "clients { clients { groups: 'payroll' } }",
+        "events { events { offset_change { group: 'payroll' } } }",
+        "events { events { offset_change { kind: RECORDS_DELETED topic: 'payroll' } } }",
         "rights_used { uses { resource_type: 3 resource_name: 'payroll' } }"}) {
     for (const std::string described : {"open", "*"}) {
       pb::NodeAnswer answer;
