@@ -219,6 +219,17 @@ CheckResults CheckGroups(BrokerClients& clients,
     findings.push_back(Unread(*view, own));
     findings.back().weight = Weight::kWas;  // it may have served its time
   }
+  // Watching the other groups would delay the report that consumers are losing records.
+  const auto is_losing = [](const WhyFinding& one) {
+    return !one.topic.empty() && one.weight == Weight::kNow;
+  };
+  if (!watched.empty() && std::ranges::any_of(findings, is_losing)) {
+    out.missing.emplace_back("the progress of other groups, while one is losing records");
+    for (const WatchedGroup& one : watched)
+      AddRestless(clients.clock(), one.before.id, events[one.before.id], GroupPace::kUnknown,
+                  &findings);
+    watched.clear();
+  }
   Watch(clients, &watched);
   std::vector<std::string> unused;
   for (const WatchedGroup& group : watched)

@@ -22,7 +22,8 @@ void ConditionReader::Read(absl::AnyInvocable<void(Results)> done) {
   if (waiting_.size() == 1)
     timer_ = env_->loop->RunAfter(is_slow_ && !is_outdated_ ? Micros(0) : kMaxWait,
                                   guard_.Wrap([this] { RespondToAll(); }));
-  if (!checking_) Start();
+  // An outdated check may watch groups for seconds, so a new one replaces it.
+  if (!checking_ || is_outdated_) Start();
 }
 
 void ConditionReader::Start() {
@@ -48,8 +49,13 @@ void ConditionReader::Check(bool has_controller) {
       return env->Shows(AclOperation::kDescribe, ResourceType::kGroup, group);
     });
   };
-  brokers_.Run(check, [this](absl::StatusOr<CheckResults> results) {
-    QCHECK(results.ok());  // Only one runs at a time.
+  brokers_.Run(check, [this, started = started_](absl::StatusOr<CheckResults> results) {
+    if (started != started_) return;
+    if (!results.ok()) {
+      CheckResults none;
+      none.missing.emplace_back(results.status().message());
+      return Finish(std::move(none));
+    }
     Explain(*std::move(results));
   });
 }
