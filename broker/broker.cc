@@ -190,6 +190,8 @@ void Broker::TakeSettings(const MetadataImage& image) {
   replicas_->SetOptions(now.replicas);
   if (replicas_started_) disk_teller_->Look();
   listeners_.SetConnectionLimits(now.broker);
+  coordinators_->groups().consumers().SetAssignmentInterval(
+      now.groups.consumers.assignment_interval);
 }
 
 void Broker::ApplyImage(const ImagePtr& image, const MetadataDelta& delta) {

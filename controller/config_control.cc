@@ -15,7 +15,9 @@
 #include "metadata/config/config_constraints.h"
 #include "metadata/config/config_table.h"
 #include "metadata/config/config_text.h"
+#include "metadata/config/group_config.h"
 #include "metadata/config/topic_config.h"
+#include "metadata/features.h"
 #include "proto/kafka/status_to_error.h"
 #include "proto/quorate/controller.pb.h"
 
@@ -30,7 +32,7 @@ absl::Status InvalidConfig(const std::string& message) {
   return KafkaStatus(KafkaError::kInvalidConfig, message);
 }
 
-// One setting of a resource: a topic's own, or one of brokers.
+// One setting of a resource: a topic's own, or one of brokers or of a group.
 class Setting {
  public:
   // ERRORS: INVALID_CONFIG: the resource has none of that name, or it cannot be changed there.
@@ -73,6 +75,13 @@ absl::StatusOr<Setting> Setting::Find(const ConfigTable& of_brokers, const Confi
     Setting setting(resource.name);
     setting.topics_ = FindTopicConfigKey(name);
     if (setting.topics_ == nullptr) return InvalidConfig("Unknown topic config name: " + name);
+    return setting;
+  }
+  if (resource.type == ConfigResourceType::kGroup) {
+    const auto key = FindGroupConfigKey(name);
+    if (!key.ok()) return InvalidConfig(std::string(key.status().message()));
+    Setting setting("");
+    setting.brokers_ = *key;
     return setting;
   }
   if (IsListenerTlsKey(name)) {
@@ -134,6 +143,16 @@ absl::StatusOr<ConfigResource> CheckResource(const MetadataImage& image,
       return KafkaStatus(KafkaError::kUnknownTopicOrPartition);
     }
     return ConfigResource{ConfigResourceType::kTopic, resource.name()};
+  }
+  if (resource.type() == pb::ConfigRecord::GROUP) {
+    if (resource.name().empty())
+      return KafkaStatus(KafkaError::kInvalidRequest, "the group id must not be empty");
+    if (!IsAvailable(image, kGroupFeature)) {
+      return KafkaStatus(KafkaError::kUnsupportedVersion,
+                         "the previous version has no group configs: upgrade every node, then run "
+                         "`quorate upgrade finish`");
+    }
+    return ConfigResource{ConfigResourceType::kGroup, resource.name()};
   }
   if (resource.type() != pb::ConfigRecord::BROKER) {
     return KafkaStatus(KafkaError::kInvalidRequest,

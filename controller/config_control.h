@@ -1,7 +1,7 @@
 // controller/config_control.h
 //
-// ConfigControl changes dynamic configs: those of topics, and those of one broker or all brokers
-// that can change at run time. Each resource of a request succeeds or fails by itself.
+// ConfigControl changes dynamic configs: those of topics and groups, and those of one broker or all
+// brokers that can change at run time. Each resource of a request succeeds or fails by itself.
 //
 // Thread-compatible: owned by the controller loop.
 #pragma once

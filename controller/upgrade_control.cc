@@ -49,6 +49,9 @@ absl::Status UpdateFeature(const Update& update, const QuorumStatus& quorum, Cha
   if (feature == std::end(kFeatures)) {
     return update.level() == 0 ? absl::OkStatus() : refuse("this version does not have it");
   }
+  if (update.level() > 0 && !IsAvailable(changes->image(), *feature)) {
+    return refuse("upgrade every node, then run `quorate upgrade finish`");
+  }
   const int32_t now = FeatureLevel(changes->image(), feature->name, feature->finalized);
   if (const std::string why = WhyNot(update, *feature, now, quorum); !why.empty()) {
     return refuse(why);

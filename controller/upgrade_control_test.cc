@@ -124,8 +124,8 @@ TEST_F(UpgradeControlTest, AFeatureIsLoweredOnlyOnRequestAndRaisedAgain) {
 TEST_F(UpgradeControlTest, ALevelThatWouldChangeNothingIsRefusedWithAllOthersOfItsRequest) {
   EXPECT_TRUE(Update("metadata.version", 30));
   EXPECT_FALSE(Update("metadata.version", 31));
-  EXPECT_FALSE(Update("group.version", 1));
-  EXPECT_TRUE(Update("group.version", 0, /*may_lower=*/true));
+  EXPECT_FALSE(Update("share.version", 1));
+  EXPECT_TRUE(Update("share.version", 0, /*may_lower=*/true));
   auto* const first = features.add_updates();
   first->set_feature("transaction.version");
   first->set_level(1);

@@ -9,6 +9,8 @@
 #include <cstdint>
 #include <string_view>
 
+#include "metadata/levels.h"
+
 namespace quorate {
 
 class MetadataImage;
@@ -19,11 +21,16 @@ struct Feature {
   int16_t max;
   int16_t finalized;   // if the metadata log has no level
   int16_t lowest_set;  // that UpdateFeatures may set: a lower one would change nothing but its name
+  int32_t metadata_level = 0;  // below it, the feature has level 0
 };
+
+// 1: the consumer group protocol (KIP-848).
+inline constexpr Feature kGroupFeature = {"group.version", 0, 1, 1, 0, kConsumerGroupsLevel};
 
 // metadata.version 30 is 4.3-IV0; 7 is 3.3-IV3, the oldest that Apache Kafka 4 knows.
 inline constexpr Feature kFeatures[] = {
     {"eligible.leader.replicas.version", 0, 1, 1, 1},
+    kGroupFeature,
     {"kraft.version", 0, 1, 1, 1},
     {"metadata.version", 7, 30, 30, 30},
     // 2: an epoch per transaction (KIP-890).
@@ -35,5 +42,10 @@ inline constexpr std::string_view kMetadataRelease = "4.3-IV0";
 
 // The level of a feature by the metadata log; `otherwise` if the log has none.
 int32_t FeatureLevel(const MetadataImage& image, std::string_view feature, int32_t otherwise);
+
+// False until the upgrade that brings the feature is finished.
+bool IsAvailable(const MetadataImage& image, const Feature& feature);
+// The level that is in effect.
+int32_t FinalizedLevel(const MetadataImage& image, const Feature& feature);
 
 }  // namespace quorate

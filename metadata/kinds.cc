@@ -77,4 +77,12 @@ int32_t FeatureLevel(const MetadataImage& image, std::string_view feature, int32
   return record ? record->feature_level().level() : otherwise;
 }
 
+bool IsAvailable(const MetadataImage& image, const Feature& feature) {
+  return FeatureLevel(image, kMetadataLevelFeature, 0) >= feature.metadata_level;
+}
+
+int32_t FinalizedLevel(const MetadataImage& image, const Feature& feature) {
+  return IsAvailable(image, feature) ? FeatureLevel(image, feature.name, feature.finalized) : 0;
+}
+
 }  // namespace quorate

@@ -153,11 +153,11 @@ struct TopicPartition {
 };
 
 // Values as in pb::ConfigRecord::ResourceType and in Kafka's config requests.
-enum class ConfigResourceType : int8_t { kUnknown = 0, kTopic = 2, kBroker = 4 };
+enum class ConfigResourceType : int8_t { kUnknown = 0, kTopic = 2, kBroker = 4, kGroup = 32 };
 
 struct ConfigResource {
   ConfigResourceType type = ConfigResourceType::kUnknown;
-  std::string name;  // topic name or broker id; empty = the default of that type
+  std::string name;  // topic name, broker id or group id; empty = the default of that type
   auto operator<=>(const ConfigResource&) const = default;
 };
 

@@ -400,7 +400,8 @@ void Replayer::PutConfigs(ConfigResource resource, ConfigMap configs) {
 
 absl::Status Replayer::SetConfig(const pb::ConfigRecord& record) {
   if (record.resource_type() != pb::ConfigRecord::TOPIC &&
-      record.resource_type() != pb::ConfigRecord::BROKER) {
+      record.resource_type() != pb::ConfigRecord::BROKER &&
+      record.resource_type() != pb::ConfigRecord::GROUP) {
     return absl::InvalidArgumentError(
         absl::StrFormat("config resource type %d is not known", record.resource_type()));
   }

@@ -17,7 +17,6 @@ struct Missing {
   std::string_view what;
 };
 constexpr Missing kMissing[] = {
-    {"group.version", "consumer groups of the new protocol"},
     {"share.version", "share groups"},
     {"streams.version", "groups of the streams protocol"},
 };

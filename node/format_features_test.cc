@@ -15,7 +15,7 @@ TEST(FormatFeaturesTest, WhatANewClusterHasIsAccepted) {
   EXPECT_EQ(Refusal({}), "");
   EXPECT_EQ(Refusal({{"metadata.version=30", "kraft.version=1", "transaction.version=2"}, "4.3"}),
             "");
-  EXPECT_EQ(Refusal({{"group.version = 0"}, "4.3-IV0"}), "");
+  EXPECT_EQ(Refusal({{"share.version = 0"}, "4.3-IV0"}), "");
   EXPECT_EQ(Refusal({{"kraft.version=0"}, ""}, true), "");
 }
 

@@ -120,6 +120,21 @@ void FillReplicas(const ServerConfig& config, const NodeIdentity& identity,
   replicas->static_config = StaticConfigs(config);
 }
 
+void FillConsumerGroups(const ServerConfig& config, ConsumerGroupOptions* options) {
+  Fill(config, options);
+  options->enabled =
+      std::ranges::count(SplitList(config.Text("group.coordinator.rebalance.protocols")),
+                         "consumer") > 0;
+  const std::string policy = absl::AsciiStrToLower(config.Text("group.consumer.migration.policy"));
+  options->may_upgrade = policy == "upgrade" || policy == "bidirectional";
+  options->may_downgrade = policy == "downgrade" || policy == "bidirectional";
+  options->assignors.clear();
+  for (const std::string& name : SplitList(config.Text("group.consumer.assignors"))) {
+    options->assignors.emplace_back(
+        name == "range" || name.ends_with(".RangeAssignor") ? "range" : "uniform");
+  }
+}
+
 void FillBroker(const ServerConfig& config, const NodeIdentity& identity, BrokerConfig* broker) {
   Fill(config, broker);
   constexpr Millis kLongestSession = std::chrono::years(100);  // longer ones overflow a time
@@ -175,6 +190,7 @@ BrokerOptions MakeBrokerOptions(const ServerConfig& config, const NodeIdentity& 
   FillReplicas(config, identity, &options.replicas);
   Fill(config, &options.groups);
   Fill(config, &options.groups.limits);
+  FillConsumerGroups(config, &options.groups.consumers);
   Fill(config, &options.transactions);
   return options;
 }

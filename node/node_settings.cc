@@ -165,6 +165,41 @@ constexpr FieldSetting<GroupLimits> kGroups[] = {
      &GroupLimits::min_session_timeout, 1, kInt},
 };
 
+constexpr FieldSetting<ConsumerGroupOptions> kConsumerGroups[] = {
+    {"group.consumer.assignment.interval.ms",
+     "Shortest time between two target assignments of a consumer group.",
+     &ConsumerGroupOptions::assignment_interval, 0, kInt, kDynamic},
+    {"group.consumer.assignor.offload.enable", "Whether assignors run outside the data thread.",
+     &ConsumerGroupOptions::offload_assignor},
+    {"group.consumer.heartbeat.interval.ms",
+     "How often members of the consumer protocol send a heartbeat.",
+     &ConsumerGroupOptions::heartbeat_interval, 1, kInt},
+    {"group.consumer.max.assignment.interval.ms",
+     "Highest consumer.assignment.interval.ms of a group.",
+     &ConsumerGroupOptions::max_assignment_interval, 0, kInt},
+    {"group.consumer.max.heartbeat.interval.ms",
+     "Highest consumer.heartbeat.interval.ms of a group.",
+     &ConsumerGroupOptions::max_heartbeat_interval, 1, kInt},
+    {"group.consumer.max.session.timeout.ms", "Highest consumer.session.timeout.ms of a group.",
+     &ConsumerGroupOptions::max_session_timeout, 1, kInt},
+    {"group.consumer.max.size", "Most members of a group of the consumer protocol.",
+     &ConsumerGroupOptions::max_size, 1, kInt},
+    {"group.consumer.min.assignment.interval.ms",
+     "Lowest consumer.assignment.interval.ms of a group.",
+     &ConsumerGroupOptions::min_assignment_interval, 0, kInt},
+    {"group.consumer.min.heartbeat.interval.ms",
+     "Lowest consumer.heartbeat.interval.ms of a group.",
+     &ConsumerGroupOptions::min_heartbeat_interval, 1, kInt},
+    {"group.consumer.min.session.timeout.ms", "Lowest consumer.session.timeout.ms of a group.",
+     &ConsumerGroupOptions::min_session_timeout, 1, kInt},
+    {"group.consumer.regex.refresh.interval.ms",
+     "How often subscribed patterns are resolved again, which applies changed ACLs.",
+     &ConsumerGroupOptions::regex_refresh_interval, 10000, kInt},
+    {"group.consumer.session.timeout.ms",
+     "A member of the consumer protocol is removed after this time without a heartbeat.",
+     &ConsumerGroupOptions::session_timeout, 1, kInt},
+};
+
 constexpr FieldSetting<GroupCoordinatorOptions> kOffsets[] = {
     {"offset.metadata.max.bytes", "Longest text that may be stored with a committed offset.",
      &GroupCoordinatorOptions::offset_metadata_max_bytes, 0, kInt},
@@ -234,6 +269,18 @@ constexpr ConfigKey kWithoutField[] = {
          List("controller.quorum.voters")),
     With("Those of log.dirs that get no new replicas; * for all.",
          Dynamic(List("cordoned.log.dirs"))),
+    With("The assignors that members may choose; the first is the default. Custom classes cannot "
+         "be loaded.",
+         Choices("group.consumer.assignors", "uniform,range",
+                 "uniform,range,org.apache.kafka.coordinator.group.assignor.UniformAssignor,"
+                 "org.apache.kafka.coordinator.group.assignor.RangeAssignor")),
+    With("In which directions a group with members may change its protocol.",
+         Choice("group.consumer.migration.policy", "bidirectional",
+                "disabled,downgrade,upgrade,bidirectional", true)),
+    With("The consumer protocol is served if it is listed. The classic one always is; share and "
+         "streams are not.",
+         Choices("group.coordinator.rebalance.protocols", "classic,consumer,streams",
+                 "consumer,classic,share,streams")),
     With("The listener whose host the other brokers use; the first one if left out.",
          Text("inter.broker.listener.name")),
     With("Protocol of each listener, NAME:PROTOCOL: PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL.",
@@ -305,9 +352,9 @@ std::vector<ConfigKey> AllKeys() {
 }  // namespace
 
 const FieldTables& SettingsWithField() {
-  static constexpr FieldTables kTables = {kQuorum,       kSnapshots,  kController, kBroker,
-                                          kReplicas,     kCompaction, kGroups,     kOffsets,
-                                          kTransactions, kCommits,    kProcess};
+  static constexpr FieldTables kTables = {kQuorum,   kSnapshots,    kController, kBroker,
+                                          kReplicas, kCompaction,   kGroups,     kConsumerGroups,
+                                          kOffsets,  kTransactions, kCommits,    kProcess};
   return kTables;
 }
 

@@ -44,8 +44,8 @@ template <typename... Options>
 using TablesOf = std::tuple<std::span<const FieldSetting<Options>>...>;
 using FieldTables =
     TablesOf<RaftConfig, SnapshotRetention, ControllerConfig, BrokerConfig, ReplicaManagerOptions,
-             CompactorOptions, GroupLimits, GroupCoordinatorOptions, TransactionCoordinatorOptions,
-             BrokerOptions, ProcessLimits>;
+             CompactorOptions, GroupLimits, ConsumerGroupOptions, GroupCoordinatorOptions,
+             TransactionCoordinatorOptions, BrokerOptions, ProcessLimits>;
 const FieldTables& SettingsWithField();
 
 // All that is known of a node's settings: these, those without a field, those that do nothing or

@@ -95,6 +95,7 @@ absl::StatusOr<std::string> AnswerFromFiles(const OwnAnswers::Env& env,
     case Question::kReadRights:  // others answer these
     case Question::kDisconnectUser:
     case Question::kListClients:
+    case Question::kListRevocations:
     case Question::kReadFlow:
     case Question::QUESTION_NOT_SET:
       return absl::UnimplementedError("this node's version does not know the question");

@@ -15,6 +15,13 @@ struct CoordinatorBugSwitches {
   bool keep_groups_when_deposed = false;
   // J9: a group's offsets count before their transaction is committed.
   bool count_open_offsets = false;
+
+  // Consumer groups (KIP-848).
+  bool hand_over_before_revocation = false;
+  bool accept_any_old_epoch = false;  // in an offset commit
+  bool respond_before_commit = false;
+  bool keep_state_after_failed_append = false;
+  bool lose_member_in_conversion = false;
 };
 
 }  // namespace quorate

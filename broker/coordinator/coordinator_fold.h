@@ -51,6 +51,8 @@ struct CoordinatorWrite {
   int32_t coordinator_epoch = -1;             // of the marker's coordinator
   // Set: refused with NOT_COORDINATOR if the partition is led in another epoch.
   LeaderEpoch expected_epoch = kNoLeaderEpoch;
+  // The fold has applied the change already, so it is replaced after any failure.
+  bool reloads_after_failure = false;
 };
 
 // Of one append of tombstones, so that it fits into whatever limit the topic has.

@@ -218,7 +218,9 @@ void CoordinatorLog::OnAppended(PendingAppend append, const absl::StatusOr<Offse
   if (tenure != nullptr) {
     append.settle(base.status());
     // Whether the records are in the log, only the log can tell.
-    if (MayBeInLog(base.status()) && FindTenure(partition, append.tenure) != nullptr) {
+    const bool is_ahead = !base.ok() && append.write.reloads_after_failure;
+    if ((is_ahead || MayBeInLog(base.status())) &&
+        FindTenure(partition, append.tenure) != nullptr) {
       Reload(partition);
     }
   } else if (base.ok() && tenures_.contains(partition)) {

@@ -87,7 +87,7 @@ class CoordinatorLog final : private TopicLog::Observer {
 
   // Appends `write` for the fold that serves the partition. Once it is committed the fold gets it;
   // after an error it does not, and is stopped if the batch may be in the log all the same
-  // (MayBeInLog). Two hear of the end:
+  // (MayBeInLog) or the write asks for that. Two hear of the end:
   //   `settle`  first, for what the fold notes about its appends. Not called if the fold is gone.
   //   `done`    last, for who is to be answered. What is OK for it no fold serves without. May be
   //             empty.

@@ -56,6 +56,10 @@ Group::Group(std::string id, const GroupLimits* limits, const GroupSnapshot& sna
     member.session_deadline = time.now + member.session_timeout;
     if (stored.instance_id.has_value()) static_ids_[*stored.instance_id] = stored.member_id;
   }
+  if (!snapshot.leader.has_value()) {
+    state_ = GroupState::kPreparingRebalance;
+    rebalance_deadline_ = time.now + RebalanceTimeout();
+  }
   leader_ = snapshot.leader;
   if (!leader_.has_value() || !members_.contains(*leader_)) leader_ = members_.begin()->first;
 }

@@ -101,7 +101,8 @@ class Group {
  public:
   // An empty group. `limits` outlives it.
   Group(std::string id, const GroupLimits* limits) : id_(std::move(id)), limits_(limits) {}
-  // A group from its last record: stable if it has members, whose sessions begin anew.
+  // A group from its last record: stable if it has members, whose sessions begin anew. Without a
+  // leader, as after a downgrade, it rebalances.
   Group(std::string id, const GroupLimits* limits, const GroupSnapshot& snapshot, GroupTime time);
 
   // A member joins. `new_member_id` is its id if it has none. The answer comes now, or when the
@@ -155,6 +156,11 @@ class Group {
 
   GroupSnapshot Snapshot() const { return SnapshotWith({}); }
   GroupDescription Describe() const;
+
+  // For an upgrade: each member's last join and assignment, and REBALANCE_IN_PROGRESS for every
+  // waiting request.
+  std::vector<std::pair<JoinRequest, SharedBytes>> Memberships() const;
+  GroupOutput Interrupt() &&;
 
  private:
   struct Member {

@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "base/event_loop.h"
+#include "broker/group/classic_members.h"
 #include "broker/group/group_placement.h"
 #include "broker/group/topic_offsets.h"
 #include "proto/kafka/status_to_error.h"
@@ -19,14 +20,15 @@ GroupCoordinator::GroupCoordinator(const GroupCoordinatorEnv& env,
                                    const GroupCoordinatorOptions& options)
     : env_(env),
       options_(options),
-      log_(env.loop, env.log, options.log, [this](PartitionIndex partition) {
-        return std::make_unique<GroupShard>(env_.loop, partition, &options_.limits,
-                                            [this](GroupShard& shard, GroupSlot& slot) {
-                                              GroupOutput out;
-                                              slot.group.Tick(shard.Time(), out);
-                                              Emit(shard, slot, std::move(out));
-                                            });
-      }) {}
+      log_(env.loop, env.log, options.log,
+           [this](PartitionIndex partition) {
+             return std::make_unique<GroupShard>(
+                 env_.loop, partition, &options_.limits,
+                 [this](GroupShard& shard, GroupSlot& slot) { OnDue(shard, slot); },
+                 [this](const std::string& id) { return consumers_.ContextFor(id); });
+           }),
+      consumers_(&env_, &options_, &log_,
+                 [this](const std::string& id, GroupShard** shard) { return Locate(id, shard); }) {}
 
 GroupCoordinator::~GroupCoordinator() { env_.loop->Cancel(cleanup_timer_); }
 
@@ -60,6 +62,42 @@ std::string GroupCoordinator::NewMemberId(const JoinRequest& request) {
   return prefix + "-" + Uuid::Generate(*env_.random).ToString();
 }
 
+void GroupCoordinator::OnDue(GroupShard& shard, GroupSlot& slot) {
+  if (slot.IsDowngrading()) return;
+  if (ConsumerGroup* group = slot.consumer_group()) {
+    const ConsumerContext context = consumers_.ContextFor(group->id());
+    group->Tick(context);
+    return consumers_.Settle(shard, slot, context);
+  }
+  GroupOutput out;
+  slot.group.Tick(shard.Time(), out);
+  Emit(shard, slot, std::move(out));
+}
+
+void GroupCoordinator::JoinConsumerSlot(GroupShard& shard, GroupSlot& slot,
+                                        const JoinRequest& request, JoinDone done) {
+  const std::string member_id =
+      request.member_id.empty() ? NewMemberId(request) : request.member_id;
+  if (!slot.IsDowngrading() && slot.consumer_group()->members().empty()) {
+    // Only a join that a classic group accepts may convert this one.
+    GroupOutput trial;
+    Group(request.group_id, &options_.limits)
+        .Join(request, member_id, GroupTicket{1}, shard.Time(), trial);
+    for (auto& [ticket, result] : trial.joins) {
+      if (result.error == KafkaError::kNone || result.error == KafkaError::kMemberIdRequired)
+        continue;
+      return RespondAfterCommit(slot, std::move(result), std::move(done));
+    }
+    consumers_.MaybeDowngrade(shard, slot, consumers_.ContextFor(request.group_id));
+  }
+  if (!slot.IsDowngrading())
+    return consumers_.JoinClassic(shard, slot, request, member_id, std::move(done));
+  // If the downgrade is lost, the second try gets the error.
+  slot.AfterCommit([this, request, done = std::move(done)](KafkaError) mutable {
+    Join(request, std::move(done));
+  });
+}
+
 void GroupCoordinator::Join(const JoinRequest& request, JoinDone done) {
   const auto refuse = [&](KafkaError error) {
     JoinResult result;
@@ -75,6 +113,7 @@ void GroupCoordinator::Join(const JoinRequest& request, JoinDone done) {
     return refuse(KafkaError::kUnknownMemberId);
   }
   GroupSlot& slot = shard->FindOrAdd(request.group_id);
+  if (slot.consumer != nullptr) return JoinConsumerSlot(*shard, slot, request, std::move(done));
   const GroupTicket ticket{++last_ticket_};
   shard->joins.emplace(ticket, std::move(done));
   GroupOutput out;
@@ -94,6 +133,12 @@ void GroupCoordinator::Sync(const SyncRequest& request, SyncDone done) {
   if (error != KafkaError::kNone) return refuse(error);
   GroupSlot* slot = shard->Find(request.group_id);
   if (slot == nullptr) return refuse(KafkaError::kUnknownMemberId);
+  if (slot->IsDowngrading()) return refuse(KafkaError::kRebalanceInProgress);
+  if (ConsumerGroup* group = slot->consumer_group()) {
+    return RespondAfterCommit(
+        *slot, HandleClassicSync(*group, request, consumers_.ContextFor(group->id())),
+        std::move(done));
+  }
   const GroupTicket ticket{++last_ticket_};
   shard->syncs.emplace(ticket, std::move(done));
   GroupOutput out;
@@ -110,6 +155,12 @@ KafkaError GroupCoordinator::Heartbeat(const std::string& group_id, const Member
   if (error != KafkaError::kNone) return error;
   GroupSlot* slot = shard->Find(group_id);
   if (slot == nullptr) return KafkaError::kUnknownMemberId;
+  if (ConsumerGroup* group = slot->consumer_group()) {
+    const ConsumerContext context = consumers_.ContextFor(group_id);
+    const KafkaError outcome = HandleClassicHeartbeat(*group, member, generation, context);
+    consumers_.Settle(*shard, *slot, context);
+    return outcome;
+  }
   // It only moves deadlines on: the timer that is set looks again when it comes.
   return slot->group.Heartbeat(member, generation, shard->Time());
 }
@@ -125,6 +176,18 @@ void GroupCoordinator::Leave(const std::string& group_id,
   if (slot == nullptr) {
     result.members.assign(members.size(), KafkaError::kUnknownMemberId);
     return done(std::move(result));
+  }
+  if (slot->IsDowngrading()) {
+    return slot->AfterCommit([this, group_id, members, done = std::move(done)](KafkaError) mutable {
+      Leave(group_id, members, std::move(done));
+    });
+  }
+  if (ConsumerGroup* group = slot->consumer_group()) {
+    const ConsumerContext context = consumers_.ContextFor(group_id);
+    for (const MemberIdentity& member : members)
+      result.members.push_back(HandleClassicLeave(*group, member, context));
+    consumers_.Settle(*shard, *slot, context);
+    return RespondAfterCommit(*slot, std::move(result), std::move(done));
   }
   GroupOutput out;
   result.members = slot->group.Leave(members, shard->Time(), out);
@@ -226,9 +289,7 @@ GroupCoordinator::Listing GroupCoordinator::List() const {
   listing.loading = log_.loading();
   for (GroupShard* shard : Shards()) {
     for (const auto& [id, slot] : shard->slots()) {
-      if (slot->group.state() == GroupState::kDead) continue;
-      listing.groups.push_back(
-          {id, slot->group.protocol_type(), std::string(ToString(slot->group.state()))});
+      if (auto group = slot->Listing()) listing.groups.push_back(*std::move(group));
     }
   }
   return listing;
@@ -244,12 +305,15 @@ std::vector<GroupReading> GroupCoordinator::Read(size_t count, int64_t* left_out
       GroupReading& group = groups.emplace_back();
       group.id = id;
       group.members = static_cast<int64_t>(slot->group.size());
+      if (const ConsumerGroup* consumers = slot->consumer_group()) {
+        group.members = static_cast<int64_t>(consumers->members().size());
+        group.consumer = {consumers->epoch(), consumers->target().epoch,
+                          static_cast<int64_t>(consumers->classic_members()),
+                          static_cast<int64_t>(RevocationsIn(*consumers).size())};
+      }
       TopicOffsets offsets(&slot->offsets, image.get());
       std::set<OffsetKey> keys = KeysOf(slot->offsets, *image);
-      std::set<OffsetKey> assigned;
-      for (const auto& [topic, number] : slot->group.AssignedPartitions()) {
-        assigned.insert({topic, number});
-      }
+      const std::set<OffsetKey> assigned = slot->AssignedPartitions(*image);
       keys.insert(assigned.begin(), assigned.end());
       for (const OffsetKey& key : keys) {
         const CommittedOffset* const offset = offsets.Find(key);
@@ -273,7 +337,11 @@ GroupDescription GroupCoordinator::Describe(const std::string& group_id) const {
   description.error = Locate(group_id, &shard);
   if (description.error != KafkaError::kNone) return description;
   const GroupSlot* slot = shard->Find(group_id);
-  if (slot == nullptr || slot->group.state() == GroupState::kDead) {
+  if (slot != nullptr && slot->IsDowngrading()) {
+    description.error = KafkaError::kCoordinatorLoadInProgress;
+    return description;
+  }
+  if (slot == nullptr || slot->consumer != nullptr || slot->group.state() == GroupState::kDead) {
     description.error = KafkaError::kGroupIdNotFound;
     description.state = ToString(GroupState::kDead);
     return description;
@@ -281,16 +349,35 @@ GroupDescription GroupCoordinator::Describe(const std::string& group_id) const {
   return slot->group.Describe();
 }
 
+std::vector<PendingRevocation> GroupCoordinator::Revocations(const std::string& group_id) const {
+  std::vector<PendingRevocation> all;
+  const auto add = [&all](const GroupSlot* slot) {
+    if (slot == nullptr || slot->consumer_group() == nullptr) return;
+    for (PendingRevocation& one : RevocationsIn(*slot->consumer_group()))
+      all.push_back(std::move(one));
+  };
+  for (GroupShard* shard : Shards()) {
+    if (!group_id.empty()) {
+      add(shard->Find(group_id));
+      continue;
+    }
+    for (const auto& [id, slot] : shard->slots()) add(slot.get());
+  }
+  return all;
+}
+
 std::string GroupCoordinator::DumpForTest() const {
   std::ostringstream out;
   for (GroupShard* shard : Shards()) {
     for (const auto& [id, slot] : shard->slots()) {
       // Ids that were given out are known to nobody else.
-      if (!slot->recorded && slot->offsets.empty() && slot->group.size() == 0) continue;
+      if (!slot->recorded && !slot->consumer && slot->offsets.empty() && slot->group.size() == 0)
+        continue;
       // Times are left out: a reload begins the sessions anew.
       out << shard->partition() << ' ' << id << " state=" << ToString(slot->group.state())
           << " generation=" << slot->group.generation() << " type=" << slot->group.protocol_type()
           << '\n';
+      if (const ConsumerGroup* group = slot->consumer_group()) out << DumpOf(*group);
       const GroupSnapshot snapshot = slot->group.Snapshot();
       for (const auto& member : snapshot.members) {
         out << "  member " << member.member_id << ' ' << member.instance_id.value_or("-") << ' '

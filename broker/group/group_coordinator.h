@@ -1,7 +1,7 @@
 // broker/group/group_coordinator.h
 //
 // GroupCoordinator serves the consumer groups whose partition of __consumer_offsets this broker
-// leads: membership (classic protocol) and committed offsets. Start here.
+// leads: membership and committed offsets. ConsumerService adds the groups of KIP-848. Start here.
 //
 //   handlers -- Join, Sync, Commit --> GroupCoordinator --> CoordinatorLog --> __consumer_offsets
 //                                            |                 | one for each partition led
@@ -32,7 +32,9 @@
 #include "broker/control/image_view.h"
 #include "broker/coordinator/coordinator_log.h"
 #include "broker/coordinator/topic_log.h"
+#include "broker/group/consumer_service.h"
 #include "broker/group/group.h"
+#include "broker/group/group_coordinator_options.h"
 #include "broker/group/group_placement.h"
 #include "broker/group/group_requests.h"
 #include "broker/group/group_shard.h"
@@ -42,26 +44,6 @@
 namespace quorate {
 
 class EventLoop;
-
-struct GroupCoordinatorOptions {
-  GroupLimits limits;
-  size_t offset_metadata_max_bytes = 4096;                   // offset.metadata.max.bytes
-  Micros offsets_retention = std::chrono::hours(24 * 7);     // offsets.retention.minutes
-  Micros offsets_check_interval = std::chrono::minutes(10);  // offsets.retention.check.interval.ms
-  int32_t topic_partitions = 50;                             // offsets.topic.num.partitions
-  int16_t topic_replication_factor = 3;                      // offsets.topic.replication.factor
-  CoordinatorLogOptions log{.topic = std::string(kOffsetsTopic)};
-};
-
-// All pointers outlive the coordinator.
-struct GroupCoordinatorEnv {
-  EventLoop* loop = nullptr;
-  Random* random = nullptr;
-  TopicLog* log = nullptr;  // of kOffsetsTopic
-  ImageView* images = nullptr;
-  // Gets the reason of each rebalance, and must not call back. May be empty.
-  std::function<void(const GroupEvent& event)> on_event = nullptr;
-};
 
 class GroupCoordinator {
  public:
@@ -74,6 +56,7 @@ class GroupCoordinator {
   void Start();
 
   const GroupCoordinatorOptions& options() const { return options_; }
+  ConsumerService& consumers() { return consumers_; }
   // The partition for a group, by the number of partitions that the topic has, or will have once it
   // is created.
   PartitionIndex PartitionFor(std::string_view group_id) const;
@@ -116,12 +99,19 @@ class GroupCoordinator {
   FetchedOffsets FetchOffsets(const std::string& group_id,
                               const std::optional<std::vector<OffsetKey>>& keys) const;
 
+  // Whether this member of a consumer group may fetch offsets; kNone for any other group.
+  kafka::KafkaError CheckFetch(const std::string& group_id,
+                               const std::optional<std::string>& member_id, int32_t epoch) const;
+
   struct Listing {
     bool loading = false;  // some groups are not known yet
     std::vector<GroupListing> groups;
   };
   Listing List() const;
+  // Of a classic group.
   GroupDescription Describe(const std::string& group_id) const;
+  // Of one consumer group, or of all if `group_id` is empty.
+  std::vector<PendingRevocation> Revocations(const std::string& group_id) const;
   // All groups with `count` offsets in total at most; `*left_out` gets the number of omitted
   // offsets. Offsets of open transactions are not included.
   std::vector<GroupReading> Read(size_t count, int64_t* left_out) const;
@@ -153,6 +143,10 @@ class GroupCoordinator {
   // The shards that serve requests, by partition.
   std::vector<GroupShard*> Shards() const;
   std::string NewMemberId(const JoinRequest& request);
+  void OnDue(GroupShard& shard, GroupSlot& slot);
+  // REQUIRES: slot.consumer is not null.
+  void JoinConsumerSlot(GroupShard& shard, GroupSlot& slot, const JoinRequest& request,
+                        JoinDone done);
   using AfterWrites = absl::AnyInvocable<void(kafka::KafkaError)>;
   void Emit(GroupShard& shard, GroupSlot& slot, GroupOutput out, AfterWrites after = nullptr);
   void OnGroupWritten(GroupShard& shard, const std::string& group_id, uint64_t write_id,
@@ -174,6 +168,7 @@ class GroupCoordinator {
   uint64_t last_ticket_ = 0;
   TimerId cleanup_timer_ = TimerId::kNone;
   CoordinatorLog log_;
+  ConsumerService consumers_;
 };
 
 }  // namespace quorate

@@ -21,7 +21,8 @@ struct GroupEvent {
     kNotBack,     // did not join the rebalance within its rebalance timeout
     kNoSync,      // joined, and did not fetch its assignment within the same time
     kTooMany,     // group.max.size
-    kRebalanced,  // all of this led to a new generation
+    kRebalanced,  // all of this led to a new generation, or a new target
+    kNotRevoked,  // did not give up partitions within its rebalance timeout
   };
   std::string group;
   Kind kind = Kind::kJoined;

@@ -295,4 +295,33 @@ std::string Group::SelectProtocol() const {
   return best;
 }
 
+std::vector<std::pair<JoinRequest, SharedBytes>> Group::Memberships() const {
+  std::vector<std::pair<JoinRequest, SharedBytes>> memberships;
+  for (const auto& [id, member] : members_) {
+    JoinRequest join{id_,
+                     id,
+                     member.instance_id,
+                     member.client_id,
+                     member.client_host,
+                     member.session_timeout,
+                     member.rebalance_timeout,
+                     protocol_type_,
+                     member.protocols};
+    memberships.emplace_back(std::move(join), member.assignment);
+  }
+  return memberships;
+}
+
+GroupOutput Group::Interrupt() && {
+  GroupOutput out;
+  const auto interrupt = [&out](GroupTicket join, const std::string& member_id) {
+    if (join != GroupTicket::kNone) Refuse(join, member_id, KafkaError::kRebalanceInProgress, out);
+  };
+  for (const auto& [id, member] : members_) interrupt(member.join, id);
+  for (const auto& [write, waiting] : static_writes_)
+    interrupt(waiting.ticket, waiting.result.member_id);
+  AnswerSyncs(KafkaError::kRebalanceInProgress, {}, out);
+  return out;
+}
+
 }  // namespace quorate

@@ -10,6 +10,7 @@
 
 #include "base/check.h"
 #include "base/event_loop.h"
+#include "broker/group/group_conversion.h"
 #include "broker/group/group_coordinator.h"
 #include "broker/group/group_placement.h"
 #include "broker/group/topic_offsets.h"
@@ -39,8 +40,11 @@ void GroupCoordinator::Commit(const CommitRequest& request,
   if (slot == nullptr && request.generation >= 0) return refuse(request.unknown_group);
   const GroupTime time = shard->Time();
   if (slot != nullptr) {
-    error = slot->group.CheckCommit({request.member_id, request.instance_id}, request.generation,
-                                    time, request.transaction.has_value());
+    error =
+        slot->consumer_group() != nullptr
+            ? CheckConsumerCommit(*slot->consumer_group(), request, options_.log.bugs)
+            : slot->group.CheckCommit({request.member_id, request.instance_id}, request.generation,
+                                      time, request.transaction.has_value());
     if (error != KafkaError::kNone) return refuse(error);
   }
   CoordinatorWrite write;
@@ -143,6 +147,16 @@ GroupCoordinator::FetchedOffsets GroupCoordinator::FetchOffsets(
   return fetched;
 }
 
+KafkaError GroupCoordinator::CheckFetch(const std::string& group_id,
+                                        const std::optional<std::string>& member_id,
+                                        int32_t epoch) const {
+  GroupShard* shard = nullptr;
+  const GroupSlot* slot =
+      Locate(group_id, &shard) == KafkaError::kNone ? shard->Find(group_id) : nullptr;
+  if (slot == nullptr || slot->consumer_group() == nullptr) return KafkaError::kNone;
+  return CheckConsumerFetch(*slot->consumer_group(), member_id, epoch);
+}
+
 void GroupCoordinator::Delete(const std::string& group_id,
                               absl::AnyInvocable<void(KafkaError)> done) {
   GroupShard* shard = nullptr;
@@ -152,7 +166,7 @@ void GroupCoordinator::Delete(const std::string& group_id,
   if (slot == nullptr || slot->group.state() == GroupState::kDead) {
     return done(KafkaError::kGroupIdNotFound);
   }
-  if (!slot->group.IsIdle()) return done(KafkaError::kNonEmptyGroup);
+  if (!slot->IsIdle()) return done(KafkaError::kNonEmptyGroup);
   // Writes that are still under way come before the tombstones in the log, and offsets they bring
   // are not among these: they keep the group.
   if (slot->pending_writes > 0) return done(KafkaError::kNonEmptyGroup);
@@ -179,13 +193,13 @@ void GroupCoordinator::DeleteOffsets(const std::string& group_id,
     return done(std::move(outcome));
   }
   const Group& group = slot->group;
-  const bool has_members = group.state() != GroupState::kEmpty;
-  if (has_members && !group.IsOfConsumers()) {
+  const bool has_members = slot->consumer ? !slot->IsIdle() : group.state() != GroupState::kEmpty;
+  if (has_members && !slot->consumer && !group.IsOfConsumers()) {
     outcome.error = KafkaError::kNonEmptyGroup;
     return done(std::move(outcome));
   }
   // While nobody can tell what the members read, it may be any topic.
-  const std::optional<std::set<std::string>> read = group.SubscribedTopics();
+  const std::optional<std::set<std::string>> read = slot->SubscribedTopics();
   std::set<OffsetKey> asked;
   for (const OffsetKey& key : keys) {
     const bool in_use = has_members && (!read.has_value() || read->contains(key.topic));
@@ -231,6 +245,12 @@ void GroupCoordinator::Remove(GroupShard& shard, GroupSlot& slot,
   for (const OffsetKey& key : keys) {
     tombstones.push_back(EncodeRecord(OffsetRecord{group_id, key, std::nullopt}));
   }
+  const bool drops_consumer_group = whole && slot.consumer != nullptr;
+  if (drops_consumer_group) {
+    for (LogRecord& record : TombstonesOf(*slot.consumer_group()))
+      tombstones.push_back(std::move(record));
+    slot.consumer.reset();
+  }
   if (whole) {
     tombstones.push_back(EncodeRecord(GroupRecord{group_id, std::nullopt}));
     slot.group.MarkDead();
@@ -254,6 +274,7 @@ void GroupCoordinator::Remove(GroupShard& shard, GroupSlot& slot,
       on_written(KafkaError::kNotCoordinator);
       continue;
     }
+    writes[i].reloads_after_failure = drops_consumer_group;
     const bool last = i + 1 == writes.size();
     const auto settle = [whole, last](GroupSlot& written) {
       // Empty again; with its records gone it is forgotten.
@@ -270,9 +291,8 @@ bool GroupCoordinator::IsExpired(const GroupSlot& slot, const CommittedOffset& o
                                  const AgeNow& now) const {
   if (offset.expire_time >= 0) return offset.expire_time <= now.For(offset.commit_time);
   // A group's offsets live on for the retention time after its last member left (K4, KIP-211).
-  const WallMillis since = slot.group.IsIdle()
-                               ? std::max(offset.commit_time, slot.group.state_time())
-                               : offset.commit_time;
+  const WallMillis since =
+      slot.IsIdle() ? std::max(offset.commit_time, slot.state_time()) : offset.commit_time;
   const WallMillis wall = now.For(since);
   // Stored times may be anything.
   return since <= wall &&
@@ -282,8 +302,8 @@ bool GroupCoordinator::IsExpired(const GroupSlot& slot, const CommittedOffset& o
 std::vector<OffsetKey> GroupCoordinator::ExpiredIn(const GroupSlot& slot, const AgeNow& now) const {
   std::vector<OffsetKey> keys;
   // A group at work keeps its place in what it reads. What else it once read goes.
-  const std::optional<std::set<std::string>> read = slot.group.SubscribedTopics();
-  if (!slot.group.IsIdle() && !read.has_value()) return keys;
+  const std::optional<std::set<std::string>> read = slot.SubscribedTopics();
+  if (!slot.IsIdle() && !read.has_value()) return keys;
   for (const auto& [key, offset] : slot.offsets) {
     if (read.has_value() &&
         (read->contains(std::string(TopicNameIn(key))) || slot.IsUnstable(key))) {
@@ -308,7 +328,7 @@ void GroupCoordinator::CleanUp() {
   std::vector<Removal> removals;
   for (GroupShard* shard : Shards()) {
     for (auto& [id, slot] : shard->slots()) {
-      const bool idle = slot->group.IsIdle();
+      const bool idle = slot->IsIdle();
       if (idle && (slot->pending_writes > 0 || !slot->uncommitted.empty())) continue;
       std::vector<OffsetKey> keys = ExpiredIn(*slot, now);
       const bool whole = idle && keys.size() == slot->offsets.size();
@@ -319,7 +339,7 @@ void GroupCoordinator::CleanUp() {
     if (removal.watch.gone()) continue;
     GroupSlot* slot = removal.shard->Find(removal.group_id);
     if (slot == nullptr) continue;
-    if (removal.whole && (!slot->group.IsIdle() || slot->pending_writes > 0)) continue;
+    if (removal.whole && (!slot->IsIdle() || slot->pending_writes > 0)) continue;
     LOG(INFO) << "group " << removal.group_id << ": " << removal.keys.size() << " offsets expired"
               << (removal.whole ? ", the group goes with them" : "");
     Remove(*removal.shard, *slot, removal.keys, removal.whole, nullptr);
@@ -365,6 +385,7 @@ bool IsLost(const std::multimap<std::string, LostTopic>& lost, std::string_view 
 }  // namespace
 
 void GroupCoordinator::OnImage(const MetadataImage& image, const MetadataDelta& delta) {
+  consumers_.OnImage(image, delta);
   if (delta.topics_deleted.empty() && !TouchesDeletedTopics(delta)) return;
   const std::multimap<std::string, LostTopic> lost = LostTopics(image, delta);
   if (lost.empty()) return;

@@ -115,6 +115,7 @@ struct CommitRequest {
   Micros retention{-1};  // negative = the broker's default
   // The error for a member of an unknown group.
   kafka::KafkaError unknown_group = kafka::KafkaError::kIllegalGeneration;
+  bool knows_member_epochs = false;  // OffsetCommit 9 and later
   struct Entry {
     OffsetKey key;
     Uuid topic_id;
@@ -138,6 +139,7 @@ struct GroupListing {
   std::string group_id;
   std::string protocol_type;
   std::string state;
+  std::string type = "classic";
 };
 
 struct DescribedMember {

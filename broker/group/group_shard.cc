@@ -7,18 +7,19 @@
 
 #include "base/check.h"
 #include "base/event_loop.h"
+#include "broker/group/consumer_views.h"
 
 namespace quorate {
 
 using kafka::KafkaError;
 
-KafkaError ErrorForSync(KafkaError error) {
-  return error == KafkaError::kCoordinatorLoadInProgress ? KafkaError::kRebalanceInProgress : error;
-}
-
 GroupShard::GroupShard(EventLoop* loop, PartitionIndex partition, const GroupLimits* limits,
-                       OnDue on_due)
-    : loop_(loop), partition_(partition), limits_(limits), on_due_(std::move(on_due)) {}
+                       OnDue on_due, ContextFor context_for)
+    : loop_(loop),
+      partition_(partition),
+      limits_(limits),
+      on_due_(std::move(on_due)),
+      context_for_(std::move(context_for)) {}
 
 GroupShard::~GroupShard() {
   for (auto& [id, slot] : slots_) loop_->Cancel(slot->timer);
@@ -37,33 +38,40 @@ GroupSlot& GroupShard::FindOrAdd(const std::string& group_id) {
   return *slot;
 }
 
-bool GroupSlot::IsUnstable(const OffsetKey& key) const {
-  return pending_commits.contains(key) ||
-         std::any_of(uncommitted.begin(), uncommitted.end(),
-                     [&](const auto& entry) { return entry.second.contains(key); });
-}
-
 void GroupShard::Apply(const CoordinatorBatch& batch) {
   if (batch.marker.has_value()) EndTransaction(batch.producer_id, *batch.marker);
   for (const LogRecord& record : batch.records) Replay(record, batch);
 }
 
 void GroupShard::Replay(const LogRecord& record, const CoordinatorBatch& batch) {
+  if (IsConsumerRecord(record.key)) return ReplayConsumer(record);
   auto decoded = DecodeRecord(record);
-  if (!decoded.ok()) {
-    // A newer broker wrote it, or it is damaged. Guessing could give a wrong offset; the rest of
-    // the partition is good.
-    if (++skipped_records_ <= 10) {
-      LOG(WARNING) << "offsets partition " << partition_
-                   << ": a record is skipped: " << decoded.status().message();
-    }
-    return;
-  }
+  if (!decoded.ok()) return Skip(decoded.status());
   if (auto* offset = std::get_if<OffsetRecord>(&*decoded)) {
     ReplayOffset(std::move(*offset), batch);
   } else {
     ReplayGroup(std::get<GroupRecord>(*decoded));
   }
+}
+
+// A newer broker wrote it, or it is damaged. Guessing could give a wrong offset; the rest of the
+// partition is good.
+void GroupShard::Skip(const absl::Status& why) {
+  if (++skipped_records_ > 10) return;
+  LOG(WARNING) << "offsets partition " << partition_ << ": a record is skipped: " << why.message();
+}
+
+// Compaction may have removed the tombstones of a conversion, so the last value decides the type.
+void GroupShard::ReplayConsumer(const LogRecord& record) {
+  if (serving_) return;  // the group is ahead of its records
+  const absl::Status replayed =
+      ReplayConsumerRecord(record, [&](const std::string& id) -> ConsumerGroupSnapshot& {
+        GroupSlot& slot = FindOrAdd(id);
+        if (record.value.has_value()) slot.loaded.reset();
+        if (slot.consumer == nullptr) slot.consumer = std::make_unique<ConsumerSlot>();
+        return slot.consumer->loaded;
+      });
+  if (!replayed.ok()) Skip(replayed);
 }
 
 void GroupShard::ReplayOffset(OffsetRecord record, const CoordinatorBatch& batch) {
@@ -106,7 +114,9 @@ void GroupShard::ReplayGroup(const GroupRecord& record) {
   GroupSlot& slot = FindOrAdd(record.group_id);
   slot.recorded = record.value.has_value();
   // Living groups know their members themselves.
-  if (!serving_) slot.loaded = record.value;
+  if (serving_) return;
+  slot.loaded = record.value;
+  if (slot.recorded) slot.consumer.reset();
 }
 
 void GroupShard::Serve(LeaderEpoch epoch) {
@@ -118,6 +128,12 @@ void GroupShard::Serve(LeaderEpoch epoch) {
       slot.group = Group(it->first, limits_, *slot.loaded, Time());
       slot.loaded.reset();
     }
+    if (slot.consumer != nullptr && !slot.consumer->loaded.group.has_value()) slot.consumer.reset();
+    if (ConsumerSlot* consumer = slot.consumer.get()) {
+      consumer->group = std::make_unique<ConsumerGroup>(
+          it->first, std::exchange(consumer->loaded, {}), context_for_(it->first));
+      consumer->listing = ListingOf(*consumer->group);
+    }
     it = slot.IsBlank() ? slots_.erase(it) : std::next(it);
   }
   if (!slots_.empty()) {
@@ -128,6 +144,11 @@ void GroupShard::Serve(LeaderEpoch epoch) {
 }
 
 void GroupShard::Stop(KafkaError why) {
+  for (auto& [id, slot] : slots_) {
+    if (slot->consumer == nullptr) continue;
+    WakeAll(slot->consumer->writes.Abandon(), why);
+    WakeAll(std::exchange(slot->consumer->awaiting_target, {}), why);
+  }
   for (auto& [ticket, done] : joins) {
     JoinResult result;
     result.error = why;
@@ -141,7 +162,7 @@ void GroupShard::Stop(KafkaError why) {
 }
 
 void GroupShard::Rearm(GroupSlot& slot) {
-  const MonoTime due = slot.group.NextDeadline();
+  const MonoTime due = slot.NextDeadline();
   if (due >= slot.timer_due) return;  // the timer looks again when it comes
   loop_->Cancel(slot.timer);
   slot.timer_due = due;

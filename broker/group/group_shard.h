@@ -24,6 +24,7 @@
 #include "broker/group/group.h"
 #include "broker/group/group_records.h"
 #include "broker/group/group_requests.h"
+#include "broker/group/group_slot.h"
 
 namespace quorate {
 
@@ -32,41 +33,16 @@ class EventLoop;
 using JoinDone = absl::AnyInvocable<void(JoinResult)>;
 using SyncDone = absl::AnyInvocable<void(SyncResult)>;
 
-// A group with its offsets.
-struct GroupSlot {
-  GroupSlot(const std::string& id, const GroupLimits* limits) : group(id, limits) {}
-  Group group;
-  std::map<OffsetKey, CommittedOffset> offsets;
-  // Offsets of open transactions, by producer.
-  std::map<ProducerId, std::map<OffsetKey, CommittedOffset>> uncommitted;
-  // The last record of the group itself; set while loading only.
-  std::optional<GroupSnapshot> loaded;
-  bool recorded = false;                     // the log has a record of the group itself
-  int pending_writes = 0;                    // for this slot
-  std::multiset<OffsetKey> pending_commits;  // whose records are being written
-  TimerId timer = TimerId::kNone;
-  MonoTime timer_due = MonoTime::Max();
-
-  // True if the slot has nothing worth keeping.
-  bool IsBlank() const {
-    return group.IsIdle() && offsets.empty() && uncommitted.empty() && !recorded &&
-           pending_writes == 0;
-  }
-  // True if a later commit of this offset is in progress.
-  bool IsUnstable(const OffsetKey& key) const;
-};
-
-// The error for SyncGroup: clients do not expect COORDINATOR_LOAD_IN_PROGRESS there. The load has
-// ended their rebalance, so they have to join again.
-kafka::KafkaError ErrorForSync(kafka::KafkaError error);
-
 class GroupShard final : public CoordinatorFold {
  public:
   // Called when a group's Tick is due.
   using OnDue = std::function<void(GroupShard&, GroupSlot&)>;
 
+  using ContextFor = std::function<ConsumerContext(const std::string& group_id)>;
+
   // `loop` and `limits` outlive it.
-  GroupShard(EventLoop* loop, PartitionIndex partition, const GroupLimits* limits, OnDue on_due);
+  GroupShard(EventLoop* loop, PartitionIndex partition, const GroupLimits* limits, OnDue on_due,
+             ContextFor context_for);
   ~GroupShard() override;
 
   // CoordinatorFold. A record that cannot be read is logged and skipped.
@@ -92,6 +68,8 @@ class GroupShard final : public CoordinatorFold {
 
  private:
   void Replay(const LogRecord& record, const CoordinatorBatch& batch);
+  void ReplayConsumer(const LogRecord& record);
+  void Skip(const absl::Status& why);
   void ReplayOffset(OffsetRecord record, const CoordinatorBatch& batch);
   // The producer's transaction has ended: its offsets count from now on, or are dropped.
   void EndTransaction(ProducerId producer, bool commit);
@@ -102,6 +80,7 @@ class GroupShard final : public CoordinatorFold {
   const PartitionIndex partition_;
   const GroupLimits* const limits_;
   const OnDue on_due_;
+  const ContextFor context_for_;
   bool serving_ = false;
   int64_t skipped_records_ = 0;
   std::map<std::string, std::unique_ptr<GroupSlot>> slots_;

@@ -64,7 +64,9 @@ class CoordinatorsFixture : public HandlerFixture {
 
   FakeTopicLog log{&loop};  // of offsets
   FakeTopicLog transactions_log{&loop};
-  GroupCoordinator group_coordinator{{&loop, &random, &log, &images}, GroupOptions()};
+  TestPool assignor_pool{&loop};
+  GroupCoordinator group_coordinator{{&loop, &random, &log, &images, nullptr, &assignor_pool},
+                                     GroupOptions()};
   GroupCoordinator* const groups = &group_coordinator;
   MemoryNetwork network{&loop};
   BrokerLinks links{&loop, &network, &images, std::chrono::seconds(3)};

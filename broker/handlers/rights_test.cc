@@ -88,6 +88,8 @@ const std::vector<Row> kTable = {
     {ApiKey::kChangeBroker, {{kAlter, kCluster}}},
     {ApiKey::kUpgrade, {{kDescribe, kCluster}}},
     {ApiKey::kOffsetDelete, {{kDelete, kGroup}, {kRead, kTopic}}},
+    {ApiKey::kConsumerGroupHeartbeat, {{kRead, kGroup}, {kDescribe, kTopic}}},
+    {ApiKey::kConsumerGroupDescribe, {{kDescribe, kGroup}}},
     {ApiKey::kDescribeClientQuotas, {{kDescribeConfigs, kCluster}}},
     {ApiKey::kDescribeUserScramCredentials, {{kDescribe, kCluster}}},
     {ApiKey::kAlterUserScramCredentials, {{kAlter, kCluster}}},

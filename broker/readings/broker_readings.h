@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -64,6 +65,14 @@ struct GroupReading {
   std::string id;
   int64_t members = 0;
   std::vector<GroupPosition> positions;
+  // Only a group of the consumer type (KIP-848) has these.
+  struct Consumer {
+    int64_t epoch;
+    int64_t target_epoch;
+    int64_t classic_members;
+    int64_t revoking_members;
+  };
+  std::optional<Consumer> consumer = std::nullopt;
 };
 
 // How much of what there is many of is asked for.

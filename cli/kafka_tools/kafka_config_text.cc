@@ -18,6 +18,8 @@ std::string_view KafkaSource(int8_t source) {
       return "DYNAMIC_BROKER_CONFIG";
     case ConfigSource::kDynamicDefaultBroker:
       return "DYNAMIC_DEFAULT_BROKER_CONFIG";
+    case ConfigSource::kGroup:
+      return "DYNAMIC_GROUP_CONFIG";
     case ConfigSource::kStaticBroker:
       return "STATIC_BROKER_CONFIG";
     case ConfigSource::kDefault:

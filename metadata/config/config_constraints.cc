@@ -10,7 +10,13 @@ namespace quorate {
 namespace {
 
 // The first of each pair must not be above the second.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 2> kOrderedConfigs = {{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 8> kOrderedConfigs = {{
+    {"group.consumer.min.assignment.interval.ms", "group.consumer.assignment.interval.ms"},
+    {"group.consumer.assignment.interval.ms", "group.consumer.max.assignment.interval.ms"},
+    {"group.consumer.min.heartbeat.interval.ms", "group.consumer.heartbeat.interval.ms"},
+    {"group.consumer.heartbeat.interval.ms", "group.consumer.max.heartbeat.interval.ms"},
+    {"group.consumer.min.session.timeout.ms", "group.consumer.session.timeout.ms"},
+    {"group.consumer.session.timeout.ms", "group.consumer.max.session.timeout.ms"},
     {"log.cleaner.min.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms"},
     // Otherwise followers that wait for new records would leave the ISR.
     {"replica.fetch.wait.max.ms", "replica.lag.time.max.ms"},
@@ -36,6 +42,16 @@ std::optional<BrokenConstraint> FindBrokenConstraint(
         return BrokenConstraint{key, absl::StrFormat("%s is above %s", lower, upper)};
     }
   }
+  constexpr std::string_view kHeartbeat = "group.consumer.heartbeat.interval.ms";
+  constexpr std::string_view kSession = "group.consumer.session.timeout.ms";
+  for (const std::string_view key : {kHeartbeat, kSession}) {
+    if (was_changed(key) && number(kSession) && number(kHeartbeat) >= number(kSession))
+      return BrokenConstraint{key, absl::StrFormat("%s must be below %s", kHeartbeat, kSession)};
+  }
+  constexpr std::string_view kAssignors = "group.consumer.assignors";
+  const auto assignors = values.find(kAssignors);
+  if (assignors != values.end() && was_changed(kAssignors) && SplitList(assignors->second).empty())
+    return BrokenConstraint{kAssignors, "uniform, range or both expected"};
   for (const std::string_view key : kRetentionConfigs) {
     if (number(key) == 0 && was_changed(key))
       return BrokenConstraint{key, "at least 1 expected, or -1 to keep the data for ever"};

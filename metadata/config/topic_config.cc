@@ -295,6 +295,8 @@ std::string_view SetFor(ConfigSource source) {
       return "this broker";
     case ConfigSource::kDynamicDefaultBroker:
       return "all brokers";
+    case ConfigSource::kGroup:
+      return "the group";
     case ConfigSource::kStaticBroker:
       return "server.properties";
     case ConfigSource::kDefault:

@@ -42,7 +42,7 @@ void AddFeatures(const MetadataImage& image, int16_t version, ApiVersionsRespons
       supported.min_version = feature.min;
       supported.max_version = feature.max;
     }
-    const auto level = static_cast<int16_t>(FeatureLevel(image, feature.name, feature.finalized));
+    const auto level = static_cast<int16_t>(FinalizedLevel(image, feature));
     if (level == 0) continue;
     auto& finalized = out->finalized_features.emplace_back();
     finalized.name = std::string(feature.name);

@@ -10,6 +10,7 @@
 #include "broker/control/broker_links.h"
 #include "broker/control/image_view.h"
 #include "broker/control/node_answers.h"
+#include "broker/group/group_coordinator.h"
 #include "broker/handlers/rights_used.h"
 #include "broker/handlers/security/ask_node_acls.h"
 #include "broker/handlers/serve.h"
@@ -84,10 +85,36 @@ std::string DisconnectUser(const pb::DisconnectUser& wanted, uint64_t asker,
   return answer.SerializeAsString();
 }
 
+std::string RevocationEvents(const std::vector<PendingRevocation>& revocations,
+                             const MetadataImage& image, WallMillis now) {
+  pb::NodeAnswer answer;
+  answer.set_time_ms(now);
+  pb::Events& events = *answer.mutable_events();
+  for (const PendingRevocation& revocation : revocations) {
+    pb::NodeEvent& event = *events.add_events();
+    event.set_time_ms(revocation.since);
+    pb::GroupEvent& out = *event.mutable_group();
+    out.set_kind(pb::GroupEvent::REVOKING);
+    out.set_group(revocation.group_id);
+    out.set_member_id(revocation.member_id);
+    out.set_client_id(revocation.profile->client_id);
+    out.set_client_host(revocation.profile->client_host);
+    out.set_rebalance_timeout_ms(revocation.profile->rebalance_timeout / Millis(1));
+    for (const auto& [topic_id, index] : revocation.partitions) {
+      const TopicImage* const topic = image.FindTopic(topic_id);
+      if (topic == nullptr) continue;
+      pb::GroupEvent::Partition& partition = *out.add_partitions();
+      partition.set_topic(topic->name);
+      partition.set_index(index.value());
+    }
+  }
+  return answer.SerializeAsString();
+}
+
 void AskNode(const RequestContext& context, AskNodeRequest request, Reply<AskNodeResponse> reply,
              const BrokerConfig* config, NodeAnswers* answers, BrokerLinks* links,
              const Authorizer* authorizer, const ClientsSeen* clients, ConnectedClients* connected,
-             ImageView* images, EventLoop* loop) {
+             ImageView* images, EventLoop* loop, GroupCoordinator* groups) {
   pb::NodeQuestion question;
   if (!question.ParseFromString(std::string(request.question.view()))) question.Clear();
   const absl::Status allowed = AuthorizeQuestion(question, *images->image(), reply.access());
@@ -104,6 +131,10 @@ void AskNode(const RequestContext& context, AskNodeRequest request, Reply<AskNod
   }
   if (other) return PassOn(links, request, std::move(done));
   if (question.has_read_rights()) return done(TellRightsUsed(*authorizer, *clients, loop->clock()));
+  if (question.has_list_revocations()) {
+    return done(RevocationEvents(groups->Revocations(question.list_revocations().group()),
+                                 *images->image(), loop->clock().WallNow()));
+  }
   if (question.has_list_clients()) {
     pb::NodeAnswer answer;
     connected->Tell(loop->Now(), answer.mutable_clients());

@@ -9,11 +9,13 @@
 #include <utility>
 
 #include "broker/control/broker_config.h"
+#include "broker/control/image_view.h"
 #include "broker/control/node_answers.h"
 #include "broker/handlers/admin_calls.h"
 #include "broker/handlers/configs/config_rights.h"
 #include "broker/handlers/serve.h"
 #include "metadata/config/config_key.h"
+#include "metadata/config/group_config.h"
 #include "proto/kafka/error.h"
 #include "proto/kafka/messages/incremental_alter_configs.h"
 #include "proto/quorate/controller.pb.h"
@@ -39,9 +41,25 @@ std::string_view ValidateAlteredConfig(const Config& config) {
   return "";
 }
 
+// The bounds are settings of brokers, which a dedicated controller need not have.
+absl::Status CheckGroupBounds(const Forwarded::Resource& resource, bool is_incremental,
+                              const GroupDefaults& defaults) {
+  const ConfigMap* const stored =
+      defaults.image->FindConfigs(ConfigResourceType::kGroup, resource.name());
+  ConfigMap configs = is_incremental && stored != nullptr ? *stored : ConfigMap();
+  for (const Forwarded::Entry& entry : resource.entries()) {
+    configs.erase(entry.name());
+    if (entry.operation() == Forwarded::SET) configs[entry.name()] = entry.value();
+  }
+  absl::Status valid;
+  for (const Forwarded::Entry& entry : resource.entries())
+    valid.Update(CheckGroupConfigBounds(configs, entry.name(), defaults));
+  return valid;
+}
+
 template <typename Resource, typename Result>
-void Prepare(const Resource& asked, bool repeated, Access& access, Forwarded* forward,
-             Result* out) {
+void Prepare(const Resource& asked, bool repeated, const GroupDefaults& defaults, Access& access,
+             Forwarded* forward, Result* out) {
   out->resource_type = asked.resource_type;
   out->resource_name = asked.resource_name;
   const KafkaError refusal =
@@ -50,9 +68,10 @@ void Prepare(const Resource& asked, bool repeated, Access& access, Forwarded* fo
     return SetError(out, KafkaError::kInvalidRequest, "the request names this resource twice");
   }
   if (refusal != KafkaError::kNone) return SetError(out, refusal);
-  if (asked.resource_type != kTopicResource && asked.resource_type != kBrokerResource) {
+  if (asked.resource_type != kTopicResource && asked.resource_type != kBrokerResource &&
+      asked.resource_type != kGroupResource) {
     return SetError(out, KafkaError::kInvalidRequest,
-                    "only configs of topics and brokers can be altered");
+                    "only configs of topics, brokers and groups can be altered");
   }
   Forwarded::Resource resource;
   resource.set_type(static_cast<pb::ConfigRecord::ResourceType>(asked.resource_type));
@@ -72,6 +91,11 @@ void Prepare(const Resource& asked, bool repeated, Access& access, Forwarded* fo
       entry->set_operation(static_cast<Forwarded::Operation>(config.config_operation));
     }
     if (config.value.has_value()) entry->set_value(*config.value);
+  }
+  if (asked.resource_type == kGroupResource) {
+    constexpr bool kIsIncremental = requires { asked.configs[0].config_operation; };
+    const absl::Status valid = CheckGroupBounds(resource, kIsIncremental, defaults);
+    if (!valid.ok()) return SetError(out, KafkaError::kInvalidConfig, std::string(valid.message()));
   }
   *forward->add_resources() = std::move(resource);
 }
@@ -117,8 +141,8 @@ pb::NodeQuestion TakeKeyReloads(Forwarded::Resource* resource, bool validate_onl
 
 template <typename Request, typename Response>
 void Alter(std::string_view method, const RequestContext& context, const Request& request,
-           Reply<Response> reply, AdminCalls* admin, const BrokerConfig* broker,
-           NodeAnswers* node) {
+           Reply<Response> reply, AdminCalls* admin, const BrokerConfig* broker, NodeAnswers* node,
+           ImageView* images) {
   Response response;
   Forwarded forward;
   forward.set_validate_only(request.validate_only);
@@ -126,10 +150,13 @@ void Alter(std::string_view method, const RequestContext& context, const Request
   for (const auto& resource : request.resources) {
     keys.insert({resource.resource_type, resource.resource_name});
   }
+  const GroupDefaults defaults{images->image().get(), broker->node_id, &broker->static_configs,
+                               broker->settings};
   reply.access().AsksForEach(request.resources);
   for (const auto& resource : request.resources) {
     const bool repeated = keys.count({resource.resource_type, resource.resource_name}) > 1;
-    Prepare(resource, repeated, reply.access(), &forward, &response.responses.emplace_back());
+    Prepare(resource, repeated, defaults, reply.access(), &forward,
+            &response.responses.emplace_back());
   }
   const std::string self = std::to_string(broker->node_id.value());
   int own = -1;
@@ -163,15 +190,16 @@ void Alter(std::string_view method, const RequestContext& context, const Request
 
 void AlterConfigs(const RequestContext& context, const kafka::AlterConfigsRequest& request,
                   Reply<kafka::AlterConfigsResponse> reply, AdminCalls* admin,
-                  const BrokerConfig* broker, NodeAnswers* node) {
-  Alter("Controller.ReplaceConfigs", context, request, std::move(reply), admin, broker, node);
+                  const BrokerConfig* broker, NodeAnswers* node, ImageView* images) {
+  Alter("Controller.ReplaceConfigs", context, request, std::move(reply), admin, broker, node,
+        images);
 }
 
 void IncrementalAlterConfigs(const RequestContext& context,
                              const kafka::IncrementalAlterConfigsRequest& request,
                              Reply<kafka::IncrementalAlterConfigsResponse> reply, AdminCalls* admin,
-                             const BrokerConfig* broker, NodeAnswers* node) {
-  Alter("Controller.AlterConfigs", context, request, std::move(reply), admin, broker, node);
+                             const BrokerConfig* broker, NodeAnswers* node, ImageView* images) {
+  Alter("Controller.AlterConfigs", context, request, std::move(reply), admin, broker, node, images);
 }
 
 }  // namespace

@@ -22,6 +22,7 @@ enum class ConfigResourceKind : int8_t {
   kGroup = 32,
 };
 inline constexpr auto kTopicResource = static_cast<int8_t>(ConfigResourceKind::kTopic);
+inline constexpr auto kGroupResource = static_cast<int8_t>(ConfigResourceKind::kGroup);
 inline constexpr auto kBrokerResource = static_cast<int8_t>(ConfigResourceKind::kBroker);
 
 // Why a request may not do `operation`, to describe or to alter configs, with those of a resource;

@@ -14,6 +14,7 @@
 #include "broker/handlers/serve.h"
 #include "broker/handlers/topics/topic_rules.h"
 #include "metadata/config/config_table.h"
+#include "metadata/config/group_config.h"
 #include "metadata/config/topic_config.h"
 #include "proto/kafka/error.h"
 
@@ -75,6 +76,20 @@ void DescribeTopic(const BrokerConfig* config, ImageView* images,
     out->configs.push_back(EntryOf(request, key.name, key.type, std::string(key.documentation),
                                    TopicConfigSynonyms(image, asked.resource_name, config->node_id,
                                                        config->static_configs, key)));
+  }
+}
+
+void DescribeGroupConfigs(const BrokerConfig* config, const MetadataImage& image,
+                          const DescribeConfigsRequest& request, const Resource& asked,
+                          DescribedResource* out) {
+  if (asked.resource_name.empty())
+    return SetError(out, KafkaError::kInvalidRequest, "the group id must not be empty");
+  const GroupDefaults defaults{&image, config->node_id, &config->static_configs, config->settings};
+  const ConfigMap* const own = image.FindConfigs(ConfigResourceType::kGroup, asked.resource_name);
+  for (const ConfigKey& key : GroupConfigKeys()) {
+    if (!Asked(asked, key.name)) continue;
+    out->configs.push_back(EntryOf(request, key.name, key.type, std::string(key.text),
+                                   GroupConfigSynonyms(own, key.name, defaults)));
   }
 }
 
@@ -155,11 +170,13 @@ void DescribeConfigs(const RequestContext&, const DescribeConfigsRequest& reques
       SetError(&out, refusal);
     } else if (asked.resource_type == kTopicResource) {
       DescribeTopic(config, images, request, asked, &out);
+    } else if (asked.resource_type == kGroupResource) {
+      DescribeGroupConfigs(config, *images->image(), request, asked, &out);
     } else if (asked.resource_type == kBrokerResource) {
       DescribeBroker(config, images, request, asked, &out);
     } else {
       SetError(&out, KafkaError::kInvalidRequest,
-               "only configs of topics and brokers can be described");
+               "only configs of topics, brokers and groups can be described");
     }
   }
   reply.Send(response);

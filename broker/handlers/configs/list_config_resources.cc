@@ -27,7 +27,7 @@ constexpr int8_t kGroup = 32;
 // Before version 1 clients ask for client metrics alone, of which there are none here.
 std::set<int8_t> TypesOf(const ListConfigResourcesRequest& request, int16_t version) {
   if (version == 0) return {kClientMetrics};
-  if (request.resource_types.empty()) return {kTopic, kBroker};
+  if (request.resource_types.empty()) return {kTopic, kBroker, kGroup};
   return {request.resource_types.begin(), request.resource_types.end()};
 }
 
@@ -51,9 +51,13 @@ void ListConfigResources(const RequestContext& context, const ListConfigResource
           if (!broker.fenced) add(std::to_string(id.value()), type);
         }
         break;
+      case kGroup:
+        for (const auto& [resource, configs] : image->configs()) {
+          if (resource.type == ConfigResourceType::kGroup) add(resource.name, type);
+        }
+        break;
       case kBrokerLogger:
       case kClientMetrics:
-      case kGroup:
         break;  // have none here
       default:
         return reply.Refuse(KafkaError::kUnsupportedVersion);

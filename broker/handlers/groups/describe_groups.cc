@@ -33,7 +33,7 @@ void DescribeGroups(const RequestContext& context, const DescribeGroupsRequest& 
     GroupDescription description = groups->Describe(group_id);
     out.error_code = Code(description.error);
     if (description.error == KafkaError::kGroupIdNotFound) {
-      out.error_message = "group " + group_id + " does not exist";
+      out.error_message = "group " + group_id + " does not exist, or is not a classic group";
       // Before that version a group that is not there was a dead one.
       if (context.version() < kNotFoundVersion) out.error_code = Code(KafkaError::kNone);
     }

@@ -18,8 +18,6 @@ using kafka::KafkaError;
 using kafka::ListGroupsRequest;
 using kafka::ListGroupsResponse;
 
-constexpr char kClassic[] = "classic";
-
 // An empty filter lets everything pass; case does not matter.
 bool Passes(const std::vector<std::string>& filter, const std::string& value) {
   return filter.empty() || std::any_of(filter.begin(), filter.end(), [&](const std::string& f) {
@@ -36,7 +34,7 @@ void ListGroups(const RequestContext&, const ListGroupsRequest& request,
   if (listing.loading) response.error_code = Code(KafkaError::kCoordinatorLoadInProgress);
   for (auto& group : listing.groups) {
     if (!Passes(request.states_filter, group.state)) continue;
-    if (!Passes(request.types_filter, kClassic)) continue;
+    if (!Passes(request.types_filter, group.type)) continue;
     if (!allowed && !access.Shows(AclOperation::kDescribe, ResourceType::kGroup, group.group_id)) {
       continue;
     }
@@ -44,7 +42,7 @@ void ListGroups(const RequestContext&, const ListGroupsRequest& request,
     out.group_id = std::move(group.group_id);
     out.protocol_type = std::move(group.protocol_type);
     out.group_state = std::move(group.state);
-    out.group_type = kClassic;
+    out.group_type = group.type;
   }
   reply.Send(response);
 }

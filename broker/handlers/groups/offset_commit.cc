@@ -35,6 +35,7 @@ CommitRequest ToCommit(const MetadataImage& image, int16_t version,
   commit.member_id = request.member_id;
   commit.instance_id = request.group_instance_id;
   if (version >= kGroupIdNotFoundVersion) commit.unknown_group = KafkaError::kGroupIdNotFound;
+  commit.knows_member_epochs = version >= kGroupIdNotFoundVersion;
   if (request.retention_time_ms >= 0) {
     commit.retention = Millis(std::min(request.retention_time_ms, kRetentionMsMax));
   }

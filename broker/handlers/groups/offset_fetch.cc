@@ -156,9 +156,11 @@ OffsetFetchResponse FetchMany(ImageView* images, GroupCoordinator* groups, Acces
     }
     auto& out = response.groups.emplace_back();
     out.group_id = group.group_id;
-    const KafkaError error = FetchGroup(
+    KafkaError error = FetchGroup(
         images, groups, access, group.group_id, request.require_stable, asked,
         [](auto* topic, const Uuid& id) { topic->topic_id = id; }, &out.topics);
+    if (error == KafkaError::kNone)
+      error = groups->CheckFetch(group.group_id, group.member_id, group.member_epoch);
     out.error_code = Code(error);
     if (error != KafkaError::kNone) out.topics.clear();
     // All were asked for: a topic that is gone has no id to be named by.

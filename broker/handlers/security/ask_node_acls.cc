@@ -19,6 +19,7 @@ std::vector<AclOperation> ClusterOperationsFor(const pb::NodeQuestion& question)
   const bool is_known = Question::GetReflection()->GetUnknownFields(question).empty();
   switch (is_known ? question.question_case() : Question::QUESTION_NOT_SET) {
     case Question::kReadEvents:
+    case Question::kListRevocations:
     case Question::kReadOffsetChanges:
     case Question::kDescribeDisks:
     case Question::kReadRights:
@@ -75,6 +76,11 @@ class NodeAnswerFilter {
              (refusal.group().empty() || ShowsGroup(refusal.group())) &&
              (refusal.topic().empty() || Shows(ResourceType::kTopic, refusal.topic()));
     });
+    for (pb::NodeEvent& event : *events->mutable_events()) {
+      if (!event.has_group()) continue;
+      KeepOnly(event.mutable_group()->mutable_partitions(),
+               [this](const auto& one) { return Shows(ResourceType::kTopic, one.topic()); });
+    }
     if (HasOnCluster(AclOperation::kDescribeConfigs)) return;
     for (pb::NodeEvent& event : *events->mutable_events()) {
       if (event.has_offset_change()) event.mutable_offset_change()->clear_principal();

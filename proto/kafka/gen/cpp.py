@@ -227,7 +227,8 @@ def read_field(field, message, around):
     if field.struct:
         if not field.nullable:
             return ["%s.Read(in, version);" % name]
-        return ["if (in.Present(%s)) {" % null_ok, "  %s.emplace().Read(in, version);" % name,
+        present = "in.Present(%s)" % null_ok if field.tag is None else "in.Varint() > 0"
+        return ["if (%s) {" % present, "  %s.emplace().Read(in, version);" % name,
                 "} else {", "  %s.reset();" % name, "}"]
     if field.type in SCALARS:
         return ["%s = in.%s();" % (name, READS[field.type])]
@@ -250,7 +251,7 @@ def write_field(field, message, around, out="out"):
     if field.struct:
         if not field.nullable:
             return ["%s.Write(%s, version);" % (name, out)]
-        return ["%s.Int8(%s ? 1 : -1);" % (out, name),
+        return ["%s.Int8(%s ? 1 : %d);" % (out, name, -1 if field.tag is None else 0),
                 "if (%s) %s->Write(%s, version);" % (name, name, out)]
     if field.type in SCALARS:
         return ["%s.%s(%s);" % (out, READS[field.type], name)]
@@ -262,6 +263,8 @@ def write_field(field, message, around, out="out"):
 def differs(field):
     """A C++ test that a tagged field is not at its default and so must be written."""
     if field.nullable:
+        if not field.default:
+            return "{0} != decltype({0})(std::in_place)".format(field.member)
         if field.default != "null":
             raise ValueError("tagged nullable field without null default: " + field.name)
         return field.member + ".has_value()"

@@ -43,7 +43,8 @@ class Field:
 
     def __init__(self, name, versions):
         self.name = name
-        self.member = snake_case(name)
+        # The codec has a parameter "version".
+        self.member = "version_field" if name == "Version" else snake_case(name)
         self.versions = versions
         self.type = ""  # as in the schema, without [] and ?
         self.is_array = False

@@ -1,0 +1,155 @@
+#include "broker/group/classic_members.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/group/classic_payloads.h"
+#include "broker/group/consumer_protocol.h"
+
+namespace quorate {
+namespace {
+
+using kafka::KafkaError;
+
+KafkaError CheckGeneration(ConsumerGroup& group, const MemberIdentity& identity,
+                           int32_t generation) {
+  const GroupError error = CheckIdentity(group, identity.member_id, identity.instance_id);
+  if (!error.ok()) return error.code;
+  const ConsumerMember& member = *group.Find(identity.member_id);
+  if (!member.profile->is_classic()) return KafkaError::kUnknownMemberId;
+  return generation == member.progress.epoch ? KafkaError::kNone : KafkaError::kIllegalGeneration;
+}
+
+// A join pauses an eager consumer, so it waits until it can have all of its target.
+bool MustRejoin(const ConsumerGroup& group, const ConsumerMember& member) {
+  const MemberProgress& progress = member.progress;
+  if (progress.epoch < group.target().epoch || !progress.revoking.empty()) return true;
+  return progress.state == MemberProgress::State::kWaiting &&
+         std::ranges::all_of(*member.target, [&](const TopicPartition& id) {
+           return group.IsFree(id) || progress.Find(id) != nullptr;
+         });
+}
+
+}  // namespace
+
+std::optional<MemberProfile> ClassicProfileOf(const JoinRequest& request,
+                                              const MetadataImage& image) {
+  if (request.protocol_type != kConsumerProtocolType || request.protocols.empty())
+    return std::nullopt;
+  auto subscription = ReadClassicSubscription(request.protocols.front().metadata, image);
+  if (!subscription) return std::nullopt;
+  MemberProfile profile;
+  profile.instance_id = request.instance_id;
+  profile.rack = std::move(subscription->rack);
+  profile.client_id = request.client_id;
+  profile.client_host = request.client_host;
+  profile.topics = std::move(subscription->topics);
+  profile.rebalance_timeout = request.rebalance_timeout;
+  profile.classic_session_timeout = request.session_timeout;
+  // Copies, so that the group does not keep the request's frame.
+  for (const auto& [name, metadata] : request.protocols)
+    profile.classic_protocols.push_back({name, SharedBytes::Copy(metadata.view())});
+  return profile;
+}
+
+const GroupProtocol* CommonProtocol(const ConsumerGroup& group,
+                                    const std::vector<GroupProtocol>& offered,
+                                    const ConsumerMember* ignored) {
+  for (const GroupProtocol& protocol : offered) {
+    const auto agrees = [&](const auto& entry) {
+      const MemberProfile& profile = *entry.second.profile;
+      return &entry.second == ignored || !profile.is_classic() ||
+             std::ranges::count(profile.classic_protocols, protocol.name, &GroupProtocol::name) > 0;
+    };
+    if (std::ranges::all_of(group.members(), agrees)) return &protocol;
+  }
+  return nullptr;
+}
+
+KafkaError AcceptClassicJoin(ConsumerGroup& group, const JoinRequest& request,
+                             const std::string& member_id, const ConsumerContext& context) {
+  const GroupLimits& limits = *context.classic_limits;
+  if (request.session_timeout < limits.min_session_timeout ||
+      request.session_timeout > limits.max_session_timeout)
+    return KafkaError::kInvalidSessionTimeout;
+  const ConsumerMember* const known =
+      request.instance_id ? group.FindStatic(request.instance_id) : group.Find(member_id);
+  std::optional<MemberProfile> profile = ClassicProfileOf(request, *context.image);
+  if (!profile || CommonProtocol(group, request.protocols, known) == nullptr)
+    return KafkaError::kInconsistentGroupProtocol;
+  GroupError error;
+  if (request.instance_id && !request.member_id.empty())
+    error = CheckIdentity(group, member_id, request.instance_id);
+  if (error.ok()) error = CheckAdmission(group, member_id, *profile, context);
+  if (!error.ok()) return error.code;
+  if (request.member_id.empty() && !request.instance_id && request.require_known_member_id)
+    return KafkaError::kMemberIdRequired;
+  group.RenewSession(group.Update(member_id, *std::move(profile), ""), context);
+  return KafkaError::kNone;
+}
+
+JoinResult CompleteClassicJoin(ConsumerGroup& group, ConsumerMember& member,
+                               const ConsumerContext& context) {
+  const GroupProtocol& protocol = member.profile->classic_protocols.at(0);
+  const auto subscription = ReadClassicSubscription(protocol.metadata, *context.image);
+  // A join that does not revoke must not extend the time for it.
+  if (member.progress.revoking.empty()) member.step_deadline = MonoTime::Max();
+  group.Advance(
+      member,
+      subscription && member.progress.epoch > kJoinEpoch ? subscription->owned : PartitionSet(),
+      context);
+  group.AwaitStep(member, GroupEvent::Kind::kNoSync, context);
+  JoinResult result;
+  result.generation = member.progress.epoch;
+  result.protocol_type = kConsumerProtocolType;
+  result.protocol_name = protocol.name;
+  result.member_id = member.id;
+  return result;
+}
+
+SyncResult HandleClassicSync(ConsumerGroup& group, const SyncRequest& request,
+                             const ConsumerContext& context) {
+  SyncResult result;
+  result.error =
+      CheckGeneration(group, {request.member_id, request.instance_id}, request.generation);
+  if (result.error != KafkaError::kNone) return result;
+  ConsumerMember& member = *group.Find(request.member_id);
+  const MemberProfile& profile = *member.profile;
+  if ((request.protocol_type && *request.protocol_type != kConsumerProtocolType) ||
+      (request.protocol_name &&
+       std::ranges::count(profile.classic_protocols, *request.protocol_name,
+                          &GroupProtocol::name) == 0)) {
+    result.error = KafkaError::kInconsistentGroupProtocol;
+    return result;
+  }
+  group.RenewSession(member, context);
+  if (member.missed_step == GroupEvent::Kind::kNoSync) member.step_deadline = MonoTime::Max();
+  result.protocol_type = request.protocol_type;
+  result.protocol_name = request.protocol_name;
+  result.assignment =
+      WriteClassicAssignment(IdsOf(member.progress.assigned), profile, *context.image);
+  return result;
+}
+
+KafkaError HandleClassicHeartbeat(ConsumerGroup& group, const MemberIdentity& identity,
+                                  int32_t generation, const ConsumerContext& context) {
+  const KafkaError error = CheckGeneration(group, identity, generation);
+  if (error != KafkaError::kNone) return error;
+  ConsumerMember& member = *group.Find(identity.member_id);
+  group.RenewSession(member, context);
+  if (!MustRejoin(group, member)) return KafkaError::kNone;
+  group.AwaitStep(member, GroupEvent::Kind::kNotBack, context);
+  return KafkaError::kRebalanceInProgress;
+}
+
+KafkaError HandleClassicLeave(ConsumerGroup& group, const MemberIdentity& identity,
+                              const ConsumerContext& context) {
+  const ConsumerMember* const by_instance = group.FindStatic(identity.instance_id);
+  const std::string id =
+      identity.member_id.empty() && by_instance != nullptr ? by_instance->id : identity.member_id;
+  const GroupError error = CheckIdentity(group, id, identity.instance_id);
+  if (error.ok()) group.Remove(*group.Find(id), GroupEvent::Kind::kLeft, context);
+  return error.code;
+}
+
+}  // namespace quorate

@@ -1,0 +1,66 @@
+#include "broker/group/group_slot.h"
+
+#include <algorithm>
+
+#include "broker/group/consumer_views.h"
+
+namespace quorate {
+
+using kafka::KafkaError;
+
+KafkaError ErrorForSync(KafkaError error) {
+  return error == KafkaError::kCoordinatorLoadInProgress ? KafkaError::kRebalanceInProgress : error;
+}
+
+bool GroupSlot::IsUnstable(const OffsetKey& key) const {
+  return pending_commits.contains(key) ||
+         std::any_of(uncommitted.begin(), uncommitted.end(),
+                     [&](const auto& entry) { return entry.second.contains(key); });
+}
+
+void GroupSlot::AfterCommit(GroupWaiter waiter) const {
+  if (consumer == nullptr || consumer->writes.empty()) return waiter(KafkaError::kNone);
+  consumer->writes.Wait(std::move(waiter));
+}
+
+bool GroupSlot::IsIdle() const {
+  if (consumer == nullptr) return group.IsIdle();
+  return !IsDowngrading() && consumer->group->members().empty() && consumer->writes.empty() &&
+         consumer->awaiting_target.empty();
+}
+
+WallMillis GroupSlot::state_time() const {
+  return consumer_group() == nullptr ? group.state_time() : consumer_group()->target().time;
+}
+
+MonoTime GroupSlot::NextDeadline() const {
+  if (consumer == nullptr) return group.NextDeadline();
+  return IsDowngrading() ? MonoTime::Max() : consumer->group->NextDeadline();
+}
+
+std::optional<std::set<std::string>> GroupSlot::SubscribedTopics() const {
+  if (consumer == nullptr) return group.SubscribedTopics();
+  if (IsDowngrading() || consumer->group->members().empty()) return std::nullopt;
+  return SubscribedTopicsOf(*consumer->group);
+}
+
+std::set<OffsetKey> GroupSlot::AssignedPartitions(const MetadataImage& image) const {
+  std::set<OffsetKey> assigned;
+  for (const auto& [topic, number] : group.AssignedPartitions()) assigned.insert({topic, number});
+  if (consumer_group() == nullptr) return assigned;
+  for (const auto& [id, member] : consumer_group()->members()) {
+    for (const auto& [topic_id, index] : *member.target) {
+      if (const TopicImage* topic = image.FindTopic(topic_id))
+        assigned.insert({topic->name, index.value()});
+    }
+  }
+  return assigned;
+}
+
+std::optional<GroupListing> GroupSlot::Listing() const {
+  if (consumer != nullptr) return consumer->listing;
+  if (group.state() == GroupState::kDead) return std::nullopt;
+  return GroupListing{group.id(), group.protocol_type(), std::string(ToString(group.state()))};
+}
+
+}  // namespace quorate
