@@ -42,10 +42,15 @@ CheckResults CheckNodes(BrokerClients& clients, const MetadataImage& image, bool
 
 // Commands examine this many groups, and the console fewer; each costs several requests.
 inline constexpr size_t kMaxExaminedGroups = 5000;
+// A page cannot wait as long as a command.
+enum class GroupScan {
+  kFull,
+  kQuick,  // views at most 200 groups, and watches none while one is losing records
+};
 // What WhyGroup finds, for all groups. Watches those with members and lag for some seconds.
 CheckResults CheckGroups(BrokerClients& clients,
                          absl::FunctionRef<bool(const std::string& group)> may_describe,
-                         size_t max_groups = 200);
+                         GroupScan scan);
 
 // In an order in which causes precede their effects. Pure.
 WhyFindings AllFindings(const WhyFindings& metadata, const CheckResults& nodes,
@@ -57,9 +62,11 @@ CheckResults CheckRisks(BrokerClients& clients, const absl::StatusOr<MetadataPas
 
 // The clients whose requests for `topic` are being rejected.
 WhyFindings RejectedOn(BrokerClients& clients, const std::string& topic, Gaps* gaps);
-// The groups that lost records of `topic`.
-WhyFindings WhyReaders(BrokerClients& clients, const std::string& topic,
+// The groups that lost records of `subject` (orders or orders/3), or do not progress in it.
+WhyFindings WhyReaders(BrokerClients& clients, const std::string& subject,
                        std::vector<std::string>* missing);
+// The same for the partitions that are assigned to a client, given by its id or host.
+WhyFindings WhyMember(BrokerClients& clients, const std::string& client, Gaps* gaps);
 
 // One group, looked at for some seconds. `words` gets how it is, whether anything is wrong or not.
 // ERRORS: as ViewGroup.

@@ -17,6 +17,7 @@
 #include "diagnosis/checks.h"
 #include "diagnosis/client_troubles.h"
 #include "diagnosis/group_findings.h"
+#include "diagnosis/group_progress.h"
 #include "diagnosis/lacking_rights.h"
 #include "diagnosis/troubles.h"
 #include "history/moment.h"
@@ -67,10 +68,10 @@ std::string PlaceIn(BrokerClients& clients, const std::string& group, const std:
     }
   }
   if (members == 0) return "";
-  return absl::StrFormat("%s %s in group %s (%s), with %s; the group has a lag of %d", client,
+  return absl::StrFormat("%s %s in group %s (%s), with %s; the group has %s", client,
                          members == 1 ? "is" : absl::StrFormat("is %d members", members), group,
                          view->state, partitions.empty() ? "no partition" : SomeOf(partitions),
-                         view->lag());
+                         LagSummary(*view));
 }
 
 // Where it sits in groups, and whether it was thrown out there.
@@ -166,6 +167,7 @@ WhyFindings WhyClient(const absl::StatusOr<MetadataPast*>& past, BrokerClients& 
     }
   }
   LookAtGroups(clients, client, &traces, &findings, missing);
+  AddFindings(WhyMember(clients, client, missing), &findings);
   absl::Status looked = past.status();
   if (looked.ok()) looked = LookAtChanges(*past, clients.clock().WallNow(), client, &traces);
   if (!looked.ok()) {

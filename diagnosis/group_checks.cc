@@ -81,11 +81,10 @@ void AddLost(const GroupView& view, WhyFindings* findings) {
   }
 }
 
-// After records were lost, their offsets are used again. `topic`: "" for all.
-void AddOffsetsBeyondEnd(const GroupView& view, const std::string& topic, WhyFindings* findings) {
+// After records were lost, their offsets are used again.
+void AddOffsetsBeyondEnd(const GroupView& view, WhyFindings* findings) {
   for (const auto& [name, place] : view.positions) {
-    if (place.end < 0 || place.committed <= place.end || (!topic.empty() && name.first != topic))
-      continue;
+    if (place.end < 0 || place.committed <= place.end) continue;
     findings->push_back(
         {.weight = Weight::kNext,
          .kind = "group-beyond-end",
@@ -175,11 +174,47 @@ void NameTrims(BrokerClients& clients, WhyFindings* findings, Gaps* gaps) {
     ExplainTrims(ReadOffsetChanges(clients, "", topic).Take(gaps), findings);
 }
 
+// Whether only watching the group tells if it progresses.
+bool NeedsWatching(const Clock& clock, const WatchedGroup& group,
+                   const std::vector<pb::NodeEvent>& events) {
+  const GroupView& view = group.before;
+  const bool has_lag = std::ranges::any_of(view.positions, [&](const auto& one) {
+    return WaitingIn(one.second) > 0 && !group.ignored.contains(one.first);
+  });
+  return (!view.members.empty() && (has_lag || view.state != "Stable")) ||
+         MayBeInVain(clock, view.id, events);
+}
+
+// What CheckGroups finds in the partitions of `groups` that are not ignored.
+WhyFindings CheckSelected(BrokerClients& clients, std::vector<WatchedGroup> groups, Gaps* gaps) {
+  WhyFindings findings;
+  if (groups.empty()) return findings;
+  for (const WatchedGroup& group : groups) {
+    GroupView selected = group.before;
+    for (const PartitionName& name : group.ignored) selected.positions.erase(name);
+    AddFindings(DeletedUnread(selected, ""), &findings);
+    AddOffsetsBeyondEnd(selected, &findings);
+  }
+  std::map<std::string, std::vector<pb::NodeEvent>> events;  // by group
+  for (const pb::NodeEvent& one : ReadEvents(clients, "", gaps))
+    events[one.group().group()].push_back(one);
+  std::erase_if(groups, [&](const WatchedGroup& group) {
+    return !NeedsWatching(clients.clock(), group, events[group.before.id]);
+  });
+  Watch(clients, &groups);
+  std::vector<std::string> unused;
+  for (const WatchedGroup& group : groups)
+    AddProgress(clients.clock(), group, events[group.before.id], &findings, &unused);
+  NameTrims(clients, &findings, gaps);
+  return findings;
+}
+
 }  // namespace
 
 CheckResults CheckGroups(BrokerClients& clients,
                          absl::FunctionRef<bool(const std::string& group)> may_describe,
-                         size_t max_groups) {
+                         GroupScan scan) {
+  const size_t max_groups = scan == GroupScan::kQuick ? 200 : kMaxExaminedGroups;
   CheckResults out;
   const GroupList list = ListGroups(clients).Take(&out.missing);
   WhyFindings& findings = out.findings;
@@ -204,15 +239,14 @@ CheckResults CheckGroups(BrokerClients& clients,
     const auto view = ViewGroup(clients, group).Take(&out.missing);
     if (!view.ok() && !absl::IsNotFound(view.status()))
       out.missing.push_back(absl::StrFormat("group %s: %s", group, view.status().message()));
-    // A loss is reported at once.
-    const bool has_work = view.ok() && DeletedUnread(*view, "").empty() && !view->members.empty() &&
-                          (WaitingIn(*view) > 0 || view->state != "Stable");
-    if (has_work || (view.ok() && MayBeInVain(clients.clock(), group, own))) {
+    const bool reports_at_once = scan == GroupScan::kQuick && view.ok() && !view->members.empty() &&
+                                 !DeletedUnread(*view, "").empty();
+    if (view.ok() && !reports_at_once && NeedsWatching(clients.clock(), {*view}, own)) {
       watched.push_back({*view});
     } else {
       AddRestless(clients.clock(), group, own, GroupPace::kUnknown, &findings);
     }
-    if (view.ok()) AddOffsetsBeyondEnd(*view, "", &findings);
+    if (view.ok()) AddOffsetsBeyondEnd(*view, &findings);
     if (!view.ok() || view->lag() == 0) continue;
     AddFindings(DeletedUnread(*view, ""), &findings);
     if (line.state != "Empty" || WaitingIn(*view) == 0) continue;
@@ -223,7 +257,7 @@ CheckResults CheckGroups(BrokerClients& clients,
   const auto is_losing = [](const WhyFinding& one) {
     return !one.topic.empty() && one.weight == Weight::kNow;
   };
-  if (!watched.empty() && std::ranges::any_of(findings, is_losing)) {
+  if (scan == GroupScan::kQuick && !watched.empty() && std::ranges::any_of(findings, is_losing)) {
     out.missing.emplace_back("the progress of other groups, while one is losing records");
     for (const WatchedGroup& one : watched)
       AddRestless(clients.clock(), one.before.id, events[one.before.id], GroupPace::kUnknown,
@@ -239,15 +273,34 @@ CheckResults CheckGroups(BrokerClients& clients,
   return out;
 }
 
-WhyFindings WhyReaders(BrokerClients& clients, const std::string& topic,
+WhyFindings WhyReaders(BrokerClients& clients, const std::string& subject,
                        std::vector<std::string>* missing) {
-  WhyFindings findings;
+  std::vector<WatchedGroup> groups;
   for (const GroupView& view : ViewGroups(clients, kMaxExaminedGroups).Take(missing)) {
-    AddFindings(DeletedUnread(view, topic), &findings);
-    AddOffsetsBeyondEnd(view, topic, &findings);
+    WatchedGroup group = {view};
+    for (const auto& [name, position] : view.positions) {
+      if (subject != name.first && subject != absl::StrFormat("%s/%d", name.first, name.second))
+        group.ignored.insert(name);
+    }
+    if (group.ignored.size() < view.positions.size()) groups.push_back(std::move(group));
   }
-  NameTrims(clients, &findings, missing);
-  return findings;
+  return CheckSelected(clients, std::move(groups), missing);
+}
+
+WhyFindings WhyMember(BrokerClients& clients, const std::string& client, Gaps* gaps) {
+  const auto is_client = [&](const GroupMemberView& member) {
+    return member.client_id == client || member.host == client;
+  };
+  std::vector<WatchedGroup> groups;
+  for (const GroupView& view : ViewGroups(clients, kMaxExaminedGroups).Take(gaps)) {
+    if (std::ranges::none_of(view.members, is_client)) continue;
+    groups.push_back({view});
+    for (const auto& [name, position] : view.positions) {
+      const GroupMemberView* const owner = view.ReaderOf(name);
+      if (owner == nullptr || !is_client(*owner)) groups.back().ignored.insert(name);
+    }
+  }
+  return CheckSelected(clients, std::move(groups), gaps);
 }
 
 absl::StatusOr<WhyFindings> WhyGroup(BrokerClients& clients, const std::string& group,
@@ -272,9 +325,9 @@ absl::StatusOr<WhyFindings> WhyGroup(BrokerClients& clients, const std::string& 
   const bool in_vain = AddProgress(clients.clock(), watched[0], events, &findings, words);
   if (now.members.empty()) {
     WhyFinding unread = Unread(now, events);
-    words->push_back(absl::StrFormat(
-        "%s: no members; %s", group,
-        now.positions.empty() ? "it has committed nothing" : absl::StrFormat("lag %d", now.lag())));
+    words->push_back(
+        absl::StrFormat("%s: no members; %s", group,
+                        now.positions.empty() ? "it has committed nothing" : LagSummary(now)));
     if (!unread.because.empty()) {
       words->push_back(absl::StrFormat("the last one went %s ago: %s",
                                        SpanText(clients.clock().WallNow() - unread.since),
@@ -285,7 +338,7 @@ absl::StatusOr<WhyFindings> WhyGroup(BrokerClients& clients, const std::string& 
   }
   if (!now.members.empty()) AddMeanwhile(now, &findings);
   AddLost(now, &findings);
-  AddOffsetsBeyondEnd(now, "", &findings);
+  AddOffsetsBeyondEnd(now, &findings);
   NameTrims(clients, &findings, missing);
   for (std::string& note : OffsetChangeNotes(ReadOffsetChanges(clients, group, "").Take(missing)))
     words->push_back(std::move(note));

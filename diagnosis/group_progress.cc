@@ -70,6 +70,12 @@ int64_t WaitingIn(const GroupView& view) {
   return sum;
 }
 
+std::string LagSummary(const GroupView& view) {
+  const int64_t lag = view.lag(), waiting = WaitingIn(view);
+  if (lag == waiting) return absl::StrFormat("lag %d", lag);
+  return absl::StrFormat("lag %d (%d waiting, %d deleted unread)", lag, waiting, lag - waiting);
+}
+
 GroupPace PaceOf(const WatchedGroup& group) {
   bool has_committed = false;
   for (const auto& [name, position] : group.after.positions) {
@@ -118,7 +124,7 @@ void CompareProgress(const WatchedGroup& group, WhyFindings* findings,
                      std::vector<std::string>* words) {
   const GroupView& before = group.before;
   const GroupView& after = group.after;
-  const size_t already = findings->size();
+  bool is_stalled = false;
   int64_t read = 0;
   int64_t written = 0;
   int64_t most_written = 0;
@@ -142,7 +148,9 @@ void CompareProgress(const WatchedGroup& group, WhyFindings* findings,
         position.committed == was->second.committed) {
       // Clients take what one partition gave them before they go on with the next.
       const bool gets_on = busy.contains(OwnerOf(after, name)) || !IsRead(after, name.first);
-      if (!gets_on) findings->push_back(Stuck(after, name, position));
+      is_stalled |= !gets_on;
+      if (!gets_on && !group.ignored.contains(name))
+        findings->push_back(Stuck(after, name, position));
     }
   }
   const auto per_second = [&group](int64_t records) { return records * 1000 / group.span; };
@@ -150,10 +158,9 @@ void CompareProgress(const WatchedGroup& group, WhyFindings* findings,
       absl::StrFormat("%s: %s, %d members", after.id, after.state, after.members.size());
   words->push_back(after.positions.empty()
                        ? state + ", and nothing committed"
-                       : absl::StrFormat("%s, lag %d; reads %d records/s, %d/s are written", state,
-                                         after.lag(), per_second(read), per_second(written)));
-  if (findings->size() > already || !FallsBehind(read, written, WaitingIn(after), group.span))
-    return;
+                       : absl::StrFormat("%s, %s; reads %d records/s, %d/s are written", state,
+                                         LagSummary(after), per_second(read), per_second(written)));
+  if (is_stalled || !FallsBehind(read, written, WaitingIn(after), group.span)) return;
   WhyFinding finding;
   finding.weight = Weight::kNext;
   finding.kind = "group-falls-behind";

@@ -3,6 +3,8 @@
 // Watches consumer groups for some seconds, to find those that stall or fall behind.
 #pragma once
 
+#include <set>
+
 #include "admin/group_view.h"
 #include "diagnosis/group_findings.h"
 
@@ -12,12 +14,15 @@ namespace quorate {
 struct WatchedGroup {
   GroupView before;
   GroupView after = before;
-  WallMillis span = 0;  // between the two
+  WallMillis span = 0;                   // between the two
+  std::set<PartitionName> ignored = {};  // whose stalls are not reported
 };
 
 // The lag without the records that are already deleted.
 int64_t WaitingIn(const GroupPlace& position);
 int64_t WaitingIn(const GroupView& view);
+// "lag 8", or "lag 8 (5 waiting, 3 deleted unread)".
+std::string LagSummary(const GroupView& view);
 // Whether a member is assigned a partition of the topic.
 bool IsRead(const GroupView& view, const std::string& topic);
 

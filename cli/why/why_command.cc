@@ -147,7 +147,7 @@ int WhyAnything(const WhyOptions& options) {
   } else if (auto clients = ConnectBrokers(*asking); clients.ok()) {
     nodes = CheckNodes(*clients, troubles->image, has_controller);
     groups = CheckGroups(
-        *clients, [](const std::string&) { return true; }, kMaxExaminedGroups);
+        *clients, [](const std::string&) { return true; }, GroupScan::kFull);
     missing = nodes.missing;
     AddGaps(groups.missing, &missing);
     if (nodes.quorum) AddFindings(WhySplitQuorum(client, *clients, *nodes.quorum), &findings);
@@ -182,7 +182,7 @@ int WhyTopic(const WhyOptions& options) {
       AddFindings(WhyLogs(*clients, options.subject, &missing), &*findings);
       AddFindings(WhyHangingTransactions(*clients, image, options.subject, &missing), &*findings);
       AddFindings(RejectedOn(*clients, topic, &missing), &*findings);
-      AddFindings(WhyReaders(*clients, topic, &missing), &*findings);
+      AddFindings(WhyReaders(*clients, options.subject, &missing), &*findings);
     } else {
       missing.push_back("its groups: " + std::string(clients.status().message()));
     }
@@ -191,7 +191,7 @@ int WhyTopic(const WhyOptions& options) {
   return ReportFindings(
       kSchema, options, *std::move(findings), words, missing,
       absl::StrFormat("Nothing is wrong with %s: it has its leaders, all replicas are in sync, and "
-                      "no group lost records.",
+                      "no group is stalled or lost records.",
                       options.subject));
 }
 
@@ -248,6 +248,7 @@ int WhyOneClient(const WhyOptions& options) {
   std::vector<std::string> missing;
   const auto past = OpenPast(options.place);
   WhyFindings findings = WhyClient(Borrow(past), *clients, options.subject, &words, &missing);
+  if (past.ok()) ExplainFromHistory(past->get(), &findings, &missing);
   return ReportFindings(kSchema, options, std::move(findings), words, missing,
                         "No broker rejected its requests in the last day.");
 }

@@ -45,9 +45,12 @@ void ConditionReader::Check(bool has_controller) {
                       has_controller](BrokerClients& clients) -> absl::StatusOr<CheckResults> {
     const ImagePtr image = env->cluster->image();
     if (scope == Scope::kNodes) return CheckNodes(clients, *image, has_controller);
-    return CheckGroups(clients, [env](const std::string& group) {
-      return env->Shows(AclOperation::kDescribe, ResourceType::kGroup, group);
-    });
+    return CheckGroups(
+        clients,
+        [env](const std::string& group) {
+          return env->Shows(AclOperation::kDescribe, ResourceType::kGroup, group);
+        },
+        GroupScan::kQuick);
   };
   brokers_.Run(check, [this, started = started_](absl::StatusOr<CheckResults> results) {
     if (started != started_) return;

@@ -3,6 +3,7 @@ import json
 import os
 import shlex
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 
 from library_tests import AUTHORIZER, offset_commit_v2
 from why_tests import FAILED, FINDINGS, findings, on
@@ -34,6 +35,7 @@ def test_resets_and_trims_are_recorded_and_survive_a_kill(fixture):
     for text in (on(node, "metadata", "blame", "orders/0"), on(node, "why", "topic", "orders"),
                  on(node, "why", "group", "billing", code=FINDINGS)):
         check(reset in text and trim in text and "'quorate-cli' at 127.0.0.1" in text, text)
+    check("lag 8 (4 waiting, 4 deleted unread)" in text and "4 records wait" in text, text)
     check(trim in findings(node)["group-records-gone"]["because"], "retention is blamed")
     on(node, "group", "delete-offsets", "billing", "--topic", "orders", "--yes")
     on(node, "group", "delete", "billing", "--yes")
@@ -103,16 +105,33 @@ def test_undoing_an_acl_leaves_similar_acls_alone(fixture):
 
 def test_why_reports_the_stalled_group_that_why_group_finds(fixture):
     node = fixture.node().start()
-    create(node, "orders", "-p", "1")
-    produce_lines(node, "orders", ["x" * 999] * 2000)
-    # It blocks on its output, which is never read.
-    with subprocess.Popen([BINARY, "consume", "orders", "--group", "stuck", "--from-beginning",
-                           "--bootstrap-server", node.address], stdout=subprocess.PIPE) as consumer:
-        try:
+    consumers = []
+    try:
+        for name in "stuck", "losing":
+            create(node, name, "-p", "1")
+            produce_lines(node, name, ["x" * 999] * 500)
+            on(node, "topic", "alter", name, "-p", "2")
+            on(node, "group", "reset", name, "--topic", f"{name}:0", "--to-earliest", "--yes")
+            # It blocks on its output, which is never read.
+            consumers.append(subprocess.Popen(
+                [BINARY, "consume", name, "--group", name, "-X", f"client.id={name}", "-X",
+                 "enable.auto.commit=false", "--bootstrap-server", node.address],
+                stdout=subprocess.PIPE))
+        for consumer in consumers:
             os.read(consumer.stdout.fileno(), 1)
-            eventually(lambda: "stuck" in on(node, "why", code=FINDINGS), "nothing is wrong", 40)
-        finally:
+        on(node, "topic", "trim", "losing", "--before", "latest", "--yes")
+        stall, loss = {"group-stands-still"}, {"group-records-gone"}
+        expected = {"": stall | loss, "group stuck": stall, "topic stuck": stall,
+                    "topic stuck/0": stall, "topic stuck/1": set(), "client stuck": stall,
+                    "topic losing": loss, "client losing": loss, "client other": set()}
+        with ThreadPoolExecutor(len(expected)) as pool:
+            found = dict(pool.map(lambda line: (line, set(findings(node, *line.split()))),
+                                  expected))
+        check(found == expected, found)
+    finally:
+        for consumer in consumers:
             consumer.kill()
+            consumer.communicate()
 
 
 def test_why_names_a_throttle_a_drain_and_a_lost_quorum(fixture):
