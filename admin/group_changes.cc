@@ -60,7 +60,9 @@ PlannedOffset PlanPartition(const GroupPlace& at, const OffsetGoal& goal, int64_
   if (goal.kind == Kind::kSince) return {since >= 0 ? since : at.end, since};
   if (goal.kind == Kind::kRewind)
     return exactly(since >= 0 ? std::min(since, at.committed) : at.committed);
-  const int64_t wanted = goal.kind == Kind::kShift ? at.committed + goal.value : given;
+  const int64_t wanted = goal.kind == Kind::kShift
+                             ? at.committed + std::min(goal.value, INT64_MAX - at.committed)
+                             : given;
   return {wanted > at.end ? at.end : std::max(wanted, at.begin), wanted};
 }
 

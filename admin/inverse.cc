@@ -6,6 +6,7 @@
 #include "absl/strings/str_format.h"
 #include "admin/acls.h"
 #include "admin/configs.h"
+#include "admin/suggestion.h"
 #include "base/status_macros.h"
 #include "history/access_words.h"
 #include "history/past_answers.h"
@@ -50,6 +51,25 @@ absl::Status ApplyAclInverse(BrokerChannel& broker, const Inverse& inverse) {
   return filters.empty() ? absl::OkStatus() : DeleteAcls(broker, filters).status();
 }
 
+std::optional<Uuid> TopicIdIn(const PartChange& change) {
+  for (const FieldChange& field : change.fields) {
+    if (field.now.name == "topic_id") return Uuid::Parse(ToString(field.now.value));
+  }
+  return std::nullopt;
+}
+
+// What to do if `later` prevents undoing `change`. Undoing a later creation would delete a live
+// topic.
+std::string AdviceOnConflict(const PartChange& change, const PartChange& later) {
+  if (change.path.parts()[0] != "topics") return "undo that first";
+  const std::optional<Uuid> id = TopicIdIn(change);
+  if (change.kind != PartChange::Kind::kRemoved || !id) return "use `quorate topic delete` instead";
+  if (id == TopicIdIn(later)) return "that already undid the deletion";
+  return "restore the earlier topic with " +
+         Suggestion("topic restore {topic} --id {id}", change.path.parts()[1], id->ToString())
+             .text();
+}
+
 // What takes `change` back. ERRORS: kFailedPrecondition: nothing does.
 absl::Status Add(const PartChange& change, Inverse* inverse) {
   const std::vector<std::string>& parts = change.path.parts();
@@ -72,10 +92,7 @@ absl::Status Add(const PartChange& change, Inverse* inverse) {
       return absl::OkStatus();
     }
     if (change.kind == PartChange::Kind::kRemoved) {
-      const auto id = std::find_if(change.fields.begin(), change.fields.end(),
-                                   [](const FieldChange& f) { return f.now.name == "topic_id"; });
-      const auto uuid =
-          id == change.fields.end() ? std::nullopt : Uuid::Parse(ToString(id->now.value));
+      const auto uuid = TopicIdIn(change);
       if (!uuid) return absl::InternalError("a topic without an id");
       inverse->topics_to_restore.emplace_back(parts[1], *uuid);
       inverse->words.push_back(absl::StrFormat("%s: comes back, with its records", name));
@@ -117,12 +134,9 @@ absl::Status CheckUntouched(MetadataPast* past, LogIndex behind, const PartChang
   return walk.GoTo(std::nullopt, [&](const PastChange& later) {
     for (const PartChange& one : ChangesIn(later.before, later.after, later.delta, change.path)) {
       if (one.path != change.path) continue;
-      return Refusal(
-          absl::StrFormat("record %d changed %s since (%s): %s", later.records.front().value(),
-                          change.path.ToShortString(), InWords(one),
-                          one.path.parts()[0] == "topics" && one.kind == PartChange::Kind::kChanged
-                              ? "use `quorate topic delete` instead"
-                              : "undo that first"));
+      return Refusal(absl::StrFormat("record %d changed %s since (%s): %s",
+                                     later.records.front().value(), change.path.ToShortString(),
+                                     InWords(one), AdviceOnConflict(change, one)));
     }
     return absl::OkStatus();
   });
@@ -144,6 +158,17 @@ bool GoesWithATopic(const PartChange& change, const std::vector<PartChange>& cha
 }
 
 }  // namespace
+
+ConfigEdits Inverse::Edits() const {
+  ConfigEdits edits;
+  for (const OldSetting& old : settings) {
+    const auto& parts = old.path.parts();  // configs, topics or brokers, name, key
+    const int8_t type = parts[1] == "topics" ? kTopicResource : kBrokerResource;
+    const std::string name = parts[1] == "brokers" && parts[2] == kDefaultConfigs ? "" : parts[2];
+    edits[{type, name}].push_back({parts[3], old.value});
+  }
+  return edits;
+}
 
 absl::StatusOr<Inverse> InverseOf(MetadataPast* past, LogIndex index) {
   Q_ASSIGN_OR_RETURN(PastWalk walk, past->WalkTo(index, RecordFocus(StatePath())));
@@ -177,13 +202,7 @@ absl::StatusOr<std::vector<DisplacedTopic>> ApplyInverse(BrokerChannel& broker,
                                                          const Inverse& inverse, bool dry_run) {
   if (inverse.changes_acls())
     Q_RETURN_IF_ERROR(dry_run ? CheckMayAlterCluster(broker) : ApplyAclInverse(broker, inverse));
-  ConfigEdits edits;
-  for (const OldSetting& old : inverse.settings) {
-    const auto& parts = old.path.parts();  // configs, topics or brokers, name, key
-    const int8_t type = parts[1] == "topics" ? kTopicResource : kBrokerResource;
-    const std::string name = parts[1] == "brokers" && parts[2] == kDefaultConfigs ? "" : parts[2];
-    edits[{type, name}].push_back({parts[3], old.value});
-  }
+  const ConfigEdits edits = inverse.Edits();
   if (!edits.empty()) Q_RETURN_IF_ERROR(ChangeConfigs(broker, edits, dry_run));
   if (!dry_run) Q_RETURN_IF_ERROR(DeleteTopics(broker, inverse.topics_to_delete).status());
   if (inverse.topics_to_restore.empty()) return std::vector<DisplacedTopic>();

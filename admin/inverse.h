@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "admin/configs.h"
 #include "admin/deleted_topics.h"
 #include "base/uuid.h"
 #include "client/broker_channel.h"
@@ -32,6 +33,7 @@ struct Inverse {
   std::vector<Acl> acls_to_delete;
   std::vector<std::string> words;
 
+  ConfigEdits Edits() const;  // of `settings`
   bool changes_acls() const { return !acls_to_create.empty() || !acls_to_delete.empty(); }
 };
 

@@ -161,13 +161,7 @@ absl::StatusOr<KeepConfigs> KeepConfigsOf(BrokerClients& clients, const std::str
                                      {{"cleanup.policy", "retention.bytes", "retention.ms"}}));
   KeepConfigs configs;
   for (const DescribedConfig& config : described) {
-    const std::string value = config.value.value_or("");
-    configs.values[config.name] = value;
-    std::string& other = configs.without_own[config.name] = value;
-    const auto& synonyms = config.synonyms;
-    if (synonyms.size() > 1 && synonyms[0].source == kSourceTopic) {
-      other = synonyms[1].value.value_or("");
-    }
+    configs.values[config.name] = config.value.value_or("");
   }
   return configs;
 }

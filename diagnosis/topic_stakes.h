@@ -65,11 +65,9 @@ absl::StatusOr<TopicStakes> StakesOf(BrokerClients& clients, const std::string& 
 // Each fact a sentence: "1000 records, the oldest of ..", "read by billing: 2 members, ..".
 std::vector<std::string> InWords(const TopicStakes& stakes, WallMillis now);
 
-// The values that decide how long a topic keeps records, and what would count without the topic's
-// own, by key.
+// The values that decide how long a topic keeps records, by key.
 struct KeepConfigs {
   std::map<std::string, std::string> values;
-  std::map<std::string, std::string> without_own;
 };
 absl::StatusOr<KeepConfigs> KeepConfigsOf(BrokerClients& clients, const std::string& topic);
 

@@ -10,7 +10,9 @@
 namespace quorate {
 
 inline absl::StatusOr<BlockingBrokers> ConnectBrokers(const ClientOptions& options) {
-  return BlockingBrokers::Connect(options.access, options.timeout_ms);
+  auto clients = BlockingBrokers::Connect(options.access, options.timeout_ms);
+  if (clients.ok()) NoteClusterReached();
+  return clients;
 }
 
 // Calls `action` with the BrokerClients, and returns its exit code. A failure to connect is
@@ -26,6 +28,7 @@ template <typename Result, typename... Parameters>
 Result RunOnce(const ClientOptions& options, Result (*operation)(BrokerChannel&, Parameters...),
                const auto&... arguments) {
   Q_ASSIGN_OR_RETURN(const auto client, AdminClient::Connect(options.access, options.timeout_ms));
+  NoteClusterReached();
   return operation(*client, arguments...);
 }
 

@@ -19,6 +19,7 @@
 #include "cli/records/property.h"
 #include "cli/terminal/output.h"
 #include "cli/topic/topic_options.h"
+#include "diagnosis/config_risks.h"
 #include "history/past_answers.h"
 #include "metadata/cleanup_pause.h"
 #include "metadata/config/config_text.h"
@@ -149,7 +150,12 @@ void PrintRisks(BrokerClients& clients, const ConfigOwner& owner,
     for (const std::string& line : CleanupRiskLines(clients, options.client, ""))
       PrintLine("  " + Printable(line));
   }
-  if (owner.type != kTopicResource) return;
+  if (owner.type != kTopicResource) {
+    const ConfigEdits edits = {{{owner.type, owner.name}, changes}};
+    for (const std::string& line : RecordsAtRisk(clients, edits).Take(CommandGaps()))
+      PrintLine("  " + Printable(line));
+    return;
+  }
   TopicOptions altered;
   altered.client = options.client;
   altered.topic = owner.name;

@@ -21,6 +21,7 @@
 #include "metadata/config/topic_config.h"
 #include "node/config/config_keys.h"
 #include "node/node_settings.h"
+#include "proto/kafka/status_to_error.h"
 #include "security/login/hide_secrets.h"
 
 namespace quorate {
@@ -75,13 +76,22 @@ absl::StatusOr<std::vector<ConfigOwner>> Owners(BrokerClients& clients, bool top
   return owners;
 }
 
+// Records a broker's error about one of several owners as a gap, so that the others are listed.
+bool SkipsOwner(const ConfigOwner& owner, const absl::Status& status) {
+  if (status.ok() || !kafka::CarriedError(status)) return false;
+  CommandGaps()->push_back(absl::StrFormat("%s: %s", owner.Text(), status.message()));
+  return true;
+}
+
 absl::Status PrintAll(BrokerClients& clients, const ConfigOptions& options) {
   Q_ASSIGN_OR_RETURN(const auto owners, Owners(clients, true, true));
   json out = {{"schema", "quorate.config.list/1"}, {"configs", json::array()}};
   std::vector<std::vector<std::string>> rows;
   for (const ConfigOwner& owner : owners) {
-    Q_ASSIGN_OR_RETURN(const auto configs, SettingsOf(clients, owner));
-    for (const DescribedConfig& config : configs) {
+    const auto configs = SettingsOf(clients, owner);
+    if (SkipsOwner(owner, configs.status())) continue;
+    Q_RETURN_IF_ERROR(configs.status());
+    for (const DescribedConfig& config : *configs) {
       if (!IsOwn(owner, config)) continue;
       rows.push_back({owner.Text(), config.name, ValueText(config)});
       out["configs"].push_back({{"for", KindOf(owner)},
@@ -228,11 +238,14 @@ int DescribeOwners(const ConfigOptions& options) {
       if (!all.ok()) return ReportConfigError(options, what, all.status());
       owners = *std::move(all);
     }
+    int code = kExitDone;
     for (const ConfigOwner& one : owners) {
       const absl::Status described = DescribeOwnerConfigs(clients, one, options);
-      if (!described.ok()) return ReportConfigError(options, what, described);
+      if (described.ok()) continue;
+      if (*owner || !SkipsOwner(one, described)) return ReportConfigError(options, what, described);
+      code = kExitPartly;
     }
-    return +kExitDone;
+    return code;
   });
 }
 

@@ -82,7 +82,12 @@ std::optional<OffsetLine> LineOf(const std::vector<std::string>& fields, const s
 
 // Puts the columns that the header names in the order of --export, and drops the others.
 absl::Status OrderOffsetColumns(PartitionCsv* table) {
-  if (!table->header) return absl::OkStatus();
+  if (!table->header) {
+    for (CsvRow& row : table->rows) {
+      if (row.fields.size() == 4) row.fields[0] = row.exact[0];
+    }
+    return absl::OkStatus();
+  }
   const auto group = table->Column({"group", "groupid", "groupname", "consumergroup"});
   const auto topic = table->TopicColumn();
   const auto partition = table->PartitionColumn();
@@ -93,7 +98,7 @@ absl::Status OrderOffsetColumns(PartitionCsv* table) {
     if (row.fields.size() > table->header->fields.size())
       return row.Error("it has more fields than the header row");
     std::vector<std::string> fields = {row.Field(topic), row.Field(partition), row.Field(offset)};
-    if (group) fields.insert(fields.begin(), row.Field(group));
+    if (group) fields.insert(fields.begin(), *group < row.exact.size() ? row.exact[*group] : "");
     row.fields = std::move(fields);
   }
   return absl::OkStatus();

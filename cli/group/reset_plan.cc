@@ -1,5 +1,6 @@
 #include "cli/group/reset_plan.h"
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -93,6 +94,31 @@ absl::StatusOr<std::vector<std::string>> GroupsToReset(BrokerClients& clients,
   return options.groups;
 }
 
+// Keeps the lines that --topic selects. Under Kafka's name, the whole file applies.
+absl::Status SelectOffsetLines(const GroupOptions& options, std::vector<OffsetLine>* lines) {
+  if (options.topics.empty()) return absl::OkStatus();
+  std::set<PartitionName> others;
+  for (const OffsetLine& line : *lines) others.insert(line.partition);
+  for (const std::string& text : options.topics) {
+    Q_ASSIGN_OR_RETURN(const NamedPartitions named, ParseNamedPartitions(text));
+    const auto is_named = [&](const PartitionName& name) {
+      return name.first == named.topic &&
+             (named.partitions.empty() || std::ranges::count(named.partitions, name.second) > 0);
+    };
+    if (!options.kafka_output && std::ranges::none_of(*lines, is_named, &OffsetLine::partition))
+      return absl::InvalidArgumentError(options.goal.from_file + " has no offsets of " + text);
+    std::erase_if(others, is_named);
+  }
+  if (others.empty()) return absl::OkStatus();
+  if (options.kafka_output) {
+    Note("warning: --from-file also resets the partitions that --topic does not select");
+    return absl::OkStatus();
+  }
+  std::erase_if(*lines, [&](const OffsetLine& line) { return others.contains(line.partition); });
+  Note("note: --topic leaves out " + Counted(std::ssize(others), "partition") + " of the file");
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 void Note(const std::string& text) {
@@ -114,6 +140,7 @@ absl::StatusOr<ResetWish> WishOf(const GroupOptions& options) {
     if (offsets->empty())
       return absl::InvalidArgumentError(options.goal.from_file + " has no offsets");
     wish.lines = *std::move(offsets);
+    Q_RETURN_IF_ERROR(SelectOffsetLines(options, &wish.lines));
   } else if (options.topics.empty() && !options.all_topics) {
     return absl::InvalidArgumentError("no topic is selected. Give --topic orders, or --all-topics");
   }

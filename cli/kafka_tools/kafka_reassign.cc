@@ -63,10 +63,24 @@ class Reassigner {
     Q_ASSIGN_OR_RETURN(now_, ReadLayout(clients_, plan_.Topics()));
     std::erase_if(now_.replicas,
                   [this](const auto& one) { return !plan_.replicas.contains(one.first); });
+    for (const auto& [name, ids] : plan_.replicas) {
+      if (!options_.execute && !now_.replicas.contains(name))
+        CommandGaps()->push_back("partition " + KafkaPartitionName(name) + " does not exist");
+    }
     return options_.execute ? Execute() : options_.verify ? Verify() : Cancel();
   }
 
  private:
+  // Omits replicas that are still being added, which would raise the replication factor.
+  std::string RollbackJson() const {
+    ReplicaLayout before = now_;
+    for (auto& [name, ids] : before.replicas) {
+      if (!ongoing_.contains(name)) continue;
+      for (const int32_t id : ongoing_.at(name).adding) std::erase(ids, id);
+    }
+    return ReassignmentJson(std::move(before));
+  }
+
   absl::Status Generate() {
     Q_ASSIGN_OR_RETURN(const auto topics, ReadJsonFile(options_.topics_file, ParseTopicsJson));
     std::set<int32_t> brokers;
@@ -86,7 +100,7 @@ class Reassigner {
     }
     Q_ASSIGN_OR_RETURN(plan_.replicas,
                        ProposeAssignments(clients_, settled, brokers, !options_.ignore_racks));
-    PrintLine("Current partition replica assignment\n" + ReassignmentJson(now_));
+    PrintLine("Current partition replica assignment\n" + RollbackJson());
     PrintLine("\nProposed partition reassignment configuration\n" + ReassignmentJson(plan_));
     return absl::OkStatus();
   }
@@ -137,7 +151,7 @@ class Reassigner {
 
   absl::Status Execute() {
     Q_RETURN_IF_ERROR(CheckPlan());
-    PrintLine("Current partition replica assignment\n\n" + ReassignmentJson(now_));
+    PrintLine("Current partition replica assignment\n\n" + RollbackJson());
     PrintLine("\nSave this to use as the --reassignment-json-file option during rollback");
     if (options_.throttle >= 0 || options_.log_dir_throttle >= 0) {
       PrintLine(
@@ -172,6 +186,7 @@ class Reassigner {
     for (const auto& [id, paths] : plan_.paths) {
       for (const auto& [name, path] : paths) {
         PrintLine(Printable(LogDirStatus(id, name, path)));
+        if (!now_.replicas.contains(name)) continue;
         is_done &= !now_.paths[id][name].empty() && now_.future_paths[id][name].empty();
       }
     }
@@ -295,7 +310,13 @@ class Reassigner {
                               absl::StrJoin(ids, ",")));
     PrintLine(Printable(absl::StrFormat("%s topic-level throttles on topic%s %s", verb,
                                         PluralS(topics.size()), absl::StrJoin(topics, ","))));
-    return ChangeConfigs(clients_, NoThrottles(ids, topics), options_.dry_run);
+    const absl::Status cleared =
+        ChangeConfigs(clients_, NoThrottles(ids, topics), options_.dry_run);
+    if (kafka::CarriedError(cleared) != kafka::KafkaError::kUnknownTopicOrPartition) return cleared;
+    Q_RETURN_IF_ERROR(ChangeConfigs(clients_, NoThrottles(ids, now_.Topics()), options_.dry_run));
+    return absl::NotFoundError(
+        absl::StrFormat("a topic of the plan does not exist; the other throttles %s cleared",
+                        options_.dry_run ? "would be" : "were"));
   }
 
   const char* Outcome() const { return options_.dry_run ? "Would have" : "Successfully"; }

@@ -5,12 +5,14 @@
 #include "admin/inverse.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
+#include "cli/commands/with_brokers.h"
 #include "cli/metadata/metadata_commands.h"
 #include "cli/metadata/metadata_source.h"
 #include "cli/security/acl_options.h"
 #include "cli/terminal/output.h"
 #include "cli/topic/topic_options.h"
 #include "client/blocking/admin_client.h"
+#include "diagnosis/config_risks.h"
 
 namespace quorate {
 namespace {
@@ -24,7 +26,12 @@ struct UndoOptions {
 
 absl::Status Undo(const UndoOptions& options) {
   Q_ASSIGN_OR_RETURN(const auto past, OpenPast(options.place));
-  Q_ASSIGN_OR_RETURN(const Inverse inverse, InverseOf(past.get(), LogIndex(options.index)));
+  const auto found = InverseOf(past.get(), LogIndex(options.index));
+  if (const std::string why(found.status().message());
+      why.find("restore the earlier topic") != why.npos)
+    return absl::FailedPreconditionError(WithLogin(options.place.client, why));
+  Q_RETURN_IF_ERROR(found.status());
+  const Inverse& inverse = *found;
   for (const std::string& line : inverse.words) PrintLine(Printable(line));
   const int timeout_ms = options.place.client.timeout_ms;
   Q_ASSIGN_OR_RETURN(const auto client,
@@ -32,6 +39,14 @@ absl::Status Undo(const UndoOptions& options) {
   Q_RETURN_IF_ERROR(ApplyInverse(*client, inverse, /*dry_run=*/true).status());
   if (!inverse.acls_to_delete.empty())
     WarnAfterRemoval(options.place.client, inverse.acls_to_delete);
+  if (!inverse.settings.empty() && (options.dry_run || !options.yes)) {
+    Q_ASSIGN_OR_RETURN(BlockingBrokers clients, ConnectBrokers(options.place.client));
+    Gaps gaps;
+    for (const std::string& line :
+         RecordsAtRisk(clients, inverse.Edits()).Take(options.dry_run ? CommandGaps() : &gaps))
+      PrintLine("  " + Printable(line));
+    for (const std::string& line : gaps) PrintLine("  not counted: " + Printable(line));
+  }
   if (options.dry_run) return absl::OkStatus();
   if (!Confirmed(options.yes, "Do that?")) return NotConfirmed();
   Q_ASSIGN_OR_RETURN(const auto displaced, ApplyInverse(*client, inverse, /*dry_run=*/false));

@@ -17,6 +17,7 @@
 #include "cli/records/consume_options.h"
 #include "cli/records/property.h"
 #include "cli/records/record_format.h"
+#include "cli/records/skipped_records.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/stop_signal.h"
@@ -60,6 +61,7 @@ absl::StatusOr<int32_t> Begin(Consumer& consumer, const ConsumeOptions& options,
                                                topics.front(), options.partition, all - 1));
   }
   Q_RETURN_IF_ERROR(consumer.Assign(partitions, start));
+  ReportDeletedStart(consumer, options, partitions, start);
   return all;
 }
 
@@ -75,8 +77,9 @@ class Reading {
   Reading(const Reading&) = delete;
   Reading& operator=(const Reading&) = delete;
 
-  // Returns the exit code, whatever was wrong being said.
-  int Run();
+  // Returns the exit code, whatever was wrong being said. Calls `on_joined` when the group first
+  // assigns partitions, before any record is written.
+  int Run(absl::FunctionRef<void()> on_joined);
 
  private:
   void Write(const ConsumedRecord& record);
@@ -188,13 +191,18 @@ std::optional<int> Reading::OnSilence() {
               "shows partitions without a leader"));
 }
 
-int Reading::Run() {
+int Reading::Run(absl::FunctionRef<void()> on_joined) {
+  bool is_joining = !options_.group.empty();
   std::optional<int> end;
   while (!end && !Interrupted() && (options_.max_messages < 0 || count_ < options_.max_messages)) {
     absl::StatusOr<Consumer::Polled> polled = consumer_.Poll(kConsumerPollMs);
     if (!polled.ok()) {
       FlushOutput();
       return ReportError("consume", polled.status());
+    }
+    if (is_joining && consumer_.partitions_given().value_or(0) > 0) {
+      is_joining = false;
+      on_joined();
     }
     if (polled->record) {
       Write(*polled->record);
@@ -305,18 +313,10 @@ int Consume(ConsumeOptions options) {
   if (const auto code = CannotBegin(options, properties, consumer, &topics)) return *code;
   const absl::StatusOr<int32_t> partitions = Begin(consumer, options, topics, *start);
   if (!partitions.ok()) return ReportError("consume", partitions.status());
-  if (*start >= 0 && options.has_partition) {
-    const auto range =
-        consumer.QueryWatermarks(topics[0], options.partition, options.client.timeout_ms);
-    if (range.ok() && *start < range->first)
-      CommandGaps()->push_back(absl::StrFormat(
-          "offset %d is deleted, so auto.offset.reset applied; the partition starts at %d", *start,
-          range->first));
-  }
   CatchStopSignals();
   std::signal(SIGPIPE, SIG_IGN);  // Who reads the output may go; the group is left all the same.
   Reading reading(consumer, options, format, *partitions);
-  const int code = reading.Run();
+  const int code = reading.Run([&] { ReportInvalidCommits(options, properties, topics); });
   consumer.Close();  // Commits, with a group, and leaves it.
   return code;
 }

@@ -51,6 +51,22 @@ void AddUses(const pb::RightsUsed& used, Remembered* all) {
   all->since = std::max(all->since, used.since_ms());
 }
 
+// Sums up what several brokers counted for the same client and permission.
+std::vector<NeededRight> MergeUses(const std::vector<NeededRight>& uses) {
+  const auto key = [](const NeededRight& one) {
+    return std::tie(one.principal, one.host, one.client_id, one.type, one.name, one.operation);
+  };
+  std::map<decltype(key(uses[0])), size_t> indexes;
+  std::vector<NeededRight> merged;
+  for (const NeededRight& one : uses) {
+    const auto [found, is_new] = indexes.emplace(key(one), merged.size());
+    NeededRight& sum = is_new ? merged.emplace_back(one) : merged[found->second];
+    if (!is_new) sum.times += one.times;
+    sum.last_ms = std::max(sum.last_ms, one.last_ms);
+  }
+  return merged;
+}
+
 absl::StatusOr<pb::RightsUsed> AskForRights(BrokerClients& clients, int32_t broker,
                                             std::set<int32_t>* unlisted) {
   pb::NodeQuestion question;
@@ -80,6 +96,7 @@ absl::StatusOr<Remembered> ReadRemembered(BrokerClients& clients) {
                                           Printable(std::string(used.status().message()))));
   }
   if (all.missing.size() == clients.brokers().size()) return first;
+  all.needed = MergeUses(all.needed);
   for (const int32_t id : unlisted)
     all.missing.push_back(absl::StrFormat("broker %d lacks this listener and was not asked", id));
   AddGaps(DownBrokers(clients), &all.missing);

@@ -26,7 +26,8 @@ namespace quorate {
 struct CsvRow {
   size_t number = 0;  // from 1
   std::string text;
-  std::vector<std::string> fields;  // without quotes, padding and trailing empty fields
+  std::vector<std::string> fields;      // without quotes, padding and trailing empty fields
+  std::vector<std::string> exact = {};  // with the spaces inside quotes, which a group id may have
 
   // Empty if there is no such column.
   std::string Field(std::optional<size_t> column) const;

@@ -30,6 +30,8 @@ std::string Variable(const char* name, const char* otherwise) {
   return value == nullptr || *value == '\0' ? otherwise : value;
 }
 
+bool has_reached_cluster = false;
+
 std::string DefaultBootstrap() { return Variable("QUORATE_BOOTSTRAP_SERVER", "localhost:9092"); }
 
 // What a command line says of the cluster, or the environment.
@@ -186,12 +188,16 @@ int ReportUsage(std::string_view what, const absl::Status& status, std::string_v
   return kExitUsage;
 }
 
+void NoteClusterReached() { has_reached_cluster = true; }
+
 int ReportUnreached(std::string_view what, const absl::Status& status,
                     const ClientOptions& options) {
   const bool refused =
       kafka::CarriedError(status) || absl::IsPermissionDenied(status) || HasListenerHint(status);
   if (refused) return ReportError(what, status);  // it was reached
   if (absl::IsInvalidArgument(status)) return ReportUsage(what, status);
+  if (has_reached_cluster && absl::IsUnavailable(status))
+    return ReportError(what, status, Suggest(options, Suggestion("why")));
   // Who named a server knows of it; who did not may have none.
   return ReportError(what, status,
                      options.access.servers() == DefaultBootstrap() && absl::IsUnavailable(status)

@@ -84,6 +84,8 @@ int ReportUsage(std::string_view what, const absl::Status& status, std::string_v
 // (kInvalidArgument, kExitUsage).
 int ReportUnreached(std::string_view what, const absl::Status& status,
                     const ClientOptions& options);
+// From now on, ReportUnreached suggests a diagnosis instead of starting a cluster.
+void NoteClusterReached();
 
 // ReportUnreached, but every Kafka error gives kExitFailed, even a timeout.
 int ReportRejected(std::string_view what, const absl::Status& status, const ClientOptions& options);

@@ -22,6 +22,7 @@
 #include "cli/terminal/output.h"
 #include "cli/topic/topic_options.h"
 #include "client/blocking/admin_client.h"
+#include "diagnosis/config_risks.h"
 #include "diagnosis/topic_stakes.h"
 #include "history/past_answers.h"
 #include "metadata/cleanup_pause.h"
@@ -161,26 +162,16 @@ std::vector<std::string> RisksOf(BrokerClients& clients, const TopicOptions& opt
                                  const std::vector<ConfigEdit>& edits) {
   std::vector<std::string> lines;
   const auto stakes = StakesOf(clients, options.topic);
-  const auto configs = KeepConfigsOf(clients, options.topic);
-  if (!stakes.ok() || !configs.ok()) return {};
+  if (!stakes.ok()) return {};
   AddGaps(stakes->missing, CommandGaps());
-  std::map<std::string, std::string> wanted = configs->values;
   bool resumes_cleanup = false;
   for (const auto& [key, value] : edits) {
-    if (wanted.contains(key)) wanted[key] = value.value_or(configs->without_own.at(key));
     resumes_cleanup |= value ? MayResumeCleanup(key, *value) : IsCleanupPauseKey(key);
   }
   if (resumes_cleanup) lines = CleanupRiskLines(clients, options.client, options.topic);
-  const KeepRules before = KeepRules::Of(configs->values);
-  const KeepRules after = KeepRules::Of(wanted);
-  if (after.KeepLessThan(before)) {
-    const auto excess =
-        ExcessOf(clients, stakes->partitions, before, after, PosixClock().WallNow());
-    if (excess.ok()) AddGaps(excess->missing, CommandGaps());
-    lines.push_back(absl::StrFormat("keeps records: %s, in place of: %s%s", after.Text(),
-                                    before.Text(),
-                                    excess.ok() && excess->any() ? "; " + excess->Text() : ""));
-  }
+  const ConfigEdits change = {{{kTopicResource, options.topic}, edits}};
+  for (std::string& line : RecordsAtRisk(clients, change).Take(CommandGaps()))
+    lines.push_back(std::move(line));
   if (options.partitions > static_cast<int>(stakes->partitions.size())) {
     lines.push_back(
         absl::StrFormat("%d partitions, in place of %d: new records of most keys go to another "
@@ -336,6 +327,13 @@ void AddDescribe(Command noun, const std::shared_ptr<TopicOptions>& options) {
 void AddAlter(Command noun, const std::shared_ptr<TopicOptions>& options) {
   Command alter = AddVerb(noun, "alter", "Add partitions or change configs", options, true, &Alter);
   alter.Add("-p,--partitions", &options->partitions, "The new number of partitions");
+  alter
+      .Add("-r,--replication-factor", &options->replication_factor,
+           "Rejected: use kafka-reassign-partitions")
+      .Check({"", [](const std::string&) -> std::string {
+                return "only a reassignment changes the replication factor; give "
+                       "kafka-reassign-partitions a plan with the new replicas";
+              }});
   alter.Add("--replica-assignment", &options->assignment,
             "Brokers of all partitions, such as 1:2,2:3; existing partitions do not move");
   alter.AddFlag("--if-exists", &options->if_exists, "Succeed if the topic does not exist");

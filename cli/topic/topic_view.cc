@@ -206,11 +206,20 @@ int DescribeTopics(const TopicOptions& options) {
     if (!names.ok()) return ReportNotFound(options, what, names.status());
     json out = {{"schema", "quorate.topic.describe/1"}, {"topics", json::array()}};
     ListedMoves moves;
+    int code = kExitDone;
+    // One topic that is denied, or was just deleted, does not hide the others.
+    const auto skips = [&](const std::string& name, const absl::Status& status) {
+      if (status.ok() || names->size() == 1 || !kafka::CarriedError(status)) return false;
+      CommandGaps()->push_back(absl::StrFormat("topic %s: %s", name, status.message()));
+      code = kExitPartly;
+      return true;
+    };
     for (const std::string& name : *names) {
       const auto topic = DescribeTopic(client, name);
       const bool is_missing =
           kafka::CarriedError(topic.status()) == KafkaError::kUnknownTopicOrPartition;
       if (is_missing && options.if_exists) continue;
+      if (skips(name, topic.status())) continue;
       if (!topic.ok()) {
         return ReportTopicError(
             options, absl::StrFormat("topic '%s' not described", name),
@@ -219,6 +228,7 @@ int DescribeTopics(const TopicOptions& options) {
                 : topic.status());
       }
       const auto configs = DescribeConfigs(client, kTopicResource, name);
+      if (skips(name, configs.status())) continue;
       if (!configs.ok()) return ReportError(what, configs.status());
       moves.AskAbout(*topic, client);
       if (options.kafka_output) {
@@ -231,7 +241,7 @@ int DescribeTopics(const TopicOptions& options) {
     }
     if (options.client.json()) PrintJson(out);
     const absl::Status fresh = CheckFresh(client, options.client.timeout_ms);
-    return fresh.ok() ? +kExitDone : ReportStale(client, fresh);
+    return fresh.ok() ? code : ReportStale(client, fresh);
   });
 }
 

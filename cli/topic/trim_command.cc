@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "admin/configs.h"
 #include "admin/group_view.h"
+#include "admin/outages.h"
 #include "admin/topics.h"
 #include "base/posix/posix_clock.h"
 #include "base/printable.h"
@@ -50,8 +51,9 @@ absl::StatusOr<std::map<int32_t, std::vector<int32_t>>> ByLeader(BrokerClients& 
   for (const auto& partition : topic.partitions) {
     if (options.partitions >= 0 && partition.partition_index != options.partitions) continue;
     if (!clients.brokers().contains(partition.leader_id)) {
-      return absl::UnavailableError(
-          absl::StrFormat("partition %d has no leader", partition.partition_index));
+      return absl::UnavailableError(absl::StrFormat(
+          "partition %d has %s", partition.partition_index,
+          NoLeaderText({partition.replica_nodes.begin(), partition.replica_nodes.end()})));
     }
     found[partition.leader_id].push_back(partition.partition_index);
   }
@@ -96,9 +98,11 @@ constexpr size_t kMaxTrimGroups = 100;
 // ERRORS: as the trim itself, as far as can be told; as AdminClient.
 absl::StatusOr<std::map<int32_t, TrimPreview>> TrimPreviewsOf(
     BrokerClients& clients, int64_t before, const TopicOptions& options,
-    const std::vector<int32_t>& partitions) {
+    const std::map<int32_t, std::vector<int32_t>>& leaders) {
   std::map<PartitionName, GroupPlace> ends;
-  for (const int32_t partition : partitions) ends[{options.topic, partition}];
+  for (const auto& [leader, partitions] : leaders) {
+    for (const int32_t partition : partitions) ends[{options.topic, partition}];
+  }
   Q_RETURN_IF_ERROR(ReadEnds(clients, &ends).Take(CommandGaps()));
   std::map<int32_t, TrimPreview> previews;
   for (const auto& [name, position] : ends) {
@@ -108,8 +112,7 @@ absl::StatusOr<std::map<int32_t, TrimPreview>> TrimPreviewsOf(
     if (before > position.end) {
       return kafka::KafkaStatus(
           KafkaError::kOffsetOutOfRange,
-          absl::StrFormat("partition %d: it ends at %d, before that offset; -p "
-                          "names another one",
+          absl::StrFormat("partition %d: it ends before that offset, at %d; -p names another one",
                           name.second, position.end));
     }
     const int64_t wanted = before == kLatest ? position.end : before;
@@ -172,11 +175,7 @@ int PreviewTrim(const TopicOptions& options, int64_t before, const std::string& 
     const auto policy = TopicConfigValue(clients, options.topic, kCleanupPolicy);
     if (policy && policy->find("delete") == std::string::npos)
       return kafka::KafkaStatus(KafkaError::kPolicyViolation, kKeepsAll);
-    std::vector<int32_t> partitions;
-    for (const auto& [leader, led] : leaders) {
-      partitions.insert(partitions.end(), led.begin(), led.end());
-    }
-    Q_ASSIGN_OR_RETURN(auto previews, TrimPreviewsOf(clients, before, options, partitions));
+    Q_ASSIGN_OR_RETURN(auto previews, TrimPreviewsOf(clients, before, options, leaders));
     const bool all_asked = AddTrimmedConsumers(clients, options.topic, &previews);
     PrintTrimResult(previews, all_asked, options);
     if (options.client.json()) return absl::OkStatus();
@@ -238,17 +237,27 @@ int TrimTopic(const TopicOptions& options) {
   auto clients = ConnectBrokers(options.client);
   const auto leaders = clients.ok() ? ByLeader(*clients, options) : clients.status();
   if (!leaders.ok()) return ReportUnreached(what, leaders.status(), options.client);
-  std::map<int32_t, int64_t> starts;
-  for (const auto& [leader, partitions] : *leaders) {
-    const absl::Status trimmed = TrimAt(clients->At(leader), partitions, *before, options, &starts);
-    if (trimmed.ok()) continue;
-    if (starts.empty()) return ReportError(what, trimmed);
-    PrintTrimResult(starts, options);
-    ReportError(what + " in full", trimmed);
-    return kExitPartly;
+  if (*before != kLatest) {  // What the dry run rejects deletes nothing.
+    const auto checked = TrimPreviewsOf(*clients, *before, options, *leaders);
+    if (!checked.ok()) return ReportError(what, checked.status());
   }
+  std::map<int32_t, int64_t> starts;
+  absl::Status trimmed;
+  Gaps failed;
+  for (const auto& [leader, partitions] : *leaders) {
+    trimmed.Update(TrimAt(clients->At(leader), partitions, *before, options, &starts));
+    for (const int32_t partition : partitions) {
+      if (!starts.contains(partition))
+        failed.push_back(
+            absl::StrFormat("partition %d: broker %d did not confirm the trim", partition, leader));
+    }
+  }
+  if (starts.empty() && !trimmed.ok()) return ReportError(what, trimmed);
+  AddGaps(std::move(failed), CommandGaps());
   PrintTrimResult(starts, options);
-  return kExitDone;
+  if (trimmed.ok()) return kExitDone;
+  ReportError(what + " in full", trimmed);
+  return kExitPartly;
 }
 
 }  // namespace quorate

@@ -17,6 +17,7 @@
 #include "console/web/frame.h"
 #include "console/web/group_pages.h"
 #include "console/web/past_reader.h"
+#include "diagnosis/config_risks.h"
 #include "storage/records/record_batch_builder.h"
 
 namespace quorate {
@@ -66,6 +67,15 @@ void ReadInverse(const WebEnv& env, const WebRequest& request,
   if (record < 0) return done(absl::InvalidArgumentError("A record is a number, as 812."));
   env.past->Ask<Inverse>(
       [record](MetadataPast& past) { return InverseOf(&past, LogIndex(record)); }, std::move(done));
+}
+
+// Adds the records that the undo would delete to its words.
+absl::StatusOr<Inverse> WithRecordsAtRisk(BrokerClients& clients, Inverse inverse) {
+  Gaps gaps;
+  for (std::string& line : RecordsAtRisk(clients, inverse.Edits()).Take(&gaps))
+    inverse.words.push_back(std::move(line));
+  for (const std::string& line : gaps) inverse.words.push_back("Not counted: " + line);
+  return inverse;
 }
 
 // The offsets that move back. Adds to `records` how many the group then reads again.
@@ -165,23 +175,32 @@ void Actions::AddTo(Router* router) {
 
 void Actions::ShowUndo(const WebRequest& request, HttpServer::Reply reply) {
   const int64_t index = request.Number("record").value_or(-1);
-  ReadInverse(
-      *env_, request,
-      guard_.Wrap(
-          [this, index, reply = std::move(reply)](const absl::StatusOr<Inverse>& inverse) mutable {
-            const std::string record = std::to_string(index);
-            WebPage page;
-            page.section = "metadata";
-            page.title = "Undo record " + record;
-            page.body << "<h1>" << page.title << "</h1>";
-            if (!inverse.ok()) return reply(Refused(page, inverse.status()));
-            page.body << "<p>This would happen:</p>" << WordsOf(*inverse)
-                      << CommandHtml(*env_, Suggestion("metadata undo {n}", index).text());
-            if (MayUndo(*env_, *inverse)) {
-              page.body << Button(UrlOf({"do", "undo"}, {{"record", record}}), "Undo this change");
-            }
-            reply(Framed(page));
-          }));
+  auto show = guard_.Wrap(
+      [this, index, reply = std::move(reply)](const absl::StatusOr<Inverse>& inverse) mutable {
+        const std::string record = std::to_string(index);
+        WebPage page;
+        page.section = "metadata";
+        page.title = "Undo record " + record;
+        page.body << "<h1>" << page.title << "</h1>";
+        if (!inverse.ok()) return reply(Refused(page, inverse.status()));
+        page.body << "<p>This would happen:</p>" << WordsOf(*inverse)
+                  << CommandHtml(*env_, Suggestion("metadata undo {n}", index).text());
+        if (MayUndo(*env_, *inverse)) {
+          page.body << Button(UrlOf({"do", "undo"}, {{"record", record}}), "Undo this change");
+        }
+        reply(Framed(page));
+      });
+  auto count = [this, show = std::move(show)](const absl::StatusOr<Inverse>& inverse) mutable {
+    if (!inverse.ok() || inverse->settings.empty()) return show(inverse);
+    env_->brokers->Run(
+        [inverse](BrokerClients& clients) { return WithRecordsAtRisk(clients, *inverse); },
+        [plain = *inverse, show = std::move(show)](const absl::StatusOr<Inverse>& counted) mutable {
+          plain.words.push_back("Not counted: records at risk: " +
+                                std::string(counted.status().message()));
+          show(absl::StatusOr<Inverse>(counted.value_or(plain)));
+        });
+  };
+  ReadInverse(*env_, request, guard_.Wrap(std::move(count)));
 }
 
 void Actions::Undo(const WebRequest& request, HttpServer::Reply reply) {

@@ -146,7 +146,8 @@ def test_console_previews_reject_bad_input_and_partition_as_producers_do(fixture
     port = free_port()
     node = fixture.node(extra=[f"quorate.http.listener=127.0.0.1:{port}"]).start()
     server = ("--bootstrap-server", node.address)
-    quorate("topic", "create", "kv", "-p", "11", "-c", "cleanup.policy=compact", *server)
+    quorate("topic", "create", "kv", "-p", "11", "-c", "cleanup.policy=compact",
+            "-c", "max.message.bytes=500", *server)
     for action, fields, status, words in (
             ("create-topic", {}, 409, "exists"),
             ("create-topic", {"topic": ""}, 400, "Enter a topic name"),
@@ -160,6 +161,7 @@ def test_console_previews_reject_bad_input_and_partition_as_producers_do(fixture
             ("produce-message", {"topic": "none"}, 404, "There is no topic"),
             ("produce-message", {"partition": 11}, 400, "from 0 to 10"),
             ("produce-message", {}, 400, "needs a key"),
+            ("produce-message", {"key": "k", "value": "v" * 490}, 400, "max.message.bytes=500"),
             ("produce-message", {"value": "v", "tombstone": "on"}, 400, "has no value"),
             ("produce-message", {"key": "k", "tombstone": "on"}, 200, "Compaction will delete")):
         got, page, _ = submit(port, "", action, **{"topic": "kv", **fields})

@@ -27,6 +27,7 @@ PARTIAL = {"topic offsets": 5, "topic offsets lone --time latest": 5, "group lis
            "rebalance --disks --plan": 5, "topic alter lone -c retention.ms=1000 --dry-run": 5,
            "why": 4, "why topic lone": 4, "doctor": 4, "security status": 4, "upgrade check": 4,
            "cluster api-versions": 5, "consume lone --from-beginning --idle-ms 1000": 5,
+           "topic trim lone --before latest --yes": 3,
            "why group b": 3, "group describe b": 3, "transaction describe b": 3,
            "config describe --broker 3": 1, "consume lone --from-beginning -e --timeout-ms 2000": 3}
 # These change the cluster, or need none. The shell has the same code as cat and log.
@@ -71,6 +72,7 @@ def test_each_read_only_command_is_complete_or_names_the_broker_that_is_down(fix
         if code != expected or not re.search(r"broker 3|\n3 .* is down", text):
             wrong[line] = code, text[-500:]
     check(not wrong, wrong)
+    check("quorate why" in run("topic trim lone --before latest --yes")[1], "no diagnosis")
     listed = cluster.ask("group", "list")
     check(len(listed["groups"]) == 1 and "broker 3" in listed["missing"][0], listed)
     tool = pathlib.Path(fixture.directory, "kafka-get-offsets")
