@@ -25,7 +25,7 @@ from typing import Any
 
 from kafka_messages import Fields
 from referee_cases import Case, Key, errors_in, versions_in
-from referee_states import GROUPS, NEVER_SHARED, TRANSACTIONS
+from referee_states import ALL_GROUPS, NEVER_SHARED, TRANSACTIONS
 
 FOLDER = pathlib.Path(__file__).resolve().parent / "rights"
 # These are answered before anybody has logged in.
@@ -73,7 +73,7 @@ class Rule:
     @property
     def resource(self) -> int:
         state = self.symbol.removeprefix("$")
-        return (CLUSTER if state == "cluster" else GROUP if state in GROUPS
+        return (CLUSTER if state == "cluster" else GROUP if state in ALL_GROUPS
                 else TRANSACTION if state in TRANSACTIONS else TOPIC)
 
     def acl(self, name: str, owner: str) -> Fields:

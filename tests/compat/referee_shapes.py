@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from kafka_messages import Fields, default_of, schema, within
+from referee_consumers import CONSUMER_GROUPS
 from referee_states import GROUPS, ODD_NAMES, RECORDS, TOPICS, TRANSACTIONS
 
 # Names that a Quorate node uses itself: topics, a directory, a file.
@@ -110,7 +111,7 @@ def relatives(value: Any) -> Iterator[tuple[str, str]]:
     if not isinstance(value, str) or not value.startswith("$"):
         return
     state, _, attribute = value[1:].partition(".")
-    for states in (TOPICS, GROUPS, TRANSACTIONS):
+    for states in (TOPICS, GROUPS, CONSUMER_GROUPS, TRANSACTIONS):
         if state in states and attribute in ("", "id"):
             for other in states:
                 symbol = f"${other}" + (f".{attribute}" if attribute else "")

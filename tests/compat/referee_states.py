@@ -13,6 +13,7 @@ from typing import Any
 from cluster import Cluster
 from kafka_messages import Fields
 from referee_ask import Question, ask
+from referee_consumers import CONSUMER_GROUPS, SPECIAL_GROUPS, build_consumer_groups
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "cli"))
 import wire  # noqa: E402
@@ -31,6 +32,7 @@ GROUPS = {
     "gone": "deleted",
     "nobody": "never heard of",
 }
+ALL_GROUPS = GROUPS | CONSUMER_GROUPS | SPECIAL_GROUPS
 TRANSACTIONS = {
     "open": "writing to $full, and the offsets of a group",
     "ended": "committed",
@@ -104,14 +106,14 @@ class World:
 
     def name_of(self, scope: Scope, state: str) -> str:
         """The real name of a topic or group, or "" if the symbol is neither."""
-        if state not in (*TOPICS, SECOND, *GROUPS, *TRANSACTIONS):
+        if state not in (*TOPICS, SECOND, *ALL_GROUPS, *TRANSACTIONS):
             return ""
         if scope[0] not in self.changing and state not in NEVER_SHARED:
             scope = scope[:1]
         if (scope, state) not in self.names:
             name = f"{state}-{self.tag}-{len(self.names)}"
             self.names[scope, state], self.owners[name] = name, (scope, state)
-            if state in (*GROUPS, *TRANSACTIONS):
+            if state in (*ALL_GROUPS, *TRANSACTIONS):
                 self.names.setdefault((scope[:1], "full"), f"full-{self.tag}-of-{scope[0]}")
                 self.owners[self.names[scope[:1], "full"]] = (scope[:1], "full")
         return self.names[scope, state]
@@ -151,6 +153,7 @@ class World:
                                        "TimeoutMs": 30000}
                                       for i in range(0, len(topics["deleted"]), 50)])
         self.build_groups()
+        build_consumer_groups(self)
         self.build_transactions()
         self.until_right("InitProducerId", 4, {"TransactionalId": None,
                                                "TransactionTimeoutMs": 60000})
@@ -282,11 +285,11 @@ class World:
                 raise TimeoutError(f"transactions do not end: {answer}")
             time.sleep(0.05)
 
-    def join(self, groups: list[str]) -> list[Fields]:
+    def join(self, groups: list[str], subscription: bytes = PROTOCOL) -> list[Fields]:
         """Gives each group a member; returns what its requests hold."""
         joined = self.each("JoinGroup", 3, [{
             "GroupId": name, "SessionTimeoutMs": 300000, "RebalanceTimeoutMs": REBALANCE_MS,
-            "ProtocolType": "consumer", "Protocols": [{"Name": "range", "Metadata": PROTOCOL}],
+            "ProtocolType": "consumer", "Protocols": [{"Name": "range", "Metadata": subscription}],
         } for name in groups])
         asked = []
         for name, answer in zip(groups, joined, strict=True):
