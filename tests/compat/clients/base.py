@@ -130,6 +130,7 @@ class ProgramClient(Client):
     def __init__(self, bootstrap, directory):
         super().__init__(bootstrap, directory)
         self.argv, self.env = self.program()
+        self.group_options = {}  # protocol, instance and pattern; see consumer_protocol.py
 
     def program(self):
         """Returns (argv, environment); raises toolchains.Missing."""
@@ -144,7 +145,7 @@ class ProgramClient(Client):
         options["bootstrap"] = self.bootstrap
         if self.login:
             options["login"] = self.login_options()
-        out = run([*self.argv, verb, json.dumps(options)], env=self.env)
+        out = run([*self.argv, verb, json.dumps(options | self.group_options)], env=self.env)
         answer = json.loads(out.decode().strip().splitlines()[-1])
         if answer.get("skip"):
             raise Skipped(answer["skip"])

@@ -66,6 +66,8 @@ class Java(ProgramClient):
                   "--reader-property", "parse.key=true", stdin=lines)
 
     def consume(self, topic, group, count, isolation="read_committed"):
+        if self.group_options:  # The console consumer cannot send a pattern to the broker.
+            return super().consume(topic, group, count, isolation)
         shown = [argument for name in ("partition", "offset", "key")
                  for argument in ("--formatter-property", f"print.{name}=true")]
         out = run(self._java.command(

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.SubscriptionPattern;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -38,6 +39,7 @@ public class Program {
   public static void main(String[] arguments) throws Exception {
     JsonNode options = JSON.readTree(arguments[1]);
     Map<String, Object> answer = switch (arguments[0]) {
+      case "consume" -> consume(options);
       case "transact" -> transact(options);
       case "transform" -> transform(options);
       case "fence" -> fence(options);
@@ -113,12 +115,39 @@ public class Program {
 
   private static KafkaConsumer<byte[], byte[]> consumer(
       JsonNode options, String group, String topic) {
-    KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(
-        properties(options, "group.id", group, "auto.offset.reset", "earliest",
-            "enable.auto.commit", "false", "isolation.level", "read_committed"),
-        new ByteArrayDeserializer(), new ByteArrayDeserializer());
-    consumer.subscribe(List.of(topic));
+    Properties properties = properties(options, "group.id", group, "auto.offset.reset", "earliest",
+        "enable.auto.commit", "false",
+        "isolation.level", options.path("isolation").asText("read_committed"),
+        "group.protocol", options.path("protocol").asText("classic"));
+    if (options.has("instance")) {
+      properties.put("group.instance.id", options.get("instance").asText());
+    }
+    KafkaConsumer<byte[], byte[]> consumer =
+        new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    if (options.has("pattern")) {
+      consumer.subscribe(new SubscriptionPattern(options.get("pattern").asText()));
+    } else {
+      consumer.subscribe(List.of(topic));
+    }
     return consumer;
+  }
+
+  /** Consumes `count` records by group into the file, commits them and leaves. */
+  private static Map<String, Object> consume(JsonNode options) throws Exception {
+    List<String> lines = new ArrayList<>();
+    try (KafkaConsumer<byte[], byte[]> consumer =
+        consumer(options, options.get("group").asText(), options.get("topic").asText())) {
+      for (ConsumerRecord<byte[], byte[]> record : poll(consumer, options.get("count").asInt())) {
+        var line = JSON.createObjectNode().put("partition", record.partition())
+            .put("offset", record.offset()).put("key", record.key()).put("value", record.value());
+        var headers = line.putArray("headers");
+        record.headers().forEach(one -> headers.addArray().add(one.key()).add(one.value()));
+        lines.add(JSON.writeValueAsString(line));
+      }
+      consumer.commitSync();
+    }
+    Files.write(Path.of(options.get("file").asText()), lines);
+    return Map.of("records", lines.size());
   }
 
   /** Returns `count` records, or more of the last poll, or fewer if they do not come. */

@@ -86,10 +86,12 @@ def _send(producer, topic, path):
 
 
 def _consumer(options):
-    consumer = Consumer({**_servers(options), "group.id": options["group"],
+    static = {"group.instance.id": options["instance"]} if "instance" in options else {}
+    consumer = Consumer({**_servers(options), "group.id": options["group"], **static,
+                         "group.protocol": options.get("protocol", "classic"),
                          "auto.offset.reset": "earliest", "enable.auto.commit": False,
                          "isolation.level": options["isolation"]})
-    consumer.subscribe([options["topic"]])
+    consumer.subscribe([options.get("pattern", options["topic"])])
     return consumer
 
 

@@ -131,9 +131,19 @@ func reading(o goprogram.Options) []kgo.Opt {
 	if o.Isolation == "read_uncommitted" {
 		isolation = kgo.ReadUncommitted()
 	}
-	return []kgo.Opt{kgo.ConsumerGroup(o.Group), kgo.ConsumeTopics(o.Topic),
+	options := []kgo.Opt{kgo.ConsumerGroup(o.Group),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.DisableAutoCommit(),
 		kgo.FetchIsolationLevel(isolation), kgo.RequireStableFetchOffsets()}
+	if o.Protocol == "consumer" {
+		options = append(options, kgo.ServerSideBalancer())
+	}
+	if o.Instance != "" {
+		options = append(options, kgo.InstanceID(o.Instance))
+	}
+	if o.Pattern != "" {
+		return append(options, kgo.ConsumeTopics(o.Pattern), kgo.ConsumeRegex())
+	}
+	return append(options, kgo.ConsumeTopics(o.Topic))
 }
 
 // poll returns `count` records, or more of the last poll, or fewer if they do not come.

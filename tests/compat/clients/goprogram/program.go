@@ -23,6 +23,10 @@ type Options struct {
 	Replication int16
 	Isolation   string
 
+	Protocol string // of the group: "consumer", or empty for the classic one
+	Instance string // of a static member
+	Pattern  string // to subscribe to instead of Topic
+
 	ID           string // transactional
 	Transactions []struct {
 		File   string
