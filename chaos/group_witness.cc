@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "chaos/message_reading.h"
+#include "proto/kafka/messages/consumer_group_heartbeat.h"
 #include "proto/kafka/messages/end_txn.h"
 #include "proto/kafka/messages/init_producer_id.h"
 #include "proto/kafka/messages/join_group.h"
@@ -23,12 +24,16 @@ GroupWitness::Asked GroupWitness::OnRequest(uint64_t connection, int32_t client,
     const auto request = ReadBody<kafka::JoinGroupRequest>(body, version);
     if (!request) return asked;
     asked.group = request->group_id;
-    GroupEvidence& group = groups_[asked.group];
-    group.clients.insert(client);
-    group.joins[client].push_back(clock_.Now());
-    const auto left = left_.find(connection);
-    if (left != left_.end() && left->second.erase(request->group_id) > 0) {
-      group.dropouts[client].push_back(clock_.Now());
+    OnJoin(connection, client, asked.group);
+  } else if (header.key() == ApiKey::kConsumerGroupHeartbeat) {
+    const auto request = ReadBody<kafka::ConsumerGroupHeartbeatRequest>(body, version);
+    if (!request) return asked;
+    if (request->member_epoch < 0) {
+      left_[connection].insert(request->group_id);
+    } else if (request->member_epoch == 0 || request->topic_partitions) {
+      // An acknowledged assignment is what a join is in a classic group.
+      asked.group = request->group_id;
+      OnJoin(connection, client, asked.group);
     }
   } else if (header.key() == ApiKey::kLeaveGroup) {
     const auto request = ReadBody<kafka::LeaveGroupRequest>(body, version);
@@ -48,6 +53,16 @@ GroupWitness::Asked GroupWitness::OnRequest(uint64_t connection, int32_t client,
     TakeTransactional(header, body, client, &asked);
   }
   return asked;
+}
+
+void GroupWitness::OnJoin(uint64_t connection, int32_t client, const std::string& group_id) {
+  GroupEvidence& group = groups_[group_id];
+  group.clients.insert(client);
+  group.joins[client].push_back(clock_.Now());
+  const auto left = left_.find(connection);
+  if (left != left_.end() && left->second.erase(group_id) > 0) {
+    group.dropouts[client].push_back(clock_.Now());
+  }
 }
 
 void GroupWitness::TakeTransactional(const kafka::RequestHeader& header, const SharedBytes& body,

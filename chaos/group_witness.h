@@ -55,6 +55,7 @@ class GroupWitness {
               int64_t offset, int64_t known);
 
  private:
+  void OnJoin(uint64_t connection, int32_t client, const std::string& group_id);
   void TakeTransactional(const kafka::RequestHeader& header, const SharedBytes& body,
                          int32_t client, Asked* asked);
   void OnCommit(int32_t client, const std::string& group, const PartitionKey& partition,

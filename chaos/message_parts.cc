@@ -56,6 +56,7 @@ std::string_view KeyOf(std::string_view field) {
       {"PartitionIndexes", "Partition"},
       {"Partitions", "Partition"},
       {"Groups", "GroupId"},
+      {"GroupIds", "GroupId"},
       {"GroupsNames", "GroupId"},
       {"GroupId", "GroupId"},
       {"Key", "Key"},

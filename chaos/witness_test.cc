@@ -5,6 +5,7 @@
 #include <chrono>
 #include <string>
 
+#include "proto/kafka/messages/consumer_group_heartbeat.h"
 #include "proto/kafka/messages/fetch.h"
 #include "proto/kafka/messages/join_group.h"
 #include "proto/kafka/messages/offset_fetch.h"
@@ -95,6 +96,20 @@ TEST_F(WitnessTest, GroupsThatCannotBeToldApartAreLeftOut) {
   Read("orders", 7);
   EXPECT_EQ(BegunBy("billing", "orders"), -1);
   EXPECT_EQ(BegunBy("audit", "orders"), -1);
+}
+
+TEST_F(WitnessTest, RecognizesMembersAndDropoutsByTheirHeartbeats) {
+  kafka::ConsumerGroupHeartbeatRequest request;
+  request.group_id = "billing";
+  for (const int32_t epoch : {0, 2, -1, 0}) {
+    request.member_epoch = epoch;
+    Ask(request, 1);
+  }
+  Read("orders", 7);
+  EXPECT_EQ(BegunBy("billing", "orders"), 7);
+  const GroupEvidence& group = witness.evidence().groups.at("billing");
+  EXPECT_EQ(group.joins.begin()->second.size(), 2U);
+  EXPECT_EQ(group.dropouts.size(), 1U);
 }
 
 }  // namespace

@@ -40,6 +40,12 @@ constexpr Micros kSlowSync = milliseconds(200);
 constexpr int kReplicationPortGap = 10'000;
 constexpr int kHttpPortGap = 11'000;
 
+// In the consumer protocol the broker sets the pace of a rebalance, and a fault lasts seconds.
+constexpr char kPromptRebalances[] =
+    "group.consumer.min.heartbeat.interval.ms=500\n"
+    "group.consumer.heartbeat.interval.ms=500\n"
+    "group.consumer.assignment.interval.ms=0\n";
+
 // What has grown too old, as after a jump of the clock, goes within about a second.
 constexpr char kPromptExpiry[] =
     "log.retention.check.interval.ms=1000\n"
@@ -271,6 +277,7 @@ absl::Status LocalCluster::WriteConfig(const LocalNode& node) {
   if (options_.chaos) {
     absl::StrAppendFormat(&text, "quorate.internal.listener=%s\n%s", node.followers.ToString(),
                           kPromptExpiry);
+    text += kPromptRebalances;
   }
   const std::string path = node.directory + "/server.properties";
   if (!options_.secure) return files_.WriteFileAtomically(path, text);

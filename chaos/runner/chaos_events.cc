@@ -19,6 +19,7 @@
 #include "base/status_macros.h"
 #include "client/blocking/admin_client.h"
 #include "node/stop_signal.h"
+#include "proto/kafka/messages/consumer_group_describe.h"
 #include "proto/kafka/messages/describe_groups.h"
 #include "proto/kafka/messages/leave_group.h"
 #include "proto/kafka/status_to_error.h"
@@ -270,26 +271,37 @@ absl::Status Leave(AdminClient& coordinator, const kafka::LeaveGroupRequest& lea
   return absl::OkStatus();
 }
 
+// LeaveGroup also removes members of the consumer protocol.
+absl::StatusOr<kafka::LeaveGroupRequest> LeaveOfAll(AdminClient& coordinator,
+                                                    const std::string& group) {
+  kafka::LeaveGroupRequest leave;
+  leave.group_id = group;
+  const std::string reason = "quorate chaos do expire";
+  Q_ASSIGN_OR_RETURN(const auto found,
+                     coordinator.Call(kafka::DescribeGroupsRequest{{group}}, kTimeoutMs));
+  if (found.groups.size() != 1)
+    return absl::DataLossError("the response does not include the group");
+  if (found.groups[0].group_state == "Dead") {
+    const auto other = coordinator.Call(kafka::ConsumerGroupDescribeRequest{{group}}, kTimeoutMs);
+    if (other.ok() && other->groups.size() == 1 && other->groups[0].error_code == 0) {
+      for (const auto& member : other->groups[0].members)
+        leave.members.push_back({member.member_id, member.instance_id, reason});
+      return leave;
+    }
+  }
+  Q_RETURN_IF_ERROR(CheckCode(found.groups[0].error_code));
+  for (const auto& member : found.groups[0].members)
+    leave.members.push_back({member.member_id, member.group_instance_id, reason});
+  return leave;
+}
+
 // As if the first members, `most` of them, had not been heard of for their session's time. Returns
 // the first one's id.
 absl::StatusOr<std::string> ExpireMembers(const Order& order, size_t most) {
   Q_ASSIGN_OR_RETURN(const auto coordinator, ConnectToCoordinator(order, kGroupKey));
-  kafka::DescribeGroupsRequest describe;
-  describe.groups = {order.event.target};
-  Q_ASSIGN_OR_RETURN(const auto found, coordinator->Call(describe, kTimeoutMs));
-  if (found.groups.size() != 1)
-    return absl::DataLossError("the response does not include the group");
-  Q_RETURN_IF_ERROR(CheckCode(found.groups[0].error_code));
-  if (found.groups[0].members.empty()) return absl::FailedPreconditionError("it has no member");
-  kafka::LeaveGroupRequest leave;
-  leave.group_id = order.event.target;
-  for (const auto& member : found.groups[0].members) {
-    if (leave.members.size() >= most) break;
-    auto& leaving = leave.members.emplace_back();
-    leaving.member_id = member.member_id;
-    leaving.group_instance_id = member.group_instance_id;
-    leaving.reason = "quorate chaos do expire";
-  }
+  Q_ASSIGN_OR_RETURN(auto leave, LeaveOfAll(*coordinator, order.event.target));
+  if (leave.members.empty()) return absl::FailedPreconditionError("it has no member");
+  leave.members.resize(std::min(leave.members.size(), most));
   Q_RETURN_IF_ERROR(Leave(*coordinator, leave));
   return leave.members[0].member_id;
 }

@@ -16,6 +16,7 @@
 #include "client/blocking/testing/answering_broker.h"
 #include "client/blocking/testing/answering_web.h"
 #include "node/stop_signal.h"
+#include "proto/kafka/messages/consumer_group_describe.h"
 #include "proto/kafka/messages/describe_cluster.h"
 #include "proto/kafka/messages/describe_groups.h"
 #include "proto/kafka/messages/describe_quorum.h"
@@ -279,6 +280,18 @@ TEST(ChaosEvents, SayThatNoControlServerIsKnown) {
   EXPECT_TRUE(IsUnreached(DoChaosEvent({}, {.name = "kill", .target = "1"}).status()));
   EXPECT_TRUE(IsUnreached(DoChaosEvent({}, {.name = "move-leader", .target = "a/0"}).status()));
   EXPECT_TRUE(IsUnreached(NodesBehind({}).status()));
+}
+
+TEST_F(ChaosEventsTest, ExpiresAMemberOfTheConsumerProtocol) {
+  kafka::DescribeGroupsResponse not_classic = Group({});
+  not_classic.groups[0].group_state = "Dead";
+  kafka::ConsumerGroupDescribeResponse described;
+  described.groups.emplace_back().members.emplace_back().member_id = "m-1";
+  one.Say<kafka::DescribeGroupsRequest>(not_classic);
+  one.Say<kafka::ConsumerGroupDescribeRequest>(described);
+  one.Say<kafka::LeaveGroupRequest>({});
+  ASSERT_TRUE(Do("expire", "billing").ok());
+  EXPECT_EQ(one.Asked<kafka::LeaveGroupRequest>().at(0).members.at(0).member_id, "m-1");
 }
 
 }  // namespace

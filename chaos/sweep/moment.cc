@@ -54,15 +54,16 @@ std::optional<Mishap> MishapNamed(std::string_view word) {
   return static_cast<Mishap>(found - std::begin(kFailureNames));
 }
 
-std::string TextOf(Mishap mishap, ApiKey api) {
+std::string TextOf(Mishap mishap, ApiKey api, bool uses_consumer_protocol) {
   std::string text(kFailureNames[static_cast<size_t>(mishap)].text);
-  if (mishap == Mishap::kReject) text += kafka::Name(PermanentError(api));
+  if (mishap == Mishap::kReject) text += kafka::Name(PermanentError(api, uses_consumer_protocol));
   if (mishap == Mishap::kRefuse || mishap == Mishap::kKeepRefusing)
     text += kafka::Name(UsualError(api));
   return text;
 }
 
-KafkaError PermanentError(ApiKey api) {
+KafkaError PermanentError(ApiKey api, bool uses_consumer_protocol) {
+  if (api == ApiKey::kOffsetCommit && uses_consumer_protocol) return KafkaError::kUnknownMemberId;
   if (api == ApiKey::kProduce) return KafkaError::kInvalidRecord;
   return api == ApiKey::kOffsetCommit ? KafkaError::kRebalanceInProgress
                                       : KafkaError::kIllegalGeneration;
@@ -85,6 +86,7 @@ KafkaError UsualError(ApiKey api) {
       return KafkaError::kConcurrentTransactions;
     case ApiKey::kSyncGroup:
       return KafkaError::kRebalanceInProgress;
+    case ApiKey::kConsumerGroupHeartbeat:
     case ApiKey::kJoinGroup:
     case ApiKey::kLeaveGroup:
     case ApiKey::kOffsetCommit:
@@ -116,6 +118,10 @@ std::vector<Mishap> Moment::mishaps() const {
   if (api == ApiKey::kProduce || api == ApiKey::kOffsetCommit || api == ApiKey::kEndTxn)
     return {Mishap::kKill, Mishap::kKillBefore, Mishap::kLose, Mishap::kRefuse};
   return {Mishap::kKill, Mishap::kLose, Mishap::kRefuse};
+}
+
+bool UsesConsumerProtocol(const std::vector<Moment>& moments) {
+  return std::ranges::count(moments, ApiKey::kConsumerGroupHeartbeat, &Moment::api) > 0;
 }
 
 std::string Aim::ToString() const { return absl::StrFormat("%s, %s", moment, WordFor(mishap)); }

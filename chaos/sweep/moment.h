@@ -48,13 +48,13 @@ bool LastsForOutageTime(Mishap mishap);
 std::string_view WordFor(Mishap mishap);
 std::optional<Mishap> MishapNamed(std::string_view word);
 // "killed before the answer came", "refused with NOT_COORDINATOR".
-std::string TextOf(Mishap mishap, kafka::ApiKey api);
+std::string TextOf(Mishap mishap, kafka::ApiKey api, bool uses_consumer_protocol = false);
 
 // What brokers answer most often to such a request while they fail over.
 kafka::KafkaError UsualError(kafka::ApiKey api);
 
 // An error that libraries do not retry, and that leaves the client usable.
-kafka::KafkaError PermanentError(kafka::ApiKey api);
+kafka::KafkaError PermanentError(kafka::ApiKey api, bool uses_consumer_protocol = false);
 
 // Whether such requests read, write or commit, or end a transaction; the others prepare for that.
 bool IsWork(kafka::ApiKey api);
@@ -82,6 +82,9 @@ struct Moment {
   // stored elsewhere is then ahead of the log.
   std::vector<Mishap> mishaps() const;
 };
+
+// Whether the application has joined a group by ConsumerGroupHeartbeat.
+bool UsesConsumerProtocol(const std::vector<Moment>& moments);
 
 struct Aim {
   std::string moment;

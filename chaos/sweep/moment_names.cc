@@ -9,6 +9,7 @@
 #include "base/status_macros.h"
 #include "chaos/message_reading.h"
 #include "chaos/record_hash.h"
+#include "proto/kafka/messages/consumer_group_heartbeat.h"
 #include "proto/kafka/messages/fetch.h"
 #include "proto/kafka/messages/offset_commit.h"
 #include "proto/kafka/messages/produce.h"
@@ -37,7 +38,7 @@ bool OnlyLooks(ApiKey api) {
   const std::string_view name = kafka::ApiFor(api).name;
   return name.starts_with("Describe") || name.starts_with("List") ||
          api == ApiKey::kFindCoordinator || api == ApiKey::kOffsetFetch ||
-         api == ApiKey::kOffsetForLeaderEpoch;
+         api == ApiKey::kOffsetForLeaderEpoch || api == ApiKey::kConsumerGroupDescribe;
 }
 
 // The number of the input that a record's key names; 0: none.
@@ -118,6 +119,25 @@ MomentNames::Names MomentNames::OfCommit(const std::string& verb, const Director
   return names;
 }
 
+MomentNames::Names MomentNames::OfConsumerHeartbeat(const Director::Asked& asked) {
+  Names names;
+  const auto request =
+      ReadBody<kafka::ConsumerGroupHeartbeatRequest>(asked.body, asked.header.api_version);
+  if (!request) return names;
+  if (request->member_epoch <= 0) {
+    owned_.erase(request->member_id);
+    Add(request->member_epoch == 0 ? "join-group" : "leave-group", &names);
+  } else if (request->topic_partitions) {
+    std::set<std::pair<Uuid, int32_t>> owned;
+    for (const auto& topic : *request->topic_partitions) {
+      for (const int32_t partition : topic.partitions) owned.emplace(topic.topic_id, partition);
+    }
+    if (std::exchange(owned_[request->member_id], owned) != owned)
+      Add("acknowledge-assignment", &names);
+  }
+  return names;
+}
+
 MomentNames::Names MomentNames::OfRequest(const Director::Asked& asked, const TopicNames& topics) {
   const ApiKey api = asked.header.key();
   Names names;
@@ -128,6 +148,8 @@ MomentNames::Names MomentNames::OfRequest(const Director::Asked& asked, const To
         input_is_awaited_ = input_is_awaited_ || partition.first == input_;
       }
       return names;
+    case ApiKey::kConsumerGroupHeartbeat:
+      return OfConsumerHeartbeat(asked);
     case ApiKey::kProduce:
       return OfProduce(asked, topics);
     case ApiKey::kOffsetCommit:

@@ -9,8 +9,8 @@
 //   end-txn after orders:17              a step of a transaction, after the highest input that was
 //   read join-group (2)                       any other request; the second of that name
 //
-// What repeats without effect has no name: metadata, heartbeats, empty fetches, commits that move
-// nothing, and all but the first of the requests that only look something up.
+// What repeats without effect has no name: metadata, idle heartbeats, empty fetches, commits that
+// move nothing, and all but the first of the requests that only look something up.
 //
 // Thread-compatible.
 #pragma once
@@ -18,6 +18,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -46,6 +47,8 @@ class MomentNames {
   bool input_is_awaited() const { return input_is_awaited_; }
 
  private:
+  // "join-group", "leave-group" or "acknowledge-assignment".
+  Names OfConsumerHeartbeat(const Director::Asked& asked);
   Names OfProduce(const Director::Asked& asked, const TopicNames& topics);
   template <typename Request>
   Names OfCommit(const std::string& verb, const Director::Asked& asked, const TopicNames& topics);
@@ -61,7 +64,8 @@ class MomentNames {
   std::map<std::string, int64_t> times_;    // that each name was given
   std::map<std::string, int64_t> records_;  // without an input's key, by "write payments"
   size_t named_ = 0;
-  std::map<PartitionKey, std::map<int64_t, std::string>> read_;        // RecordName, by offset
+  std::map<std::string, std::set<std::pair<Uuid, int32_t>>> owned_;  // as last reported, by member
+  std::map<PartitionKey, std::map<int64_t, std::string>> read_;      // RecordName, by offset
   std::map<std::pair<std::string, PartitionKey>, int64_t> committed_;  // by group
 };
 

@@ -91,6 +91,12 @@ void AddResultTries(std::vector<Moment>* moments) {
   }
   moments->insert(moments->end(), backlog.begin(), backlog.end());
   if (has_group) return;
+  if (UsesConsumerProtocol(*moments)) {
+    // Only another member makes this protocol revoke a partition.
+    for (Moment& moment : *moments)
+      std::ranges::replace(moment.planned, Mishap::kRebalance, Mishap::kScaleOut);
+    return;
+  }
   // Without a group, no instance can take over from another.
   for (Moment& moment : *moments) {
     for (const Mishap mishap : {Mishap::kZombie, Mishap::kRebalance, Mishap::kScaleOut})

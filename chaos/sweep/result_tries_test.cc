@@ -57,5 +57,14 @@ TEST(ResultTriesTest, KillsAreSpreadOverTheProcessingTime) {
   EXPECT_EQ(moments[4].delay, Millis(40));
 }
 
+TEST(ResultTriesTest, TheConsumerProtocolRebalancesByASecondInstance) {
+  std::vector<Moment> moments = TwoRounds();
+  moments[0].api = ApiKey::kConsumerGroupHeartbeat;
+  const std::set<std::string> tries = TriesOf(moments);
+  EXPECT_EQ(tries.size(), TriesOf(TwoRounds()).size());
+  EXPECT_TRUE(tries.contains("read orders (backlog 1), scale-out"));
+  for (const std::string& one : tries) EXPECT_FALSE(one.ends_with("rebalance")) << one;
+}
+
 }  // namespace
 }  // namespace quorate::chaos

@@ -51,7 +51,8 @@ std::string Again(const Sweep& sweep, const Try& one) {
 }
 
 std::string MishapText(const Sweep& sweep, const Try& one) {
-  return TextOf(one.aim.mishap, sweep.tally.moments()[one.moment].api);
+  return TextOf(one.aim.mishap, sweep.tally.moments()[one.moment].api,
+                UsesConsumerProtocol(sweep.tally.moments()));
 }
 
 // "billing: commit orders:17 (OffsetCommit)"

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <chrono>
+#include <tuple>
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "chaos/evidence.h"
 #include "chaos/message_reading.h"
+#include "proto/kafka/messages/consumer_group_heartbeat.h"
 #include "proto/kafka/messages/init_producer_id.h"
 #include "proto/kafka/messages/join_group.h"
 #include "proto/kafka/messages/produce.h"
@@ -33,8 +35,18 @@ std::optional<kafka::ProduceRequest> ProduceIn(const Director::Asked& asked) {
   return ReadBody<kafka::ProduceRequest>(asked.body, asked.header.api_version);
 }
 
+// The request, if it is a heartbeat that joins a consumer group.
+std::optional<kafka::ConsumerGroupHeartbeatRequest> JoiningHeartbeatIn(
+    const Director::Asked& asked) {
+  if (asked.header.key() != ApiKey::kConsumerGroupHeartbeat) return std::nullopt;
+  auto request =
+      ReadBody<kafka::ConsumerGroupHeartbeatRequest>(asked.body, asked.header.api_version);
+  return request && request->member_epoch == 0 ? request : std::nullopt;
+}
+
 // What the proxy does for a failure that begins at `asked`, if anything.
-std::optional<Rule> RuleFor(const Aim& aim, const Director::Asked& asked) {
+std::optional<Rule> RuleFor(const Aim& aim, const Director::Asked& asked,
+                            bool uses_consumer_protocol) {
   using enum Mishap;
   const ApiKey api = asked.header.key();
   Rule rule = RuleOf(aim.ToString(), Effect::Kind::kError, UsualError(api));
@@ -50,7 +62,7 @@ std::optional<Rule> RuleFor(const Aim& aim, const Director::Asked& asked) {
       rule.effect.error = kafka::KafkaError::kNone;
       return rule;
     case kReject:
-      rule.effect.error = PermanentError(api);
+      rule.effect.error = PermanentError(api, uses_consumer_protocol);
       return rule;
     case kRebalance:
       rule.apis = {ApiKey::kHeartbeat};
@@ -130,8 +142,8 @@ std::optional<Rule> TryDirector::Strike(const Asked& asked) {
   progress_.struck_at = clock_->Now();
   last_before_mishap_ = last_connection_;
   mishap_line_ = story_.size();
-  Tell("-> " + TextOf(mishap, api));
-  lasting_ = RuleFor(*aim_, asked);
+  Tell("-> " + TextOf(mishap, api, UsesConsumerProtocol(moments_)));
+  lasting_ = RuleFor(*aim_, asked, UsesConsumerProtocol(moments_));
   if (mishap == Mishap::kZombie && aim_->delay == Micros(0)) pause_();
   if (mishap != Mishap::kKill && mishap != Mishap::kKillBefore && mishap != Mishap::kSlowRestart)
     return ApplyLasting(api);
@@ -163,7 +175,7 @@ std::optional<Rule> TryDirector::OnRequest(const Asked& asked, const TopicNames&
     return RuleOf(kProgramKilled, Effect::Kind::kSilence);
   const ApiKey api = asked.header.key();
   if (auto rule = ApplyLasting(api)) return rule;
-  progress_.joins += progress_.struck && api == ApiKey::kJoinGroup;
+  progress_.joins += progress_.struck && (api == ApiKey::kJoinGroup || JoiningHeartbeatIn(asked));
   progress_.has_successor |= api == ApiKey::kFetch && asked.connection > last_before_mishap_;
   if (api == ApiKey::kInitProducerId) {
     const auto request =
@@ -202,19 +214,32 @@ std::optional<Rule> TryDirector::OnAnswer(uint64_t number, const SharedBytes& fr
     names = names_.OfFetch(asked, frame, topics);
     if (See(asked, names)) doomed_ = number;
   }
-  if (api == ApiKey::kJoinGroup) NoteMember(asked, frame, number == doomed_);
+  NoteMember(asked, frame, number == doomed_);
   if (number == doomed_) return Strike(asked);
   passed_.insert(names.begin(), names.end());
   return std::nullopt;
 }
 
 void TryDirector::NoteMember(const Asked& join, const SharedBytes& frame, bool is_lost) {
-  const auto request = ReadBody<kafka::JoinGroupRequest>(join.body, join.header.api_version);
-  const auto answer = ReadAnswer<kafka::JoinGroupResponse>(frame, join.header.api_version);
-  if (!request || !answer || answer->member_id.empty()) return;
+  const int16_t version = join.header.api_version;
+  std::string group;
+  std::string sent_id;
+  std::string id;
+  if (const auto heartbeat = JoiningHeartbeatIn(join)) {
+    const auto answer = ReadAnswer<kafka::ConsumerGroupHeartbeatResponse>(frame, version);
+    if (answer)
+      std::tie(group, sent_id, id) =
+          std::tuple(heartbeat->group_id, heartbeat->member_id, answer->member_id.value_or(""));
+  } else if (join.header.key() == ApiKey::kJoinGroup) {
+    const auto request = ReadBody<kafka::JoinGroupRequest>(join.body, version);
+    const auto answer = ReadAnswer<kafka::JoinGroupResponse>(frame, version);
+    if (request && answer)
+      std::tie(group, sent_id, id) =
+          std::tie(request->group_id, request->member_id, answer->member_id);
+  }
+  if (id.empty()) return;
   progress_.is_member = true;
-  Leftovers& whose = is_lost && request->member_id.empty() ? unknown_to_program_ : of_program_;
-  whose.members[request->group_id].insert(answer->member_id);
+  (is_lost && sent_id.empty() ? unknown_to_program_ : of_program_).members[group].insert(id);
 }
 
 TryDirector::Progress TryDirector::progress() const {

@@ -45,7 +45,7 @@ class TryDirector final : public Director {
     bool is_member = false;      // of a group
     bool struck = false;         // the mishap has happened
     bool killed = false;         // and was a kill, after which Resume was not called yet
-    int64_t joins = 0;           // JoinGroup requests since the mishap
+    int64_t joins = 0;           // requests to join a group since the mishap
     bool has_successor = false;  // a connection that is newer than the mishap has fetched
     MonoTime struck_at;
     MonoTime last_moment;

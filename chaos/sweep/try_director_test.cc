@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_join.h"
 #include "base/testing/test_loop.h"
+#include "proto/kafka/messages/consumer_group_heartbeat.h"
 #include "proto/kafka/messages/end_txn.h"
 #include "proto/kafka/messages/fetch.h"
 #include "proto/kafka/messages/heartbeat.h"
@@ -42,18 +43,20 @@ class TryDirectorTest : public testing::Test {
   template <typename Request>
   std::optional<Rule> Ask(const Request& request, bool answered = true) {
     kafka::Writer body;
-    request.Encode(body, kVersion);
+    const int16_t version = std::min(kVersion, Request::kMaxVersion);
+    request.Encode(body, version);
     kafka::RequestHeader header;
     header.api_key = Request::kApiKey;
-    header.api_version = kVersion;
+    header.api_version = version;
     return director->OnRequest(
         {++number, connection, header, SharedBytes::FromString(body.ToString()), answered}, {});
   }
   template <typename Response>
   std::optional<Rule> Answer(uint64_t to, const Response& response) {
     kafka::Writer frame;
-    EncodeResponseHeader(frame, static_cast<kafka::ApiKey>(Response::kApiKey), kVersion, 1);
-    response.Encode(frame, kVersion);
+    const int16_t version = std::min(kVersion, Response::kMaxVersion);
+    EncodeResponseHeader(frame, static_cast<kafka::ApiKey>(Response::kApiKey), version, 1);
+    response.Encode(frame, version);
     return director->OnAnswer(to, SharedBytes::FromString(frame.ToString()), {});
   }
 
@@ -313,6 +316,27 @@ TEST_F(TryDirectorTest, OnlyATransactionalApplicationGetsMetadataDuringAnOutage)
     EXPECT_NE(Ask(kafka::MetadataRequest()).has_value(), is_transactional);
     EXPECT_TRUE(Write({"1"}));
   }
+}
+
+TEST_F(TryDirectorTest, OnlyHeartbeatsThatChangeAMemberAreInjectionPoints) {
+  AimAt("commit orders/0@1", Mishap::kReject);
+  kafka::ConsumerGroupHeartbeatRequest request;
+  request.group_id = "billing";
+  request.member_id = "m";
+  Ask(request);
+  kafka::ConsumerGroupHeartbeatResponse response;
+  response.member_id = "m";
+  Answer(number, response);
+  request.member_epoch = 2;
+  Ask(request);
+  request.topic_partitions.emplace().emplace_back().partitions = {0};
+  Ask(request);
+  Ask(request);
+  request.member_epoch = -1;
+  Ask(request);
+  EXPECT_EQ(Seen(), (Keys{"join-group", "acknowledge-assignment", "leave-group"}));
+  EXPECT_TRUE(director->TakeLeftovers(true).members["billing"].contains("m"));
+  EXPECT_EQ(Commit(1).value_or(Rule()).effect.error, kafka::KafkaError::kUnknownMemberId);
 }
 
 }  // namespace

@@ -16,6 +16,7 @@ BUG, WRONG = sys.argv[1], sys.argv[2] == "wrong"
 TRANSACTIONAL = BUG in ("no-rewind", "ignored-fence")
 BASE = {"bootstrap.servers": os.environ["BOOTSTRAP_SERVERS"], "client.id": "billing"}
 consumer = Consumer({**BASE, "group.id": "billing", "auto.offset.reset": "earliest",
+                     "group.protocol": os.environ.get("GROUP_PROTOCOL", "classic"),
                      "enable.auto.commit": BUG == "auto-commit",
                      "enable.auto.offset.store": BUG != "auto-commit" or WRONG})
 producer = Producer({**BASE, "enable.idempotence": True,

@@ -19,6 +19,7 @@ else:
     import psycopg2
     database = psycopg2.connect(options=f'-c search_path="{os.path.basename(FOLDER)}"')
 consumer = Consumer({"bootstrap.servers": os.environ["BOOTSTRAP_SERVERS"], "group.id": "booking",
+                     "group.protocol": os.environ.get("GROUP_PROTOCOL", "classic"),
                      "auto.offset.reset": "earliest", "enable.auto.commit": False})
 consumer.subscribe(["orders"])
 while True:

@@ -15,6 +15,7 @@ from confluent_kafka import OFFSET_END, Consumer, KafkaException, Producer
 BUG = sys.argv[1] if sys.argv[2] == "wrong" else ""
 BASE = {"bootstrap.servers": os.environ["BOOTSTRAP_SERVERS"]}
 consumer = Consumer({**BASE, "group.id": "shipping", "auto.offset.reset": "earliest",
+                     "group.protocol": os.environ.get("GROUP_PROTOCOL", "classic"),
                      "enable.auto.commit": False})
 producer = Producer({**BASE, "linger.ms": 0, "enable.idempotence": BUG != "leader-ack",
                      "acks": 1 if BUG == "leader-ack" else -1})

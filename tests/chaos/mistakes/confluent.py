@@ -15,6 +15,8 @@ from confluent_kafka import Consumer, KafkaException, Producer
 MISTAKE, WRONG = sys.argv[1], sys.argv[2] == "wrong"
 NAME = f"python-{MISTAKE}"
 BASE = {"bootstrap.servers": os.environ["BOOTSTRAP_SERVERS"], "client.id": NAME, "log_level": 0}
+MEMBER = ({"group.protocol": "consumer"} if os.environ.get("GROUP_PROTOCOL") == "consumer"
+          else {"session.timeout.ms": 6000})
 
 
 def write():
@@ -35,7 +37,7 @@ class Worker:
 
     def __init__(self, **writes):
         self.consumer = Consumer({
-            **BASE, "group.id": NAME, "auto.offset.reset": "earliest", "session.timeout.ms": 6000,
+            **BASE, "group.id": NAME, "auto.offset.reset": "earliest", **MEMBER,
             "enable.auto.commit": MISTAKE == "txn-offsets" and WRONG,
             "auto.commit.interval.ms": 20000})
         self.consumer.subscribe(["orders"])
