@@ -14,8 +14,9 @@ absl::Status ForwardedAccess::Require(AclOperation operation, ResourceType type,
   if (config_.allows(caller_.principal(), caller_.client_host(), operation, type, name))
     return absl::OkStatus();
   return kafka::KafkaStatus(
-      type == ResourceType::kTopic ? kafka::KafkaError::kTopicAuthorizationFailed
-                                   : kafka::KafkaError::kClusterAuthorizationFailed,
+      type == ResourceType::kTopic   ? kafka::KafkaError::kTopicAuthorizationFailed
+      : type == ResourceType::kGroup ? kafka::KafkaError::kGroupAuthorizationFailed
+                                     : kafka::KafkaError::kClusterAuthorizationFailed,
       absl::StrFormat("controller %d denies %s to %s, although broker %d allows it: give all nodes "
                       "the same authorizer settings and super.users",
                       config_.node_id.value(), Printable(caller_.principal()),
@@ -66,6 +67,11 @@ absl::Status ForwardedAccess::Check(const pb::CreatePartitionsRequest& request) 
 
 absl::Status ForwardedAccess::Check(const pb::AlterConfigsRequest& request) const {
   for (const auto& resource : request.resources()) {
+    if (resource.type() == pb::ConfigRecord::GROUP) {
+      Q_RETURN_IF_ERROR(
+          Require(AclOperation::kAlterConfigs, ResourceType::kGroup, resource.name()));
+      continue;
+    }
     Q_RETURN_IF_ERROR(resource.type() == pb::ConfigRecord::TOPIC
                           ? OnTopic(AclOperation::kAlterConfigs, resource.name())
                           : OnCluster(AclOperation::kAlterConfigs));

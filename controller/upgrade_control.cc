@@ -52,7 +52,7 @@ absl::Status UpdateFeature(const Update& update, const QuorumStatus& quorum, Cha
   if (update.level() > 0 && !IsAvailable(changes->image(), *feature)) {
     return refuse("upgrade every node, then run `quorate upgrade finish`");
   }
-  const int32_t now = FeatureLevel(changes->image(), feature->name, feature->finalized);
+  const int32_t now = FinalizedLevel(changes->image(), *feature);
   if (const std::string why = WhyNot(update, *feature, now, quorum); !why.empty()) {
     return refuse(why);
   }

@@ -134,5 +134,32 @@ TEST_F(UpgradeControlTest, ALevelThatWouldChangeNothingIsRefusedWithAllOthersOfI
   EXPECT_EQ(Transactions(), 2);
 }
 
+TEST_F(UpgradeControlTest, GroupConfigsAndTheGroupFeatureWaitForTheFinish) {
+  Run(kBefore);
+  Run(MetadataLevel());
+  pb::AlterConfigsRequest request;
+  *request.mutable_caller() = h.Caller(1);
+  auto& resource = *request.add_resources();
+  resource.set_type(pb::ConfigRecord::GROUP);
+  resource.set_name("billing");
+  auto& entry = *resource.add_entries();
+  entry.set_name("consumer.session.timeout.ms");
+  entry.set_value("50000");
+  const auto error = [&] {
+    return h.Do<pb::AlterConfigsResponse>("AlterConfigs", request).resources(0).error();
+  };
+  const auto level = [&] { return FinalizedLevel(h.controller->committed(), kGroupFeature); };
+  EXPECT_EQ(error(), Code(KafkaError::kUnsupportedVersion));
+  EXPECT_FALSE(Update("group.version", 1));
+  EXPECT_EQ(level(), 0);
+  Upgrade(true);
+  EXPECT_EQ(error(), 0);
+  EXPECT_EQ(level(), 1);
+  EXPECT_TRUE(Update("group.version", 0, /*may_lower=*/true));
+  EXPECT_EQ(level(), 0);
+  entry.set_name("retention.ms");
+  EXPECT_EQ(error(), Code(KafkaError::kInvalidConfig));
+}
+
 }  // namespace
 }  // namespace quorate

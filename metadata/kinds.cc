@@ -16,7 +16,12 @@ using Record = pb::MetadataRecord;
 
 constexpr Kind kKinds[] = {
     {Record::kFeatureLevel, [](const Record& record) { return record.feature_level().name(); },
-     [](const Record& record) { return record.feature_level().level() == 0; }, /*level=*/0},
+     [](const Record& record) {
+       // Without an entry, the group feature would be on again.
+       return record.feature_level().level() == 0 &&
+              record.feature_level().name() != kGroupFeature.name;
+     },
+     /*level=*/0},
     {Record::kDeletedTopic,
      [](const Record& record) {
        const std::string& id = record.deleted_topic().topic_id();

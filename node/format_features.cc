@@ -28,7 +28,8 @@ std::string KnownFeatures() {
   return names.substr(0, names.size() - 2);
 }
 
-absl::Status CheckLevel(std::string_view name, int64_t level, const ServerConfig& config) {
+absl::Status CheckLevel(std::string_view name, int64_t level, const ServerConfig& config,
+                        std::vector<std::string>* warnings) {
   for (const Missing& feature : kMissing) {
     if (feature.name != name) continue;
     if (level == 0) return absl::OkStatus();
@@ -41,6 +42,14 @@ absl::Status CheckLevel(std::string_view name, int64_t level, const ServerConfig
     // Level 0 is a quorum whose voters never change, which controller.quorum.voters makes.
     const bool fixed_voters = name == "kraft.version" && level == 0 && !config.voters.empty();
     if (level == feature.finalized || fixed_voters) return absl::OkStatus();
+    // Scripts from before the feature have this line.
+    if (name == kGroupFeature.name && level == 0) {
+      if (warnings != nullptr)
+        warnings->push_back(
+            "--feature group.version=0 has no effect; to switch the consumer protocol off, set "
+            "group.coordinator.rebalance.protocols=classic");
+      return absl::OkStatus();
+    }
     return absl::InvalidArgumentError(
         absl::StrFormat("--feature %s=%d cannot be had: a new cluster always has %s=%d", name,
                         level, name, feature.finalized));
@@ -51,7 +60,8 @@ absl::Status CheckLevel(std::string_view name, int64_t level, const ServerConfig
 
 }  // namespace
 
-absl::Status CheckFeatures(const FormatFeatures& asked, const ServerConfig& config) {
+absl::Status CheckFeatures(const FormatFeatures& asked, const ServerConfig& config,
+                           std::vector<std::string>* warnings) {
   std::set<std::string, std::less<>> seen;
   for (const std::string& item : asked.features) {
     const size_t equals = item.find('=');
@@ -66,7 +76,7 @@ absl::Status CheckFeatures(const FormatFeatures& asked, const ServerConfig& conf
     if (!seen.insert(name).second) {
       return absl::InvalidArgumentError(absl::StrFormat("--feature %s is given twice", name));
     }
-    Q_RETURN_IF_ERROR(CheckLevel(name, *level, config));
+    Q_RETURN_IF_ERROR(CheckLevel(name, *level, config, warnings));
   }
   if (asked.release.empty() || asked.release == kRelease || asked.release == kMetadataRelease) {
     return absl::OkStatus();

@@ -22,6 +22,7 @@ struct FormatFeatures {
 
 // ERRORS: kInvalidArgument that names the first feature or release that cannot be had, and which
 // can.
-absl::Status CheckFeatures(const FormatFeatures& asked, const ServerConfig& config);
+absl::Status CheckFeatures(const FormatFeatures& asked, const ServerConfig& config,
+                           std::vector<std::string>* warnings = nullptr);
 
 }  // namespace quorate

@@ -34,5 +34,13 @@ TEST(FormatFeaturesTest, TheRestIsRefusedByName) {
   }
 }
 
+TEST(FormatFeaturesTest, GroupVersionZeroIsAcceptedWithAWarning) {
+  std::vector<std::string> warnings;
+  EXPECT_TRUE(CheckFeatures({{"group.version=1"}, ""}, ServerConfig(), &warnings).ok());
+  EXPECT_TRUE(warnings.empty());
+  EXPECT_TRUE(CheckFeatures({{"group.version=0"}, ""}, ServerConfig(), &warnings).ok());
+  EXPECT_EQ(warnings.size(), 1U);
+}
+
 }  // namespace
 }  // namespace quorate

@@ -97,7 +97,7 @@ class ConsumerGroup {
   const PatternSubscriptions& patterns() const { return patterns_; }
   bool IsFree(const TopicPartition& id) const { return !holders_.contains(id); }
   // True while a new target is on its way.
-  bool IsComputing() const { return job_ != Job::kNone || patterns_.AwaitsFirstResult(); }
+  bool IsComputing() const { return job_ != Job::kNone || patterns_.IsResolving(); }
   // The one that most members name.
   std::string Assignor(const ConsumerGroupOptions& options) const;
 

@@ -30,10 +30,8 @@ PatternSubscriptions::Matches PatternSubscriptions::Find(const PatternUse& use) 
   return it == entries_.end() ? nullptr : it->second.matches;
 }
 
-bool PatternSubscriptions::AwaitsFirstResult() const {
-  return std::ranges::any_of(entries_, [](const auto& entry) {
-    return entry.second.is_running && entry.second.matches == nullptr;
-  });
+bool PatternSubscriptions::IsResolving() const {
+  return std::ranges::any_of(entries_, [](const auto& entry) { return entry.second.is_running; });
 }
 
 bool PatternSubscriptions::MaybeStart(const PatternUse& use, const ConsumerContext& context) {

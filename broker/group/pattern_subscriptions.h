@@ -39,8 +39,7 @@ class PatternSubscriptions {
   bool Contains(const std::string& pattern) const;
   // Null: it is not resolved.
   Matches Find(const PatternUse& use) const;
-  // True while a pattern is being resolved for the first time.
-  bool AwaitsFirstResult() const;
+  bool IsResolving() const;
 
   // If true, the caller resolves the pattern and calls Resolve.
   bool MaybeStart(const PatternUse& use, const ConsumerContext& context);

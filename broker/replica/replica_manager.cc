@@ -241,7 +241,7 @@ void ReplicaManager::ApplyConfigs(const MetadataDelta& delta) {
     if (resource.type == ConfigResourceType::kTopic) {
       const TopicImage* const topic = image_->FindTopicByName(resource.name);
       if (topic != nullptr) topics.insert(topic->id);
-    } else {
+    } else if (resource.type == ConfigResourceType::kBroker) {
       all = true;  // a broker's dynamic configs, or the cluster's
     }
   }

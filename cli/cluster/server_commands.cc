@@ -276,9 +276,11 @@ int Format(FormatCommandOptions options) {
   std::vector<std::string> warnings;
   absl::StatusOr<ServerConfig> config = LoadNodeConfig(files, options.config_file, {}, &warnings);
   if (!config.ok()) return ReportError("not formatted", config.status());
-  if (absl::Status had = CheckFeatures(options.features, *config); !had.ok()) {
+  std::vector<std::string> ignored;
+  if (absl::Status had = CheckFeatures(options.features, *config, &ignored); !had.ok()) {
     return ReportError("not formatted", had);
   }
+  for (const std::string& text : ignored) SayOnStderr("warning: " + text);
   OpenSslSecretSource secrets;
   const auto users = ParseFirstUsers(options.users, secrets);
   if (!users.ok()) return ReportError("not formatted", users.status());
