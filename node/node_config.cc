@@ -7,6 +7,7 @@
 #include "absl/strings/str_split.h"
 #include "metadata/config/config_text.h"
 #include "metadata/kinds.h"
+#include "node/config/stock_assignors.h"
 #include "node/node_settings.h"
 #include "node/protection.h"
 
@@ -128,11 +129,11 @@ void FillConsumerGroups(const ServerConfig& config, ConsumerGroupOptions* option
   const std::string policy = absl::AsciiStrToLower(config.Text("group.consumer.migration.policy"));
   options->may_upgrade = policy == "upgrade" || policy == "bidirectional";
   options->may_downgrade = policy == "downgrade" || policy == "bidirectional";
-  options->assignors.clear();
+  std::vector<std::string> assignors;
   for (const std::string& name : SplitList(config.Text("group.consumer.assignors"))) {
-    options->assignors.emplace_back(
-        name == "range" || name.ends_with(".RangeAssignor") ? "range" : "uniform");
+    if (!StockAssignorNamed(name).empty()) assignors.emplace_back(StockAssignorNamed(name));
   }
+  if (!assignors.empty()) options->assignors = std::move(assignors);
 }
 
 void FillBroker(const ServerConfig& config, const NodeIdentity& identity, BrokerConfig* broker) {

@@ -271,9 +271,7 @@ constexpr ConfigKey kWithoutField[] = {
          Dynamic(List("cordoned.log.dirs"))),
     With("The assignors that members may choose; the first is the default. Custom classes cannot "
          "be loaded.",
-         Choices("group.consumer.assignors", "uniform,range",
-                 "uniform,range,org.apache.kafka.coordinator.group.assignor.UniformAssignor,"
-                 "org.apache.kafka.coordinator.group.assignor.RangeAssignor")),
+         List("group.consumer.assignors", "uniform,range")),
     With("In which directions a group with members may change its protocol.",
          Choice("group.consumer.migration.policy", "bidirectional",
                 "disabled,downgrade,upgrade,bidirectional", true)),

@@ -654,5 +654,15 @@ TEST(ServerConfigTest, AListenerSettingThatKafkaWouldIgnoreGetsAWarning) {
     EXPECT_EQ(warnings_for(prefix), 1) << prefix;
 }
 
+TEST(ServerConfigTest, DoubtfulSettingsOfConsumerGroupsOnlyWarn) {
+  for (const std::string line :
+       {"group.consumer.session.timeout.ms=30000", "group.consumer.heartbeat.interval.ms=50000",
+        "group.consumer.assignors=com.example.Own,range"}) {
+    const Parsed parsed = Parse(kCombined, {line});
+    ASSERT_TRUE(parsed.config.ok()) << parsed.config.status();
+    ExpectContains(parsed.warnings.at(0), line.substr(0, line.find('=')));
+  }
+}
+
 }  // namespace
 }  // namespace quorate

@@ -42,13 +42,17 @@ std::optional<ClassicSubscription> ReadClassicSubscription(const SharedBytes& by
 }
 
 std::optional<PartitionSet> ReadClassicAssignment(const SharedBytes& bytes,
+                                                  std::string_view protocol,
                                                   const MetadataImage& image) {
   if (bytes.empty()) return PartitionSet();
   kafka::Reader in(bytes);
   const int16_t version = in.Int16();
   PartitionSet partitions = ReadNamedPartitions(in, image);
   const std::optional<SharedBytes> user_data = in.NullableBytes(false, true);
-  if (!in.ok() || version < 0 || (user_data && !user_data->empty())) return std::nullopt;
+  // The stock sticky assignors of librdkafka and sarama put only the member's partitions there.
+  const bool is_custom =
+      user_data && !user_data->empty() && protocol != "sticky" && protocol != "cooperative-sticky";
+  if (!in.ok() || version < 0 || is_custom) return std::nullopt;
   return partitions;
 }
 

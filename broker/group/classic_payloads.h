@@ -29,6 +29,7 @@ std::optional<ClassicSubscription> ReadClassicSubscription(const SharedBytes& by
 
 // No bytes are an empty assignment. nullopt: they are unreadable or have custom user data.
 std::optional<PartitionSet> ReadClassicAssignment(const SharedBytes& bytes,
+                                                  std::string_view protocol,
                                                   const MetadataImage& image);
 
 // In the version of the member's subscription. REQUIRES: profile.is_classic().

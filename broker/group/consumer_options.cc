@@ -12,13 +12,13 @@ ConsumerTimings TimingsFor(const ConsumerGroupOptions& options, const MetadataIm
   ConsumerTimings timings{options.session_timeout, options.heartbeat_interval,
                           options.assignment_interval};
   const ConfigMap* const configs = image.FindConfigs(ConfigResourceType::kGroup, group_id);
-  if (configs == nullptr) return timings;
   const auto take = [configs](std::string_view name, Micros min, Micros max, Micros* value) {
+    if (configs == nullptr) return;
     const auto found = configs->find(name);
     if (found == configs->end()) return;
     // The bounds may have changed since the config was set.
     if (const auto millis = ParseInteger(found->second))
-      *value = std::clamp<Micros>(Millis(*millis), min, max);
+      *value = std::min(std::max<Micros>(Millis(*millis), min), max);
   };
   take(kGroupSessionTimeout, options.min_session_timeout, options.max_session_timeout,
        &timings.session_timeout);

@@ -73,6 +73,19 @@ bool MayChangeProfile(const ConsumerHeartbeat& request, const ConsumerMember& me
          request.principal != member.pattern.principal;
 }
 
+HeartbeatResult CurrentResult(ConsumerMember& member, const ConsumerHeartbeat& request,
+                              bool is_repeated, const ConsumerContext& context) {
+  HeartbeatResult result{
+      {}, member.id, member.progress.epoch, context.timings.heartbeat_interval, std::nullopt};
+  // Clients send all fields after any error.
+  const bool is_full =
+      request.rebalance_timeout && request.owned && (request.topics || request.pattern);
+  if (is_full || is_repeated || !member.knows_assignment)
+    result.assignment = IdsOf(member.progress.assigned);
+  member.knows_assignment = true;
+  return result;
+}
+
 MemberProfile UpdatedProfile(MemberProfile profile, const ConsumerHeartbeat& request) {
   if (request.instance_id) profile.instance_id = request.instance_id;
   if (request.rack) profile.rack = request.rack;
@@ -160,15 +173,23 @@ HeartbeatResult CompleteHeartbeat(ConsumerGroup& group, ConsumerMember& member,
   // be a late duplicate whose list of partitions is outdated.
   const bool is_repeated = request.epoch != kJoinEpoch && request.epoch != member.progress.epoch;
   if (!is_repeated) group.Advance(member, request.owned, context);
-  HeartbeatResult result{
-      {}, member.id, member.progress.epoch, context.timings.heartbeat_interval, std::nullopt};
-  // Clients send all fields after any error.
-  const bool is_full =
-      request.rebalance_timeout && request.owned && (request.topics || request.pattern);
-  if (is_full || is_repeated || !member.knows_assignment)
-    result.assignment = IdsOf(member.progress.assigned);
-  member.knows_assignment = true;
-  return result;
+  return CurrentResult(member, request, is_repeated, context);
+}
+
+HeartbeatResult HandleWithoutWriting(ConsumerGroup& group, const ConsumerHeartbeat& request,
+                                     const ConsumerContext& context) {
+  HeartbeatResult rejected;
+  rejected.error = CheckSender(group, request);
+  if (!rejected.error.ok()) return rejected;
+  rejected.error.code = KafkaError::kCoordinatorNotAvailable;
+  if (request.epoch <= kJoinEpoch) return rejected;
+  ConsumerMember& member = *group.Find(request.member_id);
+  group.RenewSession(member, context);
+  // Clients report a change once, unless they get an error.
+  if (!member.progress.revoking.empty() ||
+      UpdatedProfile(*member.profile, request) != *member.profile)
+    return rejected;
+  return CurrentResult(member, request, request.epoch != member.progress.epoch, context);
 }
 
 KafkaError CheckConsumerCommit(ConsumerGroup& group, const CommitRequest& request,

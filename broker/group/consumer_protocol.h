@@ -64,6 +64,12 @@ GroupError AcceptHeartbeat(ConsumerGroup& group, const ConsumerHeartbeat& reques
 HeartbeatResult CompleteHeartbeat(ConsumerGroup& group, ConsumerMember& member,
                                   const ConsumerHeartbeat& request, const ConsumerContext& context);
 
+// In place of both halves, while the log takes no records: a member keeps its session and its
+// partitions. ERRORS: those of AcceptHeartbeat; COORDINATOR_NOT_AVAILABLE if the request would
+// change the group.
+HeartbeatResult HandleWithoutWriting(ConsumerGroup& group, const ConsumerHeartbeat& request,
+                                     const ConsumerContext& context);
+
 // ERRORS: UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID.
 GroupError CheckIdentity(ConsumerGroup& group, const std::string& member_id,
                          const std::optional<std::string>& instance_id);

@@ -12,6 +12,7 @@
 #include "metadata/config/topic_config.h"
 #include "metadata/features.h"
 #include "metadata/internal_topics.h"
+#include "metadata/kinds.h"
 
 namespace quorate {
 namespace {
@@ -41,12 +42,24 @@ void ConsumerService::RefreshSettings() {
   const ImagePtr& image = env_.images->image();
   if (settings_image_.lock() == image) return;
   settings_image_ = image;
-  const int32_t limit = ResolveTopicConfig(*image, kOffsetsTopic, env_.node_id, env_.static_configs)
-                            .max_message_bytes;
-  batch_bytes_max_ = std::max(limit - kHeaderBytes, 0);
+  const TopicConfig config =
+      ResolveTopicConfig(*image, kOffsetsTopic, env_.node_id, env_.static_configs);
+  batch_bytes_max_ = std::max(config.max_message_bytes - kHeaderBytes, 0);
+  below_min_isr_.clear();
+  if (const TopicImage* topic = image->FindTopicByName(kOffsetsTopic)) {
+    for (const auto& [index, state] : topic->partitions) {
+      if (state.isr.size() <
+          std::min<size_t>(config.min_insync_replicas, state.replication_factor()))
+        below_min_isr_.insert(index);
+    }
+  }
   disabled_ = {KafkaError::kUnsupportedVersion, "the consumer group protocol "};
   if (!options_.enabled) {
     disabled_.message += "is not in group.coordinator.rebalance.protocols";
+  } else if (FeatureLevel(*image, kMetadataLevelFeature, 0) < kFirstLevelWithWayBack) {
+    // The level of a new cluster rises by itself, and UNSUPPORTED_VERSION would stop the client.
+    disabled_.code = KafkaError::kCoordinatorLoadInProgress;
+    disabled_.message += "is available once every node has started with this version";
   } else if (!IsAvailable(*image, kGroupFeature)) {
     disabled_.message +=
         "needs a finished upgrade: upgrade every node, then run `quorate upgrade finish`";
@@ -55,6 +68,13 @@ void ConsumerService::RefreshSettings() {
   } else {
     disabled_ = {};
   }
+}
+
+bool ConsumerService::CanWrite(const GroupShard& shard) {
+  RefreshSettings();
+  const auto paused = paused_until_.find(shard.partition());
+  return !below_min_isr_.contains(shard.partition()) &&
+         (paused == paused_until_.end() || env_.loop->Now() >= paused->second);
 }
 
 const GroupError& ConsumerService::CheckEnabled() {
@@ -103,11 +123,14 @@ void ConsumerService::Route(Call call) {
   if (const KafkaError error = locate_(call.request.group_id, &shard); error != KafkaError::kNone)
     return call.Reject({error, ""});
   GroupSlot* const slot = shard->Find(call.request.group_id);
-  const auto paused = paused_until_.find(shard->partition());
-  if ((paused != paused_until_.end() && env_.loop->Now() < paused->second) ||
-      (slot != nullptr && slot->group.state() == GroupState::kDead)) {
-    return call.Reject({KafkaError::kCoordinatorNotAvailable, ""});
+  if (slot != nullptr && slot->consumer_group() != nullptr && !CanWrite(*shard)) {
+    const ConsumerContext context = ContextFor(call.request.group_id);
+    return RespondAfterCommit(*slot,
+                              HandleWithoutWriting(*slot->consumer_group(), call.request, context),
+                              std::move(call.done));
   }
+  if (!CanWrite(*shard) || (slot != nullptr && slot->group.state() == GroupState::kDead))
+    return call.Reject({KafkaError::kCoordinatorNotAvailable, ""});
   if (slot != nullptr && slot->IsDowngrading()) {
     return slot->AfterCommit([this, call = std::move(call)](KafkaError error) mutable {
       error == KafkaError::kNone ? Route(std::move(call)) : call.Reject({error, ""});
@@ -139,6 +162,10 @@ void ConsumerService::Serve(GroupShard& shard, GroupSlot* slot, Call call) {
   } else {
     GroupError error = request.epoch == kJoinEpoch ? Upgrade(shard, request, context)
                                                    : NoConsumerGroup(request.group_id, slot);
+    // The member's own expiry may have downgraded the group. This error makes it join again.
+    if (request.epoch > kJoinEpoch && slot != nullptr && slot->group.IsOfConsumers() &&
+        options_.may_upgrade)
+      error.code = KafkaError::kUnknownMemberId;
     if (!error.ok()) return call.Reject(std::move(error));
     slot = shard.Find(request.group_id);
   }
@@ -199,7 +226,8 @@ void ConsumerService::JoinClassic(GroupShard& shard, GroupSlot& slot, const Join
   const ConsumerContext context = ContextFor(request.group_id);
   ConsumerGroup& group = *slot.consumer_group();
   JoinResult rejected;
-  rejected.error = AcceptClassicJoin(group, request, member_id, context);
+  rejected.error = CanWrite(shard) ? AcceptClassicJoin(group, request, member_id, context)
+                                   : KafkaError::kCoordinatorNotAvailable;
   rejected.member_id =
       rejected.error == KafkaError::kMemberIdRequired ? member_id : request.member_id;
   if (rejected.error != KafkaError::kNone)
@@ -269,6 +297,7 @@ bool ConsumerService::MaybeResolve(GroupShard& shard, GroupSlot& slot, const Pat
 
 bool ConsumerService::MaybeAssign(GroupShard& shard, GroupSlot& slot,
                                   const ConsumerContext& context) {
+  if (!CanWrite(shard)) return false;
   std::optional<AssignmentJob> due = slot.consumer_group()->MaybeStartJob(context);
   if (!due) return false;
   auto work = [job = *std::move(due)]() mutable { return ComputeAssignment(std::move(job)); };
@@ -314,7 +343,7 @@ bool ConsumerService::MaybeDowngrade(GroupShard& shard, GroupSlot& slot,
                                      const ConsumerContext& context) {
   ConsumerSlot& consumer = *slot.consumer;
   auto downgraded = DowngradeGroup(*consumer.group, context);
-  if (!downgraded) return false;
+  if (!downgraded || !CanWrite(shard)) return false;
   slot.group = Group(consumer.group->id(), &classic_limits_, downgraded->snapshot, context.time);
   consumer.group.reset();
   consumer.writes.Add(std::move(downgraded->records));

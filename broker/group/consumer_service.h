@@ -16,6 +16,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 
 #include "broker/coordinator/coordinator_log.h"
@@ -37,7 +38,8 @@ class ConsumerService {
   ConsumerService(const GroupCoordinatorEnv* env, const GroupCoordinatorOptions* options,
                   CoordinatorLog* log, Locate locate);
 
-  // Why the two APIs below must not be called: UNSUPPORTED_VERSION, with the remedy.
+  // Why the two APIs below must not be called: UNSUPPORTED_VERSION, or COORDINATOR_LOAD_IN_PROGRESS
+  // in a new cluster.
   const GroupError& CheckEnabled();
 
   // A join creates or converts the group. `may_describe` restricts the member's pattern.
@@ -73,6 +75,8 @@ class ConsumerService {
   };
 
   void RefreshSettings();
+  // False if an append would fail, and so reload the other groups of the shard too.
+  bool CanWrite(const GroupShard& shard);
   void Route(Call call);
   void Serve(GroupShard& shard, GroupSlot* slot, Call call);
   GroupError Upgrade(GroupShard& shard, const ConsumerHeartbeat& request,
@@ -103,10 +107,11 @@ class ConsumerService {
   // After a failed append, so that retries do not keep a shard loading.
   std::map<PartitionIndex, MonoTime> paused_until_;
 
-  // The next two follow from this image.
+  // The rest follows from this image.
   std::weak_ptr<const MetadataImage> settings_image_;
   GroupError disabled_;
   size_t batch_bytes_max_ = 0;
+  std::set<PartitionIndex> below_min_isr_;
 };
 
 }  // namespace quorate

@@ -105,7 +105,7 @@ TEST_F(ConsumerServiceTest, APatternMatchesWholeNamesAndFollowsTopicsAndAcls) {
   AddTopic("u12", 3, 1);
   ConsumerHeartbeat request = Request("a");
   request.topics.reset();
-  request.pattern = "u.";
+  request.pattern = "u(?<digit>.)";
   EXPECT_EQ(Send(request)->assignment, Set({0}, 2));
   AddTopic("u2", 4, 1);
   EXPECT_EQ(Beat("a", 2)->epoch, 2);
@@ -156,6 +156,8 @@ TEST_F(ConsumerServiceTest, TheProtocolNeedsTheLevelTheFeatureAndTheSetting) {
   EXPECT_TRUE(says("group.version=0"));
   AddMetadata(testing::FeatureRecord(std::string(kMetadataLevelFeature), kHostRangesLevel));
   EXPECT_TRUE(says("upgrade finish"));
+  AddMetadata(testing::FeatureRecord(std::string(kMetadataLevelFeature), 0));
+  EXPECT_EQ(groups->consumers().CheckEnabled().code, Error::kCoordinatorLoadInProgress);
   options.consumers.enabled = false;
   Restart();
   EXPECT_TRUE(says("rebalance.protocols"));
@@ -194,6 +196,24 @@ TEST_F(ConsumerServiceTest, OffsetsExpireOneRetentionAfterTheLastMemberLeft) {
   EXPECT_EQ(groups->FetchOffsets("abc", std::nullopt).offsets.size(), 1U);
   loop.Advance(seconds(3));
   EXPECT_EQ(groups->DumpForTest(), "");
+}
+
+TEST_F(ConsumerServiceTest, BelowTheMinimumIsrMembersStayAndNothingIsAppended) {
+  Join("a");
+  const Uuid offsets = testing::TestUuid(9);
+  metadata.push_back(testing::TopicRecord(std::string(kOffsetsTopic), offsets));
+  for (int i = 0; i < 50; ++i) metadata.push_back(testing::PartitionRecord(offsets, i, {1, 2}));
+  AddMetadata(testing::BrokerConfigRecord("min.insync.replicas", "2"));
+  AddMetadata(testing::IsrRecord(offsets, kShard.value(), {1}));
+  const int appends = log.appends;
+  for (int i = 0; i < 3; ++i) {
+    EXPECT_EQ(Join("b")->error.code, Error::kCoordinatorNotAvailable);
+    EXPECT_TRUE(Beat("a", 2)->error.ok());
+    loop.Advance(seconds(30));
+  }
+  EXPECT_EQ(log.appends, appends);
+  AddMetadata(testing::IsrRecord(offsets, kShard.value(), {1, 2}));
+  EXPECT_TRUE(Join("b")->error.ok());
 }
 
 }  // namespace

@@ -30,7 +30,8 @@ absl::StatusOr<StoredMember> UpgradeMember(const JoinRequest& join, const Shared
   if (!profile)
     return absl::FailedPreconditionError(
         absl::StrFormat("the subscription of member %s is unreadable", join.member_id));
-  std::optional<PartitionSet> partitions = ReadClassicAssignment(assignment, image);
+  std::optional<PartitionSet> partitions =
+      ReadClassicAssignment(assignment, join.protocols.front().name, image);
   if (!partitions)
     return absl::FailedPreconditionError(absl::StrFormat(
         "the assignment of member %s is unreadable or has a custom assignor's user data",
@@ -120,7 +121,8 @@ std::optional<Conversion<GroupSnapshot>> DowngradeGroup(const ConsumerGroup& gro
     if (protocol == nullptr) return std::nullopt;
     snapshot.protocol = protocol->name;
     for (const auto& [id, member] : members) {
-      // Unlike the group epoch, this lets the members commit before they rejoin.
+      // Unlike the group epoch, this lets the members that are up to date commit before they
+      // rejoin.
       snapshot.generation = std::max(snapshot.generation, member.progress.epoch);
       snapshot.members.push_back(DowngradeMember(member, protocol->name, *context.image));
     }

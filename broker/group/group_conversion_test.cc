@@ -33,7 +33,7 @@ class GroupConversionTest : public ConsumerFixture {
                   timeout,
                   timeout,
                   type,
-                  {{"range", SharedBytes::Copy(out.ToString().substr(0, subscription_bytes))}}},
+                  {{protocol, SharedBytes::Copy(out.ToString().substr(0, subscription_bytes))}}},
                  response);
     loop.RunPosted();
     return response;
@@ -54,7 +54,7 @@ class GroupConversionTest : public ConsumerFixture {
                  response);
     loop.RunPosted();
     EXPECT_EQ(response->error, Error::kNone);
-    return ReadClassicAssignment(response->assignment, *images.image());
+    return ReadClassicAssignment(response->assignment, protocol, *images.image());
   }
   void StartClassic() {
     classic = ClassicJoin("")->member_id;
@@ -77,6 +77,7 @@ class GroupConversionTest : public ConsumerFixture {
   std::string classic;  // the member's id
   std::optional<std::string> instance;
   std::string type = "consumer";
+  std::string protocol = "range";
   std::string user_data;
   size_t subscription_bytes = std::string::npos;
 };
@@ -208,6 +209,24 @@ TEST_F(GroupConversionTest, ReplayAcceptsWhateverCompactionLeaves) {
     loop.RunPosted();
     ASSERT_EQ(other.DumpForTest(), expected) << round;
   }
+}
+
+TEST_F(GroupConversionTest, TheUserDataOfStockStickyAssignorsIsDropped) {
+  protocol = "cooperative-sticky";
+  user_data = "partitions";
+  StartClassic();
+  EXPECT_TRUE(Join("a")->error.ok());
+}
+
+TEST_F(GroupConversionTest, AMemberWhoseExpiryDowngradedTheGroupIsToldToRejoin) {
+  options.consumers.session_timeout = std::chrono::seconds(10);
+  Restart();
+  StartClassic();
+  Join("a");
+  loop.Advance(std::chrono::seconds(11));
+  ASSERT_EQ(Type(), "classic");
+  EXPECT_EQ(Beat("a", 2)->error.code, Error::kUnknownMemberId);
+  EXPECT_TRUE(Join("a")->error.ok());
 }
 
 }  // namespace

@@ -3,15 +3,30 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <memory>
 #include <utility>
 
+#include "absl/strings/str_replace.h"
 #include "base/event_loop.h"
 
 namespace quorate {
 
+namespace {
+
+// Kafka's RE2/J also writes a named group as "(?<name>", which this version of RE2 does not know.
+std::unique_ptr<RE2> CompileSubscription(const std::string& pattern) {
+  auto compiled = std::make_unique<RE2>(pattern, RE2::Quiet);
+  if (compiled->ok()) return compiled;
+  auto translated =
+      std::make_unique<RE2>(absl::StrReplaceAll(pattern, {{"(?<", "(?P<"}}), RE2::Quiet);
+  return std::move(translated->ok() ? translated : compiled);
+}
+
+}  // namespace
+
 void PatternResolver::Check(std::string pattern, absl::AnyInvocable<void(std::string)> done) {
   pool_->RunThen(
-      loop_, [pattern = std::move(pattern)] { return RE2(pattern, RE2::Quiet).error(); },
+      loop_, [pattern = std::move(pattern)] { return CompileSubscription(pattern)->error(); },
       guard_.Wrap(std::move(done)));
 }
 
@@ -20,9 +35,9 @@ void PatternResolver::Resolve(std::string pattern, ImagePtr image, TopicFilter a
       loop_,
       [pattern = std::move(pattern), image = std::move(image), now = loop_->clock().WallNow()] {
         PatternMatches matches{{}, image->index(), now};
-        const RE2 compiled(pattern, RE2::Quiet);
+        const std::unique_ptr<RE2> compiled = CompileSubscription(pattern);
         for (const auto& [name, topic_id] : image->topic_ids()) {
-          if (RE2::FullMatch(name, compiled)) matches.topics.push_back(name);
+          if (RE2::FullMatch(name, *compiled)) matches.topics.push_back(name);
         }
         return matches;
       },

@@ -46,12 +46,10 @@ std::optional<BrokenConstraint> FindBrokenConstraint(
   constexpr std::string_view kSession = "group.consumer.session.timeout.ms";
   for (const std::string_view key : {kHeartbeat, kSession}) {
     if (was_changed(key) && number(kSession) && number(kHeartbeat) >= number(kSession))
-      return BrokenConstraint{key, absl::StrFormat("%s must be below %s", kHeartbeat, kSession)};
+      return BrokenConstraint{
+          key, absl::StrFormat("%s is not below %s, so a third of the latter is used", kHeartbeat,
+                               kSession)};
   }
-  constexpr std::string_view kAssignors = "group.consumer.assignors";
-  const auto assignors = values.find(kAssignors);
-  if (assignors != values.end() && was_changed(kAssignors) && SplitList(assignors->second).empty())
-    return BrokenConstraint{kAssignors, "uniform, range or both expected"};
   for (const std::string_view key : kRetentionConfigs) {
     if (number(key) == 0 && was_changed(key))
       return BrokenConstraint{key, "at least 1 expected, or -1 to keep the data for ever"};

@@ -9,6 +9,7 @@
 #include "metadata/config/config_constraints.h"
 #include "metadata/config/config_text.h"
 #include "node/config/config_keys.h"
+#include "node/config/stock_assignors.h"
 #include "security/login/hide_secrets.h"
 
 namespace quorate {
@@ -382,8 +383,20 @@ absl::Status ConfigBuilder::CheckProviders() const {
 absl::Status ConfigBuilder::CheckTogether() const {
   ConfigMap values;
   for (const auto& [key, value] : config_.values) values[key] = value.first;
-  const auto broken =
-      FindBrokenConstraint(values, [this](std::string_view key) { return IsSet(key); });
+  // These once had no effect, and a file that started a node then must still start it.
+  const auto only_warns = [](std::string_view key) { return key.starts_with("group.consumer."); };
+  if (const auto doubtful = FindBrokenConstraint(
+          values, [&](std::string_view key) { return IsSet(key) && only_warns(key); })) {
+    warnings_->emplace_back(Bad(doubtful->key, doubtful->reason).message());
+  }
+  constexpr std::string_view kAssignors = "group.consumer.assignors";
+  for (const std::string& name : SplitList(values[std::string(kAssignors)])) {
+    if (StockAssignorNamed(name).empty())
+      warnings_->emplace_back(
+          Bad(kAssignors, name + " is ignored: no classes are loaded").message());
+  }
+  const auto broken = FindBrokenConstraint(
+      values, [&](std::string_view key) { return IsSet(key) && !only_warns(key); });
   return broken ? Bad(broken->key, broken->reason) : absl::OkStatus();
 }
 

@@ -105,6 +105,8 @@ void ConsumerGroupDescribe(const RequestContext& /*context*/,
     const std::string& id = request.group_ids[i];
     ConsumerGroupDescription rejected;
     rejected.error = groups->consumers().CheckEnabled();
+    // Tools then ask for the classic group.
+    if (!rejected.error.ok()) rejected.error.code = KafkaError::kUnsupportedVersion;
     if (!describer->access().AllowsGroup(AclOperation::kDescribe, id))
       rejected.error = {KafkaError::kGroupAuthorizationFailed};
     if (rejected.error.ok()) {
