@@ -7,6 +7,7 @@
 #include "admin/outages.h"
 #include "base/status_macros.h"
 #include "proto/kafka/messages/incremental_alter_configs.h"
+#include "proto/kafka/messages/list_config_resources.h"
 
 namespace quorate {
 
@@ -67,6 +68,16 @@ absl::Status ChangeConfigs(BrokerChannel& broker, const ConfigEdits& edits, bool
   }
   Q_ASSIGN_OR_RETURN(const auto response, broker.Send(request));
   return CheckEach(response.responses);
+}
+
+absl::StatusOr<std::vector<std::string>> GroupsWithConfigs(BrokerChannel& broker) {
+  kafka::ListConfigResourcesRequest request;
+  request.resource_types = {kGroupResource};
+  Q_ASSIGN_OR_RETURN(const auto response, broker.Send(request));
+  std::vector<std::string> groups;
+  for (const auto& resource : response.config_resources) groups.push_back(resource.resource_name);
+  std::ranges::sort(groups);
+  return groups;
 }
 
 }  // namespace quorate

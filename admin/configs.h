@@ -1,6 +1,6 @@
 // admin/configs.h
 //
-// The configuration of topics and brokers.
+// The configuration of topics, brokers and groups.
 #pragma once
 
 #include <cstdint>
@@ -19,6 +19,7 @@ namespace quorate {
 // Resources of DescribeConfigs.
 inline constexpr int8_t kTopicResource = 2;
 inline constexpr int8_t kBrokerResource = 4;
+inline constexpr int8_t kGroupResource = 32;
 
 // The config source of a value that is set on the topic itself.
 inline constexpr int8_t kSourceTopic = 1;
@@ -38,6 +39,9 @@ Partial<absl::StatusOr<BrokerSettings>> SettingsOfBrokers(BrokerClients& clients
 // One value of a topic; nullopt if the broker does not return it.
 std::optional<std::string> TopicConfigValue(BrokerChannel& broker, const std::string& topic,
                                             const std::string& key);
+
+// The ids of the groups that have dynamic configs, sorted. The groups need not exist.
+absl::StatusOr<std::vector<std::string>> GroupsWithConfigs(BrokerChannel& broker);
 
 // A new value for a key.
 struct ConfigEdit {

@@ -2,15 +2,19 @@
 
 #include <algorithm>
 #include <functional>
+#include <iterator>
 
 #include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/strip.h"
 #include "admin/outages.h"
 #include "admin/topics.h"
 #include "base/status_macros.h"
 #include "client/assignment.h"
 #include "proto/kafka/error.h"
+#include "proto/kafka/messages/api_versions.h"
+#include "proto/kafka/messages/consumer_group_describe.h"
 #include "proto/kafka/messages/describe_groups.h"
 #include "proto/kafka/messages/list_groups.h"
 #include "proto/kafka/messages/offset_fetch.h"
@@ -26,8 +30,9 @@ constexpr char kGroupOffsetsTopic[] = "__consumer_offsets";
 
 // The group as its coordinator describes it; nullopt: another broker coordinates it, or nobody, or
 // `is_unknown`: the coordinator has none of that name.
-absl::StatusOr<std::optional<GroupView>> DescribeAt(BrokerClients& clients, int32_t broker,
-                                                    const std::string& group, bool* is_unknown) {
+absl::StatusOr<std::optional<GroupView>> DescribeClassicAt(BrokerClients& clients, int32_t broker,
+                                                           const std::string& group,
+                                                           bool* is_unknown) {
   kafka::DescribeGroupsRequest request;
   request.groups = {group};
   Q_ASSIGN_OR_RETURN(const auto answer, clients.At(broker).Send(request));
@@ -59,6 +64,68 @@ absl::StatusOr<std::optional<GroupView>> DescribeAt(BrokerClients& clients, int3
   return std::optional(std::move(view));
 }
 
+std::vector<PartitionName> AssignedNames(
+    const kafka::ConsumerGroupDescribeResponse::Assignment& assignment) {
+  std::vector<PartitionName> names;
+  for (const auto& topic : assignment.topic_partitions) {
+    for (const int32_t index : topic.partitions) names.emplace_back(topic.topic_name, index);
+  }
+  std::ranges::sort(names);
+  return names;
+}
+
+// As DescribeClassicAt, for a group of the consumer type.
+absl::StatusOr<std::optional<GroupView>> DescribeConsumersAt(BrokerClients& clients, int32_t broker,
+                                                             const std::string& group,
+                                                             bool* is_unknown) {
+  kafka::ConsumerGroupDescribeRequest request;
+  request.group_ids = {group};
+  Q_ASSIGN_OR_RETURN(auto response, clients.At(broker).Send(request));
+  const auto found = OnlyResult(std::move(response.groups));
+  const auto error = kafka::CarriedError(found.status());
+  *is_unknown = error == KafkaError::kGroupIdNotFound || error == KafkaError::kUnsupportedVersion ||
+                error == KafkaError::kInvalidGroupId;  // Only a classic group can have an empty id.
+  if (*is_unknown || error == KafkaError::kNotCoordinator) return std::optional<GroupView>();
+  Q_RETURN_IF_ERROR(found.status());
+  GroupView view;
+  view.id = group;
+  view.state = found->group_state;
+  view.assignor = found->assignor_name;
+  view.coordinator = broker;
+  view.epochs = GroupEpochs{found->group_epoch, found->assignment_epoch};
+  for (const auto& member : found->members) {
+    view.members.push_back({.id = member.member_id,
+                            .client_id = member.client_id,
+                            .host = std::string(absl::StripPrefix(member.client_host, "/")),
+                            .instance_id = member.instance_id.value_or(""),
+                            .partitions = AssignedNames(member.assignment),
+                            .epoch = member.member_epoch,
+                            .target = AssignedNames(member.target_assignment),
+                            .is_classic = member.member_type == 0});
+  }
+  return std::optional(std::move(view));
+}
+
+// The same for a group of either type.
+absl::StatusOr<std::optional<GroupView>> DescribeAt(BrokerClients& clients, int32_t broker,
+                                                    const std::string& group, bool* is_unknown) {
+  // An older broker closes the connection at a request that it does not know.
+  Q_ASSIGN_OR_RETURN(const auto apis, clients.At(broker).Send(kafka::ApiVersionsRequest(), 0));
+  const auto describes_consumers = [](const auto& api) {
+    using Request = kafka::ConsumerGroupDescribeRequest;
+    return api.api_key == Request::kApiKey && api.max_version >= Request::kMaxVersion;
+  };
+  if (std::ranges::none_of(apis.api_keys, describes_consumers))
+    return DescribeClassicAt(clients, broker, group, is_unknown);
+  // The third call finds a group that was converted between the first two.
+  for (const auto describe : {DescribeConsumersAt, DescribeClassicAt, DescribeConsumersAt}) {
+    *is_unknown = false;
+    auto found = describe(clients, broker, group, is_unknown);
+    if (!*is_unknown) return found;
+  }
+  return std::optional<GroupView>();
+}
+
 absl::Status ReadCommitted(BrokerClients& clients, GroupView* view) {
   kafka::OffsetFetchRequest request;
   auto& group = request.groups.emplace_back();
@@ -79,6 +146,17 @@ absl::Status ReadCommitted(BrokerClients& clients, GroupView* view) {
 }
 
 }  // namespace
+
+std::set<PartitionName> GroupView::MovingPartitions() const {
+  std::set<PartitionName> moving;
+  if (!epochs) return moving;
+  for (const GroupMemberView& member : members) {
+    std::set_symmetric_difference(member.partitions.begin(), member.partitions.end(),
+                                  member.target.begin(), member.target.end(),
+                                  std::inserter(moving, moving.end()));
+  }
+  return moving;
+}
 
 int64_t GroupView::lag() const {
   int64_t sum = 0;
@@ -159,6 +237,7 @@ Partial<absl::StatusOr<GroupView>> ViewGroup(BrokerClients& clients, const std::
       Q_RETURN_IF_ERROR(ReadCommitted(clients, &*view));
       for (const GroupMemberView& member : view->members) {
         for (const PartitionName& partition : member.partitions) view->positions[partition];
+        for (const PartitionName& partition : member.target) view->positions[partition];
       }
       Q_RETURN_IF_ERROR(ReadEnds(clients, &view->positions).Take(gaps));
       return *std::move(view);

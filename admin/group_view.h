@@ -5,6 +5,8 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -24,6 +26,20 @@ struct GroupMemberView {
   std::string host;
   std::string instance_id;                // group.instance.id; empty: it has none
   std::vector<PartitionName> partitions;  // empty too if its protocol is not that of consumers
+  // Only in a group of the consumer type, where `partitions` includes those being revoked, and
+  // both lists are sorted.
+  int32_t epoch = 0;
+  std::vector<PartitionName> target = {};
+  bool is_classic = true;  // it uses JoinGroup and SyncGroup
+
+  // A static member that has left, and whose partitions stay reserved for its instance id.
+  bool is_away() const { return epoch == -2; }
+};
+
+// The epochs of a group of the consumer type (KIP-848).
+struct GroupEpochs {
+  int32_t group = 0;
+  int32_t target = 0;  // the group epoch for which the target assignment was computed
 };
 
 // A group with its members and offsets.
@@ -35,7 +51,11 @@ struct GroupView {
   std::vector<GroupMemberView> members;
   // Where it has committed something, and what its members have.
   std::map<PartitionName, GroupPlace> positions;
+  std::optional<GroupEpochs> epochs = std::nullopt;  // nullopt: a classic group
 
+  std::string type() const { return epochs ? "consumer" : "classic"; }
+  // The partitions that are not with their target member yet, or not in the target any more.
+  std::set<PartitionName> MovingPartitions() const;
   int64_t lag() const;
   // The member that has `partition`; null: none has.
   const GroupMemberView* ReaderOf(const PartitionName& partition) const;
@@ -69,7 +89,7 @@ Partial<std::vector<GroupView>> ViewGroups(BrokerClients& clients, size_t limit)
 std::vector<std::string> GroupNames(BrokerClients& clients);
 
 // ERRORS: kNotFound if there is no such group; kUnavailable while no broker coordinates it, as
-// after a restart.
+// after a restart; TOPIC_AUTHORIZATION_FAILED if a consumer-type group has a hidden topic.
 Partial<absl::StatusOr<GroupView>> ViewGroup(BrokerClients& clients, const std::string& group);
 
 }  // namespace quorate

@@ -162,10 +162,8 @@ bool GoesWithATopic(const PartChange& change, const std::vector<PartChange>& cha
 ConfigEdits Inverse::Edits() const {
   ConfigEdits edits;
   for (const OldSetting& old : settings) {
-    const auto& parts = old.path.parts();  // configs, topics or brokers, name, key
-    const int8_t type = parts[1] == "topics" ? kTopicResource : kBrokerResource;
-    const std::string name = parts[1] == "brokers" && parts[2] == kDefaultConfigs ? "" : parts[2];
-    edits[{type, name}].push_back({parts[3], old.value});
+    const auto [type, name] = ConfigResourceAt(old.path);
+    edits[{static_cast<int8_t>(type), name}].push_back({old.path.parts().back(), old.value});
   }
   return edits;
 }

@@ -78,6 +78,7 @@ void ClusterHealth::FollowSettings(const MetadataImage& next, const MetadataDelt
     return;
   }
   for (const ConfigResource& changed : delta.configs) {
+    if (changed.type != ConfigResourceType::kTopic) continue;
     const TopicImage* const topic = next.FindTopicByName(changed.name);
     if (topic != nullptr) FollowSettingsOf(next, topic->id, now);
   }

@@ -40,11 +40,37 @@ std::optional<int64_t> LagOf(const GroupRow& row) {
   return row.knows_lag() ? std::optional(row.lag()) : std::nullopt;
 }
 
+void WriteConsumerProtocol(const std::vector<GroupReading>& groups, MetricsText* out) {
+  using Consumer = GroupReading::Consumer;
+  const auto add = [&](int64_t Consumer::*field) {
+    for (const GroupReading& group : groups) {
+      if (group.consumer) out->Add(Label("consumergroup", group.id), (*group.consumer).*field);
+    }
+  };
+  const int64_t consumers = std::ranges::count_if(
+      groups, [](const GroupReading& group) { return group.consumer.has_value(); });
+  out->Begin("quorate_consumergroups", kGauge, "Groups that this broker coordinates, by type.");
+  out->Add(Label("type", "classic"), std::ssize(groups) - consumers);
+  out->Add(Label("type", "consumer"), consumers);
+  if (consumers == 0) return;
+  out->Begin("quorate_consumergroup_epoch", kGauge, "Epoch of a group of the consumer type.");
+  add(&Consumer::epoch);
+  out->Begin("quorate_consumergroup_target_epoch", kGauge, "Epoch of its target assignment.");
+  add(&Consumer::target_epoch);
+  out->Begin("quorate_consumergroup_classic_members", kGauge,
+             "Its members that use the classic protocol.");
+  add(&Consumer::classic_members);
+  out->Begin("quorate_consumergroup_revoking_members", kGauge,
+             "Its members that have yet to revoke partitions.");
+  add(&Consumer::revoking_members);
+}
+
 }  // namespace
 
 void WriteGroups(const std::vector<GroupReading>& groups, const BehindFor& behind_for,
                  MetricsText* out) {
   if (groups.empty()) return;
+  WriteConsumerProtocol(groups, out);
   std::vector<GroupRow> rows;
   out->Begin("kafka_consumergroup_members", kGauge, "Members of the group.");
   for (const GroupReading& group : groups) {

@@ -201,4 +201,16 @@ WhyFindings RejectedOn(BrokerClients& clients, const std::string& topic, Gaps* g
   return RefusedNow(troubles);
 }
 
+WhyFindings RejectedHeartbeats(BrokerClients& clients, const std::string& group, Gaps* gaps) {
+  constexpr size_t kMaxFindings = 10;
+  WhyFindings findings;
+  for (const ClientTrouble& one : SumUp(AskIncidents(clients, kLatelyMs, gaps))) {
+    if (one.refusal.api_key() == static_cast<int32_t>(kafka::ApiKey::kConsumerGroupHeartbeat) &&
+        one.refusal.group() == group && one.goes_on() && one.harms() &&
+        findings.size() < kMaxFindings)
+      findings.push_back(FindingOf(one));
+  }
+  return findings;
+}
+
 }  // namespace quorate

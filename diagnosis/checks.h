@@ -62,6 +62,9 @@ CheckResults CheckRisks(BrokerClients& clients, const absl::StatusOr<MetadataPas
 
 // The clients whose requests for `topic` are being rejected.
 WhyFindings RejectedOn(BrokerClients& clients, const std::string& topic, Gaps* gaps);
+
+// The clients whose ConsumerGroupHeartbeat for `group` is being rejected.
+WhyFindings RejectedHeartbeats(BrokerClients& clients, const std::string& group, Gaps* gaps);
 // The groups that lost records of `subject` (orders or orders/3), or do not progress in it.
 WhyFindings WhyReaders(BrokerClients& clients, const std::string& subject,
                        std::vector<std::string>* missing);

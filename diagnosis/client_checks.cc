@@ -48,11 +48,6 @@ std::vector<pb::NodeAnswer> AskRights(BrokerClients& clients, Gaps* gaps) {
   return answers;
 }
 
-bool IsThrownOut(Event::Kind kind) {
-  return kind == Event::SILENT || kind == Event::NOT_BACK || kind == Event::NO_SYNC ||
-         kind == Event::TOO_MANY;
-}
-
 // What the client has in a group now; nothing if it is in none, or the group cannot be looked at.
 std::string PlaceIn(BrokerClients& clients, const std::string& group, const std::string& client,
                     Gaps* gaps) {

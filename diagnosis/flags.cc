@@ -31,6 +31,8 @@ std::string SettingText(const pb::ConfigRecord& config) {
   std::string of = config.resource_name();
   if (config.resource_type() == pb::ConfigRecord::BROKER) {
     of = of.empty() ? "all brokers" : "broker " + of;
+  } else if (config.resource_type() == pb::ConfigRecord::GROUP) {
+    of = "group " + of;
   }
   return absl::StrFormat("%s%s for %s", config.name(),
                          config.has_value() ? "=" + config.value() : " unset", of);

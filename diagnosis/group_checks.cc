@@ -16,6 +16,7 @@
 #include "diagnosis/group_findings.h"
 #include "diagnosis/group_progress.h"
 #include "diagnosis/offset_changes.h"
+#include "diagnosis/reconciliation_findings.h"
 #include "history/past_answers.h"
 
 namespace quorate {
@@ -109,8 +110,9 @@ WhyFinding Unread(const GroupView& view, const std::vector<pb::NodeEvent>& event
   return finding;
 }
 
-void AddRestless(const Clock& clock, const std::string& group,
+void AddRestless(const Clock& clock, const std::string& group, bool is_classic,
                  const std::vector<pb::NodeEvent>& events, GroupPace pace, WhyFindings* findings) {
+  if (!is_classic && AreRoutineRebalances(events, clock.WallNow(), pace)) return;
   if (auto restless = RestlessGroup(group, events, clock.WallNow(), pace)) {
     findings->push_back(*std::move(restless));
   }
@@ -149,12 +151,14 @@ void AddWaiting(const WatchedGroup& group, WhyFindings* findings) {
 }
 
 // Why a watched group does not progress. Returns whether rebalances are the cause.
-bool AddProgress(const Clock& clock, const WatchedGroup& group,
+bool AddProgress(BrokerClients& clients, const WatchedGroup& group,
                  const std::vector<pb::NodeEvent>& events, WhyFindings* all,
-                 std::vector<std::string>* words) {
+                 std::vector<std::string>* words, Gaps* gaps) {
+  AddFindings(FindSlowRevocations(clients, group.after).Take(gaps), all);
+  if (auto overdue = OverdueAssignment(group)) all->push_back(*std::move(overdue));
   WhyFindings findings;
-  AddRestless(clock, group.after.id, events, group.span > 0 ? PaceOf(group) : GroupPace::kUnknown,
-              &findings);
+  AddRestless(clients.clock(), group.after.id, !group.after.epochs, events,
+              group.span > 0 ? PaceOf(group) : GroupPace::kUnknown, &findings);
   const bool in_vain = !findings.empty() && findings[0].weight == Weight::kNow;
   if (!group.after.members.empty()) {
     WhyFindings slow;
@@ -204,7 +208,7 @@ WhyFindings CheckSelected(BrokerClients& clients, std::vector<WatchedGroup> grou
   Watch(clients, &groups);
   std::vector<std::string> unused;
   for (const WatchedGroup& group : groups)
-    AddProgress(clients.clock(), group, events[group.before.id], &findings, &unused);
+    AddProgress(clients, group, events[group.before.id], &findings, &unused, gaps);
   NameTrims(clients, &findings, gaps);
   return findings;
 }
@@ -225,11 +229,12 @@ CheckResults CheckGroups(BrokerClients& clients,
     events[one.event.group().group()].push_back(one.event);
   for (const GroupLine& line : list.groups) {
     const std::string& group = line.id;
+    const bool is_classic = line.type != "Consumer";
     const bool is_hidden = !may_describe(group);
     out.hidden_groups += is_hidden;
     const std::vector<pb::NodeEvent>& own = events[group];
     if (is_hidden || out.groups >= max_groups) {
-      AddRestless(clients.clock(), group, own, GroupPace::kUnknown, &findings);
+      AddRestless(clients.clock(), group, is_classic, own, GroupPace::kUnknown, &findings);
       if (!is_hidden)
         AddGaps({absl::StrFormat("the lag of groups after the first %d", max_groups)},
                 &out.missing);
@@ -244,7 +249,7 @@ CheckResults CheckGroups(BrokerClients& clients,
     if (view.ok() && !reports_at_once && NeedsWatching(clients.clock(), {*view}, own)) {
       watched.push_back({*view});
     } else {
-      AddRestless(clients.clock(), group, own, GroupPace::kUnknown, &findings);
+      AddRestless(clients.clock(), group, is_classic, own, GroupPace::kUnknown, &findings);
     }
     if (view.ok()) AddOffsetsBeyondEnd(*view, &findings);
     if (!view.ok() || view->lag() == 0) continue;
@@ -260,14 +265,14 @@ CheckResults CheckGroups(BrokerClients& clients,
   if (scan == GroupScan::kQuick && !watched.empty() && std::ranges::any_of(findings, is_losing)) {
     out.missing.emplace_back("the progress of other groups, while one is losing records");
     for (const WatchedGroup& one : watched)
-      AddRestless(clients.clock(), one.before.id, events[one.before.id], GroupPace::kUnknown,
-                  &findings);
+      AddRestless(clients.clock(), one.before.id, !one.before.epochs, events[one.before.id],
+                  GroupPace::kUnknown, &findings);
     watched.clear();
   }
   Watch(clients, &watched);
   std::vector<std::string> unused;
   for (const WatchedGroup& group : watched)
-    AddProgress(clients.clock(), group, events[group.before.id], &findings, &unused);
+    AddProgress(clients, group, events[group.before.id], &findings, &unused, &out.missing);
   AddFindings(RemovedMembers(remembered, ClientTrouble::kStillMs), &findings);
   NameTrims(clients, &findings, &out.missing);
   return out;
@@ -307,7 +312,10 @@ absl::StatusOr<WhyFindings> WhyGroup(BrokerClients& clients, const std::string& 
                                      std::vector<std::string>* words,
                                      std::vector<std::string>* missing) {
   const absl::StatusOr<GroupView> found = ViewGroup(clients, group).Take(missing);
+  Gaps named_below;
+  WhyFindings findings = RejectedHeartbeats(clients, group, &named_below);
   if (absl::IsNotFound(found.status())) {
+    if (!findings.empty()) return findings;
     const auto notes = OffsetChangeNotes(ReadOffsetChanges(clients, group, "").Take(missing));
     if (notes.empty()) return NotThere("group", group, GroupNames(clients));
     return absl::NotFoundError(std::string(found.status().message()) + "; " + notes[0]);
@@ -321,8 +329,10 @@ absl::StatusOr<WhyFindings> WhyGroup(BrokerClients& clients, const std::string& 
     events = ReadEvents(clients, group, &said_already);
   }
   const GroupView& now = watched[0].after;
-  WhyFindings findings;
-  const bool in_vain = AddProgress(clients.clock(), watched[0], events, &findings, words);
+  if (now.epochs)
+    AddFindings(RemovedMembers(GroupEvents(clients, group, &named_below), ClientTrouble::kStillMs),
+                &findings);
+  const bool in_vain = AddProgress(clients, watched[0], events, &findings, words, missing);
   if (now.members.empty()) {
     WhyFinding unread = Unread(now, events);
     words->push_back(

@@ -85,10 +85,15 @@ MemberReason ReasonOf(Event::Kind kind) {
       return {"left", ""};
     case Event::SILENT:
       return {"was silent for longer than its session.timeout.ms",
-              "see whether it was killed, paused, or cut off"};
+              "see whether it was killed, paused, or cut off; with group.protocol=consumer, the "
+              "timeout is the group config consumer.session.timeout.ms"};
     case Event::NOT_BACK:
       return {"did not come back for a rebalance within its max.poll.interval.ms",
               "smaller max.poll.records, or a longer max.poll.interval.ms"};
+    case Event::NOT_REVOKED:
+      return {"did not revoke its partitions within its max.poll.interval.ms",
+              "check whether it still calls poll() and whether its rebalance listener returns, or "
+              "restart it"};
     case Event::NO_SYNC:
       return {"did not fetch its assignment", "see what it does after it joined"};
     case Event::TOO_MANY:
@@ -96,6 +101,23 @@ MemberReason ReasonOf(Event::Kind kind) {
     default:
       return {"changed", ""};
   }
+}
+
+bool IsThrownOut(Event::Kind kind) {
+  return kind == Event::SILENT || kind == Event::NOT_BACK || kind == Event::NO_SYNC ||
+         kind == Event::TOO_MANY || kind == Event::NOT_REVOKED;
+}
+
+bool AreRoutineRebalances(const std::vector<pb::NodeEvent>& events, WallMillis now,
+                          GroupPace pace) {
+  int removals = 0;
+  int leaves = 0;
+  for (const pb::NodeEvent& event : events) {
+    if (event.time_ms() < now - kRestlessMs) continue;
+    removals += IsThrownOut(event.group().kind());
+    leaves += event.group().kind() == Event::LEFT;
+  }
+  return removals + (pace == GroupPace::kStandsStill ? leaves : 0) < kRestlessGoings;
 }
 
 std::string HostOf(const Event& event) {

@@ -23,6 +23,8 @@ struct MemberReason {
   std::string help;
 };
 MemberReason ReasonOf(pb::GroupEvent::Kind kind);
+// Whether the coordinator removed the member.
+bool IsThrownOut(pb::GroupEvent::Kind kind);
 
 // "billing-2 at 10.1.2.3": whose doing it was.
 std::string MemberOf(const pb::GroupEvent& event);
@@ -46,6 +48,10 @@ enum class GroupPace {
 // catch up by itself: it is no rounding, and no pause between two commits, which `waiting` would
 // fit in.
 bool FallsBehind(int64_t read, int64_t written, int64_t waiting, WallMillis span);
+
+// For a group of the consumer type, where every join and leave is a rebalance that pauses only the
+// partitions that move: whether `events` are no more than a deployment.
+bool AreRoutineRebalances(const std::vector<pb::NodeEvent>& events, WallMillis now, GroupPace pace);
 
 // If the group was rebalanced too often before `now`: the one who did it most. kWas once it gets on
 // or has come to rest, as after a deployment, or if its members left by themselves. `events`: those

@@ -4,7 +4,10 @@
 #include <set>
 
 #include "absl/strings/str_format.h"
+#include "admin/configs.h"
 #include "admin/suggestion.h"
+#include "metadata/config/config_text.h"
+#include "metadata/config/group_config.h"
 
 namespace quorate {
 namespace {
@@ -58,6 +61,46 @@ WhyFinding Stuck(const GroupView& view, const PartitionName& name, const GroupPl
   return finding;
 }
 
+bool AwaitsTarget(const WatchedGroup& group) {
+  const auto is_assigning = [](const GroupView& view) {
+    return view.epochs && view.state == "Assigning";
+  };
+  return is_assigning(group.before) && is_assigning(group.after) &&
+         group.before.epochs->target == group.after.epochs->target &&
+         !std::ranges::all_of(group.after.members, &GroupMemberView::is_away);
+}
+
+// A target is computed by the first heartbeat after the assignment interval at the latest.
+WallMillis TimeToAssign(BrokerClients& clients, const GroupView& view) {
+  constexpr WallMillis kDefaultMaxMs = 15'000;  // of each interval
+  WallMillis time = 2000;                       // for the assignor and the commit
+  const auto configs = DescribeConfigs(clients.At(view.coordinator), kGroupResource, view.id);
+  if (!configs.ok()) return time + (2 * kDefaultMaxMs);
+  for (const DescribedConfig& config : *configs) {
+    if (config.name == kGroupAssignmentInterval || config.name == kGroupHeartbeatInterval)
+      time += ParseInteger(config.value.value_or("")).value_or(kDefaultMaxMs);
+  }
+  return time;
+}
+
+// The partitions of a consumer-type group that pause because they change their owner.
+std::set<PartitionName> HandedOver(const WatchedGroup& group) {
+  std::set<PartitionName> names;
+  for (const GroupView* view : {&group.before, &group.after}) {
+    names.merge(view->MovingPartitions());
+    for (const GroupMemberView& member : view->members) {
+      if (member.is_away()) names.insert(member.partitions.begin(), member.partitions.end());
+    }
+  }
+  if (!group.after.epochs) return names;
+  for (const auto& [name, position] : group.after.positions) {
+    const GroupMemberView* const was = group.before.ReaderOf(name);
+    const GroupMemberView* const now = group.after.ReaderOf(name);
+    if (was == nullptr || now == nullptr || was->id != now->id) names.insert(name);
+  }
+  return names;
+}
+
 }  // namespace
 
 int64_t WaitingIn(const GroupPlace& position) {
@@ -91,23 +134,31 @@ GroupPace PaceOf(const WatchedGroup& group) {
     return has_nothing_to_read ? GroupPace::kUnknown : GroupPace::kStandsStill;
   }
   if (group.after.members.empty()) return GroupPace::kUnknown;
-  const bool has_read_all = group.after.state == "Stable" && WaitingIn(group.after) == 0;
+  // A rebalance of the consumer protocol does not stop the group.
+  const bool is_consuming = group.after.epochs || group.after.state == "Stable";
+  const bool has_read_all = is_consuming && WaitingIn(group.after) == 0;
   return has_read_all ? GroupPace::kGetsOn : GroupPace::kStandsStill;
 }
 
 void Watch(BrokerClients& clients, std::vector<WatchedGroup>* groups) {
   const WallMillis begin = clients.clock().WallNow();
-  const auto is_watched = [](const WatchedGroup& group) {
-    return group.span == 0 || PaceOf(group) != GroupPace::kGetsOn;
-  };
-  for (int round = 0; round < 2; ++round) {
+  constexpr int kMaxRounds = 11;  // covers the longest intervals that brokers allow by default
+  for (int round = 0; round < kMaxRounds; ++round) {
+    const auto is_watched = [round](const WatchedGroup& group) {
+      if (group.span < group.target_due.value_or(0)) return true;
+      return round < 2 && (group.span == 0 || PaceOf(group) != GroupPace::kGetsOn);
+    };
     if (std::ranges::none_of(*groups, is_watched)) return;
     clients.Sleep(Millis(kWatchMs));
     for (WatchedGroup& group : *groups) {
       if (!is_watched(group)) continue;
-      if (auto view = ViewGroup(clients, group.before.id).IgnoreGaps("named by the first view");
-          view.ok())
-        group.after = *std::move(view);
+      const auto view = ViewGroup(clients, group.before.id).IgnoreGaps("named by the first view");
+      if (view.ok()) group.after = *view;
+      if (!view.ok() || !AwaitsTarget(group)) {
+        group.target_due.reset();
+      } else if (!group.target_due) {
+        group.target_due = TimeToAssign(clients, group.after);
+      }
       group.span = std::max<WallMillis>(clients.clock().WallNow() - begin, 1);
     }
   }
@@ -124,6 +175,7 @@ void CompareProgress(const WatchedGroup& group, WhyFindings* findings,
                      std::vector<std::string>* words) {
   const GroupView& before = group.before;
   const GroupView& after = group.after;
+  const std::set<PartitionName> handed_over = HandedOver(group);
   bool is_stalled = false;
   int64_t read = 0;
   int64_t written = 0;
@@ -149,7 +201,7 @@ void CompareProgress(const WatchedGroup& group, WhyFindings* findings,
       // Clients take what one partition gave them before they go on with the next.
       const bool gets_on = busy.contains(OwnerOf(after, name)) || !IsRead(after, name.first);
       is_stalled |= !gets_on;
-      if (!gets_on && !group.ignored.contains(name))
+      if (!gets_on && !group.ignored.contains(name) && !handed_over.contains(name))
         findings->push_back(Stuck(after, name, position));
     }
   }

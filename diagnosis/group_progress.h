@@ -3,6 +3,7 @@
 // Watches consumer groups for some seconds, to find those that stall or fall behind.
 #pragma once
 
+#include <optional>
 #include <set>
 
 #include "admin/group_view.h"
@@ -16,6 +17,8 @@ struct WatchedGroup {
   GroupView after = before;
   WallMillis span = 0;                   // between the two
   std::set<PartitionName> ignored = {};  // whose stalls are not reported
+  // Set if the group awaited the same target assignment throughout: how long that may take.
+  std::optional<WallMillis> target_due = std::nullopt;
 };
 
 // The lag without the records that are already deleted.

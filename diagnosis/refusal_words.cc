@@ -85,6 +85,15 @@ constexpr Row kRows[] = {
     {KafkaError::kCoordinatorLoadInProgress, kPassing, kWhyCoordinator},
     {KafkaError::kUnstableOffsetCommit, kPassing, "quorate transaction list"},
     {KafkaError::kGroupIdNotFound, kHarmless, ""},
+    {KafkaError::kFencedMemberEpoch, kPassing, kWhyGroup},
+    {KafkaError::kStaleMemberEpoch, kHarmless, ""},  // A commit crossed a heartbeat.
+    {KafkaError::kUnreleasedInstanceId, kHarm,
+     "a unique group.instance.id for each member; after a crash, the id is free when the group's "
+     "consumer.session.timeout.ms has passed"},
+    {KafkaError::kUnsupportedAssignor, kHarm,
+     "a group.remote.assignor that is among the broker's group.consumer.assignors"},
+    {KafkaError::kInvalidRegularExpression, kHarm,
+     "a subscription pattern in RE2 syntax, which has no lookaround or backreferences"},
     // Transactions and idempotent producers.
     {KafkaError::kInvalidProducerEpoch, kHarm, kTakenOver},
     {KafkaError::kProducerFenced, kHarm, kTakenOver},
@@ -165,6 +174,34 @@ std::string UnsupportedVersion(const pb::Refusal& refusal) {
                          api->codec_min_version, api->max_version);
 }
 
+// Some errors have their own meaning in the APIs of the consumer protocol.
+void AdaptToConsumerProtocol(kafka::ApiKey api, KafkaError error, RefusalWords* words) {
+  // Tools fall back to DescribeGroups.
+  if (api == kafka::ApiKey::kConsumerGroupDescribe && error == KafkaError::kUnsupportedVersion) {
+    words->weight = kHarmless;
+    words->help.clear();
+  }
+  if (api != kafka::ApiKey::kConsumerGroupHeartbeat) return;
+  if (error == KafkaError::kUnsupportedVersion) {
+    words->why =
+        "group.protocol=consumer needs a finalized upgrade and the feature group.version=1 "
+        "(UNSUPPORTED_VERSION)";
+    words->help = "quorate upgrade finish --dry-run   # or use group.protocol=classic";
+  } else if (error == KafkaError::kGroupIdNotFound) {
+    words->weight = kHarm;
+    words->why =
+        "the group is a classic group that cannot be converted, or was deleted "
+        "(GROUP_ID_NOT_FOUND)";
+    words->help =
+        "check group.consumer.migration.policy, or stop the classic members first; the client's "
+        "log has the reason";
+  } else if (error == KafkaError::kGroupMaxSizeReached) {
+    words->help = "fewer members, or a larger group.consumer.max.size";
+  } else if (error == KafkaError::kInvalidRequest) {
+    words->help = "the client's log names the invalid field";
+  }
+}
+
 }  // namespace
 
 RefusalWords WordsFor(const pb::Refusal& refusal) {
@@ -187,6 +224,7 @@ RefusalWords WordsFor(const pb::Refusal& refusal) {
     words.weight = row.weight;
     words.help = absl::StrReplaceAll(std::string(row.help), {{"$T", topic}, {"$G", group}});
   }
+  AdaptToConsumerProtocol(static_cast<kafka::ApiKey>(refusal.api_key()), error, &words);
   return words;
 }
 

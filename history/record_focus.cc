@@ -35,6 +35,7 @@ RecordFocus::RecordFocus(const StatePath& path) {
     every_topic_ = every_config_ = parts.size() < 3 && (parts.size() < 2 || parts[1] == "topics");
     if (parts.size() > 2 && parts[1] == "topics") names_.insert(parts[2]);
     broker_configs_ = parts.size() < 2 || parts[1] == "brokers";
+    group_configs_ = parts.size() < 2 || parts[1] == "groups";
   } else if (parts[0] == "producer_ids") {
     producer_ids_ = true;
   } else {
@@ -45,7 +46,7 @@ RecordFocus::RecordFocus(const StatePath& path) {
 RecordFocus RecordFocus::OnLists() {
   RecordFocus focus;
   focus.brokers_ = focus.every_topic_ = focus.every_config_ = focus.broker_configs_ = true;
-  focus.producer_ids_ = focus.entries_ = true;
+  focus.group_configs_ = focus.producer_ids_ = focus.entries_ = true;
   focus.changes_ = Changes::kNone;
   return focus;
 }
@@ -87,6 +88,8 @@ void RecordFocus::Add(std::string_view bytes) {
     names_.insert(record.topic().name());
   } else if (record.config().resource_type() == pb::ConfigRecord::TOPIC) {
     names_.insert(record.config().resource_name());
+  } else if (record.config().resource_type() == pb::ConfigRecord::GROUP) {
+    group_configs_ = true;
   } else {
     broker_configs_ = true;
   }
@@ -111,6 +114,7 @@ bool RecordFocus::TakesConfig(std::string_view bytes) const {
   Record record;
   if (!record.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return false;
   const pb::ConfigRecord& config = record.config();
+  if (config.resource_type() == pb::ConfigRecord::GROUP) return group_configs_;
   if (config.resource_type() != pb::ConfigRecord::TOPIC) return broker_configs_;
   return every_config_ || names_.contains(config.resource_name());
 }
@@ -122,7 +126,7 @@ bool RecordFocus::TakesChange(const RecordSubject& subject) const {
 
 bool RecordFocus::MayTakeFrom(std::string_view bytes) const {
   const bool by_name = !everything_ && !brokers_ && !every_topic_ && !every_config_ &&
-                       !broker_configs_ && !producer_ids_ && !entries_;
+                       !broker_configs_ && !group_configs_ && !producer_ids_ && !entries_;
   if (!by_name || names_.size() + ids_.size() > kMostNeedles) return true;
   const auto has = [bytes](std::string_view needle) {
     return bytes.find(needle) != std::string_view::npos;

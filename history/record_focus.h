@@ -61,6 +61,7 @@ class RecordFocus {
   absl::flat_hash_set<TopicPartition> noted_;
   bool every_config_ = false;
   bool broker_configs_ = false;
+  bool group_configs_ = false;
   bool producer_ids_ = false;
   bool entries_ = false;                      // of flat kinds
   std::set<std::string, std::less<>> names_;  // of topics, with what is set on them

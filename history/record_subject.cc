@@ -69,10 +69,9 @@ void AddReplicas(const pb::PartitionChangeRecord& record, std::set<int32_t>* to)
 }
 
 StatePath ConfigRecordPath(const pb::ConfigRecord& record) {
-  const std::string& name = record.resource_name();
-  return StatePath({"configs",
-                    record.resource_type() == pb::ConfigRecord::TOPIC ? "topics" : "brokers",
-                    name.empty() ? std::string(kDefaultConfigs) : name, record.name()});
+  return ConfigPath(
+      {static_cast<ConfigResourceType>(record.resource_type()), record.resource_name()},
+      record.name());
 }
 
 }  // namespace

@@ -35,11 +35,6 @@ StatePath PartitionPath(const TopicImage& topic, PartitionIndex index) {
 
 StatePath BrokerPath(NodeId id) { return StatePath({"brokers", std::to_string(id.value())}); }
 
-StatePath ConfigPath(const ConfigResource& resource, const std::string& key) {
-  return StatePath({"configs", resource.type == ConfigResourceType::kTopic ? "topics" : "brokers",
-                    resource.name.empty() ? std::string(kDefaultConfigs) : resource.name, key});
-}
-
 const FieldDescriptor* KindField(const EntryKey& key) {
   return pb::MetadataRecord::descriptor()->FindFieldByNumber(key.kind);
 }

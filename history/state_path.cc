@@ -4,6 +4,8 @@
 #include <cstddef>
 
 #include "absl/status/status.h"
+#include "absl/strings/ascii.h"
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
@@ -26,7 +28,37 @@ bool IsRoot(const std::string& word) {
   return std::find(roots.begin(), roots.end(), word) != roots.end();
 }
 
-bool IsConfigGroup(const std::string& word) { return word == "topics" || word == "brokers"; }
+bool IsConfigGroup(const std::string& word) {
+  return word == "topics" || word == "brokers" || word == "groups";
+}
+
+// A group id may have any characters, so those that a path cannot carry become %XX.
+std::string EscapeGroupId(const std::string& id) {
+  const bool is_dots = id == "." || id == "..";
+  std::string part;
+  for (const char c : id) {
+    if (is_dots || c == '/' || c == '%' || c == ' ' || absl::ascii_iscntrl(c)) {
+      absl::StrAppendFormat(&part, "%%%02X", static_cast<int>(c));
+    } else {
+      part += c;
+    }
+  }
+  return part;
+}
+
+std::string UnescapeGroupId(const std::string& part) {
+  std::string id;
+  for (size_t i = 0; i < part.size(); ++i) {
+    if (part[i] == '%' && i + 2 < part.size() && absl::ascii_isxdigit(part[i + 1]) &&
+        absl::ascii_isxdigit(part[i + 2])) {
+      id += absl::HexStringToBytes(part.substr(i + 1, 2));
+      i += 2;
+    } else {
+      id += part[i];
+    }
+  }
+  return id;
+}
 
 // Most parts that a path can have which begins with `root`.
 size_t MostParts(const std::string& root) {
@@ -70,6 +102,8 @@ absl::StatusOr<StatePath> StatePath::Parse(std::string_view text) {
   if (parts[0] == "configs" && parts.size() > 1 && !IsConfigGroup(parts[1])) {
     parts.insert(parts.begin() + 1, "topics");
   }
+  if (parts[0] == "configs" && parts.size() > 2 && parts[1] == "groups")
+    parts[2] = EscapeGroupId(UnescapeGroupId(parts[2]));
   const size_t most = MostParts(parts[0]);
   if (parts.size() > most && EndsInName(parts[0])) {
     const auto last = parts.begin() + static_cast<std::ptrdiff_t>(most) - 1;
@@ -118,6 +152,20 @@ std::string StatePath::ToShortString() const {
     parts.erase(parts.begin() + 1);
   }
   return absl::StrJoin(parts, "/");
+}
+
+StatePath ConfigPath(const ConfigResource& resource, const std::string& key) {
+  if (resource.type == ConfigResourceType::kGroup)
+    return StatePath({"configs", "groups", EscapeGroupId(resource.name), key});
+  return StatePath({"configs", resource.type == ConfigResourceType::kTopic ? "topics" : "brokers",
+                    resource.name.empty() ? std::string(kDefaultConfigs) : resource.name, key});
+}
+
+ConfigResource ConfigResourceAt(const StatePath& path) {
+  const Parts& parts = path.parts();
+  if (parts[1] == "topics") return {ConfigResourceType::kTopic, parts[2]};
+  if (parts[1] == "groups") return {ConfigResourceType::kGroup, UnescapeGroupId(parts[2])};
+  return {ConfigResourceType::kBroker, parts[2] == kDefaultConfigs ? "" : parts[2]};
 }
 
 }  // namespace quorate

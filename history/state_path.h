@@ -6,6 +6,7 @@
 //   brokers   brokers/2
 //   configs   configs/topics/orders   configs/topics/orders/retention.ms
 //             configs/brokers/2       configs/brokers/default
+//             configs/groups/billing  configs/groups/eu%2Fbilling   (the group "eu/billing")
 //   producer_ids
 //   feature_level/transaction.version      (and each other flat kind, kinds.h, by its name)
 //
@@ -20,6 +21,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "metadata/metadata_image.h"
 
 namespace quorate {
 
@@ -55,5 +57,9 @@ class StatePath {
 
 // Of the paths to what is set for all brokers.
 inline constexpr std::string_view kDefaultConfigs = "default";
+
+// The path of one config, and its inverse. REQUIRES: `path` is a result of ConfigPath.
+StatePath ConfigPath(const ConfigResource& resource, const std::string& key);
+ConfigResource ConfigResourceAt(const StatePath& path);
 
 }  // namespace quorate

@@ -8,6 +8,7 @@
 
 #include "absl/algorithm/container.h"
 #include "absl/strings/str_format.h"
+#include "admin/group_view.h"
 #include "base/posix/posix_file_system.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
@@ -23,6 +24,7 @@
 #include "history/past_answers.h"
 #include "metadata/cleanup_pause.h"
 #include "metadata/config/config_text.h"
+#include "metadata/config/group_config.h"
 #include "metadata/config/topic_config.h"
 #include "node/config/config_keys.h"
 #include "node/config/properties.h"
@@ -94,10 +96,21 @@ const DescribedConfig* FindConfig(const std::vector<DescribedConfig>& configs,
   return found == configs.end() ? nullptr : &*found;
 }
 
+absl::Status CheckGroupKeys(const std::vector<ConfigEdit>& changes,
+                            const std::vector<DescribedConfig>& described) {
+  for (const ConfigEdit& change : changes) {
+    const auto key = FindGroupConfigKey(change.key);
+    if (!key.ok() && FindConfig(described, change.key) == nullptr)
+      return absl::NotFoundError(key.status().message());
+  }
+  return absl::OkStatus();
+}
+
 // `described`: what brokers tell of `owner`, who may know more keys than this program.
 // ERRORS: kNotFound for a key that `owner` cannot have, with the one that may be meant.
 absl::Status CheckKeys(const ConfigOwner& owner, const std::vector<ConfigEdit>& changes,
                        const std::vector<DescribedConfig>& described) {
+  if (owner.type == kGroupResource) return CheckGroupKeys(changes, described);
   const bool of_topic = owner.type == kTopicResource;
   std::vector<std::string> names;
   if (of_topic) {
@@ -127,7 +140,7 @@ absl::Status SendConfigEdits(BrokerClients& clients, const ConfigOwner& owner,
                              const std::vector<ConfigEdit>& changes, bool only_check) {
   const std::optional<int64_t> broker = ParseInteger(owner.name);
   const bool reloads =
-      owner.type != kTopicResource && broker &&
+      owner.type == kBrokerResource && broker &&
       std::ranges::any_of(changes, [](const ConfigEdit& one) { return IsListenerTlsKey(one.key); });
   return ChangeConfigs(reloads ? clients.At(static_cast<int32_t>(*broker)) : clients,
                        {{{owner.type, owner.name}, changes}}, only_check);
@@ -144,6 +157,7 @@ std::string Before(const std::vector<DescribedConfig>& configs, const std::strin
 // What a shorter retention deletes, and the like.
 void PrintRisks(BrokerClients& clients, const ConfigOwner& owner,
                 const std::vector<ConfigEdit>& changes, const ConfigOptions& options) {
+  if (owner.type == kGroupResource) return;
   if (owner.type != kTopicResource && std::ranges::any_of(changes, [](const ConfigEdit& change) {
         return MayResumeCleanup(change.key, change.value.value_or(""));
       })) {
@@ -204,6 +218,13 @@ void PrintConfigEdits(const ConfigOwner& owner, const std::vector<ConfigEdit>& c
   if (options.client.json()) PrintJson(out);
 }
 
+void WarnIfClassic(BrokerClients& clients, const std::string& group) {
+  const GroupList list = ListGroups(clients, {}, {"classic"}).IgnoreGaps("only a hint");
+  if (std::ranges::count(list.groups, group, &GroupLine::id) == 0) return;
+  SayOnStderr(
+      "note: this is a classic group; its configs apply to members with group.protocol=consumer");
+}
+
 int Apply(const ConfigOptions& options, const absl::StatusOr<std::vector<ConfigEdit>>& changes) {
   if (SelectsUsers(options)) return AlterUserConfigs(options, changes);
   const auto owner = OwnerOf(options);
@@ -242,11 +263,13 @@ int Apply(const ConfigOptions& options, const absl::StatusOr<std::vector<ConfigE
     if (!done.ok()) return ReportConfigError(options, what, done);
     for (const ConfigEdit& change : *changes) {
       const ConfigKey* const key =
-          (*owner)->type == kTopicResource ? nullptr : NodeSettings().Find(change.key);
+          (*owner)->type != kBrokerResource ? nullptr : NodeSettings().Find(change.key);
       if (change.value && !options.kafka_output && key != nullptr &&
           key->use == ConfigUse::kWithoutEffect)
         SayOnStderr(absl::StrFormat("warning: %s has no effect: %s", key->name, key->text));
     }
+    if ((*owner)->type == kGroupResource && !options.kafka_output && changes->back().value)
+      WarnIfClassic(clients, (*owner)->name);
     PrintConfigEdits(**owner, *changes, before, unknown, options);
     if (options.dry_run && !options.client.json() && !options.kafka_output) {
       PrintRisks(clients, **owner, *changes, options);

@@ -22,11 +22,13 @@ Command AddConfigVerb(Command config, const std::string& verb, const std::string
 
 void AddOwner(Command command, const SharedConfigOptions& options) {
   command.Add("-t,--topic", &options->topic, "Settings of this topic");
+  command.Add("--group", &options->group, "Settings of this consumer group");
   command.Add("--broker", &options->broker, "Settings of the broker with this id");
   command.AddFlag("--broker-defaults", &options->broker_defaults, "Settings of all brokers");
   command.Add("--entity-type", &options->entity_type,
-              "Entity type, as in Kafka: topics or brokers");
-  command.Add("--entity-name", &options->entity_name, "The topic's name, or the broker's id");
+              "Entity type, as in Kafka: topics, brokers or groups");
+  command.Add("--entity-name", &options->entity_name,
+              "The topic's name, or the broker's or group's id");
   command.AddFlag("--entity-default", &options->entity_default, "All brokers");
   command.AddFlag("--kafka-output", &options->kafka_output, "Print what kafka-configs.sh prints")
       .Excludes(command.Get("--output"));
@@ -34,9 +36,9 @@ void AddOwner(Command command, const SharedConfigOptions& options) {
 
 void AddConfigDescribe(Command config) {
   const auto options = std::make_shared<ConfigOptions>();
-  Command describe =
-      AddConfigVerb(config, "describe", "Show the effective configuration of a topic or a broker",
-                    options, &DescribeOwners);
+  Command describe = AddConfigVerb(config, "describe",
+                                   "Show the effective configuration of a topic, broker or group",
+                                   options, &DescribeOwners);
   describe.Add("setting", &options->settings, "Only these").TakesWords();
   AddOwner(describe, options);
   describe.AddFlag("--all", &options->all, "Include default values");
@@ -62,6 +64,7 @@ void AddSet(Command config) {
       "as log.cleaner.threads. Set all others in server.properties.\n"
       "Examples:\n"
       "  quorate config set --topic orders retention.ms=86400000\n"
+      "  quorate config set --group billing consumer.session.timeout.ms=60000\n"
       "  quorate config set --broker-defaults log.retention.ms=604800000 --dry-run");
 }
 
@@ -80,35 +83,40 @@ void AddUnset(Command config) {
 absl::StatusOr<std::optional<ConfigOwner>> OwnerOf(const ConfigOptions& options) {
   constexpr char kTopics[] = "topics";
   constexpr char kBrokers[] = "brokers";
+  constexpr char kGroups[] = "groups";
   std::vector<ConfigOwner> owners;
   if (!options.topic.empty()) owners.push_back({kTopicResource, options.topic});
+  if (!options.group.empty()) owners.push_back({kGroupResource, options.group});
   if (!options.broker.empty()) owners.push_back({kBrokerResource, options.broker});
   if (options.broker_defaults) owners.push_back({kBrokerResource, ""});
   const std::string& type = options.entity_type;
-  if (!type.empty() && type != kTopics && type != kBrokers) {
-    return absl::InvalidArgumentError(
-        absl::StrFormat("--entity-type %s is not supported: topics and brokers have configs, and "
-                        "users have SCRAM credentials (kafka-configs --user NAME)",
-                        type));
+  if (!type.empty() && type != kTopics && type != kBrokers && type != kGroups) {
+    return absl::InvalidArgumentError(absl::StrFormat(
+        "--entity-type %s is not supported: topics, brokers and groups have configs, and "
+        "users have SCRAM credentials (kafka-configs --user NAME)",
+        type));
   }
   const bool has_entity = !options.entity_name.empty() || options.entity_default;
   if (has_entity && type.empty()) {
-    return absl::InvalidArgumentError("--entity-type is missing: topics or brokers");
+    return absl::InvalidArgumentError("--entity-type is missing: topics, brokers or groups");
   }
-  if (options.entity_default && type == kTopics) {
+  if (options.entity_default && type != kBrokers) {
     return absl::InvalidArgumentError(
-        "topics have no --entity-default: their defaults are those of --entity-type brokers");
+        type + " have no --entity-default: their defaults are those of --entity-type brokers");
   }
   if (!type.empty() && !has_entity && owners.empty()) return std::optional<ConfigOwner>();
   if (options.entity_default) owners.push_back({kBrokerResource, ""});
   if (!options.entity_name.empty()) {
-    owners.push_back({type == kTopics ? kTopicResource : kBrokerResource, options.entity_name});
+    owners.push_back({type == kTopics   ? kTopicResource
+                      : type == kGroups ? kGroupResource
+                                        : kBrokerResource,
+                      options.entity_name});
   }
   if (owners.size() != 1) {
     return absl::InvalidArgumentError(
-        owners.empty()
-            ? "no topic or broker is selected. Give --topic orders, --broker 1 or --broker-defaults"
-            : "settings of one topic or broker at a time");
+        owners.empty() ? "no topic or broker is selected. Give --topic orders, --broker 1 or "
+                         "--broker-defaults, or --group billing for a group"
+                       : "settings of one topic, broker or group at a time");
   }
   const ConfigOwner& owner = owners[0];
   if (owner.type == kBrokerResource && !owner.name.empty() && !ParseInteger(owner.name)) {
@@ -120,8 +128,8 @@ absl::StatusOr<std::optional<ConfigOwner>> OwnerOf(const ConfigOptions& options)
 
 void RegisterConfigCommands(Command config) {
   const auto options = std::make_shared<ConfigOptions>();
-  AddConfigVerb(config, "list", "List the dynamic configuration of topics and brokers", options,
-                &ListConfigs)
+  AddConfigVerb(config, "list", "List the dynamic configuration of topics, brokers and groups",
+                options, &ListConfigs)
       .Footer("Examples:\n  quorate config list\n  quorate config list -o json");
   AddConfigDescribe(config);
   AddSet(config);

@@ -1,12 +1,14 @@
 // quorate config list, describe: what was set for topics and brokers, and what counts.
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "absl/algorithm/container.h"
 #include "absl/strings/str_format.h"
+#include "admin/group_view.h"
 #include "admin/outages.h"
 #include "base/status_macros.h"
 #include "cli/commands/with_brokers.h"
@@ -33,9 +35,10 @@ std::string ValueText(const DescribedConfig& config) {
   return config.is_sensitive ? "(hidden)" : config.value.value_or("");
 }
 
-// "topic", "broker", "brokers".
+// "topic", "broker", "brokers", "group".
 const char* KindOf(const ConfigOwner& owner) {
   if (owner.is_all_brokers()) return "brokers";
+  if (owner.type == kGroupResource) return "group";
   return owner.type == kTopicResource ? "topic" : "broker";
 }
 
@@ -76,6 +79,30 @@ absl::StatusOr<std::vector<ConfigOwner>> Owners(BrokerClients& clients, bool top
   return owners;
 }
 
+// The groups that have configs, and if `with_existing`, also those that exist without any.
+std::vector<ConfigOwner> GroupOwners(BrokerClients& clients, bool with_existing, Gaps* gaps) {
+  std::set<std::string> ids;
+  if (const auto configured = GroupsWithConfigs(clients); configured.ok()) {
+    ids.insert(configured->begin(), configured->end());
+  } else {
+    gaps->push_back(absl::StrFormat("configs of groups: %s", configured.status().message()));
+  }
+  if (with_existing) {
+    const GroupList list = ListGroups(clients).Take(gaps);
+    for (const GroupLine& group : list.groups) ids.insert(group.id);
+  }
+  std::vector<ConfigOwner> owners;
+  for (const std::string& id : ids) owners.push_back({kGroupResource, id});
+  return owners;
+}
+
+// Brokers describe the configs of any group id, whether it is in use or not.
+bool IsUnusedGroup(BrokerClients& clients, const ConfigOwner& owner) {
+  Gaps gaps;
+  return owner.type == kGroupResource &&
+         !absl::c_linear_search(GroupOwners(clients, true, &gaps), owner) && gaps.empty();
+}
+
 // Records a broker's error about one of several owners as a gap, so that the others are listed.
 bool SkipsOwner(const ConfigOwner& owner, const absl::Status& status) {
   if (status.ok() || !kafka::CarriedError(status)) return false;
@@ -84,7 +111,9 @@ bool SkipsOwner(const ConfigOwner& owner, const absl::Status& status) {
 }
 
 absl::Status PrintAll(BrokerClients& clients, const ConfigOptions& options) {
-  Q_ASSIGN_OR_RETURN(const auto owners, Owners(clients, true, true));
+  Q_ASSIGN_OR_RETURN(auto owners, Owners(clients, true, true));
+  for (ConfigOwner& group : GroupOwners(clients, false, CommandGaps()))
+    owners.push_back(std::move(group));
   json out = {{"schema", "quorate.config.list/1"}, {"configs", json::array()}};
   std::vector<std::vector<std::string>> rows;
   for (const ConfigOwner& owner : owners) {
@@ -139,7 +168,9 @@ absl::StatusOr<std::vector<DescribedConfig>> Asked(std::vector<DescribedConfig> 
 absl::Status DescribeOwnerConfigs(BrokerClients& clients, const ConfigOwner& owner,
                                   const ConfigOptions& options) {
   auto found = SettingsOf(clients, owner);
-  if (options.kafka_output && !options.all && absl::IsNotFound(found.status())) {
+  const bool is_named = !options.entity_name.empty() || !options.group.empty();
+  if (options.kafka_output && !options.all &&
+      (absl::IsNotFound(found.status()) || (is_named && IsUnusedGroup(clients, owner)))) {
     if (owner.type == kBrokerResource) AddGaps(DownBrokers(clients), CommandGaps());
     PrintLine(absl::StrFormat("The %s '%s' doesn't exist and doesn't have dynamic config.",
                               KindOf(owner), owner.name));
@@ -187,9 +218,10 @@ std::string ConfigOwner::Text() const {
 }
 
 bool IsOwn(const ConfigOwner& owner, const DescribedConfig& config) {
-  const ConfigSource own = owner.type == kTopicResource ? ConfigSource::kTopic
-                           : owner.name.empty()         ? ConfigSource::kDynamicDefaultBroker
-                                                        : ConfigSource::kDynamicBroker;
+  const ConfigSource own = owner.type == kTopicResource   ? ConfigSource::kTopic
+                           : owner.type == kGroupResource ? ConfigSource::kGroup
+                           : owner.name.empty()           ? ConfigSource::kDynamicDefaultBroker
+                                                          : ConfigSource::kDynamicBroker;
   return static_cast<ConfigSource>(config.config_source) == own;
 }
 
@@ -232,6 +264,8 @@ int DescribeOwners(const ConfigOptions& options) {
     std::vector<ConfigOwner> owners;
     if (*owner) {
       owners = {**owner};
+    } else if (options.entity_type == "groups") {
+      owners = GroupOwners(clients, true, CommandGaps());
     } else {
       const bool are_topics = options.entity_type == "topics";
       auto all = Owners(clients, are_topics, !are_topics);

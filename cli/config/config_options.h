@@ -4,6 +4,7 @@
 // are about, as people and kafka-configs.sh say it.
 //
 //   --topic orders      --entity-type topics --entity-name orders
+//   --group billing     --entity-type groups --entity-name billing
 //   --broker 1          --entity-type brokers --entity-name 1
 //   --broker-defaults   --entity-type brokers --entity-default
 #pragma once
@@ -22,6 +23,7 @@ namespace quorate {
 struct ConfigOptions {
   ClientOptions client;
   std::string topic;
+  std::string group;
   std::string broker;
   bool broker_defaults = false;
   std::string entity_type;
@@ -38,7 +40,7 @@ struct ConfigOptions {
 
 // Who has settings.
 struct ConfigOwner {
-  int8_t type = kTopicResource;  // or kBrokerResource
+  int8_t type = kTopicResource;  // or kBrokerResource, kGroupResource
   std::string name;              // of a broker its id; empty: all brokers
   bool operator==(const ConfigOwner&) const = default;
 

@@ -54,7 +54,7 @@ void AddTopics(Command command, const SharedGroupOptions& options) {
 void AddGroupList(Command noun, const SharedGroupOptions& options) {
   Command list = AddGroupVerb(noun, "list", "List groups", options, &ListGroups);
   list.Add("--state", &options->list.states, "Only groups in these states, such as Stable,Empty");
-  list.Add("--type", &options->list.types, "Only groups of these types; all are classic today");
+  list.Add("--type", &options->list.types, "Only groups of these types: classic, consumer");
   list.Footer("Examples:\n  quorate group list\n  quorate group list --state Empty -o json");
 }
 
@@ -130,6 +130,17 @@ void AddDeleteOffsets(Command noun, const SharedGroupOptions& options) {
   remove.Footer("Example:\n  quorate group delete-offsets billing --topic orders:0,2 --yes");
 }
 
+void AddValidateRegex(Command noun, const SharedGroupOptions& options) {
+  Command validate =
+      AddGroupVerb(noun, "validate-regex", "Check the syntax of a subscription pattern", options,
+                   &ValidateGroupRegex);
+  validate.Add("pattern,--pattern", &options->pattern, "A regular expression in RE2 syntax")
+      .Required();
+  validate.Footer(
+      "Brokers evaluate the patterns of group.protocol=consumer. This check needs no cluster.\n"
+      "Example:\n  quorate group validate-regex 'orders-.*'");
+}
+
 }  // namespace
 
 void RegisterGroupCommands(Command app) {
@@ -140,6 +151,7 @@ void RegisterGroupCommands(Command app) {
   AddReset(noun, std::make_shared<GroupOptions>());
   AddGroupDelete(noun, std::make_shared<GroupOptions>());
   AddDeleteOffsets(noun, std::make_shared<GroupOptions>());
+  AddValidateRegex(noun, std::make_shared<GroupOptions>());
 }
 
 }  // namespace quorate

@@ -66,23 +66,37 @@ void Show(const std::vector<GroupLine>& groups, const GroupOptions& options) {
   std::vector<std::vector<std::string>> rows;
   for (const GroupLine& group : groups) {
     rows.push_back({group.id, group.state, group.protocol.empty() ? "-" : group.protocol,
-                    std::to_string(group.coordinator)});
+                    std::to_string(group.coordinator), absl::AsciiStrToLower(group.type)});
   }
-  PrintTable({"GROUP", "STATE", "PROTOCOL", "COORDINATOR"}, rows);
+  PrintTable({"GROUP", "STATE", "PROTOCOL", "COORDINATOR", "TYPE"}, rows);
+}
+
+json AssignmentJson(const std::vector<PartitionName>& names) {
+  json partitions = json::array();
+  for (const auto& [topic, partition] : names)
+    partitions.push_back({{"topic", topic}, {"partition", partition}});
+  return partitions;
+}
+
+std::string AssignmentCell(const std::vector<PartitionName>& names) {
+  std::vector<std::string> partitions;
+  for (const auto& [topic, partition] : names)
+    partitions.push_back(absl::StrFormat("%s/%d", topic, partition));
+  return names.empty() ? "-" : absl::StrJoin(partitions, " ");
 }
 
 json JsonOf(const GroupView& view) {
   json members = json::array();
   for (const GroupMemberView& member : view.members) {
-    json partitions = json::array();
-    for (const auto& [topic, partition] : member.partitions) {
-      partitions.push_back({{"topic", topic}, {"partition", partition}});
-    }
-    members.push_back({{"member_id", member.id},
-                       {"instance_id", member.instance_id},
-                       {"client_id", member.client_id},
-                       {"host", member.host},
-                       {"partitions", partitions}});
+    members.push_back(
+        {{"member_id", member.id},
+         {"instance_id", member.instance_id},
+         {"client_id", member.client_id},
+         {"host", member.host},
+         {"type", member.is_classic ? "classic" : "consumer"},
+         {"epoch", view.epochs ? json(member.epoch) : json()},
+         {"partitions", AssignmentJson(member.partitions)},
+         {"target_partitions", view.epochs ? AssignmentJson(member.target) : json()}});
   }
   json positions = json::array();
   for (const auto& [name, position] : view.positions) {
@@ -95,22 +109,30 @@ json JsonOf(const GroupView& view) {
                          {"lag", position.lag()},
                          {"member_id", member == nullptr ? json() : json(member->id)}});
   }
-  return {{"group", view.id},          {"state", view.state},
-          {"assignor", view.assignor}, {"coordinator", view.coordinator},
-          {"lag", view.lag()},         {"members", members},
+  return {{"group", view.id},
+          {"state", view.state},
+          {"type", view.type()},
+          {"epoch", view.epochs ? json(view.epochs->group) : json()},
+          {"target_epoch", view.epochs ? json(view.epochs->target) : json()},
+          {"assignor", view.assignor},
+          {"coordinator", view.coordinator},
+          {"lag", view.lag()},
+          {"members", members},
           {"partitions", positions}};
 }
 
 void PrintMembers(const GroupView& view) {
   std::vector<std::vector<std::string>> rows;
   for (const GroupMemberView& member : view.members) {
-    std::vector<std::string> partitions;
-    for (const auto& [topic, partition] : member.partitions) {
-      partitions.push_back(absl::StrFormat("%s/%d", topic, partition));
-    }
-    rows.push_back({member.client_id, member.host, member.id, absl::StrJoin(partitions, " ")});
+    rows.push_back({member.client_id, member.host, member.id, AssignmentCell(member.partitions)});
+    if (!view.epochs) continue;
+    rows.back().insert(rows.back().end(), {AssignmentCell(member.target),
+                                           member.is_away() ? "away" : std::to_string(member.epoch),
+                                           member.is_classic ? "classic" : "consumer"});
   }
-  PrintTable({"CLIENT", "HOST", "MEMBER", "PARTITIONS"}, rows);
+  std::vector<std::string> header = {"CLIENT", "HOST", "MEMBER", "PARTITIONS"};
+  if (view.epochs) header.insert(header.end(), {"TARGET", "EPOCH", "TYPE"});
+  PrintTable(header, rows);
 }
 
 void PrintPositions(const GroupView& view) {
@@ -131,6 +153,11 @@ void Show(const GroupView& view, const GroupOptions& options) {
   PrintLine(Printable(absl::StrFormat("Group %s: %s, %s, coordinator %d%s, lag %d", view.id,
                                       view.state, Counted(std::ssize(view.members), "member"),
                                       view.coordinator, assignor, view.lag())));
+  if (view.epochs) {
+    PrintLine(absl::StrFormat("Type consumer, epoch %d, target epoch %d, %s moving",
+                              view.epochs->group, view.epochs->target,
+                              Counted(std::ssize(view.MovingPartitions()), "partition")));
+  }
   if (options.show.state) return;
   if (options.show.members && !view.members.empty()) PrintMembers(view);
   if (!options.show.members && !view.positions.empty()) PrintPositions(view);

@@ -35,6 +35,7 @@ struct GroupOptions {
   } show;
   GoalWords goal;           // of `reset`
   bool export_csv = false;  // of `reset`
+  std::string pattern;      // of `validate-regex`
 };
 
 // Those that options.groups names; all groups of consumers if it names none, or with
@@ -58,5 +59,6 @@ int DescribeGroups(const GroupOptions& options);
 int ResetGroups(const GroupOptions& options);
 int DeleteGroups(const GroupOptions& options);
 int DeleteGroupOffsets(const GroupOptions& options);
+int ValidateGroupRegex(const GroupOptions& options);
 
 }  // namespace quorate

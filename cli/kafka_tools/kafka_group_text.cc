@@ -60,9 +60,9 @@ Row OffsetRow(const GroupView& group, const PartitionName& name, const GroupMemb
 }
 
 // "orders:0,1;returns:0".
-std::string AssignmentText(const GroupMemberView& member) {
+std::string AssignmentText(const std::vector<PartitionName>& names) {
   std::map<std::string, std::vector<int32_t>> topics;
-  for (const auto& [topic, partition] : member.partitions) topics[topic].push_back(partition);
+  for (const auto& [topic, partition] : names) topics[topic].push_back(partition);
   std::vector<std::string> texts;
   for (auto& [topic, partitions] : topics) {
     std::sort(partitions.begin(), partitions.end());
@@ -170,10 +170,16 @@ std::string KafkaMembersText(const GroupView& group, bool verbose) {
   std::vector<Row> rows = {
       row_of({"GROUP", "CONSUMER-ID", "GROUP-INSTANCE-ID", "HOST", "CLIENT-ID", "#PARTITIONS",
               "CURRENT-EPOCH", "CURRENT-ASSIGNMENT", "TARGET-EPOCH", "TARGET-ASSIGNMENT"})};
+  const auto classic = std::ranges::count_if(group.members, &GroupMemberView::is_classic);
+  const bool with_upgraded = verbose && classic > 0 && classic < std::ssize(group.members);
+  if (with_upgraded) rows.back().emplace_back("UPGRADED");
   for (const GroupMemberView& member : group.members) {
-    rows.push_back(row_of({group.id, member.id, member.instance_id, KafkaHostText(member),
-                           member.client_id, std::to_string(member.partitions.size()), kNoValue,
-                           AssignmentText(member), kNoValue, kNoValue}));
+    rows.push_back(row_of(
+        {group.id, member.id, member.instance_id, KafkaHostText(member), member.client_id,
+         std::to_string(member.partitions.size()),
+         group.epochs ? std::to_string(member.epoch) : kNoValue, AssignmentText(member.partitions),
+         OrNone(group.epochs ? group.epochs->target : -1), AssignmentText(member.target)}));
+    if (with_upgraded) rows.back().emplace_back(member.is_classic ? "false" : "true");
   }
   std::vector<size_t> widths = {15, 15, 17, 15, 15, 15, 15, 20, 15, 20};
   std::set<size_t> wide = {0, 1, 2, 3, 4, 7};
@@ -182,6 +188,7 @@ std::string KafkaMembersText(const GroupView& group, bool verbose) {
     wide = {0, 1, 2, 3, 6};
   }
   if (!verbose) wide.erase(with_instance ? 7 : 6);
+  if (verbose) wide.insert(widths.size() - 1);
   Widen(rows, wide, &widths);
   std::string text = "\n";
   // A blank parts the columns of --verbose from the others, and stands there without them, too.
@@ -195,7 +202,8 @@ std::string KafkaStateText(const GroupView& group, const std::string& coordinato
              OrNone(group.assignor), group.state};
   if (verbose) {
     header.insert(header.end(), {"GROUP-EPOCH", "TARGET-ASSIGNMENT-EPOCH"});
-    row.insert(row.end(), {kNoValue, kNoValue});
+    const GroupEpochs epochs = group.epochs.value_or(GroupEpochs{-1, -1});
+    row.insert(row.end(), {OrNone(epochs.group), OrNone(epochs.target)});
   }
   header.emplace_back("#MEMBERS");
   row.push_back(std::to_string(group.members.size()));

@@ -15,6 +15,7 @@ namespace {
 struct Verb {
   std::string_view option;
   std::vector<std::string> words;
+  bool has_value = false;  // The option then stays, and kafka_options.cc renames it.
 };
 
 struct Tool {
@@ -37,7 +38,8 @@ const std::vector<Tool>& Tools() {
         {"--delete-offsets", {"delete-offsets", "--yes"}},
         {"--describe", {"describe"}},
         {"--list", {"list"}},
-        {"--reset-offsets", {"reset"}}}},
+        {"--reset-offsets", {"reset"}},
+        {"--validate-regex", {"validate-regex"}, true}}},
       {"kafka-get-offsets", {"topic", "offsets", "--kafka-output"}},
       {"kafka-reassign-partitions", {"kafka-reassign-partitions"}},
       {"kafka-server-start", {"server"}},
@@ -63,12 +65,13 @@ const Tool* FindTool(std::string_view program) {
 // Takes the first of the tool's verbs out of `arguments`, and returns its words.
 std::vector<std::string> TakeVerb(const Tool& tool, std::vector<std::string>* arguments) {
   for (auto at = arguments->begin(); at != arguments->end(); ++at) {
-    const auto verb = std::find_if(tool.verbs.begin(), tool.verbs.end(),
-                                   [&](const Verb& one) { return one.option == *at; });
+    const auto verb = std::find_if(tool.verbs.begin(), tool.verbs.end(), [&](const Verb& one) {
+      return one.option == (one.has_value ? at->substr(0, at->find('=')) : *at);
+    });
     if (verb == tool.verbs.end()) continue;
     std::vector<std::string> words = verb->words;
     words.insert(words.begin() + 1, "--kafka-output");
-    arguments->erase(at);
+    if (!verb->has_value) arguments->erase(at);
     return words;
   }
   return {};

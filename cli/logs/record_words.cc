@@ -3,8 +3,10 @@
 #include <variant>
 
 #include "absl/strings/str_format.h"
+#include "broker/group/consumer_records.h"
 #include "broker/group/group_records.h"
 #include "broker/txn/transaction_record.h"
+#include "cli/logs/consumer_record_words.h"
 #include "metadata/internal_topics.h"
 
 namespace quorate {
@@ -62,6 +64,7 @@ std::string MeaningOf(std::string_view log, const RecordBatchView& batch, const 
     const absl::StatusOr<TransactionRecord> decoded = DecodeTransactionRecord(stored);
     return decoded.ok() ? Words(*decoded) : "";
   }
+  if (IsConsumerRecord(stored.key)) return ConsumerRecordWords(stored);
   const absl::StatusOr<CoordinatorRecord> decoded = DecodeRecord(stored);
   return decoded.ok() ? std::visit([](const auto& one) { return Words(one); }, *decoded) : "";
 }

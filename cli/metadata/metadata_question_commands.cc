@@ -291,7 +291,9 @@ void AddQuestion(Command command, const std::shared_ptr<QuestionOptions>& option
 }
 
 constexpr char kPathForms[] =
-    "topics/orders, orders/3, brokers/2, configs/orders, configs/brokers/2, acl/User:alice, "
+    "topics/orders, orders/3, brokers/2, configs/orders, configs/brokers/2, "
+    "configs/groups/billing, "
+    "acl/User:alice, "
     "acl/topic:orders, users/alice, ...";
 
 }  // namespace

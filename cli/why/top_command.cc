@@ -65,6 +65,13 @@ TopSight::Group SumsOf(const GroupView& view) {
     group.next += position.end - position.lag();
     group.end += position.end;
   }
+  if (view.epochs) {
+    group.state += absl::StrFormat(" (consumer, epoch %d", view.epochs->group);
+    if (view.epochs->target != view.epochs->group)
+      group.state += absl::StrFormat(", target %d", view.epochs->target);
+    const size_t moving = view.MovingPartitions().size();
+    group.state += moving == 0 ? ")" : absl::StrFormat(", %d moving)", moving);
+  }
   group.topics = SomeOf({topics.begin(), topics.end()});
   return group;
 }

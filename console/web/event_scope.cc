@@ -24,7 +24,7 @@ void EventScope::Add(std::string_view bytes, const MetadataImage& image) {
   if (record.has_acl()) {
     if (const absl::StatusOr<Acl> acl = AclOf(record.acl()); acl.ok()) acls.push_back(*acl);
   }
-  if (!record.has_config()) return;
+  if (!record.has_config() || record.config().resource_type() == pb::ConfigRecord::GROUP) return;
   // A reassignment's throttle applies only to the topics that were configured with it.
   if (!topics.empty() && record.config().name().ends_with(".throttled.rate")) return;
   const std::string& name = record.config().resource_name();

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/ascii.h"
 #include "admin/suggestion.h"
 #include "console/cluster_health.h"
 #include "console/web/action_form.h"
@@ -17,6 +18,8 @@
 #include "console/web/charts.h"
 #include "console/web/flow_reader.h"
 #include "console/web/frame.h"
+#include "console/web/overview_page.h"
+#include "diagnosis/reconciliation_findings.h"
 
 namespace quorate {
 namespace {
@@ -35,14 +38,20 @@ Html MembersOf(const GroupView& group) {
   Html out;
   out << "<h2>Members</h2>";
   if (group.members.empty()) return out << "<p>The group has no active consumers.</p>";
-  out << OpenTable("Members")
-      << "<thead><tr><th>Client id<th>Host<th class=\"n\">Partitions"
-         "<th class=\"wide\">Member id</tr></thead><tbody>";
+  out << OpenTable("Members") << "<thead><tr><th>Client id<th>Host<th class=\"n\">Partitions";
+  if (group.epochs)
+    out << "<th class=\"n\">Target<th class=\"n wide\">Epoch<th class=\"wide\">Protocol";
+  out << "<th class=\"wide\">Member id</tr></thead><tbody>";
   for (size_t i = 0; i < std::min(group.members.size(), kMostMembers); ++i) {
     const GroupMemberView& member = group.members[i];
     out << "<tr><td class=\"name\">" << member.client_id << "<td>" << member.host
-        << "<td class=\"n\">" << member.partitions.size() << "<td class=\"wide\"><code>"
-        << member.id << "</code></tr>";
+        << "<td class=\"n\">" << member.partitions.size();
+    if (group.epochs) {
+      out << "<td class=\"n\">" << member.target.size() << "<td class=\"n wide\">"
+          << (member.is_away() ? std::string("away") : std::to_string(member.epoch))
+          << "<td class=\"wide\">" << std::string_view(member.is_classic ? "classic" : "consumer");
+    }
+    out << "<td class=\"wide\"><code>" << member.id << "</code></tr>";
   }
   out << "</tbody></table></div>";
   if (group.members.size() > kMostMembers) {
@@ -68,6 +77,13 @@ Html PositionsOf(const GroupView& group, int64_t page) {
   std::map<PartitionName, std::string> readers;
   for (const GroupMemberView& member : group.members) {
     for (const PartitionName& name : member.partitions) readers[name] = member.client_id;
+  }
+  const std::set<PartitionName> moving = group.MovingPartitions();
+  for (const GroupMemberView& member : group.members) {
+    for (const PartitionName& name : member.target) {
+      if (moving.contains(name))
+        readers.try_emplace(name, "nobody").first->second += ", moving to " + member.client_id;
+    }
   }
   // Who waits longest comes first.
   std::vector<std::pair<PartitionName, GroupPlace>> rows(group.positions.begin(),
@@ -104,6 +120,11 @@ Html GroupNumbers(const GroupView& group, const SeenFlow& flow, bool is_partial)
     if (!is_partial) out << "<small>" << OutlookHtml(told->second) << "</small>";
     out << "</dd></div><div><dt>Reads a second</dt><dd>" << GroupedRate(told->second.reads())
         << "<small>" << GroupedRate(told->second.writes()) << " a second arrive</small>";
+  }
+  out << "</dd></div><div><dt>Type</dt><dd>" << group.type();
+  if (group.epochs) {
+    out << "<small>epoch " << group.epochs->group << ", target epoch " << group.epochs->target
+        << "</small>";
   }
   return out << "</dd></div><div><dt>Members</dt><dd>" << group.members.size() << "<small>"
              << group.state << "</small></dd></div><div><dt>Coordinator</dt><dd>node "
@@ -148,14 +169,15 @@ HttpResponse ComposeList(const WebEnv& env, const WebRequest& request, const Gro
   if (first < count) {
     out.body << OpenTable("Groups")
              << "<thead><tr><th>Name<th class=\"n\">Lag<th>Catches up<th class=\"n wide\">Reads/s"
-                "<th class=\"n wide\">Members<th>State</tr></thead><tbody>";
+                "<th class=\"n wide\">Members<th class=\"wide\">Type<th>State</tr></thead><tbody>";
     for (int64_t i = first; i < std::min(first + GroupPages::kPageSize, count); ++i) {
       const auto& [name, listed, told] = rows[static_cast<size_t>(i)];
       out.body << "<tr><td class=\"name\"><a href=\"" << GroupUrl(*name) << "\">" << *name
                << "</a><td class=\"n\">" << (told ? LagText(*told) : "?") << "<td>"
                << (told ? OutlookHtml(*told) : Html() << "not known") << "<td class=\"n wide\">"
                << GroupedRate(told ? told->reads() : NAN) << "<td class=\"n wide\">"
-               << (told ? Grouped(told->members()) : "?") << "<td class=\"name\">" << listed->state
+               << (told ? Grouped(told->members()) : "?") << "<td class=\"wide\">"
+               << absl::AsciiStrToLower(listed->type) << "<td class=\"name\">" << listed->state
                << "</tr>";
     }
     out.body << "</tbody></table></div>";
@@ -166,8 +188,15 @@ HttpResponse ComposeList(const WebEnv& env, const WebRequest& request, const Gro
   return Framed(out);
 }
 
+// The members that block a partition's move.
+Html RevocationsOf(BrokerClients& clients, const GroupView& group) {
+  Gaps gaps;
+  const WhyFindings findings = FindSlowRevocations(clients, group).Take(&gaps);
+  return findings.empty() ? GapsHtml(gaps) : ListOf(findings, clients.clock().WallNow());
+}
+
 HttpResponse ComposeGroup(const WebEnv& env, const GroupView& group, int64_t page,
-                          const SeenFlow& flow, const Gaps& gaps) {
+                          const SeenFlow& flow, const Gaps& gaps, const Html& revocations) {
   std::set<const TopicImage*> topics;
   for (const auto& [name, position] : group.positions)
     topics.insert(env.cluster->image()->FindTopicByName(name.first));
@@ -177,7 +206,7 @@ HttpResponse ComposeGroup(const WebEnv& env, const GroupView& group, int64_t pag
   out.section = "groups";
   out.follows = true;
   out.body << "<h1>" << group.id << "</h1>" << GroupNumbers(group, flow, !gaps.empty())
-           << GapsHtml(gaps)
+           << GapsHtml(gaps) << revocations
            << ChartsOf(flow, {{{"Consumer lag", "records", {{"lag", 0}}}},
                               GroupUrl(group.id),
                               env.ShowsCluster(),
@@ -238,7 +267,8 @@ void GroupPages::AnswerList(const WebRequest& request, HttpServer::Reply reply) 
 
 void GroupPages::AnswerGroup(const WebRequest& request, HttpServer::Reply reply) {
   const auto gaps = std::make_shared<Gaps>();
-  auto described = [this, request, gaps,
+  const auto revocations = std::make_shared<Html>();
+  auto described = [this, request, gaps, revocations,
                     reply = std::move(reply)](absl::StatusOr<GroupView> found) mutable {
     if (absl::IsUnavailable(found.status())) {
       const std::string& id = GroupIn(request);
@@ -250,16 +280,19 @@ void GroupPages::AnswerGroup(const WebRequest& request, HttpServer::Reply reply)
     pb::ReadFlow wanted;
     wanted.set_groups(true);
     wanted.set_of_group(found->id);
-    env_->flow->Read(
-        wanted, request,
-        guard_.Wrap([this, gaps, page = request.PageNumber(), group = *std::move(found),
-                     reply = std::move(reply)](const SeenFlow& flow) mutable {
-          reply(ComposeGroup(*env_, group, page, flow, *gaps));
-        }));
+    env_->flow->Read(wanted, request,
+                     guard_.Wrap([this, gaps, revocations, page = request.PageNumber(),
+                                  group = *std::move(found),
+                                  reply = std::move(reply)](const SeenFlow& flow) mutable {
+                       reply(ComposeGroup(*env_, group, page, flow, *gaps, *revocations));
+                     }));
   };
   env_->brokers->Run(
-      [id = GroupIn(request), gaps](BrokerClients& clients) {
-        return ViewGroup(clients, id).Take(gaps.get());
+      [id = GroupIn(request), gaps, revocations,
+       may_ask = env_->ShowsCluster()](BrokerClients& clients) {
+        absl::StatusOr<GroupView> view = ViewGroup(clients, id).Take(gaps.get());
+        if (view.ok() && may_ask) *revocations = RevocationsOf(clients, *view);
+        return view;
       },
       guard_.Wrap(std::move(described)));
 }

@@ -206,7 +206,8 @@ void ReadConfig(Reader& in, uint32_t /*version*/, KafkaTranslation* out) {
   std::optional<std::string> value = in.NullableString(true, /*null_ok=*/true);
   in.SkipTags();
   if (value && IsSecret(name)) value = "(hidden)";
-  if (type == pb::ConfigRecord::TOPIC || type == pb::ConfigRecord::BROKER) {
+  if (type == pb::ConfigRecord::TOPIC || type == pb::ConfigRecord::BROKER ||
+      type == pb::ConfigRecord::GROUP) {
     pb::ConfigRecord* to = out->record.mutable_config();
     to->set_resource_type(static_cast<pb::ConfigRecord::ResourceType>(type));
     to->set_resource_name(std::move(resource));

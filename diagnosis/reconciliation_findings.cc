@@ -1,0 +1,62 @@
+#include "diagnosis/reconciliation_findings.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_format.h"
+#include "admin/nodes.h"
+#include "diagnosis/group_findings.h"
+
+namespace quorate {
+
+WhyFindings SlowRevocations(const GroupView& group, const pb::NodeAnswer& response) {
+  WhyFindings findings;
+  for (const pb::NodeEvent& one : response.events().events()) {
+    const pb::GroupEvent& event = one.group();
+    const WallMillis age = response.time_ms() - one.time_ms();
+    if (age < kSlowRevocationMs || event.partitions().empty()) continue;
+    const auto member = std::ranges::find(group.members, event.member_id(), &GroupMemberView::id);
+    if (member == group.members.end() || member->is_away()) continue;
+    std::vector<std::string> names;
+    for (const auto& partition : event.partitions())
+      names.push_back(absl::StrFormat("%s/%d", partition.topic(), partition.index()));
+    findings.push_back({.kind = "group-not-revoked",
+                        .what = absl::StrFormat(
+                            "%s (member %s) of group %s has not revoked %s for %s", MemberOf(event),
+                            member->id, group.id, SomeOf(names), SpanText(age)),
+                        .since = one.time_ms(),
+                        .because = "a partition moves only after its owner has revoked it, or is "
+                                   "removed at its max.poll.interval.ms of " +
+                                   SpanText(event.rebalance_timeout_ms()),
+                        .next = ReasonOf(pb::GroupEvent::NOT_REVOKED).help});
+  }
+  return findings;
+}
+
+Partial<WhyFindings> FindSlowRevocations(BrokerClients& clients, const GroupView& group) {
+  return CollectGaps([&](Gaps* gaps) -> WhyFindings {
+    if (group.MovingPartitions().empty()) return {};
+    pb::NodeQuestion question;
+    question.mutable_list_revocations()->set_group(group.id);
+    const auto response = AskNode(clients.At(group.coordinator), question);
+    if (response.ok()) return SlowRevocations(group, *response);
+    gaps->push_back(
+        absl::StrFormat("revocations in group %s: %s", group.id, response.status().message()));
+    return {};
+  });
+}
+
+std::optional<WhyFinding> OverdueAssignment(const WatchedGroup& group) {
+  if (!group.target_due || group.span < *group.target_due) return std::nullopt;
+  const GroupView& view = group.after;
+  return WhyFinding{
+      .kind = "group-not-assigned",
+      .what = absl::StrFormat(
+          "group %s gets no new assignment: it has epoch %d, and its target stays at epoch %d",
+          view.id, view.epochs->group, view.epochs->target),
+      .because = absl::StrFormat("no member sends heartbeats, or one member's share is too large "
+                                 "to store (about 15,000 topics by default), which broker %d logs",
+                                 view.coordinator),
+      .next = "add members, or raise max.message.bytes of __consumer_offsets"};
+}
+
+}  // namespace quorate
