@@ -13,6 +13,7 @@
 #include "client/blocking/blocking_brokers.h"
 #include "client/blocking/testing/answering_broker.h"
 #include "client/blocking/testing/strange_servers.h"
+#include "proto/kafka/messages/consumer_group_describe.h"
 #include "proto/kafka/messages/describe_cluster.h"
 #include "proto/kafka/messages/describe_groups.h"
 #include "proto/kafka/messages/list_groups.h"
@@ -287,6 +288,36 @@ TEST_F(GroupViewTest, KnowsThatThereIsNoSuchGroup) {
     const absl::Status status = ViewGroup(clients, kGroup).Take(&gaps).status();
     EXPECT_TRUE(absl::IsNotFound(status)) << status;
   }
+}
+
+// The brokers of the other tests are older than ConsumerGroupDescribe.
+TEST_F(GroupViewTest, AsksForBothTypesOfGroup) {
+  using Request = kafka::ConsumerGroupDescribeRequest;
+  using enum KafkaError;
+  kafka::ApiVersionsResponse apis;
+  apis.api_keys.push_back({Request::kApiKey, 0, 1});
+  brokers[2].Say<kafka::ApiVersionsRequest>(apis);
+  kafka::OffsetFetchResponse offsets;
+  offsets.groups.emplace_back();
+  brokers[2].Say<kafka::OffsetFetchRequest>(offsets);
+  BlockingBrokers clients = Clients();
+  const auto view = [&](KafkaError first, KafkaError classic, KafkaError again) {
+    brokers[2].Say<kafka::DescribeGroupsRequest>(Described(classic, "Empty"));
+    brokers[2].On<Request>([next = std::make_shared<KafkaError>(first), again](const Request&) {
+      kafka::ConsumerGroupDescribeResponse response;
+      response.groups.emplace_back().error_code = Code(std::exchange(*next, again));
+      return response;
+    });
+    return ViewGroup(clients, kGroup).Take(&gaps);
+  };
+  EXPECT_EQ(view(kNone, kNone, kGroupIdNotFound)->type(), "consumer");
+  EXPECT_EQ(view(kGroupIdNotFound, kNone, kNone)->type(), "classic");
+  EXPECT_EQ(view(kUnsupportedVersion, kNone, kNone)->type(), "classic");
+  EXPECT_EQ(view(kGroupIdNotFound, kGroupIdNotFound, kNone)->type(), "consumer");
+  EXPECT_TRUE(
+      absl::IsNotFound(view(kGroupIdNotFound, kGroupIdNotFound, kGroupIdNotFound).status()));
+  EXPECT_EQ(kafka::ErrorFor(view(kTopicAuthorizationFailed, kNone, kNone).status()),
+            kTopicAuthorizationFailed);
 }
 
 TEST_F(GroupViewTest, TellsAGroupWithoutACoordinatorFromNone) {

@@ -23,6 +23,10 @@ void NoteWithoutEffect(const std::string& source, const std::vector<std::string>
   if (keys.empty()) return;
   SayOnStderr(Printable(absl::StrFormat("note: %s: for Java's clients, without effect here: %s",
                                         source, absl::StrJoin(keys, ", "))));
+  if (std::ranges::count(keys, "group.protocol") == 0) return;
+  SayOnStderr(
+      "note: this tool cannot use group.protocol=consumer; as a group member it joins with the "
+      "classic protocol, which groups of both types accept");
 }
 
 // Whether librdkafka cannot read this "key=value".

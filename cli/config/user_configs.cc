@@ -20,8 +20,9 @@ absl::StatusOr<std::optional<std::string>> SelectedUser(const ConfigOptions& opt
         "--entity-default is not supported for users, because there are no quotas; use "
         "--entity-name for a user's SCRAM credentials");
   }
-  if (!options.topic.empty() || !options.broker.empty() || options.broker_defaults)
-    return absl::InvalidArgumentError("select either users, a topic or a broker");
+  if (!options.topic.empty() || !options.group.empty() || !options.broker.empty() ||
+      options.broker_defaults)
+    return absl::InvalidArgumentError("select either users, a group, a topic or a broker");
   return options.entity_name.empty() ? std::nullopt : std::optional(options.entity_name);
 }
 

@@ -5,7 +5,6 @@
 #include <optional>
 #include <string>
 
-#include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
 #include "admin/outages.h"
@@ -272,14 +271,6 @@ std::optional<int> CannotBegin(const ConsumeOptions& options, const ClientProper
       absl::IsNotFound(topic) ? Suggest(options.client, Suggestion("topic list")) : "");
 }
 
-void WarnOfGroupProtocol(const ClientProperties& wanted) {
-  const auto protocol = wanted.find("group.protocol");
-  if (protocol == wanted.end() || !absl::EqualsIgnoreCase(protocol->second, "consumer")) return;
-  SayOnStderr(
-      "warning: this tool cannot use group.protocol=consumer; it joins with the classic protocol, "
-      "which groups of both types accept");
-}
-
 int Consume(ConsumeOptions options) {
   if (options.topic.empty() == options.include.empty()) {
     return ReportUsage("consume",
@@ -300,7 +291,6 @@ int Consume(ConsumeOptions options) {
                                                 "use --by-duration of `quorate group reset`"));
   }
   HeedProperties(wanted, &options);
-  if (!options.group.empty()) WarnOfGroupProtocol(wanted);
   if (absl::Status status = CheckTogether(options); !status.ok()) {
     return ReportUsage("consume", status);
   }

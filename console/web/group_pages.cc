@@ -287,9 +287,9 @@ void GroupPages::AnswerGroup(const WebRequest& request, HttpServer::Reply reply)
                        reply(ComposeGroup(*env_, group, page, flow, *gaps, *revocations));
                      }));
   };
+  const bool may_ask = env_->Shows(AclOperation::kDescribe, ResourceType::kCluster, kClusterName);
   env_->brokers->Run(
-      [id = GroupIn(request), gaps, revocations,
-       may_ask = env_->ShowsCluster()](BrokerClients& clients) {
+      [id = GroupIn(request), gaps, revocations, may_ask](BrokerClients& clients) {
         absl::StatusOr<GroupView> view = ViewGroup(clients, id).Take(gaps.get());
         if (view.ok() && may_ask) *revocations = RevocationsOf(clients, *view);
         return view;

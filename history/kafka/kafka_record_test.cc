@@ -73,8 +73,11 @@ TEST(KafkaRecordTest, SettingsOfTopicsAndBrokersAreSettings) {
   EXPECT_EQ(Translated(KafkaConfigValue(2, "orders", "retention.ms", "5")),
             "{\"type\":\"config\",\"resource_type\":\"TOPIC\",\"resource_name\":\"orders\","
             "\"name\":\"retention.ms\",\"value\":\"5\"}");
-  EXPECT_EQ(Translated(KafkaConfigValue(32, "billing", "k", std::nullopt)),
-            "{\"type\":\"ConfigRecord\",\"resource_type\":32,\"resource_name\":\"billing\","
+  EXPECT_EQ(Translated(KafkaConfigValue(32, "billing", "k", "5")),
+            "{\"type\":\"config\",\"resource_type\":\"GROUP\",\"resource_name\":\"billing\","
+            "\"name\":\"k\",\"value\":\"5\"}");
+  EXPECT_EQ(Translated(KafkaConfigValue(16, "billing", "k", std::nullopt)),
+            "{\"type\":\"ConfigRecord\",\"resource_type\":16,\"resource_name\":\"billing\","
             "\"name\":\"k\"}");
 }
 

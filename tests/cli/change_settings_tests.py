@@ -72,7 +72,7 @@ def test_wrong_settings_are_explained(fixture):
         check(said in err, f"{arguments}: {err}")
     for arguments, said in ((("set", "a=1"), "--broker-defaults"), (("set", *topic), "key=value"),
                             (("set", *topic, *brokers, "a=1"), "at a time"),
-                            (("describe", "--entity-type", "users"), "topics and brokers"),
+                            (("describe", "--entity-type", "users"), "topics, brokers and groups"),
                             (("describe", "--broker", "one"), "not a broker id")):
         code, _, err = quorate("config", *arguments, "--bootstrap-server", node.address)
         check(code == 2 and said in err, f"{arguments}: {code} {err}")

@@ -40,7 +40,8 @@ def reset(node, *arguments, code=0):
 
 def test_groups_are_listed_and_described(fixture):
     node = with_group(fixture)
-    check(re.search(r"^billing +Empty +consumer +1$", on(node, "group", "list"), re.M), "list")
+    check(re.search(r"^billing +Empty +consumer +1 +classic$", on(node, "group", "list"), re.M),
+          "list")
     listed = json.loads(on(node, "group", "list", "--state", "empty", "-o", "json"))
     check([group["group"] for group in listed["groups"]] == ["billing"], listed)
     check("billing" not in on(node, "group", "list", "--state", "Stable"), "another state")

@@ -12,7 +12,7 @@ from node import quorate
 # The output is the same as with all brokers up.
 COMPLETE = ("topic list --deleted", "topic offsets safe", "cluster id", "user list", "acl list",
             "config describe --topic lone", "metadata cat configs", "metadata blame acl",
-            "kafka-acls --list", "kafka-reassign-partitions --list")
+            "kafka-acls --list", "kafka-reassign-partitions --list", "group validate-regex a.*")
 # The output comes from the metadata or from one broker, and shows the present state.
 CURRENT = {"topic list": "lone", "topic describe lone": r"none|-1", "cluster info": r"3 .*fenced",
            "quorum status": r"\n3 ", "metadata log": "broker 3", "metadata diff 0": "brokers/3",
