@@ -77,7 +77,8 @@ def test_consumer_protocol_a_blocked_revocation_is_named(fixture):
           'revoking_members{consumergroup="billing"} 1', 'target_epoch{consumergroup="billing"} 3')
     for subject in (("group", "billing"), ()):
         found = findings(node, *subject)
-        check(list(found) == ["group-not-revoked"] and found["group-not-revoked"]["since_ms"], found)
+        check(list(found) == ["group-not-revoked"], found)
+        check(found["group-not-revoked"]["since_ms"], found)
         shows(found["group-not-revoked"]["what"], said)
 
 
