@@ -116,6 +116,26 @@ TEST(Simulation, AConsumerGroupCommitsItsOffsets) {
   EXPECT_GT(commits, 0u);
 }
 
+TEST(Simulation, MixedGroupsConvertBothWaysAfterAnUpgrade) {
+  ScenarioOptions options = Short();
+  options.duration = Millis(40'000);
+  options.kinds = std::vector{FaultKind::kCleanRestart};
+  std::set<std::string> unseen = {"heartbeats before the upgrade",
+                                  "members in an upgrade",
+                                  "members in a downgrade",
+                                  "members fenced",
+                                  "late commits",
+                                  "members paused beyond their session",
+                                  "commits in mixed groups"};
+  for (uint64_t seed = 1; seed <= 200 && !unseen.empty(); ++seed) {
+    if (MakeScenario(seed, options).upgrade_at == Micros(0)) continue;
+    const RunResult result = RunQuietly(seed, options);
+    EXPECT_EQ(Text(result), "") << "seed " << seed;
+    for (const auto& [effect, count] : result.effects) unseen.erase(effect);
+  }
+  EXPECT_EQ(unseen, std::set<std::string>());
+}
+
 // Else nothing that changes a right would be seen to do so.
 TEST(Simulation, UsersAreLetDoSomeThingsAndNotOthers) {
   uint64_t granted = 0;

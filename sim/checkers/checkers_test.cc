@@ -175,6 +175,39 @@ TEST_F(CheckersTest, TwoOwnersInAGeneration) {
   EXPECT_EQ(Found(), "group-owner");
 }
 
+// A member that was confirmed at `millis` cannot be fenced for one second.
+Holding HeldSince(int millis) { return {{kPartition}, MonoTime(Millis(millis)), Millis(1050)}; }
+
+TEST_F(CheckersTest, APartitionMovesOnlyAfterARevocationOrATimeout) {
+  OwnerChecker owners(verdict_);
+  owners.OnHolding("a", HeldSince(0), MonoTime(Millis(0)));
+  owners.OnHolding("a", {}, MonoTime(Millis(1)));
+  owners.OnHolding("b", HeldSince(2), MonoTime(Millis(2)));
+  owners.OnHolding("c", HeldSince(1002), MonoTime(Millis(1002)));
+  EXPECT_EQ(Found(), "");
+  owners.OnHolding("a", HeldSince(2001), MonoTime(Millis(2001)));
+  EXPECT_EQ(Found(), "group-owner");
+}
+
+TEST_F(CheckersTest, AReplacedOwnerIsConfirmedAgain) {
+  OwnerChecker owners(verdict_);
+  owners.OnHolding("b", HeldSince(2000), MonoTime(Millis(2000)));
+  owners.OnHolding("a", HeldSince(0), MonoTime(Millis(2001)));  // a response that came late
+  EXPECT_EQ(Found(), "");
+  owners.OnHolding("a", HeldSince(2002), MonoTime(Millis(2003)));
+  EXPECT_EQ(Found(), "group-owner");
+}
+
+TEST_F(CheckersTest, AMemberIsFencedBeforeItsTimeout) {
+  OwnerChecker owners(verdict_);
+  owners.OnHolding("a", HeldSince(0), MonoTime(Millis(0)));
+  owners.OnFenced("a", "UNKNOWN_MEMBER_ID", MonoTime(Millis(1000)));
+  EXPECT_EQ(Found(), "");
+  owners.OnHolding("a", HeldSince(1000), MonoTime(Millis(1000)));
+  owners.OnFenced("a", "UNKNOWN_MEMBER_ID", MonoTime(Millis(1999)));
+  EXPECT_EQ(Found(), "group-owner");
+}
+
 TEST_F(CheckersTest, ALostRecord) {
   Acknowledge(2);
   records_.OnFinalRead(kPartition, 0, {1, 0});

@@ -53,6 +53,9 @@ class CheckedHistory : public History, public GroupHistory {
                const std::string& member) override {
     owners_.OnOwner(generation, partition, member);
   }
+  void OnHolding(const std::string& member, const Holding& holding, MonoTime now) override {
+    owners_.OnHolding(member, holding, now);
+  }
   void OnCommitSent(const std::string& group, const PartitionName& partition,
                     int64_t offset) override {
     committed_offsets_.OnSent(group, partition, offset);

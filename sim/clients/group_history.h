@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <string>
 
+#include "sim/checkers/owner_checker.h"
 #include "sim/clients/record_name.h"
 
 namespace quorate::sim {
@@ -14,6 +15,8 @@ class GroupHistory {
   // A member learns from SyncGroup that a partition is its own in a generation.
   virtual void OnOwner(int32_t generation, const PartitionName& partition,
                        const std::string& member) = 0;
+  // As OwnerChecker::OnHolding.
+  virtual void OnHolding(const std::string& member, const Holding& holding, MonoTime now) = 0;
   virtual void OnCommitSent(const std::string& group, const PartitionName& partition,
                             int64_t offset) = 0;
   virtual void OnCommitAcked(const std::string& group, const PartitionName& partition,

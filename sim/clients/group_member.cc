@@ -1,5 +1,6 @@
 #include "sim/clients/group_member.h"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -64,6 +65,7 @@ void SimGroupMember::StartOver(const absl::Status& why) {
   member_.clear();
   generation_ = -1;
   owned_.clear();
+  ReportHolding();
   Next(Micros(client_.random().Between(20'000, 200'000)), [this] { FindCoordinator(); });
 }
 
@@ -93,6 +95,7 @@ void SimGroupMember::OnError(const char* what, KafkaError error) {
       // It keeps its name: the others wait for it.
       ++attempt_;
       owned_.clear();
+      ReportHolding();
       return Next(Micros(0), [this] { Join(); });
     case KafkaError::kUnknownMemberId:
     case KafkaError::kIllegalGeneration:
@@ -126,7 +129,15 @@ void SimGroupMember::FindCoordinator() {
   });
 }
 
+void SimGroupMember::ReportHolding() {
+  if (alone_) return;
+  Holding holding{{}, renewed_, Millis(std::min(session_ms_, kRebalanceMs))};
+  for (const auto& [name, committed] : owned_) holding.partitions.insert(name);
+  groups_.OnHolding(client_.name(), holding, client_.loop().Now());
+}
+
 void SimGroupMember::Join() {
+  renewed_ = client_.loop().Now();
   kafka::JoinGroupRequest request;
   request.group_id = group_;
   request.session_timeout_ms = session_ms_;
@@ -180,6 +191,7 @@ void SimGroupMember::OnSynced(const kafka::SyncGroupResponse& response) {
     groups_.OnOwner(generation_, name, member_);
     owned_[name] = -1;
   }
+  ReportHolding();
   FetchCommitted();
 }
 
@@ -238,9 +250,10 @@ void SimGroupMember::Heartbeat() {
   request.group_id = group_;
   request.generation_id = generation_;
   request.member_id = member_;
-  Call(4, request, [this](const kafka::HeartbeatResponse& response) {
+  Call(4, request, [this, sent = client_.loop().Now()](const kafka::HeartbeatResponse& response) {
     const KafkaError error = kafka::ErrorFromCode(response.error_code);
     if (error != KafkaError::kNone) return OnError("a heartbeat", error);
+    renewed_ = sent;
     Work();
   });
 }
@@ -273,6 +286,7 @@ void SimGroupMember::Commit() {
       }
     }
     if (error != KafkaError::kNone) return OnError("a commit", error);
+    ReportHolding();
     Work();
   });
 }

@@ -65,6 +65,7 @@ class SimGroupMember {
   void Work();
   void Heartbeat();
   void Commit();
+  void ReportHolding();
   // The answer to a call has an error: goes on where that leaves it.
   void OnError(const char* what, kafka::KafkaError error);
   // A call had no answer: nothing that was sent may count from now on.
@@ -87,6 +88,9 @@ class SimGroupMember {
   int32_t generation_ = -1;
   std::map<PartitionName, int64_t> owned_;  // with the number last committed or read; -1 = none
   uint64_t attempt_ = 0;                    // tells steps and answers of earlier attempts
+  // When it sent its last join or successful heartbeat. A deposed coordinator accepts heartbeats
+  // too, so this is evidence only after a write: the assignment, or a commit.
+  MonoTime renewed_;
   std::set<PartitionName> audited_;
   uint64_t commits_ = 0;
   std::string last_error_ = "no response yet";

@@ -10,6 +10,8 @@ constexpr char kRecoveryProfile[] = "--profile recovery";
 // Replicas miss records, and what happens to them.
 constexpr char kAway[] = "--minutes 0.4 --faults isolation";
 constexpr char kStormOptions[] = "--minutes 0.4 --faults storm,isolation,slow-disk,pause";
+// Coordinators change within a session, and some of their appends fail.
+constexpr char kFailovers[] = "--minutes 0.6 --faults clean-restart,isolation,process-crash";
 // Voters come, go and lose their disks, while leaders fall.
 constexpr char kVoters[] = "--minutes 0.6 --faults voters,isolation,process-crash,machine-crash";
 
@@ -169,6 +171,16 @@ const std::vector<Mutant>& Mutants() {
        [](S s) { s->broker_bugs.transactions.forget_owed_markers = true; }},
       {"K1", "keep-groups-when-deposed", "--scenario K1",
        [](S s) { s->broker_bugs.coordinators.keep_groups_when_deposed = true; }},
+      {"K21", "hand-over-before-revocation", kDense,
+ [](S s) { s->broker_bugs.coordinators.hand_over_before_revocation = true; }},
+      {"K22", "accept-any-old-epoch", kDense,
+ [](S s) { s->broker_bugs.coordinators.accept_any_old_epoch = true; }},
+      {"K23", "respond-before-commit", kFailovers,
+ [](S s) { s->broker_bugs.coordinators.respond_before_commit = true; }},
+      {"K24", "keep-state-after-failed-append", kFailovers,
+ [](S s) { s->broker_bugs.coordinators.keep_state_after_failed_append = true; }},
+      {"K25", "lose-member-in-conversion", kDense,
+ [](S s) { s->broker_bugs.coordinators.lose_member_in_conversion = true; }},
       {"O1", "accept-metadata-logs-name", kDense,
        [](S s) { s->controller_bugs.accept_metadata_logs_name = true; }},
       {"O2", "open-any-directory", kDense,

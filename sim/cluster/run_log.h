@@ -24,6 +24,7 @@ struct RunLogEntry {
     kIsr,      // a change of a partition's in-sync replicas
     kCut,      // a replica's log is shorter than it was
     kRequest,  // a strange client's
+    kMember,   // a member of the mixed group changes
     kViolation,
   };
   Kind kind;

@@ -217,6 +217,17 @@ void DecideUsers(Scenario* scenario) {
   if (scenario->profile == Profile::kDense && random.Chance(0.25)) scenario->users = 2;
 }
 
+void DecideMixedGroup(Scenario* scenario) {
+  SeededRandom random(scenario->seed ^ 0x6d697865u);
+  if (scenario->profile != Profile::kDense || !random.Chance(0.3)) return;
+  MixedGroupPlan& plan = scenario->mixed_group;
+  plan.members = static_cast<int>(random.Between(2, 4));
+  if (random.Chance(0.5)) plan.static_members = static_cast<int>(random.Between(1, plan.members));
+  plan.timeout = Millis(random.Between(2000, 6000));
+  if (random.Chance(0.5)) plan.assignment_interval = Millis(random.Between(100, 1000));
+  if (random.Chance(0.25)) scenario->upgrade_at = scenario->duration / random.Between(2, 5);
+}
+
 // Little memory for requests: from one large one to a few dozen small ones.
 void DecideMemory(Scenario* scenario) {
   SeededRandom random(scenario->seed ^ 0x4d454dU);
@@ -395,6 +406,11 @@ std::vector<TopicPlan> UserTopics() {
           {.name = "team-a", .durability = "flush-before-ack"}};
 }
 
+std::vector<TopicPlan> MixedTopics() {
+  return {{.name = "mixed-a", .partitions = 3, .durability = "flush-before-ack"},
+          {.name = "mixed-b", .partitions = 2, .durability = "flush-before-ack"}};
+}
+
 TopicPlan StrangeTopic() {
   return {.name = "odd", .partitions = 1, .durability = "flush-before-ack"};
 }
@@ -436,6 +452,7 @@ Scenario MakeScenario(uint64_t seed, const ScenarioOptions& options) {
   DecideBriefWriters(&scenario);
   DecideRenewals(&scenario);
   DecideUsers(&scenario);
+  DecideMixedGroup(&scenario);
   return scenario;
 }
 

@@ -140,6 +140,14 @@ struct FaultPlan {
   Micros cut_high{0};      // longest time that a link stays cut
 };
 
+// A group whose members use both protocols (clients/mixed_group.h).
+struct MixedGroupPlan {
+  int members = 0;  // 0: the run has no such group
+  int static_members = 0;
+  Millis timeout{0};  // of sessions and of rebalances
+  Millis assignment_interval{0};
+};
+
 class Stage;
 
 struct Scenario {
@@ -158,6 +166,9 @@ struct Scenario {
   int committers = 0;
   ConsumerOptions consumer;
   int group_members = 0;  // of one consumer group
+  MixedGroupPlan mixed_group;
+  // Until then the nodes announce the metadata level before consumer groups.
+  Micros upgrade_at{0};
   int strange_clients = 0;
   bool new_calls = false;  // of strange clients: also those that the schemas call new
   int transactors = 0;     // the first two share a transactional id
@@ -225,6 +236,8 @@ TopicPlan BriefTopic();
 TopicPlan RenewedTopic();
 // Users with few rights write to them and read them. One's name begins with the other's.
 std::vector<TopicPlan> UserTopics();
+// The mixed group subscribes to them.
+std::vector<TopicPlan> MixedTopics();
 // Strange clients write to it, nobody else does.
 TopicPlan StrangeTopic();
 // Numbers of strange requests, for `skipped`, begin here; each client has so many.

@@ -34,6 +34,20 @@ raft::VoterSet FirstVoters(int nodes) {
   return raft::VoterSet(std::move(voters));
 }
 
+std::string MixedGroupProperties(const Scenario& scenario) {
+  const MixedGroupPlan& plan = scenario.mixed_group;
+  if (plan.members == 0) return "";
+  return absl::StrFormat(
+      "group.consumer.min.session.timeout.ms=1000\n"
+      "group.consumer.session.timeout.ms=%d\n"
+      "group.consumer.min.heartbeat.interval.ms=400\n"
+      "group.consumer.heartbeat.interval.ms=400\n"
+      "group.consumer.assignment.interval.ms=%d\n"
+      "group.initial.rebalance.delay.ms=300\n%s",
+      plan.timeout.count(), plan.assignment_interval.count(),
+      scenario.upgrade_at > Micros(0) ? "quorate.upgrade.way.back.ms=0\n" : "");
+}
+
 }  // namespace
 
 std::string HostOf(NodeId node) { return "node" + std::to_string(node.value()); }
@@ -127,7 +141,7 @@ std::string SimNode::Properties() const {
              around_.scenario.two_disks != misplaces_metadata_
                  ? absl::StrFormat("metadata.log.dir=%s\n", kMetadataDirectory)
                  : "") +
-         snapshots + memory + users;
+         snapshots + memory + users + MixedGroupProperties(around_.scenario);
 }
 
 SimNode::Running::Running(SimNode& node, Process& its_process)
@@ -138,6 +152,8 @@ SimNode::Running::Running(SimNode& node, Process& its_process)
       network(node.around_.internet, process, &pool),
       rpc_server(node.around_.exchange, process),
       rpc_client(node.around_.exchange, process),
+      older_level_client(rpc_client, node.around_.world,
+                         MonoTime(node.around_.scenario.upgrade_at)),
       state_stores(files, process.random()),
       secrets(process.random()) {}
 
@@ -192,7 +208,7 @@ absl::Status SimNode::Running::Start(SimNode& node, Begin begin) {
   seams.files = &files;
   seams.data_network = &network;
   seams.rpc_server = &rpc_server;
-  seams.rpc_client = &rpc_client;
+  seams.rpc_client = &older_level_client;
   seams.state_stores = &state_stores;
   seams.image_store_delay = node.around_.scenario.image_store_delay;
   seams.control_random = &process.random();

@@ -26,6 +26,7 @@
 #include "node/node.h"
 #include "raft/core/voter_set.h"
 #include "sim/checkers/verdict.h"
+#include "sim/cluster/older_level_client.h"
 #include "sim/cluster/run_log.h"
 #include "sim/cluster/scenario.h"
 #include "sim/cluster/sim_secrets.h"
@@ -240,6 +241,7 @@ class SimNode {
     SimNetwork network;
     SimRpcServer rpc_server;
     SimRpcClient rpc_client;
+    OlderLevelClient older_level_client;
     SimStateStores state_stores;
     SimSecrets secrets;
     std::vector<std::unique_ptr<FileLock>> locks;

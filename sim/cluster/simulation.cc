@@ -16,6 +16,7 @@
 #include "sim/checkers/derived_state_checker.h"
 #include "sim/checkers/epoch_cache_checker.h"
 #include "sim/checkers/replica_checker.h"
+#include "sim/clients/mixed_group.h"
 #include "sim/cluster/stage.h"
 #include "storage/leader_epoch_cache.h"
 #include "storage/log.h"
@@ -66,7 +67,8 @@ Simulation::Simulation(const Scenario& scenario, bool loud)
   if (scenario_.strange_clients > 0) add(StrangeTopic());
   if (scenario_.key_writers > 0) add(KeysTopic());
   if (scenario_.brief_writers > 0) add(BriefTopic());
-  if (scenario_.group_members + scenario_.committers + scenario_.transactors == 0) return;
+  const int members = scenario_.group_members + scenario_.mixed_group.members;
+  if (members + scenario_.committers + scenario_.transactors == 0) return;
   add({.name = std::string(kOffsetsTopic), .partitions = kCoordinatorPartitions});
   if (scenario_.transactors == 0) return;
   add({.name = std::string(kTransactionTopic), .partitions = kCoordinatorPartitions});
@@ -181,6 +183,9 @@ std::vector<TopicPlan> Simulation::Topics() const {
   if (scenario_.renews_topic) topics.push_back(RenewedTopic());
   if (scenario_.users > 0) {
     for (TopicPlan& topic : UserTopics()) topics.push_back(std::move(topic));
+  }
+  if (scenario_.mixed_group.members > 0) {
+    for (TopicPlan& topic : MixedTopics()) topics.push_back(std::move(topic));
   }
   return topics;
 }
@@ -301,6 +306,7 @@ void Simulation::StopClients() {
   for (const auto& client : strange_) client->Stop();
   if (renewer_ != nullptr) renewer_->Stop();
   if (users_ != nullptr) users_->Stop();
+  if (mixed_group_ != nullptr) mixed_group_->Calm();
 }
 
 // A script breaks what it breaks; nothing comes by chance.
@@ -376,6 +382,7 @@ void Simulation::ReadEverything() {
   if (!all_read && verdict_.ok()) verdict_.Add("unseen", missing, SubjectOf(missing));
   if (!all_read) return;
   AuditGroups();
+  AuditMixedGroup();
   AuditTransactions();
   AuditKeys();
   AuditRenewals();
@@ -575,7 +582,7 @@ RunResult Simulation::Run() {
   stale_ = std::make_unique<StaleMessages>(world_, exchange_, nodes_, partitions_, scenario_.seed,
                                            stale_messages_);
   stale_->Start(scenario_.stale_pause);
-  if (MakeTopics() && StartGroups() && StartTransactors()) {
+  if (MakeTopics() && StartGroups() && StartMixedGroup() && StartTransactors()) {
     StartClients();
     if (scenario_.faults.excess) {
       RunBeyond();
@@ -671,6 +678,7 @@ RunResult Simulation::Result() {
     result.effects["partitions whole after the excess"] = after_excess_.whole;
     result.effects["partitions that refuse after the excess"] = after_excess_.refused;
   }
+  if (mixed_group_ != nullptr) result.effects.merge(std::map(mixed_group_->context().effects));
   result.points = points_.Counts();
   result.deadly_points = {log_.deadly_points().begin(), log_.deadly_points().end()};
   for (const auto& producer : producers_) {

@@ -46,6 +46,8 @@
 
 namespace quorate::sim {
 
+class MixedGroup;
+
 struct RunResult {
   std::vector<Violation> violations;
   std::vector<std::string> story;  // of the first violation, a few lines
@@ -116,6 +118,12 @@ class Simulation final : public CheckedHistory {
   void AuditTransactions();
   // Every committed offset is read again.
   void AuditGroups();
+  // The group that mixes both protocols (mixed_groups.cc); false if it finds no coordinator.
+  bool StartMixedGroup();
+  // As MixedGroupContext::coordinator_epoch.
+  int32_t MixedCoordinatorEpoch(int32_t broker) const;
+  // It reaches its target, and reads its offsets again.
+  void AuditMixedGroup();
   // Producers of a compacted topic, and one who reads it all the time (keys.cc).
   void StartKeyWriters();
   // Whoever begins now ends with what was written last.
@@ -184,6 +192,7 @@ class Simulation final : public CheckedHistory {
   std::vector<std::unique_ptr<SimProducer>> producers_;
   std::vector<std::unique_ptr<SimConsumer>> consumers_;
   std::vector<std::unique_ptr<SimGroupMember>> members_;
+  std::unique_ptr<MixedGroup> mixed_group_;  // may be null
   std::vector<std::unique_ptr<StrangeClient>> strange_;
   std::vector<std::unique_ptr<SimTransactor>> transactors_;
   std::vector<std::unique_ptr<SimConsumer>> committed_readers_;

@@ -37,6 +37,10 @@ int Weight(const RunLogEntry& entry, const Subject& subject, MonoTime from) {
       return 40;
     case Kind::kRequest:  // the last ones are told, see below
       return 0;
+    case Kind::kMember:
+      return about_partition && entry.text.find(subject.partition.ToString()) != std::string::npos
+                 ? 70
+                 : 0;
     case Kind::kQuorum:
       return about_partition ? 20 : 80;
   }

@@ -1,0 +1,64 @@
+// The group that mixes both protocols. Part of Simulation (simulation.h).
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "broker/broker.h"
+#include "broker/group/group_placement.h"
+#include "broker/replica/replica_manager.h"
+#include "sim/clients/mixed_group.h"
+#include "sim/cluster/simulation.h"
+
+namespace quorate::sim {
+
+int32_t Simulation::MixedCoordinatorEpoch(int32_t broker) const {
+  const ImagePtr image = view_.NewestImage();
+  const TopicImage* const topic = image ? image->FindTopicByName(kOffsetsTopic) : nullptr;
+  SimNode* const node = view_.NodeOf(NodeId(broker));
+  if (topic == nullptr || !node->started()) return -1;
+  const TopicPartition id{
+      topic->id,
+      PartitionForGroup(MixedGroupContext::kGroup, static_cast<int32_t>(topic->partitions.size()))};
+  const auto at = node->broker().replicas().Positions(id);
+  const bool is_current = at && at->is_leader &&
+                          Leads({topic->name, id.partition.value()}, broker) &&
+                          at->leader_epoch == image->FindPartition(id)->leader_epoch;
+  return is_current ? at->leader_epoch.value() : -1;
+}
+
+bool Simulation::StartMixedGroup() {
+  const MixedGroupPlan& plan = scenario_.mixed_group;
+  if (plan.members == 0) return true;
+  MixedGroupContext context{
+      .history = *this,
+      .offsets = *this,
+      .owners = OwnerChecker(verdict_),
+      .timeout = plan.timeout,
+      .supported_from = MonoTime(scenario_.upgrade_at),
+      .coordinator_epoch = std::bind_front(&Simulation::MixedCoordinatorEpoch, this),
+      .log = [this](const std::string& text) {
+        log_.Add({.kind = RunLogEntry::Kind::kMember, .text = text});
+      }};
+  for (const TopicPlan& topic : MixedTopics()) {
+    context.topics.push_back(topic.name);
+    for (const PartitionName& name : PartitionsOf(topic)) context.partitions.insert(name);
+  }
+  mixed_group_ = std::make_unique<MixedGroup>(std::move(context));
+  for (int i = 0; i < plan.members; ++i) {
+    SimClient& client = NewClient("mixed" + std::to_string(i));
+    RunAs(client, [&, this] { mixed_group_->Start(client, i < plan.static_members); });
+  }
+  if (RunUntil([this] { return mixed_group_->context().has_coordinator; }, kStartPatience))
+    return true;
+  if (verdict_.ok()) verdict_.Add("liveness", "the mixed group finds no coordinator");
+  return false;
+}
+
+void Simulation::AuditMixedGroup() {
+  if (mixed_group_ == nullptr) return;
+  if (RunUntil([this] { return mixed_group_->WhyNotSettled().empty(); }, kHealPatience)) return;
+  if (verdict_.ok()) verdict_.Add("liveness", mixed_group_->WhyNotSettled());
+}
+
+}  // namespace quorate::sim
