@@ -216,12 +216,12 @@ class Simulation final : public CheckedHistory {
   std::unique_ptr<StaleMessages> stale_;
   std::unique_ptr<FaultInjector> faults_;
   double healing_seconds_ = 0;
-  std::unique_ptr<Excess> excess_;    // once it began
-  std::set<PartitionName> bad_crcs_;  // seen since
+  std::unique_ptr<Excess> excess_;  // once it began
   struct {
-    uint64_t whole = 0;
+    std::set<PartitionName> bad_crcs;  // seen by clients
+    uint64_t whole = 0;                // by JudgeBeyond, as is the next
     uint64_t refused = 0;
-  } after_excess_;  // partitions, by JudgeBeyond
+  } after_excess_;  // partitions
 };
 
 }  // namespace quorate::sim
