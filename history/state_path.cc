@@ -10,6 +10,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "history/access_words.h"
+#include "metadata/config/topic_config.h"
 #include "metadata/kinds.h"
 #include "proto/quorate/metadata.pb.h"
 
@@ -99,7 +100,10 @@ absl::StatusOr<StatePath> StatePath::Parse(std::string_view text) {
   // users/3 is a partition of the topic "users".
   if (parts[0] == "users" && parts.size() > 1 && !IsNumber(parts[1])) parts[0] = "user_credential";
   if (!IsRoot(parts[0])) parts.insert(parts.begin(), "topics");
-  if (parts[0] == "configs" && parts.size() > 1 && !IsConfigGroup(parts[1])) {
+  // "configs/groups/retention.ms" is the short path to a config of the topic "groups".
+  const bool is_topic_config =
+      parts.size() == 3 && parts[1] == "groups" && FindTopicConfigKey(parts[2]) != nullptr;
+  if (parts[0] == "configs" && parts.size() > 1 && (is_topic_config || !IsConfigGroup(parts[1]))) {
     parts.insert(parts.begin() + 1, "topics");
   }
   if (parts[0] == "configs" && parts.size() > 2 && parts[1] == "groups")

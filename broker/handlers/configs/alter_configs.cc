@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/printable.h"
 #include "broker/control/broker_config.h"
 #include "broker/control/image_view.h"
 #include "broker/control/node_answers.h"
@@ -73,6 +74,8 @@ void Prepare(const Resource& asked, bool repeated, const GroupDefaults& defaults
     return SetError(out, KafkaError::kInvalidRequest,
                     "only configs of topics, brokers and groups can be altered");
   }
+  if (asked.resource_type == kGroupResource && !IsUtf8(asked.resource_name))
+    return SetError(out, KafkaError::kInvalidRequest, "the group id is not valid UTF-8");
   Forwarded::Resource resource;
   resource.set_type(static_cast<pb::ConfigRecord::ResourceType>(asked.resource_type));
   resource.set_name(asked.resource_name);
