@@ -62,7 +62,7 @@ void Simulation::JudgeBeyond() {
   const bool well = RunUntil([this] { return view_.WhatIsMissing().empty(); }, kBeyondTimeout);
   // What waits for an acknowledgement that never comes holds the memory for requests.
   for (Process* producer : producer_processes_) producer->Kill();
-  after_excess_.bad_crcs.clear();
+  bad_crcs_.clear();
   final_reader_ = StartConsumer("final-reader", partitions_, {.last = true});
   const SimClient& client = final_reader_->client();
   const auto is_whole = [this](const PartitionName& name) {
@@ -74,8 +74,8 @@ void Simulation::JudgeBeyond() {
            kShortReadPatience);
   SafeHaltChecker checker(verdict_, records_);
   for (const PartitionName& name : partitions_) {
-    const bool told = final_reader_->last_error(name) != 0 ||
-                      after_excess_.bad_crcs.contains(name) || client.LeaderOf(name) == nullptr;
+    const bool told = final_reader_->last_error(name) != 0 || bad_crcs_.contains(name) ||
+                      client.LeaderOf(name) == nullptr;
     SafeHaltChecker::ReadOut read{final_reader_->position(name),
                                   final_reader_->high_watermark(name), -1, told};
     if (!told) read.log_end = LogEndAt(NodeId(client.LeaderOf(name)->leader), name);
@@ -103,7 +103,7 @@ bool Simulation::IsRefusal(const std::string& checker, const Subject& subject) {
     const bool rots = faults_ != nullptr && faults_->MayBeRotten(subject.partition);
     return checker == "integrity" && (scenario_.leader_rots || rots);
   }
-  if (checker == "integrity") after_excess_.bad_crcs.insert(subject.partition);
+  if (checker == "integrity") bad_crcs_.insert(subject.partition);
   return checker == "integrity" || checker == "consumer" || checker == "producer" ||
          checker == "consistent-read";
 }

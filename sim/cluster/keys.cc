@@ -19,14 +19,14 @@ void Simulation::StartKeyWriters() {
                   options);
   }
   const std::string name = "key-reader";
-  key_readers_.push_back(StartConsumer(name, PartitionsOf(KeysTopic()), KeyReaderOptions(name)));
+  readers_.push_back(StartConsumer(name, PartitionsOf(KeysTopic()), KeyReaderOptions(name)));
 }
 
 void Simulation::AuditKeys() {
   if (scenario_.key_writers == 0) return;
   const std::string name = "final-key-reader";
-  key_readers_.push_back(StartConsumer(name, PartitionsOf(KeysTopic()), KeyReaderOptions(name)));
-  const bool all_read = RunUntil([this] { return key_readers_.back()->IsAtEnd(); }, kReadPatience);
+  readers_.push_back(StartConsumer(name, PartitionsOf(KeysTopic()), KeyReaderOptions(name)));
+  const bool all_read = RunUntil([this] { return readers_.back()->IsAtEnd(); }, kReadPatience);
   if (all_read) return last_values_.Finish(name);
   if (verdict_.ok()) verdict_.Add("last-value", "a consumer of a compacted topic never ends");
 }

@@ -195,8 +195,7 @@ class Simulation final : public CheckedHistory {
   std::unique_ptr<MixedGroup> mixed_group_;  // may be null
   std::vector<std::unique_ptr<StrangeClient>> strange_;
   std::vector<std::unique_ptr<SimTransactor>> transactors_;
-  std::vector<std::unique_ptr<SimConsumer>> committed_readers_;
-  std::vector<std::unique_ptr<SimConsumer>> key_readers_;
+  std::vector<std::unique_ptr<SimConsumer>> readers_;  // of transactions and of keys
   std::unique_ptr<SimConsumer> final_reader_;
   std::unique_ptr<TopicMaker> topic_maker_;
   std::vector<std::unique_ptr<AdminStorm>> storms_;
@@ -216,12 +215,12 @@ class Simulation final : public CheckedHistory {
   std::unique_ptr<StaleMessages> stale_;
   std::unique_ptr<FaultInjector> faults_;
   double healing_seconds_ = 0;
-  std::unique_ptr<Excess> excess_;  // once it began
+  std::unique_ptr<Excess> excess_;    // once it began
+  std::set<PartitionName> bad_crcs_;  // seen since
   struct {
-    std::set<PartitionName> bad_crcs;  // seen by clients
-    uint64_t whole = 0;                // by JudgeBeyond, as is the next
+    uint64_t whole = 0;
     uint64_t refused = 0;
-  } after_excess_;  // partitions
+  } after_excess_;  // partitions, by JudgeBeyond
 };
 
 }  // namespace quorate::sim

@@ -19,7 +19,7 @@ bool Simulation::StartTransactors() {
     producer_processes_.push_back(&ProcessOf(client));
     RunAs(client, [this] { transactors_.back()->Start(); });
   }
-  committed_readers_.push_back(
+  readers_.push_back(
       StartConsumer("committed-reader", partitions, CommittedReaderOptions(/*last=*/false)));
   const bool found = RunUntil(
       [this] { return std::ranges::all_of(transactors_, &SimTransactor::found_coordinators); },
@@ -51,11 +51,9 @@ void Simulation::AuditTransactions() {
       [&] { return std::ranges::all_of(transactors_, &SimTransactor::idle); }, kReadPatience);
   if (!expect(ended, "a transaction does not end")) return;
 
-  committed_readers_.push_back(StartConsumer("final-committed-reader",
-                                             PartitionsOf(TransactionsTopic()),
-                                             CommittedReaderOptions(/*last=*/true)));
-  const bool all_read =
-      RunUntil([this] { return committed_readers_.back()->IsAtEnd(); }, kReadPatience);
+  readers_.push_back(StartConsumer("final-committed-reader", PartitionsOf(TransactionsTopic()),
+                                   CommittedReaderOptions(/*last=*/true)));
+  const bool all_read = RunUntil([this] { return readers_.back()->IsAtEnd(); }, kReadPatience);
   if (!expect(all_read, "a read_committed consumer never reaches the end")) return;
 
   std::map<int32_t, int64_t> offsets;
