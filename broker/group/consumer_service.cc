@@ -24,6 +24,21 @@ GroupError NoConsumerGroup(const std::string& id, const GroupSlot* slot) {
           "group " + id + (slot == nullptr ? " does not exist" : " is a classic group")};
 }
 
+// The member's own expiry may have downgraded the group. It must then join again, unless a classic
+// member has replaced it.
+GroupError RejectFormerMember(GroupSlot* slot, const ConsumerHeartbeat& request,
+                              const ConsumerContext& context) {
+  GroupError error = NoConsumerGroup(request.group_id, slot);
+  if (request.epoch < kJoinEpoch || slot == nullptr || !slot->group.IsOfConsumers() ||
+      !context.options->may_upgrade)
+    return error;
+  // No group has this generation, so the call only checks the identity.
+  const KafkaError identity =
+      slot->group.Heartbeat({request.member_id, request.instance_id}, -1, context.time);
+  error.code = identity == KafkaError::kFencedInstanceId ? identity : KafkaError::kUnknownMemberId;
+  return error;
+}
+
 }  // namespace
 
 ConsumerService::ConsumerService(const GroupCoordinatorEnv* env,
@@ -161,11 +176,7 @@ void ConsumerService::Serve(GroupShard& shard, GroupSlot* slot, Call call) {
     result.error = AcceptHeartbeat(*slot->consumer_group(), request, context);
   } else {
     GroupError error = request.epoch == kJoinEpoch ? Upgrade(shard, request, context)
-                                                   : NoConsumerGroup(request.group_id, slot);
-    // The member's own expiry may have downgraded the group. This error makes it join again.
-    if (request.epoch > kJoinEpoch && slot != nullptr && slot->group.IsOfConsumers() &&
-        options_.may_upgrade)
-      error.code = KafkaError::kUnknownMemberId;
+                                                   : RejectFormerMember(slot, request, context);
     if (!error.ok()) return call.Reject(std::move(error));
     slot = shard.Find(request.group_id);
   }

@@ -216,5 +216,19 @@ TEST_F(ConsumerServiceTest, BelowTheMinimumIsrMembersStayAndNothingIsAppended) {
   EXPECT_TRUE(Join("b")->error.ok());
 }
 
+TEST_F(ConsumerServiceTest, APositionInAFormerTopicIsNotCommittedForItsNamesake) {
+  AddMetadata(testing::RemoveTopicRecord(testing::TestUuid(1)));
+  AddTopic("t", 2, 1);
+  ASSERT_EQ(Join("a")->assignment, Set({0}, 2));
+  AddMetadata(testing::RemoveTopicRecord(testing::TestUuid(2)));
+  AddTopic("t", 1, 1);
+  EXPECT_EQ(Commit("a", 2, 0), Error::kUnknownTopicOrPartition);
+  AddTopic("t-meanwhile", 2, 1);
+  ASSERT_EQ(Beat("a", 2)->assignment, Set({}));
+  EXPECT_EQ(Commit("a", 2, 0), Error::kUnknownTopicOrPartition);
+  ASSERT_EQ(Beat("a", 2, Set({}))->assignment, Set({0}));
+  EXPECT_EQ(Commit("a", 3, 0), Error::kNone);
+}
+
 }  // namespace
 }  // namespace quorate

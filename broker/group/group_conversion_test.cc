@@ -132,6 +132,7 @@ TEST_F(GroupConversionTest, AStaticMemberChangesProtocolWithItsPartitions) {
   Beat("static", kStaticLeaveEpoch);
   EXPECT_EQ(ClassicJoin("")->error, Error::kNone);
   EXPECT_EQ(Type(), "classic");
+  EXPECT_EQ(Beat("static", 1)->error.code, Error::kFencedInstanceId);
 }
 
 TEST_F(GroupConversionTest, AnUnreadableSubscriptionBlocksTheUpgrade) {

@@ -24,6 +24,33 @@ namespace {
 
 int64_t ToMillis(Micros time) { return std::chrono::duration_cast<Millis>(time).count(); }
 
+// A client that revokes a deleted or displaced topic commits its position by name, and the name may
+// be another topic's by now. Returns the indexes of the entries for which that is possible.
+std::set<size_t> MeantForFormerTopic(const GroupSlot* slot, const CommitRequest& request,
+                                     const MetadataImage& image) {
+  std::set<size_t> entries;
+  ConsumerGroup* const group = slot == nullptr ? nullptr : slot->consumer_group();
+  const ConsumerMember* const member = group == nullptr ? nullptr : group->Find(request.member_id);
+  if (member == nullptr) return entries;
+  for (size_t i = 0; i < request.entries.size(); ++i) {
+    const CommitRequest::Entry& entry = request.entries[i];
+    if (!member->progress.Find({entry.topic_id, PartitionIndex(entry.key.partition)}))
+      entries.insert(i);
+  }
+  if (entries.empty()) return entries;
+  std::set<int32_t> former;
+  for (const auto* list : {&member->progress.assigned, &member->progress.revoking}) {
+    for (const HeldPartition& held : *list) {
+      const TopicImage* const topic = image.FindTopic(held.id.topic_id);
+      if (topic == nullptr || topic->name.find(kDisplacedSuffix) != std::string::npos)
+        former.insert(held.id.partition.value());
+    }
+  }
+  std::erase_if(entries,
+                [&](size_t i) { return !former.contains(request.entries[i].key.partition); });
+  return entries;
+}
+
 }  // namespace
 
 void GroupCoordinator::Commit(const CommitRequest& request,
@@ -56,8 +83,13 @@ void GroupCoordinator::Commit(const CommitRequest& request,
   }
   std::vector<OffsetKey> keys;
   const ImagePtr image = env_.images->image();
+  const std::set<size_t> misdirected = MeantForFormerTopic(slot, request, *image);
   for (size_t i = 0; i < request.entries.size(); ++i) {
     const auto& entry = request.entries[i];
+    if (misdirected.contains(i)) {
+      errors[i] = KafkaError::kUnknownTopicOrPartition;
+      continue;
+    }
     if (Utf16Length(entry.metadata) > options_.offset_metadata_max_bytes) {
       errors[i] = KafkaError::kOffsetMetadataTooLarge;
       continue;
