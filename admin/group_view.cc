@@ -101,7 +101,9 @@ absl::StatusOr<std::optional<GroupView>> DescribeConsumersAt(BrokerClients& clie
                             .partitions = AssignedNames(member.assignment),
                             .epoch = member.member_epoch,
                             .target = AssignedNames(member.target_assignment),
-                            .is_classic = member.member_type == 0});
+                            .is_classic = member.member_type == 0,
+                            .topics = member.subscribed_topic_names,
+                            .pattern = member.subscribed_topic_regex.value_or("")});
   }
   return std::optional(std::move(view));
 }

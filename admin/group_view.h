@@ -30,7 +30,9 @@ struct GroupMemberView {
   // both lists are sorted.
   int32_t epoch = 0;
   std::vector<PartitionName> target = {};
-  bool is_classic = true;  // it uses JoinGroup and SyncGroup
+  bool is_classic = true;                // it uses JoinGroup and SyncGroup
+  std::vector<std::string> topics = {};  // subscribed to by name
+  std::string pattern = {};              // subscribed to; empty: none
 
   // A static member that has left, and whose partitions stay reserved for its instance id.
   bool is_away() const { return epoch == -2; }

@@ -61,6 +61,8 @@ std::optional<Uuid> TopicIdIn(const PartChange& change) {
 // What to do if `later` prevents undoing `change`. Undoing a later creation would delete a live
 // topic.
 std::string AdviceOnConflict(const PartChange& change, const PartChange& later) {
+  if (AclAt(change.path) && later.kind != PartChange::Kind::kChanged)
+    return "the change to this ACL is already undone";
   if (change.path.parts()[0] != "topics") return "undo that first";
   const std::optional<Uuid> id = TopicIdIn(change);
   if (change.kind != PartChange::Kind::kRemoved || !id) return "use `quorate topic delete` instead";

@@ -208,9 +208,25 @@ WhyFindings RejectedHeartbeats(BrokerClients& clients, const std::string& group,
     if (one.refusal.api_key() == static_cast<int32_t>(kafka::ApiKey::kConsumerGroupHeartbeat) &&
         one.refusal.group() == group && one.goes_on() && one.harms() &&
         findings.size() < kMaxFindings)
-      findings.push_back(FindingOf(one));
+      findings.push_back(CurrentFindingOf(clients, one));
   }
   return findings;
+}
+
+WhyFinding CurrentFindingOf(BrokerClients& clients, const ClientTrouble& trouble) {
+  WhyFinding finding = FindingOf(trouble);
+  if (trouble.refusal.api_key() != static_cast<int32_t>(kafka::ApiKey::kConsumerGroupHeartbeat) ||
+      trouble.refusal.error() != Code(kafka::KafkaError::kUnsupportedVersion))
+    return finding;
+  const auto apis = SupportedApis(clients);
+  if (!apis.ok()) return finding;
+  for (const auto& feature : apis->finalized_features) {
+    if (feature.name != "group.version" || feature.max_version_level < 1) continue;
+    finding.next =
+        "the cluster has both now, so restart the client; if it is rejected again, add consumer to "
+        "the broker's group.coordinator.rebalance.protocols";
+  }
+  return finding;
 }
 
 }  // namespace quorate

@@ -108,4 +108,7 @@ std::vector<RememberedEvent> GroupEvents(BrokerClients& clients, const std::stri
 std::vector<RememberedEvent> AskIncidents(BrokerClients& clients, WallMillis span,
                                           std::vector<std::string>* missing);
 
+// FindingOf, but without advice to finish an upgrade that has been finished.
+WhyFinding CurrentFindingOf(BrokerClients& clients, const ClientTrouble& trouble);
+
 }  // namespace quorate

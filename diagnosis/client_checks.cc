@@ -152,7 +152,7 @@ WhyFindings WhyClient(const absl::StatusOr<MetadataPast*>& past, BrokerClients& 
   for (const ClientTrouble& trouble : SumUp(AskIncidents(clients, kDayMs, missing))) {
     if (!trouble.Concerns(client)) {
       if (!trouble.Client().empty()) traces.others.insert(trouble.Client());
-    } else if (WhyFinding finding = FindingOf(trouble); trouble.harms()) {
+    } else if (WhyFinding finding = CurrentFindingOf(clients, trouble); trouble.harms()) {
       if (trouble.of_own_tool()) finding.weight = Weight::kWas;  // The command has ended.
       findings.push_back(std::move(finding));
     } else if (!trouble.of_own_tool()) {

@@ -347,6 +347,8 @@ absl::StatusOr<WhyFindings> WhyGroup(BrokerClients& clients, const std::string& 
     if (now.positions.empty() && !in_vain) AddGoneInVain(clients.clock(), now, events, &findings);
   }
   if (!now.members.empty()) AddMeanwhile(now, &findings);
+  for (std::string& note : AwayMemberNotes(now)) words->push_back(std::move(note));
+  AddFindings(FindEmptySubscriptions(clients, now).Take(missing), &findings);
   AddLost(now, &findings);
   AddOffsetsBeyondEnd(now, &findings);
   NameTrims(clients, &findings, missing);

@@ -4,7 +4,11 @@
 
 #include "absl/strings/str_format.h"
 #include "admin/nodes.h"
+#include "admin/suggestion.h"
+#include "admin/topics.h"
+#include "base/printable.h"
 #include "diagnosis/group_findings.h"
+#include "proto/kafka/error.h"
 
 namespace quorate {
 
@@ -57,6 +61,61 @@ std::optional<WhyFinding> OverdueAssignment(const WatchedGroup& group) {
                                  "to store (about 15,000 topics by default), which broker %d logs",
                                  view.coordinator),
       .next = "add members, or raise max.message.bytes of __consumer_offsets"};
+}
+
+std::vector<std::string> AwayMemberNotes(const GroupView& group) {
+  std::vector<std::string> notes;
+  for (const GroupMemberView& member : group.members) {
+    if (!member.is_away()) continue;
+    notes.push_back(
+        absl::StrFormat("static member %s (%s at %s) is away, and keeps %s until it returns or its "
+                        "session times out",
+                        member.instance_id, member.client_id, member.host,
+                        Counted(std::ssize(member.partitions), "partition")));
+  }
+  return notes;
+}
+
+Partial<WhyFindings> FindEmptySubscriptions(BrokerClients& clients, const GroupView& group) {
+  return CollectGaps([&](Gaps* gaps) -> WhyFindings {
+    std::set<std::string> topics;
+    std::set<std::string> patterns;
+    bool has_target = false;
+    for (const GroupMemberView& member : group.members) {
+      topics.insert(member.topics.begin(), member.topics.end());
+      if (!member.pattern.empty()) patterns.insert(member.pattern);
+      has_target = has_target || !member.target.empty();
+    }
+    WhyFindings findings;
+    if (!patterns.empty() && !has_target && group.state == "Stable") {
+      findings.push_back(
+          {.kind = "group-pattern-unmatched",
+           .what = absl::StrFormat("group %s has no partitions: no topic matches %s", group.id,
+                                   SomeOf({patterns.begin(), patterns.end()})),
+           .because = "a pattern must match the whole name of a topic that the member may describe",
+           .next = Suggestion("topic list").text()});
+    }
+    if (topics.empty()) return findings;
+    const auto metadata = MetadataOf(clients, {topics.begin(), topics.end()});
+    if (!metadata.ok()) {
+      gaps->push_back(
+          absl::StrFormat("topics of group %s: %s", group.id, metadata.status().message()));
+      return findings;
+    }
+    std::vector<std::string> absent;
+    for (const auto& topic : metadata->topics) {
+      if (kafka::ErrorFromCode(topic.error_code) == kafka::KafkaError::kUnknownTopicOrPartition)
+        absent.push_back(topic.name.value_or(""));
+    }
+    if (absent.empty()) return findings;
+    findings.push_back(
+        {.kind = "group-topic-missing",
+         .what = absl::StrFormat("group %s subscribes to %s: %s", group.id,
+                                 Counted(std::ssize(absent), "missing topic"), SomeOf(absent)),
+         .because = "the name is misspelled, or the topic was deleted or is not created yet",
+         .next = Suggestion("topic list").text()});
+    return findings;
+  });
 }
 
 }  // namespace quorate

@@ -24,4 +24,10 @@ Partial<WhyFindings> FindSlowRevocations(BrokerClients& clients, const GroupView
 // A finding if the group's next target assignment became overdue while it was watched. Pure.
 std::optional<WhyFinding> OverdueAssignment(const WatchedGroup& group);
 
+// A sentence for each static member that is away. That is normal during a restart. Pure.
+std::vector<std::string> AwayMemberNotes(const GroupView& group);
+
+// Subscribed topics that do not exist, and patterns that leave the group without partitions.
+Partial<WhyFindings> FindEmptySubscriptions(BrokerClients& clients, const GroupView& group);
+
 }  // namespace quorate

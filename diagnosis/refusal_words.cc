@@ -106,7 +106,8 @@ constexpr Row kRows[] = {
     {KafkaError::kInvalidProducerIdMapping, kHarm, kOldState},
     // Logins and rights.
     {KafkaError::kIllegalSaslState, kHarm,
-     "authentication: security.protocol=SASL_SSL, a mechanism and a user in the client's settings"},
+     "authentication: security.protocol=SASL_PLAINTEXT instead of PLAINTEXT, or SASL_SSL instead "
+     "of SSL, with a mechanism and a user in the client's settings"},
     {KafkaError::kUnsupportedSaslMechanism, kHarm,
      "a sasl.mechanism that is among the broker's sasl.enabled.mechanisms"},
     {KafkaError::kSaslAuthenticationFailed, kHarm,
@@ -144,7 +145,8 @@ RefusalWords OfFault(pb::Refusal::Fault fault) {
               "a larger max.connections or max.connections.per.ip, or a client that opens fewer"};
     case pb::Refusal::TLS:
       return {kHarm, "", "it speaks TLS, and this port does not",
-              "security.protocol=PLAINTEXT in the client's settings"};
+              "security.protocol=PLAINTEXT instead of SSL, or SASL_PLAINTEXT instead of SASL_SSL, "
+              "in the client's settings"};
     case pb::Refusal::HTTP:
       return {kHarm, "", "it speaks HTTP: this is the port of Kafka clients",
               "the console has a port of its own: quorate.http.listener"};
@@ -153,7 +155,8 @@ RefusalWords OfFault(pb::Refusal::Fault fault) {
               "a smaller max.request.size, or a larger socket.request.max.bytes"};
     case pb::Refusal::AUTHENTICATE:
       return {kHarm, "", "it tries SASL authentication, which this listener does not use",
-              "security.protocol=PLAINTEXT in the client's settings"};
+              "security.protocol=PLAINTEXT instead of SASL_PLAINTEXT, or SSL instead of SASL_SSL, "
+              "in the client's settings"};
     case pb::Refusal::NO_TLS:
       return {kHarm, "", "this port is encrypted, and the TLS handshake fails",
               "security.protocol=SSL or SASL_SSL, the broker's CA in the client's truststore, and "
@@ -223,6 +226,11 @@ RefusalWords WordsFor(const pb::Refusal& refusal) {
         refusal.group().empty() ? "GROUP" : PositionalWord("group", refusal.group());
     words.weight = row.weight;
     words.help = absl::StrReplaceAll(std::string(row.help), {{"$T", topic}, {"$G", group}});
+  }
+  if (error == KafkaError::kUnknownTopicOrPartition &&
+      (refusal.topic() == "__consumer_offsets" || refusal.topic() == "__transaction_state")) {
+    words.weight = kHarmless;
+    words.help = "nothing: the cluster creates this topic when it is first needed";
   }
   AdaptToConsumerProtocol(static_cast<kafka::ApiKey>(refusal.api_key()), error, &words);
   return words;

@@ -1,5 +1,6 @@
 #include "cli/broker/move_cancel.h"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <set>
 
@@ -65,14 +66,20 @@ int CancelMoves(const ClientOptions& client, int32_t broker, bool dry_run) {
   if (absl::IsUnavailable(done.status())) return ReportUnreached(what, done.status(), client);
   if (!done.ok()) return ReportError(what, done.status());
   if (client.json()) {
+    nlohmann::json partitions = nlohmann::json::array();
+    for (const auto& [name, target] : done->targets)
+      partitions.push_back({{"topic", name.first}, {"partition", name.second}});
     PrintJson(nlohmann::json{{"schema", "quorate.moves.cancel/1"},
                              {"dry_run", dry_run},
                              {"cancelled", done->targets.size()},
+                             {"partitions", partitions},
                              {"continuing_drains", done->other_drains}});
     return kExitDone;
   }
   PrintLine(absl::StrFormat("%s %s.", Counted(std::ssize(done->targets), "move"),
                             dry_run ? "would be cancelled" : "cancelled"));
+  for (const auto& [name, target] : done->targets)
+    PrintLine(absl::StrFormat("  %s/%d", name.first, name.second));
   for (const int32_t id : done->other_drains) {
     PrintLine(absl::StrFormat("The drain of broker %d continues; to cancel it: %s", id,
                               Suggest(client, Suggestion("broker undrain {n}", id))));
@@ -83,6 +90,18 @@ int CancelMoves(const ClientOptions& client, int32_t broker, bool dry_run) {
   PrintLine(absl::StrFormat("Broker %d takes replicas again.", broker));
   PrintLine("  next  " + Suggest(client, Suggestion("rebalance"), "gives it its share"));
   return kExitDone;
+}
+
+std::vector<std::string> CancellableMoves(const MetadataImage& image) {
+  const auto is_drained = [&image](NodeId id) { return IsDrained(image, id); };
+  std::vector<std::string> names;
+  for (const auto& [id, topic] : image.topics()) {
+    for (const auto& [index, state] : topic.partitions) {
+      if (!state.move.empty() && std::ranges::none_of(state.move.removing, is_drained))
+        names.push_back(absl::StrFormat("%s/%d", topic.name, index.value()));
+    }
+  }
+  return names;
 }
 
 }  // namespace quorate

@@ -127,6 +127,7 @@ class Mover {
     const std::map<int32_t, BrokerSpace> spaces = calls_.Space();
     Q_ASSIGN_OR_RETURN(const auto plan, Plan(image, SizesIn(image, spaces)));
     const ReplicaTargets targets = TargetsOf(image, plan);
+    if (!is_drain()) earlier_ = CancellableMoves(image);
     PlanSummary summary = Summarize(image, plan, spaces);
     for (const auto& [id, broker] : image.brokers()) {
       if (broker.IsActive() || IsDrained(image, id) || id == drained_) continue;
@@ -229,6 +230,11 @@ class Mover {
 
     if (!is_done) {
       PrintLine("The reassignments continue; run the same command to see their progress.");
+      if (!earlier_.empty()) {
+        PrintLine("--cancel would also cancel what was in progress before this command: " +
+                  SomeOf(earlier_));
+        return exit_code;
+      }
       PrintLine("  back  " +
                 (is_drain()
                      ? Suggest(options_.client, Suggestion("broker undrain {n}", options_.broker))
@@ -253,6 +259,7 @@ class Mover {
   MoveCalls calls_;
   PlanSummary::Share moving_;
   std::vector<PartitionName> changed_;  // by the plans
+  std::vector<std::string> earlier_;    // partitions that were moving before this rebalance
   MoveProgress progress_;
   std::string waits_;
   json out_;

@@ -28,7 +28,7 @@ int ReportStale(const AdminClient& client, const absl::Status& why) {
       absl::UnavailableError(absl::StrFormat("what is shown is what %s last heard, and may be old "
                                              "(%s)",
                                              server, std::string(why.message()))),
-      "quorate quorum status --controllers host:port,...   # asks the controllers themselves");
+      "quorate quorum status -c server.properties   # asks the controllers, unless they use TLS");
 }
 
 }  // namespace quorate

@@ -18,6 +18,7 @@
 #include "cli/kafka_tools/kafka_group_text.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
+#include "diagnosis/reconciliation_findings.h"
 #include "history/past_answers.h"
 #include "metadata/config/config_text.h"
 #include "node/config/config_keys.h"
@@ -95,6 +96,9 @@ json JsonOf(const GroupView& view) {
          {"host", member.host},
          {"type", member.is_classic ? "classic" : "consumer"},
          {"epoch", view.epochs ? json(member.epoch) : json()},
+         {"away", member.is_away()},
+         {"subscribed_topics", view.epochs ? json(member.topics) : json()},
+         {"subscribed_pattern", member.pattern.empty() ? json() : json(member.pattern)},
          {"partitions", AssignmentJson(member.partitions)},
          {"target_partitions", view.epochs ? AssignmentJson(member.target) : json()}});
   }
@@ -121,17 +125,24 @@ json JsonOf(const GroupView& view) {
           {"partitions", positions}};
 }
 
+std::string SubscriptionCell(const GroupMemberView& member) {
+  std::vector<std::string> parts = member.topics;
+  if (!member.pattern.empty()) parts.push_back("/" + member.pattern + "/");
+  return parts.empty() ? "-" : absl::StrJoin(parts, " ");
+}
+
 void PrintMembers(const GroupView& view) {
   std::vector<std::vector<std::string>> rows;
   for (const GroupMemberView& member : view.members) {
     rows.push_back({member.client_id, member.host, member.id, AssignmentCell(member.partitions)});
     if (!view.epochs) continue;
-    rows.back().insert(rows.back().end(), {AssignmentCell(member.target),
-                                           member.is_away() ? "away" : std::to_string(member.epoch),
-                                           member.is_classic ? "classic" : "consumer"});
+    rows.back().insert(
+        rows.back().end(),
+        {AssignmentCell(member.target), member.is_away() ? "away" : std::to_string(member.epoch),
+         member.is_classic ? "classic" : "consumer", SubscriptionCell(member)});
   }
   std::vector<std::string> header = {"CLIENT", "HOST", "MEMBER", "PARTITIONS"};
-  if (view.epochs) header.insert(header.end(), {"TARGET", "EPOCH", "TYPE"});
+  if (view.epochs) header.insert(header.end(), {"TARGET", "EPOCH", "TYPE", "SUBSCRIPTION"});
   PrintTable(header, rows);
 }
 
@@ -158,6 +169,7 @@ void Show(const GroupView& view, const GroupOptions& options) {
                               view.epochs->group, view.epochs->target,
                               Counted(std::ssize(view.MovingPartitions()), "partition")));
   }
+  for (const std::string& note : AwayMemberNotes(view)) PrintLine("Note: " + Printable(note));
   if (options.show.state) return;
   if (options.show.members && !view.members.empty()) PrintMembers(view);
   if (!options.show.members && !view.positions.empty()) PrintPositions(view);
@@ -250,6 +262,9 @@ std::string MembersText(const GroupView& group) {
   std::vector<std::string> members;
   for (const GroupMemberView& member : group.members) {
     members.push_back(absl::StrFormat("%s at %s", member.client_id, member.host));
+    if (member.is_away())
+      members.back() += absl::StrFormat(
+          " (static member %s is away: wait until its session times out)", member.instance_id);
   }
   return absl::StrFormat("%s: %s", Counted(std::ssize(members), "member"),
                          absl::StrJoin(members, ", "));

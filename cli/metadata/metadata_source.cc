@@ -64,8 +64,14 @@ absl::StatusOr<MetadataSource> OpenMetadataSource(const MetadataAddress& place) 
 absl::StatusOr<std::shared_ptr<MetadataPast>> OpenPast(const MetadataAddress& place) {
   const auto opened = std::make_shared<OpenedPast>();
   Q_ASSIGN_OR_RETURN(opened->source, OpenMetadataSource(place));
-  Q_ASSIGN_OR_RETURN(opened->past,
-                     MetadataPast::Open(opened->source.files.get(), opened->source.directory));
+  auto past = MetadataPast::Open(opened->source.files.get(), opened->source.directory);
+  if (!place.directory.empty() && std::string(past.status().message()).ends_with(": no segments")) {
+    return absl::NotFoundError(
+        place.directory +
+        ": no segments of the metadata log; use the directory that contains __cluster_metadata-0: "
+        "the node's metadata.log.dir, or another of its log.dirs");
+  }
+  Q_ASSIGN_OR_RETURN(opened->past, std::move(past));
   return std::shared_ptr<MetadataPast>(opened, opened->past.get());
 }
 

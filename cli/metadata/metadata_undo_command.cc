@@ -39,6 +39,8 @@ absl::Status Undo(const UndoOptions& options) {
   Q_RETURN_IF_ERROR(ApplyInverse(*client, inverse, /*dry_run=*/true).status());
   if (!inverse.acls_to_delete.empty())
     WarnAfterRemoval(options.place.client, inverse.acls_to_delete);
+  if (inverse.changes_acls())
+    WarnOfLostAccess(options.place.client, inverse.acls_to_create, inverse.acls_to_delete);
   if (!inverse.settings.empty() && (options.dry_run || !options.yes)) {
     Q_ASSIGN_OR_RETURN(BlockingBrokers clients, ConnectBrokers(options.place.client));
     Gaps gaps;

@@ -47,6 +47,18 @@ absl::StatusOr<std::vector<Endpoint>> ControllersOf(const QuorumOptions& options
   return endpoints;
 }
 
+std::string ControllerTlsHint(const absl::Status& status) {
+  const std::string message(status.message());
+  if (message.find("no controller responded") == message.npos) return "";
+  if (message.find("Socket closed") == message.npos &&
+      message.find("reset by peer") == message.npos)
+    return "";
+  return "the controllers may require TLS, which -c and --controllers cannot use: go through a "
+         "broker with --bootstrap-server, or, for `quorum upgrade` or without an active "
+         "controller, restart them temporarily with quorate.node.tls=both, which admits "
+         "unauthenticated peers (docs/controllers.md)";
+}
+
 void AddQuorumOptions(Command command, QuorumOptions* options) {
   AddClientOptions(command, &options->client);
   const Option login = command.Get("--command-config");  // controllers know none
@@ -114,9 +126,9 @@ int ShowQuorumStatus(const QuorumOptions& options) {
                                         : QueryQuorum(*controllers, timeout_ms);
   if (!view.ok()) {
     return ReportError("quorum status", view.status(),
-                       controllers->empty() ? "quorate quorum status --controllers host:port,..."
-                                              "   # asks the controllers themselves"
-                                            : "");
+                       controllers->empty() ? "quorate quorum status -c server.properties"
+                                              "   # asks the controllers, unless they use TLS"
+                                            : ControllerTlsHint(view.status()));
   }
   if (!options.client.json()) {
     PrintQuorum(*view);

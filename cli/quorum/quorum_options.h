@@ -26,6 +26,9 @@ void AddQuorumOptions(Command command, QuorumOptions* options);
 // ERRORS: kInvalidArgument; as LoadServerConfig.
 absl::StatusOr<std::vector<Endpoint>> ControllersOf(const QuorumOptions& options);
 
+// What to try if controllers closed the connection, as those that require TLS do; else empty.
+std::string ControllerTlsHint(const absl::Status& status);
+
 // add-voter, remove-voter, upgrade.
 void RegisterVoterCommands(Command quorum);
 

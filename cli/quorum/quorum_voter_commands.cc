@@ -109,7 +109,7 @@ int PreviewVoterChange(const char* what, const VoterOptions& options, const Vote
   const absl::StatusOr<QuorumView> view =
       controllers.empty() ? QueryQuorumOfBroker(client.access, client.timeout_ms)
                           : QueryQuorum(controllers, client.timeout_ms);
-  if (!view.ok()) return ReportError(what, view.status());
+  if (!view.ok()) return ReportError(what, view.status(), ControllerTlsHint(view.status()));
   const absl::StatusOr<VoterPreview> preview = PreviewOf(*view, change);
   if (!preview.ok()) {
     return ReportError(what, preview.status(),
@@ -144,7 +144,7 @@ int RunVoterChange(const char* what, const VoterOptions& options,
     return ReportError(
         what, status,
         answered ? Suggest(options.quorum.client, Suggestion("quorum status"), "shows who votes")
-                 : "");
+                 : ControllerTlsHint(status));
   }
   if (options.quorum.client.json()) {
     json out = VoterChangeJson(what, *change);

@@ -210,6 +210,12 @@ void NoteAclChanges(const std::set<Acl>& before, const std::set<Acl>& after) {
   }
 }
 
+std::string LostAccessText(const NeededRight& one) {
+  return absl::StrFormat(
+      "%s could not %s any more: %s did so %d times, last %s", Printable(UserOf(one.principal)),
+      RightText(one.operation, one.type, one.name), Program(one), one.times, TimeText(one.last_ms));
+}
+
 int PrintLost(const AclOptions& options, const Remembered& all,
               const std::vector<NeededRight>& lost) {
   if (options.client.json()) {
@@ -220,12 +226,7 @@ int PrintLost(const AclOptions& options, const Remembered& all,
                    {"since_ms", all.since},
                    {"not_asked", all.missing}});
   } else {
-    for (const NeededRight& one : lost) {
-      PrintLine(absl::StrFormat("%s could not %s any more: %s did so %d times, last %s",
-                                Printable(UserOf(one.principal)),
-                                RightText(one.operation, one.type, one.name), Program(one),
-                                one.times, TimeText(one.last_ms)));
-    }
+    for (const NeededRight& one : lost) PrintLine(LostAccessText(one));
     if (lost.empty()) {
       PrintLine("the ACLs allow every request seen since " + TimeText(all.since));
     }
@@ -269,6 +270,25 @@ void WarnAfterRemoval(const ClientOptions& options, const std::vector<Acl>& remo
   }();
   if (!checked.ok())
     SayOnStderr("warning: the remaining ACLs were not checked: " +
+                Printable(std::string(checked.message())));
+}
+
+void WarnOfLostAccess(const ClientOptions& options, const std::vector<Acl>& added,
+                      const std::vector<Acl>& removed) {
+  const absl::Status checked = [&]() -> absl::Status {
+    Q_ASSIGN_OR_RETURN(BlockingBrokers clients, ConnectBrokers(options));
+    Q_ASSIGN_OR_RETURN(const std::vector<Acl> before, ReadAcls(clients, {}));
+    Q_ASSIGN_OR_RETURN(const Remembered all, ReadRemembered(clients));
+    const std::set<Acl> gone(removed.begin(), removed.end());
+    std::vector<Acl> after = Changed(before, added, {});
+    std::erase_if(after, [&gone](const Acl& acl) { return gone.contains(acl); });
+    for (const NeededRight& one : LostRights(all.needed, before, after, all.defaults))
+      SayOnStderr("warning: " + LostAccessText(one));
+    for (const std::string& broker : all.missing) SayOnStderr("warning: " + broker);
+    return absl::OkStatus();
+  }();
+  if (!checked.ok())
+    SayOnStderr("warning: the access that clients use was not checked: " +
                 Printable(std::string(checked.message())));
 }
 

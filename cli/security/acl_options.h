@@ -44,6 +44,9 @@ absl::Status CheckNewAcls(const std::vector<Acl>& acls, const ClientOptions& cli
 int SuggestAcls(const AclOptions& options);
 // Warns of the access that remains or opens after these ACLs were removed.
 void WarnAfterRemoval(const ClientOptions& options, const std::vector<Acl>& removed);
+// Warns of the access that clients use now, and would lose by this change.
+void WarnOfLostAccess(const ClientOptions& options, const std::vector<Acl>& added,
+                      const std::vector<Acl>& removed);
 // Prints who would be refused what he uses, if the cluster had these rules more, and those that fit
 // less. Returns the exit code.
 int PlanAcls(const AclOptions& options, const std::vector<Acl>& added,

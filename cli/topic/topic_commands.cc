@@ -383,11 +383,10 @@ void AddRestore(Command noun, const std::shared_ptr<TopicOptions>& options) {
               "Topic id, if several deleted topics have this name; see topic list --deleted");
   restore.AddFlag("--dry-run", &options->dry_run, "Only check");
   restore.Footer(
-      "Consumer groups resume at their committed offsets. Producers can keep running: records in "
-      "a\n"
-      "newer topic of the same name stay readable under another name, which is printed.\n"
-      "Example:\n"
-      "  quorate topic restore orders");
+      "Consumer groups resume at their committed offsets. Producers can keep running: records in\n"
+      "a newer topic of the same name stay readable under another name, which is printed. Stop\n"
+      "that topic's consumers first, or they can skip records; --dry-run names their groups.\n"
+      "Example:\n  quorate topic restore orders");
 }
 
 }  // namespace

@@ -1,4 +1,5 @@
 // quorate topic delete, restore, list --deleted
+#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
@@ -6,7 +7,10 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "admin/deleted_topics.h"
+#include "admin/group_view.h"
+#include "admin/topics.h"
 #include "base/posix/posix_clock.h"
 #include "base/printable.h"
 #include "cli/commands/with_brokers.h"
@@ -14,6 +18,7 @@
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/topic/topic_options.h"
+#include "diagnosis/checks.h"
 #include "diagnosis/disk_findings.h"
 #include "diagnosis/topic_stakes.h"
 #include "history/moment.h"
@@ -98,6 +103,39 @@ int DeleteOne(const TopicOptions& options) {
   });
 }
 
+// The groups whose members read the topic that has this name now, if there is one.
+absl::StatusOr<std::vector<std::string>> GroupsOnNewerTopic(const TopicOptions& options,
+                                                            Gaps* gaps) {
+  Q_ASSIGN_OR_RETURN(BlockingBrokers clients, ConnectBrokers(options.client));
+  Q_ASSIGN_OR_RETURN(const auto metadata, MetadataOfAll(clients));
+  std::vector<std::string> groups;
+  const auto has_name = [&](const TopicMetadata& one) { return one.name == options.topic; };
+  if (std::ranges::none_of(metadata.topics, has_name)) return groups;
+  for (const GroupView& view : ViewGroups(clients, kMaxExaminedGroups).Take(gaps)) {
+    // A classic group shows no assignments while it rebalances.
+    const bool rebalances = !view.epochs && !view.members.empty() && view.state != "Stable";
+    const auto is_read = [&](const auto& one) {
+      return one.first.first == options.topic &&
+             (rebalances || view.ReaderOf(one.first) != nullptr);
+    };
+    if (std::ranges::any_of(view.positions, is_read)) groups.push_back(view.id);
+  }
+  return groups;
+}
+
+void WarnOfRunningGroups(const TopicOptions& options, const std::vector<std::string>& groups,
+                         const Gaps& gaps) {
+  for (const std::string& gap : gaps)
+    SayOnStderr("warning: not checked for running consumers: " + Printable(gap));
+  if (groups.empty()) return;
+  SayOnStderr(Printable(absl::StrFormat(
+      "warning: groups with members on the newer topic %s: %s. Running classic consumers keep "
+      "their positions, and can skip restored records. %s",
+      options.topic, absl::StrJoin(groups, ", "),
+      options.dry_run ? "Stop them first"
+                      : "Stop them now, and check their offsets before you start them again")));
+}
+
 }  // namespace
 
 int DeleteTopic(const TopicOptions& options) {
@@ -155,6 +193,10 @@ int RestoreTopic(const TopicOptions& options) {
     const std::string name = options.id.empty() ? "" : NameOfDeletedTopic(client, topic.id);
     if (!name.empty() && !options.topic.empty() && name != options.topic)
       return ReportUsage(what, absl::InvalidArgumentError("--id is that of topic " + name));
+    Gaps gaps;
+    const auto found = GroupsOnNewerTopic(options, &gaps);
+    if (!found.ok()) gaps.emplace_back(found.status().message());
+    const auto groups = found.value_or(std::vector<std::string>());
     const auto displaced = RestoreTopics(client, {topic}, options.dry_run);
     if (!displaced.ok()) {
       return ReportError(what, displaced.status(),
@@ -163,6 +205,7 @@ int RestoreTopic(const TopicOptions& options) {
     if (!options.client.json() && !options.kafka_output) {
       PrintLine((options.dry_run ? "Would restore topic " : "Restored topic ") + options.topic);
     }
+    WarnOfRunningGroups(options, groups, gaps);
     if (!options.dry_run) {
       const absl::Status all = RestoreDisplaced(client, *displaced, options.client);
       if (!all.ok()) return ReportError("only the older topic is back", all);
@@ -170,7 +213,8 @@ int RestoreTopic(const TopicOptions& options) {
     const bool tells = !options.client.json() && !options.kafka_output;
     PrintTopicChange(
         "quorate.topic.restore/1", options,
-        {{"newer_topic", displaced->empty() ? json() : json(displaced->front().name_now)}});
+        {{"newer_topic", displaced->empty() ? json() : json(displaced->front().name_now)},
+         {"running_groups", groups}});
     if (tells && options.id.empty()) TellNamesakes(options);
     return +kExitDone;
   });

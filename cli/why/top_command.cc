@@ -123,8 +123,12 @@ absl::StatusOr<Sight> Look(const TopOptions& options) {
   }
   for (const std::string& name :
        GroupsToWatch(clients, &sight.flow.groups_left_out, &sight.missing)) {
-    if (const auto view = ViewGroup(clients, name).Take(&sight.missing); view.ok())
+    const auto view = ViewGroup(clients, name).Take(&sight.missing);
+    if (view.ok()) {
       sight.flow.groups[name] = SumsOf(*view);
+    } else if (!absl::IsNotFound(view.status())) {
+      sight.missing.push_back(absl::StrFormat("group %s: %s", name, view.status().message()));
+    }
   }
   return sight;
 }

@@ -77,10 +77,15 @@ Html ClusterNumbers(const ClusterHealth& cluster, const NodeReadings& readings,
   const MetadataImage& image = *cluster.image();
   const auto up = std::count_if(image.brokers().begin(), image.brokers().end(),
                                 [](const auto& entry) { return entry.second.IsActive(); });
+  // Only an active controller records that a broker or a replica has failed.
+  const bool is_stale = readings.quorum.has_value() && readings.quorum->leader == kNoNode;
+  constexpr std::string_view kStale = "state unknown without a controller";
   Html out;
   out << "<dl class=\"numbers\">";
-  AddNumber(&out, "Brokers", absl::StrFormat("%d of %d", up, image.brokers().size()),
-            Plain("serve clients"));
+  AddNumber(
+      &out, "Brokers",
+      (is_stale ? "" : absl::StrFormat("%d of ", up)) + std::to_string(image.brokers().size()),
+      Plain(is_stale ? kStale : "serve clients"));
   if (readings.quorum.has_value()) {
     const QuorumReading& quorum = *readings.quorum;
     AddNumber(&out, "Active controller",
@@ -101,7 +106,8 @@ Html ClusterNumbers(const ClusterHealth& cluster, const NodeReadings& readings,
   }
   AddNumber(&out, "Topics", Grouped(static_cast<int64_t>(image.topics().size())),
             Html() << "<a href=\"/topics\">all topics</a>");
-  AddNumber(&out, "Partitions", Grouped(image.partition_count()), PartitionTroubles(cluster));
+  AddNumber(&out, "Partitions", Grouped(image.partition_count()),
+            is_stale ? Plain(kStale) : PartitionTroubles(cluster));
   AddNumber(&out, "Metadata records", Grouped(image.index().value()),
             Html() << "<a href=\"/metadata\">what changed last</a>");
   return out << "</dl>";
@@ -120,6 +126,8 @@ Html BrokersOf(const MetadataImage& image, NodeId controller, const CheckResults
       out << "<span class=\"bad\">down</span>";
     } else if (broker.in_controlled_shutdown) {
       out << "<span class=\"soon\">shuts down</span>";
+    } else if (controller == kNoNode) {
+      out << "unknown";
     } else {
       out << "serves";
     }

@@ -80,7 +80,7 @@ def test_acl_changes_are_blamed_in_words_and_undone(fixture):
     check(on(node, "acl", "list") != acls, "the dry run changed an ACL")
     on(node, "metadata", "undo", deleted, "--yes")
     check(on(node, "acl", "list") == acls, "the ACL is not back")
-    check("since" in on(node, "metadata", "undo", deleted, "--yes", code=FAILED), "undone twice")
+    check("already undone" in on(node, "metadata", "undo", deleted, "--yes", code=FAILED), "twice")
     on(node, "user", "set", "alice")
     check("password of user alice" in last("users/alice"), "users")
     for command in ("log", "diff 0", "cat acl", "blame user_credential"):
@@ -97,7 +97,7 @@ def test_undoing_an_acl_leaves_similar_acls_alone(fixture):
         on(node, *acl, flag)
     on(node, "acl", "remove", *acl[2:], "--exact")
     later = on(node, "metadata", "blame", "acl").splitlines()[1].split()[0]
-    check("undo that first" in on(node, "metadata", "undo", record, "--yes", code=FAILED), later)
+    check("already undone" in on(node, "metadata", "undo", record, "--yes", code=FAILED), later)
     on(node, "metadata", "undo", later, "--yes")
     on(node, "metadata", "undo", record, "--yes")
     check(on(node, "acl", "list").count("billing") == 3, on(node, "acl", "list"))

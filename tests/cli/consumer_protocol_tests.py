@@ -167,7 +167,7 @@ def test_consumer_protocol_migration_follows_the_manual(fixture):
             check("billing" not in on(node, *listing), "it starts as a classic group")
             settle(client, [new := member("new")], 1)
             shows(on(node, *listing), "billing")
-            types = [line.split()[-1] for line in on(node, *members).splitlines()]
+            types = [line.split()[-2] for line in on(node, *members).splitlines()]
             check(types.count("classic") == types.count("consumer") == 1, types)
             shows(tool("kafka-consumer-groups --describe --group billing --members --verbose",
                        node.address).stdout, "UPGRADED", "true", "false")
