@@ -57,7 +57,9 @@ struct ConnectionInfo {
   // False on a listener that asks for a login, until there was one: nothing else is served, and
   // requests are read one at a time.
   bool logged_in = true;
-  bool bare_tokens = false;  // of SaslHandshake 0: frames are tokens, without a header
+  bool is_authenticated = false;  // by SASL or by a client certificate
+  bool by_token = false;          // authenticated with a delegation token
+  bool bare_tokens = false;       // of SaslHandshake 0: frames are tokens, without a header
   MonoTime session_end = MonoTime::Max();  // from then on only a new login is served
   mutable ConnectionMemo rights;           // see Access
 };

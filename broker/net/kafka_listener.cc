@@ -122,6 +122,7 @@ absl::StatusOr<std::shared_ptr<const ConnectionInfo>> KafkaListener::Identify(
   if (proof.has_certificate && options_.principal_of && !options_.asks_for_login) {
     const absl::StatusOr<std::string> principal = options_.principal_of(proof.subject);
     if (principal.ok()) known->principal = *principal;
+    known->is_authenticated = principal.ok();
     if (options_.on_tls_login) options_.on_tls_login(*known, principal.status());
     Q_RETURN_IF_ERROR(principal.status());
   }
