@@ -187,6 +187,16 @@ std::string_view JaasModule::short_name() const {
   return std::string_view(name).substr(name.rfind('.') + 1);
 }
 
+std::string JaasModule::Option(std::string_view key) const {
+  const auto found = options.find(key);
+  return found == options.end() ? "" : found->second;
+}
+
+JaasModule FindJaasModule(const std::vector<JaasModule>& modules, std::string_view short_name) {
+  const auto found = std::ranges::find(modules, short_name, &JaasModule::short_name);
+  return found == modules.end() ? JaasModule() : *found;
+}
+
 absl::StatusOr<std::vector<JaasModule>> ParseJaas(std::string_view text) {
   JaasReader reader(text);
   std::vector<JaasModule> modules;

@@ -32,7 +32,12 @@ struct JaasModule {
 
   // The last part of the name: "PlainLoginModule".
   std::string_view short_name() const;
+  // The value of an option, or "".
+  std::string Option(std::string_view key) const;
 };
+
+// The first module with that short name, or an empty one.
+JaasModule FindJaasModule(const std::vector<JaasModule>& modules, std::string_view short_name);
 
 // The modules of one value of sasl.jaas.config, at least one; Kafka allows one. Of an option that
 // is there twice, the last counts. ERRORS: kInvalidArgument, saying what is missing where: "';' is

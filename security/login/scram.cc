@@ -147,6 +147,12 @@ ScramCredential CredentialOfNobody(ScramMechanism mechanism, std::string_view us
           .iterations = kLeastScramIterations};
 }
 
+std::string TokenSalt(ScramMechanism mechanism, std::string_view token_id,
+                      std::string_view disguise) {
+  // If it equalled the salt of an unknown user, comparing the two would reveal which users exist.
+  return CredentialOfNobody(mechanism, token_id, std::string(disguise) + ",token").salt;
+}
+
 std::string SaltedPassword(ScramMechanism mechanism, std::string_view password,
                            std::string_view salt, int32_t iterations) {
   QCHECK_GT(iterations, 0);
@@ -209,12 +215,11 @@ absl::StatusOr<std::string> ScramServer::AnswerFirst(std::string_view message) {
   if (!acting.empty() && acting != name) {
     return absl::InvalidArgumentError("the authorization ID differs from the user name");
   }
-  if (RE2::PartialMatch(extensions, kAsksForToken)) {
-    return absl::InvalidArgumentError("delegation tokens are not served yet");
-  }
+  by_token_ = RE2::PartialMatch(extensions, kAsksForToken);
 
   // This is made for all users, so that those who exist take as long.
   credential_ = CredentialOfNobody(mechanism_, user_, disguise_);
+  if (by_token_) credential_.salt = TokenSalt(mechanism_, user_, disguise_);
   std::optional<ScramCredential> found = find_(user_);
   exists_ = found.has_value();
   if (exists_) credential_ = *std::move(found);
@@ -284,7 +289,7 @@ ScramClient ScramClient::WithSaltedPassword(ScramMechanism mechanism, std::strin
 std::string ScramClient::First() const { return kUsualHeader + FirstWithoutHeader(); }
 
 std::string ScramClient::FirstWithoutHeader() const {
-  return "n=" + NameOfUser(user_) + ",r=" + nonce_;
+  return "n=" + NameOfUser(user_) + ",r=" + nonce_ + (by_token_ ? ",tokenauth=true" : "");
 }
 
 absl::StatusOr<std::string> ScramClient::Final(std::string_view server_first) {

@@ -62,6 +62,9 @@ ScramCredential CredentialOfSalted(ScramMechanism mechanism, std::string_view sa
 // the cluster, the same on all its nodes.
 ScramCredential CredentialOfNobody(ScramMechanism mechanism, std::string_view user,
                                    std::string_view disguise);
+// The salt of a delegation token, whether or not it exists. Tokens have kLeastScramIterations.
+std::string TokenSalt(ScramMechanism mechanism, std::string_view token_id,
+                      std::string_view disguise);
 
 // Hi(password, salt, iterations) of RFC 5802. Slow. REQUIRES: iterations > 0.
 std::string SaltedPassword(ScramMechanism mechanism, std::string_view password,
@@ -74,7 +77,7 @@ bool IsPasswordOf(ScramMechanism mechanism, const ScramCredential& credential,
 // The server's side of one login.
 class ScramServer {
  public:
-  // The credential of a user, or nullopt: there is none.
+  // The credential of a user or, if by_token(), of a delegation token; nullopt: there is none.
   using Find = std::function<std::optional<ScramCredential>(std::string_view user)>;
 
   // `nonce`: random text of this login alone (NewNonce). `disguise`: as for CredentialOfNobody, so
@@ -85,7 +88,7 @@ class ScramServer {
   // Takes a message of the client and gives the answer to it: first ClientFirst, then ClientFinal.
   // The login is done with the second answer. Extensions that are not known are ignored.
   // ERRORS: kInvalidArgument: no message that may come now, another name to act for than the
-  // user's, channel binding, a nonce of another login, a delegation token (tokenauth=true).
+  // user's, channel binding, a nonce of another login.
   // kUnauthenticated: the user does not exist or the password is wrong; which of them is not said.
   // After an error the login is over.
   absl::StatusOr<std::string> Answer(std::string_view message);
@@ -93,6 +96,8 @@ class ScramServer {
   bool done() const { return done_; }
   // Who logged in, or tried to; empty before the first message. May hold control characters.
   const std::string& user() const { return user_; }
+  // Whether user() is the ID of a delegation token (tokenauth=true). Set before Find is called.
+  bool by_token() const { return by_token_; }
 
  private:
   enum class Expects { kFirst, kFinal, kNothing };
@@ -106,6 +111,7 @@ class ScramServer {
   const std::string nonce_;
   Expects expects_ = Expects::kFirst;
   bool done_ = false;
+  bool by_token_ = false;
   std::string user_;
   // Of ClientFirst: what stands before n=, and the nonce.
   std::string header_;
@@ -125,6 +131,9 @@ class ScramClient {
   static ScramClient WithSaltedPassword(ScramMechanism mechanism, std::string user,
                                         std::string salted_password, std::string nonce);
 
+  // Declares user and password to be a delegation token's ID and HMAC. REQUIRES: before First.
+  void UseDelegationToken() { by_token_ = true; }
+
   std::string First() const;
   // The answer to ServerFirst. Slow, unless the client has the salted password.
   // ERRORS: kInvalidArgument: it is none, its nonce is not ours, or its iterations are too few or
@@ -143,6 +152,7 @@ class ScramClient {
   const std::string nonce_;
   std::string salted_password_;  // empty: it is made of password_
   std::string server_signature_;
+  bool by_token_ = false;
 };
 
 }  // namespace quorate

@@ -228,10 +228,12 @@ TEST(ScramServerTest, AUserMayActForItselfAlone) {
   }
 }
 
-TEST(ScramServerTest, ADelegationTokenIsRefused) {
+TEST(ScramServerTest, RecognizesADelegationToken) {
   for (const char* extensions : {"tokenauth=true", "tokenauth=TRUE", "x=1,tokenauth=true,y=2"}) {
-    EXPECT_EQ(AnswerToFirst(std::string(kFirst) + "," + extensions),
-              "delegation tokens are not served yet");
+    ScramServer server = Server();
+    EXPECT_NE(server.Answer(std::string("n,,n=id,r=client,") + extensions).value(),
+              Server().Answer("n,,n=id,r=client").value());
+    EXPECT_TRUE(server.by_token());
   }
 }
 
