@@ -18,6 +18,7 @@ Logins::Env LoginsEnv(const BrokerEnv& broker, const BrokerConfig& config, const
   Logins::Env env;
   env.loop = broker.loop;
   env.pool = broker.login_pool != nullptr ? broker.login_pool : broker.pool;
+  env.key_sets = broker.key_sets;
   env.secrets = broker.secrets;
   env.image = [images] { return images->image(); };
   env.settings = [&listeners =

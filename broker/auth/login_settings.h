@@ -5,11 +5,17 @@
 // A value.
 #pragma once
 
+#include <cstdint>
 #include <map>
+#include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "base/clock.h"
+#include "security/kerberos/gss_context.h"
+#include "security/kerberos/kerberos_rules.h"
+#include "security/oauth/oauth_settings.h"
 
 namespace quorate {
 
@@ -24,7 +30,11 @@ struct LoginSettings {
   Micros delay_of_refusal{0};
   // In place of `session`, by mechanism.
   std::map<std::string, Micros, std::less<>> sessions = {};
-  bool plain_accepts_scram_users = true;  // else only `plain_users`
+  bool plain_accepts_scram_users = true;             // else only `plain_users`
+  std::optional<OAuthSettings> oauth = {};           // set if OAUTHBEARER is enabled
+  std::shared_ptr<const GssAcceptor> kerberos = {};  // set if GSSAPI is enabled
+  KerberosRules kerberos_rules = {};
+  int32_t kerberos_frame_bytes_max = 512 << 10;  // before authentication; > 0
 
   bool required() const { return !mechanisms.empty(); }
 };

@@ -5,13 +5,12 @@
 //   SaslHandshake ----> Begin(connection, "SCRAM-SHA-256")
 //   SaslAuthenticate -> Take(connection, token) --> answer ... --> answer, and who it is
 //
-// Passwords are compared on the pool: it takes milliseconds, so that nobody can try many.
+// A SaslMechanism evaluates the tokens, and does its slow work on the pool.
 //
 // Thread-compatible: owned by the broker's loop. Each call is answered once, never within it.
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -20,33 +19,17 @@
 #include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "base/blocking_pool.h"
 #include "base/guard.h"
 #include "broker/auth/login_settings.h"
+#include "broker/auth/sasl_mechanism.h"
+#include "broker/auth/scram_mechanism.h"
 #include "broker/net/frame_handler.h"
-#include "metadata/metadata_image.h"
-#include "security/login/password.h"
-#include "security/login/scram.h"
 
 namespace quorate {
 
-class Audit;
-class EventLoop;
-
 class Logins {
  public:
-  struct Env {
-    EventLoop* loop = nullptr;
-    BlockingPool* pool = nullptr;
-    SecretSource* secrets = nullptr;
-    // Whose users count now.
-    std::function<ImagePtr()> image;
-    // Of a listener, by its name; null: it asks for no login. What it points to stays.
-    std::function<const LoginSettings*(const std::string& listener)> settings;
-    // The same on all brokers and at all times: see CredentialOfNobody.
-    std::string disguise;
-    Audit* audit = nullptr;  // hears how logins end; may be null
-  };
+  using Env = SaslEnv;
   explicit Logins(Env env) : env_(std::move(env)) {}
 
   // A login on this connection begins, or begins anew.
@@ -60,6 +43,7 @@ class Logins {
     std::string answer;  // the next token for the client; may be empty
     // Who the connection belongs to now; null: the login goes on.
     std::shared_ptr<const ConnectionInfo> identified;
+    bool has_answer = true;  // GSSAPI ends without a token, which differs from an empty one
   };
   using Done = absl::AnyInvocable<void(absl::StatusOr<Step>)>;
   // Takes the client's next token.
@@ -69,29 +53,34 @@ class Logins {
   void Take(std::shared_ptr<const ConnectionInfo> connection, std::string token, Done done);
 
   // The connection is gone.
-  void Forget(uint64_t connection) { exchanges_.erase(connection); }
+  void Forget(uint64_t connection);
 
  private:
+  // The authentication in progress on one connection.
   struct Exchange {
-    std::string mechanism;
-    std::optional<ScramServer> scram;           // else PLAIN
-    std::string user;                           // whom the client named, if there is such a user
-    std::optional<ScramCredential> credential;  // with which SCRAM began
+    std::string name;  // of the mechanism
+    std::unique_ptr<SaslMechanism> mechanism;
+    Done pending;  // set while the mechanism evaluates a token
     bool failed = false;
-    bool busy = false;  // the pool compares a password
+    absl::Status deferred;  // a rejection that waits for the client's acknowledgement
   };
 
-  void TakePlain(const std::shared_ptr<const ConnectionInfo>& connection, std::string_view token,
-                 Done done);
-  // `user` has logged in. REQUIRES: the connection's login was begun.
-  // ERRORS: kUnauthenticated.
-  absl::StatusOr<Step> Finish(const ConnectionInfo& connection, std::string user,
-                              std::string answer);
-  // The login on this connection has failed, and no other can begin there; `done` hears it later.
+  // Null if the listener does not enable it.
+  std::unique_ptr<SaslMechanism> NewMechanism(const LoginSettings& settings,
+                                              const std::string& name);
+  void HandleOutcome(const ConnectionInfo& connection, SaslOutcome outcome);
+  // What the connection becomes, now that `outcome` has accepted it.
+  std::shared_ptr<const ConnectionInfo> Identify(const ConnectionInfo& connection,
+                                                 const std::string& mechanism,
+                                                 const SaslOutcome& outcome) const;
+  // No other login can begin on this connection. Only its first failure is logged.
+  void MarkFailed(const ConnectionInfo& connection, Exchange& exchange,
+                  const SaslOutcome& outcome) const;
+  // Passes `why` to `done` after the listener's delay.
   void Refuse(const ConnectionInfo& connection, Done done, absl::Status why);
-  void Answer(const ConnectionInfo& connection, Done done, absl::StatusOr<Step> step);
 
   const Env env_;
+  TokenCredentialCache token_credentials_;
   std::map<uint64_t, Exchange> exchanges_;  // by connection
   Guard guard_;
 };

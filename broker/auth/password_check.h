@@ -19,6 +19,10 @@
 
 namespace quorate {
 
+// It does not tell the client which of the two is wrong.
+inline constexpr const char* kInvalidPasswordMessage =
+    "Authentication failed: Invalid username or password";
+
 class PasswordCheck {
  public:
   // `now`: the cluster's time. `disguise`: see CredentialOfNobody.

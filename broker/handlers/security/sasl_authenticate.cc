@@ -2,6 +2,7 @@
 // without any request around them.
 #include "proto/kafka/messages/sasl_authenticate.h"
 
+#include <algorithm>
 #include <chrono>
 #include <memory>
 #include <string>
@@ -13,6 +14,7 @@
 #include "broker/handlers/serve.h"
 #include "proto/kafka/error.h"
 #include "proto/kafka/writer.h"
+#include "security/kerberos/gssapi_exchange.h"
 
 namespace quorate {
 namespace {
@@ -21,7 +23,8 @@ using kafka::KafkaError;
 
 int64_t LifetimeOf(const ConnectionInfo& connection, MonoTime now) {
   if (connection.session_end == MonoTime::Max()) return 0;
-  return std::chrono::ceil<Millis>(connection.session_end - now).count();
+  // 0 would tell the client that the session never ends.
+  return std::max(std::chrono::ceil<Millis>(connection.session_end - now), Millis(1)).count();
 }
 
 void SaslAuthenticate(const RequestContext& context, const kafka::SaslAuthenticateRequest& request,
@@ -57,6 +60,14 @@ std::vector<OutPiece> BareFrame(const std::string& token) {
 
 void TakeBareToken(Logins* logins, std::shared_ptr<const ConnectionInfo> connection,
                    std::string token, Responder responder) {
+  // Sarama sends its Kerberos ticket without a handshake, as all clients did before KIP-43.
+  if (!connection->bare_tokens) {
+    const absl::Status begun = logins->Begin(*connection, std::string(kGssapi));
+    if (!begun.ok()) return responder.Close(begun);
+    auto bare = std::make_shared<ConnectionInfo>(*connection);
+    bare->bare_tokens = true;
+    responder.Identify(std::move(bare));
+  }
   logins->Take(std::move(connection), std::move(token),
                [responder = std::move(responder)](absl::StatusOr<Logins::Step> step) mutable {
                  // There is no place for an error here.
@@ -66,6 +77,7 @@ void TakeBareToken(Logins* logins, std::shared_ptr<const ConnectionInfo> connect
                    with_headers->bare_tokens = false;
                    responder.Identify(std::move(with_headers));
                  }
+                 if (!step->has_answer) return responder.NoReply();
                  responder.Reply(BareFrame(step->answer));
                });
 }
