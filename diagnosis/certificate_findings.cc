@@ -34,4 +34,25 @@ WhyFindings CertificateTroubles(int32_t broker, const pb::NodeAnswer& answer) {
   return findings;
 }
 
+WhyFindings KeySetTroubles(int32_t broker, const pb::NodeAnswer& answer) {
+  constexpr const char* kAdvice =
+      "check sasl.oauthbearer.jwks.endpoint.url and the issuer; the broker keeps retrying";
+  WhyFindings findings;
+  for (const auto& keys : answer.certificates().key_sets()) {
+    const std::string which = absl::StrFormat("broker %d: listener %s", broker, keys.listener());
+    const std::string& error = keys.fetch_error();
+    if (!keys.is_loaded()) {
+      findings.push_back({Weight::kNow, "key-set-missing",
+                          which + " has no key set (JWKS) and rejects OAUTHBEARER clients", 0,
+                          error.empty() ? "the issuer has not responded yet" : error, kAdvice});
+    } else if (!error.empty()) {
+      findings.push_back(
+          {Weight::kNext, "key-set-stale",
+           which + " cannot refresh its key set (JWKS) and will reject tokens with new keys", 0,
+           error, kAdvice});
+    }
+  }
+  return findings;
+}
+
 }  // namespace quorate

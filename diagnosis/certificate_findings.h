@@ -16,4 +16,7 @@ namespace quorate {
 // `broker` to ListCertificates.
 WhyFindings CertificateTroubles(int32_t broker, const pb::NodeAnswer& answer);
 
+// The OAuth key sets that the broker lacks or cannot refresh, from the same answer.
+WhyFindings KeySetTroubles(int32_t broker, const pb::NodeAnswer& answer);
+
 }  // namespace quorate

@@ -66,8 +66,10 @@ void CheckMachines(BrokerClients& clients, CheckResults* out) {
     AddFindings(LogFindings(id, response.disks()), &out->causes);
     if (auto clock = WrongClock(id, response)) out->causes.push_back(*std::move(clock));
     // A broker of an older version has none, and does not know the question.
-    if (const auto listed = AskNode(clients.At(id), certificates); listed.ok())
+    if (const auto listed = AskNode(clients.At(id), certificates); listed.ok()) {
       AddFindings(CertificateTroubles(id, *listed), &out->causes);
+      AddFindings(KeySetTroubles(id, *listed), &out->causes);
+    }
   }
 }
 

@@ -201,5 +201,15 @@ TEST(CertificateFindingsTest, OneThatEndsSoonIsOverOrIsNotRenewedIsFound) {
   EXPECT_EQ(CertificateTroubles(2, answer).at(1).because, "another subject");
 }
 
+TEST(CertificateFindingsTest, AMissingKeySetIsUrgentAndAStaleOneIsNot) {
+  pb::NodeAnswer answer;
+  auto& keys = *answer.mutable_certificates()->add_key_sets();
+  EXPECT_EQ(KeySetTroubles(2, answer).at(0).weight, WhyFinding::Weight::kNow);
+  keys.set_is_loaded(true);
+  EXPECT_TRUE(KeySetTroubles(2, answer).empty());
+  keys.set_fetch_error("timeout");
+  EXPECT_EQ(KeySetTroubles(2, answer).at(0).weight, WhyFinding::Weight::kNext);
+}
+
 }  // namespace
 }  // namespace quorate

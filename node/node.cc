@@ -32,6 +32,19 @@
 namespace quorate {
 namespace {
 
+pb::Certificates DescribeKeySets(const ServerConfig& config, KeySets& key_sets) {
+  pb::Certificates out;
+  for (const ListenerConfig& listener : config.client_listeners) {
+    if (!listener.oauth) continue;
+    const KeySetCache& cache = key_sets.For(listener.oauth->keys);
+    pb::Certificates::KeySet& described = *out.add_key_sets();
+    described.set_listener(listener.name);
+    described.set_is_loaded(cache.keys() != nullptr);
+    described.set_fetch_error(std::string(cache.status().message()));
+  }
+  return out;
+}
+
 MetadataPosition CommittedIn(const RaftNode& raft) {
   const LogIndex end = raft.commit_index();
   if (end == LogIndex(0)) return {};
@@ -279,6 +292,7 @@ void Node::MakeBroker() {
   env.random = seams_.data_random;
   env.secrets = seams_.secrets;
   env.login_pool = seams_.login_pool;
+  env.key_sets = &key_sets_;
   env.read_pool = seams_.read_pool;
   env.clock = seams_.clock;
   for (const VoterConfig& voter : config_.voters) env.controllers[voter.id] = voter.endpoint;
@@ -331,7 +345,7 @@ void Node::StartTelling(BrokerEnv* env) {
           seams_.data_loop, seams_.pool, seams_.files, seams_.disk_space, seams_.clock,
           seams_.certificates, config_.nodes_are_protected(), seams_.flow,
           [this] { return DescribeUnreadableLogs(broker_->replicas(), config_.node_id); },
-          seams_.reload_keys},
+          seams_.reload_keys, [this] { return DescribeKeySets(config_, key_sets_); }},
       OwnAnswers::Places{MetadataLogDirectory(seams_.files, config_.metadata_log_dir),
                          config_.metadata_log_dir, config_.AllDirectories()});
   env->answers = answers_.get();
@@ -343,7 +357,13 @@ void Node::NoteSlowSync(const std::string& path, Micros took) {
 
 absl::Status Node::metadata_failure() const { return bridge_->failure(); }
 
-absl::Status Node::StartData() { return broker_ == nullptr ? absl::OkStatus() : broker_->Start(); }
+absl::Status Node::StartData() {
+  if (broker_ == nullptr) return absl::OkStatus();
+  for (const ListenerConfig& listener : config_.client_listeners) {
+    if (listener.oauth) key_sets_.For(listener.oauth->keys);  // starts the first fetch
+  }
+  return broker_->Start();
+}
 
 void Node::Shutdown(Task done) {
   auto stop_raft = [this, done = std::move(done)]() mutable {

@@ -26,6 +26,7 @@
 #include "base/rpc.h"
 #include "base/state_store.h"
 #include "base/task.h"
+#include "broker/auth/key_sets.h"
 #include "broker/bug_switches.h"
 #include "broker/control/node_answers.h"
 #include "controller/bug_switches.h"
@@ -75,6 +76,8 @@ struct NodeSeams {
   Random* data_random = nullptr;
   SecretSource* secrets = nullptr;     // for logins; null: nobody can log in
   BlockingPool* login_pool = nullptr;  // see BrokerEnv
+  // Called on the data loop. May be empty if no listener enables OAUTHBEARER.
+  KeySetSourceFactory key_set_source = nullptr;
   // See OwnAnswers::Env.
   std::function<ShownCertificates()> certificates = nullptr;
   std::function<absl::Status(const std::string& key, const std::string& value, bool validate_only)>
@@ -150,6 +153,7 @@ class Node {
   std::unique_ptr<EventJournal> journal_;
   std::unique_ptr<Incidents> incidents_;
   std::unique_ptr<NodeAnswers> answers_;
+  KeySets key_sets_{seams_.data_loop, seams_.key_set_source};
   std::unique_ptr<Broker> broker_;
 };
 

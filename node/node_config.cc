@@ -155,6 +155,12 @@ void FillBroker(const ServerConfig& config, const NodeIdentity& identity, Broker
           Millis(config.Int("connection.failed.authentication.delay.ms"))}});
     BrokerListenerConfig& added = broker->listeners.back();
     added.logins.plain_accepts_scram_users = PlainAcceptsScramUsers(config, listener);
+    added.logins.oauth = listener.oauth;
+    if (listener.kerberos) {
+      added.logins.kerberos = listener.kerberos->acceptor;
+      added.logins.kerberos_rules = listener.kerberos->rules;
+      added.logins.kerberos_frame_bytes_max = listener.kerberos->frame_bytes_max;
+    }
     for (const std::string& mechanism : listener.mechanisms) {
       const std::string key = absl::AsciiStrToLower(mechanism) + ".connections.max.reauth.ms";
       if (const auto own = ParseInteger(config.TextFor(listener.name, key)))

@@ -47,7 +47,8 @@ pb::Events ReadIncidents(FileSystem* files, const std::string& place,
 
 absl::StatusOr<std::string> AnswerFromFiles(const OwnAnswers::Env& env,
                                             const OwnAnswers::Places& places, BatchPlaces* batches,
-                                            const Question& question, const pb::Disks& unreadable) {
+                                            const Question& question,
+                                            const pb::NodeAnswer& from_loop) {
   pb::NodeAnswer answer;
   answer.set_time_ms(env.clock->WallNow());
   answer.set_machine_ahead_ms(env.clock->machine().WallNow() - answer.time_ms());
@@ -77,13 +78,14 @@ absl::StatusOr<std::string> AnswerFromFiles(const OwnAnswers::Env& env,
     case Question::kDescribeDisks:
       *answer.mutable_disks() = DescribeDisks(env.files, places.directories, env.space,
                                               question.describe_disks().below_percent());
-      answer.mutable_disks()->MergeFrom(unreadable);
+      answer.mutable_disks()->MergeFrom(from_loop.disks());
       break;
     case Question::kMeasureSyncs:
       *answer.mutable_sync_times() = MeasureSyncs(env.files, env.loop->clock(), places.directories);
       break;
     case Question::kListCertificates:
       *answer.mutable_certificates() = ListCertificates(env);
+      answer.mutable_certificates()->MergeFrom(from_loop.certificates());
       break;
     case Question::kReloadKeys:
       if (!env.reload_keys) return absl::InvalidArgumentError("this node has no TLS listener");
@@ -113,12 +115,15 @@ void OwnAnswers::Answer(const std::string& question, Done done) {
   if (asked.has_read_flow() && env_.flow != nullptr) {
     return env_.flow->Answer(question, guard_.Wrap(std::move(done)));
   }
-  pb::Disks unreadable;
-  if (asked.has_describe_disks() && env_.unreadable_logs) unreadable = env_.unreadable_logs();
+  pb::NodeAnswer from_loop;
+  if (asked.has_describe_disks() && env_.unreadable_logs)
+    *from_loop.mutable_disks() = env_.unreadable_logs();
+  if (asked.has_list_certificates() && env_.key_sets)
+    *from_loop.mutable_certificates() = env_.key_sets();
   env_.pool->RunThen(
       env_.loop,
-      [env = env_, places = places_, batches = batches_, asked, unreadable] {
-        return AnswerFromFiles(env, places, batches.get(), asked, unreadable);
+      [env = env_, places = places_, batches = batches_, asked, from_loop] {
+        return AnswerFromFiles(env, places, batches.get(), asked, from_loop);
       },
       guard_.Wrap(std::move(done)));
 }

@@ -17,6 +17,7 @@
 #include "broker/control/node_answers.h"
 #include "node/batch_places.h"
 #include "node/disk_report.h"
+#include "proto/quorate/question.pb.h"
 #include "security/keys/shown_certificate.h"
 
 namespace quorate {
@@ -41,6 +42,7 @@ class OwnAnswers final : public NodeAnswers {
     std::function<absl::Status(const std::string& key, const std::string& value,
                                bool validate_only)>
         reload_keys = nullptr;
+    std::function<pb::Certificates()> key_sets = nullptr;  // runs on the loop; may be empty
   };
   struct Places {
     std::string metadata_log;  // a __cluster_metadata-0

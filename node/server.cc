@@ -39,6 +39,8 @@
 #include "node/node_directory.h"
 #include "node/open_directories.h"
 #include "node/protection.h"
+#include "node/sasl/sasl_startup.h"
+#include "node/sasl/url_key_set_source.h"
 #include "node/service_manager.h"
 #include "node/space_reserve.h"
 #include "node/stop_signal.h"
@@ -245,6 +247,9 @@ class Server {
     seams.data_random = &chance_.of_data;
     seams.secrets = &chance_.secrets;
     seams.login_pool = &tls_pool_;
+    seams.key_set_source = [this](const KeySetSettings& settings) {
+      return std::make_unique<UrlKeySetSource>(data_.loop(), settings);
+    };
     seams.certificates = [&certificates] { return certificates.Certificates(); };
     seams.reload_keys = [this, &certificates](const std::string& key, const std::string& value,
                                               bool validate_only) {
@@ -332,6 +337,7 @@ absl::Status RunServer(ServerConfig config, std::string_view version,
   Q_RETURN_IF_ERROR(CheckIsAloneIfSelfCertified(files, config));
   WarnOfOpenListeners(config);
   CloseDirectories(config);
+  Q_RETURN_IF_ERROR(LoadSaslCredentials(files, &config));
   Q_ASSIGN_OR_RETURN(const auto certificates,
                      NodeCertificates::Read(config, files, clock.WallNow()));
   SpaceReserve with_reserve(&files, directories);

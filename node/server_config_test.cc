@@ -311,10 +311,9 @@ TEST(ServerConfigTest, AWrongWordInAListOrChoiceStopsTheStart) {
 }
 
 TEST(ServerConfigTest, WhatAsksForProtectionStopsTheStartWithoutShowingItsValue) {
-  for (const char* asks :
-       {"delegation.token.secret.key=geheim", "sasl.oauthbearer.jwks.endpoint.url=geheim",
-        "listener.name.plaintext.sasl.server.callback.handler.class=geheim",
-        "create.topic.policy.class.name=org.example.Policy"}) {
+  for (const char* asks : {"delegation.token.secret.key=geheim",
+                           "listener.name.plaintext.ssl.engine.factory.class=geheim",
+                           "create.topic.policy.class.name=org.example.Policy"}) {
     const std::string error = ErrorOf(kCombined, {asks});
     ExpectContains(error, "not built yet");
     EXPECT_EQ(error.find("geheim"), std::string::npos);

@@ -41,6 +41,7 @@
 #include "node/node_certificates.h"
 #include "node/node_directory.h"
 #include "node/own_host.h"
+#include "node/sasl/sasl_startup.h"
 #include "node/server.h"
 #include "raft/metadata_copy.h"
 #include "security/login/hide_secrets.h"
@@ -108,7 +109,7 @@ struct ConfigCheckOptions {
 };
 
 int ConfigCheck(const ConfigCheckOptions& options) {
-  const absl::StatusOr<ServerConfig> config = ReadNodeConfig(options.node);
+  absl::StatusOr<ServerConfig> config = ReadNodeConfig(options.node);
   if (!config.ok()) return ReportError("a server would not start", config.status());
   // Directories that are not there yet, or are on another machine, say nothing.
   PosixFileSystem files;
@@ -118,6 +119,8 @@ int ConfigCheck(const ConfigCheckOptions& options) {
       return ReportError("a server would not start", found);
     }
   }
+  const absl::Status sasl = LoadSaslCredentials(files, &*config);
+  if (!sasl.ok()) return ReportError("a server would not start", sasl);
   const auto certificates = NodeCertificates::Read(*config, files, PosixClock().WallNow());
   if (!certificates.ok()) return ReportError("a server would not start", certificates.status());
   std::vector<SettledSetting> settings = SettledSettings(*config, options.defaults);

@@ -17,6 +17,11 @@
 namespace quorate {
 
 std::vector<ConfigKey> KeysOfSecurity();
+// The part of those that is about OAUTHBEARER, GSSAPI and the SASL classes.
+std::vector<ConfigKey> KeysOfSaslMechanisms();
+// "plain.sasl.jaas.config" gives "sasl.jaas.config". Returns `key` itself unless it begins with a
+// mechanism to which the rest applies.
+std::string_view WithoutMechanism(std::string_view key);
 // Whether `key` can be set for one listener alone.
 bool IsOfListeners(std::string_view key);
 

@@ -9,6 +9,7 @@
 #include "base/status_macros.h"
 #include "metadata/config/config_text.h"
 #include "node/config/config_builder.h"
+#include "node/config/sasl_settings.h"
 #include "security/keys/principal_rules.h"
 #include "security/login/jaas.h"
 
@@ -39,21 +40,28 @@ bool IsCustomModule(const JaasModule& module) {
 
 // What a SASL listener asks of clients.
 absl::Status ConfigBuilder::FillLogins(ListenerConfig* listener) const {
-  constexpr std::string_view kServed[] = {"SCRAM-SHA-256", "SCRAM-SHA-512", "PLAIN"};
+  constexpr std::string_view kServed[] = {"SCRAM-SHA-256", "SCRAM-SHA-512", "PLAIN", "OAUTHBEARER",
+                                          "GSSAPI"};
   constexpr std::string_view kMechanisms = "sasl.enabled.mechanisms";
   const auto bad = [&](std::string_view key, const std::string& what) {
     return config_.ErrorAt(config_.KeyFor(listener->name, key), what);
   };
   for (const std::string& mechanism : SplitList(config_.TextFor(listener->name, kMechanisms))) {
     if (std::find(std::begin(kServed), std::end(kServed), mechanism) == std::end(kServed)) {
-      return bad(kMechanisms, absl::StrFormat("listener %s does not support the SASL mechanism %s; "
-                                              "use SCRAM-SHA-256, SCRAM-SHA-512 or PLAIN",
-                                              listener->name, mechanism));
+      return bad(kMechanisms,
+                 absl::StrFormat("listener %s does not support the SASL mechanism %s; "
+                                 "use SCRAM-SHA-256, SCRAM-SHA-512, PLAIN, OAUTHBEARER or GSSAPI",
+                                 listener->name, mechanism));
     }
     listener->mechanisms.push_back(mechanism);
     const std::string jaas = absl::AsciiStrToLower(mechanism) + ".sasl.jaas.config";
     const auto own = ParseJaas(config_.TextFor(listener->name, jaas));
     if (own.ok() && std::ranges::any_of(*own, IsCustomModule)) return bad(jaas, kNoCustomModules);
+    if (mechanism == "OAUTHBEARER") {
+      Q_ASSIGN_OR_RETURN(listener->oauth, ReadOAuthSettings(config_, listener->name));
+    } else if (mechanism == "GSSAPI") {
+      Q_ASSIGN_OR_RETURN(listener->kerberos, ReadKerberosSettings(config_, listener->name));
+    }
   }
   if (listener->mechanisms.empty()) return bad(kMechanisms, "at least one is needed");
   constexpr std::string_view kOfPlain = "plain.sasl.jaas.config";
@@ -169,6 +177,7 @@ absl::Status ConfigBuilder::CheckCertificates() {
   for (ListenerConfig& listener : config_.client_listeners) {
     if (listener.security_protocol.starts_with("SASL_")) Q_RETURN_IF_ERROR(FillLogins(&listener));
   }
+  Q_RETURN_IF_ERROR(CheckSaslSettings(config_, warnings_));
   Q_RETURN_IF_ERROR(CheckNamesOfListeners());
   Q_RETURN_IF_ERROR(CheckAuthorizer());
   if (IsFilled(kNodeKeys) != IsFilled(kNodeAuthority)) {

@@ -62,7 +62,7 @@ std::string KeyOf(std::string_view name) {
        {"listener.name.sasl.plaintext.", "listener.name.sasl.ssl."}) {
     if (!key.starts_with(prefix)) continue;
     for (const std::string_view rest :
-         {"ssl.", "sasl.", "plain.", "scram-", "connections.", "max."}) {
+         {"ssl.", "sasl.", "plain.", "scram-", "oauthbearer.", "gssapi.", "connections.", "max."}) {
       if (key.substr(prefix.size()).starts_with(rest))
         key[std::string_view("listener.name.sasl").size()] = '_';
     }

@@ -18,11 +18,12 @@ constexpr ConfigKey kServed[] = {
          Int("connection.failed.authentication.delay.ms", "100", 0)),
     With("Time after which a client must re-authenticate; 0: never.",
          Long("connections.max.reauth.ms", "0", 0)),
-    With("Authentication mechanisms of SASL listeners: SCRAM-SHA-256, SCRAM-SHA-512, PLAIN. Apache "
-         "Kafka's default, Kerberos, is not supported.",
+    With("Authentication mechanisms of SASL listeners: SCRAM-SHA-256, SCRAM-SHA-512, PLAIN, "
+         "OAUTHBEARER, GSSAPI (Kerberos).",
          List("sasl.enabled.mechanisms", "GSSAPI")),
     With("Users for PLAIN authentication, as user_NAME=\"PASSWORD\" of a PlainLoginModule. SCRAM "
-         "users can use PLAIN too.",
+         "users can use PLAIN too. Also the keytab of a Krb5LoginModule, and the truststore of an "
+         "OAuthBearerLoginModule.",
          Password("sasl.jaas.config")),
     With("Who may do everything, whatever the ACLs say: User:admin;User:bob.", Text("super.users")),
     With("Whether the authorizer allows every request and only records what it would have denied, "
@@ -76,8 +77,6 @@ constexpr ConfigKey kIdle[] = {
          Text("sasl.mechanism.controller.protocol", "GSSAPI")),
     With("nodes know each other by certificates of their own",
          Text("sasl.mechanism.inter.broker.protocol", "GSSAPI")),
-    With("the tokens of the supported SASL mechanisms are small",
-         Int("sasl.server.max.receive.size", "524288")),
     With("nodes know each other by certificates of their own, and clients have no host name to "
          "check",
          Text("ssl.endpoint.identification.algorithm", "https")),
@@ -98,11 +97,13 @@ std::vector<ConfigKey> KeysOfSecurity() {
     key.use = ConfigUse::kWithoutEffect;
     keys.push_back(key);
   }
+  for (const ConfigKey& key : KeysOfSaslMechanisms()) keys.push_back(key);
   return keys;
 }
 
 bool IsOfListeners(std::string_view key) {
-  return key.starts_with("ssl.") || key == "sasl.enabled.mechanisms" || key == "sasl.mechanism" ||
+  return key.starts_with("ssl.") ||
+         (WithoutMechanism(key).starts_with("sasl.") && !key.starts_with("sasl.mechanism.")) ||
          key == "max.connections" || key.ends_with("connections.max.reauth.ms") ||
          key.ends_with("sasl.jaas.config");
 }

@@ -7,6 +7,7 @@
 
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -20,8 +21,19 @@
 #include "base/network.h"
 #include "metadata/config/config_table.h"
 #include "node/config/properties.h"
+#include "security/kerberos/kerberos_rules.h"
+#include "security/kerberos/mit_kerberos.h"
+#include "security/oauth/oauth_settings.h"
 
 namespace quorate {
+
+// The GSSAPI settings of one listener.
+struct KerberosListenerConfig {
+  KerberosIdentity identity;
+  KerberosRules rules;
+  int32_t frame_bytes_max = 0;                       // before authentication
+  std::shared_ptr<const GssAcceptor> acceptor = {};  // null until LoadSaslCredentials
+};
 
 // A listener as configured. An empty bind host means all interfaces.
 struct ListenerConfig {
@@ -32,6 +44,9 @@ struct ListenerConfig {
   // Of SASL_PLAINTEXT and SASL_SSL: how clients log in, and who may do so by the file itself.
   std::vector<std::string> mechanisms = {};
   std::map<std::string, std::string, std::less<>> plain_users = {};  // passwords, by name
+  // Each is set if its mechanism is enabled.
+  std::optional<OAuthSettings> oauth = {};
+  std::optional<KerberosListenerConfig> kerberos = {};
 };
 
 // What this machine is called by others.

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "node/config/config_keys.h"
 
 namespace quorate {
 namespace {
@@ -127,8 +128,8 @@ void Collector::AddOthers(bool defaults) {
   for (const auto& [listener, values] : config_.of_listeners) {
     for (const auto& [name, value] : values) {
       const std::string key = config_.KeyFor(listener, name);
-      // One of a single mechanism ("plain.sasl.jaas.config") is in no table, and has passwords.
-      const ConfigKey* const known = config_.table->Find(name);
+      // The JAAS entry of an unknown mechanism is in no table, and has passwords.
+      const ConfigKey* const known = config_.table->Find(WithoutMechanism(name));
       Add(key, known == nullptr ? "[hidden]" : Shown(*known, value), {key});
     }
   }
