@@ -37,12 +37,11 @@ class LoginNetwork::Stream final : public Connection, private Connection::Handle
   // Called once, never inside the constructor; it may destroy the stream.
   using Settled = absl::AnyInvocable<void(const absl::Status&)>;
 
-  Stream(EventLoop* loop, std::unique_ptr<Connection> under, const PasswordLogin& login,
-         SecretSource& secrets, Settled on_settled)
+  Stream(EventLoop* loop, std::unique_ptr<Connection> under, SaslExchange sasl, Settled on_settled)
       : loop_(loop),
         under_(std::move(under)),
         on_settled_(std::move(on_settled)),
-        sasl_(login.mechanism, login.user, login.password, secrets) {
+        sasl_(std::move(sasl)) {
     under_->Start(this);
     Ask(sasl_.Handshake());
   }
@@ -123,7 +122,7 @@ void LoginNetwork::Stream::OnRead(size_t length) {
   Settle(status);
 }
 
-LoginNetwork::LoginNetwork(EventLoop* loop, Network* under, PasswordLogin login,
+LoginNetwork::LoginNetwork(EventLoop* loop, Network* under, SaslCredentials login,
                            SecretSource* secrets)
     : loop_(loop), under_(under), login_(std::move(login)), secrets_(secrets) {}
 
@@ -133,15 +132,17 @@ LoginNetwork::~LoginNetwork() {
 }
 
 void LoginNetwork::Connect(const Endpoint& to, Micros timeout, ConnectHandler done) {
-  under_->Connect(to, timeout,
-                  guard_.Wrap([this, until = loop_->Now() + timeout, done = std::move(done)](
-                                  absl::StatusOr<std::unique_ptr<Connection>> stream) mutable {
-                    if (!stream.ok()) return done(stream.status());
-                    LogIn(*std::move(stream), until, std::move(done));
-                  }));
+  under_->Connect(
+      to, timeout,
+      guard_.Wrap([this, host = to.host, until = loop_->Now() + timeout, done = std::move(done)](
+                      absl::StatusOr<std::unique_ptr<Connection>> stream) mutable {
+        if (!stream.ok()) return done(stream.status());
+        LogIn(*std::move(stream), host, until, std::move(done));
+      }));
 }
 
-void LoginNetwork::LogIn(std::unique_ptr<Connection> under, MonoTime until, ConnectHandler done) {
+void LoginNetwork::LogIn(std::unique_ptr<Connection> under, const std::string& host, MonoTime until,
+                         ConnectHandler done) {
   const uint64_t id = ++last_attempt_;
   Attempt& attempt = attempts_[id];
   attempt.done = std::move(done);
@@ -150,7 +151,7 @@ void LoginNetwork::LogIn(std::unique_ptr<Connection> under, MonoTime until, Conn
                    absl::StrFormat("connect to %s: authentication timed out", to.ToString())));
   });
   attempt.stream =
-      std::make_unique<Stream>(loop_, std::move(under), login_, *secrets_,
+      std::make_unique<Stream>(loop_, std::move(under), SaslExchange(login_, host, *secrets_),
                                [this, id](const absl::Status& outcome) { Finish(id, outcome); });
 }
 

@@ -1,11 +1,12 @@
 // client/login_network.h
 //
-// LoginNetwork: a Network whose connections to brokers have logged in with a password before their
+// LoginNetwork: a Network whose connections to brokers have authenticated by SASL before their
 // user gets them, so that clients that know nothing of logins work with a protected cluster:
 //
-//   Connect -> SaslHandshake -> SaslAuthenticate (PLAIN once, SCRAM twice) -> done(connection)
+//   Connect -> SaslHandshake -> SaslAuthenticate (one to three times) -> done(connection)
 //
 // A session is not renewed: the broker ends its connection, and the client makes a new one.
+// Obtaining an OAuth token or a Kerberos ticket blocks the loop, so servers must not use those.
 //
 // Thread-compatible: owned by one loop, as the network below.
 #pragma once
@@ -21,6 +22,7 @@
 #include "base/guard.h"
 #include "base/network.h"
 #include "base/timer_id.h"
+#include "client/sasl_credentials.h"
 
 namespace quorate {
 class EventLoop;
@@ -29,17 +31,10 @@ class SecretSource;
 
 namespace quorate::sim {
 
-// A value with a secret: nothing prints it.
-struct PasswordLogin {
-  std::string mechanism;  // "PLAIN", "SCRAM-SHA-256" or "SCRAM-SHA-512"
-  std::string user;
-  std::string password;
-};
-
 class LoginNetwork final : public Network {
  public:
   // `loop`, `under` and `secrets` outlive it.
-  LoginNetwork(EventLoop* loop, Network* under, PasswordLogin login, SecretSource* secrets);
+  LoginNetwork(EventLoop* loop, Network* under, SaslCredentials login, SecretSource* secrets);
   ~LoginNetwork() override;
 
   // As the network below: nobody is asked to log in.
@@ -61,12 +56,13 @@ class LoginNetwork final : public Network {
     TimerId timer = TimerId::kNone;
   };
 
-  void LogIn(std::unique_ptr<Connection> under, MonoTime until, ConnectHandler done);
+  void LogIn(std::unique_ptr<Connection> under, const std::string& host, MonoTime until,
+             ConnectHandler done);
   void Finish(uint64_t id, const absl::Status& outcome);
 
   EventLoop* const loop_;
   Network* const under_;
-  const PasswordLogin login_;
+  const SaslCredentials login_;
   SecretSource* const secrets_;
   uint64_t last_attempt_ = 0;
   std::map<uint64_t, Attempt> attempts_;

@@ -1,19 +1,21 @@
 // client/sasl_exchange.h
 //
-// SaslExchange decides what a client sends to authenticate by PLAIN or SCRAM. The caller does the
-// I/O, and passes each response to Handle:
+// SaslExchange decides what a client sends to authenticate. The caller talks to the broker,
+// and passes each response to Handle:
 //
-//   Handshake --> Handle --> until done(): NextRequest --> Handle    (PLAIN once, SCRAM twice)
+//   Handshake --> Handle --> until done(): NextRequest --> Handle
 //
-// Pure. Source: KIP-152.
+// Pure for PLAIN and SCRAM. Source: KIP-152.
 #pragma once
 
 #include <optional>
 #include <string>
 
 #include "absl/status/status.h"
+#include "client/sasl_credentials.h"
 #include "proto/kafka/messages/sasl_authenticate.h"
 #include "proto/kafka/messages/sasl_handshake.h"
+#include "security/kerberos/gssapi_exchange.h"
 #include "security/login/password.h"
 #include "security/login/scram.h"
 
@@ -22,13 +24,14 @@ namespace quorate {
 // The client's side of one authentication. It cannot be used after an error.
 class SaslExchange {
  public:
-  // `mechanism` is "PLAIN", "SCRAM-SHA-256" or "SCRAM-SHA-512". `secrets` provides the nonce.
-  SaslExchange(std::string mechanism, const std::string& user, const std::string& password,
-               SecretSource& secrets);
+  // `host` is the broker's, for its Kerberos principal. `secrets` provides SCRAM's nonce.
+  SaslExchange(SaslCredentials credentials, std::string host, SecretSource& secrets);
   SaslExchange(std::string mechanism, ScramClient scram);
 
   kafka::SaslHandshakeRequest Handshake() const;
-  // REQUIRES: it is the first response. ERRORS: kUnauthenticated: the mechanism is not enabled.
+  // REQUIRES: it is the first response.
+  // BLOCKS: for the issuer or the KDC, if no token or ticket is cached.
+  // ERRORS: kUnauthenticated: the mechanism is not enabled, or no credential can be obtained.
   absl::Status Handle(const kafka::SaslHandshakeResponse& response);
 
   kafka::SaslAuthenticateRequest NextRequest() const;
@@ -39,11 +42,16 @@ class SaslExchange {
   bool done() const { return step_ == Step::kDone; }
 
  private:
-  enum class Step { kHandshake, kFirstToken, kProof, kDone, kFailed };
+  enum class Step { kHandshake, kFirstToken, kLaterToken, kDone, kFailed };
 
-  const std::string mechanism_;
-  std::optional<ScramClient> scram_;  // nullopt for PLAIN
-  std::string token_;                 // of the next request
+  absl::StatusOr<std::string> FirstToken();
+
+  SaslCredentials credentials_;
+  std::string host_;
+  // Each is set for its mechanism.
+  std::optional<ScramClient> scram_;
+  std::optional<GssapiClient> gssapi_;
+  std::string token_;  // of the next request
   Step step_ = Step::kHandshake;
 };
 

@@ -13,7 +13,7 @@ namespace {
 class SaslExchangeTest : public ::testing::Test {
  protected:
   SaslExchange Begin(const std::string& mechanism) {
-    SaslExchange sasl(mechanism, "alice", "secret", secrets);
+    SaslExchange sasl({mechanism, "alice", "secret"}, "host", secrets);
     EXPECT_EQ(sasl.Handshake().mechanism, mechanism);
     EXPECT_TRUE(sasl.Handle(kafka::SaslHandshakeResponse()).ok());
     return sasl;
@@ -71,10 +71,10 @@ TEST_F(SaslExchangeTest, ScramRejectsAWrongServerSignature) {
 TEST_F(SaslExchangeTest, AFailedHandshakeNamesTheEnabledMechanisms) {
   kafka::SaslHandshakeResponse response;
   response.error_code = 33;  // UNSUPPORTED_SASL_MECHANISM
-  EXPECT_EQ(SaslExchange("PLAIN", "alice", "secret", secrets).Handle(response),
+  EXPECT_EQ(SaslExchange({"PLAIN", "alice", "secret"}, "", secrets).Handle(response),
             absl::UnauthenticatedError("the listener has no SASL"));
   response.mechanisms = {"A", "B"};
-  EXPECT_EQ(SaslExchange("PLAIN", "alice", "secret", secrets).Handle(response).message(),
+  EXPECT_EQ(SaslExchange({"PLAIN", "alice", "secret"}, "", secrets).Handle(response).message(),
             "the listener does not enable PLAIN; set sasl.mechanism to A or B");
 }
 
@@ -85,6 +85,31 @@ TEST_F(SaslExchangeTest, ARejectionHasTheBrokersMessage) {
   response.error_message = "wrong password";
   EXPECT_EQ(sasl.Handle(response), absl::UnauthenticatedError("wrong password"));
   EXPECT_FALSE(sasl.done());
+}
+
+TEST_F(SaslExchangeTest, ADelegationTokenIsDeclaredToTheServer) {
+  SaslExchange sasl({"SCRAM-SHA-256", "id", "secret", {.is_delegation_token = true}}, "", secrets);
+  ScramServer server = ServerFor(ScramMechanism::kSha256);
+  ASSERT_TRUE(sasl.Handle(kafka::SaslHandshakeResponse()).ok());
+  while (!sasl.done()) ASSERT_TRUE(RoundTrip(sasl, server).ok());
+  EXPECT_TRUE(server.by_token());
+}
+
+TEST_F(SaslExchangeTest, OAuthAcknowledgesAnErrorDocumentAndThenFails) {
+  struct Fixed final : BearerTokenSource {
+    absl::StatusOr<BearerToken> Get() override { return BearerToken{"t"}; }
+  };
+  for (const std::string challenge : {"", "{}"}) {
+    SaslExchange sasl({"OAUTHBEARER", "", "", {.bearer_tokens = std::make_shared<Fixed>()}}, "",
+                      secrets);
+    ASSERT_TRUE(sasl.Handle(kafka::SaslHandshakeResponse()).ok());
+    EXPECT_EQ(sasl.NextRequest().auth_bytes.view(), FormatBearerMessage("t"));
+    ASSERT_TRUE(sasl.Handle(ResponseWith(challenge)).ok());
+    ASSERT_EQ(sasl.done(), challenge.empty());
+    if (sasl.done()) continue;
+    EXPECT_EQ(sasl.NextRequest().auth_bytes.view(), kBearerErrorAcknowledgement);
+    EXPECT_FALSE(sasl.Handle(ResponseWith("")).ok());
+  }
 }
 
 }  // namespace

@@ -34,7 +34,7 @@ namespace quorate::sim {
 // How the clients come into a protected cluster.
 struct WorkloadAccess {
   std::shared_ptr<const TlsContext> tls;  // of a client; null: they speak no TLS
-  std::optional<PasswordLogin> login;
+  std::optional<SaslCredentials> login;
 };
 
 class LiveWorkload {

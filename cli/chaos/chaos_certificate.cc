@@ -134,7 +134,7 @@ absl::StatusOr<sim::WorkloadAccess> AccessFor(const Subject& subject) {
   const ClientSecurity& security = subject.brokers.security();
   sim::WorkloadAccess access;
   if (security.uses_sasl()) {
-    access.login = sim::PasswordLogin{security.mechanism, security.user, security.password};
+    access.login = security.credentials();
   }
   if (!security.uses_tls()) return access;
   TlsSettings tls;

@@ -76,8 +76,10 @@ absl::StatusOr<TlsKeys> ShownKeys(const ProxyCommandOptions& options) {
 // cluster that is not up yet may come later.
 absl::Status CheckOwnLogin(const ClientOptions& client) {
   const ClientSecurity& login = client.access.security();
-  const bool can_try =
-      login.uses_sasl() ? login.is_by_password() && !login.user.empty() : login.uses_tls();
+  const bool has_credentials = login.is_by_password() ? !login.user.empty()
+                                                      : login.sasl.bearer_tokens != nullptr ||
+                                                            !login.sasl.kerberos.keytab.empty();
+  const bool can_try = login.uses_sasl() ? has_credentials : login.uses_tls();
   if (!can_try) return absl::OkStatus();
   const absl::Status tried = AdminClient::Connect(client.access, client.timeout_ms).status();
   return absl::IsInvalidArgument(tried) ? tried : absl::OkStatus();

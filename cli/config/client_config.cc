@@ -13,6 +13,7 @@
 #include "cli/terminal/text.h"
 #include "client/blocking/client_security.h"
 #include "client/blocking/listener_hint.h"
+#include "client/blocking/oauth_tokens.h"
 #include "client/rdkafka/java_properties.h"
 #include "metadata/config/config_text.h"
 
@@ -33,7 +34,8 @@ void NoteWithoutEffect(const std::string& source, const std::vector<std::string>
 bool IsJavaSecurity(const std::string& text) {
   return text.starts_with("sasl.jaas.config=") || text.starts_with("ssl.truststore.") ||
          text.starts_with("ssl.keystore.") || text.starts_with("ssl.enabled.protocols=") ||
-         text == "ssl.endpoint.identification.algorithm=";
+         text == "ssl.endpoint.identification.algorithm=" ||
+         IsOAuthClientKey(text.substr(0, text.find('=')));
 }
 
 // Whether `texts` turn on a protocol whose credentials or stores are in a file of Java's.

@@ -63,9 +63,10 @@ std::optional<ClusterAccess> AdminAccess(const ClientProperties& properties,
   }
   const ClientSecurity& security = access.security();
   if (security.is_plaintext()) return there;
-  const bool has_own_words = std::any_of(properties.begin(), properties.end(),
-                                         [](const auto& one) { return IsOfSecurity(one.first); });
-  if (has_own_words || (security.uses_sasl() && !security.is_by_password())) return std::nullopt;
+  const bool has_own_words = std::any_of(properties.begin(), properties.end(), [](const auto& one) {
+    return IsOfSecurity(one.first) || one.first.starts_with("sasl.kerberos.");
+  });
+  if (has_own_words || (security.uses_sasl() && !security.is_built_in())) return std::nullopt;
   return there;
 }
 

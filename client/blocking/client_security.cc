@@ -2,20 +2,22 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdlib>
 #include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
-#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
-#include "absl/strings/strip.h"
+#include "base/posix/posix_clock.h"
 #include "base/posix/posix_file_system.h"
 #include "base/status_macros.h"
+#include "client/blocking/oauth_tokens.h"
 #include "security/keys/key_store.h"
+#include "security/keys/machine_trust.h"
 #include "security/login/jaas.h"
+#include "security/login/java_options.h"
 
 namespace quorate {
 namespace {
@@ -25,16 +27,11 @@ constexpr std::array kProtocols = {"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_S
 // What a client of Java asks for that names no mechanism.
 constexpr char kDefaultMechanism[] = "GSSAPI";
 constexpr char kPemCertificate[] = "-----BEGIN CERTIFICATE-----";
-// Where distributions keep the authorities that a machine trusts.
-constexpr std::array kMachinesAuthorities = {
-    "/etc/ssl/certs/ca-certificates.crt",  // Debian, Alpine, Arch
-    "/etc/pki/tls/certs/ca-bundle.crt",    // Fedora and its kin
-    "/etc/ssl/ca-bundle.pem",              // SUSE
-};
 
-constexpr std::array<std::string_view, 25> kKeys = {
+constexpr std::array<std::string_view, 26> kKeys = {
     "security.protocol",
     "sasl.jaas.config",
+    "sasl.kerberos.service.name",
     "sasl.mechanism",
     "sasl.mechanisms",
     "sasl.username",
@@ -79,6 +76,7 @@ class Reading {
   // What stands in the settings, or in the file that `location` names; else "".
   absl::StatusOr<std::string> Text(std::initializer_list<const char*> keys,
                                    const char* location) const;
+  absl::StatusOr<std::vector<JaasModule>> Modules() const;
   absl::Status ReadTrusted(TlsKeys* keys) const;
   absl::Status ReadKey(TlsKeys* keys) const;
 
@@ -109,13 +107,9 @@ absl::StatusOr<std::string> Reading::FileNamed(const std::string& path) const {
 }
 
 absl::StatusOr<std::string> AuthoritiesOfMachine() {
-  const char* const named = std::getenv("SSL_CERT_FILE");  // OpenSSL's own variable
-  if (named != nullptr && *named != '\0') return ReadWhole(named, kMostBytes);
-  for (const char* path : kMachinesAuthorities) {
-    absl::StatusOr<std::string> found = ReadWhole(path, kMostBytes);
-    if (found.ok()) return found;
-  }
-  return absl::NotFoundError("none is set, and this machine has no default CA certificates");
+  PosixFileSystem files;
+  Q_ASSIGN_OR_RETURN(const std::string path, MachineTrustFile(files));
+  return ReadWhole(path, kMostBytes);
 }
 
 absl::Status Reading::ReadTrusted(TlsKeys* keys) const {
@@ -202,27 +196,44 @@ absl::StatusOr<std::vector<JaasModule>> ClientModulesIn(const std::string& file)
   return sections["KafkaClient"];
 }
 
+absl::StatusOr<std::vector<JaasModule>> Reading::Modules() const {
+  const std::string text = Value({"sasl.jaas.config"});
+  const std::string file = ClientJaasFile();
+  if (text.empty() && (file.empty() || !Value({"sasl.username", "sasl.kerberos.keytab"}).empty()))
+    return std::vector<JaasModule>();
+  auto modules = text.empty() ? ClientModulesIn(file) : ParseJaas(text);
+  if (modules.ok()) return modules;
+  return Wrong(text.empty() ? "the JAAS file of KAFKA_OPTS" : "sasl.jaas.config", modules.status());
+}
+
 absl::Status Reading::ReadLogin(ClientSecurity* security) const {
   security->mechanism = Value({"sasl.mechanism", "sasl.mechanisms"});
   if (security->mechanism.empty()) security->mechanism = kDefaultMechanism;
   security->user = Value({"sasl.username"});
   security->password = Value({"sasl.password"});
-  const std::string text = Value({"sasl.jaas.config"});
-  const std::string file = ClientJaasFile();
-  if (text.empty() && (file.empty() || !security->user.empty() || !security->is_by_password()))
-    return absl::OkStatus();
-  const auto modules = text.empty() ? ClientModulesIn(file) : ParseJaas(text);
-  if (!modules.ok()) {
-    return Wrong(text.empty() ? "the JAAS file of KAFKA_OPTS" : "sasl.jaas.config",
-                 modules.status());
+  Q_ASSIGN_OR_RETURN(const std::vector<JaasModule> modules, Modules());
+  SaslOptions& sasl = security->sasl;
+  if (security->mechanism == kOAuthBearer) {
+    static const auto* const kClock = new PosixClock();
+    const auto tokens =
+        BearerTokensOf(settings_, FindJaasModule(modules, "OAuthBearerLoginModule"), kClock);
+    if (!tokens.ok()) return Wrong(kOAuthBearer, tokens.status());
+    sasl.bearer_tokens = *tokens;
   }
-  if (modules->empty()) return absl::OkStatus();
-  const auto& options = modules->front().options;
-  if (const auto user = options.find("username"); user != options.end()) {
-    security->user = user->second;
+  const JaasModule kerberos = FindJaasModule(modules, "Krb5LoginModule");
+  sasl.kerberos = WithKerberosKeys(settings_, KerberosIdentityOf(kerberos));
+  for (const std::string& name :
+       {kerberos.Option("serviceName"), Value({"sasl.kerberos.service.name"})}) {
+    if (!name.empty()) sasl.kerberos_service = name;
   }
-  if (const auto password = options.find("password"); password != options.end()) {
-    security->password = password->second;
+  if (modules.empty()) return absl::OkStatus();
+  const JaasModule& first = modules.front();
+  if (first.options.contains("username")) security->user = first.Option("username");
+  if (first.options.contains("password")) security->password = first.Option("password");
+  sasl.is_delegation_token = absl::EqualsIgnoreCase(first.Option("tokenauth"), "true");
+  if (sasl.is_delegation_token && !security->mechanism.starts_with("SCRAM-")) {
+    return Wrong("sasl.mechanism", absl::InvalidArgumentError(
+                                       "a delegation token needs SCRAM-SHA-256 or SCRAM-SHA-512"));
   }
   return absl::OkStatus();
 }
@@ -255,6 +266,12 @@ TlsSettings ClientSecurity::tls() const {
           .ciphers = ciphers};
 }
 
+KerberosIdentity WithKerberosKeys(const ClientSettings& settings, KerberosIdentity identity) {
+  const std::string keytab = settings.Value({"sasl.kerberos.keytab"});
+  if (keytab.empty()) return identity;
+  return {.principal = settings.Value({"sasl.kerberos.principal"}), .keytab = keytab};
+}
+
 std::vector<std::string> OverriddenIn(const ClientSettings& settings) {
   // Each by precedence.
   const std::vector<std::vector<const char*>> alternatives = {
@@ -269,6 +286,12 @@ std::vector<std::string> OverriddenIn(const ClientSettings& settings) {
   if (settings.values.contains("security.protocol") &&
       settings.Value({"security.protocol"}).empty())
     sentences.emplace_back("security.protocol is empty, so TLS and SASL settings are ignored");
+  if (settings.Value({"sasl.mechanism", "sasl.mechanisms"}) != kOAuthBearer) {
+    for (const auto& [key, value] : settings.values) {
+      if (!value.empty() && IsOAuthClientKey(key))
+        sentences.push_back(key + " has no effect without sasl.mechanism=OAUTHBEARER");
+    }
+  }
   for (std::vector<const char*> keys : alternatives) {
     std::erase_if(keys, [&settings](const char* key) { return settings.Value({key}).empty(); });
     for (const char* key : keys) {
@@ -279,21 +302,10 @@ std::vector<std::string> OverriddenIn(const ClientSettings& settings) {
   return sentences;
 }
 
-std::string ClientJaasFile() {
-  const char* const options = std::getenv("KAFKA_OPTS");
-  if (options == nullptr) return "";
-  std::string file;
-  for (absl::string_view word : absl::StrSplit(options, absl::ByAnyChar(" \t\r\n"))) {
-    const std::string unquoted = absl::StrReplaceAll(word, {{"\"", ""}, {"'", ""}, {"==", "="}});
-    word = unquoted;
-    if (absl::ConsumePrefix(&word, "-Djava.security.auth.login.config="))
-      file = std::string(absl::StripPrefix(word, "file:"));
-  }
-  return file;
-}
+std::string ClientJaasFile() { return FileInKafkaOpts("java.security.auth.login.config"); }
 
 bool IsOfSecurity(std::string_view key) {
-  return std::find(kKeys.begin(), kKeys.end(), key) != kKeys.end();
+  return std::find(kKeys.begin(), kKeys.end(), key) != kKeys.end() || IsOAuthClientKey(key);
 }
 
 }  // namespace quorate

@@ -12,6 +12,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "client/blocking/client_settings.h"
+#include "client/sasl_credentials.h"
 #include "security/keys/tls_keys.h"
 #include "security/tls/tls_context.h"
 
@@ -28,13 +29,18 @@ struct ClientSecurity {
   // It comes as a node of the cluster, by that node's `keys`, and may do everything. See AsNode.
   bool is_node = false;
   std::vector<std::string> protocols = {}, ciphers = {};  // as in TlsSettings
+  SaslOptions sasl = {};
 
+  SaslCredentials credentials() const { return {mechanism, user, password, sasl}; }
   TlsSettings tls() const;
   bool is_plaintext() const { return protocol == "PLAINTEXT"; }
   bool uses_tls() const { return protocol.ends_with("SSL"); }
   bool uses_sasl() const { return protocol.starts_with("SASL_"); }
-  // With SASL: AdminClient can log in by it, and not librdkafka alone.
   bool is_by_password() const { return mechanism == "PLAIN" || mechanism.starts_with("SCRAM-"); }
+  // With SASL: AdminClient can log in by it, and not librdkafka alone.
+  bool is_built_in() const {
+    return is_by_password() || mechanism == "GSSAPI" || sasl.bearer_tokens != nullptr;
+  }
 };
 
 // What `settings` ask for, in the names of Java's clients, or of librdkafka. Files that they name
@@ -42,6 +48,9 @@ struct ClientSecurity {
 // authorities count that this machine trusts, as with Java.
 // BLOCKS. ERRORS: kInvalidArgument, naming the file and the setting, and no secret.
 absl::StatusOr<ClientSecurity> SecurityIn(const ClientSettings& settings);
+
+// `identity`, overridden by librdkafka's sasl.kerberos.keytab and .principal if a keytab is set.
+KerberosIdentity WithKerberosKeys(const ClientSettings& settings, KerberosIdentity identity);
 
 // A sentence for each setting that SecurityIn ignores because of another one.
 std::vector<std::string> OverriddenIn(const ClientSettings& settings);

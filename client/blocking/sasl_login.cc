@@ -38,14 +38,10 @@ absl::Status ActAsNode(AdminClient& client, int timeout_ms) {
 absl::Status LogIn(AdminClient& client, const ClientSecurity& security, int timeout_ms) {
   if (security.is_node) return ActAsNode(client, timeout_ms);
   if (!security.uses_sasl()) return absl::OkStatus();
-  if (!security.is_by_password()) {
-    return Refused(client, absl::StrFormat("%s: sasl.mechanism=%s is for produce and consume alone",
-                                           security.file, security.mechanism));
-  }
   OpenSslSecretSource secrets;
-  SaslExchange sasl(security.mechanism, security.user, security.password, secrets);
+  SaslExchange sasl(security.credentials(), client.server().host, secrets);
   Q_RETURN_IF_ERROR(Exchange(client, sasl, sasl.Handshake(), timeout_ms));
-  if (security.user.empty()) {
+  if (security.is_by_password() && security.user.empty()) {
     return Refused(client,
                    "no user is set; set sasl.jaas.config, or name a JAAS file with a KafkaClient "
                    "section in KAFKA_OPTS");

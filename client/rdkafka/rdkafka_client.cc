@@ -12,6 +12,7 @@
 #include "absl/strings/str_format.h"
 #include "base/check.h"
 #include "base/status_macros.h"
+#include "client/rdkafka/rdkafka_sasl.h"
 #include "client/rdkafka/rdkafka_security.h"
 #include "client/rdkafka/retried_errors.h"
 #include "proto/kafka/status_to_error.h"
@@ -84,9 +85,16 @@ std::optional<int64_t> ResetOf(const ClientProperties& properties) {
 void IgnoreLog(const rd_kafka_t*, int, const char*, const char*) {}
 void WatchLog(const rd_kafka_t*, int, const char*, const char* line) { NoteRetriedError(line); }
 
-// Takes `conf` if it succeeds.
+// Takes `conf` if it succeeds. With OAUTHBEARER, `refresh_token` runs on a thread of the library,
+// so that it also runs while the owner does not poll.
 absl::StatusOr<rd_kafka_t*> NewClient(rd_kafka_type_t type, const ClusterAccess& access,
-                                      ConfPtr& conf) {
+                                      ConfPtr& conf,
+                                      void (*refresh_token)(rd_kafka_t*, const char*, void*)) {
+  const bool has_tokens = access.security().sasl.bearer_tokens != nullptr;
+  if (has_tokens) {
+    rd_kafka_conf_set_oauthbearer_token_refresh_cb(conf.get(), refresh_token);
+    rd_kafka_conf_enable_sasl_queue(conf.get(), 1);
+  }
   char error[kErrorText];
   rd_kafka_t* client = nullptr;
   Q_RETURN_IF_ERROR(CreateWithSettings(access.security().tls(), [&] {
@@ -94,6 +102,8 @@ absl::StatusOr<rd_kafka_t*> NewClient(rd_kafka_type_t type, const ClusterAccess&
   }));
   if (client == nullptr) return absl::InvalidArgumentError(error);
   static_cast<void>(conf.release());
+  // This fails if a property has selected another mechanism, which needs no token.
+  if (has_tokens) rd_kafka_error_destroy(rd_kafka_sasl_background_callbacks_enable(client));
   return client;
 }
 
@@ -105,6 +115,7 @@ absl::StatusOr<ConfPtr> MakeConf(const ClusterAccess& access, const ClientProper
     if (all.contains(part + "location")) loaded.erase(part + "pem");
   }
   all.merge(loaded);  // what is there stays
+  Q_RETURN_IF_ERROR(PrepareSasl(access.security(), &all));
   ConfPtr conf(rd_kafka_conf_new(), rd_kafka_conf_destroy);
   char error[kErrorText];
   for (const auto& [key, value] : all) {
@@ -214,7 +225,11 @@ absl::StatusOr<std::unique_ptr<Producer>> Producer::Create(const ClusterAccess& 
   rd_kafka_conf_set_error_cb(conf.get(), [](rd_kafka_t*, int error, const char* why, void* self) {
     if (IsRefusal(error)) static_cast<Producer*>(self)->refused_ = absl::PermissionDeniedError(why);
   });
-  Q_ASSIGN_OR_RETURN(producer->handle_, NewClient(RD_KAFKA_PRODUCER, access, conf));
+  producer->tokens_ = access.security().sasl.bearer_tokens;
+  const auto refresh = [](rd_kafka_t* handle, const char*, void* self) {
+    RefreshBearerToken(handle, *static_cast<Producer*>(self)->tokens_);
+  };
+  Q_ASSIGN_OR_RETURN(producer->handle_, NewClient(RD_KAFKA_PRODUCER, access, conf, refresh));
   return producer;
 }
 
@@ -300,7 +315,11 @@ absl::StatusOr<std::unique_ptr<Consumer>> Consumer::Create(const ClusterAccess& 
   rd_kafka_conf_set_error_cb(conf.get(), [](rd_kafka_t*, int error, const char* why, void* self) {
     if (IsRefusal(error)) static_cast<Consumer*>(self)->refused_ = absl::PermissionDeniedError(why);
   });
-  Q_ASSIGN_OR_RETURN(consumer->handle_, NewClient(RD_KAFKA_CONSUMER, access, conf));
+  consumer->tokens_ = access.security().sasl.bearer_tokens;
+  const auto refresh = [](rd_kafka_t* handle, const char*, void* self) {
+    RefreshBearerToken(handle, *static_cast<Consumer*>(self)->tokens_);
+  };
+  Q_ASSIGN_OR_RETURN(consumer->handle_, NewClient(RD_KAFKA_CONSUMER, access, conf, refresh));
   rd_kafka_poll_set_consumer(consumer->handle_);
   return consumer;
 }

@@ -85,6 +85,7 @@ class Producer {
   Producer() = default;
   static void OnReport(rd_kafka_s* handle, const rd_kafka_message_s* message, void* self);
   rd_kafka_s* handle_ = nullptr;
+  std::shared_ptr<BearerTokenSource> tokens_;  // null without OAUTHBEARER
   ReportHandler on_report_;
   absl::Status refused_;  // why TLS or a login failed last
 };
@@ -165,6 +166,7 @@ class Consumer {
   Positions FixBeginnings(rd_kafka_topic_partition_list_s* list);
   void DropMessage();
   rd_kafka_s* handle_ = nullptr;
+  std::shared_ptr<BearerTokenSource> tokens_;  // null without OAUTHBEARER
   bool closed_ = false;
   bool subscribed_ = false;
   rd_kafka_message_s* message_ = nullptr;
