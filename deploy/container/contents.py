@@ -57,6 +57,14 @@ def add_system(layer: Layer) -> None:
         layer.folder(path, owner=USER)
 
 
+def add_authorities(layer: Layer) -> None:
+    """The public CAs, for an OAuth issuer. The build machine's own bundle may hold private ones."""
+    public = sorted(Path("/usr/share/ca-certificates/mozilla").iterdir())
+    layer.file("etc/ssl/certs/ca-certificates.crt", b"\n".join(one.read_bytes() for one in public))
+    document = "usr/share/doc/ca-certificates/copyright"
+    layer.file(document, Path("/", document).read_bytes())
+
+
 def add_scripts(layer: Layer) -> None:
     """The scripts of files/: those without a first line #! are read by others."""
     for path in ("etc/kafka", SCRIPTS, "etc/kafka/secrets", "etc/confluent"):
@@ -73,4 +81,5 @@ def add_all(layer: Layer, tarball: tarfile.TarFile) -> None:
     add_quorate(layer, tarball)
     add_programs(layer)
     add_system(layer)
+    add_authorities(layer)
     add_scripts(layer)
