@@ -73,6 +73,7 @@ struct BrokerEnv {
   // Where passwords are compared, so that nothing waits for it that strangers should not hold up;
   // null: on `pool`.
   BlockingPool* login_pool = nullptr;
+  KeySets* key_sets = nullptr;        // see SaslEnv
   BlockingPool* read_pool = nullptr;  // see ReplicaManagerEnv
   ClusterClock* clock = nullptr;      // the node's, on which `loop` runs
   // Control endpoints of the voters.

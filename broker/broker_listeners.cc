@@ -84,6 +84,11 @@ absl::Status BrokerListeners::Bind() {
     options.asks_for_login = listener.logins.required();
     if (listener.security_protocol != "PLAINTEXT")
       options.limits.max_stranger = kAuthenticationTimeout;
+    if (listener.logins.kerberos != nullptr) {
+      const int32_t bytes = std::min(listener.logins.kerberos_frame_bytes_max,
+                                     options.limits.frames.max_other_frame_bytes);
+      options.limits.stranger_frames = {bytes, bytes};
+    }
     options.principal_of = [&config = listener](const std::string& subject) {
       return PrincipalOf(config.principals, subject);
     };

@@ -64,7 +64,9 @@ std::vector<ApiReading> HandlerRegistry::Read() const {
 
 void HandlerRegistry::HandleFrame(std::shared_ptr<const ConnectionInfo> connection,
                                   SharedBytes frame, Responder responder) {
-  if (connection->bare_tokens && on_bare_token_) {
+  // A Kerberos ticket may come without a handshake. No API key begins with its ASN.1 tag.
+  const bool is_ticket = !connection->logged_in && frame.view().starts_with('\x60');
+  if ((connection->bare_tokens || is_ticket) && on_bare_token_) {
     return on_bare_token_(std::move(connection), std::string(frame.view()), std::move(responder));
   }
   const size_t bytes = frame.size();

@@ -144,14 +144,13 @@ absl::Status ConfigBuilder::TakeListenersOwn(const std::string& where, const Pro
   const size_t dot = property.key.find('.', kPrefix.size());
   std::string rest = dot == std::string::npos ? "" : property.key.substr(dot + 1);
   // A mechanism may stand before it: "plain.sasl.jaas.config".
-  const ConfigKey* key = table_.Find(rest);
+  const ConfigKey* key = table_.Find(WithoutMechanism(rest));
   for (const char* name : {"sasl.jaas.config", "connections.max.reauth.ms"}) {
     if (!rest.ends_with(std::string(".") + name)) continue;
     rest = absl::AsciiStrToLower(rest);
     key = table_.Find(name);
     const std::string mechanism = rest.substr(0, rest.size() - key->name.size() - 1);
-    if (mechanism == "plain" || mechanism == "scram-sha-256" || mechanism == "scram-sha-512")
-      continue;
+    if (WithoutMechanism(rest) != rest) continue;
     if (key->type != ConfigType::kPassword) return TakeUnknown(where, property);
     Warn(absl::StrFormat("%s: %s has no effect: there is no mechanism %s", where, property.key,
                          mechanism));
