@@ -105,8 +105,11 @@ std::optional<ClusterEra> TimeControl::Judge(const MetadataImage& committed) {
     const Millis unnoted = running ? Millis(0) : kNoted;  // it may have run on for that long
     right = Within(shown, from - kFollowed.count(), from + (kFollowed + unnoted).count());
   }
+  const WallMillis middle = MiddleOf(shown, from);
+  const size_t rivals =
+      Within(shown, middle - kFollowed.count(), middle + kFollowed.count()).size();
   const bool agrees = !running || 2 * right.size() >= shown.size() ||
-                      std::ranges::binary_search(right, MiddleOf(shown, from));
+                      std::ranges::binary_search(right, middle) || rivals <= right.size();
   if (right.empty() || !agrees) {
     const bool most = 2 * shown.size() > committed.brokers().size();
     const std::optional<WallMillis> to = NextTime(shown, from, running.has_value(), most);

@@ -350,5 +350,17 @@ TEST_F(TimeControlTest, AJumpIsNotBelievedBeforeItIsCommitted) {
   EXPECT_EQ(Ahead(), 0);
 }
 
+TEST_F(TimeControlTest, ClocksThatDisagreeWithEachOtherDoNotOutvoteTheRunningTime) {
+  for (int id = 1; id <= 3; ++id) Hear(id, 0);
+  Judge();
+  Hear(3, -kDay);
+  Hear(1, -2 * kDay);
+  EXPECT_EQ(Judge(), 0);
+  EXPECT_EQ(Ahead(), 0);
+  Hear(1, -kDay);
+  EXPECT_EQ(Judge(), 1);
+  EXPECT_EQ(Ahead(), -kDay);
+}
+
 }  // namespace
 }  // namespace quorate
