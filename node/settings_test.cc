@@ -38,7 +38,7 @@ absl::StatusOr<ServerConfig> Parse(const std::vector<std::string>& settings) {
 // All that the parts of a node are told.
 using Told =
     std::tuple<RaftConfig, SnapshotRetention, ControllerConfig, BrokerConfig, ReplicaManagerOptions,
-               CompactorOptions, GroupLimits, GroupCoordinatorOptions,
+               CompactorOptions, GroupLimits, ConsumerGroupOptions, GroupCoordinatorOptions,
                TransactionCoordinatorOptions, BrokerOptions, ProcessLimits>;
 Told Tell(const ServerConfig& config) {
   // A directory of data, and one of metadata.
@@ -52,6 +52,7 @@ Told Tell(const ServerConfig& config) {
           broker.replicas,
           broker.replicas.compaction,
           broker.groups.limits,
+          broker.groups.consumers,
           broker.groups,
           broker.transactions,
           broker,
@@ -122,6 +123,8 @@ std::string NodeWith(const std::vector<std::string>& settings) {
       << std::get<ControllerConfig>(told).preferred_leader_interval.count() << " "
       << static_cast<int>(std::get<ControllerConfig>(told).balance) << " "
       << std::get<ReplicaManagerOptions>(told).cordoned_directories.size();
+  const auto& consumers = std::get<ConsumerGroupOptions>(told);
+  out << " " << consumers.enabled << consumers.may_upgrade << consumers.assignors.size();
   return out.str();
 }
 
@@ -140,6 +143,9 @@ const std::map<std::string, Choice, std::less<>>& Choices() {
       {"controller.listener.names", {"INSIDE"}},
       {"controller.quorum.bootstrap.servers", {"h:1"}},
       {"controller.quorum.voters", {"1@127.0.0.1:9093,2@h:1"}},
+      {"group.consumer.assignors", {"range"}},
+      {"group.consumer.migration.policy", {"disabled"}},
+      {"group.coordinator.rebalance.protocols", {"classic"}},
       {"inter.broker.listener.name", {"INSIDE"}},
       {"listener.security.protocol.map", {"PLAINTEXT:SSL"}},
       {"listeners", {"PLAINTEXT://127.0.0.1:1,CONTROLLER://127.0.0.1:9093"}},

@@ -476,4 +476,4 @@ def test_quorum_status_without_a_quorum(fixture):
     other = fixture.node("other", node_id=2, controller=node).start()
     node.kill()
     code, _, err = quorate("quorum", "status", "--bootstrap-server", other.address)
-    check(code == 3 and "REQUEST_TIMED_OUT" in err and "--controllers" in err, f"{code}: {err}")
+    check(code == 3 and "REQUEST_TIMED_OUT" in err and "status -c " in err, f"{code}: {err}")

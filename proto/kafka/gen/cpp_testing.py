@@ -1,6 +1,5 @@
 """Emits the test support: random messages and the list of all messages."""
 from cpp import BANNER, GENERATED, condition
-from schema import snake_case
 
 
 def random_header(schema, stem):
@@ -51,13 +50,12 @@ def random_source(schema, stem):
     return "\n".join(lines + ["}  // namespace quorate::kafka", ""])
 
 
-def all_messages(schemas):
+def all_messages(schemas, stems):
     """The source of testing/all_messages.cc."""
     lines = [GENERATED,
              '#include "proto/kafka/testing/all_messages.h"', "",
              '#include "proto/kafka/testing/message_kind.h"']
-    for schema in schemas:
-        stem = snake_case(schema.name) + ("_record" if schema.kind == "record" else "")
+    for stem in stems:
         lines.append('#include "proto/kafka/testing/%s_random.h"' % stem)
     lines += ["", "namespace quorate::kafka {", "",
               "const std::vector<MessageKind>& AllMessages() {",

@@ -50,7 +50,8 @@ def main(command, *args):
     elif command == "responses":
         save(args[0], cpp.responses([load(path) for path in args[1:]]))
     elif command == "list":
-        save(args[0], cpp_testing.all_messages([load(path) for path in args[1:]]))
+        stems = [os.path.basename(path)[:-len(".schema")] for path in args[1:]]
+        save(args[0], cpp_testing.all_messages([load(path) for path in args[1:]], stems))
     elif command == "tree":
         save(args[0], cpp_tree.tables([load(path) for path in args[1:]]))
     else:
