@@ -106,8 +106,9 @@ std::optional<ClusterEra> TimeControl::Judge(const MetadataImage& committed) {
     right = Within(shown, from - kFollowed.count(), from + (kFollowed + unnoted).count());
   }
   const WallMillis middle = MiddleOf(shown, from);
-  const size_t rivals =
-      Within(shown, middle - kFollowed.count(), middle + kFollowed.count()).size();
+  // Clocks that are far from each other too do not outvote the running time.
+  const int64_t spread = std::max<int64_t>(kFollowed.count(), std::abs(middle - from) / 10);
+  const size_t rivals = Within(shown, middle - spread, middle + spread).size();
   const bool agrees = !running || 2 * right.size() >= shown.size() ||
                       std::ranges::binary_search(right, middle) || rivals <= right.size();
   if (right.empty() || !agrees) {

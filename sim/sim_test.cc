@@ -128,7 +128,11 @@ TEST(Simulation, MixedGroupsConvertBothWaysAfterAnUpgrade) {
                                   "members paused beyond their session",
                                   "commits in mixed groups"};
   for (uint64_t seed = 1; seed <= 200 && !unseen.empty(); ++seed) {
-    if (MakeScenario(seed, options).upgrade_at == Micros(0)) continue;
+    // Runs without an upgrade have more time with the new protocol.
+    const Scenario scenario = MakeScenario(seed, options);
+    if (scenario.mixed_group.members == 0 ||
+        (scenario.upgrade_at != Micros(0)) != unseen.contains("heartbeats before the upgrade"))
+      continue;
     const RunResult result = RunQuietly(seed, options);
     EXPECT_EQ(Text(result), "") << "seed " << seed;
     for (const auto& [effect, count] : result.effects) unseen.erase(effect);

@@ -250,9 +250,9 @@ TEST_F(AdminTest, ConfigsAreAlteredPerKey) {
   topic.configs.push_back({"retention.ms", 0, "5"});
   topic.configs.push_back({"cleanup.policy", 2, "compact"});
   topic.configs.push_back({"flush.ms", 1, std::nullopt});
-  auto& group = request.resources.emplace_back();
-  group.resource_type = 32;
-  group.resource_name = "g";
+  auto& metrics = request.resources.emplace_back();
+  metrics.resource_type = 16;
+  metrics.resource_name = "m";
   const auto exchange = Send(request, 1);
   const auto forwarded = rpc.RequestOf<pb::AlterConfigsRequest>("Controller.AlterConfigs");
   ASSERT_EQ(forwarded.resources_size(), 1);

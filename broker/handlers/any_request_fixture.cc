@@ -25,6 +25,8 @@ const std::map<std::string_view, int64_t> kNumbers = {
 // Kafka's schemas mark them as entities: entityType.
 const std::map<std::string_view, ResourceType> kNaming = {
     {"GroupId", ResourceType::kGroup},
+    {"GroupIds", ResourceType::kGroup},
+    {"SubscribedTopicNames", ResourceType::kTopic},
     {"Groups", ResourceType::kGroup},
     {"GroupsNames", ResourceType::kGroup},
     {"ResourceName", ResourceType::kTopic},
@@ -48,6 +50,7 @@ const std::set<std::string_view> kNamingNothing = {
     "GroupInstanceId",
     "Host",
     "HostFilter",
+    "InstanceId",
     "Match",
     "Mechanism",
     "MemberId",
@@ -59,6 +62,8 @@ const std::set<std::string_view> kNamingNothing = {
     "RackId",
     "Reason",
     "ResourceNameFilter",
+    "ServerAssignor",
+    "SubscribedTopicRegex",  // its matches are authorized later
     "StateFilters",
     "StatesFilter",
     "TransactionalIdPattern",

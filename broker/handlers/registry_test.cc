@@ -73,7 +73,7 @@ TEST_F(RegistryTest, FinalizedFeaturesAreTheClusters) {
                                                    {"metadata.version", 30},
                                                    {"transaction.version", 2}}));
   EXPECT_GE(response.finalized_features_epoch, 0);
-  EXPECT_EQ(response.supported_features.size(), 4u);
+  EXPECT_EQ(response.supported_features.size(), 5u);
 }
 
 TEST_F(RegistryTest, BeforeVersion4SupportedFeaturesWithMinimum0AreLeftOut) {

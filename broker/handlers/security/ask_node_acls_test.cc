@@ -37,6 +37,7 @@ TEST_F(AskNodeAclsTest, EachQuestionNeedsTheOperationOfItsRow) {
   const std::map<std::string, AclOperation> rows = {{"list_metadata_files", kDescribeConfigs},
                                                     {"read_metadata_file", kDescribeConfigs},
                                                     {"read_events", kDescribe},
+                                                    {"list_revocations", kDescribe},
                                                     {"read_offset_changes", kDescribe},
                                                     {"describe_disks", kDescribe},
                                                     {"measure_syncs", kAlter},
