@@ -105,8 +105,12 @@ std::optional<ClusterEra> TimeControl::Judge(const MetadataImage& committed) {
     const Millis unnoted = running ? Millis(0) : kNoted;  // it may have run on for that long
     right = Within(shown, from - kFollowed.count(), from + (kFollowed + unnoted).count());
   }
+  const WallMillis middle = MiddleOf(shown, from);
+  // Clocks that are far from each other too do not outvote the running time.
+  const int64_t spread = std::max<int64_t>(kFollowed.count(), std::abs(middle - from) / 10);
+  const size_t rivals = Within(shown, middle - spread, middle + spread).size();
   const bool agrees = !running || 2 * right.size() >= shown.size() ||
-                      std::ranges::binary_search(right, MiddleOf(shown, from));
+                      std::ranges::binary_search(right, middle) || rivals <= right.size();
   if (right.empty() || !agrees) {
     const bool most = 2 * shown.size() > committed.brokers().size();
     const std::optional<WallMillis> to = NextTime(shown, from, running.has_value(), most);
