@@ -104,6 +104,11 @@ absl::Status Add(const PartChange& change, Inverse* inverse) {
   }
   if (const std::optional<Acl> acl = AclAt(change.path))
     return AddAclInverse(change, *acl, inverse);
+  if (parts[0] == "quota")
+    return Refusal(name + ": use `quorate quota set` or `quorate quota unset` (" + InWords(change) +
+                   ")");
+  if (parts[0] == "delegation_token")
+    return Refusal(name + ": use `quorate token expire` or `quorate token create`");
   if (parts[0] == "user_credential") {
     return Refusal(
         name +

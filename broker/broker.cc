@@ -84,6 +84,7 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
   }
   registry_.connected().disconnect = std::bind_front(&BrokerListeners::Disconnect, &listeners_);
   registry_.SetAuthorizer(&security_.authorizer());
+  registry_.SetQuotas(&listeners_.quotas(), env_.bugs.requests.throttle_followers);
   ServeAll(registry_, {env_.loop,
                        &config_,
                        &images_,
@@ -100,6 +101,8 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
                        &security_.authorizer(),
                        &registry_.clients_seen(),
                        &registry_.connected(),
+                       &listeners_.quotas(),
+                       &security_.tokens(),
                        &env_.on_offset_change,
                        env_.answers,
                        &admin_links_,
@@ -209,6 +212,10 @@ void Broker::ApplyImage(const ImagePtr& image, const MetadataDelta& delta) {
     MaybeStartReplicas(image);
   }
   security_.authorizer().OnImage(*image, delta);
+  security_.tokens().OnImage(*image, delta);
+  if (delta.TouchesKind(pb::MetadataRecord::kQuota)) {
+    listeners_.OnQuotasChanged(image);
+  }
   coordinators_->owed_markers().OnImage(image, delta);
   images_.NoteBrokers(*image, delta.brokers);
   images_.Update(image);

@@ -10,6 +10,9 @@
 #include "base/check.h"
 #include "base/status_macros.h"
 #include "broker/broker.h"
+#include "broker/quota/quota_meter.h"
+#include "metadata/config/connection_overrides.h"
+#include "metadata/quotas.h"
 
 namespace quorate {
 namespace {
@@ -58,7 +61,8 @@ BrokerListeners::BrokerListeners(const BrokerEnv& env, const BrokerConfig& confi
       audit_(audit),
       produce_memory_(env.loop, static_cast<size_t>(config.queued_max_request_bytes)),
       other_memory_(env.loop, kOtherMemoryBytes),
-      replication_memory_(env.loop, kReplicationMemoryBytes) {}
+      replication_memory_(env.loop, kReplicationMemoryBytes),
+      quotas_(env.loop, {config.quota_samples, config.quota_sample}) {}
 
 absl::Status BrokerListeners::Start() {
   QCHECK(listeners_.empty());
@@ -81,6 +85,7 @@ absl::Status BrokerListeners::Bind() {
     options.max_connections = std::min(config_.max_connections, listener.max_connections);
     options.max_connections_per_host = config_.max_connections_per_ip;
     options.per_host = per_host;
+    options.rates = &rates_;
     options.asks_for_login = listener.logins.required();
     if (listener.security_protocol != "PLAINTEXT")
       options.limits.max_stranger = kAuthenticationTimeout;
@@ -101,6 +106,7 @@ absl::Status BrokerListeners::Bind() {
         std::make_unique<KafkaListener>(env_.loop, network, options, memories, handler_));
     Q_RETURN_IF_ERROR(listeners_.back()->Start());
   }
+  SetConnectionLimits(config_);
   ListenerOptions internal;
   internal.name = kReplicationListener;
   internal.internal = true;
@@ -161,7 +167,21 @@ void BrokerListeners::SetConnectionLimits(const BrokerConfig& config) {
     const size_t own = i < config.listeners.size() ? config.listeners[i].max_connections : SIZE_MAX;
     listeners_[i]->SetMostConnections(std::min(config.max_connections, own),
                                       config.max_connections_per_ip);
+    listeners_[i]->SetOverrides(ConnectionOverrides::Parse(config.connection_overrides).limits);
+    if (i < config.listeners.size())
+      listeners_[i]->SetConnectionRate(config.listeners[i].max_connection_rate);
   }
+  rates_.window = {config.quota_samples, config.quota_sample};
+  rates_.broker.per_second = config.max_connection_rate;
+}
+
+void BrokerListeners::OnQuotasChanged(const ImagePtr& image) {
+  quotas_.SetImage(image);
+  rates_.rate_of = [image](const std::string& address) { return QuotaOfAddress(*image, address); };
+  const auto is_affected = [&image](const ConnectionInfo& connection) {
+    return !connection.quota.Get<QuotaMeter>().HasLimitsOf(*image, connection);
+  };
+  for (const auto& listener : listeners_) listener->Unmute(is_affected);
 }
 
 int32_t BrokerListeners::Disconnect(const std::string& principal, uint64_t except,
@@ -195,6 +215,9 @@ void BrokerListeners::Read(BrokerReadings* out) const {
     out->listeners.push_back(
         {replication_listener_->name(), replication_listener_->connection_count()});
   }
+  quotas_.Read(out);
+  out->delayed_connections = rates_.delayed;
+  out->rejected_connections = rates_.rejected;
   out->request_bytes = static_cast<int64_t>(request_bytes());
   out->request_bytes_max = static_cast<int64_t>(request_bytes_max());
 }

@@ -14,6 +14,7 @@
 #include "broker/control/broker_config.h"
 #include "broker/control/broker_lifecycle.h"
 #include "broker/net/kafka_listener.h"
+#include "broker/quota/client_quotas.h"
 #include "broker/readings/broker_readings.h"
 
 namespace quorate {
@@ -34,6 +35,9 @@ class BrokerListeners {
   void FillEndpoints(BrokerRegistration* out) const;
   // Applies the limits of `config` to new client connections.
   void SetConnectionLimits(const BrokerConfig& config);
+  // Applies new quotas, and resumes the paused clients whose quotas have changed.
+  void OnQuotasChanged(const ImagePtr& image);
+  ClientQuotas& quotas() { return quotas_; }
   // As KafkaListener::Disconnect, for all client listeners.
   int32_t Disconnect(const std::string& principal, uint64_t except, bool only_count);
   // As KafkaListener::Stop, for all listeners. REQUIRES: Start succeeded.
@@ -59,6 +63,8 @@ class BrokerListeners {
   RequestMemory produce_memory_;
   RequestMemory other_memory_;
   RequestMemory replication_memory_;
+  SharedConnectionRates rates_;
+  ClientQuotas quotas_;
   std::vector<std::unique_ptr<KafkaListener>> listeners_;  // in the order of config_.listeners
   std::unique_ptr<KafkaListener> replication_listener_;
 };

@@ -1,5 +1,9 @@
 #include "broker/broker_security.h"
 
+#include <algorithm>
+#include <optional>
+
+#include "absl/strings/escaping.h"
 #include "broker/broker.h"
 #include "broker/mistaken_authorizer.h"
 
@@ -14,7 +18,7 @@ std::unique_ptr<Authorizer> NewAuthorizer(const AuthorizerSettings& settings,
 }
 
 Logins::Env LoginsEnv(const BrokerEnv& broker, const BrokerConfig& config, const ImageView* images,
-                      Audit* audit) {
+                      const DelegationTokens* tokens, Audit* audit) {
   Logins::Env env;
   env.loop = broker.loop;
   env.pool = broker.login_pool != nullptr ? broker.login_pool : broker.pool;
@@ -28,6 +32,17 @@ Logins::Env LoginsEnv(const BrokerEnv& broker, const BrokerConfig& config, const
     }
     return nullptr;
   };
+  env.find_token = [tokens, loop = broker.loop,
+                    accepts_expired = broker.bugs.requests.accept_expired_tokens](
+                       std::string_view id) -> std::optional<TokenCredential> {
+    const auto found = tokens->all().find(id);
+    if (found == tokens->all().end()) return std::nullopt;
+    Millis left(found->second.expiry_ms() - loop->clock().WallNow());
+    if (accepts_expired) left = std::max(left, Millis(1000));
+    if (left <= Millis(0)) return std::nullopt;
+    return TokenCredential{found->second.owner(), absl::Base64Escape(tokens->HmacOf(id)),
+                           std::min<Millis>(left, std::chrono::years(100))};
+  };
   env.disguise = config.cluster_id;
   env.audit = audit;
   return env;
@@ -39,6 +54,7 @@ BrokerSecurity::BrokerSecurity(const BrokerEnv& env, const BrokerConfig& config,
                                const ImageView* images)
     : audit_(env.loop),
       authorizer_(NewAuthorizer(config.authorizer, env.bugs.acls, images, &audit_)),
-      logins_(LoginsEnv(env, config, images, &audit_)) {}
+      tokens_(config.token_secret_key),
+      logins_(LoginsEnv(env, config, images, &tokens_, &audit_)) {}
 
 }  // namespace quorate

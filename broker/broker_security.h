@@ -5,6 +5,7 @@
 
 #include "broker/auth/audit.h"
 #include "broker/auth/authorizer.h"
+#include "broker/auth/delegation_tokens.h"
 #include "broker/auth/logins.h"
 
 namespace quorate {
@@ -22,11 +23,13 @@ class BrokerSecurity {
 
   Audit& audit() { return audit_; }
   Authorizer& authorizer() { return *authorizer_; }
+  DelegationTokens& tokens() { return tokens_; }
   Logins& logins() { return logins_; }
 
  private:
   Audit audit_;
   const std::unique_ptr<Authorizer> authorizer_;
+  DelegationTokens tokens_;
   Logins logins_;
 };
 

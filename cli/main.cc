@@ -40,6 +40,8 @@ int Run(const std::vector<std::string>& words) {
   RegisterSecurityCommands(root);
   RegisterUserCommands(root);
   RegisterAclCommands(root);
+  RegisterTokenCommands(root);
+  RegisterQuotaCommands(root);
   RegisterChaosCommands(root);
   RegisterSimulateCommand(root);
   RegisterKafkaAcls(root);
@@ -48,7 +50,8 @@ int Run(const std::vector<std::string>& words) {
   for (const char* path :
        {"acl suggest", "user set", "user delete", "user disconnect", "security init", "topic trim",
         "topic restore", "why client", "why group", "cluster down", "transaction abort-hanging",
-        "quorum remove-voter", "kafka-acls", "kafka-reassign-partitions"}) {
+        "quorum remove-voter", "quota set", "quota unset", "token create", "token renew",
+        "token expire", "kafka-acls", "kafka-reassign-partitions"}) {
     line.RejectEmptyValues(path);
   }
   for (const char* path : {"acl add", "acl remove"}) line.RejectEmptyValues(path, {"--host"});

@@ -25,6 +25,25 @@ constexpr std::array<TrafficMetric, 8> kTraffic = {{
     {"failedfetchrequests", &TopicTraffic::failed_reads, "Reads of logs that cannot be read"},
 }};
 
+void WriteQuotas(const BrokerReadings& broker, MetricsText* out) {
+  out->Begin("quorate_quota_throttle_seconds_total", kCounter,
+             "Time for which quotas have paused connections.");
+  for (const ThrottleReading& one : broker.throttle_totals)
+    out->AddReal(Label("quota", one.quota), InSeconds(one.time));
+  out->Begin("quorate_client_throttle_seconds_total", kCounter,
+             "The same for up to 100 recently throttled clients.");
+  for (const ThrottleReading& one : broker.throttled_clients)
+    out->AddReal(Label("quota", one.quota) + "," + Label("user", one.user) + "," +
+                     Label("client_id", one.client_id),
+                 InSeconds(one.time));
+  out->One("quorate_quota_accounts", kGauge, "Users and client ids whose rates are measured.",
+           broker.quota_accounts);
+  out->One("quorate_connections_delayed_total", kCounter,
+           "Times that a connection waited for a connection rate.", broker.delayed_connections);
+  out->One("quorate_connections_rate_rejected_total", kCounter,
+           "Connections closed for exceeding a connection rate.", broker.rejected_connections);
+}
+
 void WriteAudit(const AuditCounts& audit, MetricsText* out) {
   const auto add = [&](const char* outcome, int64_t AuditCounts::OfListener::*count,
                        const char* help) {
@@ -110,6 +129,7 @@ void WriteBroker(const BrokerReadings& broker, MetricsText* out) {
              static_cast<int64_t>(listener.connections));
   }
   WriteAudit(broker.audit, out);
+  WriteQuotas(broker, out);
   out->Begin("kafka_server_delayedoperationpurgatory_purgatorysize", kGauge,
              "Requests that wait for records.");
   out->Add(Label("delayedOperation", "Fetch"), broker.parked_fetches);

@@ -60,6 +60,14 @@ struct ControllerConfig {
   // Partitions that one CreateTopics or CreatePartitions call may create.
   int32_t max_partitions_per_request = 10000;
   int32_t producer_id_block = 1000;
+
+  // The window of controller_mutation_rate.
+  int32_t quota_samples = 11;
+  Micros quota_sample = std::chrono::seconds(1);
+  // Of delegation tokens.
+  int64_t token_renew_period_ms = 86'400'000;
+  int64_t token_max_lifetime_ms = 604'800'000;
+  Micros token_check_interval = std::chrono::hours(1);
   // How many operations may wait for their commit. If there are more, requests of clients are
   // refused with REQUEST_TIMED_OUT, and only those of brokers continue.
   size_t max_waiting = 10000;

@@ -171,6 +171,8 @@ const std::map<std::string, ControllerService::Method>& ControllerService::Metho
       {"Controller.ReplaceConfigs", MethodFor(Guard::kClient, &ControllerService::ReplaceConfigs)},
       {"Controller.AlterUsers", MethodFor(Guard::kClient, &ControllerService::AlterUsers)},
       {"Controller.AlterAcls", MethodFor(Guard::kClient, &ControllerService::AlterAcls)},
+      {"Controller.AlterQuotas", MethodFor(Guard::kClient, &ControllerService::AlterQuotas)},
+      {"Controller.AlterToken", MethodFor(Guard::kClient, &ControllerService::AlterToken)},
       {"Controller.DescribeQuorum", &ControllerService::DescribeQuorum},
       {"Controller.ChangeVoters", &ControllerService::ChangeVoters}};
   return *methods;
@@ -267,6 +269,7 @@ void ControllerService::Heartbeat(std::unique_ptr<RpcCall> call) {
   c_.leases_.Touch(id, epoch);
   c_.time_.Hear(id, request);
   c_.KeepTime();
+  c_.MaybeExpireTokens();
   ChangeSet changes = c_.writes_.Begin();
   const std::string reason = FollowHeartbeat(request, &changes);
   const auto answer = [clock = c_.clock_, own_clock = c_.config_.bugs.leave_clocks_alone,

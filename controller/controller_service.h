@@ -15,6 +15,7 @@
 #include "absl/status/statusor.h"
 #include "base/rpc.h"
 #include "controller/quorum_controller.h"
+#include "controller/quota_control.h"
 #include "metadata/cause.h"
 #include "proto/quorate/controller.pb.h"
 #include "proto/quorate/markers.pb.h"
@@ -69,6 +70,11 @@ class ControllerService {
   Outcome ReplaceConfigs(const pb::AlterConfigsRequest&, ChangeSet*, pb::AlterConfigsResponse*);
   Outcome AlterUsers(const pb::AlterUsersRequest&, ChangeSet*, pb::AlterUsersResponse*);
   Outcome AlterAcls(const pb::AlterAclsRequest&, ChangeSet*, pb::AlterAclsResponse*);
+  Outcome AlterQuotas(const pb::AlterQuotasRequest&, ChangeSet*, pb::AlterQuotasResponse*);
+  Outcome AlterToken(const pb::AlterTokenRequest&, ChangeSet*, pb::AlterTokenResponse*);
+  MutationBudget BudgetOf(const pb::CallerHeader& caller, bool validate_only);
+  // ERRORS: UNSUPPORTED_VERSION during an upgrade.
+  absl::Status RequireQuotasLevel(ChangeSet* changes);
 
   // The calls that take other steps than an operation does.
   void Session(std::unique_ptr<RpcCall> call);

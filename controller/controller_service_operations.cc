@@ -12,6 +12,10 @@
 #include "controller/controller_service.h"
 #include "controller/marker_debts.h"
 #include "controller/producer_ids.h"
+#include "controller/token_control.h"
+#include "metadata/features.h"
+#include "metadata/kinds.h"
+#include "metadata/quotas.h"
 #include "proto/kafka/status_to_error.h"
 
 namespace quorate {
@@ -97,7 +101,8 @@ ControllerService::Outcome ControllerService::AllocateProducerIds(
 ControllerService::Outcome ControllerService::CreateTopics(const pb::CreateTopicsRequest& request,
                                                            ChangeSet* changes,
                                                            pb::CreateTopicsResponse* response) {
-  c_.topics_.Create(request, changes, response);
+  c_.topics_.Create(request, changes, response,
+                    BudgetOf(request.caller(), request.validate_only()));
   return Purpose{
       "CreateTopics",
       (request.automatic() ? "created on first use: " : "asked for: ") + NamesOf(request.topics()),
@@ -107,7 +112,7 @@ ControllerService::Outcome ControllerService::CreateTopics(const pb::CreateTopic
 ControllerService::Outcome ControllerService::DeleteTopics(const pb::DeleteTopicsRequest& request,
                                                            ChangeSet* changes,
                                                            pb::DeleteTopicsResponse* response) {
-  c_.topics_.Delete(request, changes, response);
+  c_.topics_.Delete(request, changes, response, BudgetOf(request.caller(), false));
   return Purpose{"DeleteTopics", "asked for: " + NamesOf(response->topics())};
 }
 
@@ -135,7 +140,8 @@ ControllerService::Outcome ControllerService::SettleMarkers(const pb::SettleMark
 ControllerService::Outcome ControllerService::CreatePartitions(
     const pb::CreatePartitionsRequest& request, ChangeSet* changes,
     pb::CreatePartitionsResponse* response) {
-  c_.topics_.AddPartitions(request, changes, response);
+  c_.topics_.AddPartitions(request, changes, response,
+                           BudgetOf(request.caller(), request.validate_only()));
   return Purpose{"CreatePartitions", "asked for: " + NamesOf(request.topics()),
                  request.validate_only()};
 }
@@ -229,6 +235,45 @@ ControllerService::Outcome ControllerService::AlterAcls(const pb::AlterAclsReque
   const bool adds = request.added_size() > 0;
   return Purpose{adds ? "CreateAcls" : "DeleteAcls",
                  adds ? "ACLs were created" : "ACLs were deleted"};
+}
+
+MutationBudget ControllerService::BudgetOf(const pb::CallerHeader& caller, bool validate_only) {
+  if (!HasQuotas(c_.speculative())) return {};
+  return c_.topics_.quotas().BudgetOf(c_.speculative(), caller, validate_only, c_.loop_->Now());
+}
+
+absl::Status ControllerService::RequireQuotasLevel(ChangeSet* changes) {
+  c_.upgrade_.MaybeRaise(kQuotasLevel, c_.quorum_->Status(), c_.loop_->Now(), changes);
+  if (FeatureLevel(changes->image(), kMetadataLevelFeature, 0) >= kQuotasLevel)
+    return absl::OkStatus();
+  return kafka::KafkaStatus(kafka::KafkaError::kUnsupportedVersion,
+                            "the previous version has no quotas and delegation tokens: upgrade and "
+                            "start every node, then run `quorate upgrade finish`");
+}
+
+ControllerService::Outcome ControllerService::AlterQuotas(const pb::AlterQuotasRequest& request,
+                                                          ChangeSet* changes,
+                                                          pb::AlterQuotasResponse*) {
+  Q_RETURN_IF_ERROR(RequireQuotasLevel(changes));
+  Q_RETURN_IF_ERROR(AlterQuotaEntries(request, changes));
+  return Purpose{"AlterClientQuotas", "quotas were changed", request.validate_only()};
+}
+
+ControllerService::Outcome ControllerService::AlterToken(const pb::AlterTokenRequest& request,
+                                                         ChangeSet* changes,
+                                                         pb::AlterTokenResponse* response) {
+  Q_RETURN_IF_ERROR(RequireQuotasLevel(changes));
+  // The broker retries.
+  if (!c_.clock_->Read())
+    return kafka::KafkaStatus(kafka::KafkaError::kNotController,
+                              "the cluster time is not known yet");
+  Q_ASSIGN_OR_RETURN(
+      *response->mutable_token(),
+      AlterTokenEntry(request, c_.config_, c_.clock_->WallNow(), *c_.random_, changes));
+  const std::string verb = request.operation() == pb::AlterTokenRequest::CREATE  ? "Create"
+                           : request.operation() == pb::AlterTokenRequest::RENEW ? "Renew"
+                                                                                 : "Expire";
+  return Purpose{verb + "DelegationToken", "asked for: token " + response->token().token_id()};
 }
 
 }  // namespace quorate

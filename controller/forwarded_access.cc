@@ -16,6 +16,7 @@ absl::Status ForwardedAccess::Require(AclOperation operation, ResourceType type,
   return kafka::KafkaStatus(
       type == ResourceType::kTopic   ? kafka::KafkaError::kTopicAuthorizationFailed
       : type == ResourceType::kGroup ? kafka::KafkaError::kGroupAuthorizationFailed
+      : type == ResourceType::kUser  ? kafka::KafkaError::kDelegationTokenAuthorizationFailed
                                      : kafka::KafkaError::kClusterAuthorizationFailed,
       absl::StrFormat("controller %d denies %s to %s, although broker %d allows it: give all nodes "
                       "the same authorizer settings and super.users",
@@ -81,6 +82,13 @@ absl::Status ForwardedAccess::Check(const pb::AlterConfigsRequest& request) cons
 
 absl::Status ForwardedAccess::Check(const pb::UpgradeRequest& request) const {
   return OnCluster(request.finish() ? AclOperation::kAlter : AclOperation::kDescribe);
+}
+
+absl::Status ForwardedAccess::Check(const pb::AlterTokenRequest& request) const {
+  const std::string& owner = request.token().owner();
+  if (request.operation() != pb::AlterTokenRequest::CREATE || owner == caller_.principal())
+    return absl::OkStatus();
+  return Require(AclOperation::kCreateTokens, ResourceType::kUser, owner);
 }
 
 }  // namespace quorate

@@ -34,6 +34,10 @@ class ForwardedAccess {
   absl::Status Check(const pb::CreatePartitionsRequest& request) const;
   absl::Status Check(const pb::AlterConfigsRequest& request) const;
   absl::Status Check(const pb::UpgradeRequest& request) const;
+  absl::Status Check(const pb::AlterTokenRequest& request) const;
+  absl::Status Check(const pb::AlterQuotasRequest&) const {
+    return OnCluster(AclOperation::kAlterConfigs);
+  }
   absl::Status Check(const pb::ListMovesRequest&) const {
     return OnCluster(AclOperation::kDescribe);
   }

@@ -11,8 +11,10 @@
 #include "base/fault_point.h"
 #include "controller/access_control.h"
 #include "controller/controller_service.h"
+#include "controller/token_control.h"
 #include "metadata/cluster_time.h"
 #include "metadata/deleted_topics.h"
+#include "metadata/kinds.h"
 #include "proto/kafka/status_to_error.h"
 
 namespace quorate {
@@ -262,6 +264,15 @@ void QuorumController::ElectPreferred(Term term) {
     }
   }
   SchedulePreferredElection();
+}
+
+void QuorumController::MaybeExpireTokens() {
+  if (!HasEntryOfKind(committed(), pb::MetadataRecord::kDelegationToken)) return;
+  if (loop_->Now() < next_token_check_ || !clock_->Read()) return;
+  next_token_check_ = loop_->Now() + config_.token_check_interval;
+  ChangeSet changes = writes_.Begin();
+  RemoveExpiredTokens(clock_->WallNow(), &changes);
+  if (!changes.empty()) CommitOwn(std::move(changes), "token-expired", "delegation tokens expired");
 }
 
 }  // namespace quorate

@@ -79,6 +79,7 @@ class QuorumController final : public MetadataListener, public CommitFollower {
 
   // Keeps the time of this node's clock right, and notes jumps in the metadata log.
   void KeepTime();
+  void MaybeExpireTokens();
   void OnBrokerLost(NodeId broker, BrokerEpoch epoch, BrokerLeases::Reason reason);
   // Sets the timer that removes deleted topics when their time is over.
   void ScheduleExpiry(Micros at_least);
@@ -117,6 +118,8 @@ class QuorumController final : public MetadataListener, public CommitFollower {
   UpgradeControl upgrade_;
   RescueControl rescue_;
   BrokerLeases leases_;
+
+  MonoTime next_token_check_;
   absl::Status failure_;
   NodeId predecessor_ = kNoNode;  // the last other node known to have led the quorum
   TimerId preferred_timer_ = TimerId::kNone;

@@ -163,7 +163,7 @@ int64_t TopicControl::AskedPartitions(const pb::CreateTopicsRequest_Topic& topic
 }
 
 void TopicControl::Create(const pb::CreateTopicsRequest& request, ChangeSet* changes,
-                          pb::CreateTopicsResponse* response) {
+                          pb::CreateTopicsResponse* response, MutationBudget budget) {
   const std::map<std::string, int> counts = CountNames(request);
   const bool too_many = request.topics_size() > config_.max_partitions_per_request;
   const int64_t before = changes->image().partition_count();
@@ -184,11 +184,12 @@ void TopicControl::Create(const pb::CreateTopicsRequest& request, ChangeSet* cha
         too_many || made + AskedPartitions(topic) > config_.max_partitions_per_request
             ? TooManyPartitions(config_.max_partitions_per_request)
             : CreateOne(topic, &collisions, changes, out);
-    if (status.ok()) status = EndTopic(mark, changes);
+    if (status.ok()) status = EndTopic(topic.name(), mark, &budget, changes);
     if (status.ok()) collisions.Add(topic.name());
     if (!status.ok()) out->clear_topic_id();
     ReportError(status, out);
   }
+  response->set_throttle_time_ms(budget.throttle_time_ms());
 }
 
 absl::Status TopicControl::CreateOne(const pb::CreateTopicsRequest_Topic& topic,
@@ -341,7 +342,8 @@ void TopicControl::AddPartitionRecords(const Uuid& topic_id, int32_t first,
   }
 }
 
-absl::Status TopicControl::EndTopic(const ChangeSet::Mark& before, ChangeSet* changes) const {
+absl::Status TopicControl::EndTopic(std::string_view topic, const ChangeSet::Mark& before,
+                                    MutationBudget* budget, ChangeSet* changes) const {
   if (changes->open_unit_bytes() > max_batch_bytes_) {
     const size_t bytes = changes->open_unit_bytes();
     changes->RollBack(before);
@@ -350,12 +352,14 @@ absl::Status TopicControl::EndTopic(const ChangeSet::Mark& before, ChangeSet* ch
                                        "ask for fewer partitions at once",
                                        bytes, max_batch_bytes_));
   }
-  changes->EndUnit();
-  return absl::OkStatus();
+  absl::Status charged =
+      budget->Charge(topic, changes->image().partition_count() - before.image.partition_count());
+  charged.ok() ? changes->EndUnit() : changes->RollBack(before);
+  return charged;
 }
 
 void TopicControl::Delete(const pb::DeleteTopicsRequest& request, ChangeSet* changes,
-                          pb::DeleteTopicsResponse* response) {
+                          pb::DeleteTopicsResponse* response, MutationBudget budget) {
   for (const auto& topic : request.topics()) {
     auto* out = response->add_topics();
     out->set_name(topic.name());
@@ -373,6 +377,10 @@ void TopicControl::Delete(const pb::DeleteTopicsRequest& request, ChangeSet* cha
       ReportError(
           KafkaStatus(by_id ? KafkaError::kUnknownTopicId : KafkaError::kUnknownTopicOrPartition),
           out);
+    } else if (const absl::Status charged =
+                   budget.Charge(found->name, static_cast<int64_t>(found->partitions.size()));
+               !charged.ok()) {
+      ReportError(charged, out);
     } else {
       out->set_name(found->name);
       out->set_topic_id(found->id.ToBytes());
@@ -383,10 +391,11 @@ void TopicControl::Delete(const pb::DeleteTopicsRequest& request, ChangeSet* cha
       changes->EndUnit();
     }
   }
+  response->set_throttle_time_ms(budget.throttle_time_ms());
 }
 
 void TopicControl::AddPartitions(const pb::CreatePartitionsRequest& request, ChangeSet* changes,
-                                 pb::CreatePartitionsResponse* response) {
+                                 pb::CreatePartitionsResponse* response, MutationBudget budget) {
   const std::map<std::string, int> counts = CountNames(request);
   const int64_t before = changes->image().partition_count();
   directories_.emplace(&lookup_);
@@ -399,9 +408,10 @@ void TopicControl::AddPartitions(const pb::CreatePartitionsRequest& request, Cha
     const int64_t left = config_.max_partitions_per_request - made;
     absl::Status status =
         counts.at(topic.name()) > 1 ? TwiceInRequest() : AddTo(topic, left, changes);
-    if (status.ok()) status = EndTopic(mark, changes);
+    if (status.ok()) status = EndTopic(topic.name(), mark, &budget, changes);
     ReportError(status, out);
   }
+  response->set_throttle_time_ms(budget.throttle_time_ms());
 }
 
 absl::Status TopicControl::AddTo(const pb::CreatePartitionsRequest_Topic& topic, int64_t left,

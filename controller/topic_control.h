@@ -18,6 +18,7 @@
 #include "controller/change_set.h"
 #include "controller/controller_config.h"
 #include "controller/directory_choice.h"
+#include "controller/quota_control.h"
 #include "raft/metadata_quorum.h"
 
 namespace quorate {
@@ -58,11 +59,12 @@ class TopicControl {
   // Each fills one response entry per topic, in the request's order; if an entry has no error, its
   // change is in `changes`.
   void Create(const pb::CreateTopicsRequest& request, ChangeSet* changes,
-              pb::CreateTopicsResponse* response);
+              pb::CreateTopicsResponse* response, MutationBudget budget = {});
   void Delete(const pb::DeleteTopicsRequest& request, ChangeSet* changes,
-              pb::DeleteTopicsResponse* response);
+              pb::DeleteTopicsResponse* response, MutationBudget budget = {});
   void AddPartitions(const pb::CreatePartitionsRequest& request, ChangeSet* changes,
-                     pb::CreatePartitionsResponse* response);
+                     pb::CreatePartitionsResponse* response, MutationBudget budget = {});
+  MutationQuotas& quotas() { return quotas_; }
 
  private:
   class Collisions;
@@ -83,8 +85,9 @@ class TopicControl {
   // higher than those of a deleted topic with the same name.
   void AddPartitionRecords(const Uuid& topic_id, int32_t first,
                            const std::vector<ReplicaList>& partitions, ChangeSet* changes);
-  // Ends the unit, or rolls it back if it exceeds a batch.
-  absl::Status EndTopic(const ChangeSet::Mark& before, ChangeSet* changes) const;
+  // Ends the unit, or rolls it back if it exceeds a batch or the budget.
+  absl::Status EndTopic(std::string_view topic, const ChangeSet::Mark& before,
+                        MutationBudget* budget, ChangeSet* changes) const;
 
   const ControllerConfig& config_;
   const DeletedTopicsControl& deleted_;
@@ -92,6 +95,7 @@ class TopicControl {
   const MetadataQuorum& quorum_;
   const PartitionLookup& lookup_;
   const size_t max_batch_bytes_;
+  MutationQuotas quotas_{QuotaWindow{config_.quota_samples, config_.quota_sample}};
   // For the present request.
   std::optional<DirectoryChoice> directories_;
   std::map<std::string, LeaderEpoch> last_epochs_;  // LastEpochsOfDeleted

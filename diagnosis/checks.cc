@@ -12,6 +12,7 @@
 #include "diagnosis/first_use_findings.h"
 #include "diagnosis/log_findings.h"
 #include "diagnosis/quorum_findings.h"
+#include "diagnosis/quota_checks.h"
 #include "metadata/config/config_text.h"
 #include "metadata/partition_recovery.h"
 
@@ -159,6 +160,7 @@ WhyFindings MetadataFindings(const Troubles& troubles) {
 CheckResults CheckNodes(BrokerClients& clients, const MetadataImage& image, bool has_controller) {
   CheckResults out;
   CheckMachines(clients, &out);
+  AddFindings(DifferentTokenKeys(clients), &out.findings);
   if (has_controller) {
     AddFindings(WhyHangingTransactions(clients, image, "", &out.missing), &out.findings);
     AddFindings(WhyCannotBegin(clients, image, &out.missing), &out.findings);

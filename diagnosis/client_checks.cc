@@ -19,6 +19,7 @@
 #include "diagnosis/group_findings.h"
 #include "diagnosis/group_progress.h"
 #include "diagnosis/lacking_rights.h"
+#include "diagnosis/quota_checks.h"
 #include "diagnosis/troubles.h"
 #include "history/moment.h"
 #include "history/past_answers.h"
@@ -149,6 +150,7 @@ WhyFindings WhyClient(const absl::StatusOr<MetadataPast*>& past, BrokerClients& 
                       std::vector<std::string>* missing) {
   WhyFindings findings = DeniedRequests(clients, client, missing);
   Traces traces;
+  traces.words = QuotaNotes(clients, {client}, /*only_throttled=*/false).Take(missing);
   for (const ClientTrouble& trouble : SumUp(AskIncidents(clients, kDayMs, missing))) {
     if (!trouble.Concerns(client)) {
       if (!trouble.Client().empty()) traces.others.insert(trouble.Client());

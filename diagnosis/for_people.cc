@@ -13,7 +13,9 @@ int RankOf(const PartChange& change) {
   const std::vector<std::string>& parts = change.path.parts();
   if (parts[0] == "configs") return 0;
   if (parts[0] == "topics") return parts.size() == 2 ? 1 : 4;
-  if (parts[0] == "acl" || parts[0] == "user_credential" || parts[0] == "drain") return 2;
+  if (parts[0] == "acl" || parts[0] == "user_credential" || parts[0] == "drain" ||
+      parts[0] == "quota" || parts[0] == "delegation_token")
+    return 2;
   return parts[0] == "brokers" ? 3 : 5;
 }
 

@@ -16,6 +16,7 @@
 #include "diagnosis/group_findings.h"
 #include "diagnosis/group_progress.h"
 #include "diagnosis/offset_changes.h"
+#include "diagnosis/quota_checks.h"
 #include "diagnosis/reconciliation_findings.h"
 #include "history/past_answers.h"
 
@@ -213,6 +214,16 @@ WhyFindings CheckSelected(BrokerClients& clients, std::vector<WatchedGroup> grou
   return findings;
 }
 
+void AddThrottledMembers(BrokerClients& clients, const GroupView& group,
+                         std::vector<std::string>* words) {
+  std::set<std::string> ids;
+  for (const GroupMemberView& member : group.members) ids.insert(member.client_id);
+  if (ids.empty()) return;
+  for (std::string& note : QuotaNotes(clients, ids, /*only_throttled=*/true)
+                               .IgnoreGaps("a group's owner may lack the ACL for quotas"))
+    words->push_back(std::move(note));
+}
+
 }  // namespace
 
 CheckResults CheckGroups(BrokerClients& clients,
@@ -348,6 +359,7 @@ absl::StatusOr<WhyFindings> WhyGroup(BrokerClients& clients, const std::string& 
   }
   if (!now.members.empty()) AddMeanwhile(now, &findings);
   for (std::string& note : AwayMemberNotes(now)) words->push_back(std::move(note));
+  AddThrottledMembers(clients, now, words);
   AddFindings(FindEmptySubscriptions(clients, now).Take(missing), &findings);
   AddLost(now, &findings);
   AddOffsetsBeyondEnd(now, &findings);

@@ -142,7 +142,9 @@ RefusalWords OfFault(pb::Refusal::Fault fault) {
   switch (fault) {
     case pb::Refusal::TOO_MANY:
       return {kHarm, "", "there are too many connections",
-              "a larger max.connections or max.connections.per.ip, or a client that opens fewer"};
+              "a larger max.connections or max.connections.per.ip, or a client that opens fewer; "
+              "also check max.connections.per.ip.overrides, max.connection.creation.rate and the "
+              "address's connection_creation_rate"};
     case pb::Refusal::TLS:
       return {kHarm, "", "it speaks TLS, and this port does not",
               "security.protocol=PLAINTEXT instead of SSL, or SASL_PLAINTEXT instead of SASL_SSL, "

@@ -12,6 +12,7 @@
 #include "absl/strings/str_join.h"
 #include "history/access_words.h"
 #include "metadata/kinds.h"
+#include "metadata/quotas.h"
 #include "metadata/secrets.h"
 #include "proto/quorate/metadata.pb.h"
 
@@ -88,6 +89,17 @@ Fields FieldsOf(const BrokerImage& broker) {
 
 Fields FieldsOf(const std::string& value) { return {{"value", "", value}}; }
 
+Fields FieldsOf(const pb::QuotaRecord& record) {
+  Fields fields;
+  const QuotaValues values = QuotaValuesOf(record);
+  for (size_t i = 0; i < values.size(); ++i) {
+    const std::string name(kQuotaKeys[i]);
+    const bool is_set = values[i] > 0;
+    fields.push_back({name, name, is_set ? QuotaValueText(values[i]) : "unset", /*minor=*/!is_set});
+  }
+  return fields;
+}
+
 Fields FieldsOf(const pb::DeletedTopicRecord& topic) {
   return {{"name", "topic", topic.name()},
           {"partitions", "partitions", int64_t{topic.partitions_size()}},
@@ -102,6 +114,7 @@ Fields FieldsOfEntry(const EntryKey& key, std::string bytes) {
   // Replay parsed it, but what only a later version knows is blanked as well.
   if (!record.ParseFromString(bytes)) return {};
   if (record.has_deleted_topic()) return FieldsOf(record.deleted_topic());
+  if (record.has_quota()) return FieldsOf(record.quota());
   const auto& message = record.GetReflection()->GetMessage(record, KindField(key));
   const auto* reflection = message.GetReflection();
   Fields fields;
@@ -109,7 +122,9 @@ Fields FieldsOfEntry(const EntryKey& key, std::string bytes) {
     const FieldDescriptor* field = message.GetDescriptor()->field(i);
     const std::string& name = field->name();
     if (IsSecret(field) || name == "gone") continue;  // what is gone has no entry
-    if (field->is_repeated() || field->cpp_type() == FieldDescriptor::CPPTYPE_MESSAGE) {
+    if (record.has_delegation_token() && field->is_repeated()) {
+      fields.push_back({name, name, absl::StrJoin(record.delegation_token().renewers(), ",")});
+    } else if (field->is_repeated() || field->cpp_type() == FieldDescriptor::CPPTYPE_MESSAGE) {
       fields.push_back({name, name, message.ShortDebugString()});
     } else if (field->cpp_type() == FieldDescriptor::CPPTYPE_INT32) {
       fields.push_back({name, name, int64_t{reflection->GetInt32(message, field)}});

@@ -7,6 +7,7 @@
 #include "metadata/cluster_time.h"
 #include "metadata/features.h"
 #include "metadata/owed_markers.h"
+#include "metadata/quotas.h"
 #include "metadata/users.h"
 
 namespace quorate {
@@ -45,6 +46,12 @@ constexpr Kind kKinds[] = {
      [](const Record& record) { return record.disks().disks().empty(); }, kDisksLevel},
     {Record::kRescue, [](const Record&) { return std::string(kLastRescueKey); },
      [](const Record&) { return false; }, kQuarantineLevel},
+    {Record::kQuota, [](const Record& record) { return QuotaEntity::Of(record.quota()).Key(); },
+     [](const Record& record) { return QuotaValuesOf(record.quota()) == QuotaValues(); },
+     kQuotasLevel},
+    {Record::kDelegationToken,
+     [](const Record& record) { return record.delegation_token().token_id(); },
+     [](const Record& record) { return record.delegation_token().gone(); }, kQuotasLevel},
 };
 
 }  // namespace
@@ -88,6 +95,19 @@ bool IsAvailable(const MetadataImage& image, const Feature& feature) {
 
 int32_t FinalizedLevel(const MetadataImage& image, const Feature& feature) {
   return IsAvailable(image, feature) ? FeatureLevel(image, feature.name, feature.finalized) : 0;
+}
+
+std::vector<Record> EntriesOfKind(const MetadataImage& image, Record::RecordCase kind) {
+  std::vector<Record> records;
+  for (auto it = image.entries().LowerBound(EntryKey{kind, ""});
+       it != image.entries().end() && it->first.kind == kind; ++it)
+    records.push_back(ParseEntry(it->second));
+  return records;
+}
+
+bool HasEntryOfKind(const MetadataImage& image, Record::RecordCase kind) {
+  const auto first = image.entries().LowerBound(EntryKey{kind, ""});
+  return first != image.entries().end() && first->first.kind == kind;
 }
 
 }  // namespace quorate

@@ -16,6 +16,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "metadata/levels.h"
 #include "metadata/metadata_image.h"
@@ -51,5 +52,11 @@ pb::MetadataRecord ParseEntry(const std::string& bytes);
 std::optional<pb::MetadataRecord> FindEntry(const MetadataImage& image,
                                             pb::MetadataRecord::RecordCase kind,
                                             std::string_view key);
+
+// The newest records of all entries of a kind, in the order of their keys.
+std::vector<pb::MetadataRecord> EntriesOfKind(const MetadataImage& image,
+                                              pb::MetadataRecord::RecordCase kind);
+
+bool HasEntryOfKind(const MetadataImage& image, pb::MetadataRecord::RecordCase kind);
 
 }  // namespace quorate

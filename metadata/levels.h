@@ -34,12 +34,14 @@ inline constexpr int32_t kQuarantineLevel = 9;
 inline constexpr int32_t kHostRangesLevel = 10;
 // Consumer groups (KIP-848) and group configs. Versions below it see such a group as empty.
 inline constexpr int32_t kConsumerGroupsLevel = 11;
+// Client quotas and delegation tokens.
+inline constexpr int32_t kQuotasLevel = 12;
 
 // A log that needs this level, or a later one, does not rise to the next as soon as every node has
 // that: there is a way back first (controller/upgrade_control.h).
 inline constexpr int32_t kFirstLevelWithWayBack = kUsersLevel;
 
 // The level of this version: the last one above. Versions before levels existed have 0.
-constexpr int32_t MetadataLevel() { return kConsumerGroupsLevel; }
+constexpr int32_t MetadataLevel() { return kQuotasLevel; }
 
 }  // namespace quorate

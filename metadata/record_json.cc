@@ -62,6 +62,9 @@ std::string ValueText(const Message& message, const FieldDescriptor* field, int 
     case FieldDescriptor::CPPTYPE_INT64:
       return std::to_string(one ? r->GetInt64(message, field)
                                 : r->GetRepeatedInt64(message, field, index));
+    case FieldDescriptor::CPPTYPE_DOUBLE:
+      return absl::StrFormat("%.15g", one ? r->GetDouble(message, field)
+                                          : r->GetRepeatedDouble(message, field, index));
     case FieldDescriptor::CPPTYPE_BOOL:
       return (one ? r->GetBool(message, field) : r->GetRepeatedBool(message, field, index))
                  ? "true"

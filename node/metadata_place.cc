@@ -136,7 +136,7 @@ absl::StatusOr<std::vector<Found>> ChooseCopy(FileSystem& files, const ServerCon
         });
     if (logs.contains(remembered.first_batch)) {
       wanted = remembered.first_batch;
-    } else if (config.metadata_dir_is_set || latest == copies.begin()) {
+    } else if (config.metadata_dir_is_set() || latest == copies.begin()) {
       wanted = name(copies.front());
     } else {
       std::string all;
@@ -179,7 +179,7 @@ absl::StatusOr<MetadataPlace> FindMetadataPlace(FileSystem& files, const ServerC
   }
   if (holders.empty()) {
     // Formatted, and never started: the order of log.dirs may have changed since.
-    if (formatted && !config.metadata_dir_is_set && Has(config.log_dirs, *formatted)) {
+    if (formatted && !config.metadata_dir_is_set() && Has(config.log_dirs, *formatted)) {
       place.directory = *formatted;
     }
     return place;
@@ -209,7 +209,7 @@ absl::StatusOr<MetadataPlace> FindMetadataPlace(FileSystem& files, const ServerC
     holders = {copies.front().directory};
   }
   const std::string& at = holders.front();
-  if (config.metadata_dir_is_set && at != config.metadata_log_dir) {
+  if (config.metadata_dir_is_set() && at != config.metadata_log_dir) {
     return LiesElsewhere(files, config, at);
   }
   if (at != config.metadata_log_dir && !Has(config.log_dirs, at)) {

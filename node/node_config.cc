@@ -167,6 +167,8 @@ void FillBroker(const ServerConfig& config, const NodeIdentity& identity, Broker
         added.logins.sessions[mechanism] = std::min(Millis(*own), kLongestSession);
     }
     added.max_connections = ParseInteger(config.TextFor(listener.name, "max.connections")).value();
+    added.max_connection_rate = static_cast<int32_t>(
+        ParseInteger(config.TextFor(listener.name, "max.connection.creation.rate")).value());
   }
   broker->authorizer = MakeAuthorizerSettings(config);
   FillInternalListener(config, broker);
@@ -175,6 +177,10 @@ void FillBroker(const ServerConfig& config, const NodeIdentity& identity, Broker
   broker->log_directory_ids = LogDirectoryIds(config, identity);
   broker->metadata_seen = SeenBy(identity).committed.end;
   broker->static_configs = StaticConfigs(config);
+  broker->references = {config.references.begin(), config.references.end()};
+  broker->token_secret_key = config.Text("delegation.token.secret.key");
+  if (broker->token_secret_key.empty())
+    broker->token_secret_key = config.Text("delegation.token.master.key");
   broker->settings = &NodeSettings();
   if (broker->queued_max_request_bytes <= 0) broker->queued_max_request_bytes = INT64_MAX;
   if (broker->connections_max_idle <= Micros(0)) broker->connections_max_idle = kForEver;

@@ -96,6 +96,7 @@ absl::StatusOr<std::string> AnswerFromFiles(const OwnAnswers::Env& env,
       break;
     case Question::kReadRights:  // others answer these
     case Question::kDisconnectUser:
+    case Question::kDescribeTokenKey:
     case Question::kListClients:
     case Question::kListRevocations:
     case Question::kReadFlow:

@@ -311,7 +311,7 @@ TEST(ServerConfigTest, AWrongWordInAListOrChoiceStopsTheStart) {
 }
 
 TEST(ServerConfigTest, WhatAsksForProtectionStopsTheStartWithoutShowingItsValue) {
-  for (const char* asks : {"delegation.token.secret.key=geheim",
+  for (const char* asks : {"create.topic.policy.class.name=geheim",
                            "listener.name.plaintext.ssl.engine.factory.class=geheim",
                            "create.topic.policy.class.name=org.example.Policy"}) {
     const std::string error = ErrorOf(kCombined, {asks});
@@ -588,7 +588,7 @@ TEST(ServerConfigTest, OneFileMayAdvertiseTheListenersOfBothRoles) {
 
 TEST(ServerConfigTest, AValueThatSomebodyElseFillsInIsRefused) {
   ExpectContains(ErrorOf(kCombined, {"config.providers=env", "broker.rack=${env:RACK}"}),
-                 "write it out");
+                 "config.providers.env.class is not set");
   EXPECT_TRUE(Parse(kCombined, {"config.providers=env"}).config.ok());
 }
 

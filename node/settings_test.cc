@@ -117,6 +117,7 @@ std::string NodeWith(const std::vector<std::string>& settings) {
        {config->http_listener, config->metrics_listener, config->internal_listener}) {
     out << (place ? place->ToString() : "none") << "\n";
   }
+  out << std::get<BrokerConfig>(told).token_secret_key;
   for (const Endpoint& server : config->bootstrap_servers) out << server.ToString() << "\n";
   out << config->voters.size() << " " << config->log_dirs.front() << " " << config->metadata_log_dir
       << " " << std::get<CompactorOptions>(told).threads << " "
@@ -139,6 +140,8 @@ const std::map<std::string, Choice, std::less<>>& Choices() {
       {"auto.leader.rebalance.enable", {"false"}},
       {"cordoned.log.dirs", {"*"}},
       {"broker.id", {"2"}},
+      {"delegation.token.master.key", {"k"}},
+      {"delegation.token.secret.key", {"k"}},
       {"config.providers", {"env", {"broker.rack=${env:RACK}"}}},
       {"controller.listener.names", {"INSIDE"}},
       {"controller.quorum.bootstrap.servers", {"h:1"}},

@@ -31,8 +31,9 @@ struct BrokerListenerConfig {
   Endpoint advertised;  // port 0: the bound one
   // Who shows a certificate is called by these rules (ssl.principal.mapping.rules).
   PrincipalRules principals;
-  LoginSettings logins;               // of SASL listeners
-  size_t max_connections = SIZE_MAX;  // the broker's limit applies too
+  LoginSettings logins;                     // of SASL listeners
+  size_t max_connections = SIZE_MAX;        // the broker's limit applies too
+  int32_t max_connection_rate = INT32_MAX;  // the same
 };
 
 struct BrokerConfig {
@@ -62,6 +63,7 @@ struct BrokerConfig {
   // server.properties as read: keys that were set. Static part of topic configs and
   // DescribeConfigs.
   ConfigMap static_configs;
+  ConfigMap references;  // of those that a config provider has filled in
   // What is known of a broker's settings; lives as long as the program.
   const ConfigTable* settings = &ConfigTable::OfTopics();
 
@@ -71,6 +73,11 @@ struct BrokerConfig {
   Micros connections_max_idle = std::chrono::minutes(10);  // connections.max.idle.ms
   size_t max_connections = INT32_MAX;                      // max.connections, per listener
   size_t max_connections_per_ip = INT32_MAX;               // max.connections.per.ip
+  std::string connection_overrides;                        // max.connections.per.ip.overrides
+  int32_t max_connection_rate = INT32_MAX;                 // max.connection.creation.rate
+  int32_t quota_samples = 11;                              // quota.window.num
+  Micros quota_sample = std::chrono::seconds(1);           // quota.window.size.seconds
+  std::string token_secret_key;                            // delegation.token.secret.key
 
   // Topics.
   bool auto_create_topics = true;           // auto.create.topics.enable

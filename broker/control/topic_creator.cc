@@ -36,6 +36,7 @@ void TopicCreator::Create(const NewTopicSpec& spec, Done done) {
   pb::CreateTopicsRequest request;
   caller_.Fill(spec.asked_by, request.mutable_caller());
   request.set_automatic(true);
+  request.mutable_caller()->set_strict_quota(true);
   auto* topic = request.add_topics();
   topic->set_name(spec.name);
   topic->set_partitions(spec.partitions);
@@ -60,6 +61,8 @@ void TopicCreator::Create(const NewTopicSpec& spec, Done done) {
           return Finish(name, absl::InternalError("the controller's response has no topic"));
         }
         const auto error = kafka::ErrorFromCode(static_cast<int16_t>(response->topics(0).error()));
+        if (error == kafka::KafkaError::kThrottlingQuotaExceeded)
+          return Finish(name, absl::UnavailableError(response->topics(0).error_message()));
         if (error != kafka::KafkaError::kNone && error != kafka::KafkaError::kTopicAlreadyExists) {
           LOG(WARNING) << "topic " << name
                        << " was not created: " << response->topics(0).error_message();

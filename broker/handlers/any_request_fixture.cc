@@ -45,6 +45,7 @@ const std::set<std::string_view> kNamingNothing = {
     "ClusterId",
     "CommittedMetadata",
     "ConfigurationKeys",
+    "EntityName",
     "EntityType",
     "Feature",
     "GroupInstanceId",

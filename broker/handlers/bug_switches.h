@@ -20,6 +20,10 @@ struct RequestBugSwitches {
   bool sessions_keep_rights = false;
   // P5: so may a fetch that waits for records.
   bool parked_fetches_keep_rights = false;
+  // L5: client quotas apply to the replication listener.
+  bool throttle_followers = false;
+  // A delegation token authenticates until the controller removes it.
+  bool accept_expired_tokens = false;
 };
 
 }  // namespace quorate

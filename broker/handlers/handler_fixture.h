@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "base/testing/test_loop.h"
+#include "broker/auth/delegation_tokens.h"
 #include "broker/auth/logins.h"
 #include "broker/control/broker_config.h"
 #include "broker/control/controller_channel.h"
@@ -136,6 +137,7 @@ struct Exchange : Responder::Sink {
     identified = std::move(connection);
   }
   void Drain() override { is_last = true; }
+  void Mute(MonoTime) override {}
   void Abandon(const absl::Status& why) override { closed = why; }
   std::shared_ptr<const ConnectionInfo> identified;  // by a login
   bool is_last = false;                              // the connection ends behind it
@@ -158,6 +160,8 @@ class HandlerFixture : public ::testing::Test {
     std::get<TopicCreator*>(parts) = &topics;
     std::get<ProducerIdAllocator*>(parts) = &producer_ids;
     std::get<FetchSessionCache*>(parts) = &sessions;
+    std::get<const ClientQuotas*>(parts) = &quotas;
+    std::get<const DelegationTokens*>(parts) = &tokens;
     std::get<Logins*>(parts) = &logins;
     std::get<const Authorizer*>(parts) = &authorizer;
     std::get<const ClientsSeen*>(parts) = &registry.clients_seen();
@@ -262,6 +266,8 @@ class HandlerFixture : public ::testing::Test {
   // Nobody has to log in.
   Logins logins{{&loop, nullptr, &secrets, [this] { return images.image(); },
                  [](const std::string&) { return nullptr; }, ""}};
+  ClientQuotas quotas{&loop, {}};
+  DelegationTokens tokens{""};
   BrokerParts parts;  // without coordinators; CoordinatorsFixture has them
   HandlerRegistry registry{&loop};
   std::vector<std::shared_ptr<Exchange>> exchanges;

@@ -123,7 +123,27 @@ void HandlerRegistry::HandleFrame(std::shared_ptr<const ConnectionInfo> connecti
                         std::string(range->name), range->codec_min_version, range->max_version)));
     return;
   }
-  found->second.run(context, in, std::move(responder));
+  if (quotas_ == nullptr || !quotas_->any())
+    return found->second.run(context, in, std::move(responder));
+  RunMetered(found->second.run, context, bytes, in, std::move(responder));
+}
+
+void HandlerRegistry::RunMetered(const Run& run, RequestContext& context, size_t bytes,
+                                 kafka::Reader& in, Responder responder) {
+  const ConnectionInfo& connection = *context.connection;
+  const bool is_node = connection.internal || connection.node != kNoNode;
+  if (connection.logged_in && (!is_node || throttles_nodes_)) {
+    const auto& client_id = context.header.client_id;
+    context.quota =
+        QuotaMeter::Of(quotas_, connection, client_id ? *client_id : std::string_view(), responder);
+  }
+  if (context.quota == nullptr) return run(context, in, std::move(responder));
+  // On arrival, because the requests behind this one do not wait for its response.
+  if (context.header.key() == kafka::ApiKey::kProduce)
+    context.quota->Charge(kProduceQuota, static_cast<double>(bytes), context.received);
+  context.quota->BeginWork();
+  run(context, in, std::move(responder));
+  context.quota->EndWork();
 }
 
 void HandlerRegistry::OnConnectionFault(const ConnectionInfo& connection, ConnectionFault fault) {

@@ -64,6 +64,11 @@ class HandlerRegistry final : public FrameHandler {
 
   // Who decides what clients may do; outlives the registry. Until then everybody may do all.
   void SetAuthorizer(const Authorizer* authorizer) { authorizer_ = authorizer; }
+  // `quotas` outlives the registry. `for_nodes` is a simulated bug.
+  void SetQuotas(ClientQuotas* quotas, bool for_nodes = false) {
+    quotas_ = quotas;
+    throttles_nodes_ = for_nodes;
+  }
   // Takes the tokens of clients that log in by SaslHandshake 0: what follows it has no header.
   using TokenHandler = std::function<void(std::shared_ptr<const ConnectionInfo> connection,
                                           std::string token, Responder responder)>;
@@ -103,6 +108,9 @@ class HandlerRegistry final : public FrameHandler {
     ApiMeter meter;
   };
   void Add(int16_t key, Listeners where, Run run);
+  // Runs a request of `bytes` under its quotas.
+  void RunMetered(const Run& run, RequestContext& context, size_t bytes, kafka::Reader& in,
+                  Responder responder);
   // A request that ends its connection.
   static void Refuse(const RequestContext& context, kafka::KafkaError error) {
     RefusalTeller(context.refusals, context.connection, context.header).Tell(error);
@@ -114,6 +122,8 @@ class HandlerRegistry final : public FrameHandler {
   std::vector<std::function<void(uint64_t)>> closed_observers_;
   RefusalSink refusals_;
   const Authorizer* authorizer_ = nullptr;
+  ClientQuotas* quotas_ = nullptr;
+  bool throttles_nodes_ = false;
   TokenHandler on_bare_token_;
   ClientsSeen clients_seen_;
   ConnectedClients connected_;

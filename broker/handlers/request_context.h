@@ -5,6 +5,7 @@
 // Values of the connection's loop.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -17,6 +18,7 @@
 #include "broker/handlers/api_meter.h"
 #include "broker/handlers/refusal_teller.h"
 #include "broker/net/frame_handler.h"
+#include "broker/quota/quota_meter.h"
 #include "proto/kafka/header.h"
 
 namespace quorate {
@@ -28,6 +30,7 @@ struct RequestContext {
   ApiMeter* meter = nullptr;               // lives as long as the connection
   const RefusalSink* refusals = nullptr;   // as long; null: nobody asks for them
   const Authorizer* authorizer = nullptr;  // as long; null: everybody may do all
+  QuotaMeter* quota = nullptr;             // as long; null: no quota applies
 
   int16_t version() const { return header.api_version; }
   const std::string& listener() const { return connection->listener; }
@@ -46,6 +49,7 @@ class Reply {
         version_(context.version()),
         received_(context.received),
         meter_(context.meter),
+        quota_(context.quota),
         access_(context.authorizer, context.connection, context.header.client_id, context.received),
         refusals_(context.refusals, context.connection, context.header) {}
 
@@ -57,7 +61,23 @@ class Reply {
       return responder_.Close(absl::InternalError("a response without an authorization check"));
     }
     if (wanted() && meter_->OnAnswer(response, received_)) refusals_.Tell(response);
-    responder_.Reply(kafka::ResponseFrame(correlation_id_, version_, response));
+    QuotaMeter* const meter = quota();
+    if (meter != nullptr) {
+      meter->BeginWork();
+      if constexpr (requires { response.throttle_time_ms; })
+        response.throttle_time_ms = std::max(response.throttle_time_ms, meter->ThrottleTimeMs());
+    }
+    auto frame = kafka::ResponseFrame(correlation_id_, version_, response);
+    if (meter != nullptr) meter->EndWork();
+    responder_.Reply(std::move(frame));
+  }
+  // Null if no quota applies.
+  QuotaMeter* quota() const { return quota_ != nullptr && wanted() ? quota_ : nullptr; }
+  // Applies the controller's throttle time to the connection and to `response`.
+  void Throttle(int32_t time_ms, Response* response) {
+    response->throttle_time_ms = time_ms;
+    const auto sink = responder_.sink().lock();
+    if (sink != nullptr && time_ms > 0) sink->Mute(received_ + Millis(time_ms));
   }
   // Sends an answer that has nothing but the error's code.
   void Refuse(kafka::KafkaError error) {
@@ -94,7 +114,8 @@ class Reply {
   int32_t correlation_id_;
   int16_t version_;
   MonoTime received_;
-  ApiMeter* meter_;  // may be used while the answer is wanted
+  ApiMeter* meter_;    // may be used while the answer is wanted
+  QuotaMeter* quota_;  // the same
   Access access_;
   RefusalTeller refusals_;
 };

@@ -90,6 +90,7 @@ const std::vector<Row> kTable = {
     {ApiKey::kOffsetDelete, {{kDelete, kGroup}, {kRead, kTopic}}},
     {ApiKey::kConsumerGroupHeartbeat, {{kRead, kGroup}, {kDescribe, kTopic}}},
     {ApiKey::kConsumerGroupDescribe, {{kDescribe, kGroup}}},
+    {ApiKey::kAlterClientQuotas, {{kAlterConfigs, kCluster}}},
     {ApiKey::kDescribeClientQuotas, {{kDescribeConfigs, kCluster}}},
     {ApiKey::kDescribeUserScramCredentials, {{kDescribe, kCluster}}},
     {ApiKey::kAlterUserScramCredentials, {{kAlter, kCluster}}},
@@ -112,6 +113,11 @@ const std::vector<Row> kTable = {
 // Answered before a login, or to nodes alone.
 const std::set<ApiKey> kWithoutRights = {ApiKey::kApiVersions, ApiKey::kSaslHandshake,
                                          ApiKey::kSaslAuthenticate, ApiKey::kActFor};
+
+// Their ACLs depend on a token's owner; tests/cli/token_tests.py tries each.
+const std::set<ApiKey> kOfTokens = {ApiKey::kCreateDelegationToken, ApiKey::kRenewDelegationToken,
+                                    ApiKey::kExpireDelegationToken,
+                                    ApiKey::kDescribeDelegationToken};
 
 // The ACLs that a client has for one of the rights, beside those for the others.
 enum class Given { kNothing, kAnotherOperation, kTheRight, kDenied, kPrefix, kAnyName };
@@ -253,7 +259,7 @@ class RightsTest : public CoordinatorsFixture {
 
 TEST_F(RightsTest, EveryApiIsInTheTable) {
   for (const kafka::ApiVersionRange& api : kafka::ApiTable()) {
-    const bool known = kWithoutRights.contains(api.key) ||
+    const bool known = kWithoutRights.contains(api.key) || kOfTokens.contains(api.key) ||
                        std::any_of(kTable.begin(), kTable.end(),
                                    [&api](const Row& row) { return row.api == api.key; });
     EXPECT_TRUE(known) << api.name;

@@ -25,6 +25,7 @@ class AdminCalls;
 class BrokerLinks;
 class ClientsSeen;
 class ConnectedClients;
+class DelegationTokens;
 class FetchSessionCache;
 class GroupCoordinator;
 class ImageView;
@@ -48,7 +49,7 @@ using BrokerParts =
     std::tuple<EventLoop*, const BrokerConfig*, ImageView*, AdminCalls*, ReplicaApi*, TopicCreator*,
                ProducerIdAllocator*, FetchSessionCache*, TransactionGate*, GroupCoordinator*,
                TransactionCoordinator*, MarkerWriter*, Logins*, const Authorizer*,
-               const ClientsSeen*, ConnectedClients*,
+               const ClientsSeen*, ConnectedClients*, const ClientQuotas*, const DelegationTokens*,
                const std::function<void(const pb::OffsetChange&)>*,  // OffsetAudit::Sink
                NodeAnswers*,                // null: this node tells nothing about itself
                BrokerLinks*,                // for questions of people to other nodes

@@ -62,6 +62,7 @@ struct ConnectionInfo {
   bool bare_tokens = false;       // of SaslHandshake 0: frames are tokens, without a header
   MonoTime session_end = MonoTime::Max();  // from then on only a new login is served
   mutable ConnectionMemo rights;           // see Access
+  mutable ConnectionMemo quota;            // see QuotaMeter
 };
 
 // The place of one request's answer. Move-only; answers once. Dropped unanswered it closes the
@@ -75,6 +76,8 @@ class Responder {
     virtual void Complete(uint64_t sequence, std::vector<OutPiece> reply) = 0;
     virtual void Identify(std::shared_ptr<const ConnectionInfo> connection) = 0;
     virtual void Drain() = 0;
+    // No request is taken before `until`, not even one that was already read.
+    virtual void Mute(MonoTime until) = 0;
     virtual void Abandon(const absl::Status& why) = 0;
   };
 
@@ -122,6 +125,7 @@ class Responder {
 
   // False once the connection is gone: nobody waits for the answer.
   bool wanted() const { return armed_ && !sink_.expired(); }
+  const std::weak_ptr<Sink>& sink() const { return sink_; }
 
  private:
   void Finish(std::vector<OutPiece> pieces) {

@@ -28,7 +28,8 @@ KafkaConnection::KafkaConnection(EventLoop* loop, std::unique_ptr<Connection> st
       last_progress_(begun_) {}
 
 KafkaConnection::~KafkaConnection() {
-  if (timer_ != TimerId::kNone) loop_->Cancel(timer_);
+  if (check_.timer != TimerId::kNone) loop_->Cancel(check_.timer);
+  if (mute_.timer != TimerId::kNone) loop_->Cancel(mute_.timer);
   // Destroyed without Close: the whole broker goes away, and nobody waits for the memory.
 }
 
@@ -53,7 +54,7 @@ void KafkaConnection::OnRead(size_t length) {
 }
 
 bool KafkaConnection::MayRead() const {
-  if (closed_ || draining_) return false;
+  if (closed_ || draining_ || mute_.timer != TimerId::kNone) return false;
   if (LacksMemory() || stream_->unsent_bytes() >= limits_.max_unsent_bytes) return false;
   if (!slots_.empty() && !info_->logged_in) return false;
   if (!slots_.empty() && BUGGIFY("net.one_request_at_a_time", 0.5)) return false;
@@ -101,7 +102,8 @@ void KafkaConnection::RefuseStream(const absl::Status& why) {
 }
 
 void KafkaConnection::AccountLargeFrame() {
-  if (large_accounted_ == 0 && reader_.large_bytes() > 0) {
+  // Unfinished frames of unauthenticated peers must not make other clients wait.
+  if (large_accounted_ == 0 && reader_.large_bytes() > 0 && info_->logged_in) {
     large_accounted_ = reader_.large_bytes();
     large_memory_ = NextMemory();
     large_memory_->Take(large_accounted_);
@@ -186,6 +188,27 @@ void KafkaConnection::Drain() {
   });
 }
 
+void KafkaConnection::Mute(MonoTime until) {
+  if (closed_ || (mute_.timer != TimerId::kNone && until <= mute_.until)) return;
+  if (mute_.timer != TimerId::kNone) loop_->Cancel(mute_.timer);
+  mute_.until = until;
+  mute_.timer =
+      loop_->RunAfter(std::max(until - loop_->Now(), Micros(0)), [weak = weak_from_this()] {
+        const auto self = weak.lock();
+        if (self == nullptr) return;
+        self->mute_.timer = TimerId::kNone;
+        self->last_progress_ = self->loop_->Now();
+        if (!self->closed_ && !self->draining_) self->Pump();
+      });
+  if (!pumping_) UpdateReading();
+}
+
+void KafkaConnection::Unmute() {
+  if (mute_.timer == TimerId::kNone) return;
+  loop_->Cancel(std::exchange(mute_.timer, TimerId::kNone));
+  Mute(loop_->Now());
+}
+
 void KafkaConnection::FinishWork() {
   if (closed_ || draining_) return;
   auto self = shared_from_this();
@@ -204,7 +227,7 @@ void KafkaConnection::MaybeFinishDrain() {
 void KafkaConnection::Close(const absl::Status& why) {
   if (std::exchange(closed_, true)) return;
   auto self = shared_from_this();
-  if (timer_ != TimerId::kNone) loop_->Cancel(std::exchange(timer_, TimerId::kNone));
+  if (check_.timer != TimerId::kNone) loop_->Cancel(std::exchange(check_.timer, TimerId::kNone));
   stream_->Close();
   for (const Slot& slot : slots_) slot.memory->Release(slot.request_bytes);
   slots_.clear();
@@ -225,23 +248,23 @@ void KafkaConnection::ArmTimer() {
     wait = std::min(wait, std::max(limits_.max_stranger - (now - begun_), Micros(0)));
   }
   const MonoTime due = now + wait;
-  if (timer_ != TimerId::kNone) {
-    if (timer_due_ <= due) return;
-    loop_->Cancel(timer_);
+  if (check_.timer != TimerId::kNone) {
+    if (check_.until <= due) return;
+    loop_->Cancel(check_.timer);
   }
-  timer_due_ = due;
-  timer_ = loop_->RunAfter(wait, [weak = weak_from_this()] {
+  check_.until = due;
+  check_.timer = loop_->RunAfter(wait, [weak = weak_from_this()] {
     if (auto self = weak.lock()) self->OnTimer();
   });
 }
 
 void KafkaConnection::OnTimer() {
-  timer_ = TimerId::kNone;
+  check_.timer = TimerId::kNone;
   const size_t unsent = stream_->unsent_bytes();
   if (unsent < unsent_seen_) last_progress_ = loop_->Now();
   unsent_seen_ = unsent;
   // A parked request is no idleness, unless its peer does not even take earlier answers.
-  const bool waits_for_us = !slots_.empty() && unsent == 0;
+  const bool waits_for_us = (!slots_.empty() && unsent == 0) || mute_.timer != TimerId::kNone;
   const Micros silent = loop_->Now() - last_progress_;
   if (!waits_for_us && silent >= limits_.max_idle) {
     Close(absl::DeadlineExceededError("idle for too long"));

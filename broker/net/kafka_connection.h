@@ -65,6 +65,9 @@ class KafkaConnection final : public Connection::Handler,
 
   // Takes no further request; closes when all outstanding ones are answered and sent.
   void FinishWork();
+  // Ends a quota's pause early.
+  void Unmute();
+  bool is_muted() const { return mute_.timer != TimerId::kNone; }
 
   // Closes now; calls the ClosedHandler unless it was called.
   void Close(const absl::Status& why);
@@ -88,6 +91,7 @@ class KafkaConnection final : public Connection::Handler,
   // Takes no further request; closes when the client had time to read the last answer. Some clients
   // that find the end of the stream behind it do not look at it.
   void Drain() override;
+  void Mute(MonoTime until) override;
   void Abandon(const absl::Status& why) override { Close(why); }
 
  private:
@@ -97,6 +101,12 @@ class KafkaConnection final : public Connection::Handler,
     RequestMemory* memory = nullptr;  // that they were taken from
     bool done = false;
     std::vector<OutPiece> reply;  // a whole frame; empty = none
+  };
+
+  // A timer, and when it fires.
+  struct Alarm {
+    TimerId timer = TimerId::kNone;
+    MonoTime until;
   };
 
   // Where the request that comes next takes its memory.
@@ -144,8 +154,8 @@ class KafkaConnection final : public Connection::Handler,
   const MonoTime begun_;
   MonoTime last_progress_;  // bytes came in, or unsent bytes went out
   size_t unsent_seen_ = 0;
-  TimerId timer_ = TimerId::kNone;
-  MonoTime timer_due_;
+  Alarm check_;  // of the timeouts
+  Alarm mute_;   // the end of a pause that a quota has caused
 };
 
 }  // namespace quorate

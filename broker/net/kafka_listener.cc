@@ -47,7 +47,7 @@ void KafkaListener::Serve() {
   while (!early_.empty()) {
     std::unique_ptr<Connection> stream = std::move(early_.front());
     early_.pop_front();
-    Open(std::move(stream));
+    waiting_.Add(std::move(stream));
   }
 }
 
@@ -58,13 +58,13 @@ void KafkaListener::SetMostConnections(size_t all, size_t per_host) {
 
 void KafkaListener::Accept(std::unique_ptr<Connection> stream) {
   if (serving_) {
-    Open(std::move(stream));
+    waiting_.Add(std::move(stream));
   } else if (early_.size() < options_.max_connections) {
     early_.push_back(std::move(stream));
   }
 }
 
-void KafkaListener::Open(std::unique_ptr<Connection> stream) {
+void KafkaListener::Open(std::unique_ptr<Connection> stream, bool is_within_rate) {
   const std::string host = stream->peer().host;
   auto info = std::make_shared<ConnectionInfo>();
   info->listener = options_.name;
@@ -73,10 +73,18 @@ void KafkaListener::Open(std::unique_ptr<Connection> stream) {
   info->local = stream->local();
   info->id = handler_->NewConnectionId();
   info->logged_in = !options_.asks_for_login;
+  if (!is_within_rate) {
+    handler_->OnConnectionFault(*info, ConnectionFault::kTooMany);
+    return LogClosed(*info,
+                     absl::ResourceExhaustedError("the connection creation rate is exceeded"));
+  }
   const bool full = connections_.size() >= options_.max_connections && !SendAwayAStranger();
   const auto here = per_host_.find(host);
-  const bool host_full = here != per_host_.end() && !IsLoopback(host) &&
-                         here->second >= options_.max_connections_per_host;
+  const size_t open = here == per_host_.end() ? 0 : here->second;
+  const auto own = overrides_.find(host);
+  const bool host_full = own != overrides_.end()
+                             ? open >= own->second
+                             : !IsLoopback(host) && open >= options_.max_connections_per_host;
   if (full || host_full) {
     handler_->OnConnectionFault(*info, ConnectionFault::kTooMany);
     LogClosed(*info, absl::ResourceExhaustedError(full ? "too many connections"
@@ -187,6 +195,7 @@ void KafkaListener::Stop(Micros bound, Task done) {
   stopped_ = std::move(done);
   listener_.reset();
   early_.clear();
+  waiting_.Clear();
   std::vector<std::shared_ptr<KafkaConnection>> all;
   for (const auto& [id, connection] : connections_) all.push_back(connection);
   for (const auto& connection : all) connection->FinishWork();

@@ -18,6 +18,7 @@
 #include "base/network.h"
 #include "base/task.h"
 #include "base/timer_id.h"
+#include "broker/net/accept_queue.h"
 #include "broker/net/frame_handler.h"
 #include "broker/net/kafka_connection.h"
 #include "broker/net/request_memory.h"
@@ -43,6 +44,7 @@ struct ListenerOptions {
   // Open connections by address. Listeners that share this share the limit.
   std::shared_ptr<std::map<std::string, size_t>> per_host =
       std::make_shared<std::map<std::string, size_t>>();
+  SharedConnectionRates* rates = nullptr;  // outlives the listener; null: none apply
 };
 
 class KafkaListener {
@@ -58,6 +60,15 @@ class KafkaListener {
   void Serve();
   // What the options said of both. Who is connected stays, also above the new numbers.
   void SetMostConnections(size_t all, size_t per_host);
+  // Limits in place of `per_host`, by address. They apply to loopback peers too.
+  void SetOverrides(std::map<std::string, size_t> limits) { overrides_ = std::move(limits); }
+  void SetConnectionRate(int32_t per_second) { waiting_.SetRate(per_second); }
+  // Ends the pauses that quotas have caused.
+  void Unmute(const std::function<bool(const ConnectionInfo&)>& which) {
+    for (const auto& [id, connection] : connections_) {
+      if (connection->is_muted() && which(connection->connection_info())) connection->Unmute();
+    }
+  }
   // Accepts no more, so that clients are refused; connections go on. Start opens the same place
   // again.
   void StopAccepting() { listener_.reset(); }
@@ -78,7 +89,7 @@ class KafkaListener {
 
  private:
   void Accept(std::unique_ptr<Connection> stream);
-  void Open(std::unique_ptr<Connection> stream);
+  void Open(std::unique_ptr<Connection> stream, bool is_within_rate);
   // Makes room for somebody new: the oldest stranger goes, if he had a second to say who he is.
   // False: there is none.
   bool SendAwayAStranger();
@@ -104,6 +115,8 @@ class KafkaListener {
   int64_t logs_suppressed_ = 0;
   bool serving_ = false;
   std::deque<std::unique_ptr<Connection>> early_;  // accepted before Serve()
+  AcceptQueue waiting_{loop_, options_.rates, std::bind_front(&KafkaListener::Open, this)};
+  std::map<std::string, size_t> overrides_;
   bool stopping_ = false;
   Task stopped_;
   TimerId stop_timer_ = TimerId::kNone;

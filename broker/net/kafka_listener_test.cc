@@ -431,5 +431,43 @@ TEST_F(KafkaListenerTest, StrangersKeepNobodyOut) {
   EXPECT_TRUE(third.stream->server_closed) << "all others are at work";
 }
 
+TEST_F(KafkaListenerTest, AMutedConnectionHoldsFramesBackAndIsNotIdle) {
+  ListenerOptions options;
+  options.limits.max_idle = options.limits.max_frame_stall = Millis(100);
+  options.limits.max_outstanding_requests = 1;
+  StartListener(options);
+  auto client = Connect();
+  client.Write(Frame("1") + Frame("2") + Frame("3"));
+  loop.RunPosted();
+  for (const size_t taken : {1, 2}) {
+    handler.requests.back().responder.sink().lock()->Mute(loop.Now() + Millis(1000));
+    handler.requests.back().Answer("a");
+    loop.Advance(Millis(taken == 1 ? 999 : 10));
+    EXPECT_EQ(handler.requests.size(), taken);
+    if (taken == 2) listener->Unmute([](const ConnectionInfo&) { return true; });
+    loop.Advance(Millis(1));
+    ASSERT_EQ(handler.requests.size(), taken + 1);
+  }
+}
+
+TEST_F(KafkaListenerTest, TheListenersRateDelaysAndAnAddressesRateRejects) {
+  SharedConnectionRates rates;
+  rates.window.samples = 1;
+  rates.rate_of = [](const std::string&) { return 4; };
+  ListenerOptions options;
+  options.rates = &rates;
+  StartListener(options);
+  listener->SetConnectionRate(2);
+  std::deque<MemoryNetwork::Client> clients;
+  while (clients.size() < 10) clients.push_back(Connect());
+  loop.RunPosted();
+  for (const size_t open : {2, 4, 6, 8, 8}) {
+    EXPECT_EQ(listener->connection_count(), open);
+    loop.Advance(Millis(1001));
+  }
+  EXPECT_EQ(rates.rejected, 2);
+  listener.reset();
+}
+
 }  // namespace
 }  // namespace quorate

@@ -33,6 +33,14 @@ struct ApiReading {
   TimeHistogram times;  // from the request to the answer
 };
 
+// How much one type of quota has throttled all clients, or one account.
+struct ThrottleReading {
+  std::string_view quota;  // "producer_byte_rate"
+  std::string user;
+  std::string client_id;
+  Micros time{0};
+};
+
 struct ListenerReading {
   std::string name;
   size_t connections = 0;
@@ -99,6 +107,11 @@ struct BrokerReadings {
   int64_t scrubbed_bytes = 0;
   int64_t damaged_places = 0;
   int64_t mended_places = 0;
+  std::vector<ThrottleReading> throttle_totals;
+  std::vector<ThrottleReading> throttled_clients;
+  int64_t quota_accounts = 0;
+  int64_t delayed_connections = 0;
+  int64_t rejected_connections = 0;
   AuditCounts audit;
 
   TopicTraffic traffic;  // of all topics, also deleted ones

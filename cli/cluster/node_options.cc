@@ -73,8 +73,10 @@ absl::StatusOr<std::vector<Property>> ReadNodeSettings(const NodeOptions& option
 absl::StatusOr<ServerConfig> BuildNodeConfig(const NodeOptions& options,
                                              std::vector<std::string>* warnings) {
   Q_ASSIGN_OR_RETURN(const std::vector<Property> settings, ReadNodeSettings(options, warnings));
+  PosixFileSystem files;
   return BuildServerConfig(NodeSettings(), settings,
-                           options.file.empty() ? "KAFKA_* variables" : options.file, warnings);
+                           options.file.empty() ? "KAFKA_* variables" : options.file, warnings,
+                           ProviderSources::Of(files));
 }
 
 absl::StatusOr<ServerConfig> ReadNodeConfig(const NodeOptions& options) {

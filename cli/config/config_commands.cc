@@ -32,6 +32,10 @@ void AddOwner(Command command, const SharedConfigOptions& options) {
   command.AddFlag("--entity-default", &options->entity_default, "All brokers");
   command.AddFlag("--kafka-output", &options->kafka_output, "Print what kafka-configs.sh prints")
       .Excludes(command.Get("--output"));
+  command
+      .Add("--quota-entity", &options->quota_entity,
+           "A quota entity of kafka-configs.sh: users=NAME, clients:default or ips")
+      .Needs(command.Get("--kafka-output"));
 }
 
 void AddConfigDescribe(Command config) {
@@ -93,7 +97,8 @@ absl::StatusOr<std::optional<ConfigOwner>> OwnerOf(const ConfigOptions& options)
   if (!type.empty() && type != kTopics && type != kBrokers && type != kGroups) {
     return absl::InvalidArgumentError(absl::StrFormat(
         "--entity-type %s is not supported: topics, brokers and groups have configs, and "
-        "users have SCRAM credentials (kafka-configs --user NAME)",
+        "users have SCRAM credentials (kafka-configs --user NAME); for quotas see `quorate quota "
+        "list`",
         type));
   }
   const bool has_entity = !options.entity_name.empty() || options.entity_default;

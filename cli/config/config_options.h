@@ -29,6 +29,7 @@ struct ConfigOptions {
   std::string entity_type;
   std::string entity_name;
   bool entity_default = false;
+  std::vector<std::string> quota_entity;  // "users=alice", "clients:default", "ips"
   std::vector<std::string> settings;  // "retention.ms=1000" of `set`; "retention.ms" of the others
   std::string add;                    // as ParseAddConfig takes it
   std::string add_file;

@@ -1,5 +1,7 @@
 #include "cli/config/user_configs.h"
 
+#include <algorithm>
+
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
@@ -8,7 +10,9 @@
 #include "admin/users.h"
 #include "base/printable.h"
 #include "cli/commands/with_brokers.h"
+#include "cli/config/quota_configs.h"
 #include "cli/terminal/output.h"
+#include "metadata/quotas.h"
 
 namespace quorate {
 namespace {
@@ -16,9 +20,7 @@ namespace {
 // nullopt: all users.
 absl::StatusOr<std::optional<std::string>> SelectedUser(const ConfigOptions& options) {
   if (options.entity_default) {
-    return absl::InvalidArgumentError(
-        "--entity-default is not supported for users, because there are no quotas; use "
-        "--entity-name for a user's SCRAM credentials");
+    return absl::InvalidArgumentError("the default user has only quotas; see `quorate quota list`");
   }
   if (!options.topic.empty() || !options.group.empty() || !options.broker.empty() ||
       options.broker_defaults)
@@ -60,7 +62,8 @@ absl::Status ApplyUserEdits(BrokerChannel& broker, const ConfigOptions& options,
     const std::optional<ScramMechanism> mechanism = ScramMechanismOf(key);
     if (!mechanism) {
       return absl::InvalidArgumentError(
-          "quotas are not supported; the configs of a user are SCRAM-SHA-256 and SCRAM-SHA-512");
+          "the configs of a user are SCRAM-SHA-256, SCRAM-SHA-512, and quotas such as "
+          "producer_byte_rate");
     }
     if (value) {
       Q_ASSIGN_OR_RETURN(ScramPassword password, ParseScramConfig(*mechanism, *value));
@@ -77,6 +80,10 @@ absl::Status ApplyUserEdits(BrokerChannel& broker, const ConfigOptions& options,
 
 absl::Status PrintUserConfigs(BrokerChannel& broker, const ConfigOptions& options) {
   Q_ASSIGN_OR_RETURN(const std::optional<std::string> name, SelectedUser(options));
+  const absl::Status quotas = PrintQuotaConfigs(broker, options);
+  if (!options.quota_entity.empty()) return quotas;
+  // Credentials need another ACL than quotas do.
+  if (!quotas.ok()) CommandGaps()->push_back("quotas: " + std::string(quotas.message()));
   const absl::StatusOr<ScramIterations> users = DescribeCredentials(broker, name);
   if (kafka::CarriedError(users.status()) == kafka::KafkaError::kResourceNotFound)
     return absl::OkStatus();
@@ -97,7 +104,7 @@ absl::Status PrintUserConfigs(BrokerChannel& broker, const ConfigOptions& option
 }  // namespace
 
 bool SelectsUsers(const ConfigOptions& options) {
-  return options.kafka_output && options.entity_type == "users";
+  return options.kafka_output && (options.entity_type == "users" || !options.quota_entity.empty());
 }
 
 int DescribeUserConfigs(const ConfigOptions& options) {
@@ -107,6 +114,11 @@ int DescribeUserConfigs(const ConfigOptions& options) {
 
 int AlterUserConfigs(const ConfigOptions& options,
                      const absl::StatusOr<std::vector<ConfigEdit>>& edits) {
+  const auto is_quota = [](const ConfigEdit& edit) { return QuotaTypeNamed(edit.key).has_value(); };
+  if (edits.ok() && (!options.quota_entity.empty() || std::ranges::any_of(*edits, is_quota))) {
+    const absl::Status changed = RunOnce(options.client, AlterQuotaConfigs, options, *edits);
+    return changed.ok() ? +kExitDone : ReportConfigError(options, "quotas not changed", changed);
+  }
   const absl::Status status =
       edits.ok() ? RunOnce(options.client, ApplyUserEdits, options, *edits) : edits.status();
   if (!status.ok()) return ReportConfigError(options, "user not changed", status);

@@ -12,7 +12,7 @@
 
 namespace quorate {
 
-// Whether the options select users, which they can only with --kafka-output.
+// Whether the options select users or quotas, which they can only with --kafka-output.
 bool SelectsUsers(const ConfigOptions& options);
 
 // Each BLOCKS, and returns the exit code.

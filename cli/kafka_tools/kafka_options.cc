@@ -34,8 +34,6 @@ const std::vector<KafkaOptionRule>& KafkaOptionRules() {
                              kGroups = "consumer-groups";
   constexpr std::string_view kControllers =
       "controllers do not serve Kafka's protocol; use --bootstrap-server";
-  constexpr std::string_view kQuotas =
-      "there are no quotas; use kafka-acls to deny a user or a host";
   constexpr std::string_view kLevels =
       "a new cluster has fixed feature levels; use Apache Kafka's kafka-features.sh describe";
   constexpr std::string_view kOtherAction = "it belongs to another action";
@@ -47,11 +45,8 @@ const std::vector<KafkaOptionRule>& KafkaOptionRules() {
       {"configs", "--user", kEntityName, "users"},
       {"configs", "--all", kIdleFlag, kOtherAction, "set"},
       {"configs", "--force", kIdleFlag, "the tool never asks"},
-      {"configs", "--client", kRefuse, kQuotas},
-      {"configs", "--client-defaults", kRefuse, kQuotas},
-      {"configs", "--ip", kRefuse, kQuotas},
-      {"configs", "--ip-defaults", kRefuse, kQuotas},
-      {"configs", "--user-defaults", kRefuse, kQuotas},
+      {"configs", "--client", kEntityName, "clients"},
+      {"configs", "--ip", kEntityName, "ips"},
       {"configs", "--broker-logger", kRefuse, "there are no Log4j loggers; use quorate why"},
       {"configs", "--client-metrics", kRefuse, "clients cannot push metrics; use /metrics"},
       {"configs", "--group", kEntityName, "groups"},

@@ -77,6 +77,36 @@ std::vector<std::string> TakeVerb(const Tool& tool, std::vector<std::string>* ar
   return {};
 }
 
+// kafka-configs pairs its nth entity type with its nth name. Quota entities, which can have two
+// parts, become --quota-entity options; a single user stays, as it may have SCRAM credentials.
+void PairQuotaEntities(std::vector<std::string>* arguments) {
+  std::vector<std::string> types, names, rest;
+  for (size_t i = 0; i < arguments->size(); ++i) {
+    const std::string& word = (*arguments)[i];
+    const std::string option = word.substr(0, word.find('='));
+    if (option == "--entity-type" || option == "--entity-name") {
+      if (word == option && ++i == arguments->size()) return;
+      const std::string value = word == option ? (*arguments)[i] : word.substr(option.size() + 1);
+      option == "--entity-type" ? types.push_back(value) : names.push_back("=" + value);
+    } else if (word == "--entity-default") {
+      names.emplace_back(":default");
+    } else if (word == "--user-defaults" || word == "--client-defaults" ||
+               word == "--ip-defaults") {
+      types.push_back(word.substr(2, word.rfind('-') - 2) + "s");
+      names.emplace_back(":default");
+    } else {
+      rest.push_back(word);
+    }
+  }
+  const auto count = [&types](const char* type) { return std::ranges::count(types, type); };
+  const bool has_default_user = count("users") > 0 && std::ranges::count(names, ":default") > 0;
+  if (count("clients") + count("ips") == 0 && !has_default_user) return;
+  types.resize(std::max(types.size(), names.size()));
+  names.resize(types.size());
+  for (size_t i = 0; i < types.size(); ++i) rest.push_back("--quota-entity=" + types[i] + names[i]);
+  *arguments = std::move(rest);
+}
+
 }  // namespace
 
 bool IsKafkaTool(std::string_view program) { return FindTool(program) != nullptr; }
@@ -106,6 +136,7 @@ std::vector<std::string> NativeCommandLine(std::vector<std::string> words, ToolR
   ToolRemarks unwanted;
   arguments = TranslateKafkaOptions(tool->name, verb.empty() ? "" : verb[0], arguments,
                                     remarks == nullptr ? &unwanted : remarks);
+  if (tool->name == "kafka-configs") PairQuotaEntities(&arguments);
   words.insert(words.end(), std::make_move_iterator(arguments.begin()),
                std::make_move_iterator(arguments.end()));
   return words;

@@ -32,6 +32,7 @@ const std::map<std::string_view, std::string_view>& KnownElsewhere() {
       {"kafka-console-consumer", "quorate consume"},
       {"kafka-console-producer", "quorate produce"},
       {"kafka-consumer-groups", "quorate group"},
+      {"kafka-delegation-tokens", "quorate token"},
       {"kafka-get-offsets", "quorate topic offsets"},
       {"kafka-metadata-quorum", "quorate quorum status"},
       {"kafka-server-start", "quorate server"},

@@ -2,12 +2,14 @@
 
 #include <cerrno>
 #include <cstdio>
+#include <cstdlib>
 #include <memory>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
+#include "node/config/config_providers.h"
 #include "node/config/properties.h"
 
 namespace quorate {
@@ -54,9 +56,14 @@ absl::StatusOr<ClientSettings> ReadClientSettings(const std::string& file) {
   settings.file = file;
   if (file.empty()) return settings;
   Q_ASSIGN_OR_RETURN(const std::string text, ReadWhole(file, kMaxSettingsBytes));
-  const absl::StatusOr<std::vector<Property>> entries = ParseProperties(text, file);
+  absl::StatusOr<std::vector<Property>> entries = ParseProperties(text, file);
   if (!entries.ok()) return WithoutLines(entries.status());
+  const ProviderSources sources = {
+      [](const char* name) { return std::getenv(name); },
+      [](const std::string& path) { return ReadWhole(path, kMaxSettingsBytes); }};
+  Q_RETURN_IF_ERROR(ResolveProviders(sources, file, UnusedProviders::kIgnore, &*entries).status());
   for (const Property& entry : *entries) {
+    if (entry.key == "config.providers") continue;
     // Blanks at a line's end belong to the value there, and are nobody's wish here.
     settings.values[entry.key] = entry.value.substr(0, entry.value.find_last_not_of(" \t") + 1);
   }

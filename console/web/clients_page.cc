@@ -22,6 +22,7 @@
 #include "console/web/overview_page.h"
 #include "diagnosis/client_troubles.h"
 #include "diagnosis/disk_findings.h"
+#include "diagnosis/quota_checks.h"
 
 namespace quorate {
 namespace {
@@ -51,6 +52,7 @@ std::vector<Client> ClientsIn(const BrokersAnswers& answers, const std::string& 
       one.set_request_bytes(one.request_bytes() + told.request_bytes());
       one.mutable_topics()->MergeFrom(told.topics());
       one.mutable_groups()->MergeFrom(told.groups());
+      one.mutable_quotas()->MergeFrom(told.quotas());
     }
   }
   std::vector<Client> clients;
@@ -96,6 +98,15 @@ void AddClientRow(const WebEnv& env, const Client& client, const WhyFindings& re
   if (std::ranges::any_of(refused, is_of_it)) *out << " <span class=\"bad\">is rejected</span>";
   if (client.principal() != kAnonymous)
     *out << " <span class=\"dim\">" << client.principal() << "</span>";
+  std::map<std::string, bool> quotas;  // whether any broker throttles by it
+  for (const auto& quota : client.quotas()) quotas[AppliedQuotaText(quota)] |= quota.is_throttled();
+  for (const auto& [text, is_throttled] : quotas) {
+    if (is_throttled) {
+      *out << "<div class=\"soon\">throttled by " << text << "</div>";
+    } else {
+      *out << "<div class=\"dim\">quota " << text << "</div>";
+    }
+  }
   *out << "<td class=\"name\">" << does << " " << UsedBy(env, client) << "<td class=\"name\">"
        << (client.library().empty() ? "not told" : client.library()) << "<td class=\"wide\">"
        << client.host() << "<td class=\"n\">" << GroupedRate(client.requests())

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_format.h"
 #include "metadata/config/config_text.h"
+#include "metadata/config/connection_overrides.h"
 
 namespace quorate {
 namespace {
@@ -50,6 +51,17 @@ std::optional<BrokenConstraint> FindBrokenConstraint(
           key, absl::StrFormat("%s is not below %s, so a third of the latter is used", kHeartbeat,
                                kSession)};
   }
+  const auto listed = values.find(kConnectionOverridesKey);
+  const auto overrides = ConnectionOverrides::Parse(listed == values.end() ? "" : listed->second);
+  if (!overrides.bad_entry.empty() && was_changed(kConnectionOverridesKey))
+    return BrokenConstraint{
+        kConnectionOverridesKey,
+        overrides.bad_entry +
+            " has no effect: write IP:COUNT, because host names are not looked up"};
+  constexpr std::string_view kPerIp = "max.connections.per.ip";
+  if (number(kPerIp) == 0 && overrides.limits.empty() &&
+      (was_changed(kPerIp) || was_changed(kConnectionOverridesKey)))
+    return BrokenConstraint{kPerIp, "0 needs an address in max.connections.per.ip.overrides"};
   for (const std::string_view key : kRetentionConfigs) {
     if (number(key) == 0 && was_changed(key))
       return BrokenConstraint{key, "at least 1 expected, or -1 to keep the data for ever"};

@@ -194,8 +194,10 @@ absl::Status ConfigBuilder::CheckValue(const std::string& where, std::string_vie
   if (key.use == ConfigUse::kWithoutEffect) {
     Warn(absl::StrFormat("%s: %s has no effect: %s", where, name, key.text));
   } else if (value.find("${") != std::string::npos) {
-    Warn(absl::StrFormat("%s: %s=%s is taken as it stands: variables are not filled in here", where,
-                         name, ShownValue(key, value)));
+    Warn(
+        absl::StrFormat("%s: %s=%s is taken as it stands: variables are not filled in here unless "
+                        "config.providers lists their provider",
+                        where, name, ShownValue(key, value)));
   }
   return absl::OkStatus();
 }
@@ -352,29 +354,9 @@ absl::Status ConfigBuilder::FillDirectories() {
   if (config_.log_dirs.front().starts_with('"')) {
     return Bad(IsSet("log.dirs") ? "log.dirs" : "log.dir", "leave the quotes out");
   }
-  config_.metadata_dir_is_set = IsFilled("metadata.log.dir");
-  config_.metadata_log_dir = config_.metadata_dir_is_set
+  config_.metadata_log_dir = config_.metadata_dir_is_set()
                                  ? WithoutSlashBehind(config_.Text("metadata.log.dir"))
                                  : config_.log_dirs.front();
-  return absl::OkStatus();
-}
-
-// "${file:/path:key}" asks a class to fill the value in.
-absl::Status ConfigBuilder::CheckProviders() const {
-  constexpr std::string_view kWhy =
-      "values are not filled in by config.providers here; write it out";
-  for (const std::string& provider : SplitList(config_.Text("config.providers"))) {
-    const std::string begin = "${" + provider + ":";
-    for (const auto& [key, value] : config_.values) {
-      if (value.first.find(begin) != std::string::npos) return Bad(key, kWhy);
-    }
-    for (const auto& [listener, values] : config_.of_listeners) {
-      for (const auto& [key, value] : values) {
-        if (value.find(begin) == std::string::npos) continue;
-        return config_.ErrorAt(config_.KeyFor(listener, key), std::string(kWhy));
-      }
-    }
-  }
   return absl::OkStatus();
 }
 
@@ -383,7 +365,9 @@ absl::Status ConfigBuilder::CheckTogether() const {
   ConfigMap values;
   for (const auto& [key, value] : config_.values) values[key] = value.first;
   // These once had no effect, and a file that started a node then must still start it.
-  const auto only_warns = [](std::string_view key) { return key.starts_with("group.consumer."); };
+  const auto only_warns = [](std::string_view key) {
+    return key.starts_with("group.consumer.") || key == "max.connections.per.ip.overrides";
+  };
   if (const auto doubtful = FindBrokenConstraint(
           values, [&](std::string_view key) { return IsSet(key) && only_warns(key); })) {
     warnings_->emplace_back(Bad(doubtful->key, doubtful->reason).message());
@@ -417,7 +401,6 @@ void ConfigBuilder::ShortenHeartbeat() {
 
 absl::StatusOr<ServerConfig> ConfigBuilder::Finish() {
   FillDefaults();
-  Q_RETURN_IF_ERROR(CheckProviders());
   Q_RETURN_IF_ERROR(CheckTogether());
   ShortenHeartbeat();
   Q_RETURN_IF_ERROR(FillRoles());

@@ -63,7 +63,6 @@ class ConfigBuilder {
   absl::Status CheckNodes();
   absl::Status CheckInsecure() const;
   absl::Status BadOpen(const ListenerConfig& listener) const;
-  absl::Status CheckProviders() const;
   absl::Status CheckTogether() const;
   void ShortenHeartbeat();
   absl::StatusOr<std::vector<ListenerConfig>> ParseListeners(std::string_view key);

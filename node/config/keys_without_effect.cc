@@ -133,12 +133,6 @@ constexpr ConfigKey kTiers[] = {
 constexpr ConfigKey kQuotas[] = {
     Int("alter.log.dirs.replication.quota.window.num", "11", 1),
     Int("alter.log.dirs.replication.quota.window.size.seconds", "1", 1),
-    Class("client.quota.callback.class"),
-    Int("controller.quota.window.num", "11", 1),
-    Int("controller.quota.window.size.seconds", "1", 1),
-    Dynamic(Int("max.connection.creation.rate", "2147483647", 0)),
-    Int("quota.window.num", "11", 1),
-    Int("quota.window.size.seconds", "1", 1),
     Int("replication.quota.window.num", "11", 1),
     Int("replication.quota.window.size.seconds", "1", 1),
 };
@@ -211,12 +205,6 @@ constexpr ConfigKey kLogins[] = {
     List("early.start.listeners"),
 };
 
-constexpr ConfigKey kTokens[] = {
-    Long("delegation.token.expiry.check.interval.ms", "3600000", 1),
-    Long("delegation.token.expiry.time.ms", "86400000", 1),
-    Long("delegation.token.max.lifetime.ms", "604800000", 1),
-};
-
 constexpr ConfigKey kShutdown[] = {
     Bool("controlled.shutdown.enable", "true"),
     Foreign("controlled.shutdown.max.retries"),
@@ -274,7 +262,7 @@ constexpr Reason kReasons[] = {
     {"share groups are not served yet", kShareGroups},
     {"one coordinator serves classic and consumer groups, and no streams groups yet", kNewGroups},
     {"there is no tiered storage: all segments are local", kTiers},
-    {"quotas are not served yet", kQuotas},
+    {"replication throttles are not measured in windows", kQuotas},
     {"metrics are read over HTTP, and no classes are loaded for them", kMetrics},
     {"event loops serve all requests: no pool or queue to size", kThreads},
     {"the kernel sizes the buffers and queues of sockets", kSockets},
@@ -283,7 +271,6 @@ constexpr Reason kReasons[] = {
     {"checkpoints are written at a pace of their own", kCheckpoints},
     {"the metadata log sets its own sizes and pace", kMetadataLog},
     {"no client is served before the ACLs are loaded", kLogins},
-    {"there are no delegation tokens yet", kTokens},
     {"a broker always hands its partitions over before it stops", kShutdown},
     {"offsets are written at once, in batches as they come", kOffsets},
     {"only finished versions are served", kUnfinished},
@@ -303,8 +290,8 @@ constexpr ConfigKey kOthers[] = {
          Dynamic(Int("log.cleaner.io.buffer.size", "524288", 0))),
     With("a broker exits if it cannot report a failed disk to a controller within 30 s",
          Long("log.dir.failure.timeout.ms", "30000", 1)),
-    With("max.connections.per.ip counts for each address, as no names of hosts are looked up",
-         Dynamic(Text("max.connections.per.ip.overrides"))),
+    With("no classes are loaded, and the built-in quotas apply",
+         Class("client.quota.callback.class")),
     With("one fetcher serves each leader broker", Dynamic(Int("num.replica.fetchers", "1", 1))),
     With("the topic's own segment.bytes counts",
          Int("offsets.topic.segment.bytes", "104857600", 1)),
@@ -323,7 +310,7 @@ struct Family {
   std::string_view why;
 };
 constexpr Family kFamilies[] = {
-    {"config.providers.", "${...} in a value is not filled in"},
+    {"config.providers.", "config.providers does not list this provider"},
     {"rlmm.config.", "there is no tiered storage: all segments are local"},
     {"rsm.config.", "there is no tiered storage: all segments are local"},
     {"zookeeper.", "there is no ZooKeeper, as in Apache Kafka since version 4"},

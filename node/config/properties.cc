@@ -8,6 +8,7 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_format.h"
+#include "base/printable.h"
 
 namespace quorate {
 namespace {
@@ -81,20 +82,6 @@ void AppendUtf8(uint32_t code, std::string* out) {
     out->push_back(static_cast<char>(0x80 | ((code >> 6) & 0x3f)));
     out->push_back(static_cast<char>(0x80 | (code & 0x3f)));
   }
-}
-
-// Whether each character has as many bytes as its first one says.
-bool IsUtf8(std::string_view text) {
-  while (!text.empty()) {
-    const int ones = std::countl_one(static_cast<unsigned char>(text[0]));
-    const size_t size = ones == 0 ? 1 : static_cast<size_t>(ones);
-    if (ones == 1 || ones > 4 || size > text.size()) return false;
-    for (char c : text.substr(1, size - 1)) {
-      if (std::countl_one(static_cast<unsigned char>(c)) != 1) return false;
-    }
-    text.remove_prefix(size);
-  }
-  return true;
 }
 
 // The format is defined in Latin-1, whose bytes are the first 256 characters of Unicode. Today's

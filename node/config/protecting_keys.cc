@@ -11,12 +11,10 @@ using namespace key_rows;  // NOLINT: the words of the rows
 constexpr ConfigKey kKeys[] = {
     Class("alter.config.policy.class.name"),
     Class("create.topic.policy.class.name"),
-    Password("delegation.token.secret.key"),
     Class("principal.builder.class",
           "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder"),
     Text("security.providers"),
     Class("ssl.engine.factory.class"),
-    Foreign(Password("delegation.token.master.key")),
 };
 
 }  // namespace

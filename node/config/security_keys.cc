@@ -104,8 +104,8 @@ std::vector<ConfigKey> KeysOfSecurity() {
 bool IsOfListeners(std::string_view key) {
   return key.starts_with("ssl.") ||
          (WithoutMechanism(key).starts_with("sasl.") && !key.starts_with("sasl.mechanism.")) ||
-         key == "max.connections" || key.ends_with("connections.max.reauth.ms") ||
-         key.ends_with("sasl.jaas.config");
+         key == "max.connections" || key == "max.connection.creation.rate" ||
+         key.ends_with("connections.max.reauth.ms") || key.ends_with("sasl.jaas.config");
 }
 
 }  // namespace quorate

@@ -157,13 +157,14 @@ std::optional<Endpoint> ParseEndpoint(std::string_view text) {
 absl::StatusOr<ServerConfig> ParseServerConfig(const ConfigTable& table, std::string_view text,
                                                const std::string& path,
                                                const std::vector<std::string>& overrides,
-                                               std::vector<std::string>* warnings) {
+                                               std::vector<std::string>* warnings,
+                                               const ProviderSources& sources) {
   Q_ASSIGN_OR_RETURN(std::vector<Property> properties, ParseProperties(text, path));
   for (const std::string& text_of_one : overrides) {
     Q_ASSIGN_OR_RETURN(Property property, ParseSetting("--override", text_of_one));
     properties.push_back(std::move(property));
   }
-  return BuildServerConfig(table, properties, path, warnings);
+  return BuildServerConfig(table, properties, path, warnings, sources);
 }
 
 absl::StatusOr<Property> ParseSetting(const std::string& source, const std::string& text) {
@@ -178,12 +179,23 @@ absl::StatusOr<Property> ParseSetting(const std::string& source, const std::stri
 absl::StatusOr<ServerConfig> BuildServerConfig(const ConfigTable& table,
                                                const std::vector<Property>& properties,
                                                const std::string& path,
-                                               std::vector<std::string>* warnings) {
-  ConfigBuilder builder(table, path, warnings);
-  for (const Property& property : WithoutShell(properties)) {
-    Q_RETURN_IF_ERROR(builder.Take(property));
-  }
-  return builder.Finish();
+                                               std::vector<std::string>* warnings,
+                                               const ProviderSources& sources) {
+  std::vector<Property> resolved = WithoutShell(properties);
+  Q_ASSIGN_OR_RETURN(const ProvidedValues provided,
+                     ResolveProviders(sources, path, UnusedProviders::kReject, &resolved));
+  auto config = [&]() -> absl::StatusOr<ServerConfig> {
+    ConfigBuilder builder(table, path, warnings);
+    for (const Property& property : resolved) Q_RETURN_IF_ERROR(builder.Take(property));
+    return builder.Finish();
+  }();
+  for (std::string& warning : *warnings) warning = provided.Redact(warning);
+  if (!config.ok())
+    return absl::Status(config.status().code(),
+                        provided.Redact(std::string(config.status().message())));
+  for (const auto& [key, reference] : provided.references)
+    config->references[absl::AsciiStrToLower(key)] = reference;
+  return config;
 }
 
 absl::StatusOr<ServerConfig> LoadServerConfig(const ConfigTable& table, FileSystem& files,
@@ -191,7 +203,7 @@ absl::StatusOr<ServerConfig> LoadServerConfig(const ConfigTable& table, FileSyst
                                               const std::vector<std::string>& overrides,
                                               std::vector<std::string>* warnings) {
   Q_ASSIGN_OR_RETURN(std::string text, files.ReadFile(path, 1 << 20));
-  return ParseServerConfig(table, text, path, overrides, warnings);
+  return ParseServerConfig(table, text, path, overrides, warnings, ProviderSources::Of(files));
 }
 
 Endpoint FollowersPlace(const ServerConfig& config) {

@@ -20,6 +20,7 @@
 #include "base/ids.h"
 #include "base/network.h"
 #include "metadata/config/config_table.h"
+#include "node/config/config_providers.h"
 #include "node/config/properties.h"
 #include "security/kerberos/kerberos_rules.h"
 #include "security/kerberos/mit_kerberos.h"
@@ -87,7 +88,10 @@ struct ServerConfig {
   // One of log_dirs unless metadata.log.dir names another. Where that is not set, it is the first,
   // until FindMetadataPlace (node/metadata_place.h) has looked for the log.
   std::string metadata_log_dir;
-  bool metadata_dir_is_set = false;  // by metadata.log.dir
+  bool metadata_dir_is_set() const {
+    const auto found = values.find("metadata.log.dir");
+    return found != values.end() && !found->second.first.empty();
+  }
 
   // Value of any other known key, or its default. REQUIRES: a known key of that kind.
   int64_t Int(std::string_view key) const;
@@ -137,6 +141,8 @@ struct ServerConfig {
   // Every known key that has a value: (value, set in the file?).
   std::map<std::string, std::pair<std::string, bool>, std::less<>> values;
   std::map<std::string, std::string, std::less<>> origins;  // of keys that were set
+  // Of keys that a config provider has filled in: what to show in place of the value.
+  std::map<std::string, std::string, std::less<>> references;
   // What was set for one listener alone, by its name in capitals and the key behind that.
   std::map<std::string, std::map<std::string, std::string, std::less<>>, std::less<>> of_listeners;
 };
@@ -154,13 +160,15 @@ absl::StatusOr<ServerConfig> LoadServerConfig(const ConfigTable& table, FileSyst
 absl::StatusOr<ServerConfig> ParseServerConfig(const ConfigTable& table, std::string_view text,
                                                const std::string& path,
                                                const std::vector<std::string>& overrides,
-                                               std::vector<std::string>* warnings);
+                                               std::vector<std::string>* warnings,
+                                               const ProviderSources& sources = {});
 
 // The same for settings that are read; of several for one key the last counts.
 absl::StatusOr<ServerConfig> BuildServerConfig(const ConfigTable& table,
                                                const std::vector<Property>& properties,
                                                const std::string& path,
-                                               std::vector<std::string>* warnings);
+                                               std::vector<std::string>* warnings,
+                                               const ProviderSources& sources = {});
 
 // "key=value", said by `source` ("--override"). ERRORS: kInvalidArgument.
 absl::StatusOr<Property> ParseSetting(const std::string& source, const std::string& text);

@@ -26,6 +26,9 @@ class Collector {
     for (std::string_view source : said) {
       const auto it = config_.origins.find(source);
       if (it == config_.origins.end()) continue;
+      if (const auto provided = config_.references.find(source);
+          provided != config_.references.end())
+        value = provided->second;
       const std::string line = config_.file + ":";
       from = it->second.starts_with(line) ? "line " + it->second.substr(line.size()) : it->second;
       break;

@@ -176,7 +176,7 @@ absl::Status SimNode::Running::Start(SimNode& node, Begin begin) {
                                                             "server.properties", {}, &warnings));
   // As the server does it: the metadata log's directory comes last.
   std::vector<std::string> directories = config.log_dirs;
-  if (config.metadata_dir_is_set) directories.push_back(config.metadata_log_dir);
+  if (config.metadata_dir_is_set()) directories.push_back(config.metadata_log_dir);
   for (const std::string& directory : directories) {
     Q_RETURN_IF_ERROR(files.CreateDirectories(directory));
   }

@@ -12,6 +12,7 @@ from node import quorate
 # The output is the same as with all brokers up.
 COMPLETE = ("topic list --deleted", "topic offsets safe", "cluster id", "user list", "acl list",
             "config describe --topic lone", "metadata cat configs", "metadata blame acl",
+            "quota list",
             "kafka-acls --list", "kafka-reassign-partitions --list", "group validate-regex a.*")
 # The output comes from the metadata or from one broker, and shows the present state.
 CURRENT = {"topic list": "lone", "topic describe lone": r"none|-1", "cluster info": r"3 .*fenced",
@@ -31,11 +32,12 @@ PARTIAL = {"topic offsets": 5, "topic offsets lone --time latest": 5, "group lis
            "why group b": 3, "group describe b": 3, "transaction describe b": 3,
            "config describe --broker 3": 1, "consume lone --from-beginning -e --timeout-ms 2000": 3}
 # These change the cluster, or need none. The shell has the same code as cat and log.
+# Tokens need authentication: token_tests.py lists them while a broker is down.
 OTHERS = (r"quickstart|server|format|storage|ready|produce|broker|log|chaos|simulate|"
           r"config (set|unset|check|print)|topic (create|trim|restore)|group (reset|delete)|"
           r"cluster (up|down|list)|upgrade finish|transaction abort|metadata (undo|shell)|"
           r"quorum (add|remove|upgrade|rescue)|security init|user (set|delete)|acl add|"
-          r"kafka-cluster unregister")
+          r"kafka-cluster unregister|quota (set|unset)|token")
 
 
 def test_each_read_only_command_is_complete_or_names_the_broker_that_is_down(fixture):

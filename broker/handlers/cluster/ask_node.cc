@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/event_loop.h"
+#include "broker/auth/delegation_tokens.h"
 #include "broker/control/broker_config.h"
 #include "broker/control/broker_links.h"
 #include "broker/control/image_view.h"
@@ -111,10 +112,26 @@ std::string RevocationEvents(const std::vector<PendingRevocation>& revocations,
   return answer.SerializeAsString();
 }
 
+void AddAppliedQuotas(const MetadataImage& image, const ClientQuotas& quotas, pb::Clients* out) {
+  if (!quotas.any()) return;
+  for (pb::Clients::Client& client : *out->mutable_clients()) {
+    const auto applied = QuotasOfClient(image, client.principal(), client.client_id());
+    for (size_t type = 0; type < applied.size(); ++type) {
+      if (applied[type].limit <= 0) continue;
+      pb::AppliedQuota& quota = *client.add_quotas();
+      quota.set_key(std::string(kQuotaKeys[type]));
+      quota.set_entity(applied[type].entity.Text());
+      quota.set_limit(applied[type].limit);
+      quota.set_is_throttled(quotas.IsThrottled(static_cast<QuotaType>(type), applied[type]));
+    }
+  }
+}
+
 void AskNode(const RequestContext& context, AskNodeRequest request, Reply<AskNodeResponse> reply,
              const BrokerConfig* config, NodeAnswers* answers, BrokerLinks* links,
              const Authorizer* authorizer, const ClientsSeen* clients, ConnectedClients* connected,
-             ImageView* images, EventLoop* loop, GroupCoordinator* groups) {
+             ImageView* images, EventLoop* loop, GroupCoordinator* groups,
+             const ClientQuotas* quotas, const DelegationTokens* tokens) {
   pb::NodeQuestion question;
   if (!question.ParseFromString(std::string(request.question.view()))) question.Clear();
   const absl::Status allowed = AuthorizeQuestion(question, *images->image(), reply.access());
@@ -138,6 +155,12 @@ void AskNode(const RequestContext& context, AskNodeRequest request, Reply<AskNod
   if (question.has_list_clients()) {
     pb::NodeAnswer answer;
     connected->Tell(loop->Now(), answer.mutable_clients());
+    AddAppliedQuotas(*images->image(), *quotas, answer.mutable_clients());
+    return done(answer.SerializeAsString());
+  }
+  if (question.has_describe_token_key()) {
+    pb::NodeAnswer answer;
+    answer.mutable_token_key()->set_fingerprint(tokens->Fingerprint());
     return done(answer.SerializeAsString());
   }
   if (question.has_disconnect_user()) {

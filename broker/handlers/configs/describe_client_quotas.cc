@@ -1,4 +1,4 @@
-// DescribeClientQuotas (48): there are none. kafka-configs asks for them before it shows users.
+// DescribeClientQuotas (48): the quotas in this broker's image that match a filter.
 #include "proto/kafka/messages/describe_client_quotas.h"
 
 #include <algorithm>
@@ -9,7 +9,10 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "broker/control/image_view.h"
 #include "broker/handlers/serve.h"
+#include "metadata/kinds.h"
+#include "metadata/quotas.h"
 #include "proto/kafka/error.h"
 
 namespace quorate {
@@ -19,7 +22,6 @@ using kafka::DescribeClientQuotasRequest;
 using kafka::DescribeClientQuotasResponse;
 using kafka::KafkaError;
 
-constexpr std::string_view kEntities[] = {"user", "client-id", "ip"};
 // Ways to match a name.
 constexpr int8_t kExactly = 0;
 constexpr int8_t kAnyName = 2;  // 1 is the default of all
@@ -31,14 +33,48 @@ DescribeClientQuotasResponse QuotasErrorResponse(KafkaError error, std::string w
   return response;
 }
 
-DescribeClientQuotasResponse DescribeQuotas(const DescribeClientQuotasRequest& request) {
+// REQUIRES: the filter is valid.
+bool MatchesFilter(const QuotaEntity& entity, const DescribeClientQuotasRequest& filter) {
+  QuotaEntity wanted = filter.strict ? QuotaEntity() : entity;
+  for (const auto& component : filter.components) {
+    const QuotaEntityPart part = *QuotaEntityPartNamed(component.entity_type);
+    if (!entity.names[part] || component.match == "") return false;
+    wanted.names[part] =
+        component.match_type == kAnyName ? *entity.names[part] : component.match.value_or("");
+  }
+  return wanted.Key() == entity.Key();
+}
+
+DescribeClientQuotasResponse MatchingQuotas(const DescribeClientQuotasRequest& filter,
+                                            const MetadataImage& image) {
+  DescribeClientQuotasResponse response;
+  for (const pb::MetadataRecord& record : EntriesOfKind(image, pb::MetadataRecord::kQuota)) {
+    const QuotaEntity entity = QuotaEntity::Of(record.quota());
+    if (!MatchesFilter(entity, filter)) continue;
+    auto& out = response.entries->emplace_back();
+    for (const size_t part : {kClientPart, kUserPart, kIpPart}) {
+      const auto& name = entity.names[part];
+      if (name)
+        out.entity.push_back(
+            {std::string(kQuotaEntityTypes[part]), name->empty() ? std::nullopt : name});
+    }
+    const QuotaValues values = QuotaValuesOf(record.quota());
+    for (size_t type = 0; type < values.size(); ++type) {
+      if (values[type] > 0) out.values.push_back({std::string(kQuotaKeys[type]), values[type]});
+    }
+  }
+  return response;
+}
+
+DescribeClientQuotasResponse DescribeQuotas(const DescribeClientQuotasRequest& request,
+                                            const MetadataImage& image) {
   std::set<std::string_view> seen;
   for (const auto& component : request.components) {
     const std::string& type = component.entity_type;
     if (type.empty())
       return QuotasErrorResponse(KafkaError::kInvalidRequest,
                                  "Unexpected empty filter component entity type");
-    if (std::find(std::begin(kEntities), std::end(kEntities), type) == std::end(kEntities)) {
+    if (!QuotaEntityPartNamed(type)) {
       return QuotasErrorResponse(KafkaError::kUnsupportedVersion,
                                  absl::StrFormat("Custom entity type '%s' not supported", type));
     }
@@ -56,13 +92,16 @@ DescribeClientQuotasResponse DescribeQuotas(const DescribeClientQuotasRequest& r
                                  "The way to match and the name do not fit");
     }
   }
-  return {};
+  if (seen.contains("ip") && seen.size() > 1)
+    return QuotasErrorResponse(KafkaError::kInvalidRequest,
+                               "an address cannot be combined with a user or a client id");
+  return MatchingQuotas(request, image);
 }
 
 void DescribeClientQuotas(const RequestContext&, const DescribeClientQuotasRequest& request,
-                          Reply<DescribeClientQuotasResponse> reply) {
+                          Reply<DescribeClientQuotasResponse> reply, ImageView* images) {
   if (reply.access().AllowsCluster(AclOperation::kDescribeConfigs)) {
-    return reply.Send(DescribeQuotas(request));
+    return reply.Send(DescribeQuotas(request, *images->image()));
   }
   constexpr KafkaError kError = KafkaError::kClusterAuthorizationFailed;
   reply.Send(QuotasErrorResponse(kError, std::string(Message(kError))));

@@ -126,6 +126,20 @@ bool IsUnsetThrottle(std::string_view name, const std::vector<ResolvedConfig>& p
   return is_throttle && (places.empty() || places.front().source == ConfigSource::kDefault);
 }
 
+// What a config provider has supplied may be a secret.
+void HideProvidedValues(const BrokerConfig& config, const std::vector<ResolvedConfig>& places,
+                        Entry* entry) {
+  for (size_t i = 0; i < places.size(); ++i) {
+    if (places[i].source != ConfigSource::kStaticBroker ||
+        !config.references.contains(places[i].source_key))
+      continue;
+    if (i < entry->synonyms.size()) entry->synonyms[i].value.reset();
+    if (i > 0) continue;
+    entry->is_sensitive = true;
+    entry->value.reset();
+  }
+}
+
 void DescribeBroker(const BrokerConfig* config, ImageView* images,
                     const DescribeConfigsRequest& request, const Resource& asked,
                     DescribedResource* out) {
@@ -151,6 +165,7 @@ void DescribeBroker(const BrokerConfig* config, ImageView* images,
     Entry& entry = out->configs.emplace_back(EntryOf(
         request, name, key.type, (idle ? "No effect: " : "") + std::string(key.text), places));
     entry.read_only = !key.is_dynamic;
+    HideProvidedValues(*config, places, &entry);
   }
 }
 

@@ -162,7 +162,22 @@ void FillFetchedPartition(const FetchCall& call, FetchPartitionResult& result, P
   for (FileSlice& slice : result.records) out->records.Add(std::move(slice));
 }
 
+// Withholds the records if the client is over its quota. Its session offers them again.
+void ApplyFetchQuota(QuotaMeter& quota, FetchResult* result) {
+  int64_t bytes = 0;
+  for (const FetchPartitionResult& partition : result->partitions) bytes += partition.record_bytes;
+  if (quota.AdmitFetch(bytes)) return;
+  for (FetchPartitionResult& partition : result->partitions) {
+    if (partition.record_bytes == 0) continue;
+    partition.records.clear();
+    partition.aborted.clear();
+    partition.record_bytes = 0;
+    partition.is_quiet = false;
+  }
+}
+
 void RespondToFetch(FetchCall& call, FetchResult result) {
+  if (QuotaMeter* const quota = call.reply.quota()) ApplyFetchQuota(*quota, &result);
   std::move(call.forbidden.begin(), call.forbidden.end(), std::back_inserter(result.partitions));
   call.sessions->Finish(call.session, &result);
   const ImagePtr image = call.images->image();
@@ -334,6 +349,8 @@ void Fetch(const RequestContext& context, const FetchRequest& request, Reply<Fet
   spec.max_wait = has_error ? Millis(0) : Millis(std::max(0, request.max_wait_ms));
   spec.max_bytes = std::max(0, request.max_bytes);
   if (!follower) spec.max_bytes = std::min(spec.max_bytes, config->fetch_max_bytes);
+  if (context.quota != nullptr && context.quota->Limits(kFetchQuota))
+    spec.max_bytes = std::min(spec.max_bytes, context.quota->FetchAllowance());
   spec.min_bytes = std::clamp(request.min_bytes, 0, spec.max_bytes);
   auto answer = [call, parked, connection, bugs](FetchResult result) {
     const bool has_waited = call->parked_as != FetchId::kNone;

@@ -18,6 +18,7 @@ std::vector<AclOperation> ClusterOperationsFor(const pb::NodeQuestion& question)
   using Question = pb::NodeQuestion;
   const bool is_known = Question::GetReflection()->GetUnknownFields(question).empty();
   switch (is_known ? question.question_case() : Question::QUESTION_NOT_SET) {
+    case Question::kDescribeTokenKey:
     case Question::kReadEvents:
     case Question::kListRevocations:
     case Question::kReadOffsetChanges:

@@ -36,6 +36,7 @@ class AskNodeAclsTest : public HandlerFixture {
 TEST_F(AskNodeAclsTest, EachQuestionNeedsTheOperationOfItsRow) {
   const std::map<std::string, AclOperation> rows = {{"list_metadata_files", kDescribeConfigs},
                                                     {"read_metadata_file", kDescribeConfigs},
+                                                    {"describe_token_key", kDescribe},
                                                     {"read_events", kDescribe},
                                                     {"list_revocations", kDescribe},
                                                     {"read_offset_changes", kDescribe},

@@ -43,6 +43,7 @@ void CreatePartitions(const RequestContext& context, const CreatePartitionsReque
                       Reply<CreatePartitionsResponse> reply, AdminCalls* admin) {
   CreatePartitionsResponse response;
   pb::CreatePartitionsRequest forward;
+  forward.mutable_caller()->set_strict_quota(context.version() >= 3);
   forward.set_validate_only(request.validate_only);
   std::multiset<std::string> names;
   for (const auto& topic : request.topics) names.insert(topic.name);
@@ -80,6 +81,7 @@ void CreatePartitions(const RequestContext& context, const CreatePartitionsReque
       [response = std::move(response), reply = std::move(reply)](
           const absl::StatusOr<pb::CreatePartitionsResponse>& answer) mutable {
         FillCreatedPartitions(answer, &response);
+        if (answer.ok()) reply.Throttle(answer->throttle_time_ms(), &response);
         reply.Send(response);
       });
 }

@@ -132,6 +132,7 @@ void FinishCreateTopics(CreateTopicsCall& call,
     out.replication_factor = static_cast<int16_t>(topic.replication_factor());
     FillConfigs(call, call.request.topics[i], &out);
   }
+  if (answer.ok()) call.reply.Throttle(answer->throttle_time_ms(), &call.response);
   call.reply.Send(call.response);
 }
 
@@ -141,6 +142,7 @@ void CreateTopics(const RequestContext& context, CreateTopicsRequest request,
   auto call = std::make_shared<CreateTopicsCall>(
       CreateTopicsCall{config, images, std::move(request), std::move(reply), {}});
   pb::CreateTopicsRequest forward;
+  forward.mutable_caller()->set_strict_quota(context.version() >= 6);
   forward.set_validate_only(call->request.validate_only);
   std::multiset<std::string> names;
   for (const auto& topic : call->request.topics) names.insert(topic.name);

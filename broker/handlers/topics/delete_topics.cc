@@ -75,6 +75,7 @@ void FinishDeleteTopics(DeleteTopicsCall& call,
       if (call.tell_kept) out.kept_until_ms = topic.kept_until_ms();
     }
   }
+  if (answer.ok()) call.reply.Throttle(answer->throttle_time_ms(), &call.response);
   call.reply.Send(call.response);
 }
 
@@ -84,6 +85,7 @@ void DeleteTopics(const RequestContext& context, const DeleteTopicsRequest& requ
   auto call = std::make_shared<DeleteTopicsCall>(
       DeleteTopicsCall{std::move(reply), {}, request.tell_kept, {}});
   pb::DeleteTopicsRequest forward;
+  forward.mutable_caller()->set_strict_quota(context.version() >= 5);
   forward.set_now(request.now);
   const auto all = TopicsToDelete(context, request);
   std::multiset<std::pair<std::string, Uuid>> named;

@@ -123,7 +123,9 @@ def declare_struct(struct, indent, extra=(), methods=()):
         initial = default_value(field)
         if initial == " = std::in_place":
             initial = "{std::in_place}"
-        lines.append("%s  %s %s%s;%s" % (pad, cpp_type(field), field.member, initial, note))
+        # The broker sets the throttle time of a finished response, without copying it.
+        kind = ("mutable " if field.name == "ThrottleTimeMs" else "") + cpp_type(field)
+        lines.append("%s  %s %s%s;%s" % (pad, kind, field.member, initial, note))
     lines += ["",
               pad + "  void Read(Reader& in, int16_t version);",
               pad + "  void Write(Writer& out, int16_t version) const;"]

@@ -1,0 +1,28 @@
+// diagnosis/quota_checks.h
+//
+// Which quotas apply to connected clients, and whether the brokers agree on the token key.
+#pragma once
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "admin/partial.h"
+#include "client/broker_channel.h"
+#include "diagnosis/findings.h"
+#include "proto/quorate/question.pb.h"
+
+namespace quorate {
+
+// "producer_byte_rate=1000000 of user alice".
+std::string AppliedQuotaText(const pb::AppliedQuota& quota);
+
+// A line for each quota of the clients whose id, host or user is in `names`. Throttling is what a
+// quota is for, so it is not a finding.
+Partial<std::vector<std::string>> QuotaNotes(BrokerClients& clients,
+                                             const std::set<std::string>& names,
+                                             bool only_throttled);
+
+WhyFindings DifferentTokenKeys(BrokerClients& clients);
+
+}  // namespace quorate

@@ -1,0 +1,117 @@
+"""Delegation tokens and config providers, and that neither shows a secret."""
+import json
+import pathlib
+import secrets
+import shutil
+
+from consumer_protocol_tests import shows
+from kafka_option_tests import PLAIN, tool
+from key_file_tests import save
+from security_tests import STANDARD
+from why_tests import findings
+
+from fixture import check, eventually, start_fails
+from node import free_port
+
+PROVIDERS = ["config.providers=env,dir", *(
+    f"config.providers.{name}.class=org.apache.kafka.common.config.provider.{kind}ConfigProvider"
+    for name, kind in (("env", "EnvVar"), ("dir", "Directory")))]
+
+
+class Site:
+    """A node with three users, whose password and token key come from config providers."""
+
+    def __init__(self, fixture):
+        self.fixture, self.node, self.sasl = fixture, fixture.node(), f"127.0.0.1:{free_port()}"
+        self.env, self.key = {"PASSWORD": secrets.token_hex()}, secrets.token_hex()
+        save(fixture, "key", self.key + "\n")
+        users = " ".join(f'user_{name}="${{env:PASSWORD}}"' for name in ("ann", "bob", "eve"))
+        self.acls = [f"authorizer.class.name={STANDARD}", "super.users=User:ANONYMOUS"]
+        self.node.write_config([
+            f"listeners=PLAINTEXT://{self.node.address},SASL_PLAINTEXT://{self.sasl},"
+            f"CONTROLLER://{self.node.controller_address}", *PROVIDERS, *self.acls,
+            "sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256",
+            f"listener.name.sasl_plaintext.plain.sasl.jaas.config={PLAIN} {users};",
+            f"delegation.token.secret.key=${{dir:{fixture.directory}:key}}",
+            "delegation.token.expiry.check.interval.ms=100"])
+        self.node.start(env=self.env)
+
+    def run(self, who, line, code=0):
+        """`who` is a user, the line of a token, or None for the super user."""
+        if who:
+            login = f"SCRAM-SHA-256\n{who}" if "=" in who else (
+                f'PLAIN\nsasl.jaas.config={PLAIN} username="{who}" password="${{env:PASSWORD}}";')
+            text = [*PROVIDERS, "security.protocol=SASL_PLAINTEXT", f"sasl.mechanism={login}"]
+            line += f" --command-config {save(self.fixture, 'client', chr(10).join(text))}"
+        done = tool(f"quorate {line}", self.sasl if who else self.node.address, code=code,
+                    env=self.env)
+        return done.stdout if code == 0 else done.stdout + done.stderr
+
+    def ids(self, who):
+        return [one["id"] for one in json.loads(self.run(who, "token list -o json"))["tokens"]]
+
+
+def test_token_authenticates_as_its_owner_until_it_is_revoked(fixture):
+    site = Site(fixture)
+    site.run(None, "topic create orders")
+    site.run(None, "acl add ann read --topic orders")
+    token = site.run("ann", "token create --renewer bob")
+    token_id, password = token.split('"')[1:4:2]
+    site.node.kill()
+    site.node.start(env=site.env)
+    shows(site.run(token, "topic list"), "orders")
+    for who in token, None:
+        for verb in "create", "list":
+            shows(site.run(who, f"token {verb}", 1), "DELEGATION_TOKEN_REQUEST_NOT_ALLOWED")
+    output = site.run("bob", f"token renew {token_id} --for 1h") + site.run("bob", "token list")
+    output += site.run("bob", f"token expire {token_id}") + site.run(token, "topic list", 1)
+    for line in "metadata log -o json", "config describe --broker 1 --all", "why":
+        output += site.run(None, line, None)
+    output += tool(f"quorate config check {site.node.config}", env=site.env).stdout
+    shows(output, "[hidden] with ${env:PASSWORD}", ":key}", "ExpireDelegationToken")
+    output += site.node.log() + "".join(path.read_text("latin-1") for path in
+                                        pathlib.Path(site.node.data).rglob("*.log"))
+    for secret in password, site.key, site.env["PASSWORD"]:
+        check(secret not in output, "a secret is shown or stored")
+
+
+def test_token_acls_and_expiry(fixture):
+    site = Site(fixture)
+    allow = "kafka-acls --add --allow-principal User:{} --operation {} {}".format
+    shows(site.run("bob", "token create --owner ann", 1), "DELEGATION_TOKEN_AUTHORIZATION_FAILED")
+    site.run(None, allow("bob", "CreateTokens", "--user-principal User:ann"))
+    site.run("bob", "token create --owner ann")
+    (first,) = site.ids("bob")
+    site.run("ann", "token create")
+    check(site.ids("eve") == [], "visible without an ACL")
+    site.run(None, allow("eve", "Describe", f"--delegation-token={first}"))
+    check(site.ids("eve") == [first], "Describe")
+    site.run(None, allow("eve", "DescribeTokens", "--user-principal User:ann"))
+    check(len(site.ids("eve")) == 2, "DescribeTokens")
+    for verb in "renew", "expire":
+        shows(site.run("eve", f"token {verb} {first}", 1), "DELEGATION_TOKEN_OWNER_MISMATCH")
+    site.run("ann", f"token expire {first} --after 1s")
+    eventually(lambda: first not in site.ids("ann"), "not removed")
+    other = fixture.node("other", node_id=2, controller=site.node, extra=site.acls).start()
+    eventually(lambda: "token-keys-differ" in findings(site.node), "a missing key is not reported")
+    other.kill()
+    check(len(site.ids("ann")) == 1, "incomplete while a broker is down")
+
+
+def test_provider_references_are_shown_in_place_of_values(fixture):
+    controller = fixture.node("controller").start()
+    node = fixture.node(node_id=4, controller=controller)
+    shutil.copy(pathlib.Path(__file__).parent / "configs/helm-environment-provider.properties",
+                node.config)
+    with open(node.config, "a") as file:
+        file.write(f"listeners=PLAINTEXT://{node.address}\nlog.dirs={node.data}\n"
+                   f"controller.quorum.bootstrap.servers={controller.controller_address}\n")
+    start_fails(node, "broker.rack: ${env:ZONE}")
+    env = {"ZONE": "zone-north"}
+    node.start(env=env)
+    shows(tool("quorate cluster info", node.address).stdout, "zone-north")
+    shows(tool("kafka-configs --describe --broker 4 --all", node.address).stdout,
+          "broker.rack=null sensitive=true")
+    error = tool(f"quorate config check {node.config} --override num.partitions=${{env:ZONE}}",
+                 env=env, code=1).stderr
+    check("num.partitions=${env:ZONE}" in error and "north" not in error, error)
