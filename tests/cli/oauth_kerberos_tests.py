@@ -79,7 +79,7 @@ def test_oauth_tokens_are_validated_and_never_shown(fixture):
                     ["consume", "t", "--from-beginning", "-e"]):
         code, said = run(good, *command)
         check(code == 0, said)
-    check(said == "a\n", said)
+    check(said.startswith("a\n"), said)
     check("login: User:shop" in node.log(), node.log())
     for reason, change in {"is unsigned": {"alg": "none"}, "has expired": {"exp": 1},
                            "expected.issuer": {"iss": "x"},

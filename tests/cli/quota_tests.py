@@ -91,10 +91,10 @@ def connection_rate(node, count):
 
 def test_quota_on_connections_of_a_listener_a_broker_and_an_address(fixture):
     node = fixture.node(extra=["quota.window.num=1",
-                               "listener.name.plaintext.max.connection.creation.rate=12"]).start()
-    for rate, line in ((12, "quota list"),
-                       (9, "config set --broker-defaults max.connection.creation.rate=9"),
-                       (6, "quota set --ip 127.0.0.1 connection_creation_rate=6")):
+                               "listener.name.plaintext.max.connection.creation.rate=25"]).start()
+    for rate, line in ((25, "quota list"),
+                       (10, "config set --broker-defaults max.connection.creation.rate=10"),
+                       (4, "quota set --ip 127.0.0.1 connection_creation_rate=4")):
         said(node, line)
         connection_rate(node, 2 * rate)  # uses up the burst
         measured = connection_rate(node, 3 * rate)

@@ -22,7 +22,8 @@ class Site:
     """A node with three users, whose password and token key come from config providers."""
 
     def __init__(self, fixture):
-        self.fixture, self.node, self.sasl = fixture, fixture.node(), f"127.0.0.1:{free_port()}"
+        self.fixture, self.sasl = fixture, f"127.0.0.1:{free_port()}"
+        self.node = fixture.node(first_voters="--standalone")
         self.env, self.key = {"PASSWORD": secrets.token_hex()}, secrets.token_hex()
         save(fixture, "key", self.key + "\n")
         users = " ".join(f'user_{name}="${{env:PASSWORD}}"' for name in ("ann", "bob", "eve"))
@@ -64,7 +65,7 @@ def test_token_authenticates_as_its_owner_until_it_is_revoked(fixture):
         for verb in "create", "list":
             shows(site.run(who, f"token {verb}", 1), "DELEGATION_TOKEN_REQUEST_NOT_ALLOWED")
     output = site.run("bob", f"token renew {token_id} --for 1h") + site.run("bob", "token list")
-    output += site.run("bob", f"token expire {token_id}") + site.run(token, "topic list", 1)
+    output += site.run("bob", f"token expire {token_id}") + site.run(token, "topic list", 2)
     for line in "metadata log -o json", "config describe --broker 1 --all", "why":
         output += site.run(None, line, None)
     output += tool(f"quorate config check {site.node.config}", env=site.env).stdout
