@@ -33,7 +33,10 @@ QuotaValues QuotaValuesOf(const pb::QuotaRecord& record) {
           record.controller_mutation_rate(), record.connection_creation_rate()};
 }
 
-std::string QuotaValueText(double value) { return absl::StrFormat("%.15g", value); }
+std::string QuotaValueText(double value) {
+  return value == std::floor(value) && value <= 0x1p63 ? absl::StrFormat("%.0f", value)
+                                                       : absl::StrFormat("%.15g", value);
+}
 
 QuotaEntity QuotaEntity::Of(const pb::QuotaRecord& record) {
   QuotaEntity entity;
@@ -100,7 +103,7 @@ absl::Status QuotaEntity::ValidateQuota(std::string_view key, double value) cons
         "consumer_byte_rate, request_percentage and controller_mutation_rate");
   if (!std::isfinite(value) || value <= 0) return invalid("must be a number greater than 0");
   if (type == kRequestQuota || type == kMutationQuota) return absl::OkStatus();
-  if (value - std::floor(value) > 1e-6) return invalid("must be a whole number");
+  if (value < 1 || value - std::floor(value) > 1e-6) return invalid("must be a whole number");
   if (value > (type == kConnectionQuota ? INT32_MAX : 0x1p63)) return invalid("is too large");
   return absl::OkStatus();
 }

@@ -5,6 +5,10 @@ namespace quorate {
 using kafka::KafkaError;
 
 absl::Status AdminCalls::Unanswered(const absl::Status& why) {
+  if (absl::IsUnimplemented(why))
+    return kafka::KafkaStatus(
+        KafkaError::kUnsupportedVersion,
+        "the active controller runs an older version: upgrade every node first");
   const KafkaError error = why.code() == absl::StatusCode::kDeadlineExceeded
                                ? KafkaError::kRequestTimedOut
                                : kafka::ErrorFor(why);

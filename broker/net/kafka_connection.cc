@@ -116,7 +116,9 @@ void KafkaConnection::ReleaseLargeFrame() {
 
 void KafkaConnection::UpdateReading() {
   // The rest of a frame whose buffer was granted is always read: it is what frees the memory.
-  const bool may_read = MayRead() || (reader_.needs_more_of_large() && !draining_);
+  // A muted connection with nothing to do reads on, to notice that its peer has closed it.
+  const bool watches = is_muted() && slots_.empty() && !reader_.has_partial() && !draining_;
+  const bool may_read = MayRead() || watches || (reader_.needs_more_of_large() && !draining_);
   if (!may_read && !paused_) {
     paused_ = true;
     stream_->PauseReading();

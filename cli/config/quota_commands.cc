@@ -113,6 +113,13 @@ int ChangeQuotas(const QuotaOptions& options, bool removes) {
   const absl::StatusOr<QuotaEdits> edits = QuotaEditsOf(options, removes);
   if (!edits.ok()) return ReportUsage(kWhat, edits.status());
   const QuotaEntity entity = options.entity();
+  for (size_t part = 0; part < entity.names.size(); ++part) {
+    const std::string name = entity.names[part].value_or("");
+    if (!removes && (name.ends_with('*') || name == "<default>"))
+      SayOnStderr(
+          absl::StrFormat("warning: %s is a name, not a pattern; --default-%s applies to all",
+                          Printable(name), kQuotaEntityTypes[part]));
+  }
   const auto known = RunOnce(options.client, DescribeQuotas, entity);
   const absl::Status status =
       known.ok() ? RunOnce(options.client, AlterQuotas, entity, *edits, options.dry_run)

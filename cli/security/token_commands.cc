@@ -1,4 +1,5 @@
 // quorate token create, list, renew, expire
+#include <algorithm>
 #include <memory>
 #include <nlohmann/json.hpp>
 
@@ -7,6 +8,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/strip.h"
 #include "admin/tokens.h"
+#include "base/posix/posix_clock.h"
 #include "base/printable.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/with_brokers.h"
@@ -49,6 +51,10 @@ int ReportTokenError(std::string_view what, const absl::Status& status,
     if (kafka::CarriedError(status) == error)
       return ReportRejected(what, kafka::KafkaStatus(error, reason), client);
   }
+  // The request may have arrived.
+  if (absl::IsDeadlineExceeded(status))
+    return ReportRejected(what, kafka::KafkaStatus(kRequestTimedOut, std::string(status.message())),
+                          client);
   return ReportRejected(what, status, client);
 }
 
@@ -107,6 +113,15 @@ int RunTokenList(const TokenCommandOptions& options) {
 }
 
 int RunTokenChange(const TokenCommandOptions& options, bool renews) {
+  if (!renews && !options.period.empty()) {
+    const auto tokens = RunOnce(options.client, DescribeTokens);
+    if (!tokens.ok()) return ReportTokenError("token not changed", tokens.status(), options.client);
+    const auto token = std::ranges::find(*tokens, options.id, &DelegationToken::id);
+    if (token != tokens->end() && token->expiry - PosixClock().WallNow() < options.period_ms())
+      return ReportError("token not changed",
+                         absl::FailedPreconditionError("it already expires sooner, at " +
+                                                       TimeText(token->expiry)));
+  }
   const auto expiry =
       RunOnce(options.client, renews ? RenewToken : ExpireToken, options.id, options.period_ms());
   if (!expiry.ok()) return ReportTokenError("token not changed", expiry.status(), options.client);
@@ -142,8 +157,13 @@ void RegisterTokenCommands(Command app) {
   Command create = add("create", "Create a token, and print its line for a client's properties",
                        "Example:\n  quorate token create --renewer admin --max-lifetime 12h");
   create.Add("--owner", &options->owner, "The user that it authenticates as; default: you");
-  create.Add("--renewer", &options->renewers,
-             "Another user who may renew or revoke it; may be repeated");
+  create
+      .Add("--renewer", &options->renewers,
+           "Another user who may renew or revoke it; may be repeated")
+      .Check({"", [](const std::string& name) {
+                // A certificate's subject has commas too.
+                return name.find(',') < name.find('=') ? "repeat the option for each user" : "";
+              }});
   create.Add("--max-lifetime", &options->period, "How long it can be renewed").Check(span);
   create.OnRun([options] { return RunTokenCreate(*options); });
 

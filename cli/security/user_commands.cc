@@ -1,6 +1,7 @@
 // quorate user: who can log in with a password.
 #include <unistd.h>
 
+#include <algorithm>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <string>
@@ -9,6 +10,8 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "admin/acls.h"
+#include "admin/nodes.h"
+#include "admin/tokens.h"
 #include "admin/users.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
@@ -143,6 +146,18 @@ int SetUser(const UserOptions& options) {
   return HandleOpenConnections(**client, options);
 }
 
+void WarnOfTokens(BrokerChannel& broker, const std::string& user) {
+  pb::NodeQuestion question;
+  question.mutable_describe_token_key();
+  // Older brokers would close the connection on a token request.
+  const auto key = AskNode(broker, question);
+  if (!key.ok() || key->token_key().fingerprint().empty()) return;
+  const auto tokens = DescribeTokens(broker);
+  if (tokens.ok() && std::ranges::count(*tokens, user, &DelegationToken::owner) == 0) return;
+  SayOnStderr("warning: any delegation tokens of " + Printable(user) +
+              " stay valid; revoke them, or remove the user's ACLs");
+}
+
 int DeleteUser(const UserOptions& options) {
   constexpr char kWhat[] = "user not deleted";
   const auto client = AdminClient::Connect(options.client.access, options.client.timeout_ms);
@@ -154,6 +169,7 @@ int DeleteUser(const UserOptions& options) {
       HandleOpenConnections(**client, options);  // The user may have been deleted before.
     return code;
   }
+  WarnOfTokens(**client, options.name);
   if (options.dry_run) {
     PrintUserChange(options, "delete", "Would delete user " + Printable(options.name));
     return HandleOpenConnections(**client, options);

@@ -34,13 +34,14 @@ absl::StatusOr<ProviderClass> ProviderClassNamed(std::string_view name) {
 }
 
 // A misspelled restriction must not pass unnoticed.
-absl::Status CheckProviderKey(const Property& property) {
+absl::Status CheckProviderKey(const Property& property, bool reads_variables) {
   if (property.key.ends_with(".class")) return ProviderClassNamed(property.value).status();
-  if (property.key.ends_with(".param.allowlist.pattern"))
+  if (reads_variables && property.key.ends_with(".param.allowlist.pattern"))
     return JavaPattern::Compile(TrimBlanks(property.value)).status();
-  if (property.key.ends_with(".param.allowed.paths")) return absl::OkStatus();
+  if (!reads_variables && property.key.ends_with(".param.allowed.paths")) return absl::OkStatus();
   return absl::InvalidArgumentError(
-      "a provider has the keys class, param.allowlist.pattern and param.allowed.paths");
+      "a provider has a class, and param.allowlist.pattern for the environment or "
+      "param.allowed.paths for files");
 }
 
 // "/a/./b//" is "/a/b/". A path with ".." is in no allowed directory, and gives "".
@@ -51,6 +52,17 @@ std::string AsDirectoryPrefix(const std::string& path) {
     if (part != ".") out.append(part.data(), part.size()).push_back('/');
   }
   return out;
+}
+
+// Messages also quote single items of a list. Short texts occur in their own words too.
+void AddReplacements(const std::string& value, const std::string& reference,
+                     ProvidedValues* provided) {
+  std::vector<std::string> texts = SplitList(value);
+  texts.emplace_back(TrimBlanks(value));
+  for (const std::string& text : texts) {
+    if (text.size() >= 8) provided->replacements.emplace(text, reference);
+    if (!text.empty()) provided->replacements.emplace("'" + text + "'", "'" + reference + "'");
+  }
 }
 
 // The providers that a list of properties declares. Both arguments outlive it.
@@ -64,6 +76,13 @@ class ProviderResolver {
   }
 
   bool IsLast(const Property& property) const { return last_.at(property.key) == &property; }
+
+  // Whether `parameter` is a key of an environment provider.
+  bool ReadsVariables(const std::string& parameter) const {
+    return Value(parameter.substr(0, parameter.find(".param.")) + ".class")
+        .value_or("")
+        .ends_with("EnvVarConfigProvider");
+  }
 
   bool Configures(const std::string& key) const {
     if (!key.starts_with(kProviderPrefix)) return false;
@@ -92,9 +111,7 @@ class ProviderResolver {
         return absl::InvalidArgumentError("the value exceeds 1 MiB");
       done = end + 1;
       references += reference;
-      // Shorter texts also occur in the words of a message.
-      if (TrimBlanks(*found).size() >= 8)
-        provided->replacements.emplace(TrimBlanks(*found), reference);
+      AddReplacements(*found, reference, provided);
     }
     if (references.empty()) return absl::OkStatus();
     value.append(text, done);
@@ -198,7 +215,7 @@ absl::StatusOr<ProvidedValues> ResolveProviders(const ProviderSources& sources,
     absl::Status status;
     if (resolver.Configures(property.key)) {
       if (unused == UnusedProviders::kReject && resolver.IsLast(property))
-        status = CheckProviderKey(property);
+        status = CheckProviderKey(property, resolver.ReadsVariables(property.key));
     } else if (resolver.IsLast(property)) {
       status = resolver.Fill(&resolved.emplace_back(property), &provided);
     } else if (property.value.find("${") == std::string::npos) {

@@ -189,6 +189,18 @@ absl::StatusOr<ServerConfig> BuildServerConfig(const ConfigTable& table,
     for (const Property& property : resolved) Q_RETURN_IF_ERROR(builder.Take(property));
     return builder.Finish();
   }();
+  for (const Property& property : resolved) {
+    const auto reference = provided.references.find(property.key);
+    const bool is_provided = reference != provided.references.end();
+    if (is_provided && TrimBlanks(property.value).empty())
+      warnings->push_back(
+          absl::StrFormat("%s: %s: %s is empty", path, property.key, reference->second));
+    if (!is_provided && config.ok() && property.key.starts_with("delegation.token.") &&
+        property.value.starts_with("${"))
+      return config->ErrorAt(
+          property.key,
+          "config.providers does not list its provider, so the reference itself would be the key");
+  }
   for (std::string& warning : *warnings) warning = provided.Redact(warning);
   if (!config.ok())
     return absl::Status(config.status().code(),

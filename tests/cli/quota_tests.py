@@ -108,3 +108,13 @@ def test_quota_override_limits_the_connections_of_an_address(fixture):
     said(node, change + "127.0.0.1:0", None)
     with wire.Connection(node.address) as connection:
         check(connection.receive() is None, "admitted")
+
+
+def test_quota_pause_does_not_keep_the_connection_of_a_client_that_left(fixture):
+    node = fixture.node(extra=["max.connections=3"]).start()
+    create(node, "orders")
+    shows(said(node, "quota set --client-id '*' producer_byte_rate=1"), "--default-client-id")
+    said(node, "quota set --default-client-id producer_byte_rate=1")
+    for _ in range(8):
+        with wire.Connection(node.address) as connection:
+            check(connection.call(wire.produce("orders", wire.record_batch())), "no slot is free")

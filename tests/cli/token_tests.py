@@ -91,6 +91,10 @@ def test_token_acls_and_expiry(fixture):
     check(len(site.ids("eve")) == 2, "DescribeTokens")
     for verb in "renew", "expire":
         shows(site.run("eve", f"token {verb} {first}", 1), "DELEGATION_TOKEN_OWNER_MISMATCH")
+    shows(site.run("ann", f"token expire {first} --after 5d", 1), "already expires sooner")
+    shows(site.run("ann", "token create --renewer bob,eve", 2), "repeat the option")
+    site.run(None, "user set ann")
+    shows(site.run(None, "user delete ann --dry-run", None), "tokens of ann stay valid")
     site.run("ann", f"token expire {first} --after 1s")
     eventually(lambda: first not in site.ids("ann"), "not removed")
     other = fixture.node("other", node_id=2, controller=site.node, extra=site.acls).start()
@@ -116,3 +120,9 @@ def test_provider_references_are_shown_in_place_of_values(fixture):
     error = tool(f"quorate config check {node.config} --override num.partitions=${{env:ZONE}}",
                  env=env, code=1).stderr
     check("num.partitions=${env:ZONE}" in error and "north" not in error, error)
+    for setting, words in (("authorizer.class.name=${env:EMPTY}", "${env:EMPTY} is empty"),
+                           ("listeners=${env:SHORT}", "'${env:SHORT}' is not"),
+                           ("delegation.token.secret.key=${other:KEY}", "would be the key"),
+                           ("config.providers.env.param.allowed.paths=/a", "for files")):
+        shows(tool(f"quorate config check {node.config} --override {setting}", code=None,
+                   env={**env, "EMPTY": "", "SHORT": "abc"}).stderr, words)
