@@ -21,7 +21,7 @@ import schema  # noqa: E402
 
 Fields = dict[str, Any]
 FORMATS = {"bool": "?", "int8": "b", "int16": "h", "uint16": "H", "int32": "i", "uint32": "I",
-           "int64": "q"}
+           "int64": "q", "float64": "d"}
 
 
 @functools.cache
@@ -209,6 +209,13 @@ def unframe(name: str, version: int, number: int, data: bytes) -> Fields:
     if answer.at != len(answer.data):
         raise ValueError(f"{len(answer.data) - answer.at} bytes behind the answer {out}")
     return out
+
+
+def quota_entry(entity: dict[str, str | None], **quotas: float | None) -> Fields:
+    """An entry of AlterClientQuotas. None names the default entity, or removes a quota."""
+    return {"Entity": [{"EntityType": kind, "EntityName": name} for kind, name in entity.items()],
+            "Ops": [{"Key": key, "Value": value or 0, "Remove": value is None}
+                    for key, value in quotas.items()]}
 
 
 class Client:

@@ -4,6 +4,7 @@ all the shapes made from it, written by `referee --record`.
     # What the API is for.
     changes                       if a request alters the topic or group it names
     last                          if it alters what all others share
+    authenticated                 if a super user sends it over SASL
     with $stable                  what has to be there without being named by the request
     not Listeners.Name empty: REASON    a field and a value that are left out
     {"Topics": ...}               the request, for all versions at once; a further one if need be
@@ -60,6 +61,7 @@ class Case(Recorded):
         self.written, _, recorded = self.file.read_text(encoding="utf-8").partition(HEADING)
         lines = [line for line in self.written.split("\n") if not line.startswith("#")]
         self.changes, self.last = "changes" in lines, "last" in lines
+        self.authenticated = "authenticated" in lines
         self.needs = [word for line in lines if line.startswith("with ") for word in line.split()]
         self.left_out = {tuple(line.split(":")[0].split()[1:]) for line in lines
                          if line.startswith("not ")}

@@ -5,6 +5,7 @@ differs from run to run; of such a value only its class is kept ("~text"), or no
 """
 import re
 import struct
+import time
 from collections.abc import Iterator
 from typing import Any
 
@@ -17,7 +18,8 @@ LEFT_OUT = {"ThrottleTimeMs"}
 WORDING = {"ErrorMessage", "BatchIndexErrorMessage", "Documentation"}  # Each server has its own.
 KEYS = ("ApiKey", "Name", "Topic", "TopicName", "PartitionIndex", "Partition", "Index",
         "GroupId", "MemberId", "Key", "NodeId", "BrokerId", "ReplicaId", "ResourceType",
-        "ResourceName", "BatchIndex")
+        "ResourceName", "BatchIndex", "EntityType", "EntityName", "PrincipalName")
+TOKEN_TIME = re.compile(r"(Issue|Expiry|Max)Timestamp(Ms)?")
 UNFORESEEN = -1  # Of an exception that Kafka's handler did not expect.
 # What a server makes of a name: another id behind it for each member.
 MEMBER = re.compile(r"(.*?)-([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[\w-]{22})")
@@ -86,6 +88,10 @@ class Reader:
             return f"${known[1]}.id" if known else "none" if value == bytes(16) else "~id"
         if field.type == "records":
             return batches(value)
+        if field.name == "Hmac":
+            return f"~{len(value)} bytes"
+        if field.type == "int64" and value > 0 and TOKEN_TIME.fullmatch(field.name):
+            return f"~in {round((value / 1000 - time.time()) / 3600)} h"
         if isinstance(value, bytes):
             return value.decode("latin-1").encode("unicode_escape").decode()
         if isinstance(value, str):
@@ -129,6 +135,8 @@ def key_of(part: Any) -> list[str]:
     """What an element of a list is about."""
     if not isinstance(part, dict):
         return [f"{part:020}" if isinstance(part, int) else str(part)]
+    if "Entity" in part:
+        return [word for component in part["Entity"] for word in key_of(component)]
     found = [f"{part[name]:020}" if isinstance(part[name], int) else str(part[name])
              for name in KEYS if part.get(name) is not None]
     return found or [str(part.get("TopicId", ""))]

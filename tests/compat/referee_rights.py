@@ -25,6 +25,7 @@ from typing import Any
 
 from kafka_messages import Fields
 from referee_cases import Case, Key, errors_in, versions_in
+from referee_security import TOKENS
 from referee_states import ALL_GROUPS, NEVER_SHARED, TRANSACTIONS
 
 FOLDER = pathlib.Path(__file__).resolve().parent / "rights"
@@ -33,13 +34,14 @@ WITHOUT_RIGHTS = {"api_versions", "sasl_handshake", "sasl_authenticate"}
 OPERATIONS = {"All": 2, "Read": 3, "Write": 4, "Create": 5, "Delete": 6, "Alter": 7, "Describe": 8,
               "ClusterAction": 9, "DescribeConfigs": 10, "AlterConfigs": 11, "IdempotentWrite": 12,
               "TwoPhaseCommit": 15}
+USER_OPERATIONS = {"CreateTokens": 13, "DescribeTokens": 14}
 # Who may do these things may see what he does them to.
 IMPLYING = {"Describe": {"Read", "Write", "Delete", "Alter"}, "DescribeConfigs": {"AlterConfigs"}}
-TOPIC, GROUP, CLUSTER, TRANSACTION = 2, 3, 4, 5
+TOPIC, GROUP, CLUSTER, TRANSACTION, TOKEN, USER = 2, 3, 4, 5, 6, 7
 LITERAL, PREFIXED = 3, 4
 DENY, ALLOW = 2, 3
 HOSTS = {"here": "127.0.0.1", "elsewhere": "192.0.2.1"}
-REFUSALS = {29, 30, 31, 53}  # For want of a right to a topic, group, cluster, transactional id.
+REFUSALS = {29, 30, 31, 53, 65}  # For a topic, group, cluster, transactional id or token.
 EXACT, NONE = "exact", "none"
 WAYS = {
     NONE: "no ACL",
@@ -72,7 +74,9 @@ class Rule:
 
     @property
     def resource(self) -> int:
-        state = self.symbol.removeprefix("$")
+        state, _, attribute = self.symbol.removeprefix("$").partition(".")
+        if state in TOKENS:
+            return TOKEN if attribute == "id" else USER
         return (CLUSTER if state == "cluster" else GROUP if state in ALL_GROUPS
                 else TRANSACTION if state in TRANSACTIONS else TOPIC)
 
@@ -84,14 +88,16 @@ class Rule:
         return {"ResourceType": self.resource, "ResourceName": name,
                 "ResourcePatternType": PREFIXED if "prefix" in self.place else LITERAL,
                 "Principal": f"User:{self.owner or owner}", "Host": self.host,
-                "Operation": OPERATIONS[self.operation], "PermissionType": self.permission}
+                "Operation": (OPERATIONS | USER_OPERATIONS)[self.operation],
+                "PermissionType": self.permission}
 
 
 def rules_for(right: Rule, way: str) -> list[Rule]:
     """What one has who holds the right in this way of WAYS."""
     if way == "others":
+        operations = OPERATIONS | USER_OPERATIONS if right.resource == USER else OPERATIONS
         return [dataclasses.replace(right, operation=operation) for operation in sorted(
-            OPERATIONS.keys() - {"All", right.operation} - IMPLYING.get(right.operation, set()))]
+            operations.keys() - {"All", right.operation} - IMPLYING.get(right.operation, set()))]
     if way == "denied":
         return [right, dataclasses.replace(right, permission=DENY)]
     if way == "everybody":

@@ -11,6 +11,7 @@ from typing import Any
 
 from kafka_messages import Fields, default_of, schema, within
 from referee_consumers import CONSUMER_GROUPS
+from referee_security import TOKENS
 from referee_states import GROUPS, ODD_NAMES, RECORDS, TOPICS, TRANSACTIONS
 
 # Names that a Quorate node uses itself: topics, a directory, a file.
@@ -23,6 +24,7 @@ INTEGERS = {
     "uint32": [0, 1, 2**32 - 1],
     "int64": [-6, -5, -4, -3, -2, -1, 0, 1, 2**63 - 1],
 }
+FLOATS = ["-1", "0", "0.5", "1", "1e19", "inf", "nan"]
 LONGEST = 32767
 
 Path = tuple[str | int, ...]
@@ -91,6 +93,8 @@ def kinds(field: schema.Field, element: bool, value: Any) -> Iterator[tuple[str,
             yield str(number), number
         if isinstance(value, str):
             yield from ((value + step, value + step) for step in ("-1", "+1"))
+    elif field.type == "float64":
+        yield from ((text, float(text)) for text in FLOATS)
     elif field.type == "uuid":
         yield "none", bytes(16)
         yield "unknown", b"\7" * 16
@@ -111,8 +115,8 @@ def relatives(value: Any) -> Iterator[tuple[str, str]]:
     if not isinstance(value, str) or not value.startswith("$"):
         return
     state, _, attribute = value[1:].partition(".")
-    for states in (TOPICS, GROUPS, CONSUMER_GROUPS, TRANSACTIONS):
-        if state in states and attribute in ("", "id"):
+    for states in (TOPICS, GROUPS, CONSUMER_GROUPS, TRANSACTIONS, TOKENS):
+        if state in states and attribute in ("", "id", "hmac"):
             for other in states:
                 symbol = f"${other}" + (f".{attribute}" if attribute else "")
                 yield symbol, symbol

@@ -14,6 +14,7 @@ from cluster import Cluster
 from kafka_messages import Fields
 from referee_ask import Question, ask
 from referee_consumers import CONSUMER_GROUPS, SPECIAL_GROUPS, build_consumer_groups
+from referee_security import QUOTAS, TOKENS, build_quotas
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "cli"))
 import wire  # noqa: E402
@@ -106,7 +107,7 @@ class World:
 
     def name_of(self, scope: Scope, state: str) -> str:
         """The real name of a topic or group, or "" if the symbol is neither."""
-        if state not in (*TOPICS, SECOND, *ALL_GROUPS, *TRANSACTIONS):
+        if state not in (*TOPICS, SECOND, *ALL_GROUPS, *TRANSACTIONS, *TOKENS, QUOTAS):
             return ""
         if scope[0] not in self.changing and state not in NEVER_SHARED:
             scope = scope[:1]
@@ -155,6 +156,7 @@ class World:
         self.build_groups()
         build_consumer_groups(self)
         self.build_transactions()
+        build_quotas(self)
         self.until_right("InitProducerId", 4, {"TransactionalId": None,
                                                "TransactionTimeoutMs": 60000})
 

@@ -11,6 +11,7 @@ from referee_ask import CLOSED, Question, ask
 from referee_cases import Key
 from referee_meaning import Reader
 from referee_rights import RightsCase, User, brief
+from referee_security import SUPER_USER, build_tokens
 from referee_shapes import restricted
 from referee_states import Scope, World
 
@@ -31,7 +32,7 @@ class Door:
         self.address = f"127.0.0.1:{self.port}"
         self.password = secrets.token_hex()  # Nobody's but this run's.
         listeners = f"PLAINTEXT://{node.address},SASL_PLAINTEXT://{self.address}"
-        users = " ".join(f'user_{name}="{self.password}"' for name in names)
+        users = " ".join(f'user_{name}="{self.password}"' for name in [SUPER_USER, *names])
         cluster.extra |= {
             "listeners": f"{listeners},CONTROLLER://127.0.0.1:{node.controller_port}",
             "advertised.listeners": listeners,
@@ -40,7 +41,8 @@ class Door:
             "sasl.enabled.mechanisms": "PLAIN",
             "listener.name.sasl_plaintext.plain.sasl.jaas.config": f"{PLAIN} required {users};",
             "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-            "super.users": "User:ANONYMOUS",
+            "super.users": f"User:ANONYMOUS;User:{SUPER_USER}",
+            "delegation.token.secret.key": secrets.token_hex(),
             "connections.max.reauth.ms": 3600000,  # Else nobody can log in anew at Apache Kafka.
             "transaction.state.log.num.partitions": 1,  # Who may see all topics sees all of them.
         }
@@ -72,6 +74,8 @@ def give_rights(world: World, asked: list[Asked]) -> None:
                 acl = rule.acl(name, one.user.name)
                 acls[tuple(acl.values())] = acl
     wanted = list(acls.values())
+    if not wanted:
+        return
     for answer in world.each("CreateAcls", 3, [
             {"Creations": wanted[i:i + ACLS_AT_ONCE]}
             for i in range(0, len(wanted), ACLS_AT_ONCE)]):
@@ -118,6 +122,7 @@ def answers_to_users(cluster: Cluster, door: Door, cases: list[RightsCase],
     for case in cases:
         world.need((case.name,), case.needs)
     world.build()
+    build_tokens(world, door.address, door.password)
     give_rights(world, asked)
     print(f"{cluster.name}: {len(world.names)} topics and groups, and {len(asked)} users after "
           f"{time.monotonic() - started:.1f} s", flush=True)

@@ -190,22 +190,22 @@ class Sarama(_Go):
     source = HERE / "clients" / "sarama"
 
 
-class KafkaJs:
-    """kafkajs and its codecs, installed beside a copy of clients/kafkajs/client.js."""
+class _Node:
+    """A script for Node, and the packages that the lock file beside it pins."""
 
-    source = HERE / "clients" / "kafkajs"
+    source = script = None
 
     @classmethod
     def _directory(cls):
-        return CACHE / ("kafkajs-" + _digest(cls.source / "package.json",
-                                             cls.source / "package-lock.json"))
+        return CACHE / (f"{cls.source.name}-" + _digest(cls.source / "package.json",
+                                                        cls.source / "package-lock.json"))
 
     @classmethod
     def find(cls):
         """Returns [node, script] and the module directory, as (argv, NODE_PATH)."""
         node = program("node")
-        _installed(cls._directory() / "installed", "kafkajs")
-        return [node, str(cls.source / "client.js")], str(cls._directory() / "node_modules")
+        _installed(cls._directory() / "installed", cls.source.name)
+        return [node, str(cls.source / cls.script)], str(cls._directory() / "node_modules")
 
     @classmethod
     def install(cls):
@@ -221,6 +221,34 @@ class KafkaJs:
         return cls.find()
 
 
+class KafkaJs(_Node):
+    """kafkajs and its codecs."""
+
+    source, script = HERE / "clients" / "kafkajs", "client.js"
+
+
+class OidcProvider(_Node):
+    """The OAuth issuer."""
+
+    source, script = HERE / "oidc", "server.js"
+
+
+class Kerberos:
+    """MIT's KDC and the GSSAPI plug-in for librdkafka, from the distribution."""
+
+    @staticmethod
+    def find():
+        """Returns the paths of the KDC's programs by their names."""
+        return {name: str(_installed(pathlib.Path("/usr/sbin", name), name))
+                for name in ("kdb5_util", "kadmin.local", "krb5kdc")}
+
+    @classmethod
+    def install(cls):
+        """Installs what packages.txt lists."""
+        _run([str(HERE.parents[1] / "bazel" / "install"), str(HERE / "packages.txt")])
+        return cls.find()
+
+
 ALL = {
     "kcat": Kcat,
     "python": Python,
@@ -228,4 +256,6 @@ ALL = {
     "franz-go": FranzGo,
     "sarama": Sarama,
     "kafkajs": KafkaJs,
+    "oidc-provider": OidcProvider,
+    "kerberos": Kerberos,
 }

@@ -64,6 +64,10 @@ class Machine:
     def _inside(self, *namespaces: str) -> list[str]:
         return ["nsenter", "--target", str(child_of(self.init.pid)), *namespaces]
 
+    def in_network(self) -> list[str]:
+        """The prefix that runs one of our own programs in the machine's network."""
+        return self._inside("--net")
+
     def command(self, *command: str) -> list[str]:
         """The command line that runs `command` on the machine."""
         return [*self._inside("--net", "--mount", "--pid"), "chroot", str(self.root),
@@ -82,7 +86,7 @@ class Machine:
 
     def client(self, *arguments: str, text: str = "") -> str:
         """Runs kcat, of this machine here, in the network of that one."""
-        done = subprocess.run([*self._inside("--net"), "kcat", *arguments], text=True, input=text,
+        done = subprocess.run([*self.in_network(), "kcat", *arguments], text=True, input=text,
                               capture_output=True, timeout=60)
         assert done.returncode == 0, f"kcat {arguments}: {done.stderr}"
         return done.stdout

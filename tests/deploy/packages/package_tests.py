@@ -6,6 +6,8 @@ import subprocess
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+from identities import secured_node
+
 from machine import Machine
 from service import STATE, UNIT, Service
 
@@ -95,6 +97,25 @@ def test_tarball_debian_12(packages: Path) -> None:
 
 def test_tarball_debian_11(packages: Path) -> None:
     tarball_on("bullseye", packages)
+
+
+def test_tarball_oauth_and_kerberos(packages: Path) -> None:
+    """Debian 11 has other versions of the libraries than the build, or none."""
+    tarball, = packages.glob("*.tar.gz")
+    package = f"/opt/{tarball.name.partition('-linux')[0]}/"
+    quorate = f"{package}bin/quorate"
+    with Machine("bullseye") as machine:
+        subprocess.run(["tar", "-xf", tarball, "-C", machine.root / "opt"], check=True)
+        with secured_node(machine, quorate) as (node, clients):
+            for mechanism, settings in clients.items():
+                topic = [mechanism.lower(), "--command-config", settings]
+                machine.run(quorate, "topic", "create", *topic)
+                machine.run("sh", "-c", 'echo hello | "$@"', "sh", quorate, "produce", *topic)
+                output = machine.run(quorate, "consume", *topic, "--from-beginning", "-n1")
+                assert "hello" in output.splitlines(), f"{mechanism}: {output}"
+            foreign = foreign_libraries(machine, node.pid(), package)
+            assert not foreign, f"it runs with files of the machine: {foreign}"
+            assert node.stop(signal.SIGTERM) == 0, node.said
 
 
 def test_wheel_debian_12(packages: Path) -> None:

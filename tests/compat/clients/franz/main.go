@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/sasl/oauth"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 	"quorate/tests/compat/goprogram"
@@ -31,6 +32,8 @@ func servers(o goprogram.Options) []kgo.Opt {
 	found = append(found, kgo.DialTLSConfig(o.Login.TLS()))
 	user, password := o.Login.User, o.Login.Password
 	switch o.Login.Mechanism {
+	case "OAUTHBEARER":
+		found = append(found, kgo.SASL(oauth.Auth{Token: o.Login.JWT}.AsMechanism()))
 	case "PLAIN":
 		found = append(found, kgo.SASL(plain.Auth{User: user, Pass: password}.AsMechanism()))
 	case "SCRAM-SHA-256":

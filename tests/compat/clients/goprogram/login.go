@@ -14,6 +14,9 @@ type Login struct {
 	Mechanism   string // of SASL
 	User        string
 	Password    string
+	JWT         string // for OAUTHBEARER
+	Keytab      string // for GSSAPI
+	Service     string // the brokers' Kerberos name
 }
 
 // TLS returns the settings of the login's connections; a file that cannot be read ends the process.

@@ -13,6 +13,7 @@ sys.path = [p for p in sys.path if pathlib.Path(p or ".").resolve()
 
 from kafka import KafkaAdminClient, KafkaConsumer, KafkaProducer, TopicPartition  # noqa: E402
 from kafka.errors import KafkaError, for_code  # noqa: E402
+from kafka.net.sasl.oauth import AbstractTokenProvider  # noqa: E402
 from kafka.structs import OffsetAndMetadata  # noqa: E402
 
 
@@ -24,8 +25,21 @@ def _decode(text):
     return None if text is None else base64.b64decode(text)
 
 
+class _FixedToken(AbstractTokenProvider):
+    """Supplies the OAuth token that the driver has fetched."""
+
+    def __init__(self, jwt):
+        self._jwt = jwt
+
+    def token(self):
+        return self._jwt
+
+
 def _servers(options):
-    return {"bootstrap_servers": options["bootstrap"], **options.get("login", {})}
+    settings = {"bootstrap_servers": options["bootstrap"], **options.get("login", {})}
+    if "jwt" in settings:
+        settings["sasl_oauth_token_provider"] = _FixedToken(settings.pop("jwt"))
+    return settings
 
 
 def _admin(options):

@@ -52,11 +52,12 @@ const encode = (raw) => (raw === null || raw === undefined ? null : raw.toString
 const decode = (text) => (text === null ? null : Buffer.from(text, 'base64'));
 const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
-function loginSettings({ authority, certificate, mechanism, user, password }) {
+function loginSettings({ authority, certificate, mechanism, user, password, jwt }) {
   const own = certificate && fs.readFileSync(certificate);
   return {
     ssl: { ca: fs.readFileSync(authority), ...(own && { cert: own, key: own }) },
     ...(mechanism && { sasl: { mechanism, username: user, password } }),
+    ...(jwt && { sasl: { mechanism, oauthBearerProvider: async () => ({ value: jwt }) } }),
   };
 }
 

@@ -1,6 +1,9 @@
 package main
 
 import (
+	"os"
+	"strings"
+
 	"github.com/IBM/sarama"
 	"github.com/xdg-go/scram"
 	"quorate/tests/compat/goprogram"
@@ -20,6 +23,13 @@ func (e *exchange) Begin(user, password, authorizationID string) error {
 	return err
 }
 
+// fixedToken supplies the OAuth token that the driver has fetched.
+type fixedToken string
+
+func (t fixedToken) Token() (*sarama.AccessToken, error) {
+	return &sarama.AccessToken{Token: string(t)}, nil
+}
+
 func logIn(c *sarama.Config, login goprogram.Login) {
 	c.Net.TLS.Enable = true
 	c.Net.TLS.Config = login.TLS()
@@ -29,6 +39,12 @@ func logIn(c *sarama.Config, login goprogram.Login) {
 	c.Net.SASL.Enable = true
 	c.Net.SASL.Mechanism = sarama.SASLMechanism(login.Mechanism)
 	c.Net.SASL.User, c.Net.SASL.Password = login.User, login.Password
+	c.Net.SASL.TokenProvider = fixedToken(login.JWT)
+	name, realm, _ := strings.Cut(login.User, "@")
+	c.Net.SASL.GSSAPI = sarama.GSSAPIConfig{
+		AuthType: sarama.KRB5_KEYTAB_AUTH, KeyTabPath: login.Keytab, Username: name, Realm: realm,
+		ServiceName: login.Service, KerberosConfigPath: os.Getenv("KRB5_CONFIG"),
+	}
 	hash := scram.SHA512
 	if login.Mechanism == sarama.SASLTypeSCRAMSHA256 {
 		hash = scram.SHA256
