@@ -8,10 +8,10 @@ from machine import Machine, Running
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "compat"))
 import toolchains  # noqa: E402
-from cluster import new_cluster_id  # noqa: E402
 from issuer import Issuer  # noqa: E402
 from kdc import Kdc  # noqa: E402
 
+CLUSTER_ID = "cGFja2FnZXMtY2x1c3Rlcg"
 SERVER = {"process.roles": "broker,controller", "node.id": "1", "log.dirs": "/srv/data",
           "listeners": "SASL_PLAINTEXT://localhost:9092,CONTROLLER://127.0.0.1:9093",
           "controller.listener.names": "CONTROLLER", "controller.quorum.voters": "1@127.0.0.1:9093",
@@ -43,9 +43,9 @@ def secured_node(machine: Machine, quorate: str) -> Iterator[tuple[Running, dict
         settings = write_properties(files / "server.properties", {
             **SERVER, **issuer.server_settings("SASL_PLAINTEXT"),
             **kdc.server_settings("SASL_PLAINTEXT")})
-        machine.run(quorate, "format", "-t", new_cluster_id(), "-c", settings)
+        machine.run(quorate, "format", "-t", CLUSTER_ID, "-c", settings)
         node = machine.start(quorate, "server", settings)
-        node.wait_for("READYWORD")
+        node.wait_for("Kafka Server started")
         yield node, {
             login.mechanism: write_properties(files / login.mechanism, CLIENT | login.java_sasl())
             for login in (issuer.login(""), kdc.login(""))}
