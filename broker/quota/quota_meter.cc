@@ -95,7 +95,11 @@ void QuotaMeter::ChargeWork() {
 }
 
 int32_t QuotaMeter::ThrottleTimeMs() {
-  if (work_depth_ > 1) ChargeWork();
+  // A client that is far from its quota is charged only once, by EndWork.
+  constexpr double kAmpleSeconds = 0.01;
+  if (work_depth_ > 1 && Limits(kRequestQuota) &&
+      limits_[kRequestQuota].account->buckets[kRequestQuota].tokens() < kAmpleSeconds)
+    ChargeWork();
   if (muted_until_ == MonoTime()) return 0;
   const Micros left = muted_until_ - quotas_->loop()->Now();
   if (left > Micros(0)) return static_cast<int32_t>(std::chrono::ceil<Millis>(left).count());
@@ -104,19 +108,22 @@ int32_t QuotaMeter::ThrottleTimeMs() {
 }
 
 int32_t QuotaMeter::FetchAllowance() {
-  const double saved = Refilled(kFetchQuota, quotas_->loop()->Now()).tokens();
+  const double saved = limits_[kFetchQuota].account->buckets[kFetchQuota].tokens();
   return static_cast<int32_t>(std::clamp<double>(
       std::max(saved, limits_[kFetchQuota].rate * kFetchTurnSeconds), 1, INT32_MAX));
 }
 
 bool QuotaMeter::AdmitFetch(int64_t record_bytes) {
-  if (!Limits(kFetchQuota)) return true;
+  if (!Limits(kFetchQuota) || (record_bytes == 0 && !waits_since_)) return true;
   const MonoTime now = quotas_->loop()->Now();
-  const TokenBucket& bucket = Refilled(kFetchQuota, now);
   QuotaAccount& account = *limits_[kFetchQuota].account;
-  // A connection that does not take its turn loses it.
-  const Micros turn_left = bucket.WaitFor(limits_[kFetchQuota].rate * kFetchTurnSeconds);
-  if (account.next_fetcher == connection_ || turn_left == Micros(0)) account.next_fetcher = 0;
+  const TokenBucket& bucket = account.buckets[kFetchQuota];
+  if (bucket.tokens() < 0 || account.next_fetcher != 0) {
+    // A connection that does not take its turn loses it.
+    const bool is_overdue =
+        Refilled(kFetchQuota, now).tokens() >= limits_[kFetchQuota].rate * kFetchTurnSeconds;
+    if (account.next_fetcher == connection_ || is_overdue) account.next_fetcher = 0;
+  }
   if (record_bytes == 0 || (bucket.tokens() >= 0 && account.next_fetcher == 0)) {
     waits_since_.reset();
     if (record_bytes > 0) Charge(kFetchQuota, static_cast<double>(record_bytes), now);
