@@ -158,6 +158,30 @@ TEST(Simulation, UsersAreLetDoSomeThingsAndNotOthers) {
   EXPECT_GT(read, 0u);
 }
 
+TEST(Simulation, QuotasThrottleAndTokensAreUsed) {
+  ScenarioOptions options = Short();
+  options.duration = Millis(40'000);
+  options.kinds = {FaultKind::kCutLink};
+  std::set<std::string> unseen = {"ms throttled by producer_byte_rate",
+                                  "ms throttled by consumer_byte_rate",
+                                  "mutations over their quota",
+                                  "tokens created for bob",
+                                  "tokens renewed",
+                                  "tokens expired",
+                                  "token logins accepted",
+                                  "token logins rejected"};
+  for (uint64_t seed = 1; seed <= 400 && !unseen.empty(); ++seed) {
+    const Scenario scenario = MakeScenario(seed, options);
+    if (scenario.quota_samples == 0 || !scenario.has_tokens) continue;
+    const RunResult result = RunQuietly(seed, options);
+    EXPECT_EQ(Text(result), "") << "seed " << seed;
+    for (const auto& [effect, count] : result.effects) {
+      if (count > 0) unseen.erase(effect);
+    }
+  }
+  EXPECT_EQ(unseen, std::set<std::string>());
+}
+
 // Points disturb a run, and the same ones each time; without them the run is another one.
 TEST(Simulation, PointsFireAsTheSeedDecides) {
   ScenarioOptions options = Short();

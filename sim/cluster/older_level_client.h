@@ -2,6 +2,7 @@
 //
 // OlderLevelClient makes a node announce the metadata level before consumer groups, as an older
 // version does, until the time of the upgrade. The controller then keeps the log at that level.
+// It rejects quotas and delegation tokens meanwhile, because their level is later still.
 #pragma once
 
 #include <string>

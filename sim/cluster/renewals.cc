@@ -54,16 +54,16 @@ void Simulation::AuditRenewals() {
     if (!name) return OnOutrage("integrity", "a record of a renewed topic was never sent", {});
     renewals_.OnRead(partition, record.offset.value(), *name);
   };
-  renewed_reader_ = StartConsumer("renewed-reader", partitions, options);
-  const bool all_read = RunUntil([this] { return renewed_reader_->IsAtEnd(); }, kRenewalTimeout);
+  readers_.push_back(StartConsumer("renewed-reader", partitions, options));
+  const bool all_read = RunUntil([this] { return readers_.back()->IsAtEnd(); }, kRenewalTimeout);
   for (const PartitionName& partition : renewed_producer_->Ended()) renewals_.OnEnded(partition);
   if (all_read) return renewals_.Finish();
   if (!verdict_.ok()) return;
   std::string places;
   for (const PartitionName& partition : partitions) {
     absl::StrAppend(&places, " ", partition.ToString(), " at ",
-                    renewed_reader_->position(partition), " of ",
-                    renewed_reader_->high_watermark(partition));
+                    readers_.back()->position(partition), " of ",
+                    readers_.back()->high_watermark(partition));
   }
   verdict_.Add("liveness", "a consumer of a renewed topic never ends:" + places);
 }

@@ -217,6 +217,14 @@ void DecideUsers(Scenario* scenario) {
   if (scenario->profile == Profile::kDense && random.Chance(0.25)) scenario->users = 2;
 }
 
+void DecideQuotasAndTokens(Scenario* scenario) {
+  SeededRandom random(scenario->seed ^ 0x71756f74u);
+  if (scenario->profile != Profile::kDense) return;
+  // In a short window, even the bursts of quiet clients are throttled.
+  if (random.Chance(0.2)) scenario->quota_samples = random.Chance(0.7) ? 1 : 11;
+  scenario->has_tokens = scenario->users > 0 && random.Chance(0.5);
+}
+
 void DecideMixedGroup(Scenario* scenario) {
   SeededRandom random(scenario->seed ^ 0x6d697865u);
   if (scenario->profile != Profile::kDense || !random.Chance(0.3)) return;
@@ -452,6 +460,7 @@ Scenario MakeScenario(uint64_t seed, const ScenarioOptions& options) {
   DecideBriefWriters(&scenario);
   DecideRenewals(&scenario);
   DecideUsers(&scenario);
+  DecideQuotasAndTokens(&scenario);
   DecideMixedGroup(&scenario);
   return scenario;
 }

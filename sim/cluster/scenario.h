@@ -167,7 +167,7 @@ struct Scenario {
   ConsumerOptions consumer;
   int group_members = 0;  // of one consumer group
   MixedGroupPlan mixed_group;
-  // Until then the nodes announce the metadata level before consumer groups.
+  // Until then the nodes announce the metadata level before consumer groups, quotas and tokens.
   Micros upgrade_at{0};
   int strange_clients = 0;
   bool new_calls = false;  // of strange clients: also those that the schemas call new
@@ -179,6 +179,8 @@ struct Scenario {
   // People who log in, and whose rights change. The brokers have an authoriser then; all other
   // clients may do everything.
   int users = 0;
+  bool has_tokens = false;  // the first user also works with delegation tokens
+  int quota_samples = 0;    // quota.window.num; 0: the run has no quotas
   // Strange clients look at no answer: a mistake has to show by its damage.
   bool believe_answers = false;
   Micros rewind_pause{0};  // a consumer begins anew this often

@@ -48,6 +48,21 @@ std::string MixedGroupProperties(const Scenario& scenario) {
       scenario.upgrade_at > Micros(0) ? "quorate.upgrade.way.back.ms=0\n" : "");
 }
 
+std::string QuotaAndTokenProperties(const Scenario& scenario) {
+  std::string text;
+  if (scenario.quota_samples > 0) {
+    text = absl::StrFormat("quota.window.num=%d\ncontroller.quota.window.num=1\n",
+                           scenario.quota_samples);
+  }
+  if (!scenario.has_tokens) return text;
+  // Expired tokens stay in the image for a while.
+  return text + absl::StrFormat(
+                    "delegation.token.secret.key=seed-%d\n"
+                    "delegation.token.expiry.time.ms=8000\n"
+                    "delegation.token.expiry.check.interval.ms=15000\n",
+                    scenario.seed);
+}
+
 }  // namespace
 
 std::string HostOf(NodeId node) { return "node" + std::to_string(node.value()); }
@@ -141,7 +156,8 @@ std::string SimNode::Properties() const {
              around_.scenario.two_disks != misplaces_metadata_
                  ? absl::StrFormat("metadata.log.dir=%s\n", kMetadataDirectory)
                  : "") +
-         snapshots + memory + users + MixedGroupProperties(around_.scenario);
+         snapshots + memory + users + MixedGroupProperties(around_.scenario) +
+         QuotaAndTokenProperties(around_.scenario);
 }
 
 SimNode::Running::Running(SimNode& node, Process& its_process)

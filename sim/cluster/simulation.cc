@@ -271,6 +271,7 @@ void Simulation::StartClients() {
   StartBriefWriters();
   StartRenewals();
   StartUsers();
+  StartQuotas();
 }
 
 void Simulation::StartStrangeClients() {
@@ -306,6 +307,7 @@ void Simulation::StopClients() {
   for (const auto& client : strange_) client->Stop();
   if (renewer_ != nullptr) renewer_->Stop();
   if (users_ != nullptr) users_->Stop();
+  if (operators_.quotas != nullptr) operators_.quotas->changer().Relax();
   if (mixed_group_ != nullptr) mixed_group_->Calm();
 }
 
@@ -314,7 +316,8 @@ void Simulation::RunScript() {
   if (scenario_.faults.Has(FaultKind::kMove)) MakeStorms();
   faults_ = std::make_unique<FaultInjector>(Targets());
   Stage stage({world_, links_, exchange_, scenario_, nodes_, view_, all_partitions_, producers_,
-               verdict_, log_, operators_.mover.get()});
+               verdict_, log_, operators_.mover.get(), consumers_,
+               operators_.quotas ? &operators_.quotas->changer() : nullptr});
   stage.WaitForAllInSync();
   if (stage.ok()) scenario_.script(stage);
   StopClients();
@@ -525,6 +528,8 @@ bool Simulation::HealAndWait() {
         if (missing.empty() && operators_.returner != nullptr && operators_.returner->busy())
           missing = "a topic";
         if (missing.empty() && operators_.mover && operators_.mover->busy()) missing = "a move";
+        if (missing.empty() && operators_.quotas && operators_.quotas->changer().busy())
+          missing = "a change of quotas";
         if (missing.empty()) missing = view_.WhatIsMissing();
         if (missing.empty()) missing = faults_->Rotten();
         return missing.empty();
@@ -669,11 +674,8 @@ RunResult Simulation::Result() {
     result.effects["topics returned"] += operators_.returner->returned();
   if (operators_.mover != nullptr) result.effects["replicas moved"] = watcher_->replicas_moved();
   if (renewer_ != nullptr) result.effects["topics made anew"] += renewer_->renewed();
-  if (users_ != nullptr) {
-    result.effects["wishes of users granted"] += users_->passed();
-    result.effects["wishes of users refused"] += users_->refused();
-    result.effects["records read by users"] += users_->records_read();
-  }
+  if (users_ != nullptr) users_->AddEffects(&result.effects);
+  if (operators_.quotas != nullptr) operators_.quotas->AddEffects(&result.effects);
   if (excess_ != nullptr) {
     result.effects["partitions whole after the excess"] = after_excess_.whole;
     result.effects["partitions that refuse after the excess"] = after_excess_.refused;

@@ -35,6 +35,7 @@
 #include "sim/cluster/cluster_view.h"
 #include "sim/cluster/excess.h"
 #include "sim/cluster/fault_injector.h"
+#include "sim/cluster/quotas.h"
 #include "sim/cluster/run_log.h"
 #include "sim/cluster/scenario.h"
 #include "sim/cluster/sim_node.h"
@@ -135,6 +136,8 @@ class Simulation final : public CheckedHistory {
   void AuditRenewals();
   // People with few rights, and who changes these (users.cc).
   void StartUsers();
+  // The client that changes quotas, and the check of who is throttled (quotas.cc).
+  void StartQuotas();
   void StartClients();
   void StartStrangeClients();
   void MakeStorms();
@@ -195,7 +198,7 @@ class Simulation final : public CheckedHistory {
   std::unique_ptr<MixedGroup> mixed_group_;  // may be null
   std::vector<std::unique_ptr<StrangeClient>> strange_;
   std::vector<std::unique_ptr<SimTransactor>> transactors_;
-  std::vector<std::unique_ptr<SimConsumer>> readers_;  // of transactions and of keys
+  std::vector<std::unique_ptr<SimConsumer>> readers_;  // of transactions, keys and renewals
   std::unique_ptr<SimConsumer> final_reader_;
   std::unique_ptr<TopicMaker> topic_maker_;
   std::vector<std::unique_ptr<AdminStorm>> storms_;
@@ -203,10 +206,10 @@ class Simulation final : public CheckedHistory {
   struct {
     std::unique_ptr<TopicReturner> returner;
     std::unique_ptr<Mover> mover;
+    std::unique_ptr<Quotas> quotas;
   } operators_;
   std::unique_ptr<TopicRenewer> renewer_;
   std::unique_ptr<SimProducer> renewed_producer_;
-  std::unique_ptr<SimConsumer> renewed_reader_;
   std::unique_ptr<Users> users_;  // null: nobody has to log in
   std::vector<Process*> producer_processes_;
   std::vector<std::unique_ptr<SimNode>> nodes_;

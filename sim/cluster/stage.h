@@ -19,6 +19,7 @@
 #include "sim/checkers/verdict.h"
 #include "sim/clients/mover.h"
 #include "sim/clients/producer.h"
+#include "sim/clients/quota_changer.h"
 #include "sim/cluster/cluster_view.h"
 #include "sim/cluster/run_log.h"
 #include "sim/cluster/scenario.h"
@@ -40,6 +41,8 @@ class Stage {
     Verdict& verdict;
     RunLog& log;
     Mover* mover;  // null unless the scenario has FaultKind::kMove
+    std::vector<std::unique_ptr<SimConsumer>>& consumers;
+    QuotaChanger* quotas;  // null unless the scenario has quota_samples
   };
   explicit Stage(const Parts& parts) : p_(parts) {}
 
@@ -75,6 +78,9 @@ class Stage {
   bool InIsr(const SimNode& node, size_t partition = 0);
   int32_t QuorumTerm();  // the highest that a node knows
   uint64_t Acked() const;
+  const std::vector<std::unique_ptr<SimProducer>>& producers() const { return p_.producers; }
+  SimConsumer& consumer(size_t index) { return *p_.consumers[index]; }
+  QuotaChanger& quotas() { return *p_.quotas; }
 
   // Asks for a move of the first partition, or without `target` for its end, and waits for the
   // answer.

@@ -6,6 +6,7 @@
 #include "absl/strings/str_format.h"
 #include "broker/broker.h"
 #include "metadata/acls.h"
+#include "metadata/kinds.h"
 #include "metadata/users.h"
 #include "proto/quorate/metadata.pb.h"
 #include "sim/cluster/scenario.h"
@@ -40,11 +41,15 @@ Users::Users(int users, const std::vector<std::unique_ptr<SimNode>>& nodes, Verd
   }
 }
 
-void Users::StartUser(SimClient& client, const UserPlan& plan) {
-  UserPlan user = plan;
+UserPlan Users::WithBrokers(UserPlan user) const {
   for (const auto& node : nodes_) {
     user.brokers[node->id().value()] = {node->host(), SimNode::kUserPort};
   }
+  return user;
+}
+
+void Users::StartUser(SimClient& client, const UserPlan& plan) {
+  const UserPlan user = WithBrokers(plan);
   users_.push_back(std::make_unique<SimUser>(client, user, TopicNames(), *this));
   users_.back()->Start();
   readers_.push_back(std::make_unique<SessionReader>(client, user, TopicNames(), *this));
@@ -56,20 +61,34 @@ void Users::StartChanges(SimClient& client, History& history) {
   changer_->Start();
 }
 
+void Users::StartTokens(SimClient& client, History& history) {
+  token_user_ = std::make_unique<TokenUser>(client, WithBrokers(plans_.front()), plans_.back().name,
+                                            history, *this, *this);
+  token_user_->Start();
+}
+
 void Users::Stop() {
   for (const auto& user : users_) user->Stop();
   for (const auto& reader : readers_) reader->Stop();
   if (changer_ != nullptr) changer_->Stop();
+  if (token_user_ != nullptr) token_user_->Stop();
 }
 
-uint64_t Users::records_read() const {
-  uint64_t read = 0;
-  for (const auto& reader : readers_) read += reader->records_read();
-  return read;
+void Users::AddEffects(std::map<std::string, uint64_t>* effects) const {
+  (*effects)["wishes of users granted"] = checker_.passed();
+  (*effects)["wishes of users refused"] = checker_.refused();
+  for (const auto& reader : readers_) (*effects)["records read by users"] += reader->records_read();
+  if (token_user_ != nullptr) effects->merge(std::map(token_user_->effects()));
 }
 
 void Users::OnImage(const ImagePtr& image, const std::shared_ptr<const MetadataDelta>& delta) {
   const int64_t index = image->index().value();
+  if (delta->TouchesKind(pb::MetadataRecord::kDelegationToken)) {
+    TokenChecker::Expiries tokens;
+    for (const auto& record : EntriesOfKind(*image, pb::MetadataRecord::kDelegationToken))
+      tokens[record.delegation_token().token_id()] = record.delegation_token().expiry_ms();
+    token_checker_.OnTokens(index, std::move(tokens));
+  }
   if (checker_.Knows(index) || (!delta->TouchesKind(pb::MetadataRecord::kAcl) &&
                                 !delta->TouchesKind(pb::MetadataRecord::kUserCredential))) {
     return;
@@ -90,6 +109,14 @@ int64_t Users::AppliedBy(int32_t broker) {
     applied = std::max(applied, node.broker().images().image()->index().value());
   }
   return applied;
+}
+
+std::optional<BrokerMoment> Users::MomentOf(int32_t broker) {
+  SimNode& node = *nodes_[static_cast<size_t>(broker - 1)];
+  if (!node.started()) return std::nullopt;
+  const ClusterClock& clock = node.process()->cluster_clock();
+  return BrokerMoment{node.incarnation(), node.broker().images().image()->index().value(),
+                      clock.Now(), clock.Read()};
 }
 
 void Users::OnLogin(int32_t broker, const std::string& user, const std::string& salted_password,
@@ -134,6 +161,9 @@ void Simulation::StartUsers() {
   }
   SimClient& client = NewClient("rights-changer");
   RunAs(client, [this, &client] { users_->StartChanges(client, *this); });
+  if (!scenario_.has_tokens) return;
+  SimClient& holder = NewClient("token-user");
+  RunAs(holder, [this, &holder] { users_->StartTokens(holder, *this); });
 }
 
 }  // namespace quorate::sim

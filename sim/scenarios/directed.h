@@ -39,5 +39,6 @@ std::vector<DirectedScenario> CompactionScenarios();
 std::vector<DirectedScenario> HandScenarios();
 std::vector<DirectedScenario> MoveScenarios();
 std::vector<DirectedScenario> ClockScenarios();
+std::vector<DirectedScenario> QuotaScenarios();
 
 }  // namespace quorate::sim
