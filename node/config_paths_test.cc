@@ -1,4 +1,5 @@
 // A value is validated alike at the start, as a dynamic config, and for one listener.
+#include <algorithm>
 #include <array>
 #include <string>
 #include <vector>
@@ -65,7 +66,12 @@ TEST(ConfigPathsTest, ADynamicValueIsAcceptedExactlyIfTheStartAcceptsIt) {
     EXPECT_NE(key.type, ConfigType::kPassword) << key.name << " would be in the metadata log";
     for (const char* value : kValues) {
       const std::string line = absl::StrFormat("%s=%s", key.name, value);
-      const bool starts = StartWith(line).ok();
+      // A bad override only gets a warning, because released versions started with it.
+      std::vector<std::string> warnings;
+      const bool starts = StartWith(line, &warnings).ok() &&
+                          std::ranges::none_of(warnings, [](const std::string& one) {
+                            return one.find("write IP:COUNT") != std::string::npos;
+                          });
       EXPECT_EQ(DynamicConfigs().Set("", key.name, value), starts) << line;
       EXPECT_EQ(DynamicConfigs().Set("1", key.name, value),
                 starts && key.name != "min.insync.replicas")
