@@ -111,7 +111,8 @@ constexpr Row kRows[] = {
     {KafkaError::kUnsupportedSaslMechanism, kHarm,
      "a sasl.mechanism that is among the broker's sasl.enabled.mechanisms"},
     {KafkaError::kSaslAuthenticationFailed, kHarm,
-     "quorate user list   # the broker's log says whether the name or the password is wrong"},
+     "check the client's password, token or Kerberos ticket, and for Kerberos the broker's keytab; "
+     "the broker's log has the reason, after \"login failed\""},
     {KafkaError::kTopicAuthorizationFailed, kHarm, kRights},
     {KafkaError::kGroupAuthorizationFailed, kHarm, kRights},
     {KafkaError::kTransactionalIdAuthorizationFailed, kHarm, kRights},

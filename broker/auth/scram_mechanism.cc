@@ -87,7 +87,12 @@ SaslOutcome ScramSaslMechanism::Reject(const absl::Status& error) const {
   std::string reason(error.message());
   if (absl::IsUnauthenticated(error) && server_->by_token()) {
     reason = token_ ? "wrong HMAC of a delegation token" : "unknown or expired delegation token";
-  } else if (absl::IsUnauthenticated(error)) {
+    return SaslOutcome::Rejection(
+        absl::UnauthenticatedError(
+            "the delegation token is unknown or has expired, or its HMAC is wrong"),
+        std::move(reason), principal_);
+  }
+  if (absl::IsUnauthenticated(error)) {
     reason = principal_.empty() ? "no such user" : "wrong password";
   }
   return SaslOutcome::Rejection(error, std::move(reason), principal_);

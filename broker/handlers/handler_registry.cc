@@ -86,7 +86,8 @@ void HandlerRegistry::HandleFrame(std::shared_ptr<const ConnectionInfo> connecti
   if (refusals_ && !context.internal() && !own) context.refusals = &refusals_;
   const bool is_over = context.received >= context.connection->session_end;
   if ((!context.connection->logged_in || is_over) && !BelongsToLogin(context.header.key())) {
-    Refuse(context, kafka::KafkaError::kIllegalSaslState);
+    // A client without re-authentication (KIP-368) reconnects after each session, which is normal.
+    if (!is_over) Refuse(context, kafka::KafkaError::kIllegalSaslState);
     responder.Close(absl::PermissionDeniedError(
         absl::StrFormat("API key %d was asked for %s", context.header.api_key,
                         is_over ? "after the session expired, without re-authentication"

@@ -166,7 +166,8 @@ absl::StatusOr<std::shared_ptr<const KeySet>> ParseJwks(const std::string& text)
   for (const nlohmann::json& entry : document["keys"]) {
     if (auto key = ImportWebKey(*cjose, entry)) keys.push_back(*std::move(key));
   }
-  if (keys.empty()) {
+  // With an empty list, the issuer withdraws all of its keys.
+  if (keys.empty() && !document["keys"].empty()) {
     return absl::InvalidArgumentError(
         "the key set has no signing key for ECDSA, or for RSA with at least 2048 bits");
   }
