@@ -25,6 +25,7 @@
 #include "cli/topic/name_pattern.h"
 #include "client/blocking/admin_client.h"
 #include "client/rdkafka/rdkafka_client.h"
+#include "client/rdkafka/retried_errors.h"
 #include "client/rdkafka/until_exit.h"
 #include "node/config/config_keys.h"
 
@@ -35,6 +36,7 @@ using SteadyClock = std::chrono::steady_clock;
 
 constexpr int kConsumerPollMs = 200;
 constexpr int64_t kRecordsPerFlush = 1000;
+constexpr int kLoginProbeMs = 5000;
 
 // Subscribes (with --group) or assigns; returns how many partitions `topics` have.
 absl::StatusOr<int32_t> Begin(Consumer& consumer, const ConsumeOptions& options,
@@ -69,8 +71,12 @@ absl::StatusOr<int32_t> Begin(Consumer& consumer, const ConsumeOptions& options,
 class Reading {
  public:
   Reading(Consumer& consumer, const ConsumeOptions& options, const RecordFormat& format,
-          int32_t partitions)
-      : consumer_(consumer), options_(options), format_(format), partitions_(partitions) {
+          int32_t partitions, std::string probe_topic)
+      : consumer_(consumer),
+        options_(options),
+        format_(format),
+        partitions_(partitions),
+        probe_topic_(std::move(probe_topic)) {
     consumer_.BeforeRevocation([this] { Flush(); });
   }
   ~Reading() { consumer_.BeforeRevocation(nullptr); }
@@ -87,6 +93,9 @@ class Reading {
   // After a poll that brought no record: the exit code if that is the end.
   std::optional<int> OnSilence();
   std::optional<int> OnSilenceOfTheGroup(int64_t silent_ms);
+  // Warns when logins begin to fail. Returns whether they have failed for the whole timeout.
+  bool WatchLogins(SteadyClock::time_point now);
+  bool IsLockedOut();
   int EndOfAll() const;
   void MaybeExplainTimeout();
   bool EndsByItself() const { return options_.exit_at_end || options_.idle_ms >= 0; }
@@ -95,12 +104,15 @@ class Reading {
   const ConsumeOptions& options_;
   const RecordFormat& format_;
   const int32_t partitions_;
+  const std::string probe_topic_;  // one of those that are read
   int64_t count_ = 0;
   Consumer::Positions positions_;  // behind the last records
   SteadyClock::time_point last_event_ = SteadyClock::now();
   bool given_ = false;  // the group gave partitions when they were last looked at
   bool all_brokers_down_ = false;
   bool explained_ = false;
+  absl::Status login_;  // the latest failure, while logins keep failing
+  SteadyClock::time_point first_failed_login_;
 };
 
 void Reading::Write(const ConsumedRecord& record) {
@@ -149,6 +161,7 @@ int Reading::EndOfAll() const {
 std::optional<int> Reading::OnSilenceOfTheGroup(int64_t silent_ms) {
   const int64_t patience = std::max<int64_t>(options_.client.timeout_ms, options_.idle_ms);
   if (!EndsByItself() || silent_ms < patience) return std::nullopt;
+  if (IsLockedOut()) return ReportError("consume", login_);
   return ReportError("consume", absl::DeadlineExceededError(absl::StrFormat(
                                     "group %s gave this consumer no partitions within %d ms; after "
                                     "the death of a member that "
@@ -156,9 +169,29 @@ std::optional<int> Reading::OnSilenceOfTheGroup(int64_t silent_ms) {
                                     options_.group, patience)));
 }
 
+bool Reading::WatchLogins(SteadyClock::time_point now) {
+  if (const absl::Status failure = TakeFailedLogin(); !failure.ok()) {
+    if (std::exchange(login_, failure).ok()) {
+      first_failed_login_ = now;
+      SayOnStderr(Printable(absl::StrFormat("warning: %s; retrying", failure.message())));
+    }
+  }
+  return now - first_failed_login_ >= Millis(options_.client.timeout_ms) && IsLockedOut();
+}
+
+// librdkafka reports neither a successful login nor each failed one, so a request has to tell.
+bool Reading::IsLockedOut() {
+  const int wait_ms = std::min(options_.client.timeout_ms, kLoginProbeMs);
+  if (!login_.ok() && consumer_.PartitionCount(probe_topic_, wait_ms).ok())
+    login_ = absl::OkStatus();
+  return !login_.ok();
+}
+
 std::optional<int> Reading::OnSilence() {
   if (ReaderIsGone()) return kExitReaderGone;
   const auto now = SteadyClock::now();
+  if (const std::string warning = TakeThrottleWarning(); !warning.empty()) SayOnStderr(warning);
+  if (WatchLogins(now)) return ReportError("consume", login_);
   const bool given = consumer_.partitions_given().has_value();
   if (given && !given_) last_event_ = now;  // only from here on can records come
   given_ = given;
@@ -170,6 +203,12 @@ std::optional<int> Reading::OnSilence() {
   const bool idle = options_.idle_ms >= 0 && silent_ms >= options_.idle_ms;
   const bool stuck = options_.exit_at_end && silent_ms >= options_.client.timeout_ms;
   if (!idle && !stuck) return std::nullopt;
+  if (IsLockedOut()) return ReportError("consume", login_);
+  if (const std::string throttle = CurrentThrottle(); !idle && !throttle.empty()) {
+    return ReportError("consume",
+                       absl::DeadlineExceededError("the end is not reached: " + throttle),
+                       Suggest(options_.client, Suggestion("quota list"), "or raise --timeout-ms"));
+  }
   if (all_brokers_down_) {
     const absl::Status reached =
         CheckReachable(options_.client.access.servers(), options_.client.timeout_ms);
@@ -315,7 +354,7 @@ int Consume(ConsumeOptions options) {
   if (!partitions.ok()) return ReportError("consume", partitions.status());
   CatchStopSignals();
   std::signal(SIGPIPE, SIG_IGN);  // Who reads the output may go; the group is left all the same.
-  Reading reading(consumer, options, format, *partitions);
+  Reading reading(consumer, options, format, *partitions, topics.front());
   const int code = reading.Run([&] { ReportInvalidCommits(options, properties, topics); });
   consumer.Close();  // Commits, with a group, and leaves it.
   return code;

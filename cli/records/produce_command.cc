@@ -136,6 +136,7 @@ class Producing {
   absl::Status retried_;  // the broker's latest error since the last delivery
   SteadyClock::time_point retried_since_;
   bool warned_of_retries_ = false;
+  bool warned_of_login_ = false;
 };
 
 absl::Status Producing::Open(const ClientProperties& properties) {
@@ -161,6 +162,9 @@ void Producing::OnReport(const DeliveryReport& report) {
 }
 
 void Producing::WatchRetries() {
+  if (const std::string warning = TakeThrottleWarning(); !warning.empty()) SayOnStderr(warning);
+  if (const auto login = TakeFailedLogin(); !login.ok() && !std::exchange(warned_of_login_, true))
+    SayOnStderr(Printable(absl::StrFormat("warning: %s; retrying", login.message())));
   absl::Status error = TakeRetriedError();
   if (error.ok()) return;
   if (retried_.ok()) retried_since_ = SteadyClock::now();
@@ -179,6 +183,10 @@ absl::Status Producing::WithRetriedError(const absl::Status& timeout) const {
 }
 
 int Producing::Explain(const std::string& where, const absl::Status& why, size_t bytes) const {
+  if (const auto throttle = CurrentThrottle(); !throttle.empty() && absl::IsDeadlineExceeded(why)) {
+    return ReportError(where + ": " + throttle, why,
+                       Suggest(options_.client, Suggestion("quota list"), "or raise --timeout-ms"));
+  }
   if (kafka::CarriedError(why) == kafka::KafkaError::kInvalidRecord) {
     return ReportError(
         where, why, "a compacted topic takes no record without a key: --property parse.key=true");

@@ -79,6 +79,8 @@ class Reading {
   absl::StatusOr<std::vector<JaasModule>> Modules() const;
   absl::Status ReadTrusted(TlsKeys* keys) const;
   absl::Status ReadKey(TlsKeys* keys) const;
+  // Replaces the truststore of `module` with librdkafka's https.ca.*, if one of them is set.
+  absl::Status ReadIssuerTrust(JaasModule* module) const;
 
   const ClientSettings& settings_;
 };
@@ -206,6 +208,31 @@ absl::StatusOr<std::vector<JaasModule>> Reading::Modules() const {
   return Wrong(text.empty() ? "the JAAS file of KAFKA_OPTS" : "sasl.jaas.config", modules.status());
 }
 
+absl::Status Reading::ReadIssuerTrust(JaasModule* module) const {
+  const char* const key = Value({"https.ca.pem"}).empty() ? "https.ca.location" : "https.ca.pem";
+  if (Value({key}).empty()) return absl::OkStatus();
+  const auto bytes = Value({key}) == "probe" ? AuthoritiesOfMachine()
+                                             : Text({"https.ca.pem"}, "https.ca.location");
+  if (!bytes.ok()) return Wrong(key, bytes.status());
+  const absl::StatusOr<KeyStore> store = ReadKeyStore(*bytes, {.store = "", .key = ""});
+  if (!store.ok()) return Wrong(key, store.status());
+  const auto trusted = TrustedIn(*store);
+  if (!trusted.ok()) return Wrong(key, trusted.status());
+  module->options["ssl.truststore.certificates"] = ToPem(*trusted);
+  return absl::OkStatus();
+}
+
+// As in Java, useTicketCache prefers a valid ticket in the cache to the keytab.
+KerberosIdentity ClientIdentityOf(const JaasModule& module) {
+  const KerberosIdentity identity = KerberosIdentityOf(module);
+  if (identity.keytab.empty() || !absl::EqualsIgnoreCase(module.Option("useTicketCache"), "true"))
+    return identity;
+  KerberosIdentity cached = identity;
+  cached.keytab.clear();
+  // A new context only reads the cache, so its target does not matter.
+  return NewKerberosInitiator(cached, "kafka", "localhost").ok() ? cached : identity;
+}
+
 absl::Status Reading::ReadLogin(ClientSecurity* security) const {
   security->mechanism = Value({"sasl.mechanism", "sasl.mechanisms"});
   if (security->mechanism.empty()) security->mechanism = kDefaultMechanism;
@@ -215,13 +242,14 @@ absl::Status Reading::ReadLogin(ClientSecurity* security) const {
   SaslOptions& sasl = security->sasl;
   if (security->mechanism == kOAuthBearer) {
     static const auto* const kClock = new PosixClock();
-    const auto tokens =
-        BearerTokensOf(settings_, FindJaasModule(modules, "OAuthBearerLoginModule"), kClock);
+    JaasModule module = FindJaasModule(modules, "OAuthBearerLoginModule");
+    Q_RETURN_IF_ERROR(ReadIssuerTrust(&module));
+    const auto tokens = BearerTokensOf(settings_, module, kClock);
     if (!tokens.ok()) return Wrong(kOAuthBearer, tokens.status());
     sasl.bearer_tokens = *tokens;
   }
   const JaasModule kerberos = FindJaasModule(modules, "Krb5LoginModule");
-  sasl.kerberos = WithKerberosKeys(settings_, KerberosIdentityOf(kerberos));
+  sasl.kerberos = WithKerberosKeys(settings_, ClientIdentityOf(kerberos));
   for (const std::string& name :
        {kerberos.Option("serviceName"), Value({"sasl.kerberos.service.name"})}) {
     if (!name.empty()) sasl.kerberos_service = name;
@@ -277,6 +305,7 @@ std::vector<std::string> OverriddenIn(const ClientSettings& settings) {
   const std::vector<std::vector<const char*>> alternatives = {
       {"ssl.truststore.certificates", "ssl.ca.pem", "ssl.truststore.location", "ssl.ca.location"},
       {"ssl.keystore.key", "ssl.key.pem", "ssl.key.location", "ssl.keystore.location"},
+      {"https.ca.pem", "https.ca.location"},
       {"sasl.mechanism", "sasl.mechanisms"},
       {"sasl.jaas.config", "sasl.username"}};
   std::vector<std::string> sentences;

@@ -3,9 +3,11 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <nlohmann/json.hpp>
 #include <string>
+#include <thread>
 #include <utility>
 
 #include "absl/status/status.h"
@@ -25,6 +27,8 @@ namespace quorate {
 namespace {
 
 constexpr const char* kTokenEndpointKey = "sasl.oauthbearer.token.endpoint.url";
+constexpr Millis kGrantBackoffFirst{100};
+constexpr Millis kGrantBackoffLast{800};
 
 // The tokens of one endpoint. Threads that need a token wait for the same request.
 class EndpointTokens final : public BearerTokenSource {
@@ -49,9 +53,23 @@ class EndpointTokens final : public BearerTokenSource {
  private:
   bool is_grant() const { return !request_.form.empty(); }
 
-  absl::StatusOr<BearerToken> Fetch(WallMillis now) const {
+  // Retries temporary failures. All attempts share the timeout of one request.
+  absl::StatusOr<std::string> CallWithRetries() const {
     PosixFileSystem files;
-    Q_ASSIGN_OR_RETURN(std::string text, CallIssuer(files, request_));
+    IssuerRequest request = request_;
+    const MonoTime deadline = clock_->Now() + request.timeout;
+    for (Millis backoff = kGrantBackoffFirst;; backoff *= 2) {
+      absl::StatusOr<std::string> body = CallIssuer(files, request);
+      request.timeout = std::chrono::floor<Millis>(deadline - clock_->Now()) - backoff;
+      if (!absl::IsUnavailable(body.status()) || backoff > kGrantBackoffLast ||
+          request.timeout <= Millis(0))
+        return body;
+      std::this_thread::sleep_for(backoff);
+    }
+  }
+
+  absl::StatusOr<BearerToken> Fetch(WallMillis now) const {
+    Q_ASSIGN_OR_RETURN(std::string text, CallWithRetries());
     double lifetime_s = 60;  // of an opaque token, unless the issuer states it
     if (is_grant()) {
       const auto response = nlohmann::json::parse(text, nullptr, /*allow_exceptions=*/false);
@@ -167,7 +185,7 @@ bool IsOAuthClientKey(std::string_view key) {
   static const RE2 kKey(R"(sasl\.login\.callback\.handler\.class|sasl\.oauthbearer\.()"
                         R"(token\.endpoint\.url|(client\.credentials\.)?client\.(id|secret)|scope|)"
                         R"(extensions|method|header\.urlencode|jwt\.retriever\.class))");
-  return RE2::FullMatch(key, kKey);
+  return RE2::FullMatch(key, kKey) || key == "https.ca.location" || key == "https.ca.pem";
 }
 
 }  // namespace quorate

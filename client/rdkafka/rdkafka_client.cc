@@ -129,6 +129,8 @@ absl::StatusOr<ConfPtr> MakeConf(const ClusterAccess& access, const ClientProper
   }
   // Connection losses are part of life; errors that matter reach the caller by return value.
   if (!properties.contains("debug")) rd_kafka_conf_set_log_cb(conf.get(), IgnoreLog);
+  rd_kafka_conf_set_throttle_cb(
+      conf.get(), [](rd_kafka_t*, const char*, int32_t, int ms, void*) { NoteThrottle(ms); });
   return conf;
 }
 
@@ -223,6 +225,7 @@ absl::StatusOr<std::unique_ptr<Producer>> Producer::Create(const ClusterAccess& 
   rd_kafka_conf_set_opaque(conf.get(), producer.get());
   rd_kafka_conf_set_dr_msg_cb(conf.get(), &Producer::OnReport);
   rd_kafka_conf_set_error_cb(conf.get(), [](rd_kafka_t*, int error, const char* why, void* self) {
+    if (error == RD_KAFKA_RESP_ERR__AUTHENTICATION) NoteFailedLogin(why);
     if (IsRefusal(error)) static_cast<Producer*>(self)->refused_ = absl::PermissionDeniedError(why);
   });
   producer->tokens_ = access.security().sasl.bearer_tokens;
@@ -313,6 +316,7 @@ absl::StatusOr<std::unique_ptr<Consumer>> Consumer::Create(const ClusterAccess& 
     OnRebalance(handle, error, list, self);
   });
   rd_kafka_conf_set_error_cb(conf.get(), [](rd_kafka_t*, int error, const char* why, void* self) {
+    if (error == RD_KAFKA_RESP_ERR__AUTHENTICATION) NoteFailedLogin(why);
     if (IsRefusal(error)) static_cast<Consumer*>(self)->refused_ = absl::PermissionDeniedError(why);
   });
   consumer->tokens_ = access.security().sasl.bearer_tokens;

@@ -60,6 +60,11 @@ std::string TakeGssBuffer(const Gss& gss, gss_buffer_desc buffer) {
   return bytes;
 }
 
+// The library renumbers its minor codes, so only the text identifies this failure.
+bool IsKdcUnreachable(const std::string& reason) {
+  return absl::StrContains(reason, "KDC for realm") || absl::StrContains(reason, "KDC in realm");
+}
+
 absl::Status GssStatus(const Gss& gss, OM_uint32 major, OM_uint32 minor) {
   if (GSS_ERROR(major) == 0) return absl::OkStatus();
   const auto describe = [&gss](OM_uint32 code, int type) {
@@ -72,6 +77,8 @@ absl::Status GssStatus(const Gss& gss, OM_uint32 major, OM_uint32 minor) {
   // The minor code is more precise. The library also maps the absence of one to a nonzero number.
   std::string reason = minor == 0 ? "" : describe(minor, GSS_C_MECH_CODE);
   if (reason.empty() || reason == "Success") reason = describe(major, GSS_C_GSS_CODE);
+  if (IsKdcUnreachable(reason))
+    reason += "; check that the KDC is reachable, and its address in krb5.conf";
   return absl::UnauthenticatedError("Kerberos: " + reason);
 }
 
@@ -109,7 +116,10 @@ absl::StatusOr<GssCredential> AcquireGssCredential(const Gss& gss, const std::st
       gss.gss_acquire_cred_from(&minor, name.get(), GSS_C_INDEFINITE, &mechanisms, usage,
                                 places.empty() ? nullptr : &store, &credential, nullptr, &lifetime);
   Q_RETURN_IF_ERROR(GssStatus(gss, major, minor));
-  return OwnGssObject(credential, gss.gss_release_cred);
+  GssCredential owned = OwnGssObject(credential, gss.gss_release_cred);
+  if (usage == GSS_C_INITIATE && lifetime == 0)
+    return absl::UnauthenticatedError("Kerberos: the ticket has expired");
+  return owned;
 }
 
 std::string TicketCacheOf(const KerberosIdentity& identity) {
@@ -123,7 +133,7 @@ absl::StatusOr<GssCredential> InitiatorCredential(const Gss& gss,
   auto credential =
       AcquireGssCredential(gss, identity.principal, GSS_C_INITIATE,
                            {{"client_keytab", identity.keytab.c_str()}, {"ccache", cache.c_str()}});
-  if (credential.ok()) return credential;
+  if (credential.ok() || IsKdcUnreachable(credential.status().ToString())) return credential;
   return absl::UnauthenticatedError(absl::StrFormat(
       "%s; %s", credential.status().message(),
       identity.keytab.empty() ? "run kinit, or set keyTab and principal in sasl.jaas.config"

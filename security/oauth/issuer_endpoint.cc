@@ -56,7 +56,7 @@ class CurlTransfer {
                                   const std::atomic<bool>& cancelled) {
     Configure(request);
     if (!is_configured_ || curl_.curl_multi_add_handle(multi_, easy_) != CURLM_OK)
-      return absl::UnavailableError("libcurl rejects the request; it must be 7.87 or later");
+      return absl::FailedPreconditionError("libcurl rejects the request; it must be 7.87 or later");
     int count = 0;
     while (curl_.curl_multi_perform(multi_, &count) == CURLM_OK && count > 0) {
       if (cancelled) return absl::CancelledError("the request was cancelled");
@@ -103,8 +103,12 @@ class CurlTransfer {
     return size;
   }
 
+  // ERRORS: kUnavailable if another attempt may succeed, and otherwise kFailedPrecondition.
   absl::StatusOr<std::string> ResultOf(CURLcode code) {
-    if (code == CURLE_WRITE_ERROR) return absl::UnavailableError("the response exceeds 1 MB");
+    if (code == CURLE_WRITE_ERROR)
+      return absl::FailedPreconditionError("the response exceeds 1 MB");
+    if (code == CURLE_PEER_FAILED_VERIFICATION || code == CURLE_SSL_CACERT_BADFILE)
+      return absl::FailedPreconditionError(curl_.curl_easy_strerror(code));
     if (code != CURLE_OK) return absl::UnavailableError(curl_.curl_easy_strerror(code));
     long status = 0;  // NOLINT(google-runtime-int): libcurl's type
     curl_.curl_easy_getinfo(easy_, CURLINFO_RESPONSE_CODE, &status);
@@ -114,8 +118,11 @@ class CurlTransfer {
         R"re("error"\s*:\s*"((?:invalid|unauthorized|unsupported)_\w{1,16})")re");
     std::string detail = status / 100 == 3 ? "redirects are not followed" : "";
     RE2::PartialMatch(body_, kCode, &detail);
-    return absl::UnavailableError(absl::StrFormat("the issuer responded with HTTP status %d%s",
-                                                  status, detail.empty() ? "" : ": " + detail));
+    const bool is_temporary = status == 429 || status / 100 == 5;
+    return absl::Status(
+        is_temporary ? absl::StatusCode::kUnavailable : absl::StatusCode::kFailedPrecondition,
+        absl::StrFormat("the issuer responded with HTTP status %d%s", status,
+                        detail.empty() ? "" : ": " + detail));
   }
 
   const Curl& curl_;
