@@ -16,7 +16,7 @@
 namespace quorate {
 namespace {
 
-absl::Status Refusal(const std::string& why) { return absl::FailedPreconditionError(why); }
+absl::Status CannotUndo(const std::string& why) { return absl::FailedPreconditionError(why); }
 
 absl::Status AddAclInverse(const PartChange& change, const Acl& acl, Inverse* inverse) {
   if (change.kind == PartChange::Kind::kCreated) {
@@ -30,7 +30,7 @@ absl::Status AddAclInverse(const PartChange& change, const Acl& acl, Inverse* in
   const bool would_grant_more =
       acl.permission == AclPermission::kAllow && NeedsNormalizing(acl) && !was_normalized;
   if (change.kind == PartChange::Kind::kChanged || would_grant_more)
-    return Refusal(
+    return CannotUndo(
         "this ACL was stored by an earlier version, and would match other clients now: " +
         AclSentence(acl));
   inverse->acls_to_create.push_back(acl);
@@ -100,22 +100,22 @@ absl::Status Add(const PartChange& change, Inverse* inverse) {
       inverse->words.push_back(absl::StrFormat("%s: comes back, with its records", name));
       return absl::OkStatus();
     }
-    return Refusal(absl::StrFormat("%s: partitions cannot be removed", name));
+    return CannotUndo(absl::StrFormat("%s: partitions cannot be removed", name));
   }
   if (const std::optional<Acl> acl = AclAt(change.path))
     return AddAclInverse(change, *acl, inverse);
   if (parts[0] == "quota")
-    return Refusal(name + ": use `quorate quota set` or `quorate quota unset` (" + InWords(change) +
-                   ")");
+    return CannotUndo(name + ": use `quorate quota set` or `quorate quota unset` (" +
+                      InWords(change) + ")");
   if (parts[0] == "delegation_token")
-    return Refusal(name + ": use `quorate token expire` or `quorate token create`");
+    return CannotUndo(name + ": use `quorate token expire` or `quorate token create`");
   if (parts[0] == "user_credential") {
-    return Refusal(
+    return CannotUndo(
         name +
         ": passwords cannot be read from the log; use `quorate user set` or `quorate user delete`");
   }
-  return Refusal(absl::StrFormat("%s: the cluster made that change automatically (%s)", name,
-                                 InWords(change)));
+  return CannotUndo(absl::StrFormat("%s: the cluster made that change automatically (%s)", name,
+                                    InWords(change)));
 }
 
 // False if `config` belongs to a topic that was deleted or recreated after `since`.
@@ -141,9 +141,9 @@ absl::Status CheckUntouched(MetadataPast* past, LogIndex behind, const PartChang
   return walk.GoTo(std::nullopt, [&](const PastChange& later) {
     for (const PartChange& one : ChangesIn(later.before, later.after, later.delta, change.path)) {
       if (one.path != change.path) continue;
-      return Refusal(absl::StrFormat("record %d changed %s since (%s): %s",
-                                     later.records.front().value(), change.path.ToShortString(),
-                                     InWords(one), AdviceOnConflict(change, one)));
+      return CannotUndo(absl::StrFormat("record %d changed %s since (%s): %s",
+                                        later.records.front().value(), change.path.ToShortString(),
+                                        InWords(one), AdviceOnConflict(change, one)));
     }
     return absl::OkStatus();
   });
@@ -188,7 +188,7 @@ absl::StatusOr<Inverse> InverseOf(MetadataPast* past, LogIndex index) {
     changes = ChangesIn(change.before, change.after, change.delta, StatePath());
     return absl::OkStatus();
   }));
-  if (changes.empty()) return Refusal("that record changed nothing");
+  if (changes.empty()) return CannotUndo("that record changed nothing");
   Inverse inverse;
   for (const PartChange& change : changes) {
     if (GoesWithATopic(change, changes)) continue;
@@ -199,7 +199,7 @@ absl::StatusOr<Inverse> InverseOf(MetadataPast* past, LogIndex index) {
     Q_RETURN_IF_ERROR(CheckUntouched(past, *end, change));
   }
   if (inverse.changes_acls() && !inverse.topics_to_delete.empty())
-    return Refusal("that restore also copied ACLs: delete the topic and its ACLs separately");
+    return CannotUndo("that restore also copied ACLs: delete the topic and its ACLs separately");
   return inverse;
 }
 

@@ -38,6 +38,12 @@ WhyFindings KeySetTroubles(int32_t broker, const pb::NodeAnswer& answer) {
   constexpr const char* kAdvice =
       "check sasl.oauthbearer.jwks.endpoint.url and the issuer; the broker keeps retrying";
   WhyFindings findings;
+  for (const std::string& error : answer.certificates().keytab_errors()) {
+    findings.push_back(
+        {Weight::kNow, "keytab-unusable",
+         absl::StrFormat("broker %d cannot use its keytab and rejects Kerberos clients", broker), 0,
+         error, "restore the keytab; the broker needs no restart"});
+  }
   for (const auto& keys : answer.certificates().key_sets()) {
     const std::string which = absl::StrFormat("broker %d: listener %s", broker, keys.listener());
     const std::string& error = keys.fetch_error();

@@ -28,9 +28,24 @@
 #include "node/own_answers.h"
 #include "raft/metadata_log_scan.h"
 #include "raft/raft_node.h"
+#include "security/kerberos/mit_kerberos.h"
 
 namespace quorate {
 namespace {
+
+std::function<void(pb::Certificates*)> KeytabCheckOf(const ServerConfig& config) {
+  std::map<std::string, KerberosIdentity> identities;
+  for (const ListenerConfig& listener : config.client_listeners) {
+    if (listener.kerberos) identities[listener.name] = listener.kerberos->identity;
+  }
+  return [identities](pb::Certificates* out) {
+    for (const auto& [listener, identity] : identities) {
+      const absl::Status usable = NewKerberosAcceptor(identity, /*replay_cache=*/"").status();
+      if (!usable.ok())
+        out->add_keytab_errors("listener " + listener + ": " + std::string(usable.message()));
+    }
+  };
+}
 
 pb::Certificates DescribeKeySets(const ServerConfig& config, KeySets& key_sets) {
   pb::Certificates out;
@@ -345,7 +360,8 @@ void Node::StartTelling(BrokerEnv* env) {
           seams_.data_loop, seams_.pool, seams_.files, seams_.disk_space, seams_.clock,
           seams_.certificates, config_.nodes_are_protected(), seams_.flow,
           [this] { return DescribeUnreadableLogs(broker_->replicas(), config_.node_id); },
-          seams_.reload_keys, [this] { return DescribeKeySets(config_, key_sets_); }},
+          seams_.reload_keys, [this] { return DescribeKeySets(config_, key_sets_); },
+          KeytabCheckOf(config_)},
       OwnAnswers::Places{MetadataLogDirectory(seams_.files, config_.metadata_log_dir),
                          config_.metadata_log_dir, config_.AllDirectories()});
   env->answers = answers_.get();

@@ -86,6 +86,7 @@ absl::StatusOr<std::string> AnswerFromFiles(const OwnAnswers::Env& env,
     case Question::kListCertificates:
       *answer.mutable_certificates() = ListCertificates(env);
       answer.mutable_certificates()->MergeFrom(from_loop.certificates());
+      if (env.check_keytabs) env.check_keytabs(answer.mutable_certificates());
       break;
     case Question::kReloadKeys:
       if (!env.reload_keys) return absl::InvalidArgumentError("this node has no TLS listener");

@@ -43,6 +43,7 @@ class OwnAnswers final : public NodeAnswers {
                                bool validate_only)>
         reload_keys = nullptr;
     std::function<pb::Certificates()> key_sets = nullptr;  // runs on the loop; may be empty
+    std::function<void(pb::Certificates*)> check_keytabs = nullptr;  // BLOCKS; may be empty
   };
   struct Places {
     std::string metadata_log;  // a __cluster_metadata-0

@@ -61,11 +61,12 @@ void TopicCreator::Create(const NewTopicSpec& spec, Done done) {
           return Finish(name, absl::InternalError("the controller's response has no topic"));
         }
         const auto error = kafka::ErrorFromCode(static_cast<int16_t>(response->topics(0).error()));
-        if (error == kafka::KafkaError::kThrottlingQuotaExceeded)
-          return Finish(name, absl::UnavailableError(response->topics(0).error_message()));
+
         if (error != kafka::KafkaError::kNone && error != kafka::KafkaError::kTopicAlreadyExists) {
           LOG(WARNING) << "topic " << name
                        << " was not created: " << response->topics(0).error_message();
+          if (error == kafka::KafkaError::kThrottlingQuotaExceeded)
+            return Finish(name, absl::UnavailableError(response->topics(0).error_message()));
           return Finish(name, kafka::KafkaStatus(error, response->topics(0).error_message()));
         }
         images_->WaitFor(LogIndex(response->log_index()), deadline,

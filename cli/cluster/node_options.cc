@@ -17,6 +17,17 @@ namespace {
 
 constexpr size_t kMostFileBytes = 1 << 20;
 
+// A KAFKA_* variable that only a config provider reads is not a setting, and may be a secret.
+void DropProviderVariables(std::vector<Property>* settings) {
+  std::string values;
+  for (const Property& one : *settings) values += one.value;
+  std::erase_if(*settings, [&values](const Property& one) {
+    return one.source.starts_with("KAFKA_") && !one.key.starts_with("listener.name.") &&
+           NodeSettings().Find(one.key) == nullptr &&
+           values.find(":" + one.source + "}") != std::string::npos;
+  });
+}
+
 }  // namespace
 
 void AddNodeOptions(Command command, NodeOptions* options) {
@@ -59,6 +70,7 @@ absl::StatusOr<std::vector<Property>> ReadNodeSettings(const NodeOptions& option
   if (options.from_environment) {
     const std::vector<Property> variables = SettingsIn(EnvironmentVariables());
     settings.insert(settings.end(), variables.begin(), variables.end());
+    DropProviderVariables(&settings);
     Q_RETURN_IF_ERROR(TranslateImageSecurity(files, &settings, warnings));
     Q_RETURN_IF_ERROR(AddDefaults(options.defaults, &settings));
     std::vector<Property> written = settings;

@@ -38,7 +38,8 @@ struct RescueOptions {
 std::vector<std::string> UnknownOf(const RescuePlan& plan) {
   const MetadataFind& newest = plan.finds.front();
   std::vector<std::string> unknown = {
-      absl::StrFormat("what was changed after %s: topics, settings, users, ACLs. Partitions of "
+      absl::StrFormat("what was changed after %s: topics, settings, users, ACLs, quotas, "
+                      "revocations of tokens. Partitions of "
                       "later topics are quarantined, not deleted",
                       newest.time == 0 ? "that record" : TimeText(newest.time))};
   for (const MetadataFind& find : plan.finds) {

@@ -204,11 +204,7 @@ std::optional<int> Reading::OnSilence() {
   const bool stuck = options_.exit_at_end && silent_ms >= options_.client.timeout_ms;
   if (!idle && !stuck) return std::nullopt;
   if (IsLockedOut()) return ReportError("consume", login_);
-  if (const std::string throttle = CurrentThrottle(); !idle && !throttle.empty()) {
-    return ReportError("consume",
-                       absl::DeadlineExceededError("the end is not reached: " + throttle),
-                       Suggest(options_.client, Suggestion("quota list"), "or raise --timeout-ms"));
-  }
+  if (!idle && !CurrentThrottle().empty()) return std::nullopt;  // The broker will resume.
   if (all_brokers_down_) {
     const absl::Status reached =
         CheckReachable(options_.client.access.servers(), options_.client.timeout_ms);

@@ -120,6 +120,9 @@ void AddResource(Command command, AclOptions* options) {
   command.Add("-t,--topic", &options->topic, "A topic");
   command.Add("-g,--group", &options->group, "A consumer group");
   command.Add("--transactional-id", &options->transactional_id, "A transactional id");
+  command.Add("--user-principal", &options->user_principal,
+              "The owner of delegation tokens: User:NAME");
+  command.Add("--delegation-token", &options->delegation_token, "The id of a delegation token");
   command.AddFlag("--cluster", &options->cluster, "The cluster itself").OnlyTrue();
   const Option host =
       command.Add("--host", &options->host, "Only from this IP address or range (10.0.0.0/8)");

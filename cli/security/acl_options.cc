@@ -22,10 +22,18 @@ absl::StatusOr<std::optional<Resource>> ResourceOf(const AclOptions& options) {
   if (!options.transactional_id.empty()) {
     named.push_back({ResourceType::kTransactionalId, options.transactional_id});
   }
+  if (const std::string& owner = options.user_principal; !owner.empty()) {
+    const bool is_bare =
+        owner != kAnyName && owner.find(':') == std::string::npos && !options.exact;
+    named.push_back({ResourceType::kUser, is_bare ? "User:" + owner : owner});
+  }
+  if (!options.delegation_token.empty())
+    named.push_back({ResourceType::kDelegationToken, options.delegation_token});
   if (options.cluster) named.push_back({ResourceType::kCluster, std::string(kClusterName)});
   if (named.size() > 1) {
     return absl::InvalidArgumentError(
-        "only one of --topic, --group, --transactional-id, --cluster");
+        "only one of --topic, --group, --transactional-id, --cluster, --user-principal, "
+        "--delegation-token");
   }
   return named.empty() ? std::nullopt : std::optional(named.front());
 }

@@ -17,7 +17,7 @@ struct AclOptions {
   ClientOptions client;
   std::string user;
   std::vector<std::string> operations;
-  std::string topic, group, transactional_id;
+  std::string topic, group, transactional_id, user_principal, delegation_token;
   bool cluster = false;
   bool prefixed = false;
   bool deny = false;

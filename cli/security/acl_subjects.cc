@@ -1,5 +1,8 @@
 #include "cli/security/acl_subjects.h"
 
+#include <algorithm>
+
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
 #include "admin/configs.h"
 #include "base/printable.h"
@@ -41,6 +44,16 @@ std::set<std::string> MappedSubjectWarnings(const ClientOptions& options,
       subjects.insert(acl.principal.substr(acl.principal.find(':') + 1));
   }
   std::set<std::string> warnings;
+  for (const Acl& acl : acls) {
+    // Realms are written in capitals, unlike the domains of e-mail addresses.
+    const size_t at = acl.principal.rfind('@');
+    if (at == std::string::npos || acl.principal.find('=') != std::string::npos ||
+        std::ranges::any_of(acl.principal.substr(at), absl::ascii_islower))
+      continue;
+    warnings.insert(Printable(
+        "an ACL for " + acl.principal +
+        " matches no Kerberos client: sasl.kerberos.principal.to.local.rules removes the realm"));
+  }
   if (subjects.empty()) return warnings;
   if (const absl::Status read = AddMappedSubjects(options, subjects, &warnings); !read.ok()) {
     warnings.insert(Printable(absl::StrFormat("subjects in ACLs were not checked against %s: %s",

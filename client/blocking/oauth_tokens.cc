@@ -151,7 +151,8 @@ absl::StatusOr<SaslExtensions> ExtensionsOf(const ClientSettings& settings,
   SaslExtensions extensions;
   const std::string listed = settings.Value({"sasl.oauthbearer.extensions"});
   for (const absl::string_view item : absl::StrSplit(listed, ',', absl::SkipEmpty())) {
-    const std::pair<std::string, std::string> entry = absl::StrSplit(item, absl::MaxSplits('=', 1));
+    const std::pair<std::string, std::string> entry =
+        absl::StrSplit(absl::StripAsciiWhitespace(item), absl::MaxSplits('=', 1));
     extensions.insert(entry);
   }
   for (const auto& [option, value] : module.options) {

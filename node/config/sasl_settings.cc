@@ -101,6 +101,8 @@ absl::StatusOr<KerberosListenerConfig> ReadKerberosSettings(const ServerConfig& 
   const KerberosIdentity identity = KerberosIdentityOf(module);
   if (identity.keytab.empty() || identity.principal.empty())
     return settings.ErrorAt(kJaasKey, "Krb5LoginModule needs useKeyTab=true, keyTab and principal");
+  if (SplitList(settings.Text(kRules)).empty())
+    return settings.ErrorAt(kRules, "without a rule, every client is rejected; write DEFAULT");
   const auto rules = KerberosRules::Parse(SplitList(settings.Text(kRules)));
   if (!rules.ok()) return settings.ErrorAt(kRules, std::string(rules.status().message()));
   const int64_t bytes = ParseInteger(settings.Text("sasl.server.max.receive.size")).value();

@@ -19,6 +19,7 @@ std::string Lower(std::string_view name, const char* between) {
 
 std::string OptionFor(ResourceType type, std::string_view name) {
   if (type == ResourceType::kCluster) return "--cluster";
+  if (type == ResourceType::kUser) return "--user-principal=" + ShellWord(name);
   return absl::StrFormat("--%s%s%s", Lower(NameOf(type), "-"), name.starts_with("--") ? "=" : " ",
                          ShellWord(name));
 }

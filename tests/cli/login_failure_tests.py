@@ -132,6 +132,13 @@ def test_kerberos_prefers_a_valid_cache_and_names_an_unreachable_kdc(fixture):
             err = quorate("topic", "list", *client_flags(fixture, address, "GSSAPI",
                                                          f"{jaas} useTicketCache={use};"))[2]
             check(error in err and "keytab" not in err, f"{use} {seconds}: {err}")
+    for is_reported in False, True:
+        out = quorate("why", "--bootstrap-server", node.address)[1]
+        check(("cannot use its keytab" in out) == is_reported, out)
+        keytab.unlink(missing_ok=True)
+    err = quorate("config", "check", node.config, "--override",
+                  "sasl.kerberos.principal.to.local.rules=")[2]
+    check("write DEFAULT" in err, err)
 
 
 def test_a_rejected_delegation_token_is_not_called_a_password(fixture):
@@ -148,9 +155,9 @@ def test_produce_and_consume_say_that_a_quota_throttles_them(fixture):
     server = ["--bootstrap-server", fixture.node().start().address]
     quorate("topic", "create", "t", *server)
     quorate("quota", "set", "--client-id", "slow", "producer_byte_rate=100",
-            "consumer_byte_rate=100", *server)
+            "consumer_byte_rate=2500", *server)
     for command in (["produce", "t", "--sync"], ["consume", "t", "--from-beginning", "-e"]):
         code, _, err = quorate(*command, "-X", "client.id=slow", "--timeout-ms", "1500", *server,
                                stdin=("a" * 9000 + "\n") * 3)
         check(err.count("warning: the client exceeds a quota") == 1, err)
-        check(code != 0 and "quorate quota list" in err, err)
+        check(code == 0 if "-e" in command else code != 0 and "quorate quota list" in err, err)

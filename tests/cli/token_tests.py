@@ -80,12 +80,15 @@ def test_token_acls_and_expiry(fixture):
     site = Site(fixture)
     allow = "kafka-acls --add --allow-principal User:{} --operation {} {}".format
     shows(site.run("bob", "token create --owner ann", 1), "DELEGATION_TOKEN_AUTHORIZATION_FAILED")
-    site.run(None, allow("bob", "CreateTokens", "--user-principal User:ann"))
+    grant = "acl add bob create-tokens --user-principal=User:ann"
+    shows(site.run(None, "acl suggest", None), grant)
+    site.run(None, grant)
+    shows(site.run(None, "acl add bob@R.TEST all --topic t --deny", None), "removes the realm")
     site.run("bob", "token create --owner ann")
     (first,) = site.ids("bob")
     site.run("ann", "token create")
     check(site.ids("eve") == [], "visible without an ACL")
-    site.run(None, allow("eve", "Describe", f"--delegation-token={first}"))
+    site.run(None, f"acl add eve describe --delegation-token={first}")
     check(site.ids("eve") == [first], "Describe")
     site.run(None, allow("eve", "DescribeTokens", "--user-principal User:ann"))
     check(len(site.ids("eve")) == 2, "DescribeTokens")
@@ -126,3 +129,6 @@ def test_provider_references_are_shown_in_place_of_values(fixture):
                            ("config.providers.env.param.allowed.paths=/a", "for files")):
         shows(tool(f"quorate config check {node.config} --override {setting}", code=None,
                    env={**env, "EMPTY": "", "SHORT": "abc"}).stderr, words)
+    done = tool(f"quorate config check {node.config} --config-from-env",
+                env={"KAFKA_BROKER_RACK": "${env:KAFKA_MY_ZONE}", "KAFKA_MY_ZONE": "a"})
+    check("my.zone" not in done.stderr, done.stderr)
