@@ -37,7 +37,8 @@ absl::StatusOr<std::string> PrepareIssuerEndpoint(FileSystem& files, const std::
 
 // Returns the body of the response, or the file's content.
 // BLOCKS: until the timeout, or at most 20 ms after `cancelled` is set.
-// ERRORS: as CheckIssuerUrl and FileSystem::ReadFile; kUnavailable; kCancelled.
+// ERRORS: as CheckIssuerUrl and FileSystem::ReadFile; kUnavailable: a retry may succeed;
+// kFailedPrecondition: it will not; kCancelled.
 absl::StatusOr<std::string> CallIssuer(FileSystem& files, const IssuerRequest& request,
                                        const std::atomic<bool>& cancelled = false);
 

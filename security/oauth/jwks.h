@@ -18,7 +18,7 @@ namespace quorate {
 absl::Status LoadCjose();
 
 // Keeps the RSA signing keys of 2048 to 8192 bits and those on P-256, P-384 and P-521.
-// ERRORS: as LoadCjose; kInvalidArgument: `text` is malformed, or has no such key.
+// ERRORS: as LoadCjose; kInvalidArgument: `text` is malformed, or has only other keys.
 absl::StatusOr<std::shared_ptr<const KeySet>> ParseJwks(const std::string& text);
 
 }  // namespace quorate
