@@ -269,7 +269,9 @@ void QuorumController::ElectPreferred(Term term) {
 void QuorumController::MaybeExpireTokens() {
   if (!HasEntryOfKind(committed(), pb::MetadataRecord::kDelegationToken)) return;
   if (loop_->Now() < next_token_check_ || !clock_->Read()) return;
+  const bool is_first = next_token_check_ == MonoTime();
   next_token_check_ = loop_->Now() + config_.token_check_interval;
+  if (is_first) return;  // The first interval begins now.
   ChangeSet changes = writes_.Begin();
   RemoveExpiredTokens(clock_->WallNow(), &changes);
   if (!changes.empty()) CommitOwn(std::move(changes), "token-expired", "delegation tokens expired");
