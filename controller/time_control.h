@@ -8,9 +8,10 @@
 //
 // The time continues from term to term, as brokers report it to a new controller. If at least half
 // of the clocks agree with it, or the median clock does, the time follows these clocks, and ignores
-// the others. If not, most clocks were wrong before or are wrong now: the time then jumps to the
-// median clock (base/time_jumps.h). After a stop of the whole cluster no node knows the time, which
-// then continues from the last note in the log.
+// the others. So it does if no more clocks agree with the median clock than with the time.
+// Otherwise most clocks were wrong before or are wrong now: the time then jumps to the median clock
+// (base/time_jumps.h). After a stop of the whole cluster no node knows the time, which then
+// continues from the last note in the log.
 //
 // A jump counts once it is committed, so no age is ever computed with the new time but without the
 // jump.

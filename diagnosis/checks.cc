@@ -168,7 +168,7 @@ CheckResults CheckNodes(BrokerClients& clients, const MetadataImage& image, bool
   const std::vector<RememberedEvent> incidents = AskIncidents(clients, kLatelyMs, &out.missing);
   const std::vector<ClientTrouble> troubles = SumUp(incidents);
   for (const ClientTrouble& trouble : troubles) {
-    if (!trouble.of_own_tool()) out.rejected.push_back(FindingOf(trouble));
+    if (!trouble.of_own_tool()) out.rejected.push_back(CurrentFindingOf(clients, trouble));
   }
   WhyFindings refused = RefusedNow(troubles);
   if (refused.empty()) {  // Some denials cause no error, as in report-only mode.

@@ -7,6 +7,7 @@
 #include "absl/strings/str_replace.h"
 #include "admin/suggestion.h"
 #include "base/printable.h"
+#include "metadata/internal_topics.h"
 #include "proto/kafka/api.h"
 #include "proto/kafka/error.h"
 
@@ -230,8 +231,7 @@ RefusalWords WordsFor(const pb::Refusal& refusal) {
     words.weight = row.weight;
     words.help = absl::StrReplaceAll(std::string(row.help), {{"$T", topic}, {"$G", group}});
   }
-  if (error == KafkaError::kUnknownTopicOrPartition &&
-      (refusal.topic() == "__consumer_offsets" || refusal.topic() == "__transaction_state")) {
+  if (error == KafkaError::kUnknownTopicOrPartition && HoldsCoordinatorState(refusal.topic())) {
     words.weight = kHarmless;
     words.help = "nothing: the cluster creates this topic when it is first needed";
   }

@@ -24,6 +24,20 @@ namespace {
 
 int64_t ToMillis(Micros time) { return std::chrono::duration_cast<Millis>(time).count(); }
 
+CommittedOffset OffsetToCommit(const CommitRequest::Entry& entry, WallMillis now,
+                               Micros retention) {
+  CommittedOffset offset;
+  offset.offset = entry.offset;
+  offset.leader_epoch = entry.leader_epoch;
+  offset.metadata = entry.metadata;
+  offset.commit_time = now;
+  if (retention >= Micros(0)) {
+    offset.expire_time = now + ToMillis(retention);
+  }
+  offset.topic_id = entry.topic_id;
+  return offset;
+}
+
 // A client that revokes a deleted or displaced topic commits its position by name, and the name may
 // be another topic's by now. Returns the indexes of the entries for which that is possible.
 std::set<size_t> MeantForFormerTopic(const GroupSlot* slot, const CommitRequest& request,
@@ -94,15 +108,7 @@ void GroupCoordinator::Commit(const CommitRequest& request,
       errors[i] = KafkaError::kOffsetMetadataTooLarge;
       continue;
     }
-    CommittedOffset offset;
-    offset.offset = entry.offset;
-    offset.leader_epoch = entry.leader_epoch;
-    offset.metadata = entry.metadata;
-    offset.commit_time = time.wall;
-    if (request.retention >= Micros(0)) {
-      offset.expire_time = time.wall + ToMillis(request.retention);
-    }
-    offset.topic_id = entry.topic_id;
+    CommittedOffset offset = OffsetToCommit(entry, time.wall, request.retention);
     if (slot != nullptr) {
       if (auto other = ReplacedBy(slot->offsets, entry.key, entry.topic_id, *image)) {
         write.records.push_back(

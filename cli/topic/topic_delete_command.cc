@@ -107,10 +107,10 @@ int DeleteOne(const TopicOptions& options) {
 absl::StatusOr<std::vector<std::string>> GroupsOnNewerTopic(const TopicOptions& options,
                                                             Gaps* gaps) {
   Q_ASSIGN_OR_RETURN(BlockingBrokers clients, ConnectBrokers(options.client));
-  Q_ASSIGN_OR_RETURN(const auto metadata, MetadataOfAll(clients));
+  Q_ASSIGN_OR_RETURN(const auto metadata, MetadataOf(clients, {options.topic}));
   std::vector<std::string> groups;
-  const auto has_name = [&](const TopicMetadata& one) { return one.name == options.topic; };
-  if (std::ranges::none_of(metadata.topics, has_name)) return groups;
+  const auto exists = [](const TopicMetadata& one) { return !one.partitions.empty(); };
+  if (std::ranges::none_of(metadata.topics, exists)) return groups;
   for (const GroupView& view : ViewGroups(clients, kMaxExaminedGroups).Take(gaps)) {
     // A classic group shows no assignments while it rebalances.
     const bool rebalances = !view.epochs && !view.members.empty() && view.state != "Stable";
