@@ -257,4 +257,10 @@ Partial<absl::StatusOr<GroupView>> ViewGroup(BrokerClients& clients, const std::
   });
 }
 
+std::string GroupView::LagText() const {
+  const bool is_partial =
+      std::ranges::any_of(positions, [](const auto& one) { return one.second.end < 0; });
+  return (is_partial ? "lag at least " : "lag ") + std::to_string(lag());
+}
+
 }  // namespace quorate

@@ -59,6 +59,7 @@ struct GroupView {
   // The partitions that are not with their target member yet, or not in the target any more.
   std::set<PartitionName> MovingPartitions() const;
   int64_t lag() const;
+  std::string LagText() const;  // "lag 8", or "lag at least 8" if a log end is unknown
   // The member that has `partition`; null: none has.
   const GroupMemberView* ReaderOf(const PartitionName& partition) const;
 };

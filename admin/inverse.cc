@@ -11,6 +11,7 @@
 #include "history/access_words.h"
 #include "history/past_answers.h"
 #include "history/state_parts.h"
+#include "metadata/deleted_topics.h"
 #include "security/rights/acl_validation.h"
 
 namespace quorate {
@@ -62,7 +63,8 @@ std::optional<Uuid> TopicIdIn(const PartChange& change) {
 // topic.
 std::string AdviceOnConflict(const PartChange& change, const PartChange& later) {
   if (AclAt(change.path) && later.kind != PartChange::Kind::kChanged)
-    return "the change to this ACL is already undone";
+    return "the change to this ACL is already undone; undo any others of that request with "
+           "`quorate acl`";
   if (change.path.parts()[0] != "topics") return "undo that first";
   const std::optional<Uuid> id = TopicIdIn(change);
   if (change.kind != PartChange::Kind::kRemoved || !id) return "use `quorate topic delete` instead";
@@ -197,6 +199,11 @@ absl::StatusOr<Inverse> InverseOf(MetadataPast* past, LogIndex index) {
       continue;
     Q_RETURN_IF_ERROR(Add(change, &inverse));
     Q_RETURN_IF_ERROR(CheckUntouched(past, *end, change));
+  }
+  if (!inverse.topics_to_restore.empty() && !inverse.topics_to_delete.empty()) {
+    return CannotUndo(
+        "that restore displaced a newer topic, which cannot get its name back: look for " +
+        inverse.topics_to_delete[0] + std::string(kDisplacedSuffix));
   }
   if (inverse.changes_acls() && !inverse.topics_to_delete.empty())
     return CannotUndo("that restore also copied ACLs: delete the topic and its ACLs separately");

@@ -1,5 +1,6 @@
 #include "controller/access_control.h"
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -63,11 +64,18 @@ void AccessControl::AddFirstUsers(const std::vector<ScramUser>& users, ChangeSet
 absl::Status AccessControl::AlterUsers(const pb::AlterUsersRequest& request,
                                        const QuorumStatus& quorum, ChangeSet* changes,
                                        pb::AlterUsersResponse* response) {
+  // A user has one result, so all changes of a user fail together (KIP-554).
+  std::set<std::string> rejected;
+  for (const pb::UserCredentialRecord& credential : request.credentials()) {
+    if (credential.gone() && !FindEntry(changes->image(), pb::MetadataRecord::kUserCredential,
+                                        KeyOfCredential(credential)))
+      rejected.insert(credential.user());
+  }
   for (const pb::UserCredentialRecord& credential : request.credentials()) {
     auto* const result = response->add_results();
     const std::string key = KeyOfCredential(credential);
     const auto stored = FindEntry(changes->image(), pb::MetadataRecord::kUserCredential, key);
-    if (credential.gone() && !stored) {
+    if (rejected.contains(credential.user())) {
       result->set_error(Code(KafkaError::kResourceNotFound));
       result->set_error_message("Attempt to delete a user credential that does not exist");
       continue;

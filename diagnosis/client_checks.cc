@@ -23,6 +23,7 @@
 #include "diagnosis/troubles.h"
 #include "history/moment.h"
 #include "history/past_answers.h"
+#include "proto/kafka/error.h"
 
 namespace quorate {
 namespace {
@@ -111,7 +112,7 @@ absl::Status LookAtChanges(MetadataPast* past, WallMillis now, const std::string
         if (view.control()) return true;
         Q_ASSIGN_OR_RETURN(const auto batch, view.Decode());
         Q_ASSIGN_OR_RETURN(const Cause cause, DecodeCause(batch->cause));
-        if (cause.client_id != client && cause.client_host != client) {
+        if (!IsCausedBy(cause, client)) {
           if (!cause.client_id.empty()) traces->others.insert(cause.client_id);
           return true;
         }
@@ -150,10 +151,13 @@ WhyFindings WhyClient(const absl::StatusOr<MetadataPast*>& past, BrokerClients& 
                       std::vector<std::string>* missing) {
   WhyFindings findings = DeniedRequests(clients, client, missing);
   Traces traces;
+  std::set<std::string> failed_logins;
   traces.words = QuotaNotes(clients, {client}, /*only_throttled=*/false).Take(missing);
   for (const ClientTrouble& trouble : SumUp(AskIncidents(clients, kDayMs, missing))) {
     if (!trouble.Concerns(client)) {
       if (!trouble.Client().empty()) traces.others.insert(trouble.Client());
+      if (trouble.refusal.error() == Code(kafka::KafkaError::kSaslAuthenticationFailed))
+        failed_logins.insert(trouble.Client());
     } else if (WhyFinding finding = CurrentFindingOf(clients, trouble); trouble.harms()) {
       if (trouble.of_own_tool()) finding.weight = Weight::kWas;  // The command has ended.
       findings.push_back(std::move(finding));
@@ -174,6 +178,10 @@ WhyFindings WhyClient(const absl::StatusOr<MetadataPast*>& past, BrokerClients& 
     words->push_back(
         absl::StrFormat("nothing is known of '%s': it is in no group, and changed nothing; %s",
                         client, KnownClients(client, traces.others)));
+  }
+  if (!failed_logins.empty()) {
+    words->push_back("failed authentication is not recorded by user; it failed for the clients " +
+                     SomeOf(std::vector<std::string>(failed_logins.begin(), failed_logins.end())));
   }
   words->insert(words->end(), traces.words.begin(), traces.words.end());
   return findings;

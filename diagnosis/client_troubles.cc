@@ -13,6 +13,7 @@
 #include "admin/suggestion.h"
 #include "base/printable.h"
 #include "history/moment.h"
+#include "metadata/cause.h"
 
 namespace quorate {
 namespace {
@@ -82,7 +83,8 @@ std::string ClientTrouble::Client() const {
 
 bool ClientTrouble::Concerns(const std::string& client) const {
   const std::string& id = refusal.client_id();
-  if (id == client || hosts.contains(client)) return true;
+  if (id == client || hosts.contains(client) || NamesPrincipal(client, refusal.principal()))
+    return true;
   return id.size() == kMaxNameBytes && client.compare(0, kMaxNameBytes, id) == 0;
 }
 

@@ -115,8 +115,9 @@ int64_t WaitingIn(const GroupView& view) {
 
 std::string LagSummary(const GroupView& view) {
   const int64_t lag = view.lag(), waiting = WaitingIn(view);
-  if (lag == waiting) return absl::StrFormat("lag %d", lag);
-  return absl::StrFormat("lag %d (%d waiting, %d deleted unread)", lag, waiting, lag - waiting);
+  if (lag == waiting) return view.LagText();
+  return absl::StrFormat("%s (%d waiting, %d deleted unread)", view.LagText(), waiting,
+                         lag - waiting);
 }
 
 GroupPace PaceOf(const WatchedGroup& group) {

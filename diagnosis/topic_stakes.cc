@@ -168,7 +168,8 @@ absl::StatusOr<KeepConfigs> KeepConfigsOf(BrokerClients& clients, const std::str
 
 std::vector<std::string> InWords(const TopicStakes& stakes, WallMillis now) {
   std::vector<std::string> lines;
-  std::string records = absl::StrFormat("%d records", stakes.records);
+  const char* const bound = stakes.missing.empty() ? "" : "at least ";
+  std::string records = absl::StrFormat("%s%d records", bound, stakes.records);
   if (stakes.records > 0 && stakes.oldest > 0) {
     records += ", the oldest of " + TimeText(stakes.oldest);
   }
@@ -185,7 +186,8 @@ std::vector<std::string> InWords(const TopicStakes& stakes, WallMillis now) {
     const std::string members = reader.members == 0
                                     ? "no members now"
                                     : Counted(static_cast<int64_t>(reader.members), "member");
-    lines.push_back(absl::StrFormat("read by %s: %s, lag %d", group, members, reader.behind));
+    lines.push_back(
+        absl::StrFormat("read by %s: %s, lag %s%d", group, members, bound, reader.behind));
   }
   if (stakes.readers.empty() && stakes.all_groups_asked) lines.push_back("read by no group");
   if (!stakes.all_groups_asked) lines.push_back("not all groups were asked whether they read it");

@@ -39,7 +39,7 @@ bool RecordFilter::OfTopic(std::string_view record) const {
 bool RecordFilter::OfClient(const MetadataBatch& batch) const {
   if (wanted_.client.empty()) return true;
   const absl::StatusOr<Cause> cause = DecodeCause(batch.cause);
-  return cause.ok() && (cause->client_id == wanted_.client || cause->client_host == wanted_.client);
+  return cause.ok() && IsCausedBy(*cause, wanted_.client);
 }
 
 }  // namespace quorate

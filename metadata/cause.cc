@@ -40,4 +40,15 @@ std::string ToString(const Cause& cause) {
   return out;
 }
 
+bool NamesPrincipal(std::string_view name, std::string_view principal) {
+  constexpr std::string_view kUser = "User:";
+  return principal.starts_with(kUser) &&
+         (name == principal || name == principal.substr(kUser.size()));
+}
+
+bool IsCausedBy(const Cause& cause, std::string_view client) {
+  return cause.client_id == client || cause.client_host == client ||
+         NamesPrincipal(client, cause.principal);
+}
+
 }  // namespace quorate

@@ -27,6 +27,11 @@ struct Cause {
   bool operator==(const Cause&) const = default;
 };
 
+// Whether `name` is this principal, with or without "User:".
+bool NamesPrincipal(std::string_view name, std::string_view principal);
+// Whether `client` is the cause's client id, address or user.
+bool IsCausedBy(const Cause& cause, std::string_view client);
+
 // As stored in the log: a serialised pb::Cause.
 std::string EncodeCause(const Cause& cause);
 

@@ -28,6 +28,7 @@ pb::NodeEvent IncidentEvent(const Refusal& refusal) {
     out.set_fault(FaultOf(*refusal.fault));
     return event;
   }
+  out.set_principal(Short(refusal.principal));
   out.set_api_key(refusal.api_key);
   out.set_error(Code(refusal.error));
   if (refusal.error == kafka::KafkaError::kUnsupportedVersion) {

@@ -28,6 +28,7 @@ struct Refusal {
   std::string topic;
   Uuid topic_id;
   std::string group;
+  std::string principal = {};  // empty unless the client has authenticated
 };
 
 // Called for each error of each answer: whoever keeps them has to sum them up.

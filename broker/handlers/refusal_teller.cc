@@ -7,6 +7,7 @@ void RefusalTeller::TellOne(int16_t code, Refusal subject) const {
   if (sink_ == nullptr || IsEverydayAnswer(subject.error)) return;
   subject.client_id = client_id_;
   subject.client_host = connection_->peer.host;
+  if (connection_->is_authenticated) subject.principal = connection_->principal;
   subject.api_key = api_key_;
   subject.api_version = api_version_;
   if (subject.group.empty()) subject.group = group_;

@@ -198,6 +198,8 @@ struct TrimOutcome {
   // KAFKA_STORAGE_ERROR.
   absl::Status status;
   Offset low_watermark = kNoOffset;  // lowest log start among the in-sync replicas
+  Offset raised_to =
+      kNoOffset;  // the new log start, if this request raised it; also after an error
 };
 using TrimDone = absl::AnyInvocable<void(TrimOutcome)>;
 

@@ -22,6 +22,7 @@
 #include "cli/terminal/stop_signal.h"
 #include "cli/terminal/table.h"
 #include "cluster/quorum_client.h"
+#include "controller/deleted_topics_control.h"
 #include "diagnosis/disk_findings.h"
 #include "diagnosis/findings.h"
 #include "metadata/disks.h"
@@ -135,12 +136,32 @@ class Mover {
       if (!is_drain())
         CommandGaps()->push_back(absl::StrFormat("broker %d: it is down", id.value()));
     }
+    if (is_drain()) NoteWhatStays(image);
     Show(summary, targets);
     if (options_.dry_run) return absl::OkStatus();
     if (is_drain()) {
       Q_RETURN_IF_ERROR(calls_.ChangeBroker(options_.broker, BrokerChange::kDrain, false));
     }
     return calls_.Move(targets, speed_);
+  }
+
+  void NoteWhatStays(const MetadataImage& image) {
+    const std::string needed = DeletedTopicsControl::WhyNeeded(image, drained_);
+    keeps_deleted_topic_ = !needed.empty();
+    if (keeps_deleted_topic_)
+      CommandGaps()->push_back(absl::StrFormat("broker %d %s; a drain moves no deleted topics",
+                                               options_.broker, needed));
+    if (!options_.dry_run) return;
+    std::vector<std::string> offline;
+    for (const auto& [id, topic] : image.topics()) {
+      for (const auto& [index, state] : topic.partitions) {
+        if (state.leader == kNoNode && Contains(state.replicas, drained_))
+          offline.push_back(absl::StrFormat("%s/%d", topic.name, index.value()));
+      }
+    }
+    if (!offline.empty())
+      CommandGaps()->push_back(absl::StrFormat("the size of %s on broker %d: no leader",
+                                               SomeOf(offline), options_.broker));
   }
 
   void Show(const PlanSummary& summary, const ReplicaTargets& targets) {
@@ -239,6 +260,11 @@ class Mover {
                 (is_drain()
                      ? Suggest(options_.client, Suggestion("broker undrain {n}", options_.broker))
                      : Suggest(options_.client, Suggestion("rebalance --cancel"))));
+    } else if (keeps_deleted_topic_) {
+      PrintLine(
+          absl::StrFormat("Broker %d holds only deleted topics now, and gets no new replicas. "
+                          "After a restore, drain it again.",
+                          options_.broker));
     } else if (is_drain()) {
       PrintLine(absl::StrFormat("Broker %d is empty after %s, and gets no new replicas.",
                                 options_.broker, SpanText(took_ms)));
@@ -260,6 +286,7 @@ class Mover {
   PlanSummary::Share moving_;
   std::vector<PartitionName> changed_;  // by the plans
   std::vector<std::string> earlier_;    // partitions that were moving before this rebalance
+  bool keeps_deleted_topic_ = false;
   MoveProgress progress_;
   std::string waits_;
   json out_;

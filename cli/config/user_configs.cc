@@ -75,7 +75,9 @@ absl::Status ApplyUserEdits(BrokerChannel& broker, const ConfigOptions& options,
   if (options.dry_run) return CheckMayAlterCluster(broker);
   if (!deleted.empty()) Q_RETURN_IF_ERROR(DeleteUsers(broker, deleted));
   OpenSslSecretSource secrets;
-  return SetCredentials(broker, *user, passwords, secrets);
+  absl::Status set = SetCredentials(broker, *user, passwords, secrets);
+  if (!set.ok() && !deleted.empty()) SayOnStderr("warning: --delete-config has been applied");
+  return set;
 }
 
 absl::Status PrintUserConfigs(BrokerChannel& broker, const ConfigOptions& options) {

@@ -161,9 +161,9 @@ void PrintPositions(const GroupView& view) {
 void Show(const GroupView& view, const GroupOptions& options) {
   const std::string assignor =
       view.assignor.empty() ? "" : absl::StrFormat(", assignor %s", view.assignor);
-  PrintLine(Printable(absl::StrFormat("Group %s: %s, %s, coordinator %d%s, lag %d", view.id,
-                                      view.state, Counted(std::ssize(view.members), "member"),
-                                      view.coordinator, assignor, view.lag())));
+  PrintLine(Printable(absl::StrFormat("Group %s: %s, %s, coordinator %d%s, %s", view.id, view.state,
+                                      Counted(std::ssize(view.members), "member"), view.coordinator,
+                                      assignor, view.LagText())));
   if (view.epochs) {
     PrintLine(absl::StrFormat("Type consumer, epoch %d, target epoch %d, %s moving",
                               view.epochs->group, view.epochs->target,

@@ -374,7 +374,8 @@ void RegisterMetadataLogCommand(Command metadata) {
   log.Add("--broker", &options->broker,
           "Only records about this broker, including changes to its leadership and ISR membership");
   log.Add("--type", &options->type, "Only records of this type, such as partition_change");
-  log.Add("--client", &options->client, "Only changes requested by this client id");
+  log.Add("--client", &options->client,
+          "Only changes requested by this client id, address or user");
   log.Add("--since", &options->since, std::string("Start at this point in time: ") + kMomentForms);
   log.Add("--until", &options->until, "Stop before this point in time");
   log.AddFlag("-f,--follow", &options->follow, "Keep printing new records until Ctrl-C");

@@ -32,11 +32,11 @@ absl::Status Undo(const UndoOptions& options) {
     return absl::FailedPreconditionError(WithLogin(options.place.client, why));
   Q_RETURN_IF_ERROR(found.status());
   const Inverse& inverse = *found;
-  for (const std::string& line : inverse.words) PrintLine(Printable(line));
   const int timeout_ms = options.place.client.timeout_ms;
   Q_ASSIGN_OR_RETURN(const auto client,
                      AdminClient::Connect(options.place.client.access, timeout_ms));
   Q_RETURN_IF_ERROR(ApplyInverse(*client, inverse, /*dry_run=*/true).status());
+  for (const std::string& line : inverse.words) PrintLine(Printable(line));
   if (!inverse.acls_to_delete.empty())
     WarnAfterRemoval(options.place.client, inverse.acls_to_delete);
   if (inverse.changes_acls())

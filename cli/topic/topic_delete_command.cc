@@ -31,9 +31,9 @@ namespace {
 using kafka::KafkaError;
 using nlohmann::json;
 
-std::string TopicSizeText(const TopicSize& size) {
-  return absl::StrFormat("%s, %s on all replicas", Counted(size.partitions, "partition"),
-                         SizeText(size.bytes));
+std::string TopicSizeText(const TopicSize& size, bool is_partial = false) {
+  return absl::StrFormat("%s, %s%s on all replicas", Counted(size.partitions, "partition"),
+                         is_partial ? "at least " : "", SizeText(size.bytes));
 }
 
 absl::StatusOr<std::vector<DeletedTopicView>> ReadDeletedTopics(const ClientOptions& client) {
@@ -51,7 +51,8 @@ int PreviewDeletion(BrokerClients& client, const TopicOptions& options, const st
   if (!size.ok()) return ReportTopicError(options, what, size.status());
   PrintTopicChange("quorate.topic.delete/1", options, {{"existed", true}, {"bytes", size->bytes}});
   if (options.client.json()) return kExitDone;
-  PrintLine(absl::StrFormat("Would delete topic %s: %s%s", options.topic, TopicSizeText(*size),
+  PrintLine(absl::StrFormat("Would delete topic %s: %s%s", options.topic,
+                            TopicSizeText(*size, !CommandGaps()->empty()),
                             options.now ? ", permanently" : ""));
   const auto stakes = StakesOf(client, options.topic);
   AddGaps(stakes.ok() ? stakes->missing

@@ -92,9 +92,9 @@ void DeleteRecords(const RequestContext& context, const DeleteRecordsRequest& re
           auto& answer = response->topics[places[i].topic].partitions[places[i].partition];
           answer.error_code = Code(ErrorByName(all[i].status));
           answer.low_watermark = all[i].low_watermark.value();
-          if (all[i].status.ok() && answer.low_watermark > 0)
+          if (all[i].raised_to != kNoOffset)
             audit.Add(response->topics[places[i].topic].name, answer.partition_index, -1,
-                      answer.low_watermark);
+                      all[i].raised_to.value());
         }
         TellOfTrims(*response, client);
         audit.Record();

@@ -255,7 +255,12 @@ void Partition::Trim(const TrimQuery& query, TrimDone done) {
     return done({KafkaStatus(KafkaError::kKafkaStorageError, raised.status().ToString()), {}});
   }
   FAILPOINT("broker.trimmed");
-  leading_.WaitForTrim(before, query.patience, std::move(done));
+  leading_.WaitForTrim(
+      before, query.patience,
+      [start = *raised ? before : kNoOffset, done = std::move(done)](TrimOutcome outcome) mutable {
+        outcome.raised_to = start;
+        done(std::move(outcome));
+      });
   if (*raised) {
     maintenance_.DeleteOldSegments();  // those that lie wholly below
     env_->logs->MarkDirty(shared_from_this());

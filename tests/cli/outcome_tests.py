@@ -1,0 +1,65 @@
+"""What a command reports, and what the history blames on it, is what happened."""
+import secrets
+
+from kafka_option_tests import tool
+from preview_tests import last_change
+from token_tests import Site
+from why_tests import FAILED, on
+
+from brokers import Brokers
+from fixture import check, eventually, produce_lines
+
+
+def test_a_rejected_change_of_a_user_deletes_no_credential(fixture):
+    node = fixture.node().start()
+    alter = "kafka-configs --alter --user app"
+    tool(f"{alter} --add-config SCRAM-SHA-512=[password={secrets.token_hex()}]", node.address)
+    tool(f"{alter} --delete-config SCRAM-SHA-512,SCRAM-SHA-256", node.address, code=1)
+    check("app" in on(node, "user", "list"), "the user is gone")
+
+
+def test_why_client_finds_the_changes_and_errors_of_a_user(fixture):
+    site = Site(fixture)
+    site.run(None, "acl add ann all --topic t")
+    site.run("ann", "topic create t")
+    site.run("bob", "topic create u", code=1)
+    for name in "ann", "User:ann":
+        check("it changed the cluster" in site.run(None, f"why client {name}"), name)
+    eventually(lambda: "is refused CreateTopics" in site.run(None, "why client bob"), "no error")
+    check("nothing is known" in site.run(None, "why client eve"), "eve is blamed")
+
+
+def test_a_trim_that_deletes_nothing_is_not_blamed(fixture):
+    node = fixture.node().start()
+    produce_lines(node, "t", "abc")
+    for before in "212":
+        on(node, "topic", "trim", "t", "--before", before, "--yes")
+    text = on(node, "metadata", "blame", "t")
+    check(text.count("deleted the records") == 1, text)
+
+
+def test_an_impossible_undo_announces_nothing(fixture):
+    node = fixture.node().start()
+    for flags in [], ["--now"]:
+        produce_lines(node, "t", "a")
+        on(node, "topic", "delete", "t", "--yes", *flags)
+    text = on(node, "metadata", "undo", last_change(node, "topics/t"), "--yes", code=FAILED)
+    check("comes back" not in text, text)
+    produce_lines(node, "t", "b")
+    on(node, "topic", "restore", "t")
+    text = on(node, "metadata", "undo", last_change(node, "topics/t"), "--yes", code=FAILED)
+    check("t-meanwhile" in text and "comes back" not in text, text)
+
+
+def test_a_drain_names_what_stays_and_unknown_amounts_are_no_zeros(fixture):
+    cluster = Brokers(fixture)
+    for topic, broker in ("gone", "2"), ("lone", "3"):
+        cluster.run("topic", "create", topic, "--replica-assignment", broker)
+    cluster.run("topic", "delete", "gone", "--yes")
+    text = cluster.run("broker", "drain", "2", code=5)
+    check("deleted topic gone" in text and "is empty" not in text, text)
+    cluster.nodes[3].kill()
+    eventually(lambda: 3 not in cluster.up(), "not fenced")
+    check("size of lone/0" in cluster.run("broker", "drain", "3", "--dry-run", code=5), "drain")
+    text = cluster.run("topic", "delete", "lone", "--dry-run", code=5)
+    check("at least 0 B" in text and "at least 0 records" in text, text)
