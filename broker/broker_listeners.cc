@@ -51,6 +51,14 @@ BrokerListener Advertise(const BrokerListenerConfig& config, const Endpoint& bou
   return out;
 }
 
+void AdvertiseConnectionAddress(const BrokerListenerConfig& config, FileSystem& files,
+                                ListenerOptions* options) {
+  if (!config.connection_address) return;
+  ConnectionAddress rule = *config.connection_address;
+  rule.routes = LocalRoutes::Read(files);
+  options->advertised_host = std::bind_front(&ConnectionAddress::HostFor, std::move(rule));
+}
+
 }  // namespace
 
 BrokerListeners::BrokerListeners(const BrokerEnv& env, const BrokerConfig& config,
@@ -100,6 +108,7 @@ absl::Status BrokerListeners::Bind() {
     if (listener.security_protocol.ends_with("SSL")) {
       options.on_tls_login = std::bind_front(&BrokerListeners::AuditTlsHandshake, this);
     }
+    AdvertiseConnectionAddress(listener, *env_.file_system, &options);
     const RequestMemories memories(&produce_memory_, &other_memory_);
     Network* const network = env_.network_of ? env_.network_of(listener.name) : env_.network;
     listeners_.push_back(

@@ -173,5 +173,22 @@ TEST(EnvironmentTest, ErrorsNameTheVariable) {
       << config.status();
 }
 
+TEST(EnvironmentTest, ConnectionAddressesReplaceNoConfiguredHostUnlessAsked) {
+  const auto applies = [](const std::string& mode, std::vector<std::string> variables) {
+    variables.push_back("KAFKA_QUORATE_ADVERTISE_CONNECTION_ADDRESS=" + mode);
+    return ConfigOf(variables).client_listeners.at(0).advertises_connection_address;
+  };
+  const std::string advertised = "KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:9092";
+  EXPECT_FALSE(applies("false", {}));
+  EXPECT_TRUE(applies("auto", {}));
+  EXPECT_TRUE(applies("auto", {"KAFKA_LISTENERS=PLAINTEXT://0.0.0.0:19092"}));
+  EXPECT_FALSE(applies("auto", {"KAFKA_LISTENERS=PLAINTEXT://kafka:9092"}));
+  EXPECT_FALSE(applies("auto", {advertised}));
+  EXPECT_TRUE(applies("true", {advertised}));
+  EXPECT_FALSE(applies(
+      "auto", {"KAFKA_PROCESS_ROLES=broker", "KAFKA_NODE_ID=2", "KAFKA_LISTENERS=PLAINTEXT://:9092",
+               "KAFKA_CONTROLLER_QUORUM_VOTERS=1@other:9093"}));
+}
+
 }  // namespace
 }  // namespace quorate

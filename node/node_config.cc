@@ -155,6 +155,8 @@ void FillBroker(const ServerConfig& config, const NodeIdentity& identity, Broker
           Millis(config.Int("connection.failed.authentication.delay.ms"))}});
     BrokerListenerConfig& added = broker->listeners.back();
     added.logins.plain_accepts_scram_users = PlainAcceptsScramUsers(config, listener);
+    if (listener.advertises_connection_address)
+      added.connection_address = ConnectionAddress{{}, listener.has_configured_host};
     added.logins.oauth = listener.oauth;
     if (listener.kerberos) {
       added.logins.kerberos = listener.kerberos->acceptor;

@@ -321,6 +321,9 @@ constexpr ConfigKey kWithoutField[] = {
     With("Number of this node, its own in the whole cluster.", Int("node.id", "", 0)),
     With("What this node is: broker, controller or both.",
          Choices("process.roles", "", "broker,controller")),
+    With("Whether a single node advertises the address that each client connected to. With auto, "
+         "only listeners without an advertised host do.",
+         Choice("quorate.advertise.connection.address", "false", "false,auto,true")),
     With("Whether listeners that give unauthenticated clients full access may be open to other "
          "machines.",
          Bool("quorate.allow.insecure.listeners", "false")),

@@ -111,7 +111,8 @@ std::string NodeWith(const std::vector<std::string>& settings) {
   const auto told = Tell(*config);
   std::ostringstream out;
   for (const ListenerConfig& listener : config->client_listeners) {
-    out << listener.bind.ToString() << " as " << listener.advertised.ToString() << "\n";
+    out << listener.bind.ToString() << " as " << listener.advertised.ToString()
+        << listener.advertises_connection_address << "\n";
   }
   for (const auto& place :
        {config->http_listener, config->metrics_listener, config->internal_listener}) {
@@ -158,6 +159,7 @@ const std::map<std::string, Choice, std::less<>>& Choices() {
       {"metadata.log.dir", {"/d"}},
       {"node.id", {"2"}},
       {"process.roles", {"broker"}},
+      {"quorate.advertise.connection.address", {"true"}},
       {"quorate.allow.insecure.listeners", {"true", {"quorate.http.listener=:1"}}},
       {"quorate.balance", {"always"}},
       {"quorate.http.listener", {"127.0.0.1:1"}},

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,7 @@
 #include "base/uuid.h"
 #include "broker/auth/authorizer_settings.h"
 #include "broker/auth/login_settings.h"
+#include "broker/control/connection_address.h"
 #include "metadata/config/config_table.h"
 #include "metadata/metadata_image.h"
 #include "security/keys/principal_rules.h"
@@ -34,6 +36,7 @@ struct BrokerListenerConfig {
   LoginSettings logins;                     // of SASL listeners
   size_t max_connections = SIZE_MAX;        // the broker's limit applies too
   int32_t max_connection_rate = INT32_MAX;  // the same
+  std::optional<ConnectionAddress> connection_address = {};
 };
 
 struct BrokerConfig {

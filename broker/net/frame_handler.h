@@ -50,6 +50,8 @@ struct ConnectionInfo {
   bool internal = false;  // the replication listener, which clients do not reach
   Endpoint peer;
   Endpoint local;
+  // If not empty, the host that a cluster's only broker advertises on this connection.
+  std::string advertised_host = {};
   std::string principal = "User:ANONYMOUS";
   // On the replication listener: who proved to be this node. With `internal` gone, it asks as a
   // client that may do everything.

@@ -71,6 +71,8 @@ void KafkaListener::Open(std::unique_ptr<Connection> stream, bool is_within_rate
   info->internal = options_.internal;
   info->peer = stream->peer();
   info->local = stream->local();
+  if (options_.advertised_host)
+    info->advertised_host = options_.advertised_host(info->peer, info->local);
   info->id = handler_->NewConnectionId();
   info->logged_in = !options_.asks_for_login;
   if (!is_within_rate) {

@@ -41,6 +41,8 @@ struct ListenerOptions {
   // Hears of each peer that has come in by its certificate (`why_not` is OK), and of each that TLS
   // or `principal_of` has kept out. May be empty.
   std::function<void(const ConnectionInfo& peer, const absl::Status& why_not)> on_tls_login = {};
+  // Chooses ConnectionInfo::advertised_host. May be empty.
+  std::function<std::string(const Endpoint& peer, const Endpoint& local)> advertised_host = {};
   // Open connections by address. Listeners that share this share the limit.
   std::shared_ptr<std::map<std::string, size_t>> per_host =
       std::make_shared<std::map<std::string, size_t>>();

@@ -409,6 +409,7 @@ absl::StatusOr<ServerConfig> ConfigBuilder::Finish() {
   Q_RETURN_IF_ERROR(FillDirectories());
   Q_RETURN_IF_ERROR(CheckCertificates());
   Q_RETURN_IF_ERROR(CheckInsecure());
+  Q_RETURN_IF_ERROR(FillConnectionAddresses());
   return std::move(config_);
 }
 

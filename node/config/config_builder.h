@@ -49,6 +49,7 @@ class ConfigBuilder {
   absl::Status FillRoles();
   absl::Status FillListeners();
   absl::Status FillAdvertised();
+  absl::Status FillConnectionAddresses();
   absl::Status FillInterBroker();
   absl::Status FillHttp();
   absl::Status CheckPorts() const;

@@ -6,6 +6,7 @@
 #include "base/status_macros.h"
 #include "metadata/config/config_text.h"
 #include "node/config/config_builder.h"
+#include "node/config/environment.h"
 
 namespace quorate {
 namespace {
@@ -227,8 +228,31 @@ absl::Status ConfigBuilder::FillAdvertised() {
                  "host (NAME://:port) it is this machine's name");
     }
     target->advertised = entry.bind;
+    target->has_configured_host =
+        !entry.bind.host.empty() && config_.Where("advertised.listeners") != kCompletedSetting;
   }
   return absl::OkStatus();
+}
+
+absl::Status ConfigBuilder::FillConnectionAddresses() {
+  constexpr char kKey[] = "quorate.advertise.connection.address";
+  const std::string& mode = config_.Text(kKey);
+  if (mode == "false") return absl::OkStatus();
+  bool applies = false;
+  for (ListenerConfig& listener : config_.client_listeners) {
+    // Certificates and Kerberos tickets are for host names.
+    if (listener.security_protocol.ends_with("SSL") || listener.kerberos) continue;
+    if (!config_.is_controller || config_.voters.size() > 1 || config_.bootstrap_servers.size() > 1)
+      continue;
+    if (mode == "auto" && (listener.has_configured_host || !IsAnyHost(listener.bind.host)))
+      continue;
+    applies = listener.advertises_connection_address = true;
+  }
+  if (applies || mode == "auto") return absl::OkStatus();
+  return config_.ErrorAt(
+      kKey,
+      "true needs a single-node cluster with a listener that uses neither TLS nor Kerberos; "
+      "otherwise give each network its own listener (docs/containers.md)");
 }
 
 }  // namespace quorate

@@ -97,7 +97,7 @@ class Completion {
     return "";
   }
   void Set(std::string key, std::string value) {
-    properties_->push_back({std::move(key), std::move(value), 0, "what was left out"});
+    properties_->push_back({std::move(key), std::move(value), 0, kCompletedSetting});
   }
   void Fill(std::string_view key, std::string value) {
     if (Value(key).empty()) Set(std::string(key), std::move(value));

@@ -18,6 +18,9 @@ namespace quorate {
 // without CLUSTER_ID find together here too.
 inline constexpr char kDefaultClusterId[] = "5L6g3nShT-eMCtK--X86sw";
 
+// The source of the settings that CompleteSettings adds.
+inline constexpr char kCompletedSetting[] = "what was left out";
+
 // The settings among `variables` ("NAME=value", each as the process was given it), sorted by name.
 // KAFKA_NODE_ID is node.id; "_" stands for a dot, "__" for "_", "___" for "-". KAFKA_CFG_NODE_ID is
 // the same setting, and gives way to KAFKA_NODE_ID. No settings are the variables of Kafka's start

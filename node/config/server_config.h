@@ -48,6 +48,8 @@ struct ListenerConfig {
   // Each is set if its mechanism is enabled.
   std::optional<OAuthSettings> oauth = {};
   std::optional<KerberosListenerConfig> kerberos = {};
+  bool has_configured_host = false;  // in advertised.listeners
+  bool advertises_connection_address = false;
 };
 
 // What this machine is called by others.

@@ -38,7 +38,7 @@ DescribeClusterResponse Describe(const BrokerConfig* config, ImageView* images,
     if (address == nullptr) continue;
     auto& out = response.brokers.emplace_back();
     out.broker_id = id.value();
-    out.host = address->host;
+    out.host = AdvertisedHost(*image, *address, context.connection->advertised_host);
     out.port = address->port;
     out.rack = RackOf(broker);
     out.is_fenced = broker.fenced;

@@ -44,7 +44,7 @@ Found NotFound(KafkaError error, std::string message) {
   return found;
 }
 
-Found Find(ImageView* images, const CoordinatorKind& kind, const std::string& listener,
+Found Find(ImageView* images, const CoordinatorKind& kind, const ConnectionInfo& connection,
            const std::string& key) {
   const ImagePtr image = images->image();
   const TopicImage* topic = image->FindTopicByName(kind.topic.name);
@@ -53,7 +53,7 @@ Found Find(ImageView* images, const CoordinatorKind& kind, const std::string& li
   if (partition == nullptr || BUGGIFY("broker.no_coordinator", 0.1)) {
     return NotFound(KafkaError::kCoordinatorNotAvailable, kind.topic.name + " is not there yet");
   }
-  const BrokerListener* address = LiveListener(*image, partition->leader, listener);
+  const BrokerListener* address = LiveListener(*image, partition->leader, connection.listener);
   if (address == nullptr) {
     return NotFound(
         KafkaError::kCoordinatorNotAvailable,
@@ -61,7 +61,7 @@ Found Find(ImageView* images, const CoordinatorKind& kind, const std::string& li
   }
   Found found;
   found.node = partition->leader.value();
-  found.host = address->host;
+  found.host = AdvertisedHost(*image, *address, connection.advertised_host);
   found.port = address->port;
   return found;
 }
@@ -109,7 +109,7 @@ void RespondWithCoordinators(ImageView* images, const CoordinatorKind& kind,
     const Found found = refusal != KafkaError::kNone
                             ? NotFound(refusal, std::string(Message(refusal)))
                         : refused != nullptr ? *refused
-                                             : Find(images, kind, context.listener(), key);
+                                             : Find(images, kind, *context.connection, key);
     if (!many) {
       response.error_code = Code(found.error);
       response.error_message = found.message;

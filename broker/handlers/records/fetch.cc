@@ -52,13 +52,13 @@ struct FetchCall {
             Reply<FetchResponse>&& reply)
       : images(images),
         sessions(sessions),
-        listener(context.listener()),
+        connection(context.connection),
         version(context.version()),
         reply(std::move(reply)) {}
 
   ImageView* images;
   FetchSessionCache* sessions;
-  std::string listener;
+  std::shared_ptr<const ConnectionInfo> connection;
   int16_t version;
   Isolation isolation = Isolation::kReadUncommitted;
   Reply<FetchResponse> reply;
@@ -212,7 +212,7 @@ void RespondToFetch(FetchCall& call, FetchResult result) {
                      call.version < kFirstWithTopicIds ? Uuid() : partition.partition.topic_id),
         &new_leaders);
   }
-  AddEndpoints(*image, new_leaders, call.listener, &response);
+  AddEndpoints(*image, new_leaders, *call.connection, &response);
   call.reply.Send(response);
 }
 

@@ -44,13 +44,13 @@ struct Gather {
   Gather(const RequestContext& context, ImageView* images, int16_t acks,
          Reply<ProduceResponse>&& reply)
       : images(images),
-        listener(context.listener()),
+        connection(context.connection),
         version(context.version()),
         acks(acks),
         reply(std::move(reply)) {}
 
   ImageView* images;
-  std::string listener;
+  std::shared_ptr<const ConnectionInfo> connection;
   int16_t version;
   int16_t acks;
   Reply<ProduceResponse> reply;
@@ -109,7 +109,7 @@ void Finish(Gather& gather) {
     }
     return;
   }
-  AddEndpoints(*gather.images->image(), gather.new_leaders, gather.listener, &gather.response);
+  AddEndpoints(*gather.images->image(), gather.new_leaders, *gather.connection, &gather.response);
   gather.reply.Send(gather.response);
 }
 

@@ -155,7 +155,7 @@ void Answer(MetadataCall& call) {
     if (address == nullptr) continue;
     auto& out = response.brokers.emplace_back();
     out.node_id = id.value();
-    out.host = address->host;
+    out.host = AdvertisedHost(*image, *address, call.context.connection->advertised_host);
     out.port = address->port;
     out.rack = RackOf(broker);
   }

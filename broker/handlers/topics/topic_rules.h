@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/net/frame_handler.h"
 #include "metadata/internal_topics.h"
 #include "metadata/metadata_image.h"
 #include "proto/kafka/error.h"
@@ -26,6 +27,13 @@ bool IsValidTopicName(std::string_view name);
 // is fenced. Valid while the image lives.
 const BrokerListener* LiveListener(const MetadataImage& image, NodeId broker,
                                    std::string_view listener);
+
+// The host of `address` for a connection with this ConnectionInfo::advertised_host. Several brokers
+// must agree on their addresses, or clients would reconnect after every Metadata response.
+inline const std::string& AdvertisedHost(const MetadataImage& image, const BrokerListener& address,
+                                         const std::string& of_connection) {
+  return of_connection.empty() || image.brokers().size() > 1 ? address.host : of_connection;
+}
 
 // A broker that admin calls may go to, instead of the controller, which has no Kafka listener:
 // `self` if it is alive, else the first one alive, else kNoNode.
@@ -48,12 +56,13 @@ std::optional<std::string> RackOf(const BrokerImage& broker);
 // Adds the addresses of those `leaders` that are alive to an answer that names them (KIP-951).
 template <typename Response>
 void AddEndpoints(const MetadataImage& image, const std::set<NodeId>& leaders,
-                  std::string_view listener, Response* response) {
+                  const ConnectionInfo& connection, Response* response) {
   for (const NodeId id : leaders) {
-    const BrokerListener* const address = LiveListener(image, id, listener);
+    const BrokerListener* const address = LiveListener(image, id, connection.listener);
     if (address == nullptr) continue;
-    response->node_endpoints.push_back(
-        {id.value(), address->host, address->port, RackOf(*image.FindBroker(id))});
+    response->node_endpoints.push_back({id.value(),
+                                        AdvertisedHost(image, *address, connection.advertised_host),
+                                        address->port, RackOf(*image.FindBroker(id))});
   }
 }
 
