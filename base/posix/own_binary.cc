@@ -4,10 +4,12 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
+#include "base/posix/package_loader.h"
+
 namespace quorate {
 namespace {
 
-constexpr std::string_view kLoaderOfPackage = "/lib/ld-linux-x86-64.so.2";
+constexpr std::string_view kLoaderOfPackage = kPackageLoader;
 
 }  // namespace
 

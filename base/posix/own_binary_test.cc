@@ -4,6 +4,7 @@
 
 #include <filesystem>
 
+#include "base/posix/package_loader.h"
 #include "gtest/gtest.h"
 
 namespace quorate {
@@ -14,7 +15,8 @@ TEST(OwnBinaryTest, IsTheExecutableOfThisProcess) {
 }
 
 TEST(OwnBinaryTest, IsTheLauncherOfAPackageWithItsOwnLoader) {
-  EXPECT_EQ(BinaryOf("/opt/quorate-1.0/lib/ld-linux-x86-64.so.2"), "/opt/quorate-1.0/bin/quorate");
+  EXPECT_EQ(BinaryOf(std::string("/opt/quorate-1.0") + kPackageLoader),
+            "/opt/quorate-1.0/bin/quorate");
 }
 
 TEST(OwnBinaryTest, OtherExecutablesAreWhatTheyAre) {

@@ -14,6 +14,8 @@
 #include <string>
 #include <vector>
 
+#include "base/posix/package_loader.h"
+
 int main(int argc, char** argv) {
   // NOLINTNEXTLINE: the kernel gives the address as a number.
   const char* const started_as = reinterpret_cast<const char*>(getauxval(AT_EXECFN));
@@ -24,7 +26,7 @@ int main(int argc, char** argv) {
   }
   std::string package = resolved;
   for (int levels = 0; levels < 2; ++levels) package.resize(package.rfind('/'));  // bin/quorate
-  const std::string loader = package + "/lib/ld-linux-x86-64.so.2";
+  const std::string loader = package + quorate::kPackageLoader;
   std::string program = package + "/lib/quorate";
   std::string name = argc > 0 ? argv[0] : "quorate";
 

@@ -11,6 +11,7 @@ import io
 import json
 import shutil
 import tarfile
+import tempfile
 from pathlib import Path
 from typing import IO, Any
 
@@ -59,27 +60,42 @@ def blob_path(reference: dict[str, Any]) -> str:
     return "blobs/" + str(reference["digest"]).replace(":", "/")
 
 
-def write(path: Path, name: str, config: dict[str, Any], layer: IO[bytes], work: IO[bytes]) -> str:
-    """Writes the image that `config` describes, of one layer, to `path`; returns its digest.
-
-    `layer` is an archive without compression, `work` an empty file for the compressed one.
-    """
+def add_image(archive: Archive, config: dict[str, Any], layer: IO[bytes]) -> dict[str, Any]:
+    """Adds the blobs of one architecture, and returns its manifest."""
     config = {**config, "rootfs": {"type": "layers", "diff_ids": [f"sha256:{digest_of(layer)}"]}}
     layer.seek(0)
-    with gzip.GzipFile("", "wb", 6, work, mtime=0) as packed:
-        shutil.copyfileobj(layer, packed)
+    with tempfile.TemporaryFile() as work:
+        with gzip.GzipFile("", "wb", 6, work, mtime=0) as packed:
+            shutil.copyfileobj(layer, packed)
+        layers = [archive.add_blob(LAYER, work)]
+    return {"schemaVersion": 2, "mediaType": MANIFEST,
+            "config": archive.add_json_blob(CONFIG, config), "layers": layers}
+
+
+def write(path: Path, name: str, images: list[tuple[dict[str, Any], IO[bytes]]]) -> str:
+    """Writes the image to `path`, and returns its digest.
+
+    `images` has the configuration and the one uncompressed layer of each architecture. Several get
+    an index, and nothing for older engines, which would silently load the wrong one.
+    """
     _, _, tag = name.rpartition(":")
     names = {"io.containerd.image.name": f"docker.io/library/{name}" if "/" not in name else name,
              "org.opencontainers.image.ref.name": tag}
+    index = {"schemaVersion": 2, "mediaType": INDEX}
     with tarfile.open(path, "w", format=tarfile.GNU_FORMAT) as tar:
         archive = Archive(tar)
-        layer_blob = archive.add_blob(LAYER, work)
-        config_blob = archive.add_json_blob(CONFIG, config)
-        manifest = archive.add_json_blob(MANIFEST, {"schemaVersion": 2, "mediaType": MANIFEST,
-                                                    "config": config_blob, "layers": [layer_blob]})
-        archive.add_json("index.json", {"schemaVersion": 2, "mediaType": INDEX,
-                                        "manifests": [{**manifest, "annotations": names}]})
+        references = []
+        for config, layer in images:
+            manifest = add_image(archive, config, layer)
+            references.append({**archive.add_json_blob(MANIFEST, manifest),
+                               "platform": {key: config[key] for key in ("architecture", "os")}})
+        if len(images) > 1:
+            top = archive.add_json_blob(INDEX, {**index, "manifests": references})
+        else:
+            [top] = references
+            archive.add_json("manifest.json", [{
+                "Config": blob_path(manifest["config"]), "RepoTags": [name],
+                "Layers": [blob_path(blob) for blob in manifest["layers"]]}])
+        archive.add_json("index.json", {**index, "manifests": [{**top, "annotations": names}]})
         archive.add_json("oci-layout", {"imageLayoutVersion": "1.0.0"})
-        archive.add_json("manifest.json", [{"Config": blob_path(config_blob), "RepoTags": [name],
-                                            "Layers": [blob_path(layer_blob)]}])
-    return str(manifest["digest"])
+    return str(top["digest"])

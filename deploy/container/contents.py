@@ -4,6 +4,7 @@ import tarfile
 from pathlib import Path
 
 from container.layer import Layer
+from packager.target import Target
 
 HERE = Path(__file__).parent
 # The node's user may change its data and settings, and the scripts that test libraries edit.
@@ -32,16 +33,17 @@ def add_quorate(layer: Layer, tarball: tarfile.TarFile) -> None:
         layer.link(f"opt/kafka/bin/kafka-{tool}.sh", "/opt/quorate/bin/quorate")
 
 
-def add_programs(layer: Layer) -> None:
+def add_programs(layer: Layer, target: Target) -> None:
     """What start scripts and health checks call, from the distribution's packages."""
-    layer.file("bin/busybox", Path("/bin/busybox").read_bytes(), mode=0o755)
-    layer.file("bin/bash", Path("/bin/bash-static").read_bytes(), mode=0o755)
+    busybox = target.root / "bin/busybox"
+    layer.file("bin/busybox", busybox.read_bytes(), mode=0o755)
+    layer.file("bin/bash", (target.root / "bin/bash-static").read_bytes(), mode=0o755)
     layer.link("bin/sh", "bash")
     for package in ("bash-static", "busybox-static"):
         document = f"usr/share/doc/{package}/copyright"
-        layer.file(document, Path("/", document).read_bytes())
-    listed = subprocess.run(["/bin/busybox", "--list-full"], check=True, capture_output=True,
-                            text=True)
+        layer.file(document, (target.root / document).read_bytes())
+    listed = subprocess.run([*target.emulator, busybox, "--list-full"], check=True,
+                            capture_output=True, text=True)
     for path in listed.stdout.split():
         if not layer.has(path):
             layer.link(path, "/bin/busybox")
@@ -77,9 +79,9 @@ def add_scripts(layer: Layer) -> None:
     layer.link("usr/bin/zookeeper-server-start", f"/{SCRIPTS}/zookeeper-server-start")
 
 
-def add_all(layer: Layer, tarball: tarfile.TarFile) -> None:
+def add_all(layer: Layer, tarball: tarfile.TarFile, target: Target) -> None:
     add_quorate(layer, tarball)
-    add_programs(layer)
+    add_programs(layer, target)
     add_system(layer)
     add_authorities(layer)
     add_scripts(layer)

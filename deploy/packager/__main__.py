@@ -17,16 +17,11 @@ from packager import (
     wheel,
 )
 from packager.build import ROOT, Build, build
+from packager.target import ARCHITECTURES, target_of
 
-KINDS = {
-    "deb": deb.write,
-    "tarball": tarball.write,
-    "wheel": wheel.write,
-    "image": libraries.write_image,
-    "go": libraries.write_go,
-    "java": libraries.write_java,
-    "node": libraries.write_node,
-}
+PER_ARCHITECTURE = {"deb": deb.write, "tarball": tarball.write, "wheel": wheel.write}
+PORTABLE = {"go": libraries.write_go, "java": libraries.write_java, "node": libraries.write_node}
+KINDS = [*PER_ARCHITECTURE, "image", *PORTABLE]
 
 DESCRIPTION = """\
 Builds Quorate and makes its packages, all from one build of the binary.
@@ -39,6 +34,9 @@ They are written to the output folder, with SHA256SUMS of everything in it that 
   quorate-VERSION-go.tar.gz, quorate-junit-VERSION.jar, quorate-VERSION-node.tgz
                                         a cluster for a test in Go, Java and Node.js
   quorate-VERSION-linux-x86_64.debug    the symbols of the binary in all of them, for gdb
+
+ARM64 packages have arm64 and aarch64 in these names. With --arch the image is
+quorate-VERSION-image-ARCH.tar; `--arch all` writes one for each architecture and one for both.
 """
 
 
@@ -48,9 +46,31 @@ def write_all(made: Build, folder: Path) -> None:
     share = folder / "share"
     for page in (ROOT / "docs").glob("*.md"):
         shutil.copy(page, share / "doc/quorate")
-    help_of_all = help_text.read(made.binary)
+    help_of_all = help_text.read(made.binary, emulator=made.target.emulator)
     completion.write(help_of_all, share)
     manuals.write(made, help_of_all, share)
+
+
+def write_packages(kinds: list[str], arch: str | None, revision: int, work: Path,
+                   output: Path) -> list[Path]:
+    named = [machine for machine, name in ARCHITECTURES.items() if arch in (name, "all")]
+    written, tarballs = [], []
+    for target in [target_of(machine) for machine in named] or [target_of()]:
+        folder = work / target.machine / "bundle"
+        folder.parent.mkdir()
+        made = build(folder.parent, revision, target=target)
+        write_all(made, folder)
+        written.append(release.write_symbols(made, output))
+        written += [write(made, folder, output) for kind, write in PER_ARCHITECTURE.items()
+                    if kind in kinds]
+        if "image" in kinds:
+            tarballs.append(tarball.pack(made, folder))
+            name = f"{made.name}-image{f'-{target.architecture}' if arch else ''}.tar"
+            written.append(libraries.write_image(tarballs[-1:], output / name))
+    if len(tarballs) > 1:
+        written.append(libraries.write_image(tarballs, output / f"{made.name}-image-all.tar"))
+    written += [write(made, folder, output) for kind, write in PORTABLE.items() if kind in kinds]
+    return [*written, release.write_checksums(output)]
 
 
 def main() -> int:
@@ -62,19 +82,16 @@ def main() -> int:
                         help="where to write them (default: dist)")
     parser.add_argument("--revision", type=int, default=1,
                         help="of the .deb: higher if the same version is packed anew (default: 1)")
+    parser.add_argument("--arch", choices=[*ARCHITECTURES.values(), "all"],
+                        type=lambda name: ARCHITECTURES.get(name.lower(), name.lower()),
+                        help="default: this machine's; an x86-64 machine can build all")
     options = parser.parse_args()
     kinds = options.only.split(",")
     if unknown := [kind for kind in kinds if kind not in KINDS]:
         parser.error(f"no such kind of package: {', '.join(unknown)}; there are {', '.join(KINDS)}")
     options.output.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(prefix="quorate-package-") as work:
-        made = build(Path(work), options.revision)
-        folder = Path(work, "bundle")
-        write_all(made, folder)
-        written = [release.write_symbols(made, options.output)]
-        for kind in kinds:
-            written.append(KINDS[kind](made, folder, options.output))
-        written.append(release.write_checksums(options.output))
+        written = write_packages(kinds, options.arch, options.revision, Path(work), options.output)
     for path in written:
         print(path)
     return 0

@@ -6,6 +6,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
+from packager.target import Target, target_of
+
 ROOT = Path(__file__).resolve().parents[2]
 
 
@@ -18,6 +20,7 @@ class Build:
     launcher: Path  # see cli/launcher
     revision: int  # of the .deb
     time: int  # of the commit, in seconds since 1970: what packages say of the age of their files
+    target: Target
 
     @property
     def name(self) -> str:
@@ -25,7 +28,7 @@ class Build:
 
     @property
     def platform_name(self) -> str:
-        return f"{self.name}-linux-{os.uname().machine}"
+        return f"{self.name}-linux-{self.target.machine}"
 
     @property
     def symbols(self) -> Path:
@@ -40,8 +43,8 @@ def run(*command: str | Path) -> str:
     return done.stdout
 
 
-def version_of(binary: Path) -> str:
-    said = run(binary, "--version")
+def version_of(binary: Path, target: Target) -> str:
+    said = run(*target.emulator, binary, "--version")
     found = re.search(r"\(quorate (\S+)\)", said)
     if found is None:
         raise SystemExit(f"error: no version of Quorate in what the binary says: {said}")
@@ -53,17 +56,22 @@ def time_of_commit() -> int:
     return int(os.environ.get("SOURCE_DATE_EPOCH") or run("git", "log", "-1", "--format=%ct"))
 
 
-def build(work: Path, revision: int = 1, bazel: Sequence[str] = ("bazel",)) -> Build:
+def build(work: Path, revision: int = 1, bazel: Sequence[str] = ("bazel",),
+          target: Target | None = None) -> Build:
     """Builds the binary and takes its symbols apart; `work` is a folder for the result."""
-    run(*bazel, "build", "--config=release", "--noshow_progress", "--ui_event_filters=-info",
+    target = target or target_of()
+    config = f"--config={'release' if target.is_native else target.architecture}"
+    objcopy = target.tool("objcopy")
+    run(*bazel, "build", config, "--noshow_progress", "--ui_event_filters=-info",
         "--symlink_prefix=/", "//cli:quorate", "//cli/launcher")
-    results = Path(run(*bazel, "info", "--config=release", "--ui_event_filters=-info",
+    results = Path(run(*bazel, "info", config, "--ui_event_filters=-info",
                        "bazel-bin").strip())
     built = results / "cli/quorate"
-    made = Build(version_of(built), work / "quorate", work / "launcher", revision, time_of_commit())
-    run("objcopy", "--only-keep-debug", built, made.symbols)
-    run("objcopy", "--strip-all", f"--add-gnu-debuglink={made.symbols}", built, made.binary)
-    run("objcopy", "--strip-all", results / "cli/launcher/launcher", made.launcher)
+    made = Build(version_of(built, target), work / "quorate", work / "launcher", revision,
+                 time_of_commit(), target)
+    run(objcopy, "--only-keep-debug", built, made.symbols)
+    run(objcopy, "--strip-all", f"--add-gnu-debuglink={made.symbols}", built, made.binary)
+    run(objcopy, "--strip-all", results / "cli/launcher/launcher", made.launcher)
     for program in (made.binary, made.launcher):
         program.chmod(0o755)
     return made

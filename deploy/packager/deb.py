@@ -36,6 +36,7 @@ def write(build: Build, bundle: Path, output: Path) -> Path:
             f"{email.utils.formatdate(build.time)}\n")
         subprocess.run(["debian/rules", "binary"], cwd=source, check=True,
                        stdout=subprocess.DEVNULL,
-                       env={**os.environ, "SOURCE_DATE_EPOCH": str(build.time)})
+                       env={**os.environ, "SOURCE_DATE_EPOCH": str(build.time),
+                            "DEB_HOST_ARCH": build.target.architecture})
         made, = Path(work).glob("quorate_*.deb")
         return Path(shutil.copy(made, output))

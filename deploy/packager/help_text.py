@@ -1,7 +1,7 @@
 """What the binary's own help says of its commands."""
 import re
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -29,12 +29,13 @@ class Command:
             yield from command.all()
 
 
-def read(binary: Path, name: str = "quorate", explanation: str = "") -> Command:
+def read(binary: Path, name: str = "quorate", explanation: str = "",
+         emulator: Sequence[str] = ()) -> Command:
     """The command `name` of the binary, with all below it."""
-    said = subprocess.run([binary, *name.split()[1:], "--help"], check=True, text=True,
+    said = subprocess.run([*emulator, binary, *name.split()[1:], "--help"], check=True, text=True,
                           stdout=subprocess.PIPE).stdout
     command = Command(name, explanation or said.splitlines()[0].partition(": ")[2], said, [])
     for names, text in command.section("Subcommands"):
         word = names.split(",")[0]  # Aliases follow the name.
-        command.below.append(read(binary, f"{name} {word}", text))
+        command.below.append(read(binary, f"{name} {word}", text, emulator))
     return command

@@ -43,8 +43,7 @@ def write_java(build: Build, _bundle: Path, output: Path) -> Path:
         return Path(shutil.copy(made, output))
 
 
-def write_image(build: Build, bundle: Path, output: Path) -> Path:
-    path = output / f"{build.name}-image.tar"
+def write_image(tarballs: list[Path], path: Path) -> Path:
     subprocess.run([ROOT / "deploy/image", "--output", path,
-                    "--tarball", tarball.pack(build, bundle)], check=True, stdout=sys.stderr)
+                    *(f"--tarball={one}" for one in tarballs)], check=True, stdout=sys.stderr)
     return path

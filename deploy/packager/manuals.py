@@ -13,8 +13,8 @@ def write(build: Build, command: Command, share: Path) -> None:
         for each in command.all():
             # help2man names a page after the program that it asks.
             program = Path(work, each.name.replace(" ", "-"))
-            words = " ".join(each.name.split()[1:])
-            program.write_text(f'#!/bin/sh\nexec "{build.binary}" {words} "$@"\n')
+            Path(work, "help").write_text(each.said)
+            program.write_text('#!/bin/sh\nexec cat "${0%/*}/help"\n')
             program.chmod(0o755)
             page = run("env", f"SOURCE_DATE_EPOCH={build.time}", "help2man", "--no-info",
                        f"--name={each.explanation}", "--manual=Quorate",

@@ -14,6 +14,7 @@ def write(build: Build, bundle: Path, output: Path) -> Path:
         subprocess.run(
             [sys.executable, "-m", "hatchling", "build", "-t", "wheel", "-d", work],
             cwd=ROOT / "deploy/python", stderr=subprocess.DEVNULL, check=True,
-            env={**os.environ, "QUORATE_BUNDLE": str(bundle), "SOURCE_DATE_EPOCH": str(build.time)})
+            env={**os.environ, "QUORATE_BUNDLE": str(bundle), "SOURCE_DATE_EPOCH": str(build.time),
+                 "QUORATE_BUNDLE_MACHINE": build.target.machine})
         made, = Path(work).glob("*.whl")
         return Path(shutil.copy(made, output))

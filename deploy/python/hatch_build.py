@@ -36,6 +36,6 @@ class BundleHook(BuildHookInterface[Any]):
             given = str(build_bundle(Path(self.work.name)))
         build_data["force_include"][given] = "quorate/bundle"
         # Any Python and any C library: the binary brings its own.
-        machine = os.uname().machine
+        machine = os.environ.get("QUORATE_BUNDLE_MACHINE", os.uname().machine)
         build_data["tag"] = f"py3-none-manylinux_2_17_{machine}.musllinux_1_1_{machine}"
         build_data["pure_python"] = False

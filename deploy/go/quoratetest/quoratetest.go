@@ -6,9 +6,11 @@ import (
 	"crypto/x509"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strconv"
 	"testing"
 )
@@ -117,7 +119,14 @@ func quorate(t testing.TB, arguments ...string) []byte {
 		t.Fatalf("quorate %s %s: %s", arguments[0], arguments[1], failed.Stderr)
 	}
 	if err != nil {
-		t.Fatal(err)
+		t.Fatal(notStarted(err))
 	}
 	return output
+}
+
+// Explains why the binary did not start.
+func notStarted(err error) error {
+	return fmt.Errorf("no Quorate binary for this machine (%s/%s): %w. "+
+		"Install the package for Linux on x86-64 or ARM64, and put it in PATH or "+
+		"QUORATE_BINARY; elsewhere, use the container image", runtime.GOOS, runtime.GOARCH, err)
 }

@@ -37,6 +37,9 @@ func Sweep(t testing.TB, application []string, options SweepOptions) string {
 	command := exec.Command(binary(), append(options.arguments(), application...)...)
 	command.Stdout, command.Stderr = &report, &stderr
 	err := runOwned(command)
+	if command.Process == nil {
+		err = notStarted(err)
+	}
 	if command.ProcessState.ExitCode() == exitFindings {
 		t.Fatalf("quorate chaos sweep has findings:\n%s", &report)
 	} else if err != nil {

@@ -8,7 +8,7 @@ from tempfile import TemporaryDirectory
 
 from identities import secured_node
 
-from machine import Machine
+from machine import FOREIGN, Machine
 from service import STATE, UNIT, Service
 
 LINES = "".join(f"record {i}\n" for i in range(1000))
@@ -26,6 +26,8 @@ def foreign_libraries(machine: Machine, pid: int, package: str) -> set[str]:
     """The files that the process runs from and that are not the package's."""
     maps = Path(f"/proc/{pid}/maps").read_text().splitlines()
     files = {line.split(maxsplit=5)[5] for line in maps if " r-xp " in line and "/" in line}
+    if FOREIGN:  # Only the emulator's own code is mapped as executable.
+        files = {line.split(maxsplit=5)[5] for line in maps if re.search(r"/.*\.so[.\d]*$", line)}
     assert files, "a process without a binary?"
     return {file for file in files if not file.removeprefix(str(machine.root)).startswith(package)}
 

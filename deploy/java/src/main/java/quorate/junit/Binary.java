@@ -6,13 +6,34 @@ import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The program {@code quorate}: $QUORATE_BINARY, or else the one in PATH. */
 final class Binary {
+  private static final String PATH =
+      Optional.ofNullable(System.getenv("QUORATE_BINARY")).filter(p -> !p.isEmpty()).orElse("quorate");
+  private static final boolean RUNS = runs();
+
   private Binary() {}
 
-  static String path() {
-    return System.getenv().getOrDefault("QUORATE_BINARY", "quorate");
+  // A binary of another architecture would reach the shell, and fail with a syntax error.
+  private static boolean runs() {
+    try {
+      return new ProcessBuilder(PATH, "--version").redirectErrorStream(true)
+          .redirectOutput(ProcessBuilder.Redirect.DISCARD).start().onExit().join().exitValue() == 0;
+    } catch (IOException error) {
+      return false;
+    }
+  }
+
+  static String path() throws IOException {
+    if (!RUNS) {
+      throw new IOException("no Quorate binary for this machine (" + System.getProperty("os.name")
+          + "/" + System.getProperty("os.arch") + "): " + PATH + " is missing or does not run. "
+          + "Install the package for Linux on x86-64 or ARM64, and put it in PATH or "
+          + "QUORATE_BINARY; elsewhere, use the container image");
+    }
+    return PATH;
   }
 
   /** Runs a command of it, and returns what it says; if it fails, that is the exception's message. */

@@ -120,11 +120,12 @@ public final class Sweep {
    *     could not run or judge a try; also after an interrupt
    */
   public String run() {
-    List<String> command = new ArrayList<>(List.of(Binary.path(), "chaos", "sweep"));
+    List<String> command = new ArrayList<>(List.of("chaos", "sweep"));
     argumentsByFlag.values().forEach(command::addAll);
     command.add("--");
     command.addAll(application);
     try {
+      command.add(0, Binary.path());
       Process process = new ProcessBuilder(command).start();
       Thread hook = new Thread(() -> stop(process));
       try {
