@@ -12,6 +12,11 @@ from start_scripts import LIBRARIES
 
 ROOT = Path(__file__).resolve().parents[3]
 MOST_BYTES = 60_000_000
+# Debian's builds of what only OAuth and Kerberos load. They have a limit of their own.
+ON_DEMAND = ("brotlicommon brotlidec cjose com_err curl ffi gmp gnutls gssapi_krb5 hogweed idn2 "
+             "jansson k5crypto keyutils krb5 krb5support lber-2.5 ldap-2.5 nettle nghttp2 p11-kit "
+             "psl resolv rtmp ssh2 tasn1 unistring")
+ON_DEMAND_BYTES = 11_000_000
 
 
 class Engine:
@@ -73,12 +78,18 @@ def config_of(engine: Engine) -> dict[str, Any]:
 
 def test_is_small_and_not_root(engine: Engine) -> None:
     assert engine.image.stat().st_size < MOST_BYTES, engine.image.stat().st_size
-    container = engine.container(command=["sh", "-c", "id -u; du -sk / 2>/dev/null"]).start()
+    libraries = " ".join(f"/opt/quorate/lib/lib{name}.so.*" for name in ON_DEMAND.split())
+    whole = "du -sk / 2>/dev/null | cut -f1"
+    container = engine.container(command=[
+        "sh", "-c", f"id -u; du -ck {libraries} | tail -n1 | cut -f1; {whole}; "
+                    f"head -c 8000000 /dev/zero >/tmp/libcurl.so.4; {whole}"]).start()
     assert container.process is not None
     container.process.wait(20)
-    user, size, _ = container.log().split(maxsplit=2)
-    assert user == "1000", user
-    assert int(size) * 1024 < MOST_BYTES, size
+    user, on_demand, size, grown = map(int, container.log().split())
+    assert user == 1000, user
+    assert on_demand * 1024 < ON_DEMAND_BYTES, on_demand
+    assert (size - on_demand) * 1024 < MOST_BYTES, size
+    assert (grown - on_demand) * 1024 >= MOST_BYTES, "the limit would not notice 8 MB more"
     config = config_of(engine)["config"]
     assert config["User"] == "1000:1000"
     assert config["Healthcheck"]["Interval"] == 10**9, "a check a second"
