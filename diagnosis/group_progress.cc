@@ -1,6 +1,7 @@
 #include "diagnosis/group_progress.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "absl/strings/str_format.h"
@@ -101,6 +102,11 @@ std::set<PartitionName> HandedOver(const WatchedGroup& group) {
   return names;
 }
 
+bool HasCommitted(const GroupView& view) {
+  return std::ranges::any_of(view.positions,
+                             [](const auto& one) { return one.second.committed >= 0; });
+}
+
 }  // namespace
 
 int64_t WaitingIn(const GroupPlace& position) {
@@ -143,11 +149,15 @@ GroupPace PaceOf(const WatchedGroup& group) {
 
 void Watch(BrokerClients& clients, std::vector<WatchedGroup>* groups) {
   const WallMillis begin = clients.clock().WallNow();
+  // The round and the time from which a group is measured that had committed nothing before.
+  std::map<std::string, std::pair<int, WallMillis>> starts;
+  for (const WatchedGroup& group : *groups) starts[group.before.id] = {0, begin};
   constexpr int kMaxRounds = 11;  // covers the longest intervals that brokers allow by default
   for (int round = 0; round < kMaxRounds; ++round) {
-    const auto is_watched = [round](const WatchedGroup& group) {
+    const auto is_watched = [&](const WatchedGroup& group) {
       if (group.span < group.target_due.value_or(0)) return true;
-      return round < 2 && (group.span == 0 || PaceOf(group) != GroupPace::kGetsOn);
+      return round < starts[group.before.id].first + 2 &&
+             (group.span == 0 || PaceOf(group) != GroupPace::kGetsOn);
     };
     if (std::ranges::none_of(*groups, is_watched)) return;
     clients.Sleep(Millis(kWatchMs));
@@ -160,7 +170,14 @@ void Watch(BrokerClients& clients, std::vector<WatchedGroup>* groups) {
       } else if (!group.target_due) {
         group.target_due = TimeToAssign(clients, group.after);
       }
-      group.span = std::max<WallMillis>(clients.clock().WallNow() - begin, 1);
+      group.span =
+          std::max<WallMillis>(clients.clock().WallNow() - starts[group.before.id].second, 1);
+      if (round < 2 && !HasCommitted(group.before) && HasCommitted(group.after) &&
+          WaitingIn(group.after) > 0) {
+        starts[group.before.id] = {round + 1, clients.clock().WallNow()};
+        group.before = group.after;
+        group.span = 0;
+      }
     }
   }
 }

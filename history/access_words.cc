@@ -76,8 +76,11 @@ std::string AccessChangeText(const PartChange& change) {
   const std::vector<std::string> parts = KeyPartsAt(change.path, "user_credential");
   if (parts.size() != 2) return "";
   for (const FieldChange& field : change.fields) {
-    if (field.before && field.now.name == "superseded" && field.now.value == PartValue(true))
-      verb = "superseded";
+    if (field.before && field.now.name == "superseded" && field.now.value == PartValue(true)) {
+      return absl::StrFormat(
+          "kept the SCRAM-SHA-%d password of user %s, which is now valid only for that mechanism",
+          parts[1] == "1" ? 256 : 512, parts[0]);
+    }
   }
   return absl::StrFormat("%s the SCRAM-SHA-%d password of user %s", verb,
                          parts[1] == "1" ? 256 : 512, parts[0]);

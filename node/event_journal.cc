@@ -105,11 +105,18 @@ std::vector<pb::NodeEvent> EventJournal::Read(FileSystem* files, const std::stri
 }
 
 pb::Events OffsetChangesIn(FileSystem* files, const std::string& directory,
-                           const pb::ReadOffsetChanges& wanted) {
+                           const pb::ReadOffsetChanges& wanted, const MetadataImage* image) {
   constexpr int kMaxChanges = 1000;
   pb::Events events;
   for (pb::NodeEvent& event : EventJournal::Read(files, directory, EventJournal::kOffsets)) {
-    const pb::OffsetChange& change = event.offset_change();
+    pb::OffsetChange& change = *event.mutable_offset_change();
+    if (image != nullptr && change.topic_id().size() == 16) {
+      if (const TopicImage* topic = image->FindTopic(Uuid::FromBytes(change.topic_id()))) {
+        change.set_topic(topic->name);
+      } else if (image->FindTopicByName(wanted.topic()) != nullptr) {
+        continue;
+      }
+    }
     if ((wanted.group().empty() || wanted.group() == change.group()) &&
         (wanted.topic().empty() || wanted.topic() == change.topic()))
       *events.add_events() = std::move(event);

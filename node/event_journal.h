@@ -23,6 +23,7 @@
 
 #include "base/clock.h"
 #include "base/file_system.h"
+#include "metadata/metadata_image.h"
 #include "proto/quorate/question.pb.h"
 
 namespace quorate {
@@ -63,7 +64,9 @@ class EventJournal {
 };
 
 // The part of the journal kOffsets that `wanted` selects. BLOCKS.
+// With `image`, topics have their present names, and no topic gets the changes of a namesake.
 pb::Events OffsetChangesIn(FileSystem* files, const std::string& directory,
-                           const pb::ReadOffsetChanges& wanted);
+                           const pb::ReadOffsetChanges& wanted,
+                           const MetadataImage* image = nullptr);
 
 }  // namespace quorate

@@ -354,14 +354,18 @@ void Node::StartTelling(BrokerEnv* env) {
   env->on_refusal = [incidents = incidents_.get()](const Refusal& refusal) {
     incidents->OnRefusal(refusal);
   };
-  env->on_offset_change = std::bind_front(&Incidents::OnOffsetChange, incidents_.get());
+  env->on_offset_change = [this](pb::OffsetChange change) {
+    if (const TopicImage* topic = broker_->images().image()->FindTopicByName(change.topic()))
+      change.set_topic_id(topic->id.ToBytes());
+    incidents_->OnOffsetChange(change);
+  };
   answers_ = std::make_unique<OwnAnswers>(
       OwnAnswers::Env{
           seams_.data_loop, seams_.pool, seams_.files, seams_.disk_space, seams_.clock,
           seams_.certificates, config_.nodes_are_protected(), seams_.flow,
           [this] { return DescribeUnreadableLogs(broker_->replicas(), config_.node_id); },
           seams_.reload_keys, [this] { return DescribeKeySets(config_, key_sets_); },
-          KeytabCheckOf(config_)},
+          KeytabCheckOf(config_), [this] { return broker_->images().image(); }},
       OwnAnswers::Places{MetadataLogDirectory(seams_.files, config_.metadata_log_dir),
                          config_.metadata_log_dir, config_.AllDirectories()});
   env->answers = answers_.get();

@@ -48,7 +48,8 @@ pb::Events ReadIncidents(FileSystem* files, const std::string& place,
 absl::StatusOr<std::string> AnswerFromFiles(const OwnAnswers::Env& env,
                                             const OwnAnswers::Places& places, BatchPlaces* batches,
                                             const Question& question,
-                                            const pb::NodeAnswer& from_loop) {
+                                            const pb::NodeAnswer& from_loop,
+                                            const MetadataImage* image) {
   pb::NodeAnswer answer;
   answer.set_time_ms(env.clock->WallNow());
   answer.set_machine_ahead_ms(env.clock->machine().WallNow() - answer.time_ms());
@@ -73,7 +74,7 @@ absl::StatusOr<std::string> AnswerFromFiles(const OwnAnswers::Env& env,
       break;
     case Question::kReadOffsetChanges:
       *answer.mutable_events() =
-          OffsetChangesIn(env.files, places.journal, question.read_offset_changes());
+          OffsetChangesIn(env.files, places.journal, question.read_offset_changes(), image);
       break;
     case Question::kDescribeDisks:
       *answer.mutable_disks() = DescribeDisks(env.files, places.directories, env.space,
@@ -124,8 +125,9 @@ void OwnAnswers::Answer(const std::string& question, Done done) {
     *from_loop.mutable_certificates() = env_.key_sets();
   env_.pool->RunThen(
       env_.loop,
-      [env = env_, places = places_, batches = batches_, asked, from_loop] {
-        return AnswerFromFiles(env, places, batches.get(), asked, from_loop);
+      [env = env_, places = places_, batches = batches_, asked, from_loop,
+       image = env_.image ? env_.image() : nullptr] {
+        return AnswerFromFiles(env, places, batches.get(), asked, from_loop, image.get());
       },
       guard_.Wrap(std::move(done)));
 }

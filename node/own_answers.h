@@ -15,6 +15,7 @@
 #include "base/file_system.h"
 #include "base/guard.h"
 #include "broker/control/node_answers.h"
+#include "metadata/metadata_image.h"
 #include "node/batch_places.h"
 #include "node/disk_report.h"
 #include "proto/quorate/question.pb.h"
@@ -44,6 +45,7 @@ class OwnAnswers final : public NodeAnswers {
         reload_keys = nullptr;
     std::function<pb::Certificates()> key_sets = nullptr;  // runs on the loop; may be empty
     std::function<void(pb::Certificates*)> check_keytabs = nullptr;  // BLOCKS; may be empty
+    std::function<ImagePtr()> image = {};                            // called on `loop`
   };
   struct Places {
     std::string metadata_log;  // a __cluster_metadata-0

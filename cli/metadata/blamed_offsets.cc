@@ -1,9 +1,11 @@
 #include "cli/metadata/blamed_offsets.h"
 
+#include "admin/topics.h"
 #include "base/posix/posix_file_system.h"
 #include "cli/commands/with_brokers.h"
 #include "cli/terminal/output.h"
 #include "node/event_journal.h"
+#include "proto/kafka/status_to_error.h"
 
 namespace quorate {
 namespace {
@@ -27,6 +29,10 @@ OffsetChanges ReadJournals(const MetadataAddress& place, const std::string& grou
   if (clients.ok()) {
     clients->set_timeout_ms(std::min(place.client.timeout_ms, kJournalTimeoutMs));
     changes = ReadOffsetChanges(*clients, group, topic).Take(&gaps);
+    if (changes.empty() && !topic.empty() &&
+        kafka::CarriedError(MetadataOfTopic(*clients, topic).status()) ==
+            kafka::KafkaError::kTopicAuthorizationFailed)
+      gaps.emplace_back("they need Describe on the topic");
   } else {
     gaps.emplace_back(clients.status().message());
   }

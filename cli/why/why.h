@@ -12,6 +12,7 @@
 #include "cli/metadata/metadata_source.h"
 #include "client/broker_channel.h"
 #include "diagnosis/findings.h"
+#include "metadata/metadata_image.h"
 
 namespace quorate {
 
@@ -37,6 +38,9 @@ WhyFindings WhySplitQuorum(const ClientOptions& client, BrokerClients& clients,
                            const QuorumView& quorum);
 // Names the configured controllers that do not respond, or else such brokers; may be empty.
 std::string SilentControllers(BrokerClients& clients);
+// Without a controller, the metadata keeps leaders that have failed. `subject`: as in FindingsIn.
+WhyFindings SilentLeaders(BrokerClients& clients, const MetadataImage& image,
+                          const std::string& subject);
 
 // Prints what each topic takes, and how fast it grows. ERRORS: kUnavailable: no broker told.
 absl::Status PrintDisks(BrokerClients& clients, const ClientOptions& client, bool as_json);

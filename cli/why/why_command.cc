@@ -145,6 +145,7 @@ int WhyAnything(const WhyOptions& options) {
   if (!options.place.directory.empty()) {
     words = RememberedIn(options.place.directory);
   } else if (auto clients = ConnectBrokers(*asking); clients.ok()) {
+    if (!has_controller) AddFindings(SilentLeaders(*clients, troubles->image, ""), &findings);
     nodes = CheckNodes(*clients, troubles->image, has_controller);
     groups = CheckGroups(
         *clients, [](const std::string&) { return true; }, GroupScan::kFull);
@@ -179,6 +180,8 @@ int WhyTopic(const WhyOptions& options) {
     if (auto clients = ConnectBrokers(asking.value_or(options.place.client)); clients.ok()) {
       for (auto& note : OffsetChangeNotes(ReadOffsetChanges(*clients, "", topic).Take(&missing)))
         words.push_back(std::move(note));
+      if (std::ranges::count(*findings, "no-controller", &WhyFinding::kind) > 0)
+        AddFindings(SilentLeaders(*clients, image, options.subject), &*findings);
       AddFindings(WhyLogs(*clients, options.subject, &missing), &*findings);
       AddFindings(WhyHangingTransactions(*clients, image, options.subject, &missing), &*findings);
       AddFindings(RejectedOn(*clients, topic, &missing), &*findings);

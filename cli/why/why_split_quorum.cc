@@ -1,5 +1,6 @@
 // quorate why: two controllers that were rescued separately, and each lead a quorum.
 #include <algorithm>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -97,6 +98,29 @@ std::string SilentControllers(BrokerClients& clients) {
     if (!clients.Reach(id).ok()) silent.push_back(absl::StrFormat("broker %d", id));
   }
   return silent.empty() ? "" : "there is no response from " + SomeOf(silent);
+}
+
+WhyFindings SilentLeaders(BrokerClients& clients, const MetadataImage& image,
+                          const std::string& subject) {
+  std::map<int32_t, std::vector<std::string>> led;
+  for (const auto& [id, topic] : image.topics()) {
+    for (const auto& [index, state] : topic.partitions) {
+      const std::string name = absl::StrFormat("%s/%d", topic.name, index.value());
+      if (state.leader != kNoNode && (subject.empty() || subject == topic.name || subject == name))
+        led[state.leader.value()].push_back(name);
+    }
+  }
+  WhyFindings findings;
+  for (const auto& [leader, partitions] : led) {
+    if (clients.Reach(leader).ok()) continue;
+    findings.push_back(
+        {.kind = "leader-unreachable",
+         .what = "clients cannot read or write " + SomeOf(partitions),
+         .because = absl::StrFormat(
+             "the leader, broker %d, does not respond, and no controller can replace it", leader),
+         .next = absl::StrFormat("start broker %d again", leader)});
+  }
+  return findings;
 }
 
 }  // namespace quorate

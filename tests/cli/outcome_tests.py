@@ -1,10 +1,11 @@
 """What a command reports, and what the history blames on it, is what happened."""
 import secrets
+import signal
 
 from kafka_option_tests import tool
 from preview_tests import last_change
 from token_tests import Site
-from why_tests import FAILED, on
+from why_tests import FAILED, findings, on
 
 from brokers import Brokers
 from fixture import check, eventually, produce_lines
@@ -63,3 +64,33 @@ def test_a_drain_names_what_stays_and_unknown_amounts_are_no_zeros(fixture):
     check("size of lone/0" in cluster.run("broker", "drain", "3", "--dry-run", code=5), "drain")
     text = cluster.run("topic", "delete", "lone", "--dry-run", code=5)
     check("at least 0 B" in text and "at least 0 records" in text, text)
+
+
+def test_a_trim_follows_its_topic_through_a_restore(fixture):
+    node = fixture.node().start()
+    produce_lines(node, "t", "abc")
+    on(node, "topic", "delete", "t", "--yes")
+    produce_lines(node, "t", "def")
+    on(node, "topic", "trim", "t", "--before", "2", "--yes")
+    on(node, "topic", "restore", "t")
+    check("deleted the records" not in on(node, "metadata", "blame", "t"), "the older topic")
+    check("of t-meanwhile/0 before" in on(node, "metadata", "blame", "t-meanwhile"), "the newer")
+
+
+def test_blame_names_what_the_user_may_not_see(fixture):
+    site = Site(fixture)
+    site.run(None, "topic create t")
+    site.run(None, "acl add ann describe describe-configs --cluster")
+    check("need Describe on the topic" in site.run("ann", "metadata blame t", code=5), "silent")
+
+
+def test_why_names_a_dead_leader_that_no_controller_can_replace(fixture):
+    cluster = Brokers(fixture)
+    cluster.run("topic", "create", "t", "--replica-assignment", "2:3")
+    for number in 3, 2:  # Neither may help to fence the other.
+        cluster.nodes[number].process.send_signal(signal.SIGSTOP)
+    for number in 2, 3:
+        cluster.nodes[number].kill()
+    for subject in (), ("topic", "t"):
+        eventually(lambda s=subject: "t/0" in findings(cluster.nodes[1], *s)
+                   .get("leader-unreachable", {}).get("what", ""), subject)
