@@ -86,7 +86,7 @@ def test_blame_names_what_the_user_may_not_see(fixture):
 
 def test_why_names_a_dead_leader_that_no_controller_can_replace(fixture):
     cluster = Brokers(fixture)
-    cluster.run("topic", "create", "t", "--replica-assignment", "2:3")
+    on(cluster.nodes[1], "topic", "create", "t", "--replica-assignment", "2:3")
     for number in 3, 2:  # Neither may help to fence the other.
         cluster.nodes[number].process.send_signal(signal.SIGSTOP)
     for number in 2, 3:
