@@ -1,6 +1,5 @@
 """What a command reports, and what the history blames on it, is what happened."""
 import secrets
-import signal
 
 from kafka_option_tests import tool
 from preview_tests import last_change
@@ -86,11 +85,11 @@ def test_blame_names_what_the_user_may_not_see(fixture):
 
 def test_why_names_a_dead_leader_that_no_controller_can_replace(fixture):
     cluster = Brokers(fixture)
-    on(cluster.nodes[1], "topic", "create", "t", "--replica-assignment", "2:3")
-    for number in 3, 2:  # Neither may help to fence the other.
-        cluster.nodes[number].process.send_signal(signal.SIGSTOP)
-    for number in 2, 3:
-        cluster.nodes[number].kill()
+    active = cluster.ask("quorum", "status")["leader_id"]
+    other, survivor = (node for number, node in cluster.nodes.items() if number != active)
+    on(survivor, "topic", "create", "t", "--replica-assignment", str(active))
+    other.kill()
+    cluster.nodes[active].kill()  # last, so that no controller records its end
     for subject in (), ("topic", "t"):
-        eventually(lambda s=subject: "t/0" in findings(cluster.nodes[1], *s)
+        eventually(lambda s=subject: "t/0" in findings(survivor, *s)
                    .get("leader-unreachable", {}).get("what", ""), subject)
