@@ -155,9 +155,10 @@ def test_packages(packages):
     folder.mkdir()
     for pattern in "*arm64.deb", f"*{ARM}.tar.gz", f"*{ARM}.whl":
         (folder / packages.file(pattern).name).symlink_to(packages.file(pattern))
-    return run("tests/deploy/packages/run", "--packages", folder, "deb_debian_11",
-               "tarball_debian_11", "wheel_debian_11", "tarball_oauth_and_kerberos",
-               env={**os.environ, "QUORATE_MACHINE_ARCH": "arm64"}).splitlines()[-1]
+    return run("tests/deploy/packages/run", "--packages", folder, "deb_debian_12",
+               "tarball_debian_11", "wheel_debian_12", "tarball_oauth_and_kerberos",
+               "service_through_upgrade_removal_and_purge",
+               env={**os.environ, "QUORATE_EMULATED": "1"}).splitlines()[-1]
 
 
 def test_image(packages):

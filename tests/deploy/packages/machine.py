@@ -13,8 +13,6 @@ from pathlib import Path
 CACHE = Path(os.environ.get("QUORATE_CACHE", Path.home() / ".cache/quorate")) / "roots"
 # What a machine has beside the essential packages: Python, for the wheel.
 INCLUDED = "python3-venv"
-# Set for machines of another architecture, which need tests/arm64/emulate.
-FOREIGN = os.environ.get("QUORATE_MACHINE_ARCH", "")
 # Brings up what a machine has when it runs; the first process of the machine.
 BOOT = """
 ip link set lo up
@@ -32,8 +30,7 @@ def make_roots(releases: Sequence[str]) -> None:
     for release in releases:
         if not archive(release).exists():
             new = archive(release).with_suffix(".new.tar")
-            foreign = [f"--architectures={FOREIGN}", "--skip=check/qemu"] if FOREIGN else []
-            made[new] = subprocess.Popen(["mmdebstrap", "--quiet", "--variant=minbase", *foreign,
+            made[new] = subprocess.Popen(["mmdebstrap", "--quiet", "--variant=minbase",
                                           f"--include={INCLUDED}", release, new])
     for new, process in made.items():
         if process.wait() != 0:
@@ -42,7 +39,7 @@ def make_roots(releases: Sequence[str]) -> None:
 
 
 def archive(release: str) -> Path:
-    return CACHE / f"{release}{FOREIGN}-{INCLUDED}.tar"
+    return CACHE / f"{release}-{INCLUDED}.tar"
 
 
 class Machine:

@@ -1,4 +1,5 @@
 """What the packages do on machines that have never seen Quorate."""
+import os
 import re
 import shutil
 import signal
@@ -8,9 +9,11 @@ from tempfile import TemporaryDirectory
 
 from identities import secured_node
 
-from machine import FOREIGN, Machine
+from machine import Machine
 from service import STATE, UNIT, Service
 
+# ARM64 packages under tests/arm64/emulate, on machines that have no ARM64 library of their own.
+EMULATED = "QUORATE_EMULATED" in os.environ
 LINES = "".join(f"record {i}\n" for i in range(1000))
 
 
@@ -26,7 +29,7 @@ def foreign_libraries(machine: Machine, pid: int, package: str) -> set[str]:
     """The files that the process runs from and that are not the package's."""
     maps = Path(f"/proc/{pid}/maps").read_text().splitlines()
     files = {line.split(maxsplit=5)[5] for line in maps if " r-xp " in line and "/" in line}
-    if FOREIGN:  # Only the emulator's own code is mapped as executable.
+    if EMULATED:  # Only the emulator's own code is mapped as executable.
         files = {line.split(maxsplit=5)[5] for line in maps if re.search(r"/.*\.so[.\d]*$", line)}
     assert files, "a process without a binary?"
     return {file for file in files if not file.removeprefix(str(machine.root)).startswith(package)}
@@ -47,6 +50,8 @@ def try_cluster(machine: Machine, quorate: str, package: str) -> None:
 def install_deb(machine: Machine, deb: Path) -> None:
     target = machine.root / "tmp" / deb.name
     target.write_bytes(deb.read_bytes())
+    if EMULATED:
+        machine.run("dpkg", "--add-architecture", "arm64")
     machine.run("env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "install", "-q", "-y",
                 f"/tmp/{deb.name}")
 
@@ -72,7 +77,8 @@ def wheel_on(release: str, packages: Path) -> None:
     with Machine(release) as machine:
         (machine.root / "tmp" / wheel.name).write_bytes(wheel.read_bytes())
         machine.run("python3", "-m", "venv", "/opt/venv")
-        machine.run("/opt/venv/bin/pip", "install", "--no-index", f"/tmp/{wheel.name}")
+        machine.run("env", *(["_PYTHON_HOST_PLATFORM=linux-aarch64"] if EMULATED else []),
+                    "/opt/venv/bin/pip", "install", "--no-index", f"/tmp/{wheel.name}")
         binary = machine.run("/opt/venv/bin/python", "-c",
                              "import quorate; print(quorate.binary())").strip()
         try_cluster(machine, "/opt/venv/bin/quorate", binary.removesuffix("bin/quorate"))
