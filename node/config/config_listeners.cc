@@ -246,6 +246,12 @@ absl::Status ConfigBuilder::FillConnectionAddresses() {
       continue;
     if (mode == "auto" && (listener.has_configured_host || !IsAnyHost(listener.bind.host)))
       continue;
+    if (listener.advertised.port != listener.bind.port) {
+      if (mode == "auto") continue;
+      return config_.ErrorAt(
+          kKey, "true needs the same port in listeners and advertised.listeners, but " +
+                    listener.name + " has two");
+    }
     applies = listener.advertises_connection_address = true;
   }
   if (applies || mode == "auto") return absl::OkStatus();

@@ -117,7 +117,7 @@ void NameOwnHost(ServerConfig* config, absl::FunctionRef<OwnHost()> look_up,
   for (ListenerConfig& listener : config->client_listeners) {
     if (!IsAnyHost(listener.advertised.host)) continue;
     nameless.push_back(&listener);
-    in_doubt |= !listener.advertised.host.empty();
+    in_doubt |= !listener.advertised.host.empty() && !listener.advertises_connection_address;
   }
   if (config->controller_listener && IsAnyHost(config->controller_listener->advertised.host)) {
     nameless.push_back(&*config->controller_listener);

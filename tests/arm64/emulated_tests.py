@@ -81,17 +81,19 @@ def test_every_file_loads_with_64_kb_pages(packages):
         assert min(int(one, 16) for one in re.findall(r"LOAD.* (\w+)\n", headers)) >= 1 << 16, path
 
 
-def test_checksums_use_the_crc_instructions(packages):
-    """The emulator logs the functions whose code it runs, and their instructions."""
+def test_batch_checksums_use_the_crc_instructions(packages):
+    """The emulator logs the functions whose code it runs, and their instructions.
+
+    Debian's RocksDB has them too, but its check for them is compiled to `return 0`.
+    """
     trace = packages.work / "trace"
     cluster = QuorateCluster(Path(os.environ["ARM64_BIN"], "cli/quorate"))
     cluster.environment = lambda: {**os.environ, "QEMU_LOG": "in_asm",
                                    "QEMU_LOG_FILENAME": str(trace)}
     with cluster:
-        cluster.restart()
+        cluster.stop()
     users = {block.partition("\n")[0] for block in trace.read_text().split("IN: ")
              if re.search(r":  [19]a[cd].5...  ", block)}  # CRC32CB to CRC32CX
-    assert any("crc32c_arm64" in name for name in users), f"not in RocksDB: {users}"
     assert "" in users, f"not in ISA-L, the only shared library that has them: {users}"
 
 

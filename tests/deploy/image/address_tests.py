@@ -57,7 +57,7 @@ def test_single_compose_file(engine: Engine) -> None:
 
 def test_another_published_port(engine: Engine) -> None:
     """The manual's recipe; and an advertised host stays as it is."""
-    node = engine.container(env={"KAFKA_LISTENERS": "PLAINTEXT://:19092"}).start()
+    node = engine.container(env={"KAFKA_LISTENERS": "PLAINTEXT://0.0.0.0:19092"}).start()
     named = engine.container(env={"KAFKA_ADVERTISED_LISTENERS": "PLAINTEXT://localhost:9092"})
     neighbour = neighbour_of(engine, named.start())
     node.wait_ready()
@@ -66,3 +66,12 @@ def test_another_published_port(engine: Engine) -> None:
         assert advertised(on_host) == "localhost:19092"
     assert advertised(f"{node.ip}:19092", neighbour) == f"{node.ip}:19092"
     assert advertised(f"{named.ip}:9092", neighbour) == "localhost:9092"
+    assert "others are told" not in node.log(), node.log()
+
+
+def test_connection_addresses_need_one_port(engine: Engine) -> None:
+    node = engine.container(env={"KAFKA_LISTENERS": "PLAINTEXT://:9092",
+                                 "KAFKA_ADVERTISED_LISTENERS": "PLAINTEXT://localhost:19092",
+                                 "KAFKA_QUORATE_ADVERTISE_CONNECTION_ADDRESS": "true"}).start()
+    assert node.process is not None and node.process.wait(20) != 0
+    assert "needs the same port" in node.log(), node.log()
