@@ -11,7 +11,8 @@ namespace quorate {
 namespace {
 
 TEST(OwnBinaryTest, IsTheExecutableOfThisProcess) {
-  EXPECT_TRUE(std::filesystem::equivalent(OwnBinary(), "/proc/self/exe"));
+  // An emulator redirects the link only for those who read it.
+  EXPECT_EQ(OwnBinary(), std::filesystem::canonical("/proc/self/exe"));
 }
 
 TEST(OwnBinaryTest, IsTheLauncherOfAPackageWithItsOwnLoader) {

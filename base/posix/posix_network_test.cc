@@ -153,12 +153,12 @@ TEST_F(PosixNetworkTest, ASlowStreamDoesNotHoldUpTheLoop) {
   // More than one turn's worth each way; the timer must run in between.
   int turns = 0;
   std::function<void()> tick = [&] {
-    ++turns;
+    if (!client_end_.received_.empty()) ++turns;
     world_.client_loop().Post([&] { tick(); });
   };
   int turns_at_end = 0;
-  OnServer([this] { server_end_.Send(Pattern(64 << 20)); });
   OnClient([&] { tick(); });
+  OnServer([this] { server_end_.Send(Pattern(64 << 20)); });
   EXPECT_TRUE(EventuallyClient([this] { return client_end_.received_.size() == 64u << 20; }));
   OnClient([&] {
     turns_at_end = turns;
