@@ -19,8 +19,9 @@ final class Binary {
   // A binary of another architecture would reach the shell, and fail with a syntax error.
   private static boolean runs() {
     try {
-      return new ProcessBuilder(PATH, "--version").redirectErrorStream(true)
-          .redirectOutput(ProcessBuilder.Redirect.DISCARD).start().onExit().join().exitValue() == 0;
+      int code = new ProcessBuilder(PATH, "--version").redirectErrorStream(true)
+          .redirectOutput(ProcessBuilder.Redirect.DISCARD).start().onExit().join().exitValue();
+      return code != 2 && code != 126 && code != 127; // the shell's own
     } catch (IOException error) {
       return false;
     }
