@@ -49,4 +49,15 @@ absl::Status FileSystem::WriteFileAtomically(const std::string& path, std::strin
   return SyncDirectory(slash == std::string::npos ? "." : path.substr(0, slash));
 }
 
+std::string FileSystem::ReadKernelFile(const std::string& path) {
+  const auto file = Open(path, OpenMode::kRead);
+  std::string text;
+  for (size_t size = 4 << 10; file.ok() && size <= 1 << 20; size *= 16) {
+    text.resize(size);
+    text.resize((*file)->ReadAt(0, text.data(), size).value_or(0));
+    if (text.size() < size) break;
+  }
+  return text;
+}
+
 }  // namespace quorate

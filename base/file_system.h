@@ -117,6 +117,8 @@ class FileSystem {
 
   // Reads a whole file. ERRORS: also kResourceExhausted if it is larger than `max_bytes`.
   absl::StatusOr<std::string> ReadFile(const std::string& path, int64_t max_bytes = 256 << 20);
+  // Reads a file of /proc or /sys, which reports no size, up to 1 MB. Empty after an error.
+  std::string ReadKernelFile(const std::string& path);
   // Replaces `path` by `contents`: temporary file, sync, rename, sync of the directory. After a
   // crash either the old or the new contents are there, whole. An error says nothing about which of
   // them are there now; `*replaced` (may be null) does.

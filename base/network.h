@@ -20,6 +20,7 @@
 
 namespace quorate {
 
+class EventLoop;
 class File;
 
 // Host (name or address literal without brackets) and TCP port (0..65535).
@@ -56,6 +57,13 @@ struct PeerProof {
   bool has_certificate = false;
 };
 
+// A read buffer that another thread may fill.
+struct BufferLoan {
+  std::shared_ptr<const void> owner;  // keeps `space` alive
+  std::span<char> space;              // may be empty
+  bool needs_all = false;             // the handler can do nothing before it is full
+};
+
 // One end of a stream. Owned by its user and by one loop: every call and callback happens there.
 // Destroying it closes the stream at once (unsent bytes are lost) and ends the callbacks; that is
 // allowed inside a callback too.
@@ -67,6 +75,9 @@ class Connection {
     virtual ~Handler() = default;
     // Where the next bytes shall be put; not empty. Must stay valid until OnRead or OnClosed.
     virtual std::span<char> ReadBuffer() = 0;
+    // The space that ReadBuffer would return. The handler does not touch it before the next OnRead.
+    // Without a loan, bytes that another thread has read are copied.
+    virtual BufferLoan LendBuffer() { return {}; }
     // `length` (> 0) bytes were put at the start of the last ReadBuffer.
     virtual void OnRead(size_t length) = 0;
     // All bytes given to Send so far have been handed to the kernel.
@@ -104,6 +115,13 @@ class Connection {
   // Known once the handler got its first bytes; until then, and on a stream without certificates,
   // nothing is proven.
   virtual PeerProof proof() const { return {}; }
+
+  // Leaves its loop and its handler; any thread may then pause, attach or destroy it. Returns
+  // false, and changes nothing, if that is not possible now. REQUIRES: started, and not inside a
+  // callback.
+  virtual bool Detach() { return false; }
+  // Continues on `loop`, which is of the same kind as the last one. REQUIRES: detached; on `loop`.
+  virtual void Attach(EventLoop* /*loop*/, Handler* /*handler*/) {}
 };
 
 // Accepts until destroyed.

@@ -53,6 +53,7 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
   replica_env.loop = env_.loop;
   replica_env.pool = env_.pool;
   replica_env.read_pool = env_.read_pool;
+  replica_env.validation_pool = env_.validation_pool;
   replica_env.file_system = env_.file_system;
   replica_env.notes = env_.notes;
   replica_env.network = env_.network;

@@ -73,9 +73,10 @@ struct BrokerEnv {
   // Where passwords are compared, so that nothing waits for it that strangers should not hold up;
   // null: on `pool`.
   BlockingPool* login_pool = nullptr;
-  KeySets* key_sets = nullptr;        // see SaslEnv
-  BlockingPool* read_pool = nullptr;  // see ReplicaManagerEnv
-  ClusterClock* clock = nullptr;      // the node's, on which `loop` runs
+  KeySets* key_sets = nullptr;              // see SaslEnv
+  BlockingPool* read_pool = nullptr;        // see ReplicaManagerEnv
+  BlockingPool* validation_pool = nullptr;  // likewise
+  ClusterClock* clock = nullptr;            // the node's, on which `loop` runs
   // Control endpoints of the voters.
   std::map<NodeId, Endpoint> controllers;
   // Who leads the quorum; called on `loop`.

@@ -90,6 +90,7 @@ absl::Status BrokerListeners::Bind() {
     options.name = listener.name;
     options.bind = listener.bind;
     options.limits = LimitsOf(config_);
+    options.limits.bugs = env_.bugs.connections;
     options.max_connections = std::min(config_.max_connections, listener.max_connections);
     options.max_connections_per_host = config_.max_connections_per_ip;
     options.per_host = per_host;

@@ -9,6 +9,7 @@
 
 #include "broker/coordinator/bug_switches.h"
 #include "broker/handlers/bug_switches.h"
+#include "broker/net/bug_switches.h"
 #include "broker/replica/bug_switches.h"
 #include "broker/txn/bug_switches.h"
 
@@ -29,6 +30,7 @@ struct AclBugSwitches {
 struct BrokerBugSwitches {
   // F9: followers' requests wait for the memory that clients' requests have taken.
   bool followers_share_memory = false;
+  ConnectionBugSwitches connections;
   ReplicaBugSwitches replicas;
   CoordinatorBugSwitches coordinators;
   TransactionBugSwitches transactions;

@@ -79,6 +79,11 @@ std::span<char> KafkaClientConnection::ReadBuffer() {
   return std::span<char>(body_.get() + filled_, body_size_ - filled_);
 }
 
+BufferLoan KafkaClientConnection::LendBuffer() {
+  if (body_ == nullptr) return {};
+  return {body_, ReadBuffer(), /*needs_all=*/true};
+}
+
 void KafkaClientConnection::OnRead(size_t length) {
   filled_ += length;
   silent_since_ = loop_->Now();

@@ -97,6 +97,7 @@ class KafkaClientConnection final : private Connection::Handler {
 
   // Connection::Handler
   std::span<char> ReadBuffer() override;
+  BufferLoan LendBuffer() override;
   void OnRead(size_t length) override;
   void OnClosed(const absl::Status& why) override;
 

@@ -30,6 +30,7 @@ std::string MetricsPages::Write(const NodeReadings& readings, bool whole) {
   Counted counted;
   counted.syncs = env_.node->SyncTimes();
   counted.data_loop_cpu = process.data_loop_cpu_seconds;
+  counted.stream_loops_cpu = process.stream_loops_cpu_seconds;
   if (readings.broker.has_value()) {
     for (const ApiReading& api : readings.broker->apis) counted.requests[api.name] = api.times;
   }
@@ -110,13 +111,15 @@ void MetricsPages::WriteIdle(const ProcessReading& process, const Window<Counted
   if (passed <= 0) return;
   const double busy = (process.data_loop_cpu_seconds - before.counted.data_loop_cpu) / passed;
   const double idle = std::clamp(1 - busy, 0.0, 1.0);
-  // One thread does the work of both of Apache Kafka's pools.
+  const double streams_busy = (process.stream_loops_cpu_seconds - before.counted.stream_loops_cpu) /
+                              passed / std::max(process.stream_loops, 1);
   out->OneReal("kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent", kGauge,
                "Which part of its time the thread that serves clients had nothing to do, in the "
                "last minutes.",
                idle);
   out->OneReal("kafka_network_socketserver_networkprocessoravgidle_percent", kGauge,
-               "The same, as one thread does both.", idle);
+               "The same for the stream loops on average, or for that thread if there are none.",
+               process.stream_loops == 0 ? idle : std::clamp(1 - streams_busy, 0.0, 1.0));
 }
 
 void MetricsPages::WriteLeftOut(const BrokerReadings& broker, MetricsText* out) const {

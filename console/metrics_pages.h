@@ -49,6 +49,7 @@ class MetricsPages {
     std::map<std::string_view, TimeHistogram> requests;
     TimeHistogram syncs;
     double data_loop_cpu = 0;
+    double stream_loops_cpu = 0;
   };
   // How far the metadata log was at the last scrape.
   struct LogMark {

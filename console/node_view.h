@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -68,6 +69,9 @@ struct ProcessReading {
   int64_t disk_read_bytes = 0;
   int64_t disk_written_bytes = 0;
   double data_loop_cpu_seconds = 0;  // of the thread that serves clients
+  int stream_loops = 0;
+  double stream_loops_cpu_seconds = 0;
+  std::map<std::string, double> thread_cpu_seconds = {};  // of the data path, by thread name
 };
 
 class NodeView {

@@ -16,6 +16,10 @@ void WriteProcess(const ProcessReading& process, MetricsText* out) {
   out->One("process_max_fds", kGauge, "Maximum number of open file descriptors.",
            process.max_open_files);
   out->One("process_threads", kGauge, "Number of threads.", process.threads);
+  out->Begin("quorate_thread_cpu_seconds_total", kCounter,
+             "CPU time of the data loop, of each stream loop, and of all validation threads.");
+  for (const auto& [thread, seconds] : process.thread_cpu_seconds)
+    out->AddReal(Label("thread", thread), seconds);
   out->One("kafka_server_kafkaserver_linux_disk_read_bytes", kGauge,
            "Bytes that this process had read from disks.", process.disk_read_bytes);
   out->One("kafka_server_kafkaserver_linux_disk_write_bytes", kGauge,

@@ -301,14 +301,19 @@ void Node::MakeBroker() {
   env.pool = seams_.pool;
   env.file_system = seams_.files;
   env.notes = notes_.get();
-  env.network = seams_.data_network;
-  env.network_of = seams_.network_of_listener;
+  env.network = stream_loops_.Wrap(seams_.data_network);
+  if (seams_.network_of_listener) {
+    env.network_of = [this](const std::string& name) {
+      return stream_loops_.Wrap(seams_.network_of_listener(name));
+    };
+  }
   env.rpc = seams_.rpc_client;
   env.random = seams_.data_random;
   env.secrets = seams_.secrets;
   env.login_pool = seams_.login_pool;
   env.key_sets = &key_sets_;
   env.read_pool = seams_.read_pool;
+  env.validation_pool = seams_.validation_pool;
   env.clock = seams_.clock;
   for (const VoterConfig& voter : config_.voters) env.controllers[voter.id] = voter.endpoint;
   env.leader_hint = [bridge = bridge_.get()] { return bridge->leader_for_data(); };

@@ -29,6 +29,7 @@
 #include "broker/auth/key_sets.h"
 #include "broker/bug_switches.h"
 #include "broker/control/node_answers.h"
+#include "broker/net/streams/stream_loops.h"
 #include "controller/bug_switches.h"
 #include "node/config/server_config.h"
 #include "node/disk_report.h"
@@ -60,8 +61,10 @@ struct NodeSeams {
   EventLoop* data_loop = nullptr;
   ClusterClock* clock = nullptr;  // on which both loops run
   BlockingPool* pool = nullptr;
-  BlockingPool* quorum_pool = nullptr;  // for the syncs of the metadata log alone
-  BlockingPool* read_pool = nullptr;    // see ReplicaManagerEnv
+  BlockingPool* quorum_pool = nullptr;      // for the syncs of the metadata log alone
+  BlockingPool* read_pool = nullptr;        // see ReplicaManagerEnv
+  BlockingPool* validation_pool = nullptr;  // likewise
+  StreamLoopOptions streams;
   FileSystem* files = nullptr;
   Network* data_network = nullptr;  // of data_loop, between nodes
   // The network of a client listener, by its name; empty: data_network.
@@ -154,6 +157,7 @@ class Node {
   std::unique_ptr<Incidents> incidents_;
   std::unique_ptr<NodeAnswers> answers_;
   KeySets key_sets_{seams_.data_loop, seams_.key_set_source};
+  StreamLoops stream_loops_{seams_.data_loop, seams_.streams, seams_.broker_bugs.connections};
   std::unique_ptr<Broker> broker_;
 };
 

@@ -340,6 +340,12 @@ constexpr ConfigKey kWithoutField[] = {
     With("host:port or https://host:port of health and metrics alone, for those who ask from other "
          "machines; none by default.",
          Text("quorate.metrics.listener")),
+    With("Threads for the sockets and TLS of a broker's busy connections, from 0 to 64. The "
+         "default is 0 on up to three usable cores, and otherwise half of them, at most 8.",
+         Int("quorate.stream.loops", "", 0, 64)),
+    With("Threads that validate large and compressed batches. Range and default are those of "
+         "quorate.stream.loops.",
+         Int("quorate.validation.threads", "", 0, 64)),
     With("Protocol between brokers in Apache Kafka. Here they encrypt if they have certificates "
          "(quorate.node.keystore.location); without, anything but PLAINTEXT stops the start.",
          Choice("security.inter.broker.protocol", "PLAINTEXT",

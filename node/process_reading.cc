@@ -6,6 +6,7 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
+#include "node/threads/data_threads.h"
 
 namespace quorate {
 namespace {
@@ -13,20 +14,10 @@ namespace {
 constexpr double kTicksPerSecond = 100;  // of all times in /proc, on every machine
 constexpr char kSelf[] = "/proc/self/";
 
-// Files in /proc have no size: they are read until they end.
-std::string ReadAll(FileSystem& files, const std::string& path) {
-  const auto file = files.Open(path, OpenMode::kRead);
-  if (!file.ok()) return "";
-  std::string text(1 << 16, '\0');
-  const auto length = (*file)->ReadAt(0, text.data(), text.size());
-  text.resize(length.ok() ? *length : 0);
-  return text;
-}
-
 // Lines "name: 123 kB" by their names.
 std::map<std::string, int64_t> ReadNumbers(FileSystem& files, const std::string& path) {
   std::map<std::string, int64_t> numbers;
-  for (const absl::string_view line : absl::StrSplit(ReadAll(files, path), '\n')) {
+  for (const absl::string_view line : absl::StrSplit(files.ReadKernelFile(path), '\n')) {
     const std::pair<absl::string_view, absl::string_view> parts =
         absl::StrSplit(line, absl::MaxSplits(':', 1));
     const std::vector<absl::string_view> words =
@@ -41,7 +32,7 @@ std::map<std::string, int64_t> ReadNumbers(FileSystem& files, const std::string&
 
 // The fields of a stat file from the third on; the second is a name that may hold anything.
 std::vector<int64_t> ReadStat(FileSystem& files, const std::string& path) {
-  const std::string text = ReadAll(files, path);
+  const std::string text = files.ReadKernelFile(path);
   std::vector<int64_t> fields;
   const size_t name_end = text.rfind(')');
   if (name_end == std::string::npos) return fields;
@@ -65,7 +56,7 @@ double CpuSeconds(const std::vector<int64_t>& stat) {
 
 double StartTime(FileSystem& files, const std::vector<int64_t>& stat) {
   if (stat.size() <= kStart) return 0;
-  for (const absl::string_view line : absl::StrSplit(ReadAll(files, "/proc/stat"), '\n')) {
+  for (const absl::string_view line : absl::StrSplit(files.ReadKernelFile("/proc/stat"), '\n')) {
     double booted = 0;
     if (line.substr(0, 6) == "btime " && absl::SimpleAtod(line.substr(6), &booted)) {
       return booted + static_cast<double>(stat[kStart]) / kTicksPerSecond;
@@ -77,7 +68,7 @@ double StartTime(FileSystem& files, const std::vector<int64_t>& stat) {
 int64_t MaxOpenFiles(FileSystem& files) {
   constexpr absl::string_view kLine = "Max open files";
   for (const absl::string_view line :
-       absl::StrSplit(ReadAll(files, std::string(kSelf) + "limits"), '\n')) {
+       absl::StrSplit(files.ReadKernelFile(std::string(kSelf) + "limits"), '\n')) {
     if (line.substr(0, kLine.size()) != kLine) continue;
     const std::vector<absl::string_view> words =
         absl::StrSplit(line.substr(kLine.size()), ' ', absl::SkipEmpty());
@@ -109,8 +100,15 @@ ProcessReading ReadProcess(FileSystem& files, std::string_view data_loop) {
   const auto threads = files.List(self + "task");
   for (size_t i = 0; threads.ok() && i < threads->size(); ++i) {
     const std::string thread = self + "task/" + (*threads)[i] + "/";
-    if (ReadAll(files, thread + "comm") != std::string(data_loop) + "\n") continue;
-    reading.data_loop_cpu_seconds = CpuSeconds(ReadStat(files, thread + "stat"));
+    std::string name = files.ReadKernelFile(thread + "comm");
+    name = name.substr(0, name.find('\n'));
+    const bool is_stream_loop = name.starts_with(kStreamLoopPrefix);
+    if (name != data_loop && name != kValidationThread && !is_stream_loop) continue;
+    const double seconds = CpuSeconds(ReadStat(files, thread + "stat"));
+    reading.thread_cpu_seconds[name] += seconds;
+    if (name == data_loop) reading.data_loop_cpu_seconds = seconds;
+    if (is_stream_loop) reading.stream_loops_cpu_seconds += seconds;
+    if (is_stream_loop) ++reading.stream_loops;
   }
   return reading;
 }

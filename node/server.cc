@@ -23,6 +23,7 @@
 #include "base/posix/posix_file_system.h"
 #include "base/posix/posix_network.h"
 #include "base/posix/posix_random.h"
+#include "base/posix/scheduling.h"
 #include "base/posix/sync_watch.h"
 #include "base/status_macros.h"
 #include "chaos/node/seams.h"
@@ -44,6 +45,7 @@
 #include "node/service_manager.h"
 #include "node/space_reserve.h"
 #include "node/stop_signal.h"
+#include "node/threads/data_threads.h"
 #include "node/tls_agreement.h"
 #include "proto/rpc/grpc_rpc.h"
 #include "security/login/password.h"
@@ -53,7 +55,6 @@ namespace quorate {
 namespace {
 
 constexpr int kPoolThreads = 4;
-constexpr int kReadThreads = 2;
 constexpr int kShutdownTimeoutMs = 60000;
 constexpr char kDataThread[] = "data";
 // Syncs that take longer are remembered: deploy/prometheus/rules.yaml warns of them, too.
@@ -131,7 +132,7 @@ class Server {
         http_("http", &clock_),
         pool_(kPoolThreads, "pool"),
         quorum_pool_(1, "quorum"),
-        read_pool_(kReadThreads, "read"),
+        data_threads_(ThreadCountsFor(config, QuotaCores(files, AffinityCores())), &clock_),
         tls_pool_(1, "tls"),
         network_(data_.loop(), &pool_),
         rpc_server_(NewGrpcRpcServer(certificates.for_rpc())),
@@ -173,6 +174,7 @@ class Server {
     rpc_server_->Stop();
     control_.StopAndJoin();
     data_.StopAndJoin();
+    data_threads_.StopStreamLoops();
   }
 
   absl::Status Start(const ServerConfig& config) {
@@ -232,7 +234,9 @@ class Server {
     seams.clock = &clock_;
     seams.pool = &pool_;
     seams.quorum_pool = &quorum_pool_;
-    seams.read_pool = &read_pool_;
+    seams.read_pool = data_threads_.read_pool();
+    seams.validation_pool = data_threads_.validation_pool();
+    seams.streams.loops = data_threads_.stream_loops();
     seams.files = &files;
     seams.data_network = encrypted_.between_nodes();
     seams.network_of_listener = [this](const std::string& name) { return encrypted_.of(name); };
@@ -281,7 +285,7 @@ class Server {
   LoopThread http_;
   PosixBlockingPool pool_;
   PosixBlockingPool quorum_pool_;
-  PosixBlockingPool read_pool_;
+  DataThreads data_threads_;
   PosixBlockingPool tls_pool_;
   PosixNetwork network_;
   std::unique_ptr<RpcServer> rpc_server_;

@@ -18,6 +18,7 @@
 #include "node/config/config_keys.h"
 #include "node/node_config.h"
 #include "node/node_settings.h"
+#include "node/threads/thread_counts.h"
 
 namespace quorate {
 namespace {
@@ -127,6 +128,8 @@ std::string NodeWith(const std::vector<std::string>& settings) {
       << std::get<ReplicaManagerOptions>(told).cordoned_directories.size();
   const auto& consumers = std::get<ConsumerGroupOptions>(told);
   out << " " << consumers.enabled << consumers.may_upgrade << consumers.assignors.size();
+  const ThreadCounts threads = ThreadCountsFor(*config, 1);
+  out << " " << threads.stream_loops << threads.validation_threads;
   return out.str();
 }
 
@@ -165,6 +168,8 @@ const std::map<std::string, Choice, std::less<>>& Choices() {
       {"quorate.http.listener", {"127.0.0.1:1"}},
       {"quorate.internal.listener", {"127.0.0.1:1"}},
       {"quorate.metrics.listener", {"127.0.0.1:1"}},
+      {"quorate.stream.loops", {"1"}},
+      {"quorate.validation.threads", {"1"}},
       {"security.inter.broker.protocol", {"PLAINTEXT", {"inter.broker.listener.name=PLAINTEXT"}}},
   };
   return choices;

@@ -223,7 +223,7 @@ absl::StatusOr<AppendResult> Log::StageLeaderPiece(const LeaderAppend& piece, si
   limits.max_batches = client ? 1 : INT32_MAX;
   limits.control_allowed = !client;
   absl::StatusOr<std::vector<RecordBatchView>> batches =
-      ValidateBatches(piece.batches.view(), limits, BatchOrigin{});
+      ValidateBatches(piece.batches.view(), limits, {.has_valid_crc = piece.has_valid_crc});
   if (absl::IsResourceExhausted(batches.status())) return TooLarge(batches.status());
   if (!batches.ok()) return batches.status();
   const auto bytes = static_cast<int64_t>(piece.batches.size());

@@ -113,7 +113,8 @@ struct LeaderAppend {
   // begins in the marker's epoch is a later one. The marker then counts as already written
   // (kDuplicateForgotten).
   bool ends_older_epochs_only = false;
-  uint64_t connection = 0;  // that a client's batch came by (first_batches.h)
+  uint64_t connection = 0;     // that a client's batch came by (first_batches.h)
+  bool has_valid_crc = false;  // the caller has verified that of every batch
 };
 
 // How the producer's id, epoch and sequence compare with what the log knows.

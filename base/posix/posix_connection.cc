@@ -100,6 +100,20 @@ void PosixConnection::CloseWith(SharedBytes last) {
   Close();
 }
 
+bool PosixConnection::Detach() {
+  handler_ = nullptr;
+  if (std::exchange(watched_, false) && fd_ >= 0) loop_->Unwatch(fd_, this);
+  if (std::exchange(deferred_, false)) loop_->CancelDeferred(this);
+  return true;
+}
+
+void PosixConnection::Attach(EventLoop* loop, Handler* handler) {
+  loop->AssertOnLoop();
+  loop_ = static_cast<PosixEventLoop*>(loop);
+  Start(handler);  // epoll reports the socket's current state as a first edge
+  DeferOnce();
+}
+
 void PosixConnection::DeferOnce() {
   // Only Close takes it back, once: a handler may have closed within the caller.
   if (fd_ >= 0 && !std::exchange(deferred_, true)) loop_->Defer(this);

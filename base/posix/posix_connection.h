@@ -34,6 +34,8 @@ class PosixConnection final : public Connection, private FdHandler {
   void CloseWith(SharedBytes last) override;
   const Endpoint& peer() const override { return peer_; }
   const Endpoint& local() const override { return local_; }
+  bool Detach() override;
+  void Attach(EventLoop* loop, Connection::Handler* handler) override;
 
  private:
   // What one attempt to write came to.
@@ -56,7 +58,7 @@ class PosixConnection final : public Connection, private FdHandler {
   // By value: the handler may destroy where `why` came from.
   void Ended(absl::Status why);
 
-  PosixEventLoop* const loop_;
+  PosixEventLoop* loop_;
   const Endpoint peer_;
   const Endpoint local_;
   int fd_;                      // -1: closed

@@ -1,6 +1,6 @@
 // base/sim/process.h
 //
-// A Process is one running incarnation of a node: it has two loops, a clock and randomness. Killing
+// A Process is one running incarnation of a node: it has loops, a clock and randomness. Killing
 // it drops all its events unrun. Streams and calls remember their processes, so a killed process
 // is kept until the world's end.
 #pragma once
@@ -118,6 +118,8 @@ class Process {
   SimEventLoop& loop() { return loop_; }
   // A node's other one.
   SimEventLoop& control_loop() { return control_loop_; }
+  SimEventLoop& AddStreamLoop() { return stream_loops_.emplace_back(world_, *this, clock_); }
+  std::deque<SimEventLoop>& stream_loops() { return stream_loops_; }
   const SimClock& clock() const { return clock_; }  // its machine's
   ClusterClock& cluster_clock() { return cluster_clock_; }
   const ClusterClock& cluster_clock() const { return cluster_clock_; }
@@ -159,6 +161,7 @@ class Process {
   ClusterClock cluster_clock_{&clock_};  // of its node, if it is one
   SimEventLoop loop_;
   SimEventLoop control_loop_;
+  std::deque<SimEventLoop> stream_loops_;
   SeededRandom random_;
   const MonoTime born_;
   Micros post_delay_{0};

@@ -73,6 +73,15 @@ class SimConnection final : public Connection {
   void Close() override;
   const Endpoint& peer() const override { return stream_->addresses[1 - side_]; }
   const Endpoint& local() const override { return stream_->addresses[side_]; }
+  bool Detach() override {
+    handler_ = nullptr;
+    return true;
+  }
+  void Attach(EventLoop* loop, Handler* handler) override {
+    attached_to_ = static_cast<SimEventLoop*>(loop);
+    handler_ = handler;
+    ScheduleDelivery();
+  }
 
   // Moves unsent bytes into the window; runs on the writer's process.
   void Transmit();
@@ -89,7 +98,7 @@ class SimConnection final : public Connection {
   const Direction& out() const { return stream_->directions[side_]; }
   Direction& in() { return stream_->directions[1 - side_]; }
   Process& process() { return *stream_->processes[side_]; }
-  SimEventLoop& loop() { return process().loop(); }
+  SimEventLoop& loop() { return attached_to_ != nullptr ? *attached_to_ : process().loop(); }
   World& world() { return stream_->internet->links().world(); }
   void SendSegment();
   void RetryLater();
@@ -99,6 +108,8 @@ class SimConnection final : public Connection {
   const std::shared_ptr<Stream> stream_;
   const int side_;
   Handler* handler_ = nullptr;
+  // Segments still arrive on the process's first loop, which keeps their order.
+  SimEventLoop* attached_to_ = nullptr;
   bool paused_ = false;
   bool closed_ = false;
   bool delivery_scheduled_ = false;
@@ -212,6 +223,10 @@ void SimConnection::Transmit() {
 }
 
 void SimConnection::ReportDrained() {
+  if (attached_to_ != nullptr && !loop().OnLoop()) {
+    drain_due_ = true;
+    return Transmit();
+  }
   if (!closed_ && handler_ != nullptr && out().unsent_bytes == 0) handler_->OnDrained();
 }
 
@@ -316,6 +331,7 @@ void SimConnection::ScheduleDelivery() {
 }
 
 void SimConnection::Deliver() {
+  if (attached_to_ != nullptr && !loop().OnLoop()) return ScheduleDelivery();
   const std::weak_ptr<bool> alive = alive_;
   while (handler_ != nullptr && !closed_ && !paused_ && !in().inbox.empty() && !broken_) {
     const std::span<char> buffer = handler_->ReadBuffer();

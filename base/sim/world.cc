@@ -107,10 +107,13 @@ void World::DropEventsOf(Process* owner) {
     ++dropped_;
   }
   owner->held_.clear();
-  for (SimEventLoop* loop : {&owner->loop_, &owner->control_loop_}) {
-    loop->waiting_.clear();
-    loop->opening_ = false;
-  }
+  const auto clear = [](SimEventLoop& loop) {
+    loop.waiting_.clear();
+    loop.opening_ = false;
+  };
+  clear(owner->loop_);
+  clear(owner->control_loop_);
+  std::ranges::for_each(owner->stream_loops_, clear);
 }
 
 void World::Release(Process* owner) {

@@ -53,13 +53,8 @@ LocalRoutes LocalRoutes::Parse(std::string_view ipv4, std::string_view ipv6) {
 }
 
 LocalRoutes LocalRoutes::Read(FileSystem& files) {
-  const auto read = [&files](const char* path) {
-    std::string table(256 << 10, '\0');  // these files report a size of 0
-    const auto file = files.Open(path, OpenMode::kRead);
-    table.resize(file.ok() ? (*file)->ReadAt(0, table.data(), table.size()).value_or(0) : 0);
-    return table;
-  };
-  return Parse(read("/proc/net/route"), read("/proc/net/ipv6_route"));
+  return Parse(files.ReadKernelFile("/proc/net/route"),
+               files.ReadKernelFile("/proc/net/ipv6_route"));
 }
 
 std::string ConnectionAddress::HostFor(const Endpoint& peer, const Endpoint& local) const {

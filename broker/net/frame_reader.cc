@@ -97,6 +97,11 @@ std::span<char> FrameReader::Space() {
   return {block_.get() + end_, capacity_ - end_};
 }
 
+BufferLoan FrameReader::Lend() {
+  const std::span<char> space = Space();
+  return {needs_more_of_large() ? large_ : block_, space, needs_more_of_large()};
+}
+
 void FrameReader::Commit(size_t length) {
   if (large_ != nullptr && large_filled_ < large_size_) {
     QCHECK_LE(length, large_size_ - large_filled_);

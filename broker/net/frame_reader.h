@@ -23,6 +23,7 @@
 
 #include "absl/status/statusor.h"
 #include "base/bytes.h"
+#include "base/network.h"
 
 namespace quorate {
 
@@ -43,6 +44,8 @@ class FrameReader {
 
   // Where the next bytes of the stream go; never empty. Valid until Commit or Next.
   std::span<char> Space();
+  // The same with its owner, for another thread.
+  BufferLoan Lend();
 
   // `length` bytes were put at the start of the last Space().
   void Commit(size_t length);

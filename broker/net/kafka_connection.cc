@@ -231,6 +231,7 @@ void KafkaConnection::Close(const absl::Status& why) {
   auto self = shared_from_this();
   if (check_.timer != TimerId::kNone) loop_->Cancel(std::exchange(check_.timer, TimerId::kNone));
   stream_->Close();
+  if (limits_.bugs.keep_memory_after_close) slots_.clear();
   for (const Slot& slot : slots_) slot.memory->Release(slot.request_bytes);
   slots_.clear();
   outstanding_bytes_ = 0;

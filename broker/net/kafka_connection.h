@@ -21,6 +21,7 @@
 #include "base/clock.h"
 #include "base/network.h"
 #include "base/timer_id.h"
+#include "broker/net/bug_switches.h"
 #include "broker/net/frame_handler.h"
 #include "broker/net/frame_reader.h"
 #include "broker/net/request_memory.h"
@@ -40,6 +41,7 @@ struct ConnectionLimits {
   // Of a stranger: so long he may take to say who he is, in frames of this size.
   Micros max_stranger = Micros::max();
   FrameLimits stranger_frames = {64 << 10, 64 << 10};
+  ConnectionBugSwitches bugs;
 };
 
 class KafkaConnection final : public Connection::Handler,
@@ -81,6 +83,7 @@ class KafkaConnection final : public Connection::Handler,
 
   // Connection::Handler
   std::span<char> ReadBuffer() override { return reader_.Space(); }
+  BufferLoan LendBuffer() override { return reader_.Lend(); }
   void OnRead(size_t length) override;
   void OnDrained() override;
   void OnClosed(const absl::Status& why) override { Close(why); }

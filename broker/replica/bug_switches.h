@@ -38,6 +38,8 @@ struct ReplicaBugSwitches {
   bool propose_fenced_members = false;
   // B5: fetches of a broker's earlier process count for its present one.
   bool ignore_broker_epochs = false;
+  // F19: a batch is appended before the pool has validated it.
+  bool append_before_validation = false;
   // G21: a leader does not check batches that its readers ask for again and again.
   bool ignore_repeated_reads = false;
   // G21: no scrub reads logs back.

@@ -83,6 +83,7 @@ ReplicaManager::ReplicaManager(const ReplicaManagerEnv& env, ReplicaManagerOptio
       mover_({env.loop, shared_.get(), env.file_system, &partitions_, env.nearly_full}) {
   shared_->loop = env.loop;
   shared_->pool = env.pool;
+  shared_->validation_pool = env.validation_pool;
   shared_->read_pool = env.read_pool != nullptr ? env.read_pool : env.pool;
   shared_->logs = &logs_;
   shared_->purgatory = &purgatory_;

@@ -98,6 +98,8 @@ struct ReplicaManagerEnv {
   BlockingPool* pool = nullptr;
   // Loads records that are not in memory, so that no flush waits for a reader; null: `pool` does.
   BlockingPool* read_pool = nullptr;
+  // Validates large and compressed batches; null: the loop does, and `pool` the slowest ones.
+  BlockingPool* validation_pool = nullptr;
   FileSystem* file_system = nullptr;
   DirectoryNotes* notes = nullptr;  // of the log directories; null: there are none
   Network* network = nullptr;

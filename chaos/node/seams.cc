@@ -85,6 +85,8 @@ class ChaosNetwork::Link final : public Connection {
   void Close() override { real_->Close(); }
   const Endpoint& peer() const override { return real_->peer(); }
   const Endpoint& local() const override { return real_->local(); }
+  bool Detach() override { return real_->Detach(); }
+  void Attach(EventLoop* loop, Handler* handler) override { real_->Attach(loop, handler); }
 
  private:
   const std::unique_ptr<Connection> real_;

@@ -58,6 +58,18 @@ PeerProof TlsConnection::proof() const {
   return phase_ == Phase::kOpen ? session_->proof() : PeerProof();
 }
 
+bool TlsConnection::Detach() {
+  if (phase_ == Phase::kHandshake || deliver_due_ || end_due_ || !under_->Detach()) return false;
+  handler_ = nullptr;
+  return true;
+}
+
+void TlsConnection::Attach(EventLoop* loop, Connection::Handler* handler) {
+  loop_ = loop;
+  under_->Attach(loop, this);
+  Start(handler);
+}
+
 std::span<char> TlsConnection::ReadBuffer() {
   to_user_ = phase_ == Phase::kPlain && session_->input().empty();
   return to_user_ ? handler_->ReadBuffer() : session_->InputSpace();
@@ -289,6 +301,7 @@ void TlsConnection::OnClosed(const absl::Status& why) {
 }
 
 void TlsConnection::EndLater(absl::Status why) {
+  end_due_ = true;
   loop_->Post(guard_.Wrap([this, why = std::move(why)] { End(why); }));
 }
 

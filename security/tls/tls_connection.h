@@ -59,6 +59,8 @@ class TlsConnection final : public Connection, private Connection::Handler {
   const Endpoint& peer() const override { return under_->peer(); }
   const Endpoint& local() const override { return under_->local(); }
   PeerProof proof() const override;
+  bool Detach() override;
+  void Attach(EventLoop* loop, Connection::Handler* handler) override;
 
  private:
   enum class Phase { kHandshake, kOpen, kPlain };
@@ -89,7 +91,7 @@ class TlsConnection final : public Connection, private Connection::Handler {
   // The stream below is read while there is use for it.
   void UpdateReading();
 
-  EventLoop* const loop_;
+  EventLoop* loop_;
   const std::unique_ptr<Connection> under_;
   const Options options_;
   Settled on_settled_;
@@ -103,6 +105,7 @@ class TlsConnection final : public Connection, private Connection::Handler {
   bool under_paused_ = false;
   bool closed_ = false;
   bool deliver_due_ = false;         // posted
+  bool end_due_ = false;             // posted
   std::optional<absl::Status> end_;  // of the stream, not told yet
   bool drain_due_ = false;           // a Send was not yet followed by OnDrained
   std::deque<OutPiece> plain_;       // to be encrypted; no empty pieces

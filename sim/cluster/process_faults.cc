@@ -45,6 +45,13 @@ void FaultInjector::CrashAll() {
 
 void FaultInjector::Pause(SimNode& node, const char* what) {
   if (node.paused()) return;
+  if (const int loops = targets_.scenario.threads.stream_loops;
+      loops > 0 && node.started() && draw_.Chance(0.5)) {
+    const Millis stall(draw_.Between(20, 3000));
+    Fault(FaultKind::kPause, node,
+          absl::StrFormat("a stream loop of %s, %s, %d ms", node.host(), what, stall.count()));
+    return node.StallStreamLoop(draw_.Below(static_cast<uint64_t>(loops)), stall);
+  }
   const Micros time(draw_.Between(
       100'000, std::max<int64_t>(targets_.scenario.faults.cut_high.count(), 6'000'000)));
   Fault(FaultKind::kPause, node,

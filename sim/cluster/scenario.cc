@@ -236,6 +236,15 @@ void DecideMixedGroup(Scenario* scenario) {
   if (random.Chance(0.25)) scenario->upgrade_at = scenario->duration / random.Between(2, 5);
 }
 
+void DecideThreads(Scenario* scenario) {
+  SeededRandom random(scenario->seed ^ 0x74687264U);
+  if (scenario->profile != Profile::kDense || !random.Chance(0.4)) return;
+  scenario->threads = {.stream_loops = static_cast<int>(random.Between(1, 3)),
+                       .validation_threads = static_cast<int>(random.Between(0, 2)),
+                       .busy_bytes = static_cast<size_t>(random.Between(500, 1500)),
+                       .period = Millis(random.Between(50, 700))};
+}
+
 // Little memory for requests: from one large one to a few dozen small ones.
 void DecideMemory(Scenario* scenario) {
   SeededRandom random(scenario->seed ^ 0x4d454dU);
@@ -462,6 +471,7 @@ Scenario MakeScenario(uint64_t seed, const ScenarioOptions& options) {
   DecideUsers(&scenario);
   DecideQuotasAndTokens(&scenario);
   DecideMixedGroup(&scenario);
+  DecideThreads(&scenario);
   return scenario;
 }
 

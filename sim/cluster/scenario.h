@@ -39,7 +39,7 @@ enum class FaultKind {
   kStorm,         // slow links, retransmissions, resets
   kSlowDisk,      // one node's; now and then it stands still, until the process leaves
   kFailedSync,    // one fsync fails, its pages are lost; or a write to a segment
-  kPause,         // a process stands still while time goes on
+  kPause,         // a process, or one of its stream loops, stands still while time goes on
   kClockJump,     // a wall clock is set, for a while or for good
   kFullDisk,      // one node's, for a while
   kRing,          // partitions in which nobody reaches all: a ring, or one node as a bridge
@@ -148,6 +148,15 @@ struct MixedGroupPlan {
   Millis assignment_interval{0};
 };
 
+// The threads that assist each broker's data loop.
+struct ThreadPlan {
+  int stream_loops = 0;
+  int validation_threads = 0;
+  // As StreamLoopOptions, for the small loads of a run.
+  size_t busy_bytes = 0;
+  Micros period{0};
+};
+
 class Stage;
 
 struct Scenario {
@@ -187,6 +196,7 @@ struct Scenario {
   LinkBehaviour links;
   Micros stale_pause = std::chrono::milliseconds(200);  // between two messages of earlier epochs
   PoolLatency pool;
+  ThreadPlan threads;
   // A simulated mistake: the metadata log's syncs have no thread of their own.
   bool one_pool = false;
   // The metadata log has a disk of its own, so that the partitions' disk can be replaced.

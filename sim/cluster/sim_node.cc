@@ -165,6 +165,7 @@ SimNode::Running::Running(SimNode& node, Process& its_process)
       files(node.disk_, &its_process),
       pool(process, node.pool_latency_),
       quorum_pool(process, node.pool_latency_, /*threads=*/1),
+      validation_pool(process, PoolLatency(), node.around_.scenario.threads.validation_threads),
       network(node.around_.internet, process, &pool),
       rpc_server(node.around_.exchange, process),
       rpc_client(node.around_.exchange, process),
@@ -221,6 +222,11 @@ absl::Status SimNode::Running::Start(SimNode& node, Begin begin) {
   seams.clock = &process.cluster_clock();
   seams.pool = &pool;
   seams.quorum_pool = node.around_.scenario.one_pool ? &pool : &quorum_pool;
+  const ThreadPlan& threads = node.around_.scenario.threads;
+  if (threads.validation_threads > 0) seams.validation_pool = &validation_pool;
+  seams.streams = {{}, threads.busy_bytes, threads.period};
+  for (int i = 0; i < threads.stream_loops; ++i)
+    seams.streams.loops.push_back(&process.AddStreamLoop());
   seams.files = &files;
   seams.data_network = &network;
   seams.rpc_server = &rpc_server;
@@ -522,6 +528,10 @@ bool SimNode::paused() const { return up() && running_->process.paused(); }
 
 void SimNode::Pause() {
   if (up()) running_->process.Pause();
+}
+
+void SimNode::StallStreamLoop(size_t index, Micros time) {
+  around_.world.RunAs(running_->process.stream_loops()[index], [&] { around_.world.Spend(time); });
 }
 
 void SimNode::Resume() {

@@ -159,6 +159,8 @@ class SimNode {
   void Pause();
   void Resume();
   bool paused() const;
+  // One stream loop runs nothing for `time`. REQUIRES: up(), and the run has that loop.
+  void StallStreamLoop(size_t index, Micros time);
   // A pause lasts: peers give up its calls.
   void TellPeersOfHang(RpcExchange& exchange);
   // Somebody sets the machine's wall clock, to at most half an hour from right: a broker refuses
@@ -238,6 +240,7 @@ class SimNode {
     SimFileSystem files;
     SimPool pool;
     SimPool quorum_pool;
+    SimPool validation_pool;
     SimNetwork network;
     SimRpcServer rpc_server;
     SimRpcClient rpc_client;

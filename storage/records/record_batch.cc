@@ -113,7 +113,7 @@ absl::Status ValidateBatch(const RecordBatchView& batch, const BatchLimits& limi
     return absl::ResourceExhaustedError(absl::StrFormat(
         "batch too large: %d bytes, at most %d", batch.size_bytes(), limits.max_batch_bytes));
   }
-  if (!batch.VerifyCrc()) {
+  if (!origin.has_valid_crc && !batch.VerifyCrc()) {
     return absl::DataLossError(
         absl::StrFormat("batch of %d bytes: CRC mismatch", batch.size_bytes()));
   }

@@ -114,6 +114,7 @@ struct BatchOrigin {
   // From a leader or a disk: compaction may have removed records, so count - 1 may be below the
   // delta and count may be 0.
   bool compacted_allowed = false;
+  bool has_valid_crc = false;  // the caller has verified it
 };
 absl::StatusOr<std::vector<RecordBatchView>> ValidateBatches(std::string_view bytes,
                                                              const BatchLimits& limits,

@@ -3,15 +3,10 @@
 // A client that is not the limit: it sends the same ready-made Produce requests again and again, or
 // fetches one partition and looks only at the headers of batches. One thread, and one connection
 // for each leader. An error in any answer ends it. Prints one line of JSON.
-#include <arpa/inet.h>
-#include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/prctl.h>
-#include <sys/socket.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <chrono>
 #include <csignal>
 #include <cstdint>
@@ -28,6 +23,7 @@
 #include "storage/records/record_batch_builder.h"
 #include "tests/bench/flags.h"
 #include "tests/bench/latency_histogram.h"
+#include "tests/bench/raw_socket.h"
 
 namespace quorate::bench {
 namespace {
@@ -35,17 +31,12 @@ namespace {
 constexpr std::string_view kUsage =
     "usage: raw_load --topic=T --leader=PORT... (of partition 0, 1, ...; on loopback)\n"
     "  [--do=produce|read|tail] [--batch=BYTES] [--record-size=BYTES] [--in-flight=N] [--acks=N]\n"
-    "  [--seconds=S] [--mb=N] [--session=PARTITIONS] [--lz4=1] [--rate=REQUESTS_A_SECOND]\n"
+    "  [--seconds=S] [--mb=N] [--session=PARTITIONS] [--rate=REQUESTS_A_SECOND]\n"
+    "  [--lz4=1 | --zstd=1] [--tls=1]\n"
     "With a rate it does not wait for answers, and tells how long they take; SIGINT ends it.\n"
     "A partition whose PORT is 0 gets nothing. A session also has the next ones, which are empty.\n"
     "read ends at the end of partition 0; tail waits there, and ends when nothing comes.";
 constexpr int64_t kPatienceMs = 30'000;
-
-void Require(bool ok, const char* what) {
-  if (ok) return;
-  std::fprintf(stderr, "raw_load: %s\n", what);
-  std::exit(1);
-}
 
 double Seconds() {
   return std::chrono::duration<double>(std::chrono::steady_clock::now().time_since_epoch()).count();
@@ -74,21 +65,6 @@ std::string OnePartition(const std::string& topic, int64_t partition) {
   return Number(1, 4) + Text(topic) + Number(1, 4) + Number(partition, 4);
 }
 
-int ConnectTo(const std::string& port) {
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  address.sin_port = htons(static_cast<uint16_t>(std::atoi(port.c_str())));
-  const int fd = socket(AF_INET, SOCK_STREAM, 0);
-  // Where BBR is the default it paces the packets on loopback too, and the server waits for them.
-  constexpr std::string_view kUnpaced = "reno";
-  setsockopt(fd, IPPROTO_TCP, TCP_CONGESTION, kUnpaced.data(), kUnpaced.size());
-  Require(connect(fd, reinterpret_cast<sockaddr*>(&address), sizeof(address)) == 0, "no leader");
-  const int on = 1;
-  setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
-  return fd;
-}
-
 struct Tally {
   int64_t requests = 0;  // that were answered
   int64_t bytes = 0;     // of their batches, before compression
@@ -97,7 +73,7 @@ struct Tally {
 
 // The requests for one leader, one after the other and then from the first again.
 struct Lane {
-  int fd = -1;
+  RawSocket socket;
   std::string round;
   size_t sent = 0;  // bytes, of all rounds
   size_t answered = 0;
@@ -119,8 +95,9 @@ RecordBatchBuilder BatchOf(const Flags& flags) {
   const int64_t record_size = flags.Number("record-size", 1000);
   std::string words(256 * kWord, 0);
   for (char& byte : words) byte = static_cast<char>(std::rand());
-  RecordBatchBuilder batch(
-      {.codec = flags.Number("lz4", 0) != 0 ? CompressionCodec::kLz4 : CompressionCodec::kNone});
+  RecordBatchBuilder batch({.codec = flags.Number("lz4", 0) != 0    ? CompressionCodec::kLz4
+                                     : flags.Number("zstd", 0) != 0 ? CompressionCodec::kZstd
+                                                                    : CompressionCodec::kNone});
   const WallMillis now = std::time(nullptr) * 1000;
   const int64_t most = flags.Number("batch", 16384);
   do {
@@ -148,7 +125,8 @@ Requests Connect(const Flags& flags) {
     requests.size = request.size();
     if (port != "0") requests.lanes[port].round += request;
   }
-  for (auto& [port, lane] : requests.lanes) lane.fd = ConnectTo(port);
+  for (auto& [port, lane] : requests.lanes)
+    lane.socket = RawSocket(port, flags.Number("tls", 0) != 0, RawSocket::Mode::kNonBlocking);
   return requests;
 }
 
@@ -156,21 +134,17 @@ Requests Connect(const Flags& flags) {
 void SendUpTo(size_t goal, Lane* lane) {
   while (lane->sent < goal) {
     const size_t at = lane->sent % lane->round.size();
-    const ssize_t put =
-        send(lane->fd, lane->round.data() + at,
-             std::min(goal - lane->sent, lane->round.size() - at), MSG_DONTWAIT | MSG_NOSIGNAL);
-    Require(put > 0 || errno == EAGAIN, "a leader has closed its connection");
-    if (put < 0) return;
-    lane->sent += static_cast<size_t>(put);
+    const size_t put =
+        lane->socket.Send(std::string_view(lane->round).substr(at, goal - lane->sent));
+    if (put == 0) return;
+    lane->sent += put;
   }
 }
 
 // Reads what has come, and returns how many answers are whole by it.
 int64_t TakeAnswers(Lane* lane, size_t error_at) {
   char buffer[16384];
-  const ssize_t got = recv(lane->fd, buffer, sizeof(buffer), MSG_DONTWAIT);
-  Require(got > 0, "a leader has closed its connection");
-  lane->answers.append(buffer, static_cast<size_t>(got));
+  lane->answers.append(buffer, lane->socket.Receive(buffer));
   std::string_view rest = lane->answers;
   int64_t count = 0;
   while (rest.size() >= 4 && std::ssize(rest) >= 4 + NumberAt(rest, 0, 4)) {
@@ -198,7 +172,8 @@ Tally Produce(const Flags& flags, double until) {
           ends ? (lane.sent + size - 1) / size * size : (lane.answered + in_flight) * size;
       SendUpTo(goal, &lane);
       is_owed = is_owed || lane.answered * size < goal;
-      waits.push_back({lane.fd, static_cast<short>(POLLIN | (lane.sent < goal ? POLLOUT : 0)), 0});
+      waits.push_back(
+          {lane.socket.fd(), static_cast<short>(POLLIN | (lane.sent < goal ? POLLOUT : 0)), 0});
     }
     if (!is_owed) return tally;
     Require(poll(waits.data(), waits.size(), kPatienceMs) > 0, "no answer");
@@ -234,7 +209,8 @@ Tally ProduceAtRate(const Flags& flags, double until) {
     for (auto& [port, lane] : lanes) {
       const size_t goal = (lane.answered + lane.sent_at.size()) * size;
       SendUpTo(goal, &lane);
-      waits.push_back({lane.fd, static_cast<short>(POLLIN | (lane.sent < goal ? POLLOUT : 0)), 0});
+      waits.push_back(
+          {lane.socket.fd(), static_cast<short>(POLLIN | (lane.sent < goal ? POLLOUT : 0)), 0});
     }
     const auto ns = ends ? kPatienceMs * 1'000'000 : std::max<int64_t>((due - Seconds()) * 1e9, 0);
     const timespec wait{ns / 1'000'000'000, ns % 1'000'000'000};
@@ -270,7 +246,8 @@ Tally Fetch(const Flags& flags, double until, bool waits) {
   const std::string topic = flags.Text("topic", "");
   const int64_t most = flags.Number("batch", 16384);
   const int64_t partitions = flags.Number("session", 0);
-  const int fd = ConnectTo(flags.All("leader")[0]);
+  const RawSocket socket(flags.All("leader")[0], flags.Number("tls", 0) != 0,
+                         RawSocket::Mode::kBlocking);
   std::string answer;
   Tally tally;
   int64_t session = 0;
@@ -278,13 +255,11 @@ Tally Fetch(const Flags& flags, double until, bool waits) {
   for (int64_t offset = 0; Seconds() < until;) {
     const std::string request =
         FetchRequest(topic, offset, most, waits, session, epoch, epoch == 0 ? partitions : 1);
-    Require(send(fd, request.data(), request.size(), MSG_NOSIGNAL) == std::ssize(request),
-            "not sent");
+    Require(socket.Send(request) == request.size(), "not sent");
     char length[4];
-    Require(recv(fd, length, 4, MSG_WAITALL) == 4, "no answer");
+    Require(socket.Receive(length) == 4, "no answer");
     answer.resize(static_cast<size_t>(NumberAt({length, 4}, 0, 4)));
-    Require(recv(fd, answer.data(), answer.size(), MSG_WAITALL) == std::ssize(answer),
-            "half an answer");
+    Require(socket.Receive(answer) == answer.size(), "half an answer");
     session = NumberAt(answer, kTopErrorAt + 2, 4);
     Require(NumberAt(answer, kTopErrorAt, 2) == 0 && (epoch < 0 || session != 0), "no session");
     if (epoch >= 0) ++epoch;
@@ -317,7 +292,7 @@ int main(int argc, char** argv) {
   using namespace quorate::bench;  // NOLINT: this program's own
   const Flags flags(argc, argv,
                     {"topic", "leader", "do", "batch", "record-size", "in-flight", "acks",
-                     "seconds", "mb", "session", "lz4", "rate"},
+                     "seconds", "mb", "session", "lz4", "zstd", "tls", "rate"},
                     kUsage);
   const std::string what = flags.Text("do", "produce");
   Require(flags.Has("topic") && flags.Has("leader") &&

@@ -12,6 +12,9 @@ from typing import Any
 
 import bench_common as common
 
+# isort: split
+from cluster import free_ports
+
 _SERIALS = itertools.count(1)
 
 
@@ -19,7 +22,7 @@ class RawTopic:
     """A record counts as written when it is in the page cache of the in-sync replicas.
 
     raw_load writes to the partitions that a broker of `leaders` leads (default: to all), and reads
-    partition 0. It runs on core 1 if there is one broker, which has core 0.
+    partition 0. It runs on core 1 if the broker is pinned to core 0.
     """
 
     def __init__(self, cluster: Any, partitions: int, leaders: tuple[int, ...] = ()) -> None:
@@ -37,7 +40,7 @@ class RawTopic:
         _, led_by = topics[self._name]
         ports = [0 if leaders and led_by[n] not in leaders else cluster.nodes[led_by[n] - 1].port
                  for n in range(partitions)]
-        self._load = [*(["taskset", "-c", "1"] if nodes == 1 else []), common.program("raw_load"),
+        self._load = [*(["taskset", "-c", "1"] if cluster.cpus else []), common.program("raw_load"),
                       f"--topic={self._name}", f"--acks={-1 if nodes > 1 else 1}"]
         self._leaders = [f"--leader={port}" for port in ports]
 
@@ -50,7 +53,9 @@ class RawTopic:
 
     def command(self, first_only: bool = False, **flags: object) -> list[str]:
         """`flags`: those of raw_load."""
-        return [*self._load, *self._leaders[:1 if first_only else None],
+        leaders = ([f"--leader={self._cluster.tls_port}"] * len(self._leaders) if flags.get("tls")
+                   else self._leaders)
+        return [*self._load, *leaders[:1 if first_only else None],
                 *(f"--{name.replace('_', '-')}={value}" for name, value in flags.items())]
 
     def wait_served(self, **flags: Any) -> None:
@@ -96,6 +101,9 @@ def options_of(about: str | None, rows: Iterable[str]) -> argparse.Namespace:
     parser.add_argument("--rows", type=lambda text: text.split(","), default=[])
     parser.add_argument("--old", type=os.path.abspath)
     parser.add_argument("--let-sleep", action="store_true", help="idle cores may sleep")
+    parser.add_argument("--threads", type=int,
+                        help="stream loops and validation threads of --quorate, but not of --old")
+    parser.add_argument("--unpinned", action="store_true", help="broker and client share all cores")
     options = parser.parse_args()
     if unknown := set(options.rows) - set(rows):
         parser.error(f"no row {', '.join(unknown)}; there are {', '.join(rows)}")
@@ -114,15 +122,34 @@ def print_table(heads: list[str], rows: dict[str, Any],
         sys.exit(str(reason))
 
 
+def add_tls_listener(cluster: Any, binary: str) -> None:
+    """Sets `tls_port` of a single broker that has not started."""
+    made = cluster.directory / "security"
+    subprocess.run([binary, "security", "init", made], check=True, capture_output=True)
+    cluster.tls_port, = free_ports(1)
+    plain = cluster.properties(cluster.nodes[0])
+    for key in ("listeners", "advertised.listeners"):
+        cluster.extra[key] = f"{plain[key]},SSL://127.0.0.1:{cluster.tls_port}"
+    cluster.extra |= {
+        "listener.security.protocol.map": plain["listener.security.protocol.map"] + ",SSL:SSL",
+        "ssl.keystore.type": "PEM", "ssl.keystore.location": made / "node-1" / "server.pem"}
+
+
 @contextlib.contextmanager
 def two_clusters(options: argparse.Namespace, nodes: int) -> Iterator[tuple[Any, Any]]:
     """Quorate, and Apache Kafka or the earlier Quorate of --old. A single broker has core 0."""
     with contextlib.ExitStack() as stack:
-        mine, theirs = (common.make_cluster(side, nodes, binary, cpus=[0] if nodes == 1 else None)
+        cpus = [0] if nodes == 1 and not options.unpinned else None
+        mine, theirs = (common.make_cluster(side, nodes, binary, cpus=cpus)
                         for side, binary in (("Q", options.quorate),
                                              ("Q" if options.old else "K", options.old)))
+        if options.threads is not None:
+            mine.extra |= dict.fromkeys(["quorate.stream.loops", "quorate.validation.threads"],
+                                        options.threads)
         for cluster in (mine, theirs):
             stack.callback(cluster.close)
+            if nodes == 1:
+                add_tls_listener(cluster, options.quorate)
             cluster.start()
         if not options.let_sleep:
             stack.enter_context(cores_awake())

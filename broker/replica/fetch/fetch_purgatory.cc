@@ -143,7 +143,9 @@ void FetchPurgatory::Wake(WatchKey key) {
   if (it == parked_.end()) return;
   QCHECK(key.second < it->second->partitions.size() || key.second == kRestingEntry);
   std::vector<uint32_t>& woken = it->second->woken;
-  if (std::find(woken.begin(), woken.end(), key.second) != woken.end()) return;
+  // A duplicate costs only one more read, while a search of thousands would be quadratic.
+  const auto recent = woken.end() - std::min<ptrdiff_t>(std::ssize(woken), 64);
+  if (std::find(recent, woken.end(), key.second) != woken.end()) return;
   if (woken.empty()) woken_.push_back(key.first);
   woken.push_back(key.second);
   if (drain_posted_) return;

@@ -80,8 +80,8 @@ FetchSessionContext FetchSessionCache::Begin(uint64_t connection, FetchSessionRe
   context.session_id = session->id;
   context.incremental = true;
   context.next_epoch = session->next_epoch;
-  if (request.metadata != session->metadata ||
-      session->last_used - session->all_woken >= kLookAtAll) {
+  if (!session->follower && (request.metadata != session->metadata ||
+                             session->last_used - session->all_woken >= kLookAtAll)) {
     session->partitions->WakeAll();
     session->all_woken = session->last_used;
     session->metadata = request.metadata;

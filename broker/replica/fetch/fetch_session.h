@@ -13,9 +13,9 @@
 //     cache.Finish(context, &result);   // leaves what is to be answered
 //     -> answer with context.session_id
 //
-// A request reads only the partitions that are awake (session_partitions.h). All are woken when the
-// metadata has changed, which may take rights or leaders away, and after kLookAtAll, for what
-// changes without being news.
+// A request reads only the partitions that are awake (session_partitions.h). Each partition ends
+// its own rest. All of a consumer's are also authorized again when the metadata has changed, and
+// after kLookAtAll, which keeps the record of used permissions current.
 //
 // A request of an old version that names a topic which cannot be resolved to an id: answer the
 // request without a session (BeginSessionless), so that the client sends everything next time.
@@ -68,7 +68,7 @@ class FetchSessionCache {
  public:
   static constexpr size_t kPerConnection = 2;
   static constexpr Micros kEvictionAge = std::chrono::minutes(2);
-  static constexpr Micros kLookAtAll = Millis(200);
+  static constexpr Micros kLookAtAll = std::chrono::seconds(30);
 
   // `clock` and `random` outlive the cache. `slots`: max.incremental.fetch.session.cache.slots.
   FetchSessionCache(const Clock* clock, Random* random, size_t slots = 1000);

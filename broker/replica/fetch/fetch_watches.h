@@ -49,6 +49,8 @@ class FetchWatches {
   void OnHighWatermark(Offset high_watermark);
   // The role changed, or the like.
   void WakeAll();
+  // Ends the rest of the partition in all sessions.
+  void StirSessions();
 
  private:
   struct Watch {
@@ -60,7 +62,6 @@ class FetchWatches {
     std::weak_ptr<SessionPartitions> session;
     TopicPartition partition;
   };
-  void StirSessions();
 
   const std::function<void(WatchKey)> wake_;
   absl::btree_map<WatchKey, Watch> watches_;

@@ -140,5 +140,20 @@ TEST_F(SessionPartitionsTest, OfTwoRequestsThatWaitTheLaterHasEachPartitionOnce)
   EXPECT_EQ(second->news, std::vector{0});
 }
 
+TEST_F(SessionPartitionsTest, AnIdleFollowerReadsNothingAndStillGetsNewRecords) {
+  const auto reads = [this] {
+    BrokerReadings readings;
+    cluster_.replicas(1).Read(&readings);
+    return readings.traffic.reads;
+  };
+  cluster_.Run(std::chrono::seconds(2));
+  const int64_t before = reads();
+  cluster_.MakeTopic("other", {2});
+  cluster_.Run(2 * FetchSessionCache::kLookAtAll);
+  EXPECT_EQ(reads(), before);
+  Produce(1);
+  EXPECT_THAT(cluster_.Values(2, Id(1)), ElementsAre("v"));
+}
+
 }  // namespace
 }  // namespace quorate::testing

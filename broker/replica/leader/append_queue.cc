@@ -23,18 +23,20 @@ bool AppendQueue::Read(const IntakeRules& rules, Entry* entry) {
     return entry->intake.has_value();
   }
   const SharedBytes& batch = entry->request.batches;
-  if (!BUGGIFY("broker.read_batch_on_pool", 0.05)) {
+  const bool hands_over = validation_.is_dedicated && IsWorthHandover(batch, rules);
+  if (!hands_over && !BUGGIFY("broker.read_batch_on_pool", 0.05)) {
     entry->intake = TakeInQuickly(batch, rules);
     if (entry->intake.has_value()) return true;
   }
   entry->reading = std::make_shared<std::optional<Intake>>();
-  pool_->RunThen(
+  validation_.pool->RunThen(
       loop_, [batch, rules] { return TakeIn(batch, rules); },
       guard_.Wrap([this, reading = entry->reading](Intake intake) {
         *reading = std::move(intake);
         on_ready_();
       }));
-  return false;
+  if (validation_.is_not_awaited) entry->intake = Intake{absl::OkStatus(), batch, {}, true};
+  return entry->intake.has_value();
 }
 
 std::vector<AppendQueue::Entry> AppendQueue::Take(const IntakeRules* rules) {

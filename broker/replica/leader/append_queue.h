@@ -34,9 +34,18 @@ class AppendQueue {
     std::shared_ptr<std::optional<Intake>> reading = nullptr;
   };
 
+  // Where batches are read that the loop does not read itself.
+  struct Validation {
+    BlockingPool* pool = nullptr;
+    // A dedicated pool gets every batch that is worth a handover. A shared one gets only those that
+    // would hold up the loop for milliseconds.
+    bool is_dedicated = false;
+    bool is_not_awaited = false;  // ReplicaBugSwitches::append_before_validation
+  };
+
   // `on_ready` runs when Take may return more appends than before.
-  AppendQueue(EventLoop* loop, BlockingPool* pool, std::function<void()> on_ready)
-      : loop_(loop), pool_(pool), on_ready_(std::move(on_ready)) {}
+  AppendQueue(EventLoop* loop, const Validation& validation, std::function<void()> on_ready)
+      : loop_(loop), validation_(validation), on_ready_(std::move(on_ready)) {}
 
   void Add(AppendRequest request, AppendDone done);
   bool empty() const { return entries_.empty(); }
@@ -58,7 +67,7 @@ class AppendQueue {
   std::vector<Entry> TakeFirst(size_t count);
 
   EventLoop* const loop_;
-  BlockingPool* const pool_;
+  const Validation validation_;
   const std::function<void()> on_ready_;
   std::vector<Entry> entries_;
   Guard guard_;

@@ -129,7 +129,28 @@ std::optional<Intake> Read(const SharedBytes& bytes, const IntakeRules& rules, i
 }  // namespace
 
 Intake TakeIn(const SharedBytes& batch, const IntakeRules& rules) {
-  return *Read(batch, rules, INT64_MAX);
+  Intake intake = *Read(batch, rules, INT64_MAX);
+  if (!intake.status.ok()) return intake;
+  const auto stored = RecordBatchView::Parse(intake.batch.view());
+  intake.has_valid_crc =
+      stored.ok() && stored->bytes().size() == intake.batch.size() && stored->VerifyCrc();
+  return intake;
+}
+
+bool IsWorthHandover(const SharedBytes& bytes, const IntakeRules& rules) {
+  const auto batch = RecordBatchView::Parse(bytes.view());
+  if (!batch.ok()) return false;
+  if (IsRecompressed(*batch, rules)) return true;
+  // A handover costs the loop about 5 us. Each of these sizes takes 20 us or more.
+  switch (batch->codec()) {
+    case CompressionCodec::kNone:
+      return bytes.size() >= 256 << 10;
+    case CompressionCodec::kLz4:
+    case CompressionCodec::kSnappy:
+      return bytes.size() >= 32 << 10;
+    default:
+      return bytes.size() >= 4 << 10;
+  }
 }
 
 std::optional<Intake> TakeInQuickly(const SharedBytes& bytes, const IntakeRules& rules) {

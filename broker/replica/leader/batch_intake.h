@@ -43,12 +43,16 @@ struct Intake {
   absl::Status status;
   SharedBytes batch;  // as it will be stored, except for the fields that Log::AppendAsLeader writes
   RecordFacts facts;
+  bool has_valid_crc = false;  // false: the log has to verify it
 };
 
 // BLOCKS: decompresses the whole batch, and may compress it again.
 Intake TakeIn(const SharedBytes& batch, const IntakeRules& rules);
 // The same if it can be done within a few milliseconds; else nullopt.
 std::optional<Intake> TakeInQuickly(const SharedBytes& batch, const IntakeRules& rules);
+
+// True if TakeIn takes much longer than a handover to another thread. Reads only the header.
+bool IsWorthHandover(const SharedBytes& batch, const IntakeRules& rules);
 
 // INVALID_TIMESTAMP if a record is too old or too new for an append at `now`.
 absl::Status CheckTimes(const Intake& intake, const IntakeRules& rules, WallMillis now);

@@ -139,5 +139,23 @@ TEST(BatchIntake, EachRecordsTimeIsHeldAgainstTheLimits) {
   EXPECT_TRUE(CheckTimes(Intake(), rules, 5000).ok());
 }
 
+TEST(BatchIntake, SizeAndCodecDecideAboutAHandover) {
+  EXPECT_FALSE(IsWorthHandover(Batch({LongText(16'000)}), {}));
+  EXPECT_TRUE(IsWorthHandover(Batch({LongText(500'000)}), {}));
+  EXPECT_FALSE(IsWorthHandover(Batch({"a"}, CompressionCodec::kZstd), {}));
+  EXPECT_TRUE(IsWorthHandover(Batch({LongText(9'000'000)}, CompressionCodec::kGzip), {}));
+  EXPECT_FALSE(IsWorthHandover(SharedBytes::Copy("no batch"), {}));
+}
+
+TEST(BatchIntake, OnlyAVerifiedCrcIsReportedAsValid) {
+  const SharedBytes batch = Batch({"value"});
+  EXPECT_TRUE(TakeIn(batch, {}).has_valid_crc);
+  EXPECT_FALSE(TakeInQuickly(batch, {})->has_valid_crc);
+  std::string corrupt(batch.view());
+  corrupt[corrupt.find("value")] ^= 1;
+  EXPECT_FALSE(TakeIn(SharedBytes::Copy(corrupt), {}).has_valid_crc);
+  EXPECT_FALSE(TakeIn(SharedBytes::Copy(std::string(batch.view()) + corrupt), {}).has_valid_crc);
+}
+
 }  // namespace
 }  // namespace quorate

@@ -34,7 +34,9 @@ Partition::Partition(std::shared_ptr<PartitionEnv> env, LogName name, ReplicaCon
       seat_(env_, name_, config_, this),
       leading_(env_, id_, seat_, config_, this),
       following_(id_, seat_, shortage_, env_->bugs),
-      appends_(env_->loop, env_->pool,
+      appends_(env_->loop,
+               {env_->validation_pool != nullptr ? env_->validation_pool : env_->pool,
+                env_->validation_pool != nullptr, env_->bugs.append_before_validation},
                [this] {
                  if (env_->alive && !seat_.retired()) ScheduleDrain();
                }),
@@ -129,6 +131,7 @@ void Partition::Apply(const PartitionState& state) {
     TakeRole();
   } else if (!MaybeChangeDisk() && leading_.leads()) {
     leading_.Update(state_);
+    if (new_state) reads_.watches().StirSessions();  // a follower may have left the ISR
   }
 }
 

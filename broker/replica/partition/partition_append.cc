@@ -166,6 +166,7 @@ void Partition::Drain() {
     piece.counts_from_zero = append.request.counts_from_zero;
     if (append.intake.has_value()) {
       piece.batches = append.intake->batch;
+      piece.has_valid_crc = append.intake->has_valid_crc;
       piece.stamp_log_append_time = config_.intake.log_append_time;
       piece.newest_timestamp = append.intake->facts.newest;
     }

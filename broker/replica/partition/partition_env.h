@@ -34,6 +34,7 @@ struct PartitionEnv {
   EventLoop* loop = nullptr;
   BlockingPool* pool = nullptr;
   BlockingPool* read_pool = nullptr;
+  BlockingPool* validation_pool = nullptr;  // may be null
   LogManager* logs = nullptr;
   FetchPurgatory* purgatory = nullptr;
   TimeChecker* times = nullptr;

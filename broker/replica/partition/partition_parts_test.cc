@@ -124,7 +124,7 @@ TEST_F(AckWaitersTest, ThoseOfAFlushHaveNoDeadline) {
 TEST(AppendQueue, KeepsTheOrderWhetherReadOrNot) {
   TestLoop loop;
   TestPool pool(&loop);
-  AppendQueue queue(&loop, &pool, [] {});
+  AppendQueue queue(&loop, {&pool}, [] {});
   for (int i = 0; i < 3; ++i) {
     AppendRequest request;
     request.origin = i == 1 ? AppendOrigin::kClient : AppendOrigin::kCoordinator;

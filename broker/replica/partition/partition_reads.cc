@@ -205,6 +205,12 @@ void PartitionReads::LetRest(const FetchSpec& spec, const FetchPartition& fetch,
                      result->high_watermark == partition_.high_watermark() &&
                      fetch.fetch_offset >=
                          (spec.is_follower() ? log()->end_offset() : partition_.high_watermark());
+  if (result->is_quiet && spec.is_follower()) {
+    // Only a fetch that is admitted tells the leader a follower's position, and lets it join.
+    const LeaderState& leader = *partition_.leader_state();
+    result->is_quiet =
+        leader.InIsr(spec.replica) && leader.ReplicaEnd(spec.replica) == log()->end_offset();
+  }
   if (result->is_quiet && spec.session->Arm(partition_.id()))
     watches_.AddSession(spec.session, partition_.id());
 }

@@ -1,0 +1,62 @@
+#include "node/threads/thread_counts.h"
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/match.h"
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_split.h"
+#include "base/check.h"
+
+namespace quorate {
+namespace {
+
+int LimitByGroup(FileSystem& files, const std::string& group, bool is_v1, int cores) {
+  const std::string text = is_v1 ? files.ReadKernelFile(group + "/cpu.cfs_quota_us") + " " +
+                                       files.ReadKernelFile(group + "/cpu.cfs_period_us")
+                                 : files.ReadKernelFile(group + "/cpu.max");
+  const std::pair<std::string, std::string> words = absl::StrSplit(text, ' ');
+  int64_t quota = 0;
+  int64_t period = 0;
+  if (!absl::SimpleAtoi(words.first, &quota) || !absl::SimpleAtoi(words.second, &period) ||
+      quota <= 0 || period <= 0) {
+    return cores;
+  }
+  return static_cast<int>(std::clamp<int64_t>(quota / period, 1, cores));
+}
+
+}  // namespace
+
+ThreadCounts ThreadCountsFor(const ServerConfig& config, int usable_cores) {
+  QCHECK_GT(usable_cores, 0);
+  if (!config.is_broker) return {};
+  // One data loop cannot keep more than eight threads of a kind busy.
+  const int by_cores = usable_cores <= 3 ? 0 : std::min(usable_cores / 2, 8);
+  const auto count = [&](std::string_view key) {
+    return config.Text(key).empty() ? by_cores : static_cast<int>(config.Int(key));
+  };
+  return {count("quorate.stream.loops"), count("quorate.validation.threads")};
+}
+
+int QuotaCores(FileSystem& files, int cores) {
+  const std::string groups = files.ReadKernelFile("/proc/self/cgroup");
+  for (const absl::string_view line : absl::StrSplit(groups, '\n')) {
+    // id:controllers:path, without controllers in cgroup v2.
+    const std::vector<std::string> fields = absl::StrSplit(line, absl::MaxSplits(':', 2));
+    if (fields.size() != 3) continue;
+    const bool is_v1 = !fields[1].empty();
+    if (is_v1 && !absl::StrContains("," + fields[1] + ",", ",cpu,")) continue;
+    const std::string mount = is_v1 ? "/sys/fs/cgroup/cpu" : "/sys/fs/cgroup";
+    // A container may have its own group mounted as the root.
+    for (std::string path = fields[2];; path.resize(path.rfind('/'))) {
+      cores = LimitByGroup(files, mount + path, is_v1, cores);
+      if (!absl::StrContains(path, '/')) break;
+    }
+  }
+  return cores;
+}
+
+}  // namespace quorate

@@ -1,0 +1,28 @@
+// node/threads/thread_counts.h
+//
+// How many threads assist a broker's data loop.
+//
+// Pure, except that QuotaCores reads files.
+#pragma once
+
+#include <string>
+
+#include "base/file_system.h"
+#include "node/config/server_config.h"
+
+namespace quorate {
+
+// With 0, the data loop does that work itself.
+struct ThreadCounts {
+  int stream_loops = 0;
+  int validation_threads = 0;
+};
+
+// Applies quorate.stream.loops and quorate.validation.threads. REQUIRES: usable_cores > 0.
+ThreadCounts ThreadCountsFor(const ServerConfig& config, int usable_cores);
+
+// The lowest CPU quota of this process's cgroup and its parents, in whole cores and at least 1, or
+// `cores` if that is lower.
+int QuotaCores(FileSystem& files, int cores);
+
+}  // namespace quorate
