@@ -125,6 +125,9 @@ absl::Status Log::Load(const LogOpenOptions& options) {
 absl::Status Log::FlushRecovered(const Scan& scan) {
   directories_to_sync_.push_back(ParentOf(directory_));
   directories_to_sync_.push_back(directory_);
+  // An equal checkpoint was synced before it got its name, and the flush syncs that name.
+  if (file_system_->ReadFile(PathOf(kEpochCheckpointName)).value_or("") == epochs_->Serialize())
+    epochs_written_ = epochs_->version();
   // Made before the flush, which keeps its name.
   IgnoreError(flush_mark_.Open(), "the next flush tries again");
   if (const absl::Status flushed = Flush(); !flushed.ok()) {

@@ -290,6 +290,19 @@ TEST_F(LogRecoveryTest, EpochsAreRebuiltFromTheBatches) {  // scenarios A8, G13
   }
 }
 
+TEST_F(LogRecoveryTest, EpochCheckpointIsRewrittenOnlyIfItDiffers) {
+  const std::string path = "data/t-0/leader-epoch-checkpoint";
+  Append(2, 1);
+  log_->AssignEpoch(LeaderEpoch(5));
+  ASSERT_TRUE(log_->Flush().ok());
+  ASSERT_TRUE(Open(false, 2).ok());
+  EXPECT_EQ(*files_.ReadFile(path), "0\n1\n1 0\n");
+  const auto before = files_.Open(path, OpenMode::kWrite);
+  ASSERT_TRUE(Open(false, 2).ok());
+  ASSERT_TRUE((*before)->Truncate(0).ok());
+  EXPECT_EQ(*files_.ReadFile(path), "") << "the path must still name the same file";
+}
+
 // Its loss must not pass for retention, whose word followers take.
 TEST_F(LogRecoveryTest, AFirstSegmentThatIsGoneSoonAfterItWasSealedIsDamage) {
   Append(2);

@@ -176,7 +176,8 @@ void Partition::BecomeLeader() {
   leading_.Begin(state_);
   FAILPOINT("broker.becomes_leader");
   env_->events->OnBecomeLeader(this);
-  if (seat_.MustFlush(log()->end_offset())) seat_.Flush();
+  // The epoch alone needs no flush: recovery drops one that has no records.
+  if (seat_.held_end() < log()->end_offset()) seat_.Flush();
   leading_.AdvanceHighWatermark();
   leading_.OnIsrChanged();
   reads_.watches().WakeAll();
