@@ -5,14 +5,18 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/posix/scheduling.h"
 
 namespace quorate {
 
-PosixBlockingPool::PosixBlockingPool(int threads, std::string name) {
+PosixBlockingPool::PosixBlockingPool(int threads, std::string name, Priority priority) {
   QCHECK_GT(threads, 0);
   threads_.reserve(static_cast<size_t>(threads));
   for (int i = 0; i < threads; ++i) {
-    threads_.emplace_back([this] { Work(); });
+    threads_.emplace_back([this, priority] {
+      if (priority == Priority::kLow) LowerThreadPriority();
+      Work();
+    });
     pthread_setname_np(threads_.back().native_handle(), name.substr(0, 15).c_str());
   }
 }

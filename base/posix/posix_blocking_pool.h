@@ -15,8 +15,10 @@ namespace quorate {
 // roots only; destroy it before the loops that its work posts to. Thread-safe.
 class PosixBlockingPool final : public BlockingPool {
  public:
+  enum class Priority { kNormal, kLow };
+
   // REQUIRES: threads > 0. `name` shows in top and gdb (first 15 characters).
-  PosixBlockingPool(int threads, std::string name);
+  PosixBlockingPool(int threads, std::string name, Priority priority = Priority::kNormal);
   // Runs all queued work, also what that work queues, then joins the threads.
   // BLOCKS: as long as the work does.
   ~PosixBlockingPool() override;

@@ -32,7 +32,7 @@ TEST(ThreadCountsTest, FollowTheCoresUnlessTheyAreSet) {
 }
 
 int CoresOf16With(const std::string& groups, const std::map<std::string, std::string>& quotas) {
-  testing::MemoryFileSystem files;
+  MemoryFileSystem files;
   const auto write = [&files](const std::string& path, const std::string& text) {
     EXPECT_TRUE(files.CreateDirectories(path.substr(0, path.rfind('/'))).ok());
     EXPECT_TRUE(files.WriteFileAtomically(path, text + "\n").ok());
