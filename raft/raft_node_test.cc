@@ -598,6 +598,9 @@ TEST(RaftNode, ANodeStartsAndFollowsWhileItsDiskIsFull) {  // G4: a restart work
   for (const char* record : {"a", "b"}) ASSERT_TRUE(cluster.Propose(1, {record}).ok());
   ASSERT_TRUE(cluster.WaitForAll());
   cluster.Kill(2);
+  // Gives the recovery something to write.
+  ASSERT_TRUE(
+      cluster.node(2).files.Remove("/meta/__cluster_metadata-0/leader-epoch-checkpoint").ok());
   bool full = true;
   cluster.node(2).files.set_hook([&full](MemoryFileSystem::Op op, const std::string& path) {
     const bool needs_space = op == MemoryFileSystem::Op::kOpenNew ||

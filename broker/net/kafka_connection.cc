@@ -247,6 +247,8 @@ void KafkaConnection::ArmTimer() {
     wait = std::min(wait, limits_.max_frame_stall);
   }
   const MonoTime now = loop_->Now();
+  // The limits count from the last progress; a connection that is past them waits for us.
+  if (now - last_progress_ < wait) wait -= now - last_progress_;
   if (is_stranger()) {
     wait = std::min(wait, std::max(limits_.max_stranger - (now - begun_), Micros(0)));
   }

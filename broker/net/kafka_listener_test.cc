@@ -431,6 +431,24 @@ TEST_F(KafkaListenerTest, StrangersKeepNobodyOut) {
   EXPECT_TRUE(third.stream->server_closed) << "all others are at work";
 }
 
+TEST_F(KafkaListenerTest, IdleAndStallTimeoutsCountFromTheLastByte) {
+  for (const auto limit : {&ConnectionLimits::max_idle, &ConnectionLimits::max_frame_stall}) {
+    ListenerOptions options;
+    options.limits.*limit = Millis(100);
+    listener.reset();
+    StartListener(options);
+    auto client = Connect();
+    client.Write(Frame("abc").substr(0, 5));
+    loop.Advance(Millis(10));
+    client.Write("b");
+    loop.RunPosted();
+    loop.Advance(Millis(99));
+    EXPECT_FALSE(client.stream->server_closed);
+    loop.Advance(Millis(2));
+    EXPECT_TRUE(client.stream->server_closed);
+  }
+}
+
 TEST_F(KafkaListenerTest, AMutedConnectionHoldsFramesBackAndIsNotIdle) {
   ListenerOptions options;
   options.limits.max_idle = options.limits.max_frame_stall = Millis(100);

@@ -103,6 +103,7 @@ class ReplicaServer {
     spec.min_bytes = request->min_bytes;
     spec.max_bytes = request->max_bytes;
     spec.partitions = context->partitions;
+    spec.session = context->others;
     const auto answer = [this, id = peer->id, context,
                          correlation = header->correlation_id](FetchResult result) {
       sessions_.Finish(*context, &result);
