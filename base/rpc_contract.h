@@ -142,7 +142,7 @@ TYPED_TEST_P(RpcContract, ACallCarriesRequestAndResponse) {
 TYPED_TEST_P(RpcContract, HandlerAndDoneRunOnTheirLoops) {
   this->StartServer();
   EXPECT_TRUE(this->Call("Test.Echo", "x").ok());
-  EXPECT_TRUE(this->echo_on_loop_);
+  this->OnServer([this] { EXPECT_TRUE(this->echo_on_loop_); });
   EXPECT_TRUE(this->done_on_loop_);
 }
 
@@ -201,7 +201,7 @@ TYPED_TEST_P(RpcContract, AParkedCallMayBeAnsweredLater) {
   typename TestFixture::Result result;
   this->Park(&result);
   this->world_.Settle(this->world_.client_loop());
-  EXPECT_FALSE(result.has_value());
+  this->OnClient([&] { EXPECT_FALSE(result.has_value()); });
   this->OnServer([this] {
     EXPECT_EQ(this->parked_[0]->request(), "park");
     this->parked_[0]->Reply("at last");
