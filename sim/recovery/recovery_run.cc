@@ -56,7 +56,8 @@ class Disasters {
   void ChangeMetadata(const std::string& topic);
   void CheckEpochsAreAbove(const MetadataImage& lost);
   // Starts `victim`, rescues another controller from the current metadata, and stops `victim`.
-  void RescueWhileOnWrongDisk(SimNode& victim);
+  // Returns whether that disk has caught up and become the only in-sync replica of a partition.
+  bool RescueWhileOnWrongDisk(SimNode& victim);
 
   RecoveryCluster& cluster_;
   SimOperator operator_;
@@ -279,12 +280,15 @@ void Disasters::Restore() {
   cluster_.Write();
 }
 
-void Disasters::RescueWhileOnWrongDisk(SimNode& victim) {
+bool Disasters::RescueWhileOnWrongDisk(SimNode& victim) {
   const Nodes others = Running();
   victim.Start();
   cluster_.AwaitBrokers();
   cluster_.RunFor(std::chrono::seconds(3));  // until every node knows that the disk is wrong
-  if (!cluster_.verdict().ok()) return Crash(victim);
+  if (!cluster_.verdict().ok()) {
+    Crash(victim);
+    return false;
+  }
   if (only_voter_ == nullptr) only_voter_ = *std::ranges::find_if(others, &SimNode::is_controller);
   for (SimNode* const node : cluster_.nodes()) {
     if (node->is_controller()) Crash(*node);
@@ -298,7 +302,14 @@ void Disasters::RescueWhileOnWrongDisk(SimNode& victim) {
   cluster_.AwaitBrokers();
   operator_.ResumeCleanup();
   cluster_.RunFor(std::chrono::seconds(5));  // for the elections that are possible
+  bool leads_alone = false;
+  for (const auto& [id, topic] : cluster_.image().topics()) {
+    for (const auto& [index, state] : topic.partitions)
+      leads_alone |=
+          state.leader == victim.id() && state.isr.size() == 1 && state.replicas.size() > 1;
+  }
   Stop(victim);
+  return leads_alone;
 }
 
 // A broker starts on an old or incomplete copy of its disk, and then on the right one.
@@ -328,9 +339,13 @@ void Disasters::WrongDisk() {
     cluster_.RunFor(Millis(random_.Between(0, 2000)));
     Stop(victim);
   }
-  if (random_.Chance(0.3)) RescueWhileOnWrongDisk(victim);
+  const bool loses_last_replica = random_.Chance(0.3) && RescueWhileOnWrongDisk(victim);
   cluster_.Note("right disk back", victim.host());
   victim.disk().Replace(SimNode::kDirectory, right);
+  if (!loses_last_replica) return;
+  // The swap has removed the only in-sync copy, so its partition rightly waits for an operator.
+  victim.Start();
+  ElectUncleanly();
 }
 
 }  // namespace
