@@ -21,7 +21,7 @@ namespace {
 
 // A turn of one connection moves at most this much each way before others get theirs.
 constexpr size_t kReadBytesPerTurn = 256 << 10;
-constexpr size_t kWriteBytesPerTurn = 256 << 10;
+constexpr size_t kWriteBytesPerTurn = 1 << 20;
 // For files without a descriptor.
 constexpr size_t kCopyBytes = 64 << 10;
 // A slice of a file up to this size is copied, and leaves in one call with its neighbours; sendfile
