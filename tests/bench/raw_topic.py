@@ -27,21 +27,21 @@ class RawTopic:
 
     def __init__(self, cluster: Any, partitions: int, leaders: tuple[int, ...] = ()) -> None:
         self._cluster = cluster
-        self._name = f"raw-{next(_SERIALS)}"
+        self.name = f"raw-{next(_SERIALS)}"
         nodes = len(cluster.nodes)
         self._admin = [common.program("produce_load"), f"--bootstrap={cluster.bootstrap}",
-                       f"--topic={self._name}"]
+                       f"--topic={self.name}"]
         configs = [f"min.insync.replicas={min(nodes, 2)}", "file.delete.delay.ms=100",
                    *(["quorate.durability=os"] if cluster.name == "quorate" else [])]
         common.run_json([*self._admin, "--do=create", f"--partitions={partitions}",
                          f"--replication={nodes}", *(f"--config={one}" for one in configs)])
-        common.kafka_wire.wait_leaders(cluster.addresses, self._name, partitions, 30)
-        topics = common.kafka_wire.metadata(cluster.addresses[0], [self._name]).topics
-        _, led_by = topics[self._name]
+        common.kafka_wire.wait_leaders(cluster.addresses, self.name, partitions, 30)
+        topics = common.kafka_wire.metadata(cluster.addresses[0], [self.name]).topics
+        _, led_by = topics[self.name]
         ports = [0 if leaders and led_by[n] not in leaders else cluster.nodes[led_by[n] - 1].port
                  for n in range(partitions)]
         self._load = [*(["taskset", "-c", "1"] if cluster.cpus else []), common.program("raw_load"),
-                      f"--topic={self._name}", f"--acks={-1 if nodes > 1 else 1}"]
+                      f"--topic={self.name}", f"--acks={-1 if nodes > 1 else 1}"]
         self._leaders = [f"--leader={port}" for port in ports]
 
     def __enter__(self) -> "RawTopic":
@@ -71,7 +71,7 @@ class RawTopic:
 
     def forget_pages(self) -> None:
         """Of partition 0 on the first broker, with its indexes."""
-        for path in self._cluster.nodes[0].data_dir.glob(f"{self._name}-0/0*"):
+        for path in self._cluster.nodes[0].data_dir.glob(f"{self.name}-0/0*"):
             with contextlib.suppress(FileNotFoundError), path.open("rb") as file:
                 os.fsync(file.fileno())
                 os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
@@ -92,8 +92,8 @@ def cores_awake() -> Iterator[None]:
         yield
 
 
-def options_of(about: str | None, rows: Iterable[str]) -> argparse.Namespace:
-    """Its `rows` are empty if none were named."""
+def options_of(about: str | None, rows: Iterable[str], **numbers: int) -> argparse.Namespace:
+    """Its `rows` are empty if none were named. `numbers`: more options, with their defaults."""
     parser = argparse.ArgumentParser(description=about)
     parser.add_argument("--quorate", required=True, type=os.path.abspath)
     parser.add_argument("--pairs", type=int, default=5)
@@ -104,6 +104,8 @@ def options_of(about: str | None, rows: Iterable[str]) -> argparse.Namespace:
     parser.add_argument("--threads", type=int,
                         help="stream loops and validation threads of --quorate, but not of --old")
     parser.add_argument("--unpinned", action="store_true", help="broker and client share all cores")
+    for name, default in numbers.items():
+        parser.add_argument(f"--{name}", type=int, default=default)
     options = parser.parse_args()
     if unknown := set(options.rows) - set(rows):
         parser.error(f"no row {', '.join(unknown)}; there are {', '.join(rows)}")
