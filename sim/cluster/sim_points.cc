@@ -45,7 +45,7 @@ bool SimPoints::Fires(const FaultPoint& point, double p) {
   const Process* const process = world_.current();
   if (stopped_ || process == nullptr || !process->alive()) return false;
   State& state = StateOf(point);
-  if (!state.on || !random_.Chance(p * rate_)) return false;
+  if (!state.on || !random_.Chance(p * rate_) || suspended.contains(point.name)) return false;
   ++state.count;
   return true;
 }
@@ -53,6 +53,7 @@ bool SimPoints::Fires(const FaultPoint& point, double p) {
 void SimPoints::Reached(const FaultPoint& point) {
   const Process* const process = world_.current();
   if (process == nullptr || !process->alive()) return;
+  if (on_reached) on_reached(point, *process);
   const bool first = states_[point.number].count++ == 0;
   if (first && first_ != nullptr && !stopped_) first_(std::string(point.name), *process);
   if (!armed() || armed_.name != point.name || --armed_.skip >= 0) return;

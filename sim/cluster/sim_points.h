@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -49,6 +50,10 @@ class SimPoints final : public FaultDecider {
   // `trap` meets who comes first, in this run, to a failpoint.
   void ArmFirst(Trap trap) { first_ = std::move(trap); }
 
+  // BUGGIFY points that do not fire for now.
+  std::set<std::string_view> suspended;
+  // Called at every failpoint; may be empty.
+  std::function<void(const FaultPoint&, const Process&)> on_reached;
   // Failpoints that were reached in this run, by name in order.
   std::vector<std::string> reached() const;
   // How often each point fired (BUGGIFY), or was reached (FAILPOINT), by name; all points.

@@ -99,6 +99,14 @@ void RecoveryCluster::OnAck(const PartitionName& partition, const RecordName& re
   ++acked_;
 }
 
+void RecoveryCluster::SetSessionFaults(bool happen) {
+  LinkBehaviour behaviour = scenario_.links;
+  if (!happen) behaviour.reset = 0;
+  links_.set_behaviour(behaviour);
+  points_.suspended = {"broker.drop_session", "broker.heartbeat_late"};
+  if (happen) points_.suspended.clear();
+}
+
 void RecoveryCluster::RunFor(Micros time) {
   if (verdict_.ok()) world_.RunUntil(world_.now() + time);
 }

@@ -32,6 +32,9 @@ class RecoveryCluster final : private History {
   void Write();
   void StopProducers();
 
+  // Turns off or on the random faults that can fence a running broker.
+  void SetSessionFaults(bool happen);
+
   void RunFor(Micros time);
   // A violation if `missing` does not become empty in time.
   void Await(const std::function<std::string()>& missing);

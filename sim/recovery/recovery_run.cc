@@ -102,6 +102,8 @@ void Disasters::Stop(SimNode& node) {
 }
 
 void Disasters::ElectUncleanly() {
+  // The checker expects every running replica to take part, and a fenced one cannot.
+  cluster_.SetSessionFaults(false);
   cluster_.AwaitBrokers();
   cluster_.OnRecovery(cluster_.image(), Running());
   operator_.AllowUncleanElections(true);
@@ -123,6 +125,7 @@ void Disasters::ElectUncleanly() {
     return "";
   });
   operator_.AllowUncleanElections(false);
+  cluster_.SetSessionFaults(true);
   cluster_.Write();
 }
 
