@@ -1,8 +1,8 @@
 #include "base/edit_distance.h"
 
-#include <string>
+#include <gtest/gtest.h>
 
-#include "gtest/gtest.h"
+#include <string>
 
 namespace quorate {
 namespace {

@@ -3,6 +3,8 @@
 // The suite that every EventLoop passes.
 #pragma once
 
+#include <gtest/gtest.h>
+
 #include <algorithm>
 #include <memory>
 #include <utility>
@@ -10,7 +12,6 @@
 
 #include "base/contract_world.h"
 #include "base/event_loop.h"
-#include "gtest/gtest.h"
 
 namespace quorate {
 

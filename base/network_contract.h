@@ -3,6 +3,8 @@
 // The suite that every Network passes.
 #pragma once
 
+#include <gtest/gtest.h>
+
 #include <memory>
 #include <optional>
 #include <string>
@@ -12,7 +14,6 @@
 #include "base/contract_world.h"
 #include "base/file_system.h"
 #include "base/network.h"
-#include "gtest/gtest.h"
 
 namespace quorate {
 

@@ -1,5 +1,7 @@
 #include "base/persistent_map.h"
 
+#include <gtest/gtest.h>
+
 #include <cmath>
 #include <map>
 #include <string>
@@ -7,7 +9,6 @@
 #include <vector>
 
 #include "base/random.h"
-#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -3,6 +3,8 @@
 // The suite that every pair of RpcServer and RpcClient passes.
 #pragma once
 
+#include <gtest/gtest.h>
+
 #include <memory>
 #include <optional>
 #include <set>
@@ -13,7 +15,6 @@
 #include "base/contract_world.h"
 #include "base/event_loop.h"
 #include "base/rpc.h"
-#include "gtest/gtest.h"
 
 namespace quorate {
 

@@ -1,9 +1,10 @@
 #include "base/uuid.h"
 
+#include <gtest/gtest.h>
+
 #include <vector>
 
 #include "base/random.h"
-#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

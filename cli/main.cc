@@ -30,6 +30,7 @@ int Run(const std::vector<std::string>& words) {
   RegisterClusterCommands(root);
   RegisterMoveCommands(root);
   RegisterUpgradeCommands(root);
+  RegisterBackupCommands(root);
   RegisterTransactionCommands(root);
   RegisterQuorumCommand(root);
   RegisterMetadataCommands(root);
@@ -47,11 +48,30 @@ int Run(const std::vector<std::string>& words) {
   RegisterKafkaAcls(root);
   RegisterKafkaReassign(root);
   // The commands that remove or grant.
-  for (const char* path :
-       {"acl suggest", "user set", "user delete", "user disconnect", "security init", "topic trim",
-        "topic restore", "why client", "why group", "cluster down", "transaction abort-hanging",
-        "quorum remove-voter", "quota set", "quota unset", "token create", "token renew",
-        "token expire", "kafka-acls", "kafka-reassign-partitions"}) {
+  for (const char* path : {"acl suggest",
+                           "user set",
+                           "user delete",
+                           "user disconnect",
+                           "security init",
+                           "topic trim",
+                           "topic restore",
+                           "why client",
+                           "why group",
+                           "cluster down",
+                           "transaction abort-hanging",
+                           "quorum remove-voter",
+                           "quota set",
+                           "quota unset",
+                           "token create",
+                           "token renew",
+                           "token expire",
+                           "backup create",
+                           "backup list",
+                           "backup show",
+                           "backup verify",
+                           "backup prune",
+                           "kafka-acls",
+                           "kafka-reassign-partitions"}) {
     line.RejectEmptyValues(path);
   }
   for (const char* path : {"acl add", "acl remove"}) line.RejectEmptyValues(path, {"--host"});

@@ -35,6 +35,7 @@ namespace {
 using nlohmann::json;
 
 constexpr int kReadyTimeoutMs = 30'000;
+constexpr int kRestoredTimeoutMs = 120'000;
 constexpr int kStopTimeoutMs = 15'000;
 constexpr int kEndTimeoutMs = 20'000;
 constexpr int kSuperviseMs = 20;
@@ -122,13 +123,13 @@ absl::StatusOr<Kept> Prepare(const KeepOptions& options, const std::string& regi
                              FileSystem& files, Random& random) {
   Kept kept;
   Q_ASSIGN_OR_RETURN(kept.directory,
-                     ClusterDirectory::Make(options.directory,
-                                            options.in_memory ? kMemory : TemporaryBase(), files));
+                     ClusterDirectory::Make(options.directory, TemporaryBaseOf(options), files));
   LocalClusterOptions of_cluster;
   of_cluster.binary = options.binary;
   of_cluster.directory = kept.directory->path();
   of_cluster.chaos = options.start_proxy != nullptr;
   of_cluster.secure = options.secure;
+  of_cluster.restore = options.restore;
   Q_ASSIGN_OR_RETURN(of_cluster.nodes,
                      LocalCluster::NodesFor(files, options.directory, options.nodes));
   const int64_t first = random.Between(0, kSlots - 1);
@@ -170,7 +171,9 @@ absl::Status Keep(const KeepOptions& options, const std::string& registry,
   PosixRandom random;
   Q_ASSIGN_OR_RETURN(Kept kept, Prepare(options, registry, files, random));
   Q_RETURN_IF_ERROR(kept.cluster->Start());
-  Q_RETURN_IF_ERROR(WaitUntilReady(*kept.cluster, signals, kReadyTimeoutMs));
+  const bool is_restored = options.restore != nullptr;
+  Q_RETURN_IF_ERROR(WaitUntilReady(
+      *kept.cluster, signals, is_restored ? kRestoredTimeoutMs : kReadyTimeoutMs, is_restored));
   std::unique_ptr<ClusterProxy> chaos;
   if (options.start_proxy != nullptr) {
     const uint64_t seed = options.chaos_seed != 0 ? options.chaos_seed : random.Next();
@@ -220,6 +223,10 @@ absl::Status Keep(const KeepOptions& options, const std::string& registry,
 }
 
 }  // namespace
+
+std::string TemporaryBaseOf(const KeepOptions& options) {
+  return options.in_memory ? kMemory : TemporaryBase();
+}
 
 absl::StatusOr<KeptCluster> StartKeptCluster(const KeepOptions& options) {
   if (options.in_memory && access(kMemory, W_OK) != 0) {

@@ -13,6 +13,7 @@
 #include <sys/types.h>
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -60,7 +61,11 @@ struct KeepOptions {
   uint64_t chaos_seed = 0;            // of its rules with a share; 0: any
   int nodes = 0;                      // 0: as many as the directory holds, else 3
   pid_t owner = 0;                    // the cluster ends with this process; 0: with EndKeptCluster
+  std::function<absl::Status(const LocalCluster&)> restore;  // see LocalClusterOptions
 };
+
+// Where the cluster's directory is created if none is named.
+std::string TemporaryBaseOf(const KeepOptions& options);
 
 // Returns once all nodes serve. ERRORS: as LocalCluster, WaitUntilReady; kNotFound if the owner has
 // ended.

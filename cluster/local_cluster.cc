@@ -180,6 +180,7 @@ absl::Status LocalCluster::Prepare(Random& random) {
   }
   if (!lock.ok()) return lock.status();
   lock_ = *std::move(lock);
+  if (options_.restore) Q_RETURN_IF_ERROR(options_.restore(*this));
   options_.secure |= files_.Exists(security_folder() + "/authority");
   if (options_.secure) Q_RETURN_IF_ERROR(MakeCertificates());
   for (LocalNode& node : nodes_) {

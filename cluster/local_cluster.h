@@ -7,6 +7,7 @@
 #pragma once
 
 #include <chrono>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -24,6 +25,8 @@
 
 namespace quorate {
 
+class LocalCluster;
+
 struct LocalClusterOptions {
   std::string binary;     // path of the quorate binary
   std::string directory;  // holds node-1/ ... ; made if missing, found again if there
@@ -35,6 +38,8 @@ struct LocalClusterOptions {
   // `chaos` clients log in with passwords, which pass a proxy, and have the rights of their ACLs;
   // the first user has all.
   bool secure = false;
+  // If set, it fills and formats the nodes' empty directories.
+  std::function<absl::Status(const LocalCluster&)> restore = nullptr;
 };
 
 // A node of the local cluster, ids from 1.

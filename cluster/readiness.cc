@@ -16,10 +16,20 @@ constexpr int kProbeTimeoutMs = 1000;
 constexpr int kPauseMs = 5;
 
 // OK if `node` answers and sees `expected` brokers.
-absl::Status Probe(const ClusterAccess& access, const LocalNode& node, size_t expected) {
+absl::Status Probe(const ClusterAccess& access, const LocalNode& node, size_t expected,
+                   bool awaits_replicas) {
   Q_ASSIGN_OR_RETURN(const auto client,
                      AdminClient::Connect(access.At(node.client.ToString()), kProbeTimeoutMs));
-  Q_ASSIGN_OR_RETURN(const auto response, MetadataOf(*client, {}));
+  Q_ASSIGN_OR_RETURN(const auto response,
+                     awaits_replicas ? MetadataOfAll(*client) : MetadataOf(*client, {}));
+  for (const auto& topic : response.topics) {
+    for (const auto& partition : topic.partitions) {
+      if (partition.leader_id >= 0 && partition.isr_nodes.size() == partition.replica_nodes.size())
+        continue;
+      return absl::UnavailableError(absl::StrFormat("%s-%d is not in sync", topic.name.value_or(""),
+                                                    partition.partition_index));
+    }
+  }
   if (response.brokers.size() < expected) {
     return absl::UnavailableError(absl::StrFormat("node %d sees %d of %d brokers", node.id.value(),
                                                   response.brokers.size(), expected));
@@ -29,7 +39,8 @@ absl::Status Probe(const ClusterAccess& access, const LocalNode& node, size_t ex
 
 }  // namespace
 
-absl::Status WaitUntilReady(LocalCluster& cluster, StopSignal& signals, int timeout_ms) {
+absl::Status WaitUntilReady(LocalCluster& cluster, StopSignal& signals, int timeout_ms,
+                            bool awaits_replicas) {
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(timeout_ms);
   Q_ASSIGN_OR_RETURN(const ClusterAccess access, cluster.access());
   size_t ready = 0;
@@ -41,7 +52,7 @@ absl::Status WaitUntilReady(LocalCluster& cluster, StopSignal& signals, int time
       event_before = event;
     }
     if (!cluster.alive()) return absl::UnavailableError("all nodes are down; " + event_before);
-    last = Probe(access, cluster.nodes()[ready], cluster.nodes().size());
+    last = Probe(access, cluster.nodes()[ready], cluster.nodes().size(), awaits_replicas);
     if (last.ok()) {
       ++ready;
       continue;
@@ -50,7 +61,8 @@ absl::Status WaitUntilReady(LocalCluster& cluster, StopSignal& signals, int time
       return absl::DeadlineExceededError(
           absl::StrFormat("not ready within %d ms: %s", timeout_ms, std::string(last.message())));
     }
-    if (signals.Wait(kPauseMs)) return absl::CancelledError("stopped by a signal");
+    if (signals.Wait(awaits_replicas ? 10 * kPauseMs : kPauseMs))
+      return absl::CancelledError("stopped by a signal");
   }
   return absl::OkStatus();
 }

@@ -8,8 +8,10 @@
 namespace quorate {
 
 // Waits until every node answers Metadata and lists every node, supervising meanwhile.
+// With `awaits_replicas`, every node must also see all replicas in sync.
 // ERRORS: kDeadlineExceeded saying what is missing; kUnavailable if all nodes stay down;
 // kCancelled after a signal.
-absl::Status WaitUntilReady(LocalCluster& cluster, StopSignal& signals, int timeout_ms);
+absl::Status WaitUntilReady(LocalCluster& cluster, StopSignal& signals, int timeout_ms,
+                            bool awaits_replicas = false);
 
 }  // namespace quorate

@@ -1,9 +1,10 @@
 #include "console/cluster_health.h"
 
+#include <gtest/gtest.h>
+
 #include <string>
 #include <vector>
 
-#include "gtest/gtest.h"
 #include "metadata/image_loader.h"
 #include "metadata/testing/records.h"
 

@@ -1,5 +1,7 @@
 #include "controller/balance.h"
 
+#include <gtest/gtest.h>
+
 #include <algorithm>
 #include <map>
 #include <set>
@@ -7,7 +9,6 @@
 #include <vector>
 
 #include "base/random.h"
-#include "gtest/gtest.h"
 #include "metadata/testing/records.h"
 #include "proto/quorate/metadata.pb.h"
 

@@ -1,6 +1,7 @@
 // Registration, sessions, leases, fencing, controlled shutdown.
+#include <gtest/gtest.h>
+
 #include "controller/testing/controller_harness.h"
-#include "gtest/gtest.h"
 #include "metadata/testing/records.h"
 #include "proto/kafka/error.h"
 

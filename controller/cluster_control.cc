@@ -1,6 +1,7 @@
 #include "controller/cluster_control.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <vector>
 
@@ -9,6 +10,7 @@
 #include "controller/deleted_topics_control.h"
 #include "controller/directory_choice.h"
 #include "controller/level_gate.h"
+#include "metadata/restored_broker.h"
 #include "proto/kafka/status_to_error.h"
 #include "proto/quorate/controller.pb.h"
 
@@ -38,6 +40,26 @@ absl::Status CheckRegistration(const pb::RegisterBrokerRequest& request) {
     if (id.size() != 16) return invalid("a log directory id is no id");
   }
   return absl::OkStatus();
+}
+
+absl::Status CheckRestoredDirectories(const BrokerImage* old,
+                                      const pb::RegisterBrokerRequest& request, LogIndex now) {
+  if (old == nullptr || !AwaitsRestoredBroker(*old)) return absl::OkStatus();
+  // A rescue may have forgotten that the broker has joined, and elects by the logs in any case.
+  const auto was_used = [](const auto& state) { return !state.noted_by().empty(); };
+  if (RescuesBefore(now) > 0 && std::ranges::any_of(request.directory_states(), was_used))
+    return absl::OkStatus();
+  std::map<std::string, size_t> marks;
+  for (const auto& state : request.directory_states()) ++marks[state.noted_by()];
+  for (const auto& [mark, count] : marks) {
+    if (mark == RestoredDirectoryMark(*old, count).ToBytes()) return absl::OkStatus();
+  }
+  return KafkaStatus(KafkaError::kInconsistentClusterId,
+                     "this cluster was restored, and the broker lacks its part of that restore. "
+                     "Check that log.dirs has all its directories, with their hidden files. If the "
+                     "broker has run since the restore, the controllers have lost metadata: keep "
+                     "its files, and rescue the quorum. Otherwise restore it into empty "
+                     "directories, with the same --backup id and options as the other nodes");
 }
 
 // The process still has every log directory that it had.
@@ -196,6 +218,8 @@ absl::StatusOr<BrokerEpoch> ClusterControl::Register(const pb::RegisterBrokerReq
   Q_RETURN_IF_ERROR(CheckFollows(request.metadata_level(), changes->image()));
   const NodeId id(request.caller().broker_id());
   Q_RETURN_IF_ERROR(CheckSavesDiverged(id, request.metadata_level(), changes->image()));
+  Q_RETURN_IF_ERROR(
+      CheckRestoredDirectories(changes->image().FindBroker(id), request, changes->next_index()));
   // Its epoch would be an index that it has applied already, from another history.
   if (LogIndex(request.applied_index()) > changes->next_index()) {
     return KafkaStatus(

@@ -1,8 +1,9 @@
 #include "controller/election.h"
 
+#include <gtest/gtest.h>
+
 #include <set>
 
-#include "gtest/gtest.h"
 #include "metadata/partition_health.h"
 #include "metadata/testing/records.h"
 #include "proto/quorate/metadata.pb.h"

@@ -1,5 +1,7 @@
 #include "controller/move_control.h"
 
+#include <gtest/gtest.h>
+
 #include <chrono>
 #include <optional>
 #include <string>
@@ -7,7 +9,6 @@
 
 #include "controller/balance.h"
 #include "controller/testing/controller_harness.h"
-#include "gtest/gtest.h"
 #include "metadata/deleted_topics.h"
 #include "metadata/drains.h"
 #include "metadata/kinds.h"

@@ -1,8 +1,8 @@
 #include "controller/producer_ids.h"
 
-#include <cstdlib>
+#include <gtest/gtest.h>
 
-#include "gtest/gtest.h"
+#include <cstdlib>
 
 namespace quorate {
 namespace {

@@ -149,6 +149,9 @@ void QuorumController::KeepTime() {
         "the clocks went on by %d s at once: a clock was wrong or set right, or all nodes stood "
         "still",
         (next->time - from) / 1000);
+    if (IsTimeStopped(committed()))
+      reason = absl::StrFormat("the cluster was restored from its state of %d s ago",
+                               (next->time - from) / 1000);
     LOG(WARNING) << reason << "; nothing gets older by that";
   }
   CommitOwn(std::move(changes), "cluster-time", reason);

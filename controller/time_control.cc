@@ -105,6 +105,7 @@ std::optional<ClusterEra> TimeControl::Judge(const MetadataImage& committed) {
     const Millis unnoted = running ? Millis(0) : kNoted;  // it may have run on for that long
     right = Within(shown, from - kFollowed.count(), from + (kFollowed + unnoted).count());
   }
+  if (!running && IsTimeStopped(committed)) right.clear();
   const WallMillis middle = MiddleOf(shown, from);
   // Clocks that are far from each other too do not outvote the running time.
   const int64_t spread = std::max<int64_t>(kFollowed.count(), std::abs(middle - from) / 10);

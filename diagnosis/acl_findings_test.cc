@@ -1,6 +1,7 @@
 #include "diagnosis/acl_findings.h"
 
-#include "gtest/gtest.h"
+#include <gtest/gtest.h>
+
 #include "metadata/acls.h"
 #include "metadata/features.h"
 #include "metadata/kinds.h"

@@ -18,6 +18,7 @@
 #include "metadata/drains.h"
 #include "metadata/partition_health.h"
 #include "metadata/partition_recovery.h"
+#include "metadata/restored_broker.h"
 
 namespace quorate {
 namespace {
@@ -275,6 +276,13 @@ WhyFindings BrokerFindings(const Troubles& troubles) {
       finding.next =
           "start it again, with the version that made the rescue or a later one; if it runs, and "
           "followed an earlier rescue that is lost, stop all nodes and rescue the controller again";
+    }
+    if (registered != nullptr && AwaitsRestoredBroker(*registered)) {
+      finding.what =
+          absl::StrFormat("broker %d has not joined since the restore", broker.broker.value());
+      finding.next =
+          "start it; if it was never restored, use the same --backup id and options as on the "
+          "other nodes";
     }
     if (diverged.contains(broker.broker)) {
       finding.next = absl::StrFormat(

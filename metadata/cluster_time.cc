@@ -18,6 +18,11 @@ ClusterEra ClusterEraOf(const MetadataImage& image) {
   return {in.era(), in.time_ms(), TimeJumps(std::move(jumps))};
 }
 
+bool IsTimeStopped(const MetadataImage& image) {
+  const auto record = FindEntry(image, pb::MetadataRecord::kClusterTime, kClusterTimeKey);
+  return record && record->cluster_time().is_stopped();
+}
+
 pb::MetadataRecord RecordOf(const ClusterEra& era) {
   pb::MetadataRecord record;
   pb::ClusterTimeRecord& out = *record.mutable_cluster_time();

@@ -18,6 +18,8 @@ inline constexpr std::string_view kClusterTimeKey = "cluster";
 
 // The first era, without a time, if the log has no such entry.
 ClusterEra ClusterEraOf(const MetadataImage& image);
+// True from a restore until the first controller has continued the time.
+bool IsTimeStopped(const MetadataImage& image);
 pb::MetadataRecord RecordOf(const ClusterEra& era);
 
 // Makes a node's clock follow the metadata log.

@@ -46,6 +46,8 @@ class ImageBuilder {
 
   // Records added so far.
   int64_t count() const { return count_; }
+  // Their state, at index 0.
+  const MetadataImage& image() const { return image_; }
 
   // The image of all added records. Call once, as the last function.
   MetadataImage Take() &&;

@@ -1,9 +1,10 @@
 #include "metadata/image_records.h"
 
+#include <gtest/gtest.h>
+
 #include <algorithm>
 
 #include "base/random.h"
-#include "gtest/gtest.h"
 #include "metadata/image_loader.h"
 #include "metadata/replay.h"
 #include "metadata/state_entry.h"

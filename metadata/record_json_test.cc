@@ -1,6 +1,7 @@
 #include "metadata/record_json.h"
 
-#include "gtest/gtest.h"
+#include <gtest/gtest.h>
+
 #include "metadata/cause.h"
 #include "metadata/testing/records.h"
 #include "metadata/users.h"

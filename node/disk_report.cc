@@ -154,4 +154,14 @@ pb::SyncTimes MeasureSyncs(FileSystem* files, const Clock& clock,
   return times;
 }
 
+std::string ExistingAncestor(FileSystem& files, std::string path) {
+  while (!files.Exists(path)) {
+    const size_t slash = path.rfind('/');
+    if (slash == std::string::npos) return ".";
+    if (slash == 0) return "/";
+    path.resize(slash);
+  }
+  return path;
+}
+
 }  // namespace quorate

@@ -26,6 +26,9 @@ struct DiskSpace {
 // Of the disk that a path lies on; -1 where that is not known.
 using DiskSpaceOf = std::function<DiskSpace(const std::string& path)>;
 
+// The nearest directory that exists, of `path` and those above it.
+std::string ExistingAncestor(FileSystem& files, std::string path);
+
 // Of the real disks.
 DiskSpace RealDiskSpace(const std::string& path);
 

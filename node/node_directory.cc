@@ -77,6 +77,12 @@ absl::Status NotFormatted(FileSystem& files, const std::vector<std::string>& all
       absl::StrFormat("%s is not formatted; run: quorate format -t CLUSTER_ID -c FILE", directory));
 }
 
+absl::Status CheckNoRestore(FileSystem& files, const std::string& directory) {
+  if (!files.Exists(directory + "/" + kRestoreMarkName)) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      directory + " holds an unfinished restore; run the restore again, or empty the directory");
+}
+
 }  // namespace
 
 absl::StatusOr<DirectoryIdentity> ReadDirectoryIdentity(FileSystem& files,
@@ -110,6 +116,7 @@ absl::StatusOr<std::vector<std::string>> FormatDirectories(
   Q_RETURN_IF_ERROR(CheckClusterId(options.cluster_id));
   std::vector<std::string> fresh;
   for (const std::string& directory : directories) {
+    if (!options.completes_restore) Q_RETURN_IF_ERROR(CheckNoRestore(files, directory));
     absl::StatusOr<DirectoryIdentity> found = ReadDirectoryIdentity(files, directory);
     if (absl::IsNotFound(found.status())) {
       fresh.push_back(directory);
@@ -153,6 +160,7 @@ absl::StatusOr<NodeIdentity> CheckDirectories(FileSystem& files,
   NodeIdentity identity;
   identity.node_id = node_id;
   for (const std::string& directory : directories) {
+    Q_RETURN_IF_ERROR(CheckNoRestore(files, directory));
     absl::StatusOr<DirectoryIdentity> found = ReadDirectoryIdentity(files, directory);
     if (absl::IsNotFound(found.status())) return NotFormatted(files, directories, directory);
     if (!found.ok()) return found.status();

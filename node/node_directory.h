@@ -23,6 +23,9 @@
 
 namespace quorate {
 
+// This file marks a directory while a restore fills it. No node starts on it.
+inline constexpr char kRestoreMarkName[] = ".restoring";
+
 // Contents of one meta.properties.
 struct DirectoryIdentity {
   std::string cluster_id;
@@ -59,6 +62,7 @@ struct FormatOptions {
   raft::VoterSet first_voters = {};
   // Left there in the same way (first_users.h).
   std::vector<ScramUser> first_users = {};
+  bool completes_restore = false;
 };
 
 // Formats all directories; none is touched if any is refused. Returns those that were formatted

@@ -1,5 +1,6 @@
 #include "node/service_manager.h"
 
+#include <gtest/gtest.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
@@ -7,8 +8,6 @@
 #include <algorithm>
 #include <cstddef>
 #include <string>
-
-#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -1,8 +1,9 @@
 #include "node/config/settled_settings.h"
 
+#include <gtest/gtest.h>
+
 #include <map>
 
-#include "gtest/gtest.h"
 #include "node/node_settings.h"
 
 namespace quorate {

@@ -83,7 +83,7 @@ absl::Status ParseRequest(std::string_view bytes, const QuorumName& quorum, Mess
       message->first_batch() != quorum.first_batch) {
     return absl::PermissionDeniedError(
         "the two nodes have different metadata logs: one of them was formatted as a cluster of its "
-        "own");
+        "own, or restored with another backup or other options");
   }
   return CheckTerm(message->term(), "term");
 }

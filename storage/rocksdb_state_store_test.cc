@@ -1,5 +1,6 @@
 #include "storage/rocksdb_state_store.h"
 
+#include <gtest/gtest.h>
 #include <rocksdb/env.h>
 
 #include <memory>
@@ -10,7 +11,6 @@
 #include "base/posix/contract_worlds.h"
 #include "base/posix/posix_file_system.h"
 #include "base/state_store_contract.h"
-#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -1,5 +1,6 @@
 #include "base/posix/contract_worlds.h"
 
+#include <gtest/gtest.h>
 #include <stdlib.h>
 
 #include <filesystem>
@@ -10,7 +11,6 @@
 
 #include "base/check.h"
 #include "base/event_loop.h"
-#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -1,5 +1,6 @@
 #include "base/posix/first_byte_listener.h"
 
+#include <gtest/gtest.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -10,7 +11,6 @@
 #include "base/check.h"
 #include "base/posix/posix_clock.h"
 #include "base/posix/socket_address.h"
-#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

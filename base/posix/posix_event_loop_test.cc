@@ -1,5 +1,7 @@
 #include "base/posix/posix_event_loop.h"
 
+#include <gtest/gtest.h>
+
 #include <atomic>
 #include <memory>
 #include <thread>
@@ -12,7 +14,6 @@
 #include "base/posix/loop_thread.h"
 #include "base/posix/posix_blocking_pool.h"
 #include "base/posix/posix_clock.h"
-#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

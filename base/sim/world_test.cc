@@ -1,6 +1,8 @@
 // What a seed decides, and what death does.
 #include "base/sim/world.h"
 
+#include <gtest/gtest.h>
+
 #include <algorithm>
 #include <functional>
 #include <memory>
@@ -11,7 +13,6 @@
 #include "base/sim/contract_worlds.h"
 #include "base/sim/process.h"
 #include "base/sim/sim_pool.h"
-#include "gtest/gtest.h"
 
 namespace quorate::sim {
 namespace {

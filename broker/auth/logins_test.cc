@@ -1,5 +1,7 @@
 #include "broker/auth/logins.h"
 
+#include <gtest/gtest.h>
+
 #include <chrono>
 #include <memory>
 #include <optional>
@@ -9,7 +11,6 @@
 
 #include "base/testing/test_loop.h"
 #include "broker/auth/audit.h"
-#include "gtest/gtest.h"
 #include "metadata/testing/records.h"
 #include "metadata/users.h"
 #include "security/login/plain.h"

@@ -24,6 +24,10 @@ struct RequestBugSwitches {
   bool throttle_followers = false;
   // A delegation token authenticates until the controller removes it.
   bool accept_expired_tokens = false;
+  // S1: high watermarks advance while a cut is taken.
+  bool cut_without_pause = false;
+  // S2: a cut accepts the offsets of a deposed leader, and of one that has committed nothing yet.
+  bool cut_ignores_epochs = false;
 };
 
 }  // namespace quorate

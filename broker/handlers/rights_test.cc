@@ -107,6 +107,8 @@ const std::vector<Row> kTable = {
     {ApiKey::kAskNode, {{kDescribeConfigs, kCluster}, {kAlter, kCluster}}},
     // In place of a topic that is there.
     {ApiKey::kRestoreTopics, {{kCreate, kTopic}, {kDelete, kTopic}}},
+    {ApiKey::kTakeCut,
+     {{kDescribe, kCluster}, {kDescribeConfigs, kCluster}, {kClusterAction, kCluster}}},
     {ApiKey::kRenewPassword, {{kAlter, kCluster}}},
 };
 
@@ -278,6 +280,8 @@ TEST_F(RightsTest, EachRightIsNeededAndAllAreEnough) {
           for (const Right& other : row.rights) {
             if (!(other == tried)) acls.push_back(AclFor(other));
           }
+          // No ACL on a single topic is enough; tests/backup shows that this one is needed.
+          if (row.api == ApiKey::kTakeCut) acls.push_back(Allow(kRead, kTopic, "*"));
           SetAcls(acls);
           const auto refusals = RefusalsIn(row, version, *Ask(row, version));
           if (IsEnough(given)) {

@@ -20,6 +20,11 @@
 
 namespace quorate {
 
+struct BackupBarriers;
+namespace pb {
+class Cut;
+}
+
 // The replica id of tools that read any replica, not only the leader.
 inline constexpr int32_t kLooksIntoReplicas = -2;
 
@@ -80,6 +85,11 @@ class ReplicaApi {
   // Leaders whose connection has just broken, and until when a better answer is worth waiting for
   // (lost_leaders.h).
   virtual std::map<NodeId, MonoTime> LeadersInDoubt() const = 0;
+
+  // For backups. Null: this implementation supports none.
+  virtual BackupBarriers* barriers() { return nullptr; }
+  // Adds the positions of the partitions that are led here.
+  virtual void AddLeadersTo(pb::Cut* /*cut*/) const {}
 };
 
 }  // namespace quorate

@@ -107,6 +107,7 @@ ReplicaManager::~ReplicaManager() {
   for (const auto& [id, partition] : partitions_) partition->CancelTimers();
   departures_.CancelTimers();
   shared_->alive = false;
+  shared_->barriers = {};  // postponed swaps own partitions, which own shared_
 }
 
 absl::StatusOr<BrokerEpoch> ReplicaManager::Start() { return logs_.Start(); }
@@ -435,6 +436,8 @@ std::string ReplicaManager::SettingOf(const std::string& topic, std::string_view
 
 void ReplicaManager::RunRetention(TopicPartition from) {
   if (stopping_) return;
+  if (shared_->barriers.cleanup.is_closed())
+    return shared_->barriers.cleanup.Await([this, from] { RunRetention(from); });
   auto it = partitions_.lower_bound(from);
   for (int i = 0; i < kRetentionChunk && it != partitions_.end(); ++i, ++it) {
     it->second->maintenance().RunRetention();

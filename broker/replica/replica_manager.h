@@ -208,6 +208,8 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   absl::Status MoveToDirectory(const TopicPartition& partition,
                                const std::string& directory) override;
   std::map<NodeId, MonoTime> LeadersInDoubt() const override;
+  BackupBarriers* barriers() override { return &shared_->barriers; }
+  void AddLeadersTo(pb::Cut* cut) const override;
 
   // --- Looking in ---
 
@@ -261,6 +263,7 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   void AskEach(const std::vector<Query>& queries, Done done, Ask ask);
   // The error for a request for a partition that is not on this broker.
   absl::Status Missing(const TopicPartition& id, LeaderHint* hint) const;
+  void TrimNow(std::vector<TrimQuery> queries, TrimAllDone done);
   // Runs retention on a few partitions and posts the rest.
   void RunRetention(TopicPartition from);
   BrokerView ViewOf(NodeId broker) const;

@@ -92,6 +92,23 @@ void ReplicaManager::ListOffsets(std::vector<ListOffsetsQuery> queries, ListOffs
 }
 
 void ReplicaManager::Trim(std::vector<TrimQuery> queries, TrimAllDone done) {
+  if (!shared_->barriers.cleanup.is_closed() || queries.empty())
+    return TrimNow(std::move(queries), std::move(done));
+  // It waits for a backup, but not so long that the client gives up.
+  const Micros wait = std::min<Micros>(queries.front().patience / 2, std::chrono::seconds(10));
+  const auto trim = std::make_shared<Task>(
+      [this, queries = std::move(queries), done = std::move(done)]() mutable {
+        TrimNow(std::move(queries), std::move(done));
+      });
+  const auto once = [trim, weak = std::weak_ptr(shared_)] {
+    const auto shared = weak.lock();
+    if (shared != nullptr && shared->alive && *trim) std::exchange(*trim, nullptr)();
+  };
+  shared_->barriers.cleanup.Await(once);
+  env_.loop->RunAfter(wait, once);
+}
+
+void ReplicaManager::TrimNow(std::vector<TrimQuery> queries, TrimAllDone done) {
   // Until the log start offset is in its checkpoint, a crash would bring the records back.
   TrimAllDone once_stored = [this, done = std::move(done)](std::vector<TrimOutcome> all) mutable {
     logs_.AfterCheckpoints(

@@ -1,6 +1,7 @@
 // What ReplicaManager tells metrics and the console.
 
 #include "broker/replica/replica_manager.h"
+#include "proto/quorate/backup.pb.h"
 
 namespace quorate {
 
@@ -39,6 +40,27 @@ std::vector<const Partition*> ReplicaManager::UnreadableReplicas() const {
     if (!partition->unreadable_why().ok()) unreadable.push_back(partition.get());
   }
   return unreadable;
+}
+
+void ReplicaManager::AddLeadersTo(pb::Cut* cut) const {
+  for (const auto& [id, partition] : partitions_) {
+    const LeaderState* const leader = partition->leader_state();
+    if (leader == nullptr) continue;
+    const Log& log = *partition->log();
+    pb::PartitionCut& out = *cut->add_partitions();
+    out.set_topic_id(id.topic_id.ToBytes());
+    out.set_partition(id.partition.value());
+    out.set_leader(options_.broker.value());
+    out.set_leader_epoch(leader->leader_epoch().value());
+    out.set_epoch_start(leader->epoch_start().value());
+    out.set_log_start(log.log_start_offset().value());
+    out.set_high_watermark(partition->high_watermark().value());
+    out.set_last_epoch(
+        log.EpochAt(partition->high_watermark() - 1).value_or(kNoLeaderEpoch).value());
+    out.set_last_stable(log.producers().LastStableOffset(partition->high_watermark()).value());
+    out.set_gaps_to(log.compaction().gaps_to.value());
+    out.set_size_bytes(log.size_bytes());
+  }
 }
 
 }  // namespace quorate

@@ -100,6 +100,7 @@ struct FetchSpec {
   // that they know.
   bool any_replica = false;
   bool of_console = false;  // what people look at is no traffic
+  bool for_backup = false;  // the result has the marks that followers get
   Isolation isolation = Isolation::kReadUncommitted;
   Micros max_wait{0};
   int32_t min_bytes = 1;

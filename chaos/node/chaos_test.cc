@@ -1,4 +1,6 @@
 // What a process of a test cluster suffers, and what passes through.
+#include <gtest/gtest.h>
+
 #include <memory>
 #include <string>
 #include <vector>
@@ -9,7 +11,6 @@
 #include "base/posix/sync_watch.h"
 #include "chaos/node/seams.h"
 #include "chaos/node/switches.h"
-#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

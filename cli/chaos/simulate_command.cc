@@ -180,8 +180,9 @@ void AddPlanOptions(Command command, SimulateOptions* options) {
            "minutes between faults, 2 hours; elections: the metadata quorum alone, faults all the "
            "time, 20 seconds; beyond: as dense, and one fault beyond the guarantees, after which "
            "the cluster must recover or halt safely, 30 seconds; recovery: disasters, and an "
-           "operator who recovers from them, 30 seconds")
-      .OneOf({"dense", "sparse", "elections", "beyond", "recovery"})
+           "operator who recovers from them, 30 seconds; backup: as dense, with backups that are "
+           "restored, 20 seconds")
+      .OneOf({"dense", "sparse", "elections", "beyond", "recovery", "backup"})
       .Excludes(scenario);
   command
       .Add("--nodes", &options->runner.scenario.nodes,

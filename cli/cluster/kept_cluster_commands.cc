@@ -13,6 +13,7 @@
 #include "absl/strings/str_format.h"
 #include "base/posix/own_binary.h"
 #include "chaos/runner/chaos_host.h"
+#include "cli/backup/restore_commands.h"
 #include "cli/commands/commands.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/output.h"
@@ -30,6 +31,7 @@ constexpr char kNameVariable[] = "QUORATE_CLUSTER";
 
 struct UpOptions {
   KeepOptions keep;
+  RestoreFlags restore;
   bool chaos = false;
   bool stays = false;
   std::string output = "shell";
@@ -50,6 +52,13 @@ int Up(UpOptions options) {
   options.keep.binary = OwnBinary();
   if (options.chaos) options.keep.start_proxy = StartChaosProxy;
   if (options.keep.owner == 0 && !options.stays) options.keep.owner = getppid();
+  if (options.restore.is_given()) {
+    const absl::Status prepared = PrepareLocalRestore(options.restore, &options.keep);
+    if (!prepared.ok()) return ReportError("cluster not started", prepared);
+    if (options.restore.dry_run && options.output == "json")
+      PrintJson(json{{"schema", "quorate.cluster.up/1"}, {"dry_run", true}});
+    if (options.restore.dry_run) return kExitDone;
+  }
   const absl::StatusOr<KeptCluster> cluster = StartKeptCluster(options.keep);
   if (!cluster.ok()) return ReportError("cluster not started", cluster.status());
   if (options.output == "json") {
@@ -160,11 +169,13 @@ void RegisterKeptClusterCommands(Command cluster) {
   up.Add("-o,--output", &options->output, "shell (lines for eval) or json")
       .OneOf({"shell", "json"})
       .ShowDefault();
+  AddRestoreToClusterUp(up, &options->restore);
   up.OnRun([options] { return Up(*options); });
   up.Footer(
       "The cluster listens on free ports of 127.0.0.1.\n"
       "Examples:\n"
       "  eval \"$(quorate cluster up --owner $$)\"   # sets BOOTSTRAP_SERVERS\n"
+      "  quorate cluster up --from /backups/production --chaos\n"
       "  quorate cluster up --nodes 1 --memory -o json");
 
   auto down_options = std::make_shared<DownOptions>();

@@ -18,6 +18,7 @@
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "base/uuid.h"
+#include "cli/backup/restore_commands.h"
 #include "cli/cluster/kafka_cluster.h"
 #include "cli/cluster/node_options.h"
 #include "cli/cluster/storage_info.h"
@@ -170,6 +171,7 @@ struct FormatCommandOptions {
   FirstVotersOptions voters;
   FormatFeatures features;
   std::vector<std::string> users;  // values of --add-scram
+  RestoreFlags restore;
 };
 
 bool SaysNothing(const FirstVotersOptions& options) {
@@ -290,6 +292,7 @@ int Format(FormatCommandOptions options) {
   if (options.only_new) {
     for (const std::string& directory : config->AllDirectories()) {
       if (absl::IsNotFound(ReadDirectoryIdentity(files, directory).status())) continue;
+      if (files.Exists(directory + "/" + kRestoreMarkName)) continue;
       std::puts(absl::StrFormat("Nothing done: %s is formatted already", directory).c_str());
       return kExitDone;
     }
@@ -321,6 +324,10 @@ int Format(FormatCommandOptions options) {
   format.metadata_directory = config->metadata_log_dir;
   format.metadata_directory_id = first->directory_id;
   format.first_voters = first->voters;
+  if (options.restore.is_given()) {
+    const absl::Status restored = FormatFromSource(options.restore, *config, format, options.users);
+    return restored.ok() ? kExitDone : ReportError("not restored", restored);
+  }
   if (config->is_controller) format.first_users = *users;
   if (!users->empty()) umask(kOwnerAlone);
   auto formatted = FormatDirectories(files, config->AllDirectories(), format, random);
@@ -340,9 +347,10 @@ void AddFormat(Command parent) {
   auto options = std::make_shared<FormatCommandOptions>();
   Command command = parent.AddCommand(
       "format", "Prepare a node's directories; needed once, before its first start");
-  command
-      .Add("-t,--cluster-id", &options->cluster_id, "The cluster's id, the same for all its nodes")
-      .Required();
+  const Option id = command.Add("-t,--cluster-id", &options->cluster_id,
+                                "The cluster's id, the same for all its nodes; required, except "
+                                "that a restore keeps the source's");
+  command.RequireIf(id, [options] { return !options->restore.is_given(); });
   command.Add("-c,--config", &options->config_file, "server.properties of the node").Required();
   command.AddFlag("-g,--ignore-formatted", &options->ignore_formatted,
                   "Skip directories that are already formatted for this node");
@@ -365,6 +373,7 @@ void AddFormat(Command parent) {
   command.Add("-S,--add-scram", &options->users,
               "A user of the new cluster, SCRAM-SHA-256=[name=NAME,password=PASSWORD]; also with "
               "SCRAM-SHA-512, iterations, salt and saltedpassword; may be repeated");
+  AddRestoreToFormat(command, &options->restore);
   command.OnRun([options] {
     // As `cluster id` prints it, and Kafka's tool.
     constexpr std::string_view kLabel = "Cluster ID: ";
@@ -375,6 +384,7 @@ void AddFormat(Command parent) {
       "Examples:\n  quorate format -t $(quorate storage random-uuid) -c "
       "server.properties\n  quorate format -t my-cluster -c server.properties -g\n"
       "  quorate format -t my-cluster -c server.properties --standalone\n"
+      "  quorate format -c server.properties --from /backups/production --brokers 1,2,3\n"
       "  quorate format -t my-cluster -c server.properties -S "
       "'SCRAM-SHA-512=[name=admin,password=PASSWORD]'");
 }

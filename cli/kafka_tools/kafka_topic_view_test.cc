@@ -1,8 +1,8 @@
 #include "cli/kafka_tools/kafka_topic_view.h"
 
-#include <cstdint>
+#include <gtest/gtest.h>
 
-#include "gtest/gtest.h"
+#include <cstdint>
 
 namespace quorate {
 namespace {

@@ -1,10 +1,11 @@
 #include "cli/terminal/table.h"
 
+#include <gtest/gtest.h>
+
 #include <sstream>
 #include <string>
 
 #include "cli/terminal/text.h"
-#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -1,8 +1,9 @@
 #include "proto/kafka/message_tree.h"
 
+#include <gtest/gtest.h>
+
 #include <string>
 
-#include "gtest/gtest.h"
 #include "proto/kafka/testing/all_messages.h"
 
 namespace quorate::kafka {

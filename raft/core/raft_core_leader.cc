@@ -22,7 +22,8 @@ void RaftCore::BecomeLeader() {
   AppendSpan(hard_.term, log_end_, log_end_ + 1);
   ready_.append_leader_change = std::move(record);
   // Voters that were named at formatting are not in the log yet: whoever joins finds them there.
-  if (voter_history_.dynamic() && !voter_history_.latest_index() && log_start_ == LogIndex(0)) {
+  // The log of a restored cluster starts at 1.
+  if (voter_history_.dynamic() && !voter_history_.latest_index() && log_start_ <= LogIndex(1)) {
     AppendVoters(voters());
   }
   leader_->next_begin_term = now_ + config_.fetch_timeout / 2;

@@ -63,21 +63,21 @@ void Simulation::JudgeBeyond() {
   // What waits for an acknowledgement that never comes holds the memory for requests.
   for (Process* producer : producer_processes_) producer->Kill();
   bad_crcs_.clear();
-  final_reader_ = StartConsumer("final-reader", partitions_, {.last = true});
-  const SimClient& client = final_reader_->client();
-  const auto is_whole = [this](const PartitionName& name) {
-    const int64_t high_watermark = final_reader_->high_watermark(name);
-    return high_watermark >= records_.acked_end(name) &&
-           final_reader_->position(name) >= high_watermark && final_reader_->last_error(name) == 0;
+  SimConsumer& reader =
+      *readers_.emplace_back(StartConsumer("final-reader", partitions_, {.last = true}));
+  const SimClient& client = reader.client();
+  const auto is_whole = [&, this](const PartitionName& name) {
+    const int64_t high_watermark = reader.high_watermark(name);
+    return high_watermark >= records_.acked_end(name) && reader.position(name) >= high_watermark &&
+           reader.last_error(name) == 0;
   };
   RunUntil([&] { return std::all_of(partitions_.begin(), partitions_.end(), is_whole); },
            kShortReadPatience);
   SafeHaltChecker checker(verdict_, records_);
   for (const PartitionName& name : partitions_) {
-    const bool told = final_reader_->last_error(name) != 0 || bad_crcs_.contains(name) ||
+    const bool told = reader.last_error(name) != 0 || bad_crcs_.contains(name) ||
                       client.LeaderOf(name) == nullptr;
-    SafeHaltChecker::ReadOut read{final_reader_->position(name),
-                                  final_reader_->high_watermark(name), -1, told};
+    SafeHaltChecker::ReadOut read{reader.position(name), reader.high_watermark(name), -1, told};
     if (!told) read.log_end = LogEndAt(NodeId(client.LeaderOf(name)->leader), name);
     int64_t tail = excess_->TailOf(name);
     // Deposed, and nobody is left to tell it.

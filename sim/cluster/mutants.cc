@@ -5,6 +5,7 @@ namespace {
 
 constexpr char kDense[] = "";
 constexpr char kElections[] = "--profile elections";
+constexpr char kBackupProfile[] = "--profile backup";
 constexpr char kRecoveryProfile[] = "--profile recovery";
 // Leaders change while answers are on their way.
 // Replicas miss records, and what happens to them.
@@ -235,6 +236,14 @@ const std::vector<Mutant>& Mutants() {
        [](S s) { s->controller_bugs.keep_first_rescue = true; }},
       {"R5", "distrust-for-good", kRecoveryProfile,
        [](S s) { s->controller_bugs.distrust_for_good = true; }},
+      {"S1", "cut-without-pause", kBackupProfile,
+       [](S s) { s->broker_bugs.requests.cut_without_pause = true; }},
+      {"S2", "cut-ignores-epochs", kBackupProfile,
+       [](S s) { s->broker_bugs.requests.cut_ignores_epochs = true; }},
+      {"S3", "ignore-gaps-beyond-cut", kBackupProfile,
+       [](S s) { s->backup_bugs.ignore_gaps_beyond_cut = true; }},
+      {"S4", "ignore-purged-tombstones", kBackupProfile,
+       [](S s) { s->backup_bugs.ignore_purged_tombstones = true; }},
   };
   return *mutants;
 }

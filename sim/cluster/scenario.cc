@@ -181,6 +181,18 @@ void MakeRecovery(const ScenarioOptions& options, Scenario* scenario) {
                       {"three", 2, 3, "flush-before-ack", segment_ms}};
 }
 
+// A dense run with transactions and compaction, and enough calm for cuts to succeed.
+Scenario MakeBackupScenario(uint64_t seed, ScenarioOptions options) {
+  options.profile = Profile::kDense;
+  Scenario scenario = MakeScenario(seed, options);
+  scenario.profile = Profile::kBackup;
+  scenario.transactors = 3;
+  scenario.key_writers = 2;
+  scenario.strange_clients = 0;
+  scenario.faults.pause_mean *= 2;
+  return scenario;
+}
+
 // From 20 to 200 records or so between snapshots, in pieces of one to a few batches.
 void DecideSnapshots(Scenario* scenario) {
   SeededRandom random(scenario->seed ^ 0x5a4954u);  // of its own: recorded seeds stay what they are
@@ -305,6 +317,8 @@ const char* ProfileName(Profile profile) {
       return "beyond";
     case Profile::kRecovery:
       return "recovery";
+    case Profile::kBackup:
+      return "backup";
   }
   return "?";
 }
@@ -327,7 +341,7 @@ const char* ExcessName(ExcessKind kind) {
 
 std::optional<Profile> ProfileFromName(std::string_view name) {
   for (const Profile profile : {Profile::kDense, Profile::kSparse, Profile::kElections,
-                                Profile::kBeyond, Profile::kRecovery}) {
+                                Profile::kBeyond, Profile::kRecovery, Profile::kBackup}) {
     if (name == ProfileName(profile)) return profile;
   }
   return std::nullopt;
@@ -436,12 +450,13 @@ ScenarioOptions DefaultsOf(Profile profile) {
   ScenarioOptions options;
   options.profile = profile;
   if (profile == Profile::kSparse) options.duration = std::chrono::hours(2);
-  if (profile == Profile::kElections) options.duration = seconds(20);
+  if (profile == Profile::kElections || profile == Profile::kBackup) options.duration = seconds(20);
   if (profile == Profile::kBeyond || profile == Profile::kRecovery) options.duration = seconds(30);
   return options;
 }
 
 Scenario MakeScenario(uint64_t seed, const ScenarioOptions& options) {
+  if (options.profile == Profile::kBackup) return MakeBackupScenario(seed, options);
   SeededRandom random(seed * 0x9e3779b97f4a7c15u + 1);
   Scenario scenario;
   scenario.seed = seed;

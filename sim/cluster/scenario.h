@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "backup/bug_switches.h"
 #include "base/clock.h"
 #include "base/sim/links.h"
 #include "base/sim/sim_pool.h"
@@ -89,8 +90,8 @@ const char* ExcessName(ExcessKind kind);
 
 // Busy clients and a fault about every second or two; quiet ones and minutes between faults; the
 // metadata quorum alone, with elections all the time; as the first and, once, what exceeds the
-// promise; or disasters, and an operator who recovers from them.
-enum class Profile { kDense, kSparse, kElections, kBeyond, kRecovery };
+// promise; disasters, and an operator who recovers from them; or as the first, with backups.
+enum class Profile { kDense, kSparse, kElections, kBeyond, kRecovery, kBackup };
 // False if the profile has faults of its own, and no FaultPlan.
 inline bool HasFaultPlan(Profile profile) {
   return profile != Profile::kElections && profile != Profile::kRecovery;
@@ -232,6 +233,7 @@ struct Scenario {
   raft::BugSwitches raft_bugs;
   BrokerBugSwitches broker_bugs;
   ControllerBugSwitches controller_bugs;
+  BackupBugSwitches backup_bugs;
   // A batch is damaged while its replica leads: readers see it until another one does.
   bool leader_rots = false;
   // A directed run: what happens instead of the plan of faults.

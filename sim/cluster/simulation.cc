@@ -13,6 +13,7 @@
 #include "broker/txn/transaction_record.h"
 #include "proto/kafka/error.h"
 #include "raft/raft_node.h"
+#include "sim/backup/backups.h"
 #include "sim/checkers/derived_state_checker.h"
 #include "sim/checkers/epoch_cache_checker.h"
 #include "sim/checkers/replica_checker.h"
@@ -272,6 +273,7 @@ void Simulation::StartClients() {
   StartRenewals();
   StartUsers();
   StartQuotas();
+  StartBackups();
 }
 
 void Simulation::StartStrangeClients() {
@@ -364,19 +366,19 @@ bool Simulation::RunUntil(const std::function<bool()>& condition, Micros patienc
 void Simulation::ReadEverything() {
   std::vector<PartitionName> partitions = partitions_;
   if (scenario_.strange_clients > 0) partitions.push_back({StrangeTopic().name, 0});
-  final_reader_ = StartConsumer("final-reader", partitions,
-                                {.last = true, .unnamed_topic = StrangeTopic().name});
+  SimConsumer& reader = *readers_.emplace_back(StartConsumer(
+      "final-reader", partitions, {.last = true, .unnamed_topic = StrangeTopic().name}));
   std::string missing;
   const bool all_read = RunUntil(
       [&, this] {
         for (const PartitionName& name : partitions) {
-          const int64_t at = final_reader_->position(name);
-          if (final_reader_->IsAtEnd(name) && at >= records_.acked_end(name)) continue;
+          const int64_t at = reader.position(name);
+          if (reader.IsAtEnd(name) && at >= records_.acked_end(name)) continue;
           missing = absl::StrFormat(
               "%s: a fresh consumer is at %d, high watermark %d, acknowledged up to %d, last "
               "error %s",
-              name.ToString(), at, final_reader_->high_watermark(name), records_.acked_end(name),
-              kafka::Name(kafka::ErrorFromCode(final_reader_->last_error(name))));
+              name.ToString(), at, reader.high_watermark(name), records_.acked_end(name),
+              kafka::Name(kafka::ErrorFromCode(reader.last_error(name))));
           return false;
         }
         return true;
@@ -389,6 +391,7 @@ void Simulation::ReadEverything() {
   AuditTransactions();
   AuditKeys();
   AuditRenewals();
+  AuditBackups();
   records_.Finish();
   reads_.Finish();
 }
@@ -681,6 +684,7 @@ RunResult Simulation::Result() {
     result.effects["partitions that refuse after the excess"] = after_excess_.refused;
   }
   if (mixed_group_ != nullptr) result.effects.merge(std::map(mixed_group_->context().effects));
+  if (operators_.backups != nullptr) result.effects.merge(std::map(operators_.backups->effects()));
   result.points = points_.Counts();
   result.deadly_points = {log_.deadly_points().begin(), log_.deadly_points().end()};
   for (const auto& producer : producers_) {

@@ -47,6 +47,7 @@
 
 namespace quorate::sim {
 
+class Backups;
 class MixedGroup;
 
 struct RunResult {
@@ -138,6 +139,9 @@ class Simulation final : public CheckedHistory {
   void StartUsers();
   // The client that changes quotas, and the check of who is throttled (quotas.cc).
   void StartQuotas();
+  // In runs of Profile::kBackup (sim/backup/backups.cc).
+  void StartBackups();
+  void AuditBackups();
   void StartClients();
   void StartStrangeClients();
   void MakeStorms();
@@ -198,8 +202,7 @@ class Simulation final : public CheckedHistory {
   std::unique_ptr<MixedGroup> mixed_group_;  // may be null
   std::vector<std::unique_ptr<StrangeClient>> strange_;
   std::vector<std::unique_ptr<SimTransactor>> transactors_;
-  std::vector<std::unique_ptr<SimConsumer>> readers_;  // of transactions, keys and renewals
-  std::unique_ptr<SimConsumer> final_reader_;
+  std::vector<std::unique_ptr<SimConsumer>> readers_;  // for audits; they never rewind
   std::unique_ptr<TopicMaker> topic_maker_;
   std::vector<std::unique_ptr<AdminStorm>> storms_;
   // Clients of operators; null where the run has no such faults.
@@ -207,6 +210,7 @@ class Simulation final : public CheckedHistory {
     std::unique_ptr<TopicReturner> returner;
     std::unique_ptr<Mover> mover;
     std::unique_ptr<Quotas> quotas;
+    std::unique_ptr<Backups> backups;
   } operators_;
   std::unique_ptr<TopicRenewer> renewer_;
   std::unique_ptr<SimProducer> renewed_producer_;

@@ -33,11 +33,12 @@ PARTIAL = {"topic offsets": 5, "topic offsets lone --time latest": 5, "group lis
            "config describe --broker 3": 1, "consume lone --from-beginning -e --timeout-ms 2000": 3}
 # These change the cluster, or need none. The shell has the same code as cat and log.
 # Tokens need authentication: token_tests.py lists them while a broker is down.
+# tests/backup takes a backup while a broker is down.
 OTHERS = (r"quickstart|server|format|storage|ready|produce|broker|log|chaos|simulate|"
           r"config (set|unset|check|print)|topic (create|trim|restore)|group (reset|delete)|"
           r"cluster (up|down|list)|upgrade finish|transaction abort|metadata (undo|shell)|"
           r"quorum (add|remove|upgrade|rescue)|security init|user (set|delete)|acl add|"
-          r"kafka-cluster unregister|quota (set|unset)|token")
+          r"kafka-cluster unregister|quota (set|unset)|token|backup")
 
 
 def test_each_read_only_command_is_complete_or_names_the_broker_that_is_down(fixture):

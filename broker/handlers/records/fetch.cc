@@ -173,6 +173,7 @@ void ApplyFetchQuota(QuotaMeter& quota, FetchResult* result) {
     partition.aborted.clear();
     partition.record_bytes = 0;
     partition.is_quiet = false;
+    partition.gaps_to = kNoOffset;  // or a backup would take the records for compacted away
   }
 }
 
@@ -338,6 +339,7 @@ void Fetch(const RequestContext& context, const FetchRequest& request, Reply<Fet
   spec.replica_epoch = BrokerEpoch(follower ? request.replica_state.replica_epoch : -1);
   spec.any_replica = replica == kLooksIntoReplicas;
   spec.of_console = context.header.client_id == kConsoleClientId;
+  spec.for_backup = request.for_backup;
   spec.isolation = call->isolation;
   spec.partitions = std::move(call->session.partitions);
   spec.session = std::move(call->session.others);

@@ -1,5 +1,7 @@
 #include "broker/net/streams/relayed_connection.h"
 
+#include <gtest/gtest.h>
+
 #include <span>
 #include <string>
 #include <vector>
@@ -7,7 +9,6 @@
 #include "base/byte_order.h"
 #include "base/posix/posix_network_world.h"
 #include "broker/net/frame_reader.h"
-#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

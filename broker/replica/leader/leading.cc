@@ -107,6 +107,14 @@ void Leading::AfterAppend() {
 
 void Leading::AdvanceHighWatermark() {
   if (!leads()) return;
+  if (env_->barriers.commits.is_closed()) {
+    if (std::exchange(awaits_cut_, true)) return;
+    return env_->barriers.commits.Await(guard_.Wrap([this] {
+      const auto hold = owner_->Hold();
+      awaits_cut_ = false;
+      AdvanceHighWatermark();
+    }));
+  }
   if (state_->AdvanceHighWatermark(seat_.held_end(), log_end(), config_.min_isr, env_->loop->Now(),
                                    env_->brokers)) {
     owner_->SetHighWatermark(state_->high_watermark());

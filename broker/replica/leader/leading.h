@@ -143,6 +143,7 @@ class Leading final : private IsrProposals::Owner {
   TimerId end_timer_ = TimerId::kNone;
   TrimWaiters trims_;
   std::map<NodeId, Offset> log_starts_;  // of followers, by their fetches in this epoch
+  bool awaits_cut_ = false;              // BackupBarriers::commits will advance the high watermark
   Guard guard_;
 };
 

@@ -43,6 +43,12 @@ absl::StatusOr<std::shared_ptr<CompactionJob>> LogMaintenance::PrepareCompaction
 void LogMaintenance::SwapIn(std::shared_ptr<CompactionJob> job, LogSeat::SwapDone done) {
   env_->loop->AssertOnLoop();
   if (!CanCompact()) return done(absl::AbortedError("the replica is closed, or is being cut"));
+  if (env_->barriers.cleanup.is_closed()) {
+    return env_->barriers.cleanup.Await(
+        [this, job = std::move(job), done = std::move(done)]() mutable {
+          SwapIn(std::move(job), std::move(done));  // `done` keeps the partition alive
+        });
+  }
   if (seat_.job() == LogSeat::Job::kNone) return seat_.Swap(job.get(), std::move(done));
   seat_.WhenFree([this, job = std::move(job), done = std::move(done)]() mutable {
     SwapIn(std::move(job), std::move(done));

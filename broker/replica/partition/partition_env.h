@@ -12,6 +12,7 @@
 #include "base/clock.h"
 #include "base/ids.h"
 #include "broker/readings/traffic.h"
+#include "broker/replica/backup_barriers.h"
 #include "broker/replica/bug_switches.h"
 #include "broker/replica/leader/isr_updater.h"
 #include "broker/replica/leader/leader_state.h"
@@ -49,6 +50,7 @@ struct PartitionEnv {
   std::function<BrokerView(NodeId)> brokers;
   RepeatedReads repeated_reads;
   TrafficBook traffic;
+  BackupBarriers barriers;
   // Sums over all partitions.
   int64_t logs_opened = 0;
   int64_t logs_opening = 0;

@@ -160,12 +160,13 @@ absl::Status PartitionReads::ReadRecords(const FetchSpec& spec, Offset from, Off
   const bool mends = spec.internal && !follower;
   if (!mends && (!read.ok() || read->bytes > 0)) NoteRead(from, read.status());
   if (!read.ok()) return read.status();
-  if (follower) {
+  if (follower || spec.for_backup) {
     result->times_right_from = log()->times().right_from();
     result->gaps_to = log()->compaction().gaps_to;
     result->purged_to = log()->compaction().purged_to;
     result->compacted_to = log()->compaction().compacted_to();
-  } else if (read->bytes > 0 && spec.isolation == Isolation::kReadCommitted) {
+  }
+  if (!follower && read->bytes > 0 && spec.isolation == Isolation::kReadCommitted) {
     Q_ASSIGN_OR_RETURN(result->aborted, log()->AbortedTransactions(from, read->next_offset));
   }
   result->records = std::move(read->slices);

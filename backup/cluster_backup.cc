@@ -1,0 +1,104 @@
+#include "backup/cluster_backup.h"
+
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "backup/partition_copy.h"
+#include "base/status_macros.h"
+#include "metadata/features.h"
+#include "metadata/kinds.h"
+#include "proto/kafka/cut_step.h"
+#include "proto/kafka/messages/take_cut.h"
+
+namespace quorate {
+namespace {
+
+// A round that takes longer is followed by another one, but not indefinitely.
+constexpr Millis kFreshCut{10'000};
+constexpr int kMaxRefreshes = 2;
+
+}  // namespace
+
+absl::StatusOr<std::string> ClusterBackup::Attempt(BrokerClients& brokers) {
+  absl::Status status = writer_.Tick(0);
+  while (status.ok()) {
+    const MonoTime begun = brokers.clock().Now();
+    status = TakeCut(brokers);
+    if (status.ok()) status = CopyAll(brokers);
+    if (!status.ok() || brokers.clock().Now() - begun < kFreshCut || ++refreshes_ > kMaxRefreshes)
+      break;
+  }
+  kafka::TakeCutRequest release;
+  release.step = kafka::kReleaseCut;
+  for (const auto& [id, address] : brokers.brokers())
+    IgnoreError(brokers.At(id).Call(release, 1000).status(), "the hold ends by itself");
+  Q_RETURN_IF_ERROR(status);
+  std::vector<int64_t> ends;
+  for (const pb::PartitionCut& partition : cut_.partitions())
+    ends.push_back(partition.high_watermark());
+  return writer_.Commit(metadata_, ends);
+}
+
+bool ClusterBackup::MayRetry(const absl::Status& error) const {
+  using enum kafka::KafkaError;
+  if (!writer_.failure().ok()) return false;
+  if (const auto code = kafka::CarriedError(error))
+    return code != kClusterAuthorizationFailed && code != kTopicAuthorizationFailed &&
+           code != kSaslAuthenticationFailed;
+  return !absl::IsCancelled(error) && !absl::IsInvalidArgument(error) &&
+         !absl::IsFailedPrecondition(error);
+}
+
+absl::Status ClusterBackup::TakeCut(BrokerClients& brokers) {
+  kafka::TakeCutRequest request;
+  request.step = kafka::kTakeCut;
+  request.holds_cleanup = holds_cleanup_;
+  request.with_credentials = !writer_.options().credentials_key.empty();
+  const auto response = brokers.Send(request);
+  if (absl::IsUnavailable(response.status()) && !kafka::CarriedError(response.status()))
+    return absl::UnavailableError(std::string(response.status().message()) +
+                                  "; the broker is down, or too old for backups");
+  Q_RETURN_IF_ERROR(response.status());
+  absl::Status malformed = absl::DataLossError("the cut is malformed");
+  if (!cut_.ParseFromArray(response->cut.data(), static_cast<int>(response->cut.size())))
+    return malformed;
+  Q_ASSIGN_OR_RETURN(metadata_, MakePortable(cut_.image()));
+  cut_.clear_image();
+  Q_ASSIGN_OR_RETURN(const MetadataImage image, ImageOf(metadata_.records));
+  pb::BackupManifest wanted;
+  wanted.set_cluster_id(cut_.cluster_id());
+  wanted.set_time_ms(cut_.time_ms());
+  wanted.set_metadata_index(cut_.metadata_index());
+  wanted.set_metadata_level(FeatureLevel(image, kMetadataLevelFeature, 0));
+  for (const pb::PartitionCut& at : cut_.partitions()) {
+    const TopicImage* const topic =
+        at.topic_id().size() == 16 ? image.FindTopic(Uuid::FromBytes(at.topic_id())) : nullptr;
+    if (topic == nullptr || at.log_start() > at.high_watermark()) return malformed;
+    pb::BackupPartition& partition = *wanted.add_partitions();
+    partition.set_topic(topic->name);
+    partition.set_topic_id(at.topic_id());
+    partition.set_partition(at.partition());
+    partition.set_size_bytes(at.log_start() < at.high_watermark() ? at.size_bytes() : 0);
+  }
+  return writer_.Begin(std::move(wanted), metadata_);
+}
+
+absl::Status ClusterBackup::CopyAll(BrokerClients& brokers) {
+  absl::Status first_error;
+  std::set<int32_t> unreachable;
+  for (int i = 0; const pb::PartitionCut& at : cut_.partitions()) {
+    pb::BackupPartition* const partition = writer_.partition(i++);
+    if (unreachable.contains(at.leader())) continue;
+    absl::Status status = CopyPartition(brokers.At(at.leader()), at, &writer_, partition, bugs_);
+    if (status.ok()) continue;
+    if (!MayRetry(status)) return status;
+    if (absl::IsDeadlineExceeded(status)) unreachable.insert(at.leader());
+    first_error.Update(absl::UnavailableError("partition " + NameOf(*partition) + ": " +
+                                              std::string(status.message())));
+  }
+  return first_error;
+}
+
+}  // namespace quorate

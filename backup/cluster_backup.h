@@ -1,0 +1,48 @@
+// backup/cluster_backup.h
+//
+// ClusterBackup copies a running cluster. Each round takes a cut and copies up to it. A round that
+// fails, or that took so long that its cut is old, is followed by one that copies only the rest.
+//
+// Thread-compatible; calls wait through their channel, and BLOCK on the target.
+#pragma once
+
+#include <string>
+
+#include "absl/status/statusor.h"
+#include "backup/backup_writer.h"
+#include "backup/bug_switches.h"
+#include "client/broker_channel.h"
+
+namespace quorate {
+
+// One backup.
+class ClusterBackup {
+ public:
+  // Brokers accept one cut a second.
+  static constexpr Millis kRetryPause{1020};
+
+  // The hold on cleanup only makes further rounds rare; correctness does not need it.
+  explicit ClusterBackup(BackupWriter* writer, bool holds_cleanup = true,
+                         const BackupBugSwitches& bugs = {})
+      : writer_(*writer), holds_cleanup_(holds_cleanup), bugs_(bugs) {}
+
+  // Returns the name of the finished backup.
+  absl::StatusOr<std::string> Attempt(BrokerClients& brokers);
+  // Whether another attempt may succeed after this error.
+  bool MayRetry(const absl::Status& error) const;
+  // The latest one, without its image.
+  const pb::Cut& cut() const { return cut_; }
+
+ private:
+  absl::Status TakeCut(BrokerClients& brokers);
+  absl::Status CopyAll(BrokerClients& brokers);
+
+  BackupWriter& writer_;
+  const bool holds_cleanup_;
+  const BackupBugSwitches bugs_;
+  pb::Cut cut_;
+  PortableMetadata metadata_;
+  int refreshes_ = 0;
+};
+
+}  // namespace quorate

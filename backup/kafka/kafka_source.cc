@@ -1,0 +1,270 @@
+#include "backup/kafka/kafka_source.h"
+
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "backup/kafka/kafka_configs.h"
+#include "backup/kafka/kafka_metadata.h"
+#include "base/check.h"
+#include "base/printable.h"
+#include "base/read_only_files.h"
+#include "base/status_macros.h"
+#include "broker/replica/partition/partition_directory.h"
+#include "history/kafka/kafka_log_files.h"
+#include "metadata/config/topic_config.h"
+#include "metadata/config/topic_defaults.h"
+#include "metadata/image_records.h"
+#include "node/config/properties.h"
+#include "proto/quorate/metadata.pb.h"
+#include "raft/metadata_copy.h"
+
+namespace quorate {
+namespace {
+
+constexpr char kShareStateTopic[] = "__share_group_state";
+
+class ReadOnlyView final : public ReadOnlyFileSystem {
+ public:
+  explicit ReadOnlyView(FileSystem& files) : files_(files) {}
+  absl::StatusOr<std::shared_ptr<File>> Open(const std::string& path, OpenMode mode) override {
+    return mode == OpenMode::kRead ? files_.Open(path, mode) : OnlyRead(path);
+  }
+  absl::StatusOr<std::vector<std::string>> List(const std::string& path) override {
+    return files_.List(path);
+  }
+  bool Exists(const std::string& path) override { return files_.Exists(path); }
+  bool IsDirectory(const std::string& path) override { return files_.IsDirectory(path); }
+
+ private:
+  FileSystem& files_;
+};
+
+absl::StatusOr<ConfigMap> ReadKafkaProperties(FileSystem& files, const std::string& path) {
+  Q_ASSIGN_OR_RETURN(const std::string text, files.ReadFile(path, 16 << 20));
+  Q_ASSIGN_OR_RETURN(const std::vector<Property> properties, ParseProperties(text, path));
+  ConfigMap values;
+  for (const Property& property : properties)
+    values[property.key] = std::string(absl::StripAsciiWhitespace(property.value));
+  return values;
+}
+
+// Of equal logs, the first one stays.
+void KeepBetter(std::optional<KafkaReplica>* best, KafkaReplica other) {
+  const auto rank = [](const KafkaReplica& one) { return std::pair(one.last_epoch, one.end); };
+  // A log that retention has emptied has no last epoch.
+  const bool by_end = *best && std::min((*best)->last_epoch, other.last_epoch) == kNoLeaderEpoch;
+  if (!*best || (by_end ? other.end > (*best)->end : rank(other) > rank(**best)))
+    *best = std::move(other);
+}
+
+class StoppedKafka {
+ public:
+  explicit StoppedKafka(FileSystem& files) : files_(files) {}
+  const std::string& id() const { return id_; }
+
+  absl::Status AddDirectory(const std::string& path) {
+    if (!files_.Exists(path + "/meta.properties"))
+      return absl::FailedPreconditionError(path +
+                                           " has no meta.properties; --from-kafka needs the "
+                                           "log.dirs and metadata.log.dir of all nodes");
+    Q_ASSIGN_OR_RETURN(ConfigMap meta, ReadKafkaProperties(files_, path + "/meta.properties"));
+    int32_t node = 0;
+    if (meta["version"] != "1" || !absl::SimpleAtoi(meta["node.id"], &node))
+      return absl::FailedPreconditionError(path + kUsesZooKeeper);
+    if (id_.empty()) id_ = meta["cluster.id"];
+    if (id_ != meta["cluster.id"])
+      return absl::FailedPreconditionError(
+          absl::StrFormat("%s belongs to cluster %s, and the first directory to %s", path,
+                          Printable(meta["cluster.id"]), Printable(id_)));
+    directories_[NodeId(node)][path] = StoredDirectory::Read(&files_, path);
+    return absl::OkStatus();
+  }
+
+  absl::StatusOr<KafkaMetadata> ReadMetadata() {
+    std::optional<KafkaReplica> best;
+    for (const auto& [node, directories] : directories_) {
+      for (const auto& [path, around] : directories) {
+        if (!files_.Exists(MetadataLogIn(path)) || !HoldsKafkaLog(&files_, path)) continue;
+        Q_ASSIGN_OR_RETURN(KafkaReplica log,
+                           KafkaReplica::Open(files_, MetadataLogIn(path), around));
+        KeepBetter(&best, std::move(log));
+      }
+    }
+    if (!best)
+      return absl::FailedPreconditionError(
+          "no directory has a metadata log of Apache Kafka; add the controllers' metadata.log.dir");
+    Q_ASSIGN_OR_RETURN(KafkaMetadata metadata, ReadKafkaMetadata(files_, *best));
+    Q_ASSIGN_OR_RETURN(const std::vector<std::string> unknown, UnknownLogs(metadata.image));
+    if (!unknown.empty()) {
+      const std::string logs =
+          absl::StrFormat("%s that the metadata does not know, such as %s",
+                          Counted(std::ssize(unknown), "log"), unknown.front());
+      if (!best->torn_tail.empty() || metadata.image.topics().empty())
+        return absl::DataLossError(
+            absl::StrFormat("%s seems incomplete: the brokers have %s. Give a complete metadata "
+                            "directory, or rename those logs to end in -stray",
+                            best->log.path, logs));
+      metadata.left_out.insert(logs);
+    }
+    if (!best->torn_tail.empty())
+      metadata.left_out.insert("the rest of the metadata log (" + best->torn_tail + ")");
+    for (const auto& [id, broker] : metadata.image.brokers()) {
+      // A missing node may have newer metadata and records than all others.
+      if (!directories_.contains(id))
+        metadata.left_out.insert(absl::StrFormat(
+            "anything that only broker %d has, whose directories were not given", id.value()));
+    }
+    return metadata;
+  }
+
+  absl::Status Choose(const TopicImage& topic, PartitionIndex index, bool is_compacted,
+                      RestoreSource* source) {
+    pb::BackupPartition& partition = *source->manifest.add_partitions();
+    partition.set_topic(topic.name);
+    partition.set_topic_id(topic.id.ToBytes());
+    partition.set_partition(index.value());
+    const PartitionState& state = *topic.FindPartition(index);
+    ReplicaList candidates = state.isr;
+    candidates.insert(candidates.end(), state.elr.begin(), state.elr.end());
+    if (candidates.empty()) candidates = state.last_known_elr;
+    // Of equal logs the leader's counts, because a follower's log start may lag.
+    std::ranges::stable_partition(candidates, [&](NodeId node) { return node == state.leader; });
+    std::optional<KafkaReplica> best;
+    absl::Status corrupt;
+    for (const NodeId node : candidates) {
+      for (const auto& [directory, around] : directories_[node]) {
+        const std::string path = directory + "/" + NameOf(partition);
+        const auto owner = files_.ReadFile(path + "/partition.metadata", 4096);
+        if (!files_.IsDirectory(path) ||
+            (owner.ok() && !owner->empty() && !absl::StrContains(*owner, topic.id.ToString())))
+          continue;
+        auto replica = KafkaReplica::Open(files_, path, around);
+        if (absl::IsDataLoss(replica.status())) {
+          corrupt = replica.status();
+          source->notices.push_back("another replica is used: " + std::string(corrupt.message()));
+          continue;
+        }
+        Q_RETURN_IF_ERROR(replica.status());
+        KeepBetter(&best, *std::move(replica));
+      }
+    }
+    if (!best) {
+      Q_RETURN_IF_ERROR(corrupt);
+      return absl::FailedPreconditionError(absl::StrFormat(
+          "no directory has an in-sync replica of %s with topic id %s; give every directory in "
+          "log.dirs of broker %s, and metadata from the same time",
+          NameOf(partition), topic.id.ToString(), absl::StrJoin(NumbersOf(candidates), " or ")));
+    }
+    if (!best->torn_tail.empty())
+      source->notices.push_back("an unflushed tail is dropped: " + best->torn_tail);
+    partition.set_log_start(best->log.start.value());
+    partition.set_end(best->end.value());
+    partition.set_size_bytes(best->size_bytes);
+    // A topic may have been compacted under an earlier policy, which no file records.
+    Q_ASSIGN_OR_RETURN(const Offset gaps_to, is_compacted ? best->end : best->FindLastGap(files_));
+    partition.set_gaps_to(gaps_to.value());
+    if (!is_compacted && gaps_to > Offset(0))
+      source->notices.push_back(
+          absl::StrFormat("%s lacks offsets below %d, although it is not compacted now",
+                          best->log.path, gaps_to.value()));
+    chosen_.emplace(NameOf(partition), *std::move(best));
+    return absl::OkStatus();
+  }
+
+  absl::Status Read(const pb::BackupPartition& partition, BatchSink take) {
+    return chosen_.at(NameOf(partition)).Read(files_, take);
+  }
+
+ private:
+  // Of deleted topics, unless the metadata is stale.
+  absl::StatusOr<std::vector<std::string>> UnknownLogs(const MetadataImage& image) {
+    std::vector<std::string> unknown;
+    for (const auto& [node, directories] : directories_) {
+      for (const auto& [path, around] : directories) {
+        Q_ASSIGN_OR_RETURN(const std::vector<std::string> names, files_.List(path));
+        for (const std::string& name : names) {
+          const auto key = ParsePartitionDirectory(name);
+          if (!key || key->first == "__cluster_metadata") continue;
+          const TopicImage* const topic = image.FindTopicByName(key->first);
+          if (topic == nullptr || topic->FindPartition(key->second) == nullptr)
+            unknown.push_back(path + "/" + name);
+        }
+      }
+    }
+    return unknown;
+  }
+
+  ReadOnlyView files_;
+  std::string id_;
+  std::map<NodeId, std::map<std::string, StoredDirectory>> directories_;
+  std::map<std::string, KafkaReplica> chosen_;
+};
+
+absl::StatusOr<pb::ImageRecords> ImportedRecords(const ConfigMap& config,
+                                                 const MetadataImage& image) {
+  const TopicImage* const shares = image.FindTopicByName(kShareStateTopic);
+  pb::ImageRecords records;
+  pb::MetadataRecord record;
+  const auto add = [&](const std::vector<std::string>& all) {
+    for (const std::string& bytes : all) {
+      QCHECK(record.ParseFromString(bytes));
+      const bool is_of_shares =
+          record.topic().name() == kShareStateTopic ||
+          record.config().resource_name() == kShareStateTopic ||
+          (shares != nullptr && record.partition().topic_id() == shares->id.ToBytes());
+      if (!record.has_feature_level() && !is_of_shares) records.add_records(bytes);
+    }
+    return absl::OkStatus();
+  };
+  Q_RETURN_IF_ERROR(WriteImageRecords(image, 1 << 20, add));
+  Q_RETURN_IF_ERROR(add(TopicDefaultRecords(image, config)));
+  return records;
+}
+
+}  // namespace
+
+absl::StatusOr<RestoreSource> OpenKafkaSource(FileSystem& files, const KafkaLocation& location) {
+  const auto cluster = std::make_shared<StoppedKafka>(files);
+  Q_ASSIGN_OR_RETURN(ConfigMap config, ReadKafkaConfig(files, location.config_file));
+  for (const std::string& path : location.directories) {
+    if (location.is_locked(path + "/.lock"))
+      return absl::FailedPreconditionError("Apache Kafka is running in " + path +
+                                           "; stop all its nodes first");
+    Q_RETURN_IF_ERROR(cluster->AddDirectory(path));
+  }
+  Q_ASSIGN_OR_RETURN(KafkaMetadata metadata, cluster->ReadMetadata());
+  RestoreSource source;
+  Q_ASSIGN_OR_RETURN(metadata.image,
+                     TranslateKafkaConfigs(metadata.image, &config, &source.notices));
+  source.manifest.set_cluster_id(cluster->id());
+  source.manifest.set_time_ms(metadata.time);
+  source.manifest.set_is_from_kafka(true);
+  for (const auto& [id, topic] : metadata.image.topics()) {
+    if (topic.name == kShareStateTopic) metadata.left_out.insert("share group state");
+    const bool is_compacted =
+        ResolveTopicConfig(metadata.image, topic.name, kNoNode, config).cleanup_compact;
+    for (const auto& [index, state] : topic.partitions) {
+      if (topic.name != kShareStateTopic)
+        Q_RETURN_IF_ERROR(cluster->Choose(topic, index, is_compacted, &source));
+    }
+  }
+  Q_ASSIGN_OR_RETURN(const pb::ImageRecords records, ImportedRecords(config, metadata.image));
+  Q_ASSIGN_OR_RETURN(source.metadata, MakePortable(records));
+  source.metadata.log_directory_ids.clear();
+  if (!metadata.left_out.empty())
+    source.notices.push_back("not imported: " + Printable(absl::StrJoin(metadata.left_out, ", ")));
+  source.read = std::bind_front(&StoppedKafka::Read, cluster);
+  return source;
+}
+
+}  // namespace quorate

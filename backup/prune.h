@@ -1,0 +1,41 @@
+// backup/prune.h
+//
+// Deletes old backups: first their manifests, and then the chunks that nothing else names. A crash
+// in between leaves only unused chunks, which the next run deletes.
+//
+// Calls BLOCK.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "backup/repository.h"
+#include "base/blocking_pool.h"
+
+namespace quorate {
+
+// A backup stays if either rule keeps it. The newest one always stays.
+struct PruneOptions {
+  int keep = 1;
+  std::optional<WallMillis> keep_since = std::nullopt;
+  bool dry_run = false;
+  BlockingPool* pool = nullptr;  // may be null
+};
+
+// What was deleted, or would be.
+struct PruneResult {
+  std::vector<std::string> deleted;  // ids
+  int64_t kept = 0;
+  int64_t chunks = 0;
+  int64_t bytes = 0;
+};
+
+// Takes the lock unless it is a dry run.
+// ERRORS: kDataLoss, before any change, if a backup that would stay is corrupt.
+absl::StatusOr<PruneResult> PruneBackups(const BackupRepository& repository,
+                                         const PruneOptions& options);
+
+}  // namespace quorate

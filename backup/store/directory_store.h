@@ -1,0 +1,19 @@
+// backup/store/directory_store.h
+//
+// An ObjectStore in a directory. An object is written under another name, synced and renamed.
+//
+// Thread-safe.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "backup/store/object_store.h"
+#include "base/file_system.h"
+
+namespace quorate {
+
+// Creates the directory with its first object. `files` outlives the store.
+std::unique_ptr<ObjectStore> NewDirectoryStore(FileSystem* files, std::string path);
+
+}  // namespace quorate

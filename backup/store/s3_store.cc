@@ -1,0 +1,175 @@
+#include "backup/store/s3_store.h"
+
+#include <re2/re2.h>
+
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_replace.h"
+#include "base/printable.h"
+#include "base/status_macros.h"
+
+namespace quorate {
+namespace {
+
+constexpr int64_t kLockExpirySeconds = 120;
+constexpr Millis kLockRenewal{15'000};
+
+class S3Lock final : public StoreLock {
+ public:
+  S3Lock(S3Client* client, std::string resource, const std::string& holder)
+      : client_(*client), resource_(std::move(resource)), first_line_(holder + "\n") {}
+
+  ~S3Lock() override {
+    if (etag_.empty()) return;
+    const auto found = client_.SendOnce({"GET", resource_});
+    if (found.ok() && found->body.starts_with(first_line_))
+      IgnoreError(client_.SendOnce({"DELETE", resource_}).status(), "the lock expires");
+  }
+
+  absl::Status Acquire() {
+    Q_ASSIGN_OR_RETURN(S3Response found, Write("If-None-Match: *"));
+    if (etag_.empty() && found.age_seconds >= kLockExpirySeconds) {
+      Q_ASSIGN_OR_RETURN(found, Write("If-Match: " + found.etag));
+    }
+    if (!etag_.empty()) return absl::OkStatus();
+    const std::string holder =
+        found.status == 200 ? found.body.substr(0, found.body.find('\n')) : "another process";
+    return absl::FailedPreconditionError(absl::StrFormat(
+        "%s is locked by %s; wait until it has ended. If it was killed, its lock expires in %d s",
+        client_.settings().location, Printable(holder.substr(0, 200)),
+        kLockExpirySeconds - found.age_seconds));
+  }
+
+  absl::Status Renew() override {
+    // The wall clock also counts the time in which the machine was suspended.
+    if (!etag_.empty() && Millis(std::abs(client_.clock().WallNow() - written_at_)) >= kLockRenewal)
+      Q_RETURN_IF_ERROR(Write("If-Match: " + etag_).status());
+    if (!etag_.empty()) return absl::OkStatus();
+    return absl::FailedPreconditionError("the lock of " + client_.settings().location +
+                                         " was lost; run the command again");
+  }
+
+ private:
+  // Sets etag_ if this process holds the lock afterwards, and otherwise returns the other's lock.
+  absl::StatusOr<S3Response> Write(const std::string& condition) {
+    const WallMillis now = client_.clock().WallNow();
+    const std::string text = first_line_ + std::to_string(now) + "\n";  // changes the ETag
+    const std::string_view body = text;
+    Q_ASSIGN_OR_RETURN(S3Response response,
+                       client_.Send({"PUT", resource_, {&body, 1}, "", condition}));
+    bool is_held = response.status == 200;
+    if (!is_held) {  // possibly because of an earlier attempt whose response was lost
+      Q_ASSIGN_OR_RETURN(response, client_.Send({"GET", resource_}));
+      is_held = response.body == text;
+    }
+    etag_ = is_held ? response.etag : "";
+    written_at_ = now;
+    return response;
+  }
+
+  S3Client& client_;
+  const std::string resource_;
+  const std::string first_line_;
+  std::string etag_;  // empty: not held
+  WallMillis written_at_ = 0;
+};
+
+// Adds the entries of one ListObjectsV2 response, and returns the token of the next one or "".
+std::string ParseS3Listing(const std::string& xml, ObjectStore::Listing* listing) {
+  static const RE2 kEntry("(?s)<Contents>(.*?)</Contents>|<CommonPrefixes>(.*?)</CommonPrefixes>");
+  static const RE2 kName("([^/>]+)(?:</Key>|/</Prefix>)");
+  static const RE2 kSize(R"(<Size>(\d+)<)");
+  re2::StringPiece rest = xml;
+  for (std::string object, directory, name;
+       RE2::FindAndConsume(&rest, kEntry, &object, &directory);) {
+    int64_t size = -1;
+    RE2::PartialMatch(object, kSize, &size);
+    if (RE2::PartialMatch(object + directory, kName, &name)) (*listing)[name] = size;
+  }
+  std::string token;
+  RE2::PartialMatch(xml, "<NextContinuationToken>([^<]*)<", &token);
+  return absl::StrReplaceAll(
+      token, {{"&amp;", "&"}, {"&lt;", "<"}, {"&gt;", ">"}, {"&quot;", "\""}, {"&apos;", "'"}});
+}
+
+class S3Store final : public ObjectStore {
+ public:
+  S3Store(S3Settings settings, S3Retries retries, std::string holder)
+      : client_(std::move(settings), std::move(retries)), holder_(std::move(holder)) {}
+
+  absl::Status Put(const std::string& name, std::span<const std::string_view> pieces,
+                   const std::string& sha256) override {
+    return BodyOf({"PUT", ResourceOf(name), pieces, sha256}).status();
+  }
+
+  absl::StatusOr<SharedBytes> Get(const std::string& name) override {
+    Q_ASSIGN_OR_RETURN(std::string body, BodyOf({"GET", ResourceOf(name)}));
+    return SharedBytes::FromString(std::move(body));
+  }
+
+  absl::StatusOr<Listing> List(const std::string& directory) override {
+    Listing listing;
+    std::string token;
+    do {
+      const std::string query =
+          (token.empty() ? "" : "continuation-token=" + EncodeForS3(token, false) + "&") +
+          "delimiter=%2F&list-type=2&prefix=" +
+          EncodeForS3(client_.settings().prefix + directory, false);
+      Q_ASSIGN_OR_RETURN(const std::string xml, BodyOf({"GET", "/?" + query}));
+      // A listing that is silently incomplete would make prune delete chunks that are in use.
+      token = ParseS3Listing(xml, &listing);
+      if (!absl::StrContains(xml, "</ListBucketResult>") ||
+          (token.empty() && absl::StrContains(xml, "<IsTruncated>true")))
+        return absl::FailedPreconditionError(client_.settings().bucket_url +
+                                             " does not respond like S3; check --endpoint");
+    } while (!token.empty());
+    return listing;
+  }
+
+  absl::Status Delete(const std::string& name) override {
+    const absl::Status status = BodyOf({"DELETE", ResourceOf(name)}).status();
+    return absl::IsNotFound(status) ? absl::OkStatus() : status;
+  }
+
+  absl::Status Sync(const std::string& /*directory*/) override { return absl::OkStatus(); }
+
+  absl::StatusOr<std::unique_ptr<StoreLock>> Lock() override {
+    auto lock = std::make_unique<S3Lock>(&client_, ResourceOf(kLockName), holder_);
+    Q_RETURN_IF_ERROR(lock->Acquire());
+    return lock;
+  }
+
+  const std::string& location() const override { return client_.settings().location; }
+
+ private:
+  std::string ResourceOf(const std::string& name) const {
+    return "/" + EncodeForS3(client_.settings().prefix + name, true);
+  }
+
+  absl::StatusOr<std::string> BodyOf(const S3Request& request) {
+    Q_ASSIGN_OR_RETURN(S3Response response, client_.Send(request));
+    if (response.status / 100 == 2) return std::move(response.body);
+    return absl::Status(
+        response.status == 404 ? absl::StatusCode::kNotFound : absl::StatusCode::kUnavailable,
+        absl::StrFormat("%s%s: HTTP status %d", client_.settings().bucket_url, request.resource,
+                        response.status));
+  }
+
+  S3Client client_;
+  const std::string holder_;
+};
+
+}  // namespace
+
+std::unique_ptr<ObjectStore> NewS3Store(S3Settings settings, S3Retries retries,
+                                        std::string holder) {
+  return std::make_unique<S3Store>(std::move(settings), std::move(retries), std::move(holder));
+}
+
+}  // namespace quorate

@@ -1,0 +1,20 @@
+// backup/store/s3_store.h
+//
+// An ObjectStore in an S3 bucket. Its lock is an object that is created and renewed by conditional
+// writes, and that another process may take over after two minutes without renewal.
+//
+// Thread-safe.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "backup/store/object_store.h"
+#include "backup/store/s3_client.h"
+
+namespace quorate {
+
+// `holder` names this process in the lock, and must be unique. Sends no request.
+std::unique_ptr<ObjectStore> NewS3Store(S3Settings settings, S3Retries retries, std::string holder);
+
+}  // namespace quorate
