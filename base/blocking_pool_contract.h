@@ -3,14 +3,13 @@
 // The suite that every BlockingPool passes.
 #pragma once
 
-#include <gtest/gtest.h>
-
 #include <atomic>
 #include <memory>
 
 #include "base/blocking_pool.h"
 #include "base/contract_world.h"
 #include "base/event_loop.h"
+#include "gtest/gtest.h"
 
 namespace quorate {
 

@@ -1,8 +1,8 @@
 #include "base/edit_distance.h"
 
-#include <gtest/gtest.h>
-
 #include <string>
+
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

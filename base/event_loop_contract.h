@@ -3,8 +3,6 @@
 // The suite that every EventLoop passes.
 #pragma once
 
-#include <gtest/gtest.h>
-
 #include <algorithm>
 #include <memory>
 #include <utility>
@@ -12,6 +10,7 @@
 
 #include "base/contract_world.h"
 #include "base/event_loop.h"
+#include "gtest/gtest.h"
 
 namespace quorate {
 

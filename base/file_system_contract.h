@@ -4,13 +4,12 @@
 // made: by the simulator.
 #pragma once
 
-#include <gtest/gtest.h>
-
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "base/file_system.h"
+#include "gtest/gtest.h"
 
 namespace quorate {
 

@@ -1,10 +1,10 @@
 #include "base/guard.h"
 
-#include <gtest/gtest.h>
-
 #include <functional>
 #include <memory>
 #include <optional>
+
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

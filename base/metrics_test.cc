@@ -1,8 +1,8 @@
 #include "base/metrics.h"
 
-#include <gtest/gtest.h>
-
 #include <algorithm>
+
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

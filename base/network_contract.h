@@ -3,8 +3,6 @@
 // The suite that every Network passes.
 #pragma once
 
-#include <gtest/gtest.h>
-
 #include <memory>
 #include <optional>
 #include <string>
@@ -14,6 +12,7 @@
 #include "base/contract_world.h"
 #include "base/file_system.h"
 #include "base/network.h"
+#include "gtest/gtest.h"
 
 namespace quorate {
 

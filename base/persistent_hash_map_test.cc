@@ -1,11 +1,10 @@
 #include "base/persistent_hash_map.h"
 
-#include <gtest/gtest.h>
-
 #include <map>
 #include <string>
 
 #include "base/random.h"
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

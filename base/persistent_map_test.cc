@@ -1,7 +1,5 @@
 #include "base/persistent_map.h"
 
-#include <gtest/gtest.h>
-
 #include <cmath>
 #include <map>
 #include <string>
@@ -9,6 +7,7 @@
 #include <vector>
 
 #include "base/random.h"
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -3,8 +3,6 @@
 // The suite that every pair of RpcServer and RpcClient passes.
 #pragma once
 
-#include <gtest/gtest.h>
-
 #include <memory>
 #include <optional>
 #include <set>
@@ -15,6 +13,7 @@
 #include "base/contract_world.h"
 #include "base/event_loop.h"
 #include "base/rpc.h"
+#include "gtest/gtest.h"
 
 namespace quorate {
 

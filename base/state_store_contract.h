@@ -4,8 +4,6 @@
 // crashes can be made.
 #pragma once
 
-#include <gtest/gtest.h>
-
 #include <map>
 #include <memory>
 #include <string>
@@ -15,6 +13,7 @@
 #include "base/file_system.h"
 #include "base/random.h"
 #include "base/state_store.h"
+#include "gtest/gtest.h"
 
 namespace quorate {
 

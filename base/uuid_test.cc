@@ -1,10 +1,9 @@
 #include "base/uuid.h"
 
-#include <gtest/gtest.h>
-
 #include <vector>
 
 #include "base/random.h"
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -1,10 +1,9 @@
 #include "console/cluster_health.h"
 
-#include <gtest/gtest.h>
-
 #include <string>
 #include <vector>
 
+#include "gtest/gtest.h"
 #include "metadata/image_loader.h"
 #include "metadata/testing/records.h"
 

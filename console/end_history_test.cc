@@ -1,6 +1,6 @@
 #include "console/end_history.h"
 
-#include <gtest/gtest.h>
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -1,8 +1,6 @@
 // The pages of a node, asked over HTTP.
 #include "console/node_console.h"
 
-#include <gtest/gtest.h>
-
 #include <algorithm>
 #include <nlohmann/json.hpp>
 #include <optional>
@@ -11,6 +9,7 @@
 
 #include "base/testing/test_loop.h"
 #include "broker/testing/memory_network.h"
+#include "gtest/gtest.h"
 #include "metadata/testing/records.h"
 
 namespace quorate {

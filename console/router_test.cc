@@ -1,6 +1,6 @@
 #include "console/router.h"
 
-#include <gtest/gtest.h>
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

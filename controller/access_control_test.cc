@@ -1,10 +1,9 @@
 #include "controller/access_control.h"
 
-#include <gtest/gtest.h>
-
 #include <algorithm>
 
 #include "controller/renamed_topic_acls.h"
+#include "gtest/gtest.h"
 #include "metadata/acls.h"
 #include "metadata/features.h"
 #include "metadata/kinds.h"

@@ -1,7 +1,5 @@
 #include "controller/balance.h"
 
-#include <gtest/gtest.h>
-
 #include <algorithm>
 #include <map>
 #include <set>
@@ -9,6 +7,7 @@
 #include <vector>
 
 #include "base/random.h"
+#include "gtest/gtest.h"
 #include "metadata/testing/records.h"
 #include "proto/quorate/metadata.pb.h"
 

@@ -1,7 +1,6 @@
 // Registration, sessions, leases, fencing, controlled shutdown.
-#include <gtest/gtest.h>
-
 #include "controller/testing/controller_harness.h"
+#include "gtest/gtest.h"
 #include "metadata/testing/records.h"
 #include "proto/kafka/error.h"
 

@@ -1,8 +1,7 @@
 #include "controller/config_control.h"
 
-#include <gtest/gtest.h>
-
 #include "controller/testing/controller_harness.h"
+#include "gtest/gtest.h"
 #include "metadata/testing/records.h"
 #include "proto/kafka/error.h"
 

@@ -1,10 +1,9 @@
 // In which log directory each replica is, and what becomes of it when disks come and go.
-#include <gtest/gtest.h>
-
 #include <array>
 #include <set>
 
 #include "controller/testing/controller_harness.h"
+#include "gtest/gtest.h"
 #include "metadata/disks.h"
 #include "metadata/kinds.h"
 #include "metadata/testing/records.h"

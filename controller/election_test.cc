@@ -1,9 +1,8 @@
 #include "controller/election.h"
 
-#include <gtest/gtest.h>
-
 #include <set>
 
+#include "gtest/gtest.h"
 #include "metadata/partition_health.h"
 #include "metadata/testing/records.h"
 #include "proto/quorate/metadata.pb.h"

@@ -1,9 +1,8 @@
 #include "controller/level_gate.h"
 
-#include <gtest/gtest.h>
-
 #include "controller/change_set.h"
 #include "controller/testing/controller_harness.h"
+#include "gtest/gtest.h"
 #include "metadata/kinds.h"
 #include "metadata/testing/records.h"
 #include "proto/kafka/error.h"

@@ -1,7 +1,5 @@
 #include "controller/move_control.h"
 
-#include <gtest/gtest.h>
-
 #include <chrono>
 #include <optional>
 #include <string>
@@ -9,6 +7,7 @@
 
 #include "controller/balance.h"
 #include "controller/testing/controller_harness.h"
+#include "gtest/gtest.h"
 #include "metadata/deleted_topics.h"
 #include "metadata/drains.h"
 #include "metadata/kinds.h"

@@ -1,12 +1,11 @@
 #include "controller/placement.h"
 
-#include <gtest/gtest.h>
-
 #include <algorithm>
 #include <map>
 #include <set>
 
 #include "base/random.h"
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -1,8 +1,8 @@
 #include "controller/producer_ids.h"
 
-#include <gtest/gtest.h>
-
 #include <cstdlib>
+
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

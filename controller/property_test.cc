@@ -1,10 +1,9 @@
 // Random operations, crashes and changes of leadership; invariants after every step.
-#include <gtest/gtest.h>
-
 #include <map>
 #include <set>
 
 #include "controller/testing/controller_harness.h"
+#include "gtest/gtest.h"
 #include "metadata/replay.h"
 #include "metadata/testing/records.h"
 

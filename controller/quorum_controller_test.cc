@@ -1,9 +1,8 @@
 #include "controller/quorum_controller.h"
 
-#include <gtest/gtest.h>
-
 #include "controller/controller_service.h"
 #include "controller/testing/controller_harness.h"
+#include "gtest/gtest.h"
 #include "metadata/image_loader.h"
 #include "metadata/image_records.h"
 #include "metadata/testing/records.h"

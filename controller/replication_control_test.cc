@@ -1,9 +1,8 @@
 // Leaders, in-sync replicas and AlterPartition, through the controller's calls.
 #include "controller/replication_control.h"
 
-#include <gtest/gtest.h>
-
 #include "controller/testing/controller_harness.h"
+#include "gtest/gtest.h"
 #include "metadata/testing/records.h"
 #include "proto/kafka/error.h"
 

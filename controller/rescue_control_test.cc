@@ -1,9 +1,8 @@
 #include "controller/rescue_control.h"
 
-#include <gtest/gtest.h>
-
 #include "controller/level_gate.h"
 #include "controller/testing/controller_harness.h"
+#include "gtest/gtest.h"
 #include "metadata/metadata_image.h"
 #include "metadata/partition_health.h"
 #include "metadata/testing/records.h"

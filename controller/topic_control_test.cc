@@ -1,10 +1,9 @@
 #include "controller/topic_control.h"
 
-#include <gtest/gtest.h>
-
 #include <set>
 
 #include "controller/testing/controller_harness.h"
+#include "gtest/gtest.h"
 #include "proto/kafka/error.h"
 #include "proto/kafka/status_to_error.h"
 

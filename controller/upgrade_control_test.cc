@@ -1,11 +1,10 @@
 #include "controller/upgrade_control.h"
 
-#include <gtest/gtest.h>
-
 #include <chrono>
 #include <string>
 
 #include "controller/testing/controller_harness.h"
+#include "gtest/gtest.h"
 #include "metadata/features.h"
 #include "metadata/kinds.h"
 #include "proto/kafka/error.h"

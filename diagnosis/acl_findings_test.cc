@@ -1,7 +1,6 @@
 #include "diagnosis/acl_findings.h"
 
-#include <gtest/gtest.h>
-
+#include "gtest/gtest.h"
 #include "metadata/acls.h"
 #include "metadata/features.h"
 #include "metadata/kinds.h"

@@ -1,7 +1,6 @@
 #include "metadata/directory_note.h"
 
-#include <gtest/gtest.h>
-
+#include "gtest/gtest.h"
 #include "storage/testing/memory_file_system.h"
 
 namespace quorate {

@@ -1,11 +1,10 @@
 #include "metadata/image_loader.h"
 
-#include <gtest/gtest.h>
-
 #include <functional>
 #include <memory>
 
 #include "base/testing/test_loop.h"
+#include "gtest/gtest.h"
 #include "metadata/image_records.h"
 #include "metadata/replay.h"
 #include "metadata/testing/records.h"

@@ -1,10 +1,9 @@
 #include "metadata/image_records.h"
 
-#include <gtest/gtest.h>
-
 #include <algorithm>
 
 #include "base/random.h"
+#include "gtest/gtest.h"
 #include "metadata/image_loader.h"
 #include "metadata/replay.h"
 #include "metadata/state_entry.h"

@@ -1,10 +1,9 @@
 #include "metadata/kinds.h"
 
-#include <gtest/gtest.h>
-
 #include <string>
 #include <vector>
 
+#include "gtest/gtest.h"
 #include "metadata/cluster_time.h"
 #include "metadata/features.h"
 #include "metadata/replay.h"

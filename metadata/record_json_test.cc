@@ -1,7 +1,6 @@
 #include "metadata/record_json.h"
 
-#include <gtest/gtest.h>
-
+#include "gtest/gtest.h"
 #include "metadata/cause.h"
 #include "metadata/testing/records.h"
 #include "metadata/users.h"

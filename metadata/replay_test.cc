@@ -1,8 +1,7 @@
 #include "metadata/replay.h"
 
-#include <gtest/gtest.h>
-
 #include "base/random.h"
+#include "gtest/gtest.h"
 #include "metadata/testing/records.h"
 #include "proto/quorate/metadata.pb.h"
 

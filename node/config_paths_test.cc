@@ -1,6 +1,4 @@
 // A value is validated alike at the start, as a dynamic config, and for one listener.
-#include <gtest/gtest.h>
-
 #include <algorithm>
 #include <array>
 #include <string>
@@ -8,6 +6,7 @@
 
 #include "absl/strings/str_format.h"
 #include "controller/config_control.h"
+#include "gtest/gtest.h"
 #include "metadata/kinds.h"
 #include "metadata/testing/records.h"
 #include "node/node_config.h"

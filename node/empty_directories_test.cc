@@ -1,8 +1,7 @@
 #include "node/empty_directories.h"
 
-#include <gtest/gtest.h>
-
 #include "base/random.h"
+#include "gtest/gtest.h"
 #include "node/config/environment.h"
 #include "node/node_directory.h"
 #include "node/node_settings.h"

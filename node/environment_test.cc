@@ -1,9 +1,8 @@
 #include "node/config/environment.h"
 
-#include <gtest/gtest.h>
-
 #include <map>
 
+#include "gtest/gtest.h"
 #include "node/config/server_config.h"
 #include "node/node_settings.h"
 

@@ -1,7 +1,6 @@
 #include "node/first_users.h"
 
-#include <gtest/gtest.h>
-
+#include "gtest/gtest.h"
 #include "storage/testing/memory_file_system.h"
 
 namespace quorate {

@@ -1,6 +1,6 @@
 #include "node/format_features.h"
 
-#include <gtest/gtest.h>
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -1,9 +1,8 @@
 #include "node/metadata_place.h"
 
-#include <gtest/gtest.h>
-
 #include "absl/strings/str_format.h"
 #include "base/random.h"
+#include "gtest/gtest.h"
 #include "metadata/directory_note.h"
 #include "node/node_directory.h"
 #include "node/node_settings.h"

@@ -1,13 +1,12 @@
 #include "node/node_certificates.h"
 
-#include <gtest/gtest.h>
-
 #include <chrono>
 #include <string>
 #include <vector>
 
 #include "base/posix/posix_file_system.h"
 #include "gmock/gmock.h"
+#include "gtest/gtest.h"
 #include "node/node_settings.h"
 #include "node/protection.h"
 #include "security/keys/authority.h"

@@ -1,7 +1,6 @@
 #include "node/node_config.h"
 
-#include <gtest/gtest.h>
-
+#include "gtest/gtest.h"
 #include "metadata/testing/records.h"
 #include "node/node_settings.h"
 

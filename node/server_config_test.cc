@@ -1,9 +1,8 @@
 #include "node/config/server_config.h"
 
-#include <gtest/gtest.h>
-
 #include <algorithm>
 
+#include "gtest/gtest.h"
 #include "node/node_settings.h"
 
 namespace quorate {

@@ -1,6 +1,5 @@
 #include "node/service_manager.h"
 
-#include <gtest/gtest.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
@@ -8,6 +7,8 @@
 #include <algorithm>
 #include <cstddef>
 #include <string>
+
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -5,8 +5,6 @@
 // partitions or elections work with. One that does nothing has to say why, and must do nothing.
 //
 // To write the page anew: QUORATE_REWRITE=<root of the sources> bazel-bin/node/tests
-#include <gtest/gtest.h>
-
 #include <cstdlib>
 #include <fstream>
 #include <set>
@@ -15,6 +13,7 @@
 #include "absl/strings/str_format.h"
 #include "broker/replica/replica_config.h"
 #include "controller/replication_control.h"
+#include "gtest/gtest.h"
 #include "metadata/testing/records.h"
 #include "node/config/config_keys.h"
 #include "node/node_config.h"

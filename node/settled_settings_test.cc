@@ -1,9 +1,8 @@
 #include "node/config/settled_settings.h"
 
-#include <gtest/gtest.h>
-
 #include <map>
 
+#include "gtest/gtest.h"
 #include "node/node_settings.h"
 
 namespace quorate {

@@ -1,7 +1,6 @@
 #include "storage/first_batches.h"
 
-#include <gtest/gtest.h>
-
+#include "gtest/gtest.h"
 #include "storage/log_test_util.h"
 
 namespace quorate {

@@ -1,6 +1,5 @@
 #include "storage/rocksdb_state_store.h"
 
-#include <gtest/gtest.h>
 #include <rocksdb/env.h>
 
 #include <memory>
@@ -11,6 +10,7 @@
 #include "base/posix/contract_worlds.h"
 #include "base/posix/posix_file_system.h"
 #include "base/state_store_contract.h"
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -1,6 +1,5 @@
 #include "base/posix/contract_worlds.h"
 
-#include <gtest/gtest.h>
 #include <stdlib.h>
 
 #include <filesystem>
@@ -11,6 +10,7 @@
 
 #include "base/check.h"
 #include "base/event_loop.h"
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -1,6 +1,5 @@
 #include "base/posix/first_byte_listener.h"
 
-#include <gtest/gtest.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -11,6 +10,7 @@
 #include "base/check.h"
 #include "base/posix/posix_clock.h"
 #include "base/posix/socket_address.h"
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

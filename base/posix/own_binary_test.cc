@@ -1,11 +1,11 @@
 #include "base/posix/own_binary.h"
 
-#include <gtest/gtest.h>
 #include <sys/prctl.h>
 
 #include <filesystem>
 
 #include "base/posix/package_loader.h"
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

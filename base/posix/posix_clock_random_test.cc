@@ -1,10 +1,9 @@
-#include <gtest/gtest.h>
-
 #include <ctime>
 #include <set>
 
 #include "base/posix/posix_clock.h"
 #include "base/posix/posix_random.h"
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -1,7 +1,5 @@
 #include "base/posix/posix_event_loop.h"
 
-#include <gtest/gtest.h>
-
 #include <atomic>
 #include <memory>
 #include <thread>
@@ -14,6 +12,7 @@
 #include "base/posix/loop_thread.h"
 #include "base/posix/posix_blocking_pool.h"
 #include "base/posix/posix_clock.h"
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -1,6 +1,5 @@
 #include "base/posix/posix_file_system.h"
 
-#include <gtest/gtest.h>
 #include <linux/magic.h>
 #include <sys/resource.h>
 #include <sys/vfs.h>
@@ -11,6 +10,7 @@
 #include "base/file_pages.h"
 #include "base/file_system_contract.h"
 #include "base/posix/contract_worlds.h"
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

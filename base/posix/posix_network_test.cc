@@ -1,7 +1,6 @@
 #include "base/posix/posix_network.h"
 
 #include <fcntl.h>
-#include <gtest/gtest.h>
 #include <signal.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
@@ -22,6 +21,7 @@
 #include "base/posix/posix_file_system.h"
 #include "base/posix/posix_network_world.h"
 #include "base/posix/socket_address.h"
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

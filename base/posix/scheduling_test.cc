@@ -1,11 +1,11 @@
 #include "base/posix/scheduling.h"
 
-#include <gtest/gtest.h>
 #include <sys/resource.h>
 
 #include <algorithm>
 
 #include "base/posix/posix_blocking_pool.h"
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

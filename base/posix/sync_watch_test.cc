@@ -1,10 +1,10 @@
 #include "base/posix/sync_watch.h"
 
-#include <gtest/gtest.h>
-
 #include <optional>
 #include <string>
 #include <utility>
+
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -1,11 +1,11 @@
 // What only a simulated disk can do: lose what was not synced.
 #include "base/sim/sim_disk.h"
 
-#include <gtest/gtest.h>
-
 #include <set>
 #include <string>
 #include <utility>
+
+#include "gtest/gtest.h"
 
 namespace quorate::sim {
 namespace {

@@ -1,13 +1,12 @@
 #include "base/sim/sim_state_store.h"
 
-#include <gtest/gtest.h>
-
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "base/sim/contract_worlds.h"
 #include "base/state_store_contract.h"
+#include "gtest/gtest.h"
 
 namespace quorate::sim {
 

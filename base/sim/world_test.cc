@@ -1,8 +1,6 @@
 // What a seed decides, and what death does.
 #include "base/sim/world.h"
 
-#include <gtest/gtest.h>
-
 #include <algorithm>
 #include <functional>
 #include <memory>
@@ -13,6 +11,7 @@
 #include "base/sim/contract_worlds.h"
 #include "base/sim/process.h"
 #include "base/sim/sim_pool.h"
+#include "gtest/gtest.h"
 
 namespace quorate::sim {
 namespace {

@@ -1,11 +1,10 @@
 #include "broker/auth/authorizer.h"
 
-#include <gtest/gtest.h>
-
 #include <memory>
 #include <string>
 #include <vector>
 
+#include "gtest/gtest.h"
 #include "metadata/acls.h"
 #include "metadata/testing/records.h"
 

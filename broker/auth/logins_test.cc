@@ -1,7 +1,5 @@
 #include "broker/auth/logins.h"
 
-#include <gtest/gtest.h>
-
 #include <chrono>
 #include <memory>
 #include <optional>
@@ -11,6 +9,7 @@
 
 #include "base/testing/test_loop.h"
 #include "broker/auth/audit.h"
+#include "gtest/gtest.h"
 #include "metadata/testing/records.h"
 #include "metadata/users.h"
 #include "security/login/plain.h"

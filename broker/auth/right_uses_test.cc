@@ -1,9 +1,9 @@
 #include "broker/auth/right_uses.h"
 
-#include <gtest/gtest.h>
-
 #include <map>
 #include <string>
+
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

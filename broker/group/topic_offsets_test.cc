@@ -1,7 +1,6 @@
 #include "broker/group/topic_offsets.h"
 
-#include <gtest/gtest.h>
-
+#include "gtest/gtest.h"
 #include "metadata/kinds.h"
 #include "metadata/testing/records.h"
 

@@ -1,6 +1,6 @@
 #include "broker/readings/traffic.h"
 
-#include <gtest/gtest.h>
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -1,6 +1,4 @@
 // What a process of a test cluster suffers, and what passes through.
-#include <gtest/gtest.h>
-
 #include <memory>
 #include <string>
 #include <vector>
@@ -11,6 +9,7 @@
 #include "base/posix/sync_watch.h"
 #include "chaos/node/seams.h"
 #include "chaos/node/switches.h"
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -1,8 +1,7 @@
-#include <gtest/gtest.h>
-
 #include "cli/demo/ack_clock.h"
 #include "cli/demo/package_index.h"
 #include "cli/demo/stream_check.h"
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -1,6 +1,6 @@
 #include "cli/group/offset_goal.h"
 
-#include <gtest/gtest.h>
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

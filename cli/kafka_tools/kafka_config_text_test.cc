@@ -1,6 +1,6 @@
 #include "cli/kafka_tools/kafka_config_text.h"
 
-#include <gtest/gtest.h>
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

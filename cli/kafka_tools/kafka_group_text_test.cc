@@ -1,7 +1,6 @@
 #include "cli/kafka_tools/kafka_group_text.h"
 
-#include <gtest/gtest.h>
-
+#include "gtest/gtest.h"
 #include "proto/kafka/error.h"
 #include "proto/kafka/status_to_error.h"
 

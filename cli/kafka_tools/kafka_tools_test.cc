@@ -1,6 +1,6 @@
 #include "cli/kafka_tools/kafka_tools.h"
 
-#include <gtest/gtest.h>
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -1,8 +1,8 @@
 #include "cli/kafka_tools/kafka_topic_view.h"
 
-#include <gtest/gtest.h>
-
 #include <cstdint>
+
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -1,10 +1,9 @@
-#include <gtest/gtest.h>
-
 #include <string>
 
 #include "cli/records/input_record.h"
 #include "cli/records/property.h"
 #include "cli/records/record_format.h"
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

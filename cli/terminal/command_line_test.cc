@@ -1,12 +1,11 @@
 #include "cli/terminal/command_line.h"
 
-#include <gtest/gtest.h>
-
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "cli/terminal/terminal.h"
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

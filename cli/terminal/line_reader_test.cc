@@ -1,12 +1,13 @@
 #include "cli/terminal/line_reader.h"
 
 #include <fcntl.h>
-#include <gtest/gtest.h>
 #include <unistd.h>
 
 #include <optional>
 #include <string>
 #include <string_view>
+
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -1,11 +1,10 @@
 #include "cli/terminal/table.h"
 
-#include <gtest/gtest.h>
-
 #include <sstream>
 #include <string>
 
 #include "cli/terminal/text.h"
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -1,12 +1,11 @@
 #include "cli/terminal/terminal.h"
 
-#include <gtest/gtest.h>
-
 #include <cstdlib>
 #include <string>
 #include <vector>
 
 #include "base/posix/posix_file_system.h"
+#include "gtest/gtest.h"
 #include "proto/kafka/status_to_error.h"
 
 namespace quorate {

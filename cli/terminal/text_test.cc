@@ -1,8 +1,8 @@
 #include "cli/terminal/text.h"
 
-#include <gtest/gtest.h>
-
 #include <string>
+
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -1,7 +1,6 @@
-#include <gtest/gtest.h>
-
 #include "cli/topic/partition_filter.h"
 #include "cli/topic/partition_names.h"
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -1,6 +1,6 @@
 #include "client/rdkafka/java_properties.h"
 
-#include <gtest/gtest.h>
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -1,10 +1,9 @@
 #include "metadata/config/config_table.h"
 
-#include <gtest/gtest.h>
-
 #include <string>
 #include <vector>
 
+#include "gtest/gtest.h"
 #include "metadata/testing/records.h"
 
 namespace quorate {

@@ -1,10 +1,10 @@
 #include "metadata/config/setting_field.h"
 
-#include <gtest/gtest.h>
-
 #include <cstdint>
 #include <limits>
 #include <string>
+
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -1,7 +1,6 @@
 #include "metadata/config/topic_config.h"
 
-#include <gtest/gtest.h>
-
+#include "gtest/gtest.h"
 #include "metadata/testing/records.h"
 
 namespace quorate {

@@ -1,6 +1,6 @@
 #include "node/config/properties.h"
 
-#include <gtest/gtest.h>
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -1,9 +1,8 @@
 #include "node/rescue/rescue.h"
 
-#include <gtest/gtest.h>
-
 #include "absl/strings/match.h"
 #include "base/random.h"
+#include "gtest/gtest.h"
 #include "history/testing/written_log.h"
 #include "metadata/cleanup_pause.h"
 #include "metadata/config/topic_config.h"

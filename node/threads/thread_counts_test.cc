@@ -1,12 +1,11 @@
 #include "node/threads/thread_counts.h"
 
-#include <gtest/gtest.h>
-
 #include <map>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "gtest/gtest.h"
 #include "node/node_settings.h"
 #include "storage/testing/memory_file_system.h"
 

@@ -1,10 +1,9 @@
 #include "proto/kafka/api.h"
 
-#include <gtest/gtest.h>
-
 #include <map>
 #include <string>
 
+#include "gtest/gtest.h"
 #include "proto/kafka/header.h"
 #include "proto/kafka/testing/all_messages.h"
 

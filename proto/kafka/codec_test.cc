@@ -1,8 +1,7 @@
 // Properties of every message in every version.
-#include <gtest/gtest.h>
-
 #include <string>
 
+#include "gtest/gtest.h"
 #include "proto/kafka/testing/all_messages.h"
 
 namespace quorate::kafka {

@@ -1,10 +1,9 @@
 #include "proto/kafka/error.h"
 
-#include <gtest/gtest.h>
-
 #include <set>
 #include <string>
 
+#include "gtest/gtest.h"
 #include "proto/kafka/status_to_error.h"
 
 namespace quorate::kafka {

@@ -1,9 +1,8 @@
 // Messages whose bytes were written down by hand from the protocol's documentation.
-#include <gtest/gtest.h>
-
 #include <string>
 #include <string_view>
 
+#include "gtest/gtest.h"
 #include "proto/kafka/header.h"
 #include "proto/kafka/messages/api_versions.h"
 #include "proto/kafka/messages/describe_quorum.h"

@@ -1,9 +1,8 @@
 #include "proto/kafka/message_tree.h"
 
-#include <gtest/gtest.h>
-
 #include <string>
 
+#include "gtest/gtest.h"
 #include "proto/kafka/testing/all_messages.h"
 
 namespace quorate::kafka {

@@ -1,11 +1,10 @@
-#include <gtest/gtest.h>
-
 #include <algorithm>
 #include <cstdlib>
 #include <memory>
 #include <new>
 #include <string>
 
+#include "gtest/gtest.h"
 #include "proto/kafka/header.h"
 #include "proto/kafka/messages/fetch.h"
 #include "proto/kafka/messages/metadata.h"

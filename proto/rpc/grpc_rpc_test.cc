@@ -1,6 +1,5 @@
 #include "proto/rpc/grpc_rpc.h"
 
-#include <gtest/gtest.h>
 #include <signal.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
@@ -20,6 +19,7 @@
 #include "base/posix/posix_clock.h"
 #include "base/posix/socket_address.h"
 #include "base/rpc_contract.h"
+#include "gtest/gtest.h"
 #include "security/keys/authority.h"
 #include "security/tls/node_uri.h"
 

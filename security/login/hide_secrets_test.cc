@@ -1,6 +1,6 @@
 #include "security/login/hide_secrets.h"
 
-#include <gtest/gtest.h>
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

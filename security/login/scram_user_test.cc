@@ -1,11 +1,10 @@
 #include "security/login/scram_user.h"
 
-#include <gtest/gtest.h>
-
 #include <string>
 #include <utility>
 
 #include "absl/strings/escaping.h"
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -1,6 +1,6 @@
 #include "security/rights/acl_validation.h"
 
-#include <gtest/gtest.h>
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

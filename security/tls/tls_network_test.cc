@@ -1,7 +1,5 @@
 #include "security/tls/tls_network.h"
 
-#include <gtest/gtest.h>
-
 #include <memory>
 #include <optional>
 #include <string>
@@ -11,6 +9,7 @@
 #include "base/network_contract.h"
 #include "base/posix/posix_network_world.h"
 #include "gmock/gmock.h"
+#include "gtest/gtest.h"
 #include "security/keys/authority.h"
 #include "security/keys/key_store.h"
 #include "security/tls/node_uri.h"

@@ -1,6 +1,6 @@
 #include "sim/checkers/quarantine_checker.h"
 
-#include <gtest/gtest.h>
+#include "gtest/gtest.h"
 
 namespace quorate::sim {
 namespace {

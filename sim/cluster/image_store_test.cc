@@ -2,8 +2,6 @@
 // loads, and what crashes leave (scenarios E9, G13).
 #include "metadata/image_store.h"
 
-#include <gtest/gtest.h>
-
 #include <map>
 #include <memory>
 #include <optional>
@@ -16,6 +14,7 @@
 #include "base/sim/sim_pool.h"
 #include "base/sim/sim_state_store.h"
 #include "base/sim/world.h"
+#include "gtest/gtest.h"
 #include "metadata/image_loader.h"
 #include "metadata/replay.h"
 #include "metadata/stored_image.h"

@@ -1,12 +1,12 @@
 #include "broker/handlers/security/ask_node_acls.h"
 
 #include <google/protobuf/text_format.h>
-#include <gtest/gtest.h>
 
 #include <map>
 #include <memory>
 
 #include "broker/handlers/handler_fixture.h"
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {

@@ -1,7 +1,5 @@
 #include "broker/net/streams/relayed_connection.h"
 
-#include <gtest/gtest.h>
-
 #include <span>
 #include <string>
 #include <vector>
@@ -9,6 +7,7 @@
 #include "base/byte_order.h"
 #include "base/posix/posix_network_world.h"
 #include "broker/net/frame_reader.h"
+#include "gtest/gtest.h"
 
 namespace quorate {
 namespace {
