@@ -1,4 +1,5 @@
 """Replicas go to the disk that has room, and move between disks while a client writes."""
+import glob
 import os
 import shutil
 
@@ -76,8 +77,7 @@ def test_a_disk_is_emptied_across_a_cancel_and_a_kill_and_taken_away(fixture):
     cluster.run("rebalance", "--disks", "--no-wait")
     eventually(moving, "no copies")
     check("cancelled" in cluster.run("rebalance", "--disks", "--cancel"), "not cancelled")
-    eventually(lambda: not any(os.listdir(os.path.join(b, name)) for name in moving()),
-               "copies stay")
+    eventually(lambda: not glob.glob("*.moving/*", root_dir=b), "copies stay")
     check(logs_in(a, "bulk"), "it was too fast")
     cluster.run("rebalance", "--disks", "--no-wait")
     left = len(logs_in(a, "bulk"))

@@ -165,8 +165,10 @@ def test_logs_that_were_moved_off_a_retired_disk_are_found(fixture):
                 "-c", "min.insync.replicas=1")
     write(cluster, "deleted", range(100))
     cluster.run("topic", "delete", "deleted", "--yes")
-    broker.stop()
     retired = os.path.join(broker.directory, "retired")
+    eventually(lambda: any(name.endswith(".kept") for name in os.listdir(retired)),
+               "the broker does not apply the deletion")
+    broker.stop()
     moved = [shutil.move(os.path.join(retired, name), broker.data)
              for name in os.listdir(retired) if name.startswith("t-") or name.endswith(".kept")]
     check(len(moved) == 2, f"the second disk had {moved}")
