@@ -365,6 +365,17 @@ TEST_F(DirectoriesTest, ALogThatWasMovedOffAnAbsentDiskLeadsOnlyAsTheLastComplet
   EXPECT_EQ(h.Partition("a", 0).recovery.unclean_epoch, h.Partition("a", 0).leader_epoch);
 }
 
+TEST_F(DirectoriesTest, ALogThatStayedBecauseItsNewDiskFailedIsComplete) {
+  Start(1, 1, {{1, 0}, {2, 0}});
+  h.CreateTopic("a", 1, 1);
+  ASSERT_EQ(Propose(1, "a", 0, 2, /*begins_anew=*/false), 0);
+  Fail(1, Disk(2));
+  ASSERT_EQ(h.Partition("a", 0).leader, kNoNode);
+  ASSERT_EQ(Propose(1, "a", 0, 1, /*begins_anew=*/false), 0);
+  EXPECT_EQ(h.Partition("a", 0).leader, NodeId(1));
+  EXPECT_EQ(h.Partition("a", 0).recovery, PartitionRecovery());
+}
+
 TEST_F(DirectoriesTest, TheRightDiskIsOutdatedOnceAnotherReplicaHasLed) {
   Start(1, 1, {{1, 0}});
   Start(2, 2, {{2, 0}});

@@ -20,6 +20,12 @@ bool HasOtherCompleteReplica(const MetadataImage& image, const PartitionState& s
   return std::ranges::any_of(state.isr, counts) || std::ranges::any_of(state.elr, counts);
 }
 
+// The broker has read a directory that failed later, and has compared its logs with that.
+bool WasAbsentAtStart(const BrokerImage& broker, const PartitionState& state) {
+  const Uuid directory = state.DirectoryOf(broker.id);
+  return !directory.is_zero() && std::ranges::count(broker.log_directories, directory) == 0;
+}
+
 }  // namespace
 
 std::vector<ReplicaExclusion> ReplicationControl::Disks::ExclusionsFor(
@@ -76,7 +82,7 @@ PartitionChange ReplicationControl::ChangeForPlace(
   if (report.begins_anew()) {
     change.lost = {broker};
     change.lost_all = true;
-  } else if (!reporter.HasDirectoryOf(state) && Contains(state.elr, broker) &&
+  } else if (WasAbsentAtStart(reporter, state) && Contains(state.elr, broker) &&
              !config_.bugs.trust_moved_logs) {
     // An operator has moved the log off a disk that is gone. Nothing shows that it is complete.
     change.is_in_doubt = !HasOtherCompleteReplica(image, state, broker);
