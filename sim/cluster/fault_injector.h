@@ -182,8 +182,9 @@ class FaultInjector {
   PartitionName rotten_partition_;
   MonoTime mended_at_;  // ... or had one until then
   bool disk_full_ = false;
-  SimNode* stuck_ = nullptr;  // its disk stands still, and its process is about to leave
-  bool beyond_ = false;       // StandBack
+  SimNode* mistimed_ = nullptr;  // the last one that got a wrong clock
+  SimNode* stuck_ = nullptr;     // its disk stands still, and its process is about to leave
+  bool beyond_ = false;          // StandBack
 };
 
 }  // namespace quorate::sim

@@ -96,9 +96,11 @@ void FaultInjector::JumpClock() {
 
 void FaultInjector::SetClockWrong() {
   SimNode* node = &AnyNode();
-  for (const auto& other : targets_.nodes) {
-    if (other->clock_is_wrong()) node = other.get();
-  }
+  // Only one clock may be wrong. The controller counts it until its broker reports again.
+  if (mistimed_ != nullptr &&
+      (mistimed_->clock_is_wrong() || !mistimed_->started() || !mistimed_->broker().active()))
+    node = mistimed_;
+  mistimed_ = node;
   const int64_t hours = draw_.Chance(0.5) ? draw_.Between(2, 72) : draw_.Between(72, 3 * 8766);
   const auto by = std::chrono::hours(draw_.Chance(0.5) ? hours : -hours);
   const int starts = draw_.Chance(0.5) ? INT32_MAX : static_cast<int>(draw_.Below(2));
