@@ -169,15 +169,15 @@ absl::Status BackupWriter::UploadPending() {
   if (pending_partition_ == nullptr) return failure_;
   pb::BackupChunk* const chunk =
       &*std::exchange(pending_partition_, nullptr)->mutable_chunks()->rbegin();
-  return Note(
-      jobs_.Run([this, hash = chunk->mutable_sha256(), pieces = std::exchange(pending_, {})] {
-        std::vector<std::string_view> views;
-        views.reserve(pieces.size());
-        for (const SharedBytes& piece : pieces) views.push_back(piece.view());
-        const absl::StatusOr<std::string> stored = repository_.PutChunk(views);
-        *hash = stored.value_or("");
-        return stored.status();
-      }));
+  return Note(jobs_.Run([this, hash = chunk->mutable_sha256(),
+                         pieces = std::exchange(pending_, {})] {
+    std::vector<std::string_view> views;
+    views.reserve(pieces.size());
+    for (const SharedBytes& piece : pieces) views.push_back(piece.view());
+    const absl::StatusOr<std::string> stored = repository_.PutChunk(views, options_.after_piece);
+    *hash = stored.value_or("");
+    return stored.status();
+  }));
 }
 
 absl::Status BackupWriter::Flush() {

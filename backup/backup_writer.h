@@ -35,6 +35,7 @@ struct BackupOptions {
   // Called with the size of each piece. It may wait, and its error ends the run.
   std::function<absl::Status(int64_t bytes)> pace = nullptr;
   std::function<void()> on_throttled = nullptr;  // by a quota
+  std::function<void()> after_piece = nullptr;   // is hashed; called on the pool
 };
 
 // After an error, failure() says whether the writer can continue.

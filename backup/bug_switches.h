@@ -14,6 +14,8 @@ struct BackupBugSwitches {
   bool ignore_gaps_beyond_cut = false;
   // S4: a copy continues although tombstones beyond its position were purged.
   bool ignore_purged_tombstones = false;
+  // S5: the first partition always seems to have no leader, so no backup finishes.
+  bool report_false_leaderless = false;
 };
 
 }  // namespace quorate

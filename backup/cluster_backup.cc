@@ -82,6 +82,8 @@ absl::Status ClusterBackup::TakeCut(BrokerClients& brokers) {
     partition.set_partition(at.partition());
     partition.set_size_bytes(at.log_start() < at.high_watermark() ? at.size_bytes() : 0);
   }
+  if (bugs_.report_false_leaderless && !wanted.partitions().empty())
+    return absl::UnavailableError("partition " + NameOf(wanted.partitions(0)) + " has no leader");
   return writer_.Begin(std::move(wanted), metadata_);
 }
 

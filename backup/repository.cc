@@ -155,8 +155,8 @@ absl::Status BackupRepository::WriteProgress(const pb::BackupManifest& manifest)
 }
 
 absl::StatusOr<std::string> BackupRepository::PutChunk(
-    std::span<const std::string_view> pieces) const {
-  std::string hash = Sha256Of(pieces);
+    std::span<const std::string_view> pieces, const std::function<void()>& after_piece) const {
+  std::string hash = Sha256Of(pieces, after_piece);
   Q_RETURN_IF_ERROR(store_->Put(kChunks + absl::BytesToHexString(hash), pieces, hash));
   return hash;
 }

@@ -6,6 +6,7 @@
 // Thread-safe, except for Claim. Calls BLOCK. Files: backup/FORMAT.md.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -53,7 +54,8 @@ class BackupRepository {
   absl::Status WriteProgress(const pb::BackupManifest& manifest) const;
 
   // Returns the hash. An object of that name is replaced, because it may be corrupt.
-  absl::StatusOr<std::string> PutChunk(std::span<const std::string_view> pieces) const;
+  absl::StatusOr<std::string> PutChunk(std::span<const std::string_view> pieces,
+                                       const std::function<void()>& after_piece = nullptr) const;
   // ERRORS: kDataLoss saying whether it is missing, has another size or was altered.
   absl::StatusOr<SharedBytes> GetChunk(const pb::BackupChunk& chunk) const;
 

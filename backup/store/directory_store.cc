@@ -21,7 +21,8 @@ struct DirectoryLock final : StoreLock {
 
 class DirectoryStore final : public ObjectStore {
  public:
-  DirectoryStore(FileSystem* files, std::string path) : files_(*files), path_(std::move(path)) {}
+  DirectoryStore(FileSystem* files, std::string path, std::function<void()> after_piece)
+      : files_(*files), path_(std::move(path)), after_piece_(std::move(after_piece)) {}
 
   absl::Status Put(const std::string& name, std::span<const std::string_view> pieces,
                    const std::string& /*sha256*/) override {
@@ -29,7 +30,7 @@ class DirectoryStore final : public ObjectStore {
     Q_RETURN_IF_ERROR(files_.CreateDirectories(path.substr(0, path.rfind('/'))));
     const std::string part = absl::StrFormat("%s.%d%s", path, ++parts_, kPartSuffix);
     Q_ASSIGN_OR_RETURN(const auto file, files_.Open(part, OpenMode::kCreateFresh));
-    absl::Status status = file->WriteAt(0, pieces);
+    absl::Status status = Write(*file, pieces);
     if (status.ok()) status = file->Sync();
     // Nothing reads it soon, and a broker on this machine needs the page cache.
     file->pages().Drop(0, kMaxObjectBytes);
@@ -91,6 +92,16 @@ class DirectoryStore final : public ObjectStore {
   const std::string& location() const override { return path_; }
 
  private:
+  absl::Status Write(File& file, std::span<const std::string_view> pieces) const {
+    if (!after_piece_) return file.WriteAt(0, pieces);
+    for (int64_t position = 0; const std::string_view& piece : pieces) {
+      Q_RETURN_IF_ERROR(file.WriteAt(position, std::span(&piece, 1)));
+      position += std::ssize(piece);
+      after_piece_();
+    }
+    return absl::OkStatus();
+  }
+
   std::string PathOf(const std::string& name) const {
     std::string path = path_ + "/" + name;
     if (path.ends_with('/')) path.pop_back();
@@ -99,15 +110,17 @@ class DirectoryStore final : public ObjectStore {
 
   FileSystem& files_;
   const std::string path_;
+  const std::function<void()> after_piece_;
   std::atomic<int64_t> parts_ = 0;
 };
 
 }  // namespace
 
-std::unique_ptr<ObjectStore> NewDirectoryStore(FileSystem* files, std::string path) {
+std::unique_ptr<ObjectStore> NewDirectoryStore(FileSystem* files, std::string path,
+                                               std::function<void()> after_piece) {
   QCHECK(!path.empty());
   while (path.size() > 1 && path.ends_with('/')) path.pop_back();
-  return std::make_unique<DirectoryStore>(files, std::move(path));
+  return std::make_unique<DirectoryStore>(files, std::move(path), std::move(after_piece));
 }
 
 }  // namespace quorate

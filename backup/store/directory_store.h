@@ -5,6 +5,7 @@
 // Thread-safe.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -14,6 +15,8 @@
 namespace quorate {
 
 // Creates the directory with its first object. `files` outlives the store.
-std::unique_ptr<ObjectStore> NewDirectoryStore(FileSystem* files, std::string path);
+// Put calls `after_piece`, which must be thread-safe, whenever it has written a piece.
+std::unique_ptr<ObjectStore> NewDirectoryStore(FileSystem* files, std::string path,
+                                               std::function<void()> after_piece = nullptr);
 
 }  // namespace quorate

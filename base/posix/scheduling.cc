@@ -22,4 +22,6 @@ void LowerThreadPriority() {
   setpriority(PRIO_PROCESS, 0, getpriority(PRIO_PROCESS, 0) + kNiceSteps);
 }
 
+void YieldCore() { sched_yield(); }
+
 }  // namespace quorate

@@ -14,4 +14,7 @@ int AffinityCores();
 // core that it shares with another busy thread. Where the kernel refuses, nothing changes.
 void LowerThreadPriority();
 
+// Lets a thread that waits for this core run first.
+void YieldCore();
+
 }  // namespace quorate

@@ -11,6 +11,7 @@
 #include "base/posix/posix_blocking_pool.h"
 #include "base/posix/posix_clock.h"
 #include "base/posix/posix_file_system.h"
+#include "base/posix/scheduling.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/backup/backup_location.h"
@@ -49,7 +50,10 @@ class BackupCreation {
     CatchStopSignals();
     BackupOptions settings{.clock = &clock_, .pool = &pool_, .is_full = options_.is_full};
     Q_ASSIGN_OR_RETURN(settings.credentials_key, ReadCredentialsKey(options_.key_file));
-    Q_ASSIGN_OR_RETURN(const auto repository, OpenTarget(options_.target, /*may_be_new=*/true));
+    // A chunk takes milliseconds, for which a broker on this machine would wait.
+    if (rate_ > 0) settings.after_piece = YieldCore;
+    Q_ASSIGN_OR_RETURN(const auto repository,
+                       OpenTarget(options_.target, /*may_be_new=*/true, settings.after_piece));
     PosixFileSystem files;
     if (!options_.target.is_s3())
       settings.free_bytes = RealDiskSpace(ExistingAncestor(files, options_.target.url)).free_bytes;

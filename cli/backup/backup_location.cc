@@ -36,14 +36,15 @@ FileSystem& LocalFiles() {
   return files;
 }
 
-absl::StatusOr<std::unique_ptr<ObjectStore>> NewStoreAt(const BackupLocation& location) {
+absl::StatusOr<std::unique_ptr<ObjectStore>> NewStoreAt(const BackupLocation& location,
+                                                        const std::function<void()>& after_piece) {
   if (!location.is_s3()) {
     if (location.url.empty() || absl::StrContains(location.url, "://"))
       return absl::InvalidArgumentError("the target must be a directory or s3://BUCKET/PREFIX");
     if (!location.FlagsToRepeat().empty())
       return absl::InvalidArgumentError(
           "--endpoint, --region and --ca-file need a target of the form s3://BUCKET/PREFIX");
-    return NewDirectoryStore(&LocalFiles(), location.url);
+    return NewDirectoryStore(&LocalFiles(), location.url, after_piece);
   }
   const auto variable = [](const char* name) -> std::string {
     const char* const value = std::getenv(name);
@@ -122,10 +123,10 @@ Option AddKafkaSourceOptions(Command command, KafkaLocation* location) {
                         .Needs(from));
 }
 
-absl::StatusOr<std::shared_ptr<BackupRepository>> OpenTarget(const BackupLocation& location,
-                                                             bool may_be_new) {
+absl::StatusOr<std::shared_ptr<BackupRepository>> OpenTarget(
+    const BackupLocation& location, bool may_be_new, const std::function<void()>& after_piece) {
   umask(S_IRWXG | S_IRWXO);
-  Q_ASSIGN_OR_RETURN(std::unique_ptr<ObjectStore> store, NewStoreAt(location));
+  Q_ASSIGN_OR_RETURN(std::unique_ptr<ObjectStore> store, NewStoreAt(location, after_piece));
   return BackupRepository::Open(std::move(store), may_be_new);
 }
 

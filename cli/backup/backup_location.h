@@ -5,6 +5,7 @@
 // Composition root code; calls BLOCK.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -43,8 +44,9 @@ ValueCheck NotEmptyCheck();
 
 // From now on, this process creates files for their owner only.
 // ERRORS: kInvalidArgument; as BackupRepository::Open.
-absl::StatusOr<std::shared_ptr<BackupRepository>> OpenTarget(const BackupLocation& location,
-                                                             bool may_be_new = false);
+absl::StatusOr<std::shared_ptr<BackupRepository>> OpenTarget(
+    const BackupLocation& location, bool may_be_new = false,
+    const std::function<void()>& after_piece = nullptr);
 absl::StatusOr<RestoreSource> OpenKafkaDirectories(KafkaLocation location);
 
 // The key in `file`, or "" if no file is named. ERRORS: kInvalidArgument; as FileSystem.

@@ -39,12 +39,15 @@ bool RunGcmInPlace(std::string_view secret, bool encrypts, std::string& sealed) 
 
 }  // namespace
 
-std::string Sha256Of(std::span<const std::string_view> pieces) {
+std::string Sha256Of(std::span<const std::string_view> pieces,
+                     const std::function<void()>& after_piece) {
   const std::unique_ptr<EVP_MD_CTX, decltype(&EVP_MD_CTX_free)> context(EVP_MD_CTX_new(),
                                                                         EVP_MD_CTX_free);
   QCHECK_EQ(EVP_DigestInit_ex(context.get(), EVP_sha256(), nullptr), 1);
-  for (const std::string_view piece : pieces)
+  for (const std::string_view piece : pieces) {
     QCHECK_EQ(EVP_DigestUpdate(context.get(), piece.data(), piece.size()), 1);
+    if (after_piece) after_piece();
+  }
   std::string digest(32, '\0');
   QCHECK_EQ(EVP_DigestFinal_ex(context.get(), OctetsOf(digest), nullptr), 1);
   return digest;

@@ -5,6 +5,7 @@
 // Thread-safe.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
@@ -13,7 +14,8 @@
 namespace quorate {
 
 // The 32 bytes of the digest of all pieces together.
-std::string Sha256Of(std::span<const std::string_view> pieces);
+std::string Sha256Of(std::span<const std::string_view> pieces,
+                     const std::function<void()>& after_piece = nullptr);
 inline std::string Sha256Of(std::string_view bytes) { return Sha256Of({&bytes, 1}); }
 
 // Returns a random nonce (12 bytes), the ciphertext and its tag (16 bytes). The key is the SHA-256

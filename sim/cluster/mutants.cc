@@ -244,6 +244,8 @@ const std::vector<Mutant>& Mutants() {
        [](S s) { s->backup_bugs.ignore_gaps_beyond_cut = true; }},
       {"S4", "ignore-purged-tombstones", kBackupProfile,
        [](S s) { s->backup_bugs.ignore_purged_tombstones = true; }},
+      {"S5", "report-false-leaderless", kBackupProfile,
+       [](S s) { s->backup_bugs.report_false_leaderless = true; }},
   };
   return *mutants;
 }
