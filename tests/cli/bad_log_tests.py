@@ -155,3 +155,17 @@ def test_why_replaces_the_removed_replica_of_a_restored_topic(fixture):
     run_advice(finding, "--bootstrap-server", cluster.servers)
     cluster.wait_whole()
     check(cluster.numbers("t") == list(range(500)), "records are missing")
+
+
+def test_a_broker_that_lacks_a_log_and_its_checkpoints_does_not_lead(fixture):
+    cluster, first, second = with_two_replicas(fixture)
+    cluster.run("topic", "alter", "t", "-c", "min.insync.replicas=2")
+    second.stop()
+    first.stop()
+    shutil.rmtree(os.path.join(first.data, "t-0"))
+    for checkpoint in pathlib.Path(first.data).glob("*-checkpoint"):
+        checkpoint.unlink()
+    first.start()
+    second.start()
+    cluster.wait_whole()
+    check(cluster.numbers("t") == list(range(500)), "records are missing")

@@ -92,6 +92,17 @@ TEST_F(LogCopiesTest, ANewLogBeginsWhereTheMetadataSays) {
   EXPECT_EQ(DirectoryOf(IdOf('c')), "/c");
 }
 
+TEST_F(LogCopiesTest, ACleanShutdownMarkNeedsTheRecoveryPoints) {
+  const std::string checkpoint = std::string("/") + kRecoveryPointCheckpointName;
+  for (const char directory : {'a', 'b', 'c'}) MakeCopy(directory, {{1, 2}});
+  ASSERT_TRUE(files_.Remove("/a" + checkpoint).ok());
+  ASSERT_TRUE(files_.WriteFileAtomically("/b" + checkpoint, "").ok());
+  Begin("abc");
+  EXPECT_FALSE(manager_->WasLeftCleanly("/a"));
+  EXPECT_FALSE(manager_->WasLeftCleanly("/b"));
+  EXPECT_TRUE(manager_->WasLeftCleanly("/c"));
+}
+
 TEST_F(LogCopiesTest, TheCopyThatTheMetadataNamesCountsWhateverOrderTheDirectoriesHave) {
   MakeCopy('a', {{1, 9}});
   MakeCopy('b', {{1, 2}});

@@ -89,9 +89,18 @@ absl::Status LogManager::LoadDirectory(Directory* directory, std::vector<BrokerE
   const std::string base = directory->path + "/";
   bool failed = false;
   directory->recovery_points = ReadCheckpoint(fs, base + kRecoveryPointCheckpointName, &failed);
+  const bool has_recovery_points =
+      !failed && std::ranges::count(names, kRecoveryPointCheckpointName) > 0;
   directory->high_watermarks = ReadCheckpoint(fs, base + kHighWatermarkCheckpointName, &failed);
   directory->log_starts = ReadCheckpoint(fs, base + kLogStartCheckpointName, &failed);
   ClaimCleanMark(directory, epochs);
+  if (directory->clean && !has_recovery_points) {
+    // A clean shutdown writes them, and only they show that a log is missing.
+    LOG(WARNING) << base << kRecoveryPointCheckpointName
+                 << " is missing or unreadable, so the last shutdown counts as unclean";
+    directory->clean = false;
+    epochs->back() = kNoBrokerEpoch;
+  }
   if (!failed) FindMovedLogs(directory, names);
   Q_RETURN_IF_ERROR(fs->SyncDirectory(directory->path));
   return absl::OkStatus();
