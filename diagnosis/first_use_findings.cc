@@ -34,10 +34,7 @@ WhyFinding OneCopy(const FirstUse& use) {
                       use.topic, use.users);
   finding.because =
       absl::StrFormat("brokers made it at its first use, when %s was 1", use.replicas_key);
-  finding.next = absl::StrFormat(
-      "replicas cannot be added to it later yet; a new cluster gets them with %s=3, set before its "
-      "first use",
-      use.replicas_key);
+  finding.next = "give it replicas on more brokers with kafka-reassign-partitions";
   return finding;
 }
 

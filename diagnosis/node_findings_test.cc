@@ -87,7 +87,7 @@ TEST(FirstUseFindingsTest, GroupsAndTransactionsNeedAsManyBrokersAsTheirTopicGet
 TEST(FirstUseFindingsTest, NobodyIsToldToMakeATopicOfCoordinatorsAnew) {
   const WhyFinding found = OneCopy(*FirstUseOf("__consumer_offsets"));
   EXPECT_NE(found.because.find("offsets.topic.replication.factor was 1"), std::string::npos);
-  EXPECT_NE(found.next.find("cannot be added to it later yet"), std::string::npos);
+  EXPECT_NE(found.next.find("kafka-reassign-partitions"), std::string::npos);
   EXPECT_EQ(FirstUseOf("orders"), nullptr);
 }
 
