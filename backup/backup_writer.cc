@@ -27,6 +27,17 @@ void SetEnd(pb::BackupPartition* partition, int64_t end) {
   partition->set_size_bytes(ChunkBytes(*partition));
 }
 
+// The lock does not keep an operator from replacing the target, as when disks are rotated.
+absl::Status CheckChunksExist(const BackupRepository& repository,
+                              const pb::BackupManifest& manifest) {
+  Q_ASSIGN_OR_RETURN(const auto listing, repository.store().List(BackupRepository::kChunks));
+  return ForEachChunk(manifest, [&](const auto* /*partition*/, const auto& chunk) {
+    if (CheckListed(listing, chunk).ok()) return absl::OkStatus();
+    return absl::FailedPreconditionError(repository.store().location() +
+                                         " has lost files during this run; run the command again");
+  });
+}
+
 }  // namespace
 
 void RestartCopy(pb::BackupPartition* partition, int64_t log_start) {
@@ -166,7 +177,7 @@ absl::Status BackupWriter::Append(pb::BackupPartition* partition, SharedBytes ba
 }
 
 absl::Status BackupWriter::UploadPending() {
-  if (pending_partition_ == nullptr) return failure_;
+  if (pending_partition_ == nullptr || !failure_.ok()) return failure_;
   pb::BackupChunk* const chunk =
       &*std::exchange(pending_partition_, nullptr)->mutable_chunks()->rbegin();
   return Note(jobs_.Run([this, hash = chunk->mutable_sha256(),
@@ -217,6 +228,7 @@ absl::StatusOr<std::string> BackupWriter::Commit(const PortableMetadata& metadat
     manifest_.set_sealed_credentials(
         Seal(options_.credentials_key, metadata.credentials.SerializeAsString()));
   Q_RETURN_IF_ERROR(Note(lock_->Renew()));
+  Q_RETURN_IF_ERROR(Note(CheckChunksExist(repository_, manifest_)));
   absl::StatusOr<std::string> name = repository_.Commit(manifest_);
   Q_RETURN_IF_ERROR(Note(name.status()));
   return name;

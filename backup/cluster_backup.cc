@@ -23,11 +23,15 @@ constexpr int kMaxRefreshes = 2;
 
 absl::StatusOr<std::string> ClusterBackup::Attempt(BrokerClients& brokers) {
   absl::Status status = writer_.Tick(0);
+  Micros previous = Micros::max();
   while (status.ok()) {
     const MonoTime begun = brokers.clock().Now();
     status = TakeCut(brokers);
     if (status.ok()) status = CopyAll(brokers);
-    if (!status.ok() || brokers.clock().Now() - begun < kFreshCut || ++refreshes_ > kMaxRefreshes)
+    const Micros took = brokers.clock().Now() - begun;
+    // Then each further round would end with an older cut.
+    is_falling_behind_ = took >= std::exchange(previous, took);
+    if (!status.ok() || took < kFreshCut || is_falling_behind_ || ++refreshes_ > kMaxRefreshes)
       break;
   }
   kafka::TakeCutRequest release;

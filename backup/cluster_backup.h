@@ -32,6 +32,8 @@ class ClusterBackup {
   bool MayRetry(const absl::Status& error) const;
   // The latest one, without its image.
   const pb::Cut& cut() const { return cut_; }
+  // The last round took longer than the one before it.
+  bool is_falling_behind() const { return is_falling_behind_; }
 
  private:
   absl::Status TakeCut(BrokerClients& brokers);
@@ -43,6 +45,7 @@ class ClusterBackup {
   pb::Cut cut_;
   PortableMetadata metadata_;
   int refreshes_ = 0;
+  bool is_falling_behind_ = false;
 };
 
 }  // namespace quorate

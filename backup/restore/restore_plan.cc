@@ -153,6 +153,9 @@ absl::StatusOr<RestorePlan> PlanRestore(const RestoreSource& source, RestoreSpec
   Q_ASSIGN_OR_RETURN(const MetadataImage old, ImageOf(source.metadata.records));
   Q_RETURN_IF_ERROR(CheckSource(source.manifest, old, spec));
   RestorePlan plan{.image = {}, .topics = spec.topics, .notices = source.notices};
+  for (const auto& [topic, error] : source.incomplete_topics) {
+    if (plan.RestoresRecordsOf(topic)) return error;
+  }
   Q_ASSIGN_OR_RETURN(pb::ImageRecords records, RestoredRecords(source, old, spec, &plan.notices));
   records.MergeFrom(source.metadata.credentials);
   for (const ScramUser& user : users)

@@ -14,6 +14,11 @@
 namespace quorate {
 namespace {
 
+absl::Status ErrorFor(const BackupProblem& problem) {
+  return absl::DataLossError(problem.Text() +
+                             "; choose another backup with --backup, or other topics with --topic");
+}
+
 absl::StatusOr<SharedBytes> ReadChunk(const BackupRepository& repository,
                                       const pb::BackupPartition* partition,
                                       const pb::BackupChunk& chunk) {
@@ -21,8 +26,24 @@ absl::StatusOr<SharedBytes> ReadChunk(const BackupRepository& repository,
   if (!absl::IsDataLoss(bytes.status())) return bytes;
   std::vector<BackupProblem> problems = {{partition, chunk, bytes.status()}};
   Q_RETURN_IF_ERROR(FindAffectedBackups(repository, &problems));
-  return absl::DataLossError(problems.front().Text() +
-                             "; choose another backup with --backup, or other topics with --topic");
+  return ErrorFor(problems.front());
+}
+
+absl::Status FindIncompleteTopics(const BackupRepository& repository, RestoreSource* source) {
+  Q_ASSIGN_OR_RETURN(const auto listing, repository.store().List(BackupRepository::kChunks));
+  std::vector<BackupProblem> problems;
+  std::map<std::string, size_t> first_problems;  // by topic
+  for (const pb::BackupPartition& partition : source->manifest.partitions()) {
+    for (const pb::BackupChunk& chunk : partition.chunks()) {
+      const absl::Status listed = CheckListed(listing, chunk);
+      if (!listed.ok() && first_problems.emplace(partition.topic(), problems.size()).second)
+        problems.emplace_back(&partition, chunk, listed);
+    }
+  }
+  Q_RETURN_IF_ERROR(FindAffectedBackups(repository, &problems));
+  for (const auto& [topic, index] : first_problems)
+    source->incomplete_topics[topic] = ErrorFor(problems[index]);
+  return absl::OkStatus();
 }
 
 }  // namespace
@@ -56,6 +77,7 @@ absl::StatusOr<RestoreSource> OpenBackup(const std::shared_ptr<BackupRepository>
   }
   Q_ASSIGN_OR_RETURN(source.metadata, MakePortable(records));
   source.metadata.users.insert(manifest.users().begin(), manifest.users().end());
+  Q_RETURN_IF_ERROR(FindIncompleteTopics(*repository, &source));
   source.read = [repository](const pb::BackupPartition& partition, BatchSink take) -> absl::Status {
     for (const pb::BackupChunk& chunk : partition.chunks()) {
       Q_ASSIGN_OR_RETURN(const SharedBytes batches, ReadChunk(*repository, &partition, chunk));

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -27,6 +28,7 @@ struct RestoreSource {
   pb::BackupManifest manifest;
   PortableMetadata metadata;  // may have users without their credentials
   std::vector<std::string> notices;
+  std::map<std::string, absl::Status> incomplete_topics;  // a chunk is missing or truncated
   std::function<absl::Status(const pb::BackupPartition&, BatchSink)> read;
 };
 

@@ -16,6 +16,14 @@ namespace quorate {
 namespace {
 
 struct DirectoryLock final : StoreLock {
+  absl::Status Renew() override {
+    if (files->Exists(path)) return absl::OkStatus();
+    return absl::FailedPreconditionError(
+        path + " was moved or removed during this run; run the command again");
+  }
+
+  FileSystem* files = nullptr;
+  std::string path;
   std::unique_ptr<FileLock> file;
 };
 
@@ -80,12 +88,15 @@ class DirectoryStore final : public ObjectStore {
 
   absl::StatusOr<std::unique_ptr<StoreLock>> Lock() override {
     Q_RETURN_IF_ERROR(files_.CreateDirectories(path_));
+    Q_RETURN_IF_ERROR(files_.Open(PathOf(kLockName), OpenMode::kCreate).status());
     auto file = files_.Lock(PathOf(kLockName));
     if (absl::IsFailedPrecondition(file.status()))
       return absl::FailedPreconditionError(
           path_ + " is locked by another backup or prune; wait until it has ended");
     auto lock = std::make_unique<DirectoryLock>();
     Q_ASSIGN_OR_RETURN(lock->file, std::move(file));
+    lock->files = &files_;
+    lock->path = PathOf(kLockName);
     return lock;
   }
 

@@ -41,6 +41,15 @@ struct BackupCreateOptions {
   bool is_full = false;
 };
 
+// The bootstrap server may fail during a long run.
+ClusterAccess WithKnownBrokers(const ClusterAccess& access, const BrokerClients& clients) {
+  std::string servers = access.servers();
+  for (const auto& [id, address] : clients.brokers()) {
+    if (address != access.servers()) servers += "," + address;
+  }
+  return access.At(servers);
+}
+
 class BackupCreation {
  public:
   explicit BackupCreation(const BackupCreateOptions& options)
@@ -48,6 +57,8 @@ class BackupCreation {
 
   absl::Status Run() {
     CatchStopSignals();
+    if (!options_.target.is_s3())
+      Q_RETURN_IF_ERROR(CheckOutsideKafka(options_.kafka, options_.target.url));
     BackupOptions settings{.clock = &clock_, .pool = &pool_, .is_full = options_.is_full};
     Q_ASSIGN_OR_RETURN(settings.credentials_key, ReadCredentialsKey(options_.key_file));
     // A chunk takes milliseconds, for which a broker on this machine would wait.
@@ -81,7 +92,9 @@ class BackupCreation {
     const MonoTime now = clock_.Now();
     if (rate_ > 0) due_ = std::max(due_, now - Millis(20)) + Micros(bytes * 1'000'000 / rate_);
     if (SleepUnlessInterrupted(due_ - now)) return absl::OkStatus();
-    return absl::CancelledError("interrupted; run the command again to continue");
+    return absl::CancelledError(options_.kafka.directories.empty()
+                                    ? "interrupted; run the command again to continue"
+                                    : "interrupted");
   }
 
   absl::StatusOr<std::string> CopyKafka(BackupWriter& writer) const {
@@ -94,13 +107,18 @@ class BackupCreation {
     ClusterBackup backup(&writer);
     MonoTime deadline = MonoTime::Max();
     absl::Status reported;
+    ClientOptions client = options_.client;
     for (int restarts = 0;; SleepUnlessInterrupted(ClusterBackup::kRetryPause)) {
       Q_RETURN_IF_ERROR(writer.Tick(0));
       const MonoTime begun = clock_.Now();
       const int64_t copied = writer.new_bytes();
-      absl::StatusOr<BlockingBrokers> brokers = ConnectBrokers(options_.client);
+      absl::StatusOr<BlockingBrokers> brokers = ConnectBrokers(client);
+      if (brokers.ok()) client.access = WithKnownBrokers(options_.client.access, *brokers);
       absl::StatusOr<std::string> name = brokers.ok() ? backup.Attempt(*brokers) : brokers.status();
       pause_us_ = backup.cut().pause_us();
+      if (name.ok() && backup.is_falling_behind())
+        SayOnStderr(std::string("warning: producers write faster than this backup copies") +
+                    (rate_ > 0 ? "; raise --rate" : ""));
       if (name.ok() || !backup.MayRetry(name.status()) || HasListenerHint(name.status()))
         return name;
       const MonoTime now = clock_.Now();

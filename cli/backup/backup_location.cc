@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <filesystem>
 #include <memory>
 #include <string>
 #include <thread>
@@ -134,6 +135,21 @@ absl::StatusOr<RestoreSource> OpenKafkaDirectories(KafkaLocation location) {
   umask(S_IRWXG | S_IRWXO);
   location.is_locked = HasRecordLock;
   return OpenKafkaSource(LocalFiles(), location);
+}
+
+absl::Status CheckOutsideKafka(const KafkaLocation& location, const std::string& path) {
+  const auto resolve = [](const std::string& name) {
+    std::error_code error;  // whoever opens it reports that
+    return (std::filesystem::weakly_canonical(std::filesystem::absolute(name, error), error) / "")
+        .string();
+  };
+  for (const std::string& directory : location.directories) {
+    const std::string resolved = resolve(directory);
+    if (!resolved.empty() && resolve(path).starts_with(resolved))
+      return absl::FailedPreconditionError(path + " is in Apache Kafka's log directory " +
+                                           directory + "; choose a directory outside it");
+  }
+  return absl::OkStatus();
 }
 
 absl::StatusOr<std::string> ReadCredentialsKey(const std::string& file) {

@@ -48,6 +48,8 @@ absl::StatusOr<std::shared_ptr<BackupRepository>> OpenTarget(
     const BackupLocation& location, bool may_be_new = false,
     const std::function<void()>& after_piece = nullptr);
 absl::StatusOr<RestoreSource> OpenKafkaDirectories(KafkaLocation location);
+// ERRORS: kFailedPrecondition if `path` is in one of the directories, which must stay unchanged.
+absl::Status CheckOutsideKafka(const KafkaLocation& location, const std::string& path);
 
 // The key in `file`, or "" if no file is named. ERRORS: kInvalidArgument; as FileSystem.
 absl::StatusOr<std::string> ReadCredentialsKey(const std::string& file);

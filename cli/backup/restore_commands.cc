@@ -180,6 +180,9 @@ absl::Status FormatFromSource(const RestoreFlags& flags, const ServerConfig& con
                               FormatOptions format, const std::vector<std::string>& users) {
   RestoreSpec spec{.brokers = {}, .topics = {flags.topics.begin(), flags.topics.end()}};
   Q_ASSIGN_OR_RETURN(spec.brokers, ParseNewBrokers(flags.brokers, config));
+  Q_RETURN_IF_ERROR(CheckOutsideKafka(flags.kafka, format.metadata_directory));
+  for (const std::string& directory : config.log_dirs)
+    Q_RETURN_IF_ERROR(CheckOutsideKafka(flags.kafka, directory));
   Q_ASSIGN_OR_RETURN(const RestoreSource source, OpenRestoreSource(flags));
   RepeatableSalts salts(source.manifest.cluster_id() + std::to_string(source.manifest.time_ms()));
   Q_ASSIGN_OR_RETURN(const std::vector<ScramUser> added, ParseFirstUsers(users, salts));
@@ -211,6 +214,7 @@ absl::Status PrepareLocalRestore(RestoreFlags flags, KeepOptions* options) {
     bytes += restore.plan.BytesOf(partition) * std::ssize(restore.plan.StateOf(partition).replicas);
   const std::string base =
       options->directory.empty() ? TemporaryBaseOf(*options) : options->directory;
+  Q_RETURN_IF_ERROR(CheckOutsideKafka(flags.kafka, base));
   const int64_t free = RealDiskSpace(ExistingAncestor(files, base)).free_bytes;
   if (free >= 0 && free < bytes)
     return absl::ResourceExhaustedError(absl::StrFormat(

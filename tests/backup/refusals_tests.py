@@ -55,6 +55,9 @@ def test_targets_and_directories(site):
     refuses(site, "empty", *restore, "--cluster-id", "", code=2)
     refuses(site, "no topic 'u'", *restore, "--topic", "u")
     refuses(site, "no backup whose id", *restore, "--backup", "1999")
+    kafka = ("--from-kafka", site.directory, "--kafka-config", node.properties_file)
+    refuses(site, "outside it", *create, *kafka)
+    refuses(site, "outside it", "format", "-c", node.properties_file, "--brokers", 1, *kafka)
     assert "Would restore" in site.run(*restore, "--dry-run") and not node.data_dir.exists()
     (node.data_dir / "old").mkdir(parents=True)
     refuses(site, "is not empty", *restore)
@@ -81,6 +84,7 @@ def test_damaged_objects(site):
                             ("altered", intact[::-1])):
         chunk.write_bytes(contents) if contents else chunk.unlink()
         site.run("backup", "verify", site.target, "--quick", code=0 if cause == "altered" else 4)
+        site.run(*restore, "--brokers", 1, "--dry-run", code=0 if cause == "altered" else 1)
         for output in (site.run("backup", "verify", site.target, code=4),
                        site.run(*restore, "--brokers", 1, code=1)):
             for text in (cause, chunk.name, "t-0, offsets 0 to 99", backup):
@@ -179,20 +183,23 @@ def test_s3(site):
 
 
 def test_s3_requests_carry_the_hash_that_aws_requires(site):
-    requests = []
+    requests, chunks = [], []
 
-    class Forgetful(http.server.BaseHTTPRequestHandler):
+    class ListsChunks(http.server.BaseHTTPRequestHandler):
         protocol_version = "HTTP/1.1"
 
         def do_GET(self):
             body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
             requests.append((self.command, self.headers, hashlib.sha256(body).hexdigest()))
-            self.wfile.write(b"HTTP/1.1 200 OK\r\nETag: 1\r\nContent-Length: 19\r\n\r\n"
-                             b"</ListBucketResult>")
+            if (key := self.path.removeprefix("/bucket/")).startswith("data/"):
+                chunks.append(f"<Contents><Key>{key}</Key><Size>{len(body)}</Size></Contents>")
+            listing = "".join(chunks if "prefix=data" in self.path else ()) + "</ListBucketResult>"
+            self.wfile.write(f"HTTP/1.1 200 OK\r\nETag: 1\r\nContent-Length: {len(listing)}\r\n\r\n"
+                             f"{listing}".encode())
 
         do_PUT = do_DELETE = do_GET
 
-    server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Forgetful)
+    server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), ListsChunks)
     threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
     site.stack.callback(server.shutdown)
     site.source()
