@@ -8,6 +8,7 @@ plain-insert  inserts an order again when it is delivered again
 import os
 import sqlite3
 import sys
+import time
 
 from confluent_kafka import Consumer
 
@@ -22,10 +23,14 @@ consumer = Consumer({"bootstrap.servers": os.environ["BOOTSTRAP_SERVERS"], "grou
                      "group.protocol": os.environ.get("GROUP_PROTOCOL", "classic"),
                      "auto.offset.reset": "earliest", "enable.auto.commit": False})
 consumer.subscribe(["orders"])
+# A zombie is paused partway through the processing time, which must exceed scheduling delays.
+warm_up_s = 1 if BUG == "plain-insert" else 0
 while True:
     orders = [int(one.value()) for one in consumer.consume(10, 0.1) if one.error() is None]
     if not orders:
         continue
+    time.sleep(warm_up_s)
+    warm_up_s = 0
     for order in orders:
         unique_key = "null" if WRONG and BUG == "plain-insert" else order
         database.cursor().execute(
