@@ -68,6 +68,10 @@ absl::Status BackupWriter::LoadBase() {
     }
     Q_RETURN_IF_ERROR(newest.status());
     newest_order_ms_ = newest->order_ms();
+    if (!newest->sealed_credentials().empty() && options_.credentials_key.empty())
+      warnings_.emplace_back(
+          "the previous backup has the SCRAM credentials, but this one omits them; to keep them, "
+          "add --credentials-key");
     for (const pb::BackupPartition& partition : newest->partitions())
       newest_ids_.insert(partition.topic_id());
     if (!newest_ids_.empty())

@@ -99,6 +99,10 @@ absl::Status ClusterBackup::CopyAll(BrokerClients& brokers) {
     if (unreachable.contains(at.leader())) continue;
     absl::Status status = CopyPartition(brokers.At(at.leader()), at, &writer_, partition, bugs_);
     if (status.ok()) continue;
+    if (kafka::CarriedError(status) == kafka::KafkaError::kTopicAuthorizationFailed)
+      return kafka::KafkaStatus(
+          kafka::KafkaError::kTopicAuthorizationFailed,
+          "the user no longer has the ACL Read on topic " + partition->topic());
     if (!MayRetry(status)) return status;
     if (absl::IsDeadlineExceeded(status)) unreachable.insert(at.leader());
     first_error.Update(absl::UnavailableError("partition " + NameOf(*partition) + ": " +

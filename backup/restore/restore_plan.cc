@@ -157,7 +157,13 @@ absl::StatusOr<RestorePlan> PlanRestore(const RestoreSource& source, RestoreSpec
     if (plan.RestoresRecordsOf(topic)) return error;
   }
   Q_ASSIGN_OR_RETURN(pb::ImageRecords records, RestoredRecords(source, old, spec, &plan.notices));
-  records.MergeFrom(source.metadata.credentials);
+  for (const std::string& bytes : source.metadata.credentials.records()) {
+    pb::MetadataRecord record;
+    QCHECK(record.ParseFromString(bytes));
+    // A user who gets a new password loses the old one for all mechanisms.
+    if (std::ranges::count(users, record.user_credential().user(), &ScramUser::name) == 0)
+      records.add_records(bytes);
+  }
   for (const ScramUser& user : users)
     records.add_records(RecordOf(user.name, user.mechanism, user.credential).SerializeAsString());
   const std::string digest = DigestOfPlan(records, source.manifest, spec);

@@ -69,7 +69,8 @@ absl::StatusOr<RestoreSource> OpenBackup(const std::shared_ptr<BackupRepository>
   if (!credentials_key.empty()) {
     if (manifest.sealed_credentials().empty())
       return absl::InvalidArgumentError(
-          "this backup was created without --credentials-key; leave that out");
+          "this backup was created without --credentials-key; leave that out, or choose another "
+          "backup with --backup");
     const auto plain = Unseal(credentials_key, manifest.sealed_credentials());
     if (!plain || !records.MergeFromString(*plain))
       return absl::InvalidArgumentError(

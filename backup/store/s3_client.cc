@@ -55,7 +55,10 @@ class S3Transfer {
     const std::string text = settings.bucket_url + ": " + curl_.curl_easy_strerror(code);
     if (code == CURLE_WRITE_ERROR)
       return absl::DataLossError("it is larger than any object of a backup");
-    if (code == CURLE_PEER_FAILED_VERIFICATION || code == CURLE_SSL_CACERT_BADFILE)
+    if (code == CURLE_SSL_CACERT_BADFILE)
+      return absl::FailedPreconditionError(
+          settings.ca_file + " is missing or has no PEM certificate; check --ca-file");
+    if (code == CURLE_PEER_FAILED_VERIFICATION)
       return absl::FailedPreconditionError(text +
                                            "; give the server's CA certificate with --ca-file");
     if (code != CURLE_OK) return absl::UnavailableError(text + "; check the server and --endpoint");
@@ -164,6 +167,8 @@ absl::Status CheckS3Status(const S3Settings& settings, const S3Response& respons
   const char* remedy = "check --endpoint and --region";
   if (code == "NoSuchBucket") {
     remedy = "create the bucket first";
+  } else if (status == 400 && code.empty() && settings.bucket_url.starts_with("http:")) {
+    remedy = "if that port uses TLS, begin --endpoint with https://";
   } else if (code == "RequestTimeTooSkewed") {
     remedy = "set this machine's clock";
   } else if (status == 403 || code.ends_with("Token")) {

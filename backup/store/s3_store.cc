@@ -34,7 +34,9 @@ class S3Lock final : public StoreLock {
 
   absl::Status Acquire() {
     Q_ASSIGN_OR_RETURN(S3Response found, Write("If-None-Match: *"));
-    if (etag_.empty() && found.age_seconds >= kLockExpirySeconds) {
+    // A target that was copied from a directory has an empty lock file.
+    const bool has_no_holder = found.status == 200 && found.body.empty();
+    if (etag_.empty() && (has_no_holder || found.age_seconds >= kLockExpirySeconds)) {
       Q_ASSIGN_OR_RETURN(found, Write("If-Match: " + found.etag));
     }
     if (!etag_.empty()) return absl::OkStatus();

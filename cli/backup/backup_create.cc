@@ -57,6 +57,7 @@ class BackupCreation {
 
   absl::Status Run() {
     CatchStopSignals();
+    CatchHangup();
     if (!options_.target.is_s3())
       Q_RETURN_IF_ERROR(CheckOutsideKafka(options_.kafka, options_.target.url));
     BackupOptions settings{.clock = &clock_, .pool = &pool_, .is_full = options_.is_full};

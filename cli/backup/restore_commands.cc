@@ -21,6 +21,7 @@
 #include "cluster/cluster_directory.h"
 #include "cluster/local_cluster.h"
 #include "diagnosis/disk_findings.h"
+#include "metadata/acls.h"
 #include "node/first_users.h"
 #include "security/keys/sealing.h"
 
@@ -115,6 +116,11 @@ absl::StatusOr<RestoredNode> RestoreToDisk(const RestoreSource& source, const Re
   return RestoreNode(files, source, plan, {format, directories, RealDiskSpace, &pool}, random);
 }
 
+void WarnOfUnenforcedAcls(const RestorePlan& plan, const std::string& cause) {
+  if (!AclsIn(plan.image).empty())
+    SayOnStderr("warning: the restored ACLs are not enforced, because " + cause);
+}
+
 struct LocalRestore {
   RestoreSource source;
   RestorePlan plan;
@@ -190,6 +196,8 @@ absl::Status FormatFromSource(const RestoreFlags& flags, const ServerConfig& con
   if (format.cluster_id.empty()) format.cluster_id = source.manifest.cluster_id();
   Q_ASSIGN_OR_RETURN(const RestoredNode node, RestoreToDisk(source, plan, format, config.log_dirs));
   for (const std::string& notice : plan.notices) SayOnStderr("note: " + notice);
+  if (config.is_broker && config.Text("authorizer.class.name").empty())
+    WarnOfUnenforcedAcls(plan, "authorizer.class.name is not set");
   PrintLine(absl::StrFormat("%s %s to node %d of cluster %s: %s, %s",
                             format.dry_run ? "Would restore" : "Restored", SourceText(source),
                             config.node_id.value(), format.cluster_id,
@@ -221,6 +229,9 @@ absl::Status PrepareLocalRestore(RestoreFlags flags, KeepOptions* options) {
         "the replicas need %s, and %s has %s free; use another --dir, --nodes 1 or --topic",
         SizeText(bytes), base, SizeText(free)));
   for (const std::string& notice : restore.plan.notices) SayOnStderr("note: " + notice);
+  if (options->secure && options->start_proxy == nullptr)
+    WarnOfUnenforcedAcls(restore.plan,
+                         "a test cluster has an authorizer only with --secure --chaos");
   SayOnStderr(absl::StrFormat("%s %s to %s: %s with all replicas",
                               flags.dry_run ? "Would restore" : "Restoring",
                               SourceText(restore.source), Counted(nodes, "node"), SizeText(bytes)));

@@ -19,6 +19,10 @@ void CatchStopSignals() {
   std::signal(SIGTERM, OnStopSignal);
 }
 
+void CatchHangup() {
+  if (std::signal(SIGHUP, SIG_IGN) != SIG_IGN) std::signal(SIGHUP, OnStopSignal);
+}
+
 bool Interrupted() { return interrupted != 0; }
 
 }  // namespace quorate

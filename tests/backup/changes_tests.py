@@ -53,3 +53,12 @@ def long_test_producers_are_faster_than_the_rate(site):
     with suspended_backup(site) as creating:
         client.fill("t", 2000, 1000, SMALL_BATCHES)
     assert "raise --rate" in site.finish(creating)[1]
+
+
+def test_a_hangup_ends_the_run_in_order(site):
+    filled(site.source(), 400)
+    signal.signal(signal.SIGHUP, signal.SIG_DFL)  # the tests may run under nohup
+    with suspended_backup(site) as creating:
+        creating.send_signal(signal.SIGHUP)
+    site.finish(creating, 130)
+    assert (site.target / "progress").exists()

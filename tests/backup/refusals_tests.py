@@ -173,6 +173,11 @@ def test_s3(site):
     refuses(site, "no S3 credentials", *create, site.target, AWS_ACCESS_KEY_ID="")
     assert minio.curl("-T", minio.ca_file, f"{minio.url}/backups/held/lock")
     refuses(site, "is locked", *create, "s3://backups/held")
+    keys.touch()
+    assert minio.curl("-T", keys, f"{minio.url}/backups/held/lock")
+    site.run(*create, "s3://backups/held")
+    refuses(site, f"{keys} is missing or", "backup", "list", site.target, "--ca-file", keys)
+    refuses(site, "https://", *create, site.target, "--endpoint", minio.url.replace("s:", ":"))
     refuses(site, "holds other files", *create, "s3://backups")
     keys.write_text(f"\ufeff[default]\r\nAWS_ACCESS_KEY_ID = {minio.user}\r\n\r\n"
                     f"aws_secret_access_key={minio.password}\r\n")
@@ -273,6 +278,12 @@ def test_acls_and_credentials(site):
                 site.target, "--brokers", 1, "--credentials-key", site.directory / "wrong")
         site.restore(cluster, *flags)
         site.run("topic", "offsets", "t", *login, code=code)
-    site.restore(site.unformatted(3), "--add-scram", user + "]")
+    assert "not enforced" not in site.output
+    copy = site.restore(site.unformatted(3), "--credentials-key", key, "--add-scram",
+                        user.replace("256", "512", 1) + "]")
+    assert "ACLs are not enforced" in site.output
+    users = site.run("user", "list", "--bootstrap-server", copy.bootstrap)
+    assert "SHA-512" in users and "SHA-256" not in users, users
+    assert "add --credentials-key" in site.run(*create)
     assert site.output.count("need a password: archivist") == 1
     assert password not in site.output and key.read_text()[1:30] not in site.output
