@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_format.h"
 #include "backup/partition_copy.h"
 #include "base/status_macros.h"
 #include "metadata/features.h"
@@ -18,6 +19,20 @@ namespace {
 // A round that takes longer is followed by another one, but not indefinitely.
 constexpr Millis kFreshCut{10'000};
 constexpr int kMaxRefreshes = 2;
+
+// Brokers take the cut among themselves, so it can name a leader that this client cannot reach.
+std::string CauseAt(const BrokerClients& clients, int32_t leader, const absl::Status& error) {
+  const auto found = clients.brokers().find(leader);
+  if (found == clients.brokers().end())
+    return absl::StrFormat("broker %d is down, or lacks the listener that this command uses",
+                           leader);
+  for (const auto& [id, address] : clients.brokers()) {
+    if (id != leader && address == found->second)
+      return absl::StrFormat("brokers %d and %d both advertise %s; correct advertised.listeners",
+                             id, leader, address);
+  }
+  return std::string(error.message());
+}
 
 }  // namespace
 
@@ -102,11 +117,12 @@ absl::Status ClusterBackup::CopyAll(BrokerClients& brokers) {
     if (kafka::CarriedError(status) == kafka::KafkaError::kTopicAuthorizationFailed)
       return kafka::KafkaStatus(
           kafka::KafkaError::kTopicAuthorizationFailed,
-          "the user no longer has the ACL Read on topic " + partition->topic());
+          absl::StrFormat("broker %d denies Read on topic %s; check the ACLs and its super.users",
+                          at.leader(), partition->topic()));
     if (!MayRetry(status)) return status;
     if (absl::IsDeadlineExceeded(status)) unreachable.insert(at.leader());
     first_error.Update(absl::UnavailableError("partition " + NameOf(*partition) + ": " +
-                                              std::string(status.message())));
+                                              CauseAt(brokers, at.leader(), status)));
   }
   return first_error;
 }

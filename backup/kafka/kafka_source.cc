@@ -140,6 +140,7 @@ class StoppedKafka {
     // Of equal logs the leader's counts, because a follower's log start may lag.
     std::ranges::stable_partition(candidates, [&](NodeId node) { return node == state.leader; });
     std::optional<KafkaReplica> best;
+    Offset committed{0};
     absl::Status corrupt;
     for (const NodeId node : candidates) {
       for (const auto& [directory, around] : directories_[node]) {
@@ -148,6 +149,7 @@ class StoppedKafka {
         if (!files_.IsDirectory(path) ||
             (owner.ok() && !owner->empty() && !absl::StrContains(*owner, topic.id.ToString())))
           continue;
+        committed = std::max(committed, HighWatermarkIn(directory, {topic.name, index}));
         auto replica = KafkaReplica::Open(files_, path, around);
         if (absl::IsDataLoss(replica.status())) {
           corrupt = replica.status();
@@ -165,8 +167,14 @@ class StoppedKafka {
           "log.dirs of broker %s, and metadata from the same time",
           NameOf(partition), topic.id.ToString(), absl::StrJoin(NumbersOf(candidates), " or ")));
     }
-    if (!best->torn_tail.empty())
+    if (best->end < committed) {
+      source->notices.push_back(
+          absl::StrFormat("COMMITTED RECORDS ARE MISSING: %s ends at offset %d, below its high "
+                          "watermark %d; unless Kafka lost power, copy its directories again",
+                          best->log.path, best->end.value(), committed.value()));
+    } else if (!best->torn_tail.empty()) {
       source->notices.push_back("an unflushed tail is dropped: " + best->torn_tail);
+    }
     partition.set_log_start(best->log.start.value());
     partition.set_end(best->end.value());
     partition.set_size_bytes(best->size_bytes);
@@ -186,6 +194,18 @@ class StoppedKafka {
   }
 
  private:
+  // 0 if it is not known.
+  Offset HighWatermarkIn(const std::string& directory, const OffsetCheckpointFile::Key& key) {
+    const auto [offsets, is_new] = high_watermarks_.try_emplace(directory);
+    if (is_new)
+      offsets->second =
+          OffsetCheckpointFile(&files_, directory + "/" + kHighWatermarkCheckpointName)
+              .Read()
+              .value_or(OffsetCheckpointFile::Offsets());
+    const auto found = offsets->second.find(key);
+    return found == offsets->second.end() ? Offset(0) : found->second;
+  }
+
   // Of deleted topics, unless the metadata is stale.
   absl::StatusOr<std::vector<std::string>> UnknownLogs(const MetadataImage& image) {
     std::vector<std::string> unknown;
@@ -208,6 +228,7 @@ class StoppedKafka {
   std::string id_;
   std::map<NodeId, std::map<std::string, StoredDirectory>> directories_;
   std::map<std::string, KafkaReplica> chosen_;
+  std::map<std::string, OffsetCheckpointFile::Offsets> high_watermarks_;  // by directory
 };
 
 absl::StatusOr<pb::ImageRecords> ImportedRecords(const ConfigMap& config,

@@ -68,6 +68,13 @@ TEST_F(KafkaSourceTest, AReplicaIsNoCandidateOnceTheElrIsCleared) {
   EXPECT_EQ(End(), "1");
 }
 
+TEST_F(KafkaSourceTest, AnEndBelowAnyReplicasHighWatermarkIsReported) {
+  Write("/1", "replication-offset-checkpoint", "0\n1\nt 0 3\n");
+  EXPECT_TRUE(Open()->notices.empty());
+  Write("/1", "replication-offset-checkpoint", "0\n1\nt 0 4\n");
+  EXPECT_NE(Open()->notices.at(0).find("offset 3, below its high watermark 4"), std::string::npos);
+}
+
 TEST_F(KafkaSourceTest, TieredTopicsAreRefused) {
   Append(testing::KafkaConfigValue(2, "t", "remote.storage.enable", "true"));
   EXPECT_NE(End().find("tiered storage"), std::string::npos) << End();

@@ -42,6 +42,8 @@ absl::StatusOr<std::unique_ptr<ObjectStore>> NewStoreAt(const BackupLocation& lo
   if (!location.is_s3()) {
     if (location.url.empty() || absl::StrContains(location.url, "://"))
       return absl::InvalidArgumentError("the target must be a directory or s3://BUCKET/PREFIX");
+    if (location.url.starts_with("~/"))
+      return absl::InvalidArgumentError("the shell has not expanded '~'; give the full path");
     if (!location.FlagsToRepeat().empty())
       return absl::InvalidArgumentError(
           "--endpoint, --region and --ca-file need a target of the form s3://BUCKET/PREFIX");

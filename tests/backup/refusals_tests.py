@@ -39,6 +39,7 @@ def test_targets_and_directories(site):
     refuses(site, "holds other files", "backup", "create", site.directory)
     refuses(site, "holds no backup", "backup", "list", site.directory / "none")
     refuses(site, "must be a directory or s3", "backup", "create", "gs://bucket")
+    refuses(site, "full path", "backup", "list", "~/backups")
     refuses(site, "--keep", "backup", "prune", site.target, code=2)
     refuses(site, "empty", "cluster", "up", "--from", "", code=2)
     with (site.target / "lock").open() as lock:
