@@ -174,6 +174,7 @@ absl::Status BackupWriter::Append(pb::BackupPartition* partition, SharedBytes ba
   chunk.set_size_bytes(chunk.size_bytes() + bytes);
   chunk.set_end_offset(after.next);
   chunk.set_last_epoch(after.last_epoch);
+  chunk.set_last_crc(after.last_crc);
   pending_.push_back(std::move(batches));
   new_bytes_ += bytes;
   if (chunk.size_bytes() >= options_.chunk_bytes) Q_RETURN_IF_ERROR(UploadPending());

@@ -112,7 +112,8 @@ absl::Status ClusterBackup::CopyAll(BrokerClients& brokers) {
   for (int i = 0; const pb::PartitionCut& at : cut_.partitions()) {
     pb::BackupPartition* const partition = writer_.partition(i++);
     if (unreachable.contains(at.leader())) continue;
-    absl::Status status = CopyPartition(brokers.At(at.leader()), at, &writer_, partition, bugs_);
+    absl::Status status = CopyPartition(brokers.At(at.leader()), at, metadata_.incarnations,
+                                        &writer_, partition, bugs_);
     if (status.ok()) continue;
     if (kafka::CarriedError(status) == kafka::KafkaError::kTopicAuthorizationFailed)
       return kafka::KafkaStatus(

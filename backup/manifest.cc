@@ -113,6 +113,7 @@ absl::Status BatchSequence::Add(const RecordBatchView& batch) {
   }
   next = batch.next_offset().value();
   last_epoch = batch.leader_epoch().value();
+  last_crc = batch.crc();
   is_empty = false;
   return absl::OkStatus();
 }

@@ -41,6 +41,7 @@ struct BatchSequence {
   int64_t gaps_to = 0;  // offsets below it may be missing
   int32_t last_epoch = -1;
   bool is_empty = true;  // the first batch may begin below `next`, the log start
+  uint32_t last_crc = 0;
 };
 
 // Calls `take` for each batch. ERRORS: kDataLoss if `bytes` are not whole batches; those of `take`.

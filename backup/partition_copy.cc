@@ -16,24 +16,21 @@ constexpr int kMaxRestarts = 3;
 
 class PartitionCopy {
  public:
-  PartitionCopy(BrokerChannel& leader, const pb::PartitionCut& cut, BackupWriter* writer,
-                pb::BackupPartition* partition, const BackupBugSwitches& bugs)
-      : leader_(leader), cut_(cut), writer_(*writer), copy_(*partition), bugs_(bugs) {}
+  PartitionCopy(BrokerChannel& leader, const pb::PartitionCut& cut, const Incarnations& live,
+                BackupWriter* writer, pb::BackupPartition* partition, const BackupBugSwitches& bugs)
+      : leader_(leader), cut_(cut), live_(live), writer_(*writer), copy_(*partition), bugs_(bugs) {}
 
   absl::Status Run() {
     FitToCut();
+    Q_RETURN_IF_ERROR(CheckSameHistory());
     while (!is_done_ && !IsAtCut()) {
-      Q_RETURN_IF_ERROR(writer_.Tick(0));
-      Q_ASSIGN_OR_RETURN(auto response, leader_.Send(NextFetch()));
-      Q_ASSIGN_OR_RETURN(auto topic, OnlyResult(std::move(response.responses)));
-      Q_ASSIGN_OR_RETURN(const Fetched fetched, OnlyResult(std::move(topic.partitions)));
-      Q_RETURN_IF_ERROR(AwaitQuota(Millis(response.throttle_time_ms)));
+      Q_ASSIGN_OR_RETURN(const Fetched fetched, Fetch(NextFetch()));
       if (fetched.diverging_epoch.end_offset >= 0) {
         Q_RETURN_IF_ERROR(
             Truncate(fetched.diverging_epoch.epoch, fetched.diverging_epoch.end_offset));
       } else if (CopiedEnd(copy_) == end()) {
         is_done_ = true;
-      } else if (response.throttle_time_ms == 0 || !fetched.records.empty()) {
+      } else {
         Q_RETURN_IF_ERROR(Take(fetched));
       }
     }
@@ -81,6 +78,46 @@ class PartitionCopy {
     wanted.last_fetched_epoch = last_epoch();
     wanted.partition_max_bytes = request.max_bytes;
     return request;
+  }
+
+  // Repeats a request whose records a quota has withheld.
+  absl::StatusOr<Fetched> Fetch(const kafka::FetchRequest& request) {
+    while (true) {
+      Q_RETURN_IF_ERROR(writer_.Tick(0));
+      Q_ASSIGN_OR_RETURN(auto response, leader_.Send(request));
+      Q_ASSIGN_OR_RETURN(auto topic, OnlyResult(std::move(response.responses)));
+      Q_ASSIGN_OR_RETURN(Fetched fetched, OnlyResult(std::move(topic.partitions)));
+      Q_RETURN_IF_ERROR(AwaitQuota(Millis(response.throttle_time_ms)));
+      if (response.throttle_time_ms == 0 || !fetched.records.empty() ||
+          fetched.diverging_epoch.end_offset >= 0 ||
+          request.topics[0].partitions[0].fetch_offset == end())
+        return fetched;
+    }
+  }
+
+  // A cluster whose disks were rolled back repeats its leader epochs with other records. That
+  // restarts all brokers, so the last batch is compared once the process that served it has ended.
+  absl::Status CheckSameHistory() {
+    const auto has_served = [this](const auto& broker) {
+      return broker.second == copy_.served_by();
+    };
+    if (!copy_.chunks().empty() && std::ranges::none_of(live_, has_served)) {
+      kafka::FetchRequest request = NextFetch();
+      auto& wanted = request.topics[0].partitions[0];
+      --wanted.fetch_offset;
+      wanted.last_fetched_epoch = -1;
+      wanted.partition_max_bytes = 1;  // one batch
+      Q_ASSIGN_OR_RETURN(const Fetched fetched, Fetch(request));
+      const SharedBytes bytes = fetched.records.bytes();
+      if (bytes.empty() && fetched.gaps_to < CopiedEnd(copy_))
+        return absl::AbortedError("its leader sent no records");
+      const auto batch = RecordBatchView::Parse(bytes.view());
+      if (!batch.ok() || batch->next_offset().value() != CopiedEnd(copy_) ||
+          batch->crc() != copy_.chunks().rbegin()->last_crc())
+        RestartCopy(&copy_, cut_.log_start());
+    }
+    copy_.set_served_by(live_.contains(cut_.leader()) ? live_.at(cut_.leader()) : "");
+    return absl::OkStatus();
   }
 
   absl::Status AwaitQuota(Millis left) {
@@ -155,6 +192,7 @@ class PartitionCopy {
 
   BrokerChannel& leader_;
   const pb::PartitionCut& cut_;
+  const Incarnations& live_;
   BackupWriter& writer_;
   pb::BackupPartition& copy_;
   const BackupBugSwitches bugs_;
@@ -164,9 +202,10 @@ class PartitionCopy {
 
 }  // namespace
 
-absl::Status CopyPartition(BrokerChannel& leader, const pb::PartitionCut& cut, BackupWriter* writer,
+absl::Status CopyPartition(BrokerChannel& leader, const pb::PartitionCut& cut,
+                           const Incarnations& live, BackupWriter* writer,
                            pb::BackupPartition* partition, const BackupBugSwitches& bugs) {
-  return PartitionCopy(leader, cut, writer, partition, bugs).Run();
+  return PartitionCopy(leader, cut, live, writer, partition, bugs).Run();
 }
 
 }  // namespace quorate

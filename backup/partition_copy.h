@@ -15,7 +15,8 @@ namespace quorate {
 
 // ENSURES: `partition` is a valid prefix of the log, also after an error.
 // ERRORS: kAborted if a new cut is needed; the fetch's; the writer's.
-absl::Status CopyPartition(BrokerChannel& leader, const pb::PartitionCut& cut, BackupWriter* writer,
+absl::Status CopyPartition(BrokerChannel& leader, const pb::PartitionCut& cut,
+                           const Incarnations& live, BackupWriter* writer,
                            pb::BackupPartition* partition, const BackupBugSwitches& bugs = {});
 
 }  // namespace quorate

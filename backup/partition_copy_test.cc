@@ -30,7 +30,7 @@ class PartitionCopyTest : public SampleBackupTest, public BrokerChannel {
     cut_.set_high_watermark(end);
     cut_.set_last_stable(end - open_records);
     cut_.set_last_epoch(cut_.leader_epoch());
-    return CopyPartition(*this, cut_, writer_.get(), writer_->partition(0));
+    return CopyPartition(*this, cut_, live_, writer_.get(), writer_->partition(0));
   }
   std::string Chunks() {
     std::string text;
@@ -52,6 +52,7 @@ class PartitionCopyTest : public SampleBackupTest, public BrokerChannel {
   const Clock& clock() const override { return loop_.clock(); }
 
   pb::PartitionCut cut_;
+  Incarnations live_ = {{0, "first"}};
   std::deque<kafka::FetchResponse> responses_;
   std::unique_ptr<BackupWriter> writer_ = NewWriter();
 };
@@ -61,6 +62,25 @@ TEST_F(PartitionCopyTest, StopsAtTheCutAndFetchesNothingTwice) {
   EXPECT_TRUE(CopyTo(2).ok());
   EXPECT_TRUE(CopyTo(2).ok());
   EXPECT_EQ(Chunks(), "[0,2)@0");
+}
+
+TEST_F(PartitionCopyTest, ANewProcessMustStillHaveTheLastBatch) {
+  Respond({0, 1});
+  ASSERT_TRUE(CopyTo(2).ok());
+  ASSERT_TRUE(writer_->Flush().ok());
+  const int64_t bytes = writer_->new_bytes();
+  live_[0] = "restarted";
+  Respond({1});
+  EXPECT_TRUE(CopyTo(2).ok());
+  EXPECT_EQ(writer_->new_bytes(), bytes);
+
+  live_[0] = "rolled back";
+  RecordBatchBuilder other({.base_offset = Offset(1), .leader_epoch = LeaderEpoch(0)});
+  other.Add(1000, "key", "other");
+  Respond({}).records = kafka::Records(SharedBytes::FromString(other.Build()));
+  Respond({0, 1});
+  EXPECT_TRUE(CopyTo(2).ok());
+  EXPECT_EQ(writer_->new_bytes(), 2 * bytes);
 }
 
 TEST_F(PartitionCopyTest, CompactionOfATransactionThatWasOpenAtTheCutNeedsANewCut) {

@@ -63,6 +63,9 @@ absl::StatusOr<PortableMetadata> MakePortable(const pb::ImageRecords& image) {
           "the metadata is from a newer version; upgrade this command");
     for (const std::string& id : record.register_broker().log_directory_ids())
       portable.log_directory_ids.insert(id);
+    if (const auto& broker = record.register_broker();
+        record.has_register_broker() && !broker.fenced())
+      portable.incarnations[broker.broker_id()] = broker.incarnation_id();
     if (record.has_user_credential()) {
       portable.users.insert(record.user_credential().user());
       portable.credentials.add_records(bytes);

@@ -6,6 +6,8 @@
 // Pure.
 #pragma once
 
+#include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 
@@ -15,12 +17,16 @@
 
 namespace quorate {
 
+// The incarnation ids of the unfenced brokers, by broker id.
+using Incarnations = std::map<int32_t, std::string>;
+
 // Credentials are apart, because a backup stores them encrypted or not at all.
 struct PortableMetadata {
   pb::ImageRecords records;
   pb::ImageRecords credentials;
   std::set<std::string> users;
   std::set<std::string> log_directory_ids;
+  Incarnations incarnations;
 };
 
 // ERRORS: kDataLoss; kFailedPrecondition for a record of a newer version.

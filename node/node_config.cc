@@ -14,15 +14,6 @@
 namespace quorate {
 namespace {
 
-// What was set in server.properties.
-ConfigMap StaticConfigs(const ServerConfig& config) {
-  ConfigMap map;
-  for (const auto& [key, value] : config.values) {
-    if (value.second) map[key] = value.first;
-  }
-  return map;
-}
-
 // The note that says most.
 SeenMetadata SeenBy(const NodeIdentity& identity) {
   SeenMetadata seen;
@@ -36,6 +27,14 @@ SeenMetadata SeenBy(const NodeIdentity& identity) {
 }
 
 }  // namespace
+
+ConfigMap StaticConfigs(const ServerConfig& config) {
+  ConfigMap map;
+  for (const auto& [key, value] : config.values) {
+    if (value.second) map[key] = value.first;
+  }
+  return map;
+}
 
 RaftConfig MakeRaftConfig(const ServerConfig& config, const NodeIdentity& identity) {
   RaftConfig raft;

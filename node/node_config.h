@@ -21,6 +21,8 @@ ControllerConfig MakeControllerConfig(const ServerConfig& config, const NodeIden
 BrokerOptions MakeBrokerOptions(const ServerConfig& config, const NodeIdentity& identity);
 AuthorizerSettings MakeAuthorizerSettings(const ServerConfig& config);
 ProcessLimits MakeProcessLimits(const ServerConfig& config);
+// The settings that the file gives.
+ConfigMap StaticConfigs(const ServerConfig& config);
 
 // `config`, in which what is set for this node in `image` counts before the file. A stored value
 // that is not allowed counts as not set. Defaults of topics are left out: their users look them up.

@@ -4,6 +4,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -175,6 +176,10 @@ class StoppedKafka {
     } else if (!best->torn_tail.empty()) {
       source->notices.push_back("an unflushed tail is dropped: " + best->torn_tail);
     }
+    const std::string starts =
+        best->log.path.substr(0, best->log.path.rfind('/') + 1) + kLogStartCheckpointName;
+    if (checked_files_.insert(starts).second && !files_.Exists(starts))
+      source->notices.push_back(starts + " is missing, so deleted records may reappear");
     partition.set_log_start(best->log.start.value());
     partition.set_end(best->end.value());
     partition.set_size_bytes(best->size_bytes);
@@ -228,6 +233,7 @@ class StoppedKafka {
   std::string id_;
   std::map<NodeId, std::map<std::string, StoredDirectory>> directories_;
   std::map<std::string, KafkaReplica> chosen_;
+  std::set<std::string> checked_files_;
   std::map<std::string, OffsetCheckpointFile::Offsets> high_watermarks_;  // by directory
 };
 

@@ -19,6 +19,7 @@ class KafkaSourceTest : public SampleBackupTest {
   KafkaSourceTest() {
     Write("/1", "meta.properties", "version=1\nnode.id=1\ncluster.id=k\n");
     Write("/2", "meta.properties", "version=1\nnode.id=2\ncluster.id=k\n");
+    Write("/2", kLogStartCheckpointName, "0\n0\n");
     Write("/etc", "kafka", "process.roles=broker\n");
     Append(testing::KafkaTopicValue("t", topic_));
     Append(testing::KafkaPartitionValue(topic_, 0, {1, 2}));
@@ -73,6 +74,11 @@ TEST_F(KafkaSourceTest, AnEndBelowAnyReplicasHighWatermarkIsReported) {
   EXPECT_TRUE(Open()->notices.empty());
   Write("/1", "replication-offset-checkpoint", "0\n1\nt 0 4\n");
   EXPECT_NE(Open()->notices.at(0).find("offset 3, below its high watermark 4"), std::string::npos);
+}
+
+TEST_F(KafkaSourceTest, AMissingLogStartCheckpointIsReported) {
+  ASSERT_TRUE(files_.Remove("/2/log-start-offset-checkpoint").ok());
+  EXPECT_TRUE(Open()->notices.at(0).ends_with("deleted records may reappear"));
 }
 
 TEST_F(KafkaSourceTest, TieredTopicsAreRefused) {

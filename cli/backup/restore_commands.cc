@@ -22,7 +22,9 @@
 #include "cluster/local_cluster.h"
 #include "diagnosis/disk_findings.h"
 #include "metadata/acls.h"
+#include "metadata/config/topic_config.h"
 #include "node/first_users.h"
+#include "node/node_config.h"
 #include "security/keys/sealing.h"
 
 namespace quorate {
@@ -121,6 +123,27 @@ void WarnOfUnenforcedAcls(const RestorePlan& plan, const std::string& cause) {
     SayOnStderr("warning: the restored ACLs are not enforced, because " + cause);
 }
 
+// The restore pins the defaults that the source had set, but not the built-in ones.
+void WarnOfStricterCleanup(const RestorePlan& plan, const ServerConfig& config) {
+  const ConfigMap defaults = StaticConfigs(config);
+  const auto is_lower = [](int64_t now, int64_t old) { return now >= 0 && (old < 0 || now < old); };
+  std::vector<std::string> topics;
+  for (const auto& [name, id] : plan.image.topic_ids()) {
+    const TopicConfig old = ResolveTopicConfig(plan.image, name, kNoNode, {});
+    const TopicConfig now = ResolveTopicConfig(plan.image, name, kNoNode, defaults);
+    const bool retains_less = is_lower(now.retention_ms, old.retention_ms) ||
+                              is_lower(now.retention_bytes, old.retention_bytes);
+    if ((now.cleanup_delete && retains_less) || (now.cleanup_compact && !old.cleanup_compact))
+      topics.push_back(name);
+  }
+  if (topics.empty()) return;
+  SayOnStderr(
+      absl::StrFormat("warning: log.retention.* or log.cleanup.policy in this node's file is "
+                      "stricter than in the source for %s, such as %s; correct the file before the "
+                      "start, or restored records may be deleted",
+                      Counted(std::ssize(topics), "topic"), topics.front()));
+}
+
 struct LocalRestore {
   RestoreSource source;
   RestorePlan plan;
@@ -196,6 +219,7 @@ absl::Status FormatFromSource(const RestoreFlags& flags, const ServerConfig& con
   if (format.cluster_id.empty()) format.cluster_id = source.manifest.cluster_id();
   Q_ASSIGN_OR_RETURN(const RestoredNode node, RestoreToDisk(source, plan, format, config.log_dirs));
   for (const std::string& notice : plan.notices) SayOnStderr("note: " + notice);
+  if (config.is_broker) WarnOfStricterCleanup(plan, config);
   if (config.is_broker && config.Text("authorizer.class.name").empty())
     WarnOfUnenforcedAcls(plan, "authorizer.class.name is not set");
   PrintLine(absl::StrFormat("%s %s to node %d of cluster %s: %s, %s",

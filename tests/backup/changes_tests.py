@@ -1,4 +1,4 @@
-"""The target, the brokers or the load change while a backup runs."""
+"""The target, the brokers or the load change during a backup or between two."""
 import contextlib
 import shutil
 import signal
@@ -62,3 +62,25 @@ def test_a_hangup_ends_the_run_in_order(site):
         creating.send_signal(signal.SIGHUP)
     site.finish(creating, 130)
     assert (site.target / "progress").exists()
+
+
+def test_the_disks_are_rolled_back_between_two_backups(site):
+    cluster = site.source()
+    client, data = Client(cluster.bootstrap), cluster.nodes[0].data_dir
+    client.create("t")
+    client.fill("t", 10)
+    site.create()
+    cluster.stop()
+    snapshot = data.rename(site.directory / "snapshot")
+    copied = []
+    for _ in range(2):
+        shutil.rmtree(data, ignore_errors=True)
+        shutil.copytree(snapshot, data)
+        cluster.launch()
+        cluster.wait_ready()
+        client.fill("t", 10)
+        backup, expected = site.create(), client.read("t")
+        copied.append(backup["new_bytes"] / backup["bytes"])
+        cluster.stop()
+    assert Client(site.restore(site.unformatted()).bootstrap).read("t") == expected
+    assert copied[0] < copied[1] == 1, "a mere restart must keep backups incremental"

@@ -60,6 +60,9 @@ def test_targets_and_directories(site):
     refuses(site, "outside it", *create, *kafka)
     refuses(site, "outside it", "format", "-c", node.properties_file, "--brokers", 1, *kafka)
     assert "Would restore" in site.run(*restore, "--dry-run") and not node.data_dir.exists()
+    assert "stricter" not in site.output
+    strict = site.unformatted(1, {"log.retention.hours": 1}).nodes[0].properties_file
+    assert "stricter" in site.run("format", "-c", strict, *restore[3:], "--dry-run")
     (node.data_dir / "old").mkdir(parents=True)
     refuses(site, "is not empty", *restore)
     (node.data_dir / "old").rmdir()
