@@ -19,7 +19,7 @@ class KafkaSourceTest : public SampleBackupTest {
   KafkaSourceTest() {
     Write("/1", "meta.properties", "version=1\nnode.id=1\ncluster.id=k\n");
     Write("/2", "meta.properties", "version=1\nnode.id=2\ncluster.id=k\n");
-    Write("/2", kLogStartCheckpointName, "0\n0\n");
+    Write("/2", "log-start-offset-checkpoint", "0\n0\n");
     Write("/etc", "kafka", "process.roles=broker\n");
     Append(testing::KafkaTopicValue("t", topic_));
     Append(testing::KafkaPartitionValue(topic_, 0, {1, 2}));
