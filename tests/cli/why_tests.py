@@ -320,7 +320,7 @@ def test_doctor_finds_what_will_go_wrong(fixture):
     check(f"127.0.0.1:{wrong}" in found["address-unreachable"]["what"], found)
     check("alone" in found["one-replica"]["what"], found)
     check("strict" in found["no-spare-replica"]["what"], found)
-    check("later yet" in found["one-replica-of-coordinators"]["next"], found)
+    check("kafka-reassign-partitions" in found["one-replica-of-coordinators"]["next"], found)
     on(node, *found["no-spare-replica"]["next"].split()[1:])
     check("no-spare-replica" not in findings(node, of=("doctor",)), "the advice works as typed")
 
