@@ -16,13 +16,6 @@ int64_t PartitionLookup::ReplicasIn(const Uuid& directory) const {
 void PartitionLookup::Put(const TopicPartition& tp, const PartitionState& state) {
   for (NodeId id : state.replicas) by_broker_[id].insert(tp);
   for (const Uuid& directory : state.directories) ++by_directory_[directory];
-  if (state.leader == kNoNode) {
-    leaderless_.insert(tp);
-  } else if (state.leader != state.replicas.front()) {
-    not_preferred_.insert(tp);
-  }
-  if (!state.elr.empty()) with_elr_.insert(tp);
-  if (!state.move.empty()) moving_.insert(tp);
 }
 
 void PartitionLookup::Take(const TopicPartition& tp, const PartitionState& state) {
@@ -35,10 +28,6 @@ void PartitionLookup::Take(const TopicPartition& tp, const PartitionState& state
   for (const Uuid& directory : state.directories) {
     if (--by_directory_[directory] == 0) by_directory_.erase(directory);
   }
-  leaderless_.erase(tp);
-  not_preferred_.erase(tp);
-  with_elr_.erase(tp);
-  moving_.erase(tp);
 }
 
 void PartitionLookup::Update(const MetadataImage& before, const MetadataImage& after,
@@ -46,9 +35,24 @@ void PartitionLookup::Update(const MetadataImage& before, const MetadataImage& a
   for (const TopicPartition& tp : touched) {
     const PartitionState* old_state = before.FindPartition(tp);
     const PartitionState* new_state = after.FindPartition(tp);
-    if (old_state != nullptr && new_state != nullptr && *old_state == *new_state) continue;
-    if (old_state != nullptr) Take(tp, *old_state);
-    if (new_state != nullptr) Put(tp, *new_state);
+    if (old_state == nullptr || new_state == nullptr ||
+        old_state->replicas != new_state->replicas ||
+        old_state->directories != new_state->directories) {
+      if (old_state != nullptr) Take(tp, *old_state);
+      if (new_state != nullptr) Put(tp, *new_state);
+    }
+    const auto follow = [&](Set& set, bool (*belongs)(const PartitionState&)) {
+      const bool was_in = old_state != nullptr && belongs(*old_state);
+      const bool is_in = new_state != nullptr && belongs(*new_state);
+      if (is_in && !was_in) set.insert(tp);
+      if (was_in && !is_in) set.erase(tp);
+    };
+    follow(leaderless_, [](const PartitionState& state) { return state.leader == kNoNode; });
+    follow(not_preferred_, [](const PartitionState& state) {
+      return state.leader != kNoNode && state.leader != state.replicas.front();
+    });
+    follow(with_elr_, [](const PartitionState& state) { return !state.elr.empty(); });
+    follow(moving_, [](const PartitionState& state) { return !state.move.empty(); });
   }
 }
 
