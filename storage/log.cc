@@ -401,6 +401,7 @@ void Log::CompleteFlush(const FlushJob& job, const absl::Status& status) {
       LOG(WARNING) << directory_ << ": flush to be repeated: " << status;
       directories_to_sync_.insert(directories_to_sync_.end(), job.directories_.begin(),
                                   job.directories_.end());
+      directories_to_sync_.push_back(directory_);  // A file may have been renamed.
       return;
     }
     IgnoreError(Fail(status), "kept in failure_");
@@ -458,7 +459,17 @@ absl::Status Log::Close(bool clean) {
   Q_RETURN_IF_ERROR(CutZeros());
   pending_snapshots_[bounds_.end] = producers_->table().Serialize();
   active().Seal();
-  return Flush();
+  FlushJob job = PrepareFlush();
+  // An idle log has these files from its last close, and replacing each would take two syncs. They
+  // were synced before they got their names, and the job syncs any name that is in doubt.
+  std::erase_if(job.contents_, [this](const FlushJob::Contents& contents) {
+    if (contents.path.ends_with(kPartitionMetadataName)) return false;  // created without a sync
+    const auto stored = file_system_->ReadFile(contents.path, std::ssize(contents.bytes));
+    return stored.ok() && *stored == contents.bytes;
+  });
+  const absl::Status status = job.Run();
+  CompleteFlush(job, status);
+  return status;
 }
 
 }  // namespace quorate

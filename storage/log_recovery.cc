@@ -139,6 +139,7 @@ absl::Status Log::FlushRecovered(const Scan& scan) {
     // Else a start after a power cut that comes soon would take what was kept now for torn.
     IgnoreError(flush_mark_.Sync(), "an older mark is as safe");
   }
+  flush_mark_.Close();  // until the log is written to
   return absl::OkStatus();
 }
 

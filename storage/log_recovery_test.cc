@@ -64,6 +64,30 @@ TEST_F(LogRecoveryTest, ACleanLogReadsNothingBack) {
   EXPECT_EQ(RecordsOf(*log_), Numbers(0, 6));
 }
 
+TEST_F(LogRecoveryTest, ClosingAnUnchangedLogWritesNothing) {
+  Append(5);
+  ASSERT_TRUE(log_->Close(true).ok());
+  ASSERT_TRUE(Open(true).ok());
+  const int64_t before = files_.operations();
+  ASSERT_TRUE(log_->Close(true).ok());
+  EXPECT_EQ(files_.operations(), before);
+}
+
+TEST_F(LogRecoveryTest, ClosingSyncsTheNameOfAFileThatAFailedFlushHasReplaced) {
+  Append(1, 1);
+  ASSERT_TRUE(log_->Close(true).ok());
+  ASSERT_TRUE(Open(true).ok());
+  log_->AssignEpoch(LeaderEpoch(2));
+  int directory_syncs = 0;
+  files_.set_hook([&](MemoryFileSystem::Op op, const std::string&) {
+    const bool fails = op == MemoryFileSystem::Op::kSyncDir && ++directory_syncs == 1;
+    return fails ? absl::ResourceExhaustedError("no descriptor") : absl::OkStatus();
+  });
+  EXPECT_FALSE(log_->Flush().ok());
+  ASSERT_TRUE(log_->Close(true).ok());
+  EXPECT_EQ(directory_syncs, 2);
+}
+
 TEST_F(LogRecoveryTest, AKilledProcessLosesNothing) {
   Append(5);
   files_.Kill();

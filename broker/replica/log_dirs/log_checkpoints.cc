@@ -2,6 +2,9 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <array>
+#include <functional>
+#include <memory>
 #include <optional>
 #include <utility>
 
@@ -27,6 +30,28 @@ absl::Status WriteFiles(FileSystem* fs, const std::string& path,
   Q_RETURN_IF_ERROR(
       OffsetCheckpointFile(fs, base + kHighWatermarkCheckpointName).Write(high_watermarks));
   return OffsetCheckpointFile(fs, base + kLogStartCheckpointName).Write(log_starts);
+}
+
+// Closing a log mostly waits for syncs, which a disk serves faster side by side.
+constexpr size_t kClosingJobs = 4;
+
+// Runs `share(0)` to `share(kClosingJobs - 1)` on the pool, then `last` there, and then `done`.
+void RunClosingJobs(EventLoop* loop, BlockingPool* pool, const std::function<void(size_t)>& share,
+                    const std::function<void()>& last, Task done) {
+  const auto state = std::make_shared<std::pair<size_t, Task>>(kClosingJobs, std::move(done));
+  const auto run_last = [last] {
+    last();
+    return true;
+  };
+  for (size_t job = 0; job < kClosingJobs; ++job) {
+    const auto run_share = [share, job] {
+      share(job);
+      return true;
+    };
+    pool->RunThen(loop, run_share, [loop, pool, run_last, state](bool) {
+      if (--state->first == 0) pool->RunThen(loop, run_last, [state](bool) { state->second(); });
+    });
+  }
 }
 
 }  // namespace
@@ -190,6 +215,7 @@ void LogManager::CloseAllNow(std::vector<ToClose> logs, bool clean, BrokerEpoch 
     std::vector<ToClose> logs;
     OffsetCheckpointFile::Offsets recovery_points, high_watermarks, log_starts;
     std::function<absl::Status()> note;
+    std::array<absl::Status, kClosingJobs> closed = {};  // each job writes its own
   };
   auto all = std::make_shared<std::vector<Work>>();
   std::map<std::string, size_t> index;
@@ -218,8 +244,8 @@ void LogManager::CloseAllNow(std::vector<ToClose> logs, bool clean, BrokerEpoch 
   }
   const auto close_one = [clean, epoch, fs = env_.file_system](Work* work) {
     absl::Status status = work->failed ? absl::UnavailableError("failed") : absl::OkStatus();
+    for (const absl::Status& closed : work->closed) status.Update(closed);
     for (ToClose& item : work->logs) {
-      status.Update(item.log->Close(clean));
       if (!clean) continue;
       const auto key = item.name.Key();
       work->recovery_points[key] = item.log->flushed_end_offset();
@@ -237,16 +263,19 @@ void LogManager::CloseAllNow(std::vector<ToClose> logs, bool clean, BrokerEpoch 
         work->path + "/" + kCleanMarkName,
         absl::StrFormat("{\"version\":0,\"brokerEpoch\":%d}", epoch.value()));
   };
-  env_.pool->RunThen(
-      env_.loop,
-      [all, close_one] {
-        for (Work& work : *all) {
-          const absl::Status status = close_one(&work);
-          if (!status.ok()) LOG(WARNING) << work.path << ": no clean end: " << status;
-        }
-        return true;
-      },
-      [done = std::move(done)](bool) mutable { done(); });
+  const auto close_share = [all, clean](size_t job) {
+    for (Work& work : *all) {
+      for (size_t i = job; i < work.logs.size(); i += kClosingJobs)
+        work.closed[job].Update(work.logs[i].log->Close(clean));
+    }
+  };
+  const auto write_marks = [all, close_one] {
+    for (Work& work : *all) {
+      const absl::Status status = close_one(&work);
+      if (!status.ok()) LOG(WARNING) << work.path << ": no clean end: " << status;
+    }
+  };
+  RunClosingJobs(env_.loop, env_.pool, close_share, write_marks, std::move(done));
 }
 
 }  // namespace quorate

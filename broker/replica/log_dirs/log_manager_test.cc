@@ -68,6 +68,30 @@ TEST_F(LogManagerTest, AnOrderlyStopLeavesAMarkForTheNextStart) {
   EXPECT_EQ(Begin(), BrokerEpoch(7));
 }
 
+TEST_F(LogManagerTest, AnyLogThatFailsToClosePreventsTheMark) {
+  constexpr int kLogs = 6;
+  for (int failing = 0; failing <= kLogs; ++failing) {
+    std::vector<LogManager::ToClose> logs;
+    for (int i = 0; i < kLogs; ++i) {
+      const LogName name{"many", PartitionIndex(i), Uuid({2})};
+      manager_->Open(name, LogConfig(), Uuid(), [&](absl::StatusOr<LogManager::Opened> opened) {
+        ASSERT_TRUE(opened.ok()) << opened.status();
+        ASSERT_TRUE(AppendAt(*opened->log, BatchOf({"v"})).ok());
+        logs.push_back({name, std::move(opened->log), Offset(0)});
+      });
+      loop_.RunPosted();
+    }
+    const std::string directory = "/d/many-" + std::to_string(failing) + "/";
+    files_.set_hook([&](MemoryFileSystem::Op, const std::string& path) {
+      return path.starts_with(directory) ? absl::DataLossError("I/O error") : absl::OkStatus();
+    });
+    manager_->CloseAll(std::move(logs), /*clean=*/true, BrokerEpoch(7), [] {});
+    loop_.RunPosted();
+    files_.set_hook(nullptr);
+    EXPECT_EQ(Begin(), failing < kLogs ? kNoBrokerEpoch : BrokerEpoch(7)) << failing;
+  }
+}
+
 TEST_F(LogManagerTest, TheMarkIsTakenAwayAtTheStart) {
   CloseCleanly(Open());
   Begin();
