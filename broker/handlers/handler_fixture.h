@@ -58,6 +58,9 @@ class FakeReplicas final : public ReplicaApi {
     return id;
   }
   void CancelFetch(FetchId id) override { parked.erase(id); }
+  void CompleteFetchOf(NodeId follower) override {
+    if (complete_fetch) complete_fetch(follower);
+  }
   void ListOffsets(std::vector<ListOffsetsQuery> asked, ListOffsetsDone done) override {
     std::vector<ListOffsetsOutcome> outcomes;
     for (const auto& query : asked) {
@@ -106,6 +109,7 @@ class FakeReplicas final : public ReplicaApi {
   std::deque<std::pair<AppendRequest, AppendDone>> appends;
   std::vector<FetchSpec> fetched;
   std::map<FetchId, FetchDone> parked;
+  std::function<void(NodeId follower)> complete_fetch;
   uint64_t last_fetch = 0;
   std::function<FetchResult(const FetchSpec&)> answer_fetch;
   std::function<ListOffsetsOutcome(const ListOffsetsQuery&)> answer_offsets;

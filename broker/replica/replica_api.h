@@ -48,6 +48,9 @@ class ReplicaApi {
   // Drops a waiting fetch and its callback (its connection closed). Ignores kNone and a fetch that
   // was answered.
   virtual void CancelFetch(FetchId id) = 0;
+  // Completes the follower's waiting fetch, if any. Call it before the follower's next request
+  // enters its session, because only the latest request of a session lets partitions rest.
+  virtual void CompleteFetchOf(NodeId follower) = 0;
 
   using ListOffsetsDone = absl::AnyInvocable<void(std::vector<ListOffsetsOutcome>)>;
   // One outcome per query, in order. A query for the end of a log is answered once the high

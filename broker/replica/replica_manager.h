@@ -195,6 +195,7 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   void Append(AppendRequest request, AppendDone done) override;
   FetchId Fetch(FetchSpec spec, FetchDone done) override;
   void CancelFetch(FetchId id) override;
+  void CompleteFetchOf(NodeId follower) override { purgatory_.CompleteFetchOf(follower); }
   void ListOffsets(std::vector<ListOffsetsQuery> queries, ListOffsetsDone done) override;
   void Trim(std::vector<TrimQuery> queries, TrimAllDone done) override;
   std::vector<EpochEndOutcome> EndOffsetsFor(

@@ -327,6 +327,7 @@ void Fetch(const RequestContext& context, const FetchRequest& request, Reply<Fet
   for (size_t i = 0; i < std::min(session.partitions.size(), ConnectedClients::kMostTopics); ++i) {
     if (!follower) clients->OnTopic(connection, session.partitions[i].partition.topic_id);
   }
+  if (follower) replicas->CompleteFetchOf(NodeId(replica));
   call->session = call->refused.empty()
                       ? sessions->Begin(connection, std::move(session))
                       : sessions->BeginSessionless(connection, std::move(session));

@@ -3,6 +3,8 @@
 #include <gtest/gtest.h>
 
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "base/event_loop.h"
 #include "broker/handlers/handler_fixture.h"
@@ -191,6 +193,20 @@ TEST_F(FetchTest, AReplicaIdOnTheReplicationListenerIsHonoured) {
   EXPECT_EQ(spec.replica, NodeId(2));
   EXPECT_EQ(spec.replica_epoch, BrokerEpoch(33));
   EXPECT_EQ(spec.partitions[0].high_watermark, Offset(60));
+}
+
+TEST_F(FetchTest, AFollowersWaitingFetchCompletesBeforeItsNextRequestEntersTheSession) {
+  std::vector<std::pair<NodeId, size_t>> completed;
+  replicas.complete_fetch = [&](NodeId id) { completed.emplace_back(id, sessions.size()); };
+  replicas.answer_fetch = nullptr;
+  FetchRequest request = Request({0});
+  Send(request, 18);
+  EXPECT_TRUE(completed.empty());
+  request.session_epoch = 0;
+  request.replica_state.replica_id = 2;
+  Send(request, 18, true);
+  EXPECT_EQ(completed, (std::vector<std::pair<NodeId, size_t>>{{NodeId(2), 0}}));
+  EXPECT_EQ(sessions.size(), 1u);
 }
 
 TEST_F(FetchTest, AnErrorIsToldWithZeroLengthRecordsInEveryVersion) {

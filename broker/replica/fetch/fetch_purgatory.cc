@@ -85,13 +85,15 @@ void FetchPurgatory::Finish(Parked* fetch, FetchDone done) {
   done(std::move(fetch->result));
 }
 
+void FetchPurgatory::CompleteFetchOf(NodeId follower) {
+  const auto parked = by_follower_.find(follower);
+  if (parked != by_follower_.end()) Answer(parked->second);
+}
+
 FetchId FetchPurgatory::Fetch(FetchSpec spec, FetchDone done) {
   loop_->AssertOnLoop();
   const bool follower = spec.is_follower();
-  if (follower) {
-    const auto older = by_follower_.find(spec.replica);
-    if (older != by_follower_.end()) Answer(older->second);
-  }
+  if (follower) CompleteFetchOf(spec.replica);
   auto fetch = std::make_unique<Parked>();
   fetch->spec = std::move(spec);
   const size_t count = fetch->spec.partitions.size();

@@ -43,6 +43,8 @@ class FetchPurgatory {
   FetchId Fetch(FetchSpec spec, FetchDone done);
   // See ReplicaManager::CancelFetch.
   void Cancel(FetchId id);
+  // See ReplicaApi::CompleteFetchOf.
+  void CompleteFetchOf(NodeId follower);
   // The partition watched under `key` has news.
   void Wake(WatchKey key);
   // Answers all parked fetches with the records that are in memory, as the broker stops. A

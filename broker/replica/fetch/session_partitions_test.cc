@@ -155,5 +155,14 @@ TEST_F(SessionPartitionsTest, AnIdleFollowerReadsNothingAndStillGetsNewRecords) 
   EXPECT_THAT(cluster_.Values(2, Id(1)), ElementsAre("v"));
 }
 
+// Each new partition makes the follower overtake its waiting fetch, as during a start.
+TEST_F(SessionPartitionsTest, AFollowerThatKeepsAddingPartitionsReadsEachOnlyAFewTimes) {
+  constexpr int kAdded = 100;
+  for (int i = 0; i < kAdded; ++i) cluster_.MakeTopic("added" + std::to_string(i), {1, 2});
+  BrokerReadings readings;
+  cluster_.replicas(1).Read(&readings);
+  EXPECT_LT(readings.traffic.reads, 5 * kAdded);
+}
+
 }  // namespace
 }  // namespace quorate::testing

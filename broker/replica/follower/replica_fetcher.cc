@@ -3,6 +3,7 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <bit>
 #include <limits>
 #include <utility>
 
@@ -21,6 +22,8 @@ using kafka::FetchRequest;
 using kafka::FetchResponse;
 using kafka::KafkaError;
 using kafka::KafkaStatus;
+
+constexpr Micros kRetryStepPerPartition{4};
 
 }  // namespace
 
@@ -346,7 +349,10 @@ void ReplicaFetcher::HandleAnswer(const TopicPartition& id, const Partition::Ans
 }
 
 void ReplicaFetcher::Delay(const TopicPartition& id, Entry* entry) {
-  entry->retry_at = env_->loop->Now() + NextBackoff(&entry->backoff);
+  // Each request looks at all partitions that wait, so their retries are due together.
+  const Micros step = kRetryStepPerPartition * static_cast<int64_t>(std::bit_ceil(entries_.size()));
+  const MonoTime due = env_->loop->Now() + NextBackoff(&entry->backoff);
+  entry->retry_at = due + (step - (due - MonoTime()) % step) % step;
   touched_.insert(id);
   ArmRetryTimer(entry->retry_at);
 }

@@ -256,19 +256,13 @@ void LogManager::StartOpen(const LogName& name, const LogConfig& config, const U
   auto open = [fs = env_.file_system, opening = std::move(opening)]() mutable {
     return OpenOnPool(fs, std::move(opening));
   };
-  OpenInTurn([this, name, config, wanted, directory, is_clean = options.clean_shutdown,
-              open = std::move(open), done = std::move(done)]() mutable {
-    env_.pool->RunThen(env_.loop, std::move(open),
-                       guard_.Wrap([this, name, config, wanted, directory, is_clean,
-                                    done = std::move(done)](OpenResult result) mutable {
-                         EndOpening();
-                         // The next try must not take it for one that the clean mark covers.
-                         if (!is_clean && !result.log.ok() && !result.in_the_way)
-                           directory->clean = false;
-                         OnOpened(name, config, wanted, directory, std::move(result),
-                                  std::move(done));
-                       }));
-  });
+  auto opened = [this, name, config, wanted, directory, is_clean = options.clean_shutdown,
+                 done = std::move(done)](OpenResult result) mutable {
+    // The next try must not take it for one that the clean mark covers.
+    if (!is_clean && !result.log.ok() && !result.in_the_way) directory->clean = false;
+    OnOpened(name, config, wanted, directory, std::move(result), std::move(done));
+  };
+  open_queue_.Add(std::move(open), guard_.Wrap(std::move(opened)));
 }
 
 void LogManager::SetAsideAndOpen(const LogName& name, const LogConfig& config, const Uuid& wanted,
@@ -318,24 +312,6 @@ void LogManager::Refuse(const LogName& name, const absl::Status& why, OpenDone d
     done(why);
     FinishSerial(name.DirectoryName());
   }));
-}
-
-void LogManager::OpenInTurn(Task open) {
-  if (openings_ >= kOpeningsAtOnce && !bugs_.open_all_at_once) {
-    next_openings_.push_back(std::move(open));
-    return;
-  }
-  ++openings_;
-  open();
-}
-
-void LogManager::EndOpening() {
-  QCHECK_GT(openings_, 0);
-  --openings_;
-  if (next_openings_.empty()) return;
-  Task next = std::move(next_openings_.front());
-  next_openings_.pop_front();
-  OpenInTurn(std::move(next));
 }
 
 void LogManager::OnOpened(const LogName& name, const LogConfig& config, const Uuid& wanted,

@@ -33,6 +33,7 @@
 #include "base/timer_id.h"
 #include "broker/replica/bug_switches.h"
 #include "broker/replica/log_dirs/kept_logs.h"
+#include "broker/replica/log_dirs/open_queue.h"
 #include "metadata/directory_note.h"
 #include "metadata/metadata_image.h"
 #include "storage/log.h"
@@ -249,11 +250,6 @@ class LogManager {
   std::string DirectoryOf(const LogName& name) const;
 
  private:
-  // How many logs are opened at a time. After an unclean stop, thousands of logs may have to be
-  // read back; the other threads of the pool stay free for flushes, for which acknowledgements
-  // wait.
-  static constexpr int kOpeningsAtOnce = 2;
-
   // One of log.dirs.
   struct Directory {
     std::string path;
@@ -347,9 +343,6 @@ class LogManager {
   void NoteStray(Directory* directory, const std::string& name);
   // Answers an opening that did not begin, and ends its task of RunSerial.
   void Refuse(const LogName& name, const absl::Status& why, OpenDone done);
-  // Runs `open` once fewer than kOpeningsAtOnce openings run; `open` has to end with EndOpening.
-  void OpenInTurn(Task open);
-  void EndOpening();
   void OnOpened(const LogName& name, const LogConfig& config, const Uuid& wanted,
                 Directory* directory, OpenResult result, OpenDone done);
   // Puts the positions of a kept log into the checkpoints again.
@@ -429,8 +422,7 @@ class LogManager {
   int removals_ = 0;            // of kept ones, under way
   MonoTime no_request_before_;  // for space
   std::vector<std::weak_ptr<Source>> dirty_;
-  int openings_ = 0;                // that read their logs now
-  std::deque<Task> next_openings_;  // wait for their turn
+  OpenQueue open_queue_{env_.loop, env_.pool, bugs_.open_all_at_once};
   int64_t writes_under_way_ = 0;
   int64_t strays_ = 0;
   TimerId timer_ = TimerId::kNone;

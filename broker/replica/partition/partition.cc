@@ -139,7 +139,8 @@ void Partition::TakeRole() {
   if (state_.leader_epoch == kNoLeaderEpoch || MaybeChangeDisk() || MaybeSaveOpenTransactions())
     return;
   // What a broker finds at its start is no news: thousands of partitions would say so.
-  const bool is_news = taken_epoch_ != kNoLeaderEpoch || !found_at_start_;
+  const bool is_news = !found_at_start_;
+  if (state_.leader != kNoNode) found_at_start_ = false;
   const Offset high_watermark = high_watermark_;
   taken_epoch_ = state_.leader_epoch;
   if (state_.leader == env_->broker) {

@@ -273,7 +273,7 @@ class Partition final : public LogManager::Source,
 
   const std::shared_ptr<PartitionEnv> env_;
   const LogName name_;
-  const bool found_at_start_;
+  bool found_at_start_;  // until it knows its first leader
   const TopicPartition id_;
   const std::shared_ptr<TopicTraffic> traffic_;  // shared with the topic's other partitions
   ReplicaConfig config_;

@@ -93,6 +93,7 @@ class ReplicaServer {
     QCHECK(header.ok());
     const auto request = kafka::DecodeMessage<kafka::FetchRequest>(in, kVersion);
     QCHECK(request.ok());
+    replicas_->CompleteFetchOf(NodeId(request->replica_state.replica_id));
     auto context =
         std::make_shared<FetchSessionContext>(sessions_.Begin(peer->id, SessionOf(*request)));
     FetchSpec spec;

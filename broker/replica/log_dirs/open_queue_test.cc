@@ -1,0 +1,65 @@
+#include "broker/replica/log_dirs/open_queue.h"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "base/testing/test_loop.h"
+
+namespace quorate {
+namespace {
+
+class OpenQueueTest : public ::testing::Test {
+ protected:
+  OpenQueueTest() { pool_.hold = true; }
+
+  void Add(int count) {
+    for (int i = 0; i < count; ++i)
+      queue_->Add([i] { return i; }, [this](int result) { opened_.push_back(result); });
+  }
+  // Returns how many logs the job has opened.
+  size_t RunOldestJob() {
+    const size_t before = opened_.size();
+    Task job = std::move(pool_.held.front());
+    pool_.held.pop_front();
+    job();
+    loop_.RunPosted();
+    return opened_.size() - before;
+  }
+
+  TestLoop loop_;
+  TestPool pool_{&loop_};
+  std::unique_ptr<OpenQueue> queue_ = std::make_unique<OpenQueue>(&loop_, &pool_);
+  std::vector<int> opened_;
+};
+
+TEST_F(OpenQueueTest, FewLogsDoNotWaitForEachOther) {
+  Add(10);
+  while (!pool_.held.empty()) EXPECT_EQ(RunOldestJob(), 1u);
+  EXPECT_EQ(opened_.size(), 10u);
+}
+
+TEST_F(OpenQueueTest, ThousandsOfLogsTakeFewTurnsAndFewThreads) {
+  Add(10'000);
+  int jobs = 0;
+  for (; !pool_.held.empty(); ++jobs) {
+    EXPECT_LE(std::ssize(pool_.held), OpenQueue::kMaxJobs);
+    EXPECT_LE(RunOldestJob(), OpenQueue::kMaxLogsPerJob);
+  }
+  EXPECT_LT(jobs, 300);
+  EXPECT_EQ(opened_.size(), 10'000u);
+  EXPECT_TRUE(std::ranges::is_sorted(opened_));
+}
+
+TEST_F(OpenQueueTest, NoResultArrivesAfterTheQueueIsGone) {
+  Add(3);
+  queue_.reset();
+  EXPECT_EQ(RunOldestJob(), 0u);
+  EXPECT_EQ(pool_.held.size(), 1u);
+}
+
+}  // namespace
+}  // namespace quorate
