@@ -40,6 +40,11 @@ def make_cluster(kind, nodes, binary=None, **options):
     return KafkaCluster(nodes, **options)
 
 
+def thread_settings(count):
+    """Returns the properties for so many stream loops and validation threads."""
+    return dict.fromkeys(["quorate.stream.loops", "quorate.validation.threads"], count)
+
+
 def cpu_seconds(pids):
     """Returns the user plus system time of these processes so far."""
     total = 0

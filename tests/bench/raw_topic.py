@@ -146,8 +146,7 @@ def two_clusters(options: argparse.Namespace, nodes: int) -> Iterator[tuple[Any,
                         for side, binary in (("Q", options.quorate),
                                              ("Q" if options.old else "K", options.old)))
         if options.threads is not None:
-            mine.extra |= dict.fromkeys(["quorate.stream.loops", "quorate.validation.threads"],
-                                        options.threads)
+            mine.extra |= common.thread_settings(options.threads)
         for cluster in (mine, theirs):
             stack.callback(cluster.close)
             if nodes == 1:
