@@ -94,9 +94,9 @@ absl::Status Log::Load(const LogOpenOptions& options) {
     return absl::OkStatus();
   }
   Q_RETURN_IF_ERROR(LoadSegments(&scan));
+  if (scan.clean) Q_RETURN_IF_ERROR(active().Activate(config_.index_interval_bytes));
   Q_RETURN_IF_ERROR(LoadEpochs(&scan));
-  Q_RETURN_IF_ERROR(scan.clean ? active().Activate(config_.index_interval_bytes)
-                               : ReadSegments(&scan));
+  if (!scan.clean) Q_RETURN_IF_ERROR(ReadSegments(&scan));
   Q_RETURN_IF_ERROR(SettleLogStart(scan));
   Q_RETURN_IF_ERROR(CutAfterScan(scan));
   bounds_.end = active().end();
@@ -291,9 +291,13 @@ absl::Status Log::LoadEpochs(Scan* scan) {
     if (batch.ok() && batch->has_value()) begin = std::max(begin, (*batch)->base_offset);
   }
   if (!cache->empty() && cache->entries().front().start_offset <= begin) {
-    *epochs_ = *std::move(cache);
-    if (scan->clean) epochs_written_ = epochs_->version();
-    return absl::OkStatus();
+    // With wrong epochs, a leader would make its followers truncate committed records.
+    if (!ContradictsEpochs(segments_, begin, scan->clean ? active().end() : until, *cache)) {
+      *epochs_ = *std::move(cache);
+      if (scan->clean) epochs_written_ = epochs_->version();
+      return absl::OkStatus();
+    }
+    LOG(WARNING) << path << " does not match the log; rebuilt from the batches";
   }
   return FindEpochs(segments_, until, epochs_.get());
 }

@@ -314,6 +314,37 @@ TEST_F(LogRecoveryTest, EpochsAreRebuiltFromTheBatches) {  // scenarios A8, G13
   }
 }
 
+TEST_F(LogRecoveryTest, AWellFormedEpochCheckpointThatContradictsTheBatchesIsRebuilt) {
+  Append(2, 0);
+  Append(3, 4);
+  ASSERT_TRUE(log_->Roll(0).ok());
+  Append(1, 4);
+  const std::vector<EpochStart> epochs = log_->epochs().entries();
+  ASSERT_TRUE(log_->Close(true).ok());
+  const std::string path = "data/t-0/leader-epoch-checkpoint";
+  for (const bool clean : {true, false}) {
+    // An older copy, one with an epoch that never got a record, and two wrong digits.
+    for (const char* text :
+         {"0\n1\n0 0\n", "0\n2\n0 0\n3 2\n", "0\n2\n1 0\n4 2\n", "0\n2\n0 0\n5 2\n"}) {
+      ASSERT_TRUE(files_.WriteFileAtomically(path, text).ok());
+      ASSERT_TRUE(Open(clean, 6).ok());
+      EXPECT_EQ(log_->epochs().entries(), epochs) << text << clean;
+      ASSERT_TRUE(log_->Close(true).ok());
+      EXPECT_EQ(*files_.ReadFile(path), "0\n2\n0 0\n4 2\n");
+    }
+  }
+}
+
+TEST_F(LogRecoveryTest, ARaisedEpochInTheFirstBatchDoesNotReplaceTheCheckpoint) {
+  Append(2, 0);
+  Append(3, 4);
+  const std::vector<EpochStart> epochs = log_->epochs().entries();
+  ASSERT_TRUE(log_->Close(true).ok());
+  files_.CorruptByte("data/t-0/00000000000000000000.log", /*epoch's last byte*/ 15, 64);
+  ASSERT_TRUE(Open(true).ok());
+  EXPECT_EQ(log_->epochs().entries(), epochs);
+}
+
 TEST_F(LogRecoveryTest, EpochCheckpointIsRewrittenOnlyIfItDiffers) {
   const std::string path = "data/t-0/leader-epoch-checkpoint";
   Append(2, 1);

@@ -34,6 +34,23 @@ absl::Status FindEpochs(const Segments& segments, Offset until, LeaderEpochCache
   return absl::OkStatus();
 }
 
+bool ContradictsEpochs(const Segments& segments, Offset begin, Offset end,
+                       const LeaderEpochCache& epochs) {
+  if (begin >= end) return false;
+  // The batch's epoch minus that of the checkpoint.
+  const auto difference_at = [&](Offset offset) -> int64_t {
+    const Segment& segment = *std::prev(segments.upper_bound(offset))->second;
+    const absl::StatusOr<BatchFacts> batch = segment.BatchHolding(offset, /*gaps_to=*/end);
+    segment.CloseIdle();
+    if (!batch.ok() || batch->epoch < LeaderEpoch(0)) return 0;
+    return int64_t{batch->epoch.value()} -
+           epochs.EpochAt(batch->last_offset).value_or(batch->epoch).value();
+  };
+  // No CRC covers a batch's epoch. One that is too high in the first batch would hide all later
+  // epochs if they were rebuilt, so it is left to the scrub.
+  return difference_at(end - 1) != 0 || difference_at(begin) < 0;
+}
+
 absl::Status ReadBack::Run(Offset from) {
   end_ = from;
   last_epoch_ = epochs_->latest_epoch().value_or(kNoLeaderEpoch);

@@ -44,6 +44,11 @@ absl::Status NoBatch(const File& file, const BatchReader& reader);
 // and a table without them would give wrong answers to followers and voters; else as File.
 absl::Status FindEpochs(const Segments& segments, Offset until, LeaderEpochCache* epochs);
 
+// Whether the first or the last batch of [begin, end) shows that `epochs`, which were read from a
+// checkpoint, are stale or corrupt. A batch that cannot be read shows nothing. BLOCKS.
+bool ContradictsEpochs(const Segments& segments, Offset begin, Offset end,
+                       const LeaderEpochCache& epochs);
+
 class ReadBack {
  public:
   // All arguments outlive this object. `epochs` has the epochs of the segments before. `gaps_to`:
