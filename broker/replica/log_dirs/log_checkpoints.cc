@@ -35,6 +35,16 @@ absl::Status WriteFiles(FileSystem* fs, const std::string& path,
 // Closing a log mostly waits for syncs, which a disk serves faster side by side.
 constexpr size_t kClosingJobs = 4;
 
+struct ClosingDirectory {
+  std::string path;
+  bool failed = false;
+  bool may_mark = true;
+  std::vector<LogManager::ToClose> logs;
+  OffsetCheckpointFile::Offsets recovery_points, high_watermarks, log_starts;
+  std::function<absl::Status()> note;
+  std::array<absl::Status, kClosingJobs> closed = {};  // each job writes its own
+};
+
 // Runs `share(0)` to `share(kClosingJobs - 1)` on the pool, then `last` there, and then `done`.
 void RunClosingJobs(EventLoop* loop, BlockingPool* pool, const std::function<void(size_t)>& share,
                     const std::function<void()>& last, Task done) {
@@ -208,27 +218,18 @@ void LogManager::CheckIdle() {
 
 void LogManager::CloseAllNow(std::vector<ToClose> logs, bool clean, BrokerEpoch epoch, Task done) {
   QCHECK(idle());
-  struct Work {
-    std::string path;
-    bool failed = false;
-    bool may_mark = true;
-    std::vector<ToClose> logs;
-    OffsetCheckpointFile::Offsets recovery_points, high_watermarks, log_starts;
-    std::function<absl::Status()> note;
-    std::array<absl::Status, kClosingJobs> closed = {};  // each job writes its own
-  };
-  auto all = std::make_shared<std::vector<Work>>();
+  auto all = std::make_shared<std::vector<ClosingDirectory>>();
   std::map<std::string, size_t> index;
   for (const auto& directory : directories_) {
     index[directory->path] = all->size();
-    all->push_back(Work{directory->path,
-                        directory->failed,
-                        true,
-                        {},
-                        directory->recovery_points,
-                        directory->high_watermarks,
-                        directory->log_starts,
-                        NoteFor(directory->path)});
+    all->push_back(ClosingDirectory{directory->path,
+                                    directory->failed,
+                                    true,
+                                    {},
+                                    directory->recovery_points,
+                                    directory->high_watermarks,
+                                    directory->log_starts,
+                                    NoteFor(directory->path)});
   }
   for (const std::string& name : unopened_) {
     const auto place = places_.find(name);
@@ -242,7 +243,7 @@ void LogManager::CloseAllNow(std::vector<ToClose> logs, bool clean, BrokerEpoch 
     const auto place = places_.find(log.name.DirectoryName());
     if (place != places_.end()) (*all)[index[place->second->path]].logs.push_back(std::move(log));
   }
-  const auto close_one = [clean, epoch, fs = env_.file_system](Work* work) {
+  const auto close_one = [clean, epoch, fs = env_.file_system](ClosingDirectory* work) {
     absl::Status status = work->failed ? absl::UnavailableError("failed") : absl::OkStatus();
     for (const absl::Status& closed : work->closed) status.Update(closed);
     for (ToClose& item : work->logs) {
@@ -264,13 +265,13 @@ void LogManager::CloseAllNow(std::vector<ToClose> logs, bool clean, BrokerEpoch 
         absl::StrFormat("{\"version\":0,\"brokerEpoch\":%d}", epoch.value()));
   };
   const auto close_share = [all, clean](size_t job) {
-    for (Work& work : *all) {
+    for (ClosingDirectory& work : *all) {
       for (size_t i = job; i < work.logs.size(); i += kClosingJobs)
         work.closed[job].Update(work.logs[i].log->Close(clean));
     }
   };
   const auto write_marks = [all, close_one] {
-    for (Work& work : *all) {
+    for (ClosingDirectory& work : *all) {
       const absl::Status status = close_one(&work);
       if (!status.ok()) LOG(WARNING) << work.path << ": no clean end: " << status;
     }
