@@ -35,9 +35,12 @@ def program(name, given=None):
 
 def make_cluster(kind, nodes, binary=None, **options):
     """Returns an unstarted cluster; kind is `Q` (Quorate), `K` (Kafka) or `A` (a second Kafka)."""
-    if kind == "Q":
-        return QuorateCluster(binary, nodes, **options)
-    return KafkaCluster(nodes, **options)
+    cluster = (QuorateCluster(binary, nodes, **options) if kind == "Q"
+               else KafkaCluster(nodes, **options))
+    # Linux shares a core equally among sessions, whatever the priorities within them. From another
+    # session, the idle tasks of cores_awake would take up to half of a broker's core.
+    cluster.own_sessions = False
+    return cluster
 
 
 def thread_settings(count):

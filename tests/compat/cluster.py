@@ -94,6 +94,7 @@ class Cluster:
 
     name = "?"
     start_deadline_s = 60
+    own_sessions = True  # otherwise each node has only its own process group
 
     def __init__(self, nodes=1, extra=None, cpus=None, parent_dir=None):
         """`extra` adds or replaces properties, {directory} in them being a node's own; `cpus` pins
@@ -246,4 +247,5 @@ class Cluster:
             node.process = subprocess.Popen(
                 self.serve_command(node), env=self.environment(), cwd=node.directory,
                 stdin=subprocess.DEVNULL, stdout=log, stderr=subprocess.STDOUT,
-                start_new_session=True, preexec_fn=in_child)
+                start_new_session=self.own_sessions, process_group=None if self.own_sessions else 0,
+                preexec_fn=in_child)
