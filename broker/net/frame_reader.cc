@@ -63,7 +63,7 @@ void FrameReader::StartLarge(size_t size) {
   begin_ = end_;
 }
 
-void FrameReader::NewBlock() {
+void FrameReader::NewBlock(size_t min_bytes) {
   if (reads_in_block_ <= kFewReads) {
     next_block_bytes_ = std::min(next_block_bytes_ * 2, kMaxBlockBytes);
   } else if (reads_in_block_ >= kManyReads) {
@@ -72,7 +72,7 @@ void FrameReader::NewBlock() {
   const size_t kept = end_ - begin_;
   // A partial frame that is not large fits a block of the largest size.
   size_t bytes = block_ == nullptr ? kMinBlockBytes : next_block_bytes_;
-  while (bytes < kept * 2) bytes *= 2;
+  while (bytes < std::max(kept * 2, min_bytes)) bytes *= 2;
   auto fresh = std::make_shared_for_overwrite<char[]>(bytes);
   if (kept > 0) std::memcpy(fresh.get(), block_.get() + begin_, kept);
   block_ = std::move(fresh);
@@ -89,7 +89,7 @@ std::span<char> FrameReader::Space() {
       return {large_.get() + large_filled_, large_size_ - large_filled_};
     }
   }
-  if (end_ == capacity_) NewBlock();
+  if (end_ == capacity_) NewBlock(kMinBlockBytes);
   if (BUGGIFY("net.read_one_byte", 0.02)) return {block_.get() + end_, 1};
   if (last_was_large_ && begin_ == end_) {
     return {block_.get() + end_, std::min(kHeadBytes, capacity_ - end_)};
@@ -98,6 +98,10 @@ std::span<char> FrameReader::Space() {
 }
 
 BufferLoan FrameReader::Lend() {
+  // A read that stops at the end of a block costs a further handover between the threads.
+  const bool is_busy = next_block_bytes_ == kMaxBlockBytes && !last_was_large_;
+  if (is_busy && large_ == nullptr && capacity_ - end_ < kMaxBlockBytes)
+    NewBlock(2 * kMaxBlockBytes);
   const std::span<char> space = Space();
   return {needs_more_of_large() ? large_ : block_, space, needs_more_of_large()};
 }

@@ -44,7 +44,7 @@ class FrameReader {
 
   // Where the next bytes of the stream go; never empty. Valid until Commit or Next.
   std::span<char> Space();
-  // The same with its owner, for another thread.
+  // The same with its owner, for another thread. A busy stream gets at least kMaxBlockBytes.
   BufferLoan Lend();
 
   // `length` bytes were put at the start of the last Space().
@@ -70,7 +70,7 @@ class FrameReader {
   // Size of the frame at begin_ once it is known and accepted, else 0.
   absl::StatusOr<size_t> PartialSize() const;
   void StartLarge(size_t size);
-  void NewBlock();
+  void NewBlock(size_t min_bytes);
 
   FrameLimits limits_;
   std::shared_ptr<char[]> block_;

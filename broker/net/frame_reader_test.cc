@@ -146,6 +146,25 @@ TEST(FrameReader, AfterALargeFrameOnlyTheHeadOfTheNextIsReadFirst) {
   EXPECT_GT(reader.Space().size(), 64u);
 }
 
+TEST(FrameReader, OnlyABusyStreamGetsLargeLoans) {
+  FrameReader reader{FrameLimits()};
+  EXPECT_EQ(reader.Lend().space.size(), FrameReader::kMinBlockBytes);
+  const std::string body(16'000, 'x');
+  std::string stream;
+  for (int i = 0; i < 100; ++i) stream += Frame(body);
+  std::vector<std::string> frames;
+  constexpr size_t kStep = 50'000;
+  ASSERT_TRUE(Feed(reader, stream.substr(0, 4 * kStep), SIZE_MAX, &frames).ok());
+  for (size_t at = 4 * kStep; at < stream.size(); at += kStep) {
+    const BufferLoan loan = reader.Lend();
+    EXPECT_GE(loan.space.size(), FrameReader::kMaxBlockBytes);
+    EXPECT_LE(loan.space.size(), 2 * FrameReader::kMaxBlockBytes);
+    EXPECT_EQ(loan.space.data(), reader.Space().data());
+    ASSERT_TRUE(Feed(reader, stream.substr(at, kStep), SIZE_MAX, &frames).ok());
+  }
+  EXPECT_EQ(frames, std::vector<std::string>(100, body));
+}
+
 TEST(FrameReader, RandomBytesNeverAllocateMoreThanTheLimit) {
   for (uint64_t seed = 0; seed < 300; ++seed) {
     SeededRandom random(seed);

@@ -27,7 +27,9 @@ struct RelayedConnection::Relay {
   size_t unaccepted_bytes = 0;          // sent, and in no report yet
   size_t unsent_bytes = 0;              // by the last report
   bool has_lent = false;
-  bool is_outbox_due = false;
+  bool has_more_to_read = false;  // probably: it has just moved, or read beyond its loan
+  bool has_sent = false;          // since the last handover, even if it was no bytes
+  bool is_handover_posted = false;
   bool is_returning = false;
 };
 
@@ -68,23 +70,38 @@ void RelayedConnection::Send(std::vector<OutPiece> pieces) {
   } else {
     std::ranges::move(pieces, std::back_inserter(relay_->outbox));
   }
-  if (!std::exchange(relay_->is_outbox_due, true))
-    loops_->data_loop()->Post(guard_.Wrap([this] { PostOutbox(); }));
+  relay_->has_sent = true;
+  HandOverAfterTurn();
 }
 
-void RelayedConnection::PostOutbox() {
-  relay_->is_outbox_due = false;
-  if (relay_->pump == nullptr || relay_->is_returning) return;
-  if (loops_->bugs().respond_to_next_connection) relay_->last_response = relay_->outbox;
-  Task send = [pump = relay_->pump, pieces = std::exchange(relay_->outbox, {})]() mutable {
-    pump->Send(std::move(pieces));
+void RelayedConnection::HandOverAfterTurn() {
+  if (std::exchange(relay_->is_handover_posted, true)) return;
+  loops_->data_loop()->Post(guard_.Wrap([this] {
+    relay_->is_handover_posted = false;
+    HandOver();
+  }));
+}
+
+void RelayedConnection::HandOver() {
+  Relay& relay = *relay_;
+  if (relay.pump == nullptr || relay.is_returning) return;
+  std::optional<BufferLoan> loan;
+  if (!is_paused_ && relay.inbox.empty() && !std::exchange(relay.has_lent, true))
+    loan = handler_->LendBuffer();
+  const bool sends = std::exchange(relay.has_sent, false);
+  if (!sends && !loan.has_value()) return;
+  if (sends && loops_->bugs().respond_to_next_connection) relay.last_response = relay.outbox;
+  Task task = [pump = relay.pump, sends, pieces = std::exchange(relay.outbox, {}),
+               loan = std::move(loan)]() mutable {
+    if (sends) pump->Send(std::move(pieces));
+    if (loan.has_value()) pump->Read(*std::move(loan));
   };
-  EventLoop* const loop = relay_->slot->loop;
+  EventLoop* const loop = relay.slot->loop;
   if (loops_->bugs().reorder_posts && period_bytes_ % 2 == 0) {
     return loop->Post(
-        [loop, send = std::move(send)]() mutable { loop->RunAfter(Millis(5), std::move(send)); });
+        [loop, task = std::move(task)]() mutable { loop->RunAfter(Millis(5), std::move(task)); });
   }
-  loop->Post(std::move(send));
+  loop->Post(std::move(task));
 }
 
 void RelayedConnection::PauseReading() {
@@ -146,6 +163,7 @@ void RelayedConnection::MoveToStreamLoop() {
     relay_->local = stream_->local();
     relay_->proof = stream_->proof();
   }
+  relay_->has_more_to_read = true;
   relay_->unaccepted_bytes = 0;
   relay_->unsent_bytes = stream_->unsent_bytes();
   relay_->slot = loops_->Assign();
@@ -180,6 +198,7 @@ void RelayedConnection::HandleReport(PumpReport report) {
     period_bytes_ += relay.unsent_bytes - report.unsent_bytes;
   relay.unaccepted_bytes -= report.accepted_bytes;
   relay.unsent_bytes = report.unsent_bytes;
+  relay.has_more_to_read = !report.overflow.empty();
   for (SharedBytes* const bytes : {&report.in_loan, &report.overflow}) {
     if (bytes->empty()) continue;
     relay.has_lent = false;
@@ -190,7 +209,7 @@ void RelayedConnection::HandleReport(PumpReport report) {
   if (relay.end.has_value() || report.returned != nullptr) {
     relay.pump = nullptr;
     relay.slot = nullptr;
-    relay.has_lent = relay.is_returning = false;
+    relay.has_lent = relay.has_sent = relay.is_returning = false;
   }
   if (report.returned != nullptr) {
     stream_ = std::move(report.returned);
@@ -226,10 +245,10 @@ void RelayedConnection::Deliver() {
     return OnClosed(*std::exchange(relay.end, std::nullopt));
   if (is_paused_) return;
   if (stream_ != nullptr) return stream_->ResumeReading();
-  if (relay.is_returning || std::exchange(relay.has_lent, true)) return;
-  relay.slot->loop->Post([pump = relay.pump, loan = handler_->LendBuffer()]() mutable {
-    pump->Read(std::move(loan));
-  });
+  if (relay.has_lent) return;
+  if (relay.has_more_to_read) return HandOver();
+  // The peer probably waits for responses. The loan goes with them, which saves a wake-up.
+  HandOverAfterTurn();
 }
 
 }  // namespace quorate

@@ -53,7 +53,9 @@ class RelayedConnection final : public Connection, private Connection::Handler {
   void CountTraffic(size_t bytes);
   void MoveToStreamLoop();
   void ReturnWhenQuiet();
-  void PostOutbox();
+  // Posts the outbox to the pump, with a loan if it needs one.
+  void HandOver();
+  void HandOverAfterTurn();
   void HandleReport(PumpReport report);
   // Gives the handler what the pump has read, and then reads more. May destroy this.
   void Deliver();
