@@ -19,7 +19,7 @@ namespace quorate {
 namespace {
 
 // So much is encrypted ahead of what the stream below has sent.
-constexpr size_t kAhead = 256 << 10;
+constexpr size_t kAhead = 128 << 10;
 constexpr size_t kRecord = 16 << 10;  // the most that a record of TLS has
 constexpr char kFirstByteOfTls = 0x16;
 
