@@ -1,5 +1,8 @@
 // What people do to disks between two starts: group G.
 
+#include <string>
+
+#include "base/sim/sim_disk.h"
 #include "sim/scenarios/directed.h"
 
 namespace quorate::sim {
@@ -83,6 +86,38 @@ void C13b(Stage& stage) {
   stage.WaitForAllInSync();
 }
 
+// A leader restarts with the epoch checkpoint that it had two elections ago.
+void G13b(Stage& stage) {
+  const std::string log = std::string(SimNode::kDirectory) + "/flush-0";
+  const std::string checkpoint = "/leader-epoch-checkpoint";
+  stage.RunFor(seconds(2));
+  SimNode& node = *stage.LeaderOf();
+  StopInOrder(stage, node);
+  const std::string stale = node.disk().Copy(log).files[checkpoint];
+  stage.WaitForAnotherLeader(&node);
+  node.Start();
+  stage.WaitForAllInSync();
+  stage.RunFor(seconds(2));
+  stage.PauseProducers(true);
+  stage.RunFor(seconds(2));
+  SimNode& other = stage.node(node.id().value() % 3 + 1);
+  SimNode& last = stage.node(other.id().value() % 3 + 1);
+  StopInOrder(stage, last);
+  StopInOrder(stage, other);
+  StopInOrder(stage, node);
+  SimDisk::Tree tree = node.disk().Copy(log);
+  stage.Expect(!stale.empty() && tree.files[checkpoint] != stale, "the checkpoint is stale");
+  tree.files[checkpoint] = stale;
+  node.disk().Replace(log, tree);
+  node.Start();
+  other.Start();
+  stage.Wait("the node leads again",
+             [&] { return node.started() && stage.LeaderOf() == &node && stage.InIsr(other); });
+  last.Start();
+  stage.PauseProducers(false);
+  stage.WaitForAllInSync();
+}
+
 void TwoDisks(Scenario* scenario) { scenario->two_disks = true; }
 
 }  // namespace
@@ -91,6 +126,7 @@ std::vector<DirectedScenario> HandScenarios() {
   return {
       {"C13b", "one controller is behind, one lost its metadata, and those two start first", C13b,
        TwoDisks},
+      {"G13b", "a leader restarts with an older copy of its leader epoch checkpoint", G13b},
       {"G26b", "a disk is away for one start, and comes back with an old copy", G26b, SeveralDisks},
       {"G26c", "a disk is away while its broker has the only replica that is up", G26c,
        SeveralDisks},
