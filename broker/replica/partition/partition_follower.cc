@@ -146,10 +146,10 @@ Partition::AnswerResult Partition::OnDiverging(const EpochEndOffset& answer) {
       NextTruncation(log()->epochs(), log()->log_start_offset(), log()->end_offset(), answer);
   ++env_->truncations;
   FAILPOINT("broker.before_truncation");
-  LOG(INFO) << name_.DirectoryName() << ": diverges from leader " << state_.leader
-            << ", whose epoch " << answer.epoch << " ends at " << answer.end_offset << "; cut from "
-            << log()->end_offset() << " to " << step.truncate_to;
   if (step.truncate_to < log()->end_offset()) {
+    LOG(INFO) << name_.DirectoryName() << ": diverges from leader " << state_.leader
+              << ", whose epoch " << answer.epoch << " ends at " << answer.end_offset
+              << "; cut from " << log()->end_offset() << " to " << step.truncate_to;
     StartCut(step.truncate_to, false);
     return AnswerResult::kApplied;
   }
