@@ -9,6 +9,12 @@
 #include "base/fault_point.h"
 
 namespace quorate {
+namespace {
+
+// The pool works in order, so one partition's backlog would otherwise delay all other partitions.
+constexpr int kMaxBatchesOnPool = 4;
+
+}  // namespace
 
 void AppendQueue::Add(AppendRequest request, AppendDone done) {
   loop_->AssertOnLoop();
@@ -42,8 +48,11 @@ bool AppendQueue::Read(const IntakeRules& rules, Entry* entry) {
 std::vector<AppendQueue::Entry> AppendQueue::Take(const IntakeRules* rules) {
   size_t ready = entries_.size();
   // They keep their order; those behind one that takes longer are read meanwhile.
-  for (size_t i = 0; i < entries_.size() && rules != nullptr; ++i) {
-    if (!Read(*rules, &entries_[i])) ready = std::min(ready, i);
+  int on_pool = 0;
+  for (size_t i = 0; i < entries_.size() && rules != nullptr && on_pool < kMaxBatchesOnPool; ++i) {
+    if (Read(*rules, &entries_[i])) continue;
+    ready = std::min(ready, i);
+    ++on_pool;
   }
   if (ready > 1 && BUGGIFY("broker.append_one_by_one", 0.5)) {
     ready = 1;

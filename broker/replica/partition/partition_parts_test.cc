@@ -14,6 +14,7 @@
 #include "broker/replica/leader/isr_proposals.h"
 #include "broker/replica/maintenance/replica_damage.h"
 #include "proto/kafka/status_to_error.h"
+#include "storage/records/record_batch_builder.h"
 
 namespace quorate {
 namespace {
@@ -139,6 +140,31 @@ TEST(AppendQueue, KeepsTheOrderWhetherReadOrNot) {
   ASSERT_TRUE(taken[1].intake.has_value());
   EXPECT_FALSE(taken[1].intake->status.ok());  // no batch at all
   EXPECT_TRUE(queue.empty());
+}
+
+TEST(AppendQueue, GivesThePoolOnlyAFewBatchesOfItsBacklogAtATime) {
+  TestLoop loop;
+  TestPool pool(&loop);
+  AppendQueue queue(&loop, {&pool, /*is_dedicated=*/true}, [] {});
+  RecordBatchBuilder builder;
+  builder.Add(0, std::nullopt, std::string(300'000, 'x'));
+  const SharedBytes batch = SharedBytes::FromString(builder.Build());
+  for (int16_t i = 0; i < 10; ++i) {
+    AppendRequest request;
+    request.batches = batch;
+    request.acks = i;
+    queue.Add(std::move(request), [](AppendOutcome) {});
+  }
+  const IntakeRules rules;
+  std::vector<int> order;
+  for (const size_t on_pool : {4, 4, 2, 0}) {
+    pool.hold = true;
+    for (const AppendQueue::Entry& entry : queue.Take(&rules)) order.push_back(entry.request.acks);
+    EXPECT_EQ(pool.held.size(), on_pool);
+    pool.Release();
+    loop.RunPosted();
+  }
+  EXPECT_EQ(order, (std::vector<int>{0, 1, 2, 3, 4, 5, 6, 7, 8, 9}));
 }
 
 // --- IsrProposals, ReplicaDamage ---
