@@ -50,6 +50,11 @@ void KafkaConnection::OnRead(size_t length) {
     info_ = *std::move(known);
   }
   reader_.Commit(length);
+  if (IsHoldingUpOthers()) {
+    return Close(absl::DeadlineExceededError(
+        "a large request arrives too slowly, and others wait for its share of "
+        "queued.max.request.bytes"));
+  }
   Pump();
 }
 
@@ -106,12 +111,18 @@ void KafkaConnection::AccountLargeFrame() {
   if (large_accounted_ == 0 && reader_.large_bytes() > 0 && info_->logged_in) {
     large_accounted_ = reader_.large_bytes();
     large_memory_ = NextMemory();
+    large_since_ = loop_->Now();
     large_memory_->Take(large_accounted_);
   }
 }
 
 void KafkaConnection::ReleaseLargeFrame() {
   if (large_accounted_ > 0) large_memory_->Release(std::exchange(large_accounted_, 0));
+}
+
+bool KafkaConnection::IsHoldingUpOthers() const {
+  return large_accounted_ > 0 && reader_.needs_more_of_large() && large_memory_->has_waiters() &&
+         last_progress_ - large_since_ >= limits_.max_frame_stall;
 }
 
 void KafkaConnection::UpdateReading() {

@@ -36,7 +36,8 @@ struct ConnectionLimits {
   size_t max_outstanding_bytes = 64 << 20;  // of requests; one above it is let in when alone
   size_t max_unsent_bytes = 16 << 20;
   Micros max_idle = std::chrono::minutes(10);
-  // A frame that was begun must grow at least this often (slow loris).
+  // A frame that was begun must grow at least this often (slow loris). A large one must be complete
+  // by then if other connections wait for its memory.
   Micros max_frame_stall = std::chrono::seconds(30);
   // Of a stranger: so long he may take to say who he is, in frames of this size.
   Micros max_stranger = Micros::max();
@@ -129,6 +130,7 @@ class KafkaConnection final : public Connection::Handler,
   // A frame's own buffer counts against the loop's memory from its allocation on.
   void AccountLargeFrame();
   void ReleaseLargeFrame();
+  bool IsHoldingUpOthers() const;
   void ArmTimer();
   void OnTimer();
 
@@ -147,6 +149,7 @@ class KafkaConnection final : public Connection::Handler,
   size_t outstanding_bytes_ = 0;
   size_t large_accounted_ = 0;
   RequestMemory* large_memory_ = nullptr;  // that large_accounted_ was taken from
+  MonoTime large_since_;                   // when it was taken
   bool closed_ = false;
   bool draining_ = false;
   bool lingers_ = false;  // it closes by itself, not with the last answer

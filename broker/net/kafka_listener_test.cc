@@ -449,6 +449,31 @@ TEST_F(KafkaListenerTest, IdleAndStallTimeoutsCountFromTheLastByte) {
   }
 }
 
+TEST_F(KafkaListenerTest, ASlowLargeRequestIsDroppedOnlyWhenItHoldsUpOthers) {
+  ListenerOptions options;
+  options.limits.max_frame_stall = Millis(100);
+  StartListener(options);
+  auto slow = Connect();
+  const auto drip = [&](int times) {
+    for (int i = 0; i < times; ++i) {
+      loop.Advance(Millis(40));
+      slow.Write("x");
+      loop.RunPosted();
+    }
+  };
+  slow.Write(Frame(std::string(200'000, 'x')).substr(0, 100));
+  loop.RunPosted();
+  drip(5);
+  EXPECT_FALSE(slow.stream->server_closed);
+  auto other = Connect();
+  other.Write(Frame("abc"));
+  loop.RunPosted();
+  EXPECT_TRUE(handler.requests.empty());
+  drip(1);
+  EXPECT_TRUE(slow.stream->server_closed);
+  EXPECT_EQ(handler.requests.size(), 1u);
+}
+
 TEST_F(KafkaListenerTest, AMutedConnectionHoldsFramesBackAndIsNotIdle) {
   ListenerOptions options;
   options.limits.max_idle = options.limits.max_frame_stall = Millis(100);

@@ -38,6 +38,7 @@ class RequestMemory {
   }
 
   bool full() const { return used_ >= limit_; }
+  bool has_waiters() const { return !waiters_.empty(); }
   size_t used() const { return used_; }
   size_t limit() const { return limit_; }
 
