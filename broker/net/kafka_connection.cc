@@ -108,21 +108,19 @@ void KafkaConnection::RefuseStream(const absl::Status& why) {
 
 void KafkaConnection::AccountLargeFrame() {
   // Unfinished frames of unauthenticated peers must not make other clients wait.
-  if (large_accounted_ == 0 && reader_.large_bytes() > 0 && info_->logged_in) {
-    large_accounted_ = reader_.large_bytes();
-    large_memory_ = NextMemory();
-    large_since_ = loop_->Now();
-    large_memory_->Take(large_accounted_);
+  if (large_.bytes == 0 && reader_.large_bytes() > 0 && info_->logged_in) {
+    large_ = {reader_.large_bytes(), NextMemory(), loop_->Now()};
+    large_.memory->Take(large_.bytes);
   }
 }
 
 void KafkaConnection::ReleaseLargeFrame() {
-  if (large_accounted_ > 0) large_memory_->Release(std::exchange(large_accounted_, 0));
+  if (large_.bytes > 0) large_.memory->Release(std::exchange(large_.bytes, 0));
 }
 
 bool KafkaConnection::IsHoldingUpOthers() const {
-  return large_accounted_ > 0 && reader_.needs_more_of_large() && large_memory_->has_waiters() &&
-         last_progress_ - large_since_ >= limits_.max_frame_stall;
+  return large_.bytes > 0 && reader_.needs_more_of_large() && large_.memory->has_waiters() &&
+         last_progress_ - large_.since >= limits_.max_frame_stall;
 }
 
 void KafkaConnection::UpdateReading() {

@@ -107,6 +107,12 @@ class KafkaConnection final : public Connection::Handler,
     std::vector<OutPiece> reply;  // a whole frame; empty = none
   };
 
+  struct Reservation {
+    size_t bytes = 0;                 // 0: there is none
+    RequestMemory* memory = nullptr;  // that they were taken from
+    MonoTime since;
+  };
+
   // A timer, and when it fires.
   struct Alarm {
     TimerId timer = TimerId::kNone;
@@ -117,7 +123,7 @@ class KafkaConnection final : public Connection::Handler,
   RequestMemory* NextMemory() const { return memories_.For(reader_.next_key()); }
   // It has to wait for others to give memory back. One whose buffer was granted does not.
   bool LacksMemory() const {
-    return large_accounted_ == 0 && memories_.any_full() && NextMemory()->full();
+    return large_.bytes == 0 && memories_.any_full() && NextMemory()->full();
   }
   bool MayRead() const;
   // Dispatches the frames that are there, as far as the limits allow, then reads or pauses.
@@ -147,9 +153,7 @@ class KafkaConnection final : public Connection::Handler,
   std::deque<Slot> slots_;       // oldest first
   uint64_t first_sequence_ = 0;  // of slots_.front()
   size_t outstanding_bytes_ = 0;
-  size_t large_accounted_ = 0;
-  RequestMemory* large_memory_ = nullptr;  // that large_accounted_ was taken from
-  MonoTime large_since_;                   // when it was taken
+  Reservation large_;  // for the frame that has its own buffer
   bool closed_ = false;
   bool draining_ = false;
   bool lingers_ = false;  // it closes by itself, not with the last answer
