@@ -1,5 +1,6 @@
 // What people do to disks between two starts: group G.
 
+#include <optional>
 #include <string>
 
 #include "base/sim/sim_disk.h"
@@ -102,6 +103,7 @@ void G13b(Stage& stage) {
   stage.RunFor(seconds(2));
   SimNode& other = stage.node(node.id().value() % 3 + 1);
   SimNode& last = stage.node(other.id().value() % 3 + 1);
+  const auto before = stage.At(other);
   StopInOrder(stage, last);
   StopInOrder(stage, other);
   StopInOrder(stage, node);
@@ -111,8 +113,12 @@ void G13b(Stage& stage) {
   node.disk().Replace(log, tree);
   node.Start();
   other.Start();
-  stage.Wait("the node leads again",
-             [&] { return node.started() && stage.LeaderOf() == &node && stage.InIsr(other); });
+  stage.Wait("the node leads again", [&] {
+    const auto now = other.started() ? stage.At(other) : std::nullopt;
+    stage.Expect(!now || (before && now->end_offset >= before->end_offset),
+                 "the follower keeps its records");
+    return node.started() && stage.LeaderOf() == &node && stage.InIsr(other);
+  });
   last.Start();
   stage.PauseProducers(false);
   stage.WaitForAllInSync();
