@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <set>
+#include <string_view>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -35,6 +36,19 @@ bool HasSoundDisks(const Scenario& scenario) {
   return !scenario.script && !scenario.faults.excess && !scenario.leader_rots &&
          !scenario.faults.Has(FaultKind::kFlippedBit) &&
          !scenario.faults.Has(FaultKind::kReadError) && !scenario.faults.Has(FaultKind::kRot);
+}
+
+// An empty log has no files. The next process takes it for missing, and may reinstate a whole log
+// that an earlier one has quarantined as "<name>.<8 digits>.stray" (LogManager::BringBack).
+bool MayGiveWayToQuarantinedLog(const SimDisk& disk, const std::string& directory,
+                                const std::string& name) {
+  if (disk.Exists(directory + "/" + name)) return false;
+  const std::string prefix = "/" + name + ".";
+  constexpr std::string_view kSuffix = ".stray";
+  return std::ranges::any_of(disk.Copy(directory).directories, [&](const std::string& path) {
+    return path.size() == prefix.size() + 8 + kSuffix.size() && path.starts_with(prefix) &&
+           path.ends_with(kSuffix);
+  });
 }
 
 }  // namespace
@@ -179,9 +193,11 @@ void Watcher::OnProcessEnds(SimNode& node) {
     if (cut_now) {  // died in the middle of a truncation
       recoveries_.OnCut(id, watched.text);
     } else {
-      const bool in_write = node.died_in_write() || !log->failure().ok();
+      const bool may_grow =
+          node.died_in_write() || !log->failure().ok() ||
+          MayGiveWayToQuarantinedLog(node.disk(), partition->directory(), watched.text);
       recoveries_.OnEnd(id, watched.text, log->flushed_end_offset().value(),
-                        in_write ? INT64_MAX : log->end_offset().value(), partition->directory());
+                        may_grow ? INT64_MAX : log->end_offset().value(), partition->directory());
     }
   }
 }
