@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <chrono>
 #include <set>
-#include <string_view>
 #include <utility>
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "base/sim/process.h"
 #include "broker/broker.h"
+#include "broker/replica/log_dirs/kept_logs.h"
 #include "broker/replica/partition/partition.h"
 #include "broker/replica/replica_manager.h"
 #include "metadata/partition_health.h"
@@ -44,10 +44,9 @@ bool MayGiveWayToQuarantinedLog(const SimDisk& disk, const std::string& director
                                 const std::string& name) {
   if (disk.Exists(directory + "/" + name)) return false;
   const std::string prefix = "/" + name + ".";
-  constexpr std::string_view kSuffix = ".stray";
   return std::ranges::any_of(disk.Copy(directory).directories, [&](const std::string& path) {
-    return path.size() == prefix.size() + 8 + kSuffix.size() && path.starts_with(prefix) &&
-           path.ends_with(kSuffix);
+    return path.size() == prefix.size() + 8 + kStraySuffix.size() && path.starts_with(prefix) &&
+           path.ends_with(kStraySuffix);
   });
 }
 

@@ -87,7 +87,7 @@ void C13b(Stage& stage) {
   stage.WaitForAllInSync();
 }
 
-// A leader restarts with the epoch checkpoint that it had two elections ago.
+// A leader restarts with the epoch checkpoint that it had before another node led.
 void G13b(Stage& stage) {
   const std::string log = std::string(SimNode::kDirectory) + "/flush-0";
   const std::string checkpoint = "/leader-epoch-checkpoint";
