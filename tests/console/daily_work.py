@@ -67,6 +67,7 @@ def running(binary: str) -> Iterator[Site]:
 def press(page: Page, button: str, expected: str) -> None:
     page.get_by_role("button", name=button).click()
     expect(page.locator("main")).to_contain_text(expected)
+    page.wait_for_load_state()  # The rest of the page may still be arriving.
 
 
 def test_a_topic_is_created_after_its_preview(person: Person, site: Site) -> None:

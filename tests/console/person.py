@@ -3,6 +3,7 @@ import base64
 import importlib.resources
 import secrets
 import time
+import traceback
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
@@ -55,6 +56,7 @@ class Person:
 
     def inspect(self, name: str) -> None:
         """The open page fits and is accessible, on a dark phone and on a light desktop."""
+        self.page.wait_for_load_state()
         assert self.page.locator("main script, main img").count() == 0, f"{name} has user markup"
         assert len(self.page.content().encode()) < LONGEST_PAGE, name
         for width, scheme in ((400, "dark"), (1280, "light")):
@@ -81,7 +83,9 @@ def run_tests(names: dict[str, Any], cluster: object, arrive: Callable[[], Perso
             print(f"PASS console {name[5:]} ({time.monotonic() - started:.1f} s)", flush=True)
             results.append(True)
         except Exception as error:  # One that fails must not hide the others.
-            print(f"FAIL console {name[5:]}: {error}", flush=True)
+            step = traceback.extract_tb(error.__traceback__, limit=2)[-1]
+            print(f"FAIL console {name[5:]}: line {step.lineno}, `{step.line}`: {error}",
+                  flush=True)
             results.append(False)
         person.page.close()
     return results
