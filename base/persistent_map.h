@@ -27,8 +27,8 @@
 
 namespace quorate {
 
-// K is ordered by the transparent Less; K and V are immutable once stored. A pointer or reference
-// to an entry is valid while any copy that holds this entry lives.
+// K is ordered by the transparent Less; an entry that copies share is immutable. A pointer or
+// reference to an entry is valid while any copy that holds this entry lives.
 template <typename K, typename V, typename Less = std::less<>>
 class PersistentMap {
  public:
@@ -37,7 +37,7 @@ class PersistentMap {
  private:
   struct Node;
   using NodePtr = std::shared_ptr<Node>;
-  using EntryPtr = std::shared_ptr<const value_type>;
+  using EntryPtr = std::shared_ptr<value_type>;
   struct Node {
     EntryPtr entry;
     NodePtr left;
@@ -108,8 +108,21 @@ class PersistentMap {
 
   // Adds the entry or replaces its value. O(log n).
   void Set(K key, V value) {
-    auto entry = std::make_shared<const value_type>(std::move(key), std::move(value));
+    auto entry = std::make_shared<value_type>(std::move(key), std::move(value));
     if (Insert(&root_, std::move(entry))) ++size_;
+  }
+
+  // The value of `key`, or nullptr. Other copies do not see changes to it. The pointer is valid
+  // until this map is copied or changed. O(log n).
+  template <typename Q>
+  V* FindMutable(const Q& key) {
+    for (NodePtr* place = &root_; *place != nullptr;) {
+      Node* const node = Unshare(place);
+      const bool is_left = Less()(key, node->entry->first);
+      if (!is_left && !Less()(node->entry->first, key)) return &Unshare(&node->entry)->second;
+      place = is_left ? &node->left : &node->right;
+    }
+    return nullptr;
   }
 
   // Removes the entry; false if there is none. O(log n).
@@ -186,6 +199,14 @@ class PersistentMap {
     return Make(std::move(entry), std::move(left), std::move(right));
   }
 
+  // Replaces a node or an entry by a copy, unless nothing else refers to it.
+  template <typename T>
+  static T* Unshare(std::shared_ptr<T>* place) {
+    if (place->use_count() > 1) *place = std::make_shared<T>(**place);
+    // Counting it once more puts the changes after the reads of a thread that has let go of it.
+    return std::shared_ptr<T>(*place).get();
+  }
+
   // True if the key is new. Nodes that no other copy has are changed in place: of many changes in a
   // row only the first ones copy.
   static bool Insert(NodePtr* place, EntryPtr entry) {
@@ -193,9 +214,7 @@ class PersistentMap {
       *place = Make(std::move(entry), nullptr, nullptr);
       return true;
     }
-    if (place->use_count() > 1) *place = std::make_shared<Node>(**place);
-    // Counting it once more puts the changes after the reads of a thread that has let go of it.
-    const NodePtr node = *place;
+    Node* const node = Unshare(place);
     const bool is_left = Less()(entry->first, node->entry->first);
     if (!is_left && !Less()(node->entry->first, entry->first)) {
       node->entry = std::move(entry);

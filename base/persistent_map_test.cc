@@ -60,6 +60,17 @@ TEST(PersistentMapTest, AnEntryOutlivesItsMapInAnotherCopy) {
   EXPECT_EQ(*value, "x");
 }
 
+TEST(PersistentMapTest, FindMutableCopiesOnlyASharedEntry) {
+  Map map;
+  for (const int key : {1, 2, 3}) map.Set(key, "old");
+  const Map copy = map;
+  std::string* const value = map.FindMutable(3);
+  *value = "new";
+  EXPECT_EQ(*copy.Find(3), "old");
+  EXPECT_EQ(map.FindMutable(3), value);
+  EXPECT_EQ(map.Find(2), copy.Find(2));
+}
+
 TEST(PersistentMapTest, LooksUpByOtherTypesThatCompare) {
   PersistentMap<std::string, int> map;
   map.Set("abc", 1);
@@ -96,6 +107,10 @@ TEST(PersistentMapTest, RandomChangesAgreeWithStdMapInEveryVersion) {
     if (random.Chance(0.55)) {
       map.Set(key, std::to_string(step));
       model[key] = std::to_string(step);
+    } else if (random.Chance(0.5)) {
+      std::string* const value = map.FindMutable(key);
+      ASSERT_EQ(value != nullptr, model.contains(key));
+      if (value != nullptr) *value = model[key] += "x";
     } else {
       EXPECT_EQ(map.Erase(key), model.erase(key) == 1);
     }

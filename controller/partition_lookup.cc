@@ -31,7 +31,7 @@ void PartitionLookup::Take(const TopicPartition& tp, const PartitionState& state
 }
 
 void PartitionLookup::Update(const MetadataImage& before, const MetadataImage& after,
-                             const std::set<TopicPartition>& touched) {
+                             const TopicPartitionSet& touched) {
   for (const TopicPartition& tp : touched) {
     const PartitionState* old_state = before.FindPartition(tp);
     const PartitionState* new_state = after.FindPartition(tp);
@@ -56,9 +56,8 @@ void PartitionLookup::Update(const MetadataImage& before, const MetadataImage& a
   }
 }
 
-std::set<TopicPartition> TouchedPartitions(const MetadataImage& before,
-                                           const MetadataDelta& delta) {
-  std::set<TopicPartition> touched = delta.partitions;
+TopicPartitionSet TouchedPartitions(const MetadataImage& before, const MetadataDelta& delta) {
+  TopicPartitionSet touched = delta.partitions;
   for (const Uuid& id : delta.topics_deleted) {
     const TopicImage* topic = before.FindTopic(id);
     if (topic == nullptr) continue;

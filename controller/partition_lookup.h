@@ -9,9 +9,7 @@
 #pragma once
 
 #include <map>
-#include <set>
 
-#include "absl/container/btree_set.h"
 #include "base/ids.h"
 #include "metadata/metadata_delta.h"
 #include "metadata/metadata_image.h"
@@ -20,7 +18,7 @@ namespace quorate {
 
 class PartitionLookup {
  public:
-  using Set = absl::btree_set<TopicPartition>;
+  using Set = TopicPartitionSet;
 
   // Partitions with `broker` among their replicas.
   const Set& PartitionsOf(NodeId broker) const;
@@ -35,7 +33,7 @@ class PartitionLookup {
   // Updates the sets from `before`, their present state, to `after`. `touched` has all changed
   // partitions, and possibly others.
   void Update(const MetadataImage& before, const MetadataImage& after,
-              const std::set<TopicPartition>& touched);
+              const TopicPartitionSet& touched);
 
  private:
   void Put(const TopicPartition& tp, const PartitionState& state);
@@ -50,6 +48,6 @@ class PartitionLookup {
 };
 
 // All partitions that `delta` created, changed or deleted; `before` is the image it starts from.
-std::set<TopicPartition> TouchedPartitions(const MetadataImage& before, const MetadataDelta& delta);
+TopicPartitionSet TouchedPartitions(const MetadataImage& before, const MetadataDelta& delta);
 
 }  // namespace quorate

@@ -105,6 +105,11 @@ PartitionChange ChangeForBadLog(const MetadataImage& image, const PartitionState
 
 ElectionRules ReplicationControl::RulesFor(const MetadataImage& image,
                                            const std::string& topic) const {
+  if (cached_ && cached_->topic == topic && cached_->brokers.SharesAllWith(image.brokers()) &&
+      cached_->configs.SharesAllWith(image.configs()) &&
+      cached_->entries.SharesAllWith(image.entries())) {
+    return cached_->rules;
+  }
   ElectionRules rules;
   // A replica that left is eligible only as long as no leader can commit without it, and each
   // acknowledges by its own configuration file.
@@ -118,6 +123,7 @@ ElectionRules ReplicationControl::RulesFor(const MetadataImage& image,
   rules.note_diverged = !KnowsQuarantine(image);
   rules.end_moves_early = config_.bugs.end_moves_early;
   rules.unclean = !unclean.empty() && (unclean[0] == 't' || unclean[0] == 'T');
+  cached_ = {topic, image.brokers(), image.configs(), image.entries(), rules};
   return rules;
 }
 

@@ -8,6 +8,8 @@
 #pragma once
 
 #include <map>
+#include <optional>
+#include <string>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -127,8 +129,18 @@ class ReplicationControl {
   absl::Status CheckPlace(const MetadataImage& image, NodeId caller,
                           const pb::AlterPartitionRequest_Partition& proposal) const;
 
+  // The last result of RulesFor, with the parts of the image that it depends on.
+  struct CachedRules {
+    std::string topic;
+    PersistentMap<NodeId, BrokerImage> brokers;
+    PersistentMap<ConfigResource, ConfigMap> configs;
+    PersistentMap<EntryKey, std::string> entries;
+    ElectionRules rules;
+  };
+
   const ControllerConfig& config_;
   const PartitionLookup& lookup_;
+  mutable std::optional<CachedRules> cached_;
 };
 
 }  // namespace quorate

@@ -3,6 +3,9 @@
 
 #include "controller/testing/controller_harness.h"
 #include "gtest/gtest.h"
+#include "metadata/features.h"
+#include "metadata/kinds.h"
+#include "metadata/replay.h"
 #include "metadata/testing/records.h"
 #include "proto/kafka/error.h"
 
@@ -453,6 +456,32 @@ TEST_F(ReplicationControlTest, AnUncleanElectionPassesOverUnreadableReplicas) {
   EXPECT_EQ(Elect(/*unclean=*/true), 0);
   EXPECT_EQ(P().leader, NodeId(3));
   EXPECT_EQ(P().recovery.unclean_epoch, P().leader_epoch);
+}
+
+TEST(ElectionRulesTest, FollowEachChangeOfTheImage) {
+  const ControllerConfig config = [] {
+    ControllerConfig made;
+    made.static_broker["min.insync.replicas"] = "2";
+    return made;
+  }();
+  const PartitionLookup lookup;
+  const ReplicationControl control(&config, &lookup);
+  MetadataImage image;
+  const auto after = [&](const std::string& record) {
+    EXPECT_TRUE(Replay(image.index(), record, &image, nullptr).ok());
+    return control.RulesFor(image, "a");
+  };
+  EXPECT_EQ(control.RulesFor(image, "a").min_insync_replicas, 2);
+  EXPECT_EQ(after(testing::RegisterRecord(1, 0)).min_insync_replicas, 1);
+  for (const int count : {3, 2}) {
+    const auto rules =
+        after(testing::TopicConfigRecord("a", "min.insync.replicas", std::to_string(count)));
+    EXPECT_EQ(rules.min_insync_replicas, count);
+    EXPECT_FALSE(rules.compare_logs);
+  }
+  EXPECT_TRUE(
+      after(testing::FeatureRecord(std::string(kMetadataLevelFeature), kMovesLevel)).compare_logs);
+  EXPECT_EQ(control.RulesFor(image, "b").min_insync_replicas, 1);
 }
 
 }  // namespace

@@ -115,7 +115,7 @@ MetadataImage WritePath::ReplayAll(LogIndex index,
 void WritePath::Commit(ChangeSet changes, const Cause& cause, Done done) {
   QCHECK(active_);
   if (!changes.empty()) {
-    const std::set<TopicPartition> touched = TouchedPartitions(speculative_, changes.delta());
+    const TopicPartitionSet touched = TouchedPartitions(speculative_, changes.delta());
     const MetadataImage after = changes.image();
     auto batches =
         changes.TakeBatches(quorum_.max_batch_bytes(), BUGGIFY("controller.batch_per_change", 0.3));

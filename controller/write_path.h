@@ -14,7 +14,6 @@
 
 #include <deque>
 #include <functional>
-#include <set>
 #include <utility>
 #include <vector>
 
@@ -99,7 +98,7 @@ class WritePath {
   MetadataImage speculative_;
   PartitionLookup lookup_;
   std::deque<PendingBatch> pending_;  // proposed, not committed, in log order
-  std::set<TopicPartition> touched_;  // may differ between the two images
+  TopicPartitionSet touched_;         // may differ between the two images
   std::deque<Waiting> waiting_;       // ends in ascending order
 };
 

@@ -170,7 +170,7 @@ TEST(DeltaBetweenTest, WhatTheNextImageLacksIsInTheDelta) {
   EXPECT_EQ(delta.brokers, std::set<NodeId>{NodeId(2)});
   EXPECT_EQ(delta.topics_deleted, std::set<Uuid>{kA});
   EXPECT_EQ(delta.topics_created, std::set<Uuid>{kB});
-  EXPECT_EQ(delta.partitions, (std::set<TopicPartition>{{kB, PartitionIndex(0)}}));
+  EXPECT_EQ(delta.partitions, (TopicPartitionSet{{kB, PartitionIndex(0)}}));
   EXPECT_EQ(delta.configs, (std::set<ConfigResource>{{ConfigResourceType::kTopic, "a"}}));
   EXPECT_EQ(delta.entries.size(), 1u);
   EXPECT_FALSE(delta.producer_ids);
@@ -181,8 +181,7 @@ TEST(DeltaBetweenTest, APartitionThatARescueHasForgottenIsInTheDelta) {
   const auto old = std::make_shared<const MetadataImage>(
       ImageOf({TopicRecord("a", kA), PartitionRecord(kA, 0, {1}), PartitionRecord(kA, 1, {1})}));
   const MetadataImage next = ImageOf({TopicRecord("a", kA), PartitionRecord(kA, 0, {1})});
-  EXPECT_EQ(DeltaBetween(old, next).partitions,
-            (std::set<TopicPartition>{{kA, PartitionIndex(1)}}));
+  EXPECT_EQ(DeltaBetween(old, next).partitions, (TopicPartitionSet{{kA, PartitionIndex(1)}}));
 }
 
 // What replay notes of every change is a superset of what really differs, and a comparison finds

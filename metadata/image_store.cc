@@ -2,6 +2,7 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "base/event_loop.h"
@@ -157,9 +158,17 @@ void ImageStore::WriteTheRest() {
 }
 
 void ImageStore::Schedule(Micros delay) {
+  static constexpr Micros kDelayPerPartition{200};
+  static constexpr Micros kMaxDelay = std::chrono::seconds(10);
   timer_ = env_.loop->RunAfter(delay, guard_.Wrap([this] {
+    // A broker's start changes each of its partitions several times in a row.
+    const Micros more = std::min(kDelayPerPartition * std::ssize(pending_.partitions), kMaxDelay);
     timer_ = TimerId::kNone;
-    StartWrite();
+    if (more <= options_.delay) return StartWrite();
+    timer_ = env_.loop->RunAfter(more, guard_.Wrap([this] {
+      timer_ = TimerId::kNone;
+      StartWrite();
+    }));
   }));
 }
 

@@ -50,7 +50,7 @@ struct ImageStoreOptions {
   std::string directory;
   std::string cluster_id;
   // The time from the first change that is not stored yet to the write, which includes all changes
-  // until then.
+  // until then. A change of thousands of partitions waits up to 10 s longer.
   Micros delay = Millis(200);
   // After a failed write.
   Micros retry_delay = std::chrono::seconds(5);

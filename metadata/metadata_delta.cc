@@ -22,7 +22,8 @@ void MetadataDelta::Append(MetadataDelta later) {
   brokers.merge(later.brokers);
   for (const Uuid& id : later.topics_deleted) NoteTopicDeleted(id);
   topics_created.merge(later.topics_created);
-  partitions.merge(later.partitions);
+  if (partitions.size() < later.partitions.size()) partitions.swap(later.partitions);
+  partitions.insert(later.partitions.begin(), later.partitions.end());
   configs.merge(later.configs);
   producer_ids |= later.producer_ids;
   entries.merge(later.entries);

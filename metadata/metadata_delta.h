@@ -10,6 +10,7 @@
 #include <set>
 #include <vector>
 
+#include "absl/container/btree_set.h"
 #include "base/clock.h"
 #include "base/ids.h"
 #include "base/uuid.h"
@@ -17,6 +18,9 @@
 #include "metadata/metadata_image.h"
 
 namespace quorate {
+
+// A broker's start or stop puts all its partitions into such sets, which are copied and merged.
+using TopicPartitionSet = absl::btree_set<TopicPartition>;
 
 // A committed batch that went into a delta.
 struct AppliedBatch {
@@ -36,7 +40,7 @@ struct MetadataDelta {
   std::set<Uuid> topics_deleted;  // absent in the next image: name and partitions are in previous
   // Partitions that were created or changed, of topics in the next image.
   // Also those that a rescue has taken from a topic: they are absent in the next image.
-  std::set<TopicPartition> partitions;
+  TopicPartitionSet partitions;
   std::set<ConfigResource> configs;  // set, changed or removed
   bool producer_ids = false;
   std::set<EntryKey> entries;  // set, changed or removed

@@ -301,7 +301,8 @@ absl::Status Replayer::RemoveTopic(const pb::RemoveTopicRecord& record) {
 
 void Replayer::PutPartition(const TopicImage& old_topic, PartitionIndex index,
                             PartitionState state) {
-  TopicImage topic = old_topic;
+  const Uuid id = old_topic.id;
+  TopicImage& topic = *image_.topics_.FindMutable(id);
   if (const PartitionState* old = topic.partitions.Find(index)) {
     image_.hash_.Remove(StateEntry(topic.id, index, *old));
   } else {
@@ -309,9 +310,7 @@ void Replayer::PutPartition(const TopicImage& old_topic, PartitionIndex index,
   }
   image_.hash_.Add(StateEntry(topic.id, index, state));
   topic.partitions.Set(index, std::move(state));
-  const Uuid id = topic.id;
-  image_.topics_.Set(id, std::move(topic));
-  if (delta_ != nullptr) delta_->partitions.insert({id, index});
+  if (delta_ != nullptr) delta_->partitions.insert(delta_->partitions.end(), {id, index});
 }
 
 absl::Status Replayer::SetPartition(const pb::PartitionRecord& record) {

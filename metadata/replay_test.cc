@@ -154,6 +154,11 @@ TEST(ReplayTest, ConfigsAreSetReplacedAndRemoved) {
   EXPECT_EQ(image.hash(), StateHash());
 }
 
+TEST(ReplayTest, TheHashIsThatOfStoredImagesOfEarlierVersions) {
+  EXPECT_EQ(ImageOf({TopicConfigRecord("a", "k", std::string(300, 'v'))}).hash().ToString(),
+            "5dc8c7c6e14e98aabbe007c859898cd6");
+}
+
 TEST(ReplayTest, TheNextProducerIdNeverGoesBack) {
   const MetadataImage image = ImageOf({ProducerIdsRecord(1000)});
   EXPECT_EQ(image.next_producer_id(), ProducerId(1000));
@@ -199,7 +204,7 @@ TEST(ReplayTest, TheDeltaNamesWhatChanged) {
   EXPECT_EQ(delta.brokers, std::set<NodeId>{NodeId(1)});
   EXPECT_EQ(delta.topics_created, std::set<Uuid>{kB});
   EXPECT_EQ(delta.partitions,
-            (std::set<TopicPartition>{{kA, PartitionIndex(0)}, {kB, PartitionIndex(0)}}));
+            (TopicPartitionSet{{kA, PartitionIndex(0)}, {kB, PartitionIndex(0)}}));
   EXPECT_EQ(delta.configs, (std::set<ConfigResource>{{ConfigResourceType::kTopic, "b"}}));
   EXPECT_TRUE(delta.producer_ids);
   EXPECT_EQ(delta.entries.size(), 1u);
@@ -227,7 +232,7 @@ TEST(ReplayTest, ATopicThatWentAndCameBackIsDeletedAndCreated) {
   }
   EXPECT_EQ(delta.topics_deleted, std::set<Uuid>{id});
   EXPECT_EQ(delta.topics_created, std::set<Uuid>{id});
-  EXPECT_EQ(delta.partitions, (std::set<TopicPartition>{{id, PartitionIndex(0)}}));
+  EXPECT_EQ(delta.partitions, (TopicPartitionSet{{id, PartitionIndex(0)}}));
 }
 
 TEST(ReplayTest, TheIncrementalHashEqualsTheOneComputedAnew) {

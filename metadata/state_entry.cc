@@ -1,5 +1,8 @@
 #include "metadata/state_entry.h"
 
+#include <algorithm>
+#include <bit>
+
 #include "metadata/replay.h"
 
 namespace quorate {
@@ -9,28 +12,16 @@ namespace {
 // width, strings and lists their length in front.
 class EntryWriter {
  public:
-  explicit EntryWriter(char kind) {
-    out_.reserve(256);
-    out_.push_back(kind);
-  }
+  explicit EntryWriter(char kind) { Append(&kind, 1); }
 
   EntryWriter& Number(int64_t value) {
-    char bytes[8];
-    for (int i = 0; i < 8; ++i) {
-      bytes[i] = static_cast<char>(static_cast<uint64_t>(value) >> (8 * i));
-    }
-    out_.append(bytes, sizeof(bytes));
-    return *this;
+    static_assert(std::endian::native == std::endian::little);
+    return Append(&value, sizeof(value));
   }
   EntryWriter& Text(std::string_view text) {
-    Number(static_cast<int64_t>(text.size()));
-    out_.append(text);
-    return *this;
+    return Number(static_cast<int64_t>(text.size())).Append(text.data(), text.size());
   }
-  EntryWriter& Id(const Uuid& id) {
-    out_.append(reinterpret_cast<const char*>(id.bytes().data()), id.bytes().size());
-    return *this;
-  }
+  EntryWriter& Id(const Uuid& id) { return Append(id.bytes().data(), id.bytes().size()); }
   EntryWriter& Replicas(const ReplicaList& list) {
     Number(static_cast<int64_t>(list.size()));
     for (NodeId id : list) Number(id.value());
@@ -42,10 +33,22 @@ class EntryWriter {
         .Number(listener.port)
         .Text(listener.security_protocol);
   }
-  std::string Take() { return std::move(out_); }
+  std::string Take() {
+    out_.resize(size_);
+    return std::move(out_);
+  }
 
  private:
-  std::string out_;
+  // Unlike std::string::append, this is inlined.
+  EntryWriter& Append(const void* bytes, size_t count) {
+    if (size_ + count > out_.size()) out_.resize(2 * size_ + count);
+    std::copy_n(static_cast<const char*>(bytes), count, out_.data() + size_);
+    size_ += count;
+    return *this;
+  }
+
+  std::string out_ = std::string(256, '\0');
+  size_t size_ = 0;  // bytes of out_ that are written
 };
 
 }  // namespace

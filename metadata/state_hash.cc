@@ -2,6 +2,7 @@
 
 #include <bit>
 #include <cstring>
+#include <utility>
 
 #include "absl/strings/str_format.h"
 
@@ -28,30 +29,38 @@ uint64_t LittleEndian(std::string_view bytes) {
   return word;
 }
 
-// 64 bits of `bytes` for one `seed`; the same on every machine.
-uint64_t HashBytes(std::string_view bytes, uint64_t seed) {
-  uint64_t hash = Mix(seed ^ bytes.size());
-  while (!bytes.empty()) {
-    const size_t n = bytes.size() < 8 ? bytes.size() : 8;
-    hash = Mix(hash * 0x9e3779b97f4a7c15u + LittleEndian(bytes.substr(0, n)) + seed);
-    bytes.remove_prefix(n);
-  }
-  return Mix(hash + 0x632be59bd9b4e019u);
-}
-
 constexpr uint64_t kHighSeed = 0x243f6a8885a308d3u;
 constexpr uint64_t kLowSeed = 0x13198a2e03707344u;
+
+// 64 bits of `bytes` for each seed; the same on every machine. In one loop, the processor works on
+// both at once.
+std::pair<uint64_t, uint64_t> HashBytes(std::string_view bytes) {
+  constexpr uint64_t kFactor = 0x9e3779b97f4a7c15u;
+  constexpr uint64_t kLast = 0x632be59bd9b4e019u;
+  uint64_t high = Mix(kHighSeed ^ bytes.size());
+  uint64_t low = Mix(kLowSeed ^ bytes.size());
+  while (!bytes.empty()) {
+    const size_t n = bytes.size() < 8 ? bytes.size() : 8;
+    const uint64_t word = LittleEndian(bytes.substr(0, n));
+    high = Mix(high * kFactor + word + kHighSeed);
+    low = Mix(low * kFactor + word + kLowSeed);
+    bytes.remove_prefix(n);
+  }
+  return {Mix(high + kLast), Mix(low + kLast)};
+}
 
 }  // namespace
 
 void StateHash::Add(std::string_view entry) {
-  high_ += HashBytes(entry, kHighSeed);
-  low_ += HashBytes(entry, kLowSeed);
+  const auto [high, low] = HashBytes(entry);
+  high_ += high;
+  low_ += low;
 }
 
 void StateHash::Remove(std::string_view entry) {
-  high_ -= HashBytes(entry, kHighSeed);
-  low_ -= HashBytes(entry, kLowSeed);
+  const auto [high, low] = HashBytes(entry);
+  high_ -= high;
+  low_ -= low;
 }
 
 std::string StateHash::ToString() const { return absl::StrFormat("%016x%016x", high_, low_); }

@@ -260,6 +260,29 @@ TEST_F(ImageStoreTest, TheCostFollowsTheChange) {
   EXPECT_LT(disk_.used_bytes() - before, 400);
 }
 
+TEST_F(ImageStoreTest, ALargeChangeWaitsForTheNextOnesButNotAtShutdown) {
+  Store(1);
+  Node node(world_, disk_);
+  node.Load();
+  const auto apply = [&](bool creates_topic) {
+    auto batch = std::make_shared<MetadataBatch>();
+    batch->first = node.loader().image()->index();
+    batch->term = Term(1);
+    if (creates_topic) batch->records.push_back(TopicRecord("wide", TestUuid(99)));
+    for (int i = 0; i < 1000; ++i) batch->records.push_back(PartitionRecord(TestUuid(99), i, {1}));
+    world_.RunAs(node.process(), [&] { EXPECT_TRUE(node.loader().Apply({batch}).ok()); });
+    world_.RunUntil(world_.now() + Millis(80));
+  };
+  for (const bool is_first : {true, false, false}) apply(is_first);
+  EXPECT_TRUE(node.stored());
+  EXPECT_EQ(node.writes(), 1u);
+  apply(false);
+  EXPECT_FALSE(node.stored());
+  world_.RunAs(node.process(), [&] { node.store().Finish([] {}); });
+  world_.RunUntil(world_.now() + Millis(50));
+  EXPECT_TRUE(node.stored());
+}
+
 TEST_F(ImageStoreTest, ChangesThatComeDuringAWriteAreStoredTogether) {
   Node node(world_, disk_);
   node.Load();
