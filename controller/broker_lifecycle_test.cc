@@ -321,6 +321,18 @@ TEST_F(BrokerLifecycleTest, AfterActivationAnUnheardBrokerKeepsItsPlaceOnlyForAM
   EXPECT_EQ(RegisterError(h.Registration(1, 2)), 0);
 }
 
+TEST_F(BrokerLifecycleTest, AnAnnouncedAndCompletedShutdownFreesThePlaceAtOnce) {
+  h.StartBroker(1, 1);
+  const int64_t epoch = Broker(1).epoch.value();
+  const int duplicate = Code(KafkaError::kDuplicateBrokerRegistration);
+  EXPECT_EQ(RegisterError(h.Registration(1, 2, epoch)), duplicate);
+  h.Beat(1, /*want_shutdown=*/true);
+  h.quorum.Follow(NodeId(101), true);
+  h.quorum.Lead();
+  EXPECT_EQ(RegisterError(h.Registration(1, 2)), duplicate);
+  EXPECT_EQ(RegisterError(h.Registration(1, 2, epoch)), 0);
+}
+
 TEST_F(BrokerLifecycleTest, AfterActivationABrokerThatWasHeardKeepsItsPlace) {
   h.StartBroker(1, 1);
   h.quorum.Follow(NodeId(101), true);

@@ -236,7 +236,11 @@ absl::StatusOr<BrokerEpoch> ClusterControl::Register(const pb::RegisterBrokerReq
   };
   if (const BrokerImage* found = changes->image().FindBroker(id)) {
     const BrokerImage old = *found;
-    if (alive && old.incarnation.ToBytes() != request.incarnation_id()) {
+    // The old process has announced its shutdown, and the new one has found its clean-shutdown
+    // mark.
+    const bool has_stopped =
+        old.in_controlled_shutdown && BrokerEpoch(request.previous_broker_epoch()) == old.epoch;
+    if (alive && !has_stopped && old.incarnation.ToBytes() != request.incarnation_id()) {
       return KafkaStatus(
           KafkaError::kDuplicateBrokerRegistration,
           absl::StrFormat("another live process is registered as broker %d%s", id.value(),

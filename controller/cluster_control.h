@@ -39,7 +39,8 @@ class ClusterControl {
   // log directory, its replicas also leave the ELRs (scenarios B5, B15). If the metadata names the
   // directory of each replica, this is decided for each directory, and replicas in an absent
   // directory wait for it. If the registered process repeats its request without a change, it gets
-  // the same epoch again. `alive`: the process of the older registration is alive.
+  // the same epoch again. `alive`: the process of the older registration seems alive. That is
+  // disregarded if it has announced its shutdown, and the request shows that it has completed it.
   // ERRORS: INCONSISTENT_CLUSTER_ID, INVALID_REGISTRATION, DUPLICATE_BROKER_REGISTRATION.
   absl::StatusOr<BrokerEpoch> Register(const pb::RegisterBrokerRequest& request, bool alive,
                                        ChangeSet* changes) const;
