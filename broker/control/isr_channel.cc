@@ -61,9 +61,15 @@ void IsrChannel::Submit(IsrProposal proposal, Done done) {
   if (call_ == ControllerCallId::kNone) ScheduleSend();
 }
 
+void IsrChannel::WhenReady(Task task) {
+  if (HasRoom() && postponed_.empty()) return task();
+  postponed_.push_back(std::move(task));
+}
+
 void IsrChannel::ScheduleSend() {
   if (std::exchange(send_posted_, true)) return;
   loop_->Post(guard_.Wrap([this] {
+    for (; HasRoom() && !postponed_.empty(); postponed_.pop_front()) postponed_.front()();
     send_posted_ = false;
     if (call_ == ControllerCallId::kNone && !waiting_.empty()) Send();
   }));
@@ -88,7 +94,7 @@ void IsrChannel::Send() {
       "Controller.AlterPartition", request, options,
       [this, sent = std::move(sent)](absl::StatusOr<pb::AlterPartitionResponse> response) mutable {
         call_ = ControllerCallId::kNone;
-        if (!waiting_.empty()) ScheduleSend();
+        if (!waiting_.empty() || !postponed_.empty()) ScheduleSend();
         const Guard::Watch watch = guard_.watch();
         IsrOutcome failed;
         if (!response.ok()) {

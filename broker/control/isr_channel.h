@@ -25,6 +25,7 @@ class IsrChannel final : public IsrUpdater {
   ~IsrChannel() override;
 
   void Submit(IsrProposal proposal, Done done) override;
+  void WhenReady(Task task) override;
 
  private:
   static constexpr Micros kTimeout = std::chrono::seconds(2);
@@ -34,6 +35,7 @@ class IsrChannel final : public IsrUpdater {
     IsrProposal proposal;
     Done done;
   };
+  bool HasRoom() const { return call_ == ControllerCallId::kNone && waiting_.size() < kMaxBatch; }
   void ScheduleSend();
   void Send();
 
@@ -41,6 +43,7 @@ class IsrChannel final : public IsrUpdater {
   ControllerChannel* const channel_;
   const CallingBroker caller_;
   std::deque<Item> waiting_;
+  std::deque<Task> postponed_;  // by WhenReady; at most one per partition
   bool send_posted_ = false;
   ControllerCallId call_ = ControllerCallId::kNone;
   int64_t last_sequence_ = 0;  // of a request

@@ -164,6 +164,34 @@ class IsrChannelTest : public PartsTest {
   std::vector<std::pair<int, IsrOutcome>> outcomes;
 };
 
+TEST_F(IsrChannelTest, AProposalIsMadeOnlyWhenTheNextRequestHasRoomForIt) {
+  int made = 0;
+  for (int i = 0; i < 4500; ++i) isr->WhenReady([&] { Propose(made++); });
+  loop.RunPosted();
+  EXPECT_EQ(made, 2000);
+  Propose(9999);  // such as a shrink, which does not wait behind the others
+  rpc.Answer(kMethod, pb::AlterPartitionResponse());
+  loop.RunPosted();
+  EXPECT_EQ(made, 3999);
+  EXPECT_EQ(rpc.RequestOf<pb::AlterPartitionRequest>(kMethod).partitions(0).partition(), 9999);
+  rpc.Fail(kMethod, absl::InvalidArgumentError("rejected"));
+  loop.RunPosted();
+  EXPECT_EQ(made, 4500);
+}
+
+TEST_F(IsrChannelTest, PostponedTasksThatProposeNothingSendNothing) {
+  int ran = 0;
+  Propose(0);
+  loop.RunPosted();
+  isr->WhenReady([&] { ++ran; });
+  EXPECT_EQ(ran, 0);
+  rpc.Answer(kMethod, pb::AlterPartitionResponse());
+  loop.RunPosted();
+  isr->WhenReady([&] { ++ran; });
+  EXPECT_EQ(ran, 2);
+  EXPECT_EQ(rpc.made[kMethod], 1);
+}
+
 TEST_F(IsrChannelTest, ProposalsOfOneRoundGoInOneCallAndLaterOnesWaitForItsAnswer) {
   Propose(0);
   Propose(1);

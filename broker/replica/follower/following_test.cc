@@ -14,6 +14,7 @@ namespace {
 constexpr LeaderEpoch kEpoch{1};
 
 struct NoController final : IsrUpdater {
+  void WhenReady(Task task) override { task(); }
   void Submit(IsrProposal, Done) override {}
 };
 

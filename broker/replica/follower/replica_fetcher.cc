@@ -82,10 +82,10 @@ void ReplicaFetcher::MaybeSend() {
   // A second request is possible only within a session.
   if (!in_flight_.empty() && session_id_ == 0) return;
   bool urgent = false;
-  const auto touched = touched_;
+  TopicPartitionSet touched = in_flight_.empty() ? TopicPartitionSet() : touched_;
   InFlight request = Collect(&urgent);
   if (!in_flight_.empty() && !urgent) {
-    touched_ = touched;
+    touched_ = std::move(touched);
     return;
   }
   for (const TopicPartition& id : request.forgotten) sent_.erase(id);
@@ -156,7 +156,7 @@ ReplicaFetcher::InFlight ReplicaFetcher::Collect(bool* urgent) {
     if (sent == sent_.end() || sent->second.current_leader_epoch != fetch->current_leader_epoch) {
       *urgent = true;
     }
-    request.changed.emplace(id, *fetch);
+    request.changed.insert(request.changed.end(), {id, *fetch});
   }
   if (retry.has_value()) ArmRetryTimer(*retry);
   return request;

@@ -25,6 +25,7 @@
 #include <set>
 #include <vector>
 
+#include "absl/container/btree_map.h"
 #include "absl/status/statusor.h"
 #include "base/clock.h"
 #include "base/guard.h"
@@ -35,6 +36,7 @@
 #include "broker/replica/partition/partition.h"
 #include "broker/replica/replica_requests.h"
 #include "client/kafka_client_connection.h"
+#include "metadata/metadata_delta.h"
 
 namespace quorate {
 
@@ -84,7 +86,7 @@ class ReplicaFetcher {
     Throttle* paid_to = nullptr;
     int32_t paid_bytes = 0;
   };
-  using Requests = std::map<TopicPartition, FetchPartition>;
+  using Requests = absl::btree_map<TopicPartition, FetchPartition>;
   // The request in flight, with its changes of the session.
   struct InFlight {
     Requests changed;
@@ -126,7 +128,7 @@ class ReplicaFetcher {
   Micros connect_backoff_{0};
 
   std::map<TopicPartition, Entry> entries_;
-  std::set<TopicPartition> touched_;   // whose next fetch may differ from the last one
+  TopicPartitionSet touched_;          // whose next fetch may differ from the last one
   std::set<TopicPartition> flushing_;  // of the session; the next fetch waits for them
   int32_t session_id_ = 0;
   int32_t session_epoch_ = 0;  // of the next request; 0: a full one

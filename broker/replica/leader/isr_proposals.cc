@@ -1,6 +1,7 @@
 #include "broker/replica/leader/isr_proposals.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/check.h"
 #include "base/event_loop.h"
@@ -30,6 +31,14 @@ void IsrProposals::MaybePropose() {
   if (!leader_.has_value()) return;
   auto proposal = leader_->MaybePropose(owner_->log_end(), env_->loop->Now(), env_->brokers);
   if (proposal.has_value()) Submit(*proposal);
+}
+
+void IsrProposals::MaybeProposeWhenReady() {
+  if (leader_->pending().has_value() || std::exchange(is_postponed_, true)) return;
+  env_->isr_updater->WhenReady(guard_.Wrap([this] {
+    is_postponed_ = false;
+    if (env_->alive) MaybePropose();
+  }));
 }
 
 void IsrProposals::Submit(const IsrProposal& proposal) {

@@ -44,6 +44,8 @@ class IsrProposals {
   void BeginEpoch();
   // Sends the change that is due, if one is and none is pending.
   void MaybePropose();
+  // The same, once it need not queue. Followers that start together then join in one change.
+  void MaybeProposeWhenReady();
   // Sets the timer for the moment at which the next replica will have lagged for too long.
   void ArmLagTimer();
   // Counts a change of the in-sync replicas, of which there were `before`.
@@ -65,6 +67,7 @@ class IsrProposals {
   // the controller refused one copy and carried out the other, the committed ISR would have a
   // member for which this leader does not wait.
   std::optional<PartitionEpoch> submitted_;
+  bool is_postponed_ = false;
   Guard guard_;
 };
 

@@ -12,6 +12,7 @@
 #include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
 #include "base/ids.h"
+#include "base/task.h"
 #include "metadata/metadata_image.h"
 
 namespace quorate {
@@ -74,6 +75,10 @@ class IsrUpdater {
   // nothing. A partition has one proposal in flight, or a second one after a newer image has made
   // the first one obsolete.
   virtual void Submit(IsrProposal proposal, Done done) = 0;
+
+  // Runs `task` once a proposal would leave without waiting for others, possibly within the call.
+  // A proposal that is made only then includes every follower that has caught up meanwhile.
+  virtual void WhenReady(Task task) = 0;
 };
 
 }  // namespace quorate

@@ -91,7 +91,7 @@ void Leading::OnFetch(const FetchSpec& spec, const FetchPartition& fetch) {
   if (verdict != FetchVerdict::kAccepted) return;
   log_starts_[spec.replica] = fetch.log_start_offset;
   TellLowWatermark();
-  if (!state_->InIsr(spec.replica)) isr_.MaybePropose();
+  if (!state_->InIsr(spec.replica)) isr_.MaybeProposeWhenReady();
   AdvanceHighWatermark();
 }
 

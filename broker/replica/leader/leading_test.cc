@@ -19,7 +19,10 @@ using kafka::KafkaError;
 // Keeps what it is asked for, and does not answer.
 struct DeafController final : IsrUpdater {
   void Submit(IsrProposal proposal, Done) override { proposals.push_back(std::move(proposal)); }
+  void WhenReady(Task task) override { is_busy ? postponed.push_back(std::move(task)) : task(); }
   std::vector<IsrProposal> proposals;
+  std::vector<Task> postponed;
+  bool is_busy = false;
 };
 
 // Broker 1 leads; 2 is in sync with it, 3 is not.
@@ -86,6 +89,26 @@ struct LeadingTest : ::testing::Test, testing::SeatWorld, Leading::Owner {
   Offset committed{0};
   Leading leading{env, id, seat, config, this};
 };
+
+TEST_F(LeadingTest, FollowersThatCatchUpWhileTheControllerIsBusyJoinTogether) {
+  image.isr = {NodeId(1)};
+  ++image.partition_epoch;
+  leading.Update(image);
+  controller.is_busy = true;
+  for (const int follower : {2, 3, 2}) FetchFrom(follower, Offset(0));
+  ASSERT_EQ(controller.postponed.size(), 1u);
+  controller.postponed[0]();
+  ASSERT_EQ(controller.proposals.size(), 1u);
+  EXPECT_EQ(controller.proposals[0].isr.size(), 3u);
+}
+
+TEST_F(LeadingTest, APostponedExpansionEndsWithTheLeadership) {
+  controller.is_busy = true;
+  FetchFrom(3, Offset(0));
+  leading.End();
+  controller.postponed.at(0)();
+  EXPECT_TRUE(controller.proposals.empty());
+}
 
 TEST_F(LeadingTest, TheHighWatermarkRisesOnceTheInSyncReplicasHoldTheRecords) {
   Produce(-1);

@@ -159,23 +159,21 @@ std::function<absl::Status()> LogManager::NoteFor(const std::string& directory) 
 }
 
 void LogManager::RunSerial(const std::string& name, Task start) {
-  std::deque<Task>& queue = queues_[name];
-  if (!queue.empty()) return queue.push_back(std::move(start));
-  queue.emplace_back([] {});  // stands for the one that runs
+  const auto [queue, was_idle] = queues_.try_emplace(name);
+  if (!was_idle) return queue->second.push_back(std::move(start));
   start();
 }
 
 void LogManager::FinishSerial(const std::string& name) {
   const auto it = queues_.find(name);
   QCHECK(it != queues_.end());
-  it->second.pop_front();
   if (it->second.empty()) {
     queues_.erase(it);
     CheckIdle();
     return;
   }
   Task next = std::move(it->second.front());
-  it->second.front() = [] {};
+  it->second.pop_front();
   next();
 }
 
@@ -279,7 +277,8 @@ void LogManager::SetAsideAndOpen(const LogName& name, const LogConfig& config, c
 LogManager::OpenResult LogManager::OpenOnPool(FileSystem* fs, Opening opening) {
   const std::string directory_name = opening.name.DirectoryName();
   const std::string path = opening.parent + "/" + directory_name;
-  if (!opening.was_kept && !fs->Exists(path)) {
+  const bool is_new = !opening.was_kept && !fs->Exists(path);
+  if (is_new) {
     if (const absl::Status noted = opening.note(); !noted.ok()) {
       return {.log = noted, .not_noted = true};
     }
@@ -290,7 +289,7 @@ LogManager::OpenResult LogManager::OpenOnPool(FileSystem* fs, Opening opening) {
     if (!back.ok()) return {.log = back};
   }
   OpenResult result{.log = absl::UnknownError("not opened yet"),
-                    .positions = ReadKeptPositions(fs, path),
+                    .positions = is_new ? std::nullopt : ReadKeptPositions(fs, path),
                     .came_back = opening.was_kept};
   if (result.positions) {
     opening.options.log_start_offset =

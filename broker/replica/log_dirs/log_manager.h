@@ -12,8 +12,8 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <functional>
+#include <list>
 #include <map>
 #include <memory>
 #include <optional>
@@ -402,10 +402,10 @@ class LogManager {
   const Micros checkpoint_interval_;
   const ReplicaBugSwitches bugs_;
   std::vector<std::unique_ptr<Directory>> directories_;
-  std::map<std::string, Directory*> places_;        // by directory name
-  std::multimap<std::string, Directory*> copies_;   // found at the start, besides places_
-  std::set<std::string> unopened_;                  // on disk, but not open
-  std::map<std::string, std::deque<Task>> queues_;  // front: under way
+  std::map<std::string, Directory*> places_;       // by directory name
+  std::multimap<std::string, Directory*> copies_;  // found at the start, besides places_
+  std::set<std::string> unopened_;                 // on disk, but not open
+  std::map<std::string, std::list<Task>> queues_;  // behind the one that is under way
   // Kept logs of deleted topics. A replica has several if a disk was absent when its topic was
   // restored: then the log in the directory that the metadata names is the newest.
   std::multimap<TopicPartition, Directory*> kept_;

@@ -171,6 +171,7 @@ TEST(AppendQueue, GivesThePoolOnlyAFewBatchesOfItsBacklogAtATime) {
 
 // Answers nothing by itself.
 struct SilentController final : IsrUpdater {
+  void WhenReady(Task task) override { task(); }
   void Submit(IsrProposal proposal, Done done) override {
     proposals.push_back(std::move(proposal));
     answers.push_back(std::move(done));

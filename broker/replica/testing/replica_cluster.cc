@@ -152,6 +152,7 @@ class ClusterIsrUpdater final : public IsrUpdater {
   ClusterIsrUpdater(ReplicaCluster* cluster, int broker, TestLoop* loop)
       : cluster_(cluster), broker_(broker), loop_(loop) {}
   ~ClusterIsrUpdater() override { *alive_ = false; }
+  void WhenReady(Task task) override { task(); }
   void Submit(IsrProposal proposal, Done done) override {
     loop_->Post([alive = alive_, this, proposal, done = std::move(done)]() mutable {
       if (*alive) cluster_->HandleProposal(broker_, proposal, std::move(done));
