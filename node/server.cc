@@ -86,13 +86,14 @@ absl::Status Explain(std::string_view key, const absl::Status& status) {
 // As many descriptors as the system grants: each segment and each connection takes one. Clients get
 // half of them at most, all listeners together: a port of gRPC that finds none once does not accept
 // anybody any more.
-void RaiseFileLimit(ServerConfig* config) {
+absl::Status RaiseFileLimit(const ThreadCounts& threads, ServerConfig* config) {
   rlimit limit{};
-  if (getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
+  if (getrlimit(RLIMIT_NOFILE, &limit) != 0) return absl::OkStatus();
   limit.rlim_cur = limit.rlim_max;
   setrlimit(RLIMIT_NOFILE, &limit);
   const size_t listeners = std::max<size_t>(config->client_listeners.size(), 1);
   config->connections_possible = limit.rlim_max / 2 / listeners;
+  return CheckFileLimit(threads, limit.rlim_max);
 }
 
 // Takes questions from the data loop to the samples, which the HTTP loop has.
@@ -122,9 +123,10 @@ class FlowAnswers final : public NodeAnswers {
 class Server {
  public:
   // `switches` may be null.
-  Server(const ServerConfig& config, NodeCertificates& certificates, FileSystem& files,
-         SyncWatch& syncs, const NodeIdentity& identity, const ConsoleOptions& console,
-         const SimulatedMistakes& mistakes, StopSignal& stop, const ChaosSwitches* switches)
+  Server(const ServerConfig& config, const ThreadCounts& threads, NodeCertificates& certificates,
+         FileSystem& files, SyncWatch& syncs, const NodeIdentity& identity,
+         const ConsoleOptions& console, const SimulatedMistakes& mistakes, StopSignal& stop,
+         const ChaosSwitches* switches)
       : machine_clock_(&real_clock_, switches),
         clock_(&machine_clock_),
         control_("control", &clock_),
@@ -132,7 +134,7 @@ class Server {
         http_("http", &clock_),
         pool_(kPoolThreads, "pool"),
         quorum_pool_(1, "quorum"),
-        data_threads_(ThreadCountsFor(config, QuotaCores(files, AffinityCores())), &clock_),
+        data_threads_(threads, &clock_),
         tls_pool_(1, "tls"),
         network_(data_.loop(), &pool_),
         rpc_server_(NewGrpcRpcServer(certificates.for_rpc())),
@@ -330,7 +332,8 @@ absl::Status RunServer(ServerConfig config, std::string_view version,
   PosixFileSystem files(&syncs);
   FLAGS_logtostderr = true;
   google::InitGoogleLogging("quorate");
-  RaiseFileLimit(&config);
+  const ThreadCounts threads = ThreadCountsFor(config, QuotaCores(files, AffinityCores()));
+  Q_RETURN_IF_ERROR(RaiseFileLimit(threads, &config));
   Q_ASSIGN_OR_RETURN(const OpenedDirectories opened, OpenDirectories(files, &config));
   const NodeIdentity& identity = opened.identity;
   const std::vector<std::string> directories = config.AllDirectories();
@@ -357,7 +360,7 @@ absl::Status RunServer(ServerConfig config, std::string_view version,
   const ConsoleOptions console{config.node_id, config.is_broker,
                                MakeControllerConfig(config, identity).static_broker,
                                std::string(version)};
-  Server server(config, *certificates, served, syncs, identity, console, mistakes, stop,
+  Server server(config, threads, *certificates, served, syncs, identity, console, mistakes, stop,
                 switches.get());
   Q_RETURN_IF_ERROR(server.Start(config));
   const ProcessLimits limits = MakeProcessLimits(config);

@@ -8,6 +8,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
+#include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
 #include "base/check.h"
 
@@ -39,6 +40,16 @@ ThreadCounts ThreadCountsFor(const ServerConfig& config, int usable_cores) {
     return config.Text(key).empty() ? by_cores : static_cast<int>(config.Int(key));
   };
   return {count("quorate.stream.loops"), count("quorate.validation.threads")};
+}
+
+absl::Status CheckFileLimit(const ThreadCounts& counts, uint64_t open_files_max) {
+  constexpr uint64_t kFilesPerLoop = 2;
+  const uint64_t needed = 4 * kFilesPerLoop * static_cast<uint64_t>(counts.stream_loops);
+  if (open_files_max >= needed) return absl::OkStatus();
+  return absl::FailedPreconditionError(absl::StrFormat(
+      "quorate.stream.loops=%d needs a limit of at least %d open files, but the hard limit is %d. "
+      "Lower the setting or raise the limit",
+      counts.stream_loops, needed, open_files_max));
 }
 
 int QuotaCores(FileSystem& files, int cores) {

@@ -5,8 +5,10 @@
 // Pure, except that QuotaCores reads files.
 #pragma once
 
+#include <cstdint>
 #include <string>
 
+#include "absl/status/status.h"
 #include "base/file_system.h"
 #include "node/config/server_config.h"
 
@@ -20,6 +22,10 @@ struct ThreadCounts {
 
 // Applies quorate.stream.loops and quorate.validation.threads. REQUIRES: usable_cores > 0.
 ThreadCounts ThreadCountsFor(const ServerConfig& config, int usable_cores);
+
+// Stream loops may take a quarter of the limit of open files; clients can take half of it.
+// ERRORS: kFailedPrecondition, with the limit that they need.
+absl::Status CheckFileLimit(const ThreadCounts& counts, uint64_t open_files_max);
 
 // The lowest CPU quota of this process's cgroup and its parents, in whole cores and at least 1, or
 // `cores` if that is lower.

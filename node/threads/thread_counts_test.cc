@@ -31,6 +31,12 @@ TEST(ThreadCountsTest, FollowTheCoresUnlessTheyAreSet) {
   EXPECT_EQ(CountsWith(1, {"quorate.validation.threads=64"}), std::pair(0, 64));
 }
 
+TEST(ThreadCountsTest, StreamLoopsMustFitTheLimitOfOpenFiles) {
+  EXPECT_TRUE(CheckFileLimit({0, 64}, 32).ok());
+  EXPECT_TRUE(CheckFileLimit({64, 0}, 512).ok());
+  EXPECT_TRUE(absl::IsFailedPrecondition(CheckFileLimit({64, 0}, 511)));
+}
+
 int CoresOf16With(const std::string& groups, const std::map<std::string, std::string>& quotas) {
   MemoryFileSystem files;
   const auto write = [&files](const std::string& path, const std::string& text) {
