@@ -1,6 +1,7 @@
 #include "client/blocking/blocking_brokers.h"
 
 #include "absl/strings/str_format.h"
+#include "proto/kafka/messages/api_versions.h"
 #include "proto/kafka/messages/describe_cluster.h"
 
 namespace quorate {
@@ -27,8 +28,12 @@ absl::Status BlockingBrokers::Reach(int32_t id) {
     return absl::UnavailableError(absl::StrFormat("broker %d is not up", id));
   const bool is_first = !clients_.contains(id);
   auto& client = clients_[id];
-  if (is_first || (client.ok() && !(*client)->usable()))
-    client = AdminClient::Connect(access_.At(brokers().at(id)), timeout_ms());
+  if (!is_first && (!client.ok() || (*client)->usable())) return client.status();
+  client = AdminClient::Connect(access_.At(brokers().at(id)), timeout_ms());
+  if (is_first || !client.ok()) return client.status();
+  // The kernel accepts connections for a stalled broker, where each request would time out in turn.
+  const absl::Status probe = (*client)->Call(kafka::ApiVersionsRequest(), timeout_ms(), 0).status();
+  if (!probe.ok()) client = probe;
   return client.status();
 }
 
