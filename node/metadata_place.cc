@@ -51,7 +51,8 @@ absl::Status LiesElsewhere(FileSystem& files, const ServerConfig& config, const 
           : absl::StrFormat("set metadata.log.dir=%s (%s)", at, config.Where("metadata.log.dir"));
   return absl::FailedPreconditionError(absl::StrFormat(
       "the metadata of this node is in %s, and not in %s, where metadata.log.dir looks for it. "
-      "Without it all partitions would be quarantined. To leave it where it is, %s. To move it: %s",
+      "Without it all partitions would be quarantined. First stop any other process that uses the "
+      "former. To leave the metadata where it is, %s. To move it: %s",
       at, wanted, back, HowToMove(files, config, at, wanted)));
 }
 
@@ -59,7 +60,8 @@ absl::Status LiesElsewhere(FileSystem& files, const ServerConfig& config, const 
 absl::Status NotLookedAt(FileSystem& files, const ServerConfig& config, const std::string& at) {
   return absl::FailedPreconditionError(absl::StrFormat(
       "the metadata of this node is in %s, which neither metadata.log.dir nor log.dirs (%s) names "
-      "any more. Without it all partitions would be quarantined. To leave it where it is, set "
+      "any more. Without it all partitions would be quarantined. First stop any other process that "
+      "uses that directory. To leave the metadata where it is, set "
       "metadata.log.dir=%s. To move it: %s",
       at, config.Where("log.dirs"), at, HowToMove(files, config, at, config.log_dirs.front())));
 }
