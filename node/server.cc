@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <future>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -197,9 +198,12 @@ class Server {
   // Shuts the node down; false if that takes too long.
   bool Shutdown() {
     http_.loop()->Post([this] { console_.End(); });
-    auto finished = std::make_shared<StopSignal>(StopSignal::Kind::kInternal);
-    control_.loop()->Post([this, finished] { node_.Shutdown([finished] { finished->Notify(); }); });
-    return finished->Wait(kShutdownTimeoutMs);
+    // This must work without a free file descriptor.
+    auto finished = std::make_shared<std::promise<void>>();
+    const std::future<void> result = finished->get_future();
+    control_.loop()->Post(
+        [this, finished] { node_.Shutdown([finished] { finished->set_value(); }); });
+    return result.wait_for(Millis(kShutdownTimeoutMs)) == std::future_status::ready;
   }
 
  private:

@@ -398,7 +398,7 @@ void Log::CompleteFlush(const FlushJob& job, const absl::Status& status) {
   }
   if (!status.ok()) {
     if (status.GetPayload(kRetriablePayload).has_value()) {
-      LOG(WARNING) << directory_ << ": flush to be repeated: " << status;
+      LOG_EVERY_T(WARNING, 10) << directory_ << ": flush to be repeated: " << status;
       directories_to_sync_.insert(directories_to_sync_.end(), job.directories_.begin(),
                                   job.directories_.end());
       directories_to_sync_.push_back(directory_);  // A file may have been renamed.

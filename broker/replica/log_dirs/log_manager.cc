@@ -323,7 +323,9 @@ void LogManager::OnOpened(const LogName& name, const LogConfig& config, const Uu
     return SetAsideAndOpen(name, config, wanted, std::move(done));
   }
   if (!result.log.ok()) {
-    LOG(ERROR) << name.DirectoryName() << ": cannot be opened: " << result.log.status();
+    // The partition reports a shortage, because it retries.
+    LOG_IF(ERROR, !absl::IsResourceExhausted(result.log.status()))
+        << name.DirectoryName() << ": cannot be opened: " << result.log.status();
     if (result.came_back || kept == kept_.end()) {
       unopened_.insert(name.DirectoryName());
     } else if (places_.erase(name.DirectoryName()) > 0) {

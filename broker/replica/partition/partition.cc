@@ -81,7 +81,8 @@ void Partition::OnOpened(const absl::StatusOr<Offset>& opened) {
   if (seat_.retired()) return;
   if (role_ != Role::kOffline) offline_why_ = opened.status();
   if (absl::IsResourceExhausted(opened.status())) {
-    LOG(WARNING) << name_.DirectoryName() << ": cannot be opened now: " << opened.status();
+    LOG_EVERY_T(WARNING, 10) << name_.DirectoryName()
+                             << ": cannot be opened now: " << opened.status();
     env_->loop->RunAfter(LogSeat::kSpaceRepeat, [weak = weak_from_this()] {
       const std::shared_ptr<Partition> self = weak.lock();
       if (self != nullptr && self->env_->alive && !self->seat_.retired()) self->StartOpen();
