@@ -97,6 +97,14 @@ ProducerCheck ProducerStateTable::Check(const RecordBatchView& batch, Offset awa
   }
   const int32_t last_known = epoch == entry->epoch ? entry->last_sequence() : -1;
   if (first == NextSequence(last_known)) return {};
+  // A leader that had forgotten the producer may have appended a retry again. The batches after it
+  // count as duplicates here, so the producer continues behind those.
+  int32_t next = NextSequence(last_known);
+  for (size_t i = 0; epoch == entry->epoch && i < entry->batch_count; ++i) {
+    const ProducerBatch& known = entry->batches[i];
+    if (known.first_sequence() == next) next = NextSequence(known.last_sequence);
+  }
+  if (first == next) return {};
   const bool behind = last_known >= 0 && IsAtOrBehind(batch.last_sequence(), last_known);
   // Of one that has nothing here but a marker, as much is known as of one that has nothing. When
   // one goes on here in the middle, what it had under way may have got in where it was before.

@@ -71,6 +71,18 @@ TEST_F(ProducerStateTest, WhatAnUnknownProducerSentBeforeItsFirstBatchHereWasNev
   EXPECT_EQ(Check(ProducerBatchOf(1, 0, 6)), ProducerVerdict::kOutOfOrderSequence);
 }
 
+TEST_F(ProducerStateTest, AProducerContinuesAfterALeaderAppendedItsRetryAgain) {
+  Update(ProducerBatchOf(1, 0, 0), 0);
+  Update(ProducerBatchOf(1, 0, 1, 2), 1);
+  Update(ProducerBatchOf(1, 0, 3), 3);
+  Update(ProducerBatchOf(1, 0, 0), 4);
+  EXPECT_EQ(Check(ProducerBatchOf(1, 0, 1, 2)), ProducerVerdict::kDuplicate);
+  EXPECT_EQ(Check(ProducerBatchOf(1, 0, 3)), ProducerVerdict::kDuplicate);
+  EXPECT_EQ(Check(ProducerBatchOf(1, 0, 4)), ProducerVerdict::kAccept);
+  EXPECT_EQ(Check(ProducerBatchOf(1, 0, 5)), ProducerVerdict::kOutOfOrderSequence);
+  EXPECT_EQ(Check(ProducerBatchOf(1, 1, 4)), ProducerVerdict::kOutOfOrderSequence);
+}
+
 TEST_F(ProducerStateTest, SequencesFollowEachOther) {
   Update(ProducerBatchOf(1, 0, 0, 3), 0);
   EXPECT_EQ(Check(ProducerBatchOf(1, 0, 3)), ProducerVerdict::kAccept);
