@@ -33,8 +33,8 @@ class RawTopic:
                        f"--topic={self.name}"]
         configs = [f"min.insync.replicas={min(nodes, 2)}", "file.delete.delay.ms=100",
                    *(["quorate.durability=os"] if cluster.name == "quorate" else [])]
-        common.run_json([*self._admin, "--do=create", f"--partitions={partitions}",
-                         f"--replication={nodes}", *(f"--config={one}" for one in configs)])
+        self._administer("create", f"--partitions={partitions}", f"--replication={nodes}",
+                         *(f"--config={one}" for one in configs))
         common.kafka_wire.wait_leaders(cluster.addresses, self.name, partitions, 30)
         topics = common.kafka_wire.metadata(cluster.addresses[0], [self.name]).topics
         _, led_by = topics[self.name]
@@ -44,11 +44,18 @@ class RawTopic:
                       f"--topic={self.name}", f"--acks={-1 if nodes > 1 else 1}"]
         self._leaders = [f"--leader={port}" for port in ports]
 
+    def _administer(self, action: str, *flags: str) -> None:
+        try:
+            common.run_json([*self._admin, f"--do={action}", *flags])
+        except common.ClusterError as error:
+            raise common.ClusterError(f"{self._cluster.name} did not {action} {self.name}: {error}"
+                                      f"\n{self._cluster.nodes[0].log_tail()}") from error
+
     def __enter__(self) -> "RawTopic":
         return self
 
     def __exit__(self, *_: object) -> None:
-        common.run_json([*self._admin, "--do=delete"])
+        self._administer("delete")
         os.sync()  # or the next run would share its core with the writing of this one's records
 
     def command(self, first_only: bool = False, **flags: object) -> list[str]:
