@@ -73,6 +73,7 @@ class StateStore {
   // up to some point, in the order they were written, and all that came before the last Flush.
   virtual absl::Status Write(const StateBatch& batch) = 0;
 
+  // Also arranges the store for a fast Open and Scan.
   // DURABLE: all that was written, when OK.
   // BLOCKS: up to seconds.
   virtual absl::Status Flush() = 0;

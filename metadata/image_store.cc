@@ -11,6 +11,17 @@
 #include "metadata/stored_image.h"
 
 namespace quorate {
+namespace {
+
+// A broker's start changes each of its partitions several times in a row. This long a write waits
+// for the rest of such changes.
+Micros SettlingTime(size_t partitions) {
+  constexpr Micros kPerPartition{200};
+  return std::min<Micros>(kPerPartition * static_cast<int64_t>(partitions),
+                          std::chrono::seconds(10));
+}
+
+}  // namespace
 
 // Used by one piece of work at a time: Load, then one write after the other.
 struct ImageStore::Core {
@@ -101,6 +112,7 @@ ImagePtr ImageStore::Load(Justify justify) {
   if (found_ == Found::kImage) {
     stored_ = loaded.image;
     latest_ = loaded.image;
+    loaded_partitions_ = static_cast<size_t>(latest_->partition_count());
     LOG(INFO) << options_.directory << ": the metadata image at index " << stored_->index();
     return loaded.image;
   }
@@ -154,15 +166,22 @@ void ImageStore::Finish(Task done) {
 
 void ImageStore::WriteTheRest() {
   if (latest_ != stored_) return StartWrite();
-  env_.loop->Post(std::exchange(finished_, nullptr));
+  if (stored_ == nullptr ||
+      SettlingTime(static_cast<size_t>(stored_->partition_count())) <= options_.delay)
+    return env_.loop->Post(std::exchange(finished_, nullptr));
+  // Otherwise the next start replays the store's write-ahead log: to read, and again to write.
+  env_.pool->RunThen(
+      env_.loop, [core = core_] { return core->store->Flush(); },
+      guard_.Wrap([this](const absl::Status& flushed) {
+        IgnoreError(flushed, "the image is stored, and only the next start gets slower");
+        env_.loop->Post(std::exchange(finished_, nullptr));
+      }));
 }
 
 void ImageStore::Schedule(Micros delay) {
-  static constexpr Micros kDelayPerPartition{200};
-  static constexpr Micros kMaxDelay = std::chrono::seconds(10);
   timer_ = env_.loop->RunAfter(delay, guard_.Wrap([this] {
-    // A broker's start changes each of its partitions several times in a row.
-    const Micros more = std::min(kDelayPerPartition * std::ssize(pending_.partitions), kMaxDelay);
+    const Micros more =
+        SettlingTime(std::max(pending_.partitions.size(), std::exchange(loaded_partitions_, 0)));
     timer_ = TimerId::kNone;
     if (more <= options_.delay) return StartWrite();
     timer_ = env_.loop->RunAfter(more, guard_.Wrap([this] {

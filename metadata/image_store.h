@@ -50,7 +50,8 @@ struct ImageStoreOptions {
   std::string directory;
   std::string cluster_id;
   // The time from the first change that is not stored yet to the write, which includes all changes
-  // until then. A change of thousands of partitions waits up to 10 s longer.
+  // until then. A change of thousands of partitions waits up to 10 s longer, and so does the first
+  // change of a loaded image with that many.
   Micros delay = Millis(200);
   // After a failed write.
   Micros retry_delay = std::chrono::seconds(5);
@@ -89,8 +90,8 @@ class ImageStore final : public ImagePublisher {
   // ImagePublisher. Stores nothing if `image` is the loaded one.
   void OnImage(const ImagePtr& image, const std::shared_ptr<const MetadataDelta>& delta) override;
 
-  // Tries to store the published changes that are not stored yet; then `done` runs on the loop.
-  // Call at most once, when nothing more is published.
+  // Tries to store the published changes that are not stored yet, and flushes a large image; then
+  // `done` runs on the loop. Call at most once, when nothing more is published.
   void Finish(Task done);
 
   Found found() const { return found_; }
@@ -111,9 +112,10 @@ class ImageStore final : public ImagePublisher {
   const ImageStoreOptions options_;
   const std::shared_ptr<Core> core_;
   Found found_ = Found::kNothing;
-  ImagePtr latest_;        // published last
-  ImagePtr stored_;        // the image in the store; null = none, or unknown
-  MetadataDelta pending_;  // changes since the image that is stored, or being written
+  ImagePtr latest_;               // published last
+  ImagePtr stored_;               // the image in the store; null = none, or unknown
+  MetadataDelta pending_;         // changes since the image that is stored, or being written
+  size_t loaded_partitions_ = 0;  // which the start will change; 0 once that has delayed a write
   bool writing_ = false;
   uint64_t failures_ = 0;
   TimerId timer_ = TimerId::kNone;

@@ -131,7 +131,7 @@ class Replayer {
   absl::StatusOr<const BrokerImage*> FindBroker(int32_t id, int64_t epoch) const;
   absl::StatusOr<const TopicImage*> FindTopic(const std::string& id) const;
   void PutBroker(BrokerImage broker);
-  void PutPartition(const TopicImage& topic, PartitionIndex index, PartitionState state);
+  void PutPartition(Uuid id, PartitionIndex index, PartitionState state);
   void PutConfigs(ConfigResource resource, ConfigMap configs);
 
   const LogIndex index_;
@@ -299,9 +299,7 @@ absl::Status Replayer::RemoveTopic(const pb::RemoveTopicRecord& record) {
   return absl::OkStatus();
 }
 
-void Replayer::PutPartition(const TopicImage& old_topic, PartitionIndex index,
-                            PartitionState state) {
-  const Uuid id = old_topic.id;
+void Replayer::PutPartition(Uuid id, PartitionIndex index, PartitionState state) {
   TopicImage& topic = *image_.topics_.FindMutable(id);
   if (const PartitionState* old = topic.partitions.Find(index)) {
     image_.hash_.Remove(StateEntry(topic.id, index, *old));
@@ -336,7 +334,7 @@ absl::Status Replayer::SetPartition(const pb::PartitionRecord& record) {
   Q_ASSIGN_OR_RETURN(state.move, ParseMove(record.move()));
   state.recovery = RecoveryFromProto(record.recovery());
   Q_RETURN_IF_ERROR(ValidatePartition(state));
-  PutPartition(*topic, index, std::move(state));
+  PutPartition(topic->id, index, std::move(state));
   return absl::OkStatus();
 }
 
@@ -378,7 +376,7 @@ absl::Status Replayer::ChangePartition(const pb::PartitionChangeRecord& record) 
   DropObsoleteExclusions(&state);  // A controller of an earlier version does not.
   ++state.partition_epoch;
   Q_RETURN_IF_ERROR(ValidatePartition(state));
-  PutPartition(*topic, index, std::move(state));
+  PutPartition(topic->id, index, std::move(state));
   return absl::OkStatus();
 }
 

@@ -40,7 +40,7 @@ class EntryWriter {
 
  private:
   // Unlike std::string::append, this is inlined.
-  EntryWriter& Append(const void* bytes, size_t count) {
+  [[gnu::always_inline]] EntryWriter& Append(const void* bytes, size_t count) {
     if (size_ + count > out_.size()) out_.resize(2 * size_ + count);
     std::copy_n(static_cast<const char*>(bytes), count, out_.data() + size_);
     size_ += count;

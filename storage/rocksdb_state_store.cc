@@ -139,6 +139,9 @@ class RocksDbStateStore final : public StateStore {
     Q_RETURN_IF_ERROR(OpenForWriting());
     // Into a table file, which RocksDB syncs: this covers what an earlier process wrote, too.
     failure_ = ToStatus(directory_, db_->Flush(rocksdb::FlushOptions()));
+    Q_RETURN_IF_ERROR(failure_);
+    // A scan would otherwise merge several versions of each entry.
+    failure_ = ToStatus(directory_, db_->CompactRange({}, nullptr, nullptr));
     return failure_;
   }
 

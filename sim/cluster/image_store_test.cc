@@ -170,6 +170,20 @@ class Node {
       }
     });
   }
+  // Sets all partitions of a topic that has 1000.
+  void ApplyWideChange(bool creates_topic) {
+    std::vector<std::string> records;
+    if (creates_topic) records.push_back(TopicRecord("wide", TestUuid(99)));
+    for (int i = 0; i < 1000; ++i) records.push_back(PartitionRecord(TestUuid(99), i, {1}));
+    ApplyRecords(std::move(records));
+  }
+  void ApplyRecords(std::vector<std::string> records) {
+    auto batch = std::make_shared<MetadataBatch>();
+    batch->first = loader_->image()->index();
+    batch->term = Term(1);
+    batch->records = std::move(records);
+    process_.world().RunAs(process_, [&] { EXPECT_TRUE(loader_->Apply({batch}).ok()); });
+  }
   bool stored() const { return store_->stored_index() == loader_->image()->index(); }
 
   Process& process() { return process_; }
@@ -245,11 +259,7 @@ TEST_F(ImageStoreTest, TheCostFollowsTheChange) {
   Node node(world_, disk_);
   node.Load();
   const auto apply = [&](std::vector<std::string> some) {
-    auto batch = std::make_shared<MetadataBatch>();
-    batch->first = node.loader().image()->index();
-    batch->term = Term(1);
-    batch->records = std::move(some);
-    world_.RunAs(node.process(), [&] { EXPECT_TRUE(node.loader().Apply({batch}).ok()); });
+    node.ApplyRecords(std::move(some));
     world_.RunUntil(world_.now() + Millis(100));
     EXPECT_TRUE(node.stored());
   };
@@ -265,12 +275,7 @@ TEST_F(ImageStoreTest, ALargeChangeWaitsForTheNextOnesButNotAtShutdown) {
   Node node(world_, disk_);
   node.Load();
   const auto apply = [&](bool creates_topic) {
-    auto batch = std::make_shared<MetadataBatch>();
-    batch->first = node.loader().image()->index();
-    batch->term = Term(1);
-    if (creates_topic) batch->records.push_back(TopicRecord("wide", TestUuid(99)));
-    for (int i = 0; i < 1000; ++i) batch->records.push_back(PartitionRecord(TestUuid(99), i, {1}));
-    world_.RunAs(node.process(), [&] { EXPECT_TRUE(node.loader().Apply({batch}).ok()); });
+    node.ApplyWideChange(creates_topic);
     world_.RunUntil(world_.now() + Millis(80));
   };
   for (const bool is_first : {true, false, false}) apply(is_first);
@@ -281,6 +286,32 @@ TEST_F(ImageStoreTest, ALargeChangeWaitsForTheNextOnesButNotAtShutdown) {
   world_.RunAs(node.process(), [&] { node.store().Finish([] {}); });
   world_.RunUntil(world_.now() + Millis(50));
   EXPECT_TRUE(node.stored());
+}
+
+TEST_F(ImageStoreTest, ALargeImageIsFlushedAtShutdownAndNotWrittenDuringTheNextStart) {
+  for (int life = 0; life < 10; ++life) {
+    Node node(world_, disk_);
+    const ImagePtr loaded = node.Load();
+    if (life > 0) {
+      ASSERT_NE(loaded, nullptr);
+      ASSERT_EQ(loaded->index(), LogIndex(1002 * life - 1));
+      node.ApplyRecords({FeatureRecord("f", 1)});
+      world_.RunUntil(world_.now() + Millis(150));
+      EXPECT_EQ(node.writes(), 0u);
+      world_.RunUntil(world_.now() + Millis(100));
+      node.ApplyRecords({FeatureRecord("f", 2)});
+      world_.RunUntil(world_.now() + Millis(20));
+      EXPECT_EQ(node.writes(), 2u);
+    }
+    node.ApplyWideChange(life == 0);
+    world_.RunUntil(world_.now() + Millis(20));
+    bool is_finished = false;
+    world_.RunAs(node.process(), [&] { node.store().Finish([&] { is_finished = true; }); });
+    world_.RunUntil(world_.now() + Millis(50));
+    ASSERT_TRUE(is_finished);
+    for (const char* parent : {"/", "/meta"}) ASSERT_TRUE(node.files().SyncDirectory(parent).ok());
+    disk_.Crash();
+  }
 }
 
 TEST_F(ImageStoreTest, ChangesThatComeDuringAWriteAreStoredTogether) {
