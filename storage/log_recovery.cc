@@ -62,7 +62,7 @@ absl::Status Log::Load(const LogOpenOptions& options) {
   scan.clean = options.clean_shutdown;
   scan.recovery_point = options.clean_shutdown ? Offset(0) : options.recovery_point;
   scan.from_start = BUGGIFY("storage.recover_from_start", 0.3);
-  if (file_system_->IsDirectory(directory_)) {
+  if (!options.is_absent && file_system_->IsDirectory(directory_)) {
     Q_RETURN_IF_ERROR(FinishSwap(file_system_, directory_));
     Q_RETURN_IF_ERROR(marks_.Load(/*durable=*/scan.clean));
     Q_RETURN_IF_ERROR(ListFiles(&scan));

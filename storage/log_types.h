@@ -65,6 +65,8 @@ struct LogOpenOptions {
   Offset log_start_offset{0};
   // Written to, or compared with, partition.metadata; a zero id leaves that file alone.
   Uuid topic_id;
+  // The caller has just seen that the directory does not exist, so Open does not look again.
+  bool is_absent = false;
 };
 
 // The result of the recovery in Open, for log lines and metrics.

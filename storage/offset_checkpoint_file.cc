@@ -22,7 +22,9 @@ absl::StatusOr<OffsetCheckpointFile::Offsets> OffsetCheckpointFile::Read() const
         partition < 0 || partition > INT32_MAX || offset < 0) {
       return absl::DataLossError(absl::StrFormat("%s: malformed line", path_));
     }
-    offsets[{std::string(line), PartitionIndex(static_cast<int32_t>(partition))}] = Offset(offset);
+    offsets.insert_or_assign(offsets.end(),
+                             {std::string(line), PartitionIndex(static_cast<int32_t>(partition))},
+                             Offset(offset));
   }
   return offsets;
 }

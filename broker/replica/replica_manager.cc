@@ -208,6 +208,7 @@ bool ReplicaManager::MayCompact() const {
 }
 
 void ReplicaManager::SetAsideUnassigned() {
+  if (!logs_.has_unopened_logs()) return;
   std::set<std::string> assigned;
   for (const auto& [id, partition] : partitions_) {
     assigned.insert(partition->log_name().DirectoryName());

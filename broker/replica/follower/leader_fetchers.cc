@@ -25,7 +25,7 @@ void LeaderFetchers::OnFollowingChanged(Partition* partition) {
         env_.loop->Post(guard_.Wrap([this] { DropIdle(); }));
       }
     }
-    followed_.erase(known);
+    followed_.erase(partition->id());
   }
   if (!follows) return;
   followed_[partition->id()] = leader;

@@ -14,6 +14,7 @@
 #include <memory>
 #include <optional>
 
+#include "absl/container/flat_hash_map.h"
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/ids.h"
@@ -53,7 +54,7 @@ class LeaderFetchers {
   FetcherEnv env_;
   const EndpointOf endpoint_of_;
   std::map<NodeId, std::unique_ptr<ReplicaFetcher>> fetchers_;
-  std::map<TopicPartition, NodeId> followed_;  // in which fetcher a partition is
+  absl::flat_hash_map<TopicPartition, NodeId> followed_;  // in which fetcher a partition is
   bool drop_posted_ = false;
   Guard guard_;
 };

@@ -51,7 +51,7 @@ Offset LogManager::PositionIn(const OffsetCheckpointFile::Offsets& offsets, cons
 }
 
 std::string LogName::DirectoryName() const {
-  return absl::StrFormat("%s-%d", topic, partition.value());
+  return topic + '-' + std::to_string(partition.value());
 }
 
 LogManager::LogManager(Env env, std::vector<std::string> directories, Micros checkpoint_interval,
@@ -233,7 +233,8 @@ void LogManager::StartOpen(const LogName& name, const LogConfig& config, const U
   const std::string directory_name = name.DirectoryName();
   const bool was_kept = KeptFor(name, ById(wanted)) != nullptr;
   const auto place = places_.find(directory_name);
-  if (was_kept && place != places_.end() && !place->second->failed) {
+  const bool is_known = place != places_.end();
+  if (was_kept && is_known && !place->second->failed) {
     // Another topic's log is where it has to go.
     return SetAsideAndOpen(name, config, wanted, std::move(done));
   }
@@ -251,6 +252,7 @@ void LogManager::StartOpen(const LogName& name, const LogConfig& config, const U
   if (const Directory* const stated = ById(wanted)) AdoptPositions(name, *stated, directory);
   LogOpenOptions options = OptionsToOpen(name, config, *directory);
   Opening opening{name, directory->path, options, was_kept, NoteFor(directory->path)};
+  if (!is_known) opening.listing = ListingOf(directory);
   auto open = [fs = env_.file_system, opening = std::move(opening)]() mutable {
     return OpenOnPool(fs, std::move(opening));
   };
@@ -277,7 +279,8 @@ void LogManager::SetAsideAndOpen(const LogName& name, const LogConfig& config, c
 LogManager::OpenResult LogManager::OpenOnPool(FileSystem* fs, Opening opening) {
   const std::string directory_name = opening.name.DirectoryName();
   const std::string path = opening.parent + "/" + directory_name;
-  const bool is_new = !opening.was_kept && !fs->Exists(path);
+  const bool is_unlisted = opening.listing != nullptr && opening.listing->Lacks(directory_name);
+  const bool is_new = !opening.was_kept && (is_unlisted || !fs->Exists(path));
   if (is_new) {
     if (const absl::Status noted = opening.note(); !noted.ok()) {
       return {.log = noted, .not_noted = true};
@@ -295,6 +298,7 @@ LogManager::OpenResult LogManager::OpenOnPool(FileSystem* fs, Opening opening) {
     opening.options.log_start_offset =
         std::max(opening.options.log_start_offset, result.positions->log_start);
   }
+  opening.options.is_absent = is_new;
   result.log = Log::Open(fs, path, opening.options);
   if (result.log.ok() &&
       (opening.was_kept || (result.positions && result.positions->was_deleted))) {

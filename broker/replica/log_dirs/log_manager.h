@@ -21,6 +21,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/container/flat_hash_map.h"
 #include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -32,6 +33,7 @@
 #include "base/task.h"
 #include "base/timer_id.h"
 #include "broker/replica/bug_switches.h"
+#include "broker/replica/log_dirs/directory_listing.h"
 #include "broker/replica/log_dirs/kept_logs.h"
 #include "broker/replica/log_dirs/open_queue.h"
 #include "metadata/directory_note.h"
@@ -207,6 +209,8 @@ class LogManager {
   // deleted topics that can be restored are kept, as by Keep.
   void SetAsideUnassigned(const std::set<std::string>& assigned,
                           const WholeElsewhere& whole_elsewhere = {});
+  // False if SetAsideUnassigned has nothing to look at.
+  bool has_unopened_logs() const { return !unopened_.empty(); }
 
   // The same for one log, which may be open.
   void SetAside(const LogName& name, std::unique_ptr<Log> log);
@@ -263,6 +267,7 @@ class LogManager {
     OffsetCheckpointFile::Offsets recovery_points;
     OffsetCheckpointFile::Offsets high_watermarks;
     OffsetCheckpointFile::Offsets log_starts;
+    std::shared_ptr<DirectoryListing> listing;  // shared by the openings of this turn only
     struct Arriving {
       Uuid from;
       bool is_wanted;
@@ -333,7 +338,10 @@ class LogManager {
     LogOpenOptions options;
     bool was_kept;                       // and comes back to its place
     std::function<absl::Status()> note;  // writes the directory's note: before a first log
+    std::shared_ptr<DirectoryListing> listing = nullptr;  // of `parent`; may be null
   };
+  // Null unless so many logs wait to be opened that a listing is cheaper than a lookup for each.
+  std::shared_ptr<DirectoryListing> ListingOf(Directory* directory);
   // Sets aside another topic's log in the same place, and opens the log.
   void SetAsideAndOpen(const LogName& name, const LogConfig& config, const Uuid& wanted,
                        OpenDone done);
@@ -402,10 +410,10 @@ class LogManager {
   const Micros checkpoint_interval_;
   const ReplicaBugSwitches bugs_;
   std::vector<std::unique_ptr<Directory>> directories_;
-  std::map<std::string, Directory*> places_;       // by directory name
-  std::multimap<std::string, Directory*> copies_;  // found at the start, besides places_
-  std::set<std::string> unopened_;                 // on disk, but not open
-  std::map<std::string, std::list<Task>> queues_;  // behind the one that is under way
+  absl::flat_hash_map<std::string, Directory*> places_;       // by directory name
+  std::multimap<std::string, Directory*> copies_;             // found at the start, besides places_
+  std::set<std::string> unopened_;                            // on disk, but not open
+  absl::flat_hash_map<std::string, std::list<Task>> queues_;  // behind the one that is under way
   // Kept logs of deleted topics. A replica has several if a disk was absent when its topic was
   // restored: then the log in the directory that the metadata names is the newest.
   std::multimap<TopicPartition, Directory*> kept_;

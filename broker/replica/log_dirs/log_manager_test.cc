@@ -92,6 +92,27 @@ TEST_F(LogManagerTest, AnyLogThatFailsToClosePreventsTheMark) {
   }
 }
 
+TEST_F(LogManagerTest, ALogThatWasCopiedInAfterTheStartIsFoundAmongManyEmptyOnes) {
+  for (const std::string topic : {"first", "second"}) {
+    const Uuid id({static_cast<uint8_t>(topic.size())});
+    LogOpenOptions options;
+    options.topic_id = id;
+    const auto copied = Log::Open(&files_, "/d/" + topic + "-499", options);
+    ASSERT_TRUE(copied.ok() && AppendAt(**copied, BatchOf({"v"})).ok());
+    ASSERT_TRUE((*copied)->Close(true).ok());
+    std::vector<int> with_records;
+    for (int i = 0; i < 500; ++i) {
+      manager_->Open({topic, PartitionIndex(i), id}, LogConfig(), Uuid(),
+                     [&, i](const absl::StatusOr<LogManager::Opened>& opened) {
+                       ASSERT_TRUE(opened.ok()) << opened.status();
+                       if (opened->log->end_offset() > Offset(0)) with_records.push_back(i);
+                     });
+    }
+    loop_.RunPosted();
+    EXPECT_EQ(with_records, std::vector<int>{499});
+  }
+}
+
 TEST_F(LogManagerTest, TheMarkIsTakenAwayAtTheStart) {
   CloseCleanly(Open());
   Begin();

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/event_loop.h"
+#include "base/fault_point.h"
 #include "base/metadata_topic.h"
 #include "broker/replica/log_dirs/log_manager.h"
 #include "broker/replica/partition/partition_directory.h"
@@ -262,6 +264,16 @@ LogManager::Directory* LogManager::PlaceToOpen(const LogName& name, Directory* w
   places_[directory_name] = kept;
   ++kept->partitions;
   return kept;
+}
+
+std::shared_ptr<DirectoryListing> LogManager::ListingOf(Directory* directory) {
+  const auto waiting = static_cast<int64_t>(open_queue_.waiting());
+  if (directory->listing == nullptr &&
+      (waiting > 64 + directory->partitions / 4 || BUGGIFY("broker.list_log_directory", 0.3))) {
+    directory->listing = std::make_shared<DirectoryListing>(env_.file_system, directory->path);
+    env_.loop->Post(guard_.Wrap([directory] { directory->listing = nullptr; }));
+  }
+  return directory->listing;
 }
 
 void LogManager::NoteStray(Directory* directory, const std::string& name) {

@@ -42,6 +42,8 @@ class OpenQueue {
     MaybeStartJob();
   }
 
+  size_t waiting() const { return waiting_.size(); }
+
  private:
   // Runs on the pool, and returns what is left for the loop.
   using Opening = absl::AnyInvocable<Task()>;
