@@ -44,7 +44,7 @@ struct CoreConfig {
   // How long a leader may hold an answer back when there is nothing new. < fetch_timeout.
   Micros fetch_wait = Millis(500);
   // A broken link to the leader starts a pre-vote after a delay drawn from [min, max]; twice as
-  // long at each repetition, up to election_timeout.
+  // long at each repetition, up to election_timeout. The first pre-vote of a process waits as long.
   Micros unreachable_delay_min = Millis(10);
   Micros unreachable_delay_max = Millis(50);
   // Records, or bytes of a snapshot, asked for by one fetch. > 0.

@@ -51,7 +51,7 @@ Ready RaftCore::Start(MonoTime now, uint64_t random) {
     Handle(Tick{});
   } else {
     // A pre-vote disturbs nobody and finds the leader, so there is no need to wait long.
-    campaign_at_ = now_ + Between(config_.unreachable_delay_min, config_.election_timeout);
+    campaign_at_ = now_ + Between(config_.unreachable_delay_min, config_.unreachable_delay_max);
   }
   return EndStep();
 }
