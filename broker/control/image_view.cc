@@ -43,6 +43,14 @@ bool ImageView::JustFenced(NodeId broker) const {
   return fenced != fenced_at_.end() && loop_->Now() - fenced->second < kJust;
 }
 
+std::optional<MonoTime> ImageView::JustFencedUntil() const {
+  std::optional<MonoTime> until;
+  for (const auto& [broker, since] : fenced_at_) {
+    if (JustFenced(broker)) until = std::max(until.value_or(since), since + kJust);
+  }
+  return until;
+}
+
 void ImageView::WaitFor(LogIndex index, MonoTime deadline, Done done) {
   if (image_->index() >= index) {
     done(true);

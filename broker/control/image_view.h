@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -38,6 +39,8 @@ class ImageView {
   void NoteBrokers(const MetadataImage& image, const std::set<NodeId>& changed);
   // Alive until a second ago.
   bool JustFenced(NodeId broker) const;
+  // Until when that holds for some broker; nullopt if it holds for none.
+  std::optional<MonoTime> JustFencedUntil() const;
 
   // Runs `done(true)` once image()->index() >= `index`, at once if it is, or `done(false)` at
   // `deadline`.

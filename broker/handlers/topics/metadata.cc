@@ -201,11 +201,21 @@ bool Names(MetadataCall& call, const MetadataImage& image, NodeId leader) {
       });
 }
 
+// After a response without a controller, librdkafka's admin calls wait for their whole
+// timeout without asking again. A broker that was only stalled is unfenced in a moment.
+void AnswerWithController(const std::shared_ptr<MetadataCall>& call) {
+  const MetadataImage& image = *call->images->image();
+  const std::optional<MonoTime> until = call->images->JustFencedUntil();
+  if (!until || AdminTarget(image, call->config->node_id, call->context.listener()) != kNoNode)
+    return Answer(*call);
+  call->images->WaitFor(image.index() + 1, *until, [call](bool) { AnswerWithController(call); });
+}
+
 void AnswerWhenSure(const std::shared_ptr<MetadataCall>& call) {
   WhenLeadersAreSure(
       call->images, call->replicas,
       [call](const MetadataImage& image, NodeId leader) { return Names(*call, image, leader); },
-      [call] { Answer(*call); });
+      [call] { AnswerWithController(call); });
 }
 
 // Names that have to be created first. Notes those that the client has no right to create.

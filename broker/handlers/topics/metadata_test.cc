@@ -72,6 +72,38 @@ TEST_F(MetadataTest, ABrokerThatHasJustDiedStaysInTheListForWhoAsksForATopic) {
   EXPECT_EQ(Call<MetadataResponse>(Named({"orders"}), 12).brokers.size(), 2u);
 }
 
+class MetadataWithoutBrokersTest : public MetadataTest {
+ protected:
+  MetadataWithoutBrokersTest() {
+    SetFenced(1, true);
+    SetFenced(2, true);
+  }
+  void SetFenced(int broker, bool is_fenced) {
+    records_.push_back(quorate::testing::FenceRecord(broker, broker - 1, is_fenced));
+    SetImage(records_);
+    images.NoteBrokers(*images.image(), {NodeId(broker)});
+  }
+
+ private:
+  std::vector<std::string> records_ = BaseRecords();
+};
+
+TEST_F(MetadataWithoutBrokersTest, TheResponseWaitsForABrokerThatWasJustFenced) {
+  const auto waits = Send(Named({}), 12);
+  loop.Advance(Millis(900));
+  EXPECT_FALSE(waits->answered);
+  SetFenced(1, false);
+  loop.RunPosted();
+  EXPECT_EQ(Answer<MetadataResponse>(*waits, 12).controller_id, 1);
+}
+
+TEST_F(MetadataWithoutBrokersTest, AfterASecondTheResponseListsNoBroker) {
+  const auto waits = Send(Named({}), 12);
+  loop.Advance(Millis(1001));
+  EXPECT_TRUE(Answer<MetadataResponse>(*waits, 12).brokers.empty());
+  EXPECT_TRUE(Send(Named({}), 12)->answered);
+}
+
 TEST_F(MetadataTest, NobodyWaitsLongerThanTheDoubtLasts) {
   replicas.in_doubt[NodeId(2)] = loop.Now() + Millis(300);
   MetadataRequest all;
