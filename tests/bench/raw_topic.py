@@ -156,6 +156,8 @@ def two_clusters(options: argparse.Namespace, nodes: int) -> Iterator[tuple[Any,
             mine.extra |= common.thread_settings(options.threads)
         for cluster in (mine, theirs):
             stack.callback(cluster.close)
+            # Kafka's default. These loads saturate the disk, which can block a write for seconds.
+            cluster.extra["broker.session.timeout.ms"] = 9000
             if nodes == 1:
                 add_tls_listener(cluster, options.quorate)
             cluster.start()
