@@ -18,6 +18,7 @@
 #include "base/cluster_clock.h"
 #include "base/event_loop.h"
 #include "base/mutex.h"
+#include "base/posix/allocator.h"
 #include "base/posix/loop_thread.h"
 #include "base/posix/posix_blocking_pool.h"
 #include "base/posix/posix_clock.h"
@@ -369,7 +370,11 @@ absl::Status RunServer(ServerConfig config, std::string_view version,
   Q_RETURN_IF_ERROR(server.Start(config));
   const ProcessLimits limits = MakeProcessLimits(config);
   CertificateRenewal renewal(&clock, certificates.get(), limits.certificate_check);
-  WaitForStop(stop, syncs, limits, [&renewal] { renewal.Look(); });
+  HeapTrimmer heap;
+  WaitForStop(stop, syncs, limits, [&] {
+    renewal.Look();
+    heap.Trim();
+  });
   if (absl::Status failure = stop.failure(); !failure.ok()) {
     LOG(ERROR) << "leaving at once: " << failure;
     // The disk or the metadata cannot be trusted: nothing more may be written.

@@ -1,6 +1,5 @@
 #include "sim/seed_worker.h"
 
-#include <malloc.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -171,10 +170,6 @@ constexpr char kReportEnd = '\0';
 
 // Runs what comes through `seeds` until there is no more.
 [[noreturn]] void RunChild(const RunnerOptions& options, int seeds, int reports) {
-  // What a run frees it needs again soon: giving it back to the system costs a tenth of its time.
-  mallopt(M_MMAP_THRESHOLD, 1 << 30);
-  mallopt(M_TRIM_THRESHOLD, 1 << 30);
-  mallopt(M_TOP_PAD, 16 << 20);
   // Else the C library asks for its time zone's file again at every line of the nodes' logs.
   setenv("TZ", "UTC0", 1);
   ListenForDeath(reports);

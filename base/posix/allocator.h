@@ -1,14 +1,24 @@
 // base/posix/allocator.h
 //
-// Tunes the memory allocator of this process.
+// HeapTrimmer returns freed memory to the kernel. The binary allocates with TCMalloc, which does
+// that only in proportion to further work, so a quiet node would keep the memory of its last peak.
 //
-// Thread-safe.
+// Thread-compatible.
 #pragma once
+
+#include <cstddef>
 
 namespace quorate {
 
-// For a process in which several request buffers are in flight between threads. By default, glibc
-// returns them to the kernel after each burst, and the next burst pays a fault for every page.
-void RetainFreedBuffers();
+class HeapTrimmer {
+ public:
+  // Releases as much as was free both now and at the previous call, so buffers that the load reuses
+  // mostly stay. Call every few seconds. Does nothing with a sanitizer's allocator.
+  // BLOCKS: in proportion to the released memory.
+  void Trim();
+
+ private:
+  size_t previous_free_bytes_ = 0;
+};
 
 }  // namespace quorate

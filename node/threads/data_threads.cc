@@ -5,8 +5,6 @@
 #include <memory>
 #include <vector>
 
-#include "base/posix/allocator.h"
-
 namespace quorate {
 namespace {
 
@@ -18,7 +16,6 @@ DataThreads::DataThreads(const ThreadCounts& counts, const Clock* clock)
     : read_pool_(kReadThreads, "read", PosixBlockingPool::Priority::kLow) {
   LOG(INFO) << "threads: quorate.stream.loops=" << counts.stream_loops
             << ", quorate.validation.threads=" << counts.validation_threads;
-  if (counts.stream_loops + counts.validation_threads > 0) RetainFreedBuffers();
   if (counts.validation_threads > 0)
     validation_pool_ =
         std::make_unique<PosixBlockingPool>(counts.validation_threads, kValidationThread);
