@@ -20,7 +20,8 @@ namespace {
 
 // So much is encrypted ahead of what the stream below has sent.
 constexpr size_t kAhead = 128 << 10;
-constexpr size_t kRecord = 16 << 10;  // the most that a record of TLS has
+constexpr size_t kRecord = 16 << 10;    // the most that a record of TLS has
+constexpr size_t kChunk = 4 * kRecord;  // read and encrypted by one call each
 constexpr char kFirstByteOfTls = 0x16;
 
 }  // namespace
@@ -231,25 +232,25 @@ void TlsConnection::SendMore() {
 }
 
 absl::Status TlsConnection::EncryptSome() {
-  std::array<char, kRecord> record;
+  std::array<char, kChunk> chunk;
   size_t room = std::min(kAhead, plain_bytes_);
   session_->ReserveOutput(room + (room / kRecord + 1) * 64);
-  size_t filled = 0;  // of `record`, from several pieces
+  size_t filled = 0;  // of `chunk`, from several pieces
   while (room > 0) {
     const OutPiece& front = plain_.front();
-    size_t length = std::min({SizeOf(front) - front_done_, kRecord - filled, room});
+    size_t length = std::min({SizeOf(front) - front_done_, kChunk - filled, room});
     if (const auto* bytes = std::get_if<SharedBytes>(&front)) {
       const std::string_view next = bytes->view().substr(front_done_, length);
-      if (length == kRecord) {
+      if (filled == 0 && length >= kRecord) {
         Q_RETURN_IF_ERROR(session_->Encrypt(next));
       } else {
-        std::memcpy(record.data() + filled, next.data(), length);
+        std::memcpy(chunk.data() + filled, next.data(), length);
         filled += length;
       }
     } else {
       const FileSlice& slice = std::get<FileSlice>(front);
       const int64_t offset = slice.offset + static_cast<int64_t>(front_done_);
-      Q_ASSIGN_OR_RETURN(length, slice.file->ReadAt(offset, record.data() + filled, length));
+      Q_ASSIGN_OR_RETURN(length, slice.file->ReadAt(offset, chunk.data() + filled, length));
       if (length == 0) {
         return absl::DataLossError(
             absl::StrFormat("%s: file ended before the slice to send", peer().ToString()));
@@ -264,8 +265,8 @@ absl::Status TlsConnection::EncryptSome() {
       plain_.pop_front();
       front_done_ = 0;
     }
-    if (filled == kRecord || room == 0) {
-      Q_RETURN_IF_ERROR(session_->Encrypt({record.data(), std::exchange(filled, 0)}));
+    if (filled == kChunk || room == 0) {
+      Q_RETURN_IF_ERROR(session_->Encrypt({chunk.data(), std::exchange(filled, 0)}));
     }
   }
   return absl::OkStatus();
