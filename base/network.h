@@ -78,6 +78,9 @@ class Connection {
     // The space that ReadBuffer would return. The handler does not touch it before the next OnRead.
     // Without a loan, bytes that another thread has read are copied.
     virtual BufferLoan LendBuffer() { return {}; }
+    // Whether bytes that arrive while a large read is handled should follow in the same turn of the
+    // loop. This hint costs a system call, and pays off if each turn wakes another thread.
+    virtual bool BatchesReads() const { return false; }
     // `length` (> 0) bytes were put at the start of the last ReadBuffer.
     virtual void OnRead(size_t length) = 0;
     // All bytes given to Send so far have been handed to the kernel.

@@ -46,6 +46,7 @@ class RecordingHandler : public Connection::Handler {
     connection_->Start(this);
   }
   std::span<char> ReadBuffer() override { return buffer_; }
+  bool BatchesReads() const override { return batches_reads_; }
   void OnRead(size_t length) override {
     received_.append(buffer_.data(), length);
     if (on_read_) on_read_();
@@ -68,6 +69,7 @@ class RecordingHandler : public Connection::Handler {
   std::unique_ptr<Connection> connection_;
   std::vector<char> buffer_;
   std::string received_;
+  bool batches_reads_ = false;
   int drained_ = 0;
   size_t unsent_at_drain_ = 0;
   std::optional<absl::Status> closed_;

@@ -22,6 +22,8 @@ namespace {
 // A turn of one connection moves at most this much each way before others get theirs.
 constexpr size_t kReadBytesPerTurn = 256 << 10;
 constexpr size_t kWriteBytesPerTurn = 1 << 20;
+// A smaller read is handled too quickly for more bytes to arrive meanwhile.
+constexpr ssize_t kLargeReadBytes = 4 << 10;
 // For files without a descriptor.
 constexpr size_t kCopyBytes = 64 << 10;
 // A slice of a file up to this size is copied, and leaves in one call with its neighbours; sendfile
@@ -172,7 +174,8 @@ bool PosixConnection::ReadOnce(size_t* budget) {
   const ssize_t got = recv(fd_, buffer.data(), std::min(buffer.size(), *budget), 0);
   if (got > 0) {
     // A short read used the edge up, unless an end waits behind the bytes.
-    if (static_cast<size_t>(got) < std::min(buffer.size(), *budget) && !ending_) readable_ = false;
+    if (static_cast<size_t>(got) < std::min(buffer.size(), *budget) && !ending_)
+      readable_ = got >= kLargeReadBytes && handler_->BatchesReads();
     *budget -= static_cast<size_t>(got);
     handler_->OnRead(static_cast<size_t>(got));
     return !watch.gone();

@@ -67,6 +67,7 @@ class TlsConnection final : public Connection, private Connection::Handler {
 
   // Connection::Handler, of the connection below
   std::span<char> ReadBuffer() override;
+  bool BatchesReads() const override { return handler_ != nullptr && handler_->BatchesReads(); }
   void OnRead(size_t length) override;
   void OnDrained() override;
   void OnClosed(const absl::Status& why) override;

@@ -127,7 +127,39 @@ class TlsNetworkTest : public NetworkContract<TlsNetworkWorld> {
     OnServer([&] { proof = server_end_.connection_->proof(); });
     return proof;
   }
+
+  // The client sends one more byte while the server handles the end of its first `length` bytes.
+  bool ReadsALateByteInTheSameTurn(size_t length) {
+    std::optional<size_t> in_turn;
+    OnServer([&] {
+      server_end_.received_.clear();
+      server_end_.on_read_ = [&] {
+        if (server_end_.received_.size() != length) return;
+        OnClient([this] { client_end_.Send("x"); });
+        EXPECT_TRUE(
+            EventuallyClient([this] { return client_end_.connection_->unsent_bytes() == 0; }));
+        world_.server_loop().Post([&] { in_turn = server_end_.received_.size(); });
+      };
+    });
+    OnClient([&] { client_end_.Send(Pattern(length)); });
+    EXPECT_TRUE(EventuallyServer(
+        [&] { return in_turn.has_value() && server_end_.received_.size() > length; }));
+    OnServer([this] { server_end_.on_read_ = nullptr; });
+    return in_turn > length;
+  }
 };
+
+TEST_F(TlsNetworkTest, OnlyLargeReadsAreBatchedAndOnlyOnRequest) {
+  ASSERT_TRUE(Meet(ServerSettings(), ClientSettings()).ok());
+  ReadsALateByteInTheSameTurn(6000);  // enlarges the session's input buffer
+  EXPECT_FALSE(ReadsALateByteInTheSameTurn(6000));
+  OnServer([this] { server_end_.batches_reads_ = true; });
+  EXPECT_FALSE(ReadsALateByteInTheSameTurn(100));
+  // A busy kernel may deliver on loopback after the send has returned.
+  bool is_batched = false;
+  for (int i = 0; i < 20 && !is_batched; ++i) is_batched = ReadsALateByteInTheSameTurn(6000);
+  EXPECT_TRUE(is_batched);
+}
 
 TEST_F(TlsNetworkTest, AClientWithoutACertificateProvesNothing) {
   ASSERT_TRUE(Meet(ServerSettings(), ClientSettings()).ok());

@@ -56,6 +56,7 @@ class StreamPump final : public std::enable_shared_from_this<StreamPump>,
  private:
   // Connection::Handler
   std::span<char> ReadBuffer() override;
+  bool BatchesReads() const override { return true; }
   void OnRead(size_t length) override;
   void OnDrained() override;
   void OnClosed(const absl::Status& why) override;
