@@ -18,8 +18,9 @@
 namespace quorate {
 namespace {
 
-// So much is encrypted ahead of what the stream below has sent.
-constexpr size_t kAhead = 128 << 10;
+// So much is encrypted ahead of what the stream below has sent. With the record headers it fits
+// two of the kernel's 64 KB packets; 128 KB would need a third for the last few bytes.
+constexpr size_t kAhead = 126 << 10;
 constexpr size_t kRecord = 16 << 10;    // the most that a record of TLS has
 constexpr size_t kChunk = 4 * kRecord;  // read and encrypted by one call each
 constexpr char kFirstByteOfTls = 0x16;

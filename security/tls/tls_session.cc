@@ -99,9 +99,11 @@ int TlsSession::Take(char* out, int length) {
 int TlsSession::Put(const char* bytes, int length) {
   // glibc copies larger pieces with `rep movsb`, which is slow on AMD processors between addresses
   // with almost the same page offset. OpenSSL's buffer and this one often have that.
-  constexpr int kPiece = 2048;
-  for (int at = 0; at < length; at += kPiece)
-    output_.append(bytes + at, static_cast<size_t>(std::min(kPiece, length - at)));
+  // If GCC knew the size, it would inline `rep movsq`, which is slow on Intel processors.
+  const volatile int opaque_size = 2048;
+  const int piece = opaque_size;
+  for (int at = 0; at < length; at += piece)
+    output_.append(bytes + at, static_cast<size_t>(std::min(piece, length - at)));
   return length;
 }
 
