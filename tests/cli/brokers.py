@@ -35,6 +35,7 @@ class Brokers:
         self.settings = [f"controller.quorum.voters={voters}", *SETTINGS, *settings]
         for node in self.nodes.values():
             self.prepare(node).start(wait=False)
+        self.wait_joined(1, 2, 3)
         self.wait_whole()
 
     def prepare(self, node: Node, *settings: str) -> Node:
@@ -50,7 +51,7 @@ class Brokers:
         node = self.fixture.node(str(number), cluster=None, node_id=number,
                                  controller=self.nodes[1])
         self.nodes[number] = self.prepare(node, *settings).start(wait=False, env=env)
-        eventually(lambda: number in self.up(), f"broker {number} does not join")
+        self.wait_joined(number)
         return node
 
     @property
@@ -105,8 +106,15 @@ class Brokers:
                                        if one.name.endswith(".log"))
         return shares
 
+    def wait_joined(self, *numbers: int) -> None:
+        """Until every running node lists these brokers as unfenced."""
+        for node in self.nodes.values():
+            if node.process.poll() is None:
+                eventually(lambda n=node: set(numbers) <= n.live_brokers(),
+                           f"node {node.node_id} does not list brokers {numbers}", seconds=60)
+
     def wait_whole(self, seconds: int = 60) -> None:
-        """Until nothing is wrong."""
+        """Until nothing is wrong. `why` does not know of a broker that has never registered."""
         eventually(lambda: self.run("why"), "something is wrong", seconds=seconds)
 
     def failing_disk(self, directory: str) -> dict[str, str]:

@@ -54,7 +54,8 @@ def test_each_console_page_is_complete_or_names_the_broker_that_is_down(fixture)
     with wire.Connection(cluster.nodes[2].address) as connection:
         connection.call(wire.produce("orders", wire.record_batch()))
     eventually(lambda: "<details><summary>1 routine leader error<" in page("/clients"), "folded")
-    check("critical" not in page("/clients"), "a routine error is reported")
+    clients = page("/clients")
+    check("critical" not in clients, f"a routine error is reported: {clients}")
     undo = re.search(r"/metadata/undo\?record=\d+", page("/metadata"))[0]
     before = {path: ask(cluster.http[1], path) for path in [*COMPLETE, undo]}
     for path in PAGES:

@@ -1,6 +1,7 @@
 """One Quorate server process on loopback, for tests of the real binary."""
 import contextlib
 import itertools
+import json
 import os
 import random
 import shutil
@@ -113,6 +114,13 @@ class Node:
             assert self.process.poll() is None, f"server ended: {self.log()[-2000:]}"
             assert time.monotonic() < deadline, f"not ready: {err}\n{self.log()[-2000:]}"
             time.sleep(0.02)
+
+    def live_brokers(self):
+        """The ids of the unfenced brokers, asked of this node; empty if it does not respond."""
+        code, out, _ = quorate("cluster", "info", "-o", "json", "--bootstrap-server", self.address,
+                               "--timeout-ms", "1000")
+        brokers = json.loads(out)["brokers"] if code == 0 else []
+        return {broker["id"] for broker in brokers if not broker["fenced"]}
 
     def log(self):
         with open(self.log_path, errors="replace") as f:
