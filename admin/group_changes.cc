@@ -25,13 +25,15 @@ bool IsMoving(const absl::Status& status) {
          error == KafkaError::kCoordinatorNotAvailable || error == KafkaError::kNotCoordinator;
 }
 
-// Runs `change` on the group's coordinator, and retries while that moves or loads.
+// Runs `change` on the group's coordinator, and retries while that moves, loads or lags.
 absl::Status AtCoordinator(BrokerClients& clients, const std::string& group,
                            absl::FunctionRef<absl::Status(BrokerChannel&)> change) {
   const MonoTime deadline = clients.clock().Now() + Millis(clients.timeout_ms());
   while (true) {
     const auto found = FindCoordinator(clients, group);
     const absl::Status status = found.ok() ? change(clients.At(found->node_id)) : found.status();
+    const bool may_lag = kafka::CarriedError(status) == KafkaError::kUnknownTopicOrPartition;
+    if (may_lag && clients.BackOffForMetadata()) continue;
     if (!IsMoving(status) || clients.clock().Now() >= deadline) return status;
     clients.Sleep(Millis(kGroupRetryMs));
   }

@@ -89,6 +89,15 @@ TEST_F(GroupChangesTest, NamesTheFirstPartitionThatIsRefused) {
   EXPECT_TRUE(absl::StartsWith(status.message(), "orders/1: ")) << status;
 }
 
+TEST_F(GroupChangesTest, WaitsUntilTheCoordinatorKnowsANewTopic) {
+  std::atomic<int> calls = 0;
+  second.On<kafka::OffsetCommitRequest>([&calls](const auto&) {
+    return Committed({{0, ++calls < 3 ? KafkaError::kUnknownTopicOrPartition : KafkaError::kNone}});
+  });
+  BlockingBrokers clients = Clients();
+  EXPECT_EQ(CommitOffsets(clients, kGroup, {{{"orders", 0}, 5}}), absl::OkStatus());
+}
+
 TEST_F(GroupChangesTest, SaysThatAGroupWithMembersKeepsItsOffsets) {
   second.Say<kafka::OffsetCommitRequest>(Committed({{0, KafkaError::kUnknownMemberId}}));
   BlockingBrokers clients = Clients();

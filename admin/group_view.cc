@@ -244,11 +244,17 @@ Partial<absl::StatusOr<GroupView>> ViewGroup(BrokerClients& clients, const std::
       Q_RETURN_IF_ERROR(ReadEnds(clients, &view->positions).Take(gaps));
       return *std::move(view);
     }
+    const bool is_loading = kafka::CarriedError(silent) == KafkaError::kCoordinatorLoadInProgress;
+    if (!is_unknown && is_loading && clients.BackOffForMetadata())
+      return ViewGroup(clients, group).Take(gaps);
     if (!is_unknown && !silent.ok()) return silent;
     if (!is_unknown) {
       Q_ASSIGN_OR_RETURN(const auto metadata, MetadataOf(clients, {kGroupOffsetsTopic}));
       if (OnlyResult(metadata.topics).ok()) {
         *gaps = OfflineCoordinators(clients, kGroupOffsetsTopic, "groups");
+        // If every partition has a leader, the coordinator has yet to learn of its role.
+        if (gaps->empty() && clients.BackOffForMetadata())
+          return ViewGroup(clients, group).Take(gaps);
         return absl::UnavailableError(
             absl::StrFormat("no broker coordinates the group '%s' just now: try again", group));
       }

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 #include <sys/socket.h>
 
+#include <atomic>
 #include <map>
 #include <string>
 #include <utility>
@@ -16,6 +17,7 @@
 #include "proto/kafka/messages/consumer_group_describe.h"
 #include "proto/kafka/messages/describe_cluster.h"
 #include "proto/kafka/messages/describe_groups.h"
+#include "proto/kafka/messages/describe_topic_partitions.h"
 #include "proto/kafka/messages/list_groups.h"
 #include "proto/kafka/messages/list_offsets.h"
 #include "proto/kafka/messages/metadata.h"
@@ -346,6 +348,68 @@ TEST_F(GroupViewTest, ALoadingCoordinatorIsNotAMissingGroup) {
   BlockingBrokers clients = Clients();
   EXPECT_EQ(kafka::CarriedError(ViewGroup(clients, kGroup).Take(&gaps).status()),
             KafkaError::kCoordinatorLoadInProgress);
+}
+
+TEST_F(GroupViewTest, WaitsForACoordinatorThatLagsOrLoads) {
+  logs[{"__consumer_offsets", 0}] = {.leader = 2};
+  brokers[1].Say<kafka::DescribeTopicPartitionsRequest>({});
+  brokers[1].Say<kafka::DescribeClusterRequest>({});
+  std::atomic<int> calls = 0;
+  brokers[2].On<kafka::DescribeGroupsRequest>([&calls](const auto&) {
+    using enum KafkaError;
+    ++calls;
+    return Described(calls == 1   ? kNotCoordinator
+                     : calls == 2 ? kCoordinatorLoadInProgress
+                                  : kGroupIdNotFound);
+  });
+  BlockingBrokers clients = Clients();
+  const absl::Status status = ViewGroup(clients, kGroup).Take(&gaps).status();
+  EXPECT_TRUE(absl::IsNotFound(status)) << status;
+  EXPECT_EQ(gaps, Gaps());
+}
+
+TEST_F(GroupViewTest, WaitsForALeaderThatLags) {
+  const PartitionName name("orders", 0);
+  logs[name] = {.leader = 2, .end = 9};
+  std::atomic<int> calls = 0;
+  brokers[2].On<kafka::ListOffsetsRequest>([this, &calls](const auto& request) {
+    auto response = Offsets(2, request);
+    if (++calls < 3)
+      response.topics[0].partitions[0].error_code = Code(KafkaError::kUnknownTopicOrPartition);
+    return response;
+  });
+  BlockingBrokers clients = Clients();
+  EXPECT_EQ(OffsetsSince(clients, {name}, kLatest).Take(&gaps).value()[name], 9);
+  EXPECT_EQ(gaps, Gaps());
+}
+
+TEST_F(GroupViewTest, FollowsALeaderThatHasMoved) {
+  const PartitionName name("orders", 0);
+  logs[name] = {.leader = 2, .end = 9};
+  std::atomic<int> calls = 0;
+  brokers[1].On<kafka::MetadataRequest>([this, &calls](const auto& request) {
+    auto response = Metadata(request);
+    if (++calls == 1) response.topics[0].partitions[0].leader_id = 1;
+    return response;
+  });
+  BlockingBrokers clients = Clients();
+  EXPECT_EQ(OffsetsSince(clients, {name}, kLatest).Take(&gaps).value()[name], 9);
+  EXPECT_EQ(gaps, Gaps());
+}
+
+TEST_F(GroupViewTest, AllOperationsShareOneBudgetOfRetries) {
+  logs[{"orders", 0}] = {.leader = 2};
+  brokers[2].On<kafka::ListOffsetsRequest>(
+      [this](const auto& request) { return Offsets(1, request); });
+  BlockingBrokers clients = Clients();
+  size_t requests[2];
+  for (size_t& count : requests) {
+    EXPECT_TRUE(OffsetsSince(clients, {{"orders", 0}}, kLatest).Take(&gaps).value().empty());
+    EXPECT_EQ(std::exchange(gaps, {}).size(), 1u);
+    count = brokers[2].Asked<kafka::ListOffsetsRequest>().size();
+  }
+  EXPECT_GT(requests[0], 1u);
+  EXPECT_EQ(requests[1], requests[0] + 1);
 }
 
 TEST_F(GroupViewTest, PlansEachKindOfReset) {

@@ -67,10 +67,19 @@ absl::StatusOr<kafka::ListOffsetsResponse> ListOffsets(BrokerChannel& leader,
   return leader.Call(request, leader.timeout_ms());
 }
 
-// Skips unreachable leaders, and partitions that have an error.
+// Whether the error can mean that the leader and the source of our metadata are not yet in step.
+bool MayBeStaleMetadata(kafka::KafkaError error) {
+  using enum kafka::KafkaError;
+  return error == kUnknownTopicOrPartition || error == kNotLeaderOrFollower ||
+         error == kLeaderNotAvailable || error == kOffsetNotAvailable;
+}
+
+// Skips unreachable leaders, and partitions whose error outlasts the retries.
 absl::Status ListAtLeaders(BrokerClients& clients, const PartitionsByLeader& leaders,
                            WallMillis time, int8_t isolation, Gaps* gaps,
                            absl::FunctionRef<void(const PartitionName&, const ListedOffset&)> add) {
+  std::vector<PartitionName> stale;
+  Gaps stale_gaps;
   for (const auto& [id, names] : leaders) {
     const auto response = ListOffsets(clients.At(id), names, time, isolation);
     if (!response.ok() && !clients.Reach(id).ok()) {
@@ -82,14 +91,22 @@ absl::Status ListAtLeaders(BrokerClients& clients, const PartitionsByLeader& lea
       for (const ListedOffset& one : topic.partitions) {
         if (one.error_code == 0) {
           add({topic.name, one.partition_index}, one);
-        } else {
-          gaps->push_back(absl::StrFormat("offsets of %s on broker %d: %s", topic.name, id,
-                                          CheckCode(one.error_code).message()));
+          continue;
         }
+        const bool is_stale = MayBeStaleMetadata(kafka::ErrorFromCode(one.error_code));
+        if (is_stale) stale.emplace_back(topic.name, one.partition_index);
+        Gaps& list = is_stale ? stale_gaps : *gaps;
+        list.push_back(absl::StrFormat("offsets of %s on broker %d: %s", topic.name, id,
+                                       CheckCode(one.error_code).message()));
       }
     }
   }
-  return absl::OkStatus();
+  if (stale.empty() || !clients.BackOffForMetadata()) {
+    gaps->insert(gaps->end(), stale_gaps.begin(), stale_gaps.end());
+    return absl::OkStatus();
+  }
+  Q_ASSIGN_OR_RETURN(const PartitionsByLeader current, ByLeader(clients, stale, gaps));
+  return ListAtLeaders(clients, current, time, isolation, gaps, add);
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 //   LoopOperations                 suspends a fiber on an event loop (the console)
 #pragma once
 
+#include <algorithm>
 #include <map>
 
 #include "absl/functional/function_ref.h"
@@ -94,6 +95,17 @@ class BrokerClients : public BrokerChannel {
   // Fails if the broker is down or unreachable; it is then not tried again.
   virtual absl::Status Reach(int32_t id) = 0;
 
+  // Pauses before a request is retried because a broker has not yet applied a metadata change.
+  // Returns false at once when the budget is spent. All operations on this object share the budget,
+  // so an error that persists delays a command once, and not for each group or partition.
+  bool BackOffForMetadata() {
+    if (backoff_ms_ >= std::min(kMaxBackoffMs, timeout_ms_)) return false;
+    const int pause_ms = std::max(kFirstBackoffMs, backoff_ms_ / 2);
+    backoff_ms_ += pause_ms;
+    Sleep(Millis(pause_ms));
+    return true;
+  }
+
  protected:
   BrokerClients(std::map<int32_t, std::string> brokers, int timeout_ms)
       : brokers_(std::move(brokers)), timeout_ms_(timeout_ms) {}
@@ -111,8 +123,12 @@ class BrokerClients : public BrokerChannel {
     int32_t id;
   };
 
+  static constexpr int kFirstBackoffMs = 20;
+  static constexpr int kMaxBackoffMs = 1000;
+
   const std::map<int32_t, std::string> brokers_;
   int timeout_ms_;
+  int backoff_ms_ = 0;  // spent so far
   std::map<int32_t, One> channels_;
 };
 
