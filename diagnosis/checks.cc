@@ -166,7 +166,8 @@ CheckResults CheckNodes(BrokerClients& clients, const MetadataImage& image, bool
     AddFindings(WhyCannotBegin(clients, image, &out.missing), &out.findings);
   }
   const std::vector<RememberedEvent> incidents = AskIncidents(clients, kLatelyMs, &out.missing);
-  const std::vector<ClientTrouble> troubles = SumUp(incidents);
+  std::vector<ClientTrouble> troubles = SumUp(incidents);
+  ResolveNewTopics(image, &troubles);
   for (const ClientTrouble& trouble : troubles) {
     if (!trouble.of_own_tool()) out.rejected.push_back(CurrentFindingOf(clients, trouble));
   }
@@ -199,9 +200,11 @@ WhyFindings AllFindings(const WhyFindings& metadata, const CheckResults& nodes,
   return all;
 }
 
-WhyFindings RejectedOn(BrokerClients& clients, const std::string& topic, Gaps* gaps) {
+WhyFindings RejectedOn(BrokerClients& clients, const MetadataImage& image, const std::string& topic,
+                       Gaps* gaps) {
   std::vector<ClientTrouble> troubles = SumUp(AskIncidents(clients, kLatelyMs, gaps));
   std::erase_if(troubles, [&](const ClientTrouble& one) { return one.refusal.topic() != topic; });
+  ResolveNewTopics(image, &troubles);
   return RefusedNow(troubles);
 }
 

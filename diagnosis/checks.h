@@ -61,7 +61,8 @@ WhyFindings AllFindings(const WhyFindings& metadata, const CheckResults& nodes,
 CheckResults CheckRisks(BrokerClients& clients, const absl::StatusOr<MetadataPast*>& past);
 
 // The clients whose requests for `topic` are being rejected.
-WhyFindings RejectedOn(BrokerClients& clients, const std::string& topic, Gaps* gaps);
+WhyFindings RejectedOn(BrokerClients& clients, const MetadataImage& image, const std::string& topic,
+                       Gaps* gaps);
 
 // The clients whose ConsumerGroupHeartbeat for `group` is being rejected.
 WhyFindings RejectedHeartbeats(BrokerClients& clients, const std::string& group, Gaps* gaps);

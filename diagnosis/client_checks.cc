@@ -153,7 +153,12 @@ WhyFindings WhyClient(const absl::StatusOr<MetadataPast*>& past, BrokerClients& 
   Traces traces;
   std::set<std::string> failed_logins;
   traces.words = QuotaNotes(clients, {client}, /*only_throttled=*/false).Take(missing);
-  for (const ClientTrouble& trouble : SumUp(AskIncidents(clients, kDayMs, missing))) {
+  std::vector<ClientTrouble> troubles = SumUp(AskIncidents(clients, kDayMs, missing));
+  if (past.ok() && !troubles.empty()) {
+    auto walk = (*past)->WalkTo(std::nullopt, RecordFocus::OnLists());
+    if (walk.ok()) ResolveNewTopics(walk->image(), &troubles);
+  }
+  for (const ClientTrouble& trouble : troubles) {
     if (!trouble.Concerns(client)) {
       if (!trouble.Client().empty()) traces.others.insert(trouble.Client());
       if (trouble.refusal.error() == Code(kafka::KafkaError::kSaslAuthenticationFailed))

@@ -14,6 +14,7 @@
 #include "base/printable.h"
 #include "history/moment.h"
 #include "metadata/cause.h"
+#include "proto/kafka/error.h"
 
 namespace quorate {
 namespace {
@@ -125,6 +126,14 @@ std::vector<ClientTrouble> SumUp(const std::vector<RememberedEvent>& events) {
   return troubles;
 }
 
+void ResolveNewTopics(const MetadataImage& image, std::vector<ClientTrouble>* troubles) {
+  for (ClientTrouble& one : *troubles) {
+    one.is_resolved = one.refusal.error() == Code(kafka::KafkaError::kUnknownTopicOrPartition) &&
+                      one.last - one.run_since < kPassesMs &&
+                      image.FindTopicByName(one.refusal.topic()) != nullptr;
+  }
+}
+
 WhyFinding FindingOf(const ClientTrouble& trouble) {
   const RefusalWords words = WordsFor(trouble.refusal);
   WhyFinding finding;
@@ -140,7 +149,10 @@ WhyFinding FindingOf(const ClientTrouble& trouble) {
     finding.because += absl::StrFormat(", by broker%s %s", trouble.brokers.size() == 1 ? "" : "s",
                                        absl::StrJoin(trouble.brokers, ", "));
   }
-  finding.next = words.help;
+  finding.next =
+      trouble.is_resolved
+          ? "the topic exists now; if the error returns, check the client's partition number"
+          : words.help;
   return finding;
 }
 

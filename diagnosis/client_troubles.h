@@ -14,6 +14,7 @@
 #include "base/clock.h"
 #include "diagnosis/findings.h"
 #include "diagnosis/refusal_words.h"
+#include "metadata/metadata_image.h"
 #include "proto/quorate/question.pb.h"
 
 namespace quorate {
@@ -37,10 +38,11 @@ struct ClientTrouble {
   WallMillis last = 0;
   WallMillis run_since = 0;  // the first of those without a pause that `last` ended
   WallMillis age = 0;        // of the last
+  bool is_resolved = false;  // Its cause is known to be gone.
 
   // A sum is told every ten seconds, as long as it goes on.
   static constexpr WallMillis kStillMs = 25'000;
-  bool goes_on() const { return age < kStillMs; }
+  bool goes_on() const { return age < kStillMs && !is_resolved; }
   // Its id as people can type it, or its host.
   std::string Client() const;
   // By its id or its host.
@@ -52,6 +54,10 @@ struct ClientTrouble {
 
 // `events`: refusals, in order of time; others are left out. Most refusals first.
 std::vector<ClientTrouble> SumUp(const std::vector<RememberedEvent>& events);
+
+// Resolves short runs of UNKNOWN_TOPIC_OR_PARTITION for topics that `image` has: a client can reach
+// the leader of a new topic before the metadata does. A long run may mean a wrong partition.
+void ResolveNewTopics(const MetadataImage& image, std::vector<ClientTrouble>* troubles);
 
 // "once", "3 times".
 std::string Times(int64_t count);

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "history/moment.h"
+#include "metadata/testing/records.h"
 #include "proto/kafka/api.h"
 #include "proto/kafka/error.h"
 
@@ -73,6 +74,20 @@ TEST(ClientTroublesTest, WhatPassesByItselfIsNoFindingUntilItGoesOn) {
   EXPECT_TRUE(RefusedNow(SumUp({Refused("a", kPassing, 5, kNow - 300'000, 299'000),
                                 Refused("a", kPassing, 5, kNow - 2'000, 1'000)}))
                   .empty());
+}
+
+TEST(ClientTroublesTest, OnlyAShortRunOfUnknownTopicErrorsIsResolvedByTheTopic) {
+  const auto is_reported = [](const std::string& topic, KafkaError error, WallMillis run_ms) {
+    auto troubles = SumUp({Refused("a", error, 5, kNow - run_ms, 0)});
+    ResolveNewTopics(testing::ImageOf({testing::TopicRecord(topic, testing::TestUuid(1))}),
+                     &troubles);
+    return !RefusedNow(troubles).empty();
+  };
+  constexpr KafkaError kUnknown = KafkaError::kUnknownTopicOrPartition;
+  EXPECT_FALSE(is_reported("orders", kUnknown, 9'999));
+  EXPECT_TRUE(is_reported("orders", kUnknown, 10'000));
+  EXPECT_TRUE(is_reported("refunds", kUnknown, 0));
+  EXPECT_TRUE(is_reported("orders", kHarm, 0));
 }
 
 TEST(ClientTroublesTest, EachClientIsNamedOnceWithWhatToType) {

@@ -184,7 +184,7 @@ int WhyTopic(const WhyOptions& options) {
         AddFindings(SilentLeaders(*clients, image, options.subject), &*findings);
       AddFindings(WhyLogs(*clients, options.subject, &missing), &*findings);
       AddFindings(WhyHangingTransactions(*clients, image, options.subject, &missing), &*findings);
-      AddFindings(RejectedOn(*clients, topic, &missing), &*findings);
+      AddFindings(RejectedOn(*clients, image, topic, &missing), &*findings);
       AddFindings(WhyReaders(*clients, options.subject, &missing), &*findings);
     } else {
       missing.push_back("its groups: " + std::string(clients.status().message()));

@@ -170,3 +170,14 @@ def test_why_topic_reports_rejected_writes_and_crlf_is_optional(fixture):
                  "-X", "max.poll.interval.ms=30000").splitlines()
     check([json.loads(one)["value"] for one in records] == ["a", "b\r"], records)
     check("MESSAGE_TOO_LARGE" in on(node, "why", "topic", "t", code=FINDINGS), "not reported")
+
+
+def test_a_request_just_before_its_topic_was_known_is_no_problem(fixture):
+    node = fixture.node().start()
+    with wire.Connection(node.address) as connection:
+        connection.call(wire.produce("orders", wire.record_batch()))
+    eventually(lambda: "client-refused" in findings(node), "a missing topic is not reported")
+    create(node, "orders")
+    on(node, "why")
+    on(node, "why", "topic", "orders")
+    check("UNKNOWN_TOPIC_OR_PARTITION" in on(node, "why", "client", "by-hand"), "it is forgotten")
