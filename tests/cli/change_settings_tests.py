@@ -5,7 +5,7 @@ import re
 
 from why_tests import FAILED, on
 
-from fixture import check, create
+from fixture import check, create, eventually
 from node import quorate
 
 
@@ -42,8 +42,9 @@ def test_brokers_have_defaults_together_and_each_its_own(fixture):
     key = "log.retention.ms"
     on(node, "config", "set", "--broker-defaults", f"{key}=6000000")
     on(node, "config", "set", "--broker", "2", f"{key}=7000000")
-    check(value_of(node, key, "--broker", "1") == ("6000000", "all brokers"), "broker 1")
-    check(value_of(node, key, "--broker", "2") == ("7000000", "this broker"), "broker 2")
+    # Only the broker that took a change has applied it by the time of the response.
+    for broker, value in (("1", ("6000000", "all brokers")), ("2", ("7000000", "this broker"))):
+        eventually(lambda b=broker, v=value: value_of(node, key, "--broker", b) == v, broker)
     check(value_of(other, key, "--entity-type", "brokers", "--entity-default")[0] == "6000000",
           "as Kafka names them")
     out = on(node, "config", "list")
@@ -51,7 +52,7 @@ def test_brokers_have_defaults_together_and_each_its_own(fixture):
     check(re.search(r"^broker 2 +log.retention.ms +7000000$", out, re.M), out)
     on(node, "config", "unset", "--broker-defaults", key)
     on(node, "config", "unset", "--broker", "2", key)
-    check("defaults" in on(node, "config", "list"), "all is taken back")
+    eventually(lambda: "defaults" in on(node, "config", "list"), "all is taken back")
 
 
 def test_wrong_settings_are_explained(fixture):
