@@ -191,18 +191,25 @@ absl::StatusOr<int64_t> ProduceBatch(BrokerChannel& leader, const PartitionName&
 }
 
 absl::StatusOr<std::map<int32_t, absl::StatusOr<int64_t>>> DeleteRecords(
-    BrokerChannel& leader, const std::string& topic, const std::vector<int32_t>& partitions,
-    int64_t before) {
+    BrokerClients& clients, int32_t leader, const std::string& topic,
+    const std::vector<int32_t>& partitions, int64_t before) {
   kafka::DeleteRecordsRequest request;
   for (const int32_t index : partitions)
     kafka::TopicEntry(request.topics, topic).partitions.push_back({index, before});
-  Q_ASSIGN_OR_RETURN(const auto response, leader.Send(request));
+  Q_ASSIGN_OR_RETURN(const auto response, clients.At(leader).Send(request));
   Q_ASSIGN_OR_RETURN(const auto result, OnlyResult(response.topics));
   std::map<int32_t, absl::StatusOr<int64_t>> starts;
+  std::vector<int32_t> stale;
   for (const auto& one : result.partitions) {
     starts[one.partition_index] = one.low_watermark;
     if (one.error_code != 0) starts[one.partition_index] = CheckAnswer(one);
+    if (MayBeStaleMetadata(kafka::ErrorFromCode(one.error_code)))
+      stale.push_back(one.partition_index);
   }
+  if (stale.empty() || !clients.BackOffForMetadata()) return starts;
+  const auto retried = DeleteRecords(clients, leader, topic, stale, before);
+  if (!retried.ok()) return starts;  // The other partitions are trimmed all the same.
+  for (const auto& [index, start] : *retried) starts[index] = start;
   return starts;
 }
 

@@ -55,7 +55,7 @@ absl::StatusOr<int64_t> ProduceBatch(BrokerChannel& leader, const PartitionName&
 
 // Deletes the records before an offset or kLatest. Returns each partition's new log start offset.
 absl::StatusOr<std::map<int32_t, absl::StatusOr<int64_t>>> DeleteRecords(
-    BrokerChannel& leader, const std::string& topic, const std::vector<int32_t>& partitions,
-    int64_t before);
+    BrokerClients& clients, int32_t leader, const std::string& topic,
+    const std::vector<int32_t>& partitions, int64_t before);
 
 }  // namespace quorate

@@ -64,9 +64,11 @@ absl::StatusOr<std::map<int32_t, std::vector<int32_t>>> ByLeader(BrokerClients& 
 }
 
 // Where each partition begins afterwards.
-absl::Status TrimAt(BrokerChannel& leader, const std::vector<int32_t>& partitions, int64_t before,
-                    const TopicOptions& options, std::map<int32_t, int64_t>* starts) {
-  Q_ASSIGN_OR_RETURN(const auto results, DeleteRecords(leader, options.topic, partitions, before));
+absl::Status TrimAt(BrokerClients& clients, int32_t leader, const std::vector<int32_t>& partitions,
+                    int64_t before, const TopicOptions& options,
+                    std::map<int32_t, int64_t>* starts) {
+  Q_ASSIGN_OR_RETURN(const auto results,
+                     DeleteRecords(clients, leader, options.topic, partitions, before));
   absl::Status first;
   for (const auto& [partition, start] : results) {
     const KafkaError error = kafka::ErrorFor(start.status());
@@ -245,7 +247,7 @@ int TrimTopic(const TopicOptions& options) {
   absl::Status trimmed;
   Gaps failed;
   for (const auto& [leader, partitions] : *leaders) {
-    trimmed.Update(TrimAt(clients->At(leader), partitions, *before, options, &starts));
+    trimmed.Update(TrimAt(*clients, leader, partitions, *before, options, &starts));
     for (const int32_t partition : partitions) {
       if (!starts.contains(partition))
         failed.push_back(
