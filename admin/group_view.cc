@@ -8,6 +8,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/strip.h"
+#include "admin/coordinators.h"
 #include "admin/outages.h"
 #include "admin/topics.h"
 #include "base/status_macros.h"
@@ -177,21 +178,20 @@ Partial<GroupList> ListGroups(BrokerClients& clients, const std::vector<std::str
                               const std::vector<std::string>& types) {
   return CollectGaps([&](Gaps* gaps) -> GroupList {
     GroupList list;
-    for (const auto& [id, address] : clients.brokers()) {
-      const auto response = clients.At(id).Send(kafka::ListGroupsRequest{states, types});
-      if (!response.ok()) {
-        list.status.Update(response.status());
-        gaps->push_back(
-            absl::StrFormat("groups of broker %d: %s", id, response.status().message()));
-        continue;
-      }
-      for (const auto& group : response->groups) {
+    const auto reset = [&] { list.groups.clear(); };
+    const auto list_at = [&](int32_t id) -> absl::Status {
+      Q_ASSIGN_OR_RETURN(const auto response,
+                         clients.At(id).Send(kafka::ListGroupsRequest{states, types}));
+      for (const auto& group : response.groups) {
         std::string type = group.group_type;
         if (!type.empty()) type[0] = absl::ascii_toupper(type[0]);
         list.groups.push_back({group.group_id, group.group_state, type, group.protocol_type, id});
       }
-    }
-    AddGaps(OfflineCoordinators(clients, kGroupOffsetsTopic, "groups"), gaps);
+      return absl::OkStatus();
+    };
+    const CoordinatorRound round = ListAtCoordinators(clients, kGroupOffsetsTopic, reset, list_at);
+    for (const auto& [id, status] : round.failures) list.status.Update(status);
+    *gaps = round.Missing(clients, kGroupOffsetsTopic, "groups");
     std::ranges::sort(list.groups, {}, &GroupLine::id);
     return list;
   });

@@ -24,13 +24,8 @@ std::string NoLeaderText(const std::set<int32_t>& replicas) {
 }
 
 Gaps OfflineCoordinators(BrokerChannel& any, std::string_view topic, std::string_view things) {
-  // Listing from a cursor skips a hidden topic. Naming it would be logged as a denied request.
   const std::string name(topic);
-  kafka::DescribeTopicPartitionsRequest request;
-  request.cursor.emplace().topic_name = name;
-  request.response_partition_limit = 1;
-  const auto listed = any.Send(request);
-  if (!listed.ok() || listed->topics.empty() || listed->topics[0].name != name) {
+  if (!IsTopicVisible(any, name)) {
     const Gaps down = DownBrokers(any);
     const bool is_complete =
         down.empty() || kafka::CarriedError(MetadataOfTopic(any, name).status()) ==

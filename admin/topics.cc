@@ -41,6 +41,15 @@ absl::StatusOr<TopicDescription> DescribeTopic(BrokerChannel& broker, const std:
   }
 }
 
+bool IsTopicVisible(BrokerChannel& broker, const std::string& name) {
+  // Listing from a cursor skips a hidden topic. Naming it would be logged as a denied request.
+  kafka::DescribeTopicPartitionsRequest request;
+  request.cursor.emplace().topic_name = name;
+  request.response_partition_limit = 1;
+  const auto listed = broker.Send(request);
+  return listed.ok() && !listed->topics.empty() && listed->topics[0].name == name;
+}
+
 absl::Status ProbeTopic(BrokerChannel& broker, const std::string& topic, bool create) {
   using enum kafka::KafkaError;
   kafka::MetadataRequest request;

@@ -24,6 +24,9 @@ absl::StatusOr<kafka::MetadataResponse> MetadataOfAll(BrokerChannel& broker);
 absl::StatusOr<TopicMetadata> MetadataOfTopic(BrokerChannel& broker, const std::string& name);
 absl::StatusOr<TopicDescription> DescribeTopic(BrokerChannel& broker, const std::string& name);
 
+// Whether the topic exists and the user may describe it. False if the request fails.
+bool IsTopicVisible(BrokerChannel& broker, const std::string& name);
+
 // OK if the topic exists, even without a leader. With `create`, the broker may create it. This lets
 // a producer or consumer fail at once with the broker's reason, and not after its own timeout.
 absl::Status ProbeTopic(BrokerChannel& broker, const std::string& topic, bool create);

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "admin/coordinators.h"
 #include "admin/outages.h"
 #include "base/status_macros.h"
 #include "metadata/internal_topics.h"
@@ -60,23 +61,21 @@ Partial<absl::StatusOr<std::vector<DescribedTransaction>>> ListTransactions(Brok
                                                                             bool all) {
   return CollectGaps([&](Gaps* gaps) -> absl::StatusOr<std::vector<DescribedTransaction>> {
     std::vector<DescribedTransaction> found;
-    for (const auto& [id, address] : clients.brokers()) {
-      const auto listed = TransactionsAt(clients.At(id), all);
-      if (!listed.ok()) {
-        gaps->push_back(
-            absl::StrFormat("transactions of broker %d: %s", id, listed.status().message()));
-        continue;
-      }
+    const auto reset = [&] { found.clear(); };
+    const auto list_at = [&](int32_t id) -> absl::Status {
+      Q_ASSIGN_OR_RETURN(const auto listed, TransactionsAt(clients.At(id), all));
       kafka::DescribeTransactionsRequest request;
-      for (const auto& one : listed->transaction_states)
+      for (const auto& one : listed.transaction_states)
         request.transactional_ids.push_back(one.transactional_id);
-      if (request.transactional_ids.empty()) continue;
+      if (request.transactional_ids.empty()) return absl::OkStatus();
       Q_ASSIGN_OR_RETURN(const auto described, clients.At(id).Send(request));
       for (const DescribedTransaction& one : described.transaction_states) {
         if (one.error_code == 0) found.push_back(one);  // else it has expired meanwhile
       }
-    }
-    AddGaps(OfflineCoordinators(clients, kTransactionTopic, "transactions"), gaps);
+      return absl::OkStatus();
+    };
+    const CoordinatorRound round = ListAtCoordinators(clients, kTransactionTopic, reset, list_at);
+    *gaps = round.Missing(clients, kTransactionTopic, "transactions");
     std::ranges::sort(found, {}, [](const DescribedTransaction& one) {
       return std::pair(one.transaction_start_time_ms, one.transactional_id);
     });
@@ -129,10 +128,16 @@ absl::StatusOr<std::vector<HangingTransaction>> FindHangingTransactions(BrokerCl
   Q_ASSIGN_OR_RETURN(std::vector<HangingTransaction> open, OpenInPartitions(clients, image, topic));
   if (open.empty()) return open;
   std::set<int64_t> known;
-  for (const auto& [id, address] : clients.brokers()) {
+  const auto reset = [&] { known.clear(); };
+  const auto list_at = [&](int32_t id) -> absl::Status {
     Q_ASSIGN_OR_RETURN(const auto listed, TransactionsAt(clients.At(id), /*all=*/false));
     for (const auto& one : listed.transaction_states) known.insert(one.producer_id);
-  }
+    return absl::OkStatus();
+  };
+  const CoordinatorRound round = ListAtCoordinators(clients, kTransactionTopic, reset, list_at);
+  if (!round.failures.empty()) return round.failures.begin()->second;
+  if (!round.is_covered && AreCoordinatorsOnline(image))
+    return absl::UnavailableError("a transaction coordinator is moving: try again");
   // Others have ended while the coordinators were asked.
   Q_ASSIGN_OR_RETURN(const auto still_open, OpenInPartitions(clients, image, topic));
   std::erase_if(open, [&](const HangingTransaction& one) {
