@@ -4,6 +4,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <thread>
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
@@ -38,6 +39,18 @@ constexpr int kConsumerPollMs = 200;
 constexpr int64_t kRecordsPerFlush = 1000;
 constexpr int kLoginProbeMs = 5000;
 
+// librdkafka asks any broker, which may not yet know of a new topic.
+absl::StatusOr<int32_t> AwaitPartitionCount(Consumer& consumer, const std::string& topic,
+                                            int timeout_ms) {
+  constexpr int kRetries = 10;
+  constexpr Micros kBackoff = Millis(100);
+  for (int retries = 0;; ++retries) {
+    absl::StatusOr<int32_t> count = consumer.PartitionCount(topic, timeout_ms);
+    if (!absl::IsNotFound(count.status()) || retries == kRetries) return count;
+    std::this_thread::sleep_for(kBackoff);
+  }
+}
+
 // Subscribes (with --group) or assigns; returns how many partitions `topics` have.
 absl::StatusOr<int32_t> Begin(Consumer& consumer, const ConsumeOptions& options,
                               const std::vector<std::string>& topics, int64_t start) {
@@ -45,7 +58,7 @@ absl::StatusOr<int32_t> Begin(Consumer& consumer, const ConsumeOptions& options,
   std::vector<std::pair<std::string, int32_t>> partitions;
   for (const std::string& topic : topics) {
     Q_ASSIGN_OR_RETURN(const int32_t count,
-                       consumer.PartitionCount(topic, options.client.timeout_ms));
+                       AwaitPartitionCount(consumer, topic, options.client.timeout_ms));
     all += count;
     for (int32_t i = 0; i < count; ++i) {
       if (!options.has_partition || i == options.partition) partitions.emplace_back(topic, i);

@@ -396,6 +396,7 @@ absl::Status Consumer::Subscribe(const std::vector<std::string>& topics) {
 
 absl::Status Consumer::Assign(const std::vector<std::pair<std::string, int32_t>>& partitions,
                               int64_t offset) {
+  starts_at_reset_ = offset == reset_;
   Positions positions;
   given_.emplace();
   for (const auto& partition : partitions) {
@@ -404,6 +405,17 @@ absl::Status Consumer::Assign(const std::vector<std::pair<std::string, int32_t>>
   }
   const ListPtr list = ListOf(positions);
   return FromError(rd_kafka_assign(handle_, list.get()), "assign");
+}
+
+// The leader of a new partition may not know of it yet. librdkafka then repeats the lookup every
+// 100 ms, but for the offset of auto.offset.reset, which must therefore be the wanted one.
+bool Consumer::MayRetryOffsetLookup() {
+  constexpr int kRetries = 10;
+  return message_->err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART && starts_at_reset_ &&
+         message_->rkt != nullptr &&
+         std::string_view(rd_kafka_message_errstr(message_))
+             .starts_with("Failed to query logical offset") &&
+         ++failed_lookups_[{rd_kafka_topic_name(message_->rkt), message_->partition}] <= kRetries;
 }
 
 absl::StatusOr<Consumer::Polled> Consumer::Poll(int timeout_ms) {
@@ -421,7 +433,7 @@ absl::StatusOr<Consumer::Polled> Consumer::Poll(int timeout_ms) {
   }
   if (message_->err != RD_KAFKA_RESP_ERR_NO_ERROR) {
     polled.all_brokers_down = message_->err == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN;
-    if (IsTemporary(message_->err)) return polled;
+    if (IsTemporary(message_->err) || MayRetryOffsetLookup()) return polled;
     // The library looks for a coordinator even if it is given its partitions.
     if (!subscribed_ && message_->err == RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED)
       return polled;

@@ -164,10 +164,13 @@ class Consumer {
   // Gives the partitions without committed offset the one where they begin, and returns those; none
   // if the brokers do not say it in time.
   Positions FixBeginnings(rd_kafka_topic_partition_list_s* list);
+  bool MayRetryOffsetLookup();
   void DropMessage();
   rd_kafka_s* handle_ = nullptr;
   std::shared_ptr<BearerTokenSource> tokens_;  // null without OAUTHBEARER
   bool closed_ = false;
+  bool starts_at_reset_ = true;  // false if Assign named another offset than auto.offset.reset
+  std::map<std::pair<std::string, int32_t>, int> failed_lookups_;  // of offsets, by partition
   bool subscribed_ = false;
   rd_kafka_message_s* message_ = nullptr;
   // Topic and partition, and whether it was read to its end.
