@@ -77,7 +77,6 @@ class Mover {
     if (const absl::Status begun = Begin(); !begun.ok())
       return ReportReassignmentError(what, begun, options_);
     if (options_.dry_run || options_.no_wait) return End(/*is_done=*/false, kExitDone);
-    CatchStopSignals();
     const absl::Status followed = Follow();
     if (absl::IsCancelled(followed)) return End(/*is_done=*/false, kExitInterrupted);
     if (!followed.ok()) return ReportReassignmentError(what, followed, options_);
@@ -139,6 +138,7 @@ class Mover {
     if (is_drain()) NoteWhatStays(image);
     Show(summary, targets);
     if (options_.dry_run) return absl::OkStatus();
+    CatchStopSignals();  // Once anything moves, the command has to say so before it ends.
     if (is_drain()) {
       Q_RETURN_IF_ERROR(calls_.ChangeBroker(options_.broker, BrokerChange::kDrain, false));
     }

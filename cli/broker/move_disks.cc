@@ -129,6 +129,7 @@ class DiskMoves {
   }
 
   absl::Status Ask() {
+    CatchStopSignals();  // Once anything moves, the command has to say so before it ends.
     for (const auto& [broker, wishes] : wishes_) {
       if (wishes.empty()) continue;
       std::map<PartitionName, std::string> paths;
@@ -215,7 +216,6 @@ class DiskMoves {
 
   // False if a person has ended the wait.
   bool Follow() {
-    CatchStopSignals();
     ProgressLine progress;
     while (!Interrupted()) {
       int64_t replicas_left = 0;
