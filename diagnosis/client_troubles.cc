@@ -128,9 +128,10 @@ std::vector<ClientTrouble> SumUp(const std::vector<RememberedEvent>& events) {
 
 void ResolveNewTopics(const MetadataImage& image, std::vector<ClientTrouble>* troubles) {
   for (ClientTrouble& one : *troubles) {
-    one.is_resolved = one.refusal.error() == Code(kafka::KafkaError::kUnknownTopicOrPartition) &&
-                      one.last - one.run_since < kPassesMs &&
-                      image.FindTopicByName(one.refusal.topic()) != nullptr;
+    one.has_topic = one.refusal.error() == Code(kafka::KafkaError::kUnknownTopicOrPartition) &&
+                    WordsFor(one.refusal).weight == RefusalWeight::kHarm &&
+                    image.FindTopicByName(one.refusal.topic()) != nullptr;
+    one.is_resolved = one.has_topic && one.last - one.since < kPassesMs;
   }
 }
 
@@ -149,10 +150,10 @@ WhyFinding FindingOf(const ClientTrouble& trouble) {
     finding.because += absl::StrFormat(", by broker%s %s", trouble.brokers.size() == 1 ? "" : "s",
                                        absl::StrJoin(trouble.brokers, ", "));
   }
-  finding.next =
-      trouble.is_resolved
-          ? "the topic exists now; if the error returns, check the client's partition number"
-          : words.help;
+  finding.next = words.help;
+  if (trouble.has_topic)
+    finding.next =
+        "the topic exists now; if the error continues, check the client's partition number";
   return finding;
 }
 

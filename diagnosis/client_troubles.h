@@ -38,6 +38,7 @@ struct ClientTrouble {
   WallMillis last = 0;
   WallMillis run_since = 0;  // the first of those without a pause that `last` ended
   WallMillis age = 0;        // of the last
+  bool has_topic = false;    // The error is UNKNOWN_TOPIC_OR_PARTITION, but the topic exists.
   bool is_resolved = false;  // Its cause is known to be gone.
 
   // A sum is told every ten seconds, as long as it goes on.
@@ -56,7 +57,7 @@ struct ClientTrouble {
 std::vector<ClientTrouble> SumUp(const std::vector<RememberedEvent>& events);
 
 // Resolves short runs of UNKNOWN_TOPIC_OR_PARTITION for topics that `image` has: a client can reach
-// the leader of a new topic before the metadata does. A long run may mean a wrong partition.
+// the leader of a new topic before the metadata does. Repeats may mean a wrong partition.
 void ResolveNewTopics(const MetadataImage& image, std::vector<ClientTrouble>* troubles);
 
 // "once", "3 times".

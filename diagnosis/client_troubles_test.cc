@@ -90,6 +90,16 @@ TEST(ClientTroublesTest, OnlyAShortRunOfUnknownTopicErrorsIsResolvedByTheTopic) 
   EXPECT_TRUE(is_reported("orders", kHarm, 0));
 }
 
+TEST(ClientTroublesTest, ASlowClientWithAWrongPartitionIsReported) {
+  constexpr KafkaError kUnknown = KafkaError::kUnknownTopicOrPartition;
+  auto troubles =
+      SumUp({Refused("a", kUnknown, 1, kNow - 35'000, 35'000), Refused("a", kUnknown, 1, kNow, 0)});
+  ResolveNewTopics(testing::ImageOf({testing::TopicRecord("orders", testing::TestUuid(1))}),
+                   &troubles);
+  EXPECT_EQ(RefusedNow(troubles).size(), 1u);
+  EXPECT_TRUE(FindingOf(troubles[0]).next.ends_with("partition number"));
+}
+
 TEST(ClientTroublesTest, EachClientIsNamedOnceWithWhatToType) {
   const WhyFindings findings = RefusedNow(SumUp({
       Refused("it's", kHarm, 5, kNow - 9'000, 1'000),
