@@ -47,7 +47,7 @@ def test_a_lost_quorum_is_told(fixture):
     """Where no controller is active nothing a broker last heard is shown as the state of things."""
     node = fixture.node().start()
     other = fixture.node("other", node_id=2, controller=node).start()
-    create(node, "t", "-r", "2")
+    create(other, "t", "-r", "2")  # The broker that took the request knows of the topic.
     code, out, err = on(other, "cluster", "info")
     check(code == 0 and out.count(" up ") == 2, f"before: {code} {out} {err}")
     node.kill()
