@@ -57,9 +57,8 @@ absl::StatusOr<kafka::ListTransactionsResponse> TransactionsAt(BrokerChannel& br
 
 }  // namespace
 
-Partial<absl::StatusOr<std::vector<DescribedTransaction>>> ListTransactions(BrokerClients& clients,
-                                                                            bool all) {
-  return CollectGaps([&](Gaps* gaps) -> absl::StatusOr<std::vector<DescribedTransaction>> {
+Partial<std::vector<DescribedTransaction>> ListTransactions(BrokerClients& clients, bool all) {
+  return CollectGaps([&](Gaps* gaps) -> std::vector<DescribedTransaction> {
     std::vector<DescribedTransaction> found;
     const auto reset = [&] { found.clear(); };
     const auto list_at = [&](int32_t id) -> absl::Status {

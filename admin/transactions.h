@@ -23,8 +23,7 @@ namespace quorate {
 using DescribedTransaction = kafka::DescribeTransactionsResponse::TransactionState;
 
 // The open transactions, or `all` transactional ids; the oldest first.
-Partial<absl::StatusOr<std::vector<DescribedTransaction>>> ListTransactions(BrokerClients& clients,
-                                                                            bool all);
+Partial<std::vector<DescribedTransaction>> ListTransactions(BrokerClients& clients, bool all);
 
 // Asks every broker, because FindCoordinator would create the internal topic. Sets `coordinator`.
 // ERRORS: TRANSACTIONAL_ID_NOT_FOUND.

@@ -89,17 +89,15 @@ void PrintTransactions(const std::vector<DescribedTransaction>& states,
 
 int ListTransactions(const TransactionOptions& options) {
   auto clients = ConnectBrokers(options.client);
-  const auto states = clients.ok()
-                          ? quorate::ListTransactions(*clients, options.all).Take(CommandGaps())
-                          : clients.status();
-  if (!states.ok()) {
-    return ReportUnreached("transactions not listed", states.status(), options.client);
+  if (!clients.ok()) {
+    return ReportUnreached("transactions not listed", clients.status(), options.client);
   }
-  if (states->empty() && CommandGaps()->empty() && !options.client.json()) {
+  const auto states = quorate::ListTransactions(*clients, options.all).Take(CommandGaps());
+  if (states.empty() && CommandGaps()->empty() && !options.client.json()) {
     PrintLine(options.all ? "There are no transactional ids" : "No transaction is open");
     return kExitDone;
   }
-  PrintTransactions(*states, options.client);
+  PrintTransactions(states, options.client);
   return kExitDone;
 }
 
