@@ -89,6 +89,11 @@ bool ClientTrouble::Concerns(const std::string& client) const {
   return id.size() == kMaxNameBytes && client.compare(0, kMaxNameBytes, id) == 0;
 }
 
+bool ClientTrouble::goes_on() const {
+  const bool is_resolved = has_topic && last - since < kPassesMs;
+  return age < kStillMs && !is_resolved;
+}
+
 bool ClientTrouble::harms() const {
   const RefusalWeight weight = WordsFor(refusal).weight;
   return weight == RefusalWeight::kHarm ||
@@ -131,7 +136,6 @@ void ResolveNewTopics(const MetadataImage& image, std::vector<ClientTrouble>* tr
     one.has_topic = one.refusal.error() == Code(kafka::KafkaError::kUnknownTopicOrPartition) &&
                     WordsFor(one.refusal).weight == RefusalWeight::kHarm &&
                     image.FindTopicByName(one.refusal.topic()) != nullptr;
-    one.is_resolved = one.has_topic && one.last - one.since < kPassesMs;
   }
 }
 

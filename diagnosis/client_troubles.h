@@ -39,11 +39,10 @@ struct ClientTrouble {
   WallMillis run_since = 0;  // the first of those without a pause that `last` ended
   WallMillis age = 0;        // of the last
   bool has_topic = false;    // The error is UNKNOWN_TOPIC_OR_PARTITION, but the topic exists.
-  bool is_resolved = false;  // Its cause is known to be gone.
 
   // A sum is told every ten seconds, as long as it goes on.
   static constexpr WallMillis kStillMs = 25'000;
-  bool goes_on() const { return age < kStillMs && !is_resolved; }
+  bool goes_on() const;
   // Its id as people can type it, or its host.
   std::string Client() const;
   // By its id or its host.
