@@ -72,8 +72,8 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
     coordinators_->hanging().OnLeadership(id);
   };
   replicas_ = std::make_unique<ReplicaManager>(replica_env, options_.replicas);
-  log_teller_ = std::make_unique<LogTeller>(
-      LogTeller::Env{env_.loop, channel_.get(), replicas_.get(), Caller()});
+  log_reporter_ = std::make_unique<LogReporter>(
+      LogReporter::Env{env_.loop, channel_.get(), replicas_.get(), Caller()});
   topics_ = std::make_unique<TopicCreator>(env_.loop, channel_.get(), &images_, Caller());
   producer_ids_ = std::make_unique<ProducerIdAllocator>(env_.loop, channel_.get(), Caller());
   sessions_ = std::make_unique<FetchSessionCache>(&env_.loop->clock(), env_.random,
@@ -207,7 +207,7 @@ void Broker::ApplyImage(const ImagePtr& image, const MetadataDelta& delta) {
   // Partitions first: whoever waits for this image may use them at once.
   if (replicas_started_) {
     replicas_->ApplyImage(image, delta);
-    log_teller_->OnImage(*image, delta);
+    log_reporter_->OnImage(*image, delta);
     security_.audit().Changed(*image, delta);  // what came before is the past
   } else {
     MaybeStartReplicas(image);
@@ -234,7 +234,7 @@ bool Broker::MaybeStartReplicas(const ImagePtr& image) {
   replicas_started_ = true;
   const MetadataDelta whole = WholeAsDelta(*image);
   replicas_->ApplyImage(image, whole);
-  log_teller_->OnImage(*image, whole);
+  log_reporter_->OnImage(*image, whole);
   disk_teller_->Look();  // not before: the metadata may cordon a directory
   NoteDirectories();
   return true;

@@ -40,7 +40,7 @@
 #include "broker/coordinators.h"
 #include "broker/handlers/admin_calls.h"
 #include "broker/handlers/handler_registry.h"
-#include "broker/log_teller.h"
+#include "broker/log_reporter.h"
 #include "broker/reading_taker.h"
 #include "broker/replica/fetch/fetch_session.h"
 #include "broker/replica/replica_manager.h"
@@ -174,7 +174,7 @@ class Broker final : public ImagePublisher, private BrokerLifecycle::Observer {
   std::unique_ptr<AdminCalls> admin_;
   std::unique_ptr<IsrChannel> isr_channel_;
   std::unique_ptr<ReplicaManager> replicas_;
-  std::unique_ptr<LogTeller> log_teller_;
+  std::unique_ptr<LogReporter> log_reporter_;
   std::unique_ptr<TopicCreator> topics_;
   std::unique_ptr<ProducerIdAllocator> producer_ids_;
   std::unique_ptr<FetchSessionCache> sessions_;

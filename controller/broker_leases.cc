@@ -126,6 +126,13 @@ bool BrokerLeases::IsAlive(NodeId broker, BrokerEpoch epoch) const {
          (entry.heard || loop_->Now() < entry.believed_until);
 }
 
+bool BrokerLeases::IsResponsive(NodeId broker) const {
+  const auto it = entries_.find(broker);
+  if (it == entries_.end()) return false;
+  const Entry& entry = it->second;
+  return entry.heard && !entry.broken && entry.lease_until - loop_->Now() > lease_ / 2;
+}
+
 void BrokerLeases::RepeatLosses() {
   std::vector<std::tuple<NodeId, BrokerEpoch, Reason>> losses;
   for (const auto& [broker, entry] : entries_) {

@@ -55,6 +55,10 @@ class BrokerLeases {
   // session has broken since the last message.
   bool IsAlive(NodeId broker, BrokerEpoch epoch) const;
 
+  // True if a message of the broker's newest registration has come within half a lease, and no
+  // session has broken since.
+  bool IsResponsive(NodeId broker) const;
+
   // Calls `on_lost` again for each registration that is still lost.
   void RepeatLosses();
 

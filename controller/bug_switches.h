@@ -38,6 +38,10 @@ struct ControllerBugSwitches {
   bool keep_first_rescue = false;
   // R5: a replica stays ineligible when its right disk is back.
   bool distrust_for_good = false;
+  // R6: no candidates are kept, so the replica that registers last after a crash leads.
+  bool elect_last_registered = false;
+  // R6: one candidate's report decides an election.
+  bool elect_first_reporter = false;
   // A log that turns up in another directory while its disk is absent counts as complete.
   bool trust_moved_logs = false;
   // E9: the stored image's index is written before the image itself, and its hash is not compared.

@@ -92,7 +92,8 @@ std::vector<Uuid> ExpectedNotes(const BrokerImage& old, const Uuid& id) {
 // How the replicas of a broker that registers anew stand. `by_directory`: the request tells how
 // each log directory was found, and every node understands it.
 ReplicationControl::Disks DisksOf(const BrokerImage& old, const pb::RegisterBrokerRequest& request,
-                                  bool by_directory, LogIndex now) {
+                                  bool by_directory, const ChangeSet& changes) {
+  const LogIndex now = changes.next_index();
   using Leaving = ReplicationControl::Leaving;
   // The marks of the last orderly stop are there: no note has to prove what they do.
   const bool nothing_lost = old.incarnation.ToBytes() == request.incarnation_id() ||
@@ -112,11 +113,15 @@ ReplicationControl::Disks DisksOf(const BrokerImage& old, const pb::RegisterBrok
     const bool is_old_copy = !nothing_lost && !is_newer && !expected.empty() &&
                              std::ranges::count(expected, noted_by) == 0;
     if (is_old_copy) disks.expected[id] = expected;
+    // The clean shutdown of an earlier process does not show that this is the newest copy.
+    const bool is_clean =
+        state.clean() && (noted_by == old.incarnation || AwaitsRestoredBroker(old) ||
+                          !KnowsCandidates(changes.image()));
     Leaving& leaving = disks.known[id];
-    leaving = nothing_lost    ? Leaving::kFenced
-              : is_old_copy   ? Leaving::kDiskChanged
-              : state.clean() ? Leaving::kFenced
-                              : Leaving::kUnclean;
+    leaving = nothing_lost  ? Leaving::kFenced
+              : is_old_copy ? Leaving::kDiskChanged
+              : is_clean    ? Leaving::kFenced
+                            : Leaving::kUnclean;
     disks.unknown = std::max(disks.unknown, leaving);
   }
   if (!HasDirectoriesOf(old, request)) disks.unknown = Leaving::kDiskChanged;
@@ -248,7 +253,7 @@ absl::StatusOr<BrokerEpoch> ClusterControl::Register(const pb::RegisterBrokerReq
                                                 : ", at " + old.listeners.front().host + ":" +
                                                       std::to_string(old.listeners.front().port)));
     }
-    disks = DisksOf(old, request, by_directory, changes->next_index());
+    disks = DisksOf(old, request, by_directory, *changes);
     if (IsRepeated(old, request)) {
       reinstate();
       return old.epoch;

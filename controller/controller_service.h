@@ -18,8 +18,8 @@
 #include "controller/quota_control.h"
 #include "metadata/cause.h"
 #include "proto/quorate/controller.pb.h"
+#include "proto/quorate/log_reports.pb.h"
 #include "proto/quorate/markers.pb.h"
-#include "proto/quorate/rescue.pb.h"
 
 namespace quorate {
 

@@ -150,7 +150,7 @@ ControllerService::Outcome ControllerService::ElectLeaders(const pb::ElectLeader
                                                            ChangeSet* changes,
                                                            pb::ElectLeadersResponse* response) {
   c_.replication_.ElectAsAsked(request, changes, response);
-  if (request.unclean()) c_.rescue_.AllowUnclean(*response, changes->image());
+  if (request.unclean()) c_.log_election_.AllowUnclean(*response, changes->image());
   return Purpose{
       "ElectLeaders",
       absl::StrFormat("asked for %s: %s",
@@ -197,8 +197,9 @@ ControllerService::Outcome ControllerService::UpdateFeatures(
 
 ControllerService::Outcome ControllerService::TellLogs(const pb::TellLogsRequest& request,
                                                        ChangeSet* changes, pb::TellLogsResponse*) {
-  c_.rescue_.OnLogs(request, changes);
-  return Purpose{"rescue", "no replica was known to be in sync: the most complete one leads"};
+  c_.log_election_.OnLogs(request, changes);
+  return Purpose{"logs-compared",
+                 "no replica was known to be in sync: the most complete one leads"};
 }
 
 ControllerService::Outcome ControllerService::AlterConfigs(const pb::AlterConfigsRequest& request,

@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "controller/election.h"
+#include "controller/level_gate.h"
 #include "controller/marker_debts.h"
 #include "controller/renamed_topic_acls.h"
 #include "controller/report_error.h"
@@ -66,6 +67,38 @@ PartitionState PlacesOf(const Partition& partition) {
   return state;
 }
 
+ReplicaList IntactCandidatesOf(const Partition& partition) {
+  PartitionState state = PlacesOf(partition);
+  state.isr = ListOf(partition.whole());
+  return InOrderOf(state.replicas, IntactCandidates(state));
+}
+
+// The candidate on `broker` has restarted after a crash, or on another disk. Returns false if that
+// changes nothing.
+bool DemoteCandidate(NodeId broker, const ReplicationControl::Disks& disks, Partition* partition) {
+  using Leaving = ReplicationControl::Leaving;
+  PartitionState state = PlacesOf(*partition);
+  PartitionRecovery& recovery = state.recovery;
+  const Leaving leaving = disks.Of(state.DirectoryOf(broker));
+  if (leaving == Leaving::kFenced || !Contains(IntactCandidatesOf(*partition), broker))
+    return false;
+  if (leaving == Leaving::kUnclean) {
+    if (Contains(recovery.unverified, broker)) return false;
+    recovery.unverified.push_back(broker);
+  } else {
+    recovery.unverified = Without(recovery.unverified, broker);
+    recovery.damaged.push_back(broker);
+  }
+  FillReplicas(Without(ListOf(partition->whole()), broker), partition->mutable_whole());
+  if (partition->whole().empty() && recovery.unverified.empty()) {
+    for (const auto& exclusion : disks.ExclusionsFor(broker, state)) {
+      recovery.exclusions.push_back(exclusion);
+    }
+  }
+  *partition->mutable_recovery() = RecoveryToProto(recovery);
+  return true;
+}
+
 pb::MetadataRecord TopicRecordOf(const pb::DeletedTopicRecord& topic) {
   pb::MetadataRecord record;
   record.mutable_topic()->set_name(topic.name());
@@ -94,7 +127,7 @@ size_t BytesToRestore(const pb::DeletedTopicRecord& topic) {
     widest.partition_epoch = PartitionEpoch(partition.partition_epoch() + 1);
     const pb::MetadataRecord record = RecordOf(Uuid::FromBytes(topic.topic_id()),
                                                PartitionIndex(topic.partitions_size()), widest);
-    bytes += cost(record) + 8;  // an ISR and an ELR instead of one ISR: two fields
+    bytes += cost(record) + 8;  // the ISR may be split into several lists
   }
   return bytes;
 }
@@ -264,7 +297,11 @@ absl::Status DeletedTopicsControl::RestoreOne(const pb::DeletedTopicRecord& topi
     for (const NodeId id : old.isr) {
       if (can_lead(id)) change.isr.push_back(id);
     }
+    change.is_confirmed = true;
     PartitionState next = Next(old, change, rules, can_lead);
+    // BytesToRestore has not counted a new one.
+    next.recovery.first_idle_epoch =
+        std::min(next.recovery.first_idle_epoch, old.recovery.first_idle_epoch);
     // Whoever remembers the epochs before the deletion, or those of the newer topic, knows that
     // these are newer.
     next.leader_epoch = last + 1;
@@ -289,9 +326,14 @@ void DeletedTopicsControl::LoseReplica(NodeId broker, const ReplicationControl::
   using Leaving = ReplicationControl::Leaving;
   for (pb::DeletedTopicRecord& topic : DeletedTopics(changes->image())) {
     const Uuid id = Uuid::FromBytes(topic.topic_id());
+    const bool compares_logs = KnowsCandidates(changes->image());
     bool changed = false;
     for (int32_t i = 0; i < topic.partitions_size(); ++i) {
       Partition& partition = *topic.mutable_partitions(i);
+      if (compares_logs && partition.replicas_size() > 1) {
+        changed |= DemoteCandidate(broker, disks, &partition);
+        continue;
+      }
       const bool is_only_copy = partition.replicas_size() == 1 && AwaitedLogs(partition) &&
                                 partition.recovery().exclusions().empty();
       const ReplicaList whole = ListOf(is_only_copy ? partition.replicas() : partition.whole());
@@ -322,7 +364,7 @@ void DeletedTopicsControl::Reinstate(NodeId broker, const ReplicationControl::Di
   for (pb::DeletedTopicRecord& topic : DeletedTopics(changes->image())) {
     bool changed = false;
     for (Partition& partition : *topic.mutable_partitions()) {
-      const bool has_complete_replica = !Without(ListOf(partition.whole()), kNoNode).empty();
+      const bool has_complete_replica = !IntactCandidatesOf(partition).empty();
       if (has_complete_replica || disks.RightDiskOf(broker, PlacesOf(partition)) == nullptr)
         continue;
       // A partition that awaits its logs is still elected by them.
@@ -340,7 +382,7 @@ std::string DeletedTopicsControl::WhyNeeded(const MetadataImage& image, NodeId b
   for (const pb::DeletedTopicRecord& topic : DeletedTopics(image)) {
     for (const Partition& partition : topic.partitions()) {
       const PartitionState places = PlacesOf(partition);
-      const ReplicaList whole = ListOf(partition.whole());
+      const ReplicaList whole = IntactCandidatesOf(partition);
       const auto is_substitute = [&](NodeId id) {
         const BrokerImage* const other = image.FindBroker(id);
         return id != broker && other != nullptr && other->HasDirectoryOf(places);

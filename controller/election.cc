@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "controller/candidates.h"
 #include "metadata/entry_records.h"
 #include "metadata/partition_health.h"
 #include "metadata/partition_recovery.h"
@@ -64,7 +65,8 @@ void Elect(const ElectionRules& rules, const CanLead& can_lead, PartitionState* 
     return;
   }
   if (!rules.unclean || AwaitsLogs(*next)) return;
-  if (rules.compare_logs && std::ranges::count_if(next->replicas, can_lead) > 1) {
+  if (rules.compare_logs && (std::ranges::count_if(next->replicas, can_lead) > 1 ||
+                             std::ranges::any_of(next->recovery.unverified, can_lead))) {
     next->isr.clear();
     next->elr.clear();
     next->last_known_elr.clear();
@@ -164,18 +166,23 @@ PartitionState Placed(PartitionState partition, const PartitionChange& change) {
 PartitionState Next(const PartitionState& old, const PartitionChange& change,
                     const ElectionRules& rules, const CanLead& can_lead) {
   PartitionState next = Placed(old, change);
-  next.isr = Without(InOrderOf(next.replicas, change.isr), change.lost);
+  ReplicaList ineligible = change.lost;
+  ineligible.insert(ineligible.end(), change.restarted.begin(), change.restarted.end());
+  next.isr = Without(InOrderOf(next.replicas, change.isr), ineligible);
   if (change.recovered) next.leader_recovering = false;
   ReplicaList complete = InSyncOrEligible(old);
-  if (!AwaitsLogsSinceRescue(old)) {
-    complete.insert(complete.end(), change.reinstated.begin(), change.reinstated.end());
-  } else if (!change.reinstated.empty()) {
-    // Another replica may have led since the rescued copy was made, so the logs still decide.
-    std::erase_if(next.recovery.exclusions, [](const ReplicaExclusion& one) {
-      return one.reason == ReplicaExclusion::Reason::kWrongDisk;
+  for (const NodeId id : change.reinstated) {
+    if (!AwaitsLogs(old) && !Contains(change.restarted, id)) {
+      complete.push_back(id);
+      continue;
+    }
+    // The logs still decide, but no longer wait for a disk.
+    std::erase_if(next.recovery.exclusions, [&](const ReplicaExclusion& one) {
+      return one.reason == ReplicaExclusion::Reason::kWrongDisk &&
+             (one.broker == id || AwaitsLogs(old));
     });
   }
-  SettleElr(complete, change.lost, rules, &next);
+  SettleElr(complete, ineligible, rules, &next);
   if (change.lost_all) {
     // An unclean election shall find a replica that has records before one whose disk is new.
     ReplicaList others = Without(next.last_known_elr, change.lost);
@@ -196,8 +203,8 @@ PartitionState Next(const PartitionState& old, const PartitionChange& change,
       !Without(old.replicas, next.replicas).empty()) {
     ++next.leader_epoch;
   }
-  if (next.leader != kNoNode && !Contains(Without(complete, change.lost), next.leader) &&
-      (next.leader_recovering || AwaitsLogs(old))) {
+  if (next.leader != kNoNode && next.leader_recovering &&
+      !Contains(Without(complete, ineligible), next.leader)) {
     next.recovery.unclean_epoch = next.leader_epoch;
   }
   if (change.is_in_doubt) next.recovery.unclean_epoch = old.leader_epoch + 1;
@@ -208,6 +215,10 @@ PartitionState Next(const PartitionState& old, const PartitionChange& change,
     for (const NodeId id : Without(old.replicas, diverged)) diverged.push_back(id);
   }
   DropObsoleteExclusions(&next);
+  if (rules.keep_candidates) {
+    const bool has_min_isr = next.isr.size() >= NeededOf(next.replication_factor(), rules);
+    SettleCandidates(old, change, has_min_isr, &next);
+  }
   if (!(next == old)) ++next.partition_epoch;
   return next;
 }

@@ -37,12 +37,14 @@ class MetadataRecord;
 // The topic's configs that matter here.
 struct ElectionRules {
   int32_t min_insync_replicas = 1;
-  bool unclean = false;        // unclean.leader.election.enable
-  bool compare_logs = false;   // an unclean election asks the replicas (rescue_control.h)
-  bool note_diverged = false;  // fills PartitionRecovery::diverged
+  bool unclean = false;          // unclean.leader.election.enable
+  bool compare_logs = false;     // an unclean election asks the replicas (log_election.h)
+  bool note_diverged = false;    // fills PartitionRecovery::diverged
+  bool keep_candidates = false;  // see candidates.h
   // Simulated mistakes (ControllerBugSwitches).
   bool forget_eligible_replicas = false;
   bool end_moves_early = false;
+  bool elect_first_reporter = false;
 };
 
 // True if this replica may lead and be in an ISR: its broker is registered, not fenced, not
@@ -54,7 +56,7 @@ CanLead CanLeadIn(const MetadataImage& image, const PartitionState& partition);
 // The requested change; all other changes follow from it.
 struct PartitionChange {
   ReplicaList isr;            // the new ISR, a subset of replicas
-  ReplicaList lost;           // replicas that may lack committed records: they leave ISR and ELR
+  ReplicaList lost;           // replicas with a faulty disk: they leave ISR and ELR
   bool lost_all = false;      // these lack all records: last known only if no others are
   bool recovered = false;     // the leader says it recovered from an unclean election
   bool prefer_first = false;  // the first replica takes over if it is in the ISR and can lead
@@ -75,8 +77,10 @@ struct PartitionChange {
   std::optional<Target> target = std::nullopt;
   std::vector<ReplicaExclusion> excluded = {};  // these leave the ISR
   ReplicaList reinstated = {};                  // eligible again: their right disks are back
-  // The only complete replica may have lost records: its election counts as unclean.
+  // The next leader is not proven complete, so its followers quarantine what they truncate.
   bool is_in_doubt = false;
+  ReplicaList restarted = {};  // without a clean shutdown: they leave ISR and ELR
+  bool is_confirmed = false;   // the leader has proposed `isr`, or all its members are running
 };
 
 // `partition` with the replicas, directories and exclusions of `change`; nothing else is changed.

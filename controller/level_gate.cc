@@ -45,6 +45,10 @@ bool KnowsQuarantine(const MetadataImage& image) {
   return FeatureLevel(image, kMetadataLevelFeature, 0) >= kQuarantineLevel;
 }
 
+bool KnowsCandidates(const MetadataImage& image) {
+  return FeatureLevel(image, kMetadataLevelFeature, 0) >= kCandidatesLevel;
+}
+
 absl::Status CheckConfigIsKnown(std::string_view name, const MetadataImage& image) {
   if (!IsCleanupPauseKey(name) || KnowsQuarantine(image)) return absl::OkStatus();
   return Unsupported(absl::StrFormat(

@@ -26,6 +26,8 @@ bool KnowsMoves(const MetadataImage& image);
 
 // True if no broker that lacks quarantine can register any more.
 bool KnowsQuarantine(const MetadataImage& image);
+// True if every broker reports its logs after a crash, and confirms an ISR when it has to.
+bool KnowsCandidates(const MetadataImage& image);
 
 // OK if every node knows the config `name`. ERRORS: UNSUPPORTED_VERSION.
 absl::Status CheckConfigIsKnown(std::string_view name, const MetadataImage& image);

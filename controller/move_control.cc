@@ -15,6 +15,7 @@
 #include "metadata/disks.h"
 #include "metadata/drains.h"
 #include "metadata/partition_health.h"
+#include "metadata/partition_recovery.h"
 #include "proto/kafka/status_to_error.h"
 #include "proto/quorate/controller.pb.h"
 
@@ -154,7 +155,8 @@ absl::Status MoveControl::Begin(const TopicPartition& tp, PartitionChange::Targe
   const ReplicaList dropped = Without(old.move.adding, target.replicas);
   const ReplicaList& best = BestOf(old);
   const bool unclean = replication_.RulesFor(image, image.FindTopic(tp.topic_id)->name).unclean;
-  if (!dropped.empty() && AwaitsLogs(old) && !unclean) {
+  const bool drops_candidate = !InOrderOf(dropped, IntactCandidates(old)).empty();
+  if (!dropped.empty() && (drops_candidate ? IsElectedByLogs(old) : AwaitsLogs(old)) && !unclean) {
     return Invalid(
         absl::StrFormat("broker %d would leave, and may have the only complete log: start it, or "
                         "allow an unclean election",

@@ -51,7 +51,10 @@ void PartitionLookup::Update(const MetadataImage& before, const MetadataImage& a
     follow(not_preferred_, [](const PartitionState& state) {
       return state.leader != kNoNode && state.leader != state.replicas.front();
     });
-    follow(with_elr_, [](const PartitionState& state) { return !state.elr.empty(); });
+    follow(with_elr_, [](const PartitionState& state) {
+      return !state.elr.empty() || !state.recovery.unverified.empty() ||
+             !state.recovery.damaged.empty();
+    });
     follow(moving_, [](const PartitionState& state) { return !state.move.empty(); });
   }
 }

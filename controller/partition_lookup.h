@@ -25,7 +25,7 @@ class PartitionLookup {
   const Set& leaderless() const { return leaderless_; }
   // Partitions led by another replica than the first.
   const Set& not_preferred() const { return not_preferred_; }
-  const Set& with_elr() const { return with_elr_; }
+  const Set& with_elr() const { return with_elr_; }  // or other candidates outside the ISR
   const Set& moving() const { return moving_; }
   // Number of replicas that are known to be in a log directory.
   int64_t ReplicasIn(const Uuid& directory) const;

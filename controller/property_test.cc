@@ -135,7 +135,8 @@ class World {
         for (NodeId id : state.replicas) by_broker[id].insert(tp);
         if (state.leader == kNoNode) leaderless.insert(tp);
         if (state.leader != kNoNode && state.leader != state.replicas[0]) not_preferred.insert(tp);
-        if (!state.elr.empty()) with_elr.insert(tp);
+        if (state.elr.size() + state.recovery.unverified.size() + state.recovery.damaged.size() > 0)
+          with_elr.insert(tp);
       }
     }
     const PartitionLookup& lookup = h.controller->partition_lookup();

@@ -41,7 +41,8 @@ QuorumController::QuorumController(ControllerConfig config, EventLoop* loop, Ran
       quorum_(quorum),
       clock_(clock),
       writes_(quorum, [this] { FinishLater(); }),
-      replication_(&config_, &writes_.lookup()),
+      replication_(&config_, &writes_.lookup(),
+                   [this](NodeId broker) { return leases_.IsResponsive(broker); }),
       deleted_topics_(&config_, &replication_, quorum, clock),
       time_(clock, &config_.bugs),
       cluster_(&config_, &replication_),
@@ -49,7 +50,7 @@ QuorumController::QuorumController(ControllerConfig config, EventLoop* loop, Ran
       configs_(&config_, &replication_),
       moves_(&config_, &replication_, &cluster_, &writes_.lookup()),
       upgrade_(&config_),
-      rescue_(&replication_),
+      log_election_(&replication_),
       leases_(
           loop, config_.lease, config_.session_grace,
           [this](NodeId broker, BrokerEpoch epoch, BrokerLeases::Reason reason) {

@@ -29,9 +29,9 @@
 #include "controller/config_control.h"
 #include "controller/controller_config.h"
 #include "controller/deleted_topics_control.h"
+#include "controller/log_election.h"
 #include "controller/move_control.h"
 #include "controller/replication_control.h"
-#include "controller/rescue_control.h"
 #include "controller/time_control.h"
 #include "controller/topic_control.h"
 #include "controller/upgrade_control.h"
@@ -116,7 +116,7 @@ class QuorumController final : public MetadataListener, public CommitFollower {
   ConfigControl configs_;
   MoveControl moves_;
   UpgradeControl upgrade_;
-  RescueControl rescue_;
+  LogElection log_election_;
   BrokerLeases leases_;
 
   MonoTime next_token_check_;

@@ -9,6 +9,7 @@
 #include "controller/report_error.h"
 #include "metadata/config/topic_config.h"
 #include "metadata/partition_health.h"
+#include "metadata/partition_recovery.h"
 #include "proto/kafka/status_to_error.h"
 #include "proto/quorate/controller.pb.h"
 
@@ -78,8 +79,7 @@ absl::StatusOr<const PartitionState*> ProposedNow(
 bool CanAnotherLead(const MetadataImage& image, const PartitionState& state, NodeId broker) {
   const CanLead can_lead = CanLeadIn(image, state);
   const auto may_take_over = [&](NodeId id) { return id != broker && can_lead(id); };
-  return std::ranges::any_of(state.isr, may_take_over) ||
-         std::ranges::any_of(state.elr, may_take_over);
+  return std::ranges::any_of(IntactCandidates(state), may_take_over);
 }
 
 // A corrupt log is given up only if another one takes over. Else it stays eligible for the next
@@ -92,8 +92,7 @@ PartitionChange ChangeForBadLog(const MetadataImage& image, const PartitionState
   } else {
     change.excluded = {
         {broker, ReplicaExclusion::Reason::kUnreadable, image.FindBroker(broker)->incarnation}};
-    if (report.noted_by().size() == 16 &&
-        (Contains(state.isr, broker) || Contains(state.elr, broker))) {
+    if (report.noted_by().size() == 16 && Contains(IntactCandidates(state), broker)) {
       change.excluded.push_back(
           {broker, ReplicaExclusion::Reason::kWrongDisk, Uuid::FromBytes(report.noted_by())});
     }
@@ -121,6 +120,8 @@ ElectionRules ReplicationControl::RulesFor(const MetadataImage& image,
   // Brokers of earlier versions report no logs.
   rules.compare_logs = KnowsMoves(image) && !config_.bugs.elect_without_logs;
   rules.note_diverged = !KnowsQuarantine(image);
+  rules.keep_candidates = KnowsCandidates(image) && !config_.bugs.elect_last_registered;
+  rules.elect_first_reporter = config_.bugs.elect_first_reporter;
   rules.end_moves_early = config_.bugs.end_moves_early;
   rules.unclean = !unclean.empty() && (unclean[0] == 't' || unclean[0] == 'T');
   cached_ = {topic, image.brokers(), image.configs(), image.entries(), rules};
@@ -128,10 +129,13 @@ ElectionRules ReplicationControl::RulesFor(const MetadataImage& image,
 }
 
 bool ReplicationControl::Update(const TopicPartition& tp, const PartitionState& old,
-                                const PartitionChange& change, ChangeSet* changes) const {
+                                PartitionChange change, ChangeSet* changes) const {
   const MetadataImage& image = changes->image();
   ElectionRules rules = RulesFor(image, image.FindTopic(tp.topic_id)->name);
   rules.unclean |= change.unclean;
+  if (!change.is_confirmed && !change.isr.empty()) {
+    change.is_confirmed = std::ranges::all_of(change.isr, std::cref(is_responsive_));
+  }
   const PartitionState placed = Placed(old, change);
   PartitionState next = Next(old, change, rules, CanLeadIn(image, placed));
   if (next.leader == kNoNode && rules.unclean && !change.place &&
@@ -361,6 +365,7 @@ void ReplicationControl::AlterPartitions(const pb::AlterPartitionRequest& reques
     PartitionChange change{.isr = {}, .lost = {}};
     for (const auto& member : proposal.new_isr()) change.isr.push_back(NodeId(member.broker_id()));
     change.recovered = !proposal.leader_recovering();
+    change.is_confirmed = true;
     if (has_bad_log) change = ChangeForBadLog(changes->image(), old, caller, proposal);
     if (proposal.disk_full()) change = {.isr = Without(old.isr, caller), .lost = {}};
     if (!proposal.directory().empty())

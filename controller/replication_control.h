@@ -7,9 +7,11 @@
 // Thread-compatible: owned by the controller loop.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -32,9 +34,14 @@ class ElectLeadersResponse;
 
 class ReplicationControl {
  public:
+  // True if the controller has just heard from the broker.
+  using IsResponsive = std::function<bool(NodeId)>;
+
   // `lookup` belongs to the speculative image, from which every ChangeSet starts.
-  ReplicationControl(const ControllerConfig* config, const PartitionLookup* lookup)
-      : config_(*config), lookup_(*lookup) {}
+  ReplicationControl(
+      const ControllerConfig* config, const PartitionLookup* lookup,
+      IsResponsive is_responsive = [](NodeId) { return false; })
+      : config_(*config), lookup_(*lookup), is_responsive_(std::move(is_responsive)) {}
 
   // Why a broker leaves the ISRs.
   enum class Leaving {
@@ -43,8 +50,8 @@ class ReplicationControl {
     kDiskChanged  // came back with other log directories: lacks all records
   };
   // `broker`, which changes.image() shows as not able to lead, gives up its leaderships and its
-  // places in ISRs. With kUnclean it also leaves the ELRs, except if no other replica is in sync or
-  // eligible, as it is then the best one that is left. With kDiskChanged there is no exception.
+  // places in ISRs. With kUnclean or kDiskChanged it also leaves the ELRs, as an unverified or a
+  // damaged candidate.
   void RemoveBroker(NodeId broker, Leaving leaving, ChangeSet* changes) const {
     RemoveBroker(broker, Disks{leaving, {}}, changes);
   }
@@ -108,10 +115,13 @@ class ReplicationControl {
 
   ElectionRules RulesFor(const MetadataImage& image, const std::string& topic) const;
   // Applies `change` to `tp`; true if that added a record.
-  bool Update(const TopicPartition& tp, const PartitionState& old, const PartitionChange& change,
+  bool Update(const TopicPartition& tp, const PartitionState& old, PartitionChange change,
               ChangeSet* changes) const;
 
  private:
+  // False if a replica that may have lost records in a crash stays eligible, because no logs can be
+  // compared with its own.
+  bool MustVerify(const MetadataImage& image, const TopicPartition& tp, NodeId broker) const;
   absl::Status ElectAsAsked(const TopicPartition& tp, bool unclean, ChangeSet* changes) const;
   absl::Status CheckProposal(const MetadataImage& image, NodeId caller,
                              const pb::AlterPartitionRequest_Partition& proposal) const;
@@ -140,6 +150,7 @@ class ReplicationControl {
 
   const ControllerConfig& config_;
   const PartitionLookup& lookup_;
+  const IsResponsive is_responsive_;
   mutable std::optional<CachedRules> cached_;
 };
 

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "controller/replication_control.h"
+#include "metadata/partition_health.h"
 #include "metadata/partition_recovery.h"
 #include "proto/quorate/controller.pb.h"
 
@@ -17,7 +18,7 @@ bool HasOtherCompleteReplica(const MetadataImage& image, const PartitionState& s
     const BrokerImage* const other = image.FindBroker(id);
     return id != broker && (other == nullptr || other->HasDirectoryOf(state));
   };
-  return std::ranges::any_of(state.isr, counts) || std::ranges::any_of(state.elr, counts);
+  return std::ranges::any_of(IntactCandidates(state), counts);
 }
 
 // The broker has read a directory that failed later, and has compared its logs with that.
@@ -48,6 +49,14 @@ const ReplicationControl::Disks::Found* ReplicationControl::Disks::RightDiskOf(
   return std::ranges::count(state.recovery.exclusions, wanted) > 0 ? &disk->second : nullptr;
 }
 
+bool ReplicationControl::MustVerify(const MetadataImage& image, const TopicPartition& tp,
+                                    NodeId broker) const {
+  const PartitionState& state = *image.FindPartition(tp);
+  if (state.replicas.size() == 1) return false;
+  return RulesFor(image, image.FindTopic(tp.topic_id)->name).keep_candidates ||
+         HasOtherCompleteReplica(image, state, broker);
+}
+
 void ReplicationControl::RemoveBroker(NodeId broker, const Disks& disks, ChangeSet* changes) const {
   for (const TopicPartition& tp : lookup_.PartitionsOf(broker)) {
     const PartitionState* found = changes->image().FindPartition(tp);
@@ -56,13 +65,14 @@ void ReplicationControl::RemoveBroker(NodeId broker, const Disks& disks, ChangeS
     if (leaving == Leaving::kFenced && !Contains(found->isr, broker)) continue;
     const PartitionState old = *found;
     PartitionChange change{.isr = Without(old.isr, broker), .lost = {}};
-    if (leaving == Leaving::kDiskChanged ||
-        (leaving == Leaving::kUnclean && HasOtherCompleteReplica(changes->image(), old, broker))) {
+    if (leaving == Leaving::kUnclean && MustVerify(changes->image(), tp, broker)) {
+      change.restarted = {broker};
+    } else if (leaving == Leaving::kDiskChanged) {
       change.lost = {broker};
-      change.lost_all = leaving == Leaving::kDiskChanged;
-      const bool is_only_copy = old.replicas.size() == 1 && AwaitsLogsSinceRescue(old) &&
-                                !HasWrongDisk(broker, old.recovery);
-      if (Contains(old.isr, broker) || Contains(old.elr, broker) || is_only_copy) {
+      change.lost_all = true;
+      const bool is_only_copy =
+          old.replicas.size() == 1 && AwaitsLogs(old) && !HasWrongDisk(broker, old.recovery);
+      if (Contains(IntactCandidates(old), broker) || is_only_copy) {
         change.excluded = disks.ExclusionsFor(broker, old);
       }
     }
@@ -82,8 +92,8 @@ PartitionChange ReplicationControl::ChangeForPlace(
   if (report.begins_anew()) {
     change.lost = {broker};
     change.lost_all = true;
-  } else if (WasAbsentAtStart(reporter, state) && Contains(state.elr, broker) &&
-             !config_.bugs.trust_moved_logs) {
+  } else if (WasAbsentAtStart(reporter, state) && !Contains(state.isr, broker) &&
+             Contains(IntactCandidates(state), broker) && !config_.bugs.trust_moved_logs) {
     // An operator has moved the log off a disk that is gone. Nothing shows that it is complete.
     change.is_in_doubt = !HasOtherCompleteReplica(image, state, broker);
     if (!change.is_in_doubt) change.lost = {broker};
@@ -110,9 +120,15 @@ void ReplicationControl::Reinstate(NodeId broker, const Disks& disks, ChangeSet*
     const PartitionState* const state = changes->image().FindPartition(tp);
     const Disks::Found* const disk = state == nullptr ? nullptr : disks.RightDiskOf(broker, *state);
     if (disk == nullptr) continue;
-    if (!disk->clean && HasOtherCompleteReplica(changes->image(), *state, broker)) continue;
     const PartitionState old = *state;
-    Update(tp, old, {.isr = old.isr, .lost = {}, .reinstated = {broker}}, changes);
+    PartitionChange change{.isr = old.isr, .lost = {}, .reinstated = {broker}};
+    if (Contains(old.recovery.damaged, broker) || Contains(old.recovery.unverified, broker)) {
+      // Even a clean shutdown does not show that the process before it ended cleanly.
+      if (MustVerify(changes->image(), tp, broker)) change.restarted = {broker};
+    } else if (!disk->clean && HasOtherCompleteReplica(changes->image(), old, broker)) {
+      continue;
+    }
+    Update(tp, old, change, changes);
   }
 }
 

@@ -39,12 +39,14 @@ struct Absent {
   std::vector<NodeId> misplaced;
   std::vector<NodeId> unreadable;
   std::vector<NodeId> wrong_disk;
+  std::vector<NodeId> unverified;  // candidates of an election that waits for others
 
   std::string Text() const {
     std::vector<std::string> parts;
     if (!down.empty()) parts.push_back(Ids(down) + " down");
     if (!removed.empty()) parts.push_back(Ids(removed) + " not registered");
     if (!behind.empty()) parts.push_back(Ids(behind) + " behind");
+    if (!unverified.empty()) parts.push_back(Ids(unverified) + " waiting for the election");
     if (!misplaced.empty()) {
       parts.push_back(Ids(misplaced) + " without the log directory that holds it");
     }
@@ -75,6 +77,8 @@ Absent AbsentOf(const PartitionTrouble& trouble, const Troubles& all) {
       absent.unreadable.push_back(id);
     } else if (HasWrongDisk(id, trouble.state.recovery)) {
       absent.wrong_disk.push_back(id);
+    } else if (trouble.health.offline && Contains(trouble.state.recovery.unverified, id)) {
+      absent.unverified.push_back(id);
     } else if (!in_sync) {
       absent.behind.push_back(id);
     }
@@ -82,10 +86,12 @@ Absent AbsentOf(const PartitionTrouble& trouble, const Troubles& all) {
   return absent;
 }
 
-// Who could lead without losing what was acknowledged.
-std::vector<NodeId> SafeLeaders(const PartitionState& state) {
-  std::vector<NodeId> safe(state.isr.begin(), state.isr.end());
-  safe.insert(safe.end(), state.elr.begin(), state.elr.end());
+// The candidates whose return would let an election go on.
+std::vector<NodeId> SafeLeaders(const PartitionState& state, const MetadataImage& image) {
+  std::vector<NodeId> safe;
+  for (const NodeId id : IntactCandidates(state)) {
+    if (!Contains(state.recovery.unverified, id) || !image.IsUnfenced(id)) safe.push_back(id);
+  }
   return safe;
 }
 
@@ -117,17 +123,21 @@ std::string AdviceToReplace(NodeId gone, const PartitionState& state, const Meta
 
 std::string AdviceWithoutLeader(const PartitionTrouble& trouble, const Absent& absent,
                                 const MetadataImage& image) {
-  std::vector<NodeId> safe = SafeLeaders(trouble.state);
+  std::vector<NodeId> safe = SafeLeaders(trouble.state, image);
   std::erase_if(safe, [&trouble](NodeId id) { return Contains(trouble.unreadable, id); });
   // Those that are eligible lead once they can be read.
   std::vector<NodeId> unreadable = absent.unreadable;
-  std::erase_if(unreadable, [&trouble](NodeId id) { return !Contains(trouble.state.elr, id); });
+  std::erase_if(unreadable,
+                [&trouble](NodeId id) { return !Contains(IntactCandidates(trouble.state), id); });
   if (unreadable.empty()) unreadable = absent.unreadable;
   // An unclean election needs a replica that is up and readable.
-  const bool has_candidate = !absent.behind.empty() || !absent.wrong_disk.empty();
+  const bool has_candidate =
+      !absent.behind.empty() || !absent.wrong_disk.empty() || !absent.unverified.empty();
   std::string advice;
   if (!safe.empty()) {
     advice = absl::StrFormat("start broker %s again", Ids(safe));
+  } else if (!absent.unverified.empty()) {
+    advice = "wait until the logs are open";
   } else if (!absent.wrong_disk.empty()) {
     advice = absl::StrFormat("restart broker %s with the disk that it had before",
                              Ids(absent.wrong_disk));
@@ -222,6 +232,12 @@ WhyFinding FindingOf(const std::vector<const PartitionTrouble*>& alike, const Ab
     if (!absent.wrong_disk.empty())
       finding.what += absl::StrFormat("; broker %s is on an old or incomplete copy of its disk",
                                       Ids(absent.wrong_disk));
+  } else if (first.health.offline && !absent.unverified.empty()) {
+    finding.kind = "partition-offline";
+    finding.what = absl::StrFormat(
+        "clients cannot read or write %s: after a crash, too few replicas have reported their logs "
+        "to prove one complete; broker %s",
+        which, absent.Text());
   } else if (first.health.offline) {
     finding.kind = "partition-offline";
     finding.what = absl::StrFormat(

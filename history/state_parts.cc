@@ -59,6 +59,11 @@ Fields FieldsOf(const PartitionState& state) {
   if (!state.directories.empty()) {
     fields.push_back({"directories", "in", DirectoryIdsText(state.directories), /*minor=*/true});
   }
+  if (const auto& kept = state.recovery; !kept.unverified.empty() || !kept.damaged.empty()) {
+    fields.push_back(
+        {"unverified", "unverified", NumbersOf(kept.unverified), kept.unverified.empty()});
+    fields.push_back({"damaged", "damaged", NumbersOf(kept.damaged), kept.damaged.empty()});
+  }
   if (!state.move.empty()) {
     fields.push_back({"adding", "coming", NumbersOf(state.move.adding), state.move.adding.empty()});
     fields.push_back(

@@ -36,12 +36,15 @@ inline constexpr int32_t kHostRangesLevel = 10;
 inline constexpr int32_t kConsumerGroupsLevel = 11;
 // Client quotas and delegation tokens.
 inline constexpr int32_t kQuotasLevel = 12;
+// The candidates of partitions, and static voters that are bound to their disks. Versions below it
+// commit with an unconfirmed ISR, and report no logs after a crash.
+inline constexpr int32_t kCandidatesLevel = 13;
 
 // A log that needs this level, or a later one, does not rise to the next as soon as every node has
 // that: there is a way back first (controller/upgrade_control.h).
 inline constexpr int32_t kFirstLevelWithWayBack = kUsersLevel;
 
 // The level of this version: the last one above. Versions before levels existed have 0.
-constexpr int32_t MetadataLevel() { return kQuotasLevel; }
+constexpr int32_t MetadataLevel() { return kCandidatesLevel; }
 
 }  // namespace quorate

@@ -96,14 +96,22 @@ struct ReplicaExclusion {
   bool operator==(const ReplicaExclusion&) const = default;
 };
 
-// What a partition remembers of failures; partition_recovery.h has the rules. It is no part of the
-// image's hash, so that a version which ignores it accepts a stored image.
+// What a partition remembers of failures; partition_recovery.h has the rules. Its first three
+// fields are no part of the image's hash, so that a version without them accepts a stored image.
 struct PartitionRecovery {
-  LeaderEpoch unclean_epoch{0};  // of the last leader that was elected uncleanly; 0: none was
+  LeaderEpoch unclean_epoch{0};  // of the last leader that was not proven complete; 0: none
   std::vector<ReplicaExclusion> exclusions;
   // Replicas that have not been in sync since that election. Kept only while brokers that cannot
   // quarantine may still register.
   ReplicaList diverged;
+  // The candidates outside the ISR and the ELR, in two disjoint lists. Each held every committed
+  // record. An unverified one may still do so; a damaged one is known to have a faulty disk.
+  ReplicaList unverified;
+  ReplicaList damaged;
+  // The ISR is large enough, but its leader commits nothing until it has proposed an ISR itself.
+  bool is_isr_unconfirmed = false;
+  // Nothing was committed in this leader epoch or since. 0: there is no such epoch.
+  LeaderEpoch first_idle_epoch{0};
   bool operator==(const PartitionRecovery&) const = default;
 };
 

@@ -11,8 +11,20 @@ LeaderEpoch FirstCompleteEpoch(const PartitionState& state) {
   return std::max(state.recovery.unclean_epoch, LeaderEpoch(rescues * kEpochsSkippedByRescue));
 }
 
-bool AwaitsLogsSinceRescue(const PartitionState& state) {
-  return AwaitsLogs(state) && FirstCompleteEpoch(state) > state.recovery.unclean_epoch;
+ReplicaList IntactCandidates(const PartitionState& state) {
+  ReplicaList intact = state.isr;
+  intact.insert(intact.end(), state.elr.begin(), state.elr.end());
+  intact.insert(intact.end(), state.recovery.unverified.begin(), state.recovery.unverified.end());
+  return intact;
+}
+
+bool IsElectedByLogs(const PartitionState& state) {
+  return state.leader == kNoNode && (!state.recovery.unverified.empty() || AwaitsLogs(state));
+}
+
+LeaderEpoch LastCommitEpoch(const PartitionState& state) {
+  const int32_t idle = state.recovery.first_idle_epoch.value();
+  return idle > 0 ? LeaderEpoch(idle - 1) : state.leader_epoch;
 }
 
 bool IsUnreadableOn(const BrokerImage& broker, const PartitionState& state) {
@@ -47,6 +59,10 @@ pb::Recovery RecoveryToProto(const PartitionRecovery& recovery) {
     exclusion->set_incarnation_id(one.incarnation.ToBytes());
   }
   for (const NodeId id : recovery.diverged) out.add_diverged(id.value());
+  for (const NodeId id : recovery.unverified) out.add_unverified(id.value());
+  for (const NodeId id : recovery.damaged) out.add_damaged(id.value());
+  out.set_is_isr_unconfirmed(recovery.is_isr_unconfirmed);
+  out.set_first_idle_epoch(recovery.first_idle_epoch.value());
   return out;
 }
 
@@ -63,6 +79,10 @@ PartitionRecovery RecoveryFromProto(const pb::Recovery& recovery) {
                               Uuid::FromBytes(one.incarnation_id())});
   }
   for (const int32_t id : recovery.diverged()) out.diverged.push_back(NodeId(id));
+  for (const int32_t id : recovery.unverified()) out.unverified.push_back(NodeId(id));
+  for (const int32_t id : recovery.damaged()) out.damaged.push_back(NodeId(id));
+  out.is_isr_unconfirmed = recovery.is_isr_unconfirmed();
+  out.first_idle_epoch = LeaderEpoch(recovery.first_idle_epoch());
   return out;
 }
 

@@ -12,12 +12,18 @@
 
 namespace quorate {
 
-// The leader has every committed record of this leader epoch and of later ones. An unclean election
-// or a rescue may have lost those of earlier epochs. 0: there was neither.
+// The leader has every committed record of this leader epoch and of later ones. A leader that was
+// not proven complete may have lacked those of earlier epochs. 0: there was none.
 LeaderEpoch FirstCompleteEpoch(const PartitionState& state);
 
-// True from a rescue until the partition has its first leader.
-bool AwaitsLogsSinceRescue(const PartitionState& state);
+// The replicas that held every committed record, and are not known to have lost any.
+ReplicaList IntactCandidates(const PartitionState& state);
+
+// True if the partition has no leader, and its replicas' reports of their logs can give it one.
+bool IsElectedByLogs(const PartitionState& state);
+
+// No record was committed in a later leader epoch.
+LeaderEpoch LastCommitEpoch(const PartitionState& state);
 
 // True if the running process of `broker` has reported that it cannot use its log.
 bool IsUnreadableOn(const BrokerImage& broker, const PartitionState& state);

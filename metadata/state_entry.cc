@@ -90,6 +90,10 @@ std::string StateEntry(const Uuid& topic, PartitionIndex index, const PartitionS
   if (const PartitionMove& move = state.move; !move.empty()) {
     out.Text("move").Replicas(move.adding).Replicas(move.removing).Number(move.bytes_per_second);
   }
+  if (const auto& kept = state.recovery; !kept.unverified.empty() || !kept.damaged.empty()) {
+    out.Text("candidates").Replicas(kept.unverified).Replicas(kept.damaged);
+    out.Number(kept.is_isr_unconfirmed).Number(kept.first_idle_epoch.value());
+  }
   return out.Take();
 }
 

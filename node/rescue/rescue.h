@@ -9,7 +9,7 @@
 // It stays the same metadata log: other nodes find themselves behind and fetch the snapshot.
 // Nothing that the unknown records may have given out is given again: indexes, which are broker
 // epochs, terms, epochs of partitions, and producer ids all leap. No partition keeps its leader or
-// its in-sync replicas (controller/rescue_control.h). Retention and compaction are paused
+// its in-sync replicas (controller/log_election.h). Retention and compaction are paused
 // (metadata/cleanup_pause.h).
 //
 // All calls BLOCK.

@@ -34,7 +34,8 @@ LeaderState::LeaderState(NodeId self, const TopicPartition& partition, const Par
       replication_factor_(state.replication_factor()),
       high_watermark_(high_watermark),
       partition_epoch_(state.partition_epoch),
-      leader_recovering_(state.leader_recovering) {
+      leader_recovering_(state.leader_recovering),
+      is_isr_unconfirmed_(state.recovery.is_isr_unconfirmed) {
   SetReplicas(state, now);
   isr_.assign(state.isr.begin(), state.isr.end());
 }
@@ -70,6 +71,7 @@ void LeaderState::Update(const PartitionState& state, MonoTime now) {
   }
   partition_epoch_ = state.partition_epoch;
   leader_recovering_ = state.leader_recovering;
+  is_isr_unconfirmed_ = state.recovery.is_isr_unconfirmed;
   isr_.assign(state.isr.begin(), state.isr.end());
   pending_.reset();
 }
@@ -136,6 +138,7 @@ bool LeaderState::AdvanceHighWatermark(Offset own_end, Offset leader_end, int32_
                                        MonoTime now, BrokerLookup brokers) {
   QCHECK_LE(own_end, leader_end);
   if (!HasMinIsr(min_isr) && !bugs_.ignore_min_isr) return false;
+  if (is_isr_unconfirmed_) return false;
   Offset next = own_end;
   for (const Replica& replica : replicas_) {
     if (replica.end >= next) continue;
@@ -153,7 +156,8 @@ std::optional<IsrProposal> LeaderState::MaybePropose(Offset leader_end, MonoTime
                                                      BrokerLookup brokers) {
   if (pending_.has_value()) return std::nullopt;
   IsrProposal proposal;
-  bool changed = leader_recovering_;  // an unclean leader says that it has recovered
+  // An unclean leader says that it has recovered.
+  bool changed = leader_recovering_ || is_isr_unconfirmed_;
   for (const NodeId member : isr_) {
     if (member != self_) {
       const Replica* replica = Find(member);
@@ -201,6 +205,7 @@ ProposalFate LeaderState::OnOutcome(const IsrProposal& proposal, const IsrOutcom
   }
   partition_epoch_ = outcome.partition_epoch;
   leader_recovering_ = outcome.leader_recovering;
+  is_isr_unconfirmed_ = false;
   for (const NodeId member : outcome.isr) {
     Replica* replica = Find(member);
     if (replica != nullptr && !InIsr(member)) replica->caught_up = now;

@@ -141,6 +141,7 @@ class LeaderState {
   Offset high_watermark_;
   PartitionEpoch partition_epoch_;
   bool leader_recovering_;
+  bool is_isr_unconfirmed_;  // nothing commits until the controller has accepted a proposal
   std::vector<NodeId> isr_;  // committed
   std::vector<Replica> replicas_;
   std::optional<IsrProposal> pending_;

@@ -15,7 +15,7 @@
 
 namespace quorate {
 
-// True if `log` has a record at `offset` that an unclean election or a rescue may have lost.
+// True if `log` has a record at `offset` that a leader which was not proven complete may lack.
 bool MayBeLost(const Log& log, Offset offset, const PartitionState& state);
 
 // For the records from `from` on, which a follower with `high_watermark` is about to truncate.

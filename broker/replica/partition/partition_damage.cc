@@ -6,6 +6,7 @@
 
 #include "broker/replica/log_dirs/quarantine_rules.h"
 #include "broker/replica/partition/partition.h"
+#include "metadata/partition_recovery.h"
 #include "storage/damage.h"
 #include "storage/log_producers.h"
 
@@ -32,9 +33,7 @@ absl::Status Partition::Mend(const ScrubPlace& place, std::string_view batches) 
 
 // --- Given up ---
 
-bool Partition::IsCountedOn() const {
-  return Contains(state_.isr, env_->broker) || Contains(state_.elr, env_->broker);
-}
+bool Partition::IsCountedOn() const { return Contains(IntactCandidates(state_), env_->broker); }
 
 absl::Status Partition::unreadable_why() const {
   if (leads()) return damage_.KnownFrom(log()->log_start_offset());
@@ -92,7 +91,7 @@ bool Partition::MaybeSaveOpenTransactions() {
     return false;
   const Offset first = log()->producers().LastStableOffset(log()->end_offset());
   if (first >= log()->end_offset()) return false;
-  // A rescue elects a complete log, but may have forgotten a marker that was owed to it.
+  // A leader that is not proven complete may lack a marker.
   const Offset readable = std::max(first, log()->log_start_offset());
   if (!state_.leader_recovering && !MayBeLost(*log(), readable, state_)) return false;
   role_ = Role::kOpening;
@@ -105,7 +104,8 @@ bool Partition::MaybeSaveOpenTransactions() {
     return true;
   }
   saved_in_epoch_ = state_.leader_epoch;
-  seat_.SaveTail(readable, "an unclean election or a rescue leaves open transactions in doubt",
+  seat_.SaveTail(readable,
+                 "the leader is not proven complete, so its open transactions are in doubt",
                  [resume = std::move(resume)](const absl::Status& status) mutable {
                    if (!status.ok()) LOG(ERROR) << status.message();  // They are still in the log.
                    resume();

@@ -1,4 +1,4 @@
-#include "controller/rescue_control.h"
+#include "controller/log_election.h"
 
 #include "controller/level_gate.h"
 #include "controller/testing/controller_harness.h"
@@ -7,7 +7,7 @@
 #include "metadata/partition_health.h"
 #include "metadata/testing/records.h"
 #include "proto/quorate/controller.pb.h"
-#include "proto/quorate/rescue.pb.h"
+#include "proto/quorate/log_reports.pb.h"
 
 namespace quorate {
 namespace {
@@ -18,9 +18,9 @@ using testing::TestUuid;
 constexpr int kLeaderEpoch = 7;
 
 // Partition t/0 on the brokers 1, 2 and 3, whose epochs are their numbers, awaits its logs.
-class RescueControlTest : public ::testing::Test {
+class LogElectionTest : public ::testing::Test {
  protected:
-  RescueControlTest() {
+  LogElectionTest() {
     pb::MetadataRecord record;
     record.ParseFromString(testing::PartitionRecord(TestUuid(1), 0, {1, 2, 3}));
     record.mutable_partition()->clear_isr();
@@ -47,7 +47,7 @@ class RescueControlTest : public ::testing::Test {
     log->set_leader_epoch(leader_epoch);
     log->set_last_epoch(last_epoch);
     log->set_end_offset(end);
-    rescue.OnLogs(request, &changes);
+    election.OnLogs(request, &changes);
   }
   void AllowUnclean() {
     Add({testing::TopicConfigRecord("t", "unclean.leader.election.enable", "true")});
@@ -58,11 +58,11 @@ class RescueControlTest : public ::testing::Test {
   const ControllerConfig config = testing::ControllerHarness::Config();
   const PartitionLookup lookup{};
   const ReplicationControl replication{&config, &lookup};
-  RescueControl rescue{&replication};
+  LogElection election{&replication};
   ChangeSet changes{MetadataImage(), LogIndex(0)};
 };
 
-TEST_F(RescueControlTest, TheHighestEpochLeadsOnceAllHaveTold) {
+TEST_F(LogElectionTest, TheHighestEpochLeadsOnceAllHaveTold) {
   Tell(1, 4, 900);
   Tell(2, 5, 100);
   EXPECT_TRUE(AwaitsLogs(State()));
@@ -72,12 +72,12 @@ TEST_F(RescueControlTest, TheHighestEpochLeadsOnceAllHaveTold) {
   EXPECT_FALSE(State().leader_recovering);
 }
 
-TEST_F(RescueControlTest, OfEqualLogsThePreferredOneLeads) {
+TEST_F(LogElectionTest, OfEqualLogsThePreferredOneLeads) {
   for (const int broker : {3, 1, 2}) Tell(broker, 5, 100);
   EXPECT_EQ(State().leader, NodeId(1));
 }
 
-TEST_F(RescueControlTest, WhatAnEarlierProcessOrAnEarlierLeaderToldDoesNotCount) {
+TEST_F(LogElectionTest, WhatAnEarlierProcessOrAnEarlierLeaderToldDoesNotCount) {
   Tell(1, 5, 100);
   Add({testing::RegisterRecord(1, changes.next_index().value())});
   Tell(2, 5, 50);
@@ -88,7 +88,7 @@ TEST_F(RescueControlTest, WhatAnEarlierProcessOrAnEarlierLeaderToldDoesNotCount)
   EXPECT_EQ(State().leader, NodeId(3));
 }
 
-TEST_F(RescueControlTest, AReplicaThatCannotReadItsLogCountsAsMissing) {
+TEST_F(LogElectionTest, AReplicaThatCannotReadItsLogCountsAsMissing) {
   Tell(1, -1, -1);
   Tell(2, -1, 0);
   Tell(3, -1, 0);
@@ -98,7 +98,7 @@ TEST_F(RescueControlTest, AReplicaThatCannotReadItsLogCountsAsMissing) {
   EXPECT_EQ(State().leader, NodeId(2));
 }
 
-TEST_F(RescueControlTest, AnOperatorCanAllowOneUncleanElection) {
+TEST_F(LogElectionTest, AnOperatorCanAllowOneUncleanElection) {
   Add({testing::FenceRecord(3, 3, true)});
   pb::ElectLeadersRequest request;
   request.set_unclean(true);
@@ -107,13 +107,13 @@ TEST_F(RescueControlTest, AnOperatorCanAllowOneUncleanElection) {
   pb::ElectLeadersResponse response;
   replication.ElectAsAsked(request, &changes, &response);
   EXPECT_EQ(response.topics(0).partitions(0).error(), 0);
-  rescue.AllowUnclean(response, changes.image());
+  election.AllowUnclean(response, changes.image());
   Tell(1, 5, 100);
   Tell(2, 5, 101);
   EXPECT_EQ(State().leader, NodeId(2));
 }
 
-TEST_F(RescueControlTest, AmongEqualLogsAReplicaThatIsBeingAddedComesLast) {
+TEST_F(LogElectionTest, AmongEqualLogsAReplicaThatIsBeingAddedComesLast) {
   pb::MetadataRecord record;
   record.mutable_partition_change()->set_topic_id(TestUuid(1).ToBytes());
   record.mutable_partition_change()->mutable_move()->add_adding(1);
@@ -122,7 +122,7 @@ TEST_F(RescueControlTest, AmongEqualLogsAReplicaThatIsBeingAddedComesLast) {
   EXPECT_EQ(State().leader, NodeId(2));
 }
 
-TEST_F(RescueControlTest, AMissingReplicaIsWaitedForUntilAPersonGivesItUp) {
+TEST_F(LogElectionTest, AMissingReplicaIsWaitedForUntilAPersonGivesItUp) {
   Add({testing::FenceRecord(3, 3, true)});
   Tell(1, 5, 100);
   Tell(2, 5, 101);
@@ -135,7 +135,7 @@ TEST_F(RescueControlTest, AMissingReplicaIsWaitedForUntilAPersonGivesItUp) {
   EXPECT_TRUE(State().leader_recovering);
 }
 
-TEST_F(RescueControlTest, AnOldBrokerCannotRegisterUntilItsDivergedReplicaIsInSync) {
+TEST_F(LogElectionTest, AnOldBrokerCannotRegisterUntilItsDivergedReplicaIsInSync) {
   const auto admits = [this](int broker, int32_t level) {
     return CheckSavesDiverged(NodeId(broker), level, changes.image()).ok();
   };
@@ -156,7 +156,7 @@ TEST_F(RescueControlTest, AnOldBrokerCannotRegisterUntilItsDivergedReplicaIsInSy
   EXPECT_FALSE(admits(3, kDisksLevel));
 }
 
-TEST_F(RescueControlTest, ALogOnAWrongDiskLeadsOnlyByAnUncleanElection) {
+TEST_F(LogElectionTest, ALogOnAWrongDiskLeadsOnlyByAnUncleanElection) {
   const ReplicaExclusion wrong{NodeId(1), ReplicaExclusion::Reason::kWrongDisk, TestUuid(9)};
   replication.Update(id, State(), {.isr = {}, .lost = {}, .excluded = {wrong}}, &changes);
   for (const int broker : {1, 2, 3}) Tell(broker, 5, 100 - broker);
@@ -166,7 +166,7 @@ TEST_F(RescueControlTest, ALogOnAWrongDiskLeadsOnlyByAnUncleanElection) {
   EXPECT_EQ(State().leader, NodeId(1));
 }
 
-TEST_F(RescueControlTest, AfterARescueTheRightDiskEndsTheWaitButIsNotElectedUnseen) {
+TEST_F(LogElectionTest, AfterARescueTheRightDiskEndsTheWaitButIsNotElectedUnseen) {
   PartitionState rescued = State();
   rescued.leader_epoch = LeaderEpoch(kEpochsSkippedByRescue);
   rescued.recovery.exclusions = {{NodeId(1), ReplicaExclusion::Reason::kWrongDisk, TestUuid(9)}};
