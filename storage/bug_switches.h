@@ -20,6 +20,8 @@ struct StorageBugSwitches {
   bool leave_what_lies_behind = false;
   // G1: recovery treats damage in flushed records as a torn tail.
   bool cut_flushed_damage = false;
+  // G13: checkpoints, batch headers and indexes are believed without a checksum.
+  bool trust_text_checkpoints = false;
   // H1: a failed fsync is tried again, and believed if it succeeds then.
   bool retry_failed_sync = false;
   // J2: a follower does not update its producer state from its leader's batches.

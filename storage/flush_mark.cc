@@ -26,7 +26,8 @@ absl::Status FlushMark::Lower(Offset end) {
   if (!enabled_ || (!is_open() && !file_system_->Exists(path_))) return absl::OkStatus();
   Q_RETURN_IF_ERROR(Open());
   if (file_->point() <= end) return absl::OkStatus();
-  Q_RETURN_IF_ERROR(file_->Write(end));
+  // In both slots: the higher point must not return if one of them is lost.
+  for (int slot = 0; slot < 2; ++slot) Q_RETURN_IF_ERROR(file_->Write(end));
   return Sync();
 }
 

@@ -44,6 +44,8 @@ class FlushMark {
   absl::Status Lower(Offset end);
   // BLOCKS. DURABLE: when OK. REQUIRES: is_open().
   absl::Status Sync() { return file_->file()->Sync(); }
+  // REQUIRES: is_open().
+  File& file() { return *file_->file(); }
 
   using Times = RecoveryPointFile::Times;
   // nullopt: nothing is noted. REQUIRES: is_open().

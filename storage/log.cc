@@ -17,6 +17,7 @@
 #include "storage/log_producers.h"
 #include "storage/recovery_point_file.h"
 #include "storage/segment.h"
+#include "storage/verify/log_verifier.h"
 
 namespace quorate {
 namespace {
@@ -37,7 +38,11 @@ Log::Log(FileSystem* file_system, std::string directory, const LogConfig& config
       epochs_(std::make_unique<LeaderEpochCache>()),
       producers_(std::make_unique<LogProducers>(bounds_, config_)),
       flush_mark_(file_system, PathOf(kFlushMarkName), config.flush_mark),
-      marks_(file_system, PathOf(kCompactionMarksName)) {}
+      marks_(file_system, PathOf(kCompactionMarksName)) {
+  if (config.flush_mark && !config.bugs.trust_text_checkpoints) {
+    verifier_ = std::make_unique<LogVerifier>(file_system, &directory_, &flush_mark_);
+  }
+}
 
 Log::~Log() = default;
 
@@ -105,6 +110,29 @@ absl::Status Log::WriteMetadata() {
   return file->WriteAt(0, {&piece, 1});
 }
 
+std::string Log::IssueManifest() {
+  LogManifest manifest;
+  manifest.topic_id = topic_id_;
+  manifest.note_sequence = verifier_->note().sequence();
+  manifest.gaps_to = marks_.get().gaps_to;
+  manifest.purged_to = marks_.get().purged_to;
+  for (const auto& [base, segment] : segments_) {
+    manifest.segments[base] = {segment->end(), segment->size(), segment->AbortedCrc()};
+  }
+  manifest.epochs = *epochs_;
+  return verifier_->Issue(manifest);
+}
+
+absl::Status Log::MoveStartMarker(Offset start) {
+  if (verifier_ == nullptr || verifier_->start().offset() == start) return absl::OkStatus();
+  // A marker that is lost before it has ever moved is merely absent.
+  const bool needs_sync = verifier_->start().offset().has_value();
+  if (needs_sync && std::ranges::count(directories_to_sync_, directory_) == 0) {
+    directories_to_sync_.push_back(directory_);
+  }
+  return verifier_->start().MoveTo(start);
+}
+
 absl::Status Log::EnsureActive() {
   if (!segments_.empty()) return absl::OkStatus();
   if (!file_system_->IsDirectory(directory_)) {
@@ -118,6 +146,12 @@ absl::Status Log::EnsureActive() {
   IgnoreError(flush_mark_.Open(), "the next flush tries again");
   times_.Clear();  // nothing is there whose header could be wrong
   if (marks_.needs_flush()) Q_RETURN_IF_ERROR(WriteMarks(marks_.get()));
+  if (verifier_ != nullptr) {
+    Q_RETURN_IF_ERROR(MoveStartMarker(bounds_.start));
+    IgnoreError(ReplaceUnsynced(file_system_, PathOf(kManifestName), IssueManifest()),
+                "the first flush writes it");
+    verifier_->Invalidate();
+  }
   return AddSegment(bounds_.end);
 }
 
@@ -183,6 +217,7 @@ absl::StatusOr<bool> Log::IncrementLogStartOffset(Offset offset) {
   }
   bounds_.start = offset;
   epochs_->TruncateFromStart(offset);
+  IgnoreError(MoveStartMarker(offset), "it is moved before a segment is deleted");
   return true;
 }
 
@@ -273,6 +308,7 @@ absl::StatusOr<RemovalJob> Log::DeleteOldSegments(const RetentionPolicy& policy,
     if (snapshot != pending_snapshots_.end() && !ProducerSnapshotIsEmpty(snapshot->second)) break;
     total -= segment.size();
     const Offset segment_base = segment.base();
+    Q_RETURN_IF_ERROR(MoveStartMarker(std::max(end, bounds_.start)));
     Q_RETURN_IF_ERROR(TakeOut(segments_.begin(), &removed));
     if (end <= bounds_.start) continue;
     (why == Removal::kTooOld ? deleted.too_old : deleted.too_much) +=
@@ -302,7 +338,8 @@ bool Log::needs_flush() const {
   if (segments_.empty()) return false;
   if (bounds_.flushed < bounds_.end || !directories_to_sync_.empty() || metadata_pending_ ||
       !pending_snapshots_.empty() || times_.needs_flush() || compaction_to_flush() ||
-      epochs_->version() != epochs_written_) {
+      epochs_->version() != epochs_written_ ||
+      (verifier_ != nullptr && verifier_->IsOutdated(marks_.get()))) {
     return true;
   }
   for (auto it = segments_.rbegin(); it != segments_.rend(); ++it) {
@@ -310,6 +347,23 @@ bool Log::needs_flush() const {
     if (it->second->end() <= bounds_.flushed && it->second->sealed()) break;
   }
   return false;
+}
+
+void Log::AddEpochsAndManifest(FlushJob* job) {
+  const bool has_new_epochs = epochs_->version() != epochs_written_;
+  if (has_new_epochs) {
+    FlushJob::Contents text{PathOf(kEpochCheckpointName), epochs_->Serialize()};
+    if (verifier_ == nullptr) return job->contents_.push_back(std::move(text));
+    job->export_ = std::move(text);  // The manifest is synced in its place.
+    // Otherwise the first batch of a new epoch would outdate the manifest again.
+    if (flush_mark_.is_open()) {
+      IgnoreError(verifier_->note().Write(*epochs_), "the next append writes it");
+    }
+  }
+  if (verifier_ == nullptr) return;
+  if (has_new_epochs || !job->sealed_.empty() || verifier_->IsOutdated(marks_.get())) {
+    job->contents_.push_back({PathOf(kManifestName), IssueManifest()});
+  }
 }
 
 FlushJob Log::PrepareFlush() {
@@ -344,9 +398,7 @@ FlushJob Log::PrepareFlush() {
   }
   if (compaction_to_flush()) job.files_.push_back(marks_.file());
   job.marks_version_ = marks_.version();
-  if (epochs_->version() != epochs_written_) {
-    job.contents_.push_back({PathOf(kEpochCheckpointName), epochs_->Serialize()});
-  }
+  AddEpochsAndManifest(&job);
   job.times_version_ = times_.version().number;
   job.times_checked_ = times_.version().checked;
   if (times_.needs_flush()) {
@@ -372,6 +424,20 @@ static absl::Status Retriable(absl::Status status) {
   return status;
 }
 
+// As FileSystem::WriteFileAtomically, but the caller syncs the directory.
+static absl::Status ReplaceSynced(FileSystem* files, const std::string& path,
+                                  std::string_view bytes) {
+  Q_ASSIGN_OR_RETURN(const std::shared_ptr<File> file,
+                     files->Open(path + ".tmp", OpenMode::kCreateFresh));
+  Q_RETURN_IF_ERROR(file->WriteAt(0, {&bytes, 1}));
+  const absl::Status synced = file->Sync();
+  if (synced.GetPayload(kNoSpacePayload).has_value()) {
+    return absl::ResourceExhaustedError(synced.message());
+  }
+  Q_RETURN_IF_ERROR(synced);
+  return files->Rename(path + ".tmp", path);
+}
+
 absl::Status FlushJob::Run() const {
   Q_RETURN_IF_ERROR(refused_);
   FAILPOINT("storage.before_flush");
@@ -385,8 +451,15 @@ absl::Status FlushJob::Run() const {
     if (i > 0 && directories_[i] == directories_[i - 1]) continue;
     Q_RETURN_IF_ERROR(Retriable(file_system_->SyncDirectory(directories_[i])));
   }
+  if (export_.has_value()) {
+    Q_RETURN_IF_ERROR(Retriable(ReplaceUnsynced(file_system_, export_->path, export_->bytes)));
+  }
   for (const Contents& contents : contents_) {
-    Q_RETURN_IF_ERROR(Retriable(file_system_->WriteFileAtomically(contents.path, contents.bytes)));
+    // They share a directory, which the last one syncs.
+    Q_RETURN_IF_ERROR(
+        Retriable(&contents == &contents_.back()
+                      ? file_system_->WriteFileAtomically(contents.path, contents.bytes)
+                      : ReplaceSynced(file_system_, contents.path, contents.bytes)));
   }
   return absl::OkStatus();
 }
@@ -402,6 +475,7 @@ void Log::CompleteFlush(const FlushJob& job, const absl::Status& status) {
       directories_to_sync_.insert(directories_to_sync_.end(), job.directories_.begin(),
                                   job.directories_.end());
       directories_to_sync_.push_back(directory_);  // A file may have been renamed.
+      if (verifier_ != nullptr) verifier_->Invalidate();
       return;
     }
     IgnoreError(Fail(status), "kept in failure_");

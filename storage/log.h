@@ -51,6 +51,7 @@ class CompactionJob;
 class LeaderEpochCache;
 class LoadJob;
 class LogProducers;
+class LogVerifier;
 class Segment;
 class SwapJob;
 struct DecidedTransaction;
@@ -67,8 +68,8 @@ class Log {
   // BLOCKS: recovery reads at most the segments above the recovery point.
   // DURABLE: when OK, the removed batches cannot come back, and the rest of the log is flushed.
   // ERRORS: kDataLoss (with file and position): there is damage below the recovery point, or the
-  // log ends below it or below the log start; nothing is changed then. kFailedPrecondition: the
-  // directory belongs to another topic id. Else as FileSystem.
+  // log ends below it or below the log start, or a segment is missing; no record is changed then.
+  // kFailedPrecondition: the directory belongs to another topic id. Else as FileSystem.
   static absl::StatusOr<std::unique_ptr<Log>> Open(FileSystem* file_system, std::string directory,
                                                    const LogOpenOptions& options);
   ~Log();
@@ -344,6 +345,10 @@ class Log {
   // good.
   absl::Status FailIfDenied(const absl::Status& status);
   absl::Status WriteMetadata();
+  // REQUIRES: verifier_. See LogVerifier::Issue.
+  std::string IssueManifest();
+  void AddEpochsAndManifest(FlushJob* job);
+  absl::Status MoveStartMarker(Offset start);
   absl::Status EnsureActive();
   absl::Status AddSegment(Offset base);
   absl::Status CutZeros();
@@ -376,11 +381,17 @@ class Log {
   void StageFollowerBatch(const RecordBatchView& batch, Gather* gather, AppendResult* result);
   void StageProducer(const RecordBatchView& batch, Offset base, WallMillis timestamp,
                      uint64_t connection, Gather* gather);
+  absl::Status NoteEpochs(const Gather& gather);
   absl::Status Commit(Gather* gather);
   void NoteDecided(const DecidedTransaction& decided, Segment* segment);
 
   // log_recovery.cc
   absl::Status Load(const LogOpenOptions& options);
+  absl::Status ReadDirectory(Scan* scan);
+  absl::Status FinishEmptying(Scan* scan);
+  absl::Status VerifySegments(Scan* scan);
+  absl::Status RestoreMarks(const Scan& scan);
+  absl::Status RewriteDerivedFiles(const Scan& scan);
   absl::Status ListFiles(Scan* scan);
   absl::Status ReadFlushMark(Scan* scan);
   absl::Status CheckNothingIsGone(const Scan& scan);
@@ -449,6 +460,7 @@ class Log {
   bool metadata_pending_ = false;                    // partition.metadata is not durable yet
   std::optional<TruncationMark> truncation_mark_;    // the file's content; nullopt: no file
   FlushMark flush_mark_;
+  std::unique_ptr<LogVerifier> verifier_;  // null without a flush mark
   LogMarks marks_;
   std::vector<Offset> swapped_now_;  // segments that a swap replaces: they must stay
   uint64_t swaps_ = 0;

@@ -1,4 +1,5 @@
 // Appending: batches are judged and staged in a Gather, then written in one call.
+#include <algorithm>
 #include <array>
 #include <forward_list>
 #include <string>
@@ -16,6 +17,7 @@
 #include "storage/log_files.h"
 #include "storage/log_producers.h"
 #include "storage/segment.h"
+#include "storage/verify/log_verifier.h"
 
 namespace quorate {
 namespace {
@@ -99,6 +101,20 @@ absl::Status Log::ReserveSpace(int64_t bytes) {
   return active().Reserve(bytes, bytes, config_.segment_bytes);
 }
 
+absl::Status Log::NoteEpochs(const Gather& gather) {
+  if (verifier_ == nullptr) return absl::OkStatus();
+  EpochNote& note = verifier_->note();
+  const auto is_noted = [&note](const BatchFacts& batch) {
+    return note.epochs().EpochAt(batch.last_offset).value_or(kNoLeaderEpoch) == batch.epoch;
+  };
+  if (std::ranges::all_of(gather.batches, is_noted)) return absl::OkStatus();
+  LeaderEpochCache epochs = *epochs_;
+  for (const BatchFacts& batch : gather.batches) {
+    if (batch.epoch >= LeaderEpoch(0)) epochs.Assign(batch.epoch, batch.base_offset);
+  }
+  return note.Write(epochs);
+}
+
 absl::Status Log::Commit(Gather* gather) {
   if (gather->empty()) return absl::OkStatus();
   Segment& segment = active();
@@ -106,7 +122,8 @@ absl::Status Log::Commit(Gather* gather) {
                         : BUGGIFY("storage.preallocate_none", 1.0) ? 0
                                                                    : config_.preallocate_bytes;
   absl::Status status = segment.Reserve(gather->bytes, piece, config_.segment_bytes);
-  bool broken = absl::IsDataLoss(status);
+  if (status.ok()) status = NoteEpochs(*gather);
+  bool broken = !status.ok() && !absl::IsResourceExhausted(status);
   FAILPOINT("storage.before_append");
   if (status.ok()) {
     int64_t block = config_.zero_block_bytes;
@@ -385,8 +402,7 @@ absl::StatusOr<AppendResult> Log::AppendAsFollower(const SharedBytes& batches, W
   }
   Q_RETURN_IF_ERROR(Commit(&gather));
   if (start_within != kNoOffset) {
-    bounds_.start = start_within;
-    epochs_->TruncateFromStart(start_within);
+    Q_RETURN_IF_ERROR(IncrementLogStartOffset(start_within).status());
   }
   return result;
 }

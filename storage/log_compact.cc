@@ -8,6 +8,7 @@
 #include "storage/compaction.h"
 #include "storage/log.h"
 #include "storage/log_producers.h"
+#include "storage/verify/log_verifier.h"
 
 namespace quorate {
 
@@ -173,6 +174,7 @@ RemovalJob Log::CompleteSwap(SwapJob* job, const absl::Status& status) {
   QCHECK_EQ(job->segment_->end(), job->end_);
   segments_[job->bases_.front()] = std::move(job->segment_);
   ++swaps_;
+  if (verifier_ != nullptr) verifier_->Invalidate();
   return RemovalJob(file_system_, directory_, files(".deleted"));
 }
 

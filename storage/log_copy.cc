@@ -11,6 +11,7 @@
 #include "base/status_macros.h"
 #include "storage/log_files.h"
 #include "storage/segment.h"
+#include "storage/verify/log_verifier.h"
 
 namespace quorate {
 namespace {
@@ -25,6 +26,7 @@ std::optional<Offset> BaseOf(const std::string& name) {
 }
 
 bool IsLeftover(const std::string& name) {
+  if (IsVerifierFile(name)) return false;
   return name.ends_with(".tmp") || name.ends_with(".deleted") || name.ends_with(".cleaned");
 }
 

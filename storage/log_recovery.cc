@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <iterator>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "absl/strings/numbers.h"
@@ -20,6 +21,7 @@
 #include "storage/read_back.h"
 #include "storage/recovery_point_file.h"
 #include "storage/segment.h"
+#include "storage/verify/log_verifier.h"
 
 namespace quorate {
 namespace {
@@ -31,6 +33,9 @@ constexpr const char* kCompanions[] = {".index", ".timeindex", ".txnindex"};
 struct Log::Scan {
   bool clean = false;
   Offset recovery_point{0};
+  std::set<std::string> names;  // of all files
+  std::optional<LogManifest> manifest;
+  std::optional<Offset> marked_start;
   std::vector<Offset> bases;
   std::map<Offset, std::string> orphans;  // index files without their segment, by its base
   std::optional<TruncationMark> mark;
@@ -63,29 +68,23 @@ absl::Status Log::Load(const LogOpenOptions& options) {
   scan.recovery_point = options.clean_shutdown ? Offset(0) : options.recovery_point;
   scan.from_start = BUGGIFY("storage.recover_from_start", 0.3);
   if (!options.is_absent && file_system_->IsDirectory(directory_)) {
-    Q_RETURN_IF_ERROR(FinishSwap(file_system_, directory_));
-    Q_RETURN_IF_ERROR(marks_.Load(/*durable=*/scan.clean));
-    Q_RETURN_IF_ERROR(ListFiles(&scan));
-    // The checkpointed point may be one of before the truncation; the flush mark was lowered.
-    if (scan.mark) scan.recovery_point = std::min(scan.recovery_point, scan.mark->end);
-    Q_RETURN_IF_ERROR(ReadFlushMark(&scan));
-    Q_RETURN_IF_ERROR(CheckNothingIsGone(scan));
-    if (config_.bugs.cut_flushed_damage) scan.recovery_point = Offset(0);  // scenario G1
-    Q_RETURN_IF_ERROR(CheckMetadata(&scan));
+    Q_RETURN_IF_ERROR(ReadDirectory(&scan));
   }
   if (scan.mark.has_value()) {
     truncation_mark_ = scan.mark;
     const Offset start = scan.mark->start;
     if (start != kNoOffset && (scan.bases.empty() || scan.bases.front() < start)) {
-      // The process died on the way: finish.
-      Q_RETURN_IF_ERROR(LoadSegments(&scan));
-      return TruncateFullyAndStartAt(start);
+      return FinishEmptying(&scan);
     }
-    // The checkpointed start may be one of before; the first segment's name tells.
-    if (start != kNoOffset) bounds_.start = scan.bases.front();
+    // The checkpointed start may be one of before; the marker or the first segment's name tells.
+    if (start != kNoOffset) bounds_.start = scan.marked_start.value_or(scan.bases.front());
   }
   // A clean log is not read back, but an incomplete copy of it shows by its end.
-  const Offset flushed = scan.clean && !scan.mark ? options.recovery_point : scan.recovery_point;
+  if (scan.clean && !scan.mark) scan.recovery_point = options.recovery_point;
+  if (scan.clean && scan.manifest) {
+    scan.recovery_point = std::max(scan.recovery_point, scan.manifest->end());
+  }
+  const Offset flushed = scan.recovery_point;
   if (scan.bases.empty()) {
     if (flushed > bounds_.end) {
       return absl::DataLossError(
@@ -94,6 +93,8 @@ absl::Status Log::Load(const LogOpenOptions& options) {
     return absl::OkStatus();
   }
   Q_RETURN_IF_ERROR(LoadSegments(&scan));
+  Q_RETURN_IF_ERROR(VerifySegments(&scan));
+  Q_RETURN_IF_ERROR(RestoreMarks(scan));
   if (scan.clean) Q_RETURN_IF_ERROR(active().Activate(config_.index_interval_bytes));
   Q_RETURN_IF_ERROR(LoadEpochs(&scan));
   if (!scan.clean) Q_RETURN_IF_ERROR(ReadSegments(&scan));
@@ -101,6 +102,11 @@ absl::Status Log::Load(const LogOpenOptions& options) {
   Q_RETURN_IF_ERROR(CutAfterScan(scan));
   bounds_.end = active().end();
   if (scan.clean && flushed > bounds_.end) return EndsEarly(directory_, bounds_.end, flushed);
+  if (scan.clean && scan.manifest && scan.manifest->end() != bounds_.end) {
+    return DamageError(absl::StrFormat("%s: the log ends at offset %d, but was closed at %d",
+                                       directory_, bounds_.end.value(),
+                                       scan.manifest->end().value()));
+  }
   // Epochs may begin at the end (a leader without records), not behind it.
   epochs_->TruncateFromEnd(bounds_.end + 1);
   epochs_->TruncateFromStart(bounds_.start);
@@ -109,7 +115,9 @@ absl::Status Log::Load(const LogOpenOptions& options) {
   Q_RETURN_IF_ERROR(scan.clean ? LoadProducers(bounds_.end, Offset(INT64_MAX))
                                : LoadProducers(scan.from, scan.from));
   recovery_.segments = static_cast<int64_t>(segments_.size());
+  Q_RETURN_IF_ERROR(RewriteDerivedFiles(scan));
   if (scan.clean) {
+    flush_mark_.Close();
     RecoveryPointCheckpointed(bounds_.truncations);
     return absl::OkStatus();
   }
@@ -121,13 +129,93 @@ absl::Status Log::Load(const LogOpenOptions& options) {
   return absl::OkStatus();
 }
 
+absl::Status Log::ReadDirectory(Scan* scan) {
+  Q_RETURN_IF_ERROR(FinishSwap(file_system_, directory_));
+  Q_RETURN_IF_ERROR(marks_.Load(/*durable=*/scan->clean));
+  Q_RETURN_IF_ERROR(ListFiles(scan));
+  // The checkpointed point may be one of before the truncation; the flush mark was lowered.
+  if (scan->mark) scan->recovery_point = std::min(scan->recovery_point, scan->mark->end);
+  Q_RETURN_IF_ERROR(ReadFlushMark(scan));
+  if (verifier_ != nullptr) {
+    if (scan->names.contains(kFlushMarkName)) Q_RETURN_IF_ERROR(flush_mark_.Open());
+    Q_ASSIGN_OR_RETURN(scan->manifest, verifier_->Load(scan->names));
+    scan->marked_start = verifier_->start().offset();
+  }
+  Q_RETURN_IF_ERROR(CheckNothingIsGone(*scan));
+  if (config_.bugs.cut_flushed_damage) scan->recovery_point = Offset(0);  // scenario G1
+  return CheckMetadata(scan);
+}
+
+// The process died in TruncateFullyAndStartAt, or the mark, which has no checksum, is corrupt.
+absl::Status Log::FinishEmptying(Scan* scan) {
+  const Offset start = scan->mark->start;
+  const bool is_plausible = scan->mark->end == start && scan->recovery_point <= start;
+  if (!is_plausible && !config_.bugs.trust_text_checkpoints) {
+    return DamageError(PathOf(kTruncationMarkName) + " does not match the log");
+  }
+  Q_RETURN_IF_ERROR(LoadSegments(scan));
+  return TruncateFullyAndStartAt(start);
+}
+
+// Reading back from a segment that differs from the manifest finds a gap, or rebuilds its indexes.
+absl::Status Log::VerifySegments(Scan* scan) {
+  if (verifier_ == nullptr) return absl::OkStatus();
+  const Offset start = std::max(bounds_.start, scan->marked_start.value_or(Offset(0)));
+  if (scan->marked_start.has_value() && scan->bases.front() > start) {
+    return DamageError(absl::StrFormat("%s: the segments with offsets %d to %d are missing",
+                                       directory_, start.value(), scan->bases.front().value() - 1));
+  }
+  Q_ASSIGN_OR_RETURN(const std::optional<Offset> differs,
+                     verifier_->CompareSegments(scan->manifest, scan->names, segments_, start,
+                                                scan->clean ? Offset(INT64_MAX) : scan->from));
+  if (!differs.has_value()) return absl::OkStatus();
+  LOG(WARNING) << PathOf(SegmentFileName(*differs, ".log"))
+               << " or its transaction index differs from the manifest; recovering from there";
+  verifier_->Invalidate();
+  scan->clean = false;
+  scan->from = *differs;
+  return ReadFlushMark(scan);
+}
+
+// The marks are older than the manifest's if their file or its newer slot was lost.
+absl::Status Log::RestoreMarks(const Scan& scan) {
+  if (!scan.manifest.has_value()) return absl::OkStatus();
+  const LogManifest& manifest = *scan.manifest;
+  CompactionMarks marks = marks_.get();
+  // Above its end, a log may have taken a lower value from a new leader.
+  if (manifest.purged_to <= manifest.end() || marks.gaps_to < manifest.gaps_to) {
+    marks.purged_to = std::max(marks.purged_to, manifest.purged_to);
+  }
+  marks.gaps_to = std::max(marks.gaps_to, manifest.gaps_to);
+  return marks == marks_.get() ? absl::OkStatus() : SetMarks(std::move(marks));
+}
+
+// Nothing is synced here, because each of these files may as well be absent.
+absl::Status Log::RewriteDerivedFiles(const Scan& scan) {
+  if (verifier_ == nullptr) return absl::OkStatus();
+  absl::Status written;
+  const std::string text = epochs_->Serialize();
+  if (file_system_->ReadFile(PathOf(kEpochCheckpointName)).value_or("") != text) {
+    written = ReplaceUnsynced(file_system_, PathOf(kEpochCheckpointName), text);
+  }
+  if (!scan.manifest.has_value()) {
+    IgnoreError(ReplaceUnsynced(file_system_, PathOf(kManifestName), IssueManifest()),
+                "the next epoch or segment writes it");
+  }
+  const bool is_stored = !scan.manifest || scan.manifest->epochs.entries() == epochs_->entries();
+  epochs_written_ = written.ok() && is_stored ? epochs_->version() : UINT64_MAX;
+  return MoveStartMarker(bounds_.start);
+}
+
 // What was read back may have been in the page cache alone.
 absl::Status Log::FlushRecovered(const Scan& scan) {
   directories_to_sync_.push_back(ParentOf(directory_));
   directories_to_sync_.push_back(directory_);
   // An equal checkpoint was synced before it got its name, and the flush syncs that name.
-  if (file_system_->ReadFile(PathOf(kEpochCheckpointName)).value_or("") == epochs_->Serialize())
+  if (verifier_ == nullptr &&
+      file_system_->ReadFile(PathOf(kEpochCheckpointName)).value_or("") == epochs_->Serialize()) {
     epochs_written_ = epochs_->version();
+  }
   // Made before the flush, which keeps its name.
   IgnoreError(flush_mark_.Open(), "the next flush tries again");
   if (const absl::Status flushed = Flush(); !flushed.ok()) {
@@ -145,6 +233,7 @@ absl::Status Log::FlushRecovered(const Scan& scan) {
 
 absl::Status Log::ListFiles(Scan* scan) {
   Q_ASSIGN_OR_RETURN(std::vector<std::string> names, file_system_->List(directory_));
+  scan->names.insert(names.begin(), names.end());
   std::vector<std::string> leftovers;
   for (const std::string& name : names) {
     if (const auto base = ParseSegmentFileName(name, ".log")) scan->bases.push_back(*base);
@@ -154,6 +243,7 @@ absl::Status Log::ListFiles(Scan* scan) {
       int64_t offset = 0;
       if (absl::SimpleAtoi(text, &offset)) producers_->SetAwayUntil(Offset(offset));
     }
+    if (verifier_ != nullptr && IsVerifierFile(name)) continue;
     if (name.ends_with(".tmp") || name.ends_with(".deleted") || name.ends_with(".cleaned")) {
       leftovers.push_back(name);
     }
@@ -219,6 +309,15 @@ absl::Status Log::CheckMetadata(Scan* scan) {
     Q_ASSIGN_OR_RETURN(std::string text, file_system_->ReadFile(path, 4096));
     found = ParsePartitionMetadata(text);
   }
+  if (scan->manifest && !scan->manifest->topic_id.is_zero()) {
+    const Uuid verified = scan->manifest->topic_id;
+    if (verified == topic_id_ && found != topic_id_) {
+      LOG(WARNING) << path << " is missing or corrupt; restored from the manifest";
+      return WriteMetadata();
+    }
+    if (!found.has_value()) found = verified;
+    if (found != verified) verifier_->Invalidate();  // An operator has given the log a new topic.
+  }
   if (found.has_value()) {
     if (*found == topic_id_) {
       if (scan->clean) return absl::OkStatus();
@@ -270,7 +369,9 @@ absl::Status Log::LoadEpochs(Scan* scan) {
   const Offset first = segments_.begin()->first;
   const std::string path = PathOf(kEpochCheckpointName);
   absl::StatusOr<LeaderEpochCache> cache = LeaderEpochCache();
-  if (file_system_->Exists(path) && !BUGGIFY("storage.epochs_rebuild", 0.2)) {
+  if (scan->manifest.has_value()) {
+    cache = scan->manifest->epochs;
+  } else if (file_system_->Exists(path) && !BUGGIFY("storage.epochs_rebuild", 0.2)) {
     Q_ASSIGN_OR_RETURN(std::string text, file_system_->ReadFile(path));
     cache = LeaderEpochCache::Parse(text);
     if (!cache.ok()) {
@@ -284,7 +385,7 @@ absl::Status Log::LoadEpochs(Scan* scan) {
   epochs_written_ = UINT64_MAX;
   if (until <= first) return absl::OkStatus();  // every batch is read back
   // The file may be newer than the log start's checkpoint, and not reach down to it.
-  Offset begin = std::max(bounds_.start, first);
+  Offset begin = std::max({bounds_.start, first, scan->marked_start.value_or(first)});
   if (begin < marks_.get().gaps_to) {
     const auto batch = segments_.begin()->second->FindBatchAcross(0, 0);
     segments_.begin()->second->CloseIdle();
@@ -292,7 +393,8 @@ absl::Status Log::LoadEpochs(Scan* scan) {
   }
   if (!cache->empty() && cache->entries().front().start_offset <= begin) {
     // With wrong epochs, a leader would make its followers truncate committed records.
-    if (!ContradictsEpochs(segments_, begin, scan->clean ? active().end() : until, *cache)) {
+    if (scan->manifest.has_value() ||
+        !ContradictsEpochs(segments_, begin, scan->clean ? active().end() : until, *cache)) {
       *epochs_ = *std::move(cache);
       if (scan->clean) epochs_written_ = epochs_->version();
       return absl::OkStatus();
@@ -304,6 +406,11 @@ absl::Status Log::LoadEpochs(Scan* scan) {
 
 absl::Status Log::ReadSegments(Scan* scan) {
   ReadBack& read = scan->read.emplace(config_, segments_, marks_.get().gaps_to, epochs_.get());
+  if (scan->manifest.has_value()) {
+    read.ExpectEpochs([this, scan](Offset offset) {
+      return verifier_->EpochFor(*scan->manifest, offset, scan->recovery_point);
+    });
+  }
   Q_RETURN_IF_ERROR(read.Run(scan->from));
   recovery_.segments_scanned = recovery_.indexes_rebuilt = read.segments_read();
   recovery_.bytes_scanned = read.bytes_read();
@@ -337,10 +444,13 @@ absl::Status Log::CutAfterScan(const Scan& scan) {
 
 absl::Status Log::SettleLogStart(const Scan& scan) {
   const Offset end = scan.clean ? active().end() : scan.read->end();
-  bounds_.start = std::max(bounds_.start, segments_.begin()->first);
+  // Unlike the checkpoint, the marker can outlive unflushed records below it.
+  const Offset lowest =
+      std::max(segments_.begin()->first, std::min(scan.marked_start.value_or(Offset(0)), end));
+  bounds_.start = std::max(bounds_.start, lowest);
   if (bounds_.start <= end) return absl::OkStatus();
   if (scan.mark.has_value()) {  // the checkpoint is older than the truncation
-    bounds_.start = segments_.begin()->first;
+    bounds_.start = lowest;
     return absl::OkStatus();
   }
   return absl::DataLossError(absl::StrFormat("%s: the log ends at %d, below its start %d",
@@ -404,13 +514,19 @@ absl::Status Log::ReplayProducers(Offset from, Offset rebuild_from) {
     }
     Q_ASSIGN_OR_RETURN(std::shared_ptr<File> file, segment.OpenFile());
     BatchReader reader(file, position, segment.size(), kReadBackChunk);
+    // A corrupt header could hide a transaction. What was read back is verified already.
+    const bool verifies = verifier_ != nullptr && segment.base() < rebuild_from;
     while (true) {
-      Q_ASSIGN_OR_RETURN(BatchReader::Found found, reader.Next(false));
+      Q_ASSIGN_OR_RETURN(BatchReader::Found found, reader.Next(/*whole=*/verifies));
       if (found == BatchReader::Found::kBad && !topic_id_.is_zero()) {
         // What follows cannot be found, and a producer that is forgotten may write twice.
         return NoBatch(*file, reader);
       }
       if (found != BatchReader::Found::kBatch) break;
+      if (verifies && reader.batch().next_offset() > bounds_.start && !reader.batch().VerifyCrc()) {
+        return DamageError(
+            absl::StrFormat("%s: wrong CRC at byte %d", file->path(), reader.position()));
+      }
       if (!reader.batch().has_producer_id()) continue;
       if (reader.batch().is_control()) Q_RETURN_IF_ERROR(reader.LoadWhole());
       const std::optional<DecidedTransaction> decided = producers_->Update(

@@ -10,6 +10,7 @@
 #include "storage/log_producers.h"
 #include "storage/recovery_point_file.h"
 #include "storage/segment.h"
+#include "storage/verify/log_verifier.h"
 
 namespace quorate {
 
@@ -80,6 +81,7 @@ absl::Status Log::TruncateDurably(Offset end, bool* begun) {
   bounds_.flushed = std::min(bounds_.flushed, bounds_.end);
   epochs_->TruncateFromEnd(bounds_.end);
   times_.OnCut();
+  Q_RETURN_IF_ERROR(MoveStartMarker(bounds_.start));
   return LoadProducers(bounds_.end, Offset(INT64_MAX));
 }
 
@@ -94,6 +96,7 @@ absl::Status Log::TruncateFullyAndStartAt(Offset offset) {
       Q_RETURN_IF_ERROR(WriteTruncationMark(offset, true));
       begun = true;
       FAILPOINT("storage.before_emptying");
+      if (verifier_ != nullptr) Q_RETURN_IF_ERROR(verifier_->Drop());
       Q_RETURN_IF_ERROR(DropFrom(Offset(0)));
       FAILPOINT("storage.after_emptying");
       Q_RETURN_IF_ERROR(marks_.Drop());

@@ -36,7 +36,8 @@ struct LogConfig : LogLayout {
   // Largest batch accepted, whole, in bytes.
   int64_t max_batch_bytes = INT64_C(0x7fffffff);
   // A file beside the segments notes what was flushed (storage/FORMAT.md#recovery-points); without
-  // it LogOpenOptions::recovery_point alone tells damage from a torn tail.
+  // it LogOpenOptions::recovery_point alone tells damage from a torn tail. Such a log is also
+  // verified when it is opened (verify/log_verifier.h).
   bool flush_mark = false;
   // A producer silent for this long is forgotten (ms).
   int64_t producer_id_expiration_ms = INT64_C(24) * 3600 * 1000;
@@ -59,7 +60,7 @@ struct LogOpenOptions {
   // The last stop was clean: everything was flushed, and only the tail is read back.
   bool clean_shutdown = false;
   // Everything below this offset was flushed (recovery-point-offset-checkpoint); 0 if unknown. The
-  // flush mark may be higher. Ignored if clean_shutdown.
+  // flush mark may be higher. After a clean shutdown the log must reach it.
   Offset recovery_point{0};
   // From log-start-offset-checkpoint; 0 if unknown. A log without segments starts (and ends) here.
   Offset log_start_offset{0};
@@ -267,6 +268,7 @@ class FlushJob {
   std::vector<std::shared_ptr<File>> files_;  // synced in order
   std::vector<Contents> contents_;            // small files, written atomically after the syncs
   std::vector<std::string> directories_;      // synced last
+  std::optional<Contents> export_;            // written before contents_, without a sync
   Offset target_{0};
   absl::Status refused_;            // the log had failed already
   bool retry_failed_sync_ = false;  // a simulated mistake

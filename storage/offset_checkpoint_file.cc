@@ -1,11 +1,22 @@
 #include "storage/offset_checkpoint_file.h"
 
 #include "absl/strings/str_format.h"
+#include "base/crc32c.h"
 #include "storage/checkpoint_text.h"
 
 namespace quorate {
+namespace {
 
-absl::StatusOr<OffsetCheckpointFile::Offsets> OffsetCheckpointFile::Read() const {
+// No topic can have this name.
+constexpr std::string_view kChecksumEntry = "#crc32c=";
+
+std::string ChecksumLineFor(std::string_view before) {
+  return absl::StrFormat("%s%08x 00 0", kChecksumEntry, Crc32c(before));
+}
+
+}  // namespace
+
+absl::StatusOr<OffsetCheckpointFile::Offsets> OffsetCheckpointFile::Read(bool verifies) const {
   absl::StatusOr<std::string> text = file_system_->ReadFile(path_);
   if (absl::IsNotFound(text.status())) return Offsets();
   if (!text.ok()) return text.status();
@@ -16,6 +27,12 @@ absl::StatusOr<OffsetCheckpointFile::Offsets> OffsetCheckpointFile::Read() const
   }
   Offsets offsets;
   for (std::string_view line : *lines) {
+    if (line.starts_with(kChecksumEntry)) {
+      // A release that knows no checksum carries the entry over, but writes its partition as "0".
+      if (!verifies || line.ends_with(" 0 0")) continue;
+      if (line == ChecksumLineFor(std::string_view(text->c_str(), line.data()))) continue;
+      return absl::DataLossError(absl::StrFormat("%s: wrong checksum", path_));
+    }
     int64_t offset = 0;
     int64_t partition = 0;
     if (!TakeLastNumber(&line, &offset) || !TakeLastNumber(&line, &partition) || line.empty() ||
@@ -30,11 +47,11 @@ absl::StatusOr<OffsetCheckpointFile::Offsets> OffsetCheckpointFile::Read() const
 }
 
 std::string OffsetCheckpointFile::TextOf(const Offsets& offsets) {
-  std::string text = absl::StrFormat("0\n%d\n", offsets.size());
+  std::string text = absl::StrFormat("0\n%d\n", offsets.size() + 1);
   for (const auto& [key, offset] : offsets) {
     absl::StrAppendFormat(&text, "%s %d %d\n", key.first, key.second.value(), offset.value());
   }
-  return text;
+  return text + ChecksumLineFor(text) + "\n";
 }
 
 absl::Status OffsetCheckpointFile::Write(const Offsets& offsets) const {

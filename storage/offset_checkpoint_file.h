@@ -1,7 +1,7 @@
 // storage/offset_checkpoint_file.h
 //
 // OffsetCheckpointFile: one offset per partition in one small text file per data directory, in
-// Kafka's format (storage/FORMAT.md#offset-checkpoints).
+// Kafka's format (storage/FORMAT.md#offset-checkpoints). The last entry holds a checksum.
 //
 // Thread-compatible; Read and Write BLOCK.
 #pragma once
@@ -30,9 +30,10 @@ class OffsetCheckpointFile {
       : file_system_(file_system), path_(std::move(path)) {}
 
   // The offsets in the file; none if it is missing.
-  // ERRORS: kDataLoss if it is torn or malformed (the owner logs it, and continues as if the file
-  // were missing); else as FileSystem.
-  absl::StatusOr<Offsets> Read() const;
+  // ERRORS: kDataLoss if it is torn, malformed or fails its checksum (the owner logs it, and
+  // continues as if the file were missing); else as FileSystem. `verifies` is false only in
+  // mutants.
+  absl::StatusOr<Offsets> Read(bool verifies = true) const;
 
   // Replaces the file. DURABLE: when OK.
   absl::Status Write(const Offsets& offsets) const;

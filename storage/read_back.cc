@@ -1,5 +1,6 @@
 #include "storage/read_back.h"
 
+#include <algorithm>
 #include <iterator>
 #include <utility>
 
@@ -27,6 +28,10 @@ absl::Status FindEpochs(const Segments& segments, Offset until, LeaderEpochCache
       }
       if (found == BatchReader::Found::kEnd) break;
       const LeaderEpoch epoch = reader.batch().leader_epoch();
+      if (epoch < epochs->latest_epoch().value_or(kNoLeaderEpoch)) {
+        return DamageError(absl::StrFormat("%s: leader epoch %d at byte %d is out of order",
+                                           file->path(), epoch.value(), reader.position()));
+      }
       if (epoch >= LeaderEpoch(0)) epochs->Assign(epoch, reader.batch().base_offset());
     }
     segment->CloseIdle();
@@ -44,8 +49,14 @@ bool ContradictsEpochs(const Segments& segments, Offset begin, Offset end,
     segment.CloseIdle();
     if (!batch.ok() || batch->epoch < LeaderEpoch(0)) return 0;
     return int64_t{batch->epoch.value()} -
-           epochs.EpochAt(batch->last_offset).value_or(batch->epoch).value();
+           epochs.EpochAt(std::max(offset, batch->base_offset)).value_or(batch->epoch).value();
   };
+  for (const EpochStart& entry : epochs.entries()) {
+    if (entry.start_offset <= begin || entry.start_offset >= end) continue;
+    if (difference_at(entry.start_offset - 1) != 0 || difference_at(entry.start_offset) != 0) {
+      return true;
+    }
+  }
   // No CRC covers a batch's epoch. One that is too high in the first batch would hide all later
   // epochs if they were rebuilt, so it is left to the scrub.
   return difference_at(end - 1) != 0 || difference_at(begin) < 0;
@@ -104,6 +115,11 @@ std::string ReadBack::Misfit(const RecordBatchView& batch, const Segment& segmen
   if (batch.leader_epoch() < last_epoch_) {
     return absl::StrFormat("leader epoch %d after %d", batch.leader_epoch().value(),
                            last_epoch_.value());
+  }
+  const auto expected = epoch_for_ ? epoch_for_(batch.last_offset()) : std::nullopt;
+  if (expected.has_value() && batch.leader_epoch() != *expected) {
+    return absl::StrFormat("leader epoch %d where %d was recorded", batch.leader_epoch().value(),
+                           expected->value());
   }
   return {};
 }

@@ -14,10 +14,12 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "absl/status/status.h"
 #include "base/file_system.h"
@@ -44,8 +46,8 @@ absl::Status NoBatch(const File& file, const BatchReader& reader);
 // and a table without them would give wrong answers to followers and voters; else as File.
 absl::Status FindEpochs(const Segments& segments, Offset until, LeaderEpochCache* epochs);
 
-// Whether the first or the last batch of [begin, end) shows that `epochs`, which were read from a
-// checkpoint, are stale or corrupt. A batch that cannot be read shows nothing. BLOCKS.
+// Whether the first or the last batch of an epoch in [begin, end) shows that `epochs`, which were
+// read from a checkpoint, are stale or corrupt. A batch that cannot be read shows nothing. BLOCKS.
 bool ContradictsEpochs(const Segments& segments, Offset begin, Offset end,
                        const LeaderEpochCache& epochs);
 
@@ -56,6 +58,10 @@ class ReadBack {
   ReadBack(const LogConfig& config, const Segments& segments, Offset gaps_to,
            LeaderEpochCache* epochs)
       : config_(config), segments_(segments), gaps_to_(gaps_to), epochs_(epochs) {}
+
+  // A batch is bad unless it has the epoch that `epoch_for` returns for its last offset, if any.
+  using EpochFor = std::function<std::optional<LeaderEpoch>(Offset)>;
+  void ExpectEpochs(EpochFor epoch_for) { epoch_for_ = std::move(epoch_for); }
 
   // Reads from the segment with base `from` to the end, or to the first bad batch, which is not an
   // error. REQUIRES: there is such a segment. BLOCKS. ERRORS: as File.
@@ -90,6 +96,7 @@ class ReadBack {
   const Segments& segments_;
   const Offset gaps_to_;
   LeaderEpochCache* const epochs_;
+  EpochFor epoch_for_;  // may be empty
   Offset end_{0};
   LeaderEpoch last_epoch_ = kNoLeaderEpoch;
   std::optional<Bad> bad_;

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/check.h"
+#include "base/crc32c.h"
 #include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "storage/batch_reader.h"
@@ -91,6 +92,7 @@ void Segment::CloseIdle() const {
   index_.bytes().Reset();
   time_index_.bytes().Reset();
   known_.Forget();
+  if (aborted_.has_value()) aborted_crc_ = AbortedCrc();
   aborted_.reset();
 }
 
@@ -334,6 +336,7 @@ absl::Status Segment::RebuildIndexes() const {
     if (found == BatchReader::Found::kBad) hidden_ = BadAt(reader.position(), reader.bad());
     if (found != BatchReader::Found::kBatch) break;  // lookups behind it report what is bad
     if (reader.batch().last_offset() - base_ > INT32_MAX || reader.batch().last_offset() < base_) {
+      hidden_ = BadAt(reader.position(), "offset does not fit");
       break;
     }
     Index(BatchFacts::Of(reader.batch(), reader.position()), kDefaultIndexInterval);
@@ -475,8 +478,13 @@ absl::StatusOr<std::optional<BatchFacts>> Segment::BatchOf(const TimeIndexEntry&
   Q_ASSIGN_OR_RETURN(std::optional<BatchFacts> batch, FindBatch(entry.offset));
   const bool bears = batch.has_value() && batch->last_offset == entry.offset &&
                      batch->max_timestamp == entry.timestamp;
-  if (!bears) batch.reset();
-  return batch;
+  if (bears || !batch.has_value()) return batch;
+  // An index that is rebuilt from a corrupt timestamp would let retention delete too early.
+  Q_ASSIGN_OR_RETURN(std::shared_ptr<File> file, OpenFile());
+  BatchReader reader(file, batch->position, size_, kBatchHeaderBytes);
+  Q_ASSIGN_OR_RETURN(const BatchReader::Found found, reader.Next(/*whole=*/true));
+  if (found == BatchReader::Found::kBatch && reader.batch().VerifyCrc()) return std::nullopt;
+  return BadAt(batch->position, "wrong CRC");
 }
 
 absl::StatusOr<std::optional<BatchFacts>> Segment::FindIndexedBehind(int64_t position) const {
@@ -513,15 +521,23 @@ absl::StatusOr<TimeIndexEntry> Segment::MaxTimestamp() const {
 absl::StatusOr<std::vector<AbortedTransaction>> Segment::Aborted() const {
   if (!aborted_.has_value()) {
     // Kept only once it is whole: after a failed read nothing may pass for "none aborted".
-    std::vector<AbortedTransaction> aborted;
+    std::string bytes;
     const std::string path = PathOf(".txnindex");
     if (file_system_->Exists(path)) {
-      Q_ASSIGN_OR_RETURN(std::string bytes, file_system_->ReadFile(path));
-      Q_ASSIGN_OR_RETURN(aborted, ParseAborted(bytes));
+      Q_ASSIGN_OR_RETURN(bytes, file_system_->ReadFile(path));
     }
-    aborted_ = std::move(aborted);
+    if (aborted_crc_.has_value() && *aborted_crc_ != Crc32c(bytes)) {
+      return DamageError(path + " is missing or corrupt; a restart rebuilds it");
+    }
+    Q_ASSIGN_OR_RETURN(aborted_, ParseAborted(bytes));
   }
   return *aborted_;
+}
+
+uint32_t Segment::AbortedCrc() const {
+  if (aborted_.has_value()) return Crc32c(SerializeAborted(*aborted_));
+  QCHECK(aborted_crc_.has_value());
+  return *aborted_crc_;
 }
 
 absl::Status Segment::BeginScan() {

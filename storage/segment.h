@@ -140,6 +140,11 @@ class Segment {
   // ERRORS: kDataLoss also if damage hides a part of the batches.
   absl::StatusOr<TimeIndexEntry> MaxTimestamp() const;
   absl::StatusOr<std::vector<AbortedTransaction>> Aborted() const;
+  // The CRC-32C of the transaction index. REQUIRES: the segment was written or scanned by this
+  // process, or ExpectAbortedCrc was called.
+  uint32_t AbortedCrc() const;
+  // From now on Aborted reports a file with another checksum as corrupt.
+  void ExpectAbortedCrc(uint32_t crc) { aborted_crc_ = crc; }
 
   // Damaged batches were replaced: rebuilds the indexes from them.
   absl::Status ReindexMended() const;
@@ -221,6 +226,7 @@ class Segment {
   mutable bool max_timestamp_checked_ = true;  // false: comes from a file, which may be damaged
   mutable absl::Status hidden_;                // the error at which the indexes end
   mutable std::optional<std::vector<AbortedTransaction>> aborted_;
+  mutable std::optional<uint32_t> aborted_crc_;  // while aborted_ is not loaded
 };
 
 }  // namespace quorate

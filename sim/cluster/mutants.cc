@@ -110,6 +110,8 @@ const std::vector<Mutant>& Mutants() {
       {"G11", "keep-clean-mark",
        "--minutes 0.4 --faults clean-restart,machine-crash,crash-in-a-write",
        [](S s) { s->broker_bugs.replicas.keep_clean_mark = true; }},
+      {"G13", "trust-text-checkpoints", "--scenario G13c",
+       [](S s) { s->broker_bugs.replicas.storage.trust_text_checkpoints = true; }},
       {"G21", "ignore-repeated-reads", "--scenario G21",
        [](S s) { s->broker_bugs.replicas.ignore_repeated_reads = true; }},
       {"G21", "never-scrub", "--scenario G21b",

@@ -5,6 +5,7 @@
 
 #include "base/sim/sim_disk.h"
 #include "sim/scenarios/directed.h"
+#include "storage/offset_checkpoint_file.h"
 
 namespace quorate::sim {
 namespace {
@@ -124,6 +125,27 @@ void G13b(Stage& stage) {
   stage.WaitForAllInSync();
 }
 
+// The last leader restarts with a log start offset in its checkpoint that its log never had.
+void G13c(Stage& stage) {
+  stage.RunFor(seconds(2));
+  SimNode& node = *stage.LeaderOf();
+  SimNode& other = stage.node(node.id().value() % 3 + 1);
+  SimNode& last = stage.node(other.id().value() % 3 + 1);
+  for (SimNode* const one : {&last, &other, &node}) StopInOrder(stage, *one);
+  SimDisk::Tree tree = node.disk().Copy(SimNode::kDirectory);
+  std::string text = OffsetCheckpointFile::TextOf({{{"flush", PartitionIndex(0)}, Offset(0)}});
+  text.replace(text.find(" 0\n"), 2, " 8");  // one bit
+  tree.files[std::string("/") + kLogStartCheckpointName] = text;
+  node.disk().Replace(SimNode::kDirectory, tree);
+  for (SimNode* const one : {&node, &other, &last}) one->Start();
+  stage.WaitForAllInSync();
+  for (SimNode* const one : {&node, &other, &last}) {
+    stage.Wait("the log opens", [&] { return stage.At(*one).has_value(); });
+    stage.Expect(stage.At(*one).value_or(PartitionPositions()).log_start_offset == Offset(0),
+                 one->host() + " keeps its first records");
+  }
+}
+
 void TwoDisks(Scenario* scenario) { scenario->two_disks = true; }
 
 }  // namespace
@@ -133,6 +155,7 @@ std::vector<DirectedScenario> HandScenarios() {
       {"C13b", "one controller is behind, one lost its metadata, and those two start first", C13b,
        TwoDisks},
       {"G13b", "a leader restarts with an older copy of its leader epoch checkpoint", G13b},
+      {"G13c", "a bit flips in a leader's log start offset checkpoint", G13c},
       {"G26b", "a disk is away for one start, and comes back with an old copy", G26b, SeveralDisks},
       {"G26c", "a disk is away while its broker has the only replica that is up", G26c,
        SeveralDisks},

@@ -17,6 +17,7 @@
 #include "storage/inspect/segment_walk.h"
 #include "storage/log_files.h"
 #include "storage/records/record_batch_builder.h"
+#include "storage/verify/log_manifest.h"
 
 namespace quorate {
 namespace {
@@ -109,7 +110,11 @@ absl::StatusOr<LogReport> Checker::Run() {
     report_.findings.push_back(
         {kCompactionMarksName, "it is corrupt, so gaps in this log cannot be told from losses"});
   }
-  Q_ASSIGN_OR_RETURN(const auto checkpoint, ReadIfThere(kEpochCheckpointName));
+  Q_ASSIGN_OR_RETURN(auto checkpoint, ReadIfThere(kEpochCheckpointName));
+  Q_ASSIGN_OR_RETURN(const auto stored, ReadIfThere(kManifestName));
+  // Beside a manifest the checkpoint is not synced, so a crash can tear it.
+  const std::optional<LogManifest> manifest = LogManifest::Parse(stored.value_or(""));
+  if (manifest && !log_.is_closed) checkpoint = manifest->epochs.Serialize();
   noted_epochs_ = LeaderEpochCache::Parse(checkpoint.value_or("")).value_or(LeaderEpochCache());
   for (auto it = log_.segments.begin(); it != log_.segments.end() && !is_torn_; ++it) {
     segment_ = report_.end = *it;

@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "storage/inspect/log_check.h"
+#include "storage/verify/log_manifest.h"
 
 namespace quorate {
 namespace {
@@ -88,6 +89,10 @@ absl::Status ApplyCures(FileSystem* files, const std::string& path,
     if (finding.cure == Cure::kReplace) {
       Q_RETURN_IF_ERROR(files->WriteFileAtomically(file, finding.bytes));
     }
+  }
+  // The next start describes the repaired log.
+  if (const std::string manifest = path + "/" + kManifestName; files->Exists(manifest)) {
+    Q_RETURN_IF_ERROR(files->Remove(manifest));
   }
   for (const auto& [name, of_segment] : edits) {
     Q_RETURN_IF_ERROR(EditSegment(files, path, of_segment));

@@ -11,6 +11,7 @@
 #include "storage/log_files.h"
 #include "storage/segment.h"
 #include "storage/slots.h"
+#include "storage/verify/start_marker.h"
 
 namespace quorate {
 namespace {
@@ -78,6 +79,12 @@ void AddLostSegments(StoredLog* log) {
   for (auto it = all.begin(); it != all.end(); ++it) {
     const bool is_deleted = std::next(it) != all.end() && *std::next(it) <= log->start;
     if (!is_deleted && log->WasFlushed(*it)) log->segments.insert(*it);
+  }
+  for (const std::string& name : log->names) {
+    const std::optional<Offset> marked = ParseSegmentFileName(name, kStartMarkerSuffix);
+    if (!marked || log->segments.empty()) continue;
+    const Offset start = std::max(log->start, *marked);
+    if (start < *log->segments.begin()) log->segments.insert(start);
   }
   if (log->segments.empty() && log->flushed > log->start) log->segments.insert(log->start);
 }

@@ -252,6 +252,7 @@ void LogManager::CloseAllNow(std::vector<ToClose> logs, bool clean, BrokerEpoch 
       work->recovery_points[key] = item.log->flushed_end_offset();
       work->high_watermarks[key] = item.high_watermark;
       const Offset start = item.log->checkpointable_log_start();
+      work->log_starts.erase(key);
       if (start > Offset(0)) work->log_starts[key] = start;
     }
     work->logs.clear();

@@ -35,8 +35,8 @@ BrokerEpoch ParseCleanMark(std::string_view text) {
 
 // Sets `failed` if the file cannot be read.
 OffsetCheckpointFile::Offsets ReadCheckpoint(FileSystem* file_system, const std::string& path,
-                                             bool* failed) {
-  auto offsets = OffsetCheckpointFile(file_system, path).Read();
+                                             bool verifies, bool* failed) {
+  auto offsets = OffsetCheckpointFile(file_system, path).Read(verifies);
   if (offsets.ok()) return *std::move(offsets);
   LOG(WARNING) << path << ": ignored: " << offsets.status();
   *failed = true;
@@ -88,11 +88,14 @@ absl::Status LogManager::LoadDirectory(Directory* directory, std::vector<BrokerE
   LoadNames(directory, names);
   const std::string base = directory->path + "/";
   bool failed = false;
-  directory->recovery_points = ReadCheckpoint(fs, base + kRecoveryPointCheckpointName, &failed);
+  const auto read = [&](const char* name) {
+    return ReadCheckpoint(fs, base + name, !bugs_.storage.trust_text_checkpoints, &failed);
+  };
+  directory->recovery_points = read(kRecoveryPointCheckpointName);
   const bool has_recovery_points =
       !failed && std::ranges::count(names, kRecoveryPointCheckpointName) > 0;
-  directory->high_watermarks = ReadCheckpoint(fs, base + kHighWatermarkCheckpointName, &failed);
-  directory->log_starts = ReadCheckpoint(fs, base + kLogStartCheckpointName, &failed);
+  directory->high_watermarks = read(kHighWatermarkCheckpointName);
+  directory->log_starts = read(kLogStartCheckpointName);
   ClaimCleanMark(directory, epochs);
   if (directory->clean && !has_recovery_points) {
     // A clean shutdown writes them, and only they show that a log is missing.

@@ -162,6 +162,7 @@ void LogManager::ChooseCopy(const LogName& name, const Uuid& wanted, Task then) 
   std::vector<Candidate> candidates;
   for (Directory* const directory : all) {
     LogOpenOptions options;
+    options.config.flush_mark = true;
     options.topic_id = name.topic_id;
     options.recovery_point = PositionIn(directory->recovery_points, name);
     options.log_start_offset = PositionIn(directory->log_starts, name);
