@@ -8,6 +8,7 @@
 #include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "proto/kafka/status_to_error.h"
+#include "storage/damage.h"
 #include "storage/records/record_batch_builder.h"
 #include "storage/records/record_iterator.h"
 
@@ -38,15 +39,22 @@ absl::StatusOr<CoordinatorBatch> Decode(const RecordBatchView& batch, Offset fro
   return out;
 }
 
-// Whole batches, of which only what is not below `from` counts.
-absl::StatusOr<std::vector<CoordinatorBatch>> BatchesIn(std::string_view bytes, Offset from) {
+// The batches of `read`, of which only what is not below `from` counts. An error IsDamage if
+// another replica may have better bytes.
+absl::StatusOr<std::vector<CoordinatorBatch>> BatchesIn(const LogReadResult& read, Offset from) {
+  const absl::StatusOr<std::string> stored = read.ToBytes();
+  if (absl::IsDataLoss(stored.status())) return DamageError(std::string(stored.status().message()));
+  Q_RETURN_IF_ERROR(stored.status());
   std::vector<CoordinatorBatch> batches;
-  while (!bytes.empty()) {
-    Q_ASSIGN_OR_RETURN(const RecordBatchView batch, RecordBatchView::Parse(bytes));
-    if (!batch.VerifyCrc()) {
-      return absl::DataLossError(
-          absl::StrFormat("batch at offset %d: the CRC does not fit", batch.base_offset().value()));
+  for (std::string_view bytes = *stored; !bytes.empty();) {
+    const Offset next = batches.empty() ? read.first_offset : batches.back().end;
+    const absl::StatusOr<RecordBatchView> parsed = RecordBatchView::Parse(bytes);
+    // The CRC does not cover the offset.
+    if (!parsed.ok() || !parsed->VerifyCrc() || parsed->base_offset() < next ||
+        parsed->base_offset() >= read.next_offset) {
+      return DamageError(absl::StrFormat("the batch at offset %d is corrupt", next.value()));
     }
+    const RecordBatchView& batch = *parsed;
     bytes.remove_prefix(static_cast<size_t>(batch.size_bytes()));
     Q_ASSIGN_OR_RETURN(batches.emplace_back(), Decode(batch, from));
   }
@@ -139,19 +147,27 @@ void ReplicaTopicLog::Read(PartitionIndex partition, Offset from, Offset upper, 
   const auto it = led_.find(partition);
   if (it == led_.end()) return done(absl::NotFoundError("the partition is not led here"));
   absl::StatusOr<LogReadResult> read = replicas_->Read(it->second, from, upper, max_bytes);
+  if (absl::IsDataLoss(read.status())) replicas_->ReportCorruption(it->second, from, read.status());
   if (!read.ok()) return done(read.status());
   if (read->slices.empty()) {
     // Nothing is left in the range: compaction took it.
     return done(Chunk{{}, upper});
   }
+  const auto epoch_now = [this, partition] { return Find(partition).value_or(Positions()).epoch; };
   pool_->RunThen(
       loop_,
       [read = *std::move(read), from]() -> absl::StatusOr<Chunk> {
-        Q_ASSIGN_OR_RETURN(const std::string bytes, read.ToBytes());
-        Q_ASSIGN_OR_RETURN(std::vector<CoordinatorBatch> batches, BatchesIn(bytes, from));
+        Q_ASSIGN_OR_RETURN(std::vector<CoordinatorBatch> batches, BatchesIn(read, from));
         return Chunk{std::move(batches), read.next_offset};
       },
-      guard_.Wrap(std::move(done)));
+      guard_.Wrap([this, id = it->second, epoch = epoch_now(), epoch_now, from,
+                   done = std::move(done)](absl::StatusOr<Chunk> chunk) mutable {
+        // In another epoch, a truncation may have changed the bytes during the read.
+        if (IsDamage(chunk.status()) && epoch_now() == epoch) {
+          replicas_->ReportCorruption(id, from, chunk.status());
+        }
+        done(std::move(chunk));
+      }));
 }
 
 void ReplicaTopicLog::OnBecomeLeader(const TopicPartition& partition, LeaderEpoch epoch) {

@@ -223,6 +223,8 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   // ERRORS: kNotFound (no such replica or not open), kOutOfRange, kDataLoss.
   absl::StatusOr<LogReadResult> Read(const TopicPartition& partition, Offset from, Offset upper,
                                      int64_t max_bytes) const;
+  // What Read gave from `offset` on is corrupt. A leader resigns if another replica can lead.
+  void ReportCorruption(const TopicPartition& partition, Offset offset, const absl::Status& why);
 
   // From now on `observer` gets the events of the partitions of the topic with this name; for
   // partitions that are led now, calls are posted at once. `observer` has to outlive this object,

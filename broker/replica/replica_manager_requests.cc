@@ -14,6 +14,7 @@
 #include "metadata/kinds.h"
 #include "metadata/partition_recovery.h"
 #include "proto/kafka/status_to_error.h"
+#include "storage/damage.h"
 #include "storage/log_producers.h"
 
 namespace quorate {
@@ -271,6 +272,13 @@ absl::StatusOr<LogReadResult> ReplicaManager::Read(const TopicPartition& id, Off
                                                id.topic_id.ToString(), id.partition.value()));
   }
   return partition->log()->Read(from, upper, max_bytes, true);
+}
+
+void ReplicaManager::ReportCorruption(const TopicPartition& id, Offset offset,
+                                      const absl::Status& why) {
+  Partition* const partition = Find(id);
+  if (partition == nullptr || partition->log() == nullptr) return;
+  partition->reads().NoteRead(offset, DamageError(std::string(why.message())));
 }
 
 std::string ReplicaManager::DirectoryOf(const TopicPartition& id) const {

@@ -167,7 +167,9 @@ absl::Status PartitionReads::ReadRecords(const FetchSpec& spec, Offset from, Off
     result->compacted_to = log()->compaction().compacted_to();
   }
   if (!follower && read->bytes > 0 && spec.isolation == Isolation::kReadCommitted) {
-    Q_ASSIGN_OR_RETURN(result->aborted, log()->AbortedTransactions(from, read->next_offset));
+    auto aborted = log()->AbortedTransactions(from, read->next_offset);
+    if (IsDamage(aborted.status())) NoteRead(from, aborted.status());
+    Q_ASSIGN_OR_RETURN(result->aborted, std::move(aborted));
   }
   result->records = std::move(read->slices);
   result->record_bytes = read->bytes;

@@ -45,6 +45,9 @@ class PartitionReads {
   void LetRest(const FetchSpec& spec, const FetchPartition& fetch, FetchPartitionResult* result);
   // Counts a fetch whose response has `result`.
   void CountRead(const FetchSpec& spec, const FetchPartitionResult& result);
+  // A reader read from `offset`, with the result `status`. If a reader repeats this again and
+  // again, the records may be damaged, so they are checked.
+  void NoteRead(Offset offset, const absl::Status& status);
   // The delayed fetches. FetchPurgatory::Wake is called when ReadFor may have a new result for one.
   FetchWatches& watches() { return watches_; }
 
@@ -69,9 +72,6 @@ class PartitionReads {
   void WaitFor(Throttle* throttle);
   std::optional<EpochEndOffset> Divergence(const FetchSpec& spec,
                                            const FetchPartition& fetch) const;
-  // A reader read from `offset`, with the result `status`. If a reader repeats this again and
-  // again, the records may be damaged, so they are checked.
-  void NoteRead(Offset offset, const absl::Status& status);
 
   PartitionEnv* const env_;
   const Partition& partition_;
