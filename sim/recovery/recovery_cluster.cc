@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "base/check.h"
 #include "broker/broker.h"
 #include "sim/recovery/stored_records.h"
 
@@ -43,13 +45,17 @@ void RecoveryCluster::Start() {
 
 void RecoveryCluster::AddTopics(const std::vector<TopicPlan>& topics) {
   topics_.insert(topics_.end(), topics.begin(), topics.end());
+  CreateTopics(topics);
+}
+
+void RecoveryCluster::CreateTopics(const std::vector<TopicPlan>& topics) {
   SimClient& client = NewClient("admin" + std::to_string(topic_makers_.size()));
   TopicMaker& maker = *topic_makers_.emplace_back(std::make_unique<TopicMaker>(client, topics));
   world_.RunAs(*machines_.back().process, [&maker] { maker.Start(); });
   Await([&maker] { return maker.done() ? "" : "topic not created: " + maker.last_error(); });
 }
 
-SimClient& RecoveryCluster::NewClient(const std::string& host) {
+SimClient& RecoveryCluster::NewClient(const std::string& host, std::vector<std::string> topics) {
   internet_.AddHost(host);
   Machine& machine = machines_.emplace_back();
   machine.process = std::make_unique<Process>(world_, host, world_.random().Next());
@@ -58,11 +64,21 @@ SimClient& RecoveryCluster::NewClient(const std::string& host) {
   std::ranges::transform(nodes_, bootstrap.begin(), [](const auto& node) {
     return Endpoint{node->host(), 9092};
   });
-  std::vector<std::string> topics(topics_.size());
-  std::ranges::transform(topics_, topics.begin(), &TopicPlan::name);
+  if (topics.empty()) std::ranges::transform(topics_, std::back_inserter(topics), &TopicPlan::name);
   const ClientGround ground{machine.process->loop(), *machine.network, machine.process->random()};
   machine.client = std::make_unique<SimClient>(ground, host, bootstrap, topics);
   return *machine.client;
+}
+
+Process& RecoveryCluster::ProcessOf(const SimClient& client) {
+  const auto machine = std::ranges::find_if(
+      machines_, [&client](const Machine& one) { return one.client.get() == &client; });
+  QCHECK(machine != machines_.end());
+  return *machine->process;
+}
+
+void RecoveryCluster::RunAs(const SimClient& client, const std::function<void()>& work) {
+  world_.RunAs(ProcessOf(client), work);
 }
 
 void RecoveryCluster::Write() {
@@ -146,6 +162,22 @@ void RecoveryCluster::HealAndCheck() {
   RunFor(std::chrono::seconds(1));  // for logs that are on their way into quarantine
   Await(missing);
   if (verdict_.ok()) CheckRecords();
+}
+
+std::map<PartitionName, Offset> RecoveryCluster::AwaitLogEnds() {
+  std::vector<PartitionName> all;
+  for (const auto& [id, topic] : image().topics()) {
+    for (const auto& [index, state] : topic.partitions) all.push_back({topic.name, index.value()});
+  }
+  Await([&all, this] { return ClusterView(nodes_, all).WhatIsMissing(); });
+  std::map<PartitionName, Offset> ends;
+  if (!verdict_.ok()) return ends;
+  for (const PartitionName& name : all) {
+    const TopicPartition id = IdIn(&image(), name);
+    SimNode& leader = *view_.NodeOf(image().FindPartition(id)->leader);
+    ends[name] = leader.broker().replicas().Positions(id).value_or(PartitionPositions()).end_offset;
+  }
+  return ends;
 }
 
 void RecoveryCluster::CheckRecords() {
@@ -236,6 +268,7 @@ RunResult RecoveryCluster::Result() const {
   result.acked = acked_;
   result.read = read_;
   result.faults = log_.faults();
+  result.effects.insert(effects_.begin(), effects_.end());
   result.effects["records in quarantine only"] = records_.quarantined();
   result.simulated_seconds = static_cast<double>(world_.now().since_zero().count()) / 1e6;
   result.node_hours = result.simulated_seconds / 3600 * scenario_.nodes;

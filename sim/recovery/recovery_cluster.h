@@ -26,8 +26,13 @@ class RecoveryCluster final : private History {
 
   // Starts the nodes and creates the topics.
   void Start();
+  void CreateTopics(const std::vector<TopicPlan>& topics);
+  // Also lets Write and HealAndCheck cover them.
   void AddTopics(const std::vector<TopicPlan>& topics);
-  SimClient& NewClient(const std::string& host);
+  // It knows `topics`, or by default all that were added.
+  SimClient& NewClient(const std::string& host, std::vector<std::string> topics = {});
+  void RunAs(const SimClient& client, const std::function<void()>& work);
+  void Kill(const SimClient& client) { ProcessOf(client).Kill(); }
   // Starts another producer for all partitions, which runs until StopProducers, and waits a while.
   void Write();
   void StopProducers();
@@ -42,6 +47,8 @@ class RecoveryCluster final : private History {
   void AwaitBrokers();
   // Starts all nodes, waits until all replicas are in sync, and checks the records.
   void HealAndCheck();
+  // Waits until the replicas of every topic, internal or not, have reached the returned offsets.
+  std::map<PartitionName, Offset> AwaitLogEnds();
 
   // A recovery begins that has only the replicas that `image` assigns to `nodes`.
   void OnRecovery(const MetadataImage& image, const std::vector<SimNode*>& nodes);
@@ -49,18 +56,21 @@ class RecoveryCluster final : private History {
   void DestroyData(const std::function<void()>& destroy);
   // Adds an action to the run's log and figures.
   void Note(const std::string& kind, const std::string& text);
+  void CountEffect(const std::string& name, size_t count) { effects_[name] += count; }
+  RecordSet RecordsOnAllDisks() const;
 
   // The newest one that a running node has, or the last such.
   const MetadataImage& image();
   std::vector<SimNode*> nodes() const;
   const Scenario& scenario() const { return scenario_; }
   const std::vector<TopicPlan>& topics() const { return topics_; }
+  History& history() { return *this; }
   World& world() { return world_; }
   Verdict& verdict() { return verdict_; }
   RunResult Result() const;
 
  private:
-  // History. There are no consumers.
+  // History. Consumers report to their CoordinatedRound.
   void OnSend(const PartitionName&, const RecordName&) override {}
   void OnAck(const PartitionName& partition, const RecordName& record, int64_t offset) override;
   void OnRead(const std::string&, bool, const PartitionName&, int64_t, const RecordName&) override {
@@ -77,7 +87,7 @@ class RecoveryCluster final : private History {
   void OnProducerId(int64_t id) override { producer_ids_.OnProducerId(id); }
 
   void ListPartitions();
-  RecordSet RecordsOnAllDisks() const;
+  Process& ProcessOf(const SimClient& client);
   void CheckRecords();
 
   // One client's machine.
@@ -106,6 +116,7 @@ class RecoveryCluster final : private History {
   const ClusterView view_{nodes_, partitions_};
   ImagePtr image_ = std::make_shared<const MetadataImage>();
   bool may_lack_records_ = false;  // of the producers that run now
+  std::map<std::string, uint64_t> effects_;
   uint64_t acked_ = 0;
   uint64_t read_ = 0;
   int actions_ = 0;

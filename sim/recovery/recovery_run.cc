@@ -4,6 +4,7 @@
 #include <array>
 #include <chrono>
 #include <map>
+#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
@@ -12,8 +13,10 @@
 #include "base/check.h"
 #include "broker/broker.h"
 #include "sim/cluster/rot.h"
+#include "sim/recovery/coordinated_round.h"
 #include "sim/recovery/recovery_cluster.h"
 #include "sim/recovery/sim_operator.h"
+#include "sim/recovery/stored_records.h"
 
 namespace quorate::sim {
 namespace {
@@ -24,13 +27,20 @@ class Disasters {
   explicit Disasters(RecoveryCluster& cluster)
       : cluster_(cluster), operator_(cluster), random_(cluster.world().random()) {}
 
-  void RunOne() {
+  // Returns how long the disaster and its recovery took.
+  Micros RunOne() {
     static constexpr std::array kAll = {&Disasters::Outage,        &Disasters::Outage,
                                         &Disasters::CorruptLeader, &Disasters::LostQuorum,
                                         &Disasters::LostQuorum,    &Disasters::Restore,
                                         &Disasters::WrongDisk};
+    rounds_.push_back(std::make_unique<CoordinatedRound>(cluster_, rounds_.size()));
+    cluster_.HealAndCheck();  // Every node now knows the round's topics.
+    const MonoTime begin = cluster_.world().now();
     (this->*kAll[random_.Below(kAll.size())])();
     cluster_.HealAndCheck();
+    const Micros duration = cluster_.world().now() - begin;
+    for (const auto& round : rounds_) round->Check();
+    return duration;
   }
 
  private:
@@ -50,6 +60,8 @@ class Disasters {
   void ShutDown(const Nodes& nodes);
   // Either of the two.
   void Stop(SimNode& node);
+  // As RecoveryCluster::OnRecovery, and also for the rounds.
+  void OnRecovery(const MetadataImage& image, const Nodes& nodes);
   // Allows unclean elections until each partition with a running replica has a leader that works.
   void ElectUncleanly();
   // Reassigns replicas, adds a partition, and writes.
@@ -62,6 +74,7 @@ class Disasters {
   RecoveryCluster& cluster_;
   SimOperator operator_;
   Random& random_;
+  std::vector<std::unique_ptr<CoordinatedRound>> rounds_;
   SimNode* only_voter_ = nullptr;  // since a rescue
 };
 
@@ -101,11 +114,32 @@ void Disasters::Stop(SimNode& node) {
   ShutDown({&node});
 }
 
+void Disasters::OnRecovery(const MetadataImage& image, const Nodes& nodes) {
+  cluster_.OnRecovery(image, nodes);
+  std::map<PartitionName, LogTip> best;
+  std::map<PartitionName, LogTip> available;
+  for (SimNode* const node : cluster_.nodes()) {
+    StoredRecords stored = RecordsOnDisk(*node);
+    for (const auto& [id, topic] : image.topics()) {
+      for (const auto& [index, state] : topic.partitions) {
+        const PartitionName name{topic.name, index.value()};
+        best[name] = std::max(best[name], stored.tips[name]);
+        if (std::ranges::count(nodes, node) == 0 || !Contains(state.replicas, node->id())) continue;
+        available[name] = std::max(available[name], stored.tips[name]);
+      }
+    }
+  }
+  for (const auto& [name, tip] : available) {
+    if (tip == best[name]) continue;
+    for (const auto& round : rounds_) round->OnIncomplete(name, tip.second);
+  }
+}
+
 void Disasters::ElectUncleanly() {
   // The checker expects every running replica to take part, and a fenced one cannot.
   cluster_.SetSessionFaults(false);
   cluster_.AwaitBrokers();
-  cluster_.OnRecovery(cluster_.image(), Running());
+  OnRecovery(cluster_.image(), Running());
   operator_.AllowUncleanElections(true);
   cluster_.Await([&, this]() -> std::string {
     for (const auto& [id, topic] : cluster_.image().topics()) {
@@ -231,7 +265,7 @@ void Disasters::LostQuorum() {
     QCHECK(survivor.disk().CreateDirectories(SimNode::kCopyDirectory).ok());
     survivor.disk().Replace(SimNode::kCopyDirectory, newest);
   }
-  cluster_.OnRecovery(given, cluster_.nodes());
+  OnRecovery(given, cluster_.nodes());
   cluster_.Note(corrects ? "rescue corrected" : "rescue from a stale copy", survivor.host());
   survivor.Start(corrects ? SimNode::Begin::kRescuingTwice : SimNode::Begin::kRescuing);
   only_voter_ = &survivor;
@@ -271,6 +305,7 @@ void Disasters::Restore() {
   ChangeMetadata("two");
   for (SimNode* const node : all) Crash(*node);
   cluster_.RunFor(std::chrono::seconds(5));  // for responses that are on their way
+  rounds_.back()->OnRestore();
   cluster_.Note("restore", "of all directories");
   cluster_.DestroyData([&] {
     for (SimNode* const node : all) {
@@ -357,8 +392,8 @@ RunResult RunRecovery(const Scenario& scenario, bool loud) {
   RecoveryCluster cluster(scenario, loud);
   cluster.Start();
   Disasters disasters(cluster);
-  while (cluster.verdict().ok() && cluster.world().now() < MonoTime(scenario.duration))
-    disasters.RunOne();
+  Micros spent = cluster.world().now().since_zero();
+  while (cluster.verdict().ok() && spent < scenario.duration) spent += disasters.RunOne();
   return cluster.Result();
 }
 

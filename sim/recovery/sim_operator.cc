@@ -53,8 +53,8 @@ void SimOperator::SetConfig(ConfigResourceType type, const std::vector<std::stri
 
 void SimOperator::AllowUncleanElections(bool allowed) {
   if (allowed) cluster_.Note("unclean elections allowed", "for all topics");
-  std::vector<std::string> topics(cluster_.topics().size());
-  std::ranges::transform(cluster_.topics(), topics.begin(), &TopicPlan::name);
+  std::vector<std::string> topics;
+  for (const auto& [id, topic] : cluster_.image().topics()) topics.push_back(topic.name);
   SetConfig(ConfigResourceType::kTopic, topics, kUncleanElectionKey, allowed ? "true" : "false");
 }
 

@@ -1,5 +1,8 @@
 #include "sim/recovery/stored_records.h"
 
+#include <algorithm>
+
+#include "absl/strings/numbers.h"
 #include "broker/broker.h"
 #include "broker/replica/log_dirs/kept_logs.h"
 #include "broker/replica/partition/partition_directory.h"
@@ -7,15 +10,26 @@
 
 namespace quorate::sim {
 
-void AddRecordsIn(std::string_view batches, const PartitionName& partition, RecordSet* out) {
+std::optional<RecordName> ParseTransactionalRecord(const Record& record) {
+  RecordName name;
+  const bool is_valid = absl::SimpleAtoi(std::string(record.key.value_or("")), &name.producer) &&
+                        absl::SimpleAtoi(std::string(record.value.value_or("")), &name.number);
+  return is_valid ? std::optional(name) : std::nullopt;
+}
+
+LogTip AddRecordsIn(std::string_view batches, const PartitionName& partition, RecordSet* out) {
+  LogTip tip(LeaderEpoch(0), Offset(0));
   while (true) {
     const auto batch = RecordBatchView::Parse(batches);
-    if (!batch.ok()) return;
+    if (!batch.ok()) return tip;
     batches.remove_prefix(static_cast<size_t>(batch->size_bytes()));
     auto records = RecordIterator::Open(*batch);
     if (!batch->VerifyCrc() || !records.ok()) continue;
+    tip = {batch->leader_epoch(), batch->next_offset()};
     const auto add = [&](const Record& record) {
-      if (const auto name = ParseRecord(partition, record)) out->emplace(partition, *name);
+      const auto name = batch->is_transactional() ? ParseTransactionalRecord(record)
+                                                  : ParseRecord(partition, record);
+      if (name) out->emplace(partition, *name);
     };
     IgnoreError(ForEachRecord(*records, add), "the checker misses the other records");
   }
@@ -30,7 +44,10 @@ StoredRecords RecordsOnDisk(const SimNode& node) {
     const auto key = ParsePartitionDirectory(directory.substr(0, dot));
     if (!key) continue;
     const PartitionName name{key->first, key->second.value()};
-    if (dot == std::string::npos) AddRecordsIn(bytes, name, &stored.logs[name]);
+    if (dot == std::string::npos) {
+      const LogTip tip = AddRecordsIn(bytes, name, &stored.logs[name]);
+      stored.tips[name] = std::max(stored.tips[name], tip);
+    }
     if (directory.ends_with(kStraySuffix)) AddRecordsIn(bytes, name, &stored.quarantined);
   }
   return stored;

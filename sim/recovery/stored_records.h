@@ -6,18 +6,25 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
+#include <utility>
 
 #include "metadata/metadata_image.h"
 #include "sim/checkers/quarantine_checker.h"
 #include "sim/cluster/sim_node.h"
+#include "storage/records/record_iterator.h"
 
 namespace quorate::sim {
+
+// The leader epoch and the end of a log's last intact batch.
+using LogTip = std::pair<LeaderEpoch, Offset>;
 
 // The intact records on one disk.
 struct StoredRecords {
   std::map<PartitionName, RecordSet> logs;
   RecordSet quarantined;
+  std::map<PartitionName, LogTip> tips;  // of the logs that have a batch
 };
 // REQUIRES: no topic's name has a dot.
 StoredRecords RecordsOnDisk(const SimNode& node);
@@ -26,7 +33,10 @@ StoredRecords RecordsOnDisk(const SimNode& node);
 // REQUIRES: the replica is open.
 std::string CommittedBatches(SimNode& node, const TopicPartition& partition);
 
-// Adds the records of the intact batches among `batches` to `out`.
-void AddRecordsIn(std::string_view batches, const PartitionName& partition, RecordSet* out);
+// Adds the records of the intact batches among `batches` to `out`, and returns their tip.
+LogTip AddRecordsIn(std::string_view batches, const PartitionName& partition, RecordSet* out);
+
+// The number of the SimTransactor that wrote `record`, and that of its transaction.
+std::optional<RecordName> ParseTransactionalRecord(const Record& record);
 
 }  // namespace quorate::sim

@@ -1,0 +1,148 @@
+#include "sim/recovery/coordinated_round.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_format.h"
+#include "metadata/internal_topics.h"
+#include "sim/recovery/stored_records.h"
+
+namespace quorate::sim {
+
+CoordinatedRound::CoordinatedRound(RecoveryCluster& cluster, size_t number)
+    : cluster_(cluster),
+      topic_{"accounts" + std::to_string(number), 2, 3, "flush-before-ack",
+             cluster.scenario().topics.front().segment_ms} {
+  cluster_.CreateTopics({topic_});
+  TransactionHistory& transactions = *this;
+  GroupHistory& groups = *this;
+  for (int32_t i = 0; i < 2; ++i) {
+    const std::string name = absl::StrFormat("%s-%d", topic_.name, i);
+    SimClient& writer = cluster_.NewClient("transactor-" + name, {topic_.name});
+    transactors_.push_back(std::make_unique<SimTransactor>(writer, i, name, PartitionsOf(topic_),
+                                                           cluster_.history(), transactions));
+    cluster_.RunAs(writer, [this] { transactors_.back()->Start(); });
+    SimClient& member = cluster_.NewClient("member-" + name, {topic_.name});
+    members_.push_back(
+        std::make_unique<SimGroupMember>(member, GroupMemberOptions{.group = topic_.name},
+                                         PartitionsOf(topic_), cluster_.history(), groups));
+    cluster_.RunAs(member, [this] { members_.back()->Start(); });
+  }
+  AwaitCommits();
+}
+
+void CoordinatedRound::OnCommitted(const TransactionName& name) {
+  transactions_.OnCommitted(name);
+  committed_.push_back(name);
+}
+
+void CoordinatedRound::OnCommittedRead(const std::string& group, const PartitionName& name,
+                                       int64_t floor, int64_t offset) {
+  offsets_.OnRead(group, name, may_lack_offsets_ ? -1 : floor, offset);
+}
+
+void CoordinatedRound::OnIncomplete(const PartitionName& partition, Offset end) {
+  const bool has_offsets = partition.topic == kOffsetsTopic;
+  if (!has_offsets && partition.topic != kTransactionTopic && partition.topic != topic_.name)
+    return;
+  if (ends_.has_value() && (*ends_)[partition] <= end) return;
+  may_lack_transactions_ = true;
+  may_lack_offsets_ = may_lack_offsets_ || has_offsets;
+}
+
+void CoordinatedRound::OnRestore() {
+  was_restored_ = true;
+  for (const auto& transactor : transactors_) cluster_.Kill(transactor->client());
+  for (const auto& member : members_) cluster_.Kill(member->client());
+}
+
+void CoordinatedRound::AwaitCommits() {
+  for (const auto& one : transactors_) {
+    cluster_.Await([&one, before = one->committed()] {
+      return one->committed() > before ? "" : "no transaction commits: " + one->last_error();
+    });
+  }
+  for (const auto& one : members_) {
+    cluster_.Await([&one, before = one->commits()] {
+      return one->commits() > before ? "" : "a group commits no offset: " + one->last_error();
+    });
+  }
+}
+
+void CoordinatedRound::StopClients() {
+  for (const auto& member : members_) cluster_.Kill(member->client());
+  for (const auto& transactor : transactors_) transactor->Stop();
+  cluster_.Await([this] {
+    return std::ranges::all_of(transactors_, &SimTransactor::idle) ? ""
+                                                                   : "a transaction stays open";
+  });
+}
+
+void CoordinatedRound::CheckCommittedAreStored() {
+  const RecordSet stored = cluster_.RecordsOnAllDisks();
+  for (const PartitionName& partition : PartitionsOf(topic_)) {
+    for (const TransactionName& name : committed_) {
+      if (stored.contains({partition, {name.client, name.number}})) continue;
+      cluster_.verdict().Add("quarantine",
+                             absl::StrFormat("%s: %s was committed, and is on no disk",
+                                             partition.ToString(), name.ToString()),
+                             {partition});
+    }
+  }
+}
+
+void CoordinatedRound::ReadOutcome() {
+  ConsumerOptions options;
+  options.on_committed = [this](const PartitionName& partition, const Record& record) {
+    const RecordName name = ParseTransactionalRecord(record).value_or(RecordName{-1, -1});
+    read_.records[{partition, record.offset.value()}] = {name.producer, name.number};
+  };
+  SimClient& client = cluster_.NewClient(
+      absl::StrFormat("reader-%s-%d", topic_.name, readers_.size()), {topic_.name});
+  SimConsumer& reader = *readers_.emplace_back(
+      std::make_unique<SimConsumer>(client, PartitionsOf(topic_), options, cluster_.history()));
+  cluster_.RunAs(client, [&reader] { reader.Start(); });
+  for (const auto& transactor : transactors_) {
+    cluster_.RunAs(transactor->client(), [this, &transactor] {
+      transactor->ReadGroupOffset([this, number = transactor->number()](int64_t offset) {
+        read_.group_offsets[number] = offset;
+      });
+    });
+  }
+  cluster_.Await([this, &reader]() -> std::string {
+    if (!reader.IsAtEnd()) return "a read_committed consumer is stuck in " + topic_.name;
+    return read_.group_offsets.size() == transactors_.size() ? "" : "an offset stays unstable";
+  });
+  cluster_.Kill(client);
+}
+
+void CoordinatedRound::Check() {
+  if (was_restored_) return;
+  const bool is_first = !ends_.has_value();
+  if (is_first) {
+    AwaitCommits();
+    StopClients();
+    cluster_.AwaitLogEnds();
+  }
+  const Outcome before = std::exchange(read_, {});
+  if (!may_lack_transactions_) ReadOutcome();
+  if (is_first) ends_ = cluster_.AwaitLogEnds();  // now with the last markers
+  if (!cluster_.verdict().ok()) return;
+  if (may_lack_transactions_) return CheckCommittedAreStored();
+  if (is_first) {
+    for (const auto& [at, name] : read_.records) {
+      transactions_.OnRead(name, at.first, at.second, /*last=*/true);
+    }
+    for (const auto& [client, offset] : read_.group_offsets) {
+      transactions_.OnGroupOffset(client, offset);
+    }
+    transactions_.Finish();
+    cluster_.CountEffect("transactions checked after a recovery", committed_.size());
+  } else if (read_ != before) {
+    cluster_.verdict().Add("transactions",
+                           "a later recovery has changed the committed records or "
+                           "offsets of " +
+                               topic_.name);
+  }
+}
+
+}  // namespace quorate::sim
