@@ -4,6 +4,7 @@ import json
 import os
 import pathlib
 import subprocess
+from collections.abc import Callable
 from typing import Any
 
 from fixture import CLUSTER, Fixture, check, eventually
@@ -26,7 +27,8 @@ class Brokers:
     """Nodes 1 to 3 at first, of `binary`, each with these settings too; {directory} is its own."""
 
     def __init__(self, fixture: Fixture, *settings: str, binary: str = BINARY,
-                 consoles: bool = False) -> None:
+                 consoles: bool = False,
+                 env: Callable[[Node], dict[str, str]] | None = None) -> None:
         self.fixture, self.binary = fixture, binary
         self.http = {number: free_port() for number in (1, 2, 3) if consoles}  # ports, by node
         self.nodes = {number: fixture.node(str(number), cluster=None, node_id=number)
@@ -34,7 +36,7 @@ class Brokers:
         voters = ",".join(f"{n.node_id}@{n.controller_address}" for n in self.nodes.values())
         self.settings = [f"controller.quorum.voters={voters}", *SETTINGS, *settings]
         for node in self.nodes.values():
-            self.prepare(node).start(wait=False)
+            self.prepare(node).start(wait=False, env=env(node) if env else None)
         self.wait_joined(1, 2, 3)
         self.wait_whole()
 

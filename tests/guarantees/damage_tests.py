@@ -1,0 +1,113 @@
+"""Disks are lost, reverted, corrupted or rearranged."""
+import os
+import pathlib
+import shutil
+import socket
+
+import confluent_kafka as kafka
+from faults import corrupt, kill_all, snapshot, start
+from ledger import NODE_OF, segments, start_cluster
+from rescue_tests import metadata_of, rescue
+from stock_client import results
+
+from fixture import check, eventually, start_fails
+from node import quorate
+
+
+def listens(node):
+    with socket.socket() as probe:
+        return probe.connect_ex(("127.0.0.1", node.controller_port)) == 0
+
+
+def test_one_disk(fixture, disk, role, starts, durability):
+    """All nodes crash, and one returns with a damaged disk."""
+    cluster, ledger = start_cluster(fixture, durability)
+    victim = cluster.nodes[NODE_OF[role]]
+    copy = snapshot(victim)
+    ledger.write()
+    ledger.wait_in_sync()
+    check(cluster.partitions("t")[0]["leader"] == NODE_OF["leader"], "the leader has changed")
+    kill_all(cluster)
+    if disk == "empty":
+        victim.wipe(first_voters=None)
+    elif disk == "reverted":
+        shutil.rmtree(victim.data)
+        os.rename(copy, victim.data)
+    else:
+        corrupt(victim)
+    others = sorted(cluster.nodes.keys() - {victim.node_id})
+    if starts == "last":
+        start(cluster, *others)
+        start(cluster, victim.node_id)
+    else:
+        victim.start(wait=False)
+        eventually(lambda: listens(victim), "the damaged node does not start")
+        if disk != "empty":  # An empty disk has no vote, so the quorum needs both others.
+            start(cluster, others.pop())
+        start(cluster, *others)
+    cluster.wait_joined(1, 2, 3)
+    ledger.check_recovered()
+
+
+def test_files_without_a_checksum_are_corrupted(fixture, durability):
+    cluster, ledger = start_cluster(fixture, durability)
+    results(ledger.client.admin.delete_records([kafka.TopicPartition("t", 0, 1)]))
+    del ledger.records[0]
+    check(cluster.nodes[1].stop() == 0, "node 1 does not stop cleanly")
+    data = pathlib.Path(cluster.nodes[1].data)
+    for name, old, new in (("log-start-offset-checkpoint", "t 0 1\n", "t 0 9\n"),
+                           ("t-0/leader-epoch-checkpoint", "\n0 1\n", "\n8 1\n")):
+        text = (data / name).read_text()
+        check(old in text, text)
+        (data / name).write_text(text.replace(old, new))
+    (index,) = data.glob("t-0/*.txnindex")
+    index.unlink()
+    start(cluster, 1)
+    eventually(lambda: cluster.partitions("t")[0]["leader"] == 1, "node 1 does not lead", 60)
+    ledger.check_recovered()
+
+
+def test_disks_are_reordered_and_removed(fixture, role, durability):
+    cluster, ledger = start_cluster(fixture, durability)
+    node = cluster.nodes[NODE_OF[role]]
+    node.kill()
+    cluster.prepare(node, "log.dirs={directory}/data2,{directory}/data")
+    start(cluster, node.node_id)
+    ledger.check_recovered()
+    ledger.write()
+    node.kill()
+    os.rename(node.data, os.path.join(node.directory, "removed"))
+    cluster.prepare(node, "log.dirs={directory}/data2")
+    start(cluster, node.node_id)
+    ledger.check_recovered()
+    check(segments(node, "t")[0].parts[-3] == "data2", "the replica is not on the remaining disk")
+
+
+def test_the_metadata_directory_changes(fixture, durability):
+    cluster, ledger = start_cluster(fixture, durability)
+    node = cluster.nodes[1]
+    node.kill()
+    node.write_config([*cluster.settings, f"metadata.log.dir={metadata_of(node)}"])
+    start_fails(node, node.data)
+    ledger.write()
+    cluster.prepare(node)
+    start(cluster, 1)
+    ledger.check_recovered()
+
+
+def test_most_controllers_lose_their_disks(fixture, durability):
+    cluster, ledger = start_cluster(fixture, durability, "metadata.log.dir={directory}/metadata")
+    survivor = cluster.nodes[3]
+    for number in (1, 2):
+        cluster.nodes[number].kill()
+        shutil.rmtree(metadata_of(cluster.nodes[number]))
+    code, _, _ = quorate("topic", "create", "late", "--timeout-ms", "2000",
+                         "--bootstrap-server", survivor.address)
+    check(code != 0, "one of three controllers has changed the metadata")
+    survivor.kill()
+    rescue(survivor, "--yes")
+    start(cluster, 3)
+    for number in (1, 2):
+        cluster.prepare(cluster.nodes[number])
+        start(cluster, number)
+    ledger.check_recovered()
