@@ -1,6 +1,7 @@
 #include "diagnosis/quorum_findings.h"
 
 #include <algorithm>
+#include <string>
 
 #include "absl/strings/str_format.h"
 #include "admin/suggestion.h"
@@ -24,11 +25,13 @@ WhyFinding SilentVoterFinding(const QuorumView& view, const QuorumReplicaView& v
         "controller %d does not vote: it has a new disk, and the lost one is still among the "
         "voters",
         voter.node_id);
+    finding.because = "only a static quorum admits a new disk automatically, once it has caught up";
     finding.next = Suggestion("quorum remove-voter --id {n}", voter.node_id)
                        .text("then add-voter, as described in controllers.md");
     return finding;
   }
   finding.kind = "controller-down";
+  finding.down_node = voter.node_id;
   finding.what = absl::StrFormat("controller %d%s is silent", voter.node_id,
                                  voter.address.empty() ? "" : " (" + voter.address + ")");
   if (voter.last_fetch_age_ms >= 0) {
@@ -54,6 +57,52 @@ void AddSilentVoters(const QuorumView& view, WhyFindings* findings) {
       down->what += ", and it is a controller that votes";
     }
   }
+}
+
+void AddForkedNodes(const std::set<NodeId>& forked, WhyFindings* findings) {
+  if (forked.empty()) return;
+  std::vector<std::string> names;
+  for (const NodeId node : forked) {
+    names.push_back(absl::StrFormat("node %d", node.value()));
+    std::erase_if(*findings,
+                  [node](const WhyFinding& one) { return one.down_node == node.value(); });
+  }
+  const std::string nodes = SomeOf(names);
+  findings->insert(
+      findings->begin(),
+      {.kind = "metadata-forked",
+       .what = absl::StrFormat(
+           "the metadata has forked: %s stopped with committed changes that the quorum lacks, and "
+           "may have acknowledged records that consumers cannot read",
+           nodes),
+       .because = "controllers that lacked these changes formed a majority, as after a disk was "
+                  "reverted or emptied. You can keep either history (recovery.md)",
+       .next =
+           absl::StrFormat("quorate quorum rejoin -c server.properties --yes   # on %s, then start "
+                           "it; this keeps the quorum's history, and quarantines all logs there",
+                           nodes)});
+}
+
+std::optional<WhyFinding> ControllersWithoutVotes(const std::vector<QuorumView>& views,
+                                                  size_t voters) {
+  std::vector<std::string> names;
+  for (const QuorumView& view : views) {
+    if (view.log_end == 0 || (view.role == "observer" && view.dynamic_voters == false)) {
+      names.push_back(absl::StrFormat("controller %d", view.node_id));
+    }
+  }
+  // In a new cluster, all logs are empty.
+  if (names.empty() || names.size() == views.size()) return std::nullopt;
+  const bool has_majority = 2 * names.size() < voters;
+  return WhyFinding{
+      .kind = "controller-without-vote",
+      .what = SomeOf(names) + " cannot vote with a new or emptied disk",
+      .because = has_majority ? "a majority of the other controllers has to admit that disk: start "
+                                "those that are down"
+                              : "too few controllers have kept their disks to admit a new one",
+      .next = absl::StrFormat("quorate quorum rescue -c server.properties --dry-run   # %son an "
+                              "intact controller (recovery.md)",
+                              has_majority ? "only if they are permanently lost; " : "")};
 }
 
 }  // namespace quorate

@@ -5,6 +5,10 @@
 // Pure.
 #pragma once
 
+#include <optional>
+#include <set>
+#include <vector>
+
 #include "admin/quorum.h"
 #include "diagnosis/findings.h"
 
@@ -13,5 +17,14 @@ namespace quorate {
 // Voters that do not follow the metadata log now, as `view`, the active controller's, has it. One
 // whose broker is named down in `findings` already is named there, too.
 void AddSilentVoters(const QuorumView& view, WhyFindings* findings);
+
+// Adds a finding for the nodes that a fork of the metadata has stopped. It replaces the findings
+// that advise starting them again.
+void AddForkedNodes(const std::set<NodeId>& forked, WhyFindings* findings);
+
+// While no controller is active: a finding if some of the controllers with these own `views` have
+// lost their metadata, and so cannot vote. `voters` is the size of the quorum.
+std::optional<WhyFinding> ControllersWithoutVotes(const std::vector<QuorumView>& views,
+                                                  size_t voters);
 
 }  // namespace quorate

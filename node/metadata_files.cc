@@ -7,6 +7,7 @@
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "node/shown_log.h"
+#include "raft/fork/forked_nodes.h"
 #include "raft/metadata_log_scan.h"
 #include "raft/snapshot_file.h"
 
@@ -23,7 +24,7 @@ absl::StatusOr<pb::MetadataFiles> ListMetadataFiles(FileSystem* files, const std
   Q_ASSIGN_OR_RETURN(const std::vector<std::string> names, files->List(log));
   pb::MetadataFiles shown;
   for (const std::string& name : names) {
-    if (!IsShown(name)) continue;
+    if (!IsShown(name) && !ParseForkedNodeFileName(name)) continue;
     const auto file = files->Open(log + "/" + name, OpenMode::kRead);
     if (absl::IsNotFound(file.status())) continue;  // it went just now
     Q_RETURN_IF_ERROR(file.status());

@@ -114,7 +114,7 @@ std::string Describe(const Found& found) {
 }
 
 bool IsVoter(FileSystem& files, const ServerConfig& config, const Found& found) {
-  if (!found.copy.voters) return false;
+  if (!found.copy.voters || found.copy.voters->is_static()) return false;
   const auto around = ReadDirectoryIdentity(files, found.directory);
   const auto id = ReadReplicaId(files, MetadataLogIn(found.directory), config.node_id,
                                 around.ok() ? around->directory_id : Uuid());
@@ -221,14 +221,8 @@ absl::StatusOr<MetadataPlace> FindMetadataPlace(FileSystem& files, const ServerC
   return place;
 }
 
-std::string AsideLogIn(const std::string& directory, int number) {
-  return absl::StrFormat("%s.%08x.stray", MetadataLogIn(directory), number);
-}
-
 absl::Status SetLogAside(FileSystem& files, const std::string& directory) {
-  int number = 1;
-  while (files.Exists(AsideLogIn(directory, number))) ++number;
-  Q_RETURN_IF_ERROR(files.Rename(MetadataLogIn(directory), AsideLogIn(directory, number)));
+  Q_RETURN_IF_ERROR(files.Rename(MetadataLogIn(directory), FreeAsideLogIn(files, directory)));
   return files.SyncDirectory(directory);
 }
 

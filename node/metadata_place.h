@@ -37,9 +37,7 @@ struct MetadataPlace {
 // FileSystem.
 absl::StatusOr<MetadataPlace> FindMetadataPlace(FileSystem& files, const ServerConfig& config);
 
-// The path of a metadata log that was set aside in `directory`; `number` counts from 1.
-std::string AsideLogIn(const std::string& directory, int number);
-// Renames the metadata log of `directory` to the first of those paths that is free.
+// Renames the metadata log of `directory` to FreeAsideLogIn(directory).
 // REQUIRES: the directory is locked. DURABLE: when OK. ERRORS: as FileSystem.
 absl::Status SetLogAside(FileSystem& files, const std::string& directory);
 

@@ -141,7 +141,7 @@ TEST_F(MetadataPlaceTest, OfTwoCopiesOfOneLogTheFurtherCountsAndTheOtherIsSetAsi
                                {Term(7), {NodeId(2), Uuid()}, kNoNode})
                   .ok());
   ServerConfig config = Config("/a,/b");
-  const auto opened = OpenDirectories(files_, &config);
+  const auto opened = OpenDirectories(files_, &config, random_);
   ASSERT_TRUE(opened.ok()) << opened.status();
   EXPECT_EQ(config.metadata_log_dir, "/b");
   EXPECT_FALSE(files_.Exists("/a/__cluster_metadata-0"));
@@ -170,7 +170,7 @@ TEST_F(MetadataPlaceTest, ABackupWhereNoSettingLooksIsLeftAlone) {
   MakeLog("/old", 5);
   Note("/a", "/old");
   ServerConfig config = Config("/a");
-  const auto opened = OpenDirectories(files_, &config);
+  const auto opened = OpenDirectories(files_, &config, random_);
   ASSERT_TRUE(opened.ok()) << opened.status();
   EXPECT_EQ(config.metadata_log_dir, "/a");
   EXPECT_TRUE(files_.Exists("/old/__cluster_metadata-0/quorum-state"));
@@ -202,11 +202,11 @@ TEST_F(MetadataPlaceTest, TheIdUnderWhichAControllerVotesMovesWithItsLog) {
   MakeLog("/a", 5);
   const Uuid id = ReadDirectoryIdentity(files_, "/a")->directory_id;
   ServerConfig before = Config("/a");
-  ASSERT_TRUE(OpenDirectories(files_, &before).ok());
+  ASSERT_TRUE(OpenDirectories(files_, &before, random_).ok());
   Format("/m");
   ASSERT_TRUE(files_.Rename("/a/__cluster_metadata-0", "/m/__cluster_metadata-0").ok());
   ServerConfig after = Config("/a", "/m");
-  const auto opened = OpenDirectories(files_, &after);
+  const auto opened = OpenDirectories(files_, &after, random_);
   ASSERT_TRUE(opened.ok()) << opened.status();
   EXPECT_EQ(opened->identity.metadata_replica, id);
 }
@@ -219,7 +219,7 @@ TEST_F(MetadataPlaceTest, ALogThatMovedBeforeItHadTheIdKeepsTheOneThatItVotedFor
                                {Term(3), {NodeId(1), voted}, kNoNode})
                   .ok());
   ServerConfig config = Config("/m");
-  const auto opened = OpenDirectories(files_, &config);
+  const auto opened = OpenDirectories(files_, &config, random_);
   ASSERT_TRUE(opened.ok()) << opened.status();
   EXPECT_EQ(opened->identity.metadata_replica, voted);
 }
@@ -227,7 +227,7 @@ TEST_F(MetadataPlaceTest, ALogThatMovedBeforeItHadTheIdKeepsTheOneThatItVotedFor
 TEST_F(MetadataPlaceTest, ADirectoryKeepsItsIdWhenSomebodyDeletedMetaProperties) {
   Format("/a");
   ServerConfig config = Config("/a");
-  const auto opened = OpenDirectories(files_, &config);
+  const auto opened = OpenDirectories(files_, &config, random_);
   ASSERT_TRUE(opened.ok()) << opened.status();
   DirectoryNotes notes(&files_, "/a", opened->identity.notes);
   ASSERT_TRUE(notes.RaiseAll().ok());

@@ -61,9 +61,8 @@ pb::Certificates DescribeKeySets(const ServerConfig& config, KeySets& key_sets) 
 }
 
 MetadataPosition CommittedIn(const RaftNode& raft) {
-  const LogIndex end = raft.commit_index();
-  if (end == LogIndex(0)) return {};
-  return {raft.core().term_starts().TermAt(end - 1), end};
+  const raft::TermEnd committed = raft.core().committed();
+  return {committed.term, committed.end};
 }
 
 }  // namespace

@@ -44,6 +44,7 @@ RaftConfig MakeRaftConfig(const ServerConfig& config, const NodeIdentity& identi
   raft.cluster_id = identity.cluster_id;
   raft.metadata_directory = config.metadata_log_dir;
   raft.metadata_level = MetadataLevel();
+  raft.binding_level = kCandidatesLevel;
   const auto at =
       std::find(config.log_dirs.begin(), config.log_dirs.end(), config.metadata_log_dir);
   raft.directory_id = identity.metadata_replica;

@@ -1,5 +1,8 @@
 #include "node/node_directory.h"
 
+#include <glog/logging.h>
+
+#include <algorithm>
 #include <map>
 #include <optional>
 
@@ -8,6 +11,7 @@
 #include "node/config/config_keys.h"
 #include "node/config/properties.h"
 #include "node/first_users.h"
+#include "node/identity/checksum_line.h"
 #include "raft/metadata_copy.h"
 #include "raft/voters_record.h"
 
@@ -16,10 +20,21 @@ namespace {
 
 std::string MetaPath(const std::string& directory) { return directory + "/meta.properties"; }
 
-std::string MetaText(const DirectoryIdentity& identity) {
-  return absl::StrFormat("version=1\ncluster.id=%s\nnode.id=%d\ndirectory.id=%s\n",
-                         identity.cluster_id, identity.node_id.value(),
-                         identity.directory_id.ToString());
+// The text of meta.properties, with a flipped bit corrected. Another node id is left to CheckOwner,
+// because an edit of it often changes a single bit too.
+std::string CorrectedMetaText(const std::string& text) {
+  const std::optional<std::string> original = UndoBitFlip(text);
+  if (!original) return text;
+  const auto at = static_cast<size_t>(std::ranges::mismatch(text, *original).in1 - text.begin());
+  const bool is_in_node_id =
+      text.substr(0, text.find_last_not_of("0123456789", at) + 1).ends_with("\nnode.id=") &&
+      (*original)[at] != '\n';
+  return is_in_node_id ? text : *original;
+}
+
+std::string HowToRewriteMeta(const std::string& directory) {
+  return absl::StrFormat("remove %s and run: quorate format -g -t CLUSTER_ID -c FILE",
+                         MetaPath(directory));
 }
 
 // Kafka takes any text without blanks as a cluster id; so do we, within reason. In meta.properties
@@ -41,9 +56,9 @@ absl::Status CheckOwner(const std::string& directory, const DirectoryIdentity& f
         "%s belongs to cluster %s, not to cluster %s", directory, found.cluster_id, cluster_id));
   }
   if (found.node_id != node_id) {
-    return absl::FailedPreconditionError(absl::StrFormat("%s belongs to node %d, not to node %d",
-                                                         directory, found.node_id.value(),
-                                                         node_id.value()));
+    return absl::FailedPreconditionError(absl::StrFormat(
+        "%s belongs to node %d, not to node %d; only if it is this node's own disk, %s", directory,
+        found.node_id.value(), node_id.value(), HowToRewriteMeta(directory)));
   }
   return absl::OkStatus();
 }
@@ -89,6 +104,7 @@ absl::StatusOr<DirectoryIdentity> ReadDirectoryIdentity(FileSystem& files,
                                                         const std::string& directory) {
   const std::string path = MetaPath(directory);
   Q_ASSIGN_OR_RETURN(std::string text, files.ReadFile(path, 1 << 16));
+  text = CorrectedMetaText(text);
   absl::StatusOr<std::vector<Property>> properties = ParseProperties(text, path);
   if (!properties.ok()) return absl::DataLossError(std::string(properties.status().message()));
   std::map<std::string, std::string> values;
@@ -108,6 +124,24 @@ absl::StatusOr<DirectoryIdentity> ReadDirectoryIdentity(FileSystem& files,
         "%s: corrupt: cluster.id, node.id or directory.id is missing or malformed", path));
   }
   return DirectoryIdentity{values["cluster.id"], NodeId(static_cast<int32_t>(*node)), *id};
+}
+
+absl::Status WriteDirectoryIdentity(FileSystem& files, const std::string& directory,
+                                    const DirectoryIdentity& identity) {
+  return files.WriteFileAtomically(
+      MetaPath(directory),
+      WithChecksumLine(absl::StrFormat("version=1\ncluster.id=%s\nnode.id=%d\ndirectory.id=%s\n",
+                                       identity.cluster_id, identity.node_id.value(),
+                                       identity.directory_id.ToString())));
+}
+
+absl::Status RepairDirectoryIdentity(FileSystem& files, const std::string& directory) {
+  const std::string path = MetaPath(directory);
+  Q_ASSIGN_OR_RETURN(const std::string found, files.ReadFile(path, 1 << 16));
+  const std::string corrected = CorrectedMetaText(found);
+  LOG_IF(WARNING, corrected != found) << path << " has a flipped bit, and is rewritten";
+  const std::string wanted = WithChecksumLine(corrected);
+  return wanted == found ? absl::OkStatus() : files.WriteFileAtomically(path, wanted);
 }
 
 absl::StatusOr<std::vector<std::string>> FormatDirectories(
@@ -136,9 +170,8 @@ absl::StatusOr<std::vector<std::string>> FormatDirectories(
     DirectoryIdentity identity{options.cluster_id, options.node_id, Uuid::Generate(random)};
     // Somebody has deleted meta.properties alone: the metadata knows the directory by its id.
     const auto note = ReadDirectoryNote(files, directory);
-    if (note.ok() && *note && !(*note)->directory_id.is_zero()) {
-      identity.directory_id = (*note)->directory_id;
-    }
+    const bool was_used = note.ok() && *note && !(*note)->directory_id.is_zero();
+    if (was_used) identity.directory_id = (*note)->directory_id;
     if (directory == options.metadata_directory) {
       if (!options.metadata_directory_id.is_zero()) {
         identity.directory_id = options.metadata_directory_id;
@@ -147,9 +180,13 @@ absl::StatusOr<std::vector<std::string>> FormatDirectories(
         Q_RETURN_IF_ERROR(
             WriteBootstrapVoters(&files, MetadataLogIn(directory), options.first_voters));
       }
+      // A start that finds neither a log nor this id assumes that both were lost.
+      if (!was_used && FindMetadataTrace(files, directory) == MetadataTrace::kNone) {
+        Q_RETURN_IF_ERROR(KeepReplicaId(files, MetadataLogIn(directory), identity.directory_id));
+      }
       Q_RETURN_IF_ERROR(WriteFirstUsers(files, directory, options.first_users));
     }
-    Q_RETURN_IF_ERROR(files.WriteFileAtomically(MetaPath(directory), MetaText(identity)));
+    Q_RETURN_IF_ERROR(WriteDirectoryIdentity(files, directory, identity));
   }
   return fresh;
 }
@@ -163,6 +200,10 @@ absl::StatusOr<NodeIdentity> CheckDirectories(FileSystem& files,
     Q_RETURN_IF_ERROR(CheckNoRestore(files, directory));
     absl::StatusOr<DirectoryIdentity> found = ReadDirectoryIdentity(files, directory);
     if (absl::IsNotFound(found.status())) return NotFormatted(files, directories, directory);
+    if (absl::IsDataLoss(found.status())) {
+      return absl::DataLossError(absl::StrFormat("%s; %s", std::string(found.status().message()),
+                                                 HowToRewriteMeta(directory)));
+    }
     if (!found.ok()) return found.status();
     if (identity.cluster_id.empty()) identity.cluster_id = found->cluster_id;
     Q_RETURN_IF_ERROR(CheckOwner(directory, *found, node_id, identity.cluster_id));

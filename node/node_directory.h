@@ -49,6 +49,13 @@ struct NodeIdentity {
 absl::StatusOr<DirectoryIdentity> ReadDirectoryIdentity(FileSystem& files,
                                                         const std::string& directory);
 
+// DURABLE: when OK.
+absl::Status WriteDirectoryIdentity(FileSystem& files, const std::string& directory,
+                                    const DirectoryIdentity& identity);
+// Rewrites the file if a bit has flipped, or if it lacks a valid checksum
+// (identity/checksum_line.h). REQUIRES: the directory is locked. DURABLE: when OK.
+absl::Status RepairDirectoryIdentity(FileSystem& files, const std::string& directory);
+
 struct FormatOptions {
   std::string cluster_id;
   NodeId node_id;

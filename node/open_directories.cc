@@ -10,8 +10,8 @@
 
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
+#include "node/identity/replica_id.h"
 #include "node/metadata_place.h"
-#include "raft/metadata_copy.h"
 
 namespace quorate {
 namespace {
@@ -53,7 +53,8 @@ absl::Status CheckNoDiskTwice(FileSystem& files, const std::vector<std::string>&
 
 }  // namespace
 
-absl::StatusOr<OpenedDirectories> OpenDirectories(FileSystem& files, ServerConfig* config) {
+absl::StatusOr<OpenedDirectories> OpenDirectories(FileSystem& files, ServerConfig* config,
+                                                  Random& random) {
   Q_ASSIGN_OR_RETURN(const MetadataPlace place, FindMetadataPlace(files, *config));
   config->metadata_log_dir = place.directory;
   const std::vector<std::string> directories = config->AllDirectories();
@@ -68,17 +69,9 @@ absl::StatusOr<OpenedDirectories> OpenDirectories(FileSystem& files, ServerConfi
                  << ": it is quarantined";
   }
   Q_RETURN_IF_ERROR(SetOldCopiesAside(files, place));
-  const std::string log = MetadataLogIn(place.directory);
-  const auto at = std::find(directories.begin(), directories.end(), place.directory);
-  Q_ASSIGN_OR_RETURN(
-      identity.metadata_replica,
-      ReadReplicaId(files, log, config->node_id,
-                    identity.directory_ids[static_cast<size_t>(at - directories.begin())]));
-  // A full disk is no reason not to start, and the next start finds the id as this one did.
-  const absl::Status kept = KeepReplicaId(files, log, identity.metadata_replica);
-  if (!kept.ok() && !absl::IsResourceExhausted(kept)) return kept;
   for (size_t i = 0; i < directories.size(); ++i) {
     const std::string& directory = directories[i];
+    IgnoreError(RepairDirectoryIdentity(files, directory), "readers correct the file too");
     const auto note = ReadDirectoryNote(files, directory);
     if (!note.ok()) {
       // It says no more than the notes of the other directories, and is written anew.
@@ -89,6 +82,7 @@ absl::StatusOr<OpenedDirectories> OpenDirectories(FileSystem& files, ServerConfi
     if (note.ok() && *note) found = **note;
     found.directory_id = identity.directory_ids[i];
   }
+  Q_ASSIGN_OR_RETURN(identity.metadata_replica, SettleReplicaId(files, *config, identity, random));
   return opened;
 }
 

@@ -20,6 +20,7 @@ struct OpenedDirectories {
 // them, and reads what they remember. `config` says from then on where the metadata is.
 // BLOCKS. ERRORS: as FindMetadataPlace, CheckDirectories and LockDirectories; kFailedPrecondition
 // for two copies of one disk. Nothing was changed then.
-absl::StatusOr<OpenedDirectories> OpenDirectories(FileSystem& files, ServerConfig* config);
+absl::StatusOr<OpenedDirectories> OpenDirectories(FileSystem& files, ServerConfig* config,
+                                                  Random& random);
 
 }  // namespace quorate

@@ -339,7 +339,8 @@ absl::Status RunServer(ServerConfig config, std::string_view version,
   google::InitGoogleLogging("quorate");
   const ThreadCounts threads = ThreadCountsFor(config, QuotaCores(files, AffinityCores()));
   Q_RETURN_IF_ERROR(RaiseFileLimit(threads, &config));
-  Q_ASSIGN_OR_RETURN(const OpenedDirectories opened, OpenDirectories(files, &config));
+  PosixRandom random;
+  Q_ASSIGN_OR_RETURN(const OpenedDirectories opened, OpenDirectories(files, &config, random));
   const NodeIdentity& identity = opened.identity;
   const std::vector<std::string> directories = config.AllDirectories();
   LOG(INFO) << "node " << config.node_id << " of cluster " << identity.cluster_id << " starts, "

@@ -2,6 +2,7 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -10,6 +11,7 @@
 #include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "raft/metadata_batch_codec.h"
+#include "raft/verified_batches.h"
 
 namespace quorate {
 namespace {
@@ -67,7 +69,11 @@ bool Announcements::TellNext() {
     delivered_ = snapshot->end;
     return ToAll([&](MetadataListener* to) { to->OnSnapshot(snapshot); });
   }
-  return delivered_ < core_.commit_index() && !node.failed ? TellCommitted() : TellActive();
+  return delivered_ < DeliverableEnd() && !node.failed ? TellCommitted() : TellActive();
+}
+
+LogIndex Announcements::DeliverableEnd() const {
+  return std::min(core_.commit_index(), steps_->state().released_end);
 }
 
 bool Announcements::TellCommitted() {
@@ -88,7 +94,7 @@ bool Announcements::TellCommitted() {
   FAILPOINT("raft.before_apply");
   delivered_ = batches->back()->end();
   if (!ToAll([&](MetadataListener* to) { to->OnCommit(*batches); })) return false;
-  if (delivered_ >= core_.commit_index()) return true;
+  if (delivered_ >= DeliverableEnd()) return true;
   env_.loop->Post(guard_.Wrap([this] { Tell(); }));
   return false;
 }
@@ -104,28 +110,21 @@ bool Announcements::TellActive() {
 }
 
 absl::StatusOr<Announcements::Batches> Announcements::ReadCommitted() {
-  Q_ASSIGN_OR_RETURN(const LogReadResult read,
-                     log_.Read(Offset(delivered_.value()), Offset(core_.commit_index().value()),
-                               BUGGIFY("raft.deliver_one_batch", 0.2) ? 1 : kDeliveryBytes,
-                               /*at_least_one=*/true));
-  Q_ASSIGN_OR_RETURN(const std::string bytes, read.ToBytes());
-  taker_->NoteDelivered(static_cast<int64_t>(bytes.size()));
   // CRCs are looked at again: what was fine when it was written may have rotted (scenario C30).
-  Q_ASSIGN_OR_RETURN(const std::vector<RecordBatchView> views,
-                     ValidateBatches(bytes, BatchLimits{}, BatchOrigin{}));
+  Q_ASSIGN_OR_RETURN(
+      const VerifiedBatches read,
+      ReadVerifiedBatches(log_, Offset(delivered_.value()), Offset(DeliverableEnd().value()),
+                          BUGGIFY("raft.deliver_one_batch", 0.2) ? 1 : kDeliveryBytes));
+  taker_->NoteDelivered(static_cast<int64_t>(read.bytes.view().size()));
   Batches batches;
   LogIndex next = delivered_;
-  for (const RecordBatchView& view : views) {
+  for (const RecordBatchView& view : read.views) {
     Q_ASSIGN_OR_RETURN(std::shared_ptr<const MetadataBatch> batch, DecodeMetadataBatch(view));
     if (batch->first != next) {
       return absl::DataLossError("the metadata log has a gap at " + std::to_string(next.value()));
     }
     next = batch->end();
     batches.push_back(std::move(batch));
-  }
-  if (batches.empty()) {
-    return absl::DataLossError("the metadata log has nothing at " +
-                               std::to_string(delivered_.value()));
   }
   return batches;
 }

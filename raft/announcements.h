@@ -62,6 +62,7 @@ class Announcements {
   using Batches = std::vector<std::shared_ptr<const MetadataBatch>>;
   // Makes the next announcement; false if there is none now, or if this object was destroyed.
   bool TellNext();
+  LogIndex DeliverableEnd() const;
   bool TellCommitted();
   bool TellActive();
   template <typename Call>

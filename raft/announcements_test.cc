@@ -42,7 +42,7 @@ struct AnnouncementsTest : ::testing::Test {
   AnnouncementsTest() {
     at.config.voters = {{NodeId(1), {at.config.endpoint, Uuid()}}};
     at.Open(2);
-    taker.emplace(at.config, at.environment, *at.core, &at, at.stored.log.get(),
+    taker.emplace(at.config, at.environment, *at.core, at.lineage, &at, at.stored.log.get(),
                   at.stored.snapshots.get());
     Begin(nullptr);
   }

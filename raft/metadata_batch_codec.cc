@@ -37,6 +37,7 @@ std::string EncodeMetadataBatch(const std::vector<std::string>& records, std::st
 std::string EncodeLeaderChange(const raft::LeaderChangeRecord& record, Term term, WallMillis now) {
   pb::LeaderChange message;
   message.set_leader_id(record.leader.value());
+  message.set_term(term.value());
   for (NodeId voter : record.voters) message.add_voters(voter.value());
   for (NodeId voter : record.granting) message.add_granting_voters(voter.value());
   BatchOptions options;

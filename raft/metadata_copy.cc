@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/metadata_topic.h"
+#include "base/printable.h"
 #include "base/status_macros.h"
 #include "raft/metadata_log_scan.h"
 #include "raft/quorum_state_file.h"
@@ -13,8 +14,6 @@
 
 namespace quorate {
 namespace {
-
-constexpr char kReplicaIdName[] = "/replica-id";
 
 std::string FirstBatchPath(const std::string& log_directory) {
   return absl::StrFormat("%s/%s", log_directory, kFirstBatchFileName);
@@ -62,6 +61,33 @@ absl::Status AddRecords(FileSystem& files, const std::string& log, MetadataCopy*
 
 std::string MetadataLogIn(const std::string& directory) {
   return directory + "/" + std::string(kMetadataLogName);
+}
+
+std::string AsideLogIn(const std::string& directory, int number) {
+  return absl::StrFormat("%s.%08x.stray", MetadataLogIn(directory), number);
+}
+
+std::string FreeAsideLogIn(FileSystem& files, const std::string& directory) {
+  int number = 1;
+  while (files.Exists(AsideLogIn(directory, number))) ++number;
+  return AsideLogIn(directory, number);
+}
+
+absl::Status WithCorruptLogRemedy(const absl::Status& status, FileSystem& files,
+                                  const std::string& directory) {
+  if (!absl::IsDataLoss(status)) return status;
+  return absl::DataLossError(absl::StrFormat(
+      "%s. If a majority of the controllers is intact, run `mv %s %s` and start this node, which "
+      "then fetches the metadata again. Otherwise use `quorate quorum rescue`",
+      std::string(status.message()), ShellWord(MetadataLogIn(directory)),
+      ShellWord(FreeAsideLogIn(files, directory))));
+}
+
+bool IsCorruptCopyOf(std::string_view text, std::string_view original) {
+  if (text.size() != original.size()) return false;
+  int differences = 0;
+  for (size_t i = 0; i < text.size(); ++i) differences += text[i] != original[i] ? 1 : 0;
+  return differences == 1;
 }
 
 MetadataTrace FindMetadataTrace(FileSystem& files, const std::string& directory) {
@@ -112,6 +138,7 @@ absl::StatusOr<Uuid> ReadReplicaId(FileSystem& files, const std::string& log_dir
   const std::string path = log_directory + kReplicaIdName;
   const auto text = files.ReadFile(path, 64);
   if (text.ok()) {
+    if (IsCorruptCopyOf(*text, directory_id.ToString() + "\n")) return directory_id;
     const std::optional<Uuid> id =
         text->ends_with('\n') ? Uuid::Parse(std::string_view(*text).substr(0, text->size() - 1))
                               : std::nullopt;

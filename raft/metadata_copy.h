@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -24,6 +25,18 @@ namespace quorate {
 
 // The path of the metadata log of `directory`: <directory>/__cluster_metadata-0.
 std::string MetadataLogIn(const std::string& directory);
+
+// The path of a metadata log that was set aside in `directory`; `number` counts from 1.
+std::string AsideLogIn(const std::string& directory, int number);
+// The first of those paths that is free.
+std::string FreeAsideLogIn(FileSystem& files, const std::string& directory);
+
+// Adds to a kDataLoss about the metadata log of `directory` what the operator has to do.
+absl::Status WithCorruptLogRemedy(const absl::Status& status, FileSystem& files,
+                                  const std::string& directory);
+
+// True if exactly one byte differs. Two random ids are never that similar.
+bool IsCorruptCopyOf(std::string_view text, std::string_view original);
 
 enum class MetadataTrace {
   kNone,
@@ -54,9 +67,11 @@ struct MetadataCopy {
 // ERRORS: as FileSystem; kDataLoss: quorum-state is damaged.
 absl::StatusOr<MetadataCopy> ReadMetadataCopy(FileSystem& files, const std::string& directory);
 
+inline constexpr char kReplicaIdName[] = "/replica-id";
 // The id by which the replica of the metadata log in `log_directory` votes. The file with this id
 // is beside the log, so that it moves with the log. If the file is missing, the id is the one by
 // which `node` voted for itself, or else `directory_id`, that of the surrounding log directory.
+// A corrupt copy of `directory_id` counts as that id.
 // ERRORS: kDataLoss with the path; as FileSystem.
 absl::StatusOr<Uuid> ReadReplicaId(FileSystem& files, const std::string& log_directory, NodeId node,
                                    const Uuid& directory_id);

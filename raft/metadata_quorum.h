@@ -33,6 +33,7 @@ struct MetadataSnapshot {
   std::vector<std::string> records;  // serialised pb::MetadataRecord each, in replay order
   // The quorum's voters, in force at `end`; null while they are those of the configuration.
   std::shared_ptr<const raft::VoterSet> voters = nullptr;
+  raft::Lineage lineage = {};  // of the records before `end`
 };
 
 // A state that can be written as a snapshot. Immutable; any thread.

@@ -6,7 +6,10 @@
 // Thread-compatible: owned by the Raft loop.
 #pragma once
 
+#include <cstdint>
+
 #include "base/clock.h"
+#include "base/ids.h"
 
 namespace quorate {
 
@@ -23,6 +26,8 @@ struct NodeState {
   // again and again, `persisting` stays true, and requests of peers are refused as if the node were
   // down.
   bool starved = false;
+  // Committed records from this index on are not delivered yet (fork/commit_point.h).
+  LogIndex released_end{INT64_MAX};
 
   // True if the node takes part in the quorum, and is not about to stop.
   bool stays() const { return started && !failed && !shutting_down; }

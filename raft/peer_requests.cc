@@ -13,6 +13,7 @@
 #include "raft/raft_methods.h"
 #include "raft/raft_wire.h"
 #include "raft/snapshot_file.h"
+#include "raft/verified_batches.h"
 
 namespace quorate {
 namespace {
@@ -124,17 +125,32 @@ std::string PeerRequests::WithRecords(const raft::FetchAnswer& answer) const {
 std::string PeerRequests::RecordsFor(const raft::FetchAnswer& answer) const {
   if (!answer.with_records || BUGGIFY("raft.fetch_answer_empty", 0.01)) return {};
   // All of it, committed or not: followers have to hold it before it can be committed.
-  const auto read = log_.Read(
-      Offset(answer.fetch_index.value()), log_.end_offset(),
-      BUGGIFY("raft.fetch_one_byte", 0.1) ? 1 : std::clamp(answer.max_bytes, 1, kMaxFetchBytes),
-      true);
-  absl::StatusOr<std::string> bytes =
-      read.ok() ? read->ToBytes() : absl::StatusOr<std::string>(read.status());
-  if (bytes.ok()) return *std::move(bytes);
+  const auto read = ReadVerifiedBatches(
+      log_, Offset(answer.fetch_index.value()), log_.end_offset(),
+      BUGGIFY("raft.fetch_one_byte", 0.1) ? 1 : std::clamp(answer.max_bytes, 1, kMaxFetchBytes));
+  if (read.ok()) return std::string(read->bytes.view());
+  // No follower could get past this place, so another node has to lead.
+  if (absl::IsDataLoss(read.status())) steps_->Fail(read.status());
   // The answer goes out without records; the follower's next fetch tries again.
   LOG(ERROR) << log_.directory() << ": cannot read at " << answer.fetch_index << ": "
-             << bytes.status();
+             << read.status();
   return {};
+}
+
+void PeerRequests::VerifySnapshot(const raft::SnapshotId& id) {
+  if (std::exchange(verifying_, true)) return;
+  env_.pool->RunThen(
+      env_.loop,
+      [file_system = env_.file_system, path = snapshots_.PathOf(id), id] {
+        return ReadSnapshotFile(file_system, path, id, "",
+                                [](std::string_view) { return absl::OkStatus(); })
+            .status();
+      },
+      guard_.Wrap([this, id](const absl::Status& status) {
+        verifying_ = false;
+        const bool is_lost = absl::IsDataLoss(status) || absl::IsNotFound(status);
+        if (is_lost && snapshots_.newest() == id) steps_->Fail(status);
+      }));
 }
 
 void PeerRequests::AnswerWithPiece(raft::RequestId id, const raft::SnapshotAnswer& answer) {
@@ -148,6 +164,7 @@ void PeerRequests::AnswerWithPiece(raft::RequestId id, const raft::SnapshotAnswe
     response.outcome = raft::SnapshotOutcome::kNotFound;
     return reply(response, {});
   }
+  if (response.position == 0) VerifySnapshot(response.snapshot);
   const int32_t max_bytes = std::clamp(answer.max_bytes, 1, config_.snapshot_piece_bytes);
   env_.pool->RunThen(
       env_.loop,

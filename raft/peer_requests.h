@@ -63,6 +63,9 @@ class PeerRequests {
   std::unique_ptr<RpcCall> TakeOut(raft::RequestId id);
   std::string WithRecords(const raft::FetchAnswer& answer) const;
   std::string RecordsFor(const raft::FetchAnswer& answer) const;
+  // Stops the node if the snapshot is corrupt, which a follower would fetch indefinitely. The next
+  // start quarantines the file.
+  void VerifySnapshot(const raft::SnapshotId& id);
   void AnswerWithPiece(raft::RequestId id, const raft::SnapshotAnswer& answer);
 
   const RaftConfig& config_;
@@ -74,6 +77,7 @@ class PeerRequests {
   StepQueue* const steps_;
   uint64_t next_ = 1;
   std::map<raft::RequestId, std::unique_ptr<RpcCall>> waiting_;
+  bool verifying_ = false;  // VerifySnapshot is at work on the pool
   Guard guard_;
 };
 

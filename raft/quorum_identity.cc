@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_format.h"
 #include "raft/metadata_copy.h"
+#include "raft/verified_batches.h"
 #include "storage/records/record_batch.h"
 
 namespace quorate {
@@ -21,14 +22,8 @@ uint64_t ReadKept(FileSystem* file_system, const std::string& log_directory) {
 
 // 0 if it cannot be read.
 uint64_t FirstBatchOf(const Log& log) {
-  const auto read = log.Read(Offset(0), log.end_offset(), 1, /*at_least_one=*/true);
-  if (!read.ok()) return 0;
-  const auto bytes = read->ToBytes();
-  if (!bytes.ok()) return 0;
-  const auto batches = ValidateBatches(*bytes, BatchLimits{}, BatchOrigin{});
-  if (!batches.ok() || batches->empty()) return 0;
-  const RecordBatchView& first = batches->front();
-  return uint64_t{first.crc()} << 32 | static_cast<uint32_t>(first.max_timestamp());
+  const auto read = ReadVerifiedBatches(log, Offset(0), log.end_offset(), 1);
+  return read.ok() ? StampOfBatch(read->views.front()) : 0;
 }
 
 }  // namespace

@@ -73,6 +73,8 @@ struct RaftConfig {
   // The level that the records in the log need: a node below it cannot become a voter. Called on
   // the loop; null: 0.
   std::function<int32_t()> metadata_level_needed;
+  // From this needed level on, the leader of a static quorum binds the voters to their disks.
+  int32_t binding_level = INT32_MAX;
 
   // As in raft/core/core_config.h. With these a crashed leader is replaced within about 100 ms (its
   // streams break), a hung one within about 1.5 s.

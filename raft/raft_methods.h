@@ -1,7 +1,7 @@
 // raft/raft_methods.h
 //
-// The Rpc methods by which members of the quorum talk to each other. Raft.ChangeVoters and
-// Raft.Status, which tools call too, stand where they are served.
+// The Rpc methods by which members of the quorum talk to each other. Raft.ChangeVoters,
+// which tools call too, stands where it is served.
 #pragma once
 
 namespace quorate {
@@ -11,5 +11,6 @@ inline constexpr char kFetchMethod[] = "Raft.Fetch";
 inline constexpr char kBeginTermMethod[] = "Raft.BeginTerm";
 inline constexpr char kEndTermMethod[] = "Raft.EndTerm";
 inline constexpr char kFetchSnapshotMethod[] = "Raft.FetchSnapshot";
+inline constexpr char kStatusMethod[] = "Raft.Status";
 
 }  // namespace quorate

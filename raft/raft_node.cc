@@ -14,13 +14,13 @@
 #include "proto/quorate/raft.pb.h"
 #include "raft/metadata_batch_codec.h"
 #include "raft/quorum_state_file.h"
+#include "raft/raft_methods.h"
 #include "raft/voters_record.h"
 
 namespace quorate {
 namespace {
 
 constexpr Micros kHandOverLimit = Millis(500);
-constexpr char kStatusMethod[] = "Raft.Status";
 
 }  // namespace
 
@@ -47,15 +47,21 @@ RaftNode::RaftNode(const RaftConfig& config, const RaftEnvironment& environment,
       core_(CoreConfigOf(config_), std::move(stored.initial)),
       addresses_(config_, core_),
       identity_(config_, env_, core_, *log_),
+      forks_(env_.file_system, core_, *log_,
+             stored.newest ? stored.newest->lineage : raft::Lineage()),
+      commit_point_(env_, core_, this, std::move(stored.commit_point), [this] { Drain(); }),
+      probe_(config_, env_, core_, addresses_, this),
       requests_(config_, env_, *log_, *snapshots_, identity_, &addresses_, this),
       voter_changer_(config_, env_, core_, addresses_, this),
       own_entry_(config_, env_.loop, core_, *this, &voter_changer_),
       flusher_(config_, env_, core_, this, log_.get(), std::move(stored.recovery_point),
                [this] { MaybeFinishShutdown(); }),
-      snapshot_taker_(config_, env_, core_, this, log_.get(), snapshots_.get()),
+      snapshot_taker_(config_, env_, core_, forks_.lineage(), this, log_.get(), snapshots_.get()),
       snapshot_receiver_(config_, env_, this, snapshots_.get()),
       announcements_(config_, env_, core_, *log_, this, &snapshot_taker_, std::move(stored.newest)),
-      calls_(config_, env_, &addresses_, &identity_, this) {}
+      calls_(config_, env_, &addresses_, &identity_, this) {
+  if (!config_.bugs.ignore_forks) core_.NoteCommitted(commit_point_.stored());
+}
 
 RaftNode::~RaftNode() {
   env_.loop->Cancel(alarm_.timer);
@@ -82,6 +88,7 @@ void RaftNode::Start() {
   state_.started = true;
   state_.draining = true;
   CarryOut(core_.Start(env_.loop->Now(), env_.random->Next()), SharedBytes());
+  probe_.Start();
   state_.draining = false;
   snapshot_taker_.Start();
   Drain();
@@ -102,11 +109,13 @@ void RaftNode::Drain() {
   state_.draining = true;
   const Guard::Watch watch = guard_.watch();
   while (!inputs_.empty() && !state_.persisting && !state_.failed) {
-    const StepInput input = std::move(inputs_.front());
+    StepInput input = std::move(inputs_.front());
     inputs_.pop_front();
+    forks_.Examine(&input.event);
     CarryOut(core_.Step(env_.loop->Now(), env_.random->Next(), input.event), input.batches);
   }
   state_.draining = false;
+  state_.released_end = commit_point_.released_end();
   identity_.MaybeLearn();
   commit_times_.OnCommitted(core_.commit_index(), env_.loop->Now());
   announcements_.Tell();
@@ -115,12 +124,16 @@ void RaftNode::Drain() {
   if (watch.gone()) return;
   voter_changer_.MaybeFinish();
   if (watch.gone()) return;
+  voter_changer_.MaybeBind();
   own_entry_.MaybeChange();
   MaybeFinishShutdown();
 }
 
 void RaftNode::CarryOut(raft::Ready ready, const SharedBytes& batches) {
-  if (!ready.halt.empty()) return Fail(absl::DataLossError(ready.halt));
+  if (!ready.halt.empty()) {
+    forks_.OnHalt();
+    return Fail(absl::DataLossError(ready.halt));
+  }
   if (!ready.persist) return CarryOutAfterPersist(std::move(ready), batches);
   state_.persisting = true;
   FAILPOINT("raft.before_persist_vote");
@@ -160,6 +173,9 @@ void RaftNode::CarryOutAfterPersist(raft::Ready ready, const SharedBytes& batche
   if (std::exchange(state_.starved, false)) {
     LOG(INFO) << "raft node " << config_.node_id << ": has space again";
   }
+  forks_.OnLogChanged();
+  forks_.Annotate(&ready);
+  commit_point_.Update();
   FAILPOINT("raft.before_send");
   if (!ready.note.empty()) {
     LOG(WARNING) << "raft node " << config_.node_id << ": " << ready.note;
@@ -223,6 +239,7 @@ absl::Status RaftNode::InstallSnapshot(raft::SnapshotId id) {
   if (snapshots_->newest() != id) {  // else it was published before space ran out
     Q_ASSIGN_OR_RETURN(const auto snapshot, snapshot_receiver_.Publish(id));
     announcements_.NoteInstalled(snapshot);
+    forks_.OnSnapshotInstalled(snapshot->lineage);
     LOG(WARNING) << log_->directory() << ": snapshot " << id << " takes the place of the log from "
                  << log_->log_start_offset() << " to " << log_->end_offset();
   }
@@ -366,6 +383,7 @@ void RaftNode::AnswerStatus(std::unique_ptr<RpcCall> call) {
   pb::QuorumStatusResponse response;
   response.set_cluster_id(config_.cluster_id);
   ToProto(Status(), &response);
+  response.set_commit_term(core_.committed().term.value());
   call->Reply(response.SerializeAsString());
 }
 
@@ -397,7 +415,8 @@ QuorumStatus RaftNode::Status() const {
   for (const raft::ReplicaProgress& progress : leader->Replicas()) {
     QuorumReplicaStatus replica;
     replica.node = progress.key.node;
-    replica.directory_id = progress.key.directory;
+    if (progress.key.directory != raft::kVacantDirectory)
+      replica.directory_id = progress.key.directory;
     replica.voter = core_.voters().Contains(progress.key);
     if (replica.voter) replica.endpoint = addresses_.Of(replica.node);
     replica.log_end = progress.fetched ? progress.match_end.value() : -1;

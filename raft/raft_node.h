@@ -29,6 +29,9 @@
 #include "raft/announcements.h"
 #include "raft/commit_times.h"
 #include "raft/core/raft_core.h"
+#include "raft/fork/commit_point.h"
+#include "raft/fork/fork_detector.h"
+#include "raft/fork/startup_probe.h"
 #include "raft/log_flusher.h"
 #include "raft/metadata_quorum.h"
 #include "raft/own_voter_entry.h"
@@ -163,6 +166,9 @@ class RaftNode final : public MetadataQuorum, private StepQueue {
   NodeState state_;
   PeerAddresses addresses_;
   QuorumIdentity identity_;
+  ForkDetector forks_;
+  CommitPoint commit_point_;
+  StartupProbe probe_;
   PeerRequests requests_;
   ReadBarriers reads_;
   VoterChanger voter_changer_;

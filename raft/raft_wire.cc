@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "base/status_macros.h"
 #include "proto/quorate/raft.pb.h"
+#include "raft/fork/lineage_codec.h"
 #include "raft/metadata_batch_codec.h"
 
 namespace quorate {
@@ -102,6 +103,7 @@ constexpr std::pair<raft::FetchOutcome, pb::FetchResponse::Outcome> kFetchOutcom
     {raft::FetchOutcome::kFencedTerm, pb::FetchResponse::FENCED_TERM},
     {raft::FetchOutcome::kWrongCluster, pb::FetchResponse::WRONG_CLUSTER},
     {raft::FetchOutcome::kSnapshotNeeded, pb::FetchResponse::SNAPSHOT_NEEDED},
+    {raft::FetchOutcome::kForked, pb::FetchResponse::FORKED},
 };
 constexpr std::pair<raft::SnapshotOutcome, pb::FetchSnapshotResponse::Outcome> kSnapshotOutcomes[] =
     {
@@ -148,6 +150,7 @@ std::string Serialise(const raft::VoteRequest& message, const QuorumName& quorum
   out.set_log_end_index(message.log_end.value());
   out.set_last_log_term(message.last_log_term.value());
   out.set_pre_vote(message.pre_vote);
+  SetLineage(message.lineage, &out);
   return out.SerializeAsString();
 }
 
@@ -164,6 +167,10 @@ std::string Serialise(const raft::FetchRequest& message, const QuorumName& quoru
   out.set_observer_only(message.observer_only);
   out.set_read_round(message.read_round);
   out.set_metadata_level(message.metadata_level);
+  out.mutable_committed()->set_term(message.committed.term.value());
+  out.mutable_committed()->set_end_index(message.committed.end.value());
+  out.mutable_committed()->set_stamp(message.committed.stamp);
+  out.set_last_fetched_stamp(message.last_fetched_stamp);
   return out.SerializeAsString();
 }
 
@@ -213,6 +220,7 @@ std::string Serialise(const raft::FetchResponse& message, std::string_view batch
   out.set_log_start_index(message.log_start.value());
   out.set_read_round(message.read_round);
   if (message.snapshot.end > LogIndex(0)) SetSnapshot(message.snapshot, out.mutable_snapshot());
+  for (const NodeId node : message.forked_nodes) out.add_forked_nodes(node.value());
   out.set_batches(batches.data(), batches.size());
   return out.SerializeAsString();
 }
@@ -264,6 +272,7 @@ absl::Status Parse(std::string_view bytes, const QuorumName& quorum, raft::VoteR
   out->log_end = LogIndex(in.log_end_index());
   out->last_log_term = Term(in.last_log_term());
   out->pre_vote = in.pre_vote();
+  Q_ASSIGN_OR_RETURN(out->lineage, LineageIn(in));
   return absl::OkStatus();
 }
 
@@ -282,6 +291,9 @@ absl::Status Parse(std::string_view bytes, const QuorumName& quorum, raft::Fetch
   out->observer_only = in.observer_only();
   out->read_round = in.read_round();
   out->metadata_level = in.metadata_level();
+  out->committed = {Term(in.committed().term()), LogIndex(in.committed().end_index()),
+                    in.committed().stamp()};
+  out->last_fetched_stamp = in.last_fetched_stamp();
   return absl::OkStatus();
 }
 
@@ -324,6 +336,10 @@ absl::Status Parse(std::string_view bytes, raft::FetchResponse* out, SharedBytes
   out->leader_endpoint = GetAddress(in->leader_address());
   out->read_round = in->read_round();
   out->first_batch = in->first_batch();
+  for (const int32_t node : in->forked_nodes()) {
+    Q_RETURN_IF_ERROR(NotNegative(node, "forked_nodes"));
+    out->forked_nodes.push_back(NodeId(node));
+  }
   Q_RETURN_IF_ERROR(GetSnapshot(in->snapshot(), &out->snapshot));
   Q_ASSIGN_OR_RETURN(out->batches, SpansOf(in->batches()));
   const std::string_view view = in->batches();

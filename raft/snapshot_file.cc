@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "base/status_macros.h"
 #include "proto/quorate/raft.pb.h"
+#include "raft/fork/lineage_codec.h"
 #include "raft/metadata_batch_codec.h"
 #include "raft/voters_record.h"
 #include "storage/batch_reader.h"
@@ -108,6 +109,9 @@ absl::Status FileReader::TakeHeader(const MetadataBatch& batch, ControlRecordTyp
                                                          path_, in.cluster_id(), cluster_id_));
   }
   header_ = SnapshotHeader{id_, in.append_time_ms(), in.cluster_id()};
+  const auto lineage = LineageIn(in);
+  if (!lineage.ok()) return Damage(position, std::string(lineage.status().message()));
+  header_->lineage = *lineage;
   if (in.voters().empty()) return absl::OkStatus();
   auto voters = DecodeVoters(in.voters());
   if (!voters.ok()) return Damage(position, std::string(voters.status().message()));
@@ -160,6 +164,7 @@ absl::StatusOr<std::unique_ptr<SnapshotWriter>> SnapshotWriter::Create(
   out.set_term(header.id.term.value());
   out.set_append_time_ms(header.append_time);
   out.set_cluster_id(header.cluster_id);
+  SetLineage(header.lineage, &out);
   if (header.voters) out.set_voters(EncodeVoters(*header.voters));
   Q_RETURN_IF_ERROR(
       writer->WriteControl(ControlRecordType::kSnapshotHeader, out.SerializeAsString()));
@@ -252,6 +257,7 @@ absl::StatusOr<std::shared_ptr<const MetadataSnapshot>> LoadSnapshotFile(
   snapshot->end = id.end;
   snapshot->term = id.term;
   snapshot->append_time = header.append_time;
+  snapshot->lineage = header.lineage;
   if (header.voters) snapshot->voters = std::make_shared<const raft::VoterSet>(*header.voters);
   return std::shared_ptr<const MetadataSnapshot>(std::move(snapshot));
 }

@@ -40,6 +40,7 @@ struct SnapshotHeader {
   std::string cluster_id;
   // In force at `id.end`; nullopt while they are those of the configuration.
   std::optional<raft::VoterSet> voters = std::nullopt;
+  raft::Lineage lineage = {};  // empty after a rescue or a restore, and from older versions
   bool operator==(const SnapshotHeader&) const = default;
 };
 

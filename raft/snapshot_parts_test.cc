@@ -38,7 +38,7 @@ struct TakerTest : ::testing::Test {
     at.config.snapshot_retention = {0, -1};
     at.config.snapshot_state = [this] { return state; };
     at.Open(5);
-    taker = std::make_unique<SnapshotTaker>(at.config, at.environment, *at.core, &at,
+    taker = std::make_unique<SnapshotTaker>(at.config, at.environment, *at.core, at.lineage, &at,
                                             at.stored.log.get(), at.stored.snapshots.get());
   }
   void Deliver(int64_t bytes) {

@@ -18,9 +18,15 @@ constexpr Micros kPauseAfterFailure = std::chrono::seconds(10);
 }  // namespace
 
 SnapshotTaker::SnapshotTaker(const RaftConfig& config, const RaftEnvironment& environment,
-                             const raft::RaftCore& core, StepQueue* steps, Log* log,
-                             SnapshotStore* store)
-    : config_(config), env_(environment), core_(core), steps_(steps), log_(log), store_(store) {}
+                             const raft::RaftCore& core, const raft::Lineage& lineage,
+                             StepQueue* steps, Log* log, SnapshotStore* store)
+    : config_(config),
+      env_(environment),
+      core_(core),
+      lineage_(lineage),
+      steps_(steps),
+      log_(log),
+      store_(store) {}
 
 void SnapshotTaker::Start() {
   if (config_.snapshot_interval != Micros::max() && config_.snapshot_state) ArmTimer();
@@ -89,6 +95,7 @@ absl::StatusOr<SnapshotHeader> SnapshotTaker::HeaderFor(const SnapshotState& sta
   // Committed, as the state is: no truncation changes it while the snapshot is written.
   const auto voters = core_.voter_history().ForSnapshot(state.end());
   if (voters) header.voters = *voters;
+  header.lineage = lineage_.Before(state.end());
   return header;
 }
 

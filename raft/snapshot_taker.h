@@ -29,7 +29,8 @@ class SnapshotTaker {
  public:
   // All arguments outlive this object. Without RaftConfig::snapshot_state it takes no snapshots.
   SnapshotTaker(const RaftConfig& config, const RaftEnvironment& environment,
-                const raft::RaftCore& core, StepQueue* steps, Log* log, SnapshotStore* store);
+                const raft::RaftCore& core, const raft::Lineage& lineage, StepQueue* steps,
+                Log* log, SnapshotStore* store);
   ~SnapshotTaker() { Stop(); }
 
   // From now on, snapshots also become due with time.
@@ -70,6 +71,7 @@ class SnapshotTaker {
   const RaftConfig& config_;
   const RaftEnvironment& env_;
   const raft::RaftCore& core_;
+  const raft::Lineage& lineage_;
   StepQueue* const steps_;
   Log* const log_;
   SnapshotStore* const store_;

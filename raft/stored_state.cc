@@ -2,6 +2,7 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -10,6 +11,7 @@
 #include "raft/metadata_copy.h"
 #include "raft/quorum_state_file.h"
 #include "raft/term_table.h"
+#include "raft/verified_batches.h"
 #include "raft/voter_table.h"
 #include "raft/voters_record.h"
 
@@ -27,9 +29,7 @@ absl::Status BeginWithoutSnapshot(const RaftConfig& config, const RaftEnvironmen
   if (config.is_controller) {
     // Its log may be what makes a majority, now or in a voter set to come: it is not for the node
     // to forget it.
-    return absl::DataLossError(state +
-                               ". Put the snapshot file back; or, if a majority of the other "
-                               "voters is healthy, remove this directory and let the node rejoin");
+    return absl::DataLossError(state + ". Put the snapshot file back if you have it");
   }
   LOG(ERROR) << state << ". This broker is not a voter, so it fetches all metadata again";
   stored->newest.reset();
@@ -52,6 +52,8 @@ absl::Status LoadSnapshots(const RaftConfig& config, const RaftEnvironment& envi
   const bool in_log =
       end <= log.end_offset() && (end == log_start || log.EpochAt(end - 1) == epoch);
   if (!in_log) {
+    // A corrupt term must not make the log give way. The scan verifies every batch.
+    if (end <= log.end_offset()) Q_RETURN_IF_ERROR(VoterTableOf(log, {}).status());
     // An install was cut short, or the snapshot became durable before the records it stands for.
     LOG(WARNING) << log.directory() << ": the log from " << log_start << " to " << log.end_offset()
                  << " gives way to the snapshot at " << end;
@@ -75,7 +77,7 @@ absl::StatusOr<raft::VoterHistory> StoredVoters(const RaftConfig& config, FileSy
   // The newest snapshot, read just now, comes after the formatting. Records of the log from before
   // its end follow below and end in the same set.
   if (stored.newest && stored.newest->voters) {
-    base = raft::VoterHistory(*stored.newest->voters, /*dynamic=*/true);
+    base = raft::VoterHistory::FromSnapshot(*stored.newest->voters, CoreConfigOf(config).voters);
   }
   Q_ASSIGN_OR_RETURN(raft::VoterHistory history, VoterTableOf(*stored.log, std::move(base)));
   const raft::VoterSet& voters = history.latest();
@@ -169,10 +171,59 @@ absl::Status CheckSeen(const RaftConfig& config, FileSystem* file_system,
       WhatHelps(config)));
 }
 
-}  // namespace
+absl::Status CheckCommitPoint(const RaftConfig& config, const StoredState& stored) {
+  const Offset committed = stored.commit_point->point();
+  if (committed <= stored.log->end_offset()) return absl::OkStatus();
+  if (config.is_controller) {
+    return absl::DataLossError(absl::StrFormat(
+        "%s: the log ends at %d, but had committed records up to %d", stored.log->directory(),
+        stored.log->end_offset().value(), committed.value()));
+  }
+  // A broker fetches them again.
+  Q_RETURN_IF_ERROR(stored.commit_point->Write(Offset(0)));
+  return stored.commit_point->file()->Sync();
+}
 
-absl::StatusOr<StoredState> OpenStoredState(const RaftConfig& config,
-                                            const RaftEnvironment& environment) {
+// The first batch has no predecessor in the log, so a snapshot has to confirm its term.
+absl::Status CheckFirstTerm(const StoredState& stored) {
+  const Log& log = *stored.log;
+  const LogIndex start = stored.initial.log_start;
+  const raft::TermStarts& terms = stored.initial.term_starts;
+  if (start == LogIndex(0) || terms.TermAt(start - 1) == terms.TermAt(start))
+    return absl::OkStatus();
+  Q_ASSIGN_OR_RETURN(const VerifiedBatches first,
+                     ReadVerifiedBatches(log, log.log_start_offset(), log.end_offset(), 1));
+  if (IsLeaderChange(first.views.front())) return absl::OkStatus();
+  return absl::DataLossError(absl::StrFormat("%s: the batch at index %d has a wrong term",
+                                             log.directory(), start.value()));
+}
+
+// The name of the log according to checksummed data; 0 if there is none.
+uint64_t VerifiedFirstBatch(const RaftConfig& config, const StoredState& stored) {
+  const Log& log = *stored.log;
+  if (log.log_start_offset() == Offset(0) && !log.empty()) {
+    const auto first = ReadVerifiedBatches(log, Offset(0), log.end_offset(), 1);
+    if (first.ok()) return StampOfBatch(first->views.front());
+  }
+  const raft::Lineage first_term =
+      stored.newest ? stored.newest->lineage.Before(LogIndex(1)) : raft::Lineage();
+  return first_term.origins().empty() ? config.seen.first_batch : first_term.origins()[0].stamp;
+}
+
+absl::Status RepairFirstBatchFile(const RaftConfig& config, FileSystem* file_system,
+                                  const StoredState& stored) {
+  const std::string& directory = stored.log->directory();
+  const uint64_t verified = VerifiedFirstBatch(config, stored);
+  if (!IsCorruptCopyOf(absl::StrFormat("%016x", ReadFirstBatchFile(*file_system, directory)),
+                       absl::StrFormat("%016x", verified))) {
+    return absl::OkStatus();
+  }
+  LOG(WARNING) << directory << "/" << kFirstBatchFileName << " is corrupt, and is rewritten";
+  return WriteFirstBatchFile(*file_system, directory, verified);
+}
+
+absl::StatusOr<StoredState> OpenAndVerify(const RaftConfig& config,
+                                          const RaftEnvironment& environment) {
   FileSystem* const file_system = environment.file_system;
   const std::string directory = MetadataLogIn(config.metadata_directory);
   if (!file_system->IsDirectory(directory)) {
@@ -186,15 +237,31 @@ absl::StatusOr<StoredState> OpenStoredState(const RaftConfig& config,
   StoredState stored;
   Q_ASSIGN_OR_RETURN(stored.recovery_point,
                      RecoveryPointFile::Open(file_system, directory + "/recovery-point"));
-  Q_ASSIGN_OR_RETURN(stored.log,
-                     OpenLog(config, file_system, directory, stored.recovery_point->point()));
+  Q_ASSIGN_OR_RETURN(stored.commit_point,
+                     RecoveryPointFile::Open(file_system, directory + "/commit-point"));
+  // The commit point is synced more often, so it may be the only proof that a batch is not torn.
+  const Offset flushed = std::max(stored.recovery_point->point(),
+                                  config.is_controller ? stored.commit_point->point() : Offset(0));
+  Q_ASSIGN_OR_RETURN(stored.log, OpenLog(config, file_system, directory, flushed));
   Q_ASSIGN_OR_RETURN(stored.snapshots,
                      SnapshotStore::Open(file_system, directory, config.cluster_id));
   Q_RETURN_IF_ERROR(LoadSnapshots(config, environment, &stored));
   Q_ASSIGN_OR_RETURN(stored.initial, InitialStateOf(stored, hard_state));
   Q_ASSIGN_OR_RETURN(stored.initial.voters, StoredVoters(config, file_system, stored));
+  Q_RETURN_IF_ERROR(CheckFirstTerm(stored));
+  Q_RETURN_IF_ERROR(CheckCommitPoint(config, stored));
+  Q_RETURN_IF_ERROR(RepairFirstBatchFile(config, file_system, stored));
   Q_RETURN_IF_ERROR(CheckSeen(config, file_system, stored));
   return stored;
+}
+
+}  // namespace
+
+absl::StatusOr<StoredState> OpenStoredState(const RaftConfig& config,
+                                            const RaftEnvironment& environment) {
+  absl::StatusOr<StoredState> stored = OpenAndVerify(config, environment);
+  if (stored.ok()) return stored;
+  return WithCorruptLogRemedy(stored.status(), *environment.file_system, config.metadata_directory);
 }
 
 }  // namespace quorate

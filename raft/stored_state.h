@@ -22,6 +22,7 @@ namespace quorate {
 struct StoredState {
   std::unique_ptr<Log> log;
   std::unique_ptr<RecoveryPointFile> recovery_point;
+  std::unique_ptr<RecoveryPointFile> commit_point;  // at most the end of the log
   std::unique_ptr<SnapshotStore> snapshots;
   // The state of the newest snapshot, after which the log continues. Null: the log has everything.
   std::shared_ptr<const MetadataSnapshot> newest;

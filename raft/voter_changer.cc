@@ -11,6 +11,7 @@
 #include "base/event_loop.h"
 #include "base/status_macros.h"
 #include "proto/quorate/raft.pb.h"
+#include "raft/core/voter_binding.h"
 
 namespace quorate {
 namespace {
@@ -18,6 +19,7 @@ namespace {
 constexpr char kChangeVoters[] = "Raft.ChangeVoters";
 // A change that is not committed by then is answered as of unknown outcome.
 constexpr Micros kChangeTimeout = std::chrono::seconds(10);
+constexpr Micros kBindInterval = Millis(20);
 
 }  // namespace
 
@@ -98,7 +100,7 @@ absl::StatusOr<raft::VoterSet> VoterChanger::CheckedVotersAfter(const VoterChang
 
 // A leader that cannot read the log would be none.
 absl::Status VoterChanger::CheckLevels(const raft::VoterSet& next) const {
-  const int32_t needed = config_.metadata_level_needed ? config_.metadata_level_needed() : 0;
+  const int32_t needed = NeededLevel();
   for (const auto& [node, voter] : next.voters()) {
     if (core_.voters().ContainsNode(node)) continue;
     const raft::ReplicaProgress* progress = core_.leader_state()->Find({node, voter.directory});
@@ -121,7 +123,8 @@ absl::StatusOr<raft::VoterSet> VoterChanger::UpgradedVoters() const {
   }
   for (const raft::ReplicaProgress& progress : core_.leader_state()->Replicas()) {
     const auto voter = voters.find(progress.key.node);
-    if (voter != voters.end() && progress.fetched && !progress.observer_only) {
+    if (voter != voters.end() && progress.fetched && !progress.observer_only &&
+        core_.voters().Contains(progress.key)) {
       voter->second.directory = progress.key.directory;
     }
   }
@@ -134,6 +137,33 @@ absl::StatusOr<raft::VoterSet> VoterChanger::UpgradedVoters() const {
     }
   }
   return raft::VoterSet(std::move(voters));
+}
+
+int32_t VoterChanger::NeededLevel() const {
+  return config_.metadata_level_needed ? config_.metadata_level_needed() : 0;
+}
+
+void VoterChanger::MaybeBind() {
+  const MonoTime now = env_.loop->Now();
+  if (now < next_bind_at_ || !core_.is_active_leader() || core_.voter_change_pending() ||
+      NeededLevel() < config_.binding_level) {
+    return;
+  }
+  next_bind_at_ = now + kBindInterval;
+  // Not inside a proposal, whose caller counts on the log's end.
+  if (raft::NextBinding(core_, NeededLevel(), now))
+    env_.loop->Post(guard_.Wrap([this] { Bind(); }));
+}
+
+void VoterChanger::Bind() {
+  const MonoTime now = env_.loop->Now();
+  next_bind_at_ = now;
+  if (!steps_->state().stays() || steps_->state().persisting) return;
+  const std::optional<raft::VoterSet> next = raft::NextBinding(core_, NeededLevel(), now);
+  if (!next) return;
+  LOG(INFO) << "raft node " << config_.node_id << ": binds the voters to the disks "
+            << next->ToString();
+  steps_->Enqueue({raft::ChangeVoters{*next, now}});
 }
 
 void VoterChanger::PassOn(VoterChange change, VoterChangeDone done) {

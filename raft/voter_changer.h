@@ -42,6 +42,10 @@ class VoterChanger {
   // it after each step. It may call `done`, which may destroy this object.
   void MaybeFinish();
 
+  // Binds the voters of a static quorum to their disks (core/voter_binding.h), in a posted task.
+  // Call it after each step.
+  void MaybeBind();
+
  private:
   // A change that this leader has appended, and that is not committed yet.
   struct Pending {
@@ -56,6 +60,8 @@ class VoterChanger {
   // The voters of the configuration, with the directory ids in their fetches.
   absl::Status CheckLevels(const raft::VoterSet& next) const;
   absl::StatusOr<raft::VoterSet> UpgradedVoters() const;
+  int32_t NeededLevel() const;
+  void Bind();
   void PassOn(VoterChange change, VoterChangeDone done);
   void Finish(const absl::Status& status);
 
@@ -65,6 +71,7 @@ class VoterChanger {
   const PeerAddresses& addresses_;
   StepQueue* const steps_;
   std::optional<Pending> pending_;
+  MonoTime next_bind_at_;  // limits how often the replicas are examined
   Guard guard_;
 };
 

@@ -41,6 +41,7 @@ std::string EncodeVoters(const raft::VoterSet& voters) {
     out->set_node_id(key.node.value());
     out->set_directory_id(key.directory.ToBytes());
   }
+  record.set_is_static(voters.is_static());
   return record.SerializeAsString();
 }
 
@@ -65,7 +66,8 @@ absl::StatusOr<raft::VoterSet> DecodeVoters(std::string_view bytes) {
     Q_ASSIGN_OR_RETURN(const Uuid directory, DirectoryOf(in.directory_id()));
     removed.push_back({NodeId(in.node_id()), directory});
   }
-  return raft::VoterSet(std::move(voters), std::move(removed));
+  const raft::VoterSet decoded(std::move(voters), std::move(removed));
+  return record.is_static() ? decoded.AsStatic() : decoded;
 }
 
 std::string EncodeVotersBatch(const raft::VoterSet& voters, Term term, WallMillis now) {

@@ -178,6 +178,7 @@ void RegisterQuorumCommand(Command app) {
       "  quorate quorum status --controllers 127.0.0.1:10092 -o json");
   RegisterVoterCommands(quorum);
   RegisterRescueCommand(quorum);
+  RegisterRejoinCommand(quorum);
 }
 
 }  // namespace quorate

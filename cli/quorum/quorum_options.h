@@ -34,5 +34,7 @@ void RegisterVoterCommands(Command quorum);
 
 // rescue.
 void RegisterRescueCommand(Command quorum);
+// rejoin.
+void RegisterRejoinCommand(Command quorum);
 
 }  // namespace quorate

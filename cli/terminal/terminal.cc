@@ -171,8 +171,12 @@ std::string WithLogin(const ClientOptions& options, std::string_view text) {
     if (begin == std::string_view::npos) break;
     const size_t end = begin + EndOfCommand(text.substr(begin));
     out += std::string(text.substr(0, end));
-    // `quorate log` reads files, and has no such options.
-    if (!text.substr(begin).starts_with("quorate log ")) out += OptionsToRepeat(options);
+    // These commands work on files, and have no such options.
+    const std::string_view command = text.substr(begin);
+    if (!command.starts_with("quorate log ") && !command.starts_with("quorate quorum rescue ") &&
+        !command.starts_with("quorate quorum rejoin ")) {
+      out += OptionsToRepeat(options);
+    }
     text.remove_prefix(end);
   }
   return out + std::string(text);

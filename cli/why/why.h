@@ -4,6 +4,8 @@
 // looks at one side of the cluster.
 #pragma once
 
+#include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -36,8 +38,12 @@ std::vector<std::string> RememberedIn(const std::string& directory);
 // configured controllers and the fenced brokers, but only in a cluster that was rescued.
 WhyFindings WhySplitQuorum(const ClientOptions& client, BrokerClients& clients,
                            const QuorumView& quorum);
-// Names the configured controllers that do not respond, or else such brokers; may be empty.
-std::string SilentControllers(BrokerClients& clients);
+// The nodes that a fork of the metadata has stopped, and that `image` or `quorum` still has.
+std::set<NodeId> ForkedNodesAt(const MetadataAddress& place, const MetadataImage& image,
+                               const std::optional<QuorumView>& quorum);
+// Why no controller is active: names the nodes that do not respond, or else gives `error`, and the
+// controllers that cannot vote.
+WhyFindings WhyNoController(BrokerClients& clients, const std::string& error);
 // Without a controller, the metadata keeps leaders that have failed. `subject`: as in FindingsIn.
 WhyFindings SilentLeaders(BrokerClients& clients, const MetadataImage& image,
                           const std::string& subject);

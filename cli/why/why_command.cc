@@ -20,6 +20,7 @@
 #include "diagnosis/deletion_findings.h"
 #include "diagnosis/for_people.h"
 #include "diagnosis/offset_changes.h"
+#include "diagnosis/quorum_findings.h"
 #include "diagnosis/replication_findings.h"
 #include "history/moment.h"
 #include "history/past_answers.h"
@@ -64,8 +65,9 @@ absl::StatusOr<ClientOptions> CheckQuorum(ClientOptions client, WhyFindings* fin
   if (fresh.ok()) return client;
   client.timeout_ms = std::min(client.timeout_ms, kQuickMs);
   auto clients = ConnectBrokers(client);
-  const std::string silent = clients.ok() ? SilentControllers(*clients) : "";
-  findings->push_back(NoController(silent.empty() ? std::string(fresh.message()) : silent));
+  const std::string error(fresh.message());
+  AddFindings(clients.ok() ? WhyNoController(*clients, error) : WhyFindings{NoController(error)},
+              findings);
   return client;
 }
 
@@ -156,6 +158,11 @@ int WhyAnything(const WhyOptions& options) {
     missing.push_back("disks, clients and groups: " + std::string(clients.status().message()));
   }
   AddFindings(AllFindings(MetadataFindings(*troubles), nodes, groups), &findings);
+  // A forked node is down, so a cluster without findings has none.
+  if (!findings.empty() || !options.place.directory.empty()) {
+    AddForkedNodes(ForkedNodesAt({options.place.directory, *asking}, troubles->image, nodes.quorum),
+                   &findings);
+  }
   ExplainFromHistory(opened->get(), &findings, &missing);
   return ReportFindings(kSchema, options, std::move(findings), words, missing, "Nothing is wrong.");
 }

@@ -11,6 +11,7 @@
 #include "admin/configs.h"
 #include "cli/why/why.h"
 #include "cluster/quorum_client.h"
+#include "diagnosis/quorum_findings.h"
 #include "diagnosis/troubles.h"
 #include "node/config/server_config.h"
 
@@ -86,18 +87,26 @@ WhyFindings WhySplitQuorum(const ClientOptions& client, BrokerClients& clients,
   return {};
 }
 
-std::string SilentControllers(BrokerClients& clients) {
+WhyFindings WhyNoController(BrokerClients& clients, const std::string& error) {
   const std::set<Endpoint> controllers = ConfiguredControllers(clients);
   std::vector<std::string> silent;
+  std::vector<QuorumView> views;
   for (const Endpoint& controller : controllers) {
-    if (!QueryQuorum({controller}, kSplitProbeTimeoutMs).ok())
+    if (const auto view = QueryQuorum({controller}, kSplitProbeTimeoutMs); view.ok()) {
+      views.push_back(*view);
+    } else {
       silent.push_back("the controller at " + controller.ToString());
+    }
   }
   if (silent.size() == controllers.size()) silent.clear();  // They may respond only to nodes.
   for (const auto& [id, address] : clients.brokers()) {
     if (!clients.Reach(id).ok()) silent.push_back(absl::StrFormat("broker %d", id));
   }
-  return silent.empty() ? "" : "there is no response from " + SomeOf(silent);
+  WhyFindings findings = {
+      NoController(silent.empty() ? error : "there is no response from " + SomeOf(silent))};
+  if (const auto finding = ControllersWithoutVotes(views, controllers.size()))
+    findings.push_back(*finding);
+  return findings;
 }
 
 WhyFindings SilentLeaders(BrokerClients& clients, const MetadataImage& image,

@@ -43,6 +43,12 @@ struct BugSwitches {
   bool forget_commits = false;
   // A voter whose log is lost votes for candidates that lack the same records.
   bool trust_lost_log = false;
+  // The voters of a static quorum are not bound to disks, so an empty one votes at once.
+  bool vote_with_any_disk = false;
+  // Logs are compared by terms and indexes alone, and the commit index is not stored.
+  bool ignore_forks = false;
+  // A voter that starts does not ask the others what is committed.
+  bool vote_without_probing = false;
 };
 
 }  // namespace quorate::raft

@@ -47,8 +47,8 @@ void CoreCluster::Start(NodeId id) {
   own.electable = dynamic_;
   InitialState initial;
   const auto header = node.snapshots.empty() ? nullptr : node.headers.at(node.snapshots.back());
-  VoterHistory voters =
-      header ? VoterHistory(*header, /*dynamic=*/true) : VoterHistory(config.voters, dynamic_);
+  VoterHistory voters = header ? VoterHistory::FromSnapshot(*header, config.voters)
+                               : VoterHistory(config.voters, dynamic_);
   initial.hard_state = node.hard;
   if (!node.snapshots.empty()) initial.snapshot = node.snapshots.back();
   initial.log_start = LogIndex(static_cast<int64_t>(node.log_start));

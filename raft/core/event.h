@@ -10,6 +10,7 @@
 #include <variant>
 
 #include "raft/core/messages.h"
+#include "raft/core/term_starts.h"
 #include "raft/core/voter_set.h"
 
 namespace quorate::raft {
@@ -98,6 +99,12 @@ struct ReadBarrier {
 // This node has no space for another record: a leader hands over if there is another voter.
 struct CannotAppend {};
 
+// From now on, this node elects no candidate whose log is behind `floor`, not even itself. Replaces
+// the previous floor (fork/startup_probe.h).
+struct SetElectionFloor {
+  TermEnd floor;
+};
+
 // The node shuts down: a leader hands over, and no campaign starts any more.
 struct Shutdown {};
 
@@ -107,6 +114,6 @@ using Event =
                  Response<FetchResponse>, Response<BeginTermResponse>, Response<EndTermResponse>,
                  Response<FetchSnapshotResponse>, CallFailed, FetchBroken, Appended, Flushed,
                  SnapshotTaken, SnapshotChecked, StatePersisted, ChangeVoters, ReadBarrier,
-                 CannotAppend, Shutdown>;
+                 CannotAppend, SetElectionFloor, Shutdown>;
 
 }  // namespace quorate::raft

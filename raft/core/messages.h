@@ -17,6 +17,7 @@
 #include "base/ids.h"
 #include "base/network.h"
 #include "base/uuid.h"
+#include "raft/core/lineage.h"
 
 namespace quorate::raft {
 
@@ -59,6 +60,9 @@ struct VoteRequest {
   LogIndex log_end;
   Term last_log_term;  // 0 if the log is empty
   bool pre_vote = false;
+  Lineage lineage = {};  // the candidate's last terms; for drivers (fork/fork_detector.h)
+  // Set by the receiving driver: the candidate lacks records that are committed at the receiver.
+  bool lacks_committed = false;
 };
 
 struct VoteResponse {
@@ -67,6 +71,13 @@ struct VoteResponse {
   bool granted = false;
   bool pre_vote = false;
   Endpoint leader_endpoint = {};  // used by drivers, here and below; empty if unknown
+};
+
+// What the lineages show about a follower's log and the leader's.
+enum class LineageMatch {
+  kNoConflict,
+  kOtherLastTerm,  // the follower's last term had another leader, and is not committed
+  kForked,         // the leader lacks records that are committed at the follower
 };
 
 struct FetchRequest {
@@ -81,6 +92,10 @@ struct FetchRequest {
   bool observer_only = false;
   uint64_t read_round = 0;     // the latest one of this leader in this term; see ReadBarrier
   int32_t metadata_level = 0;  // of the sender; the core only remembers it
+  // For drivers (fork/fork_detector.h). The receiving one derives `match` from the other two.
+  LogPrefix committed = {};
+  uint64_t last_fetched_stamp = 0;
+  LineageMatch match = LineageMatch::kNoConflict;
 };
 
 enum class FetchOutcome {
@@ -90,6 +105,7 @@ enum class FetchOutcome {
   kFencedTerm,
   kWrongCluster,    // made by drivers only
   kSnapshotNeeded,  // the leader's log does not reach down to where the two logs part
+  kForked,          // see LineageMatch
 };
 
 class VoterSet;
@@ -116,7 +132,8 @@ struct FetchResponse {
   std::vector<BatchSpan> batches;  // the bytes stay with the driver
   uint64_t read_round = 0;
   Endpoint leader_endpoint = {};
-  uint64_t first_batch = 0;  // for the driver, as the address (quorum_identity.h)
+  uint64_t first_batch = 0;               // for the driver, as the address (quorum_identity.h)
+  std::vector<NodeId> forked_nodes = {};  // for the driver (fork/forked_nodes.h)
 };
 
 // Asks the leader of `term` for a piece of a snapshot that it named in a kSnapshotNeeded.

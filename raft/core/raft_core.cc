@@ -274,7 +274,7 @@ void RaftCore::VotersMayHaveChanged() {
 
 bool RaftCore::may_campaign() const {
   if (is_voter()) return true;
-  return voter_change_pending() &&
+  return voter_history_.dynamic() && voter_change_pending() &&
          voter_history_.At(*voter_history_.latest_index()).Contains(config_.self);
 }
 

@@ -59,7 +59,7 @@ class RaftCore {
 
   // OK if ChangeVoters{next} may be stepped now.
   // ERRORS, each with what to do: kFailedPrecondition: not the active leader (no record of this
-  // term is committed yet, scenario D1), or the voters are those of the configuration;
+  // term is committed yet, scenario D1), or a static quorum would get other members;
   // kUnavailable: the change before it is not committed (D6), a voter to be added lags, or too few
   // of the next voters have fetched of late to commit anything, this change included;
   // kInvalidArgument: no voter would be left, more than one would come or go, or the new one is not
@@ -75,6 +75,8 @@ class RaftCore {
   LogIndex log_end() const { return log_end_; }
   LogIndex durable_end() const { return durable_end_; }
   LogIndex commit_index() const { return commit_; }
+  // The commit index, with the term of the record before it.
+  TermEnd committed() const { return {term_starts_.TermAt(commit_ - 1), commit_}; }
   const CoreConfig& config() const { return config_; }
   const HardState& hard_state() const { return hard_; }
   const TermStarts& term_starts() const { return term_starts_; }
@@ -144,6 +146,7 @@ class RaftCore {
   void Handle(const Response<VoteResponse>& event);
   void Handle(const Request<BeginTermRequest>& event);
   void Handle(const Request<EndTermRequest>& event);
+  void Handle(const SetElectionFloor& event);
   void BecomeProspective();
   void BecomeCandidate();
   void SendVoteRequests(bool pre_vote);
@@ -158,6 +161,8 @@ class RaftCore {
   // This node's log lacks records that the node is known to have had: it may follow a leader, but
   // not become one.
   bool LacksSeen() const;
+  // The log is complete enough for this node to become a candidate.
+  bool MayLead() const;
 
   // --- raft_core_leader.cc: the leader's side of replication ---
   void Handle(const Request<FetchRequest>& event);
@@ -231,8 +236,12 @@ class RaftCore {
 
   // When an unattached, prospective, candidate or resigned voter starts its next pre-vote.
   MonoTime campaign_at_ = MonoTime::Max();
-  MonoTime prospective_since_;                                  // when the round under way began
-  MonoTime lack_said_at_ = MonoTime() - std::chrono::hours(1);  // see LacksSeen
+  MonoTime prospective_since_;  // when the round under way began
+  struct Lack {
+    MonoTime said_at = MonoTime() - std::chrono::hours(1);  // see LacksSeen
+    TermEnd floor;                                          // see SetElectionFloor
+  };
+  Lack lack_;
   // The leader of the current term is known to have resigned; nobody follows it in this term.
   NodeId ended_leader_ = kNoNode;
   // Failed fetches in a row; stretches the delays. Reset by an answer of a leader.

@@ -20,21 +20,32 @@ void RaftCore::BecomeProspective() {
   campaign_at_ = ElectionDeadline();
   prospective_since_ = now_;
   tally_ = VoteTally(config_.self.node, CallId{next_call_}, is_voter());
-  const bool lacks = LacksSeen();
-  if (lacks && now_ >= lack_said_at_ + kSayLackAgain) {
-    lack_said_at_ = now_;
+  if (LacksSeen() && now_ >= lack_.said_at + kSayLackAgain) {
+    lack_.said_at = now_;
     Note(
         absl::StrFormat("the metadata log ends at %d, and the partitions on this node's disks rest "
                         "on it up to %d: it waits for a controller that has that",
                         log_end_.value(), config_.seen.end.value()));
   }
-  if (tally_.Won(voters()) && !lacks) return BecomeCandidate();
+  if (tally_.Won(voters()) && MayLead()) return BecomeCandidate();
   SendVoteRequests(/*pre_vote=*/true);
 }
 
 bool RaftCore::LacksSeen() const {
   return !config_.bugs.trust_lost_log && std::pair(term_starts_.last_term(), log_end_) <
                                              std::pair(config_.seen.term, config_.seen.end);
+}
+
+bool RaftCore::MayLead() const {
+  return !LacksSeen() && TermEnd{term_starts_.last_term(), log_end_} >= lack_.floor;
+}
+
+void RaftCore::Handle(const SetElectionFloor& event) {
+  const bool could_lead = MayLead();
+  lack_.floor = event.floor;
+  if (role_ != Role::kProspective || could_lead || !MayLead()) return;
+  campaign_at_ = std::min(
+      campaign_at_, now_ + Between(config_.unreachable_delay_min, config_.unreachable_delay_max));
 }
 
 void RaftCore::BecomeCandidate() {
@@ -82,7 +93,7 @@ void RaftCore::Handle(const Response<VoteResponse>& event) {
   tally_.Count(event.from, response.granted);
   if (tally_.Won(voters())) {
     if (!pre_vote) return BecomeLeader();
-    if (!LacksSeen()) return BecomeCandidate();
+    if (MayLead()) return BecomeCandidate();
     return;
   }
   if (tally_.Lost(voters())) {
@@ -168,6 +179,8 @@ bool RaftCore::HearsLeader() const {
 
 bool RaftCore::IsUpToDate(const VoteRequest& request) const {
   if (config_.bugs.vote_ignores_log) return true;
+  if (request.lacks_committed) return false;
+  if (TermEnd{request.last_log_term, request.log_end} < lack_.floor) return false;
   const std::pair theirs(request.last_log_term, request.log_end);
   // An empty log helps others that lack the same into office: what is committed would be gone.
   if (!config_.bugs.trust_lost_log && theirs < std::pair(config_.seen.term, config_.seen.end)) {

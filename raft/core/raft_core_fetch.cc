@@ -87,6 +87,13 @@ void RaftCore::Handle(const Response<FetchResponse>& event) {
       return HandleNotLeader(response.leader);
     case FetchOutcome::kSnapshotNeeded:
       return HandleSnapshotNeeded(response);
+    case FetchOutcome::kForked:
+      ready_.halt = absl::StrFormat(
+          "the metadata has forked: node %d leads term %d without records that were committed "
+          "before index %d, because a majority of the controllers has lost them. This node has "
+          "kept its data. Run `quorate why` for the way out",
+          fetcher_.source.value(), hard_.term.value(), commit_.value());
+      return;
     case FetchOutcome::kFencedTerm:
     case FetchOutcome::kWrongCluster:
       return HandleFetchFailed();

@@ -55,7 +55,8 @@ absl::Status RaftCore::CheckVoterChange(const VoterSet& next, MonoTime now) cons
   if (role_ != Role::kLeader) {
     return absl::FailedPreconditionError("this node does not lead the quorum: ask the leader");
   }
-  if (!voter_history_.dynamic() && next.DistanceTo(voters()) != 0) {
+  const bool binds = next.is_static() && next.nodes() == voters().nodes();
+  if (!voter_history_.dynamic() && !binds && next.DistanceTo(voters()) != 0) {
     return absl::FailedPreconditionError(
         "the voters are those of controller.quorum.voters (kraft.version 0): run `quorate quorum "
         "upgrade -c server.properties` first");
@@ -172,13 +173,16 @@ void RaftCore::Handle(const Request<FetchRequest>& event) {
   const bool from_voter = voters().Contains(request.replica);
   // Where voters change, one that this node does not count may have voted in a higher term: it
   // would be fenced off for ever (scenario D15).
-  const bool raises_term = from_voter || (voter_history_.dynamic() && !request.observer_only);
+  const bool may_vote = voter_history_.dynamic() || voters().ContainsNode(request.replica.node);
+  const bool raises_term = from_voter || (may_vote && !request.observer_only);
   if (request.term > hard_.term && raises_term) AdoptTerm(request.term, kNoNode);
   if (role_ != Role::kLeader || request.term > hard_.term ||
       request.replica.node == config_.self.node) {
     return AnswerFetchWith(event.id, FetchOutcome::kNotLeader);
   }
   if (request.term < hard_.term) return AnswerFetchWith(event.id, FetchOutcome::kFencedTerm);
+  if (request.match == LineageMatch::kForked)
+    return AnswerFetchWith(event.id, FetchOutcome::kForked);
   leader_->NoteLevel(request.replica, request.metadata_level, now_);
   if (request.read_round > 0) {
     leader_->NoteRound(request.replica, request.read_round, now_);
@@ -192,7 +196,10 @@ void RaftCore::Handle(const Request<FetchRequest>& event) {
     leader_->NoteFetch(request.replica, request.fetch_index, log_end_, now_);
     MaybeAdvanceCommit();
   }
-  const TermEnd known = term_starts_.EndFor(request.last_fetched_term, log_start_, log_end_);
+  const Term shared_term = request.match == LineageMatch::kOtherLastTerm
+                               ? request.last_fetched_term - 1
+                               : request.last_fetched_term;
+  const TermEnd known = term_starts_.EndFor(shared_term, log_start_, log_end_);
   const bool unknown = known.term == Term(0) && log_start_ > LogIndex(0);
   if (unknown && !config_.bugs.match_unknown_terms) {
     // Where the logs part lies before our log's start. An unknown term is no match (scenario C16).

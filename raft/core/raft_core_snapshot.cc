@@ -152,7 +152,8 @@ void RaftCore::Install(SnapshotId snapshot, const std::shared_ptr<const VoterSet
   log_end_ = snapshot.end;
   durable_end_ = snapshot.end;
   term_starts_.StartAt(snapshot.end, snapshot.term);
-  voter_history_ = voters ? VoterHistory(*voters, /*dynamic=*/true) : VoterHistory(config_.voters);
+  voter_history_ =
+      voters ? VoterHistory::FromSnapshot(*voters, config_.voters) : VoterHistory(config_.voters);
   ++truncations_;
   ready_.install_snapshot = snapshot;
   SetCommit(snapshot.end);

@@ -21,7 +21,7 @@ namespace quorate::raft {
 struct TermEnd {
   Term term;
   LogIndex end;
-  bool operator==(const TermEnd&) const = default;
+  auto operator<=>(const TermEnd&) const = default;
 };
 
 class TermStarts {

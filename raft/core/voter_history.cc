@@ -9,8 +9,15 @@
 
 namespace quorate::raft {
 
+VoterHistory VoterHistory::FromSnapshot(const VoterSet& voters, const VoterSet& configured) {
+  VoterHistory history(configured, /*dynamic=*/!voters.is_static());
+  history.base_ = voters.is_static() ? configured.BoundBy(voters) : voters;
+  return history;
+}
+
 void VoterHistory::Append(LogIndex index, VoterSet voters) {
   if (!records_.empty()) QCHECK_GT(index, records_.back().index);
+  if (voters.is_static()) voters = configured_.BoundBy(voters);
   records_.push_back({index, std::move(voters)});
 }
 
@@ -23,13 +30,15 @@ void VoterHistory::TruncateFront(LogIndex start) {
   while (gone < records_.size() && records_[gone].index < start) ++gone;
   if (gone == 0) return;
   base_ = std::move(records_[gone - 1].voters);
-  base_is_dynamic_ = true;
+  base_is_dynamic_ = !base_.is_static();
   records_.erase(records_.begin(), records_.begin() + static_cast<std::ptrdiff_t>(gone));
 }
 
 std::shared_ptr<const VoterSet> VoterHistory::ForSnapshot(LogIndex end) const {
-  const bool dynamic = base_is_dynamic_ || (!records_.empty() && records_.front().index < end);
-  return dynamic ? std::make_shared<const VoterSet>(At(end)) : nullptr;
+  const bool is_stored =
+      base_is_dynamic_ || base_.is_static() || (!records_.empty() && records_.front().index < end);
+  // A broker that has only bootstrap servers knows no members of a static quorum.
+  return is_stored && !At(end).empty() ? std::make_shared<const VoterSet>(At(end)) : nullptr;
 }
 
 const VoterSet& VoterHistory::At(LogIndex end) const {

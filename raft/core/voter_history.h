@@ -29,9 +29,12 @@ class VoterHistory {
   // `dynamic`: the base was decided by the quorum (a snapshot's header) or at formatting, so it may
   // be changed; if false, it comes from the configuration, and is the same on all nodes.
   explicit VoterHistory(VoterSet base, bool dynamic = false)
-      : base_(std::move(base)), base_is_dynamic_(dynamic) {}
+      : configured_(base), base_(std::move(base)), base_is_dynamic_(dynamic) {}
+  // Begins with the `voters` of a snapshot's header.
+  static VoterHistory FromSnapshot(const VoterSet& voters, const VoterSet& configured);
 
-  // The record at `index` has the set `voters`. REQUIRES: index beyond every earlier record.
+  // The record at `index` has the set `voters`. A static set supplies only disks, because the
+  // configuration decides the members. REQUIRES: index beyond every earlier record.
   void Append(LogIndex index, VoterSet voters);
 
   // The log now ends at `end`: the sets that began there or later are forgotten.
@@ -46,13 +49,13 @@ class VoterHistory {
   // The set in force in a log that ends at `end`, exclusive.
   const VoterSet& At(LogIndex end) const;
   // The same for the header of a snapshot that ends at `end`: null while the voters are still those
-  // of the configuration.
+  // of the configuration, and not bound.
   std::shared_ptr<const VoterSet> ForSnapshot(LogIndex end) const;
   // The index of the last voters record; nullopt if the log has none.
   std::optional<LogIndex> latest_index() const;
 
   // True if the voters may be changed (as kraft.version 1 of Kafka).
-  bool dynamic() const { return base_is_dynamic_ || !records_.empty(); }
+  bool dynamic() const { return records_.empty() ? base_is_dynamic_ : !latest().is_static(); }
   const VoterSet& base() const { return base_; }
 
   struct Record {
@@ -63,6 +66,7 @@ class VoterHistory {
   const std::vector<Record>& records() const { return records_; }
 
  private:
+  VoterSet configured_;  // the members of static sets
   VoterSet base_;
   bool base_is_dynamic_ = false;
   std::vector<Record> records_;

@@ -11,6 +11,7 @@ bool SameDirectory(const Uuid& a, const Uuid& b) { return a.is_zero() || b.is_ze
 size_t CountMissing(const VoterSet& from, const VoterSet& in) {
   size_t missing = 0;
   for (const auto& [node, voter] : from.voters()) {
+    if (voter.directory == kVacantDirectory) continue;
     const Voter* other = in.Find(node);
     if (other == nullptr || !SameDirectory(voter.directory, other->directory)) ++missing;
   }
@@ -58,6 +59,21 @@ VoterSet VoterSet::Without(NodeId node) const {
   next.removed_.push_back({node, voter->directory});
   if (next.removed_.size() > kMaxRemoved) next.removed_.erase(next.removed_.begin());
   next.voters_.erase(node);
+  return next;
+}
+
+VoterSet VoterSet::AsStatic() const {
+  VoterSet next = *this;
+  next.is_static_ = true;
+  return next;
+}
+
+VoterSet VoterSet::BoundBy(const VoterSet& bindings) const {
+  VoterSet next = AsStatic();
+  if (size() < kMinBoundVoters) return next;
+  for (auto& [node, voter] : next.voters_) {
+    if (const Voter* bound = bindings.Find(node)) voter.directory = bound->directory;
+  }
   return next;
 }
 

@@ -3,8 +3,8 @@
 // VoterSet has the voters and their addresses, and computes majorities.
 //
 // A voter is (node id, directory id): a node that lost its disk comes back with another directory
-// id, and is no longer the same voter (scenario D11). If the set was written before the directories
-// had ids (controller.quorum.voters), a zero directory id stands for "any".
+// id, and is no longer the same voter (scenario D11). A voter of controller.quorum.voters has a
+// zero directory id, which stands for "any", until it is bound to a disk (voter_binding.h).
 //
 // Pure. Source: KIP-853.
 #pragma once
@@ -24,6 +24,12 @@
 #include "raft/core/messages.h"
 
 namespace quorate::raft {
+
+// The directory id of a static voter between two disks: no disk votes for it. Kafka reserves the
+// id.
+inline constexpr Uuid kVacantDirectory({0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1});
+// Smaller static quorums are not bound: each of their majorities includes the intact voters.
+inline constexpr size_t kMinBoundVoters = 3;
 
 struct Voter {
   Uuid directory;
@@ -67,8 +73,14 @@ class VoterSet {
   // This set without `node`, which is remembered as removed. REQUIRES: ContainsNode(node).
   VoterSet Without(NodeId node) const;
 
+  // True if this set only binds the voters of the configuration to disks (kraft.version 0).
+  bool is_static() const { return is_static_; }
+  VoterSet AsStatic() const;
+  // These voters as a static set, each with the disk that `bindings` has for it, if any.
+  VoterSet BoundBy(const VoterSet& bindings) const;
+
   // How many voters are in this set or in `other`, but not in both. A voter with a zero directory
-  // id equals any voter of the same node.
+  // id equals any voter of the same node, and a vacant one does not count.
   size_t DistanceTo(const VoterSet& other) const;
 
   // "1/<directory>@host:port, ..."; for people.
@@ -78,6 +90,7 @@ class VoterSet {
  private:
   std::map<NodeId, Voter> voters_;
   std::vector<ReplicaKey> removed_;
+  bool is_static_ = false;
 };
 
 // The largest value that more than half of `values` reach. REQUIRES: values not empty.

@@ -117,6 +117,7 @@ class PartWorld final : public StepQueue {
 
   StoredState stored;
   std::unique_ptr<raft::RaftCore> core;
+  raft::Lineage lineage;
   NodeState node;
   std::vector<StepInput> inputs;
   absl::Status failure;

@@ -238,6 +238,9 @@ struct Scenario {
   bool leader_rots = false;
   // A directed run: what happens instead of the plan of faults.
   std::function<void(Stage&)> script;
+  // The script reverts a voter, so terms and offsets can repeat. It checks the records itself, in
+  // place of the checkers that assume one history.
+  bool script_reverts_voter = false;
 };
 
 // Only transactions write to it.

@@ -212,7 +212,7 @@ absl::Status SimNode::Running::Start(SimNode& node, Begin begin) {
   }
   if (begin != Begin::kAsUsual) Q_RETURN_IF_ERROR(RunRescue(node, config, {}));
   if (begin == Begin::kRescuingTwice) Q_RETURN_IF_ERROR(RunRescue(node, config, {kCopyDirectory}));
-  Q_ASSIGN_OR_RETURN(OpenedDirectories opened, OpenDirectories(files, &config));
+  Q_ASSIGN_OR_RETURN(OpenedDirectories opened, OpenDirectories(files, &config, process.random()));
   locks = std::move(opened.locks);
   const NodeIdentity& identity = opened.identity;
   NoteStrandedMoves(node, identity.directory_ids);

@@ -97,6 +97,7 @@ void Simulation::OnSend(const PartitionName& partition, const RecordName& record
 
 void Simulation::OnAck(const PartitionName& partition, const RecordName& record, int64_t offset) {
   world_.Trace(static_cast<uint64_t>(offset) << 20 ^ static_cast<uint64_t>(record.number));
+  if (scenario_.script_reverts_voter) return;
   if (partition.topic == RenewedTopic().name) return renewals_.OnAck(partition, record);
   if (partition.topic == BriefTopic().name) {
     retention_.OnAck(partition, record, offset);
@@ -597,7 +598,9 @@ RunResult Simulation::Run() {
       return Result();
     }
     if (scenario_.script) {
+      if (scenario_.script_reverts_voter) watcher_->Stop();
       RunScript();
+      if (scenario_.script_reverts_voter) return Result();
     } else {
       StartFaults();
       RunUnderFaults(MonoTime(scenario_.duration));

@@ -34,6 +34,7 @@ Scenario MakeDirected(const DirectedScenario& scenario, uint64_t seed);
 std::vector<DirectedScenario> ReplicationScenarios();
 std::vector<DirectedScenario> IsrScenarios();
 std::vector<DirectedScenario> QuorumScenarios();
+std::vector<DirectedScenario> VoterDiskScenarios();
 std::vector<DirectedScenario> DiskScenarios();
 std::vector<DirectedScenario> CompactionScenarios();
 std::vector<DirectedScenario> HandScenarios();
