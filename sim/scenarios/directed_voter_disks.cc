@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <string>
 
-#include "base/sim/sim_file_system.h"
+#include "base/sim/sim_disk.h"
 #include "node/rescue/rejoin.h"
 #include "raft/fork/forked_nodes.h"
 #include "raft/metadata_copy.h"
