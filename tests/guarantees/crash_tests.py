@@ -1,4 +1,5 @@
 """Processes crash and machines lose power, and their disks stay intact."""
+import json
 import pathlib
 import time
 
@@ -65,10 +66,13 @@ def check_nothing_is_quarantined(cluster, ledger):
     """Also after a running replica and a stopped one are reassigned."""
     ledger.check_recovered()
     cluster.add(4)
+    plan = pathlib.Path(cluster.fixture.directory, "plan.json")
     for leaving, target, is_stopped in ((1, [2, 3, 4], False), (2, [1, 3, 4], True)):
         if is_stopped:
             cluster.nodes[leaving].kill()
-        cluster.run("partition", "move", "t", "0", "--to", ",".join(map(str, target)))
+        plan.write_text(json.dumps(
+            {"version": 1, "partitions": [{"topic": "t", "partition": 0, "replicas": target}]}))
+        cluster.run("kafka-reassign-partitions", "--reassignment-json-file", str(plan), "--execute")
         eventually(lambda to=target: sorted(cluster.partitions("t")[0]["replicas"]) == to,
                    "the reassignment does not finish", 60)
         if is_stopped:
