@@ -14,15 +14,8 @@ constexpr Micros kStallLimit = std::chrono::seconds(5);
 
 }  // namespace
 
-bool FaultInjector::MayReplaceDisk() const {
-  const bool others_live = std::none_of(targets_.nodes.begin(), targets_.nodes.end(),
-                                        [](const auto& other) { return other->doomed(); });
-  const bool moves_begin = targets_.mover != nullptr && targets_.mover->busy();
-  return others_live && !disk_full_ && !moves_begin && targets_.view.AllInSync();
-}
-
 void FaultInjector::Wipe(SimNode& node, const char* what) {
-  if (!MayReplaceDisk()) return;
+  if (!MayDamage(node)) return;
   Fault(FaultKind::kWipe, node, absl::StrFormat("the data disk of %s, %s", node.host(), what));
   wounded_ = &node;
   node.Crash(MachineEnd());
@@ -74,7 +67,7 @@ void FaultInjector::StickDisk(SimNode& node, const char* what) {
 void FaultInjector::RestoreOldDirectory(SimNode& node, const char* what) {
   // Now and then only a copy is made, for later.
   if (!node.has_backup() || draw_.Chance(0.2)) return node.BackUpDataDisk();
-  if (!MayReplaceDisk()) return;
+  if (!MayDamage(node)) return;
   Fault(FaultKind::kOldDirectory, node,
         absl::StrFormat("the partitions of %s, %s", node.host(), what));
   wounded_ = &node;
@@ -152,10 +145,11 @@ bool FaultInjector::LoseFile(SimNode& node) {
   const std::string path =
       node.disk().AnyFile(SimNode::kDirectory, "/" + partition.ToString() + "/000",
                           draw_);  // segments and their indexes
-  if (path.empty() || Wounded() || !MayReplaceDisk()) return false;
+  if (path.empty() || Wounded() || !MayDamage(node)) return false;
   wounded_ = &node;
   node.Crash(SimNode::End::kProcess);
   node.disk().Lose(path);
+  node.set_has_corruption(true);
   Fault(FaultKind::kFlippedBit, node,
         absl::StrFormat("%s is killed, %s is gone", node.host(), path));
   node.StartLater(RestartDelay());
@@ -163,12 +157,11 @@ bool FaultInjector::LoseFile(SimNode& node) {
 }
 
 void FaultInjector::Rot(SimNode& node, const char* what) {
-  if (Wounded() || !MayReplaceDisk()) return;
+  if (Wounded() || !MayDamage(node)) return;
   const PartitionName partition = AnyPartition();
   // Not what is in memory alone: neither notes of a log that is gone nor the log itself say so.
   const ImagePtr image = targets_.view.NewestImage();
-  const Uuid topic = image->FindTopicByName(partition.topic)->id;
-  const auto at = node.broker().replicas().Positions({topic, PartitionIndex(partition.index)});
+  const auto at = node.broker().replicas().Positions(IdIn(image.get(), partition));
   const int64_t end =
       at ? std::min(NotedEnd(node, partition), at->flushed_end_offset.value()) : int64_t{0};
   if (end == 0) return;
@@ -176,12 +169,13 @@ void FaultInjector::Rot(SimNode& node, const char* what) {
   if (where.empty()) return;
   wounded_ = &node;
   rotten_ = &node;
+  node.set_has_corruption(true);
   rotten_partition_ = partition;
   Fault(FaultKind::kRot, node, absl::StrFormat("%s, %s, %s", node.host(), what, where));
 }
 
 std::string FaultInjector::Rotten() {
-  if (rotten_ == nullptr) return "";
+  if (std::string corrupt = Corrupt(); !corrupt.empty() || rotten_ == nullptr) return corrupt;
   const std::string bad = DamageIn(*rotten_, rotten_partition_);
   if (bad.empty() && IsWholeOnDisk(*rotten_, rotten_partition_)) {
     rotten_ = nullptr;
@@ -192,6 +186,11 @@ std::string FaultInjector::Rotten() {
 
 bool FaultInjector::MayBeRotten(const PartitionName& partition) const {
   // What was read before the mending may come late.
+  const auto corrupt = corrupt_until_.find(partition.ToString());
+  if (corrupt != corrupt_until_.end() &&
+      (corruption_ || targets_.world.now() < corrupt->second + std::chrono::seconds(20))) {
+    return true;
+  }
   const bool lately = targets_.world.now() < mended_at_ + std::chrono::seconds(20);
   return partition == rotten_partition_ && (rotten_ != nullptr || lately);
 }
@@ -205,13 +204,14 @@ void FaultInjector::FlipBit(SimNode& node) {
 }
 
 bool FaultInjector::FlipBitOfBatch(SimNode& node) {
-  if (Wounded() || !MayReplaceDisk()) return false;
+  if (Wounded() || !MayDamage(node)) return false;
   const PartitionName partition = AnyPartition();
   const int64_t end = NotedEnd(node, partition);
   const int64_t begin = ReadBackFrom(node, partition, end);
   if (begin >= end) return false;
   wounded_ = &node;
   node.Crash(SimNode::End::kProcess);
+  node.set_has_corruption(true);
   const std::string where = FlipBitAt(node, partition, draw_.Between(begin, end - 1), draw_);
   Fault(FaultKind::kFlippedBit, node, absl::StrFormat("%s is killed, %s", node.host(), where));
   node.StartLater(RestartDelay());

@@ -51,6 +51,11 @@ SimNode::End FaultInjector::MachineEnd() {
   return draw_.Chance(0.5) ? SimNode::End::kMachine : SimNode::End::kMachineNoticed;
 }
 
+SimNode::End FaultInjector::AnyEnd() {
+  return targets_.scenario.has_os_topic || draw_.Chance(0.5) ? SimNode::End::kProcess
+                                                             : MachineEnd();
+}
+
 SimNode* FaultInjector::Victim(const char** what) {
   if (draw_.Chance(targets_.scenario.faults.aimed)) {
     if (draw_.Chance(0.5)) {
@@ -68,25 +73,11 @@ SimNode* FaultInjector::Victim(const char** what) {
   return node.up() ? &node : nullptr;
 }
 
-bool FaultInjector::MayLosePages() const {
-  return !targets_.scenario.has_os_topic || MayReplaceDisk();
-}
-
-bool FaultInjector::Wounded() {
-  if (beyond_ || stuck_ != nullptr) return true;
-  const bool away = targets_.returner != nullptr && targets_.returner->busy();
-  if (wounded_ != nullptr && !away && targets_.view.AllInSync() && Rotten().empty() &&
-      rotten_ == nullptr) {
-    wounded_ = nullptr;
-  }
-  return wounded_ != nullptr;
-}
-
 void FaultInjector::Inject(FaultKind kind) {
   switch (kind) {
     case FaultKind::kAllCrash:
       // Rare: it also ends what other faults are after.
-      if (draw_.Chance(0.3) && !Wounded()) CrashAll();
+      if (draw_.Chance(0.3) && MayEndProcess()) CrashAll();
       return;
     case FaultKind::kIsolate:
       return Isolate();
@@ -120,6 +111,12 @@ void FaultInjector::Inject(FaultKind kind) {
       return MovePartition();
     case FaultKind::kDiskMove:
       return MoveBetweenDisks();
+    case FaultKind::kRevertedMachine:
+      return CopyMachine();
+    case FaultKind::kEmptyMachine:
+      return EmptyMachine();
+    case FaultKind::kDamagedFile:
+      return DamageFile();
     case FaultKind::kZombie:
       return PauseProducer();
     case FaultKind::kCrashAtPoint:
@@ -136,13 +133,7 @@ void FaultInjector::Inject(FaultKind kind) {
   }
   const char* what = "";
   SimNode* node = Victim(&what);
-  if (node != nullptr && !(EndsAProcess(kind) && Wounded())) InjectInto(kind, *node, what);
-}
-
-bool FaultInjector::EndsAProcess(FaultKind kind) const {
-  return kind != FaultKind::kSlowDisk && kind != FaultKind::kPause &&
-         kind != FaultKind::kFlippedBit && kind != FaultKind::kDescriptors &&
-         kind != FaultKind::kRot;
+  if (node != nullptr && MayHappen(kind)) InjectInto(kind, *node, what);
 }
 
 void FaultInjector::InjectInto(FaultKind kind, SimNode& node, const char* what) {
@@ -154,11 +145,13 @@ void FaultInjector::InjectInto(FaultKind kind, SimNode& node, const char* what) 
       node.StartLater(RestartDelay());
       break;
     case FaultKind::kMachineCrash:
-      if (MayLosePages()) CrashMachine(node, what);
+      if (MayLosePages(node)) CrashMachine(node, what);
       break;
     case FaultKind::kCrashInWrite: {
-      // The moment of the crash is not known beforehand: too late for the atlas.
-      if (targets_.scenario.has_os_topic) return;
+      if (targets_.scenario.has_os_topic) {
+        if (!KeepsCandidates() || !MayDamage(node)) return;
+        wounded_ = &node;
+      }
       const auto changes = static_cast<int64_t>(draw_.Below(40));
       Fault(kind, node, absl::StrFormat("%s, after %d changes, %s", node.host(), changes, what));
       node.CrashInWrite(changes, MachineEnd());

@@ -6,20 +6,15 @@
 // own: leaving one out does not change the others.
 //
 // The fault atlas, so that no run asks for more than the promise (docs/trust.md):
-//   * While a topic trusts the page cache (`os`), a machine only loses it when every partition has
-//     all its replicas in sync, no disk is full and no other process is about to end, and until
-//     that is so again none ends: a controller cannot tell which of several that were not shut down
-//     in order still has its page cache. So never more than min.insync.replicas - 1 replicas are
-//     without what they acknowledged.
-//   * The disk of one node's partitions is replaced, put back to an older state, or damaged in a
-//     batch, only when every partition has all its replicas in sync and no other process is about
-//     to end, and until that is so again none ends: after unclean stops of all other replicas the
-//     controller has nobody left to elect and halts. The metadata log has another disk.
+//   * One machine at a time has faulty disks, until all replicas are in sync again. While a topic
+//     trusts the page cache (`os`), a machine that loses power is that one. Any processes may end
+//     meanwhile, once the cluster keeps candidates (metadata/levels.h).
+//   * A voter's metadata log is reverted only if the other voters have all that it forgets, and a
+//     static voter's is lost only once all are bound. Anything else can fork the metadata, which
+//     directed scenarios cover.
 //   * A voter loses the disk of its metadata log only if, in no voter set that some node believes
 //     in, more than a minority is without theirs; until it is replaced no other voter is removed.
 //   * One disk is full at a time.
-//   * One of several log directories is away, or replaced, under the same conditions as the disk of
-//     all partitions.
 //   * Partitions begin to move only while no machine is without what it lost, and keep two or three
 //     replicas.
 //   * One machine's clock is off by more than half an hour at a time.
@@ -27,7 +22,9 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -98,8 +95,29 @@ class FaultInjector {
   SimNode& AnyNode() { return *targets_.nodes[draw_.Below(targets_.nodes.size())]; }
   // A node that is up, or null; `what` says how it was chosen.
   SimNode* Victim(const char** what);
-  bool MayLosePages() const;
-  bool EndsAProcess(FaultKind kind) const;
+  // The atlas (atlas_faults.cc).
+  bool KeepsCandidates();
+  bool MayHappen(FaultKind kind);
+  bool MayEndProcess();
+  bool MayDamage(const SimNode& node);
+  bool MayLosePages(const SimNode& node);
+  bool MayLoseMetadata(const SimNode& node) const;
+  bool MayRevertMetadata(const SimNode& node) const;
+  // machine_faults.cc
+  struct MachineCopy {
+    SimDisk::Tree tree;
+    raft::ReplicaKey voter;
+    MonoTime taken;
+  };
+  SimNode& MachineToDamage();
+  void CopyMachine();
+  void RevertMachine(SimNode& node, const MachineCopy& copy, int number);
+  void EmptyMachine();
+  void DamageFile();
+  // Notes the fault, lets some other nodes crash, and starts all in any order.
+  void RestartDamaged(FaultKind kind, int number, SimNode& node, std::string text);
+  // Where a batch that DamageFile has corrupted still is; "" if nowhere.
+  std::string Corrupt();
   void CrashMachine(SimNode& node, const char* what);
   void CrashAll();
   void Wipe(SimNode& node, const char* what);
@@ -125,7 +143,6 @@ class FaultInjector {
   void FillDisk(SimNode& node, const char* what);
   void SlowDisk(SimNode& node, const char* what);
   void StickDisk(SimNode& node, const char* what);
-  bool MayReplaceDisk() const;
   void RestoreOldDirectory(SimNode& node, const char* what);
   void SwapDirectories();
   // What people do to directories and settings between two starts (hand_faults.cc).
@@ -169,6 +186,8 @@ class FaultInjector {
   Micros RestartDelay();
   Micros CutTime();
   SimNode::End MachineEnd();
+  // A power loss only if no topic trusts the page cache.
+  SimNode::End AnyEnd();
   void RunLater(Micros delay, std::function<void()> task);
 
   const FaultTargets targets_;
@@ -177,7 +196,15 @@ class FaultInjector {
   int number_ = 0;        // its place in the plan, from 1 on
   bool healed_ = false;
   // Lost its page cache while a topic trusts it, or was wiped or damaged; null: all is there.
-  const SimNode* wounded_ = nullptr;
+  SimNode* wounded_ = nullptr;
+  struct Corruption {
+    std::string batch;
+    std::string log;  // its directory at the last look
+    MonoTime next_look;
+  };
+  std::optional<Corruption> corruption_;           // on wounded_
+  std::map<std::string, MonoTime> corrupt_until_;  // by partition
+  bool keeps_candidates_ = false;
   SimNode* rotten_ = nullptr;  // has a flipped bit ...
   PartitionName rotten_partition_;
   MonoTime mended_at_;  // ... or had one until then

@@ -30,7 +30,7 @@ void FaultInjector::UseHands(SimNode& node, const char* what) {
     node.TryWithoutMetadata();
     return node.StartLater(RestartDelay());
   }
-  if (!MayReplaceDisk()) return;
+  if (!MayDamage(node)) return;
   if (trick < 7) {
     node.Crash(MachineEnd());
     const std::string replaced = node.ReplaceLogDir(draw_);
@@ -47,8 +47,7 @@ void FaultInjector::UseHands(SimNode& node, const char* what) {
 }
 
 void FaultInjector::BringDisksBack(SimNode& node) {
-  // While another machine is without something, this one must not stop.
-  if (Wounded() && wounded_ != &node) {
+  if (!MayEndProcess() && wounded_ != &node) {
     return RunLater(std::chrono::seconds(1), [this, &node] { BringDisksBack(node); });
   }
   if (!node.BringLogDirsBack(draw_)) return;

@@ -15,6 +15,7 @@ constexpr char kStormOptions[] = "--minutes 0.4 --faults storm,isolation,slow-di
 constexpr char kFailovers[] = "--minutes 0.6 --faults clean-restart,isolation,process-crash";
 // Voters come, go and lose their disks, while leaders fall.
 constexpr char kVoters[] = "--minutes 0.6 --faults voters,isolation,process-crash,machine-crash";
+constexpr char kReverts[] = "--minutes 0.4 --faults reverted-machine";
 
 }  // namespace
 
@@ -244,6 +245,10 @@ const std::vector<Mutant>& Mutants() {
        [](S s) { s->controller_bugs.keep_first_rescue = true; }},
       {"R5", "distrust-for-good", kRecoveryProfile,
        [](S s) { s->controller_bugs.distrust_for_good = true; }},
+      {"R6", "elect-last-registered", kReverts,
+       [](S s) { s->controller_bugs.elect_last_registered = true; }},
+      {"R6", "elect-first-reporter", kReverts,
+       [](S s) { s->controller_bugs.elect_first_reporter = true; }},
       {"S1", "cut-without-pause", kBackupProfile,
        [](S s) { s->broker_bugs.requests.cut_without_pause = true; }},
       {"S2", "cut-ignores-epochs", kBackupProfile,

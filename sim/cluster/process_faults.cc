@@ -38,7 +38,7 @@ void FaultInjector::CrashMachine(SimNode& node, const char* what) {
 void FaultInjector::CrashAll() {
   Fault(FaultKind::kAllCrash, "all nodes", {});
   for (const auto& node : targets_.nodes) {
-    node->Crash(MachineEnd());
+    node->Crash(targets_.scenario.has_os_topic ? SimNode::End::kProcess : MachineEnd());
     node->StartLater(RestartDelay());
   }
 }
@@ -149,12 +149,11 @@ void FaultInjector::DieAt(const std::string& point, const Process& process, int 
   // A start that has not come to its end has nothing yet that could be looked at.
   if (!node.started() || node.doomed()) return;
   // Who has a wound may fall again: it is one machine still.
-  if (Wounded() && (wounded_ != &node || beyond_ || stuck_ != nullptr)) return;
+  if (!MayEndProcess() && (wounded_ != &node || beyond_ || stuck_ != nullptr)) return;
   // While a topic trusts the page cache, a machine's end is chosen by the atlas and not by a point.
-  // And with the page cache goes the note that tells damage from a torn tail.
   SeededRandom draw(targets_.scenario.seed ^ static_cast<uint64_t>(number));
   SimNode::End end = SimNode::End::kProcess;
-  if (!targets_.scenario.has_os_topic && wounded_ != &node && draw.Chance(0.6)) {
+  if (!targets_.scenario.has_os_topic && draw.Chance(0.6)) {
     end = draw.Chance(0.5) ? SimNode::End::kMachine : SimNode::End::kMachineNoticed;
   }
   targets_.log.Fault(number, FaultName(FaultKind::kCrashAtPoint),
@@ -174,7 +173,7 @@ void FaultInjector::CrashLoop(SimNode& node, const char* what) {
 
 void FaultInjector::CrashAgain(SimNode& node, int rounds, uint64_t stream) {
   SeededRandom draw(stream);
-  if (node.up() && !Wounded()) {
+  if (node.up() && MayEndProcess()) {
     node.Crash(SimNode::End::kProcess);
     node.StartLater(Micros(draw.Between(10'000, 100'000)));
   }

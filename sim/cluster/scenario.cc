@@ -62,7 +62,7 @@ void DecideWeather(Random& random, Scenario* scenario) {
 
 // The promise for `os` topics does not cover a loss of more than a minority's page cache.
 bool IsCovered(FaultKind kind, bool has_os_topic) {
-  return !has_os_topic || (kind != FaultKind::kAllCrash && kind != FaultKind::kFailedSync);
+  return !has_os_topic || kind != FaultKind::kFailedSync;
 }
 
 // Faults for which the metadata log needs a disk of its own.
@@ -89,6 +89,7 @@ void DecideFaults(Random& random, const ScenarioOptions& options, Scenario* scen
     if (fault == FaultKind::kFailedDirectory || fault == FaultKind::kDiskMove) {
       chosen = plan.Has(FaultKind::kHands);
     }
+    if (fault >= FaultKind::kRevertedMachine && options.profile == Profile::kBeyond) chosen = false;
     if (NeedsTwoDisks(fault)) chosen = !one_disk && (chosen || disks.Chance(0.6));
     if (options.kinds) {
       chosen =
@@ -291,7 +292,9 @@ void DecideWaits(Scenario* scenario) {
 // Who reads its logs back finds rot: without that it would stay.
 void DecideScrubs(Scenario* scenario) {
   SeededRandom random(scenario->seed ^ 0x534352u);
-  if (!scenario->faults.Has(FaultKind::kRot) && random.Chance(0.5)) return;
+  const FaultPlan& plan = scenario->faults;
+  if (!plan.Has(FaultKind::kRot) && !plan.Has(FaultKind::kDamagedFile) && random.Chance(0.5))
+    return;
   const bool sparse = scenario->profile == Profile::kSparse;
   scenario->scrub_ms = sparse ? random.Between(60'000, 80'000) : random.Between(8'000, 20'000);
 }
@@ -387,6 +390,9 @@ const char* FaultName(FaultKind kind) {
       {FaultKind::kMove, "move"},
       {FaultKind::kFailedDirectory, "failed directory"},
       {FaultKind::kDiskMove, "disk move"},
+      {FaultKind::kRevertedMachine, "reverted machine"},
+      {FaultKind::kEmptyMachine, "empty machine"},
+      {FaultKind::kDamagedFile, "damaged file"},
   };
   static_assert(std::size(kNames) == kFaultKinds);
   for (const auto& [known, name] : kNames) {

@@ -69,8 +69,12 @@ enum class FaultKind {
   kMove,             // partitions move, get another target, stay after all; a broker is drained
   kFailedDirectory,  // one of several log directories takes no more writes while its broker runs
   kDiskMove,         // replicas move between the log directories of a broker, or stay after all
+  // Any other nodes may crash together with one of these.
+  kRevertedMachine,  // all disks of a machine return to a copy that was taken at any moment
+  kEmptyMachine,     // all disks of a machine are empty
+  kDamagedFile,      // any file or log of a machine is gone, or has a flipped bit
 };
-inline constexpr int kFaultKinds = 38;
+inline constexpr int kFaultKinds = 41;
 const char* FaultName(FaultKind kind);
 // As the command line has it: the name with '-' for ' '.
 std::string FaultOption(FaultKind kind);

@@ -281,6 +281,7 @@ void SimNode::Start(Begin begin) {
     Blame("start", host_ + " runs without its metadata log and its vote");
   }
   if (status.ok()) {
+    on_refusal = nullptr;
     NoteImageLoad();
     Note("started");
     return;
@@ -302,6 +303,12 @@ void SimNode::Start(Begin begin) {
     Crash(End::kProcess);
     StartLater(std::chrono::seconds(1));
     return;
+  }
+  if (on_refusal) {
+    Note("refuses to start: " + status.ToString());
+    Crash(End::kProcess);
+    std::exchange(on_refusal, nullptr)();
+    return StartSometime();
   }
   Blame("start", absl::StrFormat("%s does not start: %s", host_, status.ToString()));
   Crash(End::kProcess);
@@ -325,6 +332,8 @@ void SimNode::Crash(End end) {
   if (running_->started) {
     last_durable_end_ = raft().core().durable_end().value();
     if (before_end) before_end(*this);
+    if (has_corruption_ && end != End::kProcess && on_wipe) on_wipe(*this);
+    last_progress_ = Progress();
     last_voters_ = raft().core().voters();
     snapshots_taken_ += raft().snapshots_taken();
     mended_places_ += broker().replicas().stats().mended_places;
@@ -517,11 +526,43 @@ void SimNode::Do(const std::function<void()>& task) {
 
 void SimNode::ReplaceMetadataDisk() {
   disk_.WipeExcept({kDirectory});
-  ++metadata_disk_;
-  replica_key_.directory = Uuid();  // until it has started: nobody's
+  OnDisksChanged(Metadata::kLost);
+}
+
+void SimNode::OnDisksChanged(Metadata metadata) {
+  had_disks_changed_ = true;
   if (on_wipe) on_wipe(*this);
+  if (metadata == Metadata::kKept) return;
   lost_durable_end_ = std::max(lost_durable_end_, last_durable_end_);
   last_durable_end_ = 0;
+  if (metadata == Metadata::kReverted && on_revert) on_revert(*this);
+  if (metadata != Metadata::kLost) return;
+  ++metadata_disk_;
+  replica_key_.directory = Uuid();  // until it has started: nobody's
+  last_progress_ = {};
+}
+
+bool SimNode::DiskFails() {
+  const bool was_hit = disk_.failed_reads() > 0 && NeedsRestart();
+  return failure_expected_ || disk_.faults().failing_reads != 0 || was_hit;
+}
+
+SimNode::QuorumProgress SimNode::Progress() const {
+  if (!up() || !running_->started) return last_progress_;
+  const RaftNode& raft = running_->node->raft();
+  const raft::RaftCore& core = raft.core();
+  const Offset synced =
+      std::min(Offset(core.durable_end().value()), raft.log().flushed_end_offset());
+  const auto& changes = core.voter_history().records();
+  return {.term = core.term(),
+          .end = raft.log_end_index(),
+          .durable_term = Term(raft.log().EpochAt(synced - 1).value_or(LeaderEpoch(0)).value()),
+          .durable_end = LogIndex(synced.value()),
+          .commit = raft.commit_index(),
+          .has_committed_voters = std::ranges::all_of(changes, [&](const auto& change) {
+            const auto& [index, voters] = change;
+            return index < raft.commit_index() && index.value() < synced.value();
+          })};
 }
 
 bool SimNode::paused() const { return up() && running_->process.paused(); }

@@ -127,14 +127,36 @@ class SimNode {
   void TryWithoutMetadata();
 
   // Keeps a copy of the data disk as it is now, in place of an older one.
-  void BackUpDataDisk() { backup_ = disk_.Copy(kDirectory); }
+  void BackUpDataDisk() {
+    if (!has_corruption_) backup_ = disk_.Copy(kDirectory);
+  }
   bool has_backup() const { return backup_.has_value(); }
   // The data disk is put back as it was at the last backup. REQUIRES: !up(), has_backup(),
   // Scenario::two_disks.
   void RestoreDataDisk() {
     disk_.Replace(kDirectory, *backup_);
-    if (on_wipe) on_wipe(*this);
+    OnDisksChanged(Metadata::kKept);
   }
+  // A fault has taken records from the disks; `metadata` is what became of the metadata log.
+  // REQUIRES: !up().
+  enum class Metadata { kKept, kShortened, kReverted, kLost };
+  void OnDisksChanged(Metadata metadata);
+  bool had_disks_changed() const { return had_disks_changed_; }
+  // While it has, a power loss can make a corrupt batch look like a torn write.
+  void set_has_corruption(bool has) { has_corruption_ = has; }
+  bool has_corruption() const { return has_corruption_; }
+  // Reads, writes or syncs fail, or have taken a log offline.
+  bool DiskFails();
+  // Of its metadata log: now, or when its latest process ended.
+  struct QuorumProgress {
+    Term term{0};
+    LogIndex end{0};
+    Term durable_term{0};  // of the last synced record
+    LogIndex durable_end{0};
+    LogIndex commit{0};
+    bool has_committed_voters = false;
+  };
+  QuorumProgress Progress() const;
   // The disk of the metadata log and the vote is empty. With configured voters nobody formats it,
   // and the node must refuse to start from now on; else it is formatted and comes back as another
   // replica. REQUIRES: !up(), Scenario::two_disks.
@@ -175,6 +197,10 @@ class SimNode {
   std::function<void(SimNode&)> before_end;
   // Called when the data disk is replaced; may be empty.
   std::function<void(SimNode&)> on_wipe;
+  // Called when its term and vote are reverted; may be empty.
+  std::function<void(SimNode&)> on_revert;
+  // If set, the next start may be refused, and this is the operator's remedy.
+  std::function<void()> on_refusal;
   // Runs `task` now, as an event of the process. REQUIRES: up().
   void Do(const std::function<void()>& task);
 
@@ -282,6 +308,9 @@ class SimNode {
   int64_t last_durable_end_ = 0;
   raft::ReplicaKey replica_key_;
   raft::VoterSet last_voters_;
+  QuorumProgress last_progress_;
+  bool had_disks_changed_ = false;
+  bool has_corruption_ = false;
   int metadata_disk_ = 0;  // how often it was replaced
   int64_t lost_durable_end_ = 0;
   int64_t snapshots_taken_ = 0;

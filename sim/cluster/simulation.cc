@@ -1,6 +1,7 @@
 #include "sim/cluster/simulation.h"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <cstdlib>
 #include <utility>
@@ -50,6 +51,14 @@ DerivedState DerivedStateOf(const Log& log) {
     return found.ok() && *found ? (*found)->offset.value() : -1;
   };
   return state;
+}
+
+bool HadDiskFault(const RunLog& log) {
+  using enum FaultKind;
+  return std::ranges::any_of(
+      std::array{kFailedSync, kWipe, kOldDirectory, kReadError, kFlippedBit, kRot, kHands,
+                 kFailedDirectory, kRevertedMachine, kEmptyMachine, kDamagedFile},
+      [&log](FaultKind kind) { return log.faults().contains(FaultName(kind)); });
 }
 
 }  // namespace
@@ -432,6 +441,13 @@ void Simulation::CompareReplicas() {
   for (const PartitionName& name : all_partitions_) {
     const TopicPartition tp{image->FindTopicByName(name.topic)->id, PartitionIndex(name.index)};
     CheckNoLeftovers(name, tp);
+    if (image->FindPartition(tp)->recovery.unclean_epoch > LeaderEpoch(0) && !scenario_.script &&
+        !scenario_.faults.excess && !HadDiskFault(log_)) {
+      verdict_.Add(
+          "proven-leader",
+          name.ToString() + " had a leader that was not proven complete, although no disk failed",
+          {name});
+    }
     if (name.topic == BriefTopic().name) continue;  // they begin where each has heard of last
     std::vector<ReplicaBytes> replicas;
     for (const auto& node : nodes_) {

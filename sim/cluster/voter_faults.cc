@@ -66,7 +66,8 @@ void FaultInjector::ChangeVoters() {
   } else if (wipe) {
     // It ends the process: not while another node is without what it acknowledged.
     if (!Wounded() && !disk_full_ && MayLoseVoter(node)) WipeVoter(node);
-  } else if (voters.size() > 2 && LostVoters(voters) == 0) {
+  } else if (voters.size() > 2 && LostVoters(voters) == 0 &&
+             !(wounded_ != nullptr && wounded_->on_refusal)) {
     change.kind = VoterChange::Kind::kRemove;
     RequestChange(**leader, change, absl::StrFormat("%s is to vote no more", node.host()));
   }

@@ -35,6 +35,7 @@ std::string Text(const ReplicaList& list) {
 bool HasSoundDisks(const Scenario& scenario) {
   return !scenario.script && !scenario.faults.excess && !scenario.leader_rots &&
          !scenario.faults.Has(FaultKind::kFlippedBit) &&
+         !scenario.faults.Has(FaultKind::kDamagedFile) &&
          !scenario.faults.Has(FaultKind::kReadError) && !scenario.faults.Has(FaultKind::kRot);
 }
 
@@ -98,6 +99,11 @@ void Watcher::Start() {
     if (node->before_end) continue;
     node->before_end = [this](SimNode& ending) { OnProcessEnds(ending); };
     node->on_wipe = [this](SimNode& wiped) { recoveries_.OnWipe(wiped.id().value()); };
+    node->on_revert = [this](SimNode& reverted) {
+      terms_.OnDiskLost(reverted.id().value());
+      votes_.OnDiskLost(reverted.id().value());
+      voter_sets_.OnDiskReverted(reverted.replica_key());
+    };
   }
   Look();
   const bool calm = scenario_.profile == Profile::kSparse && !log_.entries().empty() &&
@@ -336,11 +342,13 @@ void Watcher::OnState(Watched& watched, const MetadataImage& image, const Partit
               .nodes = NumbersOf(state.replicas),
               .partition = watched.text});
   }
-  if (watched.state.isr != state.isr || watched.state.elr != state.elr) {
+  if (watched.state.isr != state.isr || watched.state.elr != state.elr ||
+      watched.state.recovery != state.recovery) {
     log_.Add({.kind = RunLogEntry::Kind::kIsr,
-              .text = absl::StrFormat("%s: ISR %s, ELR %s, leader %d in epoch %d", watched.text,
-                                      Text(state.isr), Text(state.elr), state.leader.value(),
-                                      state.leader_epoch.value()),
+              .text = absl::StrFormat(
+                  "%s: ISR %s, ELR %s, unverified %s, damaged %s, leader %d in epoch %d",
+                  watched.text, Text(state.isr), Text(state.elr), Text(state.recovery.unverified),
+                  Text(state.recovery.damaged), state.leader.value(), state.leader_epoch.value()),
               .nodes = NumbersOf(state.isr),
               .partition = watched.text});
   }
@@ -493,8 +501,6 @@ void Watcher::LookAtLeader(Watched& watched, SimNode& node, const SeenReplica& s
 }
 
 void Watcher::LookAtFollowers(const Watched& watched, SimNode& node, const SeenReplica& leader) {
-  // A disk of earlier days has other records until its node has fetched anew.
-  if (scenario_.faults.Has(FaultKind::kOldDirectory)) return;
   // What it appended just before it died is not seen, and a follower may have it.
   if (node.up() && node.died_in_write()) return;
   for (size_t i = 0; i < nodes_.size(); ++i) {
@@ -504,6 +510,8 @@ void Watcher::LookAtFollowers(const Watched& watched, SimNode& node, const SeenR
         (leader.fetched >> follower & 1) == 0) {
       continue;
     }
+    // A reverted disk has other records until its node has fetched again.
+    if (nodes_[i]->had_disks_changed() && !Contains(watched.state.isr, nodes_[i]->id())) continue;
     followers_.OnEnds(watched.name, leader.at.leader_epoch.value(), node.id().value(),
                       leader.at.end_offset.value(), follower, held->at.end_offset.value());
   }

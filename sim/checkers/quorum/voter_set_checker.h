@@ -32,6 +32,10 @@ class VoterSetChecker {
   // `core` as it is now. `persisting`: its term and vote are still on their way to the disk, so
   // nobody was told of them.
   void OnCore(const raft::RaftCore& core, bool persisting = false);
+  // The voter has forgotten its votes.
+  void OnDiskReverted(const raft::ReplicaKey& voter) {
+    std::erase_if(votes_, [&voter](const auto& vote) { return vote.first.first == voter; });
+  }
 
  private:
   void CheckCommitted(const raft::RaftCore& core);
