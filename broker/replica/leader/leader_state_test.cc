@@ -71,6 +71,21 @@ TEST_F(LeaderStateTest, TheHighWatermarkWaitsForTheLeadersOwnFlush) {
   EXPECT_EQ(state.high_watermark(), Offset(102));
 }
 
+TEST_F(LeaderStateTest, NothingCommitsUntilTheIsrIsConfirmed) {
+  image_.isr = Replicas({1, 2});
+  image_.recovery.is_isr_unconfirmed = true;
+  LeaderState state = Make();
+  Fetch(state, 2, 110, 110);
+  const auto proposal = state.MaybePropose(Offset(110), now_, lookup_);
+  ASSERT_TRUE(proposal.has_value());
+  EXPECT_FALSE(Advance(state, 110, 110));
+  const IsrOutcome accepted{absl::OkStatus(), NodeId(1), LeaderEpoch(4), state.isr(),
+                            PartitionEpoch(8)};
+  EXPECT_EQ(state.OnOutcome(*proposal, accepted, now_), ProposalFate::kCommitted);
+  EXPECT_TRUE(Advance(state, 110, 110));
+  EXPECT_FALSE(state.MaybePropose(Offset(110), now_, lookup_).has_value());
+}
+
 TEST_F(LeaderStateTest, TheHighWatermarkNeverMovesBack) {
   LeaderState state = Make();
   Fetch(state, 2, 80, 110);
