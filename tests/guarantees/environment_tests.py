@@ -20,8 +20,13 @@ def test_the_network_is_partitioned(fixture, role, durability):
     cluster, ledger = start_cluster(fixture, durability, env=switches_env)
     minority = cluster.nodes[NODE_OF[role]]
     isolate(cluster, minority)
+    majority = [node for node in cluster.nodes.values() if node is not minority]
+    eventually(lambda: all(len(node.live_brokers()) == 2 for node in majority), "no fencing", 60)
     check_rejects_writes(minority)
+    # The switches cut no client off, and the minority would keep naming itself as the coordinator.
+    ledger.connect(",".join(node.address for node in majority))
     ledger.write()
+    ledger.check_readable()
     isolate(cluster, None)
     cluster.wait_joined(1, 2, 3)
     ledger.check_recovered()

@@ -41,16 +41,21 @@ class Ledger:
     """What the cluster has acknowledged."""
 
     def __init__(self, cluster):
-        self.cluster, self.client = cluster, Client(cluster.servers)
+        self.cluster = cluster
+        self.numbers = itertools.count(1)
+        self.records = {}  # values by offset
+        self.offsets = {}  # by group
+        self.connect(cluster.servers)
+
+    def connect(self, servers):
+        """Starts new clients, which aborts the open transaction."""
+        self.client = Client(servers)
         self.producer = self.client.producer({"enable.idempotence": True})
         self.transactor = self.client.producer({"transactional.id": "ledger",
                                                 "transaction.timeout.ms": 600_000})
         self.transactor.init_transactions(TIMEOUT)
         with contextlib.closing(self.client.consumer("transactional")) as consumer:
             self.group = consumer.consumer_group_metadata()
-        self.numbers = itertools.count(1)
-        self.records = {}  # values by offset
-        self.offsets = {}  # by group
         self.pending = None  # the records of the open transaction
 
     def send(self, producer, count):
