@@ -51,5 +51,24 @@ TEST(QuorumFindings, AReplacedDiskAsksForANewVote) {
   EXPECT_NE(findings[0].next.find("remove-voter --id 3"), std::string::npos);
 }
 
+TEST(QuorumFindings, AForkReplacesTheAdviceToStartTheNode) {
+  WhyFindings findings;
+  AddSilentVoters(Quorum({Replica(3, true, 60'000), Replica(4, true, 60'000)}), &findings);
+  AddForkedNodes({NodeId(3)}, &findings);
+  ASSERT_EQ(findings.size(), 2u);
+  EXPECT_EQ(findings[0].kind, "metadata-forked");
+  EXPECT_EQ(findings[1].down_node, 4);
+}
+
+TEST(QuorumFindings, EmptyControllersBesideAnIntactOneCannotVote) {
+  const QuorumView empty;
+  QuorumView intact;
+  intact.log_end = 10;
+  EXPECT_FALSE(ControllersWithoutVotes({intact}, 3));
+  EXPECT_FALSE(ControllersWithoutVotes({empty, empty}, 3));
+  EXPECT_TRUE(ControllersWithoutVotes({intact, empty}, 3)->because.starts_with("a majority"));
+  EXPECT_TRUE(ControllersWithoutVotes({intact, empty, empty}, 3)->because.starts_with("too few"));
+}
+
 }  // namespace
 }  // namespace quorate

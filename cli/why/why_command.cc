@@ -12,10 +12,12 @@
 #include "cli/commands/commands.h"
 #include "cli/commands/with_brokers.h"
 #include "cli/metadata/metadata_commands.h"
+#include "cli/quorum/quorum_options.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/screen.h"
 #include "cli/terminal/terminal.h"
 #include "cli/why/why.h"
+#include "cluster/quorum_client.h"
 #include "diagnosis/checks.h"
 #include "diagnosis/deletion_findings.h"
 #include "diagnosis/for_people.h"
@@ -97,8 +99,9 @@ bool NeedsCluster(const WhyOptions& options) {
 int ReportSilence(const absl::Status& status, const ClientOptions& client) {
   if (absl::IsDeadlineExceeded(status)) {
     return ReportError("cluster not asked", status,
-                       "quorate why DIRECTORY   # the active controller's metadata directory; a "
-                       "broker that cannot register says why in its log");
+                       "quorate why -c server.properties   # asks the controllers, which need "
+                       "`quorum rescue` if most have lost their disks; `why DIRECTORY` reads a "
+                       "node's metadata, and a broker that cannot register says why in its log");
   }
   if (!absl::IsUnavailable(status)) return ReportUnreached("cluster not asked", status, client);
   return ReportError("cluster not asked", status,
@@ -249,6 +252,27 @@ int WhyOneGroup(const WhyOptions& options) {
 
 namespace {
 
+// A broker that starts without an active controller responds to no client.
+int WhyWithControllers(const WhyOptions& options, const std::string& config_file) {
+  const auto controllers = ControllersOf({options.place.client, "", config_file});
+  if (!controllers.ok()) return ReportUsage("why", controllers.status());
+  std::vector<QuorumView> views;
+  for (const Endpoint& controller : *controllers) {
+    const auto view = QueryQuorum({controller}, kDoctorReachMs);
+    if (view.ok()) views.push_back(*view);
+    if (view.ok() && view->leader_id >= 0) return WhyAnything(options);
+  }
+  if (views.empty())
+    return ReportError(
+        "controllers not asked",
+        absl::UnavailableError("none responds; they are down, or require node certificates"));
+  WhyFindings findings = {NoController(
+      absl::StrFormat("%d of %d controllers respond", views.size(), controllers->size()))};
+  if (const auto finding = ControllersWithoutVotes(views, controllers->size()))
+    findings.push_back(*finding);
+  return ReportFindings(kSchema, options, std::move(findings), {}, {"brokers and topics"}, "");
+}
+
 int WhyOneClient(const WhyOptions& options) {
   const ClientOptions& client = options.place.client;
   if (NeedsCluster(options)) return kExitUsage;
@@ -356,7 +380,13 @@ void RegisterWhyCommand(Command app) {
                 "The client.id, host or user of the client", WhyOneClient);
   AddWhyCommand(why, options, "disk",
                 "Show what uses the disk space of each broker and how fast it grows", "", WhyDisk);
-  why.OnRun([options] { return WhyAnything(*options); });
+  auto config_file = std::make_shared<std::string>();
+  why.Add("-c,--config", config_file.get(),
+          "Ask the controllers of this server.properties first; use it if no broker responds");
+  why.OnRun([options, config_file] {
+    return config_file->empty() ? WhyAnything(*options)
+                                : WhyWithControllers(*options, *config_file);
+  });
   why.Footer(
       "Examples:\n  quorate why\n  quorate why topic orders/3\n  quorate why group billing\n"
       "  quorate why client shop");

@@ -13,8 +13,8 @@ from rescue_tests import rescue, write
 
 def wait_until_bound(cluster):
     def are_bound(node):
-        log = quorate("metadata", "log", node.data)[1]
-        return all(f"{number}/{replica_id(other)}" in log for number, other in cluster.nodes.items())
+        log = quorate("metadata", "log", node.data, "--control")[1]
+        return all(f"{n}/{replica_id(other)}" in log for n, other in cluster.nodes.items())
 
     eventually(lambda: all(map(are_bound, cluster.nodes.values())), "the voters are not bound")
 
@@ -36,11 +36,12 @@ def kill(cluster, *numbers):
         cluster.nodes[number].process.wait()
 
 
-def finding(cluster, kind):
+def finding(cluster, kind, *flags):
     found = []
 
     def look():
-        found.extend(one for one in cluster.ask("why")["findings"] if one["kind"] == kind)
+        findings = cluster.ask("why", *flags)["findings"]
+        found.extend(one for one in findings if one["kind"] == kind)
         return found
 
     eventually(look, f"why does not report {kind}")
@@ -72,7 +73,7 @@ def bound_cluster(fixture):
 
 
 def forked_cluster(fixture):
-    """Node 1 writes LOST with node 2, is reverted, and writes LATER at those offsets with node 3."""
+    """Node 1 writes LOST with node 2, is reverted, and writes LATER in its place with node 3."""
     cluster = bound_cluster(fixture)
     data = cluster.nodes[1].data
     kill(cluster, 1, 2, 3)
@@ -110,6 +111,8 @@ def test_the_history_of_a_forked_node_can_be_kept(fixture):
         run_as_printed(cluster.nodes[number], "quorate quorum rejoin -c server.properties --yes")
     rescue(cluster.nodes[2], "--yes")
     start(cluster, 2, 1, 3)
+    cluster.wait_joined(1, 2, 3)
+    cluster.run("topic", "alter", "load", "-c", "unclean.leader.election.enable=true")
     eventually(lambda: len(cluster.partitions("load")[0]["isr"]) == 3, "the ISR is not full")
     check(cluster.numbers("load") == SHARED + LOST, "records are missing")
     check(quarantined(cluster, 3) >= set(LATER), "acknowledged records are gone")
@@ -125,7 +128,7 @@ def test_a_voter_with_a_corrupt_log_waits_to_be_admitted(fixture):
     start_fails(corrupt, "run `mv ")
     run_as_printed(corrupt, re.findall("run `(mv .*?)`", corrupt.log())[-1])
     start(cluster, 1, 3)
-    waiting = finding(cluster, "controller-without-vote")
+    waiting = finding(cluster, "controller-without-vote", "-c", corrupt.config)
     check("controller 1 " in waiting["what"], waiting)
     run_as_printed(cluster.nodes[3], waiting["next"])
     start(cluster, 2)
