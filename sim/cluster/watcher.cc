@@ -376,6 +376,11 @@ void Watcher::OnFetchedAnew(const Watched& watched, SimNode& node) {
   if (node.WasMovingFromAbsentDisk(*watched.id, watched.text)) {
     return recoveries_.OnCut(node.id().value(), watched.text);
   }
+  // After an election without proof, a log that retention has made incomparable is quarantined.
+  if (watched.name.topic == BriefTopic().name &&
+      watched.state.recovery.unclean_epoch > LeaderEpoch(0)) {
+    return recoveries_.OnCut(node.id().value(), watched.text);
+  }
   recoveries_.OnSetAside(node.id().value(), watched.text);
 }
 
