@@ -1,6 +1,7 @@
 #include "sim/recovery/coordinated_round.h"
 
 #include <algorithm>
+#include <functional>
 
 #include "absl/strings/str_format.h"
 #include "metadata/internal_topics.h"
@@ -30,6 +31,18 @@ CoordinatedRound::CoordinatedRound(RecoveryCluster& cluster, size_t number)
   AwaitCommits();
 }
 
+void CoordinatedRound::OnBegin(const TransactionName& name, size_t partitions) {
+  transactions_.OnBegin(name, partitions);
+  // The producer stalls at a random step. Disasters then meet open transactions, and runs are
+  // cheap.
+  World& world = cluster_.world();
+  Process& process = cluster_.ProcessOf(transactors_[static_cast<size_t>(name.client)]->client());
+  const Millis stall_at(world.random().Between(0, 60));
+  const Millis stall(world.random().Between(1, 1200));
+  world.ScheduleIn(stall_at, nullptr, [&process] { process.Pause(); });
+  world.ScheduleIn(stall_at + stall, nullptr, [&process] { process.Resume(); });
+}
+
 void CoordinatedRound::OnCommitted(const TransactionName& name) {
   transactions_.OnCommitted(name);
   committed_.push_back(name);
@@ -56,16 +69,19 @@ void CoordinatedRound::OnRestore() {
 }
 
 void CoordinatedRound::AwaitCommits() {
+  std::vector<std::function<std::string()>> conditions;
+  conditions.reserve(transactors_.size() + members_.size());
   for (const auto& one : transactors_) {
-    cluster_.Await([&one, before = one->committed()] {
+    conditions.emplace_back([&one, before = one->committed()] {
       return one->committed() > before ? "" : "no transaction commits: " + one->last_error();
     });
   }
   for (const auto& one : members_) {
-    cluster_.Await([&one, before = one->commits()] {
+    conditions.emplace_back([&one, before = one->commits()] {
       return one->commits() > before ? "" : "a group commits no offset: " + one->last_error();
     });
   }
+  for (const auto& missing : conditions) cluster_.Await(missing);
 }
 
 void CoordinatedRound::StopClients() {

@@ -53,9 +53,7 @@ class CoordinatedRound final : private TransactionHistory, private GroupHistory 
   };
 
   // TransactionHistory
-  void OnBegin(const TransactionName& name, size_t partitions) override {
-    transactions_.OnBegin(name, partitions);
-  }
+  void OnBegin(const TransactionName& name, size_t partitions) override;
   void OnCommitted(const TransactionName& name) override;
   void OnAborted(const TransactionName& name) override { transactions_.OnAborted(name); }
   // GroupHistory. The other profiles check ownership.

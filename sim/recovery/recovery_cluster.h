@@ -31,6 +31,7 @@ class RecoveryCluster final : private History {
   void AddTopics(const std::vector<TopicPlan>& topics);
   // It knows `topics`, or by default all that were added.
   SimClient& NewClient(const std::string& host, std::vector<std::string> topics = {});
+  Process& ProcessOf(const SimClient& client);
   void RunAs(const SimClient& client, const std::function<void()>& work);
   void Kill(const SimClient& client) { ProcessOf(client).Kill(); }
   // Starts another producer for all partitions, which runs until StopProducers, and waits a while.
@@ -87,7 +88,6 @@ class RecoveryCluster final : private History {
   void OnProducerId(int64_t id) override { producer_ids_.OnProducerId(id); }
 
   void ListPartitions();
-  Process& ProcessOf(const SimClient& client);
   void CheckRecords();
 
   // One client's machine.
