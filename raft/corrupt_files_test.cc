@@ -17,7 +17,7 @@ class CorruptFiles : public ::testing::TestWithParam<bool> {
     FLAGS_minloglevel = google::GLOG_FATAL;
     cluster.takes_snapshots = GetParam();
     cluster.StartBound();
-    for (const int records : {GetParam() ? 14 : 1, 2}) {
+    for (const int records : {GetParam() ? 28 : 1, 2}) {
       cluster.Commit("a", records);
       cluster.KillEach({1, 2, 3});
       cluster.StartBound();

@@ -44,10 +44,14 @@ TEST(RaftNode, ACommitTakesOneRoundTripAndTheFsyncs) {  // no linger
   cluster.world.RunFor(Millis(50));
   const MonoTime begin = cluster.world.Now();
   const LogIndex end = *cluster.Propose(leader, {"x"}) + 1;
-  ASSERT_TRUE(
-      cluster.world.RunUntil([&] { return cluster.heard(leader).next == end; }, Millis(100)));
+  ASSERT_TRUE(cluster.world.RunUntil([&] { return cluster.raft(leader).commit_index() == end; },
+                                     Millis(100)));
   // Answer to the parked fetch 0.2 ms, the follower's fsync 0.5, its next fetch 0.2.
   EXPECT_LE((cluster.world.Now() - begin).count(), 1000);
+  // Listeners wait for the fsync of the commit point.
+  ASSERT_TRUE(
+      cluster.world.RunUntil([&] { return cluster.heard(leader).next == end; }, Millis(100)));
+  EXPECT_LE((cluster.world.Now() - begin).count(), 1500);
 }
 
 TEST(RaftNode, OneFsyncCoversAllThatWasAppendedMeanwhile) {

@@ -255,10 +255,13 @@ TEST(SnapshotNode, ADamagedSnapshotOfTheLeaderIsNeverInstalled) {  // E7, C30
   const int leader = cluster.leader();
   cluster.node(leader).files.CorruptByte(cluster.SnapshotPath(leader), 150, '\x7f');
   ASSERT_TRUE(cluster.Start(behind).ok());
-  cluster.world.RunFor(Millis(2000));
+  ASSERT_TRUE(
+      cluster.world.RunUntil([&] { return !cluster.node(leader).fatal.empty(); }, Millis(2000)));
   EXPECT_EQ(cluster.raft(behind).snapshots_installed(), 0);
   EXPECT_EQ(cluster.raft(behind).log_end_index(), LogIndex(4));
-  // Its log is as it was. The leader's next snapshot is a good one.
+  // Its log is as it was. The leader has stopped, and its next start quarantines the file.
+  cluster.Kill(leader);
+  ASSERT_TRUE(cluster.Start(leader).ok());
   cluster.Write(60);
   ASSERT_TRUE(cluster.WaitForAll());
   EXPECT_EQ(cluster.heard(behind).records, cluster.Expected());

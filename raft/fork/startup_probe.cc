@@ -55,7 +55,8 @@ void StartupProbe::OnResponse(NodeId voter, const absl::StatusOr<std::string>& b
 }
 
 bool StartupProbe::IsWaiting() const {
-  return env_.loop->Now() < started_at_ + kMaxWait && core_.leader() == kNoNode &&
+  const Micros wait = std::min(kMaxWait, config_.fetch_timeout / 2);
+  return env_.loop->Now() < started_at_ + wait && core_.leader() == kNoNode &&
          committed_.size() + 1 < core_.voters().size();
 }
 

@@ -43,6 +43,7 @@ RaftConfig QuorumNode::Config() const {
   config.fetch_wait = Millis(40);
   config.max_batch_bytes = 1024;
   config.segment_bytes = 8192;
+  if (around_.scenario.seed % 2 == 0) config.binding_level = 0;  // else an upgrade is not finalized
   if (around_.scenario.snapshot_bytes > 0) {
     config.snapshot_bytes = around_.scenario.snapshot_bytes;
     config.snapshot_piece_bytes = static_cast<int32_t>(around_.scenario.snapshot_piece_bytes);
