@@ -3,6 +3,7 @@
 #include "controller/level_gate.h"
 #include "controller/testing/controller_harness.h"
 #include "gtest/gtest.h"
+#include "metadata/levels.h"
 #include "metadata/metadata_image.h"
 #include "metadata/partition_health.h"
 #include "metadata/testing/records.h"
