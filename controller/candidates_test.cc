@@ -102,14 +102,16 @@ TEST(Candidates, ALeaderBesideAnEmptyDiskIsNotProven) {
   EXPECT_EQ(FirstCompleteEpoch(cluster.State()), cluster.State().leader_epoch);
 }
 
-TEST(Candidates, ADeletedTopicKeepsThem) {
+void RestartWhileDeleted(bool is_clean) {
   CandidateCluster cluster;
   pb::DeleteTopicsRequest deletion;
   *deletion.mutable_caller() = cluster.Caller(1);
   deletion.add_topics()->set_name("t");
   cluster.Do<pb::DeleteTopicsResponse>("DeleteTopics", deletion);
   cluster.KillAll();
-  for (const int id : {1, 2, 3}) cluster.StartBroker(id, 10 + id);
+  for (const int id : {1, 2, 3}) {
+    cluster.StartBroker(id, 10 + id, is_clean ? cluster.Caller(id).broker_epoch() : -1);
+  }
   pb::RestoreTopicsRequest restore;
   *restore.mutable_caller() = cluster.Caller(1);
   restore.add_topics()->set_name("t");
@@ -118,6 +120,12 @@ TEST(Candidates, ADeletedTopicKeepsThem) {
   EXPECT_EQ(cluster.State().leader, kNoNode);
   cluster.Report(1, 1000);
   EXPECT_EQ(cluster.State().leader, NodeId(1));
+}
+
+TEST(Candidates, ADeletedTopicKeepsThemThroughACrash) { RestartWhileDeleted(false); }
+
+TEST(Candidates, ACleanShutdownDoesNotVouchForADeletedTopicsMissingLog) {
+  RestartWhileDeleted(true);
 }
 
 TEST(Candidates, NoneAreStoredWhileARollbackIsPossible) {

@@ -73,13 +73,16 @@ ReplicaList IntactCandidatesOf(const Partition& partition) {
   return InOrderOf(state.replicas, IntactCandidates(state));
 }
 
-// The candidate on `broker` has restarted after a crash, or on another disk. Returns false if that
+// The candidate on `broker` has registered; `is_kept`: it has found its log. Returns false if that
 // changes nothing.
-bool DemoteCandidate(NodeId broker, const ReplicationControl::Disks& disks, Partition* partition) {
+bool DemoteCandidate(NodeId broker, const ReplicationControl::Disks& disks, bool is_kept,
+                     Partition* partition) {
   using Leaving = ReplicationControl::Leaving;
   PartitionState state = PlacesOf(*partition);
   PartitionRecovery& recovery = state.recovery;
-  const Leaving leaving = disks.Of(state.DirectoryOf(broker));
+  // No checkpoint lists a deleted topic, so a clean shutdown does not vouch for a missing log.
+  const Leaving leaving =
+      std::max(disks.Of(state.DirectoryOf(broker)), is_kept ? Leaving::kFenced : Leaving::kUnclean);
   if (leaving == Leaving::kFenced || !Contains(IntactCandidatesOf(*partition), broker))
     return false;
   if (leaving == Leaving::kUnclean) {
@@ -331,7 +334,8 @@ void DeletedTopicsControl::LoseReplica(NodeId broker, const ReplicationControl::
     for (int32_t i = 0; i < topic.partitions_size(); ++i) {
       Partition& partition = *topic.mutable_partitions(i);
       if (compares_logs && partition.replicas_size() > 1) {
-        changed |= DemoteCandidate(broker, disks, &partition);
+        changed |=
+            DemoteCandidate(broker, disks, kept.contains({id, PartitionIndex(i)}), &partition);
         continue;
       }
       const bool is_only_copy = partition.replicas_size() == 1 && AwaitedLogs(partition) &&
