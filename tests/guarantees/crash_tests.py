@@ -70,6 +70,9 @@ def check_nothing_is_quarantined(cluster, ledger):
     for leaving, target, is_stopped in ((1, [2, 3, 4], False), (2, [1, 3, 4], True)):
         if is_stopped:
             cluster.nodes[leaving].kill()
+            for number in target:
+                eventually(lambda n=number: len(cluster.nodes[n].live_brokers()) == 3,
+                           "the stopped node is not fenced")
         plan.write_text(json.dumps(
             {"version": 1, "partitions": [{"topic": "t", "partition": 0, "replicas": target}]}))
         cluster.run("kafka-reassign-partitions", "--reassignment-json-file", str(plan), "--execute")
