@@ -33,6 +33,7 @@ CoordinatedRound::CoordinatedRound(RecoveryCluster& cluster, size_t number)
 
 void CoordinatedRound::OnBegin(const TransactionName& name, size_t partitions) {
   transactions_.OnBegin(name, partitions);
+  if (may_reuse_epochs_) may_be_deduplicated_.insert(name);
   // The producer stalls at a random step. Disasters then meet open transactions, and runs are
   // cheap.
   World& world = cluster_.world();
@@ -45,7 +46,7 @@ void CoordinatedRound::OnBegin(const TransactionName& name, size_t partitions) {
 
 void CoordinatedRound::OnCommitted(const TransactionName& name) {
   transactions_.OnCommitted(name);
-  committed_.push_back(name);
+  if (!may_be_deduplicated_.contains(name)) committed_.push_back(name);
 }
 
 void CoordinatedRound::OnCommittedRead(const std::string& group, const PartitionName& name,
@@ -59,6 +60,7 @@ void CoordinatedRound::OnIncomplete(const PartitionName& partition, Offset end) 
     return;
   if (ends_.has_value() && (*ends_)[partition] <= end) return;
   may_lack_transactions_ = true;
+  may_reuse_epochs_ = may_reuse_epochs_ || partition.topic == kTransactionTopic;
   may_lack_offsets_ = may_lack_offsets_ || has_offsets;
 }
 

@@ -18,6 +18,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -87,6 +88,10 @@ class CoordinatedRound final : private TransactionHistory, private GroupHistory 
   std::vector<TransactionName> committed_;
   std::optional<std::map<PartitionName, Offset>> ends_;  // of all logs, once the round has ended
   Outcome read_;
+  // A coordinator that has lost state can assign a producer epoch again, and a partition then takes
+  // new batches for retries (docs/limits.md). These transactions began after such a loss.
+  std::set<TransactionName> may_be_deduplicated_;
+  bool may_reuse_epochs_ = false;
   bool may_lack_transactions_ = false;
   bool may_lack_offsets_ = false;
   bool was_restored_ = false;
