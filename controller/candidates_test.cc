@@ -92,11 +92,11 @@ TEST(Candidates, ALeaderBesideAnEmptyDiskIsNotProven) {
   empty.set_log_directory_ids(0, testing::TestUuid(7).ToBytes());
   cluster.Do<pb::RegisterBrokerResponse>("RegisterBroker", empty);
   cluster.OpenSession(1);
+  cluster.StartBroker(2, 12);
   cluster.StartBroker(3, 13);
   cluster.Report(1, 0);
   cluster.Report(3, 100);
   EXPECT_EQ(cluster.State().leader, kNoNode);
-  cluster.StartBroker(2, 12);
   cluster.Report(2, 200);
   EXPECT_EQ(cluster.State().leader, NodeId(2));
   EXPECT_EQ(FirstCompleteEpoch(cluster.State()), cluster.State().leader_epoch);
