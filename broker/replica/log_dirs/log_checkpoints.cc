@@ -8,12 +8,12 @@
 #include <optional>
 #include <utility>
 
-#include "absl/strings/str_format.h"
 #include "base/check.h"
 #include "base/event_loop.h"
 #include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "broker/replica/log_dirs/log_manager.h"
+#include "broker/replica/log_dirs/shutdown_mark.h"
 
 namespace quorate {
 namespace {
@@ -261,9 +261,8 @@ void LogManager::CloseAllNow(std::vector<ToClose> logs, bool clean, BrokerEpoch 
     Q_RETURN_IF_ERROR(
         WriteFiles(fs, work->path, work->recovery_points, work->high_watermarks, work->log_starts));
     if (!work->may_mark) return absl::FailedPreconditionError("a log in it was not recovered");
-    return fs->WriteFileAtomically(
-        work->path + "/" + kCleanMarkName,
-        absl::StrFormat("{\"version\":0,\"brokerEpoch\":%d}", epoch.value()));
+    return fs->WriteFileAtomically(work->path + "/" + kCleanMarkName,
+                                   ShutdownMarkText(epoch, work->recovery_points));
   };
   const auto close_share = [all, clean](size_t job) {
     for (ClosingDirectory& work : *all) {

@@ -12,6 +12,7 @@
 #include "base/fault_point.h"
 #include "base/metadata_topic.h"
 #include "base/status_macros.h"
+#include "broker/replica/log_dirs/shutdown_mark.h"
 #include "broker/replica/partition/partition_directory.h"
 
 namespace quorate {
@@ -20,7 +21,7 @@ namespace {
 // What was asked for takes a moment to be there.
 constexpr Micros kSpaceRequestPause = std::chrono::seconds(2);
 
-// The mark is {"version":0,"brokerEpoch":7}, see log_checkpoints.cc.
+// The mark is {"version":0,"brokerEpoch":7,...}, see shutdown_mark.h.
 BrokerEpoch ParseCleanMark(std::string_view text) {
   constexpr std::string_view kField = "\"brokerEpoch\":";
   const size_t at = text.find(kField);
@@ -144,11 +145,16 @@ void LogManager::ClaimCleanMark(Directory* directory, std::vector<BrokerEpoch>* 
     return;
   }
   const auto text = env_.file_system->ReadFile(path, 4096);
-  epochs->push_back(text.ok() ? ParseCleanMark(*text) : kNoBrokerEpoch);
+  const bool matches = text.ok() && (bugs_.storage.trust_text_checkpoints ||
+                                     ShutdownMarkMatches(*text, directory->recovery_points));
+  LOG_IF(WARNING, text.ok() && !matches)
+      << path << " does not match " << kRecoveryPointCheckpointName
+      << ", so the last shutdown counts as unclean";
+  epochs->push_back(matches ? ParseCleanMark(*text) : kNoBrokerEpoch);
   // A mark that stays would vouch for what this run leaves behind.
   const absl::Status removed =
       bugs_.keep_clean_mark ? absl::OkStatus() : env_.file_system->Remove(path);  // scenario G11
-  directory->clean = text.ok() && removed.ok();
+  directory->clean = matches && removed.ok();
   if (!removed.ok()) FailDirectory(directory->path, removed);
 }
 

@@ -113,6 +113,27 @@ TEST_F(LogManagerTest, ALogThatWasCopiedInAfterTheStartIsFoundAmongManyEmptyOnes
   }
 }
 
+TEST_F(LogManagerTest, AMarkDoesNotVouchForTheFilesOfAnEarlierShutdown) {
+  CloseCleanly(Open());
+  const std::string path = std::string("/d/") + kRecoveryPointCheckpointName;
+  const std::string earlier = *files_.ReadFile(path);
+  Begin();
+  std::unique_ptr<Log> log = Open();
+  ASSERT_TRUE(AppendAt(*log, BatchOf({"v"})).ok());
+  CloseCleanly(std::move(log));
+  ASSERT_TRUE(files_.RemoveTree("/d/t-0").ok());
+  ASSERT_TRUE(files_.WriteFileAtomically(path, earlier).ok());
+  EXPECT_EQ(Begin(), kNoBrokerEpoch);
+  EXPECT_FALSE(manager_->WasLeftCleanly("/d"));
+}
+
+TEST_F(LogManagerTest, TheMarkOfAnEarlierReleaseCounts) {
+  CloseCleanly(Open());
+  const std::string path = std::string("/d/") + kCleanMarkName;
+  ASSERT_TRUE(files_.WriteFileAtomically(path, R"({"version":0,"brokerEpoch":5})").ok());
+  EXPECT_EQ(Begin(), BrokerEpoch(5));
+}
+
 TEST_F(LogManagerTest, TheMarkIsTakenAwayAtTheStart) {
   CloseCleanly(Open());
   Begin();
