@@ -5,10 +5,11 @@ import shlex
 import shutil
 import subprocess
 
+from rescue_tests import rescue, write
+
 from brokers import Brokers
 from fixture import check, eventually, flip, metadata_segment, start_fails
 from node import BINARY, quorate
-from rescue_tests import rescue, write
 
 
 def wait_until_bound(cluster):
