@@ -8,6 +8,8 @@ from ledger import NODE_OF, TOPICS, segments, start_cluster
 
 from fixture import check, eventually
 
+INCOMPLETE = 5  # the exit code of a command that could not ask every broker
+
 
 def test_one_process_crashes(fixture, role, durability):
     cluster, ledger = start_cluster(fixture, durability)
@@ -75,7 +77,8 @@ def check_nothing_is_quarantined(cluster, ledger):
                            "the stopped node is not fenced")
         plan.write_text(json.dumps(
             {"version": 1, "partitions": [{"topic": "t", "partition": 0, "replicas": target}]}))
-        cluster.run("kafka-reassign-partitions", "--reassignment-json-file", str(plan), "--execute")
+        cluster.run("kafka-reassign-partitions", "--reassignment-json-file", str(plan), "--execute",
+                    code=INCOMPLETE if is_stopped else 0)
         eventually(lambda to=target: sorted(cluster.partitions("t")[0]["replicas"]) == to,
                    "the reassignment does not finish", 60)
         if is_stopped:
