@@ -19,8 +19,9 @@ NOT_COMMANDS = (
     "asked for by a rule of quorate chaos", "as quorate chaos has it", 'name="quorate chaos',
     "<title>quorate chaos", "quorate cannot find", "quorate session", "# Written by quorate",
 )
-# Whole literals that are no complete command: two prefixes, and the reason in a LeaveGroup request.
-FRAGMENTS = ("quorate log ", "quorate chaos do", "quorate chaos do expire")
+# Whole literals that are no complete command: prefixes, and the reason in a LeaveGroup request.
+FRAGMENTS = ("quorate log ", "quorate quorum rescue ", "quorate quorum rejoin ",
+             "quorate chaos do", "quorate chaos do expire")
 
 
 def literals():
