@@ -17,6 +17,12 @@ constexpr char kFailovers[] = "--minutes 0.6 --faults clean-restart,isolation,pr
 constexpr char kVoters[] = "--minutes 0.6 --faults voters,isolation,process-crash,machine-crash";
 constexpr char kReverts[] = "--minutes 0.4 --faults reverted-machine";
 
+// The defences against reverted disks would hide a bug that elects an incomplete log.
+auto& Undefended(Scenario* scenario) {
+  scenario->raft_bugs.ignore_forks = scenario->raft_bugs.vote_without_probing = true;
+  return scenario->raft_bugs;
+}
+
 }  // namespace
 
 const std::vector<Mutant>& Mutants() {
@@ -49,7 +55,10 @@ const std::vector<Mutant>& Mutants() {
       {"A23", "reuse-offsets-of-emptied-log", "--scenario A23",
        [](S s) { s->broker_bugs.replicas.storage.reuse_offsets_of_emptied_log = true; }},
       {"B1", "forget-eligible-replicas", "--scenario B1",
-       [](S s) { s->controller_bugs.forget_eligible_replicas = true; }},
+       [](S s) {
+         s->controller_bugs.forget_eligible_replicas = true;
+         s->controller_bugs.elect_last_registered = true;
+       }},
       {"B2", "ignore-min-isr", kDense, [](S s) { s->broker_bugs.replicas.ignore_min_isr = true; }},
       {"B3", "join-before-epoch-start", kDense,
        [](S s) { s->broker_bugs.replicas.join_before_epoch_start = true; }},
@@ -66,7 +75,7 @@ const std::vector<Mutant>& Mutants() {
       {"B6", "answer-isr-before-commit", kDense,
        [](S s) { s->controller_bugs.answer_isr_before_commit = true; }},
       {"C1", "commit-earlier-terms-by-counting", kElections,
-       [](S s) { s->raft_bugs.commit_earlier_terms_by_counting = true; }},
+       [](S s) { Undefended(s).commit_earlier_terms_by_counting = true; }},
       {"C3", "forget-vote-on-step-down", kElections,
        [](S s) { s->raft_bugs.forget_vote_on_step_down = true; }},
       {"C4", "vote-without-persisting", kElections,
@@ -89,7 +98,7 @@ const std::vector<Mutant>& Mutants() {
        [](S s) { s->raft_bugs.confirm_reads_alone = true; }},
       {"D2", "count-committed-voters", "--minutes 0.6 --faults voters",
        [](S s) { s->raft_bugs.count_committed_voters = true; }},
-      {"D11", "ignore-directories", kVoters, [](S s) { s->raft_bugs.ignore_directories = true; }},
+      {"D11", "ignore-directories", kVoters, [](S s) { Undefended(s).ignore_directories = true; }},
       {"D12", "keep-truncated-voters", kVoters,
        [](S s) { s->raft_bugs.keep_truncated_voters = true; }},
       {"E1", "snapshot-names-last-record", kElections,
@@ -230,7 +239,10 @@ const std::vector<Mutant>& Mutants() {
       {"R1", "elect-without-logs", kRecoveryProfile,
        [](S s) { s->controller_bugs.elect_without_logs = true; }},
       {"R1", "lead-without-log", kRecoveryProfile,
-       [](S s) { s->broker_bugs.replicas.lead_without_log = true; }},
+       [](S s) {
+         s->broker_bugs.replicas.lead_without_log = true;
+         s->controller_bugs.elect_last_registered = true;  // Logs never elect an unreadable one.
+       }},
       {"R2", "truncate-without-saving", kRecoveryProfile,
        [](S s) { s->broker_bugs.replicas.truncate_without_saving = true; }},
       {"R2", "delete-unassigned-logs", kRecoveryProfile,

@@ -201,7 +201,7 @@ absl::Status SimNode::Running::Start(SimNode& node, Begin begin) {
   format.cluster_id = kClusterId;
   format.node_id = node.id_;
   format.ignore_formatted = true;
-  if (node.around_.scenario.dynamic_voters && node.metadata_disk_ == 0 && node.is_controller()) {
+  if (node.around_.scenario.dynamic_voters && node.metadata_.disk == 0 && node.is_controller()) {
     // As `quorate format --initial-controllers` does it.
     format.metadata_directory = kMetadataDirectory;
     format.metadata_directory_id = FirstDirectoryOf(node.id_);
@@ -251,7 +251,7 @@ absl::Status SimNode::Running::Start(SimNode& node, Begin begin) {
   this->node = std::make_unique<Node>(seams, config, identity);
   Q_RETURN_IF_ERROR(this->node->StartControl());
   started = true;
-  node.replica_key_ = this->node->raft().core().config().self;
+  node.metadata_.key = this->node->raft().core().config().self;
   return this->node->StartData();
 }
 
@@ -330,11 +330,11 @@ void SimNode::Crash(End end) {
   disk_.faults().failing_syncs = 0;
   disk_.faults().failing_writes = 0;
   if (running_->started) {
-    last_durable_end_ = raft().core().durable_end().value();
+    metadata_.last_durable_end = raft().core().durable_end().value();
     if (before_end) before_end(*this);
     if (has_corruption_ && end != End::kProcess && on_wipe) on_wipe(*this);
-    last_progress_ = Progress();
-    last_voters_ = raft().core().voters();
+    metadata_.last_progress = Progress();
+    metadata_.last_voters = raft().core().voters();
     snapshots_taken_ += raft().snapshots_taken();
     mended_places_ += broker().replicas().stats().mended_places;
     snapshots_installed_ += raft().snapshots_installed();
@@ -533,13 +533,13 @@ void SimNode::OnDisksChanged(Metadata metadata) {
   had_disks_changed_ = true;
   if (on_wipe) on_wipe(*this);
   if (metadata == Metadata::kKept) return;
-  lost_durable_end_ = std::max(lost_durable_end_, last_durable_end_);
-  last_durable_end_ = 0;
+  metadata_.lost_durable_end = std::max(metadata_.lost_durable_end, metadata_.last_durable_end);
+  metadata_.last_durable_end = 0;
   if (metadata == Metadata::kReverted && on_revert) on_revert(*this);
   if (metadata != Metadata::kLost) return;
-  ++metadata_disk_;
-  replica_key_.directory = Uuid();  // until it has started: nobody's
-  last_progress_ = {};
+  ++metadata_.disk;
+  metadata_.key.directory = Uuid();  // until it has started: nobody's
+  metadata_.last_progress = {};
 }
 
 bool SimNode::DiskFails() {
@@ -548,7 +548,7 @@ bool SimNode::DiskFails() {
 }
 
 SimNode::QuorumProgress SimNode::Progress() const {
-  if (!up() || !running_->started) return last_progress_;
+  if (!up() || !running_->started) return metadata_.last_progress;
   const RaftNode& raft = running_->node->raft();
   const raft::RaftCore& core = raft.core();
   const Offset synced =
@@ -623,7 +623,7 @@ void SimNode::OnFatal(uint64_t incarnation, const absl::Status& why) {
 
 const raft::VoterSet& SimNode::voters() const {
   return running_ != nullptr && running_->started ? running_->node->raft().core().voters()
-                                                  : last_voters_;
+                                                  : metadata_.last_voters;
 }
 
 bool SimNode::IsActiveController() const {

@@ -221,11 +221,11 @@ class SimNode {
   const std::string& host() const { return host_; }
   uint64_t incarnation() const { return incarnation_; }
   // What the metadata log had flushed when the latest process ended.
-  int64_t last_durable_end() const { return last_durable_end_; }
+  int64_t last_durable_end() const { return metadata_.last_durable_end; }
   // The same for the disks of the metadata log that were replaced, the longest.
-  int64_t lost_durable_end() const { return lost_durable_end_; }
+  int64_t lost_durable_end() const { return metadata_.lost_durable_end; }
   // The replica of the metadata log that this node is, or was when its latest process ended.
-  const raft::ReplicaKey& replica_key() const { return replica_key_; }
+  const raft::ReplicaKey& replica_key() const { return metadata_.key; }
   // The voters by its log, likewise.
   const raft::VoterSet& voters() const;
   // By all processes so far but the one that runs.
@@ -305,14 +305,18 @@ class SimNode {
   std::vector<std::unique_ptr<Process>> processes_;  // of all times, the running one last
   std::unique_ptr<Running> running_;
   uint64_t incarnation_ = 0;
-  int64_t last_durable_end_ = 0;
-  raft::ReplicaKey replica_key_;
-  raft::VoterSet last_voters_;
-  QuorumProgress last_progress_;
+  // Its replica of the metadata log, which checkers and faults also need while it is down.
+  struct MetadataReplica {
+    raft::ReplicaKey key;
+    raft::VoterSet last_voters;
+    QuorumProgress last_progress;
+    int64_t last_durable_end = 0;
+    int64_t lost_durable_end = 0;
+    int disk = 0;  // how often it was replaced
+  };
+  MetadataReplica metadata_;
   bool had_disks_changed_ = false;
   bool has_corruption_ = false;
-  int metadata_disk_ = 0;  // how often it was replaced
-  int64_t lost_durable_end_ = 0;
   int64_t snapshots_taken_ = 0;
   int64_t mended_places_ = 0;
   int64_t snapshots_installed_ = 0;

@@ -126,6 +126,8 @@ void H7(Stage& stage) {
 
 void BusyPartitionsOnASlowDisk(Scenario* scenario) {
   scenario->topics[0].partitions = 160;  // a third of them led by each
+  // Flushing them all takes seconds. With less, the ISRs are complete only by chance.
+  scenario->replica_lag_ms = 15'000;
   scenario->pool = {milliseconds(20), milliseconds(50)};
   scenario->producer.pause_low = Micros(500);
   scenario->producer.pause_high = Micros(2'000);
