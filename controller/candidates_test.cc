@@ -66,6 +66,15 @@ TEST(Candidates, AnyTwoElectTheLongerLogAfterAllHaveCrashed) {
   } while (std::ranges::next_permutation(order).found);
 }
 
+TEST(Candidates, EqualLogsAreInSyncAtOnce) {
+  CandidateCluster cluster;
+  cluster.KillAll();
+  for (const int id : {1, 2}) cluster.StartBroker(id, 10 + id);
+  for (const int id : {1, 2}) cluster.Report(id, 100);
+  EXPECT_EQ(cluster.State().isr, Without(cluster.State().replicas, NodeId(3)));
+  EXPECT_EQ(cluster.State().recovery, PartitionRecovery());
+}
+
 TEST(Candidates, AFailoverAmongResponsiveBrokersNeedsNoConfirmation) {
   CandidateCluster cluster;
   cluster.Kill(1);

@@ -22,6 +22,22 @@ LogSummary SummaryFromProto(const pb::TellLogsRequest::Partition& log) {
   return summary;
 }
 
+// A candidate whose log equals that of a proven leader is in sync at once, which saves a record.
+ReplicaList IsrForChoice(const LeaderChoice& choice, const PartitionState& state,
+                         const std::vector<ReplicaReport>& reports) {
+  ReplicaList isr = {choice.leader};
+  if (choice.basis != LeaderChoice::Basis::kProven || !state.move.empty()) return isr;
+  // The first member of an ISR leads, and equal candidates come after the chosen one.
+  const auto leader = std::ranges::find(reports, choice.leader, &ReplicaReport::broker);
+  for (auto other = leader + 1; other != reports.end(); ++other) {
+    if (other->log != nullptr && Contains(state.recovery.unverified, other->broker) &&
+        other->log->last_epoch == leader->log->last_epoch && other->log->end == leader->log->end) {
+      isr.push_back(other->broker);
+    }
+  }
+  return isr;
+}
+
 }  // namespace
 
 LogElection::Round& LogElection::RoundFor(const TopicPartition& tp, const PartitionState& state) {
@@ -86,13 +102,13 @@ void LogElection::MaybeElect(const TopicPartition& tp, const PartitionState& sta
   const bool allows_unclean = round.allows_unclean || rules.unclean || rules.elect_first_reporter;
   const std::optional<LeaderChoice> choice = ChooseLeader(state, reports, allows_unclean);
   if (!choice) return;
-  rounds_.erase(tp);
   replication_.Update(tp, state,
-                      {.isr = {choice->leader},
+                      {.isr = IsrForChoice(*choice, state, reports),
                        .lost = {},
                        .recovered = choice->basis != LeaderChoice::Basis::kUnclean,
                        .is_in_doubt = choice->basis != LeaderChoice::Basis::kProven},
                       changes);
+  rounds_.erase(tp);
   QCHECK_EQ(changes->image().FindPartition(tp)->leader, choice->leader);
 }
 
