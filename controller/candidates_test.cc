@@ -133,9 +133,7 @@ void RestartWhileDeleted(bool is_clean) {
 
 TEST(Candidates, ADeletedTopicKeepsThemThroughACrash) { RestartWhileDeleted(false); }
 
-TEST(Candidates, ACleanShutdownDoesNotVouchForADeletedTopicsMissingLog) {
-  RestartWhileDeleted(true);
-}
+TEST(Candidates, ARestoredTopicComparesItsLogsWithoutACrashToo) { RestartWhileDeleted(true); }
 
 TEST(Candidates, NoneAreStoredWhileARollbackIsPossible) {
   CandidateCluster cluster(kCandidatesLevel - 1);

@@ -73,16 +73,13 @@ ReplicaList IntactCandidatesOf(const Partition& partition) {
   return InOrderOf(state.replicas, IntactCandidates(state));
 }
 
-// The candidate on `broker` has registered; `is_kept`: it has found its log. Returns false if that
+// The candidate on `broker` has restarted after a crash, or on another disk. Returns false if that
 // changes nothing.
-bool DemoteCandidate(NodeId broker, const ReplicationControl::Disks& disks, bool is_kept,
-                     Partition* partition) {
+bool DemoteCandidate(NodeId broker, const ReplicationControl::Disks& disks, Partition* partition) {
   using Leaving = ReplicationControl::Leaving;
   PartitionState state = PlacesOf(*partition);
   PartitionRecovery& recovery = state.recovery;
-  // No checkpoint lists a deleted topic, so a clean shutdown does not vouch for a missing log.
-  const Leaving leaving =
-      std::max(disks.Of(state.DirectoryOf(broker)), is_kept ? Leaving::kFenced : Leaving::kUnclean);
+  const Leaving leaving = disks.Of(state.DirectoryOf(broker));
   if (leaving == Leaving::kFenced || !Contains(IntactCandidatesOf(*partition), broker))
     return false;
   if (leaving == Leaving::kUnclean) {
@@ -100,6 +97,25 @@ bool DemoteCandidate(NodeId broker, const ReplicationControl::Disks& disks, bool
   }
   *partition->mutable_recovery() = RecoveryToProto(recovery);
   return true;
+}
+
+// The logs of a deleted topic were closed, so even a running broker cannot vouch for its own. The
+// ISR of `state` has the replicas that should be complete.
+void MaybeCompareKeptLogs(const ElectionRules& rules, const CanLead& can_lead,
+                          PartitionState* state) {
+  ReplicaList compared;
+  for (const NodeId id : state->isr) {
+    if (can_lead(id)) compared.push_back(id);
+  }
+  // Kept logs are flushed, so two are enough at either durability level.
+  if (compared.size() >= 2) {
+    state->recovery.damaged.clear();
+  } else {
+    compared = InOrderOf(state->replicas, IntactCandidates(*state));
+    if (compared.size() < 2 || rules.min_insync_replicas < 2) return;
+  }
+  state->recovery.unverified = std::move(compared);
+  state->isr.clear();
 }
 
 pb::MetadataRecord TopicRecordOf(const pb::DeletedTopicRecord& topic) {
@@ -296,6 +312,7 @@ absl::Status DeletedTopicsControl::RestoreOne(const pb::DeletedTopicRecord& topi
     if (!old.leader_recovering) old.isr = ListOf(kept.whole());
     old.leader_epoch = LeaderEpoch(kept.leader_epoch());
     old.partition_epoch = PartitionEpoch(kept.partition_epoch());
+    if (rules.keep_candidates) MaybeCompareKeptLogs(rules, can_lead, &old);
     PartitionChange change{.isr = {}, .lost = {}};
     for (const NodeId id : old.isr) {
       if (can_lead(id)) change.isr.push_back(id);
@@ -334,8 +351,7 @@ void DeletedTopicsControl::LoseReplica(NodeId broker, const ReplicationControl::
     for (int32_t i = 0; i < topic.partitions_size(); ++i) {
       Partition& partition = *topic.mutable_partitions(i);
       if (compares_logs && partition.replicas_size() > 1) {
-        changed |=
-            DemoteCandidate(broker, disks, kept.contains({id, PartitionIndex(i)}), &partition);
+        changed |= DemoteCandidate(broker, disks, &partition);
         continue;
       }
       const bool is_only_copy = partition.replicas_size() == 1 && AwaitedLogs(partition) &&
