@@ -3,6 +3,7 @@
 #include <glog/logging.h>
 
 #include <optional>
+#include <string_view>
 #include <utility>
 
 #include "base/check.h"
@@ -18,6 +19,7 @@ namespace {
 
 constexpr Micros kLookPause = std::chrono::seconds(3);
 constexpr Micros kAskRepeat = std::chrono::seconds(5);
+constexpr int64_t kLookAheadBytes = 1 << 20;  // the default of max.partition.fetch.bytes
 
 // Looks at the one batch of `read` as a reader does; `epoch` by the log's table, if it is known.
 absl::Status Verify(const LogReadResult& read, std::optional<LeaderEpoch> epoch,
@@ -37,6 +39,23 @@ absl::Status Verify(const LogReadResult& read, std::optional<LeaderEpoch> epoch,
                << frames.status() << "); consumers can resume at offset " << batch->next_offset();
   }
   return absl::OkStatus();
+}
+
+// A client can fail on a later batch of a response, without ever asking for that batch's offset.
+std::pair<absl::Status, Offset> VerifyFollowing(const LogReadResult& read) {
+  Offset next = read.first_offset;
+  const absl::StatusOr<std::string> bytes = read.ToBytes();
+  if (absl::IsResourceExhausted(bytes.status())) return {absl::OkStatus(), next};
+  if (!bytes.ok()) return {bytes.status(), next};
+  for (std::string_view rest = *bytes; !rest.empty() && next < read.next_offset;) {
+    const auto batch = RecordBatchView::Parse(rest);
+    if (!batch.ok()) return {batch.status(), next};
+    if (!batch->VerifyCrc())
+      return {CheckStoredBatch(*batch, batch->base_offset(), std::nullopt), next};
+    next = batch->next_offset();
+    rest.remove_prefix(static_cast<size_t>(batch->size_bytes()));
+  }
+  return {absl::OkStatus(), next};
 }
 
 }  // namespace
@@ -59,16 +78,21 @@ void ReplicaDamage::Look(const Log& log, Offset offset, const absl::Status& stat
     looking_ = false;
     return;
   }
+  const LogReadResult ahead =
+      log.Read(offset, log.end_offset(), kLookAheadBytes, /*at_least_one=*/false)
+          .value_or(LogReadResult());
   env_->pool->RunThen(
       env_->loop,
-      [read = *read, epoch = log.EpochAt(read->first_offset), name = name_] {
-        return Verify(read, epoch, name);
+      [read = *read, epoch = log.EpochAt(read->first_offset), name = name_, ahead, offset] {
+        const absl::Status first = Verify(read, epoch, name);
+        return first.ok() ? VerifyFollowing(ahead) : std::pair(first, offset);
       },
-      guard_.Wrap([this, offset, leads](const absl::Status& verdict) {
+      guard_.Wrap([this, leads](const std::pair<absl::Status, Offset>& result) {
+        const auto& [verdict, at] = result;
         if (!verdict.ok()) {
-          LOG(ERROR) << name_ << ": corrupt at offset " << offset << ": " << verdict;
+          LOG(ERROR) << name_ << ": corrupt at offset " << at << ": " << verdict;
         }
-        OnVerdict(verdict, offset, leads);
+        OnVerdict(verdict, at, leads);
       }));
 }
 
