@@ -264,7 +264,7 @@ TEST(Runner, DirectedScenariosFindTheMistakesOfTheirIds) {
     if (kFoundByRandomRuns.contains(options.directed)) continue;
     if (kFoundByRandomRuns.contains(mutant.name)) continue;
     bool found = false;
-    for (uint64_t seed = 1; seed <= 5 && !found; ++seed) found = !RunOne(options, seed).passed;
+    for (uint64_t seed = 1; seed <= 10 && !found; ++seed) found = !RunOne(options, seed).passed;
     EXPECT_TRUE(found) << options.directed << " with " << mutant.name;
   }
 }

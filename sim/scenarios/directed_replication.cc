@@ -53,11 +53,14 @@ void A2(Stage& stage) {
     std::vector<SimNode*> order;
     for (const auto& node : stage.nodes()) order.push_back(node.get());
     std::rotate(order.begin(), order.begin() + round % 3, order.end());
+    stage.Isolate(*order[2]);
+    stage.RunFor(milliseconds(300));
     for (SimNode* node : order) node->Crash(End::kMachine);
+    stage.HealLinks();
     // One comes late: whoever leads by then writes other bytes in the place of its tail.
     order[0]->StartLater(Millis(10));
     order[1]->StartLater(Millis(200));
-    stage.RunFor(milliseconds(500) * (1 + round));
+    stage.RunFor(milliseconds(1500) * (1 + round));
     order[2]->Start();
     stage.WaitForAllInSync();
   }
