@@ -5,7 +5,7 @@ import shutil
 import socket
 
 import confluent_kafka as kafka
-from faults import corrupt, kill_all, snapshot, start
+from faults import batches, corrupt, kill_all, snapshot, start
 from ledger import NODE_OF, segments, start_cluster
 from rescue_tests import metadata_of, rescue
 from stock_client import results
@@ -64,6 +64,37 @@ def test_files_without_a_checksum_are_corrupted(fixture, durability):
     index.unlink()
     start(cluster, 1)
     eventually(lambda: cluster.partitions("t")[0]["leader"] == 1, "node 1 does not lead", 60)
+    ledger.check_recovered()
+
+
+def test_a_deleted_topic_loses_its_files(fixture, durability):
+    cluster, ledger = start_cluster(fixture, durability)
+    ledger.commit()
+    cluster.run("topic", "delete", "t", "--yes")
+    data = pathlib.Path(cluster.nodes[1].data)
+    eventually(lambda: list(data.glob("*.kept/kept-offsets")), "node 1 does not keep the log")
+    for path in data.glob("*.kept/*"):
+        path.unlink()
+    cluster.run("topic", "restore", "t")
+    ledger.wait_in_sync()
+    ledger.check_readable()
+
+
+def test_a_running_leaders_segment_is_overwritten(fixture):
+    """librdkafka aborts at such zeros, so it only ever asks for the intact batch before them."""
+    cluster, ledger = start_cluster(fixture, "flush-before-ack")
+    (segment,) = segments(cluster.nodes[1], "t")
+    _, position = list(batches(segment))[1]
+    with segment.open("r+b") as file:
+        file.seek(position)
+        file.write(bytes(61))
+
+    def is_quarantined_after_a_read():
+        quorate("consume", "t", "--from-beginning", "-n", "1",
+                "--bootstrap-server", cluster.servers)
+        return list(segment.parents[1].glob("t-0.replaced.*.stray"))
+
+    eventually(is_quarantined_after_a_read, "the leader keeps serving zeros", 60)
     ledger.check_recovered()
 
 
