@@ -102,6 +102,9 @@ absl::Status ApplyCures(FileSystem* files, const std::string& path,
 
 absl::StatusOr<LogReport> RepairLog(FileSystem* files, const std::string& path,
                                     const StoredDirectory& around, const LogReport& report) {
+  if (std::ranges::any_of(report.findings, [](const auto& one) { return one.lost.has_value(); })) {
+    Q_RETURN_IF_ERROR(files->WriteFileAtomically(path + "/" + kRepairedMarkName, ""));
+  }
   Q_RETURN_IF_ERROR(ApplyCures(files, path, report.findings));
   Q_ASSIGN_OR_RETURN(LogReport then, CheckLog(files, path, around));
   // Nothing is given up that `report` has not named.

@@ -22,6 +22,9 @@ namespace quorate {
 // leave a stale manifest.
 inline constexpr char kManifestName[] = "log-manifest.tmp";
 
+// An empty file in a log from which an offline repair has removed records.
+inline constexpr char kRepairedMarkName[] = "repaired";
+
 struct LogManifest {
   struct Entry {
     Offset end{0};             // exclusive

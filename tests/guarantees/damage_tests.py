@@ -98,6 +98,21 @@ def test_a_running_leaders_segment_is_overwritten(fixture):
     ledger.check_recovered()
 
 
+def test_a_repaired_log_gives_way_to_an_intact_one(fixture, starts):
+    cluster, ledger = start_cluster(fixture, "flush-before-ack")
+    kill_all(cluster)
+    (segment,) = segments(cluster.nodes[1], "t")
+    with segment.open("r+b") as file:
+        file.seek(65)
+        file.write(b"\xff\xff")
+    quorate("log", "repair", str(segment.parent), "--yes")
+    check(list(segment.parent.glob("lost-*.bytes")), "the repair has removed no records")
+    start(cluster, 2, 1 if starts == "first" else 3)
+    ledger.check_readable()
+    start(cluster, 3 if starts == "first" else 1)
+    ledger.check_recovered()
+
+
 def test_disks_are_reordered_and_removed(fixture, role, durability):
     cluster, ledger = start_cluster(fixture, durability)
     node = cluster.nodes[NODE_OF[role]]

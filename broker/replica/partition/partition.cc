@@ -2,6 +2,7 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -14,11 +15,32 @@
 #include "proto/kafka/status_to_error.h"
 #include "storage/damage.h"
 #include "storage/log_producers.h"
+#include "storage/verify/log_manifest.h"
 
 namespace quorate {
 
 using kafka::KafkaError;
 using kafka::KafkaStatus;
+
+namespace {
+
+// A log with holes from an offline repair neither leads nor joins the ISR while another replica can
+// replace it. A follower that has fetched already cannot leave, and gives way once it is elected.
+bool MustReplaceRepairedLog(const Log& log, const PartitionState& state, const PartitionEnv& env,
+                            bool has_fetched) {
+  if (state.leader == kNoNode || log.end_offset() == Offset(0)) return false;
+  const ReplicaList candidates = IntactCandidates(state);
+  const auto can_take_over = [&env](NodeId id) {
+    return id != env.broker && env.brokers(id).active;
+  };
+  const bool has_substitute = state.leader == env.broker
+                                  ? std::ranges::any_of(candidates, can_take_over)
+                                  : !has_fetched && !Contains(candidates, env.broker);
+  return has_substitute &&
+         env.logs->file_system()->Exists(log.directory() + "/" + kRepairedMarkName);
+}
+
+}  // namespace
 
 Partition::Partition(std::shared_ptr<PartitionEnv> env, LogName name, ReplicaConfig config,
                      bool found_at_start)
@@ -139,6 +161,9 @@ void Partition::Apply(const PartitionState& state) {
 void Partition::TakeRole() {
   if (state_.leader_epoch == kNoLeaderEpoch || MaybeChangeDisk() || MaybeSaveOpenTransactions())
     return;
+  if (MustReplaceRepairedLog(*log(), state_, *env_, /*has_fetched=*/!found_at_start_)) {
+    return QuarantineWholeLog(absl::DataLossError("a repair has removed records from this log"));
+  }
   // What a broker finds at its start is no news: thousands of partitions would say so.
   const bool is_news = !found_at_start_;
   if (state_.leader != kNoNode) found_at_start_ = false;
