@@ -24,7 +24,8 @@ void FaultInjector::UseHands(SimNode& node, const char* what) {
     return Restart(node);
   }
   if (trick < 6) {
-    if (disk_full_ || !node.started()) return;
+    // An emptied node that has fetched nothing yet has no metadata to miss.
+    if (disk_full_ || !node.started() || node.Progress().end == LogIndex(0)) return;
     Fault(FaultKind::kHands, node, whom + "another place for the metadata");
     node.Crash(SimNode::End::kProcess);
     node.TryWithoutMetadata();
