@@ -25,14 +25,17 @@ std::optional<LeaderEpoch> EpochBefore(const LogSummary& log, Offset offset) {
 
 // The offset below which all records of `log` are committed in the partition's current history.
 Offset CommittedEndOf(const LogSummary& log, const PartitionState& state) {
-  const LeaderEpoch complete = FirstCompleteEpoch(state);
-  return complete > LeaderEpoch(0) && log.last_epoch < complete ? Offset(0) : log.high_watermark;
+  // A log that retention has emptied may know no epoch.
+  const bool may_have_diverged =
+      log.last_epoch != kNoLeaderEpoch && log.last_epoch < FirstCompleteEpoch(state);
+  return may_have_diverged ? Offset(0) : log.high_watermark;
 }
 
 // True if `log` certainly has every committed record that `other` has.
 bool CoversLog(const LogSummary& log, const LogSummary& other, const PartitionState& state) {
   const Offset committed = CommittedEndOf(log, state);
   if (other.end <= committed) return true;
+  if (log.end < CommittedEndOf(other, state)) return false;
   const bool is_prefix = log.last_epoch == other.last_epoch
                              ? other.end <= log.end
                              : EpochBefore(log, other.end) == other.last_epoch;

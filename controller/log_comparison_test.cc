@@ -93,6 +93,15 @@ TEST_F(LogComparisonTest, AHigherEpochDoesNotBeatWhatALaterLeaderCommitted) {
   EXPECT_EQ(Choose({Summary({1, 3}), Summary({1, 1, 1}), State::kDown}), Choice(1, Basis::kProven));
 }
 
+TEST_F(LogComparisonTest, ALogThatRetentionHasEmptiedKeepsItsEndOffset) {
+  const LogSummary emptied{.end = Offset(2), .high_watermark = Offset(2)};
+  for (const int unclean_epoch : {0, 2}) {
+    state_.recovery.unclean_epoch = LeaderEpoch(unclean_epoch);
+    EXPECT_EQ(Choose({Summary({3}), emptied, State::kDown}), Choice(2, Basis::kProven));
+    EXPECT_EQ(Choose({Summary({3, 3, 3}), emptied, State::kDown}), Choice(1, Basis::kProven));
+  }
+}
+
 TEST_F(LogComparisonTest, AHighWatermarkFromBeforeAnUncleanElectionProvesNothing) {
   state_.recovery.unclean_epoch = LeaderEpoch(2);
   EXPECT_EQ(Choose({Summary({1, 1, 1}, 3), Summary({1, 2}), State::kDown}), std::nullopt);
