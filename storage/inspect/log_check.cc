@@ -112,9 +112,18 @@ absl::StatusOr<LogReport> Checker::Run() {
   }
   Q_ASSIGN_OR_RETURN(auto checkpoint, ReadIfThere(kEpochCheckpointName));
   Q_ASSIGN_OR_RETURN(const auto stored, ReadIfThere(kManifestName));
-  // Beside a manifest the checkpoint is not synced, so a crash can tear it.
+  // Beside a manifest the checkpoint is not synced, so a power loss can tear it after a stop too.
   const std::optional<LogManifest> manifest = LogManifest::Parse(stored.value_or(""));
-  if (manifest && !log_.is_closed) checkpoint = manifest->epochs.Serialize();
+  if (manifest) {
+    const std::string verified = manifest->epochs.Serialize();
+    const auto is_same_or_unwritten = [](char found, char due) {
+      return found == due || found == 0;
+    };
+    const bool is_at_most_torn =
+        checkpoint &&
+        std::ranges::mismatch(*checkpoint, verified, is_same_or_unwritten).in1 == checkpoint->end();
+    if (!log_.is_closed || is_at_most_torn) checkpoint = verified;
+  }
   noted_epochs_ = LeaderEpochCache::Parse(checkpoint.value_or("")).value_or(LeaderEpochCache());
   for (auto it = log_.segments.begin(); it != log_.segments.end() && !is_torn_; ++it) {
     segment_ = report_.end = *it;
