@@ -19,6 +19,15 @@ def listens(node):
         return probe.connect_ex(("127.0.0.1", node.controller_port)) == 0
 
 
+def read_until_quarantined(cluster):
+    def attempt():
+        quorate("consume", "t", "--from-beginning", "-n", "1",
+                "--bootstrap-server", cluster.servers)
+        return list(pathlib.Path(cluster.nodes[1].data).glob("t-0.replaced.*.stray"))
+
+    eventually(attempt, "the damaged replica keeps leading", 60)
+
+
 def test_one_disk(fixture, disk, role, starts, durability):
     """All nodes crash, and one returns with a damaged disk."""
     cluster, ledger = start_cluster(fixture, durability)
@@ -88,14 +97,19 @@ def test_a_running_leaders_segment_is_overwritten(fixture):
     with segment.open("r+b") as file:
         file.seek(position)
         file.write(bytes(61))
-
-    def is_quarantined_after_a_read():
-        quorate("consume", "t", "--from-beginning", "-n", "1",
-                "--bootstrap-server", cluster.servers)
-        return list(segment.parents[1].glob("t-0.replaced.*.stray"))
-
-    eventually(is_quarantined_after_a_read, "the leader keeps serving zeros", 60)
+    read_until_quarantined(cluster)
     ledger.check_recovered()
+
+
+def test_a_running_leader_loses_a_closed_segment(fixture):
+    cluster, ledger = start_cluster(fixture, "flush-before-ack")
+    cluster.run("topic", "alter", "t", "-c", "segment.ms=1")
+    eventually(lambda: ledger.append(1) or len(segments(cluster.nodes[1], "t")) > 12,
+               "the log does not roll", 60)
+    segments(cluster.nodes[1], "t")[0].unlink()
+    read_until_quarantined(cluster)
+    ledger.wait_in_sync()
+    ledger.check_readable()
 
 
 def test_a_repaired_log_gives_way_to_an_intact_one(fixture, starts):

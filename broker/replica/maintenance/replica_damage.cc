@@ -67,7 +67,7 @@ void ReplicaDamage::Look(const Log& log, Offset offset, const absl::Status& stat
   looking_ = true;
   no_look_before_ = env_->loop->Now() + kLookPause;
   const LeaderEpoch leads = owner_->state().leader_epoch;
-  if (IsDamage(status)) {
+  if (IsDamage(status) || absl::IsNotFound(status)) {  // or a closed segment's file is gone
     // Later: whoever reads is in the middle of it.
     env_->loop->Post(
         guard_.Wrap([this, status, offset, leads] { OnVerdict(status, offset, leads); }));
