@@ -214,7 +214,8 @@ void SimProducer::SendTo(int32_t broker, const std::vector<size_t>& lanes) {
   for (size_t index : lanes) {
     Lane& lane = lanes_[index];
     while (lane.sent < lane.batches.size() && lane.batches[lane.sent]->acked) ++lane.sent;
-    if (lane.sent >= lane.batches.size()) continue;
+    // A broker recognizes the retry of a batch only among the producer's last five.
+    if (lane.sent >= lane.batches.size() || lane.sent >= kMaxInFlight) continue;
     const std::shared_ptr<Batch>& batch = lane.batches[lane.sent];
     auto& topic = request.topic_data.emplace_back();
     topic.name = lane.partition.topic;
