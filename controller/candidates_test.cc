@@ -66,6 +66,19 @@ TEST(Candidates, AnyTwoElectTheLongerLogAfterAllHaveCrashed) {
   } while (std::ranges::next_permutation(order).found);
 }
 
+TEST(Candidates, ANewPartitionHasAllReplicasAsCandidatesUntilItCanCommit) {
+  CandidateCluster cluster;
+  cluster.Kill(1);
+  cluster.CreateTopic("two", 1, 3, {{"min.insync.replicas", "2"}});
+  EXPECT_EQ(cluster.Partition("two", 0).recovery, PartitionRecovery());
+  cluster.Kill(2);
+  cluster.CreateTopic("one", 1, 3, {{"min.insync.replicas", "2"}});
+  EXPECT_EQ(IntactCandidates(cluster.Partition("one", 0)).size(), 3U);
+  cluster.StartBroker(2, 12);
+  EXPECT_EQ(cluster.AlterIsr("one", 0, {2, 3}), 0);
+  EXPECT_EQ(cluster.Partition("one", 0).recovery, PartitionRecovery());
+}
+
 TEST(Candidates, EqualLogsAreInSyncAtOnce) {
   CandidateCluster cluster;
   cluster.KillAll();

@@ -19,6 +19,7 @@
 #include "metadata/entry_records.h"
 #include "metadata/internal_topics.h"
 #include "metadata/levels.h"
+#include "metadata/partition_health.h"
 #include "metadata/topic_name.h"
 #include "proto/kafka/status_to_error.h"
 #include "proto/quorate/controller.pb.h"
@@ -312,7 +313,9 @@ absl::StatusOr<std::vector<ReplicaList>> TopicControl::Placed(const MetadataImag
 void TopicControl::AddPartitionRecords(const Uuid& topic_id, int32_t first,
                                        const std::vector<ReplicaList>& partitions,
                                        ChangeSet* changes) {
-  const auto earlier = last_epochs_.find(changes->image().FindTopic(topic_id)->name);
+  const std::string name = changes->image().FindTopic(topic_id)->name;
+  const int32_t min_isr = MinInsyncReplicas(changes->image(), name, config_.static_broker);
+  const auto earlier = last_epochs_.find(name);
   // Records that a rescue has lost may have added the same partitions, whose logs still exist.
   LeaderEpoch epoch(RescuesBefore(changes->next_index()) * kEpochsSkippedByRescue);
   if (epoch > LeaderEpoch(0)) {  // The other partitions tell which epochs this rescue has drawn.
@@ -332,6 +335,12 @@ void TopicControl::AddPartitionRecords(const Uuid& topic_id, int32_t first,
       if (!IsActive(changes->image(), id)) continue;
       out->add_isr(id.value());
       if (leader == kNoNode.value()) leader = id.value();
+    }
+    if (out->isr_size() < min_isr && KnowsCandidates(changes->image())) {
+      // Nothing can be committed without the others, so they are candidates (candidates.h).
+      for (const NodeId id : partitions[i]) {
+        if (!IsActive(changes->image(), id)) out->mutable_recovery()->add_unverified(id.value());
+      }
     }
     out->set_leader(leader);
     out->set_leader_epoch(epoch.value());
