@@ -246,6 +246,10 @@ std::string ControllerService::FollowHeartbeat(const pb::HeartbeatRequest& reque
     reason = absl::StrFormat("broker %d is about to stop", id.value());
   } else if (broker.fenced && !request.want_fence() && !broker.in_controlled_shutdown &&
              knows_itself) {
+    if (changes->image().partition_count() == 0) {  // before this broker can get the first one
+      c_.upgrade_.MaybeRaise(request.needed_metadata_level(), c_.quorum_->Status(), c_.loop_->Now(),
+                             changes);
+    }
     c_.cluster_.Unfence(id, changes);
     reason = absl::StrFormat("broker %d has caught up", id.value());
   } else if (request.needs_space()) {

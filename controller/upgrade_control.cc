@@ -63,12 +63,23 @@ absl::Status UpdateFeature(const Update& update, const QuorumStatus& quorum, Cha
   return changes->AddEntry(record, quorum);
 }
 
+QuorumStatus WithoutUnseenVoters(QuorumStatus quorum) {
+  std::erase_if(quorum.replicas,
+                [](const QuorumReplicaStatus& replica) { return replica.last_fetch_age_ms < 0; });
+  return quorum;
+}
+
 }  // namespace
 
 void UpgradeControl::MaybeRaise(int32_t level, const QuorumStatus& quorum, MonoTime now,
                                 ChangeSet* changes) {
   const int32_t has = FeatureLevel(changes->image(), kMetadataLevelFeature, 0);
   if (level <= has) return;
+  if (has == 0 && changes->image().partition_count() == 0) {
+    // A new cluster has its guarantees from its first topic on, even if a controller starts late.
+    return IgnoreError(changes->RequireLevel(level, WithoutUnseenVoters(quorum)),
+                       "the broker asks again");
+  }
   if (!CheckAllFollow(level, changes->image(), quorum).ok()) return all_upgraded_.reset();
   if (!all_upgraded_) all_upgraded_ = now;
   if (has >= kFirstLevelWithWayBack && now - *all_upgraded_ < config_.way_back) return;

@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <string>
+#include <vector>
 
 #include "controller/testing/controller_harness.h"
 #include "gtest/gtest.h"
@@ -33,6 +34,14 @@ class UpgradeControlTest : public ::testing::Test {
   void Run(int32_t level) {
     h.SetLevels({1}, level);
     h.AskForLevel(1, level);
+  }
+  void AddUnseenVoter() {
+    h.SetLevels({1}, MetadataLevel());
+    std::vector<QuorumReplicaStatus> replicas = h.quorum.Status().replicas;
+    replicas.push_back(replicas.back());
+    replicas.back().node = NodeId(102);
+    replicas.back().last_fetch_age_ms = -1;
+    h.quorum.set_replicas(replicas);
   }
   int32_t LevelAfter(Micros time) {
     h.loop.Advance(time);
@@ -69,6 +78,17 @@ TEST_F(UpgradeControlTest, ANewClusterHasAllLevelsAtOnce) {
   h.SetLevels({1}, MetadataLevel());
   h.AskForLevel(1, kFirstLevelWithWayBack);  // as its first user does
   EXPECT_EQ(LevelAfter(Micros(0)), MetadataLevel());
+}
+
+TEST_F(UpgradeControlTest, ANewClusterDoesNotWaitForAControllerThatHasNotStarted) {
+  AddUnseenVoter();
+  EXPECT_EQ(LevelAfter(Micros(0)), MetadataLevel());
+}
+
+TEST_F(UpgradeControlTest, AClusterWithTopicsWaitsForAControllerThatIsDown) {
+  h.CreateTopic("t", 1, 1);
+  AddUnseenVoter();
+  EXPECT_EQ(LevelAfter(Micros(0)), 0);
 }
 
 TEST_F(UpgradeControlTest, TheLevelRisesADayAfterTheLastNode) {
