@@ -6,9 +6,11 @@
 #include <vector>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
 #include "base/metadata_topic.h"
 #include "broker/replica/log_dirs/kept_logs.h"
+#include "storage/offset_checkpoint_file.h"
 #include "storage/records/record_batch.h"
 
 namespace quorate::sim {
@@ -28,17 +30,62 @@ std::string KindOfFile(const std::string& path) {
   return IsInMetadataLog(path) ? "metadata" + kind : kind;
 }
 
-// A digit of the last number in some entry of a checkpoint, so that the file often still parses.
-std::optional<size_t> AnyOffsetDigit(std::string_view text, Random& random) {
-  std::vector<size_t> digits;
-  for (size_t space = text.find(' '); space != std::string_view::npos;
-       space = text.find(' ', space + 1)) {
-    const size_t end = text.find_first_not_of("0123456789", space + 1);
-    if (end == std::string_view::npos || text[end] != '\n') continue;
-    for (size_t at = space + 1; at < end; ++at) digits.push_back(at);
+struct BitPosition {
+  size_t byte = 0;
+  uint64_t bit = 0;
+};
+
+// A flip that turns the offset of an entry in a text checkpoint into another number.
+struct OffsetFlip {
+  BitPosition position;
+  std::string_view entry;  // the line without its offset
+  int64_t before = 0;
+  int64_t after = 0;
+};
+
+std::vector<OffsetFlip> OffsetFlipsIn(std::string_view text) {
+  std::vector<OffsetFlip> flips;
+  for (size_t begin = 0, end = 0; (end = text.find('\n', begin)) != std::string_view::npos;
+       begin = end + 1) {
+    const size_t first = text.rfind(' ', end) + 1;
+    if (first <= begin || text[begin] == '#') continue;
+    const std::string digits(text.substr(first, end - first));
+    for (size_t i = 0; i < 4 * digits.size(); ++i) {
+      std::string flipped = digits;
+      flipped[i / 4] = static_cast<char>(digits[i / 4] ^ (1 << (i % 4)));
+      OffsetFlip flip{{first + i / 4, i % 4}, text.substr(begin, first - begin)};
+      if (absl::SimpleAtoi(digits, &flip.before) && absl::SimpleAtoi(flipped, &flip.after)) {
+        flips.push_back(flip);
+      }
+    }
   }
-  if (digits.empty()) return std::nullopt;
-  return digits[random.Below(digits.size())];
+  return flips;
+}
+
+// In a checkpoint of log start offsets, prefers the bit that would delete the most records.
+BitPosition AnyOffsetBit(const SimDisk::Tree& tree, const std::string& path, Random& random) {
+  const std::vector<OffsetFlip> flips = OffsetFlipsIn(tree.files.at(path));
+  BitPosition chosen = flips[random.Below(flips.size())].position;
+  const auto ends = tree.files.find(DirectoryOfFile(path) + "/" + kHighWatermarkCheckpointName);
+  if (!path.ends_with(kLogStartCheckpointName) || ends == tree.files.end() || random.Chance(0.3)) {
+    return chosen;
+  }
+  int64_t most = 0;
+  for (const OffsetFlip& end : OffsetFlipsIn(ends->second)) {
+    for (const OffsetFlip& flip : flips) {
+      if (flip.entry == end.entry && flip.after <= end.before && flip.after - flip.before > most) {
+        most = flip.after - flip.before;
+        chosen = flip.position;
+      }
+    }
+  }
+  return chosen;
+}
+
+BitPosition AnyUsedBit(std::string_view bytes, Random& random) {
+  // Zeros at the end are space that is not used yet.
+  const size_t used = bytes.find_last_not_of('\0') + 1;
+  return {random.Below(used > 0 ? used : bytes.size()), random.Below(8)};
 }
 
 // The range of the batch that has byte `at`; empty if there is none.
@@ -53,13 +100,9 @@ std::pair<size_t, size_t> BatchAround(std::string_view segment, size_t at) {
   return {0, 0};
 }
 
-FileDamage FlipAnyBit(SimDisk& disk, const std::string& path, std::string bytes, bool aims_at_digit,
-                      Random& random) {
-  const std::optional<size_t> digit = aims_at_digit ? AnyOffsetDigit(bytes, random) : std::nullopt;
-  // Zeros at the end are space that is not used yet.
-  const size_t used = bytes.find_last_not_of('\0') + 1;
-  const size_t at = digit ? *digit : random.Below(used > 0 ? used : bytes.size());
-  const uint64_t bit = random.Below(digit ? 4 : 8);
+FileDamage FlipBitOf(SimDisk& disk, const std::string& path, std::string bytes,
+                     BitPosition position) {
+  const auto [at, bit] = position;
   const bool is_segment = path.ends_with(".log");
   const auto [begin, end] = BatchAround(is_segment ? bytes : std::string_view(), at);
   bytes[at] = static_cast<char>(bytes[at] ^ (1 << bit));
@@ -83,15 +126,20 @@ std::optional<FileDamage> DamageAnyFile(SimDisk& disk, bool spares_metadata_log,
   std::map<std::string, std::vector<std::string>> kinds;
   for (const auto& [path, bytes] : tree.files) {
     if (IsLeftBehind(path) || (spares_metadata_log && IsInMetadataLog(path))) continue;
-    if (path.ends_with(suffix)) kinds[KindOfFile(path)].push_back(path);
+    if (!path.ends_with(suffix) || (aims_at_digit && OffsetFlipsIn(bytes).empty())) continue;
+    kinds[KindOfFile(path)].push_back(path);
   }
   if (kinds.empty()) return std::nullopt;
-  const std::vector<std::string>& paths =
-      std::next(kinds.begin(), random.Between(0, std::ssize(kinds) - 1))->second;
+  // Only a log start offset can order a deletion by itself.
+  auto kind = lot == 0 ? kinds.find(std::string("/") + kLogStartCheckpointName) : kinds.end();
+  if (kind == kinds.end())
+    kind = std::next(kinds.begin(), random.Between(0, std::ssize(kinds) - 1));
+  const std::vector<std::string>& paths = kind->second;
   const std::string& path = paths[random.Below(paths.size())];
   const std::string& bytes = tree.files.at(path);
   if (!bytes.empty() && (aims_at_digit || random.Chance(0.5))) {
-    return FlipAnyBit(disk, path, bytes, aims_at_digit, random);
+    return FlipBitOf(disk, path, bytes,
+                     aims_at_digit ? AnyOffsetBit(tree, path, random) : AnyUsedBit(bytes, random));
   }
   const bool is_segment = path.ends_with(".log");
   if (is_segment && random.Chance(0.5)) {

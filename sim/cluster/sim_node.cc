@@ -530,7 +530,6 @@ void SimNode::ReplaceMetadataDisk() {
 }
 
 void SimNode::OnDisksChanged(Metadata metadata) {
-  had_disks_changed_ = true;
   if (on_wipe) on_wipe(*this);
   if (metadata == Metadata::kKept) return;
   metadata_.lost_durable_end = std::max(metadata_.lost_durable_end, metadata_.last_durable_end);

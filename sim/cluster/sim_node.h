@@ -141,7 +141,6 @@ class SimNode {
   // REQUIRES: !up().
   enum class Metadata { kKept, kShortened, kReverted, kLost };
   void OnDisksChanged(Metadata metadata);
-  bool had_disks_changed() const { return had_disks_changed_; }
   // While it has, a power loss can make a corrupt batch look like a torn write.
   void set_has_corruption(bool has) { has_corruption_ = has; }
   bool has_corruption() const { return has_corruption_; }
@@ -315,7 +314,6 @@ class SimNode {
     int disk = 0;  // how often it was replaced
   };
   MetadataReplica metadata_;
-  bool had_disks_changed_ = false;
   bool has_corruption_ = false;
   int64_t snapshots_taken_ = 0;
   int64_t mended_places_ = 0;

@@ -98,7 +98,10 @@ void Watcher::Start() {
   for (const auto& node : nodes_) {
     if (node->before_end) continue;
     node->before_end = [this](SimNode& ending) { OnProcessEnds(ending); };
-    node->on_wipe = [this](SimNode& wiped) { recoveries_.OnWipe(wiped.id().value()); };
+    node->on_wipe = [this](SimNode& wiped) {
+      recoveries_.OnWipe(wiped.id().value());
+      for (Watched& one : partitions_) one.reverted_in[wiped.id()] = one.state.leader_epoch;
+    };
     node->on_revert = [this](SimNode& reverted) {
       terms_.OnDiskLost(reverted.id().value());
       votes_.OnDiskLost(reverted.id().value());
@@ -515,8 +518,12 @@ void Watcher::LookAtFollowers(const Watched& watched, SimNode& node, const SeenR
         (leader.fetched >> follower & 1) == 0) {
       continue;
     }
-    // A reverted disk has other records until its node has fetched again.
-    if (nodes_[i]->had_disks_changed() && !Contains(watched.state.isr, nodes_[i]->id())) continue;
+    // The fetch that this leader has seen may be from before the follower's disk was reverted.
+    const auto reverted = watched.reverted_in.find(nodes_[i]->id());
+    if (reverted != watched.reverted_in.end() && leader.at.leader_epoch <= reverted->second &&
+        !Contains(watched.state.isr, nodes_[i]->id())) {
+      continue;
+    }
     followers_.OnEnds(watched.name, leader.at.leader_epoch.value(), node.id().value(),
                       leader.at.end_offset.value(), follower, held->at.end_offset.value());
   }

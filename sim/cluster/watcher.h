@@ -120,6 +120,7 @@ class Watcher {
     int32_t shown_epoch = -1;
     // A replica that knows only an earlier epoch may have left since, and its log with it.
     LeaderEpoch left_before{0};
+    std::map<NodeId, LeaderEpoch> reverted_in = {};  // when a node's disks last lost records
     uint64_t replicas_moved = 0;
     bool told = false;                             // an image had news since the last look
     std::vector<int64_t> ends;                     // of the logs, by node; -1 = never seen
