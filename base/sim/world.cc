@@ -14,6 +14,9 @@ constexpr WallMillis kWallStart = 1767225600000;
 // Longer delays mean "never".
 constexpr Micros kNever = std::chrono::hours(24 * 365);
 
+// An event that has waited so long hangs: its process is gone before anything hears from it.
+constexpr Micros kHung = std::chrono::hours(1);
+
 // Timer ids are a slot and the low bits of a sequence number.
 constexpr int kSequenceBits = 40;
 constexpr uint64_t kSequenceMask = (uint64_t{1} << kSequenceBits) - 1;
@@ -259,7 +262,9 @@ MonoTime SimClock::Now() const {
   const MonoTime now = AtEvent();
   if (world_.current() != &process_) return std::max(now, latest_);  // no look of its own
   if (now >= pause_from_ && looks_left_-- == 0) LoseCore(now);
-  latest_ = std::max(now + world_.spent(), latest_ + Micros(1));
+  // The other loops share this clock, and must not see a time that never comes.
+  const Micros spent = world_.spent() < kHung ? world_.spent() : Micros(0);
+  latest_ = std::max(now + spent, latest_ + Micros(1));
   return latest_;
 }
 

@@ -109,6 +109,20 @@ TEST(World, APausedProcessRunsItsEventsInTheirOrderOnceItGoesOn) {
   EXPECT_EQ(ran, "13b4");
 }
 
+TEST(SimEventLoopTest, ALoopThatHangsDoesNotAdvanceTheClockOfOthers) {
+  World world(1);
+  Process process(world, "a", 1);
+  const MonoTime begin = process.loop().Now();
+  MonoTime seen = MonoTime::Max();
+  process.loop().Post([&] {
+    world.Spend(std::chrono::hours(24));
+    EXPECT_GT(process.loop().Now(), begin);
+  });
+  process.control_loop().RunAfter(Millis(4), [&] { seen = process.control_loop().Now(); });
+  world.RunUntil(world.now() + Millis(100));
+  EXPECT_LT(seen - begin, Millis(100));
+}
+
 TEST(SimEventLoopTest, WhatWaitsForALoopComesLaterInItsOrder) {
   World world(1);
   Process process(world, "a", 1);
