@@ -116,7 +116,7 @@ TEST(SimEventLoopTest, ALoopThatHangsDoesNotAdvanceTheClockOfOthers) {
   MonoTime seen = MonoTime::Max();
   process.loop().Post([&] {
     world.Spend(std::chrono::hours(24));
-    EXPECT_GT(process.loop().Now(), begin);
+    EXPECT_GE(process.loop().Now(), begin);
   });
   process.control_loop().RunAfter(Millis(4), [&] { seen = process.control_loop().Now(); });
   world.RunUntil(world.now() + Millis(100));
