@@ -154,11 +154,13 @@ const load = async (url, into, wanted = () => true) => {
 const follows = () => document.querySelector('main[data-follows]');
 if (follows()) {
   const pause = location.pathname.endsWith('/messages') ? 2000 : 5000;
-  const again = async () => {
+  const idle = () => {
     const main = document.querySelector('main');
-    const busy = document.hidden || main.contains(document.activeElement) ||
-        String(getSelection()) || main.querySelector('details[open]');
-    if (!busy) await load(location.href, 'main').catch(() => {});
+    return !(document.hidden || main.contains(document.activeElement) ||
+        String(getSelection()) || main.querySelector('details[open]'));
+  };
+  const again = async () => {
+    if (idle()) await load(location.href, 'main', idle).catch(() => {});
     setTimeout(again, pause);
   };
   setTimeout(again, pause);
