@@ -110,11 +110,15 @@ TEST_F(EventSumsTest, OfSlowSyncsTheLongestCounts) {
 }
 
 TEST_F(EventSumsTest, ALoopThatLivesLongerDoesNoHarm) {
+  int events = 0;
   {
-    EventSums gone(&loop_, [](const pb::NodeEvent&) {});
+    EventSums gone(&loop_, [&events](const pb::NodeEvent&) { ++events; });
+    gone.Add(Refused("a"));
     gone.Add(Refused("a"));
   }
+  const int before = events;
   loop_.Advance(EventSums::kInterval);
+  EXPECT_EQ(events, before);
 }
 
 }  // namespace

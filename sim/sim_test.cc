@@ -229,9 +229,8 @@ TEST(Runner, AMutantIsShrunkToASmallerRunThatFailsInTheSameWay) {
   SeedReport failure;
   for (uint64_t seed = 1; seed <= 500 && failure.injected.size() < 4; ++seed) {
     SeedReport report = RunOne(options, seed);
-    if (!report.passed && report.injected.size() > failure.injected.size()) {
-      failure = std::move(report);
-    }
+    // The time to shrink grows with the faults.
+    if (!report.passed && report.injected.size() <= 6) failure = std::move(report);
   }
   ASSERT_FALSE(failure.violations.empty());
   EXPECT_FALSE(failure.story.empty());

@@ -105,7 +105,8 @@ TEST_F(RegistryTest, RandomFramesAreAnsweredOrCloseTheConnection) {
       frame[2] = 0;
       frame[3] = static_cast<char>(bytes.Below(19));
     }
-    SendFrame(frame);
+    const auto exchange = SendFrame(frame);
+    EXPECT_TRUE(exchange->answered || !exchange->closed.ok()) << "frame " << i;
     exchanges.clear();
     replicas.appends.clear();
   }

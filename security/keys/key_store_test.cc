@@ -13,6 +13,7 @@
 #include <sstream>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
 #include "security/keys/authority.h"
 #include "security/keys/certificate_view.h"
@@ -313,13 +314,29 @@ TEST_F(KeyStoreTest, OtherFormatsAreNamed) {
 }
 
 TEST_F(KeyStoreTest, DamagedFilesAreErrors) {
-  const Pkcs12Content open{.own = &alice_, .cipher = -1};
-  for (const std::string& whole : {Pkcs12Of(open), alice_.certificate + alice_.key}) {
+  const auto key_in = [](std::string_view bytes) -> absl::StatusOr<KeyEntry> {
+    const auto store = ReadKeyStore(bytes, {.store = kPassword});
+    if (store.ok()) return KeyOf(*store);
+    EXPECT_TRUE(absl::IsInvalidArgument(store.status()));
+    return store.status();
+  };
+  const KeyEntry original = EntryOf(alice_);
+  const std::string pem = alice_.certificate + alice_.key.substr(0, alice_.key.size() - 1);
+  for (const std::string& whole : {Pkcs12Of({.own = &alice_, .cipher = -1}), pem}) {
+    ASSERT_TRUE(key_in(whole).ok());
     for (size_t i = 0; i < whole.size(); ++i) {
-      ErrorOf(whole.substr(0, i));
+      EXPECT_FALSE(key_in(whole.substr(0, i)).ok()) << "cut at " << i;
       std::string changed = whole;
       changed[i] = static_cast<char>(changed[i] ^ (1 << (i % 8)));
-      ErrorOf(changed);
+      ErrorOf(changed);  // Without the password, the parser goes past the MAC.
+      const auto entry = key_in(changed);
+      // PEM has no checksum, so one base64 digit can pass for another.
+      const bool is_digit = absl::ascii_isalnum(changed[i]) || changed[i] == '+' ||
+                            changed[i] == '/' || changed[i] == '=';
+      if (!entry.ok() || (whole == pem && is_digit)) continue;
+      // A bit that carries no content.
+      EXPECT_EQ(X509_cmp(entry->chain[0].get(), original.chain[0].get()), 0) << "flip at " << i;
+      EXPECT_EQ(EVP_PKEY_eq(entry->key.get(), original.key.get()), 1) << "flip at " << i;
     }
   }
 }
