@@ -10,15 +10,24 @@
 #include "cli/terminal/output.h"
 #include "cli/terminal/terminal.h"
 #include "cli/terminal/version.h"
+#include "metadata/levels.h"
 
 namespace quorate {
 namespace {
+
+std::string FullVersion() {
+  const std::string commit = {
+#include "cli/commit.inc"
+  };
+  return std::string(kVersion) + " metadata level " + std::to_string(MetadataLevel()) +
+         (commit.empty() ? "" : ", commit " + commit);
+}
 
 int Run(const std::vector<std::string>& words) {
   CommandLine line("quorate",
                    "Quorate: a replicated log cluster that speaks the Kafka protocol, without "
                    "ZooKeeper and without a JVM.",
-                   std::string(kVersion));
+                   FullVersion());
   const Command root = line.root();
   RegisterQuickstartCommand(root);
   RegisterServerCommands(root);

@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>quorate</groupId>
   <artifactId>quorate-junit</artifactId>
-  <version>0.1.0</version>
+  <version>0.0.0</version>
   <name>A Quorate cluster for a JUnit test</name>
   <properties>
     <maven.compiler.release>11</maven.compiler.release>
