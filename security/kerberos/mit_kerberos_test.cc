@@ -9,7 +9,7 @@
 namespace quorate {
 namespace {
 
-// Has a keytab for kafka/host@HOME. tests/compat/logins uses tickets of a real KDC.
+// Has a keytab for kafka/host@HOME. tests/compat uses tickets of a real KDC.
 class MitKerberosTest : public ::testing::Test {
  protected:
   void SetUp() override {

@@ -6,10 +6,14 @@ import subprocess
 import tarfile
 from pathlib import Path
 
-import kafka_wire
-from quorate_peer import QuorateCluster
+import pytest
+
+from harness import kafka_wire
+from harness.installer import online
+from harness.quorate_peer import QuorateCluster
 
 ARM, X86 = "aarch64", "x86_64"
+pytestmark = [pytest.mark.slow, pytest.mark.root, pytest.mark.xdist_group("arm64")]
 
 
 def run(*command, **options):
@@ -36,6 +40,11 @@ class Packages:
         return self.work / machine / "bin/quorate"
 
 
+@pytest.fixture
+def packages(dist, fixture):
+    return Packages(Path(dist), Path(fixture.directory))
+
+
 class MixedCluster(QuorateCluster):
     """Each node runs the binary of its entry in `machines`."""
 
@@ -44,7 +53,8 @@ class MixedCluster(QuorateCluster):
         self.packages, self.machines = packages, machines
 
     def serve_command(self, node):
-        return [self.packages.binary(self.machines[node.id - 1]), "server", node.properties_file]
+        return [self.packages.binary(self.machines[node.node_id - 1]), "server",
+                node.properties_file]
 
     def kcat(self, *arguments):
         return ["kcat", "-q", "-b", self.bootstrap, *arguments]
@@ -58,19 +68,18 @@ def lines(numbers):
     return "".join(f"record {number} \u00e4\u20ac\n" for number in numbers)
 
 
-def test_units(packages):
+def test_units(unit_tests, tmp_path):
     passed = 0
-    for label in os.environ["ARM64_TESTS"].split():
+    for label in unit_tests:
         program = Path(os.environ["ARM64_BIN"], label[2:].replace(":", "/"))
         output = run(program, "--gtest_brief=1", cwd=f"{program}.runfiles/quorate",
-                     env={**os.environ, "TEST_TMPDIR": str(packages.work)})
+                     env={**os.environ, "TEST_TMPDIR": str(tmp_path)})
         passed += int(re.search(r"PASSED +\] (\d+)", output)[1])
     assert passed > 0
-    return f"{passed} tests"
 
 
 def test_simulator(packages):
-    return run(packages.binary(ARM), "simulate", "--seeds=20").splitlines()[-1]
+    assert "20 passed" in run(packages.binary(ARM), "simulate", "--seeds=20")
 
 
 def test_every_file_loads_with_64_kb_pages(packages):
@@ -157,13 +166,16 @@ def test_packages(packages):
     folder.mkdir()
     for pattern in "*arm64.deb", f"*{ARM}.tar.gz", f"*{ARM}.whl":
         (folder / packages.file(pattern).name).symlink_to(packages.file(pattern))
-    return run("tests/deploy/packages/run", "--packages", folder, "deb_debian_12",
-               "tarball_debian_11", "wheel_debian_12", "tarball_oauth_and_kerberos",
-               "service_through_upgrade_removal_and_purge",
-               env={**os.environ, "QUORATE_EMULATED": "1"}).splitlines()[-1]
+    run_tests("packages/package_tests.py", "deb_debian_12 tarball_debian_11 wheel_debian_12 "
+              "tarball_oauth_and_kerberos service_through_upgrade_removal_and_purge",
+              QUORATE_EMULATED="1", QUORATE_PACKAGES=folder)
 
 
 def test_image(packages):
-    return run("tests/deploy/image/run", "--image", packages.file("*-image-arm64.tar"),
-               "without_any_setting", "by_variables_and_data_stays", "compose_file",
-               "single_compose_file").splitlines()[-1]
+    run_tests("image", "without_any_setting by_variables_and_data_stays compose_file",
+              QUORATE_IMAGE=packages.file("*-image-arm64.tar"))
+
+
+def run_tests(path, names, **variables):
+    online("tests/run", f"tests/deploy/{path}", "-k", " or ".join(names.split()),
+           env=os.environ | variables)

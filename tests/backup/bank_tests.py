@@ -6,8 +6,9 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 
 import confluent_kafka as kafka
-from site_fixture import eventually
-from stock_client import Client
+
+from backup.stock_client import Client
+from harness.wait import eventually
 
 ACCOUNTS = ("checking", "savings")
 TOPICS = (*ACCOUNTS, "receipts", "__consumer_offsets")
@@ -18,7 +19,7 @@ COMPACTED = {"cleanup.policy": "compact", "segment.ms": 300, "delete.retention.m
 def books(client):
     """Returns the balances and the receipts, once no transaction is open."""
     eventually(lambda: client.offsets(*TOPICS, isolation="READ_COMMITTED")
-               == client.offsets(*TOPICS), "transactions end")
+               == client.offsets(*TOPICS), "transactions end", 90)
     records = client.read(*ACCOUNTS, "receipts")
     return ({(topic, key): int(value or 0) for topic, _, _, key, value, *_ in records
              if topic in ACCOUNTS}, [int(one[4]) for one in records if one[0] == "receipts"])
@@ -107,12 +108,12 @@ def test_every_backup_holds_whole_transfers(site):
         for number in range(3 if site.short else 30):
             goal = teller.done + 20
             eventually(lambda n=goal: teller.done > n or working.done() and working.result(),
-                       "the teller works")
+                       "the teller works", 90)
             acknowledged = teller.done, teller.ordered
             creating = site.spawn("backup", "create", site.target, "-o", "json", "--rate", "200kB")
             if number % 3:
                 goal = teller.done + random.randrange(8)
-                eventually(lambda n=goal: teller.done >= n, "the teller works", pause=0.001)
+                eventually(lambda n=goal: teller.done >= n, "the teller works", 90, pause=0.001)
                 led = client.admin.list_topics(timeout=60).topics[random.choice(TOPICS)]
                 leader = cluster.nodes[led.partitions[0].leader - 1].process
                 leader.kill()
@@ -131,4 +132,4 @@ def test_every_backup_holds_whole_transfers(site):
         audit(heir.client, heir.done, heir.ordered)
         copy.stop(0)
         assert not list(copy.directory.rglob("*.stray")), "a restore is no data loss"
-    return f"{len(backups)} backups, {teller.done} transfers"
+    print(f"{len(backups)} backups, {teller.done} transfers")

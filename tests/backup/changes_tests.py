@@ -3,8 +3,10 @@ import contextlib
 import shutil
 import signal
 
-from site_fixture import eventually
-from stock_client import Client
+import pytest
+
+from backup.stock_client import Client
+from harness.wait import eventually
 
 SMALL_BATCHES = {"batch.size": 10_000}
 
@@ -20,7 +22,7 @@ def filled(cluster, kilobytes):
 def suspended_backup(site, *flags):
     """Yields the command, stopped after its first chunk."""
     creating = site.spawn("backup", "create", site.target, "--rate", "100kB", *flags)
-    eventually(lambda: any(not one.suffix for one in site.target.glob("data/*")), "a chunk")
+    eventually(lambda: any(not one.suffix for one in site.target.glob("data/*")), "a chunk", 90)
     creating.send_signal(signal.SIGSTOP)
     yield creating
     creating.send_signal(signal.SIGCONT)
@@ -48,7 +50,8 @@ def test_the_only_bootstrap_server_is_killed(site):
     assert site.create()["new_bytes"] == 0
 
 
-def long_test_producers_are_faster_than_the_rate(site):
+@pytest.mark.slow
+def test_producers_are_faster_than_the_rate(site):
     client = filled(site.source(), 1100)
     with suspended_backup(site) as creating:
         client.fill("t", 2000, 1000, SMALL_BATCHES)

@@ -4,11 +4,14 @@ import hashlib
 import secrets
 
 import confluent_kafka as kafka
-import toolchains
-from kafka_peer import KafkaCluster
-from refusals_tests import add_scram_listener, refuses
-from site_fixture import AUTHORIZER, SMALL, eventually
-from stock_client import Client, assert_same, results
+import pytest
+
+from backup.refusals import add_scram_listener, refuses
+from backup.site_fixture import AUTHORIZER, SMALL
+from backup.stock_client import Client, assert_same, results
+from harness import toolchains
+from harness.kafka_peer import KafkaCluster
+from harness.wait import eventually
 
 CODECS = ("none", "gzip", "snappy", "lz4", "zstd")
 GROUPS = ("billing", "members")
@@ -25,7 +28,7 @@ def compact(client):
         client.fill("compacted", 100)
         return client.read("compacted")[0][2] > 0
     client.create("compacted", 1, {"cleanup.policy": "compact", "segment.ms": 100})
-    eventually(has_gaps, "compaction")
+    eventually(has_gaps, "compaction", 90)
     results(client.admin.alter_configs([kafka.admin.ConfigResource("topic", "compacted", {
         "cleanup.policy": "compact", "min.compaction.lag.ms": 86_400_000})]))
 
@@ -76,13 +79,11 @@ def check_refusals(site, cluster, flags):
 
 
 def import_version(site, version):
-    toolchains.Java.install(version)
     cluster = KafkaCluster(1 if site.short else 3, version, parent_dir=site.directory, extra={
         **AUTHORIZER, **SMALL, "log.retention.hours": 999, "log.index.size.max.bytes": 65536,
         "log.initial.task.delay.ms": 100,
         "log.flush.start.offset.checkpoint.interval.ms": 100, "broker.heartbeat.interval.ms": 500})
     site.stack.callback(cluster.stop, 0)
-    cluster.start_deadline_s = 180
     client, password = Client(cluster.start().bootstrap), secrets.token_hex()
     flags = ("--from-kafka", *(node.data_dir for node in cluster.nodes),
              "--kafka-config", cluster.nodes[0].properties_file)
@@ -97,7 +98,7 @@ def import_version(site, version):
         expected = client.state(*GROUPS)
         eventually(lambda start=expected["starts"]["trimmed", 0]: all(
             f"trimmed 0 {start}" in (node.data_dir / "log-start-offset-checkpoint").read_text()
-            for node in cluster.nodes), "Kafka stores the log start")
+            for node in cluster.nodes), "Kafka stores the log start", 90)
         for index in range(len(cluster.nodes)) if how == "killed" else ():
             cluster.kill(index)
         cluster.stop(400)
@@ -115,7 +116,7 @@ def import_version(site, version):
         if not site.short:
             cluster.restart()
             client = Client(cluster.bootstrap)
-            eventually(lambda c=client, e=expected: c.offsets() == e["ends"], "Kafka recovers")
+            eventually(lambda c=client, e=expected: c.offsets() == e["ends"], "Kafka recovers", 90)
             expected = client.state(*GROUPS)
         for copy in copies:
             imported = Client(copy.bootstrap)
@@ -127,8 +128,8 @@ def import_version(site, version):
     cluster.stop(0)
 
 
+@pytest.mark.kafka_peer
 def test_import(site):
     versions = (toolchains.Java.version,) if site.short else ("3.9.1", "4.4.0")
     for version in versions:
         import_version(site, version)
-    return ", ".join(versions)

@@ -6,8 +6,8 @@ import shutil
 import signal
 import time
 
-from site_fixture import eventually
-from stock_client import Client
+from backup.stock_client import Client
+from harness.wait import eventually
 
 
 def filled(site, count=1000):
@@ -19,7 +19,7 @@ def filled(site, count=1000):
 
 def kill_when(process, condition):
     """Returns whether it was still running."""
-    eventually(lambda: condition() or process.poll() is not None, "the moment", pause=0.0002)
+    eventually(lambda: condition() or process.poll() is not None, "the moment", 90, pause=0.0002)
     process.kill()
     process.communicate()
     return process.returncode == -signal.SIGKILL
@@ -88,7 +88,7 @@ def test_a_resumed_run_repeats_little(site):
     started = time.monotonic()
     creating = site.spawn("backup", "create", site.target, "--rate", rate)
     if site.short:
-        eventually(changes(site.target / "data", 1), "a chunk")
+        eventually(changes(site.target / "data", 1), "a chunk", 90)
         creating.terminate()
         site.finish(creating, 130)
     else:
@@ -100,7 +100,7 @@ def test_a_resumed_run_repeats_little(site):
     # The command waits after each fetch, so it can be one batch of 1 MB ahead of its rate.
     assert max(0, worked - 30) < kept <= worked + 1.1e6 / rate, (kept, worked)
     assert Client(site.restore(site.unformatted()).bootstrap).read() == client.read()
-    return f"repeated {worked - kept:.0f} of {worked:.0f} s"
+    print(f"repeated {worked - kept:.0f} of {worked:.0f} s")
 
 
 def test_minio(site):

@@ -8,20 +8,13 @@ import secrets
 import shutil
 import subprocess
 import threading
-import time
 
 import zstandard
-from cluster import free_ports
-from site_fixture import AUTHORIZER, ROOT, eventually
-from stock_client import Client
 
-
-def refuses(site, text, *words, code=1, **env):
-    started = time.monotonic()
-    output = site.run(*words, code=code, **env)
-    assert text in output, (words, output)
-    # The short form shares its cores with a build, so there it only shows that nothing is retried.
-    assert time.monotonic() - started < (20 if site.short else 2), words
+from backup.refusals import add_scram_listener, refuses
+from backup.stock_client import Client
+from harness import faults
+from harness.wait import eventually
 
 
 def backed_up(site):
@@ -67,9 +60,7 @@ def test_targets_and_directories(site):
     refuses(site, "is not empty", *restore)
     (node.data_dir / "old").rmdir()
 
-    small = str(site.directory / "small.so")
-    subprocess.run(["cc", "-shared", "-fPIC", "-o", small, ROOT / "tests/cli/small_disks.c"],
-                   check=True)
+    small = faults.library("small_disks")
     for directory in (node.data_dir, site.target):
         directory.with_suffix(".bytes").write_text("50000")
     refuses(site, "larger disk", *restore, LD_PRELOAD=small)
@@ -115,7 +106,7 @@ def test_a_broker_needs_its_part_of_the_restore(site):
     for node in copy.nodes[:2]:
         site.run("format", "-t", "c", "-c", node.properties_file, *restore)
     copy.launch()
-    last.process.wait()
+    assert last.exits_with(1)
     for flags, settings in (((), ()), ((*restore, "--topic", "t"), ()),
                             (restore, ("--override", f"log.dirs={last.data_dir}/a"))):
         shutil.rmtree(last.data_dir, ignore_errors=True)
@@ -154,7 +145,7 @@ def test_a_leaderless_partition_is_retried(site):
     cluster.nodes[2].process.terminate()
     cluster.nodes[2].process.wait()
     patient = site.spawn("backup", "create", site.target)
-    eventually(lambda: "lone-0 has no leader" in patient.stderr.readline(), "the cause")
+    eventually(lambda: "lone-0 has no leader" in patient.stderr.readline(), "the cause", 90)
     assert "Gave up after 1s" in site.run("backup", "create", site.directory / "other",
                                           "--timeout", "1s", code=3)
     cluster.launch()
@@ -219,25 +210,6 @@ def test_s3_requests_carry_the_hash_that_aws_requires(site):
     for _, headers, digest in requests:
         assert headers.get_all("x-amz-content-sha256") == [digest]
         assert all(one in headers["Authorization"] for one in ("/eu-west-1/s3/", "content-sha256"))
-
-
-def add_scram_listener(site, cluster, user, password):
-    """For an unstarted single node. Returns the flags with which commands use it."""
-    keys = cluster.directory / "security"
-    site.run("security", "init", keys)
-    address = f"127.0.0.1:{free_ports(1)[0]}"
-    plain = cluster.properties(cluster.nodes[0])
-    cluster.extra |= AUTHORIZER | {
-        **{key: f"{plain[key]},SASL_SSL://{address}"
-           for key in ("listeners", "advertised.listeners")},
-        "listener.security.protocol.map": plain["listener.security.protocol.map"]
-        + ",SASL_SSL:SASL_SSL", "sasl.enabled.mechanisms": "SCRAM-SHA-256",
-        "ssl.keystore.type": "PEM", "ssl.keystore.location": keys / "node-1/server.pem"}
-    cluster.rewrite()
-    (keys / "login").write_text(
-        f"security.protocol=SASL_SSL\nsasl.mechanism=SCRAM-SHA-256\nsasl.username={user}\n"
-        f"sasl.password={password}\nssl.ca.location={keys}/users/admin/server.pem\n")
-    return "--bootstrap-server", address, "--command-config", keys / "login"
 
 
 def test_acls_and_credentials(site):

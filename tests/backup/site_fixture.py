@@ -1,34 +1,22 @@
 """What one test works with: a directory, clusters, MinIO and the command."""
 import json
 import os
-import pathlib
 import subprocess
-import tempfile
-import time
 
-from minio_server import Minio
-from quorate_peer import QuorateCluster
+from harness.command import BINARY
+from harness.minio_server import Minio
+from harness.quorate_peer import QuorateCluster
+from harness.wait import eventually
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-BINARY = os.path.abspath(os.environ.get("QUORATE", ROOT / "bazel-bin/cli/quorate"))
 AUTHORIZER = {"authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
               "super.users": "User:ANONYMOUS"}
 SMALL = {"offsets.topic.num.partitions": 2, "transaction.state.log.num.partitions": 2,
          "log.cleaner.backoff.ms": 200, "log.retention.check.interval.ms": 200}
 
 
-def eventually(condition, what, seconds=90, pause=0.02):
-    deadline = time.monotonic() + seconds
-    while not (value := condition()):
-        assert time.monotonic() < deadline, f"timed out: {what}"
-        time.sleep(pause)
-    return value
-
-
 class Site:
-    def __init__(self, stack, short):
-        self.stack, self.short = stack, short
-        self.directory = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
+    def __init__(self, directory, stack, short):
+        self.directory, self.stack, self.short = directory, stack, short
         self.target = self.directory / "my backups"
         self.env = {name: value for name, value in os.environ.items()
                     if not name.startswith(("AWS_", "QUORATE_"))}
@@ -63,7 +51,6 @@ class Site:
     def unformatted(self, nodes=1, extra=None):
         cluster = QuorateCluster(BINARY, nodes, extra=SMALL | (extra or {}),
                                  parent_dir=self.directory)
-        self.stack.callback(cluster.stop, 0)
         cluster.rewrite()
         return cluster
 
@@ -76,7 +63,7 @@ class Site:
     def restore(self, cluster, *flags):
         """Formats and starts the cluster, by default from the newest backup."""
         source = [] if "--from-kafka" in flags else ["--from", self.target]
-        brokers = ",".join(str(node.id) for node in cluster.nodes)
+        brokers = ",".join(str(node.node_id) for node in cluster.nodes)
         for node in cluster.nodes:
             self.run("format", "-c", node.properties_file, "--brokers", brokers, *source, *flags)
         cluster.launch()
@@ -89,7 +76,7 @@ class Site:
         def are_known():
             state = self.ask("cluster", "info", "--bootstrap-server", address)
             return state["leaderless_partitions"] + state["under_replicated_partitions"] == 0
-        eventually(are_known, "all replicas in sync")
+        eventually(are_known, "all replicas in sync", 90)
 
     def use_s3(self, ca_file=None):
         minio = Minio(self.directory / "minio", ca_file)

@@ -3,8 +3,9 @@ import os
 import re
 import time
 
-from site_fixture import AUTHORIZER, eventually
-from stock_client import Client, assert_same
+from backup.site_fixture import AUTHORIZER
+from backup.stock_client import Client, assert_same
+from harness.wait import eventually
 
 
 def test_three_nodes_are_restored_to_one_and_to_five(site):
@@ -51,14 +52,15 @@ def test_a_backup_older_than_the_retention_keeps_its_records(site):
         client.create(topic, 1, {"retention.ms": retention})
     client.fill("brief", 10)
     cut = site.create()["time_ms"] / 1000
-    eventually(lambda: time.time() > cut + 8 and not client.read("brief"), "retention", pause=0.2)
+    eventually(lambda: time.time() > cut + 8 and not client.read("brief"), "retention",
+               90, pause=0.2)
     assert "younger than 5s" in site.run("backup", "list", site.target, "--max-age", "5s", code=4)
     site.run("backup", "list", site.target, "--max-age", "26h")
     restored = Client(site.restore(site.unformatted()).bootstrap)
     producer = restored.producer()
     producer.produce("witness", b"old", timestamp=1000)
     producer.flush(30)
-    eventually(lambda: restored.offsets(at="earliest")["witness", 0], "retention runs")
+    eventually(lambda: restored.offsets(at="earliest")["witness", 0], "retention runs", 90)
     assert len(restored.read("brief")) == 10
 
 

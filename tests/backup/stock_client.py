@@ -4,7 +4,8 @@ import os
 
 import confluent_kafka as kafka
 from confluent_kafka import admin
-from site_fixture import eventually
+
+from harness.wait import eventually
 
 
 def results(futures):
@@ -18,7 +19,7 @@ def retried(call):
             return [call()]
         except kafka.KafkaException:
             return None
-    return eventually(attempt, call, pause=0.1)[0]
+    return eventually(attempt, call, 90, pause=0.1)[0]
 
 
 class Client:
@@ -43,7 +44,7 @@ class Client:
         factor = min(3, len(self.admin.list_topics(timeout=60).brokers))
         results(self.admin.create_topics([
             admin.NewTopic(topic, partitions, factor, config=configs or {})]))
-        eventually(lambda: self.partitions(topic), topic)
+        eventually(lambda: self.partitions(topic), topic, 90)
 
     def fill(self, topic, count, size=20, settings=None):
         errors = []
@@ -100,7 +101,7 @@ class Client:
         binding = admin.AclBinding(resource, name, "LITERAL", f"User:{user}", "*", operation,
                                    "ALLOW")
         results(self.admin.create_acls([binding]))
-        eventually(lambda: binding in self.acls(), "the ACL")
+        eventually(lambda: binding in self.acls(), "the ACL", 90)
 
     def acls(self):
         return sorted(self.admin.describe_acls(

@@ -14,13 +14,14 @@ import threading
 import time
 
 HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent / "compat"))
+sys.path.insert(0, str(HERE.parent))
 
-import kafka_wire  # noqa: E402,F401  pylint: disable=unused-import,wrong-import-position
-import toolchains  # noqa: E402,F401  pylint: disable=unused-import,wrong-import-position
-from cluster import ClusterError, exit_on_sigterm  # noqa: E402,F401  pylint: disable=C0413,W0611
-from kafka_peer import KafkaCluster  # noqa: E402  pylint: disable=wrong-import-position
-from quorate_peer import QuorateCluster  # noqa: E402  pylint: disable=wrong-import-position
+from harness import kafka_wire  # noqa: E402,F401
+from harness import toolchains  # noqa: E402,F401
+from harness.cluster import ClusterError, exit_on_sigterm  # noqa: E402,F401
+from harness.installer import InstallError  # noqa: E402
+from harness.kafka_peer import KafkaCluster  # noqa: E402,F401
+from harness.quorate_peer import QuorateCluster  # noqa: E402,F401
 
 _TICKS = os.sysconf("SC_CLK_TCK")
 
@@ -196,7 +197,7 @@ def beside_kafka(about, measure, **options):
         for _ in range(arguments.pairs):
             for side, found in rows.items():
                 found.append(measure(side, arguments))
-    except toolchains.Missing as reason:
+    except InstallError as reason:
         sys.exit(f"no peer: {reason}")
     except (ClusterError, kafka_wire.WireError) as reason:
         sys.exit(str(reason))

@@ -7,19 +7,14 @@ import contextlib
 import socket
 import struct
 import subprocess
-import sys
 import tempfile
 import threading
 import time
 from collections.abc import Callable, Iterator
 
 import bench_common as common
-
-sys.path.insert(0, str(common.HERE.parent / "cli"))
-
-from kafka_messages import Client, Fields, frame, unframe  # noqa: E402
-
-import wire  # noqa: E402
+from harness import batches as wire
+from harness.kafka import Client, Fields, frame, unframe
 
 RECORD_BYTES = 50_000
 SOURCE, SOURCE_RECORDS = "source", 3000

@@ -13,7 +13,7 @@ from typing import Any
 import bench_common as common
 
 # isort: split
-from cluster import free_ports
+from harness.ports import free_ports
 
 _SERIALS = itertools.count(1)
 
@@ -127,7 +127,7 @@ def print_table(heads: list[str], rows: dict[str, Any],
     try:
         for nodes in sorted({row.nodes for row in rows.values()}):
             measure({name: row for name, row in rows.items() if row.nodes == nodes}, nodes)
-    except (common.toolchains.Missing, common.ClusterError, common.kafka_wire.WireError) as reason:
+    except (common.InstallError, common.ClusterError, common.kafka_wire.WireError) as reason:
         sys.exit(str(reason))
 
 

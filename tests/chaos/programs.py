@@ -1,12 +1,9 @@
 """The programs of `mistakes`, and how each is started."""
 import pathlib
-import sys
+
+from harness import toolchains
 
 HERE = pathlib.Path(__file__).resolve().parent
-ROOT = HERE.parent.parent
-sys.path.insert(0, str(ROOT / "tests/compat"))
-import toolchains  # noqa: E402
-from cluster import exit_on_sigterm as exit_on_sigterm  # noqa: E402
 
 # Language, what the mistake does to the application, what the advice has to say, and how many of
 # the program have to run.
@@ -28,13 +25,7 @@ MISTAKES = {
 WRITERS = ("acks", "idempotence", "reset")  # the others work on `orders`
 
 
-class Franz(toolchains._Go):  # pylint: disable=protected-access
-    """The programs in Go."""
-
-    source = HERE / "mistakes" / "franz"
-
-
-def commands(languages, directory):
+def commands(languages):
     """How each language's program is started, without its mistake."""
     known = {}
     if "python" in languages:
@@ -44,8 +35,8 @@ def commands(languages, directory):
         known["node"] = ["env", f"NODE_PATH={modules}", "KAFKAJS_NO_PARTITIONER_WARNING=1", "node",
                          str(HERE / "mistakes" / "kafkajs.js")]
     if "java" in languages:
-        java = toolchains.Java.find().with_program(HERE / "mistakes" / "Worker.java", directory)
+        java = toolchains.Java.find().with_program(HERE / "mistakes" / "Worker.java")
         known["java"] = java.command("Worker")
     if "go" in languages:
-        known["go"] = [Franz.install()]
+        known["go"] = [toolchains.GoProgram(HERE / "mistakes" / "franz").find()]
     return known

@@ -3,22 +3,17 @@ import json
 import pathlib
 import secrets
 
-from consumer_protocol_tests import Client, coordinator, error_of, member, settle, shows, start
-from http_tests import ask
-from kafka_option_tests import PLAIN, tool
-from key_file_tests import save
-from preview_tests import last_change
-from security_tests import STANDARD, Secured
-from why_tests import FAILED, findings, on
-
-from brokers import Brokers
-from fixture import check, create, eventually, produce_lines
-from node import free_port, quorate
-
-
-def said(node, line, code=0):
-    done = tool(f"quorate {line}", node.address, code=code)
-    return done.stdout + done.stderr
+from cli.support.commands import FAILED, PLAIN, findings, last_change, on, said, save, tool
+from cli.support.groups import error_of, member, shows, start
+from cli.support.requests import ask
+from cli.support.secured import STANDARD, Secured
+from harness.brokers import Brokers
+from harness.command import quorate
+from harness.fixture import create, produce_lines
+from harness.group_wire import coordinator, settle
+from harness.kafka import Client
+from harness.ports import free_port
+from harness.wait import check, eventually
 
 
 def test_advice_on_cancelling_and_on_a_lost_quorum(fixture):

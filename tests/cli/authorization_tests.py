@@ -9,15 +9,22 @@ import ssl
 import struct
 import subprocess
 
-from certificates import CA, issue, of_node
-from console_login_tests import closed, do
-from key_file_tests import save
-from security_tests import SCRAM, STANDARD, Secured
-
-import wire
-from fixture import check, eventually
-from login_tests import SASL_AUTHENTICATE, SASL_HANDSHAKE, receive
-from node import free_port, quorate
+from cli.support.commands import save
+from cli.support.secured import (
+    SASL_AUTHENTICATE,
+    SASL_HANDSHAKE,
+    SCRAM,
+    STANDARD,
+    Secured,
+    closed,
+    do,
+    receive,
+)
+from harness import batches as wire
+from harness.command import quorate
+from harness.ports import free_port
+from harness.security.certificates import CA, issue, of_node
+from harness.wait import check, eventually
 
 # For each route: what follows it, and the status for users without ACLs on topics and groups.
 ROUTES = {
@@ -286,7 +293,7 @@ def test_a_key_file_in_place_of_settings_is_not_printed(fixture):
               f"{command}: {code}")
 
 
-def test_an_option_does_not_become_a_missing_value(_fixture):
+def test_an_option_does_not_become_a_missing_value():
     for flag in "--deny", "--plan", "--host=10.0.0.1":
         code, _, err = quorate("acl", "add", "bob", "all", "--topic", flag,
                                "--bootstrap-server", "127.0.0.1:1")

@@ -3,12 +3,11 @@ import os
 import pathlib
 import shutil
 
-from recovery_tests import UNCLEAN, findings, leader, run_advice, with_one_replica
-from rescue_tests import write
-
-from brokers import Brokers
-from fixture import check, eventually, flip
-from node import quorate
+from cli.support.recovery import UNCLEAN, findings, leader, run_advice, with_one_replica, write
+from harness.brokers import Brokers
+from harness.command import quorate
+from harness.fixture import flip
+from harness.wait import check, eventually
 
 APART = "metadata.log.dir={directory}/metadata"
 

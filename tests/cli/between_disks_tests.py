@@ -3,10 +3,10 @@ import glob
 import os
 import shutil
 
-from brokers import Brokers
-from fixture import check, eventually
-from move_tests import SPREAD, has_all, writing
-from node import quorate
+from cli.support.records import SPREAD, has_all, writing
+from harness.brokers import Brokers
+from harness.command import quorate
+from harness.wait import check, eventually
 
 RATE = "replica.alter.log.dirs.io.max.bytes.per.second"
 

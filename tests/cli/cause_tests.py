@@ -1,23 +1,16 @@
 """`why` and `blame` name the real cause, and who made a change."""
 import json
 import os
-import shlex
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
-from library_tests import AUTHORIZER, offset_commit_v2
-from why_tests import FAILED, FINDINGS, findings, on
-
-import wire
-from brokers import Brokers
-from fixture import check, create, eventually, produce_lines
-from node import BINARY, quorate
-
-
-def run_as_printed(advice, *more):
-    for command in advice[advice.index("quorate "):].split("; "):
-        code, out, err = quorate(*shlex.split(command, comments=True)[1:], *more)
-        check(code == 0, f"{command}: {out}{err}")
+from cli.support.commands import FAILED, FINDINGS, findings, on, run_as_printed
+from cli.support.requests import AUTHORIZER, offset_commit_v2
+from harness import batches as wire
+from harness.brokers import Brokers
+from harness.command import BINARY, quorate
+from harness.fixture import create, produce_lines
+from harness.wait import check, eventually
 
 
 def test_resets_and_trims_are_recorded_and_survive_a_kill(fixture):

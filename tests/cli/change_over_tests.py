@@ -2,72 +2,12 @@
 import os
 import subprocess
 
-from fixture import Producer, check, eventually
-from node import BINARY, free_port, quorate
+from cli.support.change_over import Cluster, certificates, make_security
+from harness.command import BINARY, quorate
+from harness.fixture import Producer
+from harness.wait import check, eventually
 
 AUTHORIZER = "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
-
-
-class Cluster:
-    """Three nodes on this machine, each a controller and a broker."""
-
-    def __init__(self, fixture):
-        self.nodes = [fixture.node(str(number), node_id=number) for number in (1, 2, 3)]
-        self.safe_ports = {node.node_id: free_port() for node in self.nodes}
-        self.voters = ",".join(f"{node.node_id}@{node.controller_address}" for node in self.nodes)
-        for node in self.nodes:
-            self.configure(node, [])
-            node.start(wait=False)
-        self.wait()
-
-    def configure(self, node, lines):
-        node.write_config([f"controller.quorum.voters={self.voters}",
-                           "default.replication.factor=3", "min.insync.replicas=2",
-                           "offsets.topic.replication.factor=3", *lines])
-
-    def wait(self, *login):
-        """Until each partition has all its replicas in sync."""
-        there = login or ("--bootstrap-server", self.open_servers())
-
-        said = []
-
-        def whole():
-            for node in self.nodes:
-                if node.process.poll() is not None:
-                    raise RuntimeError(f"node {node.node_id} ended with {node.process.poll()}: "
-                                       + node.log()[-1000:])
-            said[:] = quorate("why", *there)
-            return said[0] == 0
-        eventually(whole, said, seconds=60)
-
-    def open_servers(self):
-        return ",".join(node.address for node in self.nodes)
-
-    def safe_servers(self):
-        return ",".join(f"localhost:{port}" for port in self.safe_ports.values())
-
-    def restart_each(self, lines_for, *login):
-        """One after the other, each with these lines in its settings."""
-        for node in self.nodes:
-            self.configure(node, lines_for(node))
-            check(node.stop(60) == 0, node.log()[-2000:])
-            node.start(wait=False)
-            self.wait(*login)
-
-
-def make_security(cluster, directory):
-    """Certificates for all nodes, and for the user admin."""
-    nodes = [word for node in cluster.nodes
-             for word in ("--node", f"{node.node_id}=localhost,127.0.0.1")]
-    code, _, err = quorate("security", "init", directory, *nodes, "--servers",
-                           cluster.safe_servers())
-    check(code == 0, err)
-
-
-def certificates(directory, node):
-    """The lines that a node's settings get."""
-    with open(os.path.join(directory, f"node-{node.node_id}", "server.properties")) as file:
-        return file.read().splitlines()
 
 
 def test_an_open_cluster_becomes_a_protected_one(fixture):

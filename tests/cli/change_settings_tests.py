@@ -3,10 +3,10 @@ import json
 import os
 import re
 
-from why_tests import FAILED, on
-
-from fixture import check, create, eventually
-from node import quorate
+from cli.support.commands import FAILED, on
+from harness.command import quorate
+from harness.fixture import create
+from harness.wait import check, eventually
 
 
 def value_of(node, key, *of):

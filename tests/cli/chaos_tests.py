@@ -5,9 +5,8 @@ import pathlib
 import urllib.error
 import urllib.request
 
-from kept_cluster_tests import ended_at_last, shell
-
-from fixture import check, eventually
+from cli.support.kept_clusters import ended_at_last, shell
+from harness.wait import check, eventually
 
 
 @contextlib.contextmanager

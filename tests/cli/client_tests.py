@@ -8,11 +8,11 @@ import ssl
 import struct
 import time
 
-from why_tests import findings, leave, on
-
-import wire
-from fixture import check, create, eventually, produce_lines
-from node import quorate
+from cli.support.commands import findings, leave, on
+from harness import batches as wire
+from harness.command import quorate
+from harness.fixture import create, produce_lines
+from harness.wait import check, eventually
 
 
 def as_client(request, client_id):

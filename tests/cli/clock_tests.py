@@ -1,30 +1,12 @@
 """Wrong clocks: real processes whose wall clock is days to decades off, for a while or for good."""
-import os
-import struct
 
-from why_tests import FINDINGS, on
+from cli.support.commands import FINDINGS, on
+from harness.command import quorate
+from harness.faults.clock import DAY, YEAR, WrongClock
+from harness.fixture import consume_lines, create, produce_lines
+from harness.wait import check, eventually
 
-from fixture import check, consume_lines, create, eventually, produce_lines
-from node import quorate
-
-DAY = 86400
-YEAR = 365 * DAY
 ANY_TIME = ("-c", "message.timestamp.after.max.ms=9223372036854775807")
-
-
-class WrongClock:
-    """What a machine's wall clock is ahead by, for the processes that are started with `env`."""
-
-    def __init__(self, fixture, ahead):
-        self.path = os.path.join(fixture.directory, f"ahead{len(os.listdir(fixture.directory))}")
-        self.env = {**fixture.preloaded("wrong_clock"), "QUORATE_AHEAD": self.path}
-        with open(self.path, "wb") as f:
-            f.write(struct.pack("=q", ahead))
-
-    def set(self, ahead):
-        """The clock is set while processes run."""
-        with open(self.path, "r+b") as f:
-            f.write(struct.pack("=q", ahead))
 
 
 def group_reads(node, topic, *flags):

@@ -3,7 +3,8 @@ import glob
 import os
 import subprocess
 
-from fixture import check, consume_lines, create, eventually, produce_lines
+from harness.fixture import consume_lines, create, produce_lines
+from harness.wait import check, eventually
 
 LINES = [f"{i:0999}" for i in range(5000)]
 
@@ -36,7 +37,7 @@ def test_a_read_from_the_disk_holds_up_nobody_else(fixture):
 
 def test_a_node_whose_read_does_not_return_leaves(fixture):
     node, reader, _ = reader_that_waits(fixture, ["quorate.disk.stall.timeout.ms=2000"])
-    check(node.process.wait(20) == 1, "exit code")
+    check(node.exits_with(1), "exit code")
     check("its read has not returned" in node.log(), f"the log: {node.log()[-800:]}")
     reader.terminate()
     reader.communicate()

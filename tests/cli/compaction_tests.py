@@ -1,17 +1,13 @@
 """Logs that get shorter: compaction and trimming, from outside."""
 import json
-import os
 import signal
-import sys
 
-from why_tests import leave, on
-
-from data_tests import open_stored
-from fixture import check, consume_lines, create, eventually, produce_lines
-from node import ROOT, quorate
-
-sys.path.insert(0, os.path.join(ROOT, "tests", "compat"))
-from kafka_messages import Client  # noqa: E402
+from cli.support.commands import leave, on
+from cli.support.records import open_stored
+from harness.command import quorate
+from harness.fixture import consume_lines, create, produce_lines
+from harness.kafka import Client
+from harness.wait import check, eventually
 
 
 def trim(node, topic, before, *flags):

@@ -17,8 +17,8 @@ import os
 import re
 from concurrent.futures import ThreadPoolExecutor
 
-from fixture import check
-from node import quorate
+from harness.command import quorate
+from harness.wait import check
 
 CONFIGS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "configs")
 OPEN = "open to others"

@@ -8,26 +8,11 @@ import ssl
 import subprocess
 import urllib.parse
 
-from http_tests import ask
-from security_tests import Secured
-
-from fixture import check, eventually
-from node import free_port, quorate
-
-
-def closed(fixture, *extra):
-    """A node of which each listener asks who comes."""
-    cluster = Secured(fixture, *extra)
-    cluster.replace(f"PLAINTEXT://{cluster.node.address},", "")
-    cluster.node.start(wait=False)
-    eventually(lambda: cluster.admin("topic", "list")[0] == 0, "it does not serve")
-    return cluster
-
-
-def do(cluster, *arguments, stdin=""):
-    code, out, err = cluster.admin(*arguments, stdin=stdin)
-    check(code == 0, f"{arguments}: {err}")
-    return out
+from cli.support.requests import ask
+from cli.support.secured import Secured, closed, do
+from harness.command import quorate
+from harness.ports import free_port
+from harness.wait import check
 
 
 def test_the_console_shows_a_user_what_his_rights_allow(fixture):

@@ -2,11 +2,11 @@
 import html
 import re
 
-from http_tests import ask
-
-import wire
-from brokers import Brokers
-from fixture import check, eventually, produce_lines
+from cli.support.requests import ask
+from harness import batches as wire
+from harness.brokers import Brokers
+from harness.fixture import produce_lines
+from harness.wait import check, eventually
 
 MISSING = "Missing from this page</b>((?!</ul>).)*broker 3"
 OFFLINE = "no leader; the replicas are on broker 3"

@@ -1,47 +1,23 @@
 """The tools on groups of the consumer type (KIP-848), and on group configs."""
 import json
-import os
 import pathlib
 import re
 import secrets
 import shlex
 import subprocess
-import sys
 
-from http_tests import ask
-from kafka_option_tests import PLAIN, tool
-from security_tests import STANDARD
-from why_tests import FAILED, findings, on
-
-from fixture import check, create, eventually, produce_lines
-from node import BINARY, ROOT, free_port, quorate
-
-sys.path.insert(0, os.path.join(ROOT, "tests", "compat"))
-from group_wire import QUICK_GROUPS, Member, coordinator, settle  # noqa: E402
-from kafka_messages import Client  # noqa: E402
+from cli.support.commands import FAILED, PLAIN, findings, on, tool
+from cli.support.groups import error_of, member, shows, start
+from cli.support.requests import ask
+from cli.support.secured import STANDARD
+from harness.command import BINARY, ROOT, quorate
+from harness.fixture import create, produce_lines
+from harness.group_wire import coordinator, settle
+from harness.kafka import Client
+from harness.ports import free_port
+from harness.wait import check, eventually
 
 SESSION = "consumer.session.timeout.ms"
-
-
-def start(fixture, *extra):
-    """A node with the topic `orders`, and a connection to the coordinator of `billing`."""
-    quick = [f"{key}={value}" for key, value in QUICK_GROUPS.items()]
-    node = fixture.node(extra=[*quick, "offsets.topic.num.partitions=1", *extra]).start()
-    create(node, "orders", "-p", "2")
-    return node, Client(coordinator([node.address], "billing"), name="app")
-
-
-def member(name, group="billing", **fields):
-    return Member(group, name, **{"SubscribedTopicNames": ["orders"], **fields})
-
-
-def error_of(client, one):
-    return client.call("ConsumerGroupHeartbeat", 1, one.request())["ErrorCode"]
-
-
-def shows(text, *parts):
-    for part in parts:
-        check(part in " ".join(text.split()), f"{part!r} is not in {text}")
 
 
 def block_revocation(client, **fields):
@@ -179,7 +155,7 @@ def test_consumer_protocol_migration_follows_the_manual(fixture):
         shows(classic.stderr.read(), "it joins with the classic protocol")
 
 
-def test_consumer_protocol_patterns_are_validated(_):
+def test_consumer_protocol_patterns_are_validated():
     shows(tool("kafka-consumer-groups --validate-regex=a.*").stdout, "`a.*` is valid.")
     shows(tool("kafka-consumer-groups --validate-regex (").stdout,
           "The regular expression `(` is invalid: missing closing ).")

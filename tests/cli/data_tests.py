@@ -2,17 +2,17 @@
 import glob
 import os
 import struct
-import subprocess
 import time
 
-import wire
-from fixture import check, consume_lines, eventually, produce_lines
-from node import quorate
+from cli.support.records import open_stored
+from harness import batches as wire
+from harness.command import quorate
+from harness.fixture import consume_lines, produce_lines
+from harness.wait import check, eventually
 
 INVALID_REQUEST, INVALID_RECORD = 42, 87
 DAY_MS = 86400000
 YEAR_2100 = 4102444800000
-STORED = os.path.join(os.path.dirname(os.path.abspath(__file__)), "stored")
 
 
 def stored_times(times, newest):
@@ -106,15 +106,6 @@ def test_flushes_are_made_as_asked(fixture):
         produce_lines(node, topic, ["a", "b", "c"])
     check(flushed("flush.messages") == 3, f"flushed up to {flushed('flush.messages')}")
     eventually(lambda: flushed("flush.ms") == 3, f"flushed up to {flushed('flush.ms')}")
-
-
-def open_stored(fixture, *extra):
-    """A node whose directory the first release made and left by kill -9."""
-    node = fixture.node(cluster=None, extra=extra)
-    os.makedirs(node.data)
-    subprocess.run(["tar", "-C", node.data, "-xzf", os.path.join(STORED, "format-1.tar.gz")],
-                   check=True)
-    return node.start()
 
 
 def test_what_format_version_1_stored(fixture):

@@ -4,10 +4,10 @@ import json
 import os
 import threading
 
-from why_tests import FAILED, FINDINGS, on
-
-from fixture import check, consume_lines, create, eventually, produce_lines
-from node import quorate
+from cli.support.commands import FAILED, FINDINGS, on
+from harness.command import quorate
+from harness.fixture import consume_lines, create, produce_lines
+from harness.wait import check, eventually
 
 
 def kept(node):

@@ -4,8 +4,10 @@ import re
 import shutil
 import subprocess
 
-from fixture import CLUSTER, check, consume_lines, create, eventually, produce_lines, start_fails
-from node import BINARY, Node, quorate
+from harness.command import BINARY, quorate
+from harness.fixture import CLUSTER, consume_lines, create, produce_lines, start_fails
+from harness.node import Node
+from harness.wait import check, eventually
 
 LINES = [f"record {i}" for i in range(1000)]
 

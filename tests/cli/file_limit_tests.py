@@ -3,9 +3,9 @@ import re
 import resource
 import subprocess
 
-from brokers import Brokers
-from fixture import check
-from node import BINARY, quorate
+from harness.brokers import Brokers
+from harness.command import BINARY, quorate
+from harness.wait import check
 
 
 def exhaust_descriptors(node):

@@ -5,41 +5,12 @@ import os
 import subprocess
 from pathlib import Path
 
-from fixture import CLUSTER, check, eventually, flip, start_fails
-from node import BINARY, quorate
+from cli.support.secured import as_user, logs_in, nodes_with_logins
+from harness.command import BINARY, quorate
+from harness.fixture import CLUSTER, flip, start_fails
+from harness.wait import check, eventually
 
 ALICE = "SCRAM-SHA-256=[name=alice,password=xyzzy-1]"
-
-
-def nodes_with_logins(fixture, count):
-    """The voters of one cluster, not formatted."""
-    made = os.path.join(fixture.directory, "security")
-    ids = range(1, count + 1)
-    code, _, err = quorate("security", "init", made, *(f"--node={i}=127.0.0.1" for i in ids))
-    check(code == 0, err)
-    nodes = [fixture.node(f"node-{i}", cluster=None, node_id=i) for i in ids]
-    voters = ",".join(f"{node.node_id}@{node.controller_address}" for node in nodes)
-    for node in nodes:
-        node.write_config([
-            Path(made, f"node-{node.node_id}", "server.properties").read_text(),
-            f"controller.quorum.voters={voters}", "quorate.http.listener=",
-            "listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT",
-            "sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512"])
-    return nodes
-
-
-def as_user(node, name, password, mechanism, *command):
-    config = Path(node.directory, "client.properties")
-    module = "plain.PlainLoginModule" if mechanism == "PLAIN" else "scram.ScramLoginModule"
-    config.write_text(f"bootstrap.servers={node.address}\nsecurity.protocol=SASL_PLAINTEXT\n"
-                      f"sasl.mechanism={mechanism}\nsasl.jaas.config="
-                      f"org.apache.kafka.common.security.{module} required "
-                      f'username="{name}" password="{password}";\n')
-    return quorate(*command, "--command-config", str(config))
-
-
-def logs_in(node, name, password, mechanism="SCRAM-SHA-256"):
-    return as_user(node, name, password, mechanism, "topic", "list")[0] == 0
 
 
 def format_with(node, *flags):

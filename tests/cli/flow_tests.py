@@ -8,12 +8,11 @@ import statistics
 import subprocess
 import termios
 
-from http_tests import ask
-
-from brokers import Brokers
-from fixture import check, eventually
-from move_tests import has_all, writing
-from node import BINARY, quorate
+from cli.support.records import has_all, writing
+from cli.support.requests import ask
+from harness.brokers import Brokers
+from harness.command import BINARY, quorate
+from harness.wait import check, eventually
 
 
 def page(cluster, path, node=1):

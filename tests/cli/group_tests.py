@@ -5,19 +5,12 @@ import re
 import signal
 import subprocess
 
-from why_tests import FAILED, on
-
-from fixture import check, create, eventually, produce_lines
-from node import BINARY, quorate
+from cli.support.commands import FAILED, committed, on
+from harness.command import BINARY, quorate
+from harness.fixture import create, produce_lines
+from harness.wait import check, eventually
 
 USAGE, NO_ANSWER, PARTLY = 2, 3, 5
-
-
-def committed(node, group):
-    """The group's offsets by topic and partition."""
-    [found] = json.loads(on(node, "group", "describe", group, "-o", "json"))["groups"]
-    return {(one["topic"], one["partition"]): one["committed_offset"]
-            for one in found["partitions"]}
 
 
 def read(node, group, count, topic="orders"):

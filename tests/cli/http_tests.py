@@ -1,27 +1,11 @@
 """Health and metrics of a node over HTTP, and its ports."""
-import base64
 import json
 import socket
-import urllib.error
-import urllib.request
 
-from fixture import check, eventually, start_fails
-from node import free_port
-
-
-def ask(port, path, login="", tls=None):
-    """Status and body; status 0 if nobody listens. `login`: "user:password"; `tls`: a context."""
-    request = urllib.request.Request(f"https://localhost:{port}{path}" if tls else
-                                     f"http://127.0.0.1:{port}{path}")
-    if login:
-        request.add_header("Authorization", "Basic " + base64.b64encode(login.encode()).decode())
-    try:
-        with urllib.request.urlopen(request, timeout=10, context=tls) as answer:
-            return answer.status, answer.read().decode()
-    except urllib.error.HTTPError as error:
-        return error.code, error.read().decode()
-    except urllib.error.URLError:
-        return 0, ""
+from cli.support.requests import ask
+from harness.fixture import start_fails
+from harness.ports import free_port
+from harness.wait import check, eventually
 
 
 def test_http_of_a_controller_and_of_a_broker(fixture):

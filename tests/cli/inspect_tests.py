@@ -8,9 +8,10 @@ import signal
 import struct
 import subprocess
 
-import wire
-from fixture import check, create, eventually
-from node import BINARY, quorate
+from harness import batches as wire
+from harness.command import BINARY, quorate
+from harness.fixture import create
+from harness.wait import check, eventually
 
 
 def ask(node, command, *arguments, code=0):

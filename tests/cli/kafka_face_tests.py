@@ -8,11 +8,10 @@ import os
 import signal
 import subprocess
 
-from fixture import check, create, eventually, produce_lines
-from node import BINARY, quorate
-
-GROUPS, CONFIGS, OFFSETS = "kafka-consumer-groups.sh", "kafka-configs", "kafka-get-offsets.sh"
-LONG = "a-topic-with-quite-a-long-name-in-it"
+from cli.support.commands import CONFIGS, GROUPS, LONG, OFFSETS
+from harness.command import BINARY, quorate
+from harness.fixture import create, produce_lines
+from harness.wait import check, eventually
 
 
 class Tools:

@@ -1,21 +1,17 @@
 """The kafka-* names take the options, properties and files that Apache Kafka's tools take."""
 import glob
 import json
-import os
 import pathlib
 import re
 import secrets
-import shlex
-import subprocess
 
-from certificates import CA, SERVER, issue
-from group_tests import committed
-from key_file_tests import save
-from security_tests import STANDARD
-from why_tests import on
-
-from fixture import check, consume_lines, create, eventually, produce_lines
-from node import BINARY, ROOT, free_port
+from cli.support.commands import PLAIN, committed, on, save, tool
+from cli.support.secured import STANDARD
+from harness.command import ROOT
+from harness.fixture import consume_lines, create, produce_lines
+from harness.ports import free_port
+from harness.security.certificates import CA, SERVER, issue
+from harness.wait import check, eventually
 
 # An option must parse after one of these, which have the action and its required options.
 PLAN = "--reassignment-json-file=1"
@@ -36,17 +32,7 @@ VALUES = {"--compression-codec": "lz4", "--isolation-level": "read_committed",
           "--line-reader": "org.apache.kafka.tools.LineMessageReader"}
 # Kafka's parser lets these go without a value, which is more likely an unset shell variable.
 NEED_A_VALUE = {"--bootstrap-server", "--command-config", "--principal"}
-PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required"
 READ = "kafka-console-consumer --topic t --from-beginning"
-
-
-def tool(line, address=None, *, code=0, stdin="", env=None):
-    """Runs the binary under the name that `line` begins with; `code=None` allows any outcome."""
-    server = ["--bootstrap-server", address] if address else []
-    done = subprocess.run(shlex.split(line) + server, executable=BINARY, input=stdin, text=True,
-                          capture_output=True, timeout=30, env={**os.environ, **(env or {})})
-    check(code in (None, done.returncode), f"{line[:60]}: exit {done.returncode}: {done.stderr}")
-    return done
 
 
 def refusal_of(command, option, value):
@@ -63,7 +49,7 @@ def refusal_of(command, option, value):
     raise AssertionError(f"unexplained refusal: {command} {option} {value}: {done.stderr}")
 
 
-def test_each_option_of_kafkas_tools_is_accepted_or_explained(_):
+def test_each_option_of_kafkas_tools_is_accepted_or_explained():
     rows = pathlib.Path(ROOT, "tests/compat/tool_options.txt").read_text().splitlines()[1:]
     check(len({row.split()[0] for row in rows}) == 12, "a tool is missing")
     refused = set()

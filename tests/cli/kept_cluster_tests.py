@@ -1,43 +1,10 @@
 """`quorate cluster up`: clusters in the background, and what becomes of them when others end."""
-import contextlib
-import json
 import os
 import signal
 import subprocess
 
-from fixture import check, eventually
-from node import BINARY
-
-
-def environment(fixture):
-    """A registry and temporary files of this test alone."""
-    return {"PATH": os.environ["PATH"], "XDG_RUNTIME_DIR": fixture.directory,
-            "TMPDIR": fixture.directory, "quorate": BINARY}
-
-
-def shell(fixture, script, code=0):
-    done = subprocess.run(["bash", "-c", script], env=environment(fixture), cwd=fixture.directory,
-                          text=True, capture_output=True, timeout=60, check=False)
-    check(done.returncode == code, f"{script}: {done.returncode} {done.stdout} {done.stderr}")
-    return done.stdout
-
-
-@contextlib.contextmanager
-def ended_at_last(fixture):
-    """No cluster that was kept outlives the test, whatever becomes of that."""
-    try:
-        yield
-    finally:
-        shell(fixture, '"$quorate" cluster down --all')
-
-
-def running(fixture):
-    return json.loads(shell(fixture, '"$quorate" cluster list -o json'))["clusters"]
-
-
-def data_left(fixture):
-    return [name for name in os.listdir(fixture.directory)
-            if name.startswith("quorate-") and name != "quorate-clusters"]
+from cli.support.kept_clusters import data_left, ended_at_last, environment, running, shell
+from harness.wait import check, eventually
 
 
 def test_a_cluster_for_a_script(fixture):

@@ -1,24 +1,19 @@
 """Key files as other tools write them, and as renewals get them wrong."""
 import os
-import pathlib
 import random
 import secrets
 import socket
 import ssl
 import subprocess
 
-from certificates import CA, SERVER, issue, of_node
-from security_tests import STANDARD
-
-import wire
-from fixture import Producer, check, eventually, start_fails
-from node import free_port, quorate
-
-
-def save(fixture, name, text):
-    path = pathlib.Path(fixture.directory, name)
-    path.write_text(text)
-    return path
+from cli.support.commands import save
+from cli.support.secured import STANDARD
+from harness import batches as wire
+from harness.command import quorate
+from harness.fixture import Producer, start_fails
+from harness.ports import free_port
+from harness.security.certificates import CA, SERVER, issue, of_node
+from harness.wait import check, eventually
 
 
 def client_options(fixture, port, ca, own=None):
@@ -52,7 +47,7 @@ def shown(context, port):
         return ssl.DER_cert_to_PEM_cert(stream.getpeercert(binary_form=True))
 
 
-def test_bad_key_files_under_load_break_no_connection(fixture):
+def test_bad_key_files_under_load_break_no_connection(fixture, short):
     """QUORATE_SEED picks other files. Each bad file stays until the node has reported it."""
     chance = random.Random(int(os.environ.get("QUORATE_SEED", "1")))
     root = issue("/CN=root", None, CA)
@@ -87,7 +82,8 @@ def test_bad_key_files_under_load_break_no_connection(fixture):
     def is_reported():
         return "store.location" in quorate("why", *options)[1]
 
-    for node, place, store in chance.sample(list(stores) * 3, 3 * len(stores)):
+    rounds = 1 if short else 3
+    for node, place, store in chance.sample(list(stores) * rounds, rounds * len(stores)):
         path, names = stores[node, place, store], of_node(node.node_id)
         good = path.read_text()
         bad = ["", good[:chance.randrange(1, len(good) - 1)], foreign.key]

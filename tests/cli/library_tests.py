@@ -5,26 +5,14 @@ import pathlib
 import re
 import signal
 import socket
-import struct
-import urllib.error
-import urllib.request
 
-from brokers import Brokers
-from fixture import check, eventually, produce_lines
-from node import quorate
+from cli.support.requests import AUTHORIZER, console_page, offset_commit_v2
+from harness.brokers import Brokers
+from harness.command import quorate
+from harness.fixture import produce_lines
+from harness.wait import check, eventually
 
 LOADING = "the coordinator still reads its state"
-AUTHORIZER = ("authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-              "super.users=User:ANONYMOUS")
-
-
-def console_page(port, path):
-    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-    try:
-        with opener.open(f"http://127.0.0.1:{port}{path}", timeout=30) as response:
-            return response.status, response.read().decode()
-    except urllib.error.HTTPError as error:
-        return error.code, error.read().decode()
 
 
 def expect_same_findings(cluster, port, wanted):
@@ -40,16 +28,6 @@ def expect_same_findings(cluster, port, wanted):
         return True
 
     eventually(agree, wanted, seconds=60)
-
-
-def offset_commit_v2(group, topic, offset):
-    def text(value):
-        return struct.pack(">h", len(value)) + value.encode()
-
-    body = (struct.pack(">hhi", 8, 2, 1) + text("test") + text(group) + struct.pack(">i", -1)
-            + text("") + struct.pack(">qi", -1, 1) + text(topic)
-            + struct.pack(">iiq", 1, 0, offset) + text(""))
-    return struct.pack(">i", len(body)) + body
 
 
 def test_why_and_the_console_report_the_same_findings(fixture):

@@ -6,9 +6,10 @@ import shutil
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
-from fixture import Producer, check, create, eventually, produce_lines
-from node import BINARY, quorate
-from producer_tests import Transactor
+from cli.support.transactor import Transactor
+from harness.command import BINARY, quorate
+from harness.fixture import Producer, create, produce_lines
+from harness.wait import check, eventually
 
 FINDINGS = 4
 SMALL = ("-c", "segment.bytes=1048576")

@@ -11,10 +11,10 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 from unittest import mock
 
-from oauth_kerberos_tests import OAUTH, URL, FileIssuer, add_sasl_listener
-
-from fixture import check, eventually
-from node import BINARY, free_port, quorate
+from cli.support.oauth import OAUTH, URL, FileIssuer, add_sasl_listener
+from harness.command import BINARY, quorate
+from harness.ports import free_port
+from harness.wait import check, eventually
 
 ENDPOINT = "sasl.oauthbearer.token.endpoint.url"
 

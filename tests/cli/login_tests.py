@@ -8,25 +8,13 @@ import subprocess
 import threading
 import time
 
-import wire
-from fixture import check
-from node import free_port, quorate
+from cli.support.secured import REFUSED, SASL_AUTHENTICATE, SASL_HANDSHAKE, receive
+from harness import batches as wire
+from harness.command import quorate
+from harness.ports import free_port
+from harness.wait import check
 
-SASL_HANDSHAKE, SASL_AUTHENTICATE, REFUSED = 17, 36, 58
 JAAS = "org.apache.kafka.common.security.plain.PlainLoginModule"
-
-
-def receive(stream):
-    """One frame without its length; nothing at the end."""
-    data, size = b"", 4
-    while len(data) < size:
-        piece = stream.recv(size - len(data))
-        if not piece:
-            return b""
-        data += piece
-        if len(data) == 4:
-            size += struct.unpack(">i", data)[0]
-    return data[4:]
 
 
 class Door:

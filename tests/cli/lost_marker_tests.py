@@ -3,12 +3,10 @@ import shutil
 import struct
 import time
 
-from recovery_tests import UNCLEAN, findings, leader, run_advice
-from rescue_tests import metadata_of, rescue, write
-
-import wire
-from brokers import Brokers
-from fixture import check, eventually
+from cli.support.recovery import UNCLEAN, findings, leader, metadata_of, rescue, run_advice, write
+from harness import batches as wire
+from harness.brokers import Brokers
+from harness.wait import check, eventually
 
 FIND_COORDINATOR, INIT_PRODUCER_ID, ADD_PARTITIONS, END_TXN = 10, 22, 24, 26
 TRANSACTIONAL = 0x10

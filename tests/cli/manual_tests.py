@@ -5,11 +5,11 @@ import re
 import shutil
 import subprocess
 
-from rescue_tests import metadata_of, voters, with_node_1_behind, write
-
-from brokers import Brokers
-from fixture import CLUSTER, check, eventually
-from node import BINARY, ROOT
+from cli.support.recovery import metadata_of, voters, with_node_1_behind, write
+from harness.brokers import Brokers
+from harness.command import BINARY, ROOT
+from harness.fixture import CLUSTER
+from harness.wait import check, eventually
 
 
 def blocks_of(heading):

@@ -2,7 +2,7 @@
 import socket
 import struct
 
-from fixture import check, eventually
+from harness.wait import check, eventually
 
 MB = 1 << 20
 

@@ -2,11 +2,10 @@
 import os
 import signal
 
-from brokers import Brokers
-from fixture import Producer, check, eventually
-from node import quorate
-
-SPREAD = ("-X", "sticky.partitioning.linger.ms=0")
+from cli.support.records import SPREAD, has_all, writing
+from harness.brokers import Brokers
+from harness.command import quorate
+from harness.wait import check, eventually
 
 
 def filled(fixture, *settings, megabytes=0):
@@ -19,16 +18,6 @@ def filled(fixture, *settings, megabytes=0):
                                stdin=("x" * 999 + "\n") * megabytes * 1000)
         check(code == 0, err)
     return cluster
-
-
-def writing(cluster):
-    return Producer(0, *SPREAD, "-X", "log_level=0", "--bootstrap-server", cluster.servers)
-
-
-def has_all(cluster, count, topic="load"):
-    read = cluster.numbers(topic)
-    missing = sorted(set(range(count)) - set(read))
-    check(read == list(range(count)), f"{len(read)} of {count} records; missing: {missing[:20]}")
 
 
 def test_a_broker_more_and_one_less(fixture):

@@ -7,20 +7,20 @@ import socket
 import struct
 import subprocess
 
-import wire
-from fixture import (
+from cli.support.commands import add_voter
+from harness import batches as wire
+from harness.command import BINARY, quorate
+from harness.fixture import (
     CLUSTER,
-    check,
     consume_lines,
     create,
-    eventually,
     flip,
     metadata_segment,
     produce_lines,
     start_fails,
     still_serves,
 )
-from node import BINARY, quorate
+from harness.wait import check, eventually
 
 CORRUPT_MESSAGE, INVALID_TOPIC, UNKNOWN_TOPIC = 2, 17, 3
 
@@ -51,7 +51,7 @@ def test_stuck_disk(fixture):
                                 stderr=subprocess.DEVNULL, text=True)
     producer.stdin.write("c\n")
     producer.stdin.close()
-    check(node.process.wait(20) == 1, "exit code")
+    check(node.exits_with(1), "exit code")
     check("the disk stands still" in node.log(), f"the log: {node.log()[-800:]}")
     os.remove(stuck)
     node.start()
@@ -261,7 +261,7 @@ def test_config_errors(fixture):
     node = fixture.node()
     node.write_config(["num.partitions=many"])
     node.start(wait=False)
-    check(node.process.wait(10) == 1, "exit code")
+    check(node.exits_with(1, 10), "exit code")
     with open(node.config, encoding="utf-8") as file:
         line = file.read().splitlines().index("num.partitions=many") + 1
     for text in (f"server.properties:{line}:", "num.partitions=many", "integer"):
@@ -332,12 +332,6 @@ def voters_of(node):
     """The node ids of the voters, as the controller `node` or the leader it knows has them."""
     status = quorum_status("--controllers", node.controller_address)
     return sorted(r["node_id"] for r in status["replicas"] if r["voter"]), status
-
-
-def add_voter(node, leader):
-    """Adds `node`, once it has caught up."""
-    eventually(lambda: quorate("quorum", "add-voter", "-c", node.config, "--controllers",
-                               leader.controller_address)[0] == 0, f"add-voter {node.node_id}")
 
 
 def test_voters(fixture):

@@ -1,9 +1,9 @@
 """What groups have read stays known, whatever is set, deleted or made anew."""
 import json
 
-from why_tests import FAILED, on
-
-from fixture import check, create, produce_lines
+from cli.support.commands import FAILED, on
+from harness.fixture import create, produce_lines
+from harness.wait import check
 
 OFFSETS = "__consumer_offsets"
 

@@ -1,12 +1,11 @@
 """Settings as people have them for Apache Kafka, on a node whose clients log in."""
 import os
-import subprocess
 
-from first_users_tests import logs_in, nodes_with_logins
-from security_tests import Secured
-
-from fixture import CLUSTER, check, eventually, start_fails
-from node import BINARY, free_port, quorate
+from cli.support.secured import Secured, logs_in, nodes_with_logins
+from harness.command import BINARY, quorate
+from harness.fixture import CLUSTER, start_fails
+from harness.ports import free_port
+from harness.wait import check, eventually
 
 PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule"
 
@@ -81,11 +80,9 @@ def start_as_container(fixture, **variables):
     """A node by variables alone, which are given without KAFKA_."""
     node = fixture.node(cluster=None)
     variables = {"LOG_DIRS": node.data, "QUORATE_HTTP_LISTENER": "", **variables}
-    with open(node.log_path, "ab") as log:
-        node.process = subprocess.Popen(
-            [BINARY, "server", "--config-from-env", "--format-new", "--default",
-             "quorate.allow.insecure.listeners=true"], stdout=log, stderr=log,
-            env={f"KAFKA_{name}": value for name, value in variables.items()})
+    node.launch([BINARY, "server", "--config-from-env", "--format-new", "--default",
+                 "quorate.allow.insecure.listeners=true"],
+                env={f"KAFKA_{name}": value for name, value in variables.items()})
     return node
 
 
@@ -129,7 +126,7 @@ def test_kafka_opts_as_people_write_it(fixture):
 
 def test_users_without_a_listener_start_no_open_node(fixture):
     node = start_as_container(fixture, CLIENT_USERS="ann", CLIENT_PASSWORDS="word")
-    check(node.process.wait(20) == 1, node.log())
+    check(node.exits_with(1), node.log())
     check("KAFKA_CLIENT_USERS" in node.log() and "LISTENERS" in node.log(), node.log())
 
 

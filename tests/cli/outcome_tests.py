@@ -1,13 +1,11 @@
 """What a command reports, and what the history blames on it, is what happened."""
 import secrets
 
-from kafka_option_tests import tool
-from preview_tests import last_change
-from token_tests import Site
-from why_tests import FAILED, findings, on
-
-from brokers import Brokers
-from fixture import check, eventually, produce_lines
+from cli.support.commands import FAILED, findings, last_change, on, tool
+from cli.support.tokens import Site
+from harness.brokers import Brokers
+from harness.fixture import produce_lines
+from harness.wait import check, eventually
 
 
 def test_a_rejected_change_of_a_user_deletes_no_credential(fixture):

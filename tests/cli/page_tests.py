@@ -6,8 +6,9 @@ import re
 import signal
 import subprocess
 
-from fixture import check, eventually
-from node import BINARY, ROOT, free_port, quorate
+from harness.command import BINARY, ROOT, quorate
+from harness.ports import free_port
+from harness.wait import check, eventually
 
 PAGES = ("tls.md", "authentication.md", "authorization.md", "console.md")
 LOGIN = "--command-config security/users/admin/client.properties"

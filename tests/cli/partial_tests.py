@@ -3,11 +3,11 @@ import json
 import pathlib
 import re
 
-from library_tests import AUTHORIZER
-
-from brokers import Brokers
-from fixture import check, eventually, produce_lines
-from node import quorate
+from cli.support.requests import AUTHORIZER
+from harness.brokers import Brokers
+from harness.command import quorate
+from harness.fixture import produce_lines
+from harness.wait import check, eventually
 
 # The output is the same as with all brokers up.
 COMPLETE = ("topic list --deleted", "topic offsets safe", "cluster id", "user list", "acl list",

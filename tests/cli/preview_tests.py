@@ -1,17 +1,9 @@
 """A destructive command changes only what was selected, and its preview shows the loss."""
-from cause_tests import run_as_printed
-from group_tests import committed
-from kafka_option_tests import tool
-from key_file_tests import save
-from library_tests import console_page
-from why_tests import FAILED, on
-
-from fixture import check, consume_lines, create, produce_lines
-from node import free_port
-
-
-def last_change(node, path):
-    return on(node, "metadata", "blame", path, "-n", "1").splitlines()[-1].split()[0]
+from cli.support.commands import FAILED, committed, last_change, on, run_as_printed, save, tool
+from cli.support.requests import console_page
+from harness.fixture import consume_lines, create, produce_lines
+from harness.ports import free_port
+from harness.wait import check
 
 
 def test_a_trim_that_its_dry_run_rejects_deletes_nothing(fixture):

@@ -1,7 +1,7 @@
 """Commands that follow a metadata change at once, while some brokers have not yet applied it."""
-from brokers import Brokers
-from fixture import check, eventually
-from node import quorate
+from harness.brokers import Brokers
+from harness.command import quorate
+from harness.wait import check, eventually
 
 
 def stalling(fixture, *settings):

@@ -3,16 +3,13 @@ import concurrent.futures
 import contextlib
 import os
 import signal
-import sys
 import time
 
-import wire
-from fixture import check, create, eventually, produce_lines
-from node import ROOT
-from wire import record
-
-sys.path.insert(0, os.path.join(ROOT, "tests", "compat"))
-from kafka_messages import Client  # noqa: E402
+from harness import batches as wire
+from harness.batches import record
+from harness.fixture import create, produce_lines
+from harness.kafka import Client
+from harness.wait import check, eventually
 
 INVALID_TIMESTAMP, OFFSET_METADATA_TOO_LARGE, NOT_ENOUGH_REPLICAS = 32, 12, 19
 NOT_ENOUGH_REPLICAS_AFTER_APPEND = 20

@@ -3,14 +3,13 @@ import json
 import struct
 import time
 
-from advice_tests import said
-from consumer_protocol_tests import shows
-from http_tests import ask
-from kafka_option_tests import tool
-
-import wire
-from fixture import check, consume_lines, create, eventually, produce_lines
-from node import free_port
+from cli.support.commands import said, tool
+from cli.support.groups import shows
+from cli.support.requests import ask
+from harness import batches as wire
+from harness.fixture import consume_lines, create, produce_lines
+from harness.ports import free_port
+from harness.wait import check, eventually
 
 
 def test_quota_commands_and_kafka_configs_agree(fixture):

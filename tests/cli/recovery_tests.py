@@ -1,31 +1,22 @@
 """Unclean elections, restores and corrected rescues keep the records that they could keep."""
 import os
-import shlex
 import shutil
 
-from rescue_tests import metadata_of, rescue, with_node_1_behind, write
-
-from brokers import Brokers
-from fixture import check, eventually, flip
-from node import quorate
-
-UNCLEAN = "unclean.leader.election.enable=true"
-
-
-def leader(cluster, topic="t"):
-    return cluster.partitions(topic)[0]["leader"]
-
-
-def findings(cluster, kind, *command):
-    return [one for one in cluster.ask(*command or ["why"])["findings"] if one["kind"] == kind]
-
-
-def run_advice(finding, *more):
-    """Runs the command that a finding suggests, and returns its output."""
-    words = shlex.split(finding["next"][finding["next"].index("quorate "):], comments=True)
-    code, out, err = quorate(*words[1:], *more)
-    check(code == 0, out + err)
-    return out
+from cli.support.recovery import (
+    UNCLEAN,
+    findings,
+    leader,
+    metadata_of,
+    rescue,
+    run_advice,
+    with_node_1_behind,
+    with_one_replica,
+    write,
+)
+from harness.brokers import Brokers
+from harness.command import quorate
+from harness.fixture import flip
+from harness.wait import check, eventually
 
 
 def with_the_last_in_sync_replica_down(fixture):
@@ -109,17 +100,6 @@ def test_a_topic_that_is_deleted_during_a_rescue_can_be_restored(fixture):
     cluster.run("topic", "alter", "t", "-p", "2")
     eventually(lambda: [one["leader_epoch"] >= 1_000_000 for one in cluster.partitions("t")]
                == [True, True], "a leader epoch is reused")
-
-
-def with_one_replica(fixture, *settings):
-    """Broker 4 has the only replicas of `t`, with 1,000 records."""
-    cluster = Brokers(fixture)
-    broker = cluster.add(4, *settings)
-    cluster.run("topic", "create", "t", "--replica-assignment", "4,4",
-                "-c", "min.insync.replicas=1")
-    write(cluster, "t", range(500))
-    write(cluster, "t", range(500, 1000))
-    return cluster, broker
 
 
 def test_why_leads_from_a_corrupt_log_to_its_repair(fixture):

@@ -2,51 +2,9 @@
 import os
 import shutil
 
-from brokers import Brokers
-from fixture import check, eventually
-from node import quorate
-
-
-def write(cluster, topic, numbers):
-    code, _, err = quorate("produce", topic, "-X", "sticky.partitioning.linger.ms=0",
-                           "-X", "enable.idempotence=true", "--bootstrap-server", cluster.servers,
-                           stdin="".join(f"{number}\n" for number in numbers))
-    check(code == 0, err)
-
-
-def rescue(node, *arguments, code=0):
-    ended, out, err = quorate("quorum", "rescue", "-c", node.config, *arguments)
-    check(ended == code, f"exit {ended}: {out}{err}")
-    return out + err
-
-
-def metadata_of(node):
-    return os.path.join(node.directory, "metadata")
-
-
-def with_node_1_behind(fixture):
-    """It has neither the last records of `load`, nor the topic `later`. Node 4 is a broker only."""
-    cluster = Brokers(fixture, "metadata.log.dir={directory}/metadata")
-    cluster.add(4)
-    cluster.run("topic", "create", "load", "-p", "8")
-    cluster.run("user", "set", "alice")
-    write(cluster, "load", range(1000))
-    cluster.run("consume", "load", "-g", "readers", "--from-beginning", "-n", "10")
-    check("leads a quorum" in rescue(cluster.nodes[1], "--yes", code=1), "it is not refused")
-    cluster.nodes[1].kill()
-    write(cluster, "load", range(1000, 2000))
-    cluster.run("topic", "create", "later", "-p", "3")
-    write(cluster, "later", range(100))
-    for days in (8, 9):  # no note of a data directory knows of these records
-        cluster.run("topic", "alter", "later", "-c", f"retention.ms={days * 86_400_000}")
-    for number in (2, 3):
-        cluster.nodes[number].kill()
-        os.rename(metadata_of(cluster.nodes[number]), metadata_of(cluster.nodes[number]) + ".lost")
-    return cluster
-
-
-def voters(cluster):
-    return [one["node_id"] for one in cluster.ask("quorum", "status")["replicas"] if one["voter"]]
+from cli.support.recovery import metadata_of, rescue, voters, with_node_1_behind, write
+from harness.command import quorate
+from harness.wait import check, eventually
 
 
 def test_a_quorum_is_rescued_from_a_brokers_copy(fixture):

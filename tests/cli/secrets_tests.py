@@ -6,11 +6,11 @@ import os
 import re
 import subprocess
 
-from http_tests import ask
-from security_tests import Secured
-
-from fixture import check
-from node import free_port, quorate
+from cli.support.requests import ask
+from cli.support.secured import Secured
+from harness.command import quorate
+from harness.ports import free_port
+from harness.wait import check
 
 PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule"
 WORDS = {what: f"Zq7-{what}-is-secret-{os.urandom(4).hex()}" for what in (

@@ -8,13 +8,11 @@ import struct
 import subprocess
 import urllib.request
 
-from kept_cluster_tests import ended_at_last, shell
-from security_tests import Secured
-
-import wire
-from fixture import check, eventually
-from login_tests import SASL_HANDSHAKE, receive
-from node import BINARY, quorate
+from cli.support.kept_clusters import ended_at_last, shell
+from cli.support.secured import SASL_HANDSHAKE, Secured, receive
+from harness import batches as wire
+from harness.command import BINARY, quorate
+from harness.wait import check, eventually
 
 ENDS = "the proxy terminates TLS, so brokers cannot see client certificates"
 

@@ -4,55 +4,12 @@ import os
 import re
 import shlex
 
-from http_tests import ask
-
-from fixture import check, start_fails
-from node import free_port, quorate
-
-STANDARD = "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
-SCRAM = "org.apache.kafka.common.security.scram.ScramLoginModule"
-
-
-class Secured:
-    """A node with a listener for certificates and one for passwords; admin may do everything."""
-
-    def __init__(self, fixture, *extra):
-        self.fixture = fixture
-        self.by_certificate, self.by_password = free_port(), free_port()
-        self.made = os.path.join(fixture.directory, "security")
-        code, _, err = quorate("security", "init", self.made, "--servers",
-                               f"localhost:{self.by_certificate}")
-        check(code == 0, err)
-        with open(os.path.join(self.made, "node-1", "server.properties")) as f:
-            lines = f.read().splitlines()
-        self.node = fixture.node(extra=[
-            *lines, "sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512,PLAIN",
-            "listener.name.sasl_ssl.ssl.client.auth=none", f"authorizer.class.name={STANDARD}",
-            "super.users=User:admin", *extra])
-        self.replace("\nlisteners=", f"\nlisteners=SSL://localhost:{self.by_certificate},"
-                                     f"SASL_SSL://localhost:{self.by_password},")
-
-    def replace(self, old, new):
-        """In the node's settings."""
-        with open(self.node.config) as f:
-            settings = f.read()
-        with open(self.node.config, "w") as f:
-            f.write(settings.replace(old, new))
-
-    def admin(self, *arguments, stdin=""):
-        config = os.path.join(self.made, "users", "admin", "client.properties")
-        return quorate(*arguments, "--command-config", config, stdin=stdin)
-
-    def user(self, name, password, mechanism="SCRAM-SHA-512"):
-        """What runs commands as that user."""
-        config = os.path.join(self.fixture.directory, f"{name}-{mechanism}.properties")
-        with open(config, "w") as f:
-            f.write(f"bootstrap.servers=localhost:{self.by_password}\nsecurity.protocol=SASL_SSL\n"
-                    f"ssl.truststore.location={self.made}/users/admin/server.pem\n"
-                    f"sasl.mechanism={mechanism}\n"
-                    f'sasl.jaas.config={SCRAM} required username="{name}" password="{password}";\n')
-        return lambda *arguments, stdin="": quorate(*arguments, "--command-config", config,
-                                                    stdin=stdin)
+from cli.support.requests import ask
+from cli.support.secured import Secured
+from harness.command import quorate
+from harness.fixture import start_fails
+from harness.ports import free_port
+from harness.wait import check
 
 
 def test_users_have_the_rights_that_they_are_given(fixture):

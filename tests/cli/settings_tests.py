@@ -4,8 +4,10 @@ import re
 import socket
 import time
 
-from fixture import check, consume_lines, eventually, produce_lines, start_fails
-from node import free_port, quorate
+from harness.command import quorate
+from harness.fixture import consume_lines, produce_lines, start_fails
+from harness.ports import free_port
+from harness.wait import check, eventually
 
 
 def port_with_room():

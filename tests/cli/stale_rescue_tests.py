@@ -3,11 +3,9 @@ import os
 import re
 import shutil
 
-from recovery_tests import findings, run_advice
-from rescue_tests import metadata_of, rescue, write
-
-from brokers import Brokers
-from fixture import check, eventually
+from cli.support.recovery import findings, metadata_of, rescue, run_advice, write
+from harness.brokers import Brokers
+from harness.wait import check, eventually
 
 SETTINGS = ("metadata.log.dir={directory}/metadata", "log.retention.check.interval.ms=50",
             "log.cleaner.backoff.ms=50")

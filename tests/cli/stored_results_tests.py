@@ -2,9 +2,8 @@
 import json
 from xml.etree import ElementTree
 
-from kept_cluster_tests import data_left, running, shell
-
-from fixture import check, eventually
+from cli.support.kept_clusters import data_left, running, shell
+from harness.wait import check, eventually
 
 CONSUME = ('"$quorate" consume orders --group sink --from-beginning '
            "-X auto.commit.interval.ms=100")

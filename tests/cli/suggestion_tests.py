@@ -3,8 +3,8 @@ import pathlib
 import re
 import shlex
 
-from fixture import check
-from node import quorate
+from harness.command import quorate
+from harness.wait import check
 
 ROOT = pathlib.Path(__file__).parents[2]
 LITERAL = r'"((?:\\.|[^"\\\n])*)"'
@@ -71,7 +71,7 @@ def commands_in(text):
             yield line
 
 
-def test_every_suggested_command_is_accepted_by_the_parser(_):
+def test_every_suggested_command_is_accepted_by_the_parser():
     lines = {}
     for source, typed, text in literals():
         for line in instances(text) if typed else commands_in(text):

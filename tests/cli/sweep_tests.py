@@ -6,10 +6,9 @@ import signal
 import subprocess
 import xml.etree.ElementTree as ET
 
-from kept_cluster_tests import data_left, environment, running, shell
-
-from fixture import check
-from node import BINARY
+from cli.support.kept_clusters import data_left, environment, running, shell
+from harness.command import BINARY
+from harness.wait import check
 
 # Looks at its topic, writes one record, and ends.
 WRITER = """sh -c 'echo paid | "$quorate" produce payments -X enable.idempotence=%s'"""

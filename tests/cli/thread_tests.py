@@ -4,10 +4,11 @@ import pathlib
 import subprocess
 import urllib.request
 
-from change_over_tests import Cluster, certificates, make_security
-
-from fixture import check, consume_lines, eventually, produce_lines, start_fails
-from node import free_port, quorate
+from cli.support.change_over import Cluster, certificates, make_security
+from harness.command import quorate
+from harness.fixture import consume_lines, produce_lines, start_fails
+from harness.ports import free_port
+from harness.wait import check, eventually
 
 THREADS = ["quorate.stream.loops=2", "quorate.validation.threads=2"]
 

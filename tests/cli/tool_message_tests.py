@@ -3,13 +3,11 @@ import json
 import re
 import secrets
 
-from kafka_option_tests import tool
-from key_file_tests import save
-from library_tests import AUTHORIZER
-from why_tests import on
-
-from brokers import Brokers
-from fixture import check, create, eventually, produce_lines
+from cli.support.commands import on, save, tool
+from cli.support.requests import AUTHORIZER
+from harness.brokers import Brokers
+from harness.fixture import create, produce_lines
+from harness.wait import check, eventually
 
 OPEN = (AUTHORIZER[0], "allow.everyone.if.no.acl.found=true")
 

@@ -1,18 +1,19 @@
 """The command line as people use it: what it says, in which words, and when it gives up."""
-import contextlib
 import fcntl
 import json
 import os
 import pty
 import signal
-import socket
 import struct
 import subprocess
 import termios
 import time
 
-from fixture import check, consume_lines, create, eventually, produce_lines
-from node import BINARY, free_port, quorate
+from harness.command import BINARY, quorate
+from harness.fixture import consume_lines, create, produce_lines
+from harness.ports import free_port
+from harness.quickstart import Quickstart, quickstart_port
+from harness.wait import check, eventually
 
 
 def on(node, *arguments, stdin="", timeout=30):
@@ -440,44 +441,6 @@ def test_voters_by_any_controller(fixture):
 # --- quickstart ---
 
 
-def free_ports():
-    """A port from which on three nodes of quickstart find theirs free."""
-    while True:
-        port = free_port()
-        needed = [port + gap + i for gap in (0, 1000) for i in range(3)]
-        with contextlib.ExitStack() as sockets:
-            try:
-                for each in needed:
-                    sockets.enter_context(socket.create_server(("127.0.0.1", each)))
-            except (OSError, OverflowError):
-                continue
-        return port
-
-
-class Quickstart:
-    """A cluster by `quorate quickstart` in `directory`."""
-
-    def __init__(self, fixture, directory, *flags):
-        self.log_path = os.path.join(fixture.directory, "quickstart.log")
-        with open(self.log_path, "wb") as log:
-            self.process = subprocess.Popen([BINARY, "quickstart", "--dir", directory, *flags],
-                                            stdin=subprocess.DEVNULL, stdout=log, stderr=log)
-
-    def log(self):
-        with open(self.log_path) as f:
-            return f.read()
-
-    def wait_up(self):
-        def up():
-            check(self.process.poll() is None, f"it ended: {self.log()}")
-            return "Ctrl-C stops" in self.log()
-        eventually(up, "not up")
-
-    def stop(self):
-        self.process.send_signal(signal.SIGINT)
-        return self.process.wait(30)
-
-
 def files_below(directory):
     return sorted(os.path.join(where, name) for where, folders, names in os.walk(directory)
                   for name in folders + names)
@@ -485,7 +448,7 @@ def files_below(directory):
 
 def test_a_wrong_number_of_nodes(fixture):
     """quickstart --dir with another --nodes says how many there are and leaves nothing behind."""
-    port = str(free_ports())
+    port = str(quickstart_port())
     directory = os.path.join(fixture.directory, "cluster")
     cluster = Quickstart(fixture, directory, "--port", port, "--nodes", "1")
     try:

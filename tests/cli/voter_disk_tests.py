@@ -5,11 +5,11 @@ import shlex
 import shutil
 import subprocess
 
-from rescue_tests import rescue, write
-
-from brokers import Brokers
-from fixture import check, eventually, flip, metadata_segment, start_fails
-from node import BINARY, quorate
+from cli.support.recovery import rescue, write
+from harness.brokers import Brokers
+from harness.command import BINARY, quorate
+from harness.fixture import flip, metadata_segment, start_fails
+from harness.wait import check, eventually
 
 
 def wait_until_bound(cluster):

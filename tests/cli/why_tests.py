@@ -6,30 +6,11 @@ import re
 import subprocess
 import time
 
-from fixture import check, create, eventually, produce_lines
-from node import BINARY, free_port, quorate
-
-NOTHING, FAILED, FINDINGS = 0, 1, 4
-
-
-def on(node, *arguments, code=0):
-    """What a command says to `node`: stdout, or stderr where it has to fail."""
-    done, out, err = quorate(*arguments, "--bootstrap-server", node.address)
-    check(done == code, f"{arguments}: exit {done}: {out} {err}")
-    return err if code == FAILED else out
-
-
-def findings(node, *arguments, of=("why",)):
-    """What is wrong, by kind."""
-    _, out, err = quorate(*of, *arguments, "--bootstrap-server", node.address, "-o", "json")
-    check(out, err)
-    return {finding["kind"]: finding for finding in json.loads(out)["findings"]}
-
-
-def leave(node, topic, group, count=1):
-    """A member reads `count` records for the group, and leaves."""
-    out = on(node, "consume", topic, "--group", group, "--from-beginning", "-n", str(count))
-    check(len(out.splitlines()) == count, out)
+from cli.support.commands import FAILED, FINDINGS, findings, leave, on
+from harness.command import BINARY, quorate
+from harness.fixture import create, produce_lines
+from harness.ports import free_port
+from harness.wait import check, eventually
 
 
 def test_a_cluster_answers_as_its_disk_does(fixture):

@@ -3,11 +3,10 @@ import os
 import pathlib
 import shutil
 
-from recovery_tests import findings, with_one_replica
-from rescue_tests import rescue, write
-
-from fixture import check, eventually, start_fails
-from node import quorate
+from cli.support.recovery import findings, rescue, with_one_replica, write
+from harness.command import quorate
+from harness.fixture import start_fails
+from harness.wait import check, eventually
 
 METADATA = "metadata.log.dir={directory}/metadata"  # stays current beside an old disk
 

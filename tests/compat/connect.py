@@ -14,26 +14,14 @@ import urllib.request
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from clients.base import StepFailed
-from cluster import free_ports
+from harness.command import StepFailed
+from harness.ports import free_ports
+from harness.wait import eventually
 
 _WORKER = "org.apache.kafka.connect.cli.ConnectDistributed"
-_PATIENCE_S = 60
 _LINES = 200
 _MORE = 10
 Config = dict[str, str]
-
-
-def wait_for(what: str, holds: Callable[[], Any]) -> Any:
-    """Returns what `holds` does once that is true; StepFailed if it never is."""
-    deadline = time.monotonic() + _PATIENCE_S
-    while True:
-        found = holds()
-        if found:
-            return found
-        if time.monotonic() > deadline:
-            raise StepFailed(f"{what}: not within {_PATIENCE_S} s")
-        time.sleep(0.2)
 
 
 class Worker:
@@ -126,20 +114,21 @@ def copy_files(client: Any, directory: pathlib.Path) -> str:
     write(_LINES)
     with worker() as first:
         for connector, config in connectors.items():
-            wait_for(f"making the {connector}",
-                     lambda c=connector, f=config: first.ask(f"connectors/{c}/config", f))
-        wait_for("the first lines", copied)
+            eventually(lambda c=connector, f=config: first.ask(f"connectors/{c}/config", f),
+                       f"making the {connector}", 60)
+        eventually(copied, "the first lines", 60)
         for _ in range(_MORE):  # so that there is something to compact
             write(1)
-            wait_for("a line more", copied)
-        wait_for("a compaction of its offsets", lambda: client.has_gaps(f"{name}-offset"))
+            eventually(copied, "a line more", 60)
+        eventually(lambda: client.has_gaps(f"{name}-offset"), "a compaction of its offsets", 60)
     write(_LINES)
     with worker() as second:
         for connector in connectors:
-            wait_for(f"the {connector} of before", lambda c=connector: second.running(c))
-        wait_for("the last lines", copied)
+            eventually(lambda c=connector: second.running(c), f"the {connector} of before", 60)
+        eventually(copied, "the last lines", 60)
     records = client.consume(name, f"{name}-check", len(expected) + _MORE + 2)
     dead = client.consume(f"{name}-dead", f"{name}-check", _MORE + 2)
-    if len(records) != len(expected) + _MORE + 2 or {record["value"] for record in dead} != {b"{no json"}:
+    if (len(records) != len(expected) + _MORE + 2
+            or {record["value"] for record in dead} != {b"{no json"}):
         raise StepFailed(f"{len(records)} records and {len(dead)} dead letters")
     return f"{len(expected)} lines, {len(dead)} dead letters"

@@ -6,13 +6,13 @@ Each step also describes its group, because a client may fall back to the classi
 import time
 from typing import Any
 
-import group_wire
-import records
-from clients import Confluent, Franz, Java
-from clients.base import StepFailed
-from kafka_messages import Client, Fields
-from report import Report
-from transactions import Batch, Transactions
+from compat import records
+from compat.clients import Confluent, Franz, Java
+from compat.transactions import Batch, Transactions
+from harness import group_wire
+from harness.command import StepFailed
+from harness.kafka import Client, Fields
+from harness.report import Report
 
 CONSUMER_CLIENTS = {f"{kind.name}-consumer": kind for kind in (Confluent, Franz, Java)}
 PARTITIONS, RECORDS = 3, 30

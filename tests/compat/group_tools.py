@@ -13,13 +13,13 @@ import shlex
 import subprocess
 import time
 
-import group_wire
-import kafka_wire
-from clients.base import STEP_TIMEOUT_S, StepFailed, run
-from group_wire import Member
-from kafka_messages import Client
-from report import Report
-from toolchains import Java
+from harness import group_wire, kafka_wire
+from harness.command import STEP_TIMEOUT_S, StepFailed, run
+from harness.group_wire import Member
+from harness.kafka import Client
+from harness.report import Report
+from harness.toolchains import Java
+from harness.wait import eventually
 
 NAME = "group-tools"
 _RECORDED = pathlib.Path(__file__).with_suffix(".txt")
@@ -63,9 +63,9 @@ class GroupTools:
             kafka_wire.create_topic(self._addresses[0], f"{group}-{name}", 2, self._replication)
         with self._connect() as client:
             # A topic that the coordinator learns of later would add an epoch.
-            group_wire.until("the topics", lambda: client.call("Metadata", 9, {
+            eventually(lambda: client.call("Metadata", 9, {
                 "Topics": [{"Name": f"{group}-b"}],
-                "AllowAutoTopicCreation": False})["Topics"][0]["Partitions"])
+                "AllowAutoTopicCreation": False})["Topics"][0]["Partitions"], "the topics", 60)
             for member in (
                     Member(group, "first", SubscribedTopicNames=[f"{group}-a"], InstanceId="one"),
                     Member(group, "second", SubscribedTopicRegex=f"{group}-[b-z]")):
@@ -83,7 +83,7 @@ class GroupTools:
                 first.heartbeat(client)
                 second.heartbeat(client)
                 return not first.owned and second.epoch > epoch
-            group_wire.until("the new target assignment", has_new_target)
+            eventually(has_new_target, "the new target assignment", 60)
         first.unsent = {}
 
     def _leave(self) -> None:

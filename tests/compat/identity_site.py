@@ -6,14 +6,15 @@ import os
 import secrets
 import ssl
 
-import group_wire
-from clients.base import StepFailed, run
-from clients.login import Login
-from cluster import Cluster, free_ports
-from issuer import Issuer
-from kafka_messages import Client
-from kdc import Kdc
-from referee_rights import ALLOW, GROUP, OPERATIONS, PREFIXED, TOPIC
+from compat.referee_rights import ALLOW, GROUP, OPERATIONS, PREFIXED, TOPIC
+from harness.cluster import Cluster
+from harness.command import StepFailed, run
+from harness.kafka import Client
+from harness.ports import free_ports
+from harness.security.issuer import Issuer
+from harness.security.kdc import Kdc
+from harness.security.login import Login
+from harness.wait import eventually
 
 _USERS = ("oauth", "brief", "kerberos", "mapped", "token")
 _MODULES = "org.apache.kafka.common.security"
@@ -93,9 +94,10 @@ class Site:
                 "OwnerPrincipalType": "User", "OwnerPrincipalName": owner})
             if token["ErrorCode"]:
                 raise StepFailed(f"CreateDelegationToken returned error {token['ErrorCode']}")
-            group_wire.until("the token", lambda: any(
+            eventually(lambda: any(
                 known["TokenId"] == token["TokenId"]
-                for known in client.call("DescribeDelegationToken", 3, {"Owners": None})["Tokens"]))
+                for known in client.call("DescribeDelegationToken", 3, {"Owners": None})["Tokens"]),
+                       "the token", 60)
         return Login(self.authority, mechanism="SCRAM-SHA-256", user=token["TokenId"],
                      password=base64.b64encode(token["Hmac"]).decode(), delegated=True)
 

@@ -1,7 +1,6 @@
 """Rolls a group of Kafka's VerifiableConsumers to the consumer protocol and back, under load and
 while its coordinator is killed. The consumers' event logs are checked afterwards."""
 
-import argparse
 import collections
 import contextlib
 import json
@@ -10,12 +9,11 @@ import subprocess
 import time
 from collections.abc import Callable
 
-import group_wire
-import kafka_wire
-from clients.base import StepFailed
-from cluster import Cluster
-from kafka_messages import Client, Fields
-from toolchains import Java
+from harness import group_wire, kafka_wire
+from harness.cluster import Cluster
+from harness.command import StepFailed
+from harness.kafka import Client, Fields
+from harness.toolchains import Java
 
 SETTINGS = group_wire.QUICK_GROUPS | {"group.consumer.heartbeat.interval.ms": 500,
                                       "offsets.topic.num.partitions": 3}
@@ -170,7 +168,7 @@ class Migration(contextlib.ExitStack):
             elif self._restart_at == float("inf"):
                 for node in self._cluster.nodes:
                     if node.process.poll() is not None:
-                        raise StepFailed(f"node {node.id} exited: {node.log_tail()}")
+                        raise StepFailed(f"node {node.node_id} exited: {node.log_tail()}")
             if address := group_wire.find_coordinator(self._cluster.addresses, self._name):
                 self._observe(address)
                 if time.monotonic() > self._kill_at:
@@ -195,10 +193,3 @@ class Migration(contextlib.ExitStack):
         self._kills += 1
         now = time.monotonic()
         self._kill_at, self._restart_at = now + _KILL_EVERY_S, now + _DOWN_S
-
-
-def migration(cluster: Cluster, arguments: argparse.Namespace) -> None:
-    """Runs with dynamic members, and then with static ones."""
-    for name in [arguments.members] if arguments.members else ["dynamic", "static"]:
-        with Migration(cluster, name) as one:
-            print(f"PASS migration with {name} members: {one.run()}", flush=True)

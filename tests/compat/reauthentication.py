@@ -3,15 +3,15 @@
 import contextlib
 import time
 
-import group_wire
-import kafka_wire
-from clients.base import NotApplicable, StepFailed
-from helper_process import HelperProcess
-from identity_site import Site
-from issuer import LIFETIMES_S, authenticate
-from kafka_messages import Client
-from report import Report
-from toolchains import Java
+from compat.identity_site import Site
+from harness import kafka_wire
+from harness.command import NotApplicable, StepFailed
+from harness.helper_process import HelperProcess
+from harness.kafka import Client
+from harness.report import Report
+from harness.security.issuer import LIFETIMES_S, authenticate
+from harness.toolchains import Java
+from harness.wait import eventually
 
 _NAME = "sessions"
 _FETCH_INTERVAL_S = 10  # An unknown key id causes at most one fetch in this time.
@@ -47,7 +47,7 @@ def _session_ends(site: Site) -> None:
             raise StepFailed(f"the session lasts {lifetime_ms} ms")
         end = time.monotonic() + lifetime_ms / 1000 + 0.1
         client.call("Metadata", 12, {"Topics": []})
-        group_wire.until("the session's end", lambda: time.monotonic() > end)
+        eventually(lambda: time.monotonic() > end, "the session's end", 60)
         with contextlib.suppress(ConnectionError):
             client.call("Metadata", 12, {"Topics": []})
             raise StepFailed("a request was served after the token had expired")
@@ -89,7 +89,7 @@ def _stopped_issuer(site: Site) -> str:
                    "sasl.oauthbearer.jwks.endpoint.refresh.ms=1000\n")
     site.cluster.restart()
     token, fetches = site.issuer.token(), len(site.issuer.fetches())
-    group_wire.until("periodic refreshes", lambda: len(site.issuer.fetches()) > fetches + 1)
+    eventually(lambda: len(site.issuer.fetches()) > fetches + 1, "periodic refreshes", 60)
     with _producer(site, "oauth") as producer:
         _reauthenticate(producer, 1)
         site.issuer.close()

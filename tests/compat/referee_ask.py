@@ -6,7 +6,7 @@ import select
 import struct
 import time
 
-from kafka_messages import Client, Fields, frame, unframe
+from harness.kafka import Client, Fields, frame, unframe
 
 CLOSED = "the connection is closed"
 SILENT = "no answer"

@@ -20,7 +20,7 @@ import json
 import pathlib
 from typing import Any
 
-from kafka_messages import Fields, schema
+from harness.kafka import Fields, schema
 
 FOLDER = pathlib.Path(__file__).resolve().parent / "cases"
 HEADING = "== Apache Kafka "

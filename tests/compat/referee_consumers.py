@@ -2,10 +2,10 @@
 import time
 from typing import TYPE_CHECKING
 
-from kafka_messages import Fields
+from harness.kafka import Fields
 
 if TYPE_CHECKING:
-    from referee_states import World
+    from compat.referee_states import World
 
 CONSUMER_GROUPS = {
     "consuming": 'with the member "first" (instance id "always"), which owns all of $full',

@@ -11,8 +11,8 @@ import re
 import tomllib
 from typing import Any
 
-from kafka_messages import KAFKA, schema
-from referee_cases import Key, Recorded, spans, versions_in
+from compat.referee_cases import Key, Recorded, spans, versions_in
+from harness.kafka import KAFKA, schema
 
 HERE = pathlib.Path(__file__).resolve().parent
 DATA = HERE / "referee_explained.toml"

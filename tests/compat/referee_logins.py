@@ -12,11 +12,11 @@ import pathlib
 import struct
 from typing import Any
 
-from kafka_messages import Client
-from referee_ask import CLOSED, STUCK, STUCK_S, Question
-from referee_cases import Key, Recorded, dumped
-from referee_meaning import Reader
-from referee_states import World
+from compat.referee_ask import CLOSED, STUCK, STUCK_S, Question
+from compat.referee_cases import Key, Recorded, dumped
+from compat.referee_meaning import Reader
+from compat.referee_states import World
+from harness.kafka import Client
 
 FILE = pathlib.Path(__file__).resolve().parent / "logins.txt"
 USERS = ["alice", "bob"]

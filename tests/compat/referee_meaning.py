@@ -9,10 +9,10 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
-from kafka_messages import Fields, api, default_of, schema, within
-from referee_ask import Question
-from referee_cases import errors_in
-from referee_states import Scope, World
+from compat.referee_ask import Question
+from compat.referee_cases import errors_in
+from compat.referee_states import Scope, World
+from harness.kafka import Fields, api, default_of, schema, within
 
 LEFT_OUT = {"ThrottleTimeMs"}
 WORDING = {"ErrorMessage", "BatchIndexErrorMessage", "Documentation"}  # Each server has its own.

@@ -23,10 +23,10 @@ import pathlib
 from collections.abc import Iterator
 from typing import Any
 
-from kafka_messages import Fields
-from referee_cases import Case, Key, errors_in, versions_in
-from referee_security import TOKENS
-from referee_states import ALL_GROUPS, NEVER_SHARED, TRANSACTIONS
+from compat.referee_cases import Case, Key, errors_in, versions_in
+from compat.referee_security import TOKENS
+from compat.referee_states import ALL_GROUPS, NEVER_SHARED, TRANSACTIONS
+from harness.kafka import Fields
 
 FOLDER = pathlib.Path(__file__).resolve().parent / "rights"
 # These are answered before anybody has logged in.

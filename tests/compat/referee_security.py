@@ -8,12 +8,12 @@ from __future__ import annotations
 import time
 from typing import TYPE_CHECKING
 
-import group_wire
-from kafka_messages import Client, quota_entry
-from referee_ask import connect
+from compat.referee_ask import connect
+from harness.kafka import Client, quota_entry
+from harness.wait import eventually
 
 if TYPE_CHECKING:
-    from referee_states import World
+    from compat.referee_states import World
 
 SUPER_USER = "root"  # Requests all tokens, and sends the cases that are marked `authenticated`.
 TOKENS = {
@@ -37,8 +37,9 @@ def build_quotas(world: World) -> None:
     if world.named(QUOTAS):
         with Client(world.address) as client:
             client.call("AlterClientQuotas", 1, {"Entries": _ENTRIES})
-            group_wire.until("the quotas", lambda: len(
-                client.call("DescribeClientQuotas", 1, {})["Entries"]) == len(_ENTRIES))
+            eventually(lambda: len(
+                client.call("DescribeClientQuotas", 1, {})["Entries"]) == len(_ENTRIES),
+                       "the quotas", 60)
 
 
 def build_tokens(world: World, address: str, password: str) -> None:
@@ -57,12 +58,12 @@ def build_tokens(world: World, address: str, password: str) -> None:
                 expiries.get(name, 0) + 1 < time.time() * 1000 for name in world.named("lapsed"))
         for name in owners:
             _create_token(world, client, name)
-        group_wire.until("the tokens", lambda: stored().keys() >= set(owners))
+        eventually(lambda: stored().keys() >= set(owners), "the tokens", 60)
         for state, period in (("lapsed", 0), ("removed", -1)):
             for name in world.named(state):
                 client.call("ExpireDelegationToken", 2, {"Hmac": world.facts[f"{name}.hmac"],
                                                          "ExpiryTimePeriodMs": period})
-        group_wire.until("the tokens' expiry", settled)
+        eventually(settled, "the tokens' expiry", 60)
 
 
 def _create_token(world: World, client: Client, owner: str) -> None:

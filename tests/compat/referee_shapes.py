@@ -9,10 +9,10 @@ import dataclasses
 from collections.abc import Iterator
 from typing import Any
 
-from kafka_messages import Fields, default_of, schema, within
-from referee_consumers import CONSUMER_GROUPS
-from referee_security import TOKENS
-from referee_states import GROUPS, ODD_NAMES, RECORDS, TOPICS, TRANSACTIONS
+from compat.referee_consumers import CONSUMER_GROUPS
+from compat.referee_security import TOKENS
+from compat.referee_states import GROUPS, ODD_NAMES, RECORDS, TOPICS, TRANSACTIONS
+from harness.kafka import Fields, default_of, schema, within
 
 # Names that a Quorate node uses itself: topics, a directory, a file.
 OWN_NAMES = ["__cluster_metadata", "__consumer_offsets", *ODD_NAMES]

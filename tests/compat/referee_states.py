@@ -4,20 +4,16 @@
 `$open.producer` who writes in a transaction. Each API has a set of its own, and each request that
 changes what it names has one too: no answer depends on what was asked before.
 """
-import os
 import random
-import sys
 import time
 from typing import Any
 
-from cluster import Cluster
-from kafka_messages import Fields
-from referee_ask import Question, ask
-from referee_consumers import CONSUMER_GROUPS, SPECIAL_GROUPS, build_consumer_groups
-from referee_security import QUOTAS, TOKENS, build_quotas
-
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "cli"))
-import wire  # noqa: E402
+from compat.referee_ask import Question, ask
+from compat.referee_consumers import CONSUMER_GROUPS, SPECIAL_GROUPS, build_consumer_groups
+from compat.referee_security import QUOTAS, TOKENS, build_quotas
+from harness import batches as wire
+from harness.cluster import Cluster
+from harness.kafka import Fields
 
 TOPICS = {
     "full": "with records of two leader epochs",

@@ -5,15 +5,16 @@ import secrets
 import time
 from typing import Any
 
-from cluster import Cluster, free_ports
-from kafka_messages import api
-from referee_ask import CLOSED, Question, ask
-from referee_cases import Key
-from referee_meaning import Reader
-from referee_rights import RightsCase, User, brief
-from referee_security import SUPER_USER, build_tokens
-from referee_shapes import restricted
-from referee_states import Scope, World
+from compat.referee_ask import CLOSED, Question, ask
+from compat.referee_cases import Key
+from compat.referee_meaning import Reader
+from compat.referee_rights import RightsCase, User, brief
+from compat.referee_security import SUPER_USER, build_tokens
+from compat.referee_shapes import restricted
+from compat.referee_states import Scope, World
+from harness.cluster import Cluster
+from harness.kafka import api
+from harness.ports import free_ports
 
 PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule"
 AT_ONCE = 4  # Users.

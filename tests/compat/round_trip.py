@@ -2,8 +2,9 @@
 
 import contextlib
 
-import records
-from clients.base import Client, NotApplicable, StepFailed
+from compat import records
+from compat.clients.base import Client
+from harness.command import NotApplicable, StepFailed
 
 _RECORDS = 30
 

@@ -13,11 +13,11 @@ import subprocess
 import time
 from collections.abc import Callable
 
-from clients.base import STEP_TIMEOUT_S, StepFailed
-from helper_process import HelperProcess
-from identity_site import Site
-from report import Report
-from toolchains import Java
+from compat.identity_site import Site
+from harness.command import STEP_TIMEOUT_S, StepFailed
+from harness.helper_process import HelperProcess
+from harness.report import Report
+from harness.toolchains import Java
 
 _CLASSES = {"kafka-configs": "kafka.admin.ConfigCommand",
             "kafka-delegation-tokens": "org.apache.kafka.tools.DelegationTokenCommand"}

@@ -9,8 +9,8 @@ import dataclasses
 from collections.abc import Callable, Iterator
 from typing import Any
 
-import records
-from clients.base import NotApplicable, StepFailed
+from compat import records
+from harness.command import NotApplicable, StepFailed
 
 RECORDS = 40
 Batch = list[dict[str, Any]]

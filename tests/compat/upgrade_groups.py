@@ -3,10 +3,11 @@ group configs become available when the upgrade is finalized."""
 
 import struct
 
-import group_wire
-from clients.base import StepFailed
-from group_wire import Member
-from kafka_messages import Client, Fields, api
+from harness import group_wire
+from harness.command import StepFailed
+from harness.group_wire import Member
+from harness.kafka import Client, Fields, api
+from harness.wait import eventually
 
 _UNSUPPORTED_VERSION = 35
 _CLASSIC, _CONSUMER = "classic-members", "consumer-members"
@@ -54,8 +55,9 @@ class UpgradedGroups:
     def check_enabled(self) -> None:
         """A member joins and commits, and gets the heartbeat interval of its group's config."""
         with self._connect(_CONSUMER) as client:
-            group_wire.until("the new metadata level", lambda: _describe(
-                client, _CONSUMER)["ErrorCode"] != _UNSUPPORTED_VERSION)
+            eventually(lambda: _describe(
+                client, _CONSUMER)["ErrorCode"] != _UNSUPPORTED_VERSION,
+                       "the new metadata level", 60)
             group_wire.settle(client, [self._member], 1)
             self._member.commit(client, self._topic, [0], 1)
             _expect("a group config", 0, _configure(client))
@@ -68,7 +70,7 @@ class UpgradedGroups:
                 response = client.call("ConsumerGroupHeartbeat", 1, self._member.request())
                 self._member.accept(response)
                 return bool(response["HeartbeatIntervalMs"] == _INTERVAL_MS)
-            group_wire.until("the group's heartbeat interval", has_interval)
+            eventually(has_interval, "the group's heartbeat interval", 60)
 
     def check_conversion(self) -> None:
         """The group that the old version stored is converted with its member's partition."""

@@ -2,11 +2,7 @@
 import base64
 import importlib.resources
 import secrets
-import time
-import traceback
-from collections.abc import Callable
 from pathlib import Path
-from typing import Any
 
 from playwright.sync_api import Browser, Page
 
@@ -68,24 +64,3 @@ class Person:
             wide = self.page.evaluate("document.documentElement.scrollWidth")
             assert wide <= width, f"{name}: {wide} px at {width}"
             assert not (found := violations(self.page)), f"{name} at {width}: {found}"
-
-
-def run_tests(names: dict[str, Any], cluster: object, arrive: Callable[[], Person]) -> list[bool]:
-    """Runs each test_* of `names` with a new user, and returns whether each passed."""
-    results = []
-    for name in [one for one in names if one.startswith("test_")]:
-        person = arrive()
-        started = time.monotonic()
-        try:
-            person.open("/")
-            names[name](person, cluster)
-            assert not person.problems, person.problems
-            print(f"PASS console {name[5:]} ({time.monotonic() - started:.1f} s)", flush=True)
-            results.append(True)
-        except Exception as error:  # One that fails must not hide the others.
-            step = traceback.extract_tb(error.__traceback__, limit=2)[-1]
-            print(f"FAIL console {name[5:]}: line {step.lineno}, `{step.line}`: {error}",
-                  flush=True)
-            results.append(False)
-        person.page.close()
-    return results

@@ -9,7 +9,8 @@ import threading
 from collections.abc import Iterator
 from pathlib import Path
 
-from markdown_page import Block, Page
+from docs.markdown_page import Block, Page
+from harness import faults
 
 BOOTSTRAP = "127.0.0.1:9092"
 TIMEOUT_S = 180
@@ -30,7 +31,7 @@ def environment_in(directory: Path, binary: Path, script: str) -> dict[str, str]
     for name in {"quorate", *re.findall(r"\bkafka-[a-z-]+(?:\.sh)?", script)}:
         (directory / "bin" / name).symlink_to(binary)
     return {"PATH": f"{directory}/bin:{os.environ['PATH']}", "HOME": str(directory),
-            "TMPDIR": str(directory), "LANG": "C.UTF-8"}
+            "TMPDIR": str(directory), "LANG": "C.UTF-8", "LD_PRELOAD": faults.library("free_space")}
 
 
 @contextlib.contextmanager
@@ -77,7 +78,9 @@ def check(page: Page, binary: Path) -> Iterator[str]:
             with running(["bash", "-e", str(script)], work, environment, output.fileno()) as shell:
                 code = shell.wait()
             nodes.terminate()  # The next page needs the ports.
-            nodes.communicate()
+            last_words = nodes.communicate()[0]
+        if nodes.returncode != 0:
+            yield f"the cluster exited with {nodes.returncode}: {last_words}"
         if code != 0:
             failed = script.with_suffix(".failed")
             where = failed.read_text().strip() if failed.exists() else "the script"

@@ -3,7 +3,7 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
-from markdown_page import Page, line_of
+from docs.markdown_page import Page, line_of
 
 MENTION = re.compile(r"(?<![\w./*{}-])(?:/usr/share/doc/quorate/)?"
                      r"([\w.][\w./-]*\.md\b(?:#[\w-]+)?)")

@@ -4,12 +4,8 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-import examples
-import links
-import reference
-import usage
-from markdown_page import Page
-
+from docs import examples, links, reference, usage
+from docs.markdown_page import Page
 from packager.help_text import Command
 
 LINKS = "# A `b`, c\n# D\n# D\n[1](page.md#a-b-c) [2](#d-1) `[3](code)`\n```text\n# E\n```\n"
@@ -85,5 +81,5 @@ def faults(binary: Path, root: Command) -> list[Fault]:
         Fault("failing example", lambda page: examples.check(page, binary), EXAMPLE,
               " --if-not-exists", "", "line 10: kafka-topics.sh"),
         Fault("stale reference", lambda page: reference.check(page.path, root),
-              reference.render(root), "--partitions", "--shards", "--update"),
+              reference.render(root), "--partitions", "--shards", "update"),
     ]

@@ -4,11 +4,13 @@ from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 
-from packager.help_text import INDENT, Command
+from harness.command import BINARY, ROOT
+from packager.help_text import INDENT, Command, read
 
+PAGE = ROOT / "docs/commands.md"
 INTRODUCTION = """# Command reference
 
-This page is generated from `quorate COMMAND --help` by `tests/docs/run --update`. Do not edit it.
+This page is generated from `quorate COMMAND --help` by `tests/docs/update`. Do not edit it.
 """
 OPTION = re.compile(rf"^  -.*\n(?: {{{INDENT}}}.*\n)*", re.M)
 COMMON_USES_MIN = 20  # An option with the same help in this many commands is explained once.
@@ -37,4 +39,8 @@ def render(root: Command) -> str:
 
 def check(path: Path, root: Command) -> Iterator[str]:
     if not path.exists() or path.read_text() != render(root):
-        yield "the page differs from the binary's help; run tests/docs/run --update"
+        yield "the page differs from the binary's help; run tests/docs/update"
+
+
+if __name__ == "__main__":
+    PAGE.write_text(render(read(Path(BINARY))))

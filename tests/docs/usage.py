@@ -4,8 +4,7 @@ import shlex
 import subprocess
 from collections.abc import Iterator
 
-from markdown_page import Page
-
+from docs.markdown_page import Page
 from packager.help_text import Command
 
 HERE_DOCUMENT = re.compile(r"<<-? *['\"]?(\w+)['\"]?([^\n]*)\n.*?^\s*\1$", re.M | re.S)

@@ -3,10 +3,9 @@ import json
 import pathlib
 import time
 
-from faults import drop_page_cache, kill_all, start
-from ledger import NODE_OF, TOPICS, segments, start_cluster
-
-from fixture import check, eventually
+from guarantees.faults import drop_page_cache, kill_all, start
+from guarantees.ledger import NODE_OF, TOPICS, segments, start_cluster
+from harness.wait import check, eventually
 
 INCOMPLETE = 5  # the exit code of a command that could not ask every broker
 

@@ -5,13 +5,15 @@ import shutil
 import socket
 
 import confluent_kafka as kafka
-from faults import batches, corrupt, kill_all, snapshot, start
-from ledger import NODE_OF, segments, start_cluster
-from rescue_tests import metadata_of, rescue
-from stock_client import results
+import pytest
 
-from fixture import check, eventually, start_fails
-from node import quorate
+from backup.stock_client import results
+from cli.support.recovery import metadata_of, rescue
+from guarantees.faults import batches, corrupt, kill_all, snapshot, start
+from guarantees.ledger import NODE_OF, segments, start_cluster
+from harness.command import quorate
+from harness.fixture import start_fails
+from harness.wait import check, eventually
 
 
 def listens(node):
@@ -89,6 +91,7 @@ def test_a_deleted_topic_loses_its_files(fixture, durability):
     ledger.check_readable()
 
 
+@pytest.mark.slow
 def test_a_running_leaders_segment_is_overwritten(fixture):
     """librdkafka aborts at such zeros, so it only ever asks for the intact batch before them."""
     cluster, ledger = start_cluster(fixture, "flush-before-ack")
@@ -101,6 +104,7 @@ def test_a_running_leaders_segment_is_overwritten(fixture):
     ledger.check_recovered()
 
 
+@pytest.mark.slow
 def test_a_running_leader_loses_a_closed_segment(fixture):
     cluster, ledger = start_cluster(fixture, "flush-before-ack")
     cluster.run("topic", "alter", "t", "-c", "segment.ms=1")

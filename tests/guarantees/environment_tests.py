@@ -1,10 +1,10 @@
 """The network is partitioned, disks are full, or clocks are wrong."""
-from clock_tests import YEAR, WrongClock
-from faults import isolate, set_disk_full, switches_env
-from ledger import NODE_OF, start_cluster
-
-import wire
-from fixture import check, eventually, produce_lines
+from guarantees.faults import isolate, set_disk_full, switches_env
+from guarantees.ledger import NODE_OF, start_cluster
+from harness import batches as wire
+from harness.faults.clock import YEAR, WrongClock
+from harness.fixture import produce_lines
+from harness.wait import check, eventually
 
 # NOT_LEADER_OR_FOLLOWER, REQUEST_TIMED_OUT, NOT_ENOUGH_REPLICAS(_AFTER_APPEND), KAFKA_STORAGE_ERROR
 RETRIABLE = {6, 7, 19, 20, 56}

@@ -5,9 +5,8 @@ import shutil
 import signal
 import struct
 
-from ledger import TOPICS, segments
-
-from fixture import flip
+from guarantees.ledger import TOPICS, segments
+from harness.fixture import flip
 
 REPLICATION_PORT_DISTANCE = 10_000
 

@@ -8,10 +8,10 @@ import pathlib
 import threading
 
 import confluent_kafka as kafka
-from stock_client import Client
 
-from brokers import Brokers
-from fixture import check, eventually
+from backup.stock_client import Client
+from harness.brokers import Brokers
+from harness.wait import check, eventually
 
 TOPICS = ("t", "__consumer_offsets", "__transaction_state")
 NODE_OF = {"leader": 1, "follower": 3}

@@ -2,54 +2,10 @@
 
 import dataclasses
 import json
-import os
 import pathlib
-import signal
-import subprocess
 
-import records
-
-STEP_TIMEOUT_S = 45
-
-
-class StepFailed(Exception):
-    """The step did not do what it should; `said` is all that its program said."""
-
-    def __init__(self, reason, said=""):
-        super().__init__(reason)
-        self.said = said
-
-
-class NotApplicable(Exception):
-    """The client has no such function."""
-
-
-class Skipped(Exception):
-    """The client cannot do the step on this machine (a codec it has no module for)."""
-
-
-def run(argv, stdin=None, env=None, timeout=STEP_TIMEOUT_S):
-    """Runs a command to its end and returns its standard output; StepFailed if it fails.
-
-    The command's whole process group is killed when it takes longer than `timeout` seconds.
-    """
-    process = subprocess.Popen(argv, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-                               stderr=subprocess.PIPE, env=dict(os.environ, **(env or {})),
-                               start_new_session=True)
-    try:
-        out, err = process.communicate(stdin, timeout)
-    except subprocess.TimeoutExpired:
-        os.killpg(process.pid, signal.SIGKILL)
-        out, err = process.communicate()
-        said = " ".join(err.decode(errors="replace").split())[-200:]
-        raise StepFailed(f"no end after {timeout} s; {said}") from None
-    except BaseException:
-        os.killpg(process.pid, signal.SIGKILL)
-        raise
-    if process.returncode != 0:
-        said = " ".join((err or out).decode(errors="replace").split())
-        raise StepFailed(f"exit {process.returncode}: {said[-300:]}", said)
-    return out
+from compat import records
+from harness.command import NotApplicable, StepFailed, run
 
 
 class Client:
@@ -133,7 +89,7 @@ class ProgramClient(Client):
         self.group_options = {}  # protocol, instance and pattern; see consumer_protocol.py
 
     def program(self):
-        """Returns (argv, environment); raises toolchains.Missing."""
+        """Returns (argv, environment)."""
         raise NotImplementedError
 
     def login_options(self):
@@ -148,7 +104,7 @@ class ProgramClient(Client):
         out = run([*self.argv, verb, json.dumps(options | self.group_options)], env=self.env)
         answer = json.loads(out.decode().strip().splitlines()[-1])
         if answer.get("skip"):
-            raise Skipped(answer["skip"])
+            raise StepFailed(answer["skip"])
         return answer
 
     def create(self, topic, partitions, replication):

@@ -5,10 +5,10 @@ import json
 import re
 import time
 
-import connect
-import records
-from clients.base import ProgramClient, StepFailed, run
-from toolchains import Java as Toolchain
+from compat import connect, records
+from compat.clients.base import ProgramClient
+from harness.command import StepFailed, run
+from harness.toolchains import Java as Toolchain
 
 _TOPICS = "org.apache.kafka.tools.TopicCommand"
 _PRODUCER = "org.apache.kafka.tools.ConsoleProducer"
@@ -27,7 +27,7 @@ class Java(ProgramClient):
 
     def program(self):
         source = Toolchain.pom.with_name("Program.java")
-        self._java = Toolchain.find().with_program(source, self.directory)
+        self._java = Toolchain.find().with_program(source)
         return self._java.command("Program"), {}
 
     def go_to(self, bootstrap, login=None):

@@ -2,9 +2,10 @@
 
 import json
 
-import records
-from clients.base import Client, run
-from toolchains import Kcat as Toolchain
+from compat import records
+from compat.clients.base import Client
+from harness.command import run
+from harness.toolchains import Kcat as Toolchain
 
 
 class Kcat(Client):

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 
 import yaml
 
-from engine import Container
-from image_tests import ROOT, Engine, kcat
+from deploy.image.containers import ROOT, Engine, kcat
+from deploy.image.engine import Container
 
 
 @contextlib.contextmanager

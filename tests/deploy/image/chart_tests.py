@@ -7,11 +7,17 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from helm import CHART, helm, template
 
-from engine import NETWORK, Container
-from image_tests import Engine, kcat
-from login_tests import check_gets_in, flags, give_to_container, is_kept_out
+from deploy.chart.helm import CHART, helm, template
+from deploy.image.containers import (
+    Engine,
+    check_gets_in,
+    flags,
+    give_to_container,
+    is_kept_out,
+    kcat,
+)
+from deploy.image.engine import NETWORK, Container
 
 NOTES = """kind: Notes
 metadata: {name: notes}

@@ -1,26 +1,21 @@
 """A container engine as small as the tests need it: umoci unpacks the image, runc runs it.
 
 Each container has an address of its own in a network that only this process and its children see
-(`run_in_network`), and names for the others, as the engines that people use give them.
+(conftest.py), and names for the others, as the engines that people use give them.
 """
 import json
 import os
 import subprocess
-import sys
 import tarfile
-import time
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any, TextIO
+from typing import Any
+
+from harness.wait import eventually
 
 HERE = Path(__file__).resolve().parent
 NETWORK = "10.77.0"
 USER = 1000
-
-
-def run_in_network(*program: str | Path) -> int:
-    """Runs a program with a network and mounts of its own, and returns its exit code."""
-    return subprocess.run(["unshare", "--net", "--mount", *program], check=False).returncode
 
 
 def set_up_network() -> None:
@@ -127,14 +122,11 @@ class Container:
 
     def wait_until(self, what: str, is_so: Any, seconds: float = 30) -> None:
         """Looks again until `is_so`; fails if the container ends, or the time is over."""
-        deadline = time.monotonic() + seconds
-        while not is_so():
-            assert self.process is not None
-            ended = self.process.poll()
-            late = time.monotonic() > deadline
-            assert ended is None and not late, (
-                f"{'ended' if ended is not None else 'late'}, not {what}: {self.log()[-3000:]}")
-            time.sleep(0.02)
+        def holds():
+            result = is_so()
+            assert result or self.process.poll() is None, f"ended, not {what}"
+            return result
+        eventually(holds, what, seconds)
 
     def wait_for_log(self, text: str) -> None:
         self.wait_until(f"'{text}' in the log", lambda: text in self.log())
@@ -156,5 +148,5 @@ class Container:
             self.process.wait(20)
 
 
-def show(container: Container, out: TextIO = sys.stderr) -> None:
-    print(f"-- log of {container.hostname}:\n{container.log()[-3000:]}", file=out)
+def show(container: Container) -> None:
+    print(f"-- log of {container.hostname}:\n{container.log()[-3000:]}")

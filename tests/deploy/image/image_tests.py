@@ -2,60 +2,20 @@
 import json
 import os
 import subprocess
-from pathlib import Path
 from typing import Any
 
 import yaml
 
-from engine import Container
-from start_scripts import LIBRARIES
+from deploy.image.containers import ROOT, Engine, kcat
+from deploy.image.engine import Container
+from deploy.image.start_scripts import LIBRARIES
 
-ROOT = Path(__file__).resolve().parents[3]
 MOST_BYTES = 60_000_000
 # Debian's builds of what only OAuth and Kerberos load. They have a limit of their own.
 ON_DEMAND = ("brotlicommon brotlidec cjose com_err curl ffi gmp gnutls gssapi_krb5 hogweed idn2 "
              "jansson k5crypto keyutils krb5 krb5support lber-2.5 ldap-2.5 nettle nghttp2 p11-kit "
              "psl resolv rtmp ssh2 tasn1 unistring")
 ON_DEMAND_BYTES = 11_000_000
-
-
-class Engine:
-    """Makes the containers of one test, and ends them with it."""
-
-    def __init__(self, image: Path, layout: Path, folder: Path) -> None:
-        self.image, self.layout, self.folder = image, layout, folder
-        self.containers: list[Container] = []
-        self._has_names = False
-
-    def container(self, **settings: Any) -> Container:
-        number = len(self.containers)
-        container = Container(self.layout, self.folder / f"container{number}", 11 + number,
-                              **settings)
-        self.containers.append(container)
-        return container
-
-    def resolve_names_as(self, container: Container) -> None:
-        """Until the test ends, clients beside the containers know the names that this one knows."""
-        subprocess.run(["mount", "--bind", container.folder / "hosts", "/etc/hosts"], check=True)
-        self._has_names = True
-
-    def close(self) -> None:
-        if self._has_names:
-            subprocess.run(["umount", "/etc/hosts"], check=True)
-        for container in self.containers:
-            container.end()
-
-
-def kcat(bootstrap: str, *arguments: str, stdin: str = "", inside: Container | None = None) -> str:
-    """A stock client; in the network of the container `inside`, or beside all of them."""
-    command = ["kcat", "-q", "-b", bootstrap, "-X", "socket.timeout.ms=10000", *arguments]
-    if inside is not None:
-        state = json.loads((inside.folder / "state" / inside.hostname / "state.json").read_text())
-        command = ["nsenter", f"--net=/proc/{state['init_process_pid']}/ns/net", *command]
-    done = subprocess.run(command, check=False, input=stdin, text=True, capture_output=True,
-                          timeout=60)
-    assert done.returncode == 0, f"{command}: {done.stderr}"
-    return done.stdout
 
 
 def write_and_read(bootstrap: str, inside: Container | None = None) -> None:

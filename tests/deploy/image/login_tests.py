@@ -1,36 +1,18 @@
 """Containers that encrypt and ask who comes, by the variables of other images of Kafka."""
 import os
 import subprocess
-from pathlib import Path
 
-from engine import USER, Container
-from image_tests import Engine, kcat
+from deploy.image.containers import (
+    Engine,
+    check_gets_in,
+    give_to_container,
+    is_kept_out,
+)
+from deploy.image.engine import Container
 
 HOST = "10.77.0.11"  # of a test's first container
 PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required"
 BITNAMI = "/opt/bitnami/kafka/config"
-
-
-def give_to_container(folder: Path) -> Path:
-    for path in (folder, *folder.rglob("*")):
-        os.chown(path, USER, USER)
-    return folder
-
-
-def flags(settings: dict[str, str]) -> list[str]:
-    return [word for key, value in settings.items() for word in ("-X", f"{key}={value}")]
-
-
-def is_kept_out(bootstrap: str, settings: dict[str, str]) -> bool:
-    asked = subprocess.run(["kcat", "-L", "-m", "1", "-b", bootstrap, *flags(settings)],
-                           check=False, capture_output=True)
-    return asked.returncode != 0
-
-
-def check_gets_in(bootstrap: str, settings: dict[str, str]) -> None:
-    kcat(bootstrap, "-P", "-t", "t", "-p", "0", *flags(settings), stdin="hello\n")
-    read = kcat(bootstrap, "-C", "-t", "t", "-p", "0", "-o", "-1", "-e", *flags(settings))
-    assert read == "hello\n", read
 
 
 class Keys:

@@ -1,15 +1,11 @@
 """An installed Quorate authenticates by OAuth and Kerberos, both as server and as client."""
 import contextlib
-import sys
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
-from machine import Machine, Running
-
-sys.path.append(str(Path(__file__).resolve().parents[2] / "compat"))
-import toolchains  # noqa: E402
-from issuer import Issuer  # noqa: E402
-from kdc import Kdc  # noqa: E402
+from deploy.packages.machine import Machine, Running
+from harness.security.issuer import Issuer
+from harness.security.kdc import Kdc
 
 CLUSTER_ID = "cGFja2FnZXMtY2x1c3Rlcg"
 SERVER = {"process.roles": "broker,controller", "node.id": "1", "log.dirs": "/srv/data",
@@ -30,8 +26,6 @@ def secured_node(machine: Machine, quorate: str) -> Iterator[tuple[Running, dict
 
     The issuer and the KDC share only the machine's network, so it has none of their libraries.
     """
-    toolchains.OidcProvider.install()
-    toolchains.Kerberos.install()
     files = machine.root / "srv"
     mirror = machine.root / machine.root.relative_to("/")  # Makes our paths valid on the machine.
     mirror.parent.mkdir(parents=True, exist_ok=True)

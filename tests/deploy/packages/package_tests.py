@@ -7,14 +7,30 @@ import subprocess
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from identities import secured_node
+import pytest
 
-from machine import Machine
-from service import STATE, UNIT, Service
+from deploy.packages.identities import secured_node
+from deploy.packages.machine import Machine, make_roots
+from deploy.packages.service import STATE, UNIT, Service
+from harness import previous_release
+from harness.command import ROOT
+from harness.installer import online
+from harness.own_network import outside
 
 # ARM64 packages under tests/arm64/emulate, on machines that have no ARM64 library of their own.
 EMULATED = "QUORATE_EMULATED" in os.environ
 LINES = "".join(f"record {i}\n" for i in range(1000))
+pytestmark = [pytest.mark.root, pytest.mark.xdist_group("packages")]
+
+
+@pytest.fixture(scope="module")
+def packages():
+    """New packages, or those in $QUORATE_PACKAGES."""
+    outside(make_roots, ["bookworm", "bullseye"])
+    with TemporaryDirectory(prefix="quorate-packages-") as folder:
+        if "QUORATE_PACKAGES" not in os.environ:
+            online(ROOT / "deploy/package", "--only", "deb,tarball,wheel", "--output", folder)
+        yield Path(os.environ.get("QUORATE_PACKAGES", folder))
 
 
 def write(machine: Machine, topic: str) -> None:
@@ -176,6 +192,25 @@ def test_service_through_upgrade_removal_and_purge(packages: Path) -> None:
         machine.run("env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "purge", "-q", "-y",
                     "quorate")
         assert not Path(machine.root, STATE[1:]).exists(), "purge left data that was given up"
+
+
+@pytest.mark.slow
+@pytest.mark.previous_release
+def test_apt_upgrades_the_previous_release(packages: Path) -> None:
+    new, = packages.glob("*.deb")
+    with Machine("bookworm") as machine:
+        install_deb(machine, previous_release.file("*.deb"))
+        before = machine.run("dpkg-query", "-W", "-f=${Version}", "quorate")
+        service = Service(machine)
+        node = service.start()
+        write(machine, "kept")
+        service.stop(node)
+        install_deb(machine, new)
+        after = machine.run("dpkg-query", "-W", "-f=${Version}", "quorate")
+        machine.run("dpkg", "--compare-versions", before, "lt", after)
+        node = service.start()
+        assert read(machine, "kept") == LINES, "the upgrade lost records"
+        service.stop(node)
 
 
 def test_completion_and_manual(packages: Path) -> None:

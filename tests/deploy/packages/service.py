@@ -5,7 +5,7 @@ import signal
 import socket
 from pathlib import Path
 
-from machine import Machine, Running
+from deploy.packages.machine import Machine, Running
 
 STATE = "/var/lib/quorate"
 UNIT = "lib/systemd/system/quorate.service"

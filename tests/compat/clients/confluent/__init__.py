@@ -2,8 +2,8 @@
 
 import pathlib
 
-from clients.base import ProgramClient
-from toolchains import Python
+from compat.clients.base import ProgramClient
+from harness.toolchains import Python
 
 
 class Confluent(ProgramClient):

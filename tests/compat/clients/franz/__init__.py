@@ -1,7 +1,7 @@
 """franz-go: Go."""
 
-from clients.base import ProgramClient
-from toolchains import FranzGo
+from compat.clients.base import ProgramClient
+from harness.toolchains import FranzGo
 
 
 class Franz(ProgramClient):

@@ -3,18 +3,13 @@
 import base64
 import json
 import logging
-import pathlib
 import sys
 import time
 
-# This folder's name is not to hide anything of the package.
-sys.path = [p for p in sys.path if pathlib.Path(p or ".").resolve()
-            != pathlib.Path(__file__).resolve().parent]
-
-from kafka import KafkaAdminClient, KafkaConsumer, KafkaProducer, TopicPartition  # noqa: E402
-from kafka.errors import KafkaError, for_code  # noqa: E402
-from kafka.net.sasl.oauth import AbstractTokenProvider  # noqa: E402
-from kafka.structs import OffsetAndMetadata  # noqa: E402
+from kafka import KafkaAdminClient, KafkaConsumer, KafkaProducer, TopicPartition
+from kafka.errors import KafkaError, for_code
+from kafka.net.sasl.oauth import AbstractTokenProvider
+from kafka.structs import OffsetAndMetadata
 
 
 def _encode(raw):

@@ -1,7 +1,7 @@
 """kafkajs: Node, with codecs from npm that bring their own binary or are JavaScript."""
 
-from clients.base import ProgramClient
-from toolchains import KafkaJs as Toolchain
+from compat.clients.base import ProgramClient
+from harness.toolchains import KafkaJs as Toolchain
 
 
 class KafkaJs(ProgramClient):

@@ -1,7 +1,7 @@
 """sarama: Go."""
 
-from clients.base import ProgramClient
-from toolchains import Sarama as Toolchain
+from compat.clients.base import ProgramClient
+from harness.toolchains import Sarama as Toolchain
 
 
 class Sarama(ProgramClient):

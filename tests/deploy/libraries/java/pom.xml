@@ -12,7 +12,7 @@
     <dependency>
       <groupId>quorate</groupId>
       <artifactId>quorate-junit</artifactId>
-      <version>0.1.0</version>
+      <version>${quorate.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -1,0 +1,131 @@
+"""What an older version stored, in this one: records, and groups' offsets before and after their
+topic is compacted for the first time. A classic member stays in its group throughout. If the old
+version lacks the consumer protocol (KIP-848), it is rejected until `quorate upgrade finish`.
+
+Each group commits again and again, so most of __consumer_offsets is old.
+"""
+
+
+import pytest
+
+from compat.upgrade_groups import UpgradedGroups
+from harness import group_wire, kafka_wire, previous_release
+from harness.brokers import Brokers
+from harness.cluster import Cluster
+from harness.command import BINARY, StepFailed, run
+from harness.fixture import Producer
+from harness.kafka import Client
+from harness.quorate_peer import QuorateCluster
+from harness.wait import eventually
+
+_GROUPS, _TIMES = 200, 150
+_TOPIC = "orders"
+_OLD = {"offsets.topic.num.partitions": 1}
+_NEW = _OLD | {"log.cleaner.backoff.ms": 200, "log.cleaner.min.cleanable.ratio": 0.01}
+pytestmark = [pytest.mark.slow, pytest.mark.previous_release]
+
+
+def _coordinator(cluster: Cluster) -> str:
+    """The address of the groups' coordinator, once it answers."""
+    return group_wire.coordinator(cluster.addresses, "group-0")
+
+
+def commit(cluster: Cluster, times: int) -> None:
+    """Each group commits many times, at last the offset with its own number."""
+    with Client(_coordinator(cluster)) as client:
+        for later in reversed(range(times)):
+            waiting = [client.send("OffsetCommit", 7, {"GroupId": f"group-{i}", "Topics": [
+                {"Name": _TOPIC, "Partitions": [{"CommittedOffset": i + later,
+                                                 "CommittedMetadata": f"of {i}"}]}]})
+                for i in range(_GROUPS)]
+            errors = {a()["Topics"][0]["Partitions"][0]["ErrorCode"] for a in waiting} - {0}
+            if errors:
+                raise StepFailed(f"commits were refused: errors {errors}")
+
+
+def offsets(cluster: Cluster) -> dict[str, tuple[int, str]]:
+    """What each group has committed."""
+    found = {}
+    with Client(_coordinator(cluster)) as client:
+        for i in range(_GROUPS):
+            answer = client.call("OffsetFetch", 5, {"GroupId": f"group-{i}", "Topics": [
+                {"Name": _TOPIC, "PartitionIndexes": [0]}]})
+            part = answer["Topics"][0]["Partitions"][0]
+            found[f"group-{i}"] = (part["CommittedOffset"], part["Metadata"])
+    return found
+
+
+def wait_compacted(cluster: Cluster) -> None:
+    eventually(lambda: all("__consumer_offsets-0: compacted " in node.log()
+                           for node in cluster.nodes), "__consumer_offsets was not compacted", 60)
+
+
+def steps(cluster: QuorateCluster, binary: str) -> None:
+    """Stores with the old version, and looks with the new one."""
+    kafka_wire.create_topic(cluster.addresses[0], _TOPIC, 1, len(cluster.nodes))
+    lines = b"".join(b"order %d\n" % i for i in range(10_000))
+    run([binary, "produce", _TOPIC, "--bootstrap-server", cluster.bootstrap], lines)
+    commit(cluster, _TIMES)
+    expected = {f"group-{i}": (i, f"of {i}") for i in range(_GROUPS)}
+    if offsets(cluster) != expected:
+        raise StepFailed("the old version has other offsets than were committed")
+    groups = UpgradedGroups(cluster.addresses, _TOPIC)
+    cluster.stop()
+    cluster.use(binary, _NEW)
+    cluster.launch()
+    cluster.wait_ready()
+    if run([binary, "consume", _TOPIC, "--from-beginning", "--exit-at-end", "--bootstrap-server",
+            cluster.bootstrap]) != lines:
+        raise StepFailed("the records are others")
+    if offsets(cluster) != expected:
+        raise StepFailed("the offsets are others before a compaction")
+    # The segment that is written is never compacted: the next commit begins another one.
+    run([binary, "topic", "alter", "__consumer_offsets", "-c", f"segment.bytes={1 << 20}",
+         "--bootstrap-server", cluster.bootstrap])
+    commit(cluster, 1)
+    wait_compacted(cluster)
+    for when in ("after the compaction", "after a restart"):
+        if offsets(cluster) != expected:
+            raise StepFailed(f"the offsets are others {when}")
+        cluster.restart()
+    finalize(cluster, binary, groups)
+
+
+def finalize(cluster: QuorateCluster, binary: str, groups: UpgradedGroups) -> None:
+    """Checks the groups before and after `quorate upgrade finish`."""
+    if groups.is_new_feature:
+        groups.check_rejected()
+    groups.check_classic()
+    run([binary, "upgrade", "finish", "--yes", "--bootstrap-server", cluster.bootstrap])
+    groups.check_classic()
+    groups.check_enabled()
+    cluster.restart()
+    groups.check_member()
+    groups.check_conversion()
+
+
+@pytest.mark.parametrize("nodes", [1, 3])
+def test_records_and_groups_survive_an_upgrade(nodes):
+    with QuorateCluster(previous_release.file("quorate"), nodes, extra=_OLD) as cluster:
+        steps(cluster, BINARY)
+
+
+def test_a_rolling_upgrade_and_its_rollback_lose_nothing(fixture):
+    old = str(previous_release.file("quorate"))
+    cluster = Brokers(fixture, binary=old)
+    cluster.run("topic", "create", "load", "-p", "3")
+    producer = Producer(0, "--bootstrap-server", cluster.servers)
+    for turn, binary in enumerate((BINARY, old, BINARY)):
+        for number, node in cluster.nodes.items():
+            cluster.run("upgrade", "check", str(number), "--wait")
+            assert node.stop(60) == 0
+            node.binary = binary
+            node.start()
+        cluster.run("upgrade", "check", "--wait")
+        cluster.run("topic", "create", f"turn-{turn}", "-c", "retention.ms=1000000")
+        first = cluster.run("consume", "load", "-g", "g", "--from-beginning", "-n", "1")
+        assert first.strip().isdigit()
+    cluster.run("upgrade", "finish", "--yes")
+    written = producer.stop()
+    assert cluster.numbers("load") == list(range(written))
+    assert all(cluster.partitions(f"turn-{turn}") for turn in range(3))

@@ -1,0 +1,112 @@
+"""The fixtures of all process tests, and the rules that keep one from passing by accident."""
+import fcntl
+import functools
+import os
+import subprocess
+
+import pytest
+
+from harness import own_network, process
+from harness.command import BINARY
+from harness.fixture import Fixture
+from harness.report import Steps
+
+NO_ROOT = "needs root and namespaces"
+ALLOWED_SKIPS = (NO_ROOT, "needs an x86-64 machine")
+
+
+def pytest_addoption(parser):
+    parser.addoption("--full", action="store_true", help="the full sizes and durations")
+    parser.addoption("--sample", action="store_true", help="only the first case of each test")
+    parser.addoption("--record", action="store_true", help="store what Kafka's tools print")
+
+
+def pytest_sessionstart():
+    if not os.path.exists(BINARY):
+        raise pytest.UsageError(f"there is no {BINARY}; build it: bazel/build //cli:quorate")
+
+
+@pytest.hookimpl(trylast=True)
+def pytest_collection_modifyitems(config, items):
+    is_chosen = config.option.keyword or config.option.markexpr or "::" in "".join(config.args)
+    kept, dropped, seen = [], [], set()
+    for item in items:
+        is_slow, test = item.get_closest_marker("slow"), (item.path, item.originalname)
+        if is_slow:
+            item.add_marker(pytest.mark.timeout(3600))
+        is_dropped = is_slow and not is_chosen or config.option.sample and test in seen
+        (dropped if is_dropped else kept).append(item)
+        if not is_dropped:
+            seen.add(test)
+    config.hook.pytest_deselected(items=dropped)
+    items[:] = kept
+
+
+@functools.cache
+def is_root():
+    return os.getuid() == 0 and subprocess.call(["unshare", "-nmpf", "true"]) == 0
+
+
+def pytest_runtest_setup(item):
+    if item.get_closest_marker("root") and not is_root():
+        pytest.skip(NO_ROOT)
+
+
+def reject_unlisted_skip(report):
+    reason = report.longrepr[2] if isinstance(report.longrepr, tuple) else "expected to fail"
+    if report.skipped and reason.removeprefix("Skipped: ") not in ALLOWED_SKIPS:
+        vars(report).pop("wasxfail", None)
+        report.outcome, report.longrepr = "failed", f"not an allowed skip: {reason}"
+    return report
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_make_collect_report():
+    return reject_unlisted_skip((yield))
+
+
+@pytest.hookimpl(wrapper=True, tryfirst=True)
+def pytest_runtest_makereport():
+    report = reject_unlisted_skip((yield))
+    for one in Fixture.open if report.failed else ():
+        one.is_kept = True
+        report.sections.append(("Logs and data are kept in", one.directory))
+    return report
+
+
+@pytest.fixture(scope="session", autouse=True)
+def has_own_network(tmp_path_factory):
+    # `cluster up` names a cluster after its port, which other networks have too.
+    os.environ["XDG_RUNTIME_DIR"] = str(tmp_path_factory.mktemp("runtime"))
+    return own_network.enter()
+
+
+@pytest.fixture(autouse=True)
+def judged_servers(has_own_network):
+    """Judges the servers that a test started in any way, and that nothing else has judged."""
+    shared = list(process.unjudged)
+    with open(__file__) as lock:
+        if not has_own_network:  # Tests that share the machine's ports take turns.
+            fcntl.flock(lock, fcntl.LOCK_EX)
+        yield
+        process.judge([server for server in process.unjudged if server not in shared])
+
+
+@pytest.fixture
+def fixture():
+    """A directory and the nodes in it."""
+    made = Fixture()
+    yield made
+    made.close()
+
+
+@pytest.fixture
+def report():
+    """Runs the steps of a scenario."""
+    return Steps()
+
+
+@pytest.fixture
+def short(pytestconfig):
+    """Whether a test uses its small sizes and few rounds."""
+    return not pytestconfig.option.full

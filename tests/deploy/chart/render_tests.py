@@ -1,0 +1,125 @@
+"""Lints the Helm chart, renders it, and holds what comes out against Kubernetes' own schemas."""
+import json
+import subprocess
+from pathlib import Path
+from typing import Any
+
+import kubernetes_validate
+import pytest
+import yaml
+
+from deploy.chart.helm import CHART, KUBERNETES, helm, template
+from harness.command import quorate
+
+Manifest = dict[str, Any]
+
+
+class Chart:
+    def __init__(self, program: Path) -> None:
+        self._helm = program
+
+    def run(self, *arguments: str) -> subprocess.CompletedProcess[str]:
+        return subprocess.run([self._helm, *arguments], check=False, text=True, capture_output=True)
+
+    def render(self, *values: str) -> dict[str, Manifest]:
+        """The manifests by "Kind/name", as `helm install quorate` makes them with `--set VALUE`."""
+        documents = list(filter(None, yaml.safe_load_all(template(self._helm, CHART, *values))))
+        for document in documents:
+            kubernetes_validate.validate(document, KUBERNETES, strict=True)
+        return {f"{one['kind']}/{one['metadata']['name']}": one for one in documents}
+
+
+@pytest.fixture
+def chart():
+    return Chart(helm())
+
+
+def variables(manifest: Manifest) -> dict[str, str]:
+    container = manifest["spec"]["template"]["spec"]["containers"][0]
+    return {one["name"]: one["value"] for one in container["env"] if "value" in one}
+
+
+def test_lint(chart: Chart) -> None:
+    done = chart.run("lint", "--strict", str(CHART))
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
+def test_defaults(chart: Chart) -> None:
+    manifests = chart.render()
+    assert set(manifests) == {"ConfigMap/quorate", "Service/quorate", "Service/quorate-nodes",
+                              "StatefulSet/quorate", "PodDisruptionBudget/quorate",
+                              "NetworkPolicy/quorate"}, set(manifests)
+    nodes = manifests["StatefulSet/quorate"]
+    env = variables(nodes)
+    assert nodes["spec"]["replicas"] == 3
+    assert env["KAFKA_ADVERTISED_LISTENERS"] == (
+        "PLAINTEXT://$(POD_NAME).quorate-nodes.logs.svc:9092"), env
+    settings = manifests["ConfigMap/quorate"]["data"]["server.properties"].splitlines()
+    voters = ",".join(f"{i}@quorate-{i}.quorate-nodes:9093" for i in range(3))
+    assert f"controller.quorum.voters={voters}" in settings, settings
+    assert "default.replication.factor=3" in settings, settings
+    [container] = nodes["spec"]["template"]["spec"]["containers"]
+    for probe, path in (("startup", "/startupz"), ("liveness", "/livez"), ("readiness", "/readyz")):
+        assert container[f"{probe}Probe"]["httpGet"] == {"path": path, "port": "metrics"}, probe
+    assert {"name": "metrics", "containerPort": 9404} in container["ports"], container["ports"]
+
+
+def test_more_brokers_and_clients_outside(chart: Chart) -> None:
+    manifests = chart.render("brokers=2", "external.enabled=true", "external.domain=example.org",
+                             "settings.num\\.partitions=6", "storage.className=fast")
+    brokers = variables(manifests["StatefulSet/quorate-broker"])
+    assert brokers["KAFKA_NODE_ID"] == "1$(POD_INDEX)", brokers
+    assert brokers["KAFKA_LISTENERS"] == "PLAINTEXT://:9092,EXTERNAL://:9094", brokers
+    for pod in ("quorate-0", "quorate-2", "quorate-broker-1"):
+        service = manifests[f"Service/{pod}-external"]
+        assert service["spec"]["selector"] == {"statefulset.kubernetes.io/pod-name": pod}
+    settings = manifests["ConfigMap/quorate"]["data"]["server.properties"].splitlines()
+    assert settings[-1] == "num.partitions=6", settings
+
+
+def test_one_node(chart: Chart) -> None:
+    settings = chart.render("nodes=1")["ConfigMap/quorate"]["data"]["server.properties"]
+    assert "default.replication.factor=1\n" in settings and "min.insync.replicas=1\n" in settings
+
+
+def test_protected(chart: Chart) -> None:
+    """tests/deploy/image starts containers with what is rendered here."""
+    manifests = chart.render("security.secret=keys", "security.sasl.enabled=true", "brokers=1",
+                             "security.authorizer=true", "security.superUsers={User:a,User:b}")
+    settings = manifests["ConfigMap/quorate"]["data"]["server.properties"]
+    assert "PLAINTEXT" not in json.dumps(manifests)
+    for line in ("quorate.allow.insecure.listeners=false", "ssl.client.auth=required",
+                 "super.users=User:a;User:b",
+                 "sasl.enabled.mechanisms=SCRAM-SHA-512,SCRAM-SHA-256"):
+        assert line in settings.splitlines(), settings
+    for name in ("quorate", "quorate-broker"):
+        nodes = manifests[f"StatefulSet/{name}"]
+        assert variables(nodes)["KAFKA_LISTENERS"].startswith("SSL://:9092,SASL_SSL://:9095")
+        volumes = nodes["spec"]["template"]["spec"]["volumes"]
+        assert volumes[-1]["secret"] == {"secretName": "keys", "defaultMode": 0o440}, volumes
+    port = {"name": "sasl", "port": 9095, "targetPort": "sasl"}
+    assert port in manifests["Service/quorate"]["spec"]["ports"]
+    assert {"port": "sasl"} in manifests["NetworkPolicy/quorate"]["spec"]["ingress"][1]["ports"]
+
+
+def test_certificates_alone(chart: Chart) -> None:
+    manifests = chart.render("security.secret=keys", "external.enabled=true",
+                             "external.domain=example.org")
+    settings = manifests["ConfigMap/quorate"]["data"]["server.properties"]
+    assert "EXTERNAL:SSL," in settings and "authorizer" not in settings, settings
+    assert "9095" not in json.dumps(manifests)
+
+
+def test_what_cannot_work_is_refused(chart: Chart) -> None:
+    for value in ("nodes=2", "external.enabled=true", "replicas=3", "security.authorizer=true",
+                  "security.sasl.enabled=true", "security.secret=k,security.sasl.external=true",
+                  "security.secret=k,security.superUsers={admin}",
+                  "security.secret=k,security.sasl.mechanisms={GSSAPI}"):
+        done = chart.run("template", "quorate", str(CHART), "--set", value)
+        assert done.returncode != 0, value
+
+
+def test_the_chart_has_the_version_of_the_binary():
+    about = yaml.safe_load((CHART / "Chart.yaml").read_text())
+    for key in ("version", "appVersion"):
+        assert f"(quorate {about[key]})" in quorate("--version")[1]

@@ -1,0 +1,1 @@
+"""What the process tests and the benchmarks share. tests/README.md has an overview."""

@@ -1,0 +1,27 @@
+"""The last release, built from this repository's history and then cached."""
+import shutil
+import tempfile
+
+from harness.command import ROOT
+from harness.installer import cached, online
+
+COMMIT = "802765f8"
+
+
+def _build(directory):
+    with tempfile.TemporaryDirectory(prefix="quorate-release-") as checkout:
+        online("git", "clone", "--shared", "--no-checkout", ROOT, checkout)
+        online("git", "checkout", COMMIT, cwd=checkout)
+        online("bazel/setup", cwd=checkout)
+        try:
+            online("bazel", "build", "--config=release", "//cli:quorate", cwd=checkout)
+            shutil.copy(f"{checkout}/bazel-bin/cli/quorate", directory)
+            online("deploy/package", "--only", "deb", "--output", directory, cwd=checkout)
+        finally:
+            online("bazel", "clean", "--expunge", cwd=checkout)
+
+
+def file(pattern):
+    """Returns its binary `quorate`, or its package `*.deb`."""
+    [path] = cached(f"release-{COMMIT}", _build).glob(pattern)
+    return path

@@ -1,0 +1,53 @@
+"""Each way in which a test could pass by accident makes a suite of ./check fail."""
+import pathlib
+import runpy
+import shutil
+import threading
+
+import pytest
+
+from harness import toolchains
+from harness.command import ROOT
+
+CHECK = runpy.run_path(str(ROOT / "check"))
+HEADER = """import os, pathlib, signal, pytest
+from harness import process, toolchains
+from harness.brokers import Brokers
+def test_same_name(fixture):
+    """
+ON_TERM = """node = fixture.node()
+    node.launch(["sh", "-c", "trap '%s' TERM; kill -STOP $$; exec sleep 60"])
+    os.waitpid(node.process.pid, os.WUNTRACED)"""
+FAULTS = {  # a test's body, and a part of its failure
+    "aborted-follower": ("os.kill(Brokers(fixture).nodes[3].process.pid, signal.SIGABRT)",
+                         "died of SIGABRT"),
+    "killed-by-another": ("os.kill(fixture.node().start().process.pid, signal.SIGKILL)",
+                          "died of SIGKILL"),
+    "crash-in-shutdown": (ON_TERM % "kill -SEGV $$", "died of SIGSEGV"),
+    "hung-shutdown": (ON_TERM % "" + "; process.SHUTDOWN_S = 0.1", "did not shut down"),
+    "undeclared-exit": ("fixture.node(cluster=None).start(wait=False).process.wait()",
+                        "exited with 1"),
+    "broken-client": ("toolchains.GoProgram(pathlib.Path(__file__).parent).find()", "syntax error"),
+    "duplicate-name": ("assert False, 'the first of two'", "the first of two"),
+    "unlisted-skip": ("pytest.skip('no Go')", "not an allowed skip"),
+    "expected-failure": ("pytest.xfail('later')", "not an allowed skip"),
+}
+
+
+@pytest.mark.parametrize("fault", FAULTS)
+def test_a_planted_fault_fails_its_suite(fixture, monkeypatch, fault):
+    body, expected = FAULTS[fault]
+    folder = pathlib.Path(fixture.directory)
+    (folder / "tmp").mkdir()
+    monkeypatch.setenv("TMPDIR", str(folder / "tmp"))
+    toolchains.go()  # The second pytest has no network.
+    shutil.copy(ROOT / "tests/conftest.py", folder)
+    (folder / "a_tests.py").write_text(HEADER + body)
+    (folder / "b_tests.py").write_text(HEADER + "assert os.path.isdir(fixture.directory)")
+    (folder / "go.mod").write_text("module broken\n")
+    (folder / "main.go").write_text("package main\nfunc main() {")
+    suite = CHECK["Suite"]("planted", ["tests/run", "--rootdir", str(folder), str(folder)], 5, "")
+    suite.run(threading.Event())
+    assert suite.counts == (1, 1, 0)
+    assert expected in suite.failures[0]
+    assert len(list(folder.glob("tmp/quorate-cli-*"))) == 1, "only a failure keeps its directory"

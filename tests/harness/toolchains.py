@@ -1,0 +1,113 @@
+"""The stock clients and their runtimes. Each `find` installs what is not cached yet."""
+import functools
+import os
+import re
+import shutil
+
+from harness.command import CACHE, ROOT
+from harness.installer import cached, conda, online, program, python
+
+_COMPAT = ROOT / "tests/compat"
+
+
+@functools.cache
+def _runtime(name, version_argument, oldest, package, version):
+    """Puts conda-forge's build on PATH, unless the machine's own is recent enough."""
+    text = online(name, version_argument, cwd="/") if shutil.which(name) else "0.0"
+    if tuple(map(int, re.search(r"(\d+)\.(\d+)", text).groups())) < oldest:
+        os.environ["PATH"] = f"{conda(package, version)}:{os.environ['PATH']}"
+    return program(name)
+
+
+def go():
+    return _runtime("go", "version", (1, 26), "go-nocgo", "1.26.3")
+
+
+def node():
+    return _runtime("node", "--version", (20, 19), "nodejs", "22")
+
+
+class Kcat:
+    find = functools.partial(program, "kcat")
+
+
+class Python:
+    find = staticmethod(python)
+
+
+class Java:
+    """Java 17 or newer and the class path of Apache Kafka's tools and server."""
+
+    pom = _COMPAT / "java" / "pom.xml"
+    version = "4.3.1"  # As in the pom; `find` takes another one.
+    tool_flags = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m",
+                  f"-Dlog4j2.configurationFile={pom.with_name('log4j2-tools.xml')}"]
+
+    def __init__(self, class_path):
+        self._class_path = class_path
+
+    def command(self, main_class, *arguments, flags=None):
+        """Returns the argv that runs a main class; `flags` replaces the tools' JVM flags."""
+        return [program("java"), *(flags or self.tool_flags), "-cp", self._class_path, main_class,
+                *arguments]
+
+    def with_program(self, source):
+        """Compiles a program; returns a Java that has it on its class path."""
+        classes = cached(source.stem, lambda directory: online(
+            program("javac"), "-cp", self._class_path, "-d", directory, source), source, self.pom)
+        return Java(f"{self._class_path}:{classes}")
+
+    @classmethod
+    def find(cls, version=version):
+        directory = cached(f"kafka-{version}", lambda directory: online(
+            program("mvn"), "-q", "-B", f"-Dmaven.repo.local={CACHE / 'maven'}", "-f", cls.pom,
+            "dependency:build-classpath", f"-Dmdep.outputFile={directory / 'classpath'}",
+            f"-Dkafka.version={version}"), cls.pom)
+        return cls((directory / "classpath").read_text().strip())
+
+
+class GoProgram:
+    """A program in Go, built from the folder `source` and clients/goprogram."""
+
+    def __init__(self, source):
+        self.source = source
+
+    def find(self):
+        """Returns the built program's path."""
+        def build(directory):
+            online(go(), "build", "-buildvcs=false", "-o", directory / "program", cwd=self.source,
+                   env=dict(os.environ, GOFLAGS="-mod=readonly", GOTOOLCHAIN="local",
+                            CGO_ENABLED="0"))
+        sources = [*_COMPAT.glob("clients/goprogram/*.go"), *self.source.glob("*.go"),
+                   *self.source.glob("go.*")]
+        return str(cached(self.source.name, build, *sorted(sources)) / "program")
+
+
+class NodeProgram:
+    """A script for Node.js, and the packages that the lock file beside it pins."""
+
+    def __init__(self, script):
+        self.script = script
+
+    def find(self):
+        """Returns (argv, NODE_PATH)."""
+        argv, pins = [node(), str(self.script)], sorted(self.script.parent.glob("package*.json"))
+
+        def install(directory):
+            for file in pins:
+                shutil.copy(file, directory)
+            online("npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund", cwd=directory)
+        return argv, str(cached(self.script.parent.name, install, *pins) / "node_modules")
+
+
+class Kerberos:
+    @staticmethod
+    def find():
+        """Returns the paths of the programs of MIT's KDC by their names."""
+        return {one: program(one, "/usr/sbin") for one in ("kdb5_util", "kadmin.local", "krb5kdc")}
+
+
+FranzGo = GoProgram(_COMPAT / "clients/franz")
+Sarama = GoProgram(_COMPAT / "clients/sarama")
+KafkaJs = NodeProgram(_COMPAT / "clients/kafkajs/client.js")
+OidcProvider = NodeProgram(_COMPAT / "oidc/server.js")

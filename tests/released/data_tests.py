@@ -1,0 +1,100 @@
+"""What each release stored opens whole.
+
+format-N.tar.zst has three nodes that the release of format N stopped cleanly, and format-N.txt
+what that release read from them. backup-4.tar.zst is a backup of the cluster of format 4.
+"""
+import hashlib
+import pathlib
+import re
+import time
+
+import pytest
+from confluent_kafka import ConsumerGroupTopicPartitions
+from confluent_kafka.admin import AdminClient
+
+from harness.command import BINARY, run
+from harness.faults.clock import WrongClock
+from harness.quickstart import Quickstart
+
+HERE = pathlib.Path(__file__).parent
+TOPICS = ("none", "gzip", "snappy", "lz4", "zstd", "os")
+POSITION = ("key", "partition", "offset", "timestamp")
+
+
+def digest(lines, name):
+    text = b"".join(line + b"\n" for line in sorted(lines))
+    return f"{hashlib.sha256(text).hexdigest()}  {name}"
+
+
+class Reader:
+    """Describes a cluster's contents in the lines of format-N.txt."""
+
+    def __init__(self, address):
+        self.address, self.admin = address, AdminClient({"bootstrap.servers": address})
+
+    def lines(self, command):
+        return run([BINARY, *command.split(), "--bootstrap-server", self.address]).split(b"\n")[:-1]
+
+    def records(self, topic, *fields):
+        return self.lines(f"consume {topic} --from-beginning -e" +
+                          "".join(f" --property print.{field}=true" for field in fields))
+
+    def offsets(self, group):
+        found = self.admin.list_consumer_group_offsets([ConsumerGroupTopicPartitions(group)])
+        return sorted((one.partition, one.offset) for one in found[group].result().topic_partitions)
+
+    def found(self, command, pattern, line):
+        return map(line.format, re.findall(pattern, b"\n".join(self.lines(command)).decode())[:1])
+
+    def first_format(self):
+        for topic in TOPICS:
+            yield digest(self.records(f"t-{topic}", *POSITION), f"t-{topic}")
+        yield digest(self.lines("consume t-none --group g1 -e"), "rest-of-group-g1")
+
+    def later_format(self, number):
+        for topic in TOPICS:
+            yield digest(self.records(f"r-{topic}", *POSITION, "headers"), f"r-{topic}")
+        for level in ("read_committed", "read_uncommitted"):
+            yield digest(self.records(f"r-txn --isolation-level {level}", *POSITION, "headers"),
+                         f"r-txn {level}")
+        newest = dict(line.split(b"\t") for line in self.records("r-compact", "key"))
+        yield digest(map(b" ".join, newest.items()), "r-compact newest")
+        yield f"group half: {self.offsets('half')}"
+        yield from self.found("topic describe r-none", r"retention.ms=\d+", "{}")
+        yield from self.found("topic list --deleted", "r-gone", "{} can be restored")
+        if number >= 3:
+            yield from self.found("user list", r"\bstored\b", "user {}")
+            yield from self.found("config list", "31536000000", "default retention {}")
+        if number >= 4:
+            yield from self.found("quota list -o json", "7654321", "quota {}")
+            kind = self.admin.describe_consumer_groups(["modern"])["modern"].result().type
+            yield f"group modern: {kind} {self.offsets('modern')}"
+
+
+def unpack(fixture, name):
+    """Returns an environment whose clock shows the archive's time, so that nothing has expired."""
+    run(["tar", "--zstd", "--no-same-owner", "-xf", HERE / name, "-C", fixture.directory])
+    written = max(file.stat().st_mtime for file in pathlib.Path(fixture.directory).rglob("*")
+                  if file.is_file())
+    return WrongClock(fixture, int(written + 60 - time.time())).env
+
+
+@pytest.mark.parametrize("number", [1, 2, 3, 4])
+def test_a_released_format_opens_whole(fixture, monkeypatch, number):
+    env = unpack(fixture, f"format-{number}.tar.zst")
+    monkeypatch.chdir(fixture.directory)
+    Quickstart(fixture, "d3", env=env).wait_up()
+    settings = pathlib.Path("d3/node-1/server.properties").read_text()
+    reader = Reader(re.search(r"PLAINTEXT://([\d.:]+)", settings)[1])
+    found = reader.first_format() if number == 1 else reader.later_format(number)
+    assert list(found) == (HERE / f"format-{number}.txt").read_text().splitlines()
+
+
+def test_a_released_backup_is_restored_whole(fixture):
+    env, node = unpack(fixture, "backup-4.tar.zst"), fixture.node(cluster=None)
+    run([BINARY, "format", "-c", node.config, "--from", f"{fixture.directory}/backup",
+         "--brokers", "1"], env=env)
+    expected = (HERE / "format-4.txt").read_text().splitlines()
+    for not_in_a_backup in ("r-gone can be restored", "user stored"):
+        expected.remove(not_in_a_backup)
+    assert list(Reader(node.start(env=env).address).later_format(4)) == expected
