@@ -114,7 +114,7 @@ def test_a_rolling_upgrade_and_its_rollback_lose_nothing(fixture):
     old = str(previous_release.file("quorate"))
     cluster = Brokers(fixture, binary=old)
     cluster.run("topic", "create", "load", "-p", "3")
-    producer = Producer(0, "--bootstrap-server", cluster.servers)
+    producer, read = Producer(0, "--bootstrap-server", cluster.servers), set()
     for turn, binary in enumerate((BINARY, old, BINARY)):
         for number, node in cluster.nodes.items():
             cluster.run("upgrade", "check", str(number), "--wait")
@@ -123,8 +123,8 @@ def test_a_rolling_upgrade_and_its_rollback_lose_nothing(fixture):
             node.start()
         cluster.run("upgrade", "check", "--wait")
         cluster.run("topic", "create", f"turn-{turn}", "-c", "retention.ms=1000000")
-        first = cluster.run("consume", "load", "-g", "g", "--from-beginning", "-n", "1")
-        assert first.strip().isdigit()
+        read.add(cluster.run("consume", "load", "-g", "g", "--from-beginning", "-n", "1"))
+        assert len(read) == turn + 1, "the group has lost its offset"
     cluster.run("upgrade", "finish", "--yes")
     written = producer.stop()
     assert cluster.numbers("load") == list(range(written))

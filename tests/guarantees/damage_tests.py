@@ -3,6 +3,7 @@ import os
 import pathlib
 import shutil
 import socket
+import subprocess
 
 import confluent_kafka as kafka
 import pytest
@@ -23,8 +24,8 @@ def listens(node):
 
 def read_until_quarantined(cluster):
     def attempt():
-        quorate("consume", "t", "--from-beginning", "-n", "1",
-                "--bootstrap-server", cluster.servers)
+        # A client can fail on the leader's bad bytes; librdkafka even aborts at zeros.
+        subprocess.run(["kcat", "-Cq", "-t", "t", "-c1", "-b", cluster.servers], timeout=30)
         return list(pathlib.Path(cluster.nodes[1].data).glob("t-0.replaced.*.stray"))
 
     eventually(attempt, "the damaged replica keeps leading", 60)
@@ -93,7 +94,6 @@ def test_a_deleted_topic_loses_its_files(fixture, durability):
 
 @pytest.mark.slow
 def test_a_running_leaders_segment_is_overwritten(fixture):
-    """librdkafka aborts at such zeros, so it only ever asks for the intact batch before them."""
     cluster, ledger = start_cluster(fixture, "flush-before-ack")
     (segment,) = segments(cluster.nodes[1], "t")
     _, position = list(batches(segment))[1]

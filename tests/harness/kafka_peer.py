@@ -29,10 +29,13 @@ class KafkaCluster(Cluster):
 
     def stop(self, grace_s=30):
         """The last of three nodes waits minutes for a controller, which is no fault of a test."""
-        super().stop(min(grace_s, 30))
+        super().stop(grace_s)
         for node in self.nodes:
             if node.process:
                 node.process.hung = False
+
+    def close(self, grace_s=10):
+        super().close(grace_s)
 
     def format_command(self, node):
         return self._java.command("kafka.tools.StorageTool", "format", "-t", self.cluster_id,
