@@ -28,7 +28,7 @@ def row(text, name):
                  for cell in one.split("</tr>")[0].split("<td")[1:]]
         if cells and cells[0] == name:
             return cells[1:]
-    raise AssertionError(f"no row for {name}")
+    check(False, f"no row for {name}")
 
 
 def written(overview):
