@@ -74,6 +74,20 @@ TEST_F(SnapshotFileTest, TheVotersComeBackAndNoneIfThereWereNone) {  // KIP-853
   EXPECT_EQ((*without)->voters, nullptr);
 }
 
+TEST_F(SnapshotFileTest, KeepsTheLineageOfAMillionElections) {
+  const raft::SnapshotId id{LogIndex(2'000'000), Term(1'000'000)};
+  const std::string path = "/d/" + SnapshotFileName(id);
+  SnapshotHeader header{id, 1042, "cluster"};
+  for (int term = 1; term <= id.term.value(); ++term) {
+    header.lineage.Append({Term(term), LogIndex(term), UINT64_MAX});
+  }
+  auto writer = SnapshotWriter::Create(&files_, path, header);
+  ASSERT_TRUE(writer.ok() && (*writer)->Finish().ok());
+  const auto snapshot = LoadSnapshotFile(&files_, path, id, "cluster");
+  ASSERT_TRUE(snapshot.ok()) << snapshot.status();
+  EXPECT_TRUE((*snapshot)->lineage == header.lineage);
+}
+
 TEST_F(SnapshotFileTest, AnEmptyStateIsAStateToo) {
   const auto snapshot = LoadSnapshotFile(&files_, Write(kId, 0), kId, "cluster");
   ASSERT_TRUE(snapshot.ok()) << snapshot.status();

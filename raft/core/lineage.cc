@@ -14,7 +14,6 @@ bool Lineage::CanAppend(const Origin& origin) const {
 
 void Lineage::Append(const Origin& origin) {
   QCHECK(CanAppend(origin));
-  if (origins_.size() == kMaxTerms) origins_.erase(origins_.begin());
   origins_.push_back(origin);
 }
 

@@ -27,11 +27,9 @@ struct LogPrefix {
   uint64_t stamp = 0;
 };
 
+// Keeps every term that had a leader, because a node can return after any number of elections.
 class Lineage {
  public:
-  // Older terms are forgotten.
-  static constexpr size_t kMaxTerms = 1000;
-
   struct Origin {
     Term term;
     LogIndex first;      // of the term's first known record
@@ -45,7 +43,7 @@ class Lineage {
   void Append(const Origin& origin);
 
   // The last `count` terms that begin before `end`.
-  Lineage Before(LogIndex end, size_t count = kMaxTerms) const;
+  Lineage Before(LogIndex end, size_t count = PTRDIFF_MAX) const;
 
   // 0 if it is unknown.
   uint64_t StampOf(Term term) const;

@@ -33,10 +33,10 @@ TEST(Lineage, ClaimsNothingThatItDoesNotKnow) {
   EXPECT_FALSE(Lacks(4, 25, 9));
 }
 
-TEST(Lineage, KeepsItsLastTerms) {
+TEST(Lineage, DetectsAForkAfterAnyNumberOfElections) {
   Lineage lineage;
   for (int term = 1; term <= 1500; ++term) lineage.Append({Term(term), LogIndex(term), 1});
-  EXPECT_EQ(lineage.origins().size(), Lineage::kMaxTerms);
+  EXPECT_TRUE(lineage.Before(LogIndex(1501)).Lacks({Term(1), LogIndex(2), 9}, LogIndex(1501)));
   EXPECT_FALSE(lineage.CanAppend({Term(1500), LogIndex(2000), 1}));
   const Lineage before = lineage.Before(LogIndex(900), 2);
   ASSERT_EQ(before.origins().size(), 2u);
