@@ -36,13 +36,15 @@ ReplicaList ListOf(const google::protobuf::RepeatedField<int32_t>& ids) {
   return list;
 }
 
-// A partition that moves stays where it was, unless only replicas that came have all its records.
+// A partition that moves stays where it was, unless that leaves too few complete replicas.
 Partition Outline(const PartitionState& state) {
   ReplicaList whole = state.isr;
   whole.insert(whole.end(), state.elr.begin(), state.elr.end());
   ReplicaList replicas = whole.empty() ? state.replicas : state.Original();
-  if (InOrderOf(replicas, whole).empty())
-    replicas.insert(replicas.end(), whole.begin(), whole.end());
+  if (InOrderOf(replicas, whole).size() < std::min<size_t>(2, replicas.size())) {
+    const ReplicaList added = Without(IntactCandidates(state), replicas);
+    replicas.insert(replicas.end(), added.begin(), added.end());
+  }
   Partition out;
   FillReplicas(replicas, out.mutable_replicas());
   FillReplicas(InOrderOf(replicas, whole), out.mutable_whole());

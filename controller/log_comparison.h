@@ -27,6 +27,7 @@ struct LogSummary {
   bool flushes = false;  // its durability level is flush-before-ack
 };
 
+// What the controller knows about one replica while the partition has no leader.
 struct ReplicaReport {
   enum class State {
     kDown,     // its broker is not active
@@ -40,6 +41,7 @@ struct ReplicaReport {
   const LogSummary* log = nullptr;  // set for kOpen only
 };
 
+// The basis decides whether followers discard or quarantine what they truncate.
 struct LeaderChoice {
   enum class Basis {
     kProven,    // the leader has every committed record

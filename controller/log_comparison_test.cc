@@ -93,6 +93,14 @@ TEST_F(LogComparisonTest, AHigherEpochDoesNotBeatWhatALaterLeaderCommitted) {
   EXPECT_EQ(Choose({Summary({1, 3}), Summary({1, 1, 1}), State::kDown}), Choice(1, Basis::kProven));
 }
 
+// Either the leader of epoch 3 committed {1, 1} and replica 1 is reverted, or the leader of epoch 2
+// committed {1, 2} and replica 2 is reverted. Both histories leave these reports.
+TEST_F(LogComparisonTest, TwoConflictingTailsWithoutAThirdLogAreNeverProven) {
+  state_.recovery.unverified = Replicas({1, 2});
+  EXPECT_EQ(Choose({Summary({1, 2}, 1), Summary({1, 1}, 1), State::kDown}),
+            Choice(1, Basis::kUnproven));
+}
+
 TEST_F(LogComparisonTest, ALogThatRetentionHasEmptiedKeepsItsEndOffset) {
   const LogSummary emptied{.end = Offset(2), .high_watermark = Offset(2)};
   for (const int unclean_epoch : {0, 2}) {

@@ -154,8 +154,10 @@ absl::Status MoveControl::Begin(const TopicPartition& tp, PartitionChange::Targe
   if (target.replicas != old.replicas) Q_RETURN_IF_ERROR(CheckKnowsMoves(image));
   const ReplicaList dropped = Without(old.move.adding, target.replicas);
   const ReplicaList& best = BestOf(old);
-  const bool unclean = replication_.RulesFor(image, image.FindTopic(tp.topic_id)->name).unclean;
-  const bool drops_candidate = !InOrderOf(dropped, IntactCandidates(old)).empty();
+  const ElectionRules rules = replication_.RulesFor(image, image.FindTopic(tp.topic_id)->name);
+  const bool unclean = rules.unclean;
+  const ReplicaList candidates = IntactCandidates(old);
+  const bool drops_candidate = !InOrderOf(dropped, candidates).empty();
   if (!dropped.empty() && (drops_candidate ? IsElectedByLogs(old) : AwaitsLogs(old)) && !unclean) {
     return Invalid(
         absl::StrFormat("broker %d would leave, and may have the only complete log: start it, or "
@@ -166,6 +168,14 @@ absl::Status MoveControl::Begin(const TopicPartition& tp, PartitionChange::Targe
     return Invalid(absl::StrFormat(
         "broker %d would leave, and none that stays has all records: wait until one is in sync",
         best.front().value()));
+  }
+  const bool promises_two_copies = rules.min_insync_replicas > 1 && old.replication_factor() > 1;
+  if (drops_candidate && promises_two_copies && Without(candidates, dropped).size() < 2 &&
+      !unclean) {
+    return Invalid(absl::StrFormat(
+        "without broker %d, only one replica would have all committed records: keep it in the "
+        "assignment, wait until another replica is in sync, or set min.insync.replicas=1",
+        InOrderOf(dropped, candidates).front().value()));
   }
   const ReplicaList coming = Without(target.replicas, old.replicas);
   if (!coming.empty()) Q_RETURN_IF_ERROR(choice->CheckNotAllOutdated(image, target.replicas));

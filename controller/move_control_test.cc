@@ -186,6 +186,25 @@ TEST_F(MoveControlTest, TheOnlyReplicasInSyncDoNotLeaveUnlessTheTopicAllowsIt) {
   EXPECT_TRUE(State("u").leader_recovering);
 }
 
+TEST_F(MoveControlTest, ACancellationDoesNotLeaveCommittedRecordsOnOneDisk) {
+  Move({{4, 5, 3}});
+  h.AlterIsr("t", 0, {1, 4});
+  EXPECT_EQ(Move(std::nullopt), KafkaError::kInvalidReplicaAssignment);
+  EXPECT_EQ(Move({{5, 2, 3}}), KafkaError::kInvalidReplicaAssignment);
+  h.AlterIsr("t", 0, {1});
+  EXPECT_EQ(Move(std::nullopt), KafkaError::kInvalidReplicaAssignment);
+  EXPECT_EQ(Move({{1, 4, 3}}), KafkaError::kNone);
+  h.AlterIsr("t", 0, {1, 2});
+  EXPECT_EQ(Move(std::nullopt), KafkaError::kNone);
+}
+
+TEST_F(MoveControlTest, ACancellationMayRestoreASingleReplica) {
+  Create("u", {1});
+  Move({{1, 2, 3}}, "u");
+  h.AlterIsr("u", 0, {1, 2});
+  EXPECT_EQ(Move(std::nullopt, "u"), KafkaError::kNone);
+}
+
 TEST_F(MoveControlTest, ANewTargetStartsFromTheOriginalReplicas) {
   Move({{4, 2, 3}});
   Move({{1, 5, 3}});
@@ -206,11 +225,11 @@ TEST_F(MoveControlTest, ReplicasThatAreComingDoNotCountForTheMinimum) {
 
 TEST_F(MoveControlTest, WhoLeavesIsNoLongerEligible) {
   Move({{4, 5, 3}});
-  h.AlterIsr("t", 0, {1, 4});
+  h.AlterIsr("t", 0, {1, 2, 4});
   h.AlterIsr("t", 0, {1});
-  ASSERT_EQ(State().elr, Replicas({4}));
+  ASSERT_EQ(State().elr, Replicas({4, 2}));
   Move(std::nullopt);
-  EXPECT_EQ(State().elr, Replicas({}));
+  EXPECT_EQ(State().elr, Replicas({2}));
 }
 
 TEST_F(MoveControlTest, ATargetMayBeDownButHasToBeABroker) {
@@ -242,6 +261,14 @@ TEST_F(MoveControlTest, ATopicThatIsDeletedInMidMoveIsKeptWhereItWas) {
   EXPECT_EQ(std::vector(kept.replicas().begin(), kept.replicas().end()), (std::vector{3, 1, 2}));
   EXPECT_EQ(kept.whole_size(), 3);
   EXPECT_EQ(kept.directories_size(), 3);
+}
+
+TEST_F(MoveControlTest, ATopicThatIsDeletedInMidMoveKeepsTwoCompleteReplicas) {
+  Move({{4, 5, 3}});
+  h.AlterIsr("t", 0, {1, 4});
+  const auto kept = Delete("t");
+  EXPECT_EQ(std::vector(kept.whole().begin(), kept.whole().end()), (std::vector{1, 4}));
+  EXPECT_EQ(kept.replicas_size(), 4);
 }
 
 TEST_F(MoveControlTest, ADrainedBrokerGetsNoNewReplicas) {

@@ -9,11 +9,10 @@
 namespace quorate::sim {
 namespace {
 
-// True if a replica that stays has all committed records besides that on `node`, and no other
+// True if a replica has all committed records besides that on `node`, and no other
 // machine's disk is known to have failed the partition.
 bool CanSpareReplica(const PartitionState& state, NodeId node) {
-  const ReplicaList others = Without(IntactCandidates(state), node);
-  return !Without(others, state.move.adding).empty() &&
+  return !Without(IntactCandidates(state), node).empty() &&
          Without(state.recovery.damaged, node).empty() &&
          std::ranges::all_of(state.recovery.exclusions,
                              [node](const ReplicaExclusion& one) { return one.broker == node; });

@@ -5,6 +5,8 @@ import signal
 from cli.support.records import SPREAD, has_all, writing
 from harness.brokers import Brokers
 from harness.command import quorate
+from harness.fixture import produce_lines
+from harness.kafka import Client
 from harness.wait import check, eventually
 
 
@@ -152,3 +154,26 @@ def test_upgrade_check_waits_for_the_node_before(fixture):
                "it returned too early", seconds=1)
     check("No upgrade is under way" in cluster.run("upgrade", "finish"), "a new cluster")
     check("no node 9" in cluster.run("upgrade", "check", "9", "--wait", code=2), "it waits")
+
+
+def test_a_cancellation_keeps_two_complete_replicas(fixture):
+    cluster = Brokers(fixture)
+    cluster.add(4).kill()
+    cluster.run("topic", "create", "orders", "--replica-assignment", "1:2")
+    with Client(cluster.nodes[1].address) as client:  # Tools reject a target that is down.
+        client.call("AlterPartitionReassignments", 0, {"TimeoutMs": 30_000, "Topics": [
+            {"Name": "orders", "Partitions": [{"PartitionIndex": 0, "Replicas": [3, 4]}]}]})
+
+    def wait_for_isr(*brokers):
+        eventually(lambda: {*cluster.partitions("orders")[0]["isr"]} == {*brokers}, "the ISR", 60)
+
+    wait_for_isr(1, 2, 3)
+    cluster.nodes[2].kill()
+    wait_for_isr(1, 3)
+    produce_lines(cluster.nodes[1], "orders", ["7"])
+    assert "without broker 3, only one replica" in cluster.run("rebalance", "--cancel", code=1)
+    cluster.nodes[2].start()
+    wait_for_isr(1, 2, 3)
+    cluster.run("rebalance", "--cancel")
+    wait_for_isr(1, 2)
+    assert cluster.numbers("orders") == [7]
