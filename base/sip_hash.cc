@@ -48,7 +48,7 @@ Hash128 SipHash(const SipKey& key, std::string_view bytes) {
     state.Take(word);
   }
   uint64_t rest = 0;
-  std::memcpy(&rest, bytes.data(), bytes.size());
+  if (!bytes.empty()) std::memcpy(&rest, bytes.data(), bytes.size());
   state.Take(last | rest);
   state.v2 ^= 0xee;
   Hash128 hash;

@@ -5,6 +5,7 @@
 #include "base/testing/test_loop.h"
 #include "broker/broker.h"
 #include "broker/testing/memory_network.h"
+#include "storage/testing/memory_file_system.h"
 
 namespace quorate {
 namespace {
@@ -14,6 +15,7 @@ class BrokerListenersTest : public ::testing::Test {
   BrokerListenersTest() {
     env.loop = &loop;
     env.network = &network;
+    env.file_system = &files;
     config.listeners.resize(1);
     config.listeners[0].bind = {"host", 9092};
     config.internal_bind = {"host", 19092};
@@ -23,6 +25,7 @@ class BrokerListenersTest : public ::testing::Test {
 
   TestLoop loop;
   MemoryNetwork network{&loop};
+  MemoryFileSystem files;
   BrokerEnv env;
   BrokerConfig config;
   HandlerRegistry registry{&loop};

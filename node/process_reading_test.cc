@@ -34,8 +34,8 @@ TEST(ProcessReading, IsOfThisProcess) {
 TEST(ProcessReading, TellsWhatTheDataLoopUses) {
   const PosixClock clock;
   PosixFileSystem files;
-  LoopThread data("data", &clock);
   std::atomic<bool> seen = false;
+  LoopThread data("data", &clock);
   data.loop()->Post([&seen] {
     while (!seen) {
     }

@@ -47,11 +47,10 @@ absl::StatusOr<size_t> FrameReader::PartialSize() const {
 }
 
 std::optional<int16_t> FrameReader::next_key() const {
-  const char* p = large_ != nullptr ? large_.get() : block_.get() + begin_ + kSizeBytes;
   const size_t available =
       large_ != nullptr ? large_filled_ : std::max(end_ - begin_, kSizeBytes) - kSizeBytes;
   if (available < kApiKeyBytes) return std::nullopt;
-  return LoadBe16(p);
+  return LoadBe16(large_ != nullptr ? large_.get() : block_.get() + begin_ + kSizeBytes);
 }
 
 void FrameReader::StartLarge(size_t size) {

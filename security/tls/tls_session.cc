@@ -84,7 +84,7 @@ std::span<char> TlsSession::InputSpace() {
 
 int TlsSession::Take(char* out, int length) {
   const size_t taken = std::min(static_cast<size_t>(length), end_ - begin_);
-  std::memcpy(out, input_.get() + begin_, taken);
+  if (taken > 0) std::memcpy(out, input_.get() + begin_, taken);
   begin_ += taken;
   // A full buffer means that more was waiting: the next one may be larger.
   if (begin_ == end_ && end_ == capacity_ && capacity_ < kMostInput) {
