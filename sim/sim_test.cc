@@ -223,7 +223,7 @@ TEST(Simulation, AFaultThatIsLeftOutDoesNotHappenAndLeavesTheEarlierOnes) {
 TEST(Runner, AMutantIsShrunkToASmallerRunThatFailsInTheSameWay) {
   FLAGS_minloglevel = google::GLOG_FATAL;
   RunnerOptions options;
-  options.mutant = "producers-not-replicated";
+  options.mutant = "truncate-to-own-high-watermark";
   options.scenario.duration = Millis(21'000);
   options.scenario.kinds = {FaultKind::kProcessCrash, FaultKind::kCutLink, FaultKind::kStorm};
   SeedReport failure;
@@ -285,6 +285,7 @@ TEST(Runner, AFailedCheckIsNamedAndItsRunShrunk) {
   FLAGS_minloglevel = google::GLOG_FATAL;
   RunnerOptions options;
   options.mutant = "active-before-first-commit";
+  options.scenario.duration = Millis(15'000);
   SeedReport failure;
   for (uint64_t seed = 1; seed <= 50 && failure.injected.size() < 3; ++seed) {
     SeedReport report = RunOne(options, seed);

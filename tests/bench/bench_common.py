@@ -37,7 +37,7 @@ def program(name, given=None):
 def make_cluster(kind, nodes, binary=None, **options):
     """Returns an unstarted cluster; kind is `Q` (Quorate), `K` (Kafka) or `A` (a second Kafka)."""
     cluster = (QuorateCluster(binary, nodes, **options) if kind == "Q"
-               else KafkaCluster(nodes, **options))
+               else KafkaCluster(nodes, is_measured=True, **options))
     # Linux shares a core equally among sessions, whatever the priorities within them. From another
     # session, the idle tasks of cores_awake would take up to half of a broker's core.
     cluster.own_sessions = False

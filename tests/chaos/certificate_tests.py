@@ -64,7 +64,8 @@ class _Order(socketserver.StreamRequestHandler):
 @contextlib.contextmanager
 def kafka():
     """Options for a cluster of Apache Kafka whose nodes can be told to die."""
-    with KafkaCluster(3) as cluster, tempfile.TemporaryDirectory(prefix="orders-") as directory:
+    with (KafkaCluster(3, is_measured=True) as cluster,
+          tempfile.TemporaryDirectory(prefix="orders-") as directory):
         path = pathlib.Path(directory)
         program = path / "node"
         program.write_text(NODE_PROGRAM.format(path=str(path / "socket")))
@@ -89,9 +90,10 @@ CLUSTERS = {"quorate": quorate, "kafka": kafka}
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["quorate", pytest.param("kafka", marks=pytest.mark.kafka_peer)])
 def test_no_promise_is_broken(name, short):
+    minutes = "0.4" if short else {"quorate": "30", "kafka": "9"}[name]  # as in docs/benchmarks.md
     with CLUSTERS[name]() as cluster:
         done = subprocess.run([BINARY, "chaos", "run", "-o", "json", "--seed", "1", "--minutes",
-                               "0.4" if short else "5", *cluster], stdout=subprocess.PIPE)
+                               minutes, *cluster], stdout=subprocess.PIPE)
     report = json.loads(done.stdout)
     print(f"| failure | {name}: times, p50, p99, longest ms |\n|---|---|")
     for one in report["failures"]:

@@ -23,7 +23,9 @@ class KafkaCluster(Cluster):
     start_deadline_s = 240
     stop_code = 143
 
-    def __init__(self, nodes=1, version=toolchains.Java.version, **options):
+    def __init__(self, nodes=1, version=toolchains.Java.version, is_measured=False, **options):
+        """A cluster that is measured gets the JVM flags of Kafka's start script."""
+        self._flags = _SERVER_FLAGS if is_measured else [*toolchains.Java.quick_flags, "-Xmx1G"]
         self._java = toolchains.Java.find(version)
         super().__init__(nodes, **options)
 
@@ -43,4 +45,4 @@ class KafkaCluster(Cluster):
 
     def serve_command(self, node):
         return self._java.command("kafka.Kafka", str(node.properties_file), flags=[
-            *_SERVER_FLAGS, f"-Dlog4j2.configurationFile={_LOGGING}"])
+            *self._flags, f"-Dlog4j2.configurationFile={_LOGGING}"])

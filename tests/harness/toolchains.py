@@ -3,6 +3,7 @@ import functools
 import os
 import re
 import shutil
+import zipfile
 
 from harness.command import CACHE, ROOT
 from harness.installer import cached, conda, online, program, python
@@ -40,22 +41,26 @@ class Java:
 
     pom = _COMPAT / "java" / "pom.xml"
     version = "4.3.1"  # As in the pom; `find` takes another one.
-    tool_flags = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m",
+    # A JVM that runs for seconds gains little from its compilers.
+    quick_flags = ["-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=20", "-XX:+UseSerialGC",
+                   "-XX:-UsePerfData"]
+    tool_flags = [*quick_flags, "-Xmx256m",
                   f"-Dlog4j2.configurationFile={pom.with_name('log4j2-tools.xml')}"]
 
-    def __init__(self, class_path):
-        self._class_path = class_path
+    def __init__(self, class_path, archive):
+        self._class_path, self._archive = class_path, archive
 
     def command(self, main_class, *arguments, flags=None):
         """Returns the argv that runs a main class; `flags` replaces the tools' JVM flags."""
-        return [program("java"), *(flags or self.tool_flags), "-cp", self._class_path, main_class,
-                *arguments]
+        flags = flags or [*self.tool_flags, f"-XX:SharedArchiveFile={self._archive}",
+                          "-Xlog:cds=off"]
+        return [program("java"), *flags, "-cp", self._class_path, main_class, *arguments]
 
     def with_program(self, source):
         """Compiles a program; returns a Java that has it on its class path."""
         classes = cached(source.stem, lambda directory: online(
             program("javac"), "-cp", self._class_path, "-d", directory, source), source, self.pom)
-        return Java(f"{self._class_path}:{classes}")
+        return Java(f"{self._class_path}:{classes}", self._archive)
 
     @classmethod
     def find(cls, version=version):
@@ -63,7 +68,25 @@ class Java:
             program("mvn"), "-q", "-B", f"-Dmaven.repo.local={CACHE / 'maven'}", "-f", cls.pom,
             "dependency:build-classpath", f"-Dmdep.outputFile={directory / 'classpath'}",
             f"-Dkafka.version={version}"), cls.pom)
-        return cls((directory / "classpath").read_text().strip())
+        class_path = (directory / "classpath").read_text().strip()
+        archived = cached(f"classes-{version}", functools.partial(cls._archive_classes, class_path),
+                          directory / "classpath")
+        return cls(class_path, archived / "tools.jsa")
+
+    @classmethod
+    def _archive_classes(cls, class_path, directory):
+        """Stores the tools' classes parsed and verified, which halves the cost of each start."""
+        java, names = [program("java"), "-cp", class_path], directory / "names"
+        online(*java, *cls.tool_flags, f"-XX:DumpLoadedClassList={names}",
+               "org.apache.kafka.tools.TopicCommand", "--version")
+        with names.open("a") as listed:
+            for path in re.findall(r"[^:]*/(?:kafka-clients|kafka-tools|jopt|argparse)[^:]*",
+                                   class_path):
+                with zipfile.ZipFile(path) as jar:
+                    listed.writelines(name.removesuffix(".class") + "\n" for name in jar.namelist()
+                                      if name.endswith(".class") and "JsonConverter" not in name)
+        online(*java, "-Xshare:dump", f"-XX:SharedClassListFile={names}",
+               f"-XX:SharedArchiveFile={directory / 'tools.jsa'}")
 
 
 class GoProgram:
