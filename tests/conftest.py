@@ -3,10 +3,11 @@ import fcntl
 import functools
 import os
 import subprocess
+import tempfile
 
 import pytest
 
-from harness import own_network, process
+from harness import faults, own_network, process
 from harness.command import BINARY
 from harness.fixture import Fixture
 from harness.report import Steps
@@ -81,8 +82,25 @@ def has_own_network(tmp_path_factory):
     return own_network.enter()
 
 
+@pytest.fixture
+def crash_log(request, monkeypatch):
+    """Lets `process.judge` see the crashes of processes that the test did not start itself."""
+    with tempfile.NamedTemporaryFile(prefix="quorate-crashes-") as log:
+        if not request.node.get_closest_marker("root"):  # Another root directory lacks the library.
+            monkeypatch.setenv("LD_PRELOAD", faults.library("crash_log"), prepend=" ")
+            monkeypatch.setenv("CRASH_LOG_BINARY", os.path.realpath(BINARY))
+            monkeypatch.setenv("CRASH_LOG", log.name)
+        yield
+
+
+@pytest.fixture(scope="session", autouse=True)
+def judged_shared_servers(has_own_network):
+    yield
+    process.judge(process.unjudged)
+
+
 @pytest.fixture(autouse=True)
-def judged_servers(has_own_network):
+def judged_servers(has_own_network, crash_log):
     """Judges the servers that a test started in any way, and that nothing else has judged."""
     shared = list(process.unjudged)
     with open(__file__) as lock:

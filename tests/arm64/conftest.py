@@ -30,6 +30,11 @@ def emulation():
 
 
 @pytest.fixture
+def crash_log():
+    """An emulated process cannot preload a library of this machine."""
+
+
+@pytest.fixture
 def unit_tests(request, short):
     if IS_EMULATED:
         return os.environ["ARM64_TESTS"].split()

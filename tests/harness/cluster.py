@@ -147,7 +147,7 @@ class Cluster:
         """Stops and judges the servers. Their directories stay after any failure."""
         self.stop(grace_s)
         judge_in(self.directory)
-        if isinstance(sys.exception(), Exception):
+        if not isinstance(sys.exception(), None | SystemExit | KeyboardInterrupt):
             print(f"Logs and data are kept in {self.directory}", file=sys.stderr)
         else:
             shutil.rmtree(self.directory, ignore_errors=True)

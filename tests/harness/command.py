@@ -5,7 +5,7 @@ import signal
 import subprocess
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-BINARY = os.path.abspath(os.environ.get("QUORATE", ROOT / "bazel-bin/cli/quorate"))
+BINARY = os.path.abspath(os.environ.get("QUORATE") or ROOT / "bazel-bin/cli/quorate")
 CACHE = pathlib.Path(os.environ.get("QUORATE_CACHE") or pathlib.Path.home() / ".cache/quorate")
 STEP_TIMEOUT_S = 45
 

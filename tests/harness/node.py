@@ -116,8 +116,8 @@ class Node:
         return self.process.await_shutdown(seconds)
 
     def exits_with(self, code, seconds=20):
-        """Declares that the process ends by itself with `code`; returns whether it does."""
-        self.process.expected.add(code)
+        """Returns whether the process ends by itself with `code`; if not, teardown fails."""
+        self.process.expected = {code}
         return self.process.wait(seconds) == code
 
     def end(self):

@@ -1,6 +1,8 @@
 """A server process that knows how it may end, and the verdict on all of them."""
+import os
 import pathlib
 import signal
+import struct
 import subprocess
 
 SHUTDOWN_S = 60
@@ -61,10 +63,23 @@ def judge(servers):
     for server in servers:
         server.await_shutdown(SHUTDOWN_S)
         unjudged.remove(server)
-    if faults := [fault for server in servers if (fault := server.fault())]:
+    faults = [fault for server in servers if (fault := server.fault())]
+    faults += [f"process {pid} of the binary died of {signal.Signals(number).name}"
+               for pid, number in take_crashes().items()]
+    if faults:
         raise NodeFailed("\n".join(faults))
 
 
 def judge_in(directory):
     """Judges all servers whose logs are below `directory`."""
     judge([server for server in unjudged if server.log_path.is_relative_to(directory)])
+
+
+def take_crashes():
+    """Returns {pid: signal} of the crashes that faults/crash_log.c logged since the last call."""
+    if "CRASH_LOG" not in os.environ:
+        return {}
+    with open(os.environ["CRASH_LOG"], "r+b") as log:
+        if entries := log.read():
+            log.truncate(0)
+    return dict(struct.iter_unpack("ii", entries))

@@ -31,8 +31,9 @@ class Report:
         """Runs one step and reports it; returns whether it passed."""
         start = time.monotonic()
         try:
-            note = work() or ""
-            self.add("PASS", client, name, time.monotonic() - start, note)
+            note = work()
+            assert note is not False, "the step returned False"
+            self.add("PASS", client, name, time.monotonic() - start, note or "")
             return True
         except NotApplicable as reason:
             self.add("N/A", client, name, reason=reason)

@@ -1,5 +1,6 @@
 """Each way in which a test could pass by accident makes a suite of ./check fail."""
 import pathlib
+import re
 import runpy
 import shutil
 import threading
@@ -13,14 +14,23 @@ CHECK = runpy.run_path(str(ROOT / "check"))
 HEADER = """import os, pathlib, signal, pytest
 from harness import process, toolchains
 from harness.brokers import Brokers
+from harness.command import quorate
+from harness.wait import eventually
 def test_same_name(fixture):
     """
 ON_TERM = """node = fixture.node()
     node.launch(["sh", "-c", "trap '%s' TERM; kill -STOP $$; exec sleep 60"])
     os.waitpid(node.process.pid, os.WUNTRACED)"""
+SUPERVISED = """quorate("cluster", "up", "--nodes=1", "--dir", fixture.directory + "/up")
+    pid = int(os.popen(f"pgrep -f '[ ]server .*{fixture.directory}'").read())
+    os.kill(pid, signal.SIGSEGV)
+    eventually(lambda: not os.path.exists(f"/proc/{pid}"), "its end")"""
 FAULTS = {  # a test's body, and a part of its failure
     "aborted-follower": ("os.kill(Brokers(fixture).nodes[3].process.pid, signal.SIGABRT)",
                          "died of SIGABRT"),
+    "supervised-node": (SUPERVISED, "died of SIGSEGV"),
+    "other-exit-code": ("node = fixture.node().start(); node.stop(); node.exits_with(1)",
+                        "exited with 0"),
     "killed-by-another": ("os.kill(fixture.node().start().process.pid, signal.SIGKILL)",
                           "died of SIGKILL"),
     "crash-in-shutdown": (ON_TERM % "kill -SEGV $$", "died of SIGSEGV"),
@@ -51,3 +61,10 @@ def test_a_planted_fault_fails_its_suite(fixture, monkeypatch, fault):
     assert suite.counts == (1, 1, 0)
     assert expected in suite.failures[0]
     assert len(list(folder.glob("tmp/quorate-cli-*"))) == 1, "only a failure keeps its directory"
+
+
+def test_no_test_is_in_a_file_that_pytest_ignores():
+    examples = ROOT / "tests/deploy/libraries/python"  # These run in a user's environment.
+    assert [path for path in ROOT.glob("tests/**/*.py")
+            if not path.name.endswith("_tests.py") and path.parent != examples
+            and re.search(r"^ *def test_", path.read_text(), re.M)] == []
