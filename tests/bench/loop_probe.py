@@ -7,19 +7,19 @@ time that the probe or Quorate's data thread spent waiting for a core is subtrac
 import contextlib
 import multiprocessing
 import os
-import pathlib
 import socket
 import struct
 import time
 from collections.abc import Iterator
 from multiprocessing.connection import Connection
 
+from harness.process import threads_of
+
 _REQUEST = struct.pack(">ihhih", 10, 18, 0, 1, -1)
 
 
 def _probe(port: int, pid: int, parent: Connection) -> None:
-    threads = [task for task in pathlib.Path(f"/proc/{pid}/task").iterdir()
-               if (task / "comm").read_text() == "data\n"]
+    threads = [task for task, name in threads_of(pid) if name == "data"]
     files = [os.open(f"{task}/schedstat", os.O_RDONLY) for task in ["/proc/self", *threads]]
 
     def queued_ns() -> int:

@@ -8,6 +8,7 @@ from cli.support.change_over import Cluster, certificates, make_security
 from harness.command import quorate
 from harness.fixture import consume_lines, produce_lines, start_fails
 from harness.ports import free_port
+from harness.process import threads_of
 from harness.wait import check, eventually
 
 THREADS = ["quorate.stream.loops=2", "quorate.validation.threads=2"]
@@ -16,8 +17,7 @@ THREADS = ["quorate.stream.loops=2", "quorate.validation.threads=2"]
 def wakeups(node, prefix):
     """How often each thread with such a name has run."""
     return [int((task / "schedstat").read_text().split()[2])
-            for task in pathlib.Path(f"/proc/{node.process.pid}/task").iterdir()
-            if (task / "comm").read_text().startswith(prefix)]
+            for task, name in threads_of(node.process.pid) if name.startswith(prefix)]
 
 
 def test_threads_outside_their_range_stop_the_start(fixture):

@@ -1,4 +1,5 @@
 """A server process that knows how it may end, and the verdict on all of them."""
+import contextlib
 import os
 import pathlib
 import signal
@@ -83,3 +84,10 @@ def take_crashes():
         if entries := log.read():
             log.truncate(0)
     return dict(struct.iter_unpack("ii", entries))
+
+
+def threads_of(pid):
+    """Yields the /proc directory and the name of each thread that has not ended meanwhile."""
+    for task in pathlib.Path(f"/proc/{pid}/task").iterdir():
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+            yield task, (task / "comm").read_text().strip()
