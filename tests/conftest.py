@@ -4,6 +4,7 @@ import functools
 import os
 import subprocess
 import tempfile
+from concurrent.futures import Future
 
 import pytest
 
@@ -108,6 +109,31 @@ def judged_servers(has_own_network, crash_log):
             fcntl.flock(lock, fcntl.LOCK_EX)
         yield
         process.judge([server for server in process.unjudged if server not in shared])
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_call():
+    """Fails the test if a future has an exception that the test never asked for."""
+    failed = {}
+
+    def set_exception(future, error, original=Future.set_exception):
+        failed[future] = error
+        original(future, error)
+
+    def reading(original):
+        def read(future, timeout=None):
+            try:
+                return original(future, timeout)
+            finally:
+                failed.pop(future, None)
+        return read
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(Future, "set_exception", set_exception)
+        for name in ("result", "exception"):
+            patch.setattr(Future, name, reading(getattr(Future, name)))
+        yield
+    assert not failed, f"unread futures have failed: {list(failed.values())}"
 
 
 @pytest.fixture

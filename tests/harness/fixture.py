@@ -33,7 +33,7 @@ class Fixture:
 
     def preloaded(self, name: str) -> dict[str, str]:
         """The environment of a process that loads faults/NAME.c."""
-        return {"LD_PRELOAD": faults.library(name)}
+        return {"LD_PRELOAD": f"{faults.library(name)} {os.environ.get('LD_PRELOAD', '')}"}
 
     def close(self):
         self.open.remove(self)

@@ -1,4 +1,5 @@
 """Each way in which a test could pass by accident makes a suite of ./check fail."""
+import ast
 import pathlib
 import re
 import runpy
@@ -12,6 +13,7 @@ from harness.command import ROOT
 
 CHECK = runpy.run_path(str(ROOT / "check"))
 HEADER = """import os, pathlib, signal, pytest
+from concurrent import futures
 from harness import process, toolchains
 from harness.brokers import Brokers
 from harness.command import quorate
@@ -39,6 +41,10 @@ FAULTS = {  # a test's body, and a part of its failure
                         "exited with 1"),
     "broken-client": ("toolchains.GoProgram(pathlib.Path(__file__).parent).find()", "syntax error"),
     "duplicate-name": ("assert False, 'the first of two'", "the first of two"),
+    "unread-future": ("with futures.ThreadPoolExecutor() as pool: pool.submit(int, 'x')",
+                      "unread futures"),
+    "unawaited-coroutine": ("async def step(): assert False\n    step()", "coroutine"),
+    "always-true": ("eventually(lambda: (False, 'ready'), 'ready')", "always true"),
     "unlisted-skip": ("pytest.skip('no Go')", "not an allowed skip"),
     "expected-failure": ("pytest.xfail('later')", "not an allowed skip"),
 }
@@ -68,3 +74,13 @@ def test_no_test_is_in_a_file_that_pytest_ignores():
     assert [path for path in ROOT.glob("tests/**/*.py")
             if not path.name.endswith("_tests.py") and path.parent != examples
             and re.search(r"^ *def test_", path.read_text(), re.M)] == []
+
+
+def test_no_function_of_a_test_file_is_forgotten():
+    """A misspelt test is neither collected nor called."""
+    texts = {path: path.read_text() for path in ROOT.glob("tests/**/*_tests.py")}
+    assert [f"{path.name}: {node.name}" for path, text in texts.items()
+            for node in ast.parse(text).body
+            if isinstance(node, ast.FunctionDef) and not node.name.startswith("test")
+            and "pytest.fixture" not in "".join(map(ast.unparse, node.decorator_list))
+            and len(re.findall(rf"\b{node.name}\b", text)) == 1] == []
