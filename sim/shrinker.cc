@@ -35,12 +35,13 @@ class Shrinker {
   }
 
  private:
-  // Takes `options` over if they fail in the same way.
+  // Takes `options` over if they fail in the same way, and not only after more faults.
   bool Try(const RunnerOptions& options) {
     if (best_.runs >= kMaxRuns) return false;
     ++best_.runs;
     SeedReport report = RunOne(options, seed_);
     if (report.passed || report.Checker() != checker_) return false;
+    if (report.injected.size() > best_.report.injected.size()) return false;
     best_.options = options;
     best_.report = std::move(report);
     return true;

@@ -223,7 +223,7 @@ TEST(Simulation, AFaultThatIsLeftOutDoesNotHappenAndLeavesTheEarlierOnes) {
 TEST(Runner, AMutantIsShrunkToASmallerRunThatFailsInTheSameWay) {
   FLAGS_minloglevel = google::GLOG_FATAL;
   RunnerOptions options;
-  options.mutant = "producers-not-replicated";
+  options.mutant = "truncate-to-own-high-watermark";
   options.scenario.duration = Millis(21'000);
   options.scenario.kinds = {FaultKind::kProcessCrash, FaultKind::kCutLink, FaultKind::kStorm};
   SeedReport failure;
