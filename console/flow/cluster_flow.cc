@@ -45,7 +45,8 @@ Curves Added(const std::map<int32_t, Curves>& all, size_t slots, bool has_edges)
   if (!has_edges) return sums;
   for (const auto& [broker, curves] : all) {
     for (size_t kind = 0; kind < curves.size(); ++kind) {
-      const auto has = [&](size_t i) { return i < slots && !std::isnan(curves[kind][i]); };
+      const auto& curve = curves[kind];
+      const auto has = [&](size_t i) { return i < slots && !std::isnan(curve[i]); };
       for (size_t i = 0; i < slots; ++i) {
         const bool has_counted = !std::isnan(curves[0][i]);  // and does not know this
         if (!has(i) && (has_counted || has(i - 1) || has(i + 1))) sums[kind][i] = kNotKnown;
