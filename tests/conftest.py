@@ -4,7 +4,7 @@ import functools
 import os
 import subprocess
 import tempfile
-from concurrent.futures import Future
+from concurrent.futures import Future, ThreadPoolExecutor, wait
 
 import pytest
 
@@ -21,6 +21,8 @@ def pytest_addoption(parser):
     parser.addoption("--full", action="store_true", help="the full sizes and durations")
     parser.addoption("--sample", action="store_true", help="only the first case of each test")
     parser.addoption("--record", action="store_true", help="store what Kafka's tools print")
+    parser.addoption("--without", action="append", default=[], metavar="PATH",
+                     help="like --deselect, but for whole names instead of prefixes")
 
 
 def pytest_sessionstart():
@@ -37,6 +39,9 @@ def pytest_collection_modifyitems(config, items):
         if is_slow:
             item.add_marker(pytest.mark.timeout(3600))
         is_dropped = is_slow and not is_chosen or config.option.sample and test in seen
+        names = item.nodeid.partition("[")[0] + "::"
+        is_dropped = is_dropped or any(names.startswith(path if path.endswith("/") else path + "::")
+                                       for path in config.option.without)
         (dropped if is_dropped else kept).append(item)
         if not is_dropped:
             seen.add(test)
@@ -114,7 +119,11 @@ def judged_servers(has_own_network, crash_log):
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_call():
     """Fails the test if a future has an exception that the test never asked for."""
-    failed = {}
+    failed, submitted = {}, []
+
+    def submit(*arguments, _original=ThreadPoolExecutor.submit, **options):
+        submitted.append(future := _original(*arguments, **options))
+        return future
 
     def set_exception(future, error, original=Future.set_exception):
         failed[future] = error
@@ -129,10 +138,12 @@ def pytest_runtest_call():
         return read
 
     with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(ThreadPoolExecutor, "submit", submit)
         patch.setattr(Future, "set_exception", set_exception)
         for name in ("result", "exception"):
             patch.setattr(Future, name, reading(getattr(Future, name)))
         yield
+        wait([future for future in submitted if not future.done()])
     assert not failed, f"unread futures have failed: {list(failed.values())}"
 
 

@@ -22,6 +22,13 @@ class NotApplicable(Exception):
     """The client has no such function."""
 
 
+class Result(tuple):
+    """The exit code, stdout and stderr of a command. It is true if the command succeeded."""
+
+    def __bool__(self):
+        return self[0] == 0
+
+
 def run(argv, stdin=None, env=None, timeout=STEP_TIMEOUT_S):
     """Runs a command to its end and returns its standard output; StepFailed if it fails.
 
@@ -51,4 +58,4 @@ def quorate(*arguments, stdin="", timeout=30, binary=None):
     done = subprocess.run([binary or BINARY, *arguments], check=False, input=stdin, text=True,
                           capture_output=True, timeout=timeout)
     assert done.returncode >= 0, f"{arguments} died of signal {-done.returncode}: {done.stderr}"
-    return done.returncode, done.stdout, done.stderr
+    return Result((done.returncode, done.stdout, done.stderr))

@@ -4,7 +4,8 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-from harness.command import NotApplicable
+from harness.command import NotApplicable, Result
+from harness.wait import reject_always_true
 
 
 class Report:
@@ -33,6 +34,8 @@ class Report:
         try:
             note = work()
             assert note is not False, "the step returned False"
+            assert note or not isinstance(note, Result), note
+            reject_always_true(note)
             self.add("PASS", client, name, time.monotonic() - start, note or "")
             return True
         except NotApplicable as reason:

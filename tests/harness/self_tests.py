@@ -41,10 +41,11 @@ FAULTS = {  # a test's body, and a part of its failure
                         "exited with 1"),
     "broken-client": ("toolchains.GoProgram(pathlib.Path(__file__).parent).find()", "syntax error"),
     "duplicate-name": ("assert False, 'the first of two'", "the first of two"),
-    "unread-future": ("with futures.ThreadPoolExecutor() as pool: pool.submit(int, 'x')",
+    "unread-future": ("futures.ThreadPoolExecutor().submit(eventually, bool, 'never', 0.1)",
                       "unread futures"),
     "unawaited-coroutine": ("async def step(): assert False\n    step()", "coroutine"),
     "always-true": ("eventually(lambda: (False, 'ready'), 'ready')", "always true"),
+    "failed-command": ("assert quorate('nonsense')", "nonsense"),
     "unlisted-skip": ("pytest.skip('no Go')", "not an allowed skip"),
     "expected-failure": ("pytest.xfail('later')", "not an allowed skip"),
 }
@@ -76,11 +77,33 @@ def test_no_test_is_in_a_file_that_pytest_ignores():
             and re.search(r"^ *def test_", path.read_text(), re.M)] == []
 
 
-def test_no_function_of_a_test_file_is_forgotten():
-    """A misspelt test is neither collected nor called."""
-    texts = {path: path.read_text() for path in ROOT.glob("tests/**/*_tests.py")}
-    assert [f"{path.name}: {node.name}" for path, text in texts.items()
-            for node in ast.parse(text).body
-            if isinstance(node, ast.FunctionDef) and not node.name.startswith("test")
+def forgotten_functions(text):
+    """The functions and methods that pytest does not collect, and that nothing else names."""
+    module = ast.parse(text)
+    scopes = [module, *(node for node in module.body if isinstance(node, ast.ClassDef)
+                        and (re.search("^Test|Tests?$", node.name)
+                             or "unittest.TestCase" in map(ast.unparse, node.bases)))]
+    visible = [node for scope in scopes for node in scope.body]
+    return [node.name for node in ast.walk(module) if isinstance(node, ast.FunctionDef)
+            and (node in visible) != node.name.startswith("test")
+            and not node.name.startswith(("setUp", "tearDown"))
             and "pytest.fixture" not in "".join(map(ast.unparse, node.decorator_list))
-            and len(re.findall(rf"\b{node.name}\b", text)) == 1] == []
+            and len(re.findall(rf"\b{node.name}\b", text)) == 1]
+
+
+def test_no_function_of_a_test_file_is_forgotten():
+    planted = "def tset_a(): ...\nclass B:\n def test_b(): ...\ndef test_c():\n def test_d(): ..."
+    assert forgotten_functions(planted) == ["tset_a", "test_b", "test_d"]
+    assert [f"{path.name}: {name}" for path in ROOT.glob("tests/**/*_tests.py")
+            for name in forgotten_functions(path.read_text())] == []
+
+
+def test_a_suite_claims_whole_names_and_needs_a_report(tmp_path):
+    shutil.copy(ROOT / "tests/conftest.py", tmp_path)
+    (tmp_path / "a_tests.py").write_text(
+        "import os\ndef test_one(): os._exit(0)\ndef test_one_more(): assert os.getpid()")
+    for options, counts in (["--without=a_tests.py::test_one"], (1, 0, 0)), ([], (0, 1, 0)):
+        command = ["tests/run", "--rootdir", str(tmp_path), str(tmp_path), *options]
+        suite = CHECK["Suite"]("planted", command, 5, "")
+        suite.run(threading.Event())
+        assert suite.counts == counts

@@ -1,5 +1,6 @@
 """Checks, and the wait for a condition."""
 import inspect
+import subprocess
 import time
 from collections.abc import Awaitable, Generator
 
@@ -8,10 +9,14 @@ class CheckFailed(AssertionError):
     """A `check` did not hold. Within `eventually`, that means "not yet"."""
 
 
-def _reject_always_true(value):
-    """Catches a forgotten call, `all` or `await`, and a condition paired with its message."""
-    is_pair = isinstance(value, tuple) and [type(part) for part in value] == [bool, str]
-    if is_pair or inspect.isroutine(value) or isinstance(value, Generator | Awaitable):
+def reject_always_true(value):
+    """Catches a forgotten call, `all`, `await` or `returncode`, and a tuple with a message."""
+    parts = value if isinstance(value, list | tuple) else ()
+    hides_false = (any(part is False for part in parts)
+                   and all(isinstance(part, bool | str) for part in parts))
+    has_failed = isinstance(value, subprocess.CompletedProcess) and value.returncode != 0
+    is_lazy = inspect.isroutine(value) or isinstance(value, Generator | Awaitable | map | filter)
+    if hides_false or has_failed or is_lazy:
         raise TypeError(f"this condition is always true: {value!r}")
 
 
@@ -19,7 +24,8 @@ def check(condition, text):
     __tracebackhide__ = True
     if not condition:
         raise CheckFailed(text)
-    _reject_always_true(condition)
+    reject_always_true(condition)
+    assert text is not False, "the arguments of `check` are swapped"
 
 
 def eventually(condition, text, seconds=20, pause=None):
@@ -29,7 +35,7 @@ def eventually(condition, text, seconds=20, pause=None):
     while True:
         try:
             if result := condition():
-                _reject_always_true(result)
+                reject_always_true(result)
                 return result
         except CheckFailed as error:
             reason = f": {error}"

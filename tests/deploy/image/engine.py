@@ -55,7 +55,10 @@ class Container:
         self.data = self.folder / "data"
         self.data.mkdir()
         os.chown(self.data, USER, USER)
-        self._run("umoci", "unpack", "--image", f"{self.layout}:8.0.0", str(self.bundle))
+        unpacked = self.layout.with_name(f"{self.layout.name}-bundle")
+        if not unpacked.exists():
+            self._run("umoci", "unpack", "--image", f"{self.layout}:8.0.0", str(unpacked))
+        self._run("cp", "-a", str(unpacked), str(self.bundle))
         hosts = {"localhost": "127.0.0.1", self.hostname: self.ip, **self.hosts}
         (self.folder / "hosts").write_text(
             "".join(f"{address}\t{name}\n" for name, address in hosts.items()))
