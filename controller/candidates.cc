@@ -12,6 +12,12 @@ void SettleCandidates(const PartitionState& old, const PartitionChange& change, 
   recovery.damaged.clear();
   // The log of an unclean leader defines what is committed from now on.
   const bool is_unclean = next->leader != kNoNode && next->leader_recovering;
+  if (is_unclean) {
+    recovery.skipped_epochs = {};
+  } else if (!change.skipped_epochs.empty()) {
+    QCHECK_EQ(change.skipped_epochs.end, old.leader_epoch);
+    recovery.skipped_epochs = change.skipped_epochs;
+  }
   if (!is_unclean && !(has_min_isr && change.is_confirmed)) {
     const ReplicaList intact = IntactCandidates(old);
     for (const NodeId id : next->replicas) {

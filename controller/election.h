@@ -81,6 +81,7 @@ struct PartitionChange {
   bool is_in_doubt = false;
   ReplicaList restarted = {};  // without a clean shutdown: they leave ISR and ELR
   bool is_confirmed = false;   // the leader has proposed `isr`, or all its members are running
+  LeaderEpochRange skipped_epochs = {};  // as the leader reports them; empty: no change
 };
 
 // `partition` with the replicas, directories and exclusions of `change`; nothing else is changed.

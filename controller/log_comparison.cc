@@ -1,6 +1,7 @@
 #include "controller/log_comparison.h"
 
 #include <algorithm>
+#include <iterator>
 #include <tuple>
 
 #include "absl/container/inlined_vector.h"
@@ -60,6 +61,31 @@ const ReplicaReport* FurthestLog(const PartitionState& state, const ReportList& 
     if ((furthest == nullptr || rank(one) > rank(furthest)) && qualifies(*one->log)) furthest = one;
   }
   return furthest;
+}
+
+// The last epoch and the end of `log`, without a tail of skipped epochs.
+std::pair<LeaderEpoch, Offset> EndBeforeSkippedTail(const LogSummary& log,
+                                                    const PartitionState& state) {
+  if (!IsSkippedEpoch(log.last_epoch, state)) return {log.last_epoch, log.end};
+  const LeaderEpoch first_skipped = state.recovery.skipped_epochs.begin;
+  const auto tail = std::ranges::find_if(
+      log.epochs, [&](const auto& entry) { return entry.first >= first_skipped; });
+  const bool reaches_back = tail != log.epochs.begin() && tail != log.epochs.end();
+  return reaches_back ? std::pair(std::prev(tail)->first, tail->second)
+                      : std::pair(first_skipped - 1, log.high_watermark);
+}
+
+// Chooses among candidates with different tails.
+NodeId ResolveConflict(const PartitionState& state, const ReportList& witnesses) {
+  QCHECK_GE(witnesses.size(), 2u);
+  const auto end_of = [&](const ReplicaReport* one) {
+    return EndBeforeSkippedTail(*one->log, state);
+  };
+  const auto furthest = end_of(std::ranges::max(witnesses, {}, end_of));
+  const auto is_furthest = [&](const LogSummary& log) {
+    return EndBeforeSkippedTail(log, state) == furthest;
+  };
+  return FurthestLog(state, witnesses, is_furthest)->broker;
 }
 
 struct ReportTally {
@@ -123,7 +149,7 @@ std::optional<LeaderChoice> ChooseLeader(const PartitionState& state,
     best = FurthestLog(state, tally.open, [&](const LogSummary& log) {
       return covered(log) == std::ssize(witnesses);
     });
-    if (best == nullptr) return LeaderChoice{FurthestLog(state, witnesses, any)->broker, kUnproven};
+    if (best == nullptr) return LeaderChoice{ResolveConflict(state, witnesses), kUnproven};
     const bool candidates_lost_records = std::ranges::all_of(witnesses, [&](const auto* one) {
       return one->log->end < CommittedEndOf(*best->log, state);
     });

@@ -99,6 +99,19 @@ TEST_F(LogComparisonTest, TwoConflictingTailsWithoutAThirdLogAreNeverProven) {
   state_.recovery.unverified = Replicas({1, 2});
   EXPECT_EQ(Choose({Summary({1, 2}, 1), Summary({1, 1}, 1), State::kDown}),
             Choice(1, Basis::kUnproven));
+  state_.recovery.skipped_epochs = {LeaderEpoch(2), LeaderEpoch(3)};
+  EXPECT_EQ(Choose({Summary({1, 2}, 1), Summary({1, 1}, 1), State::kDown}),
+            Choice(2, Basis::kUnproven));
+}
+
+TEST_F(LogComparisonTest, TheRecordsBeforeASkippedTailStillCount) {
+  state_.recovery.unverified = Replicas({1, 2});
+  state_.leader_epoch = state_.recovery.first_idle_epoch = LeaderEpoch(6);
+  state_.recovery.skipped_epochs = {LeaderEpoch(3), LeaderEpoch(5)};
+  for (const Epochs& reverted : {Epochs{1}, Epochs{4}, Epochs{2, 4, 4, 4}}) {
+    EXPECT_EQ(Choose({Summary(reverted), Summary({2, 2, 3}), State::kDown}),
+              Choice(2, Basis::kUnproven));
+  }
 }
 
 TEST_F(LogComparisonTest, ALogThatRetentionHasEmptiedKeepsItsEndOffset) {
@@ -136,6 +149,9 @@ struct ReplicationModel {
       if (std::ranges::count(follows, true) == 3) {
         committed =
             *std::ranges::min_element(logs, {}, [](const Epochs& log) { return log.size(); });
+        if (!committed.empty() && committed.back() + 1 < epoch) {
+          skipped = {LeaderEpoch(committed.back() + 1), LeaderEpoch(epoch)};
+        }
       }
       copies.emplace_back(logs[0], high_watermarks[0]);
     }
@@ -145,6 +161,7 @@ struct ReplicationModel {
   std::array<Epochs, 3> logs;
   std::array<int64_t, 3> high_watermarks = {};
   Epochs committed;
+  LeaderEpochRange skipped;
   std::vector<std::pair<Epochs, int64_t>> copies;
 };
 
@@ -168,6 +185,28 @@ TEST_F(LogComparisonTest, AProvenLeaderHasAllCommittedRecordsAfterAnyRevert) {
     }
   }
   EXPECT_GT(proven, 20'000);
+}
+
+TEST_F(LogComparisonTest, OfTwoCandidatesTheCompleteOneLeadsAfterAnyRevert) {
+  SeededRandom random(2);
+  state_.recovery.unverified = Replicas({1, 2});
+  int losses_without_report = 0;
+  for (int history = 0; history < 3000; ++history) {
+    const ReplicationModel model(random);
+    state_.recovery.first_idle_epoch = state_.leader_epoch = LeaderEpoch(model.epoch + 1);
+    for (const auto& copy : model.copies) {
+      const auto keeps_records = [&](LeaderEpochRange skipped) {
+        state_.recovery.skipped_epochs = skipped;
+        const auto choice = Choose({Summary(copy.first), Summary(model.logs[1]), State::kDown});
+        Epochs log = choice && choice->leader == NodeId(1) ? copy.first : model.logs[1];
+        log.resize(model.committed.size(), -1);
+        return choice && log == model.committed;
+      };
+      ASSERT_TRUE(keeps_records(model.skipped)) << history;
+      losses_without_report += keeps_records({}) ? 0 : 1;
+    }
+  }
+  EXPECT_GT(losses_without_report, 0);
 }
 
 }  // namespace

@@ -366,6 +366,8 @@ void ReplicationControl::AlterPartitions(const pb::AlterPartitionRequest& reques
     for (const auto& member : proposal.new_isr()) change.isr.push_back(NodeId(member.broker_id()));
     change.recovered = !proposal.leader_recovering();
     change.is_confirmed = true;
+    const int32_t skipped = std::clamp(proposal.skipped_epochs(), 0, old.leader_epoch.value());
+    change.skipped_epochs = {old.leader_epoch - skipped, old.leader_epoch};
     if (has_bad_log) change = ChangeForBadLog(changes->image(), old, caller, proposal);
     if (proposal.disk_full()) change = {.isr = Without(old.isr, caller), .lost = {}};
     if (!proposal.directory().empty())

@@ -64,6 +64,11 @@ Fields FieldsOf(const PartitionState& state) {
         {"unverified", "unverified", NumbersOf(kept.unverified), kept.unverified.empty()});
     fields.push_back({"damaged", "damaged", NumbersOf(kept.damaged), kept.damaged.empty()});
   }
+  if (const LeaderEpochRange& skipped = state.recovery.skipped_epochs; !skipped.empty()) {
+    fields.push_back({"skipped_epochs", "skipped epochs",
+                      absl::StrFormat("%d-%d", skipped.begin.value(), skipped.end.value() - 1),
+                      /*minor=*/true});
+  }
   if (!state.move.empty()) {
     fields.push_back({"adding", "coming", NumbersOf(state.move.adding), state.move.adding.empty()});
     fields.push_back(

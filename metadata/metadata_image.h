@@ -96,6 +96,14 @@ struct ReplicaExclusion {
   bool operator==(const ReplicaExclusion&) const = default;
 };
 
+// The leader epochs from `begin` up to, but not including, `end`.
+struct LeaderEpochRange {
+  LeaderEpoch begin{0};
+  LeaderEpoch end{0};
+  bool empty() const { return begin >= end; }
+  bool operator==(const LeaderEpochRange&) const = default;
+};
+
 // What a partition remembers of failures; partition_recovery.h has the rules. Its first three
 // fields are no part of the image's hash, so that a version without them accepts a stored image.
 struct PartitionRecovery {
@@ -112,6 +120,8 @@ struct PartitionRecovery {
   bool is_isr_unconfirmed = false;
   // Nothing was committed in this leader epoch or since. 0: there is no such epoch.
   LeaderEpoch first_idle_epoch{0};
+  // The leader of epoch `end` committed a log that has no record of these epochs, nor of its own.
+  LeaderEpochRange skipped_epochs;
   bool operator==(const PartitionRecovery&) const = default;
 };
 

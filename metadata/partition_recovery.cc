@@ -27,6 +27,11 @@ LeaderEpoch LastCommitEpoch(const PartitionState& state) {
   return idle > 0 ? LeaderEpoch(idle - 1) : state.leader_epoch;
 }
 
+bool IsSkippedEpoch(LeaderEpoch epoch, const PartitionState& state) {
+  const LeaderEpochRange& skipped = state.recovery.skipped_epochs;
+  return skipped.begin <= epoch && epoch < skipped.end;
+}
+
 bool IsUnreadableOn(const BrokerImage& broker, const PartitionState& state) {
   const ReplicaExclusion wanted{broker.id, ReplicaExclusion::Reason::kUnreadable,
                                 broker.incarnation};
@@ -63,6 +68,8 @@ pb::Recovery RecoveryToProto(const PartitionRecovery& recovery) {
   for (const NodeId id : recovery.damaged) out.add_damaged(id.value());
   out.set_is_isr_unconfirmed(recovery.is_isr_unconfirmed);
   out.set_first_idle_epoch(recovery.first_idle_epoch.value());
+  out.set_skipped_epochs_begin(recovery.skipped_epochs.begin.value());
+  out.set_skipped_epochs_end(recovery.skipped_epochs.end.value());
   return out;
 }
 
@@ -83,6 +90,8 @@ PartitionRecovery RecoveryFromProto(const pb::Recovery& recovery) {
   for (const int32_t id : recovery.damaged()) out.damaged.push_back(NodeId(id));
   out.is_isr_unconfirmed = recovery.is_isr_unconfirmed();
   out.first_idle_epoch = LeaderEpoch(recovery.first_idle_epoch());
+  out.skipped_epochs = {LeaderEpoch(recovery.skipped_epochs_begin()),
+                        LeaderEpoch(recovery.skipped_epochs_end())};
   return out;
 }
 

@@ -25,6 +25,9 @@ bool IsElectedByLogs(const PartitionState& state);
 // No record was committed in a later leader epoch.
 LeaderEpoch LastCommitEpoch(const PartitionState& state);
 
+// True if a later leader has reported that it commits a log without records of `epoch`.
+bool IsSkippedEpoch(LeaderEpoch epoch, const PartitionState& state);
+
 // True if the running process of `broker` has reported that it cannot use its log.
 bool IsUnreadableOn(const BrokerImage& broker, const PartitionState& state);
 

@@ -94,6 +94,9 @@ std::string StateEntry(const Uuid& topic, PartitionIndex index, const PartitionS
     out.Text("candidates").Replicas(kept.unverified).Replicas(kept.damaged);
     out.Number(kept.is_isr_unconfirmed).Number(kept.first_idle_epoch.value());
   }
+  if (const LeaderEpochRange& skipped = state.recovery.skipped_epochs; !skipped.empty()) {
+    out.Text("skipped").Number(skipped.begin.value()).Number(skipped.end.value());
+  }
   return out.Take();
 }
 

@@ -29,6 +29,7 @@ pb::AlterPartitionRequest::Partition ToProto(const IsrProposal& proposal) {
   out.set_disk_full(proposal.disk_full);
   if (!proposal.directory.is_zero()) out.set_directory(proposal.directory.ToBytes());
   out.set_begins_anew(proposal.begins_anew);
+  out.set_skipped_epochs(proposal.skipped_epochs);
   return out;
 }
 

@@ -74,6 +74,8 @@ struct ReplicaBugSwitches {
   // R2: a log that the metadata does not assign is deleted, also after a rescue or an unclean
   // election.
   bool delete_unassigned_logs = false;
+  // R7: a leader commits inherited records without reporting the epochs that they skip.
+  bool hide_skipped_epochs = false;
   StorageBugSwitches storage;
 };
 

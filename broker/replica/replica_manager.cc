@@ -178,9 +178,9 @@ void ReplicaManager::ApplyImage(ImagePtr image, const MetadataDelta& delta) {
       deleted.insert(Uuid::FromBytes(topic.topic_id()));
     logs_.SetDeletedTopics(std::move(deleted), QuarantineRuleForKeptLogs(*previous, *image_));
   }
-  const bool knew =
-      std::exchange(shared_->directories_known,
-                    FeatureLevel(*image_, kMetadataLevelFeature, 0) >= kDirectoriesLevel);
+  const auto level = FeatureLevel(*image_, kMetadataLevelFeature, 0);
+  const bool knew = std::exchange(shared_->directories_known, level >= kDirectoriesLevel);
+  shared_->candidates_known = level >= kCandidatesLevel;
   throttles_.move_speed.Follow(*image_, delta);
   throttles_.moves.SetRate(throttles_.move_speed.share());
   ApplyDeletions(delta, *previous);

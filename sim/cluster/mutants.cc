@@ -258,6 +258,8 @@ const std::vector<Mutant>& Mutants() {
        [](S s) { s->controller_bugs.keep_first_rescue = true; }},
       {"R5", "distrust-for-good", kRecoveryProfile,
        [](S s) { s->controller_bugs.distrust_for_good = true; }},
+      {"R7", "hide-skipped-epochs", "--scenario R7",
+       [](S s) { s->broker_bugs.replicas.hide_skipped_epochs = true; }},
       {"R6", "elect-last-registered", kReverts,
        [](S s) { s->controller_bugs.elect_last_registered = true; }},
       {"R6", "elect-first-reporter", kReverts,

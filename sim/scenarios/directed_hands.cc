@@ -2,6 +2,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "base/sim/sim_disk.h"
 #include "sim/scenarios/directed.h"
@@ -146,6 +147,52 @@ void G13c(Stage& stage) {
   }
 }
 
+void SeparateBrokers(Scenario* scenario) {
+  scenario->nodes = 6;
+  scenario->faults.kinds = {FaultKind::kMove};
+  scenario->replica_lag_ms = 30'000;
+}
+
+// Only two replicas are in sync. One commits an inherited tail without writing a record, and the
+// other is then reverted to an uncommitted tail of a higher epoch.
+void R7(Stage& stage) {
+  stage.Move(std::vector<int32_t>{4, 5, 6});
+  if (!stage.Wait("the reassignment ends", [&] { return stage.State()->move.empty(); })) return;
+  stage.RunFor(seconds(2));
+  SimNode& first = *stage.LeaderOf();
+  const ReplicaList followers = Without(stage.State()->replicas, first.id());
+  SimNode& reverted = stage.node(followers[0].value());
+  SimNode& intact = stage.node(followers[1].value());
+  const auto at = [&](SimNode& node) { return stage.At(node).value_or(PartitionPositions()); };
+
+  stage.CutBoth(reverted, first);
+  stage.CutBoth(reverted, intact);
+  const Offset cut_at = at(first).end_offset;
+  stage.Wait("one follower has a tail", [&] { return at(intact).end_offset > cut_at; });
+  stage.PauseProducers(true);
+  stage.RunFor(Millis(200));
+  const Offset common = at(reverted).end_offset;
+  first.Crash(End::kProcess);
+  stage.Wait("the other writes its own", [&] { return at(reverted).end_offset > common; });
+  stage.RunFor(Millis(200));
+  const SimDisk::Tree copy = reverted.disk().Copy("");
+
+  stage.Isolate(reverted);
+  stage.Wait("the older tail leads", [&] { return stage.LeaderOf() == &intact; });
+  stage.HealLinks();
+  stage.Wait("the older tail commits", [&] { return at(intact).high_watermark > common; });
+  for (SimNode* const one : {&intact, &reverted}) one->Crash(End::kProcess);
+  reverted.disk().Replace("", copy);
+  reverted.OnDisksChanged(SimNode::Metadata::kReverted);
+  stage.Wait("the partition is offline", [&] { return stage.LeaderOf() == nullptr; });
+  for (SimNode* const one : {&intact, &reverted}) one->Start();
+  stage.WaitForAnotherLeader(nullptr);
+  stage.Expect(stage.LeaderOf() == &intact, "the replica with the committed tail leads");
+  first.Start();
+  stage.PauseProducers(false);
+  stage.WaitForAllInSync();
+}
+
 void TwoDisks(Scenario* scenario) { scenario->two_disks = true; }
 
 }  // namespace
@@ -159,6 +206,8 @@ std::vector<DirectedScenario> HandScenarios() {
       {"G26b", "a disk is away for one start, and comes back with an old copy", G26b, SeveralDisks},
       {"G26c", "a disk is away while its broker has the only replica that is up", G26c,
        SeveralDisks},
+      {"R7", "one of two in-sync replicas is reverted to a tail that was truncated", R7,
+       SeparateBrokers},
   };
 }
 

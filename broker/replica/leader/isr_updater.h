@@ -43,6 +43,8 @@ struct IsrProposal {
   // With or without `damaged`: this broker serves nothing of its log, and cannot lead.
   bool unreadable = false;
   Uuid noted_by = {};  // of its directory at the start, if the log was not opened since
+  // The whole ISR has the inherited log, which has no record of so many epochs before this one.
+  int32_t skipped_epochs = 0;
 };
 
 // An empty proposal that is based on `state`.

@@ -24,7 +24,7 @@ bool IsRefusal(KafkaError error) {
 
 LeaderState::LeaderState(NodeId self, const TopicPartition& partition, const PartitionState& state,
                          Offset epoch_start, Offset high_watermark, Micros lag_max, MonoTime now,
-                         const ReplicaBugSwitches& bugs)
+                         const ReplicaBugSwitches& bugs, InheritedTail tail)
     : self_(self),
       partition_(partition),
       leader_epoch_(state.leader_epoch),
@@ -35,7 +35,8 @@ LeaderState::LeaderState(NodeId self, const TopicPartition& partition, const Par
       high_watermark_(high_watermark),
       partition_epoch_(state.partition_epoch),
       leader_recovering_(state.leader_recovering),
-      is_isr_unconfirmed_(state.recovery.is_isr_unconfirmed) {
+      is_isr_unconfirmed_(state.recovery.is_isr_unconfirmed),
+      tail_(tail) {
   SetReplicas(state, now);
   isr_.assign(state.isr.begin(), state.isr.end());
 }
@@ -72,6 +73,7 @@ void LeaderState::Update(const PartitionState& state, MonoTime now) {
   partition_epoch_ = state.partition_epoch;
   leader_recovering_ = state.leader_recovering;
   is_isr_unconfirmed_ = state.recovery.is_isr_unconfirmed;
+  if (state.recovery.skipped_epochs.end == leader_epoch_) tail_.OnReported();
   isr_.assign(state.isr.begin(), state.isr.end());
   pending_.reset();
 }
@@ -147,7 +149,7 @@ bool LeaderState::AdvanceHighWatermark(Offset own_end, Offset leader_end, int32_
                          MayJoin(replica, brokers));
     if (counts) next = replica.end;
   }
-  if (next <= high_watermark_) return false;
+  if (next <= high_watermark_ || !tail_.OnReplicated(next)) return false;
   high_watermark_ = next;
   return true;
 }
@@ -157,7 +159,7 @@ std::optional<IsrProposal> LeaderState::MaybePropose(Offset leader_end, MonoTime
   if (pending_.has_value()) return std::nullopt;
   IsrProposal proposal;
   // An unclean leader says that it has recovered.
-  bool changed = leader_recovering_ || is_isr_unconfirmed_;
+  bool changed = leader_recovering_ || is_isr_unconfirmed_ || has_epochs_to_report();
   for (const NodeId member : isr_) {
     if (member != self_) {
       const Replica* replica = Find(member);
@@ -184,6 +186,7 @@ std::optional<IsrProposal> LeaderState::MaybePropose(Offset leader_end, MonoTime
   proposal.partition = partition_;
   proposal.leader_epoch = leader_epoch_;
   proposal.partition_epoch = partition_epoch_;
+  proposal.skipped_epochs = tail_.epochs_to_report();
   pending_ = proposal;
   return proposal;
 }
@@ -206,6 +209,7 @@ ProposalFate LeaderState::OnOutcome(const IsrProposal& proposal, const IsrOutcom
   partition_epoch_ = outcome.partition_epoch;
   leader_recovering_ = outcome.leader_recovering;
   is_isr_unconfirmed_ = false;
+  if (proposal.skipped_epochs > 0) tail_.OnReported();
   for (const NodeId member : outcome.isr) {
     Replica* replica = Find(member);
     if (replica != nullptr && !InIsr(member)) replica->caught_up = now;

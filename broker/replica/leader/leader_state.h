@@ -21,6 +21,7 @@
 #include "base/clock.h"
 #include "base/ids.h"
 #include "broker/replica/bug_switches.h"
+#include "broker/replica/leader/inherited_tail.h"
 #include "broker/replica/leader/isr_updater.h"
 #include "metadata/metadata_image.h"
 
@@ -56,7 +57,7 @@ class LeaderState {
   // `now`.
   LeaderState(NodeId self, const TopicPartition& partition, const PartitionState& state,
               Offset epoch_start, Offset high_watermark, Micros lag_max, MonoTime now,
-              const ReplicaBugSwitches& bugs = {});
+              const ReplicaBugSwitches& bugs = {}, InheritedTail tail = {});
 
   // The image's state of the same leader epoch. Ignored if its partition epoch is not newer than
   // the committed one, except for the replicas. A newer one ends the pending proposal.
@@ -112,6 +113,8 @@ class LeaderState {
   bool IsBehind(NodeId replica, Offset leader_end, MonoTime now) const;
   const std::optional<IsrProposal>& pending() const { return pending_; }
   bool leader_recovering() const { return leader_recovering_; }
+  // True if the high watermark waits for a proposal that reports skipped epochs.
+  bool has_epochs_to_report() const { return tail_.epochs_to_report() > 0; }
 
  private:
   // A remote replica.
@@ -142,6 +145,7 @@ class LeaderState {
   PartitionEpoch partition_epoch_;
   bool leader_recovering_;
   bool is_isr_unconfirmed_;  // nothing commits until the controller has accepted a proposal
+  InheritedTail tail_;
   std::vector<NodeId> isr_;  // committed
   std::vector<Replica> replicas_;
   std::optional<IsrProposal> pending_;

@@ -33,9 +33,17 @@ class LeaderStateTest : public ::testing::Test {
     image_.partition_epoch = PartitionEpoch(7);
     for (int id : {1, 2, 3}) brokers_[NodeId(id)] = {BrokerEpoch(10 * id), true, false};
   }
-  LeaderState Make(int64_t epoch_start = 100, int64_t high_watermark = 90) {
+  LeaderState Make(int64_t epoch_start = 100, int64_t high_watermark = 90,
+                   InheritedTail tail = {}) {
     return LeaderState(NodeId(1), kId, image_, Offset(epoch_start), Offset(high_watermark), kLag,
-                       now_);
+                       now_, {}, tail);
+  }
+  LeaderState Inherit(int last_epoch) {
+    return Make(100, 90, InheritedTail(Offset(100), LeaderEpoch(last_epoch), image_.leader_epoch));
+  }
+  bool Replicate(LeaderState& state, int64_t offset, int64_t end) {
+    for (const int replica : {2, 3}) Fetch(state, replica, offset, end);
+    return Advance(state, end, end);
   }
   FetchVerdict Fetch(LeaderState& state, int replica, int64_t offset, int64_t end) {
     return state.RecordFetch(NodeId(replica), brokers_[NodeId(replica)].epoch, Offset(offset),
@@ -69,6 +77,44 @@ TEST_F(LeaderStateTest, TheHighWatermarkWaitsForTheLeadersOwnFlush) {
   Fetch(state, 3, 110, 110);
   EXPECT_TRUE(Advance(state, 102, 110));
   EXPECT_EQ(state.high_watermark(), Offset(102));
+}
+
+TEST_F(LeaderStateTest, AnInheritedTailCommitsOnlyAsAWhole) {
+  LeaderState state = Inherit(3);
+  EXPECT_FALSE(Replicate(state, 99, 100));
+  EXPECT_TRUE(Replicate(state, 100, 100));
+  EXPECT_FALSE(state.MaybePropose(Offset(100), now_, lookup_));
+}
+
+TEST_F(LeaderStateTest, SkippedEpochsAreReportedAfterReplicationAndBeforeTheCommit) {
+  LeaderState state = Inherit(1);
+  EXPECT_FALSE(state.MaybePropose(Offset(100), now_, lookup_));
+  EXPECT_FALSE(Replicate(state, 100, 100));
+  const IsrProposal proposal = state.MaybePropose(Offset(100), now_, lookup_).value();
+  EXPECT_EQ(proposal.skipped_epochs, 2);
+
+  LeaderState answered = state;
+  IsrOutcome outcome;
+  outcome.leader_epoch = image_.leader_epoch;
+  outcome.partition_epoch = image_.partition_epoch + 1;
+  outcome.isr = state.isr();
+  answered.OnOutcome(proposal, outcome, now_);
+  EXPECT_TRUE(Advance(answered, 100, 100));
+
+  ++image_.partition_epoch;  // Another change overtakes the report.
+  state.Update(image_, now_);
+  EXPECT_FALSE(Advance(state, 100, 100));
+  ++image_.partition_epoch;
+  image_.recovery.skipped_epochs = {LeaderEpoch(2), LeaderEpoch(4)};
+  state.Update(image_, now_);
+  EXPECT_TRUE(Advance(state, 100, 100));
+}
+
+TEST_F(LeaderStateTest, ARecordOfTheNewEpochCommitsTheTailWithoutTheController) {
+  LeaderState state = Inherit(1);
+  EXPECT_FALSE(Replicate(state, 100, 101));
+  EXPECT_TRUE(Replicate(state, 101, 101));
+  EXPECT_FALSE(state.has_epochs_to_report());
 }
 
 TEST_F(LeaderStateTest, NothingCommitsUntilTheIsrIsConfirmed) {

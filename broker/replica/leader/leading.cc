@@ -46,8 +46,13 @@ void Leading::Begin(const PartitionState& state) {
   env_->loop->AssertOnLoop();
   QCHECK(seat_.log() != nullptr);
   QCHECK_EQ(state.leader, env_->broker);
+  InheritedTail tail;
+  if (env_->candidates_known && state.replicas.size() > 1 && !env_->bugs.hide_skipped_epochs) {
+    const std::optional<LeaderEpoch> last = seat_.log()->EpochAt(log_end() - 1);
+    tail = InheritedTail(log_end(), last.value_or(state.leader_epoch), state.leader_epoch);
+  }
   state_.emplace(env_->broker, partition_, state, log_end(), owner_->high_watermark(),
-                 env_->lag_max, env_->loop->Now(), env_->bugs);
+                 env_->lag_max, env_->loop->Now(), env_->bugs, tail);
   isr_.BeginEpoch();
   log_starts_.clear();
   acked_end_ = Offset(0);
@@ -118,6 +123,8 @@ void Leading::AdvanceHighWatermark() {
   if (state_->AdvanceHighWatermark(seat_.held_end(), log_end(), config_.min_isr, env_->loop->Now(),
                                    env_->brokers)) {
     owner_->SetHighWatermark(state_->high_watermark());
+  } else if (state_->has_epochs_to_report()) {
+    isr_.MaybeProposeWhenReady();
   }
 }
 

@@ -47,6 +47,7 @@ struct PartitionEnv {
   Micros lag_max{0};
   ReplicaBugSwitches bugs;
   bool directories_known = false;  // the metadata can name a replica's log directory
+  bool candidates_known = false;   // the metadata has kCandidatesLevel
   std::function<BrokerView(NodeId)> brokers;
   RepeatedReads repeated_reads;
   TrafficBook traffic;
