@@ -205,7 +205,7 @@ const std::vector<Mutant>& Mutants() {
  [](S s) { s->broker_bugs.coordinators.accept_any_old_epoch = true; }},
       {"K23", "respond-before-commit", kFailovers,
  [](S s) { s->broker_bugs.coordinators.respond_before_commit = true; }},
-      {"K24", "keep-state-after-failed-append", kFailovers,
+      {"K24", "keep-state-after-failed-append", "--scenario K24",
  [](S s) { s->broker_bugs.coordinators.keep_state_after_failed_append = true; }},
       {"K25", "lose-member-in-conversion", kDense,
  [](S s) { s->broker_bugs.coordinators.lose_member_in_conversion = true; }},

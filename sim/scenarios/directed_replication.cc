@@ -264,6 +264,22 @@ void K1(Stage& stage) {
   }
 }
 
+void FailingGroupAppends(Scenario* scenario) {
+  scenario->mixed_group = {.members = 4, .timeout = seconds(6)};
+  scenario->producers = 1;
+  scenario->producer.pause_high = Micros(200'000);
+  scenario->points_share = 1;
+  scenario->points_rate = 3;
+}
+
+void K24(Stage& stage) {
+  for (int round = 0; round < 15 && stage.ok(); ++round) {
+    stage.RunFor(seconds(3));
+    SimNode& node = stage.node(1 + round % 3);
+    if (node.up()) stage.Restart(node, End::kProcess, milliseconds(500));
+  }
+}
+
 }  // namespace
 
 std::vector<DirectedScenario> ReplicationScenarios() {
@@ -283,6 +299,8 @@ std::vector<DirectedScenario> ReplicationScenarios() {
          scenario->committers = 3;
          scenario->producers = 1;
        }},
+      {"K24", "a consumer group's appends fail while its coordinator moves", K24,
+       FailingGroupAppends},
   };
 }
 
