@@ -195,6 +195,13 @@ absl::Status WaitUntilLetIn(rd_kafka_t* handle, int timeout_ms,
   return absl::DeadlineExceededError(absl::StrFormat("no server responded in %d ms", timeout_ms));
 }
 
+// What has made the client unusable; OK if nothing has.
+absl::Status FatalErrorOf(rd_kafka_s* handle) {
+  std::array<char, 256> why{};
+  const rd_kafka_resp_err_t fatal = rd_kafka_fatal_error(handle, why.data(), why.size());
+  return ToStatus(fatal, why.data());
+}
+
 }  // namespace
 
 std::vector<std::string> DropUnknown(ClientProperties* properties) {
@@ -253,9 +260,7 @@ void Producer::OnReport(rd_kafka_s* handle, const rd_kafka_message_s* message, v
   DeliveryReport report;
   report.status = ToStatus(message->err, rd_kafka_err2str(message->err));
   if (message->err == RD_KAFKA_RESP_ERR__PURGE_QUEUE) {  // A fatal error empties the queue.
-    std::array<char, 256> why{};
-    const rd_kafka_resp_err_t fatal = rd_kafka_fatal_error(handle, why.data(), why.size());
-    if (fatal != RD_KAFKA_RESP_ERR_NO_ERROR) report.status = ToStatus(fatal, why.data());
+    if (absl::Status fatal = FatalErrorOf(handle); !fatal.ok()) report.status = std::move(fatal);
   }
   report.partition = message->partition;
   report.offset = message->offset;
@@ -289,6 +294,7 @@ absl::Status Producer::Produce(const std::string& topic, std::optional<std::stri
         RD_KAFKA_V_HEADERS(list), RD_KAFKA_V_OPAQUE(tag), RD_KAFKA_V_END);
     if (error == RD_KAFKA_RESP_ERR_NO_ERROR) return absl::OkStatus();
     if (list != nullptr) rd_kafka_headers_destroy(list);
+    if (absl::Status fatal = FatalErrorOf(handle_); !fatal.ok()) return fatal;
     // A record that is larger than the empty queue never fits.
     const bool may_wait = waited_ms < max_block_ms && rd_kafka_outq_len(handle_) > 0;
     if (error != RD_KAFKA_RESP_ERR__QUEUE_FULL || !may_wait)
