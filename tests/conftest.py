@@ -90,10 +90,11 @@ def has_own_network(tmp_path_factory):
 
 @pytest.fixture
 def crash_log(request, monkeypatch):
-    """Lets `process.judge` see the crashes of processes that the test did not start itself."""
+    """All processes of the test log their crashes for `process.judge`, and see free disk space."""
     with tempfile.NamedTemporaryFile(prefix="quorate-crashes-") as log:
         if not request.node.get_closest_marker("root"):  # Another root directory lacks the library.
-            monkeypatch.setenv("LD_PRELOAD", faults.library("crash_log"), prepend=" ")
+            for name in ("free_space", "crash_log"):
+                monkeypatch.setenv("LD_PRELOAD", faults.library(name), prepend=" ")
             monkeypatch.setenv("CRASH_LOG_BINARY", os.path.realpath(BINARY))
             monkeypatch.setenv("CRASH_LOG", log.name)
         yield

@@ -16,7 +16,7 @@ import sys
 import tempfile
 import uuid
 
-from harness import kafka_wire
+from harness import faults, kafka_wire
 from harness.node import Node
 from harness.process import SHUTDOWN_S, judge_in
 
@@ -190,6 +190,7 @@ class Cluster:
             if cpus:
                 os.sched_setaffinity(0, cpus)
 
-        node.launch(self.serve_command(node), stop_code=self.stop_code, env=self.environment(),
+        node.launch(self.serve_command(node), stop_code=self.stop_code,
+                    env=faults.with_free_space(self.environment()),
                     cwd=node.directory, start_new_session=self.own_sessions,
                     process_group=None if self.own_sessions else 0, preexec_fn=in_child)

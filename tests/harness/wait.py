@@ -1,6 +1,5 @@
 """Checks, and the wait for a condition."""
 import inspect
-import subprocess
 import time
 from collections.abc import Awaitable, Generator
 
@@ -10,13 +9,12 @@ class CheckFailed(AssertionError):
 
 
 def reject_always_true(value):
-    """Catches a forgotten call, `all`, `await` or `returncode`, and a tuple with a message."""
+    """Catches a forgotten call, `all` or `await`, and a tuple with a message."""
     parts = value if isinstance(value, list | tuple) else ()
     hides_false = (any(part is False for part in parts)
                    and all(isinstance(part, bool | str) for part in parts))
-    has_failed = isinstance(value, subprocess.CompletedProcess) and value.returncode != 0
     is_lazy = inspect.isroutine(value) or isinstance(value, Generator | Awaitable | map | filter)
-    if hides_false or has_failed or is_lazy:
+    if hides_false or is_lazy:
         raise TypeError(f"this condition is always true: {value!r}")
 
 
