@@ -341,7 +341,7 @@ void RaftNode::Shutdown(Task done) {
   env_.loop->AssertOnLoop();
   QCHECK(!state_.shutting_down);
   state_.shutting_down = true;
-  leaving_.emplace();
+  leaving_ = Leaving();
   leaving_->done = std::move(done);
   leaving_->timer = env_.loop->RunAfter(kHandOverLimit, guard_.Wrap([this] {
     if (leaving_) leaving_->waited = true;
