@@ -4,11 +4,10 @@ import functools
 import os
 import subprocess
 import tempfile
-from concurrent.futures import Future, ThreadPoolExecutor, wait
 
 import pytest
 
-from harness import faults, own_network, process
+from harness import background, faults, own_network, process
 from harness.command import BINARY
 from harness.fixture import Fixture
 from harness.report import Steps
@@ -109,43 +108,18 @@ def judged_shared_servers(has_own_network):
 @pytest.fixture(autouse=True)
 def judged_servers(has_own_network, crash_log):
     """Judges the servers that a test started in any way, and that nothing else has judged."""
-    shared = list(process.unjudged)
+    shared = {server.log_path for server in process.unjudged}  # also after a restart
     with open(__file__) as lock:
         if not has_own_network:  # Tests that share the machine's ports take turns.
             fcntl.flock(lock, fcntl.LOCK_EX)
         yield
-        process.judge([server for server in process.unjudged if server not in shared])
+        process.judge([server for server in process.unjudged if server.log_path not in shared])
 
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_call():
-    """Fails the test if a future has an exception that the test never asked for."""
-    failed, submitted = {}, []
-
-    def submit(*arguments, _original=ThreadPoolExecutor.submit, **options):
-        submitted.append(future := _original(*arguments, **options))
-        return future
-
-    def set_exception(future, error, original=Future.set_exception):
-        failed[future] = error
-        original(future, error)
-
-    def reading(original):
-        def read(future, timeout=None):
-            try:
-                return original(future, timeout)
-            finally:
-                failed.pop(future, None)
-        return read
-
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(ThreadPoolExecutor, "submit", submit)
-        patch.setattr(Future, "set_exception", set_exception)
-        for name in ("result", "exception"):
-            patch.setattr(Future, name, reading(getattr(Future, name)))
+    with background.awaited():
         yield
-        wait([future for future in submitted if not future.done()])
-    assert not failed, f"unread futures have failed: {list(failed.values())}"
 
 
 @pytest.fixture

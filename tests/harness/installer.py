@@ -58,7 +58,7 @@ def python():
     """Returns the interpreter that has tests/requirements.txt."""
     def fill(directory):
         online(sys.executable, "-m", "venv", directory)
-        online(directory / "bin/pip", "install", "-q", "--no-compile", "-r", _REQUIREMENTS)
+        online(directory / "bin/pip", "install", "-q", "-r", _REQUIREMENTS)
     return str(cached("python", fill, _REQUIREMENTS) / "bin/python")
 
 

@@ -12,9 +12,9 @@ from harness import toolchains
 from harness.command import ROOT
 
 CHECK = runpy.run_path(str(ROOT / "check"))
-HEADER = """import os, pathlib, signal, pytest
+HEADER = """import os, pathlib, signal, subprocess, threading, pytest
 from concurrent import futures
-from harness import process, toolchains
+from harness import background, process, toolchains
 from harness.brokers import Brokers
 from harness.command import quorate
 from harness.wait import eventually
@@ -27,6 +27,19 @@ SUPERVISED = """quorate("cluster", "up", "--nodes=1", "--dir", fixture.directory
     pid = int(os.popen(f"pgrep -f '[ ]server .*{fixture.directory}'").read())
     os.kill(pid, signal.SIGSEGV)
     eventually(lambda: not os.path.exists(f"/proc/{pid}"), "its end")"""
+SHARED_NODE = """import pytest
+from harness.fixture import Fixture
+from harness.wait import check, eventually
+@pytest.fixture(scope="module")
+def node():
+    yield (fixture := Fixture()).node().start()
+    fixture.close()
+def test_restart(node):
+    node.kill()
+    node.start()
+def test_next(node):
+    eventually(lambda: check(node.live_brokers(), "none"), "a live broker")
+"""
 FAULTS = {  # a test's body, and a part of its failure
     "aborted-follower": ("os.kill(Brokers(fixture).nodes[3].process.pid, signal.SIGABRT)",
                          "died of SIGABRT"),
@@ -43,12 +56,26 @@ FAULTS = {  # a test's body, and a part of its failure
     "duplicate-name": ("assert False, 'the first of two'", "the first of two"),
     "unread-future": ("futures.ThreadPoolExecutor().submit(eventually, bool, 'never', 0.1)",
                       "unread futures"),
+    "unjoined-thread": ("threading.Thread(target=eventually, args=(bool, 'never', 0.5)).start()",
+                        "0.5 s: never"),
+    "endless-thread": ("background.JOIN_S = 0; threading.Thread(target=threading.main_thread().join"
+                       ").start()", "still running"),
     "unawaited-coroutine": ("async def step(): assert False\n    step()", "coroutine"),
     "always-true": ("eventually(lambda: (False, 'ready'), 'ready')", "always true"),
+    "failed-subprocess": ("eventually(lambda: subprocess.run('false'), 'ready')", "always true"),
     "failed-command": ("assert quorate('nonsense')", "nonsense"),
     "unlisted-skip": ("pytest.skip('no Go')", "not an allowed skip"),
     "expected-failure": ("pytest.xfail('later')", "not an allowed skip"),
 }
+
+
+def run_suite(folder, *options):
+    """Runs the tests in `folder` as ./check would, and returns their Suite."""
+    shutil.copy(ROOT / "tests/conftest.py", folder)
+    command = ["tests/run", "--rootdir", str(folder), str(folder), *options]
+    suite = CHECK["Suite"]("planted", command, 5, "")
+    suite.run(threading.Event())
+    return suite
 
 
 @pytest.mark.parametrize("fault", FAULTS)
@@ -58,13 +85,11 @@ def test_a_planted_fault_fails_its_suite(fixture, monkeypatch, fault):
     (folder / "tmp").mkdir()
     monkeypatch.setenv("TMPDIR", str(folder / "tmp"))
     toolchains.go()  # The second pytest has no network.
-    shutil.copy(ROOT / "tests/conftest.py", folder)
     (folder / "a_tests.py").write_text(HEADER + body)
     (folder / "b_tests.py").write_text(HEADER + "assert os.path.isdir(fixture.directory)")
     (folder / "go.mod").write_text("module broken\n")
     (folder / "main.go").write_text("package main\nfunc main() {")
-    suite = CHECK["Suite"]("planted", ["tests/run", "--rootdir", str(folder), str(folder)], 5, "")
-    suite.run(threading.Event())
+    suite = run_suite(folder)
     assert suite.counts == (1, 1, 0)
     assert expected in suite.failures[0]
     assert len(list(folder.glob("tmp/quorate-cli-*"))) == 1, "only a failure keeps its directory"
@@ -98,12 +123,32 @@ def test_no_function_of_a_test_file_is_forgotten():
             for name in forgotten_functions(path.read_text())] == []
 
 
+def always_true_assertions(text):
+    """The lines that assert an object which is true whatever its contents."""
+    def is_true(node):
+        if isinstance(node, ast.BoolOp):
+            return any(map(is_true, node.values))
+        return isinstance(node, ast.GeneratorExp | ast.Lambda) or (
+            isinstance(node, ast.Call) and ast.unparse(node.func) in (
+                "map", "filter", "zip", "re.finditer", "subprocess.run", "subprocess.Popen"))
+    return [node.lineno for node in ast.walk(ast.parse(text))
+            if isinstance(node, ast.Assert) and is_true(node.test)]
+
+
+def test_no_assertion_is_always_true():
+    planted = "assert (a for a in b)\nassert all(a for a in b)\nassert a and subprocess.run(b)"
+    assert always_true_assertions(planted) == [1, 3]
+    assert [f"{path.name}:{line}" for path in ROOT.glob("tests/**/*.py")
+            for line in always_true_assertions(path.read_text())] == []
+
+
+def test_a_shared_node_may_restart_and_a_check_may_be_awaited(tmp_path):
+    (tmp_path / "a_tests.py").write_text(SHARED_NODE)
+    assert run_suite(tmp_path).counts == (2, 0, 0)
+
+
 def test_a_suite_claims_whole_names_and_needs_a_report(tmp_path):
-    shutil.copy(ROOT / "tests/conftest.py", tmp_path)
     (tmp_path / "a_tests.py").write_text(
         "import os\ndef test_one(): os._exit(0)\ndef test_one_more(): assert os.getpid()")
-    for options, counts in (["--without=a_tests.py::test_one"], (1, 0, 0)), ([], (0, 1, 0)):
-        command = ["tests/run", "--rootdir", str(tmp_path), str(tmp_path), *options]
-        suite = CHECK["Suite"]("planted", command, 5, "")
-        suite.run(threading.Event())
-        assert suite.counts == counts
+    assert run_suite(tmp_path, "--without=a_tests.py::test_one").counts == (1, 0, 0)
+    assert run_suite(tmp_path).counts == (0, 1, 0)

@@ -1,5 +1,6 @@
 """Checks, and the wait for a condition."""
 import inspect
+import subprocess
 import time
 from collections.abc import Awaitable, Generator
 
@@ -9,11 +10,12 @@ class CheckFailed(AssertionError):
 
 
 def reject_always_true(value):
-    """Catches a forgotten call, `all` or `await`, and a tuple with a message."""
+    """Catches a forgotten call, `all`, `await` or `returncode`, and a tuple with a message."""
     parts = value if isinstance(value, list | tuple) else ()
     hides_false = (any(part is False for part in parts)
                    and all(isinstance(part, bool | str) for part in parts))
     is_lazy = inspect.isroutine(value) or isinstance(value, Generator | Awaitable | map | filter)
+    hides_false |= isinstance(value, subprocess.CompletedProcess) and value.returncode != 0
     if hides_false or is_lazy:
         raise TypeError(f"this condition is always true: {value!r}")
 
@@ -24,6 +26,7 @@ def check(condition, text):
         raise CheckFailed(text)
     reject_always_true(condition)
     assert text is not False, "the arguments of `check` are swapped"
+    return True
 
 
 def eventually(condition, text, seconds=20, pause=None):
