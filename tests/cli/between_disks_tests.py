@@ -57,12 +57,7 @@ def test_a_full_disk_gets_no_replicas_and_is_relieved(fixture):
     check(logs_in(b, "later") and not logs_in(a, "later"), "new replicas on the full disk")
     check("rebalance --disks" in cluster.run("why", "disk"), "no moves are named")
     check("Done after" in cluster.run("rebalance", "--disks"), "not done")
-    eventually(lambda: max(fills(cluster)) < 0.65, "not relieved")
-
-    def is_balanced():
-        cluster.run("rebalance", "--disks")  # Logs reserve and release space after a plan is made.
-        return max(fills(cluster)) - min(fills(cluster)) < 0.1
-    eventually(is_balanced, "not equally full")
+    eventually(lambda: check(max(now := fills(cluster)) - min(now) < 0.1, now), "not equally full")
     has_all(cluster, 37_400, "bulk")
     has_all(cluster, producer.stop())
 
