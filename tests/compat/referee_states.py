@@ -14,6 +14,7 @@ from compat.referee_security import QUOTAS, TOKENS, build_quotas
 from harness import batches as wire
 from harness.cluster import Cluster
 from harness.kafka import Fields
+from harness.wait import check, eventually
 
 TOPICS = {
     "full": "with records of two leader epochs",
@@ -195,16 +196,14 @@ class World:
 
     def leaders(self, names: list[str]) -> dict[str, Fields]:
         """Waits until each partition has a leader; returns the topics by name."""
-        deadline = time.monotonic() + 60
-        while True:
+        def all_led() -> Fields:
             (answer,) = self.each("Metadata", 9, [{"Topics": [{"Name": name} for name in names],
                                                    "AllowAutoTopicCreation": False}])
-            if all(topic["Partitions"] and all(p["LeaderId"] >= 0 for p in topic["Partitions"])
-                   for topic in answer["Topics"]):
-                return {topic["Name"]: topic for topic in answer["Topics"]}
-            if time.monotonic() > deadline:
-                raise TimeoutError("not all partitions have a leader")
-            time.sleep(0.05)
+            check(all(topic["Partitions"] and all(p["LeaderId"] >= 0 for p in topic["Partitions"])
+                      for topic in answer["Topics"]), answer)
+            return answer
+        answer = eventually(all_led, "not all partitions have a leader", 60)
+        return {topic["Name"]: topic for topic in answer["Topics"]}
 
     def learn_epochs(self, names: list[str]) -> None:
         for name, topic in self.leaders(names).items():
@@ -274,14 +273,12 @@ class World:
         return self.names.get((scope, "full")) or self.names[scope[:1], "full"]
 
     def until_ended(self, names: list[str]) -> None:
-        deadline = time.monotonic() + 60
-        while names:
+        def have_ended() -> bool:
             (answer,) = self.each("DescribeTransactions", 0, [{"TransactionalIds": names}])
-            names = [one["TransactionalId"] for one in answer["TransactionStates"]
-                     if one["TransactionState"] != "CompleteCommit"]
-            if names and time.monotonic() > deadline:
-                raise TimeoutError(f"transactions do not end: {answer}")
-            time.sleep(0.05)
+            return check(all(one["TransactionState"] == "CompleteCommit"
+                             for one in answer["TransactionStates"]), answer)
+        if names:
+            eventually(have_ended, "transactions do not end", 60)
 
     def join(self, groups: list[str], subscription: bytes = PROTOCOL) -> list[Fields]:
         """Gives each group a member; returns what its requests hold."""
@@ -321,14 +318,10 @@ class World:
 
     def until_right(self, api: str, version: int, request: Fields) -> None:
         """Asks until there is no error: the first question has something made."""
-        deadline = time.monotonic() + 60
-        while True:
+        def is_right() -> bool:
             (answer,) = self.each(api, version, [request])
-            if not tells_error(answer):
-                return
-            if time.monotonic() > deadline:
-                raise TimeoutError(f"{api}: {answer}")
-            time.sleep(0.05)
+            return check(not tells_error(answer), answer)
+        eventually(is_right, api, 60)
 
 
 def tells_error(answer: Any) -> bool:

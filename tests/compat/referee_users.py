@@ -15,6 +15,7 @@ from compat.referee_states import Scope, World
 from harness.cluster import Cluster
 from harness.kafka import api
 from harness.ports import free_ports
+from harness.wait import eventually
 
 PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule"
 AT_ONCE = 4  # Users.
@@ -83,17 +84,15 @@ def give_rights(world: World, asked: list[Asked]) -> None:
         wrong = [result for result in answer["Results"] if result["ErrorCode"]]
         if wrong:
             raise ValueError(f"an ACL is refused: {wrong[0]}")
-    last, deadline = wanted[-1]["Principal"], time.monotonic() + 60
-    while True:  # A broker learns of them in their order.
+    last = wanted[-1]["Principal"]
+
+    def has_last() -> bool:  # A broker learns of them in their order.
         (answer,) = world.each("DescribeAcls", 3, [{
             "ResourceTypeFilter": 1, "ResourceNameFilter": None, "PatternTypeFilter": 1,
             "PrincipalFilter": last, "HostFilter": None, "Operation": 1, "PermissionType": 1}])
-        if sum(len(of["Acls"]) for of in answer["Resources"]) == sum(
-                acl["Principal"] == last for acl in wanted):
-            return
-        if time.monotonic() > deadline:
-            raise TimeoutError("the ACLs do not arrive")
-        time.sleep(0.05)
+        return sum(len(of["Acls"]) for of in answer["Resources"]) == sum(
+            acl["Principal"] == last for acl in wanted)
+    eventually(has_last, "the ACLs do not arrive", 60)
 
 
 def answers_to(world: World, door: Door, one: Asked) -> dict[Key, Any]:

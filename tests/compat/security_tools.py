@@ -10,14 +10,14 @@ import functools
 import pathlib
 import re
 import subprocess
-import time
 from collections.abc import Callable
 
 from compat.identity_site import Site
-from harness.command import STEP_TIMEOUT_S, StepFailed
+from harness.command import STEP_TIMEOUT_S
 from harness.helper_process import HelperProcess
 from harness.report import Report
 from harness.toolchains import Java
+from harness.wait import check, eventually
 
 _CLASSES = {"kafka-configs": "kafka.admin.ConfigCommand",
             "kafka-delegation-tokens": "org.apache.kafka.tools.DelegationTokenCommand"}
@@ -57,14 +57,13 @@ def _bundled_tool(binary: str, options: list[str], command: str) -> str:
 
 
 def _compare(tool: Callable[[str], str], command: str, expected: list[str]) -> None:
-    deadline = time.monotonic() + _VISIBLE_WITHIN_S
-    while True:
+    def matches() -> bool:
         lines = [" ".join(line.split()) for line in tool(command).splitlines() if line.strip()]
-        if sorted(lines) == sorted(expected):
-            return
-        if "--describe" not in command or time.monotonic() > deadline:
-            raise StepFailed(f"printed {lines}, but {expected} on Kafka")
-        time.sleep(0.2)
+        return check(sorted(lines) == sorted(expected), f"printed {lines}, but {expected} on Kafka")
+    if "--describe" in command:
+        eventually(matches, command, _VISIBLE_WITHIN_S, pause=0.2)
+    else:
+        matches()
 
 
 def run_all(report: Report, site: Site, binary: str) -> None:

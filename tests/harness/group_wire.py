@@ -1,6 +1,5 @@
 """Requests to a group's coordinator, and a minimal member of a consumer group (KIP-848)."""
 
-import time
 from collections.abc import Iterable
 
 from harness.kafka import Client, Fields
@@ -34,12 +33,8 @@ def find_coordinator(addresses: list[str], group: str) -> str | None:
 
 def coordinator(addresses: list[str], group: str) -> str:
     """Waits for the group's coordinator and returns its address."""
-    deadline = time.monotonic() + DEADLINE_S
-    while not (found := find_coordinator(addresses, group)):
-        if time.monotonic() > deadline:
-            raise WireError(f"{group} has no coordinator")
-        time.sleep(0.05)
-    return found
+    return eventually(lambda: find_coordinator(addresses, group), f"{group} has no coordinator",
+                      DEADLINE_S)
 
 
 def describe(client: Client, group: str) -> Fields:

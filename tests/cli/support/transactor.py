@@ -4,7 +4,7 @@ import threading
 import time
 
 from harness import batches as wire
-from harness.wait import check
+from harness.wait import check, eventually
 
 FIND_COORDINATOR, INIT_PRODUCER_ID, END_TXN = 10, 22, 26
 
@@ -27,14 +27,15 @@ class Transactor(threading.Thread):
 
     def begin(self):
         name = self.compact(self.name_bytes)
-        while True:
+
+        def init():
             self.call(FIND_COORDINATOR, 4, b"\1\2" + name + b"\0")  # makes its topic
             answer = self.call(INIT_PRODUCER_ID, 4,
                                name + struct.pack(">iqh", 60000, -1, -1) + b"\0")
             error, *producer = struct.unpack(">hqh", answer[4:16])
-            if error == 0:
-                return producer
-            time.sleep(0.05)  # as clients do
+            check(error == 0, f"error {error}")
+            return producer
+        return eventually(init, "no producer ID", 60)
 
     def write(self, producer, value=b"v", sequence=0):
         now = int(time.time() * 1000)
