@@ -189,7 +189,7 @@ def test_a_user_of_kafka_configs_authenticates_with_jaas(fixture):
     check(tool(topics, sasl, env=env).stdout == "t\n", "topics")
     check(tool(f"{READ} --max-messages 1 {given}", sasl, env=env).stdout == "x\n", "consumer")
     tool(f"{alter} --delete-config SCRAM-SHA-256 --delete-config SCRAM-SHA-512", node.address)
-    eventually(lambda: tool(topics, sasl, env=env, code=1), "a deleted user")
+    eventually(lambda: tool(topics, sasl, env=env, code=1).stderr, "a deleted user")
 
 
 def test_a_connection_error_says_what_the_listener_requires(fixture):

@@ -34,7 +34,7 @@ def test_a_denied_topic_is_named_and_hides_no_other(fixture):
     for topic in "denied", "open":
         create(node, topic, "-c", "retention.ms=7654321")
     on(node, "acl", "add", "ANONYMOUS", "describe", "--topic", "denied")
-    eventually(lambda: tool("quorate topic describe denied", node.address, code=1), "no ACL")
+    eventually(lambda: tool("quorate topic describe denied", node.address, code=1).stderr, "no ACL")
     for line, code in (("kafka-topics --describe", 1), ("quorate topic describe", 5),
                        ("kafka-configs --describe --entity-type topics", 1),
                        ("quorate config list", 5)):
