@@ -2,6 +2,7 @@
 #include <glog/logging.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cmath>
 #include <map>
 #include <set>
@@ -226,11 +227,16 @@ TEST(Runner, AMutantIsShrunkToASmallerRunThatFailsInTheSameWay) {
   options.mutant = "truncate-to-own-high-watermark";
   options.scenario.duration = Millis(21'000);
   options.scenario.kinds = {FaultKind::kProcessCrash, FaultKind::kCutLink, FaultKind::kStorm};
+  const auto faults_of = [](const SeedReport& report) {  // without the strange requests
+    return std::ranges::count_if(report.injected,
+                                 [](const auto& one) { return one.first < kFirstStrangeNumber; });
+  };
   SeedReport failure;
-  for (uint64_t seed = 1; seed <= 500 && failure.injected.size() < 4; ++seed) {
+  constexpr uint64_t kKnownSeed = 25;  // Later ones take over if the simulator changes.
+  for (uint64_t seed = kKnownSeed; seed <= 500 && faults_of(failure) < 4; ++seed) {
     SeedReport report = RunOne(options, seed);
     // The time to shrink grows with the faults.
-    if (!report.passed && report.injected.size() <= 6) failure = std::move(report);
+    if (!report.passed && faults_of(report) <= 6) failure = std::move(report);
   }
   ASSERT_FALSE(failure.violations.empty());
   EXPECT_FALSE(failure.story.empty());
@@ -238,8 +244,8 @@ TEST(Runner, AMutantIsShrunkToASmallerRunThatFailsInTheSameWay) {
   const ShrinkResult small = Shrink(options, failure.seed, failure);
   EXPECT_FALSE(small.report.passed);
   EXPECT_EQ(small.report.Checker(), failure.Checker());
-  ASSERT_GE(failure.injected.size(), 4u);
-  EXPECT_LT(small.report.injected.size(), failure.injected.size());
+  ASSERT_GE(faults_of(failure), 4);
+  EXPECT_LT(faults_of(small.report), faults_of(failure));
   // What its reproduction line says is what ran.
   const SeedReport again = RunOne(small.options, failure.seed);
   EXPECT_EQ(again.Field("hash"), small.report.Field("hash"));
