@@ -47,7 +47,8 @@ def go(folder: Path, package: Path) -> Tests:
     library = folder / "quoratetest"
     run("go", "mod", "edit", f"-replace={module}={library}", f"-require={module}@v0.0.0",
         folder=folder)
-    run("go", "get", "github.com/twmb/franz-go@v1.22.3", folder=folder)
+    # The version of tests/compat, which has compiled it already.
+    run("go", "get", "github.com/twmb/franz-go@v1.22.2", folder=folder)
     run("go", "mod", "tidy", folder=folder)
     run("go", "vet", "./...", folder=folder)
 
