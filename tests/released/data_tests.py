@@ -75,7 +75,7 @@ def unpack(fixture, name):
     """Returns an environment whose clock shows the archive's time, so that nothing has expired."""
     run(["tar", "--zstd", "--no-same-owner", "-xf", HERE / name, "-C", fixture.directory])
     written = max(file.stat().st_mtime for file in pathlib.Path(fixture.directory).rglob("*")
-                  if file.is_file())
+                  if file.is_file() and file.name != "server.properties")  # edited days later
     return WrongClock(fixture, int(written + 60 - time.time())).env
 
 
