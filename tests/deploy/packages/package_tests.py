@@ -107,6 +107,7 @@ def wheel_on(release: str, packages: Path) -> None:
         assert "127.0.0.1" not in told, told
 
 
+@pytest.mark.slow
 def test_deb_debian_12(packages: Path) -> None:
     deb_on("bookworm", packages)
 
@@ -115,6 +116,7 @@ def test_deb_debian_11(packages: Path) -> None:
     deb_on("bullseye", packages)
 
 
+@pytest.mark.slow
 def test_tarball_debian_12(packages: Path) -> None:
     tarball_on("bookworm", packages)
 
@@ -142,6 +144,7 @@ def test_tarball_oauth_and_kerberos(packages: Path) -> None:
             assert node.stop(signal.SIGTERM) == 0, node.said
 
 
+@pytest.mark.slow
 def test_wheel_debian_12(packages: Path) -> None:
     wheel_on("bookworm", packages)
 
