@@ -30,7 +30,7 @@ class Applications:
         self._producer = subprocess.Popen([BINARY, "produce", TOPIC, *self._servers],
                                           stdin=subprocess.PIPE, stderr=subprocess.DEVNULL)
         self._ending = threading.Event()
-        self._writer = threading.Thread(target=self._write)
+        self._writer = threading.Thread(target=self._write, daemon=True)
         self._writer.start()
         for _ in range(3):
             self._start_member()

@@ -21,7 +21,7 @@ def _runtime(name, version_argument, oldest, package, version):
 
 
 def go():
-    os.environ.setdefault("GOGC", "400")  # The compiler then needs a quarter less CPU time.
+    os.environ.setdefault("GOGC", "400")  # The compiler collects its garbage less often.
     return _runtime("go", "version", (1, 26), "go-nocgo", "1.26.3")
 
 
