@@ -222,9 +222,11 @@ void LogManager::CloseAllNow(std::vector<ToClose> logs, bool clean, BrokerEpoch 
   std::map<std::string, size_t> index;
   for (const auto& directory : directories_) {
     index[directory->path] = all->size();
+    // Until it has registered, no controller knows that whole logs may be missing here.
+    const bool may_mark = directory->clean || epoch != kNoBrokerEpoch;
     all->push_back(ClosingDirectory{directory->path,
                                     directory->failed,
-                                    true,
+                                    may_mark,
                                     {},
                                     directory->recovery_points,
                                     directory->high_watermarks,

@@ -140,6 +140,20 @@ TEST_F(LogManagerTest, TheMarkIsTakenAwayAtTheStart) {
   EXPECT_EQ(Begin(), kNoBrokerEpoch);
 }
 
+TEST_F(LogManagerTest, AProcessThatNeverRegisteredOnlyKeepsTheMarkThatItFound) {
+  const auto stop_unregistered = [this] {
+    manager_->CloseAll({}, /*clean=*/true, kNoBrokerEpoch, [] {});
+    loop_.RunPosted();
+    Begin();
+  };
+  stop_unregistered();  // The directory may be a copy from before its logs were created.
+  EXPECT_FALSE(manager_->WasLeftCleanly("/d"));
+  CloseCleanly(Open());
+  Begin();
+  stop_unregistered();
+  EXPECT_TRUE(manager_->WasLeftCleanly("/d"));
+}
+
 TEST_F(LogManagerTest, AMarkDoesNotVouchForALogThatWasNotRecovered) {
   ASSERT_TRUE(files_.CreateDirectories("/d/t-0").ok());  // left by a crash
   Begin();
