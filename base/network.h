@@ -85,6 +85,9 @@ class Connection {
     virtual void OnRead(size_t length) = 0;
     // All bytes given to Send so far have been handed to the kernel.
     virtual void OnDrained() {}
+    // The peer has closed its sending side, and all its bytes were read. Returning true keeps the
+    // stream open for sending until Close or an error; after false, OnClosed follows with OK.
+    virtual bool OnInputEnded() { return false; }
     // The stream ended: OK = orderly end by the peer, else why. Last callback; never called after
     // Close or destruction.
     virtual void OnClosed(const absl::Status& why) = 0;

@@ -71,6 +71,13 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
   replica_env.on_open_transactions = [this](const TopicPartition& id) {
     coordinators_->hanging().OnLeadership(id);
   };
+  if (!env_.bugs.ack_without_lease) {  // No partition leads before there is a lifecycle.
+    // A broker that shuts down has given its lease up, and only its followers can acknowledge.
+    replica_env.holds_lease = [this] { return !stopping_ && lifecycle_->lease().MayAcknowledge(); };
+    replica_env.await_lease = [this](Task task) {
+      if (!stopping_) lifecycle_->lease().Await(std::move(task));
+    };
+  }
   replicas_ = std::make_unique<ReplicaManager>(replica_env, options_.replicas);
   log_reporter_ = std::make_unique<LogReporter>(
       LogReporter::Env{env_.loop, channel_.get(), replicas_.get(), Caller()});
@@ -111,6 +118,13 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
   readings_ = std::make_unique<ReadingTaker>(
       ReadingTaker::Env{env_.loop, replicas_.get(), &coordinators_->groups(), &metrics_links_,
                         &images_, config_.node_id, [this](BrokerReadings* out) { ReadRest(out); }});
+}
+
+LeaseSetup Broker::MakeLeaseSetup() const {
+  EventLoop* const loop = env_.bugs.renew_lease_on_data_loop ? nullptr : env_.lease_loop;
+  return {config_.session_timeout,
+          {loop, env_.rpc, env_.stalls, config_.cluster_id, config_.node_id,
+           config_.heartbeat_interval}};
 }
 
 CallingBroker Broker::Caller() const {
@@ -159,9 +173,9 @@ absl::Status Broker::Start() {
   Q_ASSIGN_OR_RETURN(const BrokerEpoch previous_epoch, replicas_->Start());
   Q_RETURN_IF_ERROR(listeners_.Start());
   BrokerLifecycle::Observer* const observer = this;
-  lifecycle_ =
-      std::make_unique<BrokerLifecycle>(env_.loop, channel_.get(), config_.heartbeat_interval,
-                                        MakeRegistration(previous_epoch), env_.clock, observer);
+  lifecycle_ = std::make_unique<BrokerLifecycle>(
+      env_.loop, channel_.get(), config_.heartbeat_interval, MakeRegistration(previous_epoch),
+      env_.clock, observer, MakeLeaseSetup());
   // Else the first topic that is deleted while a node is down could not come back.
   lifecycle_->AskForLevel(MetadataLevel());
   TakeSettings(*images_.image());  // what came before this start

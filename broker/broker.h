@@ -77,6 +77,10 @@ struct BrokerEnv {
   BlockingPool* read_pool = nullptr;        // see ReplicaManagerEnv
   BlockingPool* validation_pool = nullptr;  // likewise
   ClusterClock* clock = nullptr;            // the node's, on which `loop` runs
+  // A loop that never waits for a disk, and what it measures; null: only heartbeats renew the
+  // lease.
+  EventLoop* lease_loop = nullptr;
+  StallMeter* stalls = nullptr;
   // Control endpoints of the voters.
   std::map<NodeId, Endpoint> controllers;
   // Who leads the quorum; called on `loop`.
@@ -154,6 +158,7 @@ class Broker final : public ImagePublisher, private BrokerLifecycle::Observer {
   // What neither replicas nor groups know.
   void ReadRest(BrokerReadings* out);
   CallingBroker Caller() const;
+  LeaseSetup MakeLeaseSetup() const;
   void TellRefusal(Refusal refusal) const;
   BrokerRegistration MakeRegistration(BrokerEpoch previous_epoch);
   void ApplyImage(const ImagePtr& image, const MetadataDelta& delta);

@@ -123,6 +123,8 @@ absl::Status BrokerListeners::Bind() {
   internal.bind = config_.internal_bind;
   if (internal.bind.host.empty()) internal.bind.host = config_.listeners.front().bind.host;
   internal.limits = LimitsOf(config_);
+  // One connection carries the markers of all transactions, however many wait for a slow replica.
+  internal.limits.max_outstanding_requests = 1 << 16;
   if (config_.internal_tls) internal.limits.max_stranger = kAuthenticationTimeout;
   RequestMemory* const memory =
       env_.bugs.followers_share_memory ? &produce_memory_ : &replication_memory_;

@@ -30,6 +30,10 @@ struct AclBugSwitches {
 struct BrokerBugSwitches {
   // F9: followers' requests wait for the memory that clients' requests have taken.
   bool followers_share_memory = false;
+  // Only the data loop renews the broker's lease, so a stalled write gets the broker fenced.
+  bool renew_lease_on_data_loop = false;
+  // acks=1 is acknowledged although the broker's lease has lapsed.
+  bool ack_without_lease = false;
   ConnectionBugSwitches connections;
   ReplicaBugSwitches replicas;
   CoordinatorBugSwitches coordinators;

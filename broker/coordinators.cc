@@ -1,5 +1,7 @@
 #include "broker/coordinators.h"
 
+#include <algorithm>
+
 #include "broker/broker.h"
 
 namespace quorate {
@@ -18,7 +20,9 @@ Coordinators::Coordinators(const BrokerEnv& env, const BrokerOptions& options,
               options.groups),
       marker_links_(env.loop, env.network, images, std::chrono::seconds(10)),
       query_links_(env.loop, env.network, images, std::chrono::seconds(3)),
-      marker_writer_(env.loop, images, replicas, &groups_),
+      // A replica that takes longer leaves the ISR.
+      marker_writer_(env.loop, images, replicas, &groups_,
+                     std::max(options.offsets_commit_timeout, options.replicas.replica_lag_max)),
       owed_markers_({env.loop, channel, &marker_writer_, caller, env.bugs.transactions}),
       marker_sender_({env.loop, images, &marker_links_, &marker_writer_, caller.node_id,
                       caller.epoch, &owed_markers_}),
@@ -34,6 +38,9 @@ Coordinators::Coordinators(const BrokerEnv& env, const BrokerOptions& options,
              [this](const TopicPartition& id) { hanging_.Watch(id); }, env.bugs.transactions,
              [this](const TopicPartition& id, ProducerId producer) {
                hanging_.Abort(id, producer);
-             }}) {}
+             }}) {
+  marker_links_.BackOffUpTo(8);
+  query_links_.BackOffUpTo(8);
+}
 
 }  // namespace quorate

@@ -1,8 +1,10 @@
 #include "client/kafka_client_connection.h"
 
+#include <algorithm>
 #include <iterator>
 
 #include "absl/strings/str_format.h"
+#include "base/byte_order.h"
 #include "base/check.h"
 #include "base/event_loop.h"
 
@@ -113,7 +115,13 @@ void KafkaClientConnection::OnSize() {
 }
 
 void KafkaClientConnection::OnFrame(SharedBytes frame) {
-  const Pending& next = pending_.front();
+  auto answered = pending_.begin();
+  if (options_.accepts_any_order) {
+    // Every response begins with its correlation ID.
+    answered = std::ranges::find(pending_, LoadBe32(frame.data()), &Pending::correlation);
+    if (answered == pending_.end()) answered = pending_.begin();
+  }
+  const Pending& next = *answered;
   kafka::Reader in(std::move(frame));
   const auto correlation = kafka::DecodeResponseHeader(in, next.key, next.version);
   if (!correlation.ok() || *correlation != next.correlation) {
@@ -123,8 +131,8 @@ void KafkaClientConnection::OnFrame(SharedBytes frame) {
                               next.correlation)
             : absl::StrFormat("a malformed response: %s", correlation.status().message())));
   }
-  AnyDone done = std::move(pending_.front().done);
-  pending_.pop_front();
+  AnyDone done = std::move(answered->done);
+  pending_.erase(answered);
   done(std::move(in));
 }
 

@@ -48,6 +48,8 @@ class KafkaClientConnection final : private Connection::Handler {
     // So does a peer that owes an answer and sends nothing for so long. A long answer may take
     // longer, as long as more of it comes. Zero: no limit.
     Micros patience{0};
+    // Responses may overtake each other.
+    bool accepts_any_order = false;
   };
   // Hears once why the connection ended, behind all calls that waited; not after Close.
   using OnEnd = absl::AnyInvocable<void(const absl::Status&)>;

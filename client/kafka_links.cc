@@ -1,5 +1,7 @@
 #include "client/kafka_links.h"
 
+#include <algorithm>
+
 #include "base/event_loop.h"
 
 namespace quorate {
@@ -7,10 +9,15 @@ namespace quorate {
 int64_t KafkaLinks::Open(NodeId broker) {
   Link& link = links_[broker];
   if (link.connection != nullptr && link.connection->failure().ok()) return link.number;
+  const bool timed_out =
+      link.connection != nullptr && absl::IsDeadlineExceeded(link.connection->failure());
+  link.stretch = timed_out ? std::min(2 * link.stretch, max_stretch_) : 1;
   // It may just be telling who waited, of whom one called this.
   if (link.connection != nullptr) loop_->Post([ended = std::move(link.connection)] {});
   const int64_t number = link.number = ++last_number_;
-  link.connection = std::make_unique<KafkaClientConnection>(loop_, options_);
+  KafkaClientConnection::Options options = options_;
+  options.patience *= link.stretch;
+  link.connection = std::make_unique<KafkaClientConnection>(loop_, std::move(options));
   if (greet_) greet_(broker, *link.connection);
   auto connected =
       guard_.Wrap([this, broker, number](absl::StatusOr<std::unique_ptr<Connection>> stream) {
@@ -18,7 +25,7 @@ int64_t KafkaLinks::Open(NodeId broker) {
       });
   const absl::StatusOr<Endpoint> address = address_of_(broker);
   if (address.ok()) {
-    network_->Connect(*address, kConnectTimeout, std::move(connected));
+    network_->Connect(*address, kConnectTimeout * link.stretch, std::move(connected));
   } else {
     loop_->Post(
         [connected = std::move(connected), why = address.status()]() mutable { connected(why); });

@@ -43,6 +43,10 @@ class KafkaLinks {
   KafkaLinks(const KafkaLinks&) = delete;
   KafkaLinks& operator=(const KafkaLinks&) = delete;
 
+  // After a timeout, the next connection to that broker waits twice as long, up to `factor` times
+  // the first timeouts.
+  void BackOffUpTo(int factor) { max_stretch_ = factor; }
+
   // Makes sure that there is a connection, or one on its way, and returns its number: the next Call
   // goes over it. A later connection to the same broker has a higher one.
   int64_t Open(NodeId broker);
@@ -65,6 +69,7 @@ class KafkaLinks {
 
   struct Link {
     int64_t number = 0;
+    int stretch = 1;  // the factor of its timeouts
     std::unique_ptr<KafkaClientConnection> connection;
   };
   void OnConnected(NodeId broker, int64_t number,
@@ -77,6 +82,7 @@ class KafkaLinks {
   const Greet greet_;
   std::map<NodeId, Link> links_;
   int64_t last_number_ = 0;
+  int max_stretch_ = 1;
   Guard guard_;
 };
 

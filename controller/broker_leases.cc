@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/check.h"
 #include "base/event_loop.h"
 #include "base/fault_point.h"
 #include "proto/kafka/error.h"
@@ -14,16 +15,19 @@ namespace {
 
 // Calls that stand for one process: its own, and copies that came late.
 constexpr size_t kMaxSessions = 4;
+// A process that is ending closes its connections before its listener.
+constexpr Micros kProbeInterval = Millis(50);
 
 }  // namespace
 
 BrokerLeases::BrokerLeases(EventLoop* loop, Micros lease, Micros session_grace, OnLost on_lost,
-                           SessionAnswer session_answer)
+                           SessionAnswer session_answer, Probe probe)
     : loop_(loop),
       lease_(lease),
       session_grace_(session_grace),
       on_lost_(std::move(on_lost)),
-      session_answer_(std::move(session_answer)) {}
+      session_answer_(std::move(session_answer)),
+      probe_(std::move(probe)) {}
 
 void BrokerLeases::Touch(NodeId broker, BrokerEpoch epoch) {
   Entry* const entry = Extend(broker, epoch, lease_);
@@ -50,10 +54,11 @@ BrokerLeases::Entry* BrokerLeases::Extend(NodeId broker, BrokerEpoch epoch, Micr
     entry = Entry();
     entry.epoch = epoch;
   }
-  entry.broken = false;
+  entry.broken = entry.has_ended = false;
+  entry.suspicion = 0;
   entry.lease_running = true;
   entry.lease_until = loop_->Now() + lease;
-  loop_->Cancel(std::exchange(entry.grace_timer, TimerId::kNone));
+  loop_->Cancel(std::exchange(entry.probe_timer, TimerId::kNone));
   if (entry.lease_timer == TimerId::kNone) ArmLease(broker, &entry, lease);
   return &entry;
 }
@@ -106,16 +111,37 @@ void BrokerLeases::SessionBroken(NodeId broker, uint64_t session_id) {
   loop_->Post([call = std::move(session.mapped())] {});
   if (!entry.sessions.empty() || !std::exchange(entry.session_heard, false)) return;
   entry.broken = true;
-  loop_->Cancel(entry.grace_timer);
-  const Micros grace = BUGGIFY("controller.no_session_grace", 0.2) ? Micros(0) : session_grace_;
-  entry.grace_timer = loop_->RunAfter(grace, guard_.Wrap([this, broker] { GraceOver(broker); }));
+  Suspect(broker);
 }
 
-void BrokerLeases::GraceOver(NodeId broker) {
-  auto it = entries_.find(broker);
-  if (it == entries_.end()) return;
-  it->second.grace_timer = TimerId::kNone;
-  if (it->second.broken) on_lost_(broker, it->second.epoch, Reason::kSessionBroken);
+void BrokerLeases::Suspect(NodeId broker) {
+  const auto it = entries_.find(broker);
+  QCHECK(it != entries_.end());
+  it->second.suspicion = ++last_suspicion_;
+  const Micros grace = BUGGIFY("controller.no_session_grace", 0.2) ? Micros(0) : session_grace_;
+  ProbeAfter(broker, &it->second, grace);
+}
+
+void BrokerLeases::ProbeAfter(NodeId broker, Entry* entry, Micros wait) {
+  loop_->Cancel(entry->probe_timer);
+  const auto probe = [this, broker, suspicion = entry->suspicion] {
+    probe_(broker, guard_.Wrap([this, broker, suspicion](bool has_ended) {
+      OnProbed(broker, suspicion, has_ended);
+    }));
+  };
+  entry->probe_timer = loop_->RunAfter(wait, guard_.Wrap(probe));
+}
+
+void BrokerLeases::OnProbed(NodeId broker, uint64_t suspicion, bool has_ended) {
+  const auto it = entries_.find(broker);
+  if (it == entries_.end() || it->second.suspicion != suspicion) return;
+  Entry& entry = it->second;
+  if (has_ended) {
+    entry.broken = entry.has_ended = true;
+    on_lost_(broker, entry.epoch, Reason::kSessionBroken);
+  } else if (entry.lease_running) {
+    ProbeAfter(broker, &entry, std::max(kProbeInterval, lease_ / 30));
+  }
 }
 
 bool BrokerLeases::IsAlive(NodeId broker, BrokerEpoch epoch) const {
@@ -136,7 +162,7 @@ bool BrokerLeases::IsResponsive(NodeId broker) const {
 void BrokerLeases::RepeatLosses() {
   std::vector<std::tuple<NodeId, BrokerEpoch, Reason>> losses;
   for (const auto& [broker, entry] : entries_) {
-    if (entry.broken && entry.grace_timer == TimerId::kNone) {
+    if (entry.has_ended) {
       losses.emplace_back(broker, entry.epoch, Reason::kSessionBroken);
     } else if (!entry.lease_running) {
       losses.emplace_back(broker, entry.epoch, Reason::kLeaseExpired);
@@ -147,7 +173,7 @@ void BrokerLeases::RepeatLosses() {
 
 void BrokerLeases::CancelTimers(Entry* entry) {
   loop_->Cancel(std::exchange(entry->lease_timer, TimerId::kNone));
-  loop_->Cancel(std::exchange(entry->grace_timer, TimerId::kNone));
+  loop_->Cancel(std::exchange(entry->probe_timer, TimerId::kNone));
 }
 
 void BrokerLeases::Clear(int error, const std::string& message) {

@@ -2,8 +2,13 @@
 //
 // BrokerLeases knows which brokers are alive. Each broker has a lease, which every message of its
 // registration renews, and usually a session: a parked call that breaks at once when the process
-// dies. Leases are not in the metadata log; a new active controller starts with a full lease for
-// every unfenced broker.
+// dies. A session also breaks when only its connection is reset, so a probe decides:
+//
+//   session breaks -> grace -> probe -- refused --> lost at once
+//                                '-- otherwise --> probed again, until a message or the lease's end
+//
+// Leases are not in the metadata log; a new active controller starts with a full lease for every
+// unfenced broker.
 //
 // Thread-compatible: owned by the controller loop.
 #pragma once
@@ -30,9 +35,11 @@ class BrokerLeases {
   using OnLost = std::function<void(NodeId, BrokerEpoch, Reason)>;
   // A serialised SessionResponse with this Kafka error code.
   using SessionAnswer = std::function<std::string(int error, const std::string& message)>;
+  // Calls `done` once, within the call or later: true if the broker's process has ended.
+  using Probe = std::function<void(NodeId, std::function<void(bool has_ended)> done)>;
 
   BrokerLeases(EventLoop* loop, Micros lease, Micros session_grace, OnLost on_lost,
-               SessionAnswer session_answer);
+               SessionAnswer session_answer, Probe probe);
   BrokerLeases(const BrokerLeases&) = delete;
   BrokerLeases& operator=(const BrokerLeases&) = delete;
 
@@ -44,6 +51,8 @@ class BrokerLeases {
   // active. For the first part of it, `believed`, IsAlive returns true although no message has
   // come.
   void Presume(NodeId broker, BrokerEpoch epoch, Micros lease, Micros believed);
+  // The broker's process may have ended: probes it after the grace. REQUIRES: it has a lease.
+  void Suspect(NodeId broker);
 
   // Adds `call` to the session. The session counts as broken once all of its calls are broken: one
   // of several may be a late copy, which its sender has long given up. For the same reason, if no
@@ -71,12 +80,14 @@ class BrokerLeases {
     MonoTime lease_until;
     bool lease_running = false;
     bool broken = false;         // the session broke, and no message came since
+    uint64_t suspicion = 0;      // names the probes since its last message; 0: there are none
+    bool has_ended = false;      // one of them was refused
     bool heard = false;          // of this registration, by this controller
     bool session_heard = false;  // a message came while a call of the session was open
     MonoTime believed_until;     // counts as alive until then without a message
     std::map<uint64_t, std::unique_ptr<RpcCall>> sessions;  // by number, the newest last
     TimerId lease_timer = TimerId::kNone;
-    TimerId grace_timer = TimerId::kNone;
+    TimerId probe_timer = TimerId::kNone;
   };
 
   // Null if `epoch` is not the newest.
@@ -84,7 +95,8 @@ class BrokerLeases {
   void ArmLease(NodeId broker, Entry* entry, Micros wait);
   void LeaseTimer(NodeId broker, MonoTime due);
   void SessionBroken(NodeId broker, uint64_t session_id);
-  void GraceOver(NodeId broker);
+  void ProbeAfter(NodeId broker, Entry* entry, Micros wait);
+  void OnProbed(NodeId broker, uint64_t suspicion, bool has_ended);
   void CancelTimers(Entry* entry);
 
   EventLoop* const loop_;
@@ -92,7 +104,9 @@ class BrokerLeases {
   const Micros session_grace_;
   const OnLost on_lost_;
   const SessionAnswer session_answer_;
+  const Probe probe_;
   std::map<NodeId, Entry> entries_;
+  uint64_t last_suspicion_ = 0;
   uint64_t next_session_id_ = 1;
   Guard guard_;
 };

@@ -56,6 +56,8 @@ struct ControllerBugSwitches {
   bool leave_clocks_alone = false;
   // Scenario I7: a step of the clocks is followed without being noted as a jump.
   bool forget_jumps = false;
+  // A broker whose session breaks is fenced without a probe.
+  bool fence_without_probe = false;
 };
 
 }  // namespace quorate

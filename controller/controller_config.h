@@ -28,21 +28,19 @@ struct ControllerConfig {
   // Requests that name another cluster are refused; empty = not checked.
   std::string cluster_id;
 
-  // How long a broker whose session broke may take to come back before it is fenced.
+  // How long a broker whose session broke may take to come back before a refused probe fences it.
   Micros session_grace = Millis(50);
   // A broker without a heartbeat or a new session for this long is fenced. Brokers send heartbeats
   // at least three times as often.
   Micros lease = Millis(1500);
-  // The first lease of every unfenced broker when this controller becomes active: time to find the
-  // new controller.
-  Micros activation_lease = Millis(1500);
-  // The same for the broker on the node that led the quorum before: most often that node has just
-  // died, and a live one opens a session with the new controller within milliseconds.
-  Micros predecessor_lease = Millis(150);
-  // How long after that no other process may register in the place of a broker that has sent no
-  // message yet. If the whole lease counted, a cluster that was restarted as a whole would wait for
-  // processes that are gone.
+  // How long after this controller became active no other process may register in the place of a
+  // broker that has sent no message yet. If the whole lease counted, a cluster that was restarted
+  // as a whole would wait for processes that are gone.
   Micros believed_unheard = Millis(150);
+  // A live broker whose disk has stalled for this long, or for a longer `lease`, is fenced.
+  Micros stall_timeout = std::chrono::seconds(9);
+  // How long an automatic unclean election waits for a fenced replica that was in sync.
+  Micros unclean_election_delay = std::chrono::seconds(9);
   // How often leadership is given back to preferred replicas; zero = never.
   Micros preferred_leader_interval = Millis(5000);
   int32_t preferred_leaders_per_round = 1000;

@@ -23,6 +23,8 @@ namespace {
 
 using kafka::KafkaError;
 
+constexpr Micros kLongestHeartbeatWait = Millis(500);
+
 KafkaError VoterErrorFor(const absl::Status& status) {
   switch (status.code()) {
     case absl::StatusCode::kNotFound:
@@ -150,6 +152,7 @@ const std::map<std::string, ControllerService::Method>& ControllerService::Metho
       {"Controller.RegisterBroker", MethodFor(Guard::kNone, &ControllerService::RegisterBroker)},
       {"Controller.Session", &ControllerService::Session},
       {"Controller.Heartbeat", &ControllerService::Heartbeat},
+      {"Controller.RenewLease", &ControllerService::RenewLease},
       {"Controller.AlterPartition", MethodFor(Guard::kBroker, &ControllerService::AlterPartition)},
       {"Controller.AllocateProducerIds",
        MethodFor(Guard::kBroker, &ControllerService::AllocateProducerIds)},
@@ -215,93 +218,66 @@ void ControllerService::Session(std::unique_ptr<RpcCall> call) {
                          BrokerEpoch(request.caller().broker_epoch()), std::move(call));
 }
 
-std::string ControllerService::FollowHeartbeat(const pb::HeartbeatRequest& request,
-                                               ChangeSet* changes) {
-  const NodeId id(request.caller().broker_id());
-  const BrokerImage broker = *c_.speculative().FindBroker(id);
-  const bool knows_itself = request.applied_index() > request.caller().broker_epoch();
-  std::string reason;
-  if (!request.failed_directories().empty()) {
-    std::vector<Uuid> failed;
-    for (const auto& directory : request.failed_directories()) {
-      if (directory.id().size() == 16) failed.push_back(Uuid::FromBytes(directory.id()));
-    }
-    c_.cluster_.FailDirectories(id, failed, changes);
-    // All else with the next heartbeat: this one has its own cause.
-    if (!changes->empty()) {
-      return absl::StrFormat("a log directory of broker %d failed: %s", id.value(),
-                             request.failed_directories().rbegin()->why().substr(0, 500));
-    }
-  }
-  // First: once it serves, a copy of an earlier state has to be known for one.
-  if (request.noted()) {
-    c_.cluster_.NoteDirectories(id, changes);
-    reason = absl::StrFormat("broker %d marked its disks", id.value());
-  }
-  if (request.want_fence() && !broker.fenced) {
-    c_.cluster_.Fence(id, changes);
-    reason = absl::StrFormat("broker %d asked to be fenced", id.value());
-  } else if (request.want_shutdown()) {
-    c_.cluster_.BeginShutdown(id, changes);
-    reason = absl::StrFormat("broker %d is about to stop", id.value());
-  } else if (broker.fenced && !request.want_fence() && !broker.in_controlled_shutdown &&
-             knows_itself) {
-    if (changes->image().partition_count() == 0) {  // before this broker can get the first one
-      c_.upgrade_.MaybeRaise(request.needed_metadata_level(), c_.quorum_->Status(), c_.loop_->Now(),
-                             changes);
-    }
-    c_.cluster_.Unfence(id, changes);
-    reason = absl::StrFormat("broker %d has caught up", id.value());
-  } else if (request.needs_space()) {
-    DeletedTopicsControl::MakeSpace(id, changes);
-    reason = absl::StrFormat("broker %d needs the space of deleted topics", id.value());
-  } else if (const int32_t level = request.needed_metadata_level(); level > 0) {
-    // As long as some node cannot, nothing is written, and the broker asks again.
-    c_.upgrade_.MaybeRaise(level, c_.quorum_->Status(), c_.loop_->Now(), changes);
-    reason = absl::StrFormat("broker %d waits for metadata level %d", id.value(), level);
-  }
-  if (changes->empty() && request.has_disks()) return NoteDisks(id, request.disks(), changes);
-  return reason;
-}
+struct ControllerService::OpenHeartbeat {
+  pb::HeartbeatRequest request;
+  std::unique_ptr<RpcCall> call;  // null once it is answered
+};
 
 void ControllerService::Heartbeat(std::unique_ptr<RpcCall> call) {
-  using Response = pb::HeartbeatResponse;
-  pb::HeartbeatRequest request;
-  if (!Admit<Response>(&call, Guard::kBroker, &request)) return;
+  auto open = std::make_shared<OpenHeartbeat>();
+  const pb::HeartbeatRequest& request = open->request;
+  if (!Admit<pb::HeartbeatResponse>(&call, Guard::kBroker, &open->request)) return;
+  open->call = std::move(call);
   const NodeId id(request.caller().broker_id());
-  const BrokerEpoch epoch(request.caller().broker_epoch());
-  c_.leases_.Touch(id, epoch);
+  c_.OnBrokerReport(id, BrokerEpoch(request.caller().broker_epoch()), request.stall());
+  c_.reports_.NoteRoundTrip(id, Micros(request.round_trip_us()));
   c_.time_.Hear(id, request);
   c_.KeepTime();
   c_.MaybeExpireTokens();
   ChangeSet changes = c_.writes_.Begin();
   const std::string reason = FollowHeartbeat(request, &changes);
-  const auto answer = [clock = c_.clock_, own_clock = c_.config_.bugs.leave_clocks_alone,
-                       machine = request.machine_time_ms(), id, epoch,
-                       applied = request.applied_index()](const MetadataImage& image) {
-    Response response;
-    const BrokerImage* now = image.FindBroker(id);
-    const bool current = now != nullptr && now->epoch == epoch;
-    response.set_is_caught_up(applied > epoch.value());
-    response.set_is_fenced(!current || now->fenced);
-    // What was moved off it is committed when its flag is.
-    response.set_should_shutdown(current && now->in_controlled_shutdown);
-    if (const std::optional<ClusterClock::Reading> time = clock->Read()) {
-      response.mutable_cluster_time()->set_era(time->era);
-      response.mutable_cluster_time()->set_time_ms(own_clock ? machine : time->time);
-    }
-    return response;
-  };
-  if (changes.empty()) return Reply(*call, answer(c_.committed()));
-  c_.writes_.Commit(
-      std::move(changes), CauseOf(request.caller(), "Heartbeat", reason),
-      [controller = &c_, answer, call = std::move(call)](absl::StatusOr<LogIndex> result) mutable {
-        ControllerService service(controller);
-        if (!result.ok()) {
-          return service.Refuse<Response>(std::move(call), result.status());
-        }
-        service.Reply(*call, answer(controller->committed()));
-      });
+  if (changes.empty()) return AnswerBeforeCommit(open);
+  // The broker's next heartbeat waits for this response, so a slow commit must not hold it up.
+  c_.loop_->RunAfter(std::min<Micros>(c_.config_.lease / 6, kLongestHeartbeatWait),
+                     c_.guard_.Wrap([controller = &c_, open] {
+                       ControllerService(controller).AnswerBeforeCommit(open);
+                     }));
+  c_.writes_.Commit(std::move(changes), CauseOf(request.caller(), "Heartbeat", reason),
+                    [controller = &c_, open](const absl::StatusOr<LogIndex>& result) {
+                      ControllerService(controller).AnswerHeartbeat(*open, result.status(), true);
+                    });
+}
+
+void ControllerService::AnswerBeforeCommit(const std::shared_ptr<OpenHeartbeat>& open) {
+  if (open->call == nullptr) return;
+  if (!open->request.confirm_lease()) return AnswerHeartbeat(*open, absl::OkStatus(), true);
+  // This controller may have been paused together with the broker, and replaced since.
+  c_.quorum_->ConfirmLeadership(
+      c_.guard_.Wrap([controller = &c_, open](const absl::Status& confirmed) {
+        const absl::Status status =
+            controller->active()
+                ? absl::OkStatus()
+                : kafka::KafkaStatus(KafkaError::kNotController, "this controller has resigned");
+        ControllerService(controller).AnswerHeartbeat(*open, status, confirmed.ok());
+      }));
+}
+
+void ControllerService::AnswerHeartbeat(OpenHeartbeat& open, const absl::Status& status,
+                                        bool grants_lease) {
+  std::unique_ptr<RpcCall> call = std::move(open.call);
+  if (call == nullptr) return;
+  if (!status.ok()) return Refuse<pb::HeartbeatResponse>(std::move(call), status);
+  pb::HeartbeatResponse response = ResponseTo(open.request);
+  if (!grants_lease) response.set_lease_ms(-1);
+  Reply(*call, std::move(response));
+}
+
+void ControllerService::RenewLease(std::unique_ptr<RpcCall> call) {
+  pb::RenewLeaseRequest request;
+  if (!Admit<pb::RenewLeaseResponse>(&call, Guard::kBroker, &request)) return;
+  c_.OnBrokerReport(NodeId(request.caller().broker_id()),
+                    BrokerEpoch(request.caller().broker_epoch()), request.stall());
+  Reply(*call, pb::RenewLeaseResponse());
 }
 
 void ControllerService::ListMoves(std::unique_ptr<RpcCall> call) {
@@ -338,6 +314,7 @@ void ControllerService::DescribeQuorumNow(const absl::Status& confirmed,
   response.mutable_status()->set_cluster_id(c_.config_.cluster_id);
   ToProto(status, response.mutable_status());
   response.set_wall_time_ms(c_.clock_->WallNow());
+  c_.reports_.AddTo(&response);
   Reply(*call, std::move(response));
 }
 

@@ -79,6 +79,12 @@ class ControllerService {
   // The calls that take other steps than an operation does.
   void Session(std::unique_ptr<RpcCall> call);
   void Heartbeat(std::unique_ptr<RpcCall> call);
+  void RenewLease(std::unique_ptr<RpcCall> call);
+  // The first of these to be called answers the heartbeat.
+  struct OpenHeartbeat;
+  void AnswerBeforeCommit(const std::shared_ptr<OpenHeartbeat>& open);
+  void AnswerHeartbeat(OpenHeartbeat& open, const absl::Status& status, bool grants_lease);
+  pb::HeartbeatResponse ResponseTo(const pb::HeartbeatRequest& request) const;
   // Adds the changes that follow from a registered broker's heartbeat; returns the reason, for the
   // metadata log.
   std::string FollowHeartbeat(const pb::HeartbeatRequest& request, ChangeSet* changes);

@@ -99,7 +99,8 @@ void LogElection::MaybeElect(const TopicPartition& tp, const PartitionState& sta
   reports.reserve(state.replicas.size());
   for (const NodeId id : state.replicas) reports.push_back(report_of(id));
   const ElectionRules rules = replication_.RulesFor(image, image.FindTopic(tp.topic_id)->name);
-  const bool allows_unclean = round.allows_unclean || rules.unclean || rules.elect_first_reporter;
+  const bool allows_unclean = round.allows_unclean || rules.elect_first_reporter ||
+                              (rules.unclean && !replication_.AwaitsCandidate(image, state));
   const std::optional<LeaderChoice> choice = ChooseLeader(state, reports, allows_unclean);
   if (!choice) return;
   replication_.Update(tp, state,

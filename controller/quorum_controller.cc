@@ -3,6 +3,8 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <functional>
+#include <memory>
 #include <optional>
 #include <utility>
 
@@ -34,15 +36,19 @@ absl::Status NotController(const std::string& why) {
 }  // namespace
 
 QuorumController::QuorumController(ControllerConfig config, EventLoop* loop, Random* random,
-                                   MetadataQuorum* quorum, ImageLoader* state, ClusterClock* clock)
+                                   MetadataQuorum* quorum, ImageLoader* state, ClusterClock* clock,
+                                   Network* network)
     : config_(std::move(config)),
       loop_(loop),
       random_(random),
       quorum_(quorum),
       clock_(clock),
+      network_(network),
       writes_(quorum, [this] { FinishLater(); }),
-      replication_(&config_, &writes_.lookup(),
-                   [this](NodeId broker) { return leases_.IsResponsive(broker); }),
+      replication_(
+          &config_, &writes_.lookup(),
+          [this](NodeId broker) { return leases_.IsResponsive(broker); },
+          [this](NodeId broker) { return awaited_.IsAwaited(broker); }),
       deleted_topics_(&config_, &replication_, quorum, clock),
       time_(clock, &config_.bugs),
       cluster_(&config_, &replication_),
@@ -58,8 +64,12 @@ QuorumController::QuorumController(ControllerConfig config, EventLoop* loop, Ran
           },
           [this](int error, const std::string& message) {
             return ControllerService(this).SessionAnswer(error, message);
-          }) {
+          },
+          std::bind_front(&QuorumController::ProbeBroker, this)),
+      reports_(std::max(config_.stall_timeout, config_.lease)),
+      awaited_(loop, config_.unclean_election_delay, [this] { ElectAfterWait(); }) {
   writes_.Restore(state->applied());
+  awaited_.OnReplaced(state->applied());
   state->SetFollower(this);
   quorum_->AddListener(this);
 }
@@ -77,6 +87,7 @@ void QuorumController::RegisterMethods(RpcServer* server) {
 }
 
 void QuorumController::OnCommitted(const MetadataImage& image, const MetadataDelta& delta) {
+  awaited_.OnCommitted(image, delta.brokers);
   writes_.OnCommit(image, delta);
   if (active() && (TouchesDeletedTopics(delta) || !delta.topics_deleted.empty())) {
     ScheduleExpiry(Micros(0));
@@ -85,6 +96,7 @@ void QuorumController::OnCommitted(const MetadataImage& image, const MetadataDel
 
 void QuorumController::OnReplaced(const MetadataImage& image) {
   failure_ = absl::OkStatus();
+  awaited_.OnReplaced(image);
   writes_.Replace(image);
 }
 
@@ -102,15 +114,16 @@ void QuorumController::OnLeaderChange(const QuorumLeader& leader) {
 }
 
 void QuorumController::Resign(const std::string& why) {
-  loop_->Cancel(std::exchange(preferred_timer_, TimerId::kNone));
-  loop_->Cancel(std::exchange(expiry_timer_, TimerId::kNone));
-  loop_->Cancel(std::exchange(finish_timer_, TimerId::kNone));
-  loop_->Cancel(std::exchange(balance_timer_, TimerId::kNone));
+  loop_->Cancel(std::exchange(timers_.preferred, TimerId::kNone));
+  loop_->Cancel(std::exchange(timers_.expiry, TimerId::kNone));
+  loop_->Cancel(std::exchange(timers_.finish, TimerId::kNone));
+  loop_->Cancel(std::exchange(timers_.balance, TimerId::kNone));
   if (!active()) return;
   LOG(INFO) << "Controller " << config_.node_id << " is not active any more: " << why;
   const absl::Status status = NotController(why);
   writes_.Deactivate(status);
   leases_.Clear(kafka::Code(KafkaError::kNotController), why);
+  reports_.Clear();
 }
 
 void QuorumController::OnBecomeActive(Term term) {
@@ -123,12 +136,15 @@ void QuorumController::OnBecomeActive(Term term) {
   time_.Begin();
   upgrade_.Begin();
   moves_.Activate(committed().index());
+  // The node that led before has probably died, and its silence counts already. If it lives, half a
+  // lease is enough to find this controller.
+  const Micros silence = std::min(quorum_->Status().predecessor_silence, config_.lease / 2);
   for (const auto& [id, broker] : committed().brokers()) {
     if (broker.fenced) continue;
-    const bool suspect = id == predecessor_;
-    leases_.Presume(id, broker.epoch,
-                    suspect ? config_.predecessor_lease : config_.activation_lease,
+    const bool is_suspect = id == predecessor_;
+    leases_.Presume(id, broker.epoch, is_suspect ? config_.lease - silence : config_.lease,
                     config_.believed_unheard);
+    if (is_suspect) leases_.Suspect(id);
   }
   FinishHalfDone("controller-activated",
                  "a new controller finished what was left half done and elected leaders");
@@ -171,9 +187,9 @@ void QuorumController::FinishHalfDone(const std::string& trigger, const std::str
 }
 
 void QuorumController::FinishLater() {
-  if (finish_timer_ != TimerId::kNone) return;
-  finish_timer_ = loop_->RunAfter(kFinishPause, guard_.Wrap([this, term = writes_.term()] {
-    finish_timer_ = TimerId::kNone;
+  if (timers_.finish != TimerId::kNone) return;
+  timers_.finish = loop_->RunAfter(kFinishPause, guard_.Wrap([this, term = writes_.term()] {
+    timers_.finish = TimerId::kNone;
     if (!active() || writes_.term() != term) return;
     FinishHalfDone("operation-cut-short", "the log had no room for all of an earlier operation");
     leases_.RepeatLosses();  // The log may have had no room for a fencing.
@@ -182,6 +198,7 @@ void QuorumController::FinishLater() {
 
 void QuorumController::OnBrokerLost(NodeId id, BrokerEpoch epoch, BrokerLeases::Reason reason) {
   if (!active()) return;
+  reports_.Forget(id);
   const BrokerImage* broker = speculative().FindBroker(id);
   if (broker == nullptr || broker->epoch != epoch || broker->fenced) return;
   const bool broken = reason == BrokerLeases::Reason::kSessionBroken;
@@ -194,6 +211,39 @@ void QuorumController::OnBrokerLost(NodeId id, BrokerEpoch epoch, BrokerLeases::
   ChangeSet changes = writes_.Begin();
   cluster_.Fence(id, &changes);
   CommitOwn(std::move(changes), broken ? "broker-session-broken" : "broker-lease-expired", why);
+}
+
+void QuorumController::ProbeBroker(NodeId id, std::function<void(bool has_ended)> done) {
+  const BrokerImage* const broker = speculative().FindBroker(id);
+  if (broker == nullptr || !broker->IsActive() || config_.bugs.fence_without_probe) {
+    return done(true);
+  }
+  // The kernel accepts the connection for a process that is paused or waits for its disk.
+  network_->Connect({broker->replication_listener.host, broker->replication_listener.port},
+                    config_.lease,
+                    [done = std::move(done)](absl::StatusOr<std::unique_ptr<Connection>> stream) {
+                      done(absl::IsUnavailable(stream.status()));
+                    });
+}
+
+void QuorumController::OnBrokerReport(NodeId id, BrokerEpoch epoch, const pb::BrokerStall& stall) {
+  leases_.Touch(id, epoch);
+  reports_.NoteStall(id, stall);
+  if (!reports_.ShouldFence(id, speculative(), partition_lookup())) return;
+  const std::string why = reports_.DescribeStall(id);
+  LOG(WARNING) << "Fencing broker " << id << ", epoch " << epoch << ": " << why;
+  ChangeSet changes = writes_.Begin();
+  cluster_.Fence(id, &changes);
+  CommitOwn(std::move(changes), "broker-stalled", why);
+}
+
+void QuorumController::ElectAfterWait() {
+  if (!active()) return;
+  ChangeSet changes = writes_.Begin();
+  replication_.ElectLeaders(&changes);
+  if (changes.empty()) return;
+  CommitOwn(std::move(changes), "unclean-leader-election",
+            "no in-sync replica came back in time, and the topic allows an unclean election");
 }
 
 void QuorumController::CommitOwn(ChangeSet changes, const std::string& trigger,
@@ -212,13 +262,13 @@ void QuorumController::CommitOwn(ChangeSet changes, const std::string& trigger,
 }
 
 void QuorumController::ScheduleExpiry(Micros at_least) {
-  loop_->Cancel(std::exchange(expiry_timer_, TimerId::kNone));
+  loop_->Cancel(std::exchange(timers_.expiry, TimerId::kNone));
   const std::optional<Micros> left = deleted_topics_.UntilNextExpiry(committed());
   if (!left) return;
   // The time may jump: it is looked at again at times.
   const Micros wait = std::clamp<Micros>(*left, at_least, std::max(kExpiryLook, at_least));
-  expiry_timer_ = loop_->RunAfter(wait, guard_.Wrap([this] {
-    expiry_timer_ = TimerId::kNone;
+  timers_.expiry = loop_->RunAfter(wait, guard_.Wrap([this] {
+    timers_.expiry = TimerId::kNone;
     ExpireDeletedTopics();
   }));
 }
@@ -236,8 +286,8 @@ void QuorumController::ExpireDeletedTopics() {
 
 void QuorumController::ScheduleBalance() {
   if (config_.balance == AutoBalance::kOff) return;
-  balance_timer_ = loop_->RunAfter(kBalancePause, guard_.Wrap([this] {
-    balance_timer_ = TimerId::kNone;
+  timers_.balance = loop_->RunAfter(kBalancePause, guard_.Wrap([this] {
+    timers_.balance = TimerId::kNone;
     if (!active()) return;
     ScheduleBalance();
     ChangeSet changes = writes_.Begin();
@@ -252,13 +302,13 @@ void QuorumController::SchedulePreferredElection() {
   const Micros interval = BUGGIFY("controller.elect_preferred_soon", 0.3)
                               ? Micros(Millis(100))
                               : config_.preferred_leader_interval;
-  preferred_timer_ = loop_->RunAfter(
+  timers_.preferred = loop_->RunAfter(
       interval, guard_.Wrap([this, term = writes_.term()] { ElectPreferred(term); }));
 }
 
 void QuorumController::ElectPreferred(Term term) {
   if (!active() || writes_.term() != term) return;
-  preferred_timer_ = TimerId::kNone;
+  timers_.preferred = TimerId::kNone;
   if (!partition_lookup().not_preferred().empty()) {
     ChangeSet changes = writes_.Begin();
     replication_.ElectPreferred(config_.preferred_leaders_per_round, &changes);

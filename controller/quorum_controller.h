@@ -14,6 +14,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 
@@ -21,10 +22,13 @@
 #include "base/cluster_clock.h"
 #include "base/guard.h"
 #include "base/ids.h"
+#include "base/network.h"
 #include "base/random.h"
 #include "base/rpc.h"
 #include "base/timer_id.h"
+#include "controller/awaited_brokers.h"
 #include "controller/broker_leases.h"
+#include "controller/broker_reports.h"
 #include "controller/cluster_control.h"
 #include "controller/config_control.h"
 #include "controller/controller_config.h"
@@ -47,9 +51,9 @@ class QuorumController final : public MetadataListener, public CommitFollower {
  public:
   // Begins with the state in `state` and follows it; `quorum` reports the leader; `clock` is the
   // node's clock. All pointers outlive this object (the quorum makes no calls after it has
-  // stopped).
+  // stopped). `network` is of `loop`, and probes brokers.
   QuorumController(ControllerConfig config, EventLoop* loop, Random* random, MetadataQuorum* quorum,
-                   ImageLoader* state, ClusterClock* clock);
+                   ImageLoader* state, ClusterClock* clock, Network* network);
   ~QuorumController() override;
   QuorumController(const QuorumController&) = delete;
   QuorumController& operator=(const QuorumController&) = delete;
@@ -81,6 +85,13 @@ class QuorumController final : public MetadataListener, public CommitFollower {
   void KeepTime();
   void MaybeExpireTokens();
   void OnBrokerLost(NodeId broker, BrokerEpoch epoch, BrokerLeases::Reason reason);
+  // See BrokerLeases::Probe.
+  void ProbeBroker(NodeId id, std::function<void(bool has_ended)> done);
+  // A message of the broker's current registration came: renews its lease, and fences it if it has
+  // stalled for too long.
+  void OnBrokerReport(NodeId id, BrokerEpoch epoch, const pb::BrokerStall& stall);
+  // No absent replica holds up an unclean election any longer.
+  void ElectAfterWait();
   // Sets the timer that removes deleted topics when their time is over.
   void ScheduleExpiry(Micros at_least);
   void ExpireDeletedTopics();
@@ -101,6 +112,7 @@ class QuorumController final : public MetadataListener, public CommitFollower {
   Random* const random_;
   MetadataQuorum* const quorum_;
   ClusterClock* const clock_;
+  Network* const network_;
   WritePath writes_;
   // The newest AlterPartition of each broker's process; kept from term to term.
   struct LastProposal {
@@ -118,14 +130,20 @@ class QuorumController final : public MetadataListener, public CommitFollower {
   UpgradeControl upgrade_;
   LogElection log_election_;
   BrokerLeases leases_;
+  BrokerReports reports_;
+  AwaitedBrokers awaited_;
 
   MonoTime next_token_check_;
   absl::Status failure_;
   NodeId predecessor_ = kNoNode;  // the last other node known to have led the quorum
-  TimerId preferred_timer_ = TimerId::kNone;
-  TimerId expiry_timer_ = TimerId::kNone;
-  TimerId finish_timer_ = TimerId::kNone;
-  TimerId balance_timer_ = TimerId::kNone;
+  // They run only while this controller is active.
+  struct Timers {
+    TimerId preferred = TimerId::kNone;
+    TimerId expiry = TimerId::kNone;
+    TimerId finish = TimerId::kNone;
+    TimerId balance = TimerId::kNone;
+  };
+  Timers timers_;
   Guard guard_;
 };
 

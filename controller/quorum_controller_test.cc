@@ -319,7 +319,7 @@ TEST(QuorumControllerTest, ARestoredStateIsAsGoodAsTheReplayedOne) {
   testing::CommitFeed feed(&state);
   quorum.AddListener(&feed);
   QuorumController restored(ControllerHarness::Config(), &h.loop, &h.random, &quorum, &state,
-                            &h.clock);
+                            &h.clock, &h.network);
   EXPECT_EQ(restored.committed().hash(), stored.hash());
   EXPECT_EQ(restored.speculative().hash(), stored.hash());
   for (int broker : {1, 2}) {

@@ -128,11 +128,21 @@ ElectionRules ReplicationControl::RulesFor(const MetadataImage& image,
   return rules;
 }
 
+bool ReplicationControl::AwaitsCandidate(const MetadataImage& image,
+                                         const PartitionState& state) const {
+  return std::ranges::any_of(state.replicas, [&](NodeId id) {
+    const BrokerImage* const broker = image.FindBroker(id);
+    const bool may_have_all = Contains(state.isr, id) || Contains(state.elr, id) ||
+                              Contains(state.recovery.unverified, id);
+    return may_have_all && broker != nullptr && !broker->IsActive() && is_awaited_(id);
+  });
+}
+
 bool ReplicationControl::Update(const TopicPartition& tp, const PartitionState& old,
                                 PartitionChange change, ChangeSet* changes) const {
   const MetadataImage& image = changes->image();
   ElectionRules rules = RulesFor(image, image.FindTopic(tp.topic_id)->name);
-  rules.unclean |= change.unclean;
+  rules.unclean = change.unclean || (rules.unclean && !AwaitsCandidate(image, old));
   if (!change.is_confirmed && !change.isr.empty()) {
     change.is_confirmed = std::ranges::all_of(change.isr, std::cref(is_responsive_));
   }

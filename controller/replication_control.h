@@ -36,12 +36,18 @@ class ReplicationControl {
  public:
   // True if the controller has just heard from the broker.
   using IsResponsive = std::function<bool(NodeId)>;
+  // True if the inactive broker has left only recently.
+  using IsAwaited = std::function<bool(NodeId)>;
 
   // `lookup` belongs to the speculative image, from which every ChangeSet starts.
   ReplicationControl(
       const ControllerConfig* config, const PartitionLookup* lookup,
-      IsResponsive is_responsive = [](NodeId) { return false; })
-      : config_(*config), lookup_(*lookup), is_responsive_(std::move(is_responsive)) {}
+      IsResponsive is_responsive = [](NodeId) { return false; },
+      IsAwaited is_awaited = [](NodeId) { return false; })
+      : config_(*config),
+        lookup_(*lookup),
+        is_responsive_(std::move(is_responsive)),
+        is_awaited_(std::move(is_awaited)) {}
 
   // Why a broker leaves the ISRs.
   enum class Leaving {
@@ -114,6 +120,8 @@ class ReplicationControl {
                        pb::AlterPartitionResponse* response) const;
 
   ElectionRules RulesFor(const MetadataImage& image, const std::string& topic) const;
+  // True if an automatic unclean election still waits for a replica that may have all records.
+  bool AwaitsCandidate(const MetadataImage& image, const PartitionState& state) const;
   // Applies `change` to `tp`; true if that added a record.
   bool Update(const TopicPartition& tp, const PartitionState& old, PartitionChange change,
               ChangeSet* changes) const;
@@ -151,6 +159,7 @@ class ReplicationControl {
   const ControllerConfig& config_;
   const PartitionLookup& lookup_;
   const IsResponsive is_responsive_;
+  const IsAwaited is_awaited_;
   mutable std::optional<CachedRules> cached_;
 };
 

@@ -26,7 +26,7 @@ class UpgradeControlTest : public ::testing::Test {
   }
   static ControllerConfig Config() {
     ControllerConfig config = ControllerHarness::Config();
-    config.lease = config.activation_lease = hours(1000);
+    config.lease = hours(1000);
     config.preferred_leader_interval = Micros(0);
     return config;
   }

@@ -90,8 +90,10 @@ class Node::Bridge final : public MetadataListener {
   }
   void AddPublisher(ImagePublisher* publisher) { loader_.AddPublisher(publisher); }
   void StartController(const ControllerConfig& config, EventLoop* loop, Random* random,
-                       MetadataQuorum* quorum, RpcServer* server, ClusterClock* clock) {
-    controller_ = std::make_unique<QuorumController>(config, loop, random, quorum, &loader_, clock);
+                       MetadataQuorum* quorum, RpcServer* server, ClusterClock* clock,
+                       Network* network) {
+    controller_ =
+        std::make_unique<QuorumController>(config, loop, random, quorum, &loader_, clock, network);
     controller_->RegisterMethods(server);
   }
 
@@ -262,7 +264,7 @@ absl::Status Node::StartControl() {
     Q_ASSIGN_OR_RETURN(controller.first_users,
                        FirstUsersLeft(*seams_.files, config_.metadata_log_dir, stored.get()));
     bridge_->StartController(controller, seams_.control_loop, seams_.control_random, raft_.get(),
-                             seams_.rpc_server, seams_.clock);
+                             seams_.rpc_server, seams_.clock, seams_.control_network);
   }
   if (config_.is_broker) MakeBroker();
   if (config_.controller_listener && config_.is_controller) {
@@ -314,6 +316,8 @@ void Node::MakeBroker() {
   env.read_pool = seams_.read_pool;
   env.validation_pool = seams_.validation_pool;
   env.clock = seams_.clock;
+  env.lease_loop = seams_.lease_loop;
+  env.stalls = &stalls_;
   for (const VoterConfig& voter : config_.voters) env.controllers[voter.id] = voter.endpoint;
   env.leader_hint = [bridge = bridge_.get()] { return bridge->leader_for_data(); };
   env.metadata_directory = config_.metadata_log_dir;

@@ -9,7 +9,8 @@
 //      |                 \--------> QuorumController
 //      +---- proposals -------------------+   ^ Controller.* calls of all brokers
 //
-// Two loops: control (Raft, loader, controller) and data (broker). They may be the same one.
+// Two loops: control (Raft, loader, controller) and data (broker). They may be the same one. A
+// third one keeps the broker's lease while those wait for a disk.
 #pragma once
 
 #include <functional>
@@ -29,6 +30,7 @@
 #include "broker/auth/key_sets.h"
 #include "broker/bug_switches.h"
 #include "broker/control/node_answers.h"
+#include "broker/control/stall_meter.h"
 #include "broker/net/streams/stream_loops.h"
 #include "controller/bug_switches.h"
 #include "node/config/server_config.h"
@@ -59,7 +61,10 @@ class SecretSource;
 struct NodeSeams {
   EventLoop* control_loop = nullptr;
   EventLoop* data_loop = nullptr;
-  ClusterClock* clock = nullptr;  // on which both loops run
+  EventLoop* lease_loop = nullptr;
+  ClusterClock* clock = nullptr;         // on which all loops run
+  std::function<PendingIo()> oldest_io;  // see StallMeter
+  Network* control_network = nullptr;    // of control_loop, without TLS, to probe brokers
   BlockingPool* pool = nullptr;
   BlockingPool* quorum_pool = nullptr;      // for the syncs of the metadata log alone
   BlockingPool* read_pool = nullptr;        // see ReplicaManagerEnv
@@ -128,6 +133,9 @@ class Node {
   // A sync of the file or directory `path` took long enough to be remembered. On the data loop.
   void NoteSlowSync(const std::string& path, Micros took);
 
+  // An fsync has returned on the calling thread. Thread-safe.
+  void NoteSyncEnded() { stalls_.NoteProgress(); }
+
   // nullptr on a node that is no broker.
   Broker* broker() { return broker_.get(); }
   RaftNode& raft() { return *raft_; }
@@ -147,6 +155,7 @@ class Node {
   const NodeSeams seams_;
   const ServerConfig config_;
   const NodeIdentity identity_;
+  StallMeter stalls_{{seams_.data_loop, seams_.control_loop}, seams_.oldest_io};
   std::unique_ptr<DirectoryNotes> notes_;
   std::unique_ptr<RaftNode> raft_;
   std::unique_ptr<ImageStore> image_store_;

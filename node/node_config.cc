@@ -191,9 +191,10 @@ void FillBroker(const ServerConfig& config, const NodeIdentity& identity, Broker
   if (!config.controller_listener_names.empty()) {
     broker->controller_listener_name = config.controller_listener_names.front();
   }
+  broker->session_timeout = Millis(config.Int("broker.session.timeout.ms"));
   // The lease of a process that died may be as long as the controllers' session timeout.
-  broker->registration_patience = std::max<Micros>(
-      broker->registration_patience, 2 * Millis(config.Int("broker.session.timeout.ms")));
+  broker->registration_patience =
+      std::max<Micros>(broker->registration_patience, 2 * broker->session_timeout);
 }
 
 }  // namespace

@@ -23,7 +23,8 @@ constexpr FieldSetting<RaftConfig> kQuorum[] = {
     {"controller.quorum.auto.join.enable",
      "Whether a controller that does not vote has itself added to the voters.",
      &RaftConfig::auto_join},
-    {"controller.quorum.election.timeout.ms", "How long a candidate waits for votes.",
+    {"controller.quorum.election.timeout.ms",
+     "How long a candidate waits for votes; it waits longer while disks or links are slow.",
      &RaftConfig::election_timeout, 10, 600000},
     {"controller.quorum.fetch.timeout.ms",
      "After so much silence of the active controller an election begins.",
@@ -77,12 +78,22 @@ constexpr FieldSetting<ControllerConfig> kController[] = {
     {"num.partitions", "Partitions of a new topic that names no number.",
      &ControllerConfig::default_partitions, 1, 10000},
     {"quorate.broker.session.grace.ms",
-     "How long a broker may take to return after its connection broke.",
+     "How long after a broker's connection broke the controller probes whether its process has "
+     "ended.",
      &ControllerConfig::session_grace, 0, 60000},
+    {"quorate.broker.stall.timeout.ms",
+     "How long a broker whose disk stalls keeps its leaderships; at least "
+     "broker.session.timeout.ms. "
+     "Set it on the controllers.",
+     &ControllerConfig::stall_timeout, 200, 600000},
     {"quorate.deleted.topic.retention.ms",
      "How long a deleted topic can come back: its records are kept so long, but go first when less "
      "than a tenth of a disk is free. 0: they go at once.",
      &ControllerConfig::deleted_topic_retention_ms},
+    {"quorate.unclean.election.delay.ms",
+     "How long an automatic unclean election waits for the last in-sync replica. Set it on the "
+     "controllers.",
+     &ControllerConfig::unclean_election_delay, 0, kInt},
     {"quorate.upgrade.way.back.ms",
      "For so long after the last node was upgraded, nothing is written that the version before "
      "cannot read; `quorate upgrade finish` ends that sooner.",
@@ -98,6 +109,9 @@ constexpr FieldSetting<BrokerConfig> kBroker[] = {
      &BrokerConfig::heartbeat_interval, 50, 600000},
     {"broker.rack", "Where the broker stands; replicas are spread over racks.",
      &BrokerConfig::rack},
+    {"quorate.backup.pause.max.ms",
+     "The longest time for which a backup may stop commits while it takes its cut.",
+     &BrokerConfig::backup_pause_max, 1, 600000},
     {"connections.max.idle.ms", "A connection without requests is closed then; 0 and -1: never.",
      &BrokerConfig::connections_max_idle, -1},
     {"fetch.max.bytes", "Maximum size of a fetch response.", &BrokerConfig::fetch_max_bytes, 1024},

@@ -98,6 +98,12 @@ absl::Status RaiseFileLimit(const ThreadCounts& threads, ServerConfig* config) {
   return CheckFileLimit(threads, limit.rlim_max);
 }
 
+// A connection between nodes is not given up before the timeouts that judge the nodes themselves.
+Millis PingTimeoutOf(const ServerConfig& config) {
+  return Millis(std::max<int64_t>({1000, config.Int("broker.session.timeout.ms"),
+                                   config.Int("controller.quorum.fetch.timeout.ms")}));
+}
+
 // Takes questions from the data loop to the samples, which the HTTP loop has.
 class FlowAnswers final : public NodeAnswers {
  public:
@@ -121,6 +127,14 @@ class FlowAnswers final : public NodeAnswers {
   WebConsole* const web_;
 };
 
+// Each reads the one before it.
+struct NodeClocks {
+  explicit NodeClocks(const ChaosSwitches* switches) : machine(&real, switches) {}
+  PosixClock real;
+  ChaosClock machine;
+  ClusterClock cluster{&machine};
+};
+
 // Everything a running server owns, in order of dependence.
 class Server {
  public:
@@ -129,45 +143,46 @@ class Server {
          FileSystem& files, SyncWatch& syncs, const NodeIdentity& identity,
          const ConsoleOptions& console, const SimulatedMistakes& mistakes, StopSignal& stop,
          const ChaosSwitches* switches)
-      : machine_clock_(&real_clock_, switches),
-        clock_(&machine_clock_),
-        control_("control", &clock_),
-        data_(kDataThread, &clock_),
-        http_("http", &clock_),
-        pool_(kPoolThreads, "pool"),
-        quorum_pool_(1, "quorum"),
-        data_threads_(threads, &clock_),
-        tls_pool_(1, "tls"),
-        network_(data_.loop(), &pool_),
-        rpc_server_(NewGrpcRpcServer(certificates.for_rpc())),
-        rpc_client_(NewGrpcRpcClient(certificates.for_rpc())),
+      : clocks_(switches),
+        control_("control", &clocks_.cluster),
+        data_(kDataThread, &clocks_.cluster),
+        http_("http", &clocks_.cluster),
+        lease_("lease", &clocks_.cluster),
+        data_threads_(threads, &clocks_.cluster),
+        network_(data_.loop(), &pools_.blocking),
+        control_network_(control_.loop(), &pools_.blocking),
+        rpc_server_(NewGrpcRpcServer(certificates.for_rpc(), PingTimeoutOf(config))),
+        rpc_client_(NewGrpcRpcClient(certificates.for_rpc(), PingTimeoutOf(config))),
         links_(data_.loop(), &network_, switches),
         calls_(rpc_client_.get(), switches),
-        http_network_(http_.loop(), &pool_),
+        http_network_(http_.loop(), &pools_.blocking),
         encrypted_(config, certificates,
                    {data_.loop(), switches != nullptr ? static_cast<Network*>(&links_) : &network_,
-                    http_.loop(), &http_network_, &tls_pool_}),
+                    http_.loop(), &http_network_, &pools_.tls}),
         view_({http_.loop(), control_.loop(), data_.loop(), &node_, &files, &syncs,
                config.AllDirectories(), kDataThread, &certificates}),
         console_(http_.loop(), &view_, console),
         web_({.loop = http_.loop(),
-              .pool = &pool_,
+              .pool = &pools_.blocking,
               .reader = &console_.reader(),
               .cluster = &console_.cluster(),
               .node = console.node,
               .static_broker = console.static_broker},
-             {http_.loop(), &pool_, &files, &clock_, config.metadata_log_dir},
+             {http_.loop(), &pools_.blocking, &files, &clocks_.cluster, config.metadata_log_dir},
              encrypted_.http_to_nodes(),
-             std::make_unique<ConsoleDoor>(http_.loop(), &tls_pool_,
+             std::make_unique<ConsoleDoor>(http_.loop(), &pools_.tls,
                                            MakeDoorSettings(config, identity.cluster_id))),
         flow_(data_.loop(), http_.loop(), &web_),
         tls_agreement_(
             {http_.loop(), &http_network_, rpc_client_.get(), certificates.client_of_nodes(),
              [&stop](const absl::Status& why) { stop.Fail(why); }},
             config),
-        node_(Seams(certificates, files, mistakes, stop, switches != nullptr), config, identity),
+        node_(Seams(certificates, files, syncs, mistakes, stop, switches != nullptr), config,
+              identity),
         syncs_(syncs) {
-    syncs_.Observe(kSlowSync, [this](const std::string& path, Micros took) {
+    syncs_.Observe(Micros(0), [this](const std::string& path, Micros took) {
+      node_.NoteSyncEnded();
+      if (took < kSlowSync) return;
       data_.loop()->Post([this, path, took] { node_.NoteSlowSync(path, took); });
     });
   }
@@ -175,6 +190,7 @@ class Server {
   ~Server() {
     syncs_.Observe(kSlowSync, nullptr);
     http_.StopAndJoin();
+    lease_.StopAndJoin();
     rpc_server_->Stop();
     control_.StopAndJoin();
     data_.StopAndJoin();
@@ -186,6 +202,7 @@ class Server {
     Q_RETURN_IF_ERROR(RunOn(http_.loop(), [this, &config] { return ServeHttp(config); }));
     control_.Start();
     data_.Start();
+    if (config.is_broker) lease_.Start();
     Q_RETURN_IF_ERROR(RunOn(control_.loop(), [this] { return node_.StartControl(); }));
     Q_RETURN_IF_ERROR(RunOn(data_.loop(), [this] { return node_.StartData(); }));
     return RunOn(http_.loop(), [this, &config] {
@@ -230,7 +247,7 @@ class Server {
     return Explain("quorate.http.listener", served);
   }
 
-  NodeSeams Seams(NodeCertificates& certificates, FileSystem& files,
+  NodeSeams Seams(NodeCertificates& certificates, FileSystem& files, const SyncWatch& syncs,
                   const SimulatedMistakes& mistakes, StopSignal& stop, bool suffers) {
     NodeSeams seams;
     seams.raft_bugs = mistakes.raft;
@@ -238,9 +255,15 @@ class Server {
     seams.controller_bugs = mistakes.controller;
     seams.control_loop = control_.loop();
     seams.data_loop = data_.loop();
-    seams.clock = &clock_;
-    seams.pool = &pool_;
-    seams.quorum_pool = &quorum_pool_;
+    seams.lease_loop = lease_.loop();
+    seams.clock = &clocks_.cluster;
+    seams.oldest_io = [&syncs] {
+      auto [path, age] = syncs.Oldest();
+      return PendingIo{age, std::move(path)};
+    };
+    seams.control_network = &control_network_;
+    seams.pool = &pools_.blocking;
+    seams.quorum_pool = &pools_.quorum;
     seams.read_pool = data_threads_.read_pool();
     seams.validation_pool = data_threads_.validation_pool();
     seams.streams.loops = data_threads_.stream_loops();
@@ -257,14 +280,14 @@ class Server {
     seams.control_random = &chance_.of_control;
     seams.data_random = &chance_.of_data;
     seams.secrets = &chance_.secrets;
-    seams.login_pool = &tls_pool_;
+    seams.login_pool = &pools_.tls;
     seams.key_set_source = [this](const KeySetSettings& settings) {
       return std::make_unique<UrlKeySetSource>(data_.loop(), settings);
     };
     seams.certificates = [&certificates] { return certificates.Certificates(); };
     seams.reload_keys = [this, &certificates](const std::string& key, const std::string& value,
                                               bool validate_only) {
-      return certificates.Reload(key, value, validate_only, real_clock_.WallNow());
+      return certificates.Reload(key, value, validate_only, clocks_.real.WallNow());
     };
     seams.on_fatal = [&stop](const absl::Status& why) { stop.Fail(why); };
     const char* const service_manager = std::getenv("NOTIFY_SOCKET");
@@ -279,9 +302,7 @@ class Server {
     return seams;
   }
 
-  PosixClock real_clock_;
-  ChaosClock machine_clock_;
-  ClusterClock clock_;
+  NodeClocks clocks_;
   struct {
     PosixRandom of_control;
     PosixRandom of_data;
@@ -290,11 +311,16 @@ class Server {
   LoopThread control_;
   LoopThread data_;
   LoopThread http_;
-  PosixBlockingPool pool_;
-  PosixBlockingPool quorum_pool_;
+  LoopThread lease_;
+  struct Pools {
+    PosixBlockingPool blocking{kPoolThreads, "pool"};
+    PosixBlockingPool quorum{1, "quorum"};
+    PosixBlockingPool tls{1, "tls"};
+  };
+  Pools pools_;
   DataThreads data_threads_;
-  PosixBlockingPool tls_pool_;
   PosixNetwork network_;
+  PosixNetwork control_network_;
   std::unique_ptr<RpcServer> rpc_server_;
   std::unique_ptr<RpcClient> rpc_client_;
   ChaosNetwork links_;  // in their place if there are switches

@@ -2,6 +2,7 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
 #include <type_traits>
 #include <utility>
 #include <variant>
@@ -9,6 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "base/event_loop.h"
 #include "base/fault_point.h"
+#include "raft/core/round_timeouts.h"
 #include "raft/raft_methods.h"
 #include "raft/raft_wire.h"
 
@@ -33,9 +35,11 @@ PeerCalls::~PeerCalls() {
 
 void PeerCalls::Send(const raft::OutgoingRequest& request) {
   const QuorumName& quorum = identity_->name();
+  // The core has deadlines of its own for votes and fetches, which it stretches up to this.
+  const Micros longest = raft::RoundTimeouts::kLongest;
   if (const auto* vote = std::get_if<raft::VoteRequest>(&request.message)) {
     Call<raft::VoteResponse>(request, kVoteMethod, Serialise(*vote, quorum),
-                             config_.election_timeout);
+                             2 * std::max(config_.election_timeout, longest));
   } else if (const auto* begin = std::get_if<raft::BeginTermRequest>(&request.message)) {
     raft::BeginTermRequest with_address = *begin;
     with_address.leader_endpoint = addresses_->Of(config_.node_id);
@@ -43,14 +47,14 @@ void PeerCalls::Send(const raft::OutgoingRequest& request) {
                                   config_.fetch_timeout);
   } else if (const auto* end = std::get_if<raft::EndTermRequest>(&request.message)) {
     Call<raft::EndTermResponse>(request, kEndTermMethod, Serialise(*end, quorum),
-                                config_.election_timeout);
+                                config_.fetch_timeout);
   } else if (const auto* piece = std::get_if<raft::FetchSnapshotRequest>(&request.message)) {
     Call<raft::FetchSnapshotResponse>(request, kFetchSnapshotMethod, Serialise(*piece, quorum),
-                                      config_.fetch_timeout);
+                                      std::max(config_.fetch_timeout, longest));
   } else {
     const auto& fetch = std::get<raft::FetchRequest>(request.message);
     Call<raft::FetchResponse>(request, kFetchMethod, Serialise(fetch, quorum),
-                              config_.fetch_wait + config_.fetch_timeout);
+                              config_.fetch_wait + std::max(config_.fetch_timeout, longest));
   }
 }
 

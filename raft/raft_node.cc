@@ -18,11 +18,6 @@
 #include "raft/voters_record.h"
 
 namespace quorate {
-namespace {
-
-constexpr Micros kHandOverLimit = Millis(500);
-
-}  // namespace
 
 absl::StatusOr<std::unique_ptr<RaftNode>> RaftNode::Open(const RaftConfig& config,
                                                          const RaftEnvironment& environment) {
@@ -343,7 +338,7 @@ void RaftNode::Shutdown(Task done) {
   state_.shutting_down = true;
   leaving_ = Leaving();
   leaving_->done = std::move(done);
-  leaving_->timer = env_.loop->RunAfter(kHandOverLimit, guard_.Wrap([this] {
+  leaving_->timer = env_.loop->RunAfter(config_.fetch_timeout / 2, guard_.Wrap([this] {
     if (leaving_) leaving_->waited = true;
     MaybeFinishShutdown();
   }));
@@ -400,6 +395,7 @@ QuorumStatus RaftNode::Status() const {
   const raft::LeaderState* leader = core_.leader_state();
   if (leader == nullptr) return status;
   const MonoTime now = env_.loop->Now();
+  status.predecessor_silence = core_.LeaderSilence(now);
   const auto age = [now](bool known, MonoTime then) -> int64_t {
     return known ? (now - then) / Millis(1) : -1;
   };

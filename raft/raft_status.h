@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/clock.h"
 #include "base/ids.h"
 #include "base/network.h"
 #include "base/uuid.h"
@@ -40,7 +41,9 @@ struct QuorumStatus {
   LogIndex commit_index;
   LogIndex log_start;
   LogIndex log_end;
-  bool dynamic_voters = false;                // voters can be changed (kraft.version 1)
+  bool dynamic_voters = false;  // voters can be changed (kraft.version 1)
+  // Of a leader: for how long its predecessor has certainly been silent.
+  Micros predecessor_silence{0};
   std::vector<QuorumReplicaStatus> replicas;  // filled by the leader only; itself included
 };
 

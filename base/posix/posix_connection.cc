@@ -125,7 +125,7 @@ void PosixConnection::OnEvents(uint32_t events) {
   if ((events & EPOLLOUT) != 0) writable_ = true;
   if ((events & (EPOLLRDHUP | EPOLLHUP | EPOLLERR)) != 0) ending_ = true;
   if ((events & ~uint32_t{EPOLLOUT}) != 0) readable_ = true;
-  if ((events & EPOLLERR) != 0 && paused_) {
+  if ((events & EPOLLERR) != 0 && !reads()) {
     // A reset reaches a paused reader too: there is nothing left to read behind it.
     int error = 0;
     socklen_t length = sizeof(error);
@@ -151,14 +151,14 @@ void PosixConnection::OnDeferred() {
 
 bool PosixConnection::ReadSome() {
   size_t budget = kReadBytesPerTurn;
-  while (readable_ && !paused_ && fd_ >= 0) {
+  while (readable_ && reads() && fd_ >= 0) {
     if (budget == 0) {
       DeferOnce();
       return true;
     }
     if (!ReadOnce(&budget)) return false;
   }
-  if (fd_ >= 0 && !write_error_.ok() && (paused_ || !readable_)) {
+  if (fd_ >= 0 && !write_error_.ok() && (!reads() || !readable_)) {
     Ended(write_error_);
     return false;
   }
@@ -180,10 +180,7 @@ bool PosixConnection::ReadOnce(size_t* budget) {
     handler_->OnRead(static_cast<size_t>(got));
     return !watch.gone();
   }
-  if (got == 0) {
-    Ended(write_error_);
-    return false;
-  }
+  if (got == 0) return EndInput();
   if (errno == EINTR) return true;
   if (errno == EAGAIN || errno == EWOULDBLOCK) {
     readable_ = false;
@@ -191,6 +188,15 @@ bool PosixConnection::ReadOnce(size_t* budget) {
   }
   Ended(SocketError(errno));
   return false;
+}
+
+bool PosixConnection::EndInput() {
+  const Guard::Watch watch = guard_.watch();
+  input_ended_ = true;
+  const bool stays_open = write_error_.ok() && handler_->OnInputEnded();
+  if (watch.gone()) return false;
+  if (!stays_open) Ended(write_error_);
+  return stays_open;
 }
 
 bool PosixConnection::WriteSome() {

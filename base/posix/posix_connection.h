@@ -48,6 +48,8 @@ class PosixConnection final : public Connection, private FdHandler {
   bool ReadSome();
   bool WriteSome();
   bool ReadOnce(size_t* budget);
+  bool EndInput();
+  bool reads() const { return !paused_ && !input_ended_; }
   Written WriteQueued();
   ssize_t WriteFront(size_t budget);
   ssize_t WriteBytes(size_t budget);
@@ -66,6 +68,7 @@ class PosixConnection final : public Connection, private FdHandler {
   bool watched_ = false;        // registered with loop_
   bool deferred_ = false;       // OnDeferred is due
   bool paused_ = false;
+  bool input_ended_ = false;  // and the handler goes on sending
   bool readable_ = true;      // a read may succeed (the edge was not used up)
   bool writable_ = true;      // a write may succeed
   bool ending_ = false;       // the kernel showed an end or an error: read on until it comes

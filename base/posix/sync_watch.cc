@@ -46,6 +46,13 @@ absl::Status SyncWatch::Check(Micros limit) const {
                       std::chrono::duration_cast<Millis>(now - oldest.since).count()));
 }
 
+std::pair<std::string, Micros> SyncWatch::Oldest() const {
+  const MutexLock lock(&mu_);
+  if (running_.empty()) return {"", Micros(0)};
+  const Running& oldest = running_.begin()->second;
+  return {oldest.path, clock_->Now() - oldest.since};
+}
+
 TimeHistogram SyncWatch::times() const {
   const MutexLock lock(&mu_);
   return times_;

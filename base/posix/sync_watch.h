@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <string>
+#include <utility>
 
 #include "absl/status/status.h"
 #include "base/clock.h"
@@ -42,6 +43,9 @@ class SyncWatch {
   // OK as long as no call has been under way for `limit` or longer; else kUnavailable, naming the
   // file of the one that began first.
   absl::Status Check(Micros limit) const;
+
+  // The file of the call that began first, and for how long it has been under way; zero: none is.
+  std::pair<std::string, Micros> Oldest() const;
 
   // `observer` hears of each sync that returned and took `limit` or longer, on the thread that made
   // it; it must not call this. It takes the place of the one before, which is not called any more

@@ -51,6 +51,7 @@ class SimClock final : public Clock {
   Millis wall_skew_;
   mutable SeededRandom pauses_;
   mutable MonoTime latest_;  // that the process has seen
+  mutable MonoTime floor_;   // that it has seen outside of its loops
   // The next pause comes after so many looks from this time on; zero: none is planned yet.
   mutable MonoTime pause_from_;
   mutable int64_t looks_left_ = 0;
@@ -85,6 +86,7 @@ class SimEventLoop final : public EventLoop {
   void ForgetStand();
 
  private:
+  friend class SimClock;
   friend class World;
 
   // True if the event may run now; else it waits here for its turn.
@@ -98,6 +100,7 @@ class SimEventLoop final : public EventLoop {
   Process& process_;
   const SimClock& clock_;
   MonoTime free_at_;
+  MonoTime latest_look_;  // at the clock
   MonoTime stands_since_;
   Micros longest_stand_{0};
   std::deque<World::Turn> waiting_;
@@ -118,6 +121,9 @@ class Process {
   SimEventLoop& loop() { return loop_; }
   // A node's other one.
   SimEventLoop& control_loop() { return control_loop_; }
+  // The one that never waits for a disk.
+  SimEventLoop& lease_loop() { return lease_loop_; }
+  const SimEventLoop& lease_loop() const { return lease_loop_; }
   SimEventLoop& AddStreamLoop() { return stream_loops_.emplace_back(world_, *this, clock_); }
   std::deque<SimEventLoop>& stream_loops() { return stream_loops_; }
   const SimClock& clock() const { return clock_; }  // its machine's
@@ -161,6 +167,7 @@ class Process {
   ClusterClock cluster_clock_{&clock_};  // of its node, if it is one
   SimEventLoop loop_;
   SimEventLoop control_loop_;
+  SimEventLoop lease_loop_;
   std::deque<SimEventLoop> stream_loops_;
   SeededRandom random_;
   const MonoTime born_;

@@ -112,6 +112,7 @@ class SimConnection final : public Connection {
   SimEventLoop* attached_to_ = nullptr;
   bool paused_ = false;
   bool closed_ = false;
+  bool input_ended_ = false;  // the handler was told
   bool delivery_scheduled_ = false;
   bool drain_due_ = false;
   std::optional<absl::Status> broken_;
@@ -213,6 +214,9 @@ void SimConnection::Send(std::vector<OutPiece> pieces) {
 
 void SimConnection::Transmit() {
   if (stream_->broken || !process().alive()) return;
+  // A simulated peer closes both directions.
+  if (input_ended_ && !out().unsent.empty())
+    return Break(absl::UnavailableError("connection reset by peer"));
   while (!out().unsent.empty() && out().outstanding < kWindow && !out().retrying) SendSegment();
   if (out().unsent.empty() && drain_due_) {
     drain_due_ = false;
@@ -356,7 +360,10 @@ void SimConnection::Deliver() {
   }
   if (handler_ == nullptr || closed_) return;
   if (broken_) return EndWith(*broken_);
-  if (in().inbox.empty() && in().end_arrived && !paused_) EndWith(absl::OkStatus());
+  if (!in().inbox.empty() || !in().end_arrived || paused_ || std::exchange(input_ended_, true))
+    return;
+  const bool stays_open = handler_->OnInputEnded();
+  if (!alive.expired() && !stays_open) EndWith(absl::OkStatus());
 }
 
 void SimConnection::EndWith(const absl::Status& why) {
@@ -463,7 +470,7 @@ static void AcceptAt(const std::shared_ptr<Stream>& stream, const Endpoint& to) 
 void SimNetwork::Connect(const Endpoint& to, Micros timeout, ConnectHandler done) {
   World& world = process_.world();
   if (process_.out_of_descriptors()) {
-    world.ScheduleIn(Micros(0), process_.loop(), [to, done = std::move(done)]() mutable {
+    world.ScheduleIn(Micros(0), loop_, [to, done = std::move(done)]() mutable {
       done(absl::ResourceExhaustedError(to.ToString() + ": too many open files"));
     });
     return;
@@ -471,7 +478,7 @@ void SimNetwork::Connect(const Endpoint& to, Micros timeout, ConnectHandler done
   auto attempt = std::make_shared<Attempt>(Attempt{to, world.now() + timeout, std::move(done)});
   if (names_ == nullptr) return Begin(attempt);
   names_->RunThen(
-      &process_.loop(), [] { return true; },
+      &loop_, [] { return true; },
       [this, alive = std::weak_ptr<bool>(alive_), attempt](bool) {
         if (!alive.expired()) Begin(attempt);
       });
@@ -481,10 +488,9 @@ void SimNetwork::Begin(const std::shared_ptr<Attempt>& attempt) {
   const std::string& host = attempt->to.host;
   const Micros delay =
       internet_.HasHost(host) ? internet_.links().Delay(process_.host(), host) : Micros(1000);
-  process_.world().ScheduleIn(delay, process_.loop(),
-                              [this, alive = std::weak_ptr<bool>(alive_), attempt] {
-                                if (!alive.expired()) Arrive(attempt);
-                              });
+  process_.world().ScheduleIn(delay, loop_, [this, alive = std::weak_ptr<bool>(alive_), attempt] {
+    if (!alive.expired()) Arrive(attempt);
+  });
 }
 
 void SimNetwork::Arrive(const std::shared_ptr<Attempt>& attempt) {
@@ -496,15 +502,14 @@ void SimNetwork::Arrive(const std::shared_ptr<Attempt>& attempt) {
   }
   if (links.IsCutEitherWay(process_.host(), to.host)) {
     if (world.now() + links.retransmission() > attempt->deadline) {
-      world.Schedule(
-          attempt->deadline, process_.loop(), [alive = std::weak_ptr<bool>(alive_), attempt] {
-            if (alive.expired()) return;
-            attempt->done(
-                absl::DeadlineExceededError(attempt->to.ToString() + ": connection timed out"));
-          });
+      world.Schedule(attempt->deadline, loop_, [alive = std::weak_ptr<bool>(alive_), attempt] {
+        if (alive.expired()) return;
+        attempt->done(
+            absl::DeadlineExceededError(attempt->to.ToString() + ": connection timed out"));
+      });
       return;
     }
-    world.ScheduleIn(links.retransmission(), process_.loop(),
+    world.ScheduleIn(links.retransmission(), loop_,
                      [this, alive = std::weak_ptr<bool>(alive_), attempt] {
                        if (!alive.expired()) Arrive(attempt);
                      });

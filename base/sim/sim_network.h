@@ -14,6 +14,7 @@
 #include "base/blocking_pool.h"
 #include "base/network.h"
 #include "base/sim/links.h"
+#include "base/sim/process.h"
 #include "base/sim/world.h"
 
 namespace quorate::sim {
@@ -71,7 +72,10 @@ class SimNetwork final : public Network {
  public:
   // `names`, if given, looks up names, as the real one has it done.
   SimNetwork(Internet& internet, Process& process, BlockingPool* names = nullptr)
-      : internet_(internet), process_(process), names_(names) {}
+      : SimNetwork(internet, process, process.loop(), names) {}
+  // Connects complete on `loop`. Streams still run on the first loop of the process.
+  SimNetwork(Internet& internet, Process& process, SimEventLoop& loop, BlockingPool* names)
+      : internet_(internet), process_(process), loop_(loop), names_(names) {}
 
   absl::StatusOr<std::unique_ptr<Listener>> Listen(const Endpoint& at,
                                                    AcceptHandler on_accept) override;
@@ -84,6 +88,7 @@ class SimNetwork final : public Network {
 
   Internet& internet_;
   Process& process_;
+  SimEventLoop& loop_;
   BlockingPool* const names_;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

@@ -21,17 +21,30 @@ void SimPool::StartNext() {
   const Micros time(world.random().Between(latency_.low.count(), latency_.high.count()));
   const Micros effect =
       latency_.effect_early ? Micros(world.random().Between(0, time.count())) : time;
+  const MonoTime begun = *running_.insert(world.now());
   world.ScheduleIn(effect, &process_,
-                   [this, rest = time - effect, work = std::move(work)]() mutable {
+                   [this, begun, rest = time - effect, work = std::move(work)]() mutable {
                      process_.set_post_delay(rest);
+                     is_working_ = true;
                      work();
+                     is_working_ = false;
+                     rest = process_.post_delay();
                      process_.set_post_delay(Micros(0));
-                     if (rest == Micros(0)) return EndOne();
-                     process_.world().ScheduleIn(rest, &process_, [this] { EndOne(); });
+                     if (rest == Micros(0)) return EndOne(begun);
+                     process_.world().ScheduleIn(rest, &process_, [this, begun] { EndOne(begun); });
                    });
 }
 
-void SimPool::EndOne() {
+void SimPool::Spend(Micros time) {
+  if (is_working_) process_.set_post_delay(process_.post_delay() + time);
+}
+
+Micros SimPool::OldestRunning() const {
+  return running_.empty() ? Micros(0) : process_.world().now() - *running_.begin();
+}
+
+void SimPool::EndOne(MonoTime begun) {
+  running_.erase(running_.find(begun));
   ++idle_threads_;
   StartNext();
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <deque>
+#include <set>
 
 #include "base/blocking_pool.h"
 #include "base/sim/world.h"
@@ -28,15 +29,21 @@ class SimPool final : public BlockingPool {
   void Run(Task work) override;
   // Slow and fast disks: holds from the next piece of work on.
   void set_latency(PoolLatency latency) { latency_ = latency; }
+  // The piece of work that is running, if there is one, takes this much longer.
+  void Spend(Micros time);
+  // For how long the oldest piece of work has held its thread; zero if none does.
+  Micros OldestRunning() const;
 
  private:
   void StartNext();
-  void EndOne();
+  void EndOne(MonoTime begun);
 
   Process& process_;
   PoolLatency latency_;
   int idle_threads_;
+  bool is_working_ = false;
   std::deque<Task> queue_;
+  std::multiset<MonoTime> running_;  // when each piece began
 };
 
 }  // namespace quorate::sim

@@ -41,6 +41,7 @@ struct SimCallState {
 // REQUIRES: `loop` is one of the process.
 static SimEventLoop* LoopOf(Process& process, EventLoop* loop) {
   if (loop == &process.loop()) return &process.loop();
+  if (loop == &process.lease_loop()) return &process.lease_loop();
   QCHECK(loop == &process.control_loop());
   return &process.control_loop();
 }

@@ -116,6 +116,7 @@ void World::DropEventsOf(Process* owner) {
   };
   clear(owner->loop_);
   clear(owner->control_loop_);
+  clear(owner->lease_loop_);
   std::ranges::for_each(owner->stream_loops_, clear);
 }
 
@@ -262,10 +263,16 @@ MonoTime SimClock::Now() const {
   const MonoTime now = AtEvent();
   if (world_.current() != &process_) return std::max(now, latest_);  // no look of its own
   if (now >= pause_from_ && looks_left_-- == 0) LoseCore(now);
-  // The other loops share this clock, and must not see a time that never comes.
+  // The rest of the process must not see a time that never comes.
   const Micros spent = world_.spent() < kHung ? world_.spent() : Micros(0);
-  latest_ = std::max(now + spent, latest_ + Micros(1));
-  return latest_;
+  SimEventLoop* const loop = world_.current_loop();
+  if (loop == nullptr) return floor_ = latest_ = std::max(now + spent, latest_ + Micros(1));
+  // An event that has waited for the disk runs ahead of the world, and of the other loops.
+  MonoTime& look = loop->latest_look_;
+  if (loop != &process_.lease_loop()) look = std::max(look, floor_);
+  look = std::max(now + spent, look + Micros(1));
+  latest_ = std::max(latest_, look);
+  return look;
 }
 
 void SimClock::LoseCore(MonoTime now) const {
@@ -357,6 +364,7 @@ Process::Process(World& world, std::string host, uint64_t seed, Millis wall_skew
       clock_(world, *this, ~seed, wall_skew),
       loop_(world, *this, clock_),
       control_loop_(world, *this, clock_),
+      lease_loop_(world, *this, clock_),
       random_(seed),
       born_(world.now()) {}
 

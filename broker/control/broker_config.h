@@ -92,6 +92,10 @@ struct BrokerConfig {
   // Controller.
   std::string controller_listener_name = "CONTROLLER";  // controller.listener.names, the first
   Micros heartbeat_interval = std::chrono::milliseconds(500);  // broker.heartbeat.interval.ms
+  // broker.session.timeout.ms, until the active controller has told its own.
+  Micros session_timeout = std::chrono::milliseconds(1500);
+  // How long a backup may stop commits (quorate.backup.pause.max.ms).
+  Micros backup_pause_max = std::chrono::seconds(10);
   // How long another process may hold this broker's id before this one gives up: longer than a dead
   // one is taken for alive (initial.broker.registration.timeout.ms).
   Micros registration_patience = std::chrono::seconds(10);

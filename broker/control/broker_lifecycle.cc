@@ -25,6 +25,7 @@ constexpr Micros kRegisterRetry = std::chrono::milliseconds(100);
 constexpr Micros kUnbroken = std::chrono::seconds(1);
 constexpr Micros kSayAgain = std::chrono::seconds(5);
 constexpr Micros kShutdownPoll = std::chrono::milliseconds(50);
+// Only of one attempt to find the controller: the LeaseKeeper covers the time until the next.
 constexpr Micros kHeartbeatTimeout = std::chrono::seconds(2);
 
 void Fill(const BrokerListener& from, pb::ListenerEndpoint* to) {
@@ -42,13 +43,14 @@ CallingBroker CallerOf(const BrokerRegistration& registration, BrokerEpoch epoch
 
 BrokerLifecycle::BrokerLifecycle(EventLoop* loop, ControllerChannel* channel,
                                  Micros heartbeat_interval, BrokerRegistration registration,
-                                 ClusterClock* clock, Observer* observer)
+                                 ClusterClock* clock, Observer* observer, const LeaseSetup& lease)
     : loop_(loop),
       channel_(channel),
       heartbeat_interval_(heartbeat_interval),
       registration_(std::move(registration)),
       clock_(clock),
-      observer_(observer) {}
+      observer_(observer),
+      renewal_(loop, channel, lease, [this] { Heartbeat(); }) {}
 
 BrokerLifecycle::~BrokerLifecycle() { Stop(); }
 
@@ -108,12 +110,13 @@ void BrokerLifecycle::Register() {
                                       : std::string(response.status().message()));
           return;
         }
-        refused_since_.reset();
+        refusals_.since.reset();
         epoch_ = BrokerEpoch(response->broker_epoch());
         // A process that registers again still has all it had.
         registration_.previous_epoch = epoch_;
         state_ = State::kRegistered;
         LOG(INFO) << "broker " << registration_.node_id << " is registered with epoch " << epoch_;
+        renewal_.OnRegistered(epoch_);
         observer_->OnRegistered(epoch_);
         OpenSession();
         Heartbeat();
@@ -122,20 +125,20 @@ void BrokerLifecycle::Register() {
 
 void BrokerLifecycle::HandleRefusal(int error, const std::string& why) {
   const MonoTime now = loop_->Now();
-  const bool first = !refused_since_.has_value();
+  const bool first = !refusals_.since.has_value();
   const bool duplicate = error == kDuplicateBrokerRegistration;
   // Controllers that come and go take this broker's own last process for alive each time anew: only
   // one that says so without a break knows of another.
-  if (first || now - refused_last_ > kUnbroken || !duplicate) refused_since_ = now;
-  refused_last_ = now;
+  if (first || now - refusals_.last > kUnbroken || !duplicate) refusals_.since = now;
+  refusals_.last = now;
   if (error == kInconsistentClusterId || error == kUnsupportedVersion ||
-      (duplicate && now - *refused_since_ >= registration_.patience)) {
+      (duplicate && now - *refusals_.since >= registration_.patience)) {
     return observer_->OnRefused(absl::FailedPreconditionError(
         absl::StrFormat("the controller rejected broker %d: %s%s", registration_.node_id.value(),
                         why, duplicate ? "; give each node its own node.id" : "")));
   }
-  if (first || now - refusal_said_ >= kSayAgain) {
-    refusal_said_ = now;
+  if (first || now - refusals_.said >= kSayAgain) {
+    refusals_.said = now;
     LOG(WARNING) << "registration of broker " << registration_.node_id << " was rejected: " << why
                  << (duplicate ? " (or it died just now, and still counts as alive)" : "")
                  << "; trying on";
@@ -199,6 +202,8 @@ void BrokerLifecycle::TellTime(pb::HeartbeatRequest* request) const {
 
 void BrokerLifecycle::Heartbeat() {
   if (state_ != State::kRegistered && state_ != State::kShuttingDown) return;
+  // First, because a lease that notices a pause asks for a heartbeat itself.
+  const bool has_lapsed = !lease().IsHeld();
   if (heartbeat_ != ControllerCallId::kNone) {
     heartbeat_again_ = true;
     return;
@@ -223,6 +228,8 @@ void BrokerLifecycle::Heartbeat() {
   }
   if (registration_.disks) QCHECK(request.mutable_disks()->ParseFromString(*registration_.disks));
   TellTime(&request);
+  request.set_confirm_lease(has_lapsed && active_);
+  renewal_.AddTo(&request);
   ControllerChannel::Options options;
   options.deadline = loop_->Now() + kHeartbeatTimeout;
   heartbeat_ = channel_->CallFor<pb::HeartbeatResponse>(
@@ -240,14 +247,15 @@ void BrokerLifecycle::Heartbeat() {
             const pb::ClusterTime& time = response->cluster_time();
             clock_->Learn({time.era(), time.time_ms()}, loop_->Now() - asked);
           }
+          renewal_.OnResponse(epoch_, *response, asked);
           if (state_ == State::kShuttingDown && response->should_shutdown()) return Stop();
           if (session_ == ControllerCallId::kNone) OpenSession();
         }
-        if (heartbeat_again_) {
-          Heartbeat();
-        } else {
-          ScheduleHeartbeat(state_ == State::kShuttingDown ? kShutdownPoll : heartbeat_interval_);
-        }
+        if (heartbeat_again_) return Heartbeat();
+        // From the sending, so that a slow link does not space them further apart.
+        ScheduleHeartbeat(state_ == State::kShuttingDown
+                              ? kShutdownPoll
+                              : heartbeat_interval_ - (loop_->Now() - asked));
       });
 }
 
@@ -277,6 +285,7 @@ void BrokerLifecycle::OnDisks(std::string disks, bool is_urgent) {
 
 void BrokerLifecycle::OnImage(const MetadataImage& image) {
   applied_ = image.index();
+  lease().OnApplied(applied_);
   if (state_ == State::kWaiting && applied_ >= registration_.metadata_seen) {
     loop_->Cancel(std::exchange(register_timer_, TimerId::kNone));
     return Register();
@@ -319,7 +328,9 @@ void BrokerLifecycle::Stop() {
   for (TimerId* timer : {&heartbeat_timer_, &register_timer_, &shutdown_timer_}) {
     loop_->Cancel(std::exchange(*timer, TimerId::kNone));
   }
-  if (stopped_) loop_->Post(std::exchange(stopped_, nullptr));
+  if (!stopped_) return;
+  renewal_.Stop();
+  loop_->Post(std::exchange(stopped_, nullptr));
 }
 
 }  // namespace quorate

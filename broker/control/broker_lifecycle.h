@@ -31,6 +31,7 @@
 #include "base/timer_id.h"
 #include "base/uuid.h"
 #include "broker/control/controller_channel.h"
+#include "broker/control/lease_renewal.h"
 #include "metadata/metadata_image.h"
 
 namespace quorate {
@@ -86,7 +87,8 @@ class BrokerLifecycle {
   };
 
   BrokerLifecycle(EventLoop* loop, ControllerChannel* channel, Micros heartbeat_interval,
-                  BrokerRegistration registration, ClusterClock* clock, Observer* observer);
+                  BrokerRegistration registration, ClusterClock* clock, Observer* observer,
+                  const LeaseSetup& lease = {});
   ~BrokerLifecycle();
   BrokerLifecycle(const BrokerLifecycle&) = delete;
   BrokerLifecycle& operator=(const BrokerLifecycle&) = delete;
@@ -127,6 +129,7 @@ class BrokerLifecycle {
   BrokerEpoch epoch() const { return epoch_; }  // kNoBrokerEpoch until registered
   const Uuid& incarnation() const { return registration_.incarnation; }
   bool active() const { return active_; }
+  LeaderLease& lease() { return renewal_.lease(); }
 
  private:
   enum class State { kIdle, kWaiting, kRegistering, kRegistered, kShuttingDown, kStopped };
@@ -151,14 +154,19 @@ class BrokerLifecycle {
   BrokerRegistration registration_;
   ClusterClock* const clock_;  // the node's
   Observer* const observer_;
+  LeaseRenewal renewal_;
 
   State state_ = State::kIdle;
   BrokerEpoch epoch_ = kNoBrokerEpoch;
   bool active_ = false;
-  std::optional<MonoTime> refused_since_;  // the first refusal in a row
-  MonoTime refused_last_;
-  MonoTime refusal_said_;  // when the log was last told
-  LogIndex applied_{0};    // index of the newest image
+  // Of the registration.
+  struct Refusals {
+    std::optional<MonoTime> since;  // the first in a row
+    MonoTime last;
+    MonoTime said;  // when the log was last told
+  };
+  Refusals refusals_;
+  LogIndex applied_{0};  // index of the newest image
   int32_t needed_level_ = 0;
   bool needs_space_ = false;
   bool noted_ = false;  // OnDirectoriesNoted

@@ -1,5 +1,7 @@
 #include "broker/control/broker_links.h"
 
+#include <string>
+
 namespace quorate {
 
 BrokerLinks::BrokerLinks(EventLoop* loop, Network* network, ImageView* images, Micros patience)
@@ -10,6 +12,8 @@ BrokerLinks::BrokerLinks(EventLoop* loop, Network* network, ImageView* images, M
             if (image == nullptr) return absl::UnavailableError("the broker is not registered");
             return Endpoint{image->replication_listener.host, image->replication_listener.port};
           },
-          {.client_id = "broker", .patience = patience}) {}
+          {.client_id = std::string(kAnyOrderClientId),
+           .patience = patience,
+           .accepts_any_order = true}) {}
 
 }  // namespace quorate

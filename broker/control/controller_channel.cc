@@ -17,6 +17,7 @@ constexpr Micros kMinBackOff = std::chrono::milliseconds(10);
 constexpr Micros kMaxBackOff = std::chrono::milliseconds(100);
 // As good as for ever: a session is one call, and its end would look like the broker's.
 constexpr Micros kLongestAttempt = std::chrono::years(10);
+constexpr Micros kLongestDoubledAttempt = std::chrono::minutes(1);
 // An attempt that lasted this long was no quick failure: its end is retried without much delay.
 constexpr Micros kLongLived = std::chrono::seconds(1);
 
@@ -66,6 +67,7 @@ NodeId ControllerChannel::ChooseTarget(const Pending& pending) {
   if (controllers_.empty()) return kNoNode;
   NodeId hinted = hint_ ? hint_() : kNoNode;
   if (BUGGIFY("channel.distrust_hint", 0.05)) hinted = kNoNode;
+  if (hinted == timed_out_ && last_answered_ != kNoNode) hinted = last_answered_;
   // A hint that just failed may be stale: whoever an answer named comes first then.
   if (pending.redirected && controllers_.contains(told_leader_)) return told_leader_;
   const bool failed_there = pending.failures > 0 && pending.target == hinted;
@@ -116,6 +118,12 @@ void ControllerChannel::OnAnswer(ControllerCallId id, absl::StatusOr<std::string
       Finish(id, std::move(answer));
       return;
     }
+    if (absl::IsDeadlineExceeded(answer.status())) {
+      timed_out_ = pending.target;
+      if (last_answered_ == timed_out_) last_answered_ = kNoNode;
+      Micros& timeout = pending.options.attempt_timeout;
+      if (timeout < kLongestDoubledAttempt) timeout *= 2;
+    }
     pending.last_error = answer.status();
     RetryLater(id, pending);
     return;
@@ -123,6 +131,7 @@ void ControllerChannel::OnAnswer(ControllerCallId id, absl::StatusOr<std::string
   // Every response has its ControllerHeader as field 1; so has this one, and nothing else.
   pb::SessionResponse header_only;
   if (!header_only.ParseFromString(*answer) || header_only.header().error() != kNotController) {
+    last_answered_ = pending.target;
     Finish(id, std::move(answer));
     return;
   }
@@ -162,6 +171,7 @@ void ControllerChannel::OnLeaderChange() {
   const NodeId leader = hint_ ? hint_() : kNoNode;
   if (!controllers_.contains(leader)) return;
   told_leader_ = leader;
+  timed_out_ = last_answered_ = kNoNode;
   std::vector<ControllerCallId> again;
   for (auto& [id, pending] : pending_) {
     if (pending.rpc != RpcCallId::kNone) {

@@ -48,7 +48,7 @@ class ControllerChannel {
 
   struct Options {
     MonoTime deadline = MonoTime::Max();
-    // An attempt without an answer for this long is given up and made again.
+    // An attempt without an answer for this long is given up, and the next one gets twice as long.
     Micros attempt_timeout = std::chrono::seconds(5);
   };
 
@@ -122,6 +122,10 @@ class ControllerChannel {
   std::map<ControllerCallId, Pending> pending_;
   uint64_t last_id_ = 0;
   NodeId told_leader_ = kNoNode;  // by the last NOT_CONTROLLER answer
+  // A node whose Raft loop is blocked keeps its old hint. So once an attempt at the hinted
+  // controller has timed out, the one that answered last comes first, until the hint changes.
+  NodeId timed_out_ = kNoNode;
+  NodeId last_answered_ = kNoNode;
 };
 
 }  // namespace quorate

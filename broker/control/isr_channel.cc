@@ -89,12 +89,12 @@ void IsrChannel::Send() {
     *request.add_partitions() = ToProto(item.proposal);
     sent.emplace(item.proposal.partition, std::move(item.done));
   }
-  ControllerChannel::Options options;
-  options.deadline = loop_->Now() + kTimeout;
+  const ControllerChannel::Options options = timeout_.Begin(loop_->Now());
   call_ = channel_->CallFor<pb::AlterPartitionResponse>(
       "Controller.AlterPartition", request, options,
       [this, sent = std::move(sent)](absl::StatusOr<pb::AlterPartitionResponse> response) mutable {
         call_ = ControllerCallId::kNone;
+        timeout_.End(loop_->Now());
         if (!waiting_.empty() || !postponed_.empty()) ScheduleSend();
         const Guard::Watch watch = guard_.watch();
         IsrOutcome failed;

@@ -13,6 +13,7 @@
 #include "base/ids.h"
 #include "broker/control/calling_broker.h"
 #include "broker/control/controller_channel.h"
+#include "broker/control/growing_timeout.h"
 #include "broker/replica/leader/isr_updater.h"
 
 namespace quorate {
@@ -42,6 +43,7 @@ class IsrChannel final : public IsrUpdater {
   EventLoop* const loop_;
   ControllerChannel* const channel_;
   const CallingBroker caller_;
+  GrowingTimeout timeout_{kTimeout};
   std::deque<Item> waiting_;
   std::deque<Task> postponed_;  // by WhenReady; at most one per partition
   bool send_posted_ = false;

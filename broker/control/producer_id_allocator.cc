@@ -41,12 +41,12 @@ void ProducerIdAllocator::RequestBlock() {
   if (request_ != ControllerCallId::kNone) return;
   pb::AllocateProducerIdsRequest request;
   caller_.Fill(request.mutable_caller());
-  ControllerChannel::Options options;
-  options.deadline = loop_->Now() + kTimeout;
+  const ControllerChannel::Options options = timeout_.Begin(loop_->Now());
   request_ = channel_->CallFor<pb::AllocateProducerIdsResponse>(
       "Controller.AllocateProducerIds", request, options,
       [this](absl::StatusOr<pb::AllocateProducerIdsResponse> response) {
         request_ = ControllerCallId::kNone;
+        timeout_.End(loop_->Now());
         if (response.ok() && response->header().error() == 0 && response->count() > 0) {
           OnBlock(response->first(), response->count());
           return;

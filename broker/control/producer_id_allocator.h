@@ -15,6 +15,7 @@
 #include "base/ids.h"
 #include "broker/control/calling_broker.h"
 #include "broker/control/controller_channel.h"
+#include "broker/control/growing_timeout.h"
 
 namespace quorate {
 
@@ -29,7 +30,7 @@ class ProducerIdAllocator {
 
   // Gives an id that no other call on any broker ever gets. Runs `done` at once while the block
   // lasts, else when the next block is there.
-  // ERRORS to `done`: kUnavailable if no block came within 5 s.
+  // ERRORS to `done`: kUnavailable if no block came within 5 s, or longer after such a failure.
   using Done = absl::AnyInvocable<void(absl::StatusOr<ProducerId>)>;
   void Allocate(Done done);
 
@@ -44,6 +45,7 @@ class ProducerIdAllocator {
   EventLoop* const loop_;
   ControllerChannel* const channel_;
   const CallingBroker caller_;
+  GrowingTimeout timeout_{kTimeout};
   int64_t next_ = 0;
   int64_t end_ = 0;  // exclusive
   // The block after the current one, if it came already.

@@ -73,6 +73,8 @@ class AdminCalls {
   void Send(std::string_view method, const Request& request, MonoTime deadline, F done) {
     ControllerChannel::Options options;
     options.deadline = deadline;
+    // A repeated call would find its own change, so a slow commit gets much of the client's time.
+    options.attempt_timeout = std::max(options.attempt_timeout, (deadline - loop_->Now()) / 2);
     controller_->CallFor<Response>(
         method, request, options,
         [images = images_, deadline = options.deadline,

@@ -2,6 +2,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/event_loop.h"
+#include "broker/control/broker_links.h"
 #include "broker/handlers/cluster/api_versions.h"
 
 namespace quorate {
@@ -111,6 +112,7 @@ void HandlerRegistry::HandleFrame(std::shared_ptr<const ConnectionInfo> connecti
     connected_.OnRequest(*context.connection, context.header, bytes, context.received);
   }
   const bool follower = context.internal() && context.header.key() == kafka::ApiKey::kFetch;
+  if (context.internal() && context.client_id() == kAnyOrderClientId) responder.RespondInAnyOrder();
   context.meter = follower ? &followers_fetches_ : &found->second.meter;
   context.meter->OnRequest();
   if (!range->Decodes(context.version())) {

@@ -81,6 +81,8 @@ class Responder {
     // No request is taken before `until`, not even one that was already read.
     virtual void Mute(MonoTime until) = 0;
     virtual void Abandon(const absl::Status& why) = 0;
+    // The peer matches responses by correlation ID: from now on, none waits for an earlier one.
+    virtual void RespondInAnyOrder() {}
   };
 
   Responder() = default;
@@ -114,6 +116,11 @@ class Responder {
   // The connection takes no further request, and closes behind this one's answer. Before Reply.
   void EndConnection() {
     if (auto sink = sink_.lock()) sink->Drain();
+  }
+
+  // See Sink.
+  void RespondInAnyOrder() {
+    if (auto sink = sink_.lock()) sink->RespondInAnyOrder();
   }
 
   // The request is done and gets no answer (acks = 0).

@@ -54,12 +54,24 @@ std::optional<int16_t> FrameReader::next_key() const {
 }
 
 void FrameReader::StartLarge(size_t size) {
-  large_ = std::make_shared_for_overwrite<char[]>(size);
+  // Its first bytes stay in the block until there is room for more.
+  large_ = std::shared_ptr<char[]>(block_, block_.get() + begin_ + kSizeBytes);
   large_size_ = size;
-  large_filled_ = end_ - begin_ - kSizeBytes;
+  large_filled_ = large_allowed_ = large_capacity_ = end_ - begin_ - kSizeBytes;
   QCHECK_LT(large_filled_, large_size_);
-  std::memcpy(large_.get(), block_.get() + begin_ + kSizeBytes, large_filled_);
   begin_ = end_;
+}
+
+void FrameReader::AllowLarge(size_t bytes) {
+  QCHECK_LE(large_filled_, bytes);
+  QCHECK_LE(bytes, large_bytes());
+  large_allowed_ = bytes;
+  if (bytes <= large_capacity_) return;
+  // Pages are committed only when they are written, and the copies add up to a seventh of a frame.
+  large_capacity_ = std::min(8 * bytes, large_size_);
+  auto grown = std::make_shared_for_overwrite<char[]>(large_capacity_);
+  std::memcpy(grown.get(), large_.get(), large_filled_);
+  large_ = std::move(grown);
 }
 
 void FrameReader::NewBlock(size_t min_bytes) {
@@ -85,7 +97,8 @@ std::span<char> FrameReader::Space() {
   if (large_ != nullptr) {
     // A whole one that Next has not taken yet: further bytes go to the block.
     if (large_filled_ < large_size_) {
-      return {large_.get() + large_filled_, large_size_ - large_filled_};
+      if (large_filled_ == large_allowed_) AllowLarge(large_size_);
+      return {large_.get() + large_filled_, large_allowed_ - large_filled_};
     }
   }
   if (end_ == capacity_) NewBlock(kMinBlockBytes);
@@ -107,7 +120,7 @@ BufferLoan FrameReader::Lend() {
 
 void FrameReader::Commit(size_t length) {
   if (large_ != nullptr && large_filled_ < large_size_) {
-    QCHECK_LE(length, large_size_ - large_filled_);
+    QCHECK_LE(length, large_allowed_ - large_filled_);
     large_filled_ += length;
     return;
   }
@@ -126,7 +139,8 @@ absl::StatusOr<std::optional<SharedBytes>> FrameReader::Next() {
   Q_ASSIGN_OR_RETURN(const size_t size, PartialSize());
   if (size == 0) return std::nullopt;
   if (end_ - begin_ - kSizeBytes < size) {
-    if (kSizeBytes + size > kMaxBlockBytes) StartLarge(size);
+    // Its API key decides which memory it takes.
+    if (kSizeBytes + size > kMaxBlockBytes && next_key()) StartLarge(size);
     return std::nullopt;
   }
   std::string_view view(block_.get() + begin_ + kSizeBytes, size);

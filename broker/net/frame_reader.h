@@ -5,7 +5,7 @@
 //
 // Bytes come straight from the socket into blocks; a small frame is a slice of its block, so that
 // many pipelined requests share one read and one allocation. A frame larger than a block gets a
-// buffer of exactly its size that the socket then fills; after one, only the head of the next frame
+// buffer of its own that the socket then fills; after one, only the head of the next frame
 // is read at first, since it is likely as large.
 //
 //   block:  [cut frames ...)[partial frame ...)[free ...]
@@ -65,6 +65,11 @@ class FrameReader {
   bool needs_more_of_large() const { return large_ != nullptr && large_filled_ < large_size_; }
   // Bytes of the frame being received with a buffer of its own; 0 otherwise.
   size_t large_bytes() const { return large_ != nullptr ? large_size_ : 0; }
+  // How many of them are there.
+  size_t large_received() const { return large_ != nullptr ? large_filled_ : 0; }
+  // Makes room for that frame's first `bytes`; Space ends there. Once they have come, Space makes
+  // room for the whole frame. REQUIRES: large_received() <= bytes <= large_bytes().
+  void AllowLarge(size_t bytes);
 
  private:
   // Size of the frame at begin_ once it is known and accepted, else 0.
@@ -84,6 +89,8 @@ class FrameReader {
   std::shared_ptr<char[]> large_;
   size_t large_size_ = 0;
   size_t large_filled_ = 0;
+  size_t large_allowed_ = 0;
+  size_t large_capacity_ = 0;
   bool last_was_large_ = false;
 };
 

@@ -1,7 +1,9 @@
 #include "broker/net/kafka_connection.h"
 
 #include <algorithm>
+#include <memory>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "absl/status/status.h"
@@ -50,21 +52,31 @@ void KafkaConnection::OnRead(size_t length) {
     info_ = *std::move(known);
   }
   reader_.Commit(length);
-  if (IsHoldingUpOthers()) {
-    return Close(absl::DeadlineExceededError(
-        "a large request arrives too slowly, and others wait for its share of "
-        "queued.max.request.bytes"));
-  }
   Pump();
+}
+
+bool KafkaConnection::OnInputEnded() {
+  // A broker that closes its connection wants no answers.
+  if (info_->internal) return false;
+  // Reading pauses while a whole frame waits, so only a part of one can be left.
+  input_ended_ = true;
+  FinishWork();
+  return true;
+}
+
+bool KafkaConnection::AwaitsPredecessors() const {
+  if (open_.empty() || info_->internal) return false;
+  const std::optional<int16_t> key = reader_.next_key();
+  return key && open_.MustEndBefore(*key);
 }
 
 bool KafkaConnection::MayRead() const {
   if (closed_ || draining_ || mute_.timer != TimerId::kNone) return false;
   if (LacksMemory() || stream_->unsent_bytes() >= limits_.max_unsent_bytes) return false;
-  if (!slots_.empty() && !info_->logged_in) return false;
-  if (!slots_.empty() && BUGGIFY("net.one_request_at_a_time", 0.5)) return false;
-  return slots_.size() < limits_.max_outstanding_requests &&
-         outstanding_bytes_ < limits_.max_outstanding_bytes;
+  if ((!open_.empty() && !info_->logged_in) || AwaitsPredecessors()) return false;
+  if (!open_.empty() && BUGGIFY("net.one_request_at_a_time", 0.5)) return false;
+  return open_.count() < limits_.max_outstanding_requests &&
+         open_.bytes() < limits_.max_outstanding_bytes;
 }
 
 void KafkaConnection::Pump() {
@@ -72,7 +84,8 @@ void KafkaConnection::Pump() {
   if (pumping_) return;
   pumping_ = true;
   while (MayRead()) {
-    RequestMemory* const memory = NextMemory();
+    const std::optional<int16_t> key = reader_.next_key();
+    RequestMemory* const memory = memories_.For(key);
     auto next = reader_.Next();
     if (!next.ok()) {
       pumping_ = false;
@@ -81,21 +94,36 @@ void KafkaConnection::Pump() {
     }
     if (!next->has_value()) break;
     SharedBytes frame = std::move(**next);
-    const size_t bytes = frame.size();
-    // If this frame had its own buffer, that was taken from the memory when it was made.
-    ReleaseLargeFrame();
-    memory->Take(bytes);
-    outstanding_bytes_ += bytes;
-    slots_.push_back(Slot{.request_bytes = bytes, .memory = memory, .done = false, .reply = {}});
-    const uint64_t sequence = first_sequence_ + slots_.size() - 1;
+    const uint64_t sequence = open_.Add(key, frame.size(), memory);
+    ReleaseUpload();
+    // Records that are in the log and wait for a slow replica must not keep other producers out.
+    // Watching a buffer costs a task, so it is done only once memory may run short.
+    if (key == RequestMemories::kProduceKey && frame.size() > FrameReader::kMinBlockBytes &&
+        memory->used() > memory->limit() / 4) {
+      frame = ShrinkingWhenDropped(std::move(frame), sequence);
+    }
     handler_->HandleFrame(info_, std::move(frame), Responder(weak_from_this(), sequence));
     if (closed_) break;
   }
   pumping_ = false;
   if (closed_) return;
-  AccountLargeFrame();
+  AccountUpload();
   UpdateReading();
   ArmTimer();
+}
+
+SharedBytes KafkaConnection::ShrinkingWhenDropped(SharedBytes frame, uint64_t sequence) {
+  const std::string_view bytes = frame.view();
+  // This may run on a validation thread. The loop outlives its connections.
+  auto on_dropped = [frame = std::move(frame), loop = loop_, weak = weak_from_this(),
+                     sequence](const char*) mutable {
+    frame = SharedBytes();
+    if (weak.expired()) return;
+    loop->Post([weak, sequence] {
+      if (const auto self = weak.lock()) self->open_.Shrink(sequence);
+    });
+  };
+  return {std::shared_ptr<const char>(bytes.data(), std::move(on_dropped)), bytes};
 }
 
 void KafkaConnection::RefuseStream(const absl::Status& why) {
@@ -106,33 +134,40 @@ void KafkaConnection::RefuseStream(const absl::Status& why) {
   Close(absl::InvalidArgumentError(std::string(Describe(fault))));
 }
 
-void KafkaConnection::AccountLargeFrame() {
+void KafkaConnection::AccountUpload() {
   // Unfinished frames of unauthenticated peers must not make other clients wait.
-  if (large_.bytes == 0 && reader_.large_bytes() > 0 && info_->logged_in) {
-    large_ = {reader_.large_bytes(), NextMemory(), loop_->Now()};
-    large_.memory->Take(large_.bytes);
+  if (reader_.large_bytes() == 0 || !info_->logged_in || draining_) return;
+  if (!reader_.needs_more_of_large()) {
+    if (upload_) upload_->Complete();
+    return;
   }
+  if (!upload_)
+    upload_.emplace(NextMemory(), reader_.large_bytes(), reader_.large_received(), loop_->Now());
+  if (upload_->taken() > reader_.large_received()) return;
+  upload_->MaybeExtend();
+  reader_.AllowLarge(upload_->taken());
 }
 
-void KafkaConnection::ReleaseLargeFrame() {
-  if (large_.bytes > 0) large_.memory->Release(std::exchange(large_.bytes, 0));
-}
-
-bool KafkaConnection::IsHoldingUpOthers() const {
-  return large_.bytes > 0 && reader_.needs_more_of_large() && large_.memory->has_waiters() &&
-         last_progress_ - large_.since >= limits_.max_frame_stall;
+void KafkaConnection::ReleaseUpload() {
+  if (upload_) upload_->Release();
+  upload_.reset();
 }
 
 void KafkaConnection::UpdateReading() {
-  // The rest of a frame whose buffer was granted is always read: it is what frees the memory.
+  // The rest of a large frame is read whenever there is memory for it: that is what frees it.
   // A muted connection with nothing to do reads on, to notice that its peer has closed it.
-  const bool watches = is_muted() && slots_.empty() && !reader_.has_partial() && !draining_;
-  const bool may_read = MayRead() || watches || (reader_.needs_more_of_large() && !draining_);
+  const bool watches = is_muted() && open_.empty() && !reader_.has_partial() && !draining_;
+  const bool uploads = reader_.needs_more_of_large() && !draining_ && !LacksMemory();
+  const bool may_read = MayRead() || watches || uploads;
   if (!may_read && !paused_) {
     paused_ = true;
     stream_->PauseReading();
   } else if (may_read && paused_) {
     paused_ = false;
+    if (upload_) {
+      last_progress_ = loop_->Now();
+      upload_->RestartPeriod(reader_.large_received(), last_progress_);
+    }
     stream_->ResumeReading();
   }
   RequestMemory* const memory = NextMemory();
@@ -149,14 +184,13 @@ void KafkaConnection::UpdateReading() {
 
 void KafkaConnection::Complete(uint64_t sequence, std::vector<OutPiece> reply) {
   if (closed_) return;
-  QCHECK_GE(sequence, first_sequence_);
-  QCHECK_LT(sequence - first_sequence_, slots_.size());
-  Slot& slot = slots_[sequence - first_sequence_];
-  QCHECK(!slot.done);
-  slot.done = true;
-  slot.reply = std::move(reply);
+  auto self = shared_from_this();
   FAILPOINT("net.before_answer");
-  if (sequence == first_sequence_) SendFinished();
+  if (!open_.Complete(sequence, std::move(reply), *stream_)) return;
+  unsent_seen_ = std::max(unsent_seen_, stream_->unsent_bytes());
+  if (closed_) return;
+  MaybeFinishDrain();
+  if (!closed_ && !draining_) Pump();
 }
 
 void KafkaConnection::Identify(std::shared_ptr<const ConnectionInfo> connection) {
@@ -164,22 +198,6 @@ void KafkaConnection::Identify(std::shared_ptr<const ConnectionInfo> connection)
   QCHECK_EQ(connection->id, info_->id);
   if (!info_->logged_in && connection->logged_in) reader_.SetLimits(limits_.frames);
   info_ = std::move(connection);
-}
-
-void KafkaConnection::SendFinished() {
-  auto self = shared_from_this();
-  while (!slots_.empty() && slots_.front().done) {
-    Slot slot = std::move(slots_.front());
-    slots_.pop_front();
-    ++first_sequence_;
-    outstanding_bytes_ -= slot.request_bytes;
-    slot.memory->Release(slot.request_bytes);
-    if (!slot.reply.empty()) stream_->Send(std::move(slot.reply));
-  }
-  unsent_seen_ = std::max(unsent_seen_, stream_->unsent_bytes());
-  if (closed_) return;
-  MaybeFinishDrain();
-  if (!closed_ && !draining_) Pump();
 }
 
 void KafkaConnection::OnDrained() {
@@ -224,7 +242,7 @@ void KafkaConnection::FinishWork() {
   if (closed_ || draining_) return;
   auto self = shared_from_this();
   draining_ = true;
-  ReleaseLargeFrame();
+  ReleaseUpload();
   if (closed_) return;
   UpdateReading();
   MaybeFinishDrain();
@@ -232,7 +250,7 @@ void KafkaConnection::FinishWork() {
 
 void KafkaConnection::MaybeFinishDrain() {
   if (lingers_) return;
-  if (draining_ && slots_.empty() && stream_->unsent_bytes() == 0) Close(absl::OkStatus());
+  if (draining_ && open_.empty() && stream_->unsent_bytes() == 0) Close(absl::OkStatus());
 }
 
 void KafkaConnection::Close(const absl::Status& why) {
@@ -240,11 +258,8 @@ void KafkaConnection::Close(const absl::Status& why) {
   auto self = shared_from_this();
   if (check_.timer != TimerId::kNone) loop_->Cancel(std::exchange(check_.timer, TimerId::kNone));
   stream_->Close();
-  if (limits_.bugs.keep_memory_after_close) slots_.clear();
-  for (const Slot& slot : slots_) slot.memory->Release(slot.request_bytes);
-  slots_.clear();
-  outstanding_bytes_ = 0;
-  ReleaseLargeFrame();
+  open_.Clear(/*releases_memory=*/!limits_.bugs.keep_memory_after_close);
+  ReleaseUpload();
   handler_->OnConnectionClosed(*info_);
   if (on_closed_) std::exchange(on_closed_, nullptr)(info_->id, why);
 }
@@ -261,6 +276,8 @@ void KafkaConnection::ArmTimer() {
   if (is_stranger()) {
     wait = std::min(wait, std::max(limits_.max_stranger - (now - begun_), Micros(0)));
   }
+  if (!paused_ && is_uploading())
+    wait = std::min(wait, std::max(upload_->period_end() - now, Micros(0)));
   const MonoTime due = now + wait;
   if (check_.timer != TimerId::kNone) {
     if (check_.until <= due) return;
@@ -277,8 +294,10 @@ void KafkaConnection::OnTimer() {
   const size_t unsent = stream_->unsent_bytes();
   if (unsent < unsent_seen_) last_progress_ = loop_->Now();
   unsent_seen_ = unsent;
-  // A parked request is no idleness, unless its peer does not even take earlier answers.
-  const bool waits_for_us = (!slots_.empty() && unsent == 0) || mute_.timer != TimerId::kNone;
+  // A parked request is no idleness, unless its peer does not even take earlier answers, or may
+  // have gone altogether.
+  const bool waits_for_us =
+      (!open_.empty() && unsent == 0 && !input_ended_) || mute_.timer != TimerId::kNone;
   const Micros silent = loop_->Now() - last_progress_;
   if (!waits_for_us && silent >= limits_.max_idle) {
     Close(absl::DeadlineExceededError("idle for too long"));
@@ -291,6 +310,13 @@ void KafkaConnection::OnTimer() {
   if (!paused_ && reader_.has_partial() && silent >= limits_.max_frame_stall) {
     Close(absl::DeadlineExceededError("a frame was begun and not finished"));
     return;
+  }
+  const MonoTime now = loop_->Now();
+  if (!paused_ && is_uploading() && now >= upload_->period_end() &&
+      upload_->HoldsUpOthers(reader_.large_received(), now, limits_.max_frame_stall)) {
+    return Close(absl::DeadlineExceededError(
+        "a large request arrives too slowly, and others wait for its share of "
+        "queued.max.request.bytes"));
   }
   ArmTimer();
 }

@@ -1,7 +1,9 @@
 // broker/net/kafka_connection.h
 //
-// KafkaConnection serves one client stream: it cuts frames, hands each on at once (requests are
-// pipelined) and sends the answers in request order, whatever order they are completed in.
+// KafkaConnection serves one client stream: it cuts frames, hands them on, and sends the answers in
+// request order, whatever order they are completed in. A client's request begins only when its
+// predecessors are done, so that it sees their effects; consecutive Produce requests are pipelined.
+// A client that closes its sending side still gets all answers.
 //
 // It stops reading while too many requests or request bytes are outstanding, here or in the whole
 // loop (RequestMemory), or while too many answer bytes are unsent. It ends a stream that is idle,
@@ -11,9 +13,9 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -24,7 +26,9 @@
 #include "broker/net/bug_switches.h"
 #include "broker/net/frame_handler.h"
 #include "broker/net/frame_reader.h"
+#include "broker/net/open_requests.h"
 #include "broker/net/request_memory.h"
+#include "broker/net/upload.h"
 
 namespace quorate {
 
@@ -37,7 +41,7 @@ struct ConnectionLimits {
   size_t max_unsent_bytes = 16 << 20;
   Micros max_idle = std::chrono::minutes(10);
   // A frame that was begun must grow at least this often (slow loris). A large one must be complete
-  // by then if other connections wait for its memory.
+  // by then if other connections wait for its memory; see also Upload.
   Micros max_frame_stall = std::chrono::seconds(30);
   // Of a stranger: so long he may take to say who he is, in frames of this size.
   Micros max_stranger = Micros::max();
@@ -87,6 +91,7 @@ class KafkaConnection final : public Connection::Handler,
   BufferLoan LendBuffer() override { return reader_.Lend(); }
   void OnRead(size_t length) override;
   void OnDrained() override;
+  bool OnInputEnded() override;
   void OnClosed(const absl::Status& why) override { Close(why); }
 
   // Responder::Sink
@@ -97,22 +102,9 @@ class KafkaConnection final : public Connection::Handler,
   void Drain() override;
   void Mute(MonoTime until) override;
   void Abandon(const absl::Status& why) override { Close(why); }
+  void RespondInAnyOrder() override { open_.AllowAnyOrder(); }
 
  private:
-  // A request on its way.
-  struct Slot {
-    size_t request_bytes = 0;
-    RequestMemory* memory = nullptr;  // that they were taken from
-    bool done = false;
-    std::vector<OutPiece> reply;  // a whole frame; empty = none
-  };
-
-  struct Reservation {
-    size_t bytes = 0;                 // 0: there is none
-    RequestMemory* memory = nullptr;  // that they were taken from
-    MonoTime since;
-  };
-
   // A timer, and when it fires.
   struct Alarm {
     TimerId timer = TimerId::kNone;
@@ -121,22 +113,26 @@ class KafkaConnection final : public Connection::Handler,
 
   // Where the request that comes next takes its memory.
   RequestMemory* NextMemory() const { return memories_.For(reader_.next_key()); }
-  // It has to wait for others to give memory back. One whose buffer was granted does not.
+  // It has to wait for others to give memory back.
   bool LacksMemory() const {
-    return large_.bytes == 0 && memories_.any_full() && NextMemory()->full();
+    if (upload_) return is_uploading() && upload_->taken() == reader_.large_received();
+    return memories_.any_full() && NextMemory()->full();
   }
+  bool is_uploading() const { return upload_ && reader_.needs_more_of_large(); }
+  // The next request may not begin beside those that are under way.
+  bool AwaitsPredecessors() const;
   bool MayRead() const;
   // Dispatches the frames that are there, as far as the limits allow, then reads or pauses.
   void Pump();
+  // The same bytes, whose request shrinks once nothing refers to them any more.
+  SharedBytes ShrinkingWhenDropped(SharedBytes frame, uint64_t sequence);
   // Closes: what came can be no frame.
   void RefuseStream(const absl::Status& why);
   void UpdateReading();
-  void SendFinished();
   void MaybeFinishDrain();
-  // A frame's own buffer counts against the loop's memory from its allocation on.
-  void AccountLargeFrame();
-  void ReleaseLargeFrame();
-  bool IsHoldingUpOthers() const;
+  // Takes memory for the next bytes of a frame with its own buffer, if they need any.
+  void AccountUpload();
+  void ReleaseUpload();
   void ArmTimer();
   void OnTimer();
 
@@ -150,10 +146,9 @@ class KafkaConnection final : public Connection::Handler,
   Identifier identify_;  // until it was called
 
   FrameReader reader_;
-  std::deque<Slot> slots_;       // oldest first
-  uint64_t first_sequence_ = 0;  // of slots_.front()
-  size_t outstanding_bytes_ = 0;
-  Reservation large_;  // for the frame that has its own buffer
+  OpenRequests open_;
+  std::optional<Upload> upload_;  // of the frame that has its own buffer
+  bool input_ended_ = false;
   bool closed_ = false;
   bool draining_ = false;
   bool lingers_ = false;  // it closes by itself, not with the last answer

@@ -18,6 +18,9 @@ std::string Frame(const std::string& body) {
   return frame + body;
 }
 
+std::string Produce(const std::string& body) { return Frame(std::string(2, '\0') + body); }
+std::string Fetch(const std::string& body) { return Frame(std::string("\0\1", 2) + body); }
+
 // Keeps the requests for the test to answer.
 struct HoldingHandler final : FrameHandler {
   struct Request {
@@ -70,7 +73,7 @@ class KafkaListenerTest : public testing::Test {
 TEST_F(KafkaListenerTest, AnswersLeaveInRequestOrder) {
   StartListener();
   auto client = Connect();
-  client.Write(Frame("1") + Frame("2") + Frame("3") + Frame("4"));
+  client.Write(Produce("1") + Produce("2") + Produce("3") + Produce("4"));
   loop.RunPosted();
   ASSERT_EQ(handler.requests.size(), 4u);
   handler.requests[2].Answer("c");
@@ -89,7 +92,7 @@ TEST_F(KafkaListenerTest, AnswersLeaveInRequestOrder) {
 TEST_F(KafkaListenerTest, ARequestWithoutReplySendsNothingAndLetsLaterAnswersPass) {
   StartListener();
   auto client = Connect();
-  client.Write(Frame("1") + Frame("2"));
+  client.Write(Produce("1") + Produce("2"));
   loop.RunPosted();
   handler.requests[1].Answer("b");
   handler.requests[0].responder.NoReply();
@@ -161,13 +164,13 @@ TEST_F(KafkaListenerTest, StopsReadingWhenTheLoopsRequestMemoryIsFullAndGoesOnWh
   first.Write(Frame(std::string(1500, 'a')));
   loop.RunPosted();
   ASSERT_EQ(handler.requests.size(), 1u);
-  second.Write(Frame("b"));
+  second.Write(Produce("b"));
   loop.RunPosted();
   // What the socket had already given is not dispatched.
   EXPECT_EQ(handler.requests.size(), 1u);
-  second.Write(Frame("c"));
+  second.Write(Produce("c"));
   loop.RunPosted();
-  EXPECT_EQ(second.stream->to_server, Frame("c"));
+  EXPECT_EQ(second.stream->to_server, Produce("c"));
   handler.requests[0].Answer("done");
   loop.RunPosted();
   EXPECT_EQ(handler.requests.size(), 3u);
@@ -206,7 +209,7 @@ TEST_F(KafkaListenerTest, StopsReadingWhileTooManyRequestsOfOneConnectionAreOuts
   options.limits.max_outstanding_requests = 2;
   StartListener(options);
   auto client = Connect();
-  client.Write(Frame("1") + Frame("2") + Frame("3"));
+  client.Write(Produce("1") + Produce("2") + Produce("3"));
   loop.RunPosted();
   EXPECT_EQ(handler.requests.size(), 2u);
   handler.requests[0].Answer("a");
@@ -449,29 +452,121 @@ TEST_F(KafkaListenerTest, IdleAndStallTimeoutsCountFromTheLastByte) {
   }
 }
 
-TEST_F(KafkaListenerTest, ASlowLargeRequestIsDroppedOnlyWhenItHoldsUpOthers) {
+TEST_F(KafkaListenerTest, OnlyConsecutiveProduceRequestsArePipelined) {
+  StartListener();
+  auto client = Connect();
+  client.Write(Produce("1") + Produce("2") + Fetch("3") + Fetch("4") + Produce("5"));
+  size_t answered = 0;
+  for (const size_t begun : {2U, 3U, 4U, 5U}) {
+    loop.RunPosted();
+    ASSERT_EQ(handler.requests.size(), begun);
+    while (answered < begun) handler.requests[answered++].Answer("done");
+  }
+}
+
+TEST_F(KafkaListenerTest, ABrokerThatAsksForItGetsResponsesInAnyOrder) {
   ListenerOptions options;
-  options.limits.max_frame_stall = Millis(100);
+  options.internal = true;
+  options.limits.max_outstanding_requests = 2;
   StartListener(options);
-  auto slow = Connect();
-  const auto drip = [&](int times) {
-    for (int i = 0; i < times; ++i) {
-      loop.Advance(Millis(40));
-      slow.Write("x");
-      loop.RunPosted();
-    }
-  };
-  slow.Write(Frame(std::string(200'000, 'x')).substr(0, 100));
+  auto client = Connect();
+  client.Write(Fetch("1") + Fetch("2") + Fetch("3"));
   loop.RunPosted();
-  drip(5);
-  EXPECT_FALSE(slow.stream->server_closed);
-  auto other = Connect();
-  other.Write(Frame("abc"));
+  handler.requests.at(1).responder.RespondInAnyOrder();
+  handler.requests.at(1).Answer("b");
+  handler.requests.at(2).Answer("c");
   loop.RunPosted();
-  EXPECT_TRUE(handler.requests.empty());
-  drip(1);
-  EXPECT_TRUE(slow.stream->server_closed);
-  EXPECT_EQ(handler.requests.size(), 1u);
+  EXPECT_EQ(client.stream->from_server, Frame("b") + Frame("c"));
+  handler.requests.at(0).Answer("a");
+  loop.RunPosted();
+  EXPECT_EQ(client.stream->from_server, Frame("b") + Frame("c") + Frame("a"));
+  EXPECT_EQ(memory.used(), 0U);
+}
+
+TEST_F(KafkaListenerTest, AClientThatClosesItsSendingSideGetsAllResponses) {
+  StartListener();
+  auto client = Connect();
+  client.Write(Produce("1") + Fetch("2") + Fetch("cut off").substr(0, 5));
+  client.EndInput();
+  loop.RunPosted();
+  handler.requests.at(0).Answer("a");
+  loop.RunPosted();
+  EXPECT_FALSE(client.stream->server_closed);
+  handler.requests.at(1).Answer("b");
+  loop.RunPosted();
+  EXPECT_EQ(client.stream->from_server, Frame("a") + Frame("b"));
+  EXPECT_TRUE(client.stream->server_closed);
+}
+
+class UploadTest : public KafkaListenerTest {
+ protected:
+  static constexpr size_t kLimit = 8 << 20;
+  UploadTest() {
+    handler.answer_at_once = true;
+    ListenerOptions options;
+    options.bind = {"", 9092};
+    listener = std::make_unique<KafkaListener>(&loop, &network, options, &roomy, &handler);
+    QCHECK(listener->Start().ok());
+    listener->Serve();
+  }
+  ~UploadTest() override { listener.reset(); }
+  MemoryNetwork::Client Send(size_t size, size_t bytes) {
+    auto client = Connect();
+    client.Write(Produce(std::string(size, 'x')).substr(0, bytes));
+    loop.RunPosted();
+    return client;
+  }
+
+  RequestMemory roomy{&loop, kLimit};
+};
+
+TEST_F(UploadTest, ProduceRequestsThatOnlyWaitForReplicasHoldUpNobody) {
+  handler.answer_at_once = false;
+  for (int i = 0; i < 20; ++i) Send(900'000, std::string::npos);
+  EXPECT_EQ(handler.requests.size(), 20U);
+  EXPECT_LT(roomy.used(), kLimit / 2);
+  for (auto& request : handler.requests) request.Answer("done");
+  EXPECT_EQ(roomy.used(), 0U);
+}
+
+TEST_F(UploadTest, AnnouncedSizesHoldUpNobody) {
+  for (int i = 0; i < 50; ++i) Send(1'000'000, 2000);
+  EXPECT_LT(roomy.used(), kLimit * 3 / 4);
+  Send(1'000'000, std::string::npos);
+  EXPECT_EQ(handler.requests.size(), 1U);
+}
+
+TEST_F(UploadTest, StalledUploadsThatFillTheMemoryGoOnlyWhenALargeOneWaits) {
+  const auto first = Send(7 << 20, (7 << 20) - 1);
+  const auto second = Send(7 << 20, (7 << 20) - 1);
+  ASSERT_GT(roomy.used(), kLimit);
+  Send(10, std::string::npos);
+  Send(900'000, std::string::npos);
+  EXPECT_EQ(handler.requests.size(), 2U);
+  loop.Advance(3 * Upload::kPeriod);
+  EXPECT_FALSE(first.stream->server_closed || second.stream->server_closed);
+  Send(2 << 20, std::string::npos);
+  EXPECT_EQ(handler.requests.size(), 2U);
+  loop.Advance(Upload::kPeriod);
+  EXPECT_EQ(handler.requests.size(), 3U);
+  EXPECT_TRUE(first.stream->server_closed);
+}
+
+TEST_F(UploadTest, UploadsThatExceedTheMemoryTogetherAllEndWithinItsBound) {
+  constexpr size_t kSize = 3 << 20;
+  constexpr size_t kPiece = 256 << 10;
+  const std::string frame = Produce(std::string(kSize, 'x'));
+  std::vector<MemoryNetwork::Client> clients;
+  clients.reserve(8);
+  for (int i = 0; i < 8; ++i) clients.push_back(Connect());
+  for (size_t at = 0; at < frame.size(); at += kPiece) {
+    for (auto& client : clients) client.Write(std::string_view(frame).substr(at, kPiece));
+    loop.RunPosted();
+    EXPECT_LE(roomy.used(), kLimit * 5 / 4 + kSize);
+  }
+  ASSERT_EQ(handler.requests.size(), clients.size());
+  EXPECT_EQ(handler.requests.back().body, frame.substr(4));
+  EXPECT_EQ(roomy.used(), 0U);
 }
 
 TEST_F(KafkaListenerTest, AMutedConnectionHoldsFramesBackAndIsNotIdle) {
@@ -480,7 +575,7 @@ TEST_F(KafkaListenerTest, AMutedConnectionHoldsFramesBackAndIsNotIdle) {
   options.limits.max_outstanding_requests = 1;
   StartListener(options);
   auto client = Connect();
-  client.Write(Frame("1") + Frame("2") + Frame("3"));
+  client.Write(Produce("1") + Produce("2") + Produce("3"));
   loop.RunPosted();
   for (const size_t taken : {1, 2}) {
     handler.requests.back().responder.sink().lock()->Mute(loop.Now() + Millis(1000));

@@ -94,6 +94,8 @@ ReplicaManager::ReplicaManager(const ReplicaManagerEnv& env, ReplicaManagerOptio
   throttles_.follower.SetRate(options_.follower_throttled_rate);
   mover_.SetRate(options_.disk_move_rate);
   logs_.SetCordoned(options_.cordoned_directories);
+  shared_->holds_lease = env.holds_lease;
+  shared_->await_lease = env.await_lease;
   shared_->isr_updater = env.isr_updater;
   shared_->events = this;
   shared_->broker = options_.broker;

@@ -121,6 +121,10 @@ struct ReplicaManagerEnv {
   // This broker begins to lead a partition in which transactions are open. May be empty. Called as
   // a task of its own.
   std::function<void(const TopicPartition&)> on_open_transactions;
+  // False if this broker may have lost its leaderships without knowing it. Then `await_lease` runs
+  // a task later, once that is settled. Both may be empty.
+  std::function<bool()> holds_lease;
+  std::function<void(Task)> await_lease;
 };
 
 struct ReplicaManagerStats {

@@ -25,6 +25,7 @@ struct MemoryStream {
   std::string from_server;  // sent by the server and taken by the "kernel"
   std::string unsent;       // sent by the server, not taken
   bool accepting = true;    // the test's side takes what is sent
+  bool input_ends = false;  // behind to_server
   bool server_closed = false;
   size_t largest_buffer = 0;  // largest ReadBuffer the server offered
 };
@@ -94,6 +95,8 @@ class MemoryConnection final : public Connection {
       handler_->OnRead(n);
       if (watch.gone()) return;
     }
+    if (handler_ == nullptr || paused_ || !std::exchange(stream_->input_ends, false)) return;
+    if (!handler_->OnInputEnded() && !watch.gone()) EndByPeer(absl::OkStatus());
   }
 
   EventLoop* const loop_;
@@ -134,6 +137,11 @@ class MemoryNetwork final : public Network {
     void Accept(bool accepting) {
       stream->accepting = accepting;
       if (!stream->server_closed) connection->Kick();
+    }
+    // Closes only the sending side. REQUIRES: !stream->server_closed.
+    void EndInput() {
+      stream->input_ends = true;
+      connection->Kick();
     }
     // Ends the stream as a peer would. REQUIRES: !stream->server_closed.
     void End() { connection->EndByPeer(absl::OkStatus()); }

@@ -15,8 +15,6 @@ namespace {
 
 using kafka::KafkaError;
 
-constexpr Micros kTimeout = std::chrono::seconds(5);
-
 struct Gather {
   std::vector<KafkaError> errors;
   size_t missing = 0;
@@ -70,7 +68,7 @@ void MarkerWriter::Write(const TransactionMarker& marker, const std::vector<Mark
         BuildEndTransactionMarker(marker.producer_id, marker.producer_epoch, marker.commit,
                                   marker.coordinator_epoch, loop_->clock().WallNow()));
     append.origin = AppendOrigin::kCoordinator;
-    append.timeout = kTimeout;
+    append.timeout = timeout_;
     append.expected_epoch = targets[i].leader_epoch;
     append.ends_older_epochs_only = marker.ends_older_epochs_only;
     append.coordinator_asked_at = marker.coordinator_asked_at;

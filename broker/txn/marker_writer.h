@@ -44,9 +44,10 @@ struct MarkerTarget {
 
 class MarkerWriter {
  public:
-  // All pointers outlive this object.
-  MarkerWriter(EventLoop* loop, ImageView* images, ReplicaApi* replicas, GroupCoordinator* groups)
-      : loop_(loop), images_(images), replicas_(replicas), groups_(groups) {}
+  // All pointers outlive this object. A marker waits up to `timeout` for its replicas.
+  MarkerWriter(EventLoop* loop, ImageView* images, ReplicaApi* replicas, GroupCoordinator* groups,
+               Micros timeout = Millis(5000))
+      : loop_(loop), images_(images), replicas_(replicas), groups_(groups), timeout_(timeout) {}
 
   // One outcome per target, in order, once all are known. DURABLE: those with kNone, by all in-sync
   // replicas; this includes partitions that already had the marker.
@@ -61,6 +62,7 @@ class MarkerWriter {
   ImageView* const images_;
   ReplicaApi* const replicas_;
   GroupCoordinator* const groups_;
+  const Micros timeout_;
 };
 
 }  // namespace quorate

@@ -181,8 +181,9 @@ void AddPlanOptions(Command command, SimulateOptions* options) {
            "time, 20 seconds; beyond: as dense, and one fault beyond the guarantees, after which "
            "the cluster must recover or halt safely, 30 seconds; recovery: disasters, and an "
            "operator who recovers from them, 30 seconds; backup: as dense, with backups that are "
-           "restored, 20 seconds")
-      .OneOf({"dense", "sparse", "elections", "beyond", "recovery", "backup"})
+           "restored, 20 seconds; slow: disks and links that stay slow, with crashes, stalls and "
+           "pauses, 1 minute")
+      .OneOf({"dense", "sparse", "elections", "beyond", "recovery", "backup", "slow"})
       .Excludes(scenario);
   command
       .Add("--nodes", &options->runner.scenario.nodes,

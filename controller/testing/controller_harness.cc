@@ -45,6 +45,7 @@ ControllerConfig ControllerHarness::Config() {
   config.node_id = NodeId(kSelf);
   config.cluster_id = "cluster";
   config.deleted_topic_retention_ms = 0;
+  config.unclean_election_delay = Micros(0);
   return config;
 }
 
@@ -53,7 +54,8 @@ ControllerHarness::ControllerHarness(ControllerConfig config, uint64_t seed)
   if (config.cluster_id.empty()) config = Config();
   quorum.AddListener(&feed);
   state.AddPublisher(&time_follower);
-  controller = std::make_unique<QuorumController>(config, &loop, &random, &quorum, &state, &clock);
+  controller =
+      std::make_unique<QuorumController>(config, &loop, &random, &quorum, &state, &clock, &network);
   controller->RegisterMethods(&server);
 }
 

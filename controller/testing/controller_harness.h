@@ -46,6 +46,18 @@ class TestRpcServer final : public RpcServer {
   std::map<std::string, Handler> handlers_;
 };
 
+// Ends every probe of a broker with `outcome`: at first as if its process had ended.
+struct ProbedNetwork final : Network {
+  absl::StatusOr<std::unique_ptr<Listener>> Listen(const Endpoint&, AcceptHandler) override {
+    return absl::UnimplementedError("a controller listens through its RpcServer");
+  }
+  void Connect(const Endpoint&, Micros, ConnectHandler done) override {
+    if (outcome.ok()) return done(std::unique_ptr<Connection>());
+    done(outcome);
+  }
+  absl::Status outcome = absl::UnavailableError("connection refused");
+};
+
 // An answer that may still be out.
 template <typename Response>
 class Answer {
@@ -141,6 +153,7 @@ class ControllerHarness {
   ImageLoader state{&loop};
   CommitFeed feed{&state};  // from the quorum
   TestRpcServer server;
+  ProbedNetwork network;
   std::unique_ptr<QuorumController> controller;
   std::map<int, std::shared_ptr<CallState>> sessions;
 };

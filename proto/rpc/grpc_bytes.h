@@ -12,8 +12,7 @@
 namespace quorate {
 
 inline constexpr int kMaxRpcMessageBytes = 64 << 20;
-inline constexpr int kRpcPingMs = 1000;         // between pings, idle or not
-inline constexpr int kRpcPingTimeoutMs = 1000;  // then the connection is taken as broken
+inline constexpr int kRpcPingMs = 1000;  // between pings, idle or not
 inline constexpr char kRpcPathPrefix[] = "/quorate/";
 // Trailer of errors that a handler gave, as opposed to those that gRPC made up on the way.
 inline constexpr char kHandlerErrorTrailer[] = "quorate-handler";

@@ -3,6 +3,7 @@
 #include <grpcpp/generic/generic_stub.h>
 #include <grpcpp/support/channel_arguments.h>
 
+#include <algorithm>
 #include <map>
 #include <string>
 #include <utility>
@@ -21,8 +22,8 @@ namespace {
 
 // A destination that cannot be reached is tried afresh by a call, but not more often than this.
 constexpr Millis kReconnectSpacing{20};
-// For TCP connect and the HTTP/2 greeting together.
-constexpr int kConnectTimeoutMs = 1000;
+// The kernel repeats a lost SYN ever more rarely, so a longer attempt would miss a peer's return.
+constexpr Millis kLongestConnect{10'000};
 // Longer timeouts mean none.
 constexpr std::chrono::hours kLongestTimeout{24 * 30};
 
@@ -107,18 +108,20 @@ class Calls {
   int owed_ ABSL_GUARDED_BY(mu_) = 0;  // callbacks that gRPC owes
 };
 
-grpc::ChannelArguments ChannelArguments() {
+grpc::ChannelArguments ChannelArguments(Millis ping_timeout) {
+  // For TCP, TLS and the HTTP/2 greeting together.
+  const Millis connect_timeout = std::min(2 * ping_timeout, kLongestConnect);
   grpc::ChannelArguments arguments;
   arguments.SetSslTargetNameOverride(kHostOfNodes);
   // Connections of this client only, so that its channels can be given up one by one.
   arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);
   // gRPC takes the minimum also as its connect timeout.
   arguments.SetInt(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, 20);
-  arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS, kConnectTimeoutMs);
+  arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS, static_cast<int>(connect_timeout.count()));
   arguments.SetInt(GRPC_ARG_MAX_RECONNECT_BACKOFF_MS, 100);
   arguments.SetInt(GRPC_ARG_DNS_MIN_TIME_BETWEEN_RESOLUTIONS_MS, 100);
   arguments.SetInt(GRPC_ARG_KEEPALIVE_TIME_MS, kRpcPingMs);
-  arguments.SetInt(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, kRpcPingTimeoutMs);
+  arguments.SetInt(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, static_cast<int>(ping_timeout.count()));
   arguments.SetInt(GRPC_ARG_KEEPALIVE_PERMIT_WITHOUT_CALLS, 1);
   arguments.SetInt(GRPC_ARG_HTTP2_MAX_PINGS_WITHOUT_DATA, 0);
   // Nothing between nodes but the wire: no proxy of the environment, no configuration by DNS, no
@@ -150,8 +153,10 @@ absl::Status ToAbsl(const grpc::Status& status, const grpc::ClientContext& conte
 
 class GrpcRpcClient final : public RpcClient {
  public:
-  explicit GrpcRpcClient(const RpcCertificates& certificates)
-      : credentials_(ChannelCredentialsOf(certificates)), or_plain_(certificates.or_plain) {}
+  GrpcRpcClient(const RpcCertificates& certificates, Millis ping_timeout)
+      : credentials_(ChannelCredentialsOf(certificates)),
+        or_plain_(certificates.or_plain),
+        ping_timeout_(ping_timeout) {}
   ~GrpcRpcClient() override { calls_->CancelAll(); }
 
   RpcCallId Call(const Endpoint& to, std::string_view method, std::string request, Micros timeout,
@@ -213,7 +218,7 @@ class GrpcRpcClient final : public RpcClient {
     entry->plain = plain;
     entry->channel = grpc::CreateCustomChannel(
         ConnectTarget(to), plain ? grpc::InsecureChannelCredentials() : credentials_,
-        ChannelArguments());
+        ChannelArguments(ping_timeout_));
     entry->stub = std::make_unique<grpc::GenericStub>(entry->channel);
     entry->made = now;
     return entry;
@@ -221,6 +226,7 @@ class GrpcRpcClient final : public RpcClient {
 
   const std::shared_ptr<grpc::ChannelCredentials> credentials_;
   const bool or_plain_;
+  const Millis ping_timeout_;
   const std::shared_ptr<Calls> calls_ = std::make_shared<Calls>();
   Mutex mu_;
   // One per node of the cluster ever called.
@@ -231,8 +237,9 @@ class GrpcRpcClient final : public RpcClient {
 
 }  // namespace
 
-std::unique_ptr<RpcClient> NewGrpcRpcClient(const RpcCertificates& certificates) {
-  return std::make_unique<GrpcRpcClient>(certificates);
+std::unique_ptr<RpcClient> NewGrpcRpcClient(const RpcCertificates& certificates,
+                                            Millis ping_timeout) {
+  return std::make_unique<GrpcRpcClient>(certificates, ping_timeout);
 }
 
 }  // namespace quorate

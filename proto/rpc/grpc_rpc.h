@@ -5,7 +5,8 @@
 // inside this folder.
 //
 // A process that dies breaks its calls at once (its sockets close); a peer that hangs or a link
-// that swallows packets is noticed by pings within about two seconds. Messages: up to 64 MiB.
+// that swallows packets is noticed by pings within a second and `ping_timeout`. Messages: up to
+// 64 MiB.
 //
 // With certificates, both sides are nodes of one cluster, and RpcCall::peer says which one calls.
 #pragma once
@@ -35,11 +36,13 @@ struct RpcCertificates {
 // their answers then go nowhere. No handler runs after Stop if Stop is called on the handler's
 // loop or after that loop has stopped.
 // Messages of statuses are cut after 2,000 bytes.
-std::unique_ptr<RpcServer> NewGrpcRpcServer(const RpcCertificates& certificates = {});
+std::unique_ptr<RpcServer> NewGrpcRpcServer(const RpcCertificates& certificates = {},
+                                            Millis ping_timeout = Millis(1000));
 
 // A client with connections of its own. Destroying it cancels the open calls, drops their `done`
 // and waits until gRPC has let go of them (milliseconds). No `done` runs afterwards if that
 // happens on the calls' loop or after that loop has stopped.
-std::unique_ptr<RpcClient> NewGrpcRpcClient(const RpcCertificates& certificates = {});
+std::unique_ptr<RpcClient> NewGrpcRpcClient(const RpcCertificates& certificates = {},
+                                            Millis ping_timeout = Millis(1000));
 
 }  // namespace quorate

@@ -201,8 +201,10 @@ absl::Status WhyNotListening(const Endpoint& at) {
 
 class GrpcRpcServer final : public RpcServer, private grpc::CallbackGenericService {
  public:
-  explicit GrpcRpcServer(const RpcCertificates& certificates)
-      : credentials_(ServerCredentialsOf(certificates)), or_plain_(certificates.or_plain) {}
+  GrpcRpcServer(const RpcCertificates& certificates, Millis ping_timeout)
+      : credentials_(ServerCredentialsOf(certificates)),
+        or_plain_(certificates.or_plain),
+        ping_timeout_(ping_timeout) {}
   ~GrpcRpcServer() override { Stop(); }
 
   void Register(std::string method, EventLoop* loop, RpcServer::Handler handler) override {
@@ -218,7 +220,8 @@ class GrpcRpcServer final : public RpcServer, private grpc::CallbackGenericServi
     // Two servers on one port would share its connections silently.
     builder.AddChannelArgument(GRPC_ARG_ALLOW_REUSEPORT, 0);
     builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIME_MS, kRpcPingMs);
-    builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, kRpcPingTimeoutMs);
+    builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIMEOUT_MS,
+                               static_cast<int>(ping_timeout_.count()));
     builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_PERMIT_WITHOUT_CALLS, 1);
     builder.AddChannelArgument(GRPC_ARG_HTTP2_MAX_PINGS_WITHOUT_DATA, 0);
     // The clients ping as often: no strikes for that.
@@ -276,6 +279,7 @@ class GrpcRpcServer final : public RpcServer, private grpc::CallbackGenericServi
 
   const std::shared_ptr<grpc::ServerCredentials> credentials_;
   const bool or_plain_;
+  const Millis ping_timeout_;
   // By path. Constant from Start on, as gRPC's threads read it.
   std::map<std::string, std::shared_ptr<Method>, std::less<>> methods_;
   const std::shared_ptr<std::atomic<bool>> open_ = std::make_shared<std::atomic<bool>>(false);
@@ -286,8 +290,9 @@ class GrpcRpcServer final : public RpcServer, private grpc::CallbackGenericServi
 
 }  // namespace
 
-std::unique_ptr<RpcServer> NewGrpcRpcServer(const RpcCertificates& certificates) {
-  return std::make_unique<GrpcRpcServer>(certificates);
+std::unique_ptr<RpcServer> NewGrpcRpcServer(const RpcCertificates& certificates,
+                                            Millis ping_timeout) {
+  return std::make_unique<GrpcRpcServer>(certificates, ping_timeout);
 }
 
 }  // namespace quorate

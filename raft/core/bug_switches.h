@@ -49,6 +49,8 @@ struct BugSwitches {
   bool ignore_forks = false;
   // A voter that starts does not ask the others what is committed.
   bool vote_without_probing = false;
+  // An election has the same deadline however long votes take to store.
+  bool fixed_election_timeout = false;
 };
 
 }  // namespace quorate::raft

@@ -143,10 +143,17 @@ void RaftCore::Handle(const Flushed& event) {
 }
 
 void RaftCore::Handle(const StatePersisted&) {
+  timeouts_.OnPersisted(now_);
   switch (role_) {
-    case Role::kUnattached:
-      campaign_at_ = std::max(campaign_at_, now_ + Between(Micros(0), config_.election_timeout));
+    case Role::kUnattached: {
+      // A vote leaves only now, and its candidate needs a whole round.
+      const bool has_voted =
+          hard_.voted_for.node != kNoNode && !config_.bugs.fixed_election_timeout;
+      campaign_at_ =
+          std::max(campaign_at_, has_voted ? ElectionDeadline()
+                                           : now_ + Between(Micros(0), config_.election_timeout));
       break;
+    }
     case Role::kProspective:
     case Role::kCandidate:
       campaign_at_ = ElectionDeadline();
@@ -170,6 +177,7 @@ void RaftCore::Handle(const Shutdown&) {
 
 void RaftCore::Handle(const CallFailed& event) {
   if (fetcher_.in_flight == event.call) {
+    timeouts_.OnFetchLost();
     HandleFetchFailed();
   } else if (role_ == Role::kProspective || role_ == Role::kCandidate) {
     // Nobody waits for a node that cannot be reached: if no majority is left, try again soon.
@@ -187,6 +195,7 @@ void RaftCore::AdoptTerm(Term term, NodeId leader) {
   const bool known = IsPlausibleLeader(leader);
   hard_ = HardState{term, ReplicaKey{}, known ? leader : kNoNode};
   ended_leader_ = kNoNode;
+  timeouts_.ResetFetch();
   Persist();
   if (!may_campaign()) {
     ObserveFrom(known ? leader : NextToAsk(fetcher_.source), now_, true);
@@ -213,6 +222,7 @@ void RaftCore::SetRole(Role role, bool higher_term) {
     }
     for (uint64_t id : leader_->TakeReads()) ready_.reads.push_back({id, false});
     leader_.reset();
+    contact_.heard_at.reset();
   }
 }
 
@@ -228,7 +238,7 @@ void RaftCore::BecomeFollower(NodeId leader, bool higher_term) {
   hard_.leader = leader;  // a hint: written with the next term or vote
   fetcher_.source = leader;
   fetcher_.last_answer = now_;
-  fetcher_.deadline = now_ + config_.fetch_timeout;
+  fetcher_.deadline = now_ + timeouts_.Fetch(config_.fetch_timeout);
   MaybeFetch();
 }
 
@@ -236,7 +246,8 @@ void RaftCore::ObserveFrom(NodeId source, MonoTime fetch_at, bool higher_term) {
   SetRole(Role::kObserver, higher_term);
   fetcher_.source = source;
   fetcher_.last_answer = now_;
-  fetcher_.deadline = fetch_at + config_.fetch_timeout;
+  const Micros timeout = config_.fetch_timeout;
+  fetcher_.deadline = fetch_at + (source == hard_.leader ? timeouts_.Fetch(timeout) : timeout);
   if (fetch_at <= now_) {
     MaybeFetch();
   } else {
@@ -244,10 +255,16 @@ void RaftCore::ObserveFrom(NodeId source, MonoTime fetch_at, bool higher_term) {
   }
 }
 
+void RaftCore::Persist() {
+  ready_.persist = hard_;
+  timeouts_.OnPersistBegun(now_);
+}
+
 void RaftCore::SetCommit(LogIndex commit) {
   QCHECK_GE(commit, commit_);
   if (commit == commit_) return;
   commit_ = commit;
+  timeouts_.OnLeaderEstablished();
   ready_.commit_index = commit;
 }
 
@@ -294,8 +311,20 @@ Micros RaftCore::Between(Micros low, Micros high) {
   return high <= low ? low : Micros(random_.Between(low.count(), high.count()));
 }
 
+Micros RaftCore::ElectionTimeout() const {
+  const Micros configured = config_.election_timeout;
+  if (config_.bugs.fixed_election_timeout) return configured;
+  return role_ == Role::kProspective ? timeouts_.PreVote(configured) : timeouts_.Vote(configured);
+}
+
 MonoTime RaftCore::ElectionDeadline() {
-  return now_ + Between(config_.election_timeout, 2 * config_.election_timeout);
+  const Micros timeout = ElectionTimeout();
+  return now_ + Between(timeout, 2 * timeout);
+}
+
+Micros RaftCore::LeaderSilence(MonoTime now) const {
+  if (!contact_.heard_at) return Micros(0);
+  return std::max(now - *contact_.heard_at - config_.fetch_wait, Micros(0));
 }
 
 CallId RaftCore::Send(NodeId to, decltype(OutgoingRequest::message) message) {

@@ -32,6 +32,7 @@
 #include "raft/core/leader_state.h"
 #include "raft/core/ready.h"
 #include "raft/core/role.h"
+#include "raft/core/round_timeouts.h"
 #include "raft/core/snapshot_download.h"
 #include "raft/core/term_starts.h"
 #include "raft/core/vote_tally.h"
@@ -101,6 +102,8 @@ class RaftCore {
   // The fetch (of records or of a snapshot) that waits for its answer; any other one may be
   // cancelled.
   std::optional<CallId> fetch_in_flight() const { return fetcher_.in_flight; }
+  // For how long no other leader can have been at work, as far as this node has heard.
+  Micros LeaderSilence(MonoTime now) const;
   // The newest snapshot; end 0 if there is none.
   const SnapshotId& snapshot() const { return snapshot_; }
   // The download in progress; the pieces of any other download can be removed.
@@ -128,7 +131,7 @@ class RaftCore {
   void BecomeUnattached(bool higher_term, MonoTime campaign_at);
   void BecomeFollower(NodeId leader, bool higher_term);
   void ObserveFrom(NodeId source, MonoTime fetch_at, bool higher_term = false);
-  void Persist() { ready_.persist = hard_; }
+  void Persist();
   void SetCommit(LogIndex commit);
   void AppendSpan(Term term, LogIndex first, LogIndex end,
                   const std::shared_ptr<const VoterSet>& voters = nullptr);
@@ -137,7 +140,9 @@ class RaftCore {
   void VotersMayHaveChanged();
   bool IsPlausibleLeader(NodeId node) const;
   Micros Between(Micros low, Micros high);
-  MonoTime ElectionDeadline();  // now + [1, 2) election timeouts
+  // For the kind of round that this role takes part in.
+  Micros ElectionTimeout() const;
+  MonoTime ElectionDeadline();  // now + [1, 2) of those
   CallId Send(NodeId to, decltype(OutgoingRequest::message) message);
   void Note(std::string text);
 
@@ -236,7 +241,6 @@ class RaftCore {
 
   // When an unattached, prospective, candidate or resigned voter starts its next pre-vote.
   MonoTime campaign_at_ = MonoTime::Max();
-  MonoTime prospective_since_;  // when the round under way began
   struct Lack {
     MonoTime said_at = MonoTime() - std::chrono::hours(1);  // see LacksSeen
     TermEnd floor;                                          // see SetElectionFloor
@@ -244,8 +248,13 @@ class RaftCore {
   Lack lack_;
   // The leader of the current term is known to have resigned; nobody follows it in this term.
   NodeId ended_leader_ = kNoNode;
-  // Failed fetches in a row; stretches the delays. Reset by an answer of a leader.
-  int failures_ = 0;
+  // How fetches have gone, across roles and terms.
+  struct Contact {
+    int failures = 0;  // in a row; stretches the delays. Reset by an answer of a leader.
+    std::optional<MonoTime> heard_at;  // that answer
+  };
+  Contact contact_;
+  RoundTimeouts timeouts_;
 
   VoteTally tally_;                    // prospective, candidate
   std::optional<LeaderState> leader_;  // leader

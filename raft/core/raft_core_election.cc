@@ -15,10 +15,12 @@ constexpr Micros kSayLackAgain = std::chrono::seconds(10);
 // --- Asking for votes ---
 
 void RaftCore::BecomeProspective() {
+  if (role_ == Role::kProspective || role_ == Role::kCandidate)
+    timeouts_.OnRoundFailed(/*was_candidate=*/role_ == Role::kCandidate);
   SetRole(Role::kProspective, false);
   if (config_.bugs.forget_vote_on_step_down) hard_.voted_for = ReplicaKey{};
   campaign_at_ = ElectionDeadline();
-  prospective_since_ = now_;
+  timeouts_.OnPreVoteBegun(now_);
   tally_ = VoteTally(config_.self.node, CallId{next_call_}, is_voter());
   if (LacksSeen() && now_ >= lack_.said_at + kSayLackAgain) {
     lack_.said_at = now_;
@@ -80,8 +82,11 @@ void RaftCore::Handle(const Response<VoteResponse>& event) {
     // A refusal that names a newer term; a grant cannot (scenario C9).
     return AdoptTerm(response.term, response.leader);
   }
-  if (!tally_.IsOfThisRound(event.call)) return;
   const bool pre_vote = role_ == Role::kProspective;
+  if (!tally_.IsOfThisRound(event.call)) {
+    if (pre_vote && response.pre_vote) timeouts_.OnLatePreVote();
+    return;
+  }
   if (!pre_vote && role_ != Role::kCandidate) return;
   if (response.pre_vote != pre_vote) return;
   if (!pre_vote && response.granted && response.term != hard_.term) return;
@@ -98,8 +103,8 @@ void RaftCore::Handle(const Response<VoteResponse>& event) {
   }
   if (tally_.Lost(voters())) {
     // Random, so that candidates that tied once do not tie for ever (scenario C20).
-    campaign_at_ = std::min(campaign_at_,
-                            now_ + Between(config_.election_timeout / 8, config_.election_timeout));
+    const Micros timeout = ElectionTimeout();
+    campaign_at_ = std::min(campaign_at_, now_ + Between(timeout / 8, timeout));
   }
 }
 
@@ -160,8 +165,8 @@ bool RaftCore::DecidePreVote(const VoteRequest& request) {
   if (!IsUpToDate(request)) return false;
   // Two that start at the same moment would split the votes: for a short while the better one
   // does not help the other. Nobody is held up for longer (scenario C20).
-  const bool just_started =
-      role_ == Role::kProspective && now_ < prospective_since_ + config_.unreachable_delay_max;
+  const bool just_started = role_ == Role::kProspective &&
+                            now_ < timeouts_.pre_vote_begun() + config_.unreachable_delay_max;
   const bool same_log =
       request.last_log_term == term_starts_.last_term() && request.log_end == log_end_;
   if (just_started && same_log && config_.self.node < request.candidate.node) return false;

@@ -30,7 +30,7 @@ void RaftCore::MaybeFetch() {
     // After a broken link the leader is asked for a sign of life: without one a campaign follows.
     const Micros wait = fetcher_.link_broken ? Micros(0) : config_.fetch_wait;
     request.max_wait_ms = static_cast<int32_t>(wait / Millis(1));
-    request.max_bytes = config_.fetch_bytes;
+    request.max_bytes = timeouts_.FetchBytes(config_.fetch_bytes);
   }
   fetcher_.fetch_index = request.fetch_index;
   fetcher_.sign_of_life = sign_of_life;
@@ -52,6 +52,10 @@ MonoTime RaftCore::NextFetchAt() const {
 }
 
 void RaftCore::FetcherTick() {
+  if (now_ >= fetcher_.deadline && fetcher_.in_flight && fetcher_.source == hard_.leader) {
+    timeouts_.OnFetchTimedOut();
+    timeouts_.OnFetchLost();
+  }
   if (may_campaign()) {
     if (!stopping_ && (now_ >= fetcher_.deadline || now_ >= fetcher_.campaign_at)) {
       return BecomeProspective();
@@ -74,7 +78,7 @@ void RaftCore::Handle(const Response<FetchResponse>& event) {
   if (IsBootstrap(fetcher_.source) && IsPlausibleLeader(response.leader)) {
     // Whoever answers at that address, now the leader has a name.
     hard_.leader = response.leader;
-    failures_ = 0;
+    contact_.failures = 0;
     return ObserveFrom(response.leader, now_);
   }
   NoteReadRound(response);
@@ -101,7 +105,13 @@ void RaftCore::Handle(const Response<FetchResponse>& event) {
 }
 
 void RaftCore::NoteLeaderAnswered() {
-  failures_ = 0;
+  contact_.failures = 0;
+  timeouts_.ResetFetch();
+  if (fetcher_.heard && !fetcher_.sign_of_life &&
+      now_ - fetcher_.last_answer < config_.fetch_timeout / 4)
+    timeouts_.OnFetchEasy();
+  if (commit_ > LogIndex(0) && committed().term == hard_.term) timeouts_.OnLeaderEstablished();
+  contact_.heard_at = now_;
   fetcher_.heard = true;
   fetcher_.link_broken = false;
   fetcher_.last_answer = now_;
@@ -145,6 +155,7 @@ void RaftCore::HandleFetchOk(const FetchResponse& response) {
     AppendSpan(span.term, span.first, span.end, span.voters);
   }
   ready_.append_fetched = !response.batches.empty();
+  if (response.batches.empty() && !fetcher_.sign_of_life) timeouts_.OnFetchEasy();
   VotersMayHaveChanged();
   // Up to here our log is the leader's.
   const LogIndex matches = fetcher_.sign_of_life ? fetcher_.fetch_index : log_end_;
@@ -205,23 +216,23 @@ void RaftCore::HandleNotLeader(NodeId leader) {
   }
   if (IsPlausibleLeader(leader) && leader != fetcher_.source) {
     hard_.leader = leader;
-    const Micros delay = failures_ == 0 ? Micros(0) : config_.unreachable_delay_min;
-    ++failures_;
+    const Micros delay = contact_.failures == 0 ? Micros(0) : config_.unreachable_delay_min;
+    ++contact_.failures;
     return ObserveFrom(leader, now_ + delay);
   }
   HandleFetchFailed();
 }
 
 void RaftCore::HandleFetchFailed() {
-  failures_ = std::min(failures_ + 1, 1000);
+  contact_.failures = std::min(contact_.failures + 1, 1000);
   // A voter backs off at each failure; an observer asks all others in turn before it does.
   const int others = std::max(1, static_cast<int>(NodesToAsk().size()));
-  const int doublings = may_campaign() ? failures_ - 1 : failures_ / (2 * others);
+  const int doublings = may_campaign() ? contact_.failures - 1 : contact_.failures / (2 * others);
   Micros delay = Between(config_.unreachable_delay_min, config_.unreachable_delay_max);
   delay = std::min(delay * (1 << std::min(doublings, 10)), config_.election_timeout);
   if (!may_campaign()) {
     hard_.leader = kNoNode;
-    const bool all_asked = failures_ % others == 0;
+    const bool all_asked = contact_.failures % others == 0;
     return ObserveFrom(NextToAsk(fetcher_.source),
                        now_ + (all_asked ? delay : config_.unreachable_delay_min));
   }

@@ -17,7 +17,7 @@ void RaftCore::BecomeLeader() {
   SetRole(Role::kLeader, false);
   hard_.leader = config_.self.node;
   if (config_.bugs.restart_as_leader) Persist();
-  failures_ = 0;
+  contact_.failures = 0;
   leader_.emplace(config_.self.node, voters(), log_end_, now_);
   AppendSpan(hard_.term, log_end_, log_end_ + 1);
   ready_.append_leader_change = std::move(record);

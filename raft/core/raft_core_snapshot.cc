@@ -77,8 +77,9 @@ void RaftCore::FetchChunk() {
   fetcher_.sign_of_life = false;
   fetcher_.retry_at = MonoTime::Max();
   fetcher_.in_flight =
-      Send(fetcher_.source, FetchSnapshotRequest{hard_.term, config_.self, download_->snapshot,
-                                                 download_->position, config_.fetch_bytes});
+      Send(fetcher_.source,
+           FetchSnapshotRequest{hard_.term, config_.self, download_->snapshot, download_->position,
+                                timeouts_.FetchBytes(config_.fetch_bytes)});
 }
 
 void RaftCore::Handle(const Response<FetchSnapshotResponse>& event) {

@@ -35,11 +35,10 @@ void StartupProbe::Poll() {
     const Endpoint endpoint = addresses_.Of(voter);
     if (voter == config_.node_id || calls_.contains(voter) || endpoint.host.empty()) continue;
     if (IsWaiting() && committed_.contains(voter)) continue;
-    calls_[voter] =
-        env_.client->Call(endpoint, kStatusMethod, request.SerializeAsString(), kMaxWait, env_.loop,
-                          guard_.Wrap([this, voter](const absl::StatusOr<std::string>& bytes) {
-                            OnResponse(voter, bytes);
-                          }));
+    calls_[voter] = env_.client->Call(
+        endpoint, kStatusMethod, request.SerializeAsString(), 2 * config_.fetch_timeout, env_.loop,
+        guard_.Wrap(
+            [this, voter](const absl::StatusOr<std::string>& bytes) { OnResponse(voter, bytes); }));
   }
   timer_ = env_.loop->RunAfter(IsWaiting() ? kProbeRetryInterval : kMaxWait,
                                guard_.Wrap([this] { Poll(); }));
@@ -48,6 +47,7 @@ void StartupProbe::Poll() {
 
 void StartupProbe::OnResponse(NodeId voter, const absl::StatusOr<std::string>& bytes) {
   calls_.erase(voter);
+  finished_.insert(voter);
   pb::QuorumStatusResponse response;
   if (done_ || !bytes.ok() || !response.ParseFromString(*bytes)) return;
   committed_[voter] = {Term(response.commit_term()), LogIndex(response.commit_index())};
@@ -55,7 +55,10 @@ void StartupProbe::OnResponse(NodeId voter, const absl::StatusOr<std::string>& b
 }
 
 bool StartupProbe::IsWaiting() const {
-  const Micros wait = std::min(kMaxWait, config_.fetch_timeout / 2);
+  const bool is_connecting = std::ranges::any_of(
+      calls_, [this](const auto& call) { return !finished_.contains(call.first); });
+  const Micros wait =
+      is_connecting ? 2 * config_.fetch_timeout : std::min(kMaxWait, config_.fetch_timeout / 2);
   return env_.loop->Now() < started_at_ + wait && core_.leader() == kNoNode &&
          committed_.size() + 1 < core_.voters().size();
 }

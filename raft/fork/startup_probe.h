@@ -10,6 +10,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 
 #include "base/guard.h"
@@ -23,7 +24,8 @@ namespace quorate {
 
 class StartupProbe {
  public:
-  // How long voters that do not respond are waited for.
+  // How long voters that refuse the connection are waited for. A call that is under way gets two
+  // fetch timeouts, because a distant voter needs several round trips to connect.
   static constexpr Micros kMaxWait = Millis(500);
   // How long the floor lasts on a node that has committed records. After a fork, the voter that set
   // it cannot be elected either, and the fork is only reported once there is a leader.
@@ -53,6 +55,7 @@ class StartupProbe {
   MonoTime started_at_;
   std::map<NodeId, RpcCallId> calls_;          // in flight
   std::map<NodeId, raft::TermEnd> committed_;  // by each voter's last response
+  std::set<NodeId> finished_;                  // whose first call has ended
   raft::TermEnd floor_;                        // as the core has it
   bool done_ = false;
   TimerId timer_ = TimerId::kNone;

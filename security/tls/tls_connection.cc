@@ -178,7 +178,8 @@ void TlsConnection::Deliver() {
     const absl::StatusOr<size_t> got = session_->Decrypt(buffer);
     if (!got.ok()) return End(got.status());
     if (*got == 0) {
-      if (session_->ended()) return End(absl::OkStatus());
+      if (session_->ended() || input_ended_) EndInput();
+      if (watch.gone()) return;
       break;
     }
     handler_->OnRead(*got);
@@ -200,7 +201,22 @@ void TlsConnection::DeliverPlain() {
         session_->Take(buffer.data(), static_cast<int>(std::min(buffer.size(), kRecord)))));
     if (watch.gone()) return;
   }
-  if (!closed_ && end_ && MayRead()) End(*std::exchange(end_, std::nullopt));
+  if (closed_ || !MayRead()) return;
+  if (end_) return End(*std::exchange(end_, std::nullopt));
+  if (input_ended_) EndInput();
+}
+
+bool TlsConnection::OnInputEnded() {
+  if (phase_ == Phase::kHandshake) return false;
+  input_ended_ = true;
+  if (MayRead()) Deliver();
+  return true;
+}
+
+void TlsConnection::EndInput() {
+  if (end_ || std::exchange(input_end_told_, true)) return;
+  const Guard::Watch watch = guard_.watch();
+  if (!handler_->OnInputEnded() && !watch.gone()) End(absl::OkStatus());
 }
 
 void TlsConnection::Send(std::vector<OutPiece> pieces) {

@@ -70,6 +70,7 @@ class TlsConnection final : public Connection, private Connection::Handler {
   bool BatchesReads() const override { return handler_ != nullptr && handler_->BatchesReads(); }
   void OnRead(size_t length) override;
   void OnDrained() override;
+  bool OnInputEnded() override;
   void OnClosed(const absl::Status& why) override;
 
   // The callers of these return at once if the connection was destroyed meanwhile.
@@ -81,6 +82,8 @@ class TlsConnection final : public Connection, private Connection::Handler {
   void Deliver();
   void DeliverPlain();
   void DeliverLater();
+  // The user has all bytes that will come.
+  void EndInput();
   // Encrypts as much as the stream below should have.
   void SendMore();
   absl::Status EncryptSome();
@@ -101,8 +104,10 @@ class TlsConnection final : public Connection, private Connection::Handler {
   Connection::Handler* handler_ = nullptr;  // null: not started, or no callback may follow
   bool began_ = false;                      // the peer has sent something
   bool busy_ = false;                       // the pool has the session
-  bool to_user_ = false;                    // where the next bytes go: to the user, unchanged
-  bool paused_ = false;                     // by the user
+  bool input_ended_ = false;                // of the stream below
+  bool input_end_told_ = false;
+  bool to_user_ = false;  // where the next bytes go: to the user, unchanged
+  bool paused_ = false;   // by the user
   bool under_paused_ = false;
   bool closed_ = false;
   bool deliver_due_ = false;         // posted

@@ -65,6 +65,7 @@ void KafkaPeer::Sent(size_t size) {
 
 void KafkaPeer::Expect(Patience patience) {
   if (broken()) return;
+  patience.time *= patience_factor;
   deadlines_.push_back({loop_->Now() + patience.time, patience.overdue_then});
   if (timer_ == TimerId::kNone) {
     timer_ = loop_->RunAfter(patience.time, [this] { CheckDeadlines(); });

@@ -62,6 +62,7 @@ class KafkaPeer {
   // One that is not answered.
   void Tell(kafka::ApiKey key, int16_t version, const kafka::Tree& request);
 
+  int patience_factor = 1;  // of all timeouts of calls
   // Called when an answer does not come in time on a connection that is open; may be empty.
   std::function<void()> on_overdue;
   // Called when the broker sent what answers no request, or another one; may be empty.

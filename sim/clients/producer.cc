@@ -208,7 +208,7 @@ void SimProducer::SendTo(int32_t broker, const std::vector<size_t>& lanes) {
   if (peer == nullptr) return client_.RefreshMetadata();
   kafka::ProduceRequest request;
   request.acks = -1;
-  request.timeout_ms = kAckTimeoutMs;
+  request.timeout_ms = client_.Stretched(kAckTimeoutMs);
   std::vector<Sent> sent;
   std::map<Uuid, std::string> names;  // an id may be another topic's by the time of the answer
   for (size_t index : lanes) {

@@ -58,6 +58,7 @@ KafkaPeer* SimClient::PeerAt(const Endpoint& at) {
   if (peer == nullptr) {
     peer = std::make_unique<KafkaPeer>(&loop(), &ground_.network, at, name(),
                                        ReconnectDelay(failures));
+    peer->patience_factor = ground_.patience;
     peer->on_overdue = [this] {
       if (on_overdue) on_overdue();
     };

@@ -31,6 +31,7 @@ struct ClientGround {
   EventLoop& loop;
   Network& network;  // of this loop
   Random& random;    // its own
+  int patience = 1;  // the factor of its timeouts
 };
 
 struct LeaderView {
@@ -48,6 +49,9 @@ class SimClient {
   Random& random() { return ground_.random; }
   Network& network() { return ground_.network; }
   const std::string& name() const { return name_; }
+
+  // A timeout that a request carries. Those of KafkaPeer::Call are stretched there.
+  int32_t Stretched(int32_t timeout_ms) const { return timeout_ms * ground_.patience; }
 
   // nullptr if the leader is unknown.
   const LeaderView* LeaderOf(const PartitionName& partition) const;

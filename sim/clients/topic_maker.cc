@@ -19,7 +19,7 @@ void TopicMaker::Ask() {
   if (done()) return;
   const TopicPlan& plan = plans_[next_];
   kafka::CreateTopicsRequest request;
-  request.timeout_ms = 2000;
+  request.timeout_ms = client_.Stretched(2000);
   auto& topic = request.topics.emplace_back();
   topic.name = plan.name;
   topic.num_partitions = plan.partitions;

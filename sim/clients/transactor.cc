@@ -157,7 +157,7 @@ void SimTransactor::Initialise() {
   if (!Knows(kOfId, &SimTransactor::Initialise)) return;
   kafka::InitProducerIdRequest request;
   request.transactional_id = id_;
-  request.transaction_timeout_ms = kTransactionTimeoutMs;
+  request.transaction_timeout_ms = client_.Stretched(kTransactionTimeoutMs);
   Call(coordinators_[kOfId], 4, request, &SimTransactor::Initialise,
        [this](const kafka::InitProducerIdResponse& response) {
          producer_id_ = response.producer_id;
@@ -229,7 +229,7 @@ void SimTransactor::Write() {
   kafka::ProduceRequest request;
   request.transactional_id = id_;
   request.acks = -1;
-  request.timeout_ms = kTxnAckTimeoutMs;
+  request.timeout_ms = client_.Stretched(kTxnAckTimeoutMs);
   auto& topic = request.topic_data.emplace_back();
   topic.name = partition.topic;
   topic.topic_id = *topic_id;

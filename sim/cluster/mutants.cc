@@ -7,6 +7,7 @@ constexpr char kDense[] = "";
 constexpr char kElections[] = "--profile elections";
 constexpr char kBackupProfile[] = "--profile backup";
 constexpr char kRecoveryProfile[] = "--profile recovery";
+constexpr char kSlowProfile[] = "--profile slow";
 // Leaders change while answers are on their way.
 // Replicas miss records, and what happens to them.
 constexpr char kAway[] = "--minutes 0.4 --faults isolation";
@@ -274,6 +275,19 @@ const std::vector<Mutant>& Mutants() {
        [](S s) { s->backup_bugs.ignore_purged_tombstones = true; }},
       {"S5", "report-false-leaderless", kBackupProfile,
        [](S s) { s->backup_bugs.report_false_leaderless = true; }},
+      {"T1", "fixed-election-timeout", kSlowProfile,
+       [](S s) { s->raft_bugs.fixed_election_timeout = true; }},
+      {"T2", "lose-records-in-stall", kSlowProfile,
+       [](S s) {
+         s->broker_bugs.renew_lease_on_data_loop = true;
+         s->broker_bugs.ack_without_lease = true;
+       }},
+      {"T2", "renew-lease-on-data-loop", kSlowProfile,
+       [](S s) { s->broker_bugs.renew_lease_on_data_loop = true; }},
+      {"T3", "ack-without-lease", kSlowProfile,
+       [](S s) { s->broker_bugs.ack_without_lease = true; }},
+      {"T4", "fence-without-probe", kSlowProfile,
+       [](S s) { s->controller_bugs.fence_without_probe = true; }},
   };
   return *mutants;
 }

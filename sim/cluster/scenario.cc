@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/random.h"
+#include "sim/slow/slow_scenario.h"
 
 namespace quorate::sim {
 namespace {
@@ -322,6 +323,8 @@ const char* ProfileName(Profile profile) {
       return "recovery";
     case Profile::kBackup:
       return "backup";
+    case Profile::kSlow:
+      return "slow";
   }
   return "?";
 }
@@ -343,8 +346,9 @@ const char* ExcessName(ExcessKind kind) {
 }
 
 std::optional<Profile> ProfileFromName(std::string_view name) {
-  for (const Profile profile : {Profile::kDense, Profile::kSparse, Profile::kElections,
-                                Profile::kBeyond, Profile::kRecovery, Profile::kBackup}) {
+  for (const Profile profile :
+       {Profile::kDense, Profile::kSparse, Profile::kElections, Profile::kBeyond,
+        Profile::kRecovery, Profile::kBackup, Profile::kSlow}) {
     if (name == ProfileName(profile)) return profile;
   }
   return std::nullopt;
@@ -448,6 +452,8 @@ std::vector<TopicPlan> MixedTopics() {
           {.name = "mixed-b", .partitions = 2, .durability = "flush-before-ack"}};
 }
 
+TopicPlan AcksOneTopic() { return {.name = "acks-one", .durability = "os"}; }
+
 TopicPlan StrangeTopic() {
   return {.name = "odd", .partitions = 1, .durability = "flush-before-ack"};
 }
@@ -463,6 +469,7 @@ ScenarioOptions DefaultsOf(Profile profile) {
 
 Scenario MakeScenario(uint64_t seed, const ScenarioOptions& options) {
   if (options.profile == Profile::kBackup) return MakeBackupScenario(seed, options);
+  if (options.profile == Profile::kSlow) return MakeSlowScenario(seed, options);
   SeededRandom random(seed * 0x9e3779b97f4a7c15u + 1);
   Scenario scenario;
   scenario.seed = seed;

@@ -94,11 +94,13 @@ const char* ExcessName(ExcessKind kind);
 
 // Busy clients and a fault about every second or two; quiet ones and minutes between faults; the
 // metadata quorum alone, with elections all the time; as the first and, once, what exceeds the
-// promise; disasters, and an operator who recovers from them; or as the first, with backups.
-enum class Profile { kDense, kSparse, kElections, kBeyond, kRecovery, kBackup };
+// promise; disasters, and an operator who recovers from them; as the first, with backups; or disks
+// and links that stay slow.
+enum class Profile { kDense, kSparse, kElections, kBeyond, kRecovery, kBackup, kSlow };
 // False if the profile has faults of its own, and no FaultPlan.
 inline bool HasFaultPlan(Profile profile) {
-  return profile != Profile::kElections && profile != Profile::kRecovery;
+  return profile != Profile::kElections && profile != Profile::kRecovery &&
+         profile != Profile::kSlow;
 }
 // As the command line has it.
 const char* ProfileName(Profile profile);
@@ -201,6 +203,9 @@ struct Scenario {
   LinkBehaviour links;
   Micros stale_pause = std::chrono::milliseconds(200);  // between two messages of earlier epochs
   PoolLatency pool;
+  // What each fsync takes beyond `pool`, for each node; empty: nothing.
+  std::vector<Micros> sync_times;
+  int client_patience = 1;  // the factor of the clients' timeouts
   ThreadPlan threads;
   // A simulated mistake: the metadata log's syncs have no thread of their own.
   bool one_pool = false;
@@ -259,6 +264,8 @@ TopicPlan RenewedTopic();
 std::vector<TopicPlan> UserTopics();
 // The mixed group subscribes to them.
 std::vector<TopicPlan> MixedTopics();
+// One client writes to it with acks=1.
+TopicPlan AcksOneTopic();
 // Strange clients write to it, nobody else does.
 TopicPlan StrangeTopic();
 // Numbers of strange requests, for `skipped`, begin here; each client has so many.

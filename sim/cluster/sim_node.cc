@@ -75,7 +75,10 @@ SimNode::SimNode(const Surroundings& surroundings, NodeId id)
       pool_latency_(surroundings.scenario.pool),
       log_dirs_(AllLogDirs()) {
   around_.internet.AddHost(host_);
+  if (!around_.scenario.sync_times.empty())
+    slow_.sync_time = around_.scenario.sync_times.at(static_cast<size_t>(id.value() - 1));
   disk_.on_sync = [this] {
+    WaitForDisk(slow_.sync_time);
     World& world = around_.world;
     if (world.current_loop() == nullptr) return;  // a pool counts the time of its work
     world.Spend(
@@ -167,6 +170,7 @@ SimNode::Running::Running(SimNode& node, Process& its_process)
       quorum_pool(process, node.pool_latency_, /*threads=*/1),
       validation_pool(process, PoolLatency(), node.around_.scenario.threads.validation_threads),
       network(node.around_.internet, process, &pool),
+      control_network(node.around_.internet, process, process.control_loop(), nullptr),
       rpc_server(node.around_.exchange, process),
       rpc_client(node.around_.exchange, process),
       older_level_client(rpc_client, node.around_.world,
@@ -219,7 +223,10 @@ absl::Status SimNode::Running::Start(SimNode& node, Begin begin) {
   NodeSeams seams;
   seams.control_loop = &process.control_loop();
   seams.data_loop = &process.loop();
+  seams.lease_loop = &process.lease_loop();
   seams.clock = &process.cluster_clock();
+  seams.oldest_io = [&node] { return node.OldestIo(); };
+  seams.control_network = &control_network;
   seams.pool = &pool;
   seams.quorum_pool = node.around_.scenario.one_pool ? &pool : &quorum_pool;
   const ThreadPlan& threads = node.around_.scenario.threads;
@@ -271,7 +278,7 @@ void SimNode::Start(Begin begin) {
     const int64_t high = around_.scenario.clock_drift_ppm;
     process.SetClockDrift(world.random().Between(-high, high));
   }
-  if (pool_latency_ == around_.scenario.pool) quick_from_ = world.now();
+  if (pool_latency_ == around_.scenario.pool) slow_.quick_from = world.now();
   const uint64_t failed_reads = disk_.failed_reads();
   running_ = std::make_unique<Running>(*this, process);
   absl::Status status;
@@ -473,13 +480,14 @@ void SimNode::FailNextWrite() {
 }
 
 bool SimNode::WasQuick(MonoTime since) const {
-  return up() && since >= quick_from_ && since >= running_->process.resumed_at();
+  return up() && slow_.sync_time == Micros(0) && since >= slow_.quick_from &&
+         since >= running_->process.resumed_at();
 }
 
 Micros SimNode::TakeLongestStand() {
   if (!up()) return Micros(0);
   Process& process = running_->process;
-  if (around_.world.now() < quick_from_) {
+  if (around_.world.now() < slow_.quick_from || slow_.sync_time > Micros(0)) {
     process.loop().ForgetStand();
     process.control_loop().ForgetStand();
     return Micros(0);
@@ -489,13 +497,13 @@ Micros SimNode::TakeLongestStand() {
 
 void SimNode::SlowDown(PoolLatency latency) {
   if (latency != around_.scenario.pool) {
-    quick_from_ = MonoTime::Max();
+    slow_.quick_from = MonoTime::Max();
   } else {
-    quick_from_ = around_.world.now() + pool_latency_.high;
+    slow_.quick_from = around_.world.now() + pool_latency_.high;
     if (up()) {
       Process& process = running_->process;
-      quick_from_ =
-          std::max({quick_from_, process.loop().free_at(), process.control_loop().free_at()});
+      slow_.quick_from =
+          std::max({slow_.quick_from, process.loop().free_at(), process.control_loop().free_at()});
     }
   }
   pool_latency_ = latency;

@@ -86,6 +86,8 @@ class SimNode {
   // kernel has made a file system read-only; "" as for TakeLogDirAway. REQUIRES: up().
   std::string FailLogDir(Random& random);
   void SlowDown(PoolLatency latency);
+  // Every change and every fsync that begins within `time` waits for its end.
+  void StallDisk(Micros time);
   // Whether what it began at `since` had a disk as fast as usual and a process that ran.
   bool WasQuick(MonoTime since) const;
   // The longest time since the last call that a loop of it stood still for a disk that was not slow
@@ -253,6 +255,10 @@ class SimNode {
 
  private:
   // One process; destroyed from the bottom up.
+  // The loop or the pool that is at work waits for the disk: for the end of a stall, and `time`.
+  void WaitForDisk(Micros time);
+  PendingIo OldestIo() const;
+
   struct Running {
     Running(SimNode& node, Process& process);
     absl::Status Start(SimNode& node, Begin begin);
@@ -267,6 +273,7 @@ class SimNode {
     SimPool quorum_pool;
     SimPool validation_pool;
     SimNetwork network;
+    SimNetwork control_network;
     SimRpcServer rpc_server;
     SimRpcClient rpc_client;
     OlderLevelClient older_level_client;
@@ -300,7 +307,13 @@ class SimNode {
   const std::string host_;
   SimDisk disk_;
   PoolLatency pool_latency_;
-  MonoTime quick_from_;                              // what a slow disk had begun is over by then
+  struct Slowness {
+    Micros sync_time{0};  // Scenario::sync_times
+    MonoTime stalled_from;
+    MonoTime stalled_until;
+    MonoTime quick_from;  // what a slow disk had begun is over by then
+  };
+  Slowness slow_;
   std::vector<std::unique_ptr<Process>> processes_;  // of all times, the running one last
   std::unique_ptr<Running> running_;
   uint64_t incarnation_ = 0;

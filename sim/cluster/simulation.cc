@@ -156,7 +156,8 @@ SimClient& Simulation::NewClient(const std::string& host) {
   for (const auto& node : nodes_) bootstrap.push_back({node->host(), 9092});
   std::vector<std::string> topics;
   for (const TopicPlan& topic : Topics()) topics.push_back(topic.name);
-  const ClientGround ground{process.loop(), *client_networks_.back(), process.random()};
+  const ClientGround ground{process.loop(), *client_networks_.back(), process.random(),
+                            scenario_.client_patience};
   clients_.push_back(std::make_unique<SimClient>(ground, host, bootstrap, topics));
   Watch(*clients_.back());
   clients_.back()->on_request = [this](size_t size) {
@@ -191,6 +192,7 @@ std::vector<TopicPlan> Simulation::Topics() const {
   if (scenario_.transactors > 0) topics.push_back(TransactionsTopic());
   if (scenario_.key_writers > 0) topics.push_back(KeysTopic());
   if (scenario_.brief_writers > 0) topics.push_back(BriefTopic());
+  if (scenario_.profile == Profile::kSlow) topics.push_back(AcksOneTopic());
   if (scenario_.renews_topic) topics.push_back(RenewedTopic());
   if (scenario_.users > 0) {
     for (TopicPlan& topic : UserTopics()) topics.push_back(std::move(topic));
@@ -323,13 +325,27 @@ void Simulation::StopClients() {
   if (mixed_group_ != nullptr) mixed_group_->Calm();
 }
 
+Stage Simulation::MakeStage() {
+  return Stage({world_, links_, exchange_, scenario_, nodes_, view_, all_partitions_, producers_,
+                verdict_, log_, operators_.mover.get(), consumers_,
+                operators_.quotas ? &operators_.quotas->changer() : nullptr});
+}
+
+void Simulation::RunSlow() {
+  faults_ = std::make_unique<FaultInjector>(Targets());
+  SimClient& client = NewClient("slow-rounds");
+  operators_.slow_rounds = std::make_unique<SlowRounds>(SlowRounds::Parts{
+      world_, view_, client, ProcessOf(client), [this] { return transactors_[0]->committed(); }});
+  Stage stage = MakeStage();
+  operators_.slow_rounds->Run(stage, scenario_.duration);
+  StopClients();
+}
+
 // A script breaks what it breaks; nothing comes by chance.
 void Simulation::RunScript() {
   if (scenario_.faults.Has(FaultKind::kMove)) MakeStorms();
   faults_ = std::make_unique<FaultInjector>(Targets());
-  Stage stage({world_, links_, exchange_, scenario_, nodes_, view_, all_partitions_, producers_,
-               verdict_, log_, operators_.mover.get(), consumers_,
-               operators_.quotas ? &operators_.quotas->changer() : nullptr});
+  Stage stage = MakeStage();
   stage.WaitForAllInSync();
   if (stage.ok()) scenario_.script(stage);
   StopClients();
@@ -365,7 +381,7 @@ void Simulation::Go(MonoTime time) {
 }
 
 bool Simulation::RunUntil(const std::function<bool()>& condition, Micros patience) {
-  const MonoTime end = world_.now() + patience;
+  const MonoTime end = world_.now() + patience * std::min(scenario_.client_patience, 4);
   while (!condition()) {
     if (world_.now() >= end || !verdict_.ok()) return false;
     Go(world_.now() + Millis(20));
@@ -617,6 +633,8 @@ RunResult Simulation::Run() {
       if (scenario_.script_reverts_voter) watcher_->Stop();
       RunScript();
       if (scenario_.script_reverts_voter) return Result();
+    } else if (scenario_.profile == Profile::kSlow) {
+      RunSlow();
     } else {
       StartFaults();
       RunUnderFaults(MonoTime(scenario_.duration));

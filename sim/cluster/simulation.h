@@ -43,6 +43,7 @@
 #include "sim/cluster/story.h"
 #include "sim/cluster/users.h"
 #include "sim/cluster/watcher.h"
+#include "sim/slow/slow_rounds.h"
 #include "sim/strange/strange_client.h"
 
 namespace quorate::sim {
@@ -165,6 +166,9 @@ class Simulation final : public CheckedHistory {
   void CompareReplicas();
   // Faults, the excess, and whether that ends in a safe halt (beyond.cc).
   void RunBeyond();
+  Stage MakeStage();
+  // The rounds of Profile::kSlow.
+  void RunSlow();
   void JudgeBeyond();
   // Of a broker's log, -1 if it has none.
   int64_t LogEndAt(NodeId broker, const PartitionName& partition) const;
@@ -206,12 +210,14 @@ class Simulation final : public CheckedHistory {
   std::unique_ptr<TopicMaker> topic_maker_;
   std::vector<std::unique_ptr<AdminStorm>> storms_;
   // Clients of operators; null where the run has no such faults.
-  struct {
+  struct Operators {
     std::unique_ptr<TopicReturner> returner;
     std::unique_ptr<Mover> mover;
     std::unique_ptr<Quotas> quotas;
     std::unique_ptr<Backups> backups;
-  } operators_;
+    std::unique_ptr<SlowRounds> slow_rounds;
+  };
+  Operators operators_;
   std::unique_ptr<TopicRenewer> renewer_;
   std::unique_ptr<SimProducer> renewed_producer_;
   std::unique_ptr<Users> users_;  // null: nobody has to log in

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/str_format.h"
 #include "broker/broker.h"
 #include "raft/raft_node.h"
 
@@ -144,11 +145,26 @@ void Stage::Isolate(const SimNode& node) {
   }
 }
 
-void Stage::Restart(SimNode& node, SimNode::End end, Micros after) {
+void Stage::Crash(SimNode& node, SimNode::End end) {
   p_.log.Fault(0, end == SimNode::End::kProcess ? "process crash" : "machine crash", node.host(),
                {node.id().value()});
   node.Crash(end);
+}
+
+void Stage::Restart(SimNode& node, SimNode::End end, Micros after) {
+  Crash(node, end);
   node.StartLater(after);
+}
+
+void Stage::StallDisk(SimNode& node, Micros time) {
+  p_.log.Fault(0, "disk stall", absl::StrFormat("%s, for %d ms", node.host(), time / Millis(1)),
+               {node.id().value()});
+  node.StallDisk(time);
+}
+
+void Stage::ResetCalls(SimNode& node) {
+  p_.log.Fault(0, "reset", node.host(), {node.id().value()});
+  node.TellPeersOfHang(p_.exchange);
 }
 
 void Stage::PauseProducers(bool paused) {

@@ -97,11 +97,16 @@ class Stage {
   void DelayNextCall(const std::string& method, Micros by) {
     p_.exchange.DelayNextCall(method, by);
   }
+  void Crash(SimNode& node, SimNode::End end);
   void Restart(SimNode& node, SimNode::End end, Micros after);
   void PauseProducers(bool paused);
   // One of them; writers of keys come behind the others.
   void PauseProducer(size_t producer, bool paused);
   void Hang(SimNode& node, Micros time);
+  // Returns at once.
+  void StallDisk(SimNode& node, Micros time);
+  // Breaks its open calls to and from all nodes.
+  void ResetCalls(SimNode& node);
 
  private:
   Parts p_;

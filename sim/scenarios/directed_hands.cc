@@ -32,6 +32,7 @@ void StopInOrder(Stage& stage, SimNode& node) {
 void G26b(Stage& stage) {
   SeededRandom random(stage.scenario().seed);
   SimNode& node = stage.node(1);
+  stage.RunFor(seconds(2));  // An empty copy would pass for no log at all.
   StopInOrder(stage, node);
   stage.Expect(!node.TakeLogDirAway(random).empty(), "a disk can be spared");
   node.Start();

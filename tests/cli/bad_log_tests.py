@@ -3,7 +3,15 @@ import os
 import pathlib
 import shutil
 
-from cli.support.recovery import UNCLEAN, findings, leader, run_advice, with_one_replica, write
+from cli.support.recovery import (
+    NO_ELECTION_DELAY,
+    UNCLEAN,
+    findings,
+    leader,
+    run_advice,
+    with_one_replica,
+    write,
+)
 from harness.brokers import Brokers
 from harness.command import quorate
 from harness.fixture import flip
@@ -14,7 +22,7 @@ APART = "metadata.log.dir={directory}/metadata"
 
 def with_two_replicas(fixture):
     """The brokers 4 and 5 have `t`, with 500 records in five batches or more."""
-    cluster = Brokers(fixture, APART)
+    cluster = Brokers(fixture, APART, NO_ELECTION_DELAY)
     first, second = cluster.add(4), cluster.add(5)
     cluster.run("topic", "create", "t", "--replica-assignment", "4:5",
                 "-c", "min.insync.replicas=1")

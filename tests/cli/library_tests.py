@@ -10,6 +10,7 @@ from cli.support.requests import AUTHORIZER, console_page, offset_commit_v2
 from harness.brokers import Brokers
 from harness.command import quorate
 from harness.fixture import produce_lines
+from harness.process import pause
 from harness.wait import check, eventually
 
 LOADING = "the coordinator still reads its state"
@@ -48,7 +49,7 @@ def test_why_and_the_console_report_the_same_findings(fixture):
     cluster.run("topic", "alter", "__consumer_offsets", "-c", "min.insync.replicas=3")
     follower = cluster.nodes[leader % 3 + 1]
     with socket.create_connection(("127.0.0.1", cluster.nodes[leader].port), 60) as connection:
-        follower.process.send_signal(signal.SIGSTOP)
+        pause(follower)
         connection.sendall(offset_commit_v2("billing", "orders", 4))
         check(connection.recv(100)[-2:] != b"\0\0", "the commit succeeded without a replica")
     follower.kill()

@@ -3,7 +3,16 @@ import shutil
 import struct
 import time
 
-from cli.support.recovery import UNCLEAN, findings, leader, metadata_of, rescue, run_advice, write
+from cli.support.recovery import (
+    NO_ELECTION_DELAY,
+    UNCLEAN,
+    findings,
+    leader,
+    metadata_of,
+    rescue,
+    run_advice,
+    write,
+)
 from harness import batches as wire
 from harness.brokers import Brokers
 from harness.wait import check, eventually
@@ -11,7 +20,8 @@ from harness.wait import check, eventually
 FIND_COORDINATOR, INIT_PRODUCER_ID, ADD_PARTITIONS, END_TXN = 10, 22, 24, 26
 TRANSACTIONAL = 0x10
 STATE = "__transaction_state"
-SETTINGS = ("transaction.state.log.num.partitions=1", "metadata.log.dir={directory}/metadata")
+SETTINGS = ("transaction.state.log.num.partitions=1", "metadata.log.dir={directory}/metadata",
+            NO_ELECTION_DELAY)
 
 
 class Transactor:

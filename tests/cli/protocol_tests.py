@@ -1,14 +1,12 @@
 """Rules of Kafka's protocol that client libraries rely on, by requests made by hand."""
 import concurrent.futures
-import contextlib
-import os
-import signal
 import time
 
 from harness import batches as wire
 from harness.batches import record
 from harness.fixture import create, produce_lines
 from harness.kafka import Client
+from harness.process import paused
 from harness.wait import check, eventually
 
 INVALID_TIMESTAMP, OFFSET_METADATA_TOO_LARGE, NOT_ENOUGH_REPLICAS = 32, 12, 19
@@ -63,16 +61,6 @@ def coordinator_of(node, group):
         told = client.call("FindCoordinator", 4, asked)["Coordinators"][0]
     check(told["ErrorCode"] == 0, f"{told}")
     return told["NodeId"]
-
-
-@contextlib.contextmanager
-def paused(node):
-    """The process of `node` stands still meanwhile."""
-    os.kill(node.process.pid, signal.SIGSTOP)
-    try:
-        yield
-    finally:
-        os.kill(node.process.pid, signal.SIGCONT)
 
 
 def pair(fixture, *lines):

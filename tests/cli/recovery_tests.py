@@ -3,6 +3,7 @@ import os
 import shutil
 
 from cli.support.recovery import (
+    NO_ELECTION_DELAY,
     UNCLEAN,
     findings,
     leader,
@@ -21,7 +22,7 @@ from harness.wait import check, eventually
 
 def with_the_last_in_sync_replica_down(fixture):
     """Broker 4 is down with 1,010 records of `t`; broker 5 is up with 1,000."""
-    cluster = Brokers(fixture)
+    cluster = Brokers(fixture, NO_ELECTION_DELAY)
     first, second = cluster.add(4), cluster.add(5)
     cluster.run("topic", "create", "t", "--replica-assignment", "4:5",
                 "-c", "min.insync.replicas=1")

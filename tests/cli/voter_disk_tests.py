@@ -5,7 +5,7 @@ import shlex
 import shutil
 import subprocess
 
-from cli.support.recovery import rescue, write
+from cli.support.recovery import NO_ELECTION_DELAY, rescue, write
 from harness.brokers import Brokers
 from harness.command import BINARY, quorate
 from harness.fixture import flip, metadata_segment, start_fails
@@ -66,7 +66,8 @@ SHARED, LOST, LATER = (list(range(first, first + 10)) for first in (700000, 7000
 
 
 def bound_cluster(fixture):
-    cluster = Brokers(fixture, "broker.session.timeout.ms=2000", "broker.heartbeat.interval.ms=250")
+    cluster = Brokers(fixture, "broker.session.timeout.ms=2000", "broker.heartbeat.interval.ms=250",
+                      NO_ELECTION_DELAY)
     cluster.run("topic", "create", "load", "--replica-assignment", "1:2:3")
     write(cluster, "load", SHARED)
     wait_until_bound(cluster)

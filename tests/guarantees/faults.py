@@ -7,8 +7,7 @@ import struct
 
 from guarantees.ledger import TOPICS, segments
 from harness.fixture import flip
-
-REPLICATION_PORT_DISTANCE = 10_000
+from harness.ports import REPLICATION_PORT_DISTANCE
 
 
 def kill_all(cluster):

@@ -49,12 +49,12 @@ class Cluster:
     stop_code = 0  # after SIGTERM
     own_sessions = True  # otherwise each node has only its own process group
 
-    def __init__(self, nodes=1, extra=None, cpus=None, parent_dir=None):
+    def __init__(self, nodes=1, extra=None, cpus=None, parent_dir=None, env=None):
         """`extra` adds or replaces properties, {directory} in them being a node's own; `cpus` pins
-        the servers to these cores."""
+        the servers to these cores; `env` returns more environment variables for a node's server."""
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix=f"{self.name}-", dir=parent_dir))
         self.cluster_id = new_cluster_id()
-        self.extra, self.cpus = dict(extra or {}), cpus
+        self.extra, self.cpus, self.env = dict(extra or {}), cpus, env
         self.nodes = [Node(self.directory / f"node{i}", None, i) for i in range(1, nodes + 1)]
 
     # What a subclass supplies.
@@ -184,6 +184,7 @@ class Cluster:
 
     def _launch(self, node):
         cpus = self.cpus
+        variables = self.environment() | (self.env(node) if self.env else {})
 
         def in_child():
             _LIBC.prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
@@ -191,6 +192,6 @@ class Cluster:
                 os.sched_setaffinity(0, cpus)
 
         node.launch(self.serve_command(node), stop_code=self.stop_code,
-                    env=faults.with_free_space(self.environment()),
+                    env=faults.with_free_space(variables),
                     cwd=node.directory, start_new_session=self.own_sessions,
                     process_group=None if self.own_sessions else 0, preexec_fn=in_child)

@@ -33,7 +33,7 @@ class Fixture:
 
     def preloaded(self, name: str) -> dict[str, str]:
         """The environment of a process that loads faults/NAME.c."""
-        return {"LD_PRELOAD": f"{faults.library(name)} {os.environ.get('LD_PRELOAD', '')}"}
+        return faults.preloaded(name)
 
     def close(self):
         self.open.remove(self)

@@ -4,6 +4,8 @@ import itertools
 import random
 import socket
 
+REPLICATION_PORT_DISTANCE = 10_000
+
 # These and their replication ports (+10000) lie below the kernel's ephemeral range, so that no
 # outgoing connection takes one before its node listens.
 _PORTS = itertools.cycle(random.sample(range(10100, 13000), 2900))

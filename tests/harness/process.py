@@ -55,6 +55,22 @@ class Server(subprocess.Popen):
         return f"a node {what}; its log is {self.log_path}:\n{log[-1500:]}"
 
 
+def pause(node):
+    """Returns once all threads of `node` stand still: on a busy machine, some run on for a while."""
+    os.kill(node.process.pid, signal.SIGSTOP)
+    os.waitid(os.P_PID, node.process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
+
+
+@contextlib.contextmanager
+def paused(node):
+    """The process of `node` stands still meanwhile."""
+    pause(node)
+    try:
+        yield
+    finally:
+        os.kill(node.process.pid, signal.SIGCONT)
+
+
 def judge(servers):
     """Shuts down those that still run. Raises NodeFailed unless all ended as expected."""
     __tracebackhide__ = True

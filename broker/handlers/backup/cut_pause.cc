@@ -1,7 +1,9 @@
 #include "broker/handlers/backup/cut_pause.h"
 
+#include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_format.h"
 #include "base/check.h"
 #include "base/event_loop.h"
 #include "base/status_macros.h"
@@ -10,16 +12,17 @@ namespace quorate {
 
 absl::Status CutPause::CheckReady() const {
   if (!pause_id_ && loop_->Now() >= ready_at_) return absl::OkStatus();
-  return absl::UnavailableError("it has paused for another cut within the last second");
+  return absl::UnavailableError("it has just paused for another cut");
 }
 
-absl::Status CutPause::Pause(int64_t id, bool holds_cleanup) {
+absl::Status CutPause::Pause(int64_t id, bool holds_cleanup, Micros limit) {
   Q_RETURN_IF_ERROR(CheckReady());
   QCHECK(!barriers_->commits.is_closed());
   pause_id_ = id;
-  ready_at_ = loop_->Now() + kMinInterval;
+  paused_at_ = loop_->Now();
+  limit_ = limit;
   barriers_->commits.Close();
-  pause_timer_ = loop_->RunAfter(kMaxPause, guard_.Wrap([this] { EndPause(); }));
+  pause_timer_ = loop_->RunAfter(limit, guard_.Wrap([this] { EndPause(); }));
   if (holds_cleanup && !barriers_->cleanup.is_closed()) {
     barriers_->cleanup.Close();
     hold_timer_ = loop_->RunAfter(kMaxHold, guard_.Wrap([this] { ReleaseCleanup(); }));
@@ -28,8 +31,12 @@ absl::Status CutPause::Pause(int64_t id, bool holds_cleanup) {
 }
 
 absl::Status CutPause::Resume(int64_t id) {
-  if (pause_id_ != id)
-    return absl::UnavailableError("the cut took longer than its pause of 200 ms");
+  if (pause_id_ != id) {
+    return absl::UnavailableError(
+        absl::StrFormat("the cut took longer than its pause of %d ms, which grows up to "
+                        "quorate.backup.pause.max.ms",
+                        limit_ / Millis(1)));
+  }
   EndPause();
   return absl::OkStatus();
 }
@@ -37,6 +44,8 @@ absl::Status CutPause::Resume(int64_t id) {
 void CutPause::EndPause() {
   QCHECK(pause_id_.has_value());
   pause_id_.reset();
+  const MonoTime now = loop_->Now();
+  ready_at_ = std::max(paused_at_ + kMinInterval, now + std::min(now - paused_at_, limit_));
   loop_->Cancel(std::exchange(pause_timer_, TimerId::kNone));
   barriers_->commits.Open();
 }

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "base/testing/test_loop.h"
+#include "broker/handlers/backup/cut_taker.h"
 
 namespace quorate {
 namespace {
@@ -25,9 +26,31 @@ TEST_F(CutPauseTest, OnlyItsOwnCutResumesItAndTheNextWaitsASecond) {
   EXPECT_FALSE(pause_.Pause(2, false).ok());
 }
 
+TEST_F(CutPauseTest, CommitsRunAfterALongPauseForAsLongAsItLasted) {
+  ASSERT_TRUE(pause_.Pause(1, false, Millis(5000)).ok());
+  loop_.Advance(Millis(2000));
+  EXPECT_TRUE(pause_.Resume(1).ok());
+  loop_.Advance(Millis(1999));
+  EXPECT_FALSE(pause_.CheckReady().ok());
+  loop_.Advance(Millis(1));
+  EXPECT_TRUE(pause_.CheckReady().ok());
+}
+
+TEST(PauseLengthTest, FollowsTheRehearsalAndDoublesUpToItsLimit) {
+  PauseLength length(Millis(3000));
+  EXPECT_EQ(length.For(Millis(2)), CutPause::kDefaultPause);
+  EXPECT_EQ(length.For(Millis(500)), Millis(1000));
+  length.OnTooShort();
+  EXPECT_EQ(length.For(Millis(500)), Millis(2000));
+  length.OnTooShort();
+  EXPECT_EQ(length.For(Millis(500)), Millis(3000));
+  length.OnLongEnough();
+  EXPECT_EQ(length.For(Millis(500)), Millis(1000));
+}
+
 TEST_F(CutPauseTest, PauseAndHoldEndByThemselves) {
   ASSERT_TRUE(pause_.Pause(1, true).ok());
-  loop_.Advance(CutPause::kMaxPause);
+  loop_.Advance(CutPause::kDefaultPause);
   EXPECT_FALSE(barriers_.commits.is_closed());
   EXPECT_FALSE(pause_.Resume(1).ok());
   loop_.Advance(CutPause::kMaxHold / 2);

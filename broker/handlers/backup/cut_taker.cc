@@ -42,12 +42,19 @@ absl::Status KeepReportsOfLeaders(const MetadataImage& image, bool ignores_epoch
   return absl::OkStatus();
 }
 
+Micros PauseLength::For(Micros rehearsal) const {
+  const Micros first = std::max<Micros>(2 * rehearsal, CutPause::kDefaultPause);
+  return std::min(first * (1 << doublings_), limit_);
+}
+
 void CutTaker::Start() {
+  begun_ = env_.loop->Now();
+  deadline_ = begun_ + std::max<Micros>(env_.pause_length->limit() / 2, CutPause::kDefaultPause);
   for (const auto& [id, broker] : env_.images->image()->brokers()) {
     if (!broker.fenced) brokers_.push_back(id);
   }
   if (brokers_.empty()) return done_(absl::UnavailableError("all brokers are fenced"), nullptr);
-  AskAll(kafka::kPrepareCut, &CutTaker::Pause);
+  AskAll(kafka::kPrepareCut, &CutTaker::Rehearse);
 }
 
 void CutTaker::AskAll(kafka::CutStep step, void (CutTaker::*next)()) {
@@ -75,36 +82,46 @@ void CutTaker::AskAll(kafka::CutStep step, void (CutTaker::*next)()) {
 
 void CutTaker::Pause() {
   if (!failure_.ok()) return Finish();
-  paused_at_ = env_.loop->Now();
-  AskAll(kafka::kPauseForCut, &CutTaker::ConfirmMetadata);
+  const MonoTime now = env_.loop->Now();
+  const Micros pause = env_.pause_length->For(now - begun_);
+  request_.pause_ms = static_cast<int32_t>(pause / Millis(1));
+  begun_ = now;
+  deadline_ = now + pause;
+  has_paused_ = true;
+  AskAll(kafka::kPauseForCut, &CutTaker::OnPaused);
 }
 
-void CutTaker::ConfirmMetadata() {
-  if (!failure_.ok()) return Resume();
-  const auto on_image = [this, self = shared_from_this()](bool is_current) {
+void CutTaker::ConfirmMetadata(void (CutTaker::*next)()) {
+  if (!failure_.ok()) return (this->*next)();
+  const auto on_image = [this, self = shared_from_this(), next](bool is_current) {
     if (!is_current)
       failure_ =
           absl::UnavailableError("the active controller did not confirm the metadata in time");
     image_ = env_.images->image();
-    Resume();
+    (this->*next)();
   };
   // The controller confirms its leadership before it describes the quorum.
   env_.admin->Forward<pb::DescribeQuorumResponse>(
-      context_, "Controller.DescribeQuorum", pb::DescribeQuorumRequest(), CutPause::kMaxPause,
+      context_, "Controller.DescribeQuorum", pb::DescribeQuorumRequest(),
+      deadline_ - env_.loop->Now(),
       [this, on_image](const absl::StatusOr<pb::DescribeQuorumResponse>& quorum) {
         if (!quorum.ok()) return on_image(false);
         cut_.set_time_ms(quorum->wall_time_ms());
-        env_.images->WaitFor(LogIndex(quorum->status().commit_index()),
-                             paused_at_ + CutPause::kMaxPause, on_image);
+        env_.images->WaitFor(LogIndex(quorum->status().commit_index()), deadline_, on_image);
       });
 }
 
 void CutTaker::Resume() { AskAll(kafka::kResumeAfterCut, &CutTaker::Finish); }
 
 void CutTaker::Finish() {
-  if (!failure_.ok()) return done_(failure_, nullptr);
+  const MonoTime now = env_.loop->Now();
+  if (!failure_.ok()) {
+    if (has_paused_ && now >= deadline_) env_.pause_length->OnTooShort();
+    return done_(failure_, nullptr);
+  }
+  env_.pause_length->OnLongEnough();
   QCHECK(image_ != nullptr);
-  cut_.set_pause_us((env_.loop->Now() - paused_at_).count());
+  cut_.set_pause_us((now - begun_).count());
   cut_.set_metadata_index(image_->index().value());
   done_(std::move(cut_), image_);
 }

@@ -2,15 +2,18 @@
 //
 // CutTaker finds the high watermarks and the metadata that the whole cluster had at one instant.
 //
-//   prepare all -> pause all -> confirm the committed metadata, and wait for it -> resume all
+//   prepare all -> confirm the committed metadata, and wait for it ->
+//   pause all -> confirm the committed metadata, and wait for it -> resume all
 //
 // The pauses overlap, and the image was the committed one at some time within all of them. So the
-// cut is a state that a crash could have left. The first step opens the connections, so that a
-// broker that is unreachable pauses no other one.
+// cut is a state that a crash could have left. The first line is a rehearsal: it opens the
+// connections, so that an unreachable node pauses no broker, and it measures how long a pause must
+// be.
 //
 // Thread-compatible: owned by the data loop, and kept alive by its own calls.
 #pragma once
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -29,6 +32,22 @@ namespace quorate {
 // that is committed.
 absl::Status KeepReportsOfLeaders(const MetadataImage& image, bool ignores_epochs, pb::Cut* cut);
 
+// How long brokers are asked to pause: twice the rehearsal, and twice that after each pause that
+// was too short.
+class PauseLength {
+ public:
+  explicit PauseLength(Micros limit) : limit_(limit) {}
+
+  Micros limit() const { return limit_; }
+  Micros For(Micros rehearsal) const;
+  void OnTooShort() { doublings_ = std::min(doublings_ + 1, 16); }
+  void OnLongEnough() { doublings_ = 0; }
+
+ private:
+  const Micros limit_;
+  int doublings_ = 0;
+};
+
 // One attempt.
 class CutTaker : public std::enable_shared_from_this<CutTaker> {
  public:
@@ -37,6 +56,7 @@ class CutTaker : public std::enable_shared_from_this<CutTaker> {
     ImageView* images = nullptr;
     BrokerLinks* links = nullptr;
     AdminCalls* admin = nullptr;
+    PauseLength* pause_length = nullptr;
   };
   // Gets the reports of all brokers. ERRORS: kUnavailable; another attempt may succeed.
   using Done = absl::AnyInvocable<void(absl::StatusOr<pb::Cut>, const ImagePtr&)>;
@@ -48,8 +68,11 @@ class CutTaker : public std::enable_shared_from_this<CutTaker> {
  private:
   // Calls `next` once all brokers have responded or failed.
   void AskAll(kafka::CutStep step, void (CutTaker::*next)());
+  // Calls `next` once the image is the committed one, or at `deadline_`.
+  void ConfirmMetadata(void (CutTaker::*next)());
+  void Rehearse() { ConfirmMetadata(&CutTaker::Pause); }
   void Pause();
-  void ConfirmMetadata();
+  void OnPaused() { ConfirmMetadata(&CutTaker::Resume); }
   void Resume();
   void Finish();
 
@@ -60,7 +83,9 @@ class CutTaker : public std::enable_shared_from_this<CutTaker> {
   std::vector<NodeId> brokers_;
   size_t outstanding_ = 0;
   absl::Status failure_;  // the first one
-  MonoTime paused_at_;
+  MonoTime begun_;        // the rehearsal, and then the pause
+  MonoTime deadline_;
+  bool has_paused_ = false;
   ImagePtr image_;
   pb::Cut cut_;
 };

@@ -49,11 +49,12 @@ class CutHandler {
  public:
   explicit CutHandler(const BrokerParts& parts)
       : env_{std::get<EventLoop*>(parts), std::get<ImageView*>(parts),
-             std::get<BrokerLinks*>(parts), std::get<AdminCalls*>(parts)},
+             std::get<BrokerLinks*>(parts), std::get<AdminCalls*>(parts), &pause_length_},
         config_(std::get<const BrokerConfig*>(parts)),
         replicas_(std::get<ReplicaApi*>(parts)),
         bugs_(std::get<const RequestBugSwitches*>(parts)),
-        pause_(env_.loop, replicas_->barriers()) {}
+        pause_(env_.loop, replicas_->barriers()),
+        pause_length_(config_->backup_pause_max) {}
 
   void Handle(const RequestContext& context, const kafka::TakeCutRequest& request, CutReply reply) {
     const absl::Status allowed = Authorize(context, request, reply.access());
@@ -96,7 +97,9 @@ class CutHandler {
       return pause_.Resume(request.pause_id);
     if (!is_from_broker || request.step != kafka::kPauseForCut)
       return kafka::KafkaStatus(kafka::KafkaError::kInvalidRequest, "an unknown step");
-    Q_RETURN_IF_ERROR(pause_.Pause(request.pause_id, request.holds_cleanup));
+    const Micros asked = request.pause_ms > 0 ? Millis(request.pause_ms) : CutPause::kDefaultPause;
+    Q_RETURN_IF_ERROR(pause_.Pause(request.pause_id, request.holds_cleanup,
+                                   std::min(asked, pause_length_.limit())));
     replicas_->AddLeadersTo(reports);
     if (bugs_->cut_without_pause) replicas_->barriers()->commits.Open();
     return absl::OkStatus();
@@ -133,6 +136,7 @@ class CutHandler {
   ReplicaApi* const replicas_;
   const RequestBugSwitches* const bugs_;
   CutPause pause_;
+  PauseLength pause_length_;
 };
 
 }  // namespace

@@ -26,6 +26,7 @@ struct RelayedConnection::Relay {
   std::vector<OutPiece> last_response;  // only for ConnectionBugSwitches
   size_t unaccepted_bytes = 0;          // sent, and in no report yet
   size_t unsent_bytes = 0;              // by the last report
+  bool input_ended = false;             // follows the inbox; not yet delivered
   bool has_lent = false;
   bool has_more_to_read = false;  // probably: it has just moved, or read beyond its loan
   bool has_sent = false;          // since the last handover, even if it was no bytes
@@ -205,6 +206,7 @@ void RelayedConnection::HandleReport(PumpReport report) {
     period_bytes_ += bytes->size();
     relay.inbox.push_back(std::move(*bytes));
   }
+  relay.input_ended |= report.input_ended;
   relay.end = std::move(report.end);
   if (relay.end.has_value() || report.returned != nullptr) {
     relay.pump = nullptr;
@@ -244,6 +246,13 @@ void RelayedConnection::Deliver() {
   if (relay.end.has_value() && (!is_paused_ || !relay.end->ok()))
     return OnClosed(*std::exchange(relay.end, std::nullopt));
   if (is_paused_) return;
+  if (std::exchange(relay.input_ended, false)) {
+    Connection::Handler* const handler = handler_;
+    const bool stays_open = handler->OnInputEnded();
+    if (watch.gone() || stays_open) return;
+    Close();
+    return handler->OnClosed(absl::OkStatus());
+  }
   if (stream_ != nullptr) return stream_->ResumeReading();
   if (relay.has_lent) return;
   if (relay.has_more_to_read) return HandOver();

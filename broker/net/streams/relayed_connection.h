@@ -48,6 +48,7 @@ class RelayedConnection final : public Connection, private Connection::Handler {
   std::span<char> ReadBuffer() override { return handler_->ReadBuffer(); }
   void OnRead(size_t length) override;
   void OnDrained() override;
+  bool OnInputEnded() override { return handler_->OnInputEnded(); }
   void OnClosed(const absl::Status& why) override;
 
   void CountTraffic(size_t bytes);

@@ -77,6 +77,12 @@ void StreamPump::OnDrained() {
   ReportAfterDelay();
 }
 
+bool StreamPump::OnInputEnded() {
+  input_ended_ = true;
+  ReportAfterTurn();
+  return true;
+}
+
 void StreamPump::OnClosed(const absl::Status& why) {
   PumpReport last = TakeReport();
   last.end = why;
@@ -94,6 +100,7 @@ PumpReport StreamPump::TakeReport() {
     loan_.reset();
     filled_ = 0;
   }
+  report.input_ended = std::exchange(input_ended_, false);
   report.accepted_bytes = std::exchange(accepted_, 0);
   report.unsent_bytes = reported_unsent_ = stream_->unsent_bytes();
   has_news_ = false;

@@ -30,6 +30,7 @@ struct PumpReport {
   SharedBytes overflow;       // follows in_loan
   size_t accepted_bytes = 0;  // by Send
   size_t unsent_bytes = 0;    // now
+  bool input_ended = false;   // behind these bytes
   // Either of these makes it the last report.
   std::optional<absl::Status> end;
   std::unique_ptr<Connection> returned;  // detached
@@ -59,6 +60,7 @@ class StreamPump final : public std::enable_shared_from_this<StreamPump>,
   bool BatchesReads() const override { return true; }
   void OnRead(size_t length) override;
   void OnDrained() override;
+  bool OnInputEnded() override;
   void OnClosed(const absl::Status& why) override;
 
   PumpReport TakeReport();
@@ -74,6 +76,7 @@ class StreamPump final : public std::enable_shared_from_this<StreamPump>,
   std::array<char, 2048> overflow_{};
   size_t accepted_ = 0;         // bytes since the last report
   size_t reported_unsent_ = 0;  // bytes
+  bool input_ended_ = false;    // since the last report
   bool has_news_ = false;
   bool is_posted_ = false;
   bool is_timed_ = false;

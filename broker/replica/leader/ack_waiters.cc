@@ -22,6 +22,15 @@ void AckWaiters::WaitForReplicas(Offset needed, MonoTime deadline, AppendOutcome
   ArmTimer(deadline);
 }
 
+void AckWaiters::WaitForLease(Offset needed, MonoTime deadline, AppendOutcome outcome,
+                              AppendDone done) {
+  loop_->AssertOnLoop();
+  QCHECK_GT(needed, Offset(0));
+  by_high_watermark_.emplace(
+      needed, Waiter{std::move(outcome), std::move(done), deadline, /*for_lease=*/true});
+  ArmTimer(deadline);
+}
+
 void AckWaiters::WaitForFlush(Offset needed, AppendOutcome outcome, AppendDone done) {
   loop_->AssertOnLoop();
   QCHECK_GT(needed, Offset(0));
@@ -37,7 +46,8 @@ void AckWaiters::OnHighWatermark(Offset high_watermark, bool enough) {
   }
   if (!ready.empty()) FAILPOINT("broker.before_ack");
   for (Waiter& waiter : ready) {
-    if (!enough) waiter.outcome.status = KafkaStatus(KafkaError::kNotEnoughReplicasAfterAppend);
+    if (!enough && !waiter.for_lease)
+      waiter.outcome.status = KafkaStatus(KafkaError::kNotEnoughReplicasAfterAppend);
     waiter.done(std::move(waiter.outcome));
   }
 }
@@ -50,11 +60,29 @@ void AckWaiters::OnFlushed(absl::FunctionRef<bool(Offset needed)> held) {
   }
 }
 
-void AckWaiters::RefuseReplicas(const absl::Status& why) {
-  for (auto& [needed, waiter] : std::exchange(by_high_watermark_, {})) waiter.done(refusal_(why));
+std::vector<AckWaiters::Waiter> AckWaiters::Take(bool for_lease) {
+  std::vector<Waiter> taken;
+  for (auto it = by_high_watermark_.begin(); it != by_high_watermark_.end();) {
+    if (it->second.for_lease != for_lease) {
+      ++it;
+      continue;
+    }
+    taken.push_back(std::move(it->second));
+    it = by_high_watermark_.erase(it);
+  }
+  return taken;
 }
 
-void AckWaiters::RefuseFlush(const absl::Status& why) {
+void AckWaiters::OnLease() {
+  for (Waiter& waiter : Take(/*for_lease=*/true)) waiter.done(std::move(waiter.outcome));
+}
+
+void AckWaiters::RefuseReplicas(const absl::Status& why) {
+  for (Waiter& waiter : Take(/*for_lease=*/false)) waiter.done(refusal_(why));
+}
+
+void AckWaiters::RefuseAll(const absl::Status& why) {
+  for (auto& [needed, waiter] : std::exchange(by_high_watermark_, {})) waiter.done(refusal_(why));
   for (auto& [needed, waiter] : std::exchange(by_flushed_end_, {})) waiter.done(refusal_(why));
 }
 

@@ -2,13 +2,14 @@
 //
 // AckWaiters has the appends that are in a partition's log but not answered yet. Appends with acks
 // = -1 wait until the high watermark has passed them or their time is up; appends with acks = 1 may
-// wait for a flush (flush.messages).
+// wait for a flush (flush.messages), and for the broker's lease.
 //
 // Thread-compatible: owned by a Partition. The callback of an answer may append again.
 #pragma once
 
 #include <functional>
 #include <map>
+#include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
@@ -30,6 +31,8 @@ class AckWaiters {
   // The append is answered with `outcome` once the high watermark is at `needed`, or refused with
   // REQUEST_TIMED_OUT at `deadline`.
   void WaitForReplicas(Offset needed, MonoTime deadline, AppendOutcome outcome, AppendDone done);
+  // The same, but OnLease answers it too, and it needs no min.insync.replicas.
+  void WaitForLease(Offset needed, MonoTime deadline, AppendOutcome outcome, AppendDone done);
   // The append is answered with `outcome` once the log is flushed up to `needed`.
   void WaitForFlush(Offset needed, AppendOutcome outcome, AppendDone done);
 
@@ -41,9 +44,12 @@ class AckWaiters {
   // Answers, in order, the appends that wait for a flush and for which `held` returns true.
   void OnFlushed(absl::FunctionRef<bool(Offset needed)> held);
 
-  // Refuses all appends that wait for replicas, or all that wait for a flush.
+  // Answers, in order, the appends that wait for the lease.
+  void OnLease();
+
+  // Refuses the appends that only replicas can answer, or all appends.
   void RefuseReplicas(const absl::Status& why);
-  void RefuseFlush(const absl::Status& why);
+  void RefuseAll(const absl::Status& why);
 
   // From now on no append is refused because its time is up.
   void CancelTimer();
@@ -53,7 +59,10 @@ class AckWaiters {
     AppendOutcome outcome;
     AppendDone done;
     MonoTime deadline;
+    bool for_lease = false;
   };
+  // Removes those of by_high_watermark_ that do, or do not, wait for the lease.
+  std::vector<Waiter> Take(bool for_lease);
   void ArmTimer(MonoTime due);
   void OnTimer();
 

@@ -18,6 +18,8 @@ using kafka::KafkaStatus;
 constexpr Micros kOwnFlushPatience = std::chrono::seconds(1);
 // How long the end of the log may wait for replicas to have what was acknowledged without them.
 constexpr Micros kEndPatience = std::chrono::milliseconds(200);
+// Two rounds of preferred elections by default. They may be turned off, or be rare.
+constexpr Micros kHandoverPatience = std::chrono::seconds(10);
 
 }  // namespace
 
@@ -56,6 +58,7 @@ void Leading::Begin(const PartitionState& state) {
   isr_.BeginEpoch();
   log_starts_.clear();
   acked_end_ = Offset(0);
+  NoteSuccessors(state);
 }
 
 void Leading::Update(const PartitionState& state) {
@@ -63,8 +66,29 @@ void Leading::Update(const PartitionState& state) {
   QCHECK(leads());
   const size_t before = state_->isr().size();
   state_->Update(state, env_->loop->Now());
+  NoteSuccessors(state);
   isr_.CountChange(before);
   OnIsrChanged();
+}
+
+void Leading::NoteSuccessors(const PartitionState& state) {
+  successors_.clear();
+  if (Contains(state.move.removing, env_->broker)) {
+    successors_ = state.move.adding;
+  } else if (state.move.empty() && state.replicas.front() != env_->broker) {
+    successors_ = {state.replicas.front()};
+  }
+  handover_since_.reset();
+}
+
+bool Leading::IsHandingOver() {
+  if (successors_.empty() || !HasMinIsr() ||
+      !std::ranges::all_of(successors_, [this](NodeId id) { return state_->InMaximalIsr(id); })) {
+    return false;
+  }
+  const MonoTime now = env_->loop->Now();
+  if (!handover_since_) handover_since_ = now;
+  return now < *handover_since_ + kHandoverPatience;
 }
 
 void Leading::End() {
@@ -73,8 +97,7 @@ void Leading::End() {
   state_.reset();
   isr_.CancelTimers();
   const absl::Status why = KafkaStatus(KafkaError::kNotLeaderOrFollower);
-  acks_.RefuseReplicas(why);
-  acks_.RefuseFlush(why);
+  acks_.RefuseAll(why);
   AnswerEndQueries(/*all=*/true);
   trims_.Refuse(why);
 }
@@ -131,7 +154,11 @@ void Leading::AdvanceHighWatermark() {
 void Leading::OnIsrChanged() {
   if (!leads()) return;
   const auto hold = owner_->Hold();
-  if (!HasMinIsr()) acks_.RefuseReplicas(KafkaStatus(KafkaError::kNotEnoughReplicasAfterAppend));
+  if (!HasMinIsr()) {
+    // The high watermark stops, so appends cannot wait for it because of a handover either.
+    if (env_->holds_lease && env_->holds_lease()) acks_.OnLease();
+    acks_.RefuseReplicas(KafkaStatus(KafkaError::kNotEnoughReplicasAfterAppend));
+  }
   AdvanceHighWatermark();
   TellLowWatermark();
   isr_.MaybePropose();
@@ -150,8 +177,14 @@ void Leading::Acknowledge(AppendQueue::Entry append, Offset needed, AppendOutcom
   }
   if (BUGGIFY("broker.ack_times_out_early", 0.003)) append.deadline = env_->loop->Now();
   if (append.request.acks != -1) acked_end_ = std::max(acked_end_, needed);
-  if (append.request.acks == 1 && !config_.flush_before_ack && leads() && seat_.MustFlush(needed)) {
-    acks_.WaitForFlush(needed, std::move(outcome), std::move(append.done));
+  if (append.request.acks == 1) {
+    if (config_.flush_before_ack || !leads() || !seat_.MustFlush(needed))
+      return AcknowledgeAlone(needed, append.deadline, std::move(outcome), std::move(append.done));
+    acks_.WaitForFlush(needed, std::move(outcome),
+                       [this, needed, deadline = append.deadline,
+                        done = std::move(append.done)](AppendOutcome flushed) mutable {
+                         AcknowledgeAlone(needed, deadline, std::move(flushed), std::move(done));
+                       });
     return;
   }
   if (append.request.acks != -1 || needed <= owner_->high_watermark() ||
@@ -164,6 +197,24 @@ void Leading::Acknowledge(AppendQueue::Entry append, Offset needed, AppendOutcom
     return;
   }
   acks_.WaitForReplicas(needed, append.deadline, std::move(outcome), std::move(append.done));
+}
+
+void Leading::AcknowledgeAlone(Offset needed, MonoTime deadline, AppendOutcome outcome,
+                               AppendDone done) {
+  if (!env_->holds_lease || !leads() || needed <= owner_->high_watermark())
+    return done(std::move(outcome));
+  const bool holds_lease = env_->holds_lease();
+  if (holds_lease && !IsHandingOver()) return done(std::move(outcome));
+  // The client's timeout is meant for replicas, and may be too short for a controller's response.
+  acks_.WaitForLease(needed, std::max(deadline, env_->loop->Now() + env_->lag_max),
+                     std::move(outcome), std::move(done));
+  if (holds_lease || std::exchange(awaits_lease_, true)) return;
+  env_->await_lease(guard_.Wrap([this] {
+    awaits_lease_ = false;
+    if (!env_->alive) return;
+    const auto hold = owner_->Hold();
+    acks_.OnLease();
+  }));
 }
 
 bool Leading::end_is_ahead() const {

@@ -93,7 +93,8 @@ class Leading final : private IsrProposals::Owner {
   // --- Who waits ---
 
   // `append` is in the log, and ends at `needed` (exclusive). It is answered with `outcome` as its
-  // acks ask: at once, after a flush, or when the in-sync replicas have the records.
+  // acks ask: at once, after a flush, or when the in-sync replicas have the records. With acks=1,
+  // a lapsed lease or a coming handover makes it wait for the replicas too.
   void Acknowledge(AppendQueue::Entry append, Offset needed, AppendOutcome outcome);
   // True if records that were acknowledged without the other replicas are still above the high
   // watermark.
@@ -126,6 +127,12 @@ class Leading final : private IsrProposals::Owner {
     OffsetDone done;
   };
   Offset log_end() const override { return seat_.log()->end_offset(); }
+  // Answers an append with acks=1, whose write has ended.
+  void AcknowledgeAlone(Offset needed, MonoTime deadline, AppendOutcome outcome, AppendDone done);
+  void NoteSuccessors(const PartitionState& state);
+  // True if the controller is about to move this leadership: by a preferred election, or at the end
+  // of a reassignment. Records that only this replica has would then be lost.
+  bool IsHandingOver();
   void AckCommitted();
   // Answers the queries whose wait is over, or `all`.
   void AnswerEndQueries(bool all);
@@ -144,6 +151,9 @@ class Leading final : private IsrProposals::Owner {
   TrimWaiters trims_;
   std::map<NodeId, Offset> log_starts_;  // of followers, by their fetches in this epoch
   bool awaits_cut_ = false;              // BackupBarriers::commits will advance the high watermark
+  bool awaits_lease_ = false;
+  ReplicaList successors_;  // once all are in sync, the leadership moves; empty: it does not
+  std::optional<MonoTime> handover_since_;  // the first append with acks=1 since they were
   Guard guard_;
 };
 

@@ -128,6 +128,46 @@ TEST_F(LeadingTest, AnAppendIsAcknowledgedByThoseItAsksFor) {
   EXPECT_EQ(*all, KafkaError::kNone);
 }
 
+TEST_F(LeadingTest, WithoutALeaseAcksOneWaitsForTheLeaseTheReplicasOrTheEnd) {
+  std::vector<Task> waiting;
+  env->holds_lease = [] { return false; };
+  env->await_lease = [&](Task task) { waiting.push_back(std::move(task)); };
+  const auto replicated = Produce(1);
+  const auto leased = Produce(1);
+  ASSERT_EQ(waiting.size(), 1U);
+  Flush();
+  FetchFrom(2, Offset(1));
+  EXPECT_EQ(*replicated, KafkaError::kNone);
+  image.isr = {NodeId(1)};
+  image.partition_epoch = PartitionEpoch(5);
+  leading.Update(image);
+  EXPECT_EQ(*leased, std::nullopt);
+  waiting.back()();
+  EXPECT_EQ(*leased, KafkaError::kNone);
+  const auto deposed = Produce(1);
+  leading.End();
+  EXPECT_EQ(*deposed, KafkaError::kNotLeaderOrFollower);
+}
+
+TEST_F(LeadingTest, BeforeAPreferredElectionAcksOneWaitsForTheReplicasForAWhile) {
+  env->holds_lease = [] { return true; };
+  image.replicas = {NodeId(3), NodeId(1), NodeId(2)};
+  image.partition_epoch = PartitionEpoch(5);
+  leading.Update(image);
+  EXPECT_EQ(*Produce(1), KafkaError::kNone);  // the preferred replica is not in sync
+  image.isr = image.replicas;
+  image.partition_epoch = PartitionEpoch(6);
+  leading.Update(image);
+  const auto held_back = Produce(1);
+  Flush();
+  FetchFrom(2, Offset(2));
+  EXPECT_EQ(*held_back, std::nullopt);
+  FetchFrom(3, Offset(2));
+  EXPECT_EQ(*held_back, KafkaError::kNone);
+  loop.Stall(std::chrono::seconds(10));
+  EXPECT_EQ(*Produce(1), KafkaError::kNone);
+}
+
 TEST_F(LeadingTest, TheEndOfTheLogIsToldOnceItCoversWhatWasAcknowledged) {
   EXPECT_FALSE(leading.end_is_ahead());
   Produce(1);

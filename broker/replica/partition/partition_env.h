@@ -49,6 +49,9 @@ struct PartitionEnv {
   bool directories_known = false;  // the metadata can name a replica's log directory
   bool candidates_known = false;   // the metadata has kCandidatesLevel
   std::function<BrokerView(NodeId)> brokers;
+  // See ReplicaManagerEnv.
+  std::function<bool()> holds_lease;
+  std::function<void(Task)> await_lease;
   RepeatedReads repeated_reads;
   TrafficBook traffic;
   BackupBarriers barriers;

@@ -7,6 +7,7 @@ from harness.command import quorate
 from harness.wait import check
 
 UNCLEAN = "unclean.leader.election.enable=true"
+NO_ELECTION_DELAY = "quorate.unclean.election.delay.ms=0"
 
 
 def write(cluster, topic, numbers):
@@ -28,7 +29,7 @@ def metadata_of(node):
 
 def with_node_1_behind(fixture):
     """It has neither the last records of `load`, nor the topic `later`. Node 4 is a broker only."""
-    cluster = Brokers(fixture, "metadata.log.dir={directory}/metadata")
+    cluster = Brokers(fixture, "metadata.log.dir={directory}/metadata", NO_ELECTION_DELAY)
     cluster.add(4)
     cluster.run("topic", "create", "load", "-p", "8")
     cluster.run("user", "set", "alice")

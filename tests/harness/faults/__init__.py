@@ -12,6 +12,11 @@ def library(name):
         "cc", "-shared", "-fPIC", "-o", directory / f"{name}.so", source), source) / f"{name}.so")
 
 
+def preloaded(*names):
+    """Returns the environment variable that loads these libraries, and those that we have."""
+    return {"LD_PRELOAD": " ".join([*map(library, names), os.environ.get("LD_PRELOAD", "")])}
+
+
 def with_free_space(variables=None):
     """Returns our environment and `variables`, for a server that sees a half empty disk."""
     environment = {**os.environ, **(variables or {})}

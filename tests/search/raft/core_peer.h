@@ -67,8 +67,9 @@ class RaftCorePeer {
     core->ready_ = Ready{};
     core->hard_.leader = kNoNode;
     core->campaign_at_ = now;
-    core->prospective_since_ = now;
-    core->failures_ = 0;
+    core->timeouts_ = RoundTimeouts();
+    core->timeouts_.OnPreVoteBegun(now);
+    core->contact_ = {};
     fix(&core->fetcher_.deadline);
     fix(&core->fetcher_.retry_at);
     fix(&core->fetcher_.campaign_at);

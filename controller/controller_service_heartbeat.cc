@@ -1,0 +1,84 @@
+// What a heartbeat changes, and what its response says. Part of ControllerService.
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_format.h"
+#include "base/event_loop.h"
+#include "controller/controller_service.h"
+#include "controller/directory_choice.h"
+
+namespace quorate {
+
+std::string ControllerService::FollowHeartbeat(const pb::HeartbeatRequest& request,
+                                               ChangeSet* changes) {
+  const NodeId id(request.caller().broker_id());
+  const BrokerImage broker = *c_.speculative().FindBroker(id);
+  const bool knows_itself = request.applied_index() > request.caller().broker_epoch();
+  std::string reason;
+  if (!request.failed_directories().empty()) {
+    std::vector<Uuid> failed;
+    for (const auto& directory : request.failed_directories()) {
+      if (directory.id().size() == 16) failed.push_back(Uuid::FromBytes(directory.id()));
+    }
+    c_.cluster_.FailDirectories(id, failed, changes);
+    // All else with the next heartbeat: this one has its own cause.
+    if (!changes->empty()) {
+      return absl::StrFormat("a log directory of broker %d failed: %s", id.value(),
+                             request.failed_directories().rbegin()->why().substr(0, 500));
+    }
+  }
+  // First: once it serves, a copy of an earlier state has to be known for one.
+  if (request.noted()) {
+    c_.cluster_.NoteDirectories(id, changes);
+    reason = absl::StrFormat("broker %d marked its disks", id.value());
+  }
+  if (request.want_fence() && !broker.fenced) {
+    c_.cluster_.Fence(id, changes);
+    reason = absl::StrFormat("broker %d asked to be fenced", id.value());
+  } else if (request.want_shutdown()) {
+    c_.cluster_.BeginShutdown(id, changes);
+    reason = absl::StrFormat("broker %d is about to stop", id.value());
+  } else if (broker.fenced && !request.want_fence() && !broker.in_controlled_shutdown &&
+             knows_itself && !c_.reports_.IsStalled(id)) {
+    if (changes->image().partition_count() == 0) {  // before this broker can get the first one
+      c_.upgrade_.MaybeRaise(request.needed_metadata_level(), c_.quorum_->Status(), c_.loop_->Now(),
+                             changes);
+    }
+    c_.awaited_.OnReturn(id);
+    c_.cluster_.Unfence(id, changes);
+    reason = absl::StrFormat("broker %d has caught up", id.value());
+  } else if (request.needs_space()) {
+    DeletedTopicsControl::MakeSpace(id, changes);
+    reason = absl::StrFormat("broker %d needs the space of deleted topics", id.value());
+  } else if (const int32_t level = request.needed_metadata_level(); level > 0) {
+    // As long as some node cannot, nothing is written, and the broker asks again.
+    c_.upgrade_.MaybeRaise(level, c_.quorum_->Status(), c_.loop_->Now(), changes);
+    reason = absl::StrFormat("broker %d waits for metadata level %d", id.value(), level);
+  }
+  if (changes->empty() && request.has_disks()) return NoteDisks(id, request.disks(), changes);
+  return reason;
+}
+
+pb::HeartbeatResponse ControllerService::ResponseTo(const pb::HeartbeatRequest& request) const {
+  const NodeId id(request.caller().broker_id());
+  const BrokerEpoch epoch(request.caller().broker_epoch());
+  const BrokerImage* const now = c_.committed().FindBroker(id);
+  const bool current = now != nullptr && now->epoch == epoch;
+  pb::HeartbeatResponse response;
+  response.set_is_caught_up(request.applied_index() > epoch.value());
+  response.set_is_fenced(!current || now->fenced || !c_.speculative().IsUnfenced(id));
+  // What was moved off it is committed when its flag is.
+  response.set_should_shutdown(current && now->in_controlled_shutdown);
+  response.set_lease_ms(c_.config_.lease / Millis(1));
+  response.set_lease_index(c_.quorum_->log_end_index().value());
+  if (const std::optional<ClusterClock::Reading> time = c_.clock_->Read()) {
+    response.mutable_cluster_time()->set_era(time->era);
+    response.mutable_cluster_time()->set_time_ms(
+        c_.config_.bugs.leave_clocks_alone ? request.machine_time_ms() : time->time);
+  }
+  return response;
+}
+
+}  // namespace quorate

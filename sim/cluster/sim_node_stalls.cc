@@ -1,0 +1,41 @@
+// Disks that are slow or stall. Part of SimNode (sim_node.h).
+#include <algorithm>
+#include <string>
+
+#include "sim/cluster/sim_node.h"
+
+namespace quorate::sim {
+
+void SimNode::StallDisk(Micros time) {
+  slow_.stalled_from = around_.world.now();
+  slow_.stalled_until = slow_.stalled_from + time;
+  // What has queued up meanwhile is done a moment later.
+  slow_.quick_from = std::max(slow_.quick_from, slow_.stalled_until + Millis(100));
+  disk_.before_change = [this](DiskChange, const std::string&) {
+    WaitForDisk(Micros(0));
+    return absl::OkStatus();
+  };
+}
+
+void SimNode::WaitForDisk(Micros time) {
+  World& world = around_.world;
+  if (!up() || (time == Micros(0) && world.now() >= slow_.stalled_until)) return;
+  const bool is_on_loop = world.current_loop() != nullptr;
+  const MonoTime now = world.now() + (is_on_loop ? world.spent() : running_->process.post_delay());
+  time += std::max(slow_.stalled_until - now, Micros(0));
+  if (is_on_loop) return world.Spend(time);
+  running_->pool.Spend(time);
+  running_->quorum_pool.Spend(time);
+}
+
+PendingIo SimNode::OldestIo() const {
+  const MonoTime now = around_.world.now();
+  // A piece of work may have many fsyncs.
+  Micros longest = slow_.sync_time + pool_latency_.high;
+  if (now < slow_.stalled_until) longest += now - slow_.stalled_from;
+  const Micros oldest =
+      std::max(running_->pool.OldestRunning(), running_->quorum_pool.OldestRunning());
+  return {std::min(oldest, longest), kDirectory};
+}
+
+}  // namespace quorate::sim

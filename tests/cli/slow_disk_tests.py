@@ -1,0 +1,71 @@
+"""Disks that are slow or stall only delay a cluster, until a stall has lasted 9 s."""
+import time
+
+from cli.support.adverse import AdverseBrokers
+from harness.adverse import disks, leaders
+from harness.adverse.load import Load
+from harness.wait import check, eventually
+
+
+def test_a_controller_is_elected_although_syncs_take_200_ms(fixture):
+    cluster = AdverseBrokers(fixture)
+    cluster.create("t", cluster.controller)
+    with Load(cluster.all, "t", 0, "all") as load:
+        load.wait_acknowledged()
+        with disks.slow_syncs(cluster.all, 0.2):
+            cluster.controller.kill()
+            leaders.active_controller(cluster.standbys, seconds=40)
+            load.wait_acknowledged()
+
+
+def test_a_short_stall_of_the_leaders_disk_loses_no_record(fixture):
+    cluster = AdverseBrokers(fixture)
+    leader = cluster.standbys[0]
+    before = cluster.create("t", leader)
+    with Load(cluster.all, "t", 0, "1") as load:
+        load.wait_acknowledged()
+        with disks.stalled(leader):
+            time.sleep(3)
+        load.wait_acknowledged(ahead_s=0.5)
+    check(load.longest_gap_s() > 2, "the producer has not met the stall")
+    check(not (lost := load.lost()), f"{len(lost)} acknowledged records are lost")
+    check(leaders.wait_in_sync(cluster.all, "t") == before, "the leader has moved")
+
+
+def test_a_short_stall_of_the_active_controllers_disk_moves_no_leader(fixture):
+    cluster = AdverseBrokers(fixture)
+    before = cluster.create("t", cluster.controller, *cluster.standbys)
+    with Load(cluster.all, "t", 0, "1") as load:
+        load.wait_acknowledged()
+        with disks.stalled(cluster.controller):
+            creation = cluster.begin("topic", "create", "new")
+            time.sleep(4)
+        said, _ = creation.communicate(timeout=60)
+        check(creation.returncode == 0, said)
+        load.wait_acknowledged(ahead_s=1)
+    after = leaders.wait_in_sync(cluster.all, "t")
+    check(after == before, f"{before} became {after}")
+    check(not (lost := load.lost()), f"{len(lost)} acknowledged records are lost")
+
+
+def test_a_long_stall_fences_the_broker_until_its_disk_returns(fixture):
+    cluster = AdverseBrokers(fixture)
+    leader = cluster.standbys[0]
+    cluster.create("t", leader)
+
+    def has_successor():
+        [partition] = leaders.partitions(cluster.controller, "t")
+        return partition["LeaderId"] not in (-1, leader.node_id)
+
+    with Load(cluster.all, "t", 0, "1") as load:
+        load.wait_acknowledged()
+        began = time.monotonic()
+        with disks.stalled(leader):
+            eventually(has_successor, "the stalled broker still leads", seconds=14)
+            waited = time.monotonic() - began
+            check(waited > 8.5, f"the broker is fenced after only {waited:.1f} s")
+            check(leader.node_id not in cluster.controller.live_brokers(), "it is not fenced")
+        cluster.wait_joined(leader.node_id)
+        load.wait_acknowledged()
+    check("broker-stalled" in cluster.run("metadata", "log", "-o", "jsonl"), "the cause is missing")
+    check(not (lost := load.lost()), f"{len(lost)} acknowledged records are lost")
