@@ -8,13 +8,16 @@
 
 namespace quorate {
 
+std::string DownBrokerGap(int32_t broker) {
+  return absl::StrFormat("broker %d: it is down", broker);
+}
+
 Gaps DownBrokers(BrokerChannel& any) {
   const auto cluster = DescribeCluster(any, /*include_fenced=*/true);
   if (!cluster.ok()) return {"brokers that are down: " + std::string(cluster.status().message())};
   Gaps gaps;
   for (const auto& broker : cluster->brokers) {
-    if (broker.is_fenced)
-      gaps.push_back(absl::StrFormat("broker %d: it is down", broker.broker_id));
+    if (broker.is_fenced) gaps.push_back(DownBrokerGap(broker.broker_id));
   }
   return gaps;
 }

@@ -10,6 +10,8 @@
 
 namespace quorate {
 
+// The line for a fenced broker.
+std::string DownBrokerGap(int32_t broker);
 // A line for each registered broker that is down.
 Gaps DownBrokers(BrokerChannel& any);
 

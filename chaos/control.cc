@@ -213,12 +213,16 @@ void ChaosControl::HandleNode(const HttpMessage& request, const std::string& pat
         ErrorResponse(absl::InvalidArgumentError("POST " + std::string(kNodes) + "2/kill")));
   }
   if (hands_.order_node == nullptr) return reply(ErrorResponse(NotOurs()));
+  const absl::StatusOr<EventTiming> timing = ParseEventTiming(
+      parts[1], QueryOf(request.target, "for"), QueryOf(request.target, "round-trip"));
+  if (!timing.ok()) return reply(ErrorResponse(timing.status()));
   // Who has several orders for one event tells of it by himself.
   const bool breaks = parts[1] != "start" && parts[1] != "resume" && parts[1] != "heal" &&
                       QueryOf(request.target, "quiet") != "1";
-  const std::string what = breaks ? absl::StrFormat("%s node %d", parts[1], node) : "";
+  const std::string what =
+      breaks ? absl::StrFormat("%s node %d%s", parts[1], node, timing->Text()) : "";
   const bool anyway = QueryOf(request.target, "anyway") == "1";
-  hands_.order_node(node, parts[1], anyway,
+  hands_.order_node(node, parts[1], anyway, *timing,
                     [this, what, reply = std::move(reply)](const absl::Status& status) mutable {
                       if (status.ok() && !what.empty()) proxy_->witness().OnFailure(what);
                       reply(status.ok() ? Say(json::object()) : ErrorResponse(status));

@@ -13,7 +13,9 @@
 //   POST   /v1/failures               the body says what somebody else broke just now
 //   POST   /v1/clock?by=7d            all that is there is so much older
 //   POST   /v1/nodes/2/kill           also halt, stop, start, restart, pause, resume, isolate,
-//                                     fill-disk, slow-disk, heal; ?anyway=1 if too few are left
+//                                     fill-disk, slow-disk, reset-links, heal; ?anyway=1 if too few
+//                                     are left
+//   POST   /v1/nodes/2/stall-disk?for=5s, /v1/nodes/2/slow-network?for=5s&round-trip=300ms
 //
 // Answers are JSON; those that refuse have an "error". Only programs of this machine are heard.
 //
@@ -28,6 +30,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/network.h"
+#include "chaos/event_timing.h"
 #include "chaos/evidence.h"
 #include "chaos/proxy.h"
 #include "proto/http/http_server.h"
@@ -46,7 +49,8 @@ class ChaosControl {
         read_logs;
     // Does something to a node, see LocalCluster::Order. Null, as the next one, if the processes
     // belong to somebody else.
-    absl::AnyInvocable<void(int32_t node, const std::string& order, bool anyway, Done done)>
+    absl::AnyInvocable<void(int32_t node, const std::string& order, bool anyway,
+                            const EventTiming& timing, Done done)>
         order_node;
     // Makes all that is there older.
     absl::AnyInvocable<void(Millis by, Done done)> age;

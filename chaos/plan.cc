@@ -11,6 +11,7 @@
 #include "absl/strings/str_split.h"
 #include "base/printable.h"
 #include "base/random.h"
+#include "base/status_macros.h"
 #include "chaos/jump.h"
 #include "chaos/results/poison.h"
 #include "chaos/rule.h"
@@ -19,6 +20,7 @@ namespace quorate::chaos {
 namespace {
 
 constexpr char kRuleLife[] = "3s";
+constexpr char kEventDuration[] = "5s";
 constexpr char kExpected[] =
     "'add RULE', 'do EVENT TARGET', 'clock +7d', 'input backlog', 'program kill', 'program "
     "kill-before|kill-after REQUEST' or 'program pause|zombie|delay-kill 10s' is expected";
@@ -41,6 +43,25 @@ absl::Status ParseRuleStep(std::string text, PlanStep* step) {
   const std::string example =
       absl::StrReplaceAll(text, {{"{topic}", "t"}, {"{group}", "g"}, {"{client}", "c"}});
   return ParseRule(example).status();
+}
+
+// "do EVENT TARGET --for 5s --round-trip 300ms". An event with a duration always ends by itself,
+// so that no plan depends on a later `heal`, which shuffling or shrinking could take away.
+absl::Status ParseEventStep(const std::vector<std::string>& words, PlanStep* step) {
+  step->kind = PlanStep::Kind::kEvent;
+  step->what = words[1];
+  step->target = words[2];
+  std::string duration = HasDuration(step->what) ? kEventDuration : "";
+  std::string round_trip;
+  for (size_t i = 3; i < words.size(); i += 2) {
+    if (i + 1 == words.size() || (words[i] != "--for" && words[i] != "--round-trip")) {
+      return absl::InvalidArgumentError(
+          "only --for 5s and --round-trip 300ms may follow the target");
+    }
+    (words[i] == "--for" ? duration : round_trip) = words[i + 1];
+  }
+  Q_ASSIGN_OR_RETURN(step->timing, ParseEventTiming(step->what, duration, round_trip));
+  return absl::OkStatus();
 }
 
 absl::Status ParseProgramStep(const std::string& verb, const std::string& argument,
@@ -68,12 +89,7 @@ absl::Status ParseStep(const std::string& line, PlanStep* step) {
     // A name in it may have several blanks in a row.
     return ParseRuleStep(std::string(absl::StripAsciiWhitespace(line.substr(3))), step);
   }
-  if (words.size() == 3 && words[0] == "do") {
-    step->kind = PlanStep::Kind::kEvent;
-    step->what = words[1];
-    step->target = words[2];
-    return absl::OkStatus();
-  }
+  if (words.size() >= 3 && words[0] == "do") return ParseEventStep(words, step);
   if (words.size() == 2 && words[0] == "clock") {
     step->kind = PlanStep::Kind::kClock;
     step->what = words[1];

@@ -6,6 +6,7 @@
 //   # Brokers refuse writes
 //   add produce topic=orders -> NOT_ENOUGH_REPLICAS --for 3s
 //   do kill leader:{topic}/0
+//   do stall-disk 2 --for 3s     also: slow-network 2 --round-trip 150ms; 5s by default
 //   clock +7d
 //   program kill                 also: pause 10s, zombie 6s, delay-kill 6s
 //   program kill-before offset-commit,end-txn      also: kill-after
@@ -23,6 +24,7 @@
 
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
+#include "chaos/event_timing.h"
 
 namespace quorate::chaos {
 
@@ -44,6 +46,7 @@ struct PlanStep {
   Kind kind = Kind::kRule;
   std::string what;     // a rule, an event, a jump of the clock, requests or an input
   std::string target;   // of an event
+  EventTiming timing;   // of an event
   std::string life;     // of a rule
   absl::Duration time;  // of a pause
   std::string line;     // as in the plan

@@ -36,6 +36,21 @@ TEST(ParsePlan, ReadsEachKindOfStep) {
   EXPECT_EQ((*plan)[4].kind, PlanStep::Kind::kKillProgram);
 }
 
+TEST(ParsePlan, GivesStallsAndDelaysADuration) {
+  const auto plan = ParsePlan(
+      {"do stall-disk 2", "do slow-network 2 --round-trip 1s --for 90s", "do reset-links 2"});
+  ASSERT_TRUE(plan.ok()) << plan.status();
+  EXPECT_EQ((*plan)[0].timing.Text(), " for 5s");
+  EXPECT_EQ((*plan)[1].timing.Query(), "&for=1m30s&round-trip=1s");
+  EXPECT_EQ((*plan)[2].timing.Text(), "");
+  for (const char* wrong :
+       {"do kill 2 --for 1s", "do stall-disk 2 --round-trip 1s", "do stall-disk 2 --for",
+        "do stall-disk 2 5s", "do stall-disk 2 --for 0s", "do stall-disk 2 --for 25h",
+        "do slow-network 2 --round-trip inf"}) {
+    EXPECT_FALSE(ParsePlan({wrong}).ok()) << wrong;
+  }
+}
+
 TEST(ParsePlan, KeepsNamesInQuotes) {
   const auto plan = ParsePlan({"add produce client=\"a  b\" -> half  --for  2s"});
   ASSERT_TRUE(plan.ok()) << plan.status();

@@ -96,19 +96,20 @@ absl::StatusOr<pb::MetadataFiles> FilesOf(AdminClient& client, int32_t node) {
 
 }  // namespace
 
-absl::StatusOr<std::unique_ptr<ClusterFiles>> ClusterFiles::Connect(const ClusterAccess& access,
-                                                                    int timeout_ms) {
+absl::StatusOr<std::unique_ptr<ClusterFiles>> ClusterFiles::Connect(
+    const ClusterAccess& access, int timeout_ms, const std::set<int32_t>& skipped) {
   Q_ASSIGN_OR_RETURN(auto client, AdminClient::Connect(access, timeout_ms));
   std::unique_ptr<ClusterFiles> files(new ClusterFiles(std::move(client)));
-  Q_RETURN_IF_ERROR(files->Choose());
+  Q_RETURN_IF_ERROR(files->Choose(skipped));
   return files;
 }
 
-absl::Status ClusterFiles::Choose() {
+absl::Status ClusterFiles::Choose(const std::set<int32_t>& skipped) {
   Q_ASSIGN_OR_RETURN(const kafka::DescribeClusterResponse cluster, DescribeCluster(*client_));
   std::optional<LogIndex> oldest;
   absl::Status problem = absl::NotFoundError("no broker has a metadata log");
   for (const auto& broker : cluster.brokers) {
+    if (skipped.contains(broker.broker_id)) continue;
     const auto files = FilesOf(*client_, broker.broker_id);
     if (absl::IsDeadlineExceeded(files.status()) && !client_->usable()) return files.status();
     if (!client_->usable()) {

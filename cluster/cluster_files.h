@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -23,10 +24,10 @@ namespace quorate {
 
 class ClusterFiles final : public ReadOnlyFileSystem {
  public:
-  // Connects to a broker, and chooses a node.
+  // Connects to a broker, and chooses a node other than the `skipped` ones.
   // ERRORS: as AdminClient and AskNode; kNotFound if no broker has a metadata log.
-  static absl::StatusOr<std::unique_ptr<ClusterFiles>> Connect(const ClusterAccess& access,
-                                                               int timeout_ms);
+  static absl::StatusOr<std::unique_ptr<ClusterFiles>> Connect(
+      const ClusterAccess& access, int timeout_ms, const std::set<int32_t>& skipped = {});
 
   // The one directory there is; it says whose it is.
   const std::string& directory() const { return directory_; }
@@ -39,7 +40,7 @@ class ClusterFiles final : public ReadOnlyFileSystem {
 
  private:
   explicit ClusterFiles(std::unique_ptr<AdminClient> client) : client_(std::move(client)) {}
-  absl::Status Choose();
+  absl::Status Choose(const std::set<int32_t>& skipped);
   absl::Status Refresh();
   void Remember(const pb::MetadataFiles& files);
 

@@ -35,7 +35,6 @@ constexpr int kDefaultNodes = 3;
 // A death within this time of the start counts as quick; so many in a row and the node stays down.
 constexpr milliseconds kQuickDeath(5000);
 constexpr int kMaxQuickDeaths = 6;
-constexpr Micros kSlowSync = milliseconds(200);
 // These two lie below the clients' ports, if there are none above.
 constexpr int kReplicationPortGap = 10'000;
 constexpr int kHttpPortGap = 11'000;
@@ -199,7 +198,7 @@ absl::Status LocalCluster::Prepare(Random& random) {
     }
     node.process = std::make_unique<ChildProcess>(arguments, node.directory + "/server.log");
   }
-  return absl::OkStatus();
+  return options_.chaos ? WriteLinks() : absl::OkStatus();
 }
 
 absl::Status LocalCluster::MakeCertificates() {
@@ -328,6 +327,9 @@ std::string LocalCluster::HandleDeath(LocalNode& node, const std::string& how) {
 std::vector<std::string> LocalCluster::Supervise() {
   std::vector<std::string> events;
   for (LocalNode& node : nodes_) {
+    if (const absl::Status ended = EndTimedFaults(node, SteadyClock::now()); !ended.ok()) {
+      events.push_back(absl::StrFormat("node %d not healed: %s", node.id.value(), ended.message()));
+    }
     if (std::optional<std::string> how = node.process->Reap()) {
       events.push_back(HandleDeath(node, *how));
     }
@@ -349,25 +351,29 @@ void LocalCluster::Kill(NodeId id) {
   }
 }
 
-absl::Status LocalCluster::Order(NodeId id, std::string_view order, bool anyway) {
+absl::Status LocalCluster::Order(NodeId id, std::string_view order, bool anyway,
+                                 const FaultTiming& timing) {
   const auto node = std::find_if(nodes_.begin(), nodes_.end(),
                                  [id](const LocalNode& one) { return one.id == id; });
   if (node == nodes_.end()) {
     return absl::NotFoundError(
         absl::StrFormat("no node %d: there are %d", id.value(), nodes_.size()));
   }
-  const bool takes_out =
-      order == "halt" || order == "stop" || order == "pause" || order == "isolate";
+  const bool takes_out = order == "halt" || order == "stop" || order == "pause" ||
+                         order == "isolate" ||
+                         (order == "stall-disk" && timing.duration == Micros(0));
   if (takes_out && !anyway) Q_RETURN_IF_ERROR(CheckMajorityWithout(*node));
-  if (order == "isolate" || order == "fill-disk" || order == "slow-disk" || order == "heal") {
-    return Afflict(*node, order);
+  for (const char* fault :
+       {"isolate", "fill-disk", "slow-disk", "stall-disk", "slow-network", "reset-links", "heal"}) {
+    if (order == fault) return Afflict(*node, order, timing);
   }
   return Signal(*node, order);
 }
 
 absl::Status LocalCluster::CheckMajorityWithout(const LocalNode& without) const {
   const auto left = std::count_if(nodes_.begin(), nodes_.end(), [&without](const LocalNode& node) {
-    return &node != &without && !node.held && !node.paused && !node.isolated;
+    return &node != &without && !node.held && !node.paused && !node.isolated &&
+           node.stall_end != SteadyClock::time_point::max();
   });
   if (2 * left > static_cast<int64_t>(nodes_.size())) return absl::OkStatus();
   return absl::FailedPreconditionError(
@@ -392,44 +398,9 @@ absl::Status LocalCluster::Signal(LocalNode& node, std::string_view order) {
   } else {
     return absl::InvalidArgumentError(
         absl::StrFormat("'%s': kill, halt, stop, start, restart, pause, resume, isolate, "
-                        "fill-disk, slow-disk or heal is expected",
+                        "fill-disk, slow-disk, stall-disk, slow-network, reset-links or heal "
+                        "is expected",
                         order));
-  }
-  return absl::OkStatus();
-}
-
-absl::Status LocalCluster::Afflict(LocalNode& node, std::string_view order) {
-  if (node.switches == nullptr) {
-    return absl::FailedPreconditionError("the cluster was not started with --chaos");
-  }
-  if (order == "fill-disk") return node.switches->SetDiskFull(true);
-  if (order == "slow-disk") return node.switches->SetDiskDelay(kSlowSync);
-  node.isolated = order == "isolate";
-  Q_RETURN_IF_ERROR(CutLinks());
-  if (node.isolated) return absl::OkStatus();
-  Q_RETURN_IF_ERROR(node.switches->SetDiskFull(false));
-  return node.switches->SetDiskDelay(Micros(0));
-}
-
-// Each end of a link sends nothing to the other one.
-absl::Status LocalCluster::CutLinks() {
-  for (const LocalNode& from : nodes_) {
-    std::vector<int> ports;
-    for (const LocalNode& to : nodes_) {
-      if (&from == &to || (!from.isolated && !to.isolated)) continue;
-      ports.insert(ports.end(), {to.client.port, to.controller.port, to.followers.port});
-    }
-    Q_RETURN_IF_ERROR(from.switches->SetCuts(ports));
-  }
-  return absl::OkStatus();
-}
-
-absl::Status LocalCluster::Age(Millis by, WallMillis now) {
-  for (const LocalNode& node : nodes_) {
-    if (node.switches == nullptr) {
-      return absl::FailedPreconditionError("the cluster was not started with --chaos");
-    }
-    Q_RETURN_IF_ERROR(node.switches->AddAge(now, by));
   }
   return absl::OkStatus();
 }
@@ -439,6 +410,8 @@ std::vector<std::string> LocalCluster::Stop(int timeout_ms) {
   const auto deadline = SteadyClock::now() + milliseconds(timeout_ms);
   for (LocalNode& node : nodes_) {
     node.wanted = false;
+    IgnoreError(EndTimedFaults(node, SteadyClock::time_point::max()),
+                "a node that cannot stop is killed and reported");
     node.process->Signal(SIGTERM);
     node.process->Signal(SIGCONT);  // one that stands still does not hear the other
   }

@@ -9,6 +9,7 @@
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -42,6 +43,12 @@ struct LocalClusterOptions {
   std::function<absl::Status(const LocalCluster&)> restore = nullptr;
 };
 
+// The parameters of stall-disk and slow-network.
+struct FaultTiming {
+  Micros duration{0};    // 0: until heal
+  Micros round_trip{0};  // of slow-network; 0: 300 ms
+};
+
 // A node of the local cluster, ids from 1.
 struct LocalNode {
   NodeId id;
@@ -60,6 +67,11 @@ struct LocalNode {
   bool held = false;    // stays down until it is told to start
   bool paused = false;  // stands still
   bool isolated = false;
+  // When stall-disk and slow-network end; time_point::max() is at heal. Absent: not active.
+  std::optional<std::chrono::steady_clock::time_point> stall_end;
+  std::optional<std::chrono::steady_clock::time_point> slow_network_end;
+  Micros round_trip{0};                     // to and from the other nodes
+  int64_t resets = 0;                       // of its links so far
   std::unique_ptr<ChaosSwitches> switches;  // null without LocalClusterOptions::chaos
   bool ordered = false;                     // its next death is nobody's fault
   bool gave_up = false;                     // died too often
@@ -83,7 +95,8 @@ class LocalCluster {
   // Starts all processes.
   absl::Status Start();
 
-  // Reaps processes that died and restarts those that are due. Returns a line for each event.
+  // Reaps processes that died, restarts those that are due, and ends the faults whose duration is
+  // over. Returns a line for each event.
   std::vector<std::string> Supervise();
 
   // SIGKILLs one node's process; Supervise restarts it (if restart is on).
@@ -91,10 +104,13 @@ class LocalCluster {
   // kill: as Kill; halt: the same, and it stays down until start; stop: in order, and it stays
   // down; restart: in order, and up again; pause and resume: SIGSTOP and SIGCONT. isolate: the
   // other nodes and it do not reach each other, clients reach it; fill-disk: records find no space;
-  // slow-disk: each sync takes long; heal ends these three.
+  // slow-disk: each sync takes long; stall-disk: writes and syncs block; slow-network: its traffic
+  // with the other nodes is delayed; heal ends these five. reset-links: its open connections and
+  // calls with the other nodes break once.
   // ERRORS: kNotFound (node), kInvalidArgument (order); kFailedPrecondition, unless `anyway`, if
   // less than a majority of nodes would be left to work together.
-  absl::Status Order(NodeId node, std::string_view order, bool anyway = false);
+  absl::Status Order(NodeId node, std::string_view order, bool anyway = false,
+                     const FaultTiming& timing = {});
   // What was stamped until now is older by `by` from now on, for each node.
   absl::Status Age(Millis by, WallMillis now);
 
@@ -128,8 +144,12 @@ class LocalCluster {
   absl::Status StartNode(LocalNode& node);
   absl::Status CheckMajorityWithout(const LocalNode& node) const;
   absl::Status Signal(LocalNode& node, std::string_view order);
-  absl::Status Afflict(LocalNode& node, std::string_view order);
+  absl::Status Afflict(LocalNode& node, std::string_view order, const FaultTiming& timing);
+  absl::Status Heal(LocalNode& node);
+  // Of stall-disk and slow-network, those that are due at `now`.
+  absl::Status EndTimedFaults(LocalNode& node, std::chrono::steady_clock::time_point now);
   absl::Status CutLinks();
+  absl::Status WriteLinks();
   std::string HandleDeath(LocalNode& node, const std::string& how);
 
   LocalClusterOptions options_;

@@ -277,7 +277,8 @@ TEST_F(RunningClusterTest, RefusesOrdersThatItDoesNotKnow) {
   Start();
   EXPECT_TRUE(absl::IsNotFound(cluster->Order(NodeId(4), "kill")));
   EXPECT_TRUE(absl::IsInvalidArgument(cluster->Order(NodeId(1), "explode")));
-  for (const char* order : {"isolate", "fill-disk", "slow-disk", "heal"}) {
+  for (const char* order :
+       {"isolate", "fill-disk", "slow-disk", "stall-disk", "slow-network", "reset-links", "heal"}) {
     EXPECT_TRUE(absl::IsFailedPrecondition(cluster->Order(NodeId(1), order))) << order;
   }
   EXPECT_TRUE(absl::IsFailedPrecondition(cluster->Age(Millis(1), 0)));
@@ -292,11 +293,16 @@ TEST_F(RunningClusterTest, ChangesDisksLinksAndAgesUnderChaos) {
                           std::string(ChaosSwitches::kVariable) + "=" + options.directory))
       << FileOf(1, "server.properties.env");
   const std::string healthy = FileOf(1, "switches");
-  for (const char* order : {"isolate", "fill-disk", "slow-disk"}) {
+  for (const char* order : {"isolate", "fill-disk", "slow-disk", "stall-disk", "slow-network"}) {
     ASSERT_TRUE(cluster->Order(NodeId(1), order).ok()) << order;
     EXPECT_NE(FileOf(1, "switches"), healthy) << order;
     ASSERT_TRUE(cluster->Order(NodeId(1), "heal").ok());
     EXPECT_EQ(FileOf(1, "switches"), healthy) << order;
+  }
+  for (const char* order : {"stall-disk", "slow-network"}) {
+    ASSERT_TRUE(cluster->Order(NodeId(1), order, false, {.duration = Millis(1)}).ok()) << order;
+    EXPECT_NE(FileOf(1, "switches"), healthy) << order;
+    SuperviseUntil([&] { return FileOf(1, "switches") == healthy; });
   }
   ASSERT_TRUE(cluster->Age(Millis(1000), 5000).ok());
   for (const int node : {1, 2, 3}) EXPECT_NE(FileOf(node, "switches"), healthy);

@@ -10,9 +10,11 @@
 #include "diagnosis/clock_findings.h"
 #include "diagnosis/disk_findings.h"
 #include "diagnosis/first_use_findings.h"
+#include "diagnosis/health_findings.h"
 #include "diagnosis/log_findings.h"
 #include "diagnosis/quorum_findings.h"
 #include "diagnosis/quota_checks.h"
+#include "diagnosis/responsive_brokers.h"
 #include "metadata/config/config_text.h"
 #include "metadata/partition_recovery.h"
 
@@ -157,8 +159,16 @@ WhyFindings MetadataFindings(const Troubles& troubles) {
   return findings;
 }
 
-CheckResults CheckNodes(BrokerClients& clients, const MetadataImage& image, bool has_controller) {
+CheckResults CheckNodes(BrokerClients& all, const MetadataImage& image, bool has_controller) {
+  return CheckNodes(all, image, has_controller,
+                    has_controller ? ReadBrokerHealth(all) : BrokerHealthView());
+}
+
+CheckResults CheckNodes(BrokerClients& all, const MetadataImage& image, bool has_controller,
+                        const BrokerHealthView& health) {
+  ResponsiveBrokers clients(&all, StalledBrokers(health));
   CheckResults out;
+  out.causes = HealthFindings(health, image);
   CheckMachines(clients, &out);
   AddFindings(DifferentTokenKeys(clients), &out.findings);
   if (has_controller) {

@@ -8,6 +8,7 @@
 // to `missing`.
 #pragma once
 
+#include "admin/broker_health.h"
 #include "admin/partial.h"
 #include "admin/quorum.h"
 #include "client/broker_channel.h"
@@ -24,7 +25,7 @@ struct CheckResults {
     int64_t total_bytes = 0;
   };
 
-  WhyFindings causes;  // disks, clocks and certificates, which often explain the others
+  WhyFindings causes;  // disks, links, clocks and certificates, which often explain the others
   WhyFindings findings;
   WhyFindings rejected;  // all clients that got errors in the last minutes, even harmless ones
   std::optional<QuorumView> quorum;
@@ -38,7 +39,11 @@ struct CheckResults {
 WhyFindings MetadataFindings(const Troubles& troubles);
 
 // Machines, clients, and, if a controller is active, transactions, internal topics and voters.
-CheckResults CheckNodes(BrokerClients& clients, const MetadataImage& image, bool has_controller);
+// Stalled brokers are reported, and not asked.
+CheckResults CheckNodes(BrokerClients& all, const MetadataImage& image, bool has_controller);
+// The same for a caller that has the result of ReadBrokerHealth.
+CheckResults CheckNodes(BrokerClients& all, const MetadataImage& image, bool has_controller,
+                        const BrokerHealthView& health);
 
 // Commands examine this many groups, and the console fewer; each costs several requests.
 inline constexpr size_t kMaxExaminedGroups = 5000;

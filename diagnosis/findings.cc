@@ -11,14 +11,13 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "admin/suggestion.h"
+#include "diagnosis/broker_findings.h"
+#include "diagnosis/health_findings.h"
 #include "diagnosis/replication_findings.h"
 #include "history/moment.h"
 #include "metadata/cleanup_pause.h"
-#include "metadata/diverged_brokers.h"
-#include "metadata/drains.h"
 #include "metadata/partition_health.h"
 #include "metadata/partition_recovery.h"
-#include "metadata/restored_broker.h"
 
 namespace quorate {
 namespace {
@@ -34,6 +33,7 @@ std::string Ids(const std::vector<NodeId>& ids) {
 // The replicas that make the trouble, told apart by what has to be done about them.
 struct Absent {
   std::vector<NodeId> down;
+  std::vector<NodeId> stalled;
   std::vector<NodeId> removed;
   std::vector<NodeId> behind;
   std::vector<NodeId> misplaced;
@@ -44,6 +44,7 @@ struct Absent {
   std::string Text() const {
     std::vector<std::string> parts;
     if (!down.empty()) parts.push_back(Ids(down) + " down");
+    if (!stalled.empty()) parts.push_back(Ids(stalled) + " stalled");
     if (!removed.empty()) parts.push_back(Ids(removed) + " not registered");
     if (!behind.empty()) parts.push_back(Ids(behind) + " behind");
     if (!unverified.empty()) parts.push_back(Ids(unverified) + " waiting for the election");
@@ -64,11 +65,9 @@ Absent AbsentOf(const PartitionTrouble& trouble, const Troubles& all) {
   std::ranges::sort(replicas);
   for (NodeId id : replicas) {
     const bool in_sync = Contains(trouble.state.isr, id);
-    const bool down =
-        std::any_of(all.brokers.begin(), all.brokers.end(),
-                    [id](const BrokerTrouble& broker) { return broker.broker == id; });
-    if (down) {
-      absent.down.push_back(id);
+    const auto fenced = std::ranges::find(all.brokers, id, &BrokerTrouble::broker);
+    if (fenced != all.brokers.end()) {
+      (fenced->stalled() ? absent.stalled : absent.down).push_back(id);
     } else if (all.image.FindBroker(id) == nullptr) {
       absent.removed.push_back(id);
     } else if (Contains(trouble.misplaced, id)) {
@@ -93,13 +92,6 @@ std::vector<NodeId> SafeLeaders(const PartitionState& state, const MetadataImage
     if (!Contains(state.recovery.unverified, id) || !image.IsUnfenced(id)) safe.push_back(id);
   }
   return safe;
-}
-
-std::string AdviceForFailedDirectory(NodeId broker) {
-  return absl::StrFormat(
-      "the log of broker %d names the directory: repair its disk, or remove it from log.dirs; then "
-      "restart that broker",
-      broker.value());
 }
 
 Suggestion UncleanElection(const std::string& topic) {
@@ -186,6 +178,13 @@ std::string AdviceFor(const PartitionTrouble& trouble, const Absent& absent,
       return advice;  // No election gives up a directory that is still in log.dirs.
     return trouble.health.offline ? OrUncleanElection(advice, trouble.topic) : advice;
   }
+  // A stalled broker is not the remedy if starting another one restores a leader or a replica.
+  const std::vector<NodeId> safe = SafeLeaders(trouble.state, image);
+  const auto is_safe = [&safe](NodeId id) { return std::ranges::count(safe, id) > 0; };
+  if (!absent.stalled.empty() &&
+      (trouble.health.offline ? safe.empty() || std::ranges::any_of(absent.stalled, is_safe)
+                              : absent.down.empty()))
+    return AdviceForStalled(Ids(absent.stalled));
   if (trouble.health.offline) return AdviceWithoutLeader(trouble, absent, image);
   if (!absent.down.empty()) return absl::StrFormat("start broker %s again", Ids(absent.down));
   if (!absent.removed.empty()) {
@@ -271,59 +270,6 @@ WhyFinding CleanupPauseFinding(const MetadataImage& image) {
   return finding;
 }
 
-WhyFindings BrokerFindings(const Troubles& troubles) {
-  WhyFindings findings;
-  std::map<NodeId, std::string> diverged;
-  if (!troubles.brokers.empty()) diverged = DivergedBrokers(troubles.image);
-  for (const BrokerTrouble& broker : troubles.brokers) {
-    WhyFinding finding;
-    finding.kind = broker.stopping ? "broker-stopping" : "broker-down";
-    finding.weight = Weight::kNext;
-    finding.what = absl::StrFormat("broker %d (%s) is %s", broker.broker.value(), broker.address,
-                                   broker.stopping ? "shutting down" : "down");
-    finding.since = broker.since.time;
-    finding.because = broker.since.because;
-    if (!broker.stopping && finding.because.ends_with("is about to stop"))
-      finding.because = "it was told to stop, by a signal on its own machine";
-    finding.next = "start it again; its log says why it ended";
-    const BrokerImage* const registered = troubles.image.FindBroker(broker.broker);
-    if (registered != nullptr && RescuesBefore(LogIndex(registered->epoch.value())) <
-                                     RescuesBefore(troubles.image.index())) {
-      finding.next =
-          "start it again, with the version that made the rescue or a later one; if it runs, and "
-          "followed an earlier rescue that is lost, stop all nodes and rescue the controller again";
-    }
-    if (registered != nullptr && AwaitsRestoredBroker(*registered)) {
-      finding.what =
-          absl::StrFormat("broker %d has not joined since the restore", broker.broker.value());
-      finding.next =
-          "start it; if it was never restored, use the same --backup id and options as on the "
-          "other nodes";
-    }
-    if (diverged.contains(broker.broker)) {
-      finding.next = absl::StrFormat(
-          "start it with the new version: the previous one would delete its records of %s, which "
-          "had an unclean election",
-          diverged.at(broker.broker));
-    }
-    if (!broker.stopping && IsDrained(troubles.image, broker.broker)) {
-      finding.what += " and drained";
-      finding.next = AdviceForDrained(troubles.image, broker.broker);
-    }
-    finding.down_node = broker.broker.value();
-    findings.push_back(std::move(finding));
-  }
-  for (const NodeId broker : troubles.with_failed_directory) {
-    findings.push_back({.weight = Weight::kNext,
-                        .kind = "directory-failed",
-                        .what = absl::StrFormat("a log directory of broker %d has failed: the "
-                                                "broker continues without the replicas in it",
-                                                broker.value()),
-                        .next = AdviceForFailedDirectory(broker)});
-  }
-  return findings;
-}
-
 // Who is to blame for refused writes, if it is not the brokers that are down: with what the setting
 // was before, the replicas in sync would do.
 const SettingOrigin* CulpritOf(const PartitionTrouble& trouble, const Troubles& all) {
@@ -349,8 +295,8 @@ WhyFinding NoController(std::string because) {
       "follows is what was known before";
   finding.because = std::move(because);
   finding.next =
-      "start the controllers that are down: a majority has to be up; if most have lost their "
-      "metadata, rescue the quorum (recovery.md)";
+      "start the controllers that are down, and check the disks and links of those that run: a "
+      "majority has to respond; if most have lost their metadata, rescue the quorum (recovery.md)";
   return finding;
 }
 
@@ -394,6 +340,13 @@ WhyFindings FindingsIn(const Troubles& troubles, const std::string& topic) {
   }
   WhyFindings findings;
   if (topic.empty()) findings = BrokerFindings(troubles);  // mostly the reason of what follows
+  for (const BrokerTrouble& broker : troubles.brokers) {
+    const auto lacks_it = [&broker](const auto& one) {
+      return std::ranges::count(one.second.absent.stalled, broker.broker) > 0;
+    };
+    if (!topic.empty() && std::ranges::any_of(all_alike, lacks_it))
+      findings.push_back(FencedForStall(broker));
+  }
   for (const auto& [key, alike] : all_alike) {
     findings.push_back(FindingOf(alike.partitions, alike.absent, troubles));
     WhyFinding& finding = findings.back();
@@ -404,7 +357,8 @@ WhyFindings FindingsIn(const Troubles& troubles, const std::string& topic) {
       finding.because = alike.culprit->Text();
       // A value from the topic's creation is no mistake, so the broker comes first.
       const std::string& undo = alike.culprit->undo;
-      const bool is_intended = alike.culprit->is_from_creation && !alike.absent.down.empty();
+      const bool is_intended = alike.culprit->is_from_creation &&
+                               !(alike.absent.down.empty() && alike.absent.stalled.empty());
       finding.next = is_intended ? finding.next + "; or accept less durability: " + undo : undo;
     }
   }

@@ -28,7 +28,7 @@ struct WhyFinding {
   WallMillis since = 0;      // 0: not known
   std::string because = {};  // may be empty
   std::string next = {};     // a command, or what to do; may be empty
-  int32_t down_node = -1;    // the broker that is down, if that is what is wrong
+  int32_t down_node = -1;    // the broker that is down or stalled, if that is what is wrong
   std::string topic = {};    // whose records were deleted unread, if that is what is wrong
   std::pair<int32_t, int64_t> log_start = {-1, -1};  // one such partition, and its first offset
 };

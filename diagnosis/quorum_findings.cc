@@ -38,8 +38,11 @@ WhyFinding SilentVoterFinding(const QuorumView& view, const QuorumReplicaView& v
     finding.because =
         absl::StrFormat("it was last heard from %s ago", SpanText(voter.last_fetch_age_ms));
   }
-  finding.next = "start it again; its log says why it ended; if it was decommissioned: " +
-                 Suggestion("quorum remove-voter --id {n}", voter.node_id).text();
+  finding.next =
+      "if it runs, check its disk and its network; otherwise start it again, and its log says why "
+      "it "
+      "ended; if it was decommissioned: " +
+      Suggestion("quorum remove-voter --id {n}", voter.node_id).text();
   return finding;
 }
 

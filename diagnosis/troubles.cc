@@ -127,8 +127,8 @@ class Tracer {
                                                std::optional<Beginning>* here) {
     if (*here) return **here;
     Q_ASSIGN_OR_RETURN(const auto batch, change.batch.Decode());
-    const absl::StatusOr<Cause> cause = DecodeCause(batch->cause);
-    *here = Beginning{batch->append_time, change.records.front(), cause.ok() ? cause->reason : ""};
+    const Cause cause = DecodeCause(batch->cause).value_or(Cause());
+    *here = Beginning{batch->append_time, change.records.front(), cause.reason, cause.trigger};
     return **here;
   }
 

@@ -22,9 +22,10 @@ namespace quorate {
 
 // When something began.
 struct Beginning {
-  WallMillis time = 0;  // 0: before all that the log tells
-  LogIndex record{0};   // the first that shows it
-  std::string because;  // what the record's cause says; may be empty
+  WallMillis time = 0;       // 0: before all that the log tells
+  LogIndex record{0};        // the first that shows it
+  std::string because;       // what the record's cause says; may be empty
+  std::string trigger = {};  // of that cause
 };
 
 struct BrokerTrouble {
@@ -32,6 +33,9 @@ struct BrokerTrouble {
   std::string address;    // "host:port", for clients
   bool stopping = false;  // on its way out in order, else it is down
   Beginning since;
+
+  // It was fenced while it ran, because its disk or its data loop was blocked.
+  bool stalled() const { return !stopping && since.trigger == "broker-stalled"; }
 };
 
 struct PartitionTrouble {

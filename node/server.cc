@@ -173,6 +173,7 @@ class Server {
              std::make_unique<ConsoleDoor>(http_.loop(), &pools_.tls,
                                            MakeDoorSettings(config, identity.cluster_id))),
         flow_(data_.loop(), http_.loop(), &web_),
+        state_stores_{RocksDbStateStores(), {&state_stores_.real, switches}},
         tls_agreement_(
             {http_.loop(), &http_network_, rpc_client_.get(), certificates.client_of_nodes(),
              [&stop](const absl::Status& why) { stop.Fail(why); }},
@@ -273,7 +274,8 @@ class Server {
     seams.rpc_server = rpc_server_.get();
     seams.rpc_client = rpc_client_.get();
     if (suffers) seams.rpc_client = &calls_;
-    seams.state_stores = &state_stores_;
+    seams.state_stores = &state_stores_.real;
+    if (suffers) seams.state_stores = &state_stores_.suffering;
     seams.disk_space = &RealDiskSpace;
     seams.flow = &flow_;
     seams.image_follower = &console_;
@@ -331,7 +333,10 @@ class Server {
   NodeConsole console_;
   WebConsole web_;
   FlowAnswers flow_;
-  RocksDbStateStores state_stores_;
+  struct {
+    RocksDbStateStores real;
+    ChaosStateStores suffering;
+  } state_stores_;
   TlsAgreement tls_agreement_;
   Node node_;
   SyncWatch& syncs_;

@@ -1,4 +1,5 @@
 // What a process of a test cluster suffers, and what passes through.
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -79,6 +80,39 @@ TEST_F(ChaosTest, ASlowDiskIsSeenWhereSyncsAreMeasured) {
   ASSERT_TRUE(switches->SetDiskDelay(std::chrono::milliseconds(2)).ok());
   ASSERT_TRUE((*file)->Sync().ok());
   EXPECT_EQ(slow, std::vector<std::string>{(*file)->path()});
+}
+
+TEST_F(ChaosTest, AStalledDiskBlocksEveryChangeAndNoRead) {
+  int stalls = 0;
+  ChaosFiles suffering(&files, seen.get(), [&](const std::string&) {
+    ++stalls;  // The call has begun to wait, and only this lets it continue.
+    EXPECT_TRUE(switches->SetDiskStalled(false).ok());
+    return nullptr;
+  });
+  const std::string name = directory.path() + "/0.log";
+  const std::shared_ptr<File> file = *suffering.Open(name, OpenMode::kCreate);
+  const std::string_view bytes = "abc";
+  const std::vector<std::function<absl::Status()>> changes = {
+      [&] {
+        return file->WriteAt(0, {&bytes, 1});
+      },
+      [&] { return file->Preallocate(0, 10); },
+      [&] { return file->Truncate(1); },
+      [&] { return file->Sync(); },
+      [&] { return suffering.Open(name + "1", OpenMode::kCreateFresh).status(); },
+      [&] { return suffering.Rename(name + "1", name + "2"); },
+      [&] { return suffering.Remove(name + "2"); },
+      [&] { return suffering.CreateDirectories(name + "3"); },
+      [&] { return suffering.SyncDirectory(name + "3"); },
+      [&] { return suffering.RemoveTree(name + "3"); }};
+  for (const auto& change : changes) {
+    stalls = 0;
+    ASSERT_TRUE(switches->SetDiskStalled(true).ok());
+    EXPECT_TRUE(suffering.ReadFile(name).ok());
+    EXPECT_EQ(stalls, 0);
+    EXPECT_TRUE(change().ok());
+    EXPECT_EQ(stalls, 1) << &change - changes.data();
+  }
 }
 
 TEST_F(ChaosTest, LinksAreCutByTheirPorts) {

@@ -1,3 +1,4 @@
+// The disk of a node: ChaosFiles and ChaosStateStores.
 #include "chaos/node/seams.h"
 
 #include <optional>
@@ -5,13 +6,49 @@
 #include <string_view>
 #include <thread>
 
-#include "base/event_loop.h"
 #include "base/status_macros.h"
 #include "storage/log_files.h"
 
 namespace quorate {
+namespace {
 
-// --- Files ---
+constexpr Millis kStallPollInterval{5};
+
+// BLOCKS the calling thread, as a real disk does, even if that is a loop.
+void WaitWhileStalled(const ChaosSwitches& switches, const ChaosFiles::MeasureSync& measure,
+                      const std::string& path) {
+  if (!switches.disk_stalled()) return;
+  const std::shared_ptr<void> measured = measure ? measure(path) : nullptr;
+  while (switches.disk_stalled()) std::this_thread::sleep_for(kStallPollInterval);
+}
+
+class StallingStore final : public StateStore {
+ public:
+  StallingStore(std::unique_ptr<StateStore> real, const ChaosSwitches* switches)
+      : real_(std::move(real)), switches_(switches) {}
+
+  absl::StatusOr<std::optional<std::string>> Get(std::string_view key) override {
+    return real_->Get(key);
+  }
+  absl::Status Scan(std::string_view prefix,
+                    absl::FunctionRef<bool(std::string_view, std::string_view)> visit) override {
+    return real_->Scan(prefix, visit);
+  }
+  absl::Status Write(const StateBatch& batch) override {
+    WaitWhileStalled(*switches_, nullptr, "");
+    return real_->Write(batch);
+  }
+  absl::Status Flush() override {
+    WaitWhileStalled(*switches_, nullptr, "");
+    return real_->Flush();
+  }
+
+ private:
+  const std::unique_ptr<StateStore> real_;
+  const ChaosSwitches* const switches_;
+};
+
+}  // namespace
 
 class ChaosFiles::SufferingFile final : public File {
  public:
@@ -25,14 +62,17 @@ class ChaosFiles::SufferingFile final : public File {
     return real_->ReadAt(offset, out, length);
   }
   absl::Status WriteAt(int64_t offset, std::span<const std::string_view> pieces) override {
+    Stall();
     Q_RETURN_IF_ERROR(Space());
     return real_->WriteAt(offset, pieces);
   }
   absl::Status Preallocate(int64_t offset, int64_t length) override {
+    Stall();
     Q_RETURN_IF_ERROR(Space());
     return real_->Preallocate(offset, length);
   }
   absl::Status Sync() override {
+    Stall();
     // A real disk holds up the thread as well.
     if (const Micros delay = switches_->disk_delay(); delay > Micros(0)) {
       const std::shared_ptr<void> measured = measure_ ? measure_(path()) : nullptr;
@@ -40,7 +80,10 @@ class ChaosFiles::SufferingFile final : public File {
     }
     return real_->Sync();
   }
-  absl::Status Truncate(int64_t size) override { return real_->Truncate(size); }
+  absl::Status Truncate(int64_t size) override {
+    Stall();
+    return real_->Truncate(size);
+  }
   absl::StatusOr<int64_t> Size() const override { return real_->Size(); }
   std::optional<int64_t> ModifiedAt() const override { return real_->ModifiedAt(); }
   const FilePages& pages() const override { return real_->pages(); }
@@ -49,6 +92,7 @@ class ChaosFiles::SufferingFile final : public File {
   int descriptor() const override { return real_->descriptor(); }
 
  private:
+  void Stall() const { WaitWhileStalled(*switches_, measure_, path()); }
   absl::Status Space() const {
     if (!has_records_ || !switches_->disk_full()) return absl::OkStatus();
     return absl::ResourceExhaustedError(path() + ": no space left, as quorate chaos has it");
@@ -61,81 +105,42 @@ class ChaosFiles::SufferingFile final : public File {
 };
 
 absl::StatusOr<std::shared_ptr<File>> ChaosFiles::Open(const std::string& path, OpenMode mode) {
+  if (mode == OpenMode::kCreate || mode == OpenMode::kCreateFresh)
+    WaitWhileStalled(*switches_, measure_, path);
   Q_ASSIGN_OR_RETURN(std::shared_ptr<File> file, real_.Open(path, mode));
   if (mode == OpenMode::kRead) return file;
   return std::make_shared<SufferingFile>(std::move(file), switches_, measure_);
 }
 
-// --- Links ---
-
-class ChaosNetwork::Link final : public Connection {
- public:
-  Link(std::unique_ptr<Connection> real, const ChaosSwitches* switches)
-      : real_(std::move(real)), switches_(switches) {}
-
-  void Start(Handler* handler) override { real_->Start(handler); }
-  void Send(std::vector<OutPiece> pieces) override {
-    // Behind what was lost nothing makes sense any more, healed or not.
-    lost_ = lost_ || switches_->IsCut(peer().port);
-    if (!lost_) real_->Send(std::move(pieces));
-  }
-  size_t unsent_bytes() const override { return real_->unsent_bytes(); }
-  void PauseReading() override { real_->PauseReading(); }
-  void ResumeReading() override { real_->ResumeReading(); }
-  void Close() override { real_->Close(); }
-  const Endpoint& peer() const override { return real_->peer(); }
-  const Endpoint& local() const override { return real_->local(); }
-  bool Detach() override { return real_->Detach(); }
-  void Attach(EventLoop* loop, Handler* handler) override { real_->Attach(loop, handler); }
-
- private:
-  const std::unique_ptr<Connection> real_;
-  const ChaosSwitches* const switches_;
-  bool lost_ = false;
-};
-
-void ChaosNetwork::Connect(const Endpoint& to, Micros timeout, ConnectHandler done) {
-  if (switches_->IsCut(to.port)) {
-    loop_->RunAfter(timeout, [to, done = std::move(done)]() mutable {
-      done(absl::DeadlineExceededError(to.ToString() + " does not respond"));
-    });
-    return;
-  }
-  real_.Connect(
-      to, timeout,
-      [this, done = std::move(done)](absl::StatusOr<std::unique_ptr<Connection>> stream) mutable {
-        if (!stream.ok()) return done(stream.status());
-        done(std::make_unique<Link>(*std::move(stream), switches_));
-      });
+absl::Status ChaosFiles::CreateDirectories(const std::string& path) {
+  WaitWhileStalled(*switches_, measure_, path);
+  return real_.CreateDirectories(path);
 }
 
-RpcCallId ChaosRpcClient::Call(const Endpoint& to, std::string_view method, std::string request,
-                               Micros timeout, EventLoop* loop, Done done) {
-  if (!switches_->IsCut(to.port)) {
-    return real_.Call(to, method, std::move(request), timeout, loop, std::move(done));
-  }
-  RpcCallId id{};
-  {
-    const MutexLock lock(&mu_);
-    id = RpcCallId{++last_lost_};
-    lost_.insert(id);
-  }
-  loop->Post([this, id, to, timeout, loop, done = std::move(done)]() mutable {
-    loop->RunAfter(timeout, [this, id, to, done = std::move(done)]() mutable {
-      if (Forget(id)) done(absl::DeadlineExceededError(to.ToString() + " does not respond"));
-    });
-  });
-  return id;
+absl::Status ChaosFiles::Remove(const std::string& path) {
+  WaitWhileStalled(*switches_, measure_, path);
+  return real_.Remove(path);
 }
 
-void ChaosRpcClient::Cancel(RpcCallId id) {
-  if (static_cast<uint64_t>(id) <= kFirstLost) return real_.Cancel(id);
-  Forget(id);
+absl::Status ChaosFiles::RemoveTree(const std::string& path) {
+  WaitWhileStalled(*switches_, measure_, path);
+  return real_.RemoveTree(path);
 }
 
-bool ChaosRpcClient::Forget(RpcCallId id) {
-  const MutexLock lock(&mu_);
-  return lost_.erase(id) > 0;
+absl::Status ChaosFiles::Rename(const std::string& from, const std::string& to) {
+  WaitWhileStalled(*switches_, measure_, to);
+  return real_.Rename(from, to);
+}
+
+absl::Status ChaosFiles::SyncDirectory(const std::string& path) {
+  WaitWhileStalled(*switches_, measure_, path);
+  return real_.SyncDirectory(path);
+}
+
+absl::StatusOr<std::unique_ptr<StateStore>> ChaosStateStores::Open(const std::string& directory) {
+  WaitWhileStalled(*switches_, nullptr, directory);
+  Q_ASSIGN_OR_RETURN(std::unique_ptr<StateStore> store, real_.Open(directory));
+  return std::make_unique<StallingStore>(std::move(store), switches_);
 }
 
 }  // namespace quorate

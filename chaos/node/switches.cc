@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "base/check.h"
 #include "base/status_macros.h"
 
 namespace quorate {
@@ -42,6 +43,28 @@ absl::Status ChaosSwitches::SetCuts(const std::vector<int>& ports) {
   }
   for (size_t i = 0; i < kMaxCuts; ++i) {
     Q_RETURN_IF_ERROR(Set(kCuts + i, i < ports.size() ? ports[i] : 0));
+  }
+  return absl::OkStatus();
+}
+
+ChaosSwitches::Link ChaosSwitches::LinkTo(int port) const {
+  for (size_t place = kLinks; place < kPlaces && Get(place) != 0; place += 3) {
+    if (Get(place) == port) return {port, Micros(Get(place + 1)), Get(place + 2)};
+  }
+  return {.port = port};
+}
+
+absl::Status ChaosSwitches::SetLinks(const std::vector<Link>& links) {
+  if (links.size() > kMaxLinks) {
+    return absl::ResourceExhaustedError(absl::StrFormat("%d links are too many", links.size()));
+  }
+  size_t place = kLinks;
+  for (const Link& link : links) {
+    QCHECK(Get(place) == 0 || Get(place) == link.port);
+    Q_RETURN_IF_ERROR(Set(place + 1, link.round_trip.count()));
+    Q_RETURN_IF_ERROR(Set(place + 2, link.resets));
+    Q_RETURN_IF_ERROR(Set(place, link.port));
+    place += 3;
   }
   return absl::OkStatus();
 }

@@ -1,8 +1,9 @@
 // chaos/node/switches.h
 //
-// ChaosSwitches: what one process of a test cluster is to suffer: a full or slow disk, links to
-// other nodes that are cut, things that are older than they were. They stand in a file that the
-// cluster's keeper writes and the process maps: so they are read in no time, and outlive a kill.
+// ChaosSwitches: what one process of a test cluster is to suffer: a full, slow or stalled disk,
+// links to other nodes that are cut, slow or reset, things that are older than they were. They
+// stand in a file that the cluster's keeper writes and the process maps: so they are read in no
+// time, and outlive a kill.
 //
 //   keeper --- Set, AddAge --> <node's directory>/switches --- mapped --> clock, files, links
 //                                                                         (seams.h)
@@ -30,6 +31,14 @@ class ChaosSwitches {
   static constexpr char kVariable[] = "QUORATE_CHAOS_SWITCHES";
   static constexpr size_t kMaxCuts = 32;
   static constexpr size_t kMaxJumps = 64;
+  static constexpr size_t kMaxLinks = 32;
+
+  // The link from this process to one port of another node.
+  struct Link {
+    int port = 0;
+    Micros round_trip{0};  // that is added; half of it in each direction
+    int64_t resets = 0;    // whenever it changes, the open connections and calls break
+  };
 
   // kCreateFresh makes the file, with everything off; kWrite takes it as it is. ERRORS: as
   // FileSystem.
@@ -44,6 +53,16 @@ class ChaosSwitches {
   // A sync takes so much longer.
   Micros disk_delay() const { return Micros(Get(kDiskDelay)); }
   absl::Status SetDiskDelay(Micros delay) { return Set(kDiskDelay, delay.count()); }
+
+  // Writes and syncs block.
+  bool disk_stalled() const { return Get(kDiskStalled) != 0; }
+  absl::Status SetDiskStalled(bool stalled) { return Set(kDiskStalled, stalled ? 1 : 0); }
+
+  // A port that was not set has no delay and no resets.
+  Link LinkTo(int port) const;
+  // REQUIRES: the same ports in the same order in each call, because the process reads meanwhile.
+  // ERRORS: kResourceExhausted for more than kMaxLinks.
+  absl::Status SetLinks(const std::vector<Link>& links);
 
   // Nothing that this process sends to these ports of other nodes arrives.
   bool IsCut(int port) const;
@@ -62,7 +81,9 @@ class ChaosSwitches {
     kDiskDelay,
     kCuts,
     kJumps = kCuts + kMaxCuts,  // moment and length of each
-    kPlaces = kJumps + 2 * kMaxJumps,
+    kDiskStalled = kJumps + 2 * kMaxJumps,
+    kLinks,  // port, round trip and resets of each
+    kPlaces = kLinks + 3 * kMaxLinks,
   };
 
   ChaosSwitches(std::shared_ptr<File> file, std::shared_ptr<const FileMapping> mapping)

@@ -134,7 +134,7 @@ absl::StatusOr<int32_t> NodeFor(const Order& order) {
 }
 
 absl::Status OrderNode(const ChaosControl& control, int32_t node, const std::string& what,
-                       const char* how = "") {
+                       const std::string& how = "") {
   return control.Ask("POST", absl::StrFormat("/v1/nodes/%d/%s%s", node, what, how)).status();
 }
 // Part of an event: not put among the failures, and done whoever is left.
@@ -148,9 +148,10 @@ absl::Status Tell(const Order& order) {
 
 absl::StatusOr<std::string> OrderOne(const Order& order) {
   Q_ASSIGN_OR_RETURN(const int32_t node, NodeFor(order));
-  Q_RETURN_IF_ERROR(
-      OrderNode(order.control, node, order.event.name, order.event.anyway ? "?anyway=1" : ""));
-  return absl::StrFormat("Node %d: %s", node, order.event.name);
+  std::string query = (order.event.anyway ? "&anyway=1" : "") + order.event.timing.Query();
+  if (!query.empty()) query.front() = '?';
+  Q_RETURN_IF_ERROR(OrderNode(order.control, node, order.event.name, query));
+  return absl::StrFormat("Node %d: %s%s", node, order.event.name, order.event.timing.Text());
 }
 
 // Asks, past a node that does not answer, until `find` names another one.
@@ -333,11 +334,12 @@ struct Kind {
 };
 
 constexpr Kind kKinds[] = {
-    {"kill", OrderOne},      {"stop", OrderOne},      {"start", OrderOne},
-    {"restart", OrderOne},   {"pause", OrderOne},     {"resume", OrderOne},
-    {"isolate", OrderOne},   {"fill-disk", OrderOne}, {"slow-disk", OrderOne},
-    {"heal", OrderOne},      {"move-leader", Move},   {"move-coordinator", Move},
-    {"lose-tail", LoseTail}, {"expire", Expire},      {"fence", Fence},
+    {"kill", OrderOne},       {"stop", OrderOne},         {"start", OrderOne},
+    {"restart", OrderOne},    {"pause", OrderOne},        {"resume", OrderOne},
+    {"isolate", OrderOne},    {"fill-disk", OrderOne},    {"slow-disk", OrderOne},
+    {"stall-disk", OrderOne}, {"slow-network", OrderOne}, {"reset-links", OrderOne},
+    {"heal", OrderOne},       {"move-leader", Move},      {"move-coordinator", Move},
+    {"lose-tail", LoseTail},  {"expire", Expire},         {"fence", Fence},
 };
 
 // nullptr if there is none.

@@ -3,7 +3,8 @@
 // What a person or a plan has happen to a cluster behind a chaos proxy, once: to nodes, leaders,
 // coordinators, members of groups, producers, and to the clock.
 //
-// Calls BLOCK until it has happened; SIGINT and SIGTERM end the waits.
+// Calls BLOCK until it has happened, or begun if it has a duration; SIGINT and SIGTERM end the
+// waits.
 #pragma once
 
 #include <cstdint>
@@ -13,6 +14,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "chaos/event_timing.h"
 #include "chaos/runner/chaos_control.h"
 
 namespace quorate {
@@ -26,6 +28,7 @@ struct ChaosEvent {
   std::string name;     // one of ChaosEventNames
   std::string target;   // "2", "controller", "leader:orders/0", "orders/0", "billing": by the event
   bool anyway = false;  // also if too few nodes are left to accept anything
+  chaos::EventTiming timing = {};
 };
 
 // Has `event` happen; returns what was done. ERRORS: kInvalidArgument (name, target), kUnavailable

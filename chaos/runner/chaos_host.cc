@@ -48,11 +48,13 @@ ChaosHost::ChaosHost(const Options& options, const std::optional<TlsNetwork::Opt
         std::move(done));
   };
   if (options.takes_orders) {
-    hands.order_node = [this](int32_t node, const std::string& what, bool anyway, auto done) {
-      Take({[node, what, anyway](LocalCluster& cluster) {
-              return cluster.Order(NodeId(node), what, anyway);
-            },
-            std::move(done)});
+    hands.order_node = [this](int32_t node, const std::string& what, bool anyway,
+                              const chaos::EventTiming& timing, auto done) {
+      Take(
+          {[node, what, anyway, timing](LocalCluster& cluster) {
+             return cluster.Order(NodeId(node), what, anyway, {timing.duration, timing.round_trip});
+           },
+           std::move(done)});
     };
     hands.age = [this](Millis by, auto done) {
       Take({[by, now = clock_.WallNow()](LocalCluster& cluster) { return cluster.Age(by, now); },
@@ -61,7 +63,7 @@ ChaosHost::ChaosHost(const Options& options, const std::optional<TlsNetwork::Opt
   }
   if (!options.takes_orders && options.order_node) {
     hands.order_node = [this, run = options.order_node](int32_t node, const std::string& what, bool,
-                                                        auto done) {
+                                                        const chaos::EventTiming&, auto done) {
       pool_.RunThen(
           thread_.loop(), [run, node, what] { return run(NodeId(node), what); }, std::move(done));
     };

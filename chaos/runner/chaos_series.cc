@@ -40,6 +40,7 @@ absl::StatusOr<bool> ChaosSeries::Run(const std::vector<PlanStep>& plan, Micros 
   };
   reckon();
   bool has_backlog = false;  // the next step has to meet it
+  MonoTime events_end = clock_.Now();
   for (const PlanStep& step : plan) {
     Q_ASSIGN_OR_RETURN(const bool goes_on, Wait(has_backlog ? Micros(0) : pause));
     if (!goes_on) return false;
@@ -47,13 +48,17 @@ absl::StatusOr<bool> ChaosSeries::Run(const std::vector<PlanStep>& plan, Micros 
     step_times_.push_back(clock_.Now());
     reports_.push_back({step.line, "", {}, !has_backlog});
     const absl::StatusOr<std::string> done = Do(step);
+    if (done.ok()) events_end = std::max(events_end, clock_.Now() + step.timing.duration);
     const std::string how =
         done.ok() ? *done : absl::StrFormat("left out, %s", done.status().message());
     reports_.back().skipped = std::string(done.status().message());
     reckon();
     say_(absl::StrFormat("%s: %s (%s)", Printable(step.title), Printable(how), Progress()));
   }
-  Q_ASSIGN_OR_RETURN(const bool goes_on, Wait(pause));
+  // The calm begins only when all stalls and delays are over.
+  const Micros last_pause = std::max(pause, events_end - clock_.Now());
+  end_ = clock_.Now() + last_pause + calm;
+  Q_ASSIGN_OR_RETURN(const bool goes_on, Wait(last_pause));
   if (!goes_on) return false;
   Q_RETURN_IF_ERROR(control_.Ask("DELETE", "/v1/rules").status());
   tend_ = nullptr;
@@ -146,7 +151,7 @@ absl::StatusOr<std::string> ChaosSeries::Do(const PlanStep& step) {
       return AddRule(step);
     case PlanStep::Kind::kEvent: {
       Q_ASSIGN_OR_RETURN(const std::string target, WithNames(step.target, /*in_rule=*/false));
-      return DoChaosEvent(control_, {.name = step.what, .target = target});
+      return DoChaosEvent(control_, {.name = step.what, .target = target, .timing = step.timing});
     }
     case PlanStep::Kind::kClock:
       Q_RETURN_IF_ERROR(JumpChaosClock(control_, step.what));

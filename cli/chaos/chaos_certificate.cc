@@ -211,7 +211,8 @@ class Judging {
   // Round after round, each kind once, in an order of its own.
   absl::Status Break(Failures& failures, sim::LiveWorkload& live) {
     const MonoTime end = clock_.Now() + Micros(static_cast<int64_t>(options_.minutes * 60e6));
-    std::vector<FailureKind> kinds = failures.Kinds(subject_.has_processes);
+    std::vector<FailureKind> kinds =
+        failures.Kinds(subject_.has_processes, /*own_nodes=*/options_.bootstrap.empty());
     while (true) {
       for (size_t i = kinds.size(); i > 1; --i) std::swap(kinds[i - 1], kinds[random_.Below(i)]);
       for (const FailureKind& kind : kinds) {

@@ -11,6 +11,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "chaos/event_timing.h"
 #include "cli/chaos/chaos_options.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/terminal.h"
@@ -22,6 +23,8 @@ namespace {
 struct EventOptions {
   ChaosOptions chaos;
   ChaosEvent event;
+  std::string duration;
+  std::string round_trip;
   std::string command_config;  // for the cluster behind the proxy
 };
 
@@ -47,6 +50,10 @@ std::string NextFor(const EventOptions& options, const absl::Status& refusal) {
 }
 
 int Do(EventOptions options) {
+  const auto timing =
+      chaos::ParseEventTiming(options.event.name, options.duration, options.round_trip);
+  if (!timing.ok()) return ReportUsage(options.event.name, timing.status());
+  options.event.timing = *timing;
   absl::StatusOr<ClusterAccess> login = ClusterAccess::ByFile("", options.command_config);
   if (!login.ok()) return ReportUsage("--command-config", login.status());
   options.chaos.control.login = *std::move(login);
@@ -78,6 +85,18 @@ void RegisterChaosEvents(Command chaos) {
   Command command = chaos.AddCommand("do", "Inject a single fault into the cluster");
   command.Add("event", &options->event.name, "What").Required().OneOf(ChaosEventNames());
   command.Add("target", &options->event.target, "To whom").Required();
+  // An unset shell variable must not select the default, which lasts until heal.
+  const ValueCheck not_empty{"", [](const std::string& text) -> std::string {
+                               return text.empty() ? "the value is empty" : "";
+                             }};
+  command
+      .Add("--for", &options->duration,
+           "How long stall-disk or slow-network lasts, up to 24h (default: until heal)")
+      .Check(not_empty);
+  command
+      .Add("--round-trip", &options->round_trip,
+           "The round-trip time that slow-network adds, up to 1m (default: 300ms)")
+      .Check(not_empty);
   command.AddFlag("--anyway", &options->event.anyway,
                   "Proceed even if too few nodes would remain to accept writes");
   AddChaosOptions(command, &options->chaos);
@@ -88,8 +107,11 @@ void RegisterChaosEvents(Command chaos) {
       "kill, stop, start, restart, pause, resume NODE: 2, controller, leader:TOPIC/0 or "
       "coordinator:GROUP;\n"
       "  a killed node restarts at once, a stopped node waits for start\n"
-      "isolate NODE: only clients can reach it; fill-disk NODE, slow-disk NODE; heal NODE ends "
-      "these\n"
+      "isolate NODE: only clients can reach it; fill-disk NODE, slow-disk NODE\n"
+      "stall-disk NODE: all its writes and syncs block\n"
+      "slow-network NODE: its traffic to and from other nodes is delayed\n"
+      "heal NODE: ends isolate, fill-disk, slow-disk, stall-disk and slow-network\n"
+      "reset-links NODE: its open connections to and from other nodes break once\n"
       "move-leader TOPIC/0, move-coordinator GROUP: another node takes over\n"
       "lose-tail TOPIC/0: the leader crashes and loses unreplicated records, including acks=1 "
       "writes\n"
@@ -97,6 +119,7 @@ void RegisterChaosEvents(Command chaos) {
       "fence TRANSACTIONAL-ID: its producer is fenced\n"
       "Examples:\n"
       "  quorate chaos do kill leader:orders/0\n"
+      "  quorate chaos do stall-disk leader:orders/0 --for 5s\n"
       "  quorate chaos do expire billing");
 
   auto jump = std::make_shared<JumpOptions>();

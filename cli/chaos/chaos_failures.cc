@@ -22,6 +22,10 @@ using nlohmann::json;
 constexpr int kFailureTimeoutMs = 10'000;
 constexpr char kLife[] = "3s";  // of a rule
 constexpr Micros kStorm = std::chrono::seconds(3);
+// A broker keeps its leaderships during the short stall, and is fenced during the long one.
+constexpr Micros kShortStall = std::chrono::seconds(3);
+constexpr Micros kLongStall = std::chrono::seconds(12);
+constexpr Micros kSlowNetwork = std::chrono::seconds(5);
 
 }  // namespace
 
@@ -33,12 +37,13 @@ Failures::Failures(const ChaosControl& control, ClusterAccess brokers,
       workload_(workload),
       random_(random) {}
 
-std::vector<FailureKind> Failures::Kinds(bool processes) {
+std::vector<FailureKind> Failures::Kinds(bool processes, bool own_nodes) {
   std::vector<FailureKind> kinds = OfAnswers();
   if (processes) {
     std::vector<FailureKind> more = OfProcesses();
     std::move(more.begin(), more.end(), std::back_inserter(kinds));
   }
+  if (own_nodes) std::ranges::move(OfDisksAndLinks(), std::back_inserter(kinds));
   return kinds;
 }
 
@@ -77,6 +82,20 @@ std::vector<FailureKind> Failures::OfProcesses() {
   };
 }
 
+std::vector<FailureKind> Failures::OfDisksAndLinks() {
+  const auto leader = [this] { return "leader:" + Partition(); };
+  const auto controller = [] { return std::string("controller"); };
+  return {
+      Event("A leader's disk stalls for 3 s", "stall-disk", leader, kShortStall),
+      Event("A leader's disk stalls for 12 s", "stall-disk", leader, kLongStall),
+      Event("The controller's disk stalls for 3 s", "stall-disk", controller, kShortStall),
+      Event("A leader's network is slow", "slow-network", leader, kSlowNetwork),
+      Event("The controller's network is slow", "slow-network", controller, kSlowNetwork),
+      Event("A leader's links are reset", "reset-links", leader),
+      Event("The controller's links are reset", "reset-links", controller),
+  };
+}
+
 FailureKind Failures::Rule(const std::string& what, const std::string& rule) {
   return {what, [this, rule]() -> absl::StatusOr<std::string> {
             const std::string target = absl::StrFormat("/v1/rules?for=%s", kLife);
@@ -86,9 +105,12 @@ FailureKind Failures::Rule(const std::string& what, const std::string& rule) {
 }
 
 FailureKind Failures::Event(const std::string& what, const std::string& event,
-                            std::function<std::string()> target) {
-  return {what, [this, event, target = std::move(target)] {
-            return DoChaosEvent(control_, {.name = event, .target = target()});
+                            std::function<std::string()> target, Micros duration) {
+  return {what, [this, event, duration, target = std::move(target)] {
+            absl::StatusOr<std::string> done =
+                DoChaosEvent(control_, {.name = event, .target = target(), .timing = {duration}});
+            if (done.ok()) event_end_ = clock_.Now() + duration;
+            return done;
           }};
 }
 
@@ -97,6 +119,7 @@ std::string Failures::Partition() {
 }
 
 absl::StatusOr<bool> Failures::AreOver() {
+  if (clock_.Now() < event_end_) return false;
   Q_ASSIGN_OR_RETURN(const std::string rules, control_.Ask("GET", "/v1/rules"));
   for (const json& rule : json::parse(rules).value("rules", json::array())) {
     if (rule.value("ends_in_ms", int64_t{0}) > 0) return false;

@@ -15,6 +15,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/clock.h"
+#include "base/posix/posix_clock.h"
 #include "base/random.h"
 #include "chaos/runner/chaos_control.h"
 #include "chaos/workload/live_workload.h"
@@ -34,21 +35,23 @@ class Failures {
   Failures(const ChaosControl& control, ClusterAccess brokers, const sim::WorkloadNames& names,
            sim::LiveWorkload& workload, Random& random);
 
-  // Those that can be had; without `processes` none that takes the cluster's processes.
-  std::vector<FailureKind> Kinds(bool processes);
+  // Those that can be had; without `processes` none that takes the cluster's processes, and
+  // without `own_nodes` none that the nodes inject into themselves.
+  std::vector<FailureKind> Kinds(bool processes, bool own_nodes);
 
-  // Whether all rules have ended, and each broker says that all replicas of the workload are in
-  // sync. ERRORS: as AdminClient, and the control's.
+  // Whether all rules and events have ended, and each broker says that all replicas of the workload
+  // are in sync. ERRORS: as AdminClient, and the control's.
   absl::StatusOr<bool> AreOver();
 
  private:
   std::vector<FailureKind> OfAnswers();
   std::vector<FailureKind> OfProcesses();
+  std::vector<FailureKind> OfDisksAndLinks();
   // A rule of the proxy, for some seconds.
   FailureKind Rule(const std::string& what, const std::string& rule);
   // An event of `quorate chaos do`.
   FailureKind Event(const std::string& what, const std::string& event,
-                    std::function<std::string()> target);
+                    std::function<std::string()> target, Micros duration = Micros(0));
   // What one broker says, by its metadata.
   absl::StatusOr<bool> IsWhole(const std::string& broker);
   std::string Partition();  // one of the workload's, as TOPIC/0
@@ -58,6 +61,8 @@ class Failures {
   const sim::WorkloadNames& names_;
   sim::LiveWorkload& workload_;
   Random& random_;
+  const PosixClock clock_;
+  MonoTime event_end_;  // of the latest event
 };
 
 }  // namespace quorate

@@ -55,8 +55,9 @@ absl::StatusOr<MetadataSource> OpenMetadataSource(const MetadataAddress& place) 
     return MetadataSource{std::make_unique<KafkaLogFiles>(std::move(files), place.directory),
                           place.directory};
   }
-  Q_ASSIGN_OR_RETURN(std::unique_ptr<ClusterFiles> files,
-                     ClusterFiles::Connect(place.client.access, place.client.timeout_ms));
+  Q_ASSIGN_OR_RETURN(
+      std::unique_ptr<ClusterFiles> files,
+      ClusterFiles::Connect(place.client.access, place.client.timeout_ms, place.skipped_brokers));
   std::string directory = files->directory();
   return MetadataSource{std::move(files), std::move(directory)};
 }

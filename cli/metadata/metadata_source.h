@@ -5,6 +5,7 @@
 #pragma once
 
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -20,6 +21,7 @@ namespace quorate {
 struct MetadataAddress {
   std::string directory;  // empty: the cluster
   ClientOptions client;
+  std::set<int32_t> skipped_brokers = {};  // that would not respond
 };
 
 struct MetadataSource {

@@ -54,7 +54,7 @@ absl::Status PrintDisks(BrokerClients& clients, const ClientOptions& client, boo
 // Prints findings, the worst first, with notes and what could not be looked at; `nothing` if there
 // is none of these. Returns the exit code: what is over is no problem. `schema` names the JSON.
 int ReportFindings(const std::string& schema, const WhyOptions& options, WhyFindings findings,
-                   std::vector<std::string> words, const std::vector<std::string>& missing,
+                   std::vector<std::string> words, std::vector<std::string> missing,
                    const std::string& nothing);
 
 }  // namespace quorate

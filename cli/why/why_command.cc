@@ -1,12 +1,11 @@
 // quorate why, quorate doctor
 #include <algorithm>
 #include <memory>
-#include <nlohmann/json.hpp>
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "base/posix/posix_file_system.h"
-#include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/cluster/freshness.h"
 #include "cli/commands/commands.h"
@@ -14,50 +13,25 @@
 #include "cli/metadata/metadata_commands.h"
 #include "cli/quorum/quorum_options.h"
 #include "cli/terminal/output.h"
-#include "cli/terminal/screen.h"
 #include "cli/terminal/terminal.h"
 #include "cli/why/why.h"
 #include "cluster/quorum_client.h"
 #include "diagnosis/checks.h"
 #include "diagnosis/deletion_findings.h"
-#include "diagnosis/for_people.h"
+#include "diagnosis/health_findings.h"
 #include "diagnosis/offset_changes.h"
 #include "diagnosis/quorum_findings.h"
 #include "diagnosis/replication_findings.h"
+#include "diagnosis/responsive_brokers.h"
 #include "history/moment.h"
 #include "history/past_answers.h"
 
 namespace quorate {
 namespace {
 
-using nlohmann::json;
-using Weight = WhyFinding::Weight;
-
 constexpr char kSchema[] = "quorate.why/1";
 constexpr int kDoctorReachMs = 3000;
 constexpr int kQuickMs = 500;
-
-std::string WordOf(Weight weight) {
-  if (weight == Weight::kWas) return "was ";
-  return weight == Weight::kNow ? Coloured(Colour::kRed, "now ")
-                                : Coloured(Colour::kYellow, "next");
-}
-
-void PrintWhyFinding(const FoldedFinding& folded) {
-  const WhyFinding& finding = folded.first;
-  PrintLine(WordOf(finding.weight) + "  " + Printable(finding.what));
-  std::string since;
-  if (finding.since != 0) {
-    since = absl::StrFormat("since %s, %s", TimeText(finding.since),
-                            SpanText(std::max<WallMillis>(WallNow() - finding.since, 0)));
-  }
-  if (!finding.because.empty()) since += (since.empty() ? "" : ": ") + finding.because;
-  if (!since.empty()) PrintLine(Printable("      " + since));
-  if (!finding.next.empty()) PrintLine(Printable("      -> " + finding.next));
-  for (const std::string& what : folded.alike) PrintLine(Printable("      also: " + what));
-  if (folded.more > 0)
-    PrintLine(absl::StrFormat("      and %d more like it; -o json has all", folded.more));
-}
 
 // Adds a finding if no controller is active, and then returns a short timeout for further requests:
 // dead brokers are not fenced, and would keep the command waiting.
@@ -71,6 +45,22 @@ absl::StatusOr<ClientOptions> CheckQuorum(ClientOptions client, WhyFindings* fin
   AddFindings(clients.ok() ? WhyNoController(*clients, error) : WhyFindings{NoController(error)},
               findings);
   return client;
+}
+
+// Points `place` away from the stalled brokers, which would keep the command waiting.
+BrokerHealthView AvoidStalledBrokers(MetadataAddress* place) {
+  auto clients = ConnectBrokers(place->client);
+  if (!clients.ok()) return {};  // The next connection reports that.
+  BrokerHealthView health = ReadBrokerHealth(*clients);
+  const std::set<int32_t> stalled = StalledBrokers(health);
+  std::vector<std::string> others;
+  for (const auto& [id, address] : clients->brokers()) {
+    if (!stalled.contains(id)) others.push_back(address);
+  }
+  if (stalled.empty() || others.empty()) return health;
+  place->client.access = place->client.access.At(absl::StrJoin(others, ","));
+  place->skipped_brokers = stalled;
+  return health;
 }
 
 absl::StatusOr<MetadataPast*> Borrow(const absl::StatusOr<std::shared_ptr<MetadataPast>>& past) {
@@ -136,10 +126,14 @@ int WhyAnything(const WhyOptions& options) {
   }
   WhyFindings findings;
   std::vector<std::string> missing;
-  const auto asking = options.place.directory.empty() ? CheckQuorum(client, &findings) : client;
+  auto asking = options.place.directory.empty() ? CheckQuorum(client, &findings) : client;
   if (!asking.ok()) return ReportSilence(asking.status(), client);
   const bool has_controller = findings.empty();
-  const auto opened = OpenPast(options.place);
+  MetadataAddress place = options.place;
+  BrokerHealthView health;
+  if (has_controller && place.directory.empty()) health = AvoidStalledBrokers(&place);
+  asking->access = place.client.access;
+  const auto opened = OpenPast(place);
   if (absl::IsDeadlineExceeded(opened.status())) return ReportSilence(opened.status(), client);
   if (!opened.ok()) return MetadataExitCode("why", opened.status());
   const absl::StatusOr<Troubles> troubles = FindTroubles(opened->get());
@@ -151,19 +145,23 @@ int WhyAnything(const WhyOptions& options) {
     words = RememberedIn(options.place.directory);
   } else if (auto clients = ConnectBrokers(*asking); clients.ok()) {
     if (!has_controller) AddFindings(SilentLeaders(*clients, troubles->image, ""), &findings);
-    nodes = CheckNodes(*clients, troubles->image, has_controller);
+    // A stall that had just begun may have been reported since.
+    if (has_controller && place.skipped_brokers.empty()) health = ReadBrokerHealth(*clients);
+    nodes = CheckNodes(*clients, troubles->image, has_controller, health);
+    ResponsiveBrokers responsive(&*clients, StalledBrokers(health));
     groups = CheckGroups(
-        *clients, [](const std::string&) { return true; }, GroupScan::kFull);
+        responsive, [](const std::string&) { return true; }, GroupScan::kFull);
     missing = nodes.missing;
     AddGaps(groups.missing, &missing);
-    if (nodes.quorum) AddFindings(WhySplitQuorum(client, *clients, *nodes.quorum), &findings);
+    if (nodes.quorum) AddFindings(WhySplitQuorum(client, responsive, *nodes.quorum), &findings);
   } else {
     missing.push_back("disks, clients and groups: " + std::string(clients.status().message()));
   }
   AddFindings(AllFindings(MetadataFindings(*troubles), nodes, groups), &findings);
   // A forked node is down, so a cluster without findings has none.
   if (!findings.empty() || !options.place.directory.empty()) {
-    AddForkedNodes(ForkedNodesAt({options.place.directory, *asking}, troubles->image, nodes.quorum),
+    AddForkedNodes(ForkedNodesAt({place.directory, *asking, place.skipped_brokers}, troubles->image,
+                                 nodes.quorum),
                    &findings);
   }
   ExplainFromHistory(opened->get(), &findings, &missing);
@@ -171,7 +169,10 @@ int WhyAnything(const WhyOptions& options) {
 }
 
 int WhyTopic(const WhyOptions& options) {
-  auto opened = OpenPast(options.place);
+  MetadataAddress place = options.place;
+  BrokerHealthView health;
+  if (place.directory.empty()) health = AvoidStalledBrokers(&place);
+  auto opened = OpenPast(place);
   if (!opened.ok()) return MetadataExitCode("why topic", opened.status());
   MetadataPast* const past = opened->get();
   MetadataImage image;
@@ -186,18 +187,20 @@ int WhyTopic(const WhyOptions& options) {
     if (auto earlier = DeletedTopic(past, topic)) findings->push_back(*std::move(earlier));
   }
   if (there && options.place.directory.empty()) {
-    const auto asking = CheckQuorum(options.place.client, &*findings);
-    if (auto clients = ConnectBrokers(asking.value_or(options.place.client)); clients.ok()) {
-      for (auto& note : OffsetChangeNotes(ReadOffsetChanges(*clients, "", topic).Take(&missing)))
+    AddFindings(HealthFindings(health, image, options.subject), &*findings);
+    const auto asking = CheckQuorum(place.client, &*findings);
+    if (auto all = ConnectBrokers(asking.value_or(place.client)); all.ok()) {
+      ResponsiveBrokers clients(&*all, place.skipped_brokers);
+      for (auto& note : OffsetChangeNotes(ReadOffsetChanges(clients, "", topic).Take(&missing)))
         words.push_back(std::move(note));
       if (std::ranges::count(*findings, "no-controller", &WhyFinding::kind) > 0)
-        AddFindings(SilentLeaders(*clients, image, options.subject), &*findings);
-      AddFindings(WhyLogs(*clients, options.subject, &missing), &*findings);
-      AddFindings(WhyHangingTransactions(*clients, image, options.subject, &missing), &*findings);
-      AddFindings(RejectedOn(*clients, image, topic, &missing), &*findings);
-      AddFindings(WhyReaders(*clients, options.subject, &missing), &*findings);
+        AddFindings(SilentLeaders(clients, image, options.subject), &*findings);
+      AddFindings(WhyLogs(clients, options.subject, &missing), &*findings);
+      AddFindings(WhyHangingTransactions(clients, image, options.subject, &missing), &*findings);
+      AddFindings(RejectedOn(clients, image, topic, &missing), &*findings);
+      AddFindings(WhyReaders(clients, options.subject, &missing), &*findings);
     } else {
-      missing.push_back("its groups: " + std::string(clients.status().message()));
+      missing.push_back("its groups: " + std::string(all.status().message()));
     }
   }
   ExplainFromHistory(past, &*findings, &missing);
@@ -325,43 +328,6 @@ Command AddWhyCommand(Command why, const std::shared_ptr<WhyOptions>& all, const
 }
 
 }  // namespace
-
-int ReportFindings(const std::string& schema, const WhyOptions& options, WhyFindings findings,
-                   std::vector<std::string> words, const std::vector<std::string>& missing,
-                   const std::string& nothing) {
-  std::ranges::stable_sort(findings, {}, &WhyFinding::weight);
-  const bool is_well = std::ranges::all_of(
-      findings, [](const WhyFinding& finding) { return finding.weight == Weight::kWas; });
-  const ClientOptions& client = options.place.client;
-  for (WhyFinding& finding : findings) finding.next = WithLogin(client, finding.next);
-  for (std::string& line : words) line = WithLogin(client, line);
-  if (options.output == "json") {
-    json out = {{"schema", schema},
-                {"findings", json::array()},
-                {"notes", words},
-                {"not_looked_at", missing}};
-    for (const WhyFinding& finding : findings) {
-      out["findings"].push_back({{"kind", finding.kind},
-                                 {"now", finding.weight == Weight::kNow},
-                                 {"over", finding.weight == Weight::kWas},
-                                 {"what", finding.what},
-                                 {"since_ms", finding.since == 0 ? json() : json(finding.since)},
-                                 {"because", finding.because},
-                                 {"next", finding.next}});
-    }
-    PrintJson(out);
-  } else {
-    for (const std::string& line : words) PrintLine(Printable(line));
-    for (const FoldedFinding& finding : Folded(findings)) PrintWhyFinding(finding);
-    const bool would_deny = options.subject.empty() &&
-                            std::ranges::count(findings, "right-lacking", &WhyFinding::kind) > 0;
-    if (is_well && !would_deny && missing.empty())
-      PrintLine(findings.empty() ? nothing : "Nothing is wrong now.");
-    for (const std::string& one : missing) PrintLine(Printable("not looked at: " + one));
-  }
-  if (!is_well) return kExitProblemsFound;
-  return missing.empty() ? kExitDone : kExitPartly;
-}
 
 void RegisterWhyCommand(Command app) {
   auto options = std::make_shared<WhyOptions>();

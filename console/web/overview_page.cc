@@ -23,6 +23,7 @@
 #include "console/web/past_reader.h"
 #include "diagnosis/disk_findings.h"
 #include "diagnosis/for_people.h"
+#include "diagnosis/health_findings.h"
 
 namespace quorate {
 namespace {
@@ -327,6 +328,7 @@ HttpResponse OverviewPage::Compose(const Parts& parts) const {
   Gaps missing;
   AddGaps(parts.nodes->missing, &missing);
   AddGaps(parts.groups->missing, &missing);
+  NameStalledBrokers(findings, &missing);
   const bool asked = readings.quorum.has_value();
   if (asked && readings.quorum->leader == kNoNode) {
     findings.insert(findings.begin(), NoController("this node knows of none"));

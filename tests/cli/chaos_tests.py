@@ -1,21 +1,11 @@
 """`quorate chaos`: stock clients meet the failures that were asked for, and nobody else does."""
-import contextlib
 import json
 import pathlib
 import urllib.error
 import urllib.request
 
-from cli.support.kept_clusters import ended_at_last, shell
+from cli.support.kept_clusters import chaos_cluster, ended_at_last, shell
 from harness.wait import check, eventually
-
-
-@contextlib.contextmanager
-def cluster(fixture, nodes=3):
-    """Runs shell commands against a cluster with a chaos proxy before it."""
-    with ended_at_last(fixture):
-        start = f'eval "$("$quorate" cluster up --chaos --nodes {nodes} --keep)"'
-        settings = shell(fixture, f"{start}; export -p | grep -E 'BOOTSTRAP_SERVERS|QUORATE'")
-        yield lambda script, code=0: shell(fixture, f"{settings}\n{script}", code)
 
 
 def rules(run):
@@ -24,7 +14,7 @@ def rules(run):
 
 def test_chaos_errors_reach_the_clients_they_are_for(fixture):
     """A producer repeats what was refused; what is read is what was written, once."""
-    with cluster(fixture) as run:
+    with chaos_cluster(fixture) as run:
         run('"$quorate" topic create orders -p 1; "$quorate" topic create payments -p 1')
         run(""""$quorate" chaos add 'produce topic=orders -> NOT_ENOUGH_REPLICAS x3' --for 1m""")
         run("for i in 1 2 3; do echo o$i; done | \"$quorate\" produce orders")
@@ -37,7 +27,7 @@ def test_chaos_errors_reach_the_clients_they_are_for(fixture):
 
 def test_chaos_hides_an_answer_and_nothing_doubles(fixture):
     """The connection ends after the broker took the records: the producer sends them again."""
-    with cluster(fixture) as run:
+    with chaos_cluster(fixture) as run:
         run('"$quorate" topic create orders -p 1')
         run(""""$quorate" chaos add 'produce topic=orders -> close after x2'""")
         run("for i in 1 2 3; do echo o$i; done | \"$quorate\" produce orders")
@@ -48,7 +38,7 @@ def test_chaos_hides_an_answer_and_nothing_doubles(fixture):
 
 def test_chaos_readers_and_groups(fixture):
     """Errors, silence and half an answer delay a consumer, no more."""
-    with cluster(fixture) as run:
+    with chaos_cluster(fixture) as run:
         run('"$quorate" topic create orders -p 1; seq 100 | "$quorate" produce orders')
         run("""
             "$quorate" chaos add 'fetch topic=orders -> NOT_LEADER_OR_FOLLOWER x2'
@@ -62,7 +52,7 @@ def test_chaos_readers_and_groups(fixture):
 
 def test_chaos_events(fixture):
     """Nodes die, stand still and come back; leaders move; what was written stays."""
-    with cluster(fixture) as run:
+    with chaos_cluster(fixture) as run:
         run('"$quorate" topic create orders -p 1; seq 10 | "$quorate" produce orders')
         moved = run('"$quorate" chaos do move-leader orders/0')
         check("took over from node" in moved, moved)
@@ -83,7 +73,7 @@ def test_chaos_events(fixture):
 
 def test_topics_and_groups_begin_while_a_node_is_down(fixture):
     """It gets its replicas all the same, and catches up."""
-    with cluster(fixture) as run:
+    with chaos_cluster(fixture) as run:
         run('"$quorate" chaos do stop 3')
         run('"$quorate" topic create late -p 3 -r 3; echo x | "$quorate" produce late')
         read = run('"$quorate" consume late --group first --from-beginning --exit-at-end')
@@ -99,7 +89,7 @@ def isr(run, name="orders"):
 
 def test_chaos_clock_ages_what_is_there(fixture):
     """Retention takes what was written before the jump, and nothing else."""
-    with cluster(fixture) as run:
+    with chaos_cluster(fixture) as run:
         run('"$quorate" topic create orders -p 1 -c retention.ms=604800000')
         run('seq 5 | "$quorate" produce orders; "$quorate" chaos clock +7d')
         read = '"$quorate" consume orders --from-beginning --exit-at-end'
@@ -110,7 +100,7 @@ def test_chaos_clock_ages_what_is_there(fixture):
 
 def test_chaos_disks_and_links(fixture):
     """A leader without space, or cut off from the others, is replaced."""
-    with cluster(fixture) as run:
+    with chaos_cluster(fixture) as run:
         run('"$quorate" topic create orders -p 1; seq 10 | "$quorate" produce orders')
         leader = leader_of(run)
         run(f'"$quorate" chaos do fill-disk {leader}; seq 11 20 | "$quorate" produce orders')
@@ -174,7 +164,7 @@ def test_chaos_refusals(fixture):
             ("do explode 1", 2, "explode")):
         text = shell(fixture, f'"$quorate" chaos {arguments} 2>&1', code)
         check(expected in text, f"{arguments}: {text}")
-    with cluster(fixture, nodes=1) as run:
+    with chaos_cluster(fixture, nodes=1) as run:
         for arguments, code, expected in (
                 ("add 'prodcue -> half'", 1, "did you mean Produce"),
                 ("add 'produce -> half' --for 25h", 1, "24h"),

@@ -30,6 +30,15 @@ def ended_at_last(fixture):
         shell(fixture, '"$quorate" cluster down --all')
 
 
+@contextlib.contextmanager
+def chaos_cluster(fixture, nodes=3):
+    """Runs shell commands against a cluster with a chaos proxy before it."""
+    with ended_at_last(fixture):
+        start = f'eval "$("$quorate" cluster up --chaos --nodes {nodes} --keep)"'
+        settings = shell(fixture, f"{start}; export -p | grep -E 'BOOTSTRAP_SERVERS|QUORATE'")
+        yield lambda script, code=0: shell(fixture, f"{settings}\n{script}", code)
+
+
 def running(fixture):
     return json.loads(shell(fixture, '"$quorate" cluster list -o json'))["clusters"]
 

@@ -1,0 +1,71 @@
+"""The events stall-disk, slow-network and reset-links, and what `quorate why` says about them."""
+import json
+import time
+
+from cli.support.kept_clusters import chaos_cluster
+from harness.wait import check, eventually
+
+READ = '"$quorate" consume orders --from-beginning --exit-at-end'
+
+
+def nodes_of(run):
+    """The active controller, and another node."""
+    controller = json.loads(run('"$quorate" quorum status -o json'))["leader_id"]
+    return controller, controller % 3 + 1
+
+
+def why(run, subject=""):
+    return json.loads(run(f'"$quorate" why {subject} -o json || true'))
+
+
+def found(run, kind, subject=""):
+    return [one for one in why(run, subject)["findings"] if one["kind"] == kind]
+
+
+def seconds_for(run, script):
+    begin = time.monotonic()
+    run(script)
+    return time.monotonic() - begin
+
+
+def test_timed_events_delay_writes_and_lose_none(fixture):
+    with chaos_cluster(fixture) as run:
+        run('"$quorate" topic create orders -p 1; echo 1 | "$quorate" produce orders')
+        for event, record, least in (("stall-disk leader:orders/0 --for 500ms", 2, 0.5),
+                                     ("slow-network leader:orders/0 --for 1s", 3, 0.15),
+                                     ("reset-links leader:orders/0", 4, 0)):
+            took = seconds_for(run, f'"$quorate" chaos do {event} && '
+                                    f'echo {record} | "$quorate" produce orders')
+            check(took >= least, f"{event}: {took}")
+        check(run(READ).split() == ["1", "2", "3", "4"], "records were lost")
+        rejected = run('"$quorate" chaos do reset-links 1 --for 1s 2>&1', 2)
+        check("only to stall-disk and slow-network" in rejected, rejected)
+
+
+def test_why_names_a_stalled_disk_while_the_data_loop_is_blocked(fixture):
+    with chaos_cluster(fixture) as run:
+        run('"$quorate" topic create orders -p 1; echo 1 | "$quorate" produce orders')
+        _, node = nodes_of(run)
+        run(f'"$quorate" chaos do stall-disk {node}')
+        run('echo 2 | "$quorate" produce orders >/dev/null 2>&1 &')
+        # An earlier `why` could ask the broker before the controller knows of its stall.
+        quick = "--timeout-ms 1000"
+        eventually(lambda: "broker-stalled" in run(f'"$quorate" why {quick} -o json || true'),
+                   "the stall is not reported")
+        report = why(run, quick)
+        [stall] = [one for one in report["findings"] if one["kind"] == "broker-stalled"]
+        check(f"broker {node}" in stall["what"], stall)
+        check(f"node-{node}/data" in stall["what"] + stall["because"], stall)
+        check("down" not in json.dumps(report), report)
+        run(f'"$quorate" chaos do heal {node}')
+        eventually(lambda: run(READ).split() == ["1", "2"], "the write does not complete")
+
+
+def test_why_names_a_slow_link(fixture):
+    with chaos_cluster(fixture) as run:
+        controller, node = nodes_of(run)
+        run(f'"$quorate" chaos do slow-network {node} --round-trip 120ms')
+        eventually(lambda: found(run, "slow-link"), "the link is not reported")
+        [link] = found(run, "slow-link")
+        check(f"between broker {node} and controller {controller}" in link["what"], link)
+        check(int(link["what"].split()[-2]) >= 120, link)
