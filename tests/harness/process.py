@@ -56,7 +56,7 @@ class Server(subprocess.Popen):
 
 
 def pause(node):
-    """Returns once all threads of `node` stand still: on a busy machine, some run on for a while."""
+    """Returns once all threads of `node` stand still: on a busy machine, some run on a while."""
     os.kill(node.process.pid, signal.SIGSTOP)
     os.waitid(os.P_PID, node.process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
 
