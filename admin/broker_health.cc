@@ -10,16 +10,23 @@
 namespace quorate {
 namespace {
 
-// AskNode's node id for the active controller, as in broker/handlers/cluster/ask_node.cc.
-constexpr int32_t kActiveControllerId = -2;
 // The broker gives up on the controller before this, so only a stalled broker takes that long.
 constexpr int kHealthTimeoutMs = 3000;
 
+BrokerHealth HealthOf(const pb::BrokerStall& stall, Micros round_trip) {
+  return {Millis(stall.io_ms()), stall.path(), Millis(stall.loop_ms()), round_trip};
+}
+
 }  // namespace
+
+void AddControllerDisk(const pb::DescribeDiskResponse& response, ControllerDisks* disks) {
+  (*disks)[response.node_id()] = {HealthOf(response.stall(), Micros(0)), response.slow_syncs(),
+                                  Millis(response.longest_sync_ms()), response.longest_sync_path()};
+}
 
 absl::StatusOr<BrokerHealthView> DescribeBrokerHealth(BrokerChannel& any) {
   kafka::AskNodeRequest request;
-  request.node_id = kActiveControllerId;
+  request.node_id = pb::DescribeQuorumResponse::CONTROLLERS;
   Q_ASSIGN_OR_RETURN(const auto response,
                      any.Call(request, std::min(any.timeout_ms(), kHealthTimeoutMs)));
   Q_RETURN_IF_ERROR(CheckAnswer(response));
@@ -28,11 +35,10 @@ absl::StatusOr<BrokerHealthView> DescribeBrokerHealth(BrokerChannel& any) {
     return absl::DataLossError("the controller's response cannot be read");
   BrokerHealthView view;
   view.controller = quorum.status().leader_id();
-  for (const auto& broker : quorum.brokers()) {
-    view.brokers[broker.broker_id()] = {Millis(broker.stall().io_ms()), broker.stall().path(),
-                                        Millis(broker.stall().loop_ms()),
-                                        Micros(broker.round_trip_us())};
-  }
+  for (const auto& broker : quorum.brokers())
+    view.brokers[broker.broker_id()] = HealthOf(broker.stall(), Micros(broker.round_trip_us()));
+  for (const auto& disk : quorum.controller_disks())
+    AddControllerDisk(disk, &view.controller_disks);
   return view;
 }
 

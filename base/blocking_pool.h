@@ -21,6 +21,11 @@ class BlockingPool {
   // Runs `work` on some pool thread. Pieces of work may run at the same time and in any order.
   virtual void Run(Task work) = 0;
 
+  // How many pieces of work can run at once now. A pool may widen while fsyncs are slow, so callers
+  // that divide long work into jobs ask each time.
+  static constexpr int kUsualWidth = 4;
+  virtual int width() const { return kUsualWidth; }
+
   // Runs `work()` on the pool, then `done(result)` on `loop`. R must be movable, not void.
   template <typename Work, typename Done>
   void RunThen(EventLoop* loop, Work work, Done done) {

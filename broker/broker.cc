@@ -49,36 +49,7 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
                                                  env_.leader_hint);
   admin_ = std::make_unique<AdminCalls>(env_.loop, &images_, channel_.get(), Caller());
   isr_channel_ = std::make_unique<IsrChannel>(env_.loop, channel_.get(), Caller());
-  ReplicaManagerEnv replica_env;
-  replica_env.loop = env_.loop;
-  replica_env.pool = env_.pool;
-  replica_env.read_pool = env_.read_pool;
-  replica_env.validation_pool = env_.validation_pool;
-  replica_env.file_system = env_.file_system;
-  replica_env.notes = env_.notes;
-  replica_env.network = env_.network;
-  replica_env.random = env_.random;
-  replica_env.isr_updater = isr_channel_.get();
-  replica_env.on_directory_failed = std::bind_front(&Broker::OnDirectoryFailed, this);
-  replica_env.on_level_needed = [this](int32_t level) {
-    if (lifecycle_ != nullptr) lifecycle_->AskForLevel(level);
-  };
-  replica_env.nearly_full = env_.nearly_full;
-  replica_env.disk_bytes = env_.disk_bytes;
-  replica_env.on_space_needed = [this] {
-    if (lifecycle_ != nullptr) lifecycle_->AskForSpace();
-  };
-  replica_env.on_open_transactions = [this](const TopicPartition& id) {
-    coordinators_->hanging().OnLeadership(id);
-  };
-  if (!env_.bugs.ack_without_lease) {  // No partition leads before there is a lifecycle.
-    // A broker that shuts down has given its lease up, and only its followers can acknowledge.
-    replica_env.holds_lease = [this] { return !stopping_ && lifecycle_->lease().MayAcknowledge(); };
-    replica_env.await_lease = [this](Task task) {
-      if (!stopping_) lifecycle_->lease().Await(std::move(task));
-    };
-  }
-  replicas_ = std::make_unique<ReplicaManager>(replica_env, options_.replicas);
+  replicas_ = std::make_unique<ReplicaManager>(MakeReplicaEnv(), options_.replicas);
   log_reporter_ = std::make_unique<LogReporter>(
       LogReporter::Env{env_.loop, channel_.get(), replicas_.get(), Caller()});
   topics_ = std::make_unique<TopicCreator>(env_.loop, channel_.get(), &images_, Caller());
@@ -118,6 +89,39 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
   readings_ = std::make_unique<ReadingTaker>(
       ReadingTaker::Env{env_.loop, replicas_.get(), &coordinators_->groups(), &metrics_links_,
                         &images_, config_.node_id, [this](BrokerReadings* out) { ReadRest(out); }});
+}
+
+ReplicaManagerEnv Broker::MakeReplicaEnv() {
+  ReplicaManagerEnv replica_env;
+  replica_env.loop = env_.loop;
+  replica_env.pool = env_.pool;
+  replica_env.read_pool = env_.read_pool;
+  replica_env.validation_pool = env_.validation_pool;
+  replica_env.file_system = env_.file_system;
+  replica_env.notes = env_.notes;
+  replica_env.network = env_.network;
+  replica_env.random = env_.random;
+  replica_env.isr_updater = isr_channel_.get();
+  replica_env.on_directory_failed = std::bind_front(&Broker::OnDirectoryFailed, this);
+  replica_env.on_level_needed = [this](int32_t level) {
+    if (lifecycle_ != nullptr) lifecycle_->AskForLevel(level);
+  };
+  replica_env.nearly_full = env_.nearly_full;
+  replica_env.disk_bytes = env_.disk_bytes;
+  replica_env.on_space_needed = [this] {
+    if (lifecycle_ != nullptr) lifecycle_->AskForSpace();
+  };
+  replica_env.on_open_transactions = [this](const TopicPartition& id) {
+    coordinators_->hanging().OnLeadership(id);
+  };
+  if (!env_.bugs.ack_without_lease) {  // No partition leads before there is a lifecycle.
+    // A broker that shuts down has given its lease up, and only its followers can acknowledge.
+    replica_env.holds_lease = [this] { return !stopping_ && lifecycle_->lease().MayAcknowledge(); };
+    replica_env.await_lease = [this](Task task) {
+      if (!stopping_) lifecycle_->lease().Await(std::move(task));
+    };
+  }
+  return replica_env;
 }
 
 LeaseSetup Broker::MakeLeaseSetup() const {

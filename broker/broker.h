@@ -158,6 +158,7 @@ class Broker final : public ImagePublisher, private BrokerLifecycle::Observer {
   // What neither replicas nor groups know.
   void ReadRest(BrokerReadings* out);
   CallingBroker Caller() const;
+  ReplicaManagerEnv MakeReplicaEnv();
   LeaseSetup MakeLeaseSetup() const;
   void TellRefusal(Refusal refusal) const;
   BrokerRegistration MakeRegistration(BrokerEpoch previous_epoch);

@@ -79,6 +79,7 @@ int Run(const std::vector<std::string>& words) {
                            "backup show",
                            "backup verify",
                            "backup prune",
+                           "chaos do",
                            "kafka-acls",
                            "kafka-reassign-partitions"}) {
     line.RejectEmptyValues(path);

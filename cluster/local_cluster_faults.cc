@@ -44,6 +44,7 @@ absl::Status LocalCluster::Afflict(LocalNode& node, std::string_view order,
     return WriteLinks();
   }
   if (order == "reset-links") {
+    if (node.held) return absl::FailedPreconditionError("the node is stopped, and has no links");
     ++node.resets;
     return WriteLinks();
   }

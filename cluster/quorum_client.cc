@@ -1,29 +1,52 @@
 #include "cluster/quorum_client.h"
 
 #include <algorithm>
+#include <deque>
 #include <memory>
 #include <optional>
 #include <utility>
 
+#include "absl/functional/function_ref.h"
 #include "absl/strings/str_format.h"
 #include "base/posix/loop_thread.h"
 #include "base/posix/posix_clock.h"
 #include "base/status_macros.h"
 #include "base/uuid.h"
 #include "client/blocking/admin_client.h"
+#include "proto/quorate/controller.pb.h"
 #include "proto/quorate/raft.pb.h"
 #include "proto/rpc/grpc_rpc.h"
 
 namespace quorate {
 namespace {
 
-// The answers of all controllers, gathered by a loop thread and awaited by the caller.
-struct Answers {
+// Takes one controller's response, and returns whether the others are still needed.
+using TakeResponse = absl::FunctionRef<bool(const Endpoint&, const absl::StatusOr<std::string>&)>;
+
+// Calls all `controllers` at once. `take` runs on the calling thread.
+void CallControllers(const std::vector<Endpoint>& controllers, std::string_view method,
+                     const std::string& request, int timeout_ms, TakeResponse take) {
   Mutex mu;
-  size_t outstanding ABSL_GUARDED_BY(mu) = 0;
-  std::vector<QuorumView> views ABSL_GUARDED_BY(mu);
-  std::string problems ABSL_GUARDED_BY(mu);
-};
+  std::deque<std::pair<Endpoint, absl::StatusOr<std::string>>> responses;
+  PosixClock clock;
+  LoopThread thread("quorum-client", &clock);
+  thread.Start();
+  const std::unique_ptr<RpcClient> rpc = NewGrpcRpcClient();
+  for (const Endpoint& controller : controllers) {
+    rpc->Call(controller, method, request, Millis(timeout_ms), thread.loop(),
+              [&, controller](absl::StatusOr<std::string> response) {
+                const MutexLock lock(&mu);
+                responses.emplace_back(controller, std::move(response));
+                mu.WakeAll();
+              });
+  }
+  for (size_t i = 0; i < controllers.size(); ++i) {
+    const MutexLock lock(&mu);
+    while (responses.size() <= i) mu.Wait();
+    if (!take(responses[i].first, responses[i].second)) break;
+  }
+  thread.StopAndJoin();
+}
 
 QuorumView ToView(const pb::QuorumStatusResponse& response) {
   QuorumView view;
@@ -54,62 +77,44 @@ QuorumView ToView(const pb::QuorumStatusResponse& response) {
   return view;
 }
 
-void OnAnswer(Answers& answers, const Endpoint& from, absl::StatusOr<std::string> response) {
-  pb::QuorumStatusResponse message;
-  const MutexLock lock(&answers.mu);
-  --answers.outstanding;
-  if (response.ok() && message.ParseFromString(*response)) {
-    answers.views.push_back(ToView(message));
-    answers.views.back().answered_at = from;
-  } else {
-    answers.problems += absl::StrFormat(
-        "%s%s: %s", answers.problems.empty() ? "" : "; ", from.ToString(),
-        response.ok() ? "a malformed response" : std::string(response.status().message()));
-  }
-  answers.mu.WakeAll();
-}
-
 bool Leads(const QuorumView& view) { return view.leader_id == view.node_id; }
 
 }  // namespace
 
 absl::StatusOr<QuorumView> QueryQuorum(const std::vector<Endpoint>& controllers, int timeout_ms) {
-  const auto answers = std::make_shared<Answers>();
-  {
-    const MutexLock lock(&answers->mu);
-    answers->outstanding = controllers.size();
-  }
-  PosixClock clock;
-  LoopThread thread("quorum-client", &clock);
-  thread.Start();
-  std::unique_ptr<RpcClient> rpc = NewGrpcRpcClient();
-  for (const Endpoint& controller : controllers) {
-    rpc->Call(controller, "Raft.Status", pb::QuorumStatusRequest().SerializeAsString(),
-              Millis(timeout_ms), thread.loop(),
-              [answers, controller](absl::StatusOr<std::string> response) {
-                OnAnswer(*answers, controller, std::move(response));
-              });
-  }
   std::optional<QuorumView> best;
   std::string problems;
-  {
-    const MutexLock lock(&answers->mu);
-    while (answers->outstanding > 0 && std::ranges::none_of(answers->views, Leads)) {
-      answers->mu.Wait();
+  const auto take = [&](const Endpoint& from, const absl::StatusOr<std::string>& response) {
+    pb::QuorumStatusResponse message;
+    if (!response.ok() || !message.ParseFromString(*response)) {
+      problems += absl::StrFormat(
+          "%s%s: %s", problems.empty() ? "" : "; ", from.ToString(),
+          response.ok() ? "a malformed response" : std::string(response.status().message()));
+      return true;
     }
-    for (const QuorumView& view : answers->views) {
-      const bool better =
-          !best || std::pair(Leads(view), view.term) > std::pair(Leads(*best), best->term);
-      if (better) best = view;
-    }
-    problems = answers->problems;
-  }
-  thread.StopAndJoin();
-  rpc.reset();
+    QuorumView view = ToView(message);
+    view.answered_at = from;
+    if (!best || Leads(view) || view.term > best->term) best = std::move(view);
+    return !Leads(*best);
+  };
+  CallControllers(controllers, "Raft.Status", pb::QuorumStatusRequest().SerializeAsString(),
+                  timeout_ms, take);
   if (!best) {
     return absl::UnavailableError(absl::StrFormat("no controller responded: %s", problems));
   }
   return *std::move(best);
+}
+
+ControllerDisks QueryControllerDisks(const std::vector<Endpoint>& controllers, int timeout_ms) {
+  ControllerDisks disks;
+  CallControllers(controllers, "Controller.DescribeDisk", "", timeout_ms,
+                  [&disks](const Endpoint&, const absl::StatusOr<std::string>& response) {
+                    pb::DescribeDiskResponse disk;
+                    if (response.ok() && disk.ParseFromString(*response))
+                      AddControllerDisk(disk, &disks);
+                    return true;
+                  });
+  return disks;
 }
 
 absl::StatusOr<QuorumView> QueryQuorumOfBroker(const ClusterAccess& access, int timeout_ms) {
@@ -130,29 +135,12 @@ absl::Status ChangeVoters(const std::vector<Endpoint>& controllers, const VoterC
   ToProto(change, &request);
   // Who does not lead knows where the leader is, and passes the change on to it.
   request.set_passed_on(Leads(view));
-  struct Outcome {
-    Mutex mu;
-    std::optional<absl::Status> status ABSL_GUARDED_BY(mu);
-  };
-  const auto outcome = std::make_shared<Outcome>();
-  PosixClock clock;
-  LoopThread thread("quorum-client", &clock);
-  thread.Start();
-  std::unique_ptr<RpcClient> rpc = NewGrpcRpcClient();
-  rpc->Call(view.answered_at, "Raft.ChangeVoters", request.SerializeAsString(), Millis(timeout_ms),
-            thread.loop(), [outcome](const absl::StatusOr<std::string>& response) {
-              const MutexLock lock(&outcome->mu);
-              outcome->status = response.status();
-              outcome->mu.WakeAll();
-            });
   absl::Status status;
-  {
-    const MutexLock lock(&outcome->mu);
-    while (!outcome->status.has_value()) outcome->mu.Wait();
-    status = *outcome->status;
-  }
-  thread.StopAndJoin();
-  rpc.reset();
+  CallControllers({view.answered_at}, "Raft.ChangeVoters", request.SerializeAsString(), timeout_ms,
+                  [&status](const Endpoint&, const absl::StatusOr<std::string>& response) {
+                    status = response.status();
+                    return false;
+                  });
   return status;
 }
 

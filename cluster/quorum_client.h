@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "admin/broker_health.h"
 #include "admin/quorum.h"
 #include "base/network.h"
 #include "client/blocking/cluster_access.h"
@@ -17,6 +18,9 @@ namespace quorate {
 // Asks all `controllers` and returns the leader's view, else that of the highest term.
 // ERRORS: kUnavailable if none answers within `timeout_ms`.
 absl::StatusOr<QuorumView> QueryQuorum(const std::vector<Endpoint>& controllers, int timeout_ms);
+
+// The disks of those of `controllers` that respond within `timeout_ms`.
+ControllerDisks QueryControllerDisks(const std::vector<Endpoint>& controllers, int timeout_ms);
 
 // Asks the first broker that can be reached; the view is the leader's. Its ages are those on the
 // leader's clock.

@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "admin/outages.h"
 #include "base/check.h"
+#include "base/printable.h"
 
 namespace quorate {
 namespace {
@@ -15,6 +16,8 @@ namespace {
 constexpr char kStalledKind[] = "broker-stalled";
 // Shorter fsyncs are reported from the broker's journal, as "slow-sync".
 constexpr Millis kMinStall{1000};
+// Fewer may be a stumble.
+constexpr int kMinSlowSyncs = 3;
 // Above the round trips between neighbouring regions.
 constexpr Millis kMinSlowRoundTrip{100};
 
@@ -33,15 +36,50 @@ bool HasReplicaOf(const MetadataImage& image, NodeId broker, const std::string& 
   return false;
 }
 
+std::string PendingIoText(const BrokerHealth& node) {
+  return absl::StrFormat("I/O%s has been pending for %s",
+                         node.path.empty() ? "" : " on " + node.path,
+                         SpanText(node.pending_io.count()));
+}
+
+WhyFinding StalledControllerFinding(int32_t id, const BrokerHealth& stall) {
+  return {
+      .kind = kControllerStalledKind,
+      .what = stall.pending_io >= kMinStall
+                  ? absl::StrFormat("the disk of controller %d is stalled: %s", id,
+                                    PendingIoText(stall))
+                  : absl::StrFormat("controller %d is stalled: it has been blocked for at least "
+                                    "%s, probably in a write to its disk",
+                                    id, SpanText(stall.blocked_loop.count())),
+      .because =
+          "the controller runs, but stores no metadata; elections and metadata changes "
+          "need a majority of controllers that do",
+      .next = absl::StrFormat(
+          "check the disk of controller %d, which resumes when its I/O completes", id),
+      .down_node = id};
+}
+
+WhyFinding SlowControllerFinding(int32_t id, const ControllerDisk& disk) {
+  return {
+      .weight = WhyFinding::Weight::kNext,
+      .kind = "slow-sync",
+      .what = absl::StrFormat("the disk of controller %d is slow: an fsync%s took %d ms", id,
+                              disk.longest_sync_path.empty() ? "" : " of " + disk.longest_sync_path,
+                              disk.longest_sync.count()),
+      .because = absl::StrFormat(
+          "%s took longer than usual lately; elections and metadata changes wait for them",
+          Counted(disk.slow_syncs, "fsync")),
+      .next = absl::StrFormat("check the disk of controller %d", id)};
+}
+
 WhyFinding StallFinding(int32_t id, const BrokerHealth& broker) {
   WhyFinding finding{.kind = kStalledKind,
                      .what = "",
                      .next = AdviceForStalled(std::to_string(id)),
                      .down_node = id};
   if (broker.pending_io >= kMinStall) {
-    finding.what = absl::StrFormat(
-        "the disk of broker %d is stalled: I/O%s has been pending for %s", id,
-        broker.path.empty() ? "" : " on " + broker.path, SpanText(broker.pending_io.count()));
+    finding.what =
+        absl::StrFormat("the disk of broker %d is stalled: %s", id, PendingIoText(broker));
   } else {
     finding.what = absl::StrFormat(
         "broker %d is stalled: its data loop has been blocked for %s, probably in a write to its "
@@ -85,12 +123,38 @@ std::set<int32_t> StalledBrokers(const BrokerHealthView& health) {
   return stalled;
 }
 
+WhyFindings StalledBrokerFindings(const BrokerHealthView& health) {
+  WhyFindings findings;
+  for (const int32_t id : StalledBrokers(health))
+    findings.push_back(StallFinding(id, health.brokers.at(id)));
+  return findings;
+}
+
+WhyFindings ControllerDiskFindings(const ControllerDisks& disks) {
+  WhyFindings findings;
+  for (const auto& [id, disk] : disks) {
+    if (IsStalledNow(disk.stall)) {
+      findings.push_back(StalledControllerFinding(id, disk.stall));
+    } else if (disk.slow_syncs >= kMinSlowSyncs || disk.longest_sync >= kMinStall) {
+      findings.push_back(SlowControllerFinding(id, disk));
+    }
+  }
+  return findings;
+}
+
 WhyFindings HealthFindings(const BrokerHealthView& health, const MetadataImage& image,
                            const std::string& subject) {
   const auto matters = [&](int32_t id) {
     return subject.empty() || HasReplicaOf(image, NodeId(id), subject);
   };
-  WhyFindings findings;
+  ControllerDisks disks = health.controller_disks;
+  std::erase_if(disks, [&](const auto& one) {
+    // A broker's journal has its slow fsyncs, and an active controller knows of its stall.
+    const bool is_broker = image.FindBroker(NodeId(one.first)) != nullptr;
+    return !subject.empty() ||
+           (is_broker && (health.controller >= 0 || !IsStalledNow(one.second.stall)));
+  });
+  WhyFindings findings = ControllerDiskFindings(disks);
   std::map<int32_t, Micros> slow;
   bool has_fast_link = false;
   for (const auto& [id, broker] : health.brokers) {

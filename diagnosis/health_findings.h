@@ -20,6 +20,15 @@ namespace quorate {
 // The brokers whose disk I/O or data loop has been blocked for a second or longer.
 std::set<int32_t> StalledBrokers(const BrokerHealthView& health);
 
+// "broker-stalled" for each of those.
+WhyFindings StalledBrokerFindings(const BrokerHealthView& health);
+
+inline constexpr char kControllerStalledKind[] = "controller-stalled";
+
+// "controller-stalled" and "slow-sync".
+WhyFindings ControllerDiskFindings(const ControllerDisks& disks);
+
+// These two for controllers that do not report as brokers, if there is no `subject`; and
 // "broker-stalled" and "slow-link". Brokers that `image` has fenced are left out: their reports may
 // be old, and the metadata says why they were fenced. `subject`: "" for all brokers; orders or
 // orders/3 for those with a replica of it.

@@ -53,6 +53,27 @@ TEST_F(HealthFindingsTest, AStallNamesTheBrokerAndTheFile) {
   EXPECT_EQ(findings.size(), 2u);
 }
 
+TEST_F(HealthFindingsTest, AControllersDiskIsNamedUnlessItsBrokerReportsIt) {
+  const MetadataImage image = Find().image;
+  const ControllerDisk stalled{.stall = {.pending_io = Millis(3000), .path = "/m/log"}};
+  health_.controller_disks = {
+      {1, stalled},
+      {7, stalled},
+      {8, {.slow_syncs = 3, .longest_sync = Millis(300), .longest_sync_path = "/m/log"}},
+      {9, {.slow_syncs = 2, .longest_sync = Millis(999)}}};
+  WhyFindings findings = HealthFindings(health_, image);
+  QuorumView quorum;
+  quorum.replicas.push_back({.node_id = 7, .directory_id = "", .voter = true, .address = ""});
+  AddSilentVoters(quorum, &findings);
+  ASSERT_EQ(findings.size(), 2u);
+  EXPECT_EQ(findings[0].what,
+            "the disk of controller 7 is stalled: I/O on /m/log has been pending for 3 s");
+  EXPECT_EQ(findings[1].what, "the disk of controller 8 is slow: an fsync of /m/log took 300 ms");
+  EXPECT_TRUE(HealthFindings(health_, image, "a").empty());
+  health_.controller = -1;
+  EXPECT_EQ(HealthFindings(health_, image).size(), 3u);
+}
+
 TEST_F(HealthFindingsTest, SlowLinksNameTheNodeThatTheyShare) {
   const MetadataImage image = Find().image;
   health_.brokers[1].round_trip = Micros(200);

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_format.h"
 #include "admin/suggestion.h"
+#include "diagnosis/health_findings.h"
 
 namespace quorate {
 namespace {
@@ -56,7 +57,7 @@ void AddSilentVoters(const QuorumView& view, WhyFindings* findings) {
                      [&](const WhyFinding& finding) { return finding.down_node == voter.node_id; });
     if (down == findings->end()) {
       findings->push_back(SilentVoterFinding(view, voter));
-    } else {
+    } else if (down->kind != kControllerStalledKind) {
       down->what += ", and it is a controller that votes";
     }
   }

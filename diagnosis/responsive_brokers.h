@@ -15,7 +15,7 @@
 
 namespace quorate {
 
-// Empty if it cannot be read, as from an older version or during an election.
+// Empty if it cannot be read, as from an older version.
 BrokerHealthView ReadBrokerHealth(BrokerClients& clients);
 
 // The same brokers as in `all`, but requests to stalled ones fail at once with kUnavailable.

@@ -23,6 +23,7 @@
 #include "node/controller_acls.h"
 #include "node/event_journal.h"
 #include "node/first_users.h"
+#include "node/health/disk_health_service.h"
 #include "node/incidents.h"
 #include "node/node_config.h"
 #include "node/own_answers.h"
@@ -217,7 +218,13 @@ pb::NodeEvent ToNodeEvent(const GroupEvent& event) {
 }  // namespace
 
 Node::Node(const NodeSeams& seams, const ServerConfig& config, const NodeIdentity& identity)
-    : seams_(seams), config_(config), identity_(identity) {}
+    : seams_(seams),
+      config_(config),
+      identity_(identity),
+      disk_health_(config.is_controller && seams.lease_loop != nullptr
+                       ? std::make_unique<DiskHealthService>(config.node_id, seams.lease_loop,
+                                                             &stalls_, seams.rpc_server)
+                       : nullptr) {}
 
 Node::~Node() = default;
 
@@ -380,7 +387,11 @@ void Node::StartTelling(BrokerEnv* env) {
 }
 
 void Node::NoteSlowSync(const std::string& path, Micros took) {
-  if (incidents_ != nullptr) incidents_->OnSlowSync(path, took);
+  seams_.data_loop->Post([this, path, took] {
+    if (incidents_ != nullptr) incidents_->OnSlowSync(path, took);
+  });
+  if (disk_health_ == nullptr) return;
+  seams_.lease_loop->Post([this, path, took] { disk_health_->NoteSlowSync(path, took); });
 }
 
 absl::Status Node::metadata_failure() const { return bridge_->failure(); }

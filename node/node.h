@@ -10,7 +10,7 @@
 //      +---- proposals -------------------+   ^ Controller.* calls of all brokers
 //
 // Two loops: control (Raft, loader, controller) and data (broker). They may be the same one. A
-// third one keeps the broker's lease while those wait for a disk.
+// third one keeps the broker's lease and reports on the disk while those wait for it.
 #pragma once
 
 #include <functional>
@@ -46,6 +46,7 @@ class EventLoop;
 class Broker;
 struct BrokerEnv;
 class DirectoryNotes;
+class DiskHealthService;
 class ClusterClock;
 class ClusterTimeFollower;
 class EventJournal;
@@ -130,7 +131,7 @@ class Node {
   // the image is stored. Call on the control loop; `done` runs there.
   void Shutdown(Task done);
 
-  // A sync of the file or directory `path` took long enough to be remembered. On the data loop.
+  // A sync of the file or directory `path` took long enough to be remembered. Thread-safe.
   void NoteSlowSync(const std::string& path, Micros took);
 
   // An fsync has returned on the calling thread. Thread-safe.
@@ -156,6 +157,7 @@ class Node {
   const ServerConfig config_;
   const NodeIdentity identity_;
   StallMeter stalls_{{seams_.data_loop, seams_.control_loop}, seams_.oldest_io};
+  const std::unique_ptr<DiskHealthService> disk_health_;  // of a controller with a lease loop
   std::unique_ptr<DirectoryNotes> notes_;
   std::unique_ptr<RaftNode> raft_;
   std::unique_ptr<ImageStore> image_store_;

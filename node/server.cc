@@ -48,6 +48,7 @@
 #include "node/space_reserve.h"
 #include "node/stop_signal.h"
 #include "node/threads/data_threads.h"
+#include "node/threads/pool_width.h"
 #include "node/tls_agreement.h"
 #include "proto/rpc/grpc_rpc.h"
 #include "security/login/password.h"
@@ -56,7 +57,6 @@
 namespace quorate {
 namespace {
 
-constexpr int kPoolThreads = 4;
 constexpr int kShutdownTimeoutMs = 60000;
 constexpr char kDataThread[] = "data";
 // Syncs that take longer are remembered: deploy/prometheus/rules.yaml warns of them, too.
@@ -96,6 +96,11 @@ absl::Status RaiseFileLimit(const ThreadCounts& threads, ServerConfig* config) {
   const size_t listeners = std::max<size_t>(config->client_listeners.size(), 1);
   config->connections_possible = limit.rlim_max / 2 / listeners;
   return CheckFileLimit(threads, limit.rlim_max);
+}
+
+uint64_t OpenFileLimit() {
+  rlimit limit{};
+  return getrlimit(RLIMIT_NOFILE, &limit) == 0 ? limit.rlim_cur : 0;
 }
 
 // A connection between nodes is not given up before the timeouts that judge the nodes themselves.
@@ -183,8 +188,9 @@ class Server {
         syncs_(syncs) {
     syncs_.Observe(Micros(0), [this](const std::string& path, Micros took) {
       node_.NoteSyncEnded();
-      if (took < kSlowSync) return;
-      data_.loop()->Post([this, path, took] { node_.NoteSlowSync(path, took); });
+      if (pools_.blocking_width.NoteSync(took, clocks_.real.Now()))
+        pools_.blocking.SetWidth(pools_.blocking_width.width());
+      if (took >= kSlowSync) node_.NoteSlowSync(path, took);
     });
   }
 
@@ -203,7 +209,7 @@ class Server {
     Q_RETURN_IF_ERROR(RunOn(http_.loop(), [this, &config] { return ServeHttp(config); }));
     control_.Start();
     data_.Start();
-    if (config.is_broker) lease_.Start();
+    lease_.Start();
     Q_RETURN_IF_ERROR(RunOn(control_.loop(), [this] { return node_.StartControl(); }));
     Q_RETURN_IF_ERROR(RunOn(data_.loop(), [this] { return node_.StartData(); }));
     return RunOn(http_.loop(), [this, &config] {
@@ -315,7 +321,8 @@ class Server {
   LoopThread http_;
   LoopThread lease_;
   struct Pools {
-    PosixBlockingPool blocking{kPoolThreads, "pool"};
+    PosixBlockingPool blocking{BlockingPool::kUsualWidth, "pool"};
+    PoolWidth blocking_width{OpenFileLimit()};  // used by the one observer of the syncs
     PosixBlockingPool quorum{1, "quorum"};
     PosixBlockingPool tls{1, "tls"};
   };

@@ -2,6 +2,7 @@
 
 #include <pthread.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "base/check.h"
@@ -9,25 +10,50 @@
 
 namespace quorate {
 
-PosixBlockingPool::PosixBlockingPool(int threads, std::string name, Priority priority) {
-  QCHECK_GT(threads, 0);
-  threads_.reserve(static_cast<size_t>(threads));
-  for (int i = 0; i < threads; ++i) {
-    threads_.emplace_back([this, priority] {
-      if (priority == Priority::kLow) LowerThreadPriority();
-      Work();
-    });
-    pthread_setname_np(threads_.back().native_handle(), name.substr(0, 15).c_str());
-  }
+PosixBlockingPool::PosixBlockingPool(int threads, std::string name, Priority priority)
+    : name_(std::move(name)), priority_(priority) {
+  SetWidth(threads);
+  QCHECK_EQ(PosixBlockingPool::width(), threads);
 }
 
 PosixBlockingPool::~PosixBlockingPool() {
+  std::vector<pthread_t> threads;
   {
     const MutexLock lock(&mu_);
     closing_ = true;
+    threads = threads_;
   }
   mu_.WakeAll();
-  for (std::thread& thread : threads_) thread.join();
+  for (const pthread_t thread : threads) pthread_join(thread, nullptr);
+}
+
+int PosixBlockingPool::width() const {
+  const MutexLock lock(&mu_);
+  return width_;
+}
+
+void PosixBlockingPool::SetWidth(int width) {
+  QCHECK_GT(width, 0);
+  const MutexLock lock(&mu_);
+  QCHECK(!closing_);
+  while (std::ssize(threads_) < width && AddThread()) {
+  }
+  width_ = std::min(width, static_cast<int>(threads_.size()));
+  mu_.WakeAll();
+}
+
+bool PosixBlockingPool::AddThread() {
+  const auto main = [](void* self) -> void* {
+    auto* const pool = static_cast<PosixBlockingPool*>(self);
+    if (pool->priority_ == Priority::kLow) LowerThreadPriority();
+    pool->Work();
+    return nullptr;
+  };
+  pthread_t thread{};
+  if (pthread_create(&thread, nullptr, main, this) != 0) return false;
+  pthread_setname_np(thread, name_.substr(0, 15).c_str());
+  threads_.push_back(thread);
+  return true;
 }
 
 void PosixBlockingPool::Run(Task work) {
@@ -42,7 +68,7 @@ void PosixBlockingPool::Work() {
   mu_.Lock();
   while (true) {
     // Work under way may still queue more, so nobody leaves before it is done.
-    while (queue_.empty() && !(closing_ && running_ == 0)) mu_.Wait();
+    while ((queue_.empty() || running_ >= width_) && !(closing_ && running_ == 0)) mu_.Wait();
     if (queue_.empty()) break;
     ++running_;
     Task work = std::move(queue_.front());

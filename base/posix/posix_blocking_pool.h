@@ -1,9 +1,10 @@
 // base/posix/posix_blocking_pool.h
 #pragma once
 
+#include <pthread.h>
+
 #include <deque>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "base/blocking_pool.h"
@@ -11,7 +12,7 @@
 
 namespace quorate {
 
-// A fixed number of threads that take work from one queue, oldest first. Made by composition
+// Threads that take work from one queue, oldest first. Made by composition
 // roots only; destroy it before the loops that its work posts to. Thread-safe.
 class PosixBlockingPool final : public BlockingPool {
  public:
@@ -24,15 +25,25 @@ class PosixBlockingPool final : public BlockingPool {
   ~PosixBlockingPool() override;
 
   void Run(Task work) override;
+  int width() const override;
+
+  // Lets so much work run at once, as far as the system grants threads. A thread that is no longer
+  // needed sleeps. REQUIRES: width > 0; not during destruction.
+  void SetWidth(int width);
 
  private:
+  // False if the system grants no thread.
+  bool AddThread() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   void Work();
 
-  Mutex mu_;  // wakes threads when what it guards has changed
+  const std::string name_;
+  const Priority priority_;
+  mutable Mutex mu_;  // wakes threads when what it guards has changed
   std::deque<Task> queue_ ABSL_GUARDED_BY(mu_);
   int running_ ABSL_GUARDED_BY(mu_) = 0;  // pieces of work under way
   bool closing_ ABSL_GUARDED_BY(mu_) = false;
-  std::vector<std::thread> threads_;  // constant after construction
+  int width_ ABSL_GUARDED_BY(mu_) = 0;  // at most as many as there are threads
+  std::vector<pthread_t> threads_ ABSL_GUARDED_BY(mu_);
 };
 
 }  // namespace quorate

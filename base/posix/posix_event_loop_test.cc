@@ -177,6 +177,33 @@ TEST(PosixBlockingPoolTest, DestructionRunsWhatIsQueued) {
   EXPECT_EQ(ran, 2000);
 }
 
+TEST(PosixBlockingPoolTest, ItsWidthBoundsTheWorkThatRunsAtOnce) {
+  PosixBlockingPool pool(1, "test-pool");
+  std::atomic<int> inside{0};
+  std::atomic<int> ended{0};
+  for (int i = 0; i < 8; ++i) {
+    pool.Run([&] {
+      ++inside;
+      while (inside < 8) std::this_thread::yield();
+      ++ended;
+    });
+  }
+  pool.SetWidth(8);
+  while (ended < 8) std::this_thread::yield();
+  pool.SetWidth(1);
+  EXPECT_EQ(pool.width(), 1);
+  inside = 0;
+  for (int i = 0; i < 200; ++i) {
+    pool.Run([&] {
+      EXPECT_EQ(++inside, 1);
+      std::this_thread::yield();
+      --inside;
+      ++ended;
+    });
+  }
+  while (ended < 208) std::this_thread::yield();
+}
+
 TEST(PosixBlockingPoolTest, PiecesOfWorkRunAtTheSameTime) {
   std::atomic<int> inside{0};
   PosixBlockingPool pool(2, "test-pool");

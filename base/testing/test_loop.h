@@ -83,12 +83,14 @@ class TestPool final : public BlockingPool {
     if (!hold) return loop_->Post(std::move(work));
     held.push_back(std::move(work));
   }
+  int width() const override { return threads; }
   void Release() {
     hold = false;
     for (; !held.empty(); held.pop_front()) loop_->Post(std::move(held.front()));
   }
 
   bool hold = false;
+  int threads = kUsualWidth;
   std::deque<Task> held;
 
  private:

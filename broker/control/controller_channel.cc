@@ -160,6 +160,28 @@ void ControllerChannel::Finish(ControllerCallId id, absl::StatusOr<std::string> 
   node.mapped().done(std::move(result));
 }
 
+void ControllerChannel::CallEach(std::string_view method, Micros timeout, EachDone done) {
+  const uint64_t id = ++last_id_;
+  polls_[id] = {controllers_.size() + 1, {}, std::move(done)};
+  for (const auto& [node, endpoint] : controllers_) {
+    client_->Call(endpoint, method, "", timeout, loop_,
+                  [this, id, watch = guard_.watch()](absl::StatusOr<std::string> response) {
+                    if (!watch.gone()) OnPolled(id, std::move(response));
+                  });
+  }
+  // Ends the poll if no controller is known.
+  loop_->Post(guard_.Wrap([this, id] { OnPolled(id, absl::CancelledError("")); }));
+}
+
+void ControllerChannel::OnPolled(uint64_t id, absl::StatusOr<std::string> response) {
+  Poll& poll = polls_.at(id);
+  QCHECK_GT(poll.outstanding, 0u);
+  if (response.ok()) poll.responses.push_back(*std::move(response));
+  if (--poll.outstanding > 0) return;
+  auto ended = polls_.extract(id);
+  ended.mapped().done(std::move(ended.mapped().responses));
+}
+
 void ControllerChannel::Cancel(ControllerCallId id) {
   auto node = pending_.extract(id);
   if (node.empty()) return;

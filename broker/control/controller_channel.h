@@ -15,11 +15,13 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/clock.h"
+#include "base/guard.h"
 #include "base/ids.h"
 #include "base/network.h"
 #include "base/random.h"
@@ -79,6 +81,11 @@ class ControllerChannel {
                 });
   }
 
+  // Calls `method` once at every controller, active or not, with an empty request. `done` gets the
+  // responses that have come within `timeout`. Never runs within the call.
+  using EachDone = absl::AnyInvocable<void(std::vector<std::string>)>;
+  void CallEach(std::string_view method, Micros timeout, EachDone done);
+
   // Gives up; `done` is dropped unrun.
   void Cancel(ControllerCallId id);
 
@@ -107,6 +114,14 @@ class ControllerChannel {
     absl::Status last_error;
   };
 
+  // A CallEach under way.
+  struct Poll {
+    size_t outstanding = 0;
+    std::vector<std::string> responses;
+    EachDone done;
+  };
+
+  void OnPolled(uint64_t id, absl::StatusOr<std::string> response);
   void Attempt(ControllerCallId id);
   void OnAnswer(ControllerCallId id, absl::StatusOr<std::string> answer);
   void RetryLater(ControllerCallId id, Pending& pending);
@@ -120,12 +135,14 @@ class ControllerChannel {
   std::map<NodeId, Endpoint> controllers_;
   const LeaderHint hint_;
   std::map<ControllerCallId, Pending> pending_;
+  std::map<uint64_t, Poll> polls_;
   uint64_t last_id_ = 0;
   NodeId told_leader_ = kNoNode;  // by the last NOT_CONTROLLER answer
   // A node whose Raft loop is blocked keeps its old hint. So once an attempt at the hinted
   // controller has timed out, the one that answered last comes first, until the hint changes.
   NodeId timed_out_ = kNoNode;
   NodeId last_answered_ = kNoNode;
+  Guard guard_;
 };
 
 }  // namespace quorate

@@ -66,6 +66,9 @@ class AdminCalls {
   }
 
   // See ControllerChannel.
+  void CallEach(std::string_view method, Micros timeout, ControllerChannel::EachDone done) {
+    controller_->CallEach(method, timeout, std::move(done));
+  }
   const std::map<NodeId, Endpoint>& controllers() const { return controller_->controllers(); }
 
  private:

@@ -85,18 +85,10 @@ void RegisterChaosEvents(Command chaos) {
   Command command = chaos.AddCommand("do", "Inject a single fault into the cluster");
   command.Add("event", &options->event.name, "What").Required().OneOf(ChaosEventNames());
   command.Add("target", &options->event.target, "To whom").Required();
-  // An unset shell variable must not select the default, which lasts until heal.
-  const ValueCheck not_empty{"", [](const std::string& text) -> std::string {
-                               return text.empty() ? "the value is empty" : "";
-                             }};
-  command
-      .Add("--for", &options->duration,
-           "How long stall-disk or slow-network lasts, up to 24h (default: until heal)")
-      .Check(not_empty);
-  command
-      .Add("--round-trip", &options->round_trip,
-           "The round-trip time that slow-network adds, up to 1m (default: 300ms)")
-      .Check(not_empty);
+  command.Add("--for", &options->duration,
+              "How long stall-disk or slow-network lasts, up to 24h (default: until heal)");
+  command.Add("--round-trip", &options->round_trip,
+              "The round-trip time that slow-network adds, up to 1m (default: 300ms)");
   command.AddFlag("--anyway", &options->event.anyway,
                   "Proceed even if too few nodes would remain to accept writes");
   AddChaosOptions(command, &options->chaos);

@@ -114,9 +114,8 @@ absl::StatusOr<WhyFindings> WhyMetadata(MetadataPast* past, const std::string& t
   return FindingsIn(troubles, topic);
 }
 
-}  // namespace
-
-int WhyAnything(const WhyOptions& options) {
+// `known`: what the controllers have told directly, which explains it if no broker responds.
+int WhyCluster(const WhyOptions& options, const WhyFindings& known) {
   const ClientOptions& client = options.place.client;
   if (!options.place.directory.empty() && !PosixFileSystem().IsDirectory(options.place.directory)) {
     return ReportUsage(
@@ -124,17 +123,21 @@ int WhyAnything(const WhyOptions& options) {
                    "there is no directory '%s'; for a topic: %s", options.place.directory,
                    Suggest(client, Suggestion("why topic {topic}", options.place.directory)))));
   }
+  const auto report_silence = [&](const absl::Status& status) {
+    if (known.empty()) return ReportSilence(status, client);
+    return ReportFindings(kSchema, options, known, {}, {"brokers and topics"}, "");
+  };
   WhyFindings findings;
   std::vector<std::string> missing;
   auto asking = options.place.directory.empty() ? CheckQuorum(client, &findings) : client;
-  if (!asking.ok()) return ReportSilence(asking.status(), client);
+  if (!asking.ok()) return report_silence(asking.status());
   const bool has_controller = findings.empty();
   MetadataAddress place = options.place;
   BrokerHealthView health;
-  if (has_controller && place.directory.empty()) health = AvoidStalledBrokers(&place);
+  if (place.directory.empty()) health = AvoidStalledBrokers(&place);
   asking->access = place.client.access;
   const auto opened = OpenPast(place);
-  if (absl::IsDeadlineExceeded(opened.status())) return ReportSilence(opened.status(), client);
+  if (absl::IsDeadlineExceeded(opened.status())) return report_silence(opened.status());
   if (!opened.ok()) return MetadataExitCode("why", opened.status());
   const absl::StatusOr<Troubles> troubles = FindTroubles(opened->get());
   if (!troubles.ok()) return MetadataExitCode("why", troubles.status());
@@ -167,6 +170,10 @@ int WhyAnything(const WhyOptions& options) {
   ExplainFromHistory(opened->get(), &findings, &missing);
   return ReportFindings(kSchema, options, std::move(findings), words, missing, "Nothing is wrong.");
 }
+
+}  // namespace
+
+int WhyAnything(const WhyOptions& options) { return WhyCluster(options, {}); }
 
 int WhyTopic(const WhyOptions& options) {
   MetadataAddress place = options.place;
@@ -214,21 +221,23 @@ int WhyTopic(const WhyOptions& options) {
 int WhyOneGroup(const WhyOptions& options) {
   const ClientOptions& client = options.place.client;
   if (NeedsCluster(options)) return kExitUsage;
-  WhyFindings quorum;
-  const auto asking = CheckQuorum(client, &quorum);
-  auto clients = asking.ok() ? ConnectBrokers(*asking) : asking.status();
-  if (!clients.ok()) return ReportUnreached("cluster not asked", clients.status(), client);
+  MetadataAddress place = options.place;
+  WhyFindings causes = StalledBrokerFindings(AvoidStalledBrokers(&place));
+  const auto asking = CheckQuorum(place.client, &causes);
+  auto all = asking.ok() ? ConnectBrokers(*asking) : asking.status();
+  if (!all.ok()) return ReportUnreached("cluster not asked", all.status(), client);
+  ResponsiveBrokers clients(&*all, place.skipped_brokers);
   std::vector<std::string> words;
   std::vector<std::string> missing;
-  absl::StatusOr<WhyFindings> findings = WhyGroup(*clients, options.subject, &words, &missing);
+  absl::StatusOr<WhyFindings> findings = WhyGroup(clients, options.subject, &words, &missing);
   if (absl::IsNotFound(findings.status())) {
-    const auto image = ReadPresentImage(client);
+    const auto image = ReadPresentImage(place.client);
     for (const WhyFinding& one :
-         image.ok() ? WhyCannotBegin(*clients, *image, &missing) : WhyFindings()) {
+         image.ok() ? WhyCannotBegin(clients, *image, &missing) : WhyFindings()) {
       if (one.what.starts_with("consumer")) findings = WhyFindings{one};
     }
   }
-  if (!findings.ok() && !quorum.empty()) {
+  if (!findings.ok() && !causes.empty()) {
     missing.push_back("the group: " + std::string(findings.status().message()));
     findings = WhyFindings();
   }
@@ -237,11 +246,11 @@ int WhyOneGroup(const WhyOptions& options) {
     return ReportError("group not looked at", findings.status(),
                        Suggest(client, Suggestion("why")));
   }
-  findings->insert(findings->begin(), quorum.begin(), quorum.end());
+  findings->insert(findings->begin(), causes.begin(), causes.end());
   const bool lost = std::ranges::any_of(
       *findings, [](const WhyFinding& finding) { return !finding.topic.empty(); });
   if (lost) {
-    const auto opened = OpenPast(options.place);
+    const auto opened = OpenPast(place);
     if (opened.ok()) {
       ExplainFromHistory(opened->get(), &*findings, &missing);
     } else {
@@ -259,18 +268,21 @@ namespace {
 int WhyWithControllers(const WhyOptions& options, const std::string& config_file) {
   const auto controllers = ControllersOf({options.place.client, "", config_file});
   if (!controllers.ok()) return ReportUsage("why", controllers.status());
+  const WhyFindings disks =
+      ControllerDiskFindings(QueryControllerDisks(*controllers, kDoctorReachMs));
   std::vector<QuorumView> views;
   for (const Endpoint& controller : *controllers) {
     const auto view = QueryQuorum({controller}, kDoctorReachMs);
     if (view.ok()) views.push_back(*view);
-    if (view.ok() && view->leader_id >= 0) return WhyAnything(options);
+    if (view.ok() && view->leader_id >= 0) return WhyCluster(options, disks);
   }
-  if (views.empty())
+  if (views.empty() && disks.empty())
     return ReportError(
         "controllers not asked",
         absl::UnavailableError("none responds; they are down, or require node certificates"));
-  WhyFindings findings = {NoController(
-      absl::StrFormat("%d of %d controllers respond", views.size(), controllers->size()))};
+  WhyFindings findings = disks;
+  findings.push_back(NoController(
+      absl::StrFormat("%d of %d controllers respond", views.size(), controllers->size())));
   if (const auto finding = ControllersWithoutVotes(views, controllers->size()))
     findings.push_back(*finding);
   return ReportFindings(kSchema, options, std::move(findings), {}, {"brokers and topics"}, "");
@@ -279,12 +291,15 @@ int WhyWithControllers(const WhyOptions& options, const std::string& config_file
 int WhyOneClient(const WhyOptions& options) {
   const ClientOptions& client = options.place.client;
   if (NeedsCluster(options)) return kExitUsage;
-  auto clients = ConnectBrokers(client);
-  if (!clients.ok()) return ReportUnreached("cluster not asked", clients.status(), client);
+  MetadataAddress place = options.place;
+  WhyFindings findings = StalledBrokerFindings(AvoidStalledBrokers(&place));
+  auto all = ConnectBrokers(place.client);
+  if (!all.ok()) return ReportUnreached("cluster not asked", all.status(), client);
+  ResponsiveBrokers clients(&*all, place.skipped_brokers);
   std::vector<std::string> words;
   std::vector<std::string> missing;
-  const auto past = OpenPast(options.place);
-  WhyFindings findings = WhyClient(Borrow(past), *clients, options.subject, &words, &missing);
+  const auto past = OpenPast(place);
+  AddFindings(WhyClient(Borrow(past), clients, options.subject, &words, &missing), &findings);
   if (past.ok()) ExplainFromHistory(past->get(), &findings, &missing);
   return ReportFindings(kSchema, options, std::move(findings), words, missing,
                         "No broker rejected its requests in the last day.");
@@ -293,21 +308,28 @@ int WhyOneClient(const WhyOptions& options) {
 int WhyDisk(const WhyOptions& options) {
   const ClientOptions& client = options.place.client;
   if (NeedsCluster(options)) return kExitUsage;
-  auto clients = ConnectBrokers(client);
-  if (!clients.ok()) return ReportUnreached("cluster not asked", clients.status(), client);
-  const absl::Status printed = PrintDisks(*clients, client, options.output == "json");
+  MetadataAddress place = options.place;
+  AvoidStalledBrokers(&place);
+  auto all = ConnectBrokers(place.client);
+  if (!all.ok()) return ReportUnreached("cluster not asked", all.status(), client);
+  ResponsiveBrokers clients(&*all, place.skipped_brokers);
+  const absl::Status printed = PrintDisks(clients, client, options.output == "json");
   return printed.ok() ? +kExitDone : ReportError("disks not looked at", printed);
 }
 
 int Examine(const WhyOptions& options) {
   const ClientOptions& client = options.place.client;
-  auto clients = ConnectBrokers(client);
-  if (!clients.ok()) return ReportUnreached("cluster not asked", clients.status(), client);
-  clients->set_timeout_ms(kDoctorReachMs);
-  const auto past = OpenPast(options.place);
-  CheckResults risks = CheckRisks(*clients, Borrow(past));
-  if (risks.quorum) AddFindings(WhySplitQuorum(client, *clients, *risks.quorum), &risks.findings);
-  return ReportFindings("quorate.doctor/1", options, risks.findings, {}, risks.missing,
+  MetadataAddress place = options.place;
+  WhyFindings findings = StalledBrokerFindings(AvoidStalledBrokers(&place));
+  auto all = ConnectBrokers(place.client);
+  if (!all.ok()) return ReportUnreached("cluster not asked", all.status(), client);
+  all->set_timeout_ms(kDoctorReachMs);
+  ResponsiveBrokers clients(&*all, place.skipped_brokers);
+  const auto past = OpenPast(place);
+  const CheckResults risks = CheckRisks(clients, Borrow(past));
+  AddFindings(risks.findings, &findings);
+  if (risks.quorum) AddFindings(WhySplitQuorum(client, clients, *risks.quorum), &findings);
+  return ReportFindings("quorate.doctor/1", options, findings, {}, risks.missing,
                         "Nothing to fix.");
 }
 

@@ -15,6 +15,7 @@
 
 namespace quorate::raft {
 
+// The evidence of slowness that one node has seen, and the timeouts that follow from it.
 class RoundTimeouts {
  public:
   // Stretching ends here; a longer configured timeout stays as it is.

@@ -40,6 +40,19 @@ def test_timed_events_delay_writes_and_lose_none(fixture):
         check(run(READ).split() == ["1", "2", "3", "4"], "records were lost")
         rejected = run('"$quorate" chaos do reset-links 1 --for 1s 2>&1', 2)
         check("only to stall-disk and slow-network" in rejected, rejected)
+        check("empty" in run('"$quorate" chaos do stall-disk 1 --for "" 2>&1', 2), "--for")
+
+
+def test_a_short_stall_does_not_end_a_longer_one(fixture):
+    with chaos_cluster(fixture) as run:
+        run('"$quorate" topic create orders --replica-assignment 2:1:3')
+        run('echo 1 | "$quorate" produce orders')
+        took = seconds_for(run, '"$quorate" chaos do stall-disk 2 --for 2s && '
+                                '"$quorate" chaos do stall-disk 2 --for 100ms && '
+                                'echo 2 | "$quorate" produce orders')
+        check(took >= 2, took)
+        run('"$quorate" chaos do stop 2')
+        check("is stopped" in run('"$quorate" chaos do reset-links 2 2>&1 || true'), "no refusal")
 
 
 def test_why_names_a_stalled_disk_while_the_data_loop_is_blocked(fixture):
@@ -57,6 +70,9 @@ def test_why_names_a_stalled_disk_while_the_data_loop_is_blocked(fixture):
         check(f"broker {node}" in stall["what"], stall)
         check(f"node-{node}/data" in stall["what"] + stall["because"], stall)
         check("down" not in json.dumps(report), report)
+        for command in ("why client shop", "doctor"):
+            said = run(f'"$quorate" {command} {quick} -o json || true')
+            check("broker-stalled" in said, f"{command}: {said}")
         run(f'"$quorate" chaos do heal {node}')
         eventually(lambda: run(READ).split() == ["1", "2"], "the write does not complete")
 

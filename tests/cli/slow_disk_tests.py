@@ -1,9 +1,15 @@
 """Disks that are slow or stall only delay a cluster, until a stall has lasted 9 s."""
+import json
 import time
 
+from confluent_kafka import Producer
+
 from cli.support.adverse import AdverseBrokers
+from harness import faults
 from harness.adverse import disks, leaders
 from harness.adverse.load import Load
+from harness.command import quorate
+from harness.fixture import CLUSTER, consume_lines, create
 from harness.wait import check, eventually
 
 
@@ -69,3 +75,50 @@ def test_a_long_stall_fences_the_broker_until_its_disk_returns(fixture):
         load.wait_acknowledged()
     check("broker-stalled" in cluster.run("metadata", "log", "-o", "jsonl"), "the cause is missing")
     check(not (lost := load.lost()), f"{len(lost)} acknowledged records are lost")
+
+
+def on_slow_disk(node):
+    return faults.preloaded("slow_disk") | disks.variables(node)
+
+
+def test_many_logs_recover_side_by_side_while_syncs_are_slow(fixture):
+    node = fixture.node()
+    node.start(env=on_slow_disk(node))
+    create(node, "t", "-p", "100")
+    producer = Producer({"bootstrap.servers": node.address})
+    for partition in range(100):
+        producer.produce("t", "x", partition=partition)
+    check(producer.flush(30) == 0, "the records are not written")
+    node.kill()
+    with disks.slow_syncs([node], 0.3):
+        node.start(wait=False, env=on_slow_disk(node))
+        # Two logs at a time would take 90 s.
+        eventually(lambda: len(consume_lines(node, "t")) == 100, "not recovered", seconds=45)
+        node.stop(seconds=20)
+
+
+def findings_of_why(*arguments):
+    _, out, err = quorate("why", "-o", "json", "--timeout-ms", "3000", *arguments, timeout=60)
+    check(out.startswith("{"), err)
+    return [one["what"] for one in json.loads(out)["findings"]]
+
+
+def test_why_names_the_disk_of_a_controller_that_is_no_broker(fixture):
+    controller = fixture.node("controller", cluster=None)
+    controller.cluster_id = CLUSTER
+    controller.write_config(["process.roles=controller",
+                             f"listeners=CONTROLLER://{controller.controller_address}"])
+    controller.format()
+    controller.start(wait=False, env=on_slow_disk(controller))
+    broker = fixture.node("broker", node_id=2, controller=controller).start()
+    at = ("--bootstrap-server", broker.address)
+    check(findings_of_why(*at) == [], "a healthy cluster has findings")
+    with disks.slow_syncs([controller], 0.25):
+        for topic in "abc":
+            create(broker, topic)
+        check("the disk of controller 1 is slow" in str(findings_of_why(*at)), "no slow disk")
+    with disks.stalled(controller, lambda: quorate("topic", "create", "d", "--timeout-ms", "1000",
+                                                   *at)):
+        for arguments in (at, (*at, "-c", controller.config)):
+            found = findings_of_why(*arguments)
+            check(any("controller 1 is stalled" in what for what in found), found)

@@ -13,6 +13,7 @@
 #include "broker/control/node_answers.h"
 #include "broker/group/group_coordinator.h"
 #include "broker/handlers/admin_calls.h"
+#include "broker/handlers/cluster/ask_health.h"
 #include "broker/handlers/rights_used.h"
 #include "broker/handlers/security/ask_node_acls.h"
 #include "broker/handlers/serve.h"
@@ -26,32 +27,6 @@ namespace {
 
 using kafka::AskNodeRequest;
 using kafka::AskNodeResponse;
-
-// This node id with an empty question asks the active controller how the brokers are. The answer is
-// a pb::DescribeQuorumResponse with the leader's id and `brokers` (admin/broker_health.h).
-constexpr int32_t kAskActiveController = -2;
-// Enough for two round trips on a slow network.
-constexpr Millis kBrokerHealthTimeout{2000};
-
-void AskBrokerHealth(const RequestContext& context, Reply<AskNodeResponse> reply,
-                     AdminCalls* admin) {
-  if (!reply.access().AllowsCluster(AclOperation::kDescribe))
-    return reply.Refuse(NoRightOnCluster());
-  admin->Forward<pb::DescribeQuorumResponse>(
-      context, "Controller.DescribeQuorum", pb::DescribeQuorumRequest(), kBrokerHealthTimeout,
-      [reply = std::move(reply)](const absl::StatusOr<pb::DescribeQuorumResponse>& quorum) mutable {
-        if (!quorum.ok()) return reply.Refuse(quorum.status());
-        pb::DescribeQuorumResponse answer;
-        answer.mutable_status()->set_leader_id(quorum->status().leader_id());
-        *answer.mutable_brokers() = quorum->brokers();
-        if (reply.access().HidesAnyTopic()) {  // The path of a segment names its topic.
-          for (auto& broker : *answer.mutable_brokers()) broker.mutable_stall()->clear_path();
-        }
-        AskNodeResponse response;
-        response.answer = SharedBytes::FromString(answer.SerializeAsString());
-        reply.Send(response);
-      });
-}
 
 // Sends what the client may see of a serialised pb::NodeAnswer.
 NodeAnswers::Done FilteringReply(Reply<AskNodeResponse> reply, ImageView* images) {
@@ -160,8 +135,8 @@ void AskNode(const RequestContext& context, AskNodeRequest request, Reply<AskNod
              const Authorizer* authorizer, const ClientsSeen* clients, ConnectedClients* connected,
              ImageView* images, EventLoop* loop, GroupCoordinator* groups,
              const ClientQuotas* quotas, const DelegationTokens* tokens, AdminCalls* admin) {
-  if (request.node_id == kAskActiveController && request.question.size() == 0)
-    return AskBrokerHealth(context, std::move(reply), admin);
+  if (request.node_id == pb::DescribeQuorumResponse::CONTROLLERS && request.question.size() == 0)
+    return AskHealth(context, std::move(reply), admin);
   pb::NodeQuestion question;
   if (!question.ParseFromString(std::string(request.question.view()))) question.Clear();
   const absl::Status allowed = AuthorizeQuestion(question, *images->image(), reply.access());

@@ -168,6 +168,24 @@ TEST_F(LeadingTest, BeforeAPreferredElectionAcksOneWaitsForTheReplicasForAWhile)
   EXPECT_EQ(*Produce(1), KafkaError::kNone);
 }
 
+TEST_F(LeadingTest, BeforeAReassignmentRemovesTheLeaderAcksOneWaitsForTheReplicas) {
+  env->holds_lease = [] { return true; };
+  image.replicas = {NodeId(2), NodeId(3), NodeId(1)};
+  image.move = {.adding = {NodeId(3)}, .removing = {NodeId(1)}};
+  image.partition_epoch = PartitionEpoch(5);
+  leading.Update(image);
+  EXPECT_EQ(*Produce(1), KafkaError::kNone);  // the new replica is still copying
+  image.isr = image.replicas;
+  image.partition_epoch = PartitionEpoch(6);
+  leading.Update(image);
+  const auto held_back = Produce(1);
+  Flush();
+  FetchFrom(2, Offset(2));
+  EXPECT_EQ(*held_back, std::nullopt);
+  FetchFrom(3, Offset(2));
+  EXPECT_EQ(*held_back, KafkaError::kNone);
+}
+
 TEST_F(LeadingTest, TheEndOfTheLogIsToldOnceItCoversWhatWasAcknowledged) {
   EXPECT_FALSE(leading.end_is_ahead());
   Produce(1);

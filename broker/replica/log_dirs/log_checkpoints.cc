@@ -2,7 +2,6 @@
 #include <glog/logging.h>
 
 #include <algorithm>
-#include <array>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -32,9 +31,6 @@ absl::Status WriteFiles(FileSystem* fs, const std::string& path,
   return OffsetCheckpointFile(fs, base + kLogStartCheckpointName).Write(log_starts);
 }
 
-// Closing a log mostly waits for syncs, which a disk serves faster side by side.
-constexpr size_t kClosingJobs = 4;
-
 struct ClosingDirectory {
   std::string path;
   bool failed = false;
@@ -42,18 +38,19 @@ struct ClosingDirectory {
   std::vector<LogManager::ToClose> logs;
   OffsetCheckpointFile::Offsets recovery_points, high_watermarks, log_starts;
   std::function<absl::Status()> note;
-  std::array<absl::Status, kClosingJobs> closed = {};  // each job writes its own
+  std::vector<absl::Status> closed;  // each job writes its own
 };
 
-// Runs `share(0)` to `share(kClosingJobs - 1)` on the pool, then `last` there, and then `done`.
-void RunClosingJobs(EventLoop* loop, BlockingPool* pool, const std::function<void(size_t)>& share,
-                    const std::function<void()>& last, Task done) {
-  const auto state = std::make_shared<std::pair<size_t, Task>>(kClosingJobs, std::move(done));
+// Runs `share(0)` to `share(jobs - 1)` on the pool, then `last` there, and then `done`.
+void RunClosingJobs(EventLoop* loop, BlockingPool* pool, size_t jobs,
+                    const std::function<void(size_t)>& share, const std::function<void()>& last,
+                    Task done) {
+  const auto state = std::make_shared<std::pair<size_t, Task>>(jobs, std::move(done));
   const auto run_last = [last] {
     last();
     return true;
   };
-  for (size_t job = 0; job < kClosingJobs; ++job) {
+  for (size_t job = 0; job < jobs; ++job) {
     const auto run_share = [share, job] {
       share(job);
       return true;
@@ -218,6 +215,8 @@ void LogManager::CheckIdle() {
 
 void LogManager::CloseAllNow(std::vector<ToClose> logs, bool clean, BrokerEpoch epoch, Task done) {
   QCHECK(idle());
+  // Closing a log mostly waits for syncs, which a disk serves faster side by side.
+  const auto jobs = static_cast<size_t>(env_.pool->width());
   auto all = std::make_shared<std::vector<ClosingDirectory>>();
   std::map<std::string, size_t> index;
   for (const auto& directory : directories_) {
@@ -231,7 +230,8 @@ void LogManager::CloseAllNow(std::vector<ToClose> logs, bool clean, BrokerEpoch 
                                     directory->recovery_points,
                                     directory->high_watermarks,
                                     directory->log_starts,
-                                    NoteFor(directory->path)});
+                                    NoteFor(directory->path),
+                                    std::vector<absl::Status>(jobs)});
   }
   for (const std::string& name : unopened_) {
     const auto place = places_.find(name);
@@ -266,9 +266,9 @@ void LogManager::CloseAllNow(std::vector<ToClose> logs, bool clean, BrokerEpoch 
     return fs->WriteFileAtomically(work->path + "/" + kCleanMarkName,
                                    ShutdownMarkText(epoch, work->recovery_points));
   };
-  const auto close_share = [all, clean](size_t job) {
+  const auto close_share = [all, clean, jobs](size_t job) {
     for (ClosingDirectory& work : *all) {
-      for (size_t i = job; i < work.logs.size(); i += kClosingJobs)
+      for (size_t i = job; i < work.logs.size(); i += jobs)
         work.closed[job].Update(work.logs[i].log->Close(clean));
     }
   };
@@ -278,7 +278,7 @@ void LogManager::CloseAllNow(std::vector<ToClose> logs, bool clean, BrokerEpoch 
       if (!status.ok()) LOG(WARNING) << work.path << ": no clean end: " << status;
     }
   };
-  RunClosingJobs(env_.loop, env_.pool, close_share, write_marks, std::move(done));
+  RunClosingJobs(env_.loop, env_.pool, jobs, close_share, write_marks, std::move(done));
 }
 
 }  // namespace quorate

@@ -11,13 +11,17 @@ namespace quorate {
 namespace {
 
 // A log is served only when its job ends, so a job takes a small share of those that wait.
-constexpr size_t kWaitingPerLogOfJob = 16;
+constexpr size_t kRoundsOfJobs = 8;
 
 }  // namespace
 
-void OpenQueue::MaybeStartJob() {
-  if (waiting_.empty() || (jobs_ >= kMaxJobs && !is_unbounded_)) return;
-  size_t count = waiting_.size() / kWaitingPerLogOfJob;
+void OpenQueue::StartJobs() {
+  const int max_jobs = std::max(pool_->width() / 2, 1);
+  while (!waiting_.empty() && (jobs_ < max_jobs || is_unbounded_)) StartJob(max_jobs);
+}
+
+void OpenQueue::StartJob(int max_jobs) {
+  size_t count = waiting_.size() / (kRoundsOfJobs * static_cast<size_t>(max_jobs));
   if (waiting_.size() > 1 && BUGGIFY("broker.open_logs_together", 0.5)) count = waiting_.size();
   std::vector<Opening> openings(std::clamp<size_t>(count, 1, kMaxLogsPerJob));
   for (Opening& opening : openings) {
@@ -37,7 +41,7 @@ void OpenQueue::MaybeStartJob() {
         if (watch.gone()) return;
         QCHECK_GT(jobs_, 0);
         --jobs_;
-        MaybeStartJob();
+        StartJobs();
         for (Task& result : results) {
           if (!watch.gone()) std::move(result)();
         }

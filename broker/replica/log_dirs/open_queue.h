@@ -1,7 +1,7 @@
 // broker/replica/log_dirs/open_queue.h
 //
 // OpenQueue decides when logs are opened on the blocking pool. After an unclean stop, thousands of
-// logs may have to be read back. They take at most kMaxJobs threads, so that the others stay free
+// logs may have to be read back. They take at most half of the pool, so that the others stay free
 // for the flushes that acknowledgements wait for.
 //
 // A job opens several logs if many wait. Otherwise each log would need a turn of the loop, and a
@@ -26,7 +26,6 @@ class EventLoop;
 // Bounded by its caller, which has at most one opening per partition outstanding.
 class OpenQueue {
  public:
-  static constexpr int kMaxJobs = 2;
   static constexpr size_t kMaxLogsPerJob = 64;
 
   // `is_unbounded` plants a bug: each log gets a job at once.
@@ -39,7 +38,7 @@ class OpenQueue {
     waiting_.emplace_back([open = std::move(open), done = std::move(done)]() mutable -> Task {
       return [result = open(), done = std::move(done)]() mutable { done(std::move(result)); };
     });
-    MaybeStartJob();
+    StartJobs();
   }
 
   size_t waiting() const { return waiting_.size(); }
@@ -48,7 +47,8 @@ class OpenQueue {
   // Runs on the pool, and returns what is left for the loop.
   using Opening = absl::AnyInvocable<Task()>;
 
-  void MaybeStartJob();
+  void StartJobs();
+  void StartJob(int max_jobs);
 
   EventLoop* const loop_;
   BlockingPool* const pool_;

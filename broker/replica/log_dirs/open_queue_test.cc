@@ -46,12 +46,23 @@ TEST_F(OpenQueueTest, ThousandsOfLogsTakeFewTurnsAndFewThreads) {
   Add(10'000);
   int jobs = 0;
   for (; !pool_.held.empty(); ++jobs) {
-    EXPECT_LE(std::ssize(pool_.held), OpenQueue::kMaxJobs);
+    EXPECT_LE(std::ssize(pool_.held), pool_.width() / 2);
     EXPECT_LE(RunOldestJob(), OpenQueue::kMaxLogsPerJob);
   }
   EXPECT_LT(jobs, 300);
   EXPECT_EQ(opened_.size(), 10'000u);
   EXPECT_TRUE(std::ranges::is_sorted(opened_));
+}
+
+TEST_F(OpenQueueTest, TakesHalfOfAPoolThatHasWidened) {
+  Add(100);
+  EXPECT_EQ(pool_.held.size(), 2u);
+  pool_.threads = 40;
+  RunOldestJob();
+  EXPECT_EQ(pool_.held.size(), 20u);
+  pool_.threads = 4;
+  RunOldestJob();
+  EXPECT_EQ(pool_.held.size(), 19u);
 }
 
 TEST_F(OpenQueueTest, NoResultArrivesAfterTheQueueIsGone) {

@@ -2,7 +2,7 @@
 import contextlib
 import os
 import pathlib
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 
 from harness.node import Node
 from harness.wait import check, eventually
@@ -22,11 +22,12 @@ def _delayed_calls(node: Node) -> int:
 
 
 @contextlib.contextmanager
-def stalled(node: Node) -> Iterator[None]:
+def stalled(node: Node, cause_write: Callable[[], object] = lambda: None) -> Iterator[None]:
     """All writes and syncs block. The body begins when the first of them does."""
     before = _delayed_calls(node)
     _file(node, "stalled").touch()
     try:
+        cause_write()
         eventually(lambda: _delayed_calls(node) > before, "no write meets the stall", pause=0.005)
         yield
     finally:
