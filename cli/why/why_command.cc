@@ -1,6 +1,7 @@
 // quorate why, quorate doctor
 #include <algorithm>
 #include <memory>
+#include <optional>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -115,7 +116,9 @@ absl::StatusOr<WhyFindings> WhyMetadata(MetadataPast* past, const std::string& t
 }
 
 // `known`: what the controllers have told directly, which explains it if no broker responds.
-int WhyCluster(const WhyOptions& options, const WhyFindings& known) {
+// With `may_repeat`, it returns nullopt if a controller was elected meanwhile.
+std::optional<int> WhyClusterOnce(const WhyOptions& options, const WhyFindings& known,
+                                  bool may_repeat) {
   const ClientOptions& client = options.place.client;
   if (!options.place.directory.empty() && !PosixFileSystem().IsDirectory(options.place.directory)) {
     return ReportUsage(
@@ -160,6 +163,9 @@ int WhyCluster(const WhyOptions& options, const WhyFindings& known) {
   } else {
     missing.push_back("disks, clients and groups: " + std::string(clients.status().message()));
   }
+  WhyFindings still;
+  if (may_repeat && !has_controller && CheckQuorum(*asking, &still).ok() && still.empty())
+    return std::nullopt;
   AddFindings(AllFindings(MetadataFindings(*troubles), nodes, groups), &findings);
   // A forked node is down, so a cluster without findings has none.
   if (!findings.empty() || !options.place.directory.empty()) {
@@ -169,6 +175,11 @@ int WhyCluster(const WhyOptions& options, const WhyFindings& known) {
   }
   ExplainFromHistory(opened->get(), &findings, &missing);
   return ReportFindings(kSchema, options, std::move(findings), words, missing, "Nothing is wrong.");
+}
+
+int WhyCluster(const WhyOptions& options, const WhyFindings& known) {
+  const std::optional<int> code = WhyClusterOnce(options, known, /*may_repeat=*/true);
+  return code ? *code : WhyClusterOnce(options, known, /*may_repeat=*/false).value_or(kExitFailed);
 }
 
 }  // namespace
@@ -265,11 +276,14 @@ int WhyOneGroup(const WhyOptions& options) {
 namespace {
 
 // A broker that starts without an active controller responds to no client.
-int WhyWithControllers(const WhyOptions& options, const std::string& config_file) {
+int WhyWithControllers(WhyOptions options, const std::string& config_file) {
   const auto controllers = ControllersOf({options.place.client, "", config_file});
   if (!controllers.ok()) return ReportUsage("why", controllers.status());
   const WhyFindings disks =
       ControllerDiskFindings(QueryControllerDisks(*controllers, kDoctorReachMs));
+  // The stalled node may be the only broker too.
+  if (std::ranges::count(disks, kControllerStalledKind, &WhyFinding::kind) > 0)
+    options.place.client.timeout_ms = std::min(options.place.client.timeout_ms, kDoctorReachMs);
   std::vector<QuorumView> views;
   for (const Endpoint& controller : *controllers) {
     const auto view = QueryQuorum({controller}, kDoctorReachMs);
@@ -320,7 +334,10 @@ int WhyDisk(const WhyOptions& options) {
 int Examine(const WhyOptions& options) {
   const ClientOptions& client = options.place.client;
   MetadataAddress place = options.place;
-  WhyFindings findings = StalledBrokerFindings(AvoidStalledBrokers(&place));
+  BrokerHealthView health = AvoidStalledBrokers(&place);
+  WhyFindings findings = StalledBrokerFindings(health);
+  for (const auto& [id, broker] : health.brokers) health.controller_disks.erase(id);
+  AddFindings(ControllerDiskFindings(health.controller_disks), &findings);
   auto all = ConnectBrokers(place.client);
   if (!all.ok()) return ReportUnreached("cluster not asked", all.status(), client);
   all->set_timeout_ms(kDoctorReachMs);

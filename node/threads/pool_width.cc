@@ -8,7 +8,7 @@
 namespace quorate {
 namespace {
 
-constexpr uint64_t kFileLimitPerThread = 64;
+constexpr uint64_t kFileLimitPerThread = 16;
 
 }  // namespace
 

@@ -19,7 +19,7 @@ TEST(PoolWidthTest, FollowsTheSlowestRecentSync) {
 }
 
 TEST(PoolWidthTest, StaysWithinItsBoundAndTheFileLimit) {
-  for (const auto& [limit, width] : {std::pair(1 << 20, PoolWidth::kMost), {1024, 16}, {100, 4}}) {
+  for (const auto& [limit, width] : {std::pair(1 << 20, PoolWidth::kMost), {512, 32}, {50, 4}}) {
     PoolWidth pool(limit);
     pool.NoteSync(Millis(60'000), MonoTime());
     EXPECT_EQ(pool.width(), width) << limit;

@@ -122,3 +122,4 @@ def test_why_names_the_disk_of_a_controller_that_is_no_broker(fixture):
         for arguments in (at, (*at, "-c", controller.config)):
             found = findings_of_why(*arguments)
             check(any("controller 1 is stalled" in what for what in found), found)
+        check("controller 1 is stalled" in quorate("doctor", *at, timeout=60)[1], "doctor")
