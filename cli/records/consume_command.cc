@@ -37,6 +37,8 @@ using SteadyClock = std::chrono::steady_clock;
 
 constexpr int kConsumerPollMs = 200;
 constexpr int64_t kRecordsPerFlush = 1000;
+// Under a steady trickle of records, no poll ever comes back empty.
+constexpr std::chrono::milliseconds kLongestUnflushed{200};
 constexpr int kLoginProbeMs = 5000;
 
 // librdkafka asks any broker, which may not yet know of a new topic.
@@ -121,6 +123,7 @@ class Reading {
   int64_t count_ = 0;
   Consumer::Positions positions_;  // behind the last records
   SteadyClock::time_point last_event_ = SteadyClock::now();
+  SteadyClock::time_point flushed_ = last_event_;
   bool given_ = false;  // the group gave partitions when they were last looked at
   bool all_brokers_down_ = false;
   bool explained_ = false;
@@ -141,6 +144,7 @@ void Reading::Write(const ConsumedRecord& record) {
 }
 
 bool Reading::Flush() {
+  flushed_ = SteadyClock::now();
   if (!FlushOutput()) return false;
   if (!options_.group.empty()) {
     IgnoreError(consumer_.StorePositions(std::exchange(positions_, {})),
@@ -256,7 +260,9 @@ int Reading::Run(absl::FunctionRef<void()> on_joined) {
       Write(*polled->record);
       last_event_ = SteadyClock::now();
       all_brokers_down_ = false;
-      if (count_ % kRecordsPerFlush == 0 && !Flush()) break;
+      const bool is_due =
+          count_ % kRecordsPerFlush == 0 || last_event_ - flushed_ >= kLongestUnflushed;
+      if (is_due && !Flush()) break;
       continue;
     }
     if (!Flush()) break;
