@@ -135,7 +135,21 @@ constexpr std::string_view kGeneralAdvice[] = {
     "catch errors for each record: skip this input or write it to a dead-letter topic, and "
     "continue with the rest of its batch",
     "--poison sent this value twice: if that must not count twice, deduplicate by an id in the "
-    "record, not by offset"};
+    "record, not by offset",
+    "report success, or mark an input as sent, only after the broker has acknowledged its record "
+    "or "
+    "the database has committed it; after an error, retry or report the error",
+    "the service rejects inputs after this failure: replace a failed client or connection, or let "
+    "the process exit",
+    "a call of --input-command failed and was repeated: if that must not count twice, deduplicate "
+    "by an id in the request",
+    "a call to a dependency failed, and the application continued: retry it, exit before the "
+    "offset "
+    "is committed, or write to a dead-letter topic (--results A+B)",
+    "an input was probably applied twice or not at all: store state and offsets in one transaction "
+    "(Kafka Streams: processing.guarantee=exactly_once_v2), or make the update idempotent"};
+static_assert(kRemedies + std::size(kGeneralAdvice) ==
+              static_cast<size_t>(Remedy::kKeepInvariant) + 1);
 
 }  // namespace
 

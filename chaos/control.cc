@@ -1,5 +1,6 @@
 #include "chaos/control.h"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <utility>
 #include <vector>
@@ -24,6 +25,7 @@ constexpr char kNodes[] = "/v1/nodes/";
 constexpr char kBrokers[] = "/v1/brokers";
 constexpr char kVerdict[] = "/v1/verdict";
 constexpr char kTimeline[] = "/v1/timeline";
+constexpr char kServices[] = "/v1/services";
 constexpr char kClients[] = "/v1/clients";
 constexpr char kClock[] = "/v1/clock";
 constexpr char kFailures[] = "/v1/failures";
@@ -105,7 +107,14 @@ void ChaosControl::Handle(const HttpMessage& request, HttpServer::Reply reply) {
     for (const Endpoint& broker : proxy_->brokers()) brokers.push_back(broker.ToString());
     return reply(Say({{"schema", "quorate.chaos.brokers/1"}, {"brokers", brokers}}));
   }
-  if (path == kClients && request.method == "GET") return reply(HandleClients());
+  if (path == kClients && request.method == "GET") {
+    const std::string service = QueryOf(request.target, "service");
+    return reply(service.empty() ? HandleClients() : HandleService(service));
+  }
+  if (path == kServices && request.method == "POST") {
+    proxy_->NameServices();
+    return reply(Say(json::object()));
+  }
   if (path == kVerdict) return HandleVerdict(request.body, std::move(reply));
   if (path == kTimeline && request.method == "GET") {
     return reply({.body = VerdictJson(proxy_->witness().evidence(), Verdict(), loop_->Now())});
@@ -177,6 +186,25 @@ HttpResponse ChaosControl::HandleClients() {
               {"topics_read", read},
               {"transactional_ids", evidence.transactional_ids},
               {"groups", proxy_->witness().Groups()}});
+}
+
+HttpResponse ChaosControl::HandleService(const std::string& name) {
+  const Evidence& evidence = proxy_->witness().evidence();
+  const auto is_own = [&](int32_t client) { return evidence.clients[client].service == name; };
+  std::set<std::string> groups;
+  for (const auto& [id, group] : evidence.groups) {
+    if (std::ranges::any_of(group.clients, is_own)) groups.insert(id);
+  }
+  std::set<std::string> topics;
+  for (const auto& [partition, records] : evidence.sent) {
+    const auto has_sent = [&](const auto& one) { return is_own(one.second.sendings[0].client); };
+    if (std::ranges::any_of(records, has_sent)) topics.insert(partition.first);
+  }
+  std::set<std::string> ids;
+  for (const auto& [id, client] : evidence.transactional_clients) {
+    if (is_own(client)) ids.insert(id);
+  }
+  return Say({{"topics_written", topics}, {"transactional_ids", ids}, {"groups", groups}});
 }
 
 void ChaosControl::HandleVerdict(const std::string& body, HttpServer::Reply reply) {

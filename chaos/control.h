@@ -6,7 +6,8 @@
 //   POST   /v1/rules?for=30s          the body is a rule (chaos/rule.h)
 //   DELETE /v1/rules/3, /v1/rules     one, all
 //   GET    /v1/brokers                where the cluster is: no rule strikes who asks there
-//   GET    /v1/clients                who is connected, and what they use
+//   GET    /v1/clients                who is connected, and what they use; ?service=NAME: one of
+//   them POST   /v1/services               from now on, tell the services of an application apart
 //   GET    /v1/verdict                what went wrong for clients so far (chaos/verdict.h)
 //   POST   /v1/verdict                the same, with the work in the body (chaos/verdict_json.h)
 //   GET    /v1/timeline               what happened second by second: a verdict that judges nothing
@@ -68,6 +69,8 @@ class ChaosControl {
   void HandleNode(const HttpMessage& request, const std::string& path, HttpServer::Reply reply);
 
   HttpResponse HandleClients();
+  // What the clients of one service use.
+  HttpResponse HandleService(const std::string& name);
   void HandleVerdict(const std::string& body, HttpServer::Reply reply);
   void HandleClock(const HttpMessage& request, HttpServer::Reply reply);
 

@@ -30,7 +30,8 @@ class Director {
     uint64_t connection = 0;
     kafka::RequestHeader header;
     SharedBytes body;
-    bool answered = true;  // the client waits for an answer
+    bool answered = true;      // the client waits for an answer
+    std::string service = {};  // as in Client
   };
   // A request that the codec can read. Returns the rule that strikes it; only its text and its
   // effect count.

@@ -24,6 +24,7 @@ struct Client {
   std::string host;
   std::string software;  // as the library names itself; empty if it does not
   std::string version;
+  std::string service = {};  // empty unless the application has several
   auto operator<=>(const Client&) const = default;
   std::string ToString() const;  // "billing-1 (apache-kafka-java 4.3.1, 10.0.0.7)"
 };
@@ -132,6 +133,7 @@ struct Evidence {
   std::map<PartitionKey, MonoTime> end_lookups;  // when a client last asked for the latest offset
   std::map<PartitionKey, MonoTime> first_end_lookups;
   std::set<std::string> transactional_ids;
+  std::map<std::string, int32_t> transactional_clients;  // the last that wrote with each of those
   bool has_consumers = false;
   std::vector<Failure> failures;  // in their order
   std::map<std::string, GroupEvidence> groups;

@@ -14,6 +14,11 @@ namespace {
 // What happens so soon after a failure is put beside it.
 constexpr Micros kBeside = std::chrono::seconds(15);
 
+const char* VerbOfLoss(Remedy remedy) {
+  if (remedy == Remedy::kAcceptLater) return "accepted";
+  return remedy == Remedy::kOwnPlace ? "moved past" : "committed";
+}
+
 }  // namespace
 
 std::string FailureBeside(const Evidence& evidence, MonoTime at) {
@@ -39,6 +44,8 @@ const char* KindName(Finding::Kind kind) {
       return "repeated";
     case Finding::Kind::kStopped:
       return "stopped";
+    case Finding::Kind::kViolated:
+      return "violated";
   }
   return "";
 }
@@ -66,8 +73,7 @@ std::string Finding::ToString() const {
       break;
     case Kind::kUnprocessed:
       text = absl::StrFormat("Data loss: %s %s %s, but %s has no output for %s", consumer,
-                             remedy == Remedy::kOwnPlace ? "moved past" : "committed", inputs,
-                             topic, them);
+                             VerbOfLoss(remedy), inputs, topic, them);
       break;
     case Kind::kRepeated:
       text = absl::StrFormat("Duplicates: %s processed %s again, and %s has several outputs for %s",
@@ -77,6 +83,9 @@ std::string Finding::ToString() const {
       break;
     case Kind::kStopped:
       text = absl::StrFormat("Stalled: %s does not process %s", consumer, inputs);
+      break;
+    case Kind::kViolated:
+      text = "Wrong results: " + inputs;
       break;
   }
   if (client != Client()) text += "; client: " + client.ToString();

@@ -44,6 +44,11 @@ enum class Remedy {
   kNoReplay,              // do not process committed inputs again
   kSkipInput,             // an unusual input must not stop or cost the others
   kDeduplicate,           // the input topic itself has a record twice
+  kAcceptLater,           // report success only once the input is durable
+  kAcceptAgain,           // take inputs again after a failure
+  kIdempotentInput,       // a repeated call must not add a second result
+  kRetryCall,             // a failed call to a dependency must not skip the input
+  kKeepInvariant,         // update state and offsets together
 };
 
 struct Finding {
@@ -54,6 +59,7 @@ struct Finding {
     kUnprocessed,  // committed as done, without a result
     kRepeated,     // results of one input came twice
     kStopped,      // inputs wait, and nobody works on them
+    kViolated,     // an invariant does not hold
   };
   Kind kind = Kind::kLost;
   int64_t records = 0;
@@ -74,7 +80,8 @@ struct Finding {
 
 inline constexpr std::array kFindingKinds = {Finding::Kind::kLost,     Finding::Kind::kDoubled,
                                              Finding::Kind::kSkipped,  Finding::Kind::kUnprocessed,
-                                             Finding::Kind::kRepeated, Finding::Kind::kStopped};
+                                             Finding::Kind::kRepeated, Finding::Kind::kStopped,
+                                             Finding::Kind::kViolated};
 
 // The name of a kind in reports: "lost".
 const char* KindName(Finding::Kind kind);

@@ -23,7 +23,8 @@ constexpr char kRuleLife[] = "3s";
 constexpr char kEventDuration[] = "5s";
 constexpr char kExpected[] =
     "'add RULE', 'do EVENT TARGET', 'clock +7d', 'input backlog', 'program kill', 'program "
-    "kill-before|kill-after REQUEST' or 'program pause|zombie|delay-kill 10s' is expected";
+    "kill-before|kill-after REQUEST', 'program pause|zombie|delay-kill 10s', the same with "
+    "'service NAME' for 'program', or 'dependency NAME disconnect|lose|outage 5s' is expected";
 
 // "RULE --for 30s"; the rule may stand in quotes, as it has to in a shell.
 absl::Status ParseRuleStep(std::string text, PlanStep* step) {
@@ -82,8 +83,24 @@ absl::Status ParseProgramStep(const std::string& verb, const std::string& argume
   return absl::InvalidArgumentError(kExpected);
 }
 
+absl::Status ParseDependencyStep(const std::vector<std::string>& words, PlanStep* step) {
+  step->kind = PlanStep::Kind::kDependency;
+  step->target = words[1];
+  step->what = words[2];
+  const bool is_outage = words.size() == 4 && step->what == "outage" &&
+                         absl::ParseDuration(words[3], &step->time) &&
+                         step->time > absl::ZeroDuration();
+  const bool is_once = words.size() == 3 && (step->what == "disconnect" || step->what == "lose");
+  return is_outage || is_once ? absl::OkStatus() : absl::InvalidArgumentError(kExpected);
+}
+
 absl::Status ParseStep(const std::string& line, PlanStep* step) {
-  const std::vector<std::string> words = absl::StrSplit(line, ' ', absl::SkipWhitespace());
+  std::vector<std::string> words = absl::StrSplit(line, ' ', absl::SkipWhitespace());
+  if (words.size() >= 3 && words[0] == "dependency") return ParseDependencyStep(words, step);
+  if (words.size() >= 3 && words[0] == "service") {
+    step->target = std::exchange(words[1], "program");
+    words.erase(words.begin());
+  }
   if (words.size() > 1 && words[0] == "add") {
     step->kind = PlanStep::Kind::kRule;
     // A name in it may have several blanks in a row.
@@ -142,9 +159,9 @@ absl::StatusOr<std::vector<PlanStep>> ParsePlan(const std::vector<std::string>& 
 // and one that is started anew has forgotten that it stood still.
 const std::vector<std::string>& DefaultPlan() {
   static const auto* const kPlan = new std::vector<std::string>{
-      "# What a reader wants next has gone",
+      "# Offset out of range",
       "add fetch client={client} -> OFFSET_OUT_OF_RANGE once --for 15s",
-      "# The program dies",
+      "# The application crashes",
       "program kill",
       "# The application is killed before its commit arrives",
       "program kill-before offset-commit,end-txn",
@@ -156,28 +173,54 @@ const std::vector<std::string>& DefaultPlan() {
       "program delay-kill 6s",
       "# A second instance takes over from a paused one",
       "program zombie 5s",
-      "# Brokers refuse writes",
+      "# Brokers reject writes",
       "add produce -> NOT_ENOUGH_REPLICAS",
-      "# Answers to writes are lost",
+      "# Produce responses are lost",
       "add produce share=50% -> close after",
       "# A write fails permanently",
       "add produce client={client} -> INVALID_RECORD once --for 15s",
-      "# A leader dies",
+      "# A leader crashes",
       "do kill leader:{topic}/0",
-      "# Reads are refused",
+      "# Brokers reject fetches",
       "add fetch -> NOT_LEADER_OR_FOLLOWER",
-      "# A coordinator dies",
+      "# A coordinator crashes",
       "do kill coordinator:{group}",
-      "# A leader dies with what only it has",
+      "# A leader loses unreplicated records",
       "do lose-tail {topic}/0",
-      "# All is slow",
+      "# All responses are slow",
       "add any -> slow 300ms",
-      "# The program stands still",
+      "# The application is paused",
       "program pause 8s",
-      "# A member is taken for dead",
+      "# A group member expires",
       "do expire {group}",
   };
   return *kPlan;
+}
+
+absl::StatusOr<std::vector<PlanStep>> ForServices(const std::vector<PlanStep>& plan,
+                                                  const std::vector<std::string>& services,
+                                                  const std::vector<std::string>& dependencies) {
+  std::vector<PlanStep> all;
+  for (const PlanStep& step : plan) {
+    const bool is_call = step.kind == PlanStep::Kind::kDependency;
+    const bool names_one = is_call || (step.acts_on_application() && !step.target.empty());
+    if (names_one && std::ranges::count(is_call ? dependencies : services, step.target) == 0) {
+      return absl::InvalidArgumentError(
+          absl::StrFormat("'%s': %s has this name", Printable(step.line),
+                          is_call ? "no --dependency" : "none of several --service options"));
+    }
+    if (names_one || !step.acts_on_application() || services.empty()) {
+      all.push_back(step);
+      continue;
+    }
+    for (const std::string& service : services) {
+      PlanStep& one = all.emplace_back(step);
+      one.target = service;
+      one.line = "service " + service + step.line.substr(step.line.find(' '));
+      one.title = service + ": " + step.title;
+    }
+  }
+  return all;
 }
 
 void Shuffle(uint64_t seed, std::vector<PlanStep>* plan) {

@@ -3,13 +3,15 @@
 // The failures that `quorate chaos run` has happen, one after the other; a line each, as they would
 // be typed behind `quorate chaos`:
 //
-//   # Brokers refuse writes
+//   # Brokers reject writes
 //   add produce topic=orders -> NOT_ENOUGH_REPLICAS --for 3s
 //   do kill leader:{topic}/0
 //   do stall-disk 2 --for 3s     also: slow-network 2 --round-trip 150ms; 5s by default
 //   clock +7d
 //   program kill                 also: pause 10s, zombie 6s, delay-kill 6s
 //   program kill-before offset-commit,end-txn      also: kill-after
+//   service billing kill         any of those, for one of several services
+//   dependency db lose           also: disconnect, outage 5s
 //   input backlog                also the names of results/poison.h
 //
 // {topic}, {group} and {client} stand for what the program uses: its first topic and group, each of
@@ -40,16 +42,21 @@ struct PlanStep {
     kKillBefore,
     kKillAfter,
     kBacklog,
-    kPoison
+    kPoison,
+    kDependency
   };
   std::string title;
   Kind kind = Kind::kRule;
-  std::string what;     // a rule, an event, a jump of the clock, requests or an input
-  std::string target;   // of an event
+  std::string what;  // a rule, an event, a jump of the clock, requests, an input or a call's fault
+  std::string target;   // of an event; else the service or the dependency
   EventTiming timing;   // of an event
   std::string life;     // of a rule
-  absl::Duration time;  // of a pause
+  absl::Duration time;  // of a pause or an outage
   std::string line;     // as in the plan
+
+  bool acts_on_application() const {
+    return kind >= Kind::kKillProgram && kind <= Kind::kKillAfter;
+  }
 };
 
 // ERRORS: kInvalidArgument, naming the line.
@@ -57,6 +64,12 @@ absl::StatusOr<std::vector<PlanStep>> ParsePlan(const std::vector<std::string>& 
 
 // Each kind of failure once.
 const std::vector<std::string>& DefaultPlan();
+
+// Repeats each step that begins with `program` for each of `services`, which may be none.
+// ERRORS: kInvalidArgument if a step names an unknown service or dependency.
+absl::StatusOr<std::vector<PlanStep>> ForServices(const std::vector<PlanStep>& plan,
+                                                  const std::vector<std::string>& services,
+                                                  const std::vector<std::string>& dependencies);
 
 // In an order that follows from `seed`.
 void Shuffle(uint64_t seed, std::vector<PlanStep>* plan);

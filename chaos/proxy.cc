@@ -187,8 +187,9 @@ class ChaosProxy::Door final : public FrameHandler {
     uint64_t id = 0;
     std::unique_ptr<Upstream> upstream;
     ClientLogin login;
-    bool silent = false;          // no answer leaves any more
-    std::vector<Responder> held;  // of a silent one
+    std::optional<std::string> service;  // known from its first request on
+    bool silent = false;                 // no answer leaves any more
+    std::vector<Responder> held;         // of a silent one
   };
   using Finish = absl::AnyInvocable<void(SharedBytes answer, Waiter to)>;
 
@@ -296,6 +297,10 @@ void ChaosProxy::Door::HandleFrame(std::shared_ptr<const ConnectionInfo> connect
                                    SharedBytes frame, Responder responder) {
   Session& session = SessionOf(connection->id);
   if (session.silent) return session.held.push_back(std::move(responder));
+  if (proxy_->names_services_ && !session.service) {
+    session.service = proxy_->options_.service_of(connection->peer.port, local().port);
+    proxy_->witness_.OnService(connection->id, *session.service);
+  }
   Request request = session.login.TakeBareToken()
                         ? Unread(std::move(frame))
                         : Read(std::move(frame), proxy_->options_.director != nullptr);
@@ -320,11 +325,12 @@ std::optional<Rule> ChaosProxy::Door::Judge(const Request& request, uint64_t con
                                             std::optional<Tree>* body) {
   if (!request.readable()) return std::nullopt;
   const MonoTime now = proxy_->loop_->Now();
+  const std::string service = sessions_.at(connection).service.value_or("");
   std::optional<Rule> directed;
   if (Director* const director = proxy_->options_.director;
       director != nullptr && request.number != 0) {
     directed = director->OnRequest(
-        {request.number, connection, request.header, request.body, request.answered},
+        {request.number, connection, request.header, request.body, request.answered, service},
         proxy_->addresses_.topic_names());
   }
   if (!directed && !proxy_->rules_.Watches(request.api(), now)) return std::nullopt;
@@ -336,6 +342,7 @@ std::optional<Rule> ChaosProxy::Door::Judge(const Request& request, uint64_t con
   Call call = CallOf(request.api(), request.version(), **body, proxy_->addresses_.topic_names());
   call.client = request.header.client_id.value_or("");
   call.of_login = request.of_login;
+  call.service = service;
   return proxy_->rules_.Strike(call, now);
 }
 

@@ -17,6 +17,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -51,6 +52,8 @@ struct ProxyOptions {
   uint64_t seed = 1;              // of rules with a share
   bool asks_for_login = false;    // the brokers do: what comes before a login is a part of it
   Director* director = nullptr;   // is asked before the rules, and outlives the proxy; may be null
+  // The service that has a connection, by the ports of its two ends; see NameServices.
+  std::function<std::string(int client_port, int proxy_port)> service_of = nullptr;
 };
 
 class ChaosProxy {
@@ -66,6 +69,9 @@ class ChaosProxy {
 
   // The door of a broker that is at `real` now; opened at the first call. ERRORS: as Start.
   absl::StatusOr<Endpoint> DoorOf(int32_t broker, const Endpoint& real);
+
+  // From now on, asks which service each new connection belongs to.
+  void NameServices() { names_services_ = options_.service_of != nullptr; }
 
   RuleBook& rules() { return rules_; }
   // What passed so far. Somebody else may add failures of other kinds.
@@ -91,6 +97,7 @@ class ChaosProxy {
   AnswerAddresses addresses_;
   Witness witness_;
   std::set<std::string> refusals_;
+  bool names_services_ = false;
   uint64_t last_request_ = 0;
   uint64_t last_connection_ = 0;
   std::unique_ptr<Door> front_;

@@ -223,6 +223,7 @@ std::string JunitReport(const std::string& verdict_text, const std::string& subj
   const json verdict = json::parse(verdict_text);
   const Coverage coverage = CoverageIn(verdict_text);
   std::string tests;
+  int cases = 0;
   int failed = 0;
   int skipped = 0;
   for (const auto kind : kFindingKinds) {
@@ -235,6 +236,9 @@ std::string JunitReport(const std::string& verdict_text, const std::string& subj
           finding.value("text", "") + "\n  " +
           (reason.empty() ? AdviceText(finding.value("advice", "")) : reason) + "\n";
     }
+    // Few runs have an invariant, and the others must not seem to have passed one.
+    if (kind == Finding::Kind::kViolated && open.empty() && accepted.empty()) continue;
+    ++cases;
     absl::StrAppendFormat(&tests, "  <testcase classname=\"%s\" name=\"no records %s\">",
                           Escaped(subject), KindName(kind));
     if (!open.empty()) {
@@ -267,7 +271,7 @@ std::string JunitReport(const std::string& verdict_text, const std::string& subj
       "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"
       "<testsuite name=\"quorate chaos\" tests=\"%d\" failures=\"%d\" skipped=\"%d\">\n"
       "%s</testsuite>\n",
-      kFindingKinds.size(), failed, skipped, tests);
+      cases, failed, skipped, tests);
 }
 
 }  // namespace quorate::chaos

@@ -103,10 +103,9 @@ absl::Status ParseCondition(const std::string& word, Rule* rule) {
         "'%s' is no condition; expected topic=NAME or another, then ->; %s", word, kExample));
   }
   const std::pair<const char*, std::optional<std::string>*> patterns[] = {
-      {"topic", &rule->topic},
-      {"client", &rule->client},
-      {"group", &rule->group},
-      {"transactional-id", &rule->transactional_id},
+      {"topic", &rule->topic},     {"client", &rule->client},
+      {"group", &rule->group},     {"transactional-id", &rule->transactional_id},
+      {"service", &rule->service},
   };
   for (const auto& [name, pattern] : patterns) {
     if (key != name) continue;
@@ -131,8 +130,8 @@ absl::Status ParseCondition(const std::string& word, Rule* rule) {
     }
     rule->share /= 100;
   } else {
-    const std::string_view known[] = {"topic", "partition", "client", "group", "transactional-id",
-                                      "nth",   "share"};
+    const std::string_view known[] = {"topic",   "partition", "client", "group", "transactional-id",
+                                      "service", "nth",       "share"};
     return Wrong(absl::StrFormat("'%s' is no condition%s", key, Guess(key, known)));
   }
   return absl::OkStatus();
@@ -235,7 +234,7 @@ bool Rule::FitsPart(const Call::Part& part) const {
 bool Rule::Fits(const Call& call) const {
   if (call.of_login && apis.empty()) return false;
   if (!FitsApi(call.api) || !Matches(client, call.client)) return false;
-  if (!MatchesAny(group, call.groups)) return false;
+  if (!Matches(service, call.service) || !MatchesAny(group, call.groups)) return false;
   if (!MatchesAny(transactional_id, call.transactional_ids)) return false;
   if (!topic.has_value() && !partition.has_value()) return true;
   return std::any_of(call.parts.begin(), call.parts.end(),

@@ -9,10 +9,10 @@
 //   APIS [CONDITIONS] -> EFFECT [TIMES]
 //
 // APIS: names of the protocol, in any case, commas between them, or `any`, which leaves logins
-// alone. Conditions: topic=, partition=, client=, group=, transactional-id= (with * and ?), nth=N
-// (only the Nth that fits), share=P% (that part of those that fit). A value with blanks stands in
-// quotes: client="my client"; \ takes the meaning from the character behind it. TIMES: xN or once;
-// without it, each.
+// alone. Conditions: topic=, partition=, client=, group=, transactional-id=, service= (with * and
+// ?), nth=N (only the Nth that fits), share=P% (that part of those that fit). A value with blanks
+// stands in quotes: client="my client"; \ takes the meaning from the character behind it. TIMES: xN
+// or once; without it, each.
 //
 // Pure.
 #pragma once
@@ -43,7 +43,8 @@ struct Call {
   std::vector<Part> parts;
   std::vector<std::string> groups;
   std::vector<std::string> transactional_ids;
-  bool of_login = false;  // a step of a login: only a rule that names its API fits it
+  bool of_login = false;     // a step of a login: only a rule that names its API fits it
+  std::string service = {};  // of an application with several
 };
 
 struct Effect {
@@ -72,6 +73,7 @@ struct Rule {
   std::optional<std::string> client;
   std::optional<std::string> group;
   std::optional<std::string> transactional_id;
+  std::optional<std::string> service;
   int64_t nth = 0;    // 0: not asked for
   double share = 1;   // 0..1
   int64_t times = 0;  // 0: no end

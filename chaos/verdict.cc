@@ -5,6 +5,7 @@
 
 #include "chaos/copies.h"
 #include "chaos/record_hash.h"
+#include "chaos/results/pending.h"
 
 namespace quorate::chaos {
 namespace {
@@ -74,7 +75,7 @@ Verdict Judge(const Evidence& evidence, const FinalLogs& logs, const std::vector
   Verdict verdict;
   verdict.not_judged = JudgeWrites(evidence, logs, read_at, &findings);
   JudgeReads(evidence, logs, &findings);
-  for (const Work& work : works) JudgeWork(evidence, work, &findings);
+  for (const Work& work : works) JudgeWork(evidence, logs, work, &findings);
   verdict.findings = findings.Take();
   for (Finding& finding : verdict.findings) {
     finding.is_note |=
@@ -83,6 +84,7 @@ Verdict Judge(const Evidence& evidence, const FinalLogs& logs, const std::vector
                  std::ranges::count(TopicsOf(work.results), finding.topic) > 0;
         });
   }
+  for (const PendingRecords& one : FindPending(evidence, logs)) verdict.pending += one.records;
   verdict.coverage = CoverageOf(evidence, works);
   return verdict;
 }

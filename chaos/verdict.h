@@ -22,6 +22,7 @@ struct Verdict {
   std::vector<Finding> findings;  // one for each kind, topic, client and remedy; earliest first
   int64_t not_judged = 0;         // records of which nobody can tell (copies.h)
   Coverage coverage;
+  int64_t pending = 0;  // see results/pending.h
 };
 
 // `works`: what applications had to do, and did not do once each. `read_at`: when the logs began to

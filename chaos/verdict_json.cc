@@ -21,6 +21,7 @@ json AsJson(const Finding& finding, MonoTime begin, MonoTime now) {
           {"records", finding.records},
           {"topic", finding.topic},
           {"client", finding.client.id},
+          {"service", finding.client.service},
           {"client_host", finding.client.host},
           {"library", finding.client.software},
           {"library_version", finding.client.version},
@@ -69,10 +70,12 @@ std::string VerdictJson(const Evidence& evidence, const Verdict& judged, MonoTim
       {"checked", judged.coverage.checked},
       {"not_checked", judged.coverage.not_checked},
       {"results_checked", judged.coverage.covers_results},
+      {"unproven", judged.coverage.unproven},
       {"clients", evidence.clients.size()},
       {"failures", failures},
       {"records_written", records},
       {"records_not_judged", evidence.forgotten + judged.not_judged},
+      {"records_pending", judged.pending},
       {"events", EventsOf(evidence)},
       {"seconds", {{"columns", {"written", "read", "slowest_ms"}}, {"rows", seconds}}}};
   return verdict.dump(2, ' ', false, json::error_handler_t::replace) + "\n";
@@ -85,6 +88,7 @@ Coverage CoverageIn(const std::string& verdict) {
   fields.ReadOptional("checked", &coverage.checked);
   fields.ReadOptional("not_checked", &coverage.not_checked);
   fields.ReadOptional("results_checked", &coverage.covers_results);
+  fields.ReadOptional("unproven", &coverage.unproven);
   return coverage;
 }
 
@@ -99,6 +103,9 @@ std::string WorksJson(const std::vector<Work>& works) {
                        {"name", item.name},
                        {"overtaken", item.is_overtaken},
                        {"sent_twice", item.is_sent_twice},
+                       {"number", item.number},
+                       {"expected", item.expected},
+                       {"retried", item.is_retried},
                        {"results", item.results}});
     }
     all.push_back({{"results", work.results},
@@ -106,6 +113,10 @@ std::string WorksJson(const std::vector<Work>& works) {
                    {"allow_duplicates", work.allows_duplicates},
                    {"poison", work.has_poison},
                    {"poison_at_gap", work.poison_at_gap},
+                   {"baseline", work.baseline},
+                   {"violation", work.violation},
+                   {"refusal", work.refusal},
+                   {"failed_call", work.had_failed_call},
                    {"items", items}});
   }
   return json{{"works", all}}.dump(-1, ' ', false, json::error_handler_t::replace);
@@ -123,6 +134,10 @@ absl::StatusOr<std::vector<Work>> ParseWorks(const std::string& text) {
     one.ReadOptional("allow_duplicates", &work.allows_duplicates);
     one.ReadOptional("poison", &work.has_poison);
     one.ReadOptional("poison_at_gap", &work.poison_at_gap);
+    one.ReadOptional("baseline", &work.baseline);
+    one.ReadOptional("violation", &work.violation);
+    one.ReadOptional("refusal", &work.refusal);
+    one.ReadOptional("failed_call", &work.had_failed_call);
     one.ReadEach("items", [&work](auto& given) {
       WorkItem& item = work.items.emplace_back();
       given.Read("topic", &item.input.first);
@@ -131,6 +146,9 @@ absl::StatusOr<std::vector<Work>> ParseWorks(const std::string& text) {
       given.Read("name", &item.name);
       given.ReadOptional("overtaken", &item.is_overtaken);
       given.ReadOptional("sent_twice", &item.is_sent_twice);
+      given.ReadOptional("number", &item.number);
+      given.ReadOptional("expected", &item.expected);
+      given.ReadOptional("retried", &item.is_retried);
       given.Read("results", &item.results);
     });
   });

@@ -34,11 +34,14 @@ int64_t NumberOf(const RecordBatchView& batch, const Record& record) {
 
 std::string Client::ToString() const {
   const std::string library = software.empty() ? "" : absl::StrFormat("%s %s, ", software, version);
-  return absl::StrFormat("%s (%s%s)", id.empty() ? "a client without an id" : id, library, host);
+  return absl::StrFormat("%s%s (%s%s)", id.empty() ? "a client without an id" : id,
+                         service.empty() ? "" : " of service " + service, library, host);
 }
 
 int32_t Witness::ClientOf(const ConnectionInfo& connection, const kafka::RequestHeader& header) {
   Client client{header.client_id.value_or(""), connection.peer.host, "", ""};
+  if (const auto it = services_.find(connection.id); it != services_.end())
+    client.service = it->second;
   if (const auto it = software_.find(connection.id); it != software_.end()) {
     std::tie(client.software, client.version) = it->second;
   }
@@ -138,7 +141,10 @@ void Witness::TakeProduce(const kafka::RequestHeader& header, const SharedBytes&
                           Pending* pending) {
   const auto request = ReadBody<kafka::ProduceRequest>(body, header.api_version);
   if (!request) return;
-  if (request->transactional_id) evidence_.transactional_ids.insert(*request->transactional_id);
+  if (request->transactional_id) {
+    evidence_.transactional_ids.insert(*request->transactional_id);
+    evidence_.transactional_clients[*request->transactional_id] = pending->client;
+  }
   if (request->acks == 0) return TakeUnanswered(*request, pending->client);
   for (const auto& topic : request->topic_data) {
     const std::string name = NameOf(topic.name, topic.topic_id);
@@ -416,6 +422,7 @@ void Witness::OnAnswer(uint64_t number, const SharedBytes& frame) {
 
 void Witness::OnConnectionEnd(uint64_t connection) {
   software_.erase(connection);
+  services_.erase(connection);
   groups_seen_.OnConnectionEnd(connection);
   std::erase_if(pending_, [this, connection](const auto& one) {
     if (one.second.connection != connection) return false;

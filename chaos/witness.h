@@ -46,6 +46,8 @@ class Witness {
   // Of consumers.
   std::set<std::string> Groups() const;
 
+  // Before the connection's first request.
+  void OnService(uint64_t connection, std::string name) { services_[connection] = std::move(name); }
   // A request that the codec can read. `number` is never given again; `body` is what follows the
   // header.
   void OnRequest(uint64_t number, const ConnectionInfo& connection,
@@ -128,6 +130,7 @@ class Witness {
   std::map<std::string, Uuid> topics_;  // ids, as far as brokers have told them
   std::set<Uuid> former_topics_;        // whose names are others' now
   std::map<uint64_t, std::pair<std::string, std::string>> software_;  // by connection
+  std::map<uint64_t, std::string> services_;                          // likewise
   std::map<Client, int32_t> clients_;
   std::map<int32_t, std::map<std::string, Membership>> groups_;  // of clients, by name
   std::map<uint64_t, Pending> pending_;                          // by number

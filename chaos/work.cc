@@ -12,6 +12,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
 #include "chaos/record_hash.h"
+#include "chaos/results/hops.h"
 
 namespace quorate::chaos {
 namespace {
@@ -49,8 +50,8 @@ bool BeganAnew(const Evidence& evidence, const GroupEvidence& group, const Parti
 
 class WorkJudge {
  public:
-  WorkJudge(const Evidence& evidence, const Work& work, Findings* findings)
-      : evidence_(evidence), work_(work), findings_(*findings) {
+  WorkJudge(const Evidence& evidence, const FinalLogs& logs, const Work& work, Findings* findings)
+      : evidence_(evidence), work_(work), findings_(*findings), hops_(evidence, logs) {
     const std::vector<std::string> topics = TopicsOf(work.results);
     const auto is_result = [&topics](const std::string& topic) {
       return std::find(topics.begin(), topics.end(), topic) != topics.end();
@@ -84,45 +85,109 @@ class WorkJudge {
   }
 
   void Run() {
+    // Where nobody connected at all, nobody was judged.
+    if (evidence_.clients.empty()) return;
+    if (!work_.refusal.empty()) {
+      findings_.Add({Kind::kStopped, work_.results, -1, "", Remedy::kAcceptAgain}, evidence_.begin,
+                    1, "", work_.refusal);
+    }
+    // While records are pending, the invariant cannot hold yet.
+    if (!work_.violation.empty() && !JudgePending()) {
+      findings_.Add({Kind::kViolated, work_.results, -1, "", Remedy::kKeepInvariant},
+                    evidence_.begin, 1, "", work_.violation);
+    }
     for (const WorkItem& item : work_.items) {
-      FindGroup(item.input.first);
-      // Where nobody connected at all, nobody was judged.
-      if (evidence_.clients.empty()) continue;
+      FindGroup(item.offset < 0 ? "" : item.input.first);
       if (work_.results.empty()) {
         JudgeUnread(item);
-      } else if (item.is_sent_twice && !item.results.empty()) {
-        findings_.Add(CaseOf(Kind::kRepeated, AnyMember(), Remedy::kDeduplicate, /*is_note=*/true),
-                      evidence_.begin, 1, "", ExampleOf(item));
-      } else if (work_.is_external() && !item.results.empty()) {
-        JudgeStoredTwice(item);
-      } else if (group_ == nullptr) {  // nobody of those who wrote results has read it
-        if (writer_ >= 0 || item.is_overtaken) {
-          JudgeWithoutGroup(item);
-          continue;
-        }
-        if (!item.results.empty()) continue;
-        findings_.Add({.kind = Kind::kStopped,
-                       .topic = work_.results,
-                       .client = -1,
-                       .remedy = evidence_.fetched.contains(item.input) && work_.is_external()
-                                     ? Remedy::kRestart
-                                     : Remedy::kTakePart},
-                      evidence_.begin, /*records=*/1, /*beside=*/"", ExampleOf(item));
-      } else if (item.results.empty()) {
-        JudgeMissing(item);
-      } else {
-        JudgeRepeated(item);
+      } else if (!item.lacks_results()) {
+        JudgeSurplus(item);
+      } else if (!JudgeInLaterStage(item)) {
+        JudgeLack(item);
       }
     }
   }
 
  private:
+  void JudgeSurplus(const WorkItem& item) {
+    if (item.expected == 0) {
+      findings_.Add(CaseOf(Kind::kViolated, writer_, Remedy::kKeepInvariant), evidence_.begin, 1,
+                    "",
+                    absl::StrFormat("%s has an output for %s, which has none without faults",
+                                    work_.results, ExampleOf(item)));
+    } else if (item.is_sent_twice || item.is_retried) {
+      const Remedy remedy = item.is_retried ? Remedy::kIdempotentInput : Remedy::kDeduplicate;
+      findings_.Add(CaseOf(Kind::kRepeated, AnyMember(), remedy, /*is_note=*/true), evidence_.begin,
+                    1, "", ExampleOf(item));
+    } else if (work_.is_external()) {
+      JudgeStoredTwice(item);
+    } else if (group_ == nullptr) {
+      JudgeWithoutGroup(item);
+    } else {
+      JudgeRepeated(item);
+    }
+  }
+
+  void JudgeLack(const WorkItem& item) {
+    if (group_ != nullptr) return JudgeMissing(item);
+    if (item.offset < 0 || writer_ >= 0 || item.is_overtaken) return JudgeWithoutGroup(item);
+    const bool was_fetched = evidence_.fetched.contains(item.input) && work_.is_external();
+    findings_.Add(
+        {Kind::kStopped, work_.results, -1, "", was_fetched ? Remedy::kRestart : Remedy::kTakePart},
+        evidence_.begin, /*records=*/1, /*beside=*/"", ExampleOf(item));
+  }
+
+  // Reports a stall if records are pending in the application's own topics.
+  bool JudgePending() {
+    const PendingRecords* const pending = hops_.FirstPending();
+    if (pending == nullptr) return false;
+    const std::set<int32_t>& members = evidence_.groups.at(pending->group).clients;
+    findings_.Add({Kind::kStopped, work_.results, members.empty() ? -1 : *members.begin(),
+                   pending->group, Remedy::kRestart},
+                  evidence_.begin, 1, "",
+                  absl::StrFormat("%s-%d offset %d", pending->partition.first,
+                                  pending->partition.second, pending->first));
+    return true;
+  }
+
+  // The first stage is done with the input, and has passed it on to one of the application's own
+  // topics. Returns whether that explains the missing result.
+  bool JudgeInLaterStage(const WorkItem& item) {
+    if (item.offset >= 0 && (group_ == nullptr || DoneBy(item) == nullptr)) return false;
+    if (JudgePending()) return true;
+    const std::optional<Hop> hop = hops_.LastOf(item.name, item.number);
+    if (!hop || std::ranges::count(TopicsOf(work_.results), hop->partition.first) > 0) return false;
+    WorkItem passed_on = item;
+    passed_on.input = hop->partition;
+    passed_on.offset = hop->offset;
+    FindGroup(hop->partition.first);
+    JudgeLack(passed_on);
+    return true;
+  }
+
+  // Whether more of its results were acknowledged than are there, which is a finding of its own.
+  bool HasLostResult(const WorkItem& item) const {
+    const auto results = by_name_.find(HashOfName(item.name));
+    return results != by_name_.end() &&
+           std::ranges::count_if(results->second, WasPromised) > std::ssize(item.results);
+  }
+
+  // A result of the input that was sent and not acknowledged; null if the proxy saw none.
+  const SentRecord* FailedResultOf(const WorkItem& item) const {
+    const auto results = by_name_.find(HashOfName(item.name));
+    if (results == by_name_.end()) return nullptr;
+    const auto failed =
+        std::find_if_not(results->second.rbegin(), results->second.rend(), WasPromised);
+    return failed == results->second.rend() ? nullptr : *failed;
+  }
+
   // The group that reads the topic: one with a member that also writes the results; else one that
   // commits what it has read; else any. Of several that are alike none.
   void FindGroup(const std::string& topic) {
     if (topic == topic_) return;
     topic_ = topic;
     group_ = nullptr;
+    group_name_.clear();
     int best = 0;
     for (const auto& [name, group] : evidence_.groups) {
       const auto is_about = [&topic](const auto& one) { return one.first.first == topic; };
@@ -170,11 +235,11 @@ class WorkJudge {
   // Of a program that wrote results, and reads for no group: it keeps its place in a file, or among
   // the results.
   void JudgeWithoutGroup(const WorkItem& item) {
-    const auto results = by_name_.find(HashOfName(item.name));
-    const SentRecord* const sent = results == by_name_.end() ? nullptr : results->second.back();
-    Findings::Case found{Kind::kUnprocessed, work_.results, writer_, "", Remedy::kOwnPlace};
-    if (item.results.empty()) {
-      if (sent != nullptr && WasPromised(sent)) return;
+    const SentRecord* const sent = FailedResultOf(item);
+    Findings::Case found{Kind::kUnprocessed, work_.results, writer_, "",
+                         item.offset < 0 ? Remedy::kAcceptLater : Remedy::kOwnPlace};
+    if (item.lacks_results()) {
+      if (HasLostResult(item)) return;
       const bool killed =
           std::any_of(evidence_.failures.begin(), evidence_.failures.end(),
                       [](const Failure& failure) { return failure.what == kProgramKilled; });
@@ -193,8 +258,12 @@ class WorkJudge {
   }
 
   static std::string ExampleOf(const WorkItem& item) {
+    const bool is_number = item.number == 0 || item.name == std::to_string(item.number);
+    const std::string name =
+        absl::StrFormat(" (%s %s)", is_number ? "key" : "id", absl::Utf8SafeCHexEscape(item.name));
+    if (item.offset < 0) return absl::StrFormat("input %d%s", item.number, is_number ? "" : name);
     return absl::StrFormat("%s-%d offset %d%s", item.input.first, item.input.second, item.offset,
-                           item.name.empty() ? "" : " (key " + absl::CHexEscape(item.name) + ")");
+                           item.name.empty() ? "" : name);
   }
 
   // Returns whether the group never fetched the input: it began later, or skipped it.
@@ -228,13 +297,9 @@ class WorkJudge {
 
   void JudgeMissing(const WorkItem& item) {
     if (JudgeJump(item)) return;
-    const auto results = by_name_.find(HashOfName(item.name));
-    const SentRecord* sent = nullptr;
-    // What was acknowledged and is gone was lost by whoever wrote it: that is a finding of its own.
-    if (results != by_name_.end()) {
-      sent = results->second.back();
-      if (std::any_of(results->second.begin(), results->second.end(), WasPromised)) return;
-    } else if (lost_ > 0) {
+    if (HasLostResult(item)) return;
+    const SentRecord* const sent = FailedResultOf(item);
+    if (sent == nullptr && lost_ > 0) {
       --lost_;  // which input it was of nobody knows
       return;
     }
@@ -281,6 +346,7 @@ class WorkJudge {
   Remedy RemedyForLoss(const WorkItem& item, const SentRecord* sent, MonoTime committed) const {
     if (WasResetToEnd(item)) return RemedyForReset(evidence_, group_name_, item.input);
     if (work_.is_external()) return Remedy::kStoreFirst;
+    if (work_.had_failed_call && sent == nullptr) return Remedy::kRetryCall;
     if (unanswered_) return Remedy::kAllReplicas;
     if (group_->in_transactions) return Remedy::kRewind;
     const Sending* const last = sent != nullptr ? &sent->sendings.back() : nullptr;
@@ -335,7 +401,9 @@ class WorkJudge {
     if (WasRewound(item)) {
       return findings_.LeaveOut(work_.results, group_name_);
     }
-    const std::optional<Remedy> remedy = RemedyFor(item, writes);
+    // A stage without transactions may pass an input on twice, whatever the later ones do.
+    const std::optional<Remedy> remedy =
+        hops_.WasPassedOnTwice(item.name, item.number) ? std::nullopt : RemedyFor(item, writes);
     // Who commits after the result does an input again if it dies in between: as most want it.
     findings_.Add(
         CaseOf(Kind::kRepeated, writes.last->client, remedy.value_or(Remedy::kOffsetsInTransaction),
@@ -427,6 +495,7 @@ class WorkJudge {
   const Evidence& evidence_;
   const Work& work_;
   Findings& findings_;
+  const Hops hops_;
   std::set<std::string> writers_;  // ids of clients that wrote results
   int32_t writer_ = -1;            // one of them; -1: there is none
   bool unanswered_ = false;        // some of them without asking for an answer
@@ -465,8 +534,9 @@ bool IsUnintended(const Evidence& evidence, const Jump& jump) {
                                BeganAnew(evidence, group->second, jump.partition, jump.at));
 }
 
-void JudgeWork(const Evidence& evidence, const Work& work, Findings* findings) {
-  WorkJudge(evidence, work, findings).Run();
+void JudgeWork(const Evidence& evidence, const FinalLogs& logs, const Work& work,
+               Findings* findings) {
+  WorkJudge(evidence, logs, work, findings).Run();
 }
 
 }  // namespace quorate::chaos

@@ -85,6 +85,52 @@ TEST_F(JudgeWorkTest, OnlyWhatCanHaveLostAResultIsNamed) {
   EXPECT_EQ(Only().beside, "produce -> NOT_ENOUGH_REPLICAS");
 }
 
+TEST_F(JudgeWorkTest, AnInputThatWaitsInALaterStageIsPendingUntilThatCommitsIt) {
+  const PartitionKey middle{"priced", 0};
+  Miss(15);
+  evidence.sent[middle][9] = {HashOfName("5"), {{.offset = 3, .at = At(19)}}};
+  GroupEvidence& second = evidence.groups["invoicing"];
+  second.clients = {1};
+  second.begun[middle] = 0;
+  second.commits[middle] = {{3, 1, At(18)}};
+  FinalLogs logs;
+  logs[middle].offsets = {0, 1, 2, 3};
+  logs[middle].records[0] = 1;
+  Verdict verdict = Judge(evidence, logs, {work});
+  ASSERT_EQ(verdict.findings.size(), 1u);
+  EXPECT_TRUE(verdict.findings[0].ToString().starts_with(
+      "Stalled: group invoicing does not process priced-0 offset 3"));
+  EXPECT_EQ(verdict.pending, 1);
+  second.commits[middle].push_back({4, 1, At(21)});
+  verdict = Judge(evidence, logs, {work});
+  ASSERT_EQ(verdict.findings.size(), 1u);
+  EXPECT_TRUE(verdict.findings[0].ToString().starts_with(
+      "Data loss: group invoicing committed priced-0 offset 3"));
+  EXPECT_EQ(verdict.pending, 0);
+}
+
+TEST_F(JudgeWorkTest, AnAcceptedInputNeedsItsResultAndARetriedOneMayHaveTwo) {
+  work.items = {{.input = {"", -1}, .offset = -1, .name = "5", .results = {}, .number = 5}};
+  EXPECT_TRUE(Only().ToString().starts_with("Data loss: the application accepted input 5, but"));
+  work.results = kResultStore;
+  work.items[0].results = {{0, 0}, {0, 0}};
+  EXPECT_FALSE(Only().is_note);
+  work.items[0].is_retried = true;
+  EXPECT_TRUE(Only().is_note);
+}
+
+TEST_F(JudgeWorkTest, TheExpectedNumberOfResultsDecides) {
+  Write(7, "5", 0, 6);
+  Write(8, "5", 0, 7);
+  Repeat(15);
+  work.items[0].expected = 3;
+  EXPECT_EQ(Only().kind, Kind::kUnprocessed);
+  work.items[0].expected = 0;
+  EXPECT_EQ(Only().kind, Kind::kViolated);
+  work = {.results = kInvariant, .items = {}, .violation = "--verify-command exited with 1: 13"};
+  EXPECT_EQ(Only().ToString(), "Wrong results: --verify-command exited with 1: 13");
+}
+
 TEST_F(JudgeWorkTest, WhatNobodyCommittedWaits) {
   Miss(20);
   EXPECT_EQ(Only().kind, Kind::kStopped);

@@ -26,7 +26,8 @@ std::string Ending(int wait_status) {
 }
 
 // In the child: only async-signal-safe calls.
-[[noreturn]] void Exec(char* const* argv, int log_descriptor, pid_t parent) {
+[[noreturn]] void Exec(char* const* argv, int log_descriptor, pid_t parent,
+                       const std::optional<std::array<int, 3>>& streams) {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (getppid() != parent) _exit(127);  // The parent died before the request took effect.
   setpgid(0, 0);                        // Ctrl-C reaches the supervisor alone.
@@ -38,6 +39,7 @@ std::string Ending(int wait_status) {
   dup2(log_descriptor, STDERR_FILENO);
   const int null_descriptor = open("/dev/null", O_RDONLY);
   if (null_descriptor >= 0) dup2(null_descriptor, STDIN_FILENO);
+  for (int i = 0; streams && i < 3; ++i) dup2((*streams)[i], i);
   execv(argv[0], argv);
   _exit(127);
 }
@@ -74,7 +76,7 @@ absl::Status ChildProcess::Start() {
   argv.push_back(nullptr);
   const pid_t parent = getpid();
   const pid_t child = fork();
-  if (child == 0) Exec(argv.data(), log_descriptor, parent);
+  if (child == 0) Exec(argv.data(), log_descriptor, parent, streams_);
   const int error = errno;
   close(log_descriptor);
   if (child < 0) return absl::InternalError(absl::StrFormat("fork: %s", strerror(error)));

@@ -7,6 +7,7 @@
 
 #include <sys/types.h>
 
+#include <array>
 #include <optional>
 #include <string>
 #include <vector>
@@ -31,6 +32,9 @@ class ChildProcess {
   ChildProcess(const ChildProcess&) = delete;
   ChildProcess& operator=(const ChildProcess&) = delete;
 
+  // Gives it these descriptors as its standard input, output and error. They stay the caller's.
+  void SetStreams(std::array<int, 3> streams) { streams_ = streams; }
+
   // ERRORS: kFailedPrecondition if it runs; kInternal with errno's text.
   absl::Status Start();
 
@@ -53,6 +57,7 @@ class ChildProcess {
  private:
   std::vector<std::string> arguments_;
   std::string log_path_;
+  std::optional<std::array<int, 3>> streams_;
   pid_t pid_ = -1;
 };
 

@@ -1,5 +1,8 @@
 #include "chaos/results/coverage.h"
 
+#include <algorithm>
+
+#include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 
 namespace quorate::chaos {
@@ -24,29 +27,46 @@ Coverage CoverageOf(const Evidence& evidence, const std::vector<Work>& works) {
   if (!evidence.unanswered.empty())
     add(false, "records sent with acks=0 are in the log", "needs acks=all");
   if (!evidence.has_consumers && works.empty()) {
-    coverage.covers_results = !evidence.sent.empty() && evidence.unanswered.empty();
+    coverage.covers_results = false;
+    coverage.unproven =
+        "that all records of the application reach the log; feed it with --input-command, and name "
+        "its topic with --results";
     add(false, "the application resends a record whose write failed",
-        "needs --input and --results");
+        "needs --input-command and --results");
     return coverage;
   }
-  add(true, "no offset reset skips records", "");
-  add(!works.empty(), "the application keeps fetching",
-      "needs --input of `chaos run` or `chaos sweep`");
-  coverage.covers_results = !works.empty() && !works.front().results.empty();
-  if (!coverage.covers_results)
+  if (evidence.has_consumers) add(true, "no offset reset skips records", "");
+  if (evidence.has_consumers) {
+    add(!works.empty(), "the application keeps fetching",
+        "needs --input of `chaos run` or `chaos sweep`");
+  }
+  coverage.covers_results =
+      std::ranges::any_of(works, [](const Work& work) { return !work.results.empty(); });
+  if (!coverage.covers_results) {
     add(false, "each input has exactly one result",
         "needs --results TOPIC or --results-command CMD");
+    coverage.unproven = std::string("that each input has its result; add ") +
+                        (works.empty() ? "--input, and " : "") +
+                        "--results, --results-command or --verify-command";
+  }
   for (const Work& work : works) {
-    if (work.results.empty()) continue;
-    add(true, "each input has a result in " + work.results, "");
+    if (work.results == kInvariant) add(true, "--verify-command passes", "");
+    if (work.results.empty() || work.results == kInvariant) continue;
+    add(true,
+        work.baseline.empty()
+            ? "each input has a result in " + work.results
+            : absl::StrFormat("each input has its results of the baseline in %s (%s)", work.results,
+                              work.baseline),
+        "");
     add(!work.allows_duplicates && (work.is_external() || !evidence.transactional_ids.empty()),
-        "no input has two results in " + work.results +
-            (work.has_poison ? ", unless it was sent twice" : ""),
+        (work.baseline.empty() ? "no input has two results in " : "no input has more in ") +
+            work.results + (work.has_poison ? ", unless it was sent twice" : ""),
         work.allows_duplicates
             ? "leave out --allow-duplicates"
             : "needs transactions; without them a duplicate after a crash is a note");
   }
   // A library keeps fetching for an application that hangs or crashes at one record.
+  if (!evidence.has_consumers) return coverage;
   add(coverage.covers_results && works.front().has_poison, kPoisonProperty,
       coverage.covers_results ? "needs --poison"
                               : "needs --poison, and --results or --results-command");

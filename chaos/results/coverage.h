@@ -19,7 +19,8 @@ inline constexpr char kPoisonProperty[] = "unusual inputs do no harm";
 struct Coverage {
   std::vector<std::string> checked;
   std::vector<std::string> not_checked;  // each with what would enable it
-  bool covers_results = true;            // results were checked, or the application only writes
+  bool covers_results = true;            // results were compared with inputs
+  std::string unproven = {};             // else what is unproven, and the options that prove it
 
   // "checked: ...", and "not checked: ..." for each property.
   std::vector<std::string> Lines() const;

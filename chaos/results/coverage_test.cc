@@ -10,14 +10,20 @@ namespace {
 
 auto Names(const std::string& words) { return testing::Contains(testing::HasSubstr(words)); }
 
-TEST(CoverageTest, AProducerIsCoveredUnlessItAsksForNoAcknowledgement) {
+TEST(CoverageTest, AProducerWithoutInputsProvesNoResults) {
   Evidence evidence;
-  EXPECT_FALSE(CoverageOf(evidence, {}).covers_results);
   evidence.sent[{"payments", 0}];
-  EXPECT_TRUE(CoverageOf(evidence, {}).covers_results);
-  evidence.unanswered["audit"];
   EXPECT_FALSE(CoverageOf(evidence, {}).covers_results);
+  EXPECT_THAT(CoverageOf(evidence, {}).unproven, testing::HasSubstr("--input-command"));
+  evidence.unanswered["audit"];
   EXPECT_THAT(CoverageOf(evidence, {}).not_checked, Names("acks=0"));
+}
+
+TEST(CoverageTest, AnInvariantOrABaselineCoversResults) {
+  Work work{kInvariant, true, {}};
+  EXPECT_TRUE(CoverageOf({}, {Work(), work}).covers_results);
+  work = {.results = "large", .items = {}, .baseline = "3 of 8 inputs have none"};
+  EXPECT_THAT(CoverageOf({}, {work}).checked, Names("3 of 8 inputs have none"));
 }
 
 TEST(CoverageTest, AConsumerNeedsResults) {

@@ -8,7 +8,8 @@
 
 namespace quorate::chaos {
 
-std::string WithPlanCoverage(const std::string& verdict, const std::vector<StepReport>& steps) {
+std::string WithPlanCoverage(const std::string& verdict, const std::vector<StepReport>& steps,
+                             const std::string& shortfall) {
   using nlohmann::json;
   json parsed = json::parse(verdict);
   std::set<std::string> events;
@@ -31,6 +32,7 @@ std::string WithPlanCoverage(const std::string& verdict, const std::vector<StepR
     if (!has_failure && parsed["findings"].empty())
       parsed["not_judged"] = "no failure of the plan happened";
   }
+  if (!shortfall.empty() && parsed["findings"].empty()) parsed["not_judged"] = shortfall;
   return parsed.dump(2, ' ', false, json::error_handler_t::replace) + "\n";
 }
 

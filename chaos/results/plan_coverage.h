@@ -19,7 +19,9 @@ struct StepReport {
 };
 
 // Returns `verdict` (verdict_json.h) with `steps_happened`, and with the other steps under
-// `not_checked`. With neither a finding nor a failure that happened, it also gets `not_judged`.
-std::string WithPlanCoverage(const std::string& verdict, const std::vector<StepReport>& steps);
+// `not_checked`. With neither a finding nor a failure that happened, it also gets `not_judged`;
+// likewise with a `shortfall` of inputs (service/input_pace.h).
+std::string WithPlanCoverage(const std::string& verdict, const std::vector<StepReport>& steps,
+                             const std::string& shortfall = "");
 
 }  // namespace quorate::chaos

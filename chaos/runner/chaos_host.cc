@@ -4,6 +4,7 @@
 #include "base/status_macros.h"
 #include "chaos/proxy_tls.h"
 #include "chaos/runner/final_logs.h"
+#include "chaos/runner/socket_owner.h"
 #include "client/blocking/admin_client.h"
 #include "cluster/local_cluster.h"
 #include "cluster/security_folder.h"
@@ -35,6 +36,7 @@ ChaosHost::ChaosHost(const Options& options, const std::optional<TlsNetwork::Opt
     of_proxy = tls_.get();
   }
   chaos::ProxyOptions proxy = options.proxy;
+  proxy.service_of = ServiceOfConnection;
   proxy.asks_for_login = options.login.security().uses_sasl();
   proxy_ = std::make_unique<chaos::ChaosProxy>(thread_.loop(), of_proxy, std::move(proxy));
   chaos::ChaosControl::Hands hands;

@@ -19,6 +19,7 @@
 #include "base/posix/posix_blocking_pool.h"
 #include "base/status_macros.h"
 #include "chaos/runner/chaos_control.h"
+#include "chaos/service/service_options.h"
 
 namespace quorate {
 namespace {
@@ -47,11 +48,6 @@ std::vector<std::string> ProgramArguments(const std::vector<std::string>& words,
 
 std::string InFolder(const std::string& text, const std::string& folder) {
   return absl::StrReplaceAll(text, {{"{folder}", folder}});
-}
-
-std::vector<std::string> InFolder(std::vector<std::string> words, const std::string& folder) {
-  for (std::string& word : words) word = InFolder(word, folder);
-  return words;
 }
 
 // As env says that there is none, or that it is not to be executed.
@@ -156,10 +152,13 @@ class ChaosProgram::Output {
 };
 
 ChaosProgram::ChaosProgram(const std::vector<std::string>& words, const KeptCluster& cluster,
-                           SayLine say)
+                           SayLine say, std::string name,
+                           const std::vector<std::string>& second_words)
     : say_(std::move(say)),
       exists_(!words.empty()),
+      name_(std::move(name)),
       arguments_(ProgramArguments(words, cluster)),
+      second_arguments_(ProgramArguments(second_words.empty() ? words : second_words, cluster)),
       process_(std::make_unique<ChildProcess>(arguments_, /*log_path=*/"")) {}
 
 ChaosProgram::~ChaosProgram() { Kill(); }
@@ -179,9 +178,9 @@ void ChaosProgram::Kill() {
 
 absl::Status ChaosProgram::OnEnd(const std::string& how) {
   if (MeansNoProgram(how)) {
-    return absl::NotFoundError("the application cannot be started");
+    return absl::NotFoundError(chaos::NameOfService(name_) + " cannot be started");
   }
-  say_(absl::StrFormat("  the application %s; it is started again", how));
+  say_(absl::StrFormat("  %s %s; it is started again", chaos::NameOfService(name_), how));
   if (was_killed_) return absl::OkStatus();
   if (output_ != nullptr) output_->Mark();
   ends_.Add(how);
@@ -209,7 +208,7 @@ void ChaosProgram::End() {
 }
 
 std::string ChaosProgram::Failure() {
-  const std::string failure = ends_.Failure();
+  const std::string failure = ends_.Failure(chaos::NameOfService(name_));
   if (failure.empty() || clock_.Now() - last_end_ > kNextFailure) return "";
   const std::string line = output_->LastLine();
   return line.empty() ? failure : failure + "; it said last: " + line;

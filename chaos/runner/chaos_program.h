@@ -39,14 +39,16 @@ std::vector<std::string> ProgramArguments(const std::vector<std::string>& words,
                                           const KeptCluster& cluster);
 // Replaces {folder}.
 std::string InFolder(const std::string& text, const std::string& folder);
-std::vector<std::string> InFolder(std::vector<std::string> words, const std::string& folder);
 // What reports call it: its words, cut short.
 std::string ShortNameOf(const std::vector<std::string>& program);
 
 class ChaosProgram {
  public:
   // Without `words` there is no program, and nothing is started.
-  ChaosProgram(const std::vector<std::string>& words, const KeptCluster& cluster, SayLine say);
+  // `name` is that of one of several services. `second_words` start a second instance, if they
+  // differ.
+  ChaosProgram(const std::vector<std::string>& words, const KeptCluster& cluster, SayLine say,
+               std::string name = "", const std::vector<std::string>& second_words = {});
   ~ChaosProgram();
 
   absl::Status Start();
@@ -59,7 +61,8 @@ class ChaosProgram {
   void End();
   // `hook` runs after the program has failed by itself, before it starts again.
   void OnCrash(std::function<void()> hook) { on_crash_ = std::move(hook); }
-  const std::vector<std::string>& arguments() const { return arguments_; }
+  const std::string& name() const { return name_; }
+  const std::vector<std::string>& second_arguments() const { return second_arguments_; }
   bool exists() const { return exists_; }
 
   // How it fails, and what it said last, if it did so in the same way each time that it was
@@ -74,7 +77,9 @@ class ChaosProgram {
   const PosixClock clock_;
   const SayLine say_;
   const bool exists_;
+  const std::string name_;
   const std::vector<std::string> arguments_;
+  const std::vector<std::string> second_arguments_;
   std::unique_ptr<Output> output_;  // once it has failed
   std::unique_ptr<ChildProcess> process_;
   ProcessGroupGuard guard_;

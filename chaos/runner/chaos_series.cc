@@ -10,6 +10,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
+#include "base/check.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "chaos/evidence.h"
@@ -30,13 +31,49 @@ constexpr Micros kRequestTimeout = std::chrono::seconds(10);
 // A resumed member learns with its next heartbeat that it has lost its partitions.
 constexpr Micros kZombieOverlap = std::chrono::seconds(4);
 
+// How long a step keeps the plan waiting, at a guess.
+Micros DurationOf(const PlanStep& step) {
+  const Micros time(absl::ToInt64Microseconds(step.time));
+  if (step.kind == PlanStep::Kind::kZombie) return time + kZombieOverlap;
+  const bool awaits_commit =
+      step.kind == PlanStep::Kind::kKillBefore || step.kind == PlanStep::Kind::kKillAfter;
+  return awaits_commit ? kRequestTimeout / 4 : time;
+}
+
 }  // namespace
+
+ChaosSeries::ChaosSeries(const ChaosControl& control, std::vector<ChaosProgram*> programs,
+                         StopSignal& stop, std::function<absl::Status()> tend, SayLine say)
+    : control_(control),
+      programs_(std::move(programs)),
+      stop_(stop),
+      tend_(std::move(tend)),
+      say_(std::move(say)) {
+  QCHECK(!programs_.empty());
+  for (ChaosProgram* const program : programs_) {
+    program->OnCrash([this, program] {
+      if (!tend_) ++late_crashes_;
+      IgnoreError(Tell(chaos::kProgramExited), "the verdict reports a lost proxy");
+      IgnoreError(EndSessions(*program), "they time out");
+    });
+  }
+}
+
+ChaosSeries::~ChaosSeries() {
+  for (ChaosProgram* const program : programs_) program->OnCrash(nullptr);
+}
 
 absl::StatusOr<bool> ChaosSeries::Run(const std::vector<PlanStep>& plan, Micros time, Micros calm) {
   const Micros pause = time / static_cast<int64_t>(plan.size() + 1);
   steps_ = plan.size();
+  calm_ = calm;
   const auto reckon = [&] {
-    end_ = clock_.Now() + pause * static_cast<int64_t>(steps_ - reports_.size() + 1) + calm;
+    least_remaining_ = Micros(0);
+    for (size_t i = reports_.size(); i < steps_; ++i)
+      least_remaining_ += pause + DurationOf(plan[i]);
+    end_ = clock_.Now() + least_remaining_ + pause + calm;
+    // This much is left even while the next step takes longer than expected.
+    if (reports_.size() < steps_) least_remaining_ -= DurationOf(plan[reports_.size()]);
   };
   reckon();
   bool has_backlog = false;  // the next step has to meet it
@@ -77,7 +114,7 @@ absl::StatusOr<bool> ChaosSeries::Wait(Micros time) {
     if (stop_.Wait(kLookMs)) return false;
     const MonoTime woken = clock_.Now();
     longest_stall_ = std::max(longest_stall_, woken - now - Millis(kLookMs));
-    Q_RETURN_IF_ERROR(program_.Keep());
+    for (ChaosProgram* const program : programs_) Q_RETURN_IF_ERROR(program->Keep());
     if (tend_) Q_RETURN_IF_ERROR(tend_());
     if (watch_ && woken - watched_ >= kWatchEvery) {
       watched_ = woken;
@@ -88,8 +125,9 @@ absl::StatusOr<bool> ChaosSeries::Wait(Micros time) {
   return true;
 }
 
-absl::StatusOr<std::vector<std::string>> ChaosSeries::Used(const char* list) {
-  return control_.Texts(kClients, list);
+absl::StatusOr<std::vector<std::string>> ChaosSeries::Used(const char* list,
+                                                           const std::string& service) {
+  return control_.Texts(kClients + (service.empty() ? "" : "?service=" + service), list);
 }
 
 absl::StatusOr<std::string> ChaosSeries::WithNames(std::string text, bool in_rule) {
@@ -137,8 +175,8 @@ absl::Status ChaosSeries::Tell(const std::string& what) {
 
 // Else whoever is started next waits for the dead one's session, 45 s in most libraries, and the
 // failures that follow meet nobody at work.
-absl::Status ChaosSeries::EndGroups() {
-  Q_ASSIGN_OR_RETURN(const std::vector<std::string> groups, Used("groups"));
+absl::Status ChaosSeries::EndGroups(const ChaosProgram& program) {
+  Q_ASSIGN_OR_RETURN(const std::vector<std::string> groups, Used("groups", program.name()));
   for (const std::string& group : groups) {
     IgnoreError(EndMembers(control_, group), "its session ends later");
   }
@@ -162,25 +200,46 @@ absl::StatusOr<std::string> ChaosSeries::Do(const PlanStep& step) {
       Q_RETURN_IF_ERROR(send_(step));
       Q_RETURN_IF_ERROR(Tell(step.line));
       return "sent";
+    case PlanStep::Kind::kDependency:
+      return FailCall(step);
     default:
       return DoToProgram(step);
   }
 }
 
-absl::Status ChaosSeries::EndSessions() {
-  Q_ASSIGN_OR_RETURN(const std::vector<std::string> ids, Used("transactional_ids"));
+absl::StatusOr<std::string> ChaosSeries::FailCall(const PlanStep& step) {
+  using Fate = chaos::DependencyDirector::Fate;
+  if (calls_ == nullptr) return absl::NotFoundError("it needs --dependency");
+  const Micros outage(absl::ToInt64Microseconds(step.time));
+  calls_->Arm(step.target, step.what == "lose" ? Fate::kDoomed : Fate::kClose, outage);
+  const absl::Cleanup disarm = [this] { calls_->Disarm(); };
+  for (const MonoTime end = clock_.Now() + kRequestTimeout; !calls_->has_struck();) {
+    if (clock_.Now() >= end) return absl::NotFoundError("the application made no such call");
+    Q_ASSIGN_OR_RETURN(const bool goes_on, Wait(Millis(kLookMs)));
+    if (!goes_on) return absl::CancelledError("interrupted");
+  }
+  Q_RETURN_IF_ERROR(Tell(step.line));
+  Q_RETURN_IF_ERROR(Wait(outage).status());
+  return "done";
+}
+
+absl::Status ChaosSeries::EndSessions(const ChaosProgram& program) {
+  Q_ASSIGN_OR_RETURN(const std::vector<std::string> ids, Used("transactional_ids", program.name()));
   for (const std::string& id : ids) IgnoreError(EndTransaction(control_, id), "it times out");
-  return EndGroups();
+  return EndGroups(program);
 }
 
-absl::Status ChaosSeries::KillProgram() {
-  program_.Kill();  // what comes after the word is the next one's
+absl::Status ChaosSeries::KillProgram(ChaosProgram& program) {
+  program.Kill();  // what comes after the word is the next one's
   Q_RETURN_IF_ERROR(Tell(chaos::kProgramKilled));
-  return EndSessions();
+  return EndSessions(program);
 }
 
-absl::Status ChaosSeries::KillWhileHeld(const std::string& rule, Micros delay) {
+absl::Status ChaosSeries::KillWhileHeld(ChaosProgram& program, const std::string& requests,
+                                        const char* effect, Micros delay) {
   using nlohmann::json;
+  const std::string rule = absl::StrFormat(
+      "%s%s%s -> %s", requests, program.name().empty() ? "" : " service=", program.name(), effect);
   Q_ASSIGN_OR_RETURN(const std::string added, control_.Ask("POST", "/v1/rules", rule));
   const int64_t id = json::parse(added).value("id", int64_t{0});
   const absl::Cleanup remove = [&] {
@@ -194,22 +253,22 @@ absl::Status ChaosSeries::KillWhileHeld(const std::string& rule, Micros delay) {
     for (const json& one : json::parse(rules).value("rules", json::array())) {
       if (one["id"] != id || one["struck"] == 0) continue;
       // Without a delay, the program stands still while the broker carries out the request.
-      if (delay == Micros(0)) program_.Pause();
+      if (delay == Micros(0)) program.Pause();
       IgnoreError(Wait(std::max<Micros>(delay, Millis(kLookMs))).status(), "the next wait has it");
-      return KillProgram();
+      return KillProgram(program);
     }
   }
   return absl::NotFoundError("the application sent no such request");
 }
 
-absl::Status ChaosSeries::TakeOver(Micros time) {
+absl::Status ChaosSeries::TakeOver(ChaosProgram& program, Micros time) {
   Q_RETURN_IF_ERROR(Tell("a second instance takes over"));
   std::string ending;
   {
-    SecondInstance second(program_.arguments(), /*log_path=*/"");
-    program_.Pause();
-    absl::Cleanup resume = [this] { program_.Resume(); };
-    Q_RETURN_IF_ERROR(EndGroups());
+    SecondInstance second(program.second_arguments(), /*log_path=*/"");
+    program.Pause();
+    absl::Cleanup resume = [&program] { program.Resume(); };
+    Q_RETURN_IF_ERROR(EndGroups(program));
     Q_RETURN_IF_ERROR(second.Start());
     Q_RETURN_IF_ERROR(Wait(time).status());
     ending = second.Ending();
@@ -217,7 +276,7 @@ absl::Status ChaosSeries::TakeOver(Micros time) {
     if (ending.empty()) Q_RETURN_IF_ERROR(Wait(kZombieOverlap).status());
   }
   Q_RETURN_IF_ERROR(Tell(chaos::kProgramKilled));
-  Q_RETURN_IF_ERROR(EndGroups());
+  Q_RETURN_IF_ERROR(EndGroups(program));
   return ending.empty()
              ? absl::OkStatus()
              : absl::FailedPreconditionError("a second instance cannot start: it " + ending);
@@ -225,25 +284,30 @@ absl::Status ChaosSeries::TakeOver(Micros time) {
 
 absl::StatusOr<std::string> ChaosSeries::DoToProgram(const PlanStep& step) {
   using enum PlanStep::Kind;
-  if (!program_.exists()) return absl::NotFoundError("there is none");
+  const auto named = std::ranges::find(programs_, step.target, &ChaosProgram::name);
+  if (named == programs_.end()) return absl::NotFoundError("there is no such service");
+  ChaosProgram& program = **named;
+  if (!program.exists()) return absl::NotFoundError("there is none");
   const Micros time(absl::ToInt64Microseconds(step.time));
   if (step.kind == kDelayKill || step.kind == kZombie) {
-    Q_ASSIGN_OR_RETURN(const auto used, Used(step.kind == kZombie ? "groups" : "topics_written"));
+    Q_ASSIGN_OR_RETURN(const auto used,
+                       Used(step.kind == kZombie ? "groups" : "topics_written", program.name()));
     if (used.empty())
       return absl::NotFoundError(step.kind == kZombie ? "the application is in no group"
                                                       : "the application writes no records");
-    Q_RETURN_IF_ERROR(step.kind == kZombie ? TakeOver(time)
-                                           : KillWhileHeld("produce -> silence", time));
+    Q_RETURN_IF_ERROR(step.kind == kZombie ? TakeOver(program, time)
+                                           : KillWhileHeld(program, "produce", "silence", time));
   } else if (step.kind == kPauseProgram) {
     Q_RETURN_IF_ERROR(Tell("pause the program"));
-    program_.Pause();
+    program.Pause();
     const absl::StatusOr<bool> waited = Wait(time);
-    program_.Resume();
+    program.Resume();
     Q_RETURN_IF_ERROR(waited.status());
   } else {
-    const char* const effect = step.kind == kKillAfter ? " -> silence after" : " -> silence";
-    Q_RETURN_IF_ERROR(step.kind == kKillProgram ? KillProgram()
-                                                : KillWhileHeld(step.what + effect, Micros(0)));
+    const char* const effect = step.kind == kKillAfter ? "silence after" : "silence";
+    Q_RETURN_IF_ERROR(step.kind == kKillProgram
+                          ? KillProgram(program)
+                          : KillWhileHeld(program, step.what, effect, Micros(0)));
     return "kill -9";
   }
   return "for " + absl::FormatDuration(step.time);

@@ -6,6 +6,7 @@
 // Thread-compatible; composition root code.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <functional>
@@ -23,6 +24,7 @@
 #include "chaos/results/plan_coverage.h"
 #include "chaos/runner/chaos_control.h"
 #include "chaos/runner/chaos_program.h"
+#include "chaos/service/planned_calls.h"
 #include "node/stop_signal.h"
 
 namespace quorate {
@@ -31,20 +33,9 @@ class ChaosSeries {
  public:
   // `tend` is called all the time while the plan goes on, not in the calm behind it. All outlive
   // it.
-  ChaosSeries(const ChaosControl& control, ChaosProgram& program, StopSignal& stop,
-              std::function<absl::Status()> tend, SayLine say)
-      : control_(control),
-        program_(program),
-        stop_(stop),
-        tend_(std::move(tend)),
-        say_(std::move(say)) {
-    program_.OnCrash([this] {
-      if (!tend_) ++late_crashes_;
-      IgnoreError(Tell(chaos::kProgramExited), "the verdict reports a lost proxy");
-      IgnoreError(EndSessions(), "they time out");
-    });
-  }
-  ~ChaosSeries() { program_.OnCrash(nullptr); }
+  ChaosSeries(const ChaosControl& control, std::vector<ChaosProgram*> programs, StopSignal& stop,
+              std::function<absl::Status()> tend, SayLine say);
+  ~ChaosSeries();
 
   // After the last failure the program goes on for so long: retries come to their ends.
   static constexpr Micros kCalm = std::chrono::seconds(15);
@@ -57,6 +48,10 @@ class ChaosSeries {
   void OnInput(std::function<absl::Status(const chaos::PlanStep&)> send) {
     send_ = std::move(send);
   }
+  // `calls` outlives this, and carries out the steps that begin with `dependency`.
+  void OnDependency(chaos::PlannedCalls* calls) { calls_ = calls; }
+  // About how long the plan will still take, without the calm.
+  Micros Remaining() const { return std::max(end_ - calm_ - clock_.Now(), least_remaining_); }
   const std::vector<chaos::StepReport>& reports() const { return reports_; }
   // When each step began.
   const std::vector<MonoTime>& step_times() const { return step_times_; }
@@ -76,24 +71,27 @@ class ChaosSeries {
   absl::StatusOr<std::string> Do(const chaos::PlanStep& step);
   // Puts it among what happened.
   absl::Status Tell(const std::string& what);
-  // The members of all groups have died.
-  absl::Status EndGroups();
-  // And so have the producers of all transactions.
-  absl::Status EndSessions();
+  // The members of all its groups have died.
+  absl::Status EndGroups(const ChaosProgram& program);
+  // And so have the producers of its transactions.
+  absl::Status EndSessions(const ChaosProgram& program);
   absl::StatusOr<std::string> DoToProgram(const chaos::PlanStep& step);
-  absl::Status KillProgram();
+  absl::StatusOr<std::string> FailCall(const chaos::PlanStep& step);
+  absl::Status KillProgram(ChaosProgram& program);
   // Adds a rule that holds requests, and kills the program `delay` after the first of them.
-  absl::Status KillWhileHeld(const std::string& rule, Micros delay);
-  absl::Status TakeOver(Micros time);
+  absl::Status KillWhileHeld(ChaosProgram& program, const std::string& requests, const char* effect,
+                             Micros delay);
+  absl::Status TakeOver(ChaosProgram& program, Micros time);
   absl::StatusOr<std::string> AddRule(const chaos::PlanStep& step);
-  // What the program uses: "topics_written", "groups".
-  absl::StatusOr<std::vector<std::string>> Used(const char* list);
+  // What one service uses, or all: "topics_written", "groups".
+  absl::StatusOr<std::vector<std::string>> Used(const char* list, const std::string& service = "");
   // Puts them in their places; a rule has them as patterns.
   absl::StatusOr<std::string> WithNames(std::string text, bool in_rule);
 
   const PosixClock clock_;
   const ChaosControl& control_;
-  ChaosProgram& program_;
+  const std::vector<ChaosProgram*> programs_;  // at least one
+  chaos::PlannedCalls* calls_ = nullptr;
   StopSignal& stop_;
   std::function<absl::Status()> tend_;
   const SayLine say_;
@@ -106,6 +104,8 @@ class ChaosSeries {
   int late_crashes_ = 0;
   std::vector<chaos::StepReport> reports_;  // of the steps that have begun
   MonoTime end_;                            // as far as it is known
+  Micros calm_{0};
+  Micros least_remaining_{0};
 };
 
 }  // namespace quorate

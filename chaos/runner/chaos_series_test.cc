@@ -39,7 +39,7 @@ class ChaosSeriesTest : public testing::Test {
     };
     ChaosProgram program(words, {}, say);
     if (const absl::Status started = program.Start(); !started.ok()) return started;
-    ChaosSeries series(control, program, stop, tend, say);
+    ChaosSeries series(control, {&program}, stop, tend, say);
     return series.Run(*steps, kTime);
   }
   // What changed something at the control server.

@@ -23,9 +23,9 @@ class ProgramEnds {
   int64_t count() const { return count_; }
 
   // "the program exited with 1 each time that it ran, 5 times", if it was so; else empty.
-  std::string Failure() const {
+  std::string Failure(const std::string& who = "the application") const {
     if (count_ < 2 || same_.empty() || same_ == kProgramSucceeded) return "";
-    return absl::StrFormat("the application %s each time that it ran, %d times", same_, count_);
+    return absl::StrFormat("%s %s each time that it ran, %d times", who, same_, count_);
   }
 
  private:

@@ -24,14 +24,11 @@ constexpr int64_t kMostSaid = 1500;  // bytes
 
 }  // namespace
 
-SweptProgram::SweptProgram(std::vector<std::string> arguments, const std::string& log_path,
-                           bool may_finish, const ChaosControl& control,
-                           chaos::TryDirector& director)
-    : may_finish_(may_finish),
+SweptProgram::SweptProgram(Launch launch, const ChaosControl& control, chaos::TryDirector& director)
+    : launch_(std::move(launch)),
       control_(control),
       director_(director),
-      arguments_(std::move(arguments)),
-      process_(arguments_, log_path) {}
+      process_(launch_.arguments, launch_.log_path) {}
 
 void SweptProgram::Kill() {
   if (const pid_t group = group_.exchange(0); group > 0) kill(-group, SIGKILL);
@@ -58,26 +55,26 @@ void SweptProgram::Dismiss(const chaos::TryDirector::Leftovers& left) const {
 
 absl::Status SweptProgram::OnEnd(const std::string& how) {
   Kill();  // what it started and left behind
-  const bool was_killed = director_.progress().killed;
+  const bool was_killed = director_.WasKilled(name());
   if (!was_killed) {
     if (MeansNoProgram(how))
-      return absl::NotFoundError("the application cannot be started: " + Said());
-    director_.Note("the application " + how);
-    has_finished_ = may_finish_ && how == kProgramSucceeded;
+      return absl::NotFoundError(chaos::NameOfService(name()) + " cannot be started: " + Said());
+    director_.Note(chaos::NameOfService(name()) + " " + how);
+    has_finished_ = launch_.may_finish && how == kProgramSucceeded;
     ends_.Add(how);
     Q_RETURN_IF_ERROR(control_.Ask("POST", "/v1/failures", chaos::kProgramExited).status());
     if (ends_.count() > 1) next_start_ = clock_.Now() + kSweptRestartDelay;
   }
-  Dismiss(director_.TakeLeftovers(/*has_ended=*/true));
+  Dismiss(TakeLeftovers());
   return absl::OkStatus();
 }
 
 absl::Status SweptProgram::Keep() {
   if (const std::optional<std::string> how = process_.Reap()) Q_RETURN_IF_ERROR(OnEnd(*how));
-  Dismiss(director_.TakeLeftovers(/*has_ended=*/false));
+  Dismiss(director_.TakeLeftovers(/*has_ended=*/false, name()));
   if (process_.running() || has_finished_ || clock_.Now() < next_start_) return absl::OkStatus();
-  director_.Resume();
-  director_.Note(++starts_ == 1 ? "the application starts" : "the application starts again");
+  director_.Resume(name());
+  director_.Note(chaos::NameOfService(name()) + (++starts_ == 1 ? " starts" : " starts again"));
   Q_RETURN_IF_ERROR(process_.Start());
   group_ = process_.pid();
   return guard_.Guard(group_);

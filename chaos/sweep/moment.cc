@@ -36,6 +36,7 @@ constexpr FailureName kFailureNames[] = {
     {"outage", "the response was lost, and the cluster was unreachable"},
     {"slow-restart", "killed, and restarted while committed offsets were unavailable"},
     {"fence", "its transactional producer was fenced"},
+    {"disconnect", "the connection closed before the request"},
     {"poison", "an unusual input arrived"}};
 static_assert(std::size(kFailureNames) == static_cast<size_t>(Mishap::kPoison) + 1);
 
@@ -110,8 +111,22 @@ std::string Moment::kind() const {
       0, std::min({name().find_first_of(":#/"), name().find(" after "), name().find(" (")}));
 }
 
+std::string Moment::request() const {
+  if (origin == Origin::kKafka) return std::string(kafka::ApiFor(api).name);
+  return origin == Origin::kInput ? "input" : "dependency";
+}
+
+std::string Moment::Describe(Mishap mishap, bool uses_consumer_protocol) const {
+  if (origin == Origin::kInput) return "killed after it had accepted the input";
+  if (origin == Origin::kDependency && mishap == Mishap::kOutage)
+    return "the dependency was unreachable";
+  return TextOf(mishap, api, uses_consumer_protocol);
+}
+
 std::vector<Mishap> Moment::mishaps() const {
   if (!planned.empty()) return planned;
+  if (origin == Origin::kInput) return {Mishap::kKill};
+  if (origin == Origin::kDependency) return {Mishap::kKill, Mishap::kLose, Mishap::kDisconnect};
   if (!answered) return {Mishap::kKillBefore, Mishap::kRefuse};
   if (leader_only)
     return {Mishap::kKill, Mishap::kKillBefore, Mishap::kLose, Mishap::kRefuse, Mishap::kLoseTail};

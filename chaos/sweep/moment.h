@@ -37,7 +37,15 @@ enum class Mishap {
   kOutage,         // kLose, and then every connection closes for kOutageTime
   kSlowRestart,    // a kill, and then the committed offsets are unavailable for kOutageTime
   kFence,          // a transactional producer is fenced
+  kDisconnect,     // the connection to a dependency closes, and the call never arrives
   kPoison,         // an unusual input
+};
+
+// Where an injection point is.
+enum class Origin {
+  kKafka,       // a request to the cluster
+  kInput,       // the service has accepted an input of --input-command
+  kDependency,  // a call to a dependency
 };
 
 // Longer than a few retries, and than the timeouts that applications usually choose.
@@ -74,7 +82,15 @@ struct Moment {
   std::vector<Mishap> planned = {};  // in place of the usual mishaps
   int32_t backlog = 0;               // n: it is the nth request of its kind under a backlog
   Micros delay{0};                   // from the request to kKillDuring, kTerminate or kZombie
+  Origin origin = Origin::kKafka;    // `api` means nothing for the others
+  std::string service = {};          // empty unless there are several; the names then begin with it
 
+  bool Is(kafka::ApiKey key) const { return origin == Origin::kKafka && api == key; }
+  bool is_work() const { return origin != Origin::kKafka || IsWork(api); }
+  // "Produce", "input" or "dependency".
+  std::string request() const;
+  // What `mishap` does here; see TextOf.
+  std::string Describe(Mishap mishap, bool uses_consumer_protocol = false) const;
   const std::string& name() const { return names.front(); }
   // Its name without what tells it from others of its kind: "write invoices", "end-txn".
   std::string kind() const;
@@ -91,6 +107,7 @@ struct Aim {
   Mishap mishap = Mishap::kKill;
   int32_t backlog = 0;  // as in Moment
   Micros delay{0};
+  Origin origin = Origin::kKafka;
 
   std::string ToString() const;  // "commit orders:17, kill"
 };

@@ -41,8 +41,12 @@ bool OnlyLooks(ApiKey api) {
          api == ApiKey::kOffsetForLeaderEpoch || api == ApiKey::kConsumerGroupDescribe;
 }
 
-// The number of the input that a record's key names; 0: none.
-int64_t InputIn(const Record& record) {
+uint64_t HashOfKeyAndValue(std::string_view key, std::string_view value) {
+  return HashOfName(key) * 31 + HashOfName(value);
+}
+
+// 0: the key is no number.
+int64_t NumberInKey(const Record& record) {
   const std::string key(record.key.value_or("").substr(0, 20));
   int64_t number = 0;
   return absl::SimpleAtoi(key, &number) && number > 0 && std::to_string(number) == key ? number : 0;
@@ -64,6 +68,32 @@ std::map<PartitionKey, int64_t> OffsetsIn(const Director::Asked& fetch, const To
 
 }  // namespace
 
+MomentNames::MomentNames(std::string input, const InputSet* inputs)
+    : input_(std::move(input)), inputs_(inputs) {
+  if (inputs_ == nullptr || !inputs_->has_own_keys()) return;
+  for (int64_t number = std::min<int64_t>(inputs_->size(), kMost); number > 0; --number) {
+    const InputRecord record = inputs_->At(number);
+    unread_[HashOfKeyAndValue(record.key.value_or(""), record.value.value_or(""))].push_back(
+        number);
+  }
+}
+
+int64_t MomentNames::InputIn(const std::string& topic, const Record& record) {
+  if (inputs_ == nullptr) return input_.empty() ? 0 : NumberInKey(record);
+  const std::string_view key = record.key.value_or("");
+  if (topic == input_ && !inputs_->has_own_keys()) return NumberInKey(record);
+  const auto same = topic == input_
+                        ? unread_.find(HashOfKeyAndValue(key, record.value.value_or("")))
+                        : unread_.end();
+  if (same != unread_.end() && !same->second.empty()) {
+    const int64_t number = same->second.back();
+    same->second.pop_back();
+    return number;
+  }
+  const int64_t number = inputs_->has_own_ids() ? inputs_->NumberOf(key) : 0;
+  return number > 0 || inputs_->has_own_keys() ? number : NumberInKey(record);
+}
+
 void MomentNames::Add(const std::string& name, Names* names) {
   if (is_full()) return;
   ++named_;
@@ -72,8 +102,7 @@ void MomentNames::Add(const std::string& name, Names* names) {
 }
 
 std::string MomentNames::RecordName(const std::string& verb, const std::string& topic,
-                                    const Record& record) {
-  const int64_t input = input_.empty() ? 0 : InputIn(record);
+                                    int64_t input) {
   if (input > 0) return absl::StrFormat("%s:%d", topic, input);
   return absl::StrFormat("%s#%d", topic, ++records_[verb + " " + topic]);
 }
@@ -85,7 +114,7 @@ MomentNames::Names MomentNames::OfProduce(const Director::Asked& asked, const To
   for (const auto& topic : request->topic_data) {
     const std::string name = NameOfTopic(topics, topic.name, topic.topic_id);
     const auto take = [&](const RecordBatchView&, const Record& record) {
-      Add("write " + RecordName("write", name, record), &names);
+      Add("write " + RecordName("write", name, InputIn(name, record)), &names);
     };
     for (const auto& partition : topic.partition_data) {
       IgnoreError(ForEachRecord(partition.records.bytes().view(), take), "the broker rejects it");
@@ -163,7 +192,7 @@ MomentNames::Names MomentNames::OfRequest(const Director::Asked& asked, const To
   if (OnlyLooks(api)) {
     if (times_.contains(name)) return names;
   } else if (highest_input_ > 0 && name.ends_with("-txn")) {  // others race with the first read
-    absl::StrAppendFormat(&name, " after %s:%d", input_, highest_input_);
+    absl::StrAppendFormat(&name, " after %s:%d", highest_topic_, highest_input_);
   }
   Add(name, &names);
   return names;
@@ -183,8 +212,13 @@ MomentNames::Names MomentNames::OfFetch(const Director::Asked& fetch, const Shar
         // A batch may begin before what was asked for.
         if (is_full() || record.offset.value() < from[key]) return;
         std::string& known = read_[key][record.offset.value()];
-        if (known.empty()) known = RecordName("read", name, record);
-        if (name == input_) highest_input_ = std::max(highest_input_, InputIn(record));
+        if (known.empty()) {
+          const int64_t input = InputIn(name, record);
+          known = RecordName("read", name, input);
+          // A later stage of a pipeline never reads the inputs themselves.
+          if (input > 0 && (name == input_ || highest_topic_.empty())) highest_topic_ = name;
+          if (name == highest_topic_) highest_input_ = std::max(highest_input_, input);
+        }
         Add("read " + known, &names);
       };
       IgnoreError(ForEachRecord(partition.records.bytes().view(), take), "the client says so");

@@ -3,7 +3,7 @@
 // MomentNames says what the requests of one run carry, so that another run finds the same moment
 // however its records are batched:
 //
-//   read orders:17, write invoices:17    a record whose key is the number of an input
+//   read orders:17, write invoices:17    a record that is an input, or whose key is an input's id
 //   write payments#3                     the third record without such a key
 //   commit orders:17                     a commit that goes past that record; also txn-commit
 //   end-txn after orders:17              a step of a transaction, after the highest input that was
@@ -25,6 +25,7 @@
 
 #include "chaos/director.h"
 #include "chaos/evidence.h"
+#include "chaos/service/input_set.h"
 #include "storage/records/record_iterator.h"
 
 namespace quorate::chaos {
@@ -35,8 +36,9 @@ class MomentNames {
   // Of a run that has so many, the rest gets none.
   static constexpr size_t kMost = 20'000;
 
-  // `input`: the topic of the numbered inputs; empty: there is none.
-  explicit MomentNames(std::string input) : input_(std::move(input)) {}
+  // `input`: the topic of the inputs, if there is one. `inputs` outlives this; if it is null, the
+  // inputs in that topic are numbers.
+  explicit MomentNames(std::string input, const InputSet* inputs = nullptr);
 
   // None for a fetch: only its answer tells.
   Names OfRequest(const Director::Asked& asked, const TopicNames& topics);
@@ -52,13 +54,19 @@ class MomentNames {
   Names OfProduce(const Director::Asked& asked, const TopicNames& topics);
   template <typename Request>
   Names OfCommit(const std::string& verb, const Director::Asked& asked, const TopicNames& topics);
-  // "orders:17" or "payments#3"; `verb` says in which count.
-  std::string RecordName(const std::string& verb, const std::string& topic, const Record& record);
+  // "orders:17" or, if `input` is 0, "payments#3"; `verb` says in which count.
+  std::string RecordName(const std::string& verb, const std::string& topic, int64_t input);
+  // The number of the input that a record is, or names by its key; 0: none.
+  int64_t InputIn(const std::string& topic, const Record& record);
   // With its number, if there was one of that name before.
   void Add(const std::string& name, Names* names);
   bool is_full() const { return named_ >= kMost; }
 
   const std::string input_;
+  const InputSet* const inputs_;
+  // Inputs with their own keys that have not been read yet, by content; the first one last.
+  std::map<uint64_t, std::vector<int64_t>> unread_;
+  std::string highest_topic_;  // of `highest_input_`
   bool input_is_awaited_ = false;
   int64_t highest_input_ = 0;               // that was read; 0: none
   std::map<std::string, int64_t> times_;    // that each name was given

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 #include <string>
+#include <utility>
 
 #include "absl/strings/str_format.h"
 #include "chaos/results/poison.h"
@@ -13,9 +14,11 @@ namespace {
 using kafka::ApiKey;
 
 // The failures at the first, second, ... request of a kind under a backlog.
-std::vector<std::vector<Mishap>> UnderBacklog(ApiKey api) {
+std::vector<std::vector<Mishap>> UnderBacklog(const Moment& first) {
   using enum Mishap;
-  switch (api) {
+  if (first.origin == Origin::kInput) return {{}, {}, {kKill}};
+  if (first.origin == Origin::kDependency) return {{}, {kKill, kLose, kDisconnect}};
+  switch (first.api) {
     case ApiKey::kFetch:
       return {{kKillDuring, kTerminate, kZombie, kRebalance, kOutage},
               {kKillDuring, kScaleOut, kSlowRestart},
@@ -42,46 +45,73 @@ Micros ProcessingTime(const std::vector<Moment>& moments, size_t read) {
   constexpr Micros kMax = Millis(1500);  // a later commit is a timer's
   for (size_t i = read + 1; i < moments.size() && moments[i].round == moments[read].round; ++i) {
     const Micros time(moments[i].at_us - moments[read].at_us);
-    if (moments[i].api != ApiKey::kFetch && time <= kMax) return time;
+    const bool is_own =
+        moments[i].origin == Origin::kKafka && moments[i].service == moments[read].service;
+    if (is_own && moments[i].api != ApiKey::kFetch && time <= kMax) return time;
   }
   return kAssumed;
 }
 
 void AddBacklogMoments(const Moment& first, Micros processing, std::vector<Moment>* moments) {
   int32_t nth = 0;
-  for (const std::vector<Mishap>& mishaps : UnderBacklog(first.api)) {
+  for (const std::vector<Mishap>& mishaps : UnderBacklog(first)) {
     ++nth;
     if (mishaps.empty()) continue;
     Moment& moment = moments->emplace_back(first);
     moment.names = {absl::StrFormat("%s (backlog %d)", first.kind(), nth)};
     moment.planned = mishaps;
     moment.backlog = nth;
-    if (first.api == ApiKey::kFetch) moment.delay = processing * (4 + 3 * nth) / 5;
+    if (first.Is(ApiKey::kFetch)) moment.delay = processing * (4 + 3 * nth) / 5;
+  }
+}
+
+// The failures that hand partitions over depend on the kind of group that a service is in.
+void FitToGroup(const std::string& service, std::vector<Moment>* moments) {
+  const auto has = [&](ApiKey api) {
+    return std::ranges::any_of(
+        *moments, [&](const Moment& one) { return one.service == service && one.Is(api); });
+  };
+  if (has(ApiKey::kJoinGroup)) return;
+  const bool uses_consumer_protocol = has(ApiKey::kConsumerGroupHeartbeat);
+  for (Moment& moment : *moments) {
+    if (moment.service != service) continue;
+    if (uses_consumer_protocol) {
+      // Only another member makes this protocol revoke a partition.
+      std::ranges::replace(moment.planned, Mishap::kRebalance, Mishap::kScaleOut);
+      continue;
+    }
+    // Without a group, no instance can take over from another.
+    for (const Mishap mishap : {Mishap::kZombie, Mishap::kRebalance, Mishap::kScaleOut})
+      std::erase(moment.planned, mishap);
   }
 }
 
 }  // namespace
 
 void AddResultTries(std::vector<Moment>* moments) {
-  const bool has_group = std::ranges::count(*moments, ApiKey::kJoinGroup, &Moment::api) > 0;
+  std::set<std::string> services;
+  std::set<std::pair<std::string, Origin>> started;
   std::set<std::string> kinds;
   std::vector<Moment> backlog;
   for (size_t i = 0; i < moments->size(); ++i) {
     Moment& moment = (*moments)[i];
-    if (i == 0 && moment.round == 0) {
+    services.insert(moment.service);
+    if (moment.round == 0 && started.emplace(moment.service, moment.origin).second) {
       moment.planned = moment.mishaps();
       moment.planned.push_back(Mishap::kOutage);
     }
-    if (moment.round == 0 || !IsWork(moment.api)) continue;
+    if (moment.round == 0 || !moment.is_work()) continue;
     const bool is_first = kinds.insert(moment.kind()).second;
     const Micros processing = ProcessingTime(*moments, i);
     if (is_first) AddBacklogMoments(moment, processing, &backlog);
     moment.planned = moment.mishaps();
-    if (moment.api == ApiKey::kProduce) {
+    if (moment.origin == Origin::kDependency) {
+      if (is_first) moment.planned.push_back(Mishap::kOutage);
+    } else if (moment.Is(ApiKey::kProduce)) {
       moment.planned.push_back(Mishap::kReject);
       if (is_first)
         moment.planned.insert(moment.planned.end(), {Mishap::kDelayKill, Mishap::kZombie});
-    } else if (moment.api == ApiKey::kFetch) {
+    } else if (moment.Is(ApiKey::kFetch)) {
       // Each round takes another seventh of the processing time.
       moment.delay = processing * (1 + (moment.round + 1) % 6) / 7;
       moment.planned.push_back(Mishap::kKillDuring);
@@ -90,18 +120,7 @@ void AddResultTries(std::vector<Moment>* moments) {
     }
   }
   moments->insert(moments->end(), backlog.begin(), backlog.end());
-  if (has_group) return;
-  if (UsesConsumerProtocol(*moments)) {
-    // Only another member makes this protocol revoke a partition.
-    for (Moment& moment : *moments)
-      std::ranges::replace(moment.planned, Mishap::kRebalance, Mishap::kScaleOut);
-    return;
-  }
-  // Without a group, no instance can take over from another.
-  for (Moment& moment : *moments) {
-    for (const Mishap mishap : {Mishap::kZombie, Mishap::kRebalance, Mishap::kScaleOut})
-      std::erase(moment.planned, mishap);
-  }
+  for (const std::string& service : services) FitToGroup(service, moments);
 }
 
 void AddPoisonTries(std::vector<Moment>* moments) {

@@ -29,13 +29,15 @@ std::vector<int64_t> RoundsFor(int64_t inputs, int64_t available) {
   return rounds;
 }
 
-Script ScriptOf(const TryResult& first, const TryResult& second, int32_t closing) {
+Script ScriptOf(const TryResult& first, const TryResult& second, int32_t closing,
+                bool has_services) {
   std::set<std::string> again;
   for (const Moment& moment : second.moments)
     again.insert(moment.names.begin(), moment.names.end());
   Script script;
   std::map<std::string, size_t> of_kind;
   for (Moment moment : first.moments) {
+    if (moment.Is(kafka::ApiKey::kFetch)) script.consumers.insert(moment.service);
     const bool is_closing = closing > 0 && moment.round == closing;
     std::erase_if(moment.names,
                   [&again](const std::string& name) { return !again.contains(name); });
@@ -43,6 +45,8 @@ Script ScriptOf(const TryResult& first, const TryResult& second, int32_t closing
     if (is_closing) continue;
     if (moment.names.empty()) {
       ++script.unsteady;
+    } else if (has_services && moment.service.empty()) {
+      ++script.ownerless;
     } else if (closing == 0 && ++of_kind[moment.kind()] > Script::kMostOfAKind) {
       ++script.alike;
     } else {

@@ -34,8 +34,10 @@ struct Script {
 
   std::vector<Moment> moments;  // to be tried, in the order of the program's life
   std::map<int32_t, std::set<std::string>> rounds;  // the names that both runs had, by round
-  int64_t unsteady = 0;                             // moments that only the first run had
-  int64_t alike = 0;                                // moments beyond kMostOfAKind
+  std::set<std::string> consumers;                  // the services that have read records
+  int64_t ownerless = 0;  // moments of connections that belong to none of several services
+  int64_t unsteady = 0;   // moments that only the first run had
+  int64_t alike = 0;      // moments beyond kMostOfAKind
   // When nothing has moved for so long, a program with all results has done all; and one without
   // them has stopped.
   Micros calm{0};
@@ -46,6 +48,7 @@ struct Script {
 };
 
 // `closing`: the number of the closing round; 0: there are no inputs.
-Script ScriptOf(const TryResult& first, const TryResult& second, int32_t closing);
+Script ScriptOf(const TryResult& first, const TryResult& second, int32_t closing,
+                bool has_services = false);
 
 }  // namespace quorate::chaos

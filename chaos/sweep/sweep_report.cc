@@ -51,15 +51,16 @@ std::string Again(const Sweep& sweep, const Try& one) {
 }
 
 std::string MishapText(const Sweep& sweep, const Try& one) {
-  return TextOf(one.aim.mishap, sweep.tally.moments()[one.moment].api,
-                UsesConsumerProtocol(sweep.tally.moments()));
+  return sweep.tally.moments()[one.moment].Describe(one.aim.mishap,
+                                                    UsesConsumerProtocol(sweep.tally.moments()));
 }
 
 // "billing: commit orders:17 (OffsetCommit)"
 std::string Title(const Moment& moment) {
+  if (moment.origin != Origin::kKafka) return moment.name();
   return absl::StrFormat("%s: %s (%s)",
                          moment.client.empty() ? "a client without an id" : moment.client,
-                         moment.name(), kafka::ApiFor(moment.api).name);
+                         moment.name(), moment.request());
 }
 
 std::string Spaced(Outcome outcome) { return absl::StrReplaceAll(WordFor(outcome), {{"-", " "}}); }
@@ -71,17 +72,17 @@ std::string OutcomeText(const Sweep& sweep, Outcome outcome) {
 
 bool SurvivesAll(const Sweep& sweep) {
   const Tally& tally = sweep.tally;
-  return sweep.coverage.covers_results && tally.Count(Outcome::kLeftOut) == 0 &&
-         tally.Count(Outcome::kSurvived) == tally.CountTried();
+  return Unproven(sweep).empty() && tally.Count(Outcome::kSurvived) == tally.CountTried();
 }
 
 std::string Summary(const Sweep& sweep) {
   const Tally& tally = sweep.tally;
   const int64_t tried = tally.CountTried();
-  std::string text = absl::StrFormat(
-      "%s, %s tried in %s: %d %s", Counted(static_cast<int64_t>(tally.moments().size()), "moment"),
-      Counted(tried, "failure"), TimeText(sweep.took), tally.Count(Outcome::kSurvived),
-      OutcomeText(sweep, Outcome::kSurvived));
+  std::string text =
+      absl::StrFormat("%s, %s tried in %s: %d %s",
+                      Counted(static_cast<int64_t>(tally.moments().size()), "injection point"),
+                      Counted(tried, "failure"), TimeText(sweep.took),
+                      tally.Count(Outcome::kSurvived), OutcomeText(sweep, Outcome::kSurvived));
   for (const Outcome outcome : {Outcome::kFailed, Outcome::kAccepted, Outcome::kNotReached,
                                 Outcome::kNotJudged, Outcome::kSkipped, Outcome::kLeftOut}) {
     if (tally.Count(outcome) == 0) continue;
@@ -96,7 +97,7 @@ std::vector<std::string> Untried(const Sweep& sweep) {
   std::vector<std::string> lines = sweep.coverage.Lines();
   if (sweep.unsteady > 0) {
     lines.push_back(absl::StrFormat("not tried: %s that only one of two runs without failures had",
-                                    Counted(sweep.unsteady, "moment")));
+                                    Counted(sweep.unsteady, "injection point")));
   }
   if (sweep.alike > 0) {
     lines.push_back(absl::StrFormat("not tried: %s like those before them",
@@ -171,7 +172,7 @@ std::string Square(const Sweep& sweep, size_t index) {
 }
 
 std::string Grid(const Sweep& sweep) {
-  std::string page = "<table class=\"grid\" tabindex=\"0\"><tr><th>Moment</th>";
+  std::string page = "<table class=\"grid\" tabindex=\"0\"><tr><th>Injection point</th>";
   std::set<Mishap> columns;
   for (const Try& one : sweep.tally.tries()) columns.insert(one.aim.mishap);
   for (const Mishap mishap : columns) absl::StrAppendFormat(&page, "<th>%s</th>", WordFor(mishap));
@@ -231,13 +232,35 @@ std::string JunitBody(const Sweep& sweep, const Try& one) {
 
 }  // namespace
 
+std::string Unproven(const Sweep& sweep) {
+  const Tally& tally = sweep.tally;
+  std::vector<std::string> gaps = sweep.gaps;
+  if (!sweep.coverage.covers_results) {
+    const std::string& results = sweep.coverage.unproven;
+    gaps.insert(gaps.begin(), results.empty() ? "the results" : results);
+  }
+  if (!sweep.is_whole) gaps.emplace_back("the other injection points; leave out --only");
+  for (const auto& [outcome, remedy] :
+       {std::pair(Outcome::kLeftOut, "let the sweep finish, without --minutes"),
+        {Outcome::kNotReached, "their injection points depend on timing; repeat them with --only"},
+        {Outcome::kNotJudged, "repeat them with --only, or use --jobs 1 on a busy machine"},
+        {Outcome::kSkipped,
+         "a second instance needs {port} and no lock, and a backlog needs enough --input lines"}}) {
+    if (const int64_t count = tally.Count(outcome); count > 0) {
+      gaps.push_back(absl::StrFormat("%d of %d tries, which were %s; %s", count,
+                                     tally.tries().size(), Spaced(outcome), remedy));
+    }
+  }
+  return absl::StrJoin(gaps, ". Also ");
+}
+
 std::string Boast(const Sweep& sweep) {
   const Tally& tally = sweep.tally;
   const int64_t untried = std::ssize(tally.tries()) - tally.CountTried();
-  const bool is_checked = sweep.coverage.covers_results;
-  return absl::StrFormat("%s %d of %s%s%s", is_checked ? "survives" : "has no finding in",
+  return absl::StrFormat("%s %d of %s%s%s",
+                         Unproven(sweep).empty() ? "survives" : "has no finding in",
                          tally.Count(Outcome::kSurvived), Counted(tally.CountTried(), "failure"),
-                         is_checked ? "" : "; its results were not checked",
+                         sweep.coverage.covers_results ? "" : "; its results were not checked",
                          untried == 0 ? "" : absl::StrFormat("; %d more not tried", untried));
 }
 
@@ -272,9 +295,9 @@ std::vector<std::string> SweepLines(const Sweep& sweep) {
   }
   for (const auto& [what, tries] : others) lines.push_back(what + ": " + Some(tries));
   for (std::string& line : Untried(sweep)) lines.push_back(std::move(line));
-  if (sweep.is_whole && SurvivesAll(sweep)) {
-    lines.push_back("For a README: " + Boast(sweep));
-  }
+  if (SurvivesAll(sweep)) lines.push_back("For a README: " + Boast(sweep));
+  if (const std::string unproven = Unproven(sweep); !unproven.empty())
+    lines.push_back("unproven: " + unproven);
   for (std::string& line : lines) line = Printable(line);
   return lines;
 }
@@ -288,7 +311,8 @@ std::string SweepJson(const Sweep& sweep) {
   for (const Try& one : sweep.tally.tries()) {
     const Moment& moment = sweep.tally.moments()[one.moment];
     tries.push_back({{"moment", moment.name()},
-                     {"request", std::string(kafka::ApiFor(moment.api).name)},
+                     {"request", moment.request()},
+                     {"service", moment.service},
                      {"client", moment.client},
                      {"failure", std::string(WordFor(one.aim.mishap))},
                      {"outcome", WordFor(one.outcome)},
@@ -309,6 +333,7 @@ std::string SweepJson(const Sweep& sweep) {
                     {"checked", sweep.coverage.checked},
                     {"not_checked", sweep.coverage.not_checked},
                     {"results_checked", sweep.coverage.covers_results},
+                    {"unproven", Unproven(sweep)},
                     {"took_ms", std::chrono::duration_cast<Millis>(sweep.took).count()},
                     {"tries", tries}};
   return all.dump(2, ' ', false, json::error_handler_t::replace) + "\n";
@@ -328,6 +353,8 @@ std::string SweepPage(const Sweep& sweep) {
                         Boast(sweep), Summary(sweep));
   for (const std::string& line : Untried(sweep))
     page += "<p class=\"dim\">" + Escaped(line) + "</p>";
+  if (const std::string unproven = Unproven(sweep); !unproven.empty())
+    page += "<p>Unproven: " + Escaped(unproven) + "</p>";
   page +=
       "<h2>In order of execution</h2><p class=\"dim\">Green: no finding. Red: a finding; the "
       "square links to its details. Grey: not reached, not judged, skipped, accepted or left "

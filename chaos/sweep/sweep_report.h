@@ -25,10 +25,14 @@ struct Sweep {
   int64_t unsteady = 0;  // see Script
   int64_t alike = 0;
   Coverage coverage = {};
+  // Faults that have no tries although the options ask for them, each with its remedy.
+  std::vector<std::string> gaps = {};
 };
 
-// "survives 183 of 183 failures", and how many more were not tried. It does not say "survives"
-// unless results were checked.
+// What the sweep has not proven, and the option that would; empty if it has compared results with
+// inputs, and all its tries have run.
+std::string Unproven(const Sweep& sweep);
+// "survives 183 of 183 failures". It does not say "survives" while anything is unproven.
 std::string Boast(const Sweep& sweep);
 // One line for a try that has just failed.
 std::string FirstNews(const Try& one);

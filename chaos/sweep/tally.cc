@@ -50,7 +50,8 @@ Tally::Tally(std::vector<Moment> moments, std::optional<Mishap> only,
       if (only && mishap != *only) continue;
       Try& one = tries_.emplace_back();
       one.moment = i;
-      one.aim = {moments_[i].name(), mishap, moments_[i].backlog, moments_[i].delay};
+      one.aim = {moments_[i].name(), mishap, moments_[i].backlog, moments_[i].delay,
+                 moments_[i].origin};
     }
   }
   waiting_.resize(tries_.size());
@@ -58,7 +59,7 @@ Tally::Tally(std::vector<Moment> moments, std::optional<Mishap> only,
   const std::vector<size_t> ranks = RanksOf(moments_);
   const auto turn = [&](size_t index) {
     const Try& one = tries_[index];
-    return std::tuple(ranks[one.moment], !IsWork(moments_[one.moment].api), one.aim.mishap);
+    return std::tuple(ranks[one.moment], !moments_[one.moment].is_work(), one.aim.mishap);
   };
   std::stable_sort(waiting_.begin(), waiting_.end(),
                    [&](size_t a, size_t b) { return turn(a) < turn(b); });

@@ -103,7 +103,7 @@ TEST_F(OutcomesTest, AFindingIsTriedOnceMoreAndStaysOne) {
     Ends(result);
   EXPECT_FALSE(tally.Next());
   EXPECT_EQ(Text(),
-            "1 moment, 3 failures tried in 1 min 48 s: 1 survived, 2 failed\n"
+            "1 injection point, 3 failures tried in 1 min 48 s: 1 survived, 2 failed\n"
             "<b>billing: commit orders:17 (OffsetCommit)\n"
             "  killed before the response came, 1 of 2 times: 17 has no result\n"
             "  next     commit later\n"
@@ -116,7 +116,7 @@ TEST_F(OutcomesTest, WhatDidNotComeOrWasNotTriedHasNotSurvived) {
   TryResult busy;
   busy.not_judged = "too busy";
   for (const TryResult& result : {TryResult(), TryResult(), busy, busy}) Ends(result);
-  EXPECT_EQ(Boast(sweep), "survives 0 of 2 failures; 1 more not tried");
+  EXPECT_EQ(Boast(sweep), "has no finding in 0 of 2 failures; 1 more not tried");
   EXPECT_TRUE(
       Has(Text(),
           "2 failures tried in 1 min 48 s: 0 survived, 1 not reached, 1 not judged; 1 left out"));
@@ -165,7 +165,8 @@ TEST_F(OutcomesTest, ASkippedTryIsNamedAndHidesNoFinding) {
   skipped.skipped = "no second instance";
   for (const TryResult& result : {skipped, Survived(), Survived()}) Ends(result);
   EXPECT_TRUE(Has(Text(), "skipped (no second instance): commit orders:17, kill"));
-  EXPECT_TRUE(Text().ends_with("survives 2 of 2 failures; 1 more not tried"));
+  EXPECT_FALSE(Has(Text(), "survives") || Has(SweepJson(sweep), "survives"));
+  EXPECT_TRUE(SweepLines(sweep).back().starts_with("unproven: 1 of 3 tries, which were skipped"));
   skipped.verdict = Failed().verdict;
   EXPECT_EQ(OutcomeOf({}, &skipped), Outcome::kFailed);
 }

@@ -6,8 +6,10 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "base/check.h"
 #include "chaos/evidence.h"
 #include "chaos/message_reading.h"
+#include "chaos/service/service_options.h"
 #include "proto/kafka/messages/consumer_group_heartbeat.h"
 #include "proto/kafka/messages/init_producer_id.h"
 #include "proto/kafka/messages/join_group.h"
@@ -98,16 +100,21 @@ std::string LineOf(const MomentNames::Names& names) {
   return line;
 }
 
+MomentNames::Names OfService(const std::string& service, MomentNames::Names names) {
+  for (std::string& name : names) name.insert(0, service.empty() ? "" : service + " ");
+  return names;
+}
+
 }  // namespace
 
-TryDirector::TryDirector(const Clock* clock, std::string input, std::optional<Aim> aim,
-                         std::function<void()> kill, std::function<void()> pause)
+TryDirector::TryDirector(const Clock* clock, std::string input, std::optional<Aim> aim, Hand kill,
+                         Hand pause, const InputSet* inputs)
     : clock_(clock),
       begin_(clock->Now()),
       aim_(std::move(aim)),
       kill_(std::move(kill)),
       pause_(std::move(pause)),
-      names_(std::move(input)) {
+      unused_names_(std::move(input), inputs) {
   progress_.last_moment = progress_.last_work = begin_;
 }
 
@@ -116,86 +123,168 @@ void TryDirector::Tell(const std::string& text) {
   story_.push_back(absl::StrFormat("%6.2f s  %s", seconds, text));
 }
 
+TryDirector::Party& TryDirector::PartyOf(const std::string& service) {
+  const auto known = parties_.find(service);
+  if (known != parties_.end()) return known->second;
+  return parties_.emplace(service, Party{unused_names_}).first->second;
+}
+
 bool TryDirector::See(const Asked& asked, const MomentNames::Names& names) {
   if (names.empty()) return false;
-  const ApiKey api = asked.header.key();
-  moments_.push_back({names, api, asked.header.client_id.value_or(""), asked.answered, round_,
-                      (clock_->Now() - begin_).count()});
-  if (const auto write = ProduceIn(asked)) moments_.back().leader_only = write->acks == 1;
-  seen_.insert(names.begin(), names.end());
+  Moment moment{names, asked.header.key(), asked.header.client_id.value_or(""), asked.answered};
+  if (const auto write = ProduceIn(asked)) moment.leader_only = write->acks == 1;
+  moment.service = asked.service;
+  return See(std::move(moment));
+}
+
+bool TryDirector::See(Moment moment) {
+  QCHECK(!moment.names.empty());
+  seen_.insert(moment.names.begin(), moment.names.end());
+  moment.names = OfService(moment.service, std::move(moment.names));
+  moment.round = round_;
+  moment.at_us = (clock_->Now() - begin_).count();
   progress_.has_begun = true;
   progress_.last_moment = clock_->Now();
-  if (IsWork(api)) progress_.last_work = progress_.last_moment;
-  Tell(LineOf(names));
+  // A repeated call may be a poll, which must not look like progress.
+  const bool may_be_poll = moment.origin == Origin::kDependency && moment.name().ends_with(')');
+  if (moment.is_work() && !may_be_poll) progress_.last_work = progress_.last_moment;
+  Tell(LineOf(moment.names));
+  const Moment& seen = moments_.emplace_back(std::move(moment));
   if (aim_ && aim_->backlog > 0) {
-    return round_ > 0 && aim_->moment.starts_with(moments_.back().kind() + " (") &&
+    return round_ > 0 && aim_->moment.starts_with(seen.kind() + " (") &&
            ++of_aimed_kind_ == aim_->backlog;
   }
   // Each name is given once.
-  return aim_ && std::find(names.begin(), names.end(), aim_->moment) != names.end();
+  return aim_ && std::ranges::count(seen.names, aim_->moment) > 0;
 }
 
-std::optional<Rule> TryDirector::Strike(const Asked& asked) {
-  const ApiKey api = asked.header.key();
+void TryDirector::Pass(const std::string& service, const MomentNames::Names& names) {
+  passed_.insert(names.begin(), names.end());
+  for (std::string& name : OfService(service, names)) passed_.insert(std::move(name));
+}
+
+void TryDirector::Begin(const Moment& at) {
+  QCHECK(aim_.has_value());
   const Mishap mishap = aim_->mishap;
   progress_.struck = true;
+  progress_.target = at.service;
   progress_.struck_at = clock_->Now();
   last_before_mishap_ = last_connection_;
   mishap_line_ = story_.size();
-  Tell("-> " + TextOf(mishap, api, UsesConsumerProtocol(moments_)));
-  lasting_ = RuleFor(*aim_, asked, UsesConsumerProtocol(moments_));
-  if (mishap == Mishap::kZombie && aim_->delay == Micros(0)) pause_();
+  Tell("-> " + at.Describe(mishap, UsesConsumerProtocol(moments_)));
+  if (mishap == Mishap::kZombie && aim_->delay == Micros(0)) pause_(at.service);
   if (mishap != Mishap::kKill && mishap != Mishap::kKillBefore && mishap != Mishap::kSlowRestart)
-    return ApplyLasting(api);
-  kill_();
-  progress_.killed = deaf_ = true;
+    return;
+  kill_(at.service);
+  PartyOf(at.service).is_killed = PartyOf(at.service).is_deaf = true;
+}
+
+std::optional<Rule> TryDirector::Strike(const Asked& asked) {
+  Begin({.names = {}, .api = asked.header.key(), .client = "", .service = asked.service});
+  lasting_ = RuleFor(*aim_, asked, UsesConsumerProtocol(moments_));
+  if (!PartyOf(asked.service).is_killed) return ApplyLasting(asked);
   return RuleOf(kProgramKilled, Effect::Kind::kClose);
 }
 
-std::optional<Rule> TryDirector::ApplyLasting(ApiKey api) {
+std::optional<Rule> TryDirector::ApplyLasting(const Asked& asked) {
+  const ApiKey api = asked.header.key();
   if (lasting_ && LastsForOutageTime(aim_->mishap) &&
       clock_->Now() - progress_.struck_at >= kOutageTime) {
     Tell("the failure is over");
     lasting_.reset();
   }
-  if (!lasting_ || !lasting_->FitsApi(api)) return std::nullopt;
+  if (!lasting_ || !lasting_->FitsApi(api) || asked.service != progress_.target)
+    return std::nullopt;
   // A transactional application keeps one broker for lookups. With none, librdkafka can hang
   // whatever the application does (its issue 5511).
   const bool is_lookup =
       api == ApiKey::kApiVersions || api == ApiKey::kMetadata || api == ApiKey::kFindCoordinator;
-  if (aim_->mishap == Mishap::kOutage && is_lookup && !of_program_.transactional_ids.empty())
+  if (aim_->mishap == Mishap::kOutage && is_lookup &&
+      !PartyOf(asked.service).known.transactional_ids.empty())
     return std::nullopt;
   return lasting_->times == 1 ? std::exchange(lasting_, std::nullopt) : lasting_;
+}
+
+bool TryDirector::IsReachable(std::string_view dependency) {
+  const MutexLock lock(&mu_);
+  return !progress_.struck || aim_->mishap != Mishap::kOutage || aimed_call_.client != dependency ||
+         clock_->Now() - progress_.struck_at >= kOutageTime;
+}
+
+DependencyDirector::Fate TryDirector::OnCall(const Call& call) {
+  const MutexLock lock(&mu_);
+  const std::string service(call.service);
+  Party& party = PartyOf(service);
+  if (party.is_killed) return Fate::kClose;
+  progress_.connected.insert(service);
+  const std::string name = party.calls.Of(call.dependency, call.bytes, inputs_sent_);
+  if (name.empty()) return Fate::kPass;
+  Pass(service, {name});
+  if (!See({.names = {name},
+            .client = std::string(call.dependency),
+            .origin = Origin::kDependency,
+            .service = service}))
+    return Fate::kPass;
+  aimed_call_ = moments_.back();
+  if (aim_->mishap == Mishap::kKill || aim_->mishap == Mishap::kLose) return Fate::kDoomed;
+  Begin(aimed_call_);
+  return Fate::kClose;
+}
+
+void TryDirector::OnDoomedResponse() {
+  const MutexLock lock(&mu_);
+  QCHECK(aimed_call_.origin == Origin::kDependency);
+  Begin(aimed_call_);
+}
+
+void TryDirector::OnInputsSent(int64_t count) {
+  const MutexLock lock(&mu_);
+  inputs_sent_ = std::max(inputs_sent_, count);
+}
+
+void TryDirector::OnAccepted(const std::string& service, int64_t input) {
+  const MutexLock lock(&mu_);
+  const std::string name = absl::StrFormat("accept input:%d", input);
+  Pass(service, {name});
+  if (See({.names = {name}, .client = "", .origin = Origin::kInput, .service = service}))
+    Begin(moments_.back());
 }
 
 std::optional<Rule> TryDirector::OnRequest(const Asked& asked, const TopicNames& topics) {
   const MutexLock lock(&mu_);
   last_connection_ = std::max(last_connection_, asked.connection);
-  if (deaf_ || asked.connection <= last_dead_)
+  Party& party = PartyOf(asked.service);
+  if (party.is_deaf || asked.connection <= party.last_dead)
     return RuleOf(kProgramKilled, Effect::Kind::kSilence);
   const ApiKey api = asked.header.key();
-  if (auto rule = ApplyLasting(api)) return rule;
-  progress_.joins += progress_.struck && (api == ApiKey::kJoinGroup || JoiningHeartbeatIn(asked));
-  progress_.has_successor |= api == ApiKey::kFetch && asked.connection > last_before_mishap_;
+  progress_.connected.insert(asked.service);
+  if (auto rule = ApplyLasting(asked)) return rule;
+  const bool joins = api == ApiKey::kJoinGroup || JoiningHeartbeatIn(asked);
+  if (joins) progress_.joined.insert(asked.service);
+  if (api == ApiKey::kFetch) progress_.fetching.insert(asked.service);
+  if (progress_.struck && asked.service == progress_.target) {
+    progress_.joins += joins ? 1 : 0;
+    progress_.has_successor |= api == ApiKey::kFetch && asked.connection > last_before_mishap_;
+  }
   if (api == ApiKey::kInitProducerId) {
     const auto request =
         ReadBody<kafka::InitProducerIdRequest>(asked.body, asked.header.api_version);
     if (request && request->transactional_id)
-      of_program_.transactional_ids.insert(*request->transactional_id);
+      party.known.transactional_ids.insert(*request->transactional_id);
   }
-  MomentNames::Names names = names_.OfRequest(asked, topics);
-  progress_.awaits_input = names_.input_is_awaited();
+  MomentNames::Names names = party.names.OfRequest(asked, topics);
+  progress_.awaits_input |= party.names.input_is_awaited();
   if (See(asked, names)) {
     const Mishap mishap = aim_->mishap;
     const bool takes_effect =
         mishap == Mishap::kKill || mishap == Mishap::kLose || mishap == Mishap::kOutage;
     if (!takes_effect || !asked.answered) return Strike(asked);
     doomed_ = asked.number;
-    deaf_ = mishap == Mishap::kKill;
-    if (deaf_) pause_();  // so that nothing reaches its database either
+    party.is_deaf = mishap == Mishap::kKill;
+    if (party.is_deaf) pause_(asked.service);  // so that nothing reaches its database either
   }
   if (!asked.answered) {
-    passed_.insert(names.begin(), names.end());
+    Pass(asked.service, names);
   } else if (!names.empty() || api == ApiKey::kFetch) {
     Pending& pending = pending_[asked.number] = {asked, std::move(names)};
     if (api == ApiKey::kProduce) pending.asked.body = {};  // it may be large
@@ -210,13 +299,14 @@ std::optional<Rule> TryDirector::OnAnswer(uint64_t number, const SharedBytes& fr
   if (node.empty()) return std::nullopt;
   auto& [asked, names] = node.mapped();
   const ApiKey api = asked.header.key();
-  if (api == ApiKey::kFetch && !deaf_) {
-    names = names_.OfFetch(asked, frame, topics);
+  Party& party = PartyOf(asked.service);
+  if (api == ApiKey::kFetch && !party.is_deaf) {
+    names = party.names.OfFetch(asked, frame, topics);
     if (See(asked, names)) doomed_ = number;
   }
   NoteMember(asked, frame, number == doomed_);
   if (number == doomed_) return Strike(asked);
-  passed_.insert(names.begin(), names.end());
+  Pass(asked.service, names);
   return std::nullopt;
 }
 
@@ -239,12 +329,18 @@ void TryDirector::NoteMember(const Asked& join, const SharedBytes& frame, bool i
   }
   if (id.empty()) return;
   progress_.is_member = true;
-  (is_lost && sent_id.empty() ? unknown_to_program_ : of_program_).members[group].insert(id);
+  Party& party = PartyOf(join.service);
+  (is_lost && sent_id.empty() ? party.unknown : party.known).members[group].insert(id);
 }
 
 TryDirector::Progress TryDirector::progress() const {
   const MutexLock lock(&mu_);
   return progress_;
+}
+
+bool TryDirector::WasKilled(const std::string& service) const {
+  const MutexLock lock(&mu_);
+  return parties_.contains(service) && parties_.at(service).is_killed;
 }
 
 bool TryDirector::HasPassed(const std::set<std::string>& names) const {
@@ -269,31 +365,36 @@ bool TryDirector::StrikeNoMore() {
 
 void TryDirector::Kill() {
   const MutexLock lock(&mu_);
-  Tell("the application is killed");
-  kill_();
-  progress_.killed = deaf_ = true;
+  Tell(NameOfService(progress_.target) + " is killed");
+  kill_(progress_.target);
+  Party& party = PartyOf(progress_.target);
+  party.is_killed = party.is_deaf = true;
 }
 
-TryDirector::Leftovers TryDirector::TakeLeftovers(bool has_ended) {
+TryDirector::Leftovers TryDirector::TakeLeftovers(bool has_ended, const std::string& service) {
   const MutexLock lock(&mu_);
-  Leftovers left = has_ended ? std::exchange(of_program_, {}) : Leftovers();
-  for (auto& [group, ids] : std::exchange(unknown_to_program_.members, {}))
+  Party& party = PartyOf(service);
+  Leftovers left = has_ended ? std::exchange(party.known, {}) : Leftovers();
+  for (auto& [group, ids] : std::exchange(party.unknown.members, {}))
     left.members[group].merge(ids);
   return left;
 }
 
-void TryDirector::ReturnLeftovers(Leftovers left) {
+void TryDirector::ReturnLeftovers(Leftovers left, const std::string& service) {
   const MutexLock lock(&mu_);
-  of_program_.transactional_ids.merge(left.transactional_ids);
-  for (auto& [group, ids] : left.members) of_program_.members[group].merge(ids);
+  Leftovers& known = PartyOf(service).known;
+  known.transactional_ids.merge(left.transactional_ids);
+  for (auto& [group, ids] : left.members) known.members[group].merge(ids);
 }
 
-void TryDirector::Resume() {
+void TryDirector::Resume(const std::string& service) {
   const MutexLock lock(&mu_);
+  Party& party = PartyOf(service);
   // What a program sent before it ended by itself may still arrive.
-  if (deaf_) last_dead_ = last_connection_;
-  deaf_ = progress_.killed = false;
-  if (lasting_ && !LastsForOutageTime(aim_->mishap)) lasting_.reset();
+  if (party.is_deaf) party.last_dead = last_connection_;
+  party.is_deaf = party.is_killed = false;
+  if (lasting_ && service == progress_.target && !LastsForOutageTime(aim_->mishap))
+    lasting_.reset();
 }
 
 void TryDirector::BeginRound(int32_t round) {

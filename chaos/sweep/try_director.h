@@ -7,7 +7,10 @@
 // arrives, until Resume. So what the program sends in the millisecond that the broker takes decides
 // nothing.
 //
-// Thread-safe: the proxy's loop tells, another thread asks.
+// An application may have several services. A mishap strikes the one that owns its moment, and
+// the others go on. The only service has an empty name.
+//
+// Thread-safe: the proxies' loops tell, another thread asks.
 #pragma once
 
 #include <cstdint>
@@ -21,18 +24,31 @@
 #include "base/clock.h"
 #include "base/mutex.h"
 #include "chaos/director.h"
+#include "chaos/service/dependency_proxy.h"
+#include "chaos/sweep/call_names.h"
 #include "chaos/sweep/moment.h"
 #include "chaos/sweep/moment_names.h"
 
 namespace quorate::chaos {
 
-class TryDirector final : public Director {
+class TryDirector final : public Director, public DependencyDirector {
  public:
-  // `clock` outlives it. `input`: see MomentNames. Without `aim` nothing fails. `kill` ends the
-  // program, and `pause` stops it; they are called on the proxy's loop.
-  TryDirector(
-      const Clock* clock, std::string input, std::optional<Aim> aim, std::function<void()> kill,
-      std::function<void()> pause = [] {});
+  using Hand = std::function<void(const std::string& service)>;
+
+  // `clock` outlives it. `input` and `inputs`: see MomentNames. Without `aim` nothing fails. `kill`
+  // ends a service, and `pause` stops it; they are called on any thread.
+  TryDirector(const Clock* clock, std::string input, std::optional<Aim> aim, Hand kill, Hand pause,
+              const InputSet* inputs = nullptr);
+
+  // DependencyDirector
+  bool IsReachable(std::string_view dependency) override;
+  Fate OnCall(const Call& call) override;
+  void OnDoomedResponse() override;
+
+  // So many inputs will have been sent in a moment.
+  void OnInputsSent(int64_t count);
+  // --input-command has succeeded for this input. That is a moment of each service.
+  void OnAccepted(const std::string& service, int64_t input);
 
   // Director
   std::optional<Rule> OnRequest(const Asked& asked, const TopicNames& topics) override;
@@ -44,15 +60,21 @@ class TryDirector final : public Director {
     bool awaits_input = false;
     bool is_member = false;      // of a group
     bool struck = false;         // the mishap has happened
-    bool killed = false;         // and was a kill, after which Resume was not called yet
+    std::string target;          // the service that it has struck
     int64_t joins = 0;           // requests to join a group since the mishap
     bool has_successor = false;  // a connection that is newer than the mishap has fetched
     MonoTime struck_at;
     MonoTime last_moment;
-    MonoTime last_work;  // see IsWork
+    MonoTime last_work;               // see IsWork
+    std::set<std::string> connected;  // services
+    std::set<std::string> joined;     // a group
+    std::set<std::string> fetching;
   };
   Progress progress() const;
-  // Whether the program has got its answers at all these moments.
+  // The service was killed, and Resume was not called since.
+  bool WasKilled(const std::string& service) const;
+  // Whether the program has got its answers at all these moments. A name without its service fits
+  // any.
   bool HasPassed(const std::set<std::string>& names) const;
   // Whether it has sent these requests, whatever became of them.
   bool HasSeen(const std::set<std::string>& names) const;
@@ -69,11 +91,11 @@ class TryDirector final : public Director {
     std::set<std::string> transactional_ids;
   };
   // Each once. `has_ended`: the program has; else only members whose ids it never learned.
-  Leftovers TakeLeftovers(bool has_ended);
+  Leftovers TakeLeftovers(bool has_ended, const std::string& service = "");
   // Undoes that for a program that lives on.
-  void ReturnLeftovers(Leftovers left);
+  void ReturnLeftovers(Leftovers left, const std::string& service = "");
   // The program is about to start again: its new connections are heard.
-  void Resume();
+  void Resume(const std::string& service = "");
 
   // Moments from now on are of this round of inputs.
   void BeginRound(int32_t round);
@@ -90,10 +112,29 @@ class TryDirector final : public Director {
     MomentNames::Names names;
   };
 
-  // Returns whether it is the moment of the mishap.
+  // What is known of one service.
+  struct Party {
+    MomentNames names;
+    CallNames calls = {};
+    bool is_killed = false;
+    // From the moment of a kill until Resume nothing is heard; and never again the connections up
+    // to `last_dead`.
+    bool is_deaf = false;
+    uint64_t last_dead = 0;
+    Leftovers known = {};
+    Leftovers unknown = {};  // member ids that it has never learned
+  };
+
+  Party& PartyOf(const std::string& service) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  // These two return whether it is the moment of the mishap. The names lack their service.
   bool See(const Asked& asked, const MomentNames::Names& names) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  bool See(Moment moment) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  void Pass(const std::string& service, const MomentNames::Names& names)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  // Notes that the mishap happens now, and kills the service if it says so.
+  void Begin(const Moment& at) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   std::optional<Rule> Strike(const Asked& asked) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  std::optional<Rule> ApplyLasting(kafka::ApiKey api) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  std::optional<Rule> ApplyLasting(const Asked& asked) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   void NoteMember(const Asked& join, const SharedBytes& frame, bool is_lost)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   void Tell(const std::string& text) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
@@ -101,11 +142,14 @@ class TryDirector final : public Director {
   const Clock* const clock_;
   const MonoTime begin_;
   const std::optional<Aim> aim_;
-  const std::function<void()> kill_;
-  const std::function<void()> pause_;
+  const Hand kill_;
+  const Hand pause_;
+  const MomentNames unused_names_;  // each service begins with a copy
 
   mutable Mutex mu_;
-  MomentNames names_ ABSL_GUARDED_BY(mu_);
+  std::map<std::string, Party> parties_ ABSL_GUARDED_BY(mu_);
+  int64_t inputs_sent_ ABSL_GUARDED_BY(mu_) = 0;
+  Moment aimed_call_ ABSL_GUARDED_BY(mu_);  // once it has come; its client is the dependency
   Progress progress_ ABSL_GUARDED_BY(mu_);
   int32_t round_ ABSL_GUARDED_BY(mu_) = 0;
   std::vector<Moment> moments_ ABSL_GUARDED_BY(mu_);
@@ -116,13 +160,7 @@ class TryDirector final : public Director {
   uint64_t last_before_mishap_ ABSL_GUARDED_BY(mu_) = UINT64_MAX;  // connection
   std::map<uint64_t, Pending> pending_ ABSL_GUARDED_BY(mu_);       // by number
   uint64_t doomed_ ABSL_GUARDED_BY(mu_) = 0;  // the request whose answer brings the mishap
-  // From the moment of a kill until Resume nothing is heard; and never again the connections up to
-  // `last_dead_`.
-  bool deaf_ ABSL_GUARDED_BY(mu_) = false;
   uint64_t last_connection_ ABSL_GUARDED_BY(mu_) = 0;
-  uint64_t last_dead_ ABSL_GUARDED_BY(mu_) = 0;
-  Leftovers of_program_ ABSL_GUARDED_BY(mu_);
-  Leftovers unknown_to_program_ ABSL_GUARDED_BY(mu_);
   std::vector<std::string> story_ ABSL_GUARDED_BY(mu_);
   size_t mishap_line_ ABSL_GUARDED_BY(mu_) = 0;  // of story_
 };

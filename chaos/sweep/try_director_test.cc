@@ -37,8 +37,8 @@ class TryDirectorTest : public testing::Test {
  protected:
   void AimAt(const std::string& moment, Mishap mishap, int32_t backlog = 0) {
     director.emplace(
-        &loop.clock(), "orders", Aim{moment, mishap, backlog}, [this] { ++kills; },
-        [this] { ++pauses; });
+        &loop.clock(), "orders", Aim{moment, mishap, backlog},
+        [this](const std::string&) { ++kills; }, [this](const std::string&) { ++pauses; });
   }
   template <typename Request>
   std::optional<Rule> Ask(const Request& request, bool answered = true) {
@@ -49,7 +49,8 @@ class TryDirectorTest : public testing::Test {
     header.api_key = Request::kApiKey;
     header.api_version = version;
     return director->OnRequest(
-        {++number, connection, header, SharedBytes::FromString(body.ToString()), answered}, {});
+        {++number, connection, header, SharedBytes::FromString(body.ToString()), answered, service},
+        {});
   }
   template <typename Response>
   std::optional<Rule> Answer(uint64_t to, const Response& response) {
@@ -102,13 +103,53 @@ class TryDirectorTest : public testing::Test {
 
   static constexpr int16_t kVersion = 4;
   TestLoop loop;
-  std::optional<TryDirector> director{std::in_place, &loop.clock(), "orders", std::nullopt,
-                                      nullptr};
+  std::optional<TryDirector> director{std::in_place, &loop.clock(), "orders",
+                                      std::nullopt,  nullptr,       nullptr};
   uint64_t number = 0;
   uint64_t connection = 1;
+  std::string service;
   int kills = 0;
   int pauses = 0;
 };
+
+TEST_F(TryDirectorTest, AKillSilencesOnlyTheServiceOfItsMoment) {
+  AimAt("billing write invoices:1", Mishap::kKillBefore);
+  service = "audit";
+  EXPECT_FALSE(Write({"1"}));
+  service = "billing";
+  ++connection;
+  EXPECT_TRUE(Write({"1"}));
+  EXPECT_TRUE(Write({"2"}));
+  EXPECT_TRUE(director->WasKilled("billing") && !director->WasKilled("audit"));
+  director->Resume("billing");
+  service = "audit";
+  --connection;
+  EXPECT_FALSE(Write({"2"}));
+  EXPECT_TRUE(director->HasSeen({"write invoices:2"}));
+}
+
+TEST_F(TryDirectorTest, CallsAreNamedByTheirVerbsAndPollsOnlyOnce) {
+  AimAt("call db insert after input:1 (2)", Mishap::kOutage);
+  const auto call = [this](std::string_view bytes) { return director->OnCall({"db", "", bytes}); };
+  call("user secret");
+  director->OnInputsSent(1);
+  for (const char* bytes : {"Q  xSELECT 1", "Q  xSELECT 1", "insert into t values (1)"})
+    EXPECT_EQ(call(bytes), DependencyDirector::Fate::kPass);
+  EXPECT_EQ(call("INSERT into t values (2)"), DependencyDirector::Fate::kClose);
+  EXPECT_EQ(Seen(), (Keys{"call db request", "call db select after input:1",
+                          "call db insert after input:1", "call db insert after input:1 (2)"}));
+  EXPECT_TRUE(!director->IsReachable("db") && director->IsReachable("cache"));
+  loop.Advance(kOutageTime);
+  EXPECT_TRUE(director->IsReachable("db"));
+}
+
+TEST_F(TryDirectorTest, AnAcceptedInputIsAMoment) {
+  AimAt("accept input:2", Mishap::kKill);
+  director->OnAccepted("", 1);
+  EXPECT_EQ(kills, 0);
+  director->OnAccepted("", 2);
+  EXPECT_EQ(kills, 1);
+}
 
 TEST_F(TryDirectorTest, MomentsAreNamedByWhatTheyCarry) {
   Join("", "m");

@@ -10,9 +10,13 @@ namespace quorate::chaos {
 
 using nlohmann::json;
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Moment, names, api, client, answered, round, at_us, leader_only)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Moment, names, api, client, answered, round, at_us, leader_only,
+                                   origin, service)
 
 std::string Encode(const TryResult& result) {
+  json counts = json::array();
+  for (const auto& [sink, of_inputs] : result.counts)
+    counts.push_back({{"sink", sink}, {"counts", of_inputs}});
   return json{{"struck", result.struck},
               {"verdict", result.verdict},
               {"not_judged", result.not_judged},
@@ -20,6 +24,8 @@ std::string Encode(const TryResult& result) {
               {"story", result.story},
               {"said", result.said},
               {"moments", result.moments},
+              {"mismatch", result.mismatch},
+              {"counts", counts},
               {"start", result.start.count()},
               {"slowest", result.slowest.count()}}
       .dump(-1, ' ', false, json::error_handler_t::replace);
@@ -44,6 +50,14 @@ absl::StatusOr<TryResult> DecodeTryResult(const std::string& text) {
     one.Read("round", &moment.round);
     one.Read("at_us", &moment.at_us);
     one.Read("leader_only", &moment.leader_only);
+    one.Read("origin", &moment.origin);
+    one.Read("service", &moment.service);
+  });
+  fields.Read("mismatch", &result.mismatch);
+  fields.ReadEach("counts", [&result](auto& one) {
+    std::string sink;
+    one.Read("sink", &sink);
+    one.Read("counts", &result.counts[sink]);
   });
   int64_t start_us = 0;
   int64_t slowest_us = 0;

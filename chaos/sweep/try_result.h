@@ -10,6 +10,7 @@
 
 #include "absl/status/statusor.h"
 #include "base/clock.h"
+#include "chaos/service/expectation.h"
 #include "chaos/sweep/moment.h"
 
 namespace quorate::chaos {
@@ -24,8 +25,10 @@ struct TryResult {
 
   // Of a run without a mishap.
   std::vector<Moment> moments;
-  Micros start{0};    // until the program asked for its first input, or had its first moment
-  Micros slowest{0};  // round, from its inputs to their results
+  Micros start{0};       // until the program asked for its first input, or had its first moment
+  Micros slowest{0};     // round, from its inputs to their results
+  std::string mismatch;  // see ExplainMismatch
+  ResultCounts counts;   // of a run that takes a baseline
 };
 
 std::string Encode(const TryResult& result);

@@ -49,19 +49,19 @@ std::vector<FailureKind> Failures::Kinds(bool processes, bool own_nodes) {
 
 std::vector<FailureKind> Failures::OfAnswers() {
   return {
-      Rule("Brokers refuse writes", "produce -> NOT_ENOUGH_REPLICAS"),
-      Rule("Answers to writes are lost", "produce share=50% -> close after"),
-      Rule("Writes time out, and are done", "produce share=50% -> REQUEST_TIMED_OUT after"),
-      Rule("Reads are refused", "fetch -> NOT_LEADER_OR_FOLLOWER"),
-      Rule("Answers to commits are lost",
+      Rule("Brokers reject writes", "produce -> NOT_ENOUGH_REPLICAS"),
+      Rule("Produce responses are lost", "produce share=50% -> close after"),
+      Rule("Writes time out but take effect", "produce share=50% -> REQUEST_TIMED_OUT after"),
+      Rule("Brokers reject fetches", "fetch -> NOT_LEADER_OR_FOLLOWER"),
+      Rule("Commit responses are lost",
            "offset-commit,txn-offset-commit,end-txn share=50% -> close after"),
-      Rule("Connections end", "any share=10% -> close"),
-      Rule("Connections fall silent", "any share=2% -> silence"),
-      Rule("Answers stop in the middle", "any share=5% -> half"),
-      Rule("All is slow", "any -> slow 300ms"),
-      Event("A member is taken for dead", "expire", [this] { return names_.group; }),
+      Rule("Connections close", "any share=10% -> close"),
+      Rule("Connections stop responding", "any share=2% -> silence"),
+      Rule("Responses are truncated", "any share=5% -> half"),
+      Rule("All responses are slow", "any -> slow 300ms"),
+      Event("A group member expires", "expire", [this] { return names_.group; }),
       Event("A producer is fenced", "fence", [this] { return names_.transactional_id; }),
-      {"Topics come and go",
+      {"Topics are created and deleted",
        [this]() -> absl::StatusOr<std::string> {
          workload_.Storm(kStorm);
          return std::string("admin requests for 3s");
@@ -72,13 +72,13 @@ std::vector<FailureKind> Failures::OfAnswers() {
 std::vector<FailureKind> Failures::OfProcesses() {
   const auto leader = [this] { return "leader:" + Partition(); };
   return {
-      Event("A leader dies", "kill", leader),
-      Event("A coordinator dies", "kill", [this] { return "coordinator:" + names_.group; }),
-      Event("The controller dies", "kill", [] { return std::string("controller"); }),
+      Event("A leader crashes", "kill", leader),
+      Event("A coordinator crashes", "kill", [this] { return "coordinator:" + names_.group; }),
+      Event("The controller crashes", "kill", [] { return std::string("controller"); }),
       Event("A leader restarts", "restart", leader),
-      Event("A leader stands still", "move-leader", [this] { return Partition(); }),
-      Event("A coordinator stands still", "move-coordinator", [this] { return names_.group; }),
-      Event("A leader dies with what only it has", "lose-tail", [this] { return Partition(); }),
+      Event("A leader stalls", "move-leader", [this] { return Partition(); }),
+      Event("A coordinator stalls", "move-coordinator", [this] { return names_.group; }),
+      Event("A leader loses unreplicated records", "lose-tail", [this] { return Partition(); }),
   };
 }
 

@@ -1,6 +1,8 @@
 // quorate chaos run: a program meets one failure after the other, and is judged.
+#include <algorithm>
 #include <memory>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -12,9 +14,14 @@
 #include "chaos/results/poison.h"
 #include "chaos/runner/chaos_events.h"
 #include "chaos/runner/chaos_program.h"
+#include "chaos/service/input_pace.h"
+#include "chaos/verdict_json.h"
+#include "cli/chaos/chaos_config.h"
 #include "cli/chaos/chaos_options.h"
+#include "cli/chaos/fault_free_runs.h"
 #include "cli/chaos/plan_run.h"
 #include "cli/chaos/reproduction.h"
+#include "cli/chaos/service_flags.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/terminal.h"
 #include "cli/terminal/text.h"
@@ -27,18 +34,40 @@ using nlohmann::json;
 
 std::vector<std::string> WithPoison(const RunOptions& options, std::vector<std::string> lines) {
   for (const std::string_view poison : chaos::kPoisons) {
-    if (options.work.poison) lines.push_back("input " + std::string(poison));
+    if (options.service->options.poison) lines.push_back("input " + std::string(poison));
   }
   return lines;
 }
 
+std::vector<std::string> DefaultPlanFor(const RunOptions& options) {
+  std::vector<std::string> lines = chaos::DefaultPlan();
+  for (const auto& [name, address] : options.service->options.Dependencies()) {
+    for (const char* const fault : {"disconnect", "lose", "outage 5s"})
+      lines.push_back(absl::StrFormat("dependency %s %s", name, fault));
+  }
+  return lines;
+}
+
+absl::StatusOr<std::vector<chaos::PlanStep>> ForServicesOf(
+    const RunOptions& options, const std::vector<chaos::PlanStep>& plan) {
+  std::vector<std::string> services;
+  for (const chaos::ServiceProcess& one : options.service->options.Processes()) {
+    if (!one.name.empty()) services.push_back(one.name);
+  }
+  std::vector<std::string> dependencies;
+  for (const auto& [name, address] : options.service->options.Dependencies())
+    dependencies.push_back(name);
+  return chaos::ForServices(plan, services, dependencies);
+}
+
 absl::StatusOr<std::vector<chaos::PlanStep>> PlanOf(const RunOptions& options) {
-  std::vector<std::string> lines = options.steps.empty() ? chaos::DefaultPlan() : options.steps;
+  std::vector<std::string> lines = options.steps.empty() ? DefaultPlanFor(options) : options.steps;
   const std::string source = options.plan.empty() ? "--step" : Printable(options.plan);
   if (!options.plan.empty()) {
     Q_ASSIGN_OR_RETURN(lines, ReadLines(options.plan));
   }
   absl::StatusOr<std::vector<chaos::PlanStep>> plan = chaos::ParsePlan(WithPoison(options, lines));
+  if (plan.ok()) plan = ForServicesOf(options, *plan);
   if (!plan.ok()) {
     return absl::InvalidArgumentError(absl::StrFormat("%s, %s", source, plan.status().message()));
   }
@@ -54,17 +83,18 @@ absl::StatusOr<std::vector<chaos::PlanStep>> PlanOf(const RunOptions& options) {
 }
 
 absl::Status CheckRunOptions(const RunOptions& options) {
-  if (!options.program.empty() && options.attach) {
+  const chaos::ServiceOptions& service = options.service->options;
+  if (service.has_application() && options.attach) {
     return absl::InvalidArgumentError(
         "--attach does not start an application: remove the arguments after --");
   }
-  const bool judges_program = !options.program.empty() || options.attach;
+  const bool judges_program = service.has_application() || options.attach;
   if (judges_program && !options.certificate.bootstrap.empty()) {
     return absl::InvalidArgumentError(
         "--bootstrap-server is only for testing the cluster itself, without an application");
   }
-  const bool has_more = !options.work.input.empty() || !options.plan.empty() ||
-                        !options.steps.empty() || !options.setup.empty() || options.report.wanted();
+  const bool has_more = service.has_inputs() || !service.topics.empty() || !options.plan.empty() ||
+                        !options.steps.empty() || !service.setup.empty() || options.report.wanted();
   if (!judges_program && has_more) {
     return absl::InvalidArgumentError(
         "--input, --plan, --setup, --accept and the reports need an application: give its command "
@@ -74,7 +104,10 @@ absl::Status CheckRunOptions(const RunOptions& options) {
     return absl::InvalidArgumentError("use either --plan or --step");
   if (!(options.shrink_minutes >= 0 && options.shrink_minutes <= 24 * 60))
     return absl::InvalidArgumentError("--shrink-minutes: 0 to 1440 are expected");
-  Q_RETURN_IF_ERROR(options.work.Check());
+  Q_RETURN_IF_ERROR(service.Check());
+  if (service.expects_baseline() && (options.attach || options.certificate.secure))
+    return absl::InvalidArgumentError(
+        "--expect baseline cannot be combined with --attach or --secure");
   if (options.minutes <= 0 || options.minutes > 24 * 60) {
     return absl::InvalidArgumentError("--minutes: up to 1440 are expected");
   }
@@ -94,6 +127,9 @@ int ReportPlanOutcome(const RunOptions& options, const std::vector<chaos::PlanSt
     outcome.verdict = verdict.dump(2, ' ', false, json::error_handler_t::replace) + "\n";
   }
   const int code = ShowVerdict(outcome.verdict, options.output, options.report);
+  const std::string unproven = chaos::CoverageIn(outcome.verdict).unproven;
+  if (code == kExitDone && !unproven.empty() && options.output != "json")
+    PrintLine("unproven: " + unproven);
   if (!shrinks || options.output == "json") return code;
   FlushOutput();
   const Reproduction found = FindReproduction(options, plan, outcome);
@@ -103,16 +139,35 @@ int ReportPlanOutcome(const RunOptions& options, const std::vector<chaos::PlanSt
   return code;
 }
 
+// Returns the exit code if the run cannot begin.
+std::optional<int> PrepareInputs(const RunOptions& options) {
+  // Steps take about a minute beside the pauses between them.
+  const auto seconds = static_cast<int64_t>(options.minutes * 60) + 60;
+  const int64_t usual = Millis(1000 * seconds) / chaos::InputPace::kUsualPause;
+  constexpr int64_t kMostBaselineInputs = 4000;
+  chaos::ServiceUnderTest& service = *options.service;
+  if (const absl::Status loaded = LoadInputs(usual, &service); !loaded.ok())
+    return ReportError("not started", loaded);
+  if (service.inputs.size() == 0)
+    return ReportError("not started", absl::InvalidArgumentError("--input: the file has no line"));
+  if (!service.options.expects_baseline()) return std::nullopt;
+  TrySetup setup{std::move(service)};
+  const std::optional<int> code = TakeBaseline(std::min(usual / 4, kMostBaselineInputs),
+                                               /*one_at_a_time=*/true, &setup);
+  service = std::move(setup.service);
+  return code;
+}
+
 int RunUnderChaos(RunOptions options) {
   const absl::StatusOr<std::vector<chaos::PlanStep>> plan = PlanOf(options);
   if (!plan.ok()) return ReportError("no plan", plan.status());
   if (options.print_plan) {
-    PrintLine(absl::StrJoin(WithPoison(options, chaos::DefaultPlan()), "\n"));
+    PrintLine(absl::StrJoin(WithPoison(options, DefaultPlanFor(options)), "\n"));
     return kExitDone;
   }
   absl::Status usable = CheckRunOptions(options);
   if (!usable.ok()) return ReportUsage("not started", usable);
-  if (options.program.empty() && !options.attach) {
+  if (!options.service->options.has_application() && !options.attach) {
     options.certificate.minutes = options.minutes;
     options.certificate.nodes = options.nodes;
     options.certificate.output = options.output;
@@ -120,15 +175,22 @@ int RunUnderChaos(RunOptions options) {
   }
   usable = options.report.Check();
   if (!usable.ok()) return ReportError("not started", usable);
-  options.report.subject = options.attach ? "Clients" : ShortNameOf(options.program);
+  options.report.subject =
+      options.attach ? "Clients" : SubjectOf(options.config, options.service->options);
+  if (const std::optional<int> code = PrepareInputs(options)) return *code;
   absl::StatusOr<PlanOutcome> done = RunPlan(options, *plan);
-  if (!done.ok() || !done->not_judged.empty())
+  if (!done.ok() || done->verdict.empty())
     IgnoreError(options.report.Check(), "this only replaces the growing page");
   if (absl::IsCancelled(done.status())) {
     SayOnStderr("Interrupted: there is no verdict");
     return kExitInterrupted;
   }
   if (!done.ok()) return ReportError("not judged", done.status());
+  if (!done->mismatch.empty()) {
+    chaos::TryResult run;
+    run.mismatch = done->mismatch;
+    return ReportMismatch(run);
+  }
   if (done->not_judged.empty()) return ReportPlanOutcome(options, *plan, *std::move(done));
   ReportError("not judged", absl::FailedPreconditionError(done->not_judged));
   return kExitPartly;
@@ -141,7 +203,6 @@ void RegisterChaosRun(Command chaos) {
   Command run = chaos.AddCommand("run",
                                  "Start a cluster, inject each kind of failure once and check your "
                                  "application; without an application, check the cluster");
-  run.TakeRest(&options->program, "");
   run.AddFlag("--attach", &options->attach,
               "Print an address and check the clients that connect to it, instead of starting an "
               "application");
@@ -154,14 +215,18 @@ void RegisterChaosRun(Command chaos) {
       .ShowDefault();
   run.AddFlag("--print-plan", &options->print_plan, "Print the default plan");
   AddCertificateOptions(run, &options->certificate);
-  run.Add("--setup", &options->setup, "Shell command to run before the application starts");
-  AddWorkOptions(run, &options->work);
+  AddServiceOptions(run, &options->service->options, &options->config);
   AddReportOptions(run, &options->report);
   AddTableOutput(run, &options->output);
-  run.OnRun([options] { return RunUnderChaos(*options); });
+  run.OnRun([run, options] {
+    const absl::Status applied =
+        options->config.empty()
+            ? absl::OkStatus()
+            : ApplyChaosConfig(options->config, run, "run", &options->service->options);
+    return applied.ok() ? RunUnderChaos(*options) : ReportUsage("not started", applied);
+  });
   run.Footer(
-      "The cluster address is in $BOOTSTRAP_SERVERS and replaces {bootstrap} in the arguments.\n"
-      "{folder} there, in --setup and in --results-command is an empty directory for the run.\n"
+      std::string(kServiceHelp) +
       "With --secure, librdkafka.properties and kafka-python.json are next to "
       "$QUORATE_COMMAND_CONFIG.\n"
       "The application is restarted when it exits.\n"

@@ -13,7 +13,6 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "absl/strings/str_split.h"
 #include "base/edit_distance.h"
 #include "base/status_macros.h"
 #include "chaos/results/poison.h"
@@ -23,13 +22,16 @@
 #include "chaos/sweep/sweep_report.h"
 #include "chaos/sweep/tally.h"
 #include "chaos/verdict_json.h"
+#include "cli/chaos/chaos_config.h"
 #include "cli/chaos/chaos_options.h"
 #include "cli/chaos/chaos_try.h"
 #include "cli/chaos/chaos_verdict.h"
+#include "cli/chaos/fault_free_runs.h"
+#include "cli/chaos/service_flags.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/terminal.h"
 #include "cli/terminal/text.h"
-#include "cli/terminal/text_file.h"
+#include "node/stop_signal.h"
 
 namespace quorate {
 namespace {
@@ -40,9 +42,14 @@ using chaos::TryResult;
 constexpr int kSweepPollMs = 20;
 constexpr int kDefaultInputs = 8;
 constexpr double kDefaultWatch = 3;
+// A try sends at most about so many inputs, and as a rule fewer than those of a baseline.
+constexpr int64_t kMostSweepInputs = 4500;
+constexpr int64_t kBaselineInputs = 200;
 
 struct SweepOptions {
   TrySetup setup;
+  std::string config;
+  std::string arguments;  // see ArgumentsOf
   int inputs = kDefaultInputs;
   double watch = kDefaultWatch;  // seconds
   double minutes = 0;            // 0: until all is tried
@@ -70,28 +77,46 @@ absl::StatusOr<Choice> ChoiceOf(const std::string& only) {
       "that a report names, such as reject, zombie or outage");
 }
 
-absl::Status Prepare(SweepOptions* options) {
+// All that decides what a try does, for a shell.
+std::string ArgumentsOf(const SweepOptions& options) {
+  std::vector<std::string> words;
+  const auto add = [&words](const char* option, const std::string& value, bool is_given) {
+    if (is_given) words.insert(words.end(), {option, ShellWord(value)});
+  };
+  add("--config", options.config, !options.config.empty());
+  add("--inputs", std::to_string(options.inputs), options.inputs != kDefaultInputs);
+  add("--watch", absl::StrFormat("%g", options.watch), options.watch != kDefaultWatch);
+  add("--jobs", "1", options.jobs == 1);
+  words.push_back(options.setup.service.options.Arguments());
+  std::erase(words, "");
+  return absl::StrJoin(words, " ");
+}
+
+absl::Status Prepare(Command command, SweepOptions* options) {
   TrySetup& setup = options->setup;
-  if (setup.work.shares_store() && options->jobs > 1) {
+  chaos::ServiceOptions& service = setup.service.options;
+  options->arguments = ArgumentsOf(*options);
+  if (!options->config.empty())
+    Q_RETURN_IF_ERROR(ApplyChaosConfig(options->config, command, "sweep", &service));
+  if (!service.has_application())
+    return absl::InvalidArgumentError("a program is required: give its command after --");
+  if (service.shares_store() && options->jobs > 1) {
     return absl::InvalidArgumentError(
         "--jobs: tries that share a store cannot run at once; use {folder} in --results-command");
   }
-  if (setup.work.shares_store()) options->jobs = 1;
-  Q_RETURN_IF_ERROR(setup.work.Check());
+  if (service.shares_store()) options->jobs = 1;
+  Q_RETURN_IF_ERROR(service.Check());
   Q_RETURN_IF_ERROR(ChoiceOf(options->only).status());
-  if (options->only.starts_with(chaos::kPoisonPrefix) && !setup.work.poison)
+  if (options->only.starts_with(chaos::kPoisonPrefix) && !service.poison)
     return absl::InvalidArgumentError("--only: an unusual input needs --poison");
   if (!(options->minutes >= 0 && options->minutes <= 24 * 60))
     return absl::InvalidArgumentError("--minutes: up to 1440 are expected");
   if (!(options->watch > 0 && options->watch <= 600))
     return absl::InvalidArgumentError("--watch: up to 600 seconds are expected");
   setup.watch = Micros(static_cast<int64_t>(options->watch * 1e6));
-  if (setup.work.input.empty()) return absl::OkStatus();
-  int64_t available = INT32_MAX;
-  if (const std::string file = setup.work.file(); !file.empty()) {
-    Q_ASSIGN_OR_RETURN(const std::vector<std::string> lines, ReadLines(file));
-    available = static_cast<int64_t>(lines.size());
-  }
+  if (!service.has_inputs()) return absl::OkStatus();
+  Q_RETURN_IF_ERROR(LoadInputs(kMostSweepInputs, &setup.service));
+  const int64_t available = setup.service.inputs.size();
   if (available < 2) {
     return absl::InvalidArgumentError(
         "--input: at least two lines are needed; the last one shows that the application keeps "
@@ -99,22 +124,6 @@ absl::Status Prepare(SweepOptions* options) {
   }
   setup.rounds = chaos::RoundsFor(options->inputs, available);
   return absl::OkStatus();
-}
-
-// All that decides what a try does, for a shell.
-std::string ArgumentsOf(const SweepOptions& options) {
-  const TrySetup& setup = options.setup;
-  std::vector<std::string> words;
-  const auto add = [&words](const char* option, const std::string& value, bool is_given) {
-    if (is_given) words.insert(words.end(), {option, ShellWord(value)});
-  };
-  add("--inputs", std::to_string(options.inputs), options.inputs != kDefaultInputs);
-  add("--watch", absl::StrFormat("%g", options.watch), options.watch != kDefaultWatch);
-  add("--setup", setup.setup, !setup.setup.empty());
-  add("--jobs", "1", options.jobs == 1);
-  words.push_back("--");
-  for (const std::string& word : setup.program) words.push_back(ShellWord(word));
-  return setup.work.Arguments() + absl::StrJoin(words, " ");
 }
 
 // The moments that `choice` leaves. ERRORS: kNotFound, with the most similar one.
@@ -142,25 +151,7 @@ absl::StatusOr<std::vector<chaos::Moment>> Chosen(const Choice& choice,
 
 class Sweeper {
  public:
-  explicit Sweeper(const SweepOptions& options) : options_(options) {}
-
-  // Two runs without a mishap. ERRORS: as RunWithoutMishap.
-  absl::StatusOr<std::vector<TryResult>> LookTwice() {
-    ForkedJobs jobs;
-    std::vector<TryResult> results;
-    for (size_t started = 0; results.size() < 2;) {
-      if (started < 2 && HasRoom(jobs)) {
-        Q_RETURN_IF_ERROR(
-            jobs.Start(started++, [this] { return Encoded(RunWithoutMishap(options_.setup)); }));
-      }
-      if (stop_.Wait(kSweepPollMs)) return absl::CancelledError("interrupted");
-      for (const ForkedJobs::Ended& ended : jobs.Reap()) {
-        Q_RETURN_IF_ERROR(ended.result.status());
-        Q_ASSIGN_OR_RETURN(results.emplace_back(), chaos::DecodeTryResult(*ended.result));
-      }
-    }
-    return results;
-  }
+  Sweeper(const SweepOptions& options, MonoTime begin) : options_(options), begin_(begin) {}
 
   // Until all is tried, the time is over or a person ends it; false in the last case.
   absl::StatusOr<bool> TryAll(chaos::Script script, chaos::Tally* tally) {
@@ -228,7 +219,7 @@ class Sweeper {
   const SweepOptions& options_;
   const PosixClock clock_;
   const bool on_terminal_ = isatty(STDERR_FILENO) != 0;
-  const MonoTime begin_ = clock_.Now();
+  const MonoTime begin_;
   StopSignal stop_{StopSignal::Kind::kProcess};
   MonoTime tries_begin_;
   MonoTime shown_;
@@ -237,31 +228,52 @@ class Sweeper {
 };
 
 // What is wrong before any failure; nullopt: nothing is. Else the exit code.
-std::optional<int> ReportFirstRun(const SweepOptions& options, TryResult run) {
-  const Outcome outcome = chaos::OutcomeOf(options.report.accepted, &run);
-  if (outcome == Outcome::kFailed) {
+std::optional<int> ReportFirstRuns(const SweepOptions& options, std::vector<TryResult> runs) {
+  // One duplicate by chance is no mismatch.
+  const bool both_differ = std::ranges::none_of(runs, &std::string::empty, &TryResult::mismatch);
+  for (TryResult& run : runs) {
+    const Outcome outcome = chaos::OutcomeOf(options.report.accepted, &run);
+    if (outcome == Outcome::kNotJudged || run.moments.empty()) return ReportUnjudgedRun(run);
+    const bool is_accepted = outcome == Outcome::kAccepted;
+    if (!run.mismatch.empty() && !is_accepted && (both_differ || outcome == Outcome::kFailed))
+      return ReportMismatch(run);
+    if (outcome != Outcome::kFailed) continue;
     SayOnStderr("The application has findings without any failure, so none was tried.");
-    std::set<std::string> kinds;
-    for (const chaos::Moment& moment : run.moments) {
-      if (chaos::IsWork(moment.api)) kinds.insert(moment.kind());
-    }
-    SayOnStderr(Printable("Check --input and --results or --results-command against what it did: " +
-                          absl::StrJoin(kinds, ", ")));
-  } else if (outcome == Outcome::kNotJudged || run.moments.empty()) {
-    const std::string why = run.not_judged.empty()
-                                ? "the application sent no request; the cluster address is in "
-                                  "$BOOTSTRAP_SERVERS and replaces {bootstrap} in its arguments"
-                                : run.not_judged;
-    ReportError("nothing was tried", absl::FailedPreconditionError(why));
-  } else {
-    return std::nullopt;
+    SayLastOutput(run);
+    return ShowVerdict(std::move(run.verdict), options.output, options.report);
   }
-  if (!run.said.empty()) SayOnStderr("Last output of the application:");
-  for (const absl::string_view line : absl::StrSplit(run.said, '\n', absl::SkipEmpty()))
-    SayOnStderr("  " + Printable(std::string(line)));
-  return outcome == Outcome::kFailed
-             ? ShowVerdict(std::move(run.verdict), options.output, options.report)
-             : +kExitPartly;
+  return std::nullopt;
+}
+
+// The faults that the options promise, and for which the script has no injection point.
+std::vector<std::string> GapsOf(const chaos::ServiceOptions& service, const chaos::Script& script) {
+  std::vector<std::string> gaps;
+  for (const auto& [name, address] : service.Dependencies()) {
+    const auto calls_it = [&name = name](const chaos::Moment& moment) {
+      return moment.origin == chaos::Origin::kDependency && moment.client == name;
+    };
+    if (std::ranges::any_of(script.moments, calls_it)) continue;
+    gaps.push_back(absl::StrFormat(
+        "failures of --dependency %s, which got no call; the application must use {%s}", name,
+        name));
+  }
+  if (script.ownerless > 0) {
+    gaps.push_back(absl::StrFormat(
+        "%s of unknown processes; each --service must run on this machine, as this user",
+        Counted(script.ownerless, "injection point")));
+  }
+  return gaps;
+}
+
+void CompleteCoverage(const chaos::Tally& tally, chaos::Coverage* coverage) {
+  const auto poisons = std::ranges::count_if(tally.tries(), [](const chaos::Try& one) {
+    return one.aim.mishap == chaos::Mishap::kPoison && one.judged > 0;
+  });
+  if (poisons < std::ssize(chaos::kPoisons) &&
+      std::erase(coverage->checked, chaos::kPoisonProperty) > 0) {
+    coverage->not_checked.push_back(absl::StrFormat(
+        "%s (%d of %d were tried)", chaos::kPoisonProperty, poisons, std::size(chaos::kPoisons)));
+  }
 }
 
 int ReportSweep(const SweepOptions& options, const chaos::Sweep& sweep, bool was_interrupted) {
@@ -281,51 +293,44 @@ int ReportSweep(const SweepOptions& options, const chaos::Sweep& sweep, bool was
 }
 
 int RunSweep(SweepOptions options) {
-  if (const absl::Status usable = Prepare(&options); !usable.ok()) {
-    return ReportUsage("not started", usable);
-  }
+  const chaos::ServiceOptions& service = options.setup.service.options;
   if (const absl::Status usable = options.report.Check(); !usable.ok())
     return ReportError("not started", usable);
-  options.report.subject = ShortNameOf(options.setup.program);
+  options.report.subject = SubjectOf(options.config, service);
   LogErrors();
-  Sweeper sweeper(options);
-  if (options.setup.work.shares_store())
-    SayOnStderr("--results-command has no {folder}, so the tries run one at a time");
+  const MonoTime begin = PosixClock().Now();
+  if (service.shares_store())
+    SayOnStderr("--results-command has no {folder} or {port}, so the tries run one at a time");
+  if (service.expects_baseline()) {
+    const int64_t most = std::max(kBaselineInputs, options.setup.rounds.back());
+    if (const auto code = TakeBaseline(most, options.jobs == 1, &options.setup)) return *code;
+  }
   SayOnStderr("Two runs without failures find the injection points");
-  const absl::StatusOr<std::vector<TryResult>> first = sweeper.LookTwice();
-  if (absl::IsCancelled(first.status())) {
-    SayOnStderr("Interrupted: nothing was tried");
-    return kExitInterrupted;
-  }
-  if (!first.ok()) return ReportError("nothing was tried", first.status());
-  for (const TryResult& run : *first) {
-    if (const std::optional<int> code = ReportFirstRun(options, run)) return *code;
-  }
+  const auto first = RunTwice(options.setup, RunWithoutMishap, options.jobs == 1);
+  if (!first.ok()) return ReportFailedRuns(first.status());
+  if (const std::optional<int> code = ReportFirstRuns(options, *first)) return *code;
   chaos::Script script =
-      ScriptOf((*first)[0], (*first)[1], static_cast<int32_t>(options.setup.rounds.size()));
+      ScriptOf((*first)[0], (*first)[1], static_cast<int32_t>(options.setup.rounds.size()),
+               service.services.size() > 1);
   if (script.moments.empty()) {
     ReportError("nothing was tried",
                 absl::FailedPreconditionError("two runs had no injection point in common"));
     return kExitPartly;
   }
-  if (options.setup.work.has_results()) chaos::AddResultTries(&script.moments);
-  if (options.setup.work.poison) chaos::AddPoisonTries(&script.moments);
+  if (service.has_results() || !service.verify_command.empty())
+    chaos::AddResultTries(&script.moments);
+  if (service.poison) chaos::AddPoisonTries(&script.moments);
   const Choice choice = ChoiceOf(options.only).value();
   absl::StatusOr<std::vector<chaos::Moment>> moments = Chosen(choice, script.moments);
   if (!moments.ok()) return ReportUsage("nothing was tried", moments.status());
   chaos::Tally tally(*std::move(moments), choice.mishap, options.report.accepted);
+  Sweeper sweeper(options, begin);
   const absl::StatusOr<bool> whole = sweeper.TryAll(script, &tally);
   if (!whole.ok()) return ReportError("not all was tried", whole.status());
-  chaos::Sweep sweep{tally, options.report.subject, ArgumentsOf(options), sweeper.took()};
+  chaos::Sweep sweep{tally, options.report.subject, options.arguments, sweeper.took()};
   sweep.coverage = chaos::CoverageIn(first->front().verdict);
-  const auto poisons = std::ranges::count_if(tally.tries(), [](const chaos::Try& one) {
-    return one.aim.mishap == chaos::Mishap::kPoison && one.judged > 0;
-  });
-  if (poisons < std::ssize(chaos::kPoisons) &&
-      std::erase(sweep.coverage.checked, chaos::kPoisonProperty) > 0) {
-    sweep.coverage.not_checked.push_back(absl::StrFormat(
-        "%s (%d of %d were tried)", chaos::kPoisonProperty, poisons, std::size(chaos::kPoisons)));
-  }
+  CompleteCoverage(tally, &sweep.coverage);
+  sweep.gaps = GapsOf(service, script);
   sweep.is_whole = options.only.empty();
   if (sweep.is_whole) {
     sweep.unsteady = script.unsteady;
@@ -341,8 +346,7 @@ void RegisterChaosSweep(Command chaos) {
   Command sweep = chaos.AddCommand("sweep",
                                    "Inject a failure at each request of an application, each time "
                                    "in a fresh cluster, and check the result");
-  sweep.TakeRest(&options->setup.program, "program");
-  AddWorkOptions(sweep, &options->setup.work);
+  AddServiceOptions(sweep, &options->setup.service.options, &options->config);
   sweep.Add("--inputs", &options->inputs, "Number of inputs whose injection points are tested")
       .Between(1, 200)
       .ShowDefault();
@@ -355,13 +359,14 @@ void RegisterChaosSweep(Command chaos) {
       .Add("--jobs", &options->jobs,
            "Number of parallel tries (default: based on this machine's capacity)")
       .Between(1, 256);
-  sweep.Add("--setup", &options->setup.setup, "Shell command to run before each try");
   AddReportOptions(sweep, &options->report);
   AddTableOutput(sweep, &options->output);
-  sweep.OnRun([options] { return RunSweep(*options); });
+  sweep.OnRun([sweep, options] {
+    const absl::Status usable = Prepare(sweep, options.get());
+    return usable.ok() ? RunSweep(std::move(*options)) : ReportUsage("not started", usable);
+  });
   sweep.Footer(
-      "The cluster address is in $BOOTSTRAP_SERVERS and replaces {bootstrap} in the arguments.\n"
-      "{folder} there, in --setup and in --results-command is an empty directory for each try.\n"
+      std::string(kServiceHelp) +
       "Exit code: 0 nothing found, 4 findings, 5 nothing was tried, or not all could be checked,\n"
       "1 an error, such as a failed --setup, 2 invalid usage.\n"
       "Examples:\n"
@@ -369,6 +374,9 @@ void RegisterChaosSweep(Command chaos) {
       "  quorate chaos sweep --input orders \\\n"
       "    --results-command 'sqlite3 {folder}/db \"select id from booked\"' -- ./book "
       "{folder}/db\n"
+      "  quorate chaos sweep --input-command 'curl -fs localhost:{port}/orders/{n} -X PUT' \\\n"
+      "    --results orders -- ./ingest --port {port}\n"
+      "  quorate chaos sweep --config chaos.toml\n"
       "  quorate chaos sweep --minutes 1 --report sweep.html -- ./importer --state {folder}");
 }
 

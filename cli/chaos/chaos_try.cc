@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "absl/cleanup/cleanup.h"
+#include "absl/strings/match.h"
 #include "base/posix/own_binary.h"
 #include "base/posix/posix_file_system.h"
 #include "base/status_macros.h"
@@ -37,6 +38,13 @@ constexpr Micros kRest = milliseconds(250);
 constexpr Micros kFirstPatience = seconds(30);
 // After a failure that has used up the closing inputs, so many more follow.
 constexpr int64_t kExtraClosing = 8;
+// A fault-free run that is drained for this long will have no more results.
+constexpr Micros kDrained = seconds(10);
+// No offset tells whether an input of --input-command is lost or late. An outbox often takes a row
+// back from a dead relay after 30 s.
+constexpr Micros kAcceptedStall = seconds(35);
+// Some services connect only when they have work.
+constexpr Micros kLazyStart = seconds(10);
 
 // Whether a dozen clusters fit into the machine's shared memory: a container has 64 MB.
 bool HasMemory() {
@@ -56,30 +64,60 @@ class TryRun {
     if (absl::IsAlreadyExists(done)) return NotJudged(done);
     Q_RETURN_IF_ERROR(done);
     done = session_.work() == nullptr ? Watch() : Work();
-    if (!done.ok() && !IsStoreError(done)) return done;
-    session_.program().End();
+    if (!done.ok() && !IsCommandError(done)) return done;
+    // A shutdown may still store results, unless the service itself has to be asked for them.
+    if (!absl::StrContains(options_.results_command, "{port")) session_.services().End();
     result_.struck = director_.progress().struck;
     result_.story = director_.Story();
-    result_.said = session_.program().Said();
+    result_.said = session_.services().Said();
     if (!aim_) result_.moments = director_.moments();
     if (session_.longest_stall() > kStarved) result_.not_judged = "this machine was too busy";
     if (done.ok() && result_.not_judged.empty() && (result_.struck || !aim_ || aim_->backlog > 0))
       done = Judge();
-    if (IsStoreError(done)) return NotJudged(done);
+    if (done.ok() && !aim_) done = ExplainFaultFreeRun();
+    if (IsCommandError(done)) return NotJudged(done);
     Q_RETURN_IF_ERROR(done);
     return std::move(result_);
   }
 
  private:
-  bool IsStoreError(const absl::Status& status) {
-    return !status.ok() && session_.work() != nullptr && status == session_.work()->store_error();
+  bool IsCommandError(const absl::Status& status) {
+    return session_.work() != nullptr && session_.work()->IsCommandError(status);
   }
+  // Whether the run only counts results.
+  bool is_baseline() const { return setup_.rounds.empty() && options_.has_inputs(); }
   TryResult NotJudged(const absl::Status& why) {
     result_.not_judged = std::string(why.message());
     return result_;
   }
   bool IsStruck() const { return director_.progress().struck; }
   bool IsComplete() { return session_.Missing() == 0; }
+
+  // Whether missing results will not come any more.
+  bool HasGivenUp() {
+    if (!options_.produces_inputs() || (!aim_ && !director_.progress().is_member)) return false;
+    return session_.IsDrained(
+        std::max<Micros>(aim_ ? 3 * script_.calm : kDrained, seconds(options_.stall_timeout)));
+  }
+  Micros StallTimeout() const {
+    return options_.produces_inputs() ? script_.stall_timeout
+                                      : std::min(script_.stall_timeout, kAcceptedStall);
+  }
+
+  absl::Status ExplainFaultFreeRun() {
+    ServiceWork* const work = session_.work();
+    if (work != nullptr && result_.not_judged.empty() && work->unaccepted() > 0)
+      result_.not_judged = "the application did not accept " + work->Refusal();
+    if (work != nullptr && result_.not_judged.empty()) {
+      Q_ASSIGN_OR_RETURN(auto written, session_.control().Texts("/v1/clients", "topics_written"));
+      Q_ASSIGN_OR_RETURN(result_.mismatch, work->Mismatch(std::move(written), is_baseline()));
+      Q_ASSIGN_OR_RETURN(result_.counts, work->Counts());
+    }
+    const std::string trouble = session_.workspace().Trouble();
+    if (!trouble.empty() && !(result_.not_judged + result_.mismatch).empty())
+      result_.not_judged = trouble;
+    return absl::OkStatus();
+  }
 
   absl::Status Feed(size_t round) {
     director_.BeginRound(static_cast<int32_t>(round));
@@ -101,9 +139,14 @@ class TryRun {
       });
     }
     const MonoTime fed = session_.Now();
-    Q_ASSIGN_OR_RETURN(const bool complete,
-                       session_.Wait(script_.patience, [this] { return IsComplete(); }));
-    if (!complete) return false;
+    Q_RETURN_IF_ERROR(
+        session_.Wait(script_.patience, [this] { return IsComplete() || HasGivenUp(); }).status());
+    if (!IsComplete()) {
+      // More inputs show which option fits.
+      Q_RETURN_IF_ERROR(session_.Feed(kExtraClosing, /*is_closing=*/true));
+      Q_RETURN_IF_ERROR(session_.WaitAtMost(kAutoCommit / 2, [] { return false; }));
+      return false;
+    }
     result_.slowest = std::max(result_.slowest, session_.Now() - fed);
     Q_RETURN_IF_ERROR(
         session_.Wait(script_.patience, [this] { return session_.QuietFor() >= kRest; }).status());
@@ -126,8 +169,27 @@ class TryRun {
     return kinds;
   }
   bool IsOnlyStalled() {
-    return session_.program().Failure().empty() &&
-           std::ranges::all_of(FindingsSoFar(), [](const auto& kind) { return kind == "stopped"; });
+    return session_.services().Failure().empty() &&
+           std::ranges::all_of(FindingsSoFar(), [this](const auto& kind) {
+             return kind == "stopped" || (kind == "unprocessed" && !options_.produces_inputs());
+           });
+  }
+
+  // The invariant may need a while to hold, like any result.
+  absl::Status AwaitInvariant() {
+    if (options_.verify_command.empty() || !IsComplete()) return absl::OkStatus();
+    absl::StatusOr<bool> holds = false;
+    MonoTime next = session_.Now();
+    const auto is_decided = [&] {
+      const MonoTime begin = session_.Now();
+      if (begin < next) return false;
+      const bool has_given_up = HasGivenUp();
+      holds = session_.work()->Verify();
+      next = session_.Now() + std::max<Micros>(kRest, session_.Now() - begin);
+      return holds.value_or(true) || has_given_up;
+    };
+    Q_RETURN_IF_ERROR(session_.WaitAtMost(std::max(script_.patience, StallTimeout()), is_decided));
+    return holds.status();
   }
 
   // All inputs that are left come at once. What a program does twice comes later than its results.
@@ -137,13 +199,12 @@ class TryRun {
     const std::set<std::string> commits = session_.ForEachInput("commit");
     const auto is_done = [&] {
       // Who has committed all does not come back to what is missing.
-      if (!IsComplete())
-        return aim_ && session_.QuietFor() >= 3 * script_.calm && director_.HasSeen(commits);
+      if (!IsComplete()) return director_.HasSeen(commits) && HasGivenUp();
       const bool as_ever = aim_ && aim_->mishap <= chaos::Mishap::kRefuse && aim_->backlog == 0 &&
-                           director_.HasPassed(names) && !session_.program().was_restarted();
+                           director_.HasPassed(names) && !session_.services().was_restarted();
       return session_.QuietFor() >= (as_ever ? Millis(100) : script_.calm);
     };
-    const MonoTime stall_end = session_.Now() + script_.stall_timeout;
+    const MonoTime stall_end = session_.Now() + StallTimeout();
     Q_ASSIGN_OR_RETURN(const bool done, session_.Wait(script_.patience, is_done));
     if (!done && aim_ && session_.Now() < stall_end && IsOnlyStalled()) {
       Q_RETURN_IF_ERROR(session_.WaitAtMost(stall_end - session_.Now(), is_done));
@@ -153,27 +214,47 @@ class TryRun {
     const auto has_committed = [&] {
       return director_.HasSeen(commits) || director_.HasSeen(session_.ForEachInput("txn-commit"));
     };
-    if (done && !setup_.work.results.empty() && !has_committed() &&
+    if (done && !options_.results.empty() && !has_committed() &&
         FindingsSoFar().contains("repeated"))
       Q_RETURN_IF_ERROR(session_.WaitAtMost(kAutoCommit, has_committed));
-    left_unread_ = !setup_.work.has_results() && !IsComplete();
+    left_unread_ = !options_.has_results() && !IsComplete();
+    return AwaitInvariant();
+  }
+
+  // No input comes before: a consumer may begin at the end of a topic.
+  bool IsReady(MonoTime begin) const {
+    const chaos::TryDirector::Progress progress = director_.progress();
+    if (options_.produces_inputs() && !progress.awaits_input) return false;
+    if (aim_) return std::ranges::includes(progress.fetching, script_.consumers);
+    const MonoTime now = session_.Now();
+    return options_.services.size() <= 1 || now - begin >= kLazyStart ||
+           (progress.connected.size() >= options_.services.size() &&
+            std::ranges::includes(progress.fetching, progress.joined) &&
+            now - progress.last_moment >= 2 * kRest);
+  }
+
+  absl::Status CountAllResults() {
+    director_.BeginRound(1);
+    Q_RETURN_IF_ERROR(session_.Feed(setup_.service.inputs.size(), /*is_closing=*/true));
+    Q_RETURN_IF_ERROR(session_.Drain(script_.patience));
+    if (options_.produces_inputs() && !session_.HasTakenAll())
+      result_.not_judged = "the application did not read all inputs";
     return absl::OkStatus();
   }
 
   absl::Status Work() {
     const MonoTime begin = session_.Now();
-    // No input comes before: a program may begin at the end of a topic.
-    const auto awaits = [this] { return director_.progress().awaits_input; };
     Q_ASSIGN_OR_RETURN(bool goes_on, session_.Wait(script_.patience, [&] {
-      return awaits() || (!aim_ && !session_.program().Failure().empty());
+      return IsReady(begin) || (!aim_ && !session_.services().Failure().empty());
     }));
     result_.start = session_.Now() - begin;
-    if (!aim_ && !awaits()) {
-      result_.not_judged = session_.program().Failure().empty()
-                               ? "the application did not fetch records of " + setup_.work.topic()
-                               : session_.program().Failure();
+    if (!aim_ && !IsReady(begin)) {
+      result_.not_judged = session_.services().Failure().empty()
+                               ? "the application did not fetch records of " + options_.topic()
+                               : session_.services().Failure();
       return absl::OkStatus();
     }
+    if (is_baseline()) return CountAllResults();
     if (!goes_on) script_.patience = 3 * script_.calm;  // it has had its time
     if (aim_ && aim_->mishap == chaos::Mishap::kPoison) director_.MarkStruck();
     if (aim_ && aim_->backlog > 0) {
@@ -201,13 +282,13 @@ class TryRun {
     const auto watch = [this](Micros time, bool until_struck) -> absl::Status {
       const MonoTime since = session_.Now();
       const auto is_over = [&] {
-        return session_.program().has_finished() || (until_struck && IsStruck());
+        return session_.services().have_finished() || (until_struck && IsStruck());
       };
       Q_RETURN_IF_ERROR(session_
                             .Wait(script_.patience,
                                   [&] {
                                     return is_over() || director_.progress().last_moment > since ||
-                                           !session_.program().Failure().empty();
+                                           !session_.services().Failure().empty();
                                   })
                             .status());
       result_.start = session_.Now() - since;
@@ -217,7 +298,7 @@ class TryRun {
     if (aim_ && !IsStruck()) return absl::OkStatus();
     Q_RETURN_IF_ERROR(watch(setup_.watch, /*until_struck=*/false));
     // No input shows that it has stopped.
-    result_.not_judged = session_.program().Failure();
+    result_.not_judged = session_.services().Failure();
     return absl::OkStatus();
   }
 
@@ -227,8 +308,8 @@ class TryRun {
       Q_ASSIGN_OR_RETURN(const std::vector<chaos::Work> found, session_.work()->Works());
       works = chaos::WorksJson(found);
     }
-    std::string failure = session_.program().Failure();
-    if (failure.empty() && !director_.progress().awaits_input) {
+    std::string failure = session_.services().Failure();
+    if (failure.empty() && options_.input_command.empty() && !director_.progress().awaits_input) {
       failure =
           "after this failure the application runs but never fetches records: it or its library "
           "has given up, and the library's log says why";
@@ -237,8 +318,8 @@ class TryRun {
     const bool has_no_finding = nlohmann::json::parse(result_.verdict)["findings"].empty();
     if (left_unread_ && has_no_finding) {
       result_.not_judged = "it did not read all inputs; use --results to check that";
-    } else if (aim_ && aim_->mishap == chaos::Mishap::kPoison && !setup_.work.has_results() &&
-               session_.program().was_restarted() && has_no_finding) {
+    } else if (aim_ && aim_->mishap == chaos::Mishap::kPoison && !options_.has_results() &&
+               session_.services().was_restarted() && has_no_finding) {
       result_.not_judged =
           "the application exited at this input; --results shows whether it gets past it";
     }
@@ -246,6 +327,7 @@ class TryRun {
   }
 
   const TrySetup& setup_;
+  const chaos::ServiceOptions& options_ = setup_.service.options;
   chaos::Script script_;
   const std::optional<chaos::Aim> aim_;
   TrySession session_;
@@ -256,6 +338,7 @@ class TryRun {
 
 absl::StatusOr<TryResult> InFreshCluster(const TrySetup& setup, chaos::Script script,
                                          std::optional<chaos::Aim> aim) {
+  script.patience = std::max<Micros>(script.patience, seconds(setup.service.options.stall_timeout));
   KeepOptions keep;
   keep.binary = OwnBinary();
   keep.nodes = 1;
@@ -275,8 +358,12 @@ absl::StatusOr<TryResult> InFreshCluster(const TrySetup& setup, chaos::Script sc
 absl::StatusOr<TryResult> RunWithoutMishap(const TrySetup& setup) {
   chaos::Script times;
   times.calm = 2 * kRest;
-  times.patience = kFirstPatience;
+  times.patience = times.stall_timeout = kFirstPatience;
   return InFreshCluster(setup, std::move(times), std::nullopt);
+}
+
+absl::StatusOr<TryResult> RunBaseline(const TrySetup& setup) {
+  return RunWithoutMishap({setup.service});
 }
 
 absl::StatusOr<TryResult> RunWithMishap(const TrySetup& setup, chaos::Script script,

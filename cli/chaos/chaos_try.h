@@ -11,26 +11,27 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "chaos/service/expectation.h"
 #include "chaos/sweep/moment.h"
 #include "chaos/sweep/script.h"
 #include "chaos/sweep/try_result.h"
-#include "cli/chaos/chaos_work.h"
 
 namespace quorate {
 
 // What all runs have in common.
 struct TrySetup {
-  std::vector<std::string> program;
-  std::string setup;  // a command for a shell; may be empty
-  WorkOptions work;
-  std::vector<int64_t> rounds;  // see RoundsFor; empty: there are no inputs
-  Micros watch{0};              // how long a program without inputs is watched
+  chaos::ServiceUnderTest service;
+  std::vector<int64_t> rounds = {};  // see RoundsFor; empty: there are no inputs
+  Micros watch{0};                   // how long a program without inputs is watched
 };
 
 // A run without a mishap, which shows the moments.
 // BLOCKS. ERRORS: kCancelled after SIGTERM; kNotFound: there is no such program; kAborted: the
-// setup has failed; as StartKeptCluster and ChaosWork.
+// setup has failed; as StartKeptCluster and ServiceWork.
 absl::StatusOr<chaos::TryResult> RunWithoutMishap(const TrySetup& setup);
+
+// A run that sends all inputs at once, and counts their results. BLOCKS. ERRORS: the same.
+absl::StatusOr<chaos::TryResult> RunBaseline(const TrySetup& setup);
 
 // `is_repeated`: the run before has not ended well, so this one waits twice as long.
 // BLOCKS. ERRORS: as RunWithoutMishap.

@@ -4,11 +4,13 @@
 
 #include <algorithm>
 #include <chrono>
+#include <deque>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <utility>
 
 #include "absl/cleanup/cleanup.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
 #include "base/posix/own_binary.h"
 #include "base/posix/posix_file_system.h"
@@ -19,6 +21,8 @@
 #include "chaos/runner/chaos_host.h"
 #include "chaos/runner/chaos_program.h"
 #include "chaos/runner/chaos_series.h"
+#include "chaos/runner/service_work.h"
+#include "chaos/service/input_pace.h"
 #include "chaos/verdict_json.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/terminal.h"
@@ -50,48 +54,108 @@ void WriteGrowingReport(const ChaosControl& control, const ReportOptions& report
   });
 }
 
+std::deque<ChaosProgram> ProgramsOf(const chaos::ServiceOptions& service,
+                                    const Workspace& workspace, const KeptCluster& cluster,
+                                    const SayLine& say) {
+  std::deque<ChaosProgram> programs;
+  for (const chaos::ServiceProcess& one : service.Processes()) {
+    programs.emplace_back(workspace.ForService(one), cluster, say, one.name,
+                          workspace.ForService(one, /*is_second=*/true));
+  }
+  return programs;
+}
+
+std::vector<ChaosProgram*> PointersTo(std::deque<ChaosProgram>& programs) {
+  std::vector<ChaosProgram*> pointers;
+  for (ChaosProgram& program : programs) pointers.push_back(&program);
+  return pointers;
+}
+
 // Drives one run in a cluster that is up. All arguments outlive it.
 class PlanRunner {
  public:
   PlanRunner(const RunOptions& options, const KeptCluster& cluster, const ChaosControl& control,
-             const std::string& folder, std::optional<MonoTime> deadline)
+             const Workspace& workspace, std::optional<MonoTime> deadline)
       : options_(options),
         control_(control),
         deadline_(deadline),
         say_([deadline](const std::string& line) {
           if (!deadline) SayOnStderr(line);
         }),
-        program_(InFolder(options.program, folder), cluster, say_),
+        programs_(ProgramsOf(service_, workspace, cluster, say_)),
         series_(
-            control, program_, stop_, [this] { return Tend(); }, say_) {}
+            control, PointersTo(programs_), stop_, [this] { return Tend(); }, say_) {}
 
   // `work` may be null.
-  absl::StatusOr<PlanOutcome> Run(const std::vector<chaos::PlanStep>& plan, Micros time,
-                                  ChaosWork* work) {
+  absl::StatusOr<PlanOutcome> Run(const std::vector<chaos::PlanStep>& plan, ServiceWork* work,
+                                  chaos::PlannedCalls* calls) {
     constexpr int64_t kBacklog = 60;
-    constexpr int64_t kNeighbours = 12;
     work_ = work;
+    series_.OnDependency(calls);
     if (work != nullptr) {
-      series_.OnInput([work](const chaos::PlanStep& step) {
+      series_.OnInput([this](const chaos::PlanStep& step) {
         return step.kind == chaos::PlanStep::Kind::kBacklog
-                   ? work->FeedMore(kBacklog)
-                   : work->FeedPoison(step.what, kNeighbours);
+                   ? work_->FeedMore(pace_.TakeBurst(kBacklog))
+                   : work_->FeedPoison(step.what, pace_.TakeBurst(kFewInputs));
       });
     }
-    Q_RETURN_IF_ERROR(program_.Start());
+    for (ChaosProgram& program : programs_) Q_RETURN_IF_ERROR(program.Start());
     if (!options_.report.html.empty() && !deadline_)
       WriteGrowingReport(control_, options_.report, series_);
-    Q_ASSIGN_OR_RETURN(const bool done,
-                       series_.Run(plan, time, deadline_ ? Millis(2000) : ChaosSeries::kCalm));
+    Q_ASSIGN_OR_RETURN(std::string mismatch, WarmUp());
+    if (!mismatch.empty()) return PlanOutcome{"", "", {}, std::move(mismatch)};
+    const MonoTime begin = clock_.Now();
+    pace_.TakeDue(begin, 0, Micros(0));
+    const auto time = Micros(static_cast<int64_t>(options_.minutes * 60e6));
+    const Micros calm = deadline_ ? Millis(2000) : ChaosSeries::kCalm;
+    Q_ASSIGN_OR_RETURN(const bool done, series_.Run(plan, time, calm));
+    const std::string shortfall = pace_.Shortfall(clock_.Now() - begin - calm);
     // A user who has attached clients may have seen enough.
     if (!done && !options_.attach) return absl::CancelledError("interrupted");
     if (!done) work_ = nullptr;
     if (work_ != nullptr) Q_RETURN_IF_ERROR(AwaitResults());
-    program_.End();
-    return Conclude();
+    return Conclude(work_ == nullptr ? "" : shortfall);
   }
 
  private:
+  static constexpr int64_t kFewInputs = 12;
+
+  // Keeps the application and its source at work for `time`.
+  absl::Status Idle(Micros time) {
+    constexpr int kPollMs = 20;
+    for (const MonoTime end = clock_.Now() + time; clock_.Now() < end;) {
+      if (stop_.Wait(kPollMs)) return absl::CancelledError("interrupted");
+      Q_RETURN_IF_ERROR(CheckDeadline());
+      Q_RETURN_IF_ERROR(work_->Poll());
+      for (ChaosProgram& program : programs_) Q_RETURN_IF_ERROR(program.Keep());
+    }
+    return absl::OkStatus();
+  }
+
+  // A few inputs before the first fault show whether the options describe the application. Returns
+  // the explanation if they do not.
+  absl::StatusOr<std::string> WarmUp() {
+    constexpr Millis kStartTimeout{20'000};
+    constexpr Millis kResultTimeout{10'000};
+    constexpr Millis kPause{200};
+    const bool checks = service_.has_results() || !service_.verify_command.empty();
+    if (!checks || options_.attach || deadline_) return "";
+    for (const MonoTime end = clock_.Now() + kStartTimeout; service_.produces_inputs();) {
+      Q_ASSIGN_OR_RETURN(const auto read, control_.Texts("/v1/clients", "topics_read"));
+      if (std::ranges::count(read, service_.topic()) > 0) break;
+      if (clock_.Now() >= end) return "";
+      Q_RETURN_IF_ERROR(Idle(kPause));
+    }
+    Q_RETURN_IF_ERROR(work_->FeedMore(pace_.TakeBurst(kFewInputs)));
+    Q_ASSIGN_OR_RETURN(const bool is_complete, AwaitResults(3 * kResultTimeout, kResultTimeout));
+    if (!is_complete && !service_.produces_inputs() && work_->unaccepted() > 0)
+      return "  input    the application did not accept " + work_->Refusal();
+    // A stall is left to the verdict.
+    if (is_complete || (service_.produces_inputs() && !AreLost())) return "";
+    Q_ASSIGN_OR_RETURN(auto written, control_.Texts("/v1/clients", "topics_written"));
+    return work_->Mismatch(std::move(written), /*is_baseline=*/false);
+  }
+
   absl::Status CheckDeadline() const {
     return deadline_ && clock_.Now() > *deadline_
                ? absl::DeadlineExceededError("the time of --shrink-minutes is over")
@@ -103,10 +167,14 @@ class PlanRunner {
     Q_RETURN_IF_ERROR(CheckDeadline());
     if (work_ == nullptr) return absl::OkStatus();
     // A wrong --results-command should not cost a whole run.
-    if (!options_.work.results_command.empty() && series_.step_times().empty() &&
+    if (!service_.results_command.empty() && series_.step_times().empty() &&
         work_->inputs() >= kProbeAfterInputs && !std::exchange(has_probed_, true))
       Q_RETURN_IF_ERROR(work_->Missing().status());
-    return work_->Feed();
+    Q_RETURN_IF_ERROR(work_->Poll());
+    const int64_t due = pace_.TakeDue(clock_.Now(), work_->unsent(), series_.Remaining());
+    if (service_.produces_inputs()) return work_->Send(due);
+    // Calls must not pile up while the service is down.
+    return work_->Send(work_->unaccepted() == 0 ? std::min<int64_t>(due, 1) : 0);
   }
 
   absl::StatusOr<std::string> Verdict(const std::string& failure) {
@@ -116,10 +184,10 @@ class PlanRunner {
   }
 
   // The inputs that the application has not passed yet.
-  absl::StatusOr<size_t> Pending() {
+  absl::StatusOr<size_t> Pending(bool with_fetched = false) {
     Q_ASSIGN_OR_RETURN(const std::string text, Verdict(""));
     const nlohmann::json verdict = nlohmann::json::parse(text);
-    size_t pending = 0;
+    size_t pending = with_fetched ? verdict.value("records_pending", size_t{0}) : 0;
     for (const nlohmann::json& finding : verdict["findings"]) {
       if (finding["kind"] == "stopped") pending += finding.value("records", size_t{0});
     }
@@ -130,7 +198,39 @@ class PlanRunner {
   // them.
   bool AreLost() {
     const auto ids = control_.Texts("/v1/clients", "transactional_ids");
-    return ids.ok() && ids->size() <= 1 && Pending().value_or(1) == 0;
+    return service_.produces_inputs() && ids.ok() && ids->size() <= 1 &&
+           Pending(/*with_fetched=*/!service_.verify_command.empty()).value_or(1) == 0;
+  }
+
+  // The inputs that wait for a result; a failing invariant counts as one. nullopt: unknown for now.
+  absl::StatusOr<std::optional<size_t>> Outstanding() {
+    work_->ForgetViolation();
+    std::optional<size_t> missing;
+    if (service_.has_results() || !service_.produces_inputs()) {
+      Q_ASSIGN_OR_RETURN(missing, work_->Missing());
+    } else {
+      Q_ASSIGN_OR_RETURN(missing, Pending());
+    }
+    if (missing != size_t{0}) return missing;
+    Q_ASSIGN_OR_RETURN(const bool holds, work_->Verify());
+    return holds ? 0 : 1;
+  }
+
+  // Returns whether all results have come. It gives up after `stall_timeout` without a new one, or
+  // after `loss_timeout` if nothing is pending.
+  absl::StatusOr<bool> AwaitResults(Micros stall_timeout, Micros loss_timeout) {
+    const Micros least = std::chrono::seconds(service_.stall_timeout);
+    size_t fewest = SIZE_MAX;
+    Micros pause = Millis(250);
+    for (MonoTime news = clock_.Now(); clock_.Now() - news < std::max(stall_timeout, least);) {
+      Q_ASSIGN_OR_RETURN(const std::optional<size_t> missing, Outstanding());
+      if (missing == size_t{0}) return true;
+      if (missing.value_or(fewest) < fewest) news = clock_.Now();
+      fewest = std::min(fewest, missing.value_or(fewest));
+      if (clock_.Now() - news >= std::max(loss_timeout, least) && AreLost()) break;
+      Q_RETURN_IF_ERROR(Idle(std::exchange(pause, std::min<Micros>(2 * pause, Millis(1000)))));
+    }
+    return false;
   }
 
   absl::Status AwaitResults() {
@@ -139,43 +239,38 @@ class PlanRunner {
     constexpr Micros kLossTimeout = std::chrono::seconds(5);
     Q_RETURN_IF_ERROR(work_->FeedMore(0));
     say_(absl::StrFormat("%d inputs were to be processed", work_->inputs()));
-    size_t fewest = SIZE_MAX;
-    for (MonoTime last_news = clock_.Now(); clock_.Now() - last_news < kStallTimeout;) {
-      std::optional<size_t> missing;
-      if (options_.work.has_results()) {
-        Q_ASSIGN_OR_RETURN(missing, work_->Missing());
-      } else {
-        Q_ASSIGN_OR_RETURN(missing, Pending());
-      }
-      if (missing.value_or(fewest) < fewest) last_news = clock_.Now();
-      fewest = std::min(fewest, missing.value_or(fewest));
-      if (fewest == 0 || (clock_.Now() - last_news >= kLossTimeout && AreLost())) break;
-      if (stop_.Wait(1000)) return absl::CancelledError("interrupted");
-      Q_RETURN_IF_ERROR(CheckDeadline());
-      Q_RETURN_IF_ERROR(program_.Keep());
-    }
-    return absl::OkStatus();
+    return AwaitResults(kStallTimeout, kLossTimeout).status();
   }
 
-  absl::StatusOr<PlanOutcome> Conclude() {
+  // `shortfall`: see InputPace.
+  absl::StatusOr<PlanOutcome> Conclude(const std::string& shortfall) {
     PlanOutcome outcome;
-    const std::string failure = program_.Failure();
+    // A shutdown may still store results, unless the service itself has to be asked for them.
+    const bool asks_service = absl::StrContains(service_.results_command, "{port");
+    std::optional<absl::StatusOr<std::string>> early;
+    if (asks_service) early = Verdict("");
+    std::string failure;
+    for (ChaosProgram& program : programs_) {
+      program.End();
+      if (failure.empty()) failure = program.Failure();
+    }
     if (!failure.empty()) say_(Printable(failure));
     if (series_.longest_stall() > kStarved) {
       outcome.not_judged = absl::StrFormat("this machine was too busy: no progress for %d s",
                                            series_.longest_stall() / std::chrono::seconds(1));
       return outcome;
     }
-    Q_ASSIGN_OR_RETURN(const std::string verdict, Verdict(failure));
+    Q_ASSIGN_OR_RETURN(const std::string verdict, early ? *early : Verdict(failure));
     constexpr int kCrashLoop = 3;
-    if (work_ != nullptr && !options_.work.has_results() && series_.late_crashes() >= kCrashLoop &&
+    if (work_ != nullptr && !service_.has_results() && service_.verify_command.empty() &&
+        series_.late_crashes() >= kCrashLoop &&
         nlohmann::json::parse(verdict)["findings"].empty()) {
       outcome.not_judged =
           "the application keeps failing after the last step; --results shows whether it processes "
           "its inputs";
       return outcome;
     }
-    outcome.verdict = chaos::WithPlanCoverage(verdict, series_.reports());
+    outcome.verdict = chaos::WithPlanCoverage(verdict, series_.reports(), shortfall);
     for (const MonoTime at : series_.step_times())
       outcome.steps_ago_ms.push_back((clock_.Now() - at) / Millis(1));
     if (!deadline_) SayRefusals(control_);
@@ -184,13 +279,15 @@ class PlanRunner {
 
   const PosixClock clock_;
   const RunOptions& options_;
+  const chaos::ServiceOptions& service_ = options_.service->options;
   const ChaosControl& control_;
   const std::optional<MonoTime> deadline_;
   const SayLine say_;
   StopSignal stop_{StopSignal::Kind::kProcess};
-  ChaosProgram program_;
+  std::deque<ChaosProgram> programs_;
   ChaosSeries series_;
-  ChaosWork* work_ = nullptr;
+  ServiceWork* work_ = nullptr;
+  chaos::InputPace pace_{options_.service->inputs.size(), clock_.Now()};
   bool has_probed_ = false;
 };
 
@@ -215,25 +312,29 @@ absl::StatusOr<PlanOutcome> RunPlan(const RunOptions& options,
   PosixFileSystem files;
   // The cluster removes its directory also if this process is killed.
   Q_ASSIGN_OR_RETURN(const auto folder, ClusterDirectory::Make("", cluster.directory, files));
-  PlanRunner runner(options, cluster, control, folder->path(), deadline);
-  if (!options.setup.empty())
-    Q_RETURN_IF_ERROR(RunChaosSetup(InFolder(options.setup, folder->path()), cluster));
-  const auto time = Micros(static_cast<int64_t>(options.minutes * 60e6));
-  absl::StatusOr<std::unique_ptr<ChaosWork>> work = nullptr;
-  if (!options.work.input.empty()) {
-    Q_ASSIGN_OR_RETURN(const std::vector<Endpoint> brokers, control.Brokers());
-    KeptCluster direct = cluster;
-    direct.bootstrap = ListOf(brokers);
-    work = ChaosWork::Start(options.work, control.login.At(direct.bootstrap), time, direct,
-                            folder->path());
-  }
+  const chaos::ServiceOptions& service = options.service->options;
+  if (service.services.size() > 1) Q_RETURN_IF_ERROR(control.Ask("POST", "/v1/services").status());
+  const PosixClock clock;
+  chaos::PlannedCalls calls(&clock);
+  // It must precede all threads, which inherit its mask.
+  const StopSignal signals(StopSignal::Kind::kProcess);
+  Q_ASSIGN_OR_RETURN(const auto workspace, Workspace::Open(service, folder->path(), &calls));
+  PlanRunner runner(options, cluster, control, *workspace, deadline);
+  if (!service.setup.empty())
+    Q_RETURN_IF_ERROR(RunChaosSetup(workspace->ForCommand(service.setup), cluster));
+  Q_ASSIGN_OR_RETURN(const std::vector<Endpoint> brokers, control.Brokers());
+  KeptCluster direct = cluster;
+  direct.bootstrap = ListOf(brokers);
+  const ServiceWork::Place place{control.login.At(direct.bootstrap), direct, workspace.get()};
+  Q_RETURN_IF_ERROR(CreateServiceTopics(service, place.brokers));
+  absl::StatusOr<std::unique_ptr<ServiceWork>> work = nullptr;
+  if (service.has_inputs()) work = ServiceWork::Start(*options.service, place);
   if (absl::IsAlreadyExists(work.status()))
     return PlanOutcome{"", std::string(work.status().message()), {}};
   Q_RETURN_IF_ERROR(work.status());
   if (options.attach) PrintAttachVariables(cluster);
-  absl::StatusOr<PlanOutcome> outcome = runner.Run(plan, time, work->get());
-  if (outcome.ok() || *work == nullptr || outcome.status() != (*work)->store_error())
-    return outcome;
+  absl::StatusOr<PlanOutcome> outcome = runner.Run(plan, work->get(), &calls);
+  if (*work == nullptr || !(*work)->IsCommandError(outcome.status())) return outcome;
   return PlanOutcome{"", std::string(outcome.status().message()), {}};
 }
 

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -14,15 +15,17 @@
 #include "absl/status/statusor.h"
 #include "base/clock.h"
 #include "chaos/plan.h"
+#include "chaos/service/expectation.h"
 #include "cli/chaos/chaos_certificate.h"
 #include "cli/chaos/chaos_verdict.h"
-#include "cli/chaos/chaos_work.h"
 
 namespace quorate {
 
 // The command line of `quorate chaos run`.
 struct RunOptions {
-  std::vector<std::string> program;
+  // Shared, because a run is repeated with other options.
+  std::shared_ptr<chaos::ServiceUnderTest> service = std::make_shared<chaos::ServiceUnderTest>();
+  std::string config;
   bool attach = false;
   double minutes = 2;
   double shrink_minutes = 2;
@@ -31,8 +34,6 @@ struct RunOptions {
   std::string plan;
   std::vector<std::string> steps;  // in place of `plan`
   bool print_plan = false;
-  std::string setup;
-  WorkOptions work;
   ReportOptions report;
   std::string output = "table";
 };
@@ -42,10 +43,12 @@ struct PlanOutcome {
   std::string verdict;                // see chaos/verdict_json.h; empty: the run was not judged
   std::string not_judged;             // why
   std::vector<int64_t> steps_ago_ms;  // from the start of each step to the verdict
+  std::string mismatch = {};          // before the first step; see ExplainMismatch
 };
 
 // With `deadline` it is a repetition, which prints no progress and has a shorter end.
-// BLOCKS. ERRORS: kCancelled after a signal; kDeadlineExceeded; as StartKeptCluster and ChaosWork.
+// BLOCKS. ERRORS: kCancelled after a signal; kDeadlineExceeded; as StartKeptCluster and
+// ServiceWork.
 absl::StatusOr<PlanOutcome> RunPlan(const RunOptions& options,
                                     const std::vector<chaos::PlanStep>& plan,
                                     std::optional<MonoTime> deadline = std::nullopt);

@@ -24,7 +24,7 @@ RunOptions WithFewerSteps(RunOptions options, size_t steps, size_t of) {
   return options;
 }
 
-std::string RunCommandFor(RunOptions options, const std::vector<std::string>& steps) {
+std::string RunCommandFor(const RunOptions& options, const std::vector<std::string>& steps) {
   std::string command =
       absl::StrFormat("quorate chaos run --minutes %g --shrink-minutes 0 ", options.minutes);
   for (const std::string& step : steps) command += "--step " + ShellWord(step) + " ";
@@ -33,11 +33,9 @@ std::string RunCommandFor(RunOptions options, const std::vector<std::string>& st
   if (options.certificate.secure) command += "--secure ";
   if (options.certificate.seed != 0)
     absl::StrAppendFormat(&command, "--seed %d ", options.certificate.seed);
-  if (!options.setup.empty()) command += "--setup " + ShellWord(options.setup) + " ";
-  options.work.poison = false;  // its inputs are among the steps
-  command += options.work.Arguments() + "--";
-  for (const std::string& word : options.program) command += " " + ShellWord(word);
-  return command;
+  chaos::ServiceOptions service = options.service->options;
+  service.poison = false;  // its inputs are among the steps
+  return command + service.Arguments();
 }
 
 bool HasSameFinding(const std::string& verdict, const json& finding) {

@@ -58,9 +58,9 @@ absl::StatusOr<std::string> MakeZombie(TrySession& session, const chaos::Script&
   chaos::TryDirector& director = session.director();
   const auto is_quiet = [&] { return session.QuietFor() >= script.calm; };
   first.Signal(SIGSTOP);
-  const chaos::TryDirector::Leftovers of_first = director.TakeLeftovers(/*has_ended=*/true);
+  const chaos::TryDirector::Leftovers of_first = session.program().TakeLeftovers();
   first.Dismiss({of_first.members, {}});
-  std::optional<SecondInstance> second(std::in_place, first.arguments(), first.log_path());
+  std::optional<SecondInstance> second(std::in_place, first.second_arguments(), first.log_path());
   director.Note("a second instance starts");
   Q_RETURN_IF_ERROR(second->Start());
   Q_RETURN_IF_ERROR(session.WaitAtMost(script.patience, [&] {
@@ -73,9 +73,9 @@ absl::StatusOr<std::string> MakeZombie(TrySession& session, const chaos::Script&
   } else {
     skipped = WhyNoSuccessor(*second);
   }
-  chaos::TryDirector::Leftovers of_second = director.TakeLeftovers(/*has_ended=*/true);
+  chaos::TryDirector::Leftovers of_second = session.program().TakeLeftovers();
   for (const std::string& id : of_first.transactional_ids) of_second.transactional_ids.erase(id);
-  director.ReturnLeftovers({{}, of_first.transactional_ids});
+  session.program().ReturnLeftovers({{}, of_first.transactional_ids});
   const int64_t joins = director.progress().joins;
   director.Note("the first instance resumes");
   first.Signal(SIGCONT);
@@ -96,10 +96,10 @@ absl::StatusOr<std::string> Rebalance(TrySession& session) {
 
 absl::StatusOr<std::string> ScaleOut(TrySession& session, const chaos::Script& script) {
   chaos::TryDirector& director = session.director();
-  const chaos::TryDirector::Leftovers of_first = director.TakeLeftovers(/*has_ended=*/true);
-  director.ReturnLeftovers(of_first);
+  const chaos::TryDirector::Leftovers of_first = session.program().TakeLeftovers();
+  session.program().ReturnLeftovers(of_first);
   SweptProgram& first = session.program();
-  std::optional<SecondInstance> second(std::in_place, first.arguments(), first.log_path());
+  std::optional<SecondInstance> second(std::in_place, first.second_arguments(), first.log_path());
   director.Note("a second instance starts");
   Q_RETURN_IF_ERROR(second->Start());
   Q_RETURN_IF_ERROR(KeepBacklog(session, script.patience, [&] {
@@ -109,8 +109,8 @@ absl::StatusOr<std::string> ScaleOut(TrySession& session, const chaos::Script& s
   Q_RETURN_IF_ERROR(KeepBacklog(session, 2 * script.calm, [] { return false; }));
   director.Note("the second instance is shut down");
   second.reset();
-  chaos::TryDirector::Leftovers of_second = director.TakeLeftovers(/*has_ended=*/true);
-  director.ReturnLeftovers(of_first);
+  chaos::TryDirector::Leftovers of_second = session.program().TakeLeftovers();
+  session.program().ReturnLeftovers(of_first);
   for (const std::string& id : of_first.transactional_ids) of_second.transactional_ids.erase(id);
   for (const auto& [group, ids] : of_first.members) {
     for (const std::string& id : ids) of_second.members[group].erase(id);
@@ -132,6 +132,10 @@ absl::Status FeedBacklog(TrySession& session, const chaos::Script& script) {
 absl::StatusOr<std::string> CompleteFailure(TrySession& session, const chaos::Script& script,
                                             const chaos::Aim& aim) {
   using enum chaos::Mishap;
+  if (aim.origin != chaos::Origin::kKafka) {  // The proxy has not seen it.
+    Q_RETURN_IF_ERROR(session.Tell(aim.mishap == kKill ? chaos::kProgramKilled : aim.ToString()));
+    if (aim.mishap != kKill) session.work()->NoteFailedCall();
+  }
   if (aim.mishap == kKillDuring || aim.mishap == kTerminate || aim.mishap == kZombie) {
     const MonoTime due = session.director().progress().struck_at + aim.delay;
     Q_RETURN_IF_ERROR(session.WaitAtMost(due - session.Now(), [] { return false; }));
@@ -139,8 +143,8 @@ absl::StatusOr<std::string> CompleteFailure(TrySession& session, const chaos::Sc
     Q_RETURN_IF_ERROR(aim.mishap == kTerminate ? TerminateApplication(session)
                                                : KillApplication(session));
   } else if (aim.mishap == kFence) {
-    const auto own = session.director().TakeLeftovers(/*has_ended=*/true);
-    session.director().ReturnLeftovers(own);
+    const auto own = session.program().TakeLeftovers();
+    session.program().ReturnLeftovers(own);
     session.program().Dismiss({{}, own.transactional_ids});
   } else if (aim.mishap == kRebalance) {
     return Rebalance(session);

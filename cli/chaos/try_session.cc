@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <csignal>
+#include <nlohmann/json.hpp>
 #include <utility>
 
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "chaos/runner/chaos_events.h"
 #include "chaos/runner/chaos_program.h"
+#include "cli/chaos/chaos_verdict.h"
 #include "node/config/server_config.h"
 
 namespace quorate {
@@ -23,10 +25,18 @@ constexpr int kMaxFruitlessStarts = 12;
 }  // namespace
 
 TrySession::TrySession(const TrySetup& setup, const std::optional<chaos::Aim>& aim)
-    : setup_(setup),
+    : service_(setup.service),
       director_(
-          &clock_, setup.work.topic(), aim, [this] { program_->Kill(); },
-          [this] { program_->Signal(SIGSTOP); }) {}
+          &clock_, service_.options.topic(), aim,
+          [this](const std::string& name) { services_.Of(name).Kill(); },
+          [this](const std::string& name) { services_.Of(name).Signal(SIGSTOP); },
+          service_.options.has_inputs() ? &service_.inputs : nullptr) {}
+
+// The proxies call the application.
+TrySession::~TrySession() {
+  proxy_.reset();
+  workspace_.reset();
+}
 
 absl::Status TrySession::Prepare(KeptCluster cluster, const std::string& folder) {
   const ClusterAccess brokers = ClusterAccess::WithoutLogin(cluster.bootstrap);
@@ -38,32 +48,45 @@ absl::Status TrySession::Prepare(KeptCluster cluster, const std::string& folder)
   Q_ASSIGN_OR_RETURN(proxy_, ChaosHost::Start(options));
   control_.url = proxy_->url();
   Q_RETURN_IF_ERROR(WakeCoordinators(control_));
-  // These two bypass the proxy: their requests are not the application's.
-  if (!setup_.setup.empty())
-    Q_RETURN_IF_ERROR(RunChaosSetup(InFolder(setup_.setup, folder), cluster));
-  if (!setup_.rounds.empty()) {
-    Q_ASSIGN_OR_RETURN(work_, ChaosWork::Start(setup_.work, brokers, Micros(0), cluster, folder));
+  const std::vector<chaos::ServiceProcess> processes = options_.Processes();
+  if (processes.size() > 1) Q_RETURN_IF_ERROR(control_.Ask("POST", "/v1/services").status());
+  Q_ASSIGN_OR_RETURN(workspace_, Workspace::Open(options_, folder, &director_));
+  // The test's own requests bypass the proxy.
+  if (!options_.setup.empty())
+    Q_RETURN_IF_ERROR(RunChaosSetup(workspace_->ForCommand(options_.setup), cluster));
+  Q_RETURN_IF_ERROR(CreateServiceTopics(options_, brokers));
+  if (options_.has_inputs()) {
+    const auto on_accepted = [this](int64_t number) {
+      for (const SweptProgram& one : services_.all()) director_.OnAccepted(one.name(), number);
+    };
+    Q_ASSIGN_OR_RETURN(
+        work_, ServiceWork::Start(service_, {brokers, cluster, workspace_.get(), on_accepted}));
   }
   cluster.bootstrap = proxy_->bootstrap();
   cluster.chaos_url = proxy_->url();
-  program_ = std::make_unique<SweptProgram>(
-      ProgramArguments(InFolder(setup_.program, folder), cluster),
-      cluster.directory + "/program.log", /*may_finish=*/work_ == nullptr, control_, director_);
+  for (const chaos::ServiceProcess& one : processes) {
+    services_.Add({one.name, ProgramArguments(workspace_->ForService(one), cluster),
+                   ProgramArguments(workspace_->ForService(one, /*is_second=*/true), cluster),
+                   absl::StrFormat("%s/program%s.log", cluster.directory, one.name),
+                   /*may_finish=*/work_ == nullptr},
+                  control_, director_);
+  }
   return absl::OkStatus();
 }
 
 absl::StatusOr<bool> TrySession::Wait(Micros idle_timeout, absl::FunctionRef<bool()> done) {
   const MonoTime begin = Now();
-  const int64_t starts = program_->starts();
+  const int64_t starts = services_.starts();
   while (true) {
-    Q_RETURN_IF_ERROR(program_->Keep());
+    Q_RETURN_IF_ERROR(services_.Keep());
+    if (work_ != nullptr) Q_RETURN_IF_ERROR(work_->Poll());
     if (done()) return true;
     Q_RETURN_IF_ERROR(read_error_);
     const MonoTime now = Now();
     const MonoTime since = std::max(begin, last_result_);
     const bool is_crashing =
-        !program_->Failure().empty() &&
-        program_->starts() - std::max(starts, starts_at_last_result_) > kMaxFruitlessStarts;
+        !services_.Failure().empty() &&
+        services_.starts() - std::max(starts, starts_at_last_result_) > kMaxFruitlessStarts;
     if (now - std::max(since, director_.progress().last_moment) > idle_timeout ||
         now - since > kMaxIdleTimeouts * idle_timeout || is_crashing)
       return false;
@@ -79,7 +102,9 @@ absl::Status TrySession::WaitAtMost(Micros time, absl::FunctionRef<bool()> done)
 
 absl::Status TrySession::Feed(int64_t count, bool is_closing) {
   const int64_t first = work_->inputs() + 1;
-  Q_RETURN_IF_ERROR(work_->FeedMore(count, is_closing ? 0 : 1));
+  const int64_t reserve = is_closing ? 0 : 1;
+  director_.OnInputsSent(work_->inputs() + std::min(count, work_->unsent() - reserve));
+  Q_RETURN_IF_ERROR(work_->FeedMore(count, reserve));
   const int64_t last = work_->inputs();
   if (last < first) return absl::OkStatus();
   director_.Note(first == last ? absl::StrFormat("input %d was sent", last)
@@ -88,18 +113,41 @@ absl::Status TrySession::Feed(int64_t count, bool is_closing) {
   return absl::OkStatus();
 }
 
+bool TrySession::HasTakenAll() const {
+  if (!options_.produces_inputs()) return work_->unaccepted() == 0;
+  return std::ranges::all_of(ForEachInput("read"), [this](const std::string& name) {
+    return director_.HasPassed({name}) || director_.HasPassed({name + " (2)"});
+  });
+}
+
+bool TrySession::IsDrained(Micros quiet) {
+  if (QuietFor() < quiet || Now() < next_pending_check_ || !HasTakenAll()) return false;
+  const absl::StatusOr<std::string> verdict = AskForVerdict(control_, "", "");
+  read_error_.Update(verdict.status());
+  const bool is_drained = verdict.ok() && nlohmann::json::parse(*verdict)["records_pending"] == 0;
+  if (!is_drained) next_pending_check_ = Now() + 2 * kReadAgain;
+  return is_drained;
+}
+
+absl::Status TrySession::Drain(Micros idle_timeout) {
+  // Only committed offsets prove that an application has finished.
+  const bool has_offsets = options_.produces_inputs() && director_.progress().is_member;
+  const Micros quiet = has_offsets ? kAutoCommit / 4 : kAutoCommit;
+  chaos::ResultCounts counts;
+  const auto is_drained = [&] {
+    if (Now() - results_read_ < 2 * kReadAgain) return false;
+    const absl::StatusOr<chaos::ResultCounts> now = work_->Counts();
+    results_read_ = Now();
+    if (!absl::IsUnavailable(now.status())) read_error_.Update(now.status());
+    if (now.ok() && std::exchange(counts, *now) != *now) last_result_ = Now();
+    return IsDrained(quiet);
+  };
+  return Wait(idle_timeout, is_drained).status();
+}
+
 size_t TrySession::Missing() {
-  if (!setup_.work.has_results()) {
-    return std::ranges::all_of(ForEachInput("read"),
-                               [this](const std::string& name) {
-                                 return director_.HasPassed({name}) ||
-                                        director_.HasPassed({name + " (2)"});
-                               })
-               ? 0
-               : 1;
-  }
-  const size_t per_input =
-      setup_.work.results.size() + (setup_.work.results_command.empty() ? 0 : 1);
+  if (!options_.has_results()) return HasTakenAll() ? 0 : 1;
+  const size_t per_input = options_.results.size() + (options_.results_command.empty() ? 0 : 1);
   missing_ += (work_->inputs() - std::exchange(counted_inputs_, work_->inputs())) * per_input;
   const MonoTime now = Now();
   const bool has_news =
@@ -114,7 +162,7 @@ size_t TrySession::Missing() {
   if (const size_t left = missing.value_or(std::nullopt).value_or(missing_); left < missing_) {
     missing_ = left;
     last_result_ = Now();
-    starts_at_last_result_ = program_->starts();
+    starts_at_last_result_ = services_.starts();
   }
   return missing_;
 }
@@ -122,7 +170,7 @@ size_t TrySession::Missing() {
 std::set<std::string> TrySession::ForEachInput(const std::string& verb) const {
   std::set<std::string> names;
   for (int64_t i = 1; i <= work_->inputs(); ++i)
-    names.insert(absl::StrFormat("%s %s:%d", verb, setup_.work.topic(), i));
+    names.insert(absl::StrFormat("%s %s:%d", verb, options_.topic(), i));
   return names;
 }
 

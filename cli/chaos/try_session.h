@@ -15,7 +15,8 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "chaos/runner/chaos_host.h"
-#include "chaos/runner/swept_program.h"
+#include "chaos/runner/service_work.h"
+#include "chaos/runner/swept_services.h"
 #include "chaos/sweep/try_director.h"
 #include "cli/chaos/chaos_try.h"
 #include "cluster/kept_clusters.h"
@@ -31,13 +32,13 @@ class TrySession {
  public:
   // `setup` outlives it.
   TrySession(const TrySetup& setup, const std::optional<chaos::Aim>& aim);
-  ~TrySession() { proxy_.reset(); }  // it calls the application
+  ~TrySession();
 
   // Starts the proxy, runs --setup and creates the topics. The other calls require it.
   absl::Status Prepare(KeptCluster cluster, const std::string& folder);
 
   // Waits until `done`. False: the application made no request and stored no result for
-  // `idle_timeout`, or is busy or crashing without new results. ERRORS: kCancelled; as ChaosWork.
+  // `idle_timeout`, or is busy or crashing without new results. ERRORS: kCancelled; as ServiceWork.
   absl::StatusOr<bool> Wait(Micros idle_timeout, absl::FunctionRef<bool()> done);
   // The same, but for `time` at most.
   absl::Status WaitAtMost(Micros time, absl::FunctionRef<bool()> done);
@@ -46,6 +47,12 @@ class TrySession {
   absl::Status Feed(int64_t count, bool is_closing = false);
   // The inputs without a result, as last read; without results, 1 while some are not fetched.
   size_t Missing();
+  // Whether the application has taken all inputs, has no record pending in any topic, and has been
+  // quiet for this long.
+  bool IsDrained(Micros quiet);
+  // Waits until it is drained, and its results have stopped changing.
+  absl::Status Drain(Micros idle_timeout);
+  bool HasTakenAll() const;
   // "read orders:1" and so on, for all inputs so far.
   std::set<std::string> ForEachInput(const std::string& verb) const;
   // Since the last input, read, write, commit or result.
@@ -55,20 +62,26 @@ class TrySession {
 
   MonoTime Now() const { return clock_.Now(); }
   chaos::TryDirector& director() { return director_; }
-  SweptProgram& program() { return *program_; }
-  ChaosWork* work() { return work_.get(); }  // null without inputs
+  SweptServices& services() { return services_; }
+  // The service that the failure has struck.
+  SweptProgram& program() { return services_.Of(director_.progress().target); }
+  const Workspace& workspace() const { return *workspace_; }
+  ServiceWork* work() { return work_.get(); }  // null without inputs
   const ChaosControl& control() const { return control_; }
   Micros longest_stall() const { return longest_stall_; }
 
  private:
-  const TrySetup& setup_;
+  const chaos::ServiceUnderTest& service_;
+  const chaos::ServiceOptions& options_ = service_.options;
   const PosixClock clock_;
   StopSignal stop_{StopSignal::Kind::kProcess};
   chaos::TryDirector director_;
   std::unique_ptr<ChaosHost> proxy_;
   ChaosControl control_;
-  std::unique_ptr<ChaosWork> work_;
-  std::unique_ptr<SweptProgram> program_;
+  std::unique_ptr<Workspace> workspace_;
+  std::unique_ptr<ServiceWork> work_;
+  SweptServices services_;
+  MonoTime next_pending_check_;
   size_t missing_ = 0;
   int64_t counted_inputs_ = 0;  // those that `missing_` includes
   MonoTime fed_;

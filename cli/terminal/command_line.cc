@@ -190,6 +190,16 @@ Option Option::Excludes(Option other) {
 
 bool Option::given() const { return option_->count() > 0; }
 
+std::string Option::Give(const std::vector<std::string>& values) {
+  try {
+    option_->add_result(values);
+    option_->run_callback();
+  } catch (const CLI::Error& error) {
+    return error.what();
+  }
+  return "";
+}
+
 Command Command::AddCommand(const std::string& name, const std::string& sentence) {
   app_->require_subcommand(1);
   return Command(app_->add_subcommand(name, sentence), line_);
@@ -225,6 +235,17 @@ Option Command::AddFlag(const std::string& names, bool* value, const std::string
 }
 
 Option Command::Get(const std::string& name) const { return Option(app_->get_option(name)); }
+
+std::vector<std::string> Command::OptionNames() const {
+  std::vector<std::string> names;
+  for (const CLI::Option* const option : app_->get_options())
+    names.insert(names.end(), option->get_lnames().begin(), option->get_lnames().end());
+  return names;
+}
+
+Command Command::Sibling(const std::string& name) const {
+  return Command(app_->get_parent()->get_subcommand(name), line_);
+}
 
 void Command::RequireIf(Option option, std::function<bool()> needed) {
   app_->parse_complete_callback([option, needed = std::move(needed)] {

@@ -58,6 +58,9 @@ class Option {
   // For a flag that narrows a selection, where --flag=false would select everything.
   Option OnlyTrue();
   bool given() const;
+  // Takes values as if the command line had them; for OnRun. Returns what is wrong with them, or
+  // nothing. REQUIRES: !given().
+  std::string Give(const std::vector<std::string>& values);
 
  private:
   friend class Command;
@@ -84,6 +87,10 @@ class Command {
 
   // One that was added, by a name of it: "--topic". It must exist.
   Option Get(const std::string& name) const;
+  // The long names of its options, without their dashes.
+  std::vector<std::string> OptionNames() const;
+  // The command of this name beside this one. It must exist.
+  Command Sibling(const std::string& name) const;
 
   // Refuses a command line without `option`, or with nothing as its value, as if it were required,
   // where `needed` says so once all values are there.

@@ -12,7 +12,7 @@ from packager.target import Target
 COMPILED_IN = ["libabsl-dev", "libbsd-dev", "libc-ares-dev", "libc6-dev", "libcli11-dev",
                "libedit-dev", "libgrpc++-dev", "libgrpc-dev", "libhttp-parser-dev", "libmd-dev",
                "libncurses-dev", "libpcre2-dev", "libprotobuf-dev", "libre2-dev", "librocksdb-dev",
-               "nlohmann-json3-dev"]
+               "libtomlplusplus-dev", "nlohmann-json3-dev"]
 COMPILERS_PARTS = ["libgcc.a", "libstdc++.a"]
 COMMON = Path("/usr/share/common-licenses")
 NOTE = """\

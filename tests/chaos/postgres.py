@@ -10,8 +10,8 @@ import tempfile
 
 
 @contextlib.contextmanager
-def server():
-    """Runs on a Unix socket in a temporary directory. Yields the environment of its clients."""
+def server(port=None):
+    """Runs on a Unix socket, and on loopback if it has a port. Yields its clients' environment."""
     programs = max(glob.glob("/usr/lib/postgresql/*/bin"))
     user = "postgres" if os.getuid() == 0 else None  # it refuses to run as root
     password = secrets.token_hex()
@@ -24,10 +24,11 @@ def server():
         for path in (directory, f"{directory}/password") if user else ():
             shutil.chown(path, user)
         run("initdb", "--no-sync", "--no-locale", "-U", "test", "-A", "md5", "--pwfile=password")
-        run("pg_ctl", "start", "-l", "log", "-o", f"-F -h '' -p 5432 -k {directory}")
+        host, port = ("127.0.0.1", port) if port else ("", 5432)
+        run("pg_ctl", "start", "-l", "log", "-o", f"-F -h '{host}' -p {port} -k {directory}")
         try:
             yield {**os.environ, "PATH": f"{programs}:{os.environ['PATH']}", "PGHOST": directory,
-                   "PGPORT": "5432", "PGUSER": "test", "PGPASSWORD": password,
+                   "PGPORT": str(port), "PGUSER": "test", "PGPASSWORD": password,
                    "PGDATABASE": "postgres"}
         finally:
             run("pg_ctl", "stop", "-m", "immediate")

@@ -32,7 +32,7 @@ def sweep(fixture, arguments, code):
 def test_sweep_finds_what_a_lost_answer_does_to_a_writer(fixture):
     """The command that it prints repeats it; the reports have each try; nothing is left."""
     said = sweep(fixture, f"--report page.html --junit tests.xml -- {WRITER % 'false'}", 4)
-    for part in ("2 moments, 7 failures tried", "6 survived, 1 failed",
+    for part in ("2 injection points, 7 failures tried", "6 without a finding, 1 failed",
                  "write payments#1 (Produce)", "the response was lost, 2 of 2 times",
                  "enable.idempotence=true"):
         check(part in said, said)
@@ -48,9 +48,10 @@ def test_sweep_finds_what_a_lost_answer_does_to_a_writer(fixture):
     check(running(fixture) == [] and data_left(fixture) == [], "something is left")
 
 
-def test_sweep_lets_a_right_writer_say_so(fixture):
+def test_sweep_does_not_say_that_a_writer_without_inputs_survives(fixture):
     said = sweep(fixture, f"-- {WRITER % 'true'}", 0)
-    check(said.strip().endswith("For a README: survives 10 of 10 failures"), said)
+    check("10 without a finding" in said and "surviv" not in said, said)
+    check("--input-command" in said.splitlines()[-1], said)
 
 
 def test_sweep_finds_a_place_that_is_saved_too_early(fixture):

@@ -49,19 +49,19 @@ class Java:
                   f"-Dlog4j2.configurationFile={pom.with_name('log4j2-tools.xml')}"]
 
     def __init__(self, class_path, archive):
-        self._class_path, self._archive = class_path, archive
+        self.class_path, self._archive = class_path, archive
 
     def command(self, main_class, *arguments, flags=None):
         """Returns the argv that runs a main class; `flags` replaces the tools' JVM flags."""
         flags = flags or [*self.tool_flags, f"-XX:SharedArchiveFile={self._archive}",
                           "-Xlog:cds=off"]
-        return [program("java"), *flags, "-cp", self._class_path, main_class, *arguments]
+        return [program("java"), *flags, "-cp", self.class_path, main_class, *arguments]
 
     def with_program(self, source):
         """Compiles a program; returns a Java that has it on its class path."""
         classes = cached(source.stem, lambda directory: online(
-            program("javac"), "-cp", self._class_path, "-d", directory, source), source, self.pom)
-        return Java(f"{self._class_path}:{classes}", self._archive)
+            program("javac"), "-cp", self.class_path, "-d", directory, source), source, self.pom)
+        return Java(f"{self.class_path}:{classes}", self._archive)
 
     @classmethod
     def find(cls, version=version):

@@ -1,0 +1,29 @@
+// chaos/results/pending.h
+//
+// A record at or beyond its group's committed offset is pending: the application will still process
+// it, so it is not lost.
+//
+// Pure.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "chaos/evidence.h"
+
+namespace quorate::chaos {
+
+// The pending records of one group in one partition.
+struct PendingRecords {
+  std::string group;
+  PartitionKey partition;
+  int64_t first = 0;  // offset
+  int64_t records = 0;
+  bool is_own = false;  // the application has written to the partition, as to a retry topic
+};
+
+// In partitions that are not among `logs`, only records that have been fetched count.
+std::vector<PendingRecords> FindPending(const Evidence& evidence, const FinalLogs& logs);
+
+}  // namespace quorate::chaos

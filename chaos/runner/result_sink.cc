@@ -1,0 +1,140 @@
+#include "chaos/runner/result_sink.h"
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+#include <optional>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/strip.h"
+#include "base/status_macros.h"
+#include "chaos/record_hash.h"
+#include "chaos/results/stored_keys.h"
+#include "chaos/runner/final_logs.h"
+#include "chaos/runner/id_command.h"
+#include "chaos/runner/results_command.h"
+
+namespace quorate {
+namespace {
+
+// So many results keep their contents, for the explanation of a mismatch.
+constexpr size_t kMaxKeptResults = 1000;
+
+std::string DescribeResult(const Record& record) {
+  chaos::InputRecord copy{std::optional<std::string>(record.key),
+                          std::optional<std::string>(record.value)};
+  for (const RecordHeader& header : record.headers)
+    copy.headers.emplace_back(header.key, header.value);
+  return copy.ToString();
+}
+
+class TopicSink final : public ResultSink {
+ public:
+  TopicSink(const chaos::ServiceUnderTest& service, std::string topics, ClusterAccess brokers,
+            KeptCluster cluster)
+      : service_(service),
+        match_(service.options.match),
+        topics_(std::move(topics)),
+        brokers_(std::move(brokers)),
+        cluster_(std::move(cluster)) {}
+
+  absl::StatusOr<chaos::SinkContents> Read(int64_t sent, size_t unusual) override {
+    std::vector<NamedRecord> records;
+    for (const std::string& topic : chaos::TopicsOf(topics_)) {
+      Q_ASSIGN_OR_RETURN(auto some, ReadRecords(brokers_, topic, [this](const Record& record) {
+                           return std::optional(TextOf(record));
+                         }));
+      std::ranges::move(some, std::back_inserter(records));
+    }
+    if (chaos::IsIdCommand(match_)) Q_RETURN_IF_ERROR(AskCommand(unusual > 0, &records));
+    chaos::SinkContents contents{topics_, {}};
+    for (const NamedRecord& record : records) {
+      chaos::SeenResult& result = contents.results.emplace_back();
+      result = {record.partition, record.hash, service_.inputs.NamedIn(record.name)};
+      std::erase_if(result.inputs, [sent](int64_t number) { return number > sent; });
+      if (!shown_.contains(record.hash)) continue;
+      result.name = record.name;
+      result.shown = shown_.at(record.hash);
+    }
+    return contents;
+  }
+
+ private:
+  // The part of the record that names its inputs.
+  std::string TextOf(const Record& record) {
+    if (shown_.size() < kMaxKeptResults && !shown_.contains(chaos::HashOf(record)))
+      shown_[chaos::HashOf(record)] = DescribeResult(record);
+    if (match_ == "key") return std::string(record.key.value_or(""));
+    if (chaos::IsIdCommand(match_)) return std::string(record.value.value_or(""));
+    const std::string name(absl::StripPrefix(match_, "header:"));
+    std::string text;
+    for (const RecordHeader& header : record.headers) {
+      if (header.key == name)
+        text += (text.empty() ? "" : "\n") + std::string(header.value.value_or(""));
+    }
+    return text;
+  }
+
+  // Replaces the values by the ids in them. The command sees each value once.
+  absl::Status AskCommand(bool may_fail, std::vector<NamedRecord>* records) {
+    std::vector<std::string> values;
+    std::map<uint64_t, size_t> places;
+    for (const NamedRecord& record : *records) {
+      const uint64_t hash = chaos::HashOfName(record.name);
+      if (!record.name.empty() && !ids_.contains(hash) &&
+          places.emplace(hash, values.size()).second)
+        values.push_back(record.name);
+    }
+    if (!values.empty()) {
+      Q_ASSIGN_OR_RETURN(const auto ids,
+                         RunIdCommand("--match", match_, values, cluster_, may_fail));
+      for (const auto& [hash, place] : places) ids_[hash] = ids[place];
+    }
+    for (NamedRecord& record : *records) record.name = ids_[chaos::HashOfName(record.name)];
+    return absl::OkStatus();
+  }
+
+  const chaos::ServiceUnderTest& service_;
+  const std::string match_;
+  const std::string topics_;
+  const ClusterAccess brokers_;
+  const KeptCluster cluster_;
+  std::unordered_map<uint64_t, std::string> shown_;  // by the record's hash
+  std::unordered_map<uint64_t, std::string> ids_;    // by the value's hash
+};
+
+class StoreSink final : public ResultSink {
+ public:
+  StoreSink(const chaos::InputSet& inputs, std::string command, KeptCluster cluster)
+      : inputs_(inputs), command_(std::move(command)), cluster_(std::move(cluster)) {}
+
+  absl::StatusOr<chaos::SinkContents> Read(int64_t sent, size_t unusual) override {
+    Q_ASSIGN_OR_RETURN(const std::string output, RunResultsCommand(command_, cluster_));
+    Q_ASSIGN_OR_RETURN(const auto numbers, chaos::ParseStoredKeys(output, inputs_, sent, unusual));
+    chaos::SinkContents contents{chaos::kResultStore, {}};
+    for (const int64_t number : numbers) contents.results.push_back({0, 0, {number}});
+    return contents;
+  }
+
+ private:
+  const chaos::InputSet& inputs_;
+  const std::string command_;
+  const KeptCluster cluster_;
+};
+
+}  // namespace
+
+std::unique_ptr<ResultSink> NewTopicSink(const chaos::ServiceUnderTest& service, std::string topics,
+                                         ClusterAccess brokers, KeptCluster cluster) {
+  return std::make_unique<TopicSink>(service, std::move(topics), std::move(brokers),
+                                     std::move(cluster));
+}
+
+std::unique_ptr<ResultSink> NewStoreSink(const chaos::InputSet& inputs, std::string command,
+                                         KeptCluster cluster) {
+  return std::make_unique<StoreSink>(inputs, std::move(command), std::move(cluster));
+}
+
+}  // namespace quorate
