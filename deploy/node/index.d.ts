@@ -47,16 +47,41 @@ export function cluster(options?: {
   secure?: boolean;
 }): Promise<Cluster>;
 
-/** Each option but `signal` is the flag of the same name in `quorate chaos sweep --help`. */
+export type ValuesByName = Readonly<Record<string, string>> | ReadonlyMap<string, string>;
+
+/**
+ * Each option but `signal` is the flag of the same name in `quorate chaos sweep --help`. `topics`,
+ * `services` and `dependencies` repeat their flag for each entry.
+ */
 export interface SweepOptions {
+  /** A TOML file with options; the options given here take precedence. */
+  config?: string;
+  /** The shell command of each of the application's processes. */
+  services?: ValuesByName;
+  /** The `HOST:PORT` of each database or service that the application reaches at `{NAME}`. */
+  dependencies?: ValuesByName;
+  /** The topics to create, each `NAME` or `NAME:PARTITIONS`. */
+  topics?: readonly string[];
   /** The topic that the application reads, or `TOPIC=FILE`. */
   input?: string;
+  /** A shell command that feeds input `{n}`, whose value is on its standard input. */
+  inputCommand?: string;
+  /** The format of the lines of the input file. */
+  inputFormat?: 'text' | 'base64' | 'records';
+  /** Where an input holds its id: `key`, `header:NAME` or a command. */
+  inputId?: string;
   /** The topic that it writes results to; `A+B` means either topic, and `A,B` both. */
   results?: string;
   /** A shell command that prints the input key of each stored result. */
   resultsCommand?: string;
   /** How a result names its input: `key`, `header:NAME` or a command. */
   match?: string;
+  /** The results per input: one, or as many as without faults (`baseline`). */
+  expect?: 'one' | 'baseline';
+  /** A shell command that checks an invariant after `{n}` inputs. */
+  verifyCommand?: string;
+  /** The seconds that a slow application may need for a result. */
+  stallTimeout?: number;
   /** A second result of an input is no finding. */
   allowDuplicates?: boolean;
   /** Also sends unusual inputs, such as a tombstone. */
@@ -87,3 +112,7 @@ export interface SweepOptions {
  * everything rejects with an `Error` that has the exit code, the report and standard error.
  */
 export function sweep(application: readonly string[], options?: SweepOptions): Promise<string>;
+/** Sweeps the application that `services` or `config` describes. */
+export function sweep(
+  options: SweepOptions & ({ services: ValuesByName } | { config: string }),
+): Promise<string>;

@@ -23,7 +23,7 @@ from harness.own_network import outside
 
 HERE = Path(__file__).resolve().parent
 pytestmark = pytest.mark.xdist_group("libraries")
-SUITES = {"chaos": 4, "secure": 2, "sweep": 6}  # tests in each
+SUITES = {"chaos": 4, "secure": 2, "sweep": 7}  # tests in each
 # A JVM that runs for seconds gains nothing from its optimising compiler.
 ENVIRONMENT = {"QUORATE_BINARY": BINARY, "CGO_ENABLED": "0", "JAVA_TOOL_OPTIONS":
                os.environ.get("JAVA_TOOL_OPTIONS", "") + " -XX:TieredStopAtLevel=1"}

@@ -64,8 +64,33 @@ func TestSweep(t *testing.T) {
 		standIn(t, "echo report; echo reason >&2; exit 5")
 		expectSweepFailure(t, []string{"app"}, "did not complete (exit status 5):\nreport\nreason")
 	})
+	t.Run("sweeps services", sweepsServices)
 	t.Run("passes every option", passesEveryOption)
 	t.Run("a killed test stops the application", killedTestStopsTheApplication)
+}
+
+func sweepsServices(t *testing.T) {
+	relay := func(source, target string) string {
+		return fmt.Sprintf("DB={db} %[1]s consume %[2]s --group %[2]s --from-beginning | "+
+			"%[1]s produce %[3]s", `"${QUORATE_BINARY:-quorate}"`, source, target)
+	}
+	config := filepath.Join(t.TempDir(), "chaos.toml")
+	if err := os.WriteFile(config, []byte(`results = "out"`), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	services := map[string]string{"first": relay("orders", "mid"), "second": relay("mid", "out")}
+	report := quoratetest.Sweep(t, nil, quoratetest.SweepOptions{
+		Config: config, Input: "orders", Parts: &quoratetest.SweepParts{
+			Services: services, Topics: []string{"orders:1", "mid:1"},
+			Dependencies: map[string]string{"db": "127.0.0.1:{port:db}"},
+		},
+		Match: "cat", VerifyCommand: "true", Inputs: 1, Only: "first read orders:1, refuse",
+	})
+	for _, part := range []string{"1 survived", "--verify-command passes", "--dependency db"} {
+		if !strings.Contains(report, part) {
+			t.Errorf("%q is not in %q", part, report)
+		}
+	}
 }
 
 func passesEveryOption(t *testing.T) {
@@ -73,11 +98,21 @@ func passesEveryOption(t *testing.T) {
 	got := quoratetest.Sweep(t, []string{"app", "$a b"}, quoratetest.SweepOptions{
 		Input: "in", Results: "out", ResultsCommand: "cat *", Match: "key", Inputs: 2,
 		Only: "x, kill", Minutes: 0.5, Jobs: 1, Setup: "true", Accept: "ok", Report: "page",
-		Watch: 1.5, AllowDuplicates: true, Poison: true,
+		Watch: 1.5, AllowDuplicates: true, Poison: true, InputCommand: "feed {n}",
+		InputFormat: "base64", InputID: "cat", Expect: "baseline", VerifyCommand: "check",
+		StallTimeout: 90, Config: "file", Parts: &quoratetest.SweepParts{
+			Topics:       []string{"a", "b:1"},
+			Services:     map[string]string{"d": "d", "c": "X=1 c"},
+			Dependencies: map[string]string{"db": "host:1"},
+		},
 	})
 	want := "chaos|sweep|--input|in|--results|out|--results-command|cat *|--match|key|--inputs|2|" +
 		"--only|x, kill|--minutes|0.5|--jobs|1|--setup|true|--accept|ok|--report|page|" +
-		"--watch|1.5|--allow-duplicates|--poison|--|app|$a b|"
+		"--watch|1.5|--input-command|feed {n}|--input-format|base64|--input-id|cat|" +
+		"--expect|baseline|--verify-command|check|--stall-timeout|90|--config|file|" +
+		"--topic|a|--topic|b:1|" +
+		"--service|c=X=1 c|--service|d=d|--dependency|db=host:1|" +
+		"--allow-duplicates|--poison|--|app|$a b|"
 	if got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

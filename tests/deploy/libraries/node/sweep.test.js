@@ -44,18 +44,40 @@ test('the application cannot start', async () => {
   await assert.rejects(sweep(['./there-is-none'], { only }), expected);
 });
 
+test('sweeps services', async (t) => {
+  /** @type {(source: string, target: string) => string} */
+  const relay = (source, target) =>
+    `DB={db} "${binary}" consume ${source} --group ${source} --from-beginning | ` +
+    `"${binary}" produce ${target}`;
+  const report = await sweep({
+    config: temporaryFile(t, 'results = "out"\nmatch = "cat"\n'),
+    services: { first: relay('orders', 'middle'), second: relay('middle', 'out') },
+    dependencies: { db: '127.0.0.1:{port:db}' }, topics: ['orders:1', 'middle:1'],
+    input: 'orders', stallTimeout: 20, verifyCommand: 'true',
+    inputs: 1, only: 'first read orders:1, refuse', signal: t.signal,
+  });
+  assert.match(report, /1 survived.*--verify-command passes.*--dependency db/s);
+});
+
 test('passes every option', async (t) => {
   standIn(t, `printf '%s|' "$@"`);
   const recorded = await sweep(['app', '$a b'], {
     input: 'in', results: 'out', resultsCommand: 'cat *', match: 'key', inputs: 2,
     only: 'x, kill', minutes: 0.5, jobs: 1, setup: 'true', accept: 'ok', report: 'page',
-    watch: 1.5, allowDuplicates: true, poison: true, signal: t.signal,
+    watch: 1.5, inputCommand: 'feed {n}', inputFormat: 'base64', inputId: 'cat',
+    expect: 'baseline', verifyCommand: 'check', stallTimeout: 90, config: 'file',
+    allowDuplicates: true, poison: true, topics: ['a', 'b:1'], services: { c: 'X=1 c', d: 'd' },
+    dependencies: new Map([['db', 'host:1']]), signal: t.signal,
   });
   assert.equal(
     recorded,
     'chaos|sweep|--input|in|--results|out|--results-command|cat *|--match|key|--inputs|2|' +
       '--only|x, kill|--minutes|0.5|--jobs|1|--setup|true|--accept|ok|--report|page|' +
-      '--watch|1.5|--allow-duplicates|--poison|--|app|$a b|',
+      '--watch|1.5|--input-command|feed {n}|--input-format|base64|--input-id|cat|' +
+      '--expect|baseline|--verify-command|check|--stall-timeout|90|--config|file|' +
+      '--allow-duplicates|--poison|' +
+      '--topic|a|--topic|b:1|--service|c=X=1 c|--service|d=d|--dependency|db=host:1|' +
+      '--|app|$a b|',
   );
 });
 

@@ -35,16 +35,39 @@ def test_application_cannot_start() -> None:
         quorate.sweep(["./there-is-none"], only=ONLY)
 
 
+def test_sweeps_services(tmp_path: Path) -> None:
+    def relay(source: str, target: str) -> str:
+        return (f'DB={{db}} "{quorate.binary()}" consume {source} --group {source} '
+                f'--from-beginning | "{quorate.binary()}" produce {target}')
+
+    (tmp_path / "orders").write_text("MQ==\nMg==\n")
+    (tmp_path / "chaos.toml").write_text('input = "orders=orders"\nresults = "out"\n')
+    report = quorate.sweep(
+        config=tmp_path / "chaos.toml", topics=["middle:1"],
+        services={"first": relay("orders", "middle"), "second": relay("middle", "out")},
+        dependencies={"db": "127.0.0.1:{port:db}"}, input_format="base64", input_id="cat",
+        match="cat", verify_command="true", inputs=1, only="first read orders:1, refuse")
+    for part in ("1 survived", "--verify-command passes", "--dependency db"):
+        assert part in report
+
+
 def test_passes_every_option(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     stand_in(tmp_path, monkeypatch, """printf '%s|' "$@" """)
     recorded = quorate.sweep(
         ["app", "$a b"], input="in", results="out", results_command="cat *", match="key", inputs=2,
         only="x, kill", minutes=0.5, jobs=1, setup="true", accept=Path("ok"), report="page",
-        watch=1.5, allow_duplicates=True, poison=True)
+        watch=1.5, allow_duplicates=True, poison=True, input_command="feed {n}",
+        input_format="base64", input_id="cat", expect="baseline", verify_command="check",
+        stall_timeout=90, config=Path("file"), topics=["a", "b:1"],
+        services={"c": "X=1 c", "d": "d"}, dependencies={"db": "host:1"})
     assert recorded == (
         "chaos|sweep|--input|in|--results|out|--results-command|cat *|--match|key|--inputs|2|"
         "--only|x, kill|--minutes|0.5|--jobs|1|--setup|true|--accept|ok|--report|page|"
-        "--watch|1.5|--allow-duplicates|--poison|--|app|$a b|")
+        "--watch|1.5|--input-command|feed {n}|--input-format|base64|--input-id|cat|"
+        "--expect|baseline|--verify-command|check|--stall-timeout|90|--config|file|"
+        "--topic|a|--topic|b:1|"
+        "--service|c=X=1 c|--service|d=d|--dependency|db=host:1|"
+        "--allow-duplicates|--poison|--|app|$a b|")
 
 
 def test_incomplete_sweep_fails(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -25,11 +25,11 @@ public final class Sweep {
   private static final int STOP_TIMEOUT_S = 10;
 
   private final List<String> application;
-  private final Map<String, List<String>> argumentsByFlag;
+  private final Map<String, List<String>> argumentsByOption;
 
-  private Sweep(List<String> application, Map<String, List<String>> argumentsByFlag) {
+  private Sweep(List<String> application, Map<String, List<String>> argumentsByOption) {
     this.application = application;
-    this.argumentsByFlag = argumentsByFlag;
+    this.argumentsByOption = argumentsByOption;
   }
 
   /** Returns a sweep of the application with this argv list. */
@@ -37,14 +37,52 @@ public final class Sweep {
     return new Sweep(List.copyOf(application), Map.of());
   }
 
-  /** Returns a sweep of the application with this argv list. */
+  /**
+   * Returns a sweep of the application with this argv list, which may be empty if {@link #service}
+   * or {@link #config} names the processes.
+   */
   public static Sweep of(String... application) {
     return of(List.of(application));
+  }
+
+  /** Sets a TOML file with options; the options set here take precedence. */
+  public Sweep config(Path file) {
+    return with("--config", file.toString());
+  }
+
+  /** Adds one of the application's processes, or replaces the shell command of that name. */
+  public Sweep service(String name, String command) {
+    return withEntry("--service", name, name + "=" + command);
+  }
+
+  /** Adds or replaces the {@code HOST:PORT} that the application reaches at {@code {NAME}}. */
+  public Sweep dependency(String name, String address) {
+    return withEntry("--dependency", name, name + "=" + address);
+  }
+
+  /** Adds a topic to create: {@code NAME} or {@code NAME:PARTITIONS}. */
+  public Sweep topic(String topic) {
+    return withEntry("--topic", topic, topic);
   }
 
   /** Sets the topic that the application reads, or {@code TOPIC=FILE}. */
   public Sweep input(String topic) {
     return with("--input", topic);
+  }
+
+  /** Sets the shell command that feeds input {@code {n}}, whose value is on standard input. */
+  public Sweep inputCommand(String command) {
+    return with("--input-command", command);
+  }
+
+  /** Sets the format of the input file: {@code text}, {@code base64} or {@code records}. */
+  public Sweep inputFormat(String format) {
+    return with("--input-format", format);
+  }
+
+  /** Sets where an input holds its id: {@code key}, {@code header:NAME} or a command. */
+  public Sweep inputId(String rule) {
+    return with("--input-id", rule);
   }
 
   /** Sets the topic of the results; {@code A+B} means either topic, and {@code A,B} both. */
@@ -60,6 +98,21 @@ public final class Sweep {
   /** Sets how a result names its input: {@code key}, {@code header:NAME} or a command. */
   public Sweep match(String rule) {
     return with("--match", rule);
+  }
+
+  /** Sets the results per input: {@code one}, or as many as without faults ({@code baseline}). */
+  public Sweep expect(String results) {
+    return with("--expect", results);
+  }
+
+  /** Sets the shell command that checks an invariant after {@code {n}} inputs. */
+  public Sweep verifyCommand(String command) {
+    return with("--verify-command", command);
+  }
+
+  /** Sets how long a slow application may need for a result. */
+  public Sweep stallTimeout(int seconds) {
+    return with("--stall-timeout", String.valueOf(seconds));
   }
 
   /** Accepts a second result of an input. */
@@ -121,9 +174,11 @@ public final class Sweep {
    */
   public String run() {
     List<String> command = new ArrayList<>(List.of("chaos", "sweep"));
-    argumentsByFlag.values().forEach(command::addAll);
-    command.add("--");
-    command.addAll(application);
+    argumentsByOption.values().forEach(command::addAll);
+    if (!application.isEmpty()) {
+      command.add("--");
+      command.addAll(application);
+    }
     try {
       command.add(0, Binary.path());
       Process process = new ProcessBuilder(command).start();
@@ -141,8 +196,17 @@ public final class Sweep {
   }
 
   private Sweep with(String... arguments) {
-    Map<String, List<String>> copy = new LinkedHashMap<>(argumentsByFlag);
-    copy.put(arguments[0], List.of(arguments));
+    return withArguments(arguments[0], List.of(arguments));
+  }
+
+  /** Sets a repeatable flag, which has one value for each name. */
+  private Sweep withEntry(String flag, String name, String value) {
+    return withArguments(flag + " " + name, List.of(flag, value));
+  }
+
+  private Sweep withArguments(String option, List<String> arguments) {
+    Map<String, List<String>> copy = new LinkedHashMap<>(argumentsByOption);
+    copy.put(option, arguments);
     return new Sweep(application, copy);
   }
 

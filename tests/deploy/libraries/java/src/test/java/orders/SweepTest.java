@@ -29,13 +29,23 @@ class SweepTest {
       System.out.print(
           Sweep.of("app", "$a b").input("in").results("out").resultsCommand("cat *").match("key")
               .inputs(2).only("x, kill").minutes(0.5).jobs(1).setup("true").accept(Path.of("ok"))
-              .report(Path.of("page")).watch(1.5).allowDuplicates().poison().run());
+              .report(Path.of("page")).watch(1.5).inputCommand("feed {n}").inputFormat("base64")
+              .inputId("cat").expect("baseline").verifyCommand("check").stallTimeout(90)
+              .config(Path.of("file")).topic("a").topic("b:1").service("c", "replaced")
+              .service("d", "d").service("c", "X=1 c").dependency("db", "host:1")
+              .allowDuplicates().poison().run());
     }
   }
 
   private static Sweep writer(boolean idempotence) {
     String produce = "echo paid | \"${QUORATE_BINARY:-quorate}\" produce payments";
     return Sweep.of("sh", "-c", produce + " -X enable.idempotence=" + idempotence).only(ONLY);
+  }
+
+  private static String relay(String source, String target) {
+    return String.format(
+        "DB={db} %1$s consume %2$s --group %2$s --from-beginning | %1$s produce %3$s",
+        "\"${QUORATE_BINARY:-quorate}\"", source, target);
   }
 
   private static void assertContains(String part, String text) {
@@ -73,11 +83,28 @@ class SweepTest {
   }
 
   @Test
+  void sweepsServices() throws IOException {
+    Path config = Files.writeString(directory.resolve("chaos.toml"), "results = 'out'");
+    String report =
+        Sweep.of().config(config).topic("orders:1").topic("middle:1")
+            .service("first", relay("orders", "middle")).service("second", relay("middle", "out"))
+            .dependency("db", "127.0.0.1:{port:db}").input("orders").match("cat")
+            .verifyCommand("true").inputs(1).only("first read orders:1, refuse").run();
+    assertContains("1 survived", report);
+    assertContains("--verify-command passes", report);
+    assertContains("--dependency db", report);
+  }
+
+  @Test
   void passesEveryOption() throws IOException {
     assertContains(
         "chaos|sweep|--input|in|--results|out|--results-command|cat *|--match|key|--inputs|2|"
             + "--only|x, kill|--minutes|0.5|--jobs|1|--setup|true|--accept|ok|--report|page|"
-            + "--watch|1.5|--allow-duplicates|--poison|--|app|$a b|",
+            + "--watch|1.5|--input-command|feed {n}|--input-format|base64|--input-id|cat|"
+            + "--expect|baseline|--verify-command|check|--stall-timeout|90|--config|file|"
+            + "--topic|a|--topic|b:1|"
+            + "--service|c=X=1 c|--service|d=d|--dependency|db=host:1|"
+            + "--allow-duplicates|--poison|--|app|$a b|",
         runWithStandIn("printf '%s|' \"$@\""));
   }
 
