@@ -125,7 +125,8 @@ constexpr std::string_view kGeneralAdvice[] = {
     "or write to a dead-letter topic (--results A+B)",
     "commit an offset only after the database has committed its result and those of all earlier "
     "inputs; a failed database write must not be skipped",
-    "Kafka delivers an input again after a failure: give the result a unique key and upsert it, or "
+    "Kafka delivers an input again after a failure: give the result a unique key that stays the "
+    "same, as for an upsert or an idempotency header, or "
     "store and check the offset in the same database transaction",
     "the consumer resumed beyond its committed offset: check where it seeks after an assignment",
     "a transaction committed the result without its input's offset: send the next offset of every "

@@ -156,8 +156,8 @@ class Page {
   void AddTimeline() {
     page_ += "<h2>What happened when</h2><p class=\"dim\">Failures, as numbered below</p>";
     AddMarks(verdict_["events"], "e");
-    const char* const captions[] = {"Records written a second", "Records read a second",
-                                    "Slowest answer to a write"};
+    const char* const captions[] = {"Records written per second", "Records read per second",
+                                    "Slowest produce response"};
     for (size_t i = 0; i < std::size(captions); ++i) {
       AddPlot(captions[i], Column(verdict_, i), i == 2 ? " ms" : "");
     }

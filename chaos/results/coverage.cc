@@ -50,7 +50,7 @@ Coverage CoverageOf(const Evidence& evidence, const std::vector<Work>& works) {
                         "--results, --results-command or --verify-command";
   }
   for (const Work& work : works) {
-    if (work.results == kInvariant) add(true, "--verify-command passes", "");
+    if (work.results == kInvariant) add(true, "the invariant of --verify-command", "");
     if (work.results.empty() || work.results == kInvariant) continue;
     add(true,
         work.baseline.empty()

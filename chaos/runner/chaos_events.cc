@@ -237,7 +237,8 @@ absl::StatusOr<std::string> LoseTail(const Order& order) {
   status.Update(OrderNode(order.control, leader.id, "start"));
   Q_RETURN_IF_ERROR(status);
   Q_RETURN_IF_ERROR(next.status());
-  return absl::StrFormat("Node %d died with what only it had, node %d took over", leader.id, *next);
+  return absl::StrFormat("Node %d crashed with unreplicated records, and node %d took over",
+                         leader.id, *next);
 }
 
 // Does it again while the coordinator moves, loads, or ends what was under way.
@@ -310,7 +311,7 @@ absl::StatusOr<std::string> ExpireMembers(const Order& order, size_t most) {
 absl::StatusOr<std::string> Expire(const Order& order) {
   Q_ASSIGN_OR_RETURN(const std::string member,
                      Remembered(order, Insist([&order] { return ExpireMembers(order, 1); })));
-  return absl::StrFormat("%s is no member of %s any more", Printable(member),
+  return absl::StrFormat("%s is no longer a member of %s", Printable(member),
                          Printable(order.event.target));
 }
 

@@ -200,7 +200,7 @@ TEST_F(ChaosEventsTest, SaysThatNobodyTookOverAndLetsTheLeaderGoOn) {
 TEST_F(ChaosEventsTest, LosesTheTailOfALeaderWhoseFollowersStandStill) {
   const auto done = Do("lose-tail", "orders/0");
   ASSERT_TRUE(done.ok()) << done.status();
-  EXPECT_EQ(*done, "Node 1 died with what only it had, node 2 took over");
+  EXPECT_EQ(*done, "Node 1 crashed with unreplicated records, and node 2 took over");
   EXPECT_EQ(Told(),
             (Lines{"POST /v1/nodes/2/pause?anyway=1&quiet=1",
                    "POST /v1/nodes/1/halt?anyway=1&quiet=1", "POST /v1/failures lose-tail orders/0",
@@ -220,7 +220,7 @@ TEST_F(ChaosEventsTest, ExpiresTheFirstMemberOfAGroup) {
   one.Say<kafka::LeaveGroupRequest>({});
   const auto done = Do("expire", "billing");
   ASSERT_TRUE(done.ok()) << done.status();
-  EXPECT_EQ(*done, "m-1 is no member of billing any more");
+  EXPECT_EQ(*done, "m-1 is no longer a member of billing");
   const auto left = one.Asked<kafka::LeaveGroupRequest>();
   ASSERT_EQ(left.size(), 1u);
   EXPECT_EQ(left[0].group_id, "billing");

@@ -36,7 +36,8 @@ bool FoundNothing(const CommandOutcome& outcome) {
 absl::StatusOr<std::vector<std::string>> RunIdCommand(const std::string& option,
                                                       const std::string& command,
                                                       const std::vector<std::string>& values,
-                                                      const KeptCluster& cluster, bool may_fail) {
+                                                      const KeptCluster& cluster, bool may_fail,
+                                                      size_t* failed) {
   UserCommand::Call call{option, command};
   const bool is_binary = std::ranges::any_of(values, IsBinaryValue);
   std::vector<std::string> ids;
@@ -53,6 +54,7 @@ absl::StatusOr<std::vector<std::string>> RunIdCommand(const std::string& option,
     const CommandOutcome one = UserCommand::Run(
         {option, command, is_binary ? values[i] : AsInputLine(values[i])}, cluster);
     if (!one.status.ok() && !FoundNothing(one) && !(may_fail && absl::IsUnavailable(one.status))) {
+      if (failed != nullptr) *failed = i;
       return absl::InvalidArgumentError(absl::StrFormat(
           "%s; its input was: %s", one.status.message(), chaos::Excerpt(values[i])));
     }

@@ -184,9 +184,11 @@ absl::StatusOr<chaos::ResultCounts> ServiceWork::Counts() {
   return chaos::CountResults(sinks, inputs());
 }
 
-absl::StatusOr<std::string> ServiceWork::Mismatch(std::vector<std::string> topics_written,
-                                                  bool is_baseline) {
-  chaos::FaultFreeRun run{Fed(), {}, std::move(topics_written), violation_};
+absl::StatusOr<std::string> ServiceWork::Mismatch(const ChaosControl& proxy, bool is_baseline) {
+  chaos::FaultFreeRun run{Fed(), {}, {}, violation_};
+  Q_ASSIGN_OR_RETURN(run.final_topics, proxy.Texts("/v1/clients", "topics_written"));
+  Q_ASSIGN_OR_RETURN(const auto read, proxy.Texts("/v1/clients", "topics_read"));
+  for (const std::string& topic : read) std::erase(run.final_topics, topic);
   Q_ASSIGN_OR_RETURN(run.sinks, ReadSinks());
   return chaos::ExplainMismatch(service_, run, is_baseline);
 }

@@ -20,6 +20,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "chaos/runner/chaos_control.h"
 #include "chaos/runner/input_source.h"
 #include "chaos/runner/result_sink.h"
 #include "chaos/runner/workspace.h"
@@ -79,8 +80,8 @@ class ServiceWork {
   // The inputs whose results are not as expected by now.
   absl::StatusOr<std::vector<chaos::Work>> Works();
   absl::StatusOr<chaos::ResultCounts> Counts();
-  // See chaos::ExplainMismatch.
-  absl::StatusOr<std::string> Mismatch(std::vector<std::string> topics_written, bool is_baseline);
+  // See chaos::ExplainMismatch. `proxy` says which topics the application uses.
+  absl::StatusOr<std::string> Mismatch(const ChaosControl& proxy, bool is_baseline);
 
  private:
   ServiceWork(const chaos::ServiceUnderTest& service, const Place& place);

@@ -1,5 +1,6 @@
 #include "chaos/runner/workspace.h"
 
+#include <cstdint>
 #include <future>
 #include <optional>
 #include <utility>
@@ -11,6 +12,7 @@
 #include "base/posix/posix_blocking_pool.h"
 #include "base/posix/posix_clock.h"
 #include "base/posix/posix_network.h"
+#include "base/posix/posix_random.h"
 #include "base/status_macros.h"
 #include "chaos/runner/chaos_program.h"
 #include "chaos/runner/socket_owner.h"
@@ -109,6 +111,7 @@ absl::StatusOr<std::unique_ptr<Workspace>> Workspace::Open(const chaos::ServiceO
   std::unique_ptr<Workspace> workspace(new Workspace());
   workspace->folder_ = folder;
   Q_RETURN_IF_ERROR(workspace->ClaimPortsIn(options.Arguments()));
+  workspace->direct_["try"] = absl::StrFormat("try_%012x", PosixRandom().Below(uint64_t{1} << 48));
   workspace->proxied_ = workspace->direct_;
   for (const auto& [name, address] : options.Dependencies()) {
     const std::optional<Endpoint> target = ParseEndpoint(workspace->ForCommand(address));

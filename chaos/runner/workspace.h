@@ -1,8 +1,8 @@
 // chaos/runner/workspace.h
 //
 // Workspace holds what one run of an application has to itself, and puts it into commands:
-// {folder}, {port} and {port:LABEL}, and {NAME}, {NAME.host} and {NAME.port} for each dependency.
-// Services reach a dependency through its proxy; the test's own commands bypass that.
+// {folder}, {try}, {port} and {port:LABEL}, and {NAME}, {NAME.host} and {NAME.port} for each
+// dependency. Services reach a dependency through its proxy; the test's own commands bypass that.
 //
 // Composition root code; owned by one thread. The proxies have a thread of their own.
 #pragma once

@@ -57,10 +57,10 @@ class MismatchExplainer {
   // A topic that the application has written and that no option names; empty if there is none.
   std::string OtherTopic() const {
     const auto known = options_.Topics();
-    for (const std::string& topic : run_.topics_written) {
+    for (const std::string& topic : run_.final_topics) {
       if (!known.contains(topic)) return topic;
     }
-    for (const std::string& topic : run_.topics_written) {
+    for (const std::string& topic : run_.final_topics) {
       const auto has_it = [&](const auto& kind) {
         return std::ranges::count(TopicsOf(kind), topic) > 0;
       };
@@ -100,7 +100,8 @@ class MismatchExplainer {
     const std::string other = OtherTopic();
     const std::string filter =
         "if some inputs need no result by design, as in a filter, add --expect baseline; if one "
-        "result covers several inputs, let --match print them all";
+        "result covers several inputs, let --match print them all. Otherwise the service drops "
+        "inputs even without a fault";
     if (other.empty() || contents_.sink == kResultStore) return filter;
     return absl::StrFormat("if %s is a dead-letter topic, use --results %s+%s; %s", other,
                            contents_.sink, other, filter);

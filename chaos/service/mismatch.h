@@ -17,8 +17,8 @@ namespace quorate::chaos {
 struct FaultFreeRun {
   std::vector<FedInput> fed;
   std::vector<SinkContents> sinks;
-  std::vector<std::string> topics_written;  // by the application
-  std::string violation = {};               // how --verify-command has failed
+  std::vector<std::string> final_topics;  // that the application has written, and does not read
+  std::string violation = {};             // how --verify-command has failed
 };
 
 // Printable lines that show one input, the results and the next step; empty if the run meets the

@@ -29,7 +29,8 @@ absl::Status RefuseIf(bool is_wrong, const std::string& message) {
 }
 
 bool IsPerRun(const std::string& command) {
-  return absl::StrContains(command, "{folder}") || absl::StrContains(command, "{port");
+  return absl::StrContains(command, "{folder}") || absl::StrContains(command, "{try}") ||
+         absl::StrContains(command, "{port");
 }
 
 absl::Status CheckNamed(const std::vector<std::string>& values, const char* option,
@@ -59,7 +60,7 @@ absl::Status CheckProcesses(const ServiceOptions& options) {
       absl::StrJoin(options.program, " ") + absl::StrJoin(options.services, " ");
   for (const auto& [name, address] : options.Dependencies()) {
     Q_RETURN_IF_ERROR(RefuseIf(
-        name == "port" || name == "folder" || name == "bootstrap" || name == "n",
+        name == "port" || name == "folder" || name == "bootstrap" || name == "try" || name == "n",
         absl::StrFormat("--dependency: {%s} has another meaning; choose another name", name)));
     Q_RETURN_IF_ERROR(RefuseIf(
         !absl::StrContains(commands, "{" + name + "}") &&
@@ -101,7 +102,8 @@ absl::Status CheckInputs(const ServiceOptions& options) {
 absl::Status CheckResults(const ServiceOptions& options) {
   for (const auto& [option, is_given] : {std::pair("--results", !options.results.empty()),
                                          {"--results-command", !options.results_command.empty()},
-                                         {"--verify-command", !options.verify_command.empty()}}) {
+                                         {"--verify-command", !options.verify_command.empty()},
+                                         {"--stall-timeout", options.stall_timeout > 0}}) {
     Q_RETURN_IF_ERROR(RefuseIf(is_given && !options.has_inputs(),
                                absl::StrFormat("%s needs --input or --input-command", option)));
   }

@@ -36,6 +36,7 @@ constexpr FailureName kFailureNames[] = {
     {"outage", "the response was lost, and the cluster was unreachable"},
     {"slow-restart", "killed, and restarted while committed offsets were unavailable"},
     {"fence", "its transactional producer was fenced"},
+    {"reject-partition", "one partition was rejected with "},
     {"disconnect", "the connection closed before the request"},
     {"poison", "an unusual input arrived"}};
 static_assert(std::size(kFailureNames) == static_cast<size_t>(Mishap::kPoison) + 1);
@@ -57,7 +58,8 @@ std::optional<Mishap> MishapNamed(std::string_view word) {
 
 std::string TextOf(Mishap mishap, ApiKey api, bool uses_consumer_protocol) {
   std::string text(kFailureNames[static_cast<size_t>(mishap)].text);
-  if (mishap == Mishap::kReject) text += kafka::Name(PermanentError(api, uses_consumer_protocol));
+  if (mishap == Mishap::kReject || mishap == Mishap::kRejectPartition)
+    text += kafka::Name(PermanentError(api, uses_consumer_protocol));
   if (mishap == Mishap::kRefuse || mishap == Mishap::kKeepRefusing)
     text += kafka::Name(UsualError(api));
   return text;

@@ -20,25 +20,26 @@
 namespace quorate::chaos {
 
 enum class Mishap {
-  kKill,           // the request is done, and the program is killed before it hears that
-  kKillBefore,     // the program is killed, and the request never arrives
-  kLose,           // the request is done, and the connection ends in place of the answer
-  kRefuse,         // the request is refused with UsualError
-  kLoseTail,       // a write with acks=1 is acknowledged and lost, as when its leader dies
-  kReject,         // a write or a commit gets PermanentError
-  kDelayKill,      // writes are held back past the next automatic commit; then a kill
-  kKillDuring,     // a kill while the program processes what it has read
-  kTerminate,      // SIGTERM
-  kZombie,         // the program is paused, a second instance takes over, and the first resumes
-  kRebalance,      // the group rebalances, and the partitions come back
-  kScaleOut,       // a second instance joins the running one, and leaves
-  kSlowPartition,  // one partition refuses writes past the next automatic commit; then a kill
-  kKeepRefusing,   // kRefuse for kOutageTime
-  kOutage,         // kLose, and then every connection closes for kOutageTime
-  kSlowRestart,    // a kill, and then the committed offsets are unavailable for kOutageTime
-  kFence,          // a transactional producer is fenced
-  kDisconnect,     // the connection to a dependency closes, and the call never arrives
-  kPoison,         // an unusual input
+  kKill,             // the request is done, and the program is killed before it hears that
+  kKillBefore,       // the program is killed, and the request never arrives
+  kLose,             // the request is done, and the connection ends in place of the answer
+  kRefuse,           // the request is refused with UsualError
+  kLoseTail,         // a write with acks=1 is acknowledged and lost, as when its leader dies
+  kReject,           // a write or a commit gets PermanentError
+  kDelayKill,        // writes are held back past the next automatic commit; then a kill
+  kKillDuring,       // a kill while the program processes what it has read
+  kTerminate,        // SIGTERM
+  kZombie,           // the program is paused, a second instance takes over, and the first resumes
+  kRebalance,        // the group rebalances, and the partitions come back
+  kScaleOut,         // a second instance joins the running one, and leaves
+  kSlowPartition,    // one partition refuses writes past the next automatic commit; then a kill
+  kKeepRefusing,     // kRefuse for kOutageTime
+  kOutage,           // kLose, and then every connection closes for kOutageTime
+  kSlowRestart,      // a kill, and then the committed offsets are unavailable for kOutageTime
+  kFence,            // a transactional producer is fenced
+  kRejectPartition,  // kReject, for only one partition of a write
+  kDisconnect,       // the connection to a dependency closes, and the call never arrives
+  kPoison,           // an unusual input
 };
 
 // Where an injection point is.

@@ -34,7 +34,7 @@ class MomentNames {
  public:
   using Names = std::vector<std::string>;
   // Of a run that has so many, the rest gets none.
-  static constexpr size_t kMost = 20'000;
+  static constexpr size_t kMost = 100'000;
 
   // `input`: the topic of the inputs, if there is one. `inputs` outlives this; if it is null, the
   // inputs in that topic are numbers.

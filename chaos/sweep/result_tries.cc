@@ -25,8 +25,9 @@ std::vector<std::vector<Mishap>> UnderBacklog(const Moment& first) {
               {kKillDuring, kTerminate, kZombie, kRebalance},
               {kKillDuring, kScaleOut}};
     case ApiKey::kProduce:
-      return {{kKillBefore, kLose, kReject, kDelayKill, kSlowPartition, kKeepRefusing},
-              {},
+      return {{kKillBefore, kLose, kReject, kDelayKill, kSlowPartition, kKeepRefusing,
+               kRejectPartition},
+              {kRejectPartition},
               {kKill, kKillBefore, kRefuse, kReject, kTerminate, kZombie, kOutage}};
     case ApiKey::kOffsetCommit:
       return {{kKill, kKillBefore, kReject, kKeepRefusing}, {kKill, kRefuse, kReject, kZombie}};

@@ -70,6 +70,19 @@ std::string OutcomeText(const Sweep& sweep, Outcome outcome) {
                                                                          : Spaced(outcome);
 }
 
+// For a try that has not run.
+const char* HowToRun(const Try& one) {
+  if (one.outcome == Outcome::kLeftOut) return "let the sweep finish, without --minutes or Ctrl-C";
+  if (one.outcome == Outcome::kNotReached)
+    return "their injection points depend on timing, so repeat them with --only";
+  if (one.outcome == Outcome::kNotJudged)
+    return "remove the cause that is named above, and repeat them with --only";
+  return one.result.struck
+             ? "the group must rebalance, and a second instance must be able to start "
+               "and take over, with {port} if it listens"
+             : "a longer backlog needs more lines in --input";
+}
+
 bool SurvivesAll(const Sweep& sweep) {
   const Tally& tally = sweep.tally;
   return Unproven(sweep).empty() && tally.Count(Outcome::kSurvived) == tally.CountTried();
@@ -240,17 +253,13 @@ std::string Unproven(const Sweep& sweep) {
     gaps.insert(gaps.begin(), results.empty() ? "the results" : results);
   }
   if (!sweep.is_whole) gaps.emplace_back("the other injection points; leave out --only");
-  for (const auto& [outcome, remedy] :
-       {std::pair(Outcome::kLeftOut, "let the sweep finish, without --minutes"),
-        {Outcome::kNotReached, "their injection points depend on timing; repeat them with --only"},
-        {Outcome::kNotJudged, "repeat them with --only, or use --jobs 1 on a busy machine"},
-        {Outcome::kSkipped,
-         "a second instance needs {port} and no lock, and a backlog needs enough --input lines"}}) {
-    if (const int64_t count = tally.Count(outcome); count > 0) {
-      gaps.push_back(absl::StrFormat("%d of %d tries, which were %s; %s", count,
-                                     tally.tries().size(), Spaced(outcome), remedy));
-    }
+  std::map<std::string, int64_t> unrun;
+  for (const Try& one : tally.tries()) {
+    if (one.outcome < Outcome::kSurvived) ++unrun[Spaced(one.outcome) + "; " + HowToRun(one)];
   }
+  for (const auto& [why, count] : unrun)
+    gaps.push_back(
+        absl::StrFormat("%d of %d tries, which were %s", count, tally.tries().size(), why));
   return absl::StrJoin(gaps, ". Also ");
 }
 

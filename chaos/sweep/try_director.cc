@@ -37,6 +37,13 @@ std::optional<kafka::ProduceRequest> ProduceIn(const Director::Asked& asked) {
   return ReadBody<kafka::ProduceRequest>(asked.body, asked.header.api_version);
 }
 
+std::optional<int32_t> FirstPartitionIn(const Director::Asked& produce) {
+  for (const auto& topic : ProduceIn(produce).value_or(kafka::ProduceRequest()).topic_data) {
+    if (!topic.partition_data.empty()) return topic.partition_data.front().index;
+  }
+  return std::nullopt;
+}
+
 // The request, if it is a heartbeat that joins a consumer group.
 std::optional<kafka::ConsumerGroupHeartbeatRequest> JoiningHeartbeatIn(
     const Director::Asked& asked) {
@@ -66,6 +73,10 @@ std::optional<Rule> RuleFor(const Aim& aim, const Director::Asked& asked,
     case kReject:
       rule.effect.error = PermanentError(api, uses_consumer_protocol);
       return rule;
+    case kRejectPartition:
+      rule.effect.error = PermanentError(api);
+      rule.partition = FirstPartitionIn(asked);
+      return rule;
     case kRebalance:
       rule.apis = {ApiKey::kHeartbeat};
       rule.effect.error = kafka::KafkaError::kRebalanceInProgress;
@@ -74,9 +85,7 @@ std::optional<Rule> RuleFor(const Aim& aim, const Director::Asked& asked,
       rule.effect = {.kind = Effect::Kind::kSilence};
       break;
     case kSlowPartition:
-      for (const auto& topic : ProduceIn(asked).value_or(kafka::ProduceRequest()).topic_data) {
-        if (!topic.partition_data.empty()) rule.partition = topic.partition_data.front().index;
-      }
+      rule.partition = FirstPartitionIn(asked);
       break;
     case kKeepRefusing:
       break;
@@ -305,9 +314,10 @@ std::optional<Rule> TryDirector::OnAnswer(uint64_t number, const SharedBytes& fr
     if (See(asked, names)) doomed_ = number;
   }
   NoteMember(asked, frame, number == doomed_);
-  if (number == doomed_) return Strike(asked);
-  Pass(asked.service, names);
-  return std::nullopt;
+  // Some mishaps begin at a response, and let it pass.
+  std::optional<Rule> rule = number == doomed_ ? Strike(asked) : std::nullopt;
+  if (!rule) Pass(asked.service, names);
+  return rule;
 }
 
 void TryDirector::NoteMember(const Asked& join, const SharedBytes& frame, bool is_lost) {

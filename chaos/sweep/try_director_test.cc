@@ -143,6 +143,14 @@ TEST_F(TryDirectorTest, CallsAreNamedByTheirVerbsAndPollsOnlyOnce) {
   EXPECT_TRUE(director->IsReachable("db"));
 }
 
+TEST_F(TryDirectorTest, AReadAtWhichAMishapBeginsHasPassedUnlessItsResponseIsLost) {
+  for (const Mishap mishap : {Mishap::kTerminate, Mishap::kLose}) {
+    AimAt("read orders:1", mishap);
+    Read({"1"});
+    EXPECT_EQ(director->HasPassed({"read orders:1"}), mishap == Mishap::kTerminate);
+  }
+}
+
 TEST_F(TryDirectorTest, AnAcceptedInputIsAMoment) {
   AimAt("accept input:2", Mishap::kKill);
   director->OnAccepted("", 1);

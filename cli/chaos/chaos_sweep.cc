@@ -300,7 +300,7 @@ int RunSweep(SweepOptions options) {
   LogErrors();
   const MonoTime begin = PosixClock().Now();
   if (service.shares_store())
-    SayOnStderr("--results-command has no {folder} or {port}, so the tries run one at a time");
+    SayOnStderr("--results-command has no {folder} or {try}, so the tries run one at a time");
   if (service.expects_baseline()) {
     const int64_t most = std::max(kBaselineInputs, options.setup.rounds.back());
     if (const auto code = TakeBaseline(most, options.jobs == 1, &options.setup)) return *code;

@@ -109,8 +109,7 @@ class TryRun {
     if (work != nullptr && result_.not_judged.empty() && work->unaccepted() > 0)
       result_.not_judged = "the application did not accept " + work->Refusal();
     if (work != nullptr && result_.not_judged.empty()) {
-      Q_ASSIGN_OR_RETURN(auto written, session_.control().Texts("/v1/clients", "topics_written"));
-      Q_ASSIGN_OR_RETURN(result_.mismatch, work->Mismatch(std::move(written), is_baseline()));
+      Q_ASSIGN_OR_RETURN(result_.mismatch, work->Mismatch(session_.control(), is_baseline()));
       Q_ASSIGN_OR_RETURN(result_.counts, work->Counts());
     }
     const std::string trouble = session_.workspace().Trouble();
@@ -237,7 +236,7 @@ class TryRun {
     director_.BeginRound(1);
     Q_RETURN_IF_ERROR(session_.Feed(setup_.service.inputs.size(), /*is_closing=*/true));
     Q_RETURN_IF_ERROR(session_.Drain(script_.patience));
-    if (options_.produces_inputs() && !session_.HasTakenAll())
+    if (options_.produces_inputs() && session_.Untaken() > 0)
       result_.not_judged = "the application did not read all inputs";
     return absl::OkStatus();
   }

@@ -152,8 +152,7 @@ class PlanRunner {
       return "  input    the application did not accept " + work_->Refusal();
     // A stall is left to the verdict.
     if (is_complete || (service_.produces_inputs() && !AreLost())) return "";
-    Q_ASSIGN_OR_RETURN(auto written, control_.Texts("/v1/clients", "topics_written"));
-    return work_->Mismatch(std::move(written), /*is_baseline=*/false);
+    return work_->Mismatch(control_, /*is_baseline=*/false);
   }
 
   absl::Status CheckDeadline() const {

@@ -85,7 +85,11 @@ absl::StatusOr<std::vector<std::string>> IdsOfInputs(const std::string& source,
     }
   }
   if (!chaos::IsIdCommand(source)) return texts;
-  return RunIdCommand("--input-id", source, texts, {}, /*may_fail=*/false);
+  size_t failed = SIZE_MAX;
+  auto ids = RunIdCommand("--input-id", source, texts, {}, /*may_fail=*/false, &failed);
+  if (failed == SIZE_MAX) return ids;
+  return absl::InvalidArgumentError(absl::StrFormat(
+      "line %d: %s", inputs.At(static_cast<int64_t>(failed) + 1).line, ids.status().message()));
 }
 
 absl::Status ReadInputFile(const chaos::ServiceOptions& options, chaos::InputSet* inputs) {
@@ -135,9 +139,8 @@ absl::Status LoadInputs(int64_t enough, chaos::ServiceUnderTest* service) {
   const bool is_by_key = options.input_id.empty() && inputs.has_own_keys() && options.has_results();
   if (inputs.size() == 0 || (options.input_id.empty() && !is_by_key)) return absl::OkStatus();
   if (options.file().empty()) inputs.Limit(enough);
-  Q_ASSIGN_OR_RETURN(std::vector<std::string> ids,
-                     IdsOfInputs(is_by_key ? "key" : options.input_id, inputs));
-  const absl::Status set = inputs.SetIds(std::move(ids));
+  auto ids = IdsOfInputs(is_by_key ? "key" : options.input_id, inputs);
+  const absl::Status set = ids.ok() ? inputs.SetIds(*std::move(ids)) : ids.status();
   if (set.ok()) return set;
   return absl::InvalidArgumentError(absl::StrFormat(
       "%s, %s%s", options.file().empty() ? "--input-id" : Printable(options.file()), set.message(),

@@ -17,7 +17,7 @@ namespace quorate {
 // For the end of a command's help.
 inline constexpr char kServiceHelp[] =
     "The cluster address is in $BOOTSTRAP_SERVERS and replaces {bootstrap} in commands.\n"
-    "{folder} is an empty directory and {port} a free port, new for each run of the application.\n";
+    "Each try gets an empty directory {folder}, a free {port}, and a unique name {try}.\n";
 
 // `config` gets the path of --config.
 void AddServiceOptions(Command command, chaos::ServiceOptions* options, std::string* config);

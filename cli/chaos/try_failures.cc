@@ -19,7 +19,7 @@ constexpr Micros kMaxPhase = Millis(4000);  // more than the usual heartbeat int
 // Keeps inputs waiting for the application until `done`, or for `time`.
 absl::Status KeepBacklog(TrySession& session, Micros time, absl::FunctionRef<bool()> done) {
   constexpr int64_t kMaxBacklog = 96;
-  constexpr int64_t kMaxInputs = 4000;  // each has three moments, of MomentNames::kMost
+  constexpr int64_t kMaxInputs = 4000;  // each may have 25 moments, of MomentNames::kMost
   int64_t backlog = 3 * kSomeInputs;
   absl::Status fed = session.Feed(backlog);
   Q_RETURN_IF_ERROR(session.WaitAtMost(time, [&] {

@@ -113,15 +113,18 @@ absl::Status TrySession::Feed(int64_t count, bool is_closing) {
   return absl::OkStatus();
 }
 
-bool TrySession::HasTakenAll() const {
-  if (!options_.produces_inputs()) return work_->unaccepted() == 0;
-  return std::ranges::all_of(ForEachInput("read"), [this](const std::string& name) {
+size_t TrySession::Untaken() {
+  if (!options_.produces_inputs()) return work_->unaccepted();
+  while (listed_inputs_ < work_->inputs())
+    unread_.push_back(absl::StrFormat("read %s:%d", options_.topic(), ++listed_inputs_));
+  std::erase_if(unread_, [this](const std::string& name) {
     return director_.HasPassed({name}) || director_.HasPassed({name + " (2)"});
   });
+  return unread_.size();
 }
 
 bool TrySession::IsDrained(Micros quiet) {
-  if (QuietFor() < quiet || Now() < next_pending_check_ || !HasTakenAll()) return false;
+  if (QuietFor() < quiet || Now() < next_pending_check_ || Untaken() > 0) return false;
   const absl::StatusOr<std::string> verdict = AskForVerdict(control_, "", "");
   read_error_.Update(verdict.status());
   const bool is_drained = verdict.ok() && nlohmann::json::parse(*verdict)["records_pending"] == 0;
@@ -146,7 +149,7 @@ absl::Status TrySession::Drain(Micros idle_timeout) {
 }
 
 size_t TrySession::Missing() {
-  if (!options_.has_results()) return HasTakenAll() ? 0 : 1;
+  if (!options_.has_results()) return Untaken();
   const size_t per_input = options_.results.size() + (options_.results_command.empty() ? 0 : 1);
   missing_ += (work_->inputs() - std::exchange(counted_inputs_, work_->inputs())) * per_input;
   const MonoTime now = Now();

@@ -11,6 +11,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
@@ -45,14 +46,15 @@ class TrySession {
 
   // Sends up to `count` inputs; a file's last line is kept for the closing ones.
   absl::Status Feed(int64_t count, bool is_closing = false);
-  // The inputs without a result, as last read; without results, 1 while some are not fetched.
+  // The inputs without a result, as last read; without results, those that are untaken.
   size_t Missing();
   // Whether the application has taken all inputs, has no record pending in any topic, and has been
   // quiet for this long.
   bool IsDrained(Micros quiet);
   // Waits until it is drained, and its results have stopped changing.
   absl::Status Drain(Micros idle_timeout);
-  bool HasTakenAll() const;
+  // The inputs that it has not fetched or accepted yet.
+  size_t Untaken();
   // "read orders:1" and so on, for all inputs so far.
   std::set<std::string> ForEachInput(const std::string& verb) const;
   // Since the last input, read, write, commit or result.
@@ -82,6 +84,8 @@ class TrySession {
   std::unique_ptr<ServiceWork> work_;
   SweptServices services_;
   MonoTime next_pending_check_;
+  std::vector<std::string> unread_;  // moments, of the first `listed_inputs_`
+  int64_t listed_inputs_ = 0;
   size_t missing_ = 0;
   int64_t counted_inputs_ = 0;  // those that `missing_` includes
   MonoTime fed_;

@@ -59,7 +59,7 @@ def test_chaos_events(fixture):
         run('"$quorate" chaos do kill leader:orders/0')
         run('"$quorate" chaos do restart controller')
         lost = run('"$quorate" chaos do lose-tail orders/0')
-        check("died with what only it had" in lost, lost)
+        check("crashed with unreplicated records" in lost, lost)
         run('seq 11 20 | "$quorate" produce orders')
         read = run('"$quorate" consume orders --from-beginning --exit-at-end').split()
         check(read == [str(i) for i in range(1, 21)], f"{read}")

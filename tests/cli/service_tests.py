@@ -81,3 +81,9 @@ def test_a_run_is_inconclusive_if_its_inputs_cannot_cover_the_plan(fixture):
 def test_a_wrong_config_file_names_its_line(fixture, text, words):
     said = chaos(fixture, "sweep --config config", 2, config=text)
     check(words in said, said)
+
+
+def test_a_half_written_input_file_is_refused_with_its_line(fixture):
+    said = chaos(fixture, "sweep --input a=orders --input-id 'jq -r .id' --results b -- true", 2,
+                 orders='{"id": 1}\n\n{"id": 2}\n{"id"')
+    check("orders, line 4: --input-id exited with" in said, said)

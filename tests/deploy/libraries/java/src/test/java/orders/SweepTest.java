@@ -91,7 +91,7 @@ class SweepTest {
             .dependency("db", "127.0.0.1:{port:db}").input("orders").match("cat")
             .verifyCommand("true").inputs(1).only("first read orders:1, refuse").run();
     assertContains("1 survived", report);
-    assertContains("--verify-command passes", report);
+    assertContains("the invariant of --verify-command", report);
     assertContains("--dependency db", report);
   }
 
