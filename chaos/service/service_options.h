@@ -55,6 +55,8 @@ struct ServiceOptions {
   bool expects_baseline() const { return expect == "baseline"; }
   // Whether all runs use the same external store.
   bool shares_store() const;
+  // Whether the results must be read before the service ends, although a shutdown may store more.
+  bool serves_results() const { return results_command.find("{port") != std::string::npos; }
 
   // ERRORS: kInvalidArgument, naming the option. The functions below require that it has passed.
   absl::Status Check() const;

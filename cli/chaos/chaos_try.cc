@@ -11,7 +11,6 @@
 #include <utility>
 
 #include "absl/cleanup/cleanup.h"
-#include "absl/strings/match.h"
 #include "base/posix/own_binary.h"
 #include "base/posix/posix_file_system.h"
 #include "base/status_macros.h"
@@ -65,8 +64,7 @@ class TryRun {
     Q_RETURN_IF_ERROR(done);
     done = session_.work() == nullptr ? Watch() : Work();
     if (!done.ok() && !IsCommandError(done)) return done;
-    // A shutdown may still store results, unless the service itself has to be asked for them.
-    if (!absl::StrContains(options_.results_command, "{port")) session_.services().End();
+    if (!options_.serves_results()) session_.services().End();
     result_.struck = director_.progress().struck;
     result_.story = director_.Story();
     result_.said = session_.services().Said();

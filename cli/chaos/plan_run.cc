@@ -10,7 +10,6 @@
 #include <utility>
 
 #include "absl/cleanup/cleanup.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
 #include "base/posix/own_binary.h"
 #include "base/posix/posix_file_system.h"
@@ -24,6 +23,7 @@
 #include "chaos/runner/service_work.h"
 #include "chaos/service/input_pace.h"
 #include "chaos/verdict_json.h"
+#include "cli/chaos/result_wait.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/terminal.h"
 #include "client/blocking/admin_client.h"
@@ -90,6 +90,7 @@ class PlanRunner {
   absl::StatusOr<PlanOutcome> Run(const std::vector<chaos::PlanStep>& plan, ServiceWork* work,
                                   chaos::PlannedCalls* calls) {
     constexpr int64_t kBacklog = 60;
+    constexpr int64_t kFewInputs = 12;
     work_ = work;
     series_.OnDependency(calls);
     if (work != nullptr) {
@@ -102,8 +103,12 @@ class PlanRunner {
     for (ChaosProgram& program : programs_) Q_RETURN_IF_ERROR(program.Start());
     if (!options_.report.html.empty() && !deadline_)
       WriteGrowingReport(control_, options_.report, series_);
-    Q_ASSIGN_OR_RETURN(std::string mismatch, WarmUp());
-    if (!mismatch.empty()) return PlanOutcome{"", "", {}, std::move(mismatch)};
+    ResultWait results(service_, control_, work, [this](Micros time) { return Idle(time); });
+    const bool checks = service_.has_results() || !service_.verify_command.empty();
+    if (checks && !options_.attach && !deadline_) {
+      Q_ASSIGN_OR_RETURN(std::string mismatch, results.WarmUp(pace_.TakeBurst(kFewInputs)));
+      if (!mismatch.empty()) return PlanOutcome{"", "", {}, std::move(mismatch)};
+    }
     const MonoTime begin = clock_.Now();
     pace_.TakeDue(begin, 0, Micros(0));
     const auto time = Micros(static_cast<int64_t>(options_.minutes * 60e6));
@@ -113,13 +118,14 @@ class PlanRunner {
     // A user who has attached clients may have seen enough.
     if (!done && !options_.attach) return absl::CancelledError("interrupted");
     if (!done) work_ = nullptr;
-    if (work_ != nullptr) Q_RETURN_IF_ERROR(AwaitResults());
+    if (work_ != nullptr) {
+      say_(absl::StrFormat("%d inputs were to be processed", work_->inputs()));
+      Q_RETURN_IF_ERROR(results.AwaitAll());
+    }
     return Conclude(work_ == nullptr ? "" : shortfall);
   }
 
  private:
-  static constexpr int64_t kFewInputs = 12;
-
   // Keeps the application and its source at work for `time`.
   absl::Status Idle(Micros time) {
     constexpr int kPollMs = 20;
@@ -130,29 +136,6 @@ class PlanRunner {
       for (ChaosProgram& program : programs_) Q_RETURN_IF_ERROR(program.Keep());
     }
     return absl::OkStatus();
-  }
-
-  // A few inputs before the first fault show whether the options describe the application. Returns
-  // the explanation if they do not.
-  absl::StatusOr<std::string> WarmUp() {
-    constexpr Millis kStartTimeout{20'000};
-    constexpr Millis kResultTimeout{10'000};
-    constexpr Millis kPause{200};
-    const bool checks = service_.has_results() || !service_.verify_command.empty();
-    if (!checks || options_.attach || deadline_) return "";
-    for (const MonoTime end = clock_.Now() + kStartTimeout; service_.produces_inputs();) {
-      Q_ASSIGN_OR_RETURN(const auto read, control_.Texts("/v1/clients", "topics_read"));
-      if (std::ranges::count(read, service_.topic()) > 0) break;
-      if (clock_.Now() >= end) return "";
-      Q_RETURN_IF_ERROR(Idle(kPause));
-    }
-    Q_RETURN_IF_ERROR(work_->FeedMore(pace_.TakeBurst(kFewInputs)));
-    Q_ASSIGN_OR_RETURN(const bool is_complete, AwaitResults(3 * kResultTimeout, kResultTimeout));
-    if (!is_complete && !service_.produces_inputs() && work_->unaccepted() > 0)
-      return "  input    the application did not accept " + work_->Refusal();
-    // A stall is left to the verdict.
-    if (is_complete || (service_.produces_inputs() && !AreLost())) return "";
-    return work_->Mismatch(control_, /*is_baseline=*/false);
   }
 
   absl::Status CheckDeadline() const {
@@ -176,78 +159,11 @@ class PlanRunner {
     return work_->Send(work_->unaccepted() == 0 ? std::min<int64_t>(due, 1) : 0);
   }
 
-  absl::StatusOr<std::string> Verdict(const std::string& failure) {
-    if (work_ == nullptr) return AskForVerdict(control_, "", failure);
-    Q_ASSIGN_OR_RETURN(const std::vector<chaos::Work> works, work_->Works());
-    return AskForVerdict(control_, chaos::WorksJson(works), failure);
-  }
-
-  // The inputs that the application has not passed yet.
-  absl::StatusOr<size_t> Pending(bool with_fetched = false) {
-    Q_ASSIGN_OR_RETURN(const std::string text, Verdict(""));
-    const nlohmann::json verdict = nlohmann::json::parse(text);
-    size_t pending = with_fetched ? verdict.value("records_pending", size_t{0}) : 0;
-    for (const nlohmann::json& finding : verdict["findings"]) {
-      if (finding["kind"] == "stopped") pending += finding.value("records", size_t{0});
-    }
-    return pending;
-  }
-
-  // Whether the missing results are all of committed inputs, and no abandoned transaction hides
-  // them.
-  bool AreLost() {
-    const auto ids = control_.Texts("/v1/clients", "transactional_ids");
-    return service_.produces_inputs() && ids.ok() && ids->size() <= 1 &&
-           Pending(/*with_fetched=*/!service_.verify_command.empty()).value_or(1) == 0;
-  }
-
-  // The inputs that wait for a result; a failing invariant counts as one. nullopt: unknown for now.
-  absl::StatusOr<std::optional<size_t>> Outstanding() {
-    work_->ForgetViolation();
-    std::optional<size_t> missing;
-    if (service_.has_results() || !service_.produces_inputs()) {
-      Q_ASSIGN_OR_RETURN(missing, work_->Missing());
-    } else {
-      Q_ASSIGN_OR_RETURN(missing, Pending());
-    }
-    if (missing != size_t{0}) return missing;
-    Q_ASSIGN_OR_RETURN(const bool holds, work_->Verify());
-    return holds ? 0 : 1;
-  }
-
-  // Returns whether all results have come. It gives up after `stall_timeout` without a new one, or
-  // after `loss_timeout` if nothing is pending.
-  absl::StatusOr<bool> AwaitResults(Micros stall_timeout, Micros loss_timeout) {
-    const Micros least = std::chrono::seconds(service_.stall_timeout);
-    size_t fewest = SIZE_MAX;
-    Micros pause = Millis(250);
-    for (MonoTime news = clock_.Now(); clock_.Now() - news < std::max(stall_timeout, least);) {
-      Q_ASSIGN_OR_RETURN(const std::optional<size_t> missing, Outstanding());
-      if (missing == size_t{0}) return true;
-      if (missing.value_or(fewest) < fewest) news = clock_.Now();
-      fewest = std::min(fewest, missing.value_or(fewest));
-      if (clock_.Now() - news >= std::max(loss_timeout, least) && AreLost()) break;
-      Q_RETURN_IF_ERROR(Idle(std::exchange(pause, std::min<Micros>(2 * pause, Millis(1000)))));
-    }
-    return false;
-  }
-
-  absl::Status AwaitResults() {
-    // Longer than the usual session timeout (45 s) and transaction timeout (60 s, with the calm).
-    constexpr Micros kStallTimeout = std::chrono::seconds(60);
-    constexpr Micros kLossTimeout = std::chrono::seconds(5);
-    Q_RETURN_IF_ERROR(work_->FeedMore(0));
-    say_(absl::StrFormat("%d inputs were to be processed", work_->inputs()));
-    return AwaitResults(kStallTimeout, kLossTimeout).status();
-  }
-
   // `shortfall`: see InputPace.
   absl::StatusOr<PlanOutcome> Conclude(const std::string& shortfall) {
     PlanOutcome outcome;
-    // A shutdown may still store results, unless the service itself has to be asked for them.
-    const bool asks_service = absl::StrContains(service_.results_command, "{port");
     std::optional<absl::StatusOr<std::string>> early;
-    if (asks_service) early = Verdict("");
+    if (service_.serves_results()) early = VerdictOn(control_, work_, "");
     std::string failure;
     for (ChaosProgram& program : programs_) {
       program.End();
@@ -259,7 +175,8 @@ class PlanRunner {
                                            series_.longest_stall() / std::chrono::seconds(1));
       return outcome;
     }
-    Q_ASSIGN_OR_RETURN(const std::string verdict, early ? *early : Verdict(failure));
+    Q_ASSIGN_OR_RETURN(const std::string verdict,
+                       early ? *early : VerdictOn(control_, work_, failure));
     constexpr int kCrashLoop = 3;
     if (work_ != nullptr && !service_.has_results() && service_.verify_command.empty() &&
         series_.late_crashes() >= kCrashLoop &&
