@@ -243,7 +243,7 @@ def test_damage_that_nobody_reads_is_mended(fixture):
                 return f.read() == expected
         check(not mended(), "nothing was flipped")
         eventually(mended, f"{path} is mended")
-        check("repaired at offset" in damaged.log(), damaged.log()[-1000:])
+        eventually(lambda node=damaged: "repaired at offset" in node.log(), "no repair is logged")
     check(len(consume_lines(node, "t")) == 1000, "all records are there")
 
 
