@@ -11,10 +11,10 @@
 #include "absl/strings/strip.h"
 #include "base/status_macros.h"
 #include "chaos/record_hash.h"
-#include "chaos/results/stored_keys.h"
 #include "chaos/runner/final_logs.h"
 #include "chaos/runner/id_command.h"
 #include "chaos/runner/results_command.h"
+#include "chaos/service/stored_keys.h"
 
 namespace quorate {
 namespace {

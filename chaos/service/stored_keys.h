@@ -1,4 +1,4 @@
-// chaos/results/stored_keys.h
+// chaos/service/stored_keys.h
 //
 // Parses the output of --results-command: one line for each stored result, whose first column is
 // the id of its input.

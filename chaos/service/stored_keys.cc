@@ -1,4 +1,4 @@
-#include "chaos/results/stored_keys.h"
+#include "chaos/service/stored_keys.h"
 
 #include <algorithm>
 #include <set>
