@@ -1,0 +1,253 @@
+// tests/compat/registry_cases/json.toml has more pairs of schemas, with their verdicts.
+#include "registry/formats/json/json_schema.h"
+
+#include <gtest/gtest.h>
+
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_replace.h"
+#include "base/check.h"
+
+namespace quorate {
+namespace {
+
+// The texts of these tests have ' in the place of ".
+std::string Quoted(const std::string& text) { return absl::StrReplaceAll(text, {{"'", "\""}}); }
+
+absl::StatusOr<std::unique_ptr<const Schema>> Parse(const std::string& text,
+                                                    std::vector<ImportedSchema> imports = {}) {
+  for (ImportedSchema& import : imports) import.text = Quoted(import.text);
+  return ParseJsonSchema({SchemaType::kJson, Quoted(text), imports});
+}
+
+std::unique_ptr<const Schema> Json(const std::string& text,
+                                   const std::vector<ImportedSchema>& imports = {}) {
+  auto schema = Parse(text, imports);
+  QCHECK_EQ(schema.status(), absl::OkStatus());
+  return std::move(*schema);
+}
+
+std::string ParseError(const std::string& text) {
+  return std::string(Parse(text).status().message());
+}
+
+std::string Reasons(const Schema& reader, const Schema& writer) {
+  std::string text;
+  for (const Incompatibility& found : reader.CheckReads(writer)) {
+    EXPECT_NE(found.description.find(found.path), std::string::npos);
+    text += absl::StrFormat("%s%s %s", text.empty() ? "" : ", ", found.rule, found.path);
+  }
+  return text;
+}
+
+std::string Reasons(const std::string& reader, const std::string& writer) {
+  return Reasons(*Json(reader), *Json(writer));
+}
+
+std::string EncodeError(const std::string& schema, const std::string& value) {
+  return std::string(Json(schema)->Encode(Quoted(value), "").status().message());
+}
+
+// Definition i is `step`, with NEXT as a reference to definition i + 1. The last one is `leaf`.
+std::string Chain(int length, const std::string& step, const std::string& leaf) {
+  std::string text = "{'$ref':'#/$defs/0','$defs':{";
+  for (int i = 0; i < length; ++i) {
+    const std::string next = absl::StrFormat("{'$ref':'#/$defs/%d'}", i + 1);
+    text += absl::StrFormat("'%d':%s,", i, absl::StrReplaceAll(step, {{"NEXT", next}}));
+  }
+  return text + absl::StrFormat("'%d':%s}}", length, leaf);
+}
+
+#define EXPECT_HAS(text, part) \
+  EXPECT_PRED2([](const std::string& a, const char* b) { return a.find(b) != a.npos; }, text, part)
+
+const char kInteger[] = "{'type':'integer'}";
+const char kNumber[] = "{'type':'number'}";
+
+TEST(JsonSchemaParserTest, CanonicalKeepsTheOrderAndNormalizedSorts) {
+  const auto schema = Json("{ 'required': ['b', 'a'], 'minimum': 1.0, 'enum': [2, 1] }");
+  EXPECT_EQ(schema->Canonical(), Quoted("{'required':['b','a'],'minimum':1.0,'enum':[2,1]}"));
+  EXPECT_EQ(schema->Normalized(), Quoted("{'enum':[2,1],'minimum':1,'required':['a','b']}"));
+}
+
+TEST(JsonSchemaParserTest, ErrorsNameThePlaceAndTheProblem) {
+  const char* const cases[][2] = {
+      {"{\n'type'}", "line 2, column 7"},
+      {"[]", "at '#': a schema must be an object or a boolean"},
+      {"{'properties':{'a/b':{'type':'text'}}}", "at '#/properties/a~1b': \"type\" must be"},
+      {"{'type':['string',1]}", "\"type\" must be"},
+      {"{'required':true}", "\"required\" must be an array of strings"},
+      {"{'maxLength':-1}", "\"maxLength\" must be an integer"},
+      {"{'minimum':'1'}", "\"minimum\" must be a number"},
+      {"{'multipleOf':0}", "above 0"},
+      {"{'enum':{}}", "must be an array"},
+      {"{'oneOf':[]}", "at least one"},
+      {"{'$ref':1}", "must be a string"},
+      {"{'$ref':'#/$defs/a'}", "'#/$defs/a' points to nothing"},
+      {"{'$ref':'#a'}", "points to nothing"},
+      {"{'$ref':'https://example.com/a.json'}", "the registry fetches no schemas"},
+      {"{'$ref':'#'}", "refers to itself"},
+      {"{'$defs':{'a':{'anyOf':[{'$ref':'#/$defs/a'}]}}}", "refers to itself"},
+  };
+  for (const auto& [text, message] : cases) EXPECT_HAS(ParseError(text), message);
+  EXPECT_HAS(ParseError(Chain(10000, "NEXT", "{}")), "nesting of references");
+}
+
+TEST(JsonSchemaParserTest, AllowsAHundredLevels) {
+  std::string reader = kNumber;
+  std::string writer = kInteger;
+  for (int i = 0; i < kMaxSchemaNesting; ++i) {
+    reader = "{'properties':{'a':" + reader + "}}";
+    writer = "{'properties':{'a':" + writer + "}}";
+  }
+  EXPECT_EQ(Reasons(reader, writer), "");
+  EXPECT_HAS(ParseError("{'properties':{'a':" + reader + "}}"), "deeper than 100 levels");
+}
+
+TEST(JsonSchemaParserTest, FollowsPointersAnchorsAndIdentifiers) {
+  for (const char* text : {
+           "{'$ref':'#/components/a','components':{'a':{'type':'integer'}}}",
+           "{'$ref':'#n','$defs':{'a':{'$anchor':'n','type':'integer'}}}",
+           "{'$ref':'#n','definitions':{'a':{'$id':'#n','type':'integer'}}}",
+           "{'$id':'urn:a','$ref':'urn:a#/$defs/a','$defs':{'a':{'type':'integer'}}}",
+           "{'$id':'http://x/a','$ref':'b','$defs':{'b':{'$id':'b','type':'integer'}}}",
+           "{'$dynamicRef':'#n','$defs':{'a':{'$dynamicAnchor':'n','type':'integer'}}}",
+       }) {
+    EXPECT_EQ(Reasons(text, kInteger), "") << text;
+    EXPECT_HAS(Reasons(text, kNumber), "TYPE_NARROWED");
+  }
+}
+
+TEST(JsonSchemaParserTest, FindsImportsByNameAndByIdentifier) {
+  const std::vector<ImportedSchema> imports = {
+      {"money.json", "{'$id':'https://x/money','$defs':{'cents':{'type':'integer'}}}"},
+      {"types/line.json", "{'$ref':'../money.json#/$defs/cents'}"}};
+  for (const std::string uri : {"./types/line.json", "https://x/money#/$defs/cents"}) {
+    EXPECT_EQ(Reasons(*Json("{'$ref':'" + uri + "'}", imports), *Json(kNumber)),
+              "TYPE_NARROWED money.json#/$defs/cents");
+  }
+}
+
+TEST(JsonSchemaComparisonTest, SeesAChangeInAnImport) {
+  const std::string text = "{'items':{'$ref':'a'}}";
+  EXPECT_EQ(Reasons(*Json(text, {{"a", kInteger}}), *Json(text, {{"a", kNumber}})),
+            "TYPE_NARROWED a#");
+}
+
+TEST(JsonSchemaComparisonTest, NamesTheRuleAndTheField) {
+  const char* const cases[][3] = {
+      {"{'type':'string'}", kInteger, "TYPE_CHANGED #"},
+      {"{'maxLength':1}", "{}", "MAX_LENGTH_ADDED #/maxLength"},
+      {"{'minimum':2}", "{'minimum':1}", "MINIMUM_INCREASED #/minimum"},
+      {"{'multipleOf':4}", "{'multipleOf':2}", "MULTIPLE_OF_EXPANDED #/multipleOf"},
+      {"{'pattern':'a'}", "{'pattern':'b'}", "PATTERN_CHANGED #/pattern"},
+      {"{'enum':[1]}", "{'enum':[1,2]}", "ENUM_ARRAY_NARROWED #/enum"},
+      {"{'enum':[1,3]}", "{'enum':[1,2]}", "ENUM_ARRAY_CHANGED #/enum"},
+      {"{'required':['a']}", "{}", "REQUIRED_ATTRIBUTE_ADDED #/properties/a"},
+      {"{'required':['a']}", "{'additionalProperties':false}",
+       "REQUIRED_PROPERTY_ADDED_TO_UNOPEN_CONTENT_MODEL #/properties/a"},
+      {"{'properties':{'a':{'type':'null'}}}", "{}",
+       "PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL #/properties/a"},
+      {"{'properties':{'a':{'type':'null'}}}", "{'additionalProperties':{'type':'string'}}",
+       "PROPERTY_ADDED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL #/properties/a"},
+      {"{'additionalProperties':false}", "{'properties':{'a':{}}}",
+       "PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL #/properties/a, "
+       "ADDITIONAL_PROPERTIES_REMOVED #/additionalProperties"},
+      {"{'patternProperties':{'^a':{'type':'null'}}}",
+       "{'properties':{'ab':{}},'additionalProperties':false}",
+       "PROPERTY_REMOVED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL #/properties/ab"},
+      {"{'dependencies':{'a':['b','c']}}", "{'dependentRequired':{'a':['b']}}",
+       "DEPENDENCY_ARRAY_EXTENDED #/dependencies/a"},
+      {"{'items':[{'type':'null'}]}", "{}", "ITEM_ADDED_TO_OPEN_CONTENT_MODEL #/items/0"},
+      {"{'prefixItems':[{}],'items':false}", "{'prefixItems':[{},{}],'items':false}",
+       "ITEM_REMOVED_FROM_CLOSED_CONTENT_MODEL #/items/1"},
+      {"{'oneOf':[{'type':'null'}]}", "{'type':['null','string']}", "SUM_TYPE_NARROWED #/oneOf"},
+      {"{'oneOf':[{'type':'null'},{'type':'string','maxLength':1}]}",
+       "{'oneOf':[{'type':'null'},{'type':'string'}]}", "MAX_LENGTH_ADDED #/oneOf/1/maxLength"},
+      {"{'not':{'type':'number'}}", "{'not':{'type':'integer'}}", "NOT_TYPE_EXTENDED #/not"},
+      {"{'anyOf':[{}],'unevaluatedItems':false}", "{}",
+       "KEYWORD_NOT_COMPARABLE #/unevaluatedItems"},
+  };
+  for (const auto& [reader, writer, reasons] : cases) {
+    EXPECT_EQ(Reasons(reader, writer), reasons) << reader;
+    EXPECT_EQ(Reasons(reader, reader), "") << reader;
+  }
+}
+
+TEST(JsonSchemaComparisonTest, ForgetsProofsThatReliedOnAFailedOne) {
+  // The first branch fails at `z`, after `b` has been proved with its help.
+  const std::string text =
+      "{'properties':{'p':{'anyOf':[{'$ref':'#/$defs/a'},{'type':'object'}]},"
+      "'q':{'$ref':'#/$defs/b'}},'$defs':{"
+      "'a':{'type':'object','properties':{'b':{'$ref':'#/$defs/b'},'z':LEAF}},"
+      "'b':{'type':'object','properties':{'a':{'$ref':'#/$defs/a'}}}}}";
+  EXPECT_EQ(Reasons(absl::StrReplaceAll(text, {{"LEAF", kInteger}}),
+                    absl::StrReplaceAll(text, {{"LEAF", kNumber}})),
+            "TYPE_NARROWED #/$defs/a/properties/z");
+}
+
+TEST(JsonSchemaComparisonTest, ComparesSharedDefinitionsOnce) {
+  const std::string step = "{'properties':{'a':NEXT,'b':NEXT}}";
+  EXPECT_EQ(Reasons(Chain(200, step, kNumber), Chain(200, step, kInteger)), "");
+  EXPECT_EQ(Reasons(Chain(200, step, kInteger), Chain(200, step, kNumber)),
+            "TYPE_NARROWED #/$defs/200");
+}
+
+TEST(JsonSchemaComparisonTest, GivesUpOnDeepOrExponentialProofsUnlessNothingChanged) {
+  const std::string deep = Chain(20000, "{'items':NEXT}", kInteger);
+  EXPECT_EQ(Reasons(deep, deep), "");
+  EXPECT_EQ(Reasons(Chain(20000, "{'items':NEXT}", kNumber), deep), "COMPARISON_TOO_COMPLEX #");
+  const std::string wide =
+      Chain(60, "{'allOf':[NEXT],'anyOf':[{'minimum':1},{'maximum':0}]}", "{}");
+  EXPECT_NE(Reasons("{'maxLength':1}", wide), "");
+}
+
+TEST(JsonSchemaComparisonTest, ComparesHugeObjectsAndGivesAHundredReasons) {
+  const auto object = [](const char* type) {
+    std::string text = "{'additionalProperties':false,'properties':{'':{}";
+    for (int i = 0; i < 40000; ++i) text += absl::StrFormat(",'%d':%s", i, type);
+    return Json(text + "}}");
+  };
+  const auto integers = object(kInteger);
+  const auto numbers = object(kNumber);
+  EXPECT_EQ(numbers->CheckReads(*integers).size(), 0u);
+  EXPECT_EQ(integers->CheckReads(*numbers).size(), 100u);
+}
+
+TEST(JsonSchemaValueTest, CompactsInBothDirections) {
+  const auto schema = Json("{'type':'object'}");
+  EXPECT_EQ(*schema->Encode(Quoted("{ 'b': 1.10,\n'a': [] }"), ""), Quoted("{'b':1.10,'a':[]}"));
+  EXPECT_EQ(*schema->Decode("[1,\n 2]"), "[1,2]");
+  EXPECT_FALSE(schema->Decode("\"\xFF\"").ok());
+  EXPECT_FALSE(schema->Decode(std::string(101, '[') + std::string(101, ']')).ok());
+}
+
+TEST(JsonSchemaValueTest, EncodingErrorsNameTheField) {
+  const std::string order =
+      "{'properties':{'lines':{'items':{'oneOf':[{'type':'null'},{'type':'object','required':['n'],"
+      "'properties':{'n':{'type':'integer','minimum':1},'unit':{'enum':['kg']}}}]}}},"
+      "'additionalProperties':false}";
+  EXPECT_EQ(EncodeError(order, "{'lines':[null,{'n':1.0,'unit':'kg'}]}"), "");
+  EXPECT_EQ(EncodeError(order, "{'line':1}"),
+            "field 'line' is not allowed by '#/additionalProperties'");
+  EXPECT_EQ(EncodeError(order, "{'lines':[{}]}"), "field 'lines[0].n' is required, but is missing");
+  EXPECT_EQ(EncodeError(order, "{'lines':[{'n':'1'}]}"),
+            "field 'lines[0].n' must have the type integer, but is \"1\"");
+  EXPECT_HAS(EncodeError(order, "{'lines':[{'n':0}]}"), "is 0, which violates \"minimum\"");
+  EXPECT_HAS(EncodeError(order, "{'lines':[{'n':1,'unit':'g'}]}"), "violates \"enum\"");
+}
+
+TEST(JsonSchemaValueTest, EncodesWhatItCannotCheck) {
+  EXPECT_EQ(EncodeError("{'pattern':'^(?=a)'}", "'b'"), "");
+  EXPECT_EQ(EncodeError("{'not':{'pattern':'^(?=a)'}}", "'a'"), "");
+  EXPECT_EQ(EncodeError(Chain(90, "{'allOf':[NEXT,NEXT]}", kInteger), "1"), "");
+}
+
+#undef EXPECT_HAS
+
+}  // namespace
+}  // namespace quorate

@@ -1,0 +1,32 @@
+// registry/formats/json/keywords.h
+//
+// Reads the keywords of one subschema into its Node, in the spelling of any draft from 4 to
+// 2020-12. A keyword that no draft uses for validation is an annotation, and so is `format`.
+// Identifiers and references are left to loader.h.
+//
+// Pure. Source: JSON Schema 2020-12, Core section 10 and Validation section 6.
+#pragma once
+
+#include <string>
+
+#include "absl/functional/function_ref.h"
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "registry/formats/json/node.h"
+
+namespace quorate::json_schema {
+
+// Returns the node of a subschema, which is at `step` from the current one.
+using SubschemaLoader =
+    absl::FunctionRef<absl::StatusOr<const Node*>(const JsonValue& json, std::string step)>;
+
+// With `only_definitions`, reads nothing but `definitions` and `$defs`.
+// REQUIRES: `node->json` is an object.
+// ERRORS: INVALID_ARGUMENT, with the location, for a keyword with the wrong kind of value.
+absl::Status ReadKeywords(bool only_definitions, SubschemaLoader load, Node* node,
+                          NodeGraph* graph);
+
+// An INVALID_ARGUMENT error that begins with the location of `node`.
+absl::Status InvalidAt(const Node& node, const std::string& problem);
+
+}  // namespace quorate::json_schema
