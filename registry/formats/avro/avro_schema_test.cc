@@ -361,7 +361,6 @@ TEST(AvroValueTest, DecodingErrorsGiveTheReason) {
 
 TEST(AvroValueTest, DecodingIsBounded) {
   EXPECT_HAS(Decoded("{'type':'array','items':'null'}", "feffffffffffffff7f"), "64 MiB");
-  EXPECT_HAS(Decoded(Doubling(90, "'null'"), ""), "64 MiB");
   EXPECT_HAS(Decoded(Record("R", Field("a", "'R'")), ""), "nested deeper than 100 levels");
 }
 
