@@ -1,0 +1,33 @@
+// registry/formats/protobuf/linked_file.h
+//
+// A .proto file whose names are resolved, in a DescriptorPool of its own.
+//
+// An import path is looked up among the references first, and then among the built-in files. If
+// several references have one name, the first is used. References that no file imports are ignored.
+//
+// Thread-safe: a LinkedFile is immutable.
+#pragma once
+
+#include <google/protobuf/descriptor.h>
+
+#include <memory>
+#include <span>
+#include <string_view>
+
+#include "absl/status/statusor.h"
+#include "registry/formats/schema.h"
+
+namespace quorate::protobuf_format {
+
+// See the top of this file.
+struct LinkedFile {
+  std::unique_ptr<google::protobuf::DescriptorPool> pool;
+  // Owned by `pool`. It is called "default", as in Confluent's registry, whatever its source says.
+  const google::protobuf::FileDescriptor* descriptor = nullptr;
+};
+
+// libprotobuf may log meanwhile, unless the caller holds a LogSilencer.
+// ERRORS: INVALID_ARGUMENT, with the import, and with the position or name of the declaration.
+absl::StatusOr<LinkedFile> LinkFile(std::string_view text, std::span<const ImportedSchema> imports);
+
+}  // namespace quorate::protobuf_format

@@ -1,0 +1,122 @@
+#include <gtest/gtest.h>
+
+#include <string>
+#include <vector>
+
+#include "absl/strings/escaping.h"
+#include "absl/strings/str_format.h"
+#include "registry/formats/protobuf/protobuf_fixture.h"
+
+namespace quorate::protobuf_format {
+namespace {
+
+constexpr char kTreeOption[] = R"(
+  import "google/protobuf/descriptor.proto";
+  message Tree { optional Tree next = 1; }
+  extend google.protobuf.FileOptions { optional Tree tree = 5000; }
+)";
+
+TEST(ProtobufLinkTest, ErrorsHaveLineAndColumn) {
+  EXPECT_EQ(ParseError(Proto3("message A {\n  int32 a = ;\n}")),
+            "line 3, column 13: Expected field number.");
+  EXPECT_EQ(ParseError(Proto3("message A {\n  Nope a = 1;\n}")),
+            "line 3, column 3: A.a: \"Nope\" is not defined.");
+  EXPECT_EQ(ParseError(Proto3("import \"a.proto\";")),
+            "line 2, column 1: the import \"a.proto\" is not among the schema's references");
+  EXPECT_EQ(ParseError(" // nothing"), "line 1, column 1: the schema is empty");
+}
+
+TEST(ProtobufLinkTest, AnErrorNamesItsImport) {
+  EXPECT_TRUE(Mentions(ParseError(Proto3("import \"a.proto\";"), {{"a.proto", "message {"}}),
+                       "in the import \"a.proto\": line 1, column 9"));
+}
+
+TEST(ProtobufLinkTest, EditionsAreRejected) {
+  EXPECT_TRUE(Mentions(ParseError("edition = \"2023\"; message A {}"), "editions are not"));
+  EXPECT_TRUE(Mentions(ParseError(InBase64("name: 'a' syntax: 'editions'")), "editions are not"));
+}
+
+TEST(ProtobufLinkTest, NothingIsLoggedAndErrorsAreUtf8) {
+  const std::string bad_name = absl::Base64Escape("\x22\x03\x0a\x01\xff");
+  ::testing::internal::CaptureStderr();
+  Parsed("message lower_case { optional int32 Upper = 1; }");
+  const std::string error = ParseError(bad_name);
+  EXPECT_EQ(::testing::internal::GetCapturedStderr(), "");
+  EXPECT_TRUE(Mentions(error, "\\xff"));
+}
+
+TEST(ProtobufLinkTest, ImportsMayBeDescriptorsOfAnotherName) {
+  const auto schema =
+      Parsed(Proto3("import \"b.proto\"; message A { B b = 1; }"),
+             {{"b.proto", InBase64("name: 'other.proto' message_type { name: 'B' }")}});
+  EXPECT_TRUE(Mentions(schema->Canonical(), ".B b = 1;"));
+}
+
+TEST(ProtobufLinkTest, AnImportMayHaveTheNameOfTheSchemaItself) {
+  Parsed(Proto3("import \"default\"; message A { B b = 1; }"), {{"default", "message B {}"}});
+}
+
+TEST(ProtobufLinkTest, BuiltinFilesNeedNoReference) {
+  std::string text;
+  for (const char* name : {"any", "api", "descriptor", "duration", "empty", "field_mask",
+                           "source_context", "struct", "timestamp", "type", "wrappers"}) {
+    text += absl::StrFormat("import 'google/protobuf/%s.proto';", name);
+  }
+  for (const char* name : {"calendar_period", "color", "date", "datetime", "dayofweek", "decimal",
+                           "expr", "fraction", "interval", "latlng", "localized_text", "money",
+                           "month", "phone_number", "postal_address", "quaternion", "timeofday"}) {
+    text += absl::StrFormat("import 'google/type/%s.proto';", name);
+  }
+  for (const char* name : {"meta", "type/variant", "types/decimal"}) {
+    text += absl::StrFormat("import 'confluent/%s.proto';", name);
+  }
+  Parsed(Proto3(text + "message A { confluent.type.Decimal price = 1; }"));
+}
+
+TEST(ProtobufLinkTest, AReferenceReplacesABuiltinFile) {
+  Parsed(Proto3("import 'google/type/date.proto'; message A { Own own = 1; }"),
+         {{"google/type/date.proto", Proto3("message Own {}")}});
+}
+
+TEST(ProtobufLinkTest, CyclesAndLongChainsOfImportsAreRejected) {
+  EXPECT_TRUE(Mentions(ParseError("import 'a';", {{"a", "import 'b';"}, {"b", "import 'a';"}}),
+                       "the import \"a\" forms a cycle"));
+  std::vector<ImportedSchema> chain;
+  for (int i = 0; i < 200; ++i) {
+    chain.push_back({std::to_string(i), absl::StrFormat("import '%d';", i + 1)});
+  }
+  EXPECT_TRUE(Mentions(ParseError("import '0';", chain), "more than 100 levels"));
+}
+
+TEST(ProtobufLinkTest, DeepNestingIsRejected) {
+  const std::string option = std::string(kTreeOption) + "option (tree)";
+  for (const std::string& text :
+       {Repeated("message A {", 20'000), Repeated("{", 20'000),
+        option + " = {" + Repeated("next <", 20'000) + Repeated(">", 20'000) + "};",
+        option + Repeated(".next", 20'000) + " = {};"}) {
+    EXPECT_TRUE(Mentions(ParseError(text), "more than 100 levels"));
+  }
+}
+
+TEST(ProtobufLinkTest, FilesThatWouldTakeQuadraticTimeOrMemoryAreRejected) {
+  EXPECT_TRUE(Mentions(ParseError("message A { reserved 1" + Repeated(",1", 2'000) + "; }"),
+                       "too many ranges"));
+  EXPECT_TRUE(Mentions(ParseError("message " + Repeated("A", 600) + " {}"), "longer than 512"));
+  std::string types = std::string(kTreeOption) + "option (tree) = {};";
+  for (int i = 0; i < 2'000; ++i) types += absl::StrFormat("message M%d {}", i);
+  EXPECT_TRUE(Mentions(ParseError(types), "custom options are too large"));
+}
+
+TEST(ProtobufLinkTest, DescriptorsWithoutATextFormAreRejected) {
+  EXPECT_TRUE(Mentions(ParseError(InBase64(R"(message_type {
+    name: "A" field { name: "a" number: 1 type: TYPE_GROUP type_name: ".A" } })")),
+                       "declared elsewhere"));
+  EXPECT_TRUE(
+      Mentions(ParseError(InBase64("enum_type { name: 'E' value { name: 'option' number: 0 } }")),
+               "cannot be stored as .proto text"));
+  EXPECT_TRUE(Mentions(ParseError(InBase64("name: 'a' options { uninterpreted_option {} }")),
+                       "uninterpreted option"));
+}
+
+}  // namespace
+}  // namespace quorate::protobuf_format
