@@ -93,7 +93,7 @@ TEST(ProtobufLinkTest, DeepNestingIsRejected) {
   for (const std::string& text :
        {Repeated("message A {", 20'000), Repeated("{", 20'000),
         option + " = {" + Repeated("next <", 20'000) + Repeated(">", 20'000) + "};",
-        option + Repeated(".next", 20'000) + " = {};"}) {
+        option + Repeated(".next", 150) + " = {};"}) {
     EXPECT_TRUE(Mentions(ParseError(text), "more than 100 levels"));
   }
 }
@@ -105,6 +105,20 @@ TEST(ProtobufLinkTest, FilesThatWouldTakeQuadraticTimeOrMemoryAreRejected) {
   std::string types = std::string(kTreeOption) + "option (tree) = {};";
   for (int i = 0; i < 2'000; ++i) types += absl::StrFormat("message M%d {}", i);
   EXPECT_TRUE(Mentions(ParseError(types), "custom options are too large"));
+}
+
+TEST(ProtobufLinkTest, TextThatTheParserWouldMultiplyIsRejected) {
+  const auto error_in_message = [](const std::string& body) {
+    return ParseError(Proto3("message A {" + body + "}"));
+  };
+  EXPECT_TRUE(Mentions(error_in_message(Repeated("optional A a = 1;", 20'000)),
+                       "column 42: the field \"a\" is already defined"));
+  EXPECT_TRUE(Mentions(error_in_message(Repeated("optional;", 20'000)), "Expected type name"));
+  EXPECT_TRUE(Mentions(error_in_message("extend " + Repeated("a.", 600) + "a {}"), "longer than"));
+  EXPECT_TRUE(Mentions(error_in_message("extensions 1" + Repeated(",1", 1'000) + " [a = '" +
+                                        Repeated("a", 2'000) + "'];"),
+                       "too many declarations"));
+  EXPECT_TRUE(Mentions(error_in_message(Repeated("A a = 1;", 41'000)), "too many declarations"));
 }
 
 TEST(ProtobufLinkTest, DescriptorsWithoutATextFormAreRejected) {

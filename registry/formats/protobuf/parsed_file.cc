@@ -1,24 +1,23 @@
 #include "registry/formats/protobuf/parsed_file.h"
 
 #include <google/protobuf/io/tokenizer.h>
-#include <google/protobuf/io/zero_copy_stream_impl_lite.h>
+#include <google/protobuf/io/zero_copy_stream.h>
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_format.h"
 #include "base/check.h"
 #include "base/status_macros.h"
-#include "registry/formats/schema.h"
+#include "registry/formats/protobuf/token_limits.h"
 
 namespace quorate::protobuf_format {
 namespace {
 
 // The canonical text spells out every type name, so it can be much longer than a request.
 constexpr size_t kMaxFileBytes = size_t{16} << 20;
-constexpr char kNoEditions[] =
-    "Protobuf editions are not supported; use syntax = \"proto2\" or \"proto3\"";
 
 // Keeps the first error, because the later ones mostly follow from it.
 class FirstSyntaxError : public pb::io::ErrorCollector {
@@ -32,29 +31,30 @@ class FirstSyntaxError : public pb::io::ErrorCollector {
   absl::Status status_;
 };
 
-// libprotobuf's parsers recurse without a limit, and assert that number tokens are well-formed.
-absl::Status CheckTokens(std::string_view text) {
-  pb::io::ArrayInputStream input(text.data(), static_cast<int>(text.size()));
-  FirstSyntaxError errors;
-  pb::io::Tokenizer tokens(&input, &errors);
-  int braces = 0;
-  int angle_brackets = 0;  // An option's value may enclose messages in these.
-  bool is_first = true;
-  while (errors.status().ok() && tokens.Next()) {
-    const pb::io::Tokenizer::Token& token = tokens.current();
-    if (is_first && token.text == "edition") errors.AddError(token.line, token.column, kNoEditions);
-    is_first = false;
-    braces = std::max(0, braces + (token.text == "{") - (token.text == "}"));
-    angle_brackets = std::max(0, angle_brackets + (token.text == "<") - (token.text == ">"));
-    if (braces + angle_brackets > kMaxSchemaNesting) {
-      errors.AddError(
-          token.line, token.column,
-          absl::StrFormat("the schema is nested more than %d levels deep", kMaxSchemaNesting));
-    }
+// Hands out text one statement at a time, and ends at the first error. The parser would continue,
+// and the limits of CheckTokens do not hold for what it makes of broken statements.
+class StatementStream : public pb::io::ZeroCopyInputStream {
+ public:
+  StatementStream(std::string_view text, const FirstSyntaxError* errors)
+      : text_(text), errors_(errors) {}
+
+  bool Next(const void** bytes, int* size) override {
+    if (position_ == text_.size() || !errors_->status().ok()) return false;
+    const size_t end = std::min(text_.find_first_of(";}", position_), text_.size() - 1) + 1;
+    *bytes = text_.data() + position_;
+    *size = static_cast<int>(end - position_);
+    position_ = end;
+    return true;
   }
-  if (is_first) errors.AddError(0, 0, "the schema is empty");
-  return errors.status();
-}
+  void BackUp(int count) override { position_ -= count; }
+  bool Skip(int count) override { return false; }
+  int64_t ByteCount() const override { return static_cast<int64_t>(position_); }
+
+ private:
+  const std::string_view text_;
+  const FirstSyntaxError* const errors_;
+  size_t position_ = 0;
+};
 
 // Text is never mistaken for base64, because each statement has a semicolon or a brace.
 bool MaybeParseDescriptor(std::string_view text, pb::FileDescriptorProto* proto) {
@@ -82,9 +82,10 @@ absl::Status ParseFile(std::string_view text, ParsedFile* file) {
   }
   file->is_text = !MaybeParseDescriptor(text, &file->proto);
   if (file->is_text) {
-    Q_RETURN_IF_ERROR(CheckTokens(text));
-    pb::io::ArrayInputStream input(text.data(), static_cast<int>(text.size()));
     FirstSyntaxError errors;
+    CheckTokens(text, &errors);
+    Q_RETURN_IF_ERROR(errors.status());
+    StatementStream input(text, &errors);
     pb::io::Tokenizer tokens(&input, &errors);
     pb::compiler::Parser parser;
     parser.RecordErrorsTo(&errors);
