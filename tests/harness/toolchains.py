@@ -136,4 +136,6 @@ class Kerberos:
 FranzGo = GoProgram(_COMPAT / "clients/franz")
 Sarama = GoProgram(_COMPAT / "clients/sarama")
 KafkaJs = NodeProgram(_COMPAT / "clients/kafkajs/client.js")
+RegistryGo = GoProgram(_COMPAT / "clients/registry_go")
+RegistryJs = NodeProgram(_COMPAT / "clients/registry_js/client.js")
 OidcProvider = NodeProgram(_COMPAT / "oidc/server.js")
