@@ -19,16 +19,16 @@ namespace {
 
 class AvroSchema final : public Schema {
  public:
-  static absl::StatusOr<std::unique_ptr<const Schema>> Parse(const SchemaSource& source,
-                                                             avro::Strictness strictness) {
+  static absl::StatusOr<std::unique_ptr<const Schema>> Parse(const SchemaSource& source) {
     auto schema = std::make_unique<AvroSchema>();
-    Q_RETURN_IF_ERROR(avro::ParseTypes(source, strictness, &schema->graph_));
+    Q_RETURN_IF_ERROR(avro::ParseTypes(source, &schema->graph_));
     QCHECK(schema->graph_.root != nullptr);
     return std::unique_ptr<const Schema>(std::move(schema));
   }
 
   std::string Canonical() const override { return avro::PrintCanonical(graph_); }
   std::string Normalized() const override { return avro::PrintNormalized(graph_); }
+  std::string Identity() const override { return avro::PrintInlined(graph_); }
 
   std::vector<Incompatibility> CheckReads(const Schema& writer) const override {
     const auto* other = dynamic_cast<const AvroSchema*>(&writer);
@@ -63,11 +63,7 @@ class AvroSchema final : public Schema {
 }  // namespace
 
 absl::StatusOr<std::unique_ptr<const Schema>> ParseAvroSchema(const SchemaSource& source) {
-  return AvroSchema::Parse(source, avro::Strictness::kNewSchema);
-}
-
-absl::StatusOr<std::unique_ptr<const Schema>> ParseStoredAvroSchema(const SchemaSource& source) {
-  return AvroSchema::Parse(source, avro::Strictness::kStoredSchema);
+  return AvroSchema::Parse(source);
 }
 
 }  // namespace quorate

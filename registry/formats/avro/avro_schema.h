@@ -20,8 +20,4 @@ namespace quorate {
 // ERRORS: as ParseSchema.
 absl::StatusOr<std::unique_ptr<const Schema>> ParseAvroSchema(const SchemaSource& source);
 
-// The same for a schema that a registry has already accepted. Other registries store invalid
-// defaults and names such as "my-app.Order", whose records must still be readable.
-absl::StatusOr<std::unique_ptr<const Schema>> ParseStoredAvroSchema(const SchemaSource& source);
-
 }  // namespace quorate

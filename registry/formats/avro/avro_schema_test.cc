@@ -164,9 +164,10 @@ TEST(AvroParserTest, DefaultsMustBeValuesOfTheirTypes) {
   EXPECT_EQ(error(std::string("['null',") + kDecimal + "]", "'\\u0001'"), "");
 }
 
-TEST(AvroParserTest, StoredSchemasMayHaveInvalidNamesAndDefaults) {
-  const auto schema =
-      ParseStoredAvroSchema(SourceOf(Record("my-app.R", Field("a", "'int'", ",'default':null"))));
+TEST(AvroParserTest, NamespacesAreFreeAndDefaultsNeedNotBeChecked) {
+  SchemaSource source = SourceOf(Record("my-app.R", Field("a", "'int'", ",'default':null")));
+  source.checks = SchemaChecks::kNames;
+  const auto schema = ParseAvroSchema(source);
   ASSERT_TRUE(schema.ok());
   EXPECT_EQ(*(*schema)->Decode("\2"), Quoted("{'a':1}"));
   EXPECT_FALSE((*schema)->Encode("{}", "").ok());

@@ -53,8 +53,7 @@ std::string FullName(std::string_view name, std::string_view space) {
 // Parses one text. `space` is the enclosing namespace, and `depth` the number of enclosing levels.
 class DocumentParser {
  public:
-  DocumentParser(Strictness strictness, TypeGraph* graph)
-      : strictness_(strictness), graph_(*graph) {}
+  DocumentParser(SchemaChecks checks, TypeGraph* graph) : checks_(checks), graph_(*graph) {}
 
   absl::Status Parse(std::string_view text) {
     Q_ASSIGN_OR_RETURN(JsonValue document, ParseJson(text, kSchemaSyntax));
@@ -62,7 +61,7 @@ class DocumentParser {
     Q_ASSIGN_OR_RETURN(graph_.root, ParseType(graph_.documents.back(), "", 0));
     QCHECK(path_.empty());
     // A default may contain a record that was still incomplete at its field.
-    return strictness_ == Strictness::kNewSchema ? CheckDefaults(records_) : absl::OkStatus();
+    return checks_ == SchemaChecks::kAll ? CheckDefaults(records_) : absl::OkStatus();
   }
 
  private:
@@ -94,7 +93,7 @@ class DocumentParser {
   }
 
   absl::Status CheckIdentifier(std::string_view name) const {
-    if (strictness_ == Strictness::kStoredSchema || IsIdentifier(name)) return CheckLength(name);
+    if (checks_ == SchemaChecks::kNone || IsIdentifier(name)) return CheckLength(name);
     return InvalidName(
         "is not a valid name: use letters, digits and '_', and do not begin with a digit", name);
   }
@@ -204,7 +203,9 @@ class DocumentParser {
     Q_RETURN_IF_ERROR(CheckLength(type->full_name));
     for (std::string_view rest = type->full_name;;) {
       const size_t dot = rest.find('.');
-      Q_RETURN_IF_ERROR(CheckIdentifier(rest.substr(0, dot)));
+      // Debezium, for one, puts host names with hyphens into namespaces.
+      if (dot == 0 || dot == std::string_view::npos)
+        Q_RETURN_IF_ERROR(CheckIdentifier(rest.substr(0, dot)));
       if (dot == std::string_view::npos) break;
       rest.remove_prefix(dot + 1);
     }
@@ -290,7 +291,7 @@ class DocumentParser {
     return absl::OkStatus();
   }
 
-  const Strictness strictness_;
+  const SchemaChecks checks_;
   TypeGraph& graph_;
   std::array<const Type*, static_cast<size_t>(Kind::kString) + 1> primitives_ = {};
   std::vector<const Type*> records_;
@@ -300,16 +301,16 @@ class DocumentParser {
 
 }  // namespace
 
-absl::Status ParseTypes(const SchemaSource& source, Strictness strictness, TypeGraph* graph) {
+absl::Status ParseTypes(const SchemaSource& source, TypeGraph* graph) {
   QCHECK(graph->documents.empty());
   for (const ImportedSchema& import : source.imports) {
     // The registry has accepted each import before.
-    const absl::Status status = DocumentParser(Strictness::kStoredSchema, graph).Parse(import.text);
+    const absl::Status status = DocumentParser(SchemaChecks::kNone, graph).Parse(import.text);
     if (status.ok()) continue;
     return absl::InvalidArgumentError(
         absl::StrFormat("in the reference '%s': %s", Abbreviated(import.name), status.message()));
   }
-  return DocumentParser(strictness, graph).Parse(source.text);
+  return DocumentParser(source.checks, graph).Parse(source.text);
 }
 
 }  // namespace quorate::avro

@@ -20,14 +20,8 @@ namespace quorate::avro {
 // Each type stores its namespace again, so the length of a full name needs a bound.
 inline constexpr size_t kMaxNameBytes = 512;
 
-enum class Strictness : uint8_t {
-  kNewSchema,
-  // Checks neither the spelling of names nor the defaults of fields.
-  kStoredSchema,
-};
-
 // REQUIRES: `graph` is empty.
 // ERRORS: INVALID_ARGUMENT, with the position or the field; `graph` is then of no use.
-absl::Status ParseTypes(const SchemaSource& source, Strictness strictness, TypeGraph* graph);
+absl::Status ParseTypes(const SchemaSource& source, TypeGraph* graph);
 
 }  // namespace quorate::avro

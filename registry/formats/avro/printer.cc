@@ -11,6 +11,7 @@
 #include "absl/strings/str_format.h"
 #include "base/check.h"
 #include "registry/formats/json_number.h"
+#include "registry/formats/schema.h"
 
 namespace quorate::avro {
 namespace {
@@ -45,8 +46,10 @@ bool IsReserved(const Type* type, std::string_view name) {
 
 class SchemaPrinter {
  public:
-  SchemaPrinter(const TypeGraph& graph, bool sorts)
-      : graph_(graph), style_{.sorts_members = sorts, .respell_number = SpellAsJava} {}
+  SchemaPrinter(const TypeGraph& graph, bool sorts, int max_inlined_depth = 0)
+      : graph_(graph),
+        max_inlined_depth_(max_inlined_depth),
+        style_{.sorts_members = sorts, .respell_number = SpellAsJava} {}
 
   std::string Print() {
     AppendType(*graph_.root, "");
@@ -122,6 +125,12 @@ class SchemaPrinter {
   }
 
   void AppendType(const Type& type, std::string_view space) {
+    ++depth_;
+    AppendTypeAtDepth(type, space);
+    --depth_;
+  }
+
+  void AppendTypeAtDepth(const Type& type, std::string_view space) {
     if (type.kind == Kind::kUnion) {
       out_.push_back('[');
       for (const Type* branch : type.branches) {
@@ -131,7 +140,8 @@ class SchemaPrinter {
       out_.push_back(']');
     } else if (type.is_named()) {
       const bool is_imported = type.document + 1 < graph_.documents.size();
-      if (!is_imported && defined_.insert(&type).second) return AppendDefinition(type, space);
+      if ((!is_imported || depth_ <= max_inlined_depth_) && defined_.insert(&type).second)
+        return AppendDefinition(type, space);
       AppendJsonString(NameWithin(type, space), &out_);
     } else if (type.is_primitive() && !HasProperties(type)) {
       AppendJsonString(type.label(), &out_);
@@ -199,8 +209,10 @@ class SchemaPrinter {
   }
 
   const TypeGraph& graph_;
+  const int max_inlined_depth_;
   const JsonStyle style_;
   std::set<const Type*> defined_;
+  int depth_ = 0;
   std::string out_;
 };
 
@@ -216,6 +228,11 @@ void AppendOutlineOfUse(const Type& type, std::string* out) {
 std::string PrintCanonical(const TypeGraph& graph) { return SchemaPrinter(graph, false).Print(); }
 
 std::string PrintNormalized(const TypeGraph& graph) { return SchemaPrinter(graph, true).Print(); }
+
+std::string PrintInlined(const TypeGraph& graph) {
+  // Each level can be inside a union.
+  return SchemaPrinter(graph, true, 2 * kMaxSchemaNesting).Print();
+}
 
 std::string PrintOutline(const Type& type) {
   QCHECK(type.is_named());

@@ -16,6 +16,8 @@ namespace quorate::avro {
 std::string PrintCanonical(const TypeGraph& graph);
 // The same with sorted aliases, custom properties and members of defaults.
 std::string PrintNormalized(const TypeGraph& graph);
+// The same with the definitions of imported types, as far as a schema's nesting allows.
+std::string PrintInlined(const TypeGraph& graph);
 
 // A text that is equal for two definitions of a named type if their values have the same encoding,
 // provided that the named types inside them have. It is not JSON.

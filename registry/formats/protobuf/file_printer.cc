@@ -7,6 +7,7 @@
 #include <limits>
 #include <map>
 #include <numeric>
+#include <set>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -17,6 +18,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "base/check.h"
+#include "registry/formats/protobuf/name_clashes.h"
 #include "registry/formats/protobuf/option_text.h"
 #include "registry/formats/protobuf/well_known_types.h"
 #include "registry/formats/protobuf/wire_message.h"
@@ -32,21 +34,17 @@ constexpr size_t kMaxOptionTextBytes = size_t{8} << 20;
 
 bool IsGroup(const Field* field) { return field->type() == Field::TYPE_GROUP; }
 
-// Whether the field's declaration also declares its message type.
-bool DeclaresType(const Field* field) { return field->is_map() || IsGroup(field); }
-
 std::string TypeText(const Field& field) {
-  if (field.is_map()) {
-    const pb::Descriptor& entry = *field.message_type();
-    return absl::StrFormat("map<%s, %s>", entry.field(0)->type_name(), TypeText(*entry.field(1)));
-  }
   if (field.type() == Field::TYPE_MESSAGE) return "." + field.message_type()->full_name();
   if (field.type() == Field::TYPE_ENUM) return "." + field.enum_type()->full_name();
   return field.type_name();
 }
 
-std::string_view LabelText(const Field& field) {
-  if (field.is_map()) return "";
+std::string MapTypeText(const pb::Descriptor& entry) {
+  return absl::StrFormat("map<%s, %s>", entry.field(0)->type_name(), TypeText(*entry.field(1)));
+}
+
+std::string LabelText(const Field& field) {
   if (field.is_repeated()) return "repeated ";
   if (field.is_required()) return "required ";
   return field.has_optional_keyword() ? "optional " : "";
@@ -75,8 +73,10 @@ struct Scope {
 
   std::vector<const pb::EnumDescriptor*> enums;
   std::vector<const Field*> extensions;
-  // By index. A type that a field declares is null.
+  // By index, without `implicit_entries`. The type of a group is null.
   std::vector<const pb::Descriptor*> messages;
+  // The entry types of the fields that are printed as `map<>`.
+  std::set<const pb::Descriptor*> implicit_entries;
   // The index that the next printed type will get.
   size_t next_message = 0;
 };
@@ -98,7 +98,7 @@ class FilePrinter {
     for (int i = 0; i < file_.message_type_count(); ++i) {
       scope.messages.push_back(file_.message_type(i));
     }
-    HideDeclaredTypes(scope.extensions, &scope);
+    HideGroups(scope.extensions, &scope);
     PrintTypes(&scope);
     for (int i : OrderByName(file_.service_count(), [&](int i) { return file_.service(i); })) {
       PrintService(*file_.service(i));
@@ -124,21 +124,40 @@ class FilePrinter {
     }
   }
 
-  void HideDeclaredTypes(const std::vector<const Field*>& fields, Scope* scope) {
+  void HideGroups(const std::vector<const Field*>& fields, Scope* scope) {
     for (const Field* field : fields) {
-      if (!DeclaresType(field)) continue;
+      if (!IsGroup(field)) continue;
       const pb::Descriptor* type = field->message_type();
       const size_t index = type->index();
       if (index < scope->messages.size() && scope->messages[index] == type &&
-          (field->is_map() || absl::AsciiStrToLower(type->name()) == field->name())) {
+          absl::AsciiStrToLower(type->name()) == field->name()) {
         scope->messages[index] = nullptr;
       } else {
-        status_.Update(FieldError(*field, "is a group or map whose type is declared elsewhere"));
+        status_.Update(FieldError(*field, "is a group whose type is declared elsewhere"));
       }
     }
   }
 
-  // Prints the messages that come before the next type that a field declares.
+  // Chooses the maps that are printed as `map<>`.
+  void HideEntries(const std::vector<const Field*>& fields, Scope* scope) {
+    std::set<const pb::Descriptor*> entries;
+    for (const Field* field : fields) {
+      if (field->is_map() && !entries.insert(field->message_type()).second) {
+        status_.Update(FieldError(*field, "shares its entry type with another map"));
+      }
+    }
+    std::vector<const pb::Descriptor*>& messages = scope->messages;
+    if (is_sorted_) {
+      std::erase_if(messages, [&](const pb::Descriptor* type) { return entries.contains(type); });
+      scope->implicit_entries = std::move(entries);
+      return;
+    }
+    for (; !messages.empty() && entries.contains(messages.back()); messages.pop_back()) {
+      scope->implicit_entries.insert(messages.back());
+    }
+  }
+
+  // Prints the messages that come before the next group.
   void PrintMessagesUpToField(Scope* scope) {
     while (scope->next_message < scope->messages.size()) {
       const pb::Descriptor* message = scope->messages[scope->next_message];
@@ -178,8 +197,9 @@ class FilePrinter {
     for (int i = 0; i < message.nested_type_count(); ++i) {
       scope.messages.push_back(message.nested_type(i));
     }
-    HideDeclaredTypes(fields, &scope);
-    HideDeclaredTypes(scope.extensions, &scope);
+    HideGroups(fields, &scope);
+    HideGroups(scope.extensions, &scope);
+    HideEntries(fields, &scope);
     PrintFields(fields, &scope);
     PrintRanges(message);
     PrintTypes(&scope);
@@ -203,7 +223,7 @@ class FilePrinter {
       entries[entry].push_back(fields[i]);
     }
     for (const std::vector<const Field*>& entry : entries) {
-      if (std::any_of(entry.begin(), entry.end(), DeclaresType)) PrintMessagesUpToField(scope);
+      if (std::any_of(entry.begin(), entry.end(), IsGroup)) PrintMessagesUpToField(scope);
       const pb::OneofDescriptor* oneof = entry[0]->real_containing_oneof();
       if (oneof != nullptr) {
         Open("oneof " + oneof->name());
@@ -215,7 +235,10 @@ class FilePrinter {
   }
 
   void PrintField(const Field& field, Scope* scope) {
-    if (DeclaresType(&field)) {
+    if (field.is_map() && field.is_extension()) {
+      return status_.Update(FieldError(field, "is a map, which an extension cannot be"));
+    }
+    if (IsGroup(&field)) {
       if (scope->next_message >= scope->messages.size() ||
           scope->messages[scope->next_message] != nullptr) {
         return status_.Update(FieldError(field, "is a group whose type is declared elsewhere"));
@@ -230,10 +253,13 @@ class FilePrinter {
     if (field.has_default_value()) {
       options.insert(options.begin(), "default = " + DefaultText(field));
     }
-    const std::string declaration =
-        absl::StrFormat("%s%s %s = %d%s", LabelText(field), TypeText(field),
-                        IsGroup(&field) ? field.message_type()->name() : field.name(),
-                        field.number(), InBrackets(options));
+    const std::string type =
+        field.is_map() && scope->implicit_entries.contains(field.message_type())
+            ? MapTypeText(*field.message_type())
+            : LabelText(field) + TypeText(field);
+    const std::string declaration = absl::StrFormat(
+        "%s %s = %d%s", type, IsGroup(&field) ? field.message_type()->name() : field.name(),
+        field.number(), InBrackets(options));
     if (IsGroup(&field)) return PrintMessage(declaration, *field.message_type());
     Line(declaration + ";");
   }
@@ -288,7 +314,7 @@ class FilePrinter {
     };
     for (int i : Order(type.value_count(), by_number)) {
       const pb::EnumValueDescriptor& value = *type.value(i);
-      Line(absl::StrFormat("%s = %d%s;", value.name(), value.number(),
+      Line(absl::StrFormat("%s = %d%s;", DeclaredName(value), value.number(),
                            InBrackets(Options(value.options(), value.full_name()))));
     }
     PrintReserved(type, /*end_to_last=*/0, std::numeric_limits<int>::max());

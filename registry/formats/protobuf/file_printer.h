@@ -4,7 +4,8 @@
 // names are fully qualified, so it does not depend on which client sent the file, or in which form.
 //
 // Invariant: parsing the text gives each message the index that it has in the file. Records name
-// their message by these indexes, and the hidden types of maps and groups have indexes too.
+// their message by these indexes, and the types of groups and map entries have indexes too. Parsing
+// puts the entry of a `map<>` last, so an entry that precedes a real message is written out.
 //
 // Pure.
 #pragma once
@@ -21,6 +22,7 @@ namespace quorate::protobuf_format {
 enum class DeclarationOrder : uint8_t {
   kAsWritten,
   // Sorts imports, fields, enums and their values, extensions, services, methods and reservations.
+  // Every map is a `map<>`, so the messages that follow an entry get lower indexes.
   kSorted,
 };
 

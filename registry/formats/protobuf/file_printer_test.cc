@@ -89,20 +89,64 @@ service S {
   EXPECT_EQ(CanonicalOf(text), text);
 }
 
-TEST(ProtobufPrintTest, NestedMessagesKeepTheirIndexesAmongMaps) {
-  const auto schema = Parsed(Proto3(R"(message A {
-    message First {} map<int32, int32> z = 2; message Third {} map<int32, int32> y = 1; })"));
-  for (const std::string& text : {schema->Canonical(), schema->Normalized()}) {
-    EXPECT_EQ(*Parsed(text)->Encode("{}", "A.First"), std::string("\4\0\0", 3));
-    EXPECT_EQ(*Parsed(text)->Encode("{}", "A.Third"), std::string("\4\0\4", 3));
+// Returns the index of a message that is nested in the first one.
+int NestedIndexOf(const std::string& text, const std::string& message) {
+  return Parsed(text)->Encode("{}", message).value().at(2) / 2;
+}
+
+TEST(ProtobufPrintTest, TheEntriesOfMapSyntaxComeLast) {
+  const std::string source = Proto3(R"(message A {
+    message First {} map<int32, int32> z = 2; message Second {} map<int32, int32> y = 1; })");
+  const auto schema = Parsed(source);
+  EXPECT_TRUE(Mentions(CanonicalOf(source), "map<int32, int32> z = 2;"));
+  for (const std::string& text : {source, schema->Normalized(), schema->Serialized()}) {
+    EXPECT_EQ(NestedIndexOf(text, "A.First"), 0);
+    EXPECT_EQ(NestedIndexOf(text, "A.Second"), 1);
   }
+}
+
+TEST(ProtobufPrintTest, ExplicitEntriesKeepTheirPlacesUntilNormalized) {
+  const std::string source = Proto3(R"(message A {
+    repeated .A.TagsEntry tags = 1; repeated LastEntry last = 2;
+    message TagsEntry { option map_entry = true; string key = 1; string value = 2; }
+    message Created { bool created = 1; } message Deleted { bool deleted = 1; }
+    message LastEntry { option map_entry = true; int32 key = 1; int32 value = 2; } })");
+  const auto schema = Parsed(source);
+  EXPECT_TRUE(Mentions(CanonicalOf(source), "repeated .A.TagsEntry tags = 1;"));
+  EXPECT_TRUE(Mentions(schema->Canonical(), "map<int32, int32> last = 2;"));
+  EXPECT_EQ(NestedIndexOf(schema->Serialized(), "A.Created"), 1);
+  EXPECT_EQ(schema->Decode(std::string("\4\0\2", 3)).value(), R"({"created":false})");
+  const std::string json = R"({"tags":{"k":"v"},"last":{}})";
+  EXPECT_EQ(schema->Decode(schema->Encode(json, "").value()).value(), json);
+
+  const auto normalized = Parsed(schema->Normalized());
+  EXPECT_TRUE(Mentions(normalized->Canonical(), "map<string, string> tags = 1;"));
+  EXPECT_EQ(NestedIndexOf(normalized->Canonical(), "A.Created"), 0);
+  EXPECT_TRUE(normalized->CheckReads(*schema).empty());
+  EXPECT_TRUE(schema->CheckReads(*normalized).empty());
+}
+
+TEST(ProtobufPrintTest, GroupsKeepTheirIndexesAmongEntries) {
+  const std::string text = CanonicalOf(Proto2(R"(message A {
+    map<int32, int32> m = 1; repeated XEntry x = 2;
+    message XEntry { option map_entry = true; optional int32 key = 1; optional int32 value = 2; }
+    optional group G = 3 {} })"));
+  EXPECT_EQ(NestedIndexOf(text, "A.G"), 1);
+  EXPECT_EQ(NestedIndexOf(Parsed(text)->Normalized(), "A.G"), 0);
+}
+
+TEST(ProtobufPrintTest, ARepeatedMemberOfAnOptionIsAlwaysAList) {
+  EXPECT_TRUE(Mentions(CanonicalOf(Proto3(R"(message A { int32 a = 1 [(confluent.field_meta) = {
+      params: [{key: "connect.type", value: "int8"}], tags: "PII" }]; })")),
+                       R"({ params: [{ key: "connect.type" value: "int8" }] tags: ["PII"] })"));
 }
 
 TEST(ProtobufPrintTest, CustomOptionsHaveOneSpelling) {
   const std::string text = CanonicalOf(Proto3(R"(import "confluent/meta.proto";
     message A { int32 a = 1 [(confluent.field_meta) = {
       params: [{key: "z" value: "1"}, {value: "2" key: "y"}], doc: "d" }]; })"));
-  EXPECT_TRUE(Mentions(text, R"([(confluent.field_meta) = { doc: "d" params: { key: "y" value: )"));
+  EXPECT_TRUE(
+      Mentions(text, R"([(confluent.field_meta) = { doc: "d" params: [{ key: "y" value: )"));
   EXPECT_EQ(CanonicalOf(Proto3(R"(message A { int32 a = 1 [(confluent.field_meta).doc = "d",
       (confluent.field_meta).params = {key: "y" value: "2"},
       (confluent.field_meta).params = {key: "z" value: "1"}]; })")),

@@ -77,6 +77,7 @@ class Surveyor {
   }
 
   void AddOptions(pb::RepeatedPtrField<pb::UninterpretedOption>& options) {
+    survey_.option_lists.push_back(&options);
     pairs_ += int64_t{options.size()} * (options.size() - 1);
     for (pb::UninterpretedOption& option : options) {
       // Compilers leave none, and their values would bypass the checks of the text.

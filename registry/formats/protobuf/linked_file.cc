@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -14,6 +15,7 @@
 #include "base/status_macros.h"
 #include "registry/formats/protobuf/builtin_files.h"
 #include "registry/formats/protobuf/file_survey.h"
+#include "registry/formats/protobuf/name_clashes.h"
 #include "registry/formats/protobuf/parsed_file.h"
 
 namespace quorate::protobuf_format {
@@ -24,13 +26,18 @@ namespace {
 constexpr int64_t kMaxOptionTypes = 2'000;
 constexpr int64_t kMaxOptionFields = 4'000'000;
 
-// Keeps the first error of DescriptorPool.
+// One attempt to link finds one bad option of each declaration. After this many attempts, a stored
+// file loses all its custom options.
+constexpr int kMaxOptionAttempts = 8;
+
+// Keeps the first error of DescriptorPool, and the parts of the file that have any error.
 class FirstLinkError : public pb::DescriptorPool::ErrorCollector {
  public:
   explicit FirstLinkError(const ParsedFile* file) : file_(file) {}
 
   void AddError(const std::string& file_name, const std::string& element, const pb::Message* part,
                 ErrorLocation location, const std::string& message) override {
+    parts_.insert(part);
     if (!message_.empty()) return;
     int line = -1;
     int column = 0;
@@ -42,11 +49,29 @@ class FirstLinkError : public pb::DescriptorPool::ErrorCollector {
   }
 
   const std::string& message() const { return message_; }
+  bool Concerns(const pb::Message* part) const { return parts_.contains(part); }
 
  private:
   const ParsedFile* const file_;
   std::string message_;
+  std::set<const pb::Message*> parts_;
 };
+
+// Returns whether any option was dropped.
+// ENSURES: `survey.options` is no longer valid.
+bool DropBadOptions(const FileSurvey& survey, const FirstLinkError& error, bool drops_all_custom) {
+  bool has_dropped = false;
+  for (auto* options : survey.option_lists) {
+    for (int i = options->size() - 1; i >= 0; --i) {
+      const pb::UninterpretedOption& option = options->Get(i);
+      if (error.Concerns(&option) || (drops_all_custom && option.name(0).is_extension())) {
+        options->DeleteSubrange(i, 1);
+        has_dropped = true;
+      }
+    }
+  }
+  return has_dropped;
+}
 
 // Confluent's registry knows its own options in every scope and without an import, and Kafka
 // Connect's schemas rely on that.
@@ -78,17 +103,37 @@ bool UsesNewerOptions(const FileSurvey& survey) {
 // Adds files to a pool, each after its imports.
 class Linker {
  public:
-  Linker(std::span<const ImportedSchema> imports, pb::DescriptorPool* pool) : pool_(pool) {
+  Linker(std::span<const ImportedSchema> imports, SchemaChecks checks)
+      : is_stored_(checks == SchemaChecks::kNone) {
+    pool_->EnforceWeakDependencies(true);
     for (const ImportedSchema& imported : imports) texts_.emplace(imported.name, imported.text);
   }
 
-  absl::StatusOr<const pb::FileDescriptor*> LinkRoot(std::string_view text) {
+  absl::StatusOr<LinkedFile> LinkRoot(std::string_view text) && {
     std::string name = "default";
     while (texts_.contains(name)) name += '_';
-    return Link(name, text);
+    Q_ASSIGN_OR_RETURN(const pb::FileDescriptor* root, Link(name, text));
+    if (has_renamed_fields_) return RelinkWithFieldNames();
+    return LinkedFile{.pool = std::move(pool_), .descriptor = root};
   }
 
  private:
+  // A lazy pool skips libprotobuf's validation, which the files have passed with other field names.
+  // It defers nothing here, because the copies have full type names and follow their imports.
+  absl::StatusOr<LinkedFile> RelinkWithFieldNames() const {
+    LinkedFile relinked{.pool = std::make_unique<pb::DescriptorPool>()};
+    relinked.pool->InternalSetLazilyBuildDependencies();
+    for (const pb::FileDescriptor* linked : linked_files_) {
+      ParsedFile file;
+      linked->CopyTo(&file.proto);
+      RestoreFieldNames(&file.proto);
+      FirstLinkError error(&file);
+      relinked.descriptor = relinked.pool->BuildFileCollectingErrors(file.proto, &error);
+      if (relinked.descriptor == nullptr) return absl::InvalidArgumentError(error.message());
+    }
+    return relinked;
+  }
+
   absl::StatusOr<const pb::FileDescriptor*> Link(const std::string& name, std::string_view text) {
     open_files_.push_back(name);
     ParsedFile file;
@@ -96,18 +141,49 @@ class Linker {
     file.proto.set_name(name);
     const absl::StatusOr<FileSurvey> survey = SurveyFile(&file);
     Q_RETURN_IF_ERROR(InOpenFile(survey.status()));
+    has_renamed_fields_ |= RenameClashingFields(&file.proto);
+    if (is_stored_) {
+      RenameClashingEnumValues(&file.proto);
+      DropMissingImports(&file.proto);
+    }
     ImportConfluentOptions(*survey, &file.proto);
     for (const std::string& path : file.proto.dependency()) Q_RETURN_IF_ERROR(Import(path, file));
     if (UsesNewerOptions(*survey) && file.proto.package() != "google.protobuf") {
       Q_RETURN_IF_ERROR(Import(kDescriptorFile, file));
     }
     Q_RETURN_IF_ERROR(InOpenFile(CheckOptionValues(*survey)));
-    FirstLinkError error(&file);
-    const pb::FileDescriptor* linked = pool_->BuildFileCollectingErrors(file.proto, &error);
-    if (linked == nullptr) return InOpenFile(absl::InvalidArgumentError(error.message()));
+    Q_ASSIGN_OR_RETURN(const pb::FileDescriptor* linked, Build(*survey, &file));
+    linked_files_.push_back(linked);
     QCHECK_EQ(open_files_.back(), name);
     open_files_.pop_back();
     return linked;
+  }
+
+  absl::StatusOr<const pb::FileDescriptor*> Build(const FileSurvey& survey, ParsedFile* file) {
+    for (int attempt = 1;; ++attempt) {
+      FirstLinkError error(file);
+      const pb::FileDescriptor* linked = pool_->BuildFileCollectingErrors(file->proto, &error);
+      if (linked != nullptr) return linked;
+      if (!is_stored_ || attempt > kMaxOptionAttempts ||
+          !DropBadOptions(survey, error, /*drops_all_custom=*/attempt == kMaxOptionAttempts)) {
+        return InOpenFile(absl::InvalidArgumentError(error.message()));
+      }
+    }
+  }
+
+  void DropMissingImports(pb::FileDescriptorProto* file) const {
+    const std::set<int> publics(file->public_dependency().begin(), file->public_dependency().end());
+    const std::set<int> weaks(file->weak_dependency().begin(), file->weak_dependency().end());
+    const std::vector<std::string> paths(file->dependency().begin(), file->dependency().end());
+    file->clear_dependency();
+    file->clear_public_dependency();
+    file->clear_weak_dependency();
+    for (int i = 0; i < std::ssize(paths); ++i) {
+      if (!texts_.contains(paths[i]) && !BuiltinFileFor(paths[i])) continue;
+      if (publics.contains(i)) file->add_public_dependency(file->dependency_size());
+      if (weaks.contains(i)) file->add_weak_dependency(file->dependency_size());
+      file->add_dependency(paths[i]);
+    }
   }
 
   absl::Status Import(const std::string& path, const ParsedFile& importer) {
@@ -166,7 +242,11 @@ class Linker {
     int64_t max_fields = 0;
   };
 
-  pb::DescriptorPool* const pool_;
+  const bool is_stored_;
+  std::unique_ptr<pb::DescriptorPool> pool_ = std::make_unique<pb::DescriptorPool>();
+  // The files of `pool_`, each after its imports.
+  std::vector<const pb::FileDescriptor*> linked_files_;
+  bool has_renamed_fields_ = false;
   std::map<std::string_view, std::string_view> texts_;
   // The schema itself, and then the chain of imports that are being linked.
   std::vector<std::string> open_files_;
@@ -177,12 +257,9 @@ class Linker {
 
 }  // namespace
 
-absl::StatusOr<LinkedFile> LinkFile(std::string_view text,
-                                    std::span<const ImportedSchema> imports) {
-  LinkedFile file{.pool = std::make_unique<pb::DescriptorPool>()};
-  file.pool->EnforceWeakDependencies(true);
-  Q_ASSIGN_OR_RETURN(file.descriptor, Linker(imports, file.pool.get()).LinkRoot(text));
-  return file;
+absl::StatusOr<LinkedFile> LinkFile(std::string_view text, std::span<const ImportedSchema> imports,
+                                    SchemaChecks checks) {
+  return Linker(imports, checks).LinkRoot(text);
 }
 
 }  // namespace quorate::protobuf_format

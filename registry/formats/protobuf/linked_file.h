@@ -5,6 +5,9 @@
 // An import path is looked up among the references first, and then among the built-in files. If
 // several references have one name, the first is used. References that no file imports are ignored.
 //
+// Confluent's registry stores files without linking them. With SchemaChecks::kNone, imports and
+// options that do not resolve are therefore dropped, and enums may share the name of a value.
+//
 // Thread-safe: a LinkedFile is immutable.
 #pragma once
 
@@ -28,6 +31,7 @@ struct LinkedFile {
 
 // libprotobuf may log meanwhile, unless the caller holds a LogSilencer.
 // ERRORS: INVALID_ARGUMENT, with the import, and with the position or name of the declaration.
-absl::StatusOr<LinkedFile> LinkFile(std::string_view text, std::span<const ImportedSchema> imports);
+absl::StatusOr<LinkedFile> LinkFile(std::string_view text, std::span<const ImportedSchema> imports,
+                                    SchemaChecks checks);
 
 }  // namespace quorate::protobuf_format

@@ -1,6 +1,8 @@
 #include <gtest/gtest.h>
 
+#include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/escaping.h"
@@ -86,6 +88,58 @@ TEST(ProtobufLinkTest, CyclesAndLongChainsOfImportsAreRejected) {
     chain.push_back({std::to_string(i), absl::StrFormat("import '%d';", i + 1)});
   }
   EXPECT_TRUE(Mentions(ParseError("import '0';", chain), "more than 100 levels"));
+}
+
+TEST(ProtobufLinkTest, FieldsMayDifferOnlyInCaseAndUnderscores) {
+  const auto schema = Parsed(
+      Proto3(R"(import "b.proto"; message A { int32 user_id = 1;
+    int32 userid = 2 [(confluent.field_meta).doc = "d"]; int32 userId = 3; B b = 4; })"),
+      {{"b.proto", Proto3("message B { bool deleted = 1; optional string __deleted = 2; }")}});
+  EXPECT_TRUE(Mentions(schema->Canonical(), "int32 userid = 2 [(confluent.field_meta) = {"));
+  const std::string json =
+      R"({"user_id":1,"userid":2,"userId":3,"b":{"deleted":true,"__deleted":"x"}})";
+  EXPECT_EQ(schema->Decode(schema->Encode(json, "").value()).value(), json);
+  Parsed(Parsed(Proto3("message A { bool ab = 1; map<bool, bool> a_b = 2; }"))->Serialized());
+}
+
+TEST(ProtobufLinkTest, AJsonNameOfSeveralFieldsNamesNone) {
+  const auto schema = Parsed(Proto3("message A { bool a_b = 1; bool a__b = 2; }"));
+  EXPECT_TRUE(Mentions(ErrorOf(schema->Encode(R"({"aB":true})", "")), "several fields"));
+}
+
+TEST(ProtobufLinkTest, AFileWithSimilarFieldsIsStillValidated) {
+  for (const std::string rest : {"bool ab = 3;", "map<float, bool> m = 3;", "reserved 'ab';"}) {
+    EXPECT_NE(ParseError(Proto3("message A { bool a_b = 1; bool ab = 2;" + rest + "}")), "");
+  }
+}
+
+std::unique_ptr<const Schema> Stored(const std::string& text) {
+  auto schema = ParseProtobufSchema({SchemaType::kProtobuf, text, {}, SchemaChecks::kNone});
+  QCHECK_EQ(schema.status().ToString(), "OK");
+  return *std::move(schema);
+}
+
+TEST(ProtobufLinkTest, AStoredSchemaLosesOnlyItsUnresolvedOptionsAndImports) {
+  const auto with = [](const std::string& missing, const std::string& options) {
+    return Proto3(missing + "import public 'google/protobuf/any.proto'; message A { bool a = 1 [" +
+                  options + "deprecated = true, (confluent.field_meta).doc = 'd']; }");
+  };
+  for (const char* missing : {"", "import public 'gogo.proto';"}) {
+    const std::string text = with(missing, "(gogoproto.nullable) = false, (x).y = {z: 1},");
+    EXPECT_EQ(Stored(text)->Canonical(), Parsed(with("", ""))->Canonical());
+    EXPECT_NE(ParseError(text), "");
+  }
+  EXPECT_TRUE(Mentions(Stored(with("", Repeated("(x) = 1,", 50)))->Canonical(), "deprecated"));
+}
+
+TEST(ProtobufLinkTest, TheEnumsOfAStoredSchemaMayShareAValueName) {
+  const std::string text =
+      Proto3("message A { E e = 1; F f = 2; enum E { NONE = 0; } enum F { NONE = 0; } }");
+  const auto schema = Stored(text);
+  EXPECT_TRUE(Mentions(schema->Canonical(), "enum F {\n    NONE = 0;"));
+  const std::string json = R"({"e":"NONE","f":"NONE"})";
+  EXPECT_EQ(schema->Decode(schema->Encode(json, "").value()).value(), json);
+  EXPECT_TRUE(Mentions(ParseError(text), "already defined"));
 }
 
 TEST(ProtobufLinkTest, DeepNestingIsRejected) {

@@ -7,6 +7,7 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "registry/formats/protobuf/wire_message.h"
@@ -31,7 +32,10 @@ absl::StatusOr<std::string> AggregateText(const Field& field, std::span<const Wi
     if (declared.type() == Field::TYPE_GROUP) name = declared.message_type()->name();
     if (declared.is_extension()) name = absl::StrFormat("[%s]", declared.full_name());
     Q_ASSIGN_OR_RETURN(const std::vector<std::string> values, ValueTexts(member, depth + 1));
-    for (const std::string& value : values) absl::StrAppendFormat(&text, " %s: %s", name, value);
+    // Confluent's Java parser has no types, so only brackets tell it that a member is repeated.
+    const std::string joined = absl::StrJoin(values, ", ");
+    absl::StrAppendFormat(&text, " %s: %s", name,
+                          declared.is_repeated() ? "[" + joined + "]" : joined);
   }
   return text + " }";
 }

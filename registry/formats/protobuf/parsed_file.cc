@@ -67,6 +67,15 @@ bool MaybeParseDescriptor(std::string_view text, pb::FileDescriptorProto* proto)
   return false;
 }
 
+// Confluent's Java client counts only the messages that a text spells out. The parser marks the
+// entries of `map<>` itself, whereas a written `option map_entry` is still uninterpreted.
+void MoveImplicitEntriesLast(pb::DescriptorProto* message) {
+  auto& nested = *message->mutable_nested_type();
+  std::stable_partition(nested.pointer_begin(), nested.pointer_end(),
+                        [](const auto* type) { return !type->options().map_entry(); });
+  for (pb::DescriptorProto& type : nested) MoveImplicitEntriesLast(&type);
+}
+
 }  // namespace
 
 std::string AtPosition(int line, int column, std::string_view message) {
@@ -92,6 +101,7 @@ absl::Status ParseFile(std::string_view text, ParsedFile* file) {
     parser.RecordSourceLocationsTo(&file->positions);
     if (!parser.Parse(&tokens, &file->proto)) errors.AddError(-1, 0, "the schema is not valid");
     Q_RETURN_IF_ERROR(errors.status());
+    for (auto& message : *file->proto.mutable_message_type()) MoveImplicitEntriesLast(&message);
   }
   if (file->proto.syntax() == "editions") return absl::InvalidArgumentError(kNoEditions);
   file->proto.clear_source_code_info();

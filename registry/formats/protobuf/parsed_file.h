@@ -3,6 +3,9 @@
 // One .proto file, read from text or from a FileDescriptorProto in base64. Its names are not
 // resolved yet, and the options of text are not interpreted.
 //
+// The order of `nested_type` gives the indexes by which records name messages. The entry types of
+// `map<>` come last in it. Entries that are written out, and those of a descriptor, stay in place.
+//
 // Thread-compatible.
 #pragma once
 

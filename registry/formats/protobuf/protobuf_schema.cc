@@ -114,7 +114,7 @@ absl::StatusOr<std::unique_ptr<const Schema>> LinkCanonicalText(const SchemaSour
   constexpr char kNoText[] = "the schema cannot be stored as .proto text";
   std::string text = source.text;
   for (int round = 0; round < kMaxRounds; ++round) {
-    absl::StatusOr<LinkedFile> linked = LinkFile(text, source.imports);
+    absl::StatusOr<LinkedFile> linked = LinkFile(text, source.imports, source.checks);
     if (!linked.ok()) {
       if (round == 0) return linked.status();
       return absl::InvalidArgumentError(

@@ -13,6 +13,7 @@
 #include "base/check.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
+#include "registry/formats/protobuf/name_clashes.h"
 #include "registry/formats/protobuf/well_known_types.h"
 #include "registry/formats/protobuf/wire_message.h"
 #include "registry/formats/schema.h"
@@ -132,7 +133,7 @@ class RecordDecoder {
     if (IsNullValue(field)) return Print("null");
     if (const pb::EnumDescriptor* type = field.enum_type()) {
       const auto* named = type->FindValueByNumber(static_cast<int>(value.number));
-      if (named != nullptr) return PrintString(field, named->name());
+      if (named != nullptr) return PrintString(field, DeclaredName(*named));
     }
     const std::string text = NumberText(field, value);
     if (text == "nan") return Print("\"NaN\"");

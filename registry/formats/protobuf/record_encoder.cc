@@ -18,6 +18,7 @@
 #include "absl/strings/str_split.h"
 #include "base/check.h"
 #include "base/status_macros.h"
+#include "registry/formats/protobuf/name_clashes.h"
 #include "registry/formats/protobuf/well_known_types.h"
 #include "registry/formats/protobuf/wire_message.h"
 #include "registry/formats/schema.h"
@@ -81,7 +82,7 @@ std::optional<uint64_t> NumberOf(const Field& field, const Json& value) {
     case Field::CPPTYPE_ENUM:
       if (value.is_null() && IsNullValue(field)) return 0;
       if (value.is_string()) {
-        const auto* named = field.enum_type()->FindValueByName(StringOf(value));
+        const auto* named = EnumValueFor(*field.enum_type(), StringOf(value));
         if (named != nullptr) return int64_t{named->number()};
       }
       return IntegerOf<int32_t>(value);
@@ -214,9 +215,15 @@ class RecordEncoder {
       if (field != nullptr && field->containing_type() == &type) return field;
     }
     Q_RETURN_IF_ERROR(VisitFields(type));
+    const Field* found = nullptr;
     for (int i = 0; i < type.field_count(); ++i) {
-      if (type.field(i)->json_name() == key) return type.field(i);
+      if (type.field(i)->json_name() != key) continue;
+      if (std::exchange(found, type.field(i)) != nullptr) {
+        return absl::InvalidArgumentError(absl::StrFormat(
+            "the message '%s' has several fields with the JSON name '%s'", type.full_name(), key));
+      }
     }
+    if (found != nullptr) return found;
     return absl::InvalidArgumentError(
         absl::StrFormat("the message '%s' has no field '%s'", type.full_name(), key));
   }

@@ -1,7 +1,8 @@
 // registry/formats/protobuf/record_encoder.h
 //
 // Converts a message from proto3 JSON to the wire format. It accepts all that record_decoder.h
-// prints, and also the JSON names of fields. A key that names no field is an error.
+// prints, and also the JSON names of fields. A field's own name wins over another's JSON name. A
+// key that names no field, or several, is an error.
 //
 // Pure.
 // Source: https://protobuf.dev/programming-guides/json/
