@@ -37,6 +37,7 @@ bool IsPortable(const pb::MetadataRecord& record) {
     case kAcl:
     case kQuota:
     case kOwedMarker:
+    case kSchemaRegistry:
       return true;
     case kRegisterBroker:
     case kUnregisterBroker:

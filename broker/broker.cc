@@ -58,8 +58,9 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
   producer_ids_ = std::make_unique<ProducerIdAllocator>(env_.loop, channel_.get(), Caller());
   sessions_ = std::make_unique<FetchSessionCache>(&env_.loop->clock(), env_.random,
                                                   config_.max_fetch_sessions);
-  coordinators_ = std::make_unique<Coordinators>(env_, options_, Caller(), &images_, channel_.get(),
-                                                 replicas_.get(), producer_ids_.get());
+  coordinators_ = std::make_unique<Coordinators>(
+      env_, options_, Caller(), &images_, channel_.get(), replicas_.get(), producer_ids_.get(),
+      &security_.authorizer(), [this] { return !stopping_ && lifecycle_->lease().IsHeld(); });
   if (env_.on_refusal) {
     registry_.OnRefusal([this](Refusal refusal) { TellRefusal(std::move(refusal)); });
   }
@@ -87,7 +88,8 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
                        &env_.on_offset_change,
                        env_.answers,
                        &admin_links_,
-                       &env_.bugs.requests});
+                       &env_.bugs.requests,
+                       &coordinators_->schemas()});
   readings_ = std::make_unique<ReadingTaker>(
       ReadingTaker::Env{env_.loop, replicas_.get(), &coordinators_->groups(), &metrics_links_,
                         &images_, config_.node_id, [this](BrokerReadings* out) { ReadRest(out); }});
@@ -263,6 +265,7 @@ void Broker::Publish(const ImagePtr& image, const MetadataDelta& delta) {
   images_.Update(image);
   idle_settings_.OnImage(*image, delta);
   coordinators_->groups().OnImage(*image, delta);
+  coordinators_->schemas().OnImage();
   if (lifecycle_ != nullptr) lifecycle_->OnImage(*image);
 }
 
@@ -346,6 +349,7 @@ void Broker::Shutdown(Task done) {
   lifecycle_->Shutdown(config_.controlled_shutdown_max,
                        guard_.Wrap([this, done = std::move(done)]() mutable {
                          listeners_.Stop(guard_.Wrap([this, done = std::move(done)]() mutable {
+                           coordinators_->schemas().Stop();
                            replicas_->Stop(/*clean=*/true, std::move(done));
                          }));
                        }));

@@ -146,6 +146,7 @@ class Broker final : public ImagePublisher, private BrokerLifecycle::Observer {
   ReplicaManager& replicas() { return *replicas_; }
   const GroupCoordinator& groups() const { return coordinators_->groups(); }
   const TransactionCoordinator& transactions() const { return coordinators_->transactions(); }
+  SchemaService& schemas() { return coordinators_->schemas(); }
   const ImageView& images() const { return images_; }
   const BrokerListeners& listeners() const { return listeners_; }
   // What this broker tells of itself; see ReadingTaker::Take. REQUIRES: Start succeeded.

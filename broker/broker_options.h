@@ -22,6 +22,7 @@ struct BrokerOptions {
   GroupCoordinatorOptions groups;
   TransactionCoordinatorOptions transactions;
   Micros offsets_commit_timeout = std::chrono::seconds(5);  // offsets.commit.timeout.ms
+  bool claims_schemas_topic = false;  // quorate.schema.registry.listener is set
 };
 
 }  // namespace quorate

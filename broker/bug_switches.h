@@ -11,6 +11,7 @@
 #include "broker/handlers/bug_switches.h"
 #include "broker/net/bug_switches.h"
 #include "broker/replica/bug_switches.h"
+#include "broker/schemas/bug_switches.h"
 #include "broker/txn/bug_switches.h"
 
 namespace quorate {
@@ -38,6 +39,7 @@ struct BrokerBugSwitches {
   ReplicaBugSwitches replicas;
   CoordinatorBugSwitches coordinators;
   TransactionBugSwitches transactions;
+  SchemaBugSwitches schemas;
   RequestBugSwitches requests;
   AclBugSwitches acls;
 };

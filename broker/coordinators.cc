@@ -12,7 +12,8 @@ constexpr Micros kHangingMargin = std::chrono::minutes(5);
 Coordinators::Coordinators(const BrokerEnv& env, const BrokerOptions& options,
                            const CallingBroker& caller, ImageView* images,
                            ControllerChannel* channel, ReplicaManager* replicas,
-                           ProducerIdAllocator* producer_ids)
+                           ProducerIdAllocator* producer_ids, const Authorizer* authorizer,
+                           std::function<bool()> holds_lease)
     : offsets_log_(env.loop, env.pool, replicas, std::string(kOffsetsTopic),
                    options.offsets_commit_timeout),
       groups_({env.loop, env.random, &offsets_log_, images, env.on_group_event, env.pool,
@@ -38,7 +39,11 @@ Coordinators::Coordinators(const BrokerEnv& env, const BrokerOptions& options,
              [this](const TopicPartition& id) { hanging_.Watch(id); }, env.bugs.transactions,
              [this](const TopicPartition& id, ProducerId producer) {
                hanging_.Abort(id, producer);
-             }}) {
+             }}),
+      schemas_(SchemaService::Create(
+          {env.loop, env.pool, env.network, images, channel, replicas, authorizer, caller,
+           options.claims_schemas_topic, options.groups.topic_replication_factor,
+           options.offsets_commit_timeout, env.bugs.schemas, std::move(holds_lease)})) {
   marker_links_.BackOffUpTo(8);
   query_links_.BackOffUpTo(8);
 }

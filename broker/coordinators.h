@@ -1,6 +1,6 @@
 // broker/coordinators.h
 //
-// Coordinators composes the group coordinator and the transaction coordinator of a broker. They
+// Coordinators composes a broker's coordinators of groups, transactions and schemas. The first two
 // belong together, because a transaction's markers also commit the offsets of groups.
 //
 //   TransactionCoordinator -> MarkerSender -> MarkerWriter -> partitions, GroupCoordinator
@@ -8,10 +8,14 @@
 // Thread-compatible: owned by the broker's loop.
 #pragma once
 
+#include <functional>
+#include <memory>
+
 #include "broker/broker_options.h"
 #include "broker/control/producer_id_allocator.h"
 #include "broker/coordinator/replica_topic_log.h"
 #include "broker/group/group_coordinator.h"
+#include "broker/schemas/schema_service.h"
 #include "broker/txn/hanging_transactions.h"
 #include "broker/txn/owed_markers.h"
 #include "broker/txn/transaction_gate.h"
@@ -21,13 +25,14 @@ namespace quorate {
 class ReplicaManager;
 struct BrokerEnv;
 
-// Both coordinators, with their logs and their connections to other brokers.
+// The coordinators, with their logs and their connections to other brokers.
 class Coordinators {
  public:
   // The pointers outlive this object.
   Coordinators(const BrokerEnv& env, const BrokerOptions& options, const CallingBroker& caller,
                ImageView* images, ControllerChannel* channel, ReplicaManager* replicas,
-               ProducerIdAllocator* producer_ids);
+               ProducerIdAllocator* producer_ids, const Authorizer* authorizer,
+               std::function<bool()> holds_lease);
 
   GroupCoordinator& groups() { return groups_; }
   TransactionCoordinator& transactions() { return transactions_; }
@@ -35,6 +40,7 @@ class Coordinators {
   OwedMarkers& owed_markers() { return owed_markers_; }
   HangingTransactions& hanging() { return hanging_; }
   TransactionGate& gate() { return gate_; }
+  SchemaService& schemas() { return *schemas_; }
 
  private:
   // Each part may use those above it.
@@ -50,6 +56,7 @@ class Coordinators {
   TransactionCoordinator transactions_;
   HangingTransactions hanging_;
   TransactionGate gate_;
+  const std::unique_ptr<SchemaService> schemas_;
 };
 
 }  // namespace quorate

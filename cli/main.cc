@@ -53,6 +53,7 @@ int Run(const std::vector<std::string>& words) {
   RegisterAclCommands(root);
   RegisterTokenCommands(root);
   RegisterQuotaCommands(root);
+  RegisterSchemaCommands(root);
   RegisterChaosCommands(root);
   RegisterSimulateCommand(root);
   RegisterKafkaAcls(root);
@@ -74,7 +75,10 @@ int Run(const std::vector<std::string>& words) {
                            "backup create",       "backup list",
                            "backup show",         "backup verify",
                            "backup prune",        "chaos do",
-                           "kafka-acls",          "kafka-reassign-partitions"}) {
+                           "kafka-acls",          "kafka-reassign-partitions",
+                           "schema list",         "schema show",
+                           "schema add",          "schema check",
+                           "schema delete",       "schema compatibility"}) {
     line.RejectEmptyValues(path);
   }
   for (const char* path : {"acl add", "acl remove"}) line.RejectEmptyValues(path, {"--host"});

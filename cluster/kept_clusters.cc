@@ -87,7 +87,8 @@ json ToJson(const KeptCluster& cluster) {
           {"chaos_url", cluster.chaos_url},
           {"directory", cluster.directory},
           {"user", cluster.user},
-          {"temporary", cluster.temporary}};
+          {"temporary", cluster.temporary},
+          {"registry_urls", cluster.registry_urls}};
 }
 
 absl::StatusOr<KeptCluster> FromJson(const std::string& text) {
@@ -103,6 +104,7 @@ absl::StatusOr<KeptCluster> FromJson(const std::string& text) {
   fields.ReadOptional("directory", &cluster.directory);
   fields.ReadOptional("user", &cluster.user);
   fields.ReadOptional("temporary", &cluster.temporary);
+  fields.ReadOptional("registry_urls", &cluster.registry_urls);
   if (!fields.ok()) return absl::DataLossError(fields.error());
   return cluster;
 }
@@ -131,6 +133,7 @@ absl::StatusOr<Kept> Prepare(const KeepOptions& options, const std::string& regi
   of_cluster.directory = kept.directory->path();
   of_cluster.chaos = options.start_proxy != nullptr;
   of_cluster.secure = options.secure;
+  of_cluster.schema_registry = options.schema_registry;
   if (options.restore)
     of_cluster.restore = [&options, is_abandoned](const LocalCluster& cluster) {
       return options.restore(cluster, is_abandoned);
@@ -197,7 +200,8 @@ absl::Status Keep(const KeepOptions& options, const std::string& registry, int r
                             chaos == nullptr ? "" : chaos->url(),
                             kept.directory->path(),
                             kept.cluster->user_folder(),
-                            kept.directory->temporary()};
+                            kept.directory->temporary(),
+                            kept.cluster->registry_urls()};
   const std::string entry = registry + "/" + cluster.name + kEntry;
   const absl::Cleanup forget = [&] { unlink(entry.c_str()); };
   Q_RETURN_IF_ERROR(files.WriteFileAtomically(entry, ToJson(cluster).dump()));

@@ -32,7 +32,10 @@ struct KeptCluster {
   std::string directory;  // with node-1/ ...
   std::string user;       // folder with the settings by which clients log in; empty: nobody has to
   bool temporary = false;
+  std::string registry_urls = {};  // of the schema registry, with commas; empty: it is off
 
+  // For the clients that take only one.
+  std::string registry_url() const { return registry_urls.substr(0, registry_urls.find(',')); }
   // The file of `user` that --command-config takes; empty: nobody has to log in.
   std::string command_config() const { return user.empty() ? "" : user + "/client.properties"; }
 };
@@ -58,6 +61,7 @@ struct KeepOptions {
   bool in_memory = false;
   StartProxy* start_proxy = nullptr;  // null: clients connect to the brokers directly
   bool secure = false;                // see LocalClusterOptions
+  bool schema_registry = false;       // likewise
   uint64_t chaos_seed = 0;            // of its rules with a share; 0: any
   int nodes = 0;                      // 0: as many as the directory holds, else 3
   pid_t owner = 0;                    // the cluster ends with this process; 0: with EndKeptCluster

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstring>
 #include <utility>
@@ -19,6 +20,7 @@
 #include "base/uuid.h"
 #include "cluster/init/cluster_plan.h"
 #include "cluster/security_folder.h"
+#include "node/config/server_config.h"
 #include "node/node_directory.h"
 #include "security/login/password.h"
 
@@ -39,6 +41,10 @@ constexpr milliseconds kQuickDeath(5000);
 constexpr int kMaxQuickDeaths = 6;
 // Like that for replication, this port lies below the clients' ports if there are none above.
 constexpr int kHttpPortGap = 11'000;
+
+std::string RegistryUrl(const Endpoint& listener, bool is_secure) {
+  return (is_secure ? "https://" : "http://") + listener.ToString();
+}
 
 // In the consumer protocol the broker sets the pace of a rebalance, and a fault lasts seconds.
 constexpr char kPromptRebalances[] =
@@ -161,6 +167,10 @@ absl::Status LocalCluster::Prepare(Random& random) {
     node.controller = {kHost, options_.port + kControllerPortGap + i - 1};
     node.followers = {kHost, options_.port + side * kReplicationPortGap + i - 1};
     node.http = {kHost, options_.port + side * kHttpPortGap + i - 1};
+    // There are at most nine nodes, so the tenth port of each range is free.
+    const std::array gaps = {kControllerPortGap, side * kReplicationPortGap, side * kHttpPortGap};
+    if (options_.schema_registry && i <= std::ssize(gaps))
+      node.registry = {kHost, options_.port + gaps[static_cast<size_t>(i) - 1] + kMaxNodes};
     node.directory = absl::StrFormat("%s/node-%d", options_.directory, i);
     node.data_directory = node.directory + "/data";
     nodes_.push_back(std::move(node));
@@ -171,6 +181,7 @@ absl::Status LocalCluster::Prepare(Random& random) {
     Q_RETURN_IF_ERROR(CheckPortFree(node.client));
     Q_RETURN_IF_ERROR(CheckPortFree(node.controller));
     Q_RETURN_IF_ERROR(CheckPortFree(node.http));
+    if (node.registry) Q_RETURN_IF_ERROR(CheckPortFree(*node.registry));
     if (options_.chaos) Q_RETURN_IF_ERROR(CheckPortFree(node.followers));
   }
   Q_RETURN_IF_ERROR(files_.CreateDirectories(options_.directory));
@@ -279,6 +290,11 @@ absl::Status LocalCluster::WriteConfig(const LocalNode& node) {
     absl::StrAppendFormat(&text, "quorate.internal.listener=%s\n%s", node.followers.ToString(),
                           kPromptExpiry);
     text += kPromptRebalances;
+  }
+  if (node.registry) {
+    absl::StrAppendFormat(&text, "%s=%s\n", kRegistryListenerKey,
+                          RegistryUrl(*node.registry, options_.secure));
+    if (!password_.empty()) text += "listener.name.http.ssl.client.auth=none\n";
   }
   const std::string path = node.directory + "/server.properties";
   if (!options_.secure) return files_.WriteFileAtomically(path, text);
@@ -442,6 +458,15 @@ std::string LocalCluster::http() const {
   std::string list;
   for (const LocalNode& node : nodes_) {
     list += (list.empty() ? "http://" : ",http://") + node.http.ToString();
+  }
+  return list;
+}
+
+std::string LocalCluster::registry_urls() const {
+  std::string list;
+  for (const LocalNode& node : nodes_) {
+    if (node.registry)
+      list += (list.empty() ? "" : ",") + RegistryUrl(*node.registry, options_.secure);
   }
   return list;
 }

@@ -39,6 +39,7 @@ struct LocalClusterOptions {
   // `chaos` clients log in with passwords, which pass a proxy, and have the rights of their ACLs;
   // the first user has all.
   bool secure = false;
+  bool schema_registry = false;  // the first three nodes get a listener
   // If set, it fills and formats the nodes' empty directories.
   std::function<absl::Status(const LocalCluster&)> restore = nullptr;
 };
@@ -54,8 +55,9 @@ struct LocalNode {
   NodeId id;
   Endpoint client;
   Endpoint controller;
-  Endpoint followers;     // where they fetch
-  Endpoint http;          // health and metrics
+  Endpoint followers;  // where they fetch
+  Endpoint http;       // health and metrics
+  std::optional<Endpoint> registry;
   std::string directory;  // node-<id>
   std::string data_directory;
   std::unique_ptr<ChildProcess> process;
@@ -120,6 +122,8 @@ class LocalCluster {
 
   std::string bootstrap() const;  // "127.0.0.1:9092,127.0.0.1:9093,..."
   std::string http() const;       // "http://127.0.0.1:20092,http://127.0.0.1:20093,..."
+  // The same for the schema registry; empty if it is off.
+  std::string registry_urls() const;
   // How to log in as its first user. BLOCKS. ERRORS: as ClusterAccess::ByFile.
   absl::StatusOr<ClusterAccess> access() const;
   // The folder of that user's settings for clients; empty if nobody has to log in.

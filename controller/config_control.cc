@@ -18,6 +18,7 @@
 #include "metadata/config/group_config.h"
 #include "metadata/config/topic_config.h"
 #include "metadata/features.h"
+#include "metadata/schema_registry.h"
 #include "proto/kafka/status_to_error.h"
 #include "proto/quorate/controller.pb.h"
 
@@ -266,6 +267,8 @@ absl::Status ConfigControl::AlterOne(const Request::Resource& resource, Naming n
   if (id.type == ConfigResourceType::kTopic) {
     const absl::Status valid = ValidateTopicConfigs(now);
     if (!valid.ok()) return InvalidConfig(std::string(valid.message()));
+    if (IsOwnedByRegistry(changes->image(), id.name) && ValueIn(now, "cleanup.policy") != "compact")
+      return InvalidConfig(std::string("cleanup.policy must stay compact: ") + kSchemasAreOwned);
   }
   for (const std::string& name : names) {
     pb::MetadataRecord record;

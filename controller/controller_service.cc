@@ -189,6 +189,8 @@ const std::map<std::string, ControllerService::Method>& ControllerService::Metho
       {"Controller.AlterAcls", MethodFor(Guard::kClient, &ControllerService::AlterAcls)},
       {"Controller.AlterQuotas", MethodFor(Guard::kClient, &ControllerService::AlterQuotas)},
       {"Controller.AlterToken", MethodFor(Guard::kClient, &ControllerService::AlterToken)},
+      {"Controller.ChangeSchemaRegistry",
+       MethodFor(Guard::kClient, &ControllerService::ChangeSchemaRegistry)},
       {"Controller.DescribeQuorum", &ControllerService::DescribeQuorum},
       {"Controller.ChangeVoters", &ControllerService::ChangeVoters}};
   return *methods;

@@ -73,9 +73,11 @@ class ControllerService {
   Outcome AlterAcls(const pb::AlterAclsRequest&, ChangeSet*, pb::AlterAclsResponse*);
   Outcome AlterQuotas(const pb::AlterQuotasRequest&, ChangeSet*, pb::AlterQuotasResponse*);
   Outcome AlterToken(const pb::AlterTokenRequest&, ChangeSet*, pb::AlterTokenResponse*);
+  Outcome ChangeSchemaRegistry(const pb::ChangeSchemaRegistryRequest&, ChangeSet*,
+                               pb::ChangeSchemaRegistryResponse*);
   MutationBudget BudgetOf(const pb::CallerHeader& caller, bool validate_only);
   // ERRORS: UNSUPPORTED_VERSION during an upgrade.
-  absl::Status RequireQuotasLevel(ChangeSet* changes);
+  absl::Status RequireLevelFor(std::string_view features, int32_t level, ChangeSet* changes);
 
   // The calls that take other steps than an operation does.
   void Session(std::unique_ptr<RpcCall> call);

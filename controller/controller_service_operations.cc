@@ -13,10 +13,12 @@
 #include "controller/controller_service.h"
 #include "controller/marker_debts.h"
 #include "controller/producer_ids.h"
+#include "controller/schemas/schema_registry_control.h"
 #include "controller/token_control.h"
 #include "metadata/features.h"
 #include "metadata/kinds.h"
 #include "metadata/quotas.h"
+#include "metadata/schema_registry.h"
 #include "proto/kafka/status_to_error.h"
 
 namespace quorate {
@@ -248,19 +250,20 @@ MutationBudget ControllerService::BudgetOf(const pb::CallerHeader& caller, bool 
   return c_.topics_.quotas().BudgetOf(c_.speculative(), caller, validate_only, c_.loop_->Now());
 }
 
-absl::Status ControllerService::RequireQuotasLevel(ChangeSet* changes) {
-  c_.upgrade_.MaybeRaise(kQuotasLevel, c_.quorum_->Status(), c_.loop_->Now(), changes);
-  if (FeatureLevel(changes->image(), kMetadataLevelFeature, 0) >= kQuotasLevel)
-    return absl::OkStatus();
+absl::Status ControllerService::RequireLevelFor(std::string_view features, int32_t level,
+                                                ChangeSet* changes) {
+  c_.upgrade_.MaybeRaise(level, c_.quorum_->Status(), c_.loop_->Now(), changes);
+  if (FeatureLevel(changes->image(), kMetadataLevelFeature, 0) >= level) return absl::OkStatus();
   return kafka::KafkaStatus(kafka::KafkaError::kUnsupportedVersion,
-                            "the previous version has no quotas and delegation tokens: upgrade and "
-                            "start every node, then run `quorate upgrade finish`");
+                            absl::StrFormat("the previous version has no %s: upgrade and start "
+                                            "every node, then run `quorate upgrade finish`",
+                                            features));
 }
 
 ControllerService::Outcome ControllerService::AlterQuotas(const pb::AlterQuotasRequest& request,
                                                           ChangeSet* changes,
                                                           pb::AlterQuotasResponse*) {
-  Q_RETURN_IF_ERROR(RequireQuotasLevel(changes));
+  Q_RETURN_IF_ERROR(RequireLevelFor("quotas and delegation tokens", kQuotasLevel, changes));
   Q_RETURN_IF_ERROR(AlterQuotaEntries(request, changes));
   return Purpose{"AlterClientQuotas", cause_text::kQuotas, request.validate_only()};
 }
@@ -268,7 +271,7 @@ ControllerService::Outcome ControllerService::AlterQuotas(const pb::AlterQuotasR
 ControllerService::Outcome ControllerService::AlterToken(const pb::AlterTokenRequest& request,
                                                          ChangeSet* changes,
                                                          pb::AlterTokenResponse* response) {
-  Q_RETURN_IF_ERROR(RequireQuotasLevel(changes));
+  Q_RETURN_IF_ERROR(RequireLevelFor("quotas and delegation tokens", kQuotasLevel, changes));
   // The broker retries.
   if (!c_.clock_->Read())
     return kafka::KafkaStatus(kafka::KafkaError::kNotController,
@@ -280,6 +283,26 @@ ControllerService::Outcome ControllerService::AlterToken(const pb::AlterTokenReq
                            : request.operation() == pb::AlterTokenRequest::RENEW ? "Renew"
                                                                                  : "Expire";
   return Purpose{verb + "DelegationToken", cause_text::kToken + response->token().token_id()};
+}
+
+ControllerService::Outcome ControllerService::ChangeSchemaRegistry(
+    const pb::ChangeSchemaRegistryRequest& request, ChangeSet* changes,
+    pb::ChangeSchemaRegistryResponse*) {
+  using Request = pb::ChangeSchemaRegistryRequest;
+  Q_RETURN_IF_ERROR(RequireLevelFor("schema registry", kSchemaRegistryLevel, changes));
+  if (request.change() == Request::RESERVE_IDS) {
+    Q_RETURN_IF_ERROR(ReserveSchemaIds(request.next_id(), c_.random_, changes));
+    return Purpose{"ReserveSchemaIds", "the schema registry reserved IDs"};
+  }
+  if (request.change() == Request::RELEASE) {
+    ReleaseSchemasTopic(changes);
+    return Purpose{"OwnSchemas", "the schema registry gave _schemas back", request.validate_only()};
+  }
+  if (request.change() == Request::CLAIM ||
+      (request.change() == Request::CLAIM_UNLESS_RELEASED &&
+       SchemaRegistryOf(changes->image()).owner() == pb::SchemaRegistryRecord::UNDECIDED))
+    Q_RETURN_IF_ERROR(ClaimSchemasTopic(request.replication_factor(), &c_.topics_, changes));
+  return Purpose{"OwnSchemas", "the schema registry claimed _schemas", request.validate_only()};
 }
 
 }  // namespace quorate

@@ -18,6 +18,7 @@
 #include "metadata/internal_topics.h"
 #include "metadata/partition_health.h"
 #include "metadata/partition_recovery.h"
+#include "metadata/schema_registry.h"
 #include "proto/kafka/status_to_error.h"
 #include "proto/quorate/controller.pb.h"
 
@@ -277,6 +278,8 @@ void DeletedTopicsControl::Restore(const pb::RestoreTopicsRequest& request, Chan
 
 absl::Status DeletedTopicsControl::Displace(const TopicImage& newer, ChangeSet* changes,
                                             pb::RestoreTopicsResponse_Topic* out) const {
+  if (IsOwnedByRegistry(changes->image(), newer.name))
+    return KafkaStatus(KafkaError::kTopicAlreadyExists, kSchemasAreOwned);
   const std::string name = NameToMakeWay(changes->image(), newer.name);
   // Coordinators would go on with another topic's state.
   if (HoldsCoordinatorState(newer.name) || KeepAs(name, /*closed=*/true, newer, changes) == 0) {

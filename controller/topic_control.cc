@@ -20,6 +20,7 @@
 #include "metadata/internal_topics.h"
 #include "metadata/levels.h"
 #include "metadata/partition_health.h"
+#include "metadata/schema_registry.h"
 #include "metadata/topic_name.h"
 #include "proto/kafka/status_to_error.h"
 #include "proto/quorate/controller.pb.h"
@@ -386,6 +387,8 @@ void TopicControl::Delete(const pb::DeleteTopicsRequest& request, ChangeSet* cha
       ReportError(
           KafkaStatus(by_id ? KafkaError::kUnknownTopicId : KafkaError::kUnknownTopicOrPartition),
           out);
+    } else if (IsOwnedByRegistry(changes->image(), found->name)) {
+      ReportError(KafkaStatus(KafkaError::kPolicyViolation, kSchemasAreOwned), out);
     } else if (const absl::Status charged =
                    budget.Charge(found->name, static_cast<int64_t>(found->partitions.size()));
                !charged.ok()) {
@@ -429,6 +432,8 @@ absl::Status TopicControl::AddTo(const pb::CreatePartitionsRequest_Topic& topic,
   const TopicImage* found = image.FindTopicByName(topic.name());
   if (found == nullptr) return KafkaStatus(KafkaError::kUnknownTopicOrPartition);
   Q_RETURN_IF_ERROR(ValidateTopicName(topic.name()));
+  if (IsOwnedByRegistry(image, topic.name()))
+    return KafkaStatus(KafkaError::kPolicyViolation, kSchemasAreOwned);
   const int32_t now = static_cast<int32_t>(found->partitions.size());
   if (topic.count() <= now) {
     return KafkaStatus(

@@ -8,6 +8,7 @@
 #include "metadata/features.h"
 #include "metadata/owed_markers.h"
 #include "metadata/quotas.h"
+#include "metadata/schema_registry.h"
 #include "metadata/users.h"
 
 namespace quorate {
@@ -52,6 +53,8 @@ constexpr Kind kKinds[] = {
     {Record::kDelegationToken,
      [](const Record& record) { return record.delegation_token().token_id(); },
      [](const Record& record) { return record.delegation_token().gone(); }, kQuotasLevel},
+    {Record::kSchemaRegistry, [](const Record&) { return std::string(kSchemaRegistryKey); },
+     [](const Record&) { return false; }, kSchemaRegistryLevel},
     {Record::kKafkaController,
      [](const Record& record) { return std::to_string(record.kafka_controller().controller_id()); },
      [](const Record& record) { return record.kafka_controller().gone(); }, kNeverWritten},

@@ -39,12 +39,14 @@ inline constexpr int32_t kQuotasLevel = 12;
 // The candidates of partitions, and static voters that are bound to their disks. Versions below it
 // commit with an unconfirmed ISR, and report no logs after a crash.
 inline constexpr int32_t kCandidatesLevel = 13;
+// The schema registry owns its topic. Versions below it let clients write to that topic.
+inline constexpr int32_t kSchemaRegistryLevel = 14;
 
 // A log that needs this level, or a later one, does not rise to the next as soon as every node has
 // that: there is a way back first (controller/upgrade_control.h).
 inline constexpr int32_t kFirstLevelWithWayBack = kUsersLevel;
 
 // The level of this version: the last one above. Versions before levels existed have 0.
-constexpr int32_t MetadataLevel() { return kCandidatesLevel; }
+constexpr int32_t MetadataLevel() { return kSchemaRegistryLevel; }
 
 }  // namespace quorate

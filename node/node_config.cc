@@ -208,6 +208,7 @@ BrokerOptions MakeBrokerOptions(const ServerConfig& config, const NodeIdentity& 
   Fill(config, &options.groups.limits);
   FillConsumerGroups(config, &options.groups.consumers);
   Fill(config, &options.transactions);
+  options.claims_schemas_topic = config.registry_listener().has_value();
   return options;
 }
 

@@ -369,6 +369,12 @@ constexpr ConfigKey kWithoutField[] = {
         "Whether each log directory has a thread for its writes. With auto it has one if there are "
         "several directories, or at least four usable cores.",
         Choice("quorate.log.writers", "auto", "auto,true,false")),
+    With("host:port or https://host:port of a broker's schema registry; none by default. With it, "
+         "Quorate becomes the only writer of the topic _schemas.",
+         Text("quorate.schema.registry.listener")),
+    With("URL of an external schema registry, whose schemas the console shows and decodes records "
+         "with; it may hold a user and a password. By default the console uses the cluster's own.",
+         Password("quorate.console.schema.registry.url")),
     With("Threads for the sockets and TLS of a broker's busy connections, from 0 to 64. The "
          "default is 0 on up to three usable cores, and otherwise half of them, at most 8.",
          Int("quorate.stream.loops", "", 0, 64)),

@@ -108,6 +108,12 @@ void WarnOfOpenListeners(const ServerConfig& config) {
     in_the_clear +=
         (in_the_clear.empty() ? "http://" : ", http://") + config.http_listener->ToString();
   }
+  if (config.registry_listener() && IsOpenHost(config.registry_listener()->host) &&
+      !(config.registry_tls() && config.ConsoleAsksForLogin())) {
+    std::string& list = config.ConsoleAsksForLogin() ? in_the_clear : open;
+    list += absl::StrFormat("%sthe schema registry at %s", list.empty() ? "" : ", ",
+                            config.registry_listener()->ToString());
+  }
   if (!in_the_clear.empty()) {
     LOG(WARNING) << "open to other machines, without encryption: " << in_the_clear
                  << ". Anyone on the network can read this traffic";

@@ -6,7 +6,7 @@
 
 #include <string>
 
-#include "console/web/login/door_settings.h"
+#include "broker/http_auth/door_settings.h"
 #include "node/config/server_config.h"
 
 namespace quorate {

@@ -51,6 +51,7 @@
 #include "node/protection.h"
 #include "node/sasl/sasl_startup.h"
 #include "node/sasl/url_key_set_source.h"
+#include "node/schemas/registry_port.h"
 #include "node/service_manager.h"
 #include "node/space_reserve.h"
 #include "node/stop_signal.h"
@@ -102,7 +103,8 @@ absl::Status RaiseFileLimit(const ThreadCounts& threads, ServerConfig* config) {
   if (getrlimit(RLIMIT_NOFILE, &limit) != 0) return absl::OkStatus();
   limit.rlim_cur = limit.rlim_max;
   setrlimit(RLIMIT_NOFILE, &limit);
-  const size_t listeners = std::max<size_t>(config->client_listeners.size(), 1);
+  const size_t listeners =
+      std::max<size_t>(config->client_listeners.size(), 1) + (config->registry_listener() ? 1 : 0);
   config->connections_possible = limit.rlim_max / 2 / listeners;
   return CheckFileLimit(threads, limit.rlim_max);
 }
@@ -199,7 +201,8 @@ class Server {
         data_(kDataThread, &clocks_.cluster),
         http_("http", &clocks_.cluster),
         lease_("lease", &clocks_.cluster),
-        pools_{PoolWidth(OpenFileLimit(), LogDirectoriesOf(config).size())},
+        pools_{PoolWidth(OpenFileLimit(), LogDirectoriesOf(config).size()),
+               ExternalConsoleRegistry(config)},
         data_threads_(threads, &clocks_.cluster, &clocks_.real, LogDirectoriesOf(config)),
         disks_{syncs,
                {&syncs, data_threads_.writers(), config.metadata_log_dir,
@@ -209,7 +212,7 @@ class Server {
         rpc_server_(NewGrpcRpcServer(certificates.for_rpc(), PingTimeoutOf(config),
                                      [this](int socket) {
                                        http_.loop()->Post([this, socket] {
-                                         controller_port_.Serve(AdoptSocket(http_.loop(), socket));
+                                         ports_.controller.Serve(AdoptSocket(http_.loop(), socket));
                                        });
                                      })),
         rpc_client_(NewGrpcRpcClient(certificates.for_rpc(), PingTimeoutOf(config))),
@@ -227,7 +230,8 @@ class Server {
               .reader = &console_.reader(),
               .cluster = &console_.cluster(),
               .node = console.node,
-              .static_broker = console.static_broker},
+              .static_broker = console.static_broker,
+              .external_registry = pools_.registry.get()},
              {http_.loop(), &pools_.blocking, &files, &clocks_.cluster, config.metadata_log_dir},
              encrypted_.http_to_nodes(),
              std::make_unique<ConsoleDoor>(http_.loop(), &pools_.tls,
@@ -238,7 +242,9 @@ class Server {
             {http_.loop(), &http_network_, rpc_client_.get(), certificates.client_of_nodes(),
              [&stop](const absl::Status& why) { stop.Fail(why); }},
             config),
-        controller_port_(ControllerPortOptions(config, http_.loop(), rpc_client_.get(), &console_)),
+        ports_{ControllerPort(
+                   ControllerPortOptions(config, http_.loop(), rpc_client_.get(), &console_)),
+               nullptr},
         node_(Seams(certificates, files, mistakes, stop, switches != nullptr), config, identity) {
     syncs.Observe(Micros(0), [this](const std::string& path, Micros took) {
       node_.NoteSyncEnded();
@@ -270,7 +276,12 @@ class Server {
       console_.Begin();
       tls_agreement_.Start();
       if (config.is_broker) web_.sampler().Start();
-      return absl::OkStatus();
+      if (!config.registry_listener()) return absl::OkStatus();
+      ports_.registry = std::make_unique<RegistryPort>(
+          RegistryPort::Env{http_.loop(), encrypted_.http(config.registry_tls()), &web_.door(),
+                            data_.loop(), &node_},
+          config);
+      return Explain(kRegistryListenerKey, ports_.registry->Start());
     });
   }
 
@@ -393,6 +404,7 @@ class Server {
   LoopThread lease_;
   struct Pools {
     PoolWidth blocking_width;  // used by the one observer of the syncs
+    ExternalConsoleRegistry registry;
     PosixBlockingPool blocking{blocking_width.width(), "pool"};
     PosixBlockingPool quorum{1, "quorum"};
     PosixBlockingPool tls{1, "tls"};
@@ -420,7 +432,11 @@ class Server {
     ChaosStateStores suffering;
   } state_stores_;
   TlsAgreement tls_agreement_;
-  ControllerPort controller_port_;
+  struct Ports {
+    ControllerPort controller;
+    std::unique_ptr<RegistryPort> registry;
+  };
+  Ports ports_;
   Node node_;
 };
 

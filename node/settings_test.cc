@@ -117,11 +117,11 @@ std::string NodeWith(const std::vector<std::string>& settings) {
     out << listener.bind.ToString() << " as " << listener.advertised.ToString()
         << listener.advertises_connection_address << "\n";
   }
-  for (const auto& place :
-       {config->http_listener, config->metrics_listener, config->internal_listener}) {
+  for (const auto& place : {config->http_listener, config->metrics_listener,
+                            config->internal_listener, config->registry_listener()}) {
     out << (place ? place->ToString() : "none") << "\n";
   }
-  out << std::get<BrokerConfig>(told).token_secret_key;
+  out << std::get<BrokerConfig>(told).token_secret_key << config->Text(kConsoleRegistryKey);
   for (const Endpoint& server : config->bootstrap_servers) out << server.ToString() << "\n";
   out << config->voters.size() << " " << config->log_dirs.front() << " " << config->metadata_log_dir
       << " " << std::get<CompactorOptions>(told).threads << " "
@@ -169,12 +169,14 @@ const std::map<std::string, Choice, std::less<>>& Choices() {
       {"quorate.allow.insecure.listeners", {"true", {"quorate.http.listener=:1"}}},
       {"quorate.balance", {"always"}},
       {"quorate.cluster.id", {"other"}},
+      {"quorate.console.schema.registry.url", {"http://h:1"}},
       {"quorate.http.listener", {"127.0.0.1:1"}},
       {"quorate.initial.controllers", {"1@h:1"}},
       {"quorate.internal.listener", {"127.0.0.1:1"}},
       {"quorate.log.writers", {"true"}},
       {"quorate.metrics.listener", {"127.0.0.1:1"}},
       {"quorate.relative.paths", {"config-file", {"log.dirs=d"}}},
+      {"quorate.schema.registry.listener", {"127.0.0.1:1"}},
       {"quorate.stream.loops", {"1"}},
       {"quorate.validation.threads", {"1"}},
       {"security.inter.broker.protocol", {"PLAINTEXT", {"inter.broker.listener.name=PLAINTEXT"}}},

@@ -18,6 +18,7 @@
 #include "metadata/cluster_time.h"
 #include "metadata/internal_topics.h"
 #include "metadata/kinds.h"
+#include "metadata/schema_registry.h"
 #include "metadata/users.h"
 #include "security/keys/sealing.h"
 
@@ -99,6 +100,7 @@ absl::StatusOr<pb::ImageRecords> RestoredRecords(const RestoreSource& source,
   for (const std::string& bytes : source.metadata.records.records()) {
     QCHECK(record.ParseFromString(bytes));
     if (record.has_owed_marker() && !placements.contains(record.owed_marker().topic_id())) continue;
+    if (record.has_schema_registry()) continue;
     if (record.has_partition())
       *record.mutable_partition() = RestoredPartition(record.partition(), placements);
     size_t min_isr = 0;
@@ -120,6 +122,11 @@ absl::StatusOr<pb::ImageRecords> RestoredRecords(const RestoreSource& source,
   record.mutable_producer_ids()->set_next_producer_id(old.next_producer_id().value() +
                                                       kProducerIdsSkippedByRestore);
   records.add_records(record.SerializeAsString());
+  pb::SchemaRegistryRecord& registry = *record.mutable_schema_registry() = SchemaRegistryOf(old);
+  if (SchemasPartition(old) != nullptr || registry.ByteSizeLong() > 0) {
+    registry.set_is_restored(true);
+    records.add_records(record.SerializeAsString());
+  }
   record.mutable_feature_level()->set_name(std::string(kMetadataLevelFeature));
   record.mutable_feature_level()->set_level(MetadataLevel());
   records.add_records(record.SerializeAsString());
@@ -151,7 +158,8 @@ std::string DigestOfPlan(const pb::ImageRecords& records, const pb::BackupManife
 }  // namespace
 
 bool RestorePlan::RestoresRecordsOf(const std::string& topic) const {
-  return topics.empty() || topics.contains(topic) || IsInternalTopic(topic);
+  return topics.empty() || topics.contains(topic) || IsInternalTopic(topic) ||
+         topic == kSchemasTopic;
 }
 
 int64_t RestorePlan::BytesOf(const pb::BackupPartition& partition) const {

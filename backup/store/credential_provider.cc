@@ -12,6 +12,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/time/time.h"
 #include "backup/store/s3_settings.h"
+#include "backup/store/xml_element.h"
 #include "base/check.h"
 #include "base/status_macros.h"
 #include "security/keys/machine_trust.h"

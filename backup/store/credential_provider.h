@@ -14,9 +14,9 @@
 
 #include "absl/status/statusor.h"
 #include "backup/store/aws_environment.h"
-#include "backup/store/http_client.h"
 #include "base/clock.h"
 #include "base/mutex.h"
+#include "client/http_client.h"
 
 namespace quorate {
 

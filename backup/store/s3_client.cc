@@ -12,6 +12,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_format.h"
 #include "backup/store/object_store.h"
+#include "backup/store/xml_element.h"
 #include "base/byte_order.h"
 #include "base/check.h"
 #include "base/status_macros.h"

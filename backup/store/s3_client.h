@@ -16,11 +16,11 @@
 
 #include "absl/status/statusor.h"
 #include "backup/store/credential_provider.h"
-#include "backup/store/http_client.h"
 #include "backup/store/s3_settings.h"
 #include "base/clock.h"
 #include "base/mutex.h"
 #include "base/random.h"
+#include "client/http_client.h"
 
 namespace quorate {
 

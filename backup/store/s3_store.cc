@@ -11,6 +11,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
+#include "backup/store/xml_element.h"
 #include "base/check.h"
 #include "base/mutex.h"
 #include "base/printable.h"

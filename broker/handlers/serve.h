@@ -34,6 +34,7 @@ class MarkerWriter;
 class NodeAnswers;
 class ProducerIdAllocator;
 class ReplicaApi;
+class SchemaService;
 class TopicCreator;
 class TransactionCoordinator;
 class TransactionGate;
@@ -51,9 +52,10 @@ using BrokerParts =
                TransactionCoordinator*, MarkerWriter*, Logins*, const Authorizer*,
                const ClientsSeen*, ConnectedClients*, const ClientQuotas*, const DelegationTokens*,
                const std::function<void(const pb::OffsetChange&)>*,  // OffsetAudit::Sink
-               NodeAnswers*,                // null: this node tells nothing about itself
-               BrokerLinks*,                // for questions of people to other nodes
-               const RequestBugSwitches*>;  // simulated mistakes
+               NodeAnswers*,               // null: this node tells nothing about itself
+               BrokerLinks*,               // for questions of people to other nodes
+               const RequestBugSwitches*,  // simulated mistakes
+               SchemaService*>;
 
 // Registers `handler`. REQUIRES: the API has no handler yet.
 template <typename Request, typename Response, typename... Needs>

@@ -9,6 +9,7 @@
 #include <chrono>
 #include <cstdio>
 #include <iterator>
+#include <map>
 #include <optional>
 #include <utility>
 
@@ -40,9 +41,13 @@ std::vector<std::string> ProgramArguments(const std::vector<std::string>& words,
                                   "QUORATE_BOOTSTRAP_SERVER=" + cluster.bootstrap,
                                   "QUORATE_COMMAND_CONFIG=" + cluster.command_config(),
                                   std::string(kChaosVariable) + "=" + cluster.chaos_url};
-  for (const std::string& word : words) {
-    all.push_back(absl::StrReplaceAll(word, {{"{bootstrap}", cluster.bootstrap}}));
+  std::map<std::string, std::string> places = {{"{bootstrap}", cluster.bootstrap}};
+  if (!cluster.registry_urls.empty()) {
+    all.push_back("SCHEMA_REGISTRY_URL=" + cluster.registry_url());
+    all.push_back("SCHEMA_REGISTRY_URLS=" + cluster.registry_urls);
+    places["{schema-registry}"] = cluster.registry_url();
   }
+  for (const std::string& word : words) all.push_back(absl::StrReplaceAll(word, places));
   return all;
 }
 

@@ -21,8 +21,8 @@ constexpr Millis kLongestCallPause{400};
 
 class TopicSource final : public InputSource {
  public:
-  TopicSource(const chaos::InputSet& inputs, std::string topic)
-      : inputs_(inputs), topic_(std::move(topic)) {}
+  TopicSource(const chaos::InputSet& inputs, std::string topic, std::optional<RecordCodec> codec)
+      : inputs_(inputs), topic_(std::move(topic)), codec_(std::move(codec)) {}
 
   absl::Status Connect(const ClusterAccess& brokers) {
     const auto on_report = [this](const DeliveryReport& report) {
@@ -55,11 +55,17 @@ class TopicSource final : public InputSource {
     std::vector<ClientHeader> headers;
     headers.reserve(record.headers.size());
     for (const auto& [name, value] : record.headers) headers.push_back({name, value});
-    return producer_->Produce(topic_, record.key, record.value, headers, number);
+    std::optional<std::string> value = record.value;
+    // An unusual value that is no input's has no line, and goes as it is.
+    if (codec_ && value && record.line != 0) {
+      Q_ASSIGN_OR_RETURN(value, codec_->Encode(*value));
+    }
+    return producer_->Produce(topic_, record.key, value, headers, number);
   }
 
   const chaos::InputSet& inputs_;
   const std::string topic_;
+  const std::optional<RecordCodec> codec_;
   absl::Status error_;
   std::unique_ptr<Producer> producer_;
 };
@@ -133,8 +139,9 @@ class CommandSource final : public InputSource {
 
 absl::StatusOr<std::unique_ptr<InputSource>> NewTopicSource(const chaos::InputSet& inputs,
                                                             const std::string& topic,
-                                                            const ClusterAccess& brokers) {
-  auto source = std::make_unique<TopicSource>(inputs, topic);
+                                                            const ClusterAccess& brokers,
+                                                            std::optional<RecordCodec> codec) {
+  auto source = std::make_unique<TopicSource>(inputs, topic, std::move(codec));
   Q_RETURN_IF_ERROR(source->Connect(brokers));
   return source;
 }

@@ -9,11 +9,13 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "admin/record_codec.h"
 #include "chaos/service/expectation.h"
 #include "client/blocking/cluster_access.h"
 #include "cluster/kept_clusters.h"
@@ -44,10 +46,11 @@ class InputSource {
   std::vector<chaos::FedInput> accepted_;
 };
 
-// `inputs` outlives the source. ERRORS: as Producer.
+// `inputs` outlives the source. `codec` encodes their values. ERRORS: as Producer.
 absl::StatusOr<std::unique_ptr<InputSource>> NewTopicSource(const chaos::InputSet& inputs,
                                                             const std::string& topic,
-                                                            const ClusterAccess& brokers);
+                                                            const ClusterAccess& brokers,
+                                                            std::optional<RecordCodec> codec);
 
 // Calls `command` for one input at a time, until it succeeds. `on_accepted` may be empty.
 // Poll has kNotFound if there is no such command.

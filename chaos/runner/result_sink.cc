@@ -9,11 +9,13 @@
 #include <vector>
 
 #include "absl/strings/strip.h"
+#include "base/posix/posix_clock.h"
 #include "base/status_macros.h"
 #include "chaos/record_hash.h"
 #include "chaos/runner/final_logs.h"
 #include "chaos/runner/id_command.h"
 #include "chaos/runner/results_command.h"
+#include "chaos/runner/test_registry.h"
 #include "chaos/service/stored_keys.h"
 
 namespace quorate {
@@ -48,6 +50,7 @@ class TopicSink final : public ResultSink {
                          }));
       std::ranges::move(some, std::back_inserter(records));
     }
+    Q_RETURN_IF_ERROR(std::exchange(registry_error_, absl::OkStatus()));
     if (chaos::IsIdCommand(match_)) Q_RETURN_IF_ERROR(AskCommand(unusual > 0, &records));
     chaos::SinkContents contents{topics_, {}};
     for (const NamedRecord& record : records) {
@@ -62,10 +65,26 @@ class TopicSink final : public ResultSink {
   }
 
  private:
+  // Points `bytes` at their JSON, which it keeps in `json`, if they were written with a schema.
+  void MaybeDecode(std::optional<std::string_view>* bytes, std::string* json) {
+    if (!service_.options.has_registry() || !SchemaIdOf(bytes->value_or(""))) return;
+    absl::StatusOr<std::string> decoded = decoder_.Decode(bytes->value_or(""));
+    if (decoded.ok()) {
+      *bytes = *json = *std::move(decoded);
+    } else if (!absl::IsInvalidArgument(decoded.status()) && !absl::IsNotFound(decoded.status())) {
+      registry_error_ = decoded.status();  // The result must not count as missing.
+    }
+  }
+
   // The part of the record that names its inputs.
-  std::string TextOf(const Record& record) {
-    if (shown_.size() < kMaxKeptResults && !shown_.contains(chaos::HashOf(record)))
-      shown_[chaos::HashOf(record)] = DescribeResult(record);
+  std::string TextOf(Record record) {
+    const uint64_t hash = chaos::HashOf(record);
+    std::string key;
+    std::string value;
+    MaybeDecode(&record.key, &key);
+    MaybeDecode(&record.value, &value);
+    if (shown_.size() < kMaxKeptResults && !shown_.contains(hash) && registry_error_.ok())
+      shown_[hash] = DescribeResult(record);
     if (match_ == "key") return std::string(record.key.value_or(""));
     if (chaos::IsIdCommand(match_)) return std::string(record.value.value_or(""));
     const std::string name(absl::StripPrefix(match_, "header:"));
@@ -101,6 +120,9 @@ class TopicSink final : public ResultSink {
   const std::string topics_;
   const ClusterAccess brokers_;
   const KeptCluster cluster_;
+  const PosixClock clock_;
+  RecordDecoder decoder_{RegistryOfTest(brokers_), &clock_};
+  absl::Status registry_error_;
   std::unordered_map<uint64_t, std::string> shown_;  // by the record's hash
   std::unordered_map<uint64_t, std::string> ids_;    // by the value's hash
 };

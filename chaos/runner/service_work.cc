@@ -10,6 +10,7 @@
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "chaos/results/poison.h"
+#include "chaos/runner/test_registry.h"
 #include "chaos/runner/user_command.h"
 #include "chaos/service/mismatch.h"
 #include "client/blocking/admin_client.h"
@@ -64,8 +65,12 @@ absl::StatusOr<std::unique_ptr<ServiceWork>> ServiceWork::Start(
     }
   }
   if (options.produces_inputs()) {
-    Q_ASSIGN_OR_RETURN(work->source_,
-                       NewTopicSource(service.inputs, options.topic(), place.brokers));
+    std::optional<RecordCodec> codec;
+    if (!options.input_schema.empty()) {
+      Q_ASSIGN_OR_RETURN(codec, RegisterInputSchema(service, place.brokers));
+    }
+    Q_ASSIGN_OR_RETURN(work->source_, NewTopicSource(service.inputs, options.topic(), place.brokers,
+                                                     std::move(codec)));
   } else {
     work->source_ =
         NewCommandSource(service.inputs, place.workspace->ForCommand(options.input_command),

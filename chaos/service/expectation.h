@@ -68,6 +68,9 @@ struct ServiceUnderTest {
   ServiceOptions options;
   InputSet inputs = {};
   Expectation expected = {};
+  // Of --input-schema. The inputs stay JSON until they are produced.
+  std::string input_schema_type = {};
+  std::string input_schema_text = {};
 };
 
 // The inputs whose results are not as expected. A sink without a name stands for unknown results,

@@ -60,7 +60,8 @@ absl::Status CheckProcesses(const ServiceOptions& options) {
       absl::StrJoin(options.program, " ") + absl::StrJoin(options.services, " ");
   for (const auto& [name, address] : options.Dependencies()) {
     Q_RETURN_IF_ERROR(RefuseIf(
-        name == "port" || name == "folder" || name == "bootstrap" || name == "try" || name == "n",
+        name == "port" || name == "folder" || name == "bootstrap" || name == "try" || name == "n" ||
+            (name == "schema-registry" && options.has_registry()),
         absl::StrFormat("--dependency: {%s} has another meaning; choose another name", name)));
     Q_RETURN_IF_ERROR(RefuseIf(
         !absl::StrContains(commands, "{" + name + "}") &&
@@ -94,6 +95,10 @@ absl::Status CheckInputs(const ServiceOptions& options) {
                "--input-id: only inputs of --input-format records have headers"));
   Q_RETURN_IF_ERROR(RefuseIf(!options.input_id.empty() && !options.has_results(),
                              "--input-id needs --results or --results-command"));
+  Q_RETURN_IF_ERROR(
+      RefuseIf(!options.input_schema.empty() &&
+                   (!options.produces_inputs() || options.input_format != "text"),
+               "--input-schema needs --input with lines of JSON, and excludes --input-command"));
   Q_RETURN_IF_ERROR(RefuseIf(options.poison && !options.input_command.empty(),
                              "--poison cannot be combined with --input-command"));
   return RefuseIf(options.poison && options.input.empty(), "--poison needs --input");
@@ -193,6 +198,7 @@ std::string ServiceOptions::Arguments() const {
   add("--input-command", input_command);
   add("--input-format", input_format, "text");
   add("--input-id", input_id);
+  add("--input-schema", input_schema);
   add("--results", absl::StrJoin(results, ","));
   add("--results-command", results_command);
   add("--match", match, "key");
@@ -203,6 +209,7 @@ std::string ServiceOptions::Arguments() const {
   for (const std::string& one : dependencies) add("--dependency", one);
   for (const std::string& one : services) add("--service", one);
   if (allow_duplicates) words.emplace_back("--allow-duplicates");
+  if (schema_registry) words.emplace_back("--schema-registry");
   if (poison) words.emplace_back("--poison");
   if (!program.empty()) words.emplace_back("--");
   for (const std::string& word : program) words.push_back(ShellWord(word));

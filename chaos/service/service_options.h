@@ -30,11 +30,13 @@ struct ServiceOptions {
   std::vector<std::string> dependencies;  // NAME=HOST:PORT
   std::vector<std::string> topics;        // NAME[:PARTITIONS]
   std::string setup;
+  bool schema_registry = false;
 
   std::string input;  // TOPIC, TOPIC=FILE, or =FILE beside `input_command`
   std::string input_command;
   std::string input_format = "text";
-  std::string input_id;  // empty: the input's number, or its key in the format "records"
+  std::string input_id;      // empty: the input's number, or its key in the format "records"
+  std::string input_schema;  // a file
   bool poison = false;
 
   std::vector<std::string> results;  // topics; "A+B": each input has its results in either
@@ -48,6 +50,7 @@ struct ServiceOptions {
   std::string topic() const { return input.substr(0, input.find('=')); }
   std::string file() const;  // empty: there is none
   bool has_application() const { return !program.empty() || !services.empty(); }
+  bool has_registry() const { return schema_registry || !input_schema.empty(); }
   bool has_inputs() const { return !input.empty() || !input_command.empty(); }
   // Whether the test itself produces the inputs, and so knows their offsets.
   bool produces_inputs() const { return !input.empty() && input_command.empty(); }

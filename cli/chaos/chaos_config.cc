@@ -127,7 +127,8 @@ class ChaosConfig {
       const std::string rest = text.substr(equals + 1);
       return text.substr(0, equals + 1) + (key == "input" ? PathFrom(rest) : InDirectory(rest));
     }
-    if (key == "accept" || key == "plan" || key == "report" || key == "junit")
+    if (key == "accept" || key == "plan" || key == "report" || key == "junit" ||
+        key == "input-schema")
       return PathFrom(text);
     const bool names_ids = key == "match" || key == "input-id";
     const bool is_command =

@@ -108,6 +108,8 @@ absl::Status CheckRunOptions(const RunOptions& options) {
   if (service.expects_baseline() && (options.attach || options.certificate.secure))
     return absl::InvalidArgumentError(
         "--expect baseline cannot be combined with --attach or --secure");
+  if (service.has_registry() && !service.has_application() && !options.attach)
+    return absl::InvalidArgumentError("--schema-registry needs an application, or --attach");
   if (options.minutes <= 0 || options.minutes > 24 * 60) {
     return absl::InvalidArgumentError("--minutes: up to 1440 are expected");
   }

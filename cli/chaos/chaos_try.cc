@@ -340,6 +340,7 @@ absl::StatusOr<TryResult> InFreshCluster(const TrySetup& setup, chaos::Script sc
   keep.binary = OwnBinary();
   keep.nodes = 1;
   keep.in_memory = HasMemory();
+  keep.schema_registry = setup.service.options.has_registry();
   keep.owner = getpid();
   Q_ASSIGN_OR_RETURN(const KeptCluster cluster, StartKeptCluster(keep));
   const absl::Cleanup end = [&cluster] {

@@ -37,6 +37,8 @@ namespace {
 void PrintAttachVariables(const KeptCluster& cluster) {
   PrintLine("export BOOTSTRAP_SERVERS=" + cluster.bootstrap);
   PrintLine("export QUORATE_CHAOS=" + cluster.chaos_url);
+  if (!cluster.registry_urls.empty())
+    PrintLine("export SCHEMA_REGISTRY_URL=" + cluster.registry_url());
   if (!cluster.user.empty()) {
     PrintLine("export QUORATE_COMMAND_CONFIG=" + ShellWord(cluster.command_config()));
   }
@@ -218,6 +220,7 @@ absl::StatusOr<PlanOutcome> RunPlan(const RunOptions& options,
   keep.start_proxy = StartChaosProxy;
   keep.secure = options.certificate.secure;
   keep.chaos_seed = options.certificate.seed;
+  keep.schema_registry = options.service->options.has_registry();
   keep.owner = getpid();
   Q_ASSIGN_OR_RETURN(const KeptCluster cluster, StartKeptCluster(keep));
   const absl::Cleanup end = [&cluster] {

@@ -5,10 +5,12 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/strip.h"
+#include "admin/record_codec.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "chaos/runner/chaos_program.h"
 #include "chaos/runner/id_command.h"
+#include "cli/schema/registry_access.h"
 #include "cli/terminal/text_file.h"
 
 namespace quorate {
@@ -37,6 +39,9 @@ void AddInputOptions(Command command, chaos::ServiceOptions* options) {
   AddCommandOption(command, "--input-id", &options->input_id,
                    "Where an input holds its id, as for --match (default: its number, or the key "
                    "of records)");
+  AddCommandOption(command, "--input-schema", &options->input_schema,
+                   "Avro, Protobuf or JSON Schema file that is registered for the input topic, and "
+                   "encodes the JSON lines of FILE; implies --schema-registry");
   command.AddFlag(
       "--poison", &options->poison,
       "Also send a tombstone, a null key, an empty value, invalid UTF-8 and a duplicate");
@@ -100,12 +105,38 @@ absl::Status ReadInputFile(const chaos::ServiceOptions& options, chaos::InputSet
         lines.status().message()));
   }
   Q_RETURN_IF_ERROR(lines.status());
-  auto parsed = chaos::InputSet::Parse(*lines, options.input_format, !options.input_id.empty());
+  auto parsed = chaos::InputSet::Parse(*lines, options.input_format,
+                                       !options.input_id.empty() || !options.input_schema.empty());
   if (!parsed.ok()) {
     return absl::InvalidArgumentError(
         absl::StrFormat("%s, %s", Printable(options.file()), parsed.status().message()));
   }
   *inputs = *std::move(parsed);
+  return absl::OkStatus();
+}
+
+// Reads the schema, and checks each line before any cluster starts.
+absl::Status ReadInputSchema(chaos::ServiceUnderTest* service) {
+  const chaos::ServiceOptions& options = service->options;
+  Q_ASSIGN_OR_RETURN(const StoredSchema schema, ReadSchemaFile(options.input_schema));
+  const absl::StatusOr<RecordCodec> codec = FetchedSchema{1, schema}.Parse();
+  if (!codec.ok()) {
+    return absl::InvalidArgumentError(
+        absl::StrFormat("%s: %s", Printable(options.input_schema), codec.status().message()));
+  }
+  const int64_t count = options.file().empty() ? 1 : service->inputs.size();
+  for (int64_t number = 1; number <= count; ++number) {
+    const chaos::InputRecord record = service->inputs.At(number);
+    const absl::Status encoded = codec->Encode(record.value.value_or("")).status();
+    if (encoded.ok()) continue;
+    return absl::InvalidArgumentError(
+        options.file().empty()
+            ? "--input-schema does not take numbers; give lines of JSON with --input TOPIC=FILE"
+            : absl::StrFormat("%s, line %d does not match --input-schema: %s",
+                              Printable(options.file()), record.line, encoded.message()));
+  }
+  service->input_schema_type = schema.type;
+  service->input_schema_text = schema.text;
   return absl::OkStatus();
 }
 
@@ -123,6 +154,9 @@ void AddServiceOptions(Command command, chaos::ServiceOptions* options, std::str
   command.Add("--topic", &options->topics,
               "NAME[:PARTITIONS] of a topic to create, such as a retry topic; can be repeated");
   command.Add("--setup", &options->setup, "Shell command to run before the application starts");
+  command.AddFlag("--schema-registry", &options->schema_registry,
+                  "Serve a schema registry at $SCHEMA_REGISTRY_URL and {schema-registry}; --match "
+                  "then sees decoded results");
   AddInputOptions(command, options);
   AddResultOptions(command, options);
 }
@@ -136,6 +170,7 @@ absl::Status LoadInputs(int64_t enough, chaos::ServiceUnderTest* service) {
   const chaos::ServiceOptions& options = service->options;
   chaos::InputSet& inputs = service->inputs;
   if (!options.file().empty()) Q_RETURN_IF_ERROR(ReadInputFile(options, &inputs));
+  if (!options.input_schema.empty()) Q_RETURN_IF_ERROR(ReadInputSchema(service));
   const bool is_by_key = options.input_id.empty() && inputs.has_own_keys() && options.has_results();
   if (inputs.size() == 0 || (options.input_id.empty() && !is_by_key)) return absl::OkStatus();
   if (options.file().empty()) inputs.Limit(enough);

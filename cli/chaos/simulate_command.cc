@@ -182,8 +182,8 @@ void AddPlanOptions(Command command, SimulateOptions* options) {
            "the cluster must recover or halt safely, 30 seconds; recovery: disasters, and an "
            "operator who recovers from them, 30 seconds; backup: as dense, with backups that are "
            "restored, 20 seconds; slow: disks and links that stay slow, with crashes, stalls and "
-           "pauses, 1 minute")
-      .OneOf({"dense", "sparse", "elections", "beyond", "recovery", "backup", "slow"})
+           "pauses, 1 minute; registry: as dense, with clients of the schema registry, 20 seconds")
+      .OneOf({"dense", "sparse", "elections", "beyond", "recovery", "backup", "slow", "registry"})
       .Excludes(scenario);
   command
       .Add("--nodes", &options->runner.scenario.nodes,

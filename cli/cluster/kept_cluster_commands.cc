@@ -45,6 +45,10 @@ json AsJson(const KeptCluster& cluster) {
               {"keeper", cluster.keeper}};
   if (!cluster.chaos_url.empty()) out["chaos_url"] = cluster.chaos_url;
   if (!cluster.user.empty()) out["command_config"] = cluster.command_config();
+  if (!cluster.registry_urls.empty()) {
+    out["schema_registry_url"] = cluster.registry_url();
+    out["schema_registry_urls"] = cluster.registry_urls;
+  }
   return out;
 }
 
@@ -73,6 +77,10 @@ int Up(UpOptions options) {
   PrintLine(absl::StrFormat("export QUORATE_BOOTSTRAP_SERVER=%s", cluster->bootstrap));
   PrintLine(absl::StrFormat("export %s=%s", kNameVariable, cluster->name));
   PrintLine("export QUORATE_HTTP=" + cluster->http);
+  if (!cluster->registry_urls.empty()) {
+    PrintLine("export SCHEMA_REGISTRY_URL=" + cluster->registry_url());
+    PrintLine("export SCHEMA_REGISTRY_URLS=" + cluster->registry_urls);
+  }
   if (!cluster->user.empty()) {
     PrintLine("export QUORATE_COMMAND_CONFIG=" + ShellWord(cluster->command_config()));
   } else if (std::getenv("QUORATE_COMMAND_CONFIG") != nullptr) {  // of an older cluster
@@ -162,6 +170,8 @@ void RegisterKeptClusterCommands(Command cluster) {
   up.AddFlag("--secure", &options->keep.secure,
              "Authenticate clients with mTLS, or with a password if --chaos is set; the client "
              "settings are in $QUORATE_COMMAND_CONFIG");
+  up.AddFlag("--schema-registry", &options->keep.schema_registry,
+             "Serve a schema registry, whose address is in $SCHEMA_REGISTRY_URL");
   Option owner = up.Add("--owner", &options->keep.owner,
                         "Stop the cluster when this process exits (default: the parent process, "
                         "which is short-lived in a pipeline)")

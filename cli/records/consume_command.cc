@@ -20,6 +20,7 @@
 #include "cli/records/property.h"
 #include "cli/records/record_format.h"
 #include "cli/records/skipped_records.h"
+#include "cli/schema/record_printer.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/stop_signal.h"
@@ -113,10 +114,11 @@ absl::StatusOr<int32_t> Begin(Consumer& consumer, const ConsumeOptions& options,
 class Reading {
  public:
   Reading(Consumer& consumer, const ConsumeOptions& options, const RecordFormat& format,
-          int32_t partitions, std::string probe_topic)
+          DecodingPrinter* decoder, int32_t partitions, std::string probe_topic)
       : consumer_(consumer),
         options_(options),
         format_(format),
+        decoder_(decoder),
         partitions_(partitions),
         probe_topic_(std::move(probe_topic)) {
     consumer_.BeforeRevocation([this] { Flush(); });
@@ -145,6 +147,7 @@ class Reading {
   Consumer& consumer_;
   const ConsumeOptions& options_;
   const RecordFormat& format_;
+  DecodingPrinter* const decoder_;  // null without --decode
   const int32_t partitions_;
   const std::string probe_topic_;  // one of those that are read
   int64_t count_ = 0;
@@ -163,6 +166,8 @@ void Reading::Write(const ConsumedRecord& record) {
     SayOnStderr(
         absl::StrFormat("warning: skipped offset %d of %s-%d, which the deserializer cannot read",
                         record.offset, record.topic, record.partition));
+  } else if (decoder_ != nullptr) {
+    Print(options_.output == "text" ? decoder_->Text(record, format_) : decoder_->Json(record));
   } else {
     Print(options_.output == "text" ? FormatRecord(record, format_) : JsonRecord(record));
   }
@@ -352,6 +357,18 @@ std::optional<int> CannotBegin(const ConsumeOptions& options, const ClientProper
       absl::IsNotFound(topic) ? Suggest(options.client, Suggestion("topic list")) : "");
 }
 
+// Null without --decode. A registry that is off or unreachable fails before any record is read.
+absl::StatusOr<std::unique_ptr<DecodingPrinter>> DecoderFor(const ConsumeOptions& options,
+                                                            const ClientProperties& properties) {
+  if (!options.decodes) return nullptr;
+  ClientOptions client = options.client;
+  client.access = AdminAccess(properties, client.access).value_or(client.access);
+  Q_ASSIGN_OR_RETURN(RegistryChannel registry, ConnectRegistry(client, options.registry));
+  Q_ASSIGN_OR_RETURN(const RegistryResponse probe, registry({"GET", "/schemas/types"}));
+  if (probe.status == 401 || probe.status >= 500) return StatusOfResponse(probe);
+  return std::make_unique<DecodingPrinter>(std::move(registry));
+}
+
 int Consume(ConsumeOptions options) {
   if (options.topic.empty() == options.include.empty()) {
     return ReportUsage("consume",
@@ -392,11 +409,14 @@ int Consume(ConsumeOptions options) {
   Consumer& consumer = KeepUntilExit(*std::move(created));
   std::vector<std::string> topics;
   if (const auto code = CannotBegin(options, properties, consumer, &topics)) return *code;
+  const auto decoder = DecoderFor(options, properties);
+  if (!decoder.ok())
+    return ReportRegistryError("consume", decoder.status(), options.client, options.registry);
   const absl::StatusOr<int32_t> partitions = Begin(consumer, options, properties, topics, *start);
   if (!partitions.ok()) return ReportError("consume", partitions.status());
   CatchStopSignals();
   std::signal(SIGPIPE, SIG_IGN);  // Who reads the output may go; the group is left all the same.
-  Reading reading(consumer, options, format, *partitions, topics.front());
+  Reading reading(consumer, options, format, decoder->get(), *partitions, topics.front());
   const int code = reading.Run([&] { ReportInvalidCommits(options, properties, topics); });
   consumer.Close();  // Commits, with a group, and leaves it.
   return code;
@@ -447,6 +467,9 @@ void RegisterConsumeCommand(Command app) {
   command.AddFlag(
       "--skip-message-on-error", &options->skip_on_error,
       "Skip records that the deserializer cannot read, and name them on standard error");
+  const Option decode = command.AddFlag("--decode", &options->decodes,
+                                        "Print Avro, Protobuf and JSON Schema records as JSON");
+  AddRegistryOptions(command, &options->registry).Needs(decode);
   command.OnRun([options, command] {
     options->has_partition = command.Get("--partition").given();
     options->has_offset = command.Get("--offset").given();

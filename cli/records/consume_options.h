@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/schema/registry_access.h"
 #include "cli/terminal/terminal.h"
 #include "client/rdkafka/rdkafka_client.h"
 
@@ -21,6 +22,8 @@ struct ConsumeOptions {
   std::string formatter;
   std::string formatter_config;
   bool skip_on_error = false;
+  bool decodes = false;
+  RegistryOptions registry;
   std::string group;
   int partition = -1;
   std::string offset = "latest";

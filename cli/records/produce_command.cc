@@ -19,6 +19,7 @@
 #include "cli/config/client_config.h"
 #include "cli/records/input_record.h"
 #include "cli/records/property.h"
+#include "cli/schema/line_encoder.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/line_reader.h"
 #include "cli/terminal/output.h"
@@ -31,6 +32,7 @@
 #include "client/rdkafka/retried_errors.h"
 #include "client/rdkafka/until_exit.h"
 #include "metadata/config/config_text.h"
+#include "metadata/schema_registry.h"
 #include "node/config/config_keys.h"
 #include "node/config/server_config.h"
 #include "proto/kafka/status_to_error.h"
@@ -59,6 +61,7 @@ struct ProduceOptions {
   std::string compression = "none";
   std::string acks = "all";
   std::string reader_config;
+  EncodingOptions encoding;
   bool sync = false;
   bool crlf = false;
   int64_t max_block_ms = INT64_MAX;  // for the topic's metadata, and for room in the queue
@@ -101,8 +104,12 @@ void ApplyLimit(int64_t limit, ClientProperties* properties) {
 // Makes records of lines, and says what became of them.
 class Producing {
  public:
-  Producing(const ProduceOptions& options, LineFormat format, std::optional<int64_t> limit)
-      : options_(options), format_(std::move(format)), limit_(limit) {}
+  Producing(const ProduceOptions& options, LineFormat format, LineEncoder encoder,
+            std::optional<int64_t> limit)
+      : options_(options),
+        format_(std::move(format)),
+        encoder_(std::move(encoder)),
+        limit_(limit) {}
 
   // ERRORS: as Producer::Create.
   absl::Status Open(const ClientProperties& properties);
@@ -125,9 +132,11 @@ class Producing {
 
   const ProduceOptions& options_;
   const LineFormat format_;
+  const LineEncoder encoder_;
   const std::optional<int64_t> limit_;    // max.message.bytes of the topic, if known
   std::optional<int64_t> request_limit_;  // of the client
   Producer* producer_ = nullptr;
+  int64_t lines_ = 0;
   int64_t sent_ = 0;
   int64_t delivered_ = 0;
   int64_t failed_ = 0;
@@ -187,6 +196,9 @@ int Producing::Explain(const std::string& where, const absl::Status& why, size_t
     return ReportError(where + ": " + throttle, why,
                        Suggest(options_.client, Suggestion("quota list"), "or raise --timeout-ms"));
   }
+  if (kafka::CarriedError(why) == kafka::KafkaError::kInvalidTopicException &&
+      options_.topic == kSchemasTopic)
+    return ReportError(where, why, kSchemasAreOwned);
   if (kafka::CarriedError(why) == kafka::KafkaError::kInvalidRecord) {
     return ReportError(
         where, why, "a compacted topic takes no record without a key: --property parse.key=true");
@@ -235,15 +247,18 @@ absl::Status Producing::ReadAll() {
     MaybeExplainFirstFailure();
     if (found == LineReader::Found::kEnd) break;
     if (found == LineReader::Found::kNothingYet) continue;
-    ++sent_;
+    ++lines_;
+    if (encoder_.Skips(line)) continue;
     if (options_.crlf && line.ends_with('\r')) line.pop_back();
-    const absl::StatusOr<InputRecord> record = ParseLine(line, format_);
-    if (!record.ok()) {
+    absl::StatusOr<InputRecord> record = ParseLine(line, format_);
+    if (const absl::Status read = record.ok() ? encoder_.Encode(&*record) : record.status();
+        !read.ok()) {
       // What follows may be wrong in the same way.
-      Explain(absl::StrFormat("line %d", sent_--), record.status(), line.size());
+      Explain(absl::StrFormat("line %d", lines_), read, line.size());
       return absl::CancelledError("said already");
     }
-    const auto number = static_cast<uint64_t>(sent_);
+    ++sent_;
+    const auto number = static_cast<uint64_t>(lines_);
     const absl::Status taken = producer_->Produce(options_.topic, record->key, record->value,
                                                   record->headers, number, options_.max_block_ms);
     if (!taken.ok()) {
@@ -338,6 +353,9 @@ int Produce(ProduceOptions options) {
     absl::Status status = ApplyReaderProperty(text, &format);
     if (!status.ok()) return ReportUsage("produce", status);
   }
+  if (!options.encoding.key_subject.empty() && !format.parse_key)
+    return ReportUsage("produce",
+                       absl::InvalidArgumentError("--key-subject needs --property parse.key=true"));
   const absl::Status secured = TakeJavaSecurity(&options.client_properties, &options.client);
   if (!secured.ok()) return ReportUsage("produce", secured);
   absl::StatusOr<ClientProperties> properties = PropertiesFor(options);
@@ -347,9 +365,16 @@ int Produce(ProduceOptions options) {
       static_cast<int>(std::clamp<int64_t>(options.max_block_ms, 1, options.client.timeout_ms));
   std::optional<int64_t> limit;
   const std::optional<ClusterAccess> access = AdminAccess(*properties, options.client.access);
+  absl::StatusOr<std::unique_ptr<AdminClient>> server = nullptr;
+  if (access) server = ConnectSoon(*access, timeout_ms);
+  if (!server.ok()) return ReportUnreached("produce", server.status(), options.client);
+  ClientOptions to_registry = options.client;
+  to_registry.access = access.value_or(options.client.access);
+  absl::StatusOr<LineEncoder> encoder = LineEncoder::Create(to_registry, options.encoding);
+  if (!encoder.ok())
+    return ReportRegistryError("nothing written", encoder.status(), options.client,
+                               options.encoding.registry);
   if (access) {
-    const auto server = ConnectSoon(*access, timeout_ms);
-    if (!server.ok()) return ReportUnreached("produce", server.status(), options.client);
     const absl::Status topic = ProbeTopic(**server, options.topic, /*create=*/true);
     if (!topic.ok()) {
       return ReportError(
@@ -362,7 +387,7 @@ int Produce(ProduceOptions options) {
         ParseInteger(TopicConfigValue(**server, options.topic, "max.message.bytes").value_or(""));
     if (limit) ApplyLimit(*limit, &*properties);
   }
-  Producing producing(options, format, limit);
+  Producing producing(options, format, *std::move(encoder), limit);
   if (absl::Status opened = producing.Open(*properties); !opened.ok()) {
     return ReportUsage("produce", opened);
   }
@@ -400,11 +425,13 @@ void RegisterProduceCommand(Command app) {
       .ShowDefault();
   command.Add("-X,--command-property,--producer-property", &options->client_properties,
               "A librdkafka or Java producer property, key=value; may be repeated");
+  AddEncodingOptions(command, &options->encoding);
   command.OnRun([options] { return Produce(*options); });
   command.Footer(
       "Examples:\n  echo hello | quorate produce greetings\n"
       "  printf 'k1:v1\\nk2:v2\\n' | quorate produce kv --property parse.key=true "
-      "--property key.separator=:");
+      "--property key.separator=:\n"
+      "  quorate produce orders --subject orders-value < orders.jsonl");
 }
 
 }  // namespace quorate

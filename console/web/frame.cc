@@ -16,6 +16,7 @@ struct Section {
 constexpr Section kSections[] = {{"overview", "Overview", "/"},
                                  {"topics", "Topics", "/topics"},
                                  {"groups", "Groups", "/groups"},
+                                 {"schemas", "Schemas", "/schemas"},
                                  {"map", "Map", "/map"},
                                  {"reassignments", "Reassignments", "/reassignments"},
                                  {"clients", "Clients", "/clients"},

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/escaping.h"
+#include "admin/record_codec.h"
 #include "base/printable.h"
 #include "history/moment.h"
 
@@ -26,13 +27,19 @@ Html OneLine(const std::optional<std::string>& bytes, size_t room, bool as_hex =
   return out << "</code>";
 }
 
-Html RowSummary(const ShownMessage& message, ValueForm form) {
+// The JSON of a key or value; null if it has none.
+const std::string* JsonIfDecoded(const absl::StatusOr<std::string>* decoded) {
+  return decoded != nullptr && decoded->ok() ? &**decoded : nullptr;
+}
+
+Html RowSummary(const ShownMessage& message, const MessageRowOptions& options) {
+  const std::string* const key = JsonIfDecoded(options.decoded_key);
   std::string time = message.time < 0 ? "-" : TimeText(message.time).substr(0, 23);
   std::ranges::replace(time, 'T', ' ');
   Html out;
   out << "<summary><span>" << message.partition.value() << "</span> <span>"
       << message.offset.value() << "</span> <time>" << time << "</time> "
-      << OneLine(message.key, kRowKeyBytes) << " <span>";
+      << OneLine(key != nullptr ? *key : message.key, kRowKeyBytes) << " <span>";
   if (message.fate == Fate::kAborted) {
     out << "<span class=\"tag bad\" title=\"Its transaction was aborted: read_committed consumers "
            "never get it\">aborted</span> ";
@@ -40,9 +47,13 @@ Html RowSummary(const ShownMessage& message, ValueForm form) {
     out << "<span class=\"tag soon\" title=\"A transaction is open before it: read_committed "
            "consumers have to wait\">waits</span> ";
   }
+  if (const std::string* const json = JsonIfDecoded(options.decoded_value)) {
+    return out << "<b>schema " << SchemaIdOf(message.value.value_or("")).value_or(0) << "</b> "
+               << OneLine(*json, kRowValueBytes) << "</span></summary>";
+  }
   const std::string schema = message.value ? SchemaOf(*message.value) : "";
   if (!schema.empty()) out << "<b title=\"By its first bytes\">" << schema << "</b> ";
-  out << OneLine(message.value, kRowValueBytes, form == ValueForm::kHex || !schema.empty());
+  out << OneLine(message.value, kRowValueBytes, options.form == ValueForm::kHex || !schema.empty());
   return out << "</span></summary>";
 }
 
@@ -91,12 +102,17 @@ Html MessageRow(const ShownMessage& message, const MessageRowOptions& options) {
   out << "<article class=\"message\" id=\"m";
   if (options.mixes_partitions) out << message.partition.value() << "-";
   out << message.offset.value() << "\"><details"
-      << std::string_view(options.is_alone ? " open" : "") << ">"
-      << RowSummary(message, options.form) << RowFacts(message, options);
+      << std::string_view(options.is_alone ? " open" : "") << ">" << RowSummary(message, options)
+      << RowFacts(message, options);
   if (!message.value)
     return out << "<p><i>The value is null (a tombstone).</i></p></details></article>";
+  const std::string* const json = JsonIfDecoded(options.decoded_value);
+  if (options.decoded_value != nullptr && json == nullptr)
+    out << "<p class=\"dim\">Not decoded: "
+        << std::string(options.decoded_value->status().message()) << "</p>";
   bool cut = false;
-  out << "<pre tabindex=\"0\">" << ValueText(*message.value, options.form, options.room, &cut)
+  out << "<pre tabindex=\"0\">"
+      << ValueText(json != nullptr ? *json : *message.value, options.form, options.room, &cut)
       << "</pre>";
   if (cut) {
     out << "<p class=\"dim\">The start of " << Grouped(std::ssize(*message.value)) << " bytes";

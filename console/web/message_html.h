@@ -5,6 +5,7 @@
 // Pure.
 #pragma once
 
+#include "absl/status/statusor.h"
 #include "console/web/html.h"
 #include "console/web/message_stretch.h"
 #include "console/web/value_text.h"
@@ -20,6 +21,9 @@ struct MessageRowOptions {
   size_t room = 0;                // bytes of markup for the value
   bool is_alone = false;          // it is expanded, and has all its headers
   bool mixes_partitions = false;  // the offset alone does not identify it on the page
+  // What the schema registry makes of the key and the value; null if they have no schema.
+  const absl::StatusOr<std::string>* decoded_key = nullptr;
+  const absl::StatusOr<std::string>* decoded_value = nullptr;
 };
 
 // The headings above the rows.

@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
+#include "admin/record_codec.h"
 #include "base/event_loop.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
@@ -15,6 +17,7 @@
 #include "console/web/actions.h"
 #include "console/web/frame.h"
 #include "console/web/message_html.h"
+#include "console/web/schema_reader.h"
 #include "console/web/topic_pages.h"
 #include "console/web/value_text.h"
 #include "diagnosis/findings.h"
@@ -29,13 +32,14 @@ constexpr size_t kValueRoom = 1600;   // of it for each one among others
 // What was asked for, as the form and the links have it.
 struct Wish {
   std::string topic;
-  std::optional<int64_t> partition;  // none: all
-  std::string from;                  // "end", "start", an offset, a moment
-  std::string key;                   // exact; empty: any
-  std::string as;                    // a word of ValueFormOf
-  bool one = false;                  // a single message, as long as it may be
-  std::string text = {};             // that a message has in it; empty: any
-  MessagePlace on = {};              // of all partitions: where it goes on
+  std::optional<int64_t> partition;         // none: all
+  std::string from;                         // "end", "start", an offset, a moment
+  std::string key;                          // exact; empty: any
+  std::string as;                           // a word of ValueFormOf
+  bool one = false;                         // a single message, as long as it may be
+  std::string text = {};                    // that a message has in it; empty: any
+  MessagePlace on = {};                     // of all partitions: where it goes on
+  const DecodedRecords* decoded = nullptr;  // while the page is written
 
   bool searches() const { return !key.empty() || !text.empty(); }
 };
@@ -160,6 +164,10 @@ Html FormOf(const Wish& wish, size_t partitions) {
 
 Html HtmlOf(const ShownMessage& message, const Wish& wish, size_t room) {
   const std::string offset = std::to_string(message.offset.value());
+  const auto decoded = [&wish](const std::optional<std::string>& bytes) {
+    const auto found = bytes ? wish.decoded->find(*bytes) : wish.decoded->end();
+    return found == wish.decoded->end() ? nullptr : &found->second;
+  };
   return MessageRow(
       message,
       {.topic = wish.topic,
@@ -169,7 +177,9 @@ Html HtmlOf(const ShownMessage& message, const Wish& wish, size_t room) {
        .form = ValueFormOf(wish.as),
        .room = room,
        .is_alone = wish.one,
-       .mixes_partitions = !wish.partition});
+       .mixes_partitions = !wish.partition,
+       .decoded_key = decoded(message.key),
+       .decoded_value = decoded(message.value)});
 }
 
 // Who asks for the end wants to see what came last.
@@ -288,6 +298,18 @@ HttpResponse Saved(const MessageQuestion& question, const MessageAnswer& answer)
   return {.content_type = "application/octet-stream", .body = *found[0].value};
 }
 
+// The keys and values for the schema registry; none if the user asks for their bytes.
+std::set<std::string> RecordsToDecode(const Wish& wish, const std::vector<ShownMessage>& messages) {
+  std::set<std::string> records;
+  if (wish.as == "hex" || wish.as == "text") return records;
+  for (const ShownMessage& message : messages) {
+    for (const auto* bytes : {&message.key, &message.value}) {
+      if (*bytes && SchemaIdOf(**bytes)) records.insert(**bytes);
+    }
+  }
+  return records;
+}
+
 }  // namespace
 
 void MessagesPage::Answer(const WebRequest& request, HttpServer::Reply reply) {
@@ -305,27 +327,40 @@ void MessagesPage::Answer(const WebRequest& request, HttpServer::Reply reply) {
   const absl::StatusOr<MessageQuestion> question =
       QuestionOf(*wish, *env_->cluster->image(), env_->loop->clock().WallNow());
   if (!question.ok()) return reply(Refused(page, question.status()));
+  // Takes the messages, and a function that writes them once they are decoded.
+  auto show = [this, page, wish = *wish](std::set<std::string> records, HttpServer::Reply reply,
+                                         auto write) {
+    DecodeRecords(*env_, std::move(records),
+                  guard_.Wrap([page = page, wish = wish, write = std::move(write),
+                               reply = std::move(reply)](const DecodedRecords& decoded) mutable {
+                    wish.decoded = &decoded;
+                    page.body << write(wish);
+                    reply(Framed(page));
+                  }));
+  };
   if (!wish->partition) {
     return topics_.Read(*question, wish->on,
-                        [page = std::move(page), wish = *wish, partitions,
-                         reply = std::move(reply)](TopicAnswer answer) mutable {
-                          page.body << ResultOf(wish, std::move(answer), partitions);
-                          reply(Framed(page));
-                        });
+                        guard_.Wrap([show, wish = *wish, partitions,
+                                     reply = std::move(reply)](TopicAnswer answer) mutable {
+                          std::set<std::string> records = RecordsToDecode(wish, answer.messages);
+                          show(std::move(records), std::move(reply),
+                               [answer = std::move(answer), partitions](const Wish& with) {
+                                 return ResultOf(with, answer, partitions);
+                               });
+                        }));
   }
   const bool saves = wish->one && !request.Word("save").empty();
   reader_.Read(
       *question,
-      guard_.Wrap([this, page = std::move(page), wish = *wish, question = *question, saves,
+      guard_.Wrap([this, show, page, wish = *wish, question = *question, saves,
                    reply = std::move(reply)](absl::StatusOr<MessageAnswer> answer) mutable {
-        if (!answer.ok()) {
-          Refuse(answer.status(), &page);
-        } else if (saves) {
-          return reply(Saved(question, *answer));
-        } else {
-          page.body << ResultOf(*env_, wish, *answer);
-        }
-        reply(Framed(page));
+        if (!answer.ok()) return reply(Refused(page, answer.status()));
+        if (saves) return reply(Saved(question, *answer));
+        std::set<std::string> records = RecordsToDecode(wish, answer->stretch.messages());
+        show(std::move(records), std::move(reply),
+             [this, answer = *std::move(answer)](const Wish& with) {
+               return ResultOf(*env_, with, answer);
+             });
       }));
 }
 

@@ -41,6 +41,7 @@ VisitorPages::VisitorPages(WebEnv env, Network* network)
       messages_(&env_),
       groups_(&env_),
       clients_(&env_),
+      schemas_(&env_),
       actions_(&env_) {
   env_.brokers = &brokers_;
   env_.condition = &condition_;
@@ -65,6 +66,9 @@ VisitorPages::VisitorPages(WebEnv env, Network* network)
   });
   router_.Add("/clients", [this](const HttpMessage& request, HttpServer::Reply reply) {
     clients_.Answer(WebRequest(request.target), std::move(reply));
+  });
+  router_.Add("/schemas", [this](const HttpMessage& request, HttpServer::Reply reply) {
+    schemas_.Answer(WebRequest(request.target), std::move(reply));
   });
   router_.Add("/topics", [this](const HttpMessage& request, HttpServer::Reply reply) {
     topics_.List(WebRequest(request.target), std::move(reply));
@@ -116,7 +120,8 @@ absl::Status VisitorPages::CheckRights(const WebRequest& wanted) const {
       wanted.part(0) == "do" &&
       (wanted.part(1) == "produce" || wanted.part(1) == "reset" ||
        std::ranges::count(kFormActions, std::string_view(wanted.part(1)), &FormAction::name) > 0);
-  if (wanted.part(0) == "map" || wanted.part(0) == "create-topic" || is_own_action)
+  if (wanted.part(0) == "map" || wanted.part(0) == "schemas" || wanted.part(0) == "create-topic" ||
+      is_own_action)
     return absl::OkStatus();
   // As the Kafka APIs that list these.
   if (wanted.part(0) == "users" || wanted.part(0) == "acls" || wanted.part(0) == "reassignments")

@@ -21,6 +21,7 @@
 #include "console/web/messages_page.h"
 #include "console/web/metadata_pages.h"
 #include "console/web/overview_page.h"
+#include "console/web/schema_pages.h"
 #include "console/web/topic_pages.h"
 #include "console/web/web_env.h"
 
@@ -49,6 +50,7 @@ class VisitorPages {
   MessagesPage messages_;
   GroupPages groups_;
   ClientsPage clients_;
+  SchemaPages schemas_;
   Actions actions_;
   Router router_;
 };

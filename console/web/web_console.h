@@ -16,12 +16,12 @@
 #include <memory>
 
 #include "base/network.h"
+#include "broker/http_auth/door.h"
 #include "client/kafka_links.h"
 #include "console/flow/broker_asker.h"
 #include "console/flow/flow_sampler.h"
 #include "console/router.h"
 #include "console/web/flow_reader.h"
-#include "console/web/login/door.h"
 #include "console/web/past_reader.h"
 #include "console/web/web_env.h"
 

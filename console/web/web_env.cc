@@ -1,8 +1,8 @@
 #include "console/web/web_env.h"
 
 #include "absl/strings/str_format.h"
+#include "broker/http_auth/door.h"
 #include "console/cluster_health.h"
-#include "console/web/login/door.h"
 
 namespace quorate {
 

@@ -8,7 +8,7 @@
 #include "absl/status/status.h"
 #include "admin/partial.h"
 #include "base/ids.h"
-#include "console/web/login/visitor.h"
+#include "broker/http_auth/visitor.h"
 #include "metadata/metadata_image.h"
 #include "security/rights/acl.h"
 
@@ -25,6 +25,7 @@ class FlowReader;
 class NodeReader;
 class OverviewPage;
 class PastReader;
+struct ConsoleRegistry;
 
 struct WebEnv {
   EventLoop* loop = nullptr;
@@ -43,6 +44,7 @@ struct WebEnv {
   FlowReader* flow = nullptr;
   Visitor visitor = {};  // for whom the pages are made
   OverviewPage* overview = nullptr;
+  const ConsoleRegistry* external_registry = nullptr;  // null: the settings name none
 
   // ConsoleDoor's, for this visitor.
   bool Shows(AclOperation operation, ResourceType type, std::string_view name) const;

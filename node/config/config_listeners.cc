@@ -151,10 +151,24 @@ absl::Status ConfigBuilder::FillHttp() {
   Q_ASSIGN_OR_RETURN(config_.http_listener, HttpPlace(kConsole, &config_.http_tls));
   Q_ASSIGN_OR_RETURN(config_.metrics_listener,
                      HttpPlace("quorate.metrics.listener", &config_.metrics_tls));
+  bool has_tls = false;
+  Q_ASSIGN_OR_RETURN(const auto registry, HttpPlace(kRegistryListenerKey, &has_tls));
+  if (registry && !config_.is_broker) {
+    Warn(absl::StrFormat("%s: %s has no effect: only brokers serve the schema registry",
+                         config_.Where(kRegistryListenerKey), kRegistryListenerKey));
+  }
+  for (const char* key : {"quorate.http.listener", "quorate.metrics.listener"}) {
+    if (registry && IsSet(key) && HttpPlace(key, &has_tls).value_or(std::nullopt) == registry)
+      return Bad(kRegistryListenerKey, absl::StrFormat("%s has the same address", key));
+  }
+  if (const std::string& url = config_.Text(kConsoleRegistryKey);
+      !url.empty() && !url.starts_with("http://") && !url.starts_with("https://"))
+    return Bad(kConsoleRegistryKey, "http:// or https:// expected");
   config_.http_port_is_default = !IsSet(kConsole);
   if (!config_.http_port_is_default) return absl::OkStatus();
   // A port that is given to something else is not for the default to take.
-  std::vector<int> ports = {config_.metrics_listener ? config_.metrics_listener->port : 0};
+  std::vector<int> ports = {config_.metrics_listener ? config_.metrics_listener->port : 0,
+                            registry ? registry->port : 0};
   for (const ListenerConfig& listener : config_.client_listeners) {
     ports.push_back(listener.bind.port);
   }

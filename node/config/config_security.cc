@@ -103,10 +103,10 @@ absl::Status ConfigBuilder::CheckNamesOfListeners() {
           config_.Where(key), key, kNodeKeys, kNodeAuthority));
       continue;
     }
-    const std::string protocol = name != kHttpListener || ProtocolOf(name)
-                                     ? ProtocolOf(name).value_or("SASL_SSL")
-                                 : config_.http_tls || config_.metrics_tls ? "SSL"
-                                                                           : "plain HTTP";
+    const std::string protocol =
+        name != kHttpListener || ProtocolOf(name) ? ProtocolOf(name).value_or("SASL_SSL")
+        : config_.http_tls || config_.metrics_tls || config_.registry_tls() ? "SSL"
+                                                                            : "plain HTTP";
     for (const auto& [key, value] : own) {
       const bool is_unused = key.starts_with("ssl.")
                                  ? !protocol.ends_with("SSL")
@@ -259,6 +259,16 @@ absl::Status ConfigBuilder::CheckInsecure() const {
                             ? "passwords could be read on the way; write https:// before it, or"
                             : "requires no authentication;",
                         kHowToTrust));
+  }
+  if (config_.registry_listener() && IsOpenHost(config_.registry_listener()->host) &&
+      !(config_.registry_tls() && config_.ConsoleAsksForLogin())) {
+    return Bad(kRegistryListenerKey,
+               absl::StrFormat("the schema registry is open to other machines, and %s bind it to "
+                               "127.0.0.1, %s",
+                               config_.ConsoleAsksForLogin()
+                                   ? "passwords would travel in plaintext; use https://, or"
+                                   : "requires no authentication;",
+                               kHowToTrust));
   }
   for (const ListenerConfig& listener : config_.client_listeners) {
     if (!IsOpenHost(listener.bind.host)) continue;

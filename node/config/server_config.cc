@@ -52,12 +52,24 @@ std::string ServerConfig::KeyFor(std::string_view listener, std::string_view key
                          key);
 }
 
+std::optional<Endpoint> ServerConfig::registry_listener() const {
+  const std::string& text = Text(kRegistryListenerKey);
+  const size_t scheme = text.find("://");
+  if (!is_broker || text.empty()) return std::nullopt;
+  return ParseEndpoint(scheme == std::string::npos ? text : text.substr(scheme + 3));
+}
+
+bool ServerConfig::registry_tls() const {
+  const std::string text = absl::AsciiStrToLower(Text(kRegistryListenerKey));
+  return registry_listener() && (text.starts_with("https://") || text.starts_with("ssl://"));
+}
+
 std::vector<std::string> ServerConfig::EncryptedListeners() const {
   std::vector<std::string> names;
   for (const ListenerConfig& listener : client_listeners) {
     if (listener.security_protocol.ends_with("SSL")) names.push_back(listener.name);
   }
-  if (http_tls || metrics_tls) names.push_back(kHttpListener);
+  if (http_tls || metrics_tls || registry_tls()) names.push_back(kHttpListener);
   return names;
 }
 
@@ -77,7 +89,7 @@ bool ServerConfig::AsksWhoItIs(const ListenerConfig& listener) const {
 }
 
 bool ServerConfig::ConsoleAsksForLogin() const {
-  if (http_tls && ClientAuth(kHttpListener) == "required") return true;
+  if ((http_tls || registry_tls()) && ClientAuth(kHttpListener) == "required") return true;
   if (!is_broker) return node_has_certificate();
   return std::all_of(client_listeners.begin(), client_listeners.end(),
                      [this](const ListenerConfig& one) { return AsksWhoItIs(one); });

@@ -120,6 +120,10 @@ struct ServerConfig {
   // is said for that listener alone counts, as in Apache Kafka.
   std::string ClientAuth(std::string_view listener) const;
 
+  // Where a broker serves the schema registry; nullopt: nowhere.
+  std::optional<Endpoint> registry_listener() const;
+  bool registry_tls() const;
+
   // The client listeners that encrypt, and kHttpListener if one of HTTP's does.
   std::vector<std::string> EncryptedListeners() const;
   // Whether clients have to say there who they are: by a login or by a certificate.
@@ -178,6 +182,8 @@ absl::StatusOr<Property> ParseSetting(const std::string& source, const std::stri
 
 // The name in HTTP's settings that are of one listener (listener.name.http.ssl.keystore.location).
 inline constexpr char kHttpListener[] = "HTTP";
+inline constexpr char kConsoleRegistryKey[] = "quorate.console.schema.registry.url";
+inline constexpr char kRegistryListenerKey[] = "quorate.schema.registry.listener";
 
 // Whether others than this machine reach what is bound to `host`.
 bool IsOpenHost(std::string_view host);

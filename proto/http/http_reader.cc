@@ -19,7 +19,7 @@ http_parser_type TypeOf(HttpReader::Kind kind) {
 }  // namespace
 
 struct HttpReader::Parser {
-  Parser(Kind kind, size_t max) : max_body(max) {
+  Parser(Kind kind, size_t max, size_t excess) : max_body(max), max_excess(excess) {
     http_parser_init(&state, TypeOf(kind));
     state.data = this;
     http_parser_settings_init(&settings);
@@ -36,7 +36,7 @@ struct HttpReader::Parser {
       Of(p).in_value = true;
       return 0;
     };
-    settings.on_headers_complete = [](http_parser* p) { return Of(p).KeepHeader(); };
+    settings.on_headers_complete = [](http_parser* p) { return Of(p).EndHead(); };
     settings.on_body = [](http_parser* p, const char* at, size_t n) {
       return Of(p).AddBody({at, n});
     };
@@ -65,10 +65,21 @@ struct HttpReader::Parser {
     too_large = message.headers.size() > kMaxHeaders;
     return too_large ? 1 : 0;
   }
+  int EndHead() {
+    // A server may ignore the offer of another protocol, which Java's HttpClient always makes.
+    if (state.type == HTTP_REQUEST && state.method != HTTP_CONNECT) state.upgrade = 0;
+    if (KeepHeader() != 0) return 1;
+    const auto expect = message.headers.find("expect");
+    expects =
+        expect != message.headers.end() && absl::AsciiStrToLower(expect->second) == "100-continue";
+    body_bytes = 0;
+    return 0;
+  }
   int AddBody(std::string_view piece) {
-    too_large = message.body.size() + piece.size() > max_body;
+    body_bytes += piece.size();
+    too_large = body_bytes > max_body + max_excess;
     if (too_large) return 1;
-    message.body.append(piece);
+    message.body.append(piece.substr(0, max_body + 1 - message.body.size()));
     return 0;
   }
   int Complete() {
@@ -79,6 +90,7 @@ struct HttpReader::Parser {
     }
     message.keep_alive = http_should_keep_alive(&state) != 0;
     complete = true;
+    expects = false;
     http_parser_pause(&state, 1);  // what follows is the next message's
     return 0;
   }
@@ -93,6 +105,9 @@ struct HttpReader::Parser {
   }
 
   const size_t max_body;
+  const size_t max_excess;
+  size_t body_bytes = 0;
+  bool expects = false;
   http_parser state;
   http_parser_settings settings;
   HttpMessage message;
@@ -103,8 +118,8 @@ struct HttpReader::Parser {
   bool complete = false;
 };
 
-HttpReader::HttpReader(Kind kind, size_t max_body)
-    : parser_(std::make_unique<Parser>(kind, max_body)) {}
+HttpReader::HttpReader(Kind kind, size_t max_body, size_t max_excess)
+    : parser_(std::make_unique<Parser>(kind, max_body, max_excess)) {}
 HttpReader::~HttpReader() = default;
 
 absl::StatusOr<size_t> HttpReader::Take(std::string_view bytes) {
@@ -124,6 +139,8 @@ absl::Status HttpReader::End() {
   const auto error = static_cast<http_errno>(parser_->state.http_errno);
   return error == HPE_OK || error == HPE_PAUSED ? absl::OkStatus() : parser_->Failure();
 }
+
+bool HttpReader::TakeExpectation() { return std::exchange(parser_->expects, false); }
 
 std::optional<HttpMessage> HttpReader::Next() {
   if (!parser_->complete) return std::nullopt;

@@ -35,8 +35,9 @@ class HttpReader {
  public:
   enum class Kind { kRequests, kResponses };
 
-  // Bodies have at most `max_body` bytes.
-  HttpReader(Kind kind, size_t max_body);
+  // Bodies have at most `max_body` bytes. One that is up to `max_excess` bytes longer is read to
+  // its end and cut to `max_body` + 1 bytes, so that its sender can still receive a response.
+  HttpReader(Kind kind, size_t max_body, size_t max_excess = 0);
   ~HttpReader();
   HttpReader(const HttpReader&) = delete;
   HttpReader& operator=(const HttpReader&) = delete;
@@ -49,6 +50,8 @@ class HttpReader {
   absl::Status End();
   // The message that is complete, once; the next bytes begin another one.
   std::optional<HttpMessage> Next();
+  // True once for an incomplete request whose sender waits for "100 Continue".
+  bool TakeExpectation();
 
  private:
   struct Parser;

@@ -13,6 +13,8 @@
 namespace quorate {
 namespace {
 
+constexpr size_t kMaxUnsentBytes = 64 << 10;
+
 std::string_view Reason(int status) {
   switch (status) {
     case 200:
@@ -35,6 +37,10 @@ std::string_view Reason(int status) {
       return "Conflict";
     case 413:
       return "Content Too Large";
+    case 415:
+      return "Unsupported Media Type";
+    case 422:
+      return "Unprocessable Content";
     case 503:
       return "Service Unavailable";
     default:
@@ -63,7 +69,8 @@ class HttpServer::Stream final : public Connection::Handler,
       : server_(server),
         id_(id),
         connection_(std::move(connection)),
-        reader_(HttpReader::Kind::kRequests, server->options_.max_body) {}
+        reader_(HttpReader::Kind::kRequests, server->options_.max_body,
+                server->options_.max_excess) {}
   ~Stream() override { server_->loop_->Cancel(timer_); }
 
   void Start() {
@@ -79,14 +86,15 @@ class HttpServer::Stream final : public Connection::Handler,
     Pump();
   }
   void OnDrained() override {
-    if (ending_) End();
+    if (ending_) return End();
+    if (std::exchange(is_draining_, false)) Resume();
   }
   void OnClosed(const absl::Status&) override { End(); }
 
  private:
   // Hands on the next whole request, once the one before is answered.
   void Pump() {
-    while (!busy_ && !ending_ && !waiting_.empty()) {
+    while (!busy_ && !is_draining_ && !ending_ && !waiting_.empty()) {
       const absl::StatusOr<size_t> taken = reader_.Take(waiting_);
       if (!taken.ok()) {
         const bool long_one = absl::IsResourceExhausted(taken.status());
@@ -97,6 +105,8 @@ class HttpServer::Stream final : public Connection::Handler,
       }
       waiting_.erase(0, *taken);
       std::optional<HttpMessage> request = reader_.Next();
+      if (reader_.TakeExpectation())
+        connection_->Send({SharedBytes::FromString("HTTP/1.1 100 Continue\r\n\r\n")});
       if (!request) return;
       request->peer_host = connection_->peer().host;
       if (const PeerProof proof = connection_->proof(); proof.has_certificate)
@@ -107,13 +117,20 @@ class HttpServer::Stream final : public Connection::Handler,
           *request, [weak = weak_from_this(), keep = request->keep_alive](HttpResponse response) {
             const auto self = weak.lock();
             if (self == nullptr || self->connection_ == nullptr) return;
-            self->busy_ = false;
             self->Answer(std::move(response), keep);
+            self->busy_ = false;
             if (self->ending_) return;
-            self->connection_->ResumeReading();
-            self->Pump();
+            // A client that sends requests but reads no responses must not fill the memory.
+            self->is_draining_ = self->connection_->unsent_bytes() > kMaxUnsentBytes;
+            if (!self->is_draining_) self->Resume();
           });
     }
+  }
+
+  void Resume() {
+    const auto self = shared_from_this();
+    connection_->ResumeReading();
+    Pump();
   }
 
   void Answer(HttpResponse response, bool keep_alive) {
@@ -146,9 +163,10 @@ class HttpServer::Stream final : public Connection::Handler,
   std::unique_ptr<Connection> connection_;  // null once it has ended
   HttpReader reader_;
   std::array<char, 8192> buffer_{};
-  std::string waiting_;  // received, not yet parsed
-  bool busy_ = false;    // a request is with the handler
-  bool ending_ = false;  // the last answer is on its way
+  std::string waiting_;       // received, not yet parsed
+  bool busy_ = false;         // a request is with the handler
+  bool ending_ = false;       // the last answer is on its way
+  bool is_draining_ = false;  // the next request waits until the responses are sent
   TimerId timer_ = TimerId::kNone;
 };
 

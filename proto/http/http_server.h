@@ -37,6 +37,7 @@ class HttpServer {
     size_t max_body = 1 << 20;     // bytes of a request
     size_t max_connections = 200;  // more are closed at once
     Micros max_idle = std::chrono::seconds(60);
+    size_t max_excess = 0;  // see HttpReader
   };
 
   HttpServer(EventLoop* loop, Network* network, Options options, Handler handler);

@@ -74,6 +74,32 @@ TEST_F(HttpServerTest, WhatIsNoHttpOrTooLongEndsTheConnection) {
   EXPECT_TRUE(requests.empty());
 }
 
+TEST_F(HttpServerTest, AnOfferOfAnotherProtocolIsIgnored) {
+  auto client = network.Open(80);
+  client.Write(
+      "GET /1 HTTP/1.1\r\nConnection: Upgrade\r\nUpgrade: h2c\r\n\r\nGET /2 HTTP/1.1\r\n\r\n");
+  loop.RunPosted();
+  EXPECT_EQ(requests.size(), 2U);
+}
+
+TEST_F(HttpServerTest, AClientThatExpectsContinueGetsIt) {
+  auto client = network.Open(80);
+  client.Write("POST / HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\n");
+  loop.RunPosted();
+  EXPECT_EQ(client.stream->from_server, "HTTP/1.1 100 Continue\r\n\r\n");
+  client.Write("x");
+  loop.RunPosted();
+  EXPECT_TRUE(client.stream->from_server.ends_with("POST / x"));
+}
+
+TEST(HttpReaderTest, ABodyWithinTheExcessIsCutAndReadToItsEnd) {
+  HttpReader reader(HttpReader::Kind::kRequests, 3, 10);
+  ASSERT_TRUE(reader.Take("POST / HTTP/1.1\r\nContent-Length: 13\r\n\r\n0123456").ok());
+  ASSERT_TRUE(reader.Take("789abc").ok());
+  EXPECT_EQ(reader.Next().value_or(HttpMessage()).body, "0123");
+  EXPECT_FALSE(reader.Take("POST / HTTP/1.1\r\nContent-Length: 14\r\n\r\n0123456789abcd").ok());
+}
+
 TEST_F(HttpServerTest, AnIdleConnectionEnds) {
   auto client = network.Open(80);
   client.Write("GET / HTTP/1.1\r\n\r\n");

@@ -6,6 +6,7 @@ namespace {
 constexpr char kDense[] = "";
 constexpr char kElections[] = "--profile elections";
 constexpr char kBackupProfile[] = "--profile backup";
+constexpr char kRegistryProfile[] = "--profile registry";
 constexpr char kRecoveryProfile[] = "--profile recovery";
 constexpr char kSlowProfile[] = "--profile slow";
 // Leaders change while answers are on their way.
@@ -292,6 +293,10 @@ const std::vector<Mutant>& Mutants() {
        [](S s) { s->broker_bugs.ack_without_lease = true; }},
       {"T4", "fence-without-probe", kSlowProfile,
        [](S s) { s->controller_bugs.fence_without_probe = true; }},
+      {"U1", "schema-before-commit", kRegistryProfile,
+       [](S s) { s->broker_bugs.schemas.respond_before_commit = true; }},
+      {"U2", "reuse-lost-schema-ids", "--scenario U2",
+       [](S s) { s->broker_bugs.schemas.reuse_lost_ids = true; }},
   };
   return *mutants;
 }

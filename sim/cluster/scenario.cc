@@ -195,6 +195,14 @@ Scenario MakeBackupScenario(uint64_t seed, ScenarioOptions options) {
   return scenario;
 }
 
+Scenario MakeRegistryScenario(uint64_t seed, ScenarioOptions options) {
+  options.profile = Profile::kDense;
+  Scenario scenario = MakeScenario(seed, options);
+  scenario.profile = Profile::kRegistry;
+  scenario.strange_clients = 0;
+  return scenario;
+}
+
 // From 20 to 200 records or so between snapshots, in pieces of one to a few batches.
 void DecideSnapshots(Scenario* scenario) {
   SeededRandom random(scenario->seed ^ 0x5a4954u);  // of its own: recorded seeds stay what they are
@@ -335,6 +343,8 @@ const char* ProfileName(Profile profile) {
       return "backup";
     case Profile::kSlow:
       return "slow";
+    case Profile::kRegistry:
+      return "registry";
   }
   return "?";
 }
@@ -358,7 +368,7 @@ const char* ExcessName(ExcessKind kind) {
 std::optional<Profile> ProfileFromName(std::string_view name) {
   for (const Profile profile :
        {Profile::kDense, Profile::kSparse, Profile::kElections, Profile::kBeyond,
-        Profile::kRecovery, Profile::kBackup, Profile::kSlow}) {
+        Profile::kRecovery, Profile::kBackup, Profile::kSlow, Profile::kRegistry}) {
     if (name == ProfileName(profile)) return profile;
   }
   return std::nullopt;
@@ -472,13 +482,16 @@ ScenarioOptions DefaultsOf(Profile profile) {
   ScenarioOptions options;
   options.profile = profile;
   if (profile == Profile::kSparse) options.duration = std::chrono::hours(2);
-  if (profile == Profile::kElections || profile == Profile::kBackup) options.duration = seconds(20);
+  if (profile == Profile::kElections || profile == Profile::kBackup ||
+      profile == Profile::kRegistry)
+    options.duration = seconds(20);
   if (profile == Profile::kBeyond || profile == Profile::kRecovery) options.duration = seconds(30);
   return options;
 }
 
 Scenario MakeScenario(uint64_t seed, const ScenarioOptions& options) {
   if (options.profile == Profile::kBackup) return MakeBackupScenario(seed, options);
+  if (options.profile == Profile::kRegistry) return MakeRegistryScenario(seed, options);
   if (options.profile == Profile::kSlow) return MakeSlowScenario(seed, options);
   SeededRandom random(seed * 0x9e3779b97f4a7c15u + 1);
   Scenario scenario;

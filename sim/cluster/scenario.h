@@ -94,9 +94,9 @@ const char* ExcessName(ExcessKind kind);
 
 // Busy clients and a fault about every second or two; quiet ones and minutes between faults; the
 // metadata quorum alone, with elections all the time; as the first and, once, what exceeds the
-// promise; disasters, and an operator who recovers from them; as the first, with backups; or disks
-// and links that stay slow.
-enum class Profile { kDense, kSparse, kElections, kBeyond, kRecovery, kBackup, kSlow };
+// promise; disasters, and an operator who recovers from them; as the first, with backups; disks
+// and links that stay slow; or as the first, with clients of the schema registry.
+enum class Profile { kDense, kSparse, kElections, kBeyond, kRecovery, kBackup, kSlow, kRegistry };
 // False if the profile has faults of its own, and no FaultPlan.
 inline bool HasFaultPlan(Profile profile) {
   return profile != Profile::kElections && profile != Profile::kRecovery &&

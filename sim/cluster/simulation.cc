@@ -12,6 +12,7 @@
 #include "broker/replica/partition/partition.h"
 #include "broker/replica/replica_manager.h"
 #include "broker/txn/transaction_record.h"
+#include "metadata/schema_registry.h"
 #include "proto/kafka/error.h"
 #include "raft/raft_node.h"
 #include "sim/backup/backups.h"
@@ -20,6 +21,7 @@
 #include "sim/checkers/replica_checker.h"
 #include "sim/clients/mixed_group.h"
 #include "sim/cluster/stage.h"
+#include "sim/schemas/schema_users.h"
 #include "storage/leader_epoch_cache.h"
 #include "storage/log.h"
 #include "storage/log_producers.h"
@@ -286,6 +288,7 @@ void Simulation::StartClients() {
   StartUsers();
   StartQuotas();
   StartBackups();
+  StartSchemaUsers();
 }
 
 void Simulation::StartStrangeClients() {
@@ -323,6 +326,8 @@ void Simulation::StopClients() {
   if (users_ != nullptr) users_->Stop();
   if (operators_.quotas != nullptr) operators_.quotas->changer().Relax();
   if (mixed_group_ != nullptr) mixed_group_->Calm();
+  if (operators_.schemas == nullptr) return;
+  for (const auto& client : operators_.schemas->clients) client->Stop();
 }
 
 Stage Simulation::MakeStage() {
@@ -418,6 +423,7 @@ void Simulation::ReadEverything() {
   AuditKeys();
   AuditRenewals();
   AuditBackups();
+  AuditSchemas();
   records_.Finish();
   reads_.Finish();
 }
@@ -428,6 +434,7 @@ void Simulation::CheckTopics() {
   std::set<std::string, std::less<>> known = {std::string(kOffsetsTopic),
                                               std::string(kTransactionTopic)};
   for (const TopicPlan& topic : Topics()) known.insert(topic.name);
+  if (operators_.schemas != nullptr) known.emplace(kSchemasTopic);
   for (const auto& [name, id] : view_.NewestImage()->topic_ids()) {
     if (known.contains(name) || name.starts_with(AdminStormOptions::kPrefix) ||
         StrangeClient::MayHaveMade(name)) {
@@ -724,6 +731,8 @@ RunResult Simulation::Result() {
   }
   if (mixed_group_ != nullptr) result.effects.merge(std::map(mixed_group_->context().effects));
   if (operators_.backups != nullptr) result.effects.merge(std::map(operators_.backups->effects()));
+  if (operators_.schemas != nullptr)
+    result.effects["schema IDs"] = operators_.schemas->checker.ids();
   result.points = points_.Counts();
   result.deadly_points = {log_.deadly_points().begin(), log_.deadly_points().end()};
   for (const auto& producer : producers_) {

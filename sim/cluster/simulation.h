@@ -50,6 +50,7 @@ namespace quorate::sim {
 
 class Backups;
 class MixedGroup;
+struct SchemaUsers;
 
 struct RunResult {
   std::vector<Violation> violations;
@@ -143,6 +144,9 @@ class Simulation final : public CheckedHistory {
   // In runs of Profile::kBackup (sim/backup/backups.cc).
   void StartBackups();
   void AuditBackups();
+  // In runs of Profile::kRegistry (sim/schemas/schema_users.cc).
+  void StartSchemaUsers();
+  void AuditSchemas();
   void StartClients();
   void StartStrangeClients();
   void MakeStorms();
@@ -215,6 +219,7 @@ class Simulation final : public CheckedHistory {
     std::unique_ptr<Mover> mover;
     std::unique_ptr<Quotas> quotas;
     std::unique_ptr<Backups> backups;
+    std::unique_ptr<SchemaUsers> schemas;
     std::unique_ptr<SlowRounds> slow_rounds;
   };
   Operators operators_;

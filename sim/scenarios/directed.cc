@@ -7,7 +7,7 @@ const std::vector<DirectedScenario>& DirectedScenarios() {
     auto* list = new std::vector<DirectedScenario>;
     for (auto* group : {&ReplicationScenarios, &IsrScenarios, &QuorumScenarios, &DiskScenarios,
                         &CompactionScenarios, &ClockScenarios, &HandScenarios, &MoveScenarios,
-                        &QuotaScenarios, &VoterDiskScenarios}) {
+                        &QuotaScenarios, &VoterDiskScenarios, &SchemaScenarios}) {
       for (const DirectedScenario& one : (*group)()) list->push_back(one);
     }
     return list;

@@ -41,5 +41,6 @@ std::vector<DirectedScenario> HandScenarios();
 std::vector<DirectedScenario> MoveScenarios();
 std::vector<DirectedScenario> ClockScenarios();
 std::vector<DirectedScenario> QuotaScenarios();
+std::vector<DirectedScenario> SchemaScenarios();
 
 }  // namespace quorate::sim

@@ -82,7 +82,8 @@ class FormReader {
     const std::string_view word = Word();
     Tree tree;
     tree.null = word == "null";
-    if (tree.null) return tree;
+    tree.number = word == "true" ? 1 : 0;
+    if (tree.null || word == "true" || word == "false") return tree;
     const auto [end, error] = std::from_chars(word.begin(), word.end(), tree.number);
     QCHECK(error == std::errc() && end == word.end());
     return tree;

@@ -7,6 +7,7 @@ import pytest
 from chaos import postgres
 from chaos.programs import HERE
 from harness.command import BINARY
+from harness.registry import avro
 from harness.toolchains import Python
 
 # The result store, the finding, a part of its advice, and tries that show it.
@@ -112,3 +113,21 @@ def test_whole_sweep(environment, bug, variant):
 @each_variant
 def test_whole_run(environment, bug, variant):
     judge(environment, ["run"], bug, variant)
+
+
+@pytest.mark.parametrize("variant", ["wrong", "right"])
+@pytest.mark.parametrize("scope", [
+    pytest.param(["sweep", "--inputs", "1", "--only", "commit orders:1, kill"], id="one-try"),
+    pytest.param(["sweep"], id="whole", marks=pytest.mark.slow)])
+def test_avro_consumer(tmp_path, scope, variant):
+    (tmp_path / "order.avsc").write_text(avro("Order", {"name": "id", "type": "string"}))
+    (tmp_path / "orders.jsonl").write_text("".join(f'{{"id": "o{n}"}}\n\n' for n in range(200)))
+    done = subprocess.run(
+        [BINARY, "chaos", *scope, "-o", "json", "--input", "orders=orders.jsonl", "--input-schema",
+         "order.avsc", "--input-id", "cut -d'\"' -f4", "--results", "invoices", "--match",
+         "cut -d'\"' -f4", "--allow-duplicates", "--", Python.find(),
+         HERE / "applications" / "avro_billing.py", variant],
+        cwd=tmp_path, capture_output=True, text=True, timeout=1200, check=False)
+    assert done.returncode == (4 if variant == "wrong" else 0), done.stdout[-1500:] + done.stderr
+    kinds = {one["kind"] for part in json.loads(done.stdout)["tries"] for one in part["findings"]}
+    assert ("unprocessed" in kinds) == (variant == "wrong")

@@ -31,7 +31,8 @@ PAGES = {
 }
 # These need nothing from broker 3, so they must not change.
 COMPLETE = ["/topics/orders/messages?partition=0", "/topics/orders/configs",
-            "/topics/orders/produce", "/create-topic", "/reassignments", "/users", "/acls"]
+            "/topics/orders/produce", "/create-topic", "/reassignments", "/schemas",
+            "/users", "/acls"]
 
 
 def kind_of(url):

@@ -6,6 +6,15 @@ import pytest
 from harness.command import BINARY
 from harness.kafka_peer import KafkaCluster
 from harness.quorate_peer import QuorateCluster
+from harness.registry import LISTENER, Registry
+
+
+@pytest.fixture
+def registry_url():
+    """That of a new node's schema registry."""
+    url = Registry().url
+    with QuorateCluster(BINARY, extra={LISTENER: url}):
+        yield url
 
 
 @pytest.fixture(params=["quorate", pytest.param("apache", marks=[pytest.mark.slow,

@@ -16,6 +16,7 @@
 #include "broker/handlers/serve.h"
 #include "broker/handlers/topics/topic_rules.h"
 #include "broker/replica/replica_api.h"
+#include "metadata/schema_registry.h"
 #include "proto/kafka/error.h"
 
 namespace quorate {
@@ -30,9 +31,10 @@ struct Place {
   size_t partition;
 };
 
-KafkaError DeleteRecordsError(const std::string& name, const TopicImage* topic,
-                              PartitionIndex partition) {
-  if (IsInternalTopic(name)) return KafkaError::kInvalidTopicException;
+KafkaError DeleteRecordsError(const MetadataImage& image, const std::string& name,
+                              const TopicImage* topic, PartitionIndex partition) {
+  if (IsInternalTopic(name) || IsOwnedByRegistry(image, name))
+    return KafkaError::kInvalidTopicException;
   const bool there = topic != nullptr && topic->FindPartition(partition) != nullptr;
   return there ? KafkaError::kNone : KafkaError::kUnknownTopicOrPartition;
 }
@@ -71,7 +73,7 @@ void DeleteRecords(const RequestContext& context, const DeleteRecordsRequest& re
       answer.partition_index = partition.partition_index;
       answer.low_watermark = -1;
       const PartitionIndex index(partition.partition_index);
-      const KafkaError refusal = allowed ? DeleteRecordsError(asked.name, topic, index)
+      const KafkaError refusal = allowed ? DeleteRecordsError(*image, asked.name, topic, index)
                                          : KafkaError::kTopicAuthorizationFailed;
       answer.error_code = Code(refusal);
       if (refusal != KafkaError::kNone) continue;

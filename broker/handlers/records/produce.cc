@@ -20,6 +20,7 @@
 #include "broker/replica/leader/batch_intake.h"
 #include "broker/replica/replica_api.h"
 #include "broker/txn/transaction_gate.h"
+#include "metadata/schema_registry.h"
 #include "proto/kafka/error.h"
 #include "proto/kafka/status_to_error.h"
 
@@ -149,8 +150,8 @@ bool IsZstd(const SharedBytes& bytes) {
 }
 
 // Finds the partition's place, or fills in why it has none; true if there is something to append.
-bool Resolve(Gather& gather, const TopicImage* topic, ProduceRequest::PartitionProduceData& data,
-             PartitionResponse& out, Piece* piece) {
+bool Resolve(Gather& gather, const MetadataImage& image, const TopicImage* topic,
+             ProduceRequest::PartitionProduceData& data, PartitionResponse& out, Piece* piece) {
   out.index = data.index;
   if (topic == nullptr) {
     Refuse(
@@ -167,6 +168,10 @@ bool Resolve(Gather& gather, const TopicImage* topic, ProduceRequest::PartitionP
   if (IsInternalTopic(topic->name)) {
     Refuse(gather, out, KafkaError::kInvalidTopicException,
            "only the cluster itself writes to an internal topic");
+    return false;
+  }
+  if (topic->name == kSchemasTopic && IsOwnedByRegistry(image, topic->name)) {
+    Refuse(gather, out, KafkaError::kInvalidTopicException, kSchemasAreOwned);
     return false;
   }
   if (data.records.empty()) {
@@ -268,7 +273,7 @@ void Produce(const RequestContext& context, ProduceRequest request, Reply<Produc
         continue;
       }
       Piece piece{t, p, {}, {}};
-      if (Resolve(*gather, topic, data.partition_data[p], partition, &piece)) {
+      if (Resolve(*gather, *image, topic, data.partition_data[p], partition, &piece)) {
         pieces.push_back(std::move(piece));
       }
     }

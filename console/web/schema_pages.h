@@ -1,0 +1,34 @@
+// console/web/schema_pages.h
+//
+//   /schemas?filter=orders&page=2
+//   /schemas?subject=orders-value&version=3
+//
+// The subjects of the schema registry, and the versions of one.
+//
+// Thread-compatible: owned by the HTTP loop.
+#pragma once
+
+#include "base/guard.h"
+#include "console/web/web_env.h"
+#include "console/web/web_request.h"
+#include "proto/http/http_server.h"
+
+namespace quorate {
+
+// See the top of this file.
+class SchemaPages {
+ public:
+  // `env` outlives it.
+  explicit SchemaPages(const WebEnv* env) : env_(env) {}
+
+  void Answer(const WebRequest& request, HttpServer::Reply reply);
+
+ private:
+  void ShowSubjects(const WebRequest& request, HttpServer::Reply reply);
+  void ShowSubject(const std::string& subject, int32_t version, HttpServer::Reply reply);
+
+  const WebEnv* const env_;
+  Guard guard_;
+};
+
+}  // namespace quorate

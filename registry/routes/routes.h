@@ -1,0 +1,49 @@
+// registry/routes/routes.h
+//
+// The handlers of the REST API; registry_call.cc has their paths. Each one returns the body of its
+// response, and adds its records to `outcome`. An error is a RegistryError, and discards them.
+//
+// Pure.
+// Source: Confluent's "Schema Registry API Reference".
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "registry/registry_call.h"
+
+namespace quorate::routes {
+
+using Body = absl::StatusOr<std::string>;
+using Handler = Body(const RouteInput& in, RegistryOutcome* outcome);
+
+// lookups.cc
+Handler GetRoot, ListTypes, ListSubjects, ListVersions, GetVersion, GetVersionText, ListReferrers,
+    GetSchema, GetSchemaText, ListSubjectsOfId, ListVersionsOfId;
+// registration.cc
+Handler Register, LookUpSchema, TestCompatibility;
+// deletion.cc
+Handler DeleteSubject, DeleteVersion;
+// settings.cc
+Handler GetConfig, PutConfig, DeleteConfig, GetMode, PutMode, DeleteMode;
+
+// The path's version. Only for a hard delete can the latest be a deleted one.
+// ERRORS: kSubjectNotFound, kVersionNotFound.
+absl::StatusOr<const SubjectVersion*> VersionInPath(const RouteInput& in, Deleted deleted);
+absl::Status SubjectNotFound(const std::string& subject);
+// With the text in the format that the request asks for.
+Body DescribeVersion(const RouteInput& in, const SubjectVersion& version);
+
+// ERRORS: kBadRequest.
+absl::StatusOr<JsonMembers> BodyOf(const RouteInput& in);
+
+// What counts for a subject: its own setting, or else the global one, or else the default.
+std::string CompatibilityOf(const RegistryState& state, const std::string& subject);
+bool NormalizesByDefault(const RegistryState& state, const std::string& subject);
+std::string ModeOf(const RegistryState& state, const std::string& subject);
+// ERRORS: kNotPermitted in a read-only mode.
+absl::Status CheckWritable(const RouteInput& in);
+
+}  // namespace quorate::routes

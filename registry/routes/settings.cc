@@ -1,0 +1,164 @@
+// The routes of configs and modes, for one subject or for all.
+#include <algorithm>
+#include <array>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "base/status_macros.h"
+#include "registry/routes/routes.h"
+
+namespace quorate::routes {
+namespace {
+
+constexpr auto kCompatibilityLevels =
+    std::to_array<const char*>({"NONE", "BACKWARD", "BACKWARD_TRANSITIVE", "FORWARD",
+                                "FORWARD_TRANSITIVE", "FULL", "FULL_TRANSITIVE"});
+constexpr auto kModes =
+    std::to_array<const char*>({"READWRITE", "READONLY", "READONLY_OVERRIDE", "IMPORT"});
+
+template <typename Value>
+Value InheritedConfig(const RegistryState& state, const std::string& subject,
+                      std::optional<Value> SubjectConfig::*field, Value otherwise) {
+  for (const SubjectConfig* config : {state.FindConfig(subject), state.FindConfig(kAllSubjects)}) {
+    if (config != nullptr && config->*field) return *(config->*field);
+  }
+  return otherwise;
+}
+
+template <typename Names>
+absl::StatusOr<std::string> OneOf(const Names& names, const std::optional<std::string>& value,
+                                  std::string_view field, RegistryErrorCode code) {
+  const std::string name = absl::AsciiStrToUpper(value.value_or(""));
+  if (std::ranges::find(names, name) != names.end()) return name;
+  return RegistryError(
+      code, absl::StrFormat("The field '%s' must be one of %s", field, absl::StrJoin(names, ", ")));
+}
+
+std::string DescribeConfig(const RouteInput& in) {
+  JsonObjectText body;
+  if (NormalizesByDefault(in.state, in.subject)) body.Flag("normalize", true);
+  return body.Text("compatibilityLevel", CompatibilityOf(in.state, in.subject)).Finish();
+}
+
+// ERRORS: `code` if the subject has no setting of its own.
+absl::Status CheckHasOwn(const RouteInput& in, const void* own, RegistryErrorCode code) {
+  if (own != nullptr || in.subject.empty()) return absl::OkStatus();
+  return RegistryError(code, absl::StrFormat("Subject '%s' has no setting of its own", in.subject));
+}
+
+}  // namespace
+
+absl::StatusOr<JsonMembers> BodyOf(const RouteInput& in) {
+  absl::StatusOr<JsonMembers> body = JsonMembers::Parse(in.body);
+  if (body.ok()) return body;
+  return RegistryError(
+      in.body.empty() ? RegistryErrorCode::kUnprocessable : RegistryErrorCode::kBadRequest,
+      "The body is not valid: " + std::string(body.status().message()));
+}
+
+std::string CompatibilityOf(const RegistryState& state, const std::string& subject) {
+  return InheritedConfig<std::string>(state, subject, &SubjectConfig::compatibility, "BACKWARD");
+}
+
+bool NormalizesByDefault(const RegistryState& state, const std::string& subject) {
+  return InheritedConfig(state, subject, &SubjectConfig::normalize, false);
+}
+
+std::string ModeOf(const RegistryState& state, const std::string& subject) {
+  const std::string* const global = state.FindMode(kAllSubjects);
+  const std::string* const own = state.FindMode(subject);
+  if (global != nullptr && (own == nullptr || *global == "READONLY_OVERRIDE")) return *global;
+  return own != nullptr ? *own : "READWRITE";
+}
+
+absl::Status CheckWritable(const RouteInput& in) {
+  const std::string mode = ModeOf(in.state, in.subject);
+  if (mode == "READWRITE" || mode == "IMPORT") return absl::OkStatus();
+  return RegistryError(
+      RegistryErrorCode::kNotPermitted,
+      absl::StrFormat("%s is in %s mode",
+                      in.subject.empty() ? "The registry" : "Subject '" + in.subject + "'", mode));
+}
+
+Body GetConfig(const RouteInput& in, RegistryOutcome*) {
+  if (!in.Flag("defaultToGlobal")) {
+    Q_RETURN_IF_ERROR(
+        CheckHasOwn(in, in.state.FindConfig(in.subject), RegistryErrorCode::kNoSubjectConfig));
+  }
+  return DescribeConfig(in);
+}
+
+Body PutConfig(const RouteInput& in, RegistryOutcome* outcome) {
+  Q_ASSIGN_OR_RETURN(JsonMembers body, BodyOf(in));
+  const std::optional<std::string> level = body.Text("compatibility");
+  const std::optional<bool> normalize = body.Flag("normalize");
+  if (!body.status().ok())
+    return RegistryError(RegistryErrorCode::kUnprocessable, std::string(body.status().message()));
+  const SubjectConfig* const before = in.state.FindConfig(in.subject);
+  SubjectConfig config = before == nullptr ? SubjectConfig() : *before;
+  JsonObjectText response;
+  if (level || !normalize) {
+    Q_ASSIGN_OR_RETURN(config.compatibility, OneOf(kCompatibilityLevels, level, "compatibility",
+                                                   RegistryErrorCode::kInvalidCompatibility));
+    response.Text("compatibility", *config.compatibility);
+  }
+  if (normalize) {
+    config.normalize = normalize;
+    response.Flag("normalize", *normalize);
+  }
+  for (const auto& [name, unused] : body.Rest()) {
+    // Some clients send every field that they know, with its default.
+    if (const auto json = body.Raw(name); json && json != "false" && json != "\"\"") {
+      return RegistryError(RegistryErrorCode::kUnprocessable,
+                           absl::StrFormat("The config '%s' is not supported", name));
+    }
+  }
+  Q_RETURN_IF_ERROR(CheckWritable(in));
+  outcome->records.push_back(ConfigRecord(in.subject, config));
+  return response.Finish();
+}
+
+Body DeleteConfig(const RouteInput& in, RegistryOutcome* outcome) {
+  if (!in.subject.empty() && in.state.FindConfig(in.subject) == nullptr)
+    return SubjectNotFound(in.subject);
+  Q_RETURN_IF_ERROR(CheckWritable(in));
+  in.state.AddTombstones({SchemaKey::Type::kConfig, in.subject}, &outcome->records);
+  return DescribeConfig(in);
+}
+
+Body GetMode(const RouteInput& in, RegistryOutcome*) {
+  if (!in.Flag("defaultToGlobal")) {
+    Q_RETURN_IF_ERROR(
+        CheckHasOwn(in, in.state.FindMode(in.subject), RegistryErrorCode::kNoSubjectMode));
+  }
+  return JsonObjectText().Text("mode", ModeOf(in.state, in.subject)).Finish();
+}
+
+Body PutMode(const RouteInput& in, RegistryOutcome* outcome) {
+  Q_ASSIGN_OR_RETURN(JsonMembers body, BodyOf(in));
+  Q_ASSIGN_OR_RETURN(const std::string mode,
+                     OneOf(kModes, body.Text("mode"), "mode", RegistryErrorCode::kInvalidMode));
+  if (mode == "IMPORT") {
+    outcome->needs_cluster_acl = true;  // All subjects share the IDs that an import chooses.
+    const auto is_in_the_way = [&in](const auto& subject) {
+      return subject.second && (in.subject.empty() || subject.first == in.subject);
+    };
+    if (!in.Flag("force") && ModeOf(in.state, in.subject) != mode &&
+        std::ranges::any_of(in.state.Subjects(), is_in_the_way)) {
+      return RegistryError(RegistryErrorCode::kNotPermitted,
+                           "IMPORT mode needs force=true, because there are schemas already");
+    }
+  }
+  outcome->records.push_back(ModeRecord(in.subject, mode));
+  return JsonObjectText().Text("mode", mode).Finish();
+}
+
+Body DeleteMode(const RouteInput& in, RegistryOutcome* outcome) {
+  const std::string* const mode = in.state.FindMode(in.subject);
+  if (mode == nullptr) return SubjectNotFound(in.subject);
+  in.state.AddTombstones({SchemaKey::Type::kMode, in.subject}, &outcome->records);
+  return JsonObjectText().Text("mode", *mode).Finish();
+}
+
+}  // namespace quorate::routes
