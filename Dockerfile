@@ -37,7 +37,7 @@ WORKDIR /home/quorate
 ENV PATH=/usr/sbin:/usr/bin:/sbin:/bin:/opt/kafka/bin
 CMD ["/etc/kafka/docker/run"]
 STOPSIGNAL SIGTERM
-EXPOSE 9092/tcp 9404/tcp
+EXPOSE 8081/tcp 9092/tcp 9404/tcp
 VOLUME ["/var/lib/quorate"]
 LABEL org.opencontainers.image.title=Quorate org.opencontainers.image.version=0.2.0
 # Test libraries wait for it, and engines would look every half a minute only.

@@ -10,7 +10,12 @@ services:
     restart: unless-stopped
     read_only: true
     stop_grace_period: 60s
-    ports: ["127.0.0.1:9092:9092"]
+    ports:
+      - "127.0.0.1:9092:9092"
+    # For a schema registry at http://localhost:8081 and http://quorate:8081, uncomment these lines:
+    #   - "127.0.0.1:8081:8081"
+    # environment:
+    #   KAFKA_QUORATE_SCHEMA_REGISTRY_LISTENER: http://:8081
     volumes: ["data:/var/lib/quorate"]
 
 volumes:

@@ -19,6 +19,9 @@ x-settings: &settings
   KAFKA_INTER_BROKER_LISTENER_NAME: PLAINTEXT
   KAFKA_DEFAULT_REPLICATION_FACTOR: 3
   KAFKA_MIN_INSYNC_REPLICAS: 2
+  # For a schema registry at http://node-1:8081, and likewise on the other nodes, uncomment this
+  # line. Clients on this machine also need "127.0.0.1:8081:8081" in the ports of one node.
+  # KAFKA_QUORATE_SCHEMA_REGISTRY_LISTENER: http://:8081
 
 services:
   node-1:

@@ -32,6 +32,11 @@ security:
   authorizer: false
   superUsers: ["User:admin"]
 
+# The built-in schema registry, on port 8081 of the Service. With security.secret it uses HTTPS, and
+# clients authenticate with a certificate or, with security.sasl.enabled, with a password.
+schemaRegistry:
+  enabled: false
+
 storage:
   size: 20Gi
   # Empty: the cluster's default.

@@ -10,6 +10,10 @@ export interface Cluster {
    * for other clients lie beside it.
    */
   readonly commandConfig?: string;
+  /** With `schemaRegistry: true`, the URL of the schema registry on the first node. */
+  readonly schemaRegistryUrl?: string;
+  /** Its URLs on up to three nodes, for clients that can fail over. */
+  readonly schemaRegistryUrls?: string[];
   /** Failures for its clients, if it was started with `chaos: true`. */
   readonly chaos: Chaos;
   /** Ends it. */
@@ -40,11 +44,13 @@ export interface Rule {
  * Starts a cluster with its data in memory, on ports of its own. It ends with `down`; if this
  * process is killed, with that. With `chaos`, its clients meet the failures that it is asked for.
  * With `secure`, it encrypts, and lets only clients in that have its `ssl`.
+ * With `schemaRegistry`, it serves a schema registry at `schemaRegistryUrl`.
  */
 export function cluster(options?: {
   nodes?: number;
   chaos?: boolean;
   secure?: boolean;
+  schemaRegistry?: boolean;
 }): Promise<Cluster>;
 
 export type ValuesByName = Readonly<Record<string, string>> | ReadonlyMap<string, string>;
@@ -62,6 +68,8 @@ export interface SweepOptions {
   dependencies?: ValuesByName;
   /** The topics to create, each `NAME` or `NAME:PARTITIONS`. */
   topics?: readonly string[];
+  /** Serves a schema registry at `$SCHEMA_REGISTRY_URL`. */
+  schemaRegistry?: boolean;
   /** The topic that the application reads, or `TOPIC=FILE`. */
   input?: string;
   /** A shell command that feeds input `{n}`, whose value is on its standard input. */
@@ -70,6 +78,8 @@ export interface SweepOptions {
   inputFormat?: 'text' | 'base64' | 'records';
   /** Where an input holds its id: `key`, `header:NAME` or a command. */
   inputId?: string;
+  /** The schema file that encodes the JSON lines of the input file; implies `schemaRegistry`. */
+  inputSchema?: string;
   /** The topic that it writes results to; `A+B` means either topic, and `A,B` both. */
   results?: string;
   /** A shell command that prints the input key of each stored result. */

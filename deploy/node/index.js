@@ -12,10 +12,16 @@ async function sslOfUser(folder) {
   return { ca: await readFile(join(folder, 'server.pem'), 'utf8'), cert: own, key: own };
 }
 
-export async function cluster({ nodes = 1, chaos = false, secure = false } = {}) {
+export async function cluster({
+  nodes = 1,
+  chaos = false,
+  secure = false,
+  schemaRegistry = false,
+} = {}) {
   const options = ['--memory', '--nodes', String(nodes)];
   if (chaos) options.push('--chaos');
   if (secure) options.push('--secure');
+  if (schemaRegistry) options.push('--schema-registry');
   const up = JSON.parse(await quorate('cluster', 'up', ...options, '-o', 'json'));
   const down = async () => {
     await quorate('cluster', 'down', up.name);
@@ -25,6 +31,8 @@ export async function cluster({ nodes = 1, chaos = false, secure = false } = {})
     directory: up.directory,
     commandConfig: up.command_config,
     ssl: secure ? await sslOfUser(dirname(up.command_config)) : undefined,
+    schemaRegistryUrl: up.schema_registry_url,
+    schemaRegistryUrls: up.schema_registry_urls?.split(','),
     chaos: new Chaos(up.chaos_url, up.command_config),
     down,
     [Symbol.asyncDispose ?? Symbol.for('Symbol.asyncDispose')]: down,

@@ -37,6 +37,12 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{ if .Values.security.secret }}SSL{{ else }}PLAINTEXT{{ end }}
 {{- end }}
 
+{{/* The schema registry's URL scheme, or nothing if it is off. After `helm upgrade --reuse-values`,
+     an older release has no schemaRegistry at all. */}}
+{{- define "quorate.registryScheme" -}}
+{{ if (.Values.schemaRegistry).enabled }}{{ if .Values.security.secret }}https{{ else }}http{{ end }}{{ end }}
+{{- end }}
+
 {{/* Of a pod's name, the arguments of `quorate security init --node`: ID=HOST,HOST... */}}
 {{- define "quorate.certified" -}}
 {{- $name := include "quorate.name" .root -}}

@@ -21,6 +21,9 @@ spec:
         {{- if .Values.external.enabled }}
         - port: external
         {{- end }}
+        {{- if include "quorate.registryScheme" . }}
+        - port: schema-registry
+        {{- end }}
       {{- with .Values.networkPolicy.clients }}
       from: {{- toYaml . | nindent 8 }}
       {{- end }}

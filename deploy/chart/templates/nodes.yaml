@@ -183,6 +183,10 @@ spec:
             - name: external
               containerPort: 9094
             {{- end }}
+            {{- if include "quorate.registryScheme" .root }}
+            - name: schema-registry
+              containerPort: 8081
+            {{- end }}
             {{- if contains "controller" .roles }}
             - name: controller
               containerPort: 9093

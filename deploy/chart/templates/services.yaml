@@ -16,6 +16,11 @@ spec:
       port: 9095
       targetPort: sasl
     {{- end }}
+    {{- if include "quorate.registryScheme" . }}
+    - name: schema-registry
+      port: 8081
+      targetPort: schema-registry
+    {{- end }}
 ---
 # An address for each node. Nodes have to find each other before any of them is ready.
 apiVersion: v1
@@ -35,6 +40,11 @@ spec:
     - name: sasl
       port: 9095
       targetPort: sasl
+    {{- end }}
+    {{- if include "quorate.registryScheme" . }}
+    - name: schema-registry
+      port: 8081
+      targetPort: schema-registry
     {{- end }}
     - name: controller
       port: 9093

@@ -24,6 +24,12 @@ data:
     listener.security.protocol.map=PLAINTEXT:PLAINTEXT,EXTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT
     {{- end }}
     inter.broker.listener.name={{ include "quorate.listener" . }}
+    {{- with include "quorate.registryScheme" . }}
+    quorate.schema.registry.listener={{ . }}://:8081
+    {{- if $security.sasl.enabled }}
+    listener.name.http.ssl.client.auth=requested
+    {{- end }}
+    {{- end }}
     {{- $replicas := min 3 (int .Values.nodes) }}
     default.replication.factor={{ $replicas }}
     offsets.topic.replication.factor={{ $replicas }}

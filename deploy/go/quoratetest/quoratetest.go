@@ -27,6 +27,11 @@ type Cluster struct {
 	CommandConfig string `json:"command_config"`
 	// With which a client gets into a secure cluster as admin. Else nil.
 	TLS *tls.Config `json:"-"`
+
+	// With Options.SchemaRegistry, the URL of the schema registry on the first node. Otherwise "".
+	SchemaRegistryURL string `json:"schema_registry_url"`
+	// Its URLs on up to three nodes, with commas, for clients that can fail over.
+	SchemaRegistryURLs string `json:"schema_registry_urls"`
 }
 
 // Options say what kind of cluster StartWith starts.
@@ -34,6 +39,8 @@ type Options struct {
 	Nodes  int  // 1 to 9; 0 is one
 	Chaos  bool // as for StartChaos
 	Secure bool // as for StartSecure
+
+	SchemaRegistry bool // serve a schema registry at Cluster.SchemaRegistryURL
 }
 
 // Start gives the test a cluster of one node, with its data in memory. It ends with the test; if the
@@ -71,6 +78,9 @@ func StartWith(t testing.TB, options Options) *Cluster {
 	}
 	if options.Secure {
 		up = append(up, "--secure")
+	}
+	if options.SchemaRegistry {
+		up = append(up, "--schema-registry")
 	}
 	cluster := &Cluster{}
 	if err := json.Unmarshal(quorate(t, up...), cluster); err != nil {

@@ -34,6 +34,8 @@ type SweepOptions struct {
 	VerifyCommand   string  // a shell command that checks an invariant after {n} inputs
 	StallTimeout    int     // the seconds that a slow application may need for a result
 	Config          string  // a TOML file with options; the other fields take precedence
+	SchemaRegistry  bool    // serve a schema registry at $SCHEMA_REGISTRY_URL
+	InputSchema     string  // the schema file that encodes the JSON lines of the input file
 
 	Parts *SweepParts // a pointer, so that SweepOptions stays comparable
 }
@@ -97,6 +99,7 @@ func (o SweepOptions) arguments(application []string) []string {
 	add("--verify-command", o.VerifyCommand)
 	add("--stall-timeout", o.StallTimeout)
 	add("--config", o.Config)
+	add("--input-schema", o.InputSchema)
 	var parts SweepParts
 	if o.Parts != nil {
 		parts = *o.Parts
@@ -112,6 +115,7 @@ func (o SweepOptions) arguments(application []string) []string {
 	}
 	add("--allow-duplicates", o.AllowDuplicates)
 	add("--poison", o.Poison)
+	add("--schema-registry", o.SchemaRegistry)
 	if len(application) == 0 {
 		return arguments
 	}

@@ -26,6 +26,10 @@ class Cluster:
     command_config: Path | None = None
     """With `secure=True`, the settings of the user admin for Java's clients and for
     `--command-config`; his certificate and the files for other clients lie beside it."""
+    schema_registry_url: str | None = None
+    """With `schema_registry=True`, the URL of the schema registry on the first node."""
+    schema_registry_urls: str | None = None
+    """Its URLs on up to three nodes, with commas, for clients that can fail over."""
 
     def librdkafka_settings(self) -> dict[str, str]:
         """What confluent-kafka needs to get in: `Producer(cluster.librdkafka_settings())`."""
@@ -45,16 +49,20 @@ class Cluster:
 
 
 @contextmanager
-def cluster(nodes: int = 1, chaos: bool = False, secure: bool = False) -> Iterator[Cluster]:
+def cluster(nodes: int = 1, chaos: bool = False, secure: bool = False,
+            schema_registry: bool = False) -> Iterator[Cluster]:
     """A cluster with its data in memory. It ends with the block; with this process, if that is
     killed. With `chaos`, its clients meet the failures that `Cluster.chaos` is asked for.
-    With `secure`, it encrypts, and lets only clients in that have its settings."""
+    With `secure`, it encrypts, and lets only clients in that have its settings.
+    With `schema_registry`, it serves a schema registry at `Cluster.schema_registry_url`."""
     options = ["--memory", "--nodes", str(nodes), *(["--chaos"] if chaos else []),
-               *(["--secure"] if secure else [])]
+               *(["--secure"] if secure else []),
+               *(["--schema-registry"] if schema_registry else [])]
     started = json.loads(ask("cluster", "up", *options, "-o", "json"))
     try:
         config = Path(started["command_config"]) if secure else None
         yield Cluster(started["name"], started["bootstrap_servers"], Path(started["directory"]),
-                      Chaos(started.get("chaos_url"), config), config)
+                      Chaos(started.get("chaos_url"), config), config,
+                      started.get("schema_registry_url"), started.get("schema_registry_urls"))
     finally:
         ask("cluster", "down", started["name"])

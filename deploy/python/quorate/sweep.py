@@ -38,6 +38,8 @@ def sweep(
     services: Mapping[str, str] | None = None,
     dependencies: Mapping[str, str] | None = None,
     config: str | os.PathLike[str] | None = None,
+    schema_registry: bool = False,
+    input_schema: str | os.PathLike[str] | None = None,
 ) -> str:
     """Injects failures at the requests of `application`, an argv list, and returns the report.
 
@@ -57,7 +59,7 @@ def sweep(
               "--jobs": jobs, "--setup": setup, "--accept": accept, "--report": report,
               "--watch": watch, "--input-command": input_command, "--input-format": input_format,
               "--input-id": input_id, "--expect": expect, "--verify-command": verify_command,
-              "--stall-timeout": stall_timeout, "--config": config}
+              "--stall-timeout": stall_timeout, "--config": config, "--input-schema": input_schema}
     options: list[str | os.PathLike[str]] = []
     for flag, value in values.items():
         if value is not None:
@@ -71,6 +73,8 @@ def sweep(
         options.append("--allow-duplicates")
     if poison:
         options.append("--poison")
+    if schema_registry:
+        options.append("--schema-registry")
     if application:
         options += ["--", *application]
     with subprocess.Popen([binary(), "chaos", "sweep", *options],

@@ -62,6 +62,7 @@ def test_defaults(chart: Chart) -> None:
     for probe, path in (("startup", "/startupz"), ("liveness", "/livez"), ("readiness", "/readyz")):
         assert container[f"{probe}Probe"]["httpGet"] == {"path": path, "port": "metrics"}, probe
     assert {"name": "metrics", "containerPort": 9404} in container["ports"], container["ports"]
+    assert "registry" not in json.dumps(manifests)
 
 
 def test_more_brokers_and_clients_outside(chart: Chart) -> None:
@@ -125,11 +126,35 @@ def test_certificates_alone(chart: Chart) -> None:
     assert "9095" not in json.dumps(manifests)
 
 
+@pytest.mark.parametrize(("security", "scheme", "accepts_passwords"), [
+    ((), "http", False),
+    (("security.secret=keys",), "https", False),
+    (("security.secret=keys", "security.sasl.enabled=true"), "https", True)])
+def test_schema_registry(chart: Chart, security, scheme, accepts_passwords) -> None:
+    manifests = chart.render("schemaRegistry.enabled=true", "brokers=1", *security)
+    settings = manifests["ConfigMap/quorate"]["data"]["server.properties"].splitlines()
+    assert f"quorate.schema.registry.listener={scheme}://:8081" in settings, settings
+    assert ("listener.name.http.ssl.client.auth=requested" in settings) == accepts_passwords
+    name = "schema-registry"
+    for nodes in ("quorate", "quorate-broker"):
+        container = manifests[f"StatefulSet/{nodes}"]["spec"]["template"]["spec"]["containers"][0]
+        assert {"name": name, "containerPort": 8081} in container["ports"], container["ports"]
+    for service in ("quorate", "quorate-nodes"):
+        ports = manifests[f"Service/{service}"]["spec"]["ports"]
+        assert {"name": name, "port": 8081, "targetPort": name} in ports, ports
+    assert {"port": name} in manifests["NetworkPolicy/quorate"]["spec"]["ingress"][1]["ports"]
+
+
+def test_values_from_before_the_schema_registry() -> None:
+    """`helm upgrade --reuse-values` does not add the defaults of the new chart."""
+    assert "registry" not in template(helm(), CHART, "schemaRegistry=null")
+
+
 def test_what_cannot_work_is_refused(chart: Chart) -> None:
     for value in ("nodes=2", "external.enabled=true", "replicas=3", "security.authorizer=true",
                   "security.sasl.enabled=true", "security.secret=k,security.sasl.external=true",
                   "security.secret=k,security.superUsers={admin}", "security.isolateKeys=true",
-                  "security.secret=k,security.sasl.mechanisms={GSSAPI}"):
+                  "security.secret=k,security.sasl.mechanisms={GSSAPI}", "schemaRegistry=true"):
         done = chart.run("template", "quorate", str(CHART), "--set", value)
         assert done.returncode != 0, value
 

@@ -2,6 +2,7 @@
 import os
 import re
 import shutil
+import ssl
 import subprocess
 from pathlib import Path
 from typing import Any
@@ -18,6 +19,8 @@ from deploy.image.containers import (
     kcat,
 )
 from deploy.image.engine import NETWORK, Container
+from harness.registry import Registry
+from harness.wait import eventually
 
 NOTES = """kind: Notes
 metadata: {name: notes}
@@ -109,7 +112,8 @@ def test_the_chart_starts_a_protected_cluster(engine: Engine) -> None:
     """Three voters and a broker, with the Secret that the chart's notes make."""
     manifests = render(engine, "security.secret=keys", "security.authorizer=true", "brokers=1",
                        "security.sasl.enabled=true", "security.sasl.external=true",
-                       "external.enabled=true", "external.domain=example.org")
+                       "external.enabled=true", "external.domain=example.org",
+                       "schemaRegistry.enabled=true")
     security = make_secret(engine, manifests["Notes/notes"]["text"]) / "security"
     pods = start_pods(engine, manifests, security / "secret")
 
@@ -136,6 +140,14 @@ def test_the_chart_starts_a_protected_cluster(engine: Engine) -> None:
     inside("acl add ann read write --topic t")
     for bootstrap in ("quorate.logs.svc:9095", "quorate-broker-0.example.org:9094"):
         check_gets_in(bootstrap, ann)
+    assert "https://quorate.logs.svc:8081" in manifests["Notes/notes"]["text"]
+    tls = ssl.create_default_context(cafile=stranger["ssl.ca.location"])
+    anonymous = Registry(8081, tls=tls, host="quorate.logs.svc")
+    by_password = Registry(8081, f"ann:{password}", tls, host="quorate.logs.svc")
+    eventually(lambda: by_password.register("t-value", '"string"'), "a registered schema")
+    assert anonymous.call("GET", "/subjects")[0] == 401
+    tls.load_cert_chain(own)
+    assert Registry(8081, tls=tls, host="quorate.logs.svc").get("/subjects") == ["t-value"]
     for port in (9092, 9093, 9094, 9095, 19092):
         for settings in ({}, stranger):
             assert is_kept_out(f"quorate-0.quorate-nodes.logs.svc:{port}", settings), port

@@ -9,6 +9,7 @@ import yaml
 from deploy.image.containers import ROOT, Engine, kcat
 from deploy.image.engine import Container
 from deploy.image.start_scripts import LIBRARIES
+from harness.registry import Registry
 
 MOST_BYTES = 60_000_000
 # Debian's builds of what only OAuth and Kerberos load. They have a limit of their own.
@@ -53,6 +54,7 @@ def test_is_small_and_not_root(engine: Engine) -> None:
     config = config_of(engine)["config"]
     assert config["User"] == "1000:1000"
     assert config["Healthcheck"]["Interval"] == 10**9, "a check a second"
+    assert set(config["ExposedPorts"]) == {"8081/tcp", "9092/tcp", "9404/tcp"}
 
 
 def test_same_tarball_same_digest(engine: Engine) -> None:
@@ -75,6 +77,7 @@ def test_without_any_setting(engine: Engine) -> None:
     container.wait_ready()
     write_and_read("localhost:9092", inside=container)
     assert "open to other machines" in container.log(), container.log()
+    assert ":8081 " not in container.exec("netstat", "-tln").stdout, "the schema registry is on"
     assert container.stop() == 0, container.log()
 
 
@@ -85,16 +88,21 @@ def test_by_variables_and_data_stays(engine: Engine) -> None:
         "KAFKA_CFG_CONTROLLER_QUORUM_VOTERS": "7@localhost:9193",
         "KAFKA_CONTROLLER_LISTENER_NAMES": "CONTROLLER",
         "KAFKA_ADVERTISED_LISTENERS": "PLAINTEXT://10.77.0.11:9192",
+        "KAFKA_QUORATE_SCHEMA_REGISTRY_LISTENER": "http://:8081",
         "KAFKA_NUM_PARTITIONS": "3", "KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR": "1"}).start()
     container.wait_ready()
     bootstrap = f"{container.ip}:9192"
     kcat(bootstrap, "-P", "-t", "notes", stdin="kept\n")
     about = json.loads(kcat(bootstrap, "-L", "-J"))
     assert [broker["id"] for broker in about["brokers"]] == [7], about
-    assert [len(topic["partitions"]) for topic in about["topics"]] == [3], about
+    partitions = {topic["topic"]: len(topic["partitions"]) for topic in about["topics"]}
+    assert partitions["notes"] == 3, about
+    registry = Registry(8081, host=container.ip)
+    registry.register("notes-value", '"string"')
     assert container.stop() == 0, container.log()
     container.start().wait_ready()
     assert kcat(bootstrap, "-C", "-t", "notes", "-o", "beginning", "-e") == "kept\n"
+    assert registry.get("/subjects") == ["notes-value"]
     assert "cluster stays" in container.log(), container.log()
 
 

@@ -3,6 +3,7 @@ package orders
 import (
 	"context"
 	"crypto/tls"
+	"net/http"
 	"os"
 	"os/exec"
 	"strings"
@@ -29,6 +30,9 @@ func TestSecure(t *testing.T) {
 
 	t.Run("write and read", func(t *testing.T) {
 		cluster := quoratetest.StartSecure(t, 3)
+		if cluster.SchemaRegistryURL != "" {
+			t.Fatal("the schema registry is on by default")
+		}
 		create := exec.Command(os.Getenv("QUORATE_BINARY"), "topic", "create", "t", "--command-config",
 			cluster.CommandConfig)
 		if said, err := create.CombinedOutput(); err != nil {
@@ -44,7 +48,16 @@ func TestSecure(t *testing.T) {
 	})
 
 	t.Run("nobody gets in without a certificate", func(t *testing.T) {
-		cluster := quoratetest.StartWith(t, quoratetest.Options{Secure: true})
+		cluster := quoratetest.StartWith(t, quoratetest.Options{Secure: true, SchemaRegistry: true})
+		if cluster.SchemaRegistryURLs != cluster.SchemaRegistryURL {
+			t.Fatalf("one node has the URLs %q", cluster.SchemaRegistryURLs)
+		}
+		registry := http.Client{Transport: &http.Transport{TLSClientConfig: cluster.TLS}, Timeout: time.Minute}
+		response, err := registry.Get(cluster.SchemaRegistryURL + "/subjects")
+		if err != nil || response.StatusCode != http.StatusOK {
+			t.Fatalf("GET /subjects: %v, %v", response, err)
+		}
+		response.Body.Close()
 		if err := connect(t, cluster, cluster.TLS).Ping(ctx); err != nil {
 			t.Fatal(err)
 		}

@@ -100,6 +100,7 @@ func passesEveryOption(t *testing.T) {
 		Only: "x, kill", Minutes: 0.5, Jobs: 1, Setup: "true", Accept: "ok", Report: "page",
 		Watch: 1.5, AllowDuplicates: true, Poison: true, InputCommand: "feed {n}",
 		InputFormat: "base64", InputID: "cat", Expect: "baseline", VerifyCommand: "check",
+		SchemaRegistry: true, InputSchema: "in.avsc",
 		StallTimeout: 90, Config: "file", Parts: &quoratetest.SweepParts{
 			Topics:       []string{"a", "b:1"},
 			Services:     map[string]string{"d": "d", "c": "X=1 c"},
@@ -110,9 +111,9 @@ func passesEveryOption(t *testing.T) {
 		"--only|x, kill|--minutes|0.5|--jobs|1|--setup|true|--accept|ok|--report|page|" +
 		"--watch|1.5|--input-command|feed {n}|--input-format|base64|--input-id|cat|" +
 		"--expect|baseline|--verify-command|check|--stall-timeout|90|--config|file|" +
-		"--topic|a|--topic|b:1|" +
+		"--input-schema|in.avsc|--topic|a|--topic|b:1|" +
 		"--service|c=X=1 c|--service|d=d|--dependency|db=host:1|" +
-		"--allow-duplicates|--poison|--|app|$a b|"
+		"--allow-duplicates|--poison|--schema-registry|--|app|$a b|"
 	if got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

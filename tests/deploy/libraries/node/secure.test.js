@@ -1,13 +1,16 @@
 // A stock client gets into a protected cluster with what the library hands it, and not without.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
+import https from 'node:https';
+import { json } from 'node:stream/consumers';
 import test from 'node:test';
 import { Kafka, logLevel } from 'kafkajs';
 import { cluster } from 'quorate';
 
 test('write', async () => {
-  const quorate = await cluster({ nodes: 3, secure: true });
+  const quorate = await cluster({ nodes: 3, secure: true, schemaRegistry: true });
   const create = ['topic', 'create', 't', '--command-config', quorate.commandConfig];
   execFileSync(process.env.QUORATE_BINARY, create);
   const { bootstrapServers: brokers, ssl } = quorate;
@@ -16,12 +19,17 @@ test('write', async () => {
   const [written] = await producer.send({ topic: 't', messages: [{ value: 'hello' }] });
   assert.equal(written.baseOffset, '0');
   await producer.disconnect();
+  assert.equal(quorate.schemaRegistryUrls.length, 3);
+  const request = https.get(`${quorate.schemaRegistryUrl}/subjects`, { agent: new https.Agent(ssl) });
+  const [response] = await once(request, 'response');
+  assert.deepEqual(await json(response), []);
   await quorate.down();
   assert(!existsSync(quorate.commandConfig));
 });
 
 test('nobody gets in without a certificate', async () => {
   const quorate = await cluster({ secure: true });
+  assert.equal(quorate.schemaRegistryUrl, undefined);
   const admin = new Kafka({
     brokers: quorate.bootstrapServers,
     ssl: { ca: quorate.ssl.ca },

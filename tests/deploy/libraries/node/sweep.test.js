@@ -66,6 +66,7 @@ test('passes every option', async (t) => {
     only: 'x, kill', minutes: 0.5, jobs: 1, setup: 'true', accept: 'ok', report: 'page',
     watch: 1.5, inputCommand: 'feed {n}', inputFormat: 'base64', inputId: 'cat',
     expect: 'baseline', verifyCommand: 'check', stallTimeout: 90, config: 'file',
+    schemaRegistry: true, inputSchema: 'in.avsc',
     allowDuplicates: true, poison: true, topics: ['a', 'b:1'], services: { c: 'X=1 c', d: 'd' },
     dependencies: new Map([['db', 'host:1']]), signal: t.signal,
   });
@@ -75,7 +76,7 @@ test('passes every option', async (t) => {
       '--only|x, kill|--minutes|0.5|--jobs|1|--setup|true|--accept|ok|--report|page|' +
       '--watch|1.5|--input-command|feed {n}|--input-format|base64|--input-id|cat|' +
       '--expect|baseline|--verify-command|check|--stall-timeout|90|--config|file|' +
-      '--allow-duplicates|--poison|' +
+      '--schema-registry|--input-schema|in.avsc|--allow-duplicates|--poison|' +
       '--topic|a|--topic|b:1|--service|c=X=1 c|--service|d=d|--dependency|db=host:1|' +
       '--|app|$a b|',
   );

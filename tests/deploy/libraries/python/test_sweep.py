@@ -59,15 +59,16 @@ def test_passes_every_option(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) ->
         watch=1.5, allow_duplicates=True, poison=True, input_command="feed {n}",
         input_format="base64", input_id="cat", expect="baseline", verify_command="check",
         stall_timeout=90, config=Path("file"), topics=["a", "b:1"],
-        services={"c": "X=1 c", "d": "d"}, dependencies={"db": "host:1"})
+        services={"c": "X=1 c", "d": "d"}, dependencies={"db": "host:1"},
+        schema_registry=True, input_schema=Path("in.avsc"))
     assert recorded == (
         "chaos|sweep|--input|in|--results|out|--results-command|cat *|--match|key|--inputs|2|"
         "--only|x, kill|--minutes|0.5|--jobs|1|--setup|true|--accept|ok|--report|page|"
         "--watch|1.5|--input-command|feed {n}|--input-format|base64|--input-id|cat|"
         "--expect|baseline|--verify-command|check|--stall-timeout|90|--config|file|"
-        "--topic|a|--topic|b:1|"
+        "--input-schema|in.avsc|--topic|a|--topic|b:1|"
         "--service|c=X=1 c|--service|d=d|--dependency|db=host:1|"
-        "--allow-duplicates|--poison|--|app|$a b|")
+        "--allow-duplicates|--poison|--schema-registry|--|app|$a b|")
 
 
 def test_incomplete_sweep_fails(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

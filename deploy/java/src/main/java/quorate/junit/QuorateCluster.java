@@ -26,28 +26,35 @@ public final class QuorateCluster
   private final int nodes;
   private final boolean hasChaos;
   private final boolean isSecure;
+  private final boolean hasSchemaRegistry;
   private boolean ofClass;
   private Map<String, String> told = Map.of();
 
-  private QuorateCluster(int nodes, boolean hasChaos, boolean isSecure) {
+  private QuorateCluster(int nodes, boolean hasChaos, boolean isSecure, boolean hasSchemaRegistry) {
     this.nodes = nodes;
     this.hasChaos = hasChaos;
     this.isSecure = isSecure;
+    this.hasSchemaRegistry = hasSchemaRegistry;
   }
 
   /** One of so many nodes, 1 to 9. */
   public static QuorateCluster ofNodes(int nodes) {
-    return new QuorateCluster(nodes, false, false);
+    return new QuorateCluster(nodes, false, false, false);
   }
 
   /** The same, whose clients meet the failures that {@link #chaos} is asked for. */
   public QuorateCluster withChaos() {
-    return new QuorateCluster(nodes, true, isSecure);
+    return new QuorateCluster(nodes, true, isSecure, hasSchemaRegistry);
   }
 
   /** The same, which encrypts, and lets only clients in that have {@link #clientProperties}. */
   public QuorateCluster secure() {
-    return new QuorateCluster(nodes, hasChaos, true);
+    return new QuorateCluster(nodes, hasChaos, true, hasSchemaRegistry);
+  }
+
+  /** The same, which serves a schema registry at {@link #schemaRegistryUrl}. */
+  public QuorateCluster withSchemaRegistry() {
+    return new QuorateCluster(nodes, hasChaos, isSecure, true);
   }
 
   /** {@code host:port,...}, as Kafka's clients take it. */
@@ -76,6 +83,18 @@ public final class QuorateCluster
           "this cluster asks for no login: start it with QuorateCluster.ofNodes(1).secure()");
     }
     return Path.of(told.get("QUORATE_COMMAND_CONFIG"));
+  }
+
+  /** The URL of the schema registry on the first node of a cluster {@link #withSchemaRegistry}. */
+  public String schemaRegistryUrl() {
+    requireSchemaRegistry();
+    return told.get("SCHEMA_REGISTRY_URL");
+  }
+
+  /** The registry's URLs on up to three nodes, with commas, for clients that can fail over. */
+  public String schemaRegistryUrls() {
+    requireSchemaRegistry();
+    return told.get("SCHEMA_REGISTRY_URLS");
   }
 
   /** Failures for the clients of a cluster {@link #withChaos}. */
@@ -112,6 +131,14 @@ public final class QuorateCluster
     down();
   }
 
+  private void requireSchemaRegistry() {
+    if (!hasSchemaRegistry) {
+      throw new IllegalStateException(
+          "this cluster has no schema registry: start it with"
+              + " QuorateCluster.ofNodes(1).withSchemaRegistry()");
+    }
+  }
+
   private void up() throws IOException {
     List<String> command =
         new ArrayList<>(List.of("cluster", "up", "--memory", "--nodes", String.valueOf(nodes)));
@@ -120,6 +147,9 @@ public final class QuorateCluster
     }
     if (isSecure) {
       command.add("--secure");
+    }
+    if (hasSchemaRegistry) {
+      command.add("--schema-registry");
     }
     Map<String, String> variables = new HashMap<>();
     for (String line : Binary.run(command.toArray(new String[0])).split("\n")) {

@@ -65,6 +65,11 @@ public final class Sweep {
     return withEntry("--topic", topic, topic);
   }
 
+  /** Serves a schema registry at {@code $SCHEMA_REGISTRY_URL}. */
+  public Sweep schemaRegistry() {
+    return with("--schema-registry");
+  }
+
   /** Sets the topic that the application reads, or {@code TOPIC=FILE}. */
   public Sweep input(String topic) {
     return with("--input", topic);
@@ -83,6 +88,11 @@ public final class Sweep {
   /** Sets where an input holds its id: {@code key}, {@code header:NAME} or a command. */
   public Sweep inputId(String rule) {
     return with("--input-id", rule);
+  }
+
+  /** Sets the schema that encodes the input file's JSON lines; implies {@link #schemaRegistry}. */
+  public Sweep inputSchema(Path file) {
+    return with("--input-schema", file.toString());
   }
 
   /** Sets the topic of the results; {@code A+B} means either topic, and {@code A,B} both. */

@@ -33,7 +33,7 @@ class SweepTest {
               .inputId("cat").expect("baseline").verifyCommand("check").stallTimeout(90)
               .config(Path.of("file")).topic("a").topic("b:1").service("c", "replaced")
               .service("d", "d").service("c", "X=1 c").dependency("db", "host:1")
-              .allowDuplicates().poison().run());
+              .allowDuplicates().poison().schemaRegistry().inputSchema(Path.of("in.avsc")).run());
     }
   }
 
@@ -104,7 +104,7 @@ class SweepTest {
             + "--expect|baseline|--verify-command|check|--stall-timeout|90|--config|file|"
             + "--topic|a|--topic|b:1|"
             + "--service|c=X=1 c|--service|d=d|--dependency|db=host:1|"
-            + "--allow-duplicates|--poison|--|app|$a b|",
+            + "--allow-duplicates|--poison|--schema-registry|--input-schema|in.avsc|--|app|$a b|",
         runWithStandIn("printf '%s|' \"$@\""));
   }
 
