@@ -237,13 +237,14 @@ RegistryOutcome RegistryCall::Run(const RegistryState& state, int64_t first_id,
   QCHECK(outcome.records.empty() || may_write());
   if (input.is_abandoned())
     body = RegistryError(RegistryErrorCode::kTimeout, "Comparing the schemas takes too long");
-  if (body.ok()) {
+  const bool has_succeeded = body.ok();
+  if (has_succeeded) {
     outcome.response.body = *std::move(body);
   } else {
     outcome.response = ErrorResponse(body.status());
     outcome.is_timeless = false;
   }
-  if (!body.ok() || input.Flag(kDryRunParameter)) {
+  if (!has_succeeded || input.Flag(kDryRunParameter)) {
     outcome.records.clear();
     outcome.new_id.reset();
   }

@@ -361,7 +361,8 @@ void RegisterSchemaCommands(Command app) {
                    : "Stop the schema registry, and give the topic _schemas back");
     AddClientOptions(command, &options->client);
     AddSchemaChangeFlags(command, options.get(), /*asks=*/true);
-    command.Footer("Example:\n  quorate schema " + verb + " --yes");
+    command.Footer(owns ? "Example:\n  quorate schema claim --yes"
+                        : "Example:\n  quorate schema release --yes");
     command.OnRun([options, owns] { return ChangeSchemasOwner(*options, owns); });
   }
 }

@@ -37,7 +37,7 @@ ROUTES = {
     "/do/produce": ("?topic=payroll&partition=0&offset=0", 403),
     "/do/reset": ("?group=salaries", 403), "/do/undo": ("?record=5", 403),
     "/create-topic": ("", 200), "/acls": ("", 200), "/users": ("", 200),
-    "/reassignments": ("", 200),
+    "/reassignments": ("", 200), "/schemas": ("", 200),
 }
 NEED_DESCRIBE_ON_CLUSTER = ("/acls", "/users", "/reassignments")
 

@@ -33,13 +33,14 @@ PARTIAL = {"topic offsets": 5, "topic offsets lone --time latest": 5, "group lis
            "config describe --broker 3": 1, "consume lone --from-beginning -e --timeout-ms 2000": 3}
 # These change the cluster, or need none. The shell has the same code as cat and log.
 # Tokens need authentication: token_tests.py lists them while a broker is down.
+# The schema registry needs a cluster of its own: see the next test.
 # tests/backup takes a backup while a broker is down.
 OTHERS = (r"quickstart|server|format|storage|ready|produce|broker|log|chaos|simulate|"
           r"config (set|unset|check|print)|topic (create|trim|restore)|group (reset|delete)|"
           r"cluster (up|down|list|init)|upgrade finish|transaction abort|metadata (undo|shell)|"
           r"quorum (add|remove|upgrade|rescue|rejoin)|security init|user (set|delete)|acl add|"
           r"kafka-(dump-log|features|metadata)|"
-          r"kafka-cluster unregister|quota (set|unset)|token|backup")
+          r"kafka-cluster unregister|quota (set|unset)|token|backup|schema")
 
 
 def test_each_read_only_command_is_complete_or_names_the_broker_that_is_down(fixture):
@@ -84,6 +85,20 @@ def test_each_read_only_command_is_complete_or_names_the_broker_that_is_down(fix
     code, _, err = quorate("--topic", "lone", "--bootstrap-server", cluster.nodes[1].address,
                            binary=str(tool))
     check(code == 0 and "broker 3" in err, f"{code}: {err}")
+
+
+def test_schema_commands_are_complete_while_the_registrys_first_leader_is_down(fixture):
+    cluster = Brokers(fixture)
+    cluster.run("schema", "claim", "--yes")
+    schema = pathlib.Path(fixture.directory, "id.avsc")
+    schema.write_text('"long"')
+    cluster.run("schema", "add", "t-value", str(schema))
+    lines = [("list",), ("show", "t-value"), ("check", "t-value", str(schema)),
+             ("compatibility", "t-value")]
+    before = [cluster.run("schema", *line) for line in lines]
+    leader = cluster.partitions("_schemas")[0]["leader"]
+    cluster.nodes[leader].kill()
+    assert [cluster.run("schema", *line) for line in lines] == before
 
 
 def test_cancelling_leaves_the_drain_of_another_broker_alone(fixture):
