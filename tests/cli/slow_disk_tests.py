@@ -65,8 +65,10 @@ def test_a_long_stall_fences_the_broker_until_its_disk_returns(fixture):
 
     with Load(cluster.all, "t", 0, "1") as load:
         load.wait_acknowledged()
+        # With acks=1, a record that only the leader has before the stall may be lost.
+        load.pause()
         began = time.monotonic()
-        with disks.stalled(leader):
+        with disks.stalled(leader, load.resume):
             eventually(has_successor, "the stalled broker still leads", seconds=14)
             waited = time.monotonic() - began
             check(waited > 8.5, f"the broker is fenced after only {waited:.1f} s")

@@ -25,6 +25,8 @@ class Load:
         self._sent = 0
         self._acknowledged: list[tuple[int, float]] = []  # each record's number, and when
         self._is_over = threading.Event()
+        self._is_paused = False
+        self._sending = threading.Lock()
         self._thread = threading.Thread(target=self._write, daemon=True)
 
     def __enter__(self) -> "Load":
@@ -43,6 +45,16 @@ class Load:
         wanted = self._sent + ahead_s * RECORDS_PER_S
         eventually(lambda: self._acknowledged and self._acknowledged[-1][0] >= wanted,
                    "no record is acknowledged", seconds, pause=0.05)
+
+    def pause(self) -> None:
+        """Sends no more until `resume`, and returns once all replicas have the records."""
+        with self._sending:
+            self._is_paused = True
+        eventually(lambda: len(self._producer) == 0, "records stay unacknowledged", 60)
+        eventually(self._read, "the records are not replicated", 60)
+
+    def resume(self) -> None:
+        self._is_paused = False
 
     def longest_gap_s(self, since: float = 0) -> float:
         """Returns the longest time between acknowledgements that ends after the time `since`."""
@@ -73,12 +85,18 @@ class Load:
         due = time.monotonic()
         while not self._is_over.is_set():
             if time.monotonic() >= due:
-                self._producer.produce(self._topic, b"record-%d;" % self._sent,
-                                       partition=self._partition,
-                                       on_delivery=functools.partial(self._note, self._sent))
-                self._sent += 1
+                self._send()
                 due += 1 / RECORDS_PER_S
             self._producer.poll(max(due - time.monotonic(), 0.001))
+
+    def _send(self) -> None:
+        with self._sending:
+            if self._is_paused:
+                return
+            self._producer.produce(self._topic, b"record-%d;" % self._sent,
+                                   partition=self._partition,
+                                   on_delivery=functools.partial(self._note, self._sent))
+            self._sent += 1
 
     def _note(self, number: int, error: object, _message: object) -> None:
         if error is None:
