@@ -25,6 +25,7 @@
 #include "broker/handlers/asker.h"
 #include "broker/handlers/request_context.h"
 #include "proto/kafka/status_to_error.h"
+#include "proto/quorate/controller.pb.h"
 
 namespace quorate {
 
@@ -63,6 +64,22 @@ class AdminCalls {
           request.set_log_index(probed->log_index());
           Send<Response>(method, request, deadline, std::move(done));
         });
+  }
+
+  // Forward in several steps, which share the caller and the deadline.
+  struct Call {
+    pb::CallerHeader caller;
+    MonoTime deadline;
+  };
+  Call Begin(const RequestContext& context, Micros timeout) const {
+    Call call{{}, loop_->Now() + timeout};
+    caller_.Fill(AskerOf(context), &call.caller);
+    return call;
+  }
+  template <typename Response, typename Request, typename F>
+  void Continue(const Call& call, std::string_view method, Request request, F done) {
+    *request.mutable_caller() = call.caller;
+    Send<Response>(method, request, call.deadline, std::move(done));
   }
 
   // See ControllerChannel.

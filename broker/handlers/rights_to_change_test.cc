@@ -179,6 +179,7 @@ TEST_F(RightsToChangeTest, ADeletedTopicComesBackForWhoMayCreateOneOfItsName) {
   EXPECT_EQ(forwarded.topics(0).topic_id(), TestUuid(5).ToBytes());
   pb::RestoreTopicsResponse answer;
   answer.add_topics()->set_name("old");
+  rpc.Answer("Controller.RestoreTopics", answer);  // the rehearsal
   rpc.Answer("Controller.RestoreTopics", answer);
   const auto response = Answer<kafka::RestoreTopicsResponse>(*exchange, 0);
   EXPECT_EQ(response.topics[0].error_code, Code(KafkaError::kTopicAuthorizationFailed));

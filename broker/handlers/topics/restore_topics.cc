@@ -1,10 +1,12 @@
 // RestoreTopics (31001): deleted topics come back; decided by the controller.
 #include "proto/kafka/messages/restore_topics.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <map>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -103,6 +105,55 @@ RestoreTopicsResponse RestoreResponseOf(const RestoreTopicsRequest& request,
   return response;
 }
 
+using ControllerResponse = absl::StatusOr<pb::RestoreTopicsResponse>;
+constexpr std::string_view kRestoreMethod = "Controller.RestoreTopics";
+
+// Names by its id each topic that `rehearsal` has found.
+void NameByIds(const pb::RestoreTopicsResponse& rehearsal, pb::RestoreTopicsRequest* request) {
+  for (int i = 0; i < std::min(rehearsal.topics_size(), request->topics_size()); ++i) {
+    if (rehearsal.topics(i).error() != 0) continue;
+    request->mutable_topics(i)->clear_name();
+    request->mutable_topics(i)->set_topic_id(rehearsal.topics(i).topic_id());
+  }
+}
+
+// A topic that could be restored at the rehearsal, and now exists, has been restored.
+void AcceptEarlierAttempt(const pb::RestoreTopicsResponse& rehearsal, const MetadataImage& image,
+                          pb::RestoreTopicsResponse* response) {
+  for (int i = 0; i < std::min(rehearsal.topics_size(), response->topics_size()); ++i) {
+    const pb::RestoreTopicsResponse::Topic& planned = rehearsal.topics(i);
+    if (response->topics(i).error() == Code(KafkaError::kUnknownTopicId) && planned.error() == 0 &&
+        planned.topic_id().size() == 16 &&
+        image.FindTopic(Uuid::FromBytes(planned.topic_id())) != nullptr) {
+      *response->mutable_topics(i) = planned;
+    }
+  }
+}
+
+// A call is repeated after a timeout or a failover. By name, the repetition would fail, or restore
+// an older topic of that name too. So a rehearsal finds the ids first.
+void RestoreOnce(const RequestContext& context, pb::RestoreTopicsRequest request, Micros timeout,
+                 ImageView* images, AdminCalls* admin,
+                 absl::AnyInvocable<void(const ControllerResponse&)> done) {
+  const bool is_dry_run = request.validate_only();
+  pb::RestoreTopicsRequest first = request;
+  first.set_validate_only(true);
+  const AdminCalls::Call call = admin->Begin(context, timeout);
+  admin->Continue<pb::RestoreTopicsResponse>(
+      call, kRestoreMethod, std::move(first),
+      [=, request = std::move(request),
+       done = std::move(done)](const ControllerResponse& rehearsal) mutable {
+        if (is_dry_run || !rehearsal.ok()) return done(rehearsal);
+        NameByIds(*rehearsal, &request);
+        admin->Continue<pb::RestoreTopicsResponse>(
+            call, kRestoreMethod, std::move(request),
+            [images, rehearsal, done = std::move(done)](ControllerResponse response) mutable {
+              if (response.ok()) AcceptEarlierAttempt(*rehearsal, *images->image(), &*response);
+              done(response);
+            });
+      });
+}
+
 void RestoreTopics(const RequestContext& context, RestoreTopicsRequest request,
                    Reply<RestoreTopicsResponse> reply, ImageView* images, AdminCalls* admin) {
   std::vector<KafkaError> refusals = RefusalsOf(request, *images->image(), reply.access());
@@ -126,8 +177,8 @@ void RestoreTopics(const RequestContext& context, RestoreTopicsRequest request,
     return reply.Send(RestoreResponseOf(request, refusals, pb::RestoreTopicsResponse()));
   }
   const Micros timeout = AdminTimeout(request.timeout_ms);
-  admin->Forward<pb::RestoreTopicsResponse>(
-      context, "Controller.RestoreTopics", std::move(forward), timeout,
+  RestoreOnce(
+      context, std::move(forward), timeout, images, admin,
       [request = std::move(request), refusals = std::move(refusals),
        reply = std::move(reply)](const absl::StatusOr<pb::RestoreTopicsResponse>& answer) mutable {
         reply.Send(RestoreResponseOf(request, refusals, answer));
