@@ -34,6 +34,7 @@ ClientProperties ConsumerPropertiesFor(const ConsumeOptions& options,
       {"enable.auto.commit", options.group.empty() ? "false" : "true"},
       {"enable.auto.offset.store", "false"},  // A record counts once it is written.
       {"enable.partition.eof", "true"},
+      {"check.crcs", "true"},  // as in Kafka's console consumer
       {"auto.offset.reset",
        options.from_beginning || options.offset == "earliest" ? "earliest" : "latest"}};
   if (!options.isolation.empty()) properties["isolation.level"] = options.isolation;

@@ -14,7 +14,7 @@ from cli.support.recovery import (
 )
 from harness.brokers import Brokers
 from harness.command import quorate
-from harness.fixture import flip
+from harness.fixture import create, flip, produce_lines
 from harness.wait import check, eventually
 
 APART = "metadata.log.dir={directory}/metadata"
@@ -50,6 +50,16 @@ def test_an_outdated_log_that_was_moved_by_hand_destroys_no_record(fixture):
     second.start(wait=False)
     eventually(lambda: findings(cluster, "tail-quarantined"), "the tail is not saved")
     check("599" in run_advice(findings(cluster, "tail-quarantined")[0]), "a record is missing")
+
+
+def test_consume_prints_no_record_that_fails_its_checksum(fixture):
+    node = fixture.node().start()
+    create(node, "t")
+    produce_lines(node, "t", ["a" * 100])
+    flip(segment_of(node), 120)
+    code, out, err = quorate("consume", "t", "--from-beginning", "-n", "1", "--idle-ms", "3000",
+                             "--bootstrap-server", node.address)
+    check(code != 0 and out == "" and "CRC" in err, (code, out, err))
 
 
 def test_an_unclean_election_picks_no_unreadable_log(fixture):
