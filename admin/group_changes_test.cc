@@ -9,6 +9,7 @@
 #include "absl/strings/match.h"
 #include "client/blocking/blocking_brokers.h"
 #include "client/blocking/testing/answering_broker.h"
+#include "proto/kafka/messages/api_versions.h"
 #include "proto/kafka/messages/delete_groups.h"
 #include "proto/kafka/messages/find_coordinator.h"
 #include "proto/kafka/messages/offset_commit.h"
@@ -61,6 +62,22 @@ class GroupChangesTest : public testing::Test {
   AnsweringBroker first;
   AnsweringBroker second;
 };
+
+TEST_F(GroupChangesTest, AnOlderCoordinatorGetsTheVersionThatItServes) {
+  kafka::DeleteGroupsResponse response = Deleted(KafkaError::kNone);
+  response.results[0].error_message = "only version 3 has this";
+  second.Say<kafka::DeleteGroupsRequest>(response);
+  for (const int highest : {2, 3}) {
+    kafka::ApiVersionsResponse apis;
+    apis.api_keys.push_back(
+        {kafka::DeleteGroupsRequest::kApiKey, 0, static_cast<int16_t>(highest)});
+    second.Say<kafka::ApiVersionsRequest>(apis);
+    BlockingBrokers clients = Clients();
+    const auto got = clients.At(2).Send(kafka::DeleteGroupsRequest());
+    ASSERT_TRUE(got.ok()) << got.status();
+    EXPECT_EQ(got->results.at(0).error_message.has_value(), highest == 3);
+  }
+}
 
 TEST_F(GroupChangesTest, CommitsOffsetsAtTheCoordinator) {
   second.Say<kafka::OffsetCommitRequest>(Committed({{0, KafkaError::kNone}}));

@@ -3,6 +3,7 @@
 #include "admin/topics.h"
 #include "proto/kafka/messages/create_partitions.h"
 #include "proto/kafka/messages/unregister_broker.h"
+#include "proto/kafka/messages/unregister_controller.h"
 
 namespace quorate {
 
@@ -25,6 +26,12 @@ absl::Status AddAssignedPartitions(BrokerChannel& broker, const std::string& top
 absl::Status RequestUnregistration(BrokerChannel& any, int32_t broker) {
   kafka::UnregisterBrokerRequest request;
   request.broker_id = broker;
+  return any.Send(request).status();
+}
+
+absl::Status RequestControllerUnregistration(BrokerChannel& any, int32_t controller) {
+  kafka::UnregisterControllerRequest request;
+  request.controller_id = controller;
   return any.Send(request).status();
 }
 

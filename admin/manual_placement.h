@@ -14,5 +14,7 @@ absl::Status AddAssignedPartitions(BrokerChannel& broker, const std::string& top
 
 // Kafka's way to remove a broker, which does not require that it is drained.
 absl::Status RequestUnregistration(BrokerChannel& any, int32_t broker);
+// The step of Kafka's tools after the removal of a voter. It changes nothing on Quorate.
+absl::Status RequestControllerUnregistration(BrokerChannel& any, int32_t controller);
 
 }  // namespace quorate

@@ -77,8 +77,9 @@ void GroupWitness::TakeTransactional(const kafka::RequestHeader& header, const S
     Asked& open = open_[request->transactional_id].emplace_back();
     open.group = request->group_id;
     for (const auto& topic : request->topics) {
+      const std::string name = NameOfTopic(names_, topic.name, topic.topic_id);
       for (const auto& partition : topic.partitions) {
-        open.offsets[{topic.name, partition.partition_index}] = partition.committed_offset;
+        open.offsets[{name, partition.partition_index}] = partition.committed_offset;
       }
     }
   } else if (header.key() == ApiKey::kInitProducerId) {  // it aborts what is open

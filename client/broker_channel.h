@@ -47,11 +47,13 @@ class BrokerChannel {
 
   virtual ~BrokerChannel() = default;
 
-  // Sends `request` unchanged, and does not look at the response.
+  // Sends `request` unchanged, and does not look at the response. An older broker gets the highest
+  // version that it serves.
   // ERRORS: kUnavailable, kDeadlineExceeded, kDataLoss (a malformed response), kCancelled.
   template <typename Request>
   absl::StatusOr<kafka::ResponseTo<Request>> Call(const Request& request, int timeout_ms,
                                                   int16_t version = Request::kMaxVersion) {
+    Q_RETURN_IF_ERROR(Negotiate(kafka::ApiKey{Request::kApiKey}, timeout_ms, &version));
     absl::StatusOr<kafka::ResponseTo<Request>> response;
     const auto encode = [&](kafka::Writer& out) { request.Encode(out, version); };
     const auto decode = [&](kafka::Reader& in) {
@@ -81,6 +83,10 @@ class BrokerChannel {
   virtual void Sleep(Micros time) = 0;
   virtual int timeout_ms() const = 0;
   virtual const Clock& clock() const = 0;
+
+ private:
+  // Asks the broker, and lowers `version`, unless every release of Quorate serves it.
+  absl::Status Negotiate(kafka::ApiKey api, int timeout_ms, int16_t* version);
 };
 
 // Connections to the brokers that are up. As a channel, it stands for any one of them.

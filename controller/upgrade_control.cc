@@ -49,7 +49,7 @@ absl::Status UpdateFeature(const Update& update, const QuorumStatus& quorum, Cha
   if (feature == std::end(kFeatures)) {
     return update.level() == 0 ? absl::OkStatus() : refuse("this version does not have it");
   }
-  if (update.level() > 0 && !IsAvailable(changes->image(), *feature)) {
+  if (update.level() > feature->earlier && !IsAvailable(changes->image(), *feature)) {
     return refuse("upgrade every node, then run `quorate upgrade finish`");
   }
   const int32_t now = FinalizedLevel(changes->image(), *feature);

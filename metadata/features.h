@@ -21,24 +21,28 @@ struct Feature {
   int16_t max;
   int16_t finalized;   // if the metadata log has no level
   int16_t lowest_set;  // that UpdateFeatures may set: a lower one would change nothing but its name
-  int32_t metadata_level = 0;  // below it, the feature has level 0
+  int32_t metadata_level = 0;  // below it, the feature has `earlier`
+  int16_t earlier = 0;
 };
 
 // 1: the consumer group protocol (KIP-848).
 inline constexpr Feature kGroupFeature = {"group.version", 0, 1, 1, 0, kConsumerGroupsLevel};
 
-// metadata.version 30 is 4.3-IV0; 7 is 3.3-IV3, the oldest that Apache Kafka 4 knows.
+// 33 is 4.4-IV2, 30 is 4.3-IV0, and 7 is 3.3-IV3, the oldest that Apache Kafka 4 knows.
+inline constexpr Feature kMetadataFeature = {"metadata.version",  7, 33, 33, 33,
+                                             kFollowerFetchLevel, 30};
+
 inline constexpr Feature kFeatures[] = {
     {"eligible.leader.replicas.version", 0, 1, 1, 1},
     kGroupFeature,
     {"kraft.version", 0, 1, 1, 1},
-    {"metadata.version", 7, 30, 30, 30},
+    kMetadataFeature,
     // 2: an epoch per transaction (KIP-890).
     {"transaction.version", 0, 2, 2, 1},
 };
 // The release of Apache Kafka whose metadata.version is the finalized one.
-inline constexpr std::string_view kRelease = "4.3";
-inline constexpr std::string_view kMetadataRelease = "4.3-IV0";
+inline constexpr std::string_view kRelease = "4.4";
+inline constexpr std::string_view kMetadataRelease = "4.4-IV2";
 
 // The level of a feature by the metadata log; `otherwise` if the log has none.
 int32_t FeatureLevel(const MetadataImage& image, std::string_view feature, int32_t otherwise);

@@ -112,7 +112,8 @@ bool IsAvailable(const MetadataImage& image, const Feature& feature) {
 }
 
 int32_t FinalizedLevel(const MetadataImage& image, const Feature& feature) {
-  return IsAvailable(image, feature) ? FeatureLevel(image, feature.name, feature.finalized) : 0;
+  return IsAvailable(image, feature) ? FeatureLevel(image, feature.name, feature.finalized)
+                                     : feature.earlier;
 }
 
 std::vector<Record> EntriesOfKind(const MetadataImage& image, Record::RecordCase kind) {

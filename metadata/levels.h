@@ -41,12 +41,15 @@ inline constexpr int32_t kQuotasLevel = 12;
 inline constexpr int32_t kCandidatesLevel = 13;
 // The schema registry owns its topic. Versions below it let clients write to that topic.
 inline constexpr int32_t kSchemaRegistryLevel = 14;
+// Leaders send consumers to followers, and metadata.version is that of Kafka 4.4. Versions below it
+// reject consumers on a follower.
+inline constexpr int32_t kFollowerFetchLevel = 15;
 
 // A log that needs this level, or a later one, does not rise to the next as soon as every node has
 // that: there is a way back first (controller/upgrade_control.h).
 inline constexpr int32_t kFirstLevelWithWayBack = kUsersLevel;
 
 // The level of this version: the last one above. Versions before levels existed have 0.
-constexpr int32_t MetadataLevel() { return kSchemaRegistryLevel; }
+constexpr int32_t MetadataLevel() { return kFollowerFetchLevel; }
 
 }  // namespace quorate

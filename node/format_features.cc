@@ -1,5 +1,7 @@
 #include "node/format_features.h"
 
+#include <algorithm>
+#include <array>
 #include <set>
 #include <string_view>
 
@@ -20,6 +22,18 @@ constexpr Missing kMissing[] = {
     {"share.version", "share groups"},
     {"streams.version", "groups of the streams protocol"},
 };
+
+// Scripts for an earlier release have these, from kMetadataFeature.earlier on.
+constexpr std::array<std::string_view, 4> kEarlierReleases = {"4.3", "4.3-IV0", "4.4-IV0",
+                                                              "4.4-IV1"};
+
+absl::Status AcceptEarlierRelease(const std::string& option, std::vector<std::string>* warnings) {
+  if (warnings != nullptr) {
+    warnings->push_back(absl::StrFormat("%s has no effect: a new cluster has the metadata of %s",
+                                        option, kMetadataRelease));
+  }
+  return absl::OkStatus();
+}
 
 std::string KnownFeatures() {
   std::string names;
@@ -42,6 +56,8 @@ absl::Status CheckLevel(std::string_view name, int64_t level, const ServerConfig
     // Level 0 is a quorum whose voters never change, which controller.quorum.voters makes.
     const bool fixed_voters = name == "kraft.version" && level == 0 && !config.voters.empty();
     if (level == feature.finalized || fixed_voters) return absl::OkStatus();
+    if (name == kMetadataFeature.name && level >= feature.earlier && level < feature.finalized)
+      return AcceptEarlierRelease(absl::StrFormat("--feature %s=%d", name, level), warnings);
     // Scripts from before the feature have this line.
     if (name == kGroupFeature.name && level == 0) {
       if (warnings != nullptr)
@@ -81,6 +97,8 @@ absl::Status CheckFeatures(const FormatFeatures& asked, const ServerConfig& conf
   if (asked.release.empty() || asked.release == kRelease || asked.release == kMetadataRelease) {
     return absl::OkStatus();
   }
+  if (std::ranges::count(kEarlierReleases, asked.release) > 0)
+    return AcceptEarlierRelease("--release-version " + asked.release, warnings);
   return absl::InvalidArgumentError(absl::StrFormat(
       "--release-version %s cannot be had: a new cluster always has the metadata of "
       "%s; leave it out, or say %s",

@@ -17,7 +17,7 @@ namespace quorate {
 
 struct FormatFeatures {
   std::vector<std::string> features;  // "transaction.version=0"
-  std::string release;                // "4.3" or "4.3-IV0"; empty: not said
+  std::string release;                // "4.4" or "4.4-IV2"; empty: not said
 };
 
 // ERRORS: kInvalidArgument that names the first feature or release that cannot be had, and which

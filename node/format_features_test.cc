@@ -23,7 +23,7 @@ TEST(FormatFeaturesTest, TheRestIsRefusedByName) {
   const std::pair<FormatFeatures, const char*> cases[] = {
       {{{"kraft.version=1", "share.version=1"}, ""}, "share.version=1 cannot be had"},
       {{{"transaction.version=1"}, ""}, "always has transaction.version=2"},
-      {{{"metadata.version=29"}, ""}, "always has metadata.version=30"},
+      {{{"metadata.version=29"}, ""}, "always has metadata.version=33"},
       {{{"kraft.version=0"}, ""}, "always has kraft.version=1"},
       {{{"nonsense=1"}, ""}, "there are eligible.leader.replicas.version, "},
       {{{"kraft.version"}, ""}, "NAME=LEVEL"},
@@ -32,6 +32,14 @@ TEST(FormatFeaturesTest, TheRestIsRefusedByName) {
   for (const auto& [asked, part] : cases) {
     EXPECT_NE(Refusal(asked).find(part), std::string::npos) << Refusal(asked);
   }
+}
+
+TEST(FormatFeaturesTest, ThePreviousReleaseIsAcceptedWithAWarning) {
+  std::vector<std::string> warnings;
+  EXPECT_TRUE(CheckFeatures({{"metadata.version=33"}, "4.4"}, ServerConfig(), &warnings).ok());
+  EXPECT_TRUE(warnings.empty());
+  EXPECT_TRUE(CheckFeatures({{"metadata.version=30"}, "4.3"}, ServerConfig(), &warnings).ok());
+  EXPECT_EQ(warnings.size(), 2U);
 }
 
 TEST(FormatFeaturesTest, GroupVersionZeroIsAcceptedWithAWarning) {

@@ -169,7 +169,8 @@ struct ChaosConnections {
   ChaosRpcClient calls;
 };
 
-ControllerPort::Options ControllerPortOptions(const ServerConfig& config, EventLoop* loop,
+ControllerPort::Options ControllerPortOptions(const ServerConfig& config,
+                                              const NodeIdentity& identity, EventLoop* loop,
                                               RpcClient* rpc, NodeConsole* console) {
   ControllerPort::Options options{loop,
                                   rpc,
@@ -179,6 +180,8 @@ ControllerPort::Options ControllerPortOptions(const ServerConfig& config, EventL
                                   {},
                                   !config.Text("authorizer.class.name").empty(),
                                   [console] { return console->cluster().image(); }};
+  options.cluster_id = identity.cluster_id;
+  options.node = config.node_id;
   if (!config.controller_listener) return options;
   options.self = config.controller_listener->bind;
   if (options.self.host.empty() || options.self.host == "0.0.0.0" || options.self.host == "::")
@@ -242,8 +245,8 @@ class Server {
             {http_.loop(), &http_network_, rpc_client_.get(), certificates.client_of_nodes(),
              [&stop](const absl::Status& why) { stop.Fail(why); }},
             config),
-        ports_{ControllerPort(
-                   ControllerPortOptions(config, http_.loop(), rpc_client_.get(), &console_)),
+        ports_{ControllerPort(ControllerPortOptions(config, identity, http_.loop(),
+                                                    rpc_client_.get(), &console_)),
                nullptr},
         node_(Seams(certificates, files, mistakes, stop, switches != nullptr), config, identity) {
     syncs.Observe(Micros(0), [this](const std::string& path, Micros took) {

@@ -411,6 +411,7 @@ QuorumStatus RaftNode::Status() const {
   const raft::LeaderState* leader = core_.leader_state();
   if (leader == nullptr) return status;
   const MonoTime now = env_.loop->Now();
+  status.known_voters = core_.voter_history().AllVoters();
   status.predecessor_silence = core_.LeaderSilence(now);
   const auto age = [now](bool known, MonoTime then) -> int64_t {
     return known ? (now - then) / Millis(1) : -1;

@@ -15,6 +15,7 @@ void ToProto(const QuorumStatus& status, pb::QuorumStatusResponse* out) {
   out->set_log_end_index(status.log_end.value());
   out->set_log_start_index(status.log_start.value());
   out->set_dynamic_voters(status.dynamic_voters);
+  for (const NodeId voter : status.known_voters) out->add_known_voters(voter.value());
   for (const QuorumReplicaStatus& replica : status.replicas) {
     pb::QuorumReplica* entry = out->add_replicas();
     entry->set_node_id(replica.node.value());

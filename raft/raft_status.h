@@ -45,6 +45,8 @@ struct QuorumStatus {
   // Of a leader: for how long its predecessor has certainly been silent.
   Micros predecessor_silence{0};
   std::vector<QuorumReplicaStatus> replicas;  // filled by the leader only; itself included
+  // The voters, and the former ones that the retained log names; filled by the leader only.
+  std::vector<NodeId> known_voters = {};
 };
 
 // `status` as the message of proto/quorate/raft.proto; the caller fills in the cluster's id.

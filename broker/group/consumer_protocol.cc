@@ -201,7 +201,8 @@ KafkaError CheckConsumerCommit(ConsumerGroup& group, const CommitRequest& reques
     return KafkaError::kNone;
   const ConsumerMember* const member = group.Find(request.member_id);
   if (member == nullptr) return KafkaError::kUnknownMemberId;
-  const bool uses_generations = member->profile->is_classic() || request.transaction;
+  const bool uses_generations =
+      member->profile->is_classic() || (request.transaction && !request.knows_member_epochs);
   if (!uses_generations && !request.knows_member_epochs) return KafkaError::kUnsupportedVersion;
   const MemberProgress& progress = member->progress;
   const auto has_held = [&](const CommitRequest::Entry& entry) {

@@ -115,7 +115,7 @@ struct CommitRequest {
   Micros retention{-1};  // negative = the broker's default
   // The error for a member of an unknown group.
   kafka::KafkaError unknown_group = kafka::KafkaError::kIllegalGeneration;
-  bool knows_member_epochs = false;  // OffsetCommit 9 and later
+  bool knows_member_epochs = false;  // from OffsetCommit 9 and TxnOffsetCommit 6
   struct Entry {
     OffsetKey key;
     Uuid topic_id;

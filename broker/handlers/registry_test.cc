@@ -8,6 +8,8 @@
 #include "broker/handlers/coordinators_fixture.h"
 #include "proto/kafka/messages/api_versions.h"
 #include "proto/kafka/messages/init_producer_id.h"
+#include "metadata/kinds.h"
+#include "metadata/levels.h"
 
 namespace quorate {
 namespace {
@@ -59,7 +61,16 @@ TEST_F(RegistryTest, ApiVersionsOfAnUnknownVersionIsAnsweredInVersion0WithItsOwn
   EXPECT_EQ(response.error_code, Code(KafkaError::kUnsupportedVersion));
   ASSERT_EQ(response.api_keys.size(), 1u);
   EXPECT_EQ(response.api_keys[0].api_key, 18);
-  EXPECT_EQ(response.api_keys[0].max_version, 4);
+  EXPECT_EQ(response.api_keys[0].max_version, 5);
+}
+
+TEST_F(RegistryTest, TheMetadataVersionRisesWithTheFinishedUpgrade) {
+  SetImage({quorate::testing::FeatureRecord(std::string(kMetadataLevelFeature), MetadataLevel())});
+  std::map<std::string, int> finalized;
+  const auto response = Call<ApiVersionsResponse>(Request(), 5);
+  for (const auto& feature : response.finalized_features)
+    finalized[feature.name] = feature.max_version_level;
+  EXPECT_EQ(finalized["metadata.version"], 33);
 }
 
 TEST_F(RegistryTest, FinalizedFeaturesAreTheClusters) {

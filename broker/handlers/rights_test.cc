@@ -85,6 +85,7 @@ const std::vector<Row> kTable = {
     {ApiKey::kAlterReplicaLogDirs, {{kAlter, kCluster}}},
     {ApiKey::kUpdateFeatures, {{kAlter, kCluster}}},
     {ApiKey::kUnregisterBroker, {{kAlter, kCluster}}},
+    {ApiKey::kUnregisterController, {{kAlter, kCluster}}},
     {ApiKey::kOwnSchemas, {{kAlter, kCluster}}},
     {ApiKey::kChangeBroker, {{kAlter, kCluster}}},
     {ApiKey::kUpgrade, {{kDescribe, kCluster}}},

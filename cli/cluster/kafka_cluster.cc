@@ -13,7 +13,7 @@
 namespace quorate {
 namespace {
 
-// The options of both commands.
+// The options of all commands.
 struct KafkaClusterOptions {
   ClientOptions client;
   bool include_fenced = false;
@@ -75,6 +75,18 @@ void RegisterKafkaCluster(Command app) {
     if (!status.ok()) return ReportRejected("broker not unregistered", status, options->client);
     PrintLine(absl::StrFormat("Broker %d %s registered.", options->id,
                               options->dry_run ? "would no longer be" : "is no longer"));
+    return +kExitDone;
+  });
+
+  Command controller = tool.AddCommand("unregister-controller",
+                                       "Unregister a controller; only checks that it is known");
+  AddServerOptions(controller, &options->client);
+  controller.Add("-i,--id", &options->id, "The controller's id").Between(0, INT32_MAX).Required();
+  controller.OnRun([options] {
+    const absl::Status status =
+        RunOnce(options->client, RequestControllerUnregistration, options->id);
+    if (!status.ok()) return ReportRejected("controller not unregistered", status, options->client);
+    PrintLine(absl::StrFormat("Controller %d is no longer registered.", options->id));
     return +kExitDone;
   });
 }

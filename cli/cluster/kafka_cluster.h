@@ -7,7 +7,7 @@
 
 namespace quorate {
 
-// Adds `kafka-cluster list-endpoints` and `unregister`.
+// Adds `kafka-cluster list-endpoints`, `unregister` and `unregister-controller`.
 void RegisterKafkaCluster(Command app);
 
 }  // namespace quorate

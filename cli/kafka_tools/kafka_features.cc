@@ -174,7 +174,7 @@ void AddFeatureCommand(Command tool, const std::string& verb, const std::string&
   if (verb != "upgrade") command.AddFlag("--unsafe", &options->unsafe, "Even if metadata is lost");
   if (verb == "disable") return;
   const Option metadata =
-      command.Add("--metadata", &options->metadata, "The metadata.version, such as 4.3");
+      command.Add("--metadata", &options->metadata, "The metadata.version, such as 4.4");
   command
       .Add("--release-version", &options->release,
            "Set all features to the defaults of this release")

@@ -106,6 +106,7 @@ const std::vector<KafkaOptionRule>& KafkaOptionRules() {
       {"metadata-quorum", "--controller-id", kRename, "--id"},
       {"metadata-quorum", "-d", kRename, "--directory-id"},
       {"metadata-quorum", "--controller-directory-id", kRename, "--directory-id"},
+      {"metadata-quorum", "--unregister", kIdleFlag, "a removed voter leaves no registration"},
       {"", "--bootstrap-controller", kRefuse, kControllers},
       {"", "--broker-list", kRename, "--bootstrap-server"},
   };

@@ -163,7 +163,7 @@ std::vector<std::string> NativeCommandLine(std::vector<std::string> words, ToolR
   words.insert(words.end(), tool->command.begin(), tool->command.end());
   if (tool->name == "kafka-cluster" &&
       (arguments.empty() || arguments[0].starts_with('-') || arguments[0] == "list-endpoints" ||
-       arguments[0] == "unregister"))
+       arguments[0] == "unregister" || arguments[0] == "unregister-controller"))
     words.back() = "kafka-cluster";
   const std::vector<std::string> verb = TakeVerb(*tool, &arguments);
   words.insert(words.end(), verb.begin(), verb.end());

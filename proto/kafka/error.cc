@@ -268,6 +268,12 @@ constexpr Row kRows[] = {
      "the group has a newer topology"},
     {KafkaError::kShareSessionLimitReached, true, "SHARE_SESSION_LIMIT_REACHED",
      "no room for another share session"},
+    {KafkaError::kGroupDeletionFailed, false, "GROUP_DELETION_FAILED",
+     "the group could not be deleted"},
+    {KafkaError::kStreamsTopologyDescriptionUpdateFailed, false,
+     "STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED", "the topology description was not stored"},
+    {KafkaError::kControllerIdNotRegistered, false, "CONTROLLER_ID_NOT_REGISTERED",
+     "no controller has this id"},
 };
 static_assert(sizeof(kRows) / sizeof(kRows[0]) == kMaxErrorCode + 2);
 

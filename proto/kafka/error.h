@@ -149,9 +149,12 @@ enum class KafkaError : int16_t {
   kStreamsInvalidTopologyEpoch = 131,
   kStreamsTopologyFenced = 132,
   kShareSessionLimitReached = 133,
+  kGroupDeletionFailed = 134,
+  kStreamsTopologyDescriptionUpdateFailed = 135,
+  kControllerIdNotRegistered = 136,
 };
 
-inline constexpr int16_t kMaxErrorCode = 133;
+inline constexpr int16_t kMaxErrorCode = 136;
 
 // The number for an `error_code` field.
 constexpr int16_t Code(KafkaError error) { return static_cast<int16_t>(error); }

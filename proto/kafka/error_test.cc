@@ -28,12 +28,12 @@ TEST(KafkaErrorTest, EveryCodeHasAnOwnNameAndAMessage) {
     EXPECT_TRUE(names.insert(Name(error)).second) << code;
     EXPECT_FALSE(Message(error).empty()) << code;
   }
-  EXPECT_EQ(names.size(), 135u);
+  EXPECT_EQ(names.size(), 138u);
 }
 
 TEST(KafkaErrorTest, UnknownCodesAreUnknownServerError) {
   EXPECT_EQ(ErrorFromCode(-2), KafkaError::kUnknownServerError);
-  EXPECT_EQ(ErrorFromCode(134), KafkaError::kUnknownServerError);
+  EXPECT_EQ(ErrorFromCode(137), KafkaError::kUnknownServerError);
   EXPECT_EQ(Name(static_cast<KafkaError>(999)), "UNKNOWN_SERVER_ERROR");
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <iterator>
+#include <set>
 #include <utility>
 
 #include "base/check.h"
@@ -51,6 +52,15 @@ const VoterSet& VoterHistory::At(LogIndex end) const {
 std::optional<LogIndex> VoterHistory::latest_index() const {
   if (records_.empty()) return std::nullopt;
   return records_.back().index;
+}
+
+std::vector<NodeId> VoterHistory::AllVoters() const {
+  std::set<NodeId> all;
+  for (const auto& [id, voter] : base_.voters()) all.insert(id);
+  for (const Record& record : records_) {
+    for (const auto& [id, voter] : record.voters.voters()) all.insert(id);
+  }
+  return {all.begin(), all.end()};
 }
 
 }  // namespace quorate::raft

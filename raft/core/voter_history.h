@@ -54,6 +54,9 @@ class VoterHistory {
   // The index of the last voters record; nullopt if the log has none.
   std::optional<LogIndex> latest_index() const;
 
+  // The members of the base and of all records, in ascending order.
+  std::vector<NodeId> AllVoters() const;
+
   // True if the voters may be changed (as kraft.version 1 of Kafka).
   bool dynamic() const { return records_.empty() ? base_is_dynamic_ : !latest().is_static(); }
   const VoterSet& base() const { return base_; }

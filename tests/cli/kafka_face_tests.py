@@ -1,6 +1,6 @@
 """The binary started as kafka-consumer-groups, kafka-configs and kafka-get-offsets.
 
-The expected texts are what the tools of Apache Kafka 4.3.1 print; stock_tools runs those beside
+The expected texts are what the tools of Apache Kafka 4.4.0 print; stock_tools runs those beside
 these and compares.
 """
 import json

@@ -18,6 +18,7 @@ PLAN = "--reassignment-json-file=1"
 CONTEXTS = {
     "kafka-acls": ["--add", "--list"],
     "kafka-cluster unregister": ["--id=1", ""],
+    "kafka-cluster unregister-controller": ["--id=1", ""],
     "kafka-configs": ["--alter", "--describe", ""],
     "kafka-console-producer": ["--topic=1"],
     "kafka-consumer-groups": ["--reset-offsets --group=1", "--describe --group=1", "--list",

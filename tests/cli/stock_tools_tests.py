@@ -18,7 +18,7 @@ from harness.toolchains import Java
 from harness.wait import eventually
 
 CLASSES = {GROUPS: "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand",
-           CONFIGS: "kafka.admin.ConfigCommand",
+           CONFIGS: "org.apache.kafka.tools.ConfigCommand",
            OFFSETS: "org.apache.kafka.tools.GetOffsetShell"}
 SESSION_MS = 1_800_000
 RESET = "--reset-offsets --group billing"

@@ -25,7 +25,7 @@ NAME = "group-tools"
 _RECORDED = pathlib.Path(__file__).with_suffix(".txt")
 _TOOLS = {"kafka-consumer-groups": "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand",
           "kafka-groups": "org.apache.kafka.tools.GroupsCommand",
-          "kafka-configs": "kafka.admin.ConfigCommand"}
+          "kafka-configs": "org.apache.kafka.tools.ConfigCommand"}
 # Offset, group, member, target epoch, target, current assignment and resolved pattern.
 _RECORD_TYPES = {1, 3, 5, 6, 7, 8, 16}
 

@@ -1,5 +1,5 @@
 """Each stock client logs in by a certificate, TLS alone, SCRAM and PLAIN, and does what its user
-has the right to, no more. Kafka's tools must print what they print on Apache Kafka 4.3.1.
+has the right to, no more. Kafka's tools must print what they print on Apache Kafka 4.4.0.
 """
 
 import functools
@@ -22,7 +22,7 @@ REFUSED_WITHIN_S = 15  # kafka-python tries again for 5 s, and all may start slo
 # Java's tool says that there is no such topic.
 REFUSED_AT = {"kcat": "produce", "confluent-kafka": "consume", "java": "create"}
 
-ACLS, CONFIGS = "org.apache.kafka.tools.AclCommand", "kafka.admin.ConfigCommand"
+ACLS, CONFIGS = "org.apache.kafka.tools.AclCommand", "org.apache.kafka.tools.ConfigCommand"
 ACL = "(principal=User:carol, host=*, operation=READ, permissionType=ALLOW)"
 ORDERS = "for resource `ResourcePattern(resourceType=TOPIC, name=orders, patternType=PREFIXED)`:"
 READ = ["--allow-principal", "User:carol", "--operation", "Read", "--topic", "orders",

@@ -19,7 +19,7 @@ from harness.report import Report
 from harness.toolchains import Java
 from harness.wait import check, eventually
 
-_CLASSES = {"kafka-configs": "kafka.admin.ConfigCommand",
+_CLASSES = {"kafka-configs": "org.apache.kafka.tools.ConfigCommand",
             "kafka-delegation-tokens": "org.apache.kafka.tools.DelegationTokenCommand"}
 _VISIBLE_WITHIN_S = 3  # A broker learns of a change after the controller has acknowledged it.
 

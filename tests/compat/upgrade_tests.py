@@ -129,3 +129,32 @@ def test_a_rolling_upgrade_and_its_rollback_lose_nothing(fixture):
     written = producer.stop()
     assert cluster.numbers("load") == list(range(written))
     assert all(cluster.partitions(f"turn-{turn}") for turn in range(3))
+
+
+def test_the_new_command_deletes_a_group_on_the_old_version(fixture):
+    node = fixture.node()
+    node.binary = str(previous_release.file("quorate"))
+    at = ("--bootstrap-server", node.start().address)
+    run([BINARY, "topic", "create", "t", *at])
+    run([BINARY, "produce", "t", *at], b"a\n")
+    run([BINARY, "consume", "t", "-g", "billing", "--from-beginning", "-n", "1", *at])
+    assert b"billing" in run([BINARY, "group", "list", *at])
+    run([BINARY, "group", "delete", "billing", "--yes", *at])
+    assert b"billing" not in run([BINARY, "group", "list", *at])
+
+
+def test_a_backup_of_the_old_version_restores(fixture):
+    old, target = str(previous_release.file("quorate")), f"{fixture.directory}/backups"
+    with QuorateCluster(old, 1) as source:
+        run([old, "topic", "create", "t", "--bootstrap-server", source.bootstrap])
+        run([old, "produce", "t", "--bootstrap-server", source.bootstrap], b"a\nb\n")
+        run([old, "backup", "create", target, "--bootstrap-server", source.bootstrap])
+    restored = QuorateCluster(BINARY, 1, parent_dir=fixture.directory)
+    restored.rewrite()
+    [node] = restored.nodes
+    run([BINARY, "format", "-c", node.properties_file, "--brokers", str(node.node_id),
+         "--from", target])
+    restored.launch()
+    restored.wait_ready()
+    assert run([BINARY, "consume", "t", "--from-beginning", "--exit-at-end", "--bootstrap-server",
+                restored.bootstrap]) == b"a\nb\n"

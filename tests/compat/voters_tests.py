@@ -24,7 +24,7 @@ def test_kafkas_tool_changes_the_voters(fixture):
         (("describe", "--status"), 0, f'"id": 2, "directoryId": "{directory_id}", '
                                       f'"endpoints": ["CONTROLLER://{two.controller_address}"]'),
         (("--command-config", two.config, "add-controller"), 1, "DuplicateVoterException"),
-        (remove, 0, "Removed"),
+        ((*remove, "--unregister"), 0, "Removed"),
         (("describe", "--status"), 0, 'CurrentObservers:       [{"id": 2'),
         (remove, 1, "VoterNotFoundException"),
     ]

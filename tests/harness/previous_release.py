@@ -1,4 +1,6 @@
 """The last release, built from this repository's history and then cached."""
+import os
+import pathlib
 import shutil
 import tempfile
 
@@ -22,6 +24,8 @@ def _build(directory):
 
 
 def file(pattern):
-    """Returns its binary `quorate`, or its package `*.deb`."""
+    """Returns its binary `quorate`, or its package `*.deb`. $QUORATE_OLD replaces the binary."""
+    if pattern == "quorate" and os.environ.get("QUORATE_OLD"):
+        return pathlib.Path(os.environ["QUORATE_OLD"])
     [path] = cached(f"release-{COMMIT}", _build).glob(pattern)
     return path

@@ -41,7 +41,7 @@ class Java:
     """Java 17 or newer and the class path of Apache Kafka's tools and server."""
 
     pom = _COMPAT / "java" / "pom.xml"
-    version = "4.3.1"  # As in the pom; `find` takes another one.
+    version = "4.4.0"  # As in the pom; `find` takes another one.
     # A JVM that runs for seconds gains little from its compilers.
     quick_flags = ["-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=20", "-XX:+UseSerialGC",
                    "-XX:-UsePerfData"]

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "broker/control/broker_config.h"
 #include "broker/control/image_view.h"
 #include "broker/handlers/cluster/controller_port.h"
 #include "broker/handlers/serve.h"
@@ -35,11 +36,16 @@ bool IsValidSoftwareText(const std::string& text) {
 }
 
 void ApiVersions(const RequestContext& context, const kafka::ApiVersionsRequest& request,
-                 Reply<ApiVersionsResponse> reply, HandlerRegistry& registry, ImageView* images) {
+                 Reply<ApiVersionsResponse> reply, HandlerRegistry& registry, ImageView* images,
+                 const BrokerConfig* config) {
   ApiVersionsResponse response;
   if (context.version() >= 3 && (!IsValidSoftwareText(request.client_software_name) ||
                                  !IsValidSoftwareText(request.client_software_version))) {
     return reply.Refuse(KafkaError::kInvalidRequest);
+  }
+  if (const KafkaError error = CheckAddressee(request, config->cluster_id, config->node_id);
+      error != KafkaError::kNone) {
+    return reply.Refuse(error);
   }
   if (context.version() >= 3) {
     registry.connected().OnLibrary(context.connection->id, request.client_software_name,
@@ -54,6 +60,15 @@ void ApiVersions(const RequestContext& context, const kafka::ApiVersionsRequest&
 }
 
 }  // namespace
+
+KafkaError CheckAddressee(const kafka::ApiVersionsRequest& request, std::string_view cluster_id,
+                          NodeId node) {
+  const bool names_node = request.node_id != -1;
+  if (request.cluster_id.has_value() != names_node) return KafkaError::kInvalidRequest;
+  const bool is_for_another =
+      names_node && (request.cluster_id != cluster_id || request.node_id != node.value());
+  return is_for_another ? KafkaError::kRebootstrapRequired : KafkaError::kNone;
+}
 
 void AddFeatures(const MetadataImage& image, int16_t version, ApiVersionsResponse* out) {
   for (const Feature& feature : kFeatures) {
@@ -77,10 +92,11 @@ void AddFeatures(const MetadataImage& image, int16_t version, ApiVersionsRespons
 void ServeApiVersions(HandlerRegistry& registry, const BrokerParts& parts) {
   registry.Register<kafka::ApiVersionsRequest, ApiVersionsResponse>(
       Listeners::kBoth, Rights::kNone,
-      [&registry, images = std::get<ImageView*>(parts)](const RequestContext& context,
-                                                        const kafka::ApiVersionsRequest& request,
-                                                        Reply<ApiVersionsResponse> reply) {
-        ApiVersions(context, request, std::move(reply), registry, images);
+      [&registry, images = std::get<ImageView*>(parts),
+       config = std::get<const BrokerConfig*>(parts)](const RequestContext& context,
+                                                      const kafka::ApiVersionsRequest& request,
+                                                      Reply<ApiVersionsResponse> reply) {
+        ApiVersions(context, request, std::move(reply), registry, images, config);
       });
 }
 

@@ -99,7 +99,7 @@ class ControllerPort::Session final : private Connection::Handler {
     const auto header = kafka::DecodeRequestHeader(in);
     if (!header.ok()) return End();
     header_ = *header;
-    if (header_.key() == kafka::ApiKey::kApiVersions) return SendVersions();
+    if (header_.key() == kafka::ApiKey::kApiVersions) return SendVersions(in);
     if (header_.key() == kafka::ApiKey::kDescribeQuorum)
       return Describe<kafka::DescribeQuorumResponse>();
     const auto request =
@@ -118,11 +118,17 @@ class ControllerPort::Session final : private Connection::Handler {
     port_.options_.loop->Post(guard_.Wrap([this] { HandleNext(); }));
   }
 
-  void SendVersions() {
+  void SendVersions(kafka::Reader& in) {
     kafka::ApiVersionsResponse response;
     if (!kafka::ApiFor(header_.key()).Decodes(header_.api_version)) {
       response.error_code = Code(kafka::KafkaError::kUnsupportedVersion);
       header_.api_version = 0;
+    } else if (const auto request =
+                   kafka::DecodeMessage<kafka::ApiVersionsRequest>(in, header_.api_version);
+               request.ok()) {
+      response.error_code =
+          Code(CheckAddressee(*request, port_.options_.cluster_id, port_.options_.node));
+      if (response.error_code != 0) return Send(response);
     }
     for (const kafka::ApiKey key : kPortApis) {
       auto& out = response.api_keys.emplace_back();

@@ -12,11 +12,13 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <string_view>
 
 #include "base/guard.h"
 #include "base/network.h"
 #include "base/rpc.h"
 #include "metadata/metadata_image.h"
+#include "proto/kafka/error.h"
 #include "proto/kafka/messages/api_versions.h"
 #include "proto/kafka/messages/describe_quorum.h"
 #include "proto/quorate/controller.pb.h"
@@ -28,6 +30,9 @@ kafka::DescribeQuorumResponse QuorumResponseOf(const std::string& listener_name,
                                                const std::map<NodeId, Endpoint>& controllers,
                                                const pb::DescribeQuorumResponse& answer);
 void AddFeatures(const MetadataImage& image, int16_t version, kafka::ApiVersionsResponse* out);
+// The error for a request that is meant for another node or cluster; else kNone. Source: KIP-1242.
+kafka::KafkaError CheckAddressee(const kafka::ApiVersionsRequest& request,
+                                 std::string_view cluster_id, NodeId node);
 
 // The connections of such tools.
 class ControllerPort {
@@ -43,6 +48,8 @@ class ControllerPort {
     // Its clients do not authenticate, so with ACLs they are refused.
     bool enforces_acls = false;
     std::function<ImagePtr()> image;  // may return null
+    std::string cluster_id = {};
+    NodeId node = kNoNode;
   };
 
   explicit ControllerPort(Options options);

@@ -20,6 +20,11 @@ using kafka::DeleteGroupsRequest;
 using kafka::DeleteGroupsResponse;
 using kafka::KafkaError;
 
+void SetResult(KafkaError error, DeleteGroupsResponse::DeletableGroupResult* out) {
+  out->error_code = Code(error);
+  if (error != KafkaError::kNone) out->error_message = std::string(kafka::Message(error));
+}
+
 void DeleteGroups(const RequestContext& context, const DeleteGroupsRequest& request,
                   Reply<DeleteGroupsResponse> reply, GroupCoordinator* groups,
                   const OffsetAudit::Sink* sink) {
@@ -40,7 +45,7 @@ void DeleteGroups(const RequestContext& context, const DeleteGroupsRequest& requ
     if (access.AllowsGroup(AclOperation::kDelete, name)) {
       places.push_back(waiting->response.results.size() - 1);
     } else {
-      out.error_code = Code(KafkaError::kGroupAuthorizationFailed);
+      SetResult(KafkaError::kGroupAuthorizationFailed, &out);
     }
   }
   if (places.empty()) return waiting->reply.Send(waiting->response);
@@ -50,7 +55,7 @@ void DeleteGroups(const RequestContext& context, const DeleteGroupsRequest& requ
     const OffsetAudit audit(sink, context, pb::OffsetChange::GROUP_DELETED, group);
     groups->Delete(group, [waiting, i, audit](KafkaError error) {
       if (error == KafkaError::kNone) audit.Record();
-      waiting->response.results[i].error_code = Code(error);
+      SetResult(error, &waiting->response.results[i]);
       if (--waiting->left == 0) waiting->reply.Send(waiting->response);
     });
   }

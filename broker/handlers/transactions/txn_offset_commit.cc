@@ -25,6 +25,7 @@ using TxnEntries = OffsetEntries<TxnOffsetCommitResponse::TxnOffsetCommitRespons
 constexpr int16_t kLoadInProgressVersion = 2;
 constexpr int16_t kCommitAbortableVersion = 4;
 constexpr int16_t kCommitAddsPartitionsVersion = 5;
+constexpr int16_t kCommitByTopicIdVersion = 6;
 constexpr Micros kPatience = std::chrono::seconds(2);
 
 // Why the client may not commit offsets of this group in this transaction; kNone if it may.
@@ -37,20 +38,29 @@ KafkaError TxnCommitError(const TxnOffsetCommitRequest& request, Access& access)
              : KafkaError::kGroupAuthorizationFailed;
 }
 
-CommitRequest ToTxnCommit(const MetadataImage& image, const TxnOffsetCommitRequest& request,
-                          Access& access, TxnEntries* entries) {
+CommitRequest ToTxnCommit(const MetadataImage& image, int16_t version,
+                          const TxnOffsetCommitRequest& request, Access& access,
+                          TxnEntries* entries) {
   CommitRequest commit;
   commit.group_id = request.group_id;
   commit.generation = request.generation_id_or_member_epoch;
   commit.member_id = request.member_id;
   commit.instance_id = request.group_instance_id;
+  const bool by_id = version >= kCommitByTopicIdVersion;
+  if (by_id) commit.unknown_group = KafkaError::kGroupIdNotFound;
+  commit.knows_member_epochs = by_id;
   const KafkaError refusal = TxnCommitError(request, access);
   for (const auto& asked : request.topics) {
-    const TopicImage* const topic = image.FindTopicByName(asked.name);
-    const KafkaError error = refusal == KafkaError::kNone
-                                 ? CheckByName(access, AclOperation::kRead, asked.name, topic)
-                                 : refusal;
-    entries->Add(asked.partitions, topic, error, &commit).name = asked.name;
+    const TopicImage* const topic =
+        by_id ? image.FindTopic(asked.topic_id) : image.FindTopicByName(asked.name);
+    KafkaError error = refusal;
+    if (error == KafkaError::kNone) {
+      error = by_id ? CheckById(access, AclOperation::kRead, topic)
+                    : CheckByName(access, AclOperation::kRead, asked.name, topic);
+    }
+    auto& out = entries->Add(asked.partitions, topic, error, &commit);
+    out.name = asked.name;
+    out.topic_id = asked.topic_id;
   }
   return commit;
 }
@@ -76,7 +86,7 @@ void TxnOffsetCommit(const RequestContext& context, const TxnOffsetCommitRequest
   const int16_t version = context.version();
   const ImagePtr image = images->image();
   TxnEntries entries;
-  CommitRequest commit = ToTxnCommit(*image, request, reply.access(), &entries);
+  CommitRequest commit = ToTxnCommit(*image, version, request, reply.access(), &entries);
   const size_t count = commit.entries.size();
   auto answer = [entries = std::move(entries),
                  reply = std::move(reply)](const std::vector<KafkaError>& errors) mutable {
