@@ -4,6 +4,7 @@
 // the simulated one delays, cuts and resets.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <span>
@@ -31,12 +32,16 @@ struct Endpoint {
   std::string ToString() const;  // "host:port", IPv6 hosts in brackets
 };
 
-// `length` bytes of `file` from `offset`; sent by sendfile where possible. The bytes must not be
-// truncated away before they are sent (appending behind them is fine).
+// `length` bytes of `file` from `offset`; sent by sendfile where possible. Whoever truncates
+// them away before they are sent has to set `revoked` first (appending behind them is fine).
 struct FileSlice {
   std::shared_ptr<const File> file;
   int64_t offset = 0;
   size_t length = 0;
+  // May be null. Once it is true, a connection that has yet to send these bytes breaks instead.
+  std::shared_ptr<const std::atomic<bool>> revoked = nullptr;
+
+  bool is_revoked() const { return revoked != nullptr && revoked->load(); }
 };
 
 using OutPiece = std::variant<SharedBytes, FileSlice>;

@@ -80,6 +80,11 @@ void WriteTraffic(const BrokerReadings& broker, const MetadataImage& image, Metr
     out->Add("", broker.traffic.*metric.value);
     for (const auto& [label, traffic] : topics) out->Add(label, traffic->*metric.value);
   }
+  out->Begin(
+      "quorate_broker_fetch_rack_bytes_total", kCounter,
+      "Bytes sent to consumers with a client.rack, within this broker's rack or across racks.");
+  out->Add(Label("rack", "same"), broker.traffic.same_rack_bytes_out);
+  out->Add(Label("rack", "other"), broker.traffic.other_rack_bytes_out);
 }
 
 void AddQuantiles(std::string_view labels, const TimeHistogram& times, MetricsText* out) {

@@ -109,6 +109,10 @@ constexpr FieldSetting<BrokerConfig> kBroker[] = {
      &BrokerConfig::heartbeat_interval, 50, 600000},
     {"broker.rack", "Where the broker stands; replicas are spread over racks.",
      &BrokerConfig::rack},
+    {"replica.selector.class",
+     "With org.apache.kafka.common.replica.RackAwareReplicaSelector, consumers read from an "
+     "in-sync replica in their client.rack. Other classes have no effect.",
+     &BrokerConfig::replica_selector},
     {"quorate.backup.pause.max.ms",
      "The longest time for which a backup may stop commits while it takes its cut.",
      &BrokerConfig::backup_pause_max, 1, 600000},

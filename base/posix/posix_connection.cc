@@ -273,7 +273,8 @@ ssize_t PosixConnection::WriteBytes(size_t budget) {
     const absl::StatusOr<size_t> got =
         slice.file->ReadAt(slice.offset + static_cast<int64_t>(skip), space.data(), length);
     // What is wrong with it shows once it is the first.
-    if (got.value_or(0) == 0 && count == 0) return WriteFile(budget);
+    if (slice.is_revoked() && count > 0) break;
+    if ((got.value_or(0) == 0 || slice.is_revoked()) && count == 0) return WriteFile(budget);
     vectors[count++] = {space.data(), got.value_or(0)};
     if (got.value_or(0) < length) break;
     space = space.subspan(length);
@@ -287,6 +288,7 @@ ssize_t PosixConnection::WriteBytes(size_t budget) {
 
 ssize_t PosixConnection::WriteFile(size_t budget) {
   const FileSlice& slice = std::get<FileSlice>(out_.front());
+  if (slice.is_revoked()) return 0;  // as if the file had ended
   const size_t length = std::min(slice.length - front_done_, budget);
   off_t offset = slice.offset + static_cast<off_t>(front_done_);
   const std::shared_ptr<const File> opened = slice.file->Opened();

@@ -89,6 +89,22 @@ TEST_F(PosixNetworkTest, AFileThatEndsBeforeItsSliceBreaksTheStream) {
   EXPECT_EQ(client_end_.received_, "short");
 }
 
+TEST_F(PosixNetworkTest, ARevokedSliceBreaksTheStreamAndIsNotSent) {
+  Join();
+  OnServer([this] {
+    auto file = world_.fs().Open(world_.directory() + "/f", OpenMode::kCreate);
+    ASSERT_TRUE(file.ok());
+    const std::string_view bytes = "other records";
+    ASSERT_TRUE((*file)->WriteAt(0, {&bytes, 1}).ok());
+    std::vector<OutPiece> pieces;
+    pieces.emplace_back(SharedBytes::Copy("head"));
+    pieces.emplace_back(FileSlice{*file, 0, 5, std::make_shared<std::atomic<bool>>(true)});
+    server_end_.connection_->Send(std::move(pieces));
+  });
+  EXPECT_TRUE(EventuallyClient([this] { return client_end_.closed_.has_value(); }));
+  EXPECT_EQ(client_end_.received_, "head");
+}
+
 // A file without a descriptor, as simulated ones are.
 class MemoryFile : public File {
  public:

@@ -200,7 +200,7 @@ void SimConnection::Send(std::vector<OutPiece> pieces) {
       const size_t at = bytes.size();
       bytes.resize(at + size);
       absl::StatusOr<size_t> got = slice->file->ReadAt(slice->offset, &bytes[at], size);
-      if (!got.ok() || *got != size) {
+      if (!got.ok() || *got != size || slice->is_revoked()) {
         Break(absl::DataLossError(
             absl::StrFormat("%s ends inside a slice that is being sent", slice->file->path())));
         return;

@@ -20,6 +20,7 @@
 #include "broker/auth/login_settings.h"
 #include "broker/control/connection_address.h"
 #include "metadata/config/config_table.h"
+#include "metadata/config/replica_selector.h"
 #include "metadata/metadata_image.h"
 #include "security/keys/principal_rules.h"
 
@@ -42,7 +43,8 @@ struct BrokerListenerConfig {
 struct BrokerConfig {
   NodeId node_id{0};
   std::string cluster_id;
-  std::string rack;  // broker.rack; empty = none
+  std::string rack;              // broker.rack; empty = none
+  std::string replica_selector;  // replica.selector.class; only kRackAwareSelector has an effect
 
   std::vector<BrokerListenerConfig> listeners;
   // Where the internal replication listener is (quorate.internal.listener). Port 0: any free one.

@@ -27,6 +27,8 @@ struct TopicTraffic {
   int64_t failed_appends = 0;         // but for those that a client answers for, or a new leader
   int64_t reads = 0;                  // asked for, of one partition each, by clients and followers
   int64_t failed_reads = 0;           // for want of a readable log
+  int64_t same_rack_bytes_out = 0;    // to consumers that name this broker's rack
+  int64_t other_rack_bytes_out = 0;   // to consumers that name another one
 
   void Add(const TopicTraffic& other) {
     records_in += other.records_in;
@@ -38,6 +40,8 @@ struct TopicTraffic {
     failed_appends += other.failed_appends;
     reads += other.reads;
     failed_reads += other.failed_reads;
+    same_rack_bytes_out += other.same_rack_bytes_out;
+    other_rack_bytes_out += other.other_rack_bytes_out;
   }
   bool operator==(const TopicTraffic&) const = default;
 };

@@ -30,6 +30,12 @@ struct ReplicaBugSwitches {
   bool forget_epoch_after_empty_answer = false;
   // A17: consumers get records above the high watermark.
   bool read_above_high_watermark = false;
+  // A17: the same on followers only.
+  bool follower_reads_above_high_watermark = false;
+  // A17: a follower gives read_committed consumers the records of open transactions.
+  bool follower_reads_above_last_stable_offset = false;
+  // A24: a follower serves consumers although it is out of sync, or cut off from its leader.
+  bool stale_follower_serves = false;
   // B2: the high watermark moves, and acks=all is answered, below min.insync.replicas.
   bool ignore_min_isr = false;
   // B3: a replica may join the ISR before it holds all that the leader had at its election.

@@ -81,9 +81,8 @@ ReplicaManager::ReplicaManager(const ReplicaManagerEnv& env, ReplicaManagerOptio
       image_(std::make_shared<const MetadataImage>()),
       fetchers_(FetcherEnvFor(env, options_), [this](NodeId broker) { return EndpointOf(broker); }),
       observers_(env.loop, &partitions_),
-      scrubber_({env.loop, env.pool, env.network, env.random, options_.broker, &partitions_,
-                 [this](NodeId broker) { return EndpointOf(broker); }},
-                options_.bugs.never_scrub ? Micros(0) : options_.scrub_interval),
+      scrubber_(ScrubberEnv(), options_.bugs.never_scrub ? Micros(0) : options_.scrub_interval),
+      urged_scrubber_(ScrubberEnv(), Micros(0)),
       compactor_({env.loop, env.pool, env.random, &partitions_, [this] { return MayCompact(); }},
                  options_.compaction),
       mover_({env.loop, shared_.get(), env.file_system, &partitions_, env.nearly_full}) {
@@ -107,6 +106,20 @@ ReplicaManager::ReplicaManager(const ReplicaManagerEnv& env, ReplicaManagerOptio
   shared_->lag_max = options_.replica_lag_max;
   shared_->bugs = options_.bugs;
   shared_->brokers = [this](NodeId broker) { return ViewOf(broker); };
+  shared_->has_contact = [this](NodeId leader) { return fetchers_.HasContact(leader); };
+  shared_->urge_scrub = [this](const TopicPartition& id, Offset offset) {
+    urged_scrubber_.Urge(id, offset);
+  };
+}
+
+Scrubber::Env ReplicaManager::ScrubberEnv() {
+  return {env_.loop,
+          env_.pool,
+          env_.network,
+          env_.random,
+          options_.broker,
+          &partitions_,
+          [this](NodeId broker) { return EndpointOf(broker); }};
 }
 
 ReplicaManager::~ReplicaManager() {
@@ -387,6 +400,7 @@ void ReplicaManager::Stop(bool clean, Task done) {
   env_.loop->Cancel(retention_timer_);
   retention_timer_ = TimerId::kNone;
   scrubber_.Stop();
+  urged_scrubber_.Stop();
   compactor_.Stop();
   mover_.Stop();
   purgatory_.AnswerAll();
@@ -535,8 +549,8 @@ ReplicaManagerStats ReplicaManager::stats() const {
   stats.disk_changes = shared_->disk_changes;
   stats.stray_directories = logs_.stray_count();
   stats.scrubbed_bytes = scrubber_.stats().bytes;
-  stats.damaged_places = scrubber_.stats().damaged;
-  stats.mended_places = scrubber_.stats().mended;
+  stats.damaged_places = scrubber_.stats().damaged + urged_scrubber_.stats().damaged;
+  stats.mended_places = scrubber_.stats().mended + urged_scrubber_.stats().mended;
   stats.compactions = compactor_.stats().jobs;
   stats.uncompactable = static_cast<int64_t>(compactor_.troubled_count());
   return stats;

@@ -287,6 +287,7 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   void TrimNow(std::vector<TrimQuery> queries, TrimAllDone done);
   // Runs retention on a few partitions and posts the rest.
   void RunRetention(TopicPartition from);
+  Scrubber::Env ScrubberEnv();
   BrokerView ViewOf(NodeId broker) const;
   // The configuration of `topic` in the newest image. Callers handle a topic's partitions one after
   // the other, so it is computed once for all of them.
@@ -338,6 +339,7 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
 
   Observers observers_;
   Scrubber scrubber_;
+  Scrubber urged_scrubber_;  // for the consumers of followers, without a round of its own
   Compactor compactor_;
   DiskMover mover_;
   TimerId retention_timer_ = TimerId::kNone;

@@ -90,6 +90,9 @@ struct FetchPartition {
 
 class SessionPartitions;
 
+// How a consumer's `client.rack` compares with this broker's rack. kUnknown: one of them has none.
+enum class Locality : uint8_t { kUnknown, kSameRack, kOtherRack };
+
 struct FetchSpec {
   // The request came on the replication listener. Only then is `replica` honoured; on any other
   // listener the handler refuses such a request (scenario B13).
@@ -101,6 +104,11 @@ struct FetchSpec {
   bool any_replica = false;
   bool of_console = false;  // what people look at is no traffic
   bool for_backup = false;  // the result has the marks that followers get
+  // For consumers (KIP-392).
+  bool may_use_follower = false;  // a follower that is in sync serves it
+  Locality locality = Locality::kUnknown;
+  ReplicaList nearby;       // the leader may send the consumer to one of these brokers
+  uint64_t connection = 0;  // tells the leader which consumer has come back
   Isolation isolation = Isolation::kReadUncommitted;
   Micros max_wait{0};
   int32_t min_bytes = 1;
@@ -124,7 +132,7 @@ struct FetchPartitionResult {
   // Set if the fetcher's log diverges from ours: the largest epoch <= its last one, and the end of
   // that epoch in our log.
   std::optional<EpochEndOffset> diverging;
-  NodeId preferred_replica = kNoNode;
+  NodeId preferred_replica = kNoNode;  // where the consumer is to fetch; then there are no records
   // Whole batches, back to back; the first may begin below the fetch offset. Bounded by the high
   // watermark (consumers), the last stable offset (read committed), the log end (followers).
   std::vector<FileSlice> records;

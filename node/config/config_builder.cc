@@ -8,6 +8,7 @@
 #include "base/status_macros.h"
 #include "metadata/config/config_constraints.h"
 #include "metadata/config/config_text.h"
+#include "metadata/config/replica_selector.h"
 #include "node/config/config_keys.h"
 #include "node/config/stock_assignors.h"
 #include "security/login/hide_secrets.h"
@@ -193,6 +194,8 @@ absl::Status ConfigBuilder::CheckValue(const std::string& where, std::string_vie
   }
   if (key.use == ConfigUse::kWithoutEffect) {
     Warn(absl::StrFormat("%s: %s has no effect: %s", where, name, key.text));
+  } else if (name == "replica.selector.class" && !value.empty() && value != kRackAwareSelector) {
+    Warn(absl::StrFormat("%s: %s has no effect: reads go to the leader", where, name));
   } else if (value.find("${") != std::string::npos) {
     Warn(
         absl::StrFormat("%s: %s=%s is taken as it stands: variables are not filled in here unless "

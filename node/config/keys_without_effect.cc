@@ -296,7 +296,6 @@ constexpr ConfigKey kOthers[] = {
     With("one fetcher serves each leader broker", Dynamic(Int("num.replica.fetchers", "1", 1))),
     With("the topic's own segment.bytes counts",
          Int("offsets.topic.segment.bytes", "104857600", 1)),
-    With("reads go to the leader", Text("replica.selector.class")),
     With("a node waits for the quorum as long as it takes",
          Long("server.max.startup.time.ms", "9223372036854775807", 0)),
     With("a transaction is always ended by its time-out at last",

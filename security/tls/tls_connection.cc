@@ -267,7 +267,7 @@ absl::Status TlsConnection::EncryptSome() {
       const FileSlice& slice = std::get<FileSlice>(front);
       const int64_t offset = slice.offset + static_cast<int64_t>(front_done_);
       Q_ASSIGN_OR_RETURN(length, slice.file->ReadAt(offset, chunk.data() + filled, length));
-      if (length == 0) {
+      if (length == 0 || slice.is_revoked()) {
         return absl::DataLossError(
             absl::StrFormat("%s: file ended before the slice to send", peer().ToString()));
       }

@@ -64,8 +64,9 @@ SimConsumer::SimConsumer(SimClient& client, std::vector<PartitionName> partition
     : client_(client),
       options_(options),
       history_(history),
-      version_(static_cast<int16_t>(client.random().Between(9, 17))),
-      sends_epoch_(client.random().Chance(0.7)) {
+      version_(static_cast<int16_t>(client.random().Between(options.rack.empty() ? 9 : 11, 17))),
+      sends_epoch_(client.random().Chance(0.7)),
+      rack_(options.rack) {
   for (PartitionName& partition : partitions) lanes_[std::move(partition)];
 }
 
@@ -104,13 +105,16 @@ void SimConsumer::Pump() {
   if (stopped_) return;
   std::map<int32_t, std::vector<PartitionName>> wanted;
   bool leader_missing = false;
-  for (const auto& [name, lane] : lanes_) {
+  for (auto& [name, lane] : lanes_) {
     const LeaderView* leader = client_.LeaderOf(name);
     if (leader == nullptr || client_.TopicId(name.topic) == nullptr) {
       leader_missing = true;
-    } else if (!busy_.contains(leader->leader)) {
-      wanted[leader->leader].push_back(name);
+      continue;
     }
+    if (lane.preferred_replica >= 0 && client_.PeerOf(lane.preferred_replica) == nullptr)
+      lane.preferred_replica = -1;
+    const int32_t broker = lane.preferred_replica >= 0 ? lane.preferred_replica : leader->leader;
+    if (!busy_.contains(broker)) wanted[broker].push_back(name);
   }
   if (leader_missing) client_.RefreshMetadata();
   for (const auto& [broker, partitions] : wanted) {
@@ -167,6 +171,7 @@ void SimConsumer::FetchFrom(int32_t broker, const std::vector<PartitionName>& pa
   request.max_wait_ms = kMaxWaitMs;
   request.min_bytes = 1;
   request.max_bytes = 1 << 20;
+  request.rack_id = rack_;
   request.isolation_level = options_.on_committed ? 1 : 0;
   std::map<PartitionName, Asked> asked;
   for (const PartitionName& name : partitions) {
@@ -187,11 +192,16 @@ void SimConsumer::FetchFrom(int32_t broker, const std::vector<PartitionName>& pa
               asked = std::move(asked)](const absl::StatusOr<kafka::FetchResponse>& response) {
                busy_.erase(broker);
                if (!response.ok() || response->error_code != 0) {
+                 ReturnToLeaders(asked);
                  client_.RefreshMetadata();
                  return PumpSoon(Millis(50));
                }
                OnFetched(broker, *response, asked);
              });
+}
+
+void SimConsumer::ReturnToLeaders(const std::map<PartitionName, Asked>& asked) {
+  for (const auto& [name, unused] : asked) lanes_.at(name).preferred_replica = -1;
 }
 
 void SimConsumer::OnFetched(int32_t broker, const kafka::FetchResponse& response,
@@ -213,10 +223,16 @@ void SimConsumer::OnFetched(int32_t broker, const kafka::FetchResponse& response
       if (const KafkaError error = kafka::ErrorFromCode(partition.error_code);
           error != KafkaError::kNone) {
         failed = true;
+        lane.preferred_replica = -1;
         JudgeRefusal(broker, name, it->second, error);
         continue;
       }
+      if (partition.preferred_read_replica >= 0) {
+        lane.preferred_replica = partition.preferred_read_replica;
+        continue;
+      }
       lane.high_watermark = partition.high_watermark;
+      lane.last_stable_offset = partition.last_stable_offset;
       if (sends_epoch_) {
         history_.OnCommittedUpTo(name, it->second.epoch, partition.high_watermark);
       }
@@ -279,11 +295,13 @@ void SimConsumer::OnRecords(const PartitionName& name, Lane& lane, int64_t asked
                                            lane.position, offset - 1, name.ToString()),
                            {name, lane.position});
       }
-      if (offset >= lane.high_watermark) {
+      if (offset >= lane.high_watermark ||
+          (options_.on_committed && offset >= lane.last_stable_offset)) {
         history_.OnOutrage(
             "high-watermark",
-            absl::StrFormat("%s got offset %d of %s, high watermark %d", client_.name(), offset,
-                            name.ToString(), lane.high_watermark),
+            absl::StrFormat("%s got offset %d of %s, high watermark %d, last stable offset %d",
+                            client_.name(), offset, name.ToString(), lane.high_watermark,
+                            lane.last_stable_offset),
             {name, offset});
       }
       const auto record_name = ParseRecord(name, **record);

@@ -1,8 +1,9 @@
 // sim/clients/consumer.h
 //
-// SimConsumer: reads partitions from their leaders, from the start, and reports every record. It
-// never sees a gap, what it had before, an offset that is gone, or bytes that nobody wrote, or else
-// reports an outrage. Now and then it asks leaders for their latest offsets.
+// SimConsumer: reads partitions from their leaders or preferred replicas, from the start, and
+// reports every record. It never sees a gap, what it had before, an offset that is gone, or bytes
+// that nobody wrote, or else reports an outrage. Now and then it asks leaders for their latest
+// offsets.
 #pragma once
 
 #include <cstdint>
@@ -10,6 +11,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "proto/kafka/error.h"
@@ -30,6 +32,7 @@ struct ConsumerOptions {
   // Set: it reads committed records only, and hears of each that counts, instead of the history.
   std::function<void(const PartitionName&, const Record&)> on_committed = {};
   bool compacted = false;  // offsets may be missing
+  std::string rack = {};   // client.rack
 };
 
 // Knows whose records do not count within one answer to a reader of committed records.
@@ -55,6 +58,12 @@ class SimConsumer {
   void Stop() { stopped_ = true; }
   // Begins anew at offset 0 everywhere.
   void Rewind();
+  // REQUIRES: the consumer was made with a rack.
+  void SetRack(std::string rack) { rack_ = std::move(rack); }
+  // The broker that it was sent to; -1: it reads from the leader.
+  int32_t preferred_replica(const PartitionName& partition) const {
+    return lanes_.at(partition).preferred_replica;
+  }
   // Next offset to read.
   int64_t position(const PartitionName& partition) const { return lanes_.at(partition).position; }
   // As of the last answer; -1 before it.
@@ -84,8 +93,10 @@ class SimConsumer {
   struct Lane {
     int64_t position = 0;
     int64_t high_watermark = -1;
-    uint64_t rewinds = 0;       // tells answers to fetches before a rewind
-    int32_t newest_epoch = -1;  // of the batches read
+    int64_t last_stable_offset = -1;
+    int32_t preferred_replica = -1;  // until an error
+    uint64_t rewinds = 0;            // tells answers to fetches before a rewind
+    int32_t newest_epoch = -1;       // of the batches read
     int16_t last_error = 0;
   };
 
@@ -94,6 +105,7 @@ class SimConsumer {
   void FetchFrom(int32_t broker, const std::vector<PartitionName>& partitions);
   void OnFetched(int32_t broker, const kafka::FetchResponse& response,
                  const std::map<PartitionName, Asked>& asked);
+  void ReturnToLeaders(const std::map<PartitionName, Asked>& asked);
   // An outrage, unless failures explain it.
   void JudgeRefusal(int32_t broker, const PartitionName& name, const Asked& asked,
                     kafka::KafkaError error);
@@ -108,6 +120,7 @@ class SimConsumer {
   History& history_;
   const int16_t version_;
   const bool sends_epoch_;
+  std::string rack_;
   std::map<PartitionName, Lane> lanes_;
   std::set<int32_t> busy_;  // brokers with a fetch under way
   bool stopped_ = false;

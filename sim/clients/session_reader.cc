@@ -29,13 +29,15 @@ bool SaysNothing(KafkaError error) {
 }  // namespace
 
 SessionReader::SessionReader(SimClient& client, const UserPlan& user,
-                             std::vector<std::string> topics, RightsHistory& history)
+                             std::vector<std::string> topics, RightsHistory& history,
+                             std::string rack)
     : client_(client),
       user_(user),
       topics_(std::move(topics)),
       history_(history),
       connections_(client, user, history),
-      version_(static_cast<int16_t>(client.random().Between(kFirstWithSessions, 17))) {}
+      version_(static_cast<int16_t>(client.random().Between(kFirstWithSessions, 17))),
+      rack_(std::move(rack)) {}
 
 void SessionReader::Start() {
   client_.RefreshMetadata();
@@ -53,9 +55,9 @@ void SessionReader::Fetch(int32_t broker) {
   for (const std::string& topic : topics_) {
     if (client_.loop().Now() < places_[topic].not_before) continue;
     const LeaderView* const leader = client_.LeaderOf({topic, 0});
-    if (leader != nullptr && leader->leader == broker && client_.TopicId(topic) != nullptr) {
-      wanted.insert(topic);
-    }
+    if (leader == nullptr || client_.TopicId(topic) == nullptr) continue;
+    const int32_t preferred = places_[topic].preferred_replica;
+    if ((preferred >= 0 ? preferred : leader->leader) == broker) wanted.insert(topic);
   }
   const bool sent =
       !wanted.empty() &&
@@ -65,6 +67,7 @@ void SessionReader::Fetch(int32_t broker) {
             if (response.ok() && response->error_code == 0) {
               return OnFetched(broker, *response, since);
             }
+            ReturnToLeaders(broker);
             sessions_[broker] = {};
             client_.RefreshMetadata();
             FetchLater(broker, kSessionPauseHigh);
@@ -74,12 +77,19 @@ void SessionReader::Fetch(int32_t broker) {
   for (const std::string& topic : sessions_[broker].topics) places_[topic].moved = false;
 }
 
+void SessionReader::ReturnToLeaders(int32_t from) {
+  for (auto& [topic, place] : places_) {
+    if (place.preferred_replica == from) place.preferred_replica = -1;
+  }
+}
+
 kafka::FetchRequest SessionReader::Request(int32_t broker, const std::set<std::string>& wanted) {
   const Session& session = sessions_[broker];
   kafka::FetchRequest request;
   request.max_wait_ms = kSessionMaxWaitMs;
   request.min_bytes = 1;
   request.max_bytes = 1 << 20;
+  request.rack_id = rack_;
   request.session_id = session.id;
   request.session_epoch = session.epoch;
   for (const std::string& name : wanted) {
@@ -113,6 +123,11 @@ void SessionReader::OnFetched(int32_t broker, const kafka::FetchResponse& respon
     for (const auto& partition : topic.partitions) {
       const KafkaError error = kafka::ErrorFromCode(partition.error_code);
       failed |= error != KafkaError::kNone;
+      if (error != KafkaError::kNone) {
+        ReturnToLeaders(broker);
+      } else if (partition.preferred_read_replica >= 0) {
+        places_[name].preferred_replica = partition.preferred_read_replica;
+      }
       if (SaysNothing(error)) continue;
       const bool passed = error != KafkaError::kTopicAuthorizationFailed;
       int64_t decided = since;

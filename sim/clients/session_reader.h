@@ -25,7 +25,7 @@ class SessionReader {
  public:
   // Each of `topics` has one partition.
   SessionReader(SimClient& client, const UserPlan& user, std::vector<std::string> topics,
-                RightsHistory& history);
+                RightsHistory& history, std::string rack);
 
   void Start();
   void Stop() { stopped_ = true; }
@@ -39,12 +39,14 @@ class SessionReader {
   };
   struct Place {
     int64_t offset = 0;
-    bool moved = false;   // since a session heard of it
-    MonoTime not_before;  // it is read again: the user had no right to it
+    bool moved = false;              // since a session heard of it
+    MonoTime not_before;             // it is read again: the user had no right to it
+    int32_t preferred_replica = -1;  // until an error
   };
 
   void Fetch(int32_t broker);
   void FetchLater(int32_t broker, int64_t pause_high);
+  void ReturnToLeaders(int32_t from);
   kafka::FetchRequest Request(int32_t broker, const std::set<std::string>& wanted);
   void OnFetched(int32_t broker, const kafka::FetchResponse& response, int64_t since);
   // Returns what the broker had applied when the newest of these records was sent, at least.
@@ -56,6 +58,7 @@ class SessionReader {
   RightsHistory& history_;
   UserConnections connections_;
   const int16_t version_;
+  const std::string rack_;               // client.rack
   std::map<int32_t, Session> sessions_;  // by broker
   std::map<std::string, Place> places_;  // by topic
   bool stopped_ = false;

@@ -267,6 +267,11 @@ void DecideThreads(Scenario* scenario) {
                        .period = Millis(random.Between(50, 700))};
 }
 
+void DecideRacks(Scenario* scenario) {
+  SeededRandom random(scenario->seed ^ 0x7261636bU);
+  scenario->has_racks = scenario->profile == Profile::kDense && random.Chance(0.3);
+}
+
 void DecideWriters(Scenario* scenario) {
   SeededRandom random(scenario->seed ^ 0x77726974U);
   // Most runs have nodes of both kinds.
@@ -438,6 +443,10 @@ std::optional<FaultKind> FaultFromOption(std::string_view option) {
   return std::nullopt;
 }
 
+std::string RackOf(const Scenario& scenario, int64_t number) {
+  return scenario.has_racks ? "rack-" + std::to_string(number % 3) : "";
+}
+
 TopicPlan TransactionsTopic() {
   return {.name = "accounts", .partitions = 2, .durability = "flush-before-ack"};
 }
@@ -524,6 +533,7 @@ Scenario MakeScenario(uint64_t seed, const ScenarioOptions& options) {
   DecideMixedGroup(&scenario);
   DecideThreads(&scenario);
   DecideWriters(&scenario);
+  DecideRacks(&scenario);
   return scenario;
 }
 

@@ -183,7 +183,8 @@ struct Scenario {
   // Simple consumers, each the only one that commits under its group's name.
   int committers = 0;
   ConsumerOptions consumer;
-  int group_members = 0;  // of one consumer group
+  bool has_racks = false;  // consumers read from a follower in their rack
+  int group_members = 0;   // of one consumer group
   MixedGroupPlan mixed_group;
   // Until then the nodes announce the metadata level before consumer groups, quotas and tokens.
   Micros upgrade_at{0};
@@ -253,6 +254,9 @@ struct Scenario {
   // place of the checkers that assume one history.
   bool script_reverts_voter = false;
 };
+
+// The rack of the broker or the consumer with this number; empty if the run has none.
+std::string RackOf(const Scenario& scenario, int64_t number);
 
 // Only transactions write to it.
 TopicPlan TransactionsTopic();

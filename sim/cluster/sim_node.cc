@@ -10,6 +10,7 @@
 #include "base/sim/process.h"
 #include "base/status_macros.h"
 #include "broker/broker.h"
+#include "metadata/config/replica_selector.h"
 #include "node/node_directory.h"
 #include "node/node_settings.h"
 #include "node/open_directories.h"
@@ -47,6 +48,12 @@ std::string MixedGroupProperties(const Scenario& scenario) {
       "group.initial.rebalance.delay.ms=300\n%s",
       plan.timeout.count(), plan.assignment_interval.count(),
       scenario.upgrade_at > Micros(0) ? "quorate.upgrade.way.back.ms=0\n" : "");
+}
+
+std::string RackProperties(const Scenario& scenario, NodeId node) {
+  if (!scenario.has_racks) return "";
+  return absl::StrFormat("broker.rack=%s\nreplica.selector.class=%s\n",
+                         RackOf(scenario, node.value()), kRackAwareSelector);
 }
 
 std::string QuotaAndTokenProperties(const Scenario& scenario) {
@@ -166,7 +173,7 @@ std::string SimNode::Properties() const {
                  ? absl::StrFormat("metadata.log.dir=%s\n", kMetadataDirectory)
                  : "") +
          snapshots + memory + users + MixedGroupProperties(around_.scenario) +
-         QuotaAndTokenProperties(around_.scenario);
+         QuotaAndTokenProperties(around_.scenario) + RackProperties(around_.scenario, id_);
 }
 
 SimNode::Running::Running(SimNode& node, Process& its_process)

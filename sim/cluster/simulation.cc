@@ -278,8 +278,9 @@ void Simulation::StartClients() {
     StartProducer("producer" + std::to_string(i), i, partitions_, scenario_.producer);
   }
   for (int i = 0; i < scenario_.consumers; ++i) {
-    consumers_.push_back(
-        StartConsumer("consumer" + std::to_string(i), partitions_, scenario_.consumer));
+    ConsumerOptions options = scenario_.consumer;
+    options.rack = RackOf(scenario_, i);
+    consumers_.push_back(StartConsumer("consumer" + std::to_string(i), partitions_, options));
   }
   StartStrangeClients();
   StartKeyWriters();

@@ -19,8 +19,9 @@ bool Simulation::StartTransactors() {
     producer_processes_.push_back(&ProcessOf(client));
     RunAs(client, [this] { transactors_.back()->Start(); });
   }
-  readers_.push_back(
-      StartConsumer("committed-reader", partitions, CommittedReaderOptions(/*last=*/false)));
+  ConsumerOptions options = CommittedReaderOptions(/*last=*/false);
+  options.rack = RackOf(scenario_, 2);
+  readers_.push_back(StartConsumer("committed-reader", partitions, options));
   const bool found = RunUntil(
       [this] { return std::ranges::all_of(transactors_, &SimTransactor::found_coordinators); },
       kStartPatience);

@@ -48,11 +48,11 @@ UserPlan Users::WithBrokers(UserPlan user) const {
   return user;
 }
 
-void Users::StartUser(SimClient& client, const UserPlan& plan) {
+void Users::StartUser(SimClient& client, const UserPlan& plan, const std::string& rack) {
   const UserPlan user = WithBrokers(plan);
   users_.push_back(std::make_unique<SimUser>(client, user, TopicNames(), *this));
   users_.back()->Start();
-  readers_.push_back(std::make_unique<SessionReader>(client, user, TopicNames(), *this));
+  readers_.push_back(std::make_unique<SessionReader>(client, user, TopicNames(), *this, rack));
   readers_.back()->Start();
 }
 
@@ -157,7 +157,8 @@ void Simulation::StartUsers() {
   if (users_ == nullptr) return;
   for (const UserPlan& plan : users_->plans()) {
     SimClient& client = NewClient(plan.subnet + "1");
-    RunAs(client, [this, &client, &plan] { users_->StartUser(client, plan); });
+    RunAs(client,
+          [this, &client, &plan] { users_->StartUser(client, plan, RackOf(scenario_, 1)); });
   }
   SimClient& client = NewClient("rights-changer");
   RunAs(client, [this, &client] { users_->StartChanges(client, *this); });

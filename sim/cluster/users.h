@@ -38,7 +38,7 @@ class Users final : public ImagePublisher, public RightsHistory, public TokenHis
   // Hosts have the names of their users.
   const std::vector<UserPlan>& plans() const { return plans_; }
   // REQUIRES: called as an event of the client's process; the nodes are there.
-  void StartUser(SimClient& client, const UserPlan& plan);
+  void StartUser(SimClient& client, const UserPlan& plan, const std::string& rack);
   void StartChanges(SimClient& client, History& history);
   void StartTokens(SimClient& client, History& history);
   void Stop();

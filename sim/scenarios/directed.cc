@@ -7,7 +7,7 @@ const std::vector<DirectedScenario>& DirectedScenarios() {
     auto* list = new std::vector<DirectedScenario>;
     for (auto* group : {&ReplicationScenarios, &IsrScenarios, &QuorumScenarios, &DiskScenarios,
                         &CompactionScenarios, &ClockScenarios, &HandScenarios, &MoveScenarios,
-                        &QuotaScenarios, &VoterDiskScenarios, &SchemaScenarios}) {
+                        &QuotaScenarios, &VoterDiskScenarios, &SchemaScenarios, &FetchScenarios}) {
       for (const DirectedScenario& one : (*group)()) list->push_back(one);
     }
     return list;

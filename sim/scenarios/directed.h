@@ -42,5 +42,6 @@ std::vector<DirectedScenario> MoveScenarios();
 std::vector<DirectedScenario> ClockScenarios();
 std::vector<DirectedScenario> QuotaScenarios();
 std::vector<DirectedScenario> SchemaScenarios();
+std::vector<DirectedScenario> FetchScenarios();
 
 }  // namespace quorate::sim

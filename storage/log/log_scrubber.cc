@@ -115,6 +115,17 @@ absl::StatusOr<std::optional<ScrubJob>> LogScrubber::Prepare(const LogState& log
   return job;
 }
 
+ScrubPlace LogScrubber::PlaceOf(const LogState& log, Offset offset) {
+  const auto it = log.segments.Holding(offset);
+  ScrubPlace place;
+  place.segment = it->first;
+  const auto batch = it->second->BatchHolding(offset, log.marks.get().gaps_to);
+  log.segments.KeepFewOpen(it->second.get());
+  if (!batch.ok()) return place;
+  return {it->first, batch->position, batch->base_offset, log.identity,
+          log.bounds.truncations + log.swaps};
+}
+
 ScrubPlace LogScrubber::Behind(const LogState& log, const ScrubPlace& place) {
   ScrubPlace behind;
   behind.segment = place.segment + 1;

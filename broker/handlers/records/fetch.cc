@@ -16,6 +16,7 @@
 #include "broker/control/image_view.h"
 #include "broker/handlers/bug_switches.h"
 #include "broker/handlers/connected_clients.h"
+#include "broker/handlers/records/client_rack.h"
 #include "broker/handlers/records/fetch_rights.h"
 #include "broker/handlers/serve.h"
 #include "broker/handlers/topics/topic_rules.h"
@@ -35,6 +36,7 @@ using kafka::KafkaError;
 using PartitionData = FetchResponse::PartitionData;
 
 constexpr int16_t kFirstWithTopicIds = 13;
+constexpr int16_t kFirstWithRacks = 11;
 constexpr int16_t kFirstWithTopLevelError = 7;
 constexpr int16_t kFirstWithStorageError = 6;
 
@@ -119,6 +121,7 @@ PartitionData* AddPartition(FetchResponse* response, const std::string& name, co
 
 void FillFetchedPartition(const FetchCall& call, FetchPartitionResult& result, PartitionData* out,
                           std::set<NodeId>* new_leaders) {
+  out->preferred_read_replica = result.preferred_replica.value();
   if (!result.status.ok()) {
     KafkaError error =
         call.version < kFirstWithTopicIds ? ErrorByName(result.status) : ErrorFor(result.status);
@@ -145,7 +148,6 @@ void FillFetchedPartition(const FetchCall& call, FetchPartitionResult& result, P
     out->diverging_epoch.epoch = result.diverging->epoch.value();
     out->diverging_epoch.end_offset = result.diverging->end_offset.value();
   }
-  out->preferred_read_replica = result.preferred_replica.value();
   out->aborted_transactions.reset();
   if (call.isolation == Isolation::kReadCommitted) {
     auto& aborted = out->aborted_transactions.emplace();
@@ -303,6 +305,26 @@ bool IsJudged(FetchCall& call, bool again, const RequestBugSwitches* bugs) {
   return !keeps;
 }
 
+// What the request says about its sender.
+FetchSpec SpecOfSender(const RequestContext& context, const FetchRequest& request, int32_t replica,
+                       const BrokerConfig& config, const MetadataImage& image) {
+  const bool follower = replica >= 0;
+  FetchSpec spec;
+  spec.internal = context.internal();
+  spec.replica = follower ? NodeId(replica) : kNoNode;
+  spec.replica_epoch = BrokerEpoch(follower ? request.replica_state.replica_epoch : -1);
+  spec.any_replica = replica == kLooksIntoReplicas;
+  spec.of_console = context.header.client_id == kConsoleClientId;
+  spec.for_backup = request.for_backup;
+  spec.may_use_follower = context.version() >= kFirstWithRacks && !follower && !spec.internal &&
+                          !spec.any_replica && !spec.of_console && !spec.for_backup;
+  if (!spec.may_use_follower) return spec;
+  spec.locality = LocalityOf(request.rack_id, config);
+  spec.nearby = BrokersNear(request.rack_id, context.connection->listener, config, image);
+  spec.connection = context.connection->id;
+  return spec;
+}
+
 void Fetch(const RequestContext& context, const FetchRequest& request, Reply<FetchResponse> reply,
            const std::shared_ptr<ParkedFetches>& parked, const BrokerConfig* config,
            ImageView* images, ReplicaApi* replicas, FetchSessionCache* sessions,
@@ -334,13 +356,7 @@ void Fetch(const RequestContext& context, const FetchRequest& request, Reply<Fet
   if (!call->session.error.ok()) {
     return RefuseAll(context, request, ErrorFor(call->session.error), std::move(call->reply));
   }
-  FetchSpec spec;
-  spec.internal = context.internal();
-  spec.replica = follower ? NodeId(replica) : kNoNode;
-  spec.replica_epoch = BrokerEpoch(follower ? request.replica_state.replica_epoch : -1);
-  spec.any_replica = replica == kLooksIntoReplicas;
-  spec.of_console = context.header.client_id == kConsoleClientId;
-  spec.for_backup = request.for_backup;
+  FetchSpec spec = SpecOfSender(context, request, replica, *config, *images->image());
   spec.isolation = call->isolation;
   spec.partitions = std::move(call->session.partitions);
   spec.session = std::move(call->session.others);

@@ -6,6 +6,7 @@
 #include "base/check.h"
 #include "base/event_loop.h"
 #include "base/fault_point.h"
+#include "broker/replica/fetch/redirects.h"
 #include "broker/replica/fetch/session_partitions.h"
 #include "proto/kafka/status_to_error.h"
 
@@ -53,8 +54,11 @@ Partition* FetchPurgatory::Resolve(Parked* fetch) const {
   slot.partition = fetch->spec.partitions[fetch->partitions.size()].partition;
   Partition* const partition =
       fetch->partitions.emplace_back(resolver_(slot.partition, &slot)).get();
-  if (partition == nullptr) fetch->answer_now = true;
-  return partition;
+  if (partition != nullptr) return partition;
+  fetch->answer_now = true;
+  RedirectToLeader(fetch->spec, fetch->spec.partitions[fetch->partitions.size() - 1],
+                   slot.current_leader, &slot);
+  return nullptr;
 }
 
 void FetchPurgatory::EvaluateWoken(FetchId id, Parked* fetch) {

@@ -18,6 +18,9 @@ void SessionPartitions::Set(const FetchPartition& request) {
     index_.emplace(request.partition, std::prev(awake_.end()));
     return;
   }
+  // Only a response tells a follower that its log agrees with the leader's in the new epoch.
+  if (request.current_leader_epoch != known->second->request.current_leader_epoch)
+    known->second->high_watermark = kNoOffset;
   known->second->request = request;
   if (known->second->rests) Move(known->second, /*rests=*/false);
 }

@@ -44,6 +44,7 @@ void Following::LookFromAfar(FetchPartition* fetch) const {
 
 void Following::OnCompared(LeaderEpoch epoch, bool has_records) {
   compared_epoch_ = epoch;
+  is_refused_ = false;
   if (bugs_.forget_epoch_after_empty_answer) compares_epochs_ = has_records;
 }
 

@@ -13,6 +13,7 @@
 #pragma once
 
 #include <optional>
+#include <utility>
 
 #include "base/ids.h"
 #include "broker/replica/bug_switches.h"
@@ -39,6 +40,13 @@ class Following {
   // The leader of `epoch` has all records of this log: its answer, with records or without, did not
   // say that the logs diverge.
   void OnCompared(LeaderEpoch epoch, bool has_records);
+
+  // The leader has responded with an error. Returns false if its last response was one too.
+  bool OnRefused() { return !std::exchange(is_refused_, true); }
+  // Whether the last response of the leader of `epoch` left this log with all that is committed.
+  bool IsCurrent(LeaderEpoch epoch) const {
+    return compared_epoch_ == epoch && is_level_ && !is_refused_;
+  }
 
   // Whether the log had all that is committed when the leader last answered.
   void SetLevel(bool is_level) { is_level_ = is_level; }
@@ -70,6 +78,7 @@ class Following {
   LeaderEpoch compared_epoch_ = kNoLeaderEpoch;  // its leader has all records of this log
   bool look_due_ = false;
   bool is_level_ = false;
+  bool is_refused_ = false;
   // Since when, and from the leader of which epoch, this log has been a copy from its start on.
   LeaderEpoch copied_epoch_ = kNoLeaderEpoch;
   Offset copied_after_{0};  // `compacted_to` when the log was empty, in copied_epoch_

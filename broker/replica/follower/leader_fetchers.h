@@ -44,6 +44,11 @@ class LeaderFetchers {
   // Ends all fetches.
   void Stop();
 
+  // See LeaderContact.
+  bool HasContact(NodeId leader) const {
+    const auto fetcher = fetchers_.find(leader);
+    return fetcher != fetchers_.end() && fetcher->second->has_contact();
+  }
   // Leaders whose connection has just broken, and until when they are in doubt.
   std::map<NodeId, MonoTime> InDoubt() const { return lost_leaders_.InDoubt(); }
 

@@ -24,10 +24,15 @@ using kafka::KafkaError;
 using kafka::KafkaStatus;
 
 constexpr Micros kRetryStepPerPartition{4};
+// Beyond the wait of a fetch: a slow fsync and a slow round trip.
+constexpr Micros kContactSlack = Millis(1500);
 
 }  // namespace
 
-ReplicaFetcher::ReplicaFetcher(const FetcherEnv* env, NodeId leader) : env_(env), leader_(leader) {}
+ReplicaFetcher::ReplicaFetcher(const FetcherEnv* env, NodeId leader)
+    : env_(env), leader_(leader), contact_(env->loop, env->wait_max + kContactSlack, [this] {
+        for (const auto& [id, entry] : entries_) entry.partition->reads().watches().WakeAll();
+      }) {}
 
 ReplicaFetcher::~ReplicaFetcher() {
   for (const TimerId timer : {connect_timer_, retry_timer_, flush_timer_})
@@ -250,6 +255,7 @@ void ReplicaFetcher::Disconnect() {
   connecting_ = false;
   connection_.reset();
   in_flight_.clear();
+  contact_.Lose();
   ResetSession();
 }
 
@@ -297,6 +303,7 @@ void ReplicaFetcher::HandleAnswers(const InFlight& request, const FetchResponse&
     return;
   }
   env_->lost_leaders->OnAnswer(leader_);
+  contact_.OnResponse();
   if (request.void_session) return;
   connect_backoff_ = Micros(0);
   if (response.error_code != 0) {

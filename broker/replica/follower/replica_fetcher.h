@@ -32,6 +32,7 @@
 #include "base/network.h"
 #include "base/random.h"
 #include "base/timer_id.h"
+#include "broker/replica/follower/leader_contact.h"
 #include "broker/replica/follower/lost_leaders.h"
 #include "broker/replica/partition/partition.h"
 #include "broker/replica/replica_requests.h"
@@ -76,6 +77,7 @@ class ReplicaFetcher {
   void Add(const std::shared_ptr<Partition>& partition);
   void Remove(const TopicPartition& partition);
   bool empty() const { return entries_.empty(); }
+  bool has_contact() const { return contact_.holds(); }
 
  private:
   struct Entry {
@@ -130,6 +132,7 @@ class ReplicaFetcher {
   uint64_t connect_generation_ = 0;
   TimerId connect_timer_ = TimerId::kNone;
   Micros connect_backoff_{0};
+  LeaderContact contact_;
 
   std::map<TopicPartition, Entry> entries_;
   TopicPartitionSet touched_;          // whose next fetch may differ from the last one

@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "base/event_loop.h"
 #include "storage/log.h"
+#include "storage/log/log_scrubber.h"
 
 namespace quorate {
 namespace {
@@ -18,6 +19,8 @@ constexpr int32_t kPieceBytes = 1 << 20;
 constexpr int64_t kLeastBytes = 16 << 10;
 // Rounds of asking before what is damaged is left to the next pass.
 constexpr int kAttempts = 6;
+// Many consumers of the same records look like one that fails on them.
+constexpr Micros kUrgePause = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -35,6 +38,26 @@ Scrubber::~Scrubber() {
 void Scrubber::Start() {
   if (interval_ == Micros(0) || timer_ != TimerId::kNone) return;
   timer_ = env_.loop->RunAfter(tick_, [this] { OnTick(); });
+}
+
+void Scrubber::Urge(const TopicPartition& id, Offset offset) {
+  QCHECK(interval_ == Micros(0));
+  const auto found = env_.partitions->find(id);
+  if (reading_ || request_ != nullptr || env_.loop->Now() < no_urge_before_ ||
+      found == env_.partitions->end()) {
+    return;
+  }
+  const Log* const log = found->second->log();
+  if (log == nullptr || offset < log->log_start_offset() || offset >= log->end_offset()) return;
+  no_urge_before_ = env_.loop->Now() + kUrgePause;
+  Enter(*found->second);
+  place_ = LogScrubber::PlaceOf(log->state(), offset);
+  allowance_ = int64_t{2} * kPieceBytes;
+  if (!log->Holds(place_)) {  // from the start of the segment
+    allowance_ = log->size_bytes();
+    until_ = std::min(until_, offset + 1);
+  }
+  Continue();
 }
 
 void Scrubber::Stop() {
@@ -71,6 +94,10 @@ std::shared_ptr<Partition> Scrubber::Begin() {
 }
 
 std::shared_ptr<Partition> Scrubber::Current() {
+  if (interval_ == Micros(0)) {  // only what was urged
+    const auto urged = env_.partitions->find(at_);
+    return done_ || urged == env_.partitions->end() ? nullptr : urged->second;
+  }
   if (env_.partitions->empty()) return nullptr;
   if (!std::exchange(begun_, true)) return Begin();
   auto it = done_ ? env_.partitions->upper_bound(at_) : env_.partitions->lower_bound(at_);

@@ -67,6 +67,9 @@ class Scrubber {
 
   // Call it once, when there are partitions.
   void Start();
+  // Reads a replica's batches from `offset` on now, since a consumer may have failed on them. It is
+  // ignored during another such read, and for a second after one. REQUIRES: an interval of zero.
+  void Urge(const TopicPartition& id, Offset offset);
   // Running work has no effect from now on.
   void Stop();
 
@@ -101,6 +104,7 @@ class Scrubber {
   int64_t allowance_ = 0;  // bytes that may be read now
   int64_t paid_ = 0;       // part of it for at_ that is not read yet
   bool begun_ = false;
+  MonoTime no_urge_before_;
   TopicPartition at_;
   bool done_ = false;  // with at_
   ScrubPlace place_;

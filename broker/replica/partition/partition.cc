@@ -60,7 +60,7 @@ Partition::Partition(std::shared_ptr<PartitionEnv> env, LogName name, ReplicaCon
                [this] {
                  if (env_->alive && !seat_.retired()) ScheduleDrain();
                }),
-      reads_(env_, *this, seat_, leading_, damage_, traffic_.get()),
+      reads_(env_, *this, seat_, leading_, following_, damage_, traffic_.get()),
       maintenance_(env_.get(), *this, seat_) {
   state_.leader_epoch = kNoLeaderEpoch;
 }
@@ -165,6 +165,8 @@ void Partition::Apply(const PartitionState& state) {
   } else if (!MaybeChangeDisk() && leading_.leads()) {
     leading_.Update(state_);
     if (new_state) reads_.watches().StirSessions();  // a follower may have left the ISR
+  } else if (new_state && role_ == Role::kFollower && !Contains(state_.isr, env_->broker)) {
+    reads_.watches().WakeAll();  // its consumers return to the leader
   }
 }
 

@@ -87,6 +87,7 @@ void Partition::MaybeFetchAnew() {
   if (state_.leader == kNoNode || state_.leader == env_->broker || state_.leader_recovering) return;
   if (seat_.job() != LogSeat::Job::kNone) return;  // comes back here
   if (seat_.is_writing()) return seat_.WhenWritten([this] { MaybeFetchAnew(); });
+  reads_.RevokeRecords();
   seat_.Drop();
   damage_.OnLogReplaced();
   role_ = Role::kOpening;

@@ -14,6 +14,7 @@
 #include "broker/readings/traffic.h"
 #include "broker/replica/backup_barriers.h"
 #include "broker/replica/bug_switches.h"
+#include "broker/replica/fetch/redirects.h"
 #include "broker/replica/leader/isr_updater.h"
 #include "broker/replica/leader/leader_state.h"
 #include "broker/replica/maintenance/repeated_reads.h"
@@ -52,6 +53,10 @@ struct PartitionEnv {
   // See ReplicaManagerEnv.
   std::function<bool()> holds_lease;
   std::function<void(Task)> await_lease;
+  std::function<bool(NodeId leader)> has_contact;  // see LeaderContact
+  // Checks a follower's batches from this offset on, and repairs them.
+  std::function<void(const TopicPartition&, Offset)> urge_scrub;
+  Redirects redirects;
   RepeatedReads repeated_reads;
   RoleLines role_lines;
   TrafficBook traffic;

@@ -104,6 +104,7 @@ std::optional<Partition::AnswerResult> Partition::CheckAnswer(const FetchPartiti
     return AnswerResult::kApplied;
   }
   if (!answer.status.ok()) {
+    if (following_.OnRefused()) reads_.watches().WakeAll();
     if (kafka::ErrorFor(answer.status) == KafkaError::kOffsetOutOfRange) {
       return OnOutOfRange(answer);
     }
@@ -230,6 +231,7 @@ Partition::AnswerResult Partition::OnPurged(const Answer& answer) {
 void Partition::StartCut(Offset end, bool fully) {
   QCHECK(!leading_.leads());
   role_ = Role::kOpening;
+  if (fully || end < high_watermark_) reads_.RevokeRecords();
   const auto again = [this, end, fully] {
     if (log() != nullptr) StartCut(end, fully);
   };

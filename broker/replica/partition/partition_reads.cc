@@ -27,12 +27,13 @@ using kafka::KafkaStatus;
 }  // namespace
 
 PartitionReads::PartitionReads(const std::shared_ptr<PartitionEnv>& env, const Partition& partition,
-                               LogSeat& seat, Leading& leading, ReplicaDamage& damage,
-                               TopicTraffic* traffic)
+                               LogSeat& seat, Leading& leading, const Following& following,
+                               ReplicaDamage& damage, TopicTraffic* traffic)
     : env_(env.get()),
       partition_(partition),
       seat_(seat),
       leading_(leading),
+      following_(following),
       damage_(damage),
       traffic_(traffic),
       watches_([purgatory = env->purgatory](WatchKey key) { purgatory->Wake(key); }),
@@ -47,6 +48,7 @@ absl::Status PartitionReads::CheckFetch(const FetchSpec& spec, const FetchPartit
                      fetch.current_leader_epoch == partition_.state().leader_epoch;
   if (partition_.role() == Partition::Role::kFollower && (mends || spec.any_replica))
     return absl::OkStatus();
+  if (ServesAsFollower(spec, fetch)) return absl::OkStatus();
   if (!leads.ok() || !spec.is_follower()) return leads;
   if (!partition_.leader_state()->ReplicaEnd(spec.replica).has_value()) {
     return KafkaStatus(KafkaError::kNotLeaderOrFollower,
@@ -57,6 +59,69 @@ absl::Status PartitionReads::CheckFetch(const FetchSpec& spec, const FetchPartit
     return KafkaStatus(KafkaError::kStaleBrokerEpoch);
   }
   return absl::OkStatus();
+}
+
+bool PartitionReads::IsInSyncFollower() const {
+  if (partition_.role() != Partition::Role::kFollower) return false;
+  const PartitionState& state = partition_.state();
+  return env_->bugs.stale_follower_serves ||
+         (following_.IsCurrent(state.leader_epoch) && Contains(state.isr, env_->broker) &&
+          env_->has_contact(state.leader));
+}
+
+bool PartitionReads::ServesAsFollower(const FetchSpec& spec, const FetchPartition& fetch) const {
+  return spec.may_use_follower && IsInSyncFollower() &&
+         (fetch.current_leader_epoch == kNoLeaderEpoch ||
+          fetch.current_leader_epoch == partition_.state().leader_epoch) &&
+         fetch.fetch_offset >= log()->log_start_offset() &&
+         fetch.fetch_offset <= log()->end_offset() && !Divergence(spec, fetch).has_value();
+}
+
+NodeId PartitionReads::RedirectFor(const FetchSpec& spec, const FetchPartition& fetch) {
+  if (!leading_.leads()) return kNoNode;
+  const LeaderState& leader = *partition_.leader_state();
+  NodeId best = kNoNode;
+  Offset best_end = fetch.fetch_offset - 1;
+  for (const NodeId broker : spec.nearby) {
+    const Offset end = leader.ReplicaEnd(broker).value_or(kNoOffset);
+    if (end <= best_end || !leader.InIsr(broker)) continue;
+    best = broker;
+    best_end = end;
+  }
+  const bool redirects =
+      best != kNoNode &&
+      env_->redirects.Allow(spec.connection, fetch, partition_.high_watermark(), env_->loop->Now());
+  return redirects ? best : kNoNode;
+}
+
+FetchPartitionResult PartitionReads::Reject(const FetchSpec& spec, const FetchPartition& fetch,
+                                            absl::Status why, FetchPartitionResult result) const {
+  const KafkaError error = kafka::ErrorFor(why);
+  if (error == KafkaError::kNotLeaderOrFollower || error == KafkaError::kFencedLeaderEpoch) {
+    result.current_leader = partition_.hint();
+  }
+  result.status = std::move(why);
+  if (partition_.state().leader != env_->broker)
+    RedirectToLeader(spec, fetch, partition_.hint(), &result);
+  return result;
+}
+
+Offset PartitionReads::VisibleEnd(const FetchSpec& spec, const FetchPartitionResult& result) const {
+  const ReplicaBugSwitches& bugs = env_->bugs;
+  const bool follows = !leading_.leads();
+  if (spec.is_follower() || bugs.read_above_high_watermark ||
+      (follows && bugs.follower_reads_above_high_watermark)) {
+    return log()->end_offset();
+  }
+  const bool is_committed_only = spec.isolation == Isolation::kReadCommitted &&
+                                 !(follows && bugs.follower_reads_above_last_stable_offset);
+  return is_committed_only ? result.last_stable_offset : result.high_watermark;
+}
+
+void PartitionReads::RevokeRecords() {
+  if (revoked_ == nullptr) return;
+  std::exchange(revoked_, nullptr)->store(true);
+  watches_.WakeAll();
 }
 
 std::optional<EpochEndOffset> PartitionReads::Divergence(const FetchSpec& spec,
@@ -96,18 +161,13 @@ FetchPartitionResult PartitionReads::ReadFor(const FetchSpec& spec, const FetchP
   result.partition = partition_.id();
   if (partition_.awaits_role() && !seat_.retired()) {
     // Answered like this only if the wait ends before the log is open.
-    result.status = KafkaStatus(KafkaError::kNotLeaderOrFollower, "the log is being opened");
-    result.current_leader = partition_.hint();
-    return result;
+    return Reject(spec, fetch,
+                  KafkaStatus(KafkaError::kNotLeaderOrFollower, "the log is being opened"),
+                  std::move(result));
   }
   const auto fail = [&](absl::Status why) {
     *answer_now = true;
-    const KafkaError error = kafka::ErrorFor(why);
-    if (error == KafkaError::kNotLeaderOrFollower || error == KafkaError::kFencedLeaderEpoch) {
-      result.current_leader = partition_.hint();
-    }
-    result.status = std::move(why);
-    return result;
+    return Reject(spec, fetch, std::move(why), result);
   };
   if (absl::Status status = CheckFetch(spec, fetch); !status.ok()) return fail(std::move(status));
   if (BUGGIFY("broker.fetch_refused", 0.002)) {
@@ -126,10 +186,13 @@ FetchPartitionResult PartitionReads::ReadFor(const FetchSpec& spec, const FetchP
         absl::StrFormat("offset %d is outside of [%d, %d]", fetch.fetch_offset.value(),
                         log()->log_start_offset().value(), log()->end_offset().value())));
   }
+  if (!spec.nearby.empty()) result.preferred_replica = RedirectFor(spec, fetch);
+  if (result.preferred_replica != kNoNode) {
+    *answer_now = true;
+    return result;
+  }
   const bool follower = spec.is_follower();
-  const Offset upper = follower || env_->bugs.read_above_high_watermark ? log()->end_offset()
-                       : spec.isolation == Isolation::kReadCommitted    ? result.last_stable_offset
-                                                                     : partition_.high_watermark();
+  const Offset upper = VisibleEnd(spec, result);
   // Only a follower's next request can tell a new leader its position.
   if (follower && leading_.leads() &&
       partition_.leader_state()->ReplicaEnd(spec.replica) == kNoOffset && spec.session != nullptr &&
@@ -187,6 +250,10 @@ absl::Status PartitionReads::ReadRecords(const FetchSpec& spec, Offset from, Off
     Q_ASSIGN_OR_RETURN(result->aborted, std::move(aborted));
   }
   result->records = std::move(read->slices);
+  if (!spec.internal) {
+    if (revoked_ == nullptr) revoked_ = std::make_shared<std::atomic<bool>>(false);
+    for (FileSlice& slice : result->records) slice.revoked = revoked_;
+  }
   result->record_bytes = read->bytes;
   result->offsets = read->next_offset.value() - from.value();
   return absl::OkStatus();
@@ -215,11 +282,15 @@ void PartitionReads::CountRead(const FetchSpec& spec, const FetchPartitionResult
   if (spec.of_console) return;
   (spec.internal ? traffic_->replication_bytes_out : traffic_->bytes_out) += result.record_bytes;
   if (!spec.internal) traffic_->records_out += result.offsets;
+  if (spec.locality == Locality::kSameRack) traffic_->same_rack_bytes_out += result.record_bytes;
+  if (spec.locality == Locality::kOtherRack) traffic_->other_rack_bytes_out += result.record_bytes;
 }
 
 void PartitionReads::LetRest(const FetchSpec& spec, const FetchPartition& fetch,
                              FetchPartitionResult* result) {
-  result->is_quiet = result->status.ok() && !result->diverging.has_value() && leading_.leads() &&
+  result->is_quiet = result->status.ok() && !result->diverging.has_value() &&
+                     result->preferred_replica == kNoNode &&
+                     (leading_.leads() || ServesAsFollower(spec, fetch)) &&
                      result->high_watermark == partition_.high_watermark() &&
                      fetch.fetch_offset >=
                          (spec.is_follower() ? log()->end_offset() : partition_.high_watermark());
@@ -332,6 +403,7 @@ void PartitionReads::NoteRead(Offset offset, const absl::Status& status) {
   if (env_->bugs.ignore_repeated_reads) return;
   if (!env_->repeated_reads.Note(partition_.id(), offset) && !IsDamage(status)) return;
   if (partition_.role() == Partition::Role::kLeader) damage_.Look(*log(), offset, status);
+  if (partition_.role() == Partition::Role::kFollower) env_->urge_scrub(partition_.id(), offset);
 }
 
 }  // namespace quorate

@@ -1,18 +1,21 @@
 // broker/replica/partition/partition_reads.h
 //
 // PartitionReads serves the fetches and offset lookups of one replica, and tracks the fetches that
-// wait for it. The leader serves them, except for tools and repairs that ask for any replica.
+// wait for it. The leader serves them. A follower serves consumers while it is in sync (KIP-392),
+// and tools and repairs that ask for any replica.
 //
 //   Admit --> ReadFor --> (watches --> ReadFor)* --> CountRead, LetRest
 //
 // Thread-compatible: owned by a Partition, in every role.
 #pragma once
 
+#include <atomic>
 #include <memory>
 #include <optional>
 
 #include "broker/replica/fetch/cold_reads.h"
 #include "broker/replica/fetch/fetch_watches.h"
+#include "broker/replica/follower/following.h"
 #include "broker/replica/leader/leading.h"
 #include "broker/replica/maintenance/replica_damage.h"
 
@@ -26,7 +29,8 @@ class PartitionReads {
  public:
   // `partition` owns this object, and keeps the other arguments alive.
   PartitionReads(const std::shared_ptr<PartitionEnv>& env, const Partition& partition,
-                 LogSeat& seat, Leading& leading, ReplicaDamage& damage, TopicTraffic* traffic);
+                 LogSeat& seat, Leading& leading, const Following& following, ReplicaDamage& damage,
+                 TopicTraffic* traffic);
 
   // Checks whether the partition may serve `fetch`. For a follower, its fetch offset acknowledges
   // the records below. Call it once per request, before ReadFor.
@@ -48,6 +52,8 @@ class PartitionReads {
   // A reader read from `offset`, with the result `status`. If a reader repeats this again and
   // again, the records may be damaged, so they are checked.
   void NoteRead(Offset offset, const absl::Status& status);
+  // Committed records are about to be removed: those that consumers have yet to get are not sent.
+  void RevokeRecords();
   // The delayed fetches. FetchPurgatory::Wake is called when ReadFor may have a new result for one.
   FetchWatches& watches() { return watches_; }
 
@@ -65,6 +71,19 @@ class PartitionReads {
   const Log* log() const { return seat_.log(); }
   absl::Status CheckLookup(const ListOffsetsQuery& query) const;
   absl::Status CheckFetch(const FetchSpec& spec, const FetchPartition& fetch) const;
+  // Returns `result` with the error `why`, and with the leader if the fetcher should go there.
+  FetchPartitionResult Reject(const FetchSpec& spec, const FetchPartition& fetch, absl::Status why,
+                              FetchPartitionResult result) const;
+  // Whether this replica is a follower in the ISR that has compared its log with its leader's, and
+  // still hears from that leader.
+  bool IsInSyncFollower() const;
+  // Whether such a follower has the offset of a consumer's `fetch`. Only the leader may tell a
+  // consumer that its offset is wrong, since the consumer then resets its position.
+  bool ServesAsFollower(const FetchSpec& spec, const FetchPartition& fetch) const;
+  // The follower to which this leader sends the consumer; kNoNode: it serves the consumer itself.
+  NodeId RedirectFor(const FetchSpec& spec, const FetchPartition& fetch);
+  // The exclusive end of the records that the fetcher may get.
+  Offset VisibleEnd(const FetchSpec& spec, const FetchPartitionResult& result) const;
   // Adds the batches in [from, upper) to `result`, unless a throttle holds them back, or they are
   // not in memory.
   absl::Status ReadRecords(const FetchSpec& spec, Offset from, Offset upper, ReadLimit limit,
@@ -80,10 +99,12 @@ class PartitionReads {
   const Partition& partition_;
   const LogSeat& seat_;
   Leading& leading_;
+  const Following& following_;
   ReplicaDamage& damage_;
   TopicTraffic* const traffic_;
   FetchWatches watches_;
   ColdReads cold_reads_;
+  std::shared_ptr<std::atomic<bool>> revoked_;  // in the slices of consumers; null until one reads
   bool waits_for_throttle_ = false;
 };
 
