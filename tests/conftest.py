@@ -13,7 +13,8 @@ from harness.fixture import Fixture
 from harness.report import Steps
 
 NO_ROOT = "needs root and namespaces"
-ALLOWED_SKIPS = (NO_ROOT, "needs an x86-64 machine")
+ALLOWED_SKIPS = (NO_ROOT, "needs an x86-64 machine",
+                 "not tried: the tool could not be installed")  # only compat/outside_tests.py
 
 
 def pytest_addoption(parser):
