@@ -212,19 +212,8 @@ def test_kafka_log4j_appender(topic: Topic) -> None:
     assert list(dict.fromkeys(records)) == sent  # It is not idempotent, so a retry can duplicate.
 
 
-def rsyslog(topic: Topic, on_failure: str) -> contextlib.AbstractContextManager[socket.socket]:
-    return shipper(topic, *installed(install.rsyslog), "-n", "-i", "NONE",
-                   "-f", topic.configure("rsyslog.conf", ON_FAILURE=on_failure))
-
-
-def test_rsyslog(topic: Topic) -> None:
-    file = topic.directory / "read"
-    file.touch()
-    with rsyslog(topic, 'resubmitOnFailure="on"') as connection:
-        ship_across_kill(topic, connection, lambda: file.read_text().split("\n")[:-1])
-
-
 def test_kaskade(topic: Topic) -> None:
+    """Runs before rsyslog makes a group: librdkafka can abort when a group's coordinator dies."""
     def shows(pattern: str) -> None:
         def is_shown() -> bool:
             assert terminal.process.poll() is None, "kaskade has exited"
@@ -259,6 +248,18 @@ def test_kaskade(topic: Topic) -> None:
         terminal.press("\x13")  # Ctrl+S
         shows(row("made-by-keys", 1, 3, 3))
     assert "made-by-keys" in topic.run("topic", "list")
+
+
+def rsyslog(topic: Topic, on_failure: str) -> contextlib.AbstractContextManager[socket.socket]:
+    return shipper(topic, *installed(install.rsyslog), "-n", "-i", "NONE",
+                   "-f", topic.configure("rsyslog.conf", ON_FAILURE=on_failure))
+
+
+def test_rsyslog(topic: Topic) -> None:
+    file = topic.directory / "read"
+    file.touch()
+    with rsyslog(topic, 'resubmitOnFailure="on"') as connection:
+        ship_across_kill(topic, connection, lambda: file.read_text().split("\n")[:-1])
 
 
 def test_rejected_tool(cluster: Cluster, tmp_path: Path) -> None:
