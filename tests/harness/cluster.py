@@ -50,8 +50,9 @@ class Cluster:
     own_sessions = True  # otherwise each node has only its own process group
 
     def __init__(self, nodes=1, extra=None, cpus=None, parent_dir=None, env=None):
-        """`extra` adds or replaces properties, {directory} in them being a node's own; `cpus` pins
-        the servers to these cores; `env` returns more environment variables for a node's server."""
+        """`extra` adds or replaces properties, {directory} and {id} in them being a node's own;
+        `cpus` pins the servers to these cores; `env` returns more environment variables for a
+        node's server."""
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix=f"{self.name}-", dir=parent_dir))
         self.cluster_id = new_cluster_id()
         self.extra, self.cpus, self.env = dict(extra or {}), cpus, env
@@ -179,7 +180,7 @@ class Cluster:
             "group.initial.rebalance.delay.ms": 0,
         }
         values.update({key: str(value).replace("{directory}", str(node.directory))
-                       for key, value in self.extra.items()})
+                       .replace("{id}", str(node.node_id)) for key, value in self.extra.items()})
         return values
 
     def _launch(self, node):

@@ -27,6 +27,9 @@ type Options struct {
 	Instance string // of a static member
 	Pattern  string // to subscribe to instead of Topic
 
+	Rack      string
+	RecheckMs int // how long a consumer stays with a follower; 0: the client's default
+
 	ID           string // transactional
 	Transactions []struct {
 		File   string
