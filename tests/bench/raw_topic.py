@@ -121,9 +121,11 @@ def options_of(about: str | None, rows: Iterable[str], **numbers: int) -> argpar
 
 def print_table(heads: list[str], rows: dict[str, Any],
                 measure: Callable[[dict[str, Any], int], None]) -> None:
-    """`measure` prints the rows that need the same number of `nodes`."""
+    """`measure` prints the rows that need the same number of `nodes`. No rows, no table."""
+    if not rows:
+        return
     common.exit_on_sigterm()
-    print(f"| {' | '.join(heads)} |\n" + "|---" * len(heads) + "|")
+    print(f"\n| {' | '.join(heads)} |\n" + "|---" * len(heads) + "|")
     try:
         for nodes in sorted({row.nodes for row in rows.values()}):
             measure({name: row for name, row in rows.items() if row.nodes == nodes}, nodes)
