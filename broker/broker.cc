@@ -119,6 +119,7 @@ ReplicaManagerEnv Broker::MakeReplicaEnv() {
   replica_env.on_open_transactions = [this](const TopicPartition& id) {
     coordinators_->hanging().OnLeadership(id);
   };
+  replica_env.is_confirmed = [this] { return !stopping_ && lifecycle_->lease().IsHeld(); };
   if (!env_.bugs.ack_without_lease) {  // No partition leads before there is a lifecycle.
     // A broker that shuts down has given its lease up, and only its followers can acknowledge.
     replica_env.holds_lease = [this] { return !stopping_ && lifecycle_->lease().MayAcknowledge(); };
@@ -346,6 +347,7 @@ void Broker::Shutdown(Task done) {
   QCHECK(lifecycle_ != nullptr && !stopping_);
   stopping_ = true;
   LOG(INFO) << "broker " << config_.node_id << " shuts down";
+  replicas_->WakeConsumersOfFollowers();
   lifecycle_->Shutdown(config_.controlled_shutdown_max,
                        guard_.Wrap([this, done = std::move(done)]() mutable {
                          listeners_.Stop(guard_.Wrap([this, done = std::move(done)]() mutable {

@@ -106,7 +106,9 @@ ReplicaManager::ReplicaManager(const ReplicaManagerEnv& env, ReplicaManagerOptio
   shared_->lag_max = options_.replica_lag_max;
   shared_->bugs = options_.bugs;
   shared_->brokers = [this](NodeId broker) { return ViewOf(broker); };
-  shared_->has_contact = [this](NodeId leader) { return fetchers_.HasContact(leader); };
+  shared_->has_contact = [this](NodeId leader) {
+    return fetchers_.HasContact(leader) && (!env_.is_confirmed || env_.is_confirmed());
+  };
   shared_->urge_scrub = [this](const TopicPartition& id, Offset offset) {
     urged_scrubber_.Urge(id, offset);
   };
@@ -388,6 +390,12 @@ bool ReplicaManager::IsAssigned(const TopicPartition& id) const {
 bool ReplicaManager::IsWanted(const Partition& partition) const {
   return IsAssigned(partition.id()) ||
          logs_.restorable().deleted_topics()->contains(partition.id().topic_id);
+}
+
+void ReplicaManager::WakeConsumersOfFollowers() {
+  for (const auto& [id, partition] : partitions_) {
+    if (partition->role() == Partition::Role::kFollower) partition->reads().watches().WakeAll();
+  }
 }
 
 void ReplicaManager::Stop(bool clean, Task done) {

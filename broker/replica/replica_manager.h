@@ -127,6 +127,9 @@ struct ReplicaManagerEnv {
   // a task later, once that is settled. Both may be empty.
   std::function<bool()> holds_lease;
   std::function<void(Task)> await_lease;
+  // Whether the active controller has lately confirmed this broker and its metadata. Otherwise its
+  // ISRs and ACLs may be outdated, and its followers serve no consumers. Empty: always.
+  std::function<bool()> is_confirmed;
 };
 
 struct ReplicaManagerStats {
@@ -202,6 +205,10 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   }
   // An operation on this log directory has not returned for too long: it fails.
   void OnDirectoryHangs(const std::string& directory, const absl::Status& why);
+
+  // Call it when `is_confirmed` turns false for a shutdown, so that the consumers of followers are
+  // sent to their leaders before their connections close.
+  void WakeConsumersOfFollowers();
 
   // Ends fetchers and all waiting requests, flushes and closes every log, and writes checkpoints.
   // If `clean`, and if there was no error, it also writes the clean-shutdown marks. `done` runs
