@@ -6,10 +6,10 @@
 
 #include "base/event_loop.h"
 #include "broker/handlers/coordinators_fixture.h"
-#include "proto/kafka/messages/api_versions.h"
-#include "proto/kafka/messages/init_producer_id.h"
 #include "metadata/kinds.h"
 #include "metadata/levels.h"
+#include "proto/kafka/messages/api_versions.h"
+#include "proto/kafka/messages/init_producer_id.h"
 
 namespace quorate {
 namespace {
