@@ -94,8 +94,9 @@ class Java(ProgramClient):
                 "connect": lambda: connect.copy_files(self, self.directory)}
 
     def java_command(self, main_class, *arguments):
-        """Returns the argv of a program of Apache Kafka."""
-        return self._java.command(main_class, *arguments)
+        """Returns the argv of a program of Apache Kafka, which can load the file connectors."""
+        moved = Toolchain.pom.with_name("AppInfoParser.java")
+        return self._java.with_program(moved).command(main_class, *arguments)
 
     def has_gaps(self, topic):
         """Whether partition 0 of a topic was compacted: few records are left of many."""
