@@ -512,7 +512,9 @@ void SimNode::SlowDown(PoolLatency latency) {
   if (latency != around_.scenario.pool) {
     slow_.quick_from = MonoTime::Max();
   } else {
-    slow_.quick_from = around_.world.now() + pool_latency_.high;
+    // The healing may come right after the end of a slowdown, whose last syncs are still running.
+    const MonoTime earlier = pool_latency_ == latency ? slow_.quick_from : MonoTime();
+    slow_.quick_from = std::max(earlier, around_.world.now() + pool_latency_.high);
     if (up()) {
       Process& process = running_->process;
       slow_.quick_from =
