@@ -396,7 +396,9 @@ TEST_F(DirectoriesTest, NoNewPartitionDependsOnAnOutdatedDisk) {
   h.CreateTopic("a", 1, 1);
   h.Kill(1);
   Start(1, 2, {{1, 0}});
-  EXPECT_NE(h.CreateTopic("b", 1, 1).error_message().find("copy of its disk"), std::string::npos);
+  const auto rejected = h.CreateTopic("b", 1, 1);
+  EXPECT_NE(rejected.error_message().find("copy of its disk"), std::string::npos);
+  EXPECT_EQ(rejected.error(), kafka::Code(kafka::KafkaError::kInvalidReplicationFactor));
   Start(2, 20, {{3, 0}});
   h.CreateTopic("b", 4, 1);
   for (int p = 0; p < 4; ++p) EXPECT_EQ(h.Partition("b", p).replicas, testing::Replicas({2}));

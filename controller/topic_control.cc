@@ -303,7 +303,15 @@ absl::StatusOr<std::vector<ReplicaList>> TopicControl::Placed(const MetadataImag
   }
   const size_t closed = image.brokers().size() - brokers.size();
   auto placed = PlaceReplicas(std::move(brokers), partitions, replication_factor, random_.Next());
-  if (placed.ok()) return placed;
+  if (placed.ok()) {
+    for (const ReplicaList& replicas : *placed) {
+      const absl::Status sound = directories_->CheckNotAllOutdated(image, replicas);
+      // The client has assigned nothing, so this is a lack of brokers.
+      if (!sound.ok())
+        return KafkaStatus(KafkaError::kInvalidReplicationFactor, std::string(sound.message()));
+    }
+    return placed;
+  }
   std::string why(placed.status().message());
   if (closed > 0) {
     absl::StrAppendFormat(&why, " (%s drained or cordoned)", Counted(closed, "other broker"));
