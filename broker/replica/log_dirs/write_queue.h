@@ -47,14 +47,16 @@ class WriteQueue {
   // this queue is destroyed first. `may_create`: the log may have no files yet.
   template <typename T, typename Done>
   void Run(DiskWork<T> work, Done done, bool may_create = false) {
-    while (work.Advance()) {
+    // An ordinary append is one step, and not worth two looks at the clock. More steps roll
+    // segments, and each may have to sync another file to get a descriptor.
+    for (bool may_wait = may_create; work.Advance(); may_wait = true) {
       if (!MayRunOnLoop())
         return Add(std::make_unique<WriteOf<T, Done>>(std::move(work), std::move(done)));
-      const MonoTime begun = may_create ? Now() : MonoTime();
+      const MonoTime begun = may_wait ? Now() : MonoTime();
       if (writer_ != nullptr) writer_->Begin();
       work.RunStep();
       if (writer_ != nullptr) writer_->End();
-      if (may_create) NoteStepOnLoop(begun);
+      if (may_wait) NoteStepOnLoop(begun);
     }
     done(work.TakeResult());
   }

@@ -67,6 +67,23 @@ TEST_F(WriteQueueTest, ThePoolRelievesALoopThatKeepsWaitingForTheDisk) {
   EXPECT_EQ(done_, std::vector<int>({1, 2})) << "the loop writes again";
 }
 
+TEST_F(WriteQueueTest, ThePoolTakesOverOneWriteWithManySlowSteps) {
+  WriteQueue queue(&loop_, nullptr, 100, &thread_);
+  const auto slow = [](TestLoop* loop, int* count) -> DiskWork<int> {
+    while (*count < 20) {
+      co_await OnDisk([&] {
+        loop->Advance(Millis(50));
+        return ++*count;
+      });
+    }
+    co_return *count;
+  };
+  thread_.hold = true;
+  int count = 0;
+  queue.Run(slow(&loop_, &count), [](int) {});
+  EXPECT_EQ(count, 1 + WriteQueue::kMaxWaitOnLoop / Millis(50));
+}
+
 TEST_F(WriteQueueTest, WithAWriterWritesWaitAndThenGoInGroups) {
   WriteQueue queue(&loop_, &writer_, 0);
   thread_.hold = true;
