@@ -45,6 +45,9 @@ void ApiVersions(const RequestContext& context, const kafka::ApiVersionsRequest&
   }
   if (const KafkaError error = CheckAddressee(request, config->cluster_id, config->node_id);
       error != KafkaError::kNone) {
+    // The Java client closes only the connections to nodes that are still in its metadata. It
+    // would wait forever on one that it opened just before it bootstrapped again.
+    if (error == KafkaError::kRebootstrapRequired) reply.EndConnection();
     return reply.Refuse(error);
   }
   if (context.version() >= 3) {

@@ -35,5 +35,12 @@ TEST_F(AddresseeTest, ARequestNamesThisClusterAndNodeOrNeither) {
   EXPECT_EQ(AskFor(std::nullopt, 1), kafka::KafkaError::kInvalidRequest);
 }
 
+TEST_F(AddresseeTest, AConnectionToTheWrongNodeEndsAfterTheResponse) {
+  AskFor(config.cluster_id, 1);
+  EXPECT_FALSE(exchanges.back()->is_last);
+  AskFor(config.cluster_id, 2);
+  EXPECT_TRUE(exchanges.back()->is_last);
+}
+
 }  // namespace
 }  // namespace quorate
