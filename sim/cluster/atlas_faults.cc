@@ -77,7 +77,7 @@ bool FaultInjector::MayDamage(const SimNode& node) {
     return std::ranges::none_of(targets_.nodes, &SimNode::doomed) && targets_.view.AllInSync();
   }
   const ImagePtr image = targets_.view.NewestImage();
-  if (image == nullptr) return false;
+  if (image == nullptr || IsDamageUndecided(node, *image)) return false;
   for (const auto& other : targets_.nodes) {
     if (other->DiskFails() || other->Progress().commit > image->index()) return false;
   }
@@ -86,6 +86,15 @@ bool FaultInjector::MayDamage(const SimNode& node) {
     const PartitionState* const state = image->FindPartition(IdIn(image.get(), name));
     return state == nullptr || CanSpareReplica(*state, node.id());
   });
+}
+
+bool FaultInjector::IsDamageUndecided(const SimNode& node, const MetadataImage& image) {
+  if (unreadable_ == nullptr || unreadable_ == &node) return false;
+  if (unreadable_->disk().failed_reads() == failed_reads_before_) return false;
+  const bool is_uncommitted = std::ranges::any_of(
+      targets_.nodes, [&](const auto& voter) { return voter->Progress().end > image.index(); });
+  if (!is_uncommitted && !unreadable_->DiskFails()) unreadable_ = nullptr;
+  return is_uncommitted;
 }
 
 bool FaultInjector::MayLosePages(const SimNode& node) {

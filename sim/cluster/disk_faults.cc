@@ -119,6 +119,8 @@ void FaultInjector::FailReads(SimNode& node, const char* what) {
   const std::string how = count > 0 ? absl::StrFormat("%d", count)
                                     : absl::StrFormat("all, for %d ms", time.count() / 1000);
   Fault(FaultKind::kReadError, node, absl::StrFormat("%s, %s, %s", node.host(), how, what));
+  unreadable_ = &node;
+  failed_reads_before_ = node.disk().failed_reads();
   node.FailReads(count);
   RunLater(time, [this, &node] {
     node.FailReads(0);

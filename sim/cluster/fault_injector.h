@@ -100,6 +100,8 @@ class FaultInjector {
   bool MayHappen(FaultKind kind);
   bool MayEndProcess();
   bool MayDamage(const SimNode& node);
+  // A machine other than `node` may have reported corruption that `image` does not show yet.
+  bool IsDamageUndecided(const SimNode& node, const MetadataImage& image);
   bool MayLosePages(const SimNode& node);
   bool MayLoseMetadata(const SimNode& node) const;
   bool MayRevertMetadata(const SimNode& node) const;
@@ -204,6 +206,9 @@ class FaultInjector {
   };
   std::optional<Corruption> corruption_;           // on wounded_
   std::map<std::string, MonoTime> corrupt_until_;  // by partition
+  // Had reads fail, and the controller may not have decided on what it reported about them.
+  SimNode* unreadable_ = nullptr;
+  uint64_t failed_reads_before_ = 0;  // of unreadable_
   bool keeps_candidates_ = false;
   SimNode* rotten_ = nullptr;  // has a flipped bit ...
   PartitionName rotten_partition_;
