@@ -216,6 +216,8 @@ absl::Status TopicControl::CreateOne(const pb::CreateTopicsRequest_Topic& topic,
   std::vector<ReplicaList> partitions;
   if (topic.assignments_size() > 0) {
     Q_ASSIGN_OR_RETURN(partitions, Assigned(image, topic));
+    for (const ReplicaList& replicas : partitions)
+      Q_RETURN_IF_ERROR(directories_->CheckNotAllOutdated(image, replicas));
   } else {
     const int32_t count =
         topic.partitions() == -1 ? config_.default_partitions : topic.partitions();
@@ -223,8 +225,6 @@ absl::Status TopicControl::CreateOne(const pb::CreateTopicsRequest_Topic& topic,
                                                             : topic.replication_factor();
     Q_ASSIGN_OR_RETURN(partitions, Placed(image, count, factor));
   }
-  for (const ReplicaList& replicas : partitions)
-    Q_RETURN_IF_ERROR(directories_->CheckNotAllOutdated(image, replicas));
   if (topic.name() == kTransactionTopic) {
     Q_RETURN_IF_ERROR(changes->RequireLevel(kTransactionsLevel, quorum_.Status()));
   }
@@ -476,10 +476,9 @@ absl::Status TopicControl::AddTo(const pb::CreatePartitionsRequest_Topic& topic,
                          absl::StrFormat("partition %d has %d replicas, the topic has %d", now + i,
                                          replicas.size(), factor));
     }
+    Q_RETURN_IF_ERROR(directories_->CheckNotAllOutdated(image, replicas));
     partitions.push_back(std::move(replicas));
   }
-  for (const ReplicaList& replicas : partitions)
-    Q_RETURN_IF_ERROR(directories_->CheckNotAllOutdated(image, replicas));
   AddPartitionRecords(found->id, now, partitions, changes);
   return absl::OkStatus();
 }

@@ -53,16 +53,14 @@ class AdminCalls {
   template <typename Response, typename ProbeResponse, typename Probe, typename Request, typename F>
   void ForwardInOrder(const RequestContext& context, std::string_view probe_method, Probe probe,
                       std::string_view method, Request request, Micros timeout, F done) {
-    caller_.Fill(AskerOf(context), probe.mutable_caller());
-    *request.mutable_caller() = probe.caller();
-    const MonoTime deadline = loop_->Now() + timeout;
-    Send<ProbeResponse>(
-        probe_method, probe, deadline,
-        [this, method, deadline, request = std::move(request),
+    const Call call = Begin(context, timeout);
+    Continue<ProbeResponse>(
+        call, probe_method, std::move(probe),
+        [this, method, call, request = std::move(request),
          done = std::move(done)](const absl::StatusOr<ProbeResponse>& probed) mutable {
           if (!probed.ok()) return done(absl::StatusOr<Response>(probed.status()));
           request.set_log_index(probed->log_index());
-          Send<Response>(method, request, deadline, std::move(done));
+          Continue<Response>(call, method, std::move(request), std::move(done));
         });
   }
 

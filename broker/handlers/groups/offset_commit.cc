@@ -11,7 +11,6 @@
 #include "broker/handlers/groups/offset_entries.h"
 #include "broker/handlers/offset_audit.h"
 #include "broker/handlers/serve.h"
-#include "broker/handlers/topic_rights.h"
 #include "proto/kafka/error.h"
 
 namespace quorate {
@@ -39,20 +38,9 @@ CommitRequest ToCommit(const MetadataImage& image, int16_t version,
   if (request.retention_time_ms >= 0) {
     commit.retention = Millis(std::min(request.retention_time_ms, kRetentionMsMax));
   }
-  const bool by_id = version >= kTopicIdVersion;
   const bool allowed = access.AllowsGroup(AclOperation::kRead, request.group_id);
-  for (const auto& asked : request.topics) {
-    const TopicImage* const topic =
-        by_id ? image.FindTopic(asked.topic_id) : image.FindTopicByName(asked.name);
-    KafkaError refusal = KafkaError::kGroupAuthorizationFailed;
-    if (allowed) {
-      refusal = by_id ? CheckById(access, AclOperation::kRead, topic)
-                      : CheckByName(access, AclOperation::kRead, asked.name, topic);
-    }
-    auto& out = entries->Add(asked.partitions, topic, refusal, &commit);
-    out.name = asked.name;
-    out.topic_id = asked.topic_id;
-  }
+  entries->Add(image, request.topics, version >= kTopicIdVersion, access,
+               allowed ? KafkaError::kNone : KafkaError::kGroupAuthorizationFailed, &commit);
   return commit;
 }
 

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "broker/group/group_requests.h"
+#include "broker/handlers/topic_rights.h"
 #include "metadata/metadata_image.h"
 #include "proto/kafka/error.h"
 
@@ -20,11 +21,38 @@ namespace quorate {
 template <typename Topic>
 class OffsetEntries {
  public:
-  // Takes the offsets of one topic into `commit`, and begins its part of the response. With a
-  // `refusal` its partitions have this error. REQUIRES: else `topic` is not null.
+  // Takes the offsets of the `asked` topics that `access` may read into `commit`, and begins the
+  // response. With a `refusal` all partitions have this error.
+  template <typename AskedTopics>
+  void Add(const MetadataImage& image, const AskedTopics& asked, bool by_id, Access& access,
+           kafka::KafkaError refusal, CommitRequest* commit) {
+    for (const auto& one : asked) {
+      const TopicImage* const topic =
+          by_id ? image.FindTopic(one.topic_id) : image.FindTopicByName(one.name);
+      kafka::KafkaError error = refusal;
+      if (error == kafka::KafkaError::kNone) {
+        error = by_id ? CheckById(access, AclOperation::kRead, topic)
+                      : CheckByName(access, AclOperation::kRead, one.name, topic);
+      }
+      Topic& out = AddTopic(one.partitions, topic, error, commit);
+      out.name = one.name;
+      out.topic_id = one.topic_id;
+    }
+  }
+
+  // The response's topics; `errors` has the outcome of each entry that was committed.
+  std::vector<Topic> Finish(const std::vector<kafka::KafkaError>& errors) && {
+    for (size_t i = 0; i < places_.size(); ++i) {
+      topics_[places_[i].first].partitions[places_[i].second].error_code = Code(errors.at(i));
+    }
+    return std::move(topics_);
+  }
+
+ private:
+  // REQUIRES: without a `refusal`, `topic` is not null.
   template <typename AskedPartitions>
-  Topic& Add(const AskedPartitions& partitions, const TopicImage* topic, kafka::KafkaError refusal,
-             CommitRequest* commit) {
+  Topic& AddTopic(const AskedPartitions& partitions, const TopicImage* topic,
+                  kafka::KafkaError refusal, CommitRequest* commit) {
     Topic& out = topics_.emplace_back();
     for (const auto& asked : partitions) {
       auto& result = out.partitions.emplace_back();
@@ -48,15 +76,6 @@ class OffsetEntries {
     return out;
   }
 
-  // The response's topics; `errors` has the outcome of each entry that was committed.
-  std::vector<Topic> Finish(const std::vector<kafka::KafkaError>& errors) && {
-    for (size_t i = 0; i < places_.size(); ++i) {
-      topics_[places_[i].first].partitions[places_[i].second].error_code = Code(errors.at(i));
-    }
-    return std::move(topics_);
-  }
-
- private:
   std::vector<Topic> topics_;
   std::vector<std::pair<size_t, size_t>> places_;  // of the entries: topic, partition
 };

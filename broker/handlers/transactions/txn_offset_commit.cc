@@ -9,7 +9,6 @@
 #include "broker/group/group_coordinator.h"
 #include "broker/handlers/groups/offset_entries.h"
 #include "broker/handlers/serve.h"
-#include "broker/handlers/topic_rights.h"
 #include "broker/txn/transaction_gate.h"
 #include "proto/kafka/error.h"
 #include "proto/kafka/status_to_error.h"
@@ -49,19 +48,7 @@ CommitRequest ToTxnCommit(const MetadataImage& image, int16_t version,
   const bool by_id = version >= kCommitByTopicIdVersion;
   if (by_id) commit.unknown_group = KafkaError::kGroupIdNotFound;
   commit.knows_member_epochs = by_id;
-  const KafkaError refusal = TxnCommitError(request, access);
-  for (const auto& asked : request.topics) {
-    const TopicImage* const topic =
-        by_id ? image.FindTopic(asked.topic_id) : image.FindTopicByName(asked.name);
-    KafkaError error = refusal;
-    if (error == KafkaError::kNone) {
-      error = by_id ? CheckById(access, AclOperation::kRead, topic)
-                    : CheckByName(access, AclOperation::kRead, asked.name, topic);
-    }
-    auto& out = entries->Add(asked.partitions, topic, error, &commit);
-    out.name = asked.name;
-    out.topic_id = asked.topic_id;
-  }
+  entries->Add(image, request.topics, by_id, access, TxnCommitError(request, access), &commit);
   return commit;
 }
 
