@@ -56,7 +56,8 @@ LogDirectory::LogDirectory(const LogDirsEnv& env, Owner* owner, std::string path
       owner_(owner),
       path_(std::move(path)),
       id_(id),
-      writes_(env.loop, WriterOf(env, path_), MaxHeldBytes(env, count), env.pool) {
+      writes_(env.loop, WriterOf(env, path_), MaxHeldBytes(env, count), env.pool,
+              static_cast<int64_t>(count)) {
   if (count == 1) return;
   pool_share_.emplace(env.pool, count + 1);  // one part is for work that has no directory
   if (env.read_pool != nullptr) read_share_.emplace(env.read_pool, count);

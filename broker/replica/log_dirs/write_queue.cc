@@ -17,12 +17,13 @@ constexpr Micros kEndOfStretch = Millis(20);
 }  // namespace
 
 WriteQueue::WriteQueue(EventLoop* loop, DiskWriter* writer, int64_t max_held_bytes,
-                       BlockingPool* relief)
+                       BlockingPool* relief, int64_t directories)
     : loop_(loop),
       writer_(writer),
       thread_(writer == nullptr ? nullptr : writer->thread()),
       relief_(relief),
-      max_held_bytes_(thread_ == nullptr ? 0 : max_held_bytes) {
+      max_held_bytes_(thread_ == nullptr ? 0 : max_held_bytes),
+      max_wait_(kMaxWaitOnLoop / directories) {
   QCHECK_GE(max_held_bytes, 0);
 }
 
@@ -44,7 +45,7 @@ void WriteQueue::NoteStepOnLoop(MonoTime begun) {
   if (now - begun < kWaitingStep) return;
   waited_ = (begun - waited_until_ < kEndOfStretch ? waited_ : Micros(0)) + (now - begun);
   waited_until_ = now;
-  needs_relief_ = relief_ != nullptr && waited_ >= kMaxWaitOnLoop;
+  needs_relief_ = relief_ != nullptr && waited_ >= max_wait_;
 }
 
 void WriteQueue::RunGroupOnLoop(Group group) {

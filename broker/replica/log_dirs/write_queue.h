@@ -36,12 +36,12 @@ class WriteQueue {
   // A disk counts as stalled once a group has taken this long.
   static constexpr Micros kStallAfter = std::chrono::milliseconds(80);
 
-  // For so long at a stretch, the loop may wait for the disk.
+  // For so long at a stretch, the loop may wait for the disks of all directories.
   static constexpr Micros kMaxWaitOnLoop = std::chrono::milliseconds(200);
 
   // `writer` and `relief`, the pool, may be null. `max_held_bytes`: see Hold; 0: no limit.
   WriteQueue(EventLoop* loop, DiskWriter* writer, int64_t max_held_bytes,
-             BlockingPool* relief = nullptr);
+             BlockingPool* relief = nullptr, int64_t directories = 1);
 
   // Runs `work`, and then `done(result)` on the loop, perhaps within the call. Both are dropped if
   // this queue is destroyed first. `may_create`: the log may have no files yet.
@@ -125,6 +125,7 @@ class WriteQueue {
   BlockingPool* const thread_;
   BlockingPool* const relief_;
   const int64_t max_held_bytes_;
+  const Micros max_wait_;  // this directory's share of kMaxWaitOnLoop
   std::deque<std::unique_ptr<Write>> waiting_;
   std::deque<MonoTime> running_;  // when each group was handed over
   size_t steps_on_loop_ = 0;
