@@ -11,6 +11,7 @@
 #include "base/status_macros.h"
 #include "broker/control/isr_channel.h"
 #include "broker/disk_teller.h"
+#include "broker/group_types.h"
 #include "broker/handlers/serve.h"
 #include "metadata/config/topic_config.h"
 #include "metadata/directory_note.h"
@@ -59,8 +60,9 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
   sessions_ = std::make_unique<FetchSessionCache>(&env_.loop->clock(), env_.random,
                                                   config_.max_fetch_sessions);
   coordinators_ = std::make_unique<Coordinators>(
-      env_, options_, Caller(), &images_, channel_.get(), replicas_.get(), producer_ids_.get(),
-      &security_.authorizer(), [this] { return !stopping_ && lifecycle_->lease().IsHeld(); });
+      env_, options_, Caller(), &images_, channel_.get(), replicas_.get(), topics_.get(),
+      producer_ids_.get(), &security_.authorizer(),
+      [this] { return !stopping_ && lifecycle_->lease().IsHeld(); });
   if (env_.on_refusal) {
     registry_.OnRefusal([this](Refusal refusal) { TellRefusal(std::move(refusal)); });
   }
@@ -89,10 +91,15 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
                        env_.answers,
                        &admin_links_,
                        &env_.bugs.requests,
-                       &coordinators_->schemas()});
+                       &coordinators_->schemas(),
+                       &coordinators_->types().share_state(),
+                       &coordinators_->types().shares(),
+                       &coordinators_->types().share_fetches(),
+                       &coordinators_->types().streams()});
   readings_ = std::make_unique<ReadingTaker>(
       ReadingTaker::Env{env_.loop, replicas_.get(), &coordinators_->groups(), &metrics_links_,
-                        &images_, config_.node_id, [this](BrokerReadings* out) { ReadRest(out); }});
+                        &images_, config_.node_id, [this](BrokerReadings* out) { ReadRest(out); },
+                        &coordinators_->types().share_state()});
 }
 
 ReplicaManagerEnv Broker::MakeReplicaEnv() {
@@ -196,6 +203,7 @@ absl::Status Broker::Start() {
   lifecycle_->Start();
   coordinators_->groups().Start();
   coordinators_->transactions().Start();
+  coordinators_->types().share_state().Start();
   return absl::OkStatus();
 }
 
@@ -223,6 +231,8 @@ void Broker::TakeSettings(const MetadataImage& image) {
   listeners_.SetConnectionLimits(now.broker);
   coordinators_->groups().consumers().SetAssignmentInterval(
       now.groups.consumers.assignment_interval);
+  coordinators_->types().shares().SetAssignmentInterval(now.shares.assignment_interval);
+  coordinators_->types().streams().SetAssignmentInterval(now.streams.assignment_interval);
 }
 
 void Broker::ApplyNextImage() {
@@ -267,6 +277,7 @@ void Broker::Publish(const ImagePtr& image, const MetadataDelta& delta) {
   idle_settings_.OnImage(*image, delta);
   coordinators_->groups().OnImage(*image, delta);
   coordinators_->schemas().OnImage();
+  coordinators_->types().share_fetches().OnImage(delta);
   if (lifecycle_ != nullptr) lifecycle_->OnImage(*image);
 }
 

@@ -12,6 +12,8 @@
 #include "broker/control/broker_config.h"
 #include "broker/group/group_coordinator.h"
 #include "broker/replica/replica_manager.h"
+#include "broker/share/share_options.h"
+#include "broker/streams/streams_options.h"
 #include "broker/txn/transaction_coordinator.h"
 
 namespace quorate {
@@ -20,6 +22,9 @@ struct BrokerOptions {
   BrokerConfig broker;  // the broker as a whole, its listeners and handlers
   ReplicaManagerOptions replicas;
   GroupCoordinatorOptions groups;
+  ShareGroupOptions shares;
+  ShareStateOptions share_state;
+  StreamsGroupOptions streams;
   TransactionCoordinatorOptions transactions;
   Micros offsets_commit_timeout = std::chrono::seconds(5);  // offsets.commit.timeout.ms
   bool claims_schemas_topic = false;  // quorate.schema.registry.listener is set

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "broker/broker.h"
+#include "broker/group_types.h"
 
 namespace quorate {
 
@@ -12,13 +13,15 @@ constexpr Micros kHangingMargin = std::chrono::minutes(5);
 Coordinators::Coordinators(const BrokerEnv& env, const BrokerOptions& options,
                            const CallingBroker& caller, ImageView* images,
                            ControllerChannel* channel, ReplicaManager* replicas,
-                           ProducerIdAllocator* producer_ids, const Authorizer* authorizer,
-                           std::function<bool()> holds_lease)
+                           TopicCreator* topics, ProducerIdAllocator* producer_ids,
+                           const Authorizer* authorizer, std::function<bool()> holds_lease)
     : offsets_log_(env.loop, env.pool, replicas, std::string(kOffsetsTopic),
                    options.offsets_commit_timeout),
       groups_({env.loop, env.random, &offsets_log_, images, env.on_group_event, env.pool,
                caller.node_id, options.broker.static_configs},
               options.groups),
+      types_(std::make_unique<GroupTypes>(env, options, images, replicas, topics, &groups_,
+                                          holds_lease)),
       marker_links_(env.loop, env.network, images, std::chrono::seconds(10)),
       query_links_(env.loop, env.network, images, std::chrono::seconds(3)),
       // A replica that takes longer leaves the ISR.
@@ -47,5 +50,7 @@ Coordinators::Coordinators(const BrokerEnv& env, const BrokerOptions& options,
   marker_links_.BackOffUpTo(8);
   query_links_.BackOffUpTo(8);
 }
+
+Coordinators::~Coordinators() = default;
 
 }  // namespace quorate

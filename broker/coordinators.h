@@ -22,7 +22,9 @@
 
 namespace quorate {
 
+class GroupTypes;
 class ReplicaManager;
+class TopicCreator;
 struct BrokerEnv;
 
 // The coordinators, with their logs and their connections to other brokers.
@@ -31,10 +33,12 @@ class Coordinators {
   // The pointers outlive this object.
   Coordinators(const BrokerEnv& env, const BrokerOptions& options, const CallingBroker& caller,
                ImageView* images, ControllerChannel* channel, ReplicaManager* replicas,
-               ProducerIdAllocator* producer_ids, const Authorizer* authorizer,
-               std::function<bool()> holds_lease);
+               TopicCreator* topics, ProducerIdAllocator* producer_ids,
+               const Authorizer* authorizer, std::function<bool()> holds_lease);
+  ~Coordinators();
 
   GroupCoordinator& groups() { return groups_; }
+  GroupTypes& types() { return *types_; }
   TransactionCoordinator& transactions() { return transactions_; }
   MarkerWriter& marker_writer() { return marker_writer_; }
   OwedMarkers& owed_markers() { return owed_markers_; }
@@ -46,6 +50,7 @@ class Coordinators {
   // Each part may use those above it.
   ReplicaTopicLog offsets_log_;
   GroupCoordinator groups_;
+  const std::unique_ptr<GroupTypes> types_;
   // A response delays those behind it: markers wait for replicas, and queries wait for markers.
   BrokerLinks marker_links_;
   BrokerLinks query_links_;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/event_loop.h"
+#include "broker/share/share_coordinator.h"
 #include "proto/kafka/messages/list_offsets.h"
 
 namespace quorate {
@@ -84,6 +85,11 @@ void ReadingTaker::ReadGroups(const PassPtr& pass) {
   if (pass->limits.positions == 0) return Finish(pass);
   BrokerReadings& readings = pass->readings;
   readings.groups = env_.groups->Read(pass->limits.positions, &readings.positions_left_out);
+  if (env_.share_state != nullptr) {
+    size_t room = pass->limits.positions;
+    for (const GroupReading& group : readings.groups) room -= group.positions.size();
+    env_.share_state->Read(room, &readings.groups, &readings.positions_left_out);
+  }
   if (!pass->limits.with_ends) return Finish(pass);
   const ImagePtr image = env_.images->image();
   std::map<std::pair<NodeId, int64_t>, std::vector<Wanted>> questions;  // by leader and time

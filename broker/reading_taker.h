@@ -25,6 +25,7 @@
 
 namespace quorate {
 
+class ShareCoordinator;
 class EventLoop;
 
 class ReadingTaker {
@@ -39,6 +40,7 @@ class ReadingTaker {
     NodeId self;
     // Fills in what neither replicas nor groups know.
     std::function<void(BrokerReadings*)> read_rest;
+    const ShareCoordinator* share_state = nullptr;
   };
   using Done = absl::AnyInvocable<void(BrokerReadings)>;
 

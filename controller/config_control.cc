@@ -169,6 +169,15 @@ absl::StatusOr<ConfigResource> CheckResource(const MetadataImage& image,
   return ConfigResource{ConfigResourceType::kBroker, std::to_string(id)};
 }
 
+absl::Status CheckGroupTypeIsKnown(const std::string& config, const MetadataImage& image) {
+  if ((!config.starts_with("share.") || IsAvailable(image, kShareFeature)) &&
+      (!config.starts_with("streams.") || IsAvailable(image, kStreamsFeature)))
+    return absl::OkStatus();
+  return KafkaStatus(KafkaError::kUnsupportedVersion,
+                     "the previous version does not know " + config +
+                         ": upgrade every node, then run `quorate upgrade finish`");
+}
+
 std::optional<std::string> ValueIn(const ConfigMap& configs, const std::string& name) {
   const auto found = configs.find(name);
   return found == configs.end() ? std::nullopt : std::make_optional(found->second);
@@ -251,6 +260,8 @@ absl::Status ConfigControl::AlterOne(const Request::Resource& resource, Naming n
     }
     Q_ASSIGN_OR_RETURN(const Setting setting, Setting::Find(*config_.settings, id, entry.name()));
     Q_RETURN_IF_ERROR(CheckConfigIsKnown(entry.name(), changes->image()));
+    if (id.type == ConfigResourceType::kGroup)
+      Q_RETURN_IF_ERROR(CheckGroupTypeIsKnown(entry.name(), changes->image()));
     const auto set = now.find(entry.name());
     const std::string current = set != now.end()
                                     ? setting.Clean(set->second)

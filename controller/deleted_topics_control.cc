@@ -282,7 +282,7 @@ absl::Status DeletedTopicsControl::Displace(const TopicImage& newer, ChangeSet* 
     return KafkaStatus(KafkaError::kTopicAlreadyExists, kSchemasAreOwned);
   const std::string name = NameToMakeWay(changes->image(), newer.name);
   // Coordinators would go on with another topic's state.
-  if (HoldsCoordinatorState(newer.name) || KeepAs(name, /*closed=*/true, newer, changes) == 0) {
+  if (IsInternalTopic(newer.name) || KeepAs(name, /*closed=*/true, newer, changes) == 0) {
     return KafkaStatus(KafkaError::kTopicAlreadyExists,
                        absl::StrFormat("there is a new topic '%s'; delete it first", newer.name));
   }

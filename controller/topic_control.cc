@@ -17,6 +17,7 @@
 #include "metadata/deleted_topics.h"
 #include "metadata/disks.h"
 #include "metadata/entry_records.h"
+#include "metadata/features.h"
 #include "metadata/internal_topics.h"
 #include "metadata/levels.h"
 #include "metadata/partition_health.h"
@@ -397,6 +398,12 @@ void TopicControl::Delete(const pb::DeleteTopicsRequest& request, ChangeSet* cha
           out);
     } else if (IsOwnedByRegistry(changes->image(), found->name)) {
       ReportError(KafkaStatus(KafkaError::kPolicyViolation, kSchemasAreOwned), out);
+    } else if (found->name == kShareStateTopic &&
+               FinalizedLevel(changes->image(), kShareFeature) > 0) {
+      ReportError(KafkaStatus(KafkaError::kPolicyViolation,
+                              "without this topic all share groups would skip or repeat records; "
+                              "disable the feature share.version first"),
+                  out);
     } else if (const absl::Status charged =
                    budget.Charge(found->name, static_cast<int64_t>(found->partitions.size()));
                !charged.ok()) {

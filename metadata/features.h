@@ -27,6 +27,10 @@ struct Feature {
 
 // 1: the consumer group protocol (KIP-848).
 inline constexpr Feature kGroupFeature = {"group.version", 0, 1, 1, 0, kConsumerGroupsLevel};
+// 1: share groups (KIP-932), without the dead-letter topics of level 2.
+inline constexpr Feature kShareFeature = {"share.version", 0, 1, 1, 0, kShareGroupsLevel};
+// 1: streams groups (KIP-1071).
+inline constexpr Feature kStreamsFeature = {"streams.version", 0, 1, 1, 0, kStreamsGroupsLevel};
 
 // 33 is 4.4-IV2, 30 is 4.3-IV0, and 7 is 3.3-IV3, the oldest that Apache Kafka 4 knows.
 inline constexpr Feature kMetadataFeature = {"metadata.version",  7, 33, 33, 33,
@@ -37,9 +41,16 @@ inline constexpr Feature kFeatures[] = {
     kGroupFeature,
     {"kraft.version", 0, 1, 1, 1},
     kMetadataFeature,
+    kShareFeature,
+    kStreamsFeature,
     // 2: an epoch per transaction (KIP-890).
     {"transaction.version", 0, 2, 2, 1},
 };
+// True for a feature that is on without a record, so that its level 0 has to be stored.
+constexpr bool CanBeSwitchedOff(std::string_view name) {
+  return name == kGroupFeature.name || name == kShareFeature.name || name == kStreamsFeature.name;
+}
+
 // The release of Apache Kafka whose metadata.version is the finalized one.
 inline constexpr std::string_view kRelease = "4.4";
 inline constexpr std::string_view kMetadataRelease = "4.4-IV2";

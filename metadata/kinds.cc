@@ -19,9 +19,8 @@ using Record = pb::MetadataRecord;
 constexpr Kind kKinds[] = {
     {Record::kFeatureLevel, [](const Record& record) { return record.feature_level().name(); },
      [](const Record& record) {
-       // Without an entry, the group feature would be on again.
        return record.feature_level().level() == 0 &&
-              record.feature_level().name() != kGroupFeature.name;
+              !CanBeSwitchedOff(record.feature_level().name());
      },
      /*level=*/0},
     {Record::kDeletedTopic,

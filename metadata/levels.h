@@ -44,12 +44,17 @@ inline constexpr int32_t kSchemaRegistryLevel = 14;
 // Leaders send consumers to followers, and metadata.version is that of Kafka 4.4. Versions below it
 // reject consumers on a follower.
 inline constexpr int32_t kFollowerFetchLevel = 15;
+// Share groups (KIP-932) and their configs. Versions below it see such a group as empty, and let
+// retention delete from __share_group_state.
+inline constexpr int32_t kShareGroupsLevel = 16;
+// Streams groups (KIP-1071) and their configs. Versions below it see such a group as empty.
+inline constexpr int32_t kStreamsGroupsLevel = 17;
 
 // A log that needs this level, or a later one, does not rise to the next as soon as every node has
 // that: there is a way back first (controller/upgrade_control.h).
 inline constexpr int32_t kFirstLevelWithWayBack = kUsersLevel;
 
 // The level of this version: the last one above. Versions before levels existed have 0.
-constexpr int32_t MetadataLevel() { return kFollowerFetchLevel; }
+constexpr int32_t MetadataLevel() { return kStreamsGroupsLevel; }
 
 }  // namespace quorate

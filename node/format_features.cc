@@ -13,16 +13,6 @@
 namespace quorate {
 namespace {
 
-// Features of Apache Kafka that are not served yet: level 0 is what there is.
-struct Missing {
-  std::string_view name;
-  std::string_view what;
-};
-constexpr Missing kMissing[] = {
-    {"share.version", "share groups"},
-    {"streams.version", "groups of the streams protocol"},
-};
-
 // Scripts for an earlier release have these, from kMetadataFeature.earlier on.
 constexpr std::array<std::string_view, 4> kEarlierReleases = {"4.3", "4.3-IV0", "4.4-IV0",
                                                               "4.4-IV1"};
@@ -38,19 +28,11 @@ absl::Status AcceptEarlierRelease(const std::string& option, std::vector<std::st
 std::string KnownFeatures() {
   std::string names;
   for (const Feature& feature : kFeatures) names += absl::StrFormat("%s, ", feature.name);
-  for (const Missing& feature : kMissing) names += absl::StrFormat("%s, ", feature.name);
   return names.substr(0, names.size() - 2);
 }
 
 absl::Status CheckLevel(std::string_view name, int64_t level, const ServerConfig& config,
                         std::vector<std::string>* warnings) {
-  for (const Missing& feature : kMissing) {
-    if (feature.name != name) continue;
-    if (level == 0) return absl::OkStatus();
-    return absl::InvalidArgumentError(
-        absl::StrFormat("--feature %s=%d cannot be had: %s are not served yet; only %s=0 can", name,
-                        level, feature.what, name));
-  }
   for (const Feature& feature : kFeatures) {
     if (feature.name != name) continue;
     // Level 0 is a quorum whose voters never change, which controller.quorum.voters makes.
@@ -59,11 +41,16 @@ absl::Status CheckLevel(std::string_view name, int64_t level, const ServerConfig
     if (name == kMetadataFeature.name && level >= feature.earlier && level < feature.finalized)
       return AcceptEarlierRelease(absl::StrFormat("--feature %s=%d", name, level), warnings);
     // Scripts from before the feature have this line.
-    if (name == kGroupFeature.name && level == 0) {
-      if (warnings != nullptr)
+    if (CanBeSwitchedOff(name) && level == 0) {
+      if (warnings != nullptr) {
         warnings->push_back(
-            "--feature group.version=0 has no effect; to switch the consumer protocol off, set "
-            "group.coordinator.rebalance.protocols=classic");
+            name == kGroupFeature.name
+                ? "--feature group.version=0 has no effect; to switch the consumer protocol off, "
+                  "set group.coordinator.rebalance.protocols=classic"
+                : absl::StrFormat("--feature %s=0 has no effect; kafka-features.sh can disable "
+                                  "the feature in a running cluster",
+                                  name));
+      }
       return absl::OkStatus();
     }
     return absl::InvalidArgumentError(

@@ -16,12 +16,13 @@ TEST(FormatFeaturesTest, WhatANewClusterHasIsAccepted) {
   EXPECT_EQ(Refusal({{"metadata.version=30", "kraft.version=1", "transaction.version=2"}, "4.3"}),
             "");
   EXPECT_EQ(Refusal({{"share.version = 0"}, "4.3-IV0"}), "");
+  EXPECT_EQ(Refusal({{"share.version=1", "streams.version=0"}, ""}), "");
   EXPECT_EQ(Refusal({{"kraft.version=0"}, ""}, true), "");
 }
 
 TEST(FormatFeaturesTest, TheRestIsRefusedByName) {
   const std::pair<FormatFeatures, const char*> cases[] = {
-      {{{"kraft.version=1", "share.version=1"}, ""}, "share.version=1 cannot be had"},
+      {{{"kraft.version=1", "share.version=2"}, ""}, "share.version=2 cannot be had"},
       {{{"transaction.version=1"}, ""}, "always has transaction.version=2"},
       {{{"metadata.version=29"}, ""}, "always has metadata.version=33"},
       {{{"kraft.version=0"}, ""}, "always has kraft.version=1"},

@@ -212,6 +212,12 @@ pb::NodeEvent ToNodeEvent(const GroupEvent& event) {
   group->set_client_host(event.client_host);
   group->set_generation(event.generation);
   group->set_members(static_cast<int32_t>(event.members));
+  if (event.topic.empty()) return out;
+  pb::GroupEvent::Partition& partition = *group->add_partitions();
+  partition.set_topic(event.topic);
+  partition.set_index(event.partition);
+  group->set_offset(event.offset);
+  group->set_delivery_count(event.delivery_count);
   return out;
 }
 

@@ -207,6 +207,17 @@ BrokerOptions MakeBrokerOptions(const ServerConfig& config, const NodeIdentity& 
   Fill(config, &options.groups);
   Fill(config, &options.groups.limits);
   FillConsumerGroups(config, &options.groups.consumers);
+  Fill(config, &options.shares);
+  Fill(config, &options.share_state);
+  // A cluster of one or two brokers has said so for the offsets topic already.
+  if (!config.values.find("share.coordinator.state.topic.replication.factor")->second.second) {
+    options.share_state.topic_replication_factor = std::min(
+        options.share_state.topic_replication_factor, options.groups.topic_replication_factor);
+  }
+  Fill(config, &options.streams);
+  options.streams.enabled =
+      std::ranges::count(SplitList(config.Text("group.coordinator.rebalance.protocols")),
+                         "streams") > 0;
   Fill(config, &options.transactions);
   options.claims_schemas_topic = config.registry_listener().has_value();
   return options;

@@ -8,6 +8,7 @@
 
 #include "node/config/config_keys.h"
 #include "node/config/key_rows.h"
+#include "node/settings/group_settings.h"
 
 namespace quorate {
 namespace {
@@ -207,41 +208,6 @@ constexpr FieldSetting<GroupLimits> kGroups[] = {
      &GroupLimits::min_session_timeout, 1, kInt},
 };
 
-constexpr FieldSetting<ConsumerGroupOptions> kConsumerGroups[] = {
-    {"group.consumer.assignment.interval.ms",
-     "Shortest time between two target assignments of a consumer group.",
-     &ConsumerGroupOptions::assignment_interval, 0, kInt, kDynamic},
-    {"group.consumer.assignor.offload.enable", "Whether assignors run outside the data thread.",
-     &ConsumerGroupOptions::offload_assignor},
-    {"group.consumer.heartbeat.interval.ms",
-     "How often members of the consumer protocol send a heartbeat.",
-     &ConsumerGroupOptions::heartbeat_interval, 1, kInt},
-    {"group.consumer.max.assignment.interval.ms",
-     "Highest consumer.assignment.interval.ms of a group.",
-     &ConsumerGroupOptions::max_assignment_interval, 0, kInt},
-    {"group.consumer.max.heartbeat.interval.ms",
-     "Highest consumer.heartbeat.interval.ms of a group.",
-     &ConsumerGroupOptions::max_heartbeat_interval, 1, kInt},
-    {"group.consumer.max.session.timeout.ms", "Highest consumer.session.timeout.ms of a group.",
-     &ConsumerGroupOptions::max_session_timeout, 1, kInt},
-    {"group.consumer.max.size", "Most members of a group of the consumer protocol.",
-     &ConsumerGroupOptions::max_size, 1, kInt},
-    {"group.consumer.min.assignment.interval.ms",
-     "Lowest consumer.assignment.interval.ms of a group.",
-     &ConsumerGroupOptions::min_assignment_interval, 0, kInt},
-    {"group.consumer.min.heartbeat.interval.ms",
-     "Lowest consumer.heartbeat.interval.ms of a group.",
-     &ConsumerGroupOptions::min_heartbeat_interval, 1, kInt},
-    {"group.consumer.min.session.timeout.ms", "Lowest consumer.session.timeout.ms of a group.",
-     &ConsumerGroupOptions::min_session_timeout, 1, kInt},
-    {"group.consumer.regex.refresh.interval.ms",
-     "How often subscribed patterns are resolved again, which applies changed ACLs.",
-     &ConsumerGroupOptions::regex_refresh_interval, 10000, kInt},
-    {"group.consumer.session.timeout.ms",
-     "A member of the consumer protocol is removed after this time without a heartbeat.",
-     &ConsumerGroupOptions::session_timeout, 1, kInt},
-};
-
 constexpr FieldSetting<GroupCoordinatorOptions> kOffsets[] = {
     {"offset.metadata.max.bytes", "Longest text that may be stored with a committed offset.",
      &GroupCoordinatorOptions::offset_metadata_max_bytes, 0, kInt},
@@ -323,8 +289,8 @@ constexpr ConfigKey kWithoutField[] = {
     With("In which directions a group with members may change its protocol.",
          Choice("group.consumer.migration.policy", "bidirectional",
                 "disabled,downgrade,upgrade,bidirectional", true)),
-    With("The consumer protocol is served if it is listed. The classic one always is; share and "
-         "streams are not.",
+    With("The consumer and streams protocols are served if they are listed. The classic and share "
+         "protocols always are.",
          Choices("group.coordinator.rebalance.protocols", "classic,consumer,streams",
                  "consumer,classic,share,streams")),
     With("The listener whose host the other brokers use; the first one if left out.",
@@ -426,9 +392,21 @@ std::vector<ConfigKey> AllKeys() {
 }  // namespace
 
 const FieldTables& SettingsWithField() {
-  static constexpr FieldTables kTables = {kQuorum,   kSnapshots,    kController, kBroker,
-                                          kReplicas, kCompaction,   kGroups,     kConsumerGroups,
-                                          kOffsets,  kTransactions, kCommits,    kProcess};
+  static const FieldTables kTables = {kQuorum,
+                                      kSnapshots,
+                                      kController,
+                                      kBroker,
+                                      kReplicas,
+                                      kCompaction,
+                                      kGroups,
+                                      ConsumerGroupSettings(),
+                                      ShareGroupSettings(),
+                                      ShareStateSettings(),
+                                      StreamsGroupSettings(),
+                                      kOffsets,
+                                      kTransactions,
+                                      kCommits,
+                                      kProcess};
   return kTables;
 }
 

@@ -44,7 +44,8 @@ template <typename... Options>
 using TablesOf = std::tuple<std::span<const FieldSetting<Options>>...>;
 using FieldTables =
     TablesOf<RaftConfig, SnapshotRetention, ControllerConfig, BrokerConfig, ReplicaManagerOptions,
-             CompactorOptions, GroupLimits, ConsumerGroupOptions, GroupCoordinatorOptions,
+             CompactorOptions, GroupLimits, ConsumerGroupOptions, ShareGroupOptions,
+             ShareStateOptions, StreamsGroupOptions, GroupCoordinatorOptions,
              TransactionCoordinatorOptions, BrokerOptions, ProcessLimits>;
 const FieldTables& SettingsWithField();
 

@@ -41,7 +41,8 @@ absl::StatusOr<ServerConfig> Parse(const std::vector<std::string>& settings) {
 // All that the parts of a node are told.
 using Told =
     std::tuple<RaftConfig, SnapshotRetention, ControllerConfig, BrokerConfig, ReplicaManagerOptions,
-               CompactorOptions, GroupLimits, ConsumerGroupOptions, GroupCoordinatorOptions,
+               CompactorOptions, GroupLimits, ConsumerGroupOptions, ShareGroupOptions,
+               ShareStateOptions, StreamsGroupOptions, GroupCoordinatorOptions,
                TransactionCoordinatorOptions, BrokerOptions, ProcessLimits>;
 Told Tell(const ServerConfig& config) {
   // A directory of data, and one of metadata.
@@ -56,6 +57,9 @@ Told Tell(const ServerConfig& config) {
           broker.replicas.compaction,
           broker.groups.limits,
           broker.groups.consumers,
+          broker.shares,
+          broker.share_state,
+          broker.streams,
           broker.groups,
           broker.transactions,
           broker,

@@ -16,7 +16,6 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "backup/kafka/kafka_configs.h"
-#include "backup/kafka/kafka_groups.h"
 #include "backup/kafka/kafka_metadata.h"
 #include "backup/kafka/kafka_partition.h"
 #include "backup/restore/differences.h"
@@ -39,7 +38,6 @@
 namespace quorate {
 namespace {
 
-constexpr char kShareStateTopic[] = "__share_group_state";
 constexpr int kMetadataVersionWithRanges = 32;  // 4.4-IV1
 
 class ReadOnlyView final : public ReadOnlyFileSystem {
@@ -267,21 +265,15 @@ class StoppedKafka {
 
 absl::StatusOr<pb::ImageRecords> ImportedRecords(const ConfigMap& config,
                                                  const MetadataImage& image, bool matches_ranges) {
-  const TopicImage* const shares = image.FindTopicByName(kShareStateTopic);
   pb::ImageRecords records;
   pb::MetadataRecord record;
   const auto add = [&](const std::vector<std::string>& all) {
     for (const std::string& bytes : all) {
       QCHECK(record.ParseFromString(bytes));
-      const bool is_of_shares =
-          record.topic().name() == kShareStateTopic ||
-          record.config().resource_name() == kShareStateTopic ||
-          (shares != nullptr && record.partition().topic_id() == shares->id.ToBytes());
       if (const auto acl = AclOf(record.acl()); acl.ok())
         record.mutable_acl()->set_normalized(NeedsNormalizing(*acl) &&
                                              KafkaMatches(*acl, matches_ranges));
-      if (!record.has_feature_level() && !is_of_shares)
-        records.add_records(record.SerializeAsString());
+      if (!record.has_feature_level()) records.add_records(record.SerializeAsString());
     }
     return absl::OkStatus();
   };
@@ -311,12 +303,10 @@ absl::StatusOr<RestoreSource> OpenKafkaSource(FileSystem& files, const KafkaLoca
   source.manifest.set_time_ms(metadata.time);
   source.manifest.set_is_from_kafka(true);
   for (const auto& [id, topic] : metadata.image.topics()) {
-    if (topic.name == kShareStateTopic) metadata.left_out.insert("share group state");
     const bool is_compacted =
         ResolveTopicConfig(metadata.image, topic.name, kNoNode, config).cleanup_compact;
     for (const auto& [index, state] : topic.partitions) {
-      if (topic.name != kShareStateTopic)
-        Q_RETURN_IF_ERROR(cluster->Choose(topic, index, is_compacted, &source));
+      Q_RETURN_IF_ERROR(cluster->Choose(topic, index, is_compacted, &source));
     }
   }
   const bool matches_ranges =
@@ -327,10 +317,8 @@ absl::StatusOr<RestoreSource> OpenKafkaSource(FileSystem& files, const KafkaLoca
   Q_ASSIGN_OR_RETURN(source.metadata, MakePortable(records));
   source.metadata.log_directory_ids.clear();
   source.read = std::bind_front(&StoppedKafka::Read, cluster);
-  Q_ASSIGN_OR_RETURN(const std::vector<std::string> groups, UnservedGroupsIn(source));
   std::vector<std::string>& notices = source.metadata.notices;
-  for (const auto& more :
-       {first_notices, KafkaAclDifferences(metadata.image, matches_ranges), groups})
+  for (const auto& more : {first_notices, KafkaAclDifferences(metadata.image, matches_ranges)})
     notices.insert(notices.end(), more.begin(), more.end());
   if (!metadata.left_out.empty())
     notices.push_back("not imported: " + absl::StrJoin(metadata.left_out, ", "));

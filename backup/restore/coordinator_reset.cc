@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/status_macros.h"
+#include "broker/group/managed_group.h"
 #include "storage/records/record_iterator.h"
 
 namespace quorate {
@@ -35,6 +36,11 @@ void CoordinatorReset::AddGroup(const LogRecord& record) {
       return consumer_groups_[id];
     };
     return IgnoreError(ReplayConsumerRecord(record, snapshot_of), "the coordinator reports it");
+  }
+  if (const std::optional<ManagedKey> key = ParseManagedKey(record.key)) {
+    if (key->is_of_member && record.value) managed_members_.insert(record.key);
+    if (!record.value) managed_members_.erase(record.key);
+    return;
   }
   auto decoded = DecodeRecord(record);
   auto* const group = decoded.ok() ? std::get_if<GroupRecord>(&*decoded) : nullptr;
@@ -67,6 +73,8 @@ std::vector<LogRecord> CoordinatorReset::Records(WallMillis now) const {
     records.push_back(GroupEpochRecord(id, &epoch));
     records.push_back(TargetEpochRecord(id, &target));
   }
+  // The next join raises the epoch. The descending record types are the order that Kafka expects.
+  for (const std::string& key : managed_members_) records.push_back({key, std::nullopt});
   return records;
 }
 

@@ -7,7 +7,9 @@
 // Pure, so every replica appends the same records.
 #pragma once
 
+#include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -39,6 +41,8 @@ class CoordinatorReset {
   std::map<std::string, Transaction> open_;
   std::map<std::string, GroupSnapshot> classic_groups_;  // that have members, without these
   std::map<std::string, ConsumerGroupSnapshot> consumer_groups_;
+  // The keys of the members' records in share and streams groups.
+  std::set<std::string, std::greater<>> managed_members_;
 };
 
 }  // namespace quorate

@@ -22,6 +22,16 @@ struct CoordinatorBugSwitches {
   bool respond_before_commit = false;
   bool keep_state_after_failed_append = false;
   bool lose_member_in_conversion = false;
+
+  // Share groups (KIP-932).
+  bool confirm_before_stored = false;
+  bool accept_deposed_leader = false;  // the share coordinator checks no leader epoch
+  bool trim_needed_snapshot = false;
+  bool start_passes_open_record = false;
+  bool keep_state_beyond_log = false;  // after an unclean election
+
+  // Streams groups (KIP-1071).
+  bool activate_before_release = false;
 };
 
 }  // namespace quorate

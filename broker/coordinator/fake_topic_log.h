@@ -30,7 +30,7 @@ class FakeTopicLog final : public TopicLog {
     const auto it = partitions_.find(partition);
     if (it == partitions_.end() || !it->second.leading) return std::nullopt;
     const Partition& p = it->second;
-    return Positions{p.epoch, Offset(0), p.committed, p.end()};
+    return Positions{p.epoch, p.start, p.committed, p.end()};
   }
   void Append(PartitionIndex partition, LeaderEpoch epoch, const CoordinatorWrite& write,
               AppendDone done) override {
@@ -69,6 +69,9 @@ class FakeTopicLog final : public TopicLog {
     }
     loop_->Post(
         [chunk = std::move(chunk), done = std::move(done)]() mutable { done(std::move(chunk)); });
+  }
+  void Trim(PartitionIndex partition, Offset before) override {
+    partitions_[partition].start = std::max(partitions_[partition].start, before);
   }
 
   // Puts a batch into the log as another leader would have; it is not committed yet.
@@ -145,6 +148,7 @@ class FakeTopicLog final : public TopicLog {
     bool leading = false;
     LeaderEpoch epoch = kNoLeaderEpoch;
     std::vector<CoordinatorBatch> batches;
+    Offset start{0};
     Offset committed{0};
     std::deque<std::pair<Offset, AppendDone>> waiting;  // by the offset of their first record
   };

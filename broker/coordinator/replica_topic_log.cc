@@ -7,6 +7,7 @@
 #include "base/event_loop.h"
 #include "base/fault_point.h"
 #include "base/status_macros.h"
+#include "broker/replica/backup_barriers.h"
 #include "proto/kafka/status_to_error.h"
 #include "storage/damage.h"
 #include "storage/records/record_batch_builder.h"
@@ -168,6 +169,14 @@ void ReplicaTopicLog::Read(PartitionIndex partition, Offset from, Offset upper, 
         }
         done(std::move(chunk));
       }));
+}
+
+void ReplicaTopicLog::Trim(PartitionIndex partition, Offset before) {
+  const auto it = led_.find(partition);
+  if (it == led_.end()) return;
+  // Nobody waits for it, so it need not cut short the pause for a backup.
+  if (replicas_->barriers()->cleanup.is_closed()) return;
+  replicas_->Trim({{it->second, before, append_timeout_}}, [](const std::vector<TrimOutcome>&) {});
 }
 
 void ReplicaTopicLog::OnBecomeLeader(const TopicPartition& partition, LeaderEpoch epoch) {

@@ -37,6 +37,7 @@ class ReplicaTopicLog final : public TopicLog, public PartitionObserver {
               AppendDone done) override;
   void Read(PartitionIndex partition, Offset from, Offset upper, int64_t max_bytes,
             ReadDone done) override;
+  void Trim(PartitionIndex partition, Offset before) override;
 
   // PartitionObserver
   void OnBecomeLeader(const TopicPartition& partition, LeaderEpoch epoch) override;

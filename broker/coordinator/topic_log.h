@@ -65,6 +65,10 @@ class TopicLog {
   using ReadDone = absl::AnyInvocable<void(absl::StatusOr<Chunk>)>;
   virtual void Read(PartitionIndex partition, Offset from, Offset upper, int64_t max_bytes,
                     ReadDone done) = 0;
+
+  // Deletes the committed records below `before`, soon. Nobody hears of a failure, and a later
+  // leader may have them again.
+  virtual void Trim(PartitionIndex partition, Offset before) = 0;
 };
 
 }  // namespace quorate

@@ -1,32 +1,44 @@
 #include "broker/group/consumer_options.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "metadata/config/config_text.h"
-#include "metadata/config/group_config.h"
 
 namespace quorate {
 
-ConsumerTimings TimingsFor(const ConsumerGroupOptions& options, const MetadataImage& image,
-                           std::string_view group_id) {
+std::string_view GroupConfigs::Text(std::string_view name) const {
+  if (configs_ == nullptr) return {};
+  const auto found = configs_->find(name);
+  return found == configs_->end() ? std::string_view() : found->second;
+}
+
+int64_t GroupConfigs::Number(std::string_view name, int64_t otherwise, int64_t min,
+                             int64_t max) const {
+  const std::optional<int64_t> number = ParseInteger(Text(name));
+  return number ? std::min(std::max(*number, min), max) : otherwise;
+}
+
+Micros GroupConfigs::Duration(std::string_view name, Micros otherwise, Micros min,
+                              Micros max) const {
+  const std::optional<int64_t> millis = ParseInteger(Text(name));
+  return millis ? std::min(std::max<Micros>(Millis(*millis), min), max) : otherwise;
+}
+
+ConsumerTimings TimingsFor(const MemberOptions& options, const GroupConfigs& configs,
+                           std::string_view type) {
   ConsumerTimings timings{options.session_timeout, options.heartbeat_interval,
                           options.assignment_interval};
-  const ConfigMap* const configs = image.FindConfigs(ConfigResourceType::kGroup, group_id);
-  const auto take = [configs](std::string_view name, Micros min, Micros max, Micros* value) {
-    if (configs == nullptr) return;
-    const auto found = configs->find(name);
-    if (found == configs->end()) return;
-    // The bounds may have changed since the config was set.
-    if (const auto millis = ParseInteger(found->second))
-      *value = std::min(std::max<Micros>(Millis(*millis), min), max);
+  const auto take = [&](const char* name, Micros min, Micros max, Micros* value) {
+    if (!configs.empty()) *value = configs.Duration(std::string(type) + name, *value, min, max);
   };
-  take(kGroupSessionTimeout, options.min_session_timeout, options.max_session_timeout,
+  take(".session.timeout.ms", options.min_session_timeout, options.max_session_timeout,
        &timings.session_timeout);
-  take(kGroupHeartbeatInterval, options.min_heartbeat_interval, options.max_heartbeat_interval,
+  take(".heartbeat.interval.ms", options.min_heartbeat_interval, options.max_heartbeat_interval,
        &timings.heartbeat_interval);
-  take(kGroupAssignmentInterval, options.min_assignment_interval, options.max_assignment_interval,
+  take(".assignment.interval.ms", options.min_assignment_interval, options.max_assignment_interval,
        &timings.assignment_interval);
-  // So may the default of one of these two.
+  // The default of one of these two may have changed since the other was set.
   if (timings.heartbeat_interval >= timings.session_timeout)
     timings.heartbeat_interval = timings.session_timeout / 3;
   return timings;

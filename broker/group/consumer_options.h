@@ -16,12 +16,9 @@
 
 namespace quorate {
 
-// The broker's group.consumer.* settings.
-struct ConsumerGroupOptions {
-  bool enabled = true;      // group.coordinator.rebalance.protocols
-  bool may_upgrade = true;  // group.consumer.migration.policy
-  bool may_downgrade = true;
-  std::vector<std::string> assignors = {"uniform", "range"};  // not empty; the first is the default
+// The broker's settings that consumer, share and streams groups each have.
+struct MemberOptions {
+  bool enabled = true;  // group.coordinator.rebalance.protocols
   bool offload_assignor = true;
   size_t max_size = INT32_MAX;
   Micros session_timeout = std::chrono::seconds(45);
@@ -33,7 +30,31 @@ struct ConsumerGroupOptions {
   Micros assignment_interval = std::chrono::seconds(1);
   Micros min_assignment_interval{0};
   Micros max_assignment_interval = std::chrono::seconds(15);
+};
+
+// The broker's group.consumer.* settings.
+struct ConsumerGroupOptions : MemberOptions {
+  bool may_upgrade = true;  // group.consumer.migration.policy
+  bool may_downgrade = true;
+  std::vector<std::string> assignors = {"uniform", "range"};  // not empty; the first is the default
   Micros regex_refresh_interval = std::chrono::minutes(10);
+};
+
+// The dynamic configs of one group, valid as long as the image.
+class GroupConfigs {
+ public:
+  GroupConfigs(const MetadataImage& image, std::string_view group_id)
+      : configs_(image.FindConfigs(ConfigResourceType::kGroup, group_id)) {}
+
+  // Empty if the config is not set.
+  std::string_view Text(std::string_view name) const;
+  // The bounds may have changed since the config was set, so it is moved between them.
+  int64_t Number(std::string_view name, int64_t otherwise, int64_t min, int64_t max) const;
+  Micros Duration(std::string_view name, Micros otherwise, Micros min, Micros max) const;
+  bool empty() const { return configs_ == nullptr; }
+
+ private:
+  const ConfigMap* configs_;
 };
 
 // The broker's defaults, overridden by a group's configs within the broker's bounds.
@@ -42,8 +63,9 @@ struct ConsumerTimings {
   Micros heartbeat_interval{0};
   Micros assignment_interval{0};
 };
-ConsumerTimings TimingsFor(const ConsumerGroupOptions& options, const MetadataImage& image,
-                           std::string_view group_id);
+// `type` is the first word of the configs' names.
+ConsumerTimings TimingsFor(const MemberOptions& options, const GroupConfigs& configs,
+                           std::string_view type);
 
 // What a consumer group knows of the world during one call. No pointer is null.
 struct ConsumerContext {

@@ -9,26 +9,19 @@
 #include "base/event_loop.h"
 #include "broker/group/classic_members.h"
 #include "broker/group/group_conversion.h"
-#include "metadata/config/topic_config.h"
 #include "metadata/features.h"
 #include "metadata/internal_topics.h"
-#include "metadata/kinds.h"
 
 namespace quorate {
 namespace {
 
 using kafka::KafkaError;
 
-GroupError NoConsumerGroup(const std::string& id, const GroupSlot* slot) {
-  return {KafkaError::kGroupIdNotFound,
-          "group " + id + (slot == nullptr ? " does not exist" : " is a classic group")};
-}
-
 // The member's own expiry may have downgraded the group. It must then join again, unless a classic
 // member has replaced it.
 GroupError RejectFormerMember(GroupSlot* slot, const ConsumerHeartbeat& request,
                               const ConsumerContext& context) {
-  GroupError error = NoConsumerGroup(request.group_id, slot);
+  GroupError error = WrongTypeError(request.group_id, slot);
   if (request.epoch < kJoinEpoch || slot == nullptr || !slot->group.IsOfConsumers() ||
       !context.options->may_upgrade)
     return error;
@@ -41,80 +34,32 @@ GroupError RejectFormerMember(GroupSlot* slot, const ConsumerHeartbeat& request,
 
 }  // namespace
 
-ConsumerService::ConsumerService(const GroupCoordinatorEnv* env,
-                                 const GroupCoordinatorOptions* options, CoordinatorLog* log,
-                                 Locate locate)
-    : env_(*env),
+ConsumerService::ConsumerService(GroupWriter* writer, const GroupCoordinatorOptions* options)
+    : writer_(*writer),
+      env_(writer->env()),
       classic_limits_(options->limits),
       bugs_(options->log.bugs),
       options_(options->consumers),
-      log_(*log),
-      locate_(std::move(locate)),
-      resolver_(env->loop, env->pool) {}
-
-void ConsumerService::RefreshSettings() {
-  constexpr int32_t kHeaderBytes = 61;
-  const ImagePtr& image = env_.images->image();
-  if (settings_image_.lock() == image) return;
-  settings_image_ = image;
-  const TopicConfig config =
-      ResolveTopicConfig(*image, kOffsetsTopic, env_.node_id, env_.static_configs);
-  batch_bytes_max_ = std::max(config.max_message_bytes - kHeaderBytes, 0);
-  below_min_isr_.clear();
-  if (const TopicImage* topic = image->FindTopicByName(kOffsetsTopic)) {
-    for (const auto& [index, state] : topic->partitions) {
-      if (state.isr.size() <
-          std::min<size_t>(config.min_insync_replicas, state.replication_factor()))
-        below_min_isr_.insert(index);
-    }
-  }
-  disabled_ = {KafkaError::kUnsupportedVersion, "the consumer group protocol "};
-  if (!options_.enabled) {
-    disabled_.message += "is not in group.coordinator.rebalance.protocols";
-  } else if (FeatureLevel(*image, kMetadataLevelFeature, 0) < kFirstLevelWithWayBack) {
-    // The level of a new cluster rises by itself, and UNSUPPORTED_VERSION would stop the client.
-    disabled_.code = KafkaError::kCoordinatorLoadInProgress;
-    disabled_.message += "is available once every node has started with this version";
-  } else if (!IsAvailable(*image, kGroupFeature)) {
-    disabled_.message +=
-        "needs a finished upgrade: upgrade every node, then run `quorate upgrade finish`";
-  } else if (FinalizedLevel(*image, kGroupFeature) == 0) {
-    disabled_.message += "is switched off by the feature group.version=0";
-  } else {
-    disabled_ = {};
-  }
-}
-
-bool ConsumerService::CanWrite(const GroupShard& shard) {
-  RefreshSettings();
-  const auto paused = paused_until_.find(shard.partition());
-  return !below_min_isr_.contains(shard.partition()) &&
-         (paused == paused_until_.end() || env_.loop->Now() >= paused->second);
-}
+      resolver_(env_.loop, env_.pool) {}
 
 const GroupError& ConsumerService::CheckEnabled() {
-  RefreshSettings();
+  const ImagePtr& image = env_.images->image();
+  if (checked_image_.lock() == image) return disabled_;
+  checked_image_ = image;
+  disabled_ = CheckProtocol(*image, kGroupFeature, GroupType::kConsumer, options_.enabled);
   return disabled_;
 }
 
 ConsumerContext ConsumerService::ContextFor(const std::string& group_id) {
-  RefreshSettings();
   const ImagePtr& image = env_.images->image();
   return {{env_.loop->Now(), env_.loop->clock().WallNow()},
           image,
-          topics_version_,
-          TimingsFor(options_, *image, group_id),
-          batch_bytes_max_,
+          writer_.topics_version(),
+          TimingsFor(options_, GroupConfigs(*image, group_id), "consumer"),
+          writer_.BatchBytesMax(),
           &options_,
           &classic_limits_,
           bugs_};
-}
-
-// Each group compares the version at its next heartbeat, so an image costs nothing per group.
-void ConsumerService::OnImage(const MetadataImage& image, const MetadataDelta& delta) {
-  if (!delta.topics_created.empty() || !delta.topics_deleted.empty() ||
-      (!delta.partitions.empty() && image.partition_count() != delta.previous->partition_count()))
-    ++topics_version_;
 }
 
 void ConsumerService::Call::Reject(GroupError error) {
@@ -135,16 +80,19 @@ void ConsumerService::Heartbeat(ConsumerHeartbeat request, TopicFilter may_descr
 
 void ConsumerService::Route(Call call) {
   GroupShard* shard = nullptr;
-  if (const KafkaError error = locate_(call.request.group_id, &shard); error != KafkaError::kNone)
+  if (const KafkaError error = writer_.Locate(call.request.group_id, &shard);
+      error != KafkaError::kNone)
     return call.Reject({error, ""});
   GroupSlot* const slot = shard->Find(call.request.group_id);
-  if (slot != nullptr && slot->consumer_group() != nullptr && !CanWrite(*shard)) {
+  if (slot != nullptr && slot->managed != nullptr)
+    return call.Reject(WrongTypeError(call.request.group_id, slot));
+  if (slot != nullptr && slot->consumer_group() != nullptr && !writer_.CanWrite(*shard)) {
     const ConsumerContext context = ContextFor(call.request.group_id);
     return RespondAfterCommit(*slot,
                               HandleWithoutWriting(*slot->consumer_group(), call.request, context),
                               std::move(call.done));
   }
-  if (!CanWrite(*shard) || (slot != nullptr && slot->group.state() == GroupState::kDead))
+  if (!writer_.CanWrite(*shard) || (slot != nullptr && slot->group.state() == GroupState::kDead))
     return call.Reject({KafkaError::kCoordinatorNotAvailable, ""});
   if (slot != nullptr && slot->IsDowngrading()) {
     return slot->AfterCommit([this, call = std::move(call)](KafkaError error) mutable {
@@ -237,8 +185,8 @@ void ConsumerService::JoinClassic(GroupShard& shard, GroupSlot& slot, const Join
   const ConsumerContext context = ContextFor(request.group_id);
   ConsumerGroup& group = *slot.consumer_group();
   JoinResult rejected;
-  rejected.error = CanWrite(shard) ? AcceptClassicJoin(group, request, member_id, context)
-                                   : KafkaError::kCoordinatorNotAvailable;
+  rejected.error = writer_.CanWrite(shard) ? AcceptClassicJoin(group, request, member_id, context)
+                                           : KafkaError::kCoordinatorNotAvailable;
   rejected.member_id =
       rejected.error == KafkaError::kMemberIdRequired ? member_id : request.member_id;
   if (rejected.error != KafkaError::kNone)
@@ -280,10 +228,10 @@ void ConsumerService::Describe(const std::string& group_id,
   ConsumerGroupDescription description;
   GroupShard* shard = nullptr;
   description.error.code =
-      group_id.empty() ? KafkaError::kInvalidGroupId : locate_(group_id, &shard);
+      group_id.empty() ? KafkaError::kInvalidGroupId : writer_.Locate(group_id, &shard);
   if (!description.error.ok()) return done(std::move(description));
   GroupSlot* const slot = shard->Find(group_id);
-  description.error = NoConsumerGroup(group_id, slot);
+  description.error = WrongTypeError(group_id, slot);
   if (slot == nullptr) return done(std::move(description));
   if (const ConsumerGroup* group = slot->consumer_group())
     description = DescriptionOf(*group, options_);
@@ -308,18 +256,14 @@ bool ConsumerService::MaybeResolve(GroupShard& shard, GroupSlot& slot, const Pat
 
 bool ConsumerService::MaybeAssign(GroupShard& shard, GroupSlot& slot,
                                   const ConsumerContext& context) {
-  if (!CanWrite(shard)) return false;
+  if (!writer_.CanWrite(shard)) return false;
   std::optional<AssignmentJob> due = slot.consumer_group()->MaybeStartJob(context);
   if (!due) return false;
   auto work = [job = *std::move(due)]() mutable { return ComputeAssignment(std::move(job)); };
   auto done = slot.consumer->guard.Wrap([this, &shard, &slot](AssignmentResult result) {
     OnAssigned(shard, slot, std::move(result));
   });
-  if (options_.offload_assignor) {
-    env_.pool->RunThen(env_.loop, std::move(work), std::move(done));
-  } else {
-    env_.loop->Post([work = std::move(work), done]() mutable { done(work()); });
-  }
+  writer_.RunJob(options_.offload_assignor, std::move(work), std::move(done));
   return true;
 }
 
@@ -339,14 +283,11 @@ void ConsumerService::OnAssigned(GroupShard& shard, GroupSlot& slot, AssignmentR
 void ConsumerService::Settle(GroupShard& shard, GroupSlot& slot, const ConsumerContext& context) {
   ConsumerGroup& group = *slot.consumer_group();
   ConsumerOutput output = group.TakeOutput();
-  for (const GroupEvent& event : output.events) {
-    if (env_.on_event) env_.on_event(event);
-  }
-  for (std::vector<LogRecord>& unit : output.units) slot.consumer->writes.Add(std::move(unit));
-  if (!output.units.empty() && !group.members().empty() && MaybeDowngrade(shard, slot, context))
-    return;
+  const bool has_changed = !output.units.empty();
+  writer_.Take(slot, std::move(output));
+  if (has_changed && !group.members().empty() && MaybeDowngrade(shard, slot, context)) return;
   MaybeAssign(shard, slot, context);
-  MaybeAppend(shard, slot);
+  writer_.MaybeAppend(shard, slot);
   shard.Rearm(slot);
 }
 
@@ -354,57 +295,14 @@ bool ConsumerService::MaybeDowngrade(GroupShard& shard, GroupSlot& slot,
                                      const ConsumerContext& context) {
   ConsumerSlot& consumer = *slot.consumer;
   auto downgraded = DowngradeGroup(*consumer.group, context);
-  if (!downgraded || !CanWrite(shard)) return false;
+  if (!downgraded || !writer_.CanWrite(shard)) return false;
   slot.group = Group(consumer.group->id(), &classic_limits_, downgraded->snapshot, context.time);
   consumer.group.reset();
   consumer.writes.Add(std::move(downgraded->records));
   for (GroupWaiter& waiter : std::exchange(consumer.awaiting_target, {}))
     consumer.writes.Wait(std::move(waiter));
-  MaybeAppend(shard, slot);
+  writer_.MaybeAppend(shard, slot);
   return true;
-}
-
-void ConsumerService::MaybeAppend(GroupShard& shard, GroupSlot& slot) {
-  ConsumerSlot& consumer = *slot.consumer;
-  if (consumer.writes.empty() || std::exchange(consumer.is_appending, true)) return;
-  env_.loop->Post(consumer.guard.Wrap([this, &shard, &slot] { Append(shard, slot); }));
-}
-
-void ConsumerService::Append(GroupShard& shard, GroupSlot& slot) {
-  constexpr size_t kUsualBatchBytes = 128 << 10;
-  ConsumerSlot& consumer = *slot.consumer;
-  RefreshSettings();
-  CoordinatorWrite write;
-  write.records = consumer.writes.StartAppend(std::min(batch_bytes_max_, kUsualBatchBytes));
-  write.reloads_after_failure = !bugs_.keep_state_after_failed_append;
-  std::optional<GroupListing> listing = consumer.listing;
-  if (consumer.group != nullptr && consumer.writes.is_all_in_flight())
-    listing = ListingOf(*consumer.group);
-  log_.Append(
-      shard.partition(), std::move(write),
-      [this, &shard, &slot, listing = std::move(listing)](const absl::Status& status) {
-        if (status.ok()) slot.consumer->listing = listing;
-        OnAppended(shard, slot, status);
-      },
-      nullptr);
-}
-
-void ConsumerService::OnAppended(GroupShard& shard, GroupSlot& slot, const absl::Status& status) {
-  constexpr Micros kPauseAfterFailure = Millis(250);
-  if (!status.ok()) {
-    LOG(WARNING) << "group " << slot.group.id() << " was not written: " << status.message();
-    paused_until_[shard.partition()] = env_.loop->Now() + kPauseAfterFailure;
-    if (!bugs_.keep_state_after_failed_append) return;
-  }
-  std::vector<GroupWaiter> waiters = slot.consumer->writes.FinishAppend();
-  slot.consumer->is_appending = false;
-  MaybeAppend(shard, slot);
-  if (slot.IsDowngrading() && slot.consumer->writes.empty()) {
-    slot.consumer.reset();
-    shard.Rearm(slot);
-  }
-  WakeAll(std::move(waiters),
-          status.ok() ? KafkaError::kNone : KafkaError::kCoordinatorNotAvailable);
 }
 
 }  // namespace quorate

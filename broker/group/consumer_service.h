@@ -3,40 +3,30 @@
 // ConsumerService connects the consumer groups (KIP-848) of a GroupCoordinator to the log, the pool
 // and the timers. Every call changes its group at once, and then settles it:
 //
-//   request, timer, pool result --> ConsumerGroup --> Settle --> GroupWriteQueue --> CoordinatorLog
+//   request, timer, pool result --> ConsumerGroup --> Settle --> GroupWriter
 //                                                       '--> assignment job, downgrade, timer
 //
-// A response waits until the state that it saw is committed. After any failed append the shard is
-// loaded again, and the waiting responses get its error.
+// A response waits until the state that it saw is committed.
 //
-// Thread-compatible: owned by the data loop. Appends start in a turn of their own, so no call
-// destroys the shard that it was given.
+// Thread-compatible: owned by the data loop.
 #pragma once
 
-#include <functional>
-#include <map>
 #include <memory>
-#include <set>
 #include <string>
 
-#include "broker/coordinator/coordinator_log.h"
 #include "broker/group/consumer_views.h"
 #include "broker/group/group_coordinator_options.h"
 #include "broker/group/group_shard.h"
+#include "broker/group/group_writer.h"
 #include "broker/group/pattern_resolver.h"
-#include "metadata/metadata_delta.h"
 
 namespace quorate {
 
 // The part of GroupCoordinator that serves groups of the consumer type.
 class ConsumerService {
  public:
-  // As GroupCoordinator::Locate.
-  using Locate = std::function<kafka::KafkaError(const std::string& group_id, GroupShard** shard)>;
-
   // The pointers outlive it.
-  ConsumerService(const GroupCoordinatorEnv* env, const GroupCoordinatorOptions* options,
-                  CoordinatorLog* log, Locate locate);
+  ConsumerService(GroupWriter* writer, const GroupCoordinatorOptions* options);
 
   // Why the two APIs below must not be called: UNSUPPORTED_VERSION, or COORDINATOR_LOAD_IN_PROGRESS
   // in a new cluster.
@@ -59,7 +49,6 @@ class ConsumerService {
   bool MaybeDowngrade(GroupShard& shard, GroupSlot& slot, const ConsumerContext& context);
 
   ConsumerContext ContextFor(const std::string& group_id);
-  void OnImage(const MetadataImage& image, const MetadataDelta& delta);
   // The dynamic group.consumer.assignment.interval.ms.
   void SetAssignmentInterval(Micros interval) { options_.assignment_interval = interval; }
 
@@ -74,9 +63,6 @@ class ConsumerService {
     void Reject(GroupError error);
   };
 
-  void RefreshSettings();
-  // False if an append would fail, and so reload the other groups of the shard too.
-  bool CanWrite(const GroupShard& shard);
   void Route(Call call);
   void Serve(GroupShard& shard, GroupSlot* slot, Call call);
   GroupError Upgrade(GroupShard& shard, const ConsumerHeartbeat& request,
@@ -91,27 +77,16 @@ class ConsumerService {
                     TopicFilter may_describe, const ConsumerContext& context);
   bool MaybeAssign(GroupShard& shard, GroupSlot& slot, const ConsumerContext& context);
   void OnAssigned(GroupShard& shard, GroupSlot& slot, AssignmentResult result);
-  void MaybeAppend(GroupShard& shard, GroupSlot& slot);
-  void Append(GroupShard& shard, GroupSlot& slot);
-  void OnAppended(GroupShard& shard, GroupSlot& slot, const absl::Status& status);
 
+  GroupWriter& writer_;
   const GroupCoordinatorEnv& env_;
   const GroupLimits& classic_limits_;
   const CoordinatorBugSwitches bugs_;
   ConsumerGroupOptions options_;
-  CoordinatorLog& log_;
-  const Locate locate_;
   PatternResolver resolver_;
-  uint64_t topics_version_ = 1;
   uint64_t last_request_ = 0;
-  // After a failed append, so that retries do not keep a shard loading.
-  std::map<PartitionIndex, MonoTime> paused_until_;
-
-  // The rest follows from this image.
-  std::weak_ptr<const MetadataImage> settings_image_;
-  GroupError disabled_;
-  size_t batch_bytes_max_ = 0;
-  std::set<PartitionIndex> below_min_isr_;
+  std::weak_ptr<const MetadataImage> checked_image_;
+  GroupError disabled_;  // by that image
 };
 
 }  // namespace quorate

@@ -5,6 +5,7 @@
 #include <set>
 #include <sstream>
 
+#include "absl/strings/escaping.h"
 #include "base/check.h"
 #include "base/event_loop.h"
 #include "broker/group/classic_members.h"
@@ -25,10 +26,11 @@ GroupCoordinator::GroupCoordinator(const GroupCoordinatorEnv& env,
              return std::make_unique<GroupShard>(
                  env_.loop, partition, &options_.limits,
                  [this](GroupShard& shard, GroupSlot& slot) { OnDue(shard, slot); },
-                 [this](const std::string& id) { return consumers_.ContextFor(id); });
+                 [this](const std::string& id) { return consumers_.ContextFor(id); }, &services_);
            }),
-      consumers_(&env_, &options_, &log_,
-                 [this](const std::string& id, GroupShard** shard) { return Locate(id, shard); }) {}
+      writer_(&env_, &log_, options.log.bugs,
+              [this](const std::string& id, GroupShard** shard) { return Locate(id, shard); }),
+      consumers_(&writer_, &options_) {}
 
 GroupCoordinator::~GroupCoordinator() { env_.loop->Cancel(cleanup_timer_); }
 
@@ -64,6 +66,11 @@ std::string GroupCoordinator::NewMemberId(const JoinRequest& request) {
 
 void GroupCoordinator::OnDue(GroupShard& shard, GroupSlot& slot) {
   if (slot.IsDowngrading()) return;
+  if (ManagedSlot* managed = slot.managed.get()) {
+    const ManagedContext context = managed->service->ContextFor(slot.group.id());
+    managed->group->Tick(context);
+    return managed->service->Settle(shard, slot, context);
+  }
   if (ConsumerGroup* group = slot.consumer_group()) {
     const ConsumerContext context = consumers_.ContextFor(group->id());
     group->Tick(context);
@@ -74,20 +81,47 @@ void GroupCoordinator::OnDue(GroupShard& shard, GroupSlot& slot) {
   Emit(shard, slot, std::move(out));
 }
 
+std::optional<JoinResult> GroupCoordinator::RejectionOf(const JoinRequest& request,
+                                                        const std::string& member_id,
+                                                        GroupTime time) const {
+  GroupOutput trial;
+  Group(request.group_id, &options_.limits).Join(request, member_id, GroupTicket{1}, time, trial);
+  for (auto& [ticket, result] : trial.joins) {
+    if (result.error != KafkaError::kNone && result.error != KafkaError::kMemberIdRequired)
+      return std::move(result);
+  }
+  return std::nullopt;
+}
+
+// An empty streams group becomes a classic one, and keeps its offsets.
+void GroupCoordinator::JoinManagedSlot(GroupShard& shard, GroupSlot& slot,
+                                       const JoinRequest& request, JoinDone done) {
+  JoinResult rejected;
+  rejected.member_id = request.member_id;
+  if (slot.type() == GroupType::kShare || slot.managed->group->size() > 0) {
+    rejected.error = KafkaError::kInconsistentGroupProtocol;
+  } else if (!slot.IsIdle() || slot.pending_writes > 0 || !writer_.CanWrite(shard)) {
+    rejected.error = KafkaError::kCoordinatorLoadInProgress;
+  } else {
+    rejected = RejectionOf(request, NewMemberId(request), shard.Time()).value_or(rejected);
+  }
+  if (rejected.error != KafkaError::kNone) return done(std::move(rejected));
+  Remove(shard, slot, {}, /*whole=*/true,
+         [this, request, rejected, done = std::move(done)](KafkaError error) mutable {
+           if (error == KafkaError::kNone) return Join(request, std::move(done));
+           rejected.error = error;
+           done(std::move(rejected));
+         });
+}
+
 void GroupCoordinator::JoinConsumerSlot(GroupShard& shard, GroupSlot& slot,
                                         const JoinRequest& request, JoinDone done) {
   const std::string member_id =
       request.member_id.empty() ? NewMemberId(request) : request.member_id;
   if (!slot.IsDowngrading() && slot.consumer_group()->members().empty()) {
     // Only a join that a classic group accepts may convert this one.
-    GroupOutput trial;
-    Group(request.group_id, &options_.limits)
-        .Join(request, member_id, GroupTicket{1}, shard.Time(), trial);
-    for (auto& [ticket, result] : trial.joins) {
-      if (result.error == KafkaError::kNone || result.error == KafkaError::kMemberIdRequired)
-        continue;
-      return RespondAfterCommit(slot, std::move(result), std::move(done));
-    }
+    if (std::optional<JoinResult> rejected = RejectionOf(request, member_id, shard.Time()))
+      return RespondAfterCommit(slot, *std::move(rejected), std::move(done));
     consumers_.MaybeDowngrade(shard, slot, consumers_.ContextFor(request.group_id));
   }
   if (!slot.IsDowngrading())
@@ -114,6 +148,7 @@ void GroupCoordinator::Join(const JoinRequest& request, JoinDone done) {
   }
   GroupSlot& slot = shard->FindOrAdd(request.group_id);
   if (slot.consumer != nullptr) return JoinConsumerSlot(*shard, slot, request, std::move(done));
+  if (slot.managed != nullptr) return JoinManagedSlot(*shard, slot, request, std::move(done));
   const GroupTicket ticket{++last_ticket_};
   shard->joins.emplace(ticket, std::move(done));
   GroupOutput out;
@@ -311,6 +346,10 @@ std::vector<GroupReading> GroupCoordinator::Read(size_t count, int64_t* left_out
                           static_cast<int64_t>(consumers->classic_members()),
                           static_cast<int64_t>(RevocationsIn(*consumers).size())};
       }
+      if (slot->managed) {
+        group.members = static_cast<int64_t>(slot->managed->group->size());
+        group.managed_type = slot->type() == GroupType::kShare ? "share" : "streams";
+      }
       TopicOffsets offsets(&slot->offsets, image.get());
       std::set<OffsetKey> keys = KeysOf(slot->offsets, *image);
       const std::set<OffsetKey> assigned = slot->AssignedPartitions(*image);
@@ -341,7 +380,7 @@ GroupDescription GroupCoordinator::Describe(const std::string& group_id) const {
     description.error = KafkaError::kCoordinatorLoadInProgress;
     return description;
   }
-  if (slot == nullptr || slot->consumer != nullptr || slot->group.state() == GroupState::kDead) {
+  if (slot == nullptr || slot->journal() != nullptr || slot->group.state() == GroupState::kDead) {
     description.error = KafkaError::kGroupIdNotFound;
     description.state = ToString(GroupState::kDead);
     return description;
@@ -371,13 +410,17 @@ std::string GroupCoordinator::DumpForTest() const {
   for (GroupShard* shard : Shards()) {
     for (const auto& [id, slot] : shard->slots()) {
       // Ids that were given out are known to nobody else.
-      if (!slot->recorded && !slot->consumer && slot->offsets.empty() && slot->group.size() == 0)
+      if (!slot->recorded && !slot->journal() && slot->offsets.empty() && slot->group.size() == 0)
         continue;
       // Times are left out: a reload begins the sessions anew.
       out << shard->partition() << ' ' << id << " state=" << ToString(slot->group.state())
           << " generation=" << slot->group.generation() << " type=" << slot->group.protocol_type()
           << '\n';
       if (const ConsumerGroup* group = slot->consumer_group()) out << DumpOf(*group);
+      if (slot->managed != nullptr) {
+        for (const LogRecord& record : slot->managed->group->Records())
+          out << "  " << absl::BytesToHexString(record.key + record.value.value_or("")) << '\n';
+      }
       const GroupSnapshot snapshot = slot->group.Snapshot();
       for (const auto& member : snapshot.members) {
         out << "  member " << member.member_id << ' ' << member.instance_id.value_or("-") << ' '

@@ -1,7 +1,8 @@
 // broker/group/group_coordinator.h
 //
 // GroupCoordinator serves the consumer groups whose partition of __consumer_offsets this broker
-// leads: membership and committed offsets. ConsumerService adds the groups of KIP-848. Start here.
+// leads: membership and committed offsets. ConsumerService adds the groups of KIP-848, and a
+// ManagedService each share and streams groups. Start here.
 //
 //   handlers -- Join, Sync, Commit --> GroupCoordinator --> CoordinatorLog --> __consumer_offsets
 //                                            |                 | one for each partition led
@@ -38,6 +39,7 @@
 #include "broker/group/group_placement.h"
 #include "broker/group/group_requests.h"
 #include "broker/group/group_shard.h"
+#include "broker/group/managed_service.h"
 #include "broker/readings/broker_readings.h"
 #include "metadata/metadata_delta.h"
 
@@ -57,6 +59,9 @@ class GroupCoordinator {
 
   const GroupCoordinatorOptions& options() const { return options_; }
   ConsumerService& consumers() { return consumers_; }
+  GroupWriter* writer() { return &writer_; }
+  // Call it before Start. `service` lives as long as this coordinator is used.
+  void AddService(ManagedService* service) { services_[service->type()] = service; }
   // The partition for a group, by the number of partitions that the topic has, or will have once it
   // is created.
   PartitionIndex PartitionFor(std::string_view group_id) const;
@@ -99,7 +104,8 @@ class GroupCoordinator {
   FetchedOffsets FetchOffsets(const std::string& group_id,
                               const std::optional<std::vector<OffsetKey>>& keys) const;
 
-  // Whether this member of a consumer group may fetch offsets; kNone for any other group.
+  // Whether this member of a consumer or streams group may fetch offsets; kNone for any other
+  // group.
   kafka::KafkaError CheckFetch(const std::string& group_id,
                                const std::optional<std::string>& member_id, int32_t epoch) const;
 
@@ -147,6 +153,11 @@ class GroupCoordinator {
   // REQUIRES: slot.consumer is not null.
   void JoinConsumerSlot(GroupShard& shard, GroupSlot& slot, const JoinRequest& request,
                         JoinDone done);
+  void JoinManagedSlot(GroupShard& shard, GroupSlot& slot, const JoinRequest& request,
+                       JoinDone done);
+  // The response if a new classic group would reject the join.
+  std::optional<JoinResult> RejectionOf(const JoinRequest& request, const std::string& member_id,
+                                        GroupTime time) const;
   using AfterWrites = absl::AnyInvocable<void(kafka::KafkaError)>;
   void Emit(GroupShard& shard, GroupSlot& slot, GroupOutput out, AfterWrites after = nullptr);
   void OnGroupWritten(GroupShard& shard, const std::string& group_id, uint64_t write_id,
@@ -167,7 +178,9 @@ class GroupCoordinator {
   const GroupCoordinatorOptions options_;
   uint64_t last_ticket_ = 0;
   TimerId cleanup_timer_ = TimerId::kNone;
+  GroupShard::Services services_;
   CoordinatorLog log_;
+  GroupWriter writer_;
   ConsumerService consumers_;
 };
 

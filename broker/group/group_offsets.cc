@@ -82,7 +82,8 @@ void GroupCoordinator::Commit(const CommitRequest& request,
   const GroupTime time = shard->Time();
   if (slot != nullptr) {
     error =
-        slot->consumer_group() != nullptr
+        slot->managed != nullptr ? slot->managed->group->CheckCommit(request)
+        : slot->consumer_group() != nullptr
             ? CheckConsumerCommit(*slot->consumer_group(), request, options_.log.bugs)
             : slot->group.CheckCommit({request.member_id, request.instance_id}, request.generation,
                                       time, request.transaction.has_value());
@@ -191,6 +192,7 @@ KafkaError GroupCoordinator::CheckFetch(const std::string& group_id,
   GroupShard* shard = nullptr;
   const GroupSlot* slot =
       Locate(group_id, &shard) == KafkaError::kNone ? shard->Find(group_id) : nullptr;
+  if (slot != nullptr && slot->managed) return slot->managed->group->CheckFetch(member_id, epoch);
   if (slot == nullptr || slot->consumer_group() == nullptr) return KafkaError::kNone;
   return CheckConsumerFetch(*slot->consumer_group(), member_id, epoch);
 }
@@ -203,6 +205,14 @@ void GroupCoordinator::Delete(const std::string& group_id,
   GroupSlot* slot = shard->Find(group_id);
   if (slot == nullptr || slot->group.state() == GroupState::kDead) {
     return done(KafkaError::kGroupIdNotFound);
+  }
+  if (const ManagedSlot* managed = slot->managed.get();
+      managed != nullptr && managed->group->size() == 0 && managed->awaiting_target.empty() &&
+      (!slot->IsIdle() || managed->service->HasOutsideState(*slot))) {
+    return managed->service->PrepareDeletion(
+        *shard, *slot, [this, group_id, done = std::move(done)](KafkaError prepared) mutable {
+          prepared == KafkaError::kNone ? Delete(group_id, std::move(done)) : done(prepared);
+        });
   }
   if (!slot->IsIdle()) return done(KafkaError::kNonEmptyGroup);
   // Writes that are still under way come before the tombstones in the log, and offsets they bring
@@ -226,13 +236,14 @@ void GroupCoordinator::DeleteOffsets(const std::string& group_id,
   outcome.error = group_id.empty() ? KafkaError::kInvalidGroupId : Locate(group_id, &shard);
   if (outcome.error != KafkaError::kNone) return done(std::move(outcome));
   GroupSlot* slot = shard->Find(group_id);
-  if (slot == nullptr || slot->group.state() == GroupState::kDead) {
+  if (slot == nullptr || slot->group.state() == GroupState::kDead ||
+      slot->type() == GroupType::kShare) {
     outcome.error = KafkaError::kGroupIdNotFound;
     return done(std::move(outcome));
   }
   const Group& group = slot->group;
-  const bool has_members = slot->consumer ? !slot->IsIdle() : group.state() != GroupState::kEmpty;
-  if (has_members && !slot->consumer && !group.IsOfConsumers()) {
+  const bool has_members = slot->journal() ? !slot->IsIdle() : group.state() != GroupState::kEmpty;
+  if (has_members && !slot->journal() && !group.IsOfConsumers()) {
     outcome.error = KafkaError::kNonEmptyGroup;
     return done(std::move(outcome));
   }
@@ -283,11 +294,13 @@ void GroupCoordinator::Remove(GroupShard& shard, GroupSlot& slot,
   for (const OffsetKey& key : keys) {
     tombstones.push_back(EncodeRecord(OffsetRecord{group_id, key, std::nullopt}));
   }
-  const bool drops_consumer_group = whole && slot.consumer != nullptr;
-  if (drops_consumer_group) {
-    for (LogRecord& record : TombstonesOf(*slot.consumer_group()))
+  const bool drops_journal = whole && slot.journal() != nullptr;
+  if (drops_journal) {
+    for (LogRecord& record :
+         slot.managed ? slot.managed->group->Tombstones() : TombstonesOf(*slot.consumer_group()))
       tombstones.push_back(std::move(record));
     slot.consumer.reset();
+    slot.managed.reset();
   }
   if (whole) {
     tombstones.push_back(EncodeRecord(GroupRecord{group_id, std::nullopt}));
@@ -312,7 +325,7 @@ void GroupCoordinator::Remove(GroupShard& shard, GroupSlot& slot,
       on_written(KafkaError::kNotCoordinator);
       continue;
     }
-    writes[i].reloads_after_failure = drops_consumer_group;
+    writes[i].reloads_after_failure = drops_journal;
     const bool last = i + 1 == writes.size();
     const auto settle = [whole, last](GroupSlot& written) {
       // Empty again; with its records gone it is forgotten.
@@ -366,6 +379,7 @@ void GroupCoordinator::CleanUp() {
   std::vector<Removal> removals;
   for (GroupShard* shard : Shards()) {
     for (auto& [id, slot] : shard->slots()) {
+      if (slot->type() == GroupType::kShare) continue;  // as in Kafka, it never expires
       const bool idle = slot->IsIdle();
       if (idle && (slot->pending_writes > 0 || !slot->uncommitted.empty())) continue;
       std::vector<OffsetKey> keys = ExpiredIn(*slot, now);
@@ -423,7 +437,7 @@ bool IsLost(const std::multimap<std::string, LostTopic>& lost, std::string_view 
 }  // namespace
 
 void GroupCoordinator::OnImage(const MetadataImage& image, const MetadataDelta& delta) {
-  consumers_.OnImage(image, delta);
+  writer_.OnImage(image, delta);
   if (delta.topics_deleted.empty() && !TouchesDeletedTopics(delta)) return;
   const std::multimap<std::string, LostTopic> lost = LostTopics(image, delta);
   if (lost.empty()) return;

@@ -8,18 +8,20 @@
 #include "base/check.h"
 #include "base/event_loop.h"
 #include "broker/group/consumer_views.h"
+#include "broker/group/managed_service.h"
 
 namespace quorate {
 
 using kafka::KafkaError;
 
 GroupShard::GroupShard(EventLoop* loop, PartitionIndex partition, const GroupLimits* limits,
-                       OnDue on_due, ContextFor context_for)
+                       OnDue on_due, ContextFor context_for, const Services* services)
     : loop_(loop),
       partition_(partition),
       limits_(limits),
       on_due_(std::move(on_due)),
-      context_for_(std::move(context_for)) {}
+      context_for_(std::move(context_for)),
+      services_(*services) {}
 
 GroupShard::~GroupShard() {
   for (auto& [id, slot] : slots_) loop_->Cancel(slot->timer);
@@ -45,6 +47,8 @@ void GroupShard::Apply(const CoordinatorBatch& batch) {
 
 void GroupShard::Replay(const LogRecord& record, const CoordinatorBatch& batch) {
   if (IsConsumerRecord(record.key)) return ReplayConsumer(record);
+  if (const auto key = ParseManagedKey(record.key); key && services_.contains(key->type))
+    return ReplayManaged(*key, record);
   auto decoded = DecodeRecord(record);
   if (!decoded.ok()) return Skip(decoded.status());
   if (auto* offset = std::get_if<OffsetRecord>(&*decoded)) {
@@ -67,17 +71,37 @@ void GroupShard::ReplayConsumer(const LogRecord& record) {
   const absl::Status replayed =
       ReplayConsumerRecord(record, [&](const std::string& id) -> ConsumerGroupSnapshot& {
         GroupSlot& slot = FindOrAdd(id);
-        if (record.value.has_value()) slot.loaded.reset();
+        if (record.value.has_value()) {
+          slot.loaded.reset();
+          slot.managed.reset();
+        }
         if (slot.consumer == nullptr) slot.consumer = std::make_unique<ConsumerSlot>();
         return slot.consumer->loaded;
       });
   if (!replayed.ok()) Skip(replayed);
 }
 
+void GroupShard::ReplayManaged(const ManagedKey& key, const LogRecord& record) {
+  if (serving_) return;
+  GroupSlot& slot = FindOrAdd(key.group_id);
+  if (slot.type() != key.type) {
+    if (!record.value.has_value()) return;
+    slot.managed = services_.at(key.type)->NewSlot(key.group_id);
+  }
+  if (record.value.has_value()) {
+    slot.loaded.reset();
+    slot.consumer.reset();
+  }
+  if (const absl::Status replayed = slot.managed->group->Replay(record); !replayed.ok())
+    Skip(replayed);
+}
+
 void GroupShard::ReplayOffset(OffsetRecord record, const CoordinatorBatch& batch) {
   if (record.value.has_value()) {
     record.value->written = batch.base;
     GroupSlot& slot = FindOrAdd(record.group_id);
+    // A version without share groups has let consumers take the id of an imported one.
+    if (!serving_ && slot.type() == GroupType::kShare) slot.managed.reset();
     if (!batch.transactional) {
       slot.offsets[record.key] = *std::move(record.value);
       return;
@@ -116,7 +140,9 @@ void GroupShard::ReplayGroup(const GroupRecord& record) {
   // Living groups know their members themselves.
   if (serving_) return;
   slot.loaded = record.value;
-  if (slot.recorded) slot.consumer.reset();
+  if (!slot.recorded) return;
+  slot.consumer.reset();
+  slot.managed.reset();
 }
 
 void GroupShard::Serve(LeaderEpoch epoch) {
@@ -134,6 +160,12 @@ void GroupShard::Serve(LeaderEpoch epoch) {
           it->first, std::exchange(consumer->loaded, {}), context_for_(it->first));
       consumer->listing = ListingOf(*consumer->group);
     }
+    if (slot.managed != nullptr && !slot.managed->group->exists()) slot.managed.reset();
+    if (ManagedSlot* managed = slot.managed.get()) {
+      QCHECK(slot.consumer == nullptr);
+      managed->group->Start(managed->service->ContextFor(it->first));
+      managed->listing = managed->group->Listing();
+    }
     it = slot.IsBlank() ? slots_.erase(it) : std::next(it);
   }
   if (!slots_.empty()) {
@@ -145,9 +177,10 @@ void GroupShard::Serve(LeaderEpoch epoch) {
 
 void GroupShard::Stop(KafkaError why) {
   for (auto& [id, slot] : slots_) {
-    if (slot->consumer == nullptr) continue;
-    WakeAll(slot->consumer->writes.Abandon(), why);
-    WakeAll(std::exchange(slot->consumer->awaiting_target, {}), why);
+    if (slot->journal() == nullptr) continue;
+    WakeAll(slot->journal()->writes.Abandon(), why);
+    WakeAll(std::exchange(slot->journal()->awaiting_target, {}), why);
+    if (slot->managed != nullptr) WakeAll(std::exchange(slot->managed->awaiting_turn, {}), why);
   }
   for (auto& [ticket, done] : joins) {
     JoinResult result;

@@ -40,9 +40,11 @@ class GroupShard final : public CoordinatorFold {
 
   using ContextFor = std::function<ConsumerContext(const std::string& group_id)>;
 
-  // `loop` and `limits` outlive it.
+  using Services = std::map<GroupType, ManagedService*>;
+
+  // The pointers outlive it.
   GroupShard(EventLoop* loop, PartitionIndex partition, const GroupLimits* limits, OnDue on_due,
-             ContextFor context_for);
+             ContextFor context_for, const Services* services);
   ~GroupShard() override;
 
   // CoordinatorFold. A record that cannot be read is logged and skipped.
@@ -69,6 +71,7 @@ class GroupShard final : public CoordinatorFold {
  private:
   void Replay(const LogRecord& record, const CoordinatorBatch& batch);
   void ReplayConsumer(const LogRecord& record);
+  void ReplayManaged(const ManagedKey& key, const LogRecord& record);
   void Skip(const absl::Status& why);
   void ReplayOffset(OffsetRecord record, const CoordinatorBatch& batch);
   // The producer's transaction has ended: its offsets count from now on, or are dropped.
@@ -81,6 +84,7 @@ class GroupShard final : public CoordinatorFold {
   const GroupLimits* const limits_;
   const OnDue on_due_;
   const ContextFor context_for_;
+  const Services& services_;
   bool serving_ = false;
   int64_t skipped_records_ = 0;
   std::map<std::string, std::unique_ptr<GroupSlot>> slots_;

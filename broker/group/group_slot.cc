@@ -8,6 +8,13 @@ namespace quorate {
 
 using kafka::KafkaError;
 
+GroupError WrongTypeError(const std::string& group_id, const GroupSlot* slot) {
+  return {KafkaError::kGroupIdNotFound,
+          "group " + group_id +
+              (slot == nullptr ? " does not exist"
+                               : " is a " + std::string(ToString(slot->type())) + " group")};
+}
+
 KafkaError ErrorForSync(KafkaError error) {
   return error == KafkaError::kCoordinatorLoadInProgress ? KafkaError::kRebalanceInProgress : error;
 }
@@ -19,26 +26,33 @@ bool GroupSlot::IsUnstable(const OffsetKey& key) const {
 }
 
 void GroupSlot::AfterCommit(GroupWaiter waiter) const {
-  if (consumer == nullptr || consumer->writes.empty()) return waiter(KafkaError::kNone);
-  consumer->writes.Wait(std::move(waiter));
+  if (journal() == nullptr || journal()->writes.empty()) return waiter(KafkaError::kNone);
+  journal()->writes.Wait(std::move(waiter));
 }
 
 bool GroupSlot::IsIdle() const {
+  if (managed)
+    return managed->group->size() == 0 && managed->writes.empty() && !managed->is_busy &&
+           managed->awaiting_target.empty();
   if (consumer == nullptr) return group.IsIdle();
   return !IsDowngrading() && consumer->group->members().empty() && consumer->writes.empty() &&
          consumer->awaiting_target.empty();
 }
 
 WallMillis GroupSlot::state_time() const {
+  if (managed) return managed->group->target().time;
   return consumer_group() == nullptr ? group.state_time() : consumer_group()->target().time;
 }
 
 MonoTime GroupSlot::NextDeadline() const {
+  if (managed) return managed->group->NextDeadline();
   if (consumer == nullptr) return group.NextDeadline();
   return IsDowngrading() ? MonoTime::Max() : consumer->group->NextDeadline();
 }
 
 std::optional<std::set<std::string>> GroupSlot::SubscribedTopics() const {
+  if (managed && managed->group->size() > 0) return managed->group->SubscribedTopics();
+  if (managed) return std::nullopt;
   if (consumer == nullptr) return group.SubscribedTopics();
   if (IsDowngrading() || consumer->group->members().empty()) return std::nullopt;
   return SubscribedTopicsOf(*consumer->group);
@@ -58,7 +72,7 @@ std::set<OffsetKey> GroupSlot::AssignedPartitions(const MetadataImage& image) co
 }
 
 std::optional<GroupListing> GroupSlot::Listing() const {
-  if (consumer != nullptr) return consumer->listing;
+  if (journal() != nullptr) return journal()->listing;
   if (group.state() == GroupState::kDead) return std::nullopt;
   return GroupListing{group.id(), group.protocol_type(), std::string(ToString(group.state()))};
 }

@@ -1,7 +1,7 @@
 // broker/group/group_slot.h
 //
 // GroupSlot is everything that a coordinator has under one group id: the offsets, and a group of
-// the classic or the consumer type.
+// one type.
 //
 // Thread-compatible: owned by its GroupShard.
 #pragma once
@@ -18,27 +18,47 @@
 #include "base/event_loop.h"
 #include "base/guard.h"
 #include "broker/group/consumer_group.h"
+#include "broker/group/consumer_protocol.h"
 #include "broker/group/group.h"
 #include "broker/group/group_write_queue.h"
+#include "broker/group/managed_group.h"
 
 namespace quorate {
 
+class ManagedService;
+
+// What a slot has while its group changes ahead of the log.
+struct GroupJournal {
+  GroupWriteQueue writes;
+  bool is_appending = false;            // an append is posted or in flight
+  std::optional<GroupListing> listing;  // of committed state
+  std::vector<GroupWaiter> awaiting_target;
+  Guard guard;
+};
+
 // What a slot has from the start of an upgrade until the commit of a downgrade.
-struct ConsumerSlot {
+struct ConsumerSlot : GroupJournal {
   ConsumerGroupSnapshot loaded;          // while loading only
   std::unique_ptr<ConsumerGroup> group;  // null while loading or downgrading
-  GroupWriteQueue writes;
-  bool is_appending = false;  // an append is posted or in flight
-  std::vector<GroupWaiter> awaiting_target;
-  std::optional<GroupListing> listing;  // of committed state
-  Guard guard;
+};
+
+// What a slot has for a share or streams group.
+struct ManagedSlot : GroupJournal {
+  ManagedService* service = nullptr;
+  std::unique_ptr<ManagedGroup> group;  // never null
+  // The group's state outside this log is being changed, by one operation at a time.
+  bool is_busy = false;
+  bool excludes_members = false;  // that operation needs an empty group
+  std::vector<GroupWaiter> awaiting_turn;
 };
 
 // A group with its offsets.
 struct GroupSlot {
   GroupSlot(const std::string& id, const GroupLimits* limits) : group(id, limits) {}
-  Group group;  // without members while the group is of the consumer type
-  std::unique_ptr<ConsumerSlot> consumer;  // null: the group is classic
+  Group group;  // without members while the group is of another type
+  // At most one of these is set; with none, the group is classic.
+  std::unique_ptr<ConsumerSlot> consumer;
+  std::unique_ptr<ManagedSlot> managed;
   std::map<OffsetKey, CommittedOffset> offsets;
   // Offsets of open transactions, by producer.
   std::map<ProducerId, std::map<OffsetKey, CommittedOffset>> uncommitted;
@@ -50,9 +70,17 @@ struct GroupSlot {
   TimerId timer = TimerId::kNone;
   MonoTime timer_due = MonoTime::Max();
 
+  GroupType type() const {
+    if (managed != nullptr) return managed->group->type();
+    return consumer != nullptr ? GroupType::kConsumer : GroupType::kClassic;
+  }
+  // Null for a classic group.
+  GroupJournal* journal() const {
+    return consumer != nullptr ? static_cast<GroupJournal*>(consumer.get()) : managed.get();
+  }
   // True if the slot has nothing worth keeping.
   bool IsBlank() const {
-    return consumer == nullptr && group.IsIdle() && offsets.empty() && uncommitted.empty() &&
+    return journal() == nullptr && group.IsIdle() && offsets.empty() && uncommitted.empty() &&
            !recorded && pending_writes == 0;
   }
   // True if a later commit of this offset is in progress.
@@ -63,10 +91,10 @@ struct GroupSlot {
   }
   // True if `group` is in charge again, but that is not committed. It must not write until then.
   bool IsDowngrading() const { return consumer != nullptr && consumer->group == nullptr; }
-  // Runs `waiter` once the consumer group's present state is committed, which may be now.
+  // Runs `waiter` once the group's present state is committed, which may be now.
   void AfterCommit(GroupWaiter waiter) const;
 
-  // As the functions of Group, for either type.
+  // As the functions of Group, for any type.
   bool IsIdle() const;
   WallMillis state_time() const;
   MonoTime NextDeadline() const;
@@ -75,6 +103,9 @@ struct GroupSlot {
   // nullopt: the group is being deleted, or its creation is not committed.
   std::optional<GroupListing> Listing() const;
 };
+
+// GROUP_ID_NOT_FOUND for a request that needs another type. `slot` is null if there is no group.
+GroupError WrongTypeError(const std::string& group_id, const GroupSlot* slot);
 
 // The error for SyncGroup: clients do not expect COORDINATOR_LOAD_IN_PROGRESS there. The load has
 // ended their rebalance, so they have to join again.

@@ -57,6 +57,8 @@ const std::set<std::string_view> kNamingNothing = {
     "MemberId",
     "Name",  // where it is not a topic's
     "Principal",
+    "ProcessId",
+    "SubtopologyId",
     "PrincipalFilter",
     "ProtocolName",
     "ProtocolType",
@@ -87,6 +89,7 @@ class Maker {
       const FieldSchema& field = schema.fields[i];
       // Nobody asks for what a session is to forget.
       if (!field.In(version_) || field.name.starts_with("Forgotten")) continue;
+      if (field.name == "ClientTags") continue;  // its Key is not that of FindCoordinator
       if (!field.is_array) {
         Fill(field, of_topics, by_id, &tree.parts[i]);
         continue;

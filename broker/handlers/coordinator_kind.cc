@@ -2,12 +2,14 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <utility>
 
 #include "absl/strings/str_format.h"
 #include "broker/control/image_view.h"
 #include "broker/group/group_coordinator.h"
+#include "broker/share/share_coordinator.h"
 #include "broker/txn/transaction_coordinator.h"
 
 namespace quorate {
@@ -44,6 +46,25 @@ CoordinatorKind TransactionCoordinators(TransactionCoordinator* transactions) {
   return {std::move(topic), "transaction.state.log.replication.factor",
           "no transaction can work yet",
           [transactions](const std::string& key) { return transactions->PartitionFor(key); }};
+}
+
+CoordinatorKind ShareCoordinators(ShareCoordinator* shares) {
+  constexpr int32_t kMinSegmentBytes = 1 << 20;  // of any topic
+  const ShareStateOptions& options = shares->options();
+  NewTopicSpec topic;
+  topic.name = kShareStateTopic;
+  topic.partitions = options.topic_partitions;
+  topic.replication_factor = options.topic_replication_factor;
+  topic.configs = {
+      {"cleanup.policy", "delete"},
+      {"compression.type", "producer"},
+      {"min.insync.replicas",
+       std::to_string(std::min(options.topic_min_isr, options.topic_replication_factor))},
+      {"retention.ms", "-1"},
+      {"segment.bytes", std::to_string(std::max(options.topic_segment_bytes, kMinSegmentBytes))}};
+  return {std::move(topic), "share.coordinator.state.topic.replication.factor",
+          "no share group can work yet",
+          [shares](const std::string& key) { return shares->PartitionFor(key); }};
 }
 
 void EnsureTopic(const CoordinatorKind& kind, ImageView* images, TopicCreator* topics,

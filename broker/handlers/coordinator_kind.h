@@ -1,8 +1,8 @@
 // broker/handlers/coordinator_kind.h
 //
-// CoordinatorKind: a kind of coordinators, of groups or of transactions. A coordinator is the
-// leader of a partition of the kind's internal topic, which is made for the first client that needs
-// it.
+// CoordinatorKind: a kind of coordinators, of groups, transactions or share state. A coordinator is
+// the leader of a partition of the kind's internal topic, which is made for the first client that
+// needs it.
 //
 // A value; what it points to belongs to the broker's loop.
 #pragma once
@@ -19,6 +19,7 @@ namespace quorate {
 
 class GroupCoordinator;
 class ImageView;
+class ShareCoordinator;
 class TransactionCoordinator;
 
 struct CoordinatorKind {
@@ -30,6 +31,7 @@ struct CoordinatorKind {
 
 CoordinatorKind GroupCoordinators(GroupCoordinator* groups);
 CoordinatorKind TransactionCoordinators(TransactionCoordinator* transactions);
+CoordinatorKind ShareCoordinators(ShareCoordinator* shares);
 
 // Has the kind's topic made unless it is there. ERRORS to `done`: why there is none yet; clients
 // are told COORDINATOR_NOT_AVAILABLE.

@@ -13,6 +13,10 @@
 #include "broker/coordinator/fake_topic_log.h"
 #include "broker/group/group_coordinator.h"
 #include "broker/handlers/handler_fixture.h"
+#include "broker/share/share_coordinator.h"
+#include "broker/share/share_fetch_service.h"
+#include "broker/share/share_service.h"
+#include "broker/streams/streams_service.h"
 #include "broker/txn/marker_sender.h"
 #include "broker/txn/marker_writer.h"
 #include "broker/txn/owed_markers.h"
@@ -31,6 +35,13 @@ class CoordinatorsFixture : public HandlerFixture {
     std::get<TransactionCoordinator*>(parts) = &transactions;
     std::get<MarkerWriter*>(parts) = &marker_writer;
     std::get<BrokerLinks*>(parts) = &links;
+    std::get<ShareCoordinator*>(parts) = &share_state;
+    std::get<ShareService*>(parts) = &shares;
+    std::get<ShareFetchService*>(parts) = &share_fetches;
+    std::get<StreamsService*>(parts) = &streams;
+    groups->AddService(&shares);
+    groups->AddService(&streams);
+    share_state.Start();
     groups->Start();
     transactions.Start();
     ServeAll(registry, parts);
@@ -48,7 +59,7 @@ class CoordinatorsFixture : public HandlerFixture {
     return options;
   }
   // Broker 1, this one, leads the partitions of both topics.
-  void SetOffsetsTopic() {
+  void SetOffsetsTopic(const std::vector<std::string>& more = {}) {
     using namespace quorate::testing;  // NOLINT: short names of records
     std::vector<std::string> records = BaseRecords();
     for (const auto& [name, id] :
@@ -56,6 +67,7 @@ class CoordinatorsFixture : public HandlerFixture {
       records.push_back(TopicRecord(std::string(name), TestUuid(id)));
       records.push_back(PartitionRecord(TestUuid(id), 0, {1, 2}));
     }
+    records.insert(records.end(), more.begin(), more.end());
     SetImage(records);
     log.Lead(kPartition, 0);
     transactions_log.Lead(kPartition, 0);
@@ -68,6 +80,11 @@ class CoordinatorsFixture : public HandlerFixture {
   GroupCoordinator group_coordinator{{&loop, &random, &log, &images, nullptr, &assignor_pool},
                                      GroupOptions()};
   GroupCoordinator* const groups = &group_coordinator;
+  FakeTopicLog share_log{&loop};
+  ShareCoordinator share_state{{&loop, &share_log, &images}, {.topic_partitions = 1}};
+  ShareService shares{groups->writer(), &share_state, {}};
+  ShareFetchService share_fetches{{&loop, &images, &replicas, &share_state, NodeId(1)}};
+  StreamsService streams{groups->writer(), {}};
   MemoryNetwork network{&loop};
   BrokerLinks links{&loop, &network, &images, std::chrono::seconds(3)};
   MarkerWriter marker_writer{&loop, &images, &replicas, groups};

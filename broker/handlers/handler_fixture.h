@@ -97,6 +97,7 @@ class FakeReplicas final : public ReplicaApi {
     wanted_directories[partition] = directory;
     return absl::OkStatus();
   }
+  std::optional<Offset> LogEndOffset(const TopicPartition&) const override { return log_end; }
   std::map<NodeId, MonoTime> LeadersInDoubt() const override { return in_doubt; }
 
   std::map<TopicPartition, std::string> wanted_directories;
@@ -117,6 +118,7 @@ class FakeReplicas final : public ReplicaApi {
   std::vector<ListOffsetsQuery> offset_queries;
   mutable std::vector<EpochEndQuery> epoch_queries;
   EpochEndOutcome epoch_answer;
+  std::optional<Offset> log_end;
 };
 
 // Notes the name of everything that it is asked for.

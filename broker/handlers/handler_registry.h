@@ -57,7 +57,11 @@ class HandlerRegistry final : public FrameHandler {
           }
           Reply<Response> reply(std::move(responder), context);
           if (rights == Rights::kNone) reply.access().NeedsNothing();
-          if constexpr (requires { request.group_id; }) reply.SetGroup(request.group_id);
+          if constexpr (requires { request.group_id.has_value(); }) {
+            reply.SetGroup(request.group_id.value_or(""));
+          } else if constexpr (requires { request.group_id; }) {
+            reply.SetGroup(request.group_id);
+          }
           handler(context, std::move(request), std::move(reply));
         });
   }

@@ -43,12 +43,12 @@ TEST_F(RegistryTest, AdvertisesExactlyWhatIsServedWithTheRangesOfTheTable) {
   EXPECT_EQ(ranges, expected);
 }
 
-TEST_F(RegistryTest, TheReplicationListenerServesSixApisOnly) {
+TEST_F(RegistryTest, TheReplicationListenerServesOnlyTheApisOfBrokers) {
   std::set<int16_t> keys;
   for (const auto& api : Call<ApiVersionsResponse>(Request(), 3, true).api_keys) {
     keys.insert(api.api_key);
   }
-  EXPECT_EQ(keys, (std::set<int16_t>{1, 2, 18, 23, 24, 27}));
+  EXPECT_EQ(keys, (std::set<int16_t>{1, 2, 18, 23, 24, 27, 83, 84, 85, 86, 87}));
   const auto exchange = Send(kafka::InitProducerIdRequest(), 4, true);
   EXPECT_FALSE(exchange->closed.ok());
 }
@@ -84,7 +84,7 @@ TEST_F(RegistryTest, FinalizedFeaturesAreTheClusters) {
                                                    {"metadata.version", 30},
                                                    {"transaction.version", 2}}));
   EXPECT_GE(response.finalized_features_epoch, 0);
-  EXPECT_EQ(response.supported_features.size(), 5u);
+  EXPECT_EQ(response.supported_features.size(), 7u);
 }
 
 TEST_F(RegistryTest, BeforeVersion4SupportedFeaturesWithMinimum0AreLeftOut) {

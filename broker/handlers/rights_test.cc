@@ -92,6 +92,20 @@ const std::vector<Row> kTable = {
     {ApiKey::kOffsetDelete, {{kDelete, kGroup}, {kRead, kTopic}}},
     {ApiKey::kConsumerGroupHeartbeat, {{kRead, kGroup}, {kDescribe, kTopic}}},
     {ApiKey::kConsumerGroupDescribe, {{kDescribe, kGroup}}},
+    {ApiKey::kShareGroupHeartbeat, {{kRead, kGroup}, {kDescribe, kTopic}}},
+    {ApiKey::kShareGroupDescribe, {{kDescribe, kGroup}}},
+    {ApiKey::kShareFetch, {{kRead, kGroup}}},
+    {ApiKey::kShareAcknowledge, {{kRead, kGroup}}},
+    {ApiKey::kInitializeShareGroupState, {{kClusterAction, kCluster}}},
+    {ApiKey::kReadShareGroupState, {{kClusterAction, kCluster}}},
+    {ApiKey::kWriteShareGroupState, {{kClusterAction, kCluster}}},
+    {ApiKey::kDeleteShareGroupState, {{kClusterAction, kCluster}}},
+    {ApiKey::kReadShareGroupStateSummary, {{kClusterAction, kCluster}}},
+    {ApiKey::kDescribeShareGroupOffsets, {{kDescribe, kGroup}}},
+    {ApiKey::kAlterShareGroupOffsets, {{kRead, kGroup}}},
+    {ApiKey::kDeleteShareGroupOffsets, {{kDelete, kGroup}}},
+    {ApiKey::kStreamsGroupHeartbeat, {{kRead, kGroup}}},
+    {ApiKey::kStreamsGroupDescribe, {{kDescribe, kGroup}}},
     {ApiKey::kAlterClientQuotas, {{kAlterConfigs, kCluster}}},
     {ApiKey::kDescribeClientQuotas, {{kDescribeConfigs, kCluster}}},
     {ApiKey::kDescribeUserScramCredentials, {{kDescribe, kCluster}}},
@@ -122,6 +136,13 @@ const std::set<ApiKey> kWithoutRights = {ApiKey::kApiVersions, ApiKey::kSaslHand
 const std::set<ApiKey> kOfTokens = {ApiKey::kCreateDelegationToken, ApiKey::kRenewDelegationToken,
                                     ApiKey::kExpireDelegationToken,
                                     ApiKey::kDescribeDelegationToken};
+
+// They reach their topics only in a valid session, or with the feature on, which this fixture
+// lacks. share/share_handlers_test.cc and the referee's tests/compat/rights have the ACLs on
+// topics.
+const std::set<ApiKey> kWithLateTopics = {
+    ApiKey::kShareFetch, ApiKey::kShareAcknowledge, ApiKey::kDescribeShareGroupOffsets,
+    ApiKey::kAlterShareGroupOffsets, ApiKey::kDeleteShareGroupOffsets};
 
 // The ACLs that a client has for one of the rights, beside those for the others.
 enum class Given { kNothing, kAnotherOperation, kTheRight, kDenied, kPrefix, kAnyName };
@@ -355,6 +376,7 @@ TEST_F(RightsTest, WhateverARequestNamesIsAskedFor) {
         const auto exchange = SendFrame(request.frame);
         EXPECT_TRUE(exchange->closed.ok()) << exchange->closed;
         for (const auto& [type, name] : request.named) {
+          if (type == kTopic && kWithLateTopics.contains(row.api)) continue;
           EXPECT_TRUE(authorizer.asked.contains({type, name})) << name;
         }
       });

@@ -35,6 +35,10 @@ class NodeAnswers;
 class ProducerIdAllocator;
 class ReplicaApi;
 class SchemaService;
+class ShareCoordinator;
+class ShareFetchService;
+class ShareService;
+class StreamsService;
 class TopicCreator;
 class TransactionCoordinator;
 class TransactionGate;
@@ -55,7 +59,8 @@ using BrokerParts =
                NodeAnswers*,               // null: this node tells nothing about itself
                BrokerLinks*,               // for questions of people to other nodes
                const RequestBugSwitches*,  // simulated mistakes
-               SchemaService*>;
+               SchemaService*, ShareCoordinator*, ShareService*, ShareFetchService*,
+               StreamsService*>;
 
 // Registers `handler`. REQUIRES: the API has no handler yet.
 template <typename Request, typename Response, typename... Needs>

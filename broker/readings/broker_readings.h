@@ -63,6 +63,8 @@ struct GroupPosition {
   // Of the partition, as its leader says; kNoOffset: it did not.
   Offset begin = kNoOffset;
   Offset end = kNoOffset;  // the high watermark
+  // In a share group, `committed` is the start offset, and this many later records are done.
+  int64_t complete = 0;
 
   // What the group reads next; kNoOffset: nobody knows.
   Offset next() const { return committed != kNoOffset ? committed : begin; }
@@ -81,6 +83,9 @@ struct GroupReading {
     int64_t revoking_members;
   };
   std::optional<Consumer> consumer = std::nullopt;
+  // Only the positions that this broker stores for a share group; its members are not known here.
+  bool is_share_state = false;
+  const char* managed_type = nullptr;  // "share" or "streams", at the group's coordinator
 };
 
 // How much of what there is many of is asked for.

@@ -89,6 +89,13 @@ class ReplicaApi {
   // (lost_leaders.h).
   virtual std::map<NodeId, MonoTime> LeadersInDoubt() const = 0;
 
+  // For share groups. nullopt if the log is not open.
+  virtual std::optional<Offset> LogEndOffset(const TopicPartition& /*partition*/) const {
+    return std::nullopt;
+  }
+  virtual void CountDelivered(const TopicPartition& /*partition*/, int64_t /*bytes*/,
+                              int64_t /*records*/) {}
+
   // For backups. Null: this implementation supports none.
   virtual BackupBarriers* barriers() { return nullptr; }
   // Adds the positions of the partitions that are led here.

@@ -234,6 +234,8 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   absl::Status MoveToDirectory(const TopicPartition& partition,
                                const std::string& directory) override;
   std::map<NodeId, MonoTime> LeadersInDoubt() const override;
+  std::optional<Offset> LogEndOffset(const TopicPartition& partition) const override;
+  void CountDelivered(const TopicPartition& partition, int64_t bytes, int64_t records) override;
   BackupBarriers* barriers() override { return &shared_->barriers; }
   void AddLeadersTo(pb::Cut* cut) const override;
 

@@ -121,6 +121,16 @@ void ReplicaManager::TrimNow(std::vector<TrimQuery> queries, TrimAllDone done) {
                        });
 }
 
+std::optional<Offset> ReplicaManager::LogEndOffset(const TopicPartition& partition) const {
+  const std::optional<PartitionPositions> positions = Positions(partition);
+  return positions ? std::optional(positions->end_offset) : std::nullopt;
+}
+
+void ReplicaManager::CountDelivered(const TopicPartition& partition, int64_t bytes,
+                                    int64_t records) {
+  if (Partition* const found = Find(partition)) found->reads().CountDelivered(bytes, records);
+}
+
 std::vector<EpochEndOutcome> ReplicaManager::EndOffsetsFor(
     const std::vector<EpochEndQuery>& queries) const {
   std::vector<EpochEndOutcome> outcomes;

@@ -104,6 +104,8 @@ struct FetchSpec {
   bool any_replica = false;
   bool of_console = false;  // what people look at is no traffic
   bool for_backup = false;  // the result has the marks that followers get
+  // The caller delivers only a part, and counts that by CountDelivered. The result has gaps_to.
+  bool for_share_group = false;
   // For consumers (KIP-392).
   bool may_use_follower = false;  // a follower that is in sync serves it
   Locality locality = Locality::kUnknown;

@@ -24,7 +24,17 @@ TEST(GroupConfigTest, TheBrokerGivesDefaultsAndBounds) {
     EXPECT_EQ(places.at(0).source, ConfigSource::kGroup);
     EXPECT_EQ(places.at(1).value, "45");
   }
-  EXPECT_FALSE(FindGroupConfigKey("share.isolation.level").ok());
+  EXPECT_FALSE(FindGroupConfigKey("share.unknown").ok());
+}
+
+TEST(GroupConfigTest, AnOffsetResetIsAWordOrAnIsoDuration) {
+  EXPECT_TRUE(ParseOffsetReset("earliest")->is_earliest);
+  EXPECT_FALSE(ParseOffsetReset("latest")->is_earliest);
+  EXPECT_EQ(ParseOffsetReset("by_duration:P1DT1H1M1.5S")->age_ms, 90'061'500);
+  EXPECT_EQ(ParseOffsetReset("by_duration:pt5m")->age_ms, 300'000);
+  for (const char* text : {"", "none", "by_duration:", "by_duration:P", "by_duration:PT",
+                           "by_duration:P1H", "by_duration:PT1D", "by_duration:-PT1H"})
+    EXPECT_FALSE(ParseOffsetReset(text)) << text;
 }
 
 }  // namespace

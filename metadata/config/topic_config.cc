@@ -165,9 +165,12 @@ std::string Canonical(const TopicConfigRule& rule, std::string_view value) {
 constexpr std::string_view kCleanupPolicy = "cleanup.policy";
 constexpr std::string_view kCompact = "compact";
 
-// True if the key decides whether coordinators keep their state in `topic`.
-bool IsFixed(std::string_view topic, std::string_view key) {
-  return key == kCleanupPolicy && HoldsCoordinatorState(topic);
+// The only value with which coordinators keep their state in `topic`; empty if any will do.
+std::string_view FixedValue(std::string_view topic, std::string_view key) {
+  if (topic != kShareStateTopic)
+    return key == kCleanupPolicy && HoldsCoordinatorState(topic) ? kCompact : "";
+  if (key == kCleanupPolicy) return "delete";
+  return key == "retention.ms" || key == "retention.bytes" ? "-1" : "";
 }
 
 // The topic's value that a broker's `value` stands for; nullopt if it is not valid.
@@ -229,12 +232,15 @@ absl::Status ValidateBrokerSynonym(const TopicConfigKey& key, const BrokerSynony
 absl::Status ValidateTopicConfigOf(std::string_view topic, std::string_view name,
                                    std::string_view value) {
   Q_RETURN_IF_ERROR(ValidateTopicConfig(name, value));
-  if (!IsFixed(topic, name) || Canonical(*FindTopicConfigRule(name), value) == kCompact) {
+  const std::string_view fixed = FixedValue(topic, name);
+  if (fixed.empty() || Canonical(*FindTopicConfigRule(name), value) == fixed) {
     return absl::OkStatus();
   }
   return absl::InvalidArgumentError(absl::StrFormat(
-      "%s of %s can only be %s: otherwise the %s would be deleted", name, topic, kCompact,
-      topic == kOffsetsTopic ? "offsets of consumer groups" : "state of transactions"));
+      "%s of %s can only be %s: otherwise the %s would be deleted", name, topic, fixed,
+      topic == kShareStateTopic ? "state of share groups"
+      : topic == kOffsetsTopic  ? "offsets of consumer groups"
+                                : "state of transactions"));
 }
 
 std::string CanonicalTopicConfig(const TopicConfigKey& key, std::string_view value) {
@@ -263,16 +269,17 @@ std::vector<ResolvedConfig> TopicConfigSynonyms(const MetadataImage& image, std:
                                                 const TopicConfigKey& key) {
   std::vector<ResolvedConfig> out;
   const TopicConfigRule& rule = *FindTopicConfigRule(key.name);
+  const std::string_view fixed = FixedValue(topic, key.name);
   const std::string* own = image.FindConfig(ConfigResourceType::kTopic, topic, key.name);
   if (own != nullptr) {
     // What an earlier version accepted ("compact,") still counts.
     std::string value = Canonical(rule, *own);
-    if (IsValid(rule, value) && (!IsFixed(topic, key.name) || value == kCompact)) {
+    if (IsValid(rule, value) && (fixed.empty() || value == fixed)) {
       out.push_back({std::move(value), ConfigSource::kTopic, std::string(key.name)});
     }
   }
-  if (IsFixed(topic, key.name)) {
-    out.push_back({std::string(kCompact), ConfigSource::kDefault, std::string(key.name)});
+  if (!fixed.empty()) {
+    out.push_back({std::string(fixed), ConfigSource::kDefault, std::string(key.name)});
     return out;
   }
   if (broker != kNoNode) {

@@ -10,7 +10,7 @@ namespace {
 using enum ConfigType;
 
 constexpr std::string_view kNoTiers = "there is no tiered storage: all segments are local";
-constexpr std::string_view kNoShareGroups = "share groups are not served yet";
+constexpr std::string_view kNoShareGroups = "share groups have no dead-letter topics";
 
 constexpr WordField<TopicConfig> kCleanupPolicyField = {
     kList,

@@ -168,8 +168,8 @@ def test_format_takes_kafkas_features(fixture):
     def form(*flags):
         return quorate("format", "-t", "c", "-c", node.config, "-g", *flags)
 
-    code, _, err = form("--feature", "share.version=1", "--feature", "kraft.version=1")
-    check(code != 0 and "share.version=1" in err, err)
+    code, _, err = form("--feature", "share.version=2", "--feature", "kraft.version=1")
+    check(code != 0 and "share.version=2" in err, err)
     code, _, err = form("--release-version", "3.9")
     check(code != 0 and "3.9" in err, err)
     code, _, err = form("-f", "nonsense=1")

@@ -9,6 +9,7 @@
 #include "broker/group/group_coordinator.h"
 #include "broker/handlers/answer_errors.h"
 #include "broker/handlers/connected_clients.h"
+#include "broker/handlers/groups/group_responses.h"
 #include "broker/handlers/serve.h"
 
 namespace quorate {
@@ -40,31 +41,6 @@ ConsumerHeartbeat ToConsumerHeartbeat(const RequestContext& context,
   return out;
 }
 
-ConsumerGroupHeartbeatResponse ToHeartbeatResponse(HeartbeatResult result) {
-  ConsumerGroupHeartbeatResponse response;
-  response.error_code = Code(result.error.code);
-  if (!result.error.message.empty()) response.error_message = std::move(result.error.message);
-  response.member_id = std::move(result.member_id);
-  response.member_epoch = result.epoch;
-  response.heartbeat_interval_ms = static_cast<int32_t>(result.interval / Millis(1));
-  if (!result.assignment) return response;
-  auto& topics = response.assignment.emplace().topic_partitions;
-  for (const TopicPartition& id : *result.assignment) AddToTopicArray(id, &topics);
-  return response;
-}
-
-KafkaError AuthorizeHeartbeat(const ConsumerGroupHeartbeatRequest& request, Access& access) {
-  if (!access.AllowsGroup(AclOperation::kRead, request.group_id))
-    return KafkaError::kGroupAuthorizationFailed;
-  KafkaError error = KafkaError::kNone;
-  if (!request.subscribed_topic_names) return error;
-  for (const std::string& topic : *request.subscribed_topic_names) {
-    if (!access.AllowsTopic(AclOperation::kDescribe, topic))
-      error = KafkaError::kTopicAuthorizationFailed;
-  }
-  return error;
-}
-
 void ConsumerGroupHeartbeat(const RequestContext& context, ConsumerGroupHeartbeatRequest request,
                             Reply<ConsumerGroupHeartbeatResponse> reply, GroupCoordinator* groups,
                             ConnectedClients* clients) {
@@ -72,18 +48,19 @@ void ConsumerGroupHeartbeat(const RequestContext& context, ConsumerGroupHeartbea
   HeartbeatResult rejected;
   rejected.error.code = AuthorizeHeartbeat(request, reply.access());
   if (rejected.error.ok()) rejected.error = groups->consumers().CheckEnabled();
-  if (!rejected.error.ok()) return reply.Send(ToHeartbeatResponse(std::move(rejected)));
+  if (!rejected.error.ok())
+    return reply.Send(HeartbeatResponseOf<ConsumerGroupHeartbeatResponse>(std::move(rejected)));
   TopicFilter may_describe;
   if (!reply.access().IsOpen()) {
     may_describe = [access = reply.access()](std::string_view topic) {
       return access.WouldAllow(AclOperation::kDescribe, ResourceType::kTopic, topic);
     };
   }
-  groups->consumers().Heartbeat(ToConsumerHeartbeat(context, std::move(request)),
-                                std::move(may_describe),
-                                [reply = std::move(reply)](HeartbeatResult result) mutable {
-                                  reply.Send(ToHeartbeatResponse(std::move(result)));
-                                });
+  groups->consumers().Heartbeat(
+      ToConsumerHeartbeat(context, std::move(request)), std::move(may_describe),
+      [reply = std::move(reply)](HeartbeatResult result) mutable {
+        reply.Send(HeartbeatResponseOf<ConsumerGroupHeartbeatResponse>(std::move(result)));
+      });
 }
 
 }  // namespace

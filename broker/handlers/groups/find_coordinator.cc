@@ -1,5 +1,5 @@
-// FindCoordinator (10): the broker that serves a group, or a transactional id. The first one asked
-// creates the topic that holds them.
+// FindCoordinator (10): the broker that serves a group, a transactional id or a share partition.
+// The first one asked creates the topic that holds them.
 #include "proto/kafka/messages/find_coordinator.h"
 
 #include <algorithm>
@@ -8,12 +8,15 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_split.h"
 #include "base/fault_point.h"
 #include "broker/control/image_view.h"
 #include "broker/handlers/coordinator_kind.h"
 #include "broker/handlers/serve.h"
 #include "broker/handlers/topics/sure_leaders.h"
 #include "broker/handlers/topics/topic_rules.h"
+#include "metadata/config/config_text.h"
+#include "metadata/features.h"
 #include "proto/kafka/error.h"
 
 namespace quorate {
@@ -70,6 +73,13 @@ std::vector<std::string> KeysOf(const RequestContext& context,
                                 const FindCoordinatorRequest& request) {
   if (context.version() >= kManyKeysVersion) return request.coordinator_keys;
   return {request.key};
+}
+
+// "group:topicId:partition"; the group may contain colons.
+bool IsShareKey(const std::string& key) {
+  const std::vector<std::string> parts = absl::StrSplit(key, ':');
+  return parts.size() >= 3 && !key.starts_with(':') && Uuid::Parse(parts[parts.size() - 2]) &&
+         ParseInteger(parts.back());
 }
 
 // Why the client may not look for the coordinator of `key`; kNone if it may.
@@ -156,14 +166,18 @@ void RespondWhenCoordinatorsAreSure(ImageView* images, ReplicaApi* replicas,
 void FindCoordinator(const RequestContext& context, FindCoordinatorRequest request,
                      Reply<FindCoordinatorResponse> reply, ImageView* images, ReplicaApi* replicas,
                      TopicCreator* topics, GroupCoordinator* groups,
-                     TransactionCoordinator* transactions) {
-  const CoordinatorKind kind = request.key_type == kTransactionKey
+                     TransactionCoordinator* transactions, ShareCoordinator* shares) {
+  const bool is_share = request.key_type == kShareKey && context.version() >= kShareKeyVersion &&
+                        FinalizedLevel(*images->image(), kShareFeature) > 0 &&
+                        std::ranges::all_of(KeysOf(context, request), IsShareKey);
+  const CoordinatorKind kind = is_share ? ShareCoordinators(shares)
+                               : request.key_type == kTransactionKey
                                    ? TransactionCoordinators(transactions)
                                    : GroupCoordinators(groups);
-  if (request.key_type != kGroupKey && request.key_type != kTransactionKey) {
+  if (request.key_type != kGroupKey && request.key_type != kTransactionKey && !is_share) {
     // Final for every client; COORDINATOR_NOT_AVAILABLE would let it ask for ever.
-    const Found refused = NotFound(KafkaError::kInvalidRequest,
-                                   "this cluster has coordinators of groups and transactions only");
+    const Found refused =
+        NotFound(KafkaError::kInvalidRequest, "this cluster has no coordinator for such a key");
     return RespondWithCoordinators(images, kind, context, request, &refused, reply);
   }
   if (!MayFindAny(context, request, reply.access())) {

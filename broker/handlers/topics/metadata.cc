@@ -10,7 +10,6 @@
 #include <utility>
 #include <vector>
 
-#include "absl/strings/numbers.h"
 #include "base/fault_point.h"
 #include "broker/control/broker_config.h"
 #include "broker/control/image_view.h"
@@ -237,14 +236,6 @@ std::vector<std::string> ToCreate(MetadataCall& call) {
     if (IsValidTopicName(name) && !IsInternalTopic(name)) names.push_back(name);
   }
   return names;
-}
-
-// A number that this broker's own file sets; -1: it leaves that to the controller.
-int32_t OwnSetting(const BrokerConfig* config, const std::string& key) {
-  const auto set = config->static_configs.find(key);
-  int32_t number = -1;
-  return set != config->static_configs.end() && absl::SimpleAtoi(set->second, &number) ? number
-                                                                                       : -1;
 }
 
 void Metadata(const RequestContext& context, MetadataRequest request, Reply<MetadataResponse> reply,

@@ -13,6 +13,8 @@
 #include <string_view>
 #include <vector>
 
+#include "absl/strings/numbers.h"
+#include "broker/control/broker_config.h"
 #include "broker/net/frame_handler.h"
 #include "metadata/internal_topics.h"
 #include "metadata/metadata_image.h"
@@ -22,6 +24,14 @@ namespace quorate {
 
 // Whether a topic may have this name (metadata/topic_name.h); the metadata log's is none.
 bool IsValidTopicName(std::string_view name);
+
+// A number that this broker's own file sets; -1: it leaves that to the controller.
+inline int32_t OwnSetting(const BrokerConfig* config, const std::string& key) {
+  const auto set = config->static_configs.find(key);
+  int32_t number = -1;
+  return set != config->static_configs.end() && absl::SimpleAtoi(set->second, &number) ? number
+                                                                                       : -1;
+}
 
 // Address of `broker` on the listener with this name; nullptr if it has none, is not registered or
 // is fenced. Valid while the image lives.

@@ -238,7 +238,7 @@ absl::Status PartitionReads::ReadRecords(const FetchSpec& spec, Offset from, Off
   const bool mends = spec.internal && !follower;
   if (!mends && (!read.ok() || read->bytes > 0)) NoteRead(from, read.status());
   if (!read.ok()) return read.status();
-  if (follower || spec.for_backup) {
+  if (follower || spec.for_backup || spec.for_share_group) {
     result->times_right_from = log()->times().right_from();
     result->gaps_to = log()->compaction().gaps_to;
     result->purged_to = log()->compaction().purged_to;
@@ -279,11 +279,16 @@ void PartitionReads::WaitFor(Throttle* throttle) {
 void PartitionReads::CountRead(const FetchSpec& spec, const FetchPartitionResult& result) {
   ++traffic_->reads;
   if (kafka::ErrorFor(result.status) == KafkaError::kKafkaStorageError) ++traffic_->failed_reads;
-  if (spec.of_console) return;
+  if (spec.of_console || spec.for_share_group) return;
   (spec.internal ? traffic_->replication_bytes_out : traffic_->bytes_out) += result.record_bytes;
   if (!spec.internal) traffic_->records_out += result.offsets;
   if (spec.locality == Locality::kSameRack) traffic_->same_rack_bytes_out += result.record_bytes;
   if (spec.locality == Locality::kOtherRack) traffic_->other_rack_bytes_out += result.record_bytes;
+}
+
+void PartitionReads::CountDelivered(int64_t bytes, int64_t records) {
+  traffic_->bytes_out += bytes;
+  traffic_->records_out += records;
 }
 
 void PartitionReads::LetRest(const FetchSpec& spec, const FetchPartition& fetch,

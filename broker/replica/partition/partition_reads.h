@@ -49,6 +49,7 @@ class PartitionReads {
   void LetRest(const FetchSpec& spec, const FetchPartition& fetch, FetchPartitionResult* result);
   // Counts a fetch whose response has `result`.
   void CountRead(const FetchSpec& spec, const FetchPartitionResult& result);
+  void CountDelivered(int64_t bytes, int64_t records);
   // A reader read from `offset`, with the result `status`. If a reader repeats this again and
   // again, the records may be damaged, so they are checked.
   void NoteRead(Offset offset, const absl::Status& status);
