@@ -1,9 +1,13 @@
 #include "admin/group_changes.h"
 
+#include <set>
+
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "proto/kafka/error.h"
+#include "proto/kafka/messages/alter_share_group_offsets.h"
 #include "proto/kafka/messages/delete_groups.h"
+#include "proto/kafka/messages/delete_share_group_offsets.h"
 #include "proto/kafka/messages/find_coordinator.h"
 #include "proto/kafka/messages/offset_commit.h"
 #include "proto/kafka/messages/offset_delete.h"
@@ -98,6 +102,31 @@ absl::Status CommitOffsets(BrokerClients& clients, const std::string& group,
   });
 }
 
+absl::Status ResetOffsets(BrokerClients& clients, const GroupView& group,
+                          const GroupOffsets& offsets) {
+  if (!group.is_share()) return CommitOffsets(clients, group.id, offsets);
+  kafka::AlterShareGroupOffsetsRequest request;
+  request.group_id = group.id;
+  for (const auto& [name, offset] : offsets) {
+    if (request.topics.empty() || request.topics.back().topic_name != name.first)
+      request.topics.emplace_back().topic_name = name.first;
+    request.topics.back().partitions.push_back({name.second, offset});
+  }
+  return AtCoordinator(clients, group.id, [&](BrokerChannel& coordinator) -> absl::Status {
+    Q_ASSIGN_OR_RETURN(const auto response, coordinator.Send(request));
+    for (const auto& topic : response.responses) {
+      for (const auto& partition : topic.partitions) {
+        const KafkaError error = kafka::ErrorFromCode(partition.error_code);
+        if (error == KafkaError::kNone) continue;
+        return kafka::KafkaStatus(
+            error, absl::StrFormat("%s/%d: %s", topic.topic_name, partition.partition_index,
+                                   Message(error)));
+      }
+    }
+    return absl::OkStatus();
+  });
+}
+
 absl::Status DeleteGroup(BrokerClients& clients, const std::string& group) {
   return AtCoordinator(clients, group, [&](BrokerChannel& coordinator) -> absl::Status {
     kafka::DeleteGroupsRequest request;
@@ -125,6 +154,41 @@ absl::StatusOr<PartitionResults> DeleteOffsets(BrokerClients& clients, const std
     return absl::OkStatus();
   };
   Q_RETURN_IF_ERROR(AtCoordinator(clients, group, forget));
+  return outcomes;
+}
+
+absl::Status CheckWholeTopics(const GroupView& group,
+                              const std::vector<PartitionName>& partitions) {
+  const std::set<PartitionName> named(partitions.begin(), partitions.end());
+  for (const auto& [name, position] : group.positions) {
+    if (position.committed < 0 || named.contains(name)) continue;
+    const auto sibling = named.lower_bound({name.first, 0});
+    if (sibling == named.end() || sibling->first != name.first) continue;
+    return absl::InvalidArgumentError(absl::StrFormat(
+        "a share group deletes the offsets of whole topics only: name %s without partitions",
+        name.first));
+  }
+  return absl::OkStatus();
+}
+
+absl::StatusOr<PartitionResults> DeleteShareOffsets(BrokerClients& clients, const GroupView& group,
+                                                    const std::vector<PartitionName>& partitions) {
+  Q_RETURN_IF_ERROR(CheckWholeTopics(group, partitions));
+  std::map<std::string, std::vector<PartitionName>> by_topic;
+  for (const PartitionName& name : partitions) by_topic[name.first].push_back(name);
+  kafka::DeleteShareGroupOffsetsRequest request;
+  request.group_id = group.id;
+  for (const auto& [topic, names] : by_topic) request.topics.push_back({topic});
+  PartitionResults outcomes;
+  const auto forget = [&](BrokerChannel& coordinator) -> absl::Status {
+    Q_ASSIGN_OR_RETURN(const auto response, coordinator.Send(request));
+    for (const auto& topic : response.responses) {
+      for (const PartitionName& name : by_topic[topic.topic_name])
+        outcomes[name] = CheckCode(topic.error_code);
+    }
+    return absl::OkStatus();
+  };
+  Q_RETURN_IF_ERROR(AtCoordinator(clients, group.id, forget));
   return outcomes;
 }
 

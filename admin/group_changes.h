@@ -1,7 +1,6 @@
 // admin/group_changes.h
 //
-// What people change about a consumer group from outside: where it goes on, and whether it is
-// there.
+// What people change about a group from outside: where it resumes, and whether it exists.
 //
 //   "orders-reader"  --FindCoordinator-->  broker 2  --OffsetCommit, DeleteGroups-->  done
 //
@@ -33,12 +32,25 @@ using GroupOffsets = std::map<PartitionName, int64_t>;
 absl::Status CommitOffsets(BrokerClients& clients, const std::string& group,
                            const GroupOffsets& offsets);
 
+// CommitOffsets for a group of any type. In a share group it sets the start offsets, and discards
+// the delivery counts. ERRORS: also NON_EMPTY_GROUP.
+absl::Status ResetOffsets(BrokerClients& clients, const GroupView& group,
+                          const GroupOffsets& offsets);
+
 // ERRORS: NON_EMPTY_GROUP: the group has members; GROUP_ID_NOT_FOUND.
 absl::Status DeleteGroup(BrokerClients& clients, const std::string& group);
 
 // Fails for the partitions of topics that members subscribe to. ERRORS: GROUP_ID_NOT_FOUND.
 absl::StatusOr<PartitionResults> DeleteOffsets(BrokerClients& clients, const std::string& group,
                                                const std::vector<PartitionName>& partitions);
+
+// Checks that `partitions` are whole topics, as a share group deletes no single start offset.
+// ERRORS: kInvalidArgument.
+absl::Status CheckWholeTopics(const GroupView& group, const std::vector<PartitionName>& partitions);
+
+// DeleteOffsets for a share group. ERRORS: NON_EMPTY_GROUP; as CheckWholeTopics.
+absl::StatusOr<PartitionResults> DeleteShareOffsets(BrokerClients& clients, const GroupView& group,
+                                                    const std::vector<PartitionName>& partitions);
 
 // Where an offset reset puts a group.
 struct OffsetGoal {

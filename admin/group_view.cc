@@ -10,6 +10,7 @@
 #include "absl/strings/strip.h"
 #include "admin/coordinators.h"
 #include "admin/outages.h"
+#include "admin/share_streams_view.h"
 #include "admin/topics.h"
 #include "base/status_macros.h"
 #include "client/assignment.h"
@@ -17,8 +18,11 @@
 #include "proto/kafka/messages/api_versions.h"
 #include "proto/kafka/messages/consumer_group_describe.h"
 #include "proto/kafka/messages/describe_groups.h"
+#include "proto/kafka/messages/describe_share_group_offsets.h"
 #include "proto/kafka/messages/list_groups.h"
 #include "proto/kafka/messages/offset_fetch.h"
+#include "proto/kafka/messages/share_group_describe.h"
+#include "proto/kafka/messages/streams_group_describe.h"
 
 namespace quorate {
 namespace {
@@ -75,6 +79,13 @@ std::vector<PartitionName> AssignedNames(
   return names;
 }
 
+// Whether the coordinator has no such group of the type that it was asked about.
+bool IsNotOfType(const absl::Status& status) {
+  const auto error = kafka::CarriedError(status);
+  return error == KafkaError::kGroupIdNotFound || error == KafkaError::kUnsupportedVersion ||
+         error == KafkaError::kInvalidGroupId;  // Only a classic group can have an empty id.
+}
+
 // As DescribeClassicAt, for a group of the consumer type.
 absl::StatusOr<std::optional<GroupView>> DescribeConsumersAt(BrokerClients& clients, int32_t broker,
                                                              const std::string& group,
@@ -84,8 +95,7 @@ absl::StatusOr<std::optional<GroupView>> DescribeConsumersAt(BrokerClients& clie
   Q_ASSIGN_OR_RETURN(auto response, clients.At(broker).Send(request));
   const auto found = OnlyResult(std::move(response.groups));
   const auto error = kafka::CarriedError(found.status());
-  *is_unknown = error == KafkaError::kGroupIdNotFound || error == KafkaError::kUnsupportedVersion ||
-                error == KafkaError::kInvalidGroupId;  // Only a classic group can have an empty id.
+  *is_unknown = IsNotOfType(found.status());
   if (*is_unknown || error == KafkaError::kNotCoordinator) return std::optional<GroupView>();
   Q_RETURN_IF_ERROR(found.status());
   GroupView view;
@@ -109,7 +119,35 @@ absl::StatusOr<std::optional<GroupView>> DescribeConsumersAt(BrokerClients& clie
   return std::optional(std::move(view));
 }
 
-// The same for a group of either type.
+// The highest version of `Request` that both sides have; nullopt: none.
+template <typename Request>
+std::optional<int16_t> CommonVersionOf(const kafka::ApiVersionsResponse& apis) {
+  for (const auto& api : apis.api_keys) {
+    if (api.api_key == Request::kApiKey && api.max_version >= Request::kMinVersion)
+      return std::min(api.max_version, Request::kMaxVersion);
+  }
+  return std::nullopt;
+}
+
+// The same for a share or streams group, if the broker serves those.
+absl::StatusOr<std::optional<GroupView>> DescribeShareOrStreamsAt(
+    BrokerClients& clients, int32_t broker, const kafka::ApiVersionsResponse& apis,
+    const std::string& group, bool* is_unknown) {
+  absl::StatusOr<GroupView> found = kafka::KafkaStatus(KafkaError::kGroupIdNotFound);
+  const auto offsets = CommonVersionOf<kafka::DescribeShareGroupOffsetsRequest>(apis);
+  if (offsets && CommonVersionOf<kafka::ShareGroupDescribeRequest>(apis))
+    found = DescribeShareGroup(clients, broker, group, *offsets);
+  const auto streams = CommonVersionOf<kafka::StreamsGroupDescribeRequest>(apis);
+  if (streams && IsNotOfType(found.status()))
+    found = DescribeStreamsGroup(clients, broker, group, *streams);
+  *is_unknown = IsNotOfType(found.status());
+  if (*is_unknown || kafka::CarriedError(found.status()) == KafkaError::kNotCoordinator)
+    return std::optional<GroupView>();
+  Q_RETURN_IF_ERROR(found.status());
+  return std::optional(*std::move(found));
+}
+
+// The same for a group of any type.
 absl::StatusOr<std::optional<GroupView>> DescribeAt(BrokerClients& clients, int32_t broker,
                                                     const std::string& group, bool* is_unknown) {
   // An older broker closes the connection at a request that it does not know.
@@ -126,7 +164,7 @@ absl::StatusOr<std::optional<GroupView>> DescribeAt(BrokerClients& clients, int3
     auto found = describe(clients, broker, group, is_unknown);
     if (!*is_unknown) return found;
   }
-  return std::optional<GroupView>();
+  return DescribeShareOrStreamsAt(clients, broker, apis, group, is_unknown);
 }
 
 absl::Status ReadCommitted(BrokerClients& clients, GroupView* view) {
@@ -150,6 +188,12 @@ absl::Status ReadCommitted(BrokerClients& clients, GroupView* view) {
 
 }  // namespace
 
+std::string GroupView::type() const {
+  if (is_share()) return "share";
+  if (is_streams()) return "streams";
+  return epochs ? "consumer" : "classic";
+}
+
 std::set<PartitionName> GroupView::MovingPartitions() const {
   std::set<PartitionName> moving;
   if (!epochs) return moving;
@@ -172,6 +216,12 @@ const GroupMemberView* GroupView::ReaderOf(const PartitionName& partition) const
     if (absl::c_linear_search(member.partitions, partition)) return &member;
   }
   return nullptr;
+}
+
+int64_t GroupView::CountReadersOf(const PartitionName& partition) const {
+  return std::ranges::count_if(members, [&](const GroupMemberView& member) {
+    return absl::c_linear_search(member.partitions, partition);
+  });
 }
 
 Partial<GroupList> ListGroups(BrokerClients& clients, const std::vector<std::string>& states,
@@ -236,7 +286,7 @@ Partial<absl::StatusOr<GroupView>> ViewGroup(BrokerClients& clients, const std::
       if (is_unknown) break;
       if (!found.ok() || !*found) continue;
       std::optional<GroupView> view = *std::move(found);
-      Q_RETURN_IF_ERROR(ReadCommitted(clients, &*view));
+      if (!view->is_share()) Q_RETURN_IF_ERROR(ReadCommitted(clients, &*view));
       for (const GroupMemberView& member : view->members) {
         for (const PartitionName& partition : member.partitions) view->positions[partition];
         for (const PartitionName& partition : member.target) view->positions[partition];

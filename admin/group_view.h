@@ -1,6 +1,6 @@
 // admin/group_view.h
 //
-// What a cluster tells of a consumer group: who is in it, how far it is, and how much waits.
+// What a cluster reports of a group of any type: its members, its offsets and its lag.
 #pragma once
 
 #include <cstdint>
@@ -26,26 +26,40 @@ struct GroupMemberView {
   std::string host;
   std::string instance_id;                // group.instance.id; empty: it has none
   std::vector<PartitionName> partitions;  // empty too if its protocol is not that of consumers
-  // Only in a group of the consumer type, where `partitions` includes those being revoked, and
-  // both lists are sorted.
+  // Only where the coordinator assigns: `partitions` then includes those being revoked, and both
+  // lists are sorted.
   int32_t epoch = 0;
   std::vector<PartitionName> target = {};
   bool is_classic = true;                // it uses JoinGroup and SyncGroup
   std::vector<std::string> topics = {};  // subscribed to by name
   std::string pattern = {};              // subscribed to; empty: none
+  // Only in a streams group, where `partitions` are the inputs of the active tasks: "0_3".
+  std::vector<std::string> active_tasks = {};
+  std::vector<std::string> standby_tasks = {};
 
   // A static member that has left, and whose partitions stay reserved for its instance id.
   bool is_away() const { return epoch == -2; }
 };
 
-// The epochs of a group of the consumer type (KIP-848).
+// The epochs of a group whose coordinator assigns the partitions.
 struct GroupEpochs {
   int32_t group = 0;
   int32_t target = 0;  // the group epoch for which the target assignment was computed
 };
 
+// One part of the topology of a streams group (KIP-1071).
+struct SubtopologyView {
+  std::string id;
+  std::vector<std::string> sources;
+  // Internal topics, with the number of partitions that each needs; 0: not known.
+  std::map<std::string, int32_t> repartitions = {};
+  std::map<std::string, int32_t> changelogs = {};
+};
+
 // A group with its members and offsets.
 struct GroupView {
+  enum class Kind { kConsumers, kShare, kStreams };  // kConsumers: the classic or consumer type
+
   std::string id;
   std::string state;     // "Stable"
   std::string assignor;  // "range"; empty: its members have not agreed on one
@@ -54,14 +68,24 @@ struct GroupView {
   // Where it has committed something, and what its members have.
   std::map<PartitionName, GroupPlace> positions;
   std::optional<GroupEpochs> epochs = std::nullopt;  // nullopt: a classic group
+  Kind kind = Kind::kConsumers;
+  // Only in a streams group. A topic that does not exist has 0 partitions.
+  std::vector<SubtopologyView> topology = {};
+  std::map<std::string, int32_t> partition_counts = {};
 
-  std::string type() const { return epochs ? "consumer" : "classic"; }
+  bool is_share() const { return kind == Kind::kShare; }
+  bool is_streams() const { return kind == Kind::kStreams; }
+  std::string type() const;  // "classic", "consumer", "share" or "streams"
+  std::string TypeOf(const GroupMemberView& member) const {
+    return member.is_classic ? "classic" : type();
+  }
   // The partitions that are not with their target member yet, or not in the target any more.
   std::set<PartitionName> MovingPartitions() const;
   int64_t lag() const;
   std::string LagText() const;  // "lag 8", or "lag at least 8" if a log end is unknown
-  // The member that has `partition`; null: none has.
+  // The member that has `partition`; null: none has. In a share group, the first of them.
   const GroupMemberView* ReaderOf(const PartitionName& partition) const;
+  int64_t CountReadersOf(const PartitionName& partition) const;
 };
 
 // A group as ListGroups returns it.
@@ -73,7 +97,10 @@ struct GroupLine {
   std::string protocol;
   int32_t coordinator = -1;
 
-  bool of_consumers() const { return protocol.empty() || protocol == "consumer"; }
+  bool is_share_or_streams() const { return type == "Share" || type == "Streams"; }
+  bool of_consumers() const {
+    return !is_share_or_streams() && (protocol.empty() || protocol == "consumer");
+  }
 };
 
 // The groups of the brokers that responded.

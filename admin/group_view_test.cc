@@ -17,11 +17,13 @@
 #include "proto/kafka/messages/consumer_group_describe.h"
 #include "proto/kafka/messages/describe_cluster.h"
 #include "proto/kafka/messages/describe_groups.h"
+#include "proto/kafka/messages/describe_share_group_offsets.h"
 #include "proto/kafka/messages/describe_topic_partitions.h"
 #include "proto/kafka/messages/list_groups.h"
 #include "proto/kafka/messages/list_offsets.h"
 #include "proto/kafka/messages/metadata.h"
 #include "proto/kafka/messages/offset_fetch.h"
+#include "proto/kafka/messages/share_group_describe.h"
 #include "proto/kafka/status_to_error.h"
 
 namespace quorate {
@@ -320,6 +322,38 @@ TEST_F(GroupViewTest, AsksForBothTypesOfGroup) {
       absl::IsNotFound(view(kGroupIdNotFound, kGroupIdNotFound, kGroupIdNotFound).status()));
   EXPECT_EQ(kafka::ErrorFor(view(kTopicAuthorizationFailed, kNone, kNone).status()),
             kTopicAuthorizationFailed);
+}
+
+TEST_F(GroupViewTest, AShareGroupHasStartOffsetsAndTheLagThatItsCoordinatorReports) {
+  kafka::ApiVersionsResponse apis;
+  for (const int16_t key :
+       {kafka::ConsumerGroupDescribeRequest::kApiKey, kafka::ShareGroupDescribeRequest::kApiKey,
+        kafka::DescribeShareGroupOffsetsRequest::kApiKey})
+    apis.api_keys.push_back({key, 0, 1});
+  brokers[2].Say<kafka::ApiVersionsRequest>(apis);
+  kafka::ConsumerGroupDescribeResponse consumers;
+  consumers.groups.emplace_back().error_code = Code(KafkaError::kGroupIdNotFound);
+  brokers[2].Say<kafka::ConsumerGroupDescribeRequest>(consumers);
+  brokers[2].Say<kafka::DescribeGroupsRequest>(Described(KafkaError::kGroupIdNotFound));
+  kafka::ShareGroupDescribeResponse share;
+  share.groups.emplace_back().members.emplace_back().assignment.topic_partitions = {
+      {Uuid(), "orders", {0, 1}}};
+  brokers[2].Say<kafka::ShareGroupDescribeRequest>(share);
+  kafka::DescribeShareGroupOffsetsResponse offsets;
+  auto& topic = offsets.groups.emplace_back().topics.emplace_back();
+  topic.topic_name = "orders";
+  topic.partitions.emplace_back().start_offset = 4;
+  topic.partitions[0].lag = 3;
+  brokers[2].Say<kafka::DescribeShareGroupOffsetsRequest>(offsets);
+  logs[{"orders", 0}] = logs[{"orders", 1}] = {.leader = 1, .stable_end = 9, .end = 9};
+  BlockingBrokers clients = Clients();
+  const auto view = ViewGroup(clients, kGroup).Take(&gaps);
+  ASSERT_TRUE(view.ok()) << view.status();
+  EXPECT_EQ(view->type(), "share");
+  EXPECT_EQ(view->positions.at({"orders", 0}).committed, 4);
+  EXPECT_EQ(view->lag(), 3);  // Partition 1 has no start offset yet.
+  EXPECT_TRUE(CheckWholeTopics(*view, {{"orders", 0}}).ok());
+  EXPECT_FALSE(CheckWholeTopics(*view, {{"orders", 1}}).ok());
 }
 
 TEST_F(GroupViewTest, TellsAGroupWithoutACoordinatorFromNone) {

@@ -3,6 +3,8 @@
 // The records of partitions: finds offsets, and reads, writes and deletes records.
 #pragma once
 
+#include <optional>
+
 #include "admin/partial.h"
 #include "base/records_behind.h"
 #include "client/broker_channel.h"
@@ -18,8 +20,10 @@ struct GroupPlace {
   int64_t begin = -1;
   int64_t end = -1;
   int64_t stable_end = -1;  // where an open transaction begins, or `end`
+  // In a share group, `committed` is the start offset, and later records may be done already.
+  std::optional<int64_t> share_lag = std::nullopt;
 
-  int64_t lag() const { return RecordsBehind(committed, begin, end); }
+  int64_t lag() const { return share_lag.value_or(RecordsBehind(committed, begin, end)); }
   // Records that were deleted before the group read them.
   int64_t lost() const { return committed < 0 ? 0 : std::max<int64_t>(begin - committed, 0); }
 };

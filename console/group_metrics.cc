@@ -1,5 +1,6 @@
-// Metrics of consumer groups.
+// Metrics of consumer groups, and of the share partitions whose state this broker stores.
 #include <algorithm>
+#include <map>
 
 #include "base/records_behind.h"
 #include "console/metric_groups.h"
@@ -50,8 +51,17 @@ void WriteConsumerProtocol(const std::vector<GroupReading>& groups, MetricsText*
   const int64_t consumers = std::ranges::count_if(
       groups, [](const GroupReading& group) { return group.consumer.has_value(); });
   out->Begin("quorate_consumergroups", kGauge, "Groups that this broker coordinates, by type.");
-  out->Add(Label("type", "classic"), std::ssize(groups) - consumers);
+  const int64_t share_states = std::ranges::count(groups, true, &GroupReading::is_share_state);
+  std::map<std::string, int64_t> managed;
+  int64_t all_managed = 0;
+  for (const GroupReading& group : groups) {
+    if (group.managed_type == nullptr) continue;
+    ++managed[group.managed_type];
+    ++all_managed;
+  }
+  out->Add(Label("type", "classic"), std::ssize(groups) - consumers - share_states - all_managed);
   out->Add(Label("type", "consumer"), consumers);
+  for (const auto& [type, count] : managed) out->Add(Label("type", type), count);
   if (consumers == 0) return;
   out->Begin("quorate_consumergroup_epoch", kGauge, "Epoch of a group of the consumer type.");
   add(&Consumer::epoch);
@@ -65,15 +75,40 @@ void WriteConsumerProtocol(const std::vector<GroupReading>& groups, MetricsText*
   add(&Consumer::revoking_members);
 }
 
+// One share coordinator stores each share partition, so no other broker has the same series.
+void WriteShareState(const std::vector<GroupReading>& groups, MetricsText* out) {
+  std::vector<std::pair<std::string, const GroupPosition*>> rows;
+  for (const GroupReading& group : groups) {
+    if (!group.is_share_state) continue;
+    for (const GroupPosition& position : group.positions) {
+      rows.emplace_back(Label("group", group.id) + "," + Label("topic", position.topic) + "," +
+                            Label("partition", std::to_string(position.partition.value())),
+                        &position);
+    }
+  }
+  if (rows.empty()) return;
+  out->Begin("quorate_sharegroup_start_offset", kGauge,
+             "The first offset that the share group has not finished.");
+  for (const auto& [labels, position] : rows) out->Add(labels, position->committed.value());
+  out->Begin("quorate_sharegroup_lag", kGauge, "Records that the share group has not finished.");
+  for (const auto& [labels, position] : rows) {
+    if (position->end == kNoOffset) continue;
+    out->Add(labels, RecordsBehind(position->committed.value() + position->complete,
+                                   position->begin.value(), position->end.value()));
+  }
+}
+
 }  // namespace
 
 void WriteGroups(const std::vector<GroupReading>& groups, const BehindFor& behind_for,
                  MetricsText* out) {
   if (groups.empty()) return;
   WriteConsumerProtocol(groups, out);
+  WriteShareState(groups, out);
   std::vector<GroupRow> rows;
   out->Begin("kafka_consumergroup_members", kGauge, "Members of the group.");
   for (const GroupReading& group : groups) {
+    if (group.is_share_state) continue;
     const std::string label = Label("consumergroup", group.id);
     out->Add(label, group.members);
     for (const GroupPosition& position : group.positions) {

@@ -189,6 +189,19 @@ TEST_F(NodeConsoleTest, LagComesInRecordsAndInSeconds) {
   EXPECT_EQ(metrics.find("kafka_consumergroup_current_offset" + begins), std::string::npos);
 }
 
+TEST_F(NodeConsoleTest, AShareGroupHasEachSeriesOnce) {
+  node.broker.groups = {
+      {"jobs", 2, {}},
+      {.id = "jobs",
+       .positions = {{"orders", PartitionIndex(0), Offset(10), Offset(0), Offset(30), 5}},
+       .is_share_state = true}};
+  const std::string metrics = Ask("/metrics");
+  const std::string labels = "{group=\"jobs\",topic=\"orders\",partition=\"0\"} ";
+  ExpectLine(metrics, "quorate_sharegroup_start_offset" + labels + "10");
+  ExpectLine(metrics, "quorate_sharegroup_lag" + labels + "15");
+  EXPECT_EQ(metrics.find("consumergroup=\"jobs\""), metrics.rfind("consumergroup=\"jobs\""));
+}
+
 TEST_F(NodeConsoleTest, PublicMetricsLeaveOutWhatGrows) {
   node.broker.replicas = {{{kOrders, PartitionIndex(0)}, true, Offset(5), Offset(105), 2048}};
   node.broker.groups = {{"billing", 1, {}}};

@@ -10,6 +10,7 @@
 #include "diagnosis/clock_findings.h"
 #include "diagnosis/disk_findings.h"
 #include "diagnosis/first_use_findings.h"
+#include "diagnosis/group_findings.h"
 #include "diagnosis/health_findings.h"
 #include "diagnosis/kafka_checks.h"
 #include "diagnosis/log_findings.h"
@@ -91,13 +92,34 @@ void CheckMachines(BrokerClients& clients, CheckResults* out) {
   }
 }
 
+std::vector<RememberedEvent> AskGroupEvents(BrokerClients& clients, const std::string& group,
+                                            bool of_deliveries, Gaps* gaps) {
+  pb::NodeQuestion question;
+  question.mutable_read_events()->set_group(group);
+  auto events = EventsIn(AskQuorateBrokers(clients, question, "group events").Take(gaps));
+  std::erase_if(events, [of_deliveries](const RememberedEvent& one) {
+    return IsDeliveryEvent(one.event.group().kind()) != of_deliveries;
+  });
+  return events;
+}
+
+bool IsGroupHeartbeat(int32_t api_key) {
+  using enum kafka::ApiKey;
+  const auto api = static_cast<kafka::ApiKey>(api_key);
+  return api == kConsumerGroupHeartbeat || api == kShareGroupHeartbeat ||
+         api == kStreamsGroupHeartbeat;
+}
+
 }  // namespace
 
 std::vector<RememberedEvent> GroupEvents(BrokerClients& clients, const std::string& group,
                                          std::vector<std::string>* missing) {
-  pb::NodeQuestion question;
-  question.mutable_read_events()->set_group(group);
-  return EventsIn(AskQuorateBrokers(clients, question, "group events").Take(missing));
+  return AskGroupEvents(clients, group, /*of_deliveries=*/false, missing);
+}
+
+std::vector<RememberedEvent> DeliveryEvents(BrokerClients& clients, const std::string& group,
+                                            Gaps* gaps) {
+  return AskGroupEvents(clients, group, /*of_deliveries=*/true, gaps);
 }
 
 std::vector<RememberedEvent> AskIncidents(BrokerClients& clients, WallMillis span,
@@ -146,7 +168,7 @@ WhyFindings WhyCannotBegin(BrokerClients& clients, const MetadataImage& image,
                            std::vector<std::string>* missing) {
   WhyFindings findings;
   for (const FirstUse& use : kFirstUses) {
-    if (image.FindTopicByName(use.topic) != nullptr) continue;
+    if (!use.is_common || image.FindTopicByName(use.topic) != nullptr) continue;
     const std::string key(use.replicas_key);
     absl::StatusOr<BrokerSettings> settings = SettingsOfBrokers(clients, {key}).Take(missing);
     if (!settings.ok()) {
@@ -234,9 +256,8 @@ WhyFindings RejectedHeartbeats(BrokerClients& clients, const std::string& group,
   constexpr size_t kMaxFindings = 10;
   WhyFindings findings;
   for (const ClientTrouble& one : SumUp(AskIncidents(clients, kLatelyMs, gaps))) {
-    if (one.refusal.api_key() == static_cast<int32_t>(kafka::ApiKey::kConsumerGroupHeartbeat) &&
-        one.refusal.group() == group && one.goes_on() && one.harms() &&
-        findings.size() < kMaxFindings)
+    if (IsGroupHeartbeat(one.refusal.api_key()) && one.refusal.group() == group && one.goes_on() &&
+        one.harms() && findings.size() < kMaxFindings)
       findings.push_back(CurrentFindingOf(clients, one));
   }
   return findings;

@@ -69,7 +69,7 @@ CheckResults CheckRisks(BrokerClients& clients, const absl::StatusOr<MetadataPas
 WhyFindings RejectedOn(BrokerClients& clients, const MetadataImage& image, const std::string& topic,
                        Gaps* gaps);
 
-// The clients whose ConsumerGroupHeartbeat for `group` is being rejected.
+// The clients whose consumer, share or streams heartbeat for `group` is being rejected.
 WhyFindings RejectedHeartbeats(BrokerClients& clients, const std::string& group, Gaps* gaps);
 // The groups that lost records of `subject` (orders or orders/3), or do not progress in it.
 WhyFindings WhyReaders(BrokerClients& clients, const std::string& subject,
@@ -111,6 +111,9 @@ WhyFindings WhyCannotBegin(BrokerClients& clients, const MetadataImage& image,
 // the last `span`; in order of time.
 std::vector<RememberedEvent> GroupEvents(BrokerClients& clients, const std::string& group,
                                          std::vector<std::string>* missing);
+// What the leaders of share partitions remember of their records. GroupEvents leaves these out.
+std::vector<RememberedEvent> DeliveryEvents(BrokerClients& clients, const std::string& group,
+                                            Gaps* gaps);
 std::vector<RememberedEvent> AskIncidents(BrokerClients& clients, WallMillis span,
                                           std::vector<std::string>* missing);
 

@@ -20,10 +20,12 @@ struct FirstUse {
   std::string_view topic;
   std::string_view users;         // "consumer groups"
   std::string_view replicas_key;  // the brokers' setting: how many replicas it gets
+  bool is_common = true;  // false: few clusters use it, so it is no problem until a client asks
 };
 inline constexpr FirstUse kFirstUses[] = {
     {kOffsetsTopic, "consumer groups", "offsets.topic.replication.factor"},
     {kTransactionTopic, "transactions", "transaction.state.log.replication.factor"},
+    {kShareStateTopic, "share groups", "share.coordinator.state.topic.replication.factor", false},
 };
 
 // If the topic is not there yet, and needs more brokers (`wanted`) than the cluster has (`brokers`,

@@ -104,6 +104,14 @@ void AddRestless(const Clock& clock, const std::string& group, bool is_classic,
   }
 }
 
+// A rebalance pauses no member of a share group.
+void AddUnwatched(const Clock& clock, const GroupLine& group,
+                  const std::vector<pb::NodeEvent>& events, WhyFindings* findings) {
+  if (group.type == "Share") return;
+  const bool is_classic = group.type != "Consumer" && group.type != "Streams";
+  AddRestless(clock, group.id, is_classic, events, GroupPace::kUnknown, findings);
+}
+
 // A group whose last member went lately, and had committed nothing: it may have been too slow.
 void AddGoneInVain(const Clock& clock, const GroupView& view,
                    const std::vector<pb::NodeEvent>& events, WhyFindings* findings) {
@@ -121,19 +129,52 @@ void AddWaiting(const WatchedGroup& group, WhyFindings* findings) {
       {Problem::kGroupAwaitsMembers, {.group = group.after.id}, {{"watched_ms", group.span}}});
 }
 
+// Kafka Streams commits every 30 s by default, which is longer than a group is watched.
+bool AssumesFrequentCommits(const WhyFinding& finding) {
+  return finding.problem == Problem::kGroupStalled ||
+         finding.problem == Problem::kGroupCommitsNothing ||
+         finding.problem == Problem::kGroupFallsBehind;
+}
+
+GroupPace KnownPaceOf(const WatchedGroup& group) {
+  const GroupPace pace = group.span > 0 ? PaceOf(group) : GroupPace::kUnknown;
+  return group.after.is_streams() && pace == GroupPace::kStandsStill ? GroupPace::kUnknown : pace;
+}
+
+// Share groups are not watched: their leaders report the records that hold them up.
+void AddDeliveries(BrokerClients& clients, const std::vector<GroupView>& groups,
+                   WhyFindings* findings, Gaps* gaps) {
+  if (groups.empty()) return;
+  std::vector<pb::NodeEvent> events;
+  for (RememberedEvent& one : DeliveryEvents(clients, groups.size() == 1 ? groups[0].id : "", gaps))
+    events.push_back(std::move(one.event));
+  for (const GroupView& group : groups)
+    AddFindings(DeliveryFindings(group, events, clients.clock().WallNow()), findings);
+}
+
 // Why a watched group does not progress. Returns whether rebalances are the cause.
 bool AddProgress(BrokerClients& clients, const WatchedGroup& group,
                  const std::vector<pb::NodeEvent>& events, WhyFindings* all,
                  std::vector<std::string>* words, Gaps* gaps) {
+  if (group.after.is_share()) return false;
+  if (auto not_ready = NotReadyFinding(group.after)) {
+    all->push_back(*std::move(not_ready));
+    return false;
+  }
   AddFindings(FindSlowRevocations(clients, group.after).Take(gaps), all);
   if (auto overdue = OverdueAssignment(group)) all->push_back(*std::move(overdue));
   WhyFindings findings;
-  AddRestless(clients.clock(), group.after.id, !group.after.epochs, events,
-              group.span > 0 ? PaceOf(group) : GroupPace::kUnknown, &findings);
+  AddRestless(clients.clock(), group.after.id, !group.after.epochs, events, KnownPaceOf(group),
+              &findings);
   const bool in_vain = !findings.empty() && findings[0].weight == Weight::kNow;
   if (!group.after.members.empty()) {
     WhyFindings slow;
     CompareProgress(group, &slow, words);
+    if (group.after.is_streams() && std::erase_if(slow, AssumesFrequentCommits) > 0) {
+      words->emplace_back(
+          "it committed little or nothing while it was watched; Kafka Streams commits every "
+          "commit.interval.ms, by default 30 s");
+    }
     if (!in_vain) AddFindings(std::move(slow), &findings);
     if (findings.empty()) AddWaiting(group, &findings);
   }
@@ -154,6 +195,7 @@ void NameTrims(BrokerClients& clients, WhyFindings* findings, Gaps* gaps) {
 bool NeedsWatching(const Clock& clock, const WatchedGroup& group,
                    const std::vector<pb::NodeEvent>& events) {
   const GroupView& view = group.before;
+  if (view.is_share()) return false;
   const bool has_lag = std::ranges::any_of(view.positions, [&](const auto& one) {
     return WaitingIn(one.second) > 0 && !group.ignored.contains(one.first);
   });
@@ -217,18 +259,18 @@ CheckResults CheckGroups(BrokerClients& clients,
   const GroupList list = ListGroups(clients).Take(&out.missing);
   WhyFindings& findings = out.findings;
   std::vector<WatchedGroup> watched;
+  std::vector<GroupView> shares;
   std::map<std::string, std::vector<pb::NodeEvent>> events;  // by group
   const std::vector<RememberedEvent> remembered = GroupEvents(clients, "", &out.missing);
   for (const RememberedEvent& one : remembered)
     events[one.event.group().group()].push_back(one.event);
   for (const GroupLine& line : list.groups) {
     const std::string& group = line.id;
-    const bool is_classic = line.type != "Consumer";
     const bool is_hidden = !may_describe(group);
     out.hidden_groups += is_hidden;
     const std::vector<pb::NodeEvent>& own = events[group];
     if (is_hidden || out.groups >= max_groups) {
-      AddRestless(clients.clock(), group, is_classic, own, GroupPace::kUnknown, &findings);
+      AddUnwatched(clients.clock(), line, own, &findings);
       if (!is_hidden)
         AddGaps({absl::StrFormat("the lag of groups after the first %d", max_groups)},
                 &out.missing);
@@ -244,8 +286,9 @@ CheckResults CheckGroups(BrokerClients& clients,
     if (view.ok() && !reports_at_once && NeedsWatching(clients.clock(), {*view}, own)) {
       watched.push_back({*view});
     } else {
-      AddRestless(clients.clock(), group, is_classic, own, GroupPace::kUnknown, &findings);
+      AddUnwatched(clients.clock(), line, own, &findings);
     }
+    if (view.ok() && view->is_share()) shares.push_back(*view);
     if (view.ok()) AddOffsetsBeyondEnd(*view, &findings);
     if (view.ok()) AddLeaderless(clients, {*view}, &findings);
     if (!view.ok() || view->lag() == 0) continue;
@@ -269,6 +312,7 @@ CheckResults CheckGroups(BrokerClients& clients,
   std::vector<std::string> unused;
   for (const WatchedGroup& group : watched)
     AddProgress(clients, group, events[group.before.id], &findings, &unused, &out.missing);
+  AddDeliveries(clients, shares, &findings, &out.missing);
   AddExpired(clients.clock(), list, events, &findings);
   AddFindings(RemovedMembers(remembered, ClientTrouble::kStillMs), &findings);
   NameTrims(clients, &findings, &out.missing);
@@ -323,7 +367,14 @@ absl::StatusOr<WhyFindings> WhyGroup(BrokerClients& clients, const std::string& 
   Q_RETURN_IF_ERROR(found.status());
   std::vector<pb::NodeEvent> events = ReadEvents(clients, group, missing);
   std::vector<WatchedGroup> watched = {{*found}};
-  if (!found->members.empty() || MayBeInVain(clients.clock(), group, events)) {
+  if (found->is_share()) {
+    AddDeliveries(clients, {*found}, &findings, &named_below);
+    if (!found->members.empty()) {
+      words->push_back(absl::StrFormat("%s: %s, %s, %s", group, found->state,
+                                       Counted(std::ssize(found->members), "member"),
+                                       LagSummary(*found)));
+    }
+  } else if (!found->members.empty() || MayBeInVain(clients.clock(), group, events)) {
     Watch(clients, &watched);
     std::vector<std::string> said_already;
     events = ReadEvents(clients, group, &said_already);
@@ -344,7 +395,8 @@ absl::StatusOr<WhyFindings> WhyGroup(BrokerClients& clients, const std::string& 
                                        BecauseText(unread)));
     }
     if (WaitingIn(now) > 0 && !in_vain) findings.push_back(std::move(unread));
-    if (now.positions.empty() && !in_vain) AddGoneInVain(clients.clock(), now, events, &findings);
+    if (now.positions.empty() && !in_vain && now.kind == GroupView::Kind::kConsumers)
+      AddGoneInVain(clients.clock(), now, events, &findings);
   }
   if (!now.members.empty()) AddMeanwhile(now, &findings);
   for (std::string& note : AwayMemberNotes(now)) words->push_back(std::move(note));

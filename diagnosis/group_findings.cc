@@ -3,10 +3,13 @@
 #include <algorithm>
 #include <cstddef>
 #include <map>
+#include <ranges>
+#include <set>
 #include <tuple>
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 
 namespace quorate {
 namespace {
@@ -70,6 +73,79 @@ Unrest UnrestIn(const std::vector<pb::NodeEvent>& events, WallMillis begin) {
         return IsGoing(c.first.second) && c.first.second != Event::LEFT;
       });
   return unrest;
+}
+
+constexpr size_t kMaxDeliveryFindings = 10;
+// A record that still holds up its partition causes another event after each lock timeout.
+constexpr WallMillis kRecentDeliveryMs = 120'000;
+
+using TopicCounts = std::map<std::string, int32_t>;
+
+Problem ProblemOfDelivery(pb::GroupEvent::Kind kind) {
+  if (kind == pb::GroupEvent::REDELIVERED) return Problem::kShareRedelivered;
+  return kind == pb::GroupEvent::WINDOW_FULL ? Problem::kShareWindowFull : Problem::kShareArchived;
+}
+
+// The inputs of a subtopology with their partitions; 0 for a repartition topic without a count.
+TopicCounts InputCounts(const GroupView& group, const SubtopologyView& part) {
+  TopicCounts counts = part.repartitions;
+  for (const std::string& name : part.sources) counts[name] = group.partition_counts.at(name);
+  return counts;
+}
+
+// The partitions that each internal topic needs, where that is known. The coordinator does not
+// report it for a changelog while a count is wrong; a changelog has a partition for each task.
+TopicCounts NeededCounts(const GroupView& group) {
+  TopicCounts needed;
+  std::set<std::string> unknown;
+  for (const SubtopologyView& part : group.topology) {
+    needed.insert(part.repartitions.begin(), part.repartitions.end());
+    int32_t tasks = 0;
+    bool knows_tasks = true;
+    for (const auto& [name, count] : InputCounts(group, part)) {
+      tasks = std::max(tasks, count);
+      knows_tasks = knows_tasks && count > 0;
+    }
+    for (const auto& [name, count] : part.changelogs) {
+      needed[name] = std::max({needed[name], count, tasks});
+      if (count == 0 && !knows_tasks) unknown.insert(name);
+    }
+  }
+  std::erase_if(needed,
+                [&](const auto& one) { return one.second <= 0 || unknown.contains(one.first); });
+  return needed;
+}
+
+// The internal topics that do not exist although the coordinator has a count for all of them.
+std::vector<std::string> UncreatedTopics(const GroupView& group) {
+  std::set<std::string> names;
+  for (const SubtopologyView& part : group.topology) {
+    for (const TopicCounts* topics : {&part.repartitions, &part.changelogs}) {
+      for (const auto& [name, count] : *topics) {
+        if (count <= 0) return {};
+        if (group.partition_counts.at(name) == 0) names.insert(name);
+      }
+    }
+  }
+  return {names.begin(), names.end()};
+}
+
+// The description has no copartition groups, so any inputs of one subtopology may be the cause.
+std::optional<WhyFinding> UnequalInputs(const GroupView& group) {
+  for (const SubtopologyView& part : group.topology) {
+    TopicCounts counts = InputCounts(group, part);
+    std::erase_if(counts, [](const auto& one) { return one.second <= 0; });
+    FindingScope scope = {.group = group.id};
+    std::set<int32_t> distinct;
+    for (const auto& [name, count] : counts) {
+      scope.topics.push_back(name);
+      distinct.insert(count);
+    }
+    if (distinct.size() < 2) continue;
+    return WhyFinding(Problem::kStreamsInputsDiffer, scope,
+                      {{"counts", absl::StrJoin(counts, ", ", absl::PairFormatter(" has "))}});
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -176,6 +252,65 @@ WhyFindings RestlessGroups(const std::vector<pb::NodeEvent>& events, WallMillis 
     if (auto restless = RestlessGroup(group, own, now)) findings.push_back(*std::move(restless));
   }
   return findings;
+}
+
+bool IsDeliveryEvent(pb::GroupEvent::Kind kind) {
+  return kind == pb::GroupEvent::REDELIVERED || kind == pb::GroupEvent::DELIVERY_LIMIT ||
+         kind == pb::GroupEvent::WINDOW_FULL;
+}
+
+WhyFindings DeliveryFindings(const GroupView& group, const std::vector<pb::NodeEvent>& events,
+                             WallMillis now) {
+  WhyFindings findings;
+  std::set<std::pair<PartitionName, Problem>> seen;
+  std::set<std::pair<PartitionName, int64_t>> archived;
+  for (const pb::NodeEvent& one : std::views::reverse(events)) {
+    const pb::GroupEvent& event = one.group();
+    if (event.group() != group.id || !IsDeliveryEvent(event.kind()) || event.partitions().empty())
+      continue;
+    const PartitionName name(event.partitions(0).topic(), event.partitions(0).index());
+    const Problem problem = ProblemOfDelivery(event.kind());
+    const auto position = group.positions.find(name);
+    if (position == group.positions.end() || !seen.emplace(name, problem).second) continue;
+    if (problem == Problem::kShareArchived) {
+      archived.emplace(name, event.offset());
+    } else if (position->second.committed > event.offset() ||
+               archived.contains({name, event.offset()})) {
+      continue;
+    }
+    WhyFinding finding(problem, {.partitions = {name}, .group = group.id},
+                       {{"offset", event.offset()}, {"deliveries", event.delivery_count()}});
+    if (!event.member_id().empty()) finding.scope.clients.insert(ClientOf(event));
+    finding.since = one.time_ms();
+    if (now - one.time_ms() > kRecentDeliveryMs) finding.weight = WhyFinding::Weight::kWas;
+    findings.push_back(std::move(finding));
+    if (findings.size() == kMaxDeliveryFindings) break;
+  }
+  return findings;
+}
+
+std::optional<WhyFinding> NotReadyFinding(const GroupView& group) {
+  if (!group.is_streams() || group.state != "NotReady") return std::nullopt;
+  std::set<std::string> absent;
+  for (const SubtopologyView& part : group.topology) {
+    for (const std::string& name : part.sources) {
+      if (group.partition_counts.at(name) == 0) absent.insert(name);
+    }
+  }
+  if (!absent.empty()) {
+    return WhyFinding(Problem::kGroupTopicMissing,
+                      {.topics = {absent.begin(), absent.end()}, .group = group.id},
+                      {{"count", absent.size()}});
+  }
+  for (const auto& [name, needed] : NeededCounts(group)) {
+    const int32_t present = group.partition_counts.at(name);
+    if (present == 0 || present == needed) continue;
+    return WhyFinding(Problem::kStreamsInternalWrong, {.topics = {name}, .group = group.id},
+                      {{"present", present}, {"required", needed}});
+  }
+  if (const auto uncreated = UncreatedTopics(group); !uncreated.empty())
+    return WhyFinding(Problem::kStreamsInternalMissing, {.topics = uncreated, .group = group.id});
+  return UnequalInputs(group).value_or(WhyFinding(Problem::kStreamsNotReady, {.group = group.id}));
 }
 
 }  // namespace quorate

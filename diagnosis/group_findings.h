@@ -1,7 +1,8 @@
 // diagnosis/group_findings.h
 //
 // What brokers remember of the members of consumer groups, in words, and the groups that are
-// rebalanced again and again.
+// rebalanced again and again. Also the records that hold up a share group (KIP-932), and the topics
+// that keep a streams group (KIP-1071) from being ready.
 //
 // Pure.
 #pragma once
@@ -11,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "admin/group_view.h"
 #include "base/clock.h"
 #include "diagnosis/findings.h"
 #include "proto/quorate/question.pb.h"
@@ -62,5 +64,16 @@ std::optional<WhyFinding> RestlessGroup(const std::string& group,
                                         GroupPace pace = GroupPace::kUnknown);
 // Of the events of all groups, in order of time.
 WhyFindings RestlessGroups(const std::vector<pb::NodeEvent>& events, WallMillis now);
+
+// Whether the event is about a record of a share partition, and not about a member.
+bool IsDeliveryEvent(pb::GroupEvent::Kind kind);
+
+// The newest event of each kind in each partition, unless the start offset has passed its record
+// since. An archived record is always named. `events` are in order of time, and of any group.
+WhyFindings DeliveryFindings(const GroupView& group, const std::vector<pb::NodeEvent>& events,
+                             WallMillis now);
+
+// Why a streams group is NotReady; nullopt in any other state.
+std::optional<WhyFinding> NotReadyFinding(const GroupView& group);
 
 }  // namespace quorate

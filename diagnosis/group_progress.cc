@@ -83,7 +83,7 @@ WhyFinding FallingBehind(const GroupView& view, Facts evidence) {
 
 bool AwaitsTarget(const WatchedGroup& group) {
   const auto is_assigning = [](const GroupView& view) {
-    return view.epochs && view.state == "Assigning";
+    return view.type() == "consumer" && view.state == "Assigning";
   };
   return is_assigning(group.before) && is_assigning(group.after) &&
          group.before.epochs->target == group.after.epochs->target &&

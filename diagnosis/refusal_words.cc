@@ -210,6 +210,29 @@ void AdaptToConsumerProtocol(kafka::ApiKey api, KafkaError error, RefusalWords* 
   }
 }
 
+// The same for share and streams groups.
+void AdaptToShareAndStreams(kafka::ApiKey api, KafkaError error, RefusalWords* words) {
+  using enum kafka::ApiKey;
+  const bool is_off = error == KafkaError::kUnsupportedVersion;
+  // Tools ask for each type of group in turn.
+  if (is_off && (api == kShareGroupDescribe || api == kStreamsGroupDescribe)) {
+    words->weight = kHarmless;
+    words->help = "";
+  }
+  if (api != kShareGroupHeartbeat && api != kStreamsGroupHeartbeat) return;
+  if (is_off) {
+    words->why = api == kShareGroupHeartbeat
+                     ? "share groups need a finalized upgrade and the feature share.version=1"
+                     : "streams groups need a finalized upgrade and the feature streams.version=1";
+    words->why += " (UNSUPPORTED_VERSION)";
+    words->help = "`upgrade finish --dry-run`";
+  } else if (error == KafkaError::kGroupIdNotFound) {
+    words->weight = kHarm;
+    words->why = "the group has another type, or was deleted (GROUP_ID_NOT_FOUND)";
+    words->help = "`group list`";
+  }
+}
+
 }  // namespace
 
 RefusalWords WordsFor(const pb::Refusal& refusal) {
@@ -233,6 +256,7 @@ RefusalWords WordsFor(const pb::Refusal& refusal) {
     words.help = "nothing: the cluster creates this topic when it is first needed";
   }
   AdaptToConsumerProtocol(static_cast<kafka::ApiKey>(refusal.api_key()), error, &words);
+  AdaptToShareAndStreams(static_cast<kafka::ApiKey>(refusal.api_key()), error, &words);
   return words;
 }
 

@@ -54,7 +54,8 @@ void AddTopics(Command command, const SharedGroupOptions& options) {
 void AddGroupList(Command noun, const SharedGroupOptions& options) {
   Command list = AddGroupVerb(noun, "list", "List groups", options, &ListGroups);
   list.Add("--state", &options->list.states, "Only groups in these states, such as Stable,Empty");
-  list.Add("--type", &options->list.types, "Only groups of these types: classic, consumer");
+  list.Add("--type", &options->list.types,
+           "Only groups of these types: classic, consumer, share, streams");
   list.Footer("Examples:\n  quorate group list\n  quorate group list --state Empty -o json");
 }
 

@@ -102,6 +102,10 @@ int DeleteGroupOffsets(const GroupOptions& options) {
       return ReportError(what, view.status(), Suggest(options.client, Suggestion("group list")));
     const auto names = PartitionsToDelete(clients, options);
     if (!names.ok()) return ReportError(what, names.status());
+    if (view->is_share()) {
+      const absl::Status whole = CheckWholeTopics(*view, *names);
+      if (!whole.ok()) return ReportUsage(what, whole);
+    }
     if (options.dry_run) {
       PartitionResults planned;
       for (const PartitionName& name : *names) planned[name];
@@ -113,7 +117,8 @@ int DeleteGroupOffsets(const GroupOptions& options) {
     if (!Confirmed(options.yes, question)) {
       return ReportError(what, NotConfirmed());
     }
-    const auto outcomes = DeleteOffsets(clients, group, *names);
+    const auto outcomes = view->is_share() ? DeleteShareOffsets(clients, *view, *names)
+                                           : DeleteOffsets(clients, group, *names);
     if (!outcomes.ok()) return ReportError(what, outcomes.status());
     return ReportOutcomes(*outcomes, options, what);
   });

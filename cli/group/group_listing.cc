@@ -94,13 +94,16 @@ json JsonOf(const GroupView& view) {
          {"instance_id", member.instance_id},
          {"client_id", member.client_id},
          {"host", member.host},
-         {"type", member.is_classic ? "classic" : "consumer"},
+         {"type", view.TypeOf(member)},
          {"epoch", view.epochs ? json(member.epoch) : json()},
          {"away", member.is_away()},
          {"subscribed_topics", view.epochs ? json(member.topics) : json()},
          {"subscribed_pattern", member.pattern.empty() ? json() : json(member.pattern)},
          {"partitions", AssignmentJson(member.partitions)},
          {"target_partitions", view.epochs ? AssignmentJson(member.target) : json()}});
+    if (!view.is_streams()) continue;
+    members.back()["active_tasks"] = member.active_tasks;
+    members.back()["standby_tasks"] = member.standby_tasks;
   }
   json positions = json::array();
   for (const auto& [name, position] : view.positions) {
@@ -112,6 +115,7 @@ json JsonOf(const GroupView& view) {
                          {"log_end_offset", position.end},
                          {"lag", position.lag()},
                          {"member_id", member == nullptr ? json() : json(member->id)}});
+    if (view.is_share()) positions.back()["start_offset"] = position.committed;
   }
   return {{"group", view.id},
           {"state", view.state},
@@ -131,15 +135,28 @@ std::string SubscriptionCell(const GroupMemberView& member) {
   return parts.empty() ? "-" : absl::StrJoin(parts, " ");
 }
 
+void PrintTasks(const GroupView& view) {
+  const auto cell = [](const std::vector<std::string>& tasks) {
+    return tasks.empty() ? "-" : absl::StrJoin(tasks, " ");
+  };
+  std::vector<std::vector<std::string>> rows;
+  for (const GroupMemberView& member : view.members) {
+    rows.push_back({member.client_id, member.host, member.id, cell(member.active_tasks),
+                    cell(member.standby_tasks),
+                    member.is_away() ? "away" : std::to_string(member.epoch)});
+  }
+  PrintTable({"CLIENT", "HOST", "MEMBER", "ACTIVE TASKS", "STANDBY TASKS", "EPOCH"}, rows);
+}
+
 void PrintMembers(const GroupView& view) {
+  if (view.is_streams()) return PrintTasks(view);
   std::vector<std::vector<std::string>> rows;
   for (const GroupMemberView& member : view.members) {
     rows.push_back({member.client_id, member.host, member.id, AssignmentCell(member.partitions)});
     if (!view.epochs) continue;
-    rows.back().insert(
-        rows.back().end(),
-        {AssignmentCell(member.target), member.is_away() ? "away" : std::to_string(member.epoch),
-         member.is_classic ? "classic" : "consumer", SubscriptionCell(member)});
+    rows.back().insert(rows.back().end(), {AssignmentCell(member.target),
+                                           member.is_away() ? "away" : std::to_string(member.epoch),
+                                           view.TypeOf(member), SubscriptionCell(member)});
   }
   std::vector<std::string> header = {"CLIENT", "HOST", "MEMBER", "PARTITIONS"};
   if (view.epochs) header.insert(header.end(), {"TARGET", "EPOCH", "TYPE", "SUBSCRIPTION"});
@@ -154,8 +171,12 @@ void PrintPositions(const GroupView& view) {
                     NumberOrNone(position.end),
                     position.end < 0 ? "-" : std::to_string(position.lag()),
                     member == nullptr ? "-" : member->client_id + " at " + member->host});
+    if (const int64_t readers = view.is_share() ? view.CountReadersOf(name) : 0; readers > 1)
+      rows.back().back() = Counted(readers, "member");
   }
-  PrintTable({"TOPIC", "PARTITION", "COMMITTED", "END", "LAG", "READ BY"}, rows);
+  PrintTable(
+      {"TOPIC", "PARTITION", view.is_share() ? "START" : "COMMITTED", "END", "LAG", "READ BY"},
+      rows);
 }
 
 void Show(const GroupView& view, const GroupOptions& options) {
@@ -164,8 +185,10 @@ void Show(const GroupView& view, const GroupOptions& options) {
   PrintLine(Printable(absl::StrFormat("Group %s: %s, %s, coordinator %d%s, %s", view.id, view.state,
                                       Counted(std::ssize(view.members), "member"), view.coordinator,
                                       assignor, view.LagText())));
-  if (view.epochs) {
-    PrintLine(absl::StrFormat("Type consumer, epoch %d, target epoch %d, %s moving",
+  if (view.is_share()) {
+    PrintLine(absl::StrFormat("Type share, epoch %d", view.epochs->group));
+  } else if (view.epochs) {
+    PrintLine(absl::StrFormat("Type %s, epoch %d, target epoch %d, %s moving", view.type(),
                               view.epochs->group, view.epochs->target,
                               Counted(std::ssize(view.MovingPartitions()), "partition")));
   }
@@ -173,8 +196,8 @@ void Show(const GroupView& view, const GroupOptions& options) {
   if (options.show.state) return;
   if (options.show.members && !view.members.empty()) PrintMembers(view);
   if (!options.show.members && !view.positions.empty()) PrintPositions(view);
-  if (view.lag() > 0) {
-    PrintLine("Why it is behind: " +
+  if (view.lag() > 0 || view.state == "NotReady") {
+    PrintLine((view.state == "NotReady" ? "Why it is not ready: " : "Why it is behind: ") +
               Suggest(options.client, Suggestion("why group {group}", view.id)));
   }
 }
@@ -199,7 +222,7 @@ int DescribeAll(BrokerClients& clients, const GroupOptions& options, const std::
   if (!names.ok()) return ReportError(what, names.status());
   std::map<std::string, GroupView> views;
   for (const std::string& name : *names) {
-    auto view = ViewOrNearest(clients, name, /*shows_lag=*/true);
+    auto view = ViewAsked(clients, options, name, /*shows_lag=*/true);
     const bool has_gone = options.groups.empty() && absl::IsNotFound(view.status());
     if (has_gone) continue;
     if (!view.ok() && options.groups.empty() && !options.kafka_output) {
@@ -243,7 +266,8 @@ absl::StatusOr<std::vector<std::string>> GroupsAsked(BrokerClients& clients,
   if (options.kafka_output) Q_RETURN_IF_ERROR(list.status);
   std::vector<std::string> names;
   for (const GroupLine& group : list.groups) {
-    if (group.of_consumers()) names.push_back(group.id);
+    if (group.of_consumers() || (group.is_share_or_streams() && !options.kafka_output))
+      names.push_back(group.id);
   }
   return names;
 }
@@ -256,6 +280,14 @@ absl::StatusOr<GroupView> ViewOrNearest(BrokerClients& clients, const std::strin
   if (!absl::IsNotFound(view.status())) return view;
   return kafka::KafkaStatus(kafka::KafkaError::kGroupIdNotFound,
                             std::string(NotThere("group", group, GroupNames(clients)).message()));
+}
+
+absl::StatusOr<GroupView> ViewAsked(BrokerClients& clients, const GroupOptions& options,
+                                    const std::string& group, bool shows_lag) {
+  absl::StatusOr<GroupView> view = ViewOrNearest(clients, group, shows_lag);
+  if (!view.ok() || !options.kafka_output || view->kind == GroupView::Kind::kConsumers) return view;
+  return kafka::KafkaStatus(kafka::KafkaError::kGroupIdNotFound,
+                            absl::StrFormat("'%s' is a %s group", group, view->type()));
 }
 
 std::string MembersText(const GroupView& group) {
@@ -277,10 +309,16 @@ int ReportAsKafka(const std::string& error) {
 
 int ListGroups(const GroupOptions& options) {
   const std::string what = "groups not listed";
-  const auto states = FilterOf("--state", options.list.states,
-                               {"Stable", "Empty", "PreparingRebalance", "CompletingRebalance",
-                                "Dead", "Assigning", "Reconciling"});
-  const auto types = FilterOf("--type", options.list.types, {"classic", "consumer"});
+  std::vector<std::string> known_states = {
+      "Stable", "Empty",     "PreparingRebalance", "CompletingRebalance",
+      "Dead",   "Assigning", "Reconciling"};
+  std::vector<std::string> known_types = {"classic", "consumer"};
+  if (!options.kafka_output) {
+    known_states.emplace_back("NotReady");
+    known_types.insert(known_types.end(), {"share", "streams"});
+  }
+  const auto states = FilterOf("--state", options.list.states, known_states);
+  const auto types = FilterOf("--type", options.list.types, known_types);
   if (!states.ok() || !types.ok()) {
     return ReportUsage(what, states.ok() ? types.status() : states.status());
   }

@@ -39,13 +39,18 @@ struct GroupOptions {
 };
 
 // Those that options.groups names; all groups of consumers if it names none, or with
-// options.all_groups. ERRORS: as AdminClient.
+// options.all_groups. Kafka's tool leaves out share and streams groups.
+// ERRORS: as AdminClient.
 absl::StatusOr<std::vector<std::string>> GroupsAsked(BrokerClients& clients,
                                                      const GroupOptions& options);
 
 // ViewGroup. A group that is not there is GROUP_ID_NOT_FOUND, with the nearest one that is.
 absl::StatusOr<GroupView> ViewOrNearest(BrokerClients& clients, const std::string& group,
                                         bool shows_lag = false);
+
+// ViewOrNearest, but Kafka's tool does not find a share or streams group.
+absl::StatusOr<GroupView> ViewAsked(BrokerClients& clients, const GroupOptions& options,
+                                    const std::string& group, bool shows_lag = false);
 
 // "2 members: billing-1 at 10.0.0.7, ..".
 std::string MembersText(const GroupView& group);

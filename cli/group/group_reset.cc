@@ -80,9 +80,10 @@ absl::Status Commit(BrokerClients& clients, Plans* plans) {
   std::erase_if(*plans, [&](const auto& entry) {
     const auto& [group, plan] = entry;
     if (plan.offsets.empty()) return false;
-    const absl::Status status = CommitOffsets(clients, group, plan.offsets);
+    const absl::Status status = ResetOffsets(clients, plan.view, plan.offsets);
     if (status.ok()) return false;
-    const bool has_members = kafka::ErrorFor(status) == kafka::KafkaError::kUnknownMemberId;
+    const bool has_members = kafka::ErrorFor(status) == kafka::KafkaError::kUnknownMemberId ||
+                             kafka::ErrorFor(status) == kafka::KafkaError::kNonEmptyGroup;
     failed.push_back(
         absl::StrFormat("group '%s': %s", group,
                         has_members ? "it has members by now" : std::string(status.message())));

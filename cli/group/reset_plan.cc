@@ -27,7 +27,8 @@ absl::StatusOr<GroupOffsets> Scope(BrokerClients& clients, const GroupOptions& o
     }
   } else if (options.all_topics) {
     for (const auto& [name, position] : view.positions) {
-      if (position.committed >= 0) scope[name] = position.committed;
+      if (position.committed < 0) continue;
+      scope[name] = wish.goal.kind == GoalKind::kOffset ? wish.goal.value : position.committed;
     }
   } else {
     Q_ASSIGN_OR_RETURN(const auto names, PartitionsNamed(clients, options.topics));
@@ -153,7 +154,7 @@ absl::StatusOr<std::map<std::string, ResetPlan>> PlansFor(BrokerClients& clients
   std::map<std::string, ResetPlan> plans;
   Q_ASSIGN_OR_RETURN(const auto groups, GroupsToReset(clients, options, wish));
   for (const std::string& group : groups) {
-    absl::StatusOr<GroupView> view = ViewOrNearest(clients, group);
+    absl::StatusOr<GroupView> view = ViewAsked(clients, options, group);
     const bool has_gone = options.groups.empty() && absl::IsNotFound(view.status());
     if (has_gone && wish.goal.kind != GoalKind::kFile) continue;
     ResetPlan& plan = plans[group];

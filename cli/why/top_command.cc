@@ -67,7 +67,7 @@ TopSight::Group SumsOf(const GroupView& view) {
     group.end += position.end;
   }
   if (view.epochs) {
-    group.state += absl::StrFormat(" (consumer, epoch %d", view.epochs->group);
+    group.state += absl::StrFormat(" (%s, epoch %d", view.type(), view.epochs->group);
     if (view.epochs->target != view.epochs->group)
       group.state += absl::StrFormat(", target %d", view.epochs->target);
     const size_t moving = view.MovingPartitions().size();
@@ -87,7 +87,7 @@ std::vector<std::string> GroupsToWatch(BrokerClients& clients, size_t* left_out,
   question.mutable_read_flow()->set_groups(true);
   std::map<std::string, int64_t> lags;
   for (const auto& [id, answer] : AskQuorateBrokers(clients, question, "lag").Take(gaps)) {
-    for (const pb::Flow::Group& group : answer.flow().groups()) lags[group.id()] = group.lag();
+    for (const pb::Flow::Group& group : answer.flow().groups()) lags[group.id()] += group.lag();
   }
   std::ranges::stable_sort(names, {}, [&lags](const std::string& name) { return -lags[name]; });
   *left_out = names.size() - kMaxTopGroups;

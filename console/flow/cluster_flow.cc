@@ -56,6 +56,23 @@ Curves Added(const std::map<int32_t, Curves>& all, size_t slots, bool has_edges)
   return sums;
 }
 
+// Several brokers report parts of a share group, and only one of them its members.
+void AddGroupPart(const pb::Flow::Group& part, std::map<std::string, pb::Flow::Group>* groups) {
+  const auto [found, is_first] = groups->try_emplace(part.id(), part);
+  pb::Flow::Group& sum = found->second;
+  // Two brokers report the members while the group's coordinator changes.
+  if (is_first || (sum.members() > 0 && part.members() > 0)) return;
+  sum.set_members(sum.members() + part.members());
+  sum.set_lag(sum.lag() + part.lag());
+  sum.set_lag_is_partial(sum.lag_is_partial() || part.lag_is_partial());
+  sum.set_reads(sum.reads() + part.reads());
+  sum.set_writes(sum.writes() + part.writes());
+  sum.set_has_lost_nothing(sum.has_lost_nothing() && part.has_lost_nothing());
+  for (const std::string& topic : part.topics()) {
+    if (std::ranges::count(sum.topics(), topic) == 0) sum.add_topics(topic);
+  }
+}
+
 }  // namespace
 
 void AskForSlots(WallMillis now, bool day, pb::ReadFlow* wanted) {
@@ -78,7 +95,7 @@ ClusterFlow SumOf(const pb::ReadFlow& wanted, const BrokersAnswers& answers) {
       topic.bytes += told.bytes();
       topic.writes += told.writes();
     }
-    for (const pb::Flow::Group& told : answer.flow().groups()) flow.groups[told.id()] = told;
+    for (const pb::Flow::Group& told : answer.flow().groups()) AddGroupPart(told, &flow.groups);
     flow.has_no_curve = flow.has_no_curve || answer.flow().has_no_curve();
   }
   const auto slots = static_cast<size_t>(wanted.slots());

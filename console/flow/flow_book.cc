@@ -80,10 +80,10 @@ GroupSums SumsOf(const GroupReading& group) {
   GroupSums sums;
   for (const GroupPosition& position : group.positions) {
     if (position.end == kNoOffset || position.next() == kNoOffset) continue;
-    sums.next += std::min(position.next(), position.end).value();
+    const int64_t next = position.next().value() + position.complete;
+    sums.next += std::min(next, position.end.value());
     sums.end += position.end.value();
-    sums.lag +=
-        RecordsBehind(position.committed.value(), position.begin.value(), position.end.value());
+    sums.lag += RecordsBehind(next, position.begin.value(), position.end.value());
     ++sums.partitions;
   }
   return sums;
@@ -93,9 +93,32 @@ GroupSums SumsOf(const GroupReading& group) {
 bool IsPartial(const GroupReading& group, const GroupSums& sums, const BrokerReadings& readings) {
   if (sums.partitions < group.positions.size()) return true;
   if (readings.positions_left_out == 0) return false;
+  if (group.is_share_state) return true;
   const auto has_none = [](const GroupReading& one) { return one.positions.empty(); };
   return has_none(group) ||
          std::all_of(&group + 1, std::to_address(readings.groups.end()), has_none);
+}
+
+// Each group once, with its number of members. A share group may have two readings: one with its
+// members, and a later one with the positions that this broker stores.
+std::vector<std::pair<const GroupReading*, int64_t>> DistinctGroups(
+    const BrokerReadings& readings) {
+  std::map<std::string_view, int64_t> share_members;
+  for (const GroupReading& group : readings.groups) {
+    if (group.is_share_state) share_members[group.id] = 0;
+  }
+  std::vector<std::pair<const GroupReading*, int64_t>> groups;
+  for (const GroupReading& group : readings.groups) {
+    const auto share = share_members.find(group.id);
+    if (share == share_members.end()) {
+      groups.emplace_back(&group, group.members);
+    } else if (group.is_share_state) {
+      groups.emplace_back(&group, share->second);
+    } else {
+      share->second = group.members;
+    }
+  }
+  return groups;
 }
 
 template <size_t kCurves>
@@ -156,7 +179,8 @@ void FlowBook::SampleGroups(const BrokerReadings& readings, int64_t slot, MonoTi
   std::vector<std::pair<int64_t, GroupPast>> all;
   int64_t lag = 0;
   bool is_whole = true;
-  for (const GroupReading& group : readings.groups) {
+  for (const auto& [reading, members] : DistinctGroups(readings)) {
+    const GroupReading& group = *reading;
     const GroupSums sums = SumsOf(group);
     const uint64_t key = KeyOf(group.id);
     lag += sums.lag;
@@ -237,11 +261,12 @@ void FlowBook::TellTopics(const BrokerReadings& readings, MonoTime now, pb::Flow
 }
 
 void FlowBook::TellGroups(const BrokerReadings& readings, MonoTime now, pb::Flow* out) const {
-  for (const GroupReading& group : readings.groups) {
+  for (const auto& [reading, members] : DistinctGroups(readings)) {
+    const GroupReading& group = *reading;
     const GroupSums sums = SumsOf(group);
     pb::Flow::Group& told = *out->add_groups();
     told.set_id(group.id);
-    told.set_members(group.members);
+    told.set_members(members);
     told.set_lag(sums.lag);
     told.set_lag_is_partial(IsPartial(group, sums, readings));
     const auto is_within = [](const GroupPosition& one) {

@@ -86,6 +86,27 @@ TEST(FlowBook, AGroupThatWasSetBackOrLacksALeaderHasNoRate) {
   EXPECT_TRUE(Sampled(1, 9).Tell(wanted, readings, At(10)).groups(0).lag_is_partial());
 }
 
+TEST(FlowBook, ThePartsOfAShareGroupAddUp) {
+  pb::ReadFlow wanted;
+  wanted.set_groups(true);
+  BrokerReadings readings;
+  readings.groups = {
+      {"jobs", 2, {}},
+      {.id = "jobs",
+       .positions = {{"orders", PartitionIndex(0), Offset(10), Offset(0), Offset(30), 5}},
+       .is_share_state = true}};
+  const FlowBook book(NodeId(1), At(0));
+  BrokersAnswers answers;
+  *answers.told[NodeId(1)].mutable_flow() = book.Tell(wanted, readings, At(1));
+  EXPECT_EQ(answers.told[NodeId(1)].flow().groups_size(), 1);
+  readings.groups.erase(readings.groups.begin());
+  *answers.told[NodeId(2)].mutable_flow() = book.Tell(wanted, readings, At(1));
+  const pb::Flow::Group sum = SumOf(wanted, answers).groups.at("jobs");
+  EXPECT_EQ(sum.members(), 2);
+  EXPECT_EQ(sum.lag(), 30);
+  EXPECT_EQ(sum.topics_size(), 1);
+}
+
 TEST(FlowBook, StaysBelowItsSizeAndKeepsTheBusiest) {
   FlowBook book(NodeId(1), At(0));
   BrokerReadings readings;

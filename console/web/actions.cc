@@ -80,10 +80,11 @@ absl::StatusOr<Inverse> WithRecordsAtRisk(BrokerClients& clients, Inverse invers
 
 // The offsets that move back. Adds to `records` how many the group then reads again.
 absl::StatusOr<GroupOffsets> PlanRewind(const WebEnv& env, BrokerClients& clients,
-                                        const std::string& group, WallMillis time,
-                                        int64_t* records) {
+                                        const std::string& group, WallMillis time, int64_t* records,
+                                        GroupView* found) {
   Gaps gaps;
   Q_ASSIGN_OR_RETURN(const GroupView view, ViewGroup(clients, group).Take(&gaps));
+  *found = view;
   if (!gaps.empty()) return absl::UnavailableError("Cannot read the " + gaps.front());
   if (!view.members.empty())
     return absl::FailedPreconditionError("The group has members: stop them first.");
@@ -287,9 +288,10 @@ void Actions::SetBack(const WebRequest& request, HttpServer::Reply reply) {
   env_->brokers->Run(
       [env = env_, name, to](BrokerClients& clients) -> absl::StatusOr<int64_t> {
         int64_t records = 0;
-        const auto offsets = PlanRewind(*env, clients, name, to, &records);
+        GroupView view;
+        const auto offsets = PlanRewind(*env, clients, name, to, &records, &view);
         if (!offsets.ok()) return absl::FailedPreconditionError(offsets.status().message());
-        Q_RETURN_IF_ERROR(CommitOffsets(clients, name, *offsets));
+        Q_RETURN_IF_ERROR(ResetOffsets(clients, view, *offsets));
         return records;
       },
       [name, reply = std::move(reply)](const absl::StatusOr<int64_t>& records) mutable {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/str_join.h"
 #include "admin/suggestion.h"
 #include "console/cluster_health.h"
 #include "console/web/action_form.h"
@@ -41,6 +42,7 @@ Html MembersOf(const GroupView& group) {
   out << OpenTable("Members") << "<thead><tr><th>Client id<th>Host<th class=\"n\">Partitions";
   if (group.epochs)
     out << "<th class=\"n\">Target<th class=\"n wide\">Epoch<th class=\"wide\">Protocol";
+  if (group.is_streams()) out << "<th>Active tasks<th class=\"wide\">Standby tasks";
   out << "<th class=\"wide\">Member id</tr></thead><tbody>";
   for (size_t i = 0; i < std::min(group.members.size(), kMostMembers); ++i) {
     const GroupMemberView& member = group.members[i];
@@ -49,7 +51,11 @@ Html MembersOf(const GroupView& group) {
     if (group.epochs) {
       out << "<td class=\"n\">" << member.target.size() << "<td class=\"n wide\">"
           << (member.is_away() ? std::string("away") : std::to_string(member.epoch))
-          << "<td class=\"wide\">" << std::string_view(member.is_classic ? "classic" : "consumer");
+          << "<td class=\"wide\">" << group.TypeOf(member);
+    }
+    if (group.is_streams()) {
+      out << "<td>" << absl::StrJoin(member.active_tasks, " ") << "<td class=\"wide\">"
+          << absl::StrJoin(member.standby_tasks, " ");
     }
     out << "<td class=\"wide\"><code>" << member.id << "</code></tr>";
   }
@@ -75,8 +81,12 @@ Html PositionsOf(const GroupView& group, int64_t page) {
     return out << "<p>It has committed nothing, and no member has a partition.</p>";
   }
   std::map<PartitionName, std::string> readers;
+  std::map<PartitionName, int64_t> sharers;
   for (const GroupMemberView& member : group.members) {
-    for (const PartitionName& name : member.partitions) readers[name] = member.client_id;
+    for (const PartitionName& name : member.partitions) {
+      const bool is_shared = group.is_share() && ++sharers[name] > 1;
+      readers[name] = is_shared ? Grouped(sharers[name]) + " members" : member.client_id;
+    }
   }
   const std::set<PartitionName> moving = group.MovingPartitions();
   for (const GroupMemberView& member : group.members) {
@@ -90,9 +100,9 @@ Html PositionsOf(const GroupView& group, int64_t page) {
                                                          group.positions.end());
   std::stable_sort(rows.begin(), rows.end(),
                    [](const auto& a, const auto& b) { return a.second.lag() > b.second.lag(); });
-  out << OpenTable("Offsets")
-      << "<thead><tr><th>Partition<th class=\"n\">Lag<th class=\"n\">Committed"
-         "<th class=\"n\">End<th>Read by</tr></thead><tbody>";
+  out << OpenTable("Offsets") << "<thead><tr><th>Partition<th class=\"n\">Lag<th class=\"n\">"
+      << std::string_view(group.is_share() ? "Start offset" : "Committed")
+      << "<th class=\"n\">End<th>Read by</tr></thead><tbody>";
   const auto size = static_cast<int64_t>(rows.size());
   const int64_t first = (page - 1) * GroupPages::kPageSize;
   for (int64_t i = first; i < std::min(first + GroupPages::kPageSize, size); ++i) {

@@ -386,6 +386,43 @@ constexpr ProblemPhrase kProblemPhrases[] = {
     {Problem::kGroupTopicMissing, "group-topic-missing", kNow,
      "Group {group} subscribes to {count:#missing topic}: {topics}",
      "the name is misspelled, or the topic was deleted or is not created yet", "`topic list`"},
+    {Problem::kShareRedelivered, "share-record-redelivered", kNow,
+     "Group {group} has received offset {offset} of {partitions} {deliveries:times}[, last in "
+     "client {clients}]",
+     "its consumers release the record, or hold it for longer than share.record.lock.duration.ms",
+     "`consume {topic} --partition {partition} --offset {offset} -n 1`"},
+    {Problem::kShareArchived, "share-record-archived", kNow,
+     "Group {group} gave up offset {offset} of {partitions} after receiving it "
+     "{deliveries:times}[, last in client {clients}]",
+     "no consumer accepted the record within share.delivery.count.limit, so it is not delivered "
+     "again",
+     "`consume {topic} --partition {partition} --offset {offset} -n 1`"},
+    {Problem::kShareWindowFull, "share-window-full", kNow,
+     "Group {group} gets no new records of {partitions}: its window is full, and waits for offset "
+     "{offset}[, last in client {clients}]",
+     "at most share.partition.max.record.locks records are in flight, counted from the oldest "
+     "unfinished one",
+     "acknowledge records sooner, or raise that group config; `consume {topic} --partition "
+     "{partition} --offset {offset} -n 1`"},
+    {Problem::kStreamsInternalWrong, "streams-topic-partitions", kNow,
+     "Group {group} is not ready: its internal topic {topic} has {present:#partition}, and needs "
+     "{required}",
+     "the partitions of a source topic or the topology changed after that topic was created",
+     "stop the application and reset it with kafka-streams-application-reset, which discards its "
+     "state"},
+    {Problem::kStreamsInputsDiffer, "streams-topic-partitions", kNow,
+     "Group {group} is not ready: topics that it reads together differ in their partitions "
+     "({counts})",
+     "topics that are joined must have the same number of partitions",
+     "give them the same number of partitions, or repartition one in the topology"},
+    {Problem::kStreamsInternalMissing, "streams-internal-topic-missing", kNow,
+     "Group {group} is not ready: internal topics are missing ({topics})",
+     "they are created with the application's ACLs, quota and replication.factor",
+     "the application's log says why they are not created"},
+    {Problem::kStreamsNotReady, "streams-not-ready", kNow,
+     "Group {group} is not ready, and gets no tasks",
+     "a repartition or changelog topic is missing, or has the wrong number of partitions",
+     "the application's log names the topic"},
     {Problem::kGroupRecordsGone, "group-records-gone", kNow,
      "{records:#record} of {topic} {records:was|were} deleted unread by group {group}: it is at "
      "offset {offset} of partition {partition}, which begins at {log_start}",

@@ -28,7 +28,7 @@ constexpr char kExampleTexts[] =
     "decision=no ACL allows it|acl=allow User:ann to read topic orders from db-1|"
     "cause=broker 3 lost its connection to the controller|silent=kafka-2:9093|diverged=orders/0|"
     "member_name=review at 10.0.0.7|event=left|advice=ask an administrator for that ACL|"
-    "acl_command=acl add ann write --topic orders|client=review";
+    "acl_command=acl add ann write --topic orders|client=review|counts=orders has 3, users has 2";
 constexpr char kExampleNumbers[] =
     "pending_ms=4000 blocked_ms=2000 free_percent=9 free_bytes=9000000000 sync_us=8 sync_ms=1500 "
     "largest_bytes=60000000000 bytes_per_day=3000000000 full_in_ms=259200000 count=4 bytes=52000 "
@@ -39,7 +39,7 @@ constexpr char kExampleNumbers[] =
     "writes=30 hot_percent=80 watched_ms=10000 window_ms=600000 waiting_ms=60000 epoch=5 "
     "target_epoch=4 coordinator=2 records=36 log_start=175 log_end=100 last_time_ms=1798761660000 "
     "responding=1 set_time_ms=1798761600000 event_count=4 gone=3 successor=4 record=118 "
-    "limit=1024 advised=65536 open=1020 ago_ms=3000 files=1200 descriptors=256";
+    "limit=1024 advised=65536 open=1020 ago_ms=3000 files=1200 descriptors=256 deliveries=5";
 
 Facts ExampleFacts(Problem problem) {
   using Pair = std::pair<std::string, std::string>;
@@ -49,6 +49,9 @@ Facts ExampleFacts(Problem problem) {
       {kAddressDuplicate, {{"broker", std::vector<int32_t>{2, 3}}}},
       {kGroupTopicMissing, {{"count", 1}}},
       {kGroupBeyondEnd, {{"partitions", "orders/0"}}},
+      {kShareRedelivered, {{"partitions", "orders/0"}}},
+      {kShareArchived, {{"partitions", "orders/0"}}},
+      {kShareWindowFull, {{"partitions", "orders/0"}}},
       {kTransactionHanging, {{"partitions", "orders/0"}}},
       {kCertificateExpired, {{"place", "CLIENT"}}},
       {kCertificateExpires, {{"place", "CLIENT"}}},
