@@ -148,9 +148,11 @@ constexpr std::string_view kGeneralAdvice[] = {
     "offset "
     "is committed, or write to a dead-letter topic (--results A+B)",
     "an input was probably applied twice or not at all: store state and offsets in one transaction "
-    "(Kafka Streams: processing.guarantee=exactly_once_v2), or make the update idempotent"};
+    "(Kafka Streams: processing.guarantee=exactly_once_v2), or make the update idempotent",
+    "acknowledge a record only after its result is stored, and release it if that fails; with "
+    "implicit acknowledgement, the next poll or commit accepts all records of the previous poll"};
 static_assert(kRemedies + std::size(kGeneralAdvice) ==
-              static_cast<size_t>(Remedy::kKeepInvariant) + 1);
+              static_cast<size_t>(Remedy::kAcknowledgeLater) + 1);
 
 }  // namespace
 

@@ -12,6 +12,8 @@
 #include "proto/kafka/messages/find_coordinator.h"
 #include "proto/kafka/messages/metadata.h"
 #include "proto/kafka/messages/produce.h"
+#include "proto/kafka/messages/share_acknowledge.h"
+#include "proto/kafka/messages/share_fetch.h"
 
 namespace quorate::chaos {
 namespace {
@@ -61,6 +63,12 @@ absl::StatusOr<SharedBytes> AnswerAddresses::Pass(ApiKey api, int16_t version,
           version, frame, [&](auto* response) { return replace_all(&response->node_endpoints); });
     case ApiKey::kFetch:
       return Edited<kafka::FetchResponse>(
+          version, frame, [&](auto* response) { return replace_all(&response->node_endpoints); });
+    case ApiKey::kShareFetch:
+      return Edited<kafka::ShareFetchResponse>(
+          version, frame, [&](auto* response) { return replace_all(&response->node_endpoints); });
+    case ApiKey::kShareAcknowledge:
+      return Edited<kafka::ShareAcknowledgeResponse>(
           version, frame, [&](auto* response) { return replace_all(&response->node_endpoints); });
     case ApiKey::kMetadata:
       return Edited<kafka::MetadataResponse>(version, frame, [&](auto* response) {

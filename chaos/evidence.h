@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <unordered_map>
@@ -83,6 +84,20 @@ struct GroupEvidence {
   std::map<int32_t, std::vector<MonoTime>> dropouts;
   bool in_transactions = false;  // offsets were committed in transactions
   bool without_member = false;   // and did not say by which member, so that an old one passes too
+  // A share group commits no offsets. For each record that a member got, by offset, it has the
+  // request that accepted or rejected the record since its last delivery, if there was one.
+  bool is_share = false;
+  std::map<PartitionKey, std::map<int64_t, std::optional<Commit>>> deliveries;
+
+  // Returns that request, or null.
+  const Commit* AcknowledgementOf(const PartitionKey& partition, int64_t offset) const {
+    const auto records = deliveries.find(partition);
+    if (records == deliveries.end()) return nullptr;
+    const auto record = records->second.find(offset);
+    if (record == records->second.end()) return nullptr;
+    const std::optional<Commit>& acknowledgement = record->second;
+    return acknowledgement ? &*acknowledgement : nullptr;
+  }
 };
 
 // What all clients did in one second.

@@ -16,6 +16,7 @@ constexpr Micros kBeside = std::chrono::seconds(15);
 
 const char* VerbOfLoss(Remedy remedy) {
   if (remedy == Remedy::kAcceptLater) return "accepted";
+  if (remedy == Remedy::kAcknowledgeLater) return "acknowledged";
   return remedy == Remedy::kOwnPlace ? "moved past" : "committed";
 }
 

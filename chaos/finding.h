@@ -49,6 +49,7 @@ enum class Remedy {
   kIdempotentInput,       // a repeated call must not add a second result
   kRetryCall,             // a failed call to a dependency must not skip the input
   kKeepInvariant,         // update state and offsets together
+  kAcknowledgeLater,      // a share consumer acknowledges a record after its result is stored
 };
 
 struct Finding {

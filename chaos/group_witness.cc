@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "chaos/group_heartbeat.h"
 #include "chaos/message_reading.h"
-#include "proto/kafka/messages/consumer_group_heartbeat.h"
 #include "proto/kafka/messages/end_txn.h"
 #include "proto/kafka/messages/init_producer_id.h"
 #include "proto/kafka/messages/join_group.h"
@@ -25,16 +25,18 @@ GroupWitness::Asked GroupWitness::OnRequest(uint64_t connection, int32_t client,
     if (!request) return asked;
     asked.group = request->group_id;
     OnJoin(connection, client, asked.group);
-  } else if (header.key() == ApiKey::kConsumerGroupHeartbeat) {
-    const auto request = ReadBody<kafka::ConsumerGroupHeartbeatRequest>(body, version);
-    if (!request) return asked;
-    if (request->member_epoch < 0) {
-      left_[connection].insert(request->group_id);
-    } else if (request->member_epoch == 0 || request->topic_partitions) {
+  } else if (const auto heartbeat = GroupHeartbeatIn(header, body)) {
+    if (heartbeat->epoch < 0) {
+      // A share group moves no records when a member leaves.
+      if (header.key() != ApiKey::kShareGroupHeartbeat) left_[connection].insert(heartbeat->group);
+    } else if (heartbeat->epoch == 0 || heartbeat->owned) {
       // An acknowledged assignment is what a join is in a classic group.
-      asked.group = request->group_id;
+      asked.group = heartbeat->group;
       OnJoin(connection, client, asked.group);
     }
+  } else if (const auto traffic = ShareTrafficIn(header, body, names_)) {
+    asked.group = traffic->group;
+    OnShareRequest(client, *traffic);
   } else if (header.key() == ApiKey::kLeaveGroup) {
     const auto request = ReadBody<kafka::LeaveGroupRequest>(body, version);
     if (request) left_[connection].insert(request->group_id);
@@ -63,6 +65,29 @@ void GroupWitness::OnJoin(uint64_t connection, int32_t client, const std::string
   if (left != left_.end() && left->second.erase(group_id) > 0) {
     group.dropouts[client].push_back(clock_.Now());
   }
+}
+
+// An acknowledgement counts from its request on: a ShareFetch applies it at once, and may wait for
+// records until the application is dead. If it has failed, the next delivery undoes it.
+void GroupWitness::OnShareRequest(int32_t client, const ShareTraffic& traffic) {
+  GroupEvidence& group = groups_[traffic.group];
+  group.is_share = true;
+  group.clients.insert(client);
+  for (const auto& [partition, ranges] : traffic.finished) {
+    group.begun.try_emplace(partition, 0);  // only the broker knows the start offset
+    auto& records = group.deliveries[partition];
+    for (const auto& [first, last] : ranges) {
+      for (auto it = records.lower_bound(first); it != records.end() && it->first <= last; ++it)
+        it->second = Commit{it->first + 1, client, clock_.Now()};
+    }
+  }
+}
+
+void GroupWitness::OnDelivery(const std::string& group, const PartitionKey& partition,
+                              int64_t offset) {
+  auto& records = groups_[group].deliveries[partition];
+  if (commits_ >= kMaxCommits && !records.contains(offset)) return;
+  if (records.insert_or_assign(offset, std::nullopt).second) ++commits_;
 }
 
 void GroupWitness::TakeTransactional(const kafka::RequestHeader& header, const SharedBytes& body,
@@ -138,6 +163,7 @@ void GroupWitness::ForgetTopic(const std::string& name) {
   for (auto& [id, group] : groups_) {
     forget(&group.begun);
     forget(&group.commits);
+    forget(&group.deliveries);
     forget(&group.owners);
     forget(&group.rewound);
   }

@@ -17,13 +17,14 @@
 #include "base/clock.h"
 #include "chaos/evidence.h"
 #include "chaos/message_parts.h"
+#include "chaos/share_traffic.h"
 #include "proto/kafka/header.h"
 
 namespace quorate::chaos {
 
 class GroupWitness {
  public:
-  // Of more commits it remembers none.
+  // Of more commits, and records delivered to share groups, it remembers none.
   static constexpr size_t kMaxCommits = 2'000'000;
 
   // Offsets that a request wants committed.
@@ -54,7 +55,11 @@ class GroupWitness {
   void OnRead(const std::string& group, int32_t client, const PartitionKey& partition,
               int64_t offset, int64_t known);
 
+  // A member of a share group has got a record.
+  void OnDelivery(const std::string& group, const PartitionKey& partition, int64_t offset);
+
  private:
+  void OnShareRequest(int32_t client, const ShareTraffic& traffic);
   void OnJoin(uint64_t connection, int32_t client, const std::string& group_id);
   void TakeTransactional(const kafka::RequestHeader& header, const SharedBytes& body,
                          int32_t client, Asked* asked);

@@ -6,8 +6,10 @@
 #include <string>
 
 #include "base/testing/test_loop.h"
+#include "chaos/results/pending.h"
 #include "proto/kafka/header.h"
 #include "proto/kafka/messages/end_txn.h"
+#include "proto/kafka/messages/share_acknowledge.h"
 #include "proto/kafka/messages/txn_offset_commit.h"
 
 namespace quorate::chaos {
@@ -56,6 +58,25 @@ TEST_P(TransactionalCommitTest, CountsForItsTopicByNameOrId) {
 
 INSTANTIATE_TEST_SUITE_P(Versions, TransactionalCommitTest,
                          ::testing::Values(int16_t{5}, int16_t{6}));
+
+using ShareWitnessTest = TransactionalCommitTest;
+
+TEST_F(ShareWitnessTest, ARecordIsPendingUntilItIsAcceptedOrRejected) {
+  const PartitionKey partition{"orders", 0};
+  for (const int64_t offset : {0, 1, 2}) witness.OnDelivery("queue", partition, offset);
+  kafka::ShareAcknowledgeRequest request;
+  request.group_id = "queue";
+  request.topics.emplace_back().topic_id = topic_id;
+  request.topics[0].partitions.emplace_back().acknowledgement_batches = {{0, 2, {1, 2, 3}}};
+  Ask(request, 1);
+  Evidence evidence;
+  evidence.groups = groups;
+  EXPECT_EQ(FindPending(evidence, {}).at(0).first, 1);
+  EXPECT_EQ(FindPending(evidence, {}).at(0).records, 1);
+  witness.OnDelivery("queue", partition, 0);  // the acceptance has failed
+  EXPECT_EQ(groups["queue"].AcknowledgementOf(partition, 0), nullptr);
+  EXPECT_NE(groups["queue"].AcknowledgementOf(partition, 2), nullptr);
+}
 
 }  // namespace
 }  // namespace quorate::chaos

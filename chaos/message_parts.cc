@@ -126,6 +126,8 @@ void SetError(const StructSchema& schema, kafka::KafkaError error, Tree* tree) {
       tree->parts[i].number = kafka::Code(error);
     } else if (std::find(std::begin(kUnknown), std::end(kUnknown), name) != std::end(kUnknown)) {
       tree->parts[i].number = -1;
+    } else if (name == "CurrentLeader") {  // share responses default to broker 0
+      for (Tree& number : tree->parts[i].parts) number.number = -1;
     } else if (name == "ErrorMessage") {
       tree->parts[i].null = false;
       tree->parts[i].bytes = "asked for by a rule of quorate chaos";
@@ -309,6 +311,19 @@ Refusal Refuse(ApiKey api, int16_t version, const TopicNames& names, const PartF
   refusal.complete =
       refuser.from.empty() || Find(schema, *request, refuser.from[0]).tree->parts.empty();
   return refusal;
+}
+
+bool IsShareSessionError(ApiKey api, kafka::KafkaError error) {
+  using enum kafka::KafkaError;
+  return (api == ApiKey::kShareFetch || api == ApiKey::kShareAcknowledge) &&
+         (error == kShareSessionNotFound || error == kInvalidShareSessionEpoch ||
+          error == kShareSessionLimitReached);
+}
+
+Tree ErrorResponse(ApiKey api, kafka::KafkaError error) {
+  Tree response = DefaultTree(ResponseSchema(api));
+  SetError(ResponseSchema(api), error, &response);
+  return response;
 }
 
 void Join(ApiKey api, int16_t version, const Tree& more, Tree* answer) {

@@ -45,6 +45,12 @@ bool CanRefuse(kafka::ApiKey api);
 Refusal Refuse(kafka::ApiKey api, int16_t version, const TopicNames& names,
                const PartFilter& struck, kafka::KafkaError error, kafka::Tree* request);
 
+// Whether a broker returns this error for a share request as a whole, before it has any effect.
+bool IsShareSessionError(kafka::ApiKey api, kafka::KafkaError error);
+
+// A response without parts, with `error` at its top level.
+kafka::Tree ErrorResponse(kafka::ApiKey api, kafka::KafkaError error);
+
 // Adds the parts of `more` to those of an answer.
 void Join(kafka::ApiKey api, int16_t version, const kafka::Tree& more, kafka::Tree* answer);
 

@@ -13,6 +13,7 @@
 #include "proto/kafka/messages/metadata.h"
 #include "proto/kafka/messages/offset_fetch.h"
 #include "proto/kafka/messages/produce.h"
+#include "proto/kafka/messages/share_acknowledge.h"
 
 namespace quorate::chaos {
 namespace {
@@ -142,6 +143,18 @@ TEST(Refuse, NothingIsLeftOfARequestThatIsMeantAsAWhole) {
   EXPECT_EQ(results[0].results_by_partition[1].partition_index, 1);
   EXPECT_EQ(results[0].results_by_partition[1].partition_error_code,
             kafka::Code(KafkaError::kProducerFenced));
+}
+
+TEST(Refuse, AShareRequestMayLackItsGroupAndLearnsNoLeader) {
+  kafka::ShareAcknowledgeRequest request;
+  request.topics.emplace_back().partitions.emplace_back().partition_index = 2;
+  Tree tree = TreeOf(request, 1);
+  EXPECT_TRUE(CallOf(ApiKey::kShareAcknowledge, 1, tree, {}).groups.empty());
+  const Refusal refusal =
+      Refuse(ApiKey::kShareAcknowledge, 1, {}, All, KafkaError::kNotLeaderOrFollower, &tree);
+  const auto response = Typed<kafka::ShareAcknowledgeResponse>(refusal.answer, 1);
+  EXPECT_EQ(response.responses.at(0).partitions.at(0).partition_index, 2);
+  EXPECT_EQ(response.responses.at(0).partitions.at(0).current_leader.leader_id, -1);
 }
 
 // Each API, in each version, can answer an error, and its parts are where the table says.

@@ -21,6 +21,7 @@
 #include "proto/kafka/message_tree.h"
 #include "proto/kafka/messages/fetch.h"
 #include "proto/kafka/messages/produce.h"
+#include "proto/kafka/messages/share_fetch.h"
 
 namespace quorate::chaos {
 namespace {
@@ -58,6 +59,16 @@ std::vector<OutPiece> Framed(const SharedBytes& frame) {
   return pieces;
 }
 
+template <typename Message>
+void ReplaceBody(const Message& message, Request* request) {
+  kafka::Writer out;
+  EncodeRequestHeader(out, request->header);
+  const size_t body = out.size();
+  message.Encode(out, request->version());
+  request->frame = SharedBytes::FromString(out.ToString());
+  request->body = request->frame.Slice(body, request->frame.size() - body);
+}
+
 // Makes a fetch one without a session, and with a director a short one.
 void DeclineSession(bool is_directed, Request* request) {
   kafka::Reader in(request->body);
@@ -68,12 +79,15 @@ void DeclineSession(bool is_directed, Request* request) {
   if (is_directed) {
     fetch->max_wait_ms = std::min<int32_t>(fetch->max_wait_ms, Director::kLongestFetch.count());
   }
-  kafka::Writer out;
-  EncodeRequestHeader(out, request->header);
-  const size_t body = out.size();
-  fetch->Encode(out, request->version());
-  request->frame = SharedBytes::FromString(out.ToString());
-  request->body = request->frame.Slice(body, request->frame.size() - body);
+  ReplaceBody(*fetch, request);
+}
+
+void ShortenShareFetch(Request* request) {
+  kafka::Reader in(request->body);
+  auto fetch = kafka::DecodeMessage<kafka::ShareFetchRequest>(in, request->version());
+  if (!fetch.ok()) return;
+  fetch->max_wait_ms = std::min<int32_t>(fetch->max_wait_ms, Director::kLongestFetch.count());
+  ReplaceBody(*fetch, request);
 }
 
 Request Unread(SharedBytes frame) {
@@ -96,6 +110,8 @@ Request Read(SharedBytes frame, bool is_directed) {
     request.answered = !produce.ok() || produce->acks != 0;
   } else if (request.api() == ApiKey::kFetch) {
     DeclineSession(is_directed, &request);
+  } else if (request.api() == ApiKey::kShareFetch && is_directed) {
+    ShortenShareFetch(&request);
   }
   return request;
 }
@@ -460,6 +476,14 @@ void ChaosProxy::Door::GiveError(Session& session, const Request& request, const
     return part.topic.empty() || rule.FitsPart(part);
   };
   const kafka::KafkaError error = rule.effect.error;
+  const auto respond = [&](const Tree& response) {
+    kafka::Writer out;
+    EncodeResponseHeader(out, api, version, request.header.correlation_id);
+    EncodeResponse(out, api, version, response);
+    Answer(SharedBytes::FromString(out.ToString()), std::move(client));
+  };
+  if (!rule.effect.after && IsShareSessionError(api, error))
+    return respond(ErrorResponse(api, error));
   if (rule.effect.after || !CanRefuse(api)) {
     const auto spoil = [this, request, struck, error, &names](const SharedBytes& answer,
                                                               Waiter to) {
@@ -471,13 +495,9 @@ void ChaosProxy::Door::GiveError(Session& session, const Request& request, const
     return Pass(session, request, Framed(request.frame), Micros(0), std::move(client), spoil);
   }
   Refusal refusal = Refuse(api, version, names, struck, error, &body);
-  if (refusal.complete) {
-    if (!request.answered) return client.responder.NoReply();
-    kafka::Writer out;
-    EncodeResponseHeader(out, api, version, request.header.correlation_id);
-    EncodeResponse(out, api, version, refusal.answer);
-    return Answer(SharedBytes::FromString(out.ToString()), std::move(client));
-  }
+  // A share session counts requests, so the broker must also get one that has nothing left.
+  if (refusal.complete && api != ApiKey::kShareAcknowledge)
+    return request.answered ? respond(refusal.answer) : client.responder.NoReply();
   if (api == ApiKey::kFetch) {
     // A broker answers errors at once, whatever else was asked.
     FieldOf(kafka::RequestSchema(api), body, "MaxWaitMs")->number = 0;

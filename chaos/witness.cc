@@ -6,6 +6,7 @@
 #include "absl/strings/str_format.h"
 #include "chaos/message_reading.h"
 #include "chaos/record_hash.h"
+#include "chaos/share_traffic.h"
 #include "proto/kafka/messages/api_versions.h"
 #include "proto/kafka/messages/create_topics.h"
 #include "proto/kafka/messages/delete_topics.h"
@@ -133,6 +134,7 @@ void Witness::OnRequest(uint64_t number, const ConnectionInfo& connection,
   }
   const bool tells = !pending.writes.empty() || IsAboutTopics(header, body) ||
                      pending.api == kafka::FetchRequest::kApiKey ||
+                     header.key() == ApiKey::kShareFetch ||
                      pending.api == kafka::OffsetFetchRequest::kApiKey || !pending.commits.empty();
   if (tells) pending_[number] = std::move(pending);
 }
@@ -367,6 +369,18 @@ void Witness::EndFetch(const Pending& pending, const SharedBytes& frame) {
   }
 }
 
+void Witness::EndShareFetch(const Pending& pending, const SharedBytes& frame) {
+  Second& second = ThisSecond();
+  const auto take = [&](const PartitionKey& partition, const Record& record) {
+    ++second.read;
+    groups_seen_.OnDelivery(pending.commits.group, partition, record.offset.value());
+    int64_t& fetched = evidence_.fetched[partition];
+    fetched = std::max(fetched, record.offset.value() + 1);
+  };
+  for (const PartitionKey& partition : ForEachAcquired(frame, pending.version, *names_, take))
+    evidence_.fetched.try_emplace(partition, 0);
+}
+
 // A group that has committed before goes on there.
 void Witness::EndOffsetFetch(const Pending& pending, const SharedBytes& frame) {
   const auto answer = ReadAnswer<kafka::OffsetFetchResponse>(frame, pending.version);
@@ -409,6 +423,8 @@ void Witness::OnAnswer(uint64_t number, const SharedBytes& frame) {
       return EndProduce(pending, frame);
     case ApiKey::kFetch:
       return EndFetch(pending, frame);
+    case ApiKey::kShareFetch:
+      return EndShareFetch(pending, frame);
     case ApiKey::kOffsetFetch:
       return EndOffsetFetch(pending, frame);
     case ApiKey::kMetadata:

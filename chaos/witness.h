@@ -111,6 +111,7 @@ class Witness {
   void EndWrites(const PartitionKey& partition, const std::vector<Sent>& writes, int64_t offset,
                  bool rejected = false);
   void EndFetch(const Pending& pending, const SharedBytes& frame);
+  void EndShareFetch(const Pending& pending, const SharedBytes& frame);
   void EndOffsetFetch(const Pending& pending, const SharedBytes& frame);
 
   // Requests that make, delete or describe topics; false for others.

@@ -195,7 +195,8 @@ class WorkJudge {
       const bool writes = std::any_of(group.clients.begin(), group.clients.end(), [&](int32_t one) {
         return writers_.contains(evidence_.clients[static_cast<size_t>(one)].id);
       });
-      const bool commits = std::any_of(group.commits.begin(), group.commits.end(), is_about);
+      const bool commits =
+          group.is_share || std::any_of(group.commits.begin(), group.commits.end(), is_about);
       const int fits = 1 + (writes ? 2 : 0) + (commits ? 1 : 0);
       if (fits < best) continue;
       group_ = fits == best ? nullptr : &group;
@@ -287,6 +288,7 @@ class WorkJudge {
 
   // The commit by which the group was done with it.
   const Commit* DoneBy(const WorkItem& item) const {
+    if (group_->is_share) return group_->AcknowledgementOf(item.input, item.offset);
     const auto commits = group_->commits.find(item.input);
     if (commits == group_->commits.end()) return nullptr;
     const auto past =
@@ -319,7 +321,7 @@ class WorkJudge {
     if (WasResetToEnd(item) || (sent != nullptr && sent->sendings.back().rejected &&
                                 WritesOnAfter(sent->sendings.back()))) {
       found.remedy = RemedyForLoss(item, sent, MonoTime::Max());
-    } else if (item.is_overtaken && group_->commits.empty()) {
+    } else if (item.is_overtaken && group_->commits.empty() && !group_->is_share) {
       found = CaseOf(Kind::kUnprocessed, client, Remedy::kOwnPlace);
     }
     findings_.Add(found, at, 1, std::nullopt, ExampleOf(item));
@@ -344,6 +346,7 @@ class WorkJudge {
 
   // `sent`: the input's result, if the proxy saw one.
   Remedy RemedyForLoss(const WorkItem& item, const SentRecord* sent, MonoTime committed) const {
+    if (group_->is_share) return Remedy::kAcknowledgeLater;
     if (WasResetToEnd(item)) return RemedyForReset(evidence_, group_name_, item.input);
     if (work_.is_external()) return Remedy::kStoreFirst;
     if (work_.had_failed_call && sent == nullptr) return Remedy::kRetryCall;
@@ -400,6 +403,11 @@ class WorkJudge {
     if (writes.last == nullptr || (writes.has_failed && !writes.last->idempotent())) return;
     if (WasRewound(item)) {
       return findings_.LeaveOut(work_.results, group_name_);
+    }
+    if (group_->is_share) {  // no transaction covers its acknowledgements
+      return findings_.Add(
+          CaseOf(Kind::kRepeated, writes.last->client, Remedy::kIdempotentStore, /*is_note=*/true),
+          writes.last->at, 1, std::nullopt, ExampleOf(item));
     }
     // A stage without transactions may pass an input on twice, whatever the later ones do.
     const std::optional<Remedy> remedy =

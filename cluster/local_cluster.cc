@@ -46,11 +46,17 @@ std::string RegistryUrl(const Endpoint& listener, bool is_secure) {
   return (is_secure ? "https://" : "http://") + listener.ToString();
 }
 
-// In the consumer protocol the broker sets the pace of a rebalance, and a fault lasts seconds.
+// Except in classic groups the broker sets the pace of a rebalance, and a fault lasts seconds.
 constexpr char kPromptRebalances[] =
     "group.consumer.min.heartbeat.interval.ms=500\n"
     "group.consumer.heartbeat.interval.ms=500\n"
-    "group.consumer.assignment.interval.ms=0\n";
+    "group.consumer.assignment.interval.ms=0\n"
+    "group.share.min.heartbeat.interval.ms=500\n"
+    "group.share.heartbeat.interval.ms=500\n"
+    "group.share.assignment.interval.ms=0\n"
+    "group.streams.min.heartbeat.interval.ms=500\n"
+    "group.streams.heartbeat.interval.ms=500\n"
+    "group.streams.assignment.interval.ms=0\n";
 
 // What has grown too old, as after a jump of the clock, goes within about a second.
 constexpr char kPromptExpiry[] =

@@ -26,7 +26,10 @@ Coverage CoverageOf(const Evidence& evidence, const std::vector<Work>& works) {
   if (!evidence.sent.empty()) add(true, "acknowledged records are in the log once", "");
   if (!evidence.unanswered.empty())
     add(false, "records sent with acks=0 are in the log", "needs acks=all");
-  if (!evidence.has_consumers && works.empty()) {
+  const bool has_share_group =
+      std::ranges::any_of(evidence.groups, [](const auto& one) { return one.second.is_share; });
+  const bool fetches = evidence.has_consumers || has_share_group;
+  if (!fetches && works.empty()) {
     coverage.covers_results = false;
     coverage.unproven =
         "that all records of the application reach the log; feed it with --input-command, and name "
@@ -36,7 +39,7 @@ Coverage CoverageOf(const Evidence& evidence, const std::vector<Work>& works) {
     return coverage;
   }
   if (evidence.has_consumers) add(true, "no offset reset skips records", "");
-  if (evidence.has_consumers) {
+  if (fetches) {
     add(!works.empty(), "the application keeps fetching",
         "needs --input of `chaos run` or `chaos sweep`");
   }
@@ -49,6 +52,14 @@ Coverage CoverageOf(const Evidence& evidence, const std::vector<Work>& works) {
                         (works.empty() ? "--input, and " : "") +
                         "--results, --results-command or --verify-command";
   }
+  if (has_share_group) {
+    add(coverage.covers_results, "a share consumer stores a result before it acknowledges",
+        "needs --results TOPIC or --results-command CMD");
+  }
+  const bool is_transactional = !evidence.transactional_ids.empty() && !has_share_group;
+  const char* const without_transactions =
+      has_share_group ? "a share group delivers at least once, so a duplicate in a topic is a note"
+                      : "needs transactions; without them a duplicate after a crash is a note";
   for (const Work& work : works) {
     if (work.results == kInvariant) add(true, "the invariant of --verify-command", "");
     if (work.results.empty() || work.results == kInvariant) continue;
@@ -58,15 +69,13 @@ Coverage CoverageOf(const Evidence& evidence, const std::vector<Work>& works) {
             : absl::StrFormat("each input has its results of the baseline in %s (%s)", work.results,
                               work.baseline),
         "");
-    add(!work.allows_duplicates && (work.is_external() || !evidence.transactional_ids.empty()),
+    add(!work.allows_duplicates && (work.is_external() || is_transactional),
         (work.baseline.empty() ? "no input has two results in " : "no input has more in ") +
             work.results + (work.has_poison ? ", unless it was sent twice" : ""),
-        work.allows_duplicates
-            ? "leave out --allow-duplicates"
-            : "needs transactions; without them a duplicate after a crash is a note");
+        work.allows_duplicates ? "leave out --allow-duplicates" : without_transactions);
   }
   // A library keeps fetching for an application that hangs or crashes at one record.
-  if (!evidence.has_consumers) return coverage;
+  if (!fetches) return coverage;
   add(coverage.covers_results && works.front().has_poison, kPoisonProperty,
       coverage.covers_results ? "needs --poison"
                               : "needs --poison, and --results or --results-command");

@@ -36,6 +36,15 @@ TEST(CoverageTest, AConsumerNeedsResults) {
   EXPECT_THAT(CoverageOf(evidence, {Work()}).not_checked, Names("--results-command"));
 }
 
+TEST(CoverageTest, AShareConsumerIsCheckedOnlyByItsResults) {
+  Evidence evidence;
+  evidence.groups["queue"].is_share = true;
+  EXPECT_THAT(CoverageOf(evidence, {}).not_checked, Names("share consumer"));
+  EXPECT_THAT(CoverageOf(evidence, {Work()}).not_checked, Names("share consumer"));
+  EXPECT_THAT(CoverageOf(evidence, {Work{kResultStore, true, {}}}).checked,
+              Names("share consumer"));
+}
+
 TEST(CoverageTest, DuplicatesCountInAStoreOrWithTransactions) {
   Evidence evidence;
   Work work{kResultStore, true, {}, false, true};

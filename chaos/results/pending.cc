@@ -14,11 +14,35 @@ int64_t NextOffsetOf(const GroupEvidence& group, const PartitionKey& partition) 
   return begun == group.begun.end() ? 0 : begun->second;
 }
 
+void AddUnacknowledged(const std::string& name, const GroupEvidence& group,
+                       const Evidence& evidence, const FinalLogs& logs,
+                       std::vector<PendingRecords>* all) {
+  for (const auto& [partition, delivered] : group.deliveries) {
+    PendingRecords pending{name, partition, 0, 0, evidence.sent.contains(partition)};
+    const auto take = [&](int64_t offset) {
+      if (group.AcknowledgementOf(pending.partition, offset) != nullptr) return;
+      if (pending.records++ == 0) pending.first = offset;
+    };
+    if (const auto log = logs.find(partition); log != logs.end()) {
+      const int64_t start = delivered.empty() ? 0 : delivered.begin()->first;
+      const std::vector<int64_t>& offsets = log->second.offsets;
+      std::for_each(std::ranges::lower_bound(offsets, start), offsets.end(), take);
+    } else {
+      for (const auto& [offset, acknowledgement] : delivered) take(offset);
+    }
+    if (pending.records > 0) all->push_back(pending);
+  }
+}
+
 }  // namespace
 
 std::vector<PendingRecords> FindPending(const Evidence& evidence, const FinalLogs& logs) {
   std::vector<PendingRecords> all;
   for (const auto& [name, group] : evidence.groups) {
+    if (group.is_share) {
+      AddUnacknowledged(name, group, evidence, logs, &all);
+      continue;
+    }
     std::set<std::string> topics;
     for (const auto& [partition, offset] : group.begun) topics.insert(partition.first);
     for (const auto& [partition, log] : logs) {

@@ -1,7 +1,7 @@
 // chaos/results/pending.h
 //
 // A record at or beyond its group's committed offset is pending: the application will still process
-// it, so it is not lost.
+// it, so it is not lost. In a share group, a record is pending until it is accepted or rejected.
 //
 // Pure.
 #pragma once

@@ -10,6 +10,7 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
+#include "admin/configs.h"
 #include "admin/group_changes.h"
 #include "admin/quorum.h"
 #include "admin/topics.h"
@@ -22,6 +23,10 @@
 #include "proto/kafka/messages/consumer_group_describe.h"
 #include "proto/kafka/messages/describe_groups.h"
 #include "proto/kafka/messages/leave_group.h"
+#include "proto/kafka/messages/share_group_describe.h"
+#include "proto/kafka/messages/share_group_heartbeat.h"
+#include "proto/kafka/messages/streams_group_describe.h"
+#include "proto/kafka/messages/streams_group_heartbeat.h"
 #include "proto/kafka/status_to_error.h"
 
 namespace quorate {
@@ -266,11 +271,47 @@ absl::StatusOr<std::unique_ptr<AdminClient>> ConnectToCoordinator(const Order& o
   return cluster.ConnectTo(node.address);
 }
 
+// Returns whether a member has left, which shows that the group is of the heartbeat's type.
+template <typename Heartbeat>
+bool LeaveByHeartbeat(AdminClient& coordinator, const kafka::LeaveGroupRequest& leave) {
+  bool has_left = false;
+  for (const auto& member : leave.members) {
+    Heartbeat heartbeat;
+    heartbeat.group_id = leave.group_id;
+    heartbeat.member_id = member.member_id;
+    heartbeat.member_epoch = -1;
+    const auto response = coordinator.Call(heartbeat, kTimeoutMs);
+    if (!response.ok() || response->error_code == Code(kafka::KafkaError::kGroupIdNotFound)) break;
+    has_left = has_left || response->error_code == 0;
+  }
+  return has_left;
+}
+
 absl::Status Leave(AdminClient& coordinator, const kafka::LeaveGroupRequest& leave) {
   Q_ASSIGN_OR_RETURN(const auto left, coordinator.Call(leave, kTimeoutMs));
-  Q_RETURN_IF_ERROR(CheckCode(left.error_code));
-  for (const auto& one : left.members) Q_RETURN_IF_ERROR(CheckCode(one.error_code));
-  return absl::OkStatus();
+  absl::Status status = CheckCode(left.error_code);
+  for (const auto& one : left.members) status.Update(CheckCode(one.error_code));
+  // LeaveGroup does not know the members of share and streams groups.
+  if (status.ok() || LeaveByHeartbeat<kafka::ShareGroupHeartbeatRequest>(coordinator, leave) ||
+      LeaveByHeartbeat<kafka::StreamsGroupHeartbeatRequest>(coordinator, leave))
+    return absl::OkStatus();
+  return status;
+}
+
+// Adds the members of the group to `leave`. Returns whether `Describe` is for its type.
+template <typename Describe>
+bool AddMembers(AdminClient& coordinator, const std::string& reason,
+                kafka::LeaveGroupRequest* leave) {
+  Describe describe;
+  describe.group_ids = {leave->group_id};
+  const auto found = coordinator.Call(describe, kTimeoutMs);
+  if (!found.ok() || found->groups.size() != 1 || found->groups[0].error_code != 0) return false;
+  for (const auto& member : found->groups[0].members) {
+    leave->members.push_back({member.member_id, std::nullopt, reason});
+    if constexpr (requires { member.instance_id; })
+      leave->members.back().group_instance_id = member.instance_id;
+  }
+  return true;
 }
 
 // LeaveGroup also removes members of the consumer protocol.
@@ -283,14 +324,11 @@ absl::StatusOr<kafka::LeaveGroupRequest> LeaveOfAll(AdminClient& coordinator,
                      coordinator.Call(kafka::DescribeGroupsRequest{{group}}, kTimeoutMs));
   if (found.groups.size() != 1)
     return absl::DataLossError("the response does not include the group");
-  if (found.groups[0].group_state == "Dead") {
-    const auto other = coordinator.Call(kafka::ConsumerGroupDescribeRequest{{group}}, kTimeoutMs);
-    if (other.ok() && other->groups.size() == 1 && other->groups[0].error_code == 0) {
-      for (const auto& member : other->groups[0].members)
-        leave.members.push_back({member.member_id, member.instance_id, reason});
-      return leave;
-    }
-  }
+  if (found.groups[0].group_state == "Dead" &&
+      (AddMembers<kafka::ConsumerGroupDescribeRequest>(coordinator, reason, &leave) ||
+       AddMembers<kafka::ShareGroupDescribeRequest>(coordinator, reason, &leave) ||
+       AddMembers<kafka::StreamsGroupDescribeRequest>(coordinator, reason, &leave)))
+    return leave;
   Q_RETURN_IF_ERROR(CheckCode(found.groups[0].error_code));
   for (const auto& member : found.groups[0].members)
     leave.members.push_back({member.member_id, member.group_instance_id, reason});
@@ -379,6 +417,14 @@ absl::Status EndMembers(const ChaosControl& control, const std::string& group,
   leave.group_id = group;
   for (const std::string& id : ids) leave.members.emplace_back().member_id = id;
   return Leave(*coordinator, leave);
+}
+
+absl::Status StartAtEarliest(const ChaosControl& control, const std::string& group) {
+  Q_ASSIGN_OR_RETURN(const Cluster cluster, Cluster::Of(control));
+  Q_ASSIGN_OR_RETURN(const auto client, cluster.Connect());
+  ConfigEdits edits;
+  edits[{kGroupResource, group}].push_back({"share.auto.offset.reset", "earliest"});
+  return ChangeConfigs(*client, edits, /*dry_run=*/false);
 }
 
 absl::Status EndTransaction(const ChaosControl& control, const std::string& transactional_id) {

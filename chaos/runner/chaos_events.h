@@ -45,6 +45,9 @@ absl::Status EndMembers(const ChaosControl& control, const std::string& group);
 absl::Status EndMembers(const ChaosControl& control, const std::string& group,
                         const std::set<std::string>& ids);
 
+// Sets share.auto.offset.reset=earliest for a share group.
+absl::Status StartAtEarliest(const ChaosControl& control, const std::string& group);
+
 // Aborts the open transaction of a producer that has died.
 absl::Status EndTransaction(const ChaosControl& control, const std::string& transactional_id);
 

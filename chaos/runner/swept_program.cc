@@ -72,6 +72,12 @@ absl::Status SweptProgram::OnEnd(const std::string& how) {
 absl::Status SweptProgram::Keep() {
   if (const std::optional<std::string> how = process_.Reap()) Q_RETURN_IF_ERROR(OnEnd(*how));
   Dismiss(director_.TakeLeftovers(/*has_ended=*/false, name()));
+  // Inputs follow the first ShareFetch, and could arrive before the broker has looked up `latest`.
+  const chaos::TryDirector::Progress progress = director_.progress();
+  for (const std::string& group : progress.share_groups) {
+    if (share_groups_.insert(group).second)
+      IgnoreError(StartAtEarliest(control_, group), "the first input rarely wins that race");
+  }
   if (process_.running() || has_finished_ || clock_.Now() < next_start_) return absl::OkStatus();
   director_.Resume(name());
   director_.Note(chaos::NameOfService(name()) + (++starts_ == 1 ? " starts" : " starts again"));

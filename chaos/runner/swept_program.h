@@ -11,6 +11,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -84,6 +85,7 @@ class SweptProgram {
   int64_t starts_ = 0;
   ProgramEnds ends_;
   bool has_finished_ = false;
+  std::set<std::string> share_groups_;  // that start at the earliest offset
 };
 
 }  // namespace quorate

@@ -89,7 +89,12 @@ KafkaError UsualError(ApiKey api) {
       return KafkaError::kConcurrentTransactions;
     case ApiKey::kSyncGroup:
       return KafkaError::kRebalanceInProgress;
+    case ApiKey::kShareFetch:
+    case ApiKey::kShareAcknowledge:
+      return KafkaError::kShareSessionNotFound;
     case ApiKey::kConsumerGroupHeartbeat:
+    case ApiKey::kShareGroupHeartbeat:
+    case ApiKey::kStreamsGroupHeartbeat:
     case ApiKey::kJoinGroup:
     case ApiKey::kLeaveGroup:
     case ApiKey::kOffsetCommit:
@@ -102,9 +107,12 @@ KafkaError UsualError(ApiKey api) {
   }
 }
 
+bool IsRead(ApiKey api) { return api == ApiKey::kFetch || api == ApiKey::kShareFetch; }
+
 bool IsWork(ApiKey api) {
-  return api == ApiKey::kFetch || api == ApiKey::kProduce || api == ApiKey::kOffsetCommit ||
-         api == ApiKey::kTxnOffsetCommit || api == ApiKey::kEndTxn;
+  return IsRead(api) || api == ApiKey::kProduce || api == ApiKey::kOffsetCommit ||
+         api == ApiKey::kShareAcknowledge || api == ApiKey::kTxnOffsetCommit ||
+         api == ApiKey::kEndTxn;
 }
 
 std::string Moment::kind() const {
@@ -132,13 +140,18 @@ std::vector<Mishap> Moment::mishaps() const {
   if (!answered) return {Mishap::kKillBefore, Mishap::kRefuse};
   if (leader_only)
     return {Mishap::kKill, Mishap::kKillBefore, Mishap::kLose, Mishap::kRefuse, Mishap::kLoseTail};
-  if (api == ApiKey::kProduce || api == ApiKey::kOffsetCommit || api == ApiKey::kEndTxn)
+  // No broker responds with an error and keeps the records locked.
+  if (api == ApiKey::kShareFetch) return {Mishap::kKill, Mishap::kLose};
+  if (api == ApiKey::kProduce || api == ApiKey::kOffsetCommit || api == ApiKey::kEndTxn ||
+      api == ApiKey::kShareAcknowledge)
     return {Mishap::kKill, Mishap::kKillBefore, Mishap::kLose, Mishap::kRefuse};
   return {Mishap::kKill, Mishap::kLose, Mishap::kRefuse};
 }
 
 bool UsesConsumerProtocol(const std::vector<Moment>& moments) {
-  return std::ranges::count(moments, ApiKey::kConsumerGroupHeartbeat, &Moment::api) > 0;
+  return std::ranges::any_of(moments, [](const Moment& one) {
+    return one.Is(ApiKey::kConsumerGroupHeartbeat) || one.Is(ApiKey::kStreamsGroupHeartbeat);
+  });
 }
 
 std::string Aim::ToString() const { return absl::StrFormat("%s, %s", moment, WordFor(mishap)); }

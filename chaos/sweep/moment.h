@@ -65,6 +65,9 @@ kafka::KafkaError UsualError(kafka::ApiKey api);
 // An error that libraries do not retry, and that leaves the client usable.
 kafka::KafkaError PermanentError(kafka::ApiKey api, bool uses_consumer_protocol = false);
 
+// Whether such requests fetch records.
+bool IsRead(kafka::ApiKey api);
+
 // Whether such requests read, write or commit, or end a transaction; the others prepare for that.
 bool IsWork(kafka::ApiKey api);
 
@@ -73,7 +76,7 @@ struct Moment {
   // One for each thing that it carries; not empty. It goes by the first, and any of them finds it
   // in another run, where requests may be cut differently.
   std::vector<std::string> names;
-  kafka::ApiKey api{};
+  kafka::ApiKey api{};       // ShareAcknowledge also for the acknowledgements of a ShareFetch
   std::string client;        // id
   bool answered = true;      // the client waits for an answer
   int32_t round = 0;         // of inputs in which it came; 0: before the first input
@@ -87,6 +90,7 @@ struct Moment {
   std::string service = {};          // empty unless there are several; the names then begin with it
 
   bool Is(kafka::ApiKey key) const { return origin == Origin::kKafka && api == key; }
+  bool is_read() const { return origin == Origin::kKafka && IsRead(api); }
   bool is_work() const { return origin != Origin::kKafka || IsWork(api); }
   // "Produce", "input" or "dependency".
   std::string request() const;
@@ -100,7 +104,7 @@ struct Moment {
   std::vector<Mishap> mishaps() const;
 };
 
-// Whether the application has joined a group by ConsumerGroupHeartbeat.
+// Whether the application has joined a group by ConsumerGroupHeartbeat or StreamsGroupHeartbeat.
 bool UsesConsumerProtocol(const std::vector<Moment>& moments);
 
 struct Aim {

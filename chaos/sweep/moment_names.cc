@@ -9,7 +9,6 @@
 #include "base/status_macros.h"
 #include "chaos/message_reading.h"
 #include "chaos/record_hash.h"
-#include "proto/kafka/messages/consumer_group_heartbeat.h"
 #include "proto/kafka/messages/fetch.h"
 #include "proto/kafka/messages/offset_commit.h"
 #include "proto/kafka/messages/produce.h"
@@ -38,7 +37,7 @@ bool OnlyLooks(ApiKey api) {
   const std::string_view name = kafka::ApiFor(api).name;
   return name.starts_with("Describe") || name.starts_with("List") ||
          api == ApiKey::kFindCoordinator || api == ApiKey::kOffsetFetch ||
-         api == ApiKey::kOffsetForLeaderEpoch || api == ApiKey::kConsumerGroupDescribe;
+         api == ApiKey::kOffsetForLeaderEpoch || name.ends_with("GroupDescribe");
 }
 
 uint64_t HashOfKeyAndValue(std::string_view key, std::string_view value) {
@@ -148,21 +147,27 @@ MomentNames::Names MomentNames::OfCommit(const std::string& verb, const Director
   return names;
 }
 
-MomentNames::Names MomentNames::OfConsumerHeartbeat(const Director::Asked& asked) {
+MomentNames::Names MomentNames::OfHeartbeat(const GroupHeartbeat& heartbeat) {
   Names names;
-  const auto request =
-      ReadBody<kafka::ConsumerGroupHeartbeatRequest>(asked.body, asked.header.api_version);
-  if (!request) return names;
-  if (request->member_epoch <= 0) {
-    owned_.erase(request->member_id);
-    Add(request->member_epoch == 0 ? "join-group" : "leave-group", &names);
-  } else if (request->topic_partitions) {
-    std::set<std::pair<Uuid, int32_t>> owned;
-    for (const auto& topic : *request->topic_partitions) {
-      for (const int32_t partition : topic.partitions) owned.emplace(topic.topic_id, partition);
+  if (heartbeat.epoch <= 0) {
+    owned_.erase(heartbeat.member);
+    Add(heartbeat.epoch == 0 ? "join-group" : "leave-group", &names);
+  } else if (heartbeat.owned &&
+             std::exchange(owned_[heartbeat.member], *heartbeat.owned) != *heartbeat.owned) {
+    Add("acknowledge-assignment", &names);
+  }
+  return names;
+}
+
+MomentNames::Names MomentNames::OfAcknowledgements(const ShareTraffic& traffic) {
+  Names names;
+  for (const auto& [partition, ranges] : traffic.finished) {
+    input_is_awaited_ = input_is_awaited_ || partition.first == input_;
+    const std::map<int64_t, std::string>& read = read_[partition];
+    for (const auto& [first, last] : ranges) {
+      for (auto it = read.lower_bound(first); it != read.end() && it->first <= last; ++it)
+        Add("commit " + it->second, &names);
     }
-    if (std::exchange(owned_[request->member_id], owned) != owned)
-      Add("acknowledge-assignment", &names);
   }
   return names;
 }
@@ -171,14 +176,20 @@ MomentNames::Names MomentNames::OfRequest(const Director::Asked& asked, const To
   const ApiKey api = asked.header.key();
   Names names;
   if (is_full() || IsRoutine(api)) return names;
+  if (IsGroupHeartbeat(api)) {
+    const auto heartbeat = GroupHeartbeatIn(asked.header, asked.body);
+    return heartbeat ? OfHeartbeat(*heartbeat) : names;
+  }
   switch (api) {
     case ApiKey::kFetch:
       for (const auto& [partition, offset] : OffsetsIn(asked, topics)) {
         input_is_awaited_ = input_is_awaited_ || partition.first == input_;
       }
       return names;
-    case ApiKey::kConsumerGroupHeartbeat:
-      return OfConsumerHeartbeat(asked);
+    case ApiKey::kShareFetch:
+    case ApiKey::kShareAcknowledge:
+      return OfAcknowledgements(
+          ShareTrafficIn(asked.header, asked.body, topics).value_or(ShareTraffic()));
     case ApiKey::kProduce:
       return OfProduce(asked, topics);
     case ApiKey::kOffsetCommit:
@@ -198,9 +209,28 @@ MomentNames::Names MomentNames::OfRequest(const Director::Asked& asked, const To
   return names;
 }
 
+void MomentNames::AddRead(const PartitionKey& partition, const Record& record, Names* names) {
+  if (is_full()) return;
+  const std::string& topic = partition.first;
+  std::string& known = read_[partition][record.offset.value()];
+  if (known.empty()) {
+    const int64_t input = InputIn(topic, record);
+    known = RecordName("read", topic, input);
+    // A later stage of a pipeline never reads the inputs themselves.
+    if (input > 0 && (topic == input_ || highest_topic_.empty())) highest_topic_ = topic;
+    if (topic == highest_topic_) highest_input_ = std::max(highest_input_, input);
+  }
+  Add("read " + known, names);
+}
+
 MomentNames::Names MomentNames::OfFetch(const Director::Asked& fetch, const SharedBytes& frame,
                                         const TopicNames& topics) {
   Names names;
+  if (fetch.header.key() == ApiKey::kShareFetch) {
+    ForEachAcquired(frame, fetch.header.api_version, topics,
+                    [&](const auto& key, const Record& record) { AddRead(key, record, &names); });
+    return names;
+  }
   const auto answer = ReadAnswer<kafka::FetchResponse>(frame, fetch.header.api_version);
   if (!answer) return names;
   std::map<PartitionKey, int64_t> from = OffsetsIn(fetch, topics);
@@ -210,16 +240,7 @@ MomentNames::Names MomentNames::OfFetch(const Director::Asked& fetch, const Shar
       const PartitionKey key{name, partition.partition_index};
       const auto take = [&](const RecordBatchView&, const Record& record) {
         // A batch may begin before what was asked for.
-        if (is_full() || record.offset.value() < from[key]) return;
-        std::string& known = read_[key][record.offset.value()];
-        if (known.empty()) {
-          const int64_t input = InputIn(name, record);
-          known = RecordName("read", name, input);
-          // A later stage of a pipeline never reads the inputs themselves.
-          if (input > 0 && (name == input_ || highest_topic_.empty())) highest_topic_ = name;
-          if (name == highest_topic_) highest_input_ = std::max(highest_input_, input);
-        }
-        Add("read " + known, &names);
+        if (record.offset.value() >= from[key]) AddRead(key, record, &names);
       };
       IgnoreError(ForEachRecord(partition.records.bytes().view(), take), "the client says so");
     }

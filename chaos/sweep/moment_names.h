@@ -6,6 +6,7 @@
 //   read orders:17, write invoices:17    a record that is an input, or whose key is an input's id
 //   write payments#3                     the third record without such a key
 //   commit orders:17                     a commit that goes past that record; also txn-commit
+//                                        or a share consumer's request that accepts or rejects it
 //   end-txn after orders:17              a step of a transaction, after the highest input that was
 //   read join-group (2)                       any other request; the second of that name
 //
@@ -25,7 +26,9 @@
 
 #include "chaos/director.h"
 #include "chaos/evidence.h"
+#include "chaos/group_heartbeat.h"
 #include "chaos/service/input_set.h"
+#include "chaos/share_traffic.h"
 #include "storage/records/record_iterator.h"
 
 namespace quorate::chaos {
@@ -40,9 +43,9 @@ class MomentNames {
   // inputs in that topic are numbers.
   explicit MomentNames(std::string input, const InputSet* inputs = nullptr);
 
-  // None for a fetch: only its answer tells.
+  // For a fetch, only the acknowledgements that it carries: its response tells what it reads.
   Names OfRequest(const Director::Asked& asked, const TopicNames& topics);
-  // `frame`: the answer to `fetch`, with its header.
+  // `frame`: the response to `fetch`, a Fetch or a ShareFetch, with its header.
   Names OfFetch(const Director::Asked& fetch, const SharedBytes& frame, const TopicNames& topics);
 
   // Somebody has asked for records of the input's topic.
@@ -50,7 +53,9 @@ class MomentNames {
 
  private:
   // "join-group", "leave-group" or "acknowledge-assignment".
-  Names OfConsumerHeartbeat(const Director::Asked& asked);
+  Names OfHeartbeat(const GroupHeartbeat& heartbeat);
+  Names OfAcknowledgements(const ShareTraffic& traffic);
+  void AddRead(const PartitionKey& partition, const Record& record, Names* names);
   Names OfProduce(const Director::Asked& asked, const TopicNames& topics);
   template <typename Request>
   Names OfCommit(const std::string& verb, const Director::Asked& asked, const TopicNames& topics);
@@ -72,8 +77,9 @@ class MomentNames {
   std::map<std::string, int64_t> times_;    // that each name was given
   std::map<std::string, int64_t> records_;  // without an input's key, by "write payments"
   size_t named_ = 0;
-  std::map<std::string, std::set<std::pair<Uuid, int32_t>>> owned_;  // as last reported, by member
-  std::map<PartitionKey, std::map<int64_t, std::string>> read_;      // RecordName, by offset
+  std::map<std::string, std::set<std::pair<std::string, int32_t>>>
+      owned_;                                                    // as last reported, by member
+  std::map<PartitionKey, std::map<int64_t, std::string>> read_;  // RecordName, by offset
   std::map<std::pair<std::string, PartitionKey>, int64_t> committed_;  // by group
 };
 

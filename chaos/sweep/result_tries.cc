@@ -24,6 +24,12 @@ std::vector<std::vector<Mishap>> UnderBacklog(const Moment& first) {
               {kKillDuring, kScaleOut, kSlowRestart},
               {kKillDuring, kTerminate, kZombie, kRebalance},
               {kKillDuring, kScaleOut}};
+    case ApiKey::kShareFetch:
+      return {{kKillDuring, kTerminate, kZombie, kOutage},
+              {kKillDuring, kScaleOut},
+              {kKillDuring, kTerminate}};
+    case ApiKey::kShareAcknowledge:
+      return {{kKill, kKillBefore, kRefuse}, {kKill, kLose}};
     case ApiKey::kProduce:
       return {{kKillBefore, kLose, kReject, kDelayKill, kSlowPartition, kKeepRefusing,
                kRejectPartition},
@@ -48,7 +54,7 @@ Micros ProcessingTime(const std::vector<Moment>& moments, size_t read) {
     const Micros time(moments[i].at_us - moments[read].at_us);
     const bool is_own =
         moments[i].origin == Origin::kKafka && moments[i].service == moments[read].service;
-    if (is_own && moments[i].api != ApiKey::kFetch && time <= kMax) return time;
+    if (is_own && !moments[i].is_read() && time <= kMax) return time;
   }
   return kAssumed;
 }
@@ -62,7 +68,7 @@ void AddBacklogMoments(const Moment& first, Micros processing, std::vector<Momen
     moment.names = {absl::StrFormat("%s (backlog %d)", first.kind(), nth)};
     moment.planned = mishaps;
     moment.backlog = nth;
-    if (first.Is(ApiKey::kFetch)) moment.delay = processing * (4 + 3 * nth) / 5;
+    if (first.is_read()) moment.delay = processing * (4 + 3 * nth) / 5;
   }
 }
 
@@ -73,11 +79,13 @@ void FitToGroup(const std::string& service, std::vector<Moment>* moments) {
         *moments, [&](const Moment& one) { return one.service == service && one.Is(api); });
   };
   if (has(ApiKey::kJoinGroup)) return;
-  const bool uses_consumer_protocol = has(ApiKey::kConsumerGroupHeartbeat);
+  const bool joins_by_heartbeat = has(ApiKey::kConsumerGroupHeartbeat) ||
+                                  has(ApiKey::kShareGroupHeartbeat) ||
+                                  has(ApiKey::kStreamsGroupHeartbeat);
   for (Moment& moment : *moments) {
     if (moment.service != service) continue;
-    if (uses_consumer_protocol) {
-      // Only another member makes this protocol revoke a partition.
+    if (joins_by_heartbeat) {
+      // Only another member makes these protocols revoke a partition.
       std::ranges::replace(moment.planned, Mishap::kRebalance, Mishap::kScaleOut);
       continue;
     }
@@ -112,7 +120,7 @@ void AddResultTries(std::vector<Moment>* moments) {
       moment.planned.push_back(Mishap::kReject);
       if (is_first)
         moment.planned.insert(moment.planned.end(), {Mishap::kDelayKill, Mishap::kZombie});
-    } else if (moment.Is(ApiKey::kFetch)) {
+    } else if (moment.is_read()) {
       // Each round takes another seventh of the processing time.
       moment.delay = processing * (1 + (moment.round + 1) % 6) / 7;
       moment.planned.push_back(Mishap::kKillDuring);
@@ -125,7 +133,7 @@ void AddResultTries(std::vector<Moment>* moments) {
 }
 
 void AddPoisonTries(std::vector<Moment>* moments) {
-  const auto read = std::ranges::find(*moments, ApiKey::kFetch, &Moment::api);
+  const auto read = std::ranges::find_if(*moments, &Moment::is_read);
   const std::string client = read == moments->end() ? "" : read->client;
   for (const std::string_view poison : kPoisons) {
     moments->push_back({.names = {absl::StrFormat("%s%s", kPoisonPrefix, poison)},

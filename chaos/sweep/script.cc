@@ -37,7 +37,7 @@ Script ScriptOf(const TryResult& first, const TryResult& second, int32_t closing
   Script script;
   std::map<std::string, size_t> of_kind;
   for (Moment moment : first.moments) {
-    if (moment.Is(kafka::ApiKey::kFetch)) script.consumers.insert(moment.service);
+    if (moment.is_read()) script.consumers.insert(moment.service);
     const bool is_closing = closing > 0 && moment.round == closing;
     std::erase_if(moment.names,
                   [&again](const std::string& name) { return !again.contains(name); });

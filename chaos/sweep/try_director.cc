@@ -8,6 +8,7 @@
 #include "absl/strings/str_join.h"
 #include "base/check.h"
 #include "chaos/evidence.h"
+#include "chaos/group_heartbeat.h"
 #include "chaos/message_reading.h"
 #include "chaos/service/service_options.h"
 #include "proto/kafka/messages/consumer_group_heartbeat.h"
@@ -44,13 +45,10 @@ std::optional<int32_t> FirstPartitionIn(const Director::Asked& produce) {
   return std::nullopt;
 }
 
-// The request, if it is a heartbeat that joins a consumer group.
-std::optional<kafka::ConsumerGroupHeartbeatRequest> JoiningHeartbeatIn(
-    const Director::Asked& asked) {
-  if (asked.header.key() != ApiKey::kConsumerGroupHeartbeat) return std::nullopt;
-  auto request =
-      ReadBody<kafka::ConsumerGroupHeartbeatRequest>(asked.body, asked.header.api_version);
-  return request && request->member_epoch == 0 ? request : std::nullopt;
+// The request, if it is a heartbeat that joins a group.
+std::optional<GroupHeartbeat> JoiningHeartbeatIn(const Director::Asked& asked) {
+  auto heartbeat = GroupHeartbeatIn(asked.header, asked.body);
+  return heartbeat && heartbeat->epoch == 0 ? heartbeat : std::nullopt;
 }
 
 // What the proxy does for a failure that begins at `asked`, if anything.
@@ -138,9 +136,9 @@ TryDirector::Party& TryDirector::PartyOf(const std::string& service) {
   return parties_.emplace(service, Party{unused_names_}).first->second;
 }
 
-bool TryDirector::See(const Asked& asked, const MomentNames::Names& names) {
+bool TryDirector::See(const Asked& asked, ApiKey api, const MomentNames::Names& names) {
   if (names.empty()) return false;
-  Moment moment{names, asked.header.key(), asked.header.client_id.value_or(""), asked.answered};
+  Moment moment{names, api, asked.header.client_id.value_or(""), asked.answered};
   if (const auto write = ProduceIn(asked)) moment.leader_only = write->acks == 1;
   moment.service = asked.service;
   return See(std::move(moment));
@@ -263,17 +261,27 @@ std::optional<Rule> TryDirector::OnRequest(const Asked& asked, const TopicNames&
   const MutexLock lock(&mu_);
   last_connection_ = std::max(last_connection_, asked.connection);
   Party& party = PartyOf(asked.service);
-  if (party.is_deaf || asked.connection <= party.last_dead)
-    return RuleOf(kProgramKilled, Effect::Kind::kSilence);
   const ApiKey api = asked.header.key();
+  if (api == ApiKey::kShareFetch) share_connections_.insert(asked.connection);
+  if (party.is_deaf || asked.connection <= party.last_dead) {
+    // A silent connection would outlive its process, and keep its records locked.
+    const auto doomed = pending_.find(doomed_);
+    const bool closes =
+        share_connections_.contains(asked.connection) &&
+        (doomed == pending_.end() || doomed->second.asked.connection != asked.connection);
+    return RuleOf(kProgramKilled, closes ? Effect::Kind::kClose : Effect::Kind::kSilence);
+  }
   progress_.connected.insert(asked.service);
   if (auto rule = ApplyLasting(asked)) return rule;
-  const bool joins = api == ApiKey::kJoinGroup || JoiningHeartbeatIn(asked);
+  const std::optional<GroupHeartbeat> heartbeat = JoiningHeartbeatIn(asked);
+  if (heartbeat && api == ApiKey::kShareGroupHeartbeat)
+    progress_.share_groups.insert(heartbeat->group);
+  const bool joins = api == ApiKey::kJoinGroup || heartbeat;
   if (joins) progress_.joined.insert(asked.service);
-  if (api == ApiKey::kFetch) progress_.fetching.insert(asked.service);
+  if (IsRead(api)) progress_.fetching.insert(asked.service);
   if (progress_.struck && asked.service == progress_.target) {
     progress_.joins += joins ? 1 : 0;
-    progress_.has_successor |= api == ApiKey::kFetch && asked.connection > last_before_mishap_;
+    progress_.has_successor |= IsRead(api) && asked.connection > last_before_mishap_;
   }
   if (api == ApiKey::kInitProducerId) {
     const auto request =
@@ -283,7 +291,7 @@ std::optional<Rule> TryDirector::OnRequest(const Asked& asked, const TopicNames&
   }
   MomentNames::Names names = party.names.OfRequest(asked, topics);
   progress_.awaits_input |= party.names.input_is_awaited();
-  if (See(asked, names)) {
+  if (See(asked, api == ApiKey::kShareFetch ? ApiKey::kShareAcknowledge : api, names)) {
     const Mishap mishap = aim_->mishap;
     const bool takes_effect =
         mishap == Mishap::kKill || mishap == Mishap::kLose || mishap == Mishap::kOutage;
@@ -294,7 +302,7 @@ std::optional<Rule> TryDirector::OnRequest(const Asked& asked, const TopicNames&
   }
   if (!asked.answered) {
     Pass(asked.service, names);
-  } else if (!names.empty() || api == ApiKey::kFetch) {
+  } else if (!names.empty() || IsRead(api)) {
     Pending& pending = pending_[asked.number] = {asked, std::move(names)};
     if (api == ApiKey::kProduce) pending.asked.body = {};  // it may be large
   }
@@ -309,9 +317,11 @@ std::optional<Rule> TryDirector::OnAnswer(uint64_t number, const SharedBytes& fr
   auto& [asked, names] = node.mapped();
   const ApiKey api = asked.header.key();
   Party& party = PartyOf(asked.service);
-  if (api == ApiKey::kFetch && !party.is_deaf) {
-    names = party.names.OfFetch(asked, frame, topics);
-    if (See(asked, names)) doomed_ = number;
+  // A ShareFetch is doomed already if the fault aims at its acknowledgements.
+  if (IsRead(api) && !party.is_deaf && number != doomed_) {
+    const MomentNames::Names read = party.names.OfFetch(asked, frame, topics);
+    if (See(asked, api, read)) doomed_ = number;
+    names.insert(names.end(), read.begin(), read.end());
   }
   NoteMember(asked, frame, number == doomed_);
   // Some mishaps begin at a response, and let it pass.
@@ -326,10 +336,13 @@ void TryDirector::NoteMember(const Asked& join, const SharedBytes& frame, bool i
   std::string sent_id;
   std::string id;
   if (const auto heartbeat = JoiningHeartbeatIn(join)) {
-    const auto answer = ReadAnswer<kafka::ConsumerGroupHeartbeatResponse>(frame, version);
-    if (answer)
-      std::tie(group, sent_id, id) =
-          std::tuple(heartbeat->group_id, heartbeat->member_id, answer->member_id.value_or(""));
+    group = heartbeat->group;
+    id = sent_id = heartbeat->member;
+    // Only in a consumer group can the coordinator choose the id.
+    if (join.header.key() == ApiKey::kConsumerGroupHeartbeat) {
+      const auto answer = ReadAnswer<kafka::ConsumerGroupHeartbeatResponse>(frame, version);
+      id = answer ? answer->member_id.value_or("") : "";
+    }
   } else if (join.header.key() == ApiKey::kJoinGroup) {
     const auto request = ReadBody<kafka::JoinGroupRequest>(join.body, version);
     const auto answer = ReadAnswer<kafka::JoinGroupResponse>(frame, version);

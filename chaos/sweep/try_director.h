@@ -69,6 +69,7 @@ class TryDirector final : public Director, public DependencyDirector {
     std::set<std::string> connected;  // services
     std::set<std::string> joined;     // a group
     std::set<std::string> fetching;
+    std::set<std::string> share_groups;  // that any service has asked to join
   };
   Progress progress() const;
   // The service was killed, and Resume was not called since.
@@ -127,7 +128,8 @@ class TryDirector final : public Director, public DependencyDirector {
 
   Party& PartyOf(const std::string& service) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   // These two return whether it is the moment of the mishap. The names lack their service.
-  bool See(const Asked& asked, const MomentNames::Names& names) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  bool See(const Asked& asked, kafka::ApiKey api, const MomentNames::Names& names)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   bool See(Moment moment) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   void Pass(const std::string& service, const MomentNames::Names& names)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
@@ -161,6 +163,7 @@ class TryDirector final : public Director, public DependencyDirector {
   std::map<uint64_t, Pending> pending_ ABSL_GUARDED_BY(mu_);       // by number
   uint64_t doomed_ ABSL_GUARDED_BY(mu_) = 0;  // the request whose answer brings the mishap
   uint64_t last_connection_ ABSL_GUARDED_BY(mu_) = 0;
+  std::set<uint64_t> share_connections_ ABSL_GUARDED_BY(mu_);  // that have sent a ShareFetch
   std::vector<std::string> story_ ABSL_GUARDED_BY(mu_);
   size_t mishap_line_ ABSL_GUARDED_BY(mu_) = 0;  // of story_
 };

@@ -19,6 +19,9 @@
 #include "proto/kafka/messages/offset_commit.h"
 #include "proto/kafka/messages/offset_fetch.h"
 #include "proto/kafka/messages/produce.h"
+#include "proto/kafka/messages/share_fetch.h"
+#include "proto/kafka/messages/share_group_heartbeat.h"
+#include "proto/kafka/messages/streams_group_heartbeat.h"
 #include "storage/records/record_batch_builder.h"
 
 namespace quorate::chaos {
@@ -50,7 +53,7 @@ class TryDirectorTest : public testing::Test {
     header.api_version = version;
     return director->OnRequest(
         {++number, connection, header, SharedBytes::FromString(body.ToString()), answered, service},
-        {});
+        topics);
   }
   template <typename Response>
   std::optional<Rule> Answer(uint64_t to, const Response& response) {
@@ -58,7 +61,7 @@ class TryDirectorTest : public testing::Test {
     const int16_t version = std::min(kVersion, Response::kMaxVersion);
     EncodeResponseHeader(frame, static_cast<kafka::ApiKey>(Response::kApiKey), version, 1);
     response.Encode(frame, version);
-    return director->OnAnswer(to, SharedBytes::FromString(frame.ToString()), {});
+    return director->OnAnswer(to, SharedBytes::FromString(frame.ToString()), topics);
   }
 
   // Asks from `from` on, and gets a batch that begins at 0.
@@ -105,6 +108,7 @@ class TryDirectorTest : public testing::Test {
   TestLoop loop;
   std::optional<TryDirector> director{std::in_place, &loop.clock(), "orders",
                                       std::nullopt,  nullptr,       nullptr};
+  TopicNames topics;
   uint64_t number = 0;
   uint64_t connection = 1;
   std::string service;
@@ -386,6 +390,54 @@ TEST_F(TryDirectorTest, OnlyHeartbeatsThatChangeAMemberAreInjectionPoints) {
   EXPECT_EQ(Seen(), (Keys{"join-group", "acknowledge-assignment", "leave-group"}));
   EXPECT_TRUE(director->TakeLeftovers(true).members["billing"].contains("m"));
   EXPECT_EQ(Commit(1).value_or(Rule()).effect.error, kafka::KafkaError::kUnknownMemberId);
+}
+
+TEST_F(TryDirectorTest, ShareAndStreamsMembersAreLeftovers) {
+  kafka::ShareGroupHeartbeatRequest share;
+  share.group_id = "queue";
+  share.member_id = "a";
+  Ask(share);
+  Answer(number, kafka::ShareGroupHeartbeatResponse());
+  share.member_epoch = 1;
+  Ask(share);
+  kafka::StreamsGroupHeartbeatRequest streams;
+  streams.group_id = "count";
+  streams.member_id = "b";
+  Ask(streams);
+  Answer(number, kafka::StreamsGroupHeartbeatResponse());
+  streams.member_epoch = 1;
+  streams.active_tasks.emplace().emplace_back().partitions = {0};
+  Ask(streams);
+  Ask(streams);
+  EXPECT_EQ(Seen(), (Keys{"join-group", "join-group (2)", "acknowledge-assignment"}));
+  EXPECT_TRUE(director->progress().share_groups.contains("queue"));
+  auto members = director->TakeLeftovers(true).members;
+  EXPECT_TRUE(members["queue"].contains("a") && members["count"].contains("b"));
+}
+
+TEST_F(TryDirectorTest, AShareFetchReadsWhatItAcquiresAndCommitsWhatItAccepts) {
+  AimAt("commit orders:2", Mishap::kKill);
+  const Uuid id = Uuid::FromBytes("0123456789abcdef");
+  topics[id.ToBytes()] = "orders";
+  kafka::ShareFetchRequest request;
+  request.group_id = "queue";
+  request.topics.emplace_back().topic_id = id;
+  auto& batches = request.topics[0].partitions.emplace_back().acknowledgement_batches;
+  Ask(request);
+  EXPECT_TRUE(director->progress().awaits_input);
+  kafka::ShareFetchResponse response;
+  response.responses.emplace_back().topic_id = id;
+  auto& partition = response.responses[0].partitions.emplace_back();
+  partition.records = Batch({"1", "2", "3"});
+  partition.acquired_records = {{1, 2, 1}};
+  EXPECT_FALSE(Answer(number, response));
+  batches = {{1, 1, {1}}, {2, INT64_MAX, {2}}};
+  EXPECT_FALSE(Ask(request));
+  EXPECT_TRUE(Answer(number, response));
+  EXPECT_EQ(kills, 1);
+  EXPECT_EQ(Seen(), (Keys{"read orders:2, read orders:3", "commit orders:2"}));
+  EXPECT_TRUE(director->moments().back().Is(kafka::ApiKey::kShareAcknowledge));
+  EXPECT_EQ(Ask(request).value_or(Rule()).effect.kind, Kind::kClose);
 }
 
 }  // namespace

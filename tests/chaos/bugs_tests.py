@@ -1,4 +1,4 @@
-"""Ordinary bugs in three applications, and their corrected versions."""
+"""Ordinary bugs in four applications, and their corrected versions."""
 import json
 import subprocess
 
@@ -33,7 +33,11 @@ MORE = {
     "offsets-error": ("", "skipped", "where it seeks", ["read orders (backlog 2), slow-restart"]),
     "ignored-fence": ("", "stopped", "exit", ["end-txn (backlog 1), fence"]),
 }
-ALL = BUGS | MORE
+SHARE = {
+    "acknowledge-first": ("sqlite", "unprocessed", "only after its result is stored",
+                          ["commit orders:1, kill"]),
+}
+ALL = BUGS | MORE | SHARE
 SQL = {"sqlite": "sqlite3 {folder}/db",
        "postgresql": 'S=\\"$(basename {folder})\\"; PGOPTIONS="-c search_path=$S" psql -qAtc'}
 
@@ -46,9 +50,10 @@ def application(bug, variant):
         program = HERE / "applications" / ("billing.py" if is_billing else "shipping.py")
         return ["--results", "invoices", "--", Python.find(), program, bug, variant]
     schema = "create schema $S; " if store == "postgresql" else ""
+    program = ["queueing.py", variant] if bug in SHARE else ["booking.py", bug, variant, store]
     return ["--setup", f'{SQL[store]} "{schema}create table booked (id int unique, order_id int)"',
             "--results-command", f"{SQL[store]} 'select order_id from booked'", "--", Python.find(),
-            HERE / "applications" / "booking.py", bug, variant, store, "{folder}"]
+            HERE / "applications" / program[0], *program[1:], "{folder}"]
 
 
 @pytest.fixture(scope="module")
@@ -89,6 +94,11 @@ each_variant = pytest.mark.parametrize(("bug", "variant"), [
 @tries(BUGS)
 def test_one_try(environment, command, bug, variant):
     judge(environment, command, bug, variant)
+
+
+@tries(SHARE)
+def test_share_consumer(command, bug, variant):
+    judge(None, command, bug, variant)
 
 
 @pytest.mark.slow
