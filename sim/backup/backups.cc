@@ -69,9 +69,10 @@ absl::Status Backups::Check(const std::shared_ptr<BackupRepository>& repository)
   Q_RETURN_IF_ERROR(restored->Restore(source));
   for (const pb::BackupPartition& partition : source.manifest.partitions()) {
     if (!ids_.contains({partition.topic(), partition.partition()})) continue;
-    const bool is_compacted =
-        partition.topic() == KeysTopic().name || IsInternalTopic(partition.topic());
-    if (partition.log_start() > 0 && partition.topic() != BriefTopic().name)
+    const bool is_compacted = partition.topic() == KeysTopic().name ||
+                              partition.topic() == kOffsetsTopic ||
+                              partition.topic() == kTransactionTopic;
+    if (partition.log_start() > 0 && !IsTrimmedTopic(partition.topic()))
       return absl::DataLossError(NameOf(partition) + " lacks its first records");
     Q_ASSIGN_OR_RETURN(const RecordsByOffset records, restored->RecordsOf(partition));
     ++effects_[history_.CheckRecords(partition, records, is_compacted)

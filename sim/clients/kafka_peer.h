@@ -62,6 +62,9 @@ class KafkaPeer {
   // One that is not answered.
   void Tell(kafka::ApiKey key, int16_t version, const kafka::Tree& request);
 
+  // Drops the connection, which fails the calls that wait.
+  void Close() { connection_.Fail(absl::CancelledError("closed by the client")); }
+
   int patience_factor = 1;  // of all timeouts of calls
   // Called when an answer does not come in time on a connection that is open; may be empty.
   std::function<void()> on_overdue;

@@ -5,12 +5,15 @@
 
 #include "sim/clients/classic_member.h"
 #include "sim/clients/heartbeat_member.h"
+#include "sim/clients/streams_member.h"
 
 namespace quorate::sim {
 
 void MixedGroup::Start(SimClient& client, bool is_static) {
   const auto restart = [this, &client, is_static] { Start(client, is_static); };
-  if (client.random().Chance(0.4)) {
+  if (context_.is_streams) {
+    members_.push_back(std::make_unique<StreamsMember>(client, context_, is_static, restart));
+  } else if (client.random().Chance(0.4)) {
     members_.push_back(std::make_unique<HeartbeatMember>(client, context_, is_static, restart));
   } else {
     members_.push_back(std::make_unique<ClassicMember>(client, context_, is_static, restart));
@@ -21,7 +24,7 @@ void MixedGroup::Start(SimClient& client, bool is_static) {
 
 std::string MixedGroup::WhyNotSettled() const {
   std::multiset<PartitionName> owned;
-  std::string text = "the mixed group does not reach its target";
+  std::string text = "the " + context_.id + " group does not reach its target";
   bool is_settled = true;
   for (const auto& [name, member] : running_) {
     is_settled &= member->is_settled() && member->epoch() == members_.back()->epoch();

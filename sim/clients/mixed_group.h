@@ -1,7 +1,8 @@
 // sim/clients/mixed_group.h
 //
 // MixedGroup is an application whose processes end and start again, each time with either group
-// protocol, so that the coordinator converts the group in both directions.
+// protocol, so that the coordinator converts the group in both directions. It also runs the
+// members of a streams group.
 #pragma once
 
 #include <map>

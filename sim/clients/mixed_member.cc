@@ -76,7 +76,7 @@ void MixedMember::FindCoordinator() {
     return Continue();
   }
   kafka::FindCoordinatorRequest request;
-  request.key = MixedGroupContext::kGroup;
+  request.key = group_.id;
   Call(3, request, [this](const kafka::FindCoordinatorResponse& response) {
     if (Failed("FindCoordinator", response.error_code)) return;
     coordinator_ = response.node_id;
@@ -158,9 +158,9 @@ void MixedMember::Report() {
   group_.owners.OnHolding(client_.name(), holding_, client_.loop().Now());
 }
 
-void MixedMember::Adopt(std::set<PartitionName> assigned) {
+void MixedMember::Adopt(std::set<PartitionName> assigned, bool adds_standby) {
   // A deposed coordinator can repeat an assignment that its successor has replaced.
-  if (coordinator_epoch_ < 0 && !std::ranges::includes(assigned_, assigned))
+  if (coordinator_epoch_ < 0 && (adds_standby || !std::ranges::includes(assigned_, assigned)))
     holding_.confirmed.reset();
   if (!is_revoking()) revoke_at_ = client_.loop().Now() + RevocationTime();
   assigned_ = std::move(assigned);
@@ -192,7 +192,7 @@ void MixedMember::Work(const std::set<PartitionName>& partitions, bool is_at_tar
 void MixedMember::Read(const std::set<PartitionName>& partitions, bool is_at_target) {
   kafka::OffsetFetchRequest request;
   auto& asked = request.groups.emplace_back();
-  asked.group_id = MixedGroupContext::kGroup;
+  asked.group_id = group_.id;
   asked.member_id = member_id_;
   asked.member_epoch = epoch_;
   asked.topics.reset();
@@ -211,7 +211,7 @@ void MixedMember::Read(const std::set<PartitionName>& partitions, bool is_at_tar
     }
     for (const auto& [name, floor] : floors) {
       const int64_t offset = found.try_emplace(name, -1).first->second;
-      group_.offsets.OnCommittedRead(MixedGroupContext::kGroup, name, floor, offset);
+      group_.offsets.OnCommittedRead(group_.id, name, floor, offset);
       offsets_[name] = std::max(offsets_[name], offset);
     }
     must_read_ = false;
@@ -240,7 +240,7 @@ void MixedMember::Commit(const std::set<PartitionName>& partitions) {
 void MixedMember::SendCommit(int32_t epoch, const std::map<PartitionName, int64_t>& offsets,
                              std::function<void(int16_t)> then) {
   kafka::OffsetCommitRequest request;
-  request.group_id = MixedGroupContext::kGroup;
+  request.group_id = group_.id;
   request.generation_id_or_member_epoch = epoch;
   request.member_id = member_id_;
   request.group_instance_id = instance_id_;
@@ -258,7 +258,7 @@ void MixedMember::SendCommit(int32_t epoch, const std::map<PartitionName, int64_
            for (const auto& partition : topic.partitions) {
              if (partition.error_code != 0) return then(partition.error_code);
              const PartitionName name{topic.name, partition.partition_index};
-             group_.offsets.OnCommitAcked(MixedGroupContext::kGroup, name, offsets.at(name));
+             group_.offsets.OnCommitAcked(group_.id, name, offsets.at(name));
            }
          }
          then(0);

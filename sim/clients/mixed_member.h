@@ -40,6 +40,9 @@ struct MixedGroupContext {
   // The leader epoch in which a broker coordinates the group; -1 if it does not, or is deposed.
   std::function<int32_t(int32_t broker)> coordinator_epoch;
   std::function<void(const std::string& text)> log;
+  std::string id = kGroup;
+  bool is_streams = false;     // all members are StreamsMembers
+  std::string changelog = {};  // of a streams group's first topic; empty if it is stateless
   std::vector<std::string> topics = {};
   std::set<PartitionName> partitions = {};
   bool has_coordinator = false;
@@ -86,7 +89,8 @@ class MixedMember {
   // Returns whether `code` is an error, and in that case goes on as the error demands.
   bool Failed(const char* call, int16_t code);
   // Takes new partitions at once, and starts to revoke those that `assigned` lacks.
-  void Adopt(std::set<PartitionName> assigned);
+  // `adds_standby`: the same response has given a streams member a new standby task.
+  void Adopt(std::set<PartitionName> assigned, bool adds_standby = false);
   // The response in hand proves that no timeout of this member started before `since`.
   void Confirm(MonoTime since);
   void RevokeAll();

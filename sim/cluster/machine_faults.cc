@@ -144,8 +144,10 @@ std::string FaultInjector::Corrupt() {
   if (!log.empty()) corrupt_until_[name] = now;
   const bool is_watched = std::ranges::any_of(
       targets_.view.partitions(), [&](const PartitionName& one) { return one.topic == topic; });
-  // A scrub repairs neither a compacted log nor an only replica. The operator removes those.
-  const bool is_removed = !log.empty() && healed_ && (IsCompactedTopic(topic) || !is_watched);
+  // A scrub repairs neither a compacted log nor an only replica. The operator removes those,
+  // and also the share state, whose corrupt batch may be below the log start offset.
+  const bool is_removed = !log.empty() && healed_ &&
+                          (IsCompactedTopic(topic) || topic == kShareStateTopic || !is_watched);
   if (is_removed) {
     targets_.log.FaultEnds(log + " is removed from " + wounded_->host(), {wounded_->id().value()});
     wounded_->Crash(SimNode::End::kProcess);

@@ -12,14 +12,13 @@
 
 namespace quorate::sim {
 
-int32_t Simulation::MixedCoordinatorEpoch(int32_t broker) const {
+int32_t Simulation::CoordinatorEpoch(const std::string& group, int32_t broker) const {
   const ImagePtr image = view_.NewestImage();
   const TopicImage* const topic = image ? image->FindTopicByName(kOffsetsTopic) : nullptr;
   SimNode* const node = view_.NodeOf(NodeId(broker));
   if (topic == nullptr || !node->started()) return -1;
-  const TopicPartition id{
-      topic->id,
-      PartitionForGroup(MixedGroupContext::kGroup, static_cast<int32_t>(topic->partitions.size()))};
+  const TopicPartition id{topic->id,
+                          PartitionForGroup(group, static_cast<int32_t>(topic->partitions.size()))};
   const auto at = node->broker().replicas().Positions(id);
   const bool is_current = at && at->is_leader &&
                           Leads({topic->name, id.partition.value()}, broker) &&
@@ -27,38 +26,45 @@ int32_t Simulation::MixedCoordinatorEpoch(int32_t broker) const {
   return is_current ? at->leader_epoch.value() : -1;
 }
 
-bool Simulation::StartMixedGroup() {
-  const MixedGroupPlan& plan = scenario_.mixed_group;
-  if (plan.members == 0) return true;
+MixedGroupContext Simulation::MakeGroupContext(const std::string& group, Millis timeout) {
   MixedGroupContext context{
       .history = *this,
       .offsets = *this,
       .owners = OwnerChecker(verdict_),
-      .timeout = plan.timeout,
+      .timeout = timeout,
       .supported_from = MonoTime(scenario_.upgrade_at),
-      .coordinator_epoch = std::bind_front(&Simulation::MixedCoordinatorEpoch, this),
-      .log = [this](const std::string& text) {
-        log_.Add({.kind = RunLogEntry::Kind::kMember, .text = text});
-      }};
+      .coordinator_epoch = std::bind_front(&Simulation::CoordinatorEpoch, this, group),
+      .log =
+          [this](const std::string& text) {
+            log_.Add({.kind = RunLogEntry::Kind::kMember, .text = text});
+          },
+      .id = group};
   for (const TopicPlan& topic : MixedTopics()) {
     context.topics.push_back(topic.name);
     for (const PartitionName& name : PartitionsOf(topic)) context.partitions.insert(name);
   }
-  mixed_group_ = std::make_unique<MixedGroup>(std::move(context));
+  return context;
+}
+
+bool Simulation::StartMixedGroup() {
+  const MixedGroupPlan& plan = scenario_.mixed_group;
+  if (plan.members == 0) return true;
+  groups_.mixed =
+      std::make_unique<MixedGroup>(MakeGroupContext(MixedGroupContext::kGroup, plan.timeout));
   for (int i = 0; i < plan.members; ++i) {
     SimClient& client = NewClient("mixed" + std::to_string(i));
-    RunAs(client, [&, this] { mixed_group_->Start(client, i < plan.static_members); });
+    RunAs(client, [&, this] { groups_.mixed->Start(client, i < plan.static_members); });
   }
-  if (RunUntil([this] { return mixed_group_->context().has_coordinator; }, kStartPatience))
+  if (RunUntil([this] { return groups_.mixed->context().has_coordinator; }, kStartPatience))
     return true;
   if (verdict_.ok()) verdict_.Add("liveness", "the mixed group finds no coordinator");
   return false;
 }
 
-void Simulation::AuditMixedGroup() {
-  if (mixed_group_ == nullptr) return;
-  if (RunUntil([this] { return mixed_group_->WhyNotSettled().empty(); }, kHealPatience)) return;
-  if (verdict_.ok()) verdict_.Add("liveness", mixed_group_->WhyNotSettled());
+void Simulation::AuditTarget(const MixedGroup* group) {
+  if (group == nullptr) return;
+  if (RunUntil([group] { return group->WhyNotSettled().empty(); }, kHealPatience)) return;
+  if (verdict_.ok()) verdict_.Add("liveness", group->WhyNotSettled());
 }
 
 }  // namespace quorate::sim

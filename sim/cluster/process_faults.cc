@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/sim/process.h"
+#include "broker/broker.h"
 #include "metadata/features.h"
 #include "metadata/kinds.h"
 #include "sim/cluster/fault_injector.h"

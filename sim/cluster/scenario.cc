@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/random.h"
+#include "metadata/internal_topics.h"
 #include "sim/slow/slow_scenario.h"
 
 namespace quorate::sim {
@@ -200,6 +201,7 @@ Scenario MakeRegistryScenario(uint64_t seed, ScenarioOptions options) {
   Scenario scenario = MakeScenario(seed, options);
   scenario.profile = Profile::kRegistry;
   scenario.strange_clients = 0;
+  scenario.share_and_streams = {};
   return scenario;
 }
 
@@ -256,6 +258,21 @@ void DecideMixedGroup(Scenario* scenario) {
   plan.timeout = Millis(random.Between(2000, 6000));
   if (random.Chance(0.5)) plan.assignment_interval = Millis(random.Between(100, 1000));
   if (random.Chance(0.25)) scenario->upgrade_at = scenario->duration / random.Between(2, 5);
+}
+
+void DecideShareAndStreams(Scenario* scenario) {
+  SeededRandom random(scenario->seed ^ 0x73686172U);
+  if (scenario->profile != Profile::kDense && scenario->profile != Profile::kRecovery) return;
+  if (!random.Chance(0.25)) return;
+  ShareAndStreamsPlan& plan = scenario->share_and_streams;
+  plan.members = static_cast<int>(random.Between(2, 3));
+  if (random.Chance(0.5)) plan.static_members = static_cast<int>(random.Between(1, plan.members));
+  plan.standby_replicas = static_cast<int>(random.Below(2));
+  plan.timeout = Millis(random.Between(2000, 6000));
+  if (random.Chance(0.5)) plan.assignment_interval = Millis(random.Between(100, 1000));
+  plan.lock_duration = Millis(random.Between(1000, 3000));
+  plan.updates_per_snapshot = static_cast<int>(random.Between(2, 20));
+  plan.is_read_committed = random.Chance(0.6);
 }
 
 void DecideThreads(Scenario* scenario) {
@@ -467,6 +484,10 @@ TopicPlan BriefTopic() {
           .retention_ms = 8000};
 }
 
+bool IsTrimmedTopic(std::string_view topic) {
+  return topic == BriefTopic().name || topic == kShareStateTopic;
+}
+
 TopicPlan RenewedTopic() {
   return {.name = "renewed", .partitions = 2, .durability = "flush-before-ack"};
 }
@@ -531,6 +552,7 @@ Scenario MakeScenario(uint64_t seed, const ScenarioOptions& options) {
   DecideUsers(&scenario);
   DecideQuotasAndTokens(&scenario);
   DecideMixedGroup(&scenario);
+  DecideShareAndStreams(&scenario);
   DecideThreads(&scenario);
   DecideWriters(&scenario);
   DecideRacks(&scenario);

@@ -155,6 +155,18 @@ struct MixedGroupPlan {
   Millis assignment_interval{0};
 };
 
+// A share group (clients/share_consumer.h) and a streams group (clients/streams_member.h).
+struct ShareAndStreamsPlan {
+  int members = 0;         // of each; 0: the run has neither
+  int static_members = 0;  // of the streams group
+  int standby_replicas = 0;
+  Millis timeout{0};  // of sessions and of rebalances
+  Millis assignment_interval{0};
+  Millis lock_duration{0};
+  int updates_per_snapshot = 0;
+  bool is_read_committed = false;
+};
+
 // The threads that assist each broker's data loop.
 struct ThreadPlan {
   int stream_loops = 0;
@@ -186,6 +198,7 @@ struct Scenario {
   bool has_racks = false;  // consumers read from a follower in their rack
   int group_members = 0;   // of one consumer group
   MixedGroupPlan mixed_group;
+  ShareAndStreamsPlan share_and_streams;
   // Until then the nodes announce the metadata level before consumer groups, quotas and tokens.
   Micros upgrade_at{0};
   int strange_clients = 0;
@@ -264,12 +277,16 @@ TopicPlan TransactionsTopic();
 TopicPlan KeysTopic();
 // One that keeps its records for seconds, with producers of its own.
 TopicPlan BriefTopic();
+// True if the log start offsets of the topic rise during a run.
+bool IsTrimmedTopic(std::string_view topic);
 // It comes and goes; one producer writes to it all the time.
 TopicPlan RenewedTopic();
 // Users with few rights write to them and read them. One's name begins with the other's.
 std::vector<TopicPlan> UserTopics();
-// The mixed group subscribes to them.
+// The mixed group and the streams group subscribe to them.
 std::vector<TopicPlan> MixedTopics();
+// A broker creates it for the streams group.
+inline constexpr char kStreamsChangelogTopic[] = "streams-changelog";
 // One client writes to it with acks=1.
 TopicPlan AcksOneTopic();
 // Strange clients write to it, nobody else does.

@@ -17,6 +17,7 @@
 #include "node/rescue/rescue.h"
 #include "node/threads/pool_width.h"
 #include "raft/raft_node.h"
+#include "sim/checkers/share_checker.h"
 
 namespace quorate::sim {
 namespace {
@@ -48,6 +49,38 @@ std::string MixedGroupProperties(const Scenario& scenario) {
       "group.initial.rebalance.delay.ms=300\n%s",
       plan.timeout.count(), plan.assignment_interval.count(),
       scenario.upgrade_at > Micros(0) ? "quorate.upgrade.way.back.ms=0\n" : "");
+}
+
+std::string ShareAndStreamsProperties(const Scenario& scenario) {
+  const ShareAndStreamsPlan& plan = scenario.share_and_streams;
+  if (plan.members == 0) return "";
+  std::string text;
+  for (const char* type : {"share", "streams"}) {
+    text += absl::StrFormat(
+        "group.%1$s.min.session.timeout.ms=1000\n"
+        "group.%1$s.session.timeout.ms=%2$d\n"
+        "group.%1$s.min.heartbeat.interval.ms=400\n"
+        "group.%1$s.heartbeat.interval.ms=400\n"
+        "group.%1$s.assignment.interval.ms=%3$d\n",
+        type, plan.timeout.count(), plan.assignment_interval.count());
+  }
+  return text + absl::StrFormat(
+                    "group.share.min.record.lock.duration.ms=1000\n"
+                    "group.share.record.lock.duration.ms=%d\n"
+                    "group.share.delivery.count.limit=%d\n"
+                    "group.share.partition.max.record.locks=100\n"
+                    "group.share.initialize.retry.interval.ms=2000\n"
+                    "share.coordinator.state.topic.num.partitions=2\n"
+                    "share.coordinator.state.topic.replication.factor=3\n"
+                    "share.coordinator.state.topic.min.isr=2\n"
+                    "share.coordinator.state.topic.prune.interval.ms=1500\n"
+                    "share.coordinator.cold.partition.snapshot.interval.ms=4000\n"
+                    "share.coordinator.snapshot.update.records.per.snapshot=%d\n"
+                    "share.coordinator.write.timeout.ms=2000\n"
+                    "group.streams.initial.rebalance.delay.ms=300\n"
+                    "group.streams.num.standby.replicas=%d\n",
+                    plan.lock_duration.count(), ShareChecker::kDeliveryLimit,
+                    plan.updates_per_snapshot, plan.standby_replicas);
 }
 
 std::string RackProperties(const Scenario& scenario, NodeId node) {
@@ -173,7 +206,8 @@ std::string SimNode::Properties() const {
                  ? absl::StrFormat("metadata.log.dir=%s\n", kMetadataDirectory)
                  : "") +
          snapshots + memory + users + MixedGroupProperties(around_.scenario) +
-         QuotaAndTokenProperties(around_.scenario) + RackProperties(around_.scenario, id_);
+         ShareAndStreamsProperties(around_.scenario) + QuotaAndTokenProperties(around_.scenario) +
+         RackProperties(around_.scenario, id_);
 }
 
 SimNode::Running::Running(SimNode& node, Process& its_process)

@@ -20,6 +20,7 @@
 #include "sim/checkers/epoch_cache_checker.h"
 #include "sim/checkers/replica_checker.h"
 #include "sim/clients/mixed_group.h"
+#include "sim/cluster/share_workload.h"
 #include "sim/cluster/stage.h"
 #include "sim/schemas/schema_users.h"
 #include "storage/leader_epoch_cache.h"
@@ -79,7 +80,10 @@ Simulation::Simulation(const Scenario& scenario, bool loud)
   if (scenario_.strange_clients > 0) add(StrangeTopic());
   if (scenario_.key_writers > 0) add(KeysTopic());
   if (scenario_.brief_writers > 0) add(BriefTopic());
-  const int members = scenario_.group_members + scenario_.mixed_group.members;
+  if (scenario_.share_and_streams.members > 0)
+    add({.name = std::string(kShareStateTopic), .partitions = kCoordinatorPartitions});
+  const int members =
+      scenario_.group_members + scenario_.mixed_group.members + scenario_.share_and_streams.members;
   if (members + scenario_.committers + scenario_.transactors == 0) return;
   add({.name = std::string(kOffsetsTopic), .partitions = kCoordinatorPartitions});
   if (scenario_.transactors == 0) return;
@@ -199,7 +203,7 @@ std::vector<TopicPlan> Simulation::Topics() const {
   if (scenario_.users > 0) {
     for (TopicPlan& topic : UserTopics()) topics.push_back(std::move(topic));
   }
-  if (scenario_.mixed_group.members > 0) {
+  if (scenario_.mixed_group.members + scenario_.share_and_streams.members > 0) {
     for (TopicPlan& topic : MixedTopics()) topics.push_back(std::move(topic));
   }
   return topics;
@@ -326,7 +330,9 @@ void Simulation::StopClients() {
   if (renewer_ != nullptr) renewer_->Stop();
   if (users_ != nullptr) users_->Stop();
   if (operators_.quotas != nullptr) operators_.quotas->changer().Relax();
-  if (mixed_group_ != nullptr) mixed_group_->Calm();
+  if (groups_.mixed != nullptr) groups_.mixed->Calm();
+  if (groups_.streams != nullptr) groups_.streams->Calm();
+  if (groups_.share != nullptr) groups_.share->context().is_calm = true;
   if (operators_.schemas == nullptr) return;
   for (const auto& client : operators_.schemas->clients) client->Stop();
 }
@@ -419,10 +425,12 @@ void Simulation::ReadEverything() {
   if (!all_read && verdict_.ok()) verdict_.Add("unseen", missing, SubjectOf(missing));
   if (!all_read) return;
   AuditGroups();
-  AuditMixedGroup();
+  AuditTarget(groups_.mixed.get());
+  AuditTarget(groups_.streams.get());
   AuditTransactions();
   AuditKeys();
   AuditRenewals();
+  AuditShareGroup();
   AuditBackups();
   AuditSchemas();
   records_.Finish();
@@ -436,6 +444,8 @@ void Simulation::CheckTopics() {
                                               std::string(kTransactionTopic)};
   for (const TopicPlan& topic : Topics()) known.insert(topic.name);
   if (operators_.schemas != nullptr) known.emplace(kSchemasTopic);
+  if (groups_.share != nullptr || scenario_.new_calls) known.emplace(kShareStateTopic);
+  if (groups_.streams != nullptr) known.emplace(kStreamsChangelogTopic);
   for (const auto& [name, id] : view_.NewestImage()->topic_ids()) {
     if (known.contains(name) || name.starts_with(AdminStormOptions::kPrefix) ||
         StrangeClient::MayHaveMade(name)) {
@@ -472,7 +482,7 @@ void Simulation::CompareReplicas() {
           name.ToString() + " had a leader that was not proven complete, although no disk failed",
           {name});
     }
-    if (name.topic == BriefTopic().name) continue;  // they begin where each has heard of last
+    if (IsTrimmedTopic(name.topic)) continue;  // they begin where each has heard of last
     std::vector<ReplicaBytes> replicas;
     for (const auto& node : nodes_) {
       ReplicaManager& manager = node->broker().replicas();
@@ -601,6 +611,9 @@ bool Simulation::Settle() {
 void Simulation::BeIdle() {
   for (const auto& process : client_processes_) process->Kill();
   world_.RunUntil(world_.now() + std::chrono::seconds(1));
+  // After the last locks have expired, the share coordinators take cold snapshots and trim their
+  // logs once more, by timers that are much shorter than in production.
+  if (groups_.share != nullptr) world_.RunUntil(world_.now() + std::chrono::seconds(12));
   const IdleMoment begin = watcher_->Moment();
   world_.RunUntil(world_.now() + kIdleTime);
   IdleChecker(verdict_, scenario_.nodes).Check(begin, watcher_->Moment());
@@ -625,6 +638,7 @@ RunResult Simulation::Run() {
                                   int64_t start) {
     if (partition.topic != BriefTopic().name) return;
     retention_.OnLogStart(node, leads, partition, start, world_.now());
+    if (groups_.share) groups_.share->context().checker.OnLogStart(partition, start);
   };
   watcher_->Start();
   exchange_.on_answer = [this](const Process& server, std::string_view method, MonoTime arrived) {
@@ -633,7 +647,8 @@ RunResult Simulation::Run() {
   stale_ = std::make_unique<StaleMessages>(world_, exchange_, nodes_, partitions_, scenario_.seed,
                                            stale_messages_);
   stale_->Start(scenario_.stale_pause);
-  if (MakeTopics() && StartGroups() && StartMixedGroup() && StartTransactors()) {
+  if (MakeTopics() && StartGroups() && StartMixedGroup() && StartShareAndStreams() &&
+      StartTransactors()) {
     StartClients();
     if (scenario_.faults.excess) {
       RunBeyond();
@@ -730,7 +745,12 @@ RunResult Simulation::Result() {
     result.effects["partitions whole after the excess"] = after_excess_.whole;
     result.effects["partitions that refuse after the excess"] = after_excess_.refused;
   }
-  if (mixed_group_ != nullptr) result.effects.merge(std::map(mixed_group_->context().effects));
+  if (groups_.mixed != nullptr) result.effects.merge(std::map(groups_.mixed->context().effects));
+  if (groups_.share != nullptr) {
+    result.effects.merge(std::map(groups_.share->context().effects));
+    for (const auto& [effect, count] : groups_.streams->context().effects)
+      result.effects["streams: " + effect] = count;
+  }
   if (operators_.backups != nullptr) result.effects.merge(std::map(operators_.backups->effects()));
   if (operators_.schemas != nullptr)
     result.effects["schema IDs"] = operators_.schemas->checker.ids();

@@ -50,6 +50,8 @@ namespace quorate::sim {
 
 class Backups;
 class MixedGroup;
+class ShareWorkload;
+struct MixedGroupContext;
 struct SchemaUsers;
 
 struct RunResult {
@@ -125,9 +127,14 @@ class Simulation final : public CheckedHistory {
   // The group that mixes both protocols (mixed_groups.cc); false if it finds no coordinator.
   bool StartMixedGroup();
   // As MixedGroupContext::coordinator_epoch.
-  int32_t MixedCoordinatorEpoch(int32_t broker) const;
-  // It reaches its target, and reads its offsets again.
-  void AuditMixedGroup();
+  int32_t CoordinatorEpoch(const std::string& group, int32_t broker) const;
+  MixedGroupContext MakeGroupContext(const std::string& group, Millis timeout);
+  // The group, which may be null, reaches its target and reads its offsets again.
+  void AuditTarget(const MixedGroup* group);
+  // The share group and the streams group (share_and_streams.cc); false if one does not start.
+  bool StartShareAndStreams();
+  // The share group finishes every record. REQUIRES: all producers have stopped.
+  void AuditShareGroup();
   // Producers of a compacted topic, and one who reads it all the time (keys.cc).
   void StartKeyWriters();
   // Whoever begins now ends with what was written last.
@@ -207,7 +214,13 @@ class Simulation final : public CheckedHistory {
   std::vector<std::unique_ptr<SimProducer>> producers_;
   std::vector<std::unique_ptr<SimConsumer>> consumers_;
   std::vector<std::unique_ptr<SimGroupMember>> members_;
-  std::unique_ptr<MixedGroup> mixed_group_;  // may be null
+  // Null where the run has no such group.
+  struct Groups {
+    std::unique_ptr<MixedGroup> mixed;
+    std::unique_ptr<MixedGroup> streams;
+    std::unique_ptr<ShareWorkload> share;
+  };
+  Groups groups_;
   std::vector<std::unique_ptr<StrangeClient>> strange_;
   std::vector<std::unique_ptr<SimTransactor>> transactors_;
   std::vector<std::unique_ptr<SimConsumer>> readers_;  // for audits; they never rewind

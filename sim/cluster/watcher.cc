@@ -380,8 +380,7 @@ void Watcher::OnFetchedAnew(const Watched& watched, SimNode& node) {
     return recoveries_.OnCut(node.id().value(), watched.text);
   }
   // After an election without proof, a log that retention has made incomparable is quarantined.
-  if (watched.name.topic == BriefTopic().name &&
-      watched.state.recovery.unclean_epoch > LeaderEpoch(0)) {
+  if (IsTrimmedTopic(watched.name.topic) && watched.state.recovery.unclean_epoch > LeaderEpoch(0)) {
     return recoveries_.OnCut(node.id().value(), watched.text);
   }
   recoveries_.OnSetAside(node.id().value(), watched.text);

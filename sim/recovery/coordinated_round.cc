@@ -28,6 +28,8 @@ CoordinatedRound::CoordinatedRound(RecoveryCluster& cluster, size_t number)
                                          PartitionsOf(topic_), cluster_.history(), groups));
     cluster_.RunAs(member, [this] { members_.back()->Start(); });
   }
+  if (cluster_.scenario().share_and_streams.members > 0)
+    share_and_streams_ = std::make_unique<ShareAndStreamsRound>(cluster_, topic_, groups);
   AwaitCommits();
 }
 
@@ -51,10 +53,12 @@ void CoordinatedRound::OnCommitted(const TransactionName& name) {
 
 void CoordinatedRound::OnCommittedRead(const std::string& group, const PartitionName& name,
                                        int64_t floor, int64_t offset) {
-  offsets_.OnRead(group, name, may_lack_offsets_ ? -1 : floor, offset);
+  // The streams group also reads from deposed coordinators.
+  offsets_.OnRead(group, name, may_lack_offsets_ || group != topic_.name ? -1 : floor, offset);
 }
 
 void CoordinatedRound::OnIncomplete(const PartitionName& partition, Offset end) {
+  if (share_and_streams_ != nullptr) share_and_streams_->OnIncomplete(partition, end);
   const bool has_offsets = partition.topic == kOffsetsTopic;
   if (!has_offsets && partition.topic != kTransactionTopic && partition.topic != topic_.name)
     return;
@@ -66,6 +70,7 @@ void CoordinatedRound::OnIncomplete(const PartitionName& partition, Offset end) 
 
 void CoordinatedRound::OnRestore() {
   was_restored_ = true;
+  if (share_and_streams_ != nullptr) share_and_streams_->KillClients();
   for (const auto& transactor : transactors_) cluster_.Kill(transactor->client());
   for (const auto& member : members_) cluster_.Kill(member->client());
 }
@@ -139,6 +144,7 @@ void CoordinatedRound::Check() {
   if (is_first) {
     AwaitCommits();
     StopClients();
+    if (share_and_streams_ != nullptr) share_and_streams_->Finish(may_lack_transactions_);
     cluster_.AwaitLogEnds();
   }
   const Outcome before = std::exchange(read_, {});

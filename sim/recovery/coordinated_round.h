@@ -29,6 +29,7 @@
 #include "sim/clients/group_member.h"
 #include "sim/clients/transactor.h"
 #include "sim/recovery/recovery_cluster.h"
+#include "sim/recovery/share_and_streams_round.h"
 
 namespace quorate::sim {
 
@@ -85,6 +86,7 @@ class CoordinatedRound final : private TransactionHistory, private GroupHistory 
   std::vector<std::unique_ptr<SimTransactor>> transactors_;
   std::vector<std::unique_ptr<SimGroupMember>> members_;
   std::vector<std::unique_ptr<SimConsumer>> readers_;
+  std::unique_ptr<ShareAndStreamsRound> share_and_streams_;  // may be null
   std::vector<TransactionName> committed_;
   std::optional<std::map<PartitionName, Offset>> ends_;  // of all logs, once the round has ended
   Outcome read_;

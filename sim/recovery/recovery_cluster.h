@@ -65,6 +65,7 @@ class RecoveryCluster final : private History {
   std::vector<SimNode*> nodes() const;
   const Scenario& scenario() const { return scenario_; }
   const std::vector<TopicPlan>& topics() const { return topics_; }
+  const ClusterView& view() const { return view_; }
   History& history() { return *this; }
   World& world() { return world_; }
   Verdict& verdict() { return verdict_; }
