@@ -20,6 +20,7 @@ ALLOWED_SKIPS = (NO_ROOT, "needs an x86-64 machine",
 def pytest_addoption(parser):
     parser.addoption("--full", action="store_true", help="the full sizes and durations")
     parser.addoption("--sample", action="store_true", help="only the first case of each test")
+    parser.addoption("--seconds", type=int, help="the duration of the share and streams scenarios")
     parser.addoption("--record", action="store_true", help="store what Kafka's tools print")
     parser.addoption("--without", action="append", default=[], metavar="PATH",
                      help="like --deselect, but for whole names instead of prefixes")

@@ -113,9 +113,15 @@ class GroupTools:
 
 def decode_offsets(data_dirs: list[pathlib.Path]) -> str:
     """Checks that kafka-dump-log --offsets-decoder decodes every record of __consumer_offsets."""
+    return decode_records(data_dirs, "__consumer_offsets", "--offsets-decoder", _RECORD_TYPES)
+
+
+def decode_records(data_dirs: list[pathlib.Path], topic: str, decoder: str,
+                   expected: set[int]) -> str:
+    """Checks that kafka-dump-log decodes every record of a topic, and finds these record types."""
     files = [str(file) for directory in data_dirs
-             for file in sorted(directory.glob("**/__consumer_offsets-*/*.log"))]
-    output = run(Java.find().command("org.apache.kafka.tools.DumpLogSegments", "--offsets-decoder",
+             for file in sorted(directory.glob(f"**/{topic}-*/*.log"))]
+    output = run(Java.find().command("org.apache.kafka.tools.DumpLogSegments", decoder,
                                      "--files", ",".join(files)), timeout=120).decode()
     types: collections.Counter[int] = collections.Counter()
     lines = re.findall(r"^\| offset: .*", output, re.MULTILINE)
@@ -125,6 +131,6 @@ def decode_offsets(data_dirs: list[pathlib.Path]) -> str:
             types[int(json.loads(found[1])["type"])] += 1
         elif "endTxnMarker" not in line:
             raise StepFailed(f"not decoded: {line[:400]}")
-    if len(lines) != stored or _RECORD_TYPES - set(types):
+    if len(lines) != stored or expected - set(types):
         raise StepFailed(f"{len(lines)} of {stored} records, of the types {sorted(types)}")
     return f"{types.total()} records of the types {sorted(types)}"

@@ -8,7 +8,7 @@ copiers: TransactionalMessageCopier copies a topic in transactions, one process 
 every 20 seconds one of three nodes is killed: the leader of a partition, the coordinator of
 transactions, the active controller, and so on in turn. The copy has each record once.
 
-streams: Kafka Streams counts words, exactly once, under the same kills.
+streams-classic: Kafka Streams counts words, exactly once, under the same kills.
 
 migration: six VerifiableConsumers roll from the classic protocol to the consumer protocol and back,
 while the group's coordinator is killed every 20 seconds. No record is skipped, no partition has two

@@ -6,7 +6,9 @@ usage: tests/compat/referee --quorate BINARY [--only API,...] [--users] [--all]
        tests/compat/referee --table      writes the table of docs/compatibility.md
 
 Three servers are asked: one anonymously, one by a super user over SASL, and one (--users: only this
-one) whose users need rights. Prints what differs without being explained (--all: that too).
+one) whose users need rights. Two more serve the APIs of share groups and streams groups, and
+conversations.txt (--only Conversations). Prints what differs without being explained (--all: that
+too).
 """
 import argparse
 import collections
@@ -20,9 +22,11 @@ from typing import Any
 from compat.referee_ask import CLOSED, Question, ask
 from compat.referee_cases import Case, Key, Recorded, case_file, errors_in
 from compat.referee_consumers import CONSUMER_SETTINGS
+from compat.referee_conversations import Conversations
 from compat.referee_explained import PAGE, Reasons, page, served
-from compat.referee_logins import USERS, Logins
+from compat.referee_logins import USERS, Logins, Script
 from compat.referee_meaning import Reader, common, differences
+from compat.referee_new_groups import NEW_GROUP_SETTINGS, is_for_new_groups
 from compat.referee_rights import WITHOUT_RIGHTS, RightsCase, rights_cases
 from compat.referee_security import SUPER_USER, build_tokens
 from compat.referee_shapes import Shape, shapes_of, untried
@@ -70,11 +74,15 @@ def all_shapes(cases: list[Case], versions: dict[int, tuple[int, int]]) -> list[
     return out
 
 
-def answers_of(cluster: Cluster, cases: list[Case], door: Door | None = None) -> Answers:
+def answers_of(cluster: Cluster, cases: list[Case], door: Door | None = None,
+               conversations: Conversations | None = None) -> Answers:
     """Asks a running cluster for all that the cases hold; with `door`, as its super user."""
     started = time.monotonic()
     by_name = {case.api: case for case in cases}
-    world = World(cluster, {case.api for case in cases if case.changes})
+    world = World(cluster, {case.api for case in cases if case.changes} | {Conversations.name},
+                  new_groups=not cases or is_for_new_groups(cases[0].api))
+    if conversations:
+        conversations.need(world)
     asked: dict[tuple[str, int], list[tuple[Scope, Shape]]] = collections.defaultdict(list)
     for number, shape in enumerate(all_shapes(cases, advertised(cluster))):
         scope = (shape.api, str(number))
@@ -94,6 +102,8 @@ def answers_of(cluster: Cluster, cases: list[Case], door: Door | None = None) ->
         out[of[0]] |= answers_to(world, asked[of], by_name[of[0]].answers, door)
         if time.monotonic() - begun > 2:
             print(f"{cluster.name}: {of[0]} v{of[1]} took {time.monotonic() - begun:.1f} s")
+    if conversations:
+        out[conversations.name] = conversations.ask(world)
     print(f"{cluster.name}: {sum(map(len, out.values()))} answers after "
           f"{time.monotonic() - started:.1f} s", flush=True)
     return out
@@ -112,13 +122,29 @@ def answers_to(world: World, asked: list[tuple[Scope, Shape]],
             for question, (scope, shape) in zip(questions, asked, strict=True)}
 
 
-def answers_from(new_cluster: Callable[[], Cluster], cases: list[Case],
-                 with_users: list[RightsCase], logins: list[Logins]) -> Answers:
+def answers_from(new_cluster: Callable[[dict[str, Any]], Cluster], cases: list[Case],
+                 with_users: list[RightsCase], scripts: list[Script]) -> Answers:
+    """Asks for share groups and streams groups apart from the other APIs."""
+    return answers_with(
+        lambda: new_cluster(SETTINGS), [case for case in cases if not is_for_new_groups(case.api)],
+        [case for case in with_users if not is_for_new_groups(case.api)],
+        [one for one in scripts if isinstance(one, Logins)], None,
+    ) | answers_with(
+        lambda: new_cluster(SETTINGS | NEW_GROUP_SETTINGS),
+        [case for case in cases if is_for_new_groups(case.api)],
+        [case for case in with_users if is_for_new_groups(case.api)], [],
+        next((one for one in scripts if isinstance(one, Conversations)), None))
+
+
+def answers_with(new_cluster: Callable[[], Cluster], cases: list[Case],
+                 with_users: list[RightsCase], logins: list[Logins],
+                 conversations: Conversations | None) -> Answers:
     """Starts a cluster for anonymous requests, one for a super user and one for other users."""
     out: Answers = {}
-    if anonymous := [case for case in cases if not case.authenticated]:
+    anonymous = [case for case in cases if not case.authenticated]
+    if anonymous or conversations:
         with new_cluster() as cluster:
-            out |= answers_of(cluster, anonymous)
+            out |= answers_of(cluster, anonymous, conversations=conversations)
     if authenticated := [case for case in cases if case.authenticated]:
         cluster = new_cluster()
         door = Door(cluster, [])
@@ -135,14 +161,14 @@ def answers_from(new_cluster: Callable[[], Cluster], cases: list[Case],
     return out
 
 
-def record(cases: list[Case], with_users: list[RightsCase], logins: list[Logins]) -> None:
+def record(cases: list[Case], with_users: list[RightsCase], scripts: list[Script]) -> None:
     """Asks Apache Kafka twice; what differs between the answers is noise."""
     from harness.kafka_peer import KafkaCluster
 
-    def new_cluster() -> Cluster:
-        return KafkaCluster(version=KAFKA, extra=SETTINGS, parent_dir=quick_directory())
-    recorded = [answers_from(new_cluster, cases, with_users, logins) for _ in range(2)]
-    for case in [*cases, *with_users, *logins]:
+    def new_cluster(settings: dict[str, Any]) -> Cluster:
+        return KafkaCluster(version=KAFKA, extra=settings, parent_dir=quick_directory())
+    recorded = [answers_from(new_cluster, cases, with_users, scripts) for _ in range(2)]
+    for case in [*cases, *with_users, *scripts]:
         one, other = (answers[case.name] for answers in recorded)
         wrong = [key for key in one if not key[1] + key[2] and case.has_failed(one[key])]
         if wrong:
@@ -192,15 +218,15 @@ def untried_fields(case: Case) -> set[str]:
     return out
 
 
-def replay(binary: str, cases: list[Case], with_users: list[RightsCase], logins: list[Logins],
+def replay(binary: str, cases: list[Case], with_users: list[RightsCase], scripts: list[Script],
            show_all: bool, whole: bool) -> int:
     """Asks Quorate; returns how many answers differ without a reason."""
     started = time.monotonic()
-    answers = answers_from(lambda: QuorateCluster(binary, extra=SETTINGS,
-                                                  parent_dir=quick_directory()),
-                           cases, with_users, logins)
+    answers = answers_from(
+        lambda settings: QuorateCluster(binary, extra=settings, parent_dir=quick_directory()),
+        cases, with_users, scripts)
     reasons, verdict = Reasons(), Verdict()
-    for case in [*cases, *with_users, *logins]:
+    for case in [*cases, *with_users, *scripts]:
         compare(case, answers[case.name], reasons, verdict, show_all)
     for case in cases:
         for field in untried_fields(case):
@@ -237,16 +263,20 @@ def main(arguments: list[str]) -> int:
     cases = [Case(of.name) for stem, of in served().items()
              if stem in wanted or not wanted and case_file(of.name).exists()]
     with_users = rights_cases(cases)
-    logins = [Logins()] if any(case.api == "SaslAuthenticate" for case in cases) else []
+    scripts: list[Script] = []
+    if any(case.api == "SaslAuthenticate" for case in cases):
+        scripts.append(Logins())
     if options.users:
         cases = []
+    elif not wanted or "conversations" in wanted:
+        scripts.append(Conversations())
     if options.record:
-        record(cases, with_users, logins)
+        record(cases, with_users, scripts)
         return 0
     if not options.quorate:
         parser.error("--quorate is needed")
     whole = not wanted and not options.users
-    return 1 if replay(options.quorate, cases, with_users, logins, options.all, whole) else 0
+    return 1 if replay(options.quorate, cases, with_users, scripts, options.all, whole) else 0
 
 
 if __name__ == "__main__":

@@ -51,11 +51,11 @@ def settle(world: "World", groups: list[str]) -> None:
         groups = [one["GroupId"] for one in response["Groups"] if one["GroupState"] != "Stable"]
 
 
-def configure(world: "World", groups: list[str]) -> None:
+def configure(world: "World", groups: list[str], name: str, value: str) -> None:
     """Gives each group a config, and waits until the broker lists it."""
     responses = world.each("IncrementalAlterConfigs", 1, [{"Resources": [{
         "ResourceType": GROUP_RESOURCE, "ResourceName": group,
-        "Configs": [{"Name": "consumer.heartbeat.interval.ms", "Value": "7000"}],
+        "Configs": [{"Name": name, "Value": value}],
     }]} for group in groups])
     missing, deadline = set(groups), time.monotonic() + 60
     while missing:
@@ -78,4 +78,4 @@ def build_consumer_groups(world: "World") -> None:
     settle(world, world.named("crowded"))
     heartbeats(world, "first", {group: {"MemberEpoch": -1} for group in world.named("vacated")})
     world.join(world.named("unreadable"), subscription=b"x")
-    configure(world, world.named("configured"))
+    configure(world, world.named("configured"), "consumer.heartbeat.interval.ms", "7000")

@@ -77,7 +77,7 @@ def table() -> str:
             "|---|---|---|---|---|---|---|"]
     for entry in Reasons().entries:
         apis = "all" if entry["api"] == "*" else ", ".join(listed(entry, "api"))
-        apis = apis.replace("Logins", "SASL exchange")
+        apis = apis.replace("Logins", "SASL exchange").replace("Conversations", "request sequence")
         values = [error_name(entry[of]) if entry["field"].endswith("ErrorCode")
                   else shown(entry[of]) for of in ("kafka", "ours")]
         cells = [apis, entry.get("versions", "all"), ", ".join(map(code, listed(entry, "when"))),

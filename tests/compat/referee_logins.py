@@ -24,13 +24,13 @@ BARE = "token"
 Step = tuple[str, int, str]  # API, version, request as text.
 
 
-class Logins(Recorded):
-    """The connections of the file by their headings, and the recorded answers."""
+class Script(Recorded):
+    """The connections of a file by their headings, and the recorded answers."""
 
-    name = api = "Logins"
+    file: pathlib.Path
 
     def __init__(self) -> None:
-        self.introduction, *parts = FILE.read_text(encoding="utf-8").split("\n== ")
+        self.introduction, *parts = self.file.read_text(encoding="utf-8").split("\n== ")
         self.connections: dict[str, list[Step]] = {}
         self.answers = {}
         for part in parts:
@@ -56,7 +56,14 @@ class Logins(Recorded):
                 text += " ".join(map(str, step)) + "\n"
                 key = self.key(heading, steps[:i])
                 text += f"  {dumped(answers[key])}\n" if key in answers else ""
-        FILE.write_text(text, encoding="utf-8")
+        self.file.write_text(text, encoding="utf-8")
+
+
+class Logins(Script):
+    """The connections of logins.txt."""
+
+    name = api = "Logins"
+    file = FILE
 
     def ask(self, world: World, address: str, password: str) -> dict[Key, Any]:
         """Has all of the conversations, each until the server ends it."""

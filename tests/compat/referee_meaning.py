@@ -15,10 +15,13 @@ from compat.referee_states import Scope, World
 from harness.kafka import Fields, api, default_of, schema, within
 
 LEFT_OUT = {"ThrottleTimeMs"}
-WORDING = {"ErrorMessage", "BatchIndexErrorMessage", "Documentation"}  # Each server has its own.
+# Each server has its own.
+WORDING = {"ErrorMessage", "BatchIndexErrorMessage", "Documentation", "AcknowledgeErrorMessage",
+           "StatusDetail"}
 KEYS = ("ApiKey", "Name", "Topic", "TopicName", "PartitionIndex", "Partition", "Index",
         "GroupId", "MemberId", "Key", "NodeId", "BrokerId", "ReplicaId", "ResourceType",
-        "ResourceName", "BatchIndex", "EntityType", "EntityName", "PrincipalName")
+        "ResourceName", "BatchIndex", "EntityType", "EntityName", "PrincipalName", "SubtopologyId",
+        "StatusCode")
 TOKEN_TIME = re.compile(r"(Issue|Expiry|Max)Timestamp(Ms)?")
 UNFORESEEN = -1  # Of an exception that Kafka's handler did not expect.
 # What a server makes of a name: another id behind it for each member.
@@ -36,6 +39,12 @@ class Default:
 DEFAULT = Default()
 
 
+def is_extension(field: schema.Field) -> bool:
+    """Whether Quorate has added the field to an API of the share coordinator, for its brokers."""
+    return field.tag is not None and field.name in (
+        "StateEpoch", "WasMissing", "CheckedEpoch", "ValidEnd", "HasLeader")
+
+
 class Reader:
     """Reads answers to one request; topics and groups of others are not seen."""
 
@@ -51,7 +60,7 @@ class Reader:
     def fields(self, message: schema.Struct, version: int, answer: Fields) -> Fields:
         out = {}
         for field in message.fields:
-            if not within(field.versions, version) or field.name in LEFT_OUT:
+            if not within(field.versions, version) or field.name in LEFT_OUT or is_extension(field):
                 continue
             value = answer[field.name]
             if value == default_of(field) and type(value) is type(default_of(field)):
@@ -190,7 +199,7 @@ def between_lists(recorded: list[Any], seen: list[Any],
                   path: str) -> Iterator[tuple[str, Any, Any]]:
     """By key; elements with the same key in their order."""
     if not all(isinstance(part, dict) for part in recorded + seen):
-        if recorded != seen:
+        if len(recorded) != len(seen) or not all(map(fits, recorded, seen)):
             yield path.rstrip("."), recorded, seen
         return
     path = path.rstrip(".")

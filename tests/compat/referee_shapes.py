@@ -10,6 +10,8 @@ from collections.abc import Iterator
 from typing import Any
 
 from compat.referee_consumers import CONSUMER_GROUPS
+from compat.referee_meaning import is_extension
+from compat.referee_new_groups import NEW_GROUPS, OTHER_TYPES
 from compat.referee_security import TOKENS
 from compat.referee_states import GROUPS, ODD_NAMES, RECORDS, TOPICS, TRANSACTIONS
 from harness.kafka import Fields, default_of, schema, within
@@ -64,7 +66,7 @@ def fields_of(message: schema.Struct, version: int, given: Fields,
               path: Path = ()) -> Iterator[tuple[Path, schema.Field, bool, Any]]:
     """Each field below `message`: its path, whether it is one element of an array, its value."""
     for field in message.fields:
-        if not within(field.versions, version):
+        if not within(field.versions, version) or is_extension(field):
             continue
         here, value = (*path, field.name), given.get(field.name, default_of(field))
         yield here, field, False, value
@@ -115,6 +117,8 @@ def relatives(value: Any) -> Iterator[tuple[str, str]]:
     if not isinstance(value, str) or not value.startswith("$"):
         return
     state, _, attribute = value[1:].partition(".")
+    if state in NEW_GROUPS and not attribute:
+        yield from ((f"${other}", f"${other}") for other in (*NEW_GROUPS, *OTHER_TYPES))
     for states in (TOPICS, GROUPS, CONSUMER_GROUPS, TRANSACTIONS, TOKENS):
         if state in states and attribute in ("", "id", "hmac"):
             for other in states:
@@ -161,7 +165,7 @@ def shapes_of(api: schema.Schema, version: int, requests: list[Fields]) -> Itera
 def untried(message: schema.Struct, version: int, tried: set[str], path: str = "") -> Iterator[str]:
     """The fields of a version that no shape gives another value."""
     for field in message.fields:
-        if not within(field.versions, version):
+        if not within(field.versions, version) or is_extension(field):
             continue
         if field.struct:
             yield from untried(field.struct, version, tried, f"{path}{field.name}.")

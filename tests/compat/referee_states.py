@@ -10,10 +10,11 @@ from typing import Any
 
 from compat.referee_ask import Question, ask
 from compat.referee_consumers import CONSUMER_GROUPS, SPECIAL_GROUPS, build_consumer_groups
+from compat.referee_new_groups import NEW_GROUPS, STORED, STREAMS_GROUPS, build_new_groups
 from compat.referee_security import QUOTAS, TOKENS, build_quotas
 from harness import batches as wire
 from harness.cluster import Cluster
-from harness.kafka import Fields
+from harness.kafka import Client, Fields
 from harness.wait import check, eventually
 
 TOPICS = {
@@ -30,7 +31,7 @@ GROUPS = {
     "gone": "deleted",
     "nobody": "never heard of",
 }
-ALL_GROUPS = GROUPS | CONSUMER_GROUPS | SPECIAL_GROUPS
+ALL_GROUPS = GROUPS | CONSUMER_GROUPS | SPECIAL_GROUPS | NEW_GROUPS | {STORED: ""}
 TRANSACTIONS = {
     "open": "writing to $full, and the offsets of a group",
     "ended": "committed",
@@ -81,8 +82,11 @@ BATCHES = RECORDS | {
 class World:
     """All topics and groups of a run; `need` each one first, then `build`."""
 
-    def __init__(self, cluster: Cluster, changing: set[str]) -> None:
-        """`changing`: the APIs whose requests each have topics and groups of their own."""
+    def __init__(self, cluster: Cluster, changing: set[str], new_groups: bool = False) -> None:
+        """`changing`: the APIs whose requests each have topics and groups of their own.
+        `new_groups`: whether the requests are about share groups and streams groups."""
+        self.new_groups = new_groups
+        self.sessions: Client | None = None  # Share sessions end with this connection.
         self.cluster, self.address, self.changing = cluster, cluster.addresses[0], changing
         self.ports = {cluster.nodes[0].port}  # Those that answers name.
         self.tag = f"{random.randrange(16**6):06x}"
@@ -106,7 +110,8 @@ class World:
         """The real name of a topic or group, or "" if the symbol is neither."""
         if state not in (*TOPICS, SECOND, *ALL_GROUPS, *TRANSACTIONS, *TOKENS, QUOTAS):
             return ""
-        if scope[0] not in self.changing and state not in NEVER_SHARED:
+        is_constant = self.new_groups and state in (*TOPICS, SECOND)
+        if (is_constant or scope[0] not in self.changing) and state not in NEVER_SHARED:
             scope = scope[:1]
         if (scope, state) not in self.names:
             name = f"{state}-{self.tag}-{len(self.names)}"
@@ -114,6 +119,8 @@ class World:
             if state in (*ALL_GROUPS, *TRANSACTIONS):
                 self.names.setdefault((scope[:1], "full"), f"full-{self.tag}-of-{scope[0]}")
                 self.owners[self.names[scope[:1], "full"]] = (scope[:1], "full")
+            if state in STREAMS_GROUPS:
+                self.need(scope, ["$empty", f"${SECOND}"])
         return self.names[scope, state]
 
     def real(self, scope: Scope, value: Any) -> Any:
@@ -152,6 +159,9 @@ class World:
                                       for i in range(0, len(topics["deleted"]), 50)])
         self.build_groups()
         build_consumer_groups(self)
+        if self.new_groups:
+            self.sessions = build_new_groups(self)
+            return
         self.build_transactions()
         build_quotas(self)
         self.until_right("InitProducerId", 4, {"TransactionalId": None,

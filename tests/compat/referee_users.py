@@ -8,6 +8,7 @@ from typing import Any
 from compat.referee_ask import CLOSED, Question, ask
 from compat.referee_cases import Key
 from compat.referee_meaning import Reader
+from compat.referee_new_groups import is_for_new_groups
 from compat.referee_rights import RightsCase, User, brief
 from compat.referee_security import SUPER_USER, build_tokens
 from compat.referee_shapes import restricted
@@ -111,7 +112,8 @@ def answers_to_users(cluster: Cluster, door: Door, cases: list[RightsCase],
                      versions: dict[int, tuple[int, int]]) -> dict[str, dict[Key, Any]]:
     """Asks a running cluster for all that the cases hold, as each user; by the cases' names."""
     started = time.monotonic()
-    world = World(cluster, {case.name for case in cases if case.changes})
+    world = World(cluster, {case.name for case in cases if case.changes},
+                  is_for_new_groups(cases[0].api))
     world.ports.add(door.port)
     asked = [Asked(case, user, versions.get(api(case.api).key, (0, -1)))
              for case in sorted(cases, key=lambda case: (case.last, case.changes))

@@ -1,6 +1,7 @@
 """What an older version stored, in this one: records, and groups' offsets before and after their
 topic is compacted for the first time. A classic member stays in its group throughout. If the old
-version lacks the consumer protocol (KIP-848), it is rejected until `quorate upgrade finish`.
+version lacks the consumer protocol (KIP-848), it is rejected until `quorate upgrade finish`. So are
+share groups and streams groups.
 
 Each group commits again and again, so most of __consumer_offsets is old.
 """
@@ -9,7 +10,8 @@ Each group commits again and again, so most of __consumer_offsets is old.
 import pytest
 
 from compat.upgrade_groups import UpgradedGroups
-from harness import group_wire, kafka_wire, previous_release
+from compat.upgrade_new_groups import UpgradedNewGroups
+from harness import group_wire, kafka_wire, previous_release, share_wire
 from harness.brokers import Brokers
 from harness.cluster import Cluster
 from harness.command import BINARY, StepFailed, run
@@ -70,8 +72,9 @@ def steps(cluster: QuorateCluster, binary: str) -> None:
     if offsets(cluster) != expected:
         raise StepFailed("the old version has other offsets than were committed")
     groups = UpgradedGroups(cluster.addresses, _TOPIC)
+    new_groups = UpgradedNewGroups(cluster.addresses, _TOPIC)
     cluster.stop()
-    cluster.use(binary, _NEW)
+    cluster.use(binary, _NEW | share_wire.state_topic(len(cluster.nodes)))
     cluster.launch()
     cluster.wait_ready()
     if run([binary, "consume", _TOPIC, "--from-beginning", "--exit-at-end", "--bootstrap-server",
@@ -88,19 +91,25 @@ def steps(cluster: QuorateCluster, binary: str) -> None:
         if offsets(cluster) != expected:
             raise StepFailed(f"the offsets are others {when}")
         cluster.restart()
-    finalize(cluster, binary, groups)
+    finalize(cluster, binary, groups, new_groups)
 
 
-def finalize(cluster: QuorateCluster, binary: str, groups: UpgradedGroups) -> None:
+def finalize(cluster: QuorateCluster, binary: str, groups: UpgradedGroups,
+             new_groups: UpgradedNewGroups) -> None:
     """Checks the groups before and after `quorate upgrade finish`."""
     if groups.is_new_feature:
         groups.check_rejected()
+    if new_groups.are_new_features:
+        new_groups.check_rejected()
     groups.check_classic()
     run([binary, "upgrade", "finish", "--yes", "--bootstrap-server", cluster.bootstrap])
     groups.check_classic()
     groups.check_enabled()
+    new_groups.check_enabled()
+    groups.check_member()
     cluster.restart()
     groups.check_member()
+    new_groups.check_after_restart()
     groups.check_conversion()
 
 

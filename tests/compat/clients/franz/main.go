@@ -21,6 +21,7 @@ var verbs = map[string]goprogram.Verb{
 	"create": create, "describe": describe, "produce": produce, "consume": consume,
 	"transact": transact, "transform": transform, "fence": fence,
 	"groups": groups, "offsets": offsets, "delete": deleteTopic, "follow": follow,
+	"share": share,
 }
 
 // servers returns the options with which any client finds the servers, and logs in.
