@@ -59,7 +59,8 @@ void ShareLeader::OnSummary(uint64_t ticket, StateResult result) {
   if (result.error != KafkaError::kNone) return EndCheck(false);
   const ShareState& stored = result.state;
   if (window_ != nullptr) {
-    if (stored.state_epoch != state_epoch_ || stored.leader_epoch != epoch_) return Unload();
+    const bool is_deposed = stored.leader_epoch != epoch_ && !env_.bugs.accept_deposed_leader;
+    if (stored.state_epoch != state_epoch_ || is_deposed) return Unload();
     confirmed_ = std::max(confirmed_, ticket);
     return EndCheck(true);
   }

@@ -41,8 +41,7 @@ bool ShareChecker::MayReturn(const ConsumedRecord& record) const {
 
 void ShareChecker::OnDelivered(const ConsumedRecord& record, const ShareDelivery& delivery) {
   Fate& fate = records_[record];
-  if (fate.confirmed && delivery.sent > fate.confirmed->at &&
-      delivery.leader.epoch >= fate.confirmed->epoch && !MayReturn(record)) {
+  if (fate.confirmed && delivery.sent > fate.confirmed->at && !MayReturn(record)) {
     Add("share-final", record,
         absl::StrFormat("was acknowledged at %d ms in epoch %d, and node %d delivers it to %s at "
                         "%d ms in epoch %d",

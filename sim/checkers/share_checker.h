@@ -5,7 +5,7 @@
 // | Checker       | Rule                                                                         |
 // |---------------|------------------------------------------------------------------------------|
 // | share-final   | No fetch that is sent after a confirmed acceptance or rejection delivers the |
-// |               | record. A deposed leader may still do so, because acquiring stores nothing.  |
+// |               | record. That holds for a deposed leader too.                                 |
 // | share-lock    | One leader uses each delivery count of a record once, up to the limit, and   |
 // |               | does not deliver a record that is still locked.                              |
 // | share-aborted | With read_committed, no aborted record is delivered.                         |

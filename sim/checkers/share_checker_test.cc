@@ -32,10 +32,10 @@ TEST_F(ShareCheckerTest, AConfirmedAcceptanceIsFinalForLaterFetches) {
   EXPECT_EQ(verdict_.count(), 1u);
 }
 
-TEST_F(ShareCheckerTest, ADeposedLeaderMayDeliverAnAcceptedRecord) {
+TEST_F(ShareCheckerTest, ADeposedLeaderMustNotDeliverAnAcceptedRecord) {
   Accept();
   checker_.OnDelivered(record_, Delivery(1, 200, /*epoch=*/2));
-  EXPECT_TRUE(verdict_.ok());
+  EXPECT_EQ(verdict_.count(), 1u);
 }
 
 TEST_F(ShareCheckerTest, LostRecordsExcuseOnlyTheirOwnOffsets) {
