@@ -70,6 +70,9 @@ void HeartbeatMember::OnHeartbeat(const kafka::ConsumerGroupHeartbeatResponse& r
     reported_.reset();
   }
   Confirm(sent_);
+  // Only a deposed coordinator takes a partition away that the member has again in the same epoch.
+  if (revoked_ && revoked_->epoch == epoch_ && assigned_.contains(revoked_->partition))
+    revoked_.reset();
   if (revoked_ && revoked_->epoch < epoch_) return CommitLate(*std::exchange(revoked_, {}));
   for (const PartitionName& name : owned()) {
     if (!assigned_.contains(name)) revoked_ = Revoked{name, epoch_};
