@@ -1,9 +1,12 @@
 #include "node/schemas/registry_port.h"
 
+#include <glog/logging.h>
+
 #include <utility>
 
 #include "base/event_loop.h"
 #include "base/posix/posix_blocking_pool.h"
+#include "base/status_macros.h"
 #include "broker/broker.h"
 #include "node/node.h"
 
@@ -37,6 +40,10 @@ RegistryPort::RegistryPort(const Env& env, const ServerConfig& config)
       listener_(env.http, env.network, env.door, config.connections_possible,
                 std::bind_front(&CallRegistryOnDataLoop, env)) {}
 
-absl::Status RegistryPort::Start() { return listener_.Start(address_, !IsOpenHost(address_.host)); }
+absl::Status RegistryPort::Start() {
+  Q_RETURN_IF_ERROR(listener_.Start(address_, !IsOpenHost(address_.host)));
+  LOG(INFO) << "the schema registry is on port " << address_.port;
+  return absl::OkStatus();
+}
 
 }  // namespace quorate

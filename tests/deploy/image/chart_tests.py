@@ -2,6 +2,7 @@
 import os
 import re
 import shutil
+import socket
 import ssl
 import subprocess
 from pathlib import Path
@@ -141,6 +142,9 @@ def test_the_chart_starts_a_protected_cluster(engine: Engine) -> None:
     for bootstrap in ("quorate.logs.svc:9095", "quorate-broker-0.example.org:9094"):
         check_gets_in(bootstrap, ann)
     assert "https://quorate.logs.svc:8081" in manifests["Notes/notes"]["text"]
+    service = pods[next(reversed(pods))]
+    assert socket.gethostbyname("quorate.logs.svc") == service.ip
+    service.wait_for_log("the schema registry is on port 8081")
     tls = ssl.create_default_context(cafile=stranger["ssl.ca.location"])
     anonymous = Registry(8081, tls=tls, host="quorate.logs.svc")
     by_password = Registry(8081, f"ann:{password}", tls, host="quorate.logs.svc")
