@@ -153,6 +153,29 @@ TEST_F(OffsetsTest, TellsWhereAnEpochEnds) {
             Code(KafkaError::kClusterAuthorizationFailed));
 }
 
+// This broker leads partition 0, and broker 2 leads partition 1.
+TEST_F(OffsetsTest, AConnectionEndsIfItsClientTakesThisBrokerForTheCurrentLeader) {
+  for (const int32_t index : {0, 1}) {
+    const int32_t current =
+        images.image()->FindPartition({OrdersId(), PartitionIndex(index)})->leader_epoch.value();
+    for (const int32_t epoch : {-1, current, current + 1}) {
+      const bool is_misaddressed = index == 1 && epoch == current;
+      ListOffsetsRequest list = Request({{index, kLatestTimestamp}});
+      list.topics[0].partitions[0].current_leader_epoch = epoch;
+      Call<ListOffsetsResponse>(list, 5);
+      EXPECT_EQ(exchanges.back()->is_last, is_misaddressed) << index << " " << epoch;
+      list.replica_id = kLooksIntoReplicas;
+      Call<ListOffsetsResponse>(list, 5);
+      EXPECT_FALSE(exchanges.back()->is_last);
+      OffsetForLeaderEpochRequest validation;
+      validation.replica_id = -1;
+      validation.topics.push_back({"orders", {{index, epoch, 0}}});
+      Call<OffsetForLeaderEpochResponse>(validation, 4);
+      EXPECT_EQ(exchanges.back()->is_last, is_misaddressed) << index << " " << epoch;
+    }
+  }
+}
+
 TEST_F(OffsetsTest, AnIdempotentProducerGetsAFreshId) {
   InitProducerIdRequest request;
   request.transactional_id = std::nullopt;

@@ -8,7 +8,9 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
+#include "broker/control/broker_config.h"
 #include "broker/control/image_view.h"
+#include "broker/handlers/records/misaddressed.h"
 #include "broker/handlers/serve.h"
 #include "broker/replica/replica_api.h"
 #include "proto/kafka/error.h"
@@ -76,7 +78,8 @@ void FillListedOffset(const ListOffsetsOutcome& outcome, int16_t version, bool i
 }
 
 void ListOffsets(const RequestContext& context, const ListOffsetsRequest& request,
-                 Reply<ListOffsetsResponse> reply, ImageView* images, ReplicaApi* replicas) {
+                 Reply<ListOffsetsResponse> reply, ImageView* images, ReplicaApi* replicas,
+                 const BrokerConfig* config) {
   auto response = std::make_shared<ListOffsetsResponse>();
   const ImagePtr image = images->image();
   const bool follower = request.replica_id >= 0;
@@ -122,6 +125,10 @@ void ListOffsets(const RequestContext& context, const ListOffsetsRequest& reques
       }
       queries.push_back(QueryFor(request, topic->id, partition));
       places.push_back({t, p});
+      if (!queries.back().for_replica &&
+          IsMisaddressed(*topic->FindPartition(index), queries.back().current_leader_epoch,
+                         config->node_id))
+        reply.EndConnection();
     }
   }
   if (queries.empty()) return reply.Send(*response);

@@ -4,7 +4,9 @@
 #include <vector>
 
 #include "base/check.h"
+#include "broker/control/broker_config.h"
 #include "broker/control/image_view.h"
+#include "broker/handlers/records/misaddressed.h"
 #include "broker/handlers/serve.h"
 #include "broker/replica/replica_api.h"
 #include "proto/kafka/error.h"
@@ -19,7 +21,7 @@ using kafka::OffsetForLeaderEpochResponse;
 
 void OffsetForLeaderEpoch(const RequestContext& context, const OffsetForLeaderEpochRequest& request,
                           Reply<OffsetForLeaderEpochResponse> reply, ImageView* images,
-                          ReplicaApi* replicas) {
+                          ReplicaApi* replicas, const BrokerConfig* config) {
   OffsetForLeaderEpochResponse response;
   const ImagePtr image = images->image();
   // A replica id means nothing outside the replication listener.
@@ -48,6 +50,10 @@ void OffsetForLeaderEpoch(const RequestContext& context, const OffsetForLeaderEp
         queries.push_back({{topic->id, index},
                            LeaderEpoch(partition.current_leader_epoch),
                            LeaderEpoch(partition.leader_epoch)});
+        if (request.replica_id < 0 &&
+            IsMisaddressed(*topic->FindPartition(index), queries.back().current_leader_epoch,
+                           config->node_id))
+          reply.EndConnection();
       }
     }
     if (queries.empty()) continue;
