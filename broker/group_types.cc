@@ -9,12 +9,10 @@
 namespace quorate {
 
 GroupTypes::GroupTypes(const BrokerEnv& env, const BrokerOptions& options, ImageView* images,
-                       ReplicaManager* replicas, TopicCreator* topics, GroupCoordinator* groups,
-                       std::function<bool()> holds_lease)
+                       ReplicaManager* replicas, TopicCreator* topics, GroupCoordinator* groups)
     : state_log_(env.loop, env.pool, replicas, std::string(kShareStateTopic),
                  options.share_state.write_timeout),
-      share_state_({env.loop, &state_log_, images, std::move(holds_lease), env.bugs.coordinators},
-                   options.share_state),
+      share_state_({env.loop, &state_log_, images, env.bugs.coordinators}, options.share_state),
       links_(env.loop, env.network, images,
              options.share_state.write_timeout + std::chrono::seconds(1)),
       store_({env.loop, images, &links_, &share_state_, options.broker.node_id,

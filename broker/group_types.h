@@ -26,8 +26,7 @@ class GroupTypes {
  public:
   // The pointers outlive this object. `groups` must not be used after it.
   GroupTypes(const BrokerEnv& env, const BrokerOptions& options, ImageView* images,
-             ReplicaManager* replicas, TopicCreator* topics, GroupCoordinator* groups,
-             std::function<bool()> holds_lease);
+             ReplicaManager* replicas, TopicCreator* topics, GroupCoordinator* groups);
 
   ShareCoordinator& share_state() { return share_state_; }
   ShareService& shares() { return shares_; }

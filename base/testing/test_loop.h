@@ -59,14 +59,16 @@ class TestLoop final : public EventLoop {
   void Run() { Advance(Micros(0)); }
   // Time passes while the loop is held up: what was due runs late, all at the end.
   void Stall(Micros time) { clock_.now = clock_.now + time; }
+  void StepWallClock(Millis by) { clock_.wall_origin += by.count(); }
   size_t timer_count() const { return timers_.size(); }
 
  private:
   struct TestClock final : Clock {
     MonoTime now{std::chrono::seconds(1000)};
+    WallMillis wall_origin = 1'700'000'000'000;
     MonoTime Now() const override { return now; }
     WallMillis WallNow() const override {
-      return 1'700'000'000'000 + std::chrono::duration_cast<Millis>(now.since_zero()).count();
+      return wall_origin + std::chrono::duration_cast<Millis>(now.since_zero()).count();
     }
   };
   TestClock clock_;

@@ -30,6 +30,7 @@ struct CoordinatorBugSwitches {
   bool start_passes_open_record = false;
   bool keep_state_beyond_log = false;  // after an unclean election
 
+  bool snapshot_forever = false;
   // Streams groups (KIP-1071).
   bool activate_before_release = false;
 };

@@ -43,11 +43,7 @@ ConsumerService::ConsumerService(GroupWriter* writer, const GroupCoordinatorOpti
       resolver_(env_.loop, env_.pool) {}
 
 const GroupError& ConsumerService::CheckEnabled() {
-  const ImagePtr& image = env_.images->image();
-  if (checked_image_.lock() == image) return disabled_;
-  checked_image_ = image;
-  disabled_ = CheckProtocol(*image, kGroupFeature, GroupType::kConsumer, options_.enabled);
-  return disabled_;
+  return protocol_.ErrorAt(env_.images->image());
 }
 
 ConsumerContext ConsumerService::ContextFor(const std::string& group_id) {

@@ -19,6 +19,7 @@
 #include "broker/group/group_shard.h"
 #include "broker/group/group_writer.h"
 #include "broker/group/pattern_resolver.h"
+#include "metadata/features.h"
 
 namespace quorate {
 
@@ -85,8 +86,7 @@ class ConsumerService {
   ConsumerGroupOptions options_;
   PatternResolver resolver_;
   uint64_t last_request_ = 0;
-  std::weak_ptr<const MetadataImage> checked_image_;
-  GroupError disabled_;  // by that image
+  const ProtocolCheck protocol_{&kGroupFeature, GroupType::kConsumer, options_.enabled};
 };
 
 }  // namespace quorate

@@ -16,6 +16,8 @@ namespace quorate {
 
 using kafka::KafkaError;
 
+namespace {
+
 GroupError CheckProtocol(const MetadataImage& image, const Feature& feature, GroupType type,
                          bool is_listed) {
   const auto error = [type](KafkaError code, std::string_view why) {
@@ -34,6 +36,15 @@ GroupError CheckProtocol(const MetadataImage& image, const Feature& feature, Gro
                  "needs a finished upgrade: upgrade every node, then run `quorate upgrade finish`");
   }
   return error(kOff, absl::StrFormat("is switched off by the feature %s=0", feature.name));
+}
+
+}  // namespace
+
+const GroupError& ProtocolCheck::ErrorAt(const ImagePtr& image) const {
+  if (checked_image_.lock() == image) return error_;
+  checked_image_ = image;
+  error_ = CheckProtocol(*image, feature_, type_, is_listed_);
+  return error_;
 }
 
 void GroupWriter::RefreshSettings() {

@@ -29,11 +29,24 @@
 
 namespace quorate {
 
-// Why the APIs of `feature` must not be called: UNSUPPORTED_VERSION, or
-// COORDINATOR_LOAD_IN_PROGRESS in a new cluster. `is_listed`: in
-// group.coordinator.rebalance.protocols.
-GroupError CheckProtocol(const MetadataImage& image, const Feature& feature, GroupType type,
-                         bool is_listed);
+// Whether a group protocol is served. It evaluates each image once.
+class ProtocolCheck {
+ public:
+  // `is_listed`: in group.coordinator.rebalance.protocols. `feature` outlives it.
+  ProtocolCheck(const Feature* feature, GroupType type, bool is_listed)
+      : feature_(*feature), type_(type), is_listed_(is_listed) {}
+
+  // Why the protocol's APIs must not be called: UNSUPPORTED_VERSION, or
+  // COORDINATOR_LOAD_IN_PROGRESS in a new cluster.
+  const GroupError& ErrorAt(const ImagePtr& image) const;
+
+ private:
+  const Feature& feature_;
+  const GroupType type_;
+  const bool is_listed_;
+  mutable std::weak_ptr<const MetadataImage> checked_image_;
+  mutable GroupError error_;  // at that image
+};
 
 // The part of GroupCoordinator that writes for groups whose state runs ahead of the log.
 class GroupWriter {

@@ -41,6 +41,18 @@ std::vector<LogRecord> ManagedGroup::TombstonesFor(std::vector<LogRecord> record
   return records;
 }
 
+void ManagedGroup::RaiseEpoch(std::vector<LogRecord> unit, const ManagedContext& context) {
+  ++group_.epoch;
+  exists_ = true;
+  unit.push_back(EpochRecord());
+  if (size() == 0) {
+    target_ = {group_.epoch, context.time.wall};  // the retention of the offsets starts now
+    next_job_ = context.time.now;
+    unit.push_back(TargetEpochRecord());
+  }
+  Write(std::move(unit));
+}
+
 void ManagedGroup::RenewSession(ManagedMember& member, const ManagedContext& context) {
   member.session_deadline = context.time.now + context.timings.session_timeout;
   WakeAt(member.session_deadline);

@@ -20,6 +20,7 @@
 
 #include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
+#include "base/check.h"
 #include "base/status_macros.h"
 #include "broker/group/consumer_group.h"
 
@@ -116,6 +117,11 @@ class ManagedGroup {
  protected:
   ManagedGroup(GroupType type, std::string id) : type_(type), id_(std::move(id)) {}
 
+  virtual LogRecord EpochRecord() const = 0;
+  virtual LogRecord TargetEpochRecord() const = 0;
+
+  // Writes `unit` together with the next group epoch. An empty group has its target at once.
+  void RaiseEpoch(std::vector<LogRecord> unit, const ManagedContext& context);
   void WakeAt(MonoTime time) { next_deadline_ = std::min(next_deadline_, time); }
   void RenewSession(ManagedMember& member, const ManagedContext& context);
   // True, and a job counts as running, if the target is outdated and may be computed now.
@@ -123,6 +129,22 @@ class ManagedGroup {
   // Ends the job that started at group epoch `epoch`. False if its result is obsolete, because the
   // group was empty in the meantime.
   bool EndJob(int32_t epoch, const ManagedContext& context);
+  // EndJob, after which the members `ids` that are still there get `targets`.
+  template <typename Members, typename TargetRecordOf>
+  void TakeTargets(int32_t epoch, const std::vector<std::string>& ids,
+                   std::vector<PartitionSet> targets, const ManagedContext& context,
+                   Members* members, TargetRecordOf record_of) {
+    QCHECK_EQ(ids.size(), targets.size());
+    if (!EndJob(epoch, context)) return;
+    for (size_t i = 0; i < ids.size(); ++i) {
+      const auto member = members->find(ids[i]);
+      if (member == members->end() || member->second.target == targets[i]) continue;
+      member->second.target = std::move(targets[i]);
+      Write({record_of(member->second)});
+    }
+    // It comes last, so a coordinator that loads only a part computes the target again.
+    Write({TargetEpochRecord()});
+  }
   // The heartbeat interval for a member; a short one if its assignment is about to change.
   static Micros IntervalFor(bool awaits_assignment, const ManagedContext& context);
   void Note(GroupEvent::Kind kind, const ManagedMember* member);

@@ -9,8 +9,8 @@ namespace quorate {
 
 using kafka::KafkaError;
 
-GroupError ManagedService::CheckEnabled() const {
-  return CheckProtocol(*writer_.env().images->image(), feature_, type_, members_.enabled);
+const GroupError& ManagedService::CheckEnabled() const {
+  return protocol_.ErrorAt(writer_.env().images->image());
 }
 
 std::unique_ptr<ManagedSlot> ManagedService::NewSlot(const std::string& group_id) {

@@ -25,8 +25,8 @@ class ManagedService {
   virtual ~ManagedService() = default;
 
   GroupType type() const { return type_; }
-  // As CheckProtocol.
-  GroupError CheckEnabled() const;
+  // As ProtocolCheck::ErrorAt.
+  const GroupError& CheckEnabled() const;
   // The dynamic setting.
   void SetAssignmentInterval(Micros interval) { members_.assignment_interval = interval; }
 
@@ -46,7 +46,10 @@ class ManagedService {
   // `writer` and `feature` outlive it.
   ManagedService(GroupWriter* writer, GroupType type, const Feature* feature,
                  const MemberOptions& members)
-      : writer_(*writer), members_(members), type_(type), feature_(*feature) {}
+      : writer_(*writer),
+        members_(members),
+        type_(type),
+        protocol_(feature, type, members.enabled) {}
 
   virtual std::unique_ptr<ManagedGroup> NewGroup(const std::string& group_id) const = 0;
   // Starts the type's own work, unless the log takes no records.
@@ -116,7 +119,7 @@ class ManagedService {
 
  private:
   const GroupType type_;
-  const Feature& feature_;
+  const ProtocolCheck protocol_;
   uint64_t last_request_ = 0;
 };
 

@@ -99,9 +99,11 @@ bool ShareCall::Prepare(const TopicPartition& partition, const ShareConfigs& con
   leader->Await(ticket_, [this] { PostRound(); });
   const bool is_blocked = leader->window() == nullptr ||
                           (unconfirmed_.contains(partition) && !leader->IsConfirmed(ticket_));
-  if (is_blocked || request_.partitions.contains(partition) || leader->IsCheckDue())
+  if (is_blocked) {
     leader->Confirm(ticket_);
-  if (is_blocked) return leader->IsResponsive();
+    return leader->IsResponsive();
+  }
+  if (request_.partitions.contains(partition) || leader->IsCheckDue()) leader->Check(ticket_);
   if (const std::optional<int64_t> next = leader->window()->NextOffset(configs)) {
     spec->partitions.push_back({.partition = partition,
                                 .current_leader_epoch = leader->epoch(),

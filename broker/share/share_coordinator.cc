@@ -42,14 +42,11 @@ void ShareCoordinator::Call(StateCall call, Done done) {
   const CoordinatorLog::Found found = log_.Find(PartitionFor(call.key.ToString()));
   if (found.fold == nullptr) return done({found.error});
   auto& shard = *static_cast<ShareShard*>(found.fold);
-  if (call.kind != kDelete && call.kind != kSnapshot &&
-      env_.images->image()->FindPartition(call.key.partition) == nullptr)
+  const PartitionState* const partition = env_.images->image()->FindPartition(call.key.partition);
+  if (call.kind != kDelete && call.kind != kSnapshot && partition == nullptr)
     return done({KafkaError::kUnknownTopicOrPartition});
-  if (call.kind == kSummary) {
-    if (env_.holds_lease && !env_.holds_lease())
-      return done({KafkaError::kCoordinatorNotAvailable});
-    return done(shard.Decide(call, 0).result);
-  }
+  if (call.kind == kInitialize) call.state.history = {{partition->leader_epoch}};
+  if (call.kind == kSummary) return done(shard.Decide(call, 0).result);
   const auto busy = shard.busy.find(call.key);
   if (busy == shard.busy.end()) return Run(shard, std::move(call), std::move(done));
   busy->second.push_back({std::move(call), std::move(done)});
@@ -96,17 +93,18 @@ void ShareCoordinator::Prune(ShareShard& shard, bool is_periodic) {
   const std::optional<TopicLog::Positions> log = env_.log->Find(shard.partition());
   if (!log || std::exchange(shard.is_pruning, true)) return;
   const MetadataImage& image = *env_.images->image();
-  const WallMillis cold_before =
-      env_.loop->clock().WallNow() - (options_.cold_snapshot_interval / Millis(1));
   const bool has_redundant_records =
+      env_.bugs.snapshot_forever ||
       shard.end() > log->start + static_cast<int64_t>(shard.entries().size());
+  Offset renew_before = is_periodic ? Offset(0) : shard.pruned_at;
+  if (is_periodic && has_redundant_records)
+    renew_before = shard.ColdEnd(env_.loop->clock().WallNow(), options_.cold_snapshot_interval);
   std::vector<StateCall> calls;
   for (const auto& [key, entry] : shard.entries()) {
     const Uuid& topic = key.partition.topic_id;
     if (is_periodic && image.FindTopic(topic) == nullptr && !IsDeletedTopic(image, topic)) {
       calls.push_back({StateCall::Kind::kDelete, key});
-    } else if (is_periodic ? has_redundant_records && entry.snapshot_time <= cold_before
-                           : entry.snapshot_offset < shard.pruned_at) {
+    } else if (entry.snapshot_offset < renew_before) {
       calls.push_back({StateCall::Kind::kSnapshot, key});
     }
   }

@@ -34,8 +34,6 @@ class ShareCoordinator final : public ShareStore {
     EventLoop* loop = nullptr;
     TopicLog* log = nullptr;  // of kShareStateTopic
     ImageView* images = nullptr;
-    // False if another broker may have taken over. May be empty.
-    std::function<bool()> holds_lease = nullptr;
     CoordinatorBugSwitches bugs = {};
   };
 

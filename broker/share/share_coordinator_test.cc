@@ -65,6 +65,12 @@ TEST_F(ShareCoordinatorTest, AReadFencesEarlierLeadersAndAResetAllOfThem) {
   EXPECT_EQ(Read(2).state.start, 0);
 }
 
+TEST_F(ShareCoordinatorTest, ARepeatedReadNeedsACommitToo) {
+  Read(0);
+  log_.refuse = kafka::KafkaStatus(KafkaError::kNotEnoughReplicas);
+  EXPECT_EQ(Read(0).error, KafkaError::kCoordinatorNotAvailable);
+}
+
 TEST_F(ShareCoordinatorTest, LateAndRepeatedCallsUndoNothing) {
   Read(0);
   Write(0, 5, {{7, 8, DeliveryState::kAcknowledged, 1}});
@@ -89,6 +95,19 @@ TEST_F(ShareCoordinatorTest, StateBeyondTheNewLeadersLogIsDiscardedWithTheFencin
   EXPECT_EQ(Call({kRead, key_, {0, LeaderEpoch(3)}, LeaderEpoch(2), 4}).state.start, 4);
 }
 
+TEST_F(ShareCoordinatorTest, TheStateKeepsTheHistoryOfItsLastReaderOrTheEpochOfItsReset) {
+  const LeaderEpoch current = images_.image()->FindPartition(key_.partition)->leader_epoch;
+  EXPECT_TRUE(Call({kSummary, key_}).state.history.empty());
+  Call({kInitialize, key_, {4, kNoLeaderEpoch, 30}});
+  EXPECT_EQ(Call({kSummary, key_}).state.history, LogHistory({{current}}));
+  const LogHistory history = {{LeaderEpoch(5)}, {LeaderEpoch(2), 10}};
+  Call({kRead, key_, {0, LeaderEpoch(5), -1, {}, history}});
+  Reload();
+  EXPECT_EQ(Call({kSummary, key_}).state.history, history);
+  Call({kInitialize, key_, {5, kNoLeaderEpoch, 20}});
+  EXPECT_EQ(Call({kSummary, key_}).state.history, history);
+}
+
 TEST_F(ShareCoordinatorTest, TheLogIsTrimmedPastAnIdleKeyWithoutLosingIt) {
   const ShareKey idle{"idle", key_.partition};
   Call({kInitialize, idle, {1, kNoLeaderEpoch, 42}});
@@ -99,6 +118,17 @@ TEST_F(ShareCoordinatorTest, TheLogIsTrimmedPastAnIdleKeyWithoutLosingIt) {
   Reload();
   EXPECT_EQ(Read(0).state.start, 7000);
   EXPECT_EQ(Call({kSummary, idle}).state.start, 42);
+}
+
+TEST_F(ShareCoordinatorTest, TheLogIsTrimmedAndRestsAfterTheClockStepsBack) {
+  loop_.StepWallClock(-std::chrono::hours(24));
+  Call({kInitialize, {"later", key_.partition}, {1, kNoLeaderEpoch, 42}});
+  Call({kInitialize, {"later", key_.partition}, {2, kNoLeaderEpoch, 43}});
+  loop_.Advance(std::chrono::hours(1));
+  const TopicLog::Positions rested = *log_.Find(kShard);
+  EXPECT_EQ(rested.start + 2, rested.end);
+  loop_.Advance(std::chrono::hours(1));
+  EXPECT_EQ(log_.Find(kShard)->end, rested.end);
 }
 
 TEST_F(ShareCoordinatorTest, TheStateOfALostTopicIsDeleted) {

@@ -106,8 +106,8 @@ GroupError ShareGroup::Update(const ConsumerHeartbeat& request, bool can_write,
   updated.client_host = request.client_host;
   if (request.rack) updated.rack = request.rack;
   if (request.topics) updated.topics = *request.topics;
-  LogRecord profile = std::move(RecordsOf(updated).front());
-  if (!is_new && profile == RecordsOf(found->second).front()) return {};
+  LogRecord profile = ProfileRecordOf(updated);
+  if (!is_new && profile == ProfileRecordOf(found->second)) return {};
   if (!can_write) return {KafkaError::kCoordinatorNotAvailable};
   if (BatchBytesOf(profile) > context.batch_bytes_max / 2) {
     return {KafkaError::kInvalidRequest,
@@ -141,7 +141,7 @@ void ShareGroup::Advance(ShareMember& member, const MetadataImage& image) {
   progress.assigned = std::move(assigned);
   if (progress.epoch != target_.epoch)
     progress.previous_epoch = std::exchange(progress.epoch, target_.epoch);
-  Write({std::move(RecordsOf(member).back())});
+  Write({ProgressRecordOf(member)});
 }
 
 void ShareGroup::Remove(ShareMember& member, GroupEvent::Kind why, const ManagedContext& context) {
@@ -150,18 +150,6 @@ void ShareGroup::Remove(ShareMember& member, GroupEvent::Kind why, const Managed
   hashed_for_ = 0;
   RaiseEpoch(std::move(unit), context);
   Note(why, &removed.mapped());
-}
-
-void ShareGroup::RaiseEpoch(std::vector<LogRecord> unit, const ManagedContext& context) {
-  ++group_.epoch;
-  exists_ = true;
-  unit.push_back(EpochRecord());
-  if (members_.empty()) {
-    target_ = {group_.epoch, context.time.wall};
-    next_job_ = context.time.now;
-    unit.push_back(TargetEpochRecord());
-  }
-  Write(std::move(unit));
 }
 
 void ShareGroup::Tick(const ManagedContext& context) {
@@ -315,22 +303,10 @@ std::optional<ManagedGroup::Job> ShareGroup::MaybeStartJob(const ManagedContext&
           previous = std::move(previous)]() mutable -> JobResult {
     return [this, epoch, ids = std::move(ids),
             targets = AssignSimple(topics, previous)](const ManagedContext& now) mutable {
-      TakeTargets(epoch, ids, std::move(targets), now);
+      TakeTargets(epoch, ids, std::move(targets), now, &members_,
+                  [this](const ShareMember& member) { return TargetRecordOf(member); });
     };
   };
-}
-
-void ShareGroup::TakeTargets(int32_t epoch, const std::vector<std::string>& ids,
-                             std::vector<PartitionSet> targets, const ManagedContext& context) {
-  if (!EndJob(epoch, context)) return;
-  for (size_t i = 0; i < ids.size(); ++i) {
-    const auto member = members_.find(ids[i]);
-    if (member == members_.end() || member->second.target == targets[i]) continue;
-    member->second.target = std::move(targets[i]);
-    Write({std::move(RecordsOf(member->second)[1])});
-  }
-  // It comes last, so a coordinator that loads only a part computes the target again.
-  Write({TargetEpochRecord()});
 }
 
 }  // namespace quorate

@@ -97,14 +97,13 @@ class ShareGroup final : public ManagedGroup {
                     const ManagedContext& context);
   void Advance(ShareMember& member, const MetadataImage& image);
   void Remove(ShareMember& member, GroupEvent::Kind why, const ManagedContext& context);
-  // An empty group has its target at once.
-  void RaiseEpoch(std::vector<LogRecord> unit, const ManagedContext& context);
-  void TakeTargets(int32_t epoch, const std::vector<std::string>& ids,
-                   std::vector<PartitionSet> targets, const ManagedContext& context);
-  LogRecord EpochRecord() const;
-  LogRecord TargetEpochRecord() const;
+  LogRecord EpochRecord() const override;
+  LogRecord TargetEpochRecord() const override;
   LogRecord TopicsRecord() const;
-  // Profile, target and progress.
+  LogRecord ProfileRecordOf(const ShareMember& member) const;
+  LogRecord TargetRecordOf(const ShareMember& member) const;
+  LogRecord ProgressRecordOf(const ShareMember& member) const;
+  // Those three.
   std::vector<LogRecord> RecordsOf(const ShareMember& member) const;
 
   const size_t max_size_;

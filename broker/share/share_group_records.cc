@@ -37,19 +37,29 @@ LogRecord ShareGroup::TopicsRecord() const {
   return {ShareGroupStatePartitionMetadataKey{id_}.ToBytes(), topics_.StoredForm().ToBytes(0)};
 }
 
-std::vector<LogRecord> ShareGroup::RecordsOf(const ShareMember& member) const {
+LogRecord ShareGroup::ProfileRecordOf(const ShareMember& member) const {
   const ShareGroupMemberMetadataValue profile{member.rack, member.client_id, member.client_host,
                                               member.topics};
+  return {ShareGroupMemberMetadataKey{id_, member.id}.ToBytes(), profile.ToBytes(0)};
+}
+
+LogRecord ShareGroup::TargetRecordOf(const ShareMember& member) const {
   ShareGroupTargetAssignmentMemberValue target;
   for (const TopicPartition& id : member.target) AddToTopicArray(id, &target.topic_partitions);
+  return {ShareGroupTargetAssignmentMemberKey{id_, member.id}.ToBytes(), target.ToBytes(0)};
+}
+
+LogRecord ShareGroup::ProgressRecordOf(const ShareMember& member) const {
   ShareGroupCurrentMemberAssignmentValue progress;
   progress.member_epoch = member.progress.epoch;
   progress.previous_member_epoch = member.progress.previous_epoch;
   for (const HeldPartition& held : member.progress.assigned)
     AddToTopicArray(held.id, &progress.assigned_partitions);
-  return {{ShareGroupMemberMetadataKey{id_, member.id}.ToBytes(), profile.ToBytes(0)},
-          {ShareGroupTargetAssignmentMemberKey{id_, member.id}.ToBytes(), target.ToBytes(0)},
-          {ShareGroupCurrentMemberAssignmentKey{id_, member.id}.ToBytes(), progress.ToBytes(0)}};
+  return {ShareGroupCurrentMemberAssignmentKey{id_, member.id}.ToBytes(), progress.ToBytes(0)};
+}
+
+std::vector<LogRecord> ShareGroup::RecordsOf(const ShareMember& member) const {
+  return {ProfileRecordOf(member), TargetRecordOf(member), ProgressRecordOf(member)};
 }
 
 std::vector<LogRecord> ShareGroup::Records() const {

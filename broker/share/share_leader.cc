@@ -34,20 +34,28 @@ void ShareLeader::CallStore(StateCall::Kind kind, StateCall call, Step then) {
 }
 
 void ShareLeader::Confirm(uint64_t ticket) {
+  if (window_ == nullptr) return Check(ticket);
   is_used_ = true;
-  if (IsConfirmed(ticket)) return;
-  wanted_ = std::max(wanted_, ticket);
+  to_confirm_ = std::max(to_confirm_, ticket);
+  MaybeWrite();
+}
+
+void ShareLeader::Check(uint64_t ticket) {
+  is_used_ = true;
+  if (window_ != nullptr && checked_ > ticket) return;
+  to_check_ = std::max(to_check_, ticket);
   if (checking_since_) return;
   env_.loop->Now() < retry_at_ ? ArmTimer(retry_at_) : StartCheck();
 }
 
 bool ShareLeader::IsCheckDue() const {
-  return env_.loop->Now() - confirmed_at_ > std::chrono::seconds(5);
+  return env_.loop->Now() - checked_at_ > std::chrono::seconds(5);
 }
 
 bool ShareLeader::IsResponsive() const {
-  return !has_check_failed_ && env_.loop->Now() >= retry_at_ &&
-         (!checking_since_ || env_.loop->Now() - *checking_since_ < std::chrono::seconds(1));
+  const MonoTime now = env_.loop->Now();
+  const MonoTime since = std::min(checking_since_.value_or(now), writing_since_.value_or(now));
+  return !has_check_failed_ && now >= retry_at_ && now - since < std::chrono::seconds(1);
 }
 
 void ShareLeader::StartCheck() {
@@ -61,20 +69,37 @@ void ShareLeader::OnSummary(uint64_t ticket, StateResult result) {
   if (window_ != nullptr) {
     const bool is_deposed = stored.leader_epoch != epoch_ && !env_.bugs.accept_deposed_leader;
     if (stored.state_epoch != state_epoch_ || is_deposed) return Unload();
-    confirmed_ = std::max(confirmed_, ticket);
+    checked_ = std::max(checked_, ticket);
     return EndCheck(true);
   }
-  // After an unclean election, the stored leader's records may be missing here, and the log may
-  // have grown again. They are the same up to the end of that leader's epoch in this log.
-  const bool has_had_leader = stored.leader_epoch != kNoLeaderEpoch;
-  const EpochEndOutcome end = env_.replicas->EndOffsetsFor(
-      {{key_.partition, epoch_, has_had_leader ? stored.leader_epoch : epoch_}})[0];
   const std::optional<Offset> log_end = env_.replicas->LogEndOffset(key_.partition);
-  if (stored.state_epoch == 0 || !end.status.ok() || !log_end) return EndCheck(false);
+  if (stored.state_epoch == 0 || !log_end) return EndCheck(false);
+  bool is_leader = true;
+  const auto log = [&](LeaderEpoch epoch) {
+    const EpochEndOutcome found =
+        env_.replicas->EndOffsetsFor({{key_.partition, epoch_, epoch}})[0];
+    is_leader &= found.status.ok();
+    return !found.status.ok() || found.end.end_offset == kNoOffset
+               ? EpochSpan{epoch, log_end->value()}
+               : EpochSpan{found.end.epoch, found.end.end_offset.value()};
+  };
   StateCall read;
   read.checked_epoch = stored.leader_epoch;
-  read.valid_end = (end.end.end_offset == kNoOffset ? *log_end : end.end.end_offset).value();
+  read.valid_end = CommonEnd(HistoryToCompare(stored), log);
+  read.state.history = HistoryOf(epoch_, log);
+  if (!is_leader) return EndCheck(false);
   CallStore(StateCall::Kind::kRead, std::move(read), &ShareLeader::OnRead);
+}
+
+LogHistory ShareLeader::HistoryToCompare(const ShareState& stored) const {
+  if (stored.leader_epoch != kNoLeaderEpoch)
+    return stored.history.empty() ? LogHistory{{stored.leader_epoch}} : stored.history;
+  // The epoch of a reset is from the coordinator's metadata, which may have been behind. Its end
+  // must not move the offset back unless records can be lost.
+  const PartitionState* const partition = env_.images->image()->FindPartition(key_.partition);
+  const bool may_lack_records = partition != nullptr && !stored.history.empty() &&
+                                partition->recovery.unclean_epoch > stored.history[0].epoch;
+  return may_lack_records ? stored.history : LogHistory{{epoch_}};
 }
 
 void ShareLeader::OnRead(uint64_t ticket, StateResult result) {
@@ -91,7 +116,7 @@ void ShareLeader::OnRead(uint64_t ticket, StateResult result) {
   }
   result.state.Merge(-1, {});
   window_ = std::make_unique<SharePartition>(result.state, env_.bugs);
-  confirmed_ = ticket;
+  checked_ = confirmed_ = ticket;
   EndCheck(true);
 }
 
@@ -120,8 +145,8 @@ void ShareLeader::EndCheck(bool has_succeeded) {
   checking_since_.reset();
   has_check_failed_ = !has_succeeded;
   if (has_succeeded) {
-    confirmed_at_ = env_.loop->Now();
-    if (!IsConfirmed(wanted_)) StartCheck();
+    checked_at_ = env_.loop->Now();
+    if (checked_ < to_check_) StartCheck();
   } else {
     retry_at_ = env_.loop->Now() + kStoreRetry;
   }
@@ -163,9 +188,10 @@ void ShareLeader::OnChanged() {
 }
 
 void ShareLeader::MaybeWrite() {
-  if (is_writing_ || (unwritten_.empty() && !window_->IsDirty())) return;
+  const bool is_needed = !unwritten_.empty() || window_->IsDirty() || to_confirm_ > confirmed_;
+  if (writing_since_ || !is_needed) return;
   if (unwritten_.empty() && env_.loop->Now() < retry_at_) return ArmTimer(retry_at_);
-  is_writing_ = true;
+  writing_since_ = env_.loop->Now();
   being_written_ = std::exchange(unwritten_, {});
   StateCall write;
   write.state = window_->StartWrite();
@@ -173,20 +199,24 @@ void ShareLeader::MaybeWrite() {
 }
 
 void ShareLeader::OnWritten(uint64_t ticket, StateResult result) {
-  QCHECK(is_writing_);
+  QCHECK(writing_since_.has_value());
   const bool is_stored = result.error == KafkaError::kNone;
   if (!is_stored && result.error != KafkaError::kCoordinatorNotAvailable) return Unload();
-  is_writing_ = false;
+  writing_since_.reset();
   const ShareConfigs configs = env_.ConfigsOf(key_.group);
   const std::optional<int64_t> next = window_->NextOffset(configs);
+  const bool was_awaited = to_confirm_ > confirmed_;
   window_->FinishWrite(is_stored);
   if (is_stored) {
-    confirmed_ = std::max(confirmed_, ticket);
-    confirmed_at_ = env_.loop->Now();
+    confirmed_ = ticket;
+    checked_ = std::max(checked_, ticket);
+    has_check_failed_ = false;
+    checked_at_ = env_.loop->Now();
   } else {
     retry_at_ = env_.loop->Now() + kStoreRetry;
+    to_confirm_ = 0;  // the fetches that still wait ask again
   }
-  if (next != window_->NextOffset(configs)) WakeAll();
+  if (was_awaited || next != window_->NextOffset(configs)) WakeAll();
   Complete(std::exchange(being_written_, {}), result.error);
   OnChanged();
 }
@@ -202,7 +232,7 @@ void ShareLeader::Unload() {
   guard_.emplace();
   window_.reset();
   checking_since_.reset();
-  is_writing_ = false;
+  writing_since_.reset();
   Complete(std::exchange(being_written_, {}), KafkaError::kNotLeaderOrFollower);
   Complete(std::exchange(unwritten_, {}), KafkaError::kNotLeaderOrFollower);
   WakeAll();
@@ -228,7 +258,7 @@ void ShareLeader::WakeAll() {
 }
 
 bool ShareLeader::TakeIsUnused() {
-  return !std::exchange(is_used_, false) && waiting_.empty() && !is_writing_ &&
+  return !std::exchange(is_used_, false) && waiting_.empty() && !writing_since_ &&
          (window_ == nullptr ||
           (!window_->IsDirty() && window_->NextDeadline() == MonoTime::Max()));
 }

@@ -6,8 +6,8 @@
 //   Load: summary --> read (discards state beyond the log) --> [offset reset --> write] --> loaded
 //
 // A leader may be deposed, or the group's offsets reset, without this broker knowing. So a fetch
-// gets records only after a call to the coordinator that began after the fetch arrived has found
-// both epochs unchanged. The write of the fetch's own acknowledgements is such a call.
+// gets records only after the coordinator has committed a write that began after the fetch arrived.
+// The load and the fetch's own acknowledgements are such writes.
 //
 // Thread-compatible: owned by the data loop. Invariant: at most one write is in progress.
 #pragma once
@@ -63,12 +63,14 @@ class ShareLeader {
   SharePartition* window() const { return window_.get(); }
   // Starts the write and the timer that are due, and reports troubled records.
   void OnChanged();
-  // Loads the state, or checks it, unless that has happened since `ticket`.
+  // Loads the state, or looks whether it was replaced, unless that has happened since `ticket`.
+  void Check(uint64_t ticket);
+  // Loads the state, or writes it, unless that has happened since `ticket`.
   void Confirm(uint64_t ticket);
   bool IsConfirmed(uint64_t ticket) const { return window_ != nullptr && confirmed_ > ticket; }
   // A reset of the offsets must be noticed even while there is nothing to deliver.
   bool IsCheckDue() const;
-  // False if the last Confirm failed or is overdue, so that other partitions should not wait.
+  // False if the last call has failed or is overdue, so that other partitions should not wait.
   bool IsResponsive() const;
 
   // `done` runs once the acknowledgements are stored, in a later turn, unless they are rejected.
@@ -94,6 +96,8 @@ class ShareLeader {
   void CallStore(StateCall::Kind kind, StateCall call, Step then);
   void StartCheck();
   void OnSummary(uint64_t ticket, StateResult result);
+  // The log to which `stored` refers; this one if nothing else is known.
+  LogHistory HistoryToCompare(const ShareState& stored) const;
   void OnRead(uint64_t ticket, StateResult result);
   void ResetOffset(int64_t timestamp);
   void OnStartStored(uint64_t ticket, StateResult result);
@@ -112,14 +116,16 @@ class ShareLeader {
   int32_t state_epoch_ = 0;
 
   // Loads and checks.
-  uint64_t confirmed_ = 0;  // the ticket of the last call that succeeded
-  uint64_t wanted_ = 0;     // the highest ticket that waits for one
-  MonoTime confirmed_at_;
+  uint64_t checked_ = 0;   // the ticket of the last call that succeeded
+  uint64_t to_check_ = 0;  // the highest ticket that waits for one
+  MonoTime checked_at_;
   std::optional<MonoTime> checking_since_;
   bool has_check_failed_ = false;
 
   // Writes.
-  bool is_writing_ = false;
+  uint64_t confirmed_ = 0;   // the ticket of the last load or write that succeeded
+  uint64_t to_confirm_ = 0;  // the highest ticket that waits for one
+  std::optional<MonoTime> writing_since_;
   std::vector<AckDone> being_written_;
   std::vector<AckDone> unwritten_;
   MonoTime retry_at_;  // of a failed check or write

@@ -99,7 +99,7 @@ ShareShard::Decision ShareShard::Decide(const StateCall& call, WallMillis now) c
   const ShareState& state = entry->state;
   if (call.kind == kSummary) {
     return {{KafkaError::kNone,
-             {state.state_epoch, state.leader_epoch, state.start},
+             {state.state_epoch, state.leader_epoch, state.start, {}, state.history},
              StoredCompleteCount(state)}};
   }
   if (call.kind == kDelete) return {{}, LogRecord{KeyBytes<kafka::ShareSnapshotKey>(call.key), {}}};
@@ -123,19 +123,25 @@ ShareShard::Decision ShareShard::Snapshot(const ShareKey& key, const Entry* befo
 
 ShareShard::Decision ShareShard::Initialize(const StateCall& call, const Entry* entry,
                                             WallMillis now) {
-  const ShareState fresh{call.state.state_epoch, kNoLeaderEpoch,
-                         std::max<int64_t>(call.state.start, -1)};
+  ShareState fresh{call.state.state_epoch, kNoLeaderEpoch, std::max<int64_t>(call.state.start, -1)};
+  if (fresh.start >= 0) fresh.history = call.state.history;
   if (entry == nullptr) return Snapshot(call.key, entry, fresh, now);
   const int32_t stored = entry->state.state_epoch;
   if (fresh.start < 0 || fresh.state_epoch == stored) return {{KafkaError::kNone, {stored}}};
   if (fresh.state_epoch < stored) return {{KafkaError::kFencedStateEpoch, {stored}}};
+  // The present leader has told more about its log than the metadata does.
+  const LogHistory& known = entry->state.history;
+  if (!known.empty() && !fresh.history.empty() && known[0].epoch >= fresh.history[0].epoch)
+    fresh.history = known;
   return Snapshot(call.key, entry, fresh, now);
 }
 
 ShareShard::Decision ShareShard::Read(const StateCall& call, const Entry& entry,
                                       WallMillis now) const {
   ShareState state = entry.state;
-  if (call.state.leader_epoch <= state.leader_epoch) return {{KafkaError::kNone, std::move(state)}};
+  // Even an unchanged state is written, because a deposed coordinator cannot commit that.
+  if (call.state.leader_epoch <= state.leader_epoch)
+    return Snapshot(call.key, &entry, std::move(state), now);
   if (call.valid_end >= 0) {
     // Another leader has read it since the summary that the caller went by.
     if (call.checked_epoch != state.leader_epoch) return {{KafkaError::kFencedStateEpoch}};
@@ -145,6 +151,7 @@ ShareShard::Decision ShareShard::Read(const StateCall& call, const Entry& entry,
         << " on is discarded, because the new leader's log does not have these records";
   }
   state.leader_epoch = call.state.leader_epoch;
+  state.history = call.state.history;
   return Snapshot(call.key, &entry, std::move(state), now);
 }
 
@@ -163,6 +170,16 @@ ShareShard::Decision ShareShard::Write(const StateCall& call, const Entry& entry
   value.snapshot_epoch = entry.snapshot_epoch;
   value.delivery_complete_count = StoredCompleteCount(state);
   return {{}, LogRecord{KeyBytes<kafka::ShareUpdateKey>(call.key), value.ToBytes(0)}};
+}
+
+Offset ShareShard::ColdEnd(WallMillis now, Micros age) const {
+  const int64_t ms = age / Millis(1);
+  Offset end(0);
+  for (const auto& [key, entry] : entries_) {
+    if (entry.snapshot_time <= now - ms || entry.snapshot_time >= now + ms)
+      end = std::max(end, entry.snapshot_offset + 1);
+  }
+  return end;
 }
 
 Offset ShareShard::FirstNeeded() const {

@@ -56,6 +56,9 @@ class ShareShard final : public CoordinatorFold {
   Decision Decide(const StateCall& call, WallMillis now) const;
   // No state needs the records below this offset.
   Offset FirstNeeded() const;
+  // The offset after the last snapshot that is `age` old, or that far in the future. The snapshots
+  // before it count as cold too, whatever the clocks of their coordinators said.
+  Offset ColdEnd(WallMillis now, Micros age) const;
 
   PartitionIndex partition() const { return partition_; }
   const std::map<ShareKey, Entry>& entries() const { return entries_; }

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "base/ids.h"
+#include "broker/share/log_history.h"
 #include "metadata/metadata_image.h"
 
 namespace quorate {
@@ -55,6 +56,9 @@ struct ShareState {
   LeaderEpoch leader_epoch = kNoLeaderEpoch;  // of the last leader that read it
   int64_t start = -1;                         // -1: share.auto.offset.reset decides
   std::vector<ShareBatch> batches = {};       // sorted, disjoint, and none below `start`
+  // Of the last leader that read it, or else the leader epoch at the reset. Empty in Kafka's
+  // records.
+  LogHistory history = {};
 
   // Adds a change. The start only rises, and a record only gains deliveries or becomes final, so a
   // change that comes twice or late undoes nothing.

@@ -20,12 +20,13 @@ struct StateCall {
   enum class Kind : uint8_t {
     // Replaces the state by state.state_epoch and state.start; with start -1 only if there is none.
     kInitialize,
-    // Returns the state, and fences the leaders before state.leader_epoch.
+    // Returns the state, fences the leaders before state.leader_epoch, and stores state.history.
     kRead,
     // Merges state.start and state.batches. The two epochs must be the stored ones.
     kWrite,
     kDelete,
-    // Returns the state without its batches, and changes nothing.
+    // Returns the state without its batches, and changes nothing. A deposed coordinator also
+    // responds.
     kSummary,
     // Only within a coordinator: writes the state again, so that the log can be trimmed.
     kSnapshot,

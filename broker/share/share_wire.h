@@ -13,6 +13,14 @@
 
 namespace quorate {
 
+// Does nothing if `Wire` has no history.
+template <typename Wire>
+void HistoryToWire(const LogHistory& history, Wire* out) {
+  if constexpr (requires { out->history; }) {
+    for (const EpochSpan& span : history) out->history.push_back({span.epoch.value(), span.end});
+  }
+}
+
 // Fills a partition of a request.
 template <typename Partition>
 void ToWire(const StateCall& call, Partition* out) {
@@ -27,6 +35,7 @@ void ToWire(const StateCall& call, Partition* out) {
     out->checked_epoch = call.checked_epoch.value();
     out->valid_end = call.valid_end;
   }
+  HistoryToWire(call.state.history, out);
 }
 
 // The fields of a ShareState in a partition of a request or a response, or in a record.
@@ -41,6 +50,12 @@ ShareState StateFromWire(const Wire& in) {
   }
   if constexpr (requires { in.start_offset; }) state.start = in.start_offset;
   if constexpr (requires { in.state_batches; }) state.batches = FromWireBatches(in.state_batches);
+  if constexpr (requires { in.history; }) {
+    for (const auto& span : in.history) {
+      if (span.epoch >= 0 && span.end_offset >= 0 && state.history.size() < kMaxHistorySpans)
+        state.history.push_back({LeaderEpoch(span.epoch), span.end_offset});
+    }
+  }
   return state;
 }
 
@@ -53,6 +68,7 @@ void StateToWire(const ShareState& state, Wire* out) {
   if constexpr (requires { out->has_leader; }) out->has_leader = state.leader_epoch.value() == 0;
   if constexpr (requires { out->start_offset; }) out->start_offset = state.start;
   if constexpr (requires { out->state_batches; }) ToWireBatches(state.batches, &out->state_batches);
+  HistoryToWire(state.history, out);
 }
 
 template <typename Partition>

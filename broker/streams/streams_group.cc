@@ -67,17 +67,6 @@ void StreamsGroup::Remove(StreamsMember& member, GroupEvent::Kind why,
   Note(why, &removed.mapped());
 }
 
-void StreamsGroup::RaiseEpoch(std::vector<LogRecord> unit, const ManagedContext& context) {
-  ++group_.epoch;
-  exists_ = true;
-  unit.push_back(EpochRecord());
-  if (members_.empty()) {
-    target_ = {group_.epoch, context.time.wall};  // the retention of the offsets starts now
-    unit.push_back(TargetEpochRecord());
-  }
-  Write(std::move(unit));
-}
-
 bool StreamsGroup::IsFreeFor(const StreamsMember& member, const TopicPartition& task) const {
   for (const TaskRole role : {TaskRole::kActive, TaskRole::kStandby}) {
     const auto found = holders_.find(InRole(task, role));
@@ -103,7 +92,7 @@ void StreamsGroup::Advance(StreamsMember& member, const std::optional<PartitionS
       });
   if (next == now) return;
   SetProgress(member, std::move(next), context);
-  Write({std::move(RecordsOf(member).back())});
+  Write({ProgressRecordOf(member)});
 }
 
 void StreamsGroup::SetProgress(StreamsMember& member, MemberProgress progress,
@@ -201,22 +190,10 @@ std::optional<ManagedGroup::Job> StreamsGroup::MaybeStartJob(const ManagedContex
           input = std::move(input)]() mutable -> JobResult {
     return [this, epoch, ids = std::move(ids),
             targets = AssignSticky(input)](const ManagedContext& now) mutable {
-      TakeTargets(epoch, ids, std::move(targets), now);
+      TakeTargets(epoch, ids, std::move(targets), now, &members_,
+                  [this](const StreamsMember& member) { return TargetRecordOf(member); });
     };
   };
-}
-
-void StreamsGroup::TakeTargets(int32_t epoch, const std::vector<std::string>& ids,
-                               std::vector<PartitionSet> targets, const ManagedContext& context) {
-  if (!EndJob(epoch, context)) return;
-  for (size_t i = 0; i < ids.size(); ++i) {
-    const auto member = members_.find(ids[i]);
-    if (member == members_.end() || member->second.target == targets[i]) continue;
-    member->second.target = std::move(targets[i]);
-    Write({std::move(RecordsOf(member->second)[1])});
-  }
-  // It comes last, so a coordinator that loads only a part computes the target again.
-  Write({TargetEpochRecord()});
 }
 
 }  // namespace quorate

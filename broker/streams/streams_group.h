@@ -117,15 +117,15 @@ class StreamsGroup final : public ManagedGroup {
   void OnEndpointsChanged();
   // Raises the epoch if the topics or the configs have changed.
   void FollowCluster(bool can_write, const ManagedContext& context);
-  void RaiseEpoch(std::vector<LogRecord> unit, const ManagedContext& context);
-  void TakeTargets(int32_t epoch, const std::vector<std::string>& ids,
-                   std::vector<PartitionSet> targets, const ManagedContext& context);
 
   // streams_records.cc
-  LogRecord EpochRecord() const;
-  LogRecord TargetEpochRecord() const;
+  LogRecord EpochRecord() const override;
+  LogRecord TargetEpochRecord() const override;
   LogRecord TopologyRecord() const;
-  // Profile, target and progress.
+  LogRecord ProfileRecordOf(const StreamsMember& member) const;
+  LogRecord TargetRecordOf(const StreamsMember& member) const;
+  LogRecord ProgressRecordOf(const StreamsMember& member) const;
+  // Those three.
   std::vector<LogRecord> RecordsOf(const StreamsMember& member) const;
 
   // streams_views.cc

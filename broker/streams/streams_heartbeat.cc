@@ -207,7 +207,7 @@ GroupError StreamsGroup::Update(const StreamsHeartbeat& request, bool can_write,
   member.client_id = profile.client_id;
   member.client_host = profile.client_host;
   RenewSession(member, context);
-  unit.push_back(std::move(RecordsOf(member).front()));
+  unit.push_back(ProfileRecordOf(member));
   moves ? RaiseEpoch(std::move(unit), context) : Write(std::move(unit));
   if (moves) Note(joins ? GroupEvent::Kind::kJoined : GroupEvent::Kind::kAskedAgain, &member);
   return {};
@@ -230,7 +230,7 @@ GroupError StreamsGroup::Accept(const StreamsHeartbeat& request, uint64_t number
     suspended.epoch = suspended.previous_epoch = kStaticLeaveEpoch;
     suspended.assigned = member.progress.assigned;
     SetProgress(member, std::move(suspended), context);
-    Write({std::move(RecordsOf(member).back())});
+    Write({ProgressRecordOf(member)});
   } else {
     if (request.task_offsets) member.task_offsets = *request.task_offsets;
     if (request.task_end_offsets) member.task_end_offsets = *request.task_end_offsets;

@@ -100,10 +100,18 @@ LogRecord StreamsGroup::TopologyRecord() const {
           topology_ ? std::optional(topology_->ToBytes(0)) : std::nullopt};
 }
 
-std::vector<LogRecord> StreamsGroup::RecordsOf(const StreamsMember& member) const {
+LogRecord StreamsGroup::ProfileRecordOf(const StreamsMember& member) const {
+  return {StreamsGroupMemberMetadataKey{id_, member.id}.ToBytes(), member.profile.ToBytes(0)};
+}
+
+LogRecord StreamsGroup::TargetRecordOf(const StreamsMember& member) const {
   StreamsGroupTargetAssignmentMemberValue target;
   names_.Put(member.target, TaskRole::kActive, &target.active_tasks);
   names_.Put(member.target, TaskRole::kStandby, &target.standby_tasks);
+  return {StreamsGroupTargetAssignmentMemberKey{id_, member.id}.ToBytes(), target.ToBytes(0)};
+}
+
+LogRecord StreamsGroup::ProgressRecordOf(const StreamsMember& member) const {
   const MemberProgress& progress = member.progress;
   StoredProgress stored;
   stored.member_epoch = progress.epoch;
@@ -112,9 +120,11 @@ std::vector<LogRecord> StreamsGroup::RecordsOf(const StreamsMember& member) cons
   StoreHeld(progress.assigned, names_, progress, &stored.active_tasks, &stored.standby_tasks);
   StoreHeld(progress.revoking, names_, progress, &stored.active_tasks_pending_revocation,
             &stored.standby_tasks_pending_revocation);
-  return {{StreamsGroupMemberMetadataKey{id_, member.id}.ToBytes(), member.profile.ToBytes(0)},
-          {StreamsGroupTargetAssignmentMemberKey{id_, member.id}.ToBytes(), target.ToBytes(0)},
-          {StreamsGroupCurrentMemberAssignmentKey{id_, member.id}.ToBytes(), stored.ToBytes(0)}};
+  return {StreamsGroupCurrentMemberAssignmentKey{id_, member.id}.ToBytes(), stored.ToBytes(0)};
+}
+
+std::vector<LogRecord> StreamsGroup::RecordsOf(const StreamsMember& member) const {
+  return {ProfileRecordOf(member), TargetRecordOf(member), ProgressRecordOf(member)};
 }
 
 std::vector<LogRecord> StreamsGroup::Records() const {

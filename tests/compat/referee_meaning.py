@@ -42,7 +42,7 @@ DEFAULT = Default()
 def is_extension(field: schema.Field) -> bool:
     """Whether Quorate has added the field to an API of the share coordinator, for its brokers."""
     return field.tag is not None and field.name in (
-        "StateEpoch", "WasMissing", "CheckedEpoch", "ValidEnd", "HasLeader")
+        "StateEpoch", "WasMissing", "CheckedEpoch", "ValidEnd", "HasLeader", "History")
 
 
 class Reader:

@@ -17,6 +17,9 @@ namespace {
 using kafka::KafkaError;
 using AlteredShares = kafka::AlterShareGroupOffsetsResponse;
 
+// The former start offset, which only the share coordinator has; see pb::OffsetChange.
+constexpr int64_t kNotKnown = -2;
+
 void AlterShareGroupOffsets(const RequestContext& context,
                             const kafka::AlterShareGroupOffsetsRequest& request,
                             Reply<AlteredShares> reply, ShareService* shares, ImageView* images,
@@ -56,7 +59,7 @@ void AlterShareGroupOffsets(const RequestContext& context,
             const TopicPartition id{topic.topic_id, PartitionIndex(out.partition_index)};
             if (changed.failed.contains(id)) SetError(&out, changed.failed.at(id));
             if (out.error_code == 0)
-              audit.Add(topic.topic_name, out.partition_index, -1, offsets.at(id));
+              audit.Add(topic.topic_name, out.partition_index, kNotKnown, offsets.at(id));
           }
         }
         audit.Record();

@@ -127,6 +127,31 @@ TEST_F(NewGroupTypesTest, AWaitingShareFetchLosesItsTopicWithTheAcl) {
       Code(KafkaError::kTopicAuthorizationFailed));
 }
 
+TEST_F(NewGroupTypesTest, ACoordinatorThatCannotCommitConfirmsNoFetch) {
+  ResetTo(7);
+  const auto find = [this](int64_t bytes) {
+    FetchResult read;
+    read.partitions.emplace_back().partition = Orders(0);
+    read.partitions[0].record_bytes = bytes;
+    replicas.parked.extract(replicas.parked.begin()).mapped()(read);
+    loop.Run();
+  };
+  kafka::ShareFetchRequest request = FetchOfOrders(0);
+  request.max_wait_ms = 500;
+  Send(request, 2);
+  loop.Run();
+  find(0);
+  share_log.hold = true;
+  request.share_session_epoch = 1;
+  Send(request, 2);
+  loop.Run();
+  find(100);
+  EXPECT_TRUE(replicas.parked.empty());
+  share_log.Release();
+  loop.Run();
+  EXPECT_EQ(replicas.parked.size(), 1U);
+}
+
 TEST_F(NewGroupTypesTest, ShareSessionsCountTheirRequests) {
   const auto error_at = [this](int32_t epoch) {
     kafka::ShareFetchRequest request = FetchOfOrders(epoch);
