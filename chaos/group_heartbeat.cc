@@ -29,12 +29,6 @@ std::optional<GroupHeartbeat> ReadGroupHeartbeat(const SharedBytes& body, int16_
 
 }  // namespace
 
-bool IsGroupHeartbeat(kafka::ApiKey api) {
-  using enum kafka::ApiKey;
-  return api == kConsumerGroupHeartbeat || api == kShareGroupHeartbeat ||
-         api == kStreamsGroupHeartbeat;
-}
-
 std::optional<GroupHeartbeat> GroupHeartbeatIn(const kafka::RequestHeader& header,
                                                const SharedBytes& body) {
   switch (header.key()) {

@@ -13,11 +13,11 @@
 #include <utility>
 
 #include "base/bytes.h"
-#include "proto/kafka/api.h"
 #include "proto/kafka/header.h"
 
 namespace quorate::chaos {
 
+// A heartbeat request of any of those types.
 struct GroupHeartbeat {
   std::string group;
   std::string member;  // empty if the coordinator is to choose the id
@@ -25,8 +25,6 @@ struct GroupHeartbeat {
   // The partitions by topic id, or the active tasks by subtopology, if the member reports them.
   std::optional<std::set<std::pair<std::string, int32_t>>> owned = {};
 };
-
-bool IsGroupHeartbeat(kafka::ApiKey api);
 
 // Returns nullopt for any other request, and for a malformed one.
 std::optional<GroupHeartbeat> GroupHeartbeatIn(const kafka::RequestHeader& header,

@@ -130,6 +130,14 @@ std::vector<OutPiece> Reframed(const Request& request, const Tree& body) {
   return out.FinishFrame();
 }
 
+// Turns a ShareFetch or a ShareAcknowledge into the one that only closes its session.
+std::vector<OutPiece> ShareSessionEnd(const Request& request, Tree body) {
+  const auto& schema = kafka::RequestSchema(request.api());
+  FieldOf(schema, body, "ShareSessionEpoch")->number = -1;
+  FieldOf(schema, body, "Topics")->parts.clear();
+  return Reframed(request, body);
+}
+
 // An answer whose message `edit` changed.
 template <typename Edit>
 SharedBytes Edited(const Request& request, const SharedBytes& frame, Edit edit) {
@@ -482,8 +490,12 @@ void ChaosProxy::Door::GiveError(Session& session, const Request& request, const
     EncodeResponse(out, api, version, response);
     Answer(SharedBytes::FromString(out.ToString()), std::move(client));
   };
-  if (!rule.effect.after && IsShareSessionError(api, error))
+  if (!rule.effect.after && IsShareSessionError(api, error)) {
+    // A broker that has lost a session has released its records too.
+    if (error == kafka::KafkaError::kShareSessionNotFound)
+      session.upstream->Send(ShareSessionEnd(request, body), Micros(0), [](const SharedBytes&) {});
     return respond(ErrorResponse(api, error));
+  }
   if (rule.effect.after || !CanRefuse(api)) {
     const auto spoil = [this, request, struck, error, &names](const SharedBytes& answer,
                                                               Waiter to) {

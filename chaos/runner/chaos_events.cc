@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <type_traits>
 #include <vector>
 
 #include "absl/strings/numbers.h"
@@ -23,6 +24,7 @@
 #include "proto/kafka/messages/consumer_group_describe.h"
 #include "proto/kafka/messages/describe_groups.h"
 #include "proto/kafka/messages/leave_group.h"
+#include "proto/kafka/messages/share_acknowledge.h"
 #include "proto/kafka/messages/share_group_describe.h"
 #include "proto/kafka/messages/share_group_heartbeat.h"
 #include "proto/kafka/messages/streams_group_describe.h"
@@ -271,6 +273,16 @@ absl::StatusOr<std::unique_ptr<AdminClient>> ConnectToCoordinator(const Order& o
   return cluster.ConnectTo(node.address);
 }
 
+// A share consumer that has lost its membership would soon lose its locks too. Closing its session
+// releases those at `broker` at once, which in a sweep are all of them.
+void ReleaseRecords(AdminClient& broker, const std::string& group, const std::string& member) {
+  kafka::ShareAcknowledgeRequest close;
+  close.group_id = group;
+  close.member_id = member;
+  close.share_session_epoch = -1;
+  IgnoreError(broker.Call(close, kTimeoutMs).status(), "the locks also expire");
+}
+
 // Returns whether a member has left, which shows that the group is of the heartbeat's type.
 template <typename Heartbeat>
 bool LeaveByHeartbeat(AdminClient& coordinator, const kafka::LeaveGroupRequest& leave) {
@@ -283,6 +295,8 @@ bool LeaveByHeartbeat(AdminClient& coordinator, const kafka::LeaveGroupRequest& 
     const auto response = coordinator.Call(heartbeat, kTimeoutMs);
     if (!response.ok() || response->error_code == Code(kafka::KafkaError::kGroupIdNotFound)) break;
     has_left = has_left || response->error_code == 0;
+    if constexpr (std::is_same_v<Heartbeat, kafka::ShareGroupHeartbeatRequest>)
+      ReleaseRecords(coordinator, leave.group_id, member.member_id);
   }
   return has_left;
 }

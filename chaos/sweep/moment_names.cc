@@ -9,6 +9,7 @@
 #include "base/status_macros.h"
 #include "chaos/message_reading.h"
 #include "chaos/record_hash.h"
+#include "proto/kafka/group_apis.h"
 #include "proto/kafka/messages/fetch.h"
 #include "proto/kafka/messages/offset_commit.h"
 #include "proto/kafka/messages/produce.h"

@@ -36,6 +36,8 @@ MORE = {
 SHARE = {
     "acknowledge-first": ("sqlite", "unprocessed", "only after its result is stored",
                           ["commit orders:1, kill"]),
+    "share-insert": ("sqlite", "repeated", "unique key",
+                     ["commit orders:1, refuse", "read orders:1, zombie"]),
 }
 ALL = BUGS | MORE | SHARE
 SQL = {"sqlite": "sqlite3 {folder}/db",
@@ -50,7 +52,8 @@ def application(bug, variant):
         program = HERE / "applications" / ("billing.py" if is_billing else "shipping.py")
         return ["--results", "invoices", "--", Python.find(), program, bug, variant]
     schema = "create schema $S; " if store == "postgresql" else ""
-    program = ["queueing.py", variant] if bug in SHARE else ["booking.py", bug, variant, store]
+    program = (["queueing.py", bug, variant] if bug in SHARE
+               else ["booking.py", bug, variant, store])
     return ["--setup", f'{SQL[store]} "{schema}create table booked (id int unique, order_id int)"',
             "--results-command", f"{SQL[store]} 'select order_id from booked'", "--", Python.find(),
             HERE / "applications" / program[0], *program[1:], "{folder}"]
