@@ -183,8 +183,10 @@ absl::StatusOr<PartitionResults> DeleteShareOffsets(BrokerClients& clients, cons
   const auto forget = [&](BrokerChannel& coordinator) -> absl::Status {
     Q_ASSIGN_OR_RETURN(const auto response, coordinator.Send(request));
     for (const auto& topic : response.responses) {
+      // The error for a topic without offsets. Nothing is left to delete, as in other groups.
+      const bool is_absent = topic.error_code == Code(KafkaError::kUnknownTopicOrPartition);
       for (const PartitionName& name : by_topic[topic.topic_name])
-        outcomes[name] = CheckCode(topic.error_code);
+        outcomes[name] = is_absent ? absl::OkStatus() : CheckCode(topic.error_code);
     }
     return absl::OkStatus();
   };

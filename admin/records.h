@@ -25,7 +25,11 @@ struct GroupPlace {
 
   int64_t lag() const { return share_lag.value_or(RecordsBehind(committed, begin, end)); }
   // Records that were deleted before the group read them.
-  int64_t lost() const { return committed < 0 ? 0 : std::max<int64_t>(begin - committed, 0); }
+  // A share group does not tell which ones it has finished, so there it is a lower bound.
+  int64_t lost() const {
+    if (committed < 0 || begin <= committed) return 0;
+    return share_lag ? std::max<int64_t>(*share_lag - (end - begin), 0) : begin - committed;
+  }
 };
 
 // What brokers say of where the partitions begin and end. `positions` has them as keys; of those

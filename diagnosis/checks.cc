@@ -21,6 +21,7 @@
 #include "diagnosis/responsive_brokers.h"
 #include "metadata/config/config_text.h"
 #include "metadata/partition_recovery.h"
+#include "proto/kafka/group_apis.h"
 
 namespace quorate {
 namespace {
@@ -101,13 +102,6 @@ std::vector<RememberedEvent> AskGroupEvents(BrokerClients& clients, const std::s
     return IsDeliveryEvent(one.event.group().kind()) != of_deliveries;
   });
   return events;
-}
-
-bool IsGroupHeartbeat(int32_t api_key) {
-  using enum kafka::ApiKey;
-  const auto api = static_cast<kafka::ApiKey>(api_key);
-  return api == kConsumerGroupHeartbeat || api == kShareGroupHeartbeat ||
-         api == kStreamsGroupHeartbeat;
 }
 
 }  // namespace
@@ -252,12 +246,15 @@ WhyFindings RejectedOn(BrokerClients& clients, const MetadataImage& image, const
   return RefusedNow(troubles);
 }
 
-WhyFindings RejectedHeartbeats(BrokerClients& clients, const std::string& group, Gaps* gaps) {
+WhyFindings RejectedMembers(BrokerClients& clients, const std::string& group, Gaps* gaps) {
   constexpr size_t kMaxFindings = 10;
   WhyFindings findings;
   for (const ClientTrouble& one : SumUp(AskIncidents(clients, kLatelyMs, gaps))) {
-    if (IsGroupHeartbeat(one.refusal.api_key()) && one.refusal.group() == group && one.goes_on() &&
-        one.harms() && findings.size() < kMaxFindings)
+    const auto api = static_cast<kafka::ApiKey>(one.refusal.api_key());
+    const bool is_of_member = IsGroupHeartbeat(api) || api == kafka::ApiKey::kShareFetch ||
+                              api == kafka::ApiKey::kShareAcknowledge;
+    if (is_of_member && one.refusal.group() == group && one.goes_on() && one.harms() &&
+        findings.size() < kMaxFindings)
       findings.push_back(CurrentFindingOf(clients, one));
   }
   return findings;

@@ -69,8 +69,8 @@ CheckResults CheckRisks(BrokerClients& clients, const absl::StatusOr<MetadataPas
 WhyFindings RejectedOn(BrokerClients& clients, const MetadataImage& image, const std::string& topic,
                        Gaps* gaps);
 
-// The clients whose consumer, share or streams heartbeat for `group` is being rejected.
-WhyFindings RejectedHeartbeats(BrokerClients& clients, const std::string& group, Gaps* gaps);
+// The clients whose heartbeat, share fetch or acknowledgement for `group` is being rejected.
+WhyFindings RejectedMembers(BrokerClients& clients, const std::string& group, Gaps* gaps);
 // The groups that lost records of `subject` (orders or orders/3), or do not progress in it.
 WhyFindings WhyReaders(BrokerClients& clients, const std::string& subject,
                        std::vector<std::string>* missing);

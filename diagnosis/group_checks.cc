@@ -313,6 +313,7 @@ CheckResults CheckGroups(BrokerClients& clients,
   for (const WatchedGroup& group : watched)
     AddProgress(clients, group, events[group.before.id], &findings, &unused, &out.missing);
   AddDeliveries(clients, shares, &findings, &out.missing);
+  AddFindings(FindShareGroupsAtTransactions(clients, shares), &findings);
   AddExpired(clients.clock(), list, events, &findings);
   AddFindings(RemovedMembers(remembered, ClientTrouble::kStillMs), &findings);
   NameTrims(clients, &findings, &out.missing);
@@ -357,7 +358,7 @@ absl::StatusOr<WhyFindings> WhyGroup(BrokerClients& clients, const std::string& 
   absl::StatusOr<GroupView> found = ViewGroup(clients, group).Take(missing);
   if (found.ok()) AddUnassigned(clients, &*found);
   Gaps named_below;
-  WhyFindings findings = RejectedHeartbeats(clients, group, &named_below);
+  WhyFindings findings = RejectedMembers(clients, group, &named_below);
   if (absl::IsNotFound(found.status())) {
     if (!findings.empty()) return findings;
     const auto notes = OffsetChangeNotes(ReadOffsetChanges(clients, group, "").Take(missing));
@@ -369,6 +370,7 @@ absl::StatusOr<WhyFindings> WhyGroup(BrokerClients& clients, const std::string& 
   std::vector<WatchedGroup> watched = {{*found}};
   if (found->is_share()) {
     AddDeliveries(clients, {*found}, &findings, &named_below);
+    AddFindings(FindShareGroupsAtTransactions(clients, {*found}), &findings);
     if (!found->members.empty()) {
       words->push_back(absl::StrFormat("%s: %s, %s, %s", group, found->state,
                                        Counted(std::ssize(found->members), "member"),

@@ -289,8 +289,10 @@ WhyFindings DeliveryFindings(const GroupView& group, const std::vector<pb::NodeE
   return findings;
 }
 
-std::optional<WhyFinding> NotReadyFinding(const GroupView& group) {
-  if (!group.is_streams() || group.state != "NotReady") return std::nullopt;
+namespace {
+
+// A source topic that is missing, or an internal one with the wrong number of partitions.
+std::optional<WhyFinding> UnfitTopic(const GroupView& group) {
   std::set<std::string> absent;
   for (const SubtopologyView& part : group.topology) {
     for (const std::string& name : part.sources) {
@@ -308,6 +310,18 @@ std::optional<WhyFinding> NotReadyFinding(const GroupView& group) {
     return WhyFinding(Problem::kStreamsInternalWrong, {.topics = {name}, .group = group.id},
                       {{"present", present}, {"required", needed}});
   }
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::optional<WhyFinding> NotReadyFinding(const GroupView& group) {
+  const bool is_waiting = group.state == "NotReady";
+  if (!group.is_streams() || (!is_waiting && !group.members.empty())) return std::nullopt;
+  std::optional<WhyFinding> unfit = UnfitTopic(group);
+  // By default, Kafka Streams exits for such a topic, and would do so again after a restart.
+  if (unfit && !is_waiting) unfit->weight = WhyFinding::Weight::kNext;
+  if (unfit || !is_waiting) return unfit;
   if (const auto uncreated = UncreatedTopics(group); !uncreated.empty())
     return WhyFinding(Problem::kStreamsInternalMissing, {.topics = uncreated, .group = group.id});
   return UnequalInputs(group).value_or(WhyFinding(Problem::kStreamsNotReady, {.group = group.id}));

@@ -73,7 +73,7 @@ bool IsDeliveryEvent(pb::GroupEvent::Kind kind);
 WhyFindings DeliveryFindings(const GroupView& group, const std::vector<pb::NodeEvent>& events,
                              WallMillis now);
 
-// Why a streams group is NotReady; nullopt in any other state.
+// Why a streams group is NotReady, or would be with members; otherwise nullopt.
 std::optional<WhyFinding> NotReadyFinding(const GroupView& group);
 
 }  // namespace quorate

@@ -43,7 +43,11 @@ TEST(StreamsFindingsTest, NamesTheTopicsThatKeepAGroupFromBeingReady) {
   EXPECT_EQ(problem(3, 3, 2), Problem::kStreamsInternalWrong);
   group.topology[0].changelogs["log"] = 3;
   EXPECT_EQ(problem(3, 2, 0), Problem::kStreamsInternalMissing);
+  group.state = "Empty";
+  EXPECT_FALSE(NotReadyFinding(group).has_value());
+  EXPECT_EQ(problem(3, 0, 0), Problem::kGroupTopicMissing);
   group.state = "Stable";
+  group.members.emplace_back();
   EXPECT_FALSE(NotReadyFinding(group).has_value());
 }
 

@@ -24,13 +24,23 @@ std::string Name(const PartitionName& name) {
   return absl::StrFormat("%s/%d", name.first, name.second);
 }
 
+bool IsAtOpenTransaction(const GroupPlace& position) {
+  return position.stable_end >= 0 && position.stable_end < position.end &&
+         std::max(position.committed, position.begin) >= position.stable_end;
+}
+
+bool SharesCommittedRecords(BrokerClients& clients, const GroupView& view) {
+  const auto configs = DescribeConfigs(clients.At(view.coordinator), kGroupResource, view.id);
+  return configs.ok() && std::ranges::any_of(*configs, [](const DescribedConfig& config) {
+           return config.name == kShareIsolation && config.value == "read_committed";
+         });
+}
+
 Problem ProblemOfStalled(const WatchedGroup& group, const PartitionName& name) {
   const GroupPlace& position = group.after.positions.at(name);
   if (group.after.ReaderOf(name) == nullptr) return Problem::kGroupUnassigned;
   if (group.pending.contains(name)) return Problem::kGroupAwaitsOffsets;
-  if (position.stable_end >= 0 && position.stable_end < position.end &&
-      std::max(position.committed, position.begin) >= position.stable_end)
-    return Problem::kGroupAwaitsTransaction;
+  if (IsAtOpenTransaction(position)) return Problem::kGroupAwaitsTransaction;
   if (position.committed >= 0) return Problem::kGroupStalled;
   // With auto.offset.reset=latest, it has nothing to commit until a record is written.
   return position.end > group.before.positions.at(name).end ? Problem::kGroupCommitsNothing
@@ -127,6 +137,36 @@ bool HasCommitted(const GroupView& view) {
 }
 
 }  // namespace
+
+WhyFindings FindShareGroupsAtTransactions(BrokerClients& clients,
+                                          const std::vector<GroupView>& groups) {
+  std::vector<WatchedGroup> waiting;
+  for (const GroupView& view : groups) {
+    if (!view.members.empty() &&
+        std::ranges::any_of(view.positions, IsAtOpenTransaction,
+                            [](const auto& one) -> const GroupPlace& { return one.second; }) &&
+        SharesCommittedRecords(clients, view))
+      waiting.push_back({view});
+  }
+  if (!waiting.empty()) clients.Sleep(Millis(kWatchMs));
+  WhyFindings findings;
+  for (WatchedGroup& group : waiting) {
+    Gaps ignored;
+    absl::StatusOr<GroupView> after = ViewGroup(clients, group.before.id).Take(&ignored);
+    if (!after.ok()) continue;
+    group.after = *std::move(after);
+    group.span = kWatchMs;
+    std::map<Problem, WhyFinding> stalls;
+    for (const auto& [name, position] : group.after.positions) {
+      const auto before = group.before.positions.find(name);
+      if (before != group.before.positions.end() && IsAtOpenTransaction(position) &&
+          before->second.stable_end == position.stable_end && group.after.ReaderOf(name) != nullptr)
+        AddStalled(group, name, &stalls);
+    }
+    for (auto& [problem, finding] : stalls) findings.push_back(std::move(finding));
+  }
+  return findings;
+}
 
 int64_t WaitingIn(const GroupPlace& position) {
   return std::max<int64_t>(position.lag() - position.lost(), 0);

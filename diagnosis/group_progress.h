@@ -37,6 +37,11 @@ bool IsRead(const GroupView& view, const std::string& topic);
 // reads: its members have not noticed them yet. Adds nothing if the brokers do not tell.
 void AddUnassigned(BrokerClients& clients, GroupView* view);
 
+// The read_committed share groups among `groups` that an open transaction holds up. It watches
+// those that are at one. REQUIRES: all are share groups.
+WhyFindings FindShareGroupsAtTransactions(BrokerClients& clients,
+                                          const std::vector<GroupView>& groups);
+
 // Waits, and sets `after` and `span` of each.
 void Watch(BrokerClients& clients, std::vector<WatchedGroup>* groups);
 GroupPace PaceOf(const WatchedGroup& group);

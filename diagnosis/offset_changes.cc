@@ -36,8 +36,10 @@ std::string OffsetChangeText(const pb::OffsetChange& change) {
   std::vector<std::string> parts;
   for (const Change::Partition& one : change.partitions()) {
     std::string& text = parts.emplace_back(absl::StrFormat("%s/%d", change.topic(), one.index()));
-    if (change.kind() == Change::RESET)
-      text += ": " + ToString(PartValue(one.before())) + " -> " + std::to_string(one.after());
+    if (change.kind() == Change::RESET) {
+      text += one.before() < -1 ? " to " : ": " + ToString(PartValue(one.before())) + " -> ";
+      text += std::to_string(one.after());
+    }
     if (change.kind() == Change::RECORDS_DELETED)
       text += absl::StrFormat(" before offset %d", one.after());
   }

@@ -99,6 +99,7 @@ void AddReset(Command noun, const SharedGroupOptions& options) {
             "Reset to the first record since this time, such as 2026-12-19T03:14:07.000 (UTC)");
   reset.Add("--by-duration", &goal.by_duration, "Reset to this long ago, such as PT2H30M or 2h30m");
   reset.Add("--from-file", &goal.from_file, "Reset to the offsets in a file written by --export");
+  reset.AddFlag("--share", &options->is_share, "Create a missing group as a share group");
   reset.AddFlag("--export", &options->export_csv, "Print the offsets as lines for --from-file");
   const Option yes = reset.AddFlag("-y,--yes,--execute", &options->yes, "Do not ask");
   reset.AddFlag("--dry-run", &options->dry_run, "Only show the new offsets").Excludes(yes);

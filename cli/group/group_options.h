@@ -35,6 +35,7 @@ struct GroupOptions {
   } show;
   GoalWords goal;           // of `reset`
   bool export_csv = false;  // of `reset`
+  bool is_share = false;    // of `reset`: the groups are share groups, also those that it creates
   std::string pattern;      // of `validate-regex`
 };
 

@@ -1,4 +1,5 @@
 // quorate group reset: a group without members goes on at other offsets.
+#include <algorithm>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <string>
@@ -21,25 +22,34 @@ namespace {
 using nlohmann::json;
 using Plans = std::map<std::string, ResetPlan>;  // by group
 
-std::string ChangeText(int64_t committed, int64_t offset) {
-  if (committed < 0 || committed == offset) return "-";
-  return committed > offset ? absl::StrFormat("%d again", committed - offset)
-                            : absl::StrFormat("%d skipped", offset - committed);
+GroupPlace PlaceIn(const ResetPlan& plan, const PartitionName& name) {
+  const auto found = plan.view.positions.find(name);
+  return found == plan.view.positions.end() ? GroupPlace() : found->second;
 }
 
-int64_t CommittedIn(const ResetPlan& plan, const PartitionName& name) {
-  const auto found = plan.view.positions.find(name);
-  return found == plan.view.positions.end() ? -1 : found->second.committed;
+// A reset makes a share group forget the records that it has finished beyond its start offset.
+std::string ChangeText(const GroupPlace& at, int64_t offset, bool is_kept) {
+  if (at.committed < 0 || is_kept) return "-";
+  const int64_t finished =
+      at.share_lag ? std::max<int64_t>(at.end - at.committed - *at.share_lag, 0) : 0;
+  if (offset <= at.committed) {
+    const int64_t again = at.committed - offset + finished;
+    return again == 0 ? "-" : absl::StrFormat("%d again", again);
+  }
+  if (finished == 0) return absl::StrFormat("%d skipped", offset - at.committed);
+  return absl::StrFormat("up to %d skipped, up to %d again",
+                         std::min(offset - at.committed, at.lag()),
+                         std::min(finished, std::max<int64_t>(at.end - offset, 0)));
 }
 
 void ShowPlans(const Plans& plans) {
   std::vector<std::vector<std::string>> rows;
   for (const auto& [group, plan] : plans) {
     for (const auto& [name, offset] : plan.offsets) {
-      const int64_t committed = CommittedIn(plan, name);
+      const GroupPlace at = PlaceIn(plan, name);
       rows.push_back({group, name.first, std::to_string(name.second),
-                      committed < 0 ? "-" : std::to_string(committed), std::to_string(offset),
-                      ChangeText(committed, offset)});
+                      at.committed < 0 ? "-" : std::to_string(at.committed), std::to_string(offset),
+                      ChangeText(at, offset, plan.kept.contains(name))});
     }
   }
   PrintTable({"GROUP", "TOPIC", "PARTITION", "COMMITTED", "GOES ON AT", "READS"}, rows);
@@ -52,7 +62,7 @@ void PrintResetAsJson(const Plans& plans, bool dry_run) {
     for (const auto& [name, offset] : plan.offsets) {
       partitions.push_back({{"topic", name.first},
                             {"partition", name.second},
-                            {"committed_offset", CommittedIn(plan, name)},
+                            {"committed_offset", PlaceIn(plan, name).committed},
                             {"new_offset", offset}});
     }
     out["groups"].push_back({{"group", group}, {"partitions", partitions}});
@@ -79,8 +89,10 @@ absl::Status Commit(BrokerClients& clients, Plans* plans) {
   Gaps failed;
   std::erase_if(*plans, [&](const auto& entry) {
     const auto& [group, plan] = entry;
-    if (plan.offsets.empty()) return false;
-    const absl::Status status = ResetOffsets(clients, plan.view, plan.offsets);
+    GroupOffsets offsets = plan.offsets;
+    for (const PartitionName& name : plan.kept) offsets.erase(name);
+    if (offsets.empty()) return false;
+    const absl::Status status = ResetOffsets(clients, plan.view, offsets);
     if (status.ok()) return false;
     const bool has_members = kafka::ErrorFor(status) == kafka::KafkaError::kUnknownMemberId ||
                              kafka::ErrorFor(status) == kafka::KafkaError::kNonEmptyGroup;
@@ -110,7 +122,9 @@ int Reset(BrokerClients& clients, const GroupOptions& options, const ResetWish& 
   if (is_table) ShowPlans(*plans);
   for (const auto& [group, plan] : *plans) {
     if (plan.missing.empty() || options.kafka_output) continue;
-    Note(absl::StrFormat("note: %s. This makes it", plan.missing));
+    Note(absl::StrFormat(
+        "note: %s. This makes it%s", plan.missing,
+        options.is_share ? " as a share group" : "; for a share group, add --share"));
   }
   const bool only_shows = options.dry_run || (options.kafka_output && !options.yes);
   if (!only_shows) {

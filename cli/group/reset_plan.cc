@@ -120,6 +120,15 @@ absl::Status SelectOffsetLines(const GroupOptions& options, std::vector<OffsetLi
   return absl::OkStatus();
 }
 
+// The partitions in which a share group has a start offset; none for another type.
+std::set<PartitionName> SharePartitionsOf(const GroupView& view) {
+  std::set<PartitionName> names;
+  for (const auto& [name, position] : view.positions) {
+    if (view.is_share() && position.committed >= 0) names.insert(name);
+  }
+  return names;
+}
+
 }  // namespace
 
 void Note(const std::string& text) {
@@ -162,12 +171,18 @@ absl::StatusOr<std::map<std::string, ResetPlan>> PlansFor(BrokerClients& clients
       plan.view = *std::move(view);
     } else if (absl::IsNotFound(view.status())) {
       plan.missing = std::string(view.status().message());
+      if (options.is_share) plan.view.kind = GroupView::Kind::kShare;
     } else {
       return view.status();
     }
     plan.view.id = group;
+    if (options.is_share && !plan.view.is_share()) {
+      return absl::FailedPreconditionError(
+          absl::StrFormat("'%s' is a %s group, not a share group", group, plan.view.type()));
+    }
     if (plan.view.members.empty()) {
       Q_ASSIGN_OR_RETURN(plan.offsets, OffsetsFor(clients, options, wish, plan.view));
+      if (wish.goal.kind == GoalKind::kCurrent) plan.kept = SharePartitionsOf(plan.view);
     } else if (options.kafka_output) {
       ReportAsKafka(
           absl::StrFormat("Assignments can only be reset if the group '%s' is inactive, but the "

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,8 @@ struct ResetPlan {
   GroupView view;
   std::string missing;   // that there is no such group yet, and the nearest; empty: there is
   GroupOffsets offsets;  // where it goes on
+  // Those of `offsets` that must not be written, because that would discard share state.
+  std::set<PartitionName> kept = {};
 };
 
 // By group. What is out of a partition's range is noted on stderr. A group with members keeps its

@@ -3,7 +3,6 @@
 #include <variant>
 
 #include "absl/strings/str_format.h"
-#include "broker/group/consumer_records.h"
 #include "broker/group/group_records.h"
 #include "broker/txn/transaction_record.h"
 #include "cli/logs/consumer_record_words.h"
@@ -57,14 +56,16 @@ std::string MeaningOf(std::string_view log, const RecordBatchView& batch, const 
     return absl::StrFormat("the transaction of producer %d is %s", batch.producer_id().value(),
                            *type == ControlRecordType::kCommit ? "committed" : "aborted");
   }
-  if (!IsOf(log, kOffsetsTopic) && !IsOf(log, kTransactionTopic)) return {};
+  if (!IsOf(log, kOffsetsTopic) && !IsOf(log, kTransactionTopic) && !IsOf(log, kShareStateTopic))
+    return {};
   LogRecord stored{std::string(record.key.value_or("")), std::nullopt};
   if (record.value) stored.value = std::string(*record.value);
   if (IsOf(log, kTransactionTopic)) {
     const absl::StatusOr<TransactionRecord> decoded = DecodeTransactionRecord(stored);
     return decoded.ok() ? Words(*decoded) : "";
   }
-  if (IsConsumerRecord(stored.key)) return ConsumerRecordWords(stored);
+  if (IsOf(log, kShareStateTopic)) return ShareStateWords(stored);
+  if (std::string words = ConsumerRecordWords(stored); !words.empty()) return words;
   const absl::StatusOr<CoordinatorRecord> decoded = DecodeRecord(stored);
   return decoded.ok() ? std::visit([](const auto& one) { return Words(one); }, *decoded) : "";
 }

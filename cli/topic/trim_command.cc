@@ -132,9 +132,10 @@ bool AddTrimmedConsumers(BrokerClients& clients, const std::string& topic,
       const auto preview = previews->find(name.second);
       if (name.first != topic || preview == previews->end()) continue;
       const int64_t from = std::max(position.committed, preview->second.begin);
-      if (from < preview->second.new_begin) {
-        preview->second.unread[view.id] = preview->second.new_begin - from;
-      }
+      // A share group does not tell which records are left, so this is an upper bound.
+      const int64_t unread =
+          std::min(preview->second.new_begin - from, position.share_lag.value_or(INT64_MAX));
+      if (unread > 0) preview->second.unread[view.id] = unread;
     }
   }
   AddGaps(missing, CommandGaps());

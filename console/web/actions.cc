@@ -83,8 +83,8 @@ absl::StatusOr<GroupOffsets> PlanRewind(const WebEnv& env, BrokerClients& client
                                         const std::string& group, WallMillis time, int64_t* records,
                                         GroupView* found) {
   Gaps gaps;
-  Q_ASSIGN_OR_RETURN(const GroupView view, ViewGroup(clients, group).Take(&gaps));
-  *found = view;
+  Q_ASSIGN_OR_RETURN(*found, ViewGroup(clients, group).Take(&gaps));
+  const GroupView& view = *found;
   if (!gaps.empty()) return absl::UnavailableError("Cannot read the " + gaps.front());
   if (!view.members.empty())
     return absl::FailedPreconditionError("The group has members: stop them first.");

@@ -120,8 +120,8 @@ constexpr RemedyPhrase kRemedyPhrases[] = {
     {Remedy::kCheckSubscription,
      "check whether its subscription, or the topics that it matches, keep changing"},
     {Remedy::kCheckSession,
-     "check whether it was killed, paused, or cut off; with group.protocol=consumer, the timeout "
-     "is the group config consumer.session.timeout.ms"},
+     "check whether it was killed, paused, or cut off; except in a classic group, the timeout "
+     "is the group config consumer.session.timeout.ms, or the same with share or streams"},
     {Remedy::kPollSooner, "lower max.poll.records, or raise max.poll.interval.ms"},
     {Remedy::kCheckListener,
      "check whether it still calls poll() and whether its rebalance listener returns, or restart "

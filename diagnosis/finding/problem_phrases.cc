@@ -427,7 +427,8 @@ constexpr ProblemPhrase kProblemPhrases[] = {
      "{records:#record} of {topic} {records:was|were} deleted unread by group {group}: it is at "
      "offset {offset} of partition {partition}, which begins at {log_start}",
      "retention or a DeleteRecords request removed records before the group consumed them",
-     "auto.offset.reset of its consumers decides where they resume"},
+     "auto.offset.reset of its consumers decides where they resume; a share group resumes at the "
+     "first record"},
     {Problem::kGroupBeyondEnd, "group-beyond-end", kNext,
      "Group {group} has committed offset {offset} of {partitions}, which ends at {log_end}: it may "
      "skip the records that are written up to there",

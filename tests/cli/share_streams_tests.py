@@ -1,9 +1,17 @@
 """The tools on share groups (KIP-932) and streams groups (KIP-1071)."""
+import contextlib
 import json
+import pathlib
+
+from confluent_kafka import Producer
 
 from cli.support.commands import FAILED, findings, on, tool
 from cli.support.groups import shows, start
+from harness import share_wire
+from harness.command import quorate
 from harness.fixture import create, produce_lines
+from harness.kafka_wire import WireError
+from harness.streams_wire import StreamsMember
 from harness.wait import check, eventually
 
 STATE_TOPIC = [f"share.coordinator.state.topic.{key}=1"
@@ -74,6 +82,7 @@ def test_share_group_is_described_reset_and_deleted(fixture):
     shows(on(node, "topic", "delete", "__share_group_state", "--yes", code=FAILED), "share.version")
     on(node, "group", "delete-offsets", "billing", "--topic", "jobs", "--yes")
     check("jobs" not in on(node, "group", "describe", "billing"), "the offsets are left")
+    on(node, "group", "delete-offsets", "billing", "--topic", "jobs", "--yes")
     on(node, "group", "delete", "billing", "--yes")
 
 
@@ -88,6 +97,108 @@ def test_share_group_why_names_a_record_that_is_always_released(fixture):
     found = eventually(release_and_ask, "no record is named")
     shows(found["what"], "offset 0 of jobs/0")
     shows(found["next"], "consume jobs --partition 0 --offset 0 -n 1")
+
+
+def start_queue(fixture, *settings, **configs):
+    """Returns a node and a member of `billing` that holds the 20 records of `jobs`."""
+    quick = [f"{key}={value}" for key, value in share_wire.QUICK_GROUPS.items()]
+    node, _ = start(fixture, *STATE_TOPIC, *quick, *settings)
+    create(node, "jobs", "-p", "1")
+    produce_lines(node, "jobs", ["job"] * 20)
+    share_wire.configure([node.address], "billing",
+                         {"share.auto.offset.reset": "earliest", **configs})
+    member = share_wire.ShareMember([node.address], "billing", "jobs")
+    member.acquire(20)
+    return node, member
+
+
+def test_tools_count_what_a_share_group_has_finished_beyond_its_start(fixture):
+    node, member = start_queue(fixture)
+    member.acknowledge(set(range(20)) - {3})
+    member.leave()
+    reset = ("group", "reset", "billing", "--all-topics")
+    shows(on(node, *reset, "--to-offset", "3", "--dry-run"), "16 again")
+    shows(on(node, *reset, "--to-offset", "10", "--dry-run"), "up to 1 skipped, up to 10 again")
+    on(node, *reset, "--to-current", "--yes")
+    check(first_partition(node)["lag"] == 1, "--to-current has discarded acceptances")
+    shows(on(node, "topic", "trim", "jobs", "--before", "10", "--dry-run"), "billing (1)")
+    on(node, "topic", "trim", "jobs", "--before", "20", "--yes")
+    produce_lines(node, "jobs", ["new"] * 5)
+    shows(quorate("why", "group", "billing", "--bootstrap-server", node.address)[1],
+          "lag 6 (5 waiting, 1 deleted unread)")
+
+
+def test_reset_creates_a_share_group_on_request(fixture):
+    node, _ = start(fixture, *STATE_TOPIC)
+    produce_lines(node, "orders", ["order"])
+    reset = ("--topic", "orders:0", "--to-earliest", "--yes")
+    on(node, "group", "reset", "billing", "--share", *reset)
+    shows(on(node, "group", "describe", "billing"), "Type share")
+    shows(quorate("why", "group", "billing", "--bootstrap-server", node.address)[1],
+          "reset the offsets of group billing in orders/0 to 0")
+    on(node, "group", "reset", "other", *reset)
+    shows(on(node, "group", "reset", "other", "--share", *reset, code=FAILED), "a classic group")
+
+
+def test_share_group_why_names_an_open_transaction(fixture):
+    node, member = start_queue(fixture, "transaction.state.log.num.partitions=1",
+                               **{"share.isolation.level": "read_committed"})
+    member.acknowledge(range(20))
+    producer = Producer({"bootstrap.servers": node.address, "transactional.id": "forgotten"})
+    producer.init_transactions(20)
+    producer.begin_transaction()
+    producer.produce("jobs", b"open")
+    check(producer.flush(20) == 0, "the record is not written")
+    for subject in (("group", "billing"), ()):
+        check("group-open-transaction" in (found := findings(node, *subject)), found)
+    share_wire.configure([node.address], "billing", {"share.isolation.level": "read_uncommitted"})
+    check(not (found := findings(node, "group", "billing")), found)
+    producer.abort_transaction(20)
+
+
+def test_share_group_why_names_a_rejected_fetch(fixture):
+    node, member = start_queue(
+        fixture, "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+        "allow.everyone.if.no.acl.found=true")
+    on(node, "acl", "add", "ANONYMOUS", "describe", "--topic", "jobs")
+
+    def fetch_and_ask():
+        with contextlib.suppress(WireError):
+            member.fetch(wait_ms=0)
+        return list(findings(node, "group", "billing").values())
+
+    shows(eventually(fetch_and_ask, "no finding")[0]["what"], "ShareFetch of jobs")
+
+
+def test_log_dump_explains_share_and_streams_records(fixture):
+    node, member = start_queue(fixture)
+    member.acknowledge([5, 6])
+    StreamsMember([node.address], "counter", "orders").join()
+
+    def dump(name):
+        [log] = pathlib.Path(fixture.directory).rglob(name)
+        return quorate("log", "dump", str(log), "--records")[1]
+
+    shows(dump("__consumer_offsets-0"), "subscribes to [jobs]", "has state for [jobs]",
+          "group counter: topology epoch 0 reads [orders]", "runs in process process",
+          "owns [0_0 0_1]")
+    shows(dump("__share_group_state-0"), "group billing: snapshot of", "no start offset",
+          "start offset 0; 5-6 acknowledged, delivery count 1")
+
+
+def test_streams_group_why_names_a_wrong_changelog_also_after_its_members_left(fixture):
+    node, _ = start(fixture, *(f"{key}={value}" for key, value in share_wire.QUICK_GROUPS.items()))
+    member = StreamsMember([node.address], "billing", "orders")
+    member.join()
+    on(node, "topic", "alter", "orders", "-p", "3")
+
+    def names_the_changelog():
+        found = findings(node, "group", "billing").values()
+        return any("billing-store-changelog" in one["what"] for one in found)
+
+    eventually(lambda: (member.heartbeat(), names_the_changelog())[1], "it is not named")
+    member.leave()
+    check(names_the_changelog(), "it is forgotten")
 
 
 def test_streams_group_why_names_a_missing_source_topic(fixture):
