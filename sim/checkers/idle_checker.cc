@@ -11,6 +11,8 @@ void IdleChecker::Check(const IdleMoment& begin, const IdleMoment& end) {
     verdict_.Add("idle", absl::StrFormat("%.0f events in %.1f s without clients or faults", events,
                                          seconds));
   }
+  if (end.share_state_end > begin.share_state_end)
+    verdict_.Add("idle", "the share state topic grows without clients or faults");
   if (begin.term != end.term) {
     verdict_.Add("stability",
                  absl::StrFormat("term %d became %d without a fault", begin.term, end.term));

@@ -17,7 +17,8 @@ struct IdleMoment {
   int32_t term = 0;
   int64_t in_sync = 0;  // members of all ISRs
   int64_t replicas = 0;
-  bool is_moving = false;  // some partition
+  bool is_moving = false;       // some partition
+  int64_t share_state_end = 0;  // the sum over the partitions of __share_group_state
 };
 
 class IdleChecker {

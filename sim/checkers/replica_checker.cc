@@ -85,11 +85,15 @@ void CheckMeaning(const PartitionName& partition, const ReplicaBytes& one,
 void CheckReplicas(const PartitionName& partition, const std::vector<ReplicaBytes>& replicas,
                    Verdict& verdict) {
   int64_t gaps_to = 0;
-  for (const ReplicaBytes& replica : replicas) gaps_to = std::max(gaps_to, replica.gaps_to);
+  int64_t common = 0;  // from here on, all have every batch
+  for (const ReplicaBytes& replica : replicas) {
+    gaps_to = std::max(gaps_to, replica.gaps_to);
+    common = std::max({common, replica.gaps_to, replica.start});
+  }
   for (size_t i = 1; i < replicas.size(); ++i) {
     if (gaps_to > 0) CheckMeaning(partition, replicas[0], replicas[i], verdict);
-    const std::string_view a = From(replicas[0].bytes, gaps_to);
-    const std::string_view b = From(replicas[i].bytes, gaps_to);
+    const std::string_view a = From(replicas[0].bytes, common);
+    const std::string_view b = From(replicas[i].bytes, common);
     if (a == b) continue;
     const size_t length = std::min(a.size(), b.size());
     const size_t at = static_cast<size_t>(

@@ -16,6 +16,8 @@ struct ReplicaBytes {
   std::string bytes;
   int64_t gaps_to = 0;  // it was compacted up to here
   std::vector<AbortedTransaction> aborted = {};
+  // The log start offset of a trimmed topic, which replicas learn at different times.
+  int64_t start = 0;
 };
 
 // Replicas of a partition are equal, byte for byte, up to the high watermark (LogMatching). Says

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <iterator>
+#include <utility>
 
 #include "absl/strings/str_format.h"
 
@@ -34,14 +35,28 @@ ShareChecker::Kept ShareChecker::KeptOf(const PartitionName& partition) const {
   return it == kept_.end() ? Kept() : it->second;
 }
 
-bool ShareChecker::MayReturn(const ConsumedRecord& record) const {
+void ShareChecker::OnStateLost(std::function<bool(const ConsumedPartition&)> is_affected,
+                               MonoTime now) {
+  losses_.push_back({std::move(is_affected), now});
+}
+
+bool ShareChecker::IsForgotten(const ConsumedRecord& record, MonoTime sent) const {
+  return std::ranges::any_of(losses_, [&](const StateLoss& loss) {
+    return sent <= loss.at && loss.is_affected(record.partition);
+  });
+}
+
+bool ShareChecker::MayReturn(const ConsumedRecord& record, const Fate& fate) const {
   const Kept kept = KeptOf(record.partition.name);
-  return is_state_lost_ || record.offset < kept.begin || record.offset >= kept.end;
+  return record.offset < kept.begin || record.offset >= kept.end ||
+         std::ranges::any_of(fate.deliveries, [&](const ShareDelivery& one) {
+           return IsForgotten(record, one.sent);
+         });
 }
 
 void ShareChecker::OnDelivered(const ConsumedRecord& record, const ShareDelivery& delivery) {
   Fate& fate = records_[record];
-  if (fate.confirmed && delivery.sent > fate.confirmed->at && !MayReturn(record)) {
+  if (fate.confirmed && delivery.sent > fate.confirmed->at && !MayReturn(record, fate)) {
     Add("share-final", record,
         absl::StrFormat("was acknowledged at %d ms in epoch %d, and node %d delivers it to %s at "
                         "%d ms in epoch %d",
@@ -51,7 +66,8 @@ void ShareChecker::OnDelivered(const ConsumedRecord& record, const ShareDelivery
   if (delivery.count < 1 || delivery.count > kDeliveryLimit)
     Add("share-lock", record, absl::StrFormat("has delivery count %d", delivery.count));
   for (const ShareDelivery& other : fate.deliveries) {
-    if (is_state_lost_ || other.count != delivery.count || !HaveOneLeader(other, delivery))
+    if (other.count != delivery.count || !HaveOneLeader(other, delivery) ||
+        IsForgotten(record, std::min(other.sent, delivery.sent)))
       continue;
     Add("share-lock", record,
         absl::StrFormat("goes to %s and to %s with delivery count %d in epoch %d", other.member,
@@ -66,7 +82,7 @@ void ShareChecker::OnFetchLost(const ConsumedPartition& partition, MonoTime now)
 
 void ShareChecker::OnHeld(const ConsumedRecord& record, const ShareDelivery& delivery,
                           MonoTime until) {
-  if (is_state_lost_) return;
+  if (IsForgotten(record, delivery.sent)) return;
   for (const ShareDelivery& other : records_[record].deliveries) {
     if (other.count <= delivery.count || other.received >= until || !HaveOneLeader(other, delivery))
       continue;

@@ -16,6 +16,7 @@
 #include <compare>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <limits>
 #include <map>
 #include <optional>
@@ -63,6 +64,7 @@ struct ShareDelivery {
   bool is_leader_certain = true;  // `leader` had not changed when the response arrived
 };
 
+// Hears of all deliveries and acknowledgements of one group.
 class ShareChecker {
  public:
   static constexpr int kDeliveryLimit = 10;
@@ -86,8 +88,9 @@ class ShareChecker {
   void OnLogStart(const PartitionName& partition, int64_t start);
   // A recovery has lost the records from `end` on, and so their state is discarded.
   void OnRecordsLost(const PartitionName& partition, int64_t end);
-  // A recovery has lost part of the state topic. Any record may be delivered again.
-  void OnStateLost() { is_state_lost_ = true; }
+  // A recovery has lost state of the partitions that `is_affected` selects. What they have
+  // delivered to fetches that were sent until `now` may be delivered again.
+  void OnStateLost(std::function<bool(const ConsumedPartition&)> is_affected, MonoTime now);
 
   // True if the record was decided, was removed by retention, or may have reached its limit.
   bool IsFinished(const ConsumedRecord& record) const;
@@ -108,8 +111,15 @@ class ShareChecker {
     int64_t end = std::numeric_limits<int64_t>::max();
   };
 
+  struct StateLoss {
+    std::function<bool(const ConsumedPartition&)> is_affected;
+    MonoTime at;
+  };
+
+  // True if a recovery may have lost what the group did with a delivery of a fetch from `sent`.
+  bool IsForgotten(const ConsumedRecord& record, MonoTime sent) const;
   Kept KeptOf(const PartitionName& partition) const;
-  bool MayReturn(const ConsumedRecord& record) const;
+  bool MayReturn(const ConsumedRecord& record, const Fate& fate) const;
   // The lost fetches that may have delivered `record` since it was last seen.
   int LostFetchesNear(const ConsumedRecord& record) const;
   void Add(const char* checker, const ConsumedRecord& record, const std::string& text);
@@ -118,7 +128,7 @@ class ShareChecker {
   std::map<ConsumedRecord, Fate> records_;
   std::map<ConsumedPartition, std::vector<MonoTime>> lost_fetches_;
   std::map<PartitionName, Kept> kept_;
-  bool is_state_lost_ = false;
+  std::vector<StateLoss> losses_;
 };
 
 }  // namespace quorate::sim

@@ -50,10 +50,25 @@ TEST_F(ShareCheckerTest, LostRecordsExcuseOnlyTheirOwnOffsets) {
 
 TEST_F(ShareCheckerTest, LostStateExcusesARedeliveryButNoSkip) {
   Accept();
-  checker_.OnStateLost();
+  checker_.OnStateLost([](const ConsumedPartition&) { return true; }, MonoTime(Millis(150)));
   checker_.OnDelivered(record_, Delivery(1, 200));
   EXPECT_TRUE(verdict_.ok());
   EXPECT_FALSE(checker_.IsFinished(RecordAt(6)));
+}
+
+TEST_F(ShareCheckerTest, LostStateExcusesNoOtherPartition) {
+  Accept();
+  checker_.OnStateLost([](const ConsumedPartition&) { return false; }, MonoTime(Millis(150)));
+  checker_.OnDelivered(record_, Delivery(2, 200));
+  EXPECT_EQ(verdict_.count(), 1u);
+}
+
+TEST_F(ShareCheckerTest, LostStateExcusesNoLaterAcceptance) {
+  checker_.OnStateLost([](const ConsumedPartition&) { return true; }, MonoTime(Millis(150)));
+  checker_.OnDelivered(record_, Delivery(1, 200));
+  checker_.OnConfirmed(record_, 3, MonoTime(Millis(250)));
+  checker_.OnDelivered(record_, Delivery(2, 300));
+  EXPECT_EQ(verdict_.count(), 1u);
 }
 
 TEST_F(ShareCheckerTest, OneLeaderUsesEachDeliveryCountOnce) {

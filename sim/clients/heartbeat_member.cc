@@ -70,12 +70,15 @@ void HeartbeatMember::OnHeartbeat(const kafka::ConsumerGroupHeartbeatResponse& r
     reported_.reset();
   }
   Confirm(sent_);
-  // Only a deposed coordinator takes a partition away that the member has again in the same epoch.
-  if (revoked_ && revoked_->epoch == epoch_ && assigned_.contains(revoked_->partition))
+  // A coordinator does not know what its deposed predecessor has revoked, nor the other way round.
+  if (revoked_ && revoked_->epoch == epoch_ && assigned_.contains(revoked_->partition) &&
+      (!revoked_->is_certain || !is_from_coordinator()))
     revoked_.reset();
   if (revoked_ && revoked_->epoch < epoch_) return CommitLate(*std::exchange(revoked_, {}));
   for (const PartitionName& name : owned()) {
-    if (!assigned_.contains(name)) revoked_ = Revoked{name, epoch_};
+    if (assigned_.contains(name)) continue;
+    const bool was_uncertain = revoked_ && !revoked_->is_certain;
+    revoked_ = Revoked{name, epoch_, is_from_coordinator() && !was_uncertain};
   }
   group_.is_calm ? CompareWithTarget() : Work(owned(), /*is_at_target=*/false);
 }

@@ -24,6 +24,7 @@ class HeartbeatMember final : public MixedMember {
   struct Revoked {
     PartitionName partition;
     int32_t epoch = 0;
+    bool is_certain = true;  // no deposed coordinator has demanded it
   };
 
   void Poll() override;

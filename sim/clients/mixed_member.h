@@ -101,6 +101,8 @@ class MixedMember {
   void Retry();
   void End();
   bool Misbehaves(double chance) { return !group_.is_calm && client_.random().Chance(chance); }
+  // False if the response in hand may come from a deposed coordinator.
+  bool is_from_coordinator() const { return coordinator_epoch_ >= 0; }
   bool is_revoking() const { return owned() != assigned_; }
 
   SimClient& client_;

@@ -2,6 +2,8 @@
 
 #include "absl/strings/str_format.h"
 #include "broker/broker.h"
+#include "broker/group/group_placement.h"
+#include "metadata/internal_topics.h"
 
 namespace quorate::sim {
 
@@ -25,6 +27,37 @@ SimNode* ClusterView::NodeOf(NodeId id) const {
     if (node->id() == id) return node.get();
   }
   return nullptr;
+}
+
+std::optional<PartitionName> ClusterView::OffsetsPartitionOf(const std::string& group) const {
+  const ImagePtr image = NewestImage();
+  const TopicImage* const topic = image ? image->FindTopicByName(kOffsetsTopic) : nullptr;
+  if (topic == nullptr) return std::nullopt;
+  return PartitionName{
+      topic->name,
+      PartitionForGroup(group, static_cast<int32_t>(topic->partitions.size())).value()};
+}
+
+int32_t ClusterView::CoordinatorEpoch(const std::string& group, NodeId broker) const {
+  const std::optional<PartitionName> name = OffsetsPartitionOf(group);
+  SimNode* const node = NodeOf(broker);
+  if (!name || !node->started()) return -1;
+  const ImagePtr image = NewestImage();
+  const TopicPartition id = IdIn(image.get(), *name);
+  const auto at = node->broker().replicas().Positions(id);
+  const PartitionState& state = *image->FindPartition(id);
+  if (!at || !at->is_leader || at->leader_epoch != state.leader_epoch) return -1;
+  // A deposed coordinator still expires sessions, and commits that if it is elected again.
+  const auto may_overrule = [&](NodeId other) {
+    SimNode* const rival = NodeOf(other);
+    if (other == broker || rival == nullptr || !rival->started()) return false;
+    const auto its = rival->broker().replicas().Positions(id);
+    return its && (its->is_leader || (std::ranges::count(state.elr, other) > 0 &&
+                                      its->end_offset > at->high_watermark));
+  };
+  const bool is_contested =
+      std::ranges::any_of(state.isr, may_overrule) || std::ranges::any_of(state.elr, may_overrule);
+  return is_contested ? -1 : at->leader_epoch.value();
 }
 
 bool ClusterView::AllInSync() const {

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -37,6 +38,11 @@ class ClusterView {
   bool AllInSync() const;
   // The leader of a random partition; nullptr if it has none.
   SimNode* LeaderOfSome(Random& random) const;
+  // The leader epoch in which `broker` coordinates `group`; -1 if it does not, if the newest
+  // image has deposed it, or while its predecessor's uncommitted records could still be elected.
+  int32_t CoordinatorEpoch(const std::string& group, NodeId broker) const;
+  // The partition of __consumer_offsets that has `group`; nullopt while that topic is unknown.
+  std::optional<PartitionName> OffsetsPartitionOf(const std::string& group) const;
   // Leaders, full ISRs, no moves, all nodes at the same state, all replicas at their leader's end.
   // Says what is missing, or "" if it is well.
   std::string WhatIsMissing() const;

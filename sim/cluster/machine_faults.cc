@@ -5,11 +5,15 @@
 #include <memory>
 #include <utility>
 
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
+#include "base/check.h"
 #include "base/metadata_topic.h"
+#include "broker/broker.h"
 #include "metadata/internal_topics.h"
 #include "sim/cluster/fault_injector.h"
 #include "sim/cluster/file_damage.h"
+#include "storage/records/record_batch.h"
 
 namespace quorate::sim {
 namespace {
@@ -131,6 +135,21 @@ void FaultInjector::DamageFile() {
   Corrupt();
 }
 
+namespace {
+
+// True if `batch` is below the log start offset of the share state in `directory`.
+bool IsTrimmedOn(SimNode& node, const std::string& directory, std::string_view batch) {
+  const auto header = RecordBatchView::Parse(batch);
+  int32_t index = 0;
+  QCHECK(absl::SimpleAtoi(directory.substr(directory.rfind('-') + 1), &index));
+  if (!node.started() || !header.ok()) return false;
+  const auto at = node.broker().replicas().Positions(
+      IdIn(node.broker().images().image().get(), {std::string(kShareStateTopic), index}));
+  return at && header->base_offset() < at->log_start_offset;
+}
+
+}  // namespace
+
 std::string FaultInjector::Corrupt() {
   if (!corruption_) return "";
   const MonoTime now = targets_.world.now();
@@ -144,10 +163,12 @@ std::string FaultInjector::Corrupt() {
   if (!log.empty()) corrupt_until_[name] = now;
   const bool is_watched = std::ranges::any_of(
       targets_.view.partitions(), [&](const PartitionName& one) { return one.topic == topic; });
-  // A scrub repairs neither a compacted log nor an only replica. The operator removes those,
-  // and also the share state, whose corrupt batch may be below the log start offset.
-  const bool is_removed = !log.empty() && healed_ &&
-                          (IsCompactedTopic(topic) || topic == kShareStateTopic || !is_watched);
+  // A scrub repairs neither a compacted log, nor an only replica, nor a batch that is trimmed but
+  // still in its segment. The operator removes those.
+  const bool is_removed =
+      !log.empty() && healed_ &&
+      (IsCompactedTopic(topic) || !is_watched ||
+       (topic == kShareStateTopic && IsTrimmedOn(*wounded_, name, corruption_->batch)));
   if (is_removed) {
     targets_.log.FaultEnds(log + " is removed from " + wounded_->host(), {wounded_->id().value()});
     wounded_->Crash(SimNode::End::kProcess);

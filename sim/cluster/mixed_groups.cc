@@ -1,11 +1,10 @@
 // The group that mixes both protocols. Part of Simulation (simulation.h).
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
-#include "broker/broker.h"
-#include "broker/group/group_placement.h"
 #include "broker/replica/replica_manager.h"
 #include "sim/clients/mixed_group.h"
 #include "sim/cluster/simulation.h"
@@ -13,17 +12,8 @@
 namespace quorate::sim {
 
 int32_t Simulation::CoordinatorEpoch(const std::string& group, int32_t broker) const {
-  const ImagePtr image = view_.NewestImage();
-  const TopicImage* const topic = image ? image->FindTopicByName(kOffsetsTopic) : nullptr;
-  SimNode* const node = view_.NodeOf(NodeId(broker));
-  if (topic == nullptr || !node->started()) return -1;
-  const TopicPartition id{topic->id,
-                          PartitionForGroup(group, static_cast<int32_t>(topic->partitions.size()))};
-  const auto at = node->broker().replicas().Positions(id);
-  const bool is_current = at && at->is_leader &&
-                          Leads({topic->name, id.partition.value()}, broker) &&
-                          at->leader_epoch == image->FindPartition(id)->leader_epoch;
-  return is_current ? at->leader_epoch.value() : -1;
+  const std::optional<PartitionName> name = view_.OffsetsPartitionOf(group);
+  return name && Leads(*name, broker) ? view_.CoordinatorEpoch(group, NodeId(broker)) : -1;
 }
 
 MixedGroupContext Simulation::MakeGroupContext(const std::string& group, Millis timeout) {

@@ -233,6 +233,8 @@ const std::vector<Mutant>& Mutants() {
        [](S s) { s->broker_bugs.coordinators.keep_state_beyond_log = true; }},
       {"K31", "activate-before-release", kDense,
        [](S s) { s->broker_bugs.coordinators.activate_before_release = true; }},
+      {"K32", "snapshot-forever", kDense,
+       [](S s) { s->broker_bugs.coordinators.snapshot_forever = true; }},
       {"L5", "throttle-followers", kDense,
        [](S s) { s->broker_bugs.requests.throttle_followers = true; }},
       {"O1", "accept-metadata-logs-name", kDense,

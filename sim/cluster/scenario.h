@@ -157,6 +157,8 @@ struct MixedGroupPlan {
 
 // A share group (clients/share_consumer.h) and a streams group (clients/streams_member.h).
 struct ShareAndStreamsPlan {
+  static constexpr int32_t kStatePartitions = 2;  // of __share_group_state
+
   int members = 0;         // of each; 0: the run has neither
   int static_members = 0;  // of the streams group
   int standby_replicas = 0;

@@ -7,6 +7,8 @@
 #include <utility>
 
 #include "broker/broker.h"
+#include "broker/group/group_placement.h"
+#include "broker/share/share_state.h"
 #include "sim/recovery/stored_records.h"
 
 namespace quorate::sim {
@@ -30,6 +32,26 @@ ShareWorkload::ShareWorkload(const std::string& group, std::vector<TopicPlan> to
 
 void ShareWorkload::Start(SimClient& client) {
   consumers_.emplace_back(std::make_unique<ShareConsumer>(client, context_))->Start();
+}
+
+void ShareWorkload::OnRecordsLost(const PartitionName& partition, int64_t end) {
+  lost_ends_.emplace_back(partition, end);
+  context_.checker.OnRecordsLost(partition, end);
+}
+
+bool ShareWorkload::MayHaveLostMarker(const ConsumedRecord& record, int64_t marker) const {
+  return std::ranges::any_of(lost_ends_, [&](const auto& lost) {
+    return lost.first == record.partition.name && record.offset < lost.second &&
+           lost.second <= marker;
+  });
+}
+
+void ShareWorkload::OnStateLost(PartitionIndex partition, MonoTime now) {
+  const auto is_affected = [this, partition](const ConsumedPartition& one) {
+    const ShareKey key{context_.id, {one.topic_id, PartitionIndex(one.name.index)}};
+    return PartitionForGroup(key.ToString(), ShareAndStreamsPlan::kStatePartitions) == partition;
+  };
+  context_.checker.OnStateLost(is_affected, now);
 }
 
 LeaderTenure ShareWorkload::TenureOf(int32_t broker, const ConsumedPartition& partition) const {
@@ -62,7 +84,8 @@ std::vector<ConsumedRecord> ShareWorkload::RecordsToFinish(const ConsumedPartiti
       const auto type = ControlTypeOf(batch);
       const bool aborts = type.ok() && *type == ControlRecordType::kAbort;
       for (const ConsumedRecord& record : std::exchange(open[batch.producer_id().value()], {})) {
-        if (!aborts) found.push_back(record);
+        if (!aborts && !MayHaveLostMarker(record, batch.base_offset().value()))
+          found.push_back(record);
         if (aborts && !may_abort_committed_) context_.checker.OnAborted(record);
       }
       return;

@@ -9,6 +9,7 @@
 
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/clients/share_consumer.h"
@@ -30,11 +31,18 @@ class ShareWorkload {
   std::string WhatIsMissing(MonoTime now);
   // A recovery has lost the outcome of transactions, so a committed record may end up aborted.
   void OnTransactionsLost() { may_abort_committed_ = true; }
+  // A recovery has lost the records of `partition` from `end` on.
+  void OnRecordsLost(const PartitionName& partition, int64_t end);
+  // A recovery has lost the end of this partition of the state topic.
+  void OnStateLost(PartitionIndex partition, MonoTime now);
   ShareGroupContext& context() { return context_; }
 
  private:
   LeaderTenure TenureOf(int32_t broker, const ConsumedPartition& partition) const;
   bool IsConfigured() const;
+  // True if `record` may have had another marker than the one at `marker`. An abort is final for
+  // the group, even if the transaction is committed after the loss of that marker.
+  bool MayHaveLostMarker(const ConsumedRecord& record, int64_t marker) const;
   std::string CheckLogs();
   // The records among `batches` that the group must finish.
   std::vector<ConsumedRecord> RecordsToFinish(const ConsumedPartition& partition, bool is_compacted,
@@ -46,6 +54,7 @@ class ShareWorkload {
   ShareGroupContext context_;
   std::vector<std::unique_ptr<ShareConsumer>> consumers_;
   bool may_abort_committed_ = false;
+  std::vector<std::pair<PartitionName, int64_t>> lost_ends_;
   MonoTime next_check_;
   std::string missing_;  // at the last check
 };

@@ -70,7 +70,7 @@ std::string ShareAndStreamsProperties(const Scenario& scenario) {
                     "group.share.delivery.count.limit=%d\n"
                     "group.share.partition.max.record.locks=100\n"
                     "group.share.initialize.retry.interval.ms=2000\n"
-                    "share.coordinator.state.topic.num.partitions=2\n"
+                    "share.coordinator.state.topic.num.partitions=%d\n"
                     "share.coordinator.state.topic.replication.factor=3\n"
                     "share.coordinator.state.topic.min.isr=2\n"
                     "share.coordinator.state.topic.prune.interval.ms=1500\n"
@@ -80,7 +80,8 @@ std::string ShareAndStreamsProperties(const Scenario& scenario) {
                     "group.streams.initial.rebalance.delay.ms=300\n"
                     "group.streams.num.standby.replicas=%d\n",
                     plan.lock_duration.count(), ShareChecker::kDeliveryLimit,
-                    plan.updates_per_snapshot, plan.standby_replicas);
+                    ShareAndStreamsPlan::kStatePartitions, plan.updates_per_snapshot,
+                    plan.standby_replicas);
 }
 
 std::string RackProperties(const Scenario& scenario, NodeId node) {

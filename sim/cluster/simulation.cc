@@ -81,7 +81,8 @@ Simulation::Simulation(const Scenario& scenario, bool loud)
   if (scenario_.key_writers > 0) add(KeysTopic());
   if (scenario_.brief_writers > 0) add(BriefTopic());
   if (scenario_.share_and_streams.members > 0)
-    add({.name = std::string(kShareStateTopic), .partitions = kCoordinatorPartitions});
+    add({.name = std::string(kShareStateTopic),
+         .partitions = ShareAndStreamsPlan::kStatePartitions});
   const int members =
       scenario_.group_members + scenario_.mixed_group.members + scenario_.share_and_streams.members;
   if (members + scenario_.committers + scenario_.transactors == 0) return;
@@ -482,7 +483,6 @@ void Simulation::CompareReplicas() {
           name.ToString() + " had a leader that was not proven complete, although no disk failed",
           {name});
     }
-    if (IsTrimmedTopic(name.topic)) continue;  // they begin where each has heard of last
     std::vector<ReplicaBytes> replicas;
     for (const auto& node : nodes_) {
       ReplicaManager& manager = node->broker().replicas();
@@ -491,6 +491,7 @@ void Simulation::CompareReplicas() {
       ReplicaBytes& replica = replicas.emplace_back();
       replica.node = node->id().value();
       Offset next = at->log_start_offset;
+      if (IsTrimmedTopic(name.topic)) replica.start = next.value();
       while (next < at->high_watermark) {
         const auto read = manager.Read(tp, next, at->high_watermark, 1 << 20);
         const auto bytes = read.ok() ? read->ToBytes() : read.status();
@@ -506,7 +507,7 @@ void Simulation::CompareReplicas() {
         next = read->next_offset;
       }
       const Log* log = manager.Find(tp)->log();
-      if (log == nullptr) continue;
+      if (log == nullptr || IsTrimmedTopic(name.topic)) continue;
       replica.gaps_to = log->compaction().gaps_to.value();
       const auto aborted = log->AbortedTransactions(at->log_start_offset, at->high_watermark);
       if (aborted.ok()) replica.aborted = *aborted;

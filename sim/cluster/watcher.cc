@@ -550,6 +550,12 @@ IdleMoment Watcher::Moment() const {
     moment.in_sync += static_cast<int64_t>(watched.state.isr.size());
     moment.replicas += static_cast<int64_t>(watched.state.replicas.size());
     moment.is_moving = moment.is_moving || !watched.state.move.empty();
+    if (watched.name.topic != kShareStateTopic) continue;
+    int64_t end = 0;
+    for (const auto& node : nodes_) {
+      if (const auto seen = See(watched, *node)) end = std::max(end, seen->at.end_offset.value());
+    }
+    moment.share_state_end += end;
   }
   return moment;
 }

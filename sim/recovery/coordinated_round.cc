@@ -53,8 +53,7 @@ void CoordinatedRound::OnCommitted(const TransactionName& name) {
 
 void CoordinatedRound::OnCommittedRead(const std::string& group, const PartitionName& name,
                                        int64_t floor, int64_t offset) {
-  // The streams group also reads from deposed coordinators.
-  offsets_.OnRead(group, name, may_lack_offsets_ || group != topic_.name ? -1 : floor, offset);
+  offsets_.OnRead(group, name, may_lack_offsets_ ? -1 : floor, offset);
 }
 
 void CoordinatedRound::OnIncomplete(const PartitionName& partition, Offset end) {

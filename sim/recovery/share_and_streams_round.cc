@@ -18,14 +18,18 @@ std::vector<TopicPlan> TopicsToShare(const Scenario& scenario, const TopicPlan& 
 MixedGroupContext StreamsContext(RecoveryCluster& cluster, const TopicPlan& topic,
                                  GroupHistory& offsets, Verdict& owners) {
   const std::vector<PartitionName> tasks = PartitionsOf(topic);
+  const std::string id = "streams-" + topic.name;
   return {.history = cluster.history(),
           .offsets = offsets,
           .owners = OwnerChecker(owners),
           .timeout = cluster.scenario().share_and_streams.timeout,
           .supported_from = MonoTime(),
-          .coordinator_epoch = [](int32_t) { return 0; },
+          .coordinator_epoch =
+              [&cluster, id](int32_t broker) {
+                return cluster.view().CoordinatorEpoch(id, NodeId(broker));
+              },
           .log = [](const std::string&) {},
-          .id = "streams-" + topic.name,
+          .id = id,
           .is_streams = true,
           .topics = {topic.name},
           .partitions = std::set<PartitionName>(tasks.begin(), tasks.end())};
@@ -54,9 +58,9 @@ ShareAndStreamsRound::ShareAndStreamsRound(RecoveryCluster& cluster, const Topic
 }
 
 void ShareAndStreamsRound::OnIncomplete(const PartitionName& partition, Offset end) {
-  ShareChecker& checker = share_.context().checker;
-  if (partition.topic == kShareStateTopic) return checker.OnStateLost();
-  checker.OnRecordsLost(partition, end.value());
+  if (partition.topic == kShareStateTopic)
+    return share_.OnStateLost(PartitionIndex(partition.index), cluster_.world().now());
+  share_.OnRecordsLost(partition, end.value());
 }
 
 void ShareAndStreamsRound::Finish(bool may_lack_transactions) {
