@@ -3,7 +3,7 @@
 An entry is for the answers of `api` (a name, a list, or "*") in `versions` to requests that are
 unlike the valid one in `when` ("FIELD VALUE", a list, or empty: any), or are sent by the users of a
 file in rights/ ("FILE RIGHT WAY"). It explains that `field` of the answer is `kafka` there and
-`ours` here. All but versions may hold `*` for any text.
+`ours` here (a value or a list). All but versions may hold `*` for any text.
 """
 import fnmatch
 import pathlib
@@ -57,7 +57,8 @@ class Reasons:
                     and ("versions" not in entry or version in versions_in(entry["versions"]))
                     and any(matches(when, asked) for when in listed(entry, "when") or ["*"])
                     and matches(entry["field"], field)
-                    and matches(entry["kafka"], kafka) and matches(entry["ours"], ours)):
+                    and any(matches(one, kafka) for one in listed(entry, "kafka"))
+                    and any(matches(one, ours) for one in listed(entry, "ours"))):
                 self.used.add(number)
                 return True
         return False
@@ -78,8 +79,8 @@ def table() -> str:
     for entry in Reasons().entries:
         apis = "all" if entry["api"] == "*" else ", ".join(listed(entry, "api"))
         apis = apis.replace("Logins", "SASL exchange").replace("Conversations", "request sequence")
-        values = [error_name(entry[of]) if entry["field"].endswith("ErrorCode")
-                  else shown(entry[of]) for of in ("kafka", "ours")]
+        word = error_name if entry["field"].endswith("ErrorCode") else shown
+        values = [", ".join(map(word, listed(entry, of))) for of in ("kafka", "ours")]
         cells = [apis, entry.get("versions", "all"), ", ".join(map(code, listed(entry, "when"))),
                  code(entry["field"]), *values, entry["reason"]]
         out.append("| " + " | ".join(cells) + " |")
