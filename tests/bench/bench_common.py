@@ -75,6 +75,12 @@ def rss_mb(pids):
     return sizes
 
 
+def anonymous_kb(pid: int) -> int:
+    """Returns the resident memory of a process that no file backs."""
+    status = pathlib.Path(f"/proc/{pid}/status").read_text()
+    return int(status.partition("RssAnon:")[2].split()[0])
+
+
 def run_json(argv, timeout=180, cpus=None):
     """Runs a measuring program, pinned to `cpus` if given, and returns the JSON it prints."""
     prefix = ["taskset", "-c", ",".join(map(str, cpus))] if cpus else []
