@@ -223,7 +223,8 @@ const std::vector<Mutant>& Mutants() {
  [](S s) { s->broker_bugs.coordinators.lose_member_in_conversion = true; }},
       {"K26", "confirm-before-stored", kFailovers,
        [](S s) { s->broker_bugs.coordinators.confirm_before_stored = true; }},
-      {"K27", "accept-deposed-leader", kStormOptions,
+      // A broker whose disk is full keeps serving clients, but learns of no new leader.
+      {"K27", "accept-deposed-leader", "--minutes 0.4 --faults full-disk",
        [](S s) { s->broker_bugs.coordinators.accept_deposed_leader = true; }},
       {"K28", "trim-needed-snapshot", kFailovers,
        [](S s) { s->broker_bugs.coordinators.trim_needed_snapshot = true; }},

@@ -105,8 +105,12 @@ def _outcome(deliveries, unseen):
     if confirmed := [one for one in final if one.is_confirmed]:
         end = confirmed[0].confirmed_at
         assert len(confirmed) == 1, f"finished twice: {deliveries}"
-        assert all(one.at <= end + (0 if one.is_confirmed else PREFETCH_S)
-                   for one in deliveries), f"delivered after it was finished: {deliveries}"
+        # The lines of two consumers are read in any order, so a confirmed release may be seen after
+        # the next delivery. Its lower delivery count then shows that it came first.
+        for one in deliveries:
+            may_be_late = not one.is_confirmed or one.count < confirmed[0].count
+            assert one.at <= end + (PREFETCH_S if may_be_late else 0), (
+                f"delivered after it was finished: {deliveries}")
         return f"{confirmed[0].action}ed"
     if final:
         return "finished without a confirmation"
