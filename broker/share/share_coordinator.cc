@@ -15,7 +15,7 @@ namespace quorate {
 using kafka::KafkaError;
 
 ShareCoordinator::ShareCoordinator(Env env, const ShareStateOptions& options)
-    : env_(std::move(env)),
+    : env_(env),
       options_(options),
       log_(env_.loop, env_.log, {.topic = std::string(kShareStateTopic)},
            [this](PartitionIndex partition) {

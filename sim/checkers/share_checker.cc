@@ -86,6 +86,7 @@ void ShareChecker::OnHeld(const ConsumedRecord& record, const ShareDelivery& del
   for (const ShareDelivery& other : records_[record].deliveries) {
     if (other.count <= delivery.count || other.received >= until || !HaveOneLeader(other, delivery))
       continue;
+    if (IsForgotten(record, other.sent)) continue;  // the count has started again
     Add("share-lock", record,
         absl::StrFormat("goes to %s at %d ms, although %s holds it until %d ms", other.member,
                         MillisOf(other.received), delivery.member, MillisOf(until)));

@@ -71,6 +71,17 @@ TEST_F(ShareCheckerTest, LostStateExcusesNoLaterAcceptance) {
   EXPECT_EQ(verdict_.count(), 1u);
 }
 
+TEST_F(ShareCheckerTest, OnlyDeliveriesAfterALossOfStateCanBreakALaterLock) {
+  checker_.OnDelivered(record_, Delivery(2, 0));
+  checker_.OnStateLost([](const ConsumedPartition&) { return true; }, MonoTime(Millis(150)));
+  checker_.OnDelivered(record_, Delivery(1, 200));
+  checker_.OnHeld(record_, Delivery(1, 200), MonoTime(Millis(900)));
+  EXPECT_TRUE(verdict_.ok());
+  checker_.OnDelivered(record_, Delivery(2, 300));
+  checker_.OnHeld(record_, Delivery(1, 200), MonoTime(Millis(900)));
+  EXPECT_EQ(verdict_.count(), 1u);
+}
+
 TEST_F(ShareCheckerTest, OneLeaderUsesEachDeliveryCountOnce) {
   checker_.OnDelivered(record_, Delivery(1, 0));
   checker_.OnDelivered(record_, Delivery(1, 20, /*epoch=*/4));
