@@ -160,6 +160,15 @@ void CoordinatorLog::MaybeServe(PartitionIndex partition, Tenure& tenure) {
   tenure.fold->Serve(tenure.epoch);
 }
 
+void CoordinatorLog::Discard(PartitionIndex partition, Tenure& tenure) {
+  const auto positions = log_->Find(partition);
+  if (tenure.appends == 0 || !positions.has_value() || positions->epoch != tenure.epoch)
+    return Reload(partition);
+  tenure.serving = false;
+  if (const std::unique_ptr<CoordinatorFold> fold = std::move(tenure.fold))
+    fold->Stop(KafkaError::kCoordinatorLoadInProgress);
+}
+
 void CoordinatorLog::Reload(PartitionIndex partition) {
   const auto positions = log_->Find(partition);
   if (options_.bugs.keep_groups_when_deposed && !positions.has_value()) return;
@@ -193,6 +202,7 @@ void CoordinatorLog::Append(PartitionIndex partition, CoordinatorWrite write, Ap
     return;
   }
   PendingAppend append{partition, it->second.id, write, std::move(settle), std::move(done)};
+  ++it->second.appends;
   log_->Append(
       partition, it->second.epoch, write,
       guard_.Wrap([this, append = std::move(append)](const absl::StatusOr<Offset>& base) mutable {
@@ -202,8 +212,13 @@ void CoordinatorLog::Append(PartitionIndex partition, CoordinatorWrite write, Ap
 
 void CoordinatorLog::OnAppended(PendingAppend append, const absl::StatusOr<Offset>& base) {
   const PartitionIndex partition = append.partition;
-  const Tenure* const tenure = FindTenure(partition, append.tenure);
-  if (base.ok() && tenure != nullptr) {
+  Tenure* tenure = FindTenure(partition, append.tenure);
+  if (tenure != nullptr) {
+    QCHECK_GT(tenure->appends, 0);
+    --tenure->appends;
+  }
+  const bool has_fold = tenure != nullptr && tenure->fold != nullptr;
+  if (base.ok() && has_fold) {
     CoordinatorWrite& write = append.write;
     CoordinatorBatch batch;
     batch.base = *base;
@@ -215,17 +230,17 @@ void CoordinatorLog::OnAppended(PendingAppend append, const absl::StatusOr<Offse
     batch.records = std::move(write.records);
     Feed(*tenure->fold, std::move(batch));
   }
-  if (tenure != nullptr) {
+  if (has_fold) {
     append.settle(base.status());
     // Whether the records are in the log, only the log can tell.
     const bool is_ahead = !base.ok() && append.write.reloads_after_failure;
-    if ((is_ahead || MayBeInLog(base.status())) &&
-        FindTenure(partition, append.tenure) != nullptr) {
-      Reload(partition);
-    }
+    tenure = FindTenure(partition, append.tenure);
+    if ((is_ahead || MayBeInLog(base.status())) && tenure != nullptr) Discard(partition, *tenure);
+  } else if (tenure != nullptr) {
+    Discard(partition, *tenure);
   } else if (base.ok() && tenures_.contains(partition)) {
     // They may have come into the log behind what was read since.
-    Reload(partition);
+    Discard(partition, tenures_.at(partition));
   }
   if (append.done) append.done(base.status());
 }

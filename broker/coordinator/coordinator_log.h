@@ -14,10 +14,10 @@
 //   the leadership is lost, or gained anew    stopped, whether it was loading or served; what the
 //                                             broker leads now counts, not what it is told late
 //   a read fails, or finds a gap              tried again after `load_retry`, from the start
-//   an append fails, and its records may      the log decides: the new fold serves once these
-//   be in the log all the same                records are committed
-//   an append is committed, but its fold is   the new fold may have been read up to below these
-//   gone and there is another                 records: it is made anew
+//   an append fails, and its records may      the log decides: the load begins when the other
+//   be in the log all the same                appends have ended, as those may still enter the log
+//   an append of an earlier epoch is          the new fold may have been read up to below these
+//   committed, and there is another fold      records: it is made anew
 //
 // A leader's log is cut only after it lost the leadership, and then led by another epoch: a fold
 // never outlives its epoch.
@@ -104,8 +104,9 @@ class CoordinatorLog final : private TopicLog::Observer {
   struct Tenure {
     uint64_t id = 0;  // never used for another
     LeaderEpoch epoch = kNoLeaderEpoch;
-    std::unique_ptr<CoordinatorFold> fold;  // null: the load failed, and is tried again by `retry`
+    std::unique_ptr<CoordinatorFold> fold;  // null: a load follows `retry`, or the last append
     bool serving = false;
+    int appends = 0;  // in flight
     // Loading: the next offset to read, and where the log ended when it began.
     Offset next{0};
     Offset end{0};
@@ -133,6 +134,8 @@ class CoordinatorLog final : private TopicLog::Observer {
     AppendEnd done;
   };
   void OnAppended(PendingAppend append, const absl::StatusOr<Offset>& base);
+  // Stops the fold, and reloads once no append is in flight.
+  void Discard(PartitionIndex partition, Tenure& tenure);
   // Loads anew if still leading, else drops.
   void Reload(PartitionIndex partition);
   void Drop(PartitionIndex partition, kafka::KafkaError why);

@@ -168,20 +168,43 @@ TEST_F(CoordinatorLogTest, AppendOfUnknownEndIsDecidedByTheLog) {
   EXPECT_EQ(Told(), Story{"fold 2 serves a in 1"});
 }
 
-TEST_F(CoordinatorLogTest, AppendCommittedForAFoldThatIsGoneIsNotMissedByTheNext) {
+TEST_F(CoordinatorLogTest, NoFoldServesWhileAnAppendOfItsPredecessorMayEnterTheLog) {
+  Lead(1);
+  log_.commit_at_once = false;
+  int epoch = 1;
+  for (const bool times_out : {false, true}) {
+    SCOPED_TRACE(times_out);
+    Lead(++epoch);
+    const std::string before = Fold()->keys;
+    Append("a");
+    log_.hold = true;
+    Append("b");
+    log_.FailWaiting(kPartition, kafka::KafkaStatus(KafkaError::kRequestTimedOut));
+    log_.Commit(kPartition);
+    loop_.RunPosted();
+    EXPECT_EQ(Error(), KafkaError::kCoordinatorLoadInProgress) << "b is not in the log yet";
+    log_.Release();
+    if (times_out) log_.FailWaiting(kPartition, kafka::KafkaStatus(KafkaError::kRequestTimedOut));
+    log_.Commit(kPartition);
+    loop_.RunPosted();
+    ASSERT_EQ(Error(), KafkaError::kNone);
+    EXPECT_EQ(Fold()->keys, before + "ab");
+  }
+}
+
+TEST_F(CoordinatorLogTest, ANewEpochDoesNotWaitForAppendsOfTheOldOne) {
   Lead(1);
   log_.commit_at_once = false;
   Append("a");
   log_.hold = true;
-  Append("b");  // reaches the log behind what the next fold reads
+  Append("b");
   log_.FailWaiting(kPartition, kafka::KafkaStatus(KafkaError::kRequestTimedOut));
-  log_.Release();
-  Told();
   log_.Commit(kPartition);
-  EXPECT_EQ(Told(), (Story{"fold 2 stops: COORDINATOR_LOAD_IN_PROGRESS",
-                           "b is answered: NONE, shown: nothing"}));
-  loop_.RunPosted();
-  EXPECT_EQ(Told(), Story{"fold 3 serves ab in 1"});
+  Told();
+  Lead(2);
+  EXPECT_EQ(Told(), Story{"fold 2 serves a in 2"});
+  log_.Release();
+  EXPECT_EQ(Told(), Story{"b is answered: NOT_LEADER_OR_FOLLOWER, shown: 'a'"});
 }
 
 TEST_F(CoordinatorLogTest, LostLeadershipStopsTheFoldAndCutRecordsAreForgotten) {
