@@ -156,7 +156,10 @@ void AddDeliveries(BrokerClients& clients, const std::vector<GroupView>& groups,
 bool AddProgress(BrokerClients& clients, const WatchedGroup& group,
                  const std::vector<pb::NodeEvent>& events, WhyFindings* all,
                  std::vector<std::string>* words, Gaps* gaps) {
-  if (group.after.is_share()) return false;
+  if (group.after.is_share()) {
+    if (group.span > 0) AddFindings(StallsAtTransactions(group), all);
+    return false;
+  }
   if (auto not_ready = NotReadyFinding(group.after)) {
     all->push_back(*std::move(not_ready));
     return false;
@@ -283,7 +286,8 @@ CheckResults CheckGroups(BrokerClients& clients,
       out.missing.push_back(absl::StrFormat("group %s: %s", group, view.status().message()));
     const bool reports_at_once = scan == GroupScan::kQuick && view.ok() && !view->members.empty() &&
                                  !DeletedUnread(*view, "").empty();
-    if (view.ok() && !reports_at_once && NeedsWatching(clients.clock(), {*view}, own)) {
+    if (view.ok() && !reports_at_once &&
+        (NeedsWatching(clients.clock(), {*view}, own) || SharesUpToTransaction(clients, *view))) {
       watched.push_back({*view});
     } else {
       AddUnwatched(clients.clock(), line, own, &findings);
@@ -313,7 +317,6 @@ CheckResults CheckGroups(BrokerClients& clients,
   for (const WatchedGroup& group : watched)
     AddProgress(clients, group, events[group.before.id], &findings, &unused, &out.missing);
   AddDeliveries(clients, shares, &findings, &out.missing);
-  AddFindings(FindShareGroupsAtTransactions(clients, shares), &findings);
   AddExpired(clients.clock(), list, events, &findings);
   AddFindings(RemovedMembers(remembered, ClientTrouble::kStillMs), &findings);
   NameTrims(clients, &findings, &out.missing);
@@ -370,7 +373,7 @@ absl::StatusOr<WhyFindings> WhyGroup(BrokerClients& clients, const std::string& 
   std::vector<WatchedGroup> watched = {{*found}};
   if (found->is_share()) {
     AddDeliveries(clients, {*found}, &findings, &named_below);
-    AddFindings(FindShareGroupsAtTransactions(clients, {*found}), &findings);
+    if (SharesUpToTransaction(clients, *found)) Watch(clients, &watched);
     if (!found->members.empty()) {
       words->push_back(absl::StrFormat("%s: %s, %s, %s", group, found->state,
                                        Counted(std::ssize(found->members), "member"),

@@ -138,33 +138,23 @@ bool HasCommitted(const GroupView& view) {
 
 }  // namespace
 
-WhyFindings FindShareGroupsAtTransactions(BrokerClients& clients,
-                                          const std::vector<GroupView>& groups) {
-  std::vector<WatchedGroup> waiting;
-  for (const GroupView& view : groups) {
-    if (!view.members.empty() &&
-        std::ranges::any_of(view.positions, IsAtOpenTransaction,
-                            [](const auto& one) -> const GroupPlace& { return one.second; }) &&
-        SharesCommittedRecords(clients, view))
-      waiting.push_back({view});
+bool SharesUpToTransaction(BrokerClients& clients, const GroupView& view) {
+  return view.is_share() && !view.members.empty() &&
+         std::ranges::any_of(view.positions, IsAtOpenTransaction,
+                             [](const auto& one) -> const GroupPlace& { return one.second; }) &&
+         SharesCommittedRecords(clients, view);
+}
+
+WhyFindings StallsAtTransactions(const WatchedGroup& group) {
+  std::map<Problem, WhyFinding> stalls;
+  for (const auto& [name, position] : group.after.positions) {
+    const auto before = group.before.positions.find(name);
+    if (before != group.before.positions.end() && IsAtOpenTransaction(position) &&
+        before->second.stable_end == position.stable_end && group.after.ReaderOf(name) != nullptr)
+      AddStalled(group, name, &stalls);
   }
-  if (!waiting.empty()) clients.Sleep(Millis(kWatchMs));
   WhyFindings findings;
-  for (WatchedGroup& group : waiting) {
-    Gaps ignored;
-    absl::StatusOr<GroupView> after = ViewGroup(clients, group.before.id).Take(&ignored);
-    if (!after.ok()) continue;
-    group.after = *std::move(after);
-    group.span = kWatchMs;
-    std::map<Problem, WhyFinding> stalls;
-    for (const auto& [name, position] : group.after.positions) {
-      const auto before = group.before.positions.find(name);
-      if (before != group.before.positions.end() && IsAtOpenTransaction(position) &&
-          before->second.stable_end == position.stable_end && group.after.ReaderOf(name) != nullptr)
-        AddStalled(group, name, &stalls);
-    }
-    for (auto& [problem, finding] : stalls) findings.push_back(std::move(finding));
-  }
+  for (auto& [problem, finding] : stalls) findings.push_back(std::move(finding));
   return findings;
 }
 
@@ -264,7 +254,9 @@ void Watch(BrokerClients& clients, std::vector<WatchedGroup>* groups) {
       }
     }
   }
-  for (WatchedGroup& group : *groups) ProbeStalls(clients, &group);
+  for (WatchedGroup& group : *groups) {
+    if (!group.before.is_share()) ProbeStalls(clients, &group);
+  }
 }
 
 bool IsRead(const GroupView& view, const std::string& topic) {

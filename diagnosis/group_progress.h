@@ -37,10 +37,10 @@ bool IsRead(const GroupView& view, const std::string& topic);
 // reads: its members have not noticed them yet. Adds nothing if the brokers do not tell.
 void AddUnassigned(BrokerClients& clients, GroupView* view);
 
-// The read_committed share groups among `groups` that an open transaction holds up. It watches
-// those that are at one. REQUIRES: all are share groups.
-WhyFindings FindShareGroupsAtTransactions(BrokerClients& clients,
-                                          const std::vector<GroupView>& groups);
+// Whether it is a read_committed share group whose members have reached an open transaction.
+bool SharesUpToTransaction(BrokerClients& clients, const GroupView& view);
+// The partitions in which such a group stayed at one transaction. REQUIRES: it was watched.
+WhyFindings StallsAtTransactions(const WatchedGroup& group);
 
 // Waits, and sets `after` and `span` of each.
 void Watch(BrokerClients& clients, std::vector<WatchedGroup>* groups);
