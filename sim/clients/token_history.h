@@ -17,6 +17,8 @@ struct BrokerMoment {
   int64_t applied = 0;  // the index of its image
   MonoTime now;
   std::optional<ClusterClock::Reading> time;  // nullopt: it does not know the cluster time
+  // Both times are those of the loop that is furthest ahead; another may be behind by this much.
+  Micros lead{0};
 };
 
 // One authentication with a delegation token's correct password.

@@ -116,7 +116,7 @@ std::optional<BrokerMoment> Users::MomentOf(int32_t broker) {
   if (!node.started()) return std::nullopt;
   const ClusterClock& clock = node.process()->cluster_clock();
   return BrokerMoment{node.incarnation(), node.broker().images().image()->index().value(),
-                      clock.Now(), clock.Read()};
+                      clock.Now(), clock.Read(), clock.Now() - node.process()->clock().AtEvent()};
 }
 
 void Users::OnLogin(int32_t broker, const std::string& user, const std::string& salted_password,

@@ -14,9 +14,10 @@ std::pair<WallMillis, WallMillis> TimesDuring(const TokenLogin& login) {
   const auto& before = login.before.time;
   const auto& after = login.after.time;
   if (!before || !after || before->era != after->era) return {0, INT64_MAX};
+  const int64_t lead = std::chrono::ceil<Millis>(login.before.lead).count();
   // A heartbeat may have corrected the clock in either direction.
   const int64_t elapsed = std::chrono::ceil<Millis>(login.after.now - login.before.now).count();
-  return {std::min(before->time, after->time - elapsed),
+  return {std::min(before->time, after->time - elapsed) - lead,
           std::max(after->time, before->time + elapsed)};
 }
 

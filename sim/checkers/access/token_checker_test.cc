@@ -53,5 +53,13 @@ TEST(TokenChecker, ASessionEndsWithItsToken) {
   EXPECT_FALSE(IsRightTokenLogin(TokenLoginAt(10, 1000, true, 0)));
 }
 
+TEST(TokenChecker, ALoopThatIsBehindMayAddOnlyItsLagToTheSession) {
+  TokenLogin login = TokenLoginAt(10, 1000, true, 4005);
+  login.before.lead = Millis(5);
+  EXPECT_TRUE(IsRightTokenLogin(login));
+  ++login.session_ms;
+  EXPECT_FALSE(IsRightTokenLogin(login));
+}
+
 }  // namespace
 }  // namespace quorate::sim
