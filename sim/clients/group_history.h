@@ -8,6 +8,14 @@
 
 namespace quorate::sim {
 
+// The standing of one broker as a group's coordinator.
+struct CoordinatorTenure {
+  int32_t epoch = -1;  // its leader epoch; -1 if it does not coordinate the group, or is deposed
+  // Its predecessor's uncommitted records could still be elected. Those may remove a member, but
+  // they cannot undo a committed offset.
+  bool is_contested = false;
+};
+
 // What members of consumer groups saw; told to the checkers as it happens.
 class GroupHistory {
  public:

@@ -87,7 +87,7 @@ void MixedMember::FindCoordinator() {
 
 KafkaPeer* MixedMember::BeginCall() {
   sent_ = client_.loop().Now();
-  coordinator_epoch_ = coordinator_ < 0 ? -1 : group_.coordinator_epoch(coordinator_);
+  tenure_ = coordinator_ < 0 ? CoordinatorTenure() : group_.tenure_of(coordinator_);
   KafkaPeer* const peer = coordinator_ < 0 ? client_.AnyPeer() : client_.PeerOf(coordinator_);
   if (peer != nullptr) return peer;
   client_.RefreshMetadata();
@@ -96,8 +96,11 @@ KafkaPeer* MixedMember::BeginCall() {
 }
 
 bool MixedMember::EndCall(const absl::Status& status) {
-  if (coordinator_epoch_ >= 0 && group_.coordinator_epoch(coordinator_) != coordinator_epoch_)
-    coordinator_epoch_ = -1;
+  if (tenure_.epoch >= 0) {
+    const CoordinatorTenure now = group_.tenure_of(coordinator_);
+    if (now.epoch != tenure_.epoch) tenure_.epoch = -1;
+    tenure_.is_contested |= now.is_contested;
+  }
   if (status.ok() && !Misbehaves(0.04)) return true;
   last_error_ = status.ok() ? "a response was lost" : status.ToString();
   Retry();
@@ -119,7 +122,7 @@ bool MixedMember::Failed(const char* call, int16_t code) {
     case KafkaError::kUnknownMemberId:
     case KafkaError::kGroupIdNotFound:
     case KafkaError::kFencedMemberEpoch:
-      if (coordinator_epoch_ >= 0)
+      if (is_from_coordinator())
         group_.owners.OnFenced(client_.name(), last_error_, client_.loop().Now());
       [[fallthrough]];
     // A conversion changes the generation, and a late join of an earlier process takes the
@@ -160,7 +163,7 @@ void MixedMember::Report() {
 
 void MixedMember::Adopt(std::set<PartitionName> assigned, bool adds_standby) {
   // A deposed coordinator can repeat an assignment that its successor has replaced.
-  if (coordinator_epoch_ < 0 && (adds_standby || !std::ranges::includes(assigned_, assigned)))
+  if (!is_from_coordinator() && (adds_standby || !std::ranges::includes(assigned_, assigned)))
     holding_.confirmed.reset();
   if (!is_revoking()) revoke_at_ = client_.loop().Now() + RevocationTime();
   assigned_ = std::move(assigned);
@@ -172,7 +175,7 @@ void MixedMember::Adopt(std::set<PartitionName> assigned, bool adds_standby) {
 
 void MixedMember::Confirm(MonoTime since) {
   // The rebalance timeout runs during a revocation, whatever the member sends.
-  if (coordinator_epoch_ < 0 || is_revoking()) return;
+  if (!is_from_coordinator() || is_revoking()) return;
   holding_.confirmed = since;
   Report();
 }
@@ -201,7 +204,7 @@ void MixedMember::Read(const std::set<PartitionName>& partitions, bool is_at_tar
     floors[name] = group_.offsets.CommitFloor(asked.group_id, name);
   Call(9, request, [=, this](const kafka::OffsetFetchResponse& response) {
     if (Failed("OffsetFetch", response.groups.at(0).error_code)) return;
-    if (coordinator_epoch_ < 0) return Retry();
+    if (tenure_.epoch < 0) return Retry();
     std::map<PartitionName, int64_t> found;
     for (const auto& topic : response.groups[0].topics) {
       for (const auto& partition : topic.partitions) {

@@ -37,8 +37,7 @@ struct MixedGroupContext {
   OwnerChecker owners;
   Millis timeout;           // of sessions and of rebalances
   MonoTime supported_from;  // no broker may serve the new protocol earlier
-  // The leader epoch in which a broker coordinates the group; -1 if it does not, or is deposed.
-  std::function<int32_t(int32_t broker)> coordinator_epoch;
+  std::function<CoordinatorTenure(int32_t broker)> tenure_of;
   std::function<void(const std::string& text)> log;
   std::string id = kGroup;
   bool is_streams = false;     // all members are StreamsMembers
@@ -101,8 +100,8 @@ class MixedMember {
   void Retry();
   void End();
   bool Misbehaves(double chance) { return !group_.is_calm && client_.random().Chance(chance); }
-  // False if the response in hand may come from a deposed coordinator.
-  bool is_from_coordinator() const { return coordinator_epoch_ >= 0; }
+  // False if the response in hand may come from a deposed or contested coordinator.
+  bool is_from_coordinator() const { return tenure_.epoch >= 0 && !tenure_.is_contested; }
   bool is_revoking() const { return owned() != assigned_; }
 
   SimClient& client_;
@@ -131,8 +130,7 @@ class MixedMember {
   Holding holding_;
   MonoTime revoke_at_;
   int32_t coordinator_ = -1;
-  // Of the last call; -1 unless its broker was the coordinator from the request to the response.
-  int32_t coordinator_epoch_ = -1;
+  CoordinatorTenure tenure_;                  // that held from the last request to its response
   std::map<PartitionName, int64_t> offsets_;  // the highest that it has read or sent
   // Such a commit may still arrive and be valid, so later ones repeat its offsets.
   int unanswered_commits_ = 0;

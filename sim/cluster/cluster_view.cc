@@ -38,15 +38,15 @@ std::optional<PartitionName> ClusterView::OffsetsPartitionOf(const std::string& 
       PartitionForGroup(group, static_cast<int32_t>(topic->partitions.size())).value()};
 }
 
-int32_t ClusterView::CoordinatorEpoch(const std::string& group, NodeId broker) const {
+CoordinatorTenure ClusterView::TenureOf(const std::string& group, NodeId broker) const {
   const std::optional<PartitionName> name = OffsetsPartitionOf(group);
   SimNode* const node = NodeOf(broker);
-  if (!name || !node->started()) return -1;
+  if (!name || !node->started()) return {};
   const ImagePtr image = NewestImage();
   const TopicPartition id = IdIn(image.get(), *name);
   const auto at = node->broker().replicas().Positions(id);
   const PartitionState& state = *image->FindPartition(id);
-  if (!at || !at->is_leader || at->leader_epoch != state.leader_epoch) return -1;
+  if (!at || !at->is_leader || at->leader_epoch != state.leader_epoch) return {};
   // A deposed coordinator still expires sessions, and commits that if it is elected again.
   const auto may_overrule = [&](NodeId other) {
     SimNode* const rival = NodeOf(other);
@@ -57,7 +57,7 @@ int32_t ClusterView::CoordinatorEpoch(const std::string& group, NodeId broker) c
   };
   const bool is_contested =
       std::ranges::any_of(state.isr, may_overrule) || std::ranges::any_of(state.elr, may_overrule);
-  return is_contested ? -1 : at->leader_epoch.value();
+  return {at->leader_epoch.value(), is_contested};
 }
 
 bool ClusterView::AllInSync() const {

@@ -13,6 +13,7 @@
 
 #include "base/random.h"
 #include "metadata/metadata_image.h"
+#include "sim/clients/group_history.h"
 #include "sim/clients/record_name.h"
 #include "sim/cluster/sim_node.h"
 
@@ -38,9 +39,8 @@ class ClusterView {
   bool AllInSync() const;
   // The leader of a random partition; nullptr if it has none.
   SimNode* LeaderOfSome(Random& random) const;
-  // The leader epoch in which `broker` coordinates `group`; -1 if it does not, if the newest
-  // image has deposed it, or while its predecessor's uncommitted records could still be elected.
-  int32_t CoordinatorEpoch(const std::string& group, NodeId broker) const;
+  // Whether `broker` coordinates `group`, by its own state and by the newest image.
+  CoordinatorTenure TenureOf(const std::string& group, NodeId broker) const;
   // The partition of __consumer_offsets that has `group`; nullopt while that topic is unknown.
   std::optional<PartitionName> OffsetsPartitionOf(const std::string& group) const;
   // Leaders, full ISRs, no moves, all nodes at the same state, all replicas at their leader's end.

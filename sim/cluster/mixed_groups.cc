@@ -11,24 +11,23 @@
 
 namespace quorate::sim {
 
-int32_t Simulation::CoordinatorEpoch(const std::string& group, int32_t broker) const {
+CoordinatorTenure Simulation::TenureOf(const std::string& group, int32_t broker) const {
   const std::optional<PartitionName> name = view_.OffsetsPartitionOf(group);
-  return name && Leads(*name, broker) ? view_.CoordinatorEpoch(group, NodeId(broker)) : -1;
+  return name && Leads(*name, broker) ? view_.TenureOf(group, NodeId(broker)) : CoordinatorTenure();
 }
 
 MixedGroupContext Simulation::MakeGroupContext(const std::string& group, Millis timeout) {
-  MixedGroupContext context{
-      .history = *this,
-      .offsets = *this,
-      .owners = OwnerChecker(verdict_),
-      .timeout = timeout,
-      .supported_from = MonoTime(scenario_.upgrade_at),
-      .coordinator_epoch = std::bind_front(&Simulation::CoordinatorEpoch, this, group),
-      .log =
-          [this](const std::string& text) {
-            log_.Add({.kind = RunLogEntry::Kind::kMember, .text = text});
-          },
-      .id = group};
+  MixedGroupContext context{.history = *this,
+                            .offsets = *this,
+                            .owners = OwnerChecker(verdict_),
+                            .timeout = timeout,
+                            .supported_from = MonoTime(scenario_.upgrade_at),
+                            .tenure_of = std::bind_front(&Simulation::TenureOf, this, group),
+                            .log =
+                                [this](const std::string& text) {
+                                  log_.Add({.kind = RunLogEntry::Kind::kMember, .text = text});
+                                },
+                            .id = group};
   for (const TopicPlan& topic : MixedTopics()) {
     context.topics.push_back(topic.name);
     for (const PartitionName& name : PartitionsOf(topic)) context.partitions.insert(name);

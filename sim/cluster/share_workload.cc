@@ -35,14 +35,15 @@ void ShareWorkload::Start(SimClient& client) {
 }
 
 void ShareWorkload::OnRecordsLost(const PartitionName& partition, int64_t end) {
-  lost_ends_.emplace_back(partition, end);
   context_.checker.OnRecordsLost(partition, end);
 }
 
-bool ShareWorkload::MayHaveLostMarker(const ConsumedRecord& record, int64_t marker) const {
-  return std::ranges::any_of(lost_ends_, [&](const auto& lost) {
-    return lost.first == record.partition.name && record.offset < lost.second &&
-           lost.second <= marker;
+bool ShareWorkload::HasLostAbort(const ConsumedRecord& record,
+                                 const RecordBatchView& marker) const {
+  return std::ranges::any_of(lost_aborts_, [&](const LostAbort& lost) {
+    return lost.partition == record.partition.name &&
+           lost.producer_id == marker.producer_id().value() && record.offset < lost.end &&
+           lost.end <= marker.base_offset().value();
   });
 }
 
@@ -84,8 +85,7 @@ std::vector<ConsumedRecord> ShareWorkload::RecordsToFinish(const ConsumedPartiti
       const auto type = ControlTypeOf(batch);
       const bool aborts = type.ok() && *type == ControlRecordType::kAbort;
       for (const ConsumedRecord& record : std::exchange(open[batch.producer_id().value()], {})) {
-        if (!aborts && !MayHaveLostMarker(record, batch.base_offset().value()))
-          found.push_back(record);
+        if (!aborts && !HasLostAbort(record, batch)) found.push_back(record);
         if (aborts && !may_abort_committed_) context_.checker.OnAborted(record);
       }
       return;

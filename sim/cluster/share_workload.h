@@ -9,7 +9,6 @@
 
 #include <memory>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "sim/clients/share_consumer.h"
@@ -33,16 +32,26 @@ class ShareWorkload {
   void OnTransactionsLost() { may_abort_committed_ = true; }
   // A recovery has lost the records of `partition` from `end` on.
   void OnRecordsLost(const PartitionName& partition, int64_t end);
+  // Those records included an abort marker of `producer_id`.
+  void OnAbortLost(const PartitionName& partition, int64_t producer_id, int64_t end) {
+    lost_aborts_.push_back({partition, producer_id, end});
+  }
   // A recovery has lost the end of this partition of the state topic.
   void OnStateLost(PartitionIndex partition, MonoTime now);
   ShareGroupContext& context() { return context_; }
 
  private:
+  struct LostAbort {
+    PartitionName partition;
+    int64_t producer_id = 0;
+    int64_t end = 0;  // of the log that remained
+  };
+
   LeaderTenure TenureOf(int32_t broker, const ConsumedPartition& partition) const;
   bool IsConfigured() const;
-  // True if `record` may have had another marker than the one at `marker`. An abort is final for
-  // the group, even if the transaction is committed after the loss of that marker.
-  bool MayHaveLostMarker(const ConsumedRecord& record, int64_t marker) const;
+  // True if `record` was aborted before `marker` committed it, and a recovery lost that abort.
+  // An abort is final for the group.
+  bool HasLostAbort(const ConsumedRecord& record, const RecordBatchView& marker) const;
   std::string CheckLogs();
   // The records among `batches` that the group must finish.
   std::vector<ConsumedRecord> RecordsToFinish(const ConsumedPartition& partition, bool is_compacted,
@@ -54,7 +63,7 @@ class ShareWorkload {
   ShareGroupContext context_;
   std::vector<std::unique_ptr<ShareConsumer>> consumers_;
   bool may_abort_committed_ = false;
-  std::vector<std::pair<PartitionName, int64_t>> lost_ends_;
+  std::vector<LostAbort> lost_aborts_;
   MonoTime next_check_;
   std::string missing_;  // at the last check
 };

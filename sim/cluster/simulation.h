@@ -126,8 +126,8 @@ class Simulation final : public CheckedHistory {
   void AuditGroups();
   // The group that mixes both protocols (mixed_groups.cc); false if it finds no coordinator.
   bool StartMixedGroup();
-  // As MixedGroupContext::coordinator_epoch.
-  int32_t CoordinatorEpoch(const std::string& group, int32_t broker) const;
+  // As MixedGroupContext::tenure_of.
+  CoordinatorTenure TenureOf(const std::string& group, int32_t broker) const;
   MixedGroupContext MakeGroupContext(const std::string& group, Millis timeout);
   // The group, which may be null, reaches its target and reads its offsets again.
   void AuditTarget(const MixedGroup* group);

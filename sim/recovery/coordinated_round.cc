@@ -56,8 +56,9 @@ void CoordinatedRound::OnCommittedRead(const std::string& group, const Partition
   offsets_.OnRead(group, name, may_lack_offsets_ ? -1 : floor, offset);
 }
 
-void CoordinatedRound::OnIncomplete(const PartitionName& partition, Offset end) {
-  if (share_and_streams_ != nullptr) share_and_streams_->OnIncomplete(partition, end);
+void CoordinatedRound::OnIncomplete(const PartitionName& partition, Offset end,
+                                    const LastAborts& aborts) {
+  if (share_and_streams_ != nullptr) share_and_streams_->OnIncomplete(partition, end, aborts);
   const bool has_offsets = partition.topic == kOffsetsTopic;
   if (!has_offsets && partition.topic != kTransactionTopic && partition.topic != topic_.name)
     return;

@@ -30,6 +30,7 @@
 #include "sim/clients/transactor.h"
 #include "sim/recovery/recovery_cluster.h"
 #include "sim/recovery/share_and_streams_round.h"
+#include "sim/recovery/stored_records.h"
 
 namespace quorate::sim {
 
@@ -40,7 +41,8 @@ class CoordinatedRound final : private TransactionHistory, private GroupHistory 
   CoordinatedRound(RecoveryCluster& cluster, size_t number);
 
   // A recovery begins that has `partition` only below `end`, although another disk has more.
-  void OnIncomplete(const PartitionName& partition, Offset end);
+  // `aborts` are those of all disks.
+  void OnIncomplete(const PartitionName& partition, Offset end, const LastAborts& aborts);
   // All disks go back to a backup from this round. Kills the clients, as the manual requires.
   void OnRestore();
   // The first call ends the round, and later ones repeat its reads. REQUIRES: all nodes run.

@@ -118,12 +118,15 @@ void Disasters::OnRecovery(const MetadataImage& image, const Nodes& nodes) {
   cluster_.OnRecovery(image, nodes);
   std::map<PartitionName, LogTip> best;
   std::map<PartitionName, LogTip> available;
+  std::map<PartitionName, LastAborts> aborts;
   for (SimNode* const node : cluster_.nodes()) {
     StoredRecords stored = RecordsOnDisk(*node);
     for (const auto& [id, topic] : image.topics()) {
       for (const auto& [index, state] : topic.partitions) {
         const PartitionName name{topic.name, index.value()};
         best[name] = std::max(best[name], stored.tips[name]);
+        for (const auto& [producer, offset] : stored.aborts[name])
+          aborts[name][producer] = std::max(aborts[name][producer], offset);
         if (std::ranges::count(nodes, node) == 0 || !Contains(state.replicas, node->id())) continue;
         available[name] = std::max(available[name], stored.tips[name]);
       }
@@ -131,7 +134,7 @@ void Disasters::OnRecovery(const MetadataImage& image, const Nodes& nodes) {
   }
   for (const auto& [name, tip] : available) {
     if (tip == best[name]) continue;
-    for (const auto& round : rounds_) round->OnIncomplete(name, tip.second);
+    for (const auto& round : rounds_) round->OnIncomplete(name, tip.second, aborts[name]);
   }
 }
 

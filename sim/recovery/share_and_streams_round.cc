@@ -24,10 +24,8 @@ MixedGroupContext StreamsContext(RecoveryCluster& cluster, const TopicPlan& topi
           .owners = OwnerChecker(owners),
           .timeout = cluster.scenario().share_and_streams.timeout,
           .supported_from = MonoTime(),
-          .coordinator_epoch =
-              [&cluster, id](int32_t broker) {
-                return cluster.view().CoordinatorEpoch(id, NodeId(broker));
-              },
+          .tenure_of = [&cluster,
+                        id](int32_t broker) { return cluster.view().TenureOf(id, NodeId(broker)); },
           .log = [](const std::string&) {},
           .id = id,
           .is_streams = true,
@@ -57,10 +55,14 @@ ShareAndStreamsRound::ShareAndStreamsRound(RecoveryCluster& cluster, const Topic
   });
 }
 
-void ShareAndStreamsRound::OnIncomplete(const PartitionName& partition, Offset end) {
+void ShareAndStreamsRound::OnIncomplete(const PartitionName& partition, Offset end,
+                                        const LastAborts& aborts) {
   if (partition.topic == kShareStateTopic)
     return share_.OnStateLost(PartitionIndex(partition.index), cluster_.world().now());
   share_.OnRecordsLost(partition, end.value());
+  for (const auto& [producer, offset] : aborts) {
+    if (offset >= end.value()) share_.OnAbortLost(partition, producer, end.value());
+  }
 }
 
 void ShareAndStreamsRound::Finish(bool may_lack_transactions) {

@@ -13,6 +13,7 @@
 #include "sim/clients/mixed_group.h"
 #include "sim/cluster/share_workload.h"
 #include "sim/recovery/recovery_cluster.h"
+#include "sim/recovery/stored_records.h"
 
 namespace quorate::sim {
 
@@ -23,7 +24,7 @@ class ShareAndStreamsRound {
   ShareAndStreamsRound(RecoveryCluster& cluster, const TopicPlan& topic, GroupHistory& offsets);
 
   // As CoordinatedRound::OnIncomplete.
-  void OnIncomplete(const PartitionName& partition, Offset end);
+  void OnIncomplete(const PartitionName& partition, Offset end, const LastAborts& aborts);
   // Waits until all records are finished and each task has one owner, and then kills the clients.
   // REQUIRES: all nodes run, and the producers have stopped.
   void Finish(bool may_lack_transactions);

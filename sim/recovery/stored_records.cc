@@ -9,6 +9,21 @@
 #include "sim/clients/sent_record.h"
 
 namespace quorate::sim {
+namespace {
+
+void AddAbortsIn(std::string_view batches, LastAborts* aborts) {
+  for (auto batch = RecordBatchView::Parse(batches); batch.ok();
+       batch = RecordBatchView::Parse(batches)) {
+    batches.remove_prefix(static_cast<size_t>(batch->size_bytes()));
+    if (!batch->is_control() || !batch->VerifyCrc()) continue;
+    if (const auto type = ControlTypeOf(*batch); type.ok() && *type == ControlRecordType::kAbort) {
+      int64_t& last = (*aborts)[batch->producer_id().value()];
+      last = std::max(last, batch->base_offset().value());
+    }
+  }
+}
+
+}  // namespace
 
 std::optional<RecordName> ParseTransactionalRecord(const Record& record) {
   RecordName name;
@@ -47,6 +62,7 @@ StoredRecords RecordsOnDisk(const SimNode& node) {
     if (dot == std::string::npos) {
       const LogTip tip = AddRecordsIn(bytes, name, &stored.logs[name]);
       stored.tips[name] = std::max(stored.tips[name], tip);
+      AddAbortsIn(bytes, &stored.aborts[name]);
     }
     if (directory.ends_with(kStraySuffix)) AddRecordsIn(bytes, name, &stored.quarantined);
   }

@@ -20,11 +20,15 @@ namespace quorate::sim {
 // The leader epoch and the end of a log's last intact batch.
 using LogTip = std::pair<LeaderEpoch, Offset>;
 
+// The offset of the last abort marker of each producer id.
+using LastAborts = std::map<int64_t, int64_t>;
+
 // The intact records on one disk.
 struct StoredRecords {
   std::map<PartitionName, RecordSet> logs;
   RecordSet quarantined;
   std::map<PartitionName, LogTip> tips;  // of the logs that have a batch
+  std::map<PartitionName, LastAborts> aborts;
 };
 // REQUIRES: no topic's name has a dot.
 StoredRecords RecordsOnDisk(const SimNode& node);
