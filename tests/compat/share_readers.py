@@ -19,6 +19,8 @@ from harness.toolchains import FranzGo, Java, Python
 DELIVERY_LIMIT = 5
 # A consumer may report a record this long after it was fetched, for example from a former leader.
 PREFETCH_S = 10
+# The output of one consumer may be read this much later than that of another.
+OUTPUT_LAG_S = 1
 
 
 def java(bootstrap, topic, group, role):
@@ -98,6 +100,13 @@ def outcomes(readers, offsets, unseen=0):
     return collections.Counter(_outcome(one, unseen) for one in by_offset.values())
 
 
+def _allowed_delay(delivery, last):
+    """How long after the confirmation of `last` an earlier delivery may be seen."""
+    if not delivery.is_confirmed:
+        return PREFETCH_S
+    return OUTPUT_LAG_S if delivery.count < last.count else 0
+
+
 def _outcome(deliveries, unseen):
     highest = max(one.count for one in deliveries)
     assert highest <= DELIVERY_LIMIT, f"delivered beyond the limit: {deliveries}"
@@ -105,11 +114,8 @@ def _outcome(deliveries, unseen):
     if confirmed := [one for one in final if one.is_confirmed]:
         end = confirmed[0].confirmed_at
         assert len(confirmed) == 1, f"finished twice: {deliveries}"
-        # The lines of two consumers are read in any order, so a confirmed release may be seen after
-        # the next delivery. Its lower delivery count then shows that it came first.
         for one in deliveries:
-            may_be_late = not one.is_confirmed or one.count < confirmed[0].count
-            assert one.at <= end + (PREFETCH_S if may_be_late else 0), (
+            assert one.at <= end + _allowed_delay(one, confirmed[0]), (
                 f"delivered after it was finished: {deliveries}")
         return f"{confirmed[0].action}ed"
     if final:
