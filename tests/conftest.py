@@ -9,7 +9,7 @@ import pytest
 
 from harness import background, faults, own_network, process
 from harness.command import BINARY
-from harness.fixture import Fixture
+from harness.fixture import Fixture, quick_directory
 from harness.report import Steps
 
 NO_ROOT = "needs root and namespaces"
@@ -125,9 +125,9 @@ def pytest_runtest_call():
 
 
 @pytest.fixture
-def fixture():
+def fixture(request):
     """A directory and the nodes in it."""
-    made = Fixture()
+    made = Fixture(quick_directory() if request.node.get_closest_marker("quick_disk") else None)
     yield made
     made.close()
 

@@ -5,6 +5,7 @@ import time
 
 from backup.site_fixture import AUTHORIZER
 from backup.stock_client import Client, assert_same
+from harness.command import quorate
 from harness.wait import eventually
 
 
@@ -31,7 +32,9 @@ def test_three_nodes_are_restored_to_one_and_to_five(site):
         restored = Client(copy.bootstrap)
         assert_same(restored.state("billing"), expected)
         restored.fill("orders", 50)
-        site.run("why", "--bootstrap-server", copy.bootstrap)
+        # An fsync that other tests have delayed is a finding for 25 s.
+        eventually(lambda at=copy.bootstrap: quorate("why", "--bootstrap-server", at),
+                   "`why` finds a problem in the copy", 60)
         copy.stop(0)
     assert "replication factor of 4 topics is lowered to 1" in site.output
 

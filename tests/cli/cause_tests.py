@@ -4,6 +4,8 @@ import os
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
+
 from cli.support.commands import FAILED, FINDINGS, findings, on, run_as_printed
 from cli.support.requests import AUTHORIZER, offset_commit_v2
 from harness import batches as wire
@@ -165,6 +167,7 @@ def test_why_topic_reports_rejected_writes_and_crlf_is_optional(fixture):
     check("MESSAGE_TOO_LARGE" in on(node, "why", "topic", "t", code=FINDINGS), "not reported")
 
 
+@pytest.mark.quick_disk
 def test_a_request_just_before_its_topic_was_known_is_no_problem(fixture):
     node = fixture.node().start()
     with wire.Connection(node.address) as connection:

@@ -23,6 +23,10 @@ def files_in(directory):
     return {path: path.read_bytes() for path in directory.rglob("*") if path.is_file()}
 
 
+def succeeds(done):
+    return check(done.returncode == 0, done.stdout + done.stderr)
+
+
 class Site:
     """The operator's machine, and those to which she copies the directories."""
 
@@ -82,7 +86,8 @@ class Load:
     def __init__(self, site):
         self.kcat = [*site.operator.inside, "kcat", "-F",
                      str(site.folder / "users/admin/librdkafka.properties"), "-t", "load"]
-        self.process = subprocess.Popen([*self.kcat, "-P", "-E", "-X", "enable.idempotence=true"],
+        self.process = subprocess.Popen(["setpriv", "--pdeathsig", "KILL", *self.kcat, "-P", "-E",
+                                         "-X", "enable.idempotence=true"],
                                         stdin=subprocess.PIPE, text=True)
         self.count, self.stopping = 0, threading.Event()
         self.thread = threading.Thread(target=self.write, daemon=True)
@@ -105,6 +110,7 @@ class Load:
 
 
 @pytest.mark.root
+@pytest.mark.quick_disk
 def test_machines_form_grow_and_heal_a_secured_cluster(site):
     site.init(*THREE)
     site.start(3)
@@ -140,8 +146,8 @@ def test_machines_form_grow_and_heal_a_secured_cluster(site):
                     ["quorum", "remove-voter", "--id", "4", "--dry-run", *own],
                     ["quorum", "remove-voter", "--id", "1", *own],
                     ["quorum", "add-voter", *own]):
-        eventually(lambda words=command: site.machines[1].run("quorate", *words).returncode == 0,
-                   f"{command} fails with node certificates")
+        eventually(lambda words=command: succeeds(site.machines[1].run("quorate", *words)),
+                   f"{command} fails with node certificates", 60)
 
 
 @pytest.mark.root

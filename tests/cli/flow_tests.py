@@ -8,6 +8,8 @@ import statistics
 import subprocess
 import termios
 
+import pytest
+
 from cli.support.records import has_all, writing
 from cli.support.requests import ask
 from harness.brokers import Brokers
@@ -199,6 +201,7 @@ def test_top_has_keys_and_only_a_terminal_gets_colours(fixture):
                                         capture_output=True, check=False).stdout, "in a pipe")
 
 
+@pytest.mark.quick_disk
 def test_a_comparison_begins_with_what_people_changed(fixture):
     node = fixture.node().start()
     server = ("--bootstrap-server", node.address)

@@ -74,6 +74,7 @@ def test_two_standalone_controllers_are_found_from_either(fixture):
         check(kinds(command, nodes[1], flags=flags)[0] == "quorum-split", (command, flags))
 
 
+@pytest.mark.quick_disk
 def test_a_controller_that_never_joined_is_named_but_not_a_removed_one(fixture):
     first = fixture.node("n1", first_voters="--standalone").start()
     second = fixture.node("n2", node_id=2, first_voters="--no-initial-controllers", peers=[first])

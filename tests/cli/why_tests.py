@@ -6,6 +6,8 @@ import re
 import subprocess
 import time
 
+import pytest
+
 from cli.support.commands import FAILED, FINDINGS, findings, leave, on
 from harness.command import BINARY, quorate
 from harness.fixture import create, produce_lines
@@ -48,6 +50,7 @@ def test_a_cluster_without_that_request_says_so(fixture):
     check(code == 2 and "the earlier point in time is missing" in err, err)
 
 
+@pytest.mark.quick_disk
 def test_why_finds_a_broker_that_died(fixture):
     """With since when, what it costs, and what to do; also on the disk that is left."""
     node = fixture.node().start()
@@ -81,6 +84,7 @@ def test_why_finds_a_broker_that_died(fixture):
     eventually(lambda: on(node, "why") == "Nothing is wrong.\n", "it is mended", 40)
 
 
+@pytest.mark.quick_disk
 def test_groups_that_cannot_begin_are_explained(fixture):
     """One broker, and settings for three: a client waits for ever, and `why` knows for what."""
     keys = ("offsets.topic.replication.factor", "transaction.state.log.replication.factor")
@@ -240,6 +244,7 @@ def test_dry_runs_say_what_is_at_risk(fixture):
         check(moved == (command[0] == "alter"), shown)
 
 
+@pytest.mark.quick_disk
 def test_what_is_over_is_no_problem(fixture):
     """A group that was deployed again and again, and one that has served its time."""
     node = fixture.node().start()

@@ -12,8 +12,6 @@ too).
 """
 import argparse
 import collections
-import os
-import shutil
 import sys
 import time
 from collections.abc import Callable
@@ -33,6 +31,7 @@ from compat.referee_shapes import Shape, shapes_of, untried
 from compat.referee_states import Scope, World
 from compat.referee_users import Door, answers_to_users
 from harness.cluster import Cluster, exit_on_sigterm
+from harness.fixture import quick_directory
 from harness.kafka import api, schema
 from harness.quorate_peer import QuorateCluster
 
@@ -43,14 +42,7 @@ SETTINGS = {
     "group.min.session.timeout.ms": 100,
     **CONSUMER_SETTINGS,
 }
-SHARED_MEMORY = "/dev/shm"
 Answers = dict[str, dict[Key, Any]]
-
-
-def quick_directory() -> str | None:
-    """Memory, if there is enough: no answer depends on the disk, but the time does."""
-    there = os.access(SHARED_MEMORY, os.W_OK)
-    return SHARED_MEMORY if there and shutil.disk_usage(SHARED_MEMORY).free > 4 << 30 else None
 
 
 def advertised(cluster: Cluster) -> dict[int, tuple[int, int]]:

@@ -14,6 +14,13 @@ from harness.process import judge_in
 from harness.wait import check
 
 CLUSTER = "QUORATE-test-cluster-1"
+SHARED_MEMORY = "/dev/shm"
+
+
+def quick_directory() -> str | None:
+    """A directory in memory, if there is enough: other tests cannot delay an fsync there."""
+    there = os.access(SHARED_MEMORY, os.W_OK)
+    return SHARED_MEMORY if there and shutil.disk_usage(SHARED_MEMORY).free > 4 << 30 else None
 
 
 class Fixture:
@@ -21,8 +28,8 @@ class Fixture:
 
     open = []
 
-    def __init__(self):
-        self.directory = tempfile.mkdtemp(prefix="quorate-cli-")
+    def __init__(self, parent: str | None = None):
+        self.directory = tempfile.mkdtemp(prefix="quorate-cli-", dir=parent)
         self.nodes, self.is_kept = [], False
         self.open.append(self)
 
