@@ -122,10 +122,16 @@ void AcceptEarlierAttempt(const pb::RestoreTopicsResponse& rehearsal, const Meta
                           pb::RestoreTopicsResponse* response) {
   for (int i = 0; i < std::min(rehearsal.topics_size(), response->topics_size()); ++i) {
     const pb::RestoreTopicsResponse::Topic& planned = rehearsal.topics(i);
-    if (response->topics(i).error() == Code(KafkaError::kUnknownTopicId) && planned.error() == 0 &&
-        planned.topic_id().size() == 16 &&
-        image.FindTopic(Uuid::FromBytes(planned.topic_id())) != nullptr) {
-      *response->mutable_topics(i) = planned;
+    pb::RestoreTopicsResponse::Topic& result = *response->mutable_topics(i);
+    if (result.error() != Code(KafkaError::kUnknownTopicId) || planned.error() != 0 ||
+        planned.topic_id().size() != 16)
+      continue;
+    if (image.FindTopic(Uuid::FromBytes(planned.topic_id())) != nullptr) {
+      result = planned;
+    } else if (image.index() < LogIndex(response->log_index())) {
+      result.set_name(planned.name());
+      result.set_error(Code(KafkaError::kRequestTimedOut));
+      result.set_error_message("the topic may have been restored; this broker does not know yet");
     }
   }
 }

@@ -13,7 +13,7 @@ class RepeatedRestoreTest : public HandlerFixture {
   static constexpr std::string_view kRestore = "Controller.RestoreTopics";
 
   // The controller finds the topic at the rehearsal, and no longer when it has to restore it.
-  kafka::KafkaError RestoreWhileItBecomes(const Uuid& id) {
+  kafka::KafkaError RestoreWhileItBecomes(const Uuid& id, bool is_image_behind = false) {
     ServeAll(registry, parts);
     SetImage(BaseRecords());
     kafka::RestoreTopicsRequest request;
@@ -29,7 +29,9 @@ class RepeatedRestoreTest : public HandlerFixture {
     EXPECT_EQ(second.topics(0).name(), "") << "a repetition could find an older topic";
     EXPECT_EQ(second.topics(0).topic_id(), id.ToBytes());
     response.mutable_topics(0)->set_error(Code(kafka::KafkaError::kUnknownTopicId));
+    if (is_image_behind) response.set_log_index(images.image()->index().value() + 1);
     rpc.Answer(method, response);
+    loop.Advance(AdminTimeout(request.timeout_ms));
     return kafka::ErrorFromCode(
         Answer<kafka::RestoreTopicsResponse>(*exchange, 0).topics.at(0).error_code);
   }
@@ -42,6 +44,11 @@ TEST_F(RepeatedRestoreTest, ACallThatFindsItsOwnChangeSucceeds) {
 TEST_F(RepeatedRestoreTest, ATopicThatExpiresMeanwhileIsNotRestored) {
   EXPECT_EQ(RestoreWhileItBecomes(quorate::testing::TestUuid(5)),
             kafka::KafkaError::kUnknownTopicId);
+}
+
+TEST_F(RepeatedRestoreTest, ABrokerThatIsBehindDoesNotReportTheTopicAsLost) {
+  EXPECT_EQ(RestoreWhileItBecomes(quorate::testing::TestUuid(5), /*is_image_behind=*/true),
+            kafka::KafkaError::kRequestTimedOut);
 }
 
 }  // namespace
