@@ -49,8 +49,8 @@ class ShareWorkload {
 
   LeaderTenure TenureOf(int32_t broker, const ConsumedPartition& partition) const;
   bool IsConfigured() const;
-  // True if `record` was aborted before `marker` committed it, and a recovery lost that abort.
-  // An abort is final for the group.
+  // True if a recovery cut the log between `record` and `marker`, and lost an abort marker of their
+  // producer. An abort is final for the group.
   bool HasLostAbort(const ConsumedRecord& record, const RecordBatchView& marker) const;
   std::string CheckLogs();
   // The records among `batches` that the group must finish.

@@ -7,20 +7,19 @@
 #include "broker/replica/log_dirs/kept_logs.h"
 #include "broker/replica/partition/partition_directory.h"
 #include "sim/clients/sent_record.h"
+#include "sim/clients/share_group_context.h"
 
 namespace quorate::sim {
 namespace {
 
 void AddAbortsIn(std::string_view batches, LastAborts* aborts) {
-  for (auto batch = RecordBatchView::Parse(batches); batch.ok();
-       batch = RecordBatchView::Parse(batches)) {
-    batches.remove_prefix(static_cast<size_t>(batch->size_bytes()));
-    if (!batch->is_control() || !batch->VerifyCrc()) continue;
-    if (const auto type = ControlTypeOf(*batch); type.ok() && *type == ControlRecordType::kAbort) {
-      int64_t& last = (*aborts)[batch->producer_id().value()];
-      last = std::max(last, batch->base_offset().value());
+  ForEachWholeBatch(batches, [aborts](const RecordBatchView& batch) {
+    if (!batch.is_control() || !batch.VerifyCrc()) return;
+    if (const auto type = ControlTypeOf(batch); type.ok() && *type == ControlRecordType::kAbort) {
+      int64_t& last = (*aborts)[batch.producer_id().value()];
+      last = std::max(last, batch.base_offset().value());
     }
-  }
+  });
 }
 
 }  // namespace
@@ -34,20 +33,18 @@ std::optional<RecordName> ParseTransactionalRecord(const Record& record) {
 
 LogTip AddRecordsIn(std::string_view batches, const PartitionName& partition, RecordSet* out) {
   LogTip tip(LeaderEpoch(0), Offset(0));
-  while (true) {
-    const auto batch = RecordBatchView::Parse(batches);
-    if (!batch.ok()) return tip;
-    batches.remove_prefix(static_cast<size_t>(batch->size_bytes()));
-    auto records = RecordIterator::Open(*batch);
-    if (!batch->VerifyCrc() || !records.ok()) continue;
-    tip = {batch->leader_epoch(), batch->next_offset()};
+  ForEachWholeBatch(batches, [&](const RecordBatchView& batch) {
+    auto records = RecordIterator::Open(batch);
+    if (!batch.VerifyCrc() || !records.ok()) return;
+    tip = {batch.leader_epoch(), batch.next_offset()};
     const auto add = [&](const Record& record) {
-      const auto name = batch->is_transactional() ? ParseTransactionalRecord(record)
-                                                  : ParseRecord(partition, record);
+      const auto name = batch.is_transactional() ? ParseTransactionalRecord(record)
+                                                 : ParseRecord(partition, record);
       if (name) out->emplace(partition, *name);
     };
     IgnoreError(ForEachRecord(*records, add), "the checker misses the other records");
-  }
+  });
+  return tip;
 }
 
 StoredRecords RecordsOnDisk(const SimNode& node) {
