@@ -267,10 +267,12 @@ void StreamsGroup::Respond(StreamsMember& member, const StreamsHeartbeat& reques
   const GroupConfigs configs(*context.image, id_);
   const MemberProgress& progress = member.progress;
   out.member_epoch = progress.epoch;
-  out.heartbeat_interval_ms = static_cast<int32_t>(
-      IntervalFor(progress.epoch < group_.epoch || progress.state != MemberProgress::State::kStable,
-                  context) /
-      Millis(1));
+  // Kafka Streams gives up on a missing source topic after two of the intervals that it is told.
+  const bool lacks_source = plan_.obstacle && plan_.obstacle->code == Code::kMissingSourceTopics;
+  const bool is_behind =
+      progress.epoch < group_.epoch || progress.state != MemberProgress::State::kStable;
+  out.heartbeat_interval_ms =
+      static_cast<int32_t>(IntervalFor(is_behind && !lacks_source, context) / Millis(1));
   out.task_offset_interval_ms = static_cast<int32_t>(
       configs.Duration(kStreamsTaskOffsetInterval, options_.task_offset_interval,
                        options_.min_task_offset_interval, Micros::max()) /
