@@ -12,7 +12,10 @@ GroupTypes::GroupTypes(const BrokerEnv& env, const BrokerOptions& options, Image
                        ReplicaManager* replicas, TopicCreator* topics, GroupCoordinator* groups)
     : state_log_(env.loop, env.pool, replicas, std::string(kShareStateTopic),
                  options.share_state.write_timeout),
-      share_state_({env.loop, &state_log_, images, env.bugs.coordinators}, options.share_state),
+      history_links_(env.loop, env.network, images, options.share_state.write_timeout / 2),
+      share_state_({env.loop, &state_log_, images, env.bugs.coordinators,
+                    std::bind_front(&ReadLogHistory, &history_links_, options.broker.node_id)},
+                   options.share_state),
       links_(env.loop, env.network, images,
              options.share_state.write_timeout + std::chrono::seconds(1)),
       store_({env.loop, images, &links_, &share_state_, options.broker.node_id,

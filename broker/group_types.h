@@ -36,6 +36,7 @@ class GroupTypes {
  private:
   // Each part may use those above it.
   ReplicaTopicLog state_log_;
+  BrokerLinks history_links_;  // on `links_`, these calls would queue behind those that need them
   ShareCoordinator share_state_;
   BrokerLinks links_;
   ShareStateClient store_;

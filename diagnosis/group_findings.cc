@@ -86,6 +86,25 @@ Problem ProblemOfDelivery(pb::GroupEvent::Kind kind) {
   return kind == pb::GroupEvent::WINDOW_FULL ? Problem::kShareWindowFull : Problem::kShareArchived;
 }
 
+// One finding for all partitions of the group, or none.
+WhyFindings LostShareState(const std::string& group, const std::vector<pb::NodeEvent>& events,
+                           WallMillis now) {
+  std::set<PartitionName> partitions;
+  WallMillis latest = 0;
+  for (const pb::NodeEvent& one : events) {
+    if (one.group().group() != group || one.group().kind() != Event::STATE_LOST) continue;
+    for (const auto& lost : one.group().partitions())
+      partitions.emplace(lost.topic(), lost.index());
+    latest = std::max<WallMillis>(latest, one.time_ms());
+  }
+  if (partitions.empty()) return {};
+  WhyFinding finding(Problem::kShareStateLost,
+                     {.partitions = {partitions.begin(), partitions.end()}, .group = group}, {});
+  finding.since = latest;
+  if (now - latest > kRecentDeliveryMs) finding.weight = WhyFinding::Weight::kWas;
+  return {std::move(finding)};
+}
+
 // The inputs of a subtopology with their partitions; 0 for a repartition topic without a count.
 TopicCounts InputCounts(const GroupView& group, const SubtopologyView& part) {
   TopicCounts counts = part.repartitions;
@@ -256,18 +275,19 @@ WhyFindings RestlessGroups(const std::vector<pb::NodeEvent>& events, WallMillis 
 
 bool IsDeliveryEvent(pb::GroupEvent::Kind kind) {
   return kind == pb::GroupEvent::REDELIVERED || kind == pb::GroupEvent::DELIVERY_LIMIT ||
-         kind == pb::GroupEvent::WINDOW_FULL;
+         kind == pb::GroupEvent::WINDOW_FULL || kind == pb::GroupEvent::STATE_LOST;
 }
 
 WhyFindings DeliveryFindings(const GroupView& group, const std::vector<pb::NodeEvent>& events,
                              WallMillis now) {
-  WhyFindings findings;
+  WhyFindings findings = LostShareState(group.id, events, now);
   std::set<std::pair<PartitionName, Problem>> seen;
   std::set<std::pair<PartitionName, int64_t>> archived;
   for (const pb::NodeEvent& one : std::views::reverse(events)) {
     const pb::GroupEvent& event = one.group();
     if (event.group() != group.id || !IsDeliveryEvent(event.kind()) || event.partitions().empty())
       continue;
+    if (event.kind() == Event::STATE_LOST) continue;
     const PartitionName name(event.partitions(0).topic(), event.partitions(0).index());
     const Problem problem = ProblemOfDelivery(event.kind());
     const auto position = group.positions.find(name);

@@ -27,6 +27,8 @@ struct GroupEvent {
     kRedelivered,    // a record came back for at least the third time
     kDeliveryLimit,  // a record was archived after its last delivery
     kWindowFull,     // a record has held back all new ones for seconds
+    // From the group coordinator: the stored state of a share partition was missing.
+    kStateLost,
   };
   std::string group;
   Kind kind = Kind::kJoined;

@@ -85,16 +85,17 @@ Micros ManagedGroup::IntervalFor(bool awaits_assignment, const ManagedContext& c
   return awaits_assignment ? std::min(usual, kShortInterval) : usual;
 }
 
-void ManagedGroup::Note(GroupEvent::Kind kind, const ManagedMember* member) {
+GroupEvent& ManagedGroup::Note(GroupEvent::Kind kind, const ManagedMember* member) {
   GroupEvent& event = output_.events.emplace_back();
   event.group = id_;
   event.kind = kind;
   event.generation = group_.epoch;
   event.members = size();
-  if (member == nullptr) return;
+  if (member == nullptr) return event;
   event.member_id = member->id;
   event.client_id = member->client_id;
   event.client_host = member->client_host;
+  return event;
 }
 
 }  // namespace quorate

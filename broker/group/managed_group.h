@@ -147,7 +147,8 @@ class ManagedGroup {
   }
   // The heartbeat interval for a member; a short one if its assignment is about to change.
   static Micros IntervalFor(bool awaits_assignment, const ManagedContext& context);
-  void Note(GroupEvent::Kind kind, const ManagedMember* member);
+  // The result is valid until the next call.
+  GroupEvent& Note(GroupEvent::Kind kind, const ManagedMember* member);
   // In reverse order, which Kafka's replay expects.
   static std::vector<LogRecord> TombstonesFor(std::vector<LogRecord> records);
   void Write(std::vector<LogRecord> unit) { output_.units.push_back(std::move(unit)); }

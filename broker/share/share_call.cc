@@ -178,7 +178,7 @@ int64_t ShareCall::Acquire(const FetchPartition& asked, const FetchPartitionResu
                           request_.is_exact};
   std::vector<FileSlice> picked;
   if (error == KafkaError::kOffsetOutOfRange && asked.fetch_offset < read.log_start_offset) {
-    window->Skip(from, read.log_start_offset.value() - 1);
+    window->TrimTo(read.log_start_offset.value());
     error = KafkaError::kNone;
   } else if (error == KafkaError::kOffsetOutOfRange) {
     error = KafkaError::kOffsetNotAvailable;  // the start was set beyond the end of the log

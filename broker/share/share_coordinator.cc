@@ -5,6 +5,7 @@
 #include <memory>
 #include <utility>
 
+#include "base/check.h"
 #include "base/event_loop.h"
 #include "broker/group/group_placement.h"
 #include "metadata/deleted_topics.h"
@@ -15,7 +16,7 @@ namespace quorate {
 using kafka::KafkaError;
 
 ShareCoordinator::ShareCoordinator(Env env, const ShareStateOptions& options)
-    : env_(env),
+    : env_(std::move(env)),
       options_(options),
       log_(env_.loop, env_.log, {.topic = std::string(kShareStateTopic)},
            [this](PartitionIndex partition) {
@@ -45,11 +46,27 @@ void ShareCoordinator::Call(StateCall call, Done done) {
   const PartitionState* const partition = env_.images->image()->FindPartition(call.key.partition);
   if (call.kind != kDelete && call.kind != kSnapshot && partition == nullptr)
     return done({KafkaError::kUnknownTopicOrPartition});
-  if (call.kind == kInitialize) call.state.history = {{partition->leader_epoch}};
+  if (call.kind == kInitialize && call.state.history.empty()) {
+    if (call.state.start > 0 && partition->leader != kNoNode && env_.read_history)
+      return CallWithHistory(std::move(call), std::move(done));
+    call.state.history = {{partition->leader_epoch}};
+  }
   if (call.kind == kSummary) return done(shard.Decide(call, 0).result);
   const auto busy = shard.busy.find(call.key);
   if (busy == shard.busy.end()) return Run(shard, std::move(call), std::move(done));
   busy->second.push_back({std::move(call), std::move(done)});
+}
+
+void ShareCoordinator::CallWithHistory(StateCall call, Done done) {
+  const TopicPartition id = call.key.partition;
+  env_.read_history(*env_.images->image()->FindTopic(id.topic_id), id.partition,
+                    guard_.Wrap([this, call = std::move(call), done = std::move(done)](
+                                    std::optional<LogHistory> history) mutable {
+                      if (!history) return done({KafkaError::kCoordinatorNotAvailable});
+                      QCHECK(!history->empty());
+                      call.state.history = *std::move(history);
+                      Call(std::move(call), std::move(done));
+                    }));
 }
 
 void ShareCoordinator::Run(ShareShard& shard, StateCall call, Done done) {

@@ -21,6 +21,7 @@
 #include "broker/control/image_view.h"
 #include "broker/coordinator/coordinator_log.h"
 #include "broker/readings/broker_readings.h"
+#include "broker/share/log_history_reader.h"
 #include "broker/share/share_options.h"
 #include "broker/share/share_shard.h"
 
@@ -35,6 +36,8 @@ class ShareCoordinator final : public ShareStore {
     TopicLog* log = nullptr;  // of kShareStateTopic
     ImageView* images = nullptr;
     CoordinatorBugSwitches bugs = {};
+    // As ReadLogHistory. Without it, a reset stores only the current leader epoch.
+    std::function<void(const TopicImage&, PartitionIndex, LogHistoryDone)> read_history = nullptr;
   };
 
   ShareCoordinator(Env env, const ShareStateOptions& options);
@@ -53,6 +56,7 @@ class ShareCoordinator final : public ShareStore {
   void Read(size_t count, std::vector<GroupReading>* groups, int64_t* left_out) const;
 
  private:
+  void CallWithHistory(StateCall call, Done done);
   void Run(ShareShard& shard, StateCall call, Done done);
   void RunWaiting(ShareShard& shard, const ShareKey& key);
   void ArmPruning();

@@ -11,6 +11,18 @@ namespace quorate {
 
 using kafka::KafkaError;
 
+namespace {
+
+// The lowest state epoch, so that the start of an added partition replaces no existing state.
+constexpr int32_t kAddedStateEpoch = 1;
+
+}  // namespace
+
+bool HasSucceeded(const StateCall& call, const StateResult& result) {
+  return result.error == KafkaError::kNone || (result.error == KafkaError::kFencedStateEpoch &&
+                                               call.state.state_epoch == kAddedStateEpoch);
+}
+
 GroupError CheckShareHeartbeat(const ConsumerHeartbeat& request) {
   const auto invalid = [](const char* why) { return GroupError{KafkaError::kInvalidRequest, why}; };
   if (!IsValidShareMemberId(request.member_id))
@@ -65,9 +77,8 @@ HeartbeatResult ShareGroup::Complete(const ConsumerHeartbeat& request, uint64_t 
   const bool is_repeated = request.epoch != kJoinEpoch && request.epoch != member.progress.epoch;
   if (can_write && !is_repeated) Advance(member, *context.image);
   result.epoch = member.progress.epoch;
-  result.interval = IntervalFor(can_write && (result.epoch < group_.epoch || is_initializing_ ||
-                                              initialized_for_ != context.topics_version),
-                                context);
+  result.interval = IntervalFor(
+      can_write && (result.epoch < group_.epoch || AwaitsState(member, *context.image)), context);
   if (!std::exchange(member.knows_assignment, true) || request.topics || is_repeated)
     result.assignment = IdsOf(member.progress.assigned);
   return result;
@@ -124,6 +135,16 @@ GroupError ShareGroup::Update(const ConsumerHeartbeat& request, bool can_write,
   RaiseEpoch({std::move(profile)}, context);
   Note(is_new ? GroupEvent::Kind::kJoined : GroupEvent::Kind::kAskedAgain, &member);
   return {};
+}
+
+bool ShareGroup::AwaitsState(const ShareMember& member, const MetadataImage& image) const {
+  return std::ranges::any_of(member.topics, [&](const std::string& name) {
+    const TopicImage* const topic = image.FindTopicByName(name);
+    if (topic == nullptr) return false;
+    const auto known = topics_.all().find(topic->id);
+    return known == topics_.all().end() ||
+           known->second.initialized.size() < topic->partitions.size();
+  });
 }
 
 void ShareGroup::Advance(ShareMember& member, const MetadataImage& image) {
@@ -187,12 +208,17 @@ std::vector<StateCall> ShareGroup::DueCalls(Micros check_interval, const Managed
   for (const std::string& name : SubscribedTopics()) {
     const TopicImage* const topic = context.image->FindTopicByName(name);
     if (topic == nullptr) continue;
+    const bool is_known = topics_.all().contains(topic->id);
     for (const auto& [index, state] : topic->partitions) {
-      has_changed |= topics_.Expect(*topic, index.value());
+      if (!is_known) has_changed |= topics_.Expect(*topic, index.value());
       const bool is_new = !topics_.IsInitialized({topic->id, index});
-      is_initializing_ |= is_new;
-      if (is_new || checks)
-        calls.push_back({StateCall::Kind::kInitialize, {id_, {topic->id, index}}, {group_.epoch}});
+      if (!is_new && !checks) continue;
+      const bool is_added =
+          is_new && !topics_.all().at(topic->id).initializing.contains(index.value());
+      calls.push_back(
+          {StateCall::Kind::kInitialize,
+           {id_, {topic->id, index}},
+           is_added ? ShareState{kAddedStateEpoch, kNoLeaderEpoch, 0} : ShareState{group_.epoch}});
     }
   }
   if (has_changed) Write({TopicsRecord()});
@@ -240,7 +266,7 @@ size_t ShareGroup::OnResults(const std::vector<StateCall>& calls,
   std::map<Uuid, bool> deleted;
   for (size_t i = 0; i < calls.size(); ++i) {
     const TopicPartition& id = calls[i].key.partition;
-    const bool is_done = results[i].error == KafkaError::kNone;
+    const bool is_done = HasSucceeded(calls[i], results[i]);
     highest_state_epoch = std::max(highest_state_epoch, results[i].state.state_epoch);
     if (calls[i].kind == StateCall::Kind::kDelete) {
       deleted.try_emplace(id.topic_id, true).first->second &= is_done;
@@ -248,13 +274,15 @@ size_t ShareGroup::OnResults(const std::vector<StateCall>& calls,
       has_changed = true;
     } else if (results[i].was_missing) {
       ++lost;
+      GroupEvent& event = Note(GroupEvent::Kind::kStateLost, nullptr);
+      event.topic = topics_.all().at(id.topic_id).name;
+      event.partition = id.partition.value();
     }
     if (is_done) continue;
     initialized_for_ = 0;
     next_calls_ = context.time.now + Millis(500);
   }
   for (const auto& [topic, is_gone] : deleted) has_changed |= is_gone && topics_.Forget(topic);
-  is_initializing_ = false;
   if (has_changed) {
     hashed_for_ = 0;
     next_job_ = context.time.now;  // the members wait for these partitions

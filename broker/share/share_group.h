@@ -43,6 +43,9 @@ struct ShareGroupDescription {
 // The checks of a ShareGroupHeartbeat that need no group. ERRORS: INVALID_REQUEST.
 GroupError CheckShareHeartbeat(const ConsumerHeartbeat& request);
 
+// Whether a call of a ShareGroup has reached its goal.
+bool HasSucceeded(const StateCall& call, const StateResult& result);
+
 // One share group.
 class ShareGroup final : public ManagedGroup {
  public:
@@ -62,14 +65,15 @@ class ShareGroup final : public ManagedGroup {
   // The calls below are made once the group's records are committed, one list at a time, and their
   // results go to OnResults.
   // For a group with members. Every `check_interval` this covers the initialised partitions too,
-  // whose state an import or an unclean election may have lost.
+  // whose state an import or an unclean election may have lost. Partitions that were added to a
+  // known topic start at offset 0, whatever share.auto.offset.reset says (KAFKA-20742).
   std::vector<StateCall> DueCalls(Micros check_interval, const ManagedContext& context);
   // Sets start offsets. REQUIRES: the partitions exist, and no topic of them is being deleted.
   std::vector<StateCall> ResetCalls(const std::map<TopicPartition, int64_t>& offsets,
                                     const ManagedContext& context);
   // Also covers earlier deletions that have not ended. REQUIRES: topics() has the topics.
   std::vector<StateCall> DeleteCalls(const std::set<Uuid>& topics, const ManagedContext& context);
-  // Returns how many initialised partitions had no state.
+  // Returns how many initialised partitions had no state, and reports each as an event.
   size_t OnResults(const std::vector<StateCall>& calls, const std::vector<StateResult>& results,
                    const ManagedContext& context);
 
@@ -95,6 +99,8 @@ class ShareGroup final : public ManagedGroup {
  private:
   GroupError Update(const ConsumerHeartbeat& request, bool can_write,
                     const ManagedContext& context);
+  // True if a subscribed partition cannot be assigned yet.
+  bool AwaitsState(const ShareMember& member, const MetadataImage& image) const;
   void Advance(ShareMember& member, const MetadataImage& image);
   void Remove(ShareMember& member, GroupEvent::Kind why, const ManagedContext& context);
   LogRecord EpochRecord() const override;
@@ -112,7 +118,6 @@ class ShareGroup final : public ManagedGroup {
   // The topics_version that each step has followed; 0 if it has to run again.
   uint64_t initialized_for_ = 0;
   uint64_t hashed_for_ = 0;
-  bool is_initializing_ = false;
   MonoTime next_calls_;  // after a failure
   MonoTime next_check_;
 };

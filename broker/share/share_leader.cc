@@ -268,6 +268,17 @@ void ShareLeader::NoteFullWindow() {
   if (std::exchange(blocking_offset_, window_->start()) != window_->start()) blocking_since_ = now;
   if (now - blocking_since_ >= std::chrono::seconds(2))
     Report(GroupEvent::Kind::kWindowFull, window_->Oldest());
+  FollowLogStart();
+}
+
+void ShareLeader::FollowLogStart() {
+  env_.replicas->ListOffsets(
+      {{key_.partition, epoch_, kEarliestTimestamp}},
+      guard_->Wrap([this](const std::vector<ListOffsetsOutcome>& found) {
+        if (!found[0].status.ok() || !window_->TrimTo(found[0].offset.value())) return;
+        OnChanged();
+        WakeAll();
+      }));
 }
 
 void ShareLeader::Report(GroupEvent::Kind kind, const TroubledRecord& record) {

@@ -102,6 +102,8 @@ class ShareLeader {
   void ResetOffset(int64_t timestamp);
   void OnStartStored(uint64_t ticket, StateResult result);
   void EndCheck(bool has_succeeded);
+  // A full window reads nothing, and so would not notice that its records were deleted.
+  void FollowLogStart();
   void MaybeWrite();
   void OnWritten(uint64_t ticket, StateResult result);
   void Complete(std::vector<AckDone> acknowledgements, kafka::KafkaError error) const;

@@ -146,6 +146,16 @@ void SharePartition::Skip(int64_t first, int64_t last) {
   DropFinalRuns();
 }
 
+bool SharePartition::TrimTo(int64_t log_start) {
+  if (log_start <= start_) return false;
+  ExtendTo(log_start);
+  const auto kept = SplitAt(log_start);
+  runs_.erase(runs_.begin(), kept);
+  start_ = log_start;
+  Normalize();
+  return true;
+}
+
 kafka::KafkaError SharePartition::Acknowledge(const std::string& member_id,
                                               const std::vector<AckRange>& ranges,
                                               const ShareLimits& limits, MonoTime now) {

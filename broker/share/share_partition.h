@@ -89,6 +89,8 @@ class SharePartition {
   void PutBack(const Acquisition& acquisition);
   // The log has nothing to deliver in [first, last]. REQUIRES: first <= end().
   void Skip(int64_t first, int64_t last);
+  // Drops the records below the log start offset, even locked ones. Returns whether there were any.
+  bool TrimTo(int64_t log_start);
 
   // All or nothing. Ranges below the start are ignored. REQUIRES: they are sorted and disjoint.
   // ERRORS: INVALID_RECORD_STATE.

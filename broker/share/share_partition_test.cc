@@ -46,6 +46,21 @@ TEST_F(SharePartitionTest, AFetchTakesWholeBatchesUnlessItIsExact) {
   EXPECT_EQ(window_->NextOffset(limits_), 13);
 }
 
+TEST_F(SharePartitionTest, LocksOnTrimmedRecordsDoNotHoldUpTheWindow) {
+  Take("a", 0, 99);
+  EXPECT_EQ(window_->NextOffset(limits_), std::nullopt);
+  EXPECT_TRUE(window_->TrimTo(60));
+  EXPECT_FALSE(window_->TrimTo(60));
+  EXPECT_EQ(window_->NextOffset(limits_), 100);
+  EXPECT_EQ(Ack("a", {{0, 79, kAccept}}), KafkaError::kNone);
+  EXPECT_EQ(window_->StartWrite().start, 80);
+  EXPECT_TRUE(window_->TrimTo(500));
+  window_->FinishWrite(false);
+  Write();
+  EXPECT_EQ(stored_.start, 500);
+  EXPECT_EQ(window_->NextDeadline(), MonoTime::Max());
+}
+
 TEST_F(SharePartitionTest, OnlyTheHolderAcknowledgesAndAllOrNothing) {
   Take("a", 0, 4);
   Take("b", 5, 9);

@@ -159,7 +159,7 @@ void ShareService::OnResults(GroupShard& shard, GroupSlot& slot,
                             << ", and start again at share.auto.offset.reset";
   Changed changed;
   for (size_t i = 0; i < calls.size(); ++i) {
-    if (results[i].error != KafkaError::kNone)
+    if (!HasSucceeded(calls[i], results[i]))
       changed.failed[calls[i].key.partition] = ErrorForAdministrator(results[i].error);
   }
   managed.is_busy = managed.excludes_members = false;

@@ -56,7 +56,7 @@ struct ShareState {
   LeaderEpoch leader_epoch = kNoLeaderEpoch;  // of the last leader that read it
   int64_t start = -1;                         // -1: share.auto.offset.reset decides
   std::vector<ShareBatch> batches = {};       // sorted, disjoint, and none below `start`
-  // Of the last leader that read it, or else the leader epoch at the reset. Empty in Kafka's
+  // Of the last leader that read it, or else of the leader at the reset. Empty in Kafka's
   // records.
   LogHistory history = {};
 

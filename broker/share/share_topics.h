@@ -6,6 +6,9 @@
 //
 //   unknown --Expect--> initializing --> initialized --MarkDeleting--> deleting --> unknown
 //
+// A partition that is added to a known topic skips `initializing`. That tells it from the topic's
+// first partitions, also after a failover. MarkDeleting covers it anyway.
+//
 // Pure.
 #pragma once
 

@@ -108,6 +108,7 @@ enum class Problem {
   kShareRedelivered,
   kShareArchived,
   kShareWindowFull,
+  kShareStateLost,
   kStreamsInternalWrong,
   kStreamsInputsDiffer,
   kStreamsInternalMissing,

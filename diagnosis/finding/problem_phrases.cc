@@ -404,6 +404,12 @@ constexpr ProblemPhrase kProblemPhrases[] = {
      "unfinished one",
      "acknowledge records sooner, or raise that group config; `consume {topic} --partition "
      "{partition} --offset {offset} -n 1`"},
+    {Problem::kShareStateLost, "share-state-lost", kNow,
+     "Group {group} lost its progress in {partitions}, and starts again at "
+     "share.auto.offset.reset",
+     "__share_group_state lost records, for example in an unclean election, so the group may skip "
+     "or repeat records",
+     "check the start offsets, and reset them if necessary; `group describe {group}`"},
     {Problem::kStreamsInternalWrong, "streams-topic-partitions", kNow,
      "Group {group} is not ready: its internal topic {topic} has {present:#partition}, and needs "
      "{required}",

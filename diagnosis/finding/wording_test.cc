@@ -52,6 +52,7 @@ Facts ExampleFacts(Problem problem) {
       {kShareRedelivered, {{"partitions", "orders/0"}}},
       {kShareArchived, {{"partitions", "orders/0"}}},
       {kShareWindowFull, {{"partitions", "orders/0"}}},
+      {kShareStateLost, {{"partitions", "orders/0"}}},
       {kTransactionHanging, {{"partitions", "orders/0"}}},
       {kCertificateExpired, {{"place", "CLIENT"}}},
       {kCertificateExpires, {{"place", "CLIENT"}}},

@@ -60,3 +60,13 @@ def test_unclean_elections_back_and_forth_skip_nothing(queue):
     queue.fail_over(5, 4)
     write(queue.cluster, "t", range(20))
     queue.expect(range(10, 50))
+
+
+@pytest.mark.slow
+def test_a_reset_between_unclean_elections_skips_nothing(queue):
+    queue.fail_over(4, 5)
+    write(queue.cluster, "t", range(30))
+    queue.cluster.run("group", "reset", "workers", "--topic", "t", "--to-latest", "--yes")
+    queue.fail_over(5, 4)
+    write(queue.cluster, "t", range(20))
+    queue.expect(range(10, 50))
