@@ -23,7 +23,8 @@ constexpr int32_t kMaxFetchBytes = 8 << 20;
 
 }  // namespace
 
-void PeerRequests::Serve() {
+void PeerRequests::Serve(std::function<void(std::string_view)> on_rejected_leader) {
+  on_rejected_leader_ = std::move(on_rejected_leader);
   Serve<raft::VoteRequest>(kVoteMethod);
   Serve<raft::FetchRequest>(kFetchMethod);
   Serve<raft::BeginTermRequest>(kBeginTermMethod);
@@ -53,6 +54,9 @@ void PeerRequests::Take(std::unique_ptr<RpcCall> call) {
       refusal.outcome = raft::FetchOutcome::kWrongCluster;
       return call->Reply(Serialise(refusal, {}));
     }
+  }
+  if constexpr (std::is_same_v<Message, raft::BeginTermRequest>) {
+    if (!parsed.ok() && on_rejected_leader_) on_rejected_leader_(call->request());
   }
   if (!parsed.ok()) return call->Fail(parsed);
   if constexpr (std::is_same_v<Message, raft::FetchRequest>) {

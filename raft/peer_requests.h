@@ -10,9 +10,11 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -43,8 +45,9 @@ class PeerRequests {
         steps_(steps) {}
 
   // Serves the methods of raft_methods.h; while the node does not run or has no space it refuses
-  // them with kUnavailable. Call once, before the server starts.
-  void Serve();
+  // them with kUnavailable. Call once, before the server starts. `on_rejected_leader` gets each
+  // BeginTerm request that is malformed or from another quorum.
+  void Serve(std::function<void(std::string_view request)> on_rejected_leader = nullptr);
 
   // Answers a request, unless its caller has disconnected.
   void Answer(const raft::Reply& reply);
@@ -75,6 +78,7 @@ class PeerRequests {
   const QuorumIdentity& identity_;
   PeerAddresses* const addresses_;
   StepQueue* const steps_;
+  std::function<void(std::string_view)> on_rejected_leader_;
   uint64_t next_ = 1;
   std::map<raft::RequestId, std::unique_ptr<RpcCall>> waiting_;
   bool verifying_ = false;  // VerifySnapshot is at work on the pool

@@ -12,6 +12,7 @@
 #include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "proto/quorate/raft.pb.h"
+#include "raft/fork/second_cluster.h"
 #include "raft/metadata_batch_codec.h"
 #include "raft/quorum_state_file.h"
 #include "raft/raft_methods.h"
@@ -23,8 +24,15 @@ absl::StatusOr<std::unique_ptr<RaftNode>> RaftNode::Open(const RaftConfig& confi
                                                          const RaftEnvironment& environment) {
   Q_RETURN_IF_ERROR(CheckRaftConfig(config));
   Q_ASSIGN_OR_RETURN(StoredState stored, OpenStoredState(config, environment));
+  Q_RETURN_IF_ERROR(CheckNoSecondCluster(*environment.file_system, stored.log->directory()));
   auto node = std::unique_ptr<RaftNode>(new RaftNode(config, environment, std::move(stored)));
-  node->requests_.Serve();
+  node->requests_.Serve([node = node.get()](std::string_view request) {
+    // Without automatic joining, an operator has decided which cluster this node is in.
+    if (node->config_.auto_join && node->core_.is_voter() &&
+        RevealsSecondCluster(request, node->identity_.name(), node->core_.voters(),
+                             node->forks_.lineage()))
+      node->Fail(MarkSecondCluster(*node->env_.file_system, node->log_->directory()));
+  });
   node->voter_changer_.Serve();
   environment.server->Register(
       kStatusMethod, environment.loop,

@@ -244,6 +244,17 @@ TEST_F(Voters, WithAutoJoinAControllerAddsItselfAndReplacesItsLostDisk) {
       std::chrono::seconds(20)));
 }
 
+TEST(VotersAfter, RemembersOnlyAnOperatorsRemoval) {
+  const raft::VoterSet voters(
+      std::map<NodeId, Uuid>{{NodeId(1), Uuid({1})}, {NodeId(2), Uuid({2})}});
+  VoterChange change;
+  change.kind = Kind::kRemove;
+  change.voter = {NodeId(2), Uuid({2})};
+  EXPECT_TRUE(VotersAfter(voters, change)->WasRemoved(change.voter));
+  change.automatic = true;
+  EXPECT_FALSE(VotersAfter(voters, change)->WasRemoved(change.voter));
+}
+
 TEST_F(Voters, AutoJoinDoesNotReplaceAVoterThatRuns) {
   Begin(3, 0);
   for (const int node : {1, 2, 3}) {

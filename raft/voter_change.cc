@@ -87,7 +87,9 @@ absl::StatusOr<VoterSet> VotersAfter(const VoterSet& voters, const VoterChange& 
         voters.ToString()));
   }
   if (change.kind == VoterChange::Kind::kUpdate) return voters.With(change.voter, change.endpoint);
-  return voters.Without(change.voter.node);
+  const VoterSet rest = voters.Without(change.voter.node);
+  // Only an operator's removal is remembered. A disk that was merely not mounted may return.
+  return change.automatic ? VoterSet(rest.voters(), voters.removed()) : rest;
 }
 
 void ToProto(const VoterChange& change, pb::ChangeVotersRequest* out) {

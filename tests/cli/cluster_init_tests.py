@@ -151,6 +151,50 @@ def test_machines_form_grow_and_heal_a_secured_cluster(site):
 
 
 @pytest.mark.root
+@pytest.mark.slow
+def test_a_replaced_voter_votes_again_when_its_disk_returns(site):
+    site.init(*THREE, "--insecure")
+    site.start(1, 2, 3)
+    site.wait_for(1, 2, 3)
+    machine, old = site.machines[1], site.voters()[1]
+    machine.kill()
+    unmounted = (machine.disk / "quorate").rename(machine.disk / "unmounted")
+    site.start(1)
+    eventually(lambda: site.voters().get(1, old) != old, "the empty disk does not vote", 60)
+    machine.kill()
+    machine.wipe()
+    unmounted.rename(machine.disk / "quorate")
+    site.start(1)
+    eventually(lambda: site.voters().get(1) == old, "the returned disk does not vote", 60)
+
+
+@pytest.mark.root
+@pytest.mark.slow
+def test_a_wiped_first_controller_does_not_keep_a_second_cluster(site):
+    site.init(THREE[0], "--insecure")
+    site.start(1)
+    site.wait_for(1)
+    site.init(*THREE[1:], "--insecure")
+    site.start(2, 3)
+    site.wait_for(1, 2, 3)
+    site.ask("topic", "create", "kept", "-r", "3")
+    for number in (1, 2, 3):
+        site.machines[number].kill()
+    first = site.machines[1]
+    first.wipe()
+    site.start(1)
+    site.wait_for(1)
+    site.start(2, 3)
+    check(first.exits_with(1) and "earlier cluster still runs" in first.log(), first.log())
+    site.start(1)
+    check(first.exits_with(1), "it starts again")
+    first.wipe()
+    site.start(1)
+    site.wait_for(1, 2, 3)
+    site.ask("topic", "describe", "kept")
+
+
+@pytest.mark.root
 def test_a_wiped_machine_that_starts_first_does_not_take_its_old_id(site):
     site.init(*THREE, "--insecure")
     site.start(1, 2)

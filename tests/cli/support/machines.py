@@ -54,6 +54,10 @@ class Machine:
         self.node.kill()
         self.node.wait()
 
+    def exits_with(self, code):
+        self.node.expected = {code}
+        return self.node.wait(60) == code
+
     def wipe(self):
         shutil.rmtree(self.disk / "quorate")
 
