@@ -56,6 +56,7 @@
 #include "node/space_reserve.h"
 #include "node/stop_signal.h"
 #include "node/threads/data_threads.h"
+#include "node/threads/listener_shares.h"
 #include "node/threads/pool_width.h"
 #include "node/tls_agreement.h"
 #include "proto/rpc/grpc_rpc.h"
@@ -95,23 +96,23 @@ absl::Status Explain(std::string_view key, const absl::Status& status) {
   return absl::Status(status.code(), absl::StrFormat("%s: %s", key, std::string(status.message())));
 }
 
-// As many descriptors as the system grants: each open log and each connection takes some. Clients
-// get half of them at most, all listeners together: a port of gRPC that finds none once does not
-// accept anybody any more.
+// As many descriptors as the system grants: each open log and each connection takes some.
 absl::Status RaiseFileLimit(const ThreadCounts& threads, ServerConfig* config) {
   rlimit limit{};
   if (getrlimit(RLIMIT_NOFILE, &limit) != 0) return absl::OkStatus();
   limit.rlim_cur = limit.rlim_max;
   setrlimit(RLIMIT_NOFILE, &limit);
-  const size_t listeners =
-      std::max<size_t>(config->client_listeners.size(), 1) + (config->registry_listener() ? 1 : 0);
-  config->connections_possible = limit.rlim_max / 2 / listeners;
+  config->connections_possible = ListenerSharesFor(*config, limit.rlim_max).client;
   return CheckFileLimit(threads, limit.rlim_max);
 }
 
 uint64_t OpenFileLimit() {
   rlimit limit{};
   return getrlimit(RLIMIT_NOFILE, &limit) == 0 ? limit.rlim_cur : 0;
+}
+
+PosixNetwork::ShareLookup SharesOf(const ServerConfig& config, size_t ListenerShares::*otherwise) {
+  return std::bind_front(&ListenerPolicyFor, std::cref(config), &OpenFileLimit, otherwise);
 }
 
 std::vector<std::string> LogDirectoriesOf(const ServerConfig& config) {
@@ -210,17 +211,19 @@ class Server {
         disks_{syncs,
                {&syncs, data_threads_.writers(), config.metadata_log_dir,
                 std::bind_front(&Node::NoteHangingDirectory, &node_)}},
-        network_(data_.loop(), &pools_.blocking),
-        control_network_(control_.loop(), &pools_.blocking),
-        rpc_server_(NewGrpcRpcServer(certificates.for_rpc(), PingTimeoutOf(config),
-                                     [this](int socket) {
-                                       http_.loop()->Post([this, socket] {
-                                         ports_.controller.Serve(AdoptSocket(http_.loop(), socket));
-                                       });
-                                     })),
+        network_(data_.loop(), &pools_.resolver, SharesOf(config, &ListenerShares::node)),
+        control_network_(control_.loop(), &pools_.resolver),
+        rpc_server_(NewGrpcRpcServer(
+            certificates.for_rpc(), PingTimeoutOf(config),
+            [this](int socket) {
+              http_.loop()->Post(
+                  [this, socket] { ports_.controller.Serve(AdoptSocket(http_.loop(), socket)); });
+            },
+            SharesOf(config, &ListenerShares::node)(
+                config.controller_listener.value_or(ListenerConfig()).bind))),
         rpc_client_(NewGrpcRpcClient(certificates.for_rpc(), PingTimeoutOf(config))),
         chaos_{{data_.loop(), &network_, switches}, {rpc_client_.get(), switches}},
-        http_network_(http_.loop(), &pools_.blocking),
+        http_network_(http_.loop(), &pools_.resolver, SharesOf(config, &ListenerShares::http)),
         encrypted_(
             config, certificates,
             {data_.loop(), switches != nullptr ? static_cast<Network*>(&chaos_.links) : &network_,
@@ -411,6 +414,7 @@ class Server {
     PosixBlockingPool blocking{blocking_width.width(), "pool"};
     PosixBlockingPool quorum{1, "quorum"};
     PosixBlockingPool tls{1, "tls"};
+    PosixBlockingPool resolver{4, "resolver"};
   };
   Pools pools_;
   DataThreads data_threads_;

@@ -61,12 +61,16 @@ FirstByteListener::~FirstByteListener() = default;
 
 absl::StatusOr<std::unique_ptr<FirstByteListener>> FirstByteListener::Make(PosixEventLoop* loop,
                                                                            const Endpoint& at,
-                                                                           Take take) {
+                                                                           Take take,
+                                                                           DescriptorShare* share) {
   std::unique_ptr<FirstByteListener> made(new FirstByteListener(loop, std::move(take)));
-  Q_ASSIGN_OR_RETURN(made->listener_,
-                     PosixListener::Make(loop, at, [host = made.get()](int socket, const auto&) {
-                       host->Welcome(socket);
-                     }));
+  Q_ASSIGN_OR_RETURN(
+      made->listener_,
+      PosixListener::Make(loop, at, [host = made.get(), share](int socket, const auto&) {
+        if (share == nullptr || share->Admit(socket, host->loop_->Now()))
+          return host->Welcome(socket);
+        close(socket);
+      }));
   return made;
 }
 

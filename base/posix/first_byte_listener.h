@@ -11,6 +11,7 @@
 #include "absl/functional/any_invocable.h"
 #include "absl/status/statusor.h"
 #include "base/network.h"
+#include "base/posix/descriptor_share.h"
 #include "base/posix/posix_event_loop.h"
 
 namespace quorate {
@@ -20,9 +21,11 @@ class FirstByteListener final {
  public:
   // Takes over a connected socket, which does not block, and from which nothing was read.
   using Take = absl::AnyInvocable<void(int socket, char first_byte)>;
-  // `loop` outlives it. BLOCKS to look up names. ERRORS: as Network::Listen.
+  // `loop` and `share`, which may be null, outlive it. BLOCKS to look up names.
+  // ERRORS: as Network::Listen.
   static absl::StatusOr<std::unique_ptr<FirstByteListener>> Make(PosixEventLoop* loop,
-                                                                 const Endpoint& at, Take take);
+                                                                 const Endpoint& at, Take take,
+                                                                 DescriptorShare* share = nullptr);
   ~FirstByteListener();
   FirstByteListener(const FirstByteListener&) = delete;
   FirstByteListener& operator=(const FirstByteListener&) = delete;

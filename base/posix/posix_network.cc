@@ -113,7 +113,8 @@ class PosixNetwork::Attempt final : private FdHandler {
   int last_error_ = EHOSTUNREACH;
 };
 
-PosixNetwork::PosixNetwork(PosixEventLoop* loop, BlockingPool* pool) : loop_(loop), pool_(pool) {
+PosixNetwork::PosixNetwork(PosixEventLoop* loop, BlockingPool* pool, ShareLookup share_of)
+    : loop_(loop), pool_(pool), share_of_(std::move(share_of)) {
   signal(SIGPIPE, SIG_IGN);
 }
 
@@ -125,11 +126,14 @@ PosixNetwork::~PosixNetwork() {
 
 absl::StatusOr<std::unique_ptr<Listener>> PosixNetwork::Listen(const Endpoint& at,
                                                                AcceptHandler on_accept) {
-  return PosixListener::Make(loop_, at,
-                             [loop = loop_, on_accept = std::move(on_accept)](
-                                 int socket, const SocketAddress& peer) mutable {
-                               on_accept(WrapSocket(loop, socket, peer));
-                             });
+  DescriptorShare share(share_of_ ? share_of_(at) : DescriptorShare::Policy());
+  return PosixListener::Make(
+      loop_, at,
+      [loop = loop_, share = std::move(share), on_accept = std::move(on_accept)](
+          int socket, const SocketAddress& peer) mutable {
+        if (share.Admit(socket, loop->Now())) return on_accept(WrapSocket(loop, socket, peer));
+        close(socket);
+      });
 }
 
 void PosixNetwork::Connect(const Endpoint& to, Micros timeout, ConnectHandler done) {
@@ -137,12 +141,7 @@ void PosixNetwork::Connect(const Endpoint& to, Micros timeout, ConnectHandler do
   Attempt* attempt = attempts_.emplace(id, std::make_unique<Attempt>(this, id, to, std::move(done)))
                          .first->second.get();
   attempt->SetTimeout(timeout);
-  auto begin = guard_.Wrap([this, id](absl::StatusOr<std::vector<SocketAddress>> addresses) {
-    auto found = attempts_.find(id);
-    if (found == attempts_.end()) return;  // timed out
-    if (!addresses.ok()) return Finish(id, addresses.status());
-    found->second->Try(*std::move(addresses));
-  });
+  auto begin = guard_.Wrap([this, id](Addresses addresses) { Begin(id, std::move(addresses)); });
   std::vector<SocketAddress> known = AddressesWithoutLookup(to);
   if (to.port <= 0 || to.port > 65535 || to.host.empty()) {
     loop_->Post([begin, to]() mutable {
@@ -151,9 +150,31 @@ void PosixNetwork::Connect(const Endpoint& to, Micros timeout, ConnectHandler do
   } else if (!known.empty()) {
     loop_->Post([begin, known = std::move(known)]() mutable { begin(std::move(known)); });
   } else {
-    pool_->RunThen(
-        loop_, [to] { return ResolveBlocking(to); }, begin);
+    LookUp(id, to);
   }
+}
+
+void PosixNetwork::LookUp(uint64_t id, const Endpoint& to) {
+  const auto [lookup, is_new] = lookups_.try_emplace(to);
+  std::erase_if(lookup->second, [this](uint64_t other) { return !attempts_.contains(other); });
+  lookup->second.insert(id);
+  if (!is_new) return;
+  pool_->RunThen(
+      loop_, [to] { return ResolveBlocking(to); },
+      guard_.Wrap([this, to](const Addresses& addresses) {
+        const Guard::Watch watch = guard_.watch();
+        const auto ended = lookups_.extract(to);
+        for (const uint64_t waiting : ended.mapped()) {
+          if (!watch.gone()) Begin(waiting, addresses);
+        }
+      }));
+}
+
+void PosixNetwork::Begin(uint64_t id, Addresses addresses) {
+  const auto found = attempts_.find(id);
+  if (found == attempts_.end()) return;
+  if (!addresses.ok()) return Finish(id, addresses.status());
+  found->second->Try(*std::move(addresses));
 }
 
 void PosixNetwork::Finish(uint64_t id, absl::StatusOr<std::unique_ptr<Connection>> result) {

@@ -2,12 +2,16 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
+#include <set>
+#include <vector>
 
 #include "base/blocking_pool.h"
 #include "base/guard.h"
 #include "base/network.h"
+#include "base/posix/descriptor_share.h"
 #include "base/posix/posix_event_loop.h"
 #include "base/posix/socket_address.h"
 
@@ -22,8 +26,11 @@ namespace quorate {
 // dropped with it, their `done` unrun.
 class PosixNetwork final : public Network {
  public:
-  // `loop` and `pool` outlive this.
-  PosixNetwork(PosixEventLoop* loop, BlockingPool* pool);
+  using ShareLookup = std::function<DescriptorShare::Policy(const Endpoint& listener)>;
+
+  // `loop` and `pool` outlive this. Concurrent connects to one endpoint share a lookup, so a name
+  // that hangs takes one thread of `pool`. Without `share_of`, listeners have no limit.
+  PosixNetwork(PosixEventLoop* loop, BlockingPool* pool, ShareLookup share_of = nullptr);
   ~PosixNetwork() override;
 
   absl::StatusOr<std::unique_ptr<Listener>> Listen(const Endpoint& at,
@@ -33,11 +40,18 @@ class PosixNetwork final : public Network {
  private:
   class Attempt;
 
+  using Addresses = absl::StatusOr<std::vector<SocketAddress>>;
+
+  void LookUp(uint64_t id, const Endpoint& to);
+  // Does nothing if attempt `id` has timed out. As after Finish, this may be gone afterwards.
+  void Begin(uint64_t id, Addresses addresses);
   // Ends attempt `id` and calls its `done`; nothing may be touched afterwards.
   void Finish(uint64_t id, absl::StatusOr<std::unique_ptr<Connection>> result);
 
   PosixEventLoop* const loop_;
   BlockingPool* const pool_;
+  const ShareLookup share_of_;
+  std::map<Endpoint, std::set<uint64_t>> lookups_;  // under way, with the attempts that wait
   uint64_t next_attempt_ = 1;
   std::map<uint64_t, std::unique_ptr<Attempt>> attempts_;
   Guard guard_;

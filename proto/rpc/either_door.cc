@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "base/check.h"
 #include "base/posix/socket_address.h"
 #include "base/status_macros.h"
 
@@ -30,21 +31,26 @@ absl::StatusOr<std::set<Endpoint>> ListenAddressesOf(const Endpoint& at) {
 }  // namespace
 
 EitherDoor::EitherDoor(grpc::ServerBuilder* builder,
-                       std::shared_ptr<grpc::ServerCredentials> with_tls,
-                       KafkaSocketSink take_kafka)
+                       std::shared_ptr<grpc::ServerCredentials> with_tls, bool accepts_plaintext,
+                       KafkaSocketSink take_kafka, const DescriptorShare::Policy& share)
     : tls_(with_tls == nullptr ? nullptr
                                : builder->experimental().AddExternalConnectionAcceptor(
                                      kSockets, std::move(with_tls))),
-      plain_(builder->experimental().AddExternalConnectionAcceptor(
-          kSockets, grpc::InsecureServerCredentials())),
-      take_kafka_(std::move(take_kafka)) {}
+      plain_(!accepts_plaintext ? nullptr
+                                : builder->experimental().AddExternalConnectionAcceptor(
+                                      kSockets, grpc::InsecureServerCredentials())),
+      take_kafka_(std::move(take_kafka)),
+      share_(share) {
+  QCHECK(tls_ != nullptr || plain_ != nullptr);
+}
 
 absl::Status EitherDoor::Open(const Endpoint& at) {
   Q_ASSIGN_OR_RETURN(const std::set<Endpoint> addresses, ListenAddressesOf(at));
   absl::Status unusable;
   for (const Endpoint& address : addresses) {
     auto listener = FirstByteListener::Make(
-        thread_.loop(), address, [this](int socket, char first) { Dispatch(socket, first); });
+        thread_.loop(), address, [this](int socket, char first) { Dispatch(socket, first); },
+        &share_);
     if (absl::IsInvalidArgument(listener.status())) {  // as ::1 on a machine without IPv6
       unusable = listener.status();
       continue;
@@ -59,11 +65,11 @@ absl::Status EitherDoor::Open(const Endpoint& at) {
 
 void EitherDoor::Dispatch(int socket, char first_byte) {
   // A Kafka request begins with its size, which is below 16 MiB.
-  if (first_byte == 0 && take_kafka_) return take_kafka_(socket);
+  if (first_byte == 0 && plain_ != nullptr && take_kafka_) return take_kafka_(socket);
   grpc::experimental::ExternalConnectionAcceptor::NewConnectionParameters connection;
   connection.fd = socket;
-  (first_byte == kFirstByteOfTls && tls_ != nullptr ? tls_ : plain_)
-      ->HandleNewConnection(&connection);
+  const bool is_tls = plain_ == nullptr || (first_byte == kFirstByteOfTls && tls_ != nullptr);
+  (is_tls ? tls_ : plain_)->HandleNewConnection(&connection);
 }
 
 void EitherDoor::Close() {

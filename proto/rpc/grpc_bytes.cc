@@ -47,8 +47,4 @@ std::string ConnectTarget(const Endpoint& to) {
   return "dns:///" + to.ToString();
 }
 
-std::string ListenTarget(const Endpoint& at) {
-  return at.host.empty() ? Endpoint{"::", at.port}.ToString() : at.ToString();
-}
-
 }  // namespace quorate

@@ -22,8 +22,7 @@ grpc::ByteBuffer ToByteBuffer(std::string bytes);
 // The bytes in one piece.
 std::string ToString(const grpc::ByteBuffer& buffer);
 
-// What gRPC connects or listens to: "ipv4:1.2.3.4:5", "dns:///host:5".
+// What gRPC connects to: "ipv4:1.2.3.4:5", "dns:///host:5".
 std::string ConnectTarget(const Endpoint& to);
-std::string ListenTarget(const Endpoint& at);
 
 }  // namespace quorate

@@ -15,6 +15,7 @@
 #include <memory>
 #include <string>
 
+#include "base/posix/descriptor_share.h"
 #include "base/rpc.h"
 
 namespace quorate {
@@ -43,7 +44,8 @@ using KafkaSocketSink = std::function<void(int socket)>;
 // Messages of statuses are cut after 2,000 bytes. `take_kafka` applies if plaintext is accepted.
 std::unique_ptr<RpcServer> NewGrpcRpcServer(const RpcCertificates& certificates = {},
                                             Millis ping_timeout = Millis(1000),
-                                            KafkaSocketSink take_kafka = nullptr);
+                                            KafkaSocketSink take_kafka = nullptr,
+                                            const DescriptorShare::Policy& share = {});
 
 // A client with connections of its own. Destroying it cancels the open calls, drops their `done`
 // and waits until gRPC has let go of them (milliseconds). No `done` runs afterwards if that

@@ -1,10 +1,6 @@
-#include <errno.h>
 #include <grpcpp/generic/async_generic_service.h>
 #include <grpcpp/server.h>
 #include <grpcpp/server_builder.h>
-#include <netdb.h>
-#include <sys/socket.h>
-#include <unistd.h>
 
 #include <atomic>
 #include <chrono>
@@ -12,7 +8,6 @@
 #include <string>
 #include <utility>
 
-#include "absl/strings/str_format.h"
 #include "base/check.h"
 #include "base/event_loop.h"
 #include "proto/rpc/either_door.h"
@@ -168,44 +163,14 @@ class RefusingReactor final : public grpc::ServerGenericBidiReactor {
   void OnDone() override { delete this; }
 };
 
-// Why gRPC could not listen on `at`: it does not say, so bind is tried again.
-absl::Status WhyNotListening(const Endpoint& at) {
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_STREAM;
-  hints.ai_flags = AI_PASSIVE | AI_NUMERICSERV;
-  addrinfo* list = nullptr;
-  const char* host = at.host.empty() ? nullptr : at.host.c_str();
-  if (getaddrinfo(host, std::to_string(at.port).c_str(), &hints, &list) != 0) {
-    return absl::InvalidArgumentError(
-        absl::StrFormat("listen on %s: no such address", at.ToString()));
-  }
-  const int fd = socket(list->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  const int on = 1;
-  int error = 0;
-  setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
-  if (bind(fd, list->ai_addr, list->ai_addrlen) != 0 || listen(fd, 1) != 0) error = errno;
-  if (fd >= 0) close(fd);
-  freeaddrinfo(list);
-  const std::string where = absl::StrFormat("listen on %s", at.ToString());
-  switch (error) {
-    case EADDRINUSE:
-      return absl::AlreadyExistsError(where + ": address in use");
-    case EADDRNOTAVAIL:
-      return absl::InvalidArgumentError(where + ": no such address");
-    case EACCES:
-      return absl::PermissionDeniedError(where + ": permission denied");
-    default:
-      return absl::InternalError(where + ": gRPC refused");
-  }
-}
-
 class GrpcRpcServer final : public RpcServer, private grpc::CallbackGenericService {
  public:
   GrpcRpcServer(const RpcCertificates& certificates, Millis ping_timeout,
-                KafkaSocketSink take_kafka)
+                KafkaSocketSink take_kafka, DescriptorShare::Policy share)
       : credentials_(ServerCredentialsOf(certificates)),
         has_tls_(certificates.in_use()),
-        needs_door_(certificates.or_plain || (!has_tls_ && take_kafka)),
+        accepts_plaintext_(certificates.or_plain || !has_tls_),
+        share_(std::move(share)),
         take_kafka_(std::move(take_kafka)),
         ping_timeout_(ping_timeout) {}
   ~GrpcRpcServer() override { Stop(); }
@@ -220,8 +185,6 @@ class GrpcRpcServer final : public RpcServer, private grpc::CallbackGenericServi
   absl::Status Start(const Endpoint& at) override {
     QCHECK(server_ == nullptr && !stopped_);
     grpc::ServerBuilder builder;
-    // Two servers on one port would share its connections silently.
-    builder.AddChannelArgument(GRPC_ARG_ALLOW_REUSEPORT, 0);
     builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIME_MS, kRpcPingMs);
     builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIMEOUT_MS,
                                static_cast<int>(ping_timeout_.count()));
@@ -235,7 +198,7 @@ class GrpcRpcServer final : public RpcServer, private grpc::CallbackGenericServi
     builder.SetMaxSendMessageSize(kMaxRpcMessageBytes);
     builder.RegisterCallbackGenericService(this);
     open_->store(true);
-    const absl::Status started = needs_door_ ? OpenDoor(builder, at) : Listen(builder, at);
+    const absl::Status started = OpenDoor(builder, at);
     if (!started.ok()) {
       door_.reset();
       server_.reset();
@@ -255,14 +218,9 @@ class GrpcRpcServer final : public RpcServer, private grpc::CallbackGenericServi
   }
 
  private:
-  absl::Status Listen(grpc::ServerBuilder& builder, const Endpoint& at) {
-    int port = 0;
-    builder.AddListeningPort(ListenTarget(at), credentials_, &port);
-    server_ = builder.BuildAndStart();
-    return server_ != nullptr && port != 0 ? absl::OkStatus() : WhyNotListening(at);
-  }
   absl::Status OpenDoor(grpc::ServerBuilder& builder, const Endpoint& at) {
-    door_ = std::make_unique<EitherDoor>(&builder, has_tls_ ? credentials_ : nullptr, take_kafka_);
+    door_ = std::make_unique<EitherDoor>(&builder, has_tls_ ? credentials_ : nullptr,
+                                         accepts_plaintext_, take_kafka_, share_);
     server_ = builder.BuildAndStart();
     return server_ != nullptr ? door_->Open(at) : absl::InternalError("gRPC refused to start");
   }
@@ -282,22 +240,24 @@ class GrpcRpcServer final : public RpcServer, private grpc::CallbackGenericServi
 
   const std::shared_ptr<grpc::ServerCredentials> credentials_;
   const bool has_tls_;
-  const bool needs_door_;
+  const bool accepts_plaintext_;
+  const DescriptorShare::Policy share_;
   const KafkaSocketSink take_kafka_;
   const Millis ping_timeout_;
   // By path. Constant from Start on, as gRPC's threads read it.
   std::map<std::string, std::shared_ptr<Method>, std::less<>> methods_;
   const std::shared_ptr<std::atomic<bool>> open_ = std::make_shared<std::atomic<bool>>(false);
   std::unique_ptr<grpc::Server> server_;  // while started
-  std::unique_ptr<EitherDoor> door_;      // where callers come in, if needs_door_
+  std::unique_ptr<EitherDoor> door_;      // where callers come in
   bool stopped_ = false;
 };
 
 }  // namespace
 
 std::unique_ptr<RpcServer> NewGrpcRpcServer(const RpcCertificates& certificates,
-                                            Millis ping_timeout, KafkaSocketSink take_kafka) {
-  return std::make_unique<GrpcRpcServer>(certificates, ping_timeout, std::move(take_kafka));
+                                            Millis ping_timeout, KafkaSocketSink take_kafka,
+                                            const DescriptorShare::Policy& share) {
+  return std::make_unique<GrpcRpcServer>(certificates, ping_timeout, std::move(take_kafka), share);
 }
 
 }  // namespace quorate

@@ -1,15 +1,19 @@
 """Nodes that run out of file descriptors."""
+import contextlib
 import json
 import os
 import re
 import resource
+import socket
 import subprocess
 import time
 
 from harness import faults
 from harness.brokers import Brokers
 from harness.command import BINARY, quorate
-from harness.fixture import consume_lines, create
+from harness.fixture import consume_lines, create, produce_lines
+from harness.kafka import Client
+from harness.ports import free_port
 from harness.wait import check, eventually
 
 
@@ -93,3 +97,25 @@ def test_a_running_broker_follows_a_lower_file_limit(fixture):
     resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE, (512, 512))
     eventually(lambda: len(os.listdir(descriptors)) < 256, "it closes no files", seconds=30)
     check(len(consume_lines(node, "t")) == 4000, "records are missing")
+
+
+def test_idle_connections_take_only_their_listeners_share(fixture):
+    ports = {name: free_port() for name in ("internal", "http", "metrics")}
+    node = fixture.node(extra=[f"quorate.{name}.listener=127.0.0.1:{port}"
+                               for name, port in ports.items()]).start()
+    resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE, (256, 256))
+
+    def replication_responds():
+        with contextlib.suppress(OSError), Client(f"127.0.0.1:{ports['internal']}") as client:
+            return client.call("ApiVersions", 0, {})
+
+    with contextlib.ExitStack() as held:
+        for port in (*ports.values(), int(node.controller_address.split(":")[1])):
+            for _ in range(220):
+                held.enter_context(socket.create_connection(("127.0.0.1", port)))
+        create(node, "t")
+        produce_lines(node, "t", ["one"])
+        eventually(replication_responds, "idle connections keep followers out")
+        eventually(lambda: quorate("quorum", "status", "--controllers", node.controller_address),
+                   "idle connections keep voters out")
+    check("oo many open files" not in node.log(), node.log()[-2000:])
