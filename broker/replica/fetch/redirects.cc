@@ -10,11 +10,18 @@ namespace {
 constexpr int kMaxReturns = 2;
 // Clients ask the leader again every five minutes, which on an idle partition is no failure.
 constexpr Micros kEarlyReturn = std::chrono::minutes(1);
+constexpr Micros kSweepInterval = std::chrono::minutes(1);
 
 }  // namespace
 
 bool Redirects::Allow(uint64_t connection, const FetchPartition& fetch, Offset high_watermark,
                       MonoTime now) {
+  if (now >= next_sweep_) {
+    std::erase_if(entries_, [now](const auto& one) {
+      return now - std::max(one.second.sent_at, one.second.kept_until) > kMaxIdle;
+    });
+    next_sweep_ = now + kSweepInterval;
+  }
   if (entries_.size() >= kMaxEntries) entries_.clear();
   Entry& entry = entries_[{connection, fetch.partition}];
   if (now < entry.kept_until) return false;

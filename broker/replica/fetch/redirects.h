@@ -26,11 +26,15 @@ class Redirects {
  public:
   static constexpr Micros kMinHold = std::chrono::seconds(10);
   static constexpr Micros kMaxHold = std::chrono::minutes(5);
+  // Clients ask the leader again every five minutes. An entry that is unused for this long belongs
+  // to a closed connection, and is dropped.
+  static constexpr Micros kMaxIdle = 2 * kMaxHold;
   // At this size all entries are dropped, which costs a stuck consumer two more redirects.
   static constexpr size_t kMaxEntries = 100'000;
 
   // Returns true, and notes the redirect, unless the leader has to serve this consumer itself.
   bool Allow(uint64_t connection, const FetchPartition& fetch, Offset high_watermark, MonoTime now);
+  size_t size() const { return entries_.size(); }
 
  private:
   struct Entry {
@@ -42,6 +46,7 @@ class Redirects {
   };
 
   std::map<std::pair<uint64_t, TopicPartition>, Entry> entries_;
+  MonoTime next_sweep_;
 };
 
 // Sends a consumer that names a rack back to `leader`, from a broker that does not lead and has

@@ -43,5 +43,14 @@ TEST_F(RedirectsTest, ARegularReturnOnAnIdlePartitionIsNoFailure) {
   for (int i = 0; i < 10; ++i, now = now + std::chrono::minutes(5)) EXPECT_TRUE(Allow(100));
 }
 
+TEST_F(RedirectsTest, TheEntriesOfClosedConnectionsExpire) {
+  Allow(0, 1);
+  now = now + Redirects::kMaxIdle;
+  Allow(0, 2);
+  now = now + Redirects::kMaxHold;
+  Allow(0, 3);
+  EXPECT_EQ(redirects.size(), 2U);
+}
+
 }  // namespace
 }  // namespace quorate
