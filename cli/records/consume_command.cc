@@ -295,6 +295,8 @@ int Reading::Run(absl::FunctionRef<void()> on_joined) {
       const bool is_due =
           count_ % kRecordsPerFlush == 0 || last_event_ - flushed_ >= kLongestUnflushed;
       if (is_due && !Flush()) break;
+      if (options_.exit_at_end && consumer_.NoteRead(*polled->record) && consumer_.AtEnd())
+        end = EndOfAll();
       continue;
     }
     if (!Flush()) break;

@@ -361,7 +361,7 @@ void Consumer::OnRebalance(rd_kafka_s* handle, int error, rd_kafka_topic_partiti
   for (int i = 0; given && i < list->cnt; ++i) {
     const std::pair<std::string, int32_t> partition(list->elems[i].topic, list->elems[i].partition);
     if (assign) {
-      (*given)[partition] = false;
+      (*given)[partition] = {};
     } else {
       given->erase(partition);
     }
@@ -407,7 +407,7 @@ absl::Status Consumer::Assign(const std::vector<std::pair<std::string, int32_t>>
   given_.emplace();
   for (const auto& partition : partitions) {
     positions.try_emplace(partition, offset);
-    (*given_)[partition] = false;
+    (*given_)[partition] = {};
   }
   const ListPtr list = ListOf(positions);
   return FromError(rd_kafka_assign(handle_, list.get()), "assign");
@@ -434,7 +434,7 @@ absl::StatusOr<Consumer::Polled> Consumer::Poll(int timeout_ms) {
     polled.end_of_partition = message_->partition;
     const std::pair<std::string, int32_t> partition(rd_kafka_topic_name(message_->rkt),
                                                     message_->partition);
-    if (given_ && given_->contains(partition)) (*given_)[partition] = true;
+    if (given_ && given_->contains(partition)) (*given_)[partition].is_at_end = true;
     return polled;
   }
   if (message_->err != RD_KAFKA_RESP_ERR_NO_ERROR) {
@@ -466,7 +466,22 @@ std::optional<size_t> Consumer::partitions_given() const {
 
 bool Consumer::AtEnd() const {
   return given_ && std::all_of(given_->begin(), given_->end(),
-                               [](const auto& partition) { return partition.second; });
+                               [](const auto& partition) { return partition.second.is_at_end; });
+}
+
+bool Consumer::NoteRead(const ConsumedRecord& record) {
+  if (!given_) return false;
+  const auto found = given_->find({std::string(record.topic), record.partition});
+  if (found == given_->end() || found->second.is_at_end) return false;
+  Progress& progress = found->second;
+  if (progress.end < 0) {
+    int64_t start = 0;
+    rd_kafka_get_watermark_offsets(handle_, found->first.first.c_str(), record.partition, &start,
+                                   &progress.end);
+    if (progress.end <= record.offset) progress.end = -1;  // It is from before this fetch.
+  }
+  progress.is_at_end = progress.end >= 0 && record.offset + 1 >= progress.end;
+  return progress.is_at_end;
 }
 
 absl::Status Consumer::StorePositions(const Positions& positions) {

@@ -136,6 +136,10 @@ class Consumer {
   std::optional<size_t> partitions_given() const;
   // True once each of them was read to the end it had then. Needs enable.partition.eof.
   bool AtEnd() const;
+  // The library reports an end only after an empty fetch, which a busy partition never has. If this
+  // is called for each record, a partition also ends at the high watermark that it had at its first
+  // record. Returns true for the record that ends it.
+  bool NoteRead(const ConsumedRecord& record);
 
   // By topic and partition: the offset that comes next.
   using Positions = std::map<std::pair<std::string, int32_t>, int64_t>;
@@ -174,8 +178,12 @@ class Consumer {
   std::map<std::pair<std::string, int32_t>, int> failed_lookups_;  // of offsets, by partition
   bool subscribed_ = false;
   rd_kafka_message_s* message_ = nullptr;
-  // Topic and partition, and whether it was read to its end.
-  std::optional<std::map<std::pair<std::string, int32_t>, bool>> given_;
+  struct Progress {
+    int64_t end = -1;  // see NoteRead; negative: unknown
+    bool is_at_end = false;
+  };
+  // By topic and partition.
+  std::optional<std::map<std::pair<std::string, int32_t>, Progress>> given_;
   std::function<void()> before_revocation_;
   absl::Status refused_;  // why TLS or a login failed last
   // Where reading begins without a committed offset: librdkafka's -2 and -1; nullopt: nowhere.

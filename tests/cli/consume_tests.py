@@ -2,7 +2,7 @@
 import subprocess
 
 from harness.command import BINARY
-from harness.fixture import create
+from harness.fixture import Producer, consume_lines, create, produce_lines
 from harness.wait import eventually
 
 
@@ -22,3 +22,15 @@ def test_consume_writes_its_output_while_records_keep_trickling_in(fixture, tmp_
             eventually(has_written, "the output is held back", seconds=10, pause=0.02)
         finally:
             consumer.terminate()
+
+
+def test_consume_exits_at_the_end_of_a_topic_that_keeps_growing(fixture):
+    node = fixture.node().start()
+    create(node, "load", "-p", "1")
+    before = [str(number) for number in range(1000)]
+    produce_lines(node, "load", before)
+    producer = Producer(1000, "--bootstrap-server", node.address)
+    try:
+        assert consume_lines(node, "load")[:1000] == before
+    finally:
+        producer.stop()
