@@ -241,7 +241,7 @@ absl::Status KafkaPartition::NoteHole(const ReplicaSurvey& own, Offset from, con
 }
 
 absl::Status KafkaPartition::NoteOpenTransactions(FileSystem& files,
-                                                  std::vector<std::string>* notices) const {
+                                                  std::vector<std::string>* notices) {
   std::map<int64_t, int64_t> open;  // first offsets, by producer id
   for (const Piece& piece : pieces_) {
     Q_RETURN_IF_ERROR(ReadPiece(files, piece, [&open](const RecordBatchView& batch) {
@@ -254,6 +254,7 @@ absl::Status KafkaPartition::NoteOpenTransactions(FileSystem& files,
     }));
   }
   for (const auto& [producer, first] : open) {
+    first_undecided_ = std::min(first_undecided_, first);
     notices->push_back(absl::StrFormat(
         "A TRANSACTION MAY CHANGE ITS OUTCOME: in %s, the marker of producer %d's records from "
         "offset %d on may be among the missing ones. They then share the outcome of its next "
@@ -261,6 +262,15 @@ absl::Status KafkaPartition::NoteOpenTransactions(FileSystem& files,
         best().log.path, producer, first));
   }
   return absl::OkStatus();
+}
+
+absl::Status KafkaPartition::CheckOutcomesKnown() const {
+  if (first_undecided_ == INT64_MAX) return absl::OkStatus();
+  return absl::DataLossError(absl::StrFormat(
+      "%s lacks records that may include the marker of the transaction at offset %d, so aborted "
+      "records could become visible. Add a directory that has them, or pass "
+      "--accept-unknown-outcomes",
+      best().log.path, first_undecided_));
 }
 
 // Only reading finds a wrong CRC. The other replicas then take turns.

@@ -42,6 +42,8 @@ class KafkaPartition {
   Offset gaps_to() const { return std::max(gaps_to_, compacted_to_); }
   Offset compacted_to() const { return compacted_to_; }
   int64_t size_bytes() const { return size_bytes_; }
+  // ERRORS: kDataLoss if the marker of a transaction may be among the records that no replica has.
+  absl::Status CheckOutcomesKnown() const;
 
  private:
   // Records that come from one replica, up to an offset.
@@ -65,7 +67,7 @@ class KafkaPartition {
   absl::Status NoteHole(const ReplicaSurvey& own, Offset from, const Piece& filler,
                         std::vector<std::string>* notices);
   // For those that are open after the pieces so far.
-  absl::Status NoteOpenTransactions(FileSystem& files, std::vector<std::string>* notices) const;
+  absl::Status NoteOpenTransactions(FileSystem& files, std::vector<std::string>* notices);
   absl::Status ReadPiece(FileSystem& files, const Piece& piece, BatchVisitor visit) const;
 
   std::vector<KafkaReplica> replicas_;        // the best one first
@@ -76,6 +78,7 @@ class KafkaPartition {
   Offset compacted_to_{0};
   Offset own_compacted_to_{0};  // of the replica from which the compacted records come
   int64_t size_bytes_ = 0;
+  int64_t first_undecided_ = INT64_MAX;  // the first offset of such a transaction
 };
 
 }  // namespace quorate

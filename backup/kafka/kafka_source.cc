@@ -130,7 +130,7 @@ class StoppedKafka {
   }
 
   absl::Status Choose(const TopicImage& topic, PartitionIndex index, bool is_compacted,
-                      RestoreSource* source) {
+                      bool accepts_unknown_outcomes, RestoreSource* source) {
     pb::BackupPartition& partition = *source->manifest.add_partitions();
     partition.set_topic(topic.name);
     partition.set_topic_id(topic.id.ToBytes());
@@ -139,6 +139,7 @@ class StoppedKafka {
     Q_ASSIGN_OR_RETURN(Replicas replicas, ReplicasOf(topic, index, NameOf(partition)));
     Q_ASSIGN_OR_RETURN(KafkaPartition joined, KafkaPartition::Join(files_, std::move(replicas.all),
                                                                    replicas.in_sync, &notices));
+    if (!accepts_unknown_outcomes) Q_RETURN_IF_ERROR(joined.CheckOutcomesKnown());
     const KafkaReplica& best = joined.best();
     if (best.end < replicas.committed) {
       notices.push_back(
@@ -306,7 +307,8 @@ absl::StatusOr<RestoreSource> OpenKafkaSource(FileSystem& files, const KafkaLoca
     const bool is_compacted =
         ResolveTopicConfig(metadata.image, topic.name, kNoNode, config).cleanup_compact;
     for (const auto& [index, state] : topic.partitions) {
-      Q_RETURN_IF_ERROR(cluster->Choose(topic, index, is_compacted, &source));
+      Q_RETURN_IF_ERROR(
+          cluster->Choose(topic, index, is_compacted, location.accepts_unknown_outcomes, &source));
     }
   }
   const bool matches_ranges =

@@ -22,6 +22,7 @@ struct KafkaLocation {
   std::string config_file;
   std::function<bool(const std::string& path)> is_locked;
   std::function<bool()> is_interrupted = [] { return false; };  // thread-safe
+  bool accepts_unknown_outcomes = false;  // see KafkaPartition::CheckOutcomesKnown
 };
 
 // `files` outlives the source. ERRORS: kFailedPrecondition with a remedy; kDataLoss; kCancelled.

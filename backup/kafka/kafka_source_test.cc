@@ -37,9 +37,10 @@ class KafkaSourceTest : public SampleBackupTest {
     builder.Add(1000, std::nullopt, value);
     Write(kLog, Segment(next_++), builder.Build());
   }
-  absl::StatusOr<RestoreSource> Open() {
-    return OpenKafkaSource(
-        files_, {{"/1", "/2"}, "/etc/kafka", [](const auto& /*path*/) { return false; }});
+  absl::StatusOr<RestoreSource> Open(bool accepts_unknown_outcomes = false) {
+    KafkaLocation location{{"/1", "/2"}, "/etc/kafka", [](const auto& /*path*/) { return false; }};
+    location.accepts_unknown_outcomes = accepts_unknown_outcomes;
+    return OpenKafkaSource(files_, location);
   }
   TopicConfig Config() {
     return ResolveTopicConfig(*quorate::ImageOf(Open()->metadata.records), "t", kNoNode, {});
@@ -75,6 +76,21 @@ TEST_F(KafkaSourceTest, AnEndBelowAnyReplicasHighWatermarkIsReported) {
   Write("/1", "replication-offset-checkpoint", "0\n1\nt 0 4\n");
   EXPECT_NE(Open()->metadata.notices.at(0).find("offset 3, below its high watermark 4"),
             std::string::npos);
+}
+
+TEST_F(KafkaSourceTest, AMarkerThatNoReplicaHasStopsTheImportUnlessThatIsAccepted) {
+  Write("/2/t-0", Segment(5), std::string(BatchesAt({5}).view()));
+  EXPECT_EQ(End(), "6");
+  RecordBatchBuilder open({.base_offset = Offset(3),
+                           .leader_epoch = LeaderEpoch(0),
+                           .producer_id = ProducerId(7),
+                           .producer_epoch = ProducerEpoch(0),
+                           .base_sequence = 0,
+                           .transactional = true});
+  open.Add(1000, std::nullopt, "aborted");
+  Write("/2/t-0", Segment(3), open.Build());
+  EXPECT_TRUE(absl::IsDataLoss(Open().status())) << End();
+  EXPECT_TRUE(Open(/*accepts_unknown_outcomes=*/true).ok());
 }
 
 TEST_F(KafkaSourceTest, AMissingLogStartCheckpointIsReported) {

@@ -136,6 +136,11 @@ Option AddKafkaSourceOptions(Command command, KafkaLocation* location) {
                     .Check(NotEmptyCheck())
                     .TakesWords()
                     .SplitAt(',');
+  command
+      .AddFlag(
+          "--accept-unknown-outcomes", &location->accepts_unknown_outcomes,
+          "Import transactions whose markers no replica has; aborted records may become visible")
+      .Needs(from);
   return from.Needs(command
                         .Add("--kafka-config", &location->config_file,
                              "server.properties of one Kafka broker, for the topic defaults")
