@@ -274,7 +274,6 @@ std::string ReproductionLine(const RunnerOptions& options, uint64_t seed) {
           if (range.second != range.first) absl::StrAppendFormat(out, "-%d", range.second);
         });
   }
-  if (scenario.new_calls) line += " --new-calls";
   if (!options.directed.empty()) line += " --scenario " + options.directed;
   if (!options.mutant.empty()) line += " --mutant " + options.mutant;
   return line;

@@ -49,14 +49,6 @@ TEST(Simulation, ShortRunsPass) {
   }
 }
 
-TEST(Simulation, ShortRunsWithTheNewestCallsPass) {
-  ScenarioOptions options = Short();
-  options.new_calls = true;
-  for (uint64_t seed = 1; seed <= 5; ++seed) {
-    EXPECT_EQ(Text(RunQuietly(seed, options)), "") << "seed " << seed;
-  }
-}
-
 TEST(Simulation, ASeedLeavesTheSameTraceEveryTime) {
   const RunResult first = RunQuietly(3);
   const RunResult second = RunQuietly(3);

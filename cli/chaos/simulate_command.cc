@@ -26,6 +26,7 @@ namespace {
 struct SimulateOptions {
   sim::RunnerOptions runner;
   uint64_t seed = 0;  // 0 = not given
+  bool obsolete_flag = false;
   std::string profile = "dense";
   double minutes = 0;  // 0 = as the profile has it
   std::vector<std::string> faults;
@@ -104,10 +105,8 @@ bool Complete(SimulateOptions* options) {
     return false;
   }
   const int nodes = runner.scenario.nodes;
-  const bool new_calls = runner.scenario.new_calls;
   runner.scenario = sim::DefaultsOf(*sim::ProfileFromName(options->profile));
   runner.scenario.nodes = nodes;
-  runner.scenario.new_calls = new_calls;
   if (options->minutes > 0) {
     runner.scenario.duration = Millis(std::llround(options->minutes * 60'000));
   }
@@ -236,9 +235,8 @@ void RegisterSimulateCommand(Command app) {
       .Excludes(seed);
   simulate.Add("--jobs", &runner.jobs, "Number of seeds to run in parallel").Between(1, 256);
   AddPlanOptions(simulate, options.get());
-  simulate.AddFlag(
-      "--new-calls", &runner.scenario.new_calls,
-      "Let misbehaving clients also send the newest requests; some runs still fail with these");
+  simulate.AddFlag("--new-calls", &options->obsolete_flag,
+                   "Has no effect: misbehaving clients always send the newest requests too");
   simulate.AddFlag("--check-determinism", &runner.check_determinism,
                    "Run every tenth seed twice: both must leave the same trace");
   simulate.AddFlag("--until-found", &runner.until_found, "Stop at the first seed that fails");

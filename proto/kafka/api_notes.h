@@ -25,7 +25,6 @@ struct ExampleRequest {
   Addressee to;
   int16_t first_version;
   std::string_view text;
-  bool is_new = false;  // only the simulator's runs that ask for new calls have it
 };
 
 // What a valid request may hear of faults, and of what the client did before: names of errors as in

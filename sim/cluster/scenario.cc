@@ -536,7 +536,6 @@ Scenario MakeScenario(uint64_t seed, const ScenarioOptions& options) {
   DecideFaults(random, options, &scenario);
   if (random.Chance(0.4)) scenario.group_members = static_cast<int>(random.Between(1, 3));
   if (options.profile == Profile::kDense) scenario.strange_clients = 2;
-  scenario.new_calls = options.new_calls;
   DecideWaits(&scenario);
   DecideConsumers(&scenario);
   DecideScrubs(&scenario);

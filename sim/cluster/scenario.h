@@ -122,7 +122,6 @@ struct ScenarioOptions {
   // as ranges [first, last].
   std::set<FaultKind> without;
   std::vector<std::pair<int, int>> skipped;
-  bool new_calls = false;
 };
 
 struct FaultPlan {
@@ -204,10 +203,9 @@ struct Scenario {
   // Until then the nodes announce the metadata level before consumer groups, quotas and tokens.
   Micros upgrade_at{0};
   int strange_clients = 0;
-  bool new_calls = false;  // of strange clients: also those that the schemas call new
-  int transactors = 0;     // the first two share a transactional id
-  int key_writers = 0;     // producers of a compacted topic
-  int brief_writers = 0;   // producers of a topic that keeps its records for seconds
+  int transactors = 0;    // the first two share a transactional id
+  int key_writers = 0;    // producers of a compacted topic
+  int brief_writers = 0;  // producers of a topic that keeps its records for seconds
   // A topic is deleted and made anew while a producer writes to it.
   bool renews_topic = false;
   // People who log in, and whose rights change. The brokers have an authoriser then; all other

@@ -306,7 +306,6 @@ void Simulation::StartStrangeClients() {
     options.skipped = scenario_.faults.skipped;
     options.topic = StrangeTopic().name;
     options.believes_answers = scenario_.believe_answers;
-    options.new_calls = scenario_.new_calls;
     // While a topic is away, others may make one of its name, and what is asked of it is refused.
     options.may_ask = [this] {
       return operators_.returner == nullptr || !operators_.returner->busy();
@@ -445,7 +444,7 @@ void Simulation::CheckTopics() {
                                               std::string(kTransactionTopic)};
   for (const TopicPlan& topic : Topics()) known.insert(topic.name);
   if (operators_.schemas != nullptr) known.emplace(kSchemasTopic);
-  if (groups_.share != nullptr || scenario_.new_calls) known.emplace(kShareStateTopic);
+  if (groups_.share != nullptr || scenario_.strange_clients > 0) known.emplace(kShareStateTopic);
   if (groups_.streams != nullptr) known.emplace(kStreamsChangelogTopic);
   for (const auto& [name, id] : view_.NewestImage()->topic_ids()) {
     if (known.contains(name) || name.starts_with(AdminStormOptions::kPrefix) ||

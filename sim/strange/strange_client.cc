@@ -74,7 +74,7 @@ StrangeClient::StrangeClient(SimClient& client, StrangeOptions options, History&
 std::vector<const kafka::ExampleRequest*> StrangeClient::Examples() const {
   std::vector<const kafka::ExampleRequest*> examples;
   for (const kafka::ExampleRequest& example : kafka::ExampleRequests()) {
-    if (!example.is_new || options_.new_calls) examples.push_back(&example);
+    examples.push_back(&example);
   }
   // What is about transactions stands together. Another order would change every run.
   const auto place = [](const kafka::ExampleRequest* example) {

@@ -32,7 +32,6 @@ struct StrangeOptions {
   Micros pause_high{260'000};                // between two requests
   bool believes_answers = false;             // looks at none
   std::string topic;                         // which strange clients write to and nobody else does
-  bool new_calls = false;                    // also those that the schemas call new
   std::function<bool()> may_ask = {};        // false: the next ones are left out
 };
 

@@ -25,9 +25,9 @@ def rows(schema: Schema) -> Iterator[tuple[str, tuple[object, ...]]]:
     key, notes = "ApiKey::k" + schema.name, schema.notes
     for versions, request, response in notes.parts:
         yield "kParts", (key, versions[0], last(versions, schema), request, response)
-    for versions, to, is_new, text in notes.examples:
+    for versions, to, text in notes.examples:
         to = "Addressee::k" + to.capitalize()
-        yield "kExamples", (key, to, versions[0], text, is_new)
+        yield "kExamples", (key, to, versions[0], text)
     if notes.errors:
         yield "kExpected", (key, " ".join(notes.errors))
     for path, oddities, errors in notes.answers:
@@ -35,8 +35,6 @@ def rows(schema: Schema) -> Iterator[tuple[str, tuple[object, ...]]]:
 
 
 def cell(value: object) -> str:
-    if isinstance(value, bool):
-        return "true" if value else "false"
     plain = not isinstance(value, str) or value.startswith(("ApiKey::", "Addressee::"))
     return str(value) if plain else f'"{value}"'
 

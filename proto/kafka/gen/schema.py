@@ -24,7 +24,7 @@ class Notes:
 
     def __init__(self):
         self.parts = []  # (versions, path in the request, path in the response)
-        self.examples = []  # (versions, whom to ask, whether it is new, text)
+        self.examples = []  # (versions, whom to ask, text)
         self.errors = []  # names, or sets of them
         self.answers = []  # (path of the field, oddities, errors)
 
@@ -123,11 +123,9 @@ def parse_note(words, schema):
             raise SchemaError("not `PATH -> PATH`: " + " ".join(rest))
         schema.notes.parts.append((versions, request, response))
     elif kind == "example":
-        is_new = rest[0] == "new"
-        rest = rest[1:] if is_new else rest
         to = rest[1] if rest[0] == "to" else "any"
         text = " ".join(rest[2 if to != "any" else 0:])
-        schema.notes.examples.append((versions, to, is_new, text))
+        schema.notes.examples.append((versions, to, text))
     else:
         schema.notes.errors += rest
 
