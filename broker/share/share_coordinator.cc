@@ -107,12 +107,12 @@ void ShareCoordinator::ArmPruning() {
 }
 
 void ShareCoordinator::Prune(ShareShard& shard, bool is_periodic) {
-  const std::optional<TopicLog::Positions> log = env_.log->Find(shard.partition());
-  if (!log || std::exchange(shard.is_pruning, true)) return;
+  if (!env_.log->Find(shard.partition()) || std::exchange(shard.is_pruning, true)) return;
   const MetadataImage& image = *env_.images->image();
+  // Earlier records only wait for a trim, which a backup can delay. Snapshots would not help.
   const bool has_redundant_records =
       env_.bugs.snapshot_forever ||
-      shard.end() > log->start + static_cast<int64_t>(shard.entries().size());
+      shard.end() > shard.FirstNeeded() + static_cast<int64_t>(shard.entries().size());
   Offset renew_before = is_periodic ? Offset(0) : shard.pruned_at;
   if (is_periodic && has_redundant_records)
     renew_before = shard.ColdEnd(env_.loop->clock().WallNow(), options_.cold_snapshot_interval);

@@ -46,7 +46,8 @@ class ShareOffsetsReader : public std::enable_shared_from_this<ShareOffsetsReade
           CheckGroupRequest(all_.access(), AclOperation::kDescribe, asked.group_id, *shares_), out);
       if (out->error_code != 0) continue;
       if (!asked.topics) {
-        ReadAll(out);
+        // As in Kafka, an empty id is no error here; no group has it.
+        if (!asked.group_id.empty()) ReadAll(out);
         continue;
       }
       for (const auto& topic : *asked.topics) AddTopic(topic.topic_name, topic.partitions, out);
