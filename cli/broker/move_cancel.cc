@@ -2,13 +2,16 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <set>
 
 #include "absl/strings/str_format.h"
 #include "base/printable.h"
 #include "cli/broker/move_calls.h"
+#include "cli/metadata/metadata_source.h"
 #include "cli/terminal/output.h"
 #include "controller/balance.h"
+#include "history/metadata_past.h"
 #include "metadata/drains.h"
 
 namespace quorate {
@@ -28,6 +31,40 @@ int64_t SpeedOfMove(const MetadataImage& image, const PartitionName& name) {
   return state == nullptr ? kUsualMoveSpeed : state->move.bytes_per_second;
 }
 
+// The reassignments away from `broker` that have been running since before its drain. None if the
+// metadata log no longer has the beginning of that drain.
+absl::StatusOr<std::set<PartitionName>> MovesBeforeDrain(const ClientOptions& client,
+                                                         NodeId broker) {
+  Q_ASSIGN_OR_RETURN(const auto past,
+                     OpenPast({"", client, {}, "", MetadataAddress::OnKafka::kRefuse}));
+  Q_ASSIGN_OR_RETURN(PastWalk walk, past->FromOldest(RecordFocus(StatePath())));
+  const auto leaves = [broker](const MetadataImage& image, const TopicPartition& id) {
+    const PartitionState* const state = image.FindPartition(id);
+    return state != nullptr && Contains(state->move.removing, broker);
+  };
+  MetadataImage before_drain;
+  std::set<TopicPartition> ended;  // since then
+  Q_RETURN_IF_ERROR(walk.GoTo(std::nullopt, [&](const PastChange& change) {
+    if (!IsDrained(change.after, broker)) return absl::OkStatus();
+    if (!IsDrained(change.before, broker)) {
+      before_drain = change.before;
+      ended.clear();
+    }
+    for (const TopicPartition& id : change.delta.partitions) {
+      if (!leaves(change.after, id)) ended.insert(id);
+    }
+    return absl::OkStatus();
+  }));
+  std::set<PartitionName> earlier;
+  for (const auto& [id, topic] : walk.image().topics()) {
+    for (const auto& [index, state] : topic.partitions) {
+      if (leaves(before_drain, {id, index}) && !ended.contains({id, index}))
+        earlier.emplace(topic.name, index.value());
+    }
+  }
+  return earlier;
+}
+
 absl::StatusOr<Cancellation> RunCancellation(const ClientOptions& client, int32_t broker,
                                              bool dry_run) {
   MoveCalls calls(client);
@@ -38,9 +75,14 @@ absl::StatusOr<Cancellation> RunCancellation(const ClientOptions& client, int32_
   const MetadataImage image = read.value_or(MetadataImage());
   Cancellation plan;
   plan.was_drained = broker >= 0 && (!read.ok() || IsDrained(image, NodeId(broker)));
+  std::set<PartitionName> unrelated;
+  if (plan.was_drained && read.ok()) {
+    Q_ASSIGN_OR_RETURN(unrelated, MovesBeforeDrain(client, NodeId(broker)));
+  }
   if (broker >= 0) Q_RETURN_IF_ERROR(calls.ChangeBroker(broker, BrokerChange::kUndrain, dry_run));
   Q_ASSIGN_OR_RETURN(const OngoingMoves moves, calls.Moves());
   if (plan.was_drained) plan.targets = PlanUndrain(moves, broker);
+  for (const PartitionName& name : unrelated) plan.targets.erase(name);
   for (const auto& [name, move] : moves) {
     bool is_drain = false;
     for (const int32_t id : move.removing) {
