@@ -18,13 +18,10 @@
 #include "metadata/features.h"
 #include "metadata/kinds.h"
 #include "metadata/metadata_delta.h"
+#include "proto/quorate/controller.pb.h"
 
 namespace quorate {
 namespace {
-
-constexpr Micros kNoteAgain = std::chrono::seconds(2);
-// Until the controller knows of a failed log directory, its replicas keep their leaderships.
-constexpr Micros kFailureUntold = std::chrono::seconds(30);
 
 BrokerOptions WithBugs(BrokerOptions options, const BrokerBugSwitches& bugs) {
   options.replicas.bugs = bugs.replicas;
@@ -40,8 +37,8 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
       options_(WithBugs(std::move(options), env_.bugs)),
       config_(options_.broker),
       images_(env_.loop),
-      admin_links_(env_.loop, env_.network, &images_, std::chrono::seconds(3)),
-      metrics_links_(env_.loop, env_.network, &images_, std::chrono::seconds(3)),
+      links_{{env_.loop, env_.network, &images_, std::chrono::seconds(3)},
+             {env_.loop, env_.network, &images_, std::chrono::seconds(3)}},
       security_(env_, config_, &images_),
       registry_(env_.loop),
       idle_settings_(config_.settings, config_.node_id),
@@ -53,6 +50,8 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
   ReplicaManagerOptions replicas = options_.replicas;
   replicas.request_memory_bytes = config_.queued_max_request_bytes;
   replicas_ = std::make_unique<ReplicaManager>(MakeReplicaEnv(), std::move(replicas));
+  handovers_ = std::make_unique<HandoverChannel>(env_.loop, replicas_.get(),
+                                                 [this] { lifecycle_->Heartbeat(); });
   log_reporter_ = std::make_unique<LogReporter>(
       LogReporter::Env{env_.loop, channel_.get(), replicas_.get(), Caller()});
   topics_ = std::make_unique<TopicCreator>(env_.loop, channel_.get(), &images_, Caller());
@@ -89,7 +88,7 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
                        &security_.tokens(),
                        &env_.on_offset_change,
                        env_.answers,
-                       &admin_links_,
+                       &links_.admin,
                        &env_.bugs.requests,
                        &coordinators_->schemas(),
                        &coordinators_->types().share_state(),
@@ -97,7 +96,7 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
                        &coordinators_->types().share_fetches(),
                        &coordinators_->types().streams()});
   readings_ = std::make_unique<ReadingTaker>(
-      ReadingTaker::Env{env_.loop, replicas_.get(), &coordinators_->groups(), &metrics_links_,
+      ReadingTaker::Env{env_.loop, replicas_.get(), &coordinators_->groups(), &links_.metrics,
                         &images_, config_.node_id, [this](BrokerReadings* out) { ReadRest(out); },
                         &coordinators_->types().share_state()});
 }
@@ -115,6 +114,7 @@ ReplicaManagerEnv Broker::MakeReplicaEnv() {
   replica_env.random = env_.random;
   replica_env.isr_updater = isr_channel_.get();
   replica_env.on_directory_failed = std::bind_front(&Broker::OnDirectoryFailed, this);
+  replica_env.on_directory_returned = std::bind_front(&Broker::OnDirectoryReturned, this);
   replica_env.on_level_needed = [this](int32_t level) {
     if (lifecycle_ != nullptr) lifecycle_->AskForLevel(level);
   };
@@ -209,6 +209,7 @@ absl::Status Broker::Start() {
 
 void Broker::OnImage(const ImagePtr& image, const std::shared_ptr<const MetadataDelta>& delta) {
   env_.loop->Post(guard_.Wrap([this, image, delta] {
+    replicas_->NoteDeletions(*image, *delta);
     backlog_.Add(image, delta);
     ApplyNextImage();
   }));
@@ -279,6 +280,7 @@ void Broker::Publish(const ImagePtr& image, const MetadataDelta& delta) {
   coordinators_->schemas().OnImage();
   coordinators_->types().share_fetches().OnImage(delta);
   if (lifecycle_ != nullptr) lifecycle_->OnImage(*image);
+  handovers_->OnApplied(image->index());
 }
 
 void Broker::MaybeStartReplicas(const ImagePtr& image, Task then) {
@@ -293,49 +295,6 @@ void Broker::MaybeStartReplicas(const ImagePtr& image, Task then) {
                     NoteDirectories();
                     then();
                   });
-}
-
-void Broker::NoteDirectories() {
-  if (env_.notes == nullptr) return;
-  env_.pool->RunThen(
-      env_.loop,
-      [notes = env_.notes, directories = options_.replicas.log_directories,
-       served_by = lifecycle_->incarnation(), index = images_.image()->index()] {
-        absl::Status status;
-        for (const std::string& directory : directories) {
-          status.Update(notes->Raise(directory, index, served_by));
-        }
-        return status;
-      },
-      guard_.Wrap([this](const absl::Status& status) {
-        if (status.ok()) return lifecycle_->OnDirectoriesNoted();
-        LOG(WARNING) << "the notes of the log directories are not written: " << status;
-        lifecycle_->GoOnWithoutNotes();
-        env_.loop->RunAfter(kNoteAgain, guard_.Wrap([this] {
-          if (!stopping_ && replicas_->failed_directories() == 0) NoteDirectories();
-        }));
-      }));
-}
-
-void Broker::OnDirectoryFailed(const std::string& directory, const absl::Status& why) {
-  const std::vector<std::string>& all = options_.replicas.log_directories;
-  const auto index =
-      static_cast<size_t>(std::find(all.begin(), all.end(), directory) - all.begin());
-  if (lifecycle_ == nullptr || index >= config_.log_directory_ids.size() ||
-      directory == env_.metadata_directory || replicas_->failed_directories() == all.size() ||
-      FeatureLevel(*images_.image(), kMetadataLevelFeature, 0) < kMovesLevel) {
-    return env_.on_directory_failed(directory, why);
-  }
-  LOG(ERROR) << "broker " << config_.node_id << " continues without the replicas in " << directory
-             << " until it is started again";
-  const Uuid id = config_.log_directory_ids[index];
-  lifecycle_->OnDirectoryFailed(id, directory + ": " + std::string(why.message()));
-  env_.loop->RunAfter(kFailureUntold, guard_.Wrap([this, directory, why, id] {
-    const BrokerImage* const self = images_.image()->FindBroker(config_.node_id);
-    if (!stopping_ && (self == nullptr || !self->HasFailed(id))) {
-      env_.on_directory_failed(directory, why);
-    }
-  }));
 }
 
 void Broker::OnRegistered(BrokerEpoch epoch) {
@@ -354,18 +313,29 @@ void Broker::OnRefused(const absl::Status& why) {
   if (env_.on_refused) env_.on_refused(why);
 }
 
+void Broker::OnHeartbeatResponse(const pb::HeartbeatResponse& response) {
+  handovers_->OnResponse(response);
+  std::vector<Uuid> stalled;
+  for (const std::string& id : response.stalled_directories()) {
+    if (id.size() == 16) stalled.push_back(Uuid::FromBytes(id));
+  }
+  replicas_->SetStalledDirectories(std::move(stalled));
+}
+
 void Broker::Shutdown(Task done) {
   QCHECK(lifecycle_ != nullptr && !stopping_);
   stopping_ = true;
   LOG(INFO) << "broker " << config_.node_id << " shuts down";
   replicas_->WakeConsumersOfFollowers();
-  lifecycle_->Shutdown(config_.controlled_shutdown_max,
-                       guard_.Wrap([this, done = std::move(done)]() mutable {
-                         listeners_.Stop(guard_.Wrap([this, done = std::move(done)]() mutable {
-                           coordinators_->schemas().Stop();
-                           replicas_->Stop(/*clean=*/true, std::move(done));
-                         }));
-                       }));
+  Task stop = guard_.Wrap([this, done = std::move(done)]() mutable {
+    listeners_.Stop(guard_.Wrap([this, done = std::move(done)]() mutable {
+      coordinators_->schemas().Stop();
+      replicas_->Stop(/*clean=*/true, std::move(done));
+    }));
+  });
+  handovers_->BeginShutdown([this, stop = std::move(stop)]() mutable {
+    lifecycle_->Shutdown(config_.controlled_shutdown_max, std::move(stop));
+  });
 }
 
 void Broker::ReadRest(BrokerReadings* out) {

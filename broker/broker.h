@@ -33,6 +33,7 @@
 #include "broker/control/broker_lifecycle.h"
 #include "broker/control/calling_broker.h"
 #include "broker/control/controller_channel.h"
+#include "broker/control/handover_channel.h"
 #include "broker/control/idle_settings.h"
 #include "broker/control/image_view.h"
 #include "broker/control/node_answers.h"
@@ -136,8 +137,9 @@ class Broker final : public ImagePublisher, private BrokerLifecycle::Observer {
   void OnControllersChange(std::map<NodeId, Endpoint> controllers);
 
   // Controlled shutdown: leaders move away, outstanding requests are answered, logs are flushed
-  // and closed. Bounded by controlled_shutdown_max + drain_max + the time of the flush. `done`
-  // runs on the loop; nothing but destruction may follow. Call at most once, after Start.
+  // and closed. Bounded by the handovers + controlled_shutdown_max + drain_max + the time of the
+  // flush. `done` runs on the loop; nothing but destruction may follow. Call at most once, after
+  // Start.
   void Shutdown(Task done);
 
   bool active() const { return lifecycle_ != nullptr && lifecycle_->active(); }
@@ -158,6 +160,8 @@ class Broker final : public ImagePublisher, private BrokerLifecycle::Observer {
   void OnRegistered(BrokerEpoch epoch) override;
   void OnActive(bool active) override;
   void OnRefused(const absl::Status& why) override;
+  void AddToHeartbeat(pb::HeartbeatRequest* request) override { handovers_->AddTo(request); }
+  void OnHeartbeatResponse(const pb::HeartbeatResponse& response) override;
 
   // What neither replicas nor groups know.
   void ReadRest(BrokerReadings* out);
@@ -176,6 +180,7 @@ class Broker final : public ImagePublisher, private BrokerLifecycle::Observer {
   // Marks the log directories as served by this process, and goes on trying until that is done.
   void NoteDirectories();
   void OnDirectoryFailed(const std::string& directory, const absl::Status& why);
+  void OnDirectoryReturned(const std::string& directory);
   // The first image with our registration starts the partitions; `then` runs in any case.
   void MaybeStartReplicas(const ImagePtr& image, Task then);
 
@@ -188,14 +193,18 @@ class Broker final : public ImagePublisher, private BrokerLifecycle::Observer {
   std::unique_ptr<AdminCalls> admin_;
   std::unique_ptr<IsrChannel> isr_channel_;
   std::unique_ptr<ReplicaManager> replicas_;
+  std::unique_ptr<HandoverChannel> handovers_;
   std::unique_ptr<LogReporter> log_reporter_;
   std::unique_ptr<TopicCreator> topics_;
   std::unique_ptr<ProducerIdAllocator> producer_ids_;
   std::unique_ptr<FetchSessionCache> sessions_;
   std::unique_ptr<Coordinators> coordinators_;
   // A response delays those behind it, and the responses to admin tools may be long.
-  BrokerLinks admin_links_;
-  BrokerLinks metrics_links_;
+  struct Links {
+    BrokerLinks admin;
+    BrokerLinks metrics;
+  };
+  Links links_;
   BrokerSecurity security_;
   HandlerRegistry registry_;
   std::unique_ptr<ReadingTaker> readings_;

@@ -21,11 +21,21 @@ void BrokerReports::NoteStall(NodeId broker, const pb::BrokerStall& stall) {
   report.io = Millis(std::clamp<int64_t>(stall.io_ms(), 0, kLongestStallMs));
   report.loop = Millis(std::clamp<int64_t>(stall.loop_ms(), 0, kLongestStallMs));
   report.path = stall.path().size() <= kLongestStalledPath ? stall.path() : "";
+  report.essential_io = stall.has_essential_io_ms()
+                            ? std::clamp(Millis(stall.essential_io_ms()), Millis(0), report.io)
+                            : report.io;
+  report.directories.clear();
+  for (const auto& directory : stall.directories()) {
+    if (directory.id().size() != 16) continue;
+    report.directories[Uuid::FromBytes(directory.id())] =
+        Millis(std::clamp<int64_t>(directory.io_ms(), 0, kLongestStallMs));
+  }
 }
 
 Micros BrokerReports::StallOf(NodeId broker) const {
   const auto found = reports_.find(broker);
-  return found == reports_.end() ? Millis(0) : std::max(found->second.io, found->second.loop);
+  return found == reports_.end() ? Millis(0)
+                                 : std::max(found->second.essential_io, found->second.loop);
 }
 
 bool BrokerReports::ShouldFence(NodeId broker, const MetadataImage& image,
@@ -40,8 +50,7 @@ bool BrokerReports::ShouldFence(NodeId broker, const MetadataImage& image,
   }
   return std::ranges::any_of(lookup.PartitionsOf(broker), [&](const TopicPartition& tp) {
     const PartitionState* const state = image.FindPartition(tp);
-    return state != nullptr && Contains(state->isr, broker) &&
-           std::ranges::any_of(state->isr, is_better);
+    return state != nullptr && HasHealthyPeer(broker, *state);
   });
 }
 
@@ -53,6 +62,57 @@ std::string BrokerReports::DescribeStall(NodeId broker) const {
     return absl::StrFormat(cause_text::kLoopBlocked, broker.value(), seconds);
   }
   return absl::StrFormat(cause_text::kDiskStalled, broker.value(), seconds, report.path);
+}
+
+Micros BrokerReports::StallOf(NodeId broker, const Uuid& directory) const {
+  const auto report = reports_.find(broker);
+  if (report == reports_.end()) return Micros(0);
+  const auto found = report->second.directories.find(directory);
+  return found == report->second.directories.end() ? Millis(0) : found->second;
+}
+
+bool BrokerReports::HasHealthyPeer(NodeId broker, const PartitionState& state) const {
+  return Contains(state.isr, broker) && std::ranges::any_of(state.isr, [&](NodeId other) {
+           return other != broker && IsWell(other) && !IsSlow(other, state.DirectoryOf(other));
+         });
+}
+
+bool BrokerReports::ShouldFailOver(NodeId broker, const PartitionState& state) const {
+  return IsStalled(broker, state.DirectoryOf(broker)) && HasHealthyPeer(broker, state);
+}
+
+std::string BrokerReports::ReasonToFailOver(NodeId broker, const MetadataImage& image,
+                                            const PartitionLookup& lookup) const {
+  const auto report = reports_.find(broker);
+  if (report == reports_.end() || report->second.io < timeout_) return {};
+  for (const TopicPartition& tp : lookup.PartitionsOf(broker)) {
+    const PartitionState* const state = image.FindPartition(tp);
+    if (state != nullptr && ShouldFailOver(broker, *state))
+      return absl::StrFormat(cause_text::kDirectoryStalled, broker.value(), report->second.path);
+  }
+  return {};
+}
+
+bool BrokerReports::NoteDirectoriesVersion(NodeId broker, BrokerEpoch epoch, int64_t version) {
+  auto& newest = reports_[broker].directories_version;
+  newest = std::max(newest, {epoch, version});
+  return newest == std::pair(epoch, version);
+}
+
+bool BrokerReports::NoteProposal(NodeId broker, BrokerEpoch epoch, int64_t sequence) {
+  if (sequence == 0) return true;
+  auto& last = last_proposals_[broker];
+  if (last.first == epoch && sequence <= last.second) return false;
+  last = {epoch, sequence};
+  return true;
+}
+
+void BrokerReports::AddTo(pb::HeartbeatResponse* response) const {
+  for (const auto& [broker, report] : reports_) {
+    for (const auto& [directory, age] : report.directories) {
+      if (age >= timeout_) response->add_stalled_directories(directory.ToBytes());
+    }
+  }
 }
 
 void BrokerReports::AddTo(pb::DescribeQuorumResponse* response) const {

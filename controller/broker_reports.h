@@ -1,17 +1,20 @@
 // controller/broker_reports.h
 //
 // BrokerReports keeps what live brokers report about their disks and links, and decides when a
-// stall is a reason to fence one. It is not in the metadata log: brokers report again to a new
-// controller.
+// stall is a reason to fence one, or to fail over the replicas of one log directory. It is not in
+// the metadata log: brokers report again to a new controller.
 //
 // Pure.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <string>
+#include <utility>
 
 #include "base/clock.h"
 #include "base/ids.h"
+#include "base/uuid.h"
 #include "controller/partition_lookup.h"
 #include "metadata/metadata_image.h"
 
@@ -20,6 +23,7 @@ namespace quorate {
 namespace pb {
 class BrokerStall;
 class DescribeQuorumResponse;
+class HeartbeatResponse;
 }  // namespace pb
 
 // The last report of each broker.
@@ -33,7 +37,7 @@ class BrokerReports {
   void Forget(NodeId broker) { reports_.erase(broker); }
   void Clear() { reports_.clear(); }
 
-  // True if the broker has waited for its disk for the whole timeout.
+  // True if the broker has waited for a disk that it cannot do without for the whole timeout.
   bool IsStalled(NodeId broker) const { return StallOf(broker) >= timeout_; }
   // True if it is stalled, and another broker can do better. Storage that all brokers share stalls
   // them together, and so does the fsync of a large segment: fencing would then only move leaders
@@ -42,6 +46,26 @@ class BrokerReports {
   // For people. REQUIRES: IsStalled(broker).
   std::string DescribeStall(NodeId broker) const;
 
+  // True if this log directory, which can fail alone, has stalled for the whole timeout.
+  bool IsStalled(NodeId broker, const Uuid& directory) const {
+    return StallOf(broker, directory) >= timeout_;
+  }
+  // True after a third of that time. It then gets no new replicas, and takes over from no other.
+  bool IsSlow(NodeId broker, const Uuid& directory) const {
+    return StallOf(broker, directory) >= timeout_ / 3;
+  }
+  // True if the replica on `broker` is in the ISR and in a stalled directory, and a healthy one can
+  // lead.
+  bool ShouldFailOver(NodeId broker, const PartitionState& state) const;
+  // The reason, for people, if that holds for any replica of the broker; else empty.
+  std::string ReasonToFailOver(NodeId broker, const MetadataImage& image,
+                               const PartitionLookup& lookup) const;
+  // Notes HeartbeatRequest.directories_version. False if a later heartbeat has overtaken this one.
+  bool NoteDirectoriesVersion(NodeId broker, BrokerEpoch epoch, int64_t version);
+  // Notes AlterPartitionRequest.sequence. False unless it is newer than all earlier ones.
+  bool NoteProposal(NodeId broker, BrokerEpoch epoch, int64_t sequence);
+
+  void AddTo(pb::HeartbeatResponse* response) const;
   void AddTo(pb::DescribeQuorumResponse* response) const;
 
  private:
@@ -50,12 +74,20 @@ class BrokerReports {
     std::string path;
     Millis loop{0};
     Micros round_trip{0};
+    Millis essential_io{0};
+    std::map<Uuid, Millis> directories;
+    std::pair<BrokerEpoch, int64_t> directories_version{kNoBrokerEpoch, 0};
   };
   Micros StallOf(NodeId broker) const;
+  Micros StallOf(NodeId broker, const Uuid& directory) const;
+  // True if `broker` is in the ISR together with a replica whose disk is well.
+  bool HasHealthyPeer(NodeId broker, const PartitionState& state) const;
   bool IsWell(NodeId broker) const { return StallOf(broker) < timeout_ / 3; }
 
   const Micros timeout_;
   std::map<NodeId, Report> reports_;
+  // Outlasts Forget and Clear, because an older broker does not name the term.
+  std::map<NodeId, std::pair<BrokerEpoch, int64_t>> last_proposals_;
 };
 
 }  // namespace quorate

@@ -58,6 +58,8 @@ struct ControllerBugSwitches {
   bool forget_jumps = false;
   // A broker whose session breaks is fenced without a probe.
   bool fence_without_probe = false;
+  // T5: a planned change moves a leadership without asking the leader.
+  bool skip_handovers = false;
 };
 
 }  // namespace quorate

@@ -22,6 +22,8 @@ inline constexpr char kDisksReported[] = "broker %d reported its log directories
 inline constexpr char kSpaceNeeded[] = "broker %d needs the disk space of deleted topics";
 inline constexpr char kLevelNeeded[] = "broker %d needs metadata level %d";
 inline constexpr char kDirectoryFailed[] = "a log directory of broker %d failed: %s";
+inline constexpr char kDirectoryStalled[] = "a log directory of broker %d has stalled, at %s";
+inline constexpr char kDirectoryReturned[] = "a log directory of broker %d responds again";
 inline constexpr char kIsrChanged[] = "leader %d changed the ISR of %s";
 inline constexpr char kLogsCorrupt[] = "broker %d left the ISR of %s because its logs are corrupt";
 inline constexpr char kNoDescriptors[] =
@@ -67,6 +69,7 @@ inline constexpr char kUncleanTimeout[] =
 inline constexpr char kDeletedExpired[] = "the retention of deleted topics expired";
 inline constexpr char kBalance[] = "quorate.balance spreads replicas over the brokers";
 inline constexpr char kPreferredLeaders[] = "preferred replicas are in sync again and were elected";
+inline constexpr char kHandedOver[] = "reassignments ended after their leaders had handed over";
 inline constexpr char kTokensExpired[] = "delegation tokens expired";
 
 }  // namespace quorate::cause_text

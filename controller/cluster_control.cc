@@ -324,6 +324,20 @@ void ClusterControl::FailDirectories(NodeId id, const std::vector<Uuid>& failed,
   replication_.RemoveFailed(id, changes);
 }
 
+void ClusterControl::ReturnDirectories(NodeId id, const std::vector<Uuid>& still_failed,
+                                       ChangeSet* changes) const {
+  const BrokerImage& broker = *changes->image().FindBroker(id);
+  pb::MetadataRecord record = ChangeOf(broker);
+  auto* const left = record.mutable_broker_change()->mutable_failed_directories();
+  for (const Uuid& one : broker.failed_directories) {
+    if (std::ranges::count(still_failed, one) > 0) left->add_values(one.ToBytes());
+  }
+  if (left->values_size() == std::ssize(broker.failed_directories)) return;
+  changes->Add(record);
+  changes->EndUnit();
+  replication_.ElectLeaders(changes);
+}
+
 absl::Status ClusterControl::Unregister(NodeId id, ChangeSet* changes) const {
   const BrokerImage* broker = changes->image().FindBroker(id);
   if (broker == nullptr) {

@@ -53,6 +53,9 @@ class ClusterControl {
   // These log directories of the broker have failed, and their replicas with them. No record if the
   // metadata already says so, or cannot say it yet: the broker ends then.
   void FailDirectories(NodeId broker, const std::vector<Uuid>& failed, ChangeSet* changes) const;
+  // Its failed directories work again, except for `still_failed`. Their eligible replicas can lead.
+  void ReturnDirectories(NodeId id, const std::vector<Uuid>& still_failed,
+                         ChangeSet* changes) const;
   // Fences the broker and moves everything off it; nothing if it is fenced already.
   void Fence(NodeId broker, ChangeSet* changes) const;
   // Unfences the broker, and elects leaders that are possible now; nothing if it is not fenced.

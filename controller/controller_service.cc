@@ -13,6 +13,7 @@
 #include "base/fault_point.h"
 #include "controller/directory_choice.h"
 #include "controller/forwarded_access.h"
+#include "controller/handover/requested_handovers.h"
 #include "controller/report_error.h"
 #include "proto/kafka/status_to_error.h"
 #include "proto/quorate/raft.pb.h"
@@ -90,8 +91,9 @@ bool ControllerService::Admit(std::unique_ptr<RpcCall>* call, Guard guard, Reque
         absl::StrFormat("controller %d is not active", c_.config_.node_id.value()));
   } else if (guard == Guard::kBroker) {
     status = c_.cluster_.EpochGuard(c_.speculative(), request->caller());
-  } else if (guard == Guard::kClient && (c_.writes_.waiting() >= c_.config_.max_waiting ||
-                                         BUGGIFY("controller.refuse_as_full", 0.1))) {
+  } else if (guard == Guard::kClient &&
+             (c_.writes_.waiting() + c_.handovers_.waiting() >= c_.config_.max_waiting ||
+              BUGGIFY("controller.refuse_as_full", 0.1))) {
     status =
         kafka::KafkaStatus(kafka::KafkaError::kRequestTimedOut,
                            absl::StrFormat("%d operations wait for the metadata quorum already",
@@ -137,11 +139,18 @@ void ControllerService::Perform(Guard guard, Operation<Request, Response> operat
                                 std::unique_ptr<RpcCall> call) {
   Request request;
   if (!Admit<Response>(&call, guard, &request)) return;
-  if (c_.writes_.is_busy()) {
-    return c_.writes_.WhenFree(
-        [controller = &c_, guard, operation, call = std::move(call)]() mutable {
-          ControllerService(controller).Perform(guard, operation, std::move(call));
-        });
+  const auto again = [&]() -> Task {
+    return [controller = &c_, guard, operation, call = std::move(call)]() mutable {
+      ControllerService(controller).Perform(guard, operation, std::move(call));
+    };
+  };
+  if (c_.writes_.is_busy()) return c_.writes_.WhenFree(again());
+  if constexpr (requires {
+                  RequestedHandovers(request, c_.speculative(), c_.partition_lookup());
+                }) {
+    auto partitions = RequestedHandovers(request, c_.speculative(), c_.partition_lookup());
+    if (!c_.RequestHandovers(partitions))
+      return c_.handovers_.Await(std::move(partitions), again());
   }
   ChangeSet changes = c_.writes_.Begin();
   auto response = std::make_unique<Response>();
@@ -246,6 +255,7 @@ void ControllerService::Heartbeat(std::unique_ptr<RpcCall> call) {
   const NodeId id(request.caller().broker_id());
   c_.OnBrokerReport(id, BrokerEpoch(request.caller().broker_epoch()), request.stall());
   c_.reports_.NoteRoundTrip(id, Micros(request.round_trip_us()));
+  c_.handovers_.OnHeartbeat(id, request);
   c_.time_.Hear(id, request);
   c_.KeepTime();
   c_.MaybeExpireTokens();

@@ -119,9 +119,6 @@ class ControllerService {
   void CommitAndReply(ChangeSet changes, const Cause& cause, bool validate_only,
                       std::unique_ptr<Response> response, std::unique_ptr<RpcCall> call);
 
-  // True if this AlterPartition is newer than all earlier ones of its broker process; it then
-  // counts as the newest.
-  bool IsNewProposal(const pb::CallerHeader& caller, int64_t sequence);
   void FillHeader(const absl::Status& status, pb::ControllerHeader* header) const;
   Cause CauseOf(const pb::CallerHeader& caller, const std::string& trigger,
                 const std::string& reason) const;

@@ -18,17 +18,19 @@ std::string ControllerService::FollowHeartbeat(const pb::HeartbeatRequest& reque
   const BrokerImage broker = *c_.speculative().FindBroker(id);
   const bool knows_itself = request.applied_index() > request.caller().broker_epoch();
   std::string reason;
-  if (!request.failed_directories().empty()) {
+  if (c_.reports_.NoteDirectoriesVersion(id, broker.epoch, request.directories_version())) {
     std::vector<Uuid> failed;
     for (const auto& directory : request.failed_directories()) {
       if (directory.id().size() == 16) failed.push_back(Uuid::FromBytes(directory.id()));
     }
-    c_.cluster_.FailDirectories(id, failed, changes);
+    if (!failed.empty()) c_.cluster_.FailDirectories(id, failed, changes);
     // All else with the next heartbeat: this one has its own cause.
     if (!changes->empty()) {
       return absl::StrFormat(cause_text::kDirectoryFailed, id.value(),
                              request.failed_directories().rbegin()->why().substr(0, 500));
     }
+    if (request.directories_version() > 0) c_.cluster_.ReturnDirectories(id, failed, changes);
+    if (!changes->empty()) return absl::StrFormat(cause_text::kDirectoryReturned, id.value());
   }
   // First: once it serves, a copy of an earlier state has to be known for one.
   if (request.noted()) {
@@ -72,6 +74,8 @@ pb::HeartbeatResponse ControllerService::ResponseTo(const pb::HeartbeatRequest& 
   response.set_is_fenced(!current || now->fenced || !c_.speculative().IsUnfenced(id));
   // What was moved off it is committed with its flag, or with the last slice.
   response.set_should_shutdown(current && now->in_controlled_shutdown && c_.writes_.is_settled());
+  c_.handovers_.AddTo(id, &response);
+  c_.reports_.AddTo(&response);
   response.set_lease_ms(c_.config_.lease / Millis(1));
   response.set_lease_index(c_.quorum_->log_end_index().value());
   if (const std::optional<ClusterClock::Reading> time = c_.clock_->Read()) {

@@ -49,19 +49,15 @@ ControllerService::Outcome ControllerService::RegisterBroker(
   return Purpose{"RegisterBroker", absl::StrFormat(cause_text::kBrokerStarted, id.value())};
 }
 
-bool ControllerService::IsNewProposal(const pb::CallerHeader& caller, int64_t sequence) {
-  if (sequence == 0) return true;
-  QuorumController::LastProposal& last = c_.last_proposals_[NodeId(caller.broker_id())];
-  const BrokerEpoch epoch(caller.broker_epoch());
-  if (last.epoch == epoch && sequence <= last.sequence) return false;
-  last = {epoch, sequence};
-  return true;
-}
-
 ControllerService::Outcome ControllerService::AlterPartition(
     const pb::AlterPartitionRequest& request, ChangeSet* changes,
     pb::AlterPartitionResponse* response) {
-  if (!IsNewProposal(request.caller(), request.sequence())) {
+  if (request.term() != 0 && Term(request.term()) != c_.writes_.term()) {
+    return kafka::KafkaStatus(kafka::KafkaError::kRequestTimedOut,
+                              "an AlterPartition for the controller of another term");
+  }
+  if (!c_.reports_.NoteProposal(NodeId(request.caller().broker_id()),
+                                BrokerEpoch(request.caller().broker_epoch()), request.sequence())) {
     return kafka::KafkaStatus(kafka::KafkaError::kRequestTimedOut,
                               "a copy of an AlterPartition that was answered before");
   }

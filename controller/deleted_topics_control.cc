@@ -161,6 +161,23 @@ void Put(pb::DeletedTopicRecord topic, ChangeSet* changes) {
   changes->Add(record);
 }
 
+// A topic that works must not make way for one that cannot. `kept` has its complete logs as its
+// ISR.
+absl::Status CheckNotOnFailedDisk(const MetadataImage& image, const PartitionState& kept) {
+  const ReplicaList& complete = kept.isr.empty() ? kept.replicas : kept.isr;
+  if (std::ranges::any_of(complete, CanLeadIn(image, kept))) return absl::OkStatus();
+  for (const NodeId id : complete) {
+    const BrokerImage* const broker = image.FindBroker(id);
+    if (broker == nullptr || broker->HasDirectoryOf(kept)) continue;
+    return KafkaStatus(
+        KafkaError::kTopicAlreadyExists,
+        absl::StrFormat("its records are in a failed or absent log directory of broker %d, so the "
+                        "newer topic stays. Repair that directory and try again",
+                        id.value()));
+  }
+  return absl::OkStatus();
+}
+
 void Forget(const pb::DeletedTopicRecord& topic, ChangeSet* changes) {
   pb::DeletedTopicRecord gone;
   gone.set_topic_id(topic.topic_id());
@@ -319,6 +336,7 @@ absl::Status DeletedTopicsControl::RestoreOne(const pb::DeletedTopicRecord& topi
     if (!old.leader_recovering) old.isr = ListOf(kept.whole());
     old.leader_epoch = LeaderEpoch(kept.leader_epoch());
     old.partition_epoch = PartitionEpoch(kept.partition_epoch());
+    if (!out->displaced_id().empty()) Q_RETURN_IF_ERROR(CheckNotOnFailedDisk(image, old));
     if (rules.keep_candidates) MaybeCompareKeptLogs(rules, can_lead, &old);
     PartitionChange change{.isr = {}, .lost = {}};
     for (const NodeId id : old.isr) {

@@ -69,6 +69,16 @@ class DirectoriesTest : public ::testing::Test {
     beat.mutable_failed_directories(0)->set_why("/d: Input/output error");
     h.Do<pb::HeartbeatResponse>("Heartbeat", beat);
   }
+  void Stall(int id, const Uuid& directory, int64_t ms) {
+    pb::RenewLeaseRequest request;
+    *request.mutable_caller() = h.Caller(id);
+    pb::BrokerStall& stall = *request.mutable_stall();
+    stall.set_io_ms(ms);
+    stall.set_essential_io_ms(0);
+    stall.add_directories()->set_id(directory.ToBytes());
+    stall.mutable_directories(0)->set_io_ms(ms);
+    h.Do<pb::RenewLeaseResponse>("RenewLease", request);
+  }
   // Broker 1 tells of its disks 1 and 2, of 100 GiB each. Returns whether that was noted.
   bool Tell(std::array<int64_t, 2> usable_gib, std::set<int> cordoned = {}) {
     pb::HeartbeatRequest beat;
@@ -421,6 +431,59 @@ TEST_F(DirectoriesTest, NewReplicasAvoidTheOutdatedOneOfTwoDisks) {
   h.Kill(1);
   Start(1, 2, {{1, 0}, {2, 1}});
   EXPECT_EQ(CountOnFirstDisk("b", 4), 0);
+}
+
+TEST_F(DirectoriesTest, AStalledDirectoryFailsOverAloneWhereAHealthyOneCanLead) {
+  const int only_replica = SpreadTopic()[1].front();
+  Start(2, 2, {{3, 0}, {4, 0}});
+  h.CreateTopic("b", 2, 2);
+  ASSERT_EQ(DirectoryOf("b", 0, 1), Disk(1));
+  Stall(2, DirectoryOf("b", 0, 2), 4000);
+  Stall(1, Disk(1), 9000);
+  EXPECT_EQ(h.Partition("b", 0).isr.size(), 2U);
+  EXPECT_EQ(h.Beat(2).stalled_directories_size(), 1);
+  Stall(1, Disk(1), 9500);
+  EXPECT_EQ(h.Partition("b", 0).isr, Replicas({2}));
+  EXPECT_EQ(h.Partition("b", 1).isr.size(), 2U);
+  EXPECT_EQ(h.Partition("a", only_replica).leader, NodeId(1));
+  EXPECT_EQ(h.AlterIsr("b", 0, {1, 2}), Code(KafkaError::kIneligibleReplica));
+  EXPECT_FALSE(h.Beat(1).is_fenced());
+  EXPECT_EQ(h.AlterIsr("b", 0, {1, 2}), 0);
+}
+
+TEST_F(DirectoriesTest, AStalledDirectoryGetsNoNewReplicas) {
+  SpreadTopic();
+  Stall(1, Disk(1), 3000);
+  EXPECT_EQ(CountOnFirstDisk("b", 4), 0);
+}
+
+TEST_F(DirectoriesTest, ADirectoryReturnsAndALateHeartbeatDoesNotFailItAgain) {
+  const int partition = SpreadTopic()[1].front();
+  Fail(1, Disk(1));
+  EXPECT_EQ(h.Partition("a", partition).leader, kNoNode);
+  pb::HeartbeatRequest beat;
+  *beat.mutable_caller() = h.Caller(1);
+  beat.set_directories_version(2);
+  h.Do<pb::HeartbeatResponse>("Heartbeat", beat);
+  Fail(1, Disk(1));
+  EXPECT_EQ(h.Partition("a", partition).leader, NodeId(1));
+}
+
+TEST_F(DirectoriesTest, ARestoreFromAFailedDirectoryLeavesTheNewerTopicAlone) {
+  SpreadTopic();
+  pb::DeleteTopicsRequest deletion;
+  *deletion.mutable_caller() = h.Caller(1);
+  deletion.add_topics()->set_name("a");
+  h.Do<pb::DeleteTopicsResponse>("DeleteTopics", deletion);
+  Fail(1, Disk(1));
+  h.CreateTopic("a", 1, 1);
+  const TopicPartition newer = h.Name("a", 0);
+  pb::RestoreTopicsRequest restore;
+  *restore.mutable_caller() = h.Caller(1);
+  restore.add_topics()->set_name("a");
+  EXPECT_EQ(h.Do<pb::RestoreTopicsResponse>("RestoreTopics", restore).topics(0).error(),
+            Code(KafkaError::kTopicAlreadyExists));
+  EXPECT_EQ(h.Name("a", 0), newer);
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "controller/broker_reports.h"
 #include "controller/cause_text.h"
 #include "controller/change_set.h"
 #include "metadata/disks.h"
@@ -102,7 +103,7 @@ Uuid DirectoryChoice::Choose(const BrokerImage& broker, const pb::DisksRecord& d
     return broker.HasFailed(directory) || (disk != nullptr && disk->usable_bytes() >= 0);
   });
   const Uuid* best = nullptr;
-  std::tuple<bool, bool, bool, int64_t> lowest;
+  std::tuple<bool, bool, bool, bool, int64_t> lowest;
   for (const Uuid& directory : all) {
     if (broker.HasFailed(directory)) continue;
     const Disk* const found = FindDisk(disks, directory);
@@ -111,8 +112,8 @@ Uuid DirectoryChoice::Choose(const BrokerImage& broker, const pb::DisksRecord& d
     const int64_t replicas =
         lookup_.ReplicasIn(directory) + (chosen == chosen_.end() ? 0 : chosen->second);
     const int64_t room = knows_space ? disk.usable_bytes() / kBytesOfReplica : 0;
-    const std::tuple rank(outdated.contains(directory), disk.cordoned(), disk.nearly_full(),
-                          replicas - room);
+    const std::tuple rank(outdated.contains(directory), reports_.IsSlow(broker.id, directory),
+                          disk.cordoned(), disk.nearly_full(), replicas - room);
     if (best != nullptr && rank >= lowest) continue;
     best = &directory;
     lowest = rank;

@@ -2,7 +2,7 @@
 //
 // Chooses the log directory of its broker in which a new replica begins: of those that work, the
 // one with the most free space. Each replica counts as 1 GiB less of it, also those that the
-// present request has placed, as replicas grow. A directory that is outdated, cordoned or
+// present request has placed, as replicas grow. A directory that is stalled, outdated, cordoned or
 // nearly full is chosen only if all are.
 //
 // Thread-compatible: owned by the controller loop.
@@ -26,12 +26,14 @@ namespace pb {
 class DisksRecord;
 }  // namespace pb
 
+class BrokerReports;
 class ChangeSet;
 
 class DirectoryChoice {
  public:
-  // `lookup` outlives this.
-  explicit DirectoryChoice(const PartitionLookup* lookup) : lookup_(*lookup) {}
+  // Both outlive this.
+  DirectoryChoice(const PartitionLookup* lookup, const BrokerReports* reports)
+      : lookup_(*lookup), reports_(*reports) {}
 
   // One directory for each of `replicas`; zero for a broker that has not named its directories.
   // Empty while some node cannot read this field.
@@ -49,6 +51,7 @@ class DirectoryChoice {
               const std::set<Uuid>& outdated);
 
   const PartitionLookup& lookup_;
+  const BrokerReports& reports_;
   std::map<Uuid, int64_t> chosen_;  // how often this object has chosen it
   std::optional<std::set<Uuid>> outdated_;
 };

@@ -194,7 +194,8 @@ PartitionState Next(const PartitionState& old, const PartitionChange& change,
   } else if (!Contains(next.isr, next.leader) || !can_lead(next.leader)) {
     Elect(rules, can_lead, &next);
   }
-  if (MayEndMove(next, rules, can_lead)) EndMove(rules, can_lead, &next);
+  const bool waits = change.awaits_handover && Contains(next.move.removing, next.leader);
+  if (!waits && MayEndMove(next, rules, can_lead)) EndMove(rules, can_lead, &next);
   // A leader opens its log anew on another disk, and forgets by that what it knew in its epoch.
   const Uuid disk = old.DirectoryOf(old.leader);
   const bool changes_disk = !disk.is_zero() && next.DirectoryOf(old.leader) != disk;

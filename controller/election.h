@@ -82,6 +82,7 @@ struct PartitionChange {
   ReplicaList restarted = {};  // without a clean shutdown: they leave ISR and ELR
   bool is_confirmed = false;   // the leader has proposed `isr`, or all its members are running
   LeaderEpochRange skipped_epochs = {};  // as the leader reports them; empty: no change
+  bool awaits_handover = false;          // a reassignment that removes the leader does not end yet
 };
 
 // `partition` with the replicas, directories and exclusions of `change`; nothing else is changed.

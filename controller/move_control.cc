@@ -85,7 +85,7 @@ void MoveControl::Move(const pb::MovePartitionsRequest& request, ChangeSet* chan
     });
   }
   std::map<TopicPartition, LogIndex> changed;  // A request may name a partition twice.
-  DirectoryChoice choice(&lookup_);
+  DirectoryChoice choice(&lookup_, &reports_);
   for (const auto& topic : request.topics()) {
     auto* const answered = response->add_topics();
     answered->set_name(topic.name());
@@ -253,7 +253,7 @@ void MoveControl::MaybeBalance(ChangeSet* changes) {
   }
   std::vector<PlannedMove> plan = PlanRebalance(image, {});
   if (plan.empty()) planned_for_ = std::move(counts);
-  DirectoryChoice choice(&lookup_);
+  DirectoryChoice choice(&lookup_, &reports_);
   for (PlannedMove& move : plan) {
     IgnoreError(
         Begin(move.partition, {std::move(move.target), {}, kUsualMoveSpeed}, &choice, changes),

@@ -11,6 +11,7 @@
 #include <map>
 
 #include "absl/status/status.h"
+#include "controller/broker_reports.h"
 #include "controller/change_set.h"
 #include "controller/cluster_control.h"
 #include "controller/controller_config.h"
@@ -31,8 +32,13 @@ class MoveControl {
  public:
   // All outlive this. `lookup` belongs to the image from which every ChangeSet starts.
   MoveControl(const ControllerConfig* config, const ReplicationControl* replication,
-              const ClusterControl* cluster, const PartitionLookup* lookup)
-      : config_(*config), replication_(*replication), cluster_(*cluster), lookup_(*lookup) {}
+              const ClusterControl* cluster, const PartitionLookup* lookup,
+              const BrokerReports* reports)
+      : config_(*config),
+        replication_(*replication),
+        cluster_(*cluster),
+        lookup_(*lookup),
+        reports_(*reports) {}
 
   // Fills one response entry per partition. A new target replaces that of a move under way; brokers
   // of a target may be down. ERRORS there: UNKNOWN_TOPIC_OR_PARTITION, NO_REASSIGNMENT_IN_PROGRESS,
@@ -68,6 +74,7 @@ class MoveControl {
   const ReplicationControl& replication_;
   const ClusterControl& cluster_;
   const PartitionLookup& lookup_;
+  const BrokerReports& reports_;
   std::map<NodeId, size_t> planned_for_;  // replicas of each broker when no plan was found
   LogIndex active_since_{0};
   std::map<TopicPartition, LogIndex> reassigned_at_;  // the log's end after the last request

@@ -249,6 +249,7 @@ TEST_F(MoveControlTest, AnotherControllerGoesOnWithAMove) {
   h.quorum.Follow(NodeId(101), /*keep_uncommitted=*/true);
   h.quorum.Lead();
   EXPECT_EQ(h.controller->partition_lookup().moving().size(), 1u);
+  h.Beat(1);  // as a broker that prepares no handovers
   h.AlterIsr("t", 0, {1, 2, 3, 4});
   EXPECT_EQ(State().replicas, Replicas({4, 2, 3}));
   EXPECT_TRUE(h.controller->partition_lookup().moving().empty());

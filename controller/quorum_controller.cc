@@ -46,16 +46,19 @@ QuorumController::QuorumController(ControllerConfig config, EventLoop* loop, Ran
       clock_(clock),
       network_(network),
       writes_(loop, quorum, [this] { FinishLater(); }),
+      reports_(std::max(config_.stall_timeout, config_.lease)),
+      handovers_(loop, [this] { FinishHandovers(); }),
       replication_(
           &config_, &writes_.lookup(),
           [this](NodeId broker) { return leases_.IsResponsive(broker); },
-          [this](NodeId broker) { return awaited_.IsAwaited(broker); }),
+          [this](NodeId broker) { return awaited_.IsAwaited(broker); }, &reports_,
+          config_.bugs.skip_handovers ? nullptr : &handovers_),
       deleted_topics_(&config_, &replication_, quorum, clock),
       time_(clock, &config_.bugs),
       cluster_(&config_, &replication_),
-      topics_(&config_, random, quorum, &deleted_topics_, &writes_.lookup()),
+      topics_(&config_, random, quorum, &deleted_topics_, &writes_.lookup(), &reports_),
       configs_(&config_, &replication_),
-      moves_(&config_, &replication_, &cluster_, &writes_.lookup()),
+      moves_(&config_, &replication_, &cluster_, &writes_.lookup(), &reports_),
       upgrade_(&config_),
       log_election_(&replication_),
       leases_(
@@ -67,7 +70,6 @@ QuorumController::QuorumController(ControllerConfig config, EventLoop* loop, Ran
             return ControllerService(this).SessionAnswer(error, message);
           },
           std::bind_front(&QuorumController::ProbeBroker, this)),
-      reports_(std::max(config_.stall_timeout, config_.lease)),
       awaited_(loop, config_.unclean_election_delay, [this] { ElectAfterWait(); }) {
   writes_.Restore(state->applied());
   awaited_.OnReplaced(state->applied());
@@ -125,6 +127,7 @@ void QuorumController::Resign(const std::string& why) {
   writes_.Deactivate(status);
   leases_.Clear(kafka::Code(KafkaError::kNotController), why);
   reports_.Clear();
+  handovers_.EndTerm();
 }
 
 void QuorumController::OnBecomeActive(Term term) {
@@ -134,6 +137,7 @@ void QuorumController::OnBecomeActive(Term term) {
             << committed().brokers().size() << " brokers, " << committed().topics().size()
             << " topics, at index " << committed().index();
   writes_.Activate(term);
+  handovers_.BeginTerm(term);
   time_.Begin();
   upgrade_.Begin();
   moves_.Activate(committed().index());
@@ -219,6 +223,7 @@ void QuorumController::FinishLater() {
 void QuorumController::OnBrokerLost(NodeId id, BrokerEpoch epoch, BrokerLeases::Reason reason) {
   if (!active()) return;
   reports_.Forget(id);
+  handovers_.StopWaitingFor(id);
   const BrokerImage* broker = speculative().FindBroker(id);
   if (broker == nullptr || broker->epoch != epoch || broker->fenced) return;
   // It may be back by then: its heartbeats may only have been queued behind the slices.
@@ -250,7 +255,15 @@ void QuorumController::ProbeBroker(NodeId id, std::function<void(bool has_ended)
 void QuorumController::OnBrokerReport(NodeId id, BrokerEpoch epoch, const pb::BrokerStall& stall) {
   leases_.Touch(id, epoch);
   reports_.NoteStall(id, stall);
-  if (writes_.is_busy() || !reports_.ShouldFence(id, speculative(), partition_lookup())) return;
+  if (writes_.is_busy()) return;
+  if (!reports_.ShouldFence(id, speculative(), partition_lookup())) {
+    const std::string reason = reports_.ReasonToFailOver(id, speculative(), partition_lookup());
+    if (reason.empty()) return;
+    LOG(WARNING) << "Replicas fail over: " << reason;
+    ChangeSet changes = writes_.Begin();
+    replication_.RemoveStalled(id, &changes);
+    return CommitOwn(std::move(changes), "directory-stalled", reason);
+  }
   const std::string why = reports_.DescribeStall(id);
   LOG(WARNING) << "Fencing broker " << id << ", epoch " << epoch << ": " << why;
   ChangeSet changes = writes_.Begin();

@@ -17,6 +17,7 @@
 #include <functional>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "base/cluster_clock.h"
@@ -33,6 +34,7 @@
 #include "controller/config_control.h"
 #include "controller/controller_config.h"
 #include "controller/deleted_topics_control.h"
+#include "controller/handover/handovers.h"
 #include "controller/log_election.h"
 #include "controller/move_control.h"
 #include "controller/replication_control.h"
@@ -87,9 +89,13 @@ class QuorumController final : public MetadataListener, public CommitFollower {
   void OnBrokerLost(NodeId broker, BrokerEpoch epoch, BrokerLeases::Reason reason);
   // See BrokerLeases::Probe.
   void ProbeBroker(NodeId id, std::function<void(bool has_ended)> done);
-  // A message of the broker's current registration came: renews its lease, and fences it if it has
-  // stalled for too long.
+  // A message of the broker's current registration came: renews its lease, and acts on a stall
+  // that has lasted too long.
   void OnBrokerReport(NodeId id, BrokerEpoch epoch, const pb::BrokerStall& stall);
+  // True if the leaders of all `partitions` may be replaced now. Otherwise they are asked.
+  bool RequestHandovers(const std::vector<TopicPartition>& partitions);
+  // Carries out the changes whose handovers are ready.
+  void FinishHandovers();
   // No absent replica holds up an unclean election any longer.
   void ElectAfterWait();
   // Sets the timer that removes deleted topics when their time is over.
@@ -114,12 +120,8 @@ class QuorumController final : public MetadataListener, public CommitFollower {
   ClusterClock* const clock_;
   Network* const network_;
   WritePath writes_;
-  // The newest AlterPartition of each broker's process; kept from term to term.
-  struct LastProposal {
-    BrokerEpoch epoch = kNoBrokerEpoch;
-    int64_t sequence = 0;
-  };
-  std::map<NodeId, LastProposal> last_proposals_;
+  BrokerReports reports_;
+  Handovers handovers_;
   ReplicationControl replication_;
   DeletedTopicsControl deleted_topics_;
   TimeControl time_;
@@ -130,7 +132,6 @@ class QuorumController final : public MetadataListener, public CommitFollower {
   UpgradeControl upgrade_;
   LogElection log_election_;
   BrokerLeases leases_;
-  BrokerReports reports_;
   AwaitedBrokers awaited_;
 
   MonoTime next_token_check_;

@@ -3,8 +3,11 @@
 #include <algorithm>
 
 #include "absl/strings/str_format.h"
+#include "base/check.h"
 #include "base/status_macros.h"
+#include "controller/broker_reports.h"
 #include "controller/directory_choice.h"
+#include "controller/handover/handovers.h"
 #include "controller/level_gate.h"
 #include "controller/report_error.h"
 #include "metadata/config/topic_config.h"
@@ -148,6 +151,16 @@ bool ReplicationControl::Update(const TopicPartition& tp, const PartitionState& 
   }
   const PartitionState placed = Placed(old, change);
   PartitionState next = Next(old, change, rules, CanLeadIn(image, placed));
+  const bool is_planned = next.leader != old.leader && Contains(change.isr, old.leader) &&
+                          Contains(placed.replicas, old.leader) &&
+                          CanLeadIn(image, placed)(old.leader);
+  if (is_planned && handovers_ != nullptr &&
+      !handovers_->Request(tp, old.leader, change.prefer_first)) {
+    change.prefer_first = false;
+    change.awaits_handover = true;
+    next = Next(old, change, rules, CanLeadIn(image, placed));
+    QCHECK_EQ(next.leader, old.leader);
+  }
   if (next.leader == kNoNode && rules.unclean && !change.place &&
       std::ranges::none_of(placed.replicas, CanLeadIn(image, placed))) {
     // The only copies may be in directories that are gone for good: a person allows it to go on
@@ -204,7 +217,8 @@ void ReplicationControl::ElectPreferred(int32_t limit, ChangeSet* changes) const
     const PartitionState* found = changes->image().FindPartition(tp);
     if (found == nullptr || !Contains(found->isr, found->replicas.front())) continue;
     const PartitionState old = *found;
-    if (Update(tp, old, {.isr = old.isr, .lost = {}, .prefer_first = true}, changes)) --limit;
+    Update(tp, old, {.isr = old.isr, .lost = {}, .prefer_first = true}, changes);
+    --limit;
   }
 }
 
@@ -310,6 +324,10 @@ absl::Status ReplicationControl::CheckProposal(
   for (const auto& member : proposal.new_isr()) {
     Q_RETURN_IF_ERROR(CheckMember(image, *state, NodeId(member.broker_id()), member.broker_epoch(),
                                   config_.bugs));
+  }
+  for (const NodeId id : Without(isr, state->isr)) {
+    if (reports_ != nullptr && reports_->IsStalled(id, state->DirectoryOf(id)))
+      return KafkaStatus(KafkaError::kIneligibleReplica, "its log directory has stalled");
   }
   return absl::OkStatus();
 }

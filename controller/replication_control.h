@@ -24,6 +24,9 @@
 
 namespace quorate {
 
+class BrokerReports;
+class Handovers;
+
 namespace pb {
 class AlterPartitionRequest;
 class AlterPartitionResponse;
@@ -39,15 +42,19 @@ class ReplicationControl {
   // True if the inactive broker has left only recently.
   using IsAwaited = std::function<bool(NodeId)>;
 
-  // `lookup` belongs to the speculative image, from which every ChangeSet starts.
+  // `lookup` belongs to the speculative image, from which every ChangeSet starts. Without
+  // `reports` no directory is stalled, and without `handovers` leaderships move at once.
   ReplicationControl(
       const ControllerConfig* config, const PartitionLookup* lookup,
       IsResponsive is_responsive = [](NodeId) { return false; },
-      IsAwaited is_awaited = [](NodeId) { return false; })
+      IsAwaited is_awaited = [](NodeId) { return false; }, const BrokerReports* reports = nullptr,
+      Handovers* handovers = nullptr)
       : config_(*config),
         lookup_(*lookup),
         is_responsive_(std::move(is_responsive)),
-        is_awaited_(std::move(is_awaited)) {}
+        is_awaited_(std::move(is_awaited)),
+        reports_(reports),
+        handovers_(handovers) {}
 
   // Why a broker leaves the ISRs.
   enum class Leaving {
@@ -94,6 +101,8 @@ class ReplicationControl {
   // leaderships and their places in ISRs. They stay eligible, and lead when their directory is
   // back.
   void RemoveFailed(NodeId broker, ChangeSet* changes) const;
+  // The same for those that BrokerReports::ShouldFailOver selects. REQUIRES: `reports`.
+  void RemoveStalled(NodeId broker, ChangeSet* changes) const;
 
   // Elects leaders for leaderless partitions, if a replica can lead. Call it after a broker has
   // come back, after a config allows more replicas to lead, and in a new term.
@@ -122,7 +131,8 @@ class ReplicationControl {
   ElectionRules RulesFor(const MetadataImage& image, const std::string& topic) const;
   // True if an automatic unclean election still waits for a replica that may have all records.
   bool AwaitsCandidate(const MetadataImage& image, const PartitionState& state) const;
-  // Applies `change` to `tp`; true if that added a record.
+  // Applies `change` to `tp`; true if that added a record. A healthy leader stays until its
+  // handover is ready, and the rest of the change takes effect without that.
   bool Update(const TopicPartition& tp, const PartitionState& old, PartitionChange change,
               ChangeSet* changes) const;
 
@@ -167,6 +177,8 @@ class ReplicationControl {
   const PartitionLookup& lookup_;
   const IsResponsive is_responsive_;
   const IsAwaited is_awaited_;
+  const BrokerReports* const reports_;
+  Handovers* const handovers_;
   mutable std::optional<CachedRules> cached_;
 };
 

@@ -4,6 +4,7 @@
 #include <functional>
 #include <vector>
 
+#include "controller/broker_reports.h"
 #include "controller/replication_control.h"
 #include "metadata/partition_health.h"
 #include "metadata/partition_recovery.h"
@@ -109,6 +110,15 @@ void ReplicationControl::RemoveFailed(NodeId broker, ChangeSet* changes) const {
       return;
     }
     Update(tp, old, {.isr = Without(old.isr, broker), .lost = {}}, slice);
+  };
+  Sweep(std::bind_front(&PartitionLookup::PartitionsOf, &lookup_, broker), visit, changes);
+}
+
+void ReplicationControl::RemoveStalled(NodeId broker, ChangeSet* changes) const {
+  const auto visit = [this, broker](const TopicPartition& tp, const PartitionState& old,
+                                    ChangeSet* slice) {
+    if (reports_->ShouldFailOver(broker, old))
+      Update(tp, old, {.isr = Without(old.isr, broker), .lost = {}}, slice);
   };
   Sweep(std::bind_front(&PartitionLookup::PartitionsOf, &lookup_, broker), visit, changes);
 }

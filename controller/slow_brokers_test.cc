@@ -178,5 +178,19 @@ TEST_F(UncleanDelayTest, AnOperatorsElectionDoesNotWait) {
   EXPECT_EQ(Leader(), NodeId(other_));
 }
 
+TEST_F(SlowBrokersTest, AReelectedControllerRejectsADelayedIsrChangeOfAnEarlierTerm) {
+  h_.CreateTopic("a", 1, 3);
+  pb::AlterPartitionRequest delayed = h_.Proposal("a", 0, {h_.Partition("a", 0).leader.value()});
+  delayed.set_sequence(1);
+  delayed.set_term(h_.Beat(1).header().term());
+  h_.quorum.Follow(NodeId(101), true);
+  h_.quorum.Lead();
+  const auto response = h_.Do<pb::AlterPartitionResponse>("AlterPartition", delayed);
+  EXPECT_EQ(h_.Partition("a", 0).isr.size(), 3U);
+  delayed.set_term(response.header().term());
+  h_.Do<pb::AlterPartitionResponse>("AlterPartition", delayed);
+  EXPECT_EQ(h_.Partition("a", 0).isr.size(), 1U);
+}
+
 }  // namespace
 }  // namespace quorate

@@ -170,7 +170,7 @@ void TopicControl::Create(const pb::CreateTopicsRequest& request, ChangeSet* cha
   const std::map<std::string, int> counts = CountNames(request);
   const bool too_many = request.topics_size() > config_.max_partitions_per_request;
   const int64_t before = changes->image().partition_count();
-  directories_.emplace(&lookup_);
+  directories_.emplace(&lookup_, &reports_);
   last_epochs_ = LastEpochsOfDeleted(changes->image());
   Collisions collisions;
   for (const auto& topic : request.topics()) {
@@ -363,13 +363,14 @@ void TopicControl::AddPartitionRecords(const Uuid& topic_id, int32_t first,
 
 absl::Status TopicControl::EndTopic(std::string_view topic, const ChangeSet::Mark& before,
                                     MutationBudget* budget, ChangeSet* changes) const {
-  if (changes->open_unit_bytes() > max_batch_bytes_) {
+  changes->AllowLargeUnits();
+  if (changes->open_unit_bytes() > max_unit_bytes_) {
     const size_t bytes = changes->open_unit_bytes();
     changes->RollBack(before);
     return KafkaStatus(KafkaError::kPolicyViolation,
                        absl::StrFormat("its records take %d bytes, more than the %d of one batch; "
                                        "ask for fewer partitions at once",
-                                       bytes, max_batch_bytes_));
+                                       bytes, max_unit_bytes_));
   }
   absl::Status charged =
       budget->Charge(topic, changes->image().partition_count() - before.image.partition_count());
@@ -425,7 +426,7 @@ void TopicControl::AddPartitions(const pb::CreatePartitionsRequest& request, Cha
                                  pb::CreatePartitionsResponse* response, MutationBudget budget) {
   const std::map<std::string, int> counts = CountNames(request);
   const int64_t before = changes->image().partition_count();
-  directories_.emplace(&lookup_);
+  directories_.emplace(&lookup_, &reports_);
   last_epochs_ = LastEpochsOfDeleted(changes->image());
   for (const auto& topic : request.topics()) {
     auto* out = response->add_topics();

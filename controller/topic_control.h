@@ -15,6 +15,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/random.h"
+#include "controller/broker_reports.h"
 #include "controller/change_set.h"
 #include "controller/controller_config.h"
 #include "controller/directory_choice.h"
@@ -48,13 +49,15 @@ class TopicControl {
   // knows the nodes' metadata levels. `deleted` remembers deleted topics. `lookup` knows how many
   // replicas each directory has.
   TopicControl(const ControllerConfig* config, Random* random, const MetadataQuorum* quorum,
-               const DeletedTopicsControl* deleted, const PartitionLookup* lookup)
+               const DeletedTopicsControl* deleted, const PartitionLookup* lookup,
+               const BrokerReports* reports)
       : config_(*config),
         deleted_(*deleted),
         random_(*random),
         quorum_(*quorum),
         lookup_(*lookup),
-        max_batch_bytes_(quorum->max_batch_bytes()) {}
+        reports_(*reports),
+        max_unit_bytes_(quorum->max_unit_bytes()) {}
 
   // Each fills one response entry per topic, in the request's order; if an entry has no error, its
   // change is in `changes`.
@@ -94,7 +97,8 @@ class TopicControl {
   Random& random_;
   const MetadataQuorum& quorum_;
   const PartitionLookup& lookup_;
-  const size_t max_batch_bytes_;
+  const BrokerReports& reports_;
+  const size_t max_unit_bytes_;
   MutationQuotas quotas_{QuotaWindow{config_.quota_samples, config_.quota_sample}};
   // For the present request.
   std::optional<DirectoryChoice> directories_;

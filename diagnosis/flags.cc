@@ -143,7 +143,7 @@ absl::Status FlagFinder::Take(const MetadataBatchView& batch, const MetadataImag
     flag.what = absl::StrFormat("broker %d was told to stop", gist.stops);
   } else if (stopping_.contains(gist.fenced)) {
     return absl::OkStatus();  // that is no failure, and has its flag
-  } else if (!gist.is_of_broker) {
+  } else if (!gist.is_of_broker && cause.trigger != "directory-stalled") {
     if (gist.shrunk == 0 || cause.trigger != "AlterPartition") return absl::OkStatus();
     flag.what = absl::StrFormat("followers of broker %d fell out of sync", cause.broker.value());
   }

@@ -297,12 +297,16 @@ absl::Status Node::KeepNotes(const MetadataImage* stored) {
   // A directory that a broker has used keeps its position until the broker uses it again: after a
   // rescue, that position tells the controller whether it is an old copy.
   notes_->SetMetadata(raft_->first_batch(), MetadataPosition());
-  absl::Status kept = notes_->RaiseAll();
+  absl::Status kept;
+  const auto raise = [&, this](const std::string& directory) {
+    if (!identity_.hanging.contains(directory))
+      kept.Update(notes_->Raise(directory, LogIndex(INT64_MAX)));
+  };
+  for (const auto& [directory, note] : identity_.notes) raise(directory);
   notes_->SetMetadata(raft_->first_batch(), CommittedIn(*raft_));
   for (const auto& [directory, note] : identity_.notes) {
     const bool has_logs = config_.is_broker && std::ranges::count(config_.log_dirs, directory) > 0;
-    if (!has_logs || note.served_by.is_zero())
-      kept.Update(notes_->Raise(directory, LogIndex(INT64_MAX)));
+    if (!has_logs || note.served_by.is_zero()) raise(directory);
   }
   if (!absl::IsResourceExhausted(kept)) return kept;
   LOG(WARNING) << "the notes of the data directories stay as they were: " << kept;
@@ -409,6 +413,10 @@ void Node::NoteHangingDirectory(const std::string& directory, const absl::Status
     broker_->replicas().OnDirectoryHangs(directory, why);
     on_failed();
   });
+}
+
+void Node::NoteRespondingDirectory(const std::string& directory) {
+  seams_.data_loop->Post([this, directory] { broker_->replicas().OnDirectoryResponds(directory); });
 }
 
 absl::Status Node::metadata_failure() const { return bridge_->failure(); }

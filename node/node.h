@@ -143,6 +143,8 @@ class Node {
   // An operation on one of the broker's log directories hangs. `on_failed` runs on the data loop
   // once the broker has given it up. Thread-safe.
   void NoteHangingDirectory(const std::string& directory, const absl::Status& why, Task on_failed);
+  // Its operations have ended.
+  void NoteRespondingDirectory(const std::string& directory);
 
   // An fsync has returned on the calling thread. Thread-safe.
   void NoteSyncEnded() { stalls_.NoteProgress(); }

@@ -109,6 +109,7 @@ void FillReplicas(const ServerConfig& config, const NodeIdentity& identity,
   if (!config.Bool("log.cleaner.enable")) replicas->compaction.threads = 0;
   replicas->broker = config.node_id;
   replicas->log_directories = config.log_dirs;
+  replicas->hanging_directories = identity.hanging;
   replicas->log_directory_ids = LogDirectoryIds(config, identity);
   for (std::string directory : SplitList(config.Text("cordoned.log.dirs"))) {
     if (directory == "*") {

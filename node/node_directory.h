@@ -9,6 +9,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -42,6 +43,7 @@ struct NodeIdentity {
   Uuid metadata_replica = {};
   // By directory: what each remembers of the metadata; those without a note have an empty one.
   std::map<std::string, DirectoryNote> notes = {};
+  std::set<std::string> hanging = {};  // log directories that the start must not write to
 };
 
 // ERRORS: kNotFound if the directory is not formatted; kDataLoss if the file is damaged, with what

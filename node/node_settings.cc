@@ -257,7 +257,8 @@ constexpr FieldSetting<ProcessLimits> kProcess[] = {
      "How often the node reads its keystores and truststores again.",
      &ProcessLimits::certificate_check, 100, kInt},
     {"quorate.disk.stall.timeout.ms",
-     "A log directory fails after so much time in one write, flush or read. The node exits if its "
+     "A log directory fails after so much time in one write, flush or read, until that call ends. "
+     "The node exits if its "
      "metadata is there, if no directory is left, or if a write hangs without quorate.log.writers.",
      &ProcessLimits::disk_stall, 100, kInt},
 };

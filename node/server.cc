@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <future>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -40,6 +41,7 @@
 #include "node/faults/switches.h"
 #include "node/health/disk_watchdog.h"
 #include "node/health/health_socket.h"
+#include "node/health/start_probe.h"
 #include "node/health/start_watchdog.h"
 #include "node/live_view.h"
 #include "node/lone_node.h"
@@ -69,6 +71,8 @@ namespace quorate {
 namespace {
 
 constexpr int kShutdownTimeoutMs = 60000;
+// As long as the replicas of a running broker wait for a stalled disk by default.
+constexpr Micros kStartProbeTimeout = Millis(9000);
 constexpr char kDataThread[] = "data";
 // Syncs that take longer are remembered: deploy/prometheus/rules.yaml warns of them, too.
 constexpr Millis kSlowSync{200};
@@ -210,7 +214,9 @@ class Server {
         data_threads_(threads, &clocks_.cluster, &clocks_.real, LogDirectoriesOf(config)),
         disks_{syncs,
                {&syncs, data_threads_.writers(), config.metadata_log_dir,
-                std::bind_front(&Node::NoteHangingDirectory, &node_)}},
+                std::bind_front(&Node::NoteHangingDirectory, &node_),
+                std::bind_front(&Node::NoteRespondingDirectory, &node_)},
+               {}},
         network_(data_.loop(), &pools_.resolver, SharesOf(config, &ListenerShares::node)),
         control_network_(control_.loop(), &pools_.resolver),
         rpc_server_(NewGrpcRpcServer(
@@ -252,6 +258,8 @@ class Server {
                                                     rpc_client_.get(), &console_)),
                nullptr},
         node_(Seams(certificates, files, mistakes, stop, switches != nullptr), config, identity) {
+    for (const auto& [directory, note] : identity.notes) disks_.ids[directory] = note.directory_id;
+    for (const std::string& directory : identity.hanging) disks_.watchdog.MarkGivenUp(directory);
     syncs.Observe(Micros(0), [this](const std::string& path, Micros took) {
       node_.NoteSyncEnded();
       if (pools_.blocking_width.NoteSync(took, clocks_.real.Now()))
@@ -349,10 +357,7 @@ class Server {
     seams.data_loop = data_.loop();
     seams.lease_loop = lease_.loop();
     seams.clock = &clocks_.cluster;
-    seams.oldest_io = [this] {
-      auto [path, age] = disks_.watchdog.Oldest();
-      return PendingIo{age, std::move(path)};
-    };
+    seams.oldest_io = [this] { return disks_.watchdog.Measure(disks_.ids); };
     seams.control_network = &control_network_;
     seams.pool = &pools_.blocking;
     seams.quorum_pool = &pools_.quorum;
@@ -421,6 +426,7 @@ class Server {
   struct Disks {
     SyncWatch& syncs;
     DiskWatchdog watchdog;
+    std::map<std::string, Uuid> ids;  // constant after construction
   };
   Disks disks_;
   PosixNetwork network_;
@@ -464,8 +470,7 @@ void WaitForStop(StopSignal& stop, DiskWatchdog& watchdog, const ProcessLimits& 
 }
 
 void GiveUpStart(const absl::Status& why) {
-  LOG(ERROR) << "cannot start: " << why
-             << ". If that is one of several log directories, remove it from log.dirs";
+  LOG(ERROR) << "cannot start: " << why;
   ExitAtOnce(1);
 }
 
@@ -497,11 +502,16 @@ absl::Status RunServer(ServerConfig config, std::string_view version,
   const ThreadCounts threads = ThreadCountsFor(config, QuotaCores(files, AffinityCores()));
   Q_RETURN_IF_ERROR(RaiseFileLimit(threads, &config));
   const ProcessLimits limits = MakeProcessLimits(config);
+  Q_RETURN_IF_ERROR(DropUnreadableDirectories(limits.disk_stall, &config));
   std::optional<StartWatchdog> starting(std::in_place, &syncs, limits.disk_stall, &GiveUpStart);
   PosixRandom random;
-  Q_ASSIGN_OR_RETURN(const OpenedDirectories opened, OpenDirectories(files, &config, random));
+  Q_ASSIGN_OR_RETURN(OpenedDirectories opened, OpenDirectories(files, &config, random));
+  opened.identity.hanging =
+      FindHangingDirectories(std::min(limits.disk_stall, kStartProbeTimeout), config);
   const NodeIdentity& identity = opened.identity;
-  const std::vector<std::string> directories = config.AllDirectories();
+  std::vector<std::string> directories = config.AllDirectories();
+  std::erase_if(directories,
+                [&](const std::string& one) { return identity.hanging.contains(one); });
   LOG(INFO) << "node " << config.node_id << " of cluster " << identity.cluster_id << " starts, "
             << (config.is_controller ? "controller" : "")
             << (config.is_controller && config.is_broker ? " and " : "")

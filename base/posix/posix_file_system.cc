@@ -124,7 +124,9 @@ class PosixFile final : public File {
     const SyncWatch::Scope watched(syncs_, path_);
     // Not retried, EINTR included: after a failure the kernel may have dropped the dirty pages.
     if (fdatasync(fd_.get()) == 0) return absl::OkStatus();
-    return SyncError("fdatasync", path_);
+    absl::Status error = SyncError("fdatasync", path_);
+    watched.NoteError();
+    return error;
   }
 
   absl::Status Truncate(int64_t size) override {
@@ -289,7 +291,9 @@ absl::Status PosixFileSystem::SyncDirectory(const std::string& path) {
   Q_ASSIGN_OR_RETURN(Descriptor directory, OpenDescriptor(path, O_RDONLY | O_DIRECTORY));
   const SyncWatch::Scope watched(syncs_, path);
   if (fsync(directory.get()) == 0) return absl::OkStatus();
-  return SyncError("fsync directory", path);
+  absl::Status error = SyncError("fsync directory", path);
+  watched.NoteError();
+  return error;
 }
 
 absl::Status PosixFileSystem::SyncAll(const std::string& path,

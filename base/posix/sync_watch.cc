@@ -41,6 +41,33 @@ void SyncWatch::Ignore(const std::string& directory) {
   ignored_.push_back(directory);
 }
 
+void SyncWatch::StopIgnoring(const std::string& directory) {
+  const MutexLock lock(&mu_);
+  std::erase(ignored_, directory);
+}
+
+void SyncWatch::Scope::NoteError() const {
+  if (watch_ == nullptr) return;
+  const MutexLock lock(&watch_->mu_);
+  for (const std::string& directory : watch_->ignored_) {
+    if (LiesIn(watch_->running_.at(number_).path, directory)) watch_->failed_.insert(directory);
+  }
+}
+
+bool SyncWatch::HasFailed(const std::string& directory) const {
+  const MutexLock lock(&mu_);
+  return failed_.contains(directory);
+}
+
+std::vector<std::pair<std::string, Micros>> SyncWatch::Pending() const {
+  const MutexLock lock(&mu_);
+  std::vector<std::pair<std::string, Micros>> pending;
+  pending.reserve(running_.size());
+  for (const auto& [number, call] : running_)
+    pending.emplace_back(call.path, clock_->Now() - call.since);
+  return pending;
+}
+
 const SyncWatch::Running* SyncWatch::OldestLocked() const {
   for (const auto& [number, call] : running_) {
     const auto has = [&path = call.path](const std::string& one) { return LiesIn(path, one); };

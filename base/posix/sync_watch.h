@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -35,6 +36,8 @@ class SyncWatch {
     ~Scope();
     Scope(const Scope&) = delete;
     Scope& operator=(const Scope&) = delete;
+    // The call has returned an error.
+    void NoteError() const;
 
    private:
     SyncWatch* const watch_;
@@ -50,6 +53,11 @@ class SyncWatch {
 
   // From now on Check and Oldest pass over the calls in `directory`, which nobody waits for.
   void Ignore(const std::string& directory);
+  void StopIgnoring(const std::string& directory);
+  // The paths and ages of all calls that are under way, ignored or not.
+  std::vector<std::pair<std::string, Micros>> Pending() const;
+  // Whether a sync in `directory` has failed while that was ignored.
+  bool HasFailed(const std::string& directory) const;
 
   // `observer` hears of each sync that returned and took `limit` or longer, on the thread that made
   // it; it must not call this. It takes the place of the one before, which is not called any more
@@ -74,6 +82,7 @@ class SyncWatch {
   uint64_t last_ ABSL_GUARDED_BY(mu_) = 0;
   std::map<uint64_t, Running> running_ ABSL_GUARDED_BY(mu_);  // in the order they began
   std::vector<std::string> ignored_ ABSL_GUARDED_BY(mu_);
+  std::set<std::string> failed_ ABSL_GUARDED_BY(mu_);
   TimeHistogram times_ ABSL_GUARDED_BY(mu_);
   Micros slow_ ABSL_GUARDED_BY(mu_){0};
   Observer observer_ ABSL_GUARDED_BY(mu_);

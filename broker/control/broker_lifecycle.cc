@@ -226,10 +226,12 @@ void BrokerLifecycle::Heartbeat() {
     failed->set_id(directory.ToBytes());
     failed->set_why(IsUtf8(why) ? why : "its name is no text");
   }
+  request.set_directories_version(registration_.directories_version);
   if (registration_.disks) QCHECK(request.mutable_disks()->ParseFromString(*registration_.disks));
   TellTime(&request);
   request.set_confirm_lease(has_lapsed && active_);
   renewal_.AddTo(&request);
+  observer_->AddToHeartbeat(&request);
   ControllerChannel::Options options;
   options.deadline = loop_->Now() + kHeartbeatTimeout;
   heartbeat_ = channel_->CallFor<pb::HeartbeatResponse>(
@@ -248,6 +250,7 @@ void BrokerLifecycle::Heartbeat() {
             clock_->Learn({time.era(), time.time_ms()}, loop_->Now() - asked);
           }
           renewal_.OnResponse(epoch_, *response, asked);
+          observer_->OnHeartbeatResponse(*response);
           if (state_ == State::kShuttingDown && response->should_shutdown()) return Stop();
           if (session_ == ControllerCallId::kNone) OpenSession();
         }
@@ -275,6 +278,14 @@ void BrokerLifecycle::OnDirectoriesNoted() {
 
 void BrokerLifecycle::OnDirectoryFailed(const Uuid& directory, std::string why) {
   registration_.failed_directories.emplace_back(directory, std::move(why));
+  ++registration_.directories_version;
+  Heartbeat();
+}
+
+void BrokerLifecycle::OnDirectoryReturned(const Uuid& directory) {
+  std::erase_if(registration_.failed_directories,
+                [&directory](const auto& one) { return one.first == directory; });
+  ++registration_.directories_version;
   Heartbeat();
 }
 

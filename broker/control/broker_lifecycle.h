@@ -41,6 +41,7 @@ class EventLoop;
 namespace pb {
 class ControllerHeader;
 class HeartbeatRequest;
+class HeartbeatResponse;
 }  // namespace pb
 
 // What a broker registers with.
@@ -64,6 +65,7 @@ struct BrokerRegistration {
   std::optional<std::string> disks;
   // Those that have failed since, each with its path and the error. Heartbeats tell them.
   std::vector<std::pair<Uuid, std::string>> failed_directories;
+  int64_t directories_version = 0;   // counts their changes
   LogIndex metadata_seen{0};         // see BrokerConfig
   std::vector<TopicPartition> kept;  // ReplicaManager::KeptAtStart
   int32_t min_insync_replicas = 1;   // of this broker's configuration file
@@ -84,6 +86,9 @@ class BrokerLifecycle {
     // This broker can never be part of the cluster: it belongs to another one, or another process
     // keeps its id. The process has to end.
     virtual void OnRefused(const absl::Status& why) = 0;
+    // For the parts of a heartbeat, and of its successful response, that concern the replicas.
+    virtual void AddToHeartbeat(pb::HeartbeatRequest*) {}
+    virtual void OnHeartbeatResponse(const pb::HeartbeatResponse&) {}
   };
 
   BrokerLifecycle(EventLoop* loop, ControllerChannel* channel, Micros heartbeat_interval,
@@ -114,6 +119,10 @@ class BrokerLifecycle {
 
   // The controller hears of it at once, and with each heartbeat. `why`: for people.
   void OnDirectoryFailed(const Uuid& directory, std::string why);
+  void OnDirectoryReturned(const Uuid& directory);
+
+  // Sends one now, or right after the one under way.
+  void Heartbeat();
 
   // As DiskTeller::Tell.
   void OnDisks(std::string disks, bool is_urgent);
@@ -141,8 +150,6 @@ class BrokerLifecycle {
   void HandleRefusal(int error, const std::string& why);
   void OpenSession();
   void TellTime(pb::HeartbeatRequest* request) const;
-  // Sends one now, or right after the one under way.
-  void Heartbeat();
   void ScheduleHeartbeat(Micros wait);
   // True if the answer says that our epoch is no longer ours; then we register again.
   bool HandleStale(const pb::ControllerHeader& header);

@@ -132,6 +132,7 @@ void ControllerChannel::OnAnswer(ControllerCallId id, absl::StatusOr<std::string
   pb::SessionResponse header_only;
   if (!header_only.ParseFromString(*answer) || header_only.header().error() != kNotController) {
     last_answered_ = pending.target;
+    term_ = std::max(term_, Term(header_only.header().term()));
     Finish(id, std::move(answer));
     return;
   }

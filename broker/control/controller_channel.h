@@ -91,6 +91,8 @@ class ControllerChannel {
 
   // The control endpoints of all voters.
   const std::map<NodeId, Endpoint>& controllers() const { return controllers_; }
+  // The newest term in which an active controller has responded; 0: none has.
+  Term term() const { return term_; }
   // The voters changed, or are elsewhere. Attempts under way go on.
   void SetControllers(std::map<NodeId, Endpoint> controllers) {
     controllers_ = std::move(controllers);
@@ -137,6 +139,7 @@ class ControllerChannel {
   std::map<ControllerCallId, Pending> pending_;
   std::map<uint64_t, Poll> polls_;
   uint64_t last_id_ = 0;
+  Term term_{0};
   NodeId told_leader_ = kNoNode;  // by the last NOT_CONTROLLER answer
   // A node whose Raft loop is blocked keeps its old hint. So once an attempt at the hinted
   // controller has timed out, the one that answered last comes first, until the hint changes.

@@ -80,6 +80,7 @@ void IsrChannel::ScheduleSend() {
 void IsrChannel::Send() {
   pb::AlterPartitionRequest request;
   caller_.Fill(request.mutable_caller());
+  request.set_term(channel_->term().value());
   request.set_sequence(++last_sequence_);
   std::map<TopicPartition, Done> sent;
   while (!waiting_.empty() && sent.size() < kMaxBatch) {

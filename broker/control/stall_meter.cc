@@ -17,6 +17,13 @@ void StallMeter::Measure(pb::BrokerStall* out) {
     const PendingIo io = oldest_io_();
     out->set_io_ms(io.age / Millis(1));
     if (IsUtf8(io.path)) out->set_path(io.path);
+    if (io.essential_age) out->set_essential_io_ms(*io.essential_age / Millis(1));
+    for (const auto& [id, age] : io.directories) {
+      if (age < Millis(1)) continue;
+      auto* const directory = out->add_directories();
+      directory->set_id(id.ToBytes());
+      directory->set_io_ms(age / Millis(1));
+    }
   }
   const MutexLock lock(&mu_);
   for (size_t i = 0; i < loops_.size(); ++i) {

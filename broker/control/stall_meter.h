@@ -9,6 +9,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -16,6 +17,7 @@
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/mutex.h"
+#include "base/uuid.h"
 
 namespace quorate {
 
@@ -29,6 +31,9 @@ class BrokerStall;
 struct PendingIo {
   Micros age{0};  // zero: there is none
   std::string path;
+  // The same age without the log directories that can fail alone; nullopt: there are none.
+  std::optional<Micros> essential_age = std::nullopt;
+  std::map<Uuid, Micros> directories = {};  // the ages of those
 };
 
 // Destroy it after the loops have stopped, or on their one thread.

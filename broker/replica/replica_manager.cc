@@ -85,7 +85,8 @@ ReplicaManager::ReplicaManager(const ReplicaManagerEnv& env, ReplicaManagerOptio
       urged_scrubber_(ScrubberEnv(), Micros(0)),
       compactor_({env.loop, env.pool, env.random, &partitions_, [this] { return MayCompact(); }},
                  options_.compaction),
-      mover_({env.loop, shared_.get(), env.file_system, &partitions_, env.nearly_full}) {
+      mover_({env.loop, shared_.get(), env.file_system, &partitions_, env.nearly_full}),
+      returns_(ReturnsEnv()) {
   shared_->loop = env.loop;
   shared_->pool = env.pool;
   shared_->validation_pool = env.validation_pool;
@@ -132,7 +133,11 @@ ReplicaManager::~ReplicaManager() {
   shared_->barriers = {};  // postponed swaps own partitions, which own shared_
 }
 
-absl::StatusOr<BrokerEpoch> ReplicaManager::Start() { return logs_.Start(); }
+absl::StatusOr<BrokerEpoch> ReplicaManager::Start() {
+  for (const std::string& path : options_.hanging_directories)
+    logs_.directories().ByPath(path)->HangFromStart();
+  return logs_.Start();
+}
 
 Partition* ReplicaManager::Find(const TopicPartition& id) const {
   const auto it = partitions_.find(id);
@@ -159,7 +164,8 @@ std::shared_ptr<Partition> ReplicaManager::Resolve(const TopicPartition& id,
 BrokerView ReplicaManager::ViewOf(NodeId broker) const {
   const BrokerImage* const image = image_->FindBroker(broker);
   if (image == nullptr) return {};
-  return BrokerView{image->epoch, image->IsActive(), image->fenced, &image->failed_directories};
+  return BrokerView{image->epoch, image->IsActive(), image->fenced, &image->failed_directories,
+                    &logs_.directories().stalled()};
 }
 
 const ReplicaConfig& ReplicaManager::ConfigOf(const TopicImage& topic) {
@@ -214,6 +220,8 @@ void ReplicaManager::ApplyImage(ImagePtr image, const MetadataDelta& delta, Task
     logs_.restorable().SetDeletedTopics(std::move(deleted),
                                         QuarantineRuleForKeptLogs(*previous, *image_));
   }
+  if (!first_image_applied_ || RescuesBefore(image_->index()) > RescuesBefore(previous->index()))
+    logs_.remover().PurgeDeletedTopics(*image_);
   const auto level = FeatureLevel(*image_, kMetadataLevelFeature, 0);
   const bool knew = std::exchange(shared_->directories_known, level >= kDirectoriesLevel);
   shared_->candidates_known = level >= kCandidatesLevel;
@@ -263,10 +271,12 @@ void ReplicaManager::FinishApplying(Applying& applying) {
   if (!std::exchange(first_image_applied_, true)) {
     SetAsideUnassigned();
     mover_.Resume();
+    for (const std::string& path : options_.hanging_directories)
+      OnDirectoryFailed(path, absl::UnavailableError("a write has not returned since the start"));
     LOG(INFO) << "this broker has " << partitions_.size() << " partitions";
   }
   if (applying.tells_places) {
-    for (const auto& [id, partition] : partitions_) partition->TellPlace();
+    for (const auto& [id, partition] : partitions_) partition->Apply(*image_->FindPartition(id));
   }
   for (const NodeId broker : applying.brokers) fetchers_.OnBrokerChanged(broker);
   ArmRetention();
@@ -280,19 +290,26 @@ bool ReplicaManager::MayCompact() const {
   return false;
 }
 
+void ReplicaManager::NoteDeletions(const MetadataImage& image, const MetadataDelta& delta) {
+  logs_.remover().deletions().Follow(image, delta,
+                                     /*remembers=*/!has_image() || failed_directories() > 0);
+}
+
 void ReplicaManager::SetAsideUnassigned() {
+  logs_.remover().PurgeDeletedTopics(*image_);
   const auto is_assigned = [this](const std::string& directory_name) {
     const auto key = ParsePartitionDirectory(directory_name);
     const TopicImage* const topic = key ? image_->FindTopicByName(key->first) : nullptr;
     return topic != nullptr && IsAssigned({topic->id, key->second});
   };
-  logs_.remover().SetAsideUnassigned(is_assigned, [this](const std::string& name,
-                                                         PartitionIndex index) {
-    const TopicImage* const topic = image_->FindTopicByName(name);
-    const PartitionState* const state = topic == nullptr ? nullptr : topic->FindPartition(index);
-    if (topic != nullptr && options_.bugs.delete_unassigned_logs) return topic->id;
-    return MustQuarantineAtStart(state, *image_) ? Uuid() : topic->id;
-  });
+  logs_.remover().SetAsideUnassigned(
+      is_assigned, [this](const std::string& name, PartitionIndex index, LeaderEpoch log_epoch) {
+        const TopicImage* const topic = image_->FindTopicByName(name);
+        const PartitionState* const state =
+            topic == nullptr ? nullptr : topic->FindPartition(index);
+        if (topic != nullptr && options_.bugs.delete_unassigned_logs) return topic->id;
+        return MustQuarantineAtStart(state, *image_, log_epoch) ? Uuid() : topic->id;
+      });
 }
 
 void ReplicaManager::ApplyConfigs(const MetadataDelta& delta) {
@@ -347,7 +364,11 @@ void ReplicaManager::Drop(const TopicPartition& id, const MetadataImage& previou
   if (it == partitions_.end()) return;
   const std::shared_ptr<Partition> partition = std::move(it->second);
   partitions_.erase(it);
-  if (MustQuarantineReplica(options_.broker, id, partition->state(), previous, *image_) &&
+  const Log* const log = partition->log();
+  const LeaderEpoch log_epoch =
+      log == nullptr ? kNoLeaderEpoch : log->latest_epoch().value_or(kNoLeaderEpoch);
+  if (MustQuarantineReplica(options_.broker, id, partition->state(), previous, *image_,
+                            log_epoch) &&
       !options_.bugs.delete_unassigned_logs) {
     to_quarantine_.insert(id);
   }
@@ -364,6 +385,7 @@ void ReplicaManager::Retire(const std::shared_ptr<Partition>& partition) {
 void ReplicaManager::OnRetired(const std::shared_ptr<Partition>& partition,
                                std::unique_ptr<Log> log) {
   departures_.End(partition);
+  returns_.NoteDeparture(partition);
   if (stop_.has_begun) {
     if (log != nullptr) {
       stop_.logs.push_back({partition->log_name(), std::move(log), partition->high_watermark()});
@@ -411,6 +433,7 @@ void ReplicaManager::Stop(bool clean, Task done) {
   urged_scrubber_.Stop();
   compactor_.Stop();
   mover_.Stop();
+  returns_.Stop();
   purgatory_.AnswerAll();
   departures_.DropWaiting();
   auto partitions = std::exchange(partitions_, {});
@@ -426,42 +449,12 @@ void ReplicaManager::FinishStop() {
                  std::exchange(stop_.done, nullptr));
 }
 
-void ReplicaManager::OnLogFailed(Partition* partition, const absl::Status& why) {
-  if (LogDirectory* const directory = logs_.directories().ByPath(partition->directory()))
-    directory->Fail(why);
-}
-
-void ReplicaManager::OnDirectoryHangs(const std::string& directory, const absl::Status& why) {
-  LogDirectory* const found = logs_.directories().ByPath(directory);
-  QCHECK(found != nullptr);
-  found->Hang(why);
-  for (const auto& partition : departures_.All()) partition->GoOffline(why);
-}
-
-void ReplicaManager::OnDirectoryFailed(const std::string& directory, const absl::Status& why) {
-  std::vector<std::shared_ptr<Partition>> lost;
+std::vector<TopicPartition> ReplicaManager::Leaderships() const {
+  std::vector<TopicPartition> led;
   for (const auto& [id, partition] : partitions_) {
-    // One that is still being opened does not know its directory.
-    const LogDirectory* const disk = partition->seat().directory() != nullptr
-                                         ? partition->seat().directory()
-                                         : logs_.DirectoryOf(partition->log_name());
-    const bool waits = partition->directory().empty() && disk != nullptr && !disk->hangs();
-    if (disk != nullptr && disk->path() == directory && !waits) lost.push_back(partition);
+    if (partition->state().leader == options_.broker) led.push_back(id);
   }
-  for (const auto& partition : lost) {
-    partition->GoOffline(why);
-    // It may have put off a new state until the end of a write that hangs.
-    const PartitionState* const state = image_->FindPartition(partition->id());
-    if (state != nullptr && partition->seat().is_writing()) partition->Apply(*state);
-  }
-  if (env_.on_directory_failed) env_.on_directory_failed(directory, why);
-}
-
-size_t ReplicaManager::failed_directories() const {
-  const std::vector<std::string>& all = options_.log_directories;
-  return static_cast<size_t>(std::count_if(all.begin(), all.end(), [this](const std::string& path) {
-    return logs_.directories().HasFailed(path);
-  }));
+  return led;
 }
 
 // --- Fetchers ---

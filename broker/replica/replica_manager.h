@@ -42,6 +42,7 @@
 #include "broker/replica/follower/throttles.h"
 #include "broker/replica/leader/isr_updater.h"
 #include "broker/replica/log_dirs/departures.h"
+#include "broker/replica/log_dirs/directory_returns.h"
 #include "broker/replica/log_dirs/disk_mover.h"
 #include "broker/replica/log_dirs/log_manager.h"
 #include "broker/replica/maintenance/compactor.h"
@@ -66,6 +67,8 @@ struct ReplicaManagerOptions {
   std::vector<std::string> log_directories;
   // Ids of the log directories in the metadata; empty: they have none.
   std::vector<Uuid> log_directory_ids = {};
+  // Those that can be read at the start, but whose writes hang.
+  std::set<std::string> hanging_directories = {};
   // server.properties, for topic configs without a dynamic value.
   ConfigMap static_config;
 
@@ -109,8 +112,9 @@ struct ReplicaManagerEnv {
   IsrUpdater* isr_updater = nullptr;
   // A log directory failed (fsync error, EIO): its partitions answer KAFKA_STORAGE_ERROR from now
   // on. The broker decides what follows.
-  // Called once per directory, as a task of its own.
   std::function<void(const std::string& directory, const absl::Status& why)> on_directory_failed;
+  // One that has only hung is in use again. May be empty.
+  std::function<void(const std::string& directory)> on_directory_returned;
   // Whether the disk under a log directory has little space left; BLOCKS. May be empty.
   std::function<bool(const std::string& directory)> nearly_full;
   // The total and the usable bytes of that disk, or -1; BLOCKS. May be empty.
@@ -205,6 +209,19 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   }
   // An operation on this log directory has not returned for too long: it fails.
   void OnDirectoryHangs(const std::string& directory, const absl::Status& why);
+  // Its operations have ended: it returns, unless it has reported an error.
+  void OnDirectoryResponds(const std::string& directory);
+  // Of all brokers. Their replicas join no ISR, and they get no new ones.
+  void SetStalledDirectories(std::vector<Uuid> ids);
+
+  // The partitions that the metadata lets this broker lead.
+  std::vector<TopicPartition> Leaderships() const;
+  // See Handover::IsPredicted.
+  void PredictHandovers(bool predicts) { shared_->predicts_handovers = predicts; }
+
+  // Call it for each change of the metadata, also before the first ApplyImage. A log that is found
+  // later is removed, and not quarantined, if this broker has seen the deletion of its topic.
+  void NoteDeletions(const MetadataImage& image, const MetadataDelta& delta);
 
   // Call it when `is_confirmed` turns false for a shutdown, so that the consumers of followers are
   // sent to their leaders before their connections close.
@@ -297,6 +314,7 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   // Runs retention on a few partitions and posts the rest.
   void RunRetention(TopicPartition from);
   Scrubber::Env ScrubberEnv();
+  DirectoryReturns::Env ReturnsEnv();
   BrokerView ViewOf(NodeId broker) const;
   // The configuration of `topic` in the newest image. Callers handle a topic's partitions one after
   // the other, so it is computed once for all of them.
@@ -351,6 +369,7 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   Scrubber urged_scrubber_;  // for the consumers of followers, without a round of its own
   Compactor compactor_;
   DiskMover mover_;
+  DirectoryReturns returns_;
   TimerId retention_timer_ = TimerId::kNone;
   bool first_image_applied_ = false;
   bool is_applying_ = false;

@@ -213,7 +213,8 @@ absl::Status ReplicaManager::MoveToDirectory(const TopicPartition& id,
   if (logs_.directories().IdOf(directory).is_zero())
     return KafkaStatus(KafkaError::kLogDirNotFound);
   const Partition* const partition = Find(id);
-  if (logs_.directories().HasFailed(directory) || logs_.restorable().Has(id) ||
+  if (logs_.directories().HasFailed(directory) || logs_.directories().IsStalled(directory) ||
+      logs_.restorable().Has(id) ||
       (partition != nullptr && partition->role() == Partition::Role::kOffline)) {
     return KafkaStatus(KafkaError::kKafkaStorageError);
   }

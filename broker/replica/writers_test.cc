@@ -170,5 +170,37 @@ TEST_F(WritersTest, ManyLogsCloseTogetherAndSurviveAPowerLossAtAnyPoint) {
   }
 }
 
+TEST_F(WritersTest, AHangingDirectoryReturnsAfterItsWriteUnlessThatFails) {
+  for (const bool fails : {false, true}) {
+    WriterOfB(2).hold = true;
+    Produce(b_, "second");
+    cluster_.replicas(2).OnDirectoryHangs("/b", absl::UnavailableError("it hangs"));
+    cluster_.Commit({testing::IsrRecord(b_.topic_id, 0, {1})});
+    cluster_.replicas(2).OnDirectoryResponds("/b");
+    cluster_.Run(std::chrono::seconds(1));
+    EXPECT_TRUE(cluster_.replicas(2).HasFailed("/b"));
+    cluster_.broker(2).files.set_hook([fails](MemoryFileSystem::Op, const std::string& path) {
+      return fails && path.starts_with("/b") ? absl::InternalError("I/O error") : absl::OkStatus();
+    });
+    Resume(2);
+    cluster_.broker(2).files.set_hook(nullptr);
+    cluster_.replicas(2).OnDirectoryResponds("/b");
+    cluster_.Run(std::chrono::seconds(2));
+    EXPECT_EQ(cluster_.replicas(2).HasFailed("/b"), fails);
+    EXPECT_EQ(cluster_.image().FindPartition(b_)->isr.size(), fails ? 1U : 2U);
+  }
+}
+
+TEST_F(WritersTest, AReplicaInAStalledDirectoryNeitherJoinsNorDelaysCommits) {
+  cluster_.replicas(1).SetStalledDirectories({cluster_.broker(2).disks.at("/b")});
+  cluster_.Commit({testing::IsrRecord(b_.topic_id, 0, {1})});
+  cluster_.Run(std::chrono::seconds(2));
+  WriterOfB(2).hold = true;
+  EXPECT_EQ(ErrorOf(Produce(b_, "second")), kafka::KafkaError::kNone);
+  cluster_.replicas(1).SetStalledDirectories({});
+  Resume(2);
+  EXPECT_EQ(cluster_.image().FindPartition(b_)->isr.size(), 2U);
+}
+
 }  // namespace
 }  // namespace quorate

@@ -1,5 +1,8 @@
 #include "node/health/disk_watchdog.h"
 
+#include <algorithm>
+#include <optional>
+
 #include "absl/strings/str_format.h"
 #include "base/check.h"
 #include "base/paths.h"
@@ -27,9 +30,55 @@ std::pair<std::string, Micros> DiskWatchdog::Oldest() const {
   return write.second > sync.second ? write : sync;
 }
 
-bool DiskWatchdog::has_given_up() const {
+std::map<std::string, Micros> DiskWatchdog::Ages() const {
+  std::map<std::string, Micros> ages = {{"", Micros(0)}};
+  for (const auto& [directory, writer] : writers_) ages[directory] = writer->Age();
+  for (const auto& [path, age] : syncs_->Pending()) {
+    std::string owner;
+    for (const auto& [directory, writer] : writers_) {
+      if (LiesIn(path, directory)) owner = directory;
+    }
+    ages[owner] = std::max(ages[owner], age);
+  }
+  return ages;
+}
+
+PendingIo DiskWatchdog::Measure(const std::map<std::string, Uuid>& ids) const {
+  auto [path, oldest] = Oldest();
+  PendingIo io{oldest, std::move(path)};
+  if (writers_.size() < 2) return io;
+  const std::map<std::string, Micros> ages = Ages();
+  Micros essential = ages.at("");
+  std::optional<Micros> best;  // The broker needs one log directory.
   const MutexLock lock(&mu_);
-  return !given_up_.empty();
+  for (const auto& [directory, writer] : writers_) {
+    if (given_up_.contains(directory)) continue;
+    const Micros age = ages.at(directory);
+    best = std::min(best.value_or(age), age);
+    if (LiesIn(metadata_directory_, directory)) {
+      essential = std::max(essential, age);
+    } else {
+      io.directories[ids.at(directory)] = age;
+    }
+  }
+  io.essential_age = std::max(essential, best.value_or(Micros(0)));
+  return io;
+}
+
+void DiskWatchdog::MarkGivenUp(const std::string& directory) {
+  has_given_up_ = true;
+  syncs_->Ignore(directory);
+  const MutexLock lock(&mu_);
+  given_up_.insert(directory);
+}
+
+void DiskWatchdog::TakeBackResponding(Micros limit) {
+  for (const auto& [directory, age] : Ages()) {
+    if (age >= limit / 10 || syncs_->HasFailed(directory)) continue;
+    if (const MutexLock lock(&mu_); given_up_.erase(directory) == 0) continue;
+    syncs_->StopIgnoring(directory);
+    take_back_(directory);
+  }
 }
 
 std::string DiskWatchdog::DispensableDirectoryOf(const std::string& path, Micros limit) const {
@@ -48,6 +97,7 @@ absl::Status DiskWatchdog::Look(Micros limit) {
   if (looks >= 0 && unanswered_->compare_exchange_strong(looks, looks + 1) &&
       looks >= kMaxUnansweredLooks)
     return last_;
+  TakeBackResponding(limit);
   absl::Status why = syncs_->Check(limit);
   std::string path = syncs_->Oldest().first;
   if (const auto [directory, age] = OldestWrite(); why.ok() && age >= limit) {
@@ -59,11 +109,7 @@ absl::Status DiskWatchdog::Look(Micros limit) {
   if (!std::exchange(is_suspicious_, !why.ok()) || why.ok()) return absl::OkStatus();
   const std::string directory = DispensableDirectoryOf(path, limit);
   if (directory.empty()) return why;
-  {
-    const MutexLock lock(&mu_);
-    given_up_.insert(directory);
-  }
-  syncs_->Ignore(directory);
+  MarkGivenUp(directory);
   is_suspicious_ = false;
   last_ = why;
   *unanswered_ = 0;

@@ -2,10 +2,12 @@
 
 #include <gtest/gtest.h>
 
+#include <map>
 #include <string>
 #include <vector>
 
 #include "base/testing/test_loop.h"
+#include "metadata/testing/records.h"
 
 namespace quorate {
 namespace {
@@ -29,13 +31,15 @@ class DiskWatchdogTest : public ::testing::Test {
   DiskWriter c_{&loop_.clock(), nullptr};
   std::vector<std::string> given_up_;
   Task on_failed_;
-  DiskWatchdog watchdog_{&syncs_,
-                         {{"/a", &a_}, {"/b", &b_}, {"/c", &c_}},
-                         "/a",
-                         [this](const std::string& directory, const absl::Status&, Task on_failed) {
-                           given_up_.push_back(directory);
-                           on_failed_ = std::move(on_failed);
-                         }};
+  DiskWatchdog watchdog_{
+      &syncs_,
+      {{"/a", &a_}, {"/b", &b_}, {"/c", &c_}},
+      "/a",
+      [this](const std::string& directory, const absl::Status&, Task on_failed) {
+        given_up_.push_back(directory);
+        on_failed_ = std::move(on_failed);
+      },
+      [this](const std::string& directory) { std::erase(given_up_, directory); }};
 };
 
 TEST_F(DiskWatchdogTest, ASlowWriteThatEndsIsHarmless) {
@@ -76,6 +80,31 @@ TEST_F(DiskWatchdogTest, TheNodeExitsIfItsLoopDoesNotGiveTheDirectoryUp) {
   EXPECT_EQ(given_up_, std::vector<std::string>({"/c"}));
   for (int i = 0; i < 30; ++i) status.Update(watchdog_.Look(kLimit));
   EXPECT_FALSE(status.ok());
+}
+
+TEST_F(DiskWatchdogTest, ADirectoryIsTakenBackOnceItsCallEndsWithoutAnError) {
+  for (const bool fails : {false, true}) {
+    {
+      const SyncWatch::Scope sync(&syncs_, "/b/t-0/0.log");
+      EXPECT_TRUE(LookTwiceAfterTheLimit().ok());
+      EXPECT_EQ(given_up_.size(), 1U);
+      if (fails) sync.NoteError();
+    }
+    EXPECT_TRUE(watchdog_.Look(kLimit).ok());
+    EXPECT_EQ(given_up_.empty(), !fails);
+  }
+}
+
+TEST_F(DiskWatchdogTest, OnlyTheDirectoryWithTheMetadataStallsTheWholeBroker) {
+  const std::map<std::string, Uuid> ids = {
+      {"/a", testing::TestUuid(1)}, {"/b", testing::TestUuid(2)}, {"/c", testing::TestUuid(3)}};
+  const SyncWatch::Scope data(&syncs_, "/b/t-0/0.log");
+  loop_.Advance(Millis(7));
+  const SyncWatch::Scope metadata(&syncs_, "/a/t-1/0.log");
+  loop_.Advance(Millis(2));
+  const PendingIo io = watchdog_.Measure(ids);
+  EXPECT_EQ(io.essential_age, Millis(2));
+  EXPECT_EQ(io.directories.at(ids.at("/b")), Millis(9));
 }
 
 }  // namespace

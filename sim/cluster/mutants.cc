@@ -314,6 +314,8 @@ const std::vector<Mutant>& Mutants() {
        [](S s) { s->broker_bugs.ack_without_lease = true; }},
       {"T4", "fence-without-probe", kSlowProfile,
        [](S s) { s->controller_bugs.fence_without_probe = true; }},
+      {"T5", "skip-handovers", kSlowProfile,
+       [](S s) { s->controller_bugs.skip_handovers = true; }},
       {"U1", "schema-before-commit", kRegistryProfile,
        [](S s) { s->broker_bugs.schemas.respond_before_commit = true; }},
       {"U2", "reuse-lost-schema-ids", "--scenario U2",

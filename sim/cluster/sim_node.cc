@@ -268,6 +268,7 @@ absl::Status SimNode::Running::Start(SimNode& node, Begin begin) {
   locks = std::move(opened.locks);
   const NodeIdentity& identity = opened.identity;
   NoteStrandedMoves(node, identity.directory_ids);
+  notes_at_start = identity.notes;
   NodeSeams seams;
   seams.control_loop = &process.control_loop();
   seams.data_loop = &process.loop();

@@ -90,6 +90,9 @@ class SimNode {
   void SlowDown(PoolLatency latency);
   // Every change and every fsync that begins within `time` waits for its end.
   void StallDisk(Micros time);
+  // The same for one log directory without the metadata, whose path is returned; empty if there is
+  // none. The node gives it up after `limit`, as its watchdog would.
+  std::string StallLogDir(Random& random, Micros time, Micros limit);
   // Whether what it began at `since` had a disk as fast as usual and a process that ran.
   bool WasQuick(MonoTime since) const;
   // The longest time since the last call that a loop of it stood still for a disk that was not slow
@@ -258,7 +261,7 @@ class SimNode {
  private:
   // One process; destroyed from the bottom up.
   // The loop or the pool that is at work waits for the disk: for the end of a stall, and `time`.
-  void WaitForDisk(Micros time);
+  void WaitForDisk(Micros time, const std::string& path = "");
   PendingIo OldestIo() const;
 
   struct Running {
@@ -287,6 +290,7 @@ class SimNode {
     SimStateStores state_stores;
     SimSecrets secrets;
     std::vector<std::unique_ptr<FileLock>> locks;
+    std::map<std::string, DirectoryNote> notes_at_start;
     std::unique_ptr<Node> node;
     bool started = false;  // Start was OK
     std::set<TopicPartition> stranded_moves;
@@ -318,7 +322,8 @@ class SimNode {
     Micros sync_time{0};  // Scenario::sync_times
     MonoTime stalled_from;
     MonoTime stalled_until;
-    MonoTime quick_from;  // what a slow disk had begun is over by then
+    std::string directory;  // that stalls alone; empty: the whole disk does
+    MonoTime quick_from;    // what a slow disk had begun is over by then
   };
   Slowness slow_;
   std::vector<std::unique_ptr<Process>> processes_;  // of all times, the running one last

@@ -66,6 +66,8 @@ std::string SimNode::FailLogDir(Random& random) {
   const std::string failed = AnySpareLogDir(random);
   if (failed.empty()) return "";
   failure_expected_ = true;
+  slow_.directory.clear();  // The error replaces a stall.
+  slow_.stalled_until = MonoTime();
   disk_.before_change = [failed](DiskChange, const std::string& path) {
     const bool is_in_it = path == failed || path.starts_with(failed + "/");
     return is_in_it ? absl::PermissionDeniedError(path + ": Read-only file system")

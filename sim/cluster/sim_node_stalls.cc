@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <string>
 
+#include "base/paths.h"
 #include "sim/cluster/sim_node.h"
 #include "storage/cached_files.h"
 
@@ -24,22 +25,43 @@ void SimNode::Running::AddDisks(SimNode& owner, const ServerConfig& config, Node
 }
 
 void SimNode::StallDisk(Micros time) {
+  slow_.directory.clear();
   slow_.stalled_from = around_.world.now();
   slow_.stalled_until = slow_.stalled_from + time;
   // What has queued up meanwhile is done a moment later.
   slow_.quick_from = std::max(slow_.quick_from, slow_.stalled_until + Millis(100));
-  disk_.before_change = [this](DiskChange, const std::string&) {
-    WaitForDisk(Micros(0));
+  disk_.before_change = [this](DiskChange, const std::string& path) {
+    WaitForDisk(Micros(0), path);
     return absl::OkStatus();
   };
 }
 
-void SimNode::WaitForDisk(Micros time) {
+std::string SimNode::StallLogDir(Random& random, Micros time, Micros limit) {
+  std::string directory = AnySpareLogDir(random);
+  if (directory.empty() || running_->writer_threads.empty() || disk_.before_change) return "";
+  StallDisk(time);
+  slow_.directory = directory;
+  World& world = around_.world;
+  if (time > limit) {
+    world.ScheduleIn(limit, &running_->process, [this, directory] {
+      failure_expected_ = true;  // if the controller cannot be told
+      running_->node->NoteHangingDirectory(directory, absl::UnavailableError("it hangs"), [] {});
+    });
+  }
+  world.ScheduleIn(time, &running_->process, [this, directory] {
+    if (!slow_.directory.empty()) disk_.before_change = nullptr;
+    running_->node->NoteRespondingDirectory(directory);
+  });
+  return directory;
+}
+
+void SimNode::WaitForDisk(Micros time, const std::string& path) {
   World& world = around_.world;
   if (!up() || (time == Micros(0) && world.now() >= slow_.stalled_until)) return;
   const bool is_on_loop = world.current_loop() != nullptr;
   const MonoTime now = world.now() + (is_on_loop ? world.spent() : running_->process.post_delay());
-  time += std::max(slow_.stalled_until - now, Micros(0));
+  if (slow_.directory.empty() || LiesIn(path, slow_.directory))
+    time += std::max(slow_.stalled_until - now, Micros(0));
   if (is_on_loop) return world.Spend(time);
   running_->pool.Spend(time);
   running_->quorum_pool.Spend(time);
@@ -54,7 +76,13 @@ PendingIo SimNode::OldestIo() const {
   Micros oldest = std::max(running_->pool.OldestRunning(), running_->quorum_pool.OldestRunning());
   for (const SimPool& writer : running_->writer_threads)
     oldest = std::max(oldest, writer.OldestRunning());
-  return {std::min(oldest, longest), kDirectory};
+  PendingIo io{std::min(oldest, longest), kDirectory};
+  const auto alone = running_->notes_at_start.find(slow_.directory);
+  if (alone != running_->notes_at_start.end() && now < slow_.stalled_until) {
+    io.essential_age = std::min(io.age, slow_.sync_time + pool_latency_.high);
+    io.directories[alone->second.directory_id] = io.age;
+  }
+  return io;
 }
 
 }  // namespace quorate::sim

@@ -24,6 +24,11 @@ void TwoLogDirs(Scenario* scenario) {
   scenario->producer.pause_high = Micros(100'000);
 }
 
+void TwoLogDirsWithWriters(Scenario* scenario) {
+  TwoLogDirs(scenario);
+  scenario->threads.writers = 0xff;
+}
+
 void MetadataApart(Scenario* scenario) {
   scenario->two_disks = true;
   scenario->dynamic_voters = true;
@@ -123,6 +128,33 @@ void H11(Stage& stage) {
   stage.WaitForAllInSync();
 }
 
+// A directory stalls, is given up, and returns.
+void T6(Stage& stage) {
+  SeededRandom random(stage.scenario().seed);
+  SimNode& node = stage.node(1);
+  const uint64_t incarnation = node.incarnation();
+  const auto has_in_sync = [&](size_t expected) {
+    stage.Expect(node.up() && node.incarnation() == incarnation && node.broker().active(),
+                 "the broker stays unfenced");
+    size_t count = 0;
+    for (size_t i = 0; i < kReassignedPartitions; ++i) count += stage.InIsr(node, i);
+    return count == expected;
+  };
+  for (size_t i = 0; i < kReassignedPartitions; ++i) {
+    stage.Wait("the metadata says where the replica is",
+               [&] { return !stage.State(i)->DirectoryOf(node.id()).is_zero(); });
+  }
+  stage.RunFor(seconds(2));
+  stage.Expect(!node.StallLogDir(random, seconds(30), seconds(20)).empty(), "a disk can be spared");
+  stage.Wait(
+      "its replicas fail over", [&] { return has_in_sync(kReassignedPartitions / 2); },
+      seconds(18));
+  const uint64_t acked = stage.Acked();
+  stage.Wait("it is given up", [&] { return node.HasFailedDirectory(); });
+  stage.Wait("it returns", [&] { return has_in_sync(kReassignedPartitions); });
+  stage.Expect(stage.Acked() > acked, "producers continue");
+}
+
 // The only copy that is left is an old one, by which its node leads.
 void E13(Stage& stage) {
   stage.RunFor(seconds(2));
@@ -161,6 +193,7 @@ std::vector<DirectedScenario> MoveScenarios() {
       {"E13", "two of three voters lose their metadata, and the third is behind", E13,
        MetadataApart},
       {"H11", "one of two log directories fails while its broker runs", H11, TwoLogDirs},
+      {"T6", "one of two log directories hangs, and returns", T6, TwoLogDirsWithWriters},
   };
 }
 

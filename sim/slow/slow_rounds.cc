@@ -8,7 +8,9 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "broker/broker.h"
+#include "metadata/partition_health.h"
 #include "proto/kafka/cut_step.h"
+#include "proto/kafka/messages/alter_partition_reassignments.h"
 #include "proto/kafka/messages/take_cut.h"
 
 namespace quorate::sim {
@@ -30,10 +32,11 @@ void SlowRounds::Run(Stage& stage, Micros time) {
 }
 
 void SlowRounds::RunOne(Stage& stage) {
-  constexpr std::array kRounds = {
-      &SlowRounds::CrashController, &SlowRounds::CrashController, &SlowRounds::StallBriefly,
-      &SlowRounds::StallBriefly,    &SlowRounds::StallForLong,    &SlowRounds::PauseLeader,
-      &SlowRounds::ResetLinks,      &SlowRounds::RestartBroker,   &SlowRounds::TakeCut};
+  constexpr std::array kRounds = {&SlowRounds::CrashController, &SlowRounds::CrashController,
+                                  &SlowRounds::StallBriefly,    &SlowRounds::StallBriefly,
+                                  &SlowRounds::StallForLong,    &SlowRounds::PauseLeader,
+                                  &SlowRounds::ResetLinks,      &SlowRounds::RestartBroker,
+                                  &SlowRounds::TakeCut,         &SlowRounds::RemoveLeader};
   fenced_.clear();
   (this->*kRounds[p_.world.random().Below(kRounds.size())])(stage);
 }
@@ -173,9 +176,47 @@ void SlowRounds::ResetLinks(Stage& stage) {
 void SlowRounds::RestartBroker(Stage& stage) {
   SimNode& node = *stage.nodes()[p_.world.random().Below(stage.nodes().size())];
   stage.Say(node.host() + " shuts down");
-  node.ShutDown(std::chrono::minutes(2));
-  stage.Wait("the end of the shutdown", [&] { return !node.up(); });
-  node.Start();
+  WriteThrough(stage, [&] {
+    node.ShutDown(std::chrono::minutes(2));
+    stage.Wait("the end of the shutdown", [&] { return !node.up(); });
+    node.Start();
+    AwaitProgress(stage);  // which includes the preferred elections
+  });
+  ExpectRecords(stage, MonoTime());
+}
+
+void SlowRounds::Reassign(Stage& stage, const ReplicaList& replicas) {
+  MonoTime next_request;
+  stage.Wait("the end of a reassignment", [&] {
+    const ImagePtr image = p_.view.NewestImage();
+    const PartitionState& state =
+        *image->FindPartition(IdIn(image.get(), {AcksOneTopic().name, 0}));
+    if (state.Target() == replicas) return state.move.empty();
+    if (p_.world.now() < next_request) return false;
+    next_request = p_.world.now() + Millis(20'000);
+    p_.world.RunAs(p_.client_process, [&] {
+      kafka::AlterPartitionReassignmentsRequest request;
+      auto& topic = request.topics.emplace_back();
+      topic.name = AcksOneTopic().name;
+      topic.partitions.push_back({0, NumbersOf(replicas)});
+      p_.client.AnyPeer()->Call(
+          0, request, Millis(3000),
+          [](const absl::StatusOr<kafka::AlterPartitionReassignmentsResponse>&) {});
+    });
+    return false;
+  });
+}
+
+void SlowRounds::RemoveLeader(Stage& stage) {
+  const ImagePtr image = p_.view.NewestImage();
+  const PartitionState& state = *image->FindPartition(IdIn(image.get(), {AcksOneTopic().name, 0}));
+  stage.Say(absl::StrFormat("a reassignment removes leader %d", state.leader.value()));
+  WriteThrough(stage, [&] {
+    Reassign(stage, Without(state.replicas, state.leader));
+    Reassign(stage, state.replicas);
+    AwaitProgress(stage);
+  });
+  ExpectRecords(stage, MonoTime());
 }
 
 void SlowRounds::TakeCut(Stage& stage) {

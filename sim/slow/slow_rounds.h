@@ -8,7 +8,8 @@
 //   a disk stalls for longer        its broker is fenced; nothing that was sent since is lost
 //   a process pauses                nothing that was sent since is lost
 //   a node's connections are reset  nobody is fenced
-//   a broker restarts               it registers again
+//   a broker restarts               it registers again, and no record with acks=1 is lost
+//   a reassignment removes a leader no record with acks=1 is lost
 //   a backup takes its cut          it succeeds
 //
 // Thread-compatible: it runs outside of all processes, and moves the world on.
@@ -52,6 +53,9 @@ class SlowRounds {
   void ResetLinks(Stage& stage);
   void RestartBroker(Stage& stage);
   void TakeCut(Stage& stage);
+  void RemoveLeader(Stage& stage);
+  // Until the writer's partition has these replicas.
+  void Reassign(Stage& stage, const ReplicaList& replicas);
 
   // Waits until the cluster is complete, and all clients have got something done.
   void AwaitProgress(Stage& stage);

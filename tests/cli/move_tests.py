@@ -2,6 +2,8 @@
 import os
 import signal
 
+import pytest
+
 from cli.support.records import SPREAD, has_all, writing
 from harness.brokers import Brokers
 from harness.command import quorate
@@ -177,3 +179,43 @@ def test_a_cancellation_keeps_two_complete_replicas(fixture):
     cluster.run("rebalance", "--cancel")
     wait_for_isr(1, 2)
     assert cluster.numbers("orders") == [7]
+
+
+@pytest.mark.slow
+def test_undrain_leaves_an_earlier_reassignment_alone(fixture):
+    cluster = Brokers(fixture)
+    cluster.run("topic", "create", "t", "--replica-assignment", "1,1")
+    code, _, err = quorate("produce", "t", *SPREAD, "--bootstrap-server", cluster.servers,
+                           stdin=("x" * 999 + "\n") * 16_000)
+    check(code == 0, err)
+    cluster.nodes[3].stop()
+    with Client(cluster.nodes[1].address) as client:
+        client.call("AlterPartitionReassignments", 0, {"TimeoutMs": 30_000, "Topics": [
+            {"Name": "t", "Partitions": [{"PartitionIndex": 0, "Replicas": [3]}]}]})
+    cluster.ask("broker", "drain", "1", "--speed", "10kB", "--no-wait")
+    cancelled = cluster.ask("broker", "undrain", "1")["partitions"]
+    check(cancelled == [{"topic": "t", "partition": 1}], cancelled)
+
+
+@pytest.mark.slow
+def test_a_stopped_broker_removes_the_logs_of_topics_that_were_deleted_permanently(fixture):
+    cluster = Brokers(fixture)
+    for topic in ("t-gone", "t-reused"):
+        cluster.run("topic", "create", topic, "--replica-assignment", "1:2:3")
+        produce_lines(cluster.nodes[1], topic, ["1"])
+    cluster.nodes[3].stop()
+    for topic in ("t-gone", "t-reused"):
+        cluster.run("topic", "delete", topic, "--now", "--yes")
+    cluster.run("topic", "create", "t-reused", "--replica-assignment", "1:2:3")
+    produce_lines(cluster.nodes[1], "t-reused", ["2"])
+    cluster.nodes[3].start()
+    cluster.wait_whole()
+    eventually(lambda: [os.path.basename(one) for one in cluster.folders(3, "t-")]
+               == ["t-reused-0"], "old logs are left")
+
+
+@pytest.mark.slow
+def test_the_largest_topic_is_created_in_one_step(fixture):
+    cluster = Brokers(fixture)
+    cluster.run("topic", "create", "t", "-p", "10000", "-r", "3")
+    eventually(lambda: len(cluster.partitions("t")) == 10_000, "partitions are missing")

@@ -5,8 +5,11 @@ import pathlib
 import subprocess
 import time
 
+import pytest
+
 from cli.support.commands import on
 from harness import batches
+from harness.brokers import Brokers
 from harness.command import BINARY, quorate
 from harness.fixture import CLUSTER, consume_lines, create, produce_lines
 from harness.kafka import Client
@@ -46,6 +49,10 @@ def send(client, topic):
     response = client.send("Produce", 9, {"Acks": -1, "TimeoutMs": 30_000, "TopicData": [
         {"Name": topic, "PartitionData": [{"Index": 0, "Records": batches.record_batch()}]}]})
     return lambda: response()["Responses"][0]["PartitionResponses"][0]["ErrorCode"]
+
+
+def has_failed_directory(node):
+    return "directory-failed" in quorate("why", "-o", "json", "--bootstrap-server", node.address)[1]
 
 
 def longest_wait(address, seconds):
@@ -116,8 +123,7 @@ def test_a_name_on_a_hanging_disk_can_be_used_again(fixture):
     disks = TwoDisks(fixture, "quorate.disk.stall.timeout.ms=3000")
     node = disks.node
     with disks.stalled(lambda: on(node, "topic", "delete", "ill", "--yes")):
-        eventually(lambda: "directory-failed" in quorate("why", "-o", "json", "--bootstrap-server",
-                                                         node.address)[1], "it does not fail")
+        eventually(lambda: has_failed_directory(node), "it does not fail")
         create(node, "ill", "-p", "1")
         produce_lines(node, "ill", ["new"])
         _, out, _ = quorate("doctor", "--bootstrap-server", node.address)
@@ -129,12 +135,76 @@ def test_a_name_on_a_hanging_disk_can_be_used_again(fixture):
     check(consume_lines(node, "ill") == ["first"], "the deleted topic has lost its records")
 
 
-def test_a_disk_that_hangs_during_a_stop_or_a_start_is_named(fixture):
+def test_a_disk_that_hangs_during_a_stop_or_a_start_is_left_out_until_it_responds(fixture):
     disks = TwoDisks(fixture, "quorate.disk.stall.timeout.ms=2000")
     node = disks.node
     with disks.stalled(lambda: check(node.stop(30) == 0, node.log()[-2000:])):
         check(f"log directory {disks.bad} failed" in node.log(), node.log()[-2000:])
-        node.start(wait=False, env=disks.env)
-        check(node.exits_with(1) and f"cannot start: UNAVAILABLE: {disks.bad}" in node.log(),
-              node.log()[-2000:])
+        node.start(env=disks.env)
+        produce_lines(node, "well", ["second"])
+        check(node.stop(30) == 0, node.log()[-2000:])
+        node.start(env=disks.env)
+        check(has_failed_directory(node), "the directory is in use")
+    produce_lines(node, "ill", ["second"])
+    node.kill()
+    check(consume_lines(node.start(), "ill") == ["first", "second"], "the records differ")
+
+
+@pytest.mark.slow
+def test_a_restore_from_a_hanging_disk_succeeds_once_that_has_returned(fixture):
+    disks = TwoDisks(fixture, "quorate.disk.stall.timeout.ms=2000")
+    node = disks.node
+    with Client(node.address) as client, disks.stalled(lambda: send(client, "ill")):
+        eventually(lambda: has_failed_directory(node), "it does not fail")
+        on(node, "topic", "delete", "ill", "--yes")
+        create(node, "ill", "-p", "1")
+        produce_lines(node, "ill", ["new"])
+        code, _, err = quorate("topic", "restore", "ill", "--bootstrap-server", node.address)
+        check(code != 0 and "the newer topic stays" in err, err)
+        check(consume_lines(node, "ill") == ["new"], "the newer topic is gone")
+    eventually(lambda: not has_failed_directory(node), "it does not return")
+    on(node, "topic", "restore", "ill")
+    check(consume_lines(node, "ill")[0] == "first", "the deleted topic has lost its records")
+    check(consume_lines(node, "ill-meanwhile") == ["new"], "the newer topic has lost its records")
+
+
+@pytest.mark.slow
+def test_a_node_starts_without_a_disk_that_cannot_be_read(fixture):
+    disks = TwoDisks(fixture, "quorate.disk.stall.timeout.ms=2000")
+    node = disks.node
+    node.stop()
+    pipe = f"{disks.bad}/hanging-checkpoint"
+    os.mkfifo(pipe)  # Opening it does not return.
+    produce_lines(node.start(), "well", ["second"])
+    check("counts as absent" in node.log() and node.stop() == 0, node.log()[-2000:])
+    os.remove(pipe)
     check(consume_lines(node.start(), "ill") == ["first"], "the records differ")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("timeout_ms", [60_000, 3000])
+def test_only_the_replicas_of_a_stalled_disk_fail_over_and_return(fixture, timeout_ms):
+    cluster = Brokers(fixture, "log.dirs={directory}/good,{directory}/bad",
+                      "quorate.broker.stall.timeout.ms=2000", "broker.session.timeout.ms=2000",
+                      f"quorate.disk.stall.timeout.ms={timeout_ms}",
+                      env=lambda node: {**fixture.preloaded("slow_disk"),
+                                        "QUORATE_SLOW_DISK": f"{node.directory}/bad"})
+    node = cluster.nodes[1]
+    for topic in ("well", "ill"):
+        cluster.run("topic", "create", topic, "--replica-assignment", "1:2:3")
+        produce_lines(node, topic, ["1"])
+    stall = pathlib.Path(node.directory, "bad.stalled")
+    stall.touch()
+    try:
+        produce_lines(node, "ill", ["2"])
+        check(1 not in cluster.partitions("ill")[0]["isr"], "the stalled replica is in sync")
+        check(cluster.partitions("well")[0]["leader"] == 1, "the healthy replica has failed over")
+        cluster.run("topic", "create", "new", "--replica-assignment", "1,1,1,1")
+        produce_lines(node, "new", ["1"])
+        check(not list(stall.parent.glob("bad/new-*")), "the stalled disk has a new replica")
+        eventually(lambda: has_failed_directory(node) == (timeout_ms == 3000), "it is not given up")
+    finally:
+        stall.unlink()
+    eventually(lambda: cluster.partitions("ill")[0]["leader"] == 1, "it does not lead again", 60)
+    check(cluster.numbers("ill") == [1, 2], "the records differ")
+    check("broker 1 is fenced" not in node.log(), "the broker was fenced")

@@ -128,9 +128,8 @@ bool LeaderState::IsCaughtUp(const Replica& replica, Offset leader_end, MonoTime
 
 bool LeaderState::MayJoin(const Replica& replica, BrokerLookup brokers) const {
   const BrokerView broker = brokers(replica.id);
-  if (const auto* const failed = broker.failed_directories;
-      failed != nullptr && std::count(failed->begin(), failed->end(), replica.directory) > 0) {
-    return false;
+  for (const auto* const unusable : {broker.failed_directories, broker.stalled_directories}) {
+    if (unusable != nullptr && std::ranges::count(*unusable, replica.directory) > 0) return false;
   }
   return (broker.active || bugs_.propose_fenced_members) &&
          (replica.epoch == broker.epoch || bugs_.ignore_broker_epochs);
@@ -175,7 +174,8 @@ std::optional<IsrProposal> LeaderState::MaybePropose(Offset leader_end, MonoTime
   }
   for (const Replica& replica : replicas_) {
     const bool reached = replica.end >= epoch_start_ || bugs_.join_before_epoch_start;
-    if (InIsr(replica.id) || !reached || replica.end < high_watermark_) continue;
+    if (InIsr(replica.id) || !reached || replica.end < std::max(high_watermark_, join_from_))
+      continue;
     // Whoever lags would be put out again at once.
     const bool caught_up = IsCaughtUp(replica, leader_end, now) || bugs_.join_before_epoch_start;
     if (!MayJoin(replica, brokers) || !caught_up) continue;
@@ -217,6 +217,22 @@ ProposalFate LeaderState::OnOutcome(const IsrProposal& proposal, const IsrOutcom
   isr_ = outcome.isr;
   pending_.reset();
   return ProposalFate::kCommitted;
+}
+
+bool LeaderState::IsReplicated(Offset end) const {
+  return end <= high_watermark_ || std::ranges::all_of(replicas_, [&](const Replica& replica) {
+           return replica.end >= end || !InMaximalIsr(replica.id);
+         });
+}
+
+void LeaderState::ExpireFollowersBelow(Offset end) {
+  const auto has_all = [&](const Replica& replica) {
+    return replica.end >= end && InIsr(replica.id);
+  };
+  if (std::ranges::none_of(replicas_, has_all)) return;
+  for (Replica& replica : replicas_) {
+    if (replica.end < end) replica.caught_up = MonoTime();
+  }
 }
 
 std::optional<MonoTime> LeaderState::NextLagCheck(Offset leader_end, MonoTime now) const {

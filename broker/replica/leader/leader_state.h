@@ -34,6 +34,7 @@ struct BrokerView {
   bool fenced = true;
   // Its log directories that have failed; valid until the next image. Null: none.
   const std::vector<Uuid>* failed_directories = nullptr;
+  const std::vector<Uuid>* stalled_directories = nullptr;  // likewise; may include other brokers'
 };
 using BrokerLookup = absl::FunctionRef<BrokerView(NodeId)>;
 
@@ -82,6 +83,13 @@ class LeaderState {
 
   // Applies the outcome of pending(). REQUIRES: has_pending() unless the outcome is stale.
   ProposalFate OnOutcome(const IsrProposal& proposal, const IsrOutcome& outcome, MonoTime now);
+
+  // True if the whole maximal ISR has the records below `end`.
+  bool IsReplicated(Offset end) const;
+  // From now on only replicas with the records below `end` join the ISR.
+  void RequireForJoining(Offset end) { join_from_ = end; }
+  // Followers without the records below `end` count as lagging, if one in the ISR has them.
+  void ExpireFollowersBelow(Offset end);
 
   // When the first lagging replica will have lagged for too long: a member of the ISR (this may be
   // in the past), or another one for which the high watermark still waits; nullopt if there is
@@ -142,6 +150,7 @@ class LeaderState {
   const ReplicaBugSwitches bugs_;
   const size_t replication_factor_;  // another one begins a leader epoch
   Offset high_watermark_;
+  Offset join_from_{0};
   PartitionEpoch partition_epoch_;
   bool leader_recovering_;
   bool is_isr_unconfirmed_;  // nothing commits until the controller has accepted a proposal

@@ -18,8 +18,6 @@ using kafka::KafkaStatus;
 constexpr Micros kOwnFlushPatience = std::chrono::seconds(1);
 // How long the end of the log may wait for replicas to have what was acknowledged without them.
 constexpr Micros kEndPatience = std::chrono::milliseconds(200);
-// Two rounds of preferred elections by default. They may be turned off, or be rare.
-constexpr Micros kHandoverPatience = std::chrono::seconds(10);
 
 }  // namespace
 
@@ -38,6 +36,7 @@ void Leading::CancelTimers() {
   acks_.CancelTimer();
   trims_.CancelTimer();
   isr_.CancelTimers();
+  env_->loop->Cancel(std::exchange(handover_timer_, TimerId::kNone));
   env_->loop->Cancel(end_timer_);
   end_timer_ = TimerId::kNone;
 }
@@ -58,7 +57,8 @@ void Leading::Begin(const PartitionState& state) {
   isr_.BeginEpoch();
   log_starts_.clear();
   acked_end_ = Offset(0);
-  NoteSuccessors(state);
+  handover_.OnLeadership(log_end());
+  handover_.NoteSuccessors(env_->broker, state);
 }
 
 void Leading::Update(const PartitionState& state) {
@@ -66,29 +66,37 @@ void Leading::Update(const PartitionState& state) {
   QCHECK(leads());
   const size_t before = state_->isr().size();
   state_->Update(state, env_->loop->Now());
-  NoteSuccessors(state);
+  handover_.NoteSuccessors(env_->broker, state);
   isr_.CountChange(before);
   OnIsrChanged();
 }
 
-void Leading::NoteSuccessors(const PartitionState& state) {
-  successors_.clear();
-  if (Contains(state.move.removing, env_->broker)) {
-    successors_ = state.move.adding;
-  } else if (state.move.empty() && state.replicas.front() != env_->broker) {
-    successors_ = {state.replicas.front()};
-  }
-  handover_since_.reset();
+void Leading::BeginHandover(Task on_ready) {
+  handover_.Begin(std::move(on_ready));
+  MaybeFinishHandover();
 }
 
-bool Leading::IsHandingOver() {
-  if (successors_.empty() || !HasMinIsr() ||
-      !std::ranges::all_of(successors_, [this](NodeId id) { return state_->InMaximalIsr(id); })) {
-    return false;
-  }
-  const MonoTime now = env_->loop->Now();
-  if (!handover_since_) handover_since_ = now;
-  return now < *handover_since_ + kHandoverPatience;
+void Leading::MaybeFinishHandover() {
+  if (!handover_.has_begun() || !leads()) return;
+  QCHECK_LE(handover_.needed(), log_end());
+  state_->RequireForJoining(handover_.needed());
+  if (!handover_.is_awaited()) return;
+  if (OthersHoldAll()) return env_->loop->Post(handover_.TakeWaiter());
+  if (handover_timer_ != TimerId::kNone) return;
+  handover_timer_ = env_->loop->RunAfter(Handover::kFollowerTimeout, guard_.Wrap([this] {
+    handover_timer_ = TimerId::kNone;
+    if (OthersHoldAll()) return;
+    state_->ExpireFollowersBelow(handover_.needed());
+    isr_.MaybePropose();
+  }));
+}
+
+void Leading::EndHandover() {
+  handover_.Cancel();
+  env_->loop->Cancel(std::exchange(handover_timer_, TimerId::kNone));
+  if (!leads()) return;
+  state_->RequireForJoining(Offset(0));
+  ReleaseHeldAcks();
 }
 
 void Leading::End() {
@@ -119,6 +127,7 @@ void Leading::OnFetch(const FetchSpec& spec, const FetchPartition& fetch) {
   if (verdict != FetchVerdict::kAccepted) return;
   log_starts_[spec.replica] = fetch.log_start_offset;
   TellLowWatermark();
+  MaybeFinishHandover();
   if (!state_->InIsr(spec.replica)) isr_.MaybeProposeWhenReady();
   AdvanceHighWatermark();
 }
@@ -155,11 +164,12 @@ void Leading::OnIsrChanged() {
   if (!leads()) return;
   const auto hold = owner_->Hold();
   if (!HasMinIsr()) {
-    // The high watermark stops, so appends cannot wait for it because of a handover either.
-    if (env_->holds_lease && env_->holds_lease()) acks_.OnLease();
+    // The high watermark stops, so appends cannot wait for it because of a predicted handover.
+    if (!handover_.has_begun() && env_->holds_lease && env_->holds_lease()) acks_.OnLease();
     acks_.RefuseReplicas(KafkaStatus(KafkaError::kNotEnoughReplicasAfterAppend));
   }
   AdvanceHighWatermark();
+  MaybeFinishHandover();
   TellLowWatermark();
   isr_.MaybePropose();
   isr_.ArmLagTimer();
@@ -176,7 +186,10 @@ void Leading::Acknowledge(AppendQueue::Entry&& append, Offset needed, AppendOutc
     append.deadline = std::max(append.deadline, env_->loop->Now() + kOwnFlushPatience);
   }
   if (BUGGIFY("broker.ack_times_out_early", 0.003)) append.deadline = env_->loop->Now();
-  if (append.request.acks != -1) acked_end_ = std::max(acked_end_, needed);
+  if (append.request.acks != -1) {
+    acked_end_ = std::max(acked_end_, needed);
+    handover_.NoteAcknowledged(needed);
+  }
   if (append.request.acks == 1) {
     if (config_.flush_before_ack || !leads() || !seat_.MustFlush(needed))
       return AcknowledgeAlone(needed, append.deadline, std::move(outcome), std::move(append.done));
@@ -201,18 +214,27 @@ void Leading::Acknowledge(AppendQueue::Entry&& append, Offset needed, AppendOutc
 
 void Leading::AcknowledgeAlone(Offset needed, MonoTime deadline, AppendOutcome outcome,
                                AppendDone done) {
-  if (!env_->holds_lease || !leads() || needed <= owner_->high_watermark())
-    return done(std::move(outcome));
-  const bool holds_lease = env_->holds_lease();
-  if (holds_lease && !IsHandingOver()) return done(std::move(outcome));
+  if (!leads() || needed <= owner_->high_watermark()) return done(std::move(outcome));
+  const bool holds_lease = !env_->holds_lease || env_->holds_lease();
+  const bool hands_over =
+      handover_.has_begun() || (env_->predicts_handovers && HasMinIsr() &&
+                                handover_.IsPredicted(*state_, env_->loop->Now()));
+  if (holds_lease && !hands_over) return done(std::move(outcome));
   // The client's timeout is meant for replicas, and may be too short for a controller's response.
   acks_.WaitForLease(needed, std::max(deadline, env_->loop->Now() + env_->lag_max),
                      std::move(outcome), std::move(done));
-  if (holds_lease || std::exchange(awaits_lease_, true)) return;
+  if (!holds_lease) ReleaseHeldAcks();
+}
+
+void Leading::ReleaseHeldAcks() {
+  if (handover_.has_begun()) return;
+  const auto hold = owner_->Hold();
+  if (!env_->holds_lease || env_->holds_lease()) return acks_.OnLease();
+  if (std::exchange(awaits_lease_, true)) return;
   env_->await_lease(guard_.Wrap([this] {
     awaits_lease_ = false;
-    if (!env_->alive) return;
-    const auto hold = owner_->Hold();
+    if (!env_->alive || handover_.has_begun()) return;
+    const auto held = owner_->Hold();
     acks_.OnLease();
   }));
 }
@@ -264,13 +286,7 @@ void Leading::TellLowWatermark() {
   trims_.OnLowWatermark(low);
 }
 
-bool Leading::OthersHoldAll() const {
-  if (!leads()) return true;
-  const std::vector<NodeId>& isr = state_->isr();
-  return std::all_of(isr.begin(), isr.end(), [this](NodeId member) {
-    return member == env_->broker || state_->ReplicaEnd(member).value_or(kNoOffset) >= acked_end_;
-  });
-}
+bool Leading::OthersHoldAll() const { return !leads() || state_->IsReplicated(handover_.needed()); }
 
 void Leading::OnHighWatermark() {
   AnswerEndQueries(/*all=*/false);

@@ -28,6 +28,7 @@
 #include "base/timer_id.h"
 #include "broker/replica/leader/ack_waiters.h"
 #include "broker/replica/leader/append_queue.h"
+#include "broker/replica/leader/handover.h"
 #include "broker/replica/leader/isr_proposals.h"
 #include "broker/replica/leader/leader_state.h"
 #include "broker/replica/leader/trim_waiters.h"
@@ -116,6 +117,12 @@ class Leading final : private IsrProposals::Owner {
   // True if the other in-sync replicas have all acknowledged records, or if this replica does not
   // lead.
   bool OthersHoldAll() const;
+  // In any role: whether records that were acknowledged alone are above the high watermark.
+  bool has_unreplicated_records() const { return handover_.needed() > owner_->high_watermark(); }
+  // Begins a Handover, in any role. `on_ready` is posted once the replica leads and OthersHoldAll.
+  void BeginHandover(Task on_ready);
+  // The leadership has moved, or stays.
+  void EndHandover();
 
   // The replica's high watermark has moved, whatever its role.
   void OnHighWatermark();
@@ -136,10 +143,9 @@ class Leading final : private IsrProposals::Owner {
   Offset log_end() const override { return seat_.log()->end_offset(); }
   // Answers an append with acks=1, whose write has ended.
   void AcknowledgeAlone(Offset needed, MonoTime deadline, AppendOutcome outcome, AppendDone done);
-  void NoteSuccessors(const PartitionState& state);
-  // True if the controller is about to move this leadership: by a preferred election, or at the end
-  // of a reassignment. Records that only this replica has would then be lost.
-  bool IsHandingOver();
+  // Answers the appends that AcknowledgeAlone has held, once there is a lease and no handover.
+  void ReleaseHeldAcks();
+  void MaybeFinishHandover();
   void AckCommitted();
   // Answers the queries whose wait is over, or `all`.
   void AnswerEndQueries(bool all);
@@ -159,8 +165,8 @@ class Leading final : private IsrProposals::Owner {
   std::map<NodeId, Offset> log_starts_;  // of followers, by their fetches in this epoch
   bool awaits_cut_ = false;              // BackupBarriers::commits will advance the high watermark
   bool awaits_lease_ = false;
-  ReplicaList successors_;  // once all are in sync, the leadership moves; empty: it does not
-  std::optional<MonoTime> handover_since_;  // the first append with acks=1 since they were
+  Handover handover_;
+  TimerId handover_timer_ = TimerId::kNone;
   Guard guard_;
 };
 

@@ -150,6 +150,7 @@ TEST_F(LeadingTest, WithoutALeaseAcksOneWaitsForTheLeaseTheReplicasOrTheEnd) {
 }
 
 TEST_F(LeadingTest, BeforeAPreferredElectionAcksOneWaitsForTheReplicasForAWhile) {
+  env->predicts_handovers = true;
   env->holds_lease = [] { return true; };
   image.replicas = {NodeId(3), NodeId(1), NodeId(2)};
   image.partition_epoch = PartitionEpoch(5);
@@ -169,6 +170,7 @@ TEST_F(LeadingTest, BeforeAPreferredElectionAcksOneWaitsForTheReplicasForAWhile)
 }
 
 TEST_F(LeadingTest, BeforeAReassignmentRemovesTheLeaderAcksOneWaitsForTheReplicas) {
+  env->predicts_handovers = true;
   env->holds_lease = [] { return true; };
   image.replicas = {NodeId(2), NodeId(3), NodeId(1)};
   image.move = {.adding = {NodeId(3)}, .removing = {NodeId(1)}};
@@ -266,6 +268,38 @@ TEST_F(LeadingTest, TheOthersHoldAllOnceTheyFetchedWhatWasAcknowledged) {
   EXPECT_FALSE(leading.OthersHoldAll());
   FetchFrom(2, Offset(1));
   EXPECT_TRUE(leading.OthersHoldAll());
+}
+
+TEST_F(LeadingTest, AHandoverWaitsForEarlierRecordsAcrossEpochs) {
+  EXPECT_EQ(*Produce(1), KafkaError::kNone);
+  image.leader_epoch = LeaderEpoch(2);
+  leading.Begin(image);
+  bool is_ready = false;
+  leading.BeginHandover([&is_ready] { is_ready = true; });
+  loop.Run();
+  EXPECT_FALSE(is_ready);
+  FetchFrom(2, Offset(1));
+  loop.Run();
+  EXPECT_TRUE(is_ready);
+}
+
+TEST_F(LeadingTest, AHandoverHoldsAcksOneUntilItEnds) {
+  leading.BeginHandover([] {});
+  const auto produced = Produce(1);
+  EXPECT_EQ(*produced, std::nullopt);
+  leading.EndHandover();
+  EXPECT_EQ(*produced, KafkaError::kNone);
+}
+
+TEST_F(LeadingTest, ASilentFollowerLeavesTheIsrDuringAHandover) {
+  image.isr = image.replicas;
+  leading.Begin(image);
+  Produce(1);
+  leading.BeginHandover([] {});
+  FetchFrom(3, Offset(1));
+  loop.Advance(Handover::kFollowerTimeout);
+  ASSERT_EQ(controller.proposals.size(), 1U);
+  EXPECT_EQ(controller.proposals[0].isr, (std::vector<IsrMember>{{NodeId(1)}, {NodeId(3)}}));
 }
 
 }  // namespace

@@ -36,6 +36,11 @@ void DiskMover::Resume() {
   Advance();
 }
 
+void DiskMover::OnDirectoryReturned(const std::string& directory) {
+  for (auto& chore : std::exchange(postponed_[directory], {})) chores_.push_back(std::move(chore));
+  Advance();
+}
+
 void DiskMover::Ask(const TopicPartition& partition, const std::string& directory) {
   wishes_[partition] = {directory, env_.loop->Now() + kWishFor};
   // At once: whoever asks next what moves, sees this one.
@@ -135,6 +140,8 @@ absl::Status DiskMover::Obstacle(const TopicPartition& id, const Entry& entry) c
   }
   if (env_.shared->logs->directories().HasFailed(entry.move->to))
     return absl::AbortedError("that has failed");
+  if (env_.shared->logs->directories().IsStalled(entry.move->to))
+    return absl::AbortedError("that has stalled");
   return absl::OkStatus();
 }
 
@@ -209,7 +216,10 @@ void DiskMover::End(const TopicPartition& id, const absl::Status& outcome) {
   } else {
     LOG(WARNING) << name << ": is not moved to " << move.to << ": " << outcome.message();
     // The empty directory tells the next start that the log did not arrive.
-    chores_.emplace_back([copy = move.copy, wholly = !move.was_level && !IsNamed(id, move.to)] {
+    // A job that hangs may still use the copy, which is then discarded when its directory returns.
+    auto& queue =
+        env_.shared->logs->directories().ByPath(move.to)->hangs() ? postponed_[move.to] : chores_;
+    queue.emplace_back([copy = move.copy, wholly = !move.was_level && !IsNamed(id, move.to)] {
       return copy->Discard(wholly);
     });
   }

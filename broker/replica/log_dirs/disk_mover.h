@@ -51,6 +51,8 @@ class DiskMover {
 
   // Goes on with the moves of the last process. Call it once, when the partitions are known.
   void Resume();
+  // Discards the copies that were given up while it hung.
+  void OnDirectoryReturned(const std::string& directory);
   // The replica shall be in `directory`. That replaces an earlier wish, so the directory in which
   // the replica is cancels a move. A replica that is not on this broker is awaited for an hour.
   // REQUIRES: `directory` is a log directory with an id.
@@ -95,8 +97,9 @@ class DiskMover {
   std::map<TopicPartition, Entry> moves_;
   std::optional<TopicPartition> current_;
   MonoTime level_until_;  // then the current copy is no longer taken for level
-  std::deque<std::function<absl::Status()>> chores_;  // for the pool, before the next step
-  bool is_busy_ = false;                              // the pool or the throttle will call
+  std::deque<std::function<absl::Status()>> chores_;    // for the pool, before the next step
+  std::map<std::string, decltype(chores_)> postponed_;  // by the directory that hangs
+  bool is_busy_ = false;                                // the pool or the throttle will call
   bool looks_again_ = false;
   bool stopped_ = false;
   Guard guard_;

@@ -221,5 +221,37 @@ TEST(DiskMoverTest, AReplicaThatComesLaterGoesWhereItWasWanted) {
   EXPECT_TRUE(w.HasAll());
 }
 
+TEST(DiskMoverTest, AReplicaStaysInUseWheneverItsTargetHangsAndMovesAfterItsReturn) {
+  bool has_hung = true;
+  for (int changes = 0; has_hung; ++changes) {
+    SCOPED_TRACE(changes);
+    World w;
+    has_hung = false;
+    int left = changes;
+    // From the change of the metadata until the log is the target's.
+    w.files.set_hook([&](Op, const std::string& path) {
+      const Partition& partition = *w.cluster.partition(1, w.id);
+      if (path.starts_with("/b") && partition.seat().job() == LogSeat::Job::kMove && left-- == 0) {
+        has_hung = true;
+        w.cluster.loop().Post([&w] {
+          w.cluster.replicas(1).OnDirectoryHangs("/b", absl::UnavailableError("it hangs"));
+        });
+      }
+      return absl::OkStatus();
+    });
+    w.Move("/b");
+    w.cluster.Run(std::chrono::seconds(5));
+    w.files.set_hook(nullptr);
+    EXPECT_EQ(w.Place(), has_hung ? "/a" : "/b");
+    w.Write();
+    w.cluster.replicas(1).OnDirectoryResponds("/b");
+    w.cluster.Run(std::chrono::seconds(1));
+    EXPECT_EQ(w.Move("/b"), KafkaError::kNone);
+    w.cluster.Run(std::chrono::seconds(5));
+    EXPECT_EQ(w.Place(), "/b");
+    ASSERT_TRUE(w.HasAll());
+  }
+}
+
 }  // namespace
 }  // namespace quorate

@@ -73,6 +73,19 @@ int64_t LogCatalogue::CountIn(const LogDirectory* directory) const {
   return count == counts_.end() ? 0 : count->second;
 }
 
+void LogCatalogue::Forget(const LogDirectory* directory) {
+  for (auto it = by_name_.begin(); it != by_name_.end();) {
+    const auto entry = it++;
+    const auto gone = std::ranges::remove(entry->second, directory, &CatalogueRecord::directory);
+    entry->second.erase(gone.begin(), gone.end());
+    if (entry->second.empty()) by_name_.erase(entry);
+  }
+  counts_.erase(directory);
+  std::erase_if(parked_, [directory](const auto& entry) {
+    return entry.second.directory == directory && entry.second.state == State::kRestorable;
+  });
+}
+
 void LogCatalogue::AddSpare(const std::string& name, LogDirectory* directory) {
   by_name_[name].push_back({.directory = directory, .is_spare = true});
 }

@@ -70,6 +70,9 @@ class LogCatalogue {
   // Without spares.
   int64_t CountIn(const LogDirectory* directory) const;
 
+  // Drops the logs in their place, the spares and the restorable logs of `directory`.
+  void Forget(const LogDirectory* directory);
+
   void AddSpare(const std::string& name, LogDirectory* directory);
   std::vector<LogDirectory*> SparesOf(const std::string& name) const;
   bool HasSpares(const std::string& name) const { return !SparesOf(name).empty(); }

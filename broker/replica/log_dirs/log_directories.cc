@@ -2,6 +2,8 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
+#include <tuple>
 #include <utility>
 
 namespace quorate {
@@ -51,9 +53,14 @@ void LogDirectories::SetCordoned(const std::vector<std::string>& paths) {
   }
 }
 
+bool LogDirectories::IsStalled(const std::string& path) const {
+  return std::ranges::count(stalled_, IdOf(path)) > 0;
+}
+
 LogDirectory* LogDirectories::Emptiest() {
   const auto load = [this](const LogDirectory* one) {
-    return std::pair(IsCordoned(one->path()), catalogue_.CountIn(one) + reserved_[one]);
+    return std::tuple(IsStalled(one->path()), IsCordoned(one->path()),
+                      catalogue_.CountIn(one) + reserved_[one]);
   };
   LogDirectory* best = nullptr;
   for (const auto& directory : all_) {

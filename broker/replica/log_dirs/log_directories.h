@@ -10,6 +10,7 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "broker/replica/log_dirs/log_catalogue.h"
@@ -41,6 +42,10 @@ class LogDirectories {
   // cordoned.log.dirs: these directories get a new replica only if no other one is left.
   void SetCordoned(const std::vector<std::string>& paths);
   bool IsCordoned(const std::string& path) const { return cordoned_.contains(path); }
+  // As the controller reports them, for all brokers. They too are the last choice.
+  void SetStalled(std::vector<Uuid> ids) { stalled_ = std::move(ids); }
+  const std::vector<Uuid>& stalled() const { return stalled_; }
+  bool IsStalled(const std::string& path) const;
   // The directory for one more replica, which counts as placed there from now on; zero if no
   // directory is left.
   Uuid ReserveForNew();
@@ -53,6 +58,7 @@ class LogDirectories {
   const LogCatalogue& catalogue_;
   List all_;
   std::set<std::string> cordoned_;
+  std::vector<Uuid> stalled_;
   std::map<const LogDirectory*, int64_t> reserved_;
 };
 

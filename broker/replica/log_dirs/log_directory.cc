@@ -75,7 +75,7 @@ void LogDirectory::EndJob() {
 }
 
 void LogDirectory::Hang(const absl::Status& why) {
-  Fail(why);
+  StopUsing(why);
   health_ = Health::kHanging;
   hang_waiters_.Release();
   owner_->OnJobEnded();
@@ -107,7 +107,7 @@ LogDirectory::Loaded LogDirectory::Load(const std::vector<std::string>& names,
 
 BrokerEpoch LogDirectory::ClaimCleanMark(const ReplicaBugSwitches& bugs) {
   const std::string path = path_ + "/" + kCleanMarkName;
-  if (!env_.file_system->Exists(path)) return kNoBrokerEpoch;
+  if (hangs() || !env_.file_system->Exists(path)) return kNoBrokerEpoch;
   const auto text = env_.file_system->ReadFile(path, 4096);
   const bool matches = text.ok() && (bugs.storage.trust_text_checkpoints ||
                                      ShutdownMarkMatches(*text, offsets_.recovery_points));
@@ -122,7 +122,21 @@ BrokerEpoch LogDirectory::ClaimCleanMark(const ReplicaBugSwitches& bugs) {
   return matches ? ParseCleanMark(*text) : kNoBrokerEpoch;
 }
 
+void LogDirectory::Return() {
+  QCHECK(may_return());
+  QCHECK(!has_jobs());
+  health_ = Health::kWell;
+  is_clean_ = false;
+  LOG(WARNING) << "log directory " << path_ << " responds again, and is back in use";
+}
+
 void LogDirectory::Fail(const absl::Status& why) {
+  LOG_IF(ERROR, may_return()) << "log directory " << path_ << " stays offline: " << why;
+  has_error_ = true;
+  StopUsing(why);
+}
+
+void LogDirectory::StopUsing(const absl::Status& why) {
   QCHECK(!why.ok());
   if (has_failed()) return;
   health_ = Health::kFailed;

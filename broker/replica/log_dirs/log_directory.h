@@ -77,6 +77,12 @@ class LogDirectory {
   // For operations that hold up work on other directories, such as those that have a name's queue.
   HangWaiters& hang_waiters() { return hang_waiters_; }
   bool hangs() const { return health_ == Health::kHanging; }
+  // The same before Load, which then only reads. Nobody is told.
+  void HangFromStart() { health_ = Health::kHanging; }
+  // True if it has only hung, and has never reported an error.
+  bool may_return() const { return hangs() && !has_error_; }
+  // It is used again. REQUIRES: may_return(), and no jobs.
+  void Return();
 
   // --- Checkpoints ---
 
@@ -127,6 +133,7 @@ class LogDirectory {
   enum class Health : uint8_t { kWell, kFailed, kHanging };
 
   void EndJob();
+  void StopUsing(const absl::Status& why);
   BrokerEpoch ClaimCleanMark(const ReplicaBugSwitches& bugs);
   void StartWrite();
 
@@ -138,6 +145,7 @@ class LogDirectory {
   bool is_clean_ = false;
   Health health_ = Health::kWell;
   bool is_closing_ = false;
+  bool has_error_ = false;
   CheckpointedOffsets offsets_;
   bool is_writing_ = false;
   bool is_stale_ = false;     // the last write failed

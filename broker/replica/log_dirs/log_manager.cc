@@ -5,6 +5,8 @@
 
 #include "base/check.h"
 #include "base/event_loop.h"
+#include "broker/replica/log_dirs/copy_chooser.h"
+#include "broker/replica/partition/partition_directory.h"
 
 namespace quorate {
 
@@ -37,6 +39,25 @@ void LogManager::CloseAll(std::vector<LogToClose> logs, bool clean, BrokerEpoch 
 
 void LogManager::MaybeClose() {
   if (close_ && idle()) std::exchange(close_, nullptr)();
+}
+
+void LogManager::TakeBack(LogDirectory* directory, const std::vector<std::string>& entries) {
+  directory->Return();
+  places_.Reload(directory, entries);
+  for (const TopicPartition& kept : restorable_.All()) restorable_.MaybeRemove(kept);
+  for (const std::string& name : entries) {
+    const CatalogueRecord* const placed = places_.catalogue.Placed(name);
+    if (placed == nullptr || placed->state != CatalogueRecord::State::kOpen ||
+        placed->directory->has_failed() || !places_.catalogue.HasSpares(name)) {
+      continue;
+    }
+    const auto key = ParsePartitionDirectory(name);
+    QCHECK(key.has_value());
+    places_.names.Run(name, [&, this] {  // at once
+      ChooseCopy(places_, restorable_, {key->first, key->second, Uuid()}, placed->directory->id(),
+                 [this, name] { places_.names.Finish(name); });
+    });
+  }
 }
 
 }  // namespace quorate

@@ -39,6 +39,14 @@ class LogManager final : public LogDirectory::Owner {
   // Waits for what is under way, and then does as CloseLogs.
   void CloseAll(std::vector<LogToClose> logs, bool clean, BrokerEpoch epoch, Task done);
 
+  // Whether nothing that was begun before `directory` hung can still change it or its names.
+  bool IsQuiet(const LogDirectory& directory) const {
+    return !directory.has_jobs() && places_.names.empty();
+  }
+  // Uses a directory that has hung again, with the logs that it has now. Those that were replaced
+  // meanwhile leave their place. REQUIRES: as LogDirectory::Return and LogPlaces::Reload.
+  void TakeBack(LogDirectory* directory, const std::vector<std::string>& entries);
+
   LogDirectories& directories() { return places_.directories; }
   const LogDirectories& directories() const { return places_.directories; }
   LogOpener& opener() { return opener_; }

@@ -1,5 +1,6 @@
 #include "broker/replica/log_dirs/log_mover.h"
 
+#include <atomic>
 #include <utility>
 
 #include "base/check.h"
@@ -15,18 +16,21 @@ namespace {
 
 constexpr Micros kSyncAgain = Millis(200);
 
+absl::Status TargetHangs() { return absl::UnavailableError("that directory hangs"); }
+
 }  // namespace
 
 // One move.
 struct LogMover::Moving {
-  // Everything up to the new name. BLOCKS.
-  absl::Status Rename(FileSystem* files) {
-    closed = log->Close(/*clean=*/true);
-    // Without space for its indexes the log is recovered where it is opened.
-    if (!absl::IsResourceExhausted(closed)) Q_RETURN_IF_ERROR(closed);
-    log_start = log->log_start_offset();
+  // On the old directory's pool. BLOCKS.
+  absl::Status Close() {
+    const absl::Status result = log->Close(/*clean=*/true);
     log.reset();
-    Q_RETURN_IF_ERROR(prepared);
+    return result;
+  }
+
+  // Everything up to the new name, on the new directory's pool. BLOCKS.
+  absl::Status Rename(FileSystem* files) {
     const std::string path = step.directory + "/" + name.DirectoryName();
     if (files->Exists(path)) return absl::AlreadyExistsError(path + " is in the way");
     if (step.changed_from != Offset(INT64_MAX)) step.copy->Forget(step.changed_from);
@@ -35,6 +39,8 @@ struct LogMover::Moving {
                                          {step.high_watermark, log_start, /*was_deleted=*/false}));
     Q_RETURN_IF_ERROR(note());
     FAILPOINT("broker.before_new_disk");
+    // The log may have grown while this job hung.
+    if (*is_over) return TargetHangs();
     Q_RETURN_IF_ERROR(files->Rename(step.copy->to(), path));
     is_renamed = true;
     return absl::OkStatus();
@@ -45,11 +51,11 @@ struct LogMover::Moving {
   LastStep step;
   absl::AnyInvocable<void(const absl::Status&)> done;
   std::function<absl::Status()> note;  // of the new directory
-  absl::Status prepared = {};          // its checkpoints do not name the log
   absl::Status closed = {};
   Offset log_start{0};
-  bool is_renamed = false;  // from here on there is no way back
+  bool is_renamed = false;  // only for the pool
   absl::Status status = {};
+  std::unique_ptr<std::atomic<bool>> is_over = std::make_unique<std::atomic<bool>>(false);
 };
 
 void LogMover::Move(const LogName& name, std::unique_ptr<Log> log, LastStep step,
@@ -59,36 +65,54 @@ void LogMover::Move(const LogName& name, std::unique_ptr<Log> log, LastStep step
   QCHECK(to != nullptr);
   auto move = std::make_shared<Moving>(
       Moving{name, std::move(log), std::move(step), std::move(done), to->NoteWriter()});
+  move->log_start = move->log->log_start_offset();
   places_.names.Run(name.DirectoryName(), [this, move, to] {
-    if (to->has_failed()) move->prepared = absl::UnavailableError(to->path() + " has failed");
-    if (!to->offsets().Names(move->name) && !to->may_be_stale()) return Run(move);
-    to->offsets().Forget(move->name);
-    to->WriteCheckpoints([this, move](const absl::Status& written) {
-      move->prepared = written;
-      Run(move);
-    });
+    LogDirectory* const from = places_.catalogue.DirectoryOf(move->name.DirectoryName());
+    QCHECK(from != nullptr);
+    from->RunThen([move] { return move->Close(); },
+                  [this, move, to](const absl::Status& closed) {
+                    move->closed = closed;
+                    // Without space for its indexes the log is recovered where it is opened.
+                    if (!closed.ok() && !absl::IsResourceExhausted(closed))
+                      return OnMoved(move, {closed});
+                    Prepare(move, to);
+                  });
   });
 }
 
-void LogMover::Run(const std::shared_ptr<Moving>& move) {
-  places_.directories.ByPath(move->step.directory)
-      ->RunThen(
-          [move, files = places_.env.file_system] {
-            move->status = move->is_renamed ? absl::OkStatus() : move->Rename(files);
-            move->log.reset();
-            if (move->status.ok()) move->status = files->SyncDirectory(move->step.directory);
-            return true;
-          },
-          [this, move](bool) {
-            if (!move->is_renamed || !absl::IsResourceExhausted(move->status)) return OnMoved(move);
-            places_.env.loop->RunAfter(kSyncAgain, places_.guard.Wrap([this, move] { Run(move); }));
-          });
+void LogMover::Prepare(const std::shared_ptr<Moving>& move, LogDirectory* to) {
+  if (to->has_failed()) return OnMoved(move, {absl::UnavailableError(to->path() + " has failed")});
+  if (!to->offsets().Names(move->name) && !to->may_be_stale()) return Run(move, to);
+  to->offsets().Forget(move->name);
+  const auto then = [this, move, to](const absl::Status& written) {
+    written.ok() ? Run(move, to) : OnMoved(move, {written});
+  };
+  to->WriteCheckpoints(to->hang_waiters().Add(then, &TargetHangs));
 }
 
-void LogMover::OnMoved(const std::shared_ptr<Moving>& move) {
+void LogMover::Run(const std::shared_ptr<Moving>& move, LogDirectory* to) {
+  if (to->hangs()) return OnMoved(move, {TargetHangs()});
+  const auto then = [this, move, to](const Outcome& outcome) {
+    if (!outcome.has_arrived || !absl::IsResourceExhausted(outcome.status))
+      return OnMoved(move, outcome);
+    places_.env.loop->RunAfter(kSyncAgain, places_.guard.Wrap([this, move, to] { Run(move, to); }));
+  };
+  to->RunThen(
+      [move, files = places_.env.file_system] {
+        absl::Status status = move->is_renamed ? absl::OkStatus() : move->Rename(files);
+        if (status.ok()) status = files->SyncDirectory(move->step.directory);
+        return Outcome{status, move->is_renamed};
+      },
+      to->hang_waiters().Add(
+          then, +[] { return Outcome{TargetHangs()}; }));
+}
+
+void LogMover::OnMoved(const std::shared_ptr<Moving>& move, const Outcome& outcome) {
+  move->status = outcome.status;
+  *move->is_over = true;
   LogDirectory* const from = places_.catalogue.DirectoryOf(move->name.DirectoryName());
   QCHECK(from != nullptr);
-  if (!move->is_renamed) {
+  if (!outcome.has_arrived) {
     from->offsets().high_watermarks[move->name.Key()] = move->step.high_watermark;
     if (move->log_start > Offset(0)) from->offsets().log_starts[move->name.Key()] = move->log_start;
     if (!move->closed.ok() && !absl::IsResourceExhausted(move->closed) && !IsDamage(move->closed)) {

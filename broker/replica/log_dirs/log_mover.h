@@ -34,8 +34,9 @@ class LogMover {
     Offset high_watermark{0};
   };
   // Closes the log, completes the copy, gives it the log's name, and removes the log. After an
-  // error the log is where it was. In any case the next Open finds it. REQUIRES: the metadata names
-  // the new directory, which decides after a crash between two steps.
+  // error, or if the new directory hangs, the log is where it was. In any case the next Open finds
+  // it. REQUIRES: the metadata names the new directory, which decides after a crash between two
+  // steps.
   void Move(const LogName& name, std::unique_ptr<Log> log, LastStep step,
             absl::AnyInvocable<void(const absl::Status&)> done);
 
@@ -51,9 +52,15 @@ class LogMover {
  private:
   struct Moving;
 
+  struct Outcome {
+    absl::Status status;
+    bool has_arrived = false;  // the copy has the log's name, and replaces it
+  };
+  // Makes sure that the checkpoints of `to` do not name the log.
+  void Prepare(const std::shared_ptr<Moving>& move, LogDirectory* to);
   // Runs the next part of a move on the pool.
-  void Run(const std::shared_ptr<Moving>& move);
-  void OnMoved(const std::shared_ptr<Moving>& move);
+  void Run(const std::shared_ptr<Moving>& move, LogDirectory* to);
+  void OnMoved(const std::shared_ptr<Moving>& move, const Outcome& outcome);
   // The log is in `to`. `removed`: whether it is gone from `from`.
   void Finish(Moving& move, LogDirectory* from, LogDirectory* to, const absl::Status& removed);
 

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "absl/strings/str_format.h"
+#include "base/check.h"
 #include "base/metadata_topic.h"
 #include "base/status_macros.h"
 #include "broker/replica/log_dirs/kept_logs.h"
@@ -99,9 +100,19 @@ absl::StatusOr<BrokerEpoch> LogPlaces::Load() {
     if (loaded.has_checkpoints) {
       for (const std::string& name : entries) TraceOrigin(*this, directory.get(), name);
     }
+    if (directory->hangs()) continue;
     Q_RETURN_IF_ERROR(env.file_system->SyncDirectory(directory->path()));
   }
   return epoch.value_or(kNoBrokerEpoch);
+}
+
+void LogPlaces::Reload(LogDirectory* directory, const std::vector<std::string>& entries) {
+  QCHECK(names.empty());
+  catalogue.Forget(directory);
+  for (const std::string& name : entries) {
+    if (!name.ends_with(kStraySuffix) && !ParseMovingDirectory(name))
+      AddEntryOf(*this, directory, name);
+  }
 }
 
 std::string LogPlaces::StrayName(const std::string& name) const {

@@ -33,6 +33,9 @@ struct LogPlaces {
 
   // Fills the catalogue from the disks. See ReplicaManager::Start. BLOCKS.
   absl::StatusOr<BrokerEpoch> Load();
+  // Replaces what the catalogue knows of a directory that has hung, whose `entries` were just read.
+  // REQUIRES: no log in it is open, and no operation on a name is running.
+  void Reload(LogDirectory* directory, const std::vector<std::string>& entries);
   // A new name for a quarantined directory.
   std::string StrayName(const std::string& name) const;
   // The same for a log that another one replaces, and that never comes back.

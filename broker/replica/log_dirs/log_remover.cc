@@ -13,6 +13,7 @@
 #include "broker/replica/log_dirs/kept_logs.h"
 #include "broker/replica/partition/partition_directory.h"
 #include "storage/damage.h"
+#include "storage/leader_epoch_cache.h"
 
 namespace quorate {
 namespace {
@@ -27,6 +28,14 @@ absl::Status CheckHoldsLog(FileSystem* file_system, const std::string& path) {
            name == kTruncationMarkName || name == kEpochCheckpointName;
   });
   return holds ? absl::OkStatus() : absl::FailedPreconditionError("it holds no log");
+}
+
+// Of the closed log at `path`; kNoLeaderEpoch if unknown. BLOCKS.
+LeaderEpoch LastEpochIn(FileSystem* files, const std::string& path) {
+  const auto epochs =
+      LeaderEpochCache::Parse(files->ReadFile(path + "/" + kEpochCheckpointName).value_or(""));
+  return !epochs.ok() || epochs->entries().empty() ? kNoLeaderEpoch
+                                                   : epochs->entries().back().epoch;
 }
 
 }  // namespace
@@ -48,6 +57,8 @@ struct LogRemover::Job {
       result.status = CheckHoldsLog(files, path);
       if (!result.status.ok()) return result;
       result.kept = DeletedTopicIn(files, path, *deleted);
+      result.is_purged = !result.kept && DeletedTopicIn(files, path, *purged).has_value();
+      if (result.is_purged) moved_to += kDeleteSuffix;
     }
     result.status = result.kept ? KeepLog(files, parent, directory_name,
                                           {*result.kept, name.partition}, positions)
@@ -63,6 +74,7 @@ struct LogRemover::Job {
   Fate fate;
   KeptPositions positions;
   std::shared_ptr<const std::set<Uuid>> deleted;
+  std::shared_ptr<const std::set<Uuid>> purged;
   std::unique_ptr<Log> log;
 };
 
@@ -113,17 +125,22 @@ void LogRemover::SetAsideUnassigned(const std::function<bool(const std::string&)
     const auto key = ParsePartitionDirectory(directory_name);
     QCHECK(key.has_value());
     const LogName name{key->first, key->second,
-                       whole_elsewhere ? whole_elsewhere(key->first, key->second) : Uuid()};
-    Task leave = [this, name, directory_name] {
+                       whole_elsewhere
+                           ? whole_elsewhere(key->first, key->second, LeaderEpoch(INT32_MAX))
+                           : Uuid()};
+    Task leave = [this, name, directory_name, whole_elsewhere] {
       LogDirectory* const directory = places_.catalogue.DirectoryOf(directory_name);
       if (name.topic_id.is_zero() || directory == nullptr)
         return LeaveForGood(name, Fate::kSetAside);
       directory->RunThen(
           [files = places_.env.file_system, path = directory->path() + "/" + directory_name] {
-            return TopicIdIn(files, path);
+            return std::pair(TopicIdIn(files, path), LastEpochIn(files, path));
           },
-          [this, name](const std::optional<Uuid>& topic) {
-            LeaveForGood(name, topic == name.topic_id ? Fate::kRemove : Fate::kSetAside);
+          [this, name, whole_elsewhere](const std::pair<std::optional<Uuid>, LeaderEpoch>& found) {
+            const bool is_spare =
+                found.first == name.topic_id &&
+                whole_elsewhere(name.topic, name.partition, found.second) == name.topic_id;
+            LeaveForGood(name, is_spare ? Fate::kRemove : Fate::kSetAside);
           });
     };
     places_.names.Run(
@@ -174,14 +191,8 @@ void LogRemover::Start(const LogName& name, Leaving leaving, LogDirectory::Done 
                                 stored.log_start, /*was_deleted=*/true, directory->id()};
   const Fate fate = leaving.fate;
   const std::string moved_to = NameAfterLeaving(name, fate);
-  Job job{places_.env.file_system,
-          name,
-          directory->path(),
-          moved_to,
-          fate,
-          positions,
-          restorable_.deleted_topics(),
-          std::move(leaving.log)};
+  Job job{places_.env.file_system,      name,    directory->path(),     moved_to, fate, positions,
+          restorable_.deleted_topics(), purged_, std::move(leaving.log)};
   auto on_moved = [this, name, directory, moved_to, fate,
                    then = std::move(then)](const Result& result) mutable {
     OnLeft(name, directory, fate, moved_to, result);
@@ -223,6 +234,7 @@ void LogRemover::OnLeft(const LogName& name, LogDirectory* directory, Fate fate,
   }
   if (!result.moved) return;
   if (result.kept) return restorable_.MaybeRemove({*result.kept, name.partition});
+  if (result.is_purged) return directory->RemoveTree(moved_to + std::string(kDeleteSuffix));
   if (fate != Fate::kSetAside && fate != Fate::kSetAsideDamaged)
     return directory->RemoveTree(moved_to);
   ++places_.strays;

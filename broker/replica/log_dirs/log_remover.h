@@ -19,6 +19,7 @@
 #include "absl/functional/any_invocable.h"
 #include "broker/replica/log_dirs/log_places.h"
 #include "broker/replica/log_dirs/restorable_logs.h"
+#include "broker/replica/log_dirs/seen_deletions.h"
 #include "storage/log.h"
 
 namespace quorate {
@@ -39,8 +40,16 @@ class LogRemover {
   // known one.
   void Keep(const LogName& name, std::unique_ptr<Log> log, Offset high_watermark);
 
-  // Returns the id of the topic if the partition has all its replicas in sync, else zero.
-  using WholeElsewhere = std::function<Uuid(const std::string& topic, PartitionIndex partition)>;
+  SeenDeletions& deletions() { return deletions_; }
+  // From now on, logs of those that are permanent in `image` are removed instead of set aside.
+  void PurgeDeletedTopics(const MetadataImage& image) {
+    purged_ = std::make_shared<const std::set<Uuid>>(deletions_.Permanent(image));
+  }
+
+  // Returns the id of the topic if its replicas have all committed records of a log whose last
+  // leader epoch is `log_epoch`, else zero.
+  using WholeElsewhere = std::function<Uuid(const std::string& topic, PartitionIndex partition,
+                                            LeaderEpoch log_epoch)>;
   // Sets aside (renames to *.stray, as Kafka does) the logs that were found at the start and are
   // not `is_assigned` (by "<topic>-<n>"): their topics were deleted, or their replicas moved
   // away, while this broker was down. So a topic that the metadata has lost still has its records.
@@ -77,6 +86,7 @@ class LogRemover {
     bool moved = false;             // there was something to move
     absl::Status closed = {};       // its last flush
     std::optional<Uuid> kept = {};  // it is kept for this topic
+    bool is_purged = false;         // it was to be set aside, but is removed
   };
   struct Job;
 
@@ -88,6 +98,8 @@ class LogRemover {
 
   LogPlaces& places_;
   RestorableLogs& restorable_;
+  SeenDeletions deletions_;
+  std::shared_ptr<const std::set<Uuid>> purged_ = std::make_shared<const std::set<Uuid>>();
   std::map<TopicPartition, std::vector<Task>> awaiting_keep_;
 };
 

@@ -14,6 +14,12 @@ bool WasRescuedBetween(const MetadataImage& before, const MetadataImage& now) {
   return RescuesBefore(now.index()) > RescuesBefore(before.index());
 }
 
+// A log with a later epoch has been compared with that leader's, and has saved what that one
+// lacked.
+bool PredatesUnprovenLeader(LeaderEpoch log_epoch, const PartitionState& state) {
+  return FirstCompleteEpoch(state) > std::max(log_epoch, LeaderEpoch(0));
+}
+
 }  // namespace
 
 bool MayBeLost(const Log& log, Offset offset, const PartitionState& state) {
@@ -28,19 +34,22 @@ bool MustSaveTail(const Log& log, Offset from, Offset high_watermark, const Part
 }
 
 bool MustQuarantineReplica(NodeId broker, const TopicPartition& id, const PartitionState& last,
-                           const MetadataImage& before, const MetadataImage& now) {
+                           const MetadataImage& before, const MetadataImage& now,
+                           LeaderEpoch log_epoch) {
   if (WasRescuedBetween(before, now)) return true;
   const PartitionState* const state = now.FindPartition(id);
   if (state == nullptr) return false;  // Its topic was deleted.
   if (state->leader == kNoNode) return true;
   // A replica that was in sync since has saved what that leader lacked.
   const LeaderEpoch complete = FirstCompleteEpoch(*state);
-  return complete > LeaderEpoch(0) && (!Contains(last.isr, broker) || last.leader_epoch < complete);
+  return PredatesUnprovenLeader(log_epoch, *state) &&
+         (!Contains(last.isr, broker) || last.leader_epoch < complete);
 }
 
-bool MustQuarantineAtStart(const PartitionState* state, const MetadataImage& now) {
+bool MustQuarantineAtStart(const PartitionState* state, const MetadataImage& now,
+                           LeaderEpoch log_epoch) {
   return state == nullptr || state->isr.size() < state->replication_factor() ||
-         FirstCompleteEpoch(*state) > LeaderEpoch(0) || RescuesBefore(now.index()) > 0;
+         PredatesUnprovenLeader(log_epoch, *state) || RescuesBefore(now.index()) > 0;
 }
 
 std::function<bool(const TopicPartition&)> QuarantineRuleForKeptLogs(const MetadataImage& before,

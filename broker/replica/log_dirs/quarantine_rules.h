@@ -22,12 +22,15 @@ bool MayBeLost(const Log& log, Offset offset, const PartitionState& state);
 bool MustSaveTail(const Log& log, Offset from, Offset high_watermark, const PartitionState& state);
 
 // For a replica that leaves the running `broker`. `last`: the state in which it last was a replica;
-// `before` and `now`: the images without and with the change.
+// `before` and `now`: the images without and with the change. `log_epoch`: the last leader epoch of
+// its log, if known.
 bool MustQuarantineReplica(NodeId broker, const TopicPartition& id, const PartitionState& last,
-                           const MetadataImage& before, const MetadataImage& now);
+                           const MetadataImage& before, const MetadataImage& now,
+                           LeaderEpoch log_epoch = kNoLeaderEpoch);
 
 // For a log that the broker finds at its start. `state` is null if there is no such partition.
-bool MustQuarantineAtStart(const PartitionState* state, const MetadataImage& now);
+bool MustQuarantineAtStart(const PartitionState* state, const MetadataImage& now,
+                           LeaderEpoch log_epoch = kNoLeaderEpoch);
 
 // For the logs of deleted topics. `before` is empty at the broker's start.
 std::function<bool(const TopicPartition&)> QuarantineRuleForKeptLogs(const MetadataImage& before,

@@ -3,9 +3,11 @@
 #include <gtest/gtest.h>
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
+#include "broker/replica/log_dirs/seen_deletions.h"
 #include "broker/replica/testing/seat_world.h"
 #include "metadata/entry_records.h"
 #include "metadata/image_records.h"
@@ -92,6 +94,26 @@ TEST_F(QuarantineRulesTest, NoLogIsDeletedWhileItsPartitionLacksALeaderOrIsUnkno
   EXPECT_TRUE(MustQuarantineAtStart(&state, ImageAt(20)));
   EXPECT_TRUE(QuarantineRuleForKeptLogs(ImageAt(10), ImageAt(20))(id));
   EXPECT_TRUE(MustQuarantineAtStart(nullptr, ImageAt(20)));
+}
+
+TEST_F(QuarantineRulesTest, ALogThatHasFollowedTheUnprovenLeaderIsDeleted) {
+  state.recovery.unclean_epoch = LeaderEpoch(3);
+  for (const int epoch : {2, 3}) {
+    EXPECT_EQ(MustQuarantineAtStart(&state, ImageAt(20), LeaderEpoch(epoch)), epoch < 3);
+    EXPECT_EQ(
+        MustQuarantineReplica(NodeId(1), id, last, ImageAt(10), ImageAt(20), LeaderEpoch(epoch)),
+        epoch < 3);
+  }
+}
+
+TEST_F(QuarantineRulesTest, ADeletionCountsUnlessItsTopicIsBackOrARescueFollows) {
+  MetadataDelta delta;
+  delta.topics_deleted = {id.topic_id, testing::TestUuid(4711)};
+  SeenDeletions deletions;
+  deletions.Follow(ImageAt(10), delta, /*remembers=*/true);
+  EXPECT_EQ(deletions.Permanent(ImageAt(20)), std::set{testing::TestUuid(4711)});
+  deletions.Follow(ImageAt(kIndexesSkippedByRescue), delta, /*remembers=*/true);
+  EXPECT_TRUE(deletions.Permanent(ImageAt(kIndexesSkippedByRescue)).empty());
 }
 
 }  // namespace

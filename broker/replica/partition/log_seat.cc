@@ -87,11 +87,17 @@ void LogSeat::Open(const Uuid& wanted, OpenDone done) {
   QCHECK(!retired_);
   job_ = Job::kOpen;
   ++env_->logs_opening;
-  env_->logs->opener().Open(name_, config_.log, wanted,
-                            [this, hold = owner_->Hold(), done = std::move(done)](
-                                absl::StatusOr<LogOpener::Opened> opened) mutable {
-                              if (env_->alive) OnOpened(std::move(opened), std::move(done));
-                            });
+  env_->logs->opener().Open(
+      name_, config_.log, wanted,
+      [this, wanted, hold = owner_->Hold(),
+       done = std::move(done)](absl::StatusOr<LogOpener::Opened> opened) mutable {
+        if (!env_->alive) return;
+        // A restorable log whose directory has failed has not got its place back.
+        LogDirectory* const stated = env_->logs->directories().ById(wanted);
+        directory_ = env_->logs->DirectoryOf(name_);
+        if (directory_ == nullptr && stated != nullptr && stated->has_failed()) directory_ = stated;
+        OnOpened(std::move(opened), std::move(done));
+      });
 }
 
 void LogSeat::OnOpened(absl::StatusOr<LogOpener::Opened> opened, OpenDone done) {
@@ -104,7 +110,6 @@ void LogSeat::OnOpened(absl::StatusOr<LogOpener::Opened> opened, OpenDone done) 
     TakeBack(std::move(opened->log));
     done(opened->high_watermark);
   } else {
-    directory_ = env_->logs->DirectoryOf(name_);
     done(opened.status());
   }
   MaybeGiveAway();

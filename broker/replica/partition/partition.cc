@@ -156,9 +156,12 @@ void Partition::Apply(const PartitionState& state) {
   }
   const bool new_state = new_epoch || state.partition_epoch != state_.partition_epoch;
   state_ = state;
-  if ((damage_.found() || is_offline()) && new_state) OnStateWhileDamaged();
+  // If it is offline while its log opens, then its whole directory hangs.
+  const bool may_be_unreadable = is_offline() && seat_.job() != LogSeat::Job::kOpen;
+  if ((damage_.found() || may_be_unreadable) && new_state) OnStateWhileDamaged();
   if (place_.gone() && new_state && role_ == Role::kOffline) return OnStateWhileGone();
-  if (new_state) place_.OnState();
+  place_.OnState();  // also for a known state: the metadata level may have risen
+  MaybeReopenOnOldDisk();
   if (role_ == Role::kOpening || role_ == Role::kOffline) return;
   if (new_epoch) {
     TakeRole();

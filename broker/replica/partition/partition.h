@@ -95,8 +95,6 @@ class Partition final : public CheckpointSource,
   void StartOpen();
   // Applies the image's state. A state with an older leader epoch than the known one is ignored.
   void Apply(const PartitionState& state);
-  // From now on, the metadata can name the log directory of each replica.
-  void TellPlace() { place_.OnState(); }
   void UpdateConfig(const ReplicaConfig& config);
   // Ends the role, and fails all waiting requests. Passes the log (null if none is open) to `done`
   // once no job runs on it. Only destruction may follow.
@@ -113,6 +111,7 @@ class Partition final : public CheckpointSource,
 
   PartitionReads& reads() { return reads_; }
   LogMaintenance& maintenance() { return maintenance_; }
+  Leading& leading() { return leading_; }
 
   // --- Leading (partition_append.cc) ---
 
@@ -256,6 +255,8 @@ class Partition final : public CheckpointSource,
   // Ends the role and begins the change of the disk, if the time for that has come.
   bool MaybeChangeDisk();
   void ChangeDisk();
+  // Opens the log again after a move whose target hangs, once the metadata names the old disk.
+  void MaybeReopenOnOldDisk();
   void OnDiskChanged(const absl::Status& status);
 
   // The appends of one write.

@@ -73,7 +73,15 @@ void Partition::OnDiskChanged(const absl::Status& status) {
   place_.IsIn(env_->logs->directories().IdOf(directory()));
   if (log() != nullptr) return;
   role_ = Role::kOpening;  // even if the directory that it has left has failed meanwhile
-  StartOpen();
+  if (directory() == move->to || !env_->logs->directories().ByPath(move->to)->hangs())
+    return StartOpen();
+  // The target may get a complete copy, which a start would prefer while the metadata names it.
+  place_.AwaitConfirmation();
+  MaybeReopenOnOldDisk();
+}
+
+void Partition::MaybeReopenOnOldDisk() {
+  if (place_.TakeConfirmation() && role_ == Role::kOpening) StartOpen();
 }
 
 }  // namespace quorate

@@ -47,8 +47,9 @@ struct PartitionEnv {
   NodeId broker = kNoNode;
   Micros lag_max{0};
   ReplicaBugSwitches bugs;
-  bool directories_known = false;  // the metadata can name a replica's log directory
-  bool candidates_known = false;   // the metadata has kCandidatesLevel
+  bool directories_known = false;   // the metadata can name a replica's log directory
+  bool candidates_known = false;    // the metadata has kCandidatesLevel
+  bool predicts_handovers = false;  // the active controller announces none
   std::function<BrokerView(NodeId)> brokers;
   // See ReplicaManagerEnv.
   std::function<bool()> holds_lease;

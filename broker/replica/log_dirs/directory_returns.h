@@ -1,0 +1,73 @@
+// broker/replica/log_dirs/directory_returns.h
+//
+// DirectoryReturns puts a log directory that has hung back into use. The broker has dropped the
+// results of the calls that hung, so it no longer knows what is on that disk, and reads it as at a
+// start.
+//
+//   the disk responds --> its jobs have ended, and its replicas are in no ISR --> its logs are
+//   flushed and closed --> its entries are read --> new replicas recover the logs
+//
+// An I/O error at any point leaves the directory offline until a restart.
+//
+// Thread-compatible: owned by the data loop.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "base/ids.h"
+#include "broker/replica/partition/partition.h"
+
+namespace quorate {
+
+// Bounded by the directories, and by the replicas that they had.
+class DirectoryReturns {
+ public:
+  // All pointers outlive this.
+  struct Env {
+    PartitionEnv* shared = nullptr;
+    const std::map<TopicPartition, std::shared_ptr<Partition>>* partitions = nullptr;
+    // Whether all partitions have the state of one image.
+    std::function<bool()> is_settled;
+    // Replaces a retired replica by a new one, which tries to open its log.
+    std::function<void(const TopicPartition&)> renew;
+    std::function<void(const std::string& directory)> on_returned;
+  };
+  explicit DirectoryReturns(Env env) : env_(std::move(env)) {}
+
+  // The calls that hung have ended. No effect unless the directory may return.
+  void Begin(LogDirectory* directory);
+  // It hangs again.
+  void Cancel(const LogDirectory* directory) { attempts_.erase(directory->path()); }
+  // `partition` has left the broker, and a job that hangs may still use its log.
+  void NoteDeparture(const std::shared_ptr<Partition>& partition);
+  void Stop() { attempts_.clear(); }
+
+ private:
+  struct Attempt {
+    LogDirectory* directory = nullptr;
+  };
+  using Entries = absl::StatusOr<std::vector<std::string>>;
+
+  // `entries`: those of the directory, if they were read just now.
+  void Advance(const std::weak_ptr<Attempt>& weak, const std::vector<std::string>* entries);
+  void AdvanceLater(const std::weak_ptr<Attempt>& weak);
+  // The replicas in `directory`; nullopt while it is too early to replace them.
+  std::optional<std::vector<std::shared_ptr<Partition>>> IdleReplicasIn(
+      const LogDirectory& directory);
+  // Returns the logs that were open.
+  std::vector<std::unique_ptr<Log>> Renew(const std::vector<std::shared_ptr<Partition>>& replicas,
+                                          LogDirectory* directory) const;
+
+  const Env env_;
+  std::map<std::string, std::shared_ptr<Attempt>> attempts_;  // their only owner
+  std::vector<std::shared_ptr<Partition>> departed_;
+};
+
+}  // namespace quorate
