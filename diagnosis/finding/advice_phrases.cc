@@ -58,7 +58,7 @@ constexpr RemedyPhrase kRemedyPhrases[] = {
      "check the disk of {ids:#broker}, which resumes when its I/O completes"},
     {Remedy::kRepairDirectory,
      "the log of broker {ids} names the directory: repair its disk, or remove it from log.dirs; "
-     "then restart that broker"},
+     "then restart that broker, unless the disk has only hung"},
     {Remedy::kRestoreDirectory,
      "name the directory that holds it in log.dirs of {ids:#broker} again, and restart that "
      "broker"},

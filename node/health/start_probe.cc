@@ -14,8 +14,8 @@
 #include "base/posix/posix_file_system.h"
 #include "base/status_macros.h"
 #include "metadata/directory_note.h"
-#include "node/metadata_files.h"
 #include "node/node_directory.h"
+#include "raft/metadata_copy.h"
 
 namespace quorate {
 namespace {
