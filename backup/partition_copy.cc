@@ -13,7 +13,6 @@ namespace {
 // A compacted partition is copied again once its chunks exceed twice its log by this much.
 constexpr int64_t kCompactedSlackBytes = 1 << 20;
 constexpr int kMaxRestarts = 3;
-constexpr int kFetchesUntilVerified = 4;  // as in RepeatedReads
 
 class PartitionCopy {
  public:
@@ -127,16 +126,9 @@ class PartitionCopy {
     return absl::OkStatus();
   }
 
-  // A leader verifies a batch that is fetched repeatedly and the one after it, and then gives way
-  // to an intact replica.
-  absl::Status ReportCorruption(int64_t offset, const absl::Status& error) {
-    kafka::FetchRequest request = NextFetch();
-    auto& wanted = request.topics[0].partitions[0];
-    wanted.fetch_offset = offset;
-    wanted.last_fetched_epoch = -1;
-    wanted.partition_max_bytes = 1;  // one batch
-    for (int i = 0; i < kFetchesUntilVerified && Fetch(request).ok();) ++i;
-    return absl::DataLossError("its leader has a corrupt batch: " + std::string(error.message()));
+  // The leader verifies what it sends, so these bytes changed on their way or in the last seconds.
+  static absl::Status CorruptionError(const absl::Status& error) {
+    return absl::DataLossError("its leader sent a corrupt batch: " + std::string(error.message()));
   }
 
   absl::Status AwaitQuota(Millis left) {
@@ -191,26 +183,20 @@ class PartitionCopy {
     BatchSequence sequence{position, fetched.gaps_to, last_epoch(), copy_.chunks().empty()};
     const SharedBytes bytes = fetched.records.bytes();
     size_t length = 0;
-    // A wrong offset or epoch may show only at the batch after it.
-    int64_t suspect = position;
     const absl::Status valid =
         ForEachBatch(bytes.view(), [&](const RecordBatchView& batch) -> absl::Status {
           if (is_done_ = is_done_ || batch.base_offset().value() >= end(); is_done_)
             return absl::OkStatus();
           length += batch.bytes().size();
-          const int64_t before = sequence.next;
-          Q_RETURN_IF_ERROR(sequence.Add(batch));
-          suspect = before;
-          return absl::OkStatus();
+          return sequence.Add(batch);
         });
-    if (!valid.ok()) return ReportCorruption(suspect, valid);
+    if (!valid.ok()) return CorruptionError(valid);
     is_done_ = is_done_ || length == 0 || sequence.next >= end();
     if (sequence.next > end() || sequence.last_epoch > cut_.leader_epoch() ||
         (is_done_ && sequence.next < end() && fetched.gaps_to < end()))
-      return ReportCorruption(
-          suspect, absl::DataLossError(absl::StrFormat(
-                       "the batches end at offset %d in epoch %d, and the cut at %d in epoch %d",
-                       sequence.next, sequence.last_epoch, end(), cut_.leader_epoch())));
+      return CorruptionError(absl::DataLossError(
+          absl::StrFormat("the batches end at offset %d in epoch %d, and the cut at %d in epoch %d",
+                          sequence.next, sequence.last_epoch, end(), cut_.leader_epoch())));
     if (fetched.gaps_to > position) copy_.set_gaps_to(std::max(copy_.gaps_to(), fetched.gaps_to));
     copy_.set_times_right_from(
         std::max(copy_.times_right_from(), std::min(fetched.times_right_from, sequence.next)));

@@ -29,6 +29,8 @@ struct StorageBugSwitches {
   // J2: the log accepts the first batch of an unknown producer at any sequence, although an earlier
   // batch may still arrive.
   bool any_first_sequence = false;
+  // J2: a transactional batch counts as a retry of one whose transaction has ended.
+  bool duplicates_across_transactions = false;
   // J14: readers of committed records do not wait for open transactions.
   bool show_open_transactions = false;
   // Scenario I2: records of an aborted transaction replace older records with the same keys.

@@ -13,6 +13,10 @@
 // refused since. This rule holds for one connection only: on another connection, a copy may arrive
 // that was sent before the refusal.
 //
+// The same rule tells a real gap in a known producer's sequences from batches that the client has
+// reordered, which librdkafka can do after a leader change. OUT_OF_ORDER_SEQUENCE_NUMBER would make
+// it raise its epoch, and write its unacknowledged batches of all partitions again.
+//
 // Thread-compatible: owned by a Log. Only memory: a batch whose refusal was forgotten is refused
 // once more.
 #pragma once

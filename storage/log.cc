@@ -80,6 +80,24 @@ absl::StatusOr<LogReadResult> Log::Read(Offset from, Offset upper, int64_t max_b
   return LogReader(state_).Read(from, upper, max_bytes, at_least_one);
 }
 
+absl::StatusOr<LogReadResult> Log::ReadTrusted(Offset from, Offset upper, int64_t max_bytes,
+                                               bool at_least_one, MonoTime now) const {
+  return LogReader(state_, now).Read(from, upper, max_bytes, at_least_one);
+}
+
+void Log::TrustAppended(MonoTime now) const {
+  for (auto it = state_.segments.all().rbegin(); it != state_.segments.all().rend(); ++it) {
+    const Segment& segment = *it->second;
+    if (!segment.trusted().DateWritten({segment.size(), segment.end()}, now)) break;
+  }
+}
+
+void Log::Distrust(Offset from) const {
+  if (state_.segments.empty()) return;
+  for (auto it = state_.segments.Holding(from); it != state_.segments.end(); ++it)
+    it->second->trusted().Forget();
+}
+
 LoadJob Log::PrepareLoad(Offset from, int64_t max_bytes, MonoTime now) const {
   return LoadJob::For(state_, from, max_bytes, now);
 }
@@ -185,7 +203,7 @@ absl::StatusOr<bool> Log::FollowCompaction(Offset gaps_to, Offset purged_to, boo
 
 absl::StatusOr<std::optional<ScrubJob>> Log::PrepareScrub(const ScrubPlace& from, Offset upper,
                                                           int64_t bytes) const {
-  return LogScrubber::Prepare(state_, from, upper, bytes);
+  return LogScrubber::Prepare(state_, from, std::min(upper, state_.bounds.flushed), bytes);
 }
 
 absl::StatusOr<std::shared_ptr<File>> Log::Mend(const ScrubPlace& place, std::string_view batches) {

@@ -152,6 +152,14 @@ class Log {
   absl::StatusOr<LogReadResult> Read(Offset from, Offset upper, int64_t max_bytes,
                                      bool at_least_one) const;
 
+  // As Read, but it stops at the first batch that was not validated lately (verify_job.h).
+  absl::StatusOr<LogReadResult> ReadTrusted(Offset from, Offset upper, int64_t max_bytes,
+                                            bool at_least_one, MonoTime now) const;
+  // The batches that were appended since the last call count as validated at `now`.
+  void TrustAppended(MonoTime now) const;
+  // The batches from the segment of `from` on need another verification.
+  void Distrust(Offset from) const;
+
   // What has to come from the disk before Read(from, ..., max_bytes) can be made and sent without
   // waiting, and what is worth loading ahead (load_job.h). Run the job on the BlockingPool, pass it
   // to CompleteLoad on the loop, and ask again: the first job may load only the index. Any call

@@ -14,9 +14,7 @@ void LogProducers::NoteRefused(std::string_view batch, uint64_t connection) {
     first_batches_.Clear();  // it may be anybody's
     return;
   }
-  const ProducerEntry* const entry = table_.Find(refused->producer_id());
-  if (refused->has_producer_id() && refused->base_sequence() >= 0 &&
-      (entry == nullptr || entry->last_offset() < away_until_)) {
+  if (refused->has_producer_id() && refused->base_sequence() >= 0) {
     first_batches_.NoteRefused(refused->producer_id(), refused->producer_epoch(),
                                refused->base_sequence(), connection);
   }
@@ -64,9 +62,16 @@ ProducerVerdict LogProducers::JudgeTransaction(const RecordBatchView& batch,
 }
 
 ProducerCheck LogProducers::Judge(const RecordBatchView& batch, const LeaderAppend& piece) {
+  if (piece.origin == AppendOrigin::kClient && !config_.bugs.duplicates_across_transactions &&
+      table_.ReusesSequences(batch)) {
+    return {ProducerVerdict::kReusedSequence, {}};
+  }
   ProducerCheck check =
       piece.origin == AppendOrigin::kRaft ? ProducerCheck() : table_.Check(batch, away_until_);
-  if (check.verdict == ProducerVerdict::kFirstInDoubt) {
+  if (check.verdict == ProducerVerdict::kOutOfOrderSequence) {
+    if (piece.may_be_reordered && !first_batches_.Take(batch, piece.connection))
+      check.verdict = ProducerVerdict::kFirstInDoubt;
+  } else if (check.verdict == ProducerVerdict::kFirstInDoubt) {
     if (piece.counts_from_zero) {
       check.verdict = ProducerVerdict::kOutOfOrderSequence;
     } else if (config_.bugs.any_first_sequence || first_batches_.Take(batch, piece.connection)) {
@@ -85,8 +90,7 @@ LogProducers::Before LogProducers::Remember(ProducerId id, uint64_t connection) 
 
 void LogProducers::PutBack(const Before& before) {
   const ProducerEntry* const staged = table_.Find(before.id);
-  const bool was_known = before.entry.has_value() && before.entry->last_offset() >= away_until_;
-  if (!was_known && staged != nullptr && staged->batch_count > 0) {
+  if (staged != nullptr && staged->batch_count > 0) {
     const ProducerBatch& last = staged->batches[staged->batch_count - 1];
     first_batches_.NoteRefused(before.id, staged->epoch, last.first_sequence(), before.connection);
   }

@@ -49,6 +49,9 @@ class LogProducers {
   // Forgets the transactions that were decided below `high_watermark`.
   void ForgetDecided(Offset high_watermark);
 
+  // As ProducerStateTable::AdoptTrimmed. REQUIRES: no append is in progress.
+  void AdoptTrimmed(const ProducerStateTable& trimmed) { table_.AdoptTrimmed(trimmed); }
+
   // --- For the log's appends ---
 
   // Whether a leader may append `batch`, a part of `piece`, next.

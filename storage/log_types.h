@@ -118,6 +118,9 @@ struct LeaderAppend {
   // begins in the marker's epoch is a later one. The marker then counts as already written
   // (kDuplicateForgotten).
   bool ends_older_epochs_only = false;
+  // The client may have reordered its batches after an error. A sequence error then counts only
+  // when it is repeated; before that, the verdict is kFirstInDoubt.
+  bool may_be_reordered = false;
   uint64_t connection = 0;     // that a client's batch came by (first_batches.h)
   bool has_valid_crc = false;  // the caller has verified that of every batch
 };
@@ -128,6 +131,7 @@ enum class ProducerVerdict {
   kDuplicate,              // one of its last 5 batches: not appended, the old offsets are given
   kDuplicateForgotten,     // one of them, perhaps: not appended, offsets are kNoOffset
   kOutOfOrderSequence,     // not appended
+  kReusedSequence,         // transactional, and no retry within its transaction; not appended
   kFirstInDoubt,           // an earlier batch may still arrive (first_batches.h); not appended
   kStaleProducerEpoch,     // fenced: a newer epoch was seen; not appended
   kStaleCoordinatorEpoch,  // a marker of a coordinator that was replaced; not appended

@@ -1,6 +1,7 @@
 #include "storage/producer_state.h"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "base/byte_order.h"
@@ -119,6 +120,18 @@ ProducerCheck ProducerStateTable::Check(const RecordBatchView& batch, Offset awa
   return {behind && !never && MayBeForgotten(*entry, batch) ? ProducerVerdict::kDuplicateForgotten
                                                             : ProducerVerdict::kOutOfOrderSequence,
           {}};
+}
+
+bool ProducerStateTable::ReusesSequences(const RecordBatchView& batch) const {
+  if (!batch.is_transactional() || batch.is_control() || batch.base_sequence() < 0) return false;
+  const ProducerEntry* const entry = Find(batch.producer_id());
+  if (entry == nullptr || entry->epoch != batch.producer_epoch() || entry->last_sequence() < 0)
+    return false;
+  if (!IsAtOrBehind(batch.base_sequence(), entry->last_sequence())) return false;
+  const ProducerCheck check = Check(batch);
+  return check.verdict != ProducerVerdict::kDuplicate ||
+         entry->transaction_first_offset == kNoOffset ||
+         check.duplicate.last_offset < entry->transaction_first_offset;
 }
 
 bool ProducerStateTable::IsInTransaction(const RecordBatchView& batch, Offset asked_at) const {
@@ -245,6 +258,35 @@ void ProducerStateTable::Clear(bool has_past) {
   entries_.clear();
   open_transactions_.clear();
   has_unknown_past_ = has_past;
+}
+
+ProducerStateTable ProducerStateTable::TrimmedProducers(Offset log_start, size_t max_count) const {
+  std::map<Offset, ProducerId, std::greater<>> newest_first;
+  for (const auto& [id, entry] : entries_) {
+    if (entry.batch_count > 0 && entry.last_offset() < log_start)
+      newest_first.emplace(entry.last_offset(), id);
+  }
+  ProducerStateTable trimmed;
+  trimmed.has_unknown_past_ = has_unknown_past_ || newest_first.size() > max_count;
+  for (const auto& [offset, id] : newest_first) {
+    if (trimmed.size() == max_count) break;
+    (trimmed.entries_[id] = entries_.at(id)).transaction_first_offset = kNoOffset;
+  }
+  return trimmed;
+}
+
+void ProducerStateTable::AdoptTrimmed(const ProducerStateTable& trimmed) {
+  for (const auto& [id, theirs] : trimmed.entries_) {
+    const auto [found, is_new] = entries_.try_emplace(id, theirs);
+    ProducerEntry& ours = found->second;
+    if (is_new) ours.transaction_first_offset = kNoOffset;
+    // Only a marker of this producer is left in the log.
+    if (ours.batch_count == 0 && ours.epoch == theirs.epoch) {
+      ours.batches = theirs.batches;
+      ours.batch_count = theirs.batch_count;
+    }
+  }
+  has_unknown_past_ = has_unknown_past_ && trimmed.has_unknown_past_;
 }
 
 std::string ProducerStateTable::Serialize() const {

@@ -1,6 +1,8 @@
 #include "storage/scrub.h"
 
 #include <algorithm>
+#include <optional>
+#include <string>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -16,6 +18,25 @@ constexpr int64_t kReadAhead = 256 << 10;
 
 }  // namespace
 
+absl::Status CorruptionAt(const File& file, int64_t position, Offset next, std::string_view why) {
+  return DamageError(absl::StrFormat("%s: damaged at byte %d, where offset %d is next: %s",
+                                     file.path(), position, next.value(), why));
+}
+
+absl::Status CheckNextBatch(const File& file, const BatchReader& reader, BatchReader::Found found,
+                            Offset next, Offset gaps_to, const LeaderEpochCache& epochs) {
+  if (found != BatchReader::Found::kBatch)
+    return CorruptionAt(file, reader.position(), next, reader.bad());
+  const RecordBatchView& batch = reader.batch();
+  if (batch.base_offset() > next && batch.base_offset() <= gaps_to) next = batch.base_offset();
+  std::optional<LeaderEpoch> epoch = epochs.EpochAt(next);
+  // The epochs begin at the log start offset, which may be inside this batch.
+  if (!epoch) epoch = epochs.EpochAt(next + batch.last_offset_delta());
+  const absl::Status sound = CheckStoredBatch(batch, next, epoch);
+  if (sound.ok()) return sound;
+  return CorruptionAt(file, reader.position(), next, std::string(sound.message()));
+}
+
 absl::Status ScrubJob::Read(const Part& part, int64_t stop) {
   size_t read_ahead = static_cast<size_t>(std::min(bytes_, kReadAhead));
   BatchReader reader(part.file, place_.position, part.end, read_ahead);
@@ -28,17 +49,7 @@ absl::Status ScrubJob::Read(const Part& part, int64_t stop) {
       continue;
     }
     if (*found == BatchReader::Found::kEnd) break;
-    absl::Status sound = absl::DataLossError(reader.bad());
-    if (*found == BatchReader::Found::kBatch) {
-      const Offset base = reader.batch().base_offset();
-      if (base > place_.next && base <= gaps_to_) place_.next = base;
-      sound = CheckStoredBatch(reader.batch(), place_.next, epochs_.EpochAt(place_.next));
-    }
-    if (!sound.ok()) {
-      return DamageError(absl::StrFormat("%s: damaged at byte %d, where offset %d is next: %s",
-                                         part.file->path(), place_.position, place_.next.value(),
-                                         std::string(sound.message())));
-    }
+    Q_RETURN_IF_ERROR(CheckNextBatch(*part.file, reader, *found, place_.next, gaps_to_, epochs_));
     place_.position += reader.batch().size_bytes();
     place_.next = reader.batch().next_offset();
     bytes_read_ += reader.batch().size_bytes();

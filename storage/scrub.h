@@ -13,11 +13,13 @@
 
 #include <cstdint>
 #include <memory>
+#include <string_view>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "base/file_system.h"
 #include "base/ids.h"
+#include "storage/batch_reader.h"
 #include "storage/leader_epoch_cache.h"
 #include "storage/records/record_batch.h"
 
@@ -33,6 +35,14 @@ struct ScrubPlace {
   std::weak_ptr<const char> log;
   uint64_t rewrites = 0;
 };
+
+// A DamageError that names the file, the byte and the offset.
+absl::Status CorruptionAt(const File& file, int64_t position, Offset next, std::string_view why);
+
+// Checks what `reader` has just found in `file`, where offset `next` belongs. Offsets below
+// `gaps_to` may be missing. REQUIRES: `found` is a whole batch, or kBad. ERRORS: CorruptionAt.
+absl::Status CheckNextBatch(const File& file, const BatchReader& reader, BatchReader::Found found,
+                            Offset next, Offset gaps_to, const LeaderEpochCache& epochs);
 
 // A piece of a log to read back: a part of a segment, or several small segments. A value that is
 // independent of the log, and may outlive it.

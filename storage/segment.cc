@@ -1,7 +1,6 @@
 #include "storage/segment.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -16,7 +15,6 @@
 namespace quorate {
 namespace {
 
-constexpr size_t kNameDigits = 20;
 // How far the first batch with a time is looked for.
 constexpr int kFirstBatches = 64;
 constexpr int64_t kSmallestReserve = 64 << 10;
@@ -31,18 +29,6 @@ BatchFacts BatchFacts::Of(const RecordBatchView& batch, int64_t position) {
   return {{position, batch.size_bytes(), batch.base_offset(), batch.last_offset()},
           batch.leader_epoch(),
           batch.record_count() == 0 ? kNoTimestamp : batch.max_timestamp()};
-}
-
-std::string SegmentFileName(Offset base, std::string_view suffix) {
-  return absl::StrFormat("%020d%s", base.value(), suffix);
-}
-
-std::optional<Offset> ParseSegmentFileName(std::string_view name, std::string_view suffix) {
-  if (name.size() != kNameDigits + suffix.size() || !name.ends_with(suffix)) return std::nullopt;
-  int64_t base = 0;
-  const auto [end, error] = std::from_chars(name.data(), name.data() + kNameDigits, base);
-  if (error != std::errc() || end != name.data() + kNameDigits || base < 0) return std::nullopt;
-  return Offset(base);
 }
 
 std::string Segment::PathOf(std::string_view suffix) const {
@@ -92,7 +78,7 @@ void Segment::CloseIdle() const {
   hidden_ = absl::OkStatus();
   index_.bytes().Reset();
   time_index_.bytes().Reset();
-  known_.Forget();
+  notes_.known.Forget();
   aborted_.Unload();
 }
 
@@ -107,6 +93,7 @@ absl::Status Segment::Pin() {
 void Segment::TakePlace() {
   QCHECK(sealed_);
   tail_.clear();
+  notes_.Forget();
   dirty_ = false;
   IndexWritten();
 }
@@ -160,7 +147,8 @@ void Segment::NoteAppended(const BatchFacts& batch, int32_t index_interval_bytes
   QCHECK_EQ(batch.position, size_);
   if (first_timestamp_ < 0) first_timestamp_ = batch.max_timestamp;
   Index(batch, index_interval_bytes);
-  known_.NoteWritten(batch);
+  notes_.known.NoteWritten(batch);
+  notes_.trusted.NoteWritten({size_, end_});
   size_ += batch.size;
   end_ = batch.last_offset + 1;
 }
@@ -278,7 +266,7 @@ absl::StatusOr<bool> Segment::ScanBehindIndexes(int32_t index_interval_bytes) {
 absl::Status Segment::TruncateAt(int64_t position, int32_t index_interval_bytes, bool keep_file) {
   QCHECK(!sealed_);
   QCHECK_LE(position, size_);
-  known_.Forget();
+  notes_.Forget();
   if (!keep_file) Q_RETURN_IF_ERROR(file_->Truncate(position));
   Q_RETURN_IF_ERROR(file_->Sync());
   size_ = position;
@@ -409,7 +397,7 @@ absl::StatusOr<std::optional<BatchFacts>> Segment::FindBatchAcross(int64_t start
       const bool is_sure = !std::exchange(verified, true) || facts.base_offset == next;
       next = facts.last_offset < Offset(INT64_MAX) ? facts.last_offset + 1 : kNoOffset;
       if (facts.position + facts.size <= limit) continue;
-      if (is_sure) known_.NoteFound(facts);
+      if (is_sure) notes_.known.NoteFound(facts);
       return facts;
     }
     if (attempt > 0) return BadAt(reader.position(), reader.bad());
@@ -418,9 +406,9 @@ absl::StatusOr<std::optional<BatchFacts>> Segment::FindBatchAcross(int64_t start
 }
 
 absl::StatusOr<BatchExtent> Segment::ExtentHolding(Offset offset, Offset gaps_to) const {
-  if (const std::optional<BatchExtent> known = known_.Holding(offset)) return *known;
+  if (const std::optional<BatchExtent> known = notes_.known.Holding(offset)) return *known;
   std::optional<BatchFacts> batch;
-  if (const std::optional<BatchExtent> before = known_.Holding(offset - 1)) {
+  if (const std::optional<BatchExtent> before = notes_.known.Holding(offset - 1)) {
     Q_ASSIGN_OR_RETURN(std::shared_ptr<File> file, OpenFile());
     BatchReader reader(file, before->position + before->size, size_, kBatchHeaderBytes);
     Q_ASSIGN_OR_RETURN(const BatchReader::Found found, reader.Next(false));
@@ -430,20 +418,20 @@ absl::StatusOr<BatchExtent> Segment::ExtentHolding(Offset offset, Offset gaps_to
   if (!batch.has_value() || batch->base_offset != offset || batch->last_offset < offset) {
     Q_ASSIGN_OR_RETURN(batch, BatchHolding(offset, gaps_to));
   }
-  if (batch->base_offset == offset) known_.NoteFound(*batch);
+  if (batch->base_offset == offset) notes_.known.NoteFound(*batch);
   return *batch;
 }
 
 absl::StatusOr<std::optional<BatchExtent>> Segment::ExtentAcross(int64_t start,
                                                                  int64_t limit) const {
-  const std::optional<BatchExtent> known = known_.Across(limit);
+  const std::optional<BatchExtent> known = notes_.known.Across(limit);
   if (known.has_value() && known->position >= start) return known;
   Q_ASSIGN_OR_RETURN(const std::optional<BatchExtent> batch, FindBatchAcross(start, limit));
   return batch;
 }
 
 ByteRange Segment::BytesAround(Offset offset) const {
-  if (const std::optional<BatchExtent> known = known_.Holding(offset)) {
+  if (const std::optional<BatchExtent> known = notes_.known.Holding(offset)) {
     return {known->position, known->position + known->size};
   }
   if (!EnsureIndexes().ok()) return {};
@@ -452,6 +440,12 @@ ByteRange Segment::BytesAround(Offset offset) const {
   const size_t behind = index_.CountUpTo(begin) + 1;
   const int64_t end = behind < index_.count() ? index_.At(behind).position : size_;
   return 0 <= begin && begin <= end && end <= size_ ? ByteRange{begin, end} : ByteRange();
+}
+
+std::optional<IndexEntry> Segment::IndexedBefore(Offset offset) const {
+  if (!EnsureIndexes().ok()) return std::nullopt;
+  const std::optional<IndexEntry> entry = index_.Lookup(offset - 1);
+  return entry && entry->offset < offset ? entry : std::nullopt;
 }
 
 absl::StatusOr<int64_t> Segment::ScanStartForTimestamp(WallMillis timestamp) const {
@@ -504,7 +498,7 @@ absl::StatusOr<std::optional<BatchFacts>> Segment::FindIndexedBehind(int64_t pos
 }
 
 absl::Status Segment::ReindexMended() const {
-  known_.Forget();
+  notes_.known.Forget();
   CloseIdle();  // reads them again when they are needed
   learned_max_.reset();
   return hidden_.ok() || !indexes_loaded_ ? absl::OkStatus() : RebuildIndexes();

@@ -22,7 +22,9 @@
 #include "storage/known_batches.h"
 #include "storage/log_types.h"
 #include "storage/records/record_batch.h"
+#include "storage/segment_names.h"
 #include "storage/sparse_index.h"
+#include "storage/trusted_batches.h"
 #include "storage/warm_bytes.h"
 #include "storage/zeros_ahead.h"
 
@@ -42,11 +44,6 @@ struct BatchFacts : BatchExtent {
 
 // The files beside a segment's batches.
 inline constexpr const char* kIndexSuffixes[] = {".index", ".timeindex", ".txnindex"};
-
-// "<20 digits>.log" and its companions. `suffix` with its dot.
-std::string SegmentFileName(Offset base, std::string_view suffix);
-// The offset in such a name; nullopt if `name` is not a segment file's name with this suffix.
-std::optional<Offset> ParseSegmentFileName(std::string_view name, std::string_view suffix);
 
 class Segment {
  public:
@@ -137,7 +134,10 @@ class Segment {
   // Bytes of the file that have the batch with `offset`, and all that is read to find it. Reads no
   // batch. Empty if the index cannot tell.
   ByteRange BytesAround(Offset offset) const;
-  WarmBytes& warm() const { return warm_; }
+  WarmBytes& warm() const { return notes_.warm; }
+  TrustedBatches& trusted() const { return notes_.trusted; }
+  // The last index entry of a batch that ends below `offset`, unchecked. Reads no batch.
+  std::optional<IndexEntry> IndexedBefore(Offset offset) const;
   // A batch after byte `position` that is found by the index, without reading the batches before
   // it; nullopt if there is none.
   absl::StatusOr<std::optional<BatchFacts>> FindIndexedBehind(int64_t position) const;
@@ -193,6 +193,19 @@ class Segment {
   std::string PathOf(std::string_view suffix) const;
 
  private:
+  // What recent appends and reads have found out about the file, which spares readers the work.
+  struct ReaderNotes {
+    // Other batches may take these places.
+    void Forget() {
+      known.Forget();
+      trusted.Forget();
+    }
+
+    KnownBatches known;
+    WarmBytes warm = {};
+    TrustedBatches trusted = {};
+  };
+
   Segment(FileSystem* file_system, const std::string& directory, Offset base,
           std::string_view tail = {})
       : file_system_(file_system),
@@ -239,8 +252,7 @@ class Segment {
   mutable bool indexes_loaded_ = false;
   mutable OffsetIndex index_;
   mutable TimeIndex time_index_;
-  mutable KnownBatches known_{base_};
-  mutable WarmBytes warm_;
+  mutable ReaderNotes notes_{KnownBatches(base_)};
   mutable int64_t bytes_since_index_ = 0;
   mutable TimeIndexEntry max_timestamp_{kNoTimestamp, kNoOffset};
   mutable bool max_timestamp_checked_ = true;      // false: comes from a file, which may be damaged

@@ -147,26 +147,28 @@ void ReplicaTopicLog::Read(PartitionIndex partition, Offset from, Offset upper, 
                            ReadDone done) {
   const auto it = led_.find(partition);
   if (it == led_.end()) return done(absl::NotFoundError("the partition is not led here"));
-  absl::StatusOr<LogReadResult> read = replicas_->Read(it->second, from, upper, max_bytes);
-  if (absl::IsDataLoss(read.status())) replicas_->ReportCorruption(it->second, from, read.status());
+  replicas_->ReadVerified(it->second, from, upper, max_bytes,
+                          guard_.Wrap([this, id = it->second, from, upper, done = std::move(done)](
+                                          absl::StatusOr<LogReadResult> read) mutable {
+                            OnRead(id, from, upper, std::move(read), std::move(done));
+                          }));
+}
+
+void ReplicaTopicLog::OnRead(const TopicPartition& id, Offset from, Offset upper,
+                             absl::StatusOr<LogReadResult> read, ReadDone done) {
   if (!read.ok()) return done(read.status());
   if (read->slices.empty()) {
     // Nothing is left in the range: compaction took it.
     return done(Chunk{{}, upper});
   }
-  const auto epoch_now = [this, partition] { return Find(partition).value_or(Positions()).epoch; };
   pool_->RunThen(
       loop_,
       [read = *std::move(read), from]() -> absl::StatusOr<Chunk> {
         Q_ASSIGN_OR_RETURN(std::vector<CoordinatorBatch> batches, BatchesIn(read, from));
         return Chunk{std::move(batches), read.next_offset};
       },
-      guard_.Wrap([this, id = it->second, epoch = epoch_now(), epoch_now, from,
-                   done = std::move(done)](absl::StatusOr<Chunk> chunk) mutable {
-        // In another epoch, a truncation may have changed the bytes during the read.
-        if (IsDamage(chunk.status()) && epoch_now() == epoch) {
-          replicas_->ReportCorruption(id, from, chunk.status());
-        }
+      guard_.Wrap([this, id, from, done = std::move(done)](absl::StatusOr<Chunk> chunk) mutable {
+        if (IsDamage(chunk.status())) replicas_->ReportCorruption(id, from);
         done(std::move(chunk));
       }));
 }

@@ -45,6 +45,8 @@ class ReplicaTopicLog final : public TopicLog, public PartitionObserver {
   void OnHighWatermark(const TopicPartition& partition, Offset high_watermark) override;
 
  private:
+  void OnRead(const TopicPartition& id, Offset from, Offset upper,
+              absl::StatusOr<LogReadResult> read, ReadDone done);
   EventLoop* const loop_;
   BlockingPool* const pool_;
   ReplicaManager* const replicas_;

@@ -88,23 +88,26 @@ TEST_F(ReplicaTopicLogTest, ProducersAndMarkersAreRead) {
   EXPECT_EQ(ReadAll(), (std::vector<CoordinatorBatch>{batch, marker}));
 }
 
-TEST(CorruptTopicLogTest, ALeaderThatCannotLoadItsPartitionResigns) {
-  for (const int64_t byte : {/*offset*/ 5, /*length*/ 9, /*record*/ 65}) {
+TEST(CorruptTopicLogTest, ALeaderLoadsOnlyIntactBatchesAndRepairsTheOthers) {
+  for (const int64_t byte : {/*offset*/ 5, /*length*/ 9, /*epoch*/ 15, /*record*/ 65}) {
     ReplicaCluster cluster(3);
     const TopicPartition id = cluster.MakeTopic("t", {1, 2, 3});
     ReplicaTopicLog log(&cluster.loop(), cluster.broker(1).pool.get(), &cluster.replicas(1), "t");
     cluster.Run();
     for (int i = 0; i < 3; ++i) cluster.Produce(1, id, "v");
-    cluster.Run();
+    cluster.Run(TrustedBatches::kTrust + Millis(100));
     const int64_t second = std::ssize(testing::OneRecordBatch("v", 0));
     cluster.broker(1).files.CorruptByte("/data/t-0/00000000000000000000.log", second + byte, '!');
-    absl::Status status;
-    log.Read(kPartition, Offset(0), Offset(3), 1 << 20,
-             [&](const absl::StatusOr<TopicLog::Chunk>& read) { status = read.status(); });
-    cluster.Run();
-    EXPECT_TRUE(absl::IsDataLoss(status)) << byte;
-    ASSERT_FALSE(cluster.proposals.empty()) << byte;
-    EXPECT_TRUE(cluster.proposals.front().damaged) << byte;
+    std::vector<Offset> ends;
+    for (int i = 0; i < 2; ++i) {
+      log.Read(kPartition, Offset(i), Offset(3), 1 << 20,
+               [&](const absl::StatusOr<TopicLog::Chunk>& read) {
+                 ends.push_back(read.ok() ? read->next : kNoOffset);
+               });
+      cluster.Run();
+    }
+    EXPECT_EQ(ends, (std::vector{Offset(1), Offset(3)})) << byte;
+    EXPECT_TRUE(cluster.proposals.empty()) << byte;
   }
 }
 

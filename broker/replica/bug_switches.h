@@ -46,8 +46,10 @@ struct ReplicaBugSwitches {
   bool ignore_broker_epochs = false;
   // F19: a batch is appended before the pool has validated it.
   bool append_before_validation = false;
-  // G21: a leader does not check batches that its readers ask for again and again.
-  bool ignore_repeated_reads = false;
+  // G21: stored batches are sent without being verified.
+  bool send_unverified = false;
+  // F5: checkpointed offsets count for any topic of their name.
+  bool trust_offsets_by_name = false;
   // G21: no scrub reads logs back.
   bool never_scrub = false;
   // Scenario I2: a log is compacted up to its end, including records that are not committed and

@@ -117,16 +117,5 @@ TEST_F(FollowerFetchTest, RevokedRecordsAreNotSent) {
   EXPECT_FALSE(Of(Fetch(2, 0)).records.at(0).is_revoked());
 }
 
-TEST_F(FollowerFetchTest, ACorruptFollowerIsRepairedWhenAConsumerKeepsFailing) {
-  const std::string path = "/data/t-0/00000000000000000000.log";
-  MemoryFileSystem& files = cluster.broker(2).files;
-  const std::string intact = *files.ReadFile(path);
-  files.CorruptByte(path, std::ssize(intact) - 5, 'x');
-  for (int i = 0; i < 4; ++i) Fetch(2, 1);
-  cluster.Run();
-  EXPECT_EQ(*files.ReadFile(path), intact);
-  EXPECT_EQ(cluster.replicas(2).stats().mended_places, 1);
-}
-
 }  // namespace
 }  // namespace quorate::testing

@@ -81,8 +81,10 @@ ReplicaManager::ReplicaManager(const ReplicaManagerEnv& env, ReplicaManagerOptio
       image_(std::make_shared<const MetadataImage>()),
       fetchers_(FetcherEnvFor(env, options_), [this](NodeId broker) { return EndpointOf(broker); }),
       observers_(env.loop, &partitions_),
-      scrubber_(ScrubberEnv(), options_.bugs.never_scrub ? Micros(0) : options_.scrub_interval),
-      urged_scrubber_(ScrubberEnv(), Micros(0)),
+      repairer_({env.loop, env.network, options_.broker, &partitions_,
+                 [this](NodeId broker) { return EndpointOf(broker); }}),
+      scrubber_({env.loop, env.pool, &repairer_, env.random, &partitions_},
+                options_.bugs.never_scrub ? Micros(0) : options_.scrub_interval),
       compactor_({env.loop, env.pool, env.random, &partitions_, [this] { return MayCompact(); }},
                  options_.compaction),
       mover_({env.loop, shared_.get(), env.file_system, &partitions_, env.nearly_full}),
@@ -93,6 +95,7 @@ ReplicaManager::ReplicaManager(const ReplicaManagerEnv& env, ReplicaManagerOptio
   shared_->logs = &logs_;
   shared_->purgatory = &purgatory_;
   shared_->times = &times_;
+  shared_->repairer = &repairer_;
   shared_->retention_log = &retention_log_;
   shared_->throttles = &throttles_;
   throttles_.leader.SetRate(options_.leader_throttled_rate);
@@ -110,19 +113,6 @@ ReplicaManager::ReplicaManager(const ReplicaManagerEnv& env, ReplicaManagerOptio
   shared_->has_contact = [this](NodeId leader) {
     return fetchers_.HasContact(leader) && (!env_.is_confirmed || env_.is_confirmed());
   };
-  shared_->urge_scrub = [this](const TopicPartition& id, Offset offset) {
-    urged_scrubber_.Urge(id, offset);
-  };
-}
-
-Scrubber::Env ReplicaManager::ScrubberEnv() {
-  return {env_.loop,
-          env_.pool,
-          env_.network,
-          env_.random,
-          options_.broker,
-          &partitions_,
-          [this](NodeId broker) { return EndpointOf(broker); }};
 }
 
 ReplicaManager::~ReplicaManager() {
@@ -430,7 +420,7 @@ void ReplicaManager::Stop(bool clean, Task done) {
   env_.loop->Cancel(retention_timer_);
   retention_timer_ = TimerId::kNone;
   scrubber_.Stop();
-  urged_scrubber_.Stop();
+  repairer_.Stop();
   compactor_.Stop();
   mover_.Stop();
   returns_.Stop();
@@ -549,9 +539,9 @@ ReplicaManagerStats ReplicaManager::stats() const {
   stats.truncations = shared_->truncations;
   stats.disk_changes = shared_->disk_changes;
   stats.stray_directories = logs_.stray_count();
-  stats.scrubbed_bytes = scrubber_.stats().bytes;
-  stats.damaged_places = scrubber_.stats().damaged + urged_scrubber_.stats().damaged;
-  stats.mended_places = scrubber_.stats().mended + urged_scrubber_.stats().mended;
+  stats.scrubbed_bytes = scrubber_.scrubbed_bytes();
+  stats.damaged_places = repairer_.corrupt_places();
+  stats.mended_places = repairer_.repaired_places();
   stats.compactions = compactor_.stats().jobs;
   stats.uncompactable = static_cast<int64_t>(compactor_.troubled_count());
   return stats;

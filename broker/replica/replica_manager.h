@@ -46,6 +46,7 @@
 #include "broker/replica/log_dirs/disk_mover.h"
 #include "broker/replica/log_dirs/log_manager.h"
 #include "broker/replica/maintenance/compactor.h"
+#include "broker/replica/maintenance/repairer.h"
 #include "broker/replica/maintenance/retention_log.h"
 #include "broker/replica/maintenance/scrubber.h"
 #include "broker/replica/maintenance/time_checker.h"
@@ -150,7 +151,7 @@ struct ReplicaManagerStats {
   int64_t stray_directories = 0;  // found at start or set aside; not in use
   int64_t truncations = 0;        // of followers, by divergence
   int64_t scrubbed_bytes = 0;     // read back from the disks without damage
-  int64_t damaged_places = 0;     // damage found by scrubs
+  int64_t damaged_places = 0;     // damage found by scrubs and reads
   int64_t mended_places = 0;
   int64_t disk_changes = 0;  // logs that have moved to another directory
   int64_t compactions = 0;
@@ -261,14 +262,17 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   // nullopt if the partition is not on this broker or its log is not open.
   std::optional<PartitionPositions> Positions(const TopicPartition& partition) const;
 
-  // Batches in [from, `upper`) of a replica here, leader or not; for coordinators, which read their
-  // partitions by themselves. `upper` <= the log end. The bytes may be copied out with
-  // LogReadResult::ToBytes.
+  // Unverified batches in [from, `upper`) of a replica here, leader or not. `upper` <= the log end.
+  // The bytes may be copied out with LogReadResult::ToBytes.
   // ERRORS: kNotFound (no such replica or not open), kOutOfRange, kDataLoss.
   absl::StatusOr<LogReadResult> Read(const TopicPartition& partition, Offset from, Offset upper,
                                      int64_t max_bytes) const;
-  // What Read gave from `offset` on is corrupt. A leader resigns if another replica can lead.
-  void ReportCorruption(const TopicPartition& partition, Offset offset, const absl::Status& why);
+  // The same once they are verified; for coordinators, which read their partitions by themselves.
+  // `done` may run within the call, and never runs if the replica is removed meanwhile.
+  void ReadVerified(const TopicPartition& partition, Offset from, Offset upper, int64_t max_bytes,
+                    PartitionReads::ReadDone done);
+  // What ReadVerified gave from `offset` on has become corrupt since. The next read finds where.
+  void ReportCorruption(const TopicPartition& partition, Offset offset);
 
   // From now on `observer` gets the events of the partitions of the topic with this name; for
   // partitions that are led now, calls are posted at once. `observer` has to outlive this object,
@@ -295,7 +299,7 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
 
   // Null if the partition is not on this broker.
   Partition* Find(const TopicPartition& id) const;
-  const Scrubber& scrubber() const { return scrubber_; }
+  const Repairer& repairer() const { return repairer_; }
   const Compactor& compactor() const { return compactor_; }
 
  private:
@@ -313,7 +317,6 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   void TrimNow(std::vector<TrimQuery> queries, TrimAllDone done);
   // Runs retention on a few partitions and posts the rest.
   void RunRetention(TopicPartition from);
-  Scrubber::Env ScrubberEnv();
   DirectoryReturns::Env ReturnsEnv();
   BrokerView ViewOf(NodeId broker) const;
   // The configuration of `topic` in the newest image. Callers handle a topic's partitions one after
@@ -365,8 +368,8 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   std::optional<std::set<std::string>> outdated_directories_;    // by the present image
 
   Observers observers_;
+  Repairer repairer_;
   Scrubber scrubber_;
-  Scrubber urged_scrubber_;  // for the consumers of followers, without a round of its own
   Compactor compactor_;
   DiskMover mover_;
   DirectoryReturns returns_;

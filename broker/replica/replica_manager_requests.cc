@@ -14,7 +14,6 @@
 #include "metadata/kinds.h"
 #include "metadata/partition_recovery.h"
 #include "proto/kafka/status_to_error.h"
-#include "storage/damage.h"
 #include "storage/log_producers.h"
 
 namespace quorate {
@@ -287,11 +286,16 @@ absl::StatusOr<LogReadResult> ReplicaManager::Read(const TopicPartition& id, Off
   return partition->log()->Read(from, upper, max_bytes, true);
 }
 
-void ReplicaManager::ReportCorruption(const TopicPartition& id, Offset offset,
-                                      const absl::Status& why) {
+void ReplicaManager::ReadVerified(const TopicPartition& id, Offset from, Offset upper,
+                                  int64_t max_bytes, PartitionReads::ReadDone done) {
   Partition* const partition = Find(id);
-  if (partition == nullptr || partition->log() == nullptr) return;
-  partition->reads().NoteRead(offset, DamageError(std::string(why.message())));
+  if (partition == nullptr) return done(absl::NotFoundError("the partition is not on this broker"));
+  partition->reads().ReadVerified({from, upper, max_bytes}, std::move(done));
+}
+
+void ReplicaManager::ReportCorruption(const TopicPartition& id, Offset offset) {
+  const Partition* const partition = Find(id);
+  if (partition != nullptr && partition->log() != nullptr) partition->log()->Distrust(offset);
 }
 
 std::string ReplicaManager::DirectoryOf(const TopicPartition& id) const {

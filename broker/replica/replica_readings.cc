@@ -12,9 +12,9 @@ void ReplicaManager::Read(BrokerReadings* out) const {
   out->isr_shrinks = shared_->isr_shrinks;
   out->isr_expands = shared_->isr_expands;
   out->failed_isr_updates = shared_->failed_isr_updates;
-  out->scrubbed_bytes = scrubber_.stats().bytes;
-  out->damaged_places = scrubber_.stats().damaged;
-  out->mended_places = scrubber_.stats().mended;
+  out->scrubbed_bytes = scrubber_.scrubbed_bytes();
+  out->damaged_places = repairer_.corrupt_places();
+  out->mended_places = repairer_.repaired_places();
   out->traffic = shared_->traffic.Sum();
   out->topics.reserve(shared_->traffic.topics().size());
   for (const auto& [topic, traffic] : shared_->traffic.topics()) {

@@ -85,6 +85,7 @@ struct FetchPartition {
   int32_t max_bytes = 1 << 20;
   // The follower's high watermark (Fetch v18); the largest value: not told.
   Offset high_watermark{std::numeric_limits<int64_t>::max()};
+  bool wants_producers = false;  // a follower asks for FetchPartitionResult::trimmed_producers
   bool operator==(const FetchPartition&) const = default;
 };
 
@@ -145,10 +146,11 @@ struct FetchPartitionResult {
   Offset gaps_to = kNoOffset;
   Offset purged_to = kNoOffset;
   Offset compacted_to = kNoOffset;
+  SharedBytes trimmed_producers;  // a serialized ProducerStateTable::TrimmedProducers, or empty
   // With read committed and records: the aborted transactions that overlap them.
   std::vector<AbortedTransaction> aborted;
   LeaderHint current_leader;  // set with NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH
-  bool is_loading = false;    // the records are on their way from the disk, and the fetch is woken
+  bool is_loading = false;    // the records are being loaded or verified, and the fetch is woken
   bool is_quiet = false;      // in a session: nothing to tell, and the session will hear of news
 };
 

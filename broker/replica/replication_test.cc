@@ -568,7 +568,21 @@ TEST(ReplicationTest, G21ADamagedReplicaOutsideTheIsrIsFetchedAnew) {
   EXPECT_TRUE(cluster.partition(3, id)->fetched_anew());
 }
 
-TEST(ReplicationTest, G21ALeaderWithADamagedBatchGivesUpTheLeadAndFetchesAnew) {
+// The empty broker 3 asks the leader for a corrupt batch while broker 2 cannot read its own copy.
+void ResignOverCorruption(ReplicaCluster& cluster) {
+  constexpr char kSegment[] = "/data/t-0/00000000000000000000.log";
+  cluster.Run(TrustedBatches::kTrust);
+  cluster.broker(2).files.FailReads(kSegment);
+  cluster.Restart(3);
+  const auto has_resigned = [&] {
+    return std::ranges::any_of(cluster.proposals, &IsrProposal::damaged);
+  };
+  for (int i = 0; i < 400 && !has_resigned(); ++i) cluster.Run();
+  cluster.broker(2).files.MendReads(kSegment);
+  cluster.Run(std::chrono::seconds(15));
+}
+
+TEST(ReplicationTest, G21ALeaderThatCannotRepairABatchGivesUpTheLeadAndFetchesAnew) {
   ReplicaCluster cluster(3);
   const TopicPartition id = cluster.MakeTopic("t", {1, 2, 3});
   for (const char* value : {"a", "b", "c"}) {
@@ -580,9 +594,7 @@ TEST(ReplicationTest, G21ALeaderWithADamagedBatchGivesUpTheLeadAndFetchesAnew) {
   cluster.broker(3).files.Wipe();
   ASSERT_TRUE(cluster.broker(3).files.CreateDirectories("/data").ok());
   cluster.broker(1).files.CorruptByte("/data/t-0/00000000000000000000.log", 65, '!');
-  // An empty follower asks for the damaged batch again and again.
-  cluster.Restart(3);
-  cluster.Run(std::chrono::seconds(20));
+  ResignOverCorruption(cluster);
   EXPECT_EQ(cluster.image().FindPartition(id)->leader, NodeId(2));
   EXPECT_TRUE(cluster.partition(1, id)->fetched_anew());
   for (int broker : {1, 2, 3}) {
@@ -633,8 +645,7 @@ TEST(ReplicationTest, ALogFetchedAnewDoesNotWaitForTheFlushOfTheOldOne) {
   cluster.Commit({IsrRecord(id.topic_id, 0, {1, 2}, 1)});  // an epoch to write down
   cluster.Produce(1, id, "b");
   cluster.Run();
-  cluster.Restart(3);  // empty, and so it asks for the damaged batch
-  cluster.Run(std::chrono::seconds(20));
+  ResignOverCorruption(cluster);
   full = false;
   cluster.Run(std::chrono::seconds(5));
   EXPECT_EQ(cluster.image().FindPartition(id)->leader, NodeId(2));

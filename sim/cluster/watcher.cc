@@ -137,7 +137,7 @@ void Watcher::Look() {
     stalls_.OnStand(node->id().value(), node->TakeLongestStand());
     changed = LookAtQuorum(*node) || changed;
     LookAtImage(*node);
-    recoveries_.OnScrub(node->id().value(), node->broker().replicas().scrubber().stats().damaged);
+    recoveries_.OnScrub(node->id().value(), node->broker().replicas().repairer().corrupt_places());
   }
   if (changed) LookAtCommits();
   for (Watched& watched : partitions_) {

@@ -3,6 +3,7 @@
 #include "broker/broker.h"
 #include "sim/cluster/rot.h"
 #include "sim/scenarios/directed.h"
+#include "storage/trusted_batches.h"
 
 namespace quorate::sim {
 namespace {
@@ -141,8 +142,8 @@ void ManyPartitionsOnASlowDisk(Scenario* scenario) {
   scenario->producer.pause_high = Micros(50'000);
 }
 
-// Bits flip in a batch that the leader has long flushed: its readers cannot use it, another
-// replica takes over, and the damaged one begins anew.
+// Bits flip in a batch that the leader has long flushed: the first reader makes it repair
+// the batch from another replica, and it keeps leading.
 void G21(Stage& stage) {
   SeededRandom random(stage.scenario().seed);
   for (int round = 0; round < 3 && stage.ok(); ++round) {
@@ -156,14 +157,17 @@ void G21(Stage& stage) {
     const std::string where =
         FlipBitAt(*leader, {"flush", 0}, static_cast<int64_t>(random.Below(end / 2)), random);
     stage.Say("a bit flips: " + where);
-    // Somebody has to read it: a follower with a new disk.
+    const int64_t repaired = leader->broker().replicas().repairer().repaired_places();
+    // Somebody has to read it, once the leader no longer trusts it: a follower with a new disk.
     SimNode* const follower = stage.Follower();
     follower->Crash(End::kProcess);
     follower->ReplaceDataDisk();
-    follower->StartLater(milliseconds(100));
-    stage.WaitForAnotherLeader(leader);
-    stage.Wait("the damaged replica is whole again",
-               [&] { return stage.InIsr(*leader) && stage.At(*leader).has_value(); });
+    follower->StartLater(TrustedBatches::kTrust);
+    stage.Wait("the batch is repaired",
+               [&] { return leader->broker().replicas().repairer().repaired_places() > repaired; });
+    const std::string damage = DamageIn(*leader, {"flush", 0});
+    stage.Expect(damage.empty(), damage);
+    stage.Expect(stage.LeaderOf() == leader, "the leader stays");
   }
   stage.WaitForAllInSync();
 }

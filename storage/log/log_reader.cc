@@ -6,6 +6,7 @@
 #include "absl/strings/str_format.h"
 #include "base/fault_point.h"
 #include "base/status_macros.h"
+#include "storage/damage.h"
 
 namespace quorate {
 
@@ -27,11 +28,19 @@ absl::StatusOr<std::string> LogReadResult::ToBytes() const {
 absl::StatusOr<bool> LogReader::ReadSegment(const Segment& segment, Offset from, Offset upper,
                                             int64_t max_bytes, bool at_least_one,
                                             LogReadResult* result) const {
+  std::optional<BatchRun> readable = BatchRun{{0, segment.base()}, {segment.size(), segment.end()}};
+  if (trusted_at_) readable = segment.trusted().RunAt(std::max(from, segment.base()), *trusted_at_);
+  if (!readable) return false;
   Q_ASSIGN_OR_RETURN(const BatchExtent first,
                      segment.ExtentHolding(from, log_.marks.get().gaps_to));
-  int64_t end = segment.size();
-  Offset next = segment.end();
-  if (upper < segment.end()) {
+  // The search may have passed corrupt headers before the trusted batches.
+  if (first.position < readable->begin.position) {
+    return DamageError(absl::StrFormat("%s: the batch at byte %d claims to have offset %d",
+                                       segment.PathOf(".log"), first.position, from.value()));
+  }
+  int64_t end = readable->end.position;
+  Offset next = readable->end.offset;
+  if (upper < next) {
     Q_ASSIGN_OR_RETURN(const BatchExtent bound,
                        segment.ExtentHolding(upper, log_.marks.get().gaps_to));
     end = bound.position;

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -16,7 +17,9 @@ namespace quorate {
 // A view of a log for one read. Log documents the results and errors.
 class LogReader {
  public:
-  explicit LogReader(const LogState& log) : log_(log) {}
+  // With `trusted_at`, Read returns only batches that are trusted at that time.
+  explicit LogReader(const LogState& log, std::optional<MonoTime> trusted_at = std::nullopt)
+      : log_(log), trusted_at_(trusted_at) {}
 
   absl::StatusOr<LogReadResult> Read(Offset from, Offset upper, int64_t max_bytes,
                                      bool at_least_one) const;
@@ -30,6 +33,7 @@ class LogReader {
                                    LogReadResult* result) const;
 
   const LogState& log_;
+  const std::optional<MonoTime> trusted_at_;
 };
 
 }  // namespace quorate

@@ -78,7 +78,7 @@ absl::StatusOr<std::optional<ScrubJob>> LogScrubber::Prepare(const LogState& log
                                                              const ScrubPlace& from, Offset upper,
                                                              int64_t bytes) {
   ScrubJob job;
-  job.upper_ = std::min(upper, log.bounds.flushed);
+  job.upper_ = upper;
   job.place_ = from;
   auto it = log.segments.all().lower_bound(from.segment);
   const bool held = Holds(log, from);
@@ -113,17 +113,6 @@ absl::StatusOr<std::optional<ScrubJob>> LogScrubber::Prepare(const LogState& log
   job.gaps_to_ = log.marks.get().gaps_to;
   job.epochs_ = log.epochs;
   return job;
-}
-
-ScrubPlace LogScrubber::PlaceOf(const LogState& log, Offset offset) {
-  const auto it = log.segments.Holding(offset);
-  ScrubPlace place;
-  place.segment = it->first;
-  const auto batch = it->second->BatchHolding(offset, log.marks.get().gaps_to);
-  log.segments.KeepFewOpen(it->second.get());
-  if (!batch.ok()) return place;
-  return {it->first, batch->position, batch->base_offset, log.identity,
-          log.bounds.truncations + log.swaps};
 }
 
 ScrubPlace LogScrubber::Behind(const LogState& log, const ScrubPlace& place) {

@@ -22,12 +22,10 @@ namespace quorate {
 class LogScrubber {
  public:
   static bool Holds(const LogState& log, const ScrubPlace& place);
+  // Unlike Log::PrepareScrub, it includes batches that are not flushed.
   static absl::StatusOr<std::optional<ScrubJob>> Prepare(const LogState& log,
                                                          const ScrubPlace& from, Offset upper,
                                                          int64_t bytes);
-  // The place of the batch that holds `offset`. If that cannot be found, the result names only its
-  // segment, and Holds is false. REQUIRES: the log has `offset`.
-  static ScrubPlace PlaceOf(const LogState& log, Offset offset);
   static ScrubPlace Behind(const LogState& log, const ScrubPlace& place);
   static DiskWork<absl::StatusOr<std::shared_ptr<File>>> Mend(LogState& log, ScrubPlace place,
                                                               std::string batches);

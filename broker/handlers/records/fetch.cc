@@ -161,6 +161,7 @@ void FillFetchedPartition(const FetchCall& call, FetchPartitionResult& result, P
   out->gaps_to = result.gaps_to.value();
   out->purged_to = result.purged_to.value();
   out->compacted_to = result.compacted_to.value();
+  out->trimmed_producers = std::move(result.trimmed_producers);
   for (FileSlice& slice : result.records) out->records.Add(std::move(slice));
 }
 
@@ -245,6 +246,7 @@ FetchPartition ToFetchPartition(const Uuid& id, const FetchRequest::FetchPartiti
   out.log_start_offset = Offset(asked.log_start_offset);
   out.max_bytes = asked.partition_max_bytes;
   out.high_watermark = Offset(asked.high_watermark);
+  out.wants_producers = asked.wants_producers;
   return out;
 }
 

@@ -91,7 +91,10 @@ TEST_F(ColdReadsTest, AFollowerIsAnsweredInTime) {
 }
 
 TEST_F(ColdReadsTest, RecordsInMemoryDoNotWaitForThoseOfOtherPartitions) {
-  ASSERT_TRUE(cluster_.replicas(1).Read(ids_[1], Offset(0), Offset(1), 1000)->ToBytes().ok());
+  leader().pool->hold = false;
+  cluster_.replicas(1).ReadVerified(ids_[1], Offset(0), Offset(1), 1000, [](const auto&) {});
+  cluster_.Run(Millis(1));
+  leader().pool->hold = true;
   EXPECT_EQ(Ask(Millis(500))->has_records, std::vector({false, true}));
   LetTheDiskAnswer();
   EXPECT_EQ(Ask(Millis(500))->has_records, std::vector({true, true}));

@@ -11,6 +11,13 @@
 #include "proto/kafka/status_to_error.h"
 
 namespace quorate {
+namespace {
+
+int64_t ResponseBytes(const FetchPartitionResult& result) {
+  return result.record_bytes + static_cast<int64_t>(result.trimmed_producers.size());
+}
+
+}  // namespace
 
 FetchPurgatory::FetchPurgatory(EventLoop* loop, Resolver resolver)
     : loop_(loop), resolver_(std::move(resolver)) {}
@@ -24,7 +31,7 @@ void FetchPurgatory::Evaluate(Parked* fetch, uint32_t index) {
   FetchPartitionResult& slot = fetch->result.partitions[index];
   Partition* const partition = fetch->partitions[index].get();
   if (partition == nullptr) return;
-  fetch->bytes -= slot.record_bytes;
+  fetch->bytes -= ResponseBytes(slot);
   QCHECK_GE(fetch->bytes, 0);
   const FetchPartition& wanted = fetch->spec.partitions[index];
   const int64_t share = std::max(wanted.max_bytes, 1);
@@ -40,7 +47,7 @@ void FetchPurgatory::Evaluate(Parked* fetch, uint32_t index) {
   const bool may_load = fetch->loading_bytes <= room;
   slot = partition->reads().ReadFor(fetch->spec, wanted, {limit, at_least_one, may_load},
                                     &fetch->answer_now);
-  fetch->bytes += slot.record_bytes;
+  fetch->bytes += ResponseBytes(slot);
   if (slot.is_loading) fetch->loading_bytes += share;
 }
 

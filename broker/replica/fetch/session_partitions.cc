@@ -61,7 +61,7 @@ bool SessionPartitions::Note(const FetchPartitionResult& answer, bool is_latest)
                        (cached.request.log_start_offset != kNoOffset &&
                         answer.log_start_offset > cached.request.log_start_offset);
   const bool news = records || unknown || !answer.status.ok() || answer.diverging.has_value() ||
-                    answer.preferred_replica != kNoNode ||
+                    answer.preferred_replica != kNoNode || !answer.trimmed_producers.empty() ||
                     answer.high_watermark != cached.high_watermark ||
                     answer.log_start_offset != cached.log_start_offset;
   const bool good = answer.status.ok() && !answer.diverging.has_value();

@@ -15,6 +15,7 @@ kafka::FetchRequest::FetchPartition ToWire(const FetchPartition& fetch) {
   out.log_start_offset = fetch.log_start_offset.value();
   out.partition_max_bytes = fetch.max_bytes;
   out.high_watermark = fetch.high_watermark.value();
+  out.wants_producers = fetch.wants_producers;
   return out;
 }
 
@@ -34,6 +35,7 @@ Partition::Answer FromWire(const kafka::FetchResponse::PartitionData& wire) {
   answer.gaps_to = Offset(std::max<int64_t>(wire.gaps_to, 0));
   answer.purged_to = Offset(std::max<int64_t>(wire.purged_to, 0));
   answer.compacted_to = Offset(std::max<int64_t>(wire.compacted_to, 0));
+  answer.trimmed_producers = wire.trimmed_producers;
   return answer;
 }
 

@@ -7,6 +7,7 @@
 namespace quorate {
 
 void Following::Begin(NodeId leader) {
+  has_adopted_producers_ = false;
   const NodeId before = std::exchange(followed_, leader);
   if (bugs_.skip_check_of_same_leader) compares_epochs_ = before != leader;
 }
@@ -31,6 +32,7 @@ std::optional<FetchPartition> Following::NextFetch(LeaderEpoch epoch, Offset hig
   }
   fetch.log_start_offset = log.log_start_offset();
   fetch.high_watermark = high_watermark;
+  fetch.wants_producers = !has_adopted_producers_ && log.producers().table().has_unknown_past();
   return fetch;
 }
 

@@ -41,6 +41,9 @@ class Following {
   // say that the logs diverge.
   void OnCompared(LeaderEpoch epoch, bool has_records);
 
+  // The leader has sent the producers that its log no longer shows.
+  void OnProducersAdopted() { has_adopted_producers_ = true; }
+
   // The leader has responded with an error. Returns false if its last response was one too.
   bool OnRefused() { return !std::exchange(is_refused_, true); }
   // Whether the last response of the leader of `epoch` left this log with all that is committed.
@@ -79,6 +82,7 @@ class Following {
   bool look_due_ = false;
   bool is_level_ = false;
   bool is_refused_ = false;
+  bool has_adopted_producers_ = false;  // in this role
   // Since when, and from the leader of which epoch, this log has been a copy from its start on.
   LeaderEpoch copied_epoch_ = kNoLeaderEpoch;
   Offset copied_after_{0};  // `compacted_to` when the log was empty, in copied_epoch_

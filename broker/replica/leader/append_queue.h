@@ -6,7 +6,6 @@
 // Thread-compatible: owned by a Partition.
 #pragma once
 
-#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -68,8 +67,8 @@ class AppendQueue {
 
   // A batch was rejected with a retriable error. Its producer may have later ones in flight, which
   // then arrive with a gap in their sequence numbers.
-  void NoteRetriableError(MonoTime now) { gaps_until_ = now + std::chrono::seconds(2); }
-  bool ExpectsGaps(MonoTime now) const { return gaps_until_ && now < *gaps_until_; }
+  void NoteRetriableError() { had_retriable_error_ = true; }
+  bool had_retriable_error() const { return had_retriable_error_; }
 
  private:
   // True if the batch has been read. If that would take longer, the pool reads it.
@@ -81,7 +80,7 @@ class AppendQueue {
   const std::function<void()> on_ready_;
   std::vector<Entry> entries_;
   Guard guard_;
-  std::optional<MonoTime> gaps_until_;
+  bool had_retriable_error_ = false;
 };
 
 }  // namespace quorate

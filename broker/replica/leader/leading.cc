@@ -215,6 +215,20 @@ void Leading::Acknowledge(AppendQueue::Entry&& append, Offset needed, AppendOutc
 void Leading::AcknowledgeAlone(Offset needed, MonoTime deadline, AppendOutcome outcome,
                                AppendDone done) {
   if (!leads() || needed <= owner_->high_watermark()) return done(std::move(outcome));
+  AcknowledgeWithLease(needed, deadline, std::move(outcome), std::move(done));
+}
+
+void Leading::AcknowledgeTransactionalRetry(AppendQueue::Entry&& append, Offset needed,
+                                            AppendOutcome&& outcome) {
+  if (!leads()) return append.done(owner_->Refusal(KafkaStatus(KafkaError::kNotLeaderOrFollower)));
+  // The followers' next fetches prove the leadership too.
+  if (needed > owner_->high_watermark())
+    return Acknowledge(std::move(append), needed, std::move(outcome));
+  AcknowledgeWithLease(needed, append.deadline, std::move(outcome), std::move(append.done));
+}
+
+void Leading::AcknowledgeWithLease(Offset needed, MonoTime deadline, AppendOutcome outcome,
+                                   AppendDone done) {
   const bool holds_lease = !env_->holds_lease || env_->holds_lease();
   const bool hands_over =
       handover_.has_begun() || (env_->predicts_handovers && HasMinIsr() &&

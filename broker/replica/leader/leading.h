@@ -103,6 +103,10 @@ class Leading final : private IsrProposals::Owner {
   // acks ask: at once, after a flush, or when the in-sync replicas have the records. With acks=1,
   // a lapsed lease or a coming handover makes it wait for the replicas too.
   void Acknowledge(AppendQueue::Entry&& append, Offset needed, AppendOutcome&& outcome);
+  // The same for a duplicate in an open transaction. It also waits for the lease, because a deposed
+  // leader has not seen that transaction end, and the batch may belong to the next one.
+  void AcknowledgeTransactionalRetry(AppendQueue::Entry&& append, Offset needed,
+                                     AppendOutcome&& outcome);
   // True if records that were acknowledged without the other replicas are still above the high
   // watermark.
   bool end_is_ahead() const;
@@ -143,7 +147,9 @@ class Leading final : private IsrProposals::Owner {
   Offset log_end() const override { return seat_.log()->end_offset(); }
   // Answers an append with acks=1, whose write has ended.
   void AcknowledgeAlone(Offset needed, MonoTime deadline, AppendOutcome outcome, AppendDone done);
-  // Answers the appends that AcknowledgeAlone has held, once there is a lease and no handover.
+  void AcknowledgeWithLease(Offset needed, MonoTime deadline, AppendOutcome outcome,
+                            AppendDone done);
+  // Answers the appends that AcknowledgeWithLease has held, once there is a lease and no handover.
   void ReleaseHeldAcks();
   void MaybeFinishHandover();
   void AckCommitted();

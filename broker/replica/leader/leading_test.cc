@@ -128,6 +128,23 @@ TEST_F(LeadingTest, AnAppendIsAcknowledgedByThoseItAsksFor) {
   EXPECT_EQ(*all, KafkaError::kNone);
 }
 
+TEST_F(LeadingTest, WithoutALeaseNoTransactionalRetryIsAcknowledged) {
+  Produce(-1);
+  Flush();
+  FetchFrom(2, Offset(1));
+  ASSERT_EQ(committed, Offset(1));
+  for (const bool holds_lease : {true, false}) {
+    env->holds_lease = [holds_lease] { return holds_lease; };
+    env->await_lease = [](Task) {};
+    auto told = std::make_shared<std::optional<KafkaError>>();
+    AppendQueue::Entry retry;
+    retry.done = [told](const AppendOutcome& outcome) { *told = kafka::ErrorFor(outcome.status); };
+    leading.AcknowledgeTransactionalRetry(std::move(retry), Offset(1), {});
+    if (!holds_lease) leading.End();
+    EXPECT_EQ(*told, holds_lease ? KafkaError::kNone : KafkaError::kNotLeaderOrFollower);
+  }
+}
+
 TEST_F(LeadingTest, WithoutALeaseAcksOneWaitsForTheLeaseTheReplicasOrTheEnd) {
   std::vector<Task> waiting;
   env->holds_lease = [] { return false; };

@@ -1,27 +1,86 @@
 #include "broker/replica/log_dirs/checkpointed_offsets.h"
 
+#include <algorithm>
+#include <iterator>
+#include <optional>
+#include <string_view>
+
 #include "base/fault_point.h"
 #include "base/status_macros.h"
 
 namespace quorate {
+namespace {
 
-LogPositions CheckpointedOffsets::Of(const LogName& name) const {
-  const auto in = [key = name.Key()](const Offsets& offsets) {
+// "#id=<topic>=<topic id> <partition> 0" applies to that partition of the topic and to the higher
+// ones, up to the next such entry. No topic can have this name.
+constexpr std::string_view kTopicIdEntry = "#id=";
+
+}  // namespace
+
+CheckpointedOffsets::Offsets CheckpointedOffsets::FromFile(
+    const OffsetCheckpointFile::Offsets& entries) {
+  std::map<OffsetCheckpointFile::Key, Uuid> ids;
+  Offsets offsets;
+  for (const auto& [key, offset] : entries) {
+    std::string_view name = key.first;
+    if (!name.starts_with(kTopicIdEntry)) {
+      offsets.emplace_hint(offsets.end(), key, StoredOffset{offset, Uuid()});
+      continue;
+    }
+    name.remove_prefix(kTopicIdEntry.size());
+    const size_t split = name.find('=');
+    if (split == std::string_view::npos) continue;
+    ids[{std::string(name.substr(0, split)), key.second}] =
+        Uuid::Parse(name.substr(split + 1)).value_or(Uuid());
+  }
+  for (auto& [key, stored] : offsets) {
+    const auto after = ids.upper_bound(key);
+    if (after != ids.begin() && std::prev(after)->first.first == key.first)
+      stored.topic_id = std::prev(after)->second;
+  }
+  return offsets;
+}
+
+OffsetCheckpointFile::Offsets CheckpointedOffsets::ToFile(const Offsets& offsets) {
+  OffsetCheckpointFile::Offsets entries;
+  std::string_view topic;
+  Uuid id;  // that applies to the next partition of `topic`
+  for (const auto& [key, stored] : offsets) {
+    if (key.first != topic) id = Uuid();
+    topic = key.first;
+    if (stored.topic_id != id) {
+      id = stored.topic_id;
+      entries[{std::string(kTopicIdEntry) + key.first + "=" + id.ToString(), key.second}] =
+          Offset(0);
+    }
+    entries.emplace_hint(entries.end(), key, stored.offset);
+  }
+  return entries;
+}
+
+StoredPositions CheckpointedOffsets::Find(const OffsetCheckpointFile::Key& key) const {
+  const auto in = [&key](const Offsets& offsets) {
     const auto found = offsets.find(key);
-    return found == offsets.end() ? Offset(0) : found->second;
+    return found == offsets.end() ? StoredOffset() : found->second;
   };
   return {in(recovery_points), in(high_watermarks), in(log_starts)};
 }
 
 void CheckpointedOffsets::Set(const LogName& name, const LogPositions& positions) {
   const OffsetCheckpointFile::Key key = name.Key();
-  recovery_points[key] = positions.recovery_point;
-  high_watermarks[key] = positions.high_watermark;
+  recovery_points[key] = {positions.recovery_point, name.topic_id};
+  high_watermarks[key] = {positions.high_watermark, name.topic_id};
   if (positions.log_start > Offset(0)) {
-    log_starts[key] = positions.log_start;
+    log_starts[key] = {positions.log_start, name.topic_id};
   } else {
     log_starts.erase(key);
   }
+}
+
+void CheckpointedOffsets::Raise(const LogName& name, Offset high_watermark, Offset log_start) {
+  const LogPositions stored = Of(name);
+  high_watermarks[name.Key()] = {std::max(stored.high_watermark, high_watermark), name.topic_id};
+  if (log_start > stored.log_start) log_starts[name.Key()] = {log_start, name.topic_id};
 }
 
 bool CheckpointedOffsets::Names(const LogName& name) const {
@@ -45,14 +104,14 @@ void CheckpointedOffsets::Adopt(const LogName& name, const CheckpointedOffsets& 
 }
 
 absl::Status CheckpointedOffsets::Write(FileSystem* files, const std::string& directory) const {
-  const std::string base = directory + "/";
+  const auto write = [&](const char* name, const Offsets& offsets) {
+    return OffsetCheckpointFile(files, directory + "/" + name).Write(ToFile(offsets));
+  };
   FAILPOINT("broker.before_checkpoints");
-  Q_RETURN_IF_ERROR(
-      OffsetCheckpointFile(files, base + kRecoveryPointCheckpointName).Write(recovery_points));
+  Q_RETURN_IF_ERROR(write(kRecoveryPointCheckpointName, recovery_points));
   FAILPOINT("broker.between_checkpoints");
-  Q_RETURN_IF_ERROR(
-      OffsetCheckpointFile(files, base + kHighWatermarkCheckpointName).Write(high_watermarks));
-  return OffsetCheckpointFile(files, base + kLogStartCheckpointName).Write(log_starts);
+  Q_RETURN_IF_ERROR(write(kHighWatermarkCheckpointName, high_watermarks));
+  return write(kLogStartCheckpointName, log_starts);
 }
 
 }  // namespace quorate

@@ -53,7 +53,7 @@ void OnCopySetAside(LogPlaces& places, const LogName& name, LogDirectory* copy,
   }
   LOG(ERROR) << path << " is an old copy, and could not be quarantined: " << moved;
   places.catalogue.AddSpare(name.DirectoryName(), copy);
-  copy->offsets().high_watermarks[name.Key()] = Offset(0);  // or it would count as moved in
+  copy->offsets().high_watermarks[name.Key()] = {};  // or it would count as moved in
 }
 
 // How a copy leaves its place.
@@ -64,6 +64,8 @@ struct CopyDeparture {
     const std::string from = name.DirectoryName();
     // Its topic was deleted, and the name used again, while this directory had failed.
     kept = DeletedTopicIn(files, parent + "/" + from, *deleted);
+    const LogPositions own = stored.For(kept.value_or(name.topic_id));
+    const KeptPositions positions{own.high_watermark, own.log_start, /*was_deleted=*/true, disk};
     status = kept ? KeepLog(files, parent, from, {*kept, name.partition}, positions)
                   : RenameIn(files, parent, from, stray);
   }
@@ -71,7 +73,8 @@ struct CopyDeparture {
   LogName name;
   std::string parent;
   std::string stray;
-  KeptPositions positions;
+  StoredPositions stored;
+  Uuid disk;
   std::shared_ptr<const std::set<Uuid>> deleted;
   absl::Status status;
   std::optional<Uuid> kept = std::nullopt;
@@ -82,18 +85,14 @@ void SetCopiesAside(LogPlaces& places, RestorableLogs& restorable, const LogName
   if (copies.empty()) return then();
   LogDirectory* const copy = copies.back();
   copies.pop_back();
-  const LogPositions stored = copy->offsets().Of(name);
+  const StoredPositions stored = copy->offsets().Find(name.Key());
   // First its positions: a log that begins in its place one day must not be measured by them.
   copy->offsets().Forget(name);
   copy->WriteCheckpoints([&places, &restorable, name, copy, stored, copies = std::move(copies),
                           then = std::move(then)](const absl::Status& written) mutable {
-    CopyDeparture departure{
-        name,
-        copy->path(),
-        places.StrayName(name.DirectoryName()),
-        {stored.high_watermark, stored.log_start, /*was_deleted=*/true, copy->id()},
-        restorable.deleted_topics(),
-        written};
+    CopyDeparture departure{name,   copy->path(), places.StrayName(name.DirectoryName()),
+                            stored, copy->id(),   restorable.deleted_topics(),
+                            written};
     copy->RunThen(
         [files = places.env.file_system, departure = std::move(departure)]() mutable {
           departure.Run(files);

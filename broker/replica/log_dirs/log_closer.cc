@@ -129,8 +129,9 @@ class DirectoryCloser : public std::enable_shared_from_this<DirectoryCloser> {
     Q_RETURN_IF_ERROR(note_());
     Q_RETURN_IF_ERROR(offsets_.Write(files_, path_));
     if (!may_mark_) return absl::FailedPreconditionError("a log in it was not recovered");
-    return files_->WriteFileAtomically(path_ + "/" + kCleanMarkName,
-                                       ShutdownMarkText(epoch_, offsets_.recovery_points));
+    return files_->WriteFileAtomically(
+        path_ + "/" + kCleanMarkName,
+        ShutdownMarkText(epoch_, CheckpointedOffsets::ToFile(offsets_.recovery_points)));
   }
 
   void OnPool(Task work, Task then) {

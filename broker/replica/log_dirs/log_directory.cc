@@ -89,12 +89,19 @@ LogDirectory::Loaded LogDirectory::Load(const std::vector<std::string>& names,
     return ReadCheckpoint(env_.file_system, path_ + "/" + name,
                           !bugs.storage.trust_text_checkpoints, &failed);
   };
-  offsets_.recovery_points = read(kRecoveryPointCheckpointName);
+  const auto with_ids = [&bugs](const OffsetCheckpointFile::Offsets& entries) {
+    CheckpointedOffsets::Offsets offsets = CheckpointedOffsets::FromFile(entries);
+    if (!bugs.trust_offsets_by_name) return offsets;
+    for (auto& [key, stored] : offsets) stored.topic_id = Uuid();
+    return offsets;
+  };
+  const OffsetCheckpointFile::Offsets recovery_points = read(kRecoveryPointCheckpointName);
+  offsets_.recovery_points = with_ids(recovery_points);
   const bool has_recovery_points =
       !failed && std::ranges::count(names, kRecoveryPointCheckpointName) > 0;
-  offsets_.high_watermarks = read(kHighWatermarkCheckpointName);
-  offsets_.log_starts = read(kLogStartCheckpointName);
-  Loaded loaded{ClaimCleanMark(bugs), !failed};
+  offsets_.high_watermarks = with_ids(read(kHighWatermarkCheckpointName));
+  offsets_.log_starts = with_ids(read(kLogStartCheckpointName));
+  Loaded loaded{ClaimCleanMark(recovery_points, bugs), !failed};
   if (is_clean_ && !has_recovery_points) {
     // A clean shutdown writes them, and only they show that a log is missing.
     LOG(WARNING) << path_ << "/" << kRecoveryPointCheckpointName
@@ -105,12 +112,13 @@ LogDirectory::Loaded LogDirectory::Load(const std::vector<std::string>& names,
   return loaded;
 }
 
-BrokerEpoch LogDirectory::ClaimCleanMark(const ReplicaBugSwitches& bugs) {
+BrokerEpoch LogDirectory::ClaimCleanMark(const OffsetCheckpointFile::Offsets& recovery_points,
+                                         const ReplicaBugSwitches& bugs) {
   const std::string path = path_ + "/" + kCleanMarkName;
   if (hangs() || !env_.file_system->Exists(path)) return kNoBrokerEpoch;
   const auto text = env_.file_system->ReadFile(path, 4096);
   const bool matches = text.ok() && (bugs.storage.trust_text_checkpoints ||
-                                     ShutdownMarkMatches(*text, offsets_.recovery_points));
+                                     ShutdownMarkMatches(*text, recovery_points));
   LOG_IF(WARNING, text.ok() && !matches)
       << path << " does not match " << kRecoveryPointCheckpointName
       << ", so the last shutdown counts as unclean";

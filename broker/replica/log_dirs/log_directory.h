@@ -134,7 +134,8 @@ class LogDirectory {
 
   void EndJob();
   void StopUsing(const absl::Status& why);
-  BrokerEpoch ClaimCleanMark(const ReplicaBugSwitches& bugs);
+  BrokerEpoch ClaimCleanMark(const OffsetCheckpointFile::Offsets& recovery_points,
+                             const ReplicaBugSwitches& bugs);
   void StartWrite();
 
   const LogDirsEnv& env_;

@@ -220,6 +220,26 @@ TEST_F(LogManagerTest, ANewLogIsNotJudgedByTheRecoveryPointOfAnOlderOne) {
   EXPECT_TRUE(open().ok()) << open();
 }
 
+TEST_F(LogManagerTest, ANewLogInheritsNoOffsetsOfAnotherTopic) {
+  // With the other topic's id, and as an earlier release left them during a deletion.
+  for (const Uuid& other : {Uuid({2}), Uuid()}) {
+    CheckpointedOffsets left;
+    left.Set({"t", PartitionIndex(0), other}, {Offset(600), Offset(600), Offset(500)});
+    if (other.is_zero()) left.recovery_points.clear();
+    ASSERT_TRUE(files_.RemoveTree("/d").ok() && files_.CreateDirectories("/d").ok());
+    ASSERT_TRUE(left.Write(&files_, "/d").ok());
+    for (const int64_t end : {0, 600}) {  // The second start follows a crash.
+      Begin();
+      const std::unique_ptr<Log> log = Open();
+      ASSERT_NE(log, nullptr);
+      EXPECT_EQ(log->log_start_offset(), Offset(0));
+      EXPECT_EQ(log->end_offset(), Offset(end));
+      ASSERT_TRUE(AppendAt(*log, BatchOf(std::vector<std::string>(600, "v"))).ok());
+      ASSERT_TRUE(log->Flush().ok());
+    }
+  }
+}
+
 TEST_F(LogManagerTest, TheMetadataLogBesideThePartitionsIsNoneOfThem) {
   ASSERT_TRUE(files_.CreateDirectories("/d/__cluster_metadata-0").ok());
   Begin();

@@ -113,8 +113,7 @@ void LogMover::OnMoved(const std::shared_ptr<Moving>& move, const Outcome& outco
   LogDirectory* const from = places_.catalogue.DirectoryOf(move->name.DirectoryName());
   QCHECK(from != nullptr);
   if (!outcome.has_arrived) {
-    from->offsets().high_watermarks[move->name.Key()] = move->step.high_watermark;
-    if (move->log_start > Offset(0)) from->offsets().log_starts[move->name.Key()] = move->log_start;
+    from->offsets().Raise(move->name, move->step.high_watermark, move->log_start);
     if (!move->closed.ok() && !absl::IsResourceExhausted(move->closed) && !IsDamage(move->closed)) {
       from->Fail(move->closed);
     }

@@ -27,6 +27,7 @@ struct LogOpener::Job {
   std::function<absl::Status()> note;  // writes the directory's note: before a first log
   std::shared_ptr<DirectoryListing> listing = nullptr;  // of `parent`; may be null
   bool needs_files = false;                             // even while it is empty
+  bool trusts_any_start = false;                        // see trust_offsets_by_name
 };
 
 LogOpener::Result LogOpener::Job::Run() {
@@ -50,6 +51,9 @@ LogOpener::Result LogOpener::Job::Run() {
   if (result.positions) {
     options.log_start_offset = std::max(options.log_start_offset, result.positions->log_start);
   }
+  // A log's recovery point is removed before the log is, so this start offset was left behind.
+  if (is_new && options.log_start_offset > options.recovery_point && !trusts_any_start)
+    options.log_start_offset = Offset(0);
   options.is_absent = is_new;
   result.log = Log::Open(fs, path, options);
   if (result.log.ok() && is_new && needs_files) {
@@ -134,6 +138,7 @@ void LogOpener::Start(Request request) {
                                positions.log_start, name.topic_id};
   Job job{places_.env.file_system, name, directory->path(), options, kept != nullptr,
           directory->NoteWriter()};
+  job.trusts_any_start = places_.bugs.trust_offsets_by_name;
   job.needs_files = superseding_.contains(directory_name);
   if (known == nullptr) job.listing = ListingOf(directory);
   auto opened = [this, directory, is_clean, request = std::move(request)](Result result) mutable {
@@ -240,6 +245,11 @@ void LogOpener::OnOpened(Request request, LogDirectory* directory, Result result
     }
   }
   std::unique_ptr<Log> log = *std::move(result.log);
+  // Entries of an earlier log must not be there when this one has records.
+  if (log->end_offset() == Offset(0) && directory->offsets().Of(name).log_start > Offset(0)) {
+    directory->offsets().Forget(name);
+    directory->WriteCheckpoints([](const absl::Status&) {});
+  }
   const Offset high_watermark = std::clamp(directory->offsets().Of(name).high_watermark,
                                            log->log_start_offset(), log->end_offset());
   request.done(Opened{std::move(log), directory, high_watermark});
@@ -265,12 +275,7 @@ void LogOpener::OnFailed(const LogName& name, LogDirectory* directory, const Res
 
 void LogOpener::TakeBackPositions(const LogName& name, LogDirectory* directory,
                                   const KeptPositions& positions) {
-  Offset& high_watermark = directory->offsets().high_watermarks[name.Key()];
-  high_watermark = std::max(high_watermark, positions.high_watermark);
-  if (positions.log_start > Offset(0)) {
-    Offset& log_start = directory->offsets().log_starts[name.Key()];
-    log_start = std::max(log_start, positions.log_start);
-  }
+  directory->offsets().Raise(name, positions.high_watermark, positions.log_start);
   directory->WriteCheckpoints(
       [this, directory, directory_name = name.DirectoryName()](const absl::Status& written) {
         if (!written.ok()) return;

@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "base/check.h"
 #include "base/event_loop.h"
+#include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "broker/replica/log_dirs/copy_chooser.h"
 #include "broker/replica/log_dirs/kept_logs.h"
@@ -60,10 +61,15 @@ struct LogRemover::Job {
       result.is_purged = !result.kept && DeletedTopicIn(files, path, *purged).has_value();
       if (result.is_purged) moved_to += kDeleteSuffix;
     }
+    // The log may be that of an earlier topic with this name.
+    const LogPositions own = stored.For(result.kept.value_or(name.topic_id));
+    positions.high_watermark = std::max(positions.high_watermark, own.high_watermark);
+    positions.log_start = std::max(positions.log_start, own.log_start);
     result.status = result.kept ? KeepLog(files, parent, directory_name,
                                           {*result.kept, name.partition}, positions)
                                 : RenameIn(files, parent, directory_name, moved_to);
     result.moved = result.status.ok();
+    FAILPOINT("broker.log_has_left");
     return result;
   }
 
@@ -76,6 +82,7 @@ struct LogRemover::Job {
   std::shared_ptr<const std::set<Uuid>> deleted;
   std::shared_ptr<const std::set<Uuid>> purged;
   std::unique_ptr<Log> log;
+  StoredPositions stored = {};
 };
 
 void LogRemover::Remove(const LogName& name, std::unique_ptr<Log> log) {
@@ -186,20 +193,20 @@ void LogRemover::Start(const LogName& name, Leaving leaving, LogDirectory::Done 
   // metadata says.
   if (directory == nullptr || directory->has_failed()) return then(absl::OkStatus());
   then = directory->hang_waiters().Add(std::move(then), &absl::OkStatus);
-  const LogPositions stored = directory->offsets().Of(name);
-  const KeptPositions positions{std::max(leaving.high_watermark, stored.high_watermark),
-                                stored.log_start, /*was_deleted=*/true, directory->id()};
+  const KeptPositions positions{leaving.high_watermark, Offset(0), /*was_deleted=*/true,
+                                directory->id()};
   const Fate fate = leaving.fate;
   const std::string moved_to = NameAfterLeaving(name, fate);
   Job job{places_.env.file_system,      name,    directory->path(),     moved_to, fate, positions,
           restorable_.deleted_topics(), purged_, std::move(leaving.log)};
+  job.stored = directory->offsets().Find(name.Key());
   auto on_moved = [this, name, directory, moved_to, fate,
                    then = std::move(then)](const Result& result) mutable {
     OnLeft(name, directory, fate, moved_to, result);
     directory->offsets().Forget(name);
     // A log that stays must not count as moved in.
     if (places_.catalogue.Placed(name.DirectoryName()) != nullptr) {
-      directory->offsets().high_watermarks[name.Key()] = Offset(0);
+      directory->offsets().high_watermarks[name.Key()] = {};
     }
     directory->WriteCheckpoints([then = std::move(then), status = result.status](
                                     const absl::Status&) mutable { then(status); });

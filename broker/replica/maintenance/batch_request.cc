@@ -1,6 +1,5 @@
 #include "broker/replica/maintenance/batch_request.h"
 
-#include <chrono>
 #include <utility>
 
 #include "base/event_loop.h"
@@ -10,8 +9,6 @@
 
 namespace quorate {
 namespace {
-
-constexpr Micros kAnswerTimeout = std::chrono::seconds(30);
 
 // The batches in an answer to the one partition.
 absl::StatusOr<SharedBytes> BatchesOf(const absl::StatusOr<kafka::FetchResponse>& response) {
@@ -31,14 +28,14 @@ absl::StatusOr<SharedBytes> BatchesOf(const absl::StatusOr<kafka::FetchResponse>
 }  // namespace
 
 BatchRequest::BatchRequest(EventLoop* loop, Network* network, const Endpoint& broker,
-                           FetchPartition wanted, Done done)
+                           FetchPartition wanted, Micros timeout, Done done)
     : loop_(loop), wanted_(wanted), done_(std::move(done)) {
   network->Connect(broker, kBrokerConnectTimeout,
-                   guard_.Wrap([this](absl::StatusOr<std::unique_ptr<Connection>> stream) {
+                   guard_.Wrap([this, timeout](absl::StatusOr<std::unique_ptr<Connection>> stream) {
                      if (!stream.ok()) return Finish(stream.status());
                      connection_ = std::make_unique<KafkaClientConnection>(
-                         loop_, KafkaClientConnection::Options{"scrubber", kBrokerFetchFrameMax,
-                                                               kAnswerTimeout});
+                         loop_,
+                         KafkaClientConnection::Options{"scrubber", kBrokerFetchFrameMax, timeout});
                      connection_->Start(*std::move(stream));
                      Send();
                    }));

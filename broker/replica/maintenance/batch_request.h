@@ -27,12 +27,12 @@ class BatchRequest {
   using Done = absl::AnyInvocable<void(absl::StatusOr<SharedBytes>)>;
 
   // Sends the request at once. `done` runs once, later, unless this object is destroyed before;
-  // `done` may destroy it.
+  // `done` may destroy it. `timeout` is for the response.
   // ERRORS to `done`: kUnavailable, kDeadlineExceeded (no connection, or it ended), kDataLoss (an
   // answer that cannot be read), Kafka errors of the partition, kFailedPrecondition (the other
   // broker's log differs before the offset).
   BatchRequest(EventLoop* loop, Network* network, const Endpoint& broker, FetchPartition wanted,
-               Done done);
+               Micros timeout, Done done);
   BatchRequest(const BatchRequest&) = delete;
   BatchRequest& operator=(const BatchRequest&) = delete;
 

@@ -1,17 +1,18 @@
 // broker/replica/maintenance/replica_damage.h
 //
-// ReplicaDamage handles damage in one replica's log. It checks records that readers seem unable to
-// use. A damaged replica asks the controller to remove it from the in-sync and the eligible
-// replicas. The controller does so if another one of these can lead; until then a damaged leader
-// continues to lead (scenario G21), unless it serves nothing at all.
+// ReplicaDamage handles damage in one replica's log. It has corrupt batches repaired. If that is
+// impossible, a leader whose readers are blocked asks the controller to remove it from the in-sync
+// and the eligible replicas. The controller does so if another one of these can lead; until then a
+// damaged leader continues to lead (scenario G21), unless it serves nothing at all.
 //
-//   read again and again -> looked at on the pool -> found -> GiveUpPlace -> image: not counted on
+//   Repair -> fails -> OnReaderBlocked -> found -> GiveUpPlace -> image: not counted on
 //
 // Thread-compatible: owned by a Partition, which sets the log aside in the end.
 #pragma once
 
 #include <memory>
-#include <string>
+#include <optional>
+#include <utility>
 
 #include "absl/status/status.h"
 #include "base/clock.h"
@@ -19,7 +20,7 @@
 #include "base/ids.h"
 #include "broker/replica/partition/partition_env.h"
 #include "metadata/metadata_image.h"
-#include "storage/log.h"
+#include "storage/verify_job.h"
 
 namespace quorate {
 
@@ -37,11 +38,11 @@ class ReplicaDamage {
     ~Owner() = default;
   };
 
-  // `owner` outlives this. `name`: for log lines.
-  ReplicaDamage(std::shared_ptr<PartitionEnv> env, const TopicPartition& partition,
-                std::string name, Owner* owner)
-      : env_(std::move(env)), partition_(partition), name_(std::move(name)), owner_(owner) {}
+  // `owner` outlives this.
+  ReplicaDamage(std::shared_ptr<PartitionEnv> env, const TopicPartition& partition, Owner* owner)
+      : env_(std::move(env)), partition_(partition), owner_(owner) {}
 
+  bool leads() const { return owner_->leads(); }
   bool found() const { return found_; }
   // The damage that was found while this replica led.
   const absl::Status& why() const { return why_; }
@@ -55,17 +56,23 @@ class ReplicaDamage {
     OnMended();
   }
   // If other damage is left, readers find it again.
-  void OnMended() { found_at_ = kNoOffset; }
+  void OnMended() {
+    found_at_ = kNoOffset;
+    unrepairable_until_.reset();
+  }
   // why(), if that damage is still in a log that begins at `start`; else OK.
   absl::Status KnownFrom(Offset start) const {
     return found_at_ >= start ? why_ : absl::OkStatus();
   }
   bool was_replaced() const { return was_replaced_; }
 
-  // A reader repeats its read from `offset`, or `status` is damage: checks the records there, but
-  // not too often. REQUIRES: the partition leads, and `log` is its log. (A follower that left the
-  // ISR could come back by its earlier fetches.)
-  void Look(const Log& log, Offset offset, const absl::Status& status);
+  // Starts the repair of `bad`, unless one has just failed there.
+  void Repair(const BadBatch& bad);
+  // A reader cannot get past `bad`. If its repair has failed, a leader resigns. (A follower that
+  // left the ISR could come back by its earlier fetches.)
+  void OnReaderBlocked(const BadBatch& bad);
+  // A reader at `offset` needs a corrupt transaction index, which has no repair.
+  void OnCorruptIndex(Offset offset, const absl::Status& why);
 
   // Asks the controller, unless it was already asked in the present state. The answer comes with
   // the image. `noted_by`: as in IsrProposal.
@@ -74,20 +81,22 @@ class ReplicaDamage {
   void AskAnew() { asking_ = false; }
 
  private:
-  void OnVerdict(const absl::Status& verdict, Offset offset, LeaderEpoch epoch);
+  bool IsUnrepairable(Offset offset) const;
+  void NoteUnrepairable(Offset offset, const absl::Status& why);
+  // Asks at most once for each failed repair.
+  void MaybeResign();
   void OnAnswer(const absl::Status& answer);
 
   const std::shared_ptr<PartitionEnv> env_;
   const TopicPartition partition_;
-  const std::string name_;
   Owner* const owner_;
   bool found_ = false;
   bool was_replaced_ = false;
   absl::Status why_;
   Offset found_at_ = kNoOffset;  // of why_
   bool asking_ = false;
-  bool looking_ = false;
-  MonoTime no_look_before_;
+  bool may_resign_ = false;
+  std::optional<MonoTime> unrepairable_until_;  // then found_at_ gets another repair
   Guard guard_;
 };
 

@@ -48,7 +48,7 @@ Partition::Partition(std::shared_ptr<PartitionEnv> env, LogName name, ReplicaCon
       id_{name_.topic_id, name_.partition},
       traffic_(env_->traffic.For(id_.topic_id)),
       config_(config),
-      damage_(env_, id_, name_.DirectoryName(), this),
+      damage_(env_, id_, this),
       shortage_(env_, id_, this),
       place_(env_, id_, state_),
       seat_(env_, name_, config_, this),
@@ -191,9 +191,11 @@ void Partition::TakeRole() {
   const bool is_news = !found_at_start_;
   if (state_.leader != kNoNode) found_at_start_ = false;
   const Offset high_watermark = high_watermark_;
-  taken_epoch_ = state_.leader_epoch;
+  const LeaderEpoch epoch_before = std::exchange(taken_epoch_, state_.leader_epoch);
   if (state_.leader == env_->broker) {
     BecomeLeader();
+  } else if (epoch_before != taken_epoch_ && HasUnprovenStart()) {
+    StartCut(Offset(0), /*fully=*/true);  // The leader then tells where to start.
   } else {
     BecomeFollower();
   }

@@ -143,6 +143,7 @@ class Partition final : public CheckpointSource,
     Offset gaps_to{0};                   // and from its Log::compaction()
     Offset purged_to{0};
     Offset compacted_to{0};
+    SharedBytes trimmed_producers;  // see FetchPartitionResult
   };
   enum class AnswerResult {
     kApplied,  // or rightly ignored: continue
@@ -283,6 +284,10 @@ class Partition final : public CheckpointSource,
   AnswerResult OnAnswerWritten(const Answer& answer, LeaderEpoch epoch,
                                const std::optional<absl::StatusOr<AppendResult>>& appended);
   void FollowOffsets(const Answer& answer);
+  // Learns of the producers whose batches the leader has deleted, to recognize their retries.
+  void AdoptProducers(std::string_view trimmed);
+  // True if nothing vouches for the start offset of this follower's empty log.
+  bool HasUnprovenStart() const;
   // Quarantines the log, and returns true, if it may have lost records below the leader's log
   // start, where the two can no longer be compared.
   bool QuarantineIfIncomparable(Offset leaders_start);

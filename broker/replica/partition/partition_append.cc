@@ -50,10 +50,15 @@ absl::Status VerdictError(ProducerVerdict verdict) {
       return KafkaStatus(KafkaError::kDuplicateSequenceNumber);
     case ProducerVerdict::kFirstInDoubt:  // every client repeats what is refused with this error
       return KafkaStatus(KafkaError::kNotEnoughReplicas,
-                         "the producer is not known here, and an earlier batch of it may be on its "
-                         "way: this one is taken if it comes again without one");
+                         "an earlier batch of this producer may be on its way; retry it first");
     case ProducerVerdict::kOutOfOrderSequence:
       return KafkaStatus(KafkaError::kOutOfOrderSequenceNumber);
+    // librdkafka then aborts and raises its epoch. It takes OUT_OF_ORDER_SEQUENCE_NUMBER for
+    // fatal, and DUPLICATE_SEQUENCE_NUMBER for a success.
+    case ProducerVerdict::kReusedSequence:
+      return KafkaStatus(KafkaError::kUnknownProducerId,
+                         "these sequence numbers were used by other records; abort the "
+                         "transaction and get a new producer epoch");
     case ProducerVerdict::kStaleProducerEpoch:
       return KafkaStatus(KafkaError::kInvalidProducerEpoch);
     case ProducerVerdict::kStaleCoordinatorEpoch:
@@ -72,6 +77,11 @@ bool IsFailure(const absl::Status& refusal) {
   const KafkaError error = kafka::ErrorFor(refusal);
   return error != KafkaError::kNotLeaderOrFollower && error != KafkaError::kMessageTooLarge &&
          error != KafkaError::kCorruptMessage;
+}
+
+bool IsTransactional(const AppendRequest& request) {
+  const auto batch = RecordBatchView::ParseHeader(request.batches.view());
+  return batch.ok() && batch->is_transactional();
 }
 
 LeaderAppend PieceOf(const AppendQueue::Entry& append, const IntakeRules& rules) {
@@ -187,7 +197,7 @@ bool Partition::AwaitWriter() {
     seat_.is_writing() ? seat_.WhenWritten(std::move(drain)) : queue.WhenRoom(std::move(drain));
   }
   if (queue.MustReject()) {
-    appends_.NoteRetriableError(env_->loop->Now());
+    appends_.NoteRetriableError();
     for (AppendQueue::Entry& append : appends_.TakeOfClients()) {
       if (log() != nullptr)
         seat_.log()->producers().NoteRefused(append.request.batches.view(),
@@ -220,16 +230,18 @@ void Partition::Drain() {
     absl::Status status = CheckAppend(append, now.now());
     if (status.ok()) {
       write->pieces.push_back(PieceOf(append, config_.intake));
+      write->pieces.back().may_be_reordered =
+          state_.leader_epoch > LeaderEpoch(0) || appends_.had_retriable_error();
       continue;
     }
     if (log() != nullptr && append.request.origin == AppendOrigin::kClient) {
       seat_.log()->producers().NoteRefused(append.request.batches.view(),
                                            append.request.connection);
       const KafkaError error = kafka::ErrorFor(status);
-      const bool is_retriable =
-          error == KafkaError::kNotEnoughReplicas || error == KafkaError::kNotLeaderOrFollower;
-      if (is_retriable && log()->end_offset() > Offset(0))
-        appends_.NoteRetriableError(env_->loop->Now());
+      const bool is_retriable = error == KafkaError::kNotEnoughReplicas ||
+                                error == KafkaError::kNotLeaderOrFollower ||
+                                error == KafkaError::kKafkaStorageError;
+      if (is_retriable && log()->end_offset() > Offset(0)) appends_.NoteRetriableError();
     }
     refused.emplace_back(std::exchange(append, {}), std::move(status));
   }
@@ -271,7 +283,10 @@ void Partition::OnWritten(LeaderWrite& write,
   if (leading_.leads()) leading_.BeforeAppend(write.end_before);
   bool rolled = false;
   for (const auto& result : results) rolled = rolled || (result.ok() && result->rolled);
-  if (log()->end_offset() > write.end_before) reads_.watches().OnAppend();
+  if (log()->end_offset() > write.end_before) {
+    log()->TrustAppended(env_->loop->Now());
+    reads_.watches().OnAppend();
+  }
   if (rolled || seat_.MustFlush(log()->end_offset()) || BUGGIFY("broker.flush_early", 0.1))
     seat_.Flush();
   seat_.FlushInTime();
@@ -295,12 +310,8 @@ void Partition::OnAppended(AppendQueue::Entry&& append,
     status = KafkaStatus(KafkaError::kNotEnoughReplicas,
                          "sequence numbers are missing before this batch, and earlier records are "
                          "not committed yet");
-  } else if (result.ok() && result->verdict == ProducerVerdict::kOutOfOrderSequence &&
-             appends_.ExpectsGaps(env_->loop->Now())) {
-    // librdkafka would bump its epoch, and then write the batches again that were appended but not
-    // yet acknowledged.
-    status = KafkaStatus(KafkaError::kNotEnoughReplicas, "an earlier batch must be retried first");
   }
+  if (kafka::ErrorFor(status) == KafkaError::kKafkaStorageError) appends_.NoteRetriableError();
   if (absl::IsResourceExhausted(result.status()) && !Log::IsBatchTooLarge(result.status())) {
     LOG_EVERY_T(WARNING, 10) << name_.DirectoryName() << ": rejecting writes: " << result.status();
     shortage_.Begin(result.status());
@@ -327,6 +338,8 @@ void Partition::OnAppended(AppendQueue::Entry&& append,
   outcome.log_start_offset = log()->log_start_offset();
   outcome.leader_epoch = taken_epoch_;
   const Offset needed = forgotten ? log()->end_offset() : result->last_offset + 1;
+  if (result->verdict == ProducerVerdict::kDuplicate && IsTransactional(append.request))
+    return leading_.AcknowledgeTransactionalRetry(std::move(append), needed, std::move(outcome));
   leading_.Acknowledge(std::move(append), needed, std::move(outcome));
 }
 

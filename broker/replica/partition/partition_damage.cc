@@ -31,6 +31,7 @@ void Partition::Mend(const ScrubPlace& place, std::string batches, LogSeat::CutD
 
 void Partition::OnMended(const std::shared_ptr<File>& to_sync) {
   damage_.OnMended();
+  reads_.OnRepaired();
   if (to_sync == nullptr) return seat_.Flush();
   seat_.directory()->pool()->Run([to_sync] {
     const absl::Status synced = to_sync->Sync();

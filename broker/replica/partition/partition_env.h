@@ -17,7 +17,6 @@
 #include "broker/replica/fetch/redirects.h"
 #include "broker/replica/leader/isr_updater.h"
 #include "broker/replica/leader/leader_state.h"
-#include "broker/replica/maintenance/repeated_reads.h"
 #include "broker/replica/partition/role_lines.h"
 
 namespace quorate {
@@ -26,6 +25,7 @@ class EventLoop;
 class FetchPurgatory;
 class LogManager;
 class PartitionEvents;
+class Repairer;
 class RetentionLog;
 class TimeChecker;
 struct Throttles;
@@ -40,6 +40,7 @@ struct PartitionEnv {
   LogManager* logs = nullptr;
   FetchPurgatory* purgatory = nullptr;
   TimeChecker* times = nullptr;
+  Repairer* repairer = nullptr;
   RetentionLog* retention_log = nullptr;
   Throttles* throttles = nullptr;
   IsrUpdater* isr_updater = nullptr;
@@ -55,10 +56,7 @@ struct PartitionEnv {
   std::function<bool()> holds_lease;
   std::function<void(Task)> await_lease;
   std::function<bool(NodeId leader)> has_contact;  // see LeaderContact
-  // Checks a follower's batches from this offset on, and repairs them.
-  std::function<void(const TopicPartition&, Offset)> urge_scrub;
   Redirects redirects;
-  RepeatedReads repeated_reads;
   RoleLines role_lines;
   TrafficBook traffic;
   BackupBarriers barriers;

@@ -153,6 +153,7 @@ Partition::AnswerResult Partition::OnAnswerWritten(const Answer& answer, LeaderE
     if (!log()->failure().ok()) GoOffline(log()->failure());
     return AnswerResult::kRetry;
   }
+  log()->TrustAppended(env_->loop->Now());
   if ((*appended)->rolled || seat_.MustFlush(log()->end_offset())) seat_.Flush();
   seat_.FlushInTime();
   env_->logs->checkpoints().MarkDirty(shared_from_this());
@@ -161,10 +162,25 @@ Partition::AnswerResult Partition::OnAnswerWritten(const Answer& answer, LeaderE
 }
 
 void Partition::FollowOffsets(const Answer& answer) {
+  if (!answer.trimmed_producers.empty()) AdoptProducers(answer.trimmed_producers.view());
   FollowLogStart(answer.log_start_offset);
   following_.SetLevel(log()->end_offset() >= answer.high_watermark);
   const Offset high_watermark = std::min(answer.high_watermark, log()->end_offset());
   if (high_watermark > high_watermark_) SetHighWatermark(high_watermark);
+}
+
+void Partition::AdoptProducers(std::string_view trimmed) {
+  const absl::StatusOr<ProducerStateTable> table = ProducerStateTable::Parse(trimmed);
+  if (!table.ok()) return;  // The next fetch asks again.
+  seat_.log()->producers().AdoptTrimmed(*table);
+  following_.OnProducersAdopted();
+}
+
+// Without records or epochs, the log cannot diverge from the leader's. It would join the ISR with
+// whatever start offset it has, and as a later leader make the others delete what is below.
+bool Partition::HasUnprovenStart() const {
+  return log()->empty() && log()->epochs().empty() && log()->log_start_offset() > Offset(0) &&
+         state_.leader != kNoNode && !IsCountedOn() && !env_->bugs.trust_offsets_by_name;
 }
 
 void Partition::FollowLogStart(Offset leaders) {

@@ -224,7 +224,7 @@ struct PartTest : ::testing::Test, IsrProposals::Owner, ReplicaDamage::Owner {
   int isr_changes = 0;
   int damage_repeats = 0;
   IsrProposals isr{env, &leader, this};
-  ReplicaDamage damage{env, kPartition, "t-0", this};
+  ReplicaDamage damage{env, kPartition, this};
 };
 
 TEST_F(PartTest, AReplicaThatLagsIsProposedToLeaveTheIsr) {

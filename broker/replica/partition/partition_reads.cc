@@ -24,6 +24,9 @@ namespace {
 using kafka::KafkaError;
 using kafka::KafkaStatus;
 
+// About 900 KB in a follower's response.
+constexpr size_t kMaxTrimmedProducers = 4000;
+
 }  // namespace
 
 PartitionReads::PartitionReads(const std::shared_ptr<PartitionEnv>& env, const Partition& partition,
@@ -37,7 +40,8 @@ PartitionReads::PartitionReads(const std::shared_ptr<PartitionEnv>& env, const P
       damage_(damage),
       traffic_(traffic),
       watches_([purgatory = env->purgatory](WatchKey key) { purgatory->Wake(key); }),
-      cold_reads_(env, seat, [this] { watches_.WakeAll(); }) {
+      cold_reads_(env, seat, [this] { watches_.WakeAll(); }),
+      verified_reads_(env, seat, damage, [this] { watches_.WakeAll(); }) {
   QCHECK(traffic != nullptr);
 }
 
@@ -203,6 +207,12 @@ FetchPartitionResult PartitionReads::ReadFor(const FetchSpec& spec, const FetchP
                    fetch.log_start_offset < log()->log_start_offset())) {
     *answer_now = true;
   }
+  if (follower && fetch.wants_producers && limit.max_bytes > 0) {
+    const ProducerStateTable& all = log()->producers().table();
+    result.trimmed_producers = SharedBytes::FromString(
+        all.TrimmedProducers(log()->log_start_offset(), kMaxTrimmedProducers).Serialize());
+    *answer_now = true;
+  }
   if (fetch.fetch_offset >= upper || limit.max_bytes <= 0) return result;
   if (absl::Status read = ReadRecords(spec, fetch.fetch_offset, upper, limit, &result);
       !read.ok()) {
@@ -224,20 +234,21 @@ absl::Status PartitionReads::ReadRecords(const FetchSpec& spec, Offset from, Off
   const ColdReads::Found found = cold_reads_.Find(from, limit.max_bytes, limit.may_load);
   result->is_loading = found == ColdReads::Found::kLoading;
   if (found != ColdReads::Found::kInMemory) return absl::OkStatus();
-  auto read = log()->Read(from, upper, limit.max_bytes, limit.at_least_one);
+  Q_ASSIGN_OR_RETURN(
+      std::optional<LogReadResult> read,
+      verified_reads_.Read({from, upper, limit.max_bytes, limit.at_least_one, limit.may_load,
+                            /*is_for_repair=*/spec.internal && !follower}));
+  result->is_loading = !read && verified_reads_.has_job();
+  if (!read) return absl::OkStatus();
   const bool needs_aborted =
-      !follower && read.ok() && read->bytes > 0 && spec.isolation == Isolation::kReadCommitted;
+      !follower && read->bytes > 0 && spec.isolation == Isolation::kReadCommitted;
   if (needs_aborted) {
     const ColdReads::Found indexes =
         cold_reads_.FindAborted(from, read->next_offset, limit.may_load);
     result->is_loading = indexes == ColdReads::Found::kLoading;
     if (indexes != ColdReads::Found::kInMemory) return absl::OkStatus();
   }
-  if (throttle != nullptr && read.ok()) throttle->Pay(read->bytes);
-  // Who mends its own log says nothing of this one.
-  const bool mends = spec.internal && !follower;
-  if (!mends && (!read.ok() || read->bytes > 0)) NoteRead(from, read.status());
-  if (!read.ok()) return read.status();
+  if (throttle != nullptr) throttle->Pay(read->bytes);
   if (follower || spec.for_backup || spec.for_share_group) {
     result->times_right_from = log()->times().right_from();
     result->gaps_to = log()->compaction().gaps_to;
@@ -246,7 +257,7 @@ absl::Status PartitionReads::ReadRecords(const FetchSpec& spec, Offset from, Off
   }
   if (needs_aborted) {
     auto aborted = log()->AbortedTransactions(from, read->next_offset);
-    if (IsDamage(aborted.status())) NoteRead(from, aborted.status());
+    if (IsDamage(aborted.status())) damage_.OnCorruptIndex(from, aborted.status());
     Q_ASSIGN_OR_RETURN(result->aborted, std::move(aborted));
   }
   result->records = std::move(read->slices);
@@ -294,7 +305,7 @@ void PartitionReads::CountDelivered(int64_t bytes, int64_t records) {
 void PartitionReads::LetRest(const FetchSpec& spec, const FetchPartition& fetch,
                              FetchPartitionResult* result) {
   result->is_quiet = result->status.ok() && !result->diverging.has_value() &&
-                     result->preferred_replica == kNoNode &&
+                     result->preferred_replica == kNoNode && !fetch.wants_producers &&
                      (leading_.leads() || ServesAsFollower(spec, fetch)) &&
                      result->high_watermark == partition_.high_watermark() &&
                      fetch.fetch_offset >=
@@ -404,11 +415,15 @@ EpochEndOutcome PartitionReads::EndOffsetFor(const EpochEndQuery& query) const {
   return outcome;
 }
 
-void PartitionReads::NoteRead(Offset offset, const absl::Status& status) {
-  if (env_->bugs.ignore_repeated_reads) return;
-  if (!env_->repeated_reads.Note(partition_.id(), offset) && !IsDamage(status)) return;
-  if (partition_.role() == Partition::Role::kLeader) damage_.Look(*log(), offset, status);
-  if (partition_.role() == Partition::Role::kFollower) env_->urge_scrub(partition_.id(), offset);
+void PartitionReads::ReadVerified(const VerifiedReads::Request& request, ReadDone done) {
+  if (log() == nullptr) return done(absl::NotFoundError("the partition's log is not open"));
+  absl::StatusOr<std::optional<LogReadResult>> read = verified_reads_.Read(request);
+  if (!read.ok()) return done(read.status());
+  if (std::optional<LogReadResult>& batches = *read) return done(*std::move(batches));
+  verified_reads_.AfterJob(
+      [this, hold = partition_.weak_from_this(), request, done = std::move(done)]() mutable {
+        if (!hold.expired()) ReadVerified(request, std::move(done));
+      });
 }
 
 }  // namespace quorate

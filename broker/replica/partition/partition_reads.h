@@ -15,6 +15,7 @@
 
 #include "broker/replica/fetch/cold_reads.h"
 #include "broker/replica/fetch/fetch_watches.h"
+#include "broker/replica/fetch/verified_reads.h"
 #include "broker/replica/follower/following.h"
 #include "broker/replica/leader/leading.h"
 #include "broker/replica/maintenance/replica_damage.h"
@@ -50,9 +51,10 @@ class PartitionReads {
   // Counts a fetch whose response has `result`.
   void CountRead(const FetchSpec& spec, const FetchPartitionResult& result);
   void CountDelivered(int64_t bytes, int64_t records);
-  // A reader read from `offset`, with the result `status`. If a reader repeats this again and
-  // again, the records may be damaged, so they are checked.
-  void NoteRead(Offset offset, const absl::Status& status);
+  // Reads outside a fetch, in any role. See ReplicaManager::ReadVerified.
+  using ReadDone = absl::AnyInvocable<void(absl::StatusOr<LogReadResult>)>;
+  void ReadVerified(const VerifiedReads::Request& request, ReadDone done);
+  void OnRepaired() { verified_reads_.OnRepaired(); }
   // Committed records are about to be removed: those that consumers have yet to get are not sent.
   void RevokeRecords();
   // The delayed fetches. FetchPurgatory::Wake is called when ReadFor may have a new result for one.
@@ -86,7 +88,7 @@ class PartitionReads {
   // The exclusive end of the records that the fetcher may get.
   Offset VisibleEnd(const FetchSpec& spec, const FetchPartitionResult& result) const;
   // Adds the batches in [from, upper) to `result`, unless a throttle holds them back, or they are
-  // not in memory.
+  // not in memory or not verified yet.
   absl::Status ReadRecords(const FetchSpec& spec, Offset from, Offset upper, ReadLimit limit,
                            FetchPartitionResult* result);
   // The throttle that records for this follower have to pass; null: none.
@@ -105,6 +107,7 @@ class PartitionReads {
   TopicTraffic* const traffic_;
   FetchWatches watches_;
   ColdReads cold_reads_;
+  VerifiedReads verified_reads_;
   std::shared_ptr<std::atomic<bool>> revoked_;  // in the slices of consumers; null until one reads
   bool waits_for_throttle_ = false;
 };

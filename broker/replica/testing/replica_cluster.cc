@@ -82,6 +82,7 @@ class ReplicaServer {
         fetch.log_start_offset = Offset(wire.log_start_offset);
         fetch.max_bytes = wire.partition_max_bytes;
         fetch.high_watermark = Offset(wire.high_watermark);
+        fetch.wants_producers = wire.wants_producers;
       }
     }
     for (const auto& topic : request.forgotten_topics_data) {
@@ -131,6 +132,7 @@ class ReplicaServer {
         to.gaps_to = from.gaps_to.value();
         to.purged_to = from.purged_to.value();
         to.compacted_to = from.compacted_to.value();
+        to.trimmed_producers = from.trimmed_producers;
         for (FileSlice& slice : from.records) to.records.Add(std::move(slice));
       }
       const auto it = peers_.find(id);

@@ -1,0 +1,78 @@
+// Replicas of a partition whose oldest records were deleted.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <string>
+#include <utility>
+
+#include "broker/replica/testing/replica_cluster.h"
+#include "storage/records/record_batch_builder.h"
+
+namespace quorate::testing {
+namespace {
+
+class TrimmedLogTest : public ::testing::Test {
+ protected:
+  // The offset that the leader gives to the first batch of an idempotent producer.
+  Offset ProduceIdempotently(int leader) {
+    BatchOptions options;
+    options.producer_id = ProducerId(7);
+    options.producer_epoch = ProducerEpoch(0);
+    options.base_sequence = 0;
+    RecordBatchBuilder batch(options);
+    batch.Add(cluster_.loop().clock().WallNow(), std::nullopt, "once");
+    AppendRequest request;
+    request.partition = id_;
+    request.batches = SharedBytes::FromString(batch.Build());
+    Offset base = kNoOffset;
+    cluster_.replicas(leader).Append(std::move(request),
+                                     [&](const AppendOutcome& out) { base = out.base_offset; });
+    cluster_.Run();
+    return base;
+  }
+  void WipeBroker2() {
+    cluster_.Crash(2);
+    cluster_.Fence(2);
+    cluster_.broker(2).files.Wipe();
+    ASSERT_TRUE(cluster_.broker(2).files.CreateDirectories("/data").ok());
+  }
+  void FailOverToBroker2() {
+    cluster_.Restart(2);
+    cluster_.Run(std::chrono::seconds(5));
+    cluster_.Crash(1);
+    cluster_.Fence(1);
+    cluster_.Run();
+    ASSERT_EQ(cluster_.image().FindPartition(id_)->leader, NodeId(2));
+  }
+
+  ReplicaCluster cluster_{3};
+  const TopicPartition id_ = cluster_.MakeTopic("t", {1, 2, 3});
+};
+
+TEST_F(TrimmedLogTest, AReplicaLearnsOfProducersWhoseBatchesAreDeleted) {
+  ASSERT_EQ(ProduceIdempotently(1), Offset(0));
+  cluster_.replicas(1).Trim({{id_, Offset(1), std::chrono::seconds(1)}}, [](const auto&) {});
+  cluster_.Run();
+  WipeBroker2();
+  FailOverToBroker2();
+  EXPECT_EQ(ProduceIdempotently(2), Offset(0));
+  EXPECT_EQ(cluster_.Positions(2, id_).end_offset, Offset(1));
+}
+
+TEST_F(TrimmedLogTest, AnEmptyReplicaDoesNotImposeItsStartOffset) {
+  for (const char* value : {"a", "b", "c"}) cluster_.Produce(1, id_, value);
+  cluster_.Run();
+  WipeBroker2();
+  // Files without topic ids, as an earlier release may have left them for another topic.
+  for (const char* name : {kRecoveryPointCheckpointName, kLogStartCheckpointName}) {
+    const OffsetCheckpointFile file(&cluster_.broker(2).files, std::string("/data/") + name);
+    ASSERT_TRUE(file.Write({{{"t", PartitionIndex(0)}, Offset(2)}}).ok());
+  }
+  FailOverToBroker2();
+  for (const int broker : {2, 3})
+    EXPECT_THAT(cluster_.Values(broker, id_), ::testing::ElementsAre("a", "b", "c")) << broker;
+}
+
+}  // namespace
+}  // namespace quorate::testing
