@@ -545,6 +545,14 @@ TEST_F(CheckersTest, ARenewedTopicLacksOnlyWhatAnEarlierOneHad) {
   EXPECT_EQ(Found(), "renewal");
 }
 
+TEST_F(CheckersTest, ARenewedTopicStartsAtZeroUntilItIsTrimmed) {
+  RenewalChecker renewals(verdict_);
+  renewals.OnUntrimmedStart({"renewed", 0}, 1, 0);
+  EXPECT_EQ(Found(), "");
+  renewals.OnUntrimmedStart({"renewed", 0}, 1, 1);
+  EXPECT_EQ(Found(), "renewal");
+}
+
 TEST_F(CheckersTest, ARestartBringsNothingBack) {
   RecoveryChecker recoveries(verdict_, true);
   recoveries.OnEnd(1, "t-0", 5, INT64_MAX);  // in a write

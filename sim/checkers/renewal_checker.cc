@@ -39,6 +39,14 @@ void RenewalChecker::OnRead(const PartitionName& partition, int64_t offset,
   read->second.last = record.number;
 }
 
+void RenewalChecker::OnUntrimmedStart(const PartitionName& partition, int32_t node, int64_t start) {
+  if (start == 0) return;
+  verdict_.Add("renewal",
+               absl::StrFormat("%s on node %d starts at offset %d, but no records were deleted",
+                               partition.ToString(), node, start),
+               {partition, start, node});
+}
+
 void RenewalChecker::Finish() {
   for (const auto& [partition, last] : sent_) {
     const auto read = read_.find(partition);

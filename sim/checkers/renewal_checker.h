@@ -21,6 +21,8 @@ class RenewalChecker {
   void OnSend(const PartitionName& partition, const RecordName& record);
   void OnAck(const PartitionName& partition, const RecordName& record);
   void OnRead(const PartitionName& partition, int64_t offset, const RecordName& record);
+  // The log start offset of a replica of a topic from which no request has deleted records.
+  void OnUntrimmedStart(const PartitionName& partition, int32_t node, int64_t start);
   // The producer ended there before its last record.
   void OnEnded(const PartitionName& partition) { sent_.erase(partition); }
   // The reader got to the end, and the last records were sent when the topic was there to stay.

@@ -264,8 +264,15 @@ void SimConsumer::OnRecords(const PartitionName& name, Lane& lane, int64_t asked
                             std::string_view bytes, AbortedProducers aborted) {
   while (!bytes.empty()) {
     const auto batch = RecordBatchView::Parse(bytes);
-    if (!batch.ok()) return;  // The last one may be cut short.
-    if (!batch->VerifyCrc()) {
+    if (!batch.ok()) {
+      // The last one may be cut short.
+      if (bytes.size() < kBatchHeaderBytes || RecordBatchView::ParseHeader(bytes).ok()) return;
+      return history_.OnOutrage("integrity",
+                                absl::StrFormat("%s: the batch at offset %d has a corrupt header",
+                                                name.ToString(), asked),
+                                {name, asked});
+    }
+    if (!(options_.skips_crc && options_.skips_crc(name)) && !batch->VerifyCrc()) {
       history_.OnOutrage("integrity",
                          absl::StrFormat("%s: a batch at offset %d has a bad CRC", name.ToString(),
                                          batch->base_offset().value()),

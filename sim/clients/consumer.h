@@ -33,6 +33,8 @@ struct ConsumerOptions {
   std::function<void(const PartitionName&, const Record&)> on_committed = {};
   bool compacted = false;  // offsets may be missing
   std::string rack = {};   // client.rack
+  // Where it returns true, the consumer checks no CRC, as librdkafka by default.
+  std::function<bool(const PartitionName&)> skips_crc = {};
 };
 
 // Knows whose records do not count within one answer to a reader of committed records.

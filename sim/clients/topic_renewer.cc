@@ -6,6 +6,7 @@
 #include "base/event_loop.h"
 #include "proto/kafka/error.h"
 #include "proto/kafka/messages/create_topics.h"
+#include "proto/kafka/messages/delete_records.h"
 #include "proto/kafka/messages/delete_topics.h"
 
 namespace quorate::sim {
@@ -20,6 +21,7 @@ constexpr Micros kRecreateTimeout = std::chrono::seconds(3);
 constexpr Micros kLateness = std::chrono::seconds(21);
 constexpr Micros kLook = std::chrono::milliseconds(100);
 constexpr int64_t kPauseHigh = 12'000'000;
+constexpr double kTrimsFirst = 0.8;
 
 }  // namespace
 
@@ -30,14 +32,36 @@ void TopicRenewer::Stop() {
 }
 
 void TopicRenewer::RenewLater() {
+  client_.RefreshMetadata();
   const Micros pause(client_.random().Between(0, kPauseHigh));
   client_.loop().RunAfter(pause, [this] {
     if (stopped_) {
       Make();
     } else {
-      Delete();
+      Trim(client_.random().Chance(kTrimsFirst) ? 0 : plan_.partitions);
     }
   });
+}
+
+void TopicRenewer::Trim(int32_t partition) {
+  if (partition == plan_.partitions) return Delete();
+  const LeaderView* const leader = client_.LeaderOf({plan_.name, partition});
+  KafkaPeer* const peer = leader == nullptr ? nullptr : client_.PeerOf(leader->leader);
+  if (peer == nullptr) return Trim(partition + 1);
+  may_be_trimmed_ = true;
+  untrimmed_id_ = Uuid();
+  kafka::DeleteRecordsRequest request;
+  request.timeout_ms = kTimeoutMs / 4;
+  auto& topic = request.topics.emplace_back();
+  topic.name = plan_.name;
+  auto& trimmed = topic.partitions.emplace_back();
+  trimmed.partition_index = partition;
+  trimmed.offset = -1;  // the high watermark
+  peer->Call(2, request, kRecreateTimeout,
+             [this, partition](const absl::StatusOr<kafka::DeleteRecordsResponse>& response) {
+               if (!response.ok()) no_trim_after_ = client_.loop().Now() + kLateness;
+               Trim(partition + 1);
+             });
 }
 
 void TopicRenewer::Delete() {
@@ -67,11 +91,21 @@ void TopicRenewer::Make() {
   config.value = "2";
   client_.AnyPeer()->Call(
       7, request, kRecreateTimeout,
-      [this](const absl::StatusOr<kafka::CreateTopicsResponse>& response) {
+      [this, is_after_trims = client_.loop().Now() >= no_trim_after_](
+          const absl::StatusOr<kafka::CreateTopicsResponse>& response) {
         const KafkaError error = response.ok() && response->topics.size() == 1
                                      ? kafka::ErrorFromCode(response->topics[0].error_code)
                                      : KafkaError::kNetworkException;
         const bool there = error == KafkaError::kNone || error == KafkaError::kTopicAlreadyExists;
+        if (error == KafkaError::kNone && is_after_trims) {
+          may_be_trimmed_ = false;
+          untrimmed_id_ = response->topics[0].topic_id;
+        }
+        if (there && stopped_ && may_be_trimmed_) {  // The last topic has to keep all its records.
+          client_.loop().RunAt(std::max(no_trim_after_, client_.loop().Now() + kLook),
+                               [this] { Delete(); });
+          return;
+        }
         done_ = there && stopped_ && client_.loop().Now() >= certain_;
         if (done_) return;
         if (!there || stopped_) {

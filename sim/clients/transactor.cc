@@ -27,6 +27,9 @@ constexpr int32_t kTxnAckTimeoutMs = 1500;
 constexpr int kMostFailures = 8;  // of one step, in a row
 constexpr double kCommits = 0.7;
 constexpr double kFallsSilent = 0.02;
+// A producer that reuses sequences gives up a batch that failed, or whose response it missed.
+constexpr double kAbandonsFailed = 0.5;
+constexpr double kAbandonsWritten = 0.01;
 
 // Errors that a cluster under faults may give; the request is repeated.
 bool MayPass(KafkaError error) {
@@ -163,6 +166,8 @@ void SimTransactor::Initialise() {
          producer_id_ = response.producer_id;
          producer_epoch_ = response.producer_epoch;
          sequences_.assign(partitions_.size(), 0);
+         has_abandoned_ = false;
+         unanswered_writes_ = 0;
          Judge("its epoch", kafka::ErrorFromCode(response.error_code), &SimTransactor::Initialise,
                &SimTransactor::Begin);
        });
@@ -236,6 +241,7 @@ void SimTransactor::Write() {
   auto& data = topic.partition_data.emplace_back();
   data.index = partition.index;
   data.records = kafka::Records(SharedBytes::FromString(builder.Build()));
+  ++unanswered_writes_;
   Call(leader->leader, epoch_per_transaction_ ? 13 : 11, request, &SimTransactor::Write,
        [this](const kafka::ProduceResponse& response) {
          KafkaError error = KafkaError::kUnknownServerError;
@@ -243,10 +249,26 @@ void SimTransactor::Write() {
              response.responses[0].partition_responses.size() == 1) {
            error = kafka::ErrorFromCode(response.responses[0].partition_responses[0].error_code);
          }
-         if (error == KafkaError::kDuplicateSequenceNumber) error = KafkaError::kNone;
-         if (error == KafkaError::kNone) ++sequences_[written_++];
-         Judge("a record", error, &SimTransactor::Write, &SimTransactor::Write);
+         OnWritten(error);
        });
+}
+
+void SimTransactor::OnWritten(KafkaError error) {
+  --unanswered_writes_;
+  if (error == KafkaError::kDuplicateSequenceNumber) error = KafkaError::kNone;
+  if (error == KafkaError::kUnknownProducerId && has_abandoned_)
+    return GiveUp("its sequence was used by an aborted transaction");
+  // No broker can tell a late copy of the batch from the next transaction's, in this protocol.
+  const bool may_abandon = reuses_sequences_ && unanswered_writes_ == 0 &&
+                           (error == KafkaError::kNone || MayPass(error));
+  if (may_abandon &&
+      client_.random().Chance(error == KafkaError::kNone ? kAbandonsWritten : kAbandonsFailed)) {
+    has_abandoned_ = true;
+    commits_ = false;
+    return End();
+  }
+  if (error == KafkaError::kNone) ++sequences_[written_++];
+  Judge("a record", error, &SimTransactor::Write, &SimTransactor::Write);
 }
 
 void SimTransactor::AddOffsets() {

@@ -30,6 +30,9 @@ class SimTransactor {
 
   SimClient& client() { return client_; }
   int32_t number() const { return number_; }
+  // From now on it may abort when a batch fails, and then use that batch's sequence number again
+  // without a new epoch, as librdkafka does. Apache Kafka loses records of such a producer.
+  void ReuseSequences() { reuses_sequences_ = !epoch_per_transaction_; }
   void Start();
   // Ends what it has begun, then begins nothing more.
   void Stop() { stopped_ = true; }
@@ -56,6 +59,7 @@ class SimTransactor {
   void Begin();
   void AddPartitions();
   void Write();
+  void OnWritten(kafka::KafkaError error);
   void AddOffsets();
   void CommitOffsets();
   void End();
@@ -90,6 +94,9 @@ class SimTransactor {
   size_t written_ = 0;     // partitions
   int failures_ = 0;       // of the current step
   uint64_t attempt_ = 0;   // tells steps and answers of earlier attempts
+  bool reuses_sequences_ = false;
+  bool has_abandoned_ = false;  // a batch, in this epoch
+  int unanswered_writes_ = 0;   // in this epoch; each may still arrive
   bool stopped_ = false;
   bool idle_ = false;
   uint64_t committed_ = 0;

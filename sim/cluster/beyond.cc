@@ -98,11 +98,13 @@ int64_t Simulation::LogEndAt(NodeId broker, const PartitionName& partition) cons
   return at ? at->end_offset.value() : -1;
 }
 
+bool Simulation::MaySendCorruptBytes(const PartitionName& partition) const {
+  return excess_ != nullptr || scenario_.leader_rots ||
+         (faults_ != nullptr && faults_->MayBeRotten(partition));
+}
+
 bool Simulation::IsRefusal(const std::string& checker, const Subject& subject) {
-  if (excess_ == nullptr) {
-    const bool rots = faults_ != nullptr && faults_->MayBeRotten(subject.partition);
-    return checker == "integrity" && (scenario_.leader_rots || rots);
-  }
+  if (excess_ == nullptr) return checker == "integrity" && MaySendCorruptBytes(subject.partition);
   if (checker == "integrity") bad_crcs_.insert(subject.partition);
   return checker == "integrity" || checker == "consumer" || checker == "producer" ||
          checker == "consistent-read";

@@ -5,6 +5,7 @@
 #include "broker/broker.h"
 #include "sim/cluster/fault_injector.h"
 #include "sim/cluster/rot.h"
+#include "storage/trusted_batches.h"
 
 namespace quorate::sim {
 namespace {
@@ -181,6 +182,7 @@ void FaultInjector::Rot(SimNode& node, const char* what) {
   rotten_ = &node;
   node.set_has_corruption(true);
   rotten_partition_ = partition;
+  rotted_at_ = targets_.world.now();
   Fault(FaultKind::kRot, node, absl::StrFormat("%s, %s, %s", node.host(), what, where));
 }
 
@@ -195,14 +197,13 @@ std::string FaultInjector::Rotten() {
 }
 
 bool FaultInjector::MayBeRotten(const PartitionName& partition) const {
-  // What was read before the mending may come late.
-  const auto corrupt = corrupt_until_.find(partition.ToString());
-  if (corrupt != corrupt_until_.end() &&
-      (corruption_ || targets_.world.now() < corrupt->second + std::chrono::seconds(20))) {
-    return true;
-  }
-  const bool lately = targets_.world.now() < mended_at_ + std::chrono::seconds(20);
-  return partition == rotten_partition_ && (rotten_ != nullptr || lately);
+  // A broker trusts what it validated before the bit flipped, and its response may come late.
+  // Nothing excuses what flips while the process is down.
+  const MonoTime trusted_until = rotted_at_ + TrustedBatches::kTrust;
+  const MonoTime sent_until =
+      rotten_ != nullptr ? trusted_until : std::min(trusted_until, mended_at_);
+  return partition == rotten_partition_ &&
+         targets_.world.now() < sent_until + std::chrono::seconds(20);
 }
 
 void FaultInjector::FlipBit(SimNode& node) {

@@ -204,14 +204,14 @@ class FaultInjector {
     std::string log;  // its directory at the last look
     MonoTime next_look;
   };
-  std::optional<Corruption> corruption_;           // on wounded_
-  std::map<std::string, MonoTime> corrupt_until_;  // by partition
+  std::optional<Corruption> corruption_;  // on wounded_
   // Had reads fail, and the controller may not have decided on what it reported about them.
   SimNode* unreadable_ = nullptr;
   uint64_t failed_reads_before_ = 0;  // of unreadable_
   bool keeps_candidates_ = false;
   SimNode* rotten_ = nullptr;  // has a flipped bit ...
   PartitionName rotten_partition_;
+  MonoTime rotted_at_;
   MonoTime mended_at_;  // ... or had one until then
   bool disk_full_ = false;
   SimNode* mistimed_ = nullptr;  // the last one that got a wrong clock

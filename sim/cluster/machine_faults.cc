@@ -160,7 +160,6 @@ std::string FaultInjector::Corrupt() {
   const std::string log = corruption_->log;
   const std::string name = log.substr(log.rfind('/') + 1);
   const std::string topic = name.substr(0, name.rfind('-'));
-  if (!log.empty()) corrupt_until_[name] = now;
   const bool is_watched = std::ranges::any_of(
       targets_.view.partitions(), [&](const PartitionName& one) { return one.topic == topic; });
   // A scrub repairs neither a compacted log, nor an only replica, nor a batch that is trimmed but

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "broker/broker.h"
 #include "sim/clients/sent_record.h"
 #include "sim/cluster/simulation.h"
 
@@ -14,6 +15,7 @@ namespace {
 
 constexpr int32_t kProducer = 200;  // number among the producers
 constexpr Micros kRenewalTimeout = std::chrono::seconds(60);
+constexpr Micros kStartsLookPause = std::chrono::milliseconds(200);
 
 }  // namespace
 
@@ -29,6 +31,21 @@ void Simulation::StartRenewals() {
   SimClient& renewer = NewClient("renewer");
   renewer_ = std::make_unique<TopicRenewer>(renewer, RenewedTopic());
   RunAs(renewer, [this] { renewer_->Start(); });
+  WatchRenewedStarts();
+}
+
+void Simulation::WatchRenewedStarts() {
+  for (const PartitionName& partition : PartitionsOf(RenewedTopic())) {
+    for (const auto& node : nodes_) {
+      if (!node->started()) continue;
+      const auto at = node->broker().replicas().Positions(
+          {renewer_->untrimmed_id(), PartitionIndex(partition.index)});
+      if (at)
+        renewals_.OnUntrimmedStart(partition, node->id().value(), at->log_start_offset.value());
+    }
+  }
+  if (renewer_->done() || !verdict_.ok()) return;
+  world_.ScheduleIn(kStartsLookPause, nullptr, [this] { WatchRenewedStarts(); });
 }
 
 void Simulation::AuditRenewals() {

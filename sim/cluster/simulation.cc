@@ -188,7 +188,10 @@ std::unique_ptr<SimConsumer> Simulation::StartConsumer(const std::string& host,
                                                        std::vector<PartitionName> partitions,
                                                        const ConsumerOptions& options) {
   SimClient& client = NewClient(host);
-  auto consumer = std::make_unique<SimConsumer>(client, std::move(partitions), options, *this);
+  ConsumerOptions chosen = options;
+  if (client.random().Chance(0.5))
+    chosen.skips_crc = [this](const PartitionName& name) { return !MaySendCorruptBytes(name); };
+  auto consumer = std::make_unique<SimConsumer>(client, std::move(partitions), chosen, *this);
   RunAs(client, [&consumer] { consumer->Start(); });
   return consumer;
 }

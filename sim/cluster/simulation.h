@@ -143,6 +143,7 @@ class Simulation final : public CheckedHistory {
   void StartBriefWriters();
   // A topic that comes and goes, and its producer (renewals.cc).
   void StartRenewals();
+  void WatchRenewedStarts();
   void AuditRenewals();
   // People with few rights, and who changes these (users.cc).
   void StartUsers();
@@ -183,6 +184,8 @@ class Simulation final : public CheckedHistory {
   void JudgeBeyond();
   // Of a broker's log, -1 if it has none.
   int64_t LogEndAt(NodeId broker, const PartitionName& partition) const;
+  // Whether the guarantees allow that a client gets corrupt bytes of `partition` now.
+  bool MaySendCorruptBytes(const PartitionName& partition) const;
   // Whether what a client sees tells it, after the excess, that something is lost.
   bool IsRefusal(const std::string& checker, const Subject& subject);
   // Without clients and faults nothing happens.

@@ -16,6 +16,7 @@ bool Simulation::StartTransactors() {
     const std::string id = "id" + std::to_string(std::max(0, i - 1));
     transactors_.push_back(
         std::make_unique<SimTransactor>(client, i, id, partitions, *this, transactions_));
+    transactors_.back()->ReuseSequences();
     producer_processes_.push_back(&ProcessOf(client));
     RunAs(client, [this] { transactors_.back()->Start(); });
   }
