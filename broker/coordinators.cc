@@ -7,9 +7,6 @@
 
 namespace quorate {
 
-// As kafka-transactions.sh find-hanging has it.
-constexpr Micros kHangingMargin = std::chrono::minutes(5);
-
 Coordinators::Coordinators(const BrokerEnv& env, const BrokerOptions& options,
                            const CallingBroker& caller, ImageView* images,
                            ControllerChannel* channel, ReplicaManager* replicas,
@@ -35,8 +32,7 @@ Coordinators::Coordinators(const BrokerEnv& env, const BrokerOptions& options,
                      [producer_ids](auto done) { producer_ids->Allocate(std::move(done)); }},
                     options.transactions),
       hanging_({env.loop, images, replicas, &query_links_, &transactions_, &marker_writer_,
-                caller.node_id},
-               Millis(options.transactions.max_timeout_ms) + kHangingMargin),
+                caller.node_id}),
       gate_({env.loop, images, replicas, &query_links_, &transactions_, caller.node_id,
              [this](const TopicPartition& id) { hanging_.Watch(id); }, env.bugs.transactions,
              [this](const TopicPartition& id, ProducerId producer) {

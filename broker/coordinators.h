@@ -51,7 +51,8 @@ class Coordinators {
   ReplicaTopicLog offsets_log_;
   GroupCoordinator groups_;
   const std::unique_ptr<GroupTypes> types_;
-  // A response delays those behind it: markers wait for replicas, and queries wait for markers.
+  // Markers wait for replicas, so their connections have a longer timeout. A broker of an older
+  // version also responds in order, and its markers would delay the queries.
   BrokerLinks marker_links_;
   BrokerLinks query_links_;
   MarkerWriter marker_writer_;

@@ -185,11 +185,12 @@ bool WillEnd(const Transaction& known, const TransactionPartition& partition) {
 }
 
 TransactionStep CheckOpen(const Transaction* known, ProducerId producer,
-                          const TransactionPartition& partition) {
+                          const TransactionPartitions& partitions) {
   if (known == nullptr || !IsProducerOf(*known, producer)) {
     return Refuse(KafkaError::kInvalidProducerIdMapping);
   }
-  if (WillEnd(*known, partition)) return Answer();
+  const auto will_end = [known](const auto& partition) { return WillEnd(*known, partition); };
+  if (std::ranges::all_of(partitions, will_end)) return Answer();
   return known->is_ending() ? Wait() : Write(*known);
 }
 

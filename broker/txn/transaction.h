@@ -124,11 +124,11 @@ bool IsProducerOf(const Transaction& known, ProducerId producer);
 // True if an open transaction of the id's producer in the partition will be ended.
 bool WillEnd(const Transaction& known, const TransactionPartition& partition);
 
-// For a question about WillEnd. If the answer is no, the unchanged state is written first, so that
-// a deposed coordinator cannot give this answer.
+// For a question about WillEnd. If the answer is no for any partition, the unchanged state is
+// written first, so that a deposed coordinator cannot give this answer.
 // ERRORS: INVALID_PRODUCER_ID_MAPPING: `producer` is not the id's producer.
 TransactionStep CheckOpen(const Transaction* known, ProducerId producer,
-                          const TransactionPartition& partition);
+                          const TransactionPartitions& partitions);
 
 // EndTxn. Also OK if the transaction was already decided in the same way, or if it was aborted
 // because it took too long, and its producer aborts it, too. If epochs do not distinguish

@@ -48,6 +48,15 @@ ProducerName NextNameOf(const Transaction* known) {
   return known == nullptr ? ProducerName() : ProducerName{known->next_id(), known->next_epoch()};
 }
 
+TransactionPartitions HangingAmong(const TransactionPartitions& partitions,
+                                   const Transaction& known) {
+  TransactionPartitions hanging;
+  for (const TransactionPartition& partition : partitions) {
+    if (!WillEnd(known, partition)) hanging.insert(partition);
+  }
+  return hanging;
+}
+
 }  // namespace
 
 TransactionCoordinator::TransactionCoordinator(TransactionCoordinatorEnv env,
@@ -136,26 +145,33 @@ KafkaError TransactionCoordinator::CheckPartition(const std::string& id, Produce
   return quorate::CheckPartition(known ? &*slot->value : nullptr, producer, partition);
 }
 
-void TransactionCoordinator::CheckOpen(ProducerId producer, const TransactionPartition& partition,
-                                       Done done) {
+void TransactionCoordinator::CheckOpen(ProducerId producer, TransactionPartitions partitions,
+                                       CheckDone done) {
   std::string id;
-  for (const TransactionShard* shard : Shards()) {
-    for (const auto& [candidate, slot] : shard->slots()) {
-      if (slot.value.has_value() && IsProducerOf(*slot.value, producer)) id = candidate;
-    }
+  const Transaction* current = nullptr;
+  for (TransactionShard* shard : Shards()) {
+    const std::string* const found = shard->IdFor(producer);
+    if (found == nullptr) continue;
+    id = *found;
+    const TransactionSlot* const slot = shard->Find(id);
+    QCHECK(slot != nullptr && slot->value.has_value());
+    current = &*slot->value;
   }
-  if (id.empty()) {
+  if (current == nullptr) {
     return done(log_.loading() ? KafkaError::kCoordinatorLoadInProgress
-                               : KafkaError::kInvalidProducerIdMapping);
+                               : KafkaError::kInvalidProducerIdMapping,
+                {});
   }
+  // This response aborts nothing, so it need not wait for the id's other requests.
+  if (HangingAmong(partitions, *current).empty()) return done(KafkaError::kNone, {});
   TransactionRequest request;
-  request.judge = [producer, partition](const Transaction* known, std::optional<ProducerId>) {
-    return quorate::CheckOpen(known, producer, partition);
+  request.judge = [producer, partitions](const Transaction* known, std::optional<ProducerId>) {
+    return quorate::CheckOpen(known, producer, partitions);
   };
-  request.done = [partition, done = std::move(done)](KafkaError error,
-                                                     const Transaction* known) mutable {
-    const bool hangs = error == KafkaError::kNone && !WillEnd(*known, partition);
-    done(hangs ? KafkaError::kTransactionAbortable : error);
+  request.done = [partitions = std::move(partitions), done = std::move(done)](
+                     KafkaError error, const Transaction* known) mutable {
+    if (error != KafkaError::kNone) return done(error, {});
+    done(error, HangingAmong(partitions, *known));
   };
   Submit(id, std::move(request));
 }

@@ -103,10 +103,11 @@ class TransactionCoordinator {
   kafka::KafkaError CheckPartition(const std::string& id, ProducerName producer,
                                    const TransactionPartition& partition);
 
-  // Whether the producer's open transaction in the partition will be ended; for brokers, which do
-  // not know its transactional id. TRANSACTION_ABORTABLE: no coordinator will end it. ERRORS:
-  // INVALID_PRODUCER_ID_MAPPING: the producer belongs to no id that is served here.
-  void CheckOpen(ProducerId producer, const TransactionPartition& partition, Done done);
+  // Reports those of `partitions` in which no coordinator will end an open transaction of the
+  // producer; none after an error. It is for brokers, which do not know the transactional id.
+  // ERRORS: INVALID_PRODUCER_ID_MAPPING: the producer belongs to no id that is served here.
+  using CheckDone = absl::AnyInvocable<void(kafka::KafkaError, const TransactionPartitions&)>;
+  void CheckOpen(ProducerId producer, TransactionPartitions partitions, CheckDone done);
 
   // Answers with the producer's next id and epoch, once the decision is durable; the markers
   // follow.

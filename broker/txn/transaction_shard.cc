@@ -2,11 +2,20 @@
 
 #include <glog/logging.h>
 
+#include <array>
 #include <utility>
 
 #include "broker/txn/transaction_record.h"
 
 namespace quorate {
+namespace {
+
+std::array<ProducerId, 2> ProducersOf(const std::optional<Transaction>& value) {
+  if (!value.has_value()) return {kNoProducerId, kNoProducerId};
+  return {value->producer_id, value->previous_producer_id};
+}
+
+}  // namespace
 
 void TransactionShard::Apply(const CoordinatorBatch& batch) {
   for (const LogRecord& record : batch.records) {
@@ -18,9 +27,28 @@ void TransactionShard::Apply(const CoordinatorBatch& batch) {
       }
       continue;
     }
-    slots_[decoded->id].value = std::move(decoded->value);
+    SetValue(decoded->id, std::move(decoded->value));
     ForgetIfBlank(decoded->id);
   }
+}
+
+void TransactionShard::SetValue(const std::string& id, std::optional<Transaction> value) {
+  auto& [key, slot] = *slots_.try_emplace(id).first;
+  const auto before = ProducersOf(slot.value);
+  const auto after = ProducersOf(value);
+  slot.value = std::move(value);
+  if (before == after) return;
+  for (const ProducerId producer : before) {
+    if (IdFor(producer) == &key) ids_by_producer_.erase(producer);
+  }
+  for (const ProducerId producer : after) {
+    if (producer != kNoProducerId) ids_by_producer_[producer] = &key;
+  }
+}
+
+const std::string* TransactionShard::IdFor(ProducerId producer) const {
+  const auto it = ids_by_producer_.find(producer);
+  return it == ids_by_producer_.end() ? nullptr : it->second;
 }
 
 void TransactionShard::Serve(LeaderEpoch epoch) {

@@ -64,16 +64,22 @@ class TransactionShard final : public CoordinatorFold {
 
   // Null if the id is unknown.
   TransactionSlot* Find(const std::string& id);
+  // The id for which IsProducerOf holds, or null. Valid until the next Apply.
+  const std::string* IdFor(ProducerId producer) const;
   TransactionSlot& FindOrAdd(const std::string& id) { return slots_[id]; }
   void ForgetIfBlank(const std::string& id);
   const std::map<std::string, TransactionSlot>& slots() const { return slots_; }
 
  private:
+  void SetValue(const std::string& id, std::optional<Transaction> value);
+
   const PartitionIndex partition_;
   const OnServe on_serve_;
   LeaderEpoch epoch_ = kNoLeaderEpoch;
   int64_t skipped_records_ = 0;
   std::map<std::string, TransactionSlot> slots_;
+  // The current and the previous producer of each slot with a value; points to keys of `slots_`.
+  std::map<ProducerId, const std::string*> ids_by_producer_;
   Guard guard_;
 };
 

@@ -3,6 +3,9 @@ import shutil
 import struct
 import time
 
+import pytest
+
+from cli.support.adverse import transactional_producer
 from cli.support.commands import on
 from cli.support.recovery import (
     NO_ELECTION_DELAY,
@@ -15,6 +18,7 @@ from cli.support.recovery import (
     write,
 )
 from harness import batches as wire
+from harness.adverse import leaders
 from harness.brokers import Brokers
 from harness.wait import check, eventually
 
@@ -127,7 +131,8 @@ def test_a_transaction_that_its_coordinator_knows_is_not_aborted_as_hanging(fixt
     eventually(lambda: cluster.numbers("t") == [4711], "the committed record is missing")
 
 
-def test_a_transaction_that_its_coordinator_forgot_is_not_committed_with_the_next_one(fixture):
+def with_a_forgotten_transaction(fixture):
+    """The coordinator knows the producer, but has lost its transaction with the record 4711."""
     cluster = Brokers(fixture, *SETTINGS, "transaction.state.log.replication.factor=2",
                       "transaction.state.log.min.isr=1")
     producer = Transactor(cluster)
@@ -144,6 +149,31 @@ def test_a_transaction_that_its_coordinator_forgot_is_not_committed_with_the_nex
     eventually(lambda: second.node_id in cluster.up(), "the follower does not return")
     cluster.run("topic", "alter", STATE, "-c", UNCLEAN)
     eventually(lambda: leader(cluster, STATE) == second.node_id, "nobody is elected")
+    return cluster
+
+
+@pytest.mark.slow
+def test_a_hanging_transaction_is_aborted_within_a_minute_and_a_long_one_is_not(fixture):
+    cluster = with_a_forgotten_transaction(fixture)
+    producer = transactional_producer(cluster.nodes[4].address, "long", 30, timeout_ms=600_000)
+    producer.begin_transaction()
+    producer.produce("t", "1")
+    check(producer.flush(30) == 0, "the record is not written")
+    write(cluster, "t", [2])
+
+    def last_stable_offset():
+        response = leaders.call(cluster.nodes[4], "ListOffsets", 2, {
+            "ReplicaId": -1, "IsolationLevel": 1,
+            "Topics": [{"Name": "t", "Partitions": [{"PartitionIndex": 0, "Timestamp": -1}]}]})
+        return response["Topics"][0]["Partitions"][0]["Offset"]
+
+    eventually(lambda: last_stable_offset() == 1, "only the hanging one has to end", 60)
+    producer.commit_transaction(30)
+    eventually(lambda: cluster.numbers("t") == [1, 2], "the committed record is missing")
+
+
+def test_a_transaction_that_its_coordinator_forgot_is_not_committed_with_the_next_one(fixture):
+    cluster = with_a_forgotten_transaction(fixture)
     producer = Transactor(cluster, via=4)
     producer.begin()
     producer.write(b"2")

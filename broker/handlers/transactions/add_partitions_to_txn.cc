@@ -113,12 +113,17 @@ KafkaError Verify(TransactionCoordinator* transactions, const MetadataImage& ima
 // A broker asks about a producer whose transactional id it does not know.
 void CheckOpen(TransactionCoordinator* transactions, ProducerId producer, const Topics& topics,
                absl::AnyInvocable<void(TopicResults)> done) {
-  if (topics.size() != 1 || topics[0].partitions.size() != 1) {
-    return done(ResultsOf(topics, [](const auto&) { return KafkaError::kInvalidRequest; }));
+  TransactionPartitions partitions;
+  for (const auto& topic : topics) {
+    for (const int32_t partition : topic.partitions) partitions.insert({topic.name, partition});
   }
-  transactions->CheckOpen(producer, {topics[0].name, topics[0].partitions[0]},
-                          [topics, done = std::move(done)](KafkaError error) mutable {
-                            done(ResultsOf(topics, [error](const auto&) { return error; }));
+  transactions->CheckOpen(producer, std::move(partitions),
+                          [topics, done = std::move(done)](
+                              KafkaError error, const TransactionPartitions& hanging) mutable {
+                            done(ResultsOf(topics, [&](const TransactionPartition& target) {
+                              return hanging.contains(target) ? KafkaError::kTransactionAbortable
+                                                              : error;
+                            }));
                           });
 }
 

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include <chrono>
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -18,14 +18,14 @@ namespace {
 
 using kafka::KafkaError;
 
-constexpr Micros kLimit = std::chrono::seconds(20);  // shorter than the transaction may last
+constexpr Micros kInterval = HangingTransactions::kCheckInterval;
 
 class HangingTransactionsTest : public CoordinatorsFixture {
  protected:
   // The producer of "id" has a transaction open in orders-0, at 50 of [0, 70).
   HangingTransactionsTest() {
     SetOffsetsTopic();
-    transactions.Initialise("id", {}, 60'000, [this](KafkaError error, ProducerName name) {
+    transactions.Initialise("id", {}, 600'000, [this](KafkaError error, ProducerName name) {
       EXPECT_EQ(error, KafkaError::kNone);
       producer = name;
     });
@@ -36,26 +36,38 @@ class HangingTransactionsTest : public CoordinatorsFixture {
   void Open(ProducerId id) { replicas.producers = {{id, producer.epoch, 5, 1000, -1, Offset(50)}}; }
   void WaitForIt() {
     hanging.Watch(Orders(0));
-    loop.Advance(kLimit + Millis(100));
+    loop.Advance(kInterval + Millis(100));
   }
-  KafkaError AskAsBroker(bool internal) {
+  void AddToTransaction(int32_t partition) {
+    transactions.AddPartitions("id", producer, {{"orders", partition}}, /*for_broker=*/false,
+                               [](KafkaError error) { EXPECT_EQ(error, KafkaError::kNone); });
+    loop.RunPosted();
+  }
+  // Returns the errors of all partitions, in the order of the response.
+  std::vector<KafkaError> AskAsBroker(const std::vector<ProducerId>& producers,
+                                      const std::vector<int32_t>& partitions, bool internal) {
     kafka::AddPartitionsToTxnRequest request;
-    auto& transaction = request.transactions.emplace_back();
-    transaction.producer_id = producer.id.value();
-    transaction.producer_epoch = producer.epoch.value();
-    transaction.verify_only = true;
-    transaction.topics.push_back({"orders", {0}});
+    for (const ProducerId id : producers) {
+      auto& transaction = request.transactions.emplace_back();
+      transaction.producer_id = id.value();
+      transaction.verify_only = true;
+      transaction.topics.push_back({"orders", partitions});
+    }
     const auto exchange = Send(request, 5, internal);
     loop.RunPosted();
-    return kafka::ErrorFromCode(Answer<kafka::AddPartitionsToTxnResponse>(*exchange, 5)
-                                    .results_by_transaction.at(0)
-                                    .topic_results.at(0)
-                                    .results_by_partition.at(0)
-                                    .partition_error_code);
+    const auto response = Answer<kafka::AddPartitionsToTxnResponse>(*exchange, 5);
+    std::vector<KafkaError> errors;
+    for (const auto& transaction : response.results_by_transaction) {
+      for (const auto& partition : transaction.topic_results.at(0).results_by_partition) {
+        errors.push_back(kafka::ErrorFromCode(partition.partition_error_code));
+      }
+    }
+    return errors;
   }
+  KafkaError AskAsBroker(bool internal) { return AskAsBroker({producer.id}, {0}, internal).at(0); }
 
   HangingTransactions hanging{
-      {&loop, &images, &replicas, &links, &transactions, &marker_writer, NodeId(1)}, kLimit};
+      {&loop, &images, &replicas, &links, &transactions, &marker_writer, NodeId(1)}};
   ProducerName producer;
 };
 
@@ -75,11 +87,12 @@ TEST_F(HangingTransactionsTest, WhatItsCoordinatorDoesNotHaveIsAborted) {
 }
 
 TEST_F(HangingTransactionsTest, WhatItsCoordinatorHasIsLeftAlone) {
-  transactions.AddPartitions("id", producer, {{"orders", 0}}, /*for_broker=*/false,
-                             [](KafkaError error) { EXPECT_EQ(error, KafkaError::kNone); });
-  loop.RunPosted();
+  AddToTransaction(0);
+  const int before = transactions_log.appends;
   WaitForIt();
+  loop.Advance(10 * kInterval);
   EXPECT_TRUE(replicas.appends.empty());
+  EXPECT_EQ(transactions_log.appends, before) << "checking a long transaction costs no write";
   // Decided, and its marker is on its way: that one alone.
   transactions.End("id", producer, /*commit=*/true, /*epoch_per_transaction=*/false,
                    [](KafkaError error, ProducerName) { EXPECT_EQ(error, KafkaError::kNone); });
@@ -100,20 +113,74 @@ TEST_F(HangingTransactionsTest, NothingIsEndedWithoutTheWordOfItsCoordinator) {
                                                   quorate::testing::TestUuid(51)));
   records.push_back(quorate::testing::PartitionRecord(quorate::testing::TestUuid(51), 0, {2, 1}));
   SetImage(records);
-  loop.Advance(kLimit * 3);
+  loop.Advance(kInterval * 3);
   EXPECT_TRUE(replicas.appends.empty());
 }
 
 TEST_F(HangingTransactionsTest, OnlyWhatWasOpenForTheWholeTimeIsAskedAbout) {
   hanging.Watch(Orders(0));
   replicas.producers->front().transaction_first_offset = Offset(70);  // began since
-  loop.Advance(kLimit + Millis(100));
+  loop.Advance(kInterval + Millis(100));
   EXPECT_TRUE(replicas.appends.empty());
   replicas.producer_view->end = Offset(80);
-  loop.Advance(kLimit);
+  loop.Advance(kInterval);
   EXPECT_TRUE(replicas.appends.empty());
-  loop.Advance(kLimit);
+  loop.Advance(kInterval);
   EXPECT_EQ(replicas.appends.size(), 1u);
+}
+
+TEST_F(HangingTransactionsTest, OnlyThePartitionThatTheCoordinatorLacksIsAborted) {
+  AddToTransaction(0);
+  hanging.Watch(Orders(1));
+  WaitForIt();
+  ASSERT_EQ(replicas.appends.size(), 1u);
+  EXPECT_EQ(replicas.appends.front().first.partition, Orders(1));
+}
+
+TEST_F(HangingTransactionsTest, ATransactionThatEndsDuringTheCheckGetsNoMarker) {
+  replicas.producer_view->last_marker = Offset(70);
+  WaitForIt();
+  EXPECT_TRUE(replicas.appends.empty());
+}
+
+TEST_F(HangingTransactionsTest, RecordsThatAreAppendedJustAfterACheckStayWatched) {
+  replicas.producers->clear();
+  hanging.Watch(Orders(0));
+  loop.Advance(kInterval - Millis(1));
+  hanging.Watch(Orders(0));  // The gate admits records, which are not in the log yet.
+  loop.Advance(Millis(100));
+  Open(producer.id);
+  loop.Advance(kInterval);
+  EXPECT_EQ(replicas.appends.size(), 1u);
+}
+
+TEST_F(HangingTransactionsTest, APartitionWithoutOpenTransactionsIsNoLongerChecked) {
+  replicas.producers->clear();
+  WaitForIt();
+  Open(producer.id);  // Only a further check could find it.
+  loop.Advance(3 * kInterval);
+  EXPECT_TRUE(replicas.appends.empty());
+}
+
+TEST_F(HangingTransactionsTest, ManyPartitionsAreCheckedInStepsWithOneWriteEach) {
+  constexpr int kSteps = 200;
+  for (int i = 0; i < kSteps * HangingTransactions::kMaxPerStep; ++i) hanging.Watch(Orders(i));
+  const int before = transactions_log.appends;
+  loop.Advance(kInterval + HangingTransactions::kStepPause / 2);
+  EXPECT_EQ(transactions_log.appends, before + 1);
+  loop.Advance(kSteps * HangingTransactions::kStepPause);
+  EXPECT_EQ(transactions_log.appends, before + kSteps);
+}
+
+TEST_F(HangingTransactionsTest, OneRequestAsksAboutSeveralProducersAndPartitions) {
+  AddToTransaction(1);
+  const int before = transactions_log.appends;
+  EXPECT_EQ(
+      AskAsBroker({producer.id, ProducerId(12345)}, {0, 1, 2}, /*internal=*/true),
+      (std::vector{KafkaError::kTransactionAbortable, KafkaError::kNone,
+                   KafkaError::kTransactionAbortable, KafkaError::kInvalidProducerIdMapping,
+                   KafkaError::kInvalidProducerIdMapping, KafkaError::kInvalidProducerIdMapping}));
+  EXPECT_EQ(transactions_log.appends, before + 1);
 }
 
 TEST_F(HangingTransactionsTest, BrokersAloneAskWithoutATransactionalId) {

@@ -27,7 +27,8 @@ class AdverseBrokers(Brokers):
         return leaders.create(topic, [leaders.led_by(one, self.all) for one in preferred_leaders])
 
 
-def transactional_producer(servers, name, seconds):
-    producer = Producer({"bootstrap.servers": servers, "transactional.id": name, "log_level": 0})
+def transactional_producer(servers, name, seconds, timeout_ms=60_000):
+    producer = Producer({"bootstrap.servers": servers, "transactional.id": name,
+                         "transaction.timeout.ms": timeout_ms, "log_level": 0})
     producer.init_transactions(seconds)
     return producer
