@@ -17,6 +17,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "base/clock.h"
 #include "base/uuid.h"
+#include "broker/handlers/stuck_clients.h"
 #include "broker/net/frame_handler.h"
 #include "proto/kafka/header.h"
 
@@ -43,7 +44,12 @@ class ConnectedClients {
   // A commit from outside its last group succeeded.
   void OnCommitted(uint64_t connection);
   bool HasCommitted(uint64_t connection) const;
-  void OnClosed(uint64_t connection) { connections_.erase(connection); }
+  void OnClosed(uint64_t connection) {
+    connections_.erase(connection);
+    stuck_.OnClosed(connection);
+  }
+
+  StuckClients& stuck() { return stuck_; }
 
   void Tell(MonoTime now, pb::Clients* out) const;
 
@@ -74,6 +80,7 @@ class ConnectedClients {
   static void Turn(MonoTime now, Entry* entry);
 
   absl::flat_hash_map<uint64_t, Entry> connections_;
+  StuckClients stuck_;
 };
 
 }  // namespace quorate

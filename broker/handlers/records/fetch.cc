@@ -65,6 +65,7 @@ struct FetchCall {
   Isolation isolation = Isolation::kReadUncommitted;
   Reply<FetchResponse> reply;
   FetchId parked_as = FetchId::kNone;  // if it has to wait
+  StuckClients* stuck = nullptr;       // only for a consumer that names its rack
   FetchSessionContext session;         // without its partitions, once they are being read
   // Of this request's topics, before topic ids.
   absl::InlinedVector<std::pair<Uuid, std::string>, 1> names;
@@ -182,6 +183,12 @@ void ApplyFetchQuota(QuotaMeter& quota, FetchResult* result) {
 
 void RespondToFetch(FetchCall& call, FetchResult result) {
   if (QuotaMeter* const quota = call.reply.quota()) ApplyFetchQuota(*quota, &result);
+  if (call.stuck != nullptr) {
+    for (const FetchPartitionResult& partition : result.partitions) {
+      call.stuck->OnFetched(call.connection->id, partition.partition, partition.preferred_replica,
+                            *call.images->image());
+    }
+  }
   std::move(call.forbidden.begin(), call.forbidden.end(), std::back_inserter(result.partitions));
   call.sessions->Finish(call.session, &result);
   const ImagePtr image = call.images->image();
@@ -359,6 +366,7 @@ void Fetch(const RequestContext& context, const FetchRequest& request, Reply<Fet
     return RefuseAll(context, request, ErrorFor(call->session.error), std::move(call->reply));
   }
   FetchSpec spec = SpecOfSender(context, request, replica, *config, *images->image());
+  if (spec.may_use_follower && !request.rack_id.empty()) call->stuck = &clients->stuck();
   spec.isolation = call->isolation;
   spec.partitions = std::move(call->session.partitions);
   spec.session = std::move(call->session.others);

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "absl/container/inlined_vector.h"
+#include "base/event_loop.h"
 #include "broker/control/image_view.h"
 #include "broker/handlers/bug_switches.h"
 #include "broker/handlers/connected_clients.h"
@@ -42,15 +43,19 @@ constexpr Micros kGatePatience = std::chrono::seconds(2);
 
 // The answer while its partitions come in.
 struct Gather {
-  Gather(const RequestContext& context, ImageView* images, int16_t acks,
-         Reply<ProduceResponse>&& reply)
-      : images(images),
+  Gather(const RequestContext& context, EventLoop* loop, ImageView* images, StuckClients* stuck,
+         int16_t acks, Reply<ProduceResponse>&& reply)
+      : loop(loop),
+        images(images),
+        stuck(stuck),
         connection(context.connection),
         version(context.version()),
         acks(acks),
         reply(std::move(reply)) {}
 
+  EventLoop* loop;
   ImageView* images;
+  StuckClients* stuck;
   std::shared_ptr<const ConnectionInfo> connection;
   int16_t version;
   int16_t acks;
@@ -97,6 +102,18 @@ void Fill(Gather& gather, PartitionResponse& out, const AppendOutcome& outcome) 
   out.base_offset = outcome.base_offset.value();
   out.log_append_time_ms = outcome.log_append_time;
   out.log_start_offset = outcome.log_start_offset.value();
+}
+
+// `topic` and `partition` are positions in the response.
+void NoteNotLeader(const Gather& gather, size_t topic, size_t partition) {
+  const MetadataImage& image = *gather.images->image();
+  const auto& out = gather.response.responses[topic];
+  const TopicImage* const found =
+      gather.version >= 13 ? image.FindTopic(out.topic_id) : image.FindTopicByName(out.name);
+  if (found == nullptr) return;
+  gather.stuck->OnNotLeader(gather.connection->id,
+                            {found->id, PartitionIndex(out.partition_responses[partition].index)},
+                            image, gather.loop->Now());
 }
 
 void Finish(Gather& gather) {
@@ -249,9 +266,10 @@ void AppendAdmitted(ReplicaApi* replicas, TransactionGate* gate,
 }
 
 void Produce(const RequestContext& context, ProduceRequest request, Reply<ProduceResponse> reply,
-             ImageView* images, ReplicaApi* replicas, TransactionGate* gate,
+             EventLoop* loop, ImageView* images, ReplicaApi* replicas, TransactionGate* gate,
              ConnectedClients* clients, const RequestBugSwitches* bugs) {
-  auto gather = std::make_shared<Gather>(context, images, request.acks, std::move(reply));
+  auto gather = std::make_shared<Gather>(context, loop, images, &clients->stuck(), request.acks,
+                                         std::move(reply));
   const auto refusal = RefusalOf(request);
   const ImagePtr image = images->image();
   Pieces pieces;
@@ -299,7 +317,9 @@ void Produce(const RequestContext& context, ProduceRequest request, Reply<Produc
     append.connection = context.connection->id;
     append.timeout = timeout;
     auto done = [gather, t = piece.topic, p = piece.partition](const AppendOutcome& outcome) {
-      Fill(*gather, gather->response.responses[t].partition_responses[p], outcome);
+      PartitionResponse& out = gather->response.responses[t].partition_responses[p];
+      Fill(*gather, out, outcome);
+      if (out.error_code == Code(KafkaError::kNotLeaderOrFollower)) NoteNotLeader(*gather, t, p);
       if (--gather->missing == 0) Finish(*gather);
     };
     AppendAdmitted(replicas, gate, transactional_id, gather->version, std::move(append),

@@ -10,12 +10,14 @@
 #include <utility>
 #include <vector>
 
+#include "base/event_loop.h"
 #include "base/fault_point.h"
 #include "broker/control/broker_config.h"
 #include "broker/control/image_view.h"
 #include "broker/control/topic_creator.h"
 #include "broker/handlers/asker.h"
 #include "broker/handlers/authorized_operations.h"
+#include "broker/handlers/connected_clients.h"
 #include "broker/handlers/serve.h"
 #include "broker/handlers/topic_rights.h"
 #include "broker/handlers/topics/sure_leaders.h"
@@ -34,15 +36,18 @@ using Topic = MetadataResponse::MetadataResponseTopic;
 
 // One request on its way: creations it waits for, then the answer.
 struct MetadataCall {
+  EventLoop* loop;
   const BrokerConfig* config;
   ImageView* images;
   ReplicaApi* replicas;
+  StuckClients* stuck;
   RequestContext context;
   MetadataRequest request;
   Reply<MetadataResponse> reply;
   size_t creating = 0;
   // Topics whose creation was refused, with the error to tell.
-  std::map<std::string, KafkaError> refused;
+  std::map<std::string, KafkaError> refused = {};
+  HiddenLeaders hidden = {};
 
   bool MayDescribe(const std::string& topic) {
     return reply.access().AllowsTopic(AclOperation::kDescribe, topic);
@@ -77,7 +82,8 @@ void FillTopic(MetadataCall& call, const MetadataImage& image, const TopicImage&
   for (const auto& [index, state] : topic.partitions) {
     auto& partition = out->partitions.emplace_back();
     LeaderView leader = LeaderFor(image, state, call.context.listener());
-    if (BUGGIFY("broker.leader_not_available", 0.02)) {
+    if (BUGGIFY("broker.leader_not_available", 0.02) ||
+        call.hidden.Contains({topic.id, index}, state)) {
       leader = {KafkaError::kLeaderNotAvailable, kNoNode};
     }
     KafkaError error = leader.error;
@@ -142,6 +148,8 @@ bool WantsAllTopics(const MetadataCall& call) {
 
 void Answer(MetadataCall& call) {
   const ImagePtr image = call.images->image();
+  call.hidden =
+      call.stuck->Take(call.context.connection->id, *image, call.config->node_id, call.loop->Now());
   MetadataResponse response;
   const std::string& listener = call.context.listener();
   for (const auto& [id, broker] : image->brokers()) {
@@ -239,10 +247,11 @@ std::vector<std::string> ToCreate(MetadataCall& call) {
 }
 
 void Metadata(const RequestContext& context, MetadataRequest request, Reply<MetadataResponse> reply,
-              const BrokerConfig* config, ImageView* images, ReplicaApi* replicas,
-              TopicCreator* topics) {
-  auto call = std::make_shared<MetadataCall>(
-      MetadataCall{config, images, replicas, context, std::move(request), std::move(reply), 0, {}});
+              EventLoop* loop, const BrokerConfig* config, ImageView* images, ReplicaApi* replicas,
+              TopicCreator* topics, ConnectedClients* clients) {
+  auto call =
+      std::make_shared<MetadataCall>(MetadataCall{loop, config, images, replicas, &clients->stuck(),
+                                                  context, std::move(request), std::move(reply)});
   const std::vector<std::string> names = ToCreate(*call);
   if (names.empty()) {
     AnswerWhenSure(call);
