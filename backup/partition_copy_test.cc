@@ -96,13 +96,12 @@ TEST_F(PartitionCopyTest, AGapThatCompactionDoesNotExplainIsAnError) {
   EXPECT_EQ(Chunks(), "");
 }
 
-TEST_F(PartitionCopyTest, ACorruptBatchIsFetchedUntilItsLeaderVerifiesIt) {
+TEST_F(PartitionCopyTest, ACorruptBatchIsAnErrorAndIsNotStored) {
   std::string bytes(BatchesAt({0, 1}).view());
   bytes.back() ^= 1;
   Respond({}).records = kafka::Records(SharedBytes::FromString(bytes));
-  for (int i = 0; i < 4; ++i) Respond({1});
   EXPECT_TRUE(absl::IsDataLoss(CopyTo(2)));
-  EXPECT_TRUE(responses_.empty());
+  EXPECT_EQ(Chunks(), "");
 }
 
 TEST_F(PartitionCopyTest, RemembersThatItHoldsRecordsWhichCompactionHasRemoved) {

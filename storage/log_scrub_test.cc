@@ -265,5 +265,18 @@ TEST_F(LogScrubTest, TakesNothingThatDoesNotBelongThere) {
   EXPECT_TRUE(absl::IsAborted(log_->Mend(place_, Others(2)).status()));
 }
 
+TEST_F(LogScrubTest, InACompactedPartOnlyTheSameBatchRepairsOne) {
+  ASSERT_TRUE(log_->FollowCompaction(Offset(100), Offset(0)).ok());
+  for (const int64_t byte : {kLength, kEpoch, /*CRC*/ int64_t{18}, kPayload}) {
+    place_ = {};
+    Flip(2, byte);
+    ASSERT_TRUE(absl::IsDataLoss(Scrub())) << byte;
+    const SharedBytes other_records = StoredBatch(2, 1, {"ABCDEFGH"});
+    EXPECT_TRUE(absl::IsFailedPrecondition(log_->Mend(place_, other_records.view()).status()));
+    EXPECT_TRUE(log_->Mend(place_, Others(1)).ok()) << byte;
+    EXPECT_EQ(*files_.ReadFile(kFirst), whole_) << byte;
+  }
+}
+
 }  // namespace
 }  // namespace quorate

@@ -68,6 +68,8 @@ struct LogOpenOptions {
   Uuid topic_id;
   // The caller has just seen that the directory does not exist, so Open does not look again.
   bool is_absent = false;
+  // False: log_start_offset may be another topic's, so the log's own start marker overrules it.
+  bool is_start_proven = true;
 };
 
 // The result of the recovery in Open, for log lines and metrics.

@@ -26,11 +26,13 @@ absl::StatusOr<OffsetCheckpointFile::Offsets> OffsetCheckpointFile::Read(bool ve
         absl::StrFormat("%s: %s", path_, std::string(lines.status().message())));
   }
   Offsets offsets;
+  bool is_verified = false;
   for (std::string_view line : *lines) {
     if (line.starts_with(kChecksumEntry)) {
       // A release that knows no checksum carries the entry over, but writes its partition as "0".
       if (!verifies || line.ends_with(" 0 0")) continue;
-      if (line == ChecksumLineFor(std::string_view(text->c_str(), line.data()))) continue;
+      is_verified = line == ChecksumLineFor(std::string_view(text->c_str(), line.data()));
+      if (is_verified) continue;
       return absl::DataLossError(absl::StrFormat("%s: wrong checksum", path_));
     }
     int64_t offset = 0;
@@ -43,6 +45,9 @@ absl::StatusOr<OffsetCheckpointFile::Offsets> OffsetCheckpointFile::Read(bool ve
                              {std::string(line), PartitionIndex(static_cast<int32_t>(partition))},
                              Offset(offset));
   }
+  // Quorate's own entries prove something about the others, which an edit may have changed.
+  if (!is_verified && verifies)
+    std::erase_if(offsets, [](const auto& entry) { return entry.first.first.starts_with('#'); });
   return offsets;
 }
 

@@ -39,8 +39,9 @@ TEST(OffsetCheckpointFileTest, ReadsTheFilesOfReleasesWithoutChecksums) {
   MemoryFileSystem files;
   ASSERT_TRUE(files.CreateDirectories("d").ok());
   const OffsetCheckpointFile::Offsets offsets = {{{"t", PartitionIndex(0)}, Offset(7)}};
-  // The second one was rewritten after a rollback.
-  for (const char* text : {"0\n1\nt 0 7\n", "0\n2\n#crc32c=0123abcd 0 0\nt 0 7\n"}) {
+  // The second one was rewritten after a rollback, and the third was edited.
+  for (const char* text : {"0\n1\nt 0 7\n", "0\n2\n#crc32c=0123abcd 0 0\nt 0 7\n",
+                           "0\n2\n#id=t=unproven 0 0\nt 0 7\n"}) {
     ASSERT_TRUE(files.WriteFileAtomically("d/c", text).ok());
     EXPECT_EQ(OffsetCheckpointFile(&files, "d/c").Read().value(), offsets);
   }

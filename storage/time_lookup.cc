@@ -7,6 +7,7 @@
 #include "base/status_macros.h"
 #include "storage/batch_reader.h"
 #include "storage/records/record_frames.h"
+#include "storage/scrub.h"
 
 namespace quorate {
 namespace {
@@ -54,19 +55,21 @@ absl::StatusOr<std::optional<TimestampedOffset>> TimeLookup::FirstSince(const Se
   Q_ASSIGN_OR_RETURN(std::shared_ptr<File> file, segment.OpenFile());
   BatchReader reader(file, position, segment.size(), kScanChunk);
   while (true) {
-    Q_ASSIGN_OR_RETURN(BatchReader::Found found, reader.Next(false));
+    Q_ASSIGN_OR_RETURN(BatchReader::Found found, reader.Next(/*whole=*/true));
     if (found == BatchReader::Found::kEnd) return std::nullopt;
     if (found == BatchReader::Found::kBad) {
       return absl::DataLossError(absl::StrFormat("%s: no batch at byte %d: %s", file->path(),
                                                  reader.position(), reader.bad()));
     }
-    if (reader.batch().base_offset() >= upper) return std::nullopt;
-    if ((by_header && reader.batch().max_timestamp() < timestamp) ||
-        reader.batch().last_offset() < start_) {
-      continue;
-    }
-    Q_RETURN_IF_ERROR(reader.LoadWhole());
     const RecordBatchView& batch = reader.batch();
+    if (batch.base_offset() >= upper) return std::nullopt;
+    if (batch.last_offset() < start_) continue;
+    // A corrupt timestamp would hide the batch.
+    if (!batch.VerifyCrc()) {
+      suspect_ = std::max(batch.base_offset(), start_);
+      return CorruptionAt(*file, reader.position(), batch.base_offset(), "wrong CRC");
+    }
+    if (by_header && batch.max_timestamp() < timestamp) continue;
     const bool stamped = batch.timestamp_type() == TimestampType::kLogAppendTime;
     RecordFrames records(batch, kLookupBytes);
     while (records.Next()) {

@@ -29,6 +29,8 @@ class TimeLookup {
   // Tells the log what Run has read. Returns false if the result does not count, because the log
   // has lost records or segments meanwhile.
   bool Complete(const LogState& log) const;
+  // The offset of the batch whose wrong CRC made Run fail, if that was the cause.
+  std::optional<Offset> suspect() const { return suspect_; }
 
  private:
   absl::StatusOr<std::optional<TimestampedOffset>> OffsetForTimestamp(WallMillis timestamp,
@@ -49,6 +51,7 @@ class TimeLookup {
   SegmentList segments_;  // without those that are known to be older
   std::weak_ptr<const char> log_;
   uint64_t rewrites_;
+  mutable std::optional<Offset> suspect_;
 };
 
 }  // namespace quorate

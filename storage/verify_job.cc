@@ -22,11 +22,12 @@ constexpr size_t kMaxVerifiedSegments = 16;
 // Small enough to stay in the processor's cache between the copy and the checksum.
 constexpr size_t kVerifyChunk = 128 << 10;
 
-bool IsTrusted(const LogState& log, Offset offset, MonoTime now) {
-  return log.segments.Holding(offset)->second->trusted().RunAt(offset, now).has_value();
-}
-
 }  // namespace
+
+bool IsTrusted(const LogState& log, Offset offset, MonoTime now) {
+  return !log.segments.empty() &&
+         log.segments.Holding(offset)->second->trusted().RunAt(offset, now).has_value();
+}
 
 VerifyJob VerifyJob::For(const LogState& log, Offset from, int64_t max_bytes, MonoTime now) {
   QCHECK_GT(max_bytes, 0);

@@ -30,6 +30,9 @@ namespace quorate {
 class Segment;
 struct LogState;
 
+// Whether the batch of `offset` was validated lately.
+bool IsTrusted(const LogState& log, Offset offset, MonoTime now);
+
 // A batch that failed its verification, or could not be read.
 struct BadBatch {
   ScrubPlace place;

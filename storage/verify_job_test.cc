@@ -37,7 +37,7 @@ class VerifyJobTest : public ::testing::Test {
     options.config.index_interval_bytes = static_cast<int32_t>(2 * batch_bytes_);
     log_ = *Log::Open(&files_, "d/t-0", options);
     for (int i = 0; i < count; ++i) ASSERT_TRUE(AppendAt(*log_, batch, /*epoch=*/1 + i / 5).ok());
-    intact_ = *files_.ReadFile(kFirstSegment);
+    intact_ = files_.ReadFile(kFirstSegment).value_or("");
     log_->Distrust(Offset(0));
   }
   LogReadResult Read(Offset from, int64_t max_bytes = 1 << 20) {
@@ -181,8 +181,7 @@ TEST_F(VerifyJobTest, ItWorksAheadOnlyOfASteadyReader) {
   EXPECT_LT(Read(Offset(0), INT32_MAX).bytes, kRead + batch_bytes_);
   int waits = 0;
   for (Offset at = Read(Offset(0), kRead).next_offset; at < log_->end_offset();) {
-    waits += VerifyJob::For(log_->state(), at, kRead, now_).is_needed() &&
-             Read(at, INT32_MAX).next_offset < log_->end_offset();
+    waits += Read(at, kRead).bytes == 0;
     EXPECT_FALSE(Verify(at, kRead));
     at = Read(at, kRead).next_offset;
   }

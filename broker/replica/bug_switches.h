@@ -48,7 +48,8 @@ struct ReplicaBugSwitches {
   bool append_before_validation = false;
   // G21: stored batches are sent without being verified.
   bool send_unverified = false;
-  // F5: checkpointed offsets count for any topic of their name.
+  // F5: checkpointed offsets count for any topic of their name, and a follower joins the ISR with
+  // any log start offset.
   bool trust_offsets_by_name = false;
   // G21: no scrub reads logs back.
   bool never_scrub = false;

@@ -151,6 +151,7 @@ struct FetchPartitionResult {
   std::vector<AbortedTransaction> aborted;
   LeaderHint current_leader;  // set with NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH
   bool is_loading = false;    // the records are being loaded or verified, and the fetch is woken
+  bool is_verifying = false;  // the latter, which takes only a moment
   bool is_quiet = false;      // in a session: nothing to tell, and the session will hear of news
 };
 

@@ -40,9 +40,9 @@ class TrimmedLogTest : public ::testing::Test {
   void FailOverToBroker2() {
     cluster_.Restart(2);
     cluster_.Run(std::chrono::seconds(5));
-    cluster_.Crash(1);
-    cluster_.Fence(1);
-    cluster_.Run();
+    ASSERT_TRUE(Contains(cluster_.image().FindPartition(id_)->isr, NodeId(2)));
+    cluster_.Commit({IsrRecord(id_.topic_id, 0, {1, 2, 3}, 2)});
+    cluster_.Run(std::chrono::seconds(1));
     ASSERT_EQ(cluster_.image().FindPartition(id_)->leader, NodeId(2));
   }
 
@@ -71,6 +71,21 @@ TEST_F(TrimmedLogTest, AnEmptyReplicaDoesNotImposeItsStartOffset) {
   }
   FailOverToBroker2();
   for (const int broker : {2, 3})
+    EXPECT_THAT(cluster_.Values(broker, id_), ::testing::ElementsAre("a", "b", "c")) << broker;
+}
+
+TEST_F(TrimmedLogTest, AReplicaThatLacksTheOldestRecordsCopiesThemBeforeItJoins) {
+  for (const char* value : {"a", "b", "c"}) cluster_.Produce(1, id_, value);
+  cluster_.Run();
+  cluster_.Crash(2);
+  cluster_.Fence(2);
+  // As if an operator had copied in another log's start marker.
+  const auto marker = [](int64_t start) {
+    return "/data/t-0/" + SegmentFileName(Offset(start), kStartMarkerSuffix);
+  };
+  ASSERT_TRUE(cluster_.broker(2).files.Rename(marker(0), marker(2)).ok());
+  FailOverToBroker2();
+  for (const int broker : {1, 2, 3})
     EXPECT_THAT(cluster_.Values(broker, id_), ::testing::ElementsAre("a", "b", "c")) << broker;
 }
 

@@ -185,7 +185,7 @@ int64_t ShareCall::Acquire(const FetchPartition& asked, const FetchPartitionResu
   } else if (error == KafkaError::kNone) {
     const absl::Status status =
         leaders_.picker().Pick(read, from, configs, *window, &acquisition, &picked);
-    // The repeated read makes the partition look for the corruption.
+    // The next verification of these batches finds the corruption.
     if (!status.ok() && acquisition.records == 0) {
       LOG_EVERY_T(WARNING, 10) << "share group " << request_.group << ": offset " << from
                                << " cannot be read: " << status;

@@ -26,7 +26,7 @@ constexpr ProblemPhrase kProblemPhrases[] = {
     {Problem::kBrokerDiskStalled, "broker-stalled", kNow,
      "The disk of broker {broker} is stalled: I/O[ on {path}] has been pending for "
      "{pending_ms:span}[{is_voter:?}; it is also a voting controller]",
-     "the broker runs, but its partitions wait until it recovers or is fenced",
+     "the broker runs, but the partitions on that disk wait until it recovers or they fail over",
      "check the disk of broker {broker}, which resumes when its I/O completes"},
     {Problem::kBrokerLoopBlocked, "broker-stalled", kNow,
      "Broker {broker} is stalled: its data loop has been blocked for {blocked_ms:span}, probably "

@@ -45,7 +45,7 @@ absl::Status LogRecoverer::Load(const LogOpenOptions& options) {
   recovery_point_ = options.clean_shutdown ? Offset(0) : options.recovery_point;
   from_start_ = BUGGIFY("storage.recover_from_start", 0.3);
   if (!options.is_absent && log_.file_system->IsDirectory(log_.directory)) {
-    Q_RETURN_IF_ERROR(ReadDirectory());
+    Q_RETURN_IF_ERROR(ReadDirectory(options.is_start_proven));
   }
   if (mark_.has_value()) {
     log_.truncation_mark = mark_;
@@ -107,7 +107,7 @@ absl::Status LogRecoverer::Load(const LogOpenOptions& options) {
   return absl::OkStatus();
 }
 
-absl::Status LogRecoverer::ReadDirectory() {
+absl::Status LogRecoverer::ReadDirectory(bool is_start_proven) {
   Q_RETURN_IF_ERROR(FinishSwap(log_.file_system, log_.directory));
   Q_RETURN_IF_ERROR(log_.marks.Load(/*durable=*/clean_));
   Q_RETURN_IF_ERROR(ListFiles());
@@ -119,6 +119,8 @@ absl::Status LogRecoverer::ReadDirectory() {
     Q_ASSIGN_OR_RETURN(manifest_, log_.verifier->Load(names_));
     marked_start_ = log_.verifier->start().offset();
   }
+  if (!is_start_proven && marked_start_ && *marked_start_ < log_.bounds.start)
+    log_.bounds.start = log_.bounds.end = log_.bounds.flushed = *marked_start_;
   Q_RETURN_IF_ERROR(CheckNothingIsGone());
   if (log_.config.bugs.cut_flushed_damage) recovery_point_ = Offset(0);  // scenario G1
   return CheckMetadata();
@@ -138,8 +140,12 @@ absl::Status LogRecoverer::FinishEmptying() {
 // Reading back from a segment that differs from the manifest finds a gap, or rebuilds its indexes.
 absl::Status LogRecoverer::VerifySegments() {
   if (log_.verifier == nullptr) return absl::OkStatus();
-  const Offset start = std::max(log_.bounds.start, marked_start_.value_or(Offset(0)));
-  if (marked_start_.has_value() && bases_.front() > start) {
+  // The marker has its first segment's name at first, so they are easily deleted together.
+  std::optional<Offset> stated = marked_start_;
+  if (!stated && manifest_ && !manifest_->segments.empty())
+    stated = manifest_->segments.begin()->first;
+  const Offset start = std::max(log_.bounds.start, stated.value_or(Offset(0)));
+  if (stated.has_value() && bases_.front() > start) {
     return DamageError(absl::StrFormat("%s: the segments with offsets %d to %d are missing",
                                        log_.directory, start.value(), bases_.front().value() - 1));
   }

@@ -31,7 +31,7 @@ class LogRecoverer {
   explicit LogRecoverer(LogState& log) : log_(log) {}
 
   absl::Status Load(const LogOpenOptions& options);
-  absl::Status ReadDirectory();
+  absl::Status ReadDirectory(bool is_start_proven);
   absl::Status FinishEmptying();
   absl::Status VerifySegments();
   absl::Status RestoreMarks();

@@ -8,6 +8,7 @@
 #include "base/check.h"
 #include "base/fault_point.h"
 #include "base/status_macros.h"
+#include "storage/batch_reader.h"
 #include "storage/damage.h"
 #include "storage/log/log_truncator.h"
 
@@ -16,6 +17,27 @@ namespace {
 
 bool ProducerSnapshotIsEmpty(std::string_view bytes) {
   return bytes == ProducerStateTable().Serialize();
+}
+
+// The newest time of the segment's last batches, whose CRCs are verified. A start reads the
+// segment's time from their headers alone. BLOCKS.
+absl::StatusOr<WallMillis> VerifiedTimeOfTail(const Segment& segment, Offset gaps_to) {
+  int64_t position = 0;
+  if (const std::optional<IndexEntry> entry = segment.IndexedBefore(segment.end())) {
+    Q_ASSIGN_OR_RETURN(const BatchFacts indexed, segment.BatchHolding(entry->offset, gaps_to));
+    position = indexed.position;
+  }
+  Q_ASSIGN_OR_RETURN(const std::shared_ptr<File> file, segment.OpenFile());
+  BatchReader reader(file, position, segment.size(), kLookupChunk);
+  WallMillis newest = kNoTimestamp;
+  while (true) {
+    Q_ASSIGN_OR_RETURN(const BatchReader::Found found, reader.Next(/*whole=*/true));
+    if (found == BatchReader::Found::kEnd) return newest;
+    if (found == BatchReader::Found::kBad || !reader.batch().VerifyCrc())
+      return DamageError(
+          absl::StrFormat("%s: corrupt at byte %d", file->path(), reader.position()));
+    newest = std::max(newest, BatchFacts::Of(reader.batch(), 0).max_timestamp);
+  }
 }
 
 }  // namespace
@@ -39,8 +61,8 @@ DiskWork<absl::Status> LogRetention::StoreStart(LogState& log) {
   co_return co_await OnDisk([&] { return log.MoveStartMarker(start); });
 }
 
-absl::StatusOr<LogRetention::Removal> LogRetention::MayDelete(const Segment& segment,
-                                                              Offset end) const {
+absl::StatusOr<LogRetention::Removal> LogRetention::MayDelete(
+    const Segment& segment, Offset end, const absl::StatusOr<WallMillis>& tail_time) const {
   if (end <= log_.bounds.start) return Removal::kBelowStart;
   if (end > policy_.bound) return Removal::kNone;
   if (policy_.retention_bytes >= 0 && total_bytes_ - segment.size() >= policy_.retention_bytes)
@@ -49,6 +71,7 @@ absl::StatusOr<LogRetention::Removal> LogRetention::MayDelete(const Segment& seg
   if (!log_.times.AreChecked(segment.base(), end)) return Removal::kNone;
   absl::StatusOr<WallMillis> latest = segment.NewestTime();
   log_.segments.KeepFewOpen(&segment);
+  if (latest.ok()) latest = tail_time.ok() ? std::max(*latest, *tail_time) : tail_time;
   if (IsDamage(latest.status())) {
     // It goes with the next one: what damage hides is hardly younger.
     const auto next = log_.segments.all().upper_bound(segment.base());
@@ -100,7 +123,15 @@ DiskWork<absl::StatusOr<bool>> LogRetention::DeleteFirst() {
                 "MayDelete meets it again");
     segment.LearnMaxTimestamp(*snapshot);
   }
-  const absl::StatusOr<Removal> why = MayDelete(segment, end);
+  absl::StatusOr<Removal> why = MayDelete(segment, end, kNoTimestamp);
+  // One flipped bit in a timestamp must not delete the records of all replicas.
+  if (why.ok() && *why == Removal::kTooOld) {
+    const std::unique_ptr<Segment> snapshot = segment.Snapshot();
+    const Offset gaps_to = log_.marks.get().gaps_to;
+    const absl::StatusOr<WallMillis> tail_time =
+        co_await OnDisk([&] { return VerifiedTimeOfTail(*snapshot, gaps_to); });
+    why = MayDelete(segment, end, tail_time);
+  }
   Q_CO_RETURN_IF_ERROR(why.status());
   if (*why == Removal::kNone || std::ranges::count(log_.indexed_now, base) > 0 ||
       std::ranges::count(log_.swapped_now, base) > 0) {

@@ -42,8 +42,9 @@ class LogRetention {
 
   // Returns whether the first segment was deleted, and the next one may be.
   DiskWork<absl::StatusOr<bool>> DeleteFirst();
-  // Whether a segment that ends at `end` may be deleted, and why.
-  absl::StatusOr<Removal> MayDelete(const Segment& segment, Offset end) const;
+  // Whether a segment that ends at `end` may be deleted, and why. It is no older than `tail_time`.
+  absl::StatusOr<Removal> MayDelete(const Segment& segment, Offset end,
+                                    const absl::StatusOr<WallMillis>& tail_time) const;
   absl::Status RenameFiles(const Segment& segment);
 
   LogState& log_;

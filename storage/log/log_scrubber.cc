@@ -67,6 +67,43 @@ absl::Status Overwrite(File& file, const SegmentEnd& segment, const LeaderEpochC
                       ParentOf(file.path()), batches.size(), place.next.value()));
 }
 
+// Whether `stored` is `batch` with some corruption: it has the same CRC, or the same bytes under
+// it.
+bool IsCorruptCopy(std::string_view stored, const RecordBatchView& batch) {
+  constexpr size_t kCrcField = 17;
+  constexpr size_t kCovered = 21;
+  const std::string_view bytes = batch.bytes();
+  return stored.size() == bytes.size() && stored != bytes &&
+         (stored.substr(kCovered) == bytes.substr(kCovered) ||
+          (stored.substr(kCrcField, 4) == bytes.substr(kCrcField, 4) &&
+           stored.substr(0, kCrcField) == bytes.substr(0, kCrcField)));
+}
+
+// As Overwrite, in a compacted part. Another replica may have kept other records there, so only a
+// batch that is provably the same one replaces the corrupt batch. BLOCKS.
+absl::Status OverwriteCompacted(File& file, const SegmentEnd& segment,
+                                const LeaderEpochCache& epochs, const ScrubPlace& place,
+                                std::string_view batches) {
+  std::string stored(std::min(batches.size(), static_cast<size_t>(segment.size - place.position)),
+                     '\0');
+  Q_ASSIGN_OR_RETURN(const size_t got, file.ReadAt(place.position, stored.data(), stored.size()));
+  stored.resize(got);
+  for (auto batch = RecordBatchView::Parse(batches); batch.ok();
+       batch = RecordBatchView::Parse(batches)) {
+    const std::string_view piece = batch->bytes();
+    const Offset base = batch->base_offset();
+    batches.remove_prefix(piece.size());
+    if (base < place.next ||
+        !IsCorruptCopy(std::string_view(stored).substr(0, piece.size()), *batch))
+      continue;
+    Q_RETURN_IF_ERROR(CheckStoredBatch(*batch, base, epochs.EpochAt(base)));
+    return file.WriteAt(place.position, std::span(&piece, 1));
+  }
+  return absl::FailedPreconditionError(
+      absl::StrFormat("%s: compacted at offset %d, and the other replica has other batches",
+                      ParentOf(file.path()), place.next.value()));
+}
+
 }  // namespace
 
 bool LogScrubber::Holds(const LogState& log, const ScrubPlace& place) {
@@ -130,11 +167,7 @@ DiskWork<absl::StatusOr<std::shared_ptr<File>>> LogScrubber::Mend(LogState& log,
   Q_CO_RETURN_IF_ERROR(log.Usable());
   if (!Holds(log, place))
     co_return absl::AbortedError(log.directory + ": the log was cut meanwhile");
-  if (place.next < log.marks.get().gaps_to) {
-    co_return absl::FailedPreconditionError(
-        absl::StrFormat("%s: compacted at offset %d: other replicas hold other batches",
-                        log.directory, place.next.value()));
-  }
+  const auto overwrite = place.next < log.marks.get().gaps_to ? OverwriteCompacted : Overwrite;
   Segment& segment = *log.segments.Find(place.segment);
   const absl::StatusOr<std::shared_ptr<File>> file = FileOf(segment);
   Q_CO_RETURN_IF_ERROR(file.status());
@@ -143,7 +176,7 @@ DiskWork<absl::StatusOr<std::shared_ptr<File>>> LogScrubber::Mend(LogState& log,
                        behind == log.segments.end() ? log.bounds.end : behind->first};
   const LeaderEpochCache epochs = log.epochs;
   Q_CO_RETURN_IF_ERROR(
-      co_await OnDisk([&] { return Overwrite(**file, end, epochs, place, batches); }));
+      co_await OnDisk([&] { return overwrite(**file, end, epochs, place, batches); }));
   QCHECK(Holds(log, place));
   const bool flushes = !segment.sealed() || segment.dirty();
   if (flushes) segment.set_dirty(true);

@@ -79,7 +79,11 @@ absl::Status LogState::MoveStartMarker(Offset start) {
   if (needs_sync && std::ranges::count(directories_to_sync, directory) == 0) {
     directories_to_sync.push_back(directory);
   }
-  return verifier->start().MoveTo(start);
+  Q_RETURN_IF_ERROR(verifier->start().MoveTo(start));
+  if (verifier->start().offset().has_value()) return absl::OkStatus();
+  // Without a marker, a start would miss the segments that the manifest lists below `start`.
+  verifier->Invalidate();
+  return verifier->Drop();
 }
 
 absl::Status LogState::WriteMarks(const CompactionMarks& next) {

@@ -126,6 +126,47 @@ class LogVerifierTest : public testing::Test {
   std::unique_ptr<Log> log_;
 };
 
+TEST_F(LogVerifierTest, AFirstSegmentThatIsLostWithItsStartMarkerIsMissed) {
+  Fill();
+  ASSERT_TRUE(log_->Close(/*clean=*/true).ok());
+  for (const auto& [path, bytes] : Files()) {
+    if (path.starts_with(PathOf(10, "")) || path.ends_with(kStartMarkerSuffix)) {
+      ASSERT_TRUE(files_.Remove(path).ok());
+    }
+  }
+  for (const bool clean : {true, false}) EXPECT_TRUE(IsDamage(Open(clean))) << clean;
+}
+
+TEST_F(LogVerifierTest, AStartOffsetThatMayBeAnotherTopicsCountsOnlyUpToTheMarker) {
+  Fill();
+  ASSERT_TRUE(log_->Close(/*clean=*/true).ok());
+  options_.log_start_offset = Offset(20);
+  for (const bool is_proven : {false, true}) {
+    options_.is_start_proven = is_proven;
+    ASSERT_TRUE(Open(/*clean=*/true).ok());
+    EXPECT_EQ(log_->log_start_offset(), Offset(is_proven ? 20 : 11));
+  }
+}
+
+TEST_F(LogVerifierTest, ACorruptTimestampMisleadsNeitherRetentionNorLookups) {
+  Append(1, 1000);
+  const int64_t second = log_->size_bytes();
+  Append(1, 0x10000);
+  ASSERT_TRUE(log_->Close(/*clean=*/true).ok());
+  constexpr int64_t kMaxTimestampByte = 40;
+  files_.CorruptByte(PathOf(0, ".log"), second + kMaxTimestampByte, '\0');
+  ASSERT_TRUE(Open(/*clean=*/true).ok());
+  const auto deleted = [this] {
+    return log_->DeleteOldSegments({.retention_ms = 100, .bound = Offset(4)}, 0x10010)->deleted;
+  };
+  EXPECT_EQ(deleted().too_old, 0);
+  files_.CorruptByte(PathOf(0, ".log"), second + kMaxTimestampByte, '\1');  // a repair
+  EXPECT_EQ(deleted().too_old, 0);
+  Append(1, 0x10005);
+  files_.CorruptByte(PathOf(0, ".log"), second + kMaxTimestampByte, '\0');
+  EXPECT_TRUE(IsDamage(log_->OffsetForTimestamp(2000, log_->end_offset()).status()));
+}
+
 TEST_F(LogVerifierTest, AfterACleanStopALogIsCompleteOrCorrupt) {
   Fill();
   ASSERT_TRUE(log_->Close(true).ok());

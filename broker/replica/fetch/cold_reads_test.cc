@@ -97,7 +97,23 @@ TEST_F(ColdReadsTest, RecordsInMemoryDoNotWaitForThoseOfOtherPartitions) {
   leader().pool->hold = true;
   EXPECT_EQ(Ask(Millis(500))->has_records, std::vector({false, true}));
   LetTheDiskAnswer();
-  EXPECT_EQ(Ask(Millis(500))->has_records, std::vector({true, true}));
+  const auto next = Ask(Millis(500));
+  cluster_.Run(Millis(1));
+  EXPECT_EQ(next->has_records, std::vector({true, true})) << "it waits for the verification";
+}
+
+TEST_F(ColdReadsTest, AVerificationThatStallsDelaysOtherPartitionsOnlyBriefly) {
+  ASSERT_TRUE(cluster_.replicas(1).Read(ids_[0], Offset(0), Offset(1), 1000)->ToBytes().ok());
+  ids_[1] = cluster_.MakeTopic("fresh", {1}, {{"quorate.durability", "os"}});
+  LetTheDiskAnswer();
+  cluster_.Produce(1, ids_[1], "v");
+  cluster_.Run();
+  leader().pool->hold = true;
+  const auto asked = Ask(Millis(500));
+  cluster_.Run(Millis(30));
+  EXPECT_FALSE(asked->has_records.has_value());
+  cluster_.Run(Millis(20));
+  EXPECT_EQ(asked->has_records, std::vector({false, true}));
 }
 
 TEST_F(ColdReadsTest, APartitionHasOneLoadAndAFetchLoadsWhatItCanTake) {

@@ -13,6 +13,10 @@
 namespace quorate {
 namespace {
 
+// A consumer's response waits this long for partitions that are being verified. Otherwise one that
+// returns only after the verification has expired could miss them every time.
+constexpr Micros kVerificationWait = Millis(40);
+
 int64_t ResponseBytes(const FetchPartitionResult& result) {
   return result.record_bytes + static_cast<int64_t>(result.trimmed_producers.size());
 }
@@ -24,7 +28,10 @@ FetchPurgatory::FetchPurgatory(EventLoop* loop, Resolver resolver)
 
 FetchPurgatory::~FetchPurgatory() {
   guard_.Close();
-  for (const auto& [id, fetch] : parked_) loop_->Cancel(fetch->timer);
+  for (const auto& [id, fetch] : parked_) {
+    loop_->Cancel(fetch->timer);
+    loop_->Cancel(fetch->verification_timer);
+  }
 }
 
 void FetchPurgatory::Evaluate(Parked* fetch, uint32_t index) {
@@ -36,6 +43,7 @@ void FetchPurgatory::Evaluate(Parked* fetch, uint32_t index) {
   const FetchPartition& wanted = fetch->spec.partitions[index];
   const int64_t share = std::max(wanted.max_bytes, 1);
   if (slot.is_loading) fetch->loading_bytes -= share;
+  if (slot.is_verifying) --fetch->verifying;
   QCHECK_GE(fetch->loading_bytes, 0);
   const int64_t room = std::max<int64_t>(fetch->spec.max_bytes - fetch->bytes, 0);
   // The first partition with records gives one whole batch, whatever the limits.
@@ -49,11 +57,26 @@ void FetchPurgatory::Evaluate(Parked* fetch, uint32_t index) {
                                     &fetch->answer_now);
   fetch->bytes += ResponseBytes(slot);
   if (slot.is_loading) fetch->loading_bytes += share;
+  if (slot.is_verifying) ++fetch->verifying;
 }
 
 bool FetchPurgatory::IsReady(const Parked& fetch) {
   if (fetch.is_overdue) return fetch.spec.is_follower() || fetch.loading_bytes == 0;
-  return fetch.answer_now || fetch.bytes >= fetch.spec.min_bytes;
+  return fetch.answer_now || (fetch.bytes >= fetch.spec.min_bytes && !AwaitsVerification(fetch));
+}
+
+bool FetchPurgatory::AwaitsVerification(const Parked& fetch) {
+  return fetch.verifying > 0 && fetch.may_await_verification && !fetch.spec.is_follower();
+}
+
+void FetchPurgatory::LimitVerificationWait(FetchId id, Parked* fetch) {
+  if (!AwaitsVerification(*fetch) || fetch->verification_timer != TimerId::kNone) return;
+  fetch->verification_timer = loop_->RunAfter(kVerificationWait, [this, id, fetch] {
+    fetch->verification_timer = TimerId::kNone;
+    fetch->may_await_verification = false;
+    EvaluateWoken(id, fetch);
+    if (IsReady(*fetch)) Answer(id);
+  });
 }
 
 Partition* FetchPurgatory::Resolve(Parked* fetch) const {
@@ -135,6 +158,7 @@ FetchId FetchPurgatory::Fetch(FetchSpec spec, FetchDone done) {
   if (follower) by_follower_[fetch->spec.replica] = id;
   if (!fetch->is_overdue)
     fetch->timer = loop_->RunAfter(fetch->spec.max_wait, [this, id] { OnTimeUp(id); });
+  LimitVerificationWait(id, fetch.get());
   parked_.emplace(id, std::move(fetch));
   if (session != nullptr) session->set_waiter(id);
   if (session != nullptr && session->has_stirred()) Wake({id, kRestingEntry});
@@ -174,7 +198,7 @@ void FetchPurgatory::Drain() {
     if (it == parked_.end()) continue;
     Parked* const fetch = it->second.get();
     EvaluateWoken(id, fetch);
-    if (IsReady(*fetch)) Answer(id);
+    IsReady(*fetch) ? Answer(id) : LimitVerificationWait(id, fetch);
     if (watch.gone()) return;
   }
 }
@@ -185,6 +209,7 @@ std::unique_ptr<FetchPurgatory::Parked> FetchPurgatory::Take(FetchId id) {
   std::unique_ptr<Parked> fetch = std::move(it->second);
   parked_.erase(it);
   loop_->Cancel(fetch->timer);
+  loop_->Cancel(fetch->verification_timer);
   for (size_t i = 0; i < fetch->partitions.size(); ++i) {
     if (fetch->partitions[i] != nullptr)
       fetch->partitions[i]->reads().watches().Remove({id, static_cast<uint32_t>(i)});

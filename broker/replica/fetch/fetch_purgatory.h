@@ -65,6 +65,9 @@ class FetchPurgatory {
     bool is_overdue = false;      // its time is up
     std::vector<uint32_t> woken;  // indexes to read again
     TimerId timer = TimerId::kNone;
+    int32_t verifying = 0;  // partitions
+    bool may_await_verification = true;
+    TimerId verification_timer = TimerId::kNone;
   };
 
   // Reads entry `index` again.
@@ -74,6 +77,8 @@ class FetchPurgatory {
   // Reads the entries that were woken, and adds those that rested in its session and have news.
   void EvaluateWoken(FetchId id, Parked* fetch);
   static bool IsReady(const Parked& fetch);
+  static bool AwaitsVerification(const Parked& fetch);
+  void LimitVerificationWait(FetchId id, Parked* fetch);
   void OnTimeUp(FetchId id);
   // Answers the fetch, and counts the bytes that are sent.
   static void Finish(Parked* fetch, FetchDone done);

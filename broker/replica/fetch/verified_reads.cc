@@ -59,6 +59,10 @@ void VerifiedReads::AfterJob(Task task) {
   after_job_.push_back(std::move(task));
 }
 
+bool VerifiedReads::MayTrust(Offset offset) const {
+  return is_running_ || IsTrusted(seat_.log()->state(), offset, env_->loop->Now());
+}
+
 void VerifiedReads::OnRepaired() {
   if (std::exchange(failure_, nullptr) != nullptr) on_verified_();
 }

@@ -47,6 +47,8 @@ class VerifiedReads {
   bool has_job() const { return is_running_; }
   // Runs `task` after the job in progress. REQUIRES: has_job().
   void AfterJob(Task task);
+  // Whether the batch of `offset` may be sent without being read again. REQUIRES: a log.
+  bool MayTrust(Offset offset) const;
   // A batch was overwritten, so the last failure no longer counts.
   void OnRepaired();
 

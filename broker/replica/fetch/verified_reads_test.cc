@@ -105,7 +105,7 @@ TEST_F(VerifiedReadsTest, AnOnlyReplicaServesWhatPrecedesTheCorruptionAndNamesIt
   Corrupt(1, 3);
   const std::string corrupt = FileOf(1);
   EXPECT_EQ(Consume(1, std::chrono::seconds(30)), intact_.substr(0, 3 * BatchBytes()));
-  EXPECT_EQ(last_error_, kafka::KafkaError::kKafkaStorageError);
+  EXPECT_EQ(last_error_, kafka::KafkaError::kCorruptMessage);
   EXPECT_THAT(std::string(cluster_.partition(1, id_)->unreadable_why().message()),
               HasSubstr("offset 3"));
   EXPECT_EQ(cluster_.replicas(1).stats().damaged_places, 1);

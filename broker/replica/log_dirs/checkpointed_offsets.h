@@ -50,6 +50,10 @@ struct CheckpointedOffsets {
 
   StoredPositions Find(const OffsetCheckpointFile::Key& key) const;
   LogPositions Of(const LogName& name) const { return Find(name.Key()).For(name.topic_id); }
+  // Whether the log start offset has the topic id of `name`.
+  bool ProvesStart(const LogName& name) const {
+    return Find(name.Key()).log_start.topic_id == name.topic_id;
+  }
   void Set(const LogName& name, const LogPositions& positions);
   // Raises the two positions that a log cannot tell by itself.
   void Raise(const LogName& name, Offset high_watermark, Offset log_start);

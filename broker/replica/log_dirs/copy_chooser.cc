@@ -131,6 +131,7 @@ void ChooseCopy(LogPlaces& places, RestorableLogs& restorable, const LogName& na
     const LogPositions positions = directory->offsets().Of(name);
     options.recovery_point = positions.recovery_point;
     options.log_start_offset = positions.log_start;
+    options.is_start_proven = directory->offsets().ProvesStart(name);
     candidates.push_back({directory, directory->path() + "/" + directory_name, options});
   }
   all.front()->RunThen(

@@ -48,8 +48,10 @@ LogOpener::Result LogOpener::Job::Run() {
   Result result{.log = absl::UnknownError("not opened yet"),
                 .positions = is_new ? std::nullopt : ReadKeptPositions(fs, path),
                 .came_back = was_kept};
-  if (result.positions) {
-    options.log_start_offset = std::max(options.log_start_offset, result.positions->log_start);
+  if (result.positions) {  // They were in the log's own directory.
+    const Offset proven = options.is_start_proven ? options.log_start_offset : Offset(0);
+    options.log_start_offset = std::max(proven, result.positions->log_start);
+    options.is_start_proven = true;
   }
   // A log's recovery point is removed before the log is, so this start offset was left behind.
   if (is_new && options.log_start_offset > options.recovery_point && !trusts_any_start)
@@ -134,8 +136,11 @@ void LogOpener::Start(Request request) {
   const bool is_clean = ((directory->is_clean() && was_found) || has_moved) &&
                         !BUGGIFY("broker.distrust_clean_mark", 0.3);
   const LogPositions positions = directory->offsets().Of(name);
-  const LogOpenOptions options{request.config, is_clean, positions.recovery_point,
-                               positions.log_start, name.topic_id};
+  LogOpenOptions options{request.config, is_clean, positions.recovery_point, positions.log_start,
+                         name.topic_id};
+  options.is_start_proven = directory->offsets().ProvesStart(name) ||
+                            places_.bugs.trust_offsets_by_name ||
+                            places_.bugs.storage.trust_text_checkpoints;
   Job job{places_.env.file_system, name, directory->path(), options, kept != nullptr,
           directory->NoteWriter()};
   job.trusts_any_start = places_.bugs.trust_offsets_by_name;

@@ -79,9 +79,7 @@ class Repairer::Repair {
     why_ = read;
     owner_->NoteCorrupt(partition_->id(), place_, why_);
     sources_ = RepairSourcesFor(partition_->state(), env_.broker);
-    // Each replica compacts its log in its own way.
-    const bool is_compacted = place_.next < log()->compaction().gaps_to;
-    if (sources_.empty() || is_compacted) return GiveUp();
+    if (sources_.empty()) return GiveUp();
     AskNext();
   }
 

@@ -191,11 +191,9 @@ void Partition::TakeRole() {
   const bool is_news = !found_at_start_;
   if (state_.leader != kNoNode) found_at_start_ = false;
   const Offset high_watermark = high_watermark_;
-  const LeaderEpoch epoch_before = std::exchange(taken_epoch_, state_.leader_epoch);
+  taken_epoch_ = state_.leader_epoch;
   if (state_.leader == env_->broker) {
     BecomeLeader();
-  } else if (epoch_before != taken_epoch_ && HasUnprovenStart()) {
-    StartCut(Offset(0), /*fully=*/true);  // The leader then tells where to start.
   } else {
     BecomeFollower();
   }

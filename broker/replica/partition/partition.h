@@ -286,8 +286,6 @@ class Partition final : public CheckpointSource,
   void FollowOffsets(const Answer& answer);
   // Learns of the producers whose batches the leader has deleted, to recognize their retries.
   void AdoptProducers(std::string_view trimmed);
-  // True if nothing vouches for the start offset of this follower's empty log.
-  bool HasUnprovenStart() const;
   // Quarantines the log, and returns true, if it may have lost records below the leader's log
   // start, where the two can no longer be compared.
   bool QuarantineIfIncomparable(Offset leaders_start);

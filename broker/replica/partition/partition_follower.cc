@@ -176,13 +176,6 @@ void Partition::AdoptProducers(std::string_view trimmed) {
   following_.OnProducersAdopted();
 }
 
-// Without records or epochs, the log cannot diverge from the leader's. It would join the ISR with
-// whatever start offset it has, and as a later leader make the others delete what is below.
-bool Partition::HasUnprovenStart() const {
-  return log()->empty() && log()->epochs().empty() && log()->log_start_offset() > Offset(0) &&
-         state_.leader != kNoNode && !IsCountedOn() && !env_->bugs.trust_offsets_by_name;
-}
-
 void Partition::FollowLogStart(Offset leaders) {
   const auto raised =
       LogRetention::RaiseStart(seat_.log()->state(), std::min(leaders, log()->end_offset()));
@@ -226,6 +219,15 @@ Partition::AnswerResult Partition::OnDiverging(const EpochEndOffset& answer) {
 }
 
 Partition::AnswerResult Partition::OnOutOfRange(const Answer& answer) {
+  // See PartitionReads::StartsTooLate. The leader has compared the logs, and has all of this one.
+  if (answer.log_start_offset >= Offset(0) && answer.log_start_offset < log()->log_start_offset() &&
+      !IsCountedOn()) {
+    LOG(WARNING) << name_.DirectoryName() << ": starts at " << log()->log_start_offset()
+                 << ", above the leader's log start " << answer.log_start_offset
+                 << "; replicating from there";
+    StartCut(answer.log_start_offset, true);
+    return AnswerResult::kApplied;
+  }
   if (answer.log_start_offset <= log()->end_offset()) return AnswerResult::kRetry;
   if (QuarantineIfIncomparable(answer.log_start_offset)) return AnswerResult::kApplied;
   // What we hold lies wholly below what the leader still has.

@@ -13,6 +13,7 @@
 #include "broker/replica/fetch/session_partitions.h"
 #include "broker/replica/follower/throttles.h"
 #include "broker/replica/partition/partition.h"
+#include "metadata/partition_recovery.h"
 #include "proto/kafka/status_to_error.h"
 #include "storage/damage.h"
 #include "storage/log_producers.h"
@@ -152,11 +153,18 @@ std::optional<EpochEndOffset> PartitionReads::Divergence(const FetchSpec& spec,
   return std::nullopt;
 }
 
+bool PartitionReads::StartsTooLate(const FetchSpec& spec, const FetchPartition& fetch) const {
+  return spec.is_follower() && fetch.log_start_offset > log()->log_start_offset() &&
+         !partition_.leader_state()->InMaximalIsr(spec.replica) &&
+         !Contains(IntactCandidates(partition_.state()), spec.replica) &&
+         !env_->bugs.trust_offsets_by_name;
+}
+
 void PartitionReads::Admit(const FetchSpec& spec, const FetchPartition& fetch) {
   if (!spec.is_follower() || !CheckFetch(spec, fetch).ok()) return;
   // What diverges is not held, however far it reaches.
   if (fetch.fetch_offset > log()->end_offset() || Divergence(spec, fetch).has_value()) return;
-  leading_.OnFetch(spec, fetch);
+  if (!StartsTooLate(spec, fetch)) leading_.OnFetch(spec, fetch);
 }
 
 FetchPartitionResult PartitionReads::ReadFor(const FetchSpec& spec, const FetchPartition& fetch,
@@ -190,6 +198,9 @@ FetchPartitionResult PartitionReads::ReadFor(const FetchSpec& spec, const FetchP
         absl::StrFormat("offset %d is outside of [%d, %d]", fetch.fetch_offset.value(),
                         log()->log_start_offset().value(), log()->end_offset().value())));
   }
+  if (StartsTooLate(spec, fetch))
+    return fail(
+        KafkaStatus(KafkaError::kOffsetOutOfRange, "the follower lacks the oldest records"));
   if (!spec.nearby.empty()) result.preferred_replica = RedirectFor(spec, fetch);
   if (result.preferred_replica != kNoNode) {
     *answer_now = true;
@@ -216,7 +227,11 @@ FetchPartitionResult PartitionReads::ReadFor(const FetchSpec& spec, const FetchP
   if (fetch.fetch_offset >= upper || limit.max_bytes <= 0) return result;
   if (absl::Status read = ReadRecords(spec, fetch.fetch_offset, upper, limit, &result);
       !read.ok()) {
-    return fail(KafkaStatus(KafkaError::kKafkaStorageError, std::string(read.message())));
+    // Clients retry a storage error silently, which is right only while a repair can come.
+    const bool is_final = IsDamage(read) && partition_.state().replicas.size() == 1 &&
+                          !partition_.unreadable_why().ok();
+    return fail(KafkaStatus(is_final ? KafkaError::kCorruptMessage : KafkaError::kKafkaStorageError,
+                            std::string(read.message())));
   }
   return result;
 }
@@ -238,7 +253,7 @@ absl::Status PartitionReads::ReadRecords(const FetchSpec& spec, Offset from, Off
       std::optional<LogReadResult> read,
       verified_reads_.Read({from, upper, limit.max_bytes, limit.at_least_one, limit.may_load,
                             /*is_for_repair=*/spec.internal && !follower}));
-  result->is_loading = !read && verified_reads_.has_job();
+  result->is_loading = result->is_verifying = !read && verified_reads_.has_job();
   if (!read) return absl::OkStatus();
   const bool needs_aborted =
       !follower && read->bytes > 0 && spec.isolation == Isolation::kReadCommitted;
@@ -289,7 +304,9 @@ void PartitionReads::WaitFor(Throttle* throttle) {
 
 void PartitionReads::CountRead(const FetchSpec& spec, const FetchPartitionResult& result) {
   ++traffic_->reads;
-  if (kafka::ErrorFor(result.status) == KafkaError::kKafkaStorageError) ++traffic_->failed_reads;
+  const KafkaError error = kafka::ErrorFor(result.status);
+  if (error == KafkaError::kKafkaStorageError || error == KafkaError::kCorruptMessage)
+    ++traffic_->failed_reads;
   if (spec.of_console || spec.for_share_group) return;
   (spec.internal ? traffic_->replication_bytes_out : traffic_->bytes_out) += result.record_bytes;
   if (!spec.internal) traffic_->records_out += result.offsets;
@@ -341,6 +358,11 @@ void PartitionReads::FindOffset(const ListOffsetsQuery& query, OffsetDone done) 
         if (!env_->alive) return;
         if (CheckLookup(query).ok() && !lookup->Complete(log()->state()))
           return FindOffset(query, std::move(done));
+        const std::optional<Offset> suspect = lookup->suspect();
+        if (suspect && CheckLookup(query).ok()) {  // A read starts the repair.
+          log()->Distrust(*suspect);
+          ReadVerified({*suspect, log()->end_offset()}, [](const auto&) {});
+        }
         done(OffsetFor(query, found));
       });
 }

@@ -54,6 +54,7 @@ class PartitionReads {
   // Reads outside a fetch, in any role. See ReplicaManager::ReadVerified.
   using ReadDone = absl::AnyInvocable<void(absl::StatusOr<LogReadResult>)>;
   void ReadVerified(const VerifiedReads::Request& request, ReadDone done);
+  bool MayTrust(Offset offset) const { return verified_reads_.MayTrust(offset); }
   void OnRepaired() { verified_reads_.OnRepaired(); }
   // Committed records are about to be removed: those that consumers have yet to get are not sent.
   void RevokeRecords();
@@ -95,6 +96,9 @@ class PartitionReads {
   Throttle* ThrottleFor(NodeId follower) const;
   // Wakes the delayed fetches when `throttle` is free.
   void WaitFor(Throttle* throttle);
+  // Whether a follower outside the ISR lacks this leader's oldest records. It has to copy the log
+  // again before it joins, because as a later leader it would make the others delete them.
+  bool StartsTooLate(const FetchSpec& spec, const FetchPartition& fetch) const;
   std::optional<EpochEndOffset> Divergence(const FetchSpec& spec,
                                            const FetchPartition& fetch) const;
 
