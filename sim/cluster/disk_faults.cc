@@ -12,6 +12,8 @@ namespace {
 
 // How long a sync may take until the server leaves (quorate.disk.stall.timeout.ms).
 constexpr Micros kStallLimit = std::chrono::seconds(5);
+// How late a response may reach its client.
+constexpr Micros kLateResponse = std::chrono::seconds(20);
 
 }  // namespace
 
@@ -169,20 +171,30 @@ bool FaultInjector::LoseFile(SimNode& node) {
 
 void FaultInjector::Rot(SimNode& node, const char* what) {
   if (Wounded() || !MayDamage(node)) return;
-  const PartitionName partition = AnyPartition();
-  // Not what is in memory alone: neither notes of a log that is gone nor the log itself say so.
   const ImagePtr image = targets_.view.NewestImage();
+  PartitionName partition = AnyPartition();
+  // Mostly one that the node leads, because consumers read there.
+  for (int i = 0; i < 4; ++i) {
+    const PartitionState* const state = image->FindPartition(IdIn(image.get(), partition));
+    if (state == nullptr || state->leader != node.id()) partition = AnyPartition();
+  }
+  // Not what is in memory alone: neither notes of a log that is gone nor the log itself say so.
   const auto at = node.broker().replicas().Positions(IdIn(image.get(), partition));
   const int64_t end =
       at ? std::min(NotedEnd(node, partition), at->flushed_end_offset.value()) : int64_t{0};
   if (end == 0) return;
-  const std::string where = FlipBitAt(node, partition, draw_.Between(0, end - 1), draw_);
+  const int64_t offset = draw_.Between(0, end - 1);
+  const std::string where = FlipBitAt(node, partition, offset, draw_);
   if (where.empty()) return;
   wounded_ = &node;
   rotten_ = &node;
   node.set_has_corruption(true);
   rotten_partition_ = partition;
-  rotted_at_ = targets_.world.now();
+  wants_reader_ = draw_.Chance(0.7);
+  Partition* const replica = node.broker().replicas().Find(IdIn(image.get(), partition));
+  const bool is_trusted = replica->reads().MayTrust(Offset(offset));
+  rot_excused_until_ =
+      is_trusted ? targets_.world.now() + TrustedBatches::kTrust + kLateResponse : MonoTime();
   Fault(FaultKind::kRot, node, absl::StrFormat("%s, %s, %s", node.host(), what, where));
 }
 
@@ -197,13 +209,9 @@ std::string FaultInjector::Rotten() {
 }
 
 bool FaultInjector::MayBeRotten(const PartitionName& partition) const {
-  // A broker trusts what it validated before the bit flipped, and its response may come late.
-  // Nothing excuses what flips while the process is down.
-  const MonoTime trusted_until = rotted_at_ + TrustedBatches::kTrust;
-  const MonoTime sent_until =
-      rotten_ != nullptr ? trusted_until : std::min(trusted_until, mended_at_);
-  return partition == rotten_partition_ &&
-         targets_.world.now() < sent_until + std::chrono::seconds(20);
+  const MonoTime now = targets_.world.now();
+  return partition == rotten_partition_ && now < rot_excused_until_ &&
+         (rotten_ != nullptr || now < mended_at_ + kLateResponse);
 }
 
 void FaultInjector::FlipBit(SimNode& node) {

@@ -78,6 +78,8 @@ class FaultInjector {
   bool Wounded();
   // Where a flipped bit waits to be found and mended; "" if nowhere.
   std::string Rotten();
+  // True once after most flips by Rot: a consumer should read the batch before a scrub finds it.
+  bool TakeWantsReader() { return std::exchange(wants_reader_, false); }
   // Readers may have got what Rot did to `partition`.
   bool MayBeRotten(const PartitionName& partition) const;
 
@@ -211,8 +213,9 @@ class FaultInjector {
   bool keeps_candidates_ = false;
   SimNode* rotten_ = nullptr;  // has a flipped bit ...
   PartitionName rotten_partition_;
-  MonoTime rotted_at_;
-  MonoTime mended_at_;  // ... or had one until then
+  bool wants_reader_ = false;
+  MonoTime rot_excused_until_;  // zero unless the node had just validated that batch
+  MonoTime mended_at_;          // ... or had one until then
   bool disk_full_ = false;
   SimNode* mistimed_ = nullptr;  // the last one that got a wrong clock
   SimNode* stuck_ = nullptr;     // its disk stands still, and its process is about to leave

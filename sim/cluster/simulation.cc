@@ -551,7 +551,7 @@ void Simulation::RunUnderFaults(MonoTime end) {
   MonoTime next_rewind = world_.now() + scenario_.rewind_pause;
   while (world_.now() < end && verdict_.ok()) {
     Go(std::min(end, world_.now() + Millis(100)));
-    if (world_.now() < next_rewind) continue;
+    if (!faults_->TakeWantsReader() && world_.now() < next_rewind) continue;
     next_rewind = world_.now() + scenario_.rewind_pause;
     if (!consumers_.empty()) consumers_[0]->Rewind();
   }
