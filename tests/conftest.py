@@ -20,7 +20,9 @@ ALLOWED_SKIPS = (NO_ROOT, "needs an x86-64 machine",
 def pytest_addoption(parser):
     parser.addoption("--full", action="store_true", help="the full sizes and durations")
     parser.addoption("--sample", action="store_true", help="only the first case of each test")
-    parser.addoption("--seconds", type=int, help="the duration of the share and streams scenarios")
+    parser.addoption("--seconds", type=int,
+                     help="the duration of the share, streams and random fault scenarios")
+    parser.addoption("--seed", type=int, default=1, help="selects the random faults")
     parser.addoption("--record", action="store_true", help="store what Kafka's tools print")
     parser.addoption("--without", action="append", default=[], metavar="PATH",
                      help="like --deselect, but for whole names instead of prefixes")

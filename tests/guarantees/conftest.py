@@ -6,9 +6,8 @@ import pytest
 PARAMETERS = {"disk": ("empty", "reverted", "corrupted"), "role": ("leader", "follower"),
               "starts": ("first", "last"), "absent": (1, 2, 3),
               "durability": ("flush-before-ack", "os")}
-# All other combinations are slow.
-SAMPLE = ("one_disk.reverted.leader.last.flush-before-ack", "one_disk.corrupted.leader.first.os",
-          "one_disk.empty.follower.last.os", "two_of_three_resume_writes.1")
+# All other combinations are slow. In the default run, random_faults/ covers the faults of one disk.
+SAMPLE = ("two_of_three_resume_writes.1",)
 
 
 def pytest_generate_tests(metafunc):
