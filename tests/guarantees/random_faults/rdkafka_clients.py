@@ -12,6 +12,9 @@ import urllib.parse
 import confluent_kafka as kafka
 
 FIRST_BURST = 100  # records, so that a new log soon passes the start offset of its predecessor
+# librdkafka provokes these itself during an abort. It sends EndTxn although the coordinator has not
+# accepted any partition of the transaction, or it retries a batch with a lower sequence number.
+FATAL_IN_ABORT = (kafka.KafkaError.INVALID_TXN_STATE, kafka.KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER)
 OUTPUT = threading.Lock()
 
 
@@ -66,14 +69,7 @@ class Client:
         the group's coordinator has been missing from the metadata."""
         producer = self.new_transactional_producer()
         while self.is_running_after_pause():
-            try:
-                self.transact(producer)
-            except kafka.KafkaException as error:
-                # librdkafka can renumber a batch that it retries during an abort. It takes the
-                # rejection of that batch as fatal, and the application needs a new producer.
-                if not error.args[0].fatal():
-                    raise
-                self.report("handled", error)
+            if not self.try_commit(producer) and not self.try_abort(producer):
                 producer = self.new_transactional_producer()
 
     def new_transactional_producer(self):
@@ -83,7 +79,7 @@ class Client:
         self.retry(producer.init_transactions)
         return producer
 
-    def transact(self, producer):
+    def try_commit(self, producer):
         self.report("begin")
         producer.begin_transaction()
         try:
@@ -91,15 +87,26 @@ class Client:
                 self.report("commit")
                 self.retry(producer.commit_transaction)
                 self.report("committed")
-                return
+                return True
         except kafka.KafkaException as error:
             # `produce` fails with _STATE once an earlier record has made the abort necessary.
             if not (error.args[0].txn_requires_abort()
                     or error.args[0].code() == kafka.KafkaError._STATE):
                 raise
             self.report("handled", error)
-        self.retry(producer.abort_transaction)
+        return False
+
+    def try_abort(self, producer):
+        """Returns False if the application needs a new producer."""
+        try:
+            self.retry(producer.abort_transaction)
+        except kafka.KafkaException as error:
+            if error.args[0].code() not in FATAL_IN_ABORT:
+                raise
+            self.report("handled", error)
+            return False
         self.report("aborted")
+        return True
 
     def fill_transaction(self, producer):
         """Returns whether to commit. The application gives up on records that take too long."""
