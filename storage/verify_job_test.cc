@@ -179,13 +179,12 @@ TEST_F(VerifyJobTest, ItWorksAheadOnlyOfASteadyReader) {
   Write(300, 10'000, /*segment_bytes=*/1 << 20);
   EXPECT_FALSE(Verify(Offset(0), kRead));
   EXPECT_LT(Read(Offset(0), INT32_MAX).bytes, kRead + batch_bytes_);
-  int waits = 0;
-  for (Offset at = Read(Offset(0), kRead).next_offset; at < log_->end_offset();) {
-    waits += Read(at, kRead).bytes == 0;
+  for (Offset at = Read(Offset(0), kRead).next_offset; at < log_->end_offset();
+       at = Read(at, kRead).next_offset) {
     EXPECT_FALSE(Verify(at, kRead));
-    at = Read(at, kRead).next_offset;
+    const LogReadResult ready = Read(at, INT32_MAX);
+    ASSERT_TRUE(ready.bytes > 2 * kRead || ready.next_offset == log_->end_offset()) << at;
   }
-  EXPECT_EQ(waits, 1);
 }
 
 }  // namespace
