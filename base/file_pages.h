@@ -11,6 +11,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 
 namespace quorate {
 
@@ -25,6 +26,10 @@ class FilePages {
   // Brings the range into memory. It stops at an error, which the next read meets again.
   // BLOCKS: up to seconds.
   virtual void Load(int64_t /*offset*/, int64_t /*length*/) const {}
+
+  // While the result lives, the calling thread counts as waiting for a read of this file, so that a
+  // disk that hangs is noticed. May be null.
+  virtual std::shared_ptr<void> WatchRead() const { return nullptr; }
 
   // Drops the pages of the range that the disk has: the next read shows what is on the disk.
   virtual void Drop(int64_t /*offset*/, int64_t /*length*/) const {}

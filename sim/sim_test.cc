@@ -246,8 +246,17 @@ TEST(Runner, AMutantIsShrunkToASmallerRunThatFailsInTheSameWay) {
 
 // What a directed scenario brings about shows the mistakes of its id; but for these, by id or name,
 // which need more luck than a script has: random runs find them (tests/sim/mutants).
-const std::set<std::string> kFoundByRandomRuns = {
-    "A1", "A5", "A6", "B3", "B6", "F4", "followers-delete-by-age", "any-first-sequence"};
+const std::set<std::string> kFoundByRandomRuns = {"A1",
+                                                  "A5",
+                                                  "A6",
+                                                  "B3",
+                                                  "B6",
+                                                  "F4",
+                                                  "followers-delete-by-age",
+                                                  "any-first-sequence",
+                                                  "duplicates-across-transactions",
+                                                  "send-unverified",
+                                                  "trust-offsets-by-name"};
 
 TEST(Runner, DirectedScenariosFindTheMistakesOfTheirIds) {
   FLAGS_minloglevel = google::GLOG_FATAL;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_format.h"
+#include "base/file_pages.h"
 #include "base/status_macros.h"
 
 namespace quorate {
@@ -21,6 +22,7 @@ absl::StatusOr<bool> BatchReader::Fill(int64_t position, size_t length) {
   }
   buffer_size_ = 0;
   buffer_at_ = position;
+  const std::shared_ptr<void> watched = is_watched_ ? file_->pages().WatchRead() : nullptr;
   Q_ASSIGN_OR_RETURN(buffer_size_, file_->ReadAt(position, buffer_.get(), wanted));
   return buffer_size_ >= length;
 }

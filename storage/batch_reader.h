@@ -36,6 +36,9 @@ class BatchReader {
   BatchReader(std::shared_ptr<const File> file, int64_t position, int64_t end, size_t chunk)
       : file_(std::move(file)), next_(position), end_(end), chunk_(chunk) {}
 
+  // For a reader on a pool: a read that hangs counts as a stall of its disk.
+  void WatchReads() { is_watched_ = true; }
+
   // Goes to the next batch. batch() is then the batch's header, or, if `whole`, the whole batch
   // (CRC not checked). The view is valid until the next call.
   // ERRORS: of File::ReadAt; a malformed batch is not an error: the result is kBad.
@@ -63,6 +66,7 @@ class BatchReader {
   int64_t next_;  // where the next batch begins
   int64_t end_;
   size_t chunk_;
+  bool is_watched_ = false;
   int64_t position_ = 0;
   std::optional<RecordBatchView> batch_;
   std::string bad_;

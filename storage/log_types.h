@@ -54,6 +54,13 @@ struct LogBounds {
   uint64_t truncations = 0;
 };
 
+// What LogOpenOptions::log_start_offset proves, compared with the log's own start marker.
+enum class StartProof : uint8_t {
+  kNone,        // it may be another topic's, and counts only up to the marker
+  kLowerBound,  // the marker counts if it is higher
+  kExact,       // it was stored by a clean shutdown, and the marker does not count
+};
+
 // Options of Open. All of them come from outside the log's directory.
 struct LogOpenOptions {
   LogConfig config;
@@ -68,8 +75,10 @@ struct LogOpenOptions {
   Uuid topic_id;
   // The caller has just seen that the directory does not exist, so Open does not look again.
   bool is_absent = false;
-  // False: log_start_offset may be another topic's, so the log's own start marker overrules it.
-  bool is_start_proven = true;
+  StartProof start_proof = StartProof::kLowerBound;
+  // This release has opened the log before, so a manifest that is missing was lost, and a start
+  // marker without a checksum is not its own.
+  bool expects_manifest = false;
 };
 
 // The result of the recovery in Open, for log lines and metrics.

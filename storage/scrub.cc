@@ -41,6 +41,7 @@ absl::Status ScrubJob::Read(const Part& part, int64_t stop) {
   size_t read_ahead = static_cast<size_t>(std::min(bytes_, kReadAhead));
   BatchReader reader(part.file, place_.position, part.end, read_ahead);
   while (place_.position < stop && place_.next < upper_) {
+    reader.WatchReads();
     const absl::StatusOr<BatchReader::Found> found = reader.Next(/*whole=*/true);
     if (!found.ok()) {
       if (std::exchange(read_ahead, 0) == 0) return found.status();

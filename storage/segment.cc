@@ -508,7 +508,10 @@ absl::StatusOr<TimeIndexEntry> Segment::MaxTimestamp() const {
   Q_RETURN_IF_ERROR(EnsureIndexes());
   if (!max_timestamp_checked_) {
     Q_ASSIGN_OR_RETURN(const std::optional<BatchFacts> batch, BatchOf(max_timestamp_));
-    if (!batch.has_value()) Q_RETURN_IF_ERROR(RebuildIndexes());
+    // An index that was cut short fits its batches too.
+    const std::optional<BatchFacts> last = FindBatch(end_ - 1).value_or(std::nullopt);
+    if (!batch.has_value() || (last && last->max_timestamp > max_timestamp_.timestamp))
+      Q_RETURN_IF_ERROR(RebuildIndexes());
     max_timestamp_checked_ = true;
   }
   Q_RETURN_IF_ERROR(hidden_);

@@ -95,6 +95,7 @@ void VerifyJob::Fail(const Part& part, const BatchBoundary& at, absl::Status why
 
 bool VerifyJob::Walk(Part* part) {
   BatchReader reader(part->file, part->start.position, part->end.position, kVerifyChunk);
+  reader.WatchReads();
   BatchBoundary next = part->start;
   // The index confirms the first batch, unless it was rebuilt from that batch's corrupt header.
   // The second batch settles that.

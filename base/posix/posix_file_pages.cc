@@ -50,6 +50,10 @@ void PosixFilePages::Load(int64_t offset, int64_t length) const {
   if (InMemory(end - 1, 1) == 0) is_never_cached_ = true;
 }
 
+std::shared_ptr<void> PosixFilePages::WatchRead() const {
+  return std::make_shared<SyncWatch::Scope>(watch_, path_, SyncWatch::Call::kRead);
+}
+
 void PosixFilePages::Drop(int64_t offset, int64_t length) const {
   static_cast<void>(posix_fadvise(fd_, offset, length, POSIX_FADV_DONTNEED));
 }

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <atomic>
+#include <memory>
 #include <string>
 
 #include "base/file_pages.h"
@@ -21,6 +22,7 @@ class PosixFilePages final : public FilePages {
 
   int64_t InMemory(int64_t offset, int64_t length) const override;
   void Load(int64_t offset, int64_t length) const override;
+  std::shared_ptr<void> WatchRead() const override;
   void Drop(int64_t offset, int64_t length) const override;
 
  private:

@@ -79,9 +79,9 @@ TEST_F(TrimmedLogTest, AReplicaThatLacksTheOldestRecordsCopiesThemBeforeItJoins)
   cluster_.Run();
   cluster_.Crash(2);
   cluster_.Fence(2);
-  // As if an operator had copied in another log's start marker.
-  const auto marker = [](int64_t start) {
-    return "/data/t-0/" + SegmentFileName(Offset(start), kStartMarkerSuffix);
+  // As if it alone had heard of a deletion by an earlier leader.
+  const auto marker = [this](int64_t start) {
+    return "/data/t-0/" + StartMarkerName(id_.topic_id, "0", Offset(start));
   };
   ASSERT_TRUE(cluster_.broker(2).files.Rename(marker(0), marker(2)).ok());
   FailOverToBroker2();

@@ -81,7 +81,7 @@ void AddLostSegments(StoredLog* log) {
     if (!is_deleted && log->WasFlushed(*it)) log->segments.insert(*it);
   }
   for (const std::string& name : log->names) {
-    const std::optional<Offset> marked = ParseSegmentFileName(name, kStartMarkerSuffix);
+    const std::optional<Offset> marked = ParseStartMarker(name);
     if (!marked || log->segments.empty()) continue;
     const Offset start = std::max(log->start, *marked);
     if (start < *log->segments.begin()) log->segments.insert(start);

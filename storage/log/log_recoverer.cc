@@ -45,7 +45,7 @@ absl::Status LogRecoverer::Load(const LogOpenOptions& options) {
   recovery_point_ = options.clean_shutdown ? Offset(0) : options.recovery_point;
   from_start_ = BUGGIFY("storage.recover_from_start", 0.3);
   if (!options.is_absent && log_.file_system->IsDirectory(log_.directory)) {
-    Q_RETURN_IF_ERROR(ReadDirectory(options.is_start_proven));
+    Q_RETURN_IF_ERROR(ReadDirectory(options));
   }
   if (mark_.has_value()) {
     log_.truncation_mark = mark_;
@@ -70,7 +70,7 @@ absl::Status LogRecoverer::Load(const LogOpenOptions& options) {
     return absl::OkStatus();
   }
   Q_RETURN_IF_ERROR(LoadSegments());
-  Q_RETURN_IF_ERROR(VerifySegments());
+  Q_RETURN_IF_ERROR(VerifySegments(options.expects_manifest));
   Q_RETURN_IF_ERROR(RestoreMarks());
   if (clean_) Q_RETURN_IF_ERROR(log_.segments.active().Activate(log_.config.index_interval_bytes));
   Q_RETURN_IF_ERROR(LoadEpochs());
@@ -107,7 +107,7 @@ absl::Status LogRecoverer::Load(const LogOpenOptions& options) {
   return absl::OkStatus();
 }
 
-absl::Status LogRecoverer::ReadDirectory(bool is_start_proven) {
+absl::Status LogRecoverer::ReadDirectory(const LogOpenOptions& options) {
   Q_RETURN_IF_ERROR(FinishSwap(log_.file_system, log_.directory));
   Q_RETURN_IF_ERROR(log_.marks.Load(/*durable=*/clean_));
   Q_RETURN_IF_ERROR(ListFiles());
@@ -116,10 +116,14 @@ absl::Status LogRecoverer::ReadDirectory(bool is_start_proven) {
   Q_RETURN_IF_ERROR(ReadFlushMark());
   if (log_.verifier != nullptr) {
     if (names_.contains(kFlushMarkName)) Q_RETURN_IF_ERROR(log_.flush_mark.Open());
-    Q_ASSIGN_OR_RETURN(manifest_, log_.verifier->Load(names_));
+    Q_ASSIGN_OR_RETURN(manifest_, log_.verifier->Load(names_, !options.expects_manifest));
     marked_start_ = log_.verifier->start().offset();
   }
-  if (!is_start_proven && marked_start_ && *marked_start_ < log_.bounds.start)
+  // The marker may be missing, or be from a later copy of this log.
+  if (options.start_proof == StartProof::kExact && log_.verifier != nullptr && !mark_)
+    marked_start_ = log_.bounds.start;
+  if (options.start_proof == StartProof::kNone && marked_start_ &&
+      *marked_start_ < log_.bounds.start)
     log_.bounds.start = log_.bounds.end = log_.bounds.flushed = *marked_start_;
   Q_RETURN_IF_ERROR(CheckNothingIsGone());
   if (log_.config.bugs.cut_flushed_damage) recovery_point_ = Offset(0);  // scenario G1
@@ -138,23 +142,27 @@ absl::Status LogRecoverer::FinishEmptying() {
 }
 
 // Reading back from a segment that differs from the manifest finds a gap, or rebuilds its indexes.
-absl::Status LogRecoverer::VerifySegments() {
+absl::Status LogRecoverer::VerifySegments(bool expects_manifest) {
   if (log_.verifier == nullptr) return absl::OkStatus();
   // The marker has its first segment's name at first, so they are easily deleted together.
   std::optional<Offset> stated = marked_start_;
   if (!stated && manifest_ && !manifest_->segments.empty())
     stated = manifest_->segments.begin()->first;
+  // Emptying a log removes the manifest.
+  const bool lost_manifest = expects_manifest && !manifest_ && !mark_;
+  if (!stated && lost_manifest) stated = log_.bounds.start;
   const Offset start = std::max(log_.bounds.start, stated.value_or(Offset(0)));
   if (stated.has_value() && bases_.front() > start) {
     return DamageError(absl::StrFormat("%s: the segments with offsets %d to %d are missing",
                                        log_.directory, start.value(), bases_.front().value() - 1));
   }
-  Q_ASSIGN_OR_RETURN(const std::optional<Offset> differs,
+  Q_ASSIGN_OR_RETURN(std::optional<Offset> differs,
                      log_.verifier->CompareSegments(manifest_, names_, log_.segments.all(), start,
                                                     clean_ ? Offset(INT64_MAX) : from_));
+  if (lost_manifest) differs = bases_.front();  // Nothing vouches for the transaction indexes.
   if (!differs.has_value()) return absl::OkStatus();
   LOG(WARNING) << log_.PathOf(SegmentFileName(*differs, ".log"))
-               << " or its transaction index differs from the manifest; recovering from there";
+               << " or its transaction index is not as the manifest says; recovering from there";
   log_.verifier->Invalidate();
   clean_ = false;
   from_ = *differs;

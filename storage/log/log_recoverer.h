@@ -31,9 +31,9 @@ class LogRecoverer {
   explicit LogRecoverer(LogState& log) : log_(log) {}
 
   absl::Status Load(const LogOpenOptions& options);
-  absl::Status ReadDirectory(bool is_start_proven);
+  absl::Status ReadDirectory(const LogOpenOptions& options);
   absl::Status FinishEmptying();
-  absl::Status VerifySegments();
+  absl::Status VerifySegments(bool expects_manifest);
   absl::Status RestoreMarks();
   absl::Status RewriteDerivedFiles();
   absl::Status FlushRecovered();

@@ -19,7 +19,7 @@ LogState::LogState(FileSystem* files, std::string path, const LogConfig& initial
       marks(files, PathOf(kCompactionMarksName)),
       flush_mark(files, PathOf(kFlushMarkName), initial.flush_mark) {
   if (config.flush_mark && !config.bugs.trust_text_checkpoints) {
-    verifier = std::make_unique<LogVerifier>(files, &directory, &flush_mark);
+    verifier = std::make_unique<LogVerifier>(files, &directory, &topic_id, &flush_mark);
   }
 }
 

@@ -12,7 +12,7 @@
 namespace quorate {
 
 bool IsVerifierFile(std::string_view name) {
-  return name == kManifestName || ParseSegmentFileName(name, kStartMarkerSuffix).has_value();
+  return name == kManifestName || ParseStartMarker(name).has_value();
 }
 
 absl::Status ReplaceUnsynced(FileSystem* files, const std::string& path, std::string_view bytes) {
@@ -22,11 +22,9 @@ absl::Status ReplaceUnsynced(FileSystem* files, const std::string& path, std::st
   return file->WriteAt(0, std::array{bytes});
 }
 
-absl::StatusOr<std::optional<LogManifest>> LogVerifier::Load(const std::set<std::string>& names) {
-  for (const std::string& name : names) {
-    const std::optional<Offset> start = ParseSegmentFileName(name, kStartMarkerSuffix);
-    if (start.has_value()) Q_RETURN_IF_ERROR(start_.Adopt(*start));
-  }
+absl::StatusOr<std::optional<LogManifest>> LogVerifier::Load(const std::set<std::string>& names,
+                                                             bool may_be_older) {
+  Q_RETURN_IF_ERROR(start_.Load(names, may_be_older));
   std::optional<LogManifest> manifest;
   if (names.contains(kManifestName)) {
     const std::string path = *directory_ + "/" + kManifestName;

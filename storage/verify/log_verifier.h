@@ -43,8 +43,9 @@ absl::Status ReplaceUnsynced(FileSystem* files, const std::string& path, std::st
 class LogVerifier {
  public:
   // All arguments outlive this object.
-  LogVerifier(FileSystem* files, const std::string* directory, FlushMark* mark)
-      : files_(files), directory_(directory), start_(files, directory), note_(mark) {}
+  LogVerifier(FileSystem* files, const std::string* directory, const Uuid* topic_id,
+              FlushMark* mark)
+      : files_(files), directory_(directory), start_(files, directory, topic_id), note_(mark) {}
 
   StartMarker& start() { return start_; }
   EpochNote& note() { return note_; }
@@ -52,8 +53,10 @@ class LogVerifier {
   // --- Opening ---
 
   // Returns the manifest; nullopt if it is absent or corrupt. `names`: the directory's files.
-  // REQUIRES: the flush mark is open if it exists. BLOCKS. ERRORS: as FileSystem.
-  absl::StatusOr<std::optional<LogManifest>> Load(const std::set<std::string>& names);
+  // `may_be_older`: an earlier release may have written them.
+  // REQUIRES: the flush mark is open if it exists. BLOCKS. ERRORS: as StartMarker::Load.
+  absl::StatusOr<std::optional<LogManifest>> Load(const std::set<std::string>& names,
+                                                  bool may_be_older);
 
   // Gives the segments that begin below `until` the checksums of their transaction indexes. Returns
   // the first of them that has records from `start` on and differs from `manifest`, if any.

@@ -142,7 +142,7 @@ TEST_F(LogVerifierTest, AStartOffsetThatMayBeAnotherTopicsCountsOnlyUpToTheMarke
   ASSERT_TRUE(log_->Close(/*clean=*/true).ok());
   options_.log_start_offset = Offset(20);
   for (const bool is_proven : {false, true}) {
-    options_.is_start_proven = is_proven;
+    options_.start_proof = is_proven ? StartProof::kLowerBound : StartProof::kNone;
     ASSERT_TRUE(Open(/*clean=*/true).ok());
     EXPECT_EQ(log_->log_start_offset(), Offset(is_proven ? 20 : 11));
   }
@@ -165,6 +165,85 @@ TEST_F(LogVerifierTest, ACorruptTimestampMisleadsNeitherRetentionNorLookups) {
   Append(1, 0x10005);
   files_.CorruptByte(PathOf(0, ".log"), second + kMaxTimestampByte, '\0');
   EXPECT_TRUE(IsDamage(log_->OffsetForTimestamp(2000, log_->end_offset()).status()));
+}
+
+TEST_F(LogVerifierTest, AnExactStartOffsetOverrulesTheMarker) {
+  Fill();
+  ASSERT_TRUE(log_->Close(/*clean=*/true).ok());
+  options_.log_start_offset = Offset(11);
+  options_.start_proof = StartProof::kExact;
+  for (const int64_t wrong : {20, 999}) {
+    ASSERT_TRUE(ReplaceUnsynced(&files_, PathOf(wrong, kStartMarkerSuffix), "").ok());
+    ASSERT_TRUE(Open(/*clean=*/true).ok());
+    EXPECT_EQ(log_->log_start_offset(), Offset(11));
+    EXPECT_FALSE(files_.Exists(PathOf(wrong, kStartMarkerSuffix)));
+  }
+}
+
+TEST_F(LogVerifierTest, FilesThatAreLostWithTheManifestAreRebuiltOrMissed) {
+  Fill();
+  ASSERT_TRUE(log_->Close(/*clean=*/true).ok());
+  options_.log_start_offset = Offset(11);
+  options_.expects_manifest = true;
+  const std::map<std::string, std::string> intact = Files();
+  const auto lose = [&](const std::string& part) {
+    std::map<std::string, std::string> left = intact;
+    std::erase_if(left, [&](const auto& file) {
+      return file.first.ends_with(".tmp") || file.first.find(part) != std::string::npos;
+    });
+    Restore(left);
+  };
+  for (const bool clean : {true, false}) {
+    lose(".txnindex");
+    ASSERT_TRUE(Open(clean).ok());
+    EXPECT_EQ(log_->AbortedTransactions(Offset(11), Offset(25)).value().size(), 3U);
+    lose(PathOf(10, ""));
+    EXPECT_TRUE(IsDamage(Open(clean))) << clean;
+  }
+}
+
+TEST_F(LogVerifierTest, ATimeIndexThatIsCutShortHidesNoRecord) {
+  options_.config.index_interval_bytes = 1;
+  ASSERT_TRUE(Open(/*clean=*/false).ok());
+  for (const WallMillis time : {1000, 2000, 3000, 4000}) Append(1, time);
+  ASSERT_TRUE(log_->Roll(0).ok());
+  Append(1, 5000);
+  ASSERT_TRUE(log_->Close(/*clean=*/true).ok());
+  const std::string index = PathOf(0, ".timeindex");
+  ASSERT_TRUE(ReplaceUnsynced(&files_, index, files_.ReadFile(index)->substr(0, 12)).ok());
+  ASSERT_TRUE(Open(/*clean=*/true).ok());
+  EXPECT_EQ(log_->OffsetForTimestamp(3000, Offset(10))->value_or(TimestampedOffset()).offset,
+            Offset(4));
+}
+
+TEST_F(LogVerifierTest, AfterACrashOnlyTheLogsOwnMarkerCounts) {
+  Fill();
+  const std::map<std::string, std::string> intact = Files();
+  const std::string plain = SegmentFileName(Offset(20), kStartMarkerSuffix);
+  std::string renamed = StartMarkerName(Uuid({1}), "0", Offset(11));
+  renamed.replace(0, 20, plain, 0, 20);
+  options_.expects_manifest = true;
+  for (const std::string& name : {plain, renamed, StartMarkerName(Uuid({2}), "0", Offset(20)),
+                                  StartMarkerName(Uuid({1}), "1", Offset(20))}) {
+    Restore(intact);
+    ASSERT_TRUE(ReplaceUnsynced(&files_, "/t-0/" + name, "").ok());
+    ASSERT_TRUE(Open(/*clean=*/false).ok());
+    EXPECT_EQ(log_->log_start_offset(), Offset(11)) << name;
+  }
+  // That of an earlier release is adopted, and gets its checksum.
+  ASSERT_TRUE(ReplaceUnsynced(&files_, "/t-0/" + plain, "").ok());
+  for (const bool is_upgraded : {false, true}) {
+    options_.expects_manifest = is_upgraded;
+    ASSERT_TRUE(Open(/*clean=*/false).ok());
+    EXPECT_EQ(log_->log_start_offset(), Offset(20));
+  }
+}
+
+TEST_F(LogVerifierTest, TheDirectoryOfAnotherPartitionIsNotOpened) {
+  Fill();
+  ASSERT_TRUE(log_->Close(/*clean=*/true).ok());
+  ASSERT_TRUE(files_.Rename("/t-0", "/t-1").ok());
+  EXPECT_TRUE(IsDamage(Log::Open(&files_, "/t-1", options_).status()));
 }
 
 TEST_F(LogVerifierTest, AfterACleanStopALogIsCompleteOrCorrupt) {

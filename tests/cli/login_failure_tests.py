@@ -156,8 +156,10 @@ def test_produce_and_consume_say_that_a_quota_throttles_them(fixture):
     quorate("topic", "create", "t", *server)
     quorate("quota", "set", "--client-id", "slow", "producer_byte_rate=100",
             "consumer_byte_rate=2500", *server)
+    records = ("a" * 9000 + "\n") * 3
+    quorate("produce", "t", *server, stdin=records)  # The throttled producer may store only one.
     for command in (["produce", "t", "--sync"], ["consume", "t", "--from-beginning", "-e"]):
         code, _, err = quorate(*command, "-X", "client.id=slow", "--timeout-ms", "1500", *server,
-                               stdin=("a" * 9000 + "\n") * 3)
+                               stdin=records)
         check(err.count("warning: the client exceeds a quota") == 1, err)
         check(code == 0 if "-e" in command else code != 0 and "quorate quota list" in err, err)

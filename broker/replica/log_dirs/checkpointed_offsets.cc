@@ -66,6 +66,21 @@ StoredPositions CheckpointedOffsets::Find(const OffsetCheckpointFile::Key& key) 
   return {in(recovery_points), in(high_watermarks), in(log_starts)};
 }
 
+void CheckpointedOffsets::Describe(const LogName& name, bool are_exact,
+                                   LogOpenOptions* options) const {
+  const StoredPositions stored = Find(name.Key());
+  const bool is_listed =
+      !name.topic_id.is_zero() && stored.recovery_point.topic_id == name.topic_id;
+  options->recovery_point = stored.recovery_point.For(name.topic_id);
+  options->log_start_offset = stored.log_start.For(name.topic_id);
+  options->expects_manifest = is_listed && options->recovery_point > Offset(0);
+  const bool is_proven =
+      stored.log_start.topic_id == name.topic_id || stored.log_start.offset == Offset(0);
+  options->start_proof = !is_proven               ? StartProof::kNone
+                         : are_exact && is_listed ? StartProof::kExact
+                                                  : StartProof::kLowerBound;
+}
+
 void CheckpointedOffsets::Set(const LogName& name, const LogPositions& positions) {
   const OffsetCheckpointFile::Key key = name.Key();
   recovery_points[key] = {positions.recovery_point, name.topic_id};

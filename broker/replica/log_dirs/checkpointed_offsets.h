@@ -14,6 +14,7 @@
 #include "base/file_system.h"
 #include "base/uuid.h"
 #include "broker/replica/log_dirs/log_name.h"
+#include "storage/log_types.h"
 #include "storage/offset_checkpoint_file.h"
 
 namespace quorate {
@@ -50,10 +51,9 @@ struct CheckpointedOffsets {
 
   StoredPositions Find(const OffsetCheckpointFile::Key& key) const;
   LogPositions Of(const LogName& name) const { return Find(name.Key()).For(name.topic_id); }
-  // Whether the log start offset has the topic id of `name`.
-  bool ProvesStart(const LogName& name) const {
-    return Find(name.Key()).log_start.topic_id == name.topic_id;
-  }
+  // Sets what the checkpoints say about the log of `name`.
+  // `are_exact`: the files are those of a clean shutdown, after which the log was not opened.
+  void Describe(const LogName& name, bool are_exact, LogOpenOptions* options) const;
   void Set(const LogName& name, const LogPositions& positions);
   // Raises the two positions that a log cannot tell by itself.
   void Raise(const LogName& name, Offset high_watermark, Offset log_start);

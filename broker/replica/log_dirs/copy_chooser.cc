@@ -128,10 +128,7 @@ void ChooseCopy(LogPlaces& places, RestorableLogs& restorable, const LogName& na
     LogOpenOptions options;
     options.config.flush_mark = true;
     options.topic_id = name.topic_id;
-    const LogPositions positions = directory->offsets().Of(name);
-    options.recovery_point = positions.recovery_point;
-    options.log_start_offset = positions.log_start;
-    options.is_start_proven = directory->offsets().ProvesStart(name);
+    directory->offsets().Describe(name, /*are_exact=*/false, &options);
     candidates.push_back({directory, directory->path() + "/" + directory_name, options});
   }
   all.front()->RunThen(

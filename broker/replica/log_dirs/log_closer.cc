@@ -131,7 +131,8 @@ class DirectoryCloser : public std::enable_shared_from_this<DirectoryCloser> {
     if (!may_mark_) return absl::FailedPreconditionError("a log in it was not recovered");
     return files_->WriteFileAtomically(
         path_ + "/" + kCleanMarkName,
-        ShutdownMarkText(epoch_, CheckpointedOffsets::ToFile(offsets_.recovery_points)));
+        ShutdownMarkText(epoch_, CheckpointedOffsets::ToFile(offsets_.recovery_points),
+                         CheckpointedOffsets::ToFile(offsets_.log_starts)));
   }
 
   void OnPool(Task work, Task then) {

@@ -100,8 +100,9 @@ LogDirectory::Loaded LogDirectory::Load(const std::vector<std::string>& names,
   const bool has_recovery_points =
       !failed && std::ranges::count(names, kRecoveryPointCheckpointName) > 0;
   offsets_.high_watermarks = with_ids(read(kHighWatermarkCheckpointName));
-  offsets_.log_starts = with_ids(read(kLogStartCheckpointName));
-  Loaded loaded{ClaimCleanMark(recovery_points, bugs), !failed};
+  const OffsetCheckpointFile::Offsets log_starts = read(kLogStartCheckpointName);
+  offsets_.log_starts = with_ids(log_starts);
+  Loaded loaded{ClaimCleanMark(recovery_points, log_starts, bugs), !failed};
   if (is_clean_ && !has_recovery_points) {
     // A clean shutdown writes them, and only they show that a log is missing.
     LOG(WARNING) << path_ << "/" << kRecoveryPointCheckpointName
@@ -113,6 +114,7 @@ LogDirectory::Loaded LogDirectory::Load(const std::vector<std::string>& names,
 }
 
 BrokerEpoch LogDirectory::ClaimCleanMark(const OffsetCheckpointFile::Offsets& recovery_points,
+                                         const OffsetCheckpointFile::Offsets& log_starts,
                                          const ReplicaBugSwitches& bugs) {
   const std::string path = path_ + "/" + kCleanMarkName;
   if (hangs() || !env_.file_system->Exists(path)) return kNoBrokerEpoch;
@@ -126,6 +128,7 @@ BrokerEpoch LogDirectory::ClaimCleanMark(const OffsetCheckpointFile::Offsets& re
   const absl::Status removed =
       bugs.keep_clean_mark ? absl::OkStatus() : env_.file_system->Remove(path);  // scenario G11
   is_clean_ = matches && removed.ok();
+  names_starts_ = matches && text->find(ShutdownMarkStarts(log_starts)) != std::string::npos;
   if (!removed.ok()) Fail(removed);
   return matches ? ParseCleanMark(*text) : kNoBrokerEpoch;
 }

@@ -65,6 +65,8 @@ class LogDirectory {
   const Uuid& noted_by() const { return noted_by_; }
   // Whether the logs that were found here need no recovery.
   bool is_clean() const { return is_clean_; }
+  // Whether, besides, the log start offsets are those of that shutdown.
+  bool has_exact_starts() const { return is_clean_ && names_starts_; }
   void MarkUnclean() { is_clean_ = false; }
 
   // --- Failure ---
@@ -135,6 +137,7 @@ class LogDirectory {
   void EndJob();
   void StopUsing(const absl::Status& why);
   BrokerEpoch ClaimCleanMark(const OffsetCheckpointFile::Offsets& recovery_points,
+                             const OffsetCheckpointFile::Offsets& log_starts,
                              const ReplicaBugSwitches& bugs);
   void StartWrite();
 
@@ -144,6 +147,7 @@ class LogDirectory {
   const Uuid id_;
   Uuid noted_by_;
   bool is_clean_ = false;
+  bool names_starts_ = false;  // the clean-shutdown mark did
   Health health_ = Health::kWell;
   bool is_closing_ = false;
   bool has_error_ = false;

@@ -49,9 +49,10 @@ LogOpener::Result LogOpener::Job::Run() {
                 .positions = is_new ? std::nullopt : ReadKeptPositions(fs, path),
                 .came_back = was_kept};
   if (result.positions) {  // They were in the log's own directory.
-    const Offset proven = options.is_start_proven ? options.log_start_offset : Offset(0);
+    const Offset proven =
+        options.start_proof != StartProof::kNone ? options.log_start_offset : Offset(0);
     options.log_start_offset = std::max(proven, result.positions->log_start);
-    options.is_start_proven = true;
+    options.start_proof = StartProof::kLowerBound;
   }
   // A log's recovery point is removed before the log is, so this start offset was left behind.
   if (is_new && options.log_start_offset > options.recovery_point && !trusts_any_start)
@@ -135,12 +136,13 @@ void LogOpener::Start(Request request) {
   const bool has_moved = std::exchange(record->was_closed_cleanly, false);
   const bool is_clean = ((directory->is_clean() && was_found) || has_moved) &&
                         !BUGGIFY("broker.distrust_clean_mark", 0.3);
-  const LogPositions positions = directory->offsets().Of(name);
-  LogOpenOptions options{request.config, is_clean, positions.recovery_point, positions.log_start,
-                         name.topic_id};
-  options.is_start_proven = directory->offsets().ProvesStart(name) ||
-                            places_.bugs.trust_offsets_by_name ||
-                            places_.bugs.storage.trust_text_checkpoints;
+  LogOpenOptions options{
+      .config = request.config, .clean_shutdown = is_clean, .topic_id = name.topic_id};
+  const bool is_as_closed =
+      directory->has_exact_starts() && was_found && !has_moved && record->moved_in_as.is_zero();
+  directory->offsets().Describe(name, is_as_closed, &options);
+  if (places_.bugs.trust_offsets_by_name || places_.bugs.storage.trust_text_checkpoints)
+    options.start_proof = StartProof::kLowerBound;
   Job job{places_.env.file_system, name, directory->path(), options, kept != nullptr,
           directory->NoteWriter()};
   job.trusts_any_start = places_.bugs.trust_offsets_by_name;

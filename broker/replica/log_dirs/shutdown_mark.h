@@ -25,10 +25,16 @@ inline std::string ShutdownMarkEnd(const OffsetCheckpointFile::Offsets& recovery
                          Crc32c(OffsetCheckpointFile::TextOf(recovery_points)));
 }
 
+// The field of a mark that names the log start offsets. A mark of an earlier release has none.
+inline std::string ShutdownMarkStarts(const OffsetCheckpointFile::Offsets& log_starts) {
+  return absl::StrFormat(R"("logStartsCrc":%d,)", Crc32c(OffsetCheckpointFile::TextOf(log_starts)));
+}
+
 inline std::string ShutdownMarkText(BrokerEpoch epoch,
-                                    const OffsetCheckpointFile::Offsets& recovery_points) {
-  return absl::StrFormat(R"({"version":0,"brokerEpoch":%d,%s)", epoch.value(),
-                         ShutdownMarkEnd(recovery_points));
+                                    const OffsetCheckpointFile::Offsets& recovery_points,
+                                    const OffsetCheckpointFile::Offsets& log_starts) {
+  return absl::StrFormat(R"({"version":0,"brokerEpoch":%d,%s%s)", epoch.value(),
+                         ShutdownMarkStarts(log_starts), ShutdownMarkEnd(recovery_points));
 }
 
 // A mark of an earlier release, or of a restored backup, matches any recovery points.

@@ -82,9 +82,13 @@ void SpaceShortage::OnAnswer(const IsrOutcome& outcome) {
   const KafkaError error = kafka::ErrorFor(outcome.status);
   if (outcome.status.ok()) {
     left_at_ = outcome.partition_epoch;
+  } else if (error == KafkaError::kNotController || error == KafkaError::kRequestTimedOut ||
+             !kafka::CarriedError(outcome.status)) {
+    // The full disk may have made this node's controller resign, and the next one is ready soon.
+    no_question_before_ = env_->loop->Now() + kStatePause;
   } else if (error != KafkaError::kInvalidUpdateVersion &&
              error != KafkaError::kFencedLeaderEpoch) {
-    // Too few others, a controller that does not know the question, or none that answers.
+    // Too few others, or a controller that does not know the question.
     no_question_before_ = env_->loop->Now() + kRefusedPause;
   }
   if (lasts_) LookAfter(kAskPause);
