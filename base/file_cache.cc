@@ -119,6 +119,10 @@ class CachedFile final : public File, private FilePages {
   void Load(int64_t offset, int64_t length) const override {
     if (const std::shared_ptr<const File> file = Opened()) file->pages().Load(offset, length);
   }
+  std::shared_ptr<void> WatchRead() const override {
+    const std::shared_ptr<const File> file = Opened();
+    return file == nullptr ? nullptr : file->pages().WatchRead();
+  }
   void Drop(int64_t offset, int64_t length) const override {
     if (const std::shared_ptr<const File> file = Opened()) file->pages().Drop(offset, length);
   }

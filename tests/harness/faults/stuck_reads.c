@@ -1,5 +1,6 @@
 // Preloaded into a server: reads of pages that are not in memory do not return as long as the file
-// named by QUORATE_STUCK is there. Each that waits adds a byte to that file.
+// named by QUORATE_STUCK is there. Each that waits adds a byte to that file. With
+// QUORATE_STUCK_PREAD, sendfile() never waits, and pread() also does for pages that are in memory.
 #define _GNU_SOURCE
 #include <fcntl.h>
 #include <stdlib.h>
@@ -17,6 +18,7 @@ static void wait_for_disk(int file, off_t at) {
   if (mapped == MAP_FAILED) return;
   mincore(mapped, page, &there);
   munmap(mapped, page);
+  if (getenv("QUORATE_STUCK_PREAD")) there = 0;
   const int stuck = there % 2 ? -1 : open(getenv("QUORATE_STUCK"), O_WRONLY | O_APPEND);
   if (stuck < 0) return;
   if (write(stuck, "w", 1) != 1) abort();
@@ -30,6 +32,6 @@ ssize_t pread(int file, void* out, size_t length, off_t at) {
 }
 
 ssize_t sendfile(int to, int file, off_t* at, size_t length) {
-  wait_for_disk(file, *at);
+  if (!getenv("QUORATE_STUCK_PREAD")) wait_for_disk(file, *at);
   return syscall(SYS_sendfile, to, file, at, length);
 }
