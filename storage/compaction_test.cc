@@ -482,6 +482,23 @@ TEST_F(FollowerTest, WhoMissedADeletionBeginsAnew) {
   EXPECT_EQ(follower_->compaction().purged_to, Offset(2));
 }
 
+TEST_F(FollowerTest, AReplicaRemembersThatItPurgedBeforeItsLeader) {
+  Put({{"a", "1"}});
+  ASSERT_TRUE(Fetch());
+  Put({{"a", std::nullopt}});
+  Put({{"b", "1"}});
+  Seal();
+  ASSERT_TRUE(Compact().ok());
+  now_ += 25 * kHour;
+  Put({{"c", "1"}});
+  Seal();
+  ASSERT_TRUE(Compact().ok());
+  // It follows a leader that still has the tombstone, and then leads.
+  ASSERT_TRUE(*log_->FollowCompaction(Offset(0), /*purged_to=*/Offset(0), /*begun_since=*/true));
+  EXPECT_EQ(log_->compaction().purged_to, Offset(2));
+  EXPECT_FALSE(Fetch());
+}
+
 TEST_F(CompactionTest, ACutBelowWhatWasCompactedTakesEverything) {
   Put({{"a", "1"}, {"b", "1"}});
   Put({{"a", "2"}});

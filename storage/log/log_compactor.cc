@@ -206,8 +206,11 @@ DiskWork<absl::StatusOr<bool>> LogCompactor::Follow(LogState& log, Offset gaps_t
   if (gaps_to > log.bounds.end) marks.gaps_to = std::max(marks.gaps_to, gaps_to);
   // What this log has by now it has with all deletions: only what is still to come counts. A part
   // from a leader that had purged, and a part from one that had not, do not fit together.
-  if (log.bounds.start == log.bounds.end || begun_since) {
+  if (log.bounds.start == log.bounds.end) {
     marks.purged_to = purged_to;
+  } else if (begun_since) {
+    // This replica's own compactions may have purged more than the leader's.
+    marks.purged_to = std::max(marks.purged_to, purged_to);
   } else if (purged_to != marks.purged_to &&
              log.bounds.end < std::max(purged_to, marks.purged_to) &&
              !log.config.bugs.ignore_purges) {
