@@ -110,7 +110,8 @@ ProducerCheck ProducerStateTable::Check(const RecordBatchView& batch, Offset awa
   // Of one that has nothing here but a marker, as much is known as of one that has nothing. When
   // one goes on here in the middle, what it had under way may have got in where it was before.
   const bool only_marker = epoch == entry->epoch && entry->batch_count == 0;
-  const bool just_begun = epoch == entry->epoch && entry->begun_at >= 0 &&
+  // The same holds if the first batch here may be a retry of one that this table has forgotten.
+  const bool just_begun = epoch == entry->epoch && (entry->begun_at >= 0 || has_unknown_past_) &&
                           entry->batch_count < ProducerEntry::kBatchesKept;
   if (only_marker || (!behind && (just_begun || entry->last_offset() < away_until))) {
     return {ProducerVerdict::kFirstInDoubt, {}};

@@ -135,6 +135,14 @@ TEST_F(ProducerStateTest, AfterTheStateWasLostABatchBeforeTheFirstOneMayHaveBeen
   }
 }
 
+TEST_F(ProducerStateTest, AfterTheStateWasLostTheBatchesBehindARetryMayHaveBeenWritten) {
+  table_.Clear(/*has_past=*/true);
+  Update(ProducerBatchOf(1, 0, 29, 3), 36);
+  EXPECT_EQ(Check(ProducerBatchOf(1, 0, 36, 4)), ProducerVerdict::kFirstInDoubt);
+  for (int i = 0; i < 4; ++i) Update(ProducerBatchOf(1, 0, 36 + i), 39 + i);
+  EXPECT_EQ(Check(ProducerBatchOf(1, 0, 41)), ProducerVerdict::kOutOfOrderSequence);
+}
+
 // As older versions and Apache Kafka write them.
 TEST_F(ProducerStateTest, WhatASnapshotOfTheLastBatchAloneForgotPassesForWritten) {
   for (int i = 0; i < 4; ++i) Update(ProducerBatchOf(1, 0, i * 2, 2), i * 2);
