@@ -17,6 +17,8 @@ constexpr char kStormOptions[] = "--minutes 0.4 --faults storm,isolation,slow-di
 constexpr char kFailovers[] = "--minutes 0.6 --faults clean-restart,isolation,process-crash";
 // Voters come, go and lose their disks, while leaders fall.
 constexpr char kVoters[] = "--minutes 0.6 --faults voters,isolation,process-crash,machine-crash";
+// The metadata log lies among the partitions, and is read again.
+constexpr char kOneDiskRestarts[] = "--minutes 0.4 --faults machine-crash";
 constexpr char kReverts[] = "--minutes 0.4 --faults reverted-machine";
 
 // The defences against reverted disks would hide a bug that elects an incomplete log.
@@ -244,7 +246,7 @@ const std::vector<Mutant>& Mutants() {
        [](S s) { s->broker_bugs.requests.throttle_followers = true; }},
       {"O1", "accept-metadata-logs-name", kDense,
        [](S s) { s->controller_bugs.accept_metadata_logs_name = true; }},
-      {"O2", "open-any-directory", kDense,
+      {"O2", "open-any-directory", kOneDiskRestarts,
        [](S s) {
          s->controller_bugs.accept_metadata_logs_name = true;
          s->broker_bugs.replicas.open_any_directory = true;
