@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
+#include <sys/eventfd.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -12,6 +13,7 @@
 #include <cstring>
 #include <utility>
 
+#include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_format.h"
 
 namespace quorate {
@@ -26,7 +28,7 @@ std::string Ending(int wait_status) {
 }
 
 // In the child: only async-signal-safe calls.
-[[noreturn]] void Exec(char* const* argv, int log_descriptor, pid_t parent,
+[[noreturn]] void Exec(char* const* argv, int log_descriptor, pid_t parent, int gate,
                        const std::optional<std::array<int, 3>>& streams) {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (getppid() != parent) _exit(127);  // The parent died before the request took effect.
@@ -40,6 +42,9 @@ std::string Ending(int wait_status) {
   const int null_descriptor = open("/dev/null", O_RDONLY);
   if (null_descriptor >= 0) dup2(null_descriptor, STDIN_FILENO);
   for (int i = 0; streams && i < 3; ++i) dup2((*streams)[i], i);
+  eventfd_t opened = 0;
+  while (gate >= 0 && eventfd_read(gate, &opened) != 0 && errno == EINTR) {
+  }
   execv(argv[0], argv);
   _exit(127);
 }
@@ -63,8 +68,14 @@ ChildProcess::~ChildProcess() {
   waitpid(pid_, &wait_status, 0);
 }
 
-absl::Status ChildProcess::Start() {
+absl::Status ChildProcess::Start(const std::function<absl::Status(pid_t)>& prepare) {
   if (running()) return absl::FailedPreconditionError("the process runs already");
+  const int gate = prepare ? eventfd(0, EFD_CLOEXEC) : -1;
+  if (prepare && gate < 0)
+    return absl::InternalError(absl::StrFormat("eventfd: %s", strerror(errno)));
+  const absl::Cleanup close_gate = [gate] {
+    if (gate >= 0) close(gate);
+  };
   const int log_descriptor =
       log_path_.empty() ? fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0)
                         : open(log_path_.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
@@ -76,13 +87,20 @@ absl::Status ChildProcess::Start() {
   argv.push_back(nullptr);
   const pid_t parent = getpid();
   const pid_t child = fork();
-  if (child == 0) Exec(argv.data(), log_descriptor, parent, streams_);
+  if (child == 0) Exec(argv.data(), log_descriptor, parent, gate, streams_);
   const int error = errno;
   close(log_descriptor);
   if (child < 0) return absl::InternalError(absl::StrFormat("fork: %s", strerror(error)));
   setpgid(child, child);  // Here too: SignalAll may come before the child's own call.
   pid_ = child;
-  return absl::OkStatus();
+  if (!prepare) return absl::OkStatus();
+  absl::Status prepared = prepare(child);
+  if (prepared.ok()) {
+    eventfd_write(gate, 1);
+  } else {
+    WaitOrKill(/*timeout_ms=*/0);
+  }
+  return prepared;
 }
 
 void ChildProcess::Signal(int signal_number) {

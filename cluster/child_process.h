@@ -8,6 +8,7 @@
 #include <sys/types.h>
 
 #include <array>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -35,8 +36,10 @@ class ChildProcess {
   // Gives it these descriptors as its standard input, output and error. They stay the caller's.
   void SetStreams(std::array<int, 3> streams) { streams_ = streams; }
 
-  // ERRORS: kFailedPrecondition if it runs; kInternal with errno's text.
-  absl::Status Start();
+  // `prepare`, unless it is empty, gets the pid before the program can do anything.
+  // ERRORS: kFailedPrecondition if it runs; kInternal with errno's text; that of `prepare`, after
+  // which the process has ended.
+  absl::Status Start(const std::function<absl::Status(pid_t)>& prepare = {});
 
   bool running() const { return pid_ > 0; }
   pid_t pid() const { return pid_; }

@@ -153,5 +153,19 @@ TEST(ChildProcess, DiesWithThisProcess) {
   EXPECT_TRUE(Ends(process));
 }
 
+TEST(ChildProcessTest, AProgramWhosePreparationFailsNeverRuns) {
+  ChildProcess child(Shell("echo ran"), LogPath("unprepared"));
+  const absl::Status started = child.Start([](pid_t process) {
+    const int descriptor = *OpenProcess(process);
+    pollfd entry{descriptor, POLLIN, 0};
+    EXPECT_EQ(poll(&entry, 1, /*timeout=*/100), 0) << "it would have ended by now";
+    close(descriptor);
+    return absl::InternalError("no guard");
+  });
+  EXPECT_TRUE(absl::IsInternal(started));
+  EXPECT_FALSE(child.running());
+  EXPECT_EQ(TextOf(LogPath("unprepared")), "");
+}
+
 }  // namespace
 }  // namespace quorate

@@ -172,8 +172,7 @@ absl::Status ChaosProgram::Start() {
   if (!exists_) return absl::OkStatus();
   next_start_ = clock_.Now() + kStartPause;
   was_killed_ = false;
-  Q_RETURN_IF_ERROR(process_->Start());
-  return guard_.Guard(process_->pid());
+  return process_->Start([this](pid_t group) { return guard_.Guard(group); });
 }
 
 void ChaosProgram::Kill() {

@@ -81,9 +81,7 @@ absl::Status SweptProgram::Keep() {
   if (process_.running() || has_finished_ || clock_.Now() < next_start_) return absl::OkStatus();
   director_.Resume(name());
   director_.Note(chaos::NameOfService(name()) + (++starts_ == 1 ? " starts" : " starts again"));
-  Q_RETURN_IF_ERROR(process_.Start());
-  group_ = process_.pid();
-  return guard_.Guard(group_);
+  return process_.Start([this](pid_t group) { return guard_.Guard(group_ = group); });
 }
 
 std::string SweptProgram::Said() const {

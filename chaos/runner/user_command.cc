@@ -57,8 +57,8 @@ absl::StatusOr<std::unique_ptr<UserCommand>> UserCommand::Start(const Call& call
         absl::StrFormat("%s cannot be started: %s", call.option, std::strerror(errno)));
   }
   command->process_.SetStreams(streams);
-  Q_RETURN_IF_ERROR(command->process_.Start());
-  Q_RETURN_IF_ERROR(command->guard_.Guard(command->process_.pid()));
+  Q_RETURN_IF_ERROR(
+      command->process_.Start([&](pid_t group) { return command->guard_.Guard(group); }));
   Q_ASSIGN_OR_RETURN(command->watched_[2], OpenProcess(command->process_.pid()));
   return command;
 }
