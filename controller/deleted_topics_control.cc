@@ -210,10 +210,9 @@ const pb::DeletedTopicRecord* Find(const std::vector<pb::DeletedTopicRecord>& to
 
 // A name that no topic has, nor a deleted one: "orders-meanwhile", "orders-meanwhile-2".
 std::string NameToMakeWay(const MetadataImage& image, const std::string& name) {
-  constexpr size_t kLongest = 249 - 24;
   std::set<std::string> taken;
   for (const auto& topic : DeletedTopics(image)) taken.insert(topic.name());
-  const std::string base = name.substr(0, kLongest) + kDisplacedSuffix;
+  const std::string base = DisplacedNameOf(name);
   std::string next = base;
   for (int i = 2; taken.contains(next) || image.FindTopicByName(next) != nullptr; ++i) {
     next = absl::StrFormat("%s-%d", base, i);

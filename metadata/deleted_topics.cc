@@ -38,4 +38,17 @@ bool TouchesDeletedTopics(const MetadataDelta& delta) {
   return delta.TouchesKind(pb::MetadataRecord::kDeletedTopic);
 }
 
+std::string DisplacedNameOf(std::string_view name) {
+  constexpr size_t kLongest = 249 - 24;
+  return std::string(name.substr(0, kLongest)) + kDisplacedSuffix;
+}
+
+bool MayHaveMadeWayFor(std::string_view displaced, std::string_view name) {
+  const std::string base = DisplacedNameOf(name);
+  if (!displaced.starts_with(base)) return false;
+  const std::string_view number = displaced.substr(base.size());
+  return number.empty() || (number.size() > 1 && number[0] == '-' &&
+                            number.find_first_not_of("0123456789", 1) == std::string_view::npos);
+}
+
 }  // namespace quorate

@@ -8,6 +8,7 @@
 
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/ids.h"
@@ -20,6 +21,11 @@ namespace quorate {
 // A topic that made way for a restored one is kept under its name with this suffix, and perhaps a
 // number behind that.
 inline constexpr char kDisplacedSuffix[] = "-meanwhile";
+
+// The name of a topic that made way for `name`, without the number.
+std::string DisplacedNameOf(std::string_view name);
+// Whether a topic named `displaced` may have made way for a restored topic `name`.
+bool MayHaveMadeWayFor(std::string_view displaced, std::string_view name);
 
 // True if the partition awaited its logs when it was deleted (partition_health.h).
 inline bool AwaitedLogs(const pb::DeletedTopicRecord::Partition& partition) {

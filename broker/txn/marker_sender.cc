@@ -60,9 +60,21 @@ void MarkerSender::Send(const TransactionMarker& marker, PartitionIndex coordina
   env_.loop->Post(guard_.Wrap([this, job] { Ask(job); }));
 }
 
+void MarkerSender::AddDisplaced(Job& job, const MetadataImage& image) const {
+  TransactionPartitions added;
+  for (const TransactionPartition& partition : job.left) {
+    for (auto& other :
+         env_.owed->displaced().PartitionsFor(image, partition, job.marker.began_at)) {
+      if (job.displaced.insert(other).second) added.insert(std::move(other));
+    }
+  }
+  job.left.merge(added);
+}
+
 void MarkerSender::Ask(const JobPtr& job) {
   if (job->owner.gone() || !job->done) return;
   const ImagePtr image = env_.images->image();
+  AddDisplaced(*job, *image);
   std::map<NodeId, std::vector<MarkerTarget>> by_leader;
   std::erase_if(job->left, [&](const TransactionPartition& partition) {
     if (!env_.owed->Note(job->marker, job->coordinator, partition)) return false;

@@ -64,11 +64,14 @@ class MarkerSender {
     // The second of two equal requests on one connection might arrive after the next transaction
     // has begun, so there is one request at a time for each leader epoch.
     std::set<MarkerTarget> on_way = {};
+    TransactionPartitions displaced = {};  // that were added to `left`
   };
   using JobPtr = std::shared_ptr<Job>;
 
   // Asks the leaders of the partitions that are left and not being asked, and checks again later.
   void Ask(const JobPtr& job);
+  // Adds the partitions that a restore has renamed.
+  void AddDisplaced(Job& job, const MetadataImage& image) const;
   void AskRemote(const JobPtr& job, NodeId leader, const std::vector<MarkerTarget>& targets);
   void OnAnswer(const JobPtr& job, const std::vector<MarkerTarget>& targets,
                 const std::vector<kafka::KafkaError>& errors);

@@ -61,6 +61,7 @@ OwedMarkers::~OwedMarkers() {
 
 void OwedMarkers::OnImage(const ImagePtr& image, const MetadataDelta& delta) {
   image_ = image;
+  displaced_.OnImage(*image, delta, env_.loop->clock().WallNow());
   if (TouchesDeletedTopics(delta)) ReadDeletedTopics();
   if (!delta.partitions.empty() && !TopicsWithOwedMarkers(*image).empty()) SettleSoon();
 }

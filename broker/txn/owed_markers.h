@@ -25,6 +25,7 @@
 #include "broker/control/calling_broker.h"
 #include "broker/control/controller_channel.h"
 #include "broker/txn/bug_switches.h"
+#include "broker/txn/displaced_topics.h"
 #include "broker/txn/marker_writer.h"
 #include "metadata/metadata_delta.h"
 #include "metadata/metadata_image.h"
@@ -66,6 +67,8 @@ class OwedMarkers {
   // transaction's state.
   bool Note(const TransactionMarker& marker, PartitionIndex coordinator,
             const TransactionPartition& partition);
+  // Topics that a restore has renamed, and that exist again.
+  const DisplacedTopics& displaced() const { return displaced_; }
 
  private:
   struct Deleted {
@@ -92,6 +95,7 @@ class OwedMarkers {
   const Env env_;
   ImagePtr image_;
   std::multimap<std::string, Deleted> deleted_;  // by the name that they had
+  DisplacedTopics displaced_{kDeletionLag};
   std::map<Debt, ToNote> to_note_;
   // Markers that are being written (false) or are committed (true), with the leader epoch.
   std::map<std::pair<Debt, LeaderEpoch>, bool> written_;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "metadata/deleted_topics.h"
 
 namespace quorate {
 namespace {
@@ -180,8 +181,13 @@ bool IsProducerOf(const Transaction& known, ProducerId producer) {
 }
 
 bool WillEnd(const Transaction& known, const TransactionPartition& partition) {
-  return (known.state == State::kOngoing || known.is_ending()) &&
-         known.partitions.contains(partition);
+  if (known.state != State::kOngoing && !known.is_ending()) return false;
+  // A displaced topic gets the markers for its former name (displaced_topics.h).
+  return known.partitions.contains(partition) ||
+         std::ranges::any_of(known.partitions, [&](const TransactionPartition& added) {
+           return added.partition == partition.partition &&
+                  MayHaveMadeWayFor(partition.topic, added.topic);
+         });
 }
 
 TransactionStep CheckOpen(const Transaction* known, ProducerId producer,

@@ -78,6 +78,30 @@ TEST_F(OwedMarkersTest, ATopicThatMadeWayIsOwedTheMarkerBeforeTheOneWithItsNameG
   EXPECT_EQ(replicas.appends.size(), 1u);
 }
 
+TEST_F(OwedMarkersTest, ATopicThatMadeWayAndExistsAgainGetsTheMarkerForItsFormerName) {
+  Apply({level, testing::TopicRecord("orders-meanwhile", old_id),
+         testing::PartitionRecord(old_id, 0, {1})});
+  Commit("orders");
+  ASSERT_EQ(replicas.appends.size(), 2U);
+  EXPECT_EQ(replicas.appends[1].first.partition.topic_id, old_id);
+  replicas.appends[0].second({});
+  EXPECT_FALSE(is_done);
+  replicas.appends[1].second({});
+  EXPECT_TRUE(is_done);
+  const WallMillis later = loop.clock().WallNow() + OwedMarkers::kDeletionLag.count();
+  EXPECT_TRUE(
+      owed_markers.displaced().PartitionsFor(*images.image(), {"orders", 0}, later).empty());
+}
+
+TEST_F(OwedMarkersTest, ATransactionInATopicThatMadeWayDoesNotCountAsHanging) {
+  Transaction open;
+  open.state = TransactionState::kOngoing;
+  open.partitions = {{"orders", 0}};
+  EXPECT_TRUE(WillEnd(open, {"orders-meanwhile-2", 0}));
+  EXPECT_FALSE(WillEnd(open, {"orders-meanwhile", 1}));
+  EXPECT_FALSE(WillEnd(open, {"orders-meanwhile-eu", 0}));
+}
+
 TEST_F(OwedMarkersTest, ATransactionFromBeforeTheDeletionIsNotedBehindAnyNumberOfOthers) {
   std::vector<std::string> more = {level, Deleted("gone")};
   pb::MetadataRecord other;
