@@ -611,9 +611,24 @@ bool Simulation::Settle() {
   return well;
 }
 
+namespace {
+
+bool HasGroupMembers(const std::unique_ptr<SimNode>& node) {
+  if (!node->started()) return false;
+  return std::ranges::any_of(node->broker().groups().List().groups,
+                             [](const GroupListing& group) { return group.state != "Empty"; });
+}
+
+}  // namespace
+
 void Simulation::BeIdle() {
   for (const auto& process : client_processes_) process->Kill();
-  world_.RunUntil(world_.now() + std::chrono::seconds(1));
+  // The members of the killed clients leave one by one as their sessions expire, and each time
+  // their group rebalances.
+  const MonoTime latest = world_.now() + std::chrono::minutes(1);
+  do {
+    world_.RunUntil(world_.now() + std::chrono::seconds(1));
+  } while (world_.now() < latest && std::ranges::any_of(nodes_, HasGroupMembers));
   // After the last locks have expired, the share coordinators take cold snapshots and trim their
   // logs once more, by timers that are much shorter than in production.
   if (groups_.share != nullptr) world_.RunUntil(world_.now() + std::chrono::seconds(12));
