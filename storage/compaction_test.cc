@@ -407,6 +407,18 @@ class FollowerTest : public CompactionTest {
     EXPECT_TRUE(appended.ok()) << appended.status();
     return true;
   }
+  void PurgeATombstoneThatTheFollowerLacks() {
+    Put({{"a", "1"}});
+    ASSERT_TRUE(Fetch());
+    Put({{"a", std::nullopt}});
+    Put({{"b", "1"}});
+    Seal();
+    ASSERT_TRUE(Compact().ok());
+    now_ += 25 * kHour;
+    Put({{"c", "1"}});
+    Seal();
+    ASSERT_TRUE(Compact().ok());
+  }
   std::unique_ptr<Log> follower_;
 };
 
@@ -464,16 +476,7 @@ TEST_F(FollowerTest, AGapThatNobodyAnnouncedIsRefused) {
 }
 
 TEST_F(FollowerTest, WhoMissedADeletionBeginsAnew) {
-  Put({{"a", "1"}});
-  ASSERT_TRUE(Fetch());
-  Put({{"a", std::nullopt}});
-  Put({{"b", "1"}});
-  Seal();
-  ASSERT_TRUE(Compact().ok());
-  now_ += 25 * kHour;
-  Put({{"c", "1"}});
-  Seal();
-  ASSERT_TRUE(Compact().ok());
+  PurgeATombstoneThatTheFollowerLacks();
   EXPECT_FALSE(Fetch());
   ASSERT_TRUE(follower_->TruncateFullyAndStartAt(Offset(0)).ok());
   // What it copies from now on lacks the deletion, and what that ended.
@@ -483,16 +486,7 @@ TEST_F(FollowerTest, WhoMissedADeletionBeginsAnew) {
 }
 
 TEST_F(FollowerTest, AReplicaRemembersThatItPurgedBeforeItsLeader) {
-  Put({{"a", "1"}});
-  ASSERT_TRUE(Fetch());
-  Put({{"a", std::nullopt}});
-  Put({{"b", "1"}});
-  Seal();
-  ASSERT_TRUE(Compact().ok());
-  now_ += 25 * kHour;
-  Put({{"c", "1"}});
-  Seal();
-  ASSERT_TRUE(Compact().ok());
+  PurgeATombstoneThatTheFollowerLacks();
   // It follows a leader that still has the tombstone, and then leads.
   ASSERT_TRUE(*log_->FollowCompaction(Offset(0), /*purged_to=*/Offset(0), /*begun_since=*/true));
   EXPECT_EQ(log_->compaction().purged_to, Offset(2));

@@ -62,12 +62,12 @@ ProducerVerdict LogProducers::JudgeTransaction(const RecordBatchView& batch,
 }
 
 ProducerCheck LogProducers::Judge(const RecordBatchView& batch, const LeaderAppend& piece) {
-  if (piece.origin == AppendOrigin::kClient && !config_.bugs.duplicates_across_transactions &&
-      table_.ReusesSequences(batch)) {
-    return {ProducerVerdict::kReusedSequence, {}};
-  }
   ProducerCheck check =
       piece.origin == AppendOrigin::kRaft ? ProducerCheck() : table_.Check(batch, away_until_);
+  if (piece.origin == AppendOrigin::kClient && !config_.bugs.duplicates_across_transactions &&
+      table_.ReusesSequences(batch, check)) {
+    return {ProducerVerdict::kReusedSequence, {}};
+  }
   if (check.verdict == ProducerVerdict::kOutOfOrderSequence) {
     if (piece.may_be_reordered && !first_batches_.Take(batch, piece.connection))
       check.verdict = ProducerVerdict::kFirstInDoubt;

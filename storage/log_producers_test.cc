@@ -94,5 +94,17 @@ TEST_F(LogProducersTest, OnlyTheNewestProducersWithoutBatchesInTheLogAreTrimmed)
   EXPECT_EQ(follower.Find(ProducerId(3))->transaction_first_offset, kNoOffset);
 }
 
+TEST_F(LogProducersTest, TrimmedProducersLackBatchesThatMayNotBeCommitted) {
+  for (int32_t sequence = 0; sequence < 3; ++sequence)
+    ASSERT_EQ(Append(ProducerBatchOf(1, 0, sequence)), kAccept);
+  ProducerStateTable leader;
+  leader.Clear(/*has_past=*/true);
+  EXPECT_TRUE(leader.MayHaveForgotten(ProducerBatchOf(1, 0, 1)));
+  EXPECT_FALSE(leader.MayHaveForgotten(BatchOf({"no producer"})));
+  leader.AdoptTrimmed(log_->producers().table().TrimmedProducers(Offset(2), 10));
+  EXPECT_EQ(leader.Find(ProducerId(1))->last_sequence(), 1);
+  EXPECT_FALSE(leader.MayHaveForgotten(ProducerBatchOf(2, 0, 0)));
+}
+
 }  // namespace
 }  // namespace quorate

@@ -79,6 +79,20 @@ struct LogOpenOptions {
   // This release has opened the log before, so a manifest that is missing was lost, and a start
   // marker without a checksum is not its own.
   bool expects_manifest = false;
+  // No other replica can replace this log. It then opens with flushed batches that are corrupt,
+  // unless one of them may have ended a transaction. See LogRecovery::corrupt.
+  bool is_only_replica = false;
+};
+
+// Flushed bytes of a segment that hold no valid batch, and the offsets that they had.
+struct CorruptRange {
+  Offset segment{0};
+  int64_t begin = 0;  // bytes [begin, end) of the file
+  int64_t end = 0;
+  Offset first{0};  // offsets [first, next)
+  Offset next{0};
+  bool may_have_marker = true;
+  std::string description;  // names the file, the offset and the defect
 };
 
 // The result of the recovery in Open, for log lines and metrics.
@@ -94,6 +108,8 @@ struct LogRecovery {
   std::string cut_reason;
   // `quorate log repair` has removed records from it.
   bool was_repaired = false;
+  // What recovery has left in place and skipped. Reads fail there, as at any corrupt batch.
+  std::vector<CorruptRange> corrupt;
 };
 
 // Who appends as leader; this decides which batches are accepted.

@@ -123,13 +123,13 @@ ProducerCheck ProducerStateTable::Check(const RecordBatchView& batch, Offset awa
           {}};
 }
 
-bool ProducerStateTable::ReusesSequences(const RecordBatchView& batch) const {
+bool ProducerStateTable::ReusesSequences(const RecordBatchView& batch,
+                                         const ProducerCheck& check) const {
   if (!batch.is_transactional() || batch.is_control() || batch.base_sequence() < 0) return false;
   const ProducerEntry* const entry = Find(batch.producer_id());
   if (entry == nullptr || entry->epoch != batch.producer_epoch() || entry->last_sequence() < 0)
     return false;
   if (!IsAtOrBehind(batch.base_sequence(), entry->last_sequence())) return false;
-  const ProducerCheck check = Check(batch);
   return check.verdict != ProducerVerdict::kDuplicate ||
          entry->transaction_first_offset == kNoOffset ||
          check.duplicate.last_offset < entry->transaction_first_offset;
@@ -261,17 +261,33 @@ void ProducerStateTable::Clear(bool has_past) {
   has_unknown_past_ = has_past;
 }
 
+bool ProducerStateTable::MayHaveForgotten(std::string_view batch) const {
+  const absl::StatusOr<RecordBatchView> header = RecordBatchView::ParseHeader(batch);
+  if (!has_unknown_past_ || !header.ok() || !header->has_producer_id()) return false;
+  const ProducerEntry* const entry = Find(header->producer_id());
+  return entry == nullptr || (entry->batch_count == 0 && entry->epoch == header->producer_epoch());
+}
+
 ProducerStateTable ProducerStateTable::TrimmedProducers(Offset log_start, size_t max_count) const {
+  // Later batches are in the other log too, or are not committed.
+  const auto count_below = [log_start](const ProducerEntry& entry) {
+    uint8_t count = 0;
+    while (count < entry.batch_count && entry.batches[count].last_offset < log_start) ++count;
+    return count;
+  };
   std::map<Offset, ProducerId, std::greater<>> newest_first;
   for (const auto& [id, entry] : entries_) {
-    if (entry.batch_count > 0 && entry.last_offset() < log_start)
-      newest_first.emplace(entry.last_offset(), id);
+    if (const uint8_t count = count_below(entry); count > 0)
+      newest_first.emplace(entry.batches[count - 1].last_offset, id);
   }
   ProducerStateTable trimmed;
   trimmed.has_unknown_past_ = has_unknown_past_ || newest_first.size() > max_count;
   for (const auto& [offset, id] : newest_first) {
     if (trimmed.size() == max_count) break;
-    (trimmed.entries_[id] = entries_.at(id)).transaction_first_offset = kNoOffset;
+    ProducerEntry& entry = trimmed.entries_[id] = entries_.at(id);
+    entry.transaction_first_offset = kNoOffset;
+    entry.batch_count = count_below(entry);
+    std::fill(entry.batches.begin() + entry.batch_count, entry.batches.end(), ProducerBatch());
   }
   return trimmed;
 }

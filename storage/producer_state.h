@@ -99,9 +99,9 @@ class ProducerStateTable {
   ProducerCheck Check(const RecordBatchView& batch, Offset away_until = Offset(0)) const;
 
   // Whether `batch` is transactional, has sequences that were used, and is no retry of a batch of
-  // the open transaction. It is then no duplicate, whatever Check says: librdkafka reuses the
+  // the open transaction. It is then no duplicate, whatever its `check` says: librdkafka reuses the
   // sequences of batches that it gave up when it aborted.
-  bool ReusesSequences(const RecordBatchView& batch) const;
+  bool ReusesSequences(const RecordBatchView& batch, const ProducerCheck& check) const;
 
   // Whether the transactional `batch` belongs to a transaction that is open here, or may begin one.
   // `asked_at`: the end of the log when the coordinator confirmed the transaction; kNoOffset if it
@@ -148,10 +148,13 @@ class ProducerStateTable {
 
   // True if producers may be missing, because the table was rebuilt after records were deleted.
   bool has_unknown_past() const { return has_unknown_past_; }
-  // The newest `max_count` producers whose batches are all below `log_start`. Another replica
-  // cannot learn of them from the log. Their open transactions are left out.
+  // Whether a client's `batch` may be the retry of one that is missing for that reason.
+  bool MayHaveForgotten(std::string_view batch) const;
+  // The newest `max_count` producers with batches below `log_start`, and only those batches.
+  // Another replica cannot learn of them from the log. Their open transactions are left out.
   ProducerStateTable TrimmedProducers(Offset log_start, size_t max_count) const;
-  // Adds the batches that the leader's TrimmedProducers has, for producers that have none here.
+  // Adds the batches that another replica's TrimmedProducers has, for producers that have none
+  // here.
   void AdoptTrimmed(const ProducerStateTable& trimmed);
 
   // Kafka's snapshot format, version 1, followed by fields that Kafka does not have:

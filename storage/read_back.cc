@@ -8,6 +8,7 @@
 #include "base/status_macros.h"
 #include "storage/batch_reader.h"
 #include "storage/damage.h"
+#include "storage/verify/corrupt_range.h"
 
 namespace quorate {
 
@@ -91,6 +92,12 @@ absl::Status ReadBack::ReadSegment(Segment* segment) {
                           ? std::string(reader.bad())
                           : Misfit(reader.batch(), *segment, reader.position());
     if (found == BatchReader::Found::kBad || !why.empty()) {
+      Q_ASSIGN_OR_RETURN(const std::optional<int64_t> next,
+                         MaybeSkip(segment, reader.position(), why));
+      if (next.has_value()) {
+        reader = BatchReader(file, *next, segment->size(), kReadBackChunk);
+        continue;
+      }
       bad_ = {segment, reader.position(), std::move(why)};
       return absl::OkStatus();
     }
@@ -101,6 +108,22 @@ absl::Status ReadBack::ReadSegment(Segment* segment) {
     end_ = batch.next_offset();
     bytes_read_ += batch.size_bytes();
   }
+}
+
+absl::StatusOr<std::optional<int64_t>> ReadBack::MaybeSkip(Segment* segment, int64_t position,
+                                                           std::string_view why) {
+  const auto following = segments_.upper_bound(segment->base());
+  const Offset flushed =
+      following == segments_.end() ? skips_below_ : std::min(skips_below_, following->first);
+  if (end_ >= flushed) return std::nullopt;
+  Q_ASSIGN_OR_RETURN(std::optional<CorruptRange> range,
+                     FindCorruptRange(*segment, position, end_, flushed, why));
+  if (!range.has_value()) return std::nullopt;
+  const std::optional<LeaderEpoch> epoch = epoch_for_ ? epoch_for_(end_) : std::nullopt;
+  if (epoch.has_value() && *epoch > last_epoch_) epochs_->Assign(last_epoch_ = *epoch, end_);
+  end_ = range->next;
+  segment->NoteSkipped(end_);
+  return skipped_->emplace_back(*std::move(range)).end;
 }
 
 std::string ReadBack::Misfit(const RecordBatchView& batch, const Segment& segment,

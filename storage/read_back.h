@@ -19,7 +19,9 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "base/file_system.h"
@@ -63,6 +65,12 @@ class ReadBack {
   using EpochFor = std::function<std::optional<LeaderEpoch>(Offset)>;
   void ExpectEpochs(EpochFor epoch_for) { epoch_for_ = std::move(epoch_for); }
 
+  // Batches below `flushed` that are corrupt are skipped where possible, and added to `skipped`.
+  void SkipCorrupt(Offset flushed, std::vector<CorruptRange>* skipped) {
+    skips_below_ = flushed;
+    skipped_ = skipped;
+  }
+
   // Reads from the segment with base `from` to the end, or to the first bad batch, which is not an
   // error. REQUIRES: there is such a segment. BLOCKS. ERRORS: as File.
   absl::Status Run(Offset from);
@@ -88,6 +96,9 @@ class ReadBack {
 
  private:
   absl::Status ReadSegment(Segment* segment);
+  // Returns the position after the corrupt batches at `position`; nullopt: they end the log.
+  absl::StatusOr<std::optional<int64_t>> MaybeSkip(Segment* segment, int64_t position,
+                                                   std::string_view why);
   // Why `batch`, at `position`, cannot be the next one of `segment`; empty if it can.
   std::string Misfit(const RecordBatchView& batch, const Segment& segment, int64_t position) const;
   bool Follows(Offset base) const { return base == end_ || (base > end_ && base <= gaps_to_); }
@@ -97,6 +108,8 @@ class ReadBack {
   const Offset gaps_to_;
   LeaderEpochCache* const epochs_;
   EpochFor epoch_for_;  // may be empty
+  Offset skips_below_{0};
+  std::vector<CorruptRange>* skipped_ = nullptr;
   Offset end_{0};
   LeaderEpoch last_epoch_ = kNoLeaderEpoch;
   std::optional<Bad> bad_;

@@ -173,6 +173,12 @@ class Segment {
   absl::Status BeginScan();
   // Adds to the indexes a batch that recovery found.
   void NoteScanned(const BatchFacts& batch, int32_t index_interval_bytes);
+  // Recovery continues at `next`, behind corrupt batches. The next batch gets an index entry,
+  // because no lookup can reach it from an earlier one.
+  void NoteSkipped(Offset next) {
+    end_ = next;
+    bytes_since_index_ = int64_t{INT32_MAX} + 1;
+  }
 
   // --- Flush ---
 

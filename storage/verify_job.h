@@ -14,6 +14,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -50,6 +51,10 @@ class VerifyJob {
   bool empty() const { return parts_.empty(); }
   // The first offset that is not trusted yet. REQUIRES: not empty.
   Offset first_offset() const { return parts_.front().from; }
+  // The offsets [begin, end) of the segments that it reads. REQUIRES: not empty.
+  std::pair<Offset, Offset> span() const {
+    return {parts_.front().segment, parts_.back().end.offset};
+  }
   // False: the read finds all that it asks for, and the job is for later reads.
   bool is_needed() const { return is_needed_; }
 

@@ -38,6 +38,7 @@ struct HiddenLeaders {
   bool Contains(const TopicPartition& partition, const PartitionState& state) const;
 };
 
+// The rejections and redirects that one broker has sent on its open connections.
 class StuckClients {
  public:
   // Other clients have found the leader by then.

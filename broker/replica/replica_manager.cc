@@ -82,7 +82,7 @@ ReplicaManager::ReplicaManager(const ReplicaManagerEnv& env, ReplicaManagerOptio
       fetchers_(FetcherEnvFor(env, options_), [this](NodeId broker) { return EndpointOf(broker); }),
       observers_(env.loop, &partitions_),
       repairer_({env.loop, env.network, options_.broker, &partitions_,
-                 [this](NodeId broker) { return EndpointOf(broker); }}),
+                 [this](NodeId broker) { return EndpointOf(broker); }, options_.replica_lag_max}),
       scrubber_({env.loop, env.pool, &repairer_, env.random, &partitions_},
                 options_.bugs.never_scrub ? Micros(0) : options_.scrub_interval),
       compactor_({env.loop, env.pool, env.random, &partitions_, [this] { return MayCompact(); }},
@@ -479,7 +479,10 @@ void ReplicaManager::OnBecomeLeader(Partition* partition) {
   });
 }
 
-void ReplicaManager::OnStopLeading(Partition* partition) { observers_.OnStopLeading(*partition); }
+void ReplicaManager::OnStopLeading(Partition* partition) {
+  repairer_.producers().Forget(partition->id());
+  observers_.OnStopLeading(*partition);
+}
 
 void ReplicaManager::OnHighWatermarkMoved(Partition* partition) {
   observers_.OnHighWatermarkMoved(*partition);

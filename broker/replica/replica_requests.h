@@ -85,7 +85,7 @@ struct FetchPartition {
   int32_t max_bytes = 1 << 20;
   // The follower's high watermark (Fetch v18); the largest value: not told.
   Offset high_watermark{std::numeric_limits<int64_t>::max()};
-  bool wants_producers = false;  // a follower asks for FetchPartitionResult::trimmed_producers
+  bool wants_producers = false;  // a replica asks for FetchPartitionResult::trimmed_producers
   bool operator==(const FetchPartition&) const = default;
 };
 

@@ -654,10 +654,12 @@ TEST(ReplicationTest, ALogFetchedAnewDoesNotWaitForTheFlushOfTheOldOne) {
 }
 
 TEST(ReplicationTest, G1ADamagedReplicaThatIsCountedOnIsOfflineAndLeftAsItIs) {
-  ReplicaCluster cluster(1);
-  const TopicPartition id = cluster.MakeTopic("t", {1});
+  ReplicaCluster cluster(2);
+  const TopicPartition id = cluster.MakeTopic("t", {1, 2});
   cluster.Produce(1, id, "a");
   cluster.Run();
+  cluster.Crash(2);
+  cluster.Fence(2);
   cluster.Crash(1);
   cluster.Fence(1);
   cluster.broker(1).files.CorruptByte("/data/t-0/00000000000000000000.log", 65, '!');

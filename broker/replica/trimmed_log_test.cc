@@ -5,6 +5,7 @@
 #include <chrono>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "broker/replica/testing/replica_cluster.h"
 #include "storage/records/record_batch_builder.h"
@@ -30,6 +31,22 @@ class TrimmedLogTest : public ::testing::Test {
                                      [&](const AppendOutcome& out) { base = out.base_offset; });
     cluster_.Run();
     return base;
+  }
+  // Broker 1 leads again, without its producer snapshots and without having followed.
+  void LoseTheLeadersSnapshots() {
+    cluster_.replicas(1).Trim({{id_, Offset(1), std::chrono::seconds(1)}}, [](const auto&) {});
+    cluster_.Run(std::chrono::seconds(2));
+    cluster_.StopCleanly(1);
+    MemoryFileSystem& files = cluster_.broker(1).files;
+    const std::vector<std::string> names = *files.List("/data/t-0");
+    for (const std::string& name : names) {
+      if (!name.ends_with(".snapshot")) continue;
+      ASSERT_TRUE(files.Remove("/data/t-0/" + name).ok());
+    }
+    cluster_.Restart(1);
+    cluster_.Run(std::chrono::seconds(2));
+    ASSERT_EQ(cluster_.partition(1, id_)->role(), Partition::Role::kLeader);
+    ASSERT_TRUE(cluster_.partition(1, id_)->log()->producers().table().has_unknown_past());
   }
   void WipeBroker2() {
     cluster_.Crash(2);
@@ -58,6 +75,27 @@ TEST_F(TrimmedLogTest, AReplicaLearnsOfProducersWhoseBatchesAreDeleted) {
   FailOverToBroker2();
   EXPECT_EQ(ProduceIdempotently(2), Offset(0));
   EXPECT_EQ(cluster_.Positions(2, id_).end_offset, Offset(1));
+}
+
+TEST_F(TrimmedLogTest, ALeaderWithoutItsSnapshotLearnsOfProducersFromItsFollowers) {
+  ASSERT_EQ(ProduceIdempotently(1), Offset(0));
+  LoseTheLeadersSnapshots();
+  EXPECT_EQ(ProduceIdempotently(1), kNoOffset);
+  EXPECT_EQ(ProduceIdempotently(1), Offset(0));
+  EXPECT_EQ(cluster_.Positions(1, id_).end_offset, Offset(1));
+}
+
+TEST_F(TrimmedLogTest, FollowersThatCannotBeAskedBlockProducersOnlyForTheLagTime) {
+  ASSERT_EQ(ProduceIdempotently(1), Offset(0));
+  LoseTheLeadersSnapshots();
+  for (const char* host : {"host2", "host3"})
+    std::erase_if(cluster_.hub().listeners, [&](const auto& at) { return at.first.host == host; });
+  const MonoTime start = cluster_.loop().Now();
+  while (ProduceIdempotently(1) == kNoOffset) {
+    ASSERT_LT(cluster_.loop().Now() - start, std::chrono::seconds(40));
+    cluster_.Run(std::chrono::seconds(1));
+  }
+  EXPECT_GT(cluster_.loop().Now() - start, std::chrono::seconds(2));
 }
 
 TEST_F(TrimmedLogTest, AnEmptyReplicaDoesNotImposeItsStartOffset) {

@@ -20,9 +20,9 @@
 #include "cli/terminal/terminal.h"
 #include "history/kafka/kafka_message.h"
 #include "metadata/record_json.h"
-#include "storage/inspect/segment_walk.h"
 #include "storage/inspect/stored_log.h"
 #include "storage/log_files.h"
+#include "storage/verify/segment_walk.h"
 
 namespace quorate {
 namespace {

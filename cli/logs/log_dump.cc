@@ -17,12 +17,12 @@
 #include "cli/terminal/output.h"
 #include "cli/terminal/terminal.h"
 #include "storage/inspect/index_check.h"
-#include "storage/inspect/segment_walk.h"
 #include "storage/inspect/stored_log.h"
 #include "storage/leader_epoch_cache.h"
 #include "storage/log_files.h"
 #include "storage/producer_state.h"
 #include "storage/transaction_index.h"
+#include "storage/verify/segment_walk.h"
 
 namespace quorate {
 namespace {

@@ -14,10 +14,10 @@
 #include "storage/inspect/epoch_check.h"
 #include "storage/inspect/index_check.h"
 #include "storage/inspect/producer_replay.h"
-#include "storage/inspect/segment_walk.h"
 #include "storage/log_files.h"
 #include "storage/records/record_batch_builder.h"
 #include "storage/verify/log_manifest.h"
+#include "storage/verify/segment_walk.h"
 
 namespace quorate {
 namespace {

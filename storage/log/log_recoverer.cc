@@ -42,6 +42,7 @@ absl::Status LogRecoverer::Load(const LogOpenOptions& options) {
   log_.bounds.end = options.log_start_offset;
   log_.bounds.flushed = log_.bounds.end;
   clean_ = options.clean_shutdown;
+  skips_corrupt_ = options.is_only_replica;
   recovery_point_ = options.clean_shutdown ? Offset(0) : options.recovery_point;
   from_start_ = BUGGIFY("storage.recover_from_start", 0.3);
   if (!options.is_absent && log_.file_system->IsDirectory(log_.directory)) {
@@ -72,7 +73,7 @@ absl::Status LogRecoverer::Load(const LogOpenOptions& options) {
   Q_RETURN_IF_ERROR(LoadSegments());
   Q_RETURN_IF_ERROR(VerifySegments(options.expects_manifest));
   Q_RETURN_IF_ERROR(RestoreMarks());
-  if (clean_) Q_RETURN_IF_ERROR(log_.segments.active().Activate(log_.config.index_interval_bytes));
+  if (clean_) Q_RETURN_IF_ERROR(ActivateLastSegment());
   Q_RETURN_IF_ERROR(LoadEpochs());
   if (!clean_) Q_RETURN_IF_ERROR(ReadSegments());
   Q_RETURN_IF_ERROR(SettleLogStart());
@@ -91,7 +92,10 @@ absl::Status LogRecoverer::Load(const LogOpenOptions& options) {
   log_.bounds.flushed = clean_ ? log_.bounds.end : Offset(0);
   log_.times.Load(log_.file_system, log_.PathOf(kRecordTimesName));
   Q_RETURN_IF_ERROR(clean_ ? LoadProducers(log_, log_.bounds.end, Offset(INT64_MAX))
-                           : LoadProducers(log_, from_, from_));
+                           : LoadProducers(log_, from_, from_, result_.corrupt));
+  // Later starts and appends need an active segment that can be read from end to end.
+  if (!result_.corrupt.empty() && result_.corrupt.back().segment == log_.segments.active().base())
+    Q_RETURN_IF_ERROR(log_.RollActive().Now());
   result_.segments = static_cast<int64_t>(log_.segments.all().size());
   Q_RETURN_IF_ERROR(RewriteDerivedFiles());
   if (clean_) {
@@ -357,6 +361,17 @@ absl::Status LogRecoverer::LoadSegments() {
   return absl::OkStatus();
 }
 
+absl::Status LogRecoverer::ActivateLastSegment() {
+  Segment& last = log_.segments.active();
+  absl::Status status = last.Activate(log_.config.index_interval_bytes);
+  const bool is_corrupt =
+      IsDamage(status) || (status.ok() && manifest_ && manifest_->end() != last.end());
+  if (!is_corrupt || !skips_corrupt_) return status;
+  clean_ = false;
+  from_ = last.base();
+  return ReadFlushMark();
+}
+
 absl::Status LogRecoverer::LoadEpochs() {
   const Offset until = clean_ ? Offset(INT64_MAX) : from_;
   const Offset first = log_.segments.begin()->first;
@@ -406,6 +421,7 @@ absl::Status LogRecoverer::ReadSegments() {
       return log_.verifier->EpochFor(*manifest_, offset, recovery_point_);
     });
   }
+  if (skips_corrupt_) read.SkipCorrupt(recovery_point_, &result_.corrupt);
   Q_RETURN_IF_ERROR(read.Run(from_));
   result_.segments_scanned = result_.indexes_rebuilt = read.segments_read();
   result_.bytes_scanned = read.bytes_read();

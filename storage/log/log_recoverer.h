@@ -42,6 +42,8 @@ class LogRecoverer {
   absl::Status ReadFlushMark();
   absl::Status CheckMetadata();
   absl::Status LoadSegments();
+  // Of a clean log. If that segment is corrupt and may stay so, it is read back instead.
+  absl::Status ActivateLastSegment();
   absl::Status LoadEpochs();
   absl::Status ReadSegments();
   absl::Status CutAfterScan();
@@ -50,6 +52,7 @@ class LogRecoverer {
   LogState& log_;
   LogRecovery result_;
   bool clean_ = false;
+  bool skips_corrupt_ = false;
   Offset recovery_point_{0};
   std::set<std::string> names_;  // of all files
   std::optional<LogManifest> manifest_;

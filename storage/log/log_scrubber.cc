@@ -70,13 +70,10 @@ absl::Status Overwrite(File& file, const SegmentEnd& segment, const LeaderEpochC
 // Whether `stored` is `batch` with some corruption: it has the same CRC, or the same bytes under
 // it.
 bool IsCorruptCopy(std::string_view stored, const RecordBatchView& batch) {
-  constexpr size_t kCrcField = 17;
-  constexpr size_t kCovered = 21;
   const std::string_view bytes = batch.bytes();
   return stored.size() == bytes.size() && stored != bytes &&
-         (stored.substr(kCovered) == bytes.substr(kCovered) ||
-          (stored.substr(kCrcField, 4) == bytes.substr(kCrcField, 4) &&
-           stored.substr(0, kCrcField) == bytes.substr(0, kCrcField)));
+         (stored.substr(kBatchCrcCoversFrom) == bytes.substr(kBatchCrcCoversFrom) ||
+          stored.substr(0, kBatchCrcCoversFrom) == bytes.substr(0, kBatchCrcCoversFrom));
 }
 
 // As Overwrite, in a compacted part. Another replica may have kept other records there, so only a

@@ -16,7 +16,16 @@
 namespace quorate {
 namespace {
 
-absl::Status ReplayProducers(LogState& log, Offset from, Offset rebuild_from) {
+// With a guessed outcome, consumers would read aborted records or miss committed ones.
+absl::Status CheckEndsNoTransaction(const LogState& log, const CorruptRange& range) {
+  const std::optional<Offset> open = log.producers.table().FirstOpenTransaction();
+  if (!range.may_have_marker || !open.has_value()) return absl::OkStatus();
+  return DamageError(absl::StrFormat("%s; the marker of the transaction at offset %d may be there",
+                                     range.description, open->value()));
+}
+
+absl::Status ReplayProducers(LogState& log, Offset from, Offset rebuild_from,
+                             std::span<const CorruptRange> corrupt) {
   auto it = log.segments.Holding(from);
   for (; it != log.segments.end(); ++it) {
     Segment& segment = *it->second;
@@ -36,6 +45,13 @@ absl::Status ReplayProducers(LogState& log, Offset from, Offset rebuild_from) {
     const bool verifies = log.verifier != nullptr && segment.base() < rebuild_from;
     while (true) {
       Q_ASSIGN_OR_RETURN(BatchReader::Found found, reader.Next(/*whole=*/verifies));
+      if (!corrupt.empty() && corrupt.front().segment == segment.base() &&
+          corrupt.front().begin == reader.position()) {
+        Q_RETURN_IF_ERROR(CheckEndsNoTransaction(log, corrupt.front()));
+        reader = BatchReader(file, corrupt.front().end, segment.size(), kReadBackChunk);
+        corrupt = corrupt.subspan(1);
+        continue;
+      }
       if (found == BatchReader::Found::kBad && !log.topic_id.is_zero()) {
         // What follows cannot be found, and a producer that is forgotten may write twice.
         return NoBatch(*file, reader);
@@ -63,7 +79,8 @@ absl::Status ReplayProducers(LogState& log, Offset from, Offset rebuild_from) {
 
 }  // namespace
 
-absl::Status LoadProducers(LogState& log, Offset newest, Offset rebuild_from) {
+absl::Status LoadProducers(LogState& log, Offset newest, Offset rebuild_from,
+                           std::span<const CorruptRange> corrupt) {
   const bool recovering = rebuild_from != Offset(INT64_MAX);
   Offset from = log.segments.begin()->first;
   log.producers.Clear(/*has_past=*/from > Offset(0));
@@ -100,7 +117,7 @@ absl::Status LoadProducers(LogState& log, Offset newest, Offset rebuild_from) {
     }
     LOG(WARNING) << log.directory << ": producer snapshot at " << at << ": " << table.status();
   }
-  Q_RETURN_IF_ERROR(ReplayProducers(log, from, rebuild_from));
+  Q_RETURN_IF_ERROR(ReplayProducers(log, from, rebuild_from, corrupt));
   // An old snapshot may have some open that a compaction has taken the markers of.
   log.producers.EndTransactionsBelow(
       log.config.bugs.forget_open_transactions ? Offset(INT64_MAX) : log.marks.get().purged_to);

@@ -31,6 +31,8 @@ namespace quorate {
 inline constexpr size_t kBatchHeaderBytes = 61;
 // Base offset and length, which the length field does not count.
 inline constexpr size_t kBatchPrefixBytes = 12;
+// The CRC ends here, and covers all later bytes.
+inline constexpr size_t kBatchCrcCoversFrom = 21;
 inline constexpr int8_t kBatchMagic = 2;
 // "No timestamp" in records and indexes.
 inline constexpr WallMillis kNoTimestamp = -1;

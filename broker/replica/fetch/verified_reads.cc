@@ -60,7 +60,8 @@ void VerifiedReads::AfterJob(Task task) {
 }
 
 bool VerifiedReads::MayTrust(Offset offset) const {
-  return is_running_ || IsTrusted(seat_.log()->state(), offset, env_->loop->Now());
+  const bool is_verifying = is_running_ && span_.first <= offset && offset < span_.second;
+  return is_verifying || IsTrusted(seat_.log()->state(), offset, env_->loop->Now());
 }
 
 void VerifiedReads::OnRepaired() {
@@ -69,6 +70,7 @@ void VerifiedReads::OnRepaired() {
 
 void VerifiedReads::Start(VerifyJob job, bool reports) {
   is_running_ = true;
+  span_ = job.span();
   seat_.directory()->read_pool()->RunThen(
       env_->loop,
       [job = std::move(job)]() mutable {

@@ -11,6 +11,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -69,7 +70,8 @@ class VerifiedReads {
   ReplicaDamage& damage_;
   const std::function<void()> on_verified_;
   bool is_running_ = false;
-  bool is_awaited_ = false;  // a read got less than it asked for
+  std::pair<Offset, Offset> span_;  // of the running job
+  bool is_awaited_ = false;         // a read got less than it asked for
   std::vector<Task> after_job_;
   std::unique_ptr<Failure> failure_;
   Guard guard_;

@@ -88,6 +88,35 @@ TEST_F(VerifiedReadsTest, ReplicasThatAreCorruptInDifferentBatchesKeepTheirLogs)
   EXPECT_THAT(cluster_.proposals, IsEmpty());
 }
 
+TEST_F(VerifiedReadsTest, AQuarantinedLogRepairsTheLeaderFromWhichItIsCopiedAgain) {
+  MakeTopic({1, 2});
+  cluster_.Crash(2);
+  cluster_.Fence(2);
+  Corrupt(2, 1);
+  Corrupt(1, 4);
+  cluster_.Restart(2);
+  cluster_.Run(std::chrono::seconds(10));
+  ASSERT_TRUE(cluster_.partition(2, id_)->fetched_anew());
+  EXPECT_EQ(FileOf(1), intact_);
+  EXPECT_EQ(FileOf(2), intact_);
+}
+
+TEST_F(VerifiedReadsTest, AnOnlyReplicaOpensAlthoughItsLastBatchIsCorrupt) {
+  MakeTopic({1});
+  cluster_.Crash(1);
+  Corrupt(1, kStoredBatches - 1);
+  cluster_.Restart(1);
+  cluster_.Run(std::chrono::seconds(1));
+  EXPECT_THAT(std::string(cluster_.partition(1, id_)->unreadable_why().message()),
+              HasSubstr("offset 5"));
+  EXPECT_EQ(Consume(1, std::chrono::seconds(2)), intact_.substr(0, 5 * BatchBytes()));
+  EXPECT_EQ(last_error_, kafka::KafkaError::kCorruptMessage);
+  const auto produced = cluster_.Produce(1, id_, "later");
+  cluster_.Run();
+  ASSERT_TRUE(produced->outcome.has_value());
+  EXPECT_EQ(produced->outcome->base_offset, Offset(kStoredBatches));
+}
+
 TEST_F(VerifiedReadsTest, ALeaderThatCannotBeRepairedResignsOnceAReaderIsBlocked) {
   MakeTopic({1, 2});
   cluster_.hub().cut.insert("host2");

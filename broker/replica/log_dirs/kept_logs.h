@@ -17,6 +17,7 @@
 #include "base/file_system.h"
 #include "base/ids.h"
 #include "base/uuid.h"
+#include "broker/replica/log_dirs/log_name.h"
 #include "metadata/metadata_image.h"
 
 namespace quorate {
@@ -60,6 +61,11 @@ absl::Status KeepLog(FileSystem* files, const std::string& parent, const std::st
 
 // The topic id in the log's partition.metadata, if there is one.
 std::optional<Uuid> TopicIdIn(FileSystem* files, const std::string& directory);
+
+// How the name of a log begins that was quarantined as corrupt.
+inline std::string ReplacedPrefixOf(const LogName& name) {
+  return name.DirectoryName().substr(0, 190) + ".replaced";
+}
 // The same, if it is one of `deleted`.
 std::optional<Uuid> DeletedTopicIn(FileSystem* files, const std::string& directory,
                                    const std::set<Uuid>& deleted);

@@ -65,7 +65,9 @@ LogOpener::Result LogOpener::Job::Run() {
     if (made.ok()) made = fs->SyncDirectory(parent);
     if (!made.ok()) return {.log = made};
   }
-  if (result.log.ok() && (was_kept || (result.positions && result.positions->was_deleted))) {
+  // Producers continue after batches that this log does not know.
+  if (result.log.ok() && (was_kept || (result.positions && result.positions->was_deleted) ||
+                          !(*result.log)->recovery().corrupt.empty())) {
     IgnoreError((*result.log)->NoteAbsence(), "known until the next start");
   }
   if (result.log.ok() || !absl::IsFailedPrecondition(result.log.status())) return result;
@@ -75,7 +77,7 @@ LogOpener::Result LogOpener::Job::Run() {
 }
 
 void LogOpener::Open(const LogName& name, const LogConfig& config, const Uuid& wanted,
-                     OpenDone done) {
+                     OpenDone done, bool is_only_replica) {
   places_.env.loop->AssertOnLoop();
   QCHECK(!places_.closed);
   for (const LogName& displaced : places_.catalogue.TakeDisplaced(name.id())) {
@@ -83,26 +85,27 @@ void LogOpener::Open(const LogName& name, const LogConfig& config, const Uuid& w
       remover_.Keep(displaced, nullptr, Offset(0));  // from where it comes back under its name
     }
   }
-  places_.names.Run(name.DirectoryName(), [this, request = Request{name, config, wanted,
-                                                                   std::move(done)}]() mutable {
-    const LogName log = request.name;
-    const Uuid stated = request.wanted;
-    const std::string directory_name = log.DirectoryName();
-    if (!places_.directories.IsThere(stated) && !places_.bugs.begin_anew_at_once) {
-      misreports_next_log_ = places_.bugs.absent_disk_corrupts_log;
-      return Refuse(std::move(request), absl::NotFoundError(absl::StrFormat(
-                                            "%s: its log directory, %s, is not in log.dirs now",
-                                            directory_name, stated.ToString())));
-    }
-    if (misreports_next_log_ && places_.catalogue.IsFound(directory_name)) {
-      misreports_next_log_ = false;
-      return Refuse(std::move(request), absl::DataLossError(directory_name));
-    }
-    Task open = [this, request = std::move(request)]() mutable { Start(std::move(request)); };
-    if (remover_.AwaitKeeping(log.id(), &open)) return;
-    if (!places_.catalogue.HasSpares(directory_name)) return open();
-    ChooseCopy(places_, restorable_, log, stated, std::move(open));
-  });
+  places_.names.Run(
+      name.DirectoryName(),
+      [this, request = Request{name, config, wanted, std::move(done), is_only_replica}]() mutable {
+        const LogName log = request.name;
+        const Uuid stated = request.wanted;
+        const std::string directory_name = log.DirectoryName();
+        if (!places_.directories.IsThere(stated) && !places_.bugs.begin_anew_at_once) {
+          misreports_next_log_ = places_.bugs.absent_disk_corrupts_log;
+          return Refuse(std::move(request), absl::NotFoundError(absl::StrFormat(
+                                                "%s: its log directory, %s, is not in log.dirs now",
+                                                directory_name, stated.ToString())));
+        }
+        if (misreports_next_log_ && places_.catalogue.IsFound(directory_name)) {
+          misreports_next_log_ = false;
+          return Refuse(std::move(request), absl::DataLossError(directory_name));
+        }
+        Task open = [this, request = std::move(request)]() mutable { Start(std::move(request)); };
+        if (remover_.AwaitKeeping(log.id(), &open)) return;
+        if (!places_.catalogue.HasSpares(directory_name)) return open();
+        ChooseCopy(places_, restorable_, log, stated, std::move(open));
+      });
 }
 
 void LogOpener::Start(Request request) {
@@ -138,6 +141,7 @@ void LogOpener::Start(Request request) {
                         !BUGGIFY("broker.distrust_clean_mark", 0.3);
   LogOpenOptions options{
       .config = request.config, .clean_shutdown = is_clean, .topic_id = name.topic_id};
+  options.is_only_replica = request.is_only_replica;
   const bool is_as_closed =
       directory->has_exact_starts() && was_found && !has_moved && record->moved_in_as.is_zero();
   directory->offsets().Describe(name, is_as_closed, &options);

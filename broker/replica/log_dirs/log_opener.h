@@ -47,7 +47,8 @@ class LogOpener {
   // ERRORS to `done`: kNotFound: there is no directory `wanted`, and nothing was touched;
   // kUnavailable (the directory failed); kDataLoss: the log was moving there from a directory that
   // is absent now; else as Log::Open.
-  void Open(const LogName& name, const LogConfig& config, const Uuid& wanted, OpenDone done);
+  void Open(const LogName& name, const LogConfig& config, const Uuid& wanted, OpenDone done,
+            bool is_only_replica = false);
   // The directory to pass to Open: `stated`, unless that is absent and an operator has moved the
   // log from there. A kept log names the directory that it came from. Of other logs a crash can
   // leave an outdated copy that looks the same, so after one only that of an `only_replica` counts.
@@ -68,6 +69,7 @@ class LogOpener {
     LogConfig config;
     Uuid wanted;
     OpenDone done;
+    bool is_only_replica = false;  // as in LogOpenOptions
   };
   struct Job;
   // The result of a Job.

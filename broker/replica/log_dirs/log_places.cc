@@ -121,7 +121,7 @@ std::string LogPlaces::StrayName(const std::string& name) const {
 }
 
 std::string LogPlaces::ReplacedName(const LogName& name) const {
-  return StrayName(name.DirectoryName().substr(0, 190) + ".replaced");
+  return StrayName(ReplacedPrefixOf(name));
 }
 
 }  // namespace quorate

@@ -10,8 +10,9 @@
 namespace quorate {
 namespace {
 
-// The batches in an answer to the one partition.
-absl::StatusOr<SharedBytes> BatchesOf(const absl::StatusOr<kafka::FetchResponse>& response) {
+// What the response has for the one partition.
+absl::StatusOr<SharedBytes> BytesFor(const FetchPartition& wanted,
+                                     const absl::StatusOr<kafka::FetchResponse>& response) {
   if (!response.ok()) return response.status();
   if (response->error_code != 0) {
     return kafka::KafkaStatus(static_cast<kafka::KafkaError>(response->error_code));
@@ -22,7 +23,7 @@ absl::StatusOr<SharedBytes> BatchesOf(const absl::StatusOr<kafka::FetchResponse>
   const Partition::Answer answer = FromWire(response->responses[0].partitions[0]);
   if (!answer.status.ok()) return answer.status;
   if (answer.diverging.has_value()) return absl::FailedPreconditionError("the logs differ");
-  return answer.records;
+  return wanted.wants_producers ? answer.trimmed_producers : answer.records;
 }
 
 }  // namespace
@@ -52,7 +53,7 @@ void BatchRequest::Send() {
   message.topics.back().partitions.push_back(ToWire(wanted_));
   connection_->Call(message, kBrokerFetchVersion,
                     [this](const absl::StatusOr<kafka::FetchResponse>& response) {
-                      Finish(BatchesOf(response));
+                      Finish(BytesFor(wanted_, response));
                     });
 }
 

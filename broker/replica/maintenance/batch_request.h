@@ -23,7 +23,8 @@ class EventLoop;
 
 class BatchRequest {
  public:
-  // Whole batches, back to back, and perhaps a part of one; empty if there are none there.
+  // Whole batches, back to back, and perhaps a part of one; empty if there are none there. With
+  // `wants_producers`, FetchPartitionResult::trimmed_producers instead.
   using Done = absl::AnyInvocable<void(absl::StatusOr<SharedBytes>)>;
 
   // Sends the request at once. `done` runs once, later, unless this object is destroyed before;

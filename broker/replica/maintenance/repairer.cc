@@ -156,7 +156,8 @@ class Repairer::Repair {
   Guard guard_;
 };
 
-Repairer::Repairer(Env env) : env_(std::move(env)) {}
+Repairer::Repairer(Env env)
+    : env_(std::move(env)), producers_({env_.loop, env_.network, env_.endpoint_of, env_.lag_max}) {}
 
 Repairer::~Repairer() = default;
 

@@ -22,6 +22,7 @@
 #include "absl/status/status.h"
 #include "base/ids.h"
 #include "base/network.h"
+#include "broker/replica/maintenance/producer_recovery.h"
 #include "metadata/metadata_image.h"
 #include "storage/scrub.h"
 
@@ -44,6 +45,7 @@ class Repairer {
     const std::map<TopicPartition, std::shared_ptr<Partition>>* partitions = nullptr;
     // Returns the address of a broker's replication listener; nullopt: unknown.
     std::function<std::optional<Endpoint>(NodeId)> endpoint_of;
+    Micros lag_max{0};  // replica.lag.time.max.ms
   };
   // OK: the place was repaired, is intact after all, or is gone. Else the corruption that stays.
   using Done = absl::AnyInvocable<void(const absl::Status&)>;
@@ -58,6 +60,9 @@ class Repairer {
   // Ends all repairs, and starts no more.
   void Stop();
 
+  // The repairs of producer state.
+  ProducerRecovery& producers() { return producers_; }
+
   // Places since the broker's start.
   int64_t corrupt_places() const { return corrupt_places_; }
   int64_t repaired_places() const { return repaired_places_; }
@@ -70,6 +75,7 @@ class Repairer {
   void NoteRepaired(const TopicPartition& id);
 
   const Env env_;
+  ProducerRecovery producers_;
   bool is_stopped_ = false;
   std::map<TopicPartition, std::unique_ptr<Repair>> repairs_;
   std::map<TopicPartition, Offset> unrepaired_;

@@ -1,5 +1,7 @@
 #include "broker/replica/maintenance/replica_damage.h"
 
+#include <glog/logging.h>
+
 #include <algorithm>
 #include <chrono>
 #include <utility>
@@ -7,6 +9,7 @@
 #include "base/event_loop.h"
 #include "broker/replica/maintenance/repairer.h"
 #include "proto/kafka/status_to_error.h"
+#include "storage/damage.h"
 
 namespace quorate {
 namespace {
@@ -18,6 +21,14 @@ constexpr Micros kAskRepeat = std::chrono::seconds(5);
 Offset OffsetOfBad(const BadBatch& bad) { return std::max(bad.place.next, bad.blocks); }
 
 }  // namespace
+
+void ReplicaDamage::OnOpened(std::span<const CorruptRange> corrupt, Offset start) {
+  const auto first =
+      std::ranges::find_if(corrupt, [start](const auto& range) { return range.next > start; });
+  if (first == corrupt.end()) return;
+  LOG(ERROR) << first->description << "; no other replica has it, so consumers stop there";
+  NoteUnrepairable(std::max(first->first, start), DamageError(first->description));
+}
 
 void ReplicaDamage::Repair(const BadBatch& bad) {
   env_->loop->AssertOnLoop();

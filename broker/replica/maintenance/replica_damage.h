@@ -12,6 +12,7 @@
 
 #include <memory>
 #include <optional>
+#include <span>
 #include <utility>
 
 #include "absl/status/status.h"
@@ -20,6 +21,7 @@
 #include "base/ids.h"
 #include "broker/replica/partition/partition_env.h"
 #include "metadata/metadata_image.h"
+#include "storage/log_types.h"
 #include "storage/verify_job.h"
 
 namespace quorate {
@@ -66,6 +68,8 @@ class ReplicaDamage {
   }
   bool was_replaced() const { return was_replaced_; }
 
+  // The log, which begins at `start`, has opened with these ranges.
+  void OnOpened(std::span<const CorruptRange> corrupt, Offset start);
   // Starts the repair of `bad`, unless one has just failed there.
   void Repair(const BadBatch& bad);
   // A reader cannot get past `bad`. If its repair has failed, a leader resigns. (A follower that

@@ -156,4 +156,14 @@ bool LogMaintenance::TakeTimeCheck(const TimeCheck& check) {
   return taken;
 }
 
+void LogMaintenance::AdoptProducers(const SharedBytes& trimmed, Task done) {
+  absl::StatusOr<ProducerStateTable> table = ProducerStateTable::Parse(trimmed.view());
+  if (!table.ok()) return;  // The replica asks again.
+  seat_.WhenWritten([this, table = *std::move(table), done = std::move(done)]() mutable {
+    if (log() == nullptr || seat_.retired()) return;
+    seat_.log()->producers().AdoptTrimmed(table);
+    done();
+  });
+}
+
 }  // namespace quorate

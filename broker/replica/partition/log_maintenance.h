@@ -46,6 +46,10 @@ class LogMaintenance {
 
   Log* log() const { return seat_.log(); }  // null unless it is open
 
+  // Learns of producers whose batches are deleted from another replica, to recognize their
+  // retries. `trimmed`: see FetchPartitionResult. `done` runs once appends are judged with them.
+  void AdoptProducers(const SharedBytes& trimmed, Task done);
+
  private:
   bool CanCompact() const;
   // True if retention may check the log now.

@@ -80,7 +80,7 @@ void LogSeat::OnWritten() {
 
 // --- Where the log goes ---
 
-void LogSeat::Open(const Uuid& wanted, OpenDone done) {
+void LogSeat::Open(const Uuid& wanted, OpenDone done, bool is_only_replica) {
   env_->loop->AssertOnLoop();
   QCHECK_EQ(job_, Job::kNone);
   QCHECK(log_ == nullptr);
@@ -97,7 +97,8 @@ void LogSeat::Open(const Uuid& wanted, OpenDone done) {
         directory_ = env_->logs->DirectoryOf(name_);
         if (directory_ == nullptr && stated != nullptr && stated->has_failed()) directory_ = stated;
         OnOpened(std::move(opened), std::move(done));
-      });
+      },
+      is_only_replica);
 }
 
 void LogSeat::OnOpened(absl::StatusOr<LogOpener::Opened> opened, OpenDone done) {

@@ -110,7 +110,7 @@ class LogSeat {
   // high watermark of the last checkpoint, in [log start, end].
   // REQUIRES: no job, no log.
   using OpenDone = absl::AnyInvocable<void(const absl::StatusOr<Offset>& high_watermark)>;
-  void Open(const Uuid& wanted, OpenDone done);
+  void Open(const Uuid& wanted, OpenDone done, bool is_only_replica = false);
 
   // Cuts the log to `end` (exclusive); kFully: the log then starts and ends at `end`.
   // REQUIRES: no job or write, an open log. ERRORS to `done`: as Log::TruncateTo; the log is back

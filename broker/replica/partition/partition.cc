@@ -90,8 +90,10 @@ void Partition::StartOpen() {
   } else if (FirstCompleteEpoch(state_) == LeaderEpoch(0)) {
     env_->logs->opener().LeaveInQuarantine(name_);
   }
-  seat_.Open(env_->logs->opener().DirectoryToOpen(name_, stated, state_.replication_factor() == 1),
-             [this](const absl::StatusOr<Offset>& opened) { OnOpened(opened); });
+  seat_.Open(
+      env_->logs->opener().DirectoryToOpen(name_, stated, state_.replication_factor() == 1),
+      [this](const absl::StatusOr<Offset>& opened) { OnOpened(opened); },
+      /*is_only_replica=*/state_.replicas.size() == 1);
 }
 
 void Partition::OnOpened(const absl::StatusOr<Offset>& opened) {
@@ -132,6 +134,7 @@ void Partition::OnOpened(const absl::StatusOr<Offset>& opened) {
     GoOffline(opened.status());
     return OnStateWhileDamaged();
   }
+  damage_.OnOpened(log()->recovery().corrupt, log()->log_start_offset());
   env_->times->Add(shared_from_this());
   place_.IsIn(env_->logs->directories().IdOf(directory()));
   TakeRole();

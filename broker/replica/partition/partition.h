@@ -271,8 +271,10 @@ class Partition final : public CheckpointSource,
   void OnWritten(LeaderWrite& write, const std::vector<absl::StatusOr<AppendResult>>& results);
   // The role has ended: whatever becomes of the write in progress, its clients are told now.
   void RefuseWrite();
-  absl::Status CheckAppend(const AppendQueue::Entry& append, WallMillis now) const;
-  absl::Status CheckBatch(const AppendQueue::Entry& append, WallMillis now) const;
+  absl::Status CheckAppend(const AppendQueue::Entry& append, WallMillis now);
+  absl::Status CheckBatch(const AppendQueue::Entry& append, WallMillis now);
+  // A client may send `append` again after the error `why`, and has later batches in flight.
+  void NoteRejected(const AppendQueue::Entry& append, const absl::Status& why);
   void OnAppended(AppendQueue::Entry&& append, const absl::StatusOr<AppendResult>& result);
 
   // Deletes the records that the leader has deleted, whose log begins at `leaders`.
@@ -284,8 +286,6 @@ class Partition final : public CheckpointSource,
   AnswerResult OnAnswerWritten(const Answer& answer, LeaderEpoch epoch,
                                const std::optional<absl::StatusOr<AppendResult>>& appended);
   void FollowOffsets(const Answer& answer);
-  // Learns of the producers whose batches the leader has deleted, to recognize their retries.
-  void AdoptProducers(std::string_view trimmed);
   // Quarantines the log, and returns true, if it may have lost records below the leader's log
   // start, where the two can no longer be compared.
   bool QuarantineIfIncomparable(Offset leaders_start);

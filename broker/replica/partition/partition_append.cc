@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "base/event_loop.h"
 #include "base/fault_point.h"
+#include "broker/replica/maintenance/repairer.h"
 #include "broker/replica/partition/partition.h"
 #include "proto/kafka/status_to_error.h"
 #include "storage/log/log_appender.h"
@@ -149,7 +150,7 @@ void Partition::ScheduleDrain() {
   });
 }
 
-absl::Status Partition::CheckAppend(const AppendQueue::Entry& append, WallMillis now) const {
+absl::Status Partition::CheckAppend(const AppendQueue::Entry& append, WallMillis now) {
   const AppendRequest& request = append.request;
   if (!request.refusal.ok()) return request.refusal;
   if (role_ == Role::kOffline) {
@@ -172,13 +173,30 @@ absl::Status Partition::CheckAppend(const AppendQueue::Entry& append, WallMillis
   return CheckBatch(append, now);
 }
 
-absl::Status Partition::CheckBatch(const AppendQueue::Entry& append, WallMillis now) const {
+absl::Status Partition::CheckBatch(const AppendQueue::Entry& append, WallMillis now) {
   if (append.request.origin != AppendOrigin::kClient) return absl::OkStatus();
   if (config_.closed) {
     return KafkaStatus(KafkaError::kPolicyViolation, "the topic is closed (quorate.closed)");
   }
   if (!append.intake->status.ok()) return append.intake->status;
+  if (log()->producers().table().has_unknown_past() &&
+      env_->repairer->producers().MustReject(*this, append.request.batches.view())) {
+    return KafkaStatus(KafkaError::kNotEnoughReplicas,
+                       "the leader is asking its followers about this producer; retry");
+  }
   return CheckTimes(*append.intake, config_.intake, now);
+}
+
+void Partition::NoteRejected(const AppendQueue::Entry& append, const absl::Status& why) {
+  if (log() == nullptr || append.request.origin != AppendOrigin::kClient) return;
+  seat_.log()->producers().NoteRefused(append.request.batches.view(), append.request.connection);
+  const KafkaError error = kafka::ErrorFor(why);
+  // A new partition returns the latter two errors as a matter of course.
+  const bool may_reorder =
+      error == KafkaError::kKafkaStorageError ||
+      (log()->end_offset() > Offset(0) &&
+       (error == KafkaError::kNotEnoughReplicas || error == KafkaError::kNotLeaderOrFollower));
+  if (may_reorder) appends_.NoteRetriableError();
 }
 
 void Partition::RefuseAppend(AppendQueue::Entry& append, absl::Status why) {
@@ -197,13 +215,11 @@ bool Partition::AwaitWriter() {
     seat_.is_writing() ? seat_.WhenWritten(std::move(drain)) : queue.WhenRoom(std::move(drain));
   }
   if (queue.MustReject()) {
-    appends_.NoteRetriableError();
+    const absl::Status why = KafkaStatus(KafkaError::kKafkaStorageError,
+                                         directory() + " is stalled, and its write queue is full");
     for (AppendQueue::Entry& append : appends_.TakeOfClients()) {
-      if (log() != nullptr)
-        seat_.log()->producers().NoteRefused(append.request.batches.view(),
-                                             append.request.connection);
-      RefuseAppend(append, KafkaStatus(KafkaError::kKafkaStorageError,
-                                       directory() + " is stalled, and its write queue is full"));
+      NoteRejected(append, why);
+      RefuseAppend(append, why);
     }
   } else if (queue.is_limited() && !std::exchange(drain_.awaits_timer, true)) {
     env_->loop->RunAfter(WriteQueue::kStallAfter / 2, WhileAlive([this] {
@@ -234,15 +250,7 @@ void Partition::Drain() {
           state_.leader_epoch > LeaderEpoch(0) || appends_.had_retriable_error();
       continue;
     }
-    if (log() != nullptr && append.request.origin == AppendOrigin::kClient) {
-      seat_.log()->producers().NoteRefused(append.request.batches.view(),
-                                           append.request.connection);
-      const KafkaError error = kafka::ErrorFor(status);
-      const bool is_retriable = error == KafkaError::kNotEnoughReplicas ||
-                                error == KafkaError::kNotLeaderOrFollower ||
-                                error == KafkaError::kKafkaStorageError;
-      if (is_retriable && log()->end_offset() > Offset(0)) appends_.NoteRetriableError();
-    }
+    NoteRejected(append, status);
     refused.emplace_back(std::exchange(append, {}), std::move(status));
   }
   if (!refused.empty()) std::erase_if(write->appends, [](const auto& one) { return !one.done; });

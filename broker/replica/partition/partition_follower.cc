@@ -162,18 +162,13 @@ Partition::AnswerResult Partition::OnAnswerWritten(const Answer& answer, LeaderE
 }
 
 void Partition::FollowOffsets(const Answer& answer) {
-  if (!answer.trimmed_producers.empty()) AdoptProducers(answer.trimmed_producers.view());
+  if (!answer.trimmed_producers.empty())
+    maintenance_.AdoptProducers(answer.trimmed_producers,
+                                [this] { following_.OnProducersAdopted(); });
   FollowLogStart(answer.log_start_offset);
   following_.SetLevel(log()->end_offset() >= answer.high_watermark);
   const Offset high_watermark = std::min(answer.high_watermark, log()->end_offset());
   if (high_watermark > high_watermark_) SetHighWatermark(high_watermark);
-}
-
-void Partition::AdoptProducers(std::string_view trimmed) {
-  const absl::StatusOr<ProducerStateTable> table = ProducerStateTable::Parse(trimmed);
-  if (!table.ok()) return;  // The next fetch asks again.
-  seat_.log()->producers().AdoptTrimmed(*table);
-  following_.OnProducersAdopted();
 }
 
 void Partition::FollowLogStart(Offset leaders) {

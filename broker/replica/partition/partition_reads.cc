@@ -25,8 +25,15 @@ namespace {
 using kafka::KafkaError;
 using kafka::KafkaStatus;
 
-// About 900 KB in a follower's response.
+// About 900 KB in a response.
 constexpr size_t kMaxTrimmedProducers = 4000;
+
+// What the replica that sent `fetch` cannot learn about producers from its log or from `log`.
+SharedBytes TrimmedProducersFor(const Log& log, const FetchPartition& fetch) {
+  const Offset start = std::max(log.log_start_offset(), fetch.log_start_offset);
+  return SharedBytes::FromString(
+      log.producers().table().TrimmedProducers(start, kMaxTrimmedProducers).Serialize());
+}
 
 }  // namespace
 
@@ -218,13 +225,15 @@ FetchPartitionResult PartitionReads::ReadFor(const FetchSpec& spec, const FetchP
                    fetch.log_start_offset < log()->log_start_offset())) {
     *answer_now = true;
   }
-  if (follower && fetch.wants_producers && limit.max_bytes > 0) {
-    const ProducerStateTable& all = log()->producers().table();
-    result.trimmed_producers = SharedBytes::FromString(
-        all.TrimmedProducers(log()->log_start_offset(), kMaxTrimmedProducers).Serialize());
+  if (spec.internal && fetch.wants_producers && limit.max_bytes > 0) {
+    result.trimmed_producers = TrimmedProducersFor(*log(), fetch);
     *answer_now = true;
+    if (!follower) return result;
   }
-  if (fetch.fetch_offset >= upper || limit.max_bytes <= 0) return result;
+  if (fetch.fetch_offset >= upper || limit.max_bytes <= 0) {
+    if (spec.internal && !follower && !leading_.leads()) ReadQuarantined(fetch, &result);
+    return result;
+  }
   if (absl::Status read = ReadRecords(spec, fetch.fetch_offset, upper, limit, &result);
       !read.ok()) {
     // Clients retry a storage error silently, which is right only while a repair can come.
@@ -283,6 +292,20 @@ absl::Status PartitionReads::ReadRecords(const FetchSpec& spec, Offset from, Off
   result->record_bytes = read->bytes;
   result->offsets = read->next_offset.value() - from.value();
   return absl::OkStatus();
+}
+
+void PartitionReads::ReadQuarantined(const FetchPartition& fetch, FetchPartitionResult* result) {
+  if (quarantined_ == nullptr) {
+    quarantined_ =
+        std::make_unique<QuarantinedReads>(env_->loop, env_->logs, partition_.log_name(), [this] {
+          if (env_->alive) watches_.WakeAll();
+        });
+  }
+  const FileSlice* const batches = quarantined_->Find(fetch.fetch_offset, fetch.max_bytes);
+  result->is_loading = batches == nullptr;
+  if (batches == nullptr || batches->length == 0) return;
+  result->records = {*batches};
+  result->record_bytes = static_cast<int64_t>(batches->length);
 }
 
 Throttle* PartitionReads::ThrottleFor(NodeId follower) const {

@@ -15,6 +15,7 @@
 
 #include "broker/replica/fetch/cold_reads.h"
 #include "broker/replica/fetch/fetch_watches.h"
+#include "broker/replica/fetch/quarantined_reads.h"
 #include "broker/replica/fetch/verified_reads.h"
 #include "broker/replica/follower/following.h"
 #include "broker/replica/leader/leading.h"
@@ -92,6 +93,8 @@ class PartitionReads {
   // not in memory or not verified yet.
   absl::Status ReadRecords(const FetchSpec& spec, Offset from, Offset upper, ReadLimit limit,
                            FetchPartitionResult* result);
+  // For a repair of the leader's batch that this follower lacks, because its log was replaced.
+  void ReadQuarantined(const FetchPartition& fetch, FetchPartitionResult* result);
   // The throttle that records for this follower have to pass; null: none.
   Throttle* ThrottleFor(NodeId follower) const;
   // Wakes the delayed fetches when `throttle` is free.
@@ -112,6 +115,7 @@ class PartitionReads {
   FetchWatches watches_;
   ColdReads cold_reads_;
   VerifiedReads verified_reads_;
+  std::unique_ptr<QuarantinedReads> quarantined_;  // null until a repair asks
   std::shared_ptr<std::atomic<bool>> revoked_;  // in the slices of consumers; null until one reads
   bool waits_for_throttle_ = false;
 };

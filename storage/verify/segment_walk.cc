@@ -1,4 +1,4 @@
-#include "storage/inspect/segment_walk.h"
+#include "storage/verify/segment_walk.h"
 
 #include <algorithm>
 #include <utility>
@@ -12,8 +12,8 @@ namespace {
 
 constexpr size_t kChunkBytes = 1 << 20;
 constexpr int64_t kHeaderBytes = kBatchHeaderBytes;
-constexpr size_t kLengthAt = 8;
-constexpr size_t kMagicAt = 16;
+constexpr size_t kLengthFieldAt = 8;
+constexpr size_t kMagicFieldAt = 16;
 
 absl::Status Validate(const RecordBatchView& batch) {
   return ValidateBatch(batch, BatchLimits{}, BatchOrigin{/*compacted_allowed=*/true});
@@ -92,16 +92,17 @@ absl::StatusOr<int64_t> SegmentWalk::FindBatchBehind(int64_t begin) const {
   // First where its length points: the records of a damaged batch may hold batches themselves.
   Q_ASSIGN_OR_RETURN(const std::string prefix, Read(*file_, begin, kBatchPrefixBytes));
   if (prefix.size() == kBatchPrefixBytes) {
-    const int64_t end = begin + int64_t{kBatchPrefixBytes} + LoadBe32(prefix.data() + kLengthAt);
+    const int64_t end =
+        begin + int64_t{kBatchPrefixBytes} + LoadBe32(prefix.data() + kLengthFieldAt);
     if (end >= begin + kHeaderBytes && end < size_) {
       Q_ASSIGN_OR_RETURN(const bool is_next, IsLaterBatchAt(end));
       if (is_next) return end;
     }
   }
   for (int64_t from = begin + 1; from + kHeaderBytes <= size_; from += kChunkBytes) {
-    Q_ASSIGN_OR_RETURN(const std::string bytes, Read(*file_, from, kChunkBytes + kMagicAt));
-    for (size_t i = 0; i + kMagicAt < bytes.size(); ++i) {
-      if (bytes[i + kMagicAt] != kBatchMagic) continue;
+    Q_ASSIGN_OR_RETURN(const std::string bytes, Read(*file_, from, kChunkBytes + kMagicFieldAt));
+    for (size_t i = 0; i + kMagicFieldAt < bytes.size(); ++i) {
+      if (bytes[i + kMagicFieldAt] != kBatchMagic) continue;
       const Offset offset(LoadBe64(bytes.data() + i));
       if (offset < next_ || offset - base_ > INT32_MAX) continue;
       const int64_t position = from + static_cast<int64_t>(i);

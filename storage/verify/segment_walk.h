@@ -1,4 +1,4 @@
-// storage/inspect/segment_walk.h
+// storage/verify/segment_walk.h
 //
 // SegmentWalk reads a segment file from front to back, and goes on behind damage: each byte belongs
 // to a batch with a right CRC, to a damaged stretch, or to zeros at the file's end. It writes
@@ -37,12 +37,12 @@ class SegmentWalk {
   absl::StatusOr<std::optional<Piece>> Next();
   // The base offset in the header at the walk's position; nullopt if no header is there.
   absl::StatusOr<std::optional<Offset>> PeekOffset() const;
+  // The first position behind `begin` at which a later batch of this segment is; else the size.
+  absl::StatusOr<int64_t> FindBatchBehind(int64_t begin) const;
 
  private:
   // The batch at position_, or what is wrong there.
   absl::StatusOr<Piece> ReadPiece();
-  // The first position behind `begin` at which a later batch of this segment is; else the size.
-  absl::StatusOr<int64_t> FindBatchBehind(int64_t begin) const;
   absl::StatusOr<bool> IsLaterBatchAt(int64_t position) const;
 
   const std::shared_ptr<const File> file_;
