@@ -121,7 +121,8 @@ void FaultInjector::DamageFile() {
   node.Crash(AnyEnd());
   const std::optional<FileDamage> damage = DamageAnyFile(node.disk(), spares_metadata, draw_);
   if (!damage) return node.StartLater(RestartDelay());
-  node.on_refusal = RemedyFor(node, damage->path);
+  if (auto remedy = RemedyFor(node, damage->path))
+    node.on_refusal = SimNode::Remedy{std::move(remedy), damage->corrupt_batch};
   node.set_has_corruption(true);
   if (damage->costs_records) {
     node.OnDisksChanged(damage->path.ends_with(kMetadataLogName) ? SimNode::Metadata::kLost

@@ -18,6 +18,7 @@
 #include "node/threads/pool_width.h"
 #include "raft/raft_node.h"
 #include "sim/checkers/share_checker.h"
+#include "sim/cluster/file_damage.h"
 
 namespace quorate::sim {
 namespace {
@@ -337,7 +338,8 @@ void SimNode::Start(Begin begin) {
     Blame("start", host_ + " runs without its metadata log and its vote");
   }
   if (status.ok()) {
-    on_refusal = nullptr;
+    // A start need not read every segment, so a later one may be the first to refuse.
+    if (!HasCorruptMetadata()) on_refusal.reset();
     NoteImageLoad();
     Note("started");
     return;
@@ -363,11 +365,16 @@ void SimNode::Start(Begin begin) {
   if (on_refusal) {
     Note("refuses to start: " + status.ToString());
     Crash(End::kProcess);
-    std::exchange(on_refusal, nullptr)();
+    std::exchange(on_refusal, std::nullopt)->apply();
     return StartSometime();
   }
   Blame("start", absl::StrFormat("%s does not start: %s", host_, status.ToString()));
   Crash(End::kProcess);
+}
+
+bool SimNode::HasCorruptMetadata() const {
+  return on_refusal && !on_refusal->corrupt_batch.empty() &&
+         IsInMetadataLog(LogWithBatch(disk_, on_refusal->corrupt_batch));
 }
 
 void SimNode::NoteImageLoad() {

@@ -205,8 +205,14 @@ class SimNode {
   std::function<void(SimNode&)> on_wipe;
   // Called when its term and vote are reverted; may be empty.
   std::function<void(SimNode&)> on_revert;
-  // If set, the next start may be refused, and this is the operator's remedy.
-  std::function<void()> on_refusal;
+  // What the operator does about a refused start.
+  struct Remedy {
+    std::function<void()> apply;
+    std::string corrupt_batch;  // may be empty
+  };
+  // If set, the next start may be refused, and so may later ones while the metadata log has that
+  // batch.
+  std::optional<Remedy> on_refusal;
   // Runs `task` now, as an event of the process. REQUIRES: up().
   void Do(const std::function<void()>& task);
 
@@ -308,6 +314,7 @@ class SimNode {
   }
   // Starts after a random time, as long as the scenario lets a node stay down at most.
   void StartSometime();
+  bool HasCorruptMetadata() const;
   void NoteImageLoad();
   // Whether a start on a directory that is not its own is refused; says why not if it is not.
   std::string RefusesToStart();
