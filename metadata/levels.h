@@ -49,12 +49,14 @@ inline constexpr int32_t kFollowerFetchLevel = 15;
 inline constexpr int32_t kShareGroupsLevel = 16;
 // Streams groups (KIP-1071) and their configs. Versions below it see such a group as empty.
 inline constexpr int32_t kStreamsGroupsLevel = 17;
+// Log directories may have a write-ahead log. Versions below it refuse such a directory.
+inline constexpr int32_t kWalLevel = 18;
 
 // A log that needs this level, or a later one, does not rise to the next as soon as every node has
 // that: there is a way back first (controller/upgrade_control.h).
 inline constexpr int32_t kFirstLevelWithWayBack = kUsersLevel;
 
 // The level of this version: the last one above. Versions before levels existed have 0.
-constexpr int32_t MetadataLevel() { return kStreamsGroupsLevel; }
+constexpr int32_t MetadataLevel() { return kWalLevel; }
 
 }  // namespace quorate

@@ -11,9 +11,10 @@
 #include "metadata/config/properties.h"
 #include "node/config/config_keys.h"
 #include "node/first_users.h"
-#include "node/identity/checksum_line.h"
 #include "raft/metadata_copy.h"
 #include "raft/voters_record.h"
+#include "storage/verify/checksum_line.h"
+#include "storage/wal/wal_mark.h"
 
 namespace quorate {
 namespace {
@@ -117,7 +118,7 @@ absl::StatusOr<DirectoryIdentity> ReadDirectoryIdentity(FileSystem& files,
     return Kafkas(directory, " with ZooKeeper");
   }
   if (IsKafkas(files, directory, text)) return Kafkas(directory, "");
-  if (values["version"] != "1") {
+  if (values["version"] != "1" && values["version"] != kVersionWithWal) {
     return absl::DataLossError(
         absl::StrFormat("%s: version '%s', only 1 is known", path, values["version"]));
   }

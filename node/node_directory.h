@@ -55,7 +55,7 @@ absl::StatusOr<DirectoryIdentity> ReadDirectoryIdentity(FileSystem& files,
 absl::Status WriteDirectoryIdentity(FileSystem& files, const std::string& directory,
                                     const DirectoryIdentity& identity);
 // Rewrites the file if a bit has flipped, or if it lacks a valid checksum
-// (identity/checksum_line.h). REQUIRES: the directory is locked. DURABLE: when OK.
+// (storage/verify/checksum_line.h). REQUIRES: the directory is locked. DURABLE: when OK.
 absl::Status RepairDirectoryIdentity(FileSystem& files, const std::string& directory);
 
 // ERRORS: kInvalidArgument: no cluster can have this id.

@@ -5,6 +5,7 @@
 
 #include "base/status_macros.h"
 #include "storage/log_files.h"
+#include "storage/wal/wal_format.h"
 
 namespace quorate {
 namespace {
@@ -99,7 +100,7 @@ SpaceReserve::SpaceReserve(FileSystem* files, const std::vector<std::string>& di
 }
 
 SpaceReserve::Reserve* SpaceReserve::ReserveFor(const std::string& path) const {
-  if (IsTopicSegment(path)) return nullptr;
+  if (IsTopicSegment(path) || IsWalDataFile(path)) return nullptr;
   for (const auto& [directory, reserve] : reserves_) {
     if (path.starts_with(directory + "/")) return reserve.get();
   }

@@ -47,6 +47,16 @@ struct StorageBugSwitches {
   bool forget_open_transactions = false;
   // J14: an aborted transaction is noted only if it began in the segment of its marker.
   bool lose_aborted_at_roll = false;
+  // G28: a truncation leaves the log's entries in the write-ahead log.
+  bool wal_keeps_truncated = false;
+  // G28: a replay takes the groups of a released generation for new ones.
+  bool wal_trusts_stale = false;
+  // G28: a replay leaves the note of leader epochs as the power loss has left it.
+  bool wal_forgets_epochs = false;
+  // G28: a checkpoint releases entries although their log's flush has failed.
+  bool wal_releases_unflushed = false;
+  // G28: a corrupt write-ahead log counts as one with a torn last group.
+  bool wal_ignores_faults = false;
 
   bool operator==(const StorageBugSwitches&) const = default;
 };

@@ -215,6 +215,7 @@ void ReplicaManager::ApplyImage(ImagePtr image, const MetadataDelta& delta, Task
   const auto level = FeatureLevel(*image_, kMetadataLevelFeature, 0);
   const bool knew = std::exchange(shared_->directories_known, level >= kDirectoriesLevel);
   shared_->candidates_known = level >= kCandidatesLevel;
+  shared_->may_use_wal = level >= kWalLevel;
   throttles_.move_speed.Follow(*image_, delta);
   throttles_.moves.SetRate(throttles_.move_speed.share());
   const auto applying = std::make_shared<Applying>();

@@ -282,6 +282,7 @@ struct PartitionPositions {
   Offset high_watermark{0};
   Offset last_stable_offset{0};
   Offset flushed_end_offset{0};
+  Offset durable_end_offset{0};  // flushed, or in the write-ahead log
   Offset end_offset{0};
   bool operator==(const PartitionPositions&) const = default;
 };

@@ -22,6 +22,8 @@
 #include "diagnosis/disk_findings.h"
 #include "storage/inspect/log_check.h"
 #include "storage/log_files.h"
+#include "storage/wal/wal_mark.h"
+#include "storage/wal/wal_replay.h"
 
 namespace quorate {
 namespace {
@@ -151,8 +153,15 @@ class Inspection {
   }
 
   absl::Status Check() {
-    Q_ASSIGN_OR_RETURN(const std::vector<std::string> logs, FindLogs());
+    Q_ASSIGN_OR_RETURN(std::vector<std::string> logs, FindLogs());
     Q_RETURN_IF_ERROR(Lock());
+    if (lock_ != nullptr && HasWal(files_, directory_)) {
+      // A later replay would overwrite the repair.
+      Q_RETURN_IF_ERROR(EmptyWal(files_, directory_));
+      checked_.clear();
+      Q_ASSIGN_OR_RETURN(logs, FindLogs());
+    }
+    NoteUnreplayedWal(files_, directory_);
     around_ = StoredDirectory::Read(&files_, directory_);
     for (const std::string& path : logs) {
       absl::StatusOr<LogReport> report = CheckLog(&files_, path, around_);
@@ -300,6 +309,19 @@ std::string PlainPath(const std::string& path) {
       std::filesystem::weakly_canonical(std::filesystem::absolute(path, error), error);
   while (plain.size() > 1 && plain.ends_with('/')) plain.pop_back();
   return error ? path : plain;
+}
+
+void NoteUnreplayedWal(FileSystem& files, const std::string& directory) {
+  const std::string lock = directory + "/.lock";
+  if (!HasWal(files, directory) ||
+      (files.Exists(lock) && absl::IsFailedPrecondition(files.Lock(lock).status()))) {
+    return;
+  }
+  absl::FPrintF(
+      stderr,
+      "note: %s has a write-ahead log. After a power loss, the newest records may be only "
+      "there, until a start of the node or quorate log repair replays them.\n",
+      Printable(directory));
 }
 
 void RegisterLogCommands(Command app) {

@@ -5,6 +5,7 @@
 
 #include <string>
 
+#include "base/file_system.h"
 #include "cli/terminal/command_line.h"
 
 namespace quorate {
@@ -15,5 +16,9 @@ int DumpLogFile(const std::string& path);
 
 // `path` as a person typed it, made absolute and without a slash at its end.
 std::string PlainPath(const std::string& path);
+
+// Says on standard error if the log directory of a stopped node has records that its segments may
+// lack.
+void NoteUnreplayedWal(FileSystem& files, const std::string& directory);
 
 }  // namespace quorate

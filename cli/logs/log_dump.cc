@@ -115,6 +115,7 @@ class Dump {
 
   absl::Status DumpAll() {
     const std::string path = PlainPath(options_.path);
+    NoteUnreplayedWal(files_, ParentOf(files_.IsDirectory(path) ? path : ParentOf(path)));
     if (!files_.IsDirectory(path)) {
       log_ = ParentOf(path);
       return DumpFile(path.substr(path.rfind('/') + 1));

@@ -8,6 +8,7 @@
 
 #include "base/status_macros.h"
 #include "storage/log_files.h"
+#include "storage/wal/wal_format.h"
 
 namespace quorate {
 namespace {
@@ -56,7 +57,7 @@ class ChaosFiles::SufferingFile final : public File {
       : real_(std::move(real)),
         switches_(switches),
         measure_(std::move(measure)),
-        has_records_(IsTopicSegment(real_->path())) {}
+        has_records_(IsTopicSegment(real_->path()) || IsWalDataFile(real_->path())) {}
 
   absl::StatusOr<size_t> ReadAt(int64_t offset, char* out, size_t length) const override {
     return real_->ReadAt(offset, out, length);

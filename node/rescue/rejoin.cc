@@ -14,6 +14,8 @@
 #include "node/node_directory.h"
 #include "raft/fork/forked_nodes.h"
 #include "raft/metadata_copy.h"
+#include "storage/wal/wal_mark.h"
+#include "storage/wal/wal_replay.h"
 
 namespace quorate {
 namespace {
@@ -105,6 +107,9 @@ absl::Status Rejoin(FileSystem& files, const ServerConfig& config, const RejoinP
   Q_ASSIGN_OR_RETURN(const auto locks, LockDirectories(files, directories));
   const std::string log = MetadataLogIn(plan.metadata_directory);
   for (const std::string& directory : directories) {
+    // Its records belong into the logs that are quarantined. A start would create them again.
+    Q_RETURN_IF_ERROR(ReplayWal(files, directory).status());
+    Q_RETURN_IF_ERROR(RemoveWal(files, directory));
     Q_RETURN_IF_ERROR(RenewDirectory(files, directory, ReadFirstBatchFile(files, log), random));
   }
   // The node may have run since the plan was made.

@@ -63,7 +63,7 @@ int64_t Excess::SyncedByAll(const PartitionName& partition) const {
   for (const auto& node : targets_.nodes) {
     if (!node->up()) return 0;
     const auto at = node->broker().replicas().Positions(id);
-    synced = std::min(synced, at ? at->flushed_end_offset.value() : 0);
+    synced = std::min(synced, at ? at->durable_end_offset.value() : 0);
   }
   return synced;
 }

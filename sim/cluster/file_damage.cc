@@ -12,6 +12,7 @@
 #include "broker/replica/log_dirs/kept_logs.h"
 #include "storage/offset_checkpoint_file.h"
 #include "storage/records/record_batch.h"
+#include "storage/wal/wal_format.h"
 
 namespace quorate::sim {
 namespace {
@@ -22,6 +23,8 @@ bool IsLeftBehind(std::string_view path) {
   return path.find(kStraySuffix) != std::string_view::npos ||
          path.find(".delete/") != std::string_view::npos;
 }
+
+bool IsOfWal(std::string_view path) { return IsWalDataFile(path) || path.ends_with(kWalStateName); }
 
 // The file's name without its numbers.
 std::string KindOfFile(const std::string& path) {
@@ -108,7 +111,7 @@ FileDamage FlipBitOf(SimDisk& disk, const std::string& path, std::string bytes,
   bytes[at] = static_cast<char>(bytes[at] ^ (1 << bit));
   disk.SetByte(path, at, bytes[at]);
   return {path, absl::StrFormat("bit %d of byte %d + %d flips in %s", bit, begin, at - begin, path),
-          is_segment, bytes.substr(begin, end - begin)};
+          is_segment || IsOfWal(path), bytes.substr(begin, end - begin)};
 }
 
 }  // namespace
@@ -148,7 +151,7 @@ std::optional<FileDamage> DamageAnyFile(SimDisk& disk, bool spares_metadata_log,
     return FileDamage{directory, directory + " is gone", true, ""};
   }
   disk.Lose(path);
-  return FileDamage{path, path + " is gone", is_segment, ""};
+  return FileDamage{path, path + " is gone", is_segment || IsOfWal(path), ""};
 }
 
 std::string LogWithBatch(const SimDisk& disk, std::string_view batch) {

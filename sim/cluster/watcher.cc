@@ -204,7 +204,7 @@ void Watcher::OnProcessEnds(SimNode& node) {
       const bool may_grow =
           node.died_in_write() || partition->seat().is_writing() || !log->failure().ok() ||
           MayGiveWayToQuarantinedLog(node.disk(), partition->directory(), watched.text);
-      recoveries_.OnEnd(id, watched.text, log->flushed_end_offset().value(),
+      recoveries_.OnEnd(id, watched.text, partition->seat().durable_end().value(),
                         may_grow ? INT64_MAX : log->end_offset().value(), partition->directory());
     }
   }
@@ -450,7 +450,7 @@ void Watcher::LookAtReplica(Watched& watched, SimNode& node, const SeenReplica& 
   watermarks_.OnPositions(
       id, node.incarnation(), watched.name,
       {at.is_leader, at.leader_epoch.value(), at.log_start_offset.value(),
-       at.high_watermark.value(), at.flushed_end_offset.value(), at.end_offset.value()});
+       at.high_watermark.value(), at.durable_end_offset.value(), at.end_offset.value()});
   if (on_log_start) on_log_start(id, at.is_leader, watched.name, at.log_start_offset.value());
   int64_t& end = watched.ends[static_cast<size_t>(id - 1)];
   if (at.end_offset.value() < end) {
@@ -501,7 +501,7 @@ void Watcher::LookAtLeader(Watched& watched, SimNode& node, const SeenReplica& s
     }
     members.push_back(
         {member.value(),
-         (watched.flushes ? held->at.flushed_end_offset : held->at.end_offset).value()});
+         (watched.flushes ? held->at.durable_end_offset : held->at.end_offset).value()});
   }
   isr_supersets_.OnLeader(watched.name, leader, NumbersOf(watched.state.isr), members);
   LookAtFollowers(watched, node, seen);

@@ -114,6 +114,7 @@ DiskWork<absl::Status> LogAppender::Commit() {
       const std::string_view zeros = segment.ZerosBehind(staged_.bytes, rule);
       if (!zeros.empty()) staged_.pieces.push_back(zeros);
       status = segment.Write(staged_.pieces, &broken);
+      if (!zeros.empty()) staged_.pieces.pop_back();
     }
     FAILPOINT("storage.after_append");
     return status;
@@ -144,7 +145,10 @@ void LogAppender::Publish() {
     }
   }
   QCHECK_GT(next_, log_.bounds.end);
-  log_.bounds.end = next_;
+  const Offset first = std::exchange(log_.bounds.end, next_);
+  if (log_.listener == nullptr) return;
+  log_.listener->OnSegmentWritten(
+      {staged_.batches.front().position, staged_.bytes, staged_.pieces, first, next_});
 }
 
 void LogAppender::Undo(const absl::Status& why) {

@@ -16,6 +16,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -44,6 +45,24 @@ struct ProducerSnapshots {
     written.erase(offset);
     pending.erase(offset);
   }
+};
+
+// One write of batches to the active segment. Its views are valid during the call.
+struct SegmentWrite {
+  int64_t position = 0;  // in the segment's file
+  int64_t bytes = 0;
+  std::span<const std::string_view> pieces;
+  Offset first{0};  // the log's end before and after the write
+  Offset next{0};
+};
+
+// Hears of each append on the log owner's thread, when readers see it. It must not change the log.
+class AppendListener {
+ public:
+  virtual void OnSegmentWritten(const SegmentWrite& write) = 0;
+
+ protected:
+  ~AppendListener() = default;
 };
 
 // The state of one log.
@@ -102,6 +121,7 @@ struct LogState {
   std::optional<TruncationMark> truncation_mark;  // the file's content; nullopt: no file
   uint64_t epochs_written = 0;                    // the version of `epochs` on the disk
   uint64_t swaps = 0;
+  AppendListener* listener = nullptr;
   // Segments that must stay: a flush is writing their indexes, or a swap is replacing them.
   std::vector<Offset> indexed_now;
   std::vector<Offset> swapped_now;

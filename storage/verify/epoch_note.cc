@@ -32,6 +32,8 @@ absl::Status EpochNote::Load(std::optional<int64_t> manifest_sequence) {
   const std::string_view covered(bytes.data(), kEpochNoteCrcAt);
   if (length < bytes.size() ||
       static_cast<uint32_t>(LoadBe32(&bytes[kEpochNoteCrcAt])) != Crc32c(covered)) {
+    // A torn note may have had newer epochs than the manifest, of records that a replay restored.
+    if (length > 0 && manifest_sequence.has_value()) ++sequence_;
     return absl::OkStatus();
   }
   const int64_t stored = LoadBe64(bytes.data());

@@ -182,7 +182,7 @@ void Leading::Acknowledge(AppendQueue::Entry&& append, Offset needed, AppendOutc
   QCHECK_LE(needed, log_end());
   // The client's time is for the replicas. It does not end with the leader's own flush, which takes
   // its moment however little the client has.
-  if (needed > seat_.log()->flushed_end_offset() && seat_.MustFlush(needed)) {
+  if (needed > seat_.durable_end() && seat_.MustFlush(needed)) {
     append.deadline = std::max(append.deadline, env_->loop->Now() + kOwnFlushPatience);
   }
   if (BUGGIFY("broker.ack_times_out_early", 0.003)) append.deadline = env_->loop->Now();
@@ -321,8 +321,7 @@ void Leading::OnFlushed() {
   const auto hold = owner_->Hold();
   // An append that came while the flush was under way may have to wait for the next one.
   acks_.OnFlushed([this](Offset needed) {
-    const Log* const log = seat_.log();
-    return log != nullptr && (needed <= log->flushed_end_offset() || !seat_.MustFlush(needed));
+    return seat_.log() != nullptr && (needed <= seat_.durable_end() || !seat_.MustFlush(needed));
   });
 }
 

@@ -6,6 +6,7 @@
 #include "base/event_loop.h"
 #include "base/status_macros.h"
 #include "storage/damage.h"
+#include "storage/wal/wal_replay.h"
 
 namespace quorate {
 namespace {
@@ -23,7 +24,9 @@ bool IsDiskError(const absl::Status& status) {
 
 // BLOCKS.
 absl::StatusOr<std::vector<std::string>> CloseAndList(FileSystem* files, const std::string& path,
-                                                      std::vector<std::unique_ptr<Log>> logs) {
+                                                      std::vector<std::unique_ptr<Log>> logs,
+                                                      bool is_unrecovered) {
+  if (is_unrecovered) Q_RETURN_IF_ERROR(EmptyWal(*files, path));
   for (std::unique_ptr<Log>& log : logs) {
     if (IsDiskError(log->failure())) return log->failure();
     if (const absl::Status closed = log->Close(/*clean=*/true); IsDiskError(closed)) return closed;
@@ -115,8 +118,8 @@ void DirectoryReturns::Advance(const std::weak_ptr<Attempt>& weak,
   std::erase_if(open, [](const auto& one) { return one->log() == nullptr; });
   directory->RunThen(
       [files = env_.shared->logs->file_system(), path = directory->path(),
-       logs = Renew(open, directory)]() mutable {
-        return CloseAndList(files, path, std::move(logs));
+       is_unrecovered = directory->is_unrecovered(), logs = Renew(open, directory)]() mutable {
+        return CloseAndList(files, path, std::move(logs), is_unrecovered);
       },
       [this, weak, directory](Entries found) {
         if (IsDiskError(found.status())) directory->Fail(found.status());

@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -39,7 +40,8 @@ class DirectoryCloser : public std::enable_shared_from_this<DirectoryCloser> {
         may_mark_(directory->is_clean() ||
                   (epoch != kNoBrokerEpoch && !places.catalogue.HasFound(directory))),
         offsets_(directory->offsets()),
-        note_(directory->NoteWriter()) {
+        note_(directory->NoteWriter()),
+        wal_(directory->wal().writer()) {
     if (directory->has_failed()) status_ = absl::UnavailableError("failed");
     for (LogToClose& log : logs) {
       // A log without files has nothing to close, and no position but 0.
@@ -119,13 +121,16 @@ class DirectoryCloser : public std::enable_shared_from_this<DirectoryCloser> {
 
   absl::Status WriteMark() {
     Q_RETURN_IF_ERROR(status_);
+    std::set<std::string> closed;
     for (const Closing& one : logs_) {
       Q_RETURN_IF_ERROR(one.status);
+      closed.insert(one.item.name.DirectoryName());
       const Log& log = *one.item.log;
       QCHECK_EQ(log.flushed_end_offset(), log.end_offset());
       offsets_.Set(one.item.name, {log.flushed_end_offset(), one.item.high_watermark,
                                    log.checkpointable_log_start()});
     }
+    Q_RETURN_IF_ERROR(wal_->Remove(closed));
     Q_RETURN_IF_ERROR(note_());
     Q_RETURN_IF_ERROR(offsets_.Write(files_, path_));
     if (!may_mark_) return absl::FailedPreconditionError("a log in it was not recovered");
@@ -165,6 +170,7 @@ class DirectoryCloser : public std::enable_shared_from_this<DirectoryCloser> {
   const bool may_mark_;
   CheckpointedOffsets offsets_;
   const std::function<absl::Status()> note_;
+  const std::shared_ptr<WalWriter> wal_;
   absl::Status status_;
   std::vector<Closing> logs_;
   size_t running_ = 0;

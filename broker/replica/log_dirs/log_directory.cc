@@ -51,13 +51,15 @@ int64_t MaxHeldBytes(const LogDirsEnv& env, int count) {
 }  // namespace
 
 LogDirectory::LogDirectory(const LogDirsEnv& env, Owner* owner, std::string path, const Uuid& id,
-                           int count)
+                           int count, const StorageBugSwitches& bugs)
     : env_(env),
       owner_(owner),
       path_(std::move(path)),
       id_(id),
       writes_(env.loop, WriterOf(env, path_), MaxHeldBytes(env, count), env.pool,
-              static_cast<int64_t>(count)) {
+              static_cast<int64_t>(count)),
+      wal_(env.loop, this, std::make_shared<WalWriter>(env.file_system, path_, env.random->Next()),
+           bugs) {
   if (count == 1) return;
   pool_share_.emplace(env.pool, count + 1);  // one part is for work that has no directory
   if (env.read_pool != nullptr) read_share_.emplace(env.read_pool, count);
@@ -137,6 +139,7 @@ void LogDirectory::Return() {
   QCHECK(may_return());
   QCHECK(!has_jobs());
   health_ = Health::kWell;
+  is_unrecovered_ = false;
   is_clean_ = false;
   LOG(WARNING) << "log directory " << path_ << " responds again, and is back in use";
 }

@@ -23,6 +23,7 @@
 #include "broker/replica/log_dirs/hang_waiters.h"
 #include "broker/replica/log_dirs/log_dirs_env.h"
 #include "broker/replica/log_dirs/write_queue.h"
+#include "broker/replica/wal/write_ahead_log.h"
 
 namespace quorate {
 
@@ -46,7 +47,8 @@ class LogDirectory {
   };
 
   // `env` and `owner` outlive this. `id` may be zero. The broker has `count` directories.
-  LogDirectory(const LogDirsEnv& env, Owner* owner, std::string path, const Uuid& id, int count);
+  LogDirectory(const LogDirsEnv& env, Owner* owner, std::string path, const Uuid& id, int count,
+               const StorageBugSwitches& bugs = {});
 
   const std::string& path() const { return path_; }
   const Uuid& id() const { return id_; }
@@ -80,7 +82,12 @@ class LogDirectory {
   HangWaiters& hang_waiters() { return hang_waiters_; }
   bool hangs() const { return health_ == Health::kHanging; }
   // The same before Load, which then only reads. Nobody is told.
-  void HangFromStart() { health_ = Health::kHanging; }
+  void HangFromStart() {
+    health_ = Health::kHanging;
+    is_unrecovered_ = true;
+  }
+  // Whether it may still have the write-ahead log of an earlier process.
+  bool is_unrecovered() const { return is_unrecovered_; }
   // True if it has only hung, and has never reported an error.
   bool may_return() const { return hangs() && !has_error_; }
   // It is used again. REQUIRES: may_return(), and no jobs.
@@ -106,6 +113,7 @@ class LogDirectory {
   // --- I/O ---
 
   WriteQueue& writes() { return writes_; }
+  WriteAheadLog& wal() { return wal_; }
   // Its parts of the pools, so that a stalled disk leaves threads to the others.
   BlockingPool* pool() { return pool_share_ ? &*pool_share_ : env_.pool; }
   BlockingPool* read_pool();
@@ -130,6 +138,7 @@ class LogDirectory {
   void RemoveTree(const std::string& name);
   // The broker stops: nothing is tried again.
   void StopRetrying() { is_closing_ = true; }
+  bool is_closing() const { return is_closing_; }
 
  private:
   enum class Health : uint8_t { kWell, kFailed, kHanging };
@@ -151,12 +160,14 @@ class LogDirectory {
   Health health_ = Health::kWell;
   bool is_closing_ = false;
   bool has_error_ = false;
+  bool is_unrecovered_ = false;
   CheckpointedOffsets offsets_;
   bool is_writing_ = false;
   bool is_stale_ = false;     // the last write failed
   bool must_forget_ = false;  // by ForgetRecoveryPoint
   std::vector<Done> after_next_write_;
   WriteQueue writes_;
+  WriteAheadLog wal_;
   std::optional<PoolShare> pool_share_;  // with several directories
   std::optional<PoolShare> read_share_;
   int64_t jobs_ = 0;

@@ -28,11 +28,15 @@ struct LogOpener::Job {
   std::shared_ptr<DirectoryListing> listing = nullptr;  // of `parent`; may be null
   bool needs_files = false;                             // even while it is empty
   bool trusts_any_start = false;                        // see trust_offsets_by_name
+  std::shared_ptr<WalWriter> wal = nullptr;
 };
 
 LogOpener::Result LogOpener::Job::Run() {
   const std::string directory_name = name.DirectoryName();
   const std::string path = parent + "/" + directory_name;
+  // This process may have had the log open before, and recovery may truncate it.
+  if (const absl::Status voided = wal->Void(directory_name, /*needs_sync=*/true); !voided.ok())
+    return {.log = voided, .not_noted = !absl::IsResourceExhausted(voided)};
   const bool is_unlisted = listing != nullptr && listing->Lacks(directory_name);
   const bool is_new = !was_kept && (is_unlisted || !fs->Exists(path));
   if (is_new) {
@@ -150,6 +154,7 @@ void LogOpener::Start(Request request) {
   Job job{places_.env.file_system, name, directory->path(), options, kept != nullptr,
           directory->NoteWriter()};
   job.trusts_any_start = places_.bugs.trust_offsets_by_name;
+  job.wal = directory->wal().writer();
   job.needs_files = superseding_.contains(directory_name);
   if (known == nullptr) job.listing = ListingOf(directory);
   auto opened = [this, directory, is_clean, request = std::move(request)](Result result) mutable {

@@ -9,6 +9,7 @@
 #include "base/status_macros.h"
 #include "broker/replica/log_dirs/kept_logs.h"
 #include "broker/replica/partition/partition_directory.h"
+#include "broker/replica/wal/wal_recovery.h"
 #include "metadata/deleted_topics.h"
 #include "storage/log_files.h"
 #include "storage/segment.h"
@@ -92,6 +93,12 @@ void TraceOrigin(LogPlaces& places, const LogDirectory* directory, const std::st
 absl::StatusOr<BrokerEpoch> LogPlaces::Load() {
   std::optional<BrokerEpoch> epoch;
   for (const auto& directory : directories) {
+    if (!directory->hangs()) {
+      const absl::Status recovered = RecoverWal(env, directory->path(), bugs.storage);
+      if (absl::IsResourceExhausted(recovered) || (!recovered.ok() && directories.size() == 1))
+        return recovered;
+      if (!recovered.ok()) directory->Fail(recovered);
+    }
     Q_ASSIGN_OR_RETURN(const std::vector<std::string> entries,
                        env.file_system->List(directory->path()));
     for (const std::string& name : entries) AddEntryOf(*this, directory.get(), name);

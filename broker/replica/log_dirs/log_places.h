@@ -28,7 +28,7 @@ struct LogPlaces {
             const std::vector<std::string>& paths, std::function<void()> on_name_drained)
       : env(std::move(environment)),
         bugs(switches),
-        directories(env, owner, catalogue, paths),
+        directories(env, owner, catalogue, paths, switches.storage),
         names(std::move(on_name_drained)) {}
 
   // Fills the catalogue from the disks. See ReplicaManager::Start. BLOCKS.

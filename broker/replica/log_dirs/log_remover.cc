@@ -47,12 +47,16 @@ struct LogRemover::Job {
     Result result;
     const std::string directory_name = name.DirectoryName();
     const std::string path = parent + "/" + directory_name;
-    if (log != nullptr) {
+    const bool was_open = log != nullptr;
+    if (was_open) {
       result.closed = log->Close(fate != Fate::kRemove);
       positions.log_start = std::max(positions.log_start, log->checkpointable_log_start());
       log.reset();
     }
-    if (!files->Exists(path)) return result;
+    // A replay would create the log again.
+    const bool needs_sync = fate != Fate::kRemove && !(was_open && result.closed.ok());
+    result.status = wal->Void(directory_name, needs_sync);
+    if (!result.status.ok() || !files->Exists(path)) return result;
     if (fate == Fate::kKeep) result.kept = name.topic_id;
     if (fate == Fate::kSetAside) {
       result.status = CheckHoldsLog(files, path);
@@ -83,6 +87,7 @@ struct LogRemover::Job {
   std::shared_ptr<const std::set<Uuid>> purged;
   std::unique_ptr<Log> log;
   StoredPositions stored = {};
+  std::shared_ptr<WalWriter> wal = nullptr;
 };
 
 void LogRemover::Remove(const LogName& name, std::unique_ptr<Log> log) {
@@ -200,6 +205,7 @@ void LogRemover::Start(const LogName& name, Leaving leaving, LogDirectory::Done 
   Job job{places_.env.file_system,      name,    directory->path(),     moved_to, fate, positions,
           restorable_.deleted_topics(), purged_, std::move(leaving.log)};
   job.stored = directory->offsets().Find(name.Key());
+  job.wal = directory->wal().writer();
   auto on_moved = [this, name, directory, moved_to, fate,
                    then = std::move(then)](const Result& result) mutable {
     OnLeft(name, directory, fate, moved_to, result);

@@ -2,6 +2,7 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "base/check.h"
@@ -29,6 +30,7 @@ std::optional<CompactionNeed> LogMaintenance::NeedsCompaction() const {
   if (!CanCompact()) return std::nullopt;
   CompactionPolicy policy = *partition_.config().compaction;
   policy.bound = log()->producers().LastStableOffset(partition_.high_watermark());
+  policy.bound = std::min(policy.bound, seat_.first_logged());
   return log()->NeedsCompaction(policy, AgeNow(env_->loop->clock()));
 }
 
@@ -39,6 +41,7 @@ absl::StatusOr<std::shared_ptr<CompactionJob>> LogMaintenance::PrepareCompaction
   policy.bound = env_->bugs.compact_uncommitted
                      ? log()->end_offset()
                      : log()->producers().LastStableOffset(partition_.high_watermark());
+  policy.bound = std::min(policy.bound, seat_.first_logged());
   return log()->PrepareCompaction(policy, keys, AgeNow(env_->loop->clock()));
 }
 
@@ -128,6 +131,10 @@ void LogMaintenance::OnDeleted(Offset start_before, absl::StatusOr<RemovalJob> j
     partition_.CheckLog();
     return;
   }
+  // A checkpoint has the log start offset only up to the flushed end.
+  if (partition_.config().flush_before_ack &&
+      log()->flushed_end_offset() < log()->log_start_offset() && !seat_.retired())
+    seat_.Flush();
   if (log()->snapshot_pending() && !seat_.retired()) {
     delete_after_flush_ = true;
     seat_.Flush();

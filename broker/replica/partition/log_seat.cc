@@ -120,17 +120,33 @@ void LogSeat::TakeBack(std::unique_ptr<Log> log) {
   QCHECK(log != nullptr);
   log_ = std::move(log);
   log_->UpdateConfig(config_.log);  // which may have changed meanwhile
+  log_->state().listener = this;
+  wal_.Take(log_->state(), directory_->wal());
   CheckPositions();
+}
+
+std::unique_ptr<Log> LogSeat::Release() {
+  wal_.Leave();
+  if (log_ != nullptr) log_->state().listener = nullptr;
+  return std::move(log_);
 }
 
 void LogSeat::CheckPositions() const {
   QCHECK_LE(log_->log_start_offset(), log_->end_offset());
-  QCHECK_LE(log_->flushed_end_offset(), log_->end_offset());
+  QCHECK_LE(durable_end(), log_->end_offset());
 }
 
 void LogSeat::Cut(Offset end, CutMode mode, CutDone done) {
   Lend(
-      [end, mode, topic = name_.topic_id, files = env_->logs->file_system()](Log& log) {
+      [end, mode, topic = name_.topic_id, files = env_->logs->file_system(),
+       wal = directory_->wal().writer(), name = name_.DirectoryName()](Log& log) {
+        // A replay would bring the records back.
+        if (wal->HasEntries(name) && !log.state().config.bugs.wal_keeps_truncated) {
+          Q_RETURN_IF_ERROR(log.Flush());
+          const absl::Status voided = wal->Void(name, /*needs_sync=*/false);
+          if (!voided.ok())
+            return absl::IsResourceExhausted(voided) ? voided : log.state().Fail(voided);
+        }
         if (mode == CutMode::kSave) {
           Q_RETURN_IF_ERROR(SaveCommitted(files, log, topic, end,
                                           "the leader lacks records that may have been committed"));
@@ -183,7 +199,7 @@ void LogSeat::Move(LogMover::LastStep step, CutDone done) {
   job_ = Job::kMove;
   lacks_space_ = false;
   env_->logs->mover().Move(
-      name_, std::move(log_), std::move(step),
+      name_, Release(), std::move(step),
       [this, hold = owner_->Hold(), done = std::move(done)](const absl::Status& status) mutable {
         if (!env_->alive) return;
         job_ = Job::kNone;
@@ -198,7 +214,7 @@ void LogSeat::Drop() {
   failed_saves_ = 0;
   QCHECK_EQ(job_, Job::kNone);
   QCHECK(!is_writing_);
-  log_.reset();
+  Release();
   lacks_space_ = false;
 }
 
@@ -219,18 +235,23 @@ void LogSeat::MaybeGiveAway() {
   }
   GiveDone give_away = std::exchange(give_away_, nullptr);
   StopWaiting();
-  give_away(is_busy ? nullptr : std::move(log_));
+  if (is_busy) wal_.Leave();
+  give_away(is_busy ? nullptr : Release());
 }
 
 // --- Flushes ---
 
 bool LogSeat::MustFlush(Offset end) const {
-  return config_.flush_before_ack || end - log_->flushed_end_offset() >= config_.flush_messages;
+  return config_.flush_before_ack || end - durable_end() >= config_.flush_messages;
 }
 
 Offset LogSeat::held_end() const {
   const Offset end = log_->end_offset();
-  return MustFlush(end) ? log_->flushed_end_offset() : end;
+  return MustFlush(end) ? durable_end() : end;
+}
+
+void LogSeat::MakeDurable() {
+  if (log_ == nullptr || !config_.flush_before_ack || wal_.NeedsFlush(log_->state())) Flush();
 }
 
 void LogSeat::Flush() {
@@ -266,6 +287,7 @@ void LogSeat::OnFlushed(std::shared_ptr<FlushJob> job, const absl::Status& statu
 }
 
 void LogSeat::EndFlush(const absl::Status& status) {
+  wal_.OnFlushed(log_->state());
   CheckPositions();
   job_ = Job::kNone;
   for (Task& task : std::exchange(next_, {})) task();
@@ -288,11 +310,11 @@ void LogSeat::FlushInTime() {
 
 void LogSeat::WhenFlushed(Offset end, Task task) {
   waiters_.emplace_back(end, std::move(task));
-  Flush();
+  MakeDurable();
 }
 
 std::vector<Task> LogSeat::TakeFlushed(bool all) {
-  const Offset flushed = log_->flushed_end_offset();
+  const Offset flushed = durable_end();
   const bool whole = flushed >= log_->end_offset();
   std::vector<Task> ready;
   for (auto& [end, task] : std::exchange(waiters_, {})) {
@@ -302,7 +324,17 @@ std::vector<Task> LogSeat::TakeFlushed(bool all) {
       waiters_.emplace_back(end, std::move(task));
     }
   }
-  if (std::exchange(flush_again_, false) || !waiters_.empty()) Flush();
+  if (std::exchange(flush_again_, false)) Flush();
+  if (!waiters_.empty()) MakeDurable();
+  return ready;
+}
+
+std::vector<Task> LogSeat::TakeLogged() {
+  std::vector<Task> ready;
+  for (auto& [end, task] : waiters_) {
+    if (end > Offset(0) && end <= durable_end()) ready.push_back(std::exchange(task, nullptr));
+  }
+  std::erase_if(waiters_, [](const auto& waiter) { return !waiter.second; });
   return ready;
 }
 
@@ -327,6 +359,33 @@ absl::Status LogSeat::TakeFailure() {
   if (IsDamage(log_->failure())) return absl::OkStatus();  // concerns no other log
   failure_told_ = true;
   return log_->failure();
+}
+
+// --- The write-ahead log ---
+
+void LogSeat::OnSegmentWritten(const SegmentWrite& write) {
+  if (log_ == nullptr) return;  // ReplicaBugSwitches::truncate_during_write
+  const bool may_use_wal =
+      config_.flush_before_ack && env_->may_use_wal && !lacks_space_ && !retired_;
+  wal_.OnAppended(log_->state(), write, may_use_wal ? &directory_->wal() : nullptr);
+}
+
+void LogSeat::OnLogged(Offset end, bool is_synced) {
+  if (log_ == nullptr || retired_ || !env_->alive) return;
+  const std::shared_ptr<void> hold = owner_->Hold();
+  wal_.OnLogged(log_->state(), end, is_synced);
+  is_synced ? owner_->OnLogged() : Flush();
+}
+
+bool LogSeat::IsFlushedTo(Offset end) const {
+  return log_ != nullptr && log_->flushed_end_offset() >= end;
+}
+
+void LogSeat::FlushThen(Task done) {
+  WhenWritten([this, done = std::move(done)]() mutable {
+    if (!retired_ && !lacks_space_ && env_->alive) Flush();
+    is_flushing() ? WhenFree(std::move(done)) : done();
+  });
 }
 
 // --- Compaction ---

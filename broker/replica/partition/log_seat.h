@@ -14,7 +14,7 @@
 // of such a job. Readers go on meanwhile, but nothing else may change the log or take it away.
 //
 // A flush covers the records that were appended before it began. Later records wait for the next
-// flush.
+// flush. Small appends may instead become durable through the directory's write-ahead log.
 //
 // Thread-compatible: owned by a Partition. Files are touched by the directory's writer and pool.
 // On disk: storage/FORMAT.md.
@@ -43,11 +43,12 @@
 #include "broker/replica/log_dirs/log_manager.h"
 #include "broker/replica/partition/partition_env.h"
 #include "broker/replica/replica_config.h"
+#include "broker/replica/wal/wal_seat.h"
 #include "storage/log.h"
 
 namespace quorate {
 
-class LogSeat {
+class LogSeat final : private AppendListener, private WalClient {
  public:
   enum class Job : uint8_t { kNone, kOpen, kCut, kMove, kFlush, kSwap };
 
@@ -58,6 +59,8 @@ class LogSeat {
     // A flush or a swap has ended with `status`, and another job may have begun since. Not called
     // for a retired log.
     virtual void OnFlushed(const absl::Status& status) = 0;
+    // The write-ahead log has made more records durable.
+    virtual void OnLogged() = 0;
     // True if the log cannot be used: then a flush that lacked space is not repeated.
     virtual bool is_offline() const = 0;
 
@@ -72,7 +75,7 @@ class LogSeat {
   // `name`, `config` and `owner` outlive this. `config` may change.
   LogSeat(std::shared_ptr<PartitionEnv> env, const LogName& name, const ReplicaConfig& config,
           Owner* owner)
-      : env_(std::move(env)), name_(name), config_(config), owner_(owner) {}
+      : env_(std::move(env)), name_(name), config_(config), owner_(owner), wal_(name, this) {}
 
   Job job() const { return job_; }
   bool is_cutting() const { return job_ == Job::kCut; }
@@ -152,17 +155,28 @@ class LogSeat {
   // Exclusive end of the records that count as stored on this replica, by the durability level.
   // REQUIRES: a log.
   Offset held_end() const;
+  // Exclusive end of the records that survive a power loss. REQUIRES: a log.
+  Offset durable_end() const { return wal_.DurableEnd(log_->state()); }
+  // The first offset that a replay of the write-ahead log may write; the largest offset if there is
+  // none. Compaction has to stay below it. REQUIRES: a log.
+  Offset first_logged() const { return wal_.FirstLogged(directory_->wal()); }
+  // False if the log may be emptied without Cut.
+  bool has_used_wal() const { return wal_.has_used_wal(); }
 
   // Begins a flush, if records or files wait for one and no job is running.
   void Flush();
+  // The same, unless the write-ahead log makes all records durable.
+  void MakeDurable();
   // Makes sure that no record stays unflushed for longer than flush.ms. REQUIRES: a log.
   void FlushInTime();
-  // Flushes. Once the log is flushed up to `end`, TakeFlushed returns `task`; it also runs when the
-  // log leaves.
+  // As MakeDurable. Once the log is durable up to `end`, or for 0 after the next flush, TakeFlushed
+  // returns `task`; it also runs when the log leaves.
   void WhenFlushed(Offset end, Task task);
   // For the owner, after a flush: the tasks whose wait is over, or `all`. Begins the next flush if
   // other tasks wait, or if flush.ms has passed.
   std::vector<Task> TakeFlushed(bool all);
+  // For the owner, after OnLogged: the tasks whose records are durable.
+  std::vector<Task> TakeLogged();
   // Runs all waiting tasks.
   void StopWaiting();
 
@@ -189,6 +203,14 @@ class LogSeat {
   void CancelTimers();
 
  private:
+  // AppendListener, WalClient
+  void OnSegmentWritten(const SegmentWrite& write) override;
+  void OnLogged(Offset end, bool is_synced) override;
+  bool IsFlushedTo(Offset end) const override;
+  void FlushThen(Task done) override;
+
+  // The log leaves the seat for good.
+  std::unique_ptr<Log> Release();
   // True if the pool works on files of the log, while the replica uses it.
   bool is_flushing() const { return job_ == Job::kFlush || job_ == Job::kSwap; }
   void OnOpened(absl::StatusOr<LogOpener::Opened> opened, OpenDone done);
@@ -212,6 +234,7 @@ class LogSeat {
   Job job_ = Job::kNone;
   std::unique_ptr<Log> log_;
   LogDirectory* directory_ = nullptr;
+  WalSeat wal_;
   bool retired_ = false;
   bool is_writing_ = false;
   bool flush_waits_ = false;  // for a write

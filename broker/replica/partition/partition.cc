@@ -232,7 +232,7 @@ void Partition::BecomeLeader() {
   FAILPOINT("broker.becomes_leader");
   env_->events->OnBecomeLeader(this);
   // The epoch alone needs no flush: recovery drops one that has no records.
-  if (seat_.held_end() < log()->end_offset()) seat_.Flush();
+  if (seat_.held_end() < log()->end_offset()) seat_.MakeDurable();
   leading_.AdvanceHighWatermark();
   leading_.OnIsrChanged();
   reads_.watches().WakeAll();
@@ -272,7 +272,7 @@ void Partition::UpdateConfig(const ReplicaConfig& config) {
   seat_.log()->UpdateConfig(config_.log);
   seat_.FlushInTime();
   if (!leading_.leads()) return;
-  if (seat_.MustFlush(log()->end_offset())) seat_.Flush();
+  if (seat_.MustFlush(log()->end_offset())) seat_.MakeDurable();
   leading_.AdvanceHighWatermark();
   leading_.OnIsrChanged();
 }
@@ -327,8 +327,16 @@ void Partition::OnFlushed(const absl::Status& status) {
   env_->logs->checkpoints().MarkDirty(shared_from_this());
   maintenance_.OnFlushed();
   std::vector<Task> ready = seat_.TakeFlushed(/*all=*/role_ != Role::kFollower);
-  if (leading_.leads() && seat_.MustFlush(log()->end_offset())) seat_.Flush();
+  if (leading_.leads() && seat_.MustFlush(log()->end_offset())) seat_.MakeDurable();
   seat_.FlushInTime();
+  leading_.AdvanceHighWatermark();
+  for (Task& task : ready) task();
+  leading_.OnFlushed();
+}
+
+void Partition::OnLogged() {
+  if (role_ == Role::kOffline) return seat_.StopWaiting();
+  std::vector<Task> ready = seat_.TakeLogged();
   leading_.AdvanceHighWatermark();
   for (Task& task : ready) task();
   leading_.OnFlushed();
@@ -360,6 +368,7 @@ std::optional<PartitionPositions> Partition::Positions() const {
   positions.high_watermark = high_watermark_;
   positions.last_stable_offset = log()->producers().LastStableOffset(high_watermark_);
   positions.flushed_end_offset = log()->flushed_end_offset();
+  positions.durable_end_offset = seat_.durable_end();
   positions.end_offset = log()->end_offset();
   return positions;
 }

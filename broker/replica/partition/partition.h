@@ -202,6 +202,7 @@ class Partition final : public CheckpointSource,
   // LogSeat::Owner, Leading::Owner
   std::shared_ptr<void> Hold() override { return shared_from_this(); }
   void OnFlushed(const absl::Status& status) override;
+  void OnLogged() override;
   bool is_offline() const override { return role_ == Role::kOffline; }
   void SetHighWatermark(Offset high_watermark) override;
   AppendOutcome Refusal(absl::Status why) const override;

@@ -295,8 +295,8 @@ void Partition::OnWritten(LeaderWrite& write,
     log()->TrustAppended(env_->loop->Now());
     reads_.watches().OnAppend();
   }
-  if (rolled || seat_.MustFlush(log()->end_offset()) || BUGGIFY("broker.flush_early", 0.1))
-    seat_.Flush();
+  if (rolled || BUGGIFY("broker.flush_early", 0.1)) seat_.Flush();
+  if (seat_.MustFlush(log()->end_offset())) seat_.MakeDurable();
   seat_.FlushInTime();
   bool awaits_replicas = false;
   for (size_t i = 0; i < appends.size(); ++i) {

@@ -50,6 +50,7 @@ struct PartitionEnv {
   ReplicaBugSwitches bugs;
   bool directories_known = false;   // the metadata can name a replica's log directory
   bool candidates_known = false;    // the metadata has kCandidatesLevel
+  bool may_use_wal = false;         // the metadata has kWalLevel
   bool predicts_handovers = false;  // the active controller announces none
   std::function<BrokerView(NodeId)> brokers;
   // See ReplicaManagerEnv.

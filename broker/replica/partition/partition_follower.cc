@@ -123,6 +123,14 @@ std::optional<Partition::AnswerResult> Partition::CheckAnswer(const FetchPartiti
     }
     return result;
   }
+  // The append would begin the log again below its start, where entries of the WAL may lead.
+  if (log()->empty() && seat_.has_used_wal()) {
+    const auto first = RecordBatchView::ParseHeader(answer.records.view());
+    if (first.ok() && first->base_offset() < log()->end_offset()) {
+      StartCut(log()->end_offset(), /*fully=*/true);
+      return AnswerResult::kApplied;
+    }
+  }
   return std::nullopt;
 }
 
@@ -154,7 +162,8 @@ Partition::AnswerResult Partition::OnAnswerWritten(const Answer& answer, LeaderE
     return AnswerResult::kRetry;
   }
   log()->TrustAppended(env_->loop->Now());
-  if ((*appended)->rolled || seat_.MustFlush(log()->end_offset())) seat_.Flush();
+  if ((*appended)->rolled) seat_.Flush();
+  if (seat_.MustFlush(log()->end_offset())) seat_.MakeDurable();
   seat_.FlushInTime();
   env_->logs->checkpoints().MarkDirty(shared_from_this());
   if (still_follows) FollowOffsets(answer);

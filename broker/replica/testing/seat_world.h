@@ -52,6 +52,7 @@ class SeatWorld : public LogSeat::Owner {
   // LogSeat::Owner
   std::shared_ptr<void> Hold() override { return held; }
   void OnFlushed(const absl::Status& status) override { flushes.push_back(status); }
+  void OnLogged() override {}
   bool is_offline() const override { return false; }
 
   TestLoop loop;

@@ -1,4 +1,4 @@
-// node/identity/checksum_line.h
+// storage/verify/checksum_line.h
 //
 // A comment at the end of meta.properties with the CRC-32C of the lines before it:
 //

@@ -1,4 +1,4 @@
-#include "node/identity/checksum_line.h"
+#include "storage/verify/checksum_line.h"
 
 #include <string_view>
 

@@ -1,0 +1,23 @@
+// broker/replica/wal/wal_recovery.h
+//
+// What a broker does with the write-ahead log that an earlier process has left in a log directory.
+//
+// BLOCKS.
+#pragma once
+
+#include <string>
+
+#include "absl/status/status.h"
+#include "broker/replica/log_dirs/log_dirs_env.h"
+#include "storage/bug_switches.h"
+
+namespace quorate {
+
+// Replays and removes the WAL, if there is one. A WAL that is corrupt or missing is a disk fault.
+// The directory's note then stops naming the last process, so that the controller treats its logs
+// like those of an outdated disk. REQUIRES: the broker has not registered.
+// DURABLE: when OK. ERRORS: as FileSystem; the WAL then stays.
+absl::Status RecoverWal(const LogDirsEnv& env, const std::string& directory,
+                        const StorageBugSwitches& bugs);
+
+}  // namespace quorate

@@ -1,0 +1,172 @@
+// The write-ahead log under the partitions of a broker.
+#include "broker/replica/wal/write_ahead_log.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <chrono>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "broker/replica/testing/replica_cluster.h"
+#include "metadata/features.h"
+#include "metadata/levels.h"
+
+namespace quorate::testing {
+namespace {
+
+using ::testing::ElementsAre;
+
+class WriteAheadLogTest : public ::testing::Test {
+ protected:
+  using Op = MemoryFileSystem::Op;
+  static constexpr int kTopics = 12;
+
+  void Start(int32_t level = kWalLevel) {
+    cluster_.Commit({FeatureRecord(std::string(kMetadataLevelFeature), level)});
+    for (int i = 0; i < kTopics; ++i)
+      ids_.push_back(cluster_.MakeTopic("t" + std::to_string(i), {1}));
+    cluster_.Run();
+    files().set_hook([this](Op op, const std::string& path) {
+      if (op == Op::kSync && path.ends_with(".log")) ++segment_syncs_;
+      if (op == Op::kSync && IsWalDataFile(path)) ++wal_syncs_;
+      return op == failing_op_ && path.ends_with(failing_path_) ? failure_ : absl::OkStatus();
+    });
+  }
+  void Fail(Op op, const std::string& path, const absl::Status& failure) {
+    failing_op_ = op;
+    failing_path_ = path;
+    failure_ = failure;
+  }
+  // Appends to every topic at once, and returns how many appends were acknowledged.
+  int ProduceToAll(const std::string& value) {
+    std::vector<std::shared_ptr<ReplicaCluster::Produced>> all;
+    all.reserve(ids_.size());
+    for (const TopicPartition& id : ids_) all.push_back(cluster_.Produce(1, id, value));
+    cluster_.Run();
+    return static_cast<int>(std::ranges::count_if(
+        all, [](const auto& one) { return one->outcome && one->outcome->status.ok(); }));
+  }
+  void LosePower() {
+    cluster_.Crash(1, /*power=*/true);
+    cluster_.Restart(1);
+    cluster_.Run();
+  }
+  MemoryFileSystem& files() { return cluster_.broker(1).files; }
+  int64_t OldestGeneration() {
+    return WalState::Parse(*files().ReadFile("/data/wal.state"))->oldest;
+  }
+
+  ReplicaCluster cluster_{1};
+  std::vector<TopicPartition> ids_;
+  int segment_syncs_ = 0;
+  int wal_syncs_ = 0;
+
+ private:
+  Op failing_op_ = Op::kSync;
+  std::string failing_path_;
+  absl::Status failure_;
+};
+
+TEST(WalPolicyTest, OnlySmallAppendsToManyLogsUseTheWal) {
+  WalPolicy policy;
+  const std::vector<int> logs(WalPolicy::kFewLogs + 1);
+  const MonoTime now = MonoTime() + std::chrono::hours(1);
+  for (size_t i = 0; i < 100; ++i)
+    EXPECT_FALSE(policy.UsesWal(&logs[i % WalPolicy::kFewLogs], 1000, now));
+  EXPECT_TRUE(policy.UsesWal(&logs.back(), 1000, now));
+  EXPECT_FALSE(policy.UsesWal(&logs.back(), WalPolicy::kMaxAppendBytes + 1, now));
+  EXPECT_FALSE(policy.UsesWal(&logs.front(), 1000, now + WalPolicy::kLinger));
+}
+
+TEST_F(WriteAheadLogTest, OneSyncMakesManyPartitionsSurviveAPowerLoss) {
+  Start();
+  ASSERT_EQ(ProduceToAll("a"), kTopics);
+  segment_syncs_ = wal_syncs_ = 0;
+  ASSERT_EQ(ProduceToAll("b"), kTopics);
+  EXPECT_EQ(segment_syncs_, 0);
+  EXPECT_THAT(wal_syncs_, ::testing::AnyOf(1, 2)) << "the write queue may yield once";
+  EXPECT_EQ(cluster_.Positions(1, ids_.back()).flushed_end_offset, Offset(0));
+  LosePower();
+  for (const TopicPartition& id : ids_) EXPECT_THAT(cluster_.Values(1, id), ElementsAre("a", "b"));
+  EXPECT_FALSE(files().Exists("/data/wal.0"));
+}
+
+TEST_F(WriteAheadLogTest, ThereIsNoneBeforeTheUpgradeIsFinalized) {
+  Start(kWalLevel - 1);
+  ASSERT_EQ(ProduceToAll("a"), kTopics);
+  EXPECT_EQ(segment_syncs_, kTopics);
+  EXPECT_FALSE(files().Exists("/data/wal.0"));
+}
+
+TEST_F(WriteAheadLogTest, ACheckpointFollowsTheLoadAndThenNothingIsWritten) {
+  Start();
+  ASSERT_EQ(ProduceToAll("a"), kTopics);
+  cluster_.Run(3 * WriteAheadLog::kIdleAfter);
+  EXPECT_EQ(cluster_.Positions(1, ids_.back()).flushed_end_offset, Offset(1));
+  EXPECT_EQ(OldestGeneration(), 1);
+  cluster_.Run(std::chrono::seconds(20));
+  const int64_t operations = files().operations();
+  cluster_.Run(std::chrono::minutes(1));
+  EXPECT_EQ(files().operations(), operations);
+}
+
+TEST_F(WriteAheadLogTest, AFailedFlushReleasesNothing) {
+  Start();
+  ASSERT_EQ(ProduceToAll("a"), kTopics);
+  Fail(Op::kSync, "t11-0/00000000000000000000.log", absl::DataLossError("I/O error"));
+  cluster_.Run(std::chrono::seconds(5));
+  EXPECT_EQ(OldestGeneration(), 0);
+  LosePower();
+  EXPECT_THAT(cluster_.Values(1, ids_.back()), ElementsAre("a"));
+}
+
+TEST_F(WriteAheadLogTest, WithoutSpaceForItPartitionsFlushTheirOwnSegments) {
+  Start();
+  Fail(Op::kWrite, "/wal.0", absl::ResourceExhaustedError("no space"));
+  ASSERT_EQ(ProduceToAll("a"), kTopics);
+  EXPECT_EQ(segment_syncs_, kTopics);
+  EXPECT_THAT(cluster_.broker(1).failed_directories, ::testing::IsEmpty());
+}
+
+TEST_F(WriteAheadLogTest, ItsFailedSyncAcknowledgesNothingAndFailsTheDirectory) {
+  Start();
+  ASSERT_EQ(ProduceToAll("a"), kTopics);
+  Fail(Op::kSync, "/wal.0", absl::DataLossError("I/O error"));
+  EXPECT_EQ(ProduceToAll("b"), 0);
+  EXPECT_THAT(cluster_.broker(1).failed_directories, ElementsAre("/data"));
+}
+
+TEST_F(WriteAheadLogTest, AnEntryAfterALargeAppendWaitsForThatAppendsFlush) {
+  Start();
+  ASSERT_EQ(ProduceToAll("a"), kTopics);
+  Fail(Op::kSync, "t11-0/00000000000000000000.log", absl::DataLossError("I/O error"));
+  cluster_.Produce(1, ids_.back(), std::string(WalPolicy::kMaxAppendBytes, 'x'));
+  cluster_.loop().RunPosted();
+  ProduceToAll("b");
+  EXPECT_EQ(cluster_.Positions(1, ids_.back()).durable_end_offset, Offset(1));
+}
+
+TEST_F(WriteAheadLogTest, ADeletedTopicDoesNotComeBack) {
+  Start();
+  ASSERT_EQ(ProduceToAll("a"), kTopics);
+  cluster_.Commit({RemoveTopicRecord(ids_.back().topic_id)});
+  cluster_.Run();
+  LosePower();
+  EXPECT_EQ(cluster_.replicas(1).stats().stray_directories, 0);
+  EXPECT_FALSE(files().Exists("/data/t11-0"));
+}
+
+TEST_F(WriteAheadLogTest, ACleanShutdownRemovesIt) {
+  Start();
+  ASSERT_EQ(ProduceToAll("a"), kTopics);
+  cluster_.StopCleanly(1);
+  EXPECT_THAT(*files().List("/data"),
+              ::testing::Each(::testing::Not(::testing::StartsWith("wal."))));
+  EXPECT_TRUE(files().Exists(std::string("/data/") + kCleanMarkName));
+}
+
+}  // namespace
+}  // namespace quorate::testing

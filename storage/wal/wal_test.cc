@@ -1,0 +1,260 @@
+// Logs that write to a write-ahead log, lose power, and are replayed.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "storage/log.h"
+#include "storage/log_test_util.h"
+#include "storage/wal/wal_mark.h"
+#include "storage/wal/wal_replay.h"
+#include "storage/wal/wal_writer.h"
+
+namespace quorate {
+namespace {
+
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+
+// One log "t-0" in the directory "data", whose appends all go to the pending group.
+class WalWorld final : public AppendListener {
+ public:
+  using Records = std::vector<std::pair<int64_t, std::string>>;
+  static constexpr char kIdentity[] = "version=1\nnode.id=1\n";
+
+  explicit WalWorld(uint64_t seed = 1) : random(seed) {
+    QCHECK(files.CreateDirectories("data").ok());
+    QCHECK(files.SyncDirectory(".").ok());
+    QCHECK(files.WriteFileAtomically("data/meta.properties", kIdentity).ok());
+    QCHECK(Open().ok());
+  }
+
+  absl::Status Open() {
+    writer = std::make_unique<WalWriter>(&files, "data", random.Next());
+    generation = 0;
+    group_.clear();
+    LogOpenOptions options;
+    options.config.flush_mark = true;
+    options.config.segment_bytes = 400;
+    options.topic_id = topic_id_;
+    auto opened = Log::Open(&files, "data/t-0", options);
+    if (!opened.ok()) return opened.status();
+    log = *std::move(opened);
+    log->state().listener = this;
+    return absl::OkStatus();
+  }
+  void OnSegmentWritten(const SegmentWrite& write) override {
+    const Offset segment = log->state().segments.active().base();
+    AppendWalEntry({writer->StreamFor("t-0", generation), "t-0", topic_id_, segment,
+                    segment == log->state().segments.begin()->first, write.position},
+                   write.pieces, &group_);
+  }
+  // Appends a record, and syncs its entry.
+  absl::Status Append(const std::string& value, int32_t epoch = 1) {
+    const auto appended = AppendAt(*log, BatchOf({value}), epoch);
+    if (!appended.ok()) return appended.status();
+    std::string group = std::exchange(group_, {});
+    return writer->Write(generation, &group);
+  }
+  absl::Status Checkpoint() {
+    ++generation;
+    const absl::Status flushed = log->Flush();
+    return flushed.ok() ? writer->Release(generation - 1) : flushed;
+  }
+  absl::Status Truncate(Offset end) {
+    absl::Status status = log->Flush();
+    if (status.ok()) status = writer->Void("t-0", /*needs_sync=*/false);
+    return status.ok() ? log->TruncateTo(end) : status;
+  }
+  void LosePower() {
+    log.reset();
+    files.Crash(random);
+  }
+  // The change after the next `count` ones fails, and so do all later ones.
+  void DieAfter(int64_t count) {
+    files.set_hook([count](MemoryFileSystem::Op, const std::string&) mutable {
+      return count-- > 0 ? absl::OkStatus() : absl::DataLossError("no power");
+    });
+  }
+  void FlipByte(const std::string& path, size_t at) {
+    files.CorruptByte(path, static_cast<int64_t>(at),
+                      static_cast<char>((*files.ReadFile(path))[at] ^ 1));
+  }
+  std::string Fault() { return ReplayWal(files, "data")->fault; }
+
+  SeededRandom random;
+  MemoryFileSystem files;
+  std::unique_ptr<WalWriter> writer;
+  std::unique_ptr<Log> log;
+  int64_t generation = 0;
+
+ private:
+  const Uuid topic_id_ = Uuid::FromBytes("0123456789abcdef");
+  std::string group_;
+};
+
+// Runs operations until the disk dies. `acked` has the records that must survive.
+void RunWalHistory(WalWorld& world, WalWorld::Records* acked, int32_t* epoch) {
+  world.DieAfter(world.random.Between(0, 150));
+  for (absl::Status status; status.ok();) {
+    const uint64_t lot = world.random.Below(20);
+    const int64_t start = world.log->log_start_offset().value();
+    const int64_t end = world.log->end_offset().value();
+    const Offset offset(world.random.Between(start, end));
+    if (lot == 0) {
+      status = world.Checkpoint();
+    } else if (lot == 1) {
+      std::erase_if(*acked, [&](const auto& record) { return record.first >= offset.value(); });
+      status = world.Truncate(offset);
+      ++*epoch;
+    } else if (lot == 2) {
+      std::erase_if(*acked, [&](const auto& record) { return record.first < offset.value(); });
+      status = world.log->IncrementLogStartOffset(offset).status();
+      if (status.ok()) status = world.log->DeleteOldSegments({}, 0).status();
+    } else {
+      if (lot < 6) ++*epoch;
+      const std::string value = std::to_string(world.random.Next());
+      status = world.Append(value, *epoch);
+      if (status.ok()) acked->emplace_back(end, value);
+    }
+  }
+}
+
+TEST(WalTest, NoPowerLossTakesASyncedEntryEvenDuringTheReplay) {
+  for (uint64_t seed = 1; seed <= 150; ++seed) {
+    SCOPED_TRACE(seed);
+    WalWorld world(seed);
+    WalWorld::Records acked;
+    int32_t epoch = 1;
+    for (int life = 0; life < 3; ++life) {
+      RunWalHistory(world, &acked, &epoch);
+      world.LosePower();
+      world.DieAfter(world.random.Between(0, 12));
+      IgnoreError(EmptyWal(world.files, "data"), "the power fails again");
+      world.LosePower();
+      ASSERT_EQ(EmptyWal(world.files, "data"), absl::OkStatus());
+      ASSERT_EQ(world.Open(), absl::OkStatus());
+      ASSERT_THAT(RecordsOf(*world.log), ::testing::IsSupersetOf(acked));
+      ++epoch;
+    }
+  }
+}
+
+TEST(WalTest, EntriesBelowTheLogStartDoNotOverruleLaterEpochs) {
+  WalWorld world;
+  ASSERT_TRUE(world.Append("deleted", /*epoch=*/1).ok());
+  ASSERT_TRUE(world.log->IncrementLogStartOffset(Offset(1)).ok());
+  world.log->state().listener = nullptr;
+  ASSERT_TRUE(AppendAt(*world.log, BatchOf({"not in the WAL"}), /*epoch=*/2).ok());
+  world.log.reset();
+  world.files.Kill();
+  ASSERT_TRUE(EmptyWal(world.files, "data").ok());
+  ASSERT_TRUE(world.Open().ok());
+  EXPECT_EQ(world.log->end_offset(), Offset(2));
+}
+
+TEST(WalTest, ReplayedRecordsSurviveATornEpochNote) {
+  WalWorld world;
+  ASSERT_TRUE(world.Append("a", /*epoch=*/1).ok() && world.Checkpoint().ok());
+  ASSERT_TRUE(world.Append("b", /*epoch=*/2).ok());
+  world.LosePower();
+  ASSERT_TRUE(EmptyWal(world.files, "data").ok());
+  world.FlipByte("data/t-0/flush-mark", 1540);
+  ASSERT_TRUE(world.Open().ok());
+  EXPECT_EQ(world.log->end_offset(), Offset(2));
+}
+
+TEST(WalTest, AReplayBringsBackNoTruncatedRecord) {
+  WalWorld world;
+  for (const char* value : {"kept", "truncated"}) ASSERT_TRUE(world.Append(value).ok());
+  ASSERT_TRUE(world.Truncate(Offset(1)).ok());
+  world.LosePower();
+  ASSERT_TRUE(EmptyWal(world.files, "data").ok());
+  ASSERT_TRUE(world.Open().ok());
+  EXPECT_EQ(RecordsOf(*world.log), (WalWorld::Records{{0, "kept"}}));
+}
+
+TEST(WalTest, AReplayCreatesALogThatWasNeverSyncedButNoneThatWasRemoved) {
+  for (const bool is_voided : {false, true}) {
+    WalWorld world;
+    ASSERT_TRUE(world.Append("a").ok());
+    ASSERT_TRUE(!is_voided || world.writer->Void("t-0", /*needs_sync=*/false).ok());
+    world.LosePower();
+    ASSERT_TRUE(world.files.RemoveTree("data/t-0").ok());
+    EXPECT_THAT(world.Fault(), IsEmpty());
+    EXPECT_EQ(world.files.Exists("data/t-0/partition.metadata"), !is_voided);
+    EXPECT_FALSE(world.files.Exists("data/t-0/flush-mark"));
+  }
+}
+
+TEST(WalTest, TheStaleGroupsOfAReusedFileAreNeitherEntriesNorAFault) {
+  WalWorld world;
+  for (const int count : {3, 1, 1}) {
+    ASSERT_TRUE(world.log->empty() || world.Checkpoint().ok());
+    for (int i = 0; i < count; ++i) ASSERT_TRUE(world.Append("a").ok());
+  }
+  world.LosePower();
+  const WalReplay replay = *ReplayWal(world.files, "data");
+  EXPECT_EQ(replay.bytes, std::ssize(BatchOf({"a"})));
+  EXPECT_THAT(replay.fault, IsEmpty());
+}
+
+TEST(WalTest, OnlyTheLastGroupCanPassForTorn) {
+  for (size_t group = 0; group < 3; ++group) {
+    for (const size_t byte : {0, 5, 12, 20, 30, 60}) {
+      WalWorld world;
+      for (int i = 0; i < 3; ++i) ASSERT_TRUE(world.Append("a").ok());
+      world.LosePower();
+      world.FlipByte("data/wal.0", group * kWalBlockBytes + byte);
+      EXPECT_EQ(world.Fault().empty(), group == 2) << group << ", byte " << byte;
+    }
+  }
+}
+
+TEST(WalTest, TheNextGenerationVouchesForTheEndOfTheOneBefore) {
+  WalWorld world;
+  ASSERT_TRUE(world.Append("a").ok());
+  ++world.generation;
+  ASSERT_TRUE(world.Append("b").ok());
+  world.LosePower();
+  world.FlipByte("data/wal.0", 60);
+  EXPECT_THAT(world.Fault(), HasSubstr("wal.0"));
+}
+
+TEST(WalTest, EachFileThatIsMissingOrOutdatedIsAFault) {
+  for (const char* path : {"data/wal.0", "data/wal.state"}) {
+    for (const bool is_missing : {false, true}) {
+      WalWorld world;
+      ASSERT_TRUE(world.Append("a").ok());
+      const std::string early = *world.files.ReadFile(path);
+      for (int i = 0; i < 2; ++i) ASSERT_TRUE(world.Checkpoint().ok() && world.Append("b").ok());
+      ASSERT_TRUE(world.writer->Void("t-0", /*needs_sync=*/true).ok());
+      world.LosePower();
+      ASSERT_THAT(world.Fault(), IsEmpty());
+      ASSERT_TRUE(
+          (is_missing ? world.files.Remove(path) : world.files.WriteFileAtomically(path, early))
+              .ok());
+      EXPECT_FALSE(world.Fault().empty()) << path << ", missing " << is_missing;
+      EXPECT_TRUE(absl::IsDataLoss(EmptyWal(world.files, "data")));
+    }
+  }
+}
+
+TEST(WalTest, TheDirectoryIsMarkedFromTheFirstGroupUntilTheRemoval) {
+  WalWorld world;
+  EXPECT_FALSE(HasWal(world.files, "data"));
+  ASSERT_TRUE(world.Append("a").ok());
+  EXPECT_THAT(*world.files.ReadFile("data/meta.properties"), HasSubstr("version=2"));
+  ASSERT_TRUE(world.writer->Remove({}).ok());
+  world.LosePower();
+  EXPECT_THAT(*world.files.ReadFile("data/meta.properties"), HasSubstr(WalWorld::kIdentity));
+  EXPECT_FALSE(HasWal(world.files, "data"));
+  ASSERT_TRUE(world.Open().ok());
+  EXPECT_EQ(world.log->end_offset(), Offset(1));
+}
+
+}  // namespace
+}  // namespace quorate

@@ -1,0 +1,153 @@
+#include "storage/wal/wal_writer.h"
+
+#include <utility>
+#include <vector>
+
+#include "base/check.h"
+#include "base/fault_point.h"
+#include "base/status_macros.h"
+#include "storage/wal/wal_mark.h"
+
+namespace quorate {
+
+WalWriter::WalWriter(FileSystem* files, std::string directory, uint64_t nonce)
+    : files_(files), directory_(std::move(directory)), nonce_(nonce) {}
+
+uint64_t WalWriter::StreamFor(const std::string& log, int64_t generation) {
+  const MutexLock lock(&mu_);
+  QCHECK_GE(generation, oldest_);
+  QCHECK_LE(generation, oldest_ + 1);
+  Stream& stream = streams_[log];
+  if (stream.id == 0) stream.id = ++last_stream_;
+  QCHECK_LE(stream.generation, generation);
+  stream.generation = generation;
+  return stream.id;
+}
+
+bool WalWriter::HasEntries(const std::string& log) const {
+  const MutexLock lock(&mu_);
+  return streams_.contains(log);
+}
+
+bool WalWriter::IsCurrent(const std::string& log, uint64_t stream) const {
+  const MutexLock lock(&mu_);
+  const auto found = streams_.find(log);
+  return found != streams_.end() && found->second.id == stream;
+}
+
+absl::Status WalWriter::Create() {
+  std::array<std::shared_ptr<File>, 2> data;
+  for (size_t i = 0; i < data.size(); ++i) {
+    const std::string path = directory_ + "/" + WalFileName(static_cast<int64_t>(i));
+    Q_ASSIGN_OR_RETURN(data[i], files_->Open(path, OpenMode::kCreateFresh));
+  }
+  Q_RETURN_IF_ERROR(files_->SyncDirectory(directory_));
+  {
+    const MutexLock lock(&state_mu_);
+    has_state_ = true;
+    Q_RETURN_IF_ERROR(StoreState(oldest()));
+  }
+  FAILPOINT("wal.in_creation");
+  Q_RETURN_IF_ERROR(SetWalMark(*files_, directory_, true));
+  data_ = std::move(data);
+  return absl::OkStatus();
+}
+
+absl::Status WalWriter::Write(int64_t generation, std::string* group) {
+  const MutexLock writing(&write_mu_);
+  if (is_removed_) return absl::ResourceExhaustedError("the write-ahead log is closed");
+  if (data_[0] == nullptr) Q_RETURN_IF_ERROR(Create());
+  WalGroupHeader header{.nonce = nonce_, .generation = generation};
+  {
+    const MutexLock lock(&mu_);
+    QCHECK_GE(generation, oldest_);
+    QCHECK_LE(generation, oldest_ + 1);
+    header.position = synced_bytes_[generation];
+    if (generation > oldest_) header.previous_bytes = synced_bytes_[oldest_];
+  }
+  SealWalGroup(header, group);
+  File& file = *data_[static_cast<size_t>(generation % 2)];
+  const std::string_view bytes = *group;
+  FAILPOINT("wal.before_write");
+  Q_RETURN_IF_ERROR(file.WriteAt(header.position, {&bytes, 1}));
+  FAILPOINT("wal.before_sync");
+  Q_RETURN_IF_ERROR(file.Sync());
+  FAILPOINT("wal.after_sync");
+  const MutexLock lock(&mu_);
+  synced_bytes_[generation] += std::ssize(bytes);
+  return absl::OkStatus();
+}
+
+absl::Status WalWriter::StoreState(int64_t oldest) {
+  // Until then there are no entries either, and the first state has what was decided meanwhile.
+  if (!has_state_) return absl::OkStatus();
+  WalState state;
+  state.nonce = nonce_;
+  state.oldest = oldest;
+  for (const auto& [stream, generation] : voided_) {
+    if (generation >= oldest) state.voided.insert(stream);
+  }
+  {
+    const MutexLock lock(&mu_);
+    state.synced_bytes = {synced_bytes_[oldest], synced_bytes_[oldest + 1]};
+  }
+  return files_->WriteFileAtomically(directory_ + "/" + kWalStateName, state.Serialize());
+}
+
+absl::Status WalWriter::Void(const std::string& log, bool needs_sync) {
+  if (!HasEntries(log)) return absl::OkStatus();
+  if (needs_sync && files_->IsDirectory(directory_ + "/" + log))
+    Q_RETURN_IF_ERROR(files_->SyncAll(directory_, {&log, 1}));
+  const MutexLock storing(&state_mu_);
+  Stream stream;
+  {
+    const MutexLock lock(&mu_);
+    const auto found = streams_.find(log);
+    if (found == streams_.end()) return absl::OkStatus();
+    stream = found->second;
+    // A failed attempt may have voided it too, so later entries need another stream.
+    found->second.id = ++last_stream_;
+  }
+  voided_[stream.id] = stream.generation;
+  FAILPOINT("wal.before_void");
+  Q_RETURN_IF_ERROR(StoreState(oldest()));
+  const MutexLock lock(&mu_);
+  streams_.erase(log);
+  return absl::OkStatus();
+}
+
+absl::Status WalWriter::Release(int64_t generation) {
+  const MutexLock storing(&state_mu_);
+  QCHECK_EQ(generation, oldest());
+  FAILPOINT("wal.before_release");
+  Q_RETURN_IF_ERROR(StoreState(generation + 1));
+  std::erase_if(voided_, [generation](const auto& one) { return one.second <= generation; });
+  const MutexLock lock(&mu_);
+  oldest_ = generation + 1;
+  synced_bytes_.erase(generation);
+  std::erase_if(streams_,
+                [generation](const auto& one) { return one.second.generation <= generation; });
+  return absl::OkStatus();
+}
+
+absl::Status WalWriter::Remove(const std::set<std::string>& closed) {
+  const MutexLock writing(&write_mu_);
+  const MutexLock storing(&state_mu_);
+  is_removed_ = true;
+  if (!has_state_) return absl::OkStatus();
+  std::vector<std::string> open;
+  {
+    const MutexLock lock(&mu_);
+    for (const auto& [log, stream] : streams_) {
+      if (!closed.contains(log)) open.push_back(log);
+    }
+  }
+  std::erase_if(open,
+                [&](const auto& log) { return !files_->IsDirectory(directory_ + "/" + log); });
+  if (!open.empty()) Q_RETURN_IF_ERROR(files_->SyncAll(directory_, open));
+  has_state_ = false;
+  data_ = {};
+  return RemoveWal(*files_, directory_);
+}
+
+}  // namespace quorate
