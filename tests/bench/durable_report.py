@@ -1,5 +1,6 @@
 """The Markdown tables of `durable`."""
 
+import re
 import statistics
 from dataclasses import dataclass, field
 
@@ -49,9 +50,13 @@ class Result:
 
 
 def _describe(row: Row) -> str:
-    nodes = "one node" if row.nodes == 1 else f"{row.nodes} nodes"
-    pace = f"{row.rate:,} records/s" if row.rate else f"at most {row.window:,} records in flight"
-    return f"{nodes}, {row.partitions:,} partitions, {pace}{', slow volume' if row.is_slow else ''}"
+    parts = ["one node" if row.nodes == 1 else f"{row.nodes} nodes",
+             f"{row.partitions:,} partitions"]
+    if row.rate:
+        parts.append(f"{row.rate:,} records/s")
+    elif row.method != "creation":
+        parts.append(f"at most {row.window:,} records in flight")
+    return ", ".join(parts + ["slow volume"] * row.is_slow)
 
 
 def _table(headings: list[str], lines: list[list[str]]) -> str:
@@ -86,13 +91,14 @@ def _goal_line(result: Result, goal: Goal) -> list[str]:
         median = statistics.median(values)
         is_met = median >= goal.bound if goal.is_minimum else median <= goal.bound
         verdict = "met" if is_met else "MISSED"
-    return [result.row.name + (", slow volume" if result.row.is_slow else ""), measure,
-            common.spread(values, digits),
-            f"at {'least' if goal.is_minimum else 'most'} {goal.bound:g}", verdict]
+    # Differences can be negative, so a dash cannot stand between the ends of their range.
+    spread = re.sub(r"(?<=\d)-", " to ", common.spread(values, digits))
+    return [result.row.name, measure + (", on the slow volume" if result.row.is_slow else ""),
+            spread, f"at {'least' if goal.is_minimum else 'most'} {goal.bound:g}", verdict]
 
 
 def goal_table(results: list[Result]) -> str:
     """Returns the goals of these rows beside what was measured; nothing if they have none."""
     lines = [_goal_line(result, goal) for result in results for goal in result.row.goals]
-    headings = ["row", "measure", "median (min-max)", "goal", "verdict"]
+    headings = ["row", "measure", "median (range)", "goal", "verdict"]
     return f"\n### Goals\n\n{_table(headings, lines)}" if lines else ""
