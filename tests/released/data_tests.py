@@ -1,7 +1,8 @@
 """What each release stored opens whole.
 
 format-N.tar.zst has three nodes that the release of format N stopped cleanly, and format-N.txt
-what that release read from them. backup-4.tar.zst is a backup of the cluster of format 4.
+what that release read from them. backup-N.tar.zst is a backup of that cluster, and
+unclean-N.tar.zst has its nodes after kill -9.
 """
 import hashlib
 import json
@@ -13,6 +14,7 @@ import pytest
 from confluent_kafka import ConsumerGroupTopicPartitions
 from confluent_kafka.admin import AdminClient
 
+from backup.stock_client import results, retried
 from harness.command import BINARY, run
 from harness.faults.clock import WrongClock
 from harness.quickstart import Quickstart
@@ -41,8 +43,9 @@ class Reader:
                           "".join(f" --property print.{field}=true" for field in fields))
 
     def offsets(self, group):
-        found = self.admin.list_consumer_group_offsets([ConsumerGroupTopicPartitions(group)])
-        return sorted((one.partition, one.offset) for one in found[group].result().topic_partitions)
+        found = retried(lambda: results(
+            self.admin.list_consumer_group_offsets([ConsumerGroupTopicPartitions(group)])))
+        return sorted((one.partition, one.offset) for one in found[group].topic_partitions)
 
     def found(self, command, pattern, line):
         return map(line.format, re.findall(pattern, b"\n".join(self.lines(command)).decode())[:1])
@@ -68,8 +71,19 @@ class Reader:
             yield from self.found("config list", "31536000000", "default retention {}")
         if number >= 4:
             yield from self.found("quota list -o json", "7654321", "quota {}")
-            kind = self.admin.describe_consumer_groups(["modern"])["modern"].result().type
-            yield f"group modern: {kind} {self.offsets('modern')}"
+            groups = retried(lambda: results(self.admin.describe_consumer_groups(["modern"])))
+            yield f"group modern: {groups['modern'].type} {self.offsets('modern')}"
+        if number >= 5:
+            yield from self.schemas()
+            yield from self.found("group describe workers -o json", r'"lag": ?(\d+)',
+                                  "share group workers: lag ['{}']")
+
+    def schemas(self):
+        for subject in ("r-avro-value", "r-proto-value", "r-json-value"):
+            one = json.loads(b"\n".join(self.lines(f"schema show {subject} -o json")))
+            text = f"{one['id']} {one['version']} {one['schema']}"
+            yield digest(text.encode().split(b"\n"), f"schema {subject}")
+        yield digest(self.lines("consume r-avro --from-beginning -e --decode"), "r-avro decoded")
 
 
 def unpack(fixture, name):
@@ -80,25 +94,27 @@ def unpack(fixture, name):
     return WrongClock(fixture, int(written + 60 - time.time())).env
 
 
-@pytest.mark.parametrize("number", [1, 2, 3, 4])
-def test_a_released_format_opens_whole(fixture, monkeypatch, number):
-    env = unpack(fixture, f"format-{number}.tar.zst")
+@pytest.mark.parametrize(("kind", "number"),
+                         [*(("format", number) for number in range(1, 6)), ("unclean", 5)])
+def test_a_released_format_opens_whole(fixture, monkeypatch, kind, number):
+    env = unpack(fixture, f"{kind}-{number}.tar.zst")
     monkeypatch.chdir(fixture.directory)
     Quickstart(fixture, "d3", env=env).wait_up()
     settings = pathlib.Path("d3/node-1/server.properties").read_text()
     reader = Reader(re.search(r"PLAINTEXT://([\d.:]+)", settings)[1])
     found = reader.first_format() if number == 1 else reader.later_format(number)
-    assert list(found) == (HERE / f"format-{number}.txt").read_text().splitlines()
+    assert list(found) == (HERE / f"{kind}-{number}.txt").read_text().splitlines()
 
 
-def test_a_released_backup_is_restored_whole(fixture):
-    env, node = unpack(fixture, "backup-4.tar.zst"), fixture.node(cluster=None)
+@pytest.mark.parametrize("number", [4, 5])
+def test_a_released_backup_is_restored_whole(fixture, number):
+    env, node = unpack(fixture, f"backup-{number}.tar.zst"), fixture.node(cluster=None)
     run([BINARY, "format", "-c", node.config, "--from", f"{fixture.directory}/backup",
          "--brokers", "1"], env=env)
-    expected = (HERE / "format-4.txt").read_text().splitlines()
+    expected = (HERE / f"format-{number}.txt").read_text().splitlines()
     for not_in_a_backup in ("r-gone can be restored", "user stored"):
         expected.remove(not_in_a_backup)
-    assert list(Reader(node.start(env=env).address).later_format(4)) == expected
+    assert list(Reader(node.start(env=env).address).later_format(number)) == expected
 
 
 def test_a_released_backup_is_continued(fixture, monkeypatch):
