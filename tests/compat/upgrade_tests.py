@@ -11,12 +11,14 @@ import pytest
 
 from compat.upgrade_groups import UpgradedGroups
 from compat.upgrade_new_groups import UpgradedNewGroups
-from harness import group_wire, kafka_wire, previous_release, share_wire
+from harness import group_wire, kafka_wire, previous_release, share_wire, wal
 from harness.brokers import Brokers
 from harness.cluster import Cluster
 from harness.command import BINARY, StepFailed, run
-from harness.fixture import Producer
+from harness.faults.power import PowerSupply
+from harness.fixture import Producer, start_fails
 from harness.kafka import Client
+from harness.keyed_load import KeyedLoad
 from harness.quorate_peer import QuorateCluster
 from harness.wait import eventually
 
@@ -138,6 +140,54 @@ def test_a_rolling_upgrade_and_its_rollback_lose_nothing(fixture):
     written = producer.stop()
     assert cluster.numbers("load") == list(range(written))
     assert all(cluster.partitions(f"turn-{turn}") for turn in range(3))
+
+
+def roll(cluster: Brokers, power: PowerSupply, load: KeyedLoad, binary: str) -> None:
+    """Restarts each node with `binary`. A stop would remove a WAL, so this looks before it."""
+    for number, node in cluster.nodes.items():
+        cluster.run("upgrade", "check", str(number), "--wait")
+        assert node.stop(60) == 0
+        node.binary = binary
+        node.start(env=power.env(node))
+        cluster.run("upgrade", "check", "--wait")
+        load.await_progress()
+        for one in cluster.nodes.values():
+            assert (wal.files(one), wal.directory_version(one)) == ([], 1)
+
+
+def stored(node):
+    return {path: (path.stat().st_mtime_ns, path.is_dir() or path.read_bytes())
+            for path in node.data_dir.rglob("*")}
+
+
+def test_keyed_load_creates_no_wal_in_an_upgrade_and_its_rollback(fixture):
+    old, power = str(previous_release.file("quorate")), PowerSupply()
+    cluster = Brokers(fixture, binary=old, env=power.env)
+    with KeyedLoad(cluster.servers).running() as load:
+        for binary in (BINARY, old):
+            roll(cluster, power, load, binary)
+    load.check_exactly_once()
+
+
+def test_a_power_cut_after_finalizing_loses_nothing(fixture):
+    """The old version would ignore the WAL, so it must refuse the directory."""
+    old, power = str(previous_release.file("quorate")), PowerSupply()
+    cluster = Brokers(fixture, binary=old, env=power.env)
+    nodes = list(cluster.nodes.values())
+    with KeyedLoad(cluster.servers).running() as load:
+        roll(cluster, power, load, BINARY)
+        cluster.run("upgrade", "finish", "--yes")
+        load.await_wal(*nodes)
+        power.cut()
+    for node in nodes:
+        before, node.binary = stored(node), old
+        start_fails(node, "has a write-ahead log")
+        assert stored(node) == before
+        node.binary = BINARY
+    power.start(*nodes)
+    cluster.wait_joined(*cluster.nodes)
+    assert any(map(wal.replays, nodes))
+    load.check_exactly_once()
 
 
 def test_the_new_command_deletes_a_group_on_the_old_version(fixture):

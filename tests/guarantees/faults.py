@@ -42,11 +42,16 @@ def batches(segment):
         position += 12 + length
 
 
+def flush_mark(directory):
+    """The offset below which a log says that its segments are synced."""
+    mark = (directory / "flush-mark").read_bytes().ljust(1024, b"\0")
+    return max(struct.unpack_from(">qq", mark, slot) for slot in (0, 512))[1]
+
+
 def drop_page_cache(node, topic, written_back=0):
     """Tears a killed node's log as a power loss does, behind the flush mark and `written_back`."""
     (segment,) = segments(node, topic)
-    mark = (segment.parent / "flush-mark").read_bytes().ljust(1024, b"\0")
-    _, flushed = max(struct.unpack_from(">qq", mark, slot) for slot in (0, 512))
+    flushed = flush_mark(segment.parent)
     lost = [at for offset, at in batches(segment) if offset >= max(flushed, written_back)]
     if lost:
         os.truncate(segment, lost[0] + 30)

@@ -9,6 +9,7 @@ from guarantees.faults import snapshot
 from guarantees.racks import RackBrokers
 from harness import share_wire
 from harness.command import quorate
+from harness.faults.power import PowerSupply
 from harness.process import pause
 from harness.wait import check, eventually
 
@@ -29,7 +30,9 @@ class Machines:
     """Only the disks of `faulty` ever fail, because corruption can stay unnoticed for long."""
 
     def __init__(self, fixture, faulty):
-        self.cluster = RackBrokers(fixture, *(f"{key}={value}" for key, value in SETTINGS.items()))
+        self.power = PowerSupply()
+        self.cluster = RackBrokers(fixture, *(f"{key}={value}" for key, value in SETTINGS.items()),
+                                   env=self.power.env)
         self.nodes, self.faulty = self.cluster.nodes, self.cluster.nodes[faulty]
         self._older_disk = None
 
@@ -41,8 +44,11 @@ class Machines:
             self.nodes[number].kill()
 
     def start(self, numbers):
-        for number in numbers:
-            self.nodes[number].start(wait=False)
+        self.power.start(*(self.nodes[number] for number in numbers))
+
+    def write_back_faulty_disk(self):
+        """A later power cut must not undo what the test does to the stopped node's files."""
+        self.power.disks[self.faulty].write_back()
 
     @contextlib.contextmanager
     def paused(self, numbers):

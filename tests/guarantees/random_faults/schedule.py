@@ -3,6 +3,7 @@
 The seed determines the kinds, the nodes and the durations. The timing of the processes, and so the
 exact contents of the logs, differs between runs. A `sleep` here is the duration of a fault.
 """
+import contextlib
 import itertools
 import json
 import os
@@ -12,11 +13,13 @@ import time
 
 from guarantees.random_faults.machines import HEADER_BYTES, TIMEOUT, Machines
 from guarantees.random_faults.workload import PARTITIONS, PRODUCERS, ROLES, Workload
+from harness import wal
+from harness.keyed_load import KeyedLoad
 from harness.wait import check, eventually
 
 NODES = (1, 2, 3)
 LASTING, RECREATED = "lasting", "recreated"  # topics
-DURABILITIES = ("flush-before-ack", "os")  # Both guarantee the same, as no machine loses power.
+DURABILITIES = ("flush-before-ack", "os")  # Both guarantee the same, as power cuts spare `os`.
 
 
 class Schedule:
@@ -27,6 +30,8 @@ class Schedule:
         self.seed, self.interval_ms, self.random = seed, interval_ms, random.Random(seed)
         self.workloads = {}  # the current one of each topic
         self.replicas = {}  # by topic and partition; the preferred leader is first
+        self.durabilities = {}  # by topic
+        self.keyed = KeyedLoad(self.cluster.servers, interval=interval_ms / 1000)
         self.histories = []  # of all workloads so far
         self.fault_count, self.began = 0, time.monotonic()
 
@@ -38,18 +43,25 @@ class Schedule:
         self.machines.copy_disk()
         faults = [self.crash, self.crash_before_acknowledging, self.shut_down, self.pause,
                   self.wipe_disk, self.revert_disk, self.flip_bits, self.zero_headers,
-                  self.reassign, self.trim, self.recreate]
+                  self.reassign, self.trim, self.recreate, self.cut_power]
         while self.fault_count < len(faults) or time.monotonic() - self.began < seconds:
             if self.fault_count % len(faults) == 0:
                 self.random.shuffle(faults)
             fault = faults[self.fault_count % len(faults)]
             self.fault_count += 1
             self.note(fault.__name__)
-            fault()
-            self.settle()
+            # The keyed load moves the small appends of all topics to the write-ahead log.
+            is_keyed = fault == self.cut_power or self.random.random() < 0.5
+            with self.keyed.running() if is_keyed else contextlib.nullcontext():
+                if is_keyed:
+                    self.note("  with keyed load")
+                    self.keyed.await_wal(*self.machines.nodes.values(), bursts=1)
+                fault()
+                self.settle()
         self.note("final checks")
         for workload in self.workloads.values():
             workload.finish()
+        self.keyed.check_exactly_once()
 
     def note(self, *words):
         print(f"{time.strftime('%T')} {time.monotonic() - self.began:6.1f} s", *words, flush=True)
@@ -113,12 +125,23 @@ class Schedule:
 
     # --- Disks ---
 
+    def cut_power(self):
+        """All nodes lose whatever they have not synced, except in a topic at `os`."""
+        nodes = self.machines.nodes.values()
+        replays = sum(map(wal.replays, nodes))
+        self.machines.power.cut(spared=[f"{topic}-{index}" for topic, index in self.replicas
+                                        if self.durabilities[topic] == "os"])
+        self.restart(self.random.sample(NODES, len(NODES)))
+        self.machines.await_ready(NODES)
+        eventually(lambda: sum(map(wal.replays, nodes)) > replays, "no node has replayed its WAL")
+
     def kill_faulty_and_others(self):
         """Returns the killed nodes in a random order."""
         faulty = self.machines.faulty.node_id
         numbers = [faulty, *self.some_nodes(0, [one for one in NODES if one != faulty])]
         self.random.shuffle(numbers)
         self.kill(numbers)
+        self.machines.write_back_faulty_disk()
         return numbers
 
     def wipe_disk(self):
@@ -225,6 +248,7 @@ class Schedule:
         assignment = ",".join(":".join(map(str, one)) for one in replicas)
         self.command("topic", "create", topic, "--if-not-exists", "--replica-assignment",
                      assignment, "-c", "segment.ms=3000", "-c", f"quorate.durability={durability}")
+        self.durabilities[topic] = durability
         self.workloads[topic] = Workload(self.cluster, self.processes, topic, clients)
         self.histories.append(self.workloads[topic].history)
         self.workloads[topic].start(f"{self.seed}.{len(self.histories)}", self.interval_ms)
