@@ -97,7 +97,8 @@ def test_a_single_replica_with_a_bad_wal_waits_for_an_operator(fixture, damage):
     damage(node)
     node.start()
     check_fault_is_reported(node)
-    eventually(lambda: check("no leader" in (text := why(node)), text), "why is silent")
+    eventually(lambda: check("no online replica has all acknowledged" in (text := why(node)), text),
+               "why does not name the fault")
     partitions = load.client.admin.list_topics(timeout=60).topics[load.topic].partitions
     assert {one.leader for one in partitions.values()} == {-1}
     code, _, err = quorate("topic", "alter", load.topic, "--bootstrap-server", node.address,

@@ -38,6 +38,7 @@ def summary(schedule):
             f"{outcomes.count(Outcome.ABORTED)} aborted transactions")
 
 
+@pytest.mark.quick_disk
 def test_a_minute(request, fixture):
     run(request, fixture, seconds=60, interval_ms=200)
 
