@@ -264,14 +264,20 @@ void LogSeat::Flush() {
       if (!retired_) Flush();
     });
   }
-  if (!log_->failure().ok() || !log_->needs_flush()) return;
-  job_ = Job::kFlush;
-  Write(FlushPlanner::Prepare(log_->state()), [this](FlushJob job) { RunFlush(std::move(job)); });
+  BeginFlush(directory_->pool());
 }
 
-void LogSeat::RunFlush(FlushJob job) {
+void LogSeat::BeginFlush(BlockingPool* pool) {
+  if (job_ != Job::kNone || log_ == nullptr || !log_->failure().ok() || !log_->needs_flush())
+    return;
+  job_ = Job::kFlush;
+  Write(FlushPlanner::Prepare(log_->state()),
+        [this, pool](FlushJob job) { RunFlush(pool, std::move(job)); });
+}
+
+void LogSeat::RunFlush(BlockingPool* pool, FlushJob job) {
   const auto shared = std::make_shared<FlushJob>(std::move(job));
-  directory_->pool()->RunThen(
+  pool->RunThen(
       env_->loop, [shared] { return shared->Run(); },
       [this, hold = owner_->Hold(), shared](const absl::Status& status) {
         if (env_->alive) WhenWritten([this, shared, status] { OnFlushed(shared, status); });
@@ -381,9 +387,9 @@ bool LogSeat::IsFlushedTo(Offset end) const {
   return log_ != nullptr && log_->flushed_end_offset() >= end;
 }
 
-void LogSeat::FlushThen(Task done) {
-  WhenWritten([this, done = std::move(done)]() mutable {
-    if (!retired_ && !lacks_space_ && env_->alive) Flush();
+void LogSeat::FlushThen(BlockingPool* pool, Task done) {
+  WhenWritten([this, pool, done = std::move(done)]() mutable {
+    if (!retired_ && !lacks_space_ && env_->alive) BeginFlush(pool);
     is_flushing() ? WhenFree(std::move(done)) : done();
   });
 }

@@ -207,7 +207,7 @@ class LogSeat final : private AppendListener, private WalClient {
   void OnSegmentWritten(const SegmentWrite& write) override;
   void OnLogged(Offset end, bool is_synced) override;
   bool IsFlushedTo(Offset end) const override;
-  void FlushThen(Task done) override;
+  void FlushThen(BlockingPool* pool, Task done) override;
 
   // The log leaves the seat for good.
   std::unique_ptr<Log> Release();
@@ -220,7 +220,9 @@ class LogSeat final : private AppendListener, private WalClient {
   // Checks that log start and flushed end are not above the log end.
   void CheckPositions() const;
   void OnWritten();
-  void RunFlush(FlushJob job);
+  // REQUIRES: no write.
+  void BeginFlush(BlockingPool* pool);
+  void RunFlush(BlockingPool* pool, FlushJob job);
   void OnFlushed(std::shared_ptr<FlushJob> job, const absl::Status& status);
   void RunSwap(std::shared_ptr<SwapJob> job, SwapDone done);
   void OnSwapped(const std::shared_ptr<SwapJob>& job, const absl::Status& status, SwapDone done);

@@ -1,12 +1,16 @@
 // broker/replica/wal/wal_checkpoint.h
 //
-// WalCheckpoint has the logs of one generation of the write-ahead log sync their segments, a few
-// at a time, so that the WAL's own syncs never queue behind them. A log whose flush fails keeps the
-// checkpoint from ending, until a later flush succeeds or its entries are voided.
+// WalCheckpoint has the logs of one generation of the write-ahead log sync their segments. They use
+// a part of the pool, so that the WAL's own syncs never queue behind them. A log whose flush fails
+// keeps the checkpoint from ending, until a later flush succeeds or its entries are voided.
+//
+// Each flush also takes some turns of the loop, which are long under load. So many wait for the
+// pool at once, but no more than end within kFlushTime: a log may need its flush urgently.
 //
 // Thread-compatible: owned by a WriteAheadLog.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -14,19 +18,25 @@
 #include <utility>
 #include <vector>
 
+#include "base/clock.h"
 #include "base/guard.h"
 #include "broker/replica/wal/wal_member.h"
 #include "storage/wal/wal_writer.h"
 
 namespace quorate {
 
+class EventLoop;
+
 // The flushes that one generation waits for.
 class WalCheckpoint {
  public:
+  static constexpr Micros kFlushTime = std::chrono::milliseconds(100);
+
   // All outlive this.
   struct Env {
     const WalWriter* writer = nullptr;
-    int max_flushes = 1;
+    EventLoop* loop = nullptr;
+    BlockingPool* pool = nullptr;
     bool ignores_failures = false;  // StorageBugSwitches::wal_releases_unflushed
     std::function<void()> on_done;  // must not destroy the checkpoint
   };
@@ -51,6 +61,7 @@ class WalCheckpoint {
   std::deque<Item> waiting_;
   std::vector<std::shared_ptr<WalMember>> failed_;
   int flushing_ = 0;
+  int max_flushing_;
   bool is_starting_ = false;  // a flush may end within its call
   Guard guard_;
 };

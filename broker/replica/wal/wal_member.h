@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <string>
 
+#include "base/blocking_pool.h"
 #include "base/ids.h"
 #include "base/task.h"
 #include "base/uuid.h"
@@ -23,7 +24,8 @@ class WalClient {
   // Whether the segments are synced up to `end`.
   virtual bool IsFlushedTo(Offset end) const = 0;
   // Runs `done` when the log's present or next flush has ended, or at once if none is possible.
-  virtual void FlushThen(Task done) = 0;
+  // A flush that this call begins runs on `pool`.
+  virtual void FlushThen(BlockingPool* pool, Task done) = 0;
 
  protected:
   ~WalClient() = default;

@@ -16,7 +16,6 @@ namespace {
 // A checkpoint costs a sync for each log, so a generation grows with their number.
 constexpr int64_t kGenerationBytesPerLog = 128 << 10;
 constexpr int64_t kMinGenerationBytes = 16 << 20;
-constexpr int kMaxCheckpointFlushes = 3;
 
 }  // namespace
 
@@ -130,10 +129,9 @@ void WriteAheadLog::MaybeBeginCheckpoint(bool is_due) {
   const int64_t large = std::clamp(std::ssize(current_.members) * kGenerationBytesPerLog,
                                    kMinGenerationBytes, kMaxGenerationBytes / 2);
   if (!is_due && current_.bytes < large) return;
-  // One thread stays free for the groups.
-  const int flushes = std::clamp(directory_->pool()->width() - 1, 1, kMaxCheckpointFlushes);
+  if (!checkpoint_pool_) checkpoint_pool_.emplace(directory_->pool(), /*parts=*/2);
   checkpoint_ = std::make_unique<WalCheckpoint>(
-      WalCheckpoint::Env{writer_.get(), flushes, bugs_.wal_releases_unflushed,
+      WalCheckpoint::Env{writer_.get(), loop_, &*checkpoint_pool_, bugs_.wal_releases_unflushed,
                          [this] { MaybeRelease(); }},
       current_.number, std::move(current_.members));
   current_ = {.number = current_.number + 1, .bytes = 0, .began = MonoTime()};

@@ -14,6 +14,7 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -21,6 +22,7 @@
 #include "absl/status/status.h"
 #include "base/clock.h"
 #include "base/guard.h"
+#include "base/pool_share.h"
 #include "broker/replica/wal/wal_checkpoint.h"
 #include "broker/replica/wal/wal_member.h"
 #include "broker/replica/wal/wal_policy.h"
@@ -97,6 +99,7 @@ class WriteAheadLog {
   bool was_used_ = false;     // since the last tick
   bool is_ticking_ = false;
   bool is_releasing_ = false;
+  std::optional<PoolShare> checkpoint_pool_;
   std::unique_ptr<WalCheckpoint> checkpoint_;  // of the generation before; null: it is released
   Guard guard_;
 };
