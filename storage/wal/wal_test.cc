@@ -222,6 +222,7 @@ TEST(WalTest, TheNextGenerationVouchesForTheEndOfTheOneBefore) {
   world.LosePower();
   world.FlipByte("data/wal.0", 60);
   EXPECT_THAT(world.Fault(), HasSubstr("wal.0"));
+  EXPECT_THAT(ReplayWal(world.files, "data", {.wal_ignores_faults = true})->fault, IsEmpty());
 }
 
 TEST(WalTest, EachFileThatIsMissingOrOutdatedIsAFault) {

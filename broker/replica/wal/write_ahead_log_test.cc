@@ -24,6 +24,8 @@ class WriteAheadLogTest : public ::testing::Test {
   using Op = MemoryFileSystem::Op;
   static constexpr int kTopics = 12;
 
+  explicit WriteAheadLogTest(const ReplicaBugSwitches& bugs = {}) : cluster_(1, bugs) {}
+
   void Start(int32_t level = kWalLevel) {
     cluster_.Commit({FeatureRecord(std::string(kMetadataLevelFeature), level)});
     for (int i = 0; i < kTopics; ++i)
@@ -59,7 +61,7 @@ class WriteAheadLogTest : public ::testing::Test {
     return WalState::Parse(*files().ReadFile("/data/wal.state"))->oldest;
   }
 
-  ReplicaCluster cluster_{1};
+  ReplicaCluster cluster_;
   std::vector<TopicPartition> ids_;
   int segment_syncs_ = 0;
   int wal_syncs_ = 0;
@@ -121,6 +123,24 @@ TEST_F(WriteAheadLogTest, AFailedFlushReleasesNothing) {
   EXPECT_EQ(OldestGeneration(), 0);
   LosePower();
   EXPECT_THAT(cluster_.Values(1, ids_.back()), ElementsAre("a"));
+}
+
+class WalMutantTest : public WriteAheadLogTest {
+ protected:
+  WalMutantTest() : WriteAheadLogTest(Bugs()) {}
+  static ReplicaBugSwitches Bugs() {
+    ReplicaBugSwitches bugs;
+    bugs.storage.wal_releases_unflushed = true;
+    return bugs;
+  }
+};
+
+TEST_F(WalMutantTest, AReleaseAfterAFailedFlushShows) {
+  Start();
+  ASSERT_EQ(ProduceToAll("a"), kTopics);
+  Fail(Op::kSync, "t11-0/00000000000000000000.log", absl::DataLossError("I/O error"));
+  cluster_.Run(std::chrono::seconds(5));
+  EXPECT_EQ(OldestGeneration(), 1);
 }
 
 TEST_F(WriteAheadLogTest, WithoutSpaceForItPartitionsFlushTheirOwnSegments) {
