@@ -115,6 +115,14 @@ FetchVerdict LeaderState::RecordFetch(NodeId id, BrokerEpoch epoch, Offset fetch
   return FetchVerdict::kAccepted;
 }
 
+void LeaderState::ForgetFetch(NodeId id) {
+  QCHECK(!InMaximalIsr(id));
+  Replica* const replica = Find(id);
+  if (replica == nullptr) return;
+  replica->end = replica->leader_end_then = kNoOffset;
+  replica->caught_up = MonoTime();
+}
+
 void LeaderState::OnAppend(Offset end, MonoTime now) {
   for (Replica& replica : replicas_) {
     if (replica.end == end) replica.caught_up = now;

@@ -68,6 +68,10 @@ class LeaderState {
   FetchVerdict RecordFetch(NodeId replica, BrokerEpoch epoch, Offset fetch_offset,
                            Offset leader_end, MonoTime now, BrokerLookup brokers);
 
+  // The follower is told to discard its log, so its last fetch no longer counts.
+  // REQUIRES: it is not in the maximal ISR.
+  void ForgetFetch(NodeId replica);
+
   // The log is about to grow from `end`: replicas that have all records below `end` were in sync
   // until now.
   void OnAppend(Offset end, MonoTime now);

@@ -189,6 +189,17 @@ TEST_F(LeaderStateTest, ACaughtUpReplicaAboutToJoinHoldsTheHighWatermark) {
   EXPECT_EQ(state.high_watermark(), Offset(95));
 }
 
+TEST_F(LeaderStateTest, AReplicaThatDiscardsItsLogNeitherJoinsNorHoldsTheHighWatermark) {
+  image_.isr = Replicas({1, 2});
+  LeaderState state = Make();
+  Fetch(state, 3, 100, 100);
+  state.ForgetFetch(NodeId(3));
+  EXPECT_EQ(state.ReplicaEnd(NodeId(3)), kNoOffset);
+  Fetch(state, 2, 110, 110);
+  EXPECT_TRUE(Advance(state, 110, 110));
+  EXPECT_EQ(state.high_watermark(), Offset(110));
+}
+
 TEST_F(LeaderStateTest, WhoWasTakenOutHoldsNothingUntilItHasCaughtUpAnew) {
   LeaderState state = Make();
   Fetch(state, 2, 110, 110);

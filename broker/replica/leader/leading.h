@@ -85,6 +85,8 @@ class Leading final : private IsrProposals::Owner {
   // A follower has all records below fetch.fetch_offset. REQUIRES: leads(), and the logs do not
   // diverge.
   void OnFetch(const FetchSpec& spec, const FetchPartition& fetch);
+  // As LeaderState::ForgetFetch. REQUIRES: leads().
+  void ForgetFetch(NodeId replica) { state_->ForgetFetch(replica); }
   // The log is about to grow. REQUIRES: leads().
   void BeforeAppend() { BeforeAppend(log_end()); }
   // The same once the log has grown from `end`.

@@ -205,9 +205,12 @@ FetchPartitionResult PartitionReads::ReadFor(const FetchSpec& spec, const FetchP
         absl::StrFormat("offset %d is outside of [%d, %d]", fetch.fetch_offset.value(),
                         log()->log_start_offset().value(), log()->end_offset().value())));
   }
-  if (StartsTooLate(spec, fetch))
+  if (StartsTooLate(spec, fetch)) {
+    // It may have been admitted while the metadata still counted on its log.
+    leading_.ForgetFetch(spec.replica);
     return fail(
         KafkaStatus(KafkaError::kOffsetOutOfRange, "the follower lacks the oldest records"));
+  }
   if (!spec.nearby.empty()) result.preferred_replica = RedirectFor(spec, fetch);
   if (result.preferred_replica != kNoNode) {
     *answer_now = true;
