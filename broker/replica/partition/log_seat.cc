@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/check.h"
+#include "base/error_reason.h"
 #include "base/event_loop.h"
 #include "base/fault_point.h"
 #include "base/status_macros.h"
@@ -28,8 +29,9 @@ absl::Status SaveCommitted(FileSystem* files, const Log& log, const Uuid& topic,
   const std::string what = absl::StrFormat("%s: %s; offsets %d to %d", log.directory(), why,
                                            from.value(), log.end_offset().value() - 1);
   if (!path.ok()) {
-    return absl::AbortedError(
-        absl::StrFormat("%s could not be saved (%s)", what, std::string(path.status().message())));
+    return WithReasonsOf(path.status(),
+                         absl::AbortedError(absl::StrFormat("%s could not be saved (%s)", what,
+                                                            std::string(path.status().message()))));
   }
   LOG(WARNING) << what << " are saved in " << *path;
   return absl::OkStatus();
@@ -154,7 +156,9 @@ void LogSeat::Cut(Offset end, CutMode mode, CutDone done) {
         return mode == CutMode::kFully ? log.TruncateFullyAndStartAt(end) : log.TruncateTo(end);
       },
       [this, done = std::move(done)](const absl::Status& status) mutable {
-        failed_saves_ = absl::IsAborted(status) ? failed_saves_ + 1 : 0;
+        // A quarantine needs descriptors too, and they return by themselves.
+        if (!HasReason(status, ErrorReason::kNoFileDescriptors))
+          failed_saves_ = absl::IsAborted(status) ? failed_saves_ + 1 : 0;
         done(status);
       });
 }
