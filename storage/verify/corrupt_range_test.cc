@@ -75,13 +75,13 @@ TEST_F(CorruptRangeTest, NoFlippedBitKeepsTheLogClosedOrChangesItsOffsets) {
 
 TEST_F(CorruptRangeTest, TheBatchesAroundItStayReadableAndTheFileUnchanged) {
   const std::string batch = BatchOf({"a", "b"});
-  Store({batch, batch, batch}, false, 1, /*length*/ 10);
+  Store({batch, batch, BatchOf({"c"}), batch}, false, 1, /*length*/ 10);
   const std::string stored = *files_->ReadFile(kSegment);
   ASSERT_TRUE(Open(false).ok());
   ASSERT_EQ(log_->recovery().corrupt.size(), 1U);
   EXPECT_EQ(log_->recovery().corrupt[0].first, Offset(2));
   EXPECT_EQ(log_->recovery().corrupt[0].next, Offset(4));
-  EXPECT_EQ(RecordsOf(*log_, Offset(4)).size(), 2U);
+  EXPECT_EQ(RecordsOf(*log_, Offset(4)).size(), 3U);
   EXPECT_EQ(*files_->ReadFile(kSegment), stored);
 }
 

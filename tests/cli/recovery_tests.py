@@ -108,7 +108,8 @@ def test_why_leads_from_a_corrupt_log_to_its_repair(fixture):
     broker.kill()
     flip(os.path.join(broker.data, "t-0", f"{0:020}.log"), 65)
     broker.start(wait=False)
-    eventually(lambda: findings(cluster, "log-unreadable") and leader(cluster) < 0, "it leads")
+    eventually(lambda: findings(cluster, "log-unreadable") and leader(cluster) == 4,
+               "it does not serve the intact batches")
     check(findings(cluster, "log-unreadable", "doctor"), "doctor does not see it")
     check(not findings(cluster, "log-unreadable", "why", "topic", "t/1"), "t/1 is named")
     [finding] = findings(cluster, "log-unreadable", "why", "topic", "t")
