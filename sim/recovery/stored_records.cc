@@ -3,14 +3,31 @@
 #include <algorithm>
 
 #include "absl/strings/numbers.h"
+#include "base/check.h"
 #include "broker/broker.h"
 #include "broker/replica/log_dirs/kept_logs.h"
 #include "broker/replica/partition/partition_directory.h"
 #include "sim/clients/sent_record.h"
 #include "sim/clients/share_group_context.h"
+#include "storage/wal/wal_format.h"
+#include "storage/wal/wal_replay.h"
 
 namespace quorate::sim {
 namespace {
+
+// The log directory as the node's next start would find it, with the records of its write-ahead
+// log.
+SimDisk::Tree ReplayedFilesOf(const SimNode& node) {
+  SimDisk::Tree tree = node.disk().Copy(SimNode::kDirectory);
+  if (node.up() || !tree.files.contains(std::string("/") + kWalStateName)) return tree;
+  SeededRandom unused(0);
+  SimDisk copy(unused);
+  SimFileSystem files(copy);
+  QCHECK(files.CreateDirectories(SimNode::kDirectory).ok());
+  copy.Replace(SimNode::kDirectory, tree);
+  QCHECK(ReplayWal(files, SimNode::kDirectory).ok());
+  return copy.Copy(SimNode::kDirectory);
+}
 
 void AddAbortsIn(std::string_view batches, LastAborts* aborts) {
   ForEachWholeBatch(batches, [aborts](const RecordBatchView& batch) {
@@ -49,7 +66,7 @@ LogTip AddRecordsIn(std::string_view batches, const PartitionName& partition, Re
 
 StoredRecords RecordsOnDisk(const SimNode& node) {
   StoredRecords stored;
-  for (const auto& [path, bytes] : node.disk().Copy(SimNode::kDirectory).files) {
+  for (const auto& [path, bytes] : ReplayedFilesOf(node).files) {
     if (!path.ends_with(".log")) continue;
     const std::string directory = path.substr(1, path.find('/', 1) - 1);
     const size_t dot = directory.find('.');
