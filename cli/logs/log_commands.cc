@@ -320,7 +320,7 @@ void NoteUnreplayedWal(FileSystem& files, const std::string& directory) {
   absl::FPrintF(
       stderr,
       "note: %s has a write-ahead log. After a power loss, the newest records may be only "
-      "there, until a start of the node or quorate log repair replays them.\n",
+      "there, until the node's next start replays them.\n",
       Printable(directory));
 }
 

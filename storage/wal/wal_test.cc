@@ -193,9 +193,13 @@ TEST(WalTest, AReplayCreatesALogThatWasNeverSyncedButNoneThatWasRemoved) {
 TEST(WalTest, TheStaleGroupsOfAReusedFileAreNeitherEntriesNorAFault) {
   WalWorld world;
   for (const int count : {3, 1, 1}) {
-    ASSERT_TRUE(world.log->empty() || world.Checkpoint().ok());
+    if (!world.log->empty()) ++world.generation;
     for (int i = 0; i < count; ++i) ASSERT_TRUE(world.Append("a").ok());
+    if (world.generation == 0) continue;
+    ASSERT_TRUE(world.log->Flush().ok());
+    ASSERT_TRUE(world.writer->Release(world.generation - 1).ok());
   }
+  ASSERT_EQ(std::ssize(*world.files.ReadFile("data/wal.0")), 3 * kWalBlockBytes);
   world.LosePower();
   const WalReplay replay = *ReplayWal(world.files, "data");
   EXPECT_EQ(replay.bytes, std::ssize(BatchOf({"a"})));

@@ -117,16 +117,25 @@ absl::Status WalWriter::Void(const std::string& log, bool needs_sync) {
 }
 
 absl::Status WalWriter::Release(int64_t generation) {
-  const MutexLock storing(&state_mu_);
-  QCHECK_EQ(generation, oldest());
-  FAILPOINT("wal.before_release");
-  Q_RETURN_IF_ERROR(StoreState(generation + 1));
-  std::erase_if(voided_, [generation](const auto& one) { return one.second <= generation; });
-  const MutexLock lock(&mu_);
-  oldest_ = generation + 1;
-  synced_bytes_.erase(generation);
-  std::erase_if(streams_,
-                [generation](const auto& one) { return one.second.generation <= generation; });
+  {
+    const MutexLock storing(&state_mu_);
+    QCHECK_EQ(generation, oldest());
+    FAILPOINT("wal.before_release");
+    Q_RETURN_IF_ERROR(StoreState(generation + 1));
+    std::erase_if(voided_, [generation](const auto& one) { return one.second <= generation; });
+    const MutexLock lock(&mu_);
+    oldest_ = generation + 1;
+    synced_bytes_.erase(generation);
+    std::erase_if(streams_,
+                  [generation](const auto& one) { return one.second.generation <= generation; });
+  }
+  // An idle WAL gives its space back.
+  const MutexLock writing(&write_mu_);
+  {
+    const MutexLock lock(&mu_);
+    if (data_[0] == nullptr || synced_bytes_[oldest_] > 0) return absl::OkStatus();
+  }
+  for (const std::shared_ptr<File>& file : data_) IgnoreError(file->Truncate(0), "it is stale");
   return absl::OkStatus();
 }
 

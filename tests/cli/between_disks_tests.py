@@ -12,6 +12,8 @@ RATE = "replica.alter.log.dirs.io.max.bytes.per.second"
 # Records of 1,000 bytes. With the broker's reserve of 4 MiB they fill 95 % of 40 MB. A disk that
 # holds more than its size would hide the excess from the plan.
 BULK = 33_600
+# The write-ahead log would take a large and changing part of disks this small.
+NO_WAL = ("-c", "quorate.durability=os")
 
 
 def logs_in(directory, topic):
@@ -33,8 +35,8 @@ def lopsided(fixture):
     env = cluster.small_disks({a: 40_000_000, b: 40_000_000})
     cluster.add(4, f"log.dirs={a},{b}", f"cordoned.log.dirs={b}/", env=env)
     noted(cluster, "reported its log directories")
-    cluster.run("topic", "create", "load", "-p", "12")
-    cluster.run("topic", "create", "bulk", "--replica-assignment", ",".join("4" * 12))
+    cluster.run("topic", "create", "load", "-p", "12", *NO_WAL)
+    cluster.run("topic", "create", "bulk", "--replica-assignment", ",".join("4" * 12), *NO_WAL)
     code, _, err = quorate("produce", "bulk", *SPREAD, "--bootstrap-server", cluster.servers,
                            stdin="".join(f"{number:0999}\n" for number in range(BULK)))
     check(code == 0, err)

@@ -58,7 +58,9 @@ LogDirectory::LogDirectory(const LogDirsEnv& env, Owner* owner, std::string path
       id_(id),
       writes_(env.loop, WriterOf(env, path_), MaxHeldBytes(env, count), env.pool,
               static_cast<int64_t>(count)),
-      wal_(env.loop, this, std::make_shared<WalWriter>(env.file_system, path_, env.random->Next()),
+      wal_(env.loop, this,
+           std::make_shared<WalWriter>(env.file_system, path_,
+                                       env.random != nullptr ? env.random->Next() : 0),
            bugs) {
   if (count == 1) return;
   pool_share_.emplace(env.pool, count + 1);  // one part is for work that has no directory

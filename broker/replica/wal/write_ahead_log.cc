@@ -167,13 +167,13 @@ void WriteAheadLog::ArmTick() {
 
 void WriteAheadLog::OnTick() {
   is_ticking_ = false;
-  lacks_space_ = false;
   const bool is_idle = !std::exchange(was_used_, false);
   // A directory that returns has voided its entries, and the next append starts the ticks again.
   if (!MayUseDirectory()) return;
   if (checkpoint_ != nullptr) checkpoint_->Continue();
   MaybeBeginCheckpoint(is_idle || current_.bytes > kMaxGenerationBytes / 2);
   if (checkpoint_ != nullptr || !current_.members.empty()) return ArmTick();
+  lacks_space_ = false;  // The files are empty again.
   spare_ = std::string();
   spare_.shrink_to_fit();
   pending_.bytes.shrink_to_fit();
