@@ -17,16 +17,16 @@ namespace {
 
 // The log directory as the node's next start would find it, with the records of its write-ahead
 // log.
-SimDisk::Tree ReplayedFilesOf(const SimNode& node) {
-  SimDisk::Tree tree = node.disk().Copy(SimNode::kDirectory);
+SimDisk::Tree ReplayedFilesOf(const SimNode& node, const std::string& log_dir) {
+  SimDisk::Tree tree = node.disk().Copy(log_dir);
   if (node.up() || !tree.files.contains(std::string("/") + kWalStateName)) return tree;
   SeededRandom unused(0);
   SimDisk copy(unused);
   SimFileSystem files(copy);
-  QCHECK(files.CreateDirectories(SimNode::kDirectory).ok());
-  copy.Replace(SimNode::kDirectory, tree);
-  QCHECK(ReplayWal(files, SimNode::kDirectory).ok());
-  return copy.Copy(SimNode::kDirectory);
+  QCHECK(files.CreateDirectories(log_dir).ok());
+  copy.Replace(log_dir, tree);
+  QCHECK(ReplayWal(files, log_dir).ok());
+  return copy.Copy(log_dir);
 }
 
 void AddAbortsIn(std::string_view batches, LastAborts* aborts) {
@@ -64,9 +64,9 @@ LogTip AddRecordsIn(std::string_view batches, const PartitionName& partition, Re
   return tip;
 }
 
-StoredRecords RecordsOnDisk(const SimNode& node) {
+StoredRecords RecordsOnDisk(const SimNode& node, const std::string& log_dir) {
   StoredRecords stored;
-  for (const auto& [path, bytes] : ReplayedFilesOf(node).files) {
+  for (const auto& [path, bytes] : ReplayedFilesOf(node, log_dir).files) {
     if (!path.ends_with(".log")) continue;
     const std::string directory = path.substr(1, path.find('/', 1) - 1);
     const size_t dot = directory.find('.');

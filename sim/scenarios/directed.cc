@@ -7,7 +7,8 @@ const std::vector<DirectedScenario>& DirectedScenarios() {
     auto* list = new std::vector<DirectedScenario>;
     for (auto* group : {&ReplicationScenarios, &IsrScenarios, &QuorumScenarios, &DiskScenarios,
                         &CompactionScenarios, &ClockScenarios, &HandScenarios, &MoveScenarios,
-                        &QuotaScenarios, &VoterDiskScenarios, &SchemaScenarios, &FetchScenarios}) {
+                        &QuotaScenarios, &VoterDiskScenarios, &SchemaScenarios, &FetchScenarios,
+                        &WalScenarios}) {
       for (const DirectedScenario& one : (*group)()) list->push_back(one);
     }
     return list;

@@ -43,5 +43,6 @@ std::vector<DirectedScenario> ClockScenarios();
 std::vector<DirectedScenario> QuotaScenarios();
 std::vector<DirectedScenario> SchemaScenarios();
 std::vector<DirectedScenario> FetchScenarios();
+std::vector<DirectedScenario> WalScenarios();
 
 }  // namespace quorate::sim

@@ -1,0 +1,98 @@
+// Faults of the write-ahead log that need two steps on one machine: group G.
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_format.h"
+#include "base/sim/sim_disk.h"
+#include "broker/replica/wal/write_ahead_log.h"
+#include "sim/recovery/stored_records.h"
+#include "sim/scenarios/directed.h"
+#include "storage/wal/wal_format.h"
+
+namespace quorate::sim {
+namespace {
+
+using std::chrono::seconds;
+using End = SimNode::End;
+
+constexpr size_t kWalPartitions = 24;
+
+void SmallAppendsToManyLogs(Scenario* scenario) {
+  scenario->topics.front().partitions = kWalPartitions;
+  scenario->producer.pause_high = Micros(10'000);
+}
+
+void SmallAppendsOnTwoDisks(Scenario* scenario) {
+  SmallAppendsToManyLogs(scenario);
+  scenario->log_dirs = 2;
+}
+
+// The fsyncs of a checkpoint fail on one of two disks, and then the machine loses power. Its own files
+// must still have every committed record.
+void G28b(Stage& stage) {
+  SeededRandom random(stage.scenario().seed);
+  SimNode& node = stage.node(1);
+  stage.RunFor(seconds(2));
+  std::vector<Offset> committed;
+  for (size_t i = 0; i < kWalPartitions; ++i)
+    committed.push_back(stage.At(node, i).value_or(PartitionPositions()).high_watermark);
+  stage.PauseProducers(true);
+  const std::string failed = node.FailLogDir(random);
+  const StoredRecords before = RecordsOnDisk(node, failed);
+  node.disk().before_change = [failed](DiskChange change, const std::string& path) {
+    const bool fails =
+        change == DiskChange::kSync && path.starts_with(failed + "/") && path.ends_with(".log");
+    return fails ? absl::DataLossError(path + ": input/output error") : absl::OkStatus();
+  };
+  stage.Wait("a checkpoint fails", [&] { return node.HasFailedDirectory(); });
+  stage.RunFor(4 * WriteAheadLog::kIdleAfter);
+  node.Crash(End::kMachine);
+  StoredRecords kept = RecordsOnDisk(node, failed);
+  for (const auto& [name, tip] : before.tips) {
+    const Offset end = kept.tips[name].second;
+    const Offset needed = committed[static_cast<size_t>(name.index)];
+    stage.Expect(end >= needed, absl::StrFormat("%s ends at %d, but %d was committed",
+                                                name.ToString(), end.value(), needed.value()));
+  }
+  node.Start();
+  stage.PauseProducers(false);
+  stage.WaitForAllInSync();
+}
+
+// Both in-sync replicas lose power, and the WAL of one is corrupt. That one reports its fault and is
+// switched off, so the other one must lead without it.
+void G28c(Stage& stage) {
+  SeededRandom random(stage.scenario().seed);
+  SimNode& faulty = stage.node(1);
+  SimNode& intact = stage.node(2);
+  SimNode& behind = stage.node(3);
+  behind.Crash(End::kProcess);
+  stage.Wait("the others go on", [&] { return !stage.InIsr(behind); });
+  stage.RunFor(seconds(3));
+  for (SimNode* const one : {&faulty, &intact}) one->Crash(End::kMachine);
+  const std::string wal = std::string(SimNode::kDirectory) + "/" + WalFileName(0);
+  stage.Say("a bit flips: " + faulty.disk().FlipBitIn(wal, 0, kWalGroupHeaderBytes, random));
+  faulty.OnDisksChanged(SimNode::Metadata::kKept);
+  for (SimNode* const one : {&faulty, &behind}) one->Start();
+  stage.RunFor(seconds(5));
+  stage.Expect(stage.LeaderOf() == nullptr, "no replica leads that lacks committed records");
+  faulty.Crash(End::kProcess);
+  intact.Start();
+  stage.Wait("the intact replica leads", [&] { return stage.LeaderOf() == &intact; });
+  faulty.Start();
+  stage.WaitForAllInSync();
+}
+
+}  // namespace
+
+std::vector<DirectedScenario> WalScenarios() {
+  return {
+      {"G28b", "the fsyncs of a checkpoint fail, and then the power", G28b, SmallAppendsOnTwoDisks},
+      {"G28c", "both in-sync replicas lose power, and the WAL of one is corrupt", G28c,
+       SmallAppendsToManyLogs},
+  };
+}
+
+}  // namespace quorate::sim
