@@ -7,7 +7,7 @@ import tempfile
 from harness.command import ROOT
 from harness.installer import cached, online
 
-COMMIT = "802765f8"
+COMMIT = "bdd75046"
 
 
 def _build(directory):
