@@ -130,8 +130,8 @@ absl::StatusOr<BrokerEpoch> ReplicaManager::Start() {
 }
 
 Partition* ReplicaManager::Find(const TopicPartition& id) const {
-  const auto it = partitions_.find(id);
-  return it == partitions_.end() ? nullptr : it->second.get();
+  const auto it = by_id_.find(id);
+  return it == by_id_.end() ? nullptr : it->second;
 }
 
 absl::Status ReplicaManager::Missing(const TopicPartition& id, LeaderHint* hint) const {
@@ -340,6 +340,7 @@ void ReplicaManager::ApplyPartition(const TopicPartition& id, const MetadataImag
   if (is_new) {
     slot = std::make_shared<Partition>(shared_, LogName{topic->name, id.partition, id.topic_id},
                                        ConfigOf(*topic), !first_image_applied_);
+    by_id_[id] = slot.get();
   }
   const std::shared_ptr<Partition> partition = slot;
   partition->Apply(*state);  // it says in which log directory the replica is
@@ -355,6 +356,7 @@ void ReplicaManager::Drop(const TopicPartition& id, const MetadataImage& previou
   if (it == partitions_.end()) return;
   const std::shared_ptr<Partition> partition = std::move(it->second);
   partitions_.erase(it);
+  by_id_.erase(id);
   const Log* const log = partition->log();
   const LeaderEpoch log_epoch =
       log == nullptr ? kNoLeaderEpoch : log->latest_epoch().value_or(kNoLeaderEpoch);
@@ -428,6 +430,7 @@ void ReplicaManager::Stop(bool clean, Task done) {
   purgatory_.AnswerAll();
   departures_.DropWaiting();
   auto partitions = std::exchange(partitions_, {});
+  by_id_.clear();
   // All are noted before the first retires, so that the stop ends once and last.
   for (const auto& [id, partition] : partitions) departures_.Begin(partition);
   for (const auto& [id, partition] : partitions) Retire(partition);

@@ -27,6 +27,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/container/flat_hash_map.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/blocking_pool.h"
@@ -359,6 +360,7 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   RetentionLog retention_log_;
   ImagePtr image_;
   std::map<TopicPartition, std::shared_ptr<Partition>> partitions_;
+  absl::flat_hash_map<TopicPartition, Partition*> by_id_;  // the same, for lookups alone
 
   Departures departures_;
   // Those of them whose logs are not removed (quarantine_rules.h).

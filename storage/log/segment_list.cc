@@ -34,11 +34,13 @@ void SegmentList::Add(std::unique_ptr<Segment> segment) {
   const Offset base = segment->base();
   const bool is_new = segments_.emplace(base, std::move(segment)).second;
   QCHECK(is_new);
+  active_ = segments_.rbegin()->second.get();
 }
 
 std::unique_ptr<Segment> SegmentList::Take(Offset base) {
   auto node = segments_.extract(base);
   QCHECK(!node.empty());
+  active_ = segments_.empty() ? nullptr : segments_.rbegin()->second.get();
   std::erase(open_sealed_, node.mapped().get());
   return std::move(node.mapped());
 }

@@ -31,7 +31,7 @@ class SegmentList {
   Segment* Find(Offset base) const;
   // REQUIRES: not empty.
   Segment& first() const { return *segments_.begin()->second; }
-  Segment& active() const { return *segments_.rbegin()->second; }
+  Segment& active() const { return *active_; }
   int64_t size_bytes() const;
 
   // REQUIRES: no segment has its base offset.
@@ -48,6 +48,7 @@ class SegmentList {
 
  private:
   Map segments_;
+  Segment* active_ = nullptr;  // the last of them
   mutable std::vector<const Segment*> open_sealed_;  // most recently used last
 };
 

@@ -27,6 +27,27 @@ WriteQueue::WriteQueue(EventLoop* loop, DiskWriter* writer, int64_t max_held_byt
   QCHECK_GE(max_held_bytes, 0);
 }
 
+void WriteQueue::Admit(Task task) {
+  loop_->AssertOnLoop();
+  admitted_.push_back(std::move(task));
+  if (admitted_.size() == 1) PostTurn();
+}
+
+void WriteQueue::PostTurn() {
+  loop_->Post(guard_.Wrap([this] { RunTurn(); }));
+}
+
+void WriteQueue::RunTurn() {
+  QCHECK(!admitted_.empty());
+  steps_on_loop_ = 0;
+  for (size_t left = std::min(admitted_.size(), kMaxStepsPerGroup); left > 0; --left) {
+    // It stays in the queue while it runs, so that those that it admits post no second turn.
+    std::exchange(admitted_.front(), nullptr)();
+    admitted_.pop_front();
+  }
+  if (!admitted_.empty()) PostTurn();
+}
+
 WriteQueue::Ticket WriteQueue::TicketFor(int64_t Bytes::*counter, int64_t bytes) {
   QCHECK_GE(bytes, 0);
   (*bytes_).*counter += bytes;

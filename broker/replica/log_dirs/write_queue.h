@@ -5,7 +5,7 @@
 // itself, and lets other tasks in after each group. When many steps in a row wait for the disk, as
 // those that create logs do, the pool takes over until the queue is empty.
 //
-//   Run --> waiting --> [ a group of steps ] --> the loop continues each write --> done
+//   Admit --> Run --> waiting --> [ a group of steps ] --> the loop continues each write --> done
 //
 // It also bounds the request memory that a stalled disk can hold.
 //
@@ -47,9 +47,9 @@ class WriteQueue {
   // this queue is destroyed first. `may_create`: the log may have no files yet.
   template <typename T, typename Done>
   void Run(DiskWork<T> work, Done done, bool may_create = false) {
-    // An ordinary append is one step, and not worth two looks at the clock. More steps roll
-    // segments, and each may have to sync another file to get a descriptor.
-    for (bool may_wait = may_create; work.Advance(); may_wait = true) {
+    // A lone append is one step, and not worth two looks at the clock. More steps roll segments,
+    // and each may have to sync another file to get a descriptor.
+    for (bool may_wait = may_create || admitted_.size() > 1; work.Advance(); may_wait = true) {
       if (!MayRunOnLoop())
         return Add(std::make_unique<WriteOf<T, Done>>(std::move(work), std::move(done)));
       const MonoTime begun = may_wait ? Now() : MonoTime();
@@ -60,6 +60,11 @@ class WriteQueue {
     }
     done(work.TakeResult());
   }
+
+  // Runs `task`, which may begin a write, in a later turn of the loop. A turn admits only as many as
+  // the loop may write at once. So each append of a large request runs from its checks to its
+  // acknowledgement in one go, while its state is in the processor's cache.
+  void Admit(Task task);
 
   // --- Request memory ---
 
@@ -112,6 +117,8 @@ class WriteQueue {
     return thread_ == nullptr && running_.empty() && !needs_relief_ &&
            ++steps_on_loop_ <= kMaxStepsPerGroup;
   }
+  void PostTurn();
+  void RunTurn();
   MonoTime Now() const;
   void NoteStepOnLoop(MonoTime begun);
   void RunGroupOnLoop(Group group);
@@ -126,6 +133,7 @@ class WriteQueue {
   BlockingPool* const relief_;
   const int64_t max_held_bytes_;
   const Micros max_wait_;  // this directory's share of kMaxWaitOnLoop
+  std::deque<Task> admitted_;  // a turn is posted unless it is empty
   std::deque<std::unique_ptr<Write>> waiting_;
   std::deque<MonoTime> running_;  // when each group was handed over
   size_t steps_on_loop_ = 0;

@@ -144,10 +144,12 @@ void Partition::Append(AppendRequest request, AppendDone done) {
 void Partition::ScheduleDrain() {
   if (drain_.is_posted) return;
   drain_.is_posted = true;
-  env_->loop->Post([self = shared_from_this()] {
+  Task drain = [self = shared_from_this()] {
     self->drain_.is_posted = false;
     if (self->env_->alive) self->Drain();
-  });
+  };
+  LogDirectory* const disk = seat_.directory();
+  disk == nullptr ? env_->loop->Post(std::move(drain)) : disk->writes().Admit(std::move(drain));
 }
 
 absl::Status Partition::CheckAppend(const AppendQueue::Entry& append, WallMillis now) {
