@@ -46,11 +46,22 @@ def delete_topic(cluster: Cluster, topic: str) -> None:
         time.sleep(0.1)
 
 
+def _await_checkpoint(cluster: Cluster) -> None:
+    """Returns once no node has entries in a write-ahead log, which is empty when it is idle."""
+    deadline = time.monotonic() + _DEADLINE_S
+    while any(file.stat().st_size for node in cluster.nodes
+              for file in node.data_dir.glob("wal.[01]")):
+        if time.monotonic() > deadline:
+            raise common.ClusterError(f"{cluster.name} does not empty its write-ahead log")
+        time.sleep(0.1)
+
+
 @contextlib.contextmanager
 def written_topic(cluster: Cluster, row: Row, side: Side) -> Iterator[str]:
     """A new topic that has a record in each partition, and is deleted afterwards."""
     topic = create_topic(cluster, row, side)
     durable_load.reach(cluster.addresses, topic, row.partitions)
+    _await_checkpoint(cluster)  # The first one of a topic creates files.
     yield topic
     delete_topic(cluster, topic)
 
