@@ -145,8 +145,7 @@ absl::Status ReplicaManager::Missing(const TopicPartition& id, LeaderHint* hint)
 
 std::shared_ptr<Partition> ReplicaManager::Resolve(const TopicPartition& id,
                                                    FetchPartitionResult* error) const {
-  const auto it = partitions_.find(id);
-  if (it != partitions_.end()) return it->second;
+  if (Partition* const partition = Find(id)) return partition->shared_from_this();
   error->status = Missing(id, &error->current_leader);
   return nullptr;
 }
@@ -356,6 +355,7 @@ void ReplicaManager::Drop(const TopicPartition& id, const MetadataImage& previou
   if (it == partitions_.end()) return;
   const std::shared_ptr<Partition> partition = std::move(it->second);
   partitions_.erase(it);
+  QCHECK(by_id_.at(id) == partition.get());
   by_id_.erase(id);
   const Log* const log = partition->log();
   const LeaderEpoch log_epoch =

@@ -57,6 +57,7 @@ DirectoryReturns::Env ReplicaManager::ReturnsEnv() {
     std::shared_ptr<Partition>& slot = partitions_.at(id);
     slot = std::make_shared<Partition>(shared_, slot->log_name(), slot->config(),
                                        /*found_at_start=*/true);
+    by_id_.at(id) = slot.get();
     slot->Apply(*image_->FindPartition(id));
     Open(slot);
   };

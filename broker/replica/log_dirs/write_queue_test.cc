@@ -46,6 +46,36 @@ TEST_F(WriteQueueTest, WithoutAWriterTheLoopWritesButLetsOthersIn) {
   EXPECT_FALSE(queue.is_limited());
 }
 
+TEST_F(WriteQueueTest, AdmittedWritesEndWithinTheirTasksAndLetOthersIn) {
+  WriteQueue queue(&loop_, nullptr, 100);
+  for (int i = 0; i < 100; ++i) {
+    queue.Admit([&, i] {
+      Start(queue, i);
+      EXPECT_EQ(std::ssize(done_), i + 1);
+    });
+  }
+  size_t done_before_other_task = 0;
+  loop_.Post([&] { done_before_other_task = done_.size(); });
+  loop_.Run();
+  EXPECT_EQ(done_before_other_task, WriteQueue::kMaxStepsPerGroup);
+  EXPECT_EQ(done_.size(), 100U);
+}
+
+TEST_F(WriteQueueTest, ThePoolRelievesALoopWhoseAdmittedWritesWaitForTheDisk) {
+  WriteQueue queue(&loop_, nullptr, 100, &thread_);
+  const auto slow = [](TestLoop* loop, int* count) -> DiskWork<int> {
+    co_return co_await OnDisk([&] {
+      loop->Advance(Millis(50));
+      return ++*count;
+    });
+  };
+  thread_.hold = true;
+  int count = 0;
+  for (int i = 0; i < 20; ++i) queue.Admit([&] { queue.Run(slow(&loop_, &count), [](int) {}); });
+  loop_.Run();
+  EXPECT_EQ(count, WriteQueue::kMaxWaitOnLoop / Millis(50));
+}
+
 TEST_F(WriteQueueTest, ThePoolRelievesALoopThatKeepsWaitingForTheDisk) {
   WriteQueue queue(&loop_, nullptr, 100, &thread_);
   const auto slow = [](TestLoop* loop, int* count) -> DiskWork<int> {

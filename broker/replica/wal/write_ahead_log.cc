@@ -14,8 +14,10 @@ namespace quorate {
 namespace {
 
 // A checkpoint costs a sync for each log, so a generation grows with their number.
-constexpr int64_t kGenerationBytesPerLog = 128 << 10;
+constexpr int64_t kGenerationBytesPerLog = 512 << 10;
 constexpr int64_t kMinGenerationBytes = 16 << 20;
+// From here on, the largest group may not fit.
+constexpr int64_t kFullGenerationBytes = WriteAheadLog::kMaxGenerationBytes - 2 * kWalMaxGroupBytes;
 
 }  // namespace
 
@@ -127,7 +129,7 @@ void WriteAheadLog::MaybeBeginCheckpoint(bool is_due) {
   // The pending entries belong to the present generation.
   if (checkpoint_ != nullptr || current_.members.empty() || !pending_.ends.empty()) return;
   const int64_t large = std::clamp(std::ssize(current_.members) * kGenerationBytesPerLog,
-                                   kMinGenerationBytes, kMaxGenerationBytes / 2);
+                                   kMinGenerationBytes, kFullGenerationBytes);
   if (!is_due && current_.bytes < large) return;
   if (!checkpoint_pool_) checkpoint_pool_.emplace(directory_->pool(), /*parts=*/2);
   checkpoint_ = std::make_unique<WalCheckpoint>(
@@ -171,7 +173,7 @@ void WriteAheadLog::OnTick() {
   // A directory that returns has voided its entries, and the next append starts the ticks again.
   if (!MayUseDirectory()) return;
   if (checkpoint_ != nullptr) checkpoint_->Continue();
-  MaybeBeginCheckpoint(is_idle || current_.bytes > kMaxGenerationBytes / 2);
+  MaybeBeginCheckpoint(is_idle);
   if (checkpoint_ != nullptr || !current_.members.empty()) return ArmTick();
   lacks_space_ = false;  // The files are empty again.
   spare_ = std::string();
