@@ -80,14 +80,15 @@ ReplicaManager::ReplicaManager(const ReplicaManagerEnv& env, ReplicaManagerOptio
                                       std::string_view key) { return SettingOf(topic, key); }),
       image_(std::make_shared<const MetadataImage>()),
       fetchers_(FetcherEnvFor(env, options_), [this](NodeId broker) { return EndpointOf(broker); }),
-      observers_(env.loop, &partitions_),
-      repairer_({env.loop, env.network, options_.broker, &partitions_,
+      observers_(env.loop, &partitions_.all()),
+      repairer_({env.loop, env.network, options_.broker, &partitions_.all(),
                  [this](NodeId broker) { return EndpointOf(broker); }, options_.replica_lag_max}),
-      scrubber_({env.loop, env.pool, &repairer_, env.random, &partitions_},
+      scrubber_({env.loop, env.pool, &repairer_, env.random, &partitions_.all()},
                 options_.bugs.never_scrub ? Micros(0) : options_.scrub_interval),
-      compactor_({env.loop, env.pool, env.random, &partitions_, [this] { return MayCompact(); }},
-                 options_.compaction),
-      mover_({env.loop, shared_.get(), env.file_system, &partitions_, env.nearly_full}),
+      compactor_(
+          {env.loop, env.pool, env.random, &partitions_.all(), [this] { return MayCompact(); }},
+          options_.compaction),
+      mover_({env.loop, shared_.get(), env.file_system, &partitions_.all(), env.nearly_full}),
       returns_(ReturnsEnv()) {
   shared_->loop = env.loop;
   shared_->pool = env.pool;
@@ -117,7 +118,7 @@ ReplicaManager::ReplicaManager(const ReplicaManagerEnv& env, ReplicaManagerOptio
 
 ReplicaManager::~ReplicaManager() {
   env_.loop->Cancel(retention_timer_);
-  for (const auto& [id, partition] : partitions_) partition->CancelTimers();
+  for (const auto& [id, partition] : partitions_.all()) partition->CancelTimers();
   departures_.CancelTimers();
   shared_->alive = false;
   shared_->barriers = {};  // postponed swaps own partitions, which own shared_
@@ -129,10 +130,7 @@ absl::StatusOr<BrokerEpoch> ReplicaManager::Start() {
   return logs_.Start();
 }
 
-Partition* ReplicaManager::Find(const TopicPartition& id) const {
-  const auto it = by_id_.find(id);
-  return it == by_id_.end() ? nullptr : it->second;
-}
+Partition* ReplicaManager::Find(const TopicPartition& id) const { return partitions_.Find(id); }
 
 absl::Status ReplicaManager::Missing(const TopicPartition& id, LeaderHint* hint) const {
   const TopicImage* const topic = image_->FindTopic(id.topic_id);
@@ -219,8 +217,8 @@ void ReplicaManager::ApplyImage(ImagePtr image, const MetadataDelta& delta, Task
   throttles_.moves.SetRate(throttles_.move_speed.share());
   const auto applying = std::make_shared<Applying>();
   for (const Uuid& topic : delta.topics_deleted) {
-    for (auto it = partitions_.lower_bound({topic, PartitionIndex(0)});
-         it != partitions_.end() && it->first.topic_id == topic; ++it) {
+    for (auto it = partitions_.all().lower_bound({topic, PartitionIndex(0)});
+         it != partitions_.all().end() && it->first.topic_id == topic; ++it) {
       applying->partitions.push_back(it->first);
     }
     shared_->traffic.Forget(topic);
@@ -263,10 +261,11 @@ void ReplicaManager::FinishApplying(Applying& applying) {
     mover_.Resume();
     for (const std::string& path : options_.hanging_directories)
       OnDirectoryFailed(path, absl::UnavailableError("a write has not returned since the start"));
-    LOG(INFO) << "this broker has " << partitions_.size() << " partitions";
+    LOG(INFO) << "this broker has " << partitions_.all().size() << " partitions";
   }
   if (applying.tells_places) {
-    for (const auto& [id, partition] : partitions_) partition->Apply(*image_->FindPartition(id));
+    for (const auto& [id, partition] : partitions_.all())
+      partition->Apply(*image_->FindPartition(id));
   }
   for (const NodeId broker : applying.brokers) fetchers_.OnBrokerChanged(broker);
   ArmRetention();
@@ -314,13 +313,13 @@ void ReplicaManager::ApplyConfigs(const MetadataDelta& delta) {
     }
   }
   if (all) {
-    for (const auto& [id, partition] : partitions_) topics.insert(id.topic_id);
+    for (const auto& [id, partition] : partitions_.all()) topics.insert(id.topic_id);
   }
   for (const Uuid& id : topics) {
     const TopicImage* const topic = image_->FindTopic(id);
     if (topic == nullptr) continue;
-    for (auto it = partitions_.lower_bound({id, PartitionIndex(0)});
-         it != partitions_.end() && it->first.topic_id == id; ++it) {
+    for (auto it = partitions_.all().lower_bound({id, PartitionIndex(0)});
+         it != partitions_.all().end() && it->first.topic_id == id; ++it) {
       it->second->UpdateConfig(ConfigOf(*topic));
     }
   }
@@ -334,14 +333,13 @@ void ReplicaManager::ApplyPartition(const TopicPartition& id, const MetadataImag
     Drop(id, previous);
     return;
   }
-  std::shared_ptr<Partition>& slot = partitions_[id];
-  const bool is_new = slot == nullptr;
+  const bool is_new = Find(id) == nullptr;
   if (is_new) {
-    slot = std::make_shared<Partition>(shared_, LogName{topic->name, id.partition, id.topic_id},
-                                       ConfigOf(*topic), !first_image_applied_);
-    by_id_[id] = slot.get();
+    const LogName name{topic->name, id.partition, id.topic_id};
+    partitions_.Put(
+        id, std::make_shared<Partition>(shared_, name, ConfigOf(*topic), !first_image_applied_));
   }
-  const std::shared_ptr<Partition> partition = slot;
+  const std::shared_ptr<Partition> partition = Find(id)->shared_from_this();
   partition->Apply(*state);  // it says in which log directory the replica is
   if (is_new) Open(partition);
 }
@@ -351,12 +349,8 @@ void ReplicaManager::Open(const std::shared_ptr<Partition>& partition) {
 }
 
 void ReplicaManager::Drop(const TopicPartition& id, const MetadataImage& previous) {
-  const auto it = partitions_.find(id);
-  if (it == partitions_.end()) return;
-  const std::shared_ptr<Partition> partition = std::move(it->second);
-  partitions_.erase(it);
-  QCHECK(by_id_.at(id) == partition.get());
-  by_id_.erase(id);
+  const std::shared_ptr<Partition> partition = partitions_.Take(id);
+  if (partition == nullptr) return;
   const Log* const log = partition->log();
   const LeaderEpoch log_epoch =
       log == nullptr ? kNoLeaderEpoch : log->latest_epoch().value_or(kNoLeaderEpoch);
@@ -408,7 +402,7 @@ bool ReplicaManager::IsWanted(const Partition& partition) const {
 }
 
 void ReplicaManager::WakeConsumersOfFollowers() {
-  for (const auto& [id, partition] : partitions_) {
+  for (const auto& [id, partition] : partitions_.all()) {
     if (partition->role() == Partition::Role::kFollower) partition->reads().watches().WakeAll();
   }
 }
@@ -429,8 +423,7 @@ void ReplicaManager::Stop(bool clean, Task done) {
   returns_.Stop();
   purgatory_.AnswerAll();
   departures_.DropWaiting();
-  auto partitions = std::exchange(partitions_, {});
-  by_id_.clear();
+  auto partitions = partitions_.TakeAll();
   // All are noted before the first retires, so that the stop ends once and last.
   for (const auto& [id, partition] : partitions) departures_.Begin(partition);
   for (const auto& [id, partition] : partitions) Retire(partition);
@@ -445,7 +438,7 @@ void ReplicaManager::FinishStop() {
 
 std::vector<TopicPartition> ReplicaManager::Leaderships() const {
   std::vector<TopicPartition> led;
-  for (const auto& [id, partition] : partitions_) {
+  for (const auto& [id, partition] : partitions_.all()) {
     if (partition->state().leader == options_.broker) led.push_back(id);
   }
   return led;
@@ -468,7 +461,7 @@ void ReplicaManager::OnFollowingChanged(Partition* partition) {
 void ReplicaManager::Observe(const std::string& topic, PartitionObserver* observer) {
   observers_.Set(topic, observer);
   if (observer == nullptr) return;
-  for (const auto& [id, partition] : partitions_) {
+  for (const auto& [id, partition] : partitions_.all()) {
     if (partition->log_name().topic != topic) continue;
     if (partition->role() == Partition::Role::kLeader) OnBecomeLeader(partition.get());
   }
@@ -495,7 +488,7 @@ void ReplicaManager::OnHighWatermarkMoved(Partition* partition) {
 // --- Retention, figures ---
 
 void ReplicaManager::ArmRetention() {
-  if (retention_timer_ != TimerId::kNone || stop_.has_begun || partitions_.empty()) return;
+  if (retention_timer_ != TimerId::kNone || stop_.has_begun || partitions_.all().empty()) return;
   retention_timer_ = env_.loop->RunAfter(options_.retention_check_interval, [this] {
     retention_timer_ = TimerId::kNone;
     RunRetention(TopicPartition{});
@@ -514,11 +507,11 @@ void ReplicaManager::RunRetention(TopicPartition from) {
   if (stop_.has_begun) return;
   if (shared_->barriers.cleanup.is_closed())
     return shared_->barriers.cleanup.Await([this, from] { RunRetention(from); });
-  auto it = partitions_.lower_bound(from);
-  for (int i = 0; i < kRetentionChunk && it != partitions_.end(); ++i, ++it) {
+  auto it = partitions_.all().lower_bound(from);
+  for (int i = 0; i < kRetentionChunk && it != partitions_.all().end(); ++i, ++it) {
     it->second->maintenance().RunRetention();
   }
-  if (it == partitions_.end()) {
+  if (it == partitions_.all().end()) {
     ArmRetention();
     return;
   }
@@ -529,7 +522,7 @@ void ReplicaManager::RunRetention(TopicPartition from) {
 
 ReplicaManagerStats ReplicaManager::stats() const {
   ReplicaManagerStats stats;
-  for (const auto& [id, partition] : partitions_) {
+  for (const auto& [id, partition] : partitions_.all()) {
     ++stats.partitions;
     if (partition->role() == Partition::Role::kOffline) ++stats.offline_partitions;
     if (partition->is_away()) ++stats.away_partitions;

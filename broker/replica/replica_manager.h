@@ -27,7 +27,6 @@
 #include <utility>
 #include <vector>
 
-#include "absl/container/flat_hash_map.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/blocking_pool.h"
@@ -54,6 +53,7 @@
 #include "broker/replica/observers.h"
 #include "broker/replica/partition/partition.h"
 #include "broker/replica/partition/partition_observer.h"
+#include "broker/replica/partition_table.h"
 #include "broker/replica/replica_api.h"
 #include "metadata/metadata_delta.h"
 #include "metadata/metadata_image.h"
@@ -288,7 +288,7 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   // if there are more.
   std::optional<TopicPartition> ReadReplicas(const TopicPartition& from, size_t count,
                                              std::vector<ReplicaReading>* out) const;
-  size_t replica_count() const { return partitions_.size(); }
+  size_t replica_count() const { return partitions_.all().size(); }
   // Those with a Partition::unreadable_why; valid until the next task of the loop.
   std::vector<const Partition*> UnreadableReplicas() const;
   // How many log directories have failed.
@@ -359,8 +359,7 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   TimeChecker times_;
   RetentionLog retention_log_;
   ImagePtr image_;
-  std::map<TopicPartition, std::shared_ptr<Partition>> partitions_;
-  absl::flat_hash_map<TopicPartition, Partition*> by_id_;  // the same, for lookups alone
+  PartitionTable partitions_;
 
   Departures departures_;
   // Those of them whose logs are not removed (quarantine_rules.h).

@@ -22,7 +22,7 @@ void ReplicaManager::OnDirectoryHangs(const std::string& directory, const absl::
 
 void ReplicaManager::OnDirectoryFailed(const std::string& directory, const absl::Status& why) {
   std::vector<std::shared_ptr<Partition>> lost;
-  for (const auto& [id, partition] : partitions_) {
+  for (const auto& [id, partition] : partitions_.all()) {
     // One that is still being opened does not know its directory.
     const LogDirectory* const disk = partition->seat().directory() != nullptr
                                          ? partition->seat().directory()
@@ -54,27 +54,27 @@ void ReplicaManager::OnDirectoryResponds(const std::string& directory) {
 
 DirectoryReturns::Env ReplicaManager::ReturnsEnv() {
   const auto renew = [this](const TopicPartition& id) {
-    std::shared_ptr<Partition>& slot = partitions_.at(id);
-    slot = std::make_shared<Partition>(shared_, slot->log_name(), slot->config(),
-                                       /*found_at_start=*/true);
-    by_id_.at(id) = slot.get();
-    slot->Apply(*image_->FindPartition(id));
-    Open(slot);
+    const Partition& failed = *partitions_.all().at(id);
+    const auto renewed = std::make_shared<Partition>(shared_, failed.log_name(), failed.config(),
+                                                     /*found_at_start=*/true);
+    partitions_.Put(id, renewed);
+    renewed->Apply(*image_->FindPartition(id));
+    Open(renewed);
   };
   const auto on_returned = [this](const std::string& directory) {
     SetAsideUnassigned();
     mover_.OnDirectoryReturned(directory);
     if (env_.on_directory_returned) env_.on_directory_returned(directory);
   };
-  return {shared_.get(), &partitions_, [this] { return first_image_applied_ && !is_applying_; },
-          renew, on_returned};
+  return {shared_.get(), &partitions_.all(),
+          [this] { return first_image_applied_ && !is_applying_; }, renew, on_returned};
 }
 
 void ReplicaManager::SetStalledDirectories(std::vector<Uuid> ids) {
   if (ids == logs_.directories().stalled()) return;
   logs_.directories().SetStalled(std::move(ids));
   // A high watermark may be waiting for a replica that can no longer join.
-  for (const auto& [id, partition] : partitions_) partition->leading().AdvanceHighWatermark();
+  for (const auto& [id, partition] : partitions_.all()) partition->leading().AdvanceHighWatermark();
 }
 
 }  // namespace quorate

@@ -173,7 +173,7 @@ void ReplicaManager::DescribeDirectories(const std::optional<std::set<TopicParti
       if (const Partition* const partition = Find(id)) add(*partition);
     }
   } else {
-    for (const auto& [id, partition] : partitions_) add(*partition);
+    for (const auto& [id, partition] : partitions_.all()) add(*partition);
   }
   env_.pool->RunThen(
       env_.loop,
@@ -194,7 +194,7 @@ void ReplicaManager::DescribeDirectories(const std::optional<std::set<TopicParti
 bool ReplicaManager::IsOutdated(const std::string& directory) {
   if (!outdated_directories_) {
     outdated_directories_.emplace();
-    for (const auto& [id, partition] : partitions_) {
+    for (const auto& [id, partition] : partitions_.all()) {
       if (HasWrongDisk(options_.broker, partition->state().recovery) &&
           outdated_directories_->insert(partition->directory()).second) {
         LOG(WARNING) << "no replica moves from or to " << partition->directory()

@@ -24,7 +24,7 @@ void ReplicaManager::Read(BrokerReadings* out) const {
 
 std::optional<TopicPartition> ReplicaManager::ReadReplicas(const TopicPartition& from, size_t count,
                                                            std::vector<ReplicaReading>* out) const {
-  for (auto it = partitions_.lower_bound(from); it != partitions_.end(); ++it) {
+  for (auto it = partitions_.all().lower_bound(from); it != partitions_.all().end(); ++it) {
     if (count-- == 0) return it->first;
     const Log* const log = it->second->log();
     if (log == nullptr) continue;
@@ -36,14 +36,14 @@ std::optional<TopicPartition> ReplicaManager::ReadReplicas(const TopicPartition&
 
 std::vector<const Partition*> ReplicaManager::UnreadableReplicas() const {
   std::vector<const Partition*> unreadable;
-  for (const auto& [id, partition] : partitions_) {
+  for (const auto& [id, partition] : partitions_.all()) {
     if (!partition->unreadable_why().ok()) unreadable.push_back(partition.get());
   }
   return unreadable;
 }
 
 void ReplicaManager::AddLeadersTo(pb::Cut* cut) const {
-  for (const auto& [id, partition] : partitions_) {
+  for (const auto& [id, partition] : partitions_.all()) {
     const LeaderState* const leader = partition->leader_state();
     if (leader == nullptr) continue;
     const Log& log = *partition->log();

@@ -31,8 +31,7 @@ struct StoredRecords {
   std::map<PartitionName, LastAborts> aborts;
 };
 // REQUIRES: no topic's name has a dot.
-StoredRecords RecordsOnDisk(const SimNode& node,
-                            const std::string& log_dir = SimNode::kDirectory);
+StoredRecords RecordsOnDisk(const SimNode& node, const std::string& log_dir = SimNode::kDirectory);
 
 // The batches of the node's replica below its high watermark, as far as they can be read.
 // REQUIRES: the replica is open.

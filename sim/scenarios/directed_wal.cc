@@ -29,8 +29,8 @@ void SmallAppendsOnTwoDisks(Scenario* scenario) {
   scenario->log_dirs = 2;
 }
 
-// The fsyncs of a checkpoint fail on one of two disks, and then the machine loses power. Its own files
-// must still have every committed record.
+// The fsyncs of a checkpoint fail on one of two disks, and then the machine loses power. Its own
+// files must still have every committed record.
 void G28b(Stage& stage) {
   SeededRandom random(stage.scenario().seed);
   SimNode& node = stage.node(1);
@@ -61,8 +61,8 @@ void G28b(Stage& stage) {
   stage.WaitForAllInSync();
 }
 
-// Both in-sync replicas lose power, and the WAL of one is corrupt. That one reports its fault and is
-// switched off, so the other one must lead without it.
+// Both in-sync replicas lose power, and the WAL of one is corrupt. That one reports its fault and
+// is switched off, so the other one must lead without it.
 void G28c(Stage& stage) {
   SeededRandom random(stage.scenario().seed);
   SimNode& faulty = stage.node(1);

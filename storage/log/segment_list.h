@@ -48,7 +48,7 @@ class SegmentList {
 
  private:
   Map segments_;
-  Segment* active_ = nullptr;  // the last of them
+  Segment* active_ = nullptr;                        // the last of them
   mutable std::vector<const Segment*> open_sealed_;  // most recently used last
 };
 

@@ -61,8 +61,8 @@ class WriteQueue {
     done(work.TakeResult());
   }
 
-  // Runs `task`, which may begin a write, in a later turn of the loop. A turn admits only as many as
-  // the loop may write at once. So each append of a large request runs from its checks to its
+  // Runs `task`, which may begin a write, in a later turn of the loop. A turn admits only as many
+  // as the loop may write at once. So each append of a large request runs from its checks to its
   // acknowledgement in one go, while its state is in the processor's cache.
   void Admit(Task task);
 
@@ -132,7 +132,7 @@ class WriteQueue {
   BlockingPool* const thread_;
   BlockingPool* const relief_;
   const int64_t max_held_bytes_;
-  const Micros max_wait_;  // this directory's share of kMaxWaitOnLoop
+  const Micros max_wait_;      // this directory's share of kMaxWaitOnLoop
   std::deque<Task> admitted_;  // a turn is posted unless it is empty
   std::deque<std::unique_ptr<Write>> waiting_;
   std::deque<MonoTime> running_;  // when each group was handed over
