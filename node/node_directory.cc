@@ -118,7 +118,7 @@ absl::StatusOr<DirectoryIdentity> ReadDirectoryIdentity(FileSystem& files,
     return Kafkas(directory, " with ZooKeeper");
   }
   if (IsKafkas(files, directory, text)) return Kafkas(directory, "");
-  if (values["version"] != "1" && values["version"] != kVersionWithWal) {
+  if (values["version"] != "1" && !values["version"].starts_with(kVersionWithWal)) {
     return absl::DataLossError(
         absl::StrFormat("%s: version '%s', only 1 is known", path, values["version"]));
   }

@@ -23,6 +23,7 @@
 #include "storage/inspect/log_check.h"
 #include "storage/log_files.h"
 #include "storage/wal/wal_mark.h"
+#include "storage/wal/wal_reader.h"
 #include "storage/wal/wal_replay.h"
 
 namespace quorate {
@@ -112,6 +113,11 @@ class Inspection {
       Q_ASSIGN_OR_RETURN(names, files_.List(directory_));
     }
     if (HoldsLog(names)) return std::vector{std::exchange(directory_, ParentOf(directory_))};
+    // A power loss may have left none of its files.
+    if (ParentOf(directory_) != directory_ && HasWal(files_, ParentOf(directory_)) &&
+        !files_.Exists(directory_ + "/meta.properties")) {
+      return AwaitsReplay();
+    }
     // Only when it is named: in a whole directory, a log may be missing because it was moved.
     if (auto missing = CheckMissingLog(&files_, ParentOf(directory_),
                                        directory_.substr(directory_.rfind('/') + 1))) {
@@ -138,6 +144,27 @@ class Inspection {
     return logs;
   }
 
+  absl::Status AwaitsReplay() const {
+    return absl::NotFoundError(absl::StrFormat(
+        "%s has no log files, but its records may be in the write-ahead log. To replay that, start "
+        "the node or run: quorate log repair %s",
+        directory_, ShellWord(ParentOf(directory_))));
+  }
+
+  // What a start would report of the write-ahead log.
+  absl::Status CheckWal() {
+    const auto skip = [](const WalEntry&, std::string_view) { return absl::OkStatus(); };
+    Q_ASSIGN_OR_RETURN(const std::string fault, ReadWal(files_, directory_, {}, skip));
+    if (fault.empty()) {
+      NoteUnreplayedWal(files_, directory_);
+      return absl::OkStatus();
+    }
+    checked_.push_back({directory_, {}});
+    checked_.back().report.findings.push_back(
+        {"", "write-ahead log: " + fault + ", so partitions may lack acknowledged records"});
+    return absl::OkStatus();
+  }
+
   absl::Status Lock() {
     const std::string path = directory_ + "/.lock";
     if (!files_.Exists(path)) return absl::OkStatus();
@@ -161,7 +188,6 @@ class Inspection {
       checked_.clear();
       Q_ASSIGN_OR_RETURN(logs, FindLogs());
     }
-    NoteUnreplayedWal(files_, directory_);
     around_ = StoredDirectory::Read(&files_, directory_);
     for (const std::string& path : logs) {
       absl::StatusOr<LogReport> report = CheckLog(&files_, path, around_);
@@ -173,6 +199,7 @@ class Inspection {
       checked_.push_back({path, *std::move(report)});
     }
     log_count_ = static_cast<int64_t>(checked_.size());
+    Q_RETURN_IF_ERROR(CheckWal());
     if (is_whole_directory_ && !around_.findings.empty()) {
       checked_.push_back({directory_, {}});
       checked_.back().report.findings = around_.findings;

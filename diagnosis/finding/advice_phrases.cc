@@ -63,7 +63,9 @@ constexpr RemedyPhrase kRemedyPhrases[] = {
      "name the directory that holds it in log.dirs of {ids:#broker} again, and restart that "
      "broker"},
     {Remedy::kAwaitLogs, "wait until the logs are open"},
-    {Remedy::kUseFormerDisk, "restart {ids:#broker} with the disk that it had before"},
+    {Remedy::kUseFormerDisk,
+     "restart {ids:#broker} with the disk that it had before, including its write-ahead log "
+     "(wal.*)"},
     {Remedy::kBringBackDisks, "bring back the disks that {ids:#broker} had"},
     {Remedy::kRestartWhenReadable, "restart {ids:#broker} once its log is readable"},
     {Remedy::kRestartWhenRepaired, "restart {ids:#broker} once its log is repaired"},

@@ -1,6 +1,7 @@
 #include "storage/wal/wal_mark.h"
 
 #include <algorithm>
+#include <charconv>
 
 #include "base/fault_point.h"
 #include "base/status_macros.h"
@@ -34,31 +35,41 @@ std::string WithVersion(std::string_view text, std::string_view version) {
   return changed;
 }
 
-}  // namespace
-
-absl::StatusOr<bool> HasWalMark(FileSystem& files, const std::string& directory) {
-  Q_ASSIGN_OR_RETURN(const std::string text, ReadIdentityText(files, directory));
-  return text.find(kVersionWithWal) != std::string::npos;
+std::optional<uint64_t> NonceIn(std::string_view text) {
+  const size_t at = text.find(kVersionWithWal);
+  if (at == std::string_view::npos) return std::nullopt;
+  text.remove_prefix(at + kVersionWithWal.size());
+  uint64_t nonce = 0;  // A malformed one matches no WAL.
+  std::from_chars(text.data(), text.data() + text.size(), nonce);
+  return nonce;
 }
 
-absl::Status SetWalMark(FileSystem& files, const std::string& directory, bool has_wal) {
+}  // namespace
+
+absl::StatusOr<std::optional<uint64_t>> ReadWalMark(FileSystem& files,
+                                                    const std::string& directory) {
+  Q_ASSIGN_OR_RETURN(const std::string text, ReadIdentityText(files, directory));
+  return NonceIn(text);
+}
+
+absl::Status SetWalMark(FileSystem& files, const std::string& directory,
+                        std::optional<uint64_t> nonce) {
   Q_ASSIGN_OR_RETURN(const std::string text, ReadIdentityText(files, directory));
   if (text.empty()) return absl::OkStatus();
   // An earlier attempt may have failed after its rename.
-  if ((text.find(kVersionWithWal) != std::string::npos) == has_wal)
-    return files.SyncDirectory(directory);
-  return files.WriteFileAtomically(
-      directory + "/meta.properties",
-      WithChecksumLine(WithVersion(text, has_wal ? kVersionWithWal : "1")));
+  if (NonceIn(text) == nonce) return files.SyncDirectory(directory);
+  const std::string version = nonce ? std::string(kVersionWithWal) + std::to_string(*nonce) : "1";
+  return files.WriteFileAtomically(directory + "/meta.properties",
+                                   WithChecksumLine(WithVersion(text, version)));
 }
 
 bool HasWal(FileSystem& files, const std::string& directory) {
   return files.Exists(directory + "/" + kWalStateName) ||
-         HasWalMark(files, directory).value_or(false);
+         ReadWalMark(files, directory).value_or(std::nullopt).has_value();
 }
 
 absl::Status RemoveWal(FileSystem& files, const std::string& directory, std::string_view suffix) {
-  Q_RETURN_IF_ERROR(SetWalMark(files, directory, false));
+  Q_RETURN_IF_ERROR(SetWalMark(files, directory, std::nullopt));
   FAILPOINT("wal.in_removal");
   // Data files without a state are leftovers, but a state without them is a disk fault.
   for (const std::string& name : {std::string(kWalStateName), WalFileName(0), WalFileName(1)}) {

@@ -97,13 +97,13 @@ std::string DescribeShortWal(const std::string& path, int64_t end) {
 absl::StatusOr<std::string> ReadWal(FileSystem& files, const std::string& directory,
                                     const StorageBugSwitches& bugs, WalVisitor visit) {
   const std::string state_path = directory + "/" + kWalStateName;
-  if (!files.Exists(state_path)) {
-    Q_ASSIGN_OR_RETURN(const bool is_expected, HasWalMark(files, directory));
-    return is_expected ? state_path + " is missing" : "";
-  }
+  Q_ASSIGN_OR_RETURN(const std::optional<uint64_t> mark, ReadWalMark(files, directory));
+  if (!files.Exists(state_path)) return mark.has_value() ? state_path + " is missing" : "";
   Q_ASSIGN_OR_RETURN(const std::string bytes, files.ReadFile(state_path));
   const std::optional<WalState> state = WalState::Parse(bytes);
   if (!state.has_value()) return state_path + " is corrupt";
+  if (mark.value_or(state->nonce) != state->nonce)
+    return state_path + " is from another run or another directory";
   std::string fault;
   int64_t oldest_end = 0;
   for (size_t i = 0; i < state->synced_bytes.size(); ++i) {

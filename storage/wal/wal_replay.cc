@@ -29,8 +29,15 @@ constexpr size_t kMaxReplayBuffered = 16 << 20;
 // The replay into one log.
 class LogReplay {
  public:
-  LogReplay(FileSystem* files, std::string path, const Uuid& topic_id)
-      : files_(files), path_(std::move(path)), topic_id_(topic_id) {}
+  // `may_be_outdated`: an operator has put the log and the WAL together, so the log may have been
+  // written since.
+  LogReplay(FileSystem* files, const std::string& directory, const std::string& name,
+            const Uuid& topic_id, bool may_be_outdated)
+      : files_(files),
+        directory_(directory),
+        path_(directory + "/" + name),
+        topic_id_(topic_id),
+        may_be_outdated_(may_be_outdated) {}
 
   // Finds what the log has.
   absl::Status Load() {
@@ -60,6 +67,7 @@ class LogReplay {
     const absl::StatusOr<RecordBatchView> first = RecordBatchView::ParseHeader(batches);
     Q_RETURN_IF_ERROR(first.status());
     if (first->base_offset() < flushed_) return absl::OkStatus();
+    if (IsSuperseded(*first)) return absl::OkStatus();
     // A log that was copied from another replica may have rolled at other offsets.
     const auto later = segments_.upper_bound(entry.segment);
     if (later != segments_.end() && *later <= first->base_offset()) return absl::OkStatus();
@@ -102,7 +110,9 @@ class LogReplay {
     return bugs.wal_forgets_epochs ? absl::OkStatus() : NoteEpochs();
   }
 
+  const std::string& directory() const { return directory_; }
   bool has_written() const { return has_written_; }
+  bool is_missing() const { return !files_->IsDirectory(path_); }
 
  private:
   // Replayed batches of one leader epoch.
@@ -117,6 +127,13 @@ class LogReplay {
   absl::StatusOr<std::string> ReadIfPresent(std::string_view name) const {
     absl::StatusOr<std::string> bytes = files_->ReadFile(PathOf(name), INT32_MAX);
     return absl::IsNotFound(bytes.status()) ? std::string() : bytes;
+  }
+
+  // Whether a later leader has given the batch's offsets away.
+  bool IsSuperseded(const RecordBatchView& batch) const {
+    if (!may_be_outdated_ || !manifest_.has_value()) return false;
+    return manifest_->epochs.EpochAt(batch.base_offset()).value_or(kNoLeaderEpoch) >
+           batch.leader_epoch();
   }
 
   // Whether the entry's segment is missing because it was never synced. It is then in the WAL from
@@ -157,8 +174,10 @@ class LogReplay {
   }
 
   FileSystem* const files_;
+  const std::string directory_;
   const std::string path_;
   const Uuid topic_id_;
+  const bool may_be_outdated_;
   std::optional<Uuid> stored_id_;
   std::optional<LogManifest> manifest_;
   std::optional<Offset> start_;
@@ -174,7 +193,9 @@ class LogReplay {
 }  // namespace
 
 absl::StatusOr<WalReplay> ReplayWal(FileSystem& files, const std::string& directory,
-                                    const StorageBugSwitches& bugs) {
+                                    const StorageBugSwitches& bugs,
+                                    const MovedLogFinder& find_moved) {
+  Q_ASSIGN_OR_RETURN(const std::optional<uint64_t> mark, ReadWalMark(files, directory));
   WalReplay replay;
   std::map<std::string, LogReplay, std::less<>> logs;
   size_t buffered = 0;
@@ -182,7 +203,11 @@ absl::StatusOr<WalReplay> ReplayWal(FileSystem& files, const std::string& direct
     auto log = logs.find(entry.log);
     if (log == logs.end()) {
       const std::string name(entry.log);
-      log = logs.try_emplace(name, &files, directory + "/" + name, entry.topic_id).first;
+      const bool may_have_moved = find_moved && !files.IsDirectory(directory + "/" + name);
+      const std::string moved_to = may_have_moved ? find_moved(name) : "";
+      const bool may_be_outdated = !mark.has_value() || !moved_to.empty();
+      const std::string& place = moved_to.empty() ? directory : moved_to;
+      log = logs.try_emplace(name, &files, place, name, entry.topic_id, may_be_outdated).first;
       Q_RETURN_IF_ERROR(log->second.Load());
     }
     Q_RETURN_IF_ERROR(log->second.Add(entry, batches));
@@ -194,21 +219,32 @@ absl::StatusOr<WalReplay> ReplayWal(FileSystem& files, const std::string& direct
     return absl::OkStatus();
   };
   Q_ASSIGN_OR_RETURN(replay.fault, ReadWal(files, directory, bugs, add));
-  std::vector<std::string> written;
+  std::map<std::string, std::vector<std::string>> written;  // by log directory
   for (auto& [name, log] : logs) {
     Q_RETURN_IF_ERROR(log.Finish(bugs));
-    if (log.has_written()) written.push_back(name);
+    if (log.is_missing()) replay.missing.push_back(name);
+    if (log.has_written()) written[log.directory()].push_back(name);
   }
-  replay.logs = std::ssize(written);
-  if (!written.empty()) Q_RETURN_IF_ERROR(files.SyncAll(directory, written));
+  for (const auto& [place, names] : written) {
+    replay.logs += std::ssize(names);
+    Q_RETURN_IF_ERROR(files.SyncAll(place, names));
+  }
   return replay;
 }
 
 absl::Status EmptyWal(FileSystem& files, const std::string& directory) {
   if (!HasWal(files, directory)) return absl::OkStatus();
   Q_ASSIGN_OR_RETURN(const WalReplay replay, ReplayWal(files, directory));
-  if (replay.fault.empty()) return RemoveWal(files, directory);
-  return absl::DataLossError(replay.fault + "; only a start of the node can report that");
+  if (!replay.fault.empty()) {
+    return absl::DataLossError(
+        replay.fault +
+        ", so partitions may lack acknowledged records. Put the files of the "
+        "write-ahead log back, or start the node, which reports the fault");
+  }
+  if (replay.missing.empty()) return RemoveWal(files, directory);
+  return absl::FailedPreconditionError(
+      "the write-ahead log has records of " + directory + "/" + replay.missing.front() +
+      ", which is missing. Put it back, or start the node, which finds it in any of log.dirs");
 }
 
 }  // namespace quorate

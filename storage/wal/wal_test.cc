@@ -248,6 +248,60 @@ TEST(WalTest, EachFileThatIsMissingOrOutdatedIsAFault) {
   }
 }
 
+// The files of a WAL, which an operator takes away and puts back.
+class SavedWal {
+ public:
+  explicit SavedWal(MemoryFileSystem& files) {
+    for (const char* path : {"data/wal.0", "data/wal.1", "data/wal.state"})
+      saved_.emplace_back(path, *files.ReadFile(path));
+  }
+  void PutBack(MemoryFileSystem& files) const {
+    for (const auto& [path, bytes] : saved_) QCHECK(files.WriteFileAtomically(path, bytes).ok());
+  }
+
+ private:
+  std::vector<std::pair<std::string, std::string>> saved_;
+};
+
+// A later run writes "later" at offset 1, where the returned WAL has one of three other records.
+SavedWal OutdateWal(WalWorld& world) {
+  QCHECK(world.Append("a").ok() && world.Checkpoint().ok());
+  for (int i = 0; i < 3; ++i) QCHECK(world.Append("b").ok());
+  SavedWal saved(world.files);
+  QCHECK(world.Truncate(Offset(1)).ok() && world.writer->Remove({}).ok());
+  world.LosePower();
+  QCHECK(world.Open().ok() && world.Append("later", /*epoch=*/2).ok() && world.Checkpoint().ok());
+  return saved;
+}
+
+TEST(WalTest, TheWalOfAnEarlierRunOverwritesNothing) {
+  for (const bool has_stopped_cleanly : {false, true}) {
+    WalWorld world;
+    const SavedWal saved = OutdateWal(world);
+    ASSERT_TRUE(!has_stopped_cleanly || world.writer->Remove({}).ok());
+    world.LosePower();
+    saved.PutBack(world.files);
+    // After a crash, it has replaced a WAL that was needed.
+    EXPECT_EQ(world.Fault().empty(), has_stopped_cleanly);
+    ASSERT_TRUE(world.Open().ok());
+    EXPECT_EQ(RecordsOf(*world.log, Offset(0)), WalWorld::Records({{0, "a"}, {1, "later"}}));
+  }
+}
+
+TEST(WalTest, AReplayFollowsALogThatWasMovedToAnotherDirectory) {
+  WalWorld world;
+  ASSERT_TRUE(world.Append("a").ok() && world.Checkpoint().ok() && world.Append("b").ok());
+  world.LosePower();
+  ASSERT_TRUE(world.files.CreateDirectories("other").ok());
+  ASSERT_TRUE(world.files.Rename("data/t-0", "other/t-0").ok());
+  EXPECT_TRUE(absl::IsFailedPrecondition(EmptyWal(world.files, "data")));
+  const auto find = [](const std::string&) { return std::string("other"); };
+  EXPECT_EQ(ReplayWal(world.files, "data", {}, find)->logs, 1);
+  ASSERT_TRUE(world.files.Rename("other/t-0", "data/t-0").ok());
+  ASSERT_TRUE(world.Open().ok());
+  EXPECT_EQ(RecordsOf(*world.log, Offset(0)), WalWorld::Records({{0, "a"}, {1, "b"}}));
+}
+
 TEST(WalTest, TheDirectoryIsMarkedFromTheFirstGroupUntilTheRemoval) {
   WalWorld world;
   EXPECT_FALSE(HasWal(world.files, "data"));

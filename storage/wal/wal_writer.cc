@@ -48,7 +48,7 @@ absl::Status WalWriter::Create() {
     Q_RETURN_IF_ERROR(StoreState(oldest()));
   }
   FAILPOINT("wal.in_creation");
-  Q_RETURN_IF_ERROR(SetWalMark(*files_, directory_, true));
+  Q_RETURN_IF_ERROR(SetWalMark(*files_, directory_, nonce_));
   data_ = std::move(data);
   return absl::OkStatus();
 }

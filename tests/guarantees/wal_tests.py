@@ -8,7 +8,7 @@ from harness import wal
 from harness.brokers import Brokers
 from harness.command import quorate
 from harness.faults.power import PowerSupply
-from harness.fixture import create, flip, produce_lines
+from harness.fixture import CLUSTER, create, flip, produce_lines
 from harness.keyed_load import KeyedLoad
 from harness.wait import check, eventually
 
@@ -29,7 +29,7 @@ def corrupt(node):
 
 def check_fault_is_reported(node):
     assert "may lack acknowledged records" in node.log()
-    assert "wal.state.stray" in wal.files(node)
+    assert "wal.state.corrupt" in wal.files(node)
 
 
 def why(node):
@@ -95,6 +95,8 @@ def test_a_single_replica_with_a_bad_wal_waits_for_an_operator(fixture, damage):
     load.flush()
     power.cut()
     damage(node)
+    code, out, _ = quorate("log", "check", node.data_dir)
+    assert code == 4 and "may lack acknowledged records" in out, out
     node.start()
     check_fault_is_reported(node)
     eventually(lambda: check("no online replica has all acknowledged" in (text := why(node)), text),
@@ -105,6 +107,27 @@ def test_a_single_replica_with_a_bad_wal_waits_for_an_operator(fixture, damage):
                            "-c", "unclean.leader.election.enable=true")
     assert code == 0, err
     assert load.lost() > 0
+
+
+def test_a_replay_finds_partitions_that_were_moved_to_another_directory(fixture):
+    power, node = PowerSupply(), fixture.node(cluster=None)
+    first, second = node.data_dir / "a", node.data_dir / "b"
+    node.cluster_id = CLUSTER
+    node.write_config([f"log.dirs={first},{second}"])
+    node.format()
+    load = KeyedLoad(node.start(env=power.env(node)).address)
+    with load.running():
+        load.await_progress()
+        eventually(lambda: (second / "wal.state").exists(), "there is no WAL")
+        load.await_progress()
+    load.flush()
+    power.cut()
+    moved = list(second.glob(f"{load.topic}-*"))
+    assert moved
+    for partition in moved:
+        partition.rename(first / partition.name)
+    node.start()
+    load.check_exactly_once()
 
 
 def test_a_single_replica_survives_a_bad_last_batch(fixture):

@@ -91,10 +91,14 @@ void TraceOrigin(LogPlaces& places, const LogDirectory* directory, const std::st
 }  // namespace
 
 absl::StatusOr<BrokerEpoch> LogPlaces::Load() {
+  std::vector<std::string> responsive;
+  for (const auto& directory : directories) {
+    if (!directory->hangs()) responsive.push_back(directory->path());
+  }
   std::optional<BrokerEpoch> epoch;
   for (const auto& directory : directories) {
     if (!directory->hangs()) {
-      const absl::Status recovered = RecoverWal(env, directory->path(), bugs.storage);
+      const absl::Status recovered = RecoverWal(env, directory->path(), responsive, bugs.storage);
       if (absl::IsResourceExhausted(recovered) || (!recovered.ok() && directories.size() == 1))
         return recovered;
       if (!recovered.ok()) directory->Fail(recovered);

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "broker/replica/log_dirs/log_dirs_env.h"
@@ -16,8 +17,9 @@ namespace quorate {
 // Replays and removes the WAL, if there is one. A WAL that is corrupt or missing is a disk fault.
 // The directory's note then stops naming the last process, so that the controller treats its logs
 // like those of an outdated disk. REQUIRES: the broker has not registered.
+// `others`: the log directories into which an operator may have moved logs.
 // DURABLE: when OK. ERRORS: as FileSystem; the WAL then stays.
 absl::Status RecoverWal(const LogDirsEnv& env, const std::string& directory,
-                        const StorageBugSwitches& bugs);
+                        const std::vector<std::string>& others, const StorageBugSwitches& bugs);
 
 }  // namespace quorate
