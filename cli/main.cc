@@ -5,6 +5,7 @@
 
 #include "base/posix/own_binary.h"
 #include "cli/commands/commands.h"
+#include "cli/help/help_commands.h"
 #include "cli/kafka_tools/kafka_tools.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/output.h"
@@ -62,6 +63,7 @@ int Run(const std::vector<std::string>& words) {
   RegisterKafkaMetadataQuorum(root);
   RegisterKafkaMetadataShell(root);
   RegisterKafkaReassign(root);
+  RegisterHelpCommands(&line, FullVersion());
   // The commands that remove or grant.
   for (const char* path : {"acl suggest",         "user set",
                            "user delete",         "user disconnect",

@@ -343,7 +343,7 @@ void AddMoving(Command command, const std::shared_ptr<MoveOptions>& options) {
            absl::StrFormat("Total replication throttle per second, such as 80MB, or unlimited; "
                            "also applies to reassignments in progress (default: %s)",
                            SizeText(kUsualMoveSpeed)))
-      .Check({"SPEED", [](const std::string& value) {
+      .Check({"", [](const std::string& value) {
                 return ParseSpeed(value) ? ""
                                          : "a rate of at least 1kB, such as 80MB, or unlimited";
               }});

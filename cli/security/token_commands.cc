@@ -150,7 +150,7 @@ void RegisterTokenCommands(Command app) {
     return command;
   };
   const ValueCheck span = {
-      "30m, 12h, 7d", [](const std::string& text) {
+      "such as 30m, 12h or 7d", [](const std::string& text) {
         return ParseSpan(text).value_or(0) > 0 ? "" : "write a time such as 30m, 12h or 7d";
       }};
 

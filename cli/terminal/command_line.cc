@@ -3,12 +3,19 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cstdio>
+#include <limits>
+#include <set>
+#include <span>
 #include <sstream>
 #include <utility>
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "base/check.h"
+#include "cli/terminal/completion.h"
+#include "cli/terminal/help_page.h"
 #include "cli/terminal/output.h"
+#include "cli/terminal/table.h"
 #include "cli/terminal/terminal.h"
 #include "cli/terminal/text.h"
 #include "cli/terminal/usage.h"
@@ -101,6 +108,24 @@ void RejectOptionsAsValues(const CLI::App& command, const std::vector<std::strin
   }
 }
 
+// Kafka's tools take -t=ID for -t ID. CLI11 would keep the equals sign in the value.
+void SplitShortOptions(const CLI::App& command, std::vector<std::string>* words) {
+  const auto takes_value = [&command](const std::string& word) {
+    const CLI::Option* const option =
+        word.starts_with('-') ? command.get_option_no_throw(word) : nullptr;
+    return option != nullptr && option->get_items_expected_min() > 0;
+  };
+  for (auto word = words->begin(); word != words->end() && *word != "--"; ++word) {
+    if (word->size() > 2 && (*word)[2] == '=' && takes_value(word->substr(0, 2))) {
+      const std::string value = word->substr(3);
+      word->resize(2);
+      word = words->insert(word + 1, value);
+    } else if (takes_value(*word) && word + 1 != words->end()) {
+      ++word;
+    }
+  }
+}
+
 // A script may append the servers to a suggested command that has them already.
 void DropRepeatedServers(std::vector<std::string>* words) {
   const auto first = std::ranges::find(*words, "--bootstrap-server");
@@ -125,8 +150,16 @@ void PrepareWords(const CLI::App& app, std::vector<std::string>* words) {
   if (command->get_prefix_command() && mark != words->end()) words->erase(mark);
   if (command->get_prefix_command()) return;
   RejectOptionsAsValues(*command, *words);
+  SplitShortOptions(*command, words);
   DropRepeatedServers(words);
   MakeEmptyValuesExplicit(*command, words);
+}
+
+std::vector<std::string> SortedNames(const std::set<CLI::Option*>& options) {
+  std::vector<std::string> names;
+  for (const CLI::Option* const option : options) names.push_back(option->get_name());
+  std::ranges::sort(names);
+  return names;
 }
 
 }  // namespace
@@ -153,11 +186,14 @@ Option Option::Describe(const std::string& sentence) {
 
 Option Option::OneOf(const std::vector<std::string>& values) {
   option_->check(CLI::IsMember(values));
+  help_->choices = values;
   return *this;
 }
 
 Option Option::Between(int least, int most) {
   option_->check(CLI::Range(least, most));
+  help_->range = most == std::numeric_limits<int>::max() ? absl::StrFormat("at least %d", least)
+                                                         : absl::StrFormat("%d to %d", least, most);
   return *this;
 }
 
@@ -165,6 +201,7 @@ Option Option::Check(const ValueCheck& check) {
   option_->check(CLI::Validator(
       [complaint = check.complaint](const std::string& value) { return complaint(value); },
       check.range));
+  if (!check.range.empty()) help_->range = check.range;
   return *this;
 }
 
@@ -221,7 +258,12 @@ Option Command::Add(const std::string& names, Value* value, const std::string& s
       return text;
     });
   }
-  return Option(option);
+  OptionHelp* const help = &line_->option_help_[option];
+  help->value = std::is_integral_v<Value>         ? OptionHelp::Value::kInteger
+                : std::is_floating_point_v<Value> ? OptionHelp::Value::kNumber
+                                                  : OptionHelp::Value::kText;
+  help->is_repeatable = std::is_same_v<Value, std::vector<std::string>>;
+  return Option(option, help);
 }
 template Option Command::Add(const std::string&, std::string*, const std::string&);
 template Option Command::Add(const std::string&, int*, const std::string&);
@@ -231,10 +273,14 @@ template Option Command::Add(const std::string&, double*, const std::string&);
 template Option Command::Add(const std::string&, std::vector<std::string>*, const std::string&);
 
 Option Command::AddFlag(const std::string& names, bool* value, const std::string& sentence) {
-  return Option(app_->add_flag(names, *value, sentence));
+  CLI::Option* const option = app_->add_flag(names, *value, sentence);
+  return Option(option, &line_->option_help_[option]);
 }
 
-Option Command::Get(const std::string& name) const { return Option(app_->get_option(name)); }
+Option Command::Get(const std::string& name) const {
+  CLI::Option* const option = app_->get_option(name);
+  return Option(option, &line_->option_help_[option]);
+}
 
 std::vector<std::string> Command::OptionNames() const {
   std::vector<std::string> names;
@@ -292,8 +338,13 @@ void Command::BeforeRun(std::function<int()> prepare) {
 CommandLine::CommandLine(const std::string& name, const std::string& sentence,
                          const std::string& version)
     : app_(std::make_unique<CLI::App>(sentence, name)) {
-  app_->set_version_flag("--version", version);
-  app_->set_help_all_flag("--help-all", "Show the help of every command");
+  app_->formatter_fn([this](const CLI::App* command, const std::string&, CLI::AppFormatMode mode) {
+    const auto format = mode == CLI::AppFormatMode::All ? AllHelpPages : HelpPage;
+    return format(Describe(*command), TerminalWidth());
+  });
+  app_->set_help_flag("-h,--help", "Show this help");
+  app_->set_version_flag("--version", version, "Print the version");
+  app_->set_help_all_flag("--help-all", "Also show the help of the commands below this one");
   app_->add_flag("--check-usage", only_checks_,
                  "Only check the command line that follows; run nothing");
 }
@@ -313,7 +364,62 @@ void CommandLine::RejectEmptyValues(const std::string& path, std::vector<std::st
   }
 }
 
+void CommandLine::GroupCommands(const std::string& heading, const std::vector<std::string>& names) {
+  const std::vector<std::string> known = CommandsOf(*app_);
+  for (const std::string& name : names) QCHECK(std::ranges::count(known, name) == 1);
+  groups_.push_back({heading, names});
+}
+
+void CommandLine::GroupOptions(const std::string& heading, const std::vector<std::string>& flags) {
+  for (const std::string& flag : flags) heading_of_flag_[flag] = heading;
+}
+
+OptionHelp CommandLine::Describe(const CLI::Option& option) const {
+  const auto known = option_help_.find(&option);
+  OptionHelp help = known == option_help_.end() ? OptionHelp() : known->second;
+  if (option.get_positional()) help.argument = option.get_name(/*positional=*/true);
+  for (const std::string& name : option.get_snames()) help.flags.push_back("-" + name);
+  for (const std::string& name : option.get_lnames()) help.flags.push_back("--" + name);
+  for (const std::string& flag : help.flags) {
+    if (heading_of_flag_.contains(flag)) help.heading = heading_of_flag_.at(flag);
+  }
+  help.sentence = option.get_description();
+  help.default_value = option.get_default_str();
+  help.is_required = option.get_required();
+  help.needs = SortedNames(option.get_needs());
+  help.excludes = SortedNames(option.get_excludes());
+  return help;
+}
+
+CommandHelp CommandLine::Describe(const CLI::App& command) const {
+  CommandHelp help;
+  help.path = command.get_name();
+  for (const CLI::App* above = command.get_parent(); above != nullptr; above = above->get_parent())
+    help.path = above->get_name() + " " + help.path;
+  help.names = command.get_aliases();
+  help.names.insert(help.names.begin(), command.get_name());
+  help.sentence = command.get_description();
+  help.footer = command.get_footer();
+  help.needs_command = command.get_require_subcommand_min() > 0;
+  help.takes_rest = command.get_prefix_command();
+  for (const CLI::Option* const option : command.get_options())
+    help.options.push_back(Describe(*option));
+  for (const CLI::App* const below : command.get_subcommands({}))
+    help.commands.push_back(Describe(*below));
+  if (&command == app_.get()) {
+    help.introduction = introduction_;
+    help.groups = groups_;
+  }
+  return help;
+}
+
+CommandHelp CommandLine::Describe() const { return Describe(*app_); }
+
 int CommandLine::Run(std::vector<std::string> words) {
+  if (words.size() > 1 && words[1] == kCompleteCommand) {
+    Print(CompletionsFor(Describe(), std::span(words).subspan(2)));
+    return kExitDone;
+  }
   try {
     // CLI11 takes the arguments alone, the last one first.
     if (!words.empty()) words.erase(words.begin());

@@ -19,6 +19,8 @@
 #include <string>
 #include <vector>
 
+#include "cli/terminal/command_help.h"
+
 namespace CLI {
 class App;
 class Option;
@@ -64,9 +66,10 @@ class Option {
 
  private:
   friend class Command;
-  explicit Option(CLI::Option* option) : option_(option) {}
+  Option(CLI::Option* option, OptionHelp* help) : option_(option), help_(help) {}
 
   CLI::Option* option_;
+  OptionHelp* help_;
 };
 
 // A handle; good as long as its CommandLine.
@@ -128,6 +131,15 @@ class CommandLine {
   // and which would otherwise mean "all" or 0. The options in `except` may have one.
   void RejectEmptyValues(const std::string& path, std::vector<std::string> except = {});
 
+  // What the first page of the help says before the usage.
+  void Introduce(const std::string& text) { introduction_ = text; }
+  // The first page lists these commands under `heading`, after the earlier groups. They must exist.
+  void GroupCommands(const std::string& heading, const std::vector<std::string>& names);
+  // Every page lists those of `flags` that its command has under `heading`.
+  void GroupOptions(const std::string& heading, const std::vector<std::string>& flags);
+  // The program with all its commands.
+  CommandHelp Describe() const;
+
   // Runs the command that `words`, from the program's name on, ask for, and returns its exit
   // code. Help and version go to stdout (kExitDone); why a command line is refused goes to stderr
   // (kExitUsage).
@@ -136,7 +148,15 @@ class CommandLine {
  private:
   friend class Command;
 
+  CommandHelp Describe(const CLI::App& command) const;
+  OptionHelp Describe(const CLI::Option& option) const;
+
   std::unique_ptr<CLI::App> app_;
+  std::string introduction_;
+  std::vector<CommandGroup> groups_;
+  std::map<std::string, std::string> heading_of_flag_;
+  // Has the fields that CLI11 does not keep: the kind of the value, its choices and its range.
+  std::map<const CLI::Option*, OptionHelp> option_help_;
   std::map<const CLI::App*, std::function<int()>> before_run_;
   int exit_code_ = 0;
   bool only_checks_ = false;

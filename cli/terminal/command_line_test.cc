@@ -127,6 +127,22 @@ TEST_F(CommandLineTest, AnOptionTakesOneValueEachTime) {
   EXPECT_EQ(configs_, (std::vector<std::string>{"a=1", "b=2"}));
 }
 
+TEST_F(CommandLineTest, AShortOptionMayHaveAnEqualsSignBeforeItsValue) {
+  EXPECT_EQ(Said({"topic", "create", "-c=-a=1", "-c", "-p=2", "-p=7", "orders"}), "");
+  EXPECT_EQ(configs_, (std::vector<std::string>{"-a=1", "-p=2"}));
+  EXPECT_EQ(exit_code_, 7);
+}
+
+TEST_F(CommandLineTest, TheDescriptionHasWhatAnOptionAccepts) {
+  const CommandHelp root = line_.Describe();
+  const CommandHelp& create = *root.CommandNamed("topic")->CommandNamed("create");
+  EXPECT_EQ(create.path, "quorate topic create");
+  EXPECT_EQ(create.OptionNamed("-p")->range, "1 to 9");
+  EXPECT_EQ(create.OptionNamed("--topic")->argument, "topic");
+  EXPECT_EQ(create.OptionNamed("--alone")->excludes,
+            std::vector<std::string>{"--bootstrap-server"});
+}
+
 TEST_F(CommandLineTest, AnOptionOfOneValueIsRefusedTwice) {
   EXPECT_NE(Said({"topic", "create", "t", "-p", "3", "-p", "4"})
                 .find("--partitions takes one value, and got 2: 3, 4"),
@@ -137,7 +153,7 @@ TEST_F(CommandLineTest, WhereACommandIsMissingAllAreShown) {
   for (const std::vector<std::string>& words :
        {std::vector<std::string>{}, std::vector<std::string>{"topic"}}) {
     const std::string said = Said(words);
-    EXPECT_NE(said.find("Subcommands"), std::string::npos) << said;
+    EXPECT_NE(said.find("Commands:"), std::string::npos) << said;
     EXPECT_EQ(said.find("error"), std::string::npos) << said;
   }
 }

@@ -47,7 +47,7 @@ def write_all(made: Build, folder: Path) -> None:
     for page in (ROOT / "docs").glob("*.md"):
         shutil.copy(page, share / "doc/quorate")
     help_of_all = help_text.read(made.binary, emulator=made.target.emulator)
-    completion.write(help_of_all, share)
+    completion.write(made, share)
     manuals.write(made, help_of_all, share)
 
 

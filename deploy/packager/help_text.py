@@ -1,11 +1,12 @@
-"""What the binary's own help says of its commands."""
+"""What the binary's own help says of its commands; cli/terminal/help_page.h has the layout."""
 import re
 import subprocess
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-INDENT = 30  # of the explanations
+INDENT = 28  # of the explanations
+ENTRY = re.compile(r"^  \S.*\n(?:    .*\n)*", re.M)
 
 
 @dataclass(frozen=True)
@@ -16,12 +17,12 @@ class Command:
     below: list["Command"]
 
     def section(self, heading: str) -> Iterator[tuple[str, str]]:
-        """The names and explanations that stand below `heading`."""
-        found = re.search(rf"^{heading}:\n((?:  .*\n)+)", self.said, re.M)
-        # An explanation stands behind its name, or below if the name is long.
-        for first, below in re.findall(rf"^(  \S.*)\n(?: {{{INDENT}}}(.*)\n)?",
-                                       found[1] if found else "", re.M):
-            yield (first.strip(), below) if below else (first[:INDENT].strip(), first[INDENT:])
+        """The names and explanations below each heading that matches the pattern `heading`."""
+        for entries in re.findall(rf"^(?:{heading}):\n((?:  .*\n)+)", self.said, re.M):
+            for entry in ENTRY.findall(entries):
+                # An explanation stands behind its names, or below them if they are long.
+                names, *explanation = re.split(rf"(?<=\S)  +|\n {{{INDENT}}}", entry.strip())
+                yield " ".join(names.split()), " ".join(explanation)
 
     def all(self) -> Iterator["Command"]:
         yield self
@@ -34,8 +35,9 @@ def read(binary: Path, name: str = "quorate", explanation: str = "",
     """The command `name` of the binary, with all below it."""
     said = subprocess.run([*emulator, binary, *name.split()[1:], "--help"], check=True, text=True,
                           stdout=subprocess.PIPE).stdout
-    command = Command(name, explanation or said.splitlines()[0].partition(": ")[2], said, [])
-    for names, text in command.section("Subcommands"):
+    summary = " ".join(said.partition("\n\n")[0].split())
+    command = Command(name, explanation or summary.partition(": ")[2], said, [])
+    for names, text in command.section("Commands.*"):
         word = names.split(",")[0]  # Aliases follow the name.
         command.below.append(read(binary, f"{name} {word}", text, emulator))
     return command

@@ -36,6 +36,7 @@ PARTIAL = {"topic offsets": 5, "topic offsets lone --time latest": 5, "group lis
 # The schema registry needs a cluster of its own: see the next test.
 # tests/backup takes a backup while a broker is down.
 OTHERS = (r"quickstart|server|format|storage|ready|produce|broker|log|chaos|simulate|"
+          r"help|version|completion|"
           r"config (set|unset|check|print)|topic (create|trim|restore)|group (reset|delete)|"
           r"cluster (up|down|list|init)|upgrade finish|transaction abort|metadata (undo|shell)|"
           r"quorum (add|remove|upgrade|rescue|rejoin)|security init|user (set|delete)|acl add|"

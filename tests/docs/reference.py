@@ -13,15 +13,17 @@ INTRODUCTION = """# Command reference
 This page is generated from `quorate COMMAND --help` by `tests/docs/update`. Do not edit it.
 """
 OPTION = re.compile(rf"^  -.*\n(?: {{{INDENT}}}.*\n)*", re.M)
+LONG_FLAG = re.compile(r"--[\w.-]+")
 COMMON_USES_MIN = 20  # An option with the same help in this many commands is explained once.
 
 
 def section(command: Command, common: list[str]) -> str:
-    summary, _, text = command.said.partition("\n")
-    flags = [f"`{option.split()[0].split(',')[-1]}`" for option in OPTION.findall(text)
+    summary, _, text = command.said.partition("\n\n")
+    summary = " ".join(summary.split())
+    flags = [f"`{LONG_FLAG.findall(option)[0]}`" for option in OPTION.findall(text)
              if option in common and "--help" not in option]
     text = OPTION.sub(lambda option: "" if option[0] in common else option[0], text)
-    text = re.sub(r"^Options:\n(?! )\n?| +$", "", text, flags=re.M).strip()
+    text = re.sub(r"^.*[Oo]ptions:\n(?! )\n?| +$", "", text, flags=re.M).strip()
     level = "#" * max(2, len(command.name.split()))
     shared = f"\n[Common options](#common-options): {', '.join(flags)}.\n" if flags else ""
     return f"{level} {command.name}\n\n{summary.rstrip('.')}.\n\n```text\n{text}\n```\n{shared}"

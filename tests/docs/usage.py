@@ -45,12 +45,12 @@ def check_arguments(command: Command, arguments: list[str]) -> Iterator[str]:
     if arguments and arguments[0] in subcommands(command):
         yield from check_arguments(subcommands(command)[arguments[0]], arguments[1:])
         return
-    needs_subcommand = command.below and not any(command.section("Positionals"))
+    needs_subcommand = command.below and not any(command.section("Arguments"))
     if needs_subcommand and arguments and arguments[0][:1].isalpha():
         yield f"`{command.name}` has no command {arguments[0]}"
         return
-    flags = {flag for names, _ in command.section("Options")
-             for flag in re.findall(r"-[\w.-]+", names.split()[0])}
+    flags = {flag for names, _ in command.section("Arguments|.*[Oo]ptions")
+             for flag in re.findall(r"(?<!\S)-[\w.-]+", names)}
     for argument in arguments:
         if argument == "--":
             return

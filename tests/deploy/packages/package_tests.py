@@ -237,7 +237,7 @@ def test_completion_and_manual(packages: Path) -> None:
         offered = machine.run("bash", "-c", """
             . /usr/share/bash-completion/completions/quorate
             COMP_WORDS=(quorate topic create --part) COMP_CWORD=3
-            $(complete -p quorate | grep -o "_shtab[a-z_]*") quorate --part create
+            $(complete -p quorate | grep -o "_quorate") quorate --part create
             echo "${COMPREPLY[@]}" """)
         assert offered == "--partitions\n", offered
         page = machine.run("zcat", "/usr/share/man/man1/quorate-topic-create.1.gz")
