@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -27,6 +26,7 @@
 #include "cluster/cluster_directory.h"
 #include "cluster/local_cluster.h"
 #include "cluster/readiness.h"
+#include "cluster/runtime_directory.h"
 #include "cluster/security_folder.h"
 #include "node/stop_signal.h"
 
@@ -57,26 +57,6 @@ int PortOf(int slot) {
 
 std::string LockPath(const std::string& registry, int port) {
   return absl::StrFormat("%s/%d.lock", registry, port);
-}
-
-// Of this user alone: what stands there is believed.
-absl::StatusOr<std::string> Registry() {
-  const char* runtime = std::getenv("XDG_RUNTIME_DIR");
-  struct stat found = {};
-  // `sudo -E` brings that of another user.
-  const bool has_own = runtime != nullptr && stat(runtime, &found) == 0 && found.st_uid == getuid();
-  const std::string path =
-      has_own ? std::string(runtime) + "/quorate-clusters"
-              : absl::StrFormat("%s/quorate-clusters-%d", TemporaryBase(), getuid());
-  if (mkdir(path.c_str(), 0700) != 0 && errno != EEXIST) {
-    return absl::InternalError(absl::StrFormat("%s: %s", path, strerror(errno)));
-  }
-  if (lstat(path.c_str(), &found) != 0 || !S_ISDIR(found.st_mode) || found.st_uid != getuid() ||
-      (found.st_mode & (S_IWGRP | S_IWOTH)) != 0) {
-    return absl::FailedPreconditionError(
-        absl::StrFormat("%s: not a directory private to this user", path));
-  }
-  return path;
 }
 
 json ToJson(const KeptCluster& cluster) {
@@ -264,7 +244,7 @@ absl::StatusOr<KeptCluster> StartKeptCluster(const KeepOptions& options) {
     return absl::FailedPreconditionError(
         absl::StrFormat("%s: %s, and --memory needs it", kMemory, strerror(errno)));
   }
-  Q_ASSIGN_OR_RETURN(const std::string registry, Registry());
+  Q_ASSIGN_OR_RETURN(const std::string registry, MakeRuntimeDirectory());
   Q_RETURN_IF_ERROR(KeptClusters().status());  // removes what dead ones left
   int ends[2];
   if (pipe2(ends, O_CLOEXEC) != 0) return absl::InternalError(strerror(errno));
@@ -284,7 +264,7 @@ absl::StatusOr<KeptCluster> StartKeptCluster(const KeepOptions& options) {
 }
 
 absl::StatusOr<std::vector<KeptCluster>> KeptClusters() {
-  Q_ASSIGN_OR_RETURN(const std::string registry, Registry());
+  Q_ASSIGN_OR_RETURN(const std::string registry, MakeRuntimeDirectory());
   PosixFileSystem files;
   Q_ASSIGN_OR_RETURN(const std::vector<std::string> names, files.List(registry));
   std::vector<KeptCluster> running;

@@ -327,7 +327,7 @@ std::string LocalCluster::HandleDeath(LocalNode& node, const std::string& how) {
     node.quick_deaths = 0;
     return line + "; it stays down until it is told to start";
   }
-  if (!options_.restart) {
+  if (!options_.restart && !node.ordered) {
     node.wanted = false;
     return line + "; not restarted (--no-restart)";
   }
@@ -401,7 +401,7 @@ absl::Status LocalCluster::CheckMajorityWithout(const LocalNode& without) const 
   if (2 * left > static_cast<int64_t>(nodes_.size())) return absl::OkStatus();
   return WithReason(
       absl::FailedPreconditionError(absl::StrFormat(
-          "%d of %d nodes would be left, too few to accept anything; --anyway does it", left,
+          "%d of %d nodes would be left, too few to accept writes; --anyway overrides this", left,
           nodes_.size())),
       ErrorReason::kLosesMajority);
 }
@@ -413,6 +413,8 @@ absl::Status LocalCluster::Signal(LocalNode& node, std::string_view order) {
     process.Signal(node.paused ? SIGSTOP : SIGCONT);
   } else if (order == "start") {
     node.held = false;
+    node.wanted = true;
+    node.gave_up = false;
     node.start_due = {};
   } else if (order == "kill" || order == "halt" || order == "stop" || order == "restart") {
     node.ordered = process.running();

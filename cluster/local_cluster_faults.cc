@@ -21,7 +21,8 @@ std::vector<int> PortsOf(const LocalNode& node) {
 }
 
 absl::Status NoChaos() {
-  return absl::FailedPreconditionError("the cluster was not started with --chaos");
+  return absl::FailedPreconditionError(
+      "faults of disks, links and clocks need a cluster from `quorate cluster up --chaos`");
 }
 
 }  // namespace

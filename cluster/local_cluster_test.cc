@@ -251,6 +251,18 @@ TEST_F(RunningClusterTest, ANodeThatWasHaltedOrStoppedStaysDownUntilItIsToldToSt
   }
 }
 
+TEST_F(RunningClusterTest, OrdersBringANodeBackWhereNoneIsRestartedByItself) {
+  options.restart = false;
+  Start();
+  ASSERT_TRUE(cluster->Order(NodeId(2), "restart").ok());
+  EXPECT_TRUE(absl::EndsWith(NextEvent(), "; restarting it"));
+  SuperviseUntil([&] { return PidOf(2) > 0; });
+  cluster->Kill(NodeId(2));
+  EXPECT_TRUE(StrContains(NextEvent(), "not restarted"));
+  ASSERT_TRUE(cluster->Order(NodeId(2), "start").ok());
+  SuperviseUntil([&] { return PidOf(2) > 0; });
+}
+
 TEST_F(RunningClusterTest, AnOrderedRestartIsNoFailure) {
   Start();
   for (int i = 0; i < 7; ++i) {  // more often than a node may die

@@ -1,13 +1,16 @@
 #include "chaos/runner/chaos_control.h"
 
+#include <cstdlib>
 #include <nlohmann/json.hpp>
 
 #include "absl/strings/cord.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "base/error_reason.h"
 #include "base/status_macros.h"
 #include "client/blocking/admin_client.h"
 #include "client/blocking/http_call.h"
+#include "cluster/quickstart/quickstart_client.h"
 
 namespace quorate {
 namespace {
@@ -31,7 +34,9 @@ absl::StatusOr<std::string> ChaosControl::Ask(const std::string& method, const s
                                               const std::string& body, int timeout_ms) const {
   if (url.empty()) {
     return Unreached(absl::FailedPreconditionError(
-        absl::StrFormat("no proxy is known: give --control, or set %s", kChaosVariable)));
+        absl::StrFormat("this needs a cluster behind a chaos proxy: start one, or name its proxy "
+                        "with --control or $%s",
+                        kChaosVariable)));
   }
   const absl::StatusOr<HttpMessage> answer = HttpCall(url, method, target, body, timeout_ms);
   if (absl::IsUnavailable(answer.status())) return Unreached(answer.status());
@@ -65,12 +70,36 @@ absl::StatusOr<std::vector<std::string>> ChaosControl::Texts(const std::string& 
 }
 
 absl::StatusOr<std::vector<Endpoint>> ChaosControl::Brokers() const {
-  Q_ASSIGN_OR_RETURN(const std::vector<std::string> servers, Texts("/v1/brokers", "brokers"));
+  const absl::StatusOr<std::vector<std::string>> servers =
+      quickstart ? quickstart->servers : Texts("/v1/brokers", "brokers");
+  if (!servers.ok()) return servers.status();
   std::vector<Endpoint> brokers;
-  for (const std::string& server : servers) {
+  for (const std::string& server : *servers) {
     if (const auto endpoint = ParseServer(server)) brokers.push_back(*endpoint);
   }
   return brokers;
+}
+
+absl::Status ChaosControl::Inject(int32_t node, const NodeFault& fault) const {
+  if (quickstart) return InjectQuickstartFault(*quickstart, NodeId(node), fault.name, fault.anyway);
+  std::string query = absl::StrFormat("%s%s%s", fault.anyway ? "&anyway=1" : "",
+                                      fault.is_part ? "&quiet=1" : "", fault.timing.Query());
+  if (!query.empty()) query.front() = '?';
+  return Ask("POST", absl::StrFormat("/v1/nodes/%d/%s%s", node, fault.name, query)).status();
+}
+
+absl::Status ChaosControl::NoteFailure(const std::string& what) const {
+  return quickstart ? absl::OkStatus() : Ask("POST", "/v1/failures", what).status();
+}
+
+absl::StatusOr<ChaosControl> QuickstartControl() {
+  const char* const chosen = std::getenv("QUORATE_BOOTSTRAP_SERVER");
+  ChaosControl control;
+  Q_ASSIGN_OR_RETURN(control.quickstart, FindQuickstart(chosen == nullptr ? "" : chosen));
+  Q_ASSIGN_OR_RETURN(control.login,
+                     ClusterAccess::ByFile(absl::StrJoin(control.quickstart->servers, ","),
+                                           control.quickstart->command_config));
+  return control;
 }
 
 bool IsUnreached(const absl::Status& status) { return status.GetPayload(kUnreached).has_value(); }

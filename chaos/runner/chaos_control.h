@@ -1,28 +1,41 @@
 // chaos/runner/chaos_control.h
 //
 // ChaosControl: the control server of a chaos proxy (chaos/control.h), as whoever orders failures
-// asks it.
+// asks it. For the quickstart cluster, which has no proxy, its supervisor takes the node faults.
 //
 // Thread-compatible; calls BLOCK.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/network.h"
+#include "chaos/event_timing.h"
 #include "client/blocking/cluster_access.h"
+#include "cluster/quickstart/quickstart_record.h"
 
 namespace quorate {
 
 // Names the control server to programs and commands that are started beside it.
 inline constexpr char kChaosVariable[] = "QUORATE_CHAOS";
 
+// What is done to a node.
+struct NodeFault {
+  std::string name;      // as in LocalCluster::Order
+  bool anyway = false;   // even if too few nodes would be left to accept writes
+  bool is_part = false;  // of an event that is reported by NoteFailure
+  chaos::EventTiming timing = {};
+};
+
 struct ChaosControl {
   std::string url;  // "http://host:port"; empty: none is known
   // To the cluster behind the proxy, at any servers.
   ClusterAccess login = ClusterAccess::WithoutLogin("");
+  std::optional<QuickstartRecord> quickstart = std::nullopt;  // in place of `url`
 
   // Returns the JSON object that it answers. ERRORS: with what it said, if it refused; kNotFound if
   // there is no such thing; IsUnreached if nobody was asked.
@@ -36,7 +49,17 @@ struct ChaosControl {
 
   // Where the cluster itself is, past the proxy and its rules. ERRORS: as Ask.
   absl::StatusOr<std::vector<Endpoint>> Brokers() const;
+
+  // ERRORS: as Ask and LocalCluster::Order.
+  absl::Status Inject(int32_t node, const NodeFault& fault) const;
+  // Adds a failure that the proxy cannot have seen to its timeline, if there is a proxy.
+  // ERRORS: as Ask.
+  absl::Status NoteFailure(const std::string& what) const;
 };
+
+// The control of the running quickstart cluster, which $QUORATE_BOOTSTRAP_SERVER may choose.
+// ERRORS: as FindQuickstart and ClusterAccess::ByFile.
+absl::StatusOr<ChaosControl> QuickstartControl();
 
 // Whether `status` comes of a control server that is not known, or does not answer.
 bool IsUnreached(const absl::Status& status);

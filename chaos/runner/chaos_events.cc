@@ -140,25 +140,32 @@ absl::StatusOr<int32_t> NodeFor(const Order& order) {
   return IdOf(node);
 }
 
-absl::Status OrderNode(const ChaosControl& control, int32_t node, const std::string& what,
-                       const std::string& how = "") {
-  return control.Ask("POST", absl::StrFormat("/v1/nodes/%d/%s%s", node, what, how)).status();
-}
 // Part of an event: not put among the failures, and done whoever is left.
-constexpr char kAsPart[] = "?anyway=1&quiet=1";
+NodeFault AsPart(const std::string& name) {
+  return {.name = name, .anyway = true, .is_part = true};
+}
 
 // Puts the event among the failures, as it was asked for: the proxy cannot have seen it.
 absl::Status Tell(const Order& order) {
-  return order.control.Ask("POST", "/v1/failures", order.event.name + " " + order.event.target)
-      .status();
+  return order.control.NoteFailure(order.event.name + " " + order.event.target);
+}
+
+std::string OutcomeOf(const ChaosEvent& event) {
+  if (event.name == "kill") return " was killed with SIGKILL, and restarts";
+  if (event.name == "stop") return " stays down until you start it";
+  if (event.name == "start") return " starts";
+  if (event.name == "restart") return " shuts down cleanly, and restarts";
+  if (event.name == "pause") return " is paused until you resume it";
+  if (event.name == "resume") return " resumes";
+  return ": " + event.name + event.timing.Text();
 }
 
 absl::StatusOr<std::string> OrderOne(const Order& order) {
   Q_ASSIGN_OR_RETURN(const int32_t node, NodeFor(order));
-  std::string query = (order.event.anyway ? "&anyway=1" : "") + order.event.timing.Query();
-  if (!query.empty()) query.front() = '?';
-  Q_RETURN_IF_ERROR(OrderNode(order.control, node, order.event.name, query));
-  return absl::StrFormat("Node %d: %s%s", node, order.event.name, order.event.timing.Text());
+  const ChaosEvent& event = order.event;
+  Q_RETURN_IF_ERROR(order.control.Inject(
+      node, {.name = event.name, .anyway = event.anyway, .timing = event.timing}));
+  return absl::StrFormat("Node %d%s", node, OutcomeOf(event));
 }
 
 // Asks, past a node that does not answer, until `find` names another one.
@@ -195,11 +202,11 @@ absl::StatusOr<std::string> Move(const Order& order) {
   Q_ASSIGN_OR_RETURN(const auto first, cluster.Connect());
   Q_ASSIGN_OR_RETURN(const Node old, find(*first));
   Q_RETURN_IF_ERROR(IdOf(old).status());
-  Q_RETURN_IF_ERROR(OrderNode(order.control, old.id, "pause", "?quiet=1"));
+  Q_RETURN_IF_ERROR(order.control.Inject(old.id, {.name = "pause", .is_part = true}));
   absl::Status status = Tell(order);
   StopSignal stop(StopSignal::Kind::kProcess);
   const absl::StatusOr<int32_t> next = WaitForOther(cluster, old, stop, find);
-  status.Update(OrderNode(order.control, old.id, "resume"));
+  status.Update(order.control.Inject(old.id, {.name = "resume"}));
   Q_RETURN_IF_ERROR(status);
   Q_RETURN_IF_ERROR(next.status());
   return absl::StrFormat("Node %d took over from node %d", *next, old.id);
@@ -229,19 +236,19 @@ absl::StatusOr<std::string> LoseTail(const Order& order) {
   // Whatever fails, all go on afterwards.
   absl::Status status;
   for (const int32_t node : others) {
-    status.Update(OrderNode(order.control, node, "pause", kAsPart));
+    status.Update(order.control.Inject(node, AsPart("pause")));
   }
   stop.Wait(kAloneMs);
-  if (status.ok()) status = OrderNode(order.control, leader.id, "halt", kAsPart);
+  if (status.ok()) status = order.control.Inject(leader.id, AsPart("halt"));
   if (status.ok()) status = Tell(order);
-  for (const int32_t node : others) status.Update(OrderNode(order.control, node, "resume"));
+  for (const int32_t node : others) status.Update(order.control.Inject(node, {.name = "resume"}));
   absl::StatusOr<int32_t> next = leader.id;
   if (status.ok()) {
     next = WaitForOther(cluster, leader, stop, [&order](AdminClient& client) {
       return LeaderOf(client, order.event.target);
     });
   }
-  status.Update(OrderNode(order.control, leader.id, "start"));
+  status.Update(order.control.Inject(leader.id, {.name = "start"}));
   Q_RETURN_IF_ERROR(status);
   Q_RETURN_IF_ERROR(next.status());
   return absl::StrFormat("Node %d crashed with unreplicated records, and node %d took over",

@@ -150,7 +150,7 @@ TEST_F(ChaosEventsTest, OrdersANodeByItsNumberOrWhatItDoes) {
   for (const auto& [target, node] : targets) {
     const auto done = Do("kill", target);
     ASSERT_TRUE(done.ok()) << target << ": " << done.status();
-    EXPECT_EQ(*done, "Node " + std::to_string(node) + ": kill");
+    EXPECT_EQ(*done, "Node " + std::to_string(node) + " was killed with SIGKILL, and restarts");
     EXPECT_EQ(Told().back(), "POST /v1/nodes/" + std::to_string(node) + "/kill");
   }
   EXPECT_TRUE(Do("pause", "2", /*anyway=*/true).ok());

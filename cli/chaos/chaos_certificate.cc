@@ -30,6 +30,7 @@
 #include "client/blocking/admin_client.h"
 #include "cluster/child_process.h"
 #include "cluster/kept_clusters.h"
+#include "cluster/quickstart/quickstart_client.h"
 #include "metadata/config/config_text.h"
 #include "node/config/config_keys.h"
 #include "node/stop_signal.h"
@@ -129,6 +130,22 @@ absl::StatusOr<Subject> StandBefore(const CertificateOptions& options, uint64_t 
   return subject;
 }
 
+absl::StatusOr<Subject> AttachToQuickstart() {
+  Subject subject;
+  Q_ASSIGN_OR_RETURN(subject.control, QuickstartControl());
+  Q_ASSIGN_OR_RETURN(const std::vector<int32_t> withheld,
+                     WithheldQuickstartNodes(*subject.control.quickstart));
+  if (!withheld.empty()) {
+    return absl::FailedPreconditionError(absl::StrFormat(
+        "node %d is stopped or paused; run `quorate chaos do start %d` or `quorate chaos do resume "
+        "%d` first",
+        withheld[0], withheld[0], withheld[0]));
+  }
+  subject.brokers = subject.control.login;
+  subject.bootstrap = subject.brokers.servers();
+  return subject;
+}
+
 // The workload logs in through the proxy as the user who asks the brokers past it.
 absl::StatusOr<sim::WorkloadAccess> AccessFor(const Subject& subject) {
   const ClientSecurity& security = subject.brokers.security();
@@ -140,6 +157,7 @@ absl::StatusOr<sim::WorkloadAccess> AccessFor(const Subject& subject) {
   TlsSettings tls;
   tls.side = TlsSide::kClient;
   tls.keys.trusted = subject.of_proxy.trusted;
+  if (subject.control.quickstart) tls.keys = security.keys;
   Q_ASSIGN_OR_RETURN(access.tls, TlsContext::Make(tls));
   return access;
 }
@@ -171,7 +189,7 @@ class Judging {
         subject_(subject),
         stop_(stop),
         random_(seed),
-        name_(absl::StrFormat("certificate-%x", PosixRandom().Next())),
+        name_(absl::StrFormat("chaos-test-%x", PosixRandom().Next())),
         names_(name_) {}
 
   // ERRORS: kCancelled; why there is nothing to judge.
@@ -187,8 +205,9 @@ class Judging {
                                                                  [this] { return stop_.Wait(0); }));
     Failures failures(subject_.control, subject_.brokers, names_, *live, random_);
     Q_RETURN_IF_ERROR(Break(failures, *live));
-    Q_RETURN_IF_ERROR(subject_.control.Ask("DELETE", "/v1/rules").status());
-    Say("Everything is read back");
+    if (!subject_.control.quickstart)
+      Q_RETURN_IF_ERROR(subject_.control.Ask("DELETE", "/v1/rules").status());
+    Say("Reading back and checking all records");
     Q_ASSIGN_OR_RETURN(sim::WorkloadOutcome outcome, live->Finish());
     for (sim::FailureGaps& one : outcome.gaps) one.failures -= refused_[one.kind];
     std::erase_if(outcome.gaps, [](const auto& one) { return one.failures + one.gaps == 0; });
@@ -210,18 +229,24 @@ class Judging {
 
   // Round after round, each kind once, in an order of its own.
   absl::Status Break(Failures& failures, sim::LiveWorkload& live) {
-    const MonoTime end = clock_.Now() + Micros(static_cast<int64_t>(options_.minutes * 60e6));
+    const MonoTime begin = clock_.Now();
+    const MonoTime end = begin + Micros(static_cast<int64_t>(options_.minutes * 60e6));
     std::vector<FailureKind> kinds =
-        failures.Kinds(subject_.has_processes, /*own_nodes=*/options_.bootstrap.empty());
+        failures.Kinds(subject_.has_processes, /*own_nodes=*/options_.starts_cluster());
+    Say(absl::StrFormat("Injecting faults for %g s, while clients produce, consume and commit",
+                        options_.minutes * 60));
+    int injected = 0;
     while (true) {
       for (size_t i = kinds.size(); i > 1; --i) std::swap(kinds[i - 1], kinds[random_.Below(i)]);
       for (const FailureKind& kind : kinds) {
         if (clock_.Now() >= end) return absl::OkStatus();
         live.OnFailure(kind.what);
+        const int64_t second = (clock_.Now() - begin) / std::chrono::seconds(1);
         const absl::StatusOr<std::string> done = kind.run();
         if (!done.ok()) ++refused_[kind.what];
-        Say(absl::StrFormat("%s: %s", kind.what,
-                            done.ok() ? *done : "not so, " + std::string(done.status().message())));
+        Say(absl::StrFormat("%d:%02d  %-8s  %s: %s", second / 60, second % 60,
+                            done.ok() ? absl::StrFormat("fault %d", ++injected) : "skipped",
+                            kind.what, done.ok() ? *done : std::string(done.status().message())));
         Q_RETURN_IF_ERROR(WaitUntilOver(failures));
       }
     }
@@ -283,14 +308,19 @@ void PrintOutcome(const sim::WorkloadOutcome& outcome, uint64_t seed, size_t tim
                     length(one.p50), length(one.p99), length(one.longest)});
   }
   PrintTable({"FAILURE", "TIMES", "GAPS", "P50 MS", "P99 MS", "LONGEST MS"}, rows);
+  PrintLine("A gap is a period of at least 100 ms in which a partition acknowledges no write.");
   for (const sim::Violation& one : outcome.violations) {
     PrintLine(absl::StrFormat("violation: %s: %s", one.checker, Printable(one.text)));
   }
+  const char* const verdict = outcome.violation_count > 0 ? "FAILED"
+                              : times == 0                ? "INCONCLUSIVE"
+                                                          : "PASSED";
   PrintLine(absl::StrFormat(
-      "%d violations; %d records written and %d read, %d offsets and %d transactions committed, "
-      "%d times something was broken; seed %d",
-      outcome.violation_count, outcome.written, outcome.read, outcome.commits, outcome.transactions,
-      times, seed));
+      "%s: %d %s injected, %d %s; %d records written and %d read, %d offsets and %d transactions "
+      "committed; seed %d",
+      verdict, times, times == 1 ? "fault" : "faults", outcome.violation_count,
+      outcome.violation_count == 1 ? "violation" : "violations", outcome.written, outcome.read,
+      outcome.commits, outcome.transactions, seed));
 }
 
 int ReportCertificate(const CertificateOptions& options, const sim::WorkloadOutcome& outcome,
@@ -313,9 +343,16 @@ void AddCertificateOptions(Command run, CertificateOptions* options) {
   Option cluster = run.Add(
       "--bootstrap-server", &options->bootstrap,
       "Test this existing Quorate or Apache Kafka cluster (host:port,...) instead of starting one");
-  run.AddFlag("--secure", &options->secure,
-              "Enable TLS and authentication; the client settings are in $QUORATE_COMMAND_CONFIG")
-      .Excludes(cluster);
+  Option secure =
+      run.AddFlag(
+             "--secure", &options->secure,
+             "Enable TLS and authentication; the client settings are in $QUORATE_COMMAND_CONFIG")
+          .Excludes(cluster);
+  run.AddFlag("--quickstart", &options->quickstart,
+              "Test the running quickstart cluster instead of starting one")
+      .Excludes(cluster)
+      .Excludes(secure)
+      .Excludes(run.Get("--nodes"));
   AddConfigOption(run, &options->command_config, "Client properties file for that cluster")
       .Needs(cluster);
   run.Add("--node-program", &options->node_program,
@@ -325,21 +362,26 @@ void AddCertificateOptions(Command run, CertificateOptions* options) {
 
 int RunCertificate(const CertificateOptions& options) {
   const uint64_t seed = options.seed != 0 ? options.seed : PosixRandom().Next() >> 32;
-  const bool own = options.bootstrap.empty();
+  const bool own = options.starts_cluster();
   absl::StatusOr<Subject> subject = own ? StartOwn(options) : Subject();
   StopSignal stop(StopSignal::Kind::kProcess);
-  if (!own) subject = StandBefore(options, seed);
-  if (!subject.ok()) return ReportError("no cluster to test", subject.status());
+  if (!own) subject = options.quickstart ? AttachToQuickstart() : StandBefore(options, seed);
+  if (!subject.ok()) {
+    const bool has_none = options.quickstart && absl::IsNotFound(subject.status());
+    return ReportError("no cluster to test", subject.status(),
+                       has_none ? "quorate quickstart" : "");
+  }
   Judging certificate(options, seed, *subject, stop);
   const absl::StatusOr<sim::WorkloadOutcome> outcome = certificate.Run();
   // Those that show a broken promise stay.
   if (!own && !(outcome.ok() && outcome->violation_count > 0)) {
     const absl::Status removed = RemoveTopics(subject->brokers, certificate.name());
-    if (!removed.ok()) ReportError("its topics stay", removed);
+    if (!removed.ok()) ReportError("the test topics were not deleted", removed);
   }
   if (absl::IsCancelled(outcome.status())) return kExitInterrupted;
   if (!outcome.ok()) {
-    ReportError("not judged", outcome.status());
+    ReportError("the test did not finish", outcome.status());
+    if (options.output != "json") PrintLine(absl::StrFormat("INCONCLUSIVE: seed %d", seed));
     return kExitFailed;
   }
   return ReportCertificate(options, *outcome, seed);

@@ -24,10 +24,13 @@ struct CertificateOptions {
   // Called as PROGRAM NODE ORDER, has what LocalCluster::Order says happen to a process of that
   // cluster, and exits with 0. Empty: its processes are left alone.
   std::string node_program;
+  bool quickstart = false;  // the running quickstart cluster, to which clients connect directly
+
+  bool starts_cluster() const { return bootstrap.empty() && !quickstart; }
 };
 
-// Adds --seed, --secure, --bootstrap-server, --command-config and --node-program. `options`
-// outlives the parse.
+// Adds --seed, --secure, --quickstart, --bootstrap-server, --command-config and --node-program.
+// `options` outlives the parse. REQUIRES: `run` has --nodes.
 void AddCertificateOptions(Command run, CertificateOptions* options);
 
 // Prints what was found, and returns the exit code: kExitDone for nothing, kExitProblemsFound for

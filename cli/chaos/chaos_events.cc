@@ -57,7 +57,18 @@ int Do(EventOptions options) {
   options.event.timing = *timing;
   absl::StatusOr<ClusterAccess> login = ClusterAccess::ByFile("", options.command_config);
   if (!login.ok()) return ReportUsage("--command-config", login.status());
-  options.chaos.control.login = *std::move(login);
+  ChaosControl& control = options.chaos.control;
+  if (control.url.empty()) {
+    const absl::StatusOr<ChaosControl> quickstart = QuickstartControl();
+    if (!quickstart.ok()) {
+      return ReportError(options.event.name + " not done", quickstart.status(),
+                         absl::IsNotFound(quickstart.status())
+                             ? "quorate quickstart   # or name a chaos proxy with --control"
+                             : "");
+    }
+    control = *quickstart;
+  }
+  if (!control.quickstart || !options.command_config.empty()) control.login = *std::move(login);
   const absl::StatusOr<std::string> outcome = DoChaosEvent(options.chaos.control, options.event);
   if (!outcome.ok()) {
     return ReportChaos(options.event.name + " not done", outcome.status(),
@@ -75,7 +86,7 @@ struct JumpOptions {
 int Jump(const JumpOptions& options) {
   const absl::Status jumped = JumpChaosClock(options.chaos.control, options.by);
   if (!jumped.ok()) return ReportChaos("the clock has not jumped", jumped);
-  PrintLine("What is there is older by " + Printable(options.by));
+  PrintLine("All existing data has aged by " + Printable(options.by));
   return kExitDone;
 }
 
@@ -84,8 +95,9 @@ int Jump(const JumpOptions& options) {
 void RegisterChaosEvents(Command chaos) {
   auto options = std::make_shared<EventOptions>();
   Command command = chaos.AddCommand("do", "Inject a single fault into the cluster");
-  command.Add("event", &options->event.name, "What").Required().OneOf(ChaosEventNames());
-  command.Add("target", &options->event.target, "To whom").Required();
+  command.Add("event", &options->event.name, "The fault").Required().OneOf(ChaosEventNames());
+  command.Add("target", &options->event.target, "The node, partition, group or producer; see below")
+      .Required();
   command.Add("--for", &options->duration,
               "How long stall-disk or slow-network lasts, up to 24h (default: until heal)");
   command.Add("--round-trip", &options->round_trip,
@@ -97,19 +109,23 @@ void RegisterChaosEvents(Command chaos) {
                   "Client properties file for connecting directly to the cluster");
   command.OnRun([options] { return Do(*options); });
   command.Footer(
-      "kill, stop, start, restart, pause, resume NODE: 2, controller, leader:TOPIC/0 or "
-      "coordinator:GROUP;\n"
-      "  a killed node restarts at once, a stopped node waits for start\n"
-      "isolate NODE: only clients can reach it; fill-disk NODE, slow-disk NODE\n"
-      "stall-disk NODE: all its writes and syncs block\n"
-      "slow-network NODE: its traffic to and from other nodes is delayed\n"
-      "heal NODE: ends isolate, fill-disk, slow-disk, stall-disk and slow-network\n"
-      "reset-links NODE: its open connections to and from other nodes break once\n"
-      "move-leader TOPIC/0, move-coordinator GROUP: another node takes over\n"
-      "lose-tail TOPIC/0: the leader crashes and loses unreplicated records, including acks=1 "
+      "A NODE is 2, controller, leader:TOPIC/0 or coordinator:GROUP.\n"
+      "Without --control or $QUORATE_CHAOS, the fault goes to the quickstart cluster:\n"
+      "  kill NODE: SIGKILL; the node restarts at once\n"
+      "  stop, start, restart NODE: a clean shutdown; a stopped node waits for start\n"
+      "  pause, resume NODE: SIGSTOP and SIGCONT\n"
+      "  move-leader TOPIC/0, move-coordinator GROUP: another node takes over\n"
+      "  lose-tail TOPIC/0: the leader crashes and loses unreplicated records, such as acks=1 "
       "writes\n"
-      "expire GROUP: the session of one member expires\n"
-      "fence TRANSACTIONAL-ID: its producer is fenced\n"
+      "  expire GROUP: the session of one member expires\n"
+      "  fence TRANSACTIONAL-ID: its producer is fenced\n"
+      "These need a cluster from `quorate cluster up --chaos`:\n"
+      "  isolate NODE: only clients can reach it\n"
+      "  fill-disk, slow-disk NODE: its disk is full, or each sync is slow\n"
+      "  stall-disk NODE: all its writes and syncs block\n"
+      "  slow-network NODE: its traffic to and from other nodes is delayed\n"
+      "  heal NODE: ends isolate, fill-disk, slow-disk, stall-disk and slow-network\n"
+      "  reset-links NODE: its open connections to and from other nodes break once\n"
       "Examples:\n"
       "  quorate chaos do kill leader:orders/0\n"
       "  quorate chaos do stall-disk leader:orders/0 --for 5s\n"

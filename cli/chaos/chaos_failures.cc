@@ -38,7 +38,9 @@ Failures::Failures(const ChaosControl& control, ClusterAccess brokers,
       random_(random) {}
 
 std::vector<FailureKind> Failures::Kinds(bool processes, bool own_nodes) {
-  std::vector<FailureKind> kinds = OfAnswers();
+  std::vector<FailureKind> kinds;
+  if (!control_.quickstart) kinds = OfAnswers();
+  std::ranges::move(OfClients(), std::back_inserter(kinds));
   if (processes) {
     std::vector<FailureKind> more = OfProcesses();
     std::move(more.begin(), more.end(), std::back_inserter(kinds));
@@ -59,6 +61,11 @@ std::vector<FailureKind> Failures::OfAnswers() {
       Rule("Connections stop responding", "any share=2% -> silence"),
       Rule("Responses are truncated", "any share=5% -> half"),
       Rule("All responses are slow", "any -> slow 300ms"),
+  };
+}
+
+std::vector<FailureKind> Failures::OfClients() {
+  return {
       Event("A group member expires", "expire", [this] { return names_.group; }),
       Event("A producer is fenced", "fence", [this] { return names_.transactional_id; }),
       {"Topics are created and deleted",
@@ -120,9 +127,11 @@ std::string Failures::Partition() {
 
 absl::StatusOr<bool> Failures::AreOver() {
   if (clock_.Now() < event_end_) return false;
-  Q_ASSIGN_OR_RETURN(const std::string rules, control_.Ask("GET", "/v1/rules"));
-  for (const json& rule : json::parse(rules).value("rules", json::array())) {
-    if (rule.value("ends_in_ms", int64_t{0}) > 0) return false;
+  if (!control_.quickstart) {
+    Q_ASSIGN_OR_RETURN(const std::string rules, control_.Ask("GET", "/v1/rules"));
+    for (const json& rule : json::parse(rules).value("rules", json::array())) {
+      if (rule.value("ends_in_ms", int64_t{0}) > 0) return false;
+    }
   }
   // One that was just started answers by what it knew before.
   for (const std::string& broker : SplitList(brokers_.servers())) {

@@ -36,7 +36,8 @@ class Failures {
            sim::LiveWorkload& workload, Random& random);
 
   // Those that can be had; without `processes` none that takes the cluster's processes, and
-  // without `own_nodes` none that the nodes inject into themselves.
+  // without `own_nodes` none that the nodes inject into themselves. The quickstart cluster has no
+  // proxy, so it gets none that alters requests.
   std::vector<FailureKind> Kinds(bool processes, bool own_nodes);
 
   // Whether all rules and events have ended, and each broker says that all replicas of the workload
@@ -45,6 +46,7 @@ class Failures {
 
  private:
   std::vector<FailureKind> OfAnswers();
+  std::vector<FailureKind> OfClients();
   std::vector<FailureKind> OfProcesses();
   std::vector<FailureKind> OfDisksAndLinks();
   // A rule of the proxy, for some seconds.

@@ -93,6 +93,11 @@ absl::Status CheckRunOptions(const RunOptions& options) {
     return absl::InvalidArgumentError(
         "--bootstrap-server is only for testing the cluster itself, without an application");
   }
+  if (judges_program && options.certificate.quickstart) {
+    return absl::InvalidArgumentError(
+        "--quickstart is only for testing the cluster itself; an application is tested on a "
+        "cluster of its own, so leave the option out");
+  }
   const bool has_more = service.has_inputs() || !service.topics.empty() || !options.plan.empty() ||
                         !options.steps.empty() || !service.setup.empty() || options.report.wanted();
   if (!judges_program && has_more) {
@@ -231,13 +236,14 @@ void RegisterChaosRun(Command chaos) {
       std::string(kServiceHelp) +
       "With --secure, librdkafka.properties and kafka-python.json are next to "
       "$QUORATE_COMMAND_CONFIG.\n"
-      "The application is restarted when it exits.\n"
+      "The application is restarted when it exits. Inputs, plans and reports need an application.\n"
       "Exit code: 0 nothing found, 4 findings, 5 no client connected, or the run could not be "
       "checked.\n"
       "Examples:\n"
       "  quorate chaos run -- ./my-application --kafka {bootstrap}\n"
       "  quorate chaos run --input orders --results invoices --report chaos.html -- ./billing\n"
-      "  quorate chaos run --minutes 10");
+      "  quorate chaos run --minutes 10\n"
+      "  quorate chaos run --quickstart --minutes 0.5");
 }
 
 }  // namespace quorate

@@ -8,6 +8,7 @@
 #include "base/posix/own_binary.h"
 #include "base/posix/posix_file_system.h"
 #include "base/posix/posix_random.h"
+#include "cli/cluster/quickstart_banner.h"
 #include "cli/commands/commands.h"
 #include "cli/demo/demo.h"
 #include "cli/terminal/command_line.h"
@@ -16,6 +17,7 @@
 #include "cli/terminal/text.h"
 #include "cluster/cluster_directory.h"
 #include "cluster/local_cluster.h"
+#include "cluster/quickstart/quickstart_supervisor.h"
 #include "cluster/readiness.h"
 #include "node/stop_signal.h"
 
@@ -32,6 +34,7 @@ struct QuickstartOptions {
   std::string directory;
   bool no_restart = false;
   bool secure = false;
+  bool schema_registry = false;
   bool demo = false;
   DemoOptions demo_options;
 };
@@ -41,48 +44,12 @@ void Say(const std::string& line) {
   FlushOutput();
 }
 
-// What a client of a protected cluster needs.
-void PrintAccess(const LocalCluster& cluster) {
-  const std::string settings = cluster.user_folder() + "/client.properties";
-  Say(absl::StrFormat("Clients connect to %s,", cluster.bootstrap()));
-  Say(absl::StrFormat("with the settings in %s (also librdkafka.properties and kafka-python.json).",
-                      settings));
-  Say(absl::StrFormat("  echo hello | %s produce greetings --command-config %s",
-                      ShellWord(OwnBinary()), ShellWord(settings)));
-  Say("Ctrl-C stops the cluster.");
-}
-
-void PrintWelcome(const LocalCluster& cluster, const ClusterDirectory& directory, int64_t ms) {
-  const size_t nodes = cluster.nodes().size();
-  Say(absl::StrFormat("Quorate: %d %s up after %d ms. Cluster id %s", nodes,
-                      nodes == 1 ? "node is" : "nodes are", ms, cluster.cluster_id()));
-  Say(absl::StrFormat("  bootstrap  %s", cluster.bootstrap()));
-  Say(
-      absl::StrFormat("  console    http://%s/   (metrics at /metrics; the next port is the next "
-                      "node's)",
-                      cluster.nodes().front().http.ToString()));
-  Say(absl::StrFormat("  data       %s/node-N/data%s", directory.path(),
-                      directory.temporary() ? "   (removed at Ctrl-C; keep it with --dir)" : ""));
-  Say(absl::StrFormat("  logs       %s/node-N/server.log", directory.path()));
-  if (!cluster.user_folder().empty()) return PrintAccess(cluster);
-  const std::string server = cluster.nodes().front().client.ToString();
-  const std::string binary = ShellWord(OwnBinary());
-  Say("Try:");
-  Say(absl::StrFormat("  %s topic create greetings -p 3 --bootstrap-server %s", binary, server));
-  Say(absl::StrFormat("  echo hello | %s produce greetings --bootstrap-server %s", binary, server));
-  Say(absl::StrFormat("  %s consume greetings --from-beginning --bootstrap-server %s", binary,
-                      server));
-  Say(absl::StrFormat("  %s quorum status --bootstrap-server %s", binary, server));
-  Say(absl::StrFormat("  %s metadata log %s", binary,
-                      ShellWord(cluster.nodes().front().data_directory)));
-  Say(absl::StrFormat("  kill -9 %d   # node 1; it comes back, nothing is lost",
-                      cluster.nodes().front().process->pid()));
-  Say("Ctrl-C stops the cluster.");
-}
-
 // Supervises until a signal, or until every node is down for good.
-int SuperviseUntilStopped(LocalCluster& cluster, StopSignal& signals) {
+// `supervisor` may be null.
+int SuperviseUntilStopped(LocalCluster& cluster, QuickstartSupervisor* supervisor,
+                          StopSignal& signals) {
   while (true) {
+    if (supervisor != nullptr) supervisor->Serve();
     for (const std::string& event : cluster.Supervise()) Say(event);
     if (!cluster.alive()) {
       Say("All nodes are down.");
@@ -118,6 +85,7 @@ int Quickstart(const QuickstartOptions& options) {
   cluster_options.port = options.port;
   cluster_options.restart = !options.no_restart;
   cluster_options.secure = options.secure;
+  cluster_options.schema_registry = options.schema_registry;
   auto cluster = LocalCluster::Create(cluster_options, files, random);
   if (!cluster.ok()) return ReportError("quickstart", cluster.status());
   const auto started = std::chrono::steady_clock::now();
@@ -141,8 +109,14 @@ int Quickstart(const QuickstartOptions& options) {
     Say(absl::StrFormat("Demo on %d nodes, ready after %d ms.", *nodes, elapsed.count()));
     code = RunDemo(**cluster, signals, options.demo_options);
   } else {
-    PrintWelcome(**cluster, **directory, elapsed.count());
-    code = SuperviseUntilStopped(**cluster, signals);
+    const auto supervisor = QuickstartSupervisor::Start(**cluster, files);
+    if (!supervisor.ok()) {
+      SayOnStderr("warning: `quorate chaos` cannot reach this cluster: " +
+                  Printable(std::string(supervisor.status().message())));
+    }
+    for (const std::string& line : QuickstartBanner(**cluster, **directory, elapsed.count()))
+      Say(line);
+    code = SuperviseUntilStopped(**cluster, supervisor.ok() ? supervisor->get() : nullptr, signals);
   }
   const int stopped = StopCluster(**cluster);
   return code != kExitDone ? code : stopped;
@@ -155,13 +129,15 @@ void RegisterQuickstartCommand(Command app) {
   Command command = app.AddCommand(
       "quickstart", "Start a cluster on this machine; each node is both controller and broker");
   command
-      .Add("--nodes", &options->nodes,
-           "How many nodes, 1 to 9 (default: as many as --dir holds, else 3)")
+      .Add("--nodes", &options->nodes, "How many nodes (default: as many as --dir holds, else 3)")
       .Between(1, 9);
   command.Add("--port", &options->port, "Port of the first node; the others follow").ShowDefault();
   command.Add("--dir", &options->directory, "Keep data and logs here and reuse them in later runs");
-  command.AddFlag("--no-restart", &options->no_restart, "Do not restart nodes that exit");
+  command.AddFlag("--no-restart", &options->no_restart,
+                  "Do not restart nodes that exit, unless a chaos command ended them");
   command.AddFlag("--secure", &options->secure, "Use mutual TLS (mTLS) for clients and nodes");
+  command.AddFlag("--schema-registry", &options->schema_registry,
+                  "Also serve a schema registry; the first three nodes get a port for it");
   Option demo =
       command.AddFlag("--demo", &options->demo,
                       "Produce the package index, kill nodes meanwhile, check every record");

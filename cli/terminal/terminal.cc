@@ -15,6 +15,7 @@
 #include "base/status_macros.h"
 #include "cli/terminal/output.h"
 #include "client/blocking/listener_hint.h"
+#include "cluster/quickstart/quickstart_client.h"
 #include "proto/kafka/error.h"
 #include "proto/kafka/status_to_error.h"
 #include "security/login/hide_secrets.h"
@@ -49,7 +50,13 @@ absl::Status Resolve(const NamedAccess& named, bool servers_typed, ClientOptions
     options->default_servers =
         options->settings.Value({"bootstrap.servers", "metadata.broker.list"});
   }
-  if (options->default_servers.empty()) options->default_servers = DefaultBootstrap();
+  if (options->default_servers.empty()) {
+    options->default_servers = DefaultBootstrap();
+    if (!servers_typed) {
+      options->default_servers = SubstituteQuickstartNode({options->default_servers, security})
+                                     .value_or(options->default_servers);
+    }
+  }
   options->access =
       ClusterAccess(servers_typed ? named.servers : options->default_servers, std::move(security));
   return absl::OkStatus();

@@ -45,7 +45,8 @@ struct ClientOptions {
 //
 // --bootstrap-server, --command-config and --timeout-ms. What is typed counts before the variables
 // QUORATE_BOOTSTRAP_SERVER and QUORATE_COMMAND_CONFIG, these before the servers that the file
-// names, and those before localhost:9092. A command whose file cannot be used does not run.
+// names, and those before localhost:9092 or, while that is down, another node of its quickstart
+// cluster. A command whose file cannot be used does not run.
 // `config_names`: of the option, where Kafka has more of them.
 void AddServerOptions(Command command, ClientOptions* options,
                       const std::string& config_names = "--command-config");
