@@ -145,10 +145,9 @@ class Inspection {
   }
 
   absl::Status AwaitsReplay() const {
-    return absl::NotFoundError(absl::StrFormat(
-        "%s has no log files, but its records may be in the write-ahead log. To replay that, start "
-        "the node or run: quorate log repair %s",
-        directory_, ShellWord(ParentOf(directory_))));
+    return absl::NotFoundError(directory_ +
+                               " has no log files, but its records may be in the write-ahead log. "
+                               "Start the node, which replays that");
   }
 
   // What a start would report of the write-ahead log.
@@ -156,7 +155,7 @@ class Inspection {
     const auto skip = [](const WalEntry&, std::string_view) { return absl::OkStatus(); };
     Q_ASSIGN_OR_RETURN(const std::string fault, ReadWal(files_, directory_, {}, skip));
     if (fault.empty()) {
-      NoteUnreplayedWal(files_, directory_);
+      if (!replay_.has_value() || replay_->has_unapplied) NoteUnreplayedWal(files_, directory_);
       return absl::OkStatus();
     }
     checked_.push_back({directory_, {}});
@@ -183,8 +182,13 @@ class Inspection {
     Q_ASSIGN_OR_RETURN(std::vector<std::string> logs, FindLogs());
     Q_RETURN_IF_ERROR(Lock());
     if (lock_ != nullptr && HasWal(files_, directory_)) {
-      // A later replay would overwrite the repair.
-      Q_RETURN_IF_ERROR(EmptyWal(files_, directory_));
+      Q_ASSIGN_OR_RETURN(replay_, ReplayWalIntoPresentLogs(files_, directory_));
+      if (!replay_->fault.empty()) {
+        return absl::DataLossError(
+            replay_->fault +
+            ", so partitions may lack acknowledged records. Put the files of the write-ahead log "
+            "back, or start the node, which reports the fault");
+      }
       checked_.clear();
       Q_ASSIGN_OR_RETURN(logs, FindLogs());
     }
@@ -218,6 +222,13 @@ class Inspection {
   }
 
   absl::Status Repair() {
+    // A later replay would overwrite the repair. Until then the WAL stays, for copies of its logs.
+    if (replay_.has_value() && replay_->has_unapplied) {
+      return absl::FailedPreconditionError(
+          "the write-ahead log has records of partitions that are not in " + directory_ +
+          ". Start the node once, which replays them, and repair afterwards");
+    }
+    if (replay_.has_value()) Q_RETURN_IF_ERROR(RemoveWal(files_, directory_));
     // Without the mark a start recovers what a repair has left half done, and does not count this
     // replica as complete.
     const std::string mark = directory_ + "/" + kCleanStopName;
@@ -312,6 +323,7 @@ class Inspection {
   std::string directory_;  // one of log.dirs
   bool is_whole_directory_ = false;
   std::unique_ptr<FileLock> lock_;
+  std::optional<WalReplay> replay_;  // of a repair, if the directory has a WAL
   StoredDirectory around_;
   std::vector<Checked> checked_;
   int64_t log_count_ = 0;

@@ -70,9 +70,11 @@ std::vector<LogFinding> EpochCheck::Finish(const StoredLog& log,
   const LeaderEpochCache noted = parsed.value_or(LeaderEpochCache());
   std::vector<LogFinding> findings;
   MendOrder(noted, &findings);
+  // Kafka leaves the file empty until the first epoch, and a power loss can leave it unwritten. A
+  // start then rebuilds it from the batches.
+  if (checkpoint && checkpoint->find_first_not_of('\0') == std::string::npos) return findings;
   std::string wrong = Disagreement(log, noted);
-  // Kafka leaves an empty file until the first epoch.
-  const bool is_torn = !parsed.ok() && !checkpoint->empty() && log.is_closed;
+  const bool is_torn = !parsed.ok() && log.is_closed;
   if (wrong.empty() && !is_torn) return findings;
   if (!checkpoint) wrong = "it is missing";
   if (!parsed.ok()) wrong = std::string(parsed.status().message());

@@ -10,8 +10,8 @@ namespace quorate {
 namespace {
 
 constexpr int16_t kWalStateVersion = 0;
-constexpr size_t kWalStateHeaderBytes = 4 + 2 + 4 * 8;
-constexpr size_t kWalEntryHeaderBytes = 43;
+constexpr size_t kWalStateHeaderBytes = 4 + 2 + 6 * 8;
+constexpr size_t kWalEntryHeaderBytes = 51;
 constexpr size_t kWalCrcBytes = 4;
 
 void StoreWalChecksum(std::string* bytes) {
@@ -46,6 +46,7 @@ void AppendWalEntry(const WalEntry& entry, std::span<const std::string_view> pie
   StoreBe32(&header[36], static_cast<int32_t>(batch_bytes));
   StoreBe16(&header[40], static_cast<int16_t>(entry.log.size()));
   header[42] = entry.is_first_segment ? 1 : 0;
+  StoreBe64(&header[43], entry.flushed.value());
   group->append(header.data(), header.size()).append(entry.log);
   for (const std::string_view piece : pieces) group->append(piece);
 }
@@ -61,6 +62,7 @@ std::optional<std::string_view> TakeWalEntry(std::string_view* entries, WalEntry
   entry->segment = Offset(LoadBe64(header + 24));
   entry->position = LoadBe32(header + 32);
   entry->is_first_segment = header[42] != 0;
+  entry->flushed = Offset(LoadBe64(header + 43));
   entry->log = entries->substr(kWalEntryHeaderBytes, name_bytes);
   const std::string_view batches = entries->substr(kWalEntryHeaderBytes + name_bytes, batch_bytes);
   entries->remove_prefix(WalEntryBytes(*entry, batch_bytes));
@@ -107,6 +109,7 @@ std::string WalState::Serialize() const {
   AppendBe64(&bytes, static_cast<int64_t>(nonce));
   AppendBe64(&bytes, oldest);
   for (const int64_t synced : synced_bytes) AppendBe64(&bytes, synced);
+  for (const int64_t size : file_bytes) AppendBe64(&bytes, size);
   for (const uint64_t stream : voided) AppendBe64(&bytes, static_cast<int64_t>(stream));
   StoreWalChecksum(&bytes);
   return bytes;
@@ -121,6 +124,7 @@ std::optional<WalState> WalState::Parse(std::string_view bytes) {
   state.nonce = static_cast<uint64_t>(LoadBe64(bytes.data() + 6));
   state.oldest = LoadBe64(bytes.data() + 14);
   state.synced_bytes = {LoadBe64(bytes.data() + 22), LoadBe64(bytes.data() + 30)};
+  state.file_bytes = {LoadBe64(bytes.data() + 38), LoadBe64(bytes.data() + 46)};
   for (size_t at = kWalStateHeaderBytes; at < bytes.size(); at += 8)
     state.voided.insert(static_cast<uint64_t>(LoadBe64(bytes.data() + at)));
   return state;

@@ -42,6 +42,7 @@ struct WalEntry {
   Offset segment{0};
   bool is_first_segment = false;  // the log had no earlier one
   int64_t position = 0;           // in the segment's file
+  Offset flushed{0};              // the log's own files were synced up to here; 0: unknown
   bool operator==(const WalEntry&) const = default;
 };
 
@@ -78,6 +79,7 @@ struct WalState {
   uint64_t nonce = 0;
   int64_t oldest = 0;
   std::array<int64_t, 2> synced_bytes = {0, 0};  // of these generations, at least
+  std::array<int64_t, 2> file_bytes = {0, 0};    // the sizes of wal.0 and wal.1, at least
   std::set<uint64_t> voided;                     // streams
 
   std::string Serialize() const;

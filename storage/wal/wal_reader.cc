@@ -15,6 +15,7 @@ namespace quorate {
 namespace {
 
 constexpr size_t kWalReadBytes = 1 << 20;
+constexpr char kOfAnotherWal[] = " is from another run or another directory";
 
 // The groups of one generation.
 class GenerationReader {
@@ -52,6 +53,12 @@ class GenerationReader {
     return false;
   }
 
+  // Whether the file begins with a group of another WAL. Each WAL starts with new files.
+  absl::StatusOr<bool> IsForeign() {
+    Q_ASSIGN_OR_RETURN(const std::optional<WalGroupHeader> header, AnyGroupAt(0));
+    return header.has_value() && header->nonce != state_.nonce;
+  }
+
   int64_t end() const { return end_; }
   int64_t previous_bytes() const { return previous_bytes_; }
 
@@ -70,10 +77,15 @@ class GenerationReader {
 
   // The header of the valid group of any generation that was written at `position`.
   absl::StatusOr<std::optional<WalGroupHeader>> GroupAt(int64_t position) {
+    Q_ASSIGN_OR_RETURN(const std::optional<WalGroupHeader> header, AnyGroupAt(position));
+    return header.has_value() && header->nonce == state_.nonce ? header : std::nullopt;
+  }
+
+  // The same, of any WAL.
+  absl::StatusOr<std::optional<WalGroupHeader>> AnyGroupAt(int64_t position) {
     Q_ASSIGN_OR_RETURN(const std::string_view start, Read(position, kWalGroupHeaderBytes));
     const std::optional<WalGroupHeader> header = ParseWalGroupHeader(start);
-    if (!header || header->nonce != state_.nonce || header->position != position)
-      return std::nullopt;
+    if (!header || header->position != position) return std::nullopt;
     Q_ASSIGN_OR_RETURN(const std::string_view group, Read(position, header->bytes));
     return HasValidWalChecksum(group) ? header : std::nullopt;
   }
@@ -95,37 +107,49 @@ std::string DescribeShortWal(const std::string& path, int64_t end) {
 }  // namespace
 
 absl::StatusOr<std::string> ReadWal(FileSystem& files, const std::string& directory,
-                                    const StorageBugSwitches& bugs, WalVisitor visit) {
-  const std::string state_path = directory + "/" + kWalStateName;
+                                    const StorageBugSwitches& bugs, WalVisitor visit,
+                                    std::string_view suffix) {
+  const std::string state_path = directory + "/" + kWalStateName + std::string(suffix);
   Q_ASSIGN_OR_RETURN(const std::optional<uint64_t> mark, ReadWalMark(files, directory));
-  if (!files.Exists(state_path)) return mark.has_value() ? state_path + " is missing" : "";
+  const bool is_named = suffix.empty() && mark.has_value();
+  if (!files.Exists(state_path)) return is_named ? state_path + " is missing" : "";
   Q_ASSIGN_OR_RETURN(const std::string bytes, files.ReadFile(state_path));
   const std::optional<WalState> state = WalState::Parse(bytes);
   if (!state.has_value()) return state_path + " is corrupt";
-  if (mark.value_or(state->nonce) != state->nonce)
-    return state_path + " is from another run or another directory";
   std::string fault;
   int64_t oldest_end = 0;
   for (size_t i = 0; i < state->synced_bytes.size(); ++i) {
     const int64_t generation = state->oldest + static_cast<int64_t>(i);
-    const std::string path = directory + "/" + WalFileName(generation);
+    const std::string path = directory + "/" + WalFileName(generation) + std::string(suffix);
     if (!files.Exists(path)) {
       fault = path + " is missing";
       continue;
     }
     Q_ASSIGN_OR_RETURN(std::shared_ptr<File> file, files.Open(path, OpenMode::kRead));
+    Q_ASSIGN_OR_RETURN(const int64_t size, file->Size());
     GenerationReader reader(std::move(file), *state, generation, bugs);
     Q_RETURN_IF_ERROR(reader.Visit(visit));
     Q_ASSIGN_OR_RETURN(const bool continues, reader.Continues());
     if (continues || reader.end() < state->synced_bytes[i])
       fault = DescribeShortWal(path, reader.end());
+    if (size < state->file_bytes[static_cast<size_t>(generation % 2)])
+      fault = absl::StrFormat("%s is truncated at byte %d", path, size);
+    Q_ASSIGN_OR_RETURN(const bool is_foreign, reader.IsForeign());
+    if (is_foreign) fault = path + kOfAnotherWal;
     if (i == 0) {
       oldest_end = reader.end();
     } else if (fault.empty() && reader.previous_bytes() > oldest_end) {
       fault = DescribeShortWal(directory + "/" + WalFileName(state->oldest), oldest_end);
     }
   }
+  if (is_named && mark != state->nonce) fault = state_path + kOfAnotherWal;
   return bugs.wal_ignores_faults ? "" : fault;
+}
+
+std::optional<uint64_t> ReadWalNonce(FileSystem& files, const std::string& directory) {
+  const std::optional<WalState> state =
+      WalState::Parse(files.ReadFile(directory + "/" + kWalStateName).value_or(""));
+  return state.has_value() ? std::optional(state->nonce) : std::nullopt;
 }
 
 }  // namespace quorate

@@ -7,6 +7,8 @@
 // BLOCKS. It changes nothing.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -23,8 +25,13 @@ namespace quorate {
 using WalVisitor = absl::FunctionRef<absl::Status(const WalEntry&, std::string_view batches)>;
 
 // Visits the readable entries of the WAL in `directory`, in order. Returns a description of what is
-// missing, reverted or corrupt; empty if nothing is. ERRORS: as FileSystem or `visit`.
+// missing, reverted or corrupt; empty if nothing is. `suffix`: as given to RemoveWal, for a WAL
+// that was kept. ERRORS: as FileSystem or `visit`.
 absl::StatusOr<std::string> ReadWal(FileSystem& files, const std::string& directory,
-                                    const StorageBugSwitches& bugs, WalVisitor visit);
+                                    const StorageBugSwitches& bugs, WalVisitor visit,
+                                    std::string_view suffix = {});
+
+// The nonce in the state of the directory's WAL; nullopt if that cannot be read.
+std::optional<uint64_t> ReadWalNonce(FileSystem& files, const std::string& directory);
 
 }  // namespace quorate

@@ -9,6 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "base/check.h"
 #include "base/fault_point.h"
 #include "base/status_macros.h"
@@ -26,22 +28,47 @@ namespace {
 // Consecutive entries of a log become one write. All logs together buffer at most so much.
 constexpr size_t kMaxReplayBuffered = 16 << 20;
 
+// A kept WAL's files end with ".NONCE.kept-wal". This one beside them names the missing logs.
+constexpr std::string_view kMissingLogsName = "wal.missing";
+constexpr std::string_view kKeptWalEnding = ".kept-wal";
+
+// Which entries a replay applies.
+struct ReplayScope {
+  StorageBugSwitches bugs = {};
+  MovedLogFinder find_moved = nullptr;
+  bool creates_logs = false;
+  // The WAL may be older than the logs.
+  bool may_be_outdated = false;
+  std::string suffix = {};                       // of a kept WAL
+  std::set<std::string, std::less<>> only = {};  // the logs that a kept WAL is for
+};
+
+// Whether `stored` begins with a batch that a later leader has put in the place of `batch`.
+bool IsReplacedIn(std::string_view stored, const RecordBatchView& batch) {
+  const absl::StatusOr<RecordBatchView> found = RecordBatchView::ParseHeader(stored);
+  // The checksum does not cover the epoch, so a flipped bit leaves it equal.
+  return found.ok() && found->base_offset() == batch.base_offset() &&
+         found->leader_epoch() > batch.leader_epoch() && found->crc() != batch.crc();
+}
+
 // The replay into one log.
 class LogReplay {
  public:
   // `may_be_outdated`: an operator has put the log and the WAL together, so the log may have been
   // written since.
   LogReplay(FileSystem* files, const std::string& directory, const std::string& name,
-            const Uuid& topic_id, bool may_be_outdated)
+            const Uuid& topic_id, bool may_be_outdated, bool may_create)
       : files_(files),
         directory_(directory),
         path_(directory + "/" + name),
         topic_id_(topic_id),
-        may_be_outdated_(may_be_outdated) {}
+        may_be_outdated_(may_be_outdated),
+        may_create_(may_create) {}
 
   // Finds what the log has.
   absl::Status Load() {
-    if (!files_->IsDirectory(path_)) return absl::OkStatus();
+    was_absent_ = !files_->IsDirectory(path_);
+    if (was_absent_) return absl::OkStatus();
     Q_ASSIGN_OR_RETURN(const std::vector<std::string> names, files_->List(path_));
     const std::string_view partition = std::string_view(path_).substr(path_.rfind('-') + 1);
     for (const std::string& name : names) {
@@ -66,8 +93,12 @@ class LogReplay {
     if (entry.topic_id != topic_id_ || owner != topic_id_) return absl::OkStatus();
     const absl::StatusOr<RecordBatchView> first = RecordBatchView::ParseHeader(batches);
     Q_RETURN_IF_ERROR(first.status());
-    if (first->base_offset() < flushed_) return absl::OkStatus();
-    if (IsSuperseded(*first)) return absl::OkStatus();
+    is_superseded_ = is_superseded_ || IsSuperseded(*first);
+    if (is_superseded_) return absl::OkStatus();
+    known_flushed_ = std::max(known_flushed_, entry.flushed);
+    // Flushed batches are not written, but they are compared with the log's.
+    if (first->base_offset() < flushed_ && !segments_.contains(entry.segment))
+      return absl::OkStatus();
     // A log that was copied from another replica may have rolled at other offsets.
     const auto later = segments_.upper_bound(entry.segment);
     if (later != segments_.end() && *later <= first->base_offset()) return absl::OkStatus();
@@ -77,32 +108,31 @@ class LogReplay {
     if (buffer_.empty()) position_ = entry.position;
     segment_ = entry.segment;
     segments_.insert(segment_);
-    has_written_ = true;
     buffer_.append(batches);
-    for (auto batch = RecordBatchView::Parse(batches); batch.ok();
-         batch = RecordBatchView::Parse(batches)) {
-      if (runs_.empty() || runs_.back().epoch != batch->leader_epoch())
-        runs_.push_back({batch->leader_epoch(), batch->base_offset(), kNoOffset});
-      runs_.back().last = batch->last_offset();
-      batches.remove_prefix(batch->bytes().size());
-    }
     return absl::OkStatus();
   }
 
   absl::Status WriteBuffer() {
     if (buffer_.empty()) return absl::OkStatus();
+    const std::string bytes = std::exchange(buffer_, {});
+    if (is_replaced_) return absl::OkStatus();
+    const std::string path = PathOf(SegmentFileName(segment_, ".log"));
+    Q_ASSIGN_OR_RETURN(const std::optional<std::string> stored, ReadStored(path, bytes.size()));
+    // The batches would follow a gap in a log that has been copied again.
+    if (!stored.has_value() && may_be_outdated_) return absl::OkStatus();
+    const auto [begin, end] = TakeBatches(bytes, stored.value_or(""));
+    if (begin == end) return absl::OkStatus();
     if (stored_id_ != topic_id_) {
       Q_RETURN_IF_ERROR(files_->CreateDirectories(path_));
       Q_RETURN_IF_ERROR(ReplaceUnsynced(files_, PathOf(kPartitionMetadataName),
                                         PartitionMetadataText(topic_id_)));
       stored_id_ = topic_id_;
     }
-    const std::string bytes = std::exchange(buffer_, {});
-    const std::string_view piece = bytes;
-    Q_ASSIGN_OR_RETURN(const std::shared_ptr<File> file,
-                       files_->Open(PathOf(SegmentFileName(segment_, ".log")), OpenMode::kCreate));
+    has_written_ = true;
+    const std::string_view piece = std::string_view(bytes).substr(begin, end - begin);
+    Q_ASSIGN_OR_RETURN(const std::shared_ptr<File> file, files_->Open(path, OpenMode::kCreate));
     FAILPOINT("wal.in_replay");
-    return file->WriteAt(position_, {&piece, 1});
+    return file->WriteAt(position_ + static_cast<int64_t>(begin), {&piece, 1});
   }
 
   absl::Status Finish(const StorageBugSwitches& bugs) {
@@ -112,7 +142,9 @@ class LogReplay {
 
   const std::string& directory() const { return directory_; }
   bool has_written() const { return has_written_; }
-  bool is_missing() const { return !files_->IsDirectory(path_); }
+  bool was_absent() const { return was_absent_; }
+  bool is_superseded() const { return is_superseded_; }
+  WalReplay::Flushed known_flushed() const { return {topic_id_, known_flushed_}; }
 
  private:
   // Replayed batches of one leader epoch.
@@ -129,6 +161,41 @@ class LogReplay {
     return absl::IsNotFound(bytes.status()) ? std::string() : bytes;
   }
 
+  // What the segment has where `length` buffered bytes belong; nullopt if it ends before them.
+  absl::StatusOr<std::optional<std::string>> ReadStored(const std::string& path,
+                                                        size_t length) const {
+    if (!files_->Exists(path)) return position_ == 0 ? std::optional(std::string()) : std::nullopt;
+    Q_ASSIGN_OR_RETURN(const std::shared_ptr<File> file, files_->Open(path, OpenMode::kRead));
+    Q_ASSIGN_OR_RETURN(const int64_t size, file->Size());
+    if (size < position_) return std::nullopt;
+    std::string bytes(std::min(length, static_cast<size_t>(size - position_)), '\0');
+    Q_ASSIGN_OR_RETURN(const size_t got, file->ReadAt(position_, bytes.data(), bytes.size()));
+    bytes.resize(got);
+    return bytes;
+  }
+
+  // Returns the range of `batches` that is neither flushed nor replaced, and notes its epochs.
+  std::pair<size_t, size_t> TakeBatches(std::string_view batches, std::string_view stored) {
+    size_t begin = 0;
+    size_t end = 0;
+    for (auto batch = RecordBatchView::Parse(batches); batch.ok();
+         batch = RecordBatchView::Parse(batches.substr(end))) {
+      if (IsReplacedIn(stored.substr(std::min(end, stored.size())), *batch)) {
+        is_superseded_ = is_replaced_ = true;
+        break;
+      }
+      end += batch->bytes().size();
+      if (batch->base_offset() < flushed_) {
+        begin = end;
+        continue;
+      }
+      if (runs_.empty() || runs_.back().epoch != batch->leader_epoch())
+        runs_.push_back({batch->leader_epoch(), batch->base_offset(), kNoOffset});
+      runs_.back().last = batch->last_offset();
+    }
+    return {begin, end};
+  }
+
   // Whether a later leader has given the batch's offsets away.
   bool IsSuperseded(const RecordBatchView& batch) const {
     if (!may_be_outdated_ || !manifest_.has_value()) return false;
@@ -139,7 +206,7 @@ class LogReplay {
   // Whether the entry's segment is missing because it was never synced. It is then in the WAL from
   // its first byte on.
   bool MayCreate(const WalEntry& entry) const {
-    if (entry.position != 0) return false;
+    if (entry.position != 0 || (was_absent_ && !may_create_)) return false;
     const auto later = segments_.upper_bound(entry.segment);
     if (later != segments_.begin()) return true;
     // Retention deletes the oldest segments without voiding their entries.
@@ -178,6 +245,11 @@ class LogReplay {
   const std::string path_;
   const Uuid topic_id_;
   const bool may_be_outdated_;
+  const bool may_create_;
+  bool was_absent_ = false;
+  bool is_superseded_ = false;  // no further entry applies
+  bool is_replaced_ = false;    // nor do the buffered ones
+  Offset known_flushed_{0};     // by the entries
   std::optional<Uuid> stored_id_;
   std::optional<LogManifest> manifest_;
   std::optional<Offset> start_;
@@ -190,24 +262,22 @@ class LogReplay {
   int64_t position_ = 0;
 };
 
-}  // namespace
-
-absl::StatusOr<WalReplay> ReplayWal(FileSystem& files, const std::string& directory,
-                                    const StorageBugSwitches& bugs,
-                                    const MovedLogFinder& find_moved) {
-  Q_ASSIGN_OR_RETURN(const std::optional<uint64_t> mark, ReadWalMark(files, directory));
+absl::StatusOr<WalReplay> ReplayScoped(FileSystem& files, const std::string& directory,
+                                       const ReplayScope& scope) {
   WalReplay replay;
   std::map<std::string, LogReplay, std::less<>> logs;
   size_t buffered = 0;
   const auto add = [&](const WalEntry& entry, std::string_view batches) -> absl::Status {
+    if (!scope.suffix.empty() && !scope.only.contains(entry.log)) return absl::OkStatus();
     auto log = logs.find(entry.log);
     if (log == logs.end()) {
       const std::string name(entry.log);
-      const bool may_have_moved = find_moved && !files.IsDirectory(directory + "/" + name);
-      const std::string moved_to = may_have_moved ? find_moved(name) : "";
-      const bool may_be_outdated = !mark.has_value() || !moved_to.empty();
+      const bool may_have_moved = scope.find_moved && !files.IsDirectory(directory + "/" + name);
+      const std::string moved_to = may_have_moved ? scope.find_moved(name) : "";
       const std::string& place = moved_to.empty() ? directory : moved_to;
-      log = logs.try_emplace(name, &files, place, name, entry.topic_id, may_be_outdated).first;
+      log = logs.try_emplace(name, &files, place, name, entry.topic_id,
+                             scope.may_be_outdated || !moved_to.empty(), scope.creates_logs)
+                .first;
       Q_RETURN_IF_ERROR(log->second.Load());
     }
     Q_RETURN_IF_ERROR(log->second.Add(entry, batches));
@@ -218,11 +288,16 @@ absl::StatusOr<WalReplay> ReplayWal(FileSystem& files, const std::string& direct
     for (auto& [name, other] : logs) Q_RETURN_IF_ERROR(other.WriteBuffer());
     return absl::OkStatus();
   };
-  Q_ASSIGN_OR_RETURN(replay.fault, ReadWal(files, directory, bugs, add));
+  Q_ASSIGN_OR_RETURN(replay.fault, ReadWal(files, directory, scope.bugs, add, scope.suffix));
   std::map<std::string, std::vector<std::string>> written;  // by log directory
   for (auto& [name, log] : logs) {
-    Q_RETURN_IF_ERROR(log.Finish(bugs));
-    if (log.is_missing()) replay.missing.push_back(name);
+    Q_RETURN_IF_ERROR(log.Finish(scope.bugs));
+    const bool was_flushed = log.known_flushed().end > Offset(0);
+    if (log.was_absent() && was_flushed) replay.missing.push_back(name);
+    if (log.was_absent() && !log.has_written()) replay.has_unapplied = true;
+    if (log.is_superseded()) replay.is_outdated = true;
+    if (was_flushed && !scope.may_be_outdated && !log.is_superseded())
+      replay.flushed[name] = log.known_flushed();
     if (log.has_written()) written[log.directory()].push_back(name);
   }
   for (const auto& [place, names] : written) {
@@ -232,19 +307,79 @@ absl::StatusOr<WalReplay> ReplayWal(FileSystem& files, const std::string& direct
   return replay;
 }
 
+// Completes `scope` by what meta.properties says of the WAL.
+absl::StatusOr<WalReplay> ReplayCurrent(FileSystem& files, const std::string& directory,
+                                        ReplayScope scope) {
+  Q_ASSIGN_OR_RETURN(const std::optional<uint64_t> mark, ReadWalMark(files, directory));
+  scope.may_be_outdated = !mark.has_value() || mark != ReadWalNonce(files, directory);
+  if (mark.has_value() && scope.may_be_outdated) scope.creates_logs = false;
+  return ReplayScoped(files, directory, scope);
+}
+
+}  // namespace
+
+absl::StatusOr<WalReplay> ReplayWal(FileSystem& files, const std::string& directory,
+                                    const StorageBugSwitches& bugs,
+                                    const MovedLogFinder& find_moved) {
+  return ReplayCurrent(files, directory,
+                       {.bugs = bugs, .find_moved = find_moved, .creates_logs = true});
+}
+
+absl::StatusOr<WalReplay> ReplayWalIntoPresentLogs(FileSystem& files,
+                                                   const std::string& directory) {
+  return ReplayCurrent(files, directory, {});
+}
+
+absl::Status RetireWal(FileSystem& files, const std::string& directory, const WalReplay& replay) {
+  QCHECK(replay.fault.empty());
+  if (replay.missing.empty()) return RemoveWal(files, directory);
+  const std::string suffix = "." + std::to_string(ReadWalNonce(files, directory).value_or(0)) +
+                             std::string(kKeptWalEnding);
+  Q_RETURN_IF_ERROR(
+      files.WriteFileAtomically(directory + "/" + std::string(kMissingLogsName) + suffix,
+                                absl::StrJoin(replay.missing, "\n")));
+  Q_RETURN_IF_ERROR(RemoveWal(files, directory, suffix));
+  return files.SyncDirectory(directory);
+}
+
+absl::StatusOr<std::vector<std::string>> ReplayKeptWals(FileSystem& files,
+                                                        const std::string& directory,
+                                                        const MovedLogFinder& find_moved) {
+  Q_ASSIGN_OR_RETURN(const std::vector<std::string> names, files.List(directory));
+  std::vector<std::string> missing;
+  for (const std::string& name : names) {
+    if (!name.starts_with(kMissingLogsName) || !name.ends_with(kKeptWalEnding)) continue;
+    const std::string list = directory + "/" + name;
+    Q_ASSIGN_OR_RETURN(const std::string text, files.ReadFile(list));
+    const std::vector<std::string> wanted = absl::StrSplit(text, '\n');
+    const ReplayScope scope{.find_moved = find_moved,
+                            .may_be_outdated = true,
+                            .suffix = name.substr(kMissingLogsName.size()),
+                            .only = {wanted.begin(), wanted.end()}};
+    Q_ASSIGN_OR_RETURN(const WalReplay replay, ReplayScoped(files, directory, scope));
+    missing.insert(missing.end(), replay.missing.begin(), replay.missing.end());
+    if (replay.missing.size() == wanted.size()) continue;
+    if (!replay.missing.empty()) {
+      Q_RETURN_IF_ERROR(files.WriteFileAtomically(list, absl::StrJoin(replay.missing, "\n")));
+      continue;
+    }
+    for (const std::string& kept : names) {
+      if (kept != name && kept.ends_with(scope.suffix))
+        Q_RETURN_IF_ERROR(files.Remove(directory + "/" + kept));
+    }
+    Q_RETURN_IF_ERROR(files.Remove(list));
+    Q_RETURN_IF_ERROR(files.SyncDirectory(directory));
+  }
+  return missing;
+}
+
 absl::Status EmptyWal(FileSystem& files, const std::string& directory) {
   if (!HasWal(files, directory)) return absl::OkStatus();
   Q_ASSIGN_OR_RETURN(const WalReplay replay, ReplayWal(files, directory));
-  if (!replay.fault.empty()) {
-    return absl::DataLossError(
-        replay.fault +
-        ", so partitions may lack acknowledged records. Put the files of the "
-        "write-ahead log back, or start the node, which reports the fault");
-  }
+  if (!replay.fault.empty()) return absl::DataLossError(replay.fault);
   if (replay.missing.empty()) return RemoveWal(files, directory);
-  return absl::FailedPreconditionError(
-      "the write-ahead log has records of " + directory + "/" + replay.missing.front() +
-      ", which is missing. Put it back, or start the node, which finds it in any of log.dirs");
+  return absl::FailedPreconditionError("the write-ahead log has records of " + directory + "/" +
+                                       replay.missing.front() + ", which is missing");
 }
 
 }  // namespace quorate

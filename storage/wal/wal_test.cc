@@ -49,7 +49,8 @@ class WalWorld final : public AppendListener {
   void OnSegmentWritten(const SegmentWrite& write) override {
     const Offset segment = log->state().segments.active().base();
     AppendWalEntry({writer->StreamFor("t-0", generation), "t-0", topic_id_, segment,
-                    segment == log->state().segments.begin()->first, write.position},
+                    segment == log->state().segments.begin()->first, write.position,
+                    log->flushed_end_offset()},
                    write.pieces, &group_);
   }
   // Appends a record, and syncs its entry.
@@ -199,7 +200,8 @@ TEST(WalTest, TheStaleGroupsOfAReusedFileAreNeitherEntriesNorAFault) {
     ASSERT_TRUE(world.log->Flush().ok());
     ASSERT_TRUE(world.writer->Release(world.generation - 1).ok());
   }
-  ASSERT_EQ(std::ssize(*world.files.ReadFile("data/wal.0")), 3 * kWalBlockBytes);
+  const std::string reused = *world.files.ReadFile("data/wal.0");
+  ASSERT_TRUE(ParseWalGroupHeader(reused.substr(2 * kWalBlockBytes)).has_value());
   world.LosePower();
   const WalReplay replay = *ReplayWal(world.files, "data");
   EXPECT_EQ(replay.bytes, std::ssize(BatchOf({"a"})));
@@ -300,6 +302,65 @@ TEST(WalTest, AReplayFollowsALogThatWasMovedToAnotherDirectory) {
   ASSERT_TRUE(world.files.Rename("other/t-0", "data/t-0").ok());
   ASSERT_TRUE(world.Open().ok());
   EXPECT_EQ(RecordsOf(*world.log, Offset(0)), WalWorld::Records({{0, "a"}, {1, "b"}}));
+}
+
+TEST(WalTest, AWalThatReturnsWithItsMarkOverwritesNoLaterBatch) {
+  for (const bool is_flushed : {false, true}) {
+    WalWorld world;
+    ASSERT_TRUE(world.Append("a").ok() && world.Checkpoint().ok());
+    for (int i = 0; i < 3; ++i) ASSERT_TRUE(world.Append("b").ok());
+    const SavedWal saved(world.files);
+    const std::string identity = *world.files.ReadFile("data/meta.properties");
+    ASSERT_TRUE(world.Truncate(Offset(1)).ok() && world.Append("later", /*epoch=*/2).ok());
+    ASSERT_TRUE(!is_flushed || world.log->Flush().ok());
+    world.log.reset();
+    world.files.Kill();
+    saved.PutBack(world.files);
+    ASSERT_TRUE(world.files.WriteFileAtomically("data/meta.properties", identity).ok());
+    EXPECT_TRUE(ReplayWal(world.files, "data")->is_outdated);
+    ASSERT_TRUE(world.Open().ok());
+    EXPECT_EQ(RecordsOf(*world.log, Offset(0)), WalWorld::Records({{0, "a"}, {1, "later"}}));
+  }
+}
+
+TEST(WalTest, ADataFileThatIsTruncatedOrOfAnotherWalIsAFault) {
+  WalWorld other(/*seed=*/2);
+  ASSERT_TRUE(other.Append("other").ok());
+  for (const int64_t kept : {int64_t{0}, kWalBlockBytes, int64_t{-1}}) {
+    WalWorld world;
+    for (int i = 0; i < 3; ++i) ASSERT_TRUE(world.Append("a").ok());
+    world.LosePower();
+    const std::string bytes = kept < 0 ? *other.files.ReadFile("data/wal.0")
+                                       : world.files.ReadFile("data/wal.0")->substr(0, kept);
+    ASSERT_TRUE(world.files.WriteFileAtomically("data/wal.0", bytes).ok());
+    EXPECT_THAT(world.Fault(), HasSubstr(kept < 0 ? "another run" : "truncated"));
+  }
+}
+
+TEST(WalTest, ItIsKeptUntilAMissingLogReturns) {
+  WalWorld world;
+  ASSERT_TRUE(world.Append("a").ok() && world.Checkpoint().ok() && world.Append("b").ok());
+  world.LosePower();
+  ASSERT_TRUE(world.files.Rename("data/t-0", "away").ok());
+  const WalReplay replay = *ReplayWal(world.files, "data");
+  EXPECT_EQ(replay.flushed.at("t-0").end, Offset(1));
+  ASSERT_TRUE(RetireWal(world.files, "data", replay).ok());
+  EXPECT_FALSE(HasWal(world.files, "data"));
+  EXPECT_THAT(*ReplayKeptWals(world.files, "data", nullptr), ::testing::ElementsAre("t-0"));
+  ASSERT_TRUE(world.files.Rename("away", "data/t-0").ok());
+  EXPECT_THAT(*ReplayKeptWals(world.files, "data", nullptr), IsEmpty());
+  EXPECT_THAT(*world.files.List("data"), ::testing::UnorderedElementsAre("meta.properties", "t-0"));
+  ASSERT_TRUE(world.Open().ok());
+  EXPECT_EQ(RecordsOf(*world.log, Offset(0)), WalWorld::Records({{0, "a"}, {1, "b"}}));
+}
+
+TEST(WalTest, AToolCreatesNoLog) {
+  WalWorld world;
+  ASSERT_TRUE(world.Append("a").ok());
+  world.LosePower();
+  ASSERT_TRUE(world.files.RemoveTree("data/t-0").ok());
+  EXPECT_TRUE(ReplayWalIntoPresentLogs(world.files, "data")->has_unapplied);
+  EXPECT_FALSE(world.files.Exists("data/t-0"));
 }
 
 TEST(WalTest, TheDirectoryIsMarkedFromTheFirstGroupUntilTheRemoval) {

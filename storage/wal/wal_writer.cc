@@ -1,5 +1,6 @@
 #include "storage/wal/wal_writer.h"
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -9,6 +10,19 @@
 #include "storage/wal/wal_mark.h"
 
 namespace quorate {
+namespace {
+
+// An idle file keeps this size, so that a small burst does not wait for the state file.
+constexpr int64_t kMinWalFileBytes = int64_t{256} << 10;
+constexpr int64_t kMaxWalFileStep = int64_t{64} << 20;
+
+int64_t WalFileBytesFor(int64_t end) {
+  int64_t bytes = kMinWalFileBytes;
+  while (bytes < end) bytes += std::min(3 * bytes, kMaxWalFileStep);
+  return bytes;
+}
+
+}  // namespace
 
 WalWriter::WalWriter(FileSystem* files, std::string directory, uint64_t nonce)
     : files_(files), directory_(std::move(directory)), nonce_(nonce) {}
@@ -66,16 +80,32 @@ absl::Status WalWriter::Write(int64_t generation, std::string* group) {
     if (generation > oldest_) header.previous_bytes = synced_bytes_[oldest_];
   }
   SealWalGroup(header, group);
-  File& file = *data_[static_cast<size_t>(generation % 2)];
+  const auto index = static_cast<size_t>(generation % 2);
+  File& file = *data_[index];
   const std::string_view bytes = *group;
+  const int64_t size = WalFileBytesFor(header.position + std::ssize(bytes));
+  const bool grows = size > data_bytes_[index];
+  if (grows) Q_RETURN_IF_ERROR(file.Truncate(size));
   FAILPOINT("wal.before_write");
   Q_RETURN_IF_ERROR(file.WriteAt(header.position, {&bytes, 1}));
   FAILPOINT("wal.before_sync");
   Q_RETURN_IF_ERROR(file.Sync());
   FAILPOINT("wal.after_sync");
+  if (grows) {
+    // The group is durable. Without space, the next state that is stored has the size.
+    const absl::Status noted = NoteFileBytes(index, size);
+    if (!noted.ok() && !absl::IsResourceExhausted(noted)) return noted;
+  }
   const MutexLock lock(&mu_);
   synced_bytes_[generation] += std::ssize(bytes);
   return absl::OkStatus();
+}
+
+absl::Status WalWriter::NoteFileBytes(size_t file, int64_t bytes) {
+  data_bytes_[file] = bytes;
+  const MutexLock storing(&state_mu_);
+  noted_bytes_ = data_bytes_;
+  return StoreState(oldest());
 }
 
 absl::Status WalWriter::StoreState(int64_t oldest) {
@@ -84,6 +114,7 @@ absl::Status WalWriter::StoreState(int64_t oldest) {
   WalState state;
   state.nonce = nonce_;
   state.oldest = oldest;
+  state.file_bytes = noted_bytes_;
   for (const auto& [stream, generation] : voided_) {
     if (generation >= oldest) state.voided.insert(stream);
   }
@@ -135,7 +166,15 @@ absl::Status WalWriter::Release(int64_t generation) {
     const MutexLock lock(&mu_);
     if (data_[0] == nullptr || synced_bytes_[oldest_] > 0) return absl::OkStatus();
   }
-  for (const std::shared_ptr<File>& file : data_) IgnoreError(file->Truncate(0), "it is stale");
+  for (size_t i = 0; i < data_.size(); ++i) {
+    const int64_t before = data_bytes_[i];
+    if (before <= kMinWalFileBytes) continue;
+    if (NoteFileBytes(i, kMinWalFileBytes).ok()) {
+      IgnoreError(data_[i]->Truncate(kMinWalFileBytes), "the rest is stale");
+    } else {
+      data_bytes_[i] = before;  // The state may still say so.
+    }
+  }
   return absl::OkStatus();
 }
 

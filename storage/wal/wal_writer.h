@@ -8,7 +8,10 @@
 //
 // Invariant: only the generations oldest and oldest + 1 have entries that count.
 //
-// Thread-safe. A group is never delayed by a change of the state file.
+// The state notes the size of each data file, which grows in a few large steps ahead of the groups.
+// A file that was copied incompletely therefore does not pass for one with fewer groups.
+//
+// Thread-safe. Only a group that makes its file grow waits for a change of the state file.
 // On disk: storage/FORMAT.md#write-ahead-log.
 #pragma once
 
@@ -70,6 +73,8 @@ class WalWriter {
     return oldest_;
   }
   absl::Status Create() ABSL_EXCLUSIVE_LOCKS_REQUIRED(write_mu_);
+  // Notes the size of a data file. REQUIRES: the file is durably at least that large.
+  absl::Status NoteFileBytes(size_t file, int64_t bytes) ABSL_EXCLUSIVE_LOCKS_REQUIRED(write_mu_);
   // Stores the state with `oldest`, and with the voided streams that it still concerns.
   absl::Status StoreState(int64_t oldest) ABSL_EXCLUSIVE_LOCKS_REQUIRED(state_mu_);
 
@@ -81,10 +86,12 @@ class WalWriter {
   // Locks are taken in this order. The first two are held during I/O.
   Mutex write_mu_;
   std::array<std::shared_ptr<File>, 2> data_ ABSL_GUARDED_BY(write_mu_);  // null until created
+  std::array<int64_t, 2> data_bytes_ ABSL_GUARDED_BY(write_mu_) = {0, 0};
   bool is_removed_ ABSL_GUARDED_BY(write_mu_) = false;
 
   Mutex state_mu_;
-  bool has_state_ ABSL_GUARDED_BY(state_mu_) = false;              // the file may exist
+  bool has_state_ ABSL_GUARDED_BY(state_mu_) = false;                       // the file may exist
+  std::array<int64_t, 2> noted_bytes_ ABSL_GUARDED_BY(state_mu_) = {0, 0};  // of data_bytes_
   std::map<uint64_t, int64_t> voided_ ABSL_GUARDED_BY(state_mu_);  // with their last generation
 
   mutable Mutex mu_;

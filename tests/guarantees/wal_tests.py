@@ -1,4 +1,6 @@
 """The write-ahead log (WAL) at a stop, without load, and after a fault of its own disk."""
+import os
+import shutil
 import time
 
 import pytest
@@ -18,6 +20,10 @@ IDLE_SECONDS = 1.5  # three ticks of the WAL's timer
 
 def delete(node):
     (node.data_dir / "wal.0").unlink()
+
+
+def truncate(node):
+    os.truncate(node.data_dir / "wal.0", 2 * wal.BLOCK_BYTES)
 
 
 def corrupt(node):
@@ -85,7 +91,7 @@ def test_one_bad_wal_of_three_loses_nothing(fixture, damage):
     load.check_exactly_once()
 
 
-@pytest.mark.parametrize("damage", [corrupt, delete])
+@pytest.mark.parametrize("damage", [corrupt, truncate, pytest.param(delete, marks=pytest.mark.slow)])
 def test_a_single_replica_with_a_bad_wal_waits_for_an_operator(fixture, damage):
     """The forced election also shows that only the WAL had the records."""
     power, node = PowerSupply(), fixture.node()
@@ -109,25 +115,65 @@ def test_a_single_replica_with_a_bad_wal_waits_for_an_operator(fixture, damage):
     assert load.lost() > 0
 
 
-def test_a_replay_finds_partitions_that_were_moved_to_another_directory(fixture):
-    power, node = PowerSupply(), fixture.node(cluster=None)
-    first, second = node.data_dir / "a", node.data_dir / "b"
-    node.cluster_id = CLUSTER
-    node.write_config([f"log.dirs={first},{second}"])
-    node.format()
-    load = KeyedLoad(node.start(env=power.env(node)).address)
-    with load.running():
-        load.await_progress()
-        eventually(lambda: (second / "wal.state").exists(), "there is no WAL")
-        load.await_progress()
-    load.flush()
-    power.cut()
-    moved = list(second.glob(f"{load.topic}-*"))
-    assert moved
-    for partition in moved:
-        partition.rename(first / partition.name)
-    node.start()
-    load.check_exactly_once()
+class TwoDisks:
+    """A node after a power cut under load, whose partitions had been flushed in an earlier run."""
+
+    def __init__(self, fixture):
+        power, self.node = PowerSupply(), fixture.node(cluster=None)
+        self.first, self.second = self.node.data_dir / "a", self.node.data_dir / "b"
+        self.node.cluster_id = CLUSTER
+        self.use(self.first, self.second)
+        self.node.format()
+        self.load = KeyedLoad(self.node.start().address)
+        with self.load.running():
+            self.load.await_progress()
+        self.load.flush()
+        self.node.stop()
+        self.node.start(env=power.env(self.node))
+        with self.load.running():
+            eventually(lambda: (self.second / "wal.state").exists(), "there is no WAL")
+            self.load.await_progress()
+        self.load.flush()
+        power.cut()
+
+    def use(self, *directories):
+        self.node.write_config([f"log.dirs={','.join(map(str, directories))}"])
+
+    def move(self, pattern, source, target):
+        target.mkdir(exist_ok=True)
+        assert [shutil.move(path, target) for path in source.glob(pattern)]
+
+    def check_some_are_offline(self):
+        """Starts and stops the node."""
+        self.node.start()
+        eventually(lambda: f"cannot read or write {self.load.topic}/" in why(self.node),
+                   "partitions that lack records are online")
+        self.node.stop()
+
+    def check_nothing_is_lost(self):
+        self.node.start()
+        self.load.check_exactly_once()
+
+
+def test_a_replay_finds_moved_partitions_and_they_wait_for_its_disk(fixture):
+    disks = TwoDisks(fixture)
+    disks.move(f"{disks.load.topic}-*", disks.second, disks.first)
+    disks.use(disks.first)
+    for _ in range(2):
+        disks.check_some_are_offline()
+    disks.use(disks.first, disks.second)
+    disks.check_nothing_is_lost()
+
+
+@pytest.mark.parametrize("what", ["partitions", "wal"])
+def test_files_that_were_away_at_a_start_can_be_put_back(fixture, what):
+    disks = TwoDisks(fixture)
+    away = disks.node.data_dir / "away"
+    disks.move("wal.*" if what == "wal" else f"{disks.load.topic}-*", disks.second, away)
+    disks.check_some_are_offline()
+    disks.move("*", away, disks.second)
+    disks.check_nothing_is_lost()
+    assert [*disks.second.glob("wal.awaited"), *disks.second.glob("*.kept-wal")] == []
 
 
 def test_a_single_replica_survives_a_bad_last_batch(fixture):

@@ -316,9 +316,15 @@ Uuid LogOpener::DirectoryToOpen(const LogName& name, const Uuid& stated, bool on
   const CatalogueRecord* const record = places_.catalogue.Placed(name.DirectoryName());
   if (record == nullptr || places_.catalogue.HasSpares(name.DirectoryName())) return stated;
   const LogDirectory& directory = *record->directory;
-  const bool is_new = places_.env.notes != nullptr && directory.noted_by().is_zero() &&
-                      directory.offsets().high_watermarks.empty();
-  const bool is_certain = directory.is_clean() || is_new || only_replica;
+  const auto is_new = [this](const LogDirectory& one) {
+    return places_.env.notes != nullptr && one.noted_by().is_zero() &&
+           one.offsets().high_watermarks.empty();
+  };
+  bool has_crashed = false;
+  for (const auto& other : places_.directories)
+    has_crashed = has_crashed || (!other->is_clean() && !is_new(*other));
+  const bool is_certain =
+      directory.is_clean() || (is_new(directory) && !has_crashed) || only_replica;
   if (!is_certain || record->moved_in_as != name.topic_id) return stated;
   LOG(WARNING) << name.DirectoryName() << " was moved to " << directory.path()
                << " from a log directory that is absent, and is used there";
@@ -341,7 +347,9 @@ void LogOpener::BringBack(const LogName& name) {
       stray.directory->has_failed())
     return;
   places_.catalogue.Unpark(stray.state, name.id());
-  places_.catalogue.Place(directory_name, stray.directory, CatalogueRecord::State::kOpen);
+  // In another directory than the replica's, it has to reach the positions that it had there.
+  places_.catalogue.Place(directory_name, stray.directory, CatalogueRecord::State::kOpen)
+      .moved_in_as = name.topic_id;
   places_.names.Run(directory_name, [this, directory_name, stray] {
     stray.directory->RunThen(
         [files = places_.env.file_system, parent = stray.directory->path(), from = stray.name,

@@ -97,11 +97,14 @@ absl::StatusOr<BrokerEpoch> LogPlaces::Load() {
   }
   std::optional<BrokerEpoch> epoch;
   for (const auto& directory : directories) {
+    CheckpointedOffsets::Offsets flushed;
     if (!directory->hangs()) {
-      const absl::Status recovered = RecoverWal(env, directory->path(), responsive, bugs.storage);
-      if (absl::IsResourceExhausted(recovered) || (!recovered.ok() && directories.size() == 1))
-        return recovered;
-      if (!recovered.ok()) directory->Fail(recovered);
+      auto recovered = RecoverWal(env, directory->path(), responsive, bugs.storage);
+      const absl::Status status = recovered.status();
+      if (absl::IsResourceExhausted(status) || (!status.ok() && directories.size() == 1))
+        return status;
+      if (!status.ok()) directory->Fail(status);
+      if (status.ok()) flushed = *std::move(recovered);
     }
     Q_ASSIGN_OR_RETURN(const std::vector<std::string> entries,
                        env.file_system->List(directory->path()));
@@ -110,6 +113,11 @@ absl::StatusOr<BrokerEpoch> LogPlaces::Load() {
     epoch = epoch.value_or(loaded.epoch) == loaded.epoch ? loaded.epoch : kNoBrokerEpoch;
     if (loaded.has_checkpoints) {
       for (const std::string& name : entries) TraceOrigin(*this, directory.get(), name);
+    }
+    // A log that is missing or shorter than that is then found out, as after a later checkpoint.
+    for (const auto& [key, known] : flushed) {
+      StoredOffset& point = directory->offsets().recovery_points[key];
+      if (point.For(known.topic_id) < known.offset) point = known;
     }
     if (directory->hangs()) continue;
     Q_RETURN_IF_ERROR(env.file_system->SyncDirectory(directory->path()));

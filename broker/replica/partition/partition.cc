@@ -90,8 +90,10 @@ void Partition::StartOpen() {
   } else if (FirstCompleteEpoch(state_) == LeaderEpoch(0)) {
     env_->logs->opener().LeaveInQuarantine(name_);
   }
+  // After a crash, the newest records of a moved log may be in the WAL of the absent directory.
+  const bool trusts_moved_log = state_.replication_factor() == 1 && !env_->may_use_wal;
   seat_.Open(
-      env_->logs->opener().DirectoryToOpen(name_, stated, state_.replication_factor() == 1),
+      env_->logs->opener().DirectoryToOpen(name_, stated, trusts_moved_log),
       [this](const absl::StatusOr<Offset>& opened) { OnOpened(opened); },
       /*is_only_replica=*/state_.replicas.size() == 1);
 }

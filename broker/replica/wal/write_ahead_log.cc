@@ -42,6 +42,8 @@ bool WriteAheadLog::Add(const std::shared_ptr<WalMember>& member, const LogState
                  .segment = segment,
                  .is_first_segment = segment == log.segments.begin()->first,
                  .position = write.position};
+  // An empty log counts as flushed without having any files.
+  if (log.bounds.flushed > log.bounds.start) entry.flushed = log.bounds.flushed;
   const size_t needed = std::max(pending_.bytes.size(), kWalGroupHeaderBytes) +
                         WalEntryBytes(entry, static_cast<size_t>(write.bytes));
   const int64_t padded = WalPadded(static_cast<int64_t>(needed));
