@@ -74,6 +74,8 @@ std::vector<HealthPages::Check> HealthPages::ChecksOf(const NodeReadings& readin
         quorum.leader == kNoNode
             ? "no active controller is known"
             : absl::StrFormat("node %d is the active controller", quorum.leader.value()));
+    // Until it votes, the quorum may not survive the restart of another controller.
+    if (quorum.awaits_vote) add("voter", false, "this controller is still joining the voters");
     const int64_t lag = std::max<int64_t>(quorum.committed - cluster_->image()->index(), 0);
     add("metadata", quorum.stuck.empty() && lag <= kMetadataLagMax,
         quorum.stuck.empty() ? absl::StrFormat("%d records behind", lag) : quorum.stuck);

@@ -130,6 +130,9 @@ TEST_F(NodeConsoleTest, ReadinessTellsWhatIsMissing) {
   EXPECT_EQ(failing(), "");
   node.broker.logs_opening = 1;  // of a new topic
   EXPECT_EQ(failing(), "");
+  node.quorum.awaits_vote = true;
+  EXPECT_EQ(failing(), "voter ");
+  node.quorum.awaits_vote = false;
   node.broker.active = false;
   node.quorum.leader = kNoNode;
   EXPECT_EQ(failing(), "quorum broker ");

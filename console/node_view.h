@@ -48,6 +48,7 @@ struct QuorumReading {
   int64_t bytes_in = 0;
   TimeHistogram commits;  // of this node's batches, while it was the active controller
   std::vector<QuorumReplicaReading> replicas;  // on the active controller only; itself included
+  bool awaits_vote = false;                    // this controller is about to become a voter
   std::string stuck;  // why the metadata log cannot be followed any more; empty: it can
 };
 

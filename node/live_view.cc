@@ -20,6 +20,7 @@ QuorumReading Read(Node& node) {
   reading.term = status.term;
   reading.leader = status.leader;
   reading.vote = raft.core().hard_state().voted_for.node;
+  reading.awaits_vote = raft.awaits_own_vote();
   reading.committed = status.commit_index;
   reading.log_end = status.log_end;
   const PeerTraffic& traffic = raft.peer_traffic();

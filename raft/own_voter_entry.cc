@@ -10,6 +10,11 @@ constexpr Micros kInterval = std::chrono::seconds(1);
 
 }  // namespace
 
+bool AwaitsOwnVote(const RaftConfig& config, const raft::RaftCore& core) {
+  return config.is_controller && config.auto_join && core.voter_history().dynamic() &&
+         !core.is_voter() && !core.voters().WasRemoved(core.config().self);
+}
+
 std::optional<VoterChange> WantedOwnChange(const RaftConfig& config, const raft::RaftCore& core) {
   if (!config.is_controller) return std::nullopt;
   if (!core.voter_history().dynamic() || core.leader() == kNoNode) return std::nullopt;
@@ -26,7 +31,7 @@ std::optional<VoterChange> WantedOwnChange(const RaftConfig& config, const raft:
     change.kind = VoterChange::Kind::kUpdate;
     return change;
   }
-  if (!config.auto_join || voters.WasRemoved(change.voter)) return std::nullopt;
+  if (!AwaitsOwnVote(config, core)) return std::nullopt;
   if (core.commit_index() != core.log_end()) return std::nullopt;  // catches up first
   if (const raft::Voter* lost = voters.Find(config.node_id); lost != nullptr) {
     // The disk that this node had still votes, on paper.

@@ -23,6 +23,9 @@ namespace quorate {
 // The change that a node needs for itself now: a new address, or to become a voter; nullopt: none.
 std::optional<VoterChange> WantedOwnChange(const RaftConfig& config, const raft::RaftCore& core);
 
+// Whether the node does not vote yet, and will add itself to the voters.
+bool AwaitsOwnVote(const RaftConfig& config, const raft::RaftCore& core);
+
 class OwnVoterEntry {
  public:
   // All arguments outlive this object.

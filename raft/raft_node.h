@@ -114,6 +114,7 @@ class RaftNode final : public MetadataQuorum, private StepQueue {
   // Of batches that this node proposed.
   const TimeHistogram& commit_times() const { return commit_times_.times(); }
   const raft::RaftCore& core() const { return core_; }
+  bool awaits_own_vote() const { return AwaitsOwnVote(config_, core_); }
 
   // For tests and checkers.
   const Log& log() const { return *log_; }
