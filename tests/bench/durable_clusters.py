@@ -10,6 +10,7 @@ import durable_load
 from durable_rows import KAFKA, Row, Side
 
 import bench_common as common
+from harness import wal
 from harness import faults
 from harness.cluster import Cluster
 
@@ -49,8 +50,7 @@ def delete_topic(cluster: Cluster, topic: str) -> None:
 def _await_checkpoint(cluster: Cluster) -> None:
     """Returns once no node has entries in a write-ahead log, which is empty when it is idle."""
     deadline = time.monotonic() + _DEADLINE_S
-    while any(file.stat().st_size for node in cluster.nodes
-              for file in node.data_dir.glob("wal.[01]")):
+    while any(wal.has_entries(node) for node in cluster.nodes):
         if time.monotonic() > deadline:
             raise common.ClusterError(f"{cluster.name} does not empty its write-ahead log")
         time.sleep(0.1)

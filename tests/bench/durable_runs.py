@@ -59,7 +59,8 @@ def restart(clusters: Clusters, row: Row, side: Side, _: float) -> Figures:
         topic = create_topic(cluster, row, side)
         durable_load.fill(cluster.addresses, topic, _FULL_WAL_RECORDS)
         cluster.stop(0)
-        wal_bytes = sum(file.stat().st_size for file in cluster.nodes[0].data_dir.glob("wal.[01]"))
+        wal_bytes = sum(file.stat().st_blocks * 512
+                        for file in cluster.nodes[0].data_dir.glob("wal.[01]"))
         cluster.env = lambda _: volume(row.is_slow)
         started = time.time()
         cluster.launch()

@@ -37,5 +37,18 @@ def groups(node):
     return found
 
 
+def has_entries(node):
+    """Whether a generation that counts has a group. Reads only the first header of each file."""
+    if not (node.data_dir / "wal.state").exists():
+        return False
+    (oldest,) = struct.unpack_from(">q", (node.data_dir / "wal.state").read_bytes(), 14)
+    for generation in (oldest, oldest + 1):
+        with open(node.data_dir / NAMES[generation % 2], "rb") as file:
+            header = file.read(GROUP_HEADER_BYTES)
+        if any(header[4:8]) and header[16:32] == struct.pack(">qq", generation, 0):
+            return True
+    return False
+
+
 def await_release(*nodes):
-    eventually(lambda: not any(map(groups, nodes)), "no checkpoint releases the WAL", 60)
+    eventually(lambda: not any(map(has_entries, nodes)), "no checkpoint releases the WAL", 60)
