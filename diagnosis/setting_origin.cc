@@ -32,8 +32,12 @@ std::string OfBrokers(const MetadataImage& image, std::string_view key, const st
 
 Facts SettingOrigin::ToFacts() const {
   Facts facts = {{"key", key}, {"value", value}};
-  if (time != 0)
-    facts.merge(Facts{{"value_before", before}, {"set_time_ms", time}, {"set_by", who}});
+  if (time == 0) return facts;
+  facts.merge(Facts{{"value_before", before},
+                    {"set_time_ms", time},
+                    {"set_by", who},
+                    {"was_changed", !is_from_creation},
+                    {"set_at_creation", is_from_creation && is_of_topic}});
   return facts;
 }
 

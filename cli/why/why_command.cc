@@ -522,6 +522,8 @@ void RegisterWhyCommand(Command app) {
                                 : WhyWithControllers(*options, *config_file);
   });
   why.Footer(
+      "Each finding is critical (clients are affected), a warning (they will be after one more\n"
+      "failure, or in time), a note (it may be intended) or resolved.\n"
       "Examples:\n  quorate why\n  quorate why topic orders/3\n  quorate why group billing\n"
       "  quorate why client shop");
 }

@@ -9,6 +9,7 @@
 #include "cli/terminal/screen.h"
 #include "cli/why/why.h"
 #include "diagnosis/finding/links.h"
+#include "diagnosis/finding/severity.h"
 #include "diagnosis/health_findings.h"
 #include "history/moment.h"
 
@@ -18,16 +19,19 @@ namespace {
 using nlohmann::json;
 using Weight = WhyFinding::Weight;
 
-std::string WordOf(Weight weight) {
-  if (weight == Weight::kWas) return "was ";
-  return weight == Weight::kNow ? Coloured(Colour::kRed, "now ")
-                                : Coloured(Colour::kYellow, "next");
+constexpr size_t kSeverityColumns = 10;
+
+std::string SeverityColumn(const FindingEntry& entry) {
+  const std::string label(SeverityOf(entry));
+  const std::string padding(kSeverityColumns - label.size(), ' ');
+  if (entry.weight == Weight::kWas) return label + padding;
+  return Coloured(entry.weight == Weight::kNow ? Colour::kRed : Colour::kYellow, label) + padding;
 }
 
 void PrintEntry(const FindingEntry& entry, const CommandTarget& target, const std::string& indent) {
   const WhyFinding& finding = *entry.finding;
-  const std::string inner = indent + "      ";
-  PrintLine(indent + WordOf(entry.weight) + "  " + Printable(WhatText(finding)));
+  const std::string inner = indent + std::string(kSeverityColumns, ' ');
+  PrintLine(indent + SeverityColumn(entry) + Printable(WhatText(finding)));
   std::string since;
   if (finding.since != 0) {
     since = absl::StrFormat("since %s, %s", TimeText(finding.since),

@@ -19,7 +19,8 @@ constexpr BecausePhrase kBecausePhrases[] = {
     {Because::kNoneKnown, "this node knows of none"},
     {Because::kRescuedSeparately, "they were rescued separately"},
     {Because::kSetting,
-     "{key}={value}[ (before: {value_before})][, set at {set_time_ms:time}][ by {set_by}]"},
+     "{key}={value}[{was_changed:?} (before: {value_before})][, set at {set_time_ms:time}]"
+     "[ by {set_by}][{set_at_creation:?} when the topic was created]"},
     {Because::kThrottle, "{throttle}"},
     {Because::kRecordsDeleted, "{cause}"},
     {Because::kMemberEvent,

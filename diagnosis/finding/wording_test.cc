@@ -39,7 +39,8 @@ constexpr char kExampleNumbers[] =
     "writes=30 hot_percent=80 watched_ms=10000 window_ms=600000 waiting_ms=60000 epoch=5 "
     "target_epoch=4 coordinator=2 records=36 log_start=175 log_end=100 last_time_ms=1798761660000 "
     "responding=1 set_time_ms=1798761600000 event_count=4 gone=3 successor=4 record=118 "
-    "limit=1024 advised=65536 open=1020 ago_ms=3000 files=1200 descriptors=256 deliveries=5";
+    "limit=1024 advised=65536 open=1020 ago_ms=3000 files=1200 descriptors=256 deliveries=5 "
+    "was_changed=1";
 
 Facts ExampleFacts(Problem problem) {
   using Pair = std::pair<std::string, std::string>;

@@ -104,5 +104,6 @@ def test_a_group_whose_partition_is_offline_gets_the_cause(fixture):
     other.stop()
     for subject in ("group", "solo"), ("client", "reader"):
         said = on(node, "why", *subject, code=4)
-        assert "now   Broker 2" in said and "      now   Group solo cannot read solo/0" in said
+        assert "critical  Broker 2" in said
+        assert "          critical  Group solo cannot read solo/0" in said
     consumer.close()
