@@ -56,6 +56,20 @@ Curves Added(const std::map<int32_t, Curves>& all, size_t slots, bool has_edges)
   return sums;
 }
 
+// A broker that reports curves with `has_no_curve` may have dropped earlier samples for those of a
+// busier topic, so a slot that it lacks is unknown rather than zero.
+void OmitDroppedSamples(const BrokersAnswers& answers, ClusterFlow* flow) {
+  for (const auto& [id, answer] : answers.told) {
+    const auto own = flow->curves_by_broker.find(id.value());
+    if (!answer.flow().has_no_curve() || own == flow->curves_by_broker.end()) continue;
+    for (size_t kind = 0; kind < own->second.size(); ++kind) {
+      for (size_t i = 0; i < own->second[kind].size(); ++i) {
+        if (std::isnan(own->second[kind][i])) flow->curves[kind][i] = kNotKnown;
+      }
+    }
+  }
+}
+
 // Several brokers report parts of a share group, and only one of them its members.
 void AddGroupPart(const pb::Flow::Group& part, std::map<std::string, pb::Flow::Group>* groups) {
   const auto [found, is_first] = groups->try_emplace(part.id(), part);
@@ -96,10 +110,12 @@ ClusterFlow SumOf(const pb::ReadFlow& wanted, const BrokersAnswers& answers) {
       topic.writes += told.writes();
     }
     for (const pb::Flow::Group& told : answer.flow().groups()) AddGroupPart(told, &flow.groups);
-    flow.has_no_curve = flow.has_no_curve || answer.flow().has_no_curve();
+    flow.has_no_curve |= answer.flow().has_no_curve() && answer.flow().curves().empty();
   }
   const auto slots = static_cast<size_t>(wanted.slots());
-  flow.curves = Added(CurvesIn(answers, slots), slots, wanted.of_brokers() && !wanted.day());
+  flow.curves_by_broker = CurvesIn(answers, slots);
+  flow.curves = Added(flow.curves_by_broker, slots, wanted.of_brokers() && !wanted.day());
+  OmitDroppedSamples(answers, &flow);
   flow.step_ms = Series::kSlotMs * (wanted.day() ? Series::kSlotsInOne : 1);
   flow.first_ms = wanted.first_slot() * flow.step_ms + (wanted.day() ? flow.step_ms / 2 : 0);
   return flow;

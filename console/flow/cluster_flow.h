@@ -28,6 +28,7 @@ struct ClusterFlow {
   std::map<std::string, pb::Flow::Group> groups;
   // In the order of pb::Flow::Curves; NaN: not known. None if nobody has any.
   std::vector<std::vector<float>> curves;
+  std::map<int32_t, std::vector<std::vector<float>>> curves_by_broker;  // the parts of that sum
   WallMillis first_ms = 0;  // of their first values
   WallMillis step_ms = 0;
   bool has_no_curve = false;         // some broker keeps only those of busier ones

@@ -58,6 +58,7 @@ void Draw(uint64_t key, int64_t slot, const std::array<float, kCurves>& values, 
         std::ranges::min_element(*all, {}, [](const auto& one) { return one.second.score; });
     if (score <= 2 * least->second.score) return;
     all->erase(least);
+    (*all)[key].replaced_another = true;
   }
   Busy& busy = (*all)[key];
   busy.score = std::max(busy.score, score);
@@ -295,8 +296,10 @@ void FlowBook::TellCurves(const pb::ReadFlow& wanted, const BrokerReadings& read
   } else if (wanted.has_of_topic()) {
     const uint64_t key = KeyOf(wanted.of_topic());
     const auto found = topic_curves_.find(key);
-    if (found != topic_curves_.end())
+    if (found != topic_curves_.end()) {
+      out->set_has_no_curve(found->second.replaced_another);
       return AddCurves(self_.value(), found->second.curves, wanted, out);
+    }
     out->set_has_no_curve(topic_curves_.size() == kTopicCurves && FindIn(topics_, key) != nullptr);
   } else if (wanted.has_of_group()) {
     const auto found = group_curves_.find(KeyOf(wanted.of_group()));

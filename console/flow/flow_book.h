@@ -55,6 +55,7 @@ class FlowBook {
   struct Busy {
     std::array<Series, kCurves> curves;
     float score = 0;
+    bool replaced_another = false;  // so it may lack earlier samples
   };
   struct Neighbour {
     std::array<Series, kTotals> curves;

@@ -1,5 +1,6 @@
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cmath>
 
 #include "absl/strings/str_format.h"
@@ -142,6 +143,30 @@ TEST(ClusterFlow, ADeadBrokersPastStaysAndItsLastSlotIsNoFall) {
   // Told twice, it counts once.
   *answers.told[NodeId(2)].mutable_flow() = Sampled(2, 5).Tell(Totals(), {}, At(5));
   EXPECT_EQ(SumOf(Totals(), answers).curves[kRecordsIn][5], 200);
+}
+
+TEST(ClusterFlow, ATopicIsNotDrawnForTheTimeInWhichOneBrokerKeptOnlyBusierOnes) {
+  const Uuid topic = TestUuid(1);
+  FlowBook crowded(NodeId(2), At(0));
+  for (int64_t sample = 1; sample <= 6; ++sample) {
+    BrokerReadings readings;
+    for (size_t i = 0; i < FlowBook::kTopicCurves; ++i) {
+      readings.topics.emplace_back(Uuid::FromBytes(absl::StrFormat("%016d", i)),
+                                   TopicTraffic{.records_in = 1000 * sample});
+    }
+    readings.topics.emplace_back(
+        topic, TopicTraffic{.records_in = 100 * sample + 8900 * std::max<int64_t>(sample - 4, 0)});
+    crowded.Sample(readings, kFirst + sample, At(sample));
+  }
+  pb::ReadFlow wanted = Totals();
+  wanted.set_of_topic(topic.ToBytes());
+  BrokersAnswers answers;
+  *answers.told[NodeId(1)].mutable_flow() = Sampled(1, 6).Tell(wanted, {}, At(6));
+  *answers.told[NodeId(2)].mutable_flow() = crowded.Tell(wanted, {}, At(6));
+  const ClusterFlow flow = SumOf(wanted, answers);
+  EXPECT_FALSE(flow.has_no_curve);
+  EXPECT_TRUE(std::isnan(flow.curves[kRecordsIn][4]));
+  EXPECT_EQ(flow.curves[kRecordsIn][5], 1000);
 }
 
 TEST(FlowBook, ADeadNeighbourStaysBesideTheOneInItsPlace) {

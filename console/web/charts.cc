@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "base/printable.h"
 #include "diagnosis/disk_findings.h"
 #include "diagnosis/flow_words.h"
@@ -153,7 +154,7 @@ Html FlagMarks(const Span& span, const std::vector<const Flag*>& flags) {
     while (end < flags.size() && span.PlaceOf(flags[end]->time) - place < kClose) ++end;
     out << "<text x=\"" << absl::StrFormat("%.1f%%", 100 * place) << "\" y=\""
         << (row % 2 == 0 ? 28 : 14) << "\">" << first + 1;
-    if (end > first + 1) out << "-" << end;
+    if (end > first + 1) out << "&ndash;" << end;
     out << "</text>";
     first = end;
   }
@@ -192,11 +193,33 @@ Html FigureOf(const SeenFlow& flow, const Span& span, const Chart& chart,
              << ClockText(span.end, 5) << " UTC</span></p></figure>";
 }
 
-Html ListOf(const std::vector<const Flag*>& flags, size_t older) {
+// Names the brokers whose lost samples leave a gap in the graph.
+Html MissingSamplesNote(const SeenFlow& flow) {
+  std::vector<int32_t> brokers;
+  size_t last = 0;
+  for (const auto& [broker, slot] : flow.missing_samples.last_lost) {
+    if (!flow.curves.empty() && !std::isnan(flow.curves[0][slot])) continue;
+    brokers.push_back(broker);
+    last = std::max(last, slot);
+  }
+  if (brokers.empty()) return {};
+  return Html() << "<p class=\"soon\">History is missing up to "
+                << ClockText(flow.first_ms + static_cast<WallMillis>(last) * flow.step_ms,
+                             flow.day ? 5 : 8)
+                << " UTC: " << std::string_view(brokers.size() == 1 ? "broker " : "brokers ")
+                << absl::StrJoin(brokers, ", ")
+                << " stopped or did not respond, and samples are kept only in memory.</p>";
+}
+
+Html ListOf(const std::vector<const Flag*>& flags, size_t older, bool is_folded) {
   Html out;
   if (flags.empty()) return out;
-  out << "<details class=\"events\"><summary>" << Counted(std::ssize(flags), "marked event")
-      << "</summary><ol class=\"flags\">";
+  if (is_folded) {
+    out << "<details class=\"events\"><summary>Show the "
+        << (flags.size() == 1 ? "event that is" : std::to_string(flags.size()) + " events that are")
+        << " numbered in the graph</summary>";
+  }
+  out << "<ol class=\"flags\" aria-label=\"Events in the graph\">";
   for (const Flag* const flag : flags) {
     const std::string record = std::to_string(flag->record.value());
     out << "<li><time datetime=\"" << TimeText(flag->time) << "\">" << ClockText(flag->time, 8)
@@ -215,10 +238,10 @@ Html ListOf(const std::vector<const Flag*>& flags, size_t older) {
   }
   out << "</ol>";
   if (older > 0) {
-    out << "<p class=\"dim\">" << older
-        << " before them are in <a href=\"/metadata\">Metadata</a>.</p>";
+    out << "<p class=\"dim\"><a href=\"/metadata\">Metadata</a> has "
+        << Counted(static_cast<int64_t>(older), "earlier event") << ".</p>";
   }
-  return out << "</details>";
+  return is_folded ? out << "</details>" : out;
 }
 
 bool IsWanted(const Flag& flag, const SeenFlow& flow, const ChartsWanted& wanted) {
@@ -252,8 +275,9 @@ Html ChartsOf(const SeenFlow& flow, const ChartsWanted& wanted) {
     return out << "<p class=\"dim\">No graph: a broker keeps history only for its busiest topics "
                   "and groups.</p>";
   }
+  out << MissingSamplesNote(flow);
   if (!has_curves) {
-    return out << "<p class=\"dim\">Nothing has been counted yet. Brokers take a sample every ten "
+    return out << "<p class=\"dim\">There are no samples yet. Brokers take one every ten "
                   "seconds.</p>";
   }
   const Span span = SpanOf(flow);
@@ -265,7 +289,7 @@ Html ChartsOf(const SeenFlow& flow, const ChartsWanted& wanted) {
   }
   const size_t older = flags.size() - std::min(flags.size(), kMostFlags);
   flags.erase(flags.begin(), flags.begin() + static_cast<std::ptrdiff_t>(older));
-  out << FigureOf(flow, span, wanted.charts[0], flags) << ListOf(flags, older);
+  out << FigureOf(flow, span, wanted.charts[0], flags) << ListOf(flags, older, wanted.folds_events);
   if (wanted.with_flags && flow.flags == nullptr) {
     out << "<p class=\"dim\">Events are not marked: the metadata log has not been read to its "
            "end.</p>";
@@ -283,7 +307,7 @@ std::string GroupedRate(float rate) {
 }
 
 Html OutlookHtml(const pb::Flow::Group& group) {
-  if (group.lag_is_partial()) return Html() << "not known";
+  if (group.lag_is_partial()) return Html() << "unknown";
   const Outlook outlook = OutlookOf(group.lag(), group.members(), group.reads(), group.writes());
   if (!outlook.is_bad) return Html() << outlook.text;
   return Html() << "<span class=\"bad\">" << outlook.text << "</span>";

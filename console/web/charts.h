@@ -1,6 +1,6 @@
 // console/web/charts.h
 //
-// Curves as SVG, with a numbered flag at each event and a collapsed list of the events below. Texts
+// Curves as SVG, with a numbered flag at each event and a list of the events below. Texts
 // keep their size at any width. Values appear on hover through the style sheet, without script.
 //
 // Pure.
@@ -34,6 +34,7 @@ struct ChartsWanted {
   // If either is set, only the events that concern them are marked.
   std::vector<const TopicImage*> topics = {};
   std::string group = {};
+  bool folds_events = true;  // their list opens on a click
 };
 
 // With a heading, and the link to the other span.

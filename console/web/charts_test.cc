@@ -37,6 +37,15 @@ TEST(ChartsTest, TheAxisHasAUnitAndRoundTicksAboveThePeak) {
   for (const char* text : {">500<", ">1k<"}) ExpectInChart(ChartWith(9, 1000), text);
 }
 
+TEST(ChartsTest, AGapNamesTheBrokersWhoseSamplesAreLost) {
+  SeenFlow flow;
+  flow.step_ms = 10'000;
+  flow.curves = {{NAN, NAN, NAN, 20, 20}};
+  flow.missing_samples.last_lost = {{3, 1}, {2, 4}};
+  ExpectInChart(ChartsOf(flow, {{{"Lag", "records", {{"lag", 0}}}}, "/"}).bytes(),
+                "History is missing up to 00:00:10 UTC: broker 3 stopped");
+}
+
 TEST(ChartsTest, HoveringReachesASinglePeak) {
   ExpectInChart(ChartWith(360, 912), "data-v=\"00:59:40\nlag 912\"");
 }

@@ -1,5 +1,6 @@
 #include "console/web/flow_reader.h"
 
+#include <set>
 #include <utility>
 
 #include "base/event_loop.h"
@@ -35,13 +36,53 @@ void FlowReader::Read(pb::ReadFlow wanted, const WebRequest& request,
           ReadScopes(&reading->flow, [reading] { reading->Count(); });
         });
   }
-  pb::NodeQuestion question;
-  *question.mutable_read_flow() = wanted;
-  env_->all_brokers->Ask(env_->all_brokers->BrokersUp(), question,
-                         [reading, wanted](const BrokersAnswers& answers) {
-                           static_cast<ClusterFlow&>(reading->flow) = SumOf(wanted, answers);
-                           reading->Count();
-                         });
+  AskBrokers(wanted, &reading->flow, [reading] { reading->Count(); });
+}
+
+void FlowReader::AskBrokers(const pb::ReadFlow& wanted, SeenFlow* flow,
+                            absl::AnyInvocable<void()> done) {
+  struct Responses {
+    BrokersAnswers wanted;
+    BrokersAnswers totals;  // which tell in which slots each broker was up
+    int left = 0;
+    absl::AnyInvocable<void()> done;
+  };
+  const bool needs_totals = wanted.has_of_topic() || wanted.has_of_group();
+  const auto responses =
+      std::make_shared<Responses>(Responses{{}, {}, needs_totals ? 2 : 1, std::move(done)});
+  std::set<int32_t> registered;
+  for (const auto& [id, broker] : env_->cluster->image()->brokers()) registered.insert(id.value());
+  const auto count = [=] {
+    if (--responses->left > 0) return;
+    static_cast<ClusterFlow&>(*flow) = SumOf(wanted, responses->wanted);
+    if (needs_totals) {
+      std::erase_if(responses->totals.told,
+                    [&](const auto& one) { return !responses->wanted.told.contains(one.first); });
+      flow->missing_samples =
+          FindMissingSamples(SampleKind::kTopicOrGroup, wanted, responses->totals, registered);
+    } else if (wanted.of_brokers()) {
+      flow->missing_samples =
+          FindMissingSamples(SampleKind::kTotals, wanted, responses->wanted, registered);
+    }
+    if (!wanted.has_of_group()) flow->missing_samples.OmitFrom(flow);
+    responses->done();
+  };
+  const auto ask = [&](const pb::ReadFlow& what, BrokersAnswers* into) {
+    pb::NodeQuestion question;
+    *question.mutable_read_flow() = what;
+    env_->all_brokers->Ask(env_->all_brokers->BrokersUp(), question,
+                           [into, count](BrokersAnswers answers) {
+                             *into = std::move(answers);
+                             count();
+                           });
+  };
+  ask(wanted, &responses->wanted);
+  if (!needs_totals) return;
+  pb::ReadFlow totals = wanted;
+  totals.set_topics(false);
+  totals.set_groups(false);
+  totals.set_of_brokers(true);
+  ask(totals, &responses->totals);
 }
 
 void FlowReader::ReadFlags(absl::AnyInvocable<void(std::shared_ptr<const FlagFinder>)> done) {

@@ -10,6 +10,7 @@
 #include "absl/functional/any_invocable.h"
 #include "base/guard.h"
 #include "console/flow/cluster_flow.h"
+#include "console/flow/missing_samples.h"
 #include "console/web/event_scope.h"
 #include "console/web/web_env.h"
 #include "console/web/web_request.h"
@@ -22,6 +23,8 @@ struct SeenFlow : ClusterFlow {
   bool day = false;                         // the curves are those of a day, not of an hour
   std::shared_ptr<const FlagFinder> flags;  // null: not asked for, or the log did not answer
   EventScopes scopes;                       // of `flags`; only for a topic or group
+  // The curves omit these, except those of a group: one broker measures all lag of most groups.
+  MissingSamples missing_samples;
 };
 
 class FlowReader {
@@ -35,6 +38,8 @@ class FlowReader {
             absl::AnyInvocable<void(const SeenFlow&)> done);
 
  private:
+  // Sets the ClusterFlow and the missing samples of `flow`, which lives until `done` runs.
+  void AskBrokers(const pb::ReadFlow& wanted, SeenFlow* flow, absl::AnyInvocable<void()> done);
   void ReadFlags(absl::AnyInvocable<void(std::shared_ptr<const FlagFinder>)> done);
   // Sets the scopes of `flow`, which lives until `done` runs, or drops its flags.
   void ReadScopes(SeenFlow* flow, absl::AnyInvocable<void()> done);
