@@ -21,20 +21,20 @@ std::string RateText(double rate) {
 }
 
 Outlook OutlookOf(int64_t lag, int64_t members, double reads, double writes) {
-  if (lag == 0) return {writes == 0 ? "up to date; nothing comes" : "up to date"};
+  if (lag == 0) return {writes == 0 ? "up to date; no new records" : "up to date"};
   if (std::isnan(reads) || std::isnan(writes)) return {"not known yet"};
   const auto records = static_cast<double>(lag);
-  if (records <= reads * kCommitSeconds) return {"keeps up"};
+  if (records <= reads * kCommitSeconds) return {"keeping up"};
   if (writes > reads) {
     const char* const why = members == 0 && reads == 0 ? ", no consumers" : "";
-    return {"never: +" + RateText(writes - reads) + "/s" + why, true};
+    return {"lag grows by " + RateText(writes - reads) + "/s" + why, true};
   }
   const double seconds = records / (reads - writes);
   if (seconds < kYearSeconds) {
     return {"catches up in " + SpanText(static_cast<WallMillis>(std::ceil(seconds) * 1000))};
   }
-  if (reads > 0) return {"never: +0/s", true};
-  return {members == 0 ? "never: no consumers" : "never: stalled", true};
+  if (reads > 0) return {"not catching up", true};
+  return {members == 0 ? "no consumers" : "stalled", true};
 }
 
 }  // namespace quorate

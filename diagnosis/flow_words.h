@@ -14,7 +14,7 @@ namespace quorate {
 std::string RateText(double rate);
 
 struct Outlook {
-  std::string text;  // "up to date", "catches up in 3 min", "never: +145/s"
+  std::string text;  // "up to date", "catches up in 3 min", "lag grows by 145/s"
   bool is_bad = false;
 };
 // Of a group. `reads` and `writes`: records a second that it commits and that its partitions get;

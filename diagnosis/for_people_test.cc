@@ -31,14 +31,14 @@ TEST(ForPeople, WhatPeopleChangedComesFirstAndEpochsOnRequest) {
 
 TEST(FlowWords, SayWhenAGroupWillHaveCaughtUp) {
   EXPECT_EQ(OutlookOf(0, 0, NAN, NAN).text, "up to date");
-  EXPECT_EQ(OutlookOf(0, 1, 0, 0).text, "up to date; nothing comes");
+  EXPECT_EQ(OutlookOf(0, 1, 0, 0).text, "up to date; no new records");
   EXPECT_EQ(OutlookOf(9, 1, NAN, NAN).text, "not known yet");
-  EXPECT_EQ(OutlookOf(500, 1, 100, 104).text, "keeps up");
+  EXPECT_EQ(OutlookOf(500, 1, 100, 104).text, "keeping up");
   EXPECT_EQ(OutlookOf(18'000, 1, 200, 100).text, "catches up in 3 min");
-  EXPECT_EQ(OutlookOf(18'000, 1, 55, 200).text, "never: +145/s");
-  EXPECT_EQ(OutlookOf(45, 0, 0, 9).text, "never: +9/s, no consumers");
-  EXPECT_EQ(OutlookOf(45, 0, 0, 0).text, "never: no consumers");
-  EXPECT_EQ(OutlookOf(45, 2, 0, 0).text, "never: stalled");
+  EXPECT_EQ(OutlookOf(18'000, 1, 55, 200).text, "lag grows by 145/s");
+  EXPECT_EQ(OutlookOf(45, 0, 0, 9).text, "lag grows by 9/s, no consumers");
+  EXPECT_EQ(OutlookOf(45, 0, 0, 0).text, "no consumers");
+  EXPECT_EQ(OutlookOf(45, 2, 0, 0).text, "stalled");
   EXPECT_EQ(RateText(0.01), "0.1");
 }
 

@@ -193,7 +193,7 @@ std::string TopView::GroupsText(size_t rows, size_t width) {
                                                    : absl::StrFormat("; %d more were not checked",
                                                                      now_.groups_left_out)) +
          TableOf(
-             fit({"GROUP", "LAG", "CATCHES UP", "READS/S", "MEMBERS", "STATE", "TOPICS", "LAG"}),
+             fit({"GROUP", "LAG", "TREND", "READS/S", "MEMBERS", "STATE", "TOPICS", "LAG"}),
              std::move(lines), idle, rows, width);
 }
 

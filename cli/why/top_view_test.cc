@@ -28,7 +28,7 @@ bool Has(TopView& view, const std::string& text) {
 
 TEST(TopView, TellsWhoNeverCatchesUpAndLeavesOutWhatIsIdle) {
   TopView view = AfterTenSeconds();
-  EXPECT_TRUE(Has(view, "never: +145/s"));
+  EXPECT_TRUE(Has(view, "lag grows by 145/s"));
   EXPECT_TRUE(Has(view, "200 records/s are written"));
   EXPECT_FALSE(Has(view, "archive") || Has(view, "done"));
   view.Press('a');

@@ -23,6 +23,30 @@ absl::Status CheckPermission(const FormAction& action, const FormAction::Input& 
   return in.env.Check(action.needs, ResourceType::kTopic, in.topic);
 }
 
+// Whether the user may preview the action. A new topic's permission depends on its name.
+bool MayPreview(const FormAction& action, const FormAction::Input& in) {
+  return action.tab.empty() || in.env.Shows(action.needs, ResourceType::kTopic, in.topic);
+}
+
+// Says why the user cannot submit the form, or may be unable to; nothing if they can.
+Html SubmitNotice(const FormAction& action, const FormAction::Input& in) {
+  const Visitor& user = in.env.visitor;
+  Html why;
+  if (!MayPreview(action, in)) {
+    why << "You cannot submit this form: " << user.principal << " lacks the permission "
+        << WordFor(action.needs) << " on this topic.";
+  } else if (!user.has_logged_in()) {
+    why << "You cannot submit this form: only authenticated users can make changes in the console. "
+           "You can preview the change, and copy the command that makes it.";
+  } else if (action.tab.empty() &&
+             !in.env.Shows(action.needs, ResourceType::kCluster, kClusterName) &&
+             !in.env.Shows(action.needs, ResourceType::kTopic, "*")) {
+    why << user.principal << " lacks the permission " << WordFor(action.needs)
+        << " on the cluster, so this form works only for a topic name that an ACL allows.";
+  }
+  return why.empty() ? why : Html() << "<p class=\"card next\" id=\"notice\">" << why << "</p>";
+}
+
 Html PreviewOf(const FormAction& action, const FormAction::Input& in, const ActionPlan& plan) {
   Html out;
   if (!in.request.Word("confirm").empty())
@@ -34,8 +58,8 @@ Html PreviewOf(const FormAction& action, const FormAction::Input& in, const Acti
   if (in.env.visitor.has_logged_in()) {
     out << "<p><button form=\"action\" name=\"confirm\" value=\"" << DigestOf(plan) << "\">"
         << action.button << "</button></p>";
-  } else {
-    out << "<p>Only authenticated users can make changes in the console.</p>";
+  } else if (plan.command.empty()) {
+    out << "<p>No single command makes this change.</p>";
   }
   if (plan.command.empty()) return out;
   return out << "<p class=\"dim\">As a command:</p>" << CommandHtml(in.env, plan.command);
@@ -52,10 +76,10 @@ HttpResponse FormPage(const FormAction& action, const FormAction::Input& in,
   } else {
     page.body << "<h1>" << action.title << "</h1>";
   }
-  page.body << "<div class=\"pair\"><form id=\"action\" method=\"post\" action=\""
+  page.body << SubmitNotice(action, in) << "<div class=\"pair\"><form id=\"action\" method=\"post\" action=\""
             << UrlOf({"do", action.name}, {{"topic", has_topic ? in.topic : ""}}) << "#preview\">"
             << action.fields(in)
-            << "<p><button>Preview</button></p></form><div id=\"preview\"><h2>Preview</h2>";
+            << "<p><button" << std::string_view(MayPreview(action, in) ? "" : " disabled") << ">Preview</button></p></form><div id=\"preview\"><h2>Preview</h2>";
   if (preview.ok()) {
     page.body << *preview;
   } else {
@@ -85,17 +109,10 @@ void ActionPlan::Add(std::string_view name, std::string_view value) {
 
 HttpResponse ShowForm(const FormAction& action, const WebEnv& env, const WebRequest& request,
                       const std::string& topic) {
-  Html hint;
-  hint << "<p class=\"dim\">Nothing changes until you confirm the preview.</p>";
-  if (!action.tab.empty()) {
-    if (env.cluster->image()->FindTopicByName(topic) == nullptr)
-      return Refused("topics", NoSuchTopic(topic));
-    if (!env.Shows(action.needs, ResourceType::kTopic, topic)) {
-      hint = Html() << "<p>" << env.visitor.principal << " lacks the permission "
-                    << WordFor(action.needs) << " on this topic.</p>";
-    }
-  }
-  return FormPage(action, {env, request, topic}, hint);
+  if (!action.tab.empty() && env.cluster->image()->FindTopicByName(topic) == nullptr)
+    return Refused("topics", NoSuchTopic(topic));
+  return FormPage(action, {env, request, topic},
+                  Html() << "<p class=\"dim\">A preview changes nothing.</p>");
 }
 
 void SubmitForm(const FormAction& action, const WebEnv& env, const WebRequest& request,

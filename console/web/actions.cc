@@ -121,7 +121,7 @@ Html OfferToSetBack(const WebEnv& env, const GroupView& group) {
     return out;
   return out << Button(
              UrlOf({"do", "reset"}, {{"group", group.id}}), "Reset offsets",
-             Html() << "<label>To so many minutes ago<input type=\"number\" name=\"minutes\" "
+             Html() << "<label>Minutes before now<input type=\"number\" name=\"minutes\" "
                        "min=\"1\" value=\"60\" required></label>");
 }
 
@@ -271,7 +271,7 @@ void Actions::Write(const MessageQuestion& place, const ShownMessage& message,
                                        {"from", std::to_string(*offset)},
                                        {"one", "1"}});
         reply(OutcomePage("topics", absl::OkStatus(),
-                          Html() << "<p>It is there once more: <a href=\"" << url << "\">offset "
+                          Html() << "<p>The message was produced again, at <a href=\"" << url << "\">offset "
                                  << *offset << "</a>.</p>"));
       });
 }
@@ -282,7 +282,7 @@ void Actions::SetBack(const WebRequest& request, HttpServer::Reply reply) {
   if (!allowed.ok()) return reply(OutcomePage("groups", allowed));
   const int64_t minutes = request.Number("minutes").value_or(0);
   if (minutes < 1 || minutes > kMostMinutes) {
-    return reply(OutcomePage("groups", absl::InvalidArgumentError("Minutes are a number, as 60.")));
+    return reply(OutcomePage("groups", absl::InvalidArgumentError("Enter the minutes as a number, such as 60.")));
   }
   const WallMillis to = std::max<WallMillis>(env_->loop->clock().WallNow() - minutes * 60'000, 0);
   env_->brokers->Run(

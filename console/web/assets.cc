@@ -39,6 +39,7 @@ pre{margin:0;white-space:pre-wrap;overflow-wrap:anywhere;unicode-bidi:isolate}
 .numbers{display:grid;grid-template-columns:repeat(auto-fit,minmax(9.5rem,1fr));gap:.75rem;
 margin:1rem 0;padding:0}
 .numbers>div{background:var(--card);border-radius:.4rem;padding:.6rem .9rem}
+.numbers>.soon,.numbers>.bad{box-shadow:inset 4px 0 currentColor}
 .numbers dt{color:var(--dim);font-size:.9rem}
 .numbers dd{margin:0;font-size:1.5rem;font-weight:600;line-height:1.3;overflow-wrap:anywhere}
 .numbers small{display:block;font-size:.85rem;font-weight:400;color:var(--dim)}
@@ -92,6 +93,10 @@ grid-template-columns:.7rem 4.8rem 7rem 13rem minmax(0,1fr) minmax(0,4fr)}
 .message summary>*{white-space:nowrap;overflow:hidden;text-overflow:ellipsis}
 .message pre{background:var(--card);border-radius:.3rem;padding:.45rem .7rem;margin:.3rem 0;
 max-height:24rem;overflow:auto}
+.diff{background:var(--card);border-radius:.3rem;padding:.45rem 0}
+.diff>*{display:block;padding:0 .7rem;text-decoration:none}
+.diff ins{background:#2da44e33}.diff del{background:#f8514933}
+button:disabled{opacity:.5;cursor:not-allowed}
 .facts{display:flex;flex-wrap:wrap;gap:.1rem 1.25rem;margin:0}
 ul{padding-left:1.2rem;margin:.4rem 0}
 details{margin:.75rem 0}summary{cursor:pointer}

@@ -67,7 +67,7 @@ TEST_F(LoginTest, AUserWithoutRightsLearnsNotEvenWhatExists) {
   for (const char* page : {"/", "/topics/orders", "/topics/none", "//topics//orders/messages",
                            "/%74opics/orders", "/groups/g", "/groups/?name=g", "/metadata",
                            "/metadata/state", "/metadata/blame/topics/orders", "/users", "/acls",
-                           "/reassignments", "/topics/orders/configs", "/topics/none/produce"}) {
+                           "/reassignments", "/brokers", "/brokers/1", "/brokers/9", "/topics/orders/configs", "/topics/none/produce"}) {
     EXPECT_EQ(Ask(page).status, 403) << page;
   }
   EXPECT_TRUE(Has(Ask("/topics/orders"), "quorate acl add alice describe --topic orders"));
@@ -93,6 +93,28 @@ TEST_F(LoginTest, EachRightShowsItsPart) {
   EXPECT_EQ(Ask("/metadata").status, 200);
   asker.peer_host = "10.0.0.8";
   EXPECT_EQ(Ask("/metadata").status, 403);
+}
+
+TEST_F(LoginTest, AFormSaysFirstWhichPermissionItsUserLacks) {
+  LogIn("alice:pencil");
+  Allow(AclOperation::kDescribe, ResourceType::kTopic, "orders");
+  const HttpResponse page = Ask("/topics/orders/produce");
+  EXPECT_LT(page.body.find("User:alice lacks the permission write"), page.body.find("<form"));
+  EXPECT_TRUE(Has(page, "<button disabled>Preview"));
+  EXPECT_TRUE(Has(Ask("/create-topic"), "lacks the permission create on the cluster"));
+  Allow(AclOperation::kWrite, ResourceType::kTopic, "orders");
+  Allow(AclOperation::kCreate, ResourceType::kTopic, "*");
+  EXPECT_FALSE(Has(Ask("/topics/orders/produce"), "lacks") || Has(Ask("/create-topic"), "lacks"));
+}
+
+TEST_F(LoginTest, ABrokerListsOnlyTheTopicsThatItsUserMayDescribe) {
+  LogIn("alice:pencil");
+  Allow(AclOperation::kDescribe, ResourceType::kCluster, "kafka-cluster");
+  Allow(AclOperation::kDescribeConfigs, ResourceType::kCluster, "kafka-cluster");
+  Allow(AclOperation::kDescribe, ResourceType::kTopic, "orders");
+  const HttpResponse page = Ask("/brokers/1");
+  EXPECT_TRUE(Has(page, ">orders<"));
+  EXPECT_FALSE(Has(page, ">bills<"));
 }
 
 TEST_F(LoginTest, APasswordThatIsTakenAwayEndsWithTheNextPage) {

@@ -14,6 +14,7 @@ struct Section {
   std::string_view path;
 };
 constexpr Section kSections[] = {{"overview", "Overview", "/"},
+                                 {"brokers", "Brokers", "/brokers"},
                                  {"topics", "Topics", "/topics"},
                                  {"groups", "Groups", "/groups"},
                                  {"schemas", "Schemas", "/schemas"},
@@ -70,7 +71,7 @@ HttpResponse Refused(WebPage page, const absl::Status& why) {
 HttpResponse Refused(std::string_view section, const absl::Status& why) {
   WebPage page;
   page.section = section;
-  page.title = absl::IsNotFound(why) ? "Not there" : "Cannot be shown";
+  page.title = absl::IsNotFound(why) ? "Not found" : "Cannot be shown";
   if (absl::IsUnauthenticated(why)) page.title = "Log in";
   page.body << "<h1>" << page.title << "</h1>";
   return Refused(std::move(page), why);

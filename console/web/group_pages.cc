@@ -78,7 +78,7 @@ Html PositionsOf(const GroupView& group, int64_t page) {
   Html out;
   out << "<h2>Offsets</h2>";
   if (group.positions.empty()) {
-    return out << "<p>It has committed nothing, and no member has a partition.</p>";
+    return out << "<p>The group has no committed offsets and no assigned partitions.</p>";
   }
   std::map<PartitionName, std::string> readers;
   std::map<PartitionName, int64_t> sharers;
@@ -92,7 +92,7 @@ Html PositionsOf(const GroupView& group, int64_t page) {
   for (const GroupMemberView& member : group.members) {
     for (const PartitionName& name : member.target) {
       if (moving.contains(name))
-        readers.try_emplace(name, "nobody").first->second += ", moving to " + member.client_id;
+        readers.try_emplace(name, "unassigned").first->second += ", moving to " + member.client_id;
     }
   }
   // Who waits longest comes first.
@@ -102,7 +102,7 @@ Html PositionsOf(const GroupView& group, int64_t page) {
                    [](const auto& a, const auto& b) { return a.second.lag() > b.second.lag(); });
   out << OpenTable("Offsets") << "<thead><tr><th>Partition<th class=\"n\">Lag<th class=\"n\">"
       << std::string_view(group.is_share() ? "Start offset" : "Committed")
-      << "<th class=\"n\">End<th>Read by</tr></thead><tbody>";
+      << "<th class=\"n\">End<th>Consumer</tr></thead><tbody>";
   const auto size = static_cast<int64_t>(rows.size());
   const int64_t first = (page - 1) * GroupPages::kPageSize;
   for (int64_t i = first; i < std::min(first + GroupPages::kPageSize, size); ++i) {
@@ -111,9 +111,9 @@ Html PositionsOf(const GroupView& group, int64_t page) {
     out << "<tr><td class=\"name\">" << PartitionLink(name) << "<td class=\"n\">"
         << (position.end < 0 ? std::string("?") : Grouped(position.lag())) << LostText(position)
         << "<td class=\"n\">"
-        << (position.committed < 0 ? std::string("nothing") : Grouped(position.committed))
+        << (position.committed < 0 ? std::string("none") : Grouped(position.committed))
         << "<td class=\"n\">" << (position.end < 0 ? std::string("?") : Grouped(position.end))
-        << "<td>" << (reader == readers.end() ? std::string("nobody") : reader->second) << "</tr>";
+        << "<td>" << (reader == readers.end() ? std::string("unassigned") : reader->second) << "</tr>";
   }
   return out << "</tbody></table></div>"
              << Pager(page, GroupPages::kPageSize, size, [&group](int64_t number) {
@@ -129,7 +129,7 @@ Html GroupNumbers(const GroupView& group, const SeenFlow& flow, bool is_partial)
   if (const auto told = flow.groups.find(group.id); told != flow.groups.end()) {
     if (!is_partial) out << "<small>" << OutlookHtml(told->second) << "</small>";
     out << "</dd></div><div><dt>Reads a second</dt><dd>" << GroupedRate(told->second.reads())
-        << "<small>" << GroupedRate(told->second.writes()) << " a second arrive</small>";
+        << "<small>" << GroupedRate(told->second.writes()) << " writes a second</small>";
   }
   out << "</dd></div><div><dt>Type</dt><dd>" << group.type();
   if (group.epochs) {
@@ -178,13 +178,13 @@ HttpResponse ComposeList(const WebEnv& env, const WebRequest& request, const Gro
   const int64_t first = (page - 1) * GroupPages::kPageSize;
   if (first < count) {
     out.body << OpenTable("Groups")
-             << "<thead><tr><th>Name<th class=\"n\">Lag<th>Catches up<th class=\"n wide\">Reads/s"
+             << "<thead><tr><th>Name<th class=\"n\">Lag<th>Trend<th class=\"n wide\">Reads/s"
                 "<th class=\"n wide\">Members<th class=\"wide\">Type<th>State</tr></thead><tbody>";
     for (int64_t i = first; i < std::min(first + GroupPages::kPageSize, count); ++i) {
       const auto& [name, listed, told] = rows[static_cast<size_t>(i)];
       out.body << "<tr><td class=\"name\"><a href=\"" << GroupUrl(*name) << "\">" << *name
                << "</a><td class=\"n\">" << (told ? LagText(*told) : "?") << "<td>"
-               << (told ? OutlookHtml(*told) : Html() << "not known") << "<td class=\"n wide\">"
+               << (told ? OutlookHtml(*told) : Html() << "unknown") << "<td class=\"n wide\">"
                << GroupedRate(told ? told->reads() : NAN) << "<td class=\"n wide\">"
                << (told ? Grouped(told->members()) : "?") << "<td class=\"wide\">"
                << absl::AsciiStrToLower(listed->type) << "<td class=\"name\">" << listed->state
@@ -199,7 +199,9 @@ HttpResponse ComposeList(const WebEnv& env, const WebRequest& request, const Gro
 }
 
 HttpResponse ComposeGroup(const WebEnv& env, const GroupView& group, int64_t page,
-                          const SeenFlow& flow, const Gaps& gaps, const WhyFindings& findings) {
+                          SeenFlow flow, const Gaps& gaps, const WhyFindings& findings) {
+  // Several brokers each measure a part of a share group's lag.
+  if (group.is_share()) flow.missing_samples.OmitFrom(&flow);
   std::set<const TopicImage*> topics;
   for (const auto& [name, position] : group.positions)
     topics.insert(env.cluster->image()->FindTopicByName(name.first));
@@ -215,7 +217,7 @@ HttpResponse ComposeGroup(const WebEnv& env, const GroupView& group, int64_t pag
                               env.ShowsCluster(),
                               {topics.begin(), topics.end()},
                               group.id})
-           << PositionsOf(group, page) << MembersOf(group) << "<h2>Watch it for some seconds</h2>"
+           << PositionsOf(group, page) << MembersOf(group) << "<h2>Find out why it lags</h2>"
            << CommandHtml(env, Suggestion("why group {group}", group.id).text())
            << OfferToSetBack(env, group);
   return Framed(out);

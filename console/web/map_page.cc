@@ -12,6 +12,7 @@
 
 #include "absl/strings/str_format.h"
 #include "console/cluster_health.h"
+#include "console/web/brokers/broker_table.h"
 #include "console/web/frame.h"
 #include "console/web/topic_pages.h"
 #include "metadata/internal_topics.h"
@@ -126,7 +127,11 @@ HttpResponse MapPage(const WebEnv& env, const WebRequest& request) {
   }
   out.body << OpenTable("Replicas") << "<thead><tr><th>Topic";
   for (const auto& [id, broker] : image.brokers()) {
-    out.body << "<th>Broker " << id.value();
+    if (env.ShowsCluster()) {
+      out.body << "<th><a href=\"" << BrokerUrl(id) << "\">Broker " << id.value() << "</a>";
+    } else {
+      out.body << "<th>Broker " << id.value();
+    }
     if (broker.fenced) out.body << " <span class=\"bad\">down</span>";
   }
   out.body << "</tr></thead><tbody><tr><td><b>All " << Grouped(count) << "</b>";

@@ -45,7 +45,7 @@ Html RowSummary(const ShownMessage& message, const MessageRowOptions& options) {
            "never get it\">aborted</span> ";
   } else if (message.fate == Fate::kWaits) {
     out << "<span class=\"tag soon\" title=\"A transaction is open before it: read_committed "
-           "consumers have to wait\">waits</span> ";
+           "consumers have to wait\">pending</span> ";
   }
   if (const std::string* const json = JsonIfDecoded(options.decoded_value)) {
     return out << "<b>schema " << SchemaIdOf(message.value.value_or("")).value_or(0) << "</b> "
@@ -115,8 +115,8 @@ Html MessageRow(const ShownMessage& message, const MessageRowOptions& options) {
       << ValueText(json != nullptr ? *json : *message.value, options.form, options.room, &cut)
       << "</pre>";
   if (cut) {
-    out << "<p class=\"dim\">The start of " << Grouped(std::ssize(*message.value)) << " bytes";
-    if (!options.is_alone) out << ": <a href=\"" << options.url << "\">more of it</a>";
+    out << "<p class=\"dim\">Only the start of its " << Grouped(std::ssize(*message.value)) << " bytes is shown";
+    if (!options.is_alone) out << ": <a href=\"" << options.url << "\">show more</a>";
     out << "</p>";
   }
   return out << "</details></article>";

@@ -154,8 +154,8 @@ Html FormOf(const Wish& wish, size_t partitions) {
   add_field("partition", wish.partition ? std::to_string(*wish.partition) : "", "all");
   out << "<label>From<input";
   add_field("from", wish.from == "end" ? "" : wish.from, "start, an offset, -2h");
-  out << "<label>Values as<select name=\"as\">";
-  AddOption(&out, "", "what they are", wish.as);
+  out << "<label>Value format<select name=\"as\">";
+  AddOption(&out, "", "automatic", wish.as);
   AddOption(&out, "text", "text", wish.as);
   AddOption(&out, "json", "JSON", wish.as);
   AddOption(&out, "hex", "hex", wish.as);
@@ -205,17 +205,17 @@ Html ResultOf(const WebEnv& env, const Wish& wish, const MessageAnswer& answer) 
   if (answer.log_end == answer.log_begin) return out << "<p>The partition is empty.</p>";
   out << "<p class=\"dim\">The partition has the offsets " << Grouped(answer.log_begin.value())
       << " to " << Grouped(answer.log_end.value() - 1) << ". ";
-  if (IsLatestFirst(wish)) out << "The latest comes first.";
+  if (IsLatestFirst(wish)) out << "The newest message comes first.";
   if (wish.searches()) {
-    out << "Looked in partition " << *wish.partition << ", at the offsets " << Grouped(begin)
+    out << "Searched partition " << *wish.partition << ", offsets " << Grouped(begin)
         << " to " << Grouped(next - 1) << ".";
   }
   out << "</p>";
   const auto& messages = stretch.messages();
   if (messages.empty()) {
     out << "<p>"
-        << std::string_view(wish.searches() ? "No message there has it."
-                                            : "There is no message from there on.")
+        << std::string_view(wish.searches() ? "No message matches."
+                                            : "There are no messages from that position on.")
         << "</p>";
   }
   if (!messages.empty()) out << MessageColumns();
@@ -227,7 +227,7 @@ Html ResultOf(const WebEnv& env, const Wish& wish, const MessageAnswer& answer) 
       const int64_t offset = message.offset.value();
       return out << "<p class=\"dim\">The page is full: <a href=\""
                  << UrlFrom(wish, latest_first ? PageUpTo(offset, answer) : offset)
-                 << "\">the others</a></p>";
+                 << "\">show the remaining messages</a></p>";
     }
     out << HtmlOf(message, wish, wish.one ? kPageRoom : kValueRoom);
     if (wish.one) out << OfferToProduce(env, wish.topic, message);
@@ -239,7 +239,7 @@ Html ResultOf(const WebEnv& env, const Wish& wish, const MessageAnswer& answer) 
   }
   if (next < answer.log_end.value()) {
     out << "<a rel=\"next\" href=\"" << UrlFrom(wish, next) << "\">"
-        << std::string_view(wish.searches() ? "Search on" : "Later") << "</a> ";
+        << std::string_view(wish.searches() ? "Continue the search" : "Later") << "</a> ";
   }
   return out << LatestLink(wish) << "</nav>";
 }
@@ -261,9 +261,9 @@ Html ResultOf(Wish wish, TopicAnswer answer, size_t partitions) {
       !answer.next && answer.skipped.empty() && wish.on.partition == 0 && !wish.on.offset;
   out << "<p class=\"dim\">";
   if (IsLatestFirst(wish)) {
-    out << "The latest of ";
+    out << "The latest messages of ";
   } else {
-    out << "Looked at " << Grouped(answer.offsets) << " offsets in ";
+    out << "Scanned " << Grouped(answer.offsets) << " offsets in ";
   }
   if (is_whole) {
     out << "all " << partitions << " partitions.</p>";
@@ -275,16 +275,16 @@ Html ResultOf(Wish wish, TopicAnswer answer, size_t partitions) {
     out << "<p class=\"card next\">Not read: " << SomeOf(answer.skipped) << "</p>";
   if (list.empty()) {
     out << "<p>"
-        << std::string_view(!wish.searches() ? "There is no message."
-                            : answer.next    ? "Not found so far."
-                                             : "No message there has it.")
+        << std::string_view(!wish.searches() ? "There are no messages."
+                            : answer.next    ? "No match so far."
+                                             : "No message matches.")
         << "</p>";
   }
   out << list << "<nav class=\"pager\" aria-label=\"Pages\">";
   if (answer.next) {
     wish.on = *answer.next;
     out << "<a rel=\"next\" href=\"" << UrlTo(wish) << "\">"
-        << std::string_view(wish.searches() ? "Search on" : "More") << "</a> ";
+        << std::string_view(wish.searches() ? "Continue the search" : "More") << "</a> ";
   }
   return out << LatestLink(wish) << "</nav>";
 }

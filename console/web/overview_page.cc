@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <set>
 #include <utility>
 #include <vector>
 
@@ -17,6 +16,7 @@
 #include "console/cluster_health.h"
 #include "console/flow/flow_book.h"
 #include "console/node_reader.h"
+#include "console/web/brokers/broker_table.h"
 #include "console/web/charts.h"
 #include "console/web/flow_reader.h"
 #include "console/web/frame.h"
@@ -24,13 +24,14 @@
 #include "console/web/past_reader.h"
 #include "diagnosis/disk_findings.h"
 #include "diagnosis/finding/links.h"
+#include "diagnosis/finding/severity.h"
 #include "diagnosis/for_people.h"
+#include "diagnosis/group_findings.h"
 #include "diagnosis/health_findings.h"
 
 namespace quorate {
 namespace {
 
-constexpr size_t kMostBrokers = 200;
 constexpr size_t kMostNamed = 5;  // groups
 
 // True if no partition needs a closer look. It takes time only with the number of brokers.
@@ -42,9 +43,15 @@ bool IsWell(const ClusterHealth& cluster) {
          });
 }
 
+// The class that colours a tile.
+std::string_view ToneOf(bool is_critical, bool is_degraded) {
+  return is_critical ? "bad" : is_degraded ? "soon" : "";
+}
+
 // One number with its name and what else is to say.
-void AddNumber(Html* out, std::string_view name, const std::string& number, const Html& more) {
-  *out << "<div><dt>" << name << "</dt><dd>" << number << "<small>" << more
+void AddNumber(Html* out, std::string_view name, const std::string& number, const Html& more,
+               std::string_view tone = "") {
+  *out << "<div class=\"" << tone << "\"><dt>" << name << "</dt><dd>" << number << "<small>" << more
        << "</small></dd></div>";
 }
 
@@ -69,7 +76,7 @@ Html PartitionTroubles(const ClusterHealth& cluster) {
     if (!out.empty()) out << ", ";
     out << Grouped(count) << " " << what;
   };
-  add(all.offline, "without leader");
+  add(all.offline, "offline");
   add(all.under_min_isr, "reject acks=all");
   add(all.under_replicated, "under-replicated");
   return out;
@@ -88,12 +95,13 @@ Html ClusterNumbers(const ClusterHealth& cluster, const NodeReadings& readings,
   AddNumber(
       &out, "Brokers",
       (is_stale ? "" : absl::StrFormat("%d of ", up)) + std::to_string(image.brokers().size()),
-      Plain(is_stale ? kStale : "serve clients"));
+      Plain(is_stale ? kStale : "serve clients"),
+      ToneOf(up == 0, is_stale || std::cmp_less(up, image.brokers().size())));
   if (readings.quorum.has_value()) {
     const QuorumReading& quorum = *readings.quorum;
     AddNumber(&out, "Active controller",
               quorum.leader == kNoNode ? "none" : absl::StrFormat("node %d", quorum.leader.value()),
-              Plain(absl::StrFormat("term %d", quorum.term.value())));
+              Plain(absl::StrFormat("term %d", quorum.term.value())), ToneOf(is_stale, false));
   }
   if (controllers.has_value()) {
     size_t voters = 0;
@@ -105,55 +113,18 @@ Html ClusterNumbers(const ClusterHealth& cluster, const NodeReadings& readings,
     }
     AddNumber(
         &out, "Controllers", absl::StrFormat("%d of %d", voters - behind.size(), voters),
-        Plain(behind.empty() ? "have all metadata" : "missing or behind: " + NodesText(behind)));
+        Plain(behind.empty() ? "have all metadata" : "missing or behind: " + NodesText(behind)),
+        ToneOf(2 * behind.size() >= voters, !behind.empty()));
   }
   AddNumber(&out, "Topics", Grouped(static_cast<int64_t>(image.topics().size())),
             Html() << "<a href=\"/topics\">all topics</a>");
   AddNumber(&out, "Partitions", Grouped(image.partition_count()),
-            is_stale ? Plain(kStale) : PartitionTroubles(cluster));
+            is_stale ? Plain(kStale) : PartitionTroubles(cluster),
+            ToneOf(cluster.all().offline + cluster.all().under_min_isr > 0,
+                   is_stale || !cluster.troubled().empty()));
   AddNumber(&out, "Metadata records", Grouped(image.index().value()),
             Html() << "<a href=\"/metadata\">what changed last</a>");
   return out << "</dl>";
-}
-
-Html BrokersOf(const MetadataImage& image, NodeId controller, const CheckResults& condition) {
-  Html out;
-  out << "<h2>Brokers</h2>" << OpenTable("Brokers")
-      << "<thead><tr><th>Node<th>State<th>Clients reach it at"
-         "<th class=\"wide\">Rack<th class=\"n\">Free space<th>More</tr></thead><tbody>";
-  size_t left = kMostBrokers;
-  for (const auto& [id, broker] : image.brokers()) {
-    if (left-- == 0) break;
-    out << "<tr><td>" << id.value() << "<td>";
-    if (broker.fenced) {
-      out << "<span class=\"bad\">down</span>";
-    } else if (broker.in_controlled_shutdown) {
-      out << "<span class=\"soon\">shuts down</span>";
-    } else if (controller == kNoNode) {
-      out << "unknown";
-    } else {
-      out << "serves";
-    }
-    if (id == controller) out << ", active controller";
-    out << "<td>";
-    for (const BrokerListener& listener : broker.listeners) {
-      out << "<code>" << Endpoint{listener.host, listener.port}.ToString() << "</code> ";
-    }
-    out << "<td class=\"wide\">" << (broker.rack.empty() ? "-" : broker.rack) << "<td class=\"n\">";
-    const auto space = condition.space.find(id);
-    if (space == condition.space.end()) {
-      out << "?";
-    } else {
-      out << SizeText(space->second.free_bytes) << " of " << SizeText(space->second.total_bytes);
-    }
-    out << "<td><a href=\"" << UrlOf({"metadata", "blame", "brokers", std::to_string(id.value())})
-        << "\">history</a></tr>";
-  }
-  out << "</tbody></table></div>";
-  if (image.brokers().size() > kMostBrokers) {
-    out << "<p class=\"dim\">and " << image.brokers().size() - kMostBrokers << " more</p>";
-  }
-  return out;
 }
 
 // Times in a sentence are written as all others on the page.
@@ -199,20 +170,15 @@ Html AdviceOf(const WhyFinding& finding) {
 }
 
 void AddCard(const FindingEntry& entry, WallMillis now, Html* out) {
-  // These affect no client, but are not over.
-  static const std::set kLasting = {Problem::kGroupEmpty,      Problem::kAclMissing,
-                                    Problem::kCleanupPaused,   Problem::kLogQuarantined,
-                                    Problem::kTailQuarantined, Problem::kThrottleLeftOver,
-                                    Problem::kTransactionOpen};
   const WhyFinding& finding = *entry.finding;
   if (entry.weight == FindingWeight::kNow) {
-    *out << "<div class=\"card now\"><p><span class=\"tag bad\">critical</span> ";
+    *out << "<div class=\"card now\"><p><span class=\"tag bad\">";
   } else if (entry.weight == FindingWeight::kNext) {
-    *out << "<div class=\"card next\"><p><span class=\"tag soon\">warning</span> ";
+    *out << "<div class=\"card next\"><p><span class=\"tag soon\">";
   } else {
-    *out << "<div class=\"card\"><p><span class=\"tag dim\">"
-         << std::string(kLasting.contains(finding.problem) ? "note" : "resolved") << "</span> ";
+    *out << "<div class=\"card\"><p><span class=\"tag dim\">";
   }
+  *out << SeverityOf(entry) << "</span> ";
   *out << WhatText(finding) << "</p>";
   const std::string because = BecauseText(finding);
   const bool shows_since = finding.since != 0 && !finding.evidence.contains("first_time_ms");
@@ -243,8 +209,8 @@ Html FurthestBehind(const WebEnv& env, const SeenFlow& flow) {
   std::ranges::stable_sort(groups, std::greater(), &pb::Flow::Group::lag);
   groups.resize(std::min(groups.size(), kMostNamed));
   Html out;
-  out << "<h2>Furthest behind <a href=\"/groups\">all groups</a></h2>" << OpenTable("Groups")
-      << "<thead><tr><th>Group<th class=\"n\">Lag<th>Catches up</tr></thead><tbody>";
+  out << "<h2>Groups with the most lag <a href=\"/groups\">all groups</a></h2>" << OpenTable("Groups")
+      << "<thead><tr><th>Group<th class=\"n\">Lag<th>Trend</tr></thead><tbody>";
   for (const pb::Flow::Group* const group : groups) {
     out << "<tr><td class=\"name\"><a href=\"" << GroupUrl(group->id()) << "\">" << group->id()
         << "</a><td class=\"n\">" << LagText(*group) << "<td>" << OutlookHtml(*group) << "</tr>";
@@ -257,18 +223,50 @@ Html FlowCharts(const WebEnv& env, const SeenFlow& flow) {
       flow, {{{"Records a second", "records/s", {{"written", kRecordsIn}, {"read", kRecordsOut}}},
               {"Bytes a second", "bytes/s", {{"written", kBytesIn}, {"read", kBytesOut}}, true},
               {"Lag of all groups", "records", {{"lag", kLag}}}},
-             "/",
-             true});
+             "/", true, {}, {}, /*folds_events=*/false});
   for (const std::string& missing : flow.missing) {
-    out << "<p class=\"dim\">The flow of " << missing << "</p>";
+    out << "<p class=\"dim\">Missing: the rates of " << missing << "</p>";
   }
   return out << FurthestBehind(env, flow);
 }
 
+// The checks watch a group for only seconds, in which a single commit can hide that it falls
+// behind. The brokers' rates cover a minute.
+void AddGroupsFallingBehind(const WebEnv& env, const SeenFlow& flow, WhyFindings* findings) {
+  for (const auto& [id, group] : flow.groups) {
+    if (group.members() == 0 || group.lag_is_partial()) continue;
+    std::optional<WhyFinding> behind =
+        FallingBehindAtRates(id, group.lag(), group.reads(), group.writes());
+    const auto has_finding = [&id = id](const WhyFinding& one) {
+      return one.scope.group == id && one.weight != FindingWeight::kWas;
+    };
+    if (behind && std::ranges::none_of(*findings, has_finding) &&
+        env.Shows(AclOperation::kDescribe, ResourceType::kGroup, id))
+      findings->push_back(*std::move(behind));
+  }
+}
+
+// Findings about partitions then name only those of `topic`. One that explains another finding keeps
+// the other partitions too, because they may be the cause. REQUIRES: LinkCauses.
+void FocusOn(const TopicImage& topic, WhyFindings* findings) {
+  for (size_t i = 0; i < findings->size(); ++i) {
+    WhyFinding& finding = (*findings)[i];
+    if (!finding.evidence.contains("total")) continue;
+    std::vector<PartitionName>& partitions = finding.scope.partitions;
+    const auto others = std::ranges::stable_partition(
+        partitions, [&topic](const PartitionName& one) { return one.first == topic.name; });
+    const auto is_effect = [i](const WhyFinding& one) { return one.caused_by == i; };
+    if (others.begin() == partitions.begin() || std::ranges::any_of(*findings, is_effect)) continue;
+    partitions.erase(others.begin(), others.end());
+    finding.evidence["total"] = topic.partitions.size();
+  }
+}
+
 }  // namespace
 
-Html ListOf(WhyFindings findings, WallMillis now) {
+Html ListOf(WhyFindings findings, WallMillis now, const TopicImage* topic) {
   LinkCauses(&findings);
+  if (topic != nullptr) FocusOn(*topic, &findings);
   Html out;
   for (const FindingEntry& entry : EntriesOf(findings)) AddCard(entry, now, &out);
   return out;
@@ -367,6 +365,7 @@ void OverviewPage::FindOut(absl::AnyInvocable<void()> done) {
 HttpResponse OverviewPage::Compose(const Parts& parts) const {
   const NodeReadings& readings = parts.readings;
   WhyFindings findings = AllFindings(known_->findings, *parts.nodes, *parts.groups);
+  AddGroupsFallingBehind(*env_, parts.flow, &findings);
   Gaps missing;
   AddGaps(parts.nodes->missing, &missing);
   AddGaps(parts.groups->missing, &missing);
@@ -393,8 +392,8 @@ HttpResponse OverviewPage::Compose(const Parts& parts) const {
   page.body << ListOf(findings, env_->loop->clock().WallNow());
   if (!findings.empty()) {
     page.body << "<p class=\"dim\"><b>Critical</b>: clients are affected. <b>Warning</b>: they "
-                 "will be after one more failure, or in time. <b>Resolved</b>: it is over, or may "
-                 "be intended. A problem that another one explains is shown inside it.</p>";
+                 "will be after one more failure, or in time. <b>Note</b>: it may be intended. "
+                 "<b>Resolved</b>: it is over. A problem that another one explains is shown inside it.</p>";
   }
   if (!known_->left_out.empty()) {
     page.body << "<p class=\"dim\">Since when is not known: " << known_->left_out << "</p>";
@@ -410,8 +409,10 @@ HttpResponse OverviewPage::Compose(const Parts& parts) const {
                  "may be stale.</p>";
   }
   page.body
+      << "<h2>Brokers <a href=\"/brokers\">leaders and replicas</a></h2>"
+      << BrokerTable(*env_->cluster->image(), asked ? readings.quorum->leader : kNoNode,
+                     *parts.nodes, /*counts=*/nullptr)
       << FlowCharts(*env_, parts.flow)
-      << BrokersOf(*env_->cluster->image(), asked ? readings.quorum->leader : kNoNode, *parts.nodes)
       << "<p class=\"dim\">This is node " << env_->node.value()
       << (env_->visitor.has_logged_in() ? ", and you are " + env_->visitor.principal : "")
       << ". For monitoring: <a href=\"/metrics\">metrics</a>, <a href=\"/readyz\">readiness</a>, "

@@ -59,7 +59,8 @@ class OverviewPage {
   Guard guard_;
 };
 
-// Findings as `quorate why` tells them. `now`: for how long they last.
-Html ListOf(WhyFindings findings, WallMillis now);
+// Findings as `quorate why` tells them. `now`: for how long they last. `topic`: the one whose page
+// shows them, if any.
+Html ListOf(WhyFindings findings, WallMillis now, const TopicImage* topic = nullptr);
 
 }  // namespace quorate

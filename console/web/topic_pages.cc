@@ -15,6 +15,7 @@
 #include "console/cluster_health.h"
 #include "console/flow/flow_book.h"
 #include "console/web/broker_caller.h"
+#include "console/web/brokers/broker_table.h"
 #include "console/web/charts.h"
 #include "console/web/frame.h"
 #include "console/web/group_pages.h"
@@ -79,7 +80,7 @@ void AddTopicRow(const ClusterHealth& cluster, const TopicRow& row, const Reader
   if (IsInternalTopic(topic->name)) *out << " <span class=\"dim\">internal</span>";
   const Html trouble = TroubleOf(cluster, row.id);
   const TopicFlow* const flow = row.flow;
-  *out << "<td>" << (trouble.empty() ? Html() << "well" : trouble) << "<td class=\"n\">"
+  *out << "<td>" << (trouble.empty() ? Html() << "healthy" : trouble) << "<td class=\"n\">"
        << GroupedRate(flow ? flow->writes : NAN) << "<td class=\"n\">"
        << (flow ? Grouped(flow->records) : "?") << "<td class=\"n wide\">"
        << (flow ? SizeText(flow->bytes) : "?") << "<td class=\"n wide\">"
@@ -97,11 +98,11 @@ Html NumbersOf(const TopicFlow* flow) {
 
 Html StateOf(const PartitionState& partition, const PartitionHealth& health) {
   Html out;
-  if (health.offline) return out << "<span class=\"bad\">no leader</span>";
+  if (health.offline) return out << "<span class=\"bad\">offline</span>";
   if (health.under_min_isr) return out << "<span class=\"bad\">rejects acks=all</span>";
-  if (health.under_replicated) return out << "<span class=\"soon\">lacks a replica</span>";
+  if (health.under_replicated) return out << "<span class=\"soon\">under-replicated</span>";
   if (partition.leader != partition.replicas.front()) return out << "not on its preferred leader";
-  return out << "well";
+  return out << "healthy";
 }
 
 Html OffsetCells(const PartitionNumbers& numbers, const PartitionName& name, NodeId leader) {
@@ -114,8 +115,14 @@ Html OffsetCells(const PartitionNumbers& numbers, const PartitionName& name, Nod
   return out;
 }
 
+Html LeaderHtml(NodeId leader, bool as_link) {
+  if (leader == kNoNode) return Html() << "none";
+  if (!as_link) return Html() << leader.value();
+  return Html() << "<a href=\"" << BrokerUrl(leader) << "\">" << leader.value() << "</a>";
+}
+
 Html PartitionsOf(const TopicImage& topic, int32_t min_isr, int64_t page,
-                  const PartitionNumbers& numbers) {
+                  const PartitionNumbers& numbers, bool links_brokers) {
   Html out;
   out << OpenTable("Partitions")
       << "<thead><tr><th class=\"n\">Partition<th>State<th class=\"n\">Start offset<th "
@@ -131,7 +138,7 @@ Html PartitionsOf(const TopicImage& topic, int32_t min_isr, int64_t page,
     out << "<tr><td class=\"n\">" << i << "<td>" << StateOf(*one, HealthOf(*one, min_isr))
         << OffsetCells(numbers, {topic.name, static_cast<int32_t>(i)}, one->leader)
         << "<td class=\"n\">"
-        << (one->leader == kNoNode ? "none" : std::to_string(one->leader.value()))
+        << LeaderHtml(one->leader, links_brokers)
         << "<td class=\"keep\">" << BrokerListText(one->isr) << "<td class=\"wide\">"
         << BrokerListText(one->replicas) << "<td class=\"keep\"><a href=\""
         << UrlOf({"topics", topic.name, "messages"}, {{"partition", number}})
@@ -172,7 +179,7 @@ std::string BrokerListText(const ReplicaList& ids) {
 Html SettingsOf(const WebEnv& env, const std::string& topic) {
   if (!env.Shows(AclOperation::kDescribeConfigs, ResourceType::kTopic, topic)) {
     return Html() << "<h2>Configs</h2><p class=\"dim\">" << env.visitor.principal
-                  << " lacks the right describe-configs for this topic.</p>";
+                  << " lacks the permission describe-configs on this topic.</p>";
   }
   Html set;
   Html untouched;
@@ -212,14 +219,14 @@ Html TroubleOf(const ClusterHealth& cluster, const Uuid& topic) {
     counts.offline += it->second.health.offline;
     counts.under_min_isr += it->second.health.under_min_isr;
   }
-  Html out;
-  if (counts.offline > 0)
-    return out << "<span class=\"bad\">no leader: " << counts.offline << "</span>";
-  if (counts.under_min_isr > 0) {
-    return out << "<span class=\"bad\">rejects acks=all: " << counts.under_min_isr << "</span>";
-  }
-  if (counts.partitions == 0) return out;
-  return out << "<span class=\"soon\">lacks a replica: " << counts.partitions << "</span>";
+  const auto say = [](std::string_view tone, int64_t count, std::string_view what) {
+    return Html() << "<span class=\"" << tone << "\">" << Counted(count, "partition") << " " << what
+                  << "</span>";
+  };
+  if (counts.offline > 0) return say("bad", counts.offline, "offline");
+  if (const int64_t count = counts.under_min_isr; count > 0)
+    return say("bad", count, count == 1 ? "rejects acks=all" : "reject acks=all");
+  return counts.partitions == 0 ? Html() : say("soon", counts.partitions, "under-replicated");
 }
 
 absl::Status NoSuchTopic(const std::string& name) {
@@ -279,7 +286,7 @@ HttpResponse TopicPages::ComposeList(const WebRequest& request, const SeenFlow& 
   out.follows = true;
   out.body << "<div class=\"title\"><h1>Topics</h1><a class=\"button\" "
               "href=\"/create-topic\">Create a topic</a></div>"
-           << FilterForm(filter, Checkbox("Only trouble", "trouble", !trouble.empty()))
+           << FilterForm(filter, Checkbox("Only unhealthy", "trouble", !trouble.empty()))
            << GapsHtml(env_->BrokerGaps("rates and sizes", flow.missing)) << "<p class=\"dim\">"
            << Grouped(count) << std::string_view(count == 1 ? " topic" : " topics");
   if (!filter.empty() || !trouble.empty()) out.body << " of " << Grouped(shown);
@@ -294,7 +301,7 @@ HttpResponse TopicPages::ComposeList(const WebRequest& request, const SeenFlow& 
     out.body << OpenTable("Topics") << "<thead><tr><th>" << heading("", "Name")
              << "<th>State<th class=\"n\">" << heading("writes", "Writes/s") << "<th class=\"n\">"
              << heading("records", "Records") << "<th class=\"n wide\">" << heading("size", "Size")
-             << "<th class=\"n wide\">Partitions &times; replicas<th class=\"wide\">Read by</tr>"
+             << "<th class=\"n wide\">Partitions &times; replicas<th class=\"wide\">Consumer groups</tr>"
                 "</thead><tbody>";
     const Readers readers = ReadersIn(*env_, flow);
     for (int64_t i = first; i < std::min(first + kPageSize, count); ++i) {
@@ -364,14 +371,14 @@ HttpResponse TopicPages::ComposeTopic(const WebRequest& request, const SeenFlow&
   out.follows = true;
   out.body << "<h1>" << name << "</h1>" << TopicTabs(name, "partitions");
   if (const Html trouble = TroubleOf(*env_->cluster, topic->id); !trouble.empty())
-    out.body << "<p class=\"card next\">" << trouble << " of its partitions.</p>";
-  out.body << ListOf(findings, env_->loop->clock().WallNow());
+    out.body << "<p class=\"card next\">" << trouble << "</p>";
+  out.body << ListOf(findings, env_->loop->clock().WallNow(), topic);
   Gaps gaps = env_->BrokerGaps("rates and sizes", flow.missing);
   AddGaps(numbers.gaps, &gaps);
   out.body << NumbersOf(FlowOf(flow, topic->id)) << GapsHtml(gaps)
-           << "<p class=\"said\">Read by: " << ReadersOf(ReadersIn(*env_, flow), name, 20)
+           << "<p class=\"said\">Consumer groups: " << ReadersOf(ReadersIn(*env_, flow), name, 20)
            << "</p><h2>" << Counted(static_cast<int64_t>(topic->partitions.size()), "partition")
-           << "</h2>" << PartitionsOf(*topic, min_isr, page, numbers)
+           << "</h2>" << PartitionsOf(*topic, min_isr, page, numbers, env_->ShowsCluster())
            << Pager(page, kPageSize, static_cast<int64_t>(topic->partitions.size()),
                     [&name](int64_t number) {
                       return UrlOf({"topics", name}, {{"page", std::to_string(number)}});

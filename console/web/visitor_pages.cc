@@ -36,6 +36,7 @@ VisitorPages::VisitorPages(WebEnv env, Network* network)
       condition_(&env_, network, ConditionReader::Scope::kNodes),
       group_condition_(&env_, network, ConditionReader::Scope::kGroups),
       overview_(&env_),
+      broker_pages_(&env_),
       topics_(&env_),
       metadata_(&env_),
       messages_(&env_),
@@ -48,6 +49,7 @@ VisitorPages::VisitorPages(WebEnv env, Network* network)
   env_.group_condition = &group_condition_;
   env_.overview = &overview_;
   overview_.AddTo(&router_);
+  broker_pages_.AddTo(&router_);
   metadata_.AddTo(&router_);
   groups_.AddTo(&router_);
   actions_.AddTo(&router_);

@@ -15,13 +15,14 @@
 #include "console/router.h"
 #include "console/web/actions.h"
 #include "console/web/broker_caller.h"
+#include "console/web/brokers/broker_pages.h"
 #include "console/web/clients_page.h"
 #include "console/web/condition_reader.h"
 #include "console/web/group_pages.h"
 #include "console/web/messages_page.h"
 #include "console/web/metadata_pages.h"
 #include "console/web/overview_page.h"
-#include "console/web/schema_pages.h"
+#include "console/web/schemas/schema_pages.h"
 #include "console/web/topic_pages.h"
 #include "console/web/web_env.h"
 
@@ -45,6 +46,7 @@ class VisitorPages {
   ConditionReader condition_;
   ConditionReader group_condition_;
   OverviewPage overview_;
+  BrokerPages broker_pages_;
   TopicPages topics_;
   MetadataPages metadata_;
   MessagesPage messages_;

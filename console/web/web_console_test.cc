@@ -47,6 +47,45 @@ TEST_F(WebConsoleTest, WithoutItsLogTheOverviewStillSaysWhatIsWrong) {
   EXPECT_TRUE(Has(page, "Since when is not known"));
 }
 
+TEST_F(WebConsoleTest, TheTilesOfADegradedClusterAreColoured) {
+  EXPECT_TRUE(Has(Ask("/"), "<div class=\"\"><dt>Brokers"));
+  Add({IsrRecord(kOrders, 0, {1}), FenceRecord(2, 1, true)}, {});
+  const HttpResponse page = Ask("/");
+  EXPECT_TRUE(Has(page, "<div class=\"soon\"><dt>Brokers"));
+  EXPECT_TRUE(Has(page, "<div class=\"soon\"><dt>Partitions"));
+}
+
+TEST_F(WebConsoleTest, ABrokerHasItsStateItsFindingsAndItsReplicas) {
+  Add({IsrRecord(kOrders, 0, {1}), FenceRecord(2, 1, true)}, {.reason = "node 2 <fell> silent"});
+  EXPECT_TRUE(Has(Ask("/brokers"), "\"/brokers/2\">Broker 2</a><td><span class=\"bad\">down"));
+  const HttpResponse down = Ask("/brokers/2");
+  EXPECT_TRUE(Has(down, "node 2 &lt;fell&gt; silent") && Has(down, "1 out of sync"));
+  EXPECT_TRUE(Has(down, "configs of broker 2: it is down"));
+  const HttpResponse up = Ask("/brokers/1");
+  EXPECT_TRUE(Has(up, "<dt>Leaders</dt><dd>1<") && Has(up, ">orders<"));
+  EXPECT_TRUE(Has(up, "active controller") && Has(up, "log directories of broker 1: "));
+  EXPECT_FALSE(Has(up, "silent"));
+  for (const char* path : {"/brokers/3", "/brokers/-1", "/brokers/%3Cb%3E", "/brokers/1/more"})
+    EXPECT_EQ(Ask(path).status, 404) << path;
+}
+
+TEST_F(WebConsoleTest, TheFindingsOfATopicNameOnlyItsPartitions) {
+  Add({TopicRecord("bills", TestUuid(2)), PartitionRecord(TestUuid(2), 0, {1, 2})}, {});
+  Add({IsrRecord(kOrders, 0, {1}), IsrRecord(TestUuid(2), 0, {1}), FenceRecord(2, 1, true)}, {});
+  EXPECT_TRUE(Has(Ask("/"), "bills/0"));
+  const HttpResponse page = Ask("/topics/orders");
+  EXPECT_TRUE(Has(page, "1 of 1 partition is under-replicated (orders/0)")) << page.body;
+  EXPECT_FALSE(Has(page, "bills"));
+}
+
+TEST_F(WebConsoleTest, WithoutAuthenticationAFormSaysFirstThatItOnlyPreviews) {
+  for (const char* path : {"/create-topic", "/topics/orders/produce", "/topics/orders/configs"}) {
+    const HttpResponse page = Ask(path);
+    EXPECT_LT(page.body.find("only authenticated users"), page.body.find("<form")) << path;
+    EXPECT_TRUE(Has(page, "<button>Preview"));
+  }
+}
+
 TEST_F(WebConsoleTest, TopicsAreFilteredAndPaged) {
   std::vector<std::string> topics;
   for (int i = 0; i < 250; ++i) {

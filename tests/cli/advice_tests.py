@@ -34,7 +34,7 @@ def test_advice_on_cancelling_and_on_a_lost_quorum(fixture):
         cluster.nodes[number].kill()
     eventually(lambda: "unknown without a controller" in ask(cluster.http[1], "/")[1], "overview")
     page = ask(cluster.http[1], "/")[1]
-    check(not any(one in page for one in ("serve clients", "all replicas in", ">serves")), page)
+    check(not any(one in page for one in ("serve clients", "all replicas in", "<td>up")), page)
     shows(said(node, "quorum status --timeout-ms 200", None), "status -c server.properties")
 
 

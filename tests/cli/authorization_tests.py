@@ -38,12 +38,13 @@ ROUTES = {
     "/do/reset": ("?group=salaries", 403), "/do/undo": ("?record=5", 403),
     "/create-topic": ("", 200), "/acls": ("", 200), "/users": ("", 200),
     "/reassignments": ("", 200), "/schemas": ("", 200),
+    "/brokers": ("", 403), "/brokers/": ("1", 403),
 }
 NEED_DESCRIBE_ON_CLUSTER = ("/acls", "/users", "/reassignments")
 
 
 def test_each_console_route_shows_what_the_manual_says(fixture):
-    sources = pathlib.Path(__file__).parents[2].glob("console/web/*.cc")
+    sources = pathlib.Path(__file__).parents[2].glob("console/web/**/*.cc")
     served = {route for path in sources if not path.name.endswith("_test.cc")
               for route in re.findall(r'\b[aA]dd\w*\(\s*"(/[^"]*)"', path.read_text())}
     check(served == set(ROUTES), f"routes and rows differ: {served ^ set(ROUTES)}")

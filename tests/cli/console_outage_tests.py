@@ -22,7 +22,9 @@ PAGES = {
     "/groups/a": MISSING,
     "/groups/b": MISSING,
     "/groups/c": MISSING,
-    "/map": "Broker 3 <[^>]*>down",
+    "/map": "Broker 3</a> <[^>]*>down",
+    "/brokers": "Broker 3</a><td><[^>]*>down",
+    "/brokers/3": MISSING,
     "/clients": MISSING,
     "/metadata": "brokers/3</a>: fenced no -&gt; yes",
     "/metadata/diff": "brokers/3</a>: created: fenced yes",
@@ -36,7 +38,7 @@ COMPLETE = ["/topics/orders/messages?partition=0", "/topics/orders/configs",
 
 
 def kind_of(url):
-    return re.sub(r"^(/topics|/groups)/[^/]+|^(/metadata/blame).*", r"\1\2/*", url.split("?")[0])
+    return re.sub(r"^(/topics|/groups|/brokers)/[^/]+|^(/metadata/blame).*", r"\1\2/*", url.split("?")[0])
 
 
 def test_each_console_page_is_complete_or_names_the_broker_that_is_down(fixture):

@@ -63,6 +63,11 @@ def test_the_curve_falls_at_the_flags_of_its_causes(fixture):
     eventually(is_past_the_kill, "no flag, or no curve behind it", 60)
     heights = [height for _, height in written(page(cluster, "/"))]
     check(min(heights) > 0.75 * statistics.median(heights), f"the kill shows: {heights}")
+    topic = page(cluster, "/topics/load")
+    check("UTC: broker 3 stopped" in topic, "the topic's graph does not say what it lacks")
+    check(all(x > min(flags(topic, "broker 3 lost")) for x, _ in written(topic)),
+          f"the topic's graph has a sum without broker 3: {written(topic)}")
+    check(written(page(cluster, "/brokers/3")), "a dead broker's own graph is gone")
     cluster.nodes[3].start()
     cluster.wait_whole()
 
@@ -77,7 +82,7 @@ def test_the_curve_falls_at_the_flags_of_its_causes(fixture):
               f"{words}: {flags(overview, words)}, the fall: {fall}")
     check("min.insync.replicas=3 (before: 2)" in overview, "not what the brokers' files say")
     check("<b>quorate-cli</b>: " in overview and "undo it" in overview, overview)
-    check("rejects acks=all" in row(page(cluster, "/topics?trouble=1"), "load")[0], "state")
+    check("reject acks=all" in row(page(cluster, "/topics?trouble=1"), "load")[0], "state")
     check('class="x"' in page(cluster, "/map?filter=load").split("<tbody>")[1], "none is missing")
 
     cluster.nodes[2].start()
@@ -185,7 +190,7 @@ def test_top_has_keys_and_only_a_terminal_gets_colours(fixture):
         quorate("produce", topic, *server, stdin="x\n" * 50)
     quorate("consume", "orders", "-g", "billing", "--from-beginning", "-n", "5", *server)
     top = Terminal("top", "--every", "1", *server)
-    top.shows("never: no consumers", "2 idle", "q quit", lacks="archive")
+    top.shows("no consumers", "2 idle", "q quit", lacks="archive")
     top.press("/arch\n")
     top.shows("archive", "q quit", lacks="billing")
     top.press("/bill\n\x1b[B")

@@ -2,6 +2,7 @@
 import html
 import json
 import pathlib
+import re
 import secrets
 import subprocess
 
@@ -63,6 +64,12 @@ def test_the_life_of_a_subject(shell):
     assert "Order.tax" in shell.run("schema", "add", "o rders/1", breaking, code=1)
     shell.run("schema", "compatibility", "o rders/1", "--set", "FORWARD")
     assert json.loads(shell.run("schema", "add", "o rders/1", breaking, "-o", "json"))["id"] == 2
+    assert re.search(r"o rders/1</a><td>AVRO<[^>]*>2<[^>]*>2<td>FORWARD", shell.page("/schemas"))
+    subject = "/schemas?subject=o%20rders%2F1"
+    assert re.search("<ins>[^<]*tax", shell.page(subject))
+    assert re.search("<del>[^<]*tax", shell.page(subject + "&version=1&from=2"))
+    assert "Changes from" not in shell.page(subject + "&version=1")
+    assert ask(shell.console, subject + "&from=9")[0] == 404
     assert shell.run("schema", "show", "--id", "1") == avro("Order", ID) + "\n"
     assert "--yes" in shell.run("schema", "delete", "o rders/1", code=1)
     shell.run("schema", "delete", "o rders/1", "--version", "2", "--yes")

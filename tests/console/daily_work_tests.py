@@ -175,7 +175,7 @@ def test_forms_rows_and_charts_work_without_script(person: Person) -> None:
     page.set_viewport_size({"width": 400, "height": 700})
     expect(person.open("/").get_by_text("Partitions", exact=True)).to_be_in_viewport()
     person.open("/topics/invoices")
-    expect(page.get_by_role("row", name=re.compile(r"0 well 0 61 \d\.\d kB"))).to_be_in_viewport()
+    expect(page.get_by_role("row", name=re.compile(r"0 healthy 0 61 \d\.\d kB"))).to_be_in_viewport()
     (column := page.locator("[data-v]").last).hover()
     assert "written" in column.evaluate("one => getComputedStyle(one, '::after').content")
     expect(page.locator(".flags")).to_be_hidden()

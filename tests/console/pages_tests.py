@@ -98,6 +98,15 @@ def test_from_the_overview_to_a_message(person: Person) -> None:
     expect(page.get_by_role("link", name="Messages")).to_be_visible()
 
 
+def test_from_a_partition_to_its_leader(person: Person) -> None:
+    page = person.open("/topics/a.b_c-1")
+    page.get_by_role("region", name="Partitions").get_by_role("link").first.click()
+    expect(page.get_by_role("heading", name=re.compile(r"^Broker \d$"))).to_be_visible()
+    expect(page.get_by_role("row", name=re.compile(r"^a.b_c-1 1 1 0 \d.* kB"))).to_be_visible()
+    expect(page.get_by_role("region", name="Log directories")).to_contain_text("online")
+    expect(page.get_by_role("row", name="node.id")).to_contain_text("server.properties")
+
+
 def test_settings_are_told(person: Person) -> None:
     page = person.open("/topics/orders")
     expect(page.get_by_role("cell", name="86400000")).to_be_visible()
@@ -115,7 +124,7 @@ def test_messages_forwards_and_back(person: Person) -> None:
     expect(page.locator("article").first).to_have_attribute("id", "m0")
     page.get_by_label("From", exact=True).fill("999999")
     page.get_by_role("button", name="Show").click()
-    expect(page.get_by_text("There is no message from there on.")).to_be_visible()
+    expect(page.get_by_text("There are no messages from that position on.")).to_be_visible()
 
 
 def test_a_key_is_found(person: Person) -> None:
@@ -123,7 +132,7 @@ def test_a_key_is_found(person: Person) -> None:
     page.get_by_label("Key, exactly").fill("user-3")
     page.get_by_role("button", name="Show").click()
     expect(page.locator("article")).to_have_count(17)
-    page.get_by_label("Values as").select_option("hex")
+    page.get_by_label("Value format").select_option("hex")
     page.get_by_role("button", name="Show").click()
     expect(page.locator("#m3 pre")).to_contain_text("0000  7b 22 6f 72")
 
@@ -143,7 +152,7 @@ def test_search_on_misses_nothing_and_repeats_nothing(person: Person) -> None:
     found: list[str] = []
     while True:
         found += page.locator("article pre").all_text_contents()
-        link = page.get_by_role("link", name="Search on")
+        link = page.get_by_role("link", name="Continue the search")
         if link.count() == 0:
             break
         person.open(link.get_attribute("href") or "")
@@ -263,6 +272,7 @@ PAGES = {"overview": "/", "topics": "/topics", "topic": "/topics/a.b_c-1",
          "map": "/map", "clients": "/clients", "day": "/?span=day", "long-topic": f"/topics/{LONG}",
          "long-group": f"/groups/{LONG}", "long-history": f"/metadata/blame/topics/{LONG}",
          "long-message": f"/topics/{LONG}/messages?from=0&one=1",
+         "brokers": "/brokers", "broker": "/brokers/1",
          "search": "/topics/wide/messages?text=17"}
 
 

@@ -1,9 +1,10 @@
-// console/web/schema_pages.h
+// console/web/schemas/schema_pages.h
 //
 //   /schemas?filter=orders&page=2
-//   /schemas?subject=orders-value&version=3
+//   /schemas?subject=orders-value&version=3&from=1
 //
-// The subjects of the schema registry, and the versions of one.
+// The subjects of the schema registry, and one version of a subject. It is compared with the
+// version `from`, by default the one before it.
 //
 // Thread-compatible: owned by the HTTP loop.
 #pragma once
@@ -25,7 +26,7 @@ class SchemaPages {
 
  private:
   void ShowSubjects(const WebRequest& request, HttpServer::Reply reply);
-  void ShowSubject(const std::string& subject, int32_t version, HttpServer::Reply reply);
+  void ShowSubject(const std::string& subject, const WebRequest& request, HttpServer::Reply reply);
 
   const WebEnv* const env_;
   Guard guard_;
